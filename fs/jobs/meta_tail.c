@@ -49,17 +49,12 @@ static int put_bytes(struct meta_tail *t, const struct vs_buf *bytes, uint64_t *
     struct upload_config config = {
         .session = t->session, .ino = NS_INO_TAIL, .name = TAIL_NAME, .name_len = strlen(TAIL_NAME)
     };
-    struct upload_flush flush;
-    struct upload *u = NULL;
-    int r = upload_new(&u, t->fs->uploads, &config);
+    struct mf_chunk chunk;
+    /* Salvage takes each chunk for one record. */
+    int r = upload_chunk_wait(t->fs->uploads, config, NULL, bytes, &chunk, ret_stored);
 
     if (r == 0)
-        r = upload_append_wait(u, bytes->data, bytes->len, NULL);
-    if (r == 0) {
-        r = upload_flush_wait(u, &flush);
-        *ret_stored = flush.stored_bytes + (uint64_t)META_TAIL_FRAG_BYTES * VS_EC_N_MAX;
-    }
-    upload_free(u);
+        *ret_stored += (uint64_t)META_TAIL_FRAG_BYTES * VS_EC_N_MAX;
     return r;
 }
 

@@ -33,7 +33,7 @@ struct upload {
     struct upload_session *session;
     uint64_t ino, start;
     uint32_t chunk_seq;
-    bool live_cut, allow_inline;
+    bool live_cut, allow_inline, is_one_chunk;
     uint16_t name_bytes;
     char name[FRAG_NAME_BYTES_MAX];
     /* under env->lock */

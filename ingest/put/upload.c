@@ -28,6 +28,7 @@ int upload_new(struct upload **ret, struct upload_env *env, const struct upload_
     u->chunk_seq = config->chunk_seq;
     u->live_cut = config->live_cut && config->offset == 0;
     u->allow_inline = config->allow_inline;
+    u->is_one_chunk = config->is_one_chunk;
     u->name_bytes =
         (uint16_t)(config->name_len < sizeof(u->name) ? config->name_len : sizeof(u->name));
     if (u->name_bytes > 0)

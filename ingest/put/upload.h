@@ -86,6 +86,7 @@ struct upload_config {
     uint32_t chunk_seq; /* position of the first chunk in its file, a hint for the notes */
     bool live_cut;      /* for offset 0 of a new file: look for keyframes while the bytes arrive */
     bool allow_inline;  /* keep up to NS_INLINE_BYTES_MAX bytes in memory until the flush */
+    bool is_one_chunk;  /* there is a single append, of at most 8 MiB, and it is not cut */
 };
 
 int upload_new(struct upload **ret, struct upload_env *env, const struct upload_config *config);

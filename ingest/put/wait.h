@@ -4,6 +4,7 @@
 #ifndef VS_INGEST_PUT_WAIT_H
 #define VS_INGEST_PUT_WAIT_H
 
+#include "common/base/assert.h"
 #include "common/os/waiter.h"
 #include "ingest/put/upload.h"
 
@@ -58,6 +59,33 @@ static inline int upload_flush_wait(struct upload *u, struct upload_flush *ret)
     waiter_wait(&w.waiter);
     *ret = w.flush;
     return ret->status;
+}
+
+/* Store 1 byte to 8 MiB as exactly one chunk. `form` may be NULL. *ret_stored: the size of all its
+ * fragments together. */
+static inline int upload_chunk_wait(struct upload_env *env, struct upload_config config,
+                                    const struct vs_form *form, const struct vs_buf *bytes,
+                                    struct mf_chunk *ret, uint64_t *ret_stored)
+{
+    struct upload_flush flush;
+    struct upload *u = NULL;
+    int r;
+
+    config.is_one_chunk = true;
+    r = upload_new(&u, env, &config);
+    if (r == 0 && form != NULL)
+        upload_set_form(u, form);
+    if (r == 0)
+        r = upload_append_wait(u, bytes->data, bytes->len, NULL);
+    if (r == 0)
+        r = upload_flush_wait(u, &flush);
+    if (r == 0) {
+        VS_ASSERT(flush.chunk_count == 1);
+        *ret = flush.chunks[0];
+        *ret_stored = flush.stored_bytes;
+    }
+    upload_free(u);
+    return r;
 }
 
 /* Write a manifest and wait for it. The caller fills in `m` as for manifest_write(), except

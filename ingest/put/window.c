@@ -164,6 +164,11 @@ void upload_cut_due_locked(struct upload *u, bool must, bool final)
 {
     struct cut cut;
 
+    if (u->is_one_chunk) {
+        if (final)
+            upload_cut_here_locked(u);
+        return;
+    }
     while (u->status == 0 && u->planned && u->window_from < u->end) {
         uint64_t seen = u->end;
 
