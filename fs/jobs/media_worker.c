@@ -6,6 +6,7 @@
 #include "common/os/thread.h"
 #include "fs/inode/inode_table.h"
 #include "fs/jobs/media_map.h"
+#include "fs/jobs/probe_chunk.h"
 #include "fs/read/held.h"
 #include "meta/names/read_section.h"
 #include <string.h>
@@ -114,23 +115,19 @@ static int media_times(struct content *c, const struct media_item *item,
     return r;
 }
 
-static int media_describe(struct vsfs *fs, struct content *c, const struct media_item *item)
+static int media_store(struct vsfs *fs, const struct content *c, struct mf_media *media,
+                       uint64_t session)
 {
-    struct cutter_probe_result result;
-    struct ns_entry e = { .kind = NS_E_MEDIA, .ino = c->ino, .base_version = c->version };
+    struct ns_entry e = {
+        .kind = NS_E_MEDIA, .ino = c->ino, .base_version = c->version, .session = session
+    };
     struct vs_buf value = { 0 };
-    int r = media_probe(fs, c, &result);
+    int r = mf_media_encode(media, &value);
 
-    if (r < 0)
-        return r;
-    if (result.media.container[0] != '\0')
-        r = media_times(c, item, &result);
-    if (r == 0)
-        r = mf_media_encode(&result.media, &value);
     /* The file has terabytes, and its start times do not fit into a journal entry. */
     if (r == -EMSGSIZE) {
-        result.media.chunk_start_count = 0;
-        r = mf_media_encode(&result.media, &value);
+        media->chunk_start_count = 0;
+        r = mf_media_encode(media, &value);
     }
     if (r == 0) {
         e.value = value.data;
@@ -138,6 +135,39 @@ static int media_describe(struct vsfs *fs, struct content *c, const struct media
         r = vsfs_change(fs, &e, NULL);
     }
     vs_buf_close(&value);
+    return r;
+}
+
+/* Store the description together with a probe chunk. False: the film needs none, the stores do not
+ * take it, or the replicas are too old for it. */
+static bool media_store_with_chunk(struct vsfs *fs, struct content *c, struct mf_media *media)
+{
+    struct upload_session *session = NULL;
+    bool is_stored = upload_session_new(&session, fs->uploads) == 0 &&
+                     probe_chunk_store(fs, c, session, media) == 1 &&
+                     media_store(fs, c, media, upload_session_number(session)) == 0;
+
+    if (is_stored)
+        upload_session_committed(session);
+    else
+        media->probe_chunk.range_count = 0;
+    upload_session_free(session);
+    return is_stored;
+}
+
+static int media_describe(struct vsfs *fs, struct content *c, const struct media_item *item)
+{
+    struct cutter_probe_result result;
+    int r = media_probe(fs, c, &result);
+    bool is_video;
+
+    if (r < 0)
+        return r;
+    is_video = result.media.container[0] != '\0';
+    if (is_video)
+        r = media_times(c, item, &result);
+    if (r == 0 && !(is_video && media_store_with_chunk(fs, c, &result.media)))
+        r = media_store(fs, c, &result.media, 0);
     cutter_probe_result_close(&result);
     return r;
 }
@@ -148,9 +178,12 @@ static void media_work(struct vsfs *fs, const struct media_item *item)
     struct ns_attr attr;
     int r = content_load_wait(fs->meta, item->ino, &c, &attr);
 
-    if (r == 0 && c->kind == NS_CONTENT_CHUNKS && (attr.flags & NS_F_MEDIA_DUE))
+    if (r == 0 && c->kind == NS_CONTENT_CHUNKS &&
+        ((attr.flags & NS_F_MEDIA_DUE) || item->version == MEDIA_WORKER_AGAIN))
         r = media_describe(fs, c, item);
     content_put(c);
+    if (item->version == MEDIA_WORKER_AGAIN && fs->collect != NULL)
+        collect_wake(fs->collect); /* The former probe chunk was released. */
     /* -ESTALE means that the file was replaced, and the newer version is in the queue. */
     if (r < 0 && r != -ENOENT && r != -ESTALE)
         vs_warn("inode %llu: its video description could not be made (%s) -> tried again at the "

@@ -17,6 +17,8 @@
 #include "fs/inode/vsfs.h"
 
 #define MEDIA_WORKER_QUEUE_MAX 4096 /* further files are found later by a scan of the metadata */
+/* in place of a version: describe the file although it has a description */
+#define MEDIA_WORKER_AGAIN     UINT64_MAX
 
 struct media_worker;
 

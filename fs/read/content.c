@@ -26,8 +26,10 @@ struct content *content_ref(struct content *c)
 
 static void content_times_free(struct content_times *t)
 {
-    if (t != NULL)
-        free(t->pack);
+    if (t == NULL)
+        return;
+    free(t->pack);
+    free(t->probe_chunk.ranges);
     free(t);
 }
 
@@ -292,12 +294,17 @@ void content_take_media(struct content *c, const void *bytes, size_t len)
     if (atomic_load(&c->times) != NULL || mf_media_decode(bytes, len, &media) < 0)
         return;
     count = media.chunk_start_count == c->head.chunk_count ? media.chunk_start_count : 0;
-    t = malloc(sizeof(*t) + (size_t)count * sizeof(t->start_ms[0]));
+    t = calloc(1, sizeof(*t) + (size_t)count * sizeof(t->start_ms[0]));
     if (t != NULL) {
         t->bps = media.duration_ms > 0
                      ? (uint64_t)((double)c->size * 1000 / (double)media.duration_ms)
                      : 0;
         t->pack = probe_pack_new(&media, c->size);
+        /* The description may be that of a newer version of the file. */
+        if (memcmp(media.probe_chunk.root, c->head.root, sizeof(c->head.root)) == 0) {
+            t->probe_chunk = media.probe_chunk;
+            media.probe_chunk.ranges = NULL;
+        }
         t->count = count;
         if (count > 0)
             memcpy(t->start_ms, media.chunk_start_ms, (size_t)count * sizeof(t->start_ms[0]));

@@ -15,10 +15,11 @@
 /* What the media description says of a film: what is read to open it, and when each chunk begins to
  * play. */
 struct content_times {
-    struct probe_pack *pack; /* owned by this struct; NULL: not known */
-    uint64_t bps;            /* bytes per second of the whole film; 0: not known */
-    uint64_t count;          /* 0, or all chunks of the file */
-    uint32_t start_ms[1];    /* UINT32_MAX: not known */
+    struct probe_pack *pack;           /* owned by this struct; NULL: not known */
+    struct mf_probe_chunk probe_chunk; /* only if it was made from this content */
+    uint64_t bps;                      /* bytes per second of the whole film; 0: not known */
+    uint64_t count;                    /* 0, or all chunks of the file */
+    uint32_t start_ms[1];              /* UINT32_MAX: not known */
 };
 
 struct content {
@@ -28,6 +29,7 @@ struct content {
     struct mf_head head;         /* CHUNKS */
     /* NULL until content_take_media(); then owned and never changed. */
     _Atomic(struct content_times *) times;
+    _Atomic bool probe_chunk_failed; /* reads do without it from now on */
     /* private from here */
     _Atomic int refs;
     struct meta_client *meta;

@@ -1,6 +1,7 @@
 /* probe_pack: computes which ranges the kernel requests for a probe, and starts their fetches. */
 #include "fs/read/probe_pack.h"
 #include "fs/read/content.h"
+#include "sched/fetch/fetch.h"
 #include <stdlib.h>
 
 #define PAGE_BYTES           4096u
@@ -96,4 +97,48 @@ void probe_pack_fetch(const struct probe_pack *pack, const struct content *c,
             at = fetched_chunk_end = chunk_end;
         }
     }
+}
+
+/* A film that begins in a cache must open without the stores, which may be out of reach. */
+static bool head_is_cached(const struct content *c, struct chunk_reader *reader)
+{
+    struct disk_cache *disk = chunk_reader_env(reader)->disk;
+    struct prefetch_chunk head = { .offset = 0 };
+    struct mf_chunk chunk;
+    uint64_t index;
+
+    if (content_peek(c, 0, &chunk, &index) != 1)
+        return false;
+    head.id = chunk.id;
+    chunk_reader_look(reader, &head, 1, 0, CHUNK_COPIED, 0);
+    return head.state == PREFETCH_CACHED || (disk != NULL && disk_cache_has(disk, &chunk.id));
+}
+
+uint64_t probe_chunk_fetch(const struct content *c, struct chunk_reader *reader)
+{
+    const struct mf_probe_chunk *p = &atomic_load(&c->times)->probe_chunk;
+    const struct chunk_prefetch all = {
+        .chunk = p->chunk, .bytes = (uint32_t)p->chunk.bytes, .ino = c->ino, .use = CHUNK_COPIED
+    };
+
+    if (p->range_count == 0 || c->probe_chunk_failed || head_is_cached(c, reader))
+        return 0;
+    chunk_reader_prefetch(reader, &all);
+    return p->ranges[p->range_count - 1].offset + p->ranges[p->range_count - 1].bytes;
+}
+
+uint32_t probe_chunk_find(const struct mf_probe_chunk *p, uint64_t offset, uint32_t *ret_at)
+{
+    uint64_t before = 0;
+
+    for (uint32_t n = 0; n < p->range_count && p->ranges[n].offset <= offset; n++) {
+        uint64_t in = offset - p->ranges[n].offset;
+
+        if (in < p->ranges[n].bytes) {
+            *ret_at = (uint32_t)(before + in);
+            return (uint32_t)(p->ranges[n].bytes - in);
+        }
+        before += p->ranges[n].bytes;
+    }
+    return 0;
 }

@@ -36,4 +36,11 @@ struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_by
 void probe_pack_fetch(const struct probe_pack *pack, const struct content *c,
                       struct chunk_reader *reader, uint64_t from);
 
+/* Start to fetch the probe chunk of `c` (fs/jobs/probe_chunk.h), and return the file offset at
+ * which its last range ends. 0: there is none, or the film itself is in a cache. */
+uint64_t probe_chunk_fetch(const struct content *c, struct chunk_reader *reader);
+
+/* Return how many bytes from this file offset on the probe chunk has, and where it has them. */
+uint32_t probe_chunk_find(const struct mf_probe_chunk *p, uint64_t offset, uint32_t *ret_at);
+
 #endif

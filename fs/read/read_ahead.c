@@ -402,6 +402,14 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
     pack = stream_open(a, s, c, offset, &asks);
     read_pattern_note(&s->pattern, offset, bytes, vs_now_ns(a->clock));
     fetch = read_pattern_fetch_bytes(&s->pattern);
+    if (pack != NULL) { /* under the lock, so that no other read of the handle comes first */
+        uint64_t end = probe_chunk_fetch(c, a->reader);
+
+        cursor->reads_probe_chunk = end > 0;
+        from = end > from ? end : from;
+    } else if (read_pattern_kind(&s->pattern) >= READ_COPY) {
+        cursor->reads_probe_chunk = false;
+    }
     if (stream_moved(s)) {
         s->is_due = true;
         atomic_store(&a->is_due, true);

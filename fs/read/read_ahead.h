@@ -19,6 +19,7 @@ struct read_stream;
 struct read_cursor {
     struct read_stream *stream; /* used by read_ahead.c, under its lock; NULL: nothing read yet */
     _Atomic uint64_t next;      /* offset behind the last read, for files that are being written */
+    _Atomic bool reads_probe_chunk; /* the handle opens a film whose probe chunk was fetched */
 };
 
 /* Everything that is passed must stay valid until read_ahead_free(). `exec` plans; it ends

@@ -12,6 +12,7 @@
 #define READ_OP_RETRIES_MAX 8 /* restarts of one read because its content was replaced */
 
 static int read_op_content(struct read_op *op, struct content *c);
+static int read_op_resolve(struct read_op *op);
 
 /* Answer a read that had to wait. */
 static void read_op_answer(struct read_op *op)
@@ -33,6 +34,7 @@ void read_op_put(struct read_op *op)
     free(op->iov);
     op->iov = NULL;
     op->iovcnt = 0;
+    op->uses_probe_chunk = false;
     content_put(op->content);
     op->content = NULL;
     read_section_leave(op->section);
@@ -156,11 +158,25 @@ static bool read_op_again(struct read_op *op)
     return true;
 }
 
+/* Read the range again, from the chunks of the film itself. 1: op is finished. */
+static int read_op_without_probe_chunk(struct read_op *op)
+{
+    if (!atomic_exchange(&op->content->probe_chunk_failed, true))
+        vs_info("inode %llu: its probe chunk: %s -> these bytes are read from the film itself",
+                (unsigned long long)op->content->ino, vs_err_text(op->status));
+    op->uses_probe_chunk = false;
+    while (op->part_count > 0)
+        chunk_read_put(&op->parts[--op->part_count].read);
+    return read_op_resolve(op);
+}
+
 /* All parts have arrived: make the answer, or start again with the file's newest content. 1: op is
  * finished. */
 static int read_op_finish(struct read_op *op)
 {
     op->status = atomic_load(&op->failed);
+    if (op->status < 0 && op->uses_probe_chunk)
+        return read_op_without_probe_chunk(op);
     if (read_op_again(op)) {
         op->bytes = op->want;
         read_op_reset(op);
@@ -243,6 +259,23 @@ static int read_op_add_found(struct read_op *op, const struct content_find *f)
     return 0;
 }
 
+/* Add the piece at this file offset from the probe chunk. False: it is to be read from the film. */
+static bool read_op_add_from_probe_chunk(struct read_op *op, uint64_t offset)
+{
+    const struct content_times *times = atomic_load(&op->content->times);
+    uint32_t left = (uint32_t)(op->offset + op->bytes - offset), bytes, in;
+
+    if (op->cursor == NULL || !op->cursor->reads_probe_chunk || times == NULL ||
+        op->content->probe_chunk_failed)
+        return false;
+    bytes = probe_chunk_find(&times->probe_chunk, offset, &in);
+    if (bytes == 0 ||
+        read_op_add(op, &times->probe_chunk.chunk, in, bytes < left ? bytes : left) == NULL)
+        return false;
+    op->uses_probe_chunk = true;
+    return true;
+}
+
 static void read_op_found(struct content_find *f);
 
 /* Find chunks from the end of the parts to the end of the range. 1: op is finished. */
@@ -258,6 +291,8 @@ static int read_op_resolve(struct read_op *op)
             at += op->parts[op->part_count - 1].at + op->parts[op->part_count - 1].bytes;
         if (at == end)
             return read_op_fetch(op->fs, op->inode, op);
+        if (read_op_add_from_probe_chunk(op, at))
+            continue;
         op->find = (struct content_find){ .offset = at, .done = read_op_found };
         if (content_find(op->content, &op->find) == 0)
             return 0;

@@ -4,7 +4,8 @@
  * load a manifest segment. Then a chunk read is started for each chunk part, and the last one to
  * arrive finishes the op. If a chunk is gone because a commit has replaced the content, the op
  * starts again with the new content, a few times. It does the same if bytes are lost and the file
- * has been stored anew since. What follows is fetched ahead (fs/read/read_ahead.h).
+ * has been stored anew since, and, without it, if the probe chunk of the film cannot be read. What
+ * follows is fetched ahead (fs/read/read_ahead.h).
  *
  * Threads: start from any. `done` runs exactly once, on another thread, unless the start returned
  * 1: then the answer was in memory, the outputs are filled and `done` will not run. */
@@ -49,6 +50,7 @@ struct read_op {
     _Atomic unsigned waiting;
     _Atomic int failed;
     uint8_t *mem; /* memory pieces at their place in the answer; NULL when there are none */
+    bool uses_probe_chunk; /* for one of the parts */
     unsigned retries;
     int lost; /* error of a version with lost bytes, or 0 */
     uint64_t lost_version;

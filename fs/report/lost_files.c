@@ -6,6 +6,7 @@
 #include "fs/report/lost_files.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "fs/jobs/media_worker.h"
 #include "fs/read/content.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -51,12 +52,18 @@ static int compare_ids(const void *a, const void *b)
     return vs_id_cmp(a, b);
 }
 
+static bool is_lost(const struct walk *w, const struct vs_id *id)
+{
+    return bsearch(id, w->lost, w->lost_count, sizeof(*w->lost), compare_ids) != NULL;
+}
+
 /* Returns 1 if a chunk of the file is lost, otherwise 0 or an error. */
 static int file_needs_lost(struct walk *w, uint64_t ino)
 {
     VS_AUTO_FREE struct mf_chunk *chunks = NULL;
     struct content *c = NULL;
     struct ns_attr attr;
+    struct vs_id probe;
     size_t count = 0;
     int r = content_load_wait(w->fs->meta, ino, &c, &attr);
 
@@ -64,8 +71,10 @@ static int file_needs_lost(struct walk *w, uint64_t ino)
         r = content_chunks_wait(c, &chunks, &count);
     content_put(c);
     for (size_t i = 0; r == 0 && i < count; i++)
-        if (bsearch(&chunks[i].id, w->lost, w->lost_count, sizeof(*w->lost), compare_ids) != NULL)
+        if (is_lost(w, &chunks[i].id))
             return 1;
+    if (r == 0 && meta_probe_chunk(w->fs->meta, ino, &probe) == 1 && is_lost(w, &probe))
+        media_worker_add(w->fs->media, ino, MEDIA_WORKER_AGAIN, NULL, 0);
     return r == -ENOENT ? 0 : r;
 }
 

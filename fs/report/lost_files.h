@@ -1,7 +1,7 @@
 /* lost_files: counts the files with lost chunks, and lists the first of them.
  *
  * It walks the tree, the inbox included, for at most LOST_FILES_MS, and reports whether it has read
- * all of it.
+ * all of it. A film that has lost only its probe chunk (fs/jobs/probe_chunk.h) gets a new one.
  *
  * Threads: those of fs->ops, because the walk blocks on the metadata. */
 #ifndef VS_FS_REPORT_LOST_FILES_H

@@ -248,6 +248,7 @@ struct vs_json *file_info_json(struct vsfs *fs, const struct file_info *i)
         vs_json_set_u64(j, "duration_ms", i->media.duration_ms);
         vs_json_set_u64(j, "bitrate_bps", i->media.bitrate_bps);
         vs_json_set_u64(j, "probe_ranges", i->media.probe_pack_count);
+        vs_json_set_u64(j, "probe_chunk_bytes", i->media.probe_chunk.chunk.bytes);
         vs_json_set_u64(j, "index_ranges", i->media.index_range_count);
         vs_json_set_u64(j, "streams", i->media.stream_count);
         vs_json_set_bool(j, "time_map", i->media.chunk_start_count > 0);

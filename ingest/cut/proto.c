@@ -82,6 +82,8 @@ int cutter_result_decode(const void *bytes, size_t len, struct cutter_probe_resu
     if (r.err < 0)
         return r.err;
     err = mf_media_decode(media, media_len, &ret->media);
+    if (err == 0 && ret->media.probe_chunk.range_count > 0)
+        err = -VS_ECORRUPT; /* A child could name a chunk of another film. */
     if (err == 0)
         err = result_keyframes(&r, ret);
     if (err < 0)

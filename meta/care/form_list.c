@@ -37,6 +37,13 @@ static int pass_over(struct reading *r, int err)
 
 /* ---- one file ---- */
 
+static int add_chunk(struct reading *r, const struct vs_id *id, const struct redundancy_wish *wish)
+{
+    struct form_item item = { .id = *id, .wish = *wish };
+
+    return vs_buf_append(&r->items, &item, sizeof(item), FORM_LIST_CHUNKS_MAX * sizeof(item));
+}
+
 static int add_segment(struct reading *r, const struct vs_id *id,
                        const struct redundancy_wish *wish)
 {
@@ -50,10 +57,7 @@ static int add_segment(struct reading *r, const struct vs_id *id,
         n = mf_segment_decode(reg.current.data, reg.current.len, chunks);
     meta_regs_close(&reg, 1);
     for (int i = 0; i < n; i++) {
-        struct form_item item = { .id = chunks[i].id, .wish = *wish };
-        int err = vs_id_is_zero(&item.id) ? 0
-                                          : vs_buf_append(&r->items, &item, sizeof(item),
-                                                          FORM_LIST_CHUNKS_MAX * sizeof(item));
+        int err = vs_id_is_zero(&chunks[i].id) ? 0 : add_chunk(r, &chunks[i].id, wish);
 
         if (err < 0)
             return err;
@@ -65,12 +69,17 @@ static int add_file(struct reading *r, uint64_t ino, const struct redundancy_wis
 {
     struct meta_req q = { .op = META_CONTENT, .ino = ino };
     struct mf_head head = { 0 };
+    struct vs_id probe;
     int err = meta_call(r->meta, &q);
 
     if (err == 0 && S_ISREG(q.attr.mode) && q.attr.content == NS_CONTENT_CHUNKS)
         err = mf_head_decode(q.bytes.data, q.bytes.len, &head);
     for (uint32_t i = 0; err == 0 && i < head.segment_count; i++)
         err = add_segment(r, &head.segments[i].id, wish);
+    if (err == 0 && head.segment_count > 0)
+        err = meta_probe_chunk(r->meta, ino, &probe);
+    if (err > 0)
+        err = add_chunk(r, &probe, wish);
     mf_head_close(&head);
     vs_buf_close(&q.bytes);
     return pass_over(r, err);

@@ -3,6 +3,8 @@
 #include "meta/client/client.h"
 #include "common/base/assert.h"
 #include "common/os/waiter.h"
+#include "meta/model/manifest.h"
+#include <errno.h>
 
 static void meta_check_change(const struct meta_req *r)
 {
@@ -142,4 +144,15 @@ void meta_client_stop(struct meta_client *c)
 {
     if (c != NULL)
         c->ops->stop(c);
+}
+
+int meta_probe_chunk(struct meta_client *c, uint64_t ino, struct vs_id *ret)
+{
+    struct meta_req r = { .op = META_MEDIA, .ino = ino };
+    int status = meta_call(c, &r);
+
+    if (status == 0)
+        status = mf_media_probe_chunk(r.bytes.data, r.bytes.len, ret);
+    vs_buf_close(&r.bytes);
+    return status == -ENODATA ? 0 : status;
 }

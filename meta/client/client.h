@@ -56,6 +56,9 @@ int meta_scan_ids(struct meta_client *c, enum meta_scan scan, const struct vs_id
                   struct vs_id *ids, uint32_t max);
 int meta_scan_u64(struct meta_client *c, enum meta_scan scan, uint64_t after, uint64_t *items,
                   uint32_t max);
+/* Find the probe chunk of a file (meta/model/manifest.h). 1: found; 0: it has none; or a negative
+ * code. */
+int meta_probe_chunk(struct meta_client *c, uint64_t ino, struct vs_id *ret);
 /* Read the registers of ids[0 .. n). Each has its own status and value. Call meta_regs_close() also
  * after an error. */
 int meta_regs_read(struct meta_client *c, const struct vs_id *ids, uint32_t n,

@@ -14,6 +14,8 @@
 #define NS_INO_COPY  3u
 /* number that marks the journal entries that stores keep beside that copy; no inode has it */
 #define NS_INO_TAIL  4u
+/* number that marks probe chunks (meta/model/manifest.h) on the stores; no inode has it */
+#define NS_INO_PROBE 5u
 #define NS_INO_FIRST 16u /* lowest inode number that is not reserved */
 
 /* extended attribute of the root directory that has the key slots of an encrypted store

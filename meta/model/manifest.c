@@ -168,7 +168,7 @@ int mf_head_find(const struct mf_head *head, uint64_t offset)
 
 /* ---- segments ---- */
 
-static bool mf_chunk_ok(const struct mf_chunk *c)
+bool mf_chunk_ok(const struct mf_chunk *c)
 {
     if (c->bytes == 0 || c->bytes > MF_SIZE_MAX - c->offset || c->cut > MF_CUT_EXEMPT)
         return false;
@@ -192,7 +192,7 @@ static bool mf_segment_ok(const struct mf_chunk *chunks, uint32_t count)
 }
 
 /* All fields but the offset, which follows from the lengths of the chunks before. */
-static void chunk_fields(struct vs_fields *f, void *chunk)
+void mf_chunk_fields(struct vs_fields *f, void *chunk)
 {
     struct mf_chunk *c = chunk;
     uint8_t cut = c->cut | (c->encrypted ? MF_ENCRYPTED : 0);
@@ -233,7 +233,7 @@ int mf_segment_encode(const struct mf_chunk *chunks, uint32_t count, struct vs_b
     for (uint32_t i = 0; i < count; i++) {
         const struct mf_chunk *c = &chunks[i], hole = { .bytes = c->bytes, .cut = c->cut };
 
-        (void)vs_fields_write(&w, chunk_fields, vs_id_is_zero(&c->id) ? &hole : c);
+        (void)vs_fields_write(&w, mf_chunk_fields, vs_id_is_zero(&c->id) ? &hole : c);
     }
     return w.err;
 }
@@ -263,7 +263,7 @@ int mf_segment_decode(const void *bytes, size_t len, struct mf_chunk *chunks)
         struct mf_chunk *c = &chunks[i];
 
         *c = (struct mf_chunk){ .offset = offset };
-        (void)vs_fields_read(&r, chunk_fields, c);
+        (void)vs_fields_read(&r, mf_chunk_fields, c);
         offset += c->bytes; /* This can overflow only for a segment that mf_segment_ok() refuses. */
         if (vs_id_is_zero(&c->id) && (c->crc | c->red.kind | c->red.k | c->red.m) != 0)
             return -VS_ECORRUPT;

@@ -89,6 +89,15 @@ struct mf_stream {
     char language[8];
 };
 
+/* A chunk that repeats ranges of a film side by side, so that one request gets all that is read to
+ * open the film. The film is whole without it. */
+struct mf_probe_chunk {
+    struct mf_chunk chunk;
+    uint8_t root[VS_SHA256_BYTES]; /* mf_head.root of the content that the bytes are from */
+    struct mf_range *ranges;       /* of the file, ascending; owned by this struct */
+    uint32_t range_count;          /* 0: the film has no such chunk */
+};
+
 /* The description of a video by libavformat. Players and media scanners get it from here. */
 struct mf_media {
     char container[MF_TEXT_BYTES_MAX]; /* short name in libavformat; "" when the file is no video */
@@ -106,7 +115,13 @@ struct mf_media {
      * where the next one begins. Owned by this struct. */
     uint32_t *chunk_start_ms;
     uint32_t chunk_start_count; /* 0 or the number of chunks */
+    struct mf_probe_chunk probe_chunk;
 };
+
+struct vs_fields;
+/* Read or write all fields of a struct mf_chunk but its offset, and say whether they are valid. */
+void mf_chunk_fields(struct vs_fields *f, void *chunk);
+bool mf_chunk_ok(const struct mf_chunk *c);
 
 /* Add a chunk to the root hash, which is the SHA-256 over (offset u64, bytes u64, crc u32, id) of
  * all chunks in order, little-endian. The crc of a hole counts as 0. */
@@ -139,5 +154,8 @@ int mf_media_encode(const struct mf_media *media, struct vs_buf *ret);
 /* Decode a description. `ret` is written only on success. -VS_ECORRUPT, -VS_ENEWER, -ENOMEM. */
 int mf_media_decode(const void *bytes, size_t len, struct mf_media *ret);
 void mf_media_close(struct mf_media *media);
+/* Find the id of the probe chunk in an encoded description. 1: found; 0: it has none, or is no
+ * description; -ENOMEM. */
+int mf_media_probe_chunk(const void *bytes, size_t len, struct vs_id *ret);
 
 #endif

@@ -11,13 +11,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MF_MEDIA_FORMAT  1
-#define MF_CHUNKS_MAX    (MF_SEGMENTS_MAX * (uint64_t)MF_SEGMENT_CHUNKS)
-#define MF_RANGE_BYTES   16u
+#define MF_MEDIA_FORMAT   1
+#define MF_MEDIA_FORMAT_2 2 /* only of descriptions with a probe chunk */
+#define MF_CHUNKS_MAX     (MF_SEGMENTS_MAX * (uint64_t)MF_SEGMENT_CHUNKS)
+#define MF_RANGE_BYTES    16u
 /* least size of an encoded stream, whose two texts are empty */
-#define MF_STREAM_BYTES  (1u + 1u + 16u + 1u)
-#define MF_STREAM_TYPES  "vasd"
-#define MF_RANGE_END_MAX ((uint64_t)INT64_MAX)
+#define MF_STREAM_BYTES   (1u + 1u + 16u + 1u)
+#define MF_STREAM_TYPES   "vasd"
+#define MF_RANGE_END_MAX  ((uint64_t)INT64_MAX)
 
 static bool mf_text_ok(const char *text, size_t cap)
 {
@@ -39,6 +40,22 @@ static bool mf_ranges_ok(const struct mf_range *ranges, uint32_t count)
             ranges[i].offset > MF_RANGE_END_MAX - ranges[i].bytes)
             return false;
     return true;
+}
+
+static bool mf_probe_chunk_ok(const struct mf_probe_chunk *p)
+{
+    uint64_t end = 0, sum = 0;
+
+    if (vs_id_is_zero(&p->chunk.id) || !mf_chunk_ok(&p->chunk) ||
+        !mf_ranges_ok(p->ranges, p->range_count))
+        return false;
+    for (uint32_t i = 0; i < p->range_count; i++) {
+        if (p->ranges[i].offset < end)
+            return false;
+        end = p->ranges[i].offset + p->ranges[i].bytes;
+        sum += p->ranges[i].bytes;
+    }
+    return sum == p->chunk.bytes;
 }
 
 static bool mf_media_ok(const struct mf_media *m)
@@ -151,32 +168,49 @@ static void media_fields(struct vs_fields *f, void *media)
     time_map_fields(f, m);
 }
 
+static void media_fields_2(struct vs_fields *f, void *media)
+{
+    struct mf_probe_chunk *p = &((struct mf_media *)media)->probe_chunk;
+
+    media_fields(f, media);
+    mf_chunk_fields(f, &p->chunk);
+    vs_field_bytes(f, p->root, sizeof(p->root));
+    ranges_fields(f, &p->ranges, &p->range_count);
+}
+
 int mf_media_encode(const struct mf_media *media, struct vs_buf *ret)
 {
     size_t start = ret->len;
     struct vs_wr w = vs_wr_init(ret, start + MF_MEDIA_BYTES_MAX);
+    bool has_chunk = media->probe_chunk.range_count > 0;
 
-    if (!mf_media_ok(media))
+    if (!mf_media_ok(media) || (has_chunk && !mf_probe_chunk_ok(&media->probe_chunk)))
         return -EINVAL;
-    vs_wr_u8(&w, MF_MEDIA_FORMAT);
-    if (vs_fields_write(&w, media_fields, media) < 0)
+    vs_wr_u8(&w, has_chunk ? MF_MEDIA_FORMAT_2 : MF_MEDIA_FORMAT);
+    if (vs_fields_write(&w, has_chunk ? media_fields_2 : media_fields, media) < 0)
         /* `ret` is restored, so that the caller can try again without `chunk_start_ms`. */
         ret->len = start;
     return w.err;
+}
+
+static bool is_format_2(const uint8_t *bytes, size_t len)
+{
+    return len > 0 && bytes[0] == MF_MEDIA_FORMAT_2;
 }
 
 int mf_media_decode(const void *bytes, size_t len, struct mf_media *ret)
 {
     struct vs_rd r = vs_rd_init(bytes, len);
     struct mf_media m = { 0 };
-    int err = len > MF_MEDIA_BYTES_MAX ? -VS_ECORRUPT : format_read(&r, MF_MEDIA_FORMAT);
+    int err = len > MF_MEDIA_BYTES_MAX ? -VS_ECORRUPT : format_read(&r, MF_MEDIA_FORMAT_2);
+    bool has_chunk = is_format_2(bytes, len);
 
     if (err < 0)
         return err;
-    err = vs_fields_read(&r, media_fields, &m);
+    err = vs_fields_read(&r, has_chunk ? media_fields_2 : media_fields, &m);
     if (err == 0)
         err = vs_rd_done(&r);
-    if (err == 0 && !mf_media_ok(&m))
+    if (err == 0 && (!mf_media_ok(&m) || (has_chunk && !mf_probe_chunk_ok(&m.probe_chunk))))
         err = -VS_ECORRUPT;
     if (err < 0) {
         mf_media_close(&m);
@@ -192,5 +226,18 @@ void mf_media_close(struct mf_media *media)
     free(media->index_ranges);
     free(media->probe_pack);
     free(media->chunk_start_ms);
+    free(media->probe_chunk.ranges);
     *media = (struct mf_media){ 0 };
+}
+
+int mf_media_probe_chunk(const void *bytes, size_t len, struct vs_id *ret)
+{
+    struct mf_media m;
+    int err = is_format_2(bytes, len) ? mf_media_decode(bytes, len, &m) : -ENOENT;
+
+    if (err < 0)
+        return err == -ENOMEM ? err : 0;
+    *ret = m.probe_chunk.chunk.id;
+    mf_media_close(&m);
+    return 1;
 }

@@ -93,8 +93,10 @@ struct ns_entry {
      * reads, at most NS_MOUNT_PINS_MAX, each as a little-endian u64 */
     const void *value;
     size_t value_len;
-    uint8_t taken;    /* PUBLISH: enum ns_taken with NS_TAKEN_FLAGS */
-    uint64_t session; /* SESSION_EXTEND, SESSION_ABORT: the upload session */
+    uint8_t taken; /* PUBLISH: enum ns_taken with NS_TAKEN_FLAGS */
+    /* SESSION_EXTEND, SESSION_ABORT: the upload session; MEDIA: that of the probe chunk, which must
+     * be open and is closed by this entry, or 0 */
+    uint64_t session;
     /* RESERVE: number of inode numbers; SESSION_OPEN, SESSION_EXTEND: number of ids; PUBLISH:
      * version of the published file that was compared with `ino` */
     uint64_t count;

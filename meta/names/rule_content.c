@@ -81,10 +81,29 @@ int ns_content_check(struct ns_tx *tx, const struct ns_new_content *c, uint32_t 
 
 /* ---- storing new content ---- */
 
+/* Delete the media description of an inode, and release its probe chunk at once: who still reads
+ * that goes on with the chunks of the film. An error is kept in `tx`. */
+static void media_drop(struct ns_tx *tx, uint64_t ino)
+{
+    struct ns_key key = ns_key_u64(NS_T_MEDIA, ino);
+    const uint8_t *value;
+    struct vs_id chunk;
+    uint64_t version;
+    int64_t bytes;
+    size_t len;
+    int r;
+
+    if (ns_tx_get(tx, &key, &value, &len) < 0)
+        return;
+    bytes = ns_versioned_decode(value, len, &version);
+    r = bytes < 0 ? 0 : mf_media_probe_chunk(value, (size_t)bytes, &chunk);
+    (void)ns_tx_keep_error(tx, r > 0 ? ns_release(tx, NS_T_RELEASED, &chunk, 1, 0) : r);
+    ns_tx_del(tx, &key);
+}
+
 static void content_write(struct ns_tx *tx, struct ns_inode *i, const struct ns_new_content *c)
 {
     struct ns_key content = ns_key_u64(NS_T_CONTENT, i->attr.ino);
-    struct ns_key media = ns_key_u64(NS_T_MEDIA, i->attr.ino);
     struct ns_key due = ns_key_u64(NS_T_MEDIA_DUE, i->attr.ino);
     bool had = i->attr.version > 0;
 
@@ -95,7 +114,7 @@ static void content_write(struct ns_tx *tx, struct ns_inode *i, const struct ns_
     else if (had)
         ns_tx_del(tx, &content);
     if (had)
-        ns_tx_del(tx, &media);
+        media_drop(tx, i->attr.ino);
     if (c->kind == NS_CONTENT_CHUNKS && i->attr.ino != NS_INO_COPY)
         ns_tx_put(tx, &due, NULL, 0);
     else if ((i->attr.flags & NS_F_MEDIA_DUE) != 0)
@@ -292,7 +311,13 @@ int ns_rule_media(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
     r = mf_media_decode(e->value, e->value_len, &checked);
     if (r < 0)
         return r == -ENOMEM ? ns_tx_keep_error(tx, r) : -EINVAL;
+    r = (checked.probe_chunk.range_count > 0) == (e->session != 0) ? 0 : -EINVAL;
     mf_media_close(&checked);
+    if (r == 0 && e->session != 0)
+        r = ns_session_commit(tx, e->session);
+    if (r < 0)
+        return r;
+    media_drop(tx, e->ino);
     ns_tx_put_encoded(tx, &media,
                       ns_versioned_encode(e->value, e->value_len, i.attr.version, &tx->out));
     if ((i.attr.flags & NS_F_MEDIA_DUE) != 0)
@@ -335,8 +360,8 @@ static int forget_release(struct ns_tx *tx, uint64_t ino)
 
 int ns_rule_forget(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
-    const enum ns_table tables[] = { NS_T_INODE,  NS_T_CONTENT, NS_T_MEDIA,
-                                     NS_T_ORPHAN, NS_T_VIEWS,   NS_T_WRITER };
+    const enum ns_table tables[] = { NS_T_INODE, NS_T_CONTENT, NS_T_ORPHAN, NS_T_VIEWS,
+                                     NS_T_WRITER };
     struct ns_inode i;
     int r;
 
@@ -355,6 +380,7 @@ int ns_rule_forget(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer 
         r = ns_xattr_drop(tx, e->ino);
     if (r < 0)
         return r;
+    media_drop(tx, e->ino);
     for (size_t t = 0; t < sizeof(tables) / sizeof(tables[0]); t++) {
         struct ns_key key = ns_key_u64(tables[t], e->ino);
 

@@ -174,6 +174,20 @@ static int file_judge(struct salvage *s, uint64_t ino, const struct mf_head *hea
     return 0;
 }
 
+/* A film lacks nothing without its probe chunk, so the loss of that is not reported. */
+static int regs_probe_chunk(struct salvage *s, uint64_t ino)
+{
+    struct meta_req req = { .op = META_MEDIA, .ino = ino };
+    struct regs_file ignored = { 0 };
+    struct mf_chunk chunk;
+    int r = 0;
+
+    if (ns_read(s->rebuild.ns, &req) == 0)
+        r = mf_media_probe_chunk(req.bytes.data, req.bytes.len, &chunk.id);
+    vs_buf_close(&req.bytes);
+    return r > 0 ? regs_chunk(s, &chunk, &ignored) : r;
+}
+
 static int regs_inode(struct salvage *s, uint64_t ino)
 {
     struct meta_req req = { .op = META_CONTENT, .ino = ino };
@@ -188,6 +202,8 @@ static int regs_inode(struct salvage *s, uint64_t ino)
         return r;
     for (uint32_t i = 0; r == 0 && i < head.segment_count; i++)
         r = regs_segment(s, &head.segments[i].id, &f);
+    if (r == 0)
+        r = regs_probe_chunk(s, ino);
     if (r == 0 && ino != NS_INO_COPY)
         r = file_judge(s, ino, &head, &f);
     mf_head_close(&head);

@@ -506,6 +506,12 @@ void disk_cache_put(struct disk_cache *d, const struct vs_id *chunk, struct pool
     disk_write(d, w, e, mem);
 }
 
+bool disk_cache_has(struct disk_cache *d, const struct vs_id *chunk)
+{
+    VS_LOCK_SCOPE(&d->lock);
+    return entry_find(d, chunk) != NULL;
+}
+
 bool disk_cache_wants(struct disk_cache *d, const struct vs_id *chunk)
 {
     VS_LOCK_SCOPE(&d->lock);

@@ -64,6 +64,7 @@ void disk_cache_expect(struct disk_cache *d, const struct vs_id *chunk, enum dis
 void disk_cache_put(struct disk_cache *d, const struct vs_id *chunk, struct pool_buf *mem,
                     const uint8_t *bytes, uint32_t chunk_bytes);
 
+bool disk_cache_has(struct disk_cache *d, const struct vs_id *chunk);
 /* Would the chunk be written if it were fetched for a player now? False also when it is there. */
 bool disk_cache_wants(struct disk_cache *d, const struct vs_id *chunk);
 

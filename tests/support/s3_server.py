@@ -10,7 +10,7 @@ testsecret, region us-east-1. Each request's signature is computed again (AWS Si
 that it names. What this server does not know, it refuses: so a request that a real server might ignore is noticed.
 
     POST /-/faults  {"slow_down": 3, ...}  sets faults; a number counts down, true stays
-    GET /-/counts    {"PUT": 12, "GET": 40, "LIST": 1, "DELETE": 1, "sent": bytes, "received": bytes}
+    GET /-/counts    {"PUT": 12, "GET": 40, "LIST": 1, "DELETE": 1, "fragments_read": 38, "sent": bytes, "received": bytes}
 
 Faults: slow_down (503), error (500), lose (a PUT is done and gets no answer), hang (never answers), delay_ms,
 no_conditions (501 for If-None-Match), no_bucket, revoked (403 InvalidAccessKeyId), token (keys need
@@ -255,6 +255,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return self.answer(200, headers=[("ETag", '"%s"' % hashlib.md5(body).hexdigest())])
 
     def on_get(self, bucket, key, _):
+        self.server.count("fragments_read", "/chunk/" in key)
         meta, body = self.server.store.get(bucket, key)
         headers, status, total = list(meta.items()), 200, len(body)
         wanted = self.headers.get("Range")

@@ -1,6 +1,8 @@
 /* Which ranges the probe pack of a film has. Those of the first test are what the kernel was seen
  * to request for ffprobe. */
+#include "fs/read/content.h"
 #include "fs/read/probe_pack.h"
+#include "tests/support/probe_chunk.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -107,6 +109,40 @@ static void without_records_there_is_none(void **state)
     free(p);
 }
 
+static void the_ranges_of_a_probe_chunk_lie_side_by_side(void **state)
+{
+    const struct mf_probe_chunk p = made_up_probe_chunk(9);
+    uint32_t at;
+
+    (void)state;
+    assert_int_equal(probe_chunk_find(&p, 99, &at), 1);
+    assert_int_equal(at, 99);
+    assert_int_equal(probe_chunk_find(&p, 1003, &at), 7);
+    assert_int_equal(at, 103);
+    assert_int_equal(probe_chunk_find(&p, 100, &at), 0);
+    assert_int_equal(probe_chunk_find(&p, 1010, &at), 0);
+}
+
+static void the_probe_chunk_of_another_version_is_not_used(void **state)
+{
+    const struct mf_media media = { .probe_chunk = made_up_probe_chunk(9) };
+    struct vs_buf buf = { 0 };
+
+    (void)state;
+    assert_int_equal(mf_media_encode(&media, &buf), 0);
+    for (uint8_t other = 0; other < 2; other++) {
+        struct content c = { .head.root = { media.probe_chunk.root[0], other } };
+        struct content_times *times;
+
+        content_take_media(&c, buf.data, buf.len);
+        times = c.times;
+        assert_int_equal(times->probe_chunk.range_count, other ? 0 : 2);
+        free(times->probe_chunk.ranges);
+        free(times);
+    }
+    vs_buf_close(&buf);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -115,6 +151,8 @@ int main(void)
         cmocka_unit_test(each_of_many_fragments_is_there_with_its_pages_alone),
         cmocka_unit_test(a_pack_is_limited),
         cmocka_unit_test(without_records_there_is_none),
+        cmocka_unit_test(the_ranges_of_a_probe_chunk_lie_side_by_side),
+        cmocka_unit_test(the_probe_chunk_of_another_version_is_not_used),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,6 +3,7 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "ingest/cut/proto.h"
+#include "tests/support/probe_chunk.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -178,6 +179,17 @@ static void flipped_bytes_are_refused_or_make_a_result(void **state)
     vs_buf_close(&b);
 }
 
+static void a_child_cannot_name_a_chunk(void **state)
+{
+    struct cutter_probe_result in = { .media.probe_chunk = made_up_probe_chunk(9) }, out;
+    struct vs_buf b = { 0 };
+
+    (void)state;
+    assert_int_equal(cutter_result_encode(&in, &b), 0);
+    assert_int_equal(cutter_result_decode(b.data, b.len, &out), -VS_ECORRUPT);
+    vs_buf_close(&b);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -188,6 +200,7 @@ int main(void)
         cmocka_unit_test(keyframes_out_of_order_are_dropped),
         cmocka_unit_test(a_result_that_is_not_whole_is_refused),
         cmocka_unit_test(flipped_bytes_are_refused_or_make_a_result),
+        cmocka_unit_test(a_child_cannot_name_a_chunk),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

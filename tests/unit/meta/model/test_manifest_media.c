@@ -9,6 +9,7 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "meta/model/manifest.h"
+#include "tests/support/probe_chunk.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -93,7 +94,7 @@ static void every_truncated_or_longer_description_is_refused(void **state)
         assert_int_equal(mf_media_decode(buf.data, len, &back), -VS_ECORRUPT);
     assert_int_equal(vs_buf_append(&buf, "", 1, SIZE_MAX), 0);
     assert_int_equal(mf_media_decode(buf.data, buf.len, &back), -VS_ECORRUPT);
-    buf.data[0] = 2;
+    buf.data[0] = 3;
     assert_int_equal(mf_media_decode(buf.data, buf.len, &back), -VS_ENEWER);
     vs_buf_close(&buf);
 }
@@ -177,6 +178,27 @@ static void random_bytes_decode_to_something_valid_or_nothing(void **state)
     vs_buf_close(&again);
 }
 
+static void a_probe_chunk_is_as_long_as_its_ranges(void **state)
+{
+    struct mf_media m = make_media(), back;
+    struct vs_buf buf = { 0 };
+
+    (void)state;
+    m.probe_chunk = made_up_probe_chunk(9);
+    m.probe_chunk.chunk.encrypted = true;
+    assert_int_equal(mf_media_encode(&m, &buf), 0);
+    assert_int_equal(buf.data[0], 2);
+    assert_int_equal(mf_media_decode(buf.data, buf.len, &back), 0);
+    assert_true(back.probe_chunk.chunk.encrypted);
+    assert_int_equal(back.probe_chunk.ranges[1].offset, 1000);
+    mf_media_close(&back);
+    for (size_t len = 0; len < buf.len; len++)
+        assert_int_equal(mf_media_decode(buf.data, len, &back), -VS_ECORRUPT);
+    buf.data[buf.len - 8]++; /* the length of the last range */
+    assert_int_equal(mf_media_decode(buf.data, buf.len, &back), -VS_ECORRUPT);
+    vs_buf_close(&buf);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -186,6 +208,7 @@ int main(void)
         cmocka_unit_test(an_impossible_description_is_not_encoded),
         cmocka_unit_test(a_time_map_too_long_for_an_entry_is_refused_and_leaves_nothing),
         cmocka_unit_test(random_bytes_decode_to_something_valid_or_nothing),
+        cmocka_unit_test(a_probe_chunk_is_as_long_as_its_ranges),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

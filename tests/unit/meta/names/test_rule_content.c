@@ -8,6 +8,7 @@
 
 #include "common/base/err.h"
 #include "tests/support/ns_fixture.h"
+#include "tests/support/probe_chunk.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -329,6 +330,39 @@ static void a_replaced_file_releases_nothing_until_it_is_forgotten(void **state)
     assert_int_equal(nsf_stats(f).released_waiting, 2);
 }
 
+static int media_with_chunk(struct nsf *f, uint64_t ino, uint64_t seq, uint64_t session)
+{
+    struct mf_media m = { .probe_chunk = made_up_probe_chunk(seq) };
+    struct ns_entry e = { .kind = NS_E_MEDIA, .ino = ino, .base_version = 1, .session = session };
+    struct vs_buf buf = { 0 };
+    int r;
+
+    assert_int_equal(mf_media_encode(&m, &buf), 0);
+    e.value = buf.data;
+    e.value_len = buf.len;
+    r = nsf_do(f, &e);
+    vs_buf_close(&buf);
+    return r;
+}
+
+static void a_probe_chunk_needs_an_open_session_and_goes_with_its_description(void **state)
+{
+    struct nsf *f = *state;
+    uint64_t x = (uint64_t)nsf_big_file(f, ROOT, "x", 1, 0), session = nsf_session(f, 1);
+    struct vs_id out[4];
+
+    assert_int_equal(media_with_chunk(f, x, 900, 0), -EINVAL);
+    assert_int_equal(media_with_chunk(f, x, 900, session), 0);
+    assert_int_equal(media_with_chunk(f, x, 900, session), -ECANCELED);
+    assert_int_equal(nsf_scan_ids(f, META_SCAN_RELEASED, out, 4), 0);
+    assert_int_equal(media_with_chunk(f, x, 901, nsf_session(f, 1)), 0); /* by another mount */
+    assert_int_equal(nsf_scan_ids(f, META_SCAN_RELEASED, out, 4), 1);
+    assert_int_equal(vs_id_seq(&out[0]), 900);
+    assert_int_equal(nsf_unlink(f, ROOT, "x"), 0);
+    assert_int_equal(nsf_forget(f, x), 0);
+    assert_int_equal(nsf_scan_ids(f, META_SCAN_RELEASED, out, 4), 2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -342,6 +376,7 @@ int main(void)
         NSF_TEST(a_description_belongs_to_the_version_it_was_made_from),
         NSF_TEST(a_forgotten_file_releases_its_segments_whole),
         NSF_TEST(a_replaced_file_releases_nothing_until_it_is_forgotten),
+        NSF_TEST(a_probe_chunk_needs_an_open_session_and_goes_with_its_description),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# ffprobe of a film in a bucket costs two requests, since a probe chunk has all that it reads. That chunk is salvaged and
+# deleted with its film, and no film needs it.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../s3_lib.sh"
+
+requests() { curl -sf "$ENDPOINT/-/counts" | jq '.fragments_read // 0'; }
+is_described() { [ "$(vs_info "$1" .probe_ranges)" -gt 0 ]; }
+probe() { ffprobe -v error -show_streams "$1"; }
+# objects_of INODE: the files of the object store whose notes have this number (docs/FORMAT.md).
+objects_of() {
+    python3 - "$1" "$CASE_DIR"/s3/films/*chunk* <<'PY'
+import base64, json, sys
+for path in sys.argv[2:]:
+    about = base64.b64decode(json.loads(open(path, "rb").readline())["x-amz-meta-vstack"])
+    if int.from_bytes(about[73:81], "little") == int(sys.argv[1]):
+        print(path)
+PY
+}
+probe_chunks_are() { [ "$(objects_of 5 | wc -l)" = "$1" ]; }
+# costs_two CONTAINER
+costs_two() {
+    local before count
+    before=$(requests)
+    probe "$MNT/$1" >"$WORK/said"
+    count=$(($(requests) - before))
+    echo "$1: $count requests; its probe chunk has $(vs_info "$MNT/$1" .probe_chunk_bytes) bytes"
+    at_most "requests for $1" $count 2
+    same "$(make_video "$1")" "$MNT/$1" # the kernel has kept what ffprobe read
+}
+
+S3_ENDPOINT='' s3_start
+s3_mount
+for c in "${CONTAINERS[@]}"; do cp "$(make_video "$c")" "$MNT/$c"; done
+for c in "${CONTAINERS[@]}"; do await "$PATIENCE_S" is_described "$MNT/$c"; done
+vs_remount
+for c in "${CONTAINERS[@]}"; do costs_two "$c"; done
+
+# ---- films that are deleted or replaced leave none behind ----------------------------------------
+
+echo "no film" >"$MNT/ts"
+find "$MNT" -maxdepth 1 -type f ! -name mp4frag ! -name ts -delete
+await "$PATIENCE_S" probe_chunks_are 1
+vs_umount
+
+# ---- a lost one costs requests, until `status` has noticed it -------------------------------------
+
+rm "$(objects_of 5)"
+vs_mount
+equal "what ffprobe says" "$(probe "$MNT/mp4frag")" "$(probe "$(make_video mp4frag)")"
+same "$(make_video mp4frag)" "$MNT/mp4frag"
+is_healthy() { vs status --mount "$MNT" && probe_chunks_are 1; }
+await "$PATIENCE_S" is_healthy
+vs_umount
+
+# ---- salvage finds it ----------------------------------------------------------------------------
+
+rm -rf "$DATA/meta"
+vs salvage --from "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --into "$DATA/meta" >"$CASE_DIR/said"
+vs_mount
+costs_two mp4frag
