@@ -382,6 +382,7 @@ static bool origin_ok(const char *origin, bool is_foreign)
  * address. */
 static void host_set_origin(struct http_host *h, const struct http_host_config *config)
 {
+    const char *port = strrchr(config->origin, ':');
     char name[HTTP_MEMBER_HOST_BYTES];
 
     h->config.origin = h->config.member = NULL;
@@ -390,7 +391,10 @@ static void host_set_origin(struct http_host *h, const struct http_host_config *
         return;
     }
     http_member_host(config->member != NULL ? config->member : "member", config->quick, name);
-    snprintf(h->origin, sizeof(h->origin), "https://%s", name);
+    /* Without the port, libcurl would keep the connections to all members of one machine in one
+     * list, and check each of them for each request. */
+    snprintf(h->origin, sizeof(h->origin), "https://%s%.6s", name,
+             strpbrk(port, "/]") == NULL ? port : "");
     snprintf(h->connect_to, sizeof(h->connect_to), "::%s", http_origin_host(config->origin));
 }
 

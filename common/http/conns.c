@@ -69,6 +69,7 @@ static void conn_free_locked(struct http_conns *t, struct http_conn *c)
     t->by_fd[c->fd] = NULL;
     t->count--;
     vs_list_del(&c->link);
+    vs_buf_close(&c->gathered);
     free(c->caller);
     free(c);
 }
@@ -85,21 +86,10 @@ int http_conns_add(struct http_conns *t, int fd, int64_t deadline_ns, struct htt
         conn_free_locked(t, t->by_fd[fd]);
     if (t->count >= t->count_max)
         return -EMFILE;
-    c = malloc(sizeof(*c));
+    c = calloc(1, sizeof(*c));
     if (c == NULL)
         return -ENOMEM;
     c->fd = fd;
-    c->quick = false;
-    c->caller = NULL;
-    c->cleared_by = NULL;
-    c->lingers = 0;
-    c->server = NULL;
-    c->mhd = NULL;
-    c->has_asked = false;
-    c->unsent_bytes = 0;
-    atomic_init(&c->is_watched, false);
-    atomic_init(&c->pause_ns, 0);
-    atomic_init(&c->received, 0);
     atomic_init(&c->phase, HTTP_PEEK);
     atomic_init(&c->deadline_ns, deadline_ns);
     vs_list_add_tail(&t->all, &c->link);

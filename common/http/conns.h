@@ -19,6 +19,7 @@
 #ifndef VS_COMMON_HTTP_CONNS_H
 #define VS_COMMON_HTTP_CONNS_H
 
+#include "common/base/buf.h"
 #include "common/base/list.h"
 #include "common/http/identity.h"
 #include <pthread.h>
@@ -56,8 +57,10 @@ struct http_conn {
     /* Only the thread of the connection uses these, for common/http/mhd_tls.c. */
     struct http_server *server;
     struct MHD_Connection *mhd;
-    bool has_asked;        /* a request has come, so the handshake is over */
-    uint64_t unsent_bytes; /* of the body of the answer that is being sent */
+    bool has_asked;         /* a request has come, so the handshake is over */
+    uint64_t unsent_bytes;  /* of the body of the answer that is being sent */
+    struct vs_buf gathered; /* records of it that the socket has not got yet */
+    size_t gathered_sent;   /* bytes at the front of `gathered` that it has got */
     /* whether the accept thread waits for its next bytes, see http_accept_watch() */
     _Atomic bool is_watched;
     _Atomic int phase;

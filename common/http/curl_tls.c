@@ -26,9 +26,12 @@
 /* The first one is used. OpenSSL may be configured to begin with P-384, which takes both sides 1 ms
  * more of processor time. */
 #define KEY_EXCHANGES "X25519:P-256:P-384"
-/* Bytes that OpenSSL reads at a time: some records. It moves what it has not decrypted to the front
- * of its buffer at each record, so a longer one costs more than it saves. */
-#define READ_BYTES    65536
+/* The first one is used. It is as strong as X25519, and a sixth faster than the second. */
+#define CIPHERS       "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384"
+/* Bytes that OpenSSL reads at a time: two whole records, and 3 that it skips for alignment. It
+ * moves what it has not decrypted to the front of its buffer at each record, so a longer one costs
+ * more than it saves. */
+#define READ_BYTES    ((size_t)2 * (16384 + 22) + 3)
 
 void http_slot_warn_distrust(struct http_slot *s)
 {
@@ -111,6 +114,7 @@ bool http_slot_set_identity(struct http_slot *s, const struct http_identity *me)
 
     SET(CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_3);
     SET(CURLOPT_SSL_EC_CURVES, KEY_EXCHANGES);
+    (void)curl.easy_setopt(s->easy, CURLOPT_TLS13_CIPHERS, CIPHERS); /* not with every library */
     SET(CURLOPT_CAINFO_BLOB, &ca);
     SET(CURLOPT_CAPATH, NULL); /* The default are the public CAs that the system trusts. */
     SET(CURLOPT_SSLCERT_BLOB, &cert);

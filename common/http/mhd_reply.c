@@ -87,8 +87,11 @@ bool http_reply_send(struct http_req *q)
                   : !http_conn_send_long(q->conn, vs_now_ns(&vs_clock_system),
                                          s->config.idle_ms * VS_NS_PER_MS))
         return false;
-    if (q->conn != NULL) /* what `fill` makes may take its time */
-        q->conn->unsent_bytes = q->fill == NULL ? q->reply_bytes : 0;
+    if (q->conn != NULL) /* What `fill` makes may take its time, and a 304 has only a length. */
+        q->conn->unsent_bytes =
+            q->fill == NULL && (q->status == MHD_HTTP_OK || q->status == MHD_HTTP_PARTIAL_CONTENT)
+                ? q->reply_bytes
+                : 0;
     return MHD_queue_response(q->mhd, (unsigned)q->status, q->response) == MHD_YES;
 }
 

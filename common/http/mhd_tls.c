@@ -13,6 +13,8 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#define GATHER_BYTES (128u << 10) /* More is no faster. */
+
 static void suspend(struct http_conn *c)
 {
     MHD_suspend_connection(c->mhd);
@@ -43,22 +45,42 @@ static int pull_timeout(gnutls_transport_ptr_t arg, unsigned ms)
     return poll(&p, 1, ms == GNUTLS_INDEFINITE_TIMEOUT ? -1 : (int)ms);
 }
 
-/* Send records, each with 16 KiB of an answer. The kernel waits for the next ones, as long as it is
- * certain that there are some. */
+/* Send what was gathered. False, with errno: some of it is left. */
+static bool send_gathered(struct http_conn *c)
+{
+    while (c->gathered_sent < c->gathered.len) {
+        ssize_t n = send(c->fd, c->gathered.data + c->gathered_sent,
+                         c->gathered.len - c->gathered_sent, MSG_NOSIGNAL | MSG_MORE);
+
+        if (n < 0)
+            return false;
+        c->gathered_sent += (size_t)n;
+    }
+    c->gathered_sent = c->gathered.len = 0;
+    return true;
+}
+
+/* Take records, each with 16 KiB of an answer. They are gathered as long as it is certain that more
+ * follow: a copy costs less than a system call and a packet for each. */
 static ssize_t push(gnutls_transport_ptr_t arg, const giovec_t *records, int count)
 {
     struct http_conn *c = arg;
     struct msghdr message = { .msg_iov = (struct iovec *)(uintptr_t)records,
                               .msg_iovlen = (size_t)count };
-    size_t bytes = 0;
-    ssize_t n;
+    size_t bytes = records[0].iov_len;
+    bool more_follow = count == 1 && c->unsent_bytes > bytes;
 
-    for (int i = 0; i < count; i++)
-        bytes += records[i].iov_len;
-    n = sendmsg(c->fd, &message, MSG_NOSIGNAL | (c->unsent_bytes > bytes ? MSG_MORE : 0));
-    if (n > 0)
-        c->unsent_bytes -= c->unsent_bytes < (size_t)n ? c->unsent_bytes : (size_t)n;
-    return n;
+    if (c->gathered.len + bytes > GATHER_BYTES && !send_gathered(c))
+        return -1;
+    if (more_follow && vs_buf_append(&c->gathered, records[0].iov_base, bytes, GATHER_BYTES) == 0) {
+        c->unsent_bytes -= bytes; /* A record is longer than what it has of the body. */
+        return (ssize_t)bytes;
+    }
+    if (!send_gathered(c))
+        return -1;
+    vs_buf_close(&c->gathered);
+    c->unsent_bytes = 0;
+    return sendmsg(c->fd, &message, MSG_NOSIGNAL);
 }
 
 void http_tls_begin(struct http_server *s, struct http_conn *c, struct MHD_Connection *mhd,

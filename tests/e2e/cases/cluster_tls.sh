@@ -81,6 +81,27 @@ await "$PATIENCE_S" has_lost_them n3
 equal "requests that n3 refused" "$(ask "$client" node/n3 /metrics | awk '$1 == "vstack_node_tickets_refused_total" { print $2 }')" 3
 same "$film" "$MNT/film.mkv"
 
+# ---- no end of an answer is held back: one without a body, and answers for which the socket has no room ----
+fragment=$(ask "$client" node/n3 /list | grep -F "$(chunks long | sed -n 1p)")
+equal "a fragment that the caller has" "$(ask "$client" node/n3 "/chunk/$fragment" -H 'If-None-Match: *' -w '%{http_code}')" 304
+ask "$client" node/n3 "/chunk/$fragment" >"$WORK/fragment"
+python3 - "$client" "$(jq -r '.nodes[] | select(.id == "n3") | .url' "$DATA/cluster.json")" "$fragment" "$WORK/fragment" <<'PY'
+import socket, ssl, sys
+folder, url, name, expected = *sys.argv[1:4], open(sys.argv[4], "rb").read()
+tls = ssl.create_default_context(cafile=folder + "/ca.crt")
+tls.load_cert_chain(folder + "/own.crt", folder + "/own.key")
+s = tls.wrap_socket(socket.socket(), server_hostname="n3.node.vstack")
+s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+s.settimeout(60)
+s.connect(("127.0.0.1", int(url.rsplit(":", 1)[1])))
+s.sendall(f"GET /chunk/{name} HTTP/1.1\r\nHost: n3\r\n\r\n".encode() * 8)
+answers = s.makefile("rb")
+for _ in range(8):
+    while answers.readline().strip():
+        pass
+    assert answers.read(len(expected)) == expected
+PY
+
 # ---- who is refused ----
 meta=$(jq -r '.metas[0].url' "$DATA/cluster.json")
 curl -sS "http://${meta#https://}/health" | finds 'speaks HTTPS alone'
