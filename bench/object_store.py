@@ -149,13 +149,23 @@ class Bench:
         self.stop()
         self.compare("write", mib, write)
         read = self.read(name, whole, self.url)
+        before = self.ceph_cpu_s()
         read["bare"] = took(self.bare, *((piece, None) for piece, _ in pieces))
+        note("cold read: bare, CPU of Ceph, s/GiB", (self.ceph_cpu_s() - before) * 1024 / mib)
         self.compare("cold read", mib, read)
         self.way.delay_s = 0.1
         self.compare("cold read, 100 ms more for each request", mib, self.read(name, whole, self.way.url))
         self.way.delay_s = 0
         for _, piece in pieces:
             os.unlink(piece)
+
+    def ceph_cpu_s(self):
+        ticks = 0
+        for daemon in "osd", "gateway":
+            with open("%s/ceph/run/%s.pid" % (self.folder, daemon), encoding="ascii") as pid:
+                with open("/proc/%d/stat" % int(pid.read()), encoding="ascii") as stat:
+                    ticks += sum(map(int, stat.read().split()[13:15]))
+        return ticks / os.sysconf("SC_CLK_TCK")
 
     def read(self, name, whole, url):
         """Seconds in which each program reads the file."""

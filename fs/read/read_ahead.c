@@ -92,7 +92,7 @@ static bool window_ends(const struct read_stream *s, const struct prefetch_chunk
                         unsigned n)
 {
     if (s->planned != READ_PLAYBACK)
-        return n > PREFETCH_COPY_CHUNKS;
+        return n > (read_pattern_is_far(&s->pattern) ? PREFETCH_FAR_CHUNKS : PREFETCH_COPY_CHUNKS);
     if (n < 2)
         return false;
     if (chunks[n].start_ms != PREFETCH_TIME_NONE && chunks[1].start_ms != PREFETCH_TIME_NONE)
@@ -168,6 +168,7 @@ static void ahead_describe(struct read_ahead *a, struct read_stream *s, struct p
     s->pattern.film_bps = times != NULL ? times->bps : 0;
     s->planned = read_pattern_kind(&s->pattern);
     *ret = (struct prefetch_stream){ .kind = s->planned,
+                                     .is_far = read_pattern_is_far(&s->pattern),
                                      .position = s->pattern.next,
                                      .bps = stream_bps(s),
                                      .closed_ns = s->closed_ns,
@@ -534,10 +535,14 @@ void read_ahead_get_stats(struct read_ahead *a, struct read_ahead_stats *ret)
 
 void read_ahead_waited(struct read_ahead *a, struct read_cursor *cursor, int64_t waited_ns)
 {
-    if (a == NULL || cursor == NULL || waited_ns < READ_AHEAD_STALL_NS)
+    if (a == NULL || cursor == NULL || waited_ns < READ_FAR_NS)
         return;
     VS_LOCK_SCOPE(&a->lock);
-    if (cursor->stream == NULL || read_pattern_kind(&cursor->stream->pattern) != READ_PLAYBACK)
+    if (cursor->stream == NULL)
+        return;
+    read_pattern_waited(&cursor->stream->pattern, waited_ns);
+    if (waited_ns < READ_AHEAD_STALL_NS ||
+        read_pattern_kind(&cursor->stream->pattern) != READ_PLAYBACK)
         return;
     cursor->stream->stalls++;
     a->stalls++;

@@ -23,7 +23,8 @@
 #define PREFETCH_LOW_MS      15000
 #define PREFETCH_DISK_S      300 /* on the disk cache, while nothing else is to be fetched */
 #define PREFETCH_COPY_CHUNKS 6
-#define PREFETCH_COPY_SHARE  8 /* playback leaves 1/8 of the memory to copies */
+#define PREFETCH_FAR_CHUNKS  14 /* in their place, for a copy from distant stores */
+#define PREFETCH_COPY_SHARE  8  /* playback leaves 1/8 of the memory to copies */
 #define PREFETCH_LINGER_NS   (5 * VS_NS_PER_S)
 #define PREFETCH_TIME_NONE   UINT32_MAX
 #define PREFETCH_WINDOW_MAX  128 /* chunks of one stream that are looked at */
@@ -44,6 +45,7 @@ struct prefetch_chunk {
 /* A stream is one open file that is read in order, or was until it was closed. */
 struct prefetch_stream {
     enum read_kind kind;
+    bool is_far;                   /* read_pattern_is_far() */
     uint64_t position;             /* file offset, inside chunks[0] */
     uint64_t bps;                  /* bytes per second, for chunks without times; 0: not known */
     int64_t closed_ns;             /* 0: it is open */

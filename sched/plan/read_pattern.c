@@ -62,6 +62,18 @@ enum read_kind read_pattern_kind(const struct read_pattern *p)
     return p->pace_bps > 0 && p->pace_bps <= most && PX_MUTANT != 38 ? READ_PLAYBACK : READ_COPY;
 }
 
+void read_pattern_waited(struct read_pattern *p, int64_t waited_ns)
+{
+    if (waited_ns > p->longest_wait_ns)
+        p->longest_wait_ns = waited_ns;
+}
+
+bool read_pattern_is_far(const struct read_pattern *p)
+{
+    return p->longest_wait_ns >= READ_FAR_NS && p->longest_wait_ns < READ_SLOW_NS &&
+           read_in_order_bytes(p) >= READ_FAR_BYTES;
+}
+
 uint32_t read_pattern_fetch_bytes(const struct read_pattern *p)
 {
     switch (read_pattern_kind(p)) {

@@ -15,6 +15,7 @@
 #define VS_SCHED_PLAN_READ_PATTERN_H
 
 #include "common/base/clock.h"
+#include <stdbool.h>
 #include <stdint.h>
 
 #define READ_NEAR_BYTES      (4u << 20)        /* between reads in order */
@@ -25,6 +26,12 @@
 #define READ_PAUSE_NS        (10 * VS_NS_PER_S) /* without reads: a pause */
 #define READ_PLAY_BPS_MAX    (16u << 20) /* the fastest playback of a film of unknown bit rate */
 #define READ_PLAY_FACTOR     4           /* the same, compared to a known bit rate */
+/* A copy that has read so much in order, and has had to wait this long, reads from distant stores.
+ */
+#define READ_FAR_BYTES       (16u << 20)
+#define READ_FAR_NS          (40 * VS_NS_PER_MS)
+#define READ_SLOW_NS                                                                               \
+    VS_NS_PER_S /* A longer wait means a slow line, which more requests only clog. */
 
 enum read_kind { READ_RANDOM, READ_SCAN, READ_COPY, READ_PLAYBACK, READ_KINDS };
 
@@ -43,12 +50,18 @@ struct read_pattern {
     int64_t last_ns;     /* the last read */
     int64_t paced_ns;    /* the pace is measured from here; 0: no read yet */
     uint64_t paced_bytes;
+    int64_t longest_wait_ns;
 };
 
 /* A read begins. */
 void read_pattern_note(struct read_pattern *p, uint64_t offset, uint32_t bytes, int64_t now_ns);
 
 enum read_kind read_pattern_kind(const struct read_pattern *p);
+
+/* A read has made its reader wait for so long. */
+void read_pattern_waited(struct read_pattern *p, int64_t waited_ns);
+/* Would the reader be faster with more chunks on their way at once? */
+bool read_pattern_is_far(const struct read_pattern *p);
 
 /* How many bytes should be fetched from the offset of the last read on, if they have to be fetched:
  * 0: only what it asks for; UINT32_MAX: to the end of the chunk. */

@@ -241,6 +241,9 @@ static void a_copy_gets_a_few_chunks_ahead(void **state)
     plan(&x, 1);
     expect(&x, 0, 1, PREFETCH_COPY_CHUNKS);
     assert_false(x.at[0].wants_more);
+    x.at[0].is_far = true;
+    plan(&x, 1);
+    expect(&x, 0, 1, PREFETCH_FAR_CHUNKS);
 }
 
 static void playback_comes_before_a_copy(void **state)

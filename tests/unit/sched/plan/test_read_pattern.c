@@ -170,6 +170,25 @@ static void a_pause_changes_nothing(void **state)
     assert_in_range(p.pace_bps, pace * 3 / 2, pace * 5 / 2);
 }
 
+static void a_long_copy_that_waits_is_far_unless_its_line_is_slow(void **state)
+{
+    struct read_pattern near = { 0 }, far = { 0 };
+
+    (void)state;
+    read_pattern_waited(&near, READ_FAR_NS - 1);
+    read_pattern_waited(&far, READ_FAR_NS);
+    for (uint64_t at = 0; at < READ_FAR_BYTES; at += READ_AHEAD_BYTES) {
+        assert_false(read_pattern_is_far(&far));
+        read_pattern_note(&near, at, READ_AHEAD_BYTES, 1);
+        read_pattern_note(&far, at, READ_AHEAD_BYTES, 1);
+    }
+    assert_false(read_pattern_is_far(&near));
+    assert_true(read_pattern_is_far(&far));
+    read_pattern_waited(&far, READ_SLOW_NS);
+    read_pattern_waited(&far, READ_FAR_NS);
+    assert_false(read_pattern_is_far(&far));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -185,6 +204,7 @@ int main(void)
         cmocka_unit_test(a_known_bit_rate_tells_a_slow_copy_from_playback),
         cmocka_unit_test(a_player_goes_on_playing_after_a_seek),
         cmocka_unit_test(a_pause_changes_nothing),
+        cmocka_unit_test(a_long_copy_that_waits_is_far_unless_its_line_is_slow),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
