@@ -22,7 +22,7 @@ fi
 BUILD=$(realpath -m "${1:?usage: tests/run.sh BUILD [PROGRAM|CASE.sh]...}")
 shift
 JOBS=${JOBS:-$(nproc)}
-IDLE_PERCENT=25
+IDLE_PERCENT=15
 LIMIT_FACTOR=${LIMIT_FACTOR:-1}
 LOG_LINES=${LOG_LINES:-150}
 PROGRAM_LIMIT_S=120
@@ -70,14 +70,16 @@ limited() {
 ALL_GROUPS=$(findmnt -nrt cgroup2 -o TARGET | head -n 1)$(sed -n 's/^0:://p' /proc/self/cgroup)/vstack-tests-$$
 group=''
 enter_group() {
-    group=$ALL_GROUPS/$BASHPID
+    group=$ALL_GROUPS/${1##*/}-$BASHPID
     mkdir -p "$group" 2>/dev/null && echo "$BASHPID" >"$group/cgroup.procs" || group=''
 }
 trap 'find "$ALL_GROUPS" -depth -type d -exec rmdir {} + 2>/dev/null' EXIT
 
 # cpu_seconds: of this test until now, 0 without such groups.
 cpu_seconds() {
-    cat /dev/null ${group:+"$group/cpu.stat"} | awk '$1 == "usage_usec" { s = $2 / 1e6 } END { printf "%.1f", s }'
+    local us=0
+    [ -z "$group" ] || read -r _ us <"$group/cpu.stat" # its first line is usage_usec
+    echo "$((us / 1000000)).$((us / 100000 % 10))"
 }
 
 # settle NAME PASSED FAILED SKIPPED SECONDS REMARK: the result of one test, once.
@@ -90,7 +92,8 @@ settle() {
 }
 
 seconds_since() {
-    awk -v a="$1" -v b="$EPOCHREALTIME" 'BEGIN { printf "%.1f", b - a }'
+    local us=$((${EPOCHREALTIME/[.,]/} - ${1/[.,]/}))
+    echo "$((us / 1000000)).$((us / 100000 % 10))"
 }
 
 how_it_ended() {
@@ -120,7 +123,7 @@ run_program() {
     local program=$1 name limit start rc counts passed failed skipped lost remark dir
     name=$(name_of "$program")
     limit=$((PROGRAM_LIMIT_S * LIMIT_FACTOR))
-    mkdir -p "$LOGS/$(dirname "$name")"
+    mkdir -p "$LOGS/${name%/*}"
     start=$EPOCHREALTIME
     dir=$(mktemp -d "${TMPDIR:-/var/tmp}/vs-test-XXXXXX") # CMocka tears down nothing whose setup failed
     TMPDIR=$dir CMOCKA_MESSAGE_OUTPUT=TAP limited "$limit" "$LOGS/$name.log" "$program"
@@ -231,34 +234,34 @@ fi
 start() {
     local run=run_program
     [[ $1 != *.sh ]] || run=run_case
-    { enter_group; $run "$1"; } &
+    { enter_group "$1"; $run "$1"; } &
     running+=($!)
 }
 
-# Many cases mostly wait, so JOBS at a time leave processors idle. While they are, another one starts each second.
+# Many cases mostly wait, so JOBS at a time leave processors idle. While they are, another one starts five times a second.
 # The time of programs with a lower priority (nice) counts as idle.
-second='' idle=0 all=0
-second_begins() {
-    local user nice system rest
-    read -r _ user nice system rest _ </proc/stat
-    idle=$((nice + rest)) all=$((user + nice + system + rest))
-    sleep 1 &
-    second=$!
+tick='' idle=0 all=0
+tick_begins() {
+    local user nice system rest disk
+    read -r _ user nice system rest disk _ </proc/stat
+    idle=$((nice + rest + disk)) all=$((user + nice + system + rest + disk))
+    sleep 0.2 &
+    tick=$!
 }
 
 # has_room: may another test start?
 has_room() {
-    local pid count=0 idle_before=$idle all_before=$all
-    for pid in $(jobs -rp); do
-        [ "$pid" = "$second" ] || count=$((count + 1))
+    local i idle_before=$idle all_before=$all
+    for i in "${!running[@]}"; do
+        [ -e "/proc/${running[i]}" ] || unset "running[i]"
     done
-    [ $count -ge "$JOBS" ] || return 0
-    [ ! -e "/proc/$second" ] || return 1
-    second_begins
-    [ $count -lt $((4 * JOBS)) ] && [ $(((idle - idle_before) * 100)) -ge $(((all - all_before) * IDLE_PERCENT)) ]
+    [ ${#running[@]} -ge "$JOBS" ] || return 0
+    [ ! -e "/proc/$tick" ] || return 1
+    tick_begins
+    [ ${#running[@]} -lt $((8 * JOBS)) ] && [ $(((idle - idle_before) * 100)) -ge $(((all - all_before) * IDLE_PERCENT)) ]
 }
 
-second_begins
+tick_begins
 while IFS= read -r t; do
     until has_room; do wait -n; done
     start "$t"

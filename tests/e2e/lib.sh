@@ -36,6 +36,11 @@ SYS=$ROOT/tests/e2e/sys.py
 # Deadlines stretch under sanitizers; a test never waits longer than it must.
 PATIENCE_S=$((30 * ${LIMIT_FACTOR:-1}))
 
+# Cases ask for a field of JSON thousands of times. jq 1.6 takes 30 ms to start, and gojq 3; it prints keys in sorted order.
+jq() {
+    gojq "$@"
+}
+
 # ---- saying no -----------------------------------------------------------------------------------
 
 fail() {
@@ -323,6 +328,11 @@ finds() {
     grep "$@" | cat >/dev/null # to a pipe it writes all matches, so it reads on
 }
 
+# sha256_of FILE: OpenSSL uses the instructions that processors have for it, and sha256sum does not.
+sha256_of() {
+    openssl dgst -sha256 -r <"$1" | cut -c 1-64
+}
+
 # equal WHAT GOT EXPECTED
 equal() {
     [ "$2" = "$3" ] || fail "$1: got '$2', expected '$3'"
@@ -394,7 +404,7 @@ fingerprint() {
         # sizes of directories belong to the file system, the inbox to the mount
         find . -mindepth 1 -path ./inbox -prune -o -type d -printf '%p\t%y\t%m\t%U:%G\t%T@\n' \
             -o -printf '%p\t%y\t%m\t%U:%G\t%s\t%T@\t%l\n' | sort
-        find . -path ./inbox -prune -o -type f -print0 | sort -z | xargs -0 -r sha256sum --
+        find . -path ./inbox -prune -o -type f -print0 | sort -z | xargs -0 -r xxh128sum -q --
     )
 }
 
@@ -412,7 +422,7 @@ data_on_small_disk() {
 
 # make_bytes FILE SIZE: bytes that do not compress.
 make_bytes() {
-    head -c "$2" /dev/urandom >"$1"
+    { [ "$2" -eq 0 ] || openssl rand "$2"; } | dd of="$1" bs=1M iflag=fullblock status=none
 }
 
 # make_film FILE COMMAND...: COMMAND FILE makes it, once on this machine; other checkouts and runs get a copy.

@@ -52,13 +52,12 @@ def stream(path, last, done, seen):
         fd = os.open(path, os.O_RDONLY | os.O_DIRECT)
         for offset in range(0, SIZE, MIB):
             piece = direct(fd, offset)
-            kinds = set(piece)
             if path.startswith(a):  # there every write is seen at once: no error is all there is to ask
                 newest = last if was_done else 0
                 continue
             # a rewrite is stored at close: until then the file may be seen empty, never in parts
-            if piece and (len(piece) != MIB or len(kinds) != 1):
-                fail(f"one read gave {len(piece)} bytes of versions {sorted(kinds)}")
+            if piece and piece != piece[:1] * MIB:
+                fail(f"one read gave {len(piece)} bytes of versions {sorted(set(piece))}")
             if piece:
                 if piece[0] < newest:
                     fail(f"version {piece[0]} behind version {newest}")

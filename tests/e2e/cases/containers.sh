@@ -31,7 +31,7 @@ vs_remount
 for name in "${!source[@]}"; do
     same "${source[$name]}" "$MNT/$name"
     equal "size and time of $name" "$(stat -c '%s %Y %a' "$MNT/$name")" "$(stat -c '%s %Y %a' "${source[$name]}")"
-    equal "sha256 of $name" "$(vattr "$MNT/$name" sha256)" "$(sha256sum <"${source[$name]}" | cut -d ' ' -f 1)"
+    equal "sha256 of $name" "$(vattr "$MNT/$name" sha256)" "$(sha256_of "${source[$name]}")"
 done
 equal "files listed" "$(find "$MNT" -maxdepth 1 -type f | wc -l)" "${#source[@]}"
 equal "files counted" "$(vs_status .files)" "${#source[@]}"

@@ -25,7 +25,7 @@ make_material() {
     local name
     make_bytes "$WORK/film" $((2 * CHUNK + 100))
     echo small >"$WORK/small"
-    film=$(sha256sum <"$WORK/film" | cut -d ' ' -f 1) small=$(sha256sum <"$WORK/small" | cut -d ' ' -f 1)
+    film=$(sha256_of "$WORK/film") small=$(sha256_of "$WORK/small")
     mkdir -p "$MNT/Shows/One" "$MNT/gone" "$MNT/inbox/Shows"
     cp "$WORK/film" "$MNT/Shows/One/film"
     cp "$WORK/small" "$MNT/small"

@@ -28,7 +28,7 @@ expect_errno EOPNOTSUPP setxattr "$f" nonsense.name x
 
 # Ours: read, never listed, not set.
 size=$(stat -c %s "$f")
-equal "sha256" "$(vattr "$f" sha256)" "$(sha256sum <"$f" | cut -d ' ' -f 1)"
+equal "sha256" "$(vattr "$f" sha256)" "$(sha256_of "$f")"
 equal "chunks" "$(vattr "$f" chunks)" "$(vs_info "$f" .chunks)"
 equal "redundancy" "$(vattr "$f" redundancy)" auto
 equal "stored_as" "$(vattr "$f" stored_as)" rs:3+2
@@ -58,4 +58,4 @@ echo more >>"$f"
 vs_remount
 equal "list after a remount" "$("$SYS" listxattr "$f" | tr '\n' ' ')" "user.empty user.long user.note OK "
 equal "long value" "$("$SYS" getxattr "$f" user.long | sed -n 1p)" "$long"
-equal "sha256 after an append" "$(vattr "$MNT/copy.mkv" sha256)" "$(sha256sum <"$MNT/copy.mkv" | cut -d ' ' -f 1)"
+equal "sha256 after an append" "$(vattr "$MNT/copy.mkv" sha256)" "$(sha256_of "$MNT/copy.mkv")"

@@ -10,7 +10,7 @@ salvage() {
 }
 
 stores_sum() {
-    find "$DATA/nodes" -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum
+    find "$DATA/nodes" -type f -print0 | sort -z | xargs -0 xxh128sum -q
 }
 
 # ---- films, small files, renames, rewrites, deletions; then a polite end -------------------------

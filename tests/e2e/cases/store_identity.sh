@@ -47,12 +47,12 @@ timeout 30 "$VSTACKFS" --data "$CASE_DIR/foreign" "$MNT2" >>"$CASE_DIR/vstackfs.
 timeout 30 "$VSTACKFS" umount "$MNT2"
 mv "$DATA/nodes/n2" "$aside/"
 cp -a "$CASE_DIR/foreign/nodes/n2" "$DATA/nodes/n2"
-print=$(find "$DATA/nodes/n2" -type f -exec sha256sum {} +)
+print=$(find "$DATA/nodes/n2" -type f -exec xxh128sum -q {} +)
 vs_mount
 node_is n2 down || fail "a foreign store is $(node_state n2)"
 same "$WORK/film" "$MNT/film.bin"
 vs_umount
-equal "the foreign store" "$(find "$DATA/nodes/n2" -type f -exec sha256sum {} +)" "$print"
+equal "the foreign store" "$(find "$DATA/nodes/n2" -type f -exec xxh128sum -q {} +)" "$print"
 rm -rf "$DATA/nodes/n2"
 back "$DATA/nodes"
 mv "$DATA/nodes/n4" "$DATA/nodes/x"
