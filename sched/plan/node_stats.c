@@ -49,20 +49,6 @@ static double smoothing_of(const struct node_call *call)
     return call->is_probe && PX_MUTANT != 30 ? PROBE_SMOOTHING : SMOOTHING;
 }
 
-static void latency_add(struct node_latency *l, int64_t ns, double smoothing)
-{
-    l->smoothed_ns =
-        l->total == 0 ? (double)ns : l->smoothed_ns + smoothing * ((double)ns - l->smoothed_ns);
-    l->count[bucket_of(ns)]++;
-    if (++l->total < CLASS_TOTAL_MAX)
-        return;
-    l->total = 0;
-    for (unsigned b = 0; b < NODE_STATS_BUCKETS; b++) {
-        l->count[b] /= 2;
-        l->total = (uint16_t)(l->total + l->count[b]);
-    }
-}
-
 /* The 95th percentile; 0: unknown. */
 static int64_t latency_usual_ns(const struct node_latency *l)
 {
@@ -75,9 +61,24 @@ static int64_t latency_usual_ns(const struct node_latency *l)
     return bucket_end_ns(b - 1);
 }
 
+static void latency_add(struct node_latency *l, int64_t ns, double smoothing)
+{
+    l->smoothed_ns =
+        l->total == 0 ? (double)ns : l->smoothed_ns + smoothing * ((double)ns - l->smoothed_ns);
+    l->count[bucket_of(ns)]++;
+    if (++l->total >= CLASS_TOTAL_MAX) {
+        l->total = 0;
+        for (unsigned b = 0; b < NODE_STATS_BUCKETS; b++) {
+            l->count[b] /= 2;
+            l->total = (uint16_t)(l->total + l->count[b]);
+        }
+    }
+    l->usual_ns = latency_usual_ns(l);
+}
+
 static int64_t usual_ns(const struct node_stats *s, unsigned class)
 {
-    int64_t ns = latency_usual_ns(&s->latency[class]);
+    int64_t ns = s->latency[class].usual_ns;
 
     return ns > 0 ? ns : NODE_USUAL_NS_GUESS;
 }
@@ -91,7 +92,7 @@ static int64_t get_silence_max_ns(const struct node_stats *s)
     int64_t slowest_ns = 0, min_ns = NODE_SILENT_NS_MIN;
 
     for (unsigned class = 0; class < CLASS_PUT; class ++) {
-        int64_t ns = latency_usual_ns(&s->latency[class]);
+        int64_t ns = s->latency[class].usual_ns;
 
         slowest_ns = ns > slowest_ns ? ns : slowest_ns;
     }

@@ -74,6 +74,7 @@ struct node_stats {
     int64_t sized_ns;        /* when that was last measured */
     struct node_latency {
         double smoothed_ns; /* 0: unknown */
+        int64_t usual_ns;   /* the 95th percentile of `count`; 0: unknown */
         uint16_t total, count[NODE_STATS_BUCKETS];
     } latency[NODE_STATS_CLASSES];
 };
