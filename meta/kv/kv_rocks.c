@@ -34,10 +34,9 @@
 
 #ifdef __SANITIZE_THREAD__
 /* The RocksDB library has no ThreadSanitizer instrumentation, so its locks are not seen, and
- * everything that it copies looks like a race. The function is weak: a program that needs more
- * lines defines its own, with these in it. */
+ * everything that it copies looks like a race. */
 const char *__tsan_default_suppressions(void);
-__attribute__((weak)) const char *__tsan_default_suppressions(void)
+const char *__tsan_default_suppressions(void)
 {
     return "called_from_lib:librocksdb.so\nrace:librocksdb.so\n";
 }

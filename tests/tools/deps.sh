@@ -22,7 +22,7 @@ test  libcmocka-dev shellcheck clang-format clang-tidy git spin
 test  ffmpeg mpv vlc-bin vlc-plugin-base
 test  attr jq gojq xxhash openssl rsync strace python3 util-linux procps systemd logrotate psmisc
 ci    systemd-container user-mode-linux kmod nfs-kernel-server autofs samba smbclient docker-compose
-ci    chromium chromium-driver prometheus ccache
+ci    chromium chromium-driver prometheus ccache lld clang-14 libclang-rt-14-dev
 bench fio python3
 LIST
 }
