@@ -15,7 +15,7 @@ MAKEFLAGS += -j$(shell nproc)
 endif
 
 # With ccache, if it is installed: a new checkout compiles only what no other has compiled.
-# With the ThreadSanitizer of clang, if it is installed: that of gcc 12 takes twice as long. Warnings are left to gcc.
+# With the ThreadSanitizer of clang, if it is installed: that of gcc 12 is slower. Warnings are left to gcc.
 CLANG_TSAN := $(and $(filter tsan,$(VARIANT)),$(shell command -v clang-14),$(wildcard /usr/lib/llvm-14/lib/clang/*/lib/linux/libclang_rt.tsan-*.a))
 ifeq ($(origin CC),default)
 CC := $(if $(shell command -v ccache),ccache )$(if $(CLANG_TSAN),clang-14 -D__SANITIZE_THREAD__ -w,gcc)

@@ -187,6 +187,7 @@ run_case() {
     export CASE_DIR
     limited "$limit" "$LOGS/$name.log" bash "$case"
     rc=$?
+    export -n CASE_DIR # else the search would find its own processes
     left=$(left_behind "$CASE_DIR" 2>&1)
     rm -rf --one-file-system "$CASE_DIR"
     if [ -n "$left" ]; then
@@ -258,7 +259,7 @@ has_room() {
     [ ${#running[@]} -ge "$JOBS" ] || return 0
     [ ! -e "/proc/$tick" ] || return 1
     tick_begins
-    [ ${#running[@]} -lt $((8 * JOBS)) ] && [ $(((idle - idle_before) * 100)) -ge $(((all - all_before) * IDLE_PERCENT)) ]
+    [ ${#running[@]} -lt $((5 * JOBS)) ] && [ $(((idle - idle_before) * 100)) -ge $(((all - all_before) * IDLE_PERCENT)) ]
 }
 
 tick_begins

@@ -35,13 +35,7 @@ meta_pid() {
 
 # Processes of nodes and replicas that this case started.
 our_node_pids() {
-    local exe
-    for exe in /proc/[0-9]*/exe; do
-        [ "$exe" -ef "$VSTACK_NODE" ] || [ "$exe" -ef "$VSTACK_META" ] || continue
-        grep -zqxF "CASE_DIR=$CASE_DIR" "${exe%exe}environ" 2>/dev/null || continue
-        exe=${exe#/proc/}
-        echo "${exe%/exe}"
-    done
+    pids_of "$VSTACK_NODE" "$VSTACK_META"
 }
 
 # The end of a case: nodes run until the mount is gone, so that it can end, and then end, too.

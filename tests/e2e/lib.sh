@@ -80,14 +80,17 @@ has_word() {
 
 # Processes of the program under test that this case started: mounts, their helpers, commands.
 our_pids() {
-    local exe words
+    pids_of "$VSTACKFS"
+}
+
+# pids_of PROGRAM [PROGRAM]: their processes that this case started.
+pids_of() {
+    local exe environments=()
     for exe in /proc/[0-9]*/exe; do
-        [ "$exe" -ef "$VSTACKFS" ] || continue
-        mapfile -d '' words 2>/dev/null <"${exe%exe}environ" || continue
-        has_word "CASE_DIR=$CASE_DIR" "${words[@]}" || continue
-        exe=${exe#/proc/}
-        echo "${exe%/exe}"
+        [ "$exe" -ef "$1" ] || { [ $# -gt 1 ] && [ "$exe" -ef "$2" ]; } || continue
+        environments+=("${exe%exe}environ")
     done
+    grep -lszxF -- "CASE_DIR=$CASE_DIR" /dev/null "${environments[@]}" | cut -d / -f 3 || : # none is no error
 }
 
 force_umount() {
@@ -396,15 +399,17 @@ as_nobody() {
     setpriv --reuid "$NOBODY" --regid "$NOBODY" --clear-groups -- "$@"
 }
 
-# A tree as text: path, type, mode, owner, size of files, mtime, target, and the hash of each file.
+# fingerprint DIR [sha256sum]: a tree as text: path, type, mode, owner, size of files, mtime, target, and the hash of each file.
 # Two trees that print the same are the same for anybody who looks.
 fingerprint() {
+    local hash=(xxh128sum -q)
+    [ $# -eq 1 ] || hash=("$2")
     (
         cd "$1"
         # sizes of directories belong to the file system, the inbox to the mount
         find . -mindepth 1 -path ./inbox -prune -o -type d -printf '%p\t%y\t%m\t%U:%G\t%T@\n' \
             -o -printf '%p\t%y\t%m\t%U:%G\t%s\t%T@\t%l\n' | sort
-        find . -path ./inbox -prune -o -type f -print0 | sort -z | xargs -0 -r xxh128sum -q --
+        find . -path ./inbox -prune -o -type f -print0 | sort -z | xargs -0 -r "${hash[@]}" --
     )
 }
 

@@ -31,7 +31,7 @@ node_key() {
 
 node_put() {
     curl -sS -m "$PATIENCE_S" -o "$CASE_DIR/answer" -w '%{http_code}' -T "$2" \
-        -H "X-Vstack-SHA256: $(sha256sum "$2" | cut -c1-64)" "$DAEMON_URL/chunk/$1"
+        -H "X-Vstack-SHA256: $(sha256_of "$2")" "$DAEMON_URL/chunk/$1"
 }
 
 node_get() {

@@ -7,6 +7,7 @@ Each picture of the stream must be the film's, decoded, at its time, and none ma
 before FROM_SECONDS on. All sounds must be there, too. Prints the number of pictures and the time of the first one.
 """
 
+import fractions
 import json
 import subprocess
 import sys
@@ -20,20 +21,15 @@ opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 url, folder, film, start = sys.argv[1].rstrip("/"), sys.argv[2], sys.argv[3], float(sys.argv[4])
 
 
-def pictures(path):
-    """Return the time in seconds and the hash of each decoded picture."""
-    out = subprocess.run(["ffmpeg", "-nostdin", "-v", "error", "-copyts", "-i", path, "-map", "0:v:0", "-fps_mode",
-                          "passthrough", "-enc_time_base", "1/1000", "-f", "framemd5", "-"],
+def content(path):
+    """Return the time in seconds and the hash of each decoded picture, and the time of each packet of sound."""
+    out = subprocess.run(["ffmpeg", "-nostdin", "-v", "error", "-copyts", "-i", path, "-map", "0:v:0", "-map", "0:a:0", "-c:a",
+                          "copy", "-fps_mode", "passthrough", "-enc_time_base:v", "1/1000", "-f", "framemd5", "-"],
                          check=True, capture_output=True, text=True).stdout
     rows = [line.split(",") for line in out.splitlines() if not line.startswith("#")]
-    return [(int(r[2]) / 1000, r[5].strip()) for r in rows]
-
-
-def sounds(path, begin):
-    """Return how many packets of sound begin at `begin` or later."""
-    out = subprocess.run(["ffprobe", "-v", "error", "-select_streams", "a:0", "-show_entries", "packet=pts_time", "-of",
-                          "csv=p=0", path], check=True, capture_output=True, text=True).stdout
-    return sum(float(t.strip(",")) >= begin for t in out.split())
+    sound_unit_s = float(fractions.Fraction(out.split("#tb 1:")[1].split()[0]))
+    return ([(int(r[2]) / 1000, r[5].strip()) for r in rows if r[0] == "0"],
+            [int(r[2]) * sound_unit_s for r in rows if r[0] == "1"])
 
 
 def film_start(path):
@@ -51,9 +47,10 @@ with tempfile.NamedTemporaryFile(suffix=".mp4") as stream:
                 break
             stream.write(answer.read())
     stream.flush()
-    got, first = pictures(stream.name), film_start(f"{folder}/{film}")
-    want = [(time - first, md5) for time, md5 in pictures(f"{folder}/{film}")][-len(got):]
-    got_sounds, want_sounds = sounds(stream.name, got[0][0]), sounds(f"{folder}/{film}", got[0][0] + first)
+    got, stream_sounds = content(stream.name)
+(pictures, film_sounds), first = content(f"{folder}/{film}"), film_start(f"{folder}/{film}")
+want = [(time - first, md5) for time, md5 in pictures][-len(got):]
+got_sounds, want_sounds = sum(t >= got[0][0] for t in stream_sounds), sum(t >= got[0][0] + first for t in film_sounds)
 
 assert [md5 for _, md5 in got] == [md5 for _, md5 in want], f"{film}: other pictures than those of the film"
 late = max(abs(a - b) for (a, _), (b, _) in zip(got, want))

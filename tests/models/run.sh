@@ -36,8 +36,10 @@ search() {
     mkdir -p "$dir" || return 1
     (
         cd "$dir" || exit 1
-        spin "$@" -a "$here/$model.pml" >log 2>&1 &&
-            gcc $optimise -w -DSAFETY -DNOREDUCE -DMEMLIM="$MEMORY_MIB" pan.c -o pan >>log 2>&1 &&
+        cp "$here"/*.pml . # Its path goes into pan.c, which ccache should know from other checkouts.
+        spin "$@" -a "$model.pml" >log 2>&1 &&
+            $(command -v ccache) gcc $optimise -w -DSAFETY -DNOREDUCE -DMEMLIM="$MEMORY_MIB" -c pan.c >>log 2>&1 &&
+            gcc pan.o -o pan >>log 2>&1 &&
             timeout "$LIMIT_S" ./pan -E -m"$DEPTH" -w"$HASH" >>log 2>&1
     )
 }

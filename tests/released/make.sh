@@ -84,7 +84,7 @@ pack() { # NAME
 
 describe() { # NAME
     await "$PATIENCE_S" stores_have_all
-    fingerprint "$MNT" | sed 's/[[:space:]]*$//' >"$OUT/$1.manifest"
+    fingerprint "$MNT" sha256sum | sed 's/[[:space:]]*$//' >"$OUT/$1.manifest"
 }
 
 make_data() {

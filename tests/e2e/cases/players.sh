@@ -27,12 +27,19 @@ frames() {
     done
     ffmpeg -nostdin -v error "${inputs[@]}" "${outputs[@]}" | sort # they are written in any order
 }
+# once FILM FUNCTION ARGUMENT...: what the function says of the original, which is kept like the film itself.
+version=$(ffmpeg -version)
+said_into() { "${@:2:$#-2}" >"${!#}"; }
+once() {
+    (cd "$VIDEOS" && make_film "$WORK/once" said_into "$version $(declare -f "$2") $(xxh128sum -q <"$1")" "$2" "${1##*/}" "${@:3}")
+    cat "$WORK/once"
+}
 for c in mkv mp4 mp4last mp4frag webm ts avi mpg; do
     film=$(make_video "$c")
     name=$(basename "$film")
-    known=$(probe "$film")
+    known=$(once "$film" probe)
     equal "ffprobe of $name" "$(probe "$MNT/$name")" "$known"
-    equal "frames of $name" "$(frames "$MNT/$name" 0 21.5 4 28)" "$(frames "$film" 0 21.5 4 28)"
+    equal "frames of $name" "$(frames "$MNT/$name" 0 21.5 4 28)" "$(once "$film" frames 0 21.5 4 28)"
     # xattr and info know what it is
     ms=$(awk -F= '$1 == "duration" { s = $2 } END { printf "%.0f", s * 1000 }' <<<"$known") # the format's comes last
     said=$(vs_info "$MNT/$name" .duration_ms)
@@ -79,4 +86,4 @@ for i in 0 3 6 9 12 15 18 21 24 27; do
     players+=($!)
 done
 for p in "${players[@]}"; do wait "$p"; done
-equal "frames, ten players" "$(sort "$WORK"/frames-*)" "$(frames "$film" 0 3 6 9 12 15 18 21 24 27)"
+equal "frames, ten players" "$(sort "$WORK"/frames-*)" "$(once "$film" frames 0 3 6 9 12 15 18 21 24 27)"

@@ -12,7 +12,7 @@ unpack() { # ARCHIVE
 
 # Names in the manifest, and only those: what a kill cut off is looked at by itself.
 tree() {
-    fingerprint "$MNT" | sed 's/[[:space:]]*$//' | grep -Ev '\./(new\.|flushed in|copied into)' || :
+    fingerprint "$MNT" sha256sum | sed 's/[[:space:]]*$//' | grep -Ev '\./(new\.|flushed in|copied into)' || :
 }
 
 # What a program had flushed is there, byte-exact, in the tree or still in the inbox; of a copy that ran
