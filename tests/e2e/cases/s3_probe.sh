@@ -59,3 +59,21 @@ rm -rf "$DATA/meta"
 vs salvage --from "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --into "$DATA/meta" >"$CASE_DIR/said"
 vs_mount
 costs_two mp4frag
+vs_umount
+
+# ---- in an encrypted store it stays on the disks with its film, and follows it into the bucket -----
+
+rm -rf "$DATA"
+(umask 077 && make_bytes "$WORK/key" 32)
+vs_mount --encrypt --key-file "$WORK/key"
+vs node add "s3://films/mixed" --endpoint "$ENDPOINT" --credentials "$KEYS" --mount "$MNT" >"$CASE_DIR/said"
+vs redundancy set "$MNT" rs:3+2@disk
+cp "$(make_video mp4last)" "$MNT/mp4last"
+await "$PATIENCE_S" is_described "$MNT/mp4last"
+large_objects_are() { [ "$(find "$CASE_DIR/s3/films" -name 'mixed*' -size +32k | wc -l)" = "$1" ]; }
+large_objects_are 0 || fail "the bucket has a part of a film that belongs onto disks"
+vs redundancy set "$MNT" replicate:1@bucket
+await 90 large_objects_are $(($(vs_info "$MNT/mp4last" .chunks) + 1))
+await "$PATIENCE_S" status_is .repair.state idle
+vs_remount --key-file "$WORK/key" -o read-policy=naive # no store is asked only to measure it
+costs_two mp4last
