@@ -303,7 +303,7 @@ static void a_film_is_opened_in_two_round_trips(void **state)
     read_range(x, &x->cursor, PIECE, 19 * PIECE, 1000000000);
     await_quiet(x);
     chunk_reader_get_stats(x->fs.reader, &s);
-    assert_int_equal(s.round_trips, 2);
+    assert_in_range(s.round_trips, 1, 2); /* The pack may arrive before a read waits for it. */
     assert_in_range(from_stores(x), 0, 5 * CHUNK / 2);
     assert_int_equal(state_of(x, 3), PREFETCH_ABSENT);
     read_range(x, &x->cursor, 19 * PIECE, 32 * PIECE, 1000000000); /* it is a copy after all */
