@@ -145,8 +145,8 @@ int inbox_alias_take(struct vsfs *fs, const struct inode *alias, uint64_t *ret_p
 /* ---- functions for commands ---- */
 
 /* Make the output of `inbox ls`: {"files":[{name,state,size[,reason,whole_size,publish_in_s]}],
- * "results":[{name[,path],what[,reason],time}]}. The caller frees it. NULL when out of memory.
- * (waits) */
+ * "results":[{name[,path,inode],what[,reason],time}]}. The caller frees it. NULL when out of
+ * memory. (waits) */
 struct vs_json *inbox_list(struct vsfs *fs);
 /* Publish a file now, whatever its name or state. `path` is relative to the inbox. (waits) */
 int inbox_publish(struct vsfs *fs, const char *path);

@@ -285,6 +285,8 @@ static void list_results(struct inbox *b, struct vs_json *results)
         vs_json_set_text(j, "name", r->name);
         if (r->path[0] != '\0')
             vs_json_set_text(j, "path", r->path);
+        if (r->ino != 0)
+            vs_json_set_u64(j, "inode", r->ino);
         vs_json_set_text(j, "what", r->what);
         if (r->err < 0)
             vs_json_set_text(j, "reason", vs_err_text(r->err));

@@ -23,14 +23,15 @@
 
 /* ---- results for `inbox ls` and the log ---- */
 
-static void result_add(struct inbox *b, const char *name, const char *path, const char *what,
-                       int err)
+static void result_add(struct inbox *b, uint64_t ino, const char *name, const char *path,
+                       const char *what, int err)
 {
     struct inbox_result *r;
 
     VS_LOCK_SCOPE(&b->lock);
     r = &b->results[b->result_count++ % INBOX_RESULTS_MAX];
     r->at = vsfs_now(b->fs);
+    r->ino = ino;
     r->what = what;
     r->err = err;
     snprintf(r->name, sizeof(r->name), "%s", name);
@@ -66,7 +67,7 @@ static void log_published(struct inbox *b, const struct inbox_settle *s, const s
         vs_info("inbox: %s -> %s", from, to);
     else
         vs_info("inbox: %s -> %s (%s)", from, to, what);
-    result_add(b, from, to, what, 0);
+    result_add(b, s->ino, from, to, what, 0);
 }
 
 static void log_failed(struct inbox *b, uint64_t parent, const char *name, size_t len, int err)
@@ -76,7 +77,7 @@ static void log_failed(struct inbox *b, uint64_t parent, const char *name, size_
     inbox_path(b, parent, name, len, from);
     vs_warn("inbox: %s: cannot be published: %s -> it stays in the inbox; see vstackfs inbox ls",
             from, vs_err_text(err));
-    result_add(b, from, "", err == -EEXIST ? "name is taken, refused" : "not published", err);
+    result_add(b, 0, from, "", err == -EEXIST ? "name is taken, refused" : "not published", err);
 }
 
 void inbox_not_stored(struct vsfs *fs, struct inode *i, int err)
@@ -87,7 +88,7 @@ void inbox_not_stored(struct vsfs *fs, struct inode *i, int err)
     if (!inbox_has_dir(fs->inbox, at.parent))
         return;
     inbox_path(fs->inbox, at.parent, at.name, at.len, path);
-    result_add(fs->inbox, path, "", "not stored", err);
+    result_add(fs->inbox, 0, path, "", "not stored", err);
 }
 
 /* ---- publishing a file ---- */

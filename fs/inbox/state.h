@@ -69,6 +69,7 @@ struct inbox_waiting {
 
 /* The result for a file, which `inbox ls` shows. */
 struct inbox_result {
+    uint64_t ino; /* that the file had in the inbox; 0: it was not published */
     struct ns_time at;
     char name[INBOX_PATH_MAX], path[INBOX_PATH_MAX]; /* path in the inbox, and path in the tree */
     const char *what;                                /* static text */

@@ -208,7 +208,10 @@ static bool is_at(const struct web *w, const char *path, uint64_t ino)
 static bool is_about(const struct web_upload_place *p, const struct vs_json *result, uint64_t ino)
 {
     const char *path = vs_json_get_text(result, "path"), *what = vs_json_get_text(result, "what");
+    uint64_t its_ino;
 
+    if (vs_json_get_u64(result, "inode", &its_ino) == 0 && its_ino != ino)
+        return false; /* Older mounts do not tell it. */
     /* A film that the library had already keeps its inode number. */
     return path != NULL && what != NULL &&
            (strcmp(what, INBOX_SAME_TEXT) == 0 || is_at(p->web, path, ino));

@@ -363,6 +363,19 @@ static void what_names_no_film_is_refused(void **state)
     assert_int_equal(access("/tmp/film.mkv", F_OK), -1);
 }
 
+/* A file leaves the inbox a moment before its result is listed. */
+static void the_result_of_an_earlier_file_of_that_name_is_not_told(void **state)
+{
+    const struct web_upload_place p = { .web = &rig.web, .path = "twice" };
+    struct web_upload_result result;
+
+    (void)state;
+    write_text(".vstack/inbox", "{\"files\":[],\"results\":[{\"name\":\"twice\",\"path\":\"twice\","
+                                "\"inode\":20,\"what\":\"" INBOX_SAME_TEXT "\"}]}");
+    assert_int_equal(web_upload_file_result(&p, 21, &result), 0);
+    assert_int_equal(web_upload_file_result(&p, 20, &result), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -373,6 +386,7 @@ int main(void)
         cmocka_unit_test(a_forgotten_upload_goes_on_with_its_id),
         cmocka_unit_test(what_was_given_up_is_removed),
         cmocka_unit_test(what_names_no_film_is_refused),
+        cmocka_unit_test(the_result_of_an_earlier_file_of_that_name_is_not_told),
     };
 
     return cmocka_run_group_tests(tests, setup, teardown);
