@@ -159,6 +159,9 @@ static int append_create(struct sb_store *s)
         .allocated_to = SB_RECORDS_OFFSET,
         .state = SB_STATE_OPEN,
         .last_seq = super.prev_seq,
+        /* Pinned before it is in the table, where the scrubber may find it at once. */
+        .fd = fd,
+        .pins = 1,
     };
     r = sb_files_add(&s->files, f);
     if (r < 0) {
@@ -166,7 +169,6 @@ static int append_create(struct sb_store *s)
         s->next_sb++;
         return r;
     }
-    sb_files_pin_fd(&s->files, f, fd);
     VS_LOCK_SCOPE(&s->lock);
     s->active = vs_take(&f);
     s->next_sb++;

@@ -175,15 +175,6 @@ void sb_files_pin_again(struct sb_files *t, struct sb_file *f)
     f->pins++;
 }
 
-void sb_files_pin_fd(struct sb_files *t, struct sb_file *f, struct vs_file *fd)
-{
-    VS_LOCK_SCOPE(&t->lock);
-
-    VS_ASSERT(f->pins == 0 && f->fd == NULL);
-    f->fd = fd;
-    f->pins = 1;
-}
-
 void sb_files_unpin(struct sb_files *t, struct sb_file *f)
 {
     VS_LOCK_SCOPE(&t->lock);

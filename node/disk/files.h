@@ -25,8 +25,8 @@ void sb_files_init(struct sb_files *t, struct vs_io *io);
 /* Close and free all files. None may have users. */
 void sb_files_close(struct sb_files *t);
 
-/* Add a file that was allocated by calloc(). On success the table owns it. -EEXIST, -ENOMEM,
- * -ENOSPC: the table is full. */
+/* Add a file that was allocated by calloc(): closed, or open and pinned. On success the table owns
+ * it and its descriptor. -EEXIST, -ENOMEM, -ENOSPC: the table is full. */
 int sb_files_add(struct sb_files *t, struct sb_file *f);
 /* Close and free a file. False: it has users and stays. */
 bool sb_files_remove(struct sb_files *t, uint64_t id);
@@ -50,8 +50,6 @@ int sb_files_pin(struct sb_files *t, uint64_t id, struct sb_file **ret);
 int sb_files_pin_open(struct sb_files *t, uint64_t id, struct sb_file **ret);
 /* Add one more user to a file that is pinned. */
 void sb_files_pin_again(struct sb_files *t, struct sb_file *f);
-/* Pin a file of the table that the caller has opened as `fd`. The table owns `fd` from now on. */
-void sb_files_pin_fd(struct sb_files *t, struct sb_file *f, struct vs_file *fd);
 void sb_files_unpin(struct sb_files *t, struct sb_file *f);
 
 #endif
