@@ -173,9 +173,10 @@ await() {
     done
 }
 
+# The list is taken whole: `read` seeks after each line, and would miss one when another case unmounts meanwhile.
 is_mounted() {
     local target
-    while read -r _ _ _ _ target _; do [ "$target" != "$MNT" ] || return 0; done </proc/self/mountinfo
+    while read -r _ _ _ _ target _; do [ "$target" != "$MNT" ] || return 0; done <<<"$(</proc/self/mountinfo)"
     return 1
 }
 
