@@ -87,7 +87,7 @@ int probe_chunk_store(struct vsfs *fs, struct content *c, struct upload_session 
     if (pack == NULL || !is_bucket(&fs->stores, 0) || content_peek(c, 0, &first, &index) != 1)
         return 0;
     bytes.len = pack_limit(pack, share < PROBE_CHUNK_BYTES_MAX ? share : PROBE_CHUNK_BYTES_MAX);
-    if (pack->count < 2 && bytes.len <= first.bytes)
+    if (bytes.len == 0 || (pack->count < 2 && bytes.len <= first.bytes))
         return 0;
     bytes.data = malloc(bytes.len);
     made.ranges = calloc(pack->count, sizeof(*made.ranges));

@@ -210,8 +210,9 @@ static bool is_about(const struct web_upload_place *p, const struct vs_json *res
     const char *path = vs_json_get_text(result, "path"), *what = vs_json_get_text(result, "what");
     uint64_t its_ino;
 
+    /* Results of older mounts have no "inode". */
     if (vs_json_get_u64(result, "inode", &its_ino) == 0 && its_ino != ino)
-        return false; /* Older mounts do not tell it. */
+        return false;
     /* A film that the library had already keeps its inode number. */
     return path != NULL && what != NULL &&
            (strcmp(what, INBOX_SAME_TEXT) == 0 || is_at(p->web, path, ino));

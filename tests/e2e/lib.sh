@@ -426,7 +426,7 @@ data_on_small_disk() {
     rmdir "$DATA/lost+found"
 }
 
-# make_bytes FILE SIZE: bytes that do not compress.
+# make_bytes FILE SIZE: bytes that do not compress, less than 2 GiB.
 make_bytes() {
     { [ "$2" -eq 0 ] || openssl rand "$2"; } | dd of="$1" bs=1M iflag=fullblock status=none
 }

@@ -15,7 +15,6 @@ play_on() {
     while [ ! -e "$WORK/stop" ]; do
         plays || return 1
         echo round >>"$WORK/rounds"
-        moment 50 # a film lasts longer than this, too
     done
 }
 stored_as() { # stored_as FILE FORM

@@ -64,7 +64,7 @@ static void every_length_gives_what_libcrypto_gives(void **state)
 
     (void)state;
     if (!gcm_supported()) {
-        print_message("this CPU has no VAES\n");
+        print_message("this CPU has no AVX-512 with VAES\n");
         skip();
     }
     vs_rand_init(&r, 1);
