@@ -8,35 +8,14 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "tests/chaos/chaos.h"
+#include "tests/support/own_port.h"
 #include "tests/support/tcp_cut.h"
 
-#include <arpa/inet.h>
 #include <semaphore.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #define HEALTH_BYTES_MAX 8192
 #define PEERS_BYTES      (CHAOS_METAS_MAX * 64)
-
-/* Free ports, all held until all are known. */
-static void choose_ports(struct chaos *c)
-{
-    int fds[CHAOS_METAS_MAX];
-
-    for (unsigned i = 0; i < c->config.metas; i++) {
-        struct sockaddr_in a = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
-        socklen_t len = sizeof(a);
-
-        fds[i] = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        VS_ASSERT(fds[i] >= 0 && bind(fds[i], (struct sockaddr *)&a, sizeof(a)) == 0);
-        VS_ASSERT(getsockname(fds[i], (struct sockaddr *)&a, &len) == 0);
-        c->meta[i].port = ntohs(a.sin_port);
-        snprintf(c->origins[i], sizeof(c->origins[i]), "http://127.0.0.1:%u", c->meta[i].port);
-        c->origin[i] = c->origins[i];
-    }
-    for (unsigned i = 0; i < c->config.metas; i++)
-        close(fds[i]);
-}
 
 int chaos_meta_start(struct chaos *c, unsigned i)
 {
@@ -60,7 +39,11 @@ int chaos_cluster_start(struct chaos *c)
 
     if (r == 0)
         r = http_client_start(&c->http, c->exec);
-    choose_ports(c);
+    for (unsigned i = 0; i < c->config.metas; i++) {
+        c->meta[i].port = own_port();
+        snprintf(c->origins[i], sizeof(c->origins[i]), "http://127.0.0.1:%u", c->meta[i].port);
+        c->origin[i] = c->origins[i];
+    }
     for (unsigned i = 0; i < c->config.metas; i++)
         for (unsigned j = 0; j < c->config.metas; j++)
             if (i != j && !c->config.is_direct)

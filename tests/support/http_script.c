@@ -47,14 +47,6 @@ static int listen_on_free_port(uint16_t *ret_port)
     return fd;
 }
 
-uint16_t http_script_dead_port(void)
-{
-    uint16_t port;
-
-    close(listen_on_free_port(&port));
-    return port;
-}
-
 /* ---- threads -----------------------------------------------------------------------------------
  */
 

@@ -45,7 +45,4 @@ void script_reset(struct script_conn *c);
 /* Until the peer closes, or stop. */
 void script_stall(struct script_conn *c);
 
-/* A loopback port that nobody listens on, now. */
-uint16_t http_script_dead_port(void);
-
 #endif

@@ -6,6 +6,7 @@
 #include "common/base/err.h"
 #include "common/base/id.h"
 #include "common/base/rand.h"
+#include "tests/support/own_port.h"
 #include "tests/support/raw_http.h"
 
 #include <arpa/inet.h>
@@ -20,26 +21,6 @@
 #define PATIENCE_MS   60000
 #define METRICS_BYTES (256u << 10)
 #define CLUSTER       "0193561a4c007000800000000000c0de" /* version 7: all begin alike */
-
-/* Free ports, held until all are known. */
-static void choose_ports(struct metas_rig *f)
-{
-    int fd[METAS_RIG_MAX];
-
-    for (unsigned i = 0; i < f->count; i++) {
-        struct sockaddr_in a = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
-        socklen_t len = sizeof(a);
-
-        fd[i] = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        VS_ASSERT(fd[i] >= 0 && bind(fd[i], (struct sockaddr *)&a, sizeof(a)) == 0);
-        VS_ASSERT(getsockname(fd[i], (struct sockaddr *)&a, &len) == 0);
-        f->port[i] = ntohs(a.sin_port);
-        snprintf(f->origin[i], sizeof(f->origin[i]), "http://127.0.0.1:%u", f->port[i]);
-        f->origins[i] = f->origin[i];
-    }
-    for (unsigned i = 0; i < f->count; i++)
-        close(fd[i]);
-}
 
 void metas_rig_restart(struct metas_rig *f, unsigned i)
 {
@@ -61,7 +42,11 @@ void metas_rig_start(struct metas_rig *f, unsigned count)
     memset(f, 0, sizeof(*f));
     f->count = count;
     temp_dir_make(f->dir);
-    choose_ports(f);
+    for (unsigned i = 0; i < count; i++) {
+        f->port[i] = own_port();
+        snprintf(f->origin[i], sizeof(f->origin[i]), "http://127.0.0.1:%u", f->port[i]);
+        f->origins[i] = f->origin[i];
+    }
     for (unsigned i = 0; i < count; i++)
         for (unsigned k = 0; k < count; k++)
             if (i != k)

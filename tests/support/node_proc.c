@@ -3,6 +3,7 @@
 
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "tests/support/own_port.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -95,7 +96,7 @@ int node_proc_start_program(struct node_proc *p, const char *program, const char
 
     *p = (struct node_proc){ 0 };
     program_path(program, path);
-    snprintf(listen_on, sizeof(listen_on), "127.0.0.1:%u", (unsigned)port);
+    snprintf(listen_on, sizeof(listen_on), "127.0.0.1:%u", port != 0 ? port : own_port());
     for (unsigned i = 0; args != NULL && args[i] != NULL; i++) {
         VS_ASSERT(i < NODE_PROC_ARGS_MAX);
         argv[argc++] = args[i];

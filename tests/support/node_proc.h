@@ -17,8 +17,8 @@ struct node_proc {
 };
 
 /* Start it as `id` on directory `data`, with `args` (NULL-terminated, may be NULL) behind ours;
- * returns when it is ready. port 0: any. 0, or -EIO when it did not come up (its words are on
- * stderr). */
+ * returns when it is ready. port 0: any, and it is still free for the next start. 0, or -EIO when
+ * it did not come up (its words are on stderr). */
 int node_proc_start(struct node_proc *p, const char *id, const char *data, uint16_t port,
                     const char *const args[]);
 /* The same for another daemon with these flags: `program` "vstack-meta" ($VSTACK_META). */

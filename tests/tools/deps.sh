@@ -20,7 +20,7 @@ build libavformat-dev libavcodec-dev libavutil-dev
 demo  ffmpeg
 test  libcmocka-dev shellcheck clang-format clang-tidy git spin
 test  ffmpeg mpv vlc-bin vlc-plugin-base
-test  attr jq gojq xxhash openssl rsync strace python3 util-linux procps systemd logrotate psmisc
+test  attr jq gojq xxhash openssl rsync strace python3 util-linux procps systemd logrotate psmisc iproute2
 ci    systemd-container user-mode-linux kmod nfs-kernel-server autofs samba smbclient docker-compose
 ci    chromium chromium-driver prometheus ccache lld clang-14 libclang-rt-14-dev
 bench fio python3

@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "tests/support/http_rig.h"
+#include "tests/support/own_port.h"
 
 #include <pthread.h>
 #include <setjmp.h>
@@ -62,7 +63,7 @@ static void nobody_there_is_refused_at_once(void **state)
         .origin = origin, .connections_max = 1, .queue_max = 1, .connect_timeout_ms = 1000
     };
 
-    snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", (unsigned)http_script_dead_port());
+    snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", (unsigned)own_port());
     assert_int_equal(http_host_open(&f->host, f->client, &config), 0);
     assert_int_equal(http_call_run(f, c), -ECONNREFUSED);
     http_call_free(c);

@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "tests/support/http_lie.h"
+#include "tests/support/own_port.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -110,7 +111,7 @@ static void health_of_a_silent_node_does_not_block(void **state)
     int64_t began_ns = vs_now_ns(&vs_clock_system);
     struct store_health h;
 
-    snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", (unsigned)http_script_dead_port());
+    snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", (unsigned)own_port());
     config.origin = origin;
     assert_int_equal(store_http_new(&silent, &config), 0);
     for (unsigned i = 0; i < 1000; i++)
