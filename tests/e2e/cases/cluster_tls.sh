@@ -26,7 +26,7 @@ film=$(make_video mkv)
 cl_up --tls
 client=$(jq -r .tls "$DATA/cluster.json")
 equal "plain addresses" "$(jq -r '(.metas + .nodes)[].url | select(startswith("https://127.0.0.1:") | not)' "$DATA/cluster.json")" ""
-# ---- a hundred readers: a node has no more handshakes than connections at a time, though late reads are cancelled ----
+# ---- a hundred readers share a few connections, which are kept although late reads are cancelled ----
 CONNECTIONS=17 # 16 for fragments, and one for its health
 handshakes() {
     for id in n1 n2 n3 n4 n5; do
@@ -43,8 +43,12 @@ for ((i = 0; i < 100; i++)); do
     readers+=($!)
 done
 for pid in "${readers[@]}"; do wait "$pid"; done
+for url in $(jq -r '.nodes[].url' "$DATA/cluster.json"); do
+    at_most "connections of the mount to a node" "$(ss -Htnp state established dst "${url#https://}" | grep -c "pid=$(vs_pid),")" $CONNECTIONS
+done
+# A node also counts the handshakes of a new leader of the replicas, and those that follow 2 s of its own silence.
 while read -r before after; do
-    at_most "handshakes of a node for a hundred readers" $((after - before)) $((CONNECTIONS + 1)) # and the one that counts
+    at_most "handshakes of a node for a hundred readers" $((after - before)) $((2 * CONNECTIONS))
 done < <(paste -d ' ' "$WORK/before" <(handshakes))
 
 # ---- a node dies while a film is read ----
