@@ -51,6 +51,7 @@ class Browser:
                 "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--mute-audio",
                          "--disable-dev-shm-usage", "--disable-background-networking",
                          "--no-proxy-server", f"--user-data-dir={self.profile}/profile",
+                         "--force-effective-connection-type=4G",  # Loopback alone counts as slow.
                          "--autoplay-policy=no-user-gesture-required",
                          "--hide-scrollbars", f"--window-size={width},{height}"]
                 + (["--force-dark-mode"] if dark else []),

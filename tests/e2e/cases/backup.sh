@@ -39,7 +39,9 @@ vs_umount
 refute "$VSTACKFS" restore "$WORK/backup" --data "$DATA"
 rm -rf "$DATA/meta"
 cp "$WORK/backup" "$WORK/damaged"
-printf 'x' | dd of="$WORK/damaged" bs=1 seek=$(($(stat -c %s "$WORK/backup") / 2)) conv=notrunc status=none
+middle=$(($(stat -c %s "$WORK/backup") / 2))
+dd if="$WORK/backup" bs=1 skip=$middle count=1 status=none | tr '\0-\377' '\1-\377\0' |
+    dd of="$WORK/damaged" bs=1 seek=$middle conv=notrunc status=none
 refute "$VSTACKFS" restore "$WORK/damaged" --data "$DATA"
 absent "$DATA/meta"
 vs restore "$WORK/backup" --data "$DATA"

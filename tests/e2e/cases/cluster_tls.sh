@@ -27,7 +27,7 @@ cl_up --tls
 client=$(jq -r .tls "$DATA/cluster.json")
 equal "plain addresses" "$(jq -r '(.metas + .nodes)[].url | select(startswith("https://127.0.0.1:") | not)' "$DATA/cluster.json")" ""
 # ---- a hundred readers share a few connections, which are kept although late reads are cancelled ----
-CONNECTIONS=17 # 16 for fragments, and one for its health
+CONNECTIONS=18 # 16 for fragments, and two for its health
 handshakes() {
     for id in n1 n2 n3 n4 n5; do
         ask "$client" "node/$id" /metrics | awk '$1 == "vstack_http_tls_handshakes_total" { print $2 }'
