@@ -443,12 +443,22 @@ int http_host_open(struct http_host **ret, struct http_client *c,
     return 0;
 }
 
-static void requests_drop_locked(struct http_client *c, struct vs_list *list)
+static void requests_drop_locked(struct http_client *c, struct vs_list *list, int status)
 {
     struct http_request *r;
 
     vs_list_each (r, list, link)
-        request_drop_locked(c, r, -ECANCELED);
+        request_drop_locked(c, r, status);
+}
+
+void http_host_expire(struct http_host *h)
+{
+    struct http_client *c = h->client;
+    VS_LOCK_SCOPE(&c->lock);
+
+    requests_drop_locked(c, &h->waiting, -ETIMEDOUT);
+    requests_drop_locked(c, &h->active, -ETIMEDOUT);
+    http_transport_wake(c->transport);
 }
 
 void http_host_close(struct http_host *h)
@@ -461,8 +471,8 @@ void http_host_close(struct http_host *h)
     pthread_mutex_lock(&c->lock);
     VS_ASSERT(!h->closing);
     h->closing = true;
-    requests_drop_locked(c, &h->waiting);
-    requests_drop_locked(c, &h->active);
+    requests_drop_locked(c, &h->waiting, -ECANCELED);
+    requests_drop_locked(c, &h->active, -ECANCELED);
     http_transport_wake(c->transport);
     while (h->in_flight > 0)
         pthread_cond_wait(&c->host_idle, &c->lock);

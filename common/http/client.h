@@ -146,6 +146,9 @@ int http_host_open(struct http_host **ret, struct http_client *c,
  * call this. */
 void http_host_close(struct http_host *h);
 
+/* End the requests that the host has now, as if their time were over. Any thread. */
+void http_host_expire(struct http_host *h);
+
 /* Send a request. This cannot fail: r->status tells the result, also that the request was
  * refused. */
 void http_client_submit(struct http_host *h, struct http_request *r);

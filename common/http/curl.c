@@ -19,6 +19,8 @@
 #include "common/base/log.h"
 #include "common/http/identity.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,6 +44,7 @@
  * sides: seconds where many begin at once on a busy machine. */
 #define HANDSHAKE_MS           5000
 #define SILENCE_S              10L
+#define UNSENT_BYTES_MAX       (128 << 10)
 #define URL_BYTES              (HTTP_ORIGIN_BYTES_MAX + HTTP_PATH_BYTES_MAX)
 
 /* ---- start and end of libcurl ---- */
@@ -108,6 +111,18 @@ static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl
     return socket(a->family, a->socktype | SOCK_CLOEXEC, a->protocol);
 }
 
+/* libcurl takes it for silence while the kernel sends what it has buffered, which on a slow line
+ * lasts longer than SILENCE_S. So the kernel gets little at a time. */
+static int on_foreign_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
+{
+    const int bytes = UNSENT_BYTES_MAX;
+
+    (void)arg;
+    (void)purpose;
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes, sizeof(bytes));
+    return CURL_SOCKOPT_OK;
+}
+
 /* ---- answers that libcurl receives ---- */
 
 static size_t slot_accept(struct http_slot *s, int e, size_t len)
@@ -167,6 +182,7 @@ static bool slot_set_up(struct http_slot *s, bool is_foreign)
 
         if (ca != NULL && ca[0] != '\0')
             SET(CURLOPT_CAINFO, ca);
+        SET(CURLOPT_SOCKOPTFUNCTION, on_foreign_socket);
         return ok;
     }
     return ok && (http_identity() == NULL || http_slot_set_identity(s, http_identity()));

@@ -109,13 +109,15 @@ static bool place_is_to_heal(struct vsfs *fs, const struct ns_attr *there, uint6
 
     if (there->content != NS_CONTENT_CHUNKS)
         return false;
-    if (file_info_load(fs, there->ino, FILE_INFO_PLACES, &info) < 0)
+    if (file_info_load(fs, copy, FILE_INFO_PLACES, &info) == 0) {
+        heal = info.lost == 0 && info.degraded == 0;
+        file_info_close(&info);
+        if (heal)
+            return true;
+    }
+    if (file_info_load(fs, there->ino, FILE_INFO_CHECKED, &info) < 0)
         return true; /* The chunk list of the film cannot be read either. */
     heal = info.lost > 0;
-    file_info_close(&info);
-    if (heal || file_info_load(fs, copy, FILE_INFO_PLACES, &info) < 0)
-        return heal;
-    heal = info.lost == 0 && info.degraded == 0;
     file_info_close(&info);
     return heal;
 }

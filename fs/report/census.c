@@ -37,7 +37,7 @@ static void census_add(void *arg, const struct vs_id *id, const struct place_val
 
 int census_take(struct vsfs *fs, struct census *ret, struct vs_buf *ret_lost)
 {
-    struct chunk_walk w = { .meta = fs->meta, .found = census_add };
+    struct chunk_walk w = { .meta = fs->meta, .found = census_add, .from_memory = true };
     struct census_taking t = { ret, ret_lost, &w };
     int r;
 

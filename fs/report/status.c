@@ -75,6 +75,8 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
     vs_json_set_u64(j, "corrupt_records", h->corrupt_records);
     if (h->verified_s > 0)
         vs_json_set_u64(j, "verified_s", h->verified_s);
+    if (h->is_unlisted)
+        vs_json_set_bool(j, "unlisted", true);
     if (store_is_full(h))
         vs_json_set_bool(j, "full", true);
     status_speed(j, fs, i);

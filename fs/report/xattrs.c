@@ -160,10 +160,10 @@ static const struct {
     { "stored_as", FILE_INFO_PLACES, "stored_as", NULL },
     { "stored_bytes", 0, "stored_bytes", NULL },
     { "placement", FILE_INFO_PLACES, NULL, xattr_placement },
-    { "safe", FILE_INFO_PLACES, NULL, xattr_safe },
+    { "safe", FILE_INFO_CHECKED, NULL, xattr_safe },
     { "info", FILE_INFO_PLACES, NULL, xattr_info },
     { "views", 0, NULL, xattr_views },
-    { "damage", FILE_INFO_PLACES, NULL, xattr_damage },
+    { "damage", FILE_INFO_CHECKED, NULL, xattr_damage },
 };
 
 int xattrs_get(struct vsfs *fs, uint64_t ino, const char *name, struct vs_buf *ret)

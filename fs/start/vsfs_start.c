@@ -222,6 +222,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
 {
     struct clean_mark mark = { .count = 0 };
 
+    store_set_hurry(&fs->stores);
     read_ahead_stop(fs->ahead);
     mount_lease_stop(fs->lease);
     view_report_stop(fs->view_report);

@@ -59,7 +59,7 @@ static int file_info_batch(struct vsfs *fs, struct file_info *i, struct frag_lis
     return r;
 }
 
-static int file_info_places(struct vsfs *fs, struct file_info *i)
+static int file_info_places(struct vsfs *fs, struct file_info *i, bool from_memory)
 {
     VS_AUTO_FREE struct meta_reg *regs = calloc(META_REGISTER_BATCH_MAX, sizeof(*regs));
     struct frag_lists lists;
@@ -74,6 +74,7 @@ static int file_info_places(struct vsfs *fs, struct file_info *i)
         page = FRAG_LISTS_PAGE_MIN;
     r = frag_lists_open(&lists, &fs->stores,
                         page < FRAG_LISTS_PAGE_MAX ? (uint32_t)page : FRAG_LISTS_PAGE_MAX);
+    lists.from_memory = from_memory;
     for (size_t from = 0; r == 0 && from < i->chunk_count; from += META_REGISTER_BATCH_MAX) {
         size_t left = i->chunk_count - from;
 
@@ -160,7 +161,7 @@ static int file_info_read(struct vsfs *fs, uint64_t ino, unsigned want, struct f
     }
     content_put(c);
     if (r == 0 && (want & FILE_INFO_PLACES) != 0)
-        r = file_info_places(fs, ret);
+        r = file_info_places(fs, ret, (want & FILE_INFO_CHECKED) != FILE_INFO_CHECKED);
     if (r == 0) {
         file_info_stored_as(ret);
         r = file_info_media(fs, ret);

@@ -13,6 +13,8 @@ enum file_info_want {
     FILE_INFO_CHUNKS = 1, /* read the list of chunks; `stored_as` is how they were written */
     /* read the register of every chunk: its state and placement; includes FILE_INFO_CHUNKS */
     FILE_INFO_PLACES = 2,
+    /* the same, but buckets are asked which fragments they have now, and not known from memory */
+    FILE_INFO_CHECKED = 4 | FILE_INFO_PLACES,
 };
 
 /* The state of a chunk, the worst one last. */

@@ -199,11 +199,12 @@ bool up_store_is_silent(int64_t asked_ns, int64_t answered_ns, int64_t now_ns)
            now_ns - asked_ns >= UP_STUCK_MS * VS_NS_PER_MS;
 }
 
-enum up_next_step up_step_after_silence(bool replaceable, int64_t asked_ns, int64_t now_ns)
+enum up_next_step up_step_after_silence(bool replaceable, bool only_buckets, int64_t asked_ns,
+                                        int64_t now_ns)
 {
     if (replaceable)
         return UP_RECODE;
-    return now_ns - asked_ns >= UP_STALL_MS * VS_NS_PER_MS ? UP_FAIL : UP_WAIT;
+    return !only_buckets && now_ns - asked_ns >= UP_STALL_MS * VS_NS_PER_MS ? UP_FAIL : UP_WAIT;
 }
 
 unsigned up_ids_to_reserve(unsigned last)

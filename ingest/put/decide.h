@@ -20,7 +20,8 @@
 /* ... or if one answer is missing for this time, whatever else the store answered. */
 #define UP_STUCK_MS  10000
 /* If there are too few stores without the silent ones, these are waited for; after this time:
- * -EIO. */
+ * -EIO. Buckets that take puts have no such limit: the line to them may be slow, and they end their
+ * puts themselves. */
 #define UP_STALL_MS  60000
 
 /* Space that a put needs in addition to its payload: header block and padding. */
@@ -38,7 +39,7 @@ bool up_state_may_follow(enum up_state from, enum up_state to);
 struct up_candidate {
     bool up;       /* The store accepts puts, by its own health report. */
     bool left_out; /* It has failed this chunk before. */
-    bool silent;   /* It has owed an answer for too long. */
+    bool silent;   /* It has owed an answer for too long, or is a bucket that may return. */
     bool full;     /* It has just refused a put because it is full. */
     /* The metadata has not heard from it for a moment, or requests of this mount got no answer. It
      * is only used if there are too few others. */
@@ -95,8 +96,10 @@ enum up_next_step up_step_after_put(const enum up_put_state *puts, unsigned coun
 bool up_store_is_silent(int64_t asked_ns, int64_t answered_ns, int64_t now_ns);
 
 /* Decide what to do with a chunk that has waited for a silent store since asked_ns. `replaceable`
- * says that up_choose_stores() finds a form without the silent stores. */
-enum up_next_step up_step_after_silence(bool replaceable, int64_t asked_ns, int64_t now_ns);
+ * says that up_choose_stores() finds a form without the silent stores; `only_buckets` that
+ * all of these are buckets that take puts. */
+enum up_next_step up_step_after_silence(bool replaceable, bool only_buckets, int64_t asked_ns,
+                                        int64_t now_ns);
 
 /* Return how many ids to reserve after a range of `last` ids, which is 0 for the first range. */
 unsigned up_ids_to_reserve(unsigned last);

@@ -29,7 +29,8 @@ unsigned up_stores_get_health(struct upload_env *env, struct up_candidate stores
         /* A suspected store that is due for a probe is not left out, because a put is a probe, too.
          */
         stores[i] =
-            (struct up_candidate){ .up = health.state == STORE_UP,
+            (struct up_candidate){ .up = health.state == STORE_UP || health.may_return,
+                                   .silent = health.may_return,
                                    .suspect = atomic_load(&e->takes) == STORE_TAKES_LAST ||
                                               (view.breaker != NODE_CLOSED && !view.probe_due),
                                    .closed = atomic_load(&e->takes) >= STORE_TAKES_NOTHING,
@@ -62,7 +63,7 @@ void up_stores_add_history_locked(struct up_chunk *c, struct up_candidate stores
     for (unsigned i = 0; i < count; i++) {
         const struct up_store *known = up_store_record_locked(env, i);
 
-        stores[i].silent = known->silent;
+        stores[i].silent = stores[i].silent || known->silent;
         stores[i].left_out = (c->left_out >> i & 1) != 0;
         stores[i].full =
             (c->full >> i & 1) != 0 ||

@@ -160,9 +160,14 @@ static void copy_choose(struct segment_copy *c)
     for (unsigned i = 0; i < count && c->asked < SEGMENT_COPY_STORES; i++) {
         unsigned e = (turn + i) % count;
 
-        if (looked[e].up && !looked[e].closed && !up_store_record_locked(env, e)->silent)
+        if (looked[e].up && !looked[e].closed && !looked[e].silent &&
+            !up_store_record_locked(env, e)->silent)
             c->entry[c->asked++] = (uint8_t)e;
     }
+    /* Without a copy no salvage finds the file, so a bucket that is slow or away is waited for. */
+    for (unsigned e = 0; e < count && c->asked == 0; e++)
+        if (looked[e].up && !looked[e].closed && looked[e].place == VS_PLACE_BUCKET)
+            c->entry[c->asked++] = (uint8_t)e;
     for (unsigned n = 0; n < c->count && c->asked > 0; n++) {
         c->item[n].note.red =
             (struct vs_redundancy){ VS_RED_REPLICATE, 1, (uint8_t)(c->asked - 1) };

@@ -4,7 +4,7 @@
  * for long. Failure modes: a store that owes one for too long is left out of the chunks that wait
  * for it, and of later ones, until it answers something. If the chunk cannot be stored without it
  * (for instance when one disk below all stores is spinning up), the chunks wait, and fail after
- * UP_STALL_MS. */
+ * UP_STALL_MS, unless they wait for buckets that take puts. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "ingest/put/chunk.h"
@@ -37,7 +37,7 @@ static void check_chunk_locked(struct up_chunk *c, const struct up_candidate loo
     uint64_t overdue = overdue_locked(c, now_ns), left_out = c->left_out;
     struct up_candidate stores[UP_STORES_MAX];
     struct up_placement place;
-    bool replaceable;
+    bool replaceable, only_buckets = true;
 
     if (overdue == 0)
         return;
@@ -49,7 +49,10 @@ static void check_chunk_locked(struct up_chunk *c, const struct up_candidate loo
     c->left_out |= overdue;
     up_stores_add_history_locked(c, stores, count);
     replaceable = up_choose_stores(stores, count, c->turn, c->bytes, &c->form, false, &place) == 0;
-    switch (up_step_after_silence(replaceable, c->attempt->asked_ns, now_ns)) {
+    for (unsigned i = 0; i < count; i++)
+        if ((overdue >> i & 1) != 0 && !(stores[i].up && stores[i].place == VS_PLACE_BUCKET))
+            only_buckets = false;
+    switch (up_step_after_silence(replaceable, only_buckets, c->attempt->asked_ns, now_ns)) {
     case UP_RECODE:
         /* All stores were silent and are now answering one by one: wait for the next check. */
         if (c->stalled) {

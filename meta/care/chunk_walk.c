@@ -14,6 +14,7 @@ int chunk_walk_open(struct chunk_walk *w, struct store_set *stores)
     r = w->ids != NULL && w->regs != NULL && w->values != NULL ? 0 : -ENOMEM;
     if (r == 0)
         r = frag_lists_open(&w->lists, stores, FRAG_LISTS_PAGE_MAX);
+    w->lists.from_memory = w->from_memory;
     if (r < 0)
         chunk_walk_close(w);
     return r;

@@ -22,6 +22,7 @@ struct chunk_walk {
      */
     void (*segment)(void *arg, const struct vs_id *id);
     void *arg;
+    bool from_memory; /* see struct frag_lists */
     /* private to the walk from here on */
     struct frag_lists lists;
     struct vs_id after; /* all registers up to this id were checked */

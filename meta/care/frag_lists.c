@@ -21,6 +21,7 @@ int frag_lists_open(struct frag_lists *l, struct store_set *stores, uint32_t pag
         if (h.state != STORE_DOWN)
             s->store = store_set_get(stores, s->node);
         s->is_away = s->store == NULL && !store_set_is_removed(stores, i);
+        s->is_unlisted = h.is_unlisted;
         s->keys = calloc(page, sizeof(*s->keys));
         if (s->keys == NULL) {
             frag_lists_close(l);
@@ -44,23 +45,25 @@ void frag_lists_forget(struct frag_lists *l)
 }
 
 /* Read the page that begins with `key`, if that fragment exists. */
-static void list_read(struct frag_list *s, uint32_t page, const struct frag_key *key)
+static void list_read(const struct frag_lists *l, struct frag_list *s, const struct frag_key *key)
 {
     int count;
 
     s->after = *key;
     /* This is the key just before. No fragment has it, because generations begin at 1. */
     s->after.generation--;
-    count = collect_list_of(
-        s->store, &(struct store_list){
-                      .after = s->after, .keys = s->keys, .keys_max = page, .intact_only = true });
+    count = collect_list_of(s->store, &(struct store_list){ .after = s->after,
+                                                            .keys = s->keys,
+                                                            .keys_max = l->page,
+                                                            .intact_only = true,
+                                                            .from_memory = l->from_memory });
     if (count < 0) {
         s->store = NULL; /* The store went down meanwhile. */
         s->is_away = true;
         return;
     }
     s->count = (uint32_t)count;
-    s->end = s->count < page;
+    s->end = s->count < l->page;
     s->read = true;
 }
 
@@ -76,10 +79,12 @@ static int key_cmp(const void *a, const void *b)
     return frag_key_cmp(a, b);
 }
 
-static bool list_has(struct frag_list *s, uint32_t page, const struct frag_key *key)
+static bool list_has(const struct frag_lists *l, struct frag_list *s, const struct frag_key *key)
 {
+    if (s->store != NULL && s->is_unlisted && l->from_memory)
+        return true;
     if (s->store != NULL && !list_covers(s, key))
-        list_read(s, page, key);
+        list_read(l, s, key);
     return s->store != NULL && bsearch(key, s->keys, s->count, sizeof(*key), key_cmp) != NULL;
 }
 
@@ -89,7 +94,7 @@ uint64_t frag_lists_with(struct frag_lists *l, const struct vs_id *id, unsigned 
 
     for (unsigned i = 0; i < l->count; i++)
         for (unsigned f = 0; f < numbers && (with >> i & 1) == 0; f++)
-            if (list_has(&l->list[i], l->page, &(struct frag_key){ *id, (uint8_t)f, 1 }))
+            if (list_has(l, &l->list[i], &(struct frag_key){ *id, (uint8_t)f, 1 }))
                 with |= UINT64_C(1) << i;
     return with;
 }
@@ -105,7 +110,7 @@ static unsigned lists_count(struct frag_lists *l, const struct vs_id *chunk,
 
         for (unsigned i = 0; i < l->count; i++)
             if (l->list[i].node == v->frag[f].node &&
-                (list_has(&l->list[i], l->page, &key) || (with_away && l->list[i].is_away)))
+                (list_has(l, &l->list[i], &key) || (with_away && l->list[i].is_away)))
                 there++;
     }
     return there;

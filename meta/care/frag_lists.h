@@ -22,6 +22,7 @@
 struct frag_list {
     struct chunk_store *store; /* not owned; NULL when the store is down */
     bool is_away;              /* the store is down, and may come back with its fragments */
+    bool is_unlisted;          /* see struct store_health */
     uint32_t node;
     /* a page of the list: all keys behind `after` up to the last one in it */
     struct frag_key *keys;
@@ -32,6 +33,9 @@ struct frag_list {
 };
 
 struct frag_lists {
+    /* The caller may set this after the open, for a report: no bucket is asked for a listing (see
+     * struct store_list). One that has not been listed yet counts as having all its fragments. */
+    bool from_memory;
     unsigned count;
     uint32_t page;
     struct frag_list list[STORE_SET_MAX];

@@ -50,6 +50,7 @@ static void leader_work_end(struct leader_work *w)
 {
     if (w == NULL)
         return;
+    store_set_hurry(&w->stores);
     heal_stop(w->heal);
     node_follow_stop(w->follow);
     vs_exec_stop(w->ops);

@@ -76,6 +76,7 @@ static bool query_take(struct list_req *r)
 {
     const char *after = http_req_query(r->req.q, "after"), *max = http_req_query(r->req.q, "max");
     const char *damaged = http_req_query(r->req.q, "damaged");
+    const char *memory = http_req_query(r->req.q, "memory");
     uint64_t n = NODE_LIST_MAX;
 
     if (after != NULL && after[0] != '\0' && frag_key_from_text(after, &r->list.after) < 0) {
@@ -94,6 +95,7 @@ static bool query_take(struct list_req *r)
     r->list.keys_max = (uint32_t)n;
     r->list.damaged_only = damaged != NULL && strcmp(damaged, "1") == 0;
     r->list.intact_only = damaged != NULL && strcmp(damaged, "0") == 0;
+    r->list.from_memory = memory != NULL && strcmp(memory, "1") == 0;
     return true;
 }
 

@@ -3,7 +3,7 @@
  * Happy path: parse the command line, open the store, serve, print that the node is ready, wait for
  * SIGTERM or SIGINT, answer the requests that are being worked on, close the store cleanly. SIGHUP
  * reopens the log, where standard error is a file.
- * Failure modes: a start that fails prints one sentence and exits 1. A store that goes down while
+ * Failure modes: a start that fails prints one sentence and exits 1. A disk that goes down while
  * it serves (a failed write or sync) ends the process with 1 after a sentence in the log, so that
  * what supervises it starts it again: only a store opened anew knows what is on its disk. */
 #include "common/base/clock.h"
@@ -123,7 +123,8 @@ static int wait_for_end(struct node *node, const sigset_t *waited)
         if (sig == SIGHUP)
             log_file_reopen();
         chunk_store_health(node->store, &h);
-        if (h.state == STORE_DOWN) {
+        /* A bucket comes back without a new start. */
+        if (h.state == STORE_DOWN && h.place != VS_PLACE_BUCKET) {
             vs_error("node %s: %s -> the process ends, to be started again", node->name, h.why);
             return 1;
         }
@@ -157,6 +158,7 @@ static int serve(struct node *node, struct node_options *o, const sigset_t *wait
     node_metas_stop(metas);
     /* The server waits for the requests that a fault holds up, so let them go on first. */
     inject_end(node->inject);
+    chunk_store_hurry(node->store);
     http_server_stop(node->http, (unsigned)o->drain_s * 1000);
     return code;
 }

@@ -84,6 +84,10 @@ void node_health_run(struct http_req *q)
     vs_json_set_text(j, "state", state_words[h.state]);
     vs_json_set_text(j, "why", h.why);
     vs_json_set_text(j, "place", vs_place_name(h.place));
+    if (h.may_return)
+        vs_json_set_bool(j, "may_return", true);
+    if (h.is_unlisted)
+        vs_json_set_bool(j, "unlisted", true);
     vs_json_set_id(j, "cluster", &node->cluster);
     vs_json_set_id(j, "uuid", &node->uuid);
     vs_json_set_text(j, "domain", node->domain);

@@ -97,6 +97,8 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
                  why != NULL && why[0] != '\0' ? why : "The storage node does not say why.");
     (void)vs_json_get_u64(vs_json_get(j, "scrub"), "ended_s",
                           &h.verified_s); /* Not every node reports this. */
+    (void)vs_json_get_bool(j, "unlisted", &h.is_unlisted);
+    (void)vs_json_get_bool(j, "may_return", &h.may_return);
     *ret = h;
 }
 
@@ -132,6 +134,22 @@ static void poll_end_locked(struct store_http *s)
     pthread_cond_broadcast(&s->reported);
 }
 
+/* A node with a bucket has much time for a request, but only as long as it reports its health. */
+static void health_set_locked(struct store_http *s, const struct store_health *h)
+{
+    int64_t now_ns = vs_now_ns(&vs_clock_system);
+
+    s->health = *h;
+    if (h->place != VS_PLACE_ANY) { /* It is a report of the node. */
+        s->has_bucket = h->place == VS_PLACE_BUCKET;
+        s->reported_ns = now_ns;
+    }
+    s->health.may_return = h->may_return && !s->is_hurried;
+    if (s->has_bucket && !s->stopping && h->state == STORE_DOWN &&
+        (s->is_hurried || now_ns - s->reported_ns >= s->config.put_timeout_ms * VS_NS_PER_MS))
+        http_host_expire(s->host);
+}
+
 static void poll_done(struct http_request *r)
 {
     struct store_http *s = vs_container_of(r, struct store_http, poll);
@@ -142,7 +160,7 @@ static void poll_done(struct http_request *r)
         report_read(s, &h);
     VS_LOCK_SCOPE(&s->lock);
     if (heard)
-        s->health = h;
+        health_set_locked(s, &h);
     s->poll_sent = false;
     s->polls_done = s->polls_sent;
     pthread_cond_broadcast(&s->reported);
@@ -226,6 +244,22 @@ void store_http_health(struct chunk_store *base, struct store_health *ret)
     VS_LOCK_SCOPE(&s->lock);
 
     *ret = s->health;
+}
+
+/* The next health report ends the requests, if the bucket is down. */
+void store_http_hurry(struct chunk_store *base)
+{
+    struct store_http *s = store_http_of(base);
+    VS_LOCK_SCOPE(&s->lock);
+
+    s->is_hurried = true;
+}
+
+bool store_http_has_bucket(struct store_http *s)
+{
+    VS_LOCK_SCOPE(&s->lock);
+
+    return s->has_bucket;
 }
 
 /* Return the number of the next health request that will be sent, for store_http_health_await(). */

@@ -28,6 +28,9 @@ struct store_http {
     pthread_cond_t idle;
     /* `lock` guards the fields from here on. */
     struct store_health health;
+    int64_t reported_ns; /* when the node has last reported its health */
+    bool has_bucket;     /* by that report */
+    bool is_hurried;     /* see chunk_store_hurry() */
     bool stopping;
     bool polling;   /* whether a health request is in flight, or the timer for the next one runs */
     bool poll_sent; /* whether a health request is in flight */
@@ -100,6 +103,8 @@ void store_http_health(struct chunk_store *base, struct store_health *ret);
 uint64_t store_http_health_ask(struct chunk_store *base);
 void store_http_health_await(struct chunk_store *base, uint64_t asked, int64_t until_ns);
 /* Ask for the node's health now, because a request could not reach it. */
+void store_http_hurry(struct chunk_store *base);
+bool store_http_has_bucket(struct store_http *s);
 void store_http_check_health_now(struct store_http *s);
 
 #endif

@@ -61,6 +61,9 @@ static void page_send(struct list_op *o)
     if (l->damaged_only || l->intact_only)
         snprintf(o->op.path + strlen(o->op.path), sizeof(o->op.path) - strlen(o->op.path),
                  "&damaged=%d", l->damaged_only);
+    if (l->from_memory)
+        snprintf(o->op.path + strlen(o->op.path), sizeof(o->op.path) - strlen(o->op.path),
+                 "&memory=1");
     http_op_send(&o->op);
 }
 
@@ -142,7 +145,8 @@ void store_http_list(struct chunk_store *base, struct store_list *l)
     }
     o->list = l;
     o->after = l->after;
-    /* The node answers from its memory, as it does for a health report. */
-    o->op.req.timeout_ms = s->config.health_timeout_ms;
+    /* The node answers from its memory, as it does for a health report, or it asks its bucket. */
+    if (l->from_memory || !store_http_has_bucket(s))
+        o->op.req.timeout_ms = s->config.health_timeout_ms;
     page_send(o);
 }

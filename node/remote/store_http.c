@@ -42,6 +42,8 @@ void *http_op_new(struct store_http *s, size_t bytes, enum http_method method, h
     op->req.done = done;
     op->req.timeout_ms = method == HTTP_PUT || method == HTTP_DELETE ? s->config.put_timeout_ms
                                                                      : s->config.get_timeout_ms;
+    if (store_http_has_bucket(s)) /* The node itself ends a request that its bucket leaves open. */
+        op->req.timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX;
     http_op_pick(op, NODE_HEADER_ERROR, op->error_word, sizeof(op->error_word));
     if (s->name[0] != '\0')
         http_op_header(op, NODE_HEADER_NODE, s->name);
@@ -268,6 +270,7 @@ static const struct chunk_store_ops store_http_ops = {
     .health_ask = store_http_health_ask,
     .health_wait = store_http_health_await,
     .cancel = store_http_cancel,
+    .hurry = store_http_hurry,
     .stop = store_http_stop,
 };
 

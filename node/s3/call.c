@@ -3,7 +3,9 @@
  * Happy path: one exchange; the answer is judged and `done` runs.
  * Failure: without an answer, or after one that asks for patience, the request waits and is sent
  * again, each time longer, until its time is over. SlowDown makes all requests of the store wait:
- * the pause doubles with each such answer, and is halved by each success.
+ * the pause doubles with each such answer, and is halved by each success. On a slow line fewer
+ * large bodies are sent at once, since each of many would stand still for so long that it is given
+ * up.
  *
  * A call is counted in s->calls from its start until `done` has returned, so a stop can wait for
  * all. */
@@ -25,8 +27,12 @@
 #define TELL_AGAIN_NS  (60 * VS_NS_PER_S)
 /* An exchange gets this part of the time of its call, so that there is time for others. */
 #define TRIES          3
-/* More time for the bytes of an exchange: 1 s for 256 KiB. */
-#define BYTES_PER_MS   256
+/* More time for the bytes of an exchange: all connections together may be as slow as 1 Mbit/s. The
+ * HTTP client ends an exchange whose bytes stop. */
+#define BYTES_PER_MS   (128 / S3_CONNECTIONS_MAX)
+#define LARGE_BYTES    (1u << 20)
+#define LARGE_MIN      2
+#define LARGE_SLOW_NS  (5 * VS_NS_PER_S) /* An exchange that takes longer shows a slow line. */
 
 /* ---- preparing a request ---- */
 
@@ -102,10 +108,11 @@ static void call_send_locked(struct s3_call *c, int64_t now_ns)
     c->req.done = call_answered;
     c->req.timeout_ms = c->timeout_ms / TRIES + c->extra_ms + 1;
     if (c->sent == 0)
-        c->until_ns = now_ns + ((int64_t)c->timeout_ms + c->extra_ms) * VS_NS_PER_MS;
+        c->until_ns = now_ns + c->timeout_ms * VS_NS_PER_MS;
     s->costs.of[c->kind].requests++;
     s->costs.of[c->kind].sent_bytes += c->req.send_bytes;
     s->costs.repeated += c->sent++ > 0;
+    c->sent_ns = now_ns;
     c->state = S3_CALL_SENT;
     lane_of(c)->sent++;
     http_client_submit(lane_of(c)->host, &c->req);
@@ -113,7 +120,10 @@ static void call_send_locked(struct s3_call *c, int64_t now_ns)
 
 static bool call_is_over_locked(const struct s3_call *c, int64_t now_ns)
 {
-    return c->store->stopping || c->is_cancelled || (c->sent > 0 && now_ns >= c->until_ns);
+    const struct s3_store *s = c->store;
+
+    return s->stopping || c->is_cancelled ||
+           (c->sent > 0 && (now_ns >= c->until_ns || (s->is_hurried && s->state == STORE_DOWN)));
 }
 
 static void call_timer(struct vs_job *job);
@@ -135,6 +145,13 @@ static void call_later_locked(struct s3_call *c, int64_t delay_ns)
     vs_exec_after(s->exec, &c->timer, delay_ns);
 }
 
+static bool call_has_room_locked(const struct s3_call *c)
+{
+    bool is_large = c->sent == 0 && c->req.send_bytes >= LARGE_BYTES;
+
+    return lane_of(c)->sent < (is_large ? lane_of(c)->large_max : S3_CONNECTIONS_MAX);
+}
+
 /* Send the call as soon as there is a connection for it. */
 static void call_go_locked(struct s3_call *c)
 {
@@ -142,7 +159,7 @@ static void call_go_locked(struct s3_call *c)
 
     if (call_is_over_locked(c, now_ns) || now_ns < c->store->slow_until_ns) {
         call_later_locked(c, 0);
-    } else if (lane_of(c)->sent < S3_CONNECTIONS_MAX) {
+    } else if (call_has_room_locked(c)) {
         call_send_locked(c, now_ns);
     } else {
         c->state = S3_CALL_WAITING;
@@ -177,8 +194,8 @@ static void call_finish(struct s3_call *c)
     c->is_cancelled = c->is_cancelled || s->stopping;
     c->status = status_of(c);
     pthread_mutex_unlock(&s->lock);
-    if (c->status == -VS_EDOWN && c->verdict >= S3_SLOW_DOWN)
-        s3_health_look(s);
+    if (c->status == 0 || (c->status == -VS_EDOWN && c->verdict >= S3_SLOW_DOWN))
+        s3_health_check(s, c->status == 0);
     c->done(c);
     s3_answered(s);
 }
@@ -236,7 +253,7 @@ void s3_call_cancel(struct s3_call *c)
         call_wake_locked(c);
 }
 
-void s3_calls_stop_locked(struct s3_store *s)
+void s3_calls_wake_locked(struct s3_store *s)
 {
     struct s3_call *c;
 
@@ -281,6 +298,19 @@ static int64_t pause_locked(struct s3_call *c)
     return most / 2 + (int64_t)vs_rand_below(&c->store->rand, (uint64_t)most / 2);
 }
 
+/* Adapt the number of large bodies that are sent at once to the time that this one took. */
+static void large_adapt_locked(const struct s3_call *c, int64_t spent_ns)
+{
+    unsigned *most = &lane_of(c)->large_max;
+
+    if (c->req.method != HTTP_PUT || c->req.send_bytes < LARGE_BYTES)
+        return;
+    if (spent_ns > LARGE_SLOW_NS && *most > LARGE_MIN)
+        (*most)--;
+    else if (spent_ns <= LARGE_SLOW_NS && c->verdict == S3_OK && *most < S3_CONNECTIONS_MAX)
+        (*most)++;
+}
+
 /* A connection is free: send what waits for one. */
 static void call_next_locked(struct s3_lane *lane)
 {
@@ -288,8 +318,8 @@ static void call_next_locked(struct s3_lane *lane)
 
     lane->sent--;
     /* One that was cancelled, or has to pause, does not take the connection. */
-    while (lane->sent < S3_CONNECTIONS_MAX &&
-           (next = vs_list_first(&lane->waiting, struct s3_call, link)) != NULL) {
+    while ((next = vs_list_first(&lane->waiting, struct s3_call, link)) != NULL &&
+           call_has_room_locked(next)) {
         vs_list_del(&next->link);
         call_go_locked(next);
     }
@@ -300,6 +330,7 @@ static void call_answered(struct http_request *r)
     struct s3_call *c = vs_container_of(r, struct s3_call, req);
     struct s3_store *s = c->store;
     bool is_refused = r->status == -ECANCELED || r->status == -EAGAIN || r->status == -ENOMEM;
+    int64_t spent_ns = vs_now_ns(&vs_clock_system) - c->sent_ns;
     bool tell, again;
 
     /* An error counts even if the connection broke behind it: a server may refuse a body. */
@@ -307,11 +338,17 @@ static void call_answered(struct http_request *r)
         s3_judge(r->status == 0 || r->http_status >= 300 ? r->http_status : 0, r->error, c->code);
     if (r->status == -EMSGSIZE || r->status == -EKEYREJECTED)
         c->verdict = S3_ODD;
+    if (c->verdict == S3_AGAIN && c->sent == 2 && !is_refused) /* twice is no accident */
+        s3_health_check(s, false);
     pthread_mutex_lock(&s->lock);
     c->state = S3_CALL_IDLE;
+    large_adapt_locked(c, spent_ns);
     call_next_locked(lane_of(c));
     s->costs.of[c->kind].received_bytes += r->body_bytes;
     s->costs.slow_down += c->verdict == S3_SLOW_DOWN;
+    if (c->sent == 1) /* The time that its bytes took is no time of trying again. */
+        c->until_ns +=
+            spent_ns < c->extra_ms * VS_NS_PER_MS ? spent_ns : c->extra_ms * VS_NS_PER_MS;
     tell = slow_adapt_locked(s, c->verdict);
     again = (c->verdict == S3_AGAIN || c->verdict == S3_SLOW_DOWN) && !is_refused &&
             !call_is_over_locked(c, vs_now_ns(&vs_clock_system));

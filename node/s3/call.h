@@ -41,6 +41,7 @@ struct s3_call {
     struct vs_list link;
     enum s3_call_state state;
     int64_t until_ns; /* when its time is over; it begins with the first exchange */
+    int64_t sent_ns;  /* when its last exchange began */
     unsigned sent;    /* how often it was sent */
     bool is_cancelled;
 };
@@ -58,8 +59,9 @@ void s3_call_start(struct s3_call *c);
 /* End it soon, with -ECANCELED or its own result. The caller ensures that `done` has not ended. */
 void s3_call_cancel(struct s3_call *c);
 
-/* End all waits and pauses, because the store is stopping. The caller holds its lock. */
-void s3_calls_stop_locked(struct s3_store *s);
+/* End all waits and pauses, because the store is stopping, or soon will. The caller holds its lock.
+ */
+void s3_calls_wake_locked(struct s3_store *s);
 
 /* Answer a request of the vtable without asking the server: run `fn` as a job, which S3_REFUSED
  * defines. */

@@ -17,12 +17,18 @@ static unsigned find(const struct s3_store *s, const struct frag_key *key)
     return i;
 }
 
-bool s3_damaged_has(struct s3_store *s, const struct frag_key *key)
+bool s3_damaged_has_locked(const struct s3_store *s, const struct frag_key *key)
 {
-    VS_LOCK_SCOPE(&s->lock);
     unsigned i = find(s, key);
 
     return i < s->damaged_count && frag_key_cmp(&s->damaged[i], key) == 0;
+}
+
+bool s3_damaged_has(struct s3_store *s, const struct frag_key *key)
+{
+    VS_LOCK_SCOPE(&s->lock);
+
+    return s3_damaged_has_locked(s, key);
 }
 
 void s3_damaged_set(struct s3_store *s, const struct frag_key *key, bool is_damaged)

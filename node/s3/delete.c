@@ -46,6 +46,7 @@ static void del_finish(struct del_op *o, int status)
         d->status = status == 0 && s3_kept(o->answer, name) ? -VS_EDOWN : status;
         if (d->status == 0)
             s3_damaged_set(s, &d->key, false);
+        s3_survey_deleted(s, d);
         d->done(d);
         s3_answered(s);
     }
@@ -59,10 +60,8 @@ static void del_answered(struct s3_call *c)
 {
     struct del_op *o = vs_container_of(c, struct del_op, call);
 
-    if (c->status == 0) {
+    if (c->status == 0)
         o->answer[c->req.body_bytes] = '\0'; /* `body_cap` leaves room for this NUL. */
-        s3_health_changed(c->store, 0, 0);
-    }
     del_finish(o, c->status == -ENOENT ? -VS_EDOWN : c->status);
 }
 

@@ -1,8 +1,6 @@
-/* Health of an object store: a look at its identity from time to time, and a count of its objects.
+/* Health of an object store: a look at its identity from time to time.
  *
- * Happy path: one small GET a minute; after changes the objects are counted by a listing, as seldom
- * as it is long. What is put meanwhile is added at once, what is deleted counts until then: so a
- * store that has something never looks empty.
+ * Happy path: one small GET a minute.
  * Failure: what is wrong with the identity becomes the sentence of the health. It is then looked at
  * again after 1 s, 2 s, ... up to the usual pause. Refused keys are read again from where they
  * were: somebody may have replaced them. */
@@ -20,7 +18,6 @@
 /* room of a bucket without --size: object stores do not say how much they take */
 #define ROOM_BYTES      (UINT64_C(1) << 50)
 #define LOOK_TIMEOUT_MS 5000
-#define COUNT_PARTS     4 /* objects are counted after this part of the usual pause, per page */
 
 /* ---- when to look ---- */
 
@@ -37,93 +34,20 @@ static void look_plan_locked(struct s3_store *s, int64_t delay_ns)
     vs_exec_after(s->exec, &s->look_timer, delay_ns);
 }
 
-static int64_t pause_locked(const struct s3_store *s, int64_t now_ns)
+static int64_t pause_locked(const struct s3_store *s)
 {
     int64_t usual = s->config.look_ms * VS_NS_PER_MS;
-    int64_t count_ns = s->count_due_ns > now_ns ? s->count_due_ns - now_ns : 0;
     int64_t failed = VS_NS_PER_S << (s->looks_failed < 10 ? s->looks_failed : 10);
 
-    if (s->state == STORE_DOWN)
-        return failed / 2 < usual ? failed / 2 : usual;
-    return s->has_changed && !s->is_counting && count_ns < usual ? count_ns : usual;
+    return s->state == STORE_DOWN && failed / 2 < usual ? failed / 2 : usual;
 }
 
-void s3_health_look(struct s3_store *s)
+void s3_health_check(struct s3_store *s, bool is_success)
 {
     VS_LOCK_SCOPE(&s->lock);
 
-    if (s->looks_begun > 0 && s->state != STORE_DOWN)
+    if (s->looks_begun > 0 && (is_success ? s->silent_since_ns != 0 : s->state != STORE_DOWN))
         look_plan_locked(s, 0);
-}
-
-/* ---- counting ---- */
-
-struct count_op {
-    struct s3_walk walk; /* It must be the first member, see struct s3_walk. */
-    uint64_t objects, bytes;
-};
-
-static bool count_each(struct s3_walk *w, const struct frag_key *key, uint64_t bytes)
-{
-    struct count_op *o = vs_container_of(w, struct count_op, walk);
-
-    (void)key;
-    o->objects++;
-    o->bytes += bytes;
-    return true;
-}
-
-static void count_done(struct s3_walk *w)
-{
-    struct count_op *o = vs_container_of(w, struct count_op, walk);
-    struct s3_store *s = w->call.store;
-
-    pthread_mutex_lock(&s->lock);
-    s->is_counting = false;
-    s->count_due_ns = vs_now_ns(&vs_clock_system) +
-                      s->config.look_ms * VS_NS_PER_MS / COUNT_PARTS * (w->pages + 1);
-    if (w->status == 0) {
-        /* What was put during the count may be missing in it: then it counts once more. */
-        s->objects = o->objects;
-        s->bytes = o->bytes;
-        s->is_counted = true;
-    } else {
-        s->has_changed = true;
-    }
-    if (s->has_changed)
-        look_plan_locked(s, pause_locked(s, vs_now_ns(&vs_clock_system)));
-    pthread_mutex_unlock(&s->lock);
-    free(o);
-}
-
-/* The caller has set `is_counting`. */
-static void count_begin(struct s3_store *s)
-{
-    struct count_op *o = s3_call_new(s, sizeof(*o));
-
-    if (o == NULL) {
-        pthread_mutex_lock(&s->lock);
-        s->is_counting = false;
-        s->has_changed = true;
-        pthread_mutex_unlock(&s->lock);
-        return;
-    }
-    o->walk.each = count_each;
-    o->walk.done = count_done;
-    o->walk.page_max = S3_LIST_MAX;
-    s3_walk_start(&o->walk);
-}
-
-void s3_health_changed(struct s3_store *s, unsigned objects, uint64_t bytes)
-{
-    VS_LOCK_SCOPE(&s->lock);
-
-    s->objects += objects;
-    s->bytes += bytes;
-    if (!s->has_changed) {
-        s->has_changed = true;
-        look_plan_locked(s, pause_locked(s, vs_now_ns(&vs_clock_system)));
-    }
 }
 
 /* ---- looking ---- */
@@ -192,32 +116,28 @@ static void look_answered(struct s3_call *c)
 {
     struct look_op *o = vs_container_of(c, struct look_op, call);
     struct s3_store *s = c->store;
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
     char why[S3_WHY_BYTES] = "";
     bool is_known = c->status != -ECANCELED && c->status != -EAGAIN;
-    bool is_bad = is_known && look_judge(o, why), has_keys, count;
+    bool is_bad = is_known && look_judge(o, why), has_keys;
 
     has_keys = (c->verdict == S3_KEYS || c->verdict == S3_FORBIDDEN) && keys_renew(s);
     pthread_mutex_lock(&s->lock);
     if (is_known) {
         s->state = is_bad ? STORE_DOWN : STORE_UP;
         memcpy(s->why, why, sizeof(why));
+        if (c->verdict != S3_AGAIN && c->verdict != S3_SLOW_DOWN)
+            s->silent_since_ns = 0;
+        else if (s->silent_since_ns == 0)
+            s->silent_since_ns = vs_now_ns(&vs_clock_system);
         s->looks_failed = is_bad ? s->looks_failed + 1 : 0;
     }
     s->is_looking = false;
     s->looks_done = s->looks_begun;
     pthread_cond_broadcast(&s->changed);
-    count = s->state == STORE_UP && s->has_changed && !s->is_counting && !s->stopping &&
-            now_ns >= s->count_due_ns;
-    if (count) {
-        s->is_counting = true;
-        s->has_changed = false;
-    }
-    look_plan_locked(s, s->look_again || has_keys ? 0 : pause_locked(s, now_ns));
+    look_plan_locked(s, s->look_again || has_keys ? 0 : pause_locked(s));
     pthread_mutex_unlock(&s->lock);
     free(o);
-    if (count)
-        count_begin(s);
+    s3_survey_if_due(s);
 }
 
 static void look_begin(struct vs_job *job)
@@ -252,7 +172,7 @@ void s3_health_start(struct s3_store *s)
     s->state = STORE_DOWN;
     snprintf(s->why, sizeof(s->why), "The object store %.60s has not answered yet.",
              s->place.origin);
-    s->has_changed = true;
+    s->silent_since_ns = vs_now_ns(&vs_clock_system);
     look_plan_locked(s, 0);
 }
 
@@ -284,17 +204,18 @@ void s3_store_health(struct chunk_store *base, struct store_health *ret)
     struct s3_store *s = s3_store_of(base);
     VS_LOCK_SCOPE(&s->lock);
     uint64_t room = s->place.size_bytes != 0 ? s->place.size_bytes : ROOM_BYTES;
-    bool is_refused = vs_now_ns(&vs_clock_system) < s->refused_until_ns;
+    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    bool is_refused = now_ns < s->refused_until_ns;
 
     ret->state = s->state == STORE_UP && is_refused ? STORE_READONLY : s->state;
+    ret->may_return = s->silent_since_ns != 0 && !s->is_hurried &&
+                      now_ns - s->silent_since_ns < s->config.put_timeout_ms * VS_NS_PER_MS;
     ret->place = VS_PLACE_BUCKET;
     memcpy(ret->why, ret->state == STORE_READONLY ? s->refused_why : s->why, sizeof(ret->why));
-    /* 0 only after a count that nothing has changed since: an empty store may be removed. */
-    ret->fragments = s->objects > 0 || (s->is_counted && !s->has_changed) ? s->objects : 1;
-    ret->payload_bytes = s->bytes;
+    s3_survey_health_locked(s, ret);
     ret->total_bytes = room;
-    if (s->bytes < room && !(is_refused && s->is_full))
-        ret->free_bytes = room - s->bytes;
+    if (ret->payload_bytes < room && !(is_refused && s->is_full))
+        ret->free_bytes = room - ret->payload_bytes;
     ret->device = device_of(&s->place);
     ret->corrupt_records = s->damaged_count;
 }

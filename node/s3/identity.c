@@ -85,10 +85,9 @@ struct look_inside {
     bool has_objects;
 };
 
-static bool inside_each(struct s3_walk *w, const struct frag_key *key, uint64_t bytes)
+static bool inside_each(struct s3_walk *w, const struct frag_key *key)
 {
     (void)key;
-    (void)bytes;
     vs_container_of(w, struct look_inside, walk)->has_objects = true;
     return false;
 }

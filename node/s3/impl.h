@@ -6,6 +6,7 @@
 #include "common/base/rand.h"
 #include "node/s3/call.h"
 #include "node/s3/keys.h"
+#include "node/s3/known.h"
 #include "node/s3/s3_store.h"
 #include "node/store/store_cost.h"
 
@@ -16,6 +17,7 @@
 #define S3_DAMAGED_MAX     256 /* damaged fragments that are remembered */
 #define S3_LIST_MAX        1000u
 #define S3_CONNECTIONS_MAX 16         /* for reads, and as many for writes */
+#define S3_LARGE_FIRST     4          /* `large_max` at the start */
 #define S3_LIST_BYTES      (1u << 20) /* room for the XML of so many objects */
 
 struct s3_store {
@@ -30,6 +32,7 @@ struct s3_store {
         struct http_host *host;
         /* `lock` guards these. */
         unsigned sent;          /* requests that the HTTP client has */
+        unsigned large_max;     /* With so many of them, a new call with a large body waits. */
         struct vs_list waiting; /* struct s3_call, linked by `link` */
     } reads, writes;
     pthread_mutex_t lock; /* locked before the lock of the HTTP client */
@@ -39,6 +42,7 @@ struct s3_store {
     struct s3_keys *keys;
     unsigned calls; /* requests of the vtable and of the store itself that are not finished */
     bool stopping;
+    bool is_hurried;                /* see chunk_store_hurry() */
     bool no_conditions;             /* the server has no conditional PUT */
     struct vs_list pausing;         /* struct s3_call that will be sent later, linked by `link` */
     int64_t slow_ns, slow_until_ns; /* how long, and until when, nothing is sent */
@@ -55,16 +59,22 @@ struct s3_store {
     /* health (node/s3/health.c) */
     enum store_state state; /* what the last look at the identity has found */
     char why[S3_WHY_BYTES];
+    int64_t
+        silent_since_ns; /* since when the looks get no answer, or only errors 5xx; 0: they do */
     int64_t refused_until_ns; /* puts were refused: the store only reads until then */
     bool is_full;             /* because there is no room */
     char refused_why[S3_WHY_BYTES];
     struct vs_job look_timer;
     bool is_look_planned, is_looking, look_again;
     uint64_t looks_begun, looks_done;
-    unsigned looks_failed;   /* in a row */
-    uint64_t objects, bytes; /* as counted last, and what was put since */
-    bool is_counted, has_changed, is_counting;
-    int64_t count_due_ns; /* not before this time */
+    unsigned looks_failed; /* in a row */
+
+    /* which objects there are (node/s3/survey.c) */
+    struct s3_known known;
+    bool is_surveying, is_survey_wanted;
+    /* when the last complete survey began and ended; 0: there was none */
+    int64_t survey_began_ns, survey_ended_ns;
+    int64_t unsure_ns; /* when a put or delete last ended with an unknown outcome */
 };
 
 static inline struct s3_store *s3_store_of(struct chunk_store *s)
@@ -108,11 +118,10 @@ struct s3_walk {
     struct s3_call call; /* It must be the first member, see struct s3_call. */
     struct frag_key after;
     uint32_t page_max; /* number of objects to ask for */
-    /* Called for each object in the order of their keys. False ends the walk. */
-    bool (*each)(struct s3_walk *w, const struct frag_key *key, uint64_t bytes);
+    /* NULL, or called for each object in the order of their keys. False ends the walk. */
+    bool (*each)(struct s3_walk *w, const struct frag_key *key);
     void (*done)(struct s3_walk *w);
-    int status;     /* result */
-    unsigned pages; /* result */
+    int status; /* result */
     char xml[S3_LIST_BYTES];
 };
 
@@ -122,15 +131,30 @@ void s3_store_list(struct chunk_store *base, struct store_list *l);
 /* ---- node/s3/damaged.c: fragments that are known to be damaged ---- */
 
 bool s3_damaged_has(struct s3_store *s, const struct frag_key *key);
+bool s3_damaged_has_locked(const struct s3_store *s, const struct frag_key *key);
 void s3_damaged_set(struct s3_store *s, const struct frag_key *key, bool is_damaged);
+
+/* ---- node/s3/survey.c: keeps `known` up to date ---- */
+
+/* Remember the result of a put or delete. */
+void s3_survey_put(struct s3_store *s, const struct store_put *p);
+void s3_survey_deleted(struct s3_store *s, const struct store_del *d);
+/* Remember what a finished read has found. */
+void s3_survey_read(const struct s3_read *r);
+/* Remember that `key` follows w->after in a listing; NULL: nothing follows. */
+void s3_survey_listed(const struct s3_walk *w, const struct frag_key *key, uint64_t bytes);
+/* List the whole store, if that is wanted and the last time is long enough ago. */
+void s3_survey_if_due(struct s3_store *s);
+/* Say whether `known` has all objects. The caller holds s->lock. */
+bool s3_survey_is_done_locked(const struct s3_store *s);
+/* Fill in what the store holds. The caller holds s->lock. */
+void s3_survey_health_locked(const struct s3_store *s, struct store_health *ret);
 
 /* ---- node/s3/health.c ---- */
 
 void s3_health_start(struct s3_store *s);
-/* Look at the identity soon, because a request has failed. */
-void s3_health_look(struct s3_store *s);
-/* The content of the store has changed: `objects` and `bytes` were added, or some were removed. */
-void s3_health_changed(struct s3_store *s, unsigned objects, uint64_t bytes);
+/* Look at the identity soon, if the result of a request contradicts the health. */
+void s3_health_check(struct s3_store *s, bool is_success);
 /* Remember that the server takes no puts for now. */
 void s3_health_refused(struct s3_store *s, const struct s3_call *c);
 void s3_store_health(struct chunk_store *base, struct store_health *ret);

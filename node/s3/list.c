@@ -6,6 +6,7 @@
  * -VS_EDOWN, because a caller would take a missing key for a lost fragment. */
 #include "node/s3/impl.h"
 
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 
 #include <stdio.h>
@@ -15,8 +16,6 @@
 #define NAME_BYTES 1100 /* the longest name that a server allows has 1024 */
 
 /* ---- pages ---- */
-
-static void walk_send(struct s3_walk *w);
 
 /* Hand the objects of a page to the owner. Returns 1 if another page must follow. */
 static int walk_take(struct s3_walk *w)
@@ -37,13 +36,16 @@ static int walk_take(struct s3_walk *w)
             continue;
         if (frag_key_cmp(&key, &w->after) <= 0)
             return -VS_EDOWN;
+        s3_survey_listed(w, &key, bytes);
         w->after = key;
         has_own = true;
-        if (!w->each(w, &key, bytes))
+        if (w->each != NULL && !w->each(w, &key))
             return 0;
     }
     if (r < 0 || (page.more && !has_own))
         return -VS_EDOWN;
+    if (!page.more)
+        s3_survey_listed(w, NULL, 0);
     return page.more;
 }
 
@@ -51,10 +53,9 @@ static void walk_answered(struct s3_call *c)
 {
     struct s3_walk *w = vs_container_of(c, struct s3_walk, call);
 
-    w->pages++;
     w->status = c->status == 0 ? walk_take(w) : c->status == -ENOENT ? -VS_EDOWN : c->status;
     if (w->status == 1)
-        walk_send(w);
+        s3_walk_start(w);
     else
         w->done(w);
 }
@@ -68,7 +69,7 @@ static void add_escaped(char *path, size_t cap, const char *text)
         len += (size_t)snprintf(path + len, cap - len, *text == '/' ? "%%2F" : "%c", *text);
 }
 
-static void walk_send(struct s3_walk *w)
+void s3_walk_start(struct s3_walk *w)
 {
     static const struct frag_key none;
     const struct s3_store *s = w->call.store;
@@ -95,12 +96,6 @@ static void walk_send(struct s3_walk *w)
     s3_call_start(&w->call);
 }
 
-void s3_walk_start(struct s3_walk *w)
-{
-    w->pages = 0;
-    walk_send(w);
-}
-
 /* ---- list ---- */
 
 struct list_op {
@@ -108,11 +103,10 @@ struct list_op {
     struct store_list *list;
 };
 
-static bool list_each(struct s3_walk *w, const struct frag_key *key, uint64_t bytes)
+static bool list_each(struct s3_walk *w, const struct frag_key *key)
 {
     struct store_list *l = vs_container_of(w, struct list_op, walk)->list;
 
-    (void)bytes;
     if (store_list_wants(l, s3_damaged_has(w->call.store, key)))
         l->keys[l->keys_count++] = *key;
     return l->keys_count < l->keys_max;
@@ -142,6 +136,21 @@ static void list_damaged(struct s3_store *s, struct store_list *l)
     pthread_mutex_unlock(&s->lock);
 }
 
+/* False: the store has not been listed yet. */
+static bool list_from_memory(struct s3_store *s, struct store_list *l)
+{
+    struct frag_key key = l->after;
+    VS_LOCK_SCOPE(&s->lock);
+
+    if (!s3_survey_is_done_locked(s))
+        return false;
+    s->is_survey_wanted = true;
+    while (l->keys_count < l->keys_max && s3_known_next(&s->known, &key))
+        if (store_list_wants(l, s3_damaged_has_locked(s, &key)))
+            l->keys[l->keys_count++] = key;
+    return true;
+}
+
 void s3_store_list(struct chunk_store *base, struct store_list *l)
 {
     struct s3_store *s = s3_store_of(base);
@@ -152,7 +161,7 @@ void s3_store_list(struct chunk_store *base, struct store_list *l)
     l->status = 0;
     if (l->damaged_only) {
         list_damaged(s, l);
-    } else if (l->keys_max > 0) {
+    } else if (l->keys_max > 0 && !(l->from_memory && list_from_memory(s, l))) {
         o = s3_call_new(s, sizeof(*o));
         l->status = -EAGAIN;
     }

@@ -70,6 +70,7 @@ static void read_answered(struct s3_call *c)
     if (r->status == 0 && !read_fits(r))
         r->status = -VS_ECORRUPT;
     r->got = r->status == 0 ? (uint32_t)c->req.body_bytes : 0;
+    s3_survey_read(r);
     r->done(r);
 }
 

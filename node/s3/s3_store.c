@@ -27,6 +27,15 @@ static void s3_store_costs(struct chunk_store *base, struct store_costs *ret)
     *ret = s->costs;
 }
 
+static void s3_store_hurry(struct chunk_store *base)
+{
+    struct s3_store *s = s3_store_of(base);
+    VS_LOCK_SCOPE(&s->lock);
+
+    s->is_hurried = true;
+    s3_calls_wake_locked(s);
+}
+
 static void s3_store_stop(struct chunk_store *base)
 {
     s3_disconnect(s3_store_of(base));
@@ -43,6 +52,7 @@ static const struct chunk_store_ops s3_store_ops = {
     .health_wait = s3_store_health_await,
     .cancel = s3_store_cancel,
     .costs = s3_store_costs,
+    .hurry = s3_store_hurry,
     .stop = s3_store_stop,
 };
 
@@ -92,6 +102,8 @@ int s3_connect(struct s3_store **ret, const struct s3_store_config *config, char
     vs_list_init(&s->pausing);
     vs_list_init(&s->reads.waiting);
     vs_list_init(&s->writes.waiting);
+    s->reads.large_max = S3_CONNECTIONS_MAX;
+    s->writes.large_max = S3_LARGE_FIRST;
     vs_list_init(&s->dels);
     vs_rand_system(&seed, sizeof(seed));
     vs_rand_init(&s->rand, seed);
@@ -120,7 +132,7 @@ void s3_disconnect(struct s3_store *s)
     pthread_mutex_lock(&s->lock);
     s->stopping = true;
     pthread_cond_broadcast(&s->changed);
-    s3_calls_stop_locked(s);
+    s3_calls_wake_locked(s);
     pthread_mutex_unlock(&s->lock);
     /* This cancels the requests in flight. None is sent from now on. */
     http_host_close(s->reads.host);
@@ -131,6 +143,7 @@ void s3_disconnect(struct s3_store *s)
     pthread_mutex_unlock(&s->lock);
     http_client_stop(s->client);
     vs_exec_stop(s->exec);
+    s3_known_close(&s->known);
     s3_keys_free(s->keys);
     pthread_cond_destroy(&s->changed);
     pthread_mutex_destroy(&s->lock);

@@ -1,8 +1,8 @@
 /* s3_store: a chunk store in a bucket of an object store that speaks Amazon's S3.
  *
  * A fragment is an object (node/s3/object.h): PREFIX/chunk/NAME. Put, get, delete and stat need no
- * list in memory and no listing. PREFIX/store.id says whose store this is; two clusters cannot use
- * one prefix.
+ * listing, and reports for people are made from memory (node/s3/known.h). PREFIX/store.id says
+ * whose store this is; two clusters cannot use one prefix.
  *
  * Happy path: a put is one PUT that fails if the object exists, and the server checks its SHA-256;
  * a get is one GET of a range; deletes that arrive while others are under way go together, up to
@@ -26,8 +26,8 @@ struct s3_store_config {
     /* For each field from here on, 0 means the default. */
     unsigned get_timeout_ms; /* time for a get, with repetitions; default 30000 */
     unsigned put_timeout_ms; /* time for a put or delete, with repetitions; default 120000 */
-    /* Pause between looks at the identity while nothing else happens; default 60000. After changes
-     * the objects are counted as often, with longer pauses if there are many. */
+    /* Pause between looks at the identity while nothing else happens; default 60000. A store
+     * that is used is listed again after one such pause, and one more for each 1,000 objects. */
     unsigned look_ms;
 };
 

@@ -30,6 +30,7 @@ static void put_finish(struct put_op *o, int status)
     struct store_put *p = o->put;
 
     p->status = status;
+    s3_survey_put(o->read.call.store, p);
     p->done(p);
     free(o);
 }
@@ -80,10 +81,8 @@ static void put_answered(struct s3_call *c)
         c->status = -EROFS;
     if (c->status == -EROFS || c->status == -ENOSPC)
         s3_health_refused(s, c);
-    if (c->status == 0) {
+    if (c->status == 0)
         s3_damaged_set(s, &o->put->key, false);
-        s3_health_changed(s, 1, o->put->bytes);
-    }
     put_finish(o, c->status);
 }
 

@@ -84,6 +84,12 @@ void chunk_store_cancel(struct chunk_store *s, struct store_get *g)
         s->ops->cancel(s, g);
 }
 
+void chunk_store_hurry(struct chunk_store *s)
+{
+    if (s->ops->hurry != NULL)
+        s->ops->hurry(s);
+}
+
 bool chunk_store_costs(struct chunk_store *s, struct store_costs *ret)
 {
     *ret = (struct store_costs){ .repeated = 0 };

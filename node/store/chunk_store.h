@@ -20,10 +20,10 @@
 #ifndef VS_NODE_STORE_CHUNK_STORE_H
 #define VS_NODE_STORE_CHUNK_STORE_H
 
-#include "common/base/form.h"
 #include "common/base/sha.h"
 #include "common/os/exec.h"
 #include "node/store/frag.h"
+#include "node/store/store_health.h"
 
 #define CHUNK_STORE_QUEUE_MAX 4096
 
@@ -113,29 +113,14 @@ struct store_list {
     uint32_t keys_max;
     bool damaged_only; /* only fragments of which the store knows that they are damaged */
     bool intact_only;  /* only the others */
+    /* Somebody waits for a report: a bucket may answer by what it has seen last, and so miss what
+     * others have removed there since. */
+    bool from_memory;
     store_list_fn *done;
     int status;          /* result: 0 or a negative code */
     uint32_t keys_count; /* result: number of keys; less than `keys_max` on the last page */
     struct vs_job job;   /* private to the store from here on */
     void *store;
-};
-
-enum store_state {
-    STORE_UP,
-    STORE_READONLY, /* serves reads and deletes, refuses puts */
-    STORE_DOWN,
-};
-
-struct store_health {
-    enum store_state state;
-    enum vs_place place;               /* VS_PLACE_ANY: not known */
-    char why[256];                     /* reason as a sentence; "" when the store is up */
-    uint64_t fragments, payload_bytes; /* number of live fragments, and the sum of their payloads */
-    uint64_t total_bytes;              /* size of the file system that holds the store */
-    uint64_t free_bytes; /* that puts may use: without the reserve, with preallocated space */
-    uint64_t device;     /* stores with the same number share a file system and its free space */
-    uint64_t corrupt_records; /* damaged records found since the start of the store */
-    uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */
 };
 
 struct chunk_store_ops {
@@ -157,6 +142,7 @@ struct chunk_store_ops {
     void (*cancel)(struct chunk_store *s, struct store_get *g);
     /* See store_cost.h. NULL if requests cost nothing. */
     void (*costs)(struct chunk_store *s, struct store_costs *ret);
+    void (*hurry)(struct chunk_store *s); /* NULL if no request waits for a bucket */
     /* Finish or cancel the queued requests, stop the threads, and free the store. */
     void (*stop)(struct chunk_store *s);
 };
@@ -181,6 +167,8 @@ void chunk_store_health_wait(struct chunk_store *s, uint64_t asked, int64_t unti
 /* Cancel a get in flight. Its callback still runs exactly once, with -ECANCELED or with the result
  * that came first. The caller ensures, by a lock of its own, that the callback has not returned. */
 void chunk_store_cancel(struct chunk_store *s, struct store_get *g);
+/* The process is about to end: from now on no request waits for a bucket that is down. */
+void chunk_store_hurry(struct chunk_store *s);
 void chunk_store_stop(struct chunk_store *s); /* NULL is allowed. */
 
 /* For implementations: check the parts of a request that need no data. Returns 0 or -EINVAL. */

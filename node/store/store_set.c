@@ -70,6 +70,16 @@ void store_set_refresh(struct store_set *set, int64_t timeout_ns)
             chunk_store_health_wait(stores[i], asked[i], until_ns);
 }
 
+void store_set_hurry(struct store_set *set)
+{
+    for (unsigned i = 0; i < set->count; i++) {
+        struct chunk_store *store = atomic_load(&set->entries[i].store);
+
+        if (store != NULL)
+            chunk_store_hurry(store);
+    }
+}
+
 void store_set_begin(struct store_set *set, unsigned i, struct node_call *call)
 {
     VS_LOCK_SCOPE(&set->entries[i].stats_lock);

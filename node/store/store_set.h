@@ -115,6 +115,9 @@ int store_set_add(struct store_set *set, uint32_t node, const char *name, const 
 int store_set_replace(struct store_set *set, unsigned i, struct chunk_store *store,
                       const char *path);
 
+/* Call chunk_store_hurry() for all stores. A zeroed or closed set is allowed. */
+void store_set_hurry(struct store_set *set);
+
 /* Stop all stores, replaced ones too. A zeroed or closed set is allowed. */
 void store_set_close(struct store_set *set);
 

@@ -99,20 +99,20 @@ void fetch_decide_locked(struct chunk_fetch *f, int status)
     timer_stop_locked(f);
 }
 
-/* Does health say that the store is down? Only remote stores are asked: a local one that is down
- * fails at once. */
-static bool is_down(const struct chunk_fetch *f, unsigned entry)
+/* Add what health says of the store. Only remote stores are asked: a local one that is down fails
+ * at once. */
+static void describe_health(const struct chunk_fetch *f, unsigned entry, struct fetch_plan_part *p)
 {
-    const struct chunk_store *store;
+    const struct chunk_store *store =
+        entry < STORE_SET_MAX ? atomic_load(&f->env->stores->entries[entry].store) : NULL;
     struct store_health h;
 
-    if (entry == STORE_SET_MAX)
-        return true;
-    store = atomic_load(&f->env->stores->entries[entry].store);
+    p->is_down = store == NULL;
     if (store == NULL || store->ops->cancel == NULL)
-        return store == NULL;
+        return;
     store_set_health(f->env->stores, entry, &h);
-    return h.state == STORE_DOWN;
+    p->is_down = h.state == STORE_DOWN;
+    p->is_bucket = h.place == VS_PLACE_BUCKET;
 }
 
 static void describe_locked(const struct chunk_fetch *f, const struct fetch_group *g,
@@ -129,8 +129,8 @@ static void describe_locked(const struct chunk_fetch *f, const struct fetch_grou
         const struct fetch_part *p = g->part[i];
         unsigned entry = fetch_entry(f, i);
 
-        in->part[i] = (struct fetch_plan_part){ .is_wanted = (g->wanted >> i & 1) != 0,
-                                                .is_down = is_down(f, entry) };
+        in->part[i] = (struct fetch_plan_part){ .is_wanted = (g->wanted >> i & 1) != 0 };
+        describe_health(f, entry, &in->part[i]);
         if (entry < STORE_SET_MAX)
             store_set_look(f->env->stores, entry, in->bytes, false, &in->part[i].node);
         if (p == NULL)

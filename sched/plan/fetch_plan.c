@@ -327,7 +327,8 @@ void fetch_plan(const struct fetch_plan_input *in, int64_t now_ns, struct fetch_
 
     *ret = (struct fetch_plan){ .decide_at_ns = INT64_MAX };
     for (unsigned i = 0; i < in->count; i++)
-        if ((s.reading >> i & 1) != 0 && now_ns >= in->part[i].asked_ns + FETCH_GIVE_UP_NS)
+        if ((s.reading >> i & 1) != 0 && !in->part[i].is_bucket &&
+            now_ns >= in->part[i].asked_ns + FETCH_GIVE_UP_NS)
             hopeless |= 1u << i;
     ret->is_complete = is_enough(&s, s.read);
     ret->is_lost =

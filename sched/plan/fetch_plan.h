@@ -63,6 +63,7 @@ struct fetch_plan_part {
     enum fetch_read state;
     bool is_wanted;
     bool is_down;     /* health says so, or the node is not known */
+    bool is_bucket;   /* Its line may be slow, so the store alone says when a read has failed. */
     int64_t asked_ns; /* while FETCH_READING */
     int64_t retry_ns; /* while FETCH_FAILED: when it may be read again; INT64_MAX: never */
     struct node_view node;

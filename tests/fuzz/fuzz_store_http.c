@@ -136,6 +136,11 @@ void http_client_submit(struct http_host *h, struct http_request *r)
     vs_list_add_tail(&asked, &r->link);
 }
 
+void http_host_expire(struct http_host *h)
+{
+    (void)h;
+}
+
 void http_client_cancel(struct http_request *r)
 {
     (void)r;

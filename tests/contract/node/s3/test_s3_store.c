@@ -173,6 +173,104 @@ static void what_was_acknowledged_survives_a_kill_of_the_server(void **state)
         assert_int_equal(check(f, i), 0);
 }
 
+static struct store_health health(struct fixture *f)
+{
+    struct store_health h;
+
+    chunk_store_health(f->ss.s, &h);
+    return h;
+}
+
+static void a_silent_server_may_return_for_as_long_as_a_put_is_sent_again(void **state)
+{
+    struct fixture *f = *state;
+
+    wait_for(f, STORE_UP, "");
+    assert_false(health(f).may_return);
+    s3_rig_faults(&f->s3, "{\"error\":true}");
+    wait_for(f, STORE_DOWN, "");
+    assert_true(health(f).may_return);
+    s3_rig_faults(&f->s3, "{\"revoked\":true}");
+    wait_for(f, STORE_DOWN, "refuses the keys");
+    assert_false(health(f).may_return); /* Waiting would not help. */
+    s3_rig_faults(&f->s3, "{\"error\":true}");
+    fixture_open(f, 100, 200);
+    assert_int_equal(put(f, 1), -VS_EDOWN);
+    assert_false(health(f).may_return);
+}
+
+/* ---- what is known without a listing ---- */
+
+static uint32_t count_from_memory(struct fixture *f)
+{
+    struct frag_key keys[8];
+    struct store_list list = { .keys = keys, .keys_max = 8, .from_memory = true };
+
+    assert_int_equal(sync_list_of(&f->ss, &list), 0);
+    return list.keys_count;
+}
+
+/* Wait until the store has been listed, and reports so many fragments. */
+static void wait_for_count(struct fixture *f, uint32_t count)
+{
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + WAIT_S * VS_NS_PER_S;
+
+    while (health(f).is_unlisted || count_from_memory(f) != count || health(f).fragments != count) {
+        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
+        usleep(1000);
+    }
+}
+
+/* Remove an object as somebody else would, of whom the store knows nothing. */
+static void remove_elsewhere(struct fixture *f, uint64_t n)
+{
+    const struct s3_store_config config = { .place = f->s3.place };
+    struct sync_store other = { 0 };
+    struct frag_key key = sync_key(n);
+    char why[S3_WHY_BYTES];
+
+    assert_int_equal(s3_store_open(&other.s, &config, why), 0);
+    assert_int_equal(sync_del(&other, &key), 0);
+    chunk_store_stop(other.s);
+}
+
+static void one_listing_is_enough_to_know_the_objects(void **state)
+{
+    struct fixture *f = *state;
+    struct frag_key key = sync_key(0);
+    unsigned listings;
+
+    assert_int_equal(put(f, 0), 0);
+    fixture_open(f, 60000, 600000);
+    wait_for_count(f, 1);
+    listings = s3_rig_count(&f->s3, "LIST");
+    assert_int_equal(put(f, 1), 0);
+    assert_int_equal(put(f, 1), 0);
+    assert_int_equal(count_from_memory(f), 2);
+    assert_int_equal(health(f).payload_bytes, 2 * BYTES);
+    remove_elsewhere(f, 1);
+    assert_int_equal(check(f, 1), -ENOENT);
+    assert_int_equal(count_from_memory(f), 1);
+    assert_int_equal(sync_del(&f->ss, &key), 0);
+    assert_int_equal(health(f).fragments, 0);
+    assert_int_equal(s3_rig_count(&f->s3, "LIST"), listings);
+    /* A put that has failed may have stored something: the store must not look empty. */
+    s3_rig_faults(&f->s3, "{\"revoked\":true}");
+    assert_int_equal(put(f, 2), -VS_EDOWN);
+    assert_int_equal(health(f).fragments, 1);
+}
+
+static void what_others_remove_is_found_in_the_background(void **state)
+{
+    struct fixture *f = *state;
+
+    assert_int_equal(put(f, 1), 0);
+    assert_int_equal(put(f, 2), 0);
+    wait_for_count(f, 2);
+    remove_elsewhere(f, 1);
+    wait_for_count(f, 1);
+}
+
 /* ---- servers that can less ---- */
 
 static void without_conditional_puts_other_content_is_refused_too(void **state)
@@ -421,6 +519,9 @@ int main(void)
         RULE(a_server_that_never_answers_is_asked_again),
         RULE(a_connection_that_was_closed_while_idle_is_no_failure),
         RULE(what_was_acknowledged_survives_a_kill_of_the_server),
+        RULE(a_silent_server_may_return_for_as_long_as_a_put_is_sent_again),
+        RULE(one_listing_is_enough_to_know_the_objects),
+        RULE(what_others_remove_is_found_in_the_background),
         RULE(without_conditional_puts_other_content_is_refused_too),
         RULE(the_sentence_says_what_is_wrong),
         RULE(new_keys_are_found_by_themselves),

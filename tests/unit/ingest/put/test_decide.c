@@ -351,10 +351,12 @@ static void a_silent_store_is_replaced_or_waited_for_a_minute(void **state)
     int64_t minute = UP_STALL_MS * MS;
 
     (void)state;
-    assert_int_equal(up_step_after_silence(true, 0, LAST), UP_RECODE);
-    assert_int_equal(up_step_after_silence(false, 5, 5 + LAST), UP_WAIT);
-    assert_int_equal(up_step_after_silence(false, 5, 5 + minute - 1), UP_WAIT);
-    assert_int_equal(up_step_after_silence(false, 5, 5 + minute), UP_FAIL);
+    assert_int_equal(up_step_after_silence(true, false, 0, LAST), UP_RECODE);
+    assert_int_equal(up_step_after_silence(false, false, 5, 5 + LAST), UP_WAIT);
+    assert_int_equal(up_step_after_silence(false, false, 5, 5 + minute - 1), UP_WAIT);
+    assert_int_equal(up_step_after_silence(false, false, 5, 5 + minute), UP_FAIL);
+    assert_int_equal(up_step_after_silence(false, true, 5, 5 + 60 * minute), UP_WAIT);
+    assert_int_equal(up_step_after_silence(true, true, 0, LAST), UP_RECODE);
 }
 
 static void ids_begin_with_8_and_double_to_256(void **state)

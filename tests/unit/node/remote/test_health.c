@@ -3,6 +3,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/waiter.h"
 #include "tests/support/http_lie.h"
 #include "tests/support/own_port.h"
 
@@ -99,6 +100,48 @@ static void a_node_with_much_to_do_is_not_down(void **state)
     free(dst);
 }
 
+static struct waiter get_ended = WAITER_INIT;
+
+static void wake_done(struct store_get *g)
+{
+    (void)g;
+    waiter_wake(&get_ended);
+}
+
+static void a_node_with_a_bucket_has_time_for_as_long_as_it_reports(void **state)
+{
+    struct http_lie_rig *f = *state;
+    const struct store_http_config config = { .client = f->client,
+                                              .exec = f->exec,
+                                              .origin = http_script_origin(f->script),
+                                              .get_timeout_ms = 20,
+                                              .put_timeout_ms = 20,
+                                              .health_timeout_ms = WAIT_MS,
+                                              .health_ms = HTTP_LIE_HEALTH_MS };
+    static uint8_t dst[FRAG_BLOCK_BYTES];
+    struct store_get get = {
+        .key = sync_key(1), .bytes = sizeof(dst), .dst = dst, .done = wake_done
+    };
+    int64_t began_ns;
+
+    http_lie_health(f, "{\"id\":\"n1\",\"state\":\"down\",\"why\":\"It restarts.\",\"place\":"
+                       "\"bucket\",\"may_return\":true,\"fragments\":3,\"payload_bytes\":4,"
+                       "\"total_bytes\":9,\"free_bytes\":5,\"device\":7,\"corrupt_records\":0}");
+    chunk_store_stop(f->ss.s);
+    assert_int_equal(store_http_new(&f->ss.s, &config), 0);
+    wait_health(f, "It restarts.");
+    http_lie_then(f, STALL);
+    began_ns = vs_now_ns(&vs_clock_system);
+    chunk_store_get(f->ss.s, &get);
+    while (vs_now_ns(&vs_clock_system) - began_ns < 10 * VS_NS_PER_MS * config.get_timeout_ms)
+        chunk_store_health_wait(f->ss.s, chunk_store_health_ask(f->ss.s),
+                                began_ns + WAIT_MS * VS_NS_PER_MS);
+    assert_int_equal(get.status, -EAGAIN); /* as it was set when the get began */
+    http_lie_health(f, "<html>");
+    waiter_wait(&get_ended);
+    assert_int_equal(get.status, -VS_EDOWN);
+}
+
 static void health_of_a_silent_node_does_not_block(void **state)
 {
     struct http_lie_rig *f = *state;
@@ -132,6 +175,7 @@ int main(void)
         RULE(health_is_the_nodes_own_report),
         RULE(a_report_that_is_none_or_of_another_node_is_down),
         RULE(a_node_with_much_to_do_is_not_down),
+        RULE(a_node_with_a_bucket_has_time_for_as_long_as_it_reports),
         RULE(health_of_a_silent_node_does_not_block),
     };
 

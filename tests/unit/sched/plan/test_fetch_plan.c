@@ -309,6 +309,8 @@ static void a_read_without_any_answer_has_failed_after_30_s(void **state)
     assert_int_equal(p.cancel, 3);
     assert_false(p.is_lost);
     assert_true(plan_at(&in, NOW + S + FETCH_GIVE_UP_NS).is_lost);
+    in.part[2].is_bucket = true;
+    assert_false(plan_at(&in, NOW + 10 * FETCH_GIVE_UP_NS).is_lost);
 }
 
 static void of_copies_one_is_read_and_the_next_when_that_is_late(void **state)

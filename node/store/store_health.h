@@ -1,0 +1,33 @@
+/* store_health: what a chunk store says of its state, and of what it holds. */
+#ifndef VS_NODE_STORE_STORE_HEALTH_H
+#define VS_NODE_STORE_STORE_HEALTH_H
+
+#include "common/base/form.h"
+#include <stdbool.h>
+#include <stdint.h>
+
+enum store_state {
+    STORE_UP,
+    STORE_READONLY, /* serves reads and deletes, refuses puts */
+    STORE_DOWN,
+};
+
+struct store_health {
+    enum store_state state;
+    enum vs_place place; /* VS_PLACE_ANY: not known */
+    char why[256];       /* reason as a sentence; "" when the store is up */
+    /* It is a bucket that has not been listed since its start: the numbers below are too low, and
+     * it cannot list `from_memory`. */
+    bool is_unlisted;
+    /* It is a bucket that is down only because it has not answered for a short time. It takes puts,
+     * and sends them until it is back or their time is over. */
+    bool may_return;
+    uint64_t fragments, payload_bytes; /* number of live fragments, and the sum of their payloads */
+    uint64_t total_bytes;              /* size of the file system that holds the store */
+    uint64_t free_bytes; /* that puts may use: without the reserve, with preallocated space */
+    uint64_t device;     /* stores with the same number share a file system and its free space */
+    uint64_t corrupt_records; /* damaged records found since the start of the store */
+    uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */
+};
+
+#endif
