@@ -138,6 +138,18 @@ void fuse_call_rename(fuse_req_t req, fuse_ino_t parent, const char *name, fuse_
 
 /* ---- create: making and opening a file ---- */
 
+/* Note the name as a lookup does, because a file in the inbox may be published before its open. */
+static int note_found(struct fuse_call *c, struct names_found *found)
+{
+    if (found->inode == NULL)
+        found->inode = inode_get(c->fs->inodes, found->attr.ino);
+    if (found->inode == NULL)
+        return -ENOMEM;
+    names_set_last(found->inode, c->new_ino, c->name, c->name_len);
+    inbox_note_lookup(c->fs, found->inode, c->new_ino);
+    return 0;
+}
+
 /* Another process or mount has made the name since the kernel's lookup: open the file that has
  * it. */
 static int create_existing(struct fuse_call *c)
@@ -156,6 +168,8 @@ static int create_existing(struct fuse_call *c)
     /* With this error the kernel looks the name up again. */
     if (found.kind == NAMES_STORED && !S_ISREG(found.attr.mode))
         r = S_ISDIR(found.attr.mode) ? -EISDIR : -ESTALE;
+    if (r == 0 && found.kind == NAMES_STORED)
+        r = note_found(c, &found);
     if (r == 0)
         r = inbox_open(c->fs, &c->who, ino, c->fi.flags, &c->file, &c->keep_pages);
     if (r == 0)

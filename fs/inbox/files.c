@@ -19,11 +19,11 @@
  * between the check and the open. */
 static int hold_writer(struct vsfs *fs, struct inode *i, bool cuts, struct file **ret)
 {
-    bool elsewhere;
+    int r;
 
     VS_LOCK_SCOPE(&i->names);
-    elsewhere = cuts ? inbox_before_truncate(fs, i) > 0 : inbox_has_moved(fs, i);
-    return elsewhere ? -ESTALE : files_open(fs, i, true, ret);
+    r = cuts ? inbox_before_truncate(fs, i) : inbox_has_moved(fs, i);
+    return r > 0 ? -ESTALE : r < 0 ? r : files_open(fs, i, true, ret);
 }
 
 /* An alias is truncated: begin a new upload with its name, which the caller owns. From now on the
@@ -193,9 +193,11 @@ static int truncate_alias(struct vsfs *fs, const struct names_caller *who, uint6
 static int truncate_check(struct vsfs *fs, struct file *f)
 {
     struct inode *i = f->inode;
+    int r;
 
     VS_LOCK_SCOPE(&i->names);
-    return !f->wrote && inbox_before_truncate(fs, i) > 0 ? -ESTALE : 0;
+    r = f->wrote ? 0 : inbox_before_truncate(fs, i);
+    return r > 0 ? -ESTALE : r;
 }
 
 /* truncate(2), which has no handle. `by_name` is true unless `i` was found through an alias.

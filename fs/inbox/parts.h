@@ -100,11 +100,12 @@ void inbox_named(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *nam
 int inbox_publish_first(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
                         size_t len);
 /* Like inbox_publish_first(), for a file that is about to be truncated to 0 by its inode number.
- * Also 1 if inbox_has_moved() is true. The caller holds i->names. */
+ * Otherwise the result of inbox_has_moved(). The caller holds i->names. */
 int inbox_before_truncate(struct vsfs *fs, struct inode *i);
-/* True once after a file was published that the kernel still knows by its name in the inbox: a
- * writer must look up the name again. The caller holds i->names. */
-bool inbox_has_moved(struct vsfs *fs, struct inode *i);
+/* 1, once, after a file was published that the kernel still knows by its name in the inbox: a
+ * writer must look up the name again. Otherwise 0, or an error of the metadata. The caller holds
+ * i->names. (waits) */
+int inbox_has_moved(struct vsfs *fs, struct inode *i);
 /* Add an upload that could not be stored to the results of `inbox ls`. Files outside the inbox are
  * ignored. */
 void inbox_not_stored(struct vsfs *fs, struct inode *i, int err);

@@ -50,6 +50,7 @@ struct inode {
     /* The name by which the kernel found this file may have been removed without notice to the
      * kernel, because it was in the inbox or was replaced by a publish. */
     bool looked_up_in_inbox;
+    int64_t inbox_lookup_ns; /* time of the last lookup in the inbox */
     bool unlinked; /* The last name was removed, and the content is deleted when `opens` is 0. */
     /* whether the file has no security.capability, for which the kernel asks before each write */
     bool no_capability;

@@ -103,8 +103,11 @@ int names_rig_open_name(struct names_rig *r, uint64_t parent, const char *name, 
 struct file *names_rig_open_file(struct names_rig *r, uint64_t parent, const char *name, int flags)
 {
     struct file *f;
+    int e = names_rig_open_name(r, parent, name, flags, &f);
 
-    assert_int_equal(names_rig_open_name(r, parent, name, flags, &f), 0);
+    if (e == -ESTALE) /* The kernel looks the name up once more. */
+        e = names_rig_open_name(r, parent, name, flags, &f);
+    assert_int_equal(e, 0);
     return f;
 }
 

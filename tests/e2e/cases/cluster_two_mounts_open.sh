@@ -16,3 +16,6 @@ nothing_is_left() {
     [ "$(vs_status .fragment_bytes)" -lt "$MIB" ] # what is left is a copy of the metadata
 }
 await "$PATIENCE_S" nothing_is_left
+
+# Two cameras on two machines call their films the same.
+python3 "$ROOT/tests/e2e/same_name.py" "$MNT" "$OTHER" 50

@@ -179,6 +179,50 @@ static void published_between_lookup_and_open_it_is_not_cut(void **state)
     inode_put(r->fs->inodes, i);
 }
 
+/* A film that was looked up in the inbox and then published. */
+static struct inode *looked_up_and_published(struct names_rig *r)
+{
+    struct file *f = names_rig_create(r, INBOX, "two");
+    struct inode *i = inode_ref(f->inode, r->fs->inodes);
+
+    inbox_note_lookup(r->fs, i, INBOX);
+    names_rig_write(r, f, 0, "one");
+    assert_int_equal(names_rig_close_file(r, f), 0);
+    return i;
+}
+
+/* The metadata has answered a lookup before the publish, and that answer is noted after it. */
+static void a_lookup_that_ends_after_the_publish_cuts_nothing(void **state)
+{
+    const int flags[] = { O_WRONLY | O_TRUNC, O_WRONLY };
+    struct names_rig *r = *state;
+    struct inode *i = looked_up_and_published(r);
+    struct file *f;
+    bool keep;
+
+    for (unsigned n = 0; n < 2; n++) {
+        names_set_last(i, INBOX, "two", 3);
+        inbox_note_lookup(r->fs, i, INBOX);
+        assert_int_equal(inbox_open(r->fs, &caller, i->ino, flags[n], &f, &keep), -ESTALE);
+    }
+    names_rig_check(r, ROOT, "two", "one");
+    inode_put(r->fs->inodes, i);
+}
+
+/* A media scanner finds the new film while the open of a second copy is on its way. */
+static void a_lookup_in_the_tree_before_the_open_cuts_nothing(void **state)
+{
+    struct names_rig *r = *state;
+    struct inode *i = looked_up_and_published(r);
+    struct file *f;
+    bool keep;
+
+    inbox_note_lookup(r->fs, i, ROOT);
+    assert_int_equal(inbox_open(r->fs, &caller, i->ino, O_WRONLY | O_TRUNC, &f, &keep), -ESTALE);
+    names_rig_check(r, ROOT, "two", "one");
+    inode_put(r->fs->inodes, i);
+}
+
 /* The same without O_TRUNC, as truncate(1) does it: the cut comes by the handle. */
 static void published_between_lookup_and_open_for_writing_the_alias_is_opened(void **state)
 {
@@ -458,6 +502,8 @@ int main(void)
         ALIAS_TEST(making_the_name_anew_begins_a_new_upload),
         ALIAS_TEST(opened_with_truncation_before_its_publish_it_is_published_first),
         ALIAS_TEST(published_between_lookup_and_open_it_is_not_cut),
+        ALIAS_TEST(a_lookup_that_ends_after_the_publish_cuts_nothing),
+        ALIAS_TEST(a_lookup_in_the_tree_before_the_open_cuts_nothing),
         ALIAS_TEST(published_between_lookup_and_open_for_writing_the_alias_is_opened),
         ALIAS_TEST(opened_for_writing_before_its_publish_it_is_waited_for),
         ALIAS_TEST(cut_by_a_handle_before_its_publish_it_is_published_instead),
