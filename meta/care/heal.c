@@ -52,6 +52,7 @@ struct heal {
     struct balance balance; /* the stores as they were at the last check, with the moves since */
     bool is_uneven;         /* That check chooses moves to emptier stores. */
     bool has_progress;      /* Fragments were written since that check began. */
+    bool has_put_off_moves; /* The last check has dropped its moves, because repairs were due. */
     struct redundancy_domains domains;
     struct vs_redundancy usual; /* redundancy of most files with these domains */
     struct heal_forms forms;    /* which files should have another redundancy */
@@ -211,7 +212,9 @@ static void walk_step(struct heal *h)
     }
     damaged_take(h);
     /* Repairs change how full the stores are. The pass after them chooses the moves. */
-    if (h->queue.waiting[HEAL_REPAIR] > 0)
+    h->has_put_off_moves = !h->has_put_off_moves && h->queue.waiting[HEAL_REPAIR] > 0 &&
+                           h->queue.waiting[HEAL_BALANCE] > 0;
+    if (h->has_put_off_moves)
         heal_queue_forget(&h->queue, HEAL_BALANCE, NULL);
     heal_queue_sort(&h->queue);
     if (h->queue.waiting[HEAL_BALANCE] > 0)
@@ -235,7 +238,9 @@ static void pass_end(struct heal *h)
             "fragment to an emptier store; %llu wait for a store that can take them",
             (unsigned long long)h->report.healed, (unsigned long long)h->report.recoded,
             (unsigned long long)h->report.moved, (unsigned long long)h->waiting);
-    if (h->queue.is_partial || (h->has_progress && balance_look(h, &now)))
+    /* After repairs that wrote nothing, the next pass keeps its moves. */
+    h->has_put_off_moves = h->has_put_off_moves && !h->has_progress;
+    if (h->queue.is_partial || h->has_put_off_moves || (h->has_progress && balance_look(h, &now)))
         walk_begin(h);
     else if (h->retry_at_ns == 0)
         h->retry_ns = 0;

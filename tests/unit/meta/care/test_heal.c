@@ -221,6 +221,20 @@ static void a_new_store_fills_up_after_the_repairs(void **state)
         assert_in_range(held_by(r, i), CHUNKS * 5 / 6 - 2, CHUNKS * 5 / 6 + 2);
 }
 
+static void a_new_store_fills_up_although_no_repair_writes_anything(void **state)
+{
+    struct heal_rig *r = *state;
+
+    for (uint8_t i = 0; i < 3; i++) /* too many to repair it */
+        assert_int_equal(store_mem_damage(r->f->stores[i], &(struct frag_key){ r->chunk[3], i, 1 }),
+                         0);
+    r->config.balance_bytes = 1;
+    crig_add_node(r->f);
+    start(r);
+    await_moves(r);
+    assert_in_range(held_by(r, 5), CHUNKS * 5 / 6 - 2, CHUNKS * 5 / 6 + 2);
+}
+
 static void fragments_that_came_into_one_domain_are_parted(void **state)
 {
     struct heal_rig *r = *state;
@@ -413,6 +427,7 @@ int main(void)
         HEAL_TEST(what_a_scrub_finds_is_healed),
         HEAL_TEST(a_store_is_emptied),
         HEAL_TEST(a_new_store_fills_up_after_the_repairs),
+        HEAL_TEST(a_new_store_fills_up_although_no_repair_writes_anything),
         HEAL_TEST(fragments_that_came_into_one_domain_are_parted),
         HEAL_TEST(a_healer_that_is_killed_is_continued_by_the_next),
         HEAL_TEST(a_file_that_is_watched_much_gets_copies),
