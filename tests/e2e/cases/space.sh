@@ -40,7 +40,8 @@ at_least "bytes to speak of" "$bytes" $((300 * MIB))
 for f in "$MNT"/*.mkv "$MNT"/note-1.nfo; do
     equal "du of $f" "$(du -B1 "$f" | cut -f 1)" $((($(stat -c %s "$f") + 511) / 512 * 512))
 done
-at_least "df: blocks" "$(total "$MNT")" $(($(available "$MNT") + bytes * 99 / 100))
+# One call for both numbers, since other programs change what is free.
+at_least "df: bytes in use" $(($(stat -f -c '(%b - %a) * %S' "$MNT"))) $((bytes * 99 / 100))
 at_least "status: logical_bytes" "$(vs_status .logical_bytes)" "$bytes"
 at_most "status: logical_bytes" "$(vs_status .logical_bytes)" "$bytes"
 at_most "status: fragment_bytes" "$(vs_status .fragment_bytes)" $((films * 172 / 100))
