@@ -1,18 +1,20 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
 #
-# It writes data.tar.xz (a data directory), cluster.tar.xz (three metadata replicas, five nodes) and
-# encrypted.tar.xz (a data directory with few files, and ENCRYPTED_KEY), and beside each the manifest of its
+# It writes data.tar.xz (a data directory), cluster.tar.xz (three metadata replicas, five nodes),
+# encrypted.tar.xz (a data directory with few files, and ENCRYPTED_KEY) and bucket.tar.xz (a data directory, and the
+# folder of the object store that has its films), and beside each the manifest of its
 # tree: path, type, mode, owner, size, time, target of a link, then sha256 sums. All were killed with kill -9,
 # the first two while uploads ran, and lost the disk of n4 then. Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
+. "$(dirname "$0")/../e2e/s3_lib.sh"
 need_root "the tree has files of other owners"
 ENCRYPTED_KEY='correct horse battery' # released_stores.sh has it, too
 
@@ -122,8 +124,26 @@ make_encrypted() {
     pack encrypted
 }
 
+# The metadata has the address of the bucket, so released_stores.sh uses the same one.
+make_bucket() {
+    S3_PORT=19777 s3_start
+    AWS_ACCESS_KEY_ID=testkey AWS_SECRET_ACCESS_KEY=testsecret vs_mount --disk s3://films/released --endpoint "$ENDPOINT"
+    lines 1 150000 >"$MNT/long.ts"
+    echo "a sentence" >"$MNT/tvshow.nfo"
+    ffmpeg -nostdin -v error -f lavfi -i color=size=320x180:rate=25:duration=120 -c:v mpeg2video -minrate 1M -maxrate 1M -b:v 1M \
+        -bufsize 1M "$WORK/film.mp4" # It is padded with zeros, so it is long and compresses.
+    cp "$WORK/film.mp4" "$MNT/film.mp4"
+    has_probe_chunk() { [ "$(vs_info "$MNT/film.mp4" .probe_chunk_bytes)" -gt 0 ]; }
+    await "$PATIENCE_S" has_probe_chunk
+    describe bucket
+    vs_kill9
+    s3_kill
+    force_umount "$MNT"
+    tar -C "$CASE_DIR" --sort=name --sparse -cf - bucket s3 | xz -9 >"$OUT/bucket.tar.xz"
+}
+
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

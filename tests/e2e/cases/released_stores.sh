@@ -4,6 +4,7 @@
 # documented; the lost disk is reported.
 # limit: 400
 . "$(dirname "$0")/../cluster_lib.sh"
+. "$(dirname "$0")/../s3_lib.sh"
 need_root "the released trees have files of other owners"
 
 unpack() { # ARCHIVE
@@ -74,7 +75,7 @@ write_to_it() {
 seq -f %063.0f 1 100000 >"$WORK/written"
 for released in "$ROOT"/tests/released/*/; do
     echo "== $released"
-    [ -e "$released/data.tar.xz" ] || continue # It has no more than an encrypted store.
+    [ -e "$released/data.tar.xz" ] || continue # It has only stores of other kinds.
     unpack "$released/data.tar.xz"
     DATA=$CASE_DIR/data
     vs_mount
@@ -131,4 +132,29 @@ for released in "$ROOT"/tests/released/*/encrypted.tar.xz; do
     whole_again "${released%.tar.xz}.manifest"
     vs_umount
     rm -rf "$DATA"
+done
+
+# A bucket opens with its data directory, and without. Its film has a probe chunk.
+export AWS_ACCESS_KEY_ID=testkey AWS_SECRET_ACCESS_KEY=testsecret
+bucket_is_whole() { # MANIFEST
+    vs_mount
+    tree >"$WORK/tree"
+    cmp "$1" "$WORK/tree" || fail "$(diff "$1" "$WORK/tree")"
+    at_least "bytes of the probe chunk" "$(vs_info "$MNT/film.mp4" .probe_chunk_bytes)" 1
+    vs fsck "$MNT" >"$CASE_DIR/said"
+}
+for released in "$ROOT"/tests/released/*/bucket.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/bucket
+    S3_ENDPOINT='' S3_PORT=19777 s3_start
+    bucket_is_whole "${released%.tar.xz}.manifest"
+    write_to_it
+    vs_umount
+    rm -rf "$DATA/meta"
+    vs salvage --from s3://films/released --endpoint "$ENDPOINT" --into "$DATA/meta" >"$CASE_DIR/salvage.out"
+    bucket_is_whole "${released%.tar.xz}.manifest"
+    vs_umount
+    S3_CEPH='' s3_kill
+    rm -rf "$DATA" "$CASE_DIR/s3"
 done

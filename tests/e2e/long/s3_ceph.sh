@@ -11,6 +11,6 @@ rc=0
 equal "exit code of the start" $rc 0
 export S3_ENDPOINT=http://127.0.0.1:$port S3_CEPH=$CASE_DIR/ceph
 CMOCKA_TEST_FILTER='*(s3)' "$BUILD/tests/contract/node/store/test_chunk_store"
-for name in s3_mount s3_salvage s3_server_killed; do
+for name in s3_mount s3_salvage s3_server_killed s3_outage; do
     CASE_DIR=$CASE_DIR/$name bash "$ROOT/tests/e2e/cases/$name.sh"
 done
