@@ -21,7 +21,7 @@ export CEPH_CONF=$dir/ceph.conf
 # running NAME: the process of that daemon, if it is one of this folder.
 running() {
     local pid
-    pid=$(cat "$dir/run/$1.pid" 2>/dev/null) && tr '\0' ' ' <"/proc/$pid/cmdline" 2>/dev/null |
+    pid=$(cat "$dir/run/$1.pid" 2>/dev/null) && tr '\0' ' ' 2>/dev/null <"/proc/$pid/cmdline" |
         grep -F -- "$CEPH_CONF" >/dev/null && echo "$pid"
 }
 

@@ -4,11 +4,12 @@
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
 
-is_asked() { [ "$(vs_status ".nodes[] | select(.id == \"$1\") | .in_flight")" -gt 0 ]; }
+is_asked() { [ "$(vs_status ".nodes[] | select(.id == \"$1\") | .in_flight")" -ge 3 ]; } # as many as the film has chunks
 # copy_in_outage NODE NAME
 copy_in_outage() {
     local copy
     s3_kill
+    mkdir "$MNT/$2.d" # An idle store would notice it only after a minute.
     await "$PATIENCE_S" node_is "$1" down
     cp "$WORK/film" "$MNT/$2" &
     copy=$!
