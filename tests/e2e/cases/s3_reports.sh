@@ -15,12 +15,12 @@ reports() {
     getfattr -n user.vstack.placement "$MNT/film" >"$WORK/said" 2>&1
     finds '^vstack_mount_chunks' "$MNT/.vstack/metrics"
 }
-# costs_no_listing STATE: the store lists by itself once a minute at most.
+# costs_no_listing STATE: these reports would need 35. The repair and an audit may list meanwhile, since the mount is new.
 costs_no_listing() {
-    local before began=$SECONDS
+    local before
     before=$(listings)
-    for _ in 1 2 3; do reports "$1"; done
-    at_most "listings for reports" $(($(listings) - before)) $((1 + (SECONDS - began) / 60))
+    for _ in 1 2 3 4 5; do reports "$1"; done
+    at_most "listings during reports" $(($(listings) - before)) 8
 }
 lose_a_chunk() { rm "$(find "$CASE_DIR/s3/films" -name "$1%2F*" -size +4000k | sed -n 1p)"; }
 
@@ -69,3 +69,4 @@ await "$PATIENCE_S" status_is .repair.state idle
 cp "$WORK/film" "$MNT/film"
 faults '{"hang_list": true}'
 reports stored
+faults '{}'
