@@ -124,6 +124,10 @@ make_encrypted() {
     pack encrypted
 }
 
+has_probe_chunk() {
+    [ "$(vs_info "$MNT/film.mp4" .probe_chunk_bytes)" -gt 0 ]
+}
+
 # The metadata has the address of the bucket, so released_stores.sh uses the same one.
 make_bucket() {
     S3_PORT=19777 s3_start
@@ -133,7 +137,6 @@ make_bucket() {
     ffmpeg -nostdin -v error -f lavfi -i color=size=320x180:rate=25:duration=120 -c:v mpeg2video -minrate 1M -maxrate 1M -b:v 1M \
         -bufsize 1M "$WORK/film.mp4" # It is padded with zeros, so it is long and compresses.
     cp "$WORK/film.mp4" "$MNT/film.mp4"
-    has_probe_chunk() { [ "$(vs_info "$MNT/film.mp4" .probe_chunk_bytes)" -gt 0 ]; }
     await "$PATIENCE_S" has_probe_chunk
     describe bucket
     vs_kill9
