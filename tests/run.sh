@@ -177,21 +177,22 @@ left_behind() {
     done
 }
 
-# As root, each case has a loopback of its own: no other test can take the port of a daemon that it has killed.
+# As root, each case has a loopback and mounts of its own: no other test can take the port of a daemon that it has killed,
+# or keep its mount alive in a copy of the list of mounts.
 # shellcheck disable=SC2016  # for that shell
-OWN_NETWORK=(unshare --net sh -c 'ip link set lo up && exec "$@"' -)
-"${OWN_NETWORK[@]}" true 2>/dev/null && [ -z "${S3_ENDPOINT:-}" ] || OWN_NETWORK=()
+NAMESPACES=(unshare --net --mount sh -c 'ip link set lo up && exec "$@"' -)
+"${NAMESPACES[@]}" true 2>/dev/null && [ -z "${S3_ENDPOINT:-}" ] || NAMESPACES=()
 
 run_case() {
-    local case=$1 name limit start rc left remark='' network=()
+    local case=$1 name limit start rc left remark='' namespaces=()
     name=$(name_of "$case")
     limit=$(($(case_limit "$case") * LIMIT_FACTOR))
     mkdir -p "$LOGS/e2e"
     start=$EPOCHREALTIME
     CASE_DIR=$BUILD/e2e/$(basename "$case" .sh)
     export CASE_DIR
-    [[ $case == */long/* ]] || network=("${OWN_NETWORK[@]}") # some of the long ones install packages
-    limited "$limit" "$LOGS/$name.log" "${network[@]}" bash "$case"
+    [[ $case == */long/* ]] || namespaces=("${NAMESPACES[@]}") # some of the long ones install packages
+    limited "$limit" "$LOGS/$name.log" "${namespaces[@]}" bash "$case"
     rc=$?
     export -n CASE_DIR # else the search would find its own processes
     left=$(left_behind "$CASE_DIR" 2>&1)
