@@ -35,11 +35,16 @@ void web_rig_start(struct web_rig *r, const struct http_route *routes, unsigned 
     r->port = http_server_port(r->server);
 }
 
+void web_rig_wait(struct web_rig *r)
+{
+    while (atomic_load(&r->web.tasks) > 0)
+        usleep(1000);
+}
+
 void web_rig_stop(struct web_rig *r)
 {
     http_server_stop(r->server, 1000);
-    while (atomic_load(&r->web.tasks) > 0) /* A task puts its handle back after its reply. */
-        usleep(1000);
+    web_rig_wait(r);
     handles_stop(&r->web.handles);
     vs_exec_stop(r->web.exec);
     temp_dir_remove(r->dir);

@@ -15,6 +15,8 @@ struct web_rig {
 
 void web_rig_start(struct web_rig *r, const struct http_route *routes, unsigned count);
 void web_rig_stop(struct web_rig *r);
+/* Wait until no task runs: one goes on after its reply. */
+void web_rig_wait(struct web_rig *r);
 
 /* Make a file below the directory, and the folders before it. */
 void web_rig_write(struct web_rig *r, const char *path, const void *bytes, size_t len);

@@ -26,11 +26,13 @@ static void too_many_requests_are_told_to_come_again(void **state)
     (void)state;
     web_rig_start(&r, &route, 1);
     assert_int_equal(web_rig_get(&r, NULL, "/x", ""), 200);
+    web_rig_wait(&r);
     r.web.tasks = WEB_TASKS_MAX;
     assert_int_equal(web_rig_get(&r, NULL, "/x", ""), 503);
     assert_int_equal(r.web.tasks, WEB_TASKS_MAX);
     r.web.tasks = WEB_TASKS_MAX - 1;
     assert_int_equal(web_rig_get(&r, NULL, "/x", ""), 200);
+    r.web.tasks -= WEB_TASKS_MAX - 1;
     web_rig_stop(&r);
 }
 
