@@ -153,7 +153,10 @@ static void without_a_majority_a_hint_is_all_there_is(void **state)
     struct meta_req stats = { .op = META_STATS };
     int64_t start;
 
+    /* Otherwise 2 and 3 could be the majority, before replica 1 has the register. */
+    link_mem_cut(t->link, 1, 3, true);
     assert_int_equal(reg_create(c, &id, 1), 0);
+    link_mem_cut(t->link, 1, 3, false);
     assert_int_equal(trio_make_dir(c, "before"), 0);
     link_mem_isolate(t->link, 1, true);
     start = vs_now_ns(&vs_clock_system);
