@@ -192,12 +192,6 @@ static bool truncate_is_moot(struct fuse_call *c, struct inode *i, bool from_inb
     return true;
 }
 
-static bool is_from_inbox(struct inode *i)
-{
-    VS_LOCK_SCOPE(&i->lock);
-    return i->looked_up_in_inbox;
-}
-
 /* truncate(2), which has no handle, and perhaps changes of other attributes. */
 static int setattr_by_path(struct fuse_call *c, const struct ns_attr *attr)
 {
@@ -207,7 +201,7 @@ static int setattr_by_path(struct fuse_call *c, const struct ns_attr *attr)
 
     if (i == NULL)
         return -ENOMEM;
-    from_inbox = is_from_inbox(i) || inode_is_alias(c->ino);
+    from_inbox = inode_state(i).looked_up_in_inbox || inode_is_alias(c->ino);
     r = inbox_setattr(c->fs, &c->who, c->ino, NULL, c->set, attr, &c->size, &c->attr);
     if ((r == -ESTALE || r == -ENOENT) && truncate_is_moot(c, i, from_inbox))
         r = 0;

@@ -341,12 +341,6 @@ int inbox_publish_first(struct vsfs *fs, uint64_t ino, uint64_t parent, const ch
     return publish(fs, &s, &look) == 0;
 }
 
-static bool is_looked_up_in_inbox(struct inode *i)
-{
-    VS_LOCK_SCOPE(&i->lock);
-    return i->looked_up_in_inbox;
-}
-
 int inbox_has_moved(struct vsfs *fs, struct inode *i)
 {
     struct inode_state at = inode_state(i);
@@ -354,7 +348,7 @@ int inbox_has_moved(struct vsfs *fs, struct inode *i)
         .op = META_LOOKUP, .ino = at.parent, .name = at.name, .name_len = at.len
     };
 
-    if (!is_looked_up_in_inbox(i) || at.parent == 0)
+    if (!at.looked_up_in_inbox || at.parent == 0)
         return 0;
     /* The last known name may be outdated: a lookup can end after the publish, and other mounts
      * publish, too. */

@@ -100,7 +100,7 @@ struct inode_state {
     uint64_t parent; /* 0 when unknown */
     char name[NS_NAME_BYTES_MAX];
     size_t len;
-    bool provisional, unlinked, replace;
+    bool provisional, unlinked, replace, looked_up_in_inbox;
     /* whether the metadata has the file with a name, so that it is neither provisional nor
      * unlinked */
     bool is_stored;
