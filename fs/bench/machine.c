@@ -5,9 +5,11 @@
 #include "fs/bench/stop.h"
 #include <dirent.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/pidfd.h>
 #include <sys/stat.h>
 #include <sys/sysinfo.h>
 #include <sys/sysmacros.h>
@@ -53,6 +55,17 @@ static bool command_line_names(const char *pid, const char *dir)
     return false;
 }
 
+/* A process keeps its descriptor for a while after its unmount, and a new mount gets the same
+ * number meanwhile. False also if we may not look, which takes the right to trace the process. */
+static bool connection_has_ended(const char *pid, const char *fd)
+{
+    VS_AUTO_FD int process = pidfd_open((pid_t)strtol(pid, NULL, 10), 0);
+    VS_AUTO_FD int copy = process < 0 ? -1 : pidfd_getfd(process, (int)strtol(fd, NULL, 10), 0);
+    struct pollfd p = { .fd = copy };
+
+    return copy >= 0 && poll(&p, 1, 0) == 1 && (p.revents & POLLERR) != 0;
+}
+
 /* The number of a connection is the minor device number of its mount. Where the kernel does not
  * tell it, the process must name the mount point on its command line. */
 static bool process_serves(const char *pid, int connection, const char *dir)
@@ -67,7 +80,8 @@ static bool process_serves(const char *pid, int connection, const char *dir)
     while (fds != NULL && !serves && (e = readdir(fds)) != NULL) {
         int found = fuse_connection(dirfd(fds), pid, e->d_name);
 
-        serves = found == connection || (found < 0 && command_line_names(pid, dir));
+        serves = (found == connection || (found < 0 && command_line_names(pid, dir))) &&
+                 !connection_has_ended(pid, e->d_name);
     }
     if (fds != NULL)
         closedir(fds);

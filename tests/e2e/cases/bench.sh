@@ -39,8 +39,16 @@ check_all() {
 }
 
 check_all "$PLAIN"
+
+# The process of an earlier mount has not ended yet, and the new mount gets the number of its connection.
+DATA=$CASE_DIR/earlier vs_mount
+earlier=$(DATA=$CASE_DIR/earlier vs_pid)
+kill -STOP "$earlier"
+fusermount3 -uz "$MNT"
 vs_mount
 check_all "$MNT"
+kill -KILL "$earlier"
+await "$PATIENCE_S" process_gone "$earlier"
 equal "process of the mount" "$(jq .mount_pid "$WORK/figures")" "$(vs_pid)"
 equal "file system" "$(jq -r .file_system "$WORK/figures")" fuse.vstackfs
 
