@@ -178,37 +178,6 @@ static int setattr_drop_privs(struct fuse_call *c)
     return r;
 }
 
-/* A truncate has found a file by its path, which has lost its last name since then. As on any file
- * system that succeeds, and nobody sees the effect. Where names change elsewhere, too, the kernel
- * must look up the path again instead: in a cluster, and in the inbox. */
-static bool truncate_is_moot(struct fuse_call *c, struct inode *i, bool from_inbox)
-{
-    VS_LOCK_SCOPE(&i->lock);
-    if (c->fs->shared || from_inbox || !i->unlinked || i->told.ino == 0)
-        return false;
-    c->attr = i->told;
-    c->attr.nlink = 0;
-    c->attr.size = c->size;
-    return true;
-}
-
-/* truncate(2), which has no handle, and perhaps changes of other attributes. */
-static int setattr_by_path(struct fuse_call *c, const struct ns_attr *attr)
-{
-    struct inode *i = inode_resolve(c->fs->inodes, c->ino);
-    bool from_inbox;
-    int r;
-
-    if (i == NULL)
-        return -ENOMEM;
-    from_inbox = inode_state(i).looked_up_in_inbox || inode_is_alias(c->ino);
-    r = inbox_setattr(c->fs, &c->who, c->ino, NULL, c->set, attr, &c->size, &c->attr);
-    if ((r == -ESTALE || r == -ENOENT) && truncate_is_moot(c, i, from_inbox))
-        r = 0;
-    inode_put(c->fs->inodes, i);
-    return r;
-}
-
 static int work_setattr(struct fuse_call *c)
 {
     struct ns_attr attr = c->attr;
@@ -218,10 +187,8 @@ static int work_setattr(struct fuse_call *c)
      * the library include it. */
     if (control_owns(c->ino))
         return c->has_size || c->ino == CONTROL_INO_IGNORE ? getattr_control(c) : -EPERM;
-    r = c->has_size && c->file == NULL
-            ? setattr_by_path(c, &attr)
-            : inbox_setattr(c->fs, &c->who, c->ino, c->file, c->set, &attr,
-                            c->has_size ? &c->size : NULL, &c->attr);
+    r = inbox_setattr(c->fs, &c->who, c->ino, c->file, c->set, &attr, c->has_size ? &c->size : NULL,
+                      &c->attr);
     if (r == 0 && c->kills_privs)
         r = setattr_drop_privs(c);
     return c->file == NULL ? files_found_gone(r) : r;

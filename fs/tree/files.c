@@ -66,26 +66,6 @@ bool files_uncount_writer(struct inode *i)
     return --i->writers == 0;
 }
 
-/* Remove a handle from the counts, and release its reference. If a file without a name has no
- * handle left, its content is deleted. */
-static void file_uncount(struct vsfs *fs, struct inode *i)
-{
-    bool last, provisional;
-
-    pthread_mutex_lock(&i->lock);
-    VS_ASSERT(i->opens > 0);
-    i->opens--;
-    last = i->opens == 0 && i->unlinked;
-    provisional = i->provisional;
-    pthread_mutex_unlock(&i->lock);
-    if (last) {
-        wfile_drop(i);
-        if (!provisional)
-            orphan_forget(fs, i->ino);
-    }
-    inode_put(fs->inodes, i);
-}
-
 /* Prepare the content for a reader: drop the loaded version if it is outdated. */
 static int open_reader(struct vsfs *fs, struct inode *i, bool *ret_keep_pages)
 {
@@ -236,7 +216,7 @@ void files_release(struct vsfs *fs, struct file *f)
     view_report_closed(fs->view_report, &f->track);
     read_ahead_closed(fs->ahead, &f->cursor);
     if (f->left != NULL)
-        file_uncount(fs, f->left);
-    file_uncount(fs, f->inode);
+        orphan_handle_closed(fs, f->left);
+    orphan_handle_closed(fs, f->inode);
     free(f);
 }

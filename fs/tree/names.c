@@ -250,6 +250,7 @@ int names_detach(struct vsfs *fs, struct inode *i)
 {
     bool was, hides;
 
+    orphan_keep(fs, i);
     pthread_mutex_lock(&i->lock);
     was = i->provisional && !i->unlinked;
     hides = i->replace;

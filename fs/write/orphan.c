@@ -4,13 +4,16 @@
  * entries are collected for ORPHAN_GATHER_NS, or until there are ORPHAN_GATHER_MAX, and sent
  * together: the journal syncs entries that arrive together at once. */
 #include "fs/write/orphan.h"
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/list.h"
 #include "common/base/log.h"
 #include "fs/inode/inode_table.h"
 #include "fs/read/held.h"
+#include "fs/write/wfile.h"
 #include <stdlib.h>
+#include <sys/stat.h>
 
 /* There is one for the whole process, which has one mount. Only orphan_wait() waits for the
  * answers. */
@@ -20,12 +23,23 @@ static struct {
     struct vs_list gathered;
     unsigned gathered_count;
     unsigned count; /* entries without an answer, including those that were not sent yet */
-    bool timed;     /* whether `job` is scheduled or runs */
+    struct vs_list kept;
+    unsigned kept_count;
+    bool timed; /* whether `job` is scheduled or runs */
     struct vs_exec *exec;
     struct vs_job job;
 } forgets = { .lock = PTHREAD_MUTEX_INITIALIZER,
               .changed = PTHREAD_COND_INITIALIZER,
-              .gathered = VS_LIST_INIT(forgets.gathered) };
+              .gathered = VS_LIST_INIT(forgets.gathered),
+              .kept = VS_LIST_INIT(forgets.kept) };
+
+/* The handle that orphan_keep() holds for the kernel. */
+struct kept {
+    struct vs_list link;
+    struct vsfs *fs;
+    struct inode *inode;
+    unsigned looks; /* one after each ORPHAN_GATHER_NS */
+};
 
 struct forget {
     struct vs_list link;
@@ -64,13 +78,50 @@ static void forgets_send(void)
     }
 }
 
+/* Close the handles of files that the kernel has forgotten or whose time is over, or all. */
+static void kept_close(bool all)
+{
+    struct vs_list looking = VS_LIST_INIT(looking);
+    unsigned closed = 0;
+    struct kept *k;
+
+    pthread_mutex_lock(&forgets.lock);
+    vs_list_splice_tail(&looking, &forgets.kept);
+    pthread_mutex_unlock(&forgets.lock);
+    vs_list_each (k, &looking, link) {
+        if (!all && ++k->looks < ORPHAN_KEEP_NS / ORPHAN_GATHER_NS &&
+            inode_is_known(k->fs->inodes, k->inode->ino))
+            continue;
+        vs_list_del(&k->link);
+        orphan_handle_closed(k->fs, k->inode);
+        free(k);
+        closed++;
+    }
+    VS_LOCK_SCOPE(&forgets.lock);
+    vs_list_splice_tail(&forgets.kept, &looking);
+    forgets.kept_count -= closed;
+}
+
 static void forgets_due(struct vs_job *job)
 {
-    (void)job;
+    kept_close(false);
     forgets_send();
     VS_LOCK_SCOPE(&forgets.lock);
-    forgets.timed = false;
+    forgets.timed = forgets.kept_count > 0 || forgets.gathered_count > 0;
+    if (forgets.timed)
+        vs_exec_after(forgets.exec, job, ORPHAN_GATHER_NS);
     pthread_cond_broadcast(&forgets.changed);
+}
+
+/* The caller holds forgets.lock. */
+static void forgets_schedule(struct vsfs *fs)
+{
+    if (forgets.timed)
+        return;
+    forgets.timed = true;
+    forgets.exec = fs->ops;
+    forgets.job.fn = forgets_due;
+    vs_exec_after(forgets.exec, &forgets.job, ORPHAN_GATHER_NS);
 }
 
 /* Add an entry. True: there are enough entries to send them now. */
@@ -83,12 +134,7 @@ static bool forgets_gather(struct forget *f)
     vs_list_add_tail(&forgets.gathered, &f->link);
     if (++forgets.gathered_count >= ORPHAN_GATHER_MAX)
         return true;
-    if (!forgets.timed) {
-        forgets.timed = true;
-        forgets.exec = f->fs->ops;
-        forgets.job.fn = forgets_due;
-        vs_exec_after(forgets.exec, &forgets.job, ORPHAN_GATHER_NS);
-    }
+    forgets_schedule(f->fs);
     return false;
 }
 
@@ -112,6 +158,50 @@ void orphan_forget(struct vsfs *fs, uint64_t ino)
         forgets_send();
 }
 
+void orphan_handle_closed(struct vsfs *fs, struct inode *i)
+{
+    bool last, provisional;
+
+    pthread_mutex_lock(&i->lock);
+    VS_ASSERT(i->opens > 0);
+    i->opens--;
+    last = i->opens == 0 && i->unlinked;
+    provisional = i->provisional;
+    pthread_mutex_unlock(&i->lock);
+    if (last) {
+        wfile_drop(i);
+        if (!provisional)
+            orphan_forget(fs, i->ino);
+    }
+    inode_put(fs->inodes, i);
+}
+
+/* False: the file must not be kept. A writer that has found it in the inbox has to look its name up
+ * again, because it would write into a file without a name. */
+static bool kept_open(struct inode *i)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    if (i->unlinked || i->looked_up_in_inbox || S_ISDIR(i->told.mode))
+        return false;
+    i->opens++;
+    return true;
+}
+
+void orphan_keep(struct vsfs *fs, struct inode *i)
+{
+    struct kept *k = i != NULL && inode_is_known(fs->inodes, i->ino) ? malloc(sizeof(*k)) : NULL;
+
+    if (k == NULL || !kept_open(i)) {
+        free(k);
+        return;
+    }
+    *k = (struct kept){ .fs = fs, .inode = inode_ref(i, fs->inodes) };
+    VS_LOCK_SCOPE(&forgets.lock);
+    vs_list_add_tail(&forgets.kept, &k->link);
+    forgets.kept_count++;
+    forgets_schedule(fs);
+}
+
 void orphan_unlinked(struct vsfs *fs, uint64_t ino)
 {
     struct inode *i = inode_find(fs->inodes, ino);
@@ -129,12 +219,19 @@ void orphan_unlinked(struct vsfs *fs, uint64_t ino)
 
 void orphan_lost_name(struct vsfs *fs, const struct ns_attr *lost)
 {
-    if (lost->ino != 0 && lost->nlink == 0)
-        orphan_unlinked(fs, lost->ino);
+    struct inode *i;
+
+    if (lost->ino == 0 || lost->nlink > 0)
+        return;
+    i = inode_find(fs->inodes, lost->ino);
+    orphan_keep(fs, i);
+    orphan_unlinked(fs, lost->ino);
+    inode_put(fs->inodes, i);
 }
 
 void orphan_wait(void)
 {
+    kept_close(true);
     forgets_send();
     VS_LOCK_SCOPE(&forgets.lock);
     if (forgets.timed && vs_exec_cancel_after(forgets.exec, &forgets.job) == 1)

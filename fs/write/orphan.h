@@ -15,14 +15,27 @@
  * one. */
 #define ORPHAN_GATHER_MAX  64
 #define ORPHAN_GATHER_NS   (10 * VS_NS_PER_MS)
+/* The kernel may remember a removed file for ever, by a name that it had in the inbox. */
+#define ORPHAN_KEEP_NS     VS_NS_PER_S
 
+struct inode;
+
+/* A file is about to lose its last name, and a call that has found it by that name may be on its
+ * way. Hold a handle until the kernel has forgotten the file, at most for ORPHAN_KEEP_NS, so that
+ * such a call succeeds. -ESTALE would not do, because the kernel repeats a lookup only once. `i`
+ * may be NULL. */
+void orphan_keep(struct vsfs *fs, struct inode *i);
+/* Remove a handle from inode->opens, and release its reference. If a file without a name has no
+ * handle left, its content is deleted. */
+void orphan_handle_closed(struct vsfs *fs, struct inode *i);
 /* Delete the content of this inode. */
 void orphan_forget(struct vsfs *fs, uint64_t ino);
 /* The last name of an inode was removed, by this mount or another one. Call orphan_forget() now, or
  * when its last handle on this mount is closed. */
 void orphan_unlinked(struct vsfs *fs, uint64_t ino);
-/* Like orphan_unlinked(), for an inode that lost a name by a journal entry, if that was its last
- * one. `lost` is from the answer of the journal; its `ino` is 0 if there is no such inode. */
+/* orphan_keep() and orphan_unlinked(), for an inode that lost a name by a journal entry, if that
+ * was its last one. `lost` is from the answer of the journal; its `ino` is 0 if there is no such
+ * inode. */
 void orphan_lost_name(struct vsfs *fs, const struct ns_attr *lost);
 /* Wait until the journal has answered all entries. Call this before the garbage collector and
  * fs->ops stop, when orphan_forget() is not called any more. */

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # A name that is replaced again and again is always there: no call on it says ENOENT or ESTALE. The
 # same for a file of the inbox that is stored under its final name meanwhile. (Not link(2): Linux
-# refuses it by itself when it has waited for the rename, on any file system.) Linux looks a second time
-# when a name was replaced during a call, and not a third: so no call meets two of them.
+# refuses it by itself when it has waited for the rename, on any file system.)
 . "$(dirname "$0")/../lib.sh"
 
 vs_mount
@@ -20,23 +19,18 @@ def write(path, data):
         f.write(data)
 
 
-counts = {}
-
-
 def replace():
     while time.monotonic() < end:
         write("new", os.urandom(100))
         os.rename("new", "film")
-        seen = dict(counts)
-        while time.monotonic() < end and any(counts[name] < seen[name] + 2 for name in seen):
-            time.sleep(0.001)
+        os.symlink("film", "new")
+        os.rename("new", "link")
 
 
 def repeat(name, call):
     count = 0
     while time.monotonic() < end:
         count += 1
-        counts[name] = count
         try:
             call()
         except OSError as e:
@@ -53,9 +47,10 @@ CALLS = {
     "truncate": lambda: os.truncate("film", 100),
     "setxattr": lambda: os.setxattr("film", "user.note", b"1"),
     "listxattr": lambda: os.listxattr("film"),
+    "readlink": lambda: os.readlink("link"),
 }
 write("film", b"first")
-counts.update({name: 0 for name in CALLS})
+os.symlink("film", "link")
 threads = [threading.Thread(target=replace)]
 threads += [threading.Thread(target=repeat, args=call) for call in CALLS.items()]
 for t in threads:
@@ -74,7 +69,7 @@ sys.exit(1 if wrong else 0)
 END_PY
 python3 "$WORK/replaced.py" "$MNT" || fail "a name that is always there was missing"
 
-# Files that are removed and made anew all the time are there or not: truncate never says ESTALE, however often it meets that.
+# Files that are removed and made anew all the time are there or not: no call says ESTALE, however often it meets that.
 cat >"$WORK/removed.py" <<'END_PY'
 import multiprocessing, os, sys, time
 
@@ -91,21 +86,24 @@ def repeat(call, name):
 
 
 def remake(name):
-    os.unlink(name)
     open(name, "a").close()
+    os.unlink(name)
 
 
 def cut(name):
     os.truncate(name, 100)
 
 
-for name in "ab":
-    open(name, "a").close()
-callers = [multiprocessing.Process(target=repeat, args=(call, name)) for name in "ab" for call in (remake, remake, cut, cut)]
+def read(name):
+    with open(name, "rb") as f:
+        f.read()
+
+
+callers = [multiprocessing.Process(target=repeat, args=(call, name)) for name in "ab" for call in (remake, remake, cut, read)]
 for c in callers:
     c.start()
 for c in callers:
     c.join()
 sys.exit(any(c.exitcode for c in callers))
 END_PY
-python3 "$WORK/removed.py" "$MNT" || fail "a truncate met a file that was removed"
+python3 "$WORK/removed.py" "$MNT" || fail "a call met a file that was removed"

@@ -3,6 +3,7 @@
 #include "tests/support/exec_serial.h"
 #include "tests/support/names_rig.h"
 #include <errno.h>
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -112,6 +113,95 @@ static void what_is_still_linked_is_refused_by_the_journal(void **state)
     names_rig_check(r, ROOT, "film", "bytes");
 }
 
+/* A file that the kernel has looked up in `parent` and that is removed then. The test runs the
+ * timers of `fs`. */
+static struct inode *removed_after_lookup(struct names_rig *r, struct vsfs *fs, uint64_t parent)
+{
+    struct inode *i;
+
+    names_rig_put(r, ROOT, "film", "bytes");
+    i = inode_get(fs->inodes, names_rig_ino(r, ROOT, "film"));
+    inode_looked_up(fs->inodes, i);
+    inbox_note_lookup(fs, i, parent);
+    assert_int_equal(vs_exec_serial_new(&fs->ops), 0);
+    assert_int_equal(names_unlink(fs, ROOT, "film", 4), 0);
+    return i;
+}
+
+static void let_pass(struct vsfs *fs, int64_t ns)
+{
+    for (; ns > 0; ns -= ORPHAN_GATHER_NS) {
+        vs_exec_advance(fs->ops, ORPHAN_GATHER_NS);
+        vs_exec_run_all(fs->ops);
+    }
+}
+
+/* Open, read and close it. */
+static int read_removed(struct names_rig *r, struct vsfs *fs, struct inode *i)
+{
+    struct file *f;
+    bool keep;
+    int e = inbox_open(fs, NULL, i->ino, O_RDONLY, &f, &keep);
+
+    if (e == 0) {
+        names_rig_check_file(r, f, "bytes");
+        inbox_release(fs, f);
+    }
+    return e;
+}
+
+static void check_gone(struct names_rig *r, struct vsfs *fs, struct inode *i)
+{
+    assert_int_equal(names_rig_nlink(r, i->ino), -1);
+    inode_put(fs->inodes, i);
+    vs_exec_stop(fs->ops);
+}
+
+static void a_removed_file_opens_until_the_kernel_forgets_it(void **state)
+{
+    struct names_rig *r = *state;
+    struct vsfs fs = *r->fs;
+    struct inode *i = removed_after_lookup(r, &fs, ROOT);
+
+    assert_int_equal(read_removed(r, &fs, i), 0);
+    inode_forget(fs.inodes, i->ino, 1);
+    let_pass(&fs, ORPHAN_GATHER_NS);
+    assert_int_equal(read_removed(r, &fs, i), -ESTALE);
+    check_gone(r, &fs, i);
+}
+
+static void a_removed_file_goes_even_if_the_kernel_remembers_it(void **state)
+{
+    struct names_rig *r = *state;
+    struct vsfs fs = *r->fs;
+    struct inode *i = removed_after_lookup(r, &fs, ROOT);
+
+    let_pass(&fs, ORPHAN_KEEP_NS - ORPHAN_GATHER_NS);
+    assert_int_equal(read_removed(r, &fs, i), 0);
+    let_pass(&fs, ORPHAN_GATHER_NS);
+    assert_int_equal(read_removed(r, &fs, i), -ESTALE);
+    check_gone(r, &fs, i);
+}
+
+static void a_stop_does_not_wait_for_the_kernel(void **state)
+{
+    struct names_rig *r = *state;
+    struct vsfs fs = *r->fs;
+
+    check_gone(r, &fs, removed_after_lookup(r, &fs, ROOT));
+}
+
+static void a_file_found_in_the_inbox_is_not_kept(void **state)
+{
+    struct names_rig *r = *state;
+    struct vsfs fs = *r->fs;
+    struct inode *i = removed_after_lookup(r, &fs, NS_INO_INBOX);
+
+    assert_int_equal(read_removed(r, &fs, i), -ESTALE);
+    assert_int_equal(read_removed(r, &fs, i), -ESTALE); /* for a second process, too */
+    check_gone(r, &fs, i);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -119,6 +209,10 @@ int main(void)
         NAMES_TEST(a_stop_waits_for_all),
         NAMES_TEST(they_are_gathered_for_a_moment),
         NAMES_TEST(what_is_still_linked_is_refused_by_the_journal),
+        NAMES_TEST(a_removed_file_opens_until_the_kernel_forgets_it),
+        NAMES_TEST(a_removed_file_goes_even_if_the_kernel_remembers_it),
+        NAMES_TEST(a_stop_does_not_wait_for_the_kernel),
+        NAMES_TEST(a_file_found_in_the_inbox_is_not_kept),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
