@@ -72,7 +72,7 @@ static int work_find(struct fuse_call *c)
         r = inbox_open(c->fs, &c->who, m.attr.ino, O_RDONLY, &c->file, &c->keep_pages);
     if (r < 0 || c->file == NULL)
         return r;
-    /* No name is passed, so that inode->looked_up_in_inbox is unchanged: a process that still uses
+    /* No name is passed, so that inode->inbox_mark is unchanged: a process that still uses
      * the film by its name in the inbox must look it up again before it writes. */
     r = fuse_entry(c->fs, c->since, c->new_ino, NULL, 0, c->attr.ino, &c->attr, &c->entry);
     c->entry.entry_timeout = 0;

@@ -105,7 +105,8 @@ struct fuse_call *fuse_call_new(fuse_req_t req, uint64_t ino)
     c->req = req;
     c->fs = fuse_fs(req);
     c->ino = ino;
-    c->who = (struct names_caller){ .uid = ctx->uid, .gid = ctx->gid };
+    c->who =
+        (struct names_caller){ .uid = ctx->uid, .gid = ctx->gid, .thread = (uint32_t)ctx->pid };
     c->kills_privs = fuse_wire_kills_privs();
     c->since = cache_guard_moment(c->fs->guard);
     fuse_begin();

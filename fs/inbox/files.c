@@ -12,18 +12,54 @@
 
 /* ---- opening files ---- */
 
-/* Open a handle for a writer that has found the inode by a name. If the file was published from the
- * inbox meanwhile, the writer does not mean the film. Then -ESTALE makes the kernel look up the
- * name again, which leads to the alias. The result is the same if the handle truncates a complete
- * upload in the inbox, which is published first. i->names is held so that the file is not published
- * between the check and the open. */
-static int hold_writer(struct vsfs *fs, struct inode *i, bool cuts, struct file **ret)
+/* Check a writer that has found the inode by a name. If the file was published from the inbox
+ * meanwhile, the writer does not mean the film. Then -ESTALE makes the kernel look up the name
+ * again, which leads to the alias. The result is the same if it `cuts` a complete upload in the
+ * inbox to 0, which is published first. The caller holds i->names, so that the file is not
+ * published between the check and the open. */
+static int check_writer(struct vsfs *fs, const struct names_caller *who, struct inode *i, bool cuts)
 {
+    struct inode_state at = inode_state(i);
     int r;
 
-    VS_LOCK_SCOPE(&i->names);
-    r = cuts ? inbox_before_truncate(fs, i) : inbox_has_moved(fs, i);
-    return r > 0 ? -ESTALE : r < 0 ? r : files_open(fs, i, true, ret);
+    if (cuts && at.is_stored && inbox_publish_first(fs, i->ino, at.parent, at.name, at.len) > 0)
+        return -ESTALE;
+    r = inbox_has_moved(fs, who, i); /* last, because another mount may just have published it */
+    return r > 0 ? -ESTALE : r;
+}
+
+/* Say whether a node id is the alias of a published film, and not yet that of a new upload. */
+static bool is_alias_of_film(struct vsfs *fs, uint64_t ino)
+{
+    struct inode *alias = inode_is_alias(ino) ? inode_find(fs->inodes, ino) : NULL;
+    bool of_film = alias != NULL && !inode_state(alias).replace;
+
+    inode_put(fs->inodes, alias);
+    return of_film;
+}
+
+/* Open a handle on `i`, for which the kernel has sent the node id `ino`. */
+static int hold(struct vsfs *fs, const struct names_caller *who, uint64_t ino, struct inode *i,
+                bool writer, bool cuts, struct file **ret)
+{
+    struct inode_state at = inode_state(i);
+    bool inside = writer && inbox_has_dir(fs->inbox, at.parent);
+    int r;
+
+    if (!writer)
+        return at.unlinked && inbox_refuses(fs, who, i) ? -ESTALE : files_open(fs, i, false, ret);
+    if (cuts && inode_is_alias(ino) && !inside)
+        return -ESTALE; /* The new upload that this alias began has been published, too. */
+    pthread_mutex_lock(&i->names);
+    r = at.unlinked || !is_alias_of_film(fs, ino) ? check_writer(fs, who, i, cuts) : 0;
+    if (r == 0)
+        r = files_open(fs, i, true, ret);
+    pthread_mutex_unlock(&i->names);
+    if (r == -ESTALE && who->thread == 0)
+        inbox_refused_unknown(fs, i);
+    if (r == 0)
+        (*ret)->from_tree = !inode_is_alias(ino) && !inside;
+    return r;
 }
 
 /* An alias is truncated: begin a new upload with its name, which the caller owns. From now on the
@@ -40,15 +76,17 @@ static int restart_alias(struct vsfs *fs, const struct names_caller *who, uint64
     int r = -ENOMEM;
 
     if (alias != NULL && film != NULL)
-        r = alias->replace ? -ENODATA : names_attr(fs, film, &attr);
+        r = inode_state(alias).replace ? -ENODATA : names_attr(fs, film, &attr);
     if (r == 0)
         r = inbox_alias_take(fs, alias, &parent, name, &len);
-    if (r == -ENOENT)
-        r = -ESTALE; /* The kernel looks up the name again. The film must never be truncated. */
     if (r == 0)
         r = inbox_create(fs, who, parent, name, len, attr.mode & 07777, ret);
+    if (r == -ENOENT || r == -EEXIST)
+        r = -ESTALE; /* The kernel looks up the name again. The film must never be truncated. */
     if (r == 0) {
-        alias->alias_of = (*ret)->ino; /* Handles of the alias use the new file, too. */
+        inbox_mark(fs, *ret);
+        VS_LOCK_SCOPE(&alias->lock);
+        alias->alias_of = (*ret)->ino; /* Calls on the alias reach the new file from now on. */
         alias->replace = true;
     }
     inode_put(fs->inodes, alias);
@@ -56,20 +94,19 @@ static int restart_alias(struct vsfs *fs, const struct names_caller *who, uint64
     return r;
 }
 
-static int open_existing(struct vsfs *fs, uint64_t ino, int flags, struct file **ret,
-                         bool *ret_keep_pages)
+static int open_existing(struct vsfs *fs, const struct names_caller *who, uint64_t ino, int flags,
+                         struct file **ret, bool *ret_keep_pages)
 {
     struct inode *i = inode_resolve(fs->inodes, ino);
     bool writer = files_open_writes(flags), truncate = (flags & O_TRUNC) != 0;
-    bool cuts = truncate && !inode_is_alias(ino);
     int r;
 
     if (i == NULL)
         return -ENOMEM;
-    if (writer && !cuts)
+    if (writer && !truncate)
         /* The file may be about to be published. After that the next lookup finds its alias. */
         inbox_await(fs, i);
-    r = writer ? hold_writer(fs, i, cuts, ret) : files_open(fs, i, false, ret);
+    r = hold(fs, who, ino, i, writer, truncate, ret);
     if (r == 0 && writer)
         inbox_unexpect(fs, i->ino);
     inode_put(fs->inodes, i);
@@ -86,7 +123,7 @@ int inbox_open(struct vsfs *fs, const struct names_caller *who, uint64_t ino, in
     if (inode_is_alias(ino) && (flags & O_TRUNC) != 0)
         r = restart_alias(fs, who, ino, &fresh);
     if (r == -ENODATA)
-        r = open_existing(fs, ino, flags, ret, ret_keep_pages);
+        r = open_existing(fs, who, ino, flags, ret, ret_keep_pages);
     else if (r == 0)
         r = files_open(fs, fresh, true, ret);
     inode_put(fs->inodes, fresh);
@@ -189,24 +226,27 @@ static int truncate_alias(struct vsfs *fs, const struct names_caller *who, uint6
 }
 
 /* Check an ftruncate(2) to 0. -ESTALE: the file was a complete upload by another writer, and is
- * published now. */
-static int truncate_check(struct vsfs *fs, struct file *f)
+ * published now. Or the handle has the film of an alias, which another writer has truncated. */
+static int truncate_check(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
+                          struct file *f)
 {
-    struct inode *i = f->inode;
-    int r;
+    struct inode *i = f->inode, *meant = inode_resolve(fs->inodes, ino);
+    bool same = meant == i;
 
+    inode_put(fs->inodes, meant);
+    if (!same)
+        return -ESTALE;
     VS_LOCK_SCOPE(&i->names);
-    r = f->wrote ? 0 : inbox_before_truncate(fs, i);
-    return r > 0 ? -ESTALE : r;
+    return f->wrote || f->from_tree ? 0 : check_writer(fs, who, i, true);
 }
 
-/* truncate(2), which has no handle. `by_name` is true unless `i` was found through an alias.
- * -ESTALE: the kernel must look up the name again. */
-static int truncate_unopened(struct vsfs *fs, struct inode *i, uint64_t size, bool by_name)
+/* truncate(2), which has no handle. -ESTALE: the kernel must look up the name again. */
+static int truncate_unopened(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
+                             struct inode *i, uint64_t size)
 {
     struct file *f;
     bool others;
-    int r = hold_writer(fs, i, by_name && size == 0, &f);
+    int r = hold(fs, who, ino, i, true, size == 0, &f);
 
     if (r < 0)
         return r;
@@ -228,8 +268,8 @@ static int truncate_file(struct vsfs *fs, const struct names_caller *who, uint64
 
     if (size == 0 && inode_is_alias(ino))
         r = truncate_alias(fs, who, ino, f);
-    else if (size == 0 && f != NULL)
-        r = truncate_check(fs, f);
+    if (size == 0 && f != NULL && r == 0)
+        r = truncate_check(fs, who, ino, f);
     if (r != 0)
         return r < 0 ? r : 0;
     i = f != NULL ? inode_ref(f->inode, fs->inodes) : inode_resolve(fs->inodes, ino);
@@ -237,8 +277,7 @@ static int truncate_file(struct vsfs *fs, const struct names_caller *who, uint64
         return -ENOMEM;
     r = names_attr(fs, i, &before);
     if (r == 0)
-        r = f != NULL ? wfile_truncate(fs, i, size)
-                      : truncate_unopened(fs, i, size, !inode_is_alias(ino));
+        r = f != NULL ? wfile_truncate(fs, i, size) : truncate_unopened(fs, who, ino, i, size);
     if (r == 0 && before.size == size)
         r = files_touch(fs, i);
     if (r == 0 && f != NULL && f->writer)

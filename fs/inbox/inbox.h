@@ -26,6 +26,7 @@
 #include "fs/tree/files.h"
 #include "fs/tree/names.h"
 
+#define INBOX_UNKNOWN_WAIT_MS   250 /* see fs/inbox/moved.c */
 #define INBOX_EMPTY_WAIT_S      60
 #define INBOX_UNFINISHED_WAIT_S 3600
 #define INBOX_START_WAIT_S      5

@@ -5,6 +5,17 @@
 
 #include "fs/inbox/state.h"
 
+/* ---- functions of fs/inbox/moved.c ---- */
+/* The kernel has this inode under a name that it may lose without the kernel's knowledge. */
+void inbox_mark(struct vsfs *fs, struct inode *i);
+/* For an inode that has lost such a name: say whether the caller must look up its path again. */
+bool inbox_refuses(struct vsfs *fs, const struct names_caller *who, struct inode *i);
+/* Call this before a writer whose thread is unknown gets -ESTALE, without i->names. (waits) */
+void inbox_refused_unknown(struct vsfs *fs, struct inode *i);
+/* 1: the file has left the inbox, and the caller must look up its path again. Otherwise 0, or an
+ * error of the metadata. The caller holds i->names. (waits) */
+int inbox_has_moved(struct vsfs *fs, const struct names_caller *who, struct inode *i);
+
 /* ---- functions of fs/inbox/inbox.c ---- */
 /* close() of this file has stored it. From now on a lookup at its place in the tree waits until it
  * is published. */
@@ -99,13 +110,6 @@ void inbox_named(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *nam
  * file was published, and the caller must look up the name again; 0: it may be replaced. (waits) */
 int inbox_publish_first(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
                         size_t len);
-/* Like inbox_publish_first(), for a file that is about to be truncated to 0 by its inode number.
- * Otherwise the result of inbox_has_moved(). The caller holds i->names. */
-int inbox_before_truncate(struct vsfs *fs, struct inode *i);
-/* 1, once, after a file was published that the kernel still knows by its name in the inbox: a
- * writer must look up the name again. Otherwise 0, or an error of the metadata. The caller holds
- * i->names. (waits) */
-int inbox_has_moved(struct vsfs *fs, struct inode *i);
 /* Add an upload that could not be stored to the results of `inbox ls`. Files outside the inbox are
  * ignored. */
 void inbox_not_stored(struct vsfs *fs, struct inode *i, int err);

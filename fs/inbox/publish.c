@@ -99,11 +99,8 @@ static void force_new_lookup(struct vsfs *fs, uint64_t ino)
 {
     struct inode *i = inode_find(fs->inodes, ino);
 
-    if (i == NULL)
-        return;
-    pthread_mutex_lock(&i->lock);
-    i->looked_up_in_inbox = true;
-    pthread_mutex_unlock(&i->lock);
+    if (i != NULL)
+        inbox_mark(fs, i);
     inode_put(fs->inodes, i);
 }
 
@@ -320,8 +317,6 @@ void inbox_released(struct vsfs *fs, struct inode *i)
 
 /* ---- before a complete file is replaced ---- */
 
-#define LOOKUP_TO_OPEN_NS (60 * VS_NS_PER_S) /* longer than an open may follow its lookup */
-
 int inbox_publish_first(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
                         size_t len)
 {
@@ -339,53 +334,6 @@ int inbox_publish_first(struct vsfs *fs, uint64_t ino, uint64_t parent, const ch
         return 0;
     inbox_look_at_target(fs, &s, &look);
     return publish(fs, &s, &look) == 0;
-}
-
-int inbox_has_moved(struct vsfs *fs, struct inode *i)
-{
-    struct inode_state at = inode_state(i);
-    struct meta_req req = {
-        .op = META_LOOKUP, .ino = at.parent, .name = at.name, .name_len = at.len
-    };
-
-    if (!at.looked_up_in_inbox || at.parent == 0)
-        return 0;
-    /* The last known name may be outdated: a lookup can end after the publish, and other mounts
-     * publish, too. */
-    if (inbox_has_dir(fs->inbox, at.parent)) {
-        int r = at.is_stored ? meta_call(fs->meta, &req) : 0;
-
-        if (!at.is_stored || (r == 0 ? req.attr.ino == i->ino : r != -ENOENT))
-            return r;
-    }
-    /* If the lookup leads to this inode again (by the tree, or /proc/self/fd), this file is meant,
-     * and the next open succeeds. */
-    VS_LOCK_SCOPE(&i->lock);
-    i->looked_up_in_inbox = false;
-    return 1;
-}
-
-int inbox_before_truncate(struct vsfs *fs, struct inode *i)
-{
-    struct inode_state at = inode_state(i);
-
-    if (at.is_stored && at.parent != 0 &&
-        inbox_publish_first(fs, i->ino, at.parent, at.name, at.len) > 0)
-        return 1;
-    return inbox_has_moved(fs, i); /* last, because another mount may just have published it */
-}
-
-void inbox_note_lookup(struct vsfs *fs, struct inode *i, uint64_t parent)
-{
-    bool inside = inbox_has_dir(fs->inbox, parent);
-    int64_t now_ns = vs_now_ns(fs->clock);
-
-    VS_LOCK_SCOPE(&i->lock);
-    if (inside)
-        i->inbox_lookup_ns = now_ns;
-    /* A media scanner may find the film in the tree while the open of a writer is on its way. */
-    if (inside || now_ns - i->inbox_lookup_ns >= LOOKUP_TO_OPEN_NS)
-        i->looked_up_in_inbox = inside;
 }
 
 /* ---- settle in the background ---- */

@@ -182,6 +182,12 @@ static void renamed_file(struct vsfs *fs, const struct names_found *f, uint64_t 
 
     if (f->inode != NULL)
         names_set_last(f->inode, parent, name, len);
+    /* The kernel takes the name along with the time for which it may keep a name of the tree, and
+     * would reach the film by it after the publish. The mark holds until the message is there. */
+    if (f->inode != NULL && !inside && inbox_has_dir(fs->inbox, parent)) {
+        inbox_mark(fs, f->inode);
+        notify_entry(fs->notify, parent, name, len);
+    }
     inbox_unexpect(fs, f->attr.ino);
     inbox_named(fs, f->attr.ino, parent, name, len, inside ? old_name : NULL, old_len);
 }

@@ -76,6 +76,14 @@ struct inbox_result {
     int err;
 };
 
+/* A thread that had to look up a path again (fs/inbox/moved.c). It makes one call at a time, so one
+ * entry is enough for it. A thread whose entry another one takes meanwhile gets ESTALE. */
+#define INBOX_REFUSED_MAX 1024
+struct inbox_refused {
+    uint32_t thread;
+    uint64_t mark;
+};
+
 struct inbox {
     struct vsfs *fs;
     pthread_mutex_t lock;
@@ -97,6 +105,8 @@ struct inbox {
     unsigned expected_count, waiting_count;
     struct inbox_result *results; /* a ring of INBOX_RESULTS_MAX results */
     unsigned result_count;        /* number of results since the start */
+    _Atomic uint64_t marks;       /* the last number that became an inode->inbox_mark */
+    struct inbox_refused refused[INBOX_REFUSED_MAX]; /* by the number of the thread */
 };
 
 #endif

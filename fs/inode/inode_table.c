@@ -181,7 +181,7 @@ struct inode_state inode_state(struct inode *i)
     s.provisional = i->provisional;
     s.unlinked = i->unlinked;
     s.replace = i->replace;
-    s.looked_up_in_inbox = i->looked_up_in_inbox;
+    s.has_inbox_mark = i->inbox_mark != 0;
     s.is_stored = !i->unlinked && !i->provisional;
     s.is_file = i->told.ino != 0 && S_ISREG(i->told.mode);
     s.has_wfile = i->wfile != NULL;

@@ -47,10 +47,11 @@ struct inode {
     /* The metadata does not have the file yet: only `attr`, `parent` and `name` here describe
      * it. */
     bool provisional;
-    /* The name by which the kernel found this file may have been removed without notice to the
-     * kernel, because it was in the inbox or was replaced by a publish. */
-    bool looked_up_in_inbox;
-    int64_t inbox_lookup_ns; /* time of the last lookup in the inbox */
+    /* Not 0: the name by which the kernel found this file may have been removed without notice to
+     * the kernel, because it was in the inbox or was replaced by a publish (fs/inbox/moved.c). */
+    uint64_t inbox_mark;
+    int64_t inbox_mark_ns;      /* time at which the mark was set */
+    bool inbox_refused_unknown; /* whether a thread without a number was refused for this mark */
     bool unlinked; /* The last name was removed, and the content is deleted when `opens` is 0. */
     /* whether the file has no security.capability, for which the kernel asks before each write */
     bool no_capability;
@@ -100,7 +101,7 @@ struct inode_state {
     uint64_t parent; /* 0 when unknown */
     char name[NS_NAME_BYTES_MAX];
     size_t len;
-    bool provisional, unlinked, replace, looked_up_in_inbox;
+    bool provisional, unlinked, replace, has_inbox_mark;
     /* whether the metadata has the file with a name, so that it is neither provisional nor
      * unlinked */
     bool is_stored;

@@ -29,12 +29,8 @@ bool files_open_writes(int flags)
 static int file_count(struct inode *i, bool writer)
 {
     VS_LOCK_SCOPE(&i->lock);
-    if (i->unlinked && (i->opens == 0 || i->looked_up_in_inbox)) {
-        /* If that lookup leads to this inode again (/proc/self/fd), this file is meant, and the
-         * next open succeeds. */
-        i->looked_up_in_inbox = false;
+    if (i->unlinked && i->opens == 0)
         return -ESTALE;
-    }
     i->opens++;
     if (writer) {
         i->writers++;

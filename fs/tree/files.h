@@ -37,6 +37,7 @@ struct file {
     /* The file was opened through an alias, so its writes do not change the kernel's pages of the
      * film. */
     bool alias;
+    bool from_tree;     /* whether a writer has opened the file outside the inbox */
     _Atomic bool wrote; /* whether it has written bytes that a flush must make durable */
 };
 

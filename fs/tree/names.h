@@ -17,6 +17,7 @@
 
 struct names_caller {
     uint32_t uid, gid;
+    uint32_t thread; /* 0: it is outside the PID namespace of this process */
 };
 
 enum names_kind {

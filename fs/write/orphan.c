@@ -181,7 +181,7 @@ void orphan_handle_closed(struct vsfs *fs, struct inode *i)
 static bool kept_open(struct inode *i)
 {
     VS_LOCK_SCOPE(&i->lock);
-    if (i->unlinked || i->looked_up_in_inbox || S_ISDIR(i->told.mode))
+    if (i->unlinked || i->inbox_mark != 0 || S_ISDIR(i->told.mode))
         return false;
     i->opens++;
     return true;

@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-static const struct names_caller nobody = { .uid = 1000, .gid = 1000 };
+static const struct names_caller nobody = { .uid = 1000, .gid = 1000, .thread = 1 };
 
 static int64_t names_now(const struct vs_clock *c)
 {

@@ -19,3 +19,4 @@ await "$PATIENCE_S" nothing_is_left
 
 # Two cameras on two machines call their films the same.
 python3 "$ROOT/tests/e2e/same_name.py" "$MNT" "$OTHER" 50
+python3 "$ROOT/tests/e2e/same_name_at_once.py" "$MNT" "$OTHER" 30 --scan

@@ -28,6 +28,7 @@ same "$WORK/other" "$MNT/CLIP0001 (2).MP4"
 
 # So quickly after each other that the first one is not in the tree yet, while a media scanner looks for it there.
 python3 "$ROOT/tests/e2e/same_name.py" "$MNT" "$MNT" 200
+python3 "$ROOT/tests/e2e/same_name_at_once.py" "$MNT" "$MNT" 90 --scan
 
 # Truncated to nothing, then written: new. The film stays.
 cp "$film" "$MNT/inbox/t.mp4"
@@ -59,6 +60,11 @@ await 5 exists "$MNT/new.mp4"
 same "$film" "$MNT/new.mp4"
 absent "$MNT/old.mp4"
 
-# It ends.
+# It ends, also for a name that came from the tree.
+cp "$film" "$MNT/back.mp4"
+same "$film" "$MNT/back.mp4"
+mv "$MNT/back.mp4" "$MNT/inbox/again.mp4"
+await 20 absent "$MNT/inbox/again.mp4"
+same "$film" "$MNT/again.mp4"
 await 20 absent "$MNT/inbox/new.mp4"
 exists "$MNT/new.mp4"

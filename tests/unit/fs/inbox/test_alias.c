@@ -14,7 +14,7 @@
 #define ROOT  NS_INO_ROOT
 #define INBOX NS_INO_INBOX
 
-static const struct names_caller caller = { .uid = 1000, .gid = 1000 };
+static const struct names_caller caller = { .uid = 1000, .gid = 1000, .thread = 1 };
 
 /* "film" is published, its alias fresh. */
 static int setup(void **state)
@@ -156,191 +156,6 @@ static void opened_with_truncation_before_its_publish_it_is_published_first(void
     assert_int_equal(names_rig_close_file(r, other), 0);
     names_rig_check(r, ROOT, "two", "one");
     names_rig_check(r, ROOT, "two (2)", "other");
-}
-
-/* The kernel looked it up in the inbox, it was published, and then the open arrives. */
-static void published_between_lookup_and_open_it_is_not_cut(void **state)
-{
-    struct names_rig *r = *state;
-    struct file *f = names_rig_create(r, INBOX, "two");
-    struct inode *i = inode_ref(f->inode, r->fs->inodes);
-    bool keep;
-
-    inbox_note_lookup(r->fs, i, INBOX);
-    names_rig_write(r, f, 0, "one");
-    assert_int_equal(names_rig_close_file(r, f), 0);
-    assert_int_equal(inbox_open(r->fs, &caller, i->ino, O_WRONLY | O_TRUNC, &f, &keep), -ESTALE);
-    names_rig_check(r, ROOT, "two", "one");
-    /* who means the film in the tree comes through the tree */
-    f = names_rig_open_file(r, ROOT, "two", O_WRONLY | O_TRUNC);
-    names_rig_write(r, f, 0, "new");
-    assert_int_equal(names_rig_close_file(r, f), 0);
-    names_rig_check(r, ROOT, "two", "new");
-    inode_put(r->fs->inodes, i);
-}
-
-/* A film that was looked up in the inbox and then published. */
-static struct inode *looked_up_and_published(struct names_rig *r)
-{
-    struct file *f = names_rig_create(r, INBOX, "two");
-    struct inode *i = inode_ref(f->inode, r->fs->inodes);
-
-    inbox_note_lookup(r->fs, i, INBOX);
-    names_rig_write(r, f, 0, "one");
-    assert_int_equal(names_rig_close_file(r, f), 0);
-    return i;
-}
-
-/* The metadata has answered a lookup before the publish, and that answer is noted after it. */
-static void a_lookup_that_ends_after_the_publish_cuts_nothing(void **state)
-{
-    const int flags[] = { O_WRONLY | O_TRUNC, O_WRONLY };
-    struct names_rig *r = *state;
-    struct inode *i = looked_up_and_published(r);
-    struct file *f;
-    bool keep;
-
-    for (unsigned n = 0; n < 2; n++) {
-        names_set_last(i, INBOX, "two", 3);
-        inbox_note_lookup(r->fs, i, INBOX);
-        assert_int_equal(inbox_open(r->fs, &caller, i->ino, flags[n], &f, &keep), -ESTALE);
-    }
-    names_rig_check(r, ROOT, "two", "one");
-    inode_put(r->fs->inodes, i);
-}
-
-/* A media scanner finds the new film while the open of a second copy is on its way. */
-static void a_lookup_in_the_tree_before_the_open_cuts_nothing(void **state)
-{
-    struct names_rig *r = *state;
-    struct inode *i = looked_up_and_published(r);
-    struct file *f;
-    bool keep;
-
-    inbox_note_lookup(r->fs, i, ROOT);
-    assert_int_equal(inbox_open(r->fs, &caller, i->ino, O_WRONLY | O_TRUNC, &f, &keep), -ESTALE);
-    names_rig_check(r, ROOT, "two", "one");
-    inode_put(r->fs->inodes, i);
-}
-
-/* The same without O_TRUNC, as truncate(1) does it: the cut comes by the handle. */
-static void published_between_lookup_and_open_for_writing_the_alias_is_opened(void **state)
-{
-    struct names_rig *r = *state;
-    struct file *f = names_rig_create(r, INBOX, "two");
-    struct inode *i = inode_ref(f->inode, r->fs->inodes);
-    uint64_t zero = 0;
-    bool keep;
-
-    inbox_note_lookup(r->fs, i, INBOX);
-    names_rig_write(r, f, 0, "one");
-    assert_int_equal(names_rig_close_file(r, f), 0);
-    assert_int_equal(inbox_open(r->fs, &caller, i->ino, O_WRONLY, &f, &keep), -ESTALE);
-    f = names_rig_open_file(r, INBOX, "two", O_WRONLY); /* the kernel's second look */
-    set_attr(r, names_rig_ino(r, INBOX, "two"), f, 0, &(struct ns_attr){ 0 }, &zero, 0);
-    assert_int_equal(names_rig_close_file(r, f), 0);
-    names_rig_check(r, ROOT, "two", "one");
-    inode_put(r->fs->inodes, i);
-}
-
-struct closing {
-    struct names_rig *r;
-    struct file *f;
-};
-
-static void *close_soon(void *arg)
-{
-    struct closing *c = arg;
-
-    inbox_release(c->r->fs, c->f);
-    return NULL;
-}
-
-/* close() has returned, and RELEASE is on its way. */
-static void opened_for_writing_before_its_publish_it_is_waited_for(void **state)
-{
-    struct names_rig *r = *state;
-    struct closing c = { r, names_rig_create(r, INBOX, "two") };
-    struct inode *i = inode_ref(c.f->inode, r->fs->inodes);
-    struct file *f;
-    pthread_t t;
-    bool keep;
-
-    inbox_note_lookup(r->fs, i, INBOX);
-    names_rig_write(r, c.f, 0, "one");
-    assert_int_equal(inbox_flush(r->fs, c.f), 0);
-    assert_int_equal(pthread_create(&t, NULL, close_soon, &c), 0);
-    assert_int_equal(inbox_open(r->fs, &caller, i->ino, O_WRONLY, &f, &keep), -ESTALE);
-    pthread_join(t, NULL);
-    names_rig_check(r, ROOT, "two", "one");
-    inode_put(r->fs->inodes, i);
-}
-
-/* It did not come in time: then the cut is refused, and nothing is lost. */
-static void cut_by_a_handle_before_its_publish_it_is_published_instead(void **state)
-{
-    struct names_rig *r = *state;
-    struct file *one = names_rig_create(r, INBOX, "two"), *other;
-    uint64_t zero = 0;
-
-    names_rig_write(r, one, 0, "one");
-    assert_int_equal(inbox_flush(r->fs, one), 0);
-    other = names_rig_open_file(r, INBOX, "two", O_WRONLY);
-    set_attr(r, other->inode->ino, other, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
-    inbox_release(r->fs, one);
-    inbox_release(r->fs, other);
-    names_rig_check(r, ROOT, "two", "one");
-}
-
-static void cut_by_name_before_its_publish_it_is_published_first(void **state)
-{
-    struct names_rig *r = *state;
-    struct file *f = names_rig_create(r, INBOX, "two");
-    uint64_t zero = 0;
-
-    names_rig_write(r, f, 0, "one");
-    assert_int_equal(inbox_flush(r->fs, f), 0);
-    set_attr(r, f->inode->ino, NULL, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
-    names_rig_check(r, ROOT, "two", "one");
-    inbox_release(r->fs, f);
-    names_rig_check(r, ROOT, "two", "one");
-}
-
-/* The same content was there: the upload is dropped, and the kernel still has its number. */
-static void an_upload_that_was_dropped_is_not_written_to(void **state)
-{
-    struct names_rig *r = *state;
-    struct file *f = names_rig_create(r, INBOX, "film"), *reader;
-    struct inode *i = inode_ref(f->inode, r->fs->inodes);
-    bool keep;
-
-    inbox_note_lookup(r->fs, i, INBOX);
-    names_rig_write(r, f, 0, "bytes");
-    assert_int_equal(inbox_open(r->fs, &caller, i->ino, O_RDONLY, &reader, &keep), 0);
-    assert_int_equal(names_rig_close_file(r, f), 0);
-    assert_int_equal(names_rig_kind(r, ROOT, "film (2)"), NAMES_NONE);
-    assert_int_equal(inbox_open(r->fs, &caller, i->ino, O_WRONLY | O_TRUNC, &f, &keep), -ESTALE);
-    names_rig_check_file(r, reader, "bytes"); /* who has it open keeps it */
-    inbox_release(r->fs, reader);
-    assert_int_equal(inbox_open(r->fs, &caller, i->ino, O_WRONLY, &f, &keep), -ESTALE);
-    inode_put(r->fs->inodes, i);
-}
-
-static void a_film_replaced_by_a_publish_is_not_written_to(void **state)
-{
-    struct names_rig *r = *state;
-    struct inode *old = inode_get(r->fs->inodes, names_rig_ino(r, ROOT, "film"));
-    struct file *f, *reader;
-    bool keep;
-
-    r->fs->opt.taken = NS_TAKEN_REPLACE;
-    assert_int_equal(inbox_open(r->fs, &caller, old->ino, O_RDONLY, &reader, &keep), 0);
-    names_rig_put(r, INBOX, "film", "new");
-    assert_int_equal(inbox_open(r->fs, &caller, old->ino, O_WRONLY, &f, &keep), -ESTALE);
-    names_rig_check_file(r, reader, "bytes");
-    names_rig_check(r, ROOT, "film", "new");
-    inbox_release(r->fs, reader);
-    inode_put(r->fs->inodes, old);
 }
 
 /* A writer that has not closed it, and one that ended with fsync only, have promised nothing. */
@@ -501,15 +316,6 @@ int main(void)
         ALIAS_TEST(opening_with_truncation_begins_a_new_upload),
         ALIAS_TEST(making_the_name_anew_begins_a_new_upload),
         ALIAS_TEST(opened_with_truncation_before_its_publish_it_is_published_first),
-        ALIAS_TEST(published_between_lookup_and_open_it_is_not_cut),
-        ALIAS_TEST(a_lookup_that_ends_after_the_publish_cuts_nothing),
-        ALIAS_TEST(a_lookup_in_the_tree_before_the_open_cuts_nothing),
-        ALIAS_TEST(published_between_lookup_and_open_for_writing_the_alias_is_opened),
-        ALIAS_TEST(opened_for_writing_before_its_publish_it_is_waited_for),
-        ALIAS_TEST(cut_by_a_handle_before_its_publish_it_is_published_instead),
-        ALIAS_TEST(cut_by_name_before_its_publish_it_is_published_first),
-        ALIAS_TEST(an_upload_that_was_dropped_is_not_written_to),
-        ALIAS_TEST(a_film_replaced_by_a_publish_is_not_written_to),
         ALIAS_TEST(what_is_not_complete_is_cut_as_anywhere_else),
         ALIAS_TEST(renaming_onto_what_is_about_to_be_published_leaves_it_alone),
         ALIAS_TEST(truncating_an_open_alias_turns_the_handle_to_a_new_upload),

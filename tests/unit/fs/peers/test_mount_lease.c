@@ -176,7 +176,7 @@ static void a_mount_that_gives_no_sign_is_ended_and_holds_nothing(void **state)
 static void a_file_that_another_mount_removed_is_not_opened(void **state)
 {
     struct names_rig *r = *state;
-    struct names_caller who = { 0, 0 };
+    struct names_caller who = { 0 };
     struct file *f;
     uint64_t ino;
     bool keep;

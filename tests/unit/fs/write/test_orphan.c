@@ -141,7 +141,7 @@ static int read_removed(struct names_rig *r, struct vsfs *fs, struct inode *i)
 {
     struct file *f;
     bool keep;
-    int e = inbox_open(fs, NULL, i->ino, O_RDONLY, &f, &keep);
+    int e = inbox_open(fs, &(struct names_caller){ .thread = 1 }, i->ino, O_RDONLY, &f, &keep);
 
     if (e == 0) {
         names_rig_check_file(r, f, "bytes");
@@ -198,7 +198,7 @@ static void a_file_found_in_the_inbox_is_not_kept(void **state)
     struct inode *i = removed_after_lookup(r, &fs, NS_INO_INBOX);
 
     assert_int_equal(read_removed(r, &fs, i), -ESTALE);
-    assert_int_equal(read_removed(r, &fs, i), -ESTALE); /* for a second process, too */
+    assert_int_equal(read_removed(r, &fs, i), -ESTALE); /* and on its second try */
     check_gone(r, &fs, i);
 }
 
