@@ -37,9 +37,10 @@ struct meta_tail {
     bool awaits_copy;
     uint64_t continues;
     /* Only the thread uses the fields from here on. */
-    int64_t owner_ns;      /* time of the last request by owner_check() */
-    int64_t progress_ns;   /* time at which the progress was last reported */
-    bool has_new_progress; /* whether there was progress since that report */
+    int64_t owner_ns;       /* time of the last request by owner_check() */
+    int64_t progress_ns;    /* time at which the progress was last reported */
+    bool has_new_progress;  /* whether there was progress since that report */
+    uint64_t progress_slot; /* the slot that this report had at least */
 };
 
 /* ---- writing one record ---- */
@@ -222,7 +223,7 @@ static void copy_in_place(struct meta_tail *t)
 
     if (t->number == 0)
         return; /* The session was ended meanwhile. */
-    tail_owner_abort_others(t->fs, t->number);
+    tail_owner_abort_older(t->fs, t->number);
     t->awaits_copy = false;
     VS_LOCK_SCOPE(&t->lock);
     if (!t->state.is_complete)
@@ -235,13 +236,14 @@ static void copy_in_place(struct meta_tail *t)
 static void owner_check(struct meta_tail *t)
 {
     int64_t now_ns = vs_now_ns(&vs_clock_system);
-    bool was;
+    bool was, replaced;
+    uint64_t slot;
     int r;
 
     if (t->owner_ns != 0 && now_ns - t->owner_ns < OWNER_NS)
         return;
     pthread_mutex_lock(&t->writing);
-    r = tail_owner_is_us(t->fs, t->owner, t->number);
+    r = tail_owner_is_us(t->fs, t->owner, t->number, &replaced);
     pthread_mutex_unlock(&t->writing);
     if (r < 0)
         return;
@@ -250,8 +252,18 @@ static void owner_check(struct meta_tail *t)
     was = t->state.is_ours;
     t->state.is_ours = r == 1;
     pthread_mutex_unlock(&t->lock);
-    if (was && r == 0)
+    if (r == 0 ? was : replaced)
         session_break(t);
+    if (r == 1 && replaced) {
+        VS_LOCK_SCOPE(&t->lock);
+        t->state.is_missed = true; /* The records of an aborted session are deleted. */
+    }
+    if (r == 0 || t->fs->mount == 0 || !meta_tail_state(t).is_complete)
+        return;
+    /* The last report may have failed, or an earlier owner may have sent its own one later. */
+    r = tail_owner_load_progress(t->fs, &slot);
+    if (r == -ENODATA || (r == 0 && slot < t->progress_slot))
+        t->has_new_progress = true;
 }
 
 /* Report the progress to the mounts that do not keep the tail. */
@@ -279,7 +291,7 @@ void meta_tail_copied(struct meta_tail *t)
 
 void meta_tail_drop(struct vsfs *fs)
 {
-    tail_owner_abort_others(fs, 0);
+    tail_owner_abort_older(fs, UINT64_MAX);
 }
 
 /* ---- reading the journal ---- */
@@ -385,6 +397,7 @@ static void progress_store_due(struct meta_tail *t)
         return;
     t->has_new_progress = false;
     t->progress_ns = now_ns;
+    t->progress_slot = meta_tail_state(t).durable;
     progress_store(t);
 }
 

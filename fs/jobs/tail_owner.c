@@ -29,23 +29,25 @@ static int newest_find(struct vsfs *fs, uint64_t *ret_session, uint64_t *ret_own
     return r;
 }
 
-int tail_owner_is_us(struct vsfs *fs, uint64_t owner, uint64_t session)
+int tail_owner_is_us(struct vsfs *fs, uint64_t owner, uint64_t session, bool *ret_replaced)
 {
     uint64_t newest, whose, keepalives;
     int r;
 
+    *ret_replaced = false;
     if (fs->mount == 0)
         return 1;
     r = newest_find(fs, &newest, &whose);
     if (r < 0)
         return r;
+    *ret_replaced = session != 0 && newest != session;
     if (newest == 0 || whose == owner || newest == session)
         return 1;
     r = vsfs_find_pair(fs, META_SCAN_MOUNTS, whose & ~NS_MOUNT_TAIL, &keepalives);
     return r < 0 ? r : !r; /* The list does not have mounts without a valid lease. */
 }
 
-void tail_owner_abort_others(struct vsfs *fs, uint64_t but)
+void tail_owner_abort_older(struct vsfs *fs, uint64_t session)
 {
     struct vsfs_pairs p = { .fs = fs, .scan = META_SCAN_SESSION_MOUNTS };
     int r;
@@ -53,7 +55,7 @@ void tail_owner_abort_others(struct vsfs *fs, uint64_t but)
     while ((r = vsfs_next_pair(&p)) == 1) {
         struct ns_entry e = { .kind = NS_E_SESSION_ABORT, .session = p.first };
 
-        if ((p.second & NS_MOUNT_TAIL) != 0 && p.first != but)
+        if ((p.second & NS_MOUNT_TAIL) != 0 && p.first < session)
             vsfs_change(fs, &e, NULL);
     }
     if (r == 0 && fs->collect != NULL) /* After an error the next copy tries again. */

@@ -4,7 +4,8 @@
  *
  * Happy path: the mount with the newest session keeps the tail, as long as it renews its lease. It
  * stores its progress in an attribute of inode NS_INO_COPY. Failure: two mounts that begin at the
- * same time both write until they check again, which is harmless, because each writes all records.
+ * same time both write until they check again. The one that loses may overwrite the progress of the
+ * other one, which stores it again after its next check.
  *
  * All functions block on the metadata. Threads: any. */
 #ifndef VS_FS_JOBS_TAIL_OWNER_H
@@ -13,10 +14,12 @@
 #include "fs/inode/vsfs.h"
 
 /* 1: the mount `owner` keeps the tail, and its session is `session`, which is 0 if there is none.
- * 0: another mount keeps the tail. */
-int tail_owner_is_us(struct vsfs *fs, uint64_t owner, uint64_t session);
-/* Abort all sessions of tails except `but`, which may be 0. */
-void tail_owner_abort_others(struct vsfs *fs, uint64_t but);
+ * 0: another mount keeps the tail. *ret_replaced: `session` was aborted, or there is a newer one.
+ */
+int tail_owner_is_us(struct vsfs *fs, uint64_t owner, uint64_t session, bool *ret_replaced);
+/* Abort the sessions of tails that are older than this one. A newer one stays, because its mount
+ * keeps the tail from now on. */
+void tail_owner_abort_older(struct vsfs *fs, uint64_t session);
 
 /* Store the progress: the tail of this session has all entries up to this slot. */
 void tail_owner_store_progress(struct vsfs *fs, uint64_t session, uint64_t slot);

@@ -2,7 +2,9 @@
 #include "common/base/err.h"
 #include "fs/inode/inode_table.h"
 #include "fs/jobs/meta_tail.h"
+#include "fs/jobs/tail_owner.h"
 #include "ingest/put/env.h"
+#include "meta/model/tail_record.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/wfile_rig.h"
 
@@ -93,6 +95,43 @@ static void a_change_that_a_broken_tail_lacks_asks_for_a_copy(void **state)
     await_stored();
 }
 
+/* Another mount has made a last copy at its stop, and nothing changes after that. */
+static void an_aborted_session_is_noticed_without_a_change(void **state)
+{
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + PATIENCE_NS;
+    struct rig *r = *state;
+
+    r->fs.mount = 7;
+    assert_int_equal(meta_tail_start(&t, &r->fs), 0);
+    base();
+    meta_tail_drop(&r->fs);
+    while (!next_state().is_missed)
+        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
+    assert_false(meta_tail_state(t).is_complete);
+}
+
+/* The mount that kept the tail before has reported its progress late. */
+static void progress_that_another_mount_overwrote_is_stored_again(void **state)
+{
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + PATIENCE_NS;
+    struct ns_entry copy = { .kind = NS_E_SWAP,
+                             .ino = NS_INO_COPY,
+                             .content = { .kind = NS_CONTENT_INLINE } };
+    struct rig *r = *state;
+    uint64_t slot;
+
+    r->fs.mount = 7;
+    assert_int_equal(vsfs_change(&r->fs, &copy, NULL), 0);
+    assert_int_equal(meta_tail_start(&t, &r->fs), 0);
+    base();
+    assert_int_equal(tail_owner_load_progress(&r->fs, &slot), 0);
+    tail_owner_store_progress(&r->fs, UINT64_MAX, slot);
+    while (tail_owner_load_progress(&r->fs, &slot) < 0) {
+        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
+        assert_true(next_state().is_complete);
+    }
+}
+
 static void no_more_ids(void *arg, struct meta_req *q)
 {
     (void)arg;
@@ -128,6 +167,21 @@ static uint32_t open_sessions(struct rig *r)
 
     assert_int_equal(meta_call(r->fs.meta, &q), 0);
     return q.scan_count;
+}
+
+static void a_late_copy_leaves_the_newer_session_of_another_mount(void **state)
+{
+    struct rig *r = *state;
+    struct ns_entry newer = { .kind = NS_E_SESSION_OPEN, .count = 1, .mount = 8 | NS_MOUNT_TAIL };
+    uint64_t slot;
+
+    assert_int_equal(meta_tail_start(&t, &r->fs), 0);
+    assert_int_equal(meta_tail_begin_session(t, &slot), 0);
+    assert_int_equal(vsfs_change(&r->fs, &newer, NULL), 0);
+    meta_tail_copied(t);
+    assert_int_equal(open_sessions(r), 2);
+    base();
+    assert_int_equal(open_sessions(r), 1);
 }
 
 /* Of each pair of a session that is begun and a copy that fails, one session for all is left. */
@@ -168,6 +222,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_change_that_a_broken_tail_lacks_asks_for_a_copy),
         TEST(a_session_that_got_no_more_ids_is_not_written_to_for_ever),
+        TEST(an_aborted_session_is_noticed_without_a_change),
+        TEST(progress_that_another_mount_overwrote_is_stored_again),
+        TEST(a_late_copy_leaves_the_newer_session_of_another_mount),
         TEST(copies_that_fail_leave_one_session_open),
         TEST(sessions_that_no_store_takes_end_in_the_journal),
     };
