@@ -192,6 +192,14 @@ int names_rig_rename(struct names_rig *r, uint64_t parent, const char *name, uin
                         flags);
 }
 
+void names_rig_setattr(struct names_rig *r, uint64_t ino, struct file *f, uint32_t set,
+                       const struct ns_attr *attr, const uint64_t *size, int expect)
+{
+    struct ns_attr now;
+
+    assert_int_equal(inbox_setattr(r->fs, &nobody, ino, f, set, attr, size, &now), expect);
+}
+
 int names_rig_nlink(struct names_rig *r, uint64_t ino)
 {
     struct meta_req req = { .op = META_GETATTR, .ino = ino };

@@ -53,6 +53,9 @@ uint64_t names_rig_ino(struct names_rig *r, uint64_t parent, const char *name);
 int names_rig_unlink(struct names_rig *r, uint64_t parent, const char *name);
 int names_rig_rename(struct names_rig *r, uint64_t parent, const char *name, uint64_t new_parent,
                      const char *new_name, unsigned flags);
+/* inbox_setattr() returns `expect`. */
+void names_rig_setattr(struct names_rig *r, uint64_t ino, struct file *f, uint32_t set,
+                       const struct ns_attr *attr, const uint64_t *size, int expect);
 /* -1: the metadata knows no such inode. */
 int names_rig_nlink(struct names_rig *r, uint64_t ino);
 /* Is the inode unlinked and not yet forgotten? */

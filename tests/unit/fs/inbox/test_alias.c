@@ -24,14 +24,6 @@ static int setup(void **state)
     return 0;
 }
 
-static void set_attr(struct names_rig *r, uint64_t ino, struct file *f, uint32_t set,
-                     const struct ns_attr *attr, const uint64_t *size, int expect)
-{
-    struct ns_attr now;
-
-    assert_int_equal(inbox_setattr(r->fs, &caller, ino, f, set, attr, size, &now), expect);
-}
-
 /* ---- the film ---- */
 
 static void an_alias_has_a_number_of_its_own(void **state)
@@ -50,7 +42,8 @@ static void attributes_and_bytes_reach_the_film(void **state)
     struct meta_req req = { .op = META_LOOKUP, .ino = ROOT, .name = "film", .name_len = 4 };
     struct file *f;
 
-    set_attr(r, names_rig_ino(r, INBOX, "film"), NULL, NS_SET_MTIME | NS_SET_MODE, &set, NULL, 0);
+    names_rig_setattr(r, names_rig_ino(r, INBOX, "film"), NULL, NS_SET_MTIME | NS_SET_MODE, &set,
+                      NULL, 0);
     assert_int_equal(meta_call(r->fs->meta, &req), 0);
     assert_int_equal(req.attr.mtime.s, 1234);
     assert_int_equal(req.attr.mode & 07777, 0600);
@@ -66,7 +59,8 @@ static void a_truncation_to_another_size_cuts_the_film(void **state)
     struct names_rig *r = *state;
     uint64_t size = 2;
 
-    set_attr(r, names_rig_ino(r, INBOX, "film"), NULL, 0, &(struct ns_attr){ 0 }, &size, 0);
+    names_rig_setattr(r, names_rig_ino(r, INBOX, "film"), NULL, 0, &(struct ns_attr){ 0 }, &size,
+                      0);
     names_rig_check(r, ROOT, "film", "by");
 }
 
@@ -107,7 +101,7 @@ static void the_alias_of_dropped_content_reaches_what_was_there(void **state)
     struct meta_req req = { .op = META_LOOKUP, .ino = ROOT, .name = "film", .name_len = 4 };
 
     names_rig_put(r, INBOX, "film", "bytes"); /* the same again */
-    set_attr(r, names_rig_ino(r, INBOX, "film"), NULL, NS_SET_MTIME, &set, NULL, 0);
+    names_rig_setattr(r, names_rig_ino(r, INBOX, "film"), NULL, NS_SET_MTIME, &set, NULL, 0);
     assert_int_equal(meta_call(r->fs->meta, &req), 0);
     assert_int_equal(req.attr.mtime.s, 77);
 }
@@ -181,7 +175,7 @@ static void truncating_an_open_alias_turns_the_handle_to_a_new_upload(void **sta
     struct file *f = names_rig_open_file(r, INBOX, "film", O_RDWR);
     struct inode *i = inode_find(r->fs->inodes, alias), *now; /* the kernel has it open */
 
-    set_attr(r, alias, f, 0, &(struct ns_attr){ 0 }, &zero, 0);
+    names_rig_setattr(r, alias, f, 0, &(struct ns_attr){ 0 }, &zero, 0);
     names_rig_write(r, f, 0, "second");
     names_rig_check_file(r, f, "second");
     now = inode_resolve(r->fs->inodes, alias);
@@ -199,7 +193,7 @@ static void truncating_by_name_leaves_an_empty_upload(void **state)
     uint64_t alias = names_rig_ino(r, INBOX, "film"), zero = 0;
     struct inode *i = inode_find(r->fs->inodes, alias); /* the kernel remembers it */
 
-    set_attr(r, alias, NULL, 0, &(struct ns_attr){ 0 }, &zero, 0);
+    names_rig_setattr(r, alias, NULL, 0, &(struct ns_attr){ 0 }, &zero, 0);
     inode_put(r->fs->inodes, i);
     names_rig_check(r, ROOT, "film", "bytes");
     assert_int_equal(names_rig_kind(r, INBOX, "film"), NAMES_STORED);
@@ -215,7 +209,7 @@ static void an_alias_that_lost_its_name_never_cuts_the_film(void **state)
     bool keep;
 
     names_rig_advance(r, 11);
-    set_attr(r, alias, NULL, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
+    names_rig_setattr(r, alias, NULL, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
     assert_int_equal(inbox_open(r->fs, &caller, alias, O_WRONLY | O_TRUNC, &f, &keep), -ESTALE);
     names_rig_check(r, ROOT, "film", "bytes");
     inode_put(r->fs->inodes, i);

@@ -24,14 +24,6 @@ static int setup(void **state)
     return 0;
 }
 
-static void set_attr(struct names_rig *r, uint64_t ino, struct file *f, uint32_t set,
-                     const struct ns_attr *attr, const uint64_t *size, int expect)
-{
-    struct ns_attr now;
-
-    assert_int_equal(inbox_setattr(r->fs, &caller, ino, f, set, attr, size, &now), expect);
-}
-
 /* The kernel looked it up in the inbox, it was published, and then the open arrives. */
 static void published_between_lookup_and_open_it_is_not_cut(void **state)
 {
@@ -167,8 +159,8 @@ static void the_second_handle_of_an_alias_does_not_cut_the_film(void **state)
     struct file *one = names_rig_open_file(r, INBOX, "film", O_WRONLY);
     struct file *other = names_rig_open_file(r, INBOX, "film", O_WRONLY);
 
-    set_attr(r, alias, one, 0, &(struct ns_attr){ 0 }, &zero, 0);
-    set_attr(r, alias, other, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
+    names_rig_setattr(r, alias, one, 0, &(struct ns_attr){ 0 }, &zero, 0);
+    names_rig_setattr(r, alias, other, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
     names_rig_write(r, one, 0, "second");
     assert_int_equal(names_rig_close_file(r, other), 0);
     assert_int_equal(names_rig_close_file(r, one), 0);
@@ -193,7 +185,7 @@ static void published_between_lookup_and_open_for_writing_the_alias_is_opened(vo
     assert_int_equal(names_rig_close_file(r, f), 0);
     assert_int_equal(inbox_open(r->fs, &caller, i->ino, O_WRONLY, &f, &keep), -ESTALE);
     f = names_rig_open_file(r, INBOX, "two", O_WRONLY); /* the kernel's second look */
-    set_attr(r, names_rig_ino(r, INBOX, "two"), f, 0, &(struct ns_attr){ 0 }, &zero, 0);
+    names_rig_setattr(r, names_rig_ino(r, INBOX, "two"), f, 0, &(struct ns_attr){ 0 }, &zero, 0);
     assert_int_equal(names_rig_close_file(r, f), 0);
     names_rig_check(r, ROOT, "two", "one");
     inode_put(r->fs->inodes, i);
@@ -242,7 +234,7 @@ static void cut_by_a_handle_before_its_publish_it_is_published_instead(void **st
     names_rig_write(r, one, 0, "one");
     assert_int_equal(inbox_flush(r->fs, one), 0);
     other = names_rig_open_file(r, INBOX, "two", O_WRONLY);
-    set_attr(r, other->inode->ino, other, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
+    names_rig_setattr(r, other->inode->ino, other, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
     inbox_release(r->fs, one);
     inbox_release(r->fs, other);
     names_rig_check(r, ROOT, "two", "one");
@@ -256,7 +248,7 @@ static void cut_by_name_before_its_publish_it_is_published_first(void **state)
 
     names_rig_write(r, f, 0, "one");
     assert_int_equal(inbox_flush(r->fs, f), 0);
-    set_attr(r, f->inode->ino, NULL, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
+    names_rig_setattr(r, f->inode->ino, NULL, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
     names_rig_check(r, ROOT, "two", "one");
     inbox_release(r->fs, f);
     names_rig_check(r, ROOT, "two", "one");
