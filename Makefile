@@ -33,19 +33,21 @@ ifeq ($(filter $(VARIANT),$(VARIANTS)),)
 $(error VARIANT=$(VARIANT) is not known; use one of: $(VARIANTS))
 endif
 
-WARNINGS := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Werror
+# Warnings are errors for developers and CI (WERROR=1, and `make lint`). A newer compiler must not stop a user's build.
+WERROR   ?= $(if $(filter lint,$(MAKECMDGOALS)),1)
+WARNINGS := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes$(if $(filter 1,$(WERROR)), -Werror)
 PACKAGES := fuse3 libcurl libmicrohttpd libcjson libisal openssl libavformat libavcodec libavutil \
             libseccomp
 
-# Asked once, when first used: `make deps test` has installed the packages by then.
-PKG_CFLAGS = $(eval PKG_CFLAGS := $$(shell pkg-config --cflags $(PACKAGES)))$(PKG_CFLAGS)
-PKG_LIBS   = $(eval PKG_LIBS := $$(shell pkg-config --libs $(PACKAGES)))$(PKG_LIBS)
+PKG_CONFIG ?= pkg-config
 
-ALL_CFLAGS  = -std=gnu11 -D_GNU_SOURCE -I. -g -pthread $(WARNINGS) $(FLAGS_$(VARIANT)) $(PKG_CFLAGS) $(CFLAGS)
+# Asked once, when first used: `make deps test` has installed the packages by then.
+PKG_CFLAGS = $(eval PKG_CFLAGS := $$(shell $(PKG_CONFIG) --cflags $(PACKAGES)))$(PKG_CFLAGS)
+PKG_LIBS   = $(eval PKG_LIBS := $$(shell $(PKG_CONFIG) --libs $(PACKAGES)))$(PKG_LIBS)
+
+ALL_CFLAGS  = -std=gnu11 -D_GNU_SOURCE -I. -g -pthread $(WARNINGS) $(FLAGS_$(VARIANT)) $(PKG_CFLAGS) $(CPPFLAGS) $(CFLAGS)
 ALL_LDFLAGS = -pthread $(FLAGS_$(VARIANT)) -Wl,--as-needed $(LDFLAGS)
-# Of OpenSSL the programs need SHA-256 alone: linked from the archive it costs no time at a start. The archive
-# comes last, because it has a gf_mul() of its own, and ISA-L's is meant.
-ALL_LIBS    = $(filter-out -lssl -lcrypto,$(PKG_LIBS)) -lgnutls -lm -l:libcrypto.a
+ALL_LIBS    = $(filter-out -lssl,$(PKG_LIBS)) -lgnutls -lm
 
 # ---- sources -----------------------------------------------------------------------------------
 
@@ -63,7 +65,7 @@ archives = $($1_ARCHIVES)
 objects  = $(patsubst %.c,$(BUILD)/obj/%.o,$1)
 
 .DEFAULT_GOAL := all
-include $(sort $(wildcard bench/module.mk tests/*/module.mk))
+include $(sort $(wildcard bench/module.mk packaging/module.mk tests/*/module.mk))
 
 IN_EACH_TEST  := tests/support/keep_memory.c tests/support/thread_note.c
 SUPPORT_SRCS  := $(filter-out %/all.c $(IN_EACH_TEST),$(sort $(wildcard tests/support/*.c)))
@@ -88,7 +90,7 @@ REPLAY_PROGRAMS   := $(call test_program,$(call chosen,$(FUZZ_TARGETS)))
 
 # ---- rules -------------------------------------------------------------------------------------
 
-.PHONY: all deps demo demo-stop test test-unit screenshots test-e2e test-long fuzz bench unit lint format install uninstall deb help clean
+.PHONY: all deps demo demo-stop test test-unit screenshots test-e2e test-long fuzz bench unit lint format help clean
 .DELETE_ON_ERROR:
 
 # These goals install what is missing before anything is compiled; the others only say so.
@@ -100,7 +102,7 @@ all: $(addprefix $(BUILD)/,$(PROGRAMS)) ## build the programs (VARIANT=release|d
 # Objects are built again when the command line changes, not whenever a makefile does.
 $(BUILD)/flags: FORCE | $(DEPS_FIRST)
 	@mkdir -p $(@D)
-	@pkg-config --exists $(PACKAGES) || { echo "Libraries are missing. Install them with: make deps" >&2; exit 1; }
+	@$(PKG_CONFIG) --exists $(PACKAGES) || { echo "Libraries are missing. Install them with: make deps" >&2; exit 1; }
 	@echo '$(CC) $(ALL_CFLAGS)' | cmp -s - $@ || echo '$(CC) $(ALL_CFLAGS)' >$@
 FORCE:
 
@@ -303,15 +305,6 @@ demo: $(BUILT_PROGRAMS) ## mount, store a sample film, play it; leaves it mounte
 
 demo-stop: ## unmount the demo
 	@VSTACKFS=$(abspath $(BUILD))/vstackfs mount-examples/demo.sh stop
-
-install: all ## programs, man pages, units and completions below $(DESTDIR)$(PREFIX)
-	@packaging/install.sh install $(BUILD) "$(DESTDIR)" "$(PREFIX)"
-
-uninstall: ## remove them; films and settings stay
-	@packaging/install.sh uninstall $(BUILD) "$(DESTDIR)" "$(PREFIX)"
-
-deb: all ## a Debian package in build/
-	@packaging/deb.sh $(BUILD) build
 
 clean: ## remove build/
 	rm -rf build
