@@ -11,7 +11,11 @@
 # where there are none, cases first, by their limits. The ten slowest are printed, and the ten that took most
 # processor time, as root on a machine with cgroup2.
 #
-# Environment: JOBS (at a time, and more while processors are idle; default: one for each processor), LIMIT_FACTOR (multiplies the limits; sanitizers are slow), LOG_LINES (of a failure, default 150).
+# Environment:
+#   JOBS          tests at a time; default and maximum: one per core
+#   LIMIT_FACTOR  multiplies the time limits; sanitizers are slow
+#   LOG_LINES     lines printed of a failed test's log; default 150
+#   STALL_MS      freeze the tests for this long every few seconds, to find those that need a fast machine
 set -uo pipefail
 
 # ThreadSanitizer needs its shadow where address randomisation of new kernels may put something else.
@@ -22,11 +26,10 @@ fi
 BUILD=$(realpath -m "${1:?usage: tests/run.sh BUILD [PROGRAM|CASE.sh]...}")
 shift
 JOBS=${JOBS:-$(nproc)}
-IDLE_PERCENT=15
+[ "$JOBS" -le "$(nproc)" ] || JOBS=$(nproc)
 LIMIT_FACTOR=${LIMIT_FACTOR:-1}
 LOG_LINES=${LOG_LINES:-150}
-PROGRAM_LIMIT_S=120
-CASE_LIMIT_S=300 # many times what most need: only a hang lasts so long
+LIMIT_S=900 # many times what any test needs: only a hang lasts so long
 
 LOGS=$BUILD/logs
 TIMES=${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/vstack-times/$(basename "$BUILD") # a new checkout knows them, too
@@ -73,7 +76,7 @@ enter_group() {
     group=$ALL_GROUPS/${1##*/}-$BASHPID
     mkdir -p "$group" 2>/dev/null && echo "$BASHPID" >"$group/cgroup.procs" || group=''
 }
-trap 'find "$ALL_GROUPS" -depth -type d -exec rmdir {} + 2>/dev/null' EXIT
+trap '[ -z "${staller:-}" ] || kill "$staller"; find "$ALL_GROUPS" -depth -type d -exec rmdir {} + 2>/dev/null' EXIT
 
 # cpu_seconds: of this test until now, 0 without such groups.
 cpu_seconds() {
@@ -116,13 +119,13 @@ name_of() {
 case_limit() {
     local limit
     limit=$(sed -n 's/^# limit: \([0-9][0-9]*\)$/\1/p' "$1" | head -n 1)
-    echo "${limit:-$CASE_LIMIT_S}"
+    echo $((${limit:-0} > LIMIT_S ? limit : LIMIT_S))
 }
 
 run_program() {
     local program=$1 name limit start rc counts passed failed skipped lost remark dir
     name=$(name_of "$program")
-    limit=$((PROGRAM_LIMIT_S * LIMIT_FACTOR))
+    limit=$((LIMIT_S * LIMIT_FACTOR))
     mkdir -p "$LOGS/${name%/*}"
     start=$EPOCHREALTIME
     dir=$(mktemp -d "${TMPDIR:-/var/tmp}/vs-test-XXXXXX") # CMocka tears down nothing whose setup failed
@@ -246,35 +249,38 @@ start() {
     running+=($!)
 }
 
-# Many cases mostly wait, so JOBS at a time leave processors idle. While they are, another one starts five times a second.
-# The time of programs with a lower priority (nice) counts as idle.
-tick='' idle=0 all=0
-tick_begins() {
-    local user nice system rest disk
-    read -r _ user nice system rest disk _ </proc/stat
-    idle=$((nice + rest + disk)) all=$((user + nice + system + rest + disk))
-    sleep 0.2 &
-    tick=$!
+# Simulates an overloaded machine: freezes all tests for STALL_MS, at random intervals of up to 3 s.
+stall_tests() {
+    trap 'echo 0 >"$ALL_GROUPS/cgroup.freeze"; exit' TERM
+    while sleep "$((RANDOM % 3)).$((RANDOM % 10))" && [ -e "/proc/$$" ]; do
+        echo 1 >"$ALL_GROUPS/cgroup.freeze"
+        sleep "${STALL_MS}e-3"
+        echo 0 >"$ALL_GROUPS/cgroup.freeze"
+    done
 }
 
-# has_room: may another test start?
-has_room() {
-    local i idle_before=$idle all_before=$all
+staller=''
+if [ -n "${STALL_MS:-}" ]; then
+    mkdir "$ALL_GROUPS" || { echo "STALL_MS needs root and cgroup2" >&2; exit 2; }
+    stall_tests &
+    staller=$!
+    disown
+fi
+
+# has_free_slot: fewer than JOBS tests run.
+has_free_slot() {
+    local i
     for i in "${!running[@]}"; do
         [ -e "/proc/${running[i]}" ] || unset "running[i]"
     done
-    [ ${#running[@]} -ge "$JOBS" ] || return 0
-    [ ! -e "/proc/$tick" ] || return 1
-    tick_begins
-    [ ${#running[@]} -lt $((5 * JOBS)) ] && [ $(((idle - idle_before) * 100)) -ge $(((all - all_before) * IDLE_PERCENT)) ]
+    [ ${#running[@]} -lt "$JOBS" ]
 }
 
-tick_begins
 while IFS= read -r t; do
-    until has_room; do wait -n; done
+    until has_free_slot; do wait -n; done
     start "$t"
 done < <(longest_first "$@")
-wait
+wait "${running[@]}" 2>/dev/null
 
 passed=0 failed=0 skipped=0
 while IFS= read -r result; do

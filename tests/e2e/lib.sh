@@ -33,8 +33,8 @@ SYS=$ROOT/tests/e2e/sys.py
     INDEX_LAST=" mp4last 3gp " # a stream of these is cut by size
     NOBODY=65534
 }
-# Deadlines stretch under sanitizers; a test never waits longer than it must.
-PATIENCE_S=$((30 * ${LIMIT_FACTOR:-1}))
+# The deadline that catches hangs; tests/support/timing.h states the rules.
+PATIENCE_S=$((120 * ${LIMIT_FACTOR:-1}))
 
 # Cases ask for a field of JSON thousands of times. jq 1.6 takes 30 ms to start, and gojq 3; it prints keys in sorted order.
 jq() {
@@ -162,9 +162,16 @@ moment() {
     read -r -t "$seconds" -u "$NEVER" || :
 }
 
+# timely COMMAND...: a check that a slow machine can fail. It runs only in `make test-timing`.
+timely() {
+    [ -z "${VS_TIMING:-}" ] || "$@"
+}
+
 # await SECONDS COMMAND...: poll until the command succeeds, less often as time passes; fail at the deadline.
+# Fewer seconds than PATIENCE_S are a latency bound, which counts only in `make test-timing`.
 await() {
-    local deadline=$((SECONDS + $1 * ${LIMIT_FACTOR:-1})) pause=5
+    local deadline=$((SECONDS + $1)) pause=5
+    [ -n "${VS_TIMING:-}" ] || [ "$1" -ge "$PATIENCE_S" ] || deadline=$((SECONDS + PATIENCE_S))
     shift
     until ("$@") >/dev/null 2>&1; do # a subshell: a check that fails here only means "not yet"
         [ $SECONDS -lt $deadline ] || fail "waited in vain for: $*"

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A film is given another form, and back, while it plays, byte-exact; kill -9 in the middle does no harm.
 # What comes into a folder gets the form that is set for the folder.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 make_bytes "$WORK/film.bin" $((24 * CHUNK + 4321))

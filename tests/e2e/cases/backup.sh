@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A backup made while files are written is of one moment and gives its files back; what the stores
 # hold beyond it stays until a person says that it may go.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 fragments() {

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Writers that go back (muxers patch their headers) and writers that jump: the bytes are those they
 # would have written anywhere.
-# limit: 240
 . "$(dirname "$0")/../lib.sh"
 
 mux() { # mux OPTION... OUTPUT: the same bytes every time

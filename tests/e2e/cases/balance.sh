@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A disk that was added fills up by itself until all disks hold the same, also when the mount is killed on
 # the way. Films stay byte-exact, and then nothing moves any more.
-# limit: 200
 . "$(dirname "$0")/../lib.sh"
 
 make_bytes "$WORK/film.bin" $((40 * CHUNK + 4321))

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # vstackfs bench: measures a mount, a plain folder and a cluster, counts a picture that stands still, and leaves
 # nothing behind.
-# limit: 300
 # shellcheck source=tests/e2e/cluster_lib.sh
 . "$(dirname "$0")/../cluster_lib.sh"
 

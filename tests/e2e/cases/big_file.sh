@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # 1.5 GiB through the inbox: memory stays below half of that, there is no second copy on disk, and close
 # returns within 2 s of the last write.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 MIBS=${BIG_MIB:-1536}

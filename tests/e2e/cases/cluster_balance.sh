@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A node that joined a cluster fills up by itself, also when the leader of the metadata replicas is killed
 # on the way.
-# limit: 240
 . "$(dirname "$0")/../cluster_lib.sh"
 
 make_bytes "$WORK/film.bin" $((40 * CHUNK + 4321))

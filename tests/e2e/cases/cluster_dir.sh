@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # The directory of a cluster: a folder of somebody else stays as it is, a first `up` that was killed is
 # taken up again or ended, and a mistake in cluster.json is told by line and cause.
-# limit: 120
 . "$(dirname "$0")/../cluster_lib.sh"
 
 # Nothing is left in a folder that is not ours, and it is said what was found there.

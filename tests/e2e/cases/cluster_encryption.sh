@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # An encrypted cluster: the first mount makes the key, another mount needs it. Nodes and replicas show no film, nodes no
 # name either, and a lost node is made good by replicas that have no key.
-# limit: 200
 . "$(dirname "$0")/../cluster_lib.sh"
 
 sentence='Nobody but the owner reads this sentence.'

@@ -2,7 +2,6 @@
 # Nodes that behave badly on purpose: a film is read back whole while one of five corrupts and one hangs; a
 # slow node is slow until its fault is cleared; a real drill ends all that it began; a cluster that was not
 # asked to make faults refuses.
-# limit: 100
 # shellcheck source=tests/e2e/cluster_lib.sh
 . "$(dirname "$0")/../cluster_lib.sh"
 

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # In a cluster, too, `vstackfs fsck` names the part of a film whose fragments are gone from three nodes, and the film is
 # whole once it is copied in anew; wrong bytes are found by the nodes themselves.
-# limit: 200
 . "$(dirname "$0")/../cluster_lib.sh"
 
 FILM=$MNT/wedding.mkv

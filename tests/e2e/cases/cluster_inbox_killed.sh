@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Who publishes what is in the inbox, where there are several mounts: the one that wrote it; and when that
 # is killed another one, once its lease has lapsed, whether it comes back or not.
-# limit: 120
 . "$(dirname "$0")/../cluster_lib.sh"
 
 OTHER=$CASE_DIR/other THIRD=$CASE_DIR/third

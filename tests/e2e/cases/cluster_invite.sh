@@ -2,7 +2,6 @@
 # Members come and go while a film is stored and played: a new node joins by an invitation, which is good for one use; two
 # who use one at the same time get one certificate; a certificate renews itself; a revoked one is refused, also after a
 # restart of the replicas, and so are an ended one and an ended invitation, each with a sentence in the log.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 cluster() {

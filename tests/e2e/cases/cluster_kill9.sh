@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # kill -9 of the mount and of all nodes at once, in the middle of uploads: after up, what cp had
 # acknowledged is there, byte-exact. And another node's store, or another cluster's, is refused.
-# limit: 60
 . "$(dirname "$0")/../cluster_lib.sh"
 
 cl_kill9_cycles --metas 0

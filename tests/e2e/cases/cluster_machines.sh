@@ -2,7 +2,6 @@
 # Three replicas, five nodes and a mount, each on a machine of its own (a network namespace), with certificates. A film is stored,
 # and plays while a node is lost and a new one takes its place. Another machine asks a replica and a node meanwhile, and is refused, with a sentence in
 # their logs, for each thing that is wrong with it. When the links of two nodes are cut, no read takes longer than a hedge.
-# limit: 200
 # The case has its own list of mounts and its own network, so all machines are gone with its last process, however it ends.
 [ -n "${MACHINES:-}" ] || [ "$(id -u)" -ne 0 ] || MACHINES=1 exec unshare --mount --net "$BASH" "$0"
 . "$(dirname "$0")/../cluster_lib.sh"

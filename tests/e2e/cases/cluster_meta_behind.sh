@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A replica that was frozen while another one was replaced is left behind: thawed, it takes what the others
 # have, by itself and as the same process, and its vote counts again; killed meanwhile, at its next start.
-# limit: 240
 . "$(dirname "$0")/../cluster_lib.sh"
 
 meta_url() { jq -er ".metas[] | select(.id == \"$1\") | .url" "$DATA/cluster.json"; }

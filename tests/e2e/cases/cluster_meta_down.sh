@@ -2,7 +2,6 @@
 # Without a majority of the metadata replicas (frozen, or dead: their ports are closed) whoever asks is
 # told within 5 s; folders that were listed before are listed at once; once the majority is back, everything
 # works again by itself.
-# limit: 200
 . "$(dirname "$0")/../cluster_lib.sh"
 
 ANSWER_S=$((5 * ${LIMIT_FACTOR:-1})) # META_HTTP_DEADLINE_MS, and a moment on a busy machine

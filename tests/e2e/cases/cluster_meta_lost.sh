@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Any one of three metadata replicas killed, frozen, or wiped and absent, the leader first, while a film is
 # read, others are copied in and small files come and go: byte-exact, no error seen by anybody.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 film=$(make_video mkv)

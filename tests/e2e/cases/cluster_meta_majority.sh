@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Two of three metadata replicas gone: an open film plays on, a listing is an error and never empty, a write
 # fails with EHOSTDOWN, all in bounded time, and all is well when they are back.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 film=$(make_video mkv)

@@ -2,7 +2,6 @@
 # A mount whose metadata is a process of its own: films in, byte-exact, the same after down and up, after
 # kill -9 of everything; an emptied replica is refused; the metadata gone: an error in bounded time, never
 # an empty listing, and all is well when it is back.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 film=$(make_video mkv)

@@ -2,7 +2,6 @@
 # A replica's disk is lost: up says the command that puts a new one in its place, and with it nothing needs
 # to be mounted or started again: the newcomer leads, knows the nodes, and is found by mounts and nodes that
 # know nothing but replicas that are gone.
-# limit: 240
 . "$(dirname "$0")/../cluster_lib.sh"
 
 meta_ids() { jq -r '[.metas[].id] | join(" ")' "$DATA/cluster.json"; }

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A metadata replica was away for longer than the others keep changes: it gets the namespace of another one,
 # begins again with it by itself and as the same process, and its vote counts.
-# limit: 120
 . "$(dirname "$0")/../cluster_lib.sh"
 
 CHANGES=400 CHANGE_BYTES=60000 # 24 MB: more than a replica keeps for others

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # The mounts that cluster.json lists are those there are: what was unmounted makes room for others, and a
 # mount that fails leaves no process and no number of one.
-# limit: 60
 . "$(dirname "$0")/../cluster_lib.sh"
 
 listed() { jq -r '[.mounts[].path] | join(" ")' "$DATA/cluster.json"; }

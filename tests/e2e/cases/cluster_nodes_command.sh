@@ -3,7 +3,6 @@
 # frozen replica of the metadata, be it the leader, or the loss of the majority keeps nobody from listing;
 # with no replica left it is a sentence. vstackfs status --cluster says who the replicas are. An upgrade of the
 # package restarts replicas and nodes while films play.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 FILE=$DATA/cluster.json

@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# limit: 240
 # Seven storage nodes, 3+2: all are used. While the cluster is mounted a node joins and is used, one is
 # drained and gets nothing new, one moves to another address and is found there; films stay byte-exact.
 . "$(dirname "$0")/../cluster_lib.sh"

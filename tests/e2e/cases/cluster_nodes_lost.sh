@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Any two of five nodes killed, frozen or emptied, while reading and while uploading: every film reads
 # byte-exact, without error, in bounded time. Three gone: an error for what they held; the rest works.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 film=$(make_video mkv)

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Two of five nodes are frozen while a film plays: no read takes 250 ms longer than the longest one before.
 # vstackfs nodes says which ones are avoided.
-# limit: 200
 . "$(dirname "$0")/../cluster_lib.sh"
 
 SECONDS_EACH=9

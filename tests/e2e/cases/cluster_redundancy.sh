@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # The leader of the metadata replicas gives a film the form that is set on a mount, and back. It plays while a node
 # and a replica are killed and frozen by a drill.
-# limit: 200
 . "$(dirname "$0")/../cluster_lib.sh"
 
 make_bytes "$WORK/film.bin" $((6 * CHUNK + 4321))

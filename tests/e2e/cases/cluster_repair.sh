@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A node of a cluster is gone for ever: the leader of the metadata replicas makes what it held again on
 # the others, also when the leader is killed on the way; then any two nodes may go again.
-# limit: 240
 . "$(dirname "$0")/../cluster_lib.sh"
 
 make_bytes "$WORK/noise.bin" $((9 * CHUNK + 4321))

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # What a small file asks of three replicas: its name once, its content with one change; with O_EXCL, one
 # change more. The files are there on another mount, and the directory is as it would be without all that.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 FILES=100

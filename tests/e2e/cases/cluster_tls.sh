@@ -2,7 +2,6 @@
 # A cluster with certificates: a film is stored, and read while a node dies; the log says in a sentence why a caller was
 # refused: plain HTTP, no certificate, one of another cluster, one with another role, no ticket of the metadata. A node with certificates may
 # listen beyond loopback, and not with those of another node, or a key that others can read.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 # ask FOLDER MEMBER PATH [OPTION...]: as the member whose certificates are in that folder

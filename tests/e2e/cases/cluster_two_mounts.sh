@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Two mounts of one cluster: each sees what the other changes at once, and keeps it in its kernel until
 # then; with the metadata silent nothing is kept.
-# limit: 150
 . "$(dirname "$0")/../cluster_lib.sh"
 
 OTHER=$CASE_DIR/other

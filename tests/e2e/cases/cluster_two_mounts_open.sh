@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A film that is open on one mount while the other one removes or rewrites it; the space of what was
 # removed is free once nobody has it open.
-# limit: 200
 . "$(dirname "$0")/../cluster_lib.sh"
 
 OTHER=$CASE_DIR/other

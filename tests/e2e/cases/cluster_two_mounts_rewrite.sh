@@ -2,7 +2,6 @@
 # A film that is read on one mount while the other one rewrites it, in every way there is: each read
 # gives one version; what is replaced goes when nobody reads it any more, and not before. Three replicas
 # of the metadata; the leader is killed in between.
-# limit: 240
 . "$(dirname "$0")/../cluster_lib.sh"
 
 OTHER=$CASE_DIR/other THIRD=$CASE_DIR/third

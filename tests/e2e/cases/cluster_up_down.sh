@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A local cluster from one command: up, films in, byte-exact; down leaves no process; up again finds all;
 # refusals are sentences, and leave nothing running.
-# limit: 60
 . "$(dirname "$0")/../cluster_lib.sh"
 
 film=$(make_video mkv small)

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Who has the certificate of a viewer sees films and says what was watched, but changes nothing: neither through a mount, which is read-only,
 # nor by asking the metadata and the nodes.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 need_root "it makes a read-only mount writable"
 TV=$CASE_DIR/tv

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A film that is being watched is counted while it plays: a mount that is killed then has told it. What was
 # copied is not counted.
-# limit: 240
 . "$(dirname "$0")/../cluster_lib.sh"
 
 REPORT_S=60 # VIEW_REPORT_S of fs/jobs/view_report.h

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # mount-examples/docker: docker-compose understands the file, and its services, run as processes with names and
 # addresses of their own, are a cluster with a web page.
-# limit: 100
 if [ -z "${VS_OWN_MACHINE:-}" ] && [ "$(id -u)" -eq 0 ]; then
     VS_OWN_MACHINE=1 exec unshare --mount --net --pid --fork --kill-child --mount-proc bash "$0" "$@"
 fi

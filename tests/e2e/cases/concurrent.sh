@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Many uploads, readers and changes of names at once; two writers of one name.
-# limit: 240
 . "$(dirname "$0")/../lib.sh"
 
 film=$(make_video mkv)

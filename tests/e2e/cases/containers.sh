@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Films of every container, and what lies beside them, copied in: byte-exact, also after a remount.
-# limit: 600
 . "$(dirname "$0")/../lib.sh"
 
 declare -A source

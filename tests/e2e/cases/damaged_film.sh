@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A film whose bytes are wrong or gone on three stores is whole again once it is copied in anew: through the inbox,
 # or straight over the file. It stays the file it was: inode, links, tags.
-# limit: 240
 . "$(dirname "$0")/../lib.sh"
 
 FILM=$MNT/films/wedding.mkv

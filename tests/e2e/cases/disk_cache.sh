@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A mount whose stores are far away, with a read cache on its own disk: a film that was played comes from there, also
 # after kill -9 and a scan of the library; damaged files of the cache, and a full disk, change no byte.
-# limit: 300
 # shellcheck source=tests/e2e/cluster_lib.sh
 . "$(dirname "$0")/../cluster_lib.sh"
 

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # The commands of README.md do what is written there, typed as printed, in the state in which a person needs
 # them. They name /mnt, /srv and /var/lib: the case has these, and a network, to itself.
-# limit: 600
 if [ "$(id -u)" -eq 0 ] && [ -z "${OWN_ROOM:-}" ]; then
     OWN_ROOM=1 exec unshare --mount --propagation slave --net bash "$0"
 fi

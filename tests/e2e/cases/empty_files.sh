@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # An empty file waits a minute in the inbox: most are names about to be filled. Then it is published,
 # or dropped where its name is taken. Straight in the tree it is there at once.
-# limit: 150
 . "$(dirname "$0")/../lib.sh"
 
 vs_mount

@@ -2,7 +2,6 @@
 # A store made with --encrypt: films are stored, played from any place, repaired and changed in form; its stores, its
 # logs and its processes show neither a film, nor a name, nor a secret. Only the right key mounts it, another one
 # replaces it, and the stores with that key give everything back.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 film=$(make_video mkv)

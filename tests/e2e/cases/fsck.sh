@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # `vstackfs fsck` names what cannot be read of a film, by its times, and what to do; a film that is copied in anew,
 # straight over the old one or through the inbox, is whole again, and fsck says so.
-# limit: 240
 . "$(dirname "$0")/../node_lib.sh"
 
 FILM=$MNT/Series/wedding.mkv

@@ -1,7 +1,6 @@
 #!/bin/bash
 # File handles, as NFS servers keep them for their clients, stand for the same file or folder after a remount and on
 # another mount of the cluster; that of a removed one is stale for ever.
-# limit: 300
 . "$(dirname "$0")/../cluster_lib.sh"
 need_root "only root may open a file by its handle"
 

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Files that attack a parser, things that are no files, and files that change while they are taken in:
 # each is stored byte-exact or refused, and the mount goes on.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 mkdir "$WORK/lies"

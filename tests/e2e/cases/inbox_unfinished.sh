@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A copy or a download that broke off waits in the inbox for its rest, if its container says that more
 # belongs to it. One that was published as a half gives its place to the whole.
-# limit: 240
 . "$(dirname "$0")/../lib.sh"
 
 in_ls() { # in_ls NAME FILTER: of its entry in inbox ls --json

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # At least 99 % of the cuts inside films are at keyframes, where a stream tells them in time; films
 # whose index comes last are cut every 4 MiB.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 vs_mount

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # kill -9 at any moment of uploads, again and again (KILL_CYCLES, default 20): what cp had acknowledged
 # is there, byte-exact; nothing half-written is visible; leftovers are collected.
-# limit: 400
 . "$(dirname "$0")/../lib.sh"
 
 shopt -s nullglob

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # A media server that looks at a film costs two round trips to the stores, and little more than the bytes that it reads.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 # Without what probes of stores cost, which has a limit of its own.

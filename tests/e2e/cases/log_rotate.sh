@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # SIGHUP ends nothing and opens the log anew: of a mount, a metadata replica and a storage node; and the
 # example for logrotate does so with all of them.
-# limit: 240
 . "$(dirname "$0")/../cluster_lib.sh"
 command -v logrotate >/dev/null || skip "logrotate is not installed"
 

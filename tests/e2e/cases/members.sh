@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Disks come and go while films are read: added, emptied, removed; every film stays byte-exact.
-# limit: 200
 . "$(dirname "$0")/../lib.sh"
 
 make_bytes "$WORK/noise.bin" $((9 * CHUNK + 4321))

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Three metadata replicas under kill, freeze and cut: what clients were answered is possible, the
 # replicas agree. FAULTS, KILLS, FREEZES (of the leader), GAP_MS (a longer pause fails it), SEED.
-# limit: 240
 . "$(dirname "$0")/../lib.sh"
 
 export TMPDIR=$CASE_DIR

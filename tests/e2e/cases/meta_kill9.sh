@@ -2,7 +2,6 @@
 # kill -9 of a metadata replica while folders are made: what it acknowledged is there after the
 # restart; what it did not, can be asked again as the same request, and is there once.
 # META_KILL_CYCLES (default 5) times on the same metadata.
-# limit: 300
 . "$(dirname "$0")/../meta_lib.sh"
 
 CYCLES=${META_KILL_CYCLES:-5}

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Every figure of a metadata replica's /metrics counts what its help text says.
-# limit: 200
 . "$(dirname "$0")/../cluster_lib.sh"
 cluster_exit() { :; }
 eval "$(declare -f at_exit | sed '1s/at_exit/cluster_exit/')"

@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# limit: 240
 # Storage nodes register with the metadata and are judged by their heartbeats: one that is killed or
 # frozen is suspect, then down, and up again when it is back; one of another cluster, or with a
 # foreign store, is refused; a replica that starts anew calls nobody down that it has not listened to.

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # The examples of docs/API.md for several replicas do what is written there; what replicas do not
 # take from strangers.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 cl_up --metas 3

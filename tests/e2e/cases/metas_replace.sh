@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A metadata replica whose disk is lost is replaced by a new one while films are written; the new
 # one's vote counts, and the old id is never taken again.
-# limit: 150
 . "$(dirname "$0")/../cluster_lib.sh"
 
 NEW_DATA=$CASE_DIR/meta4

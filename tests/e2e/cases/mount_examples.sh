@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # The examples: the demo from start to stop, players' scripts on a stored film, the fstab form through
 # mount(8), the systemd unit as systemd reads it.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 need_nobody # VLC refuses to run as root; root mounts through fstab
 

@@ -2,7 +2,6 @@
 # Every option that mount(8) calls independent of the file system, on its command line and in an fstab:
 # in force where it means something to a mount, else accepted. In a mount namespace of its own, where
 # vstackfs is installed: mount(8) looks into the system's folders only.
-# limit: 240
 if [ -z "${VS_OWN_MOUNTS:-}" ] && [ "$(id -u)" -eq 0 ]; then
     # slave: what others unmount goes here, too
     VS_OWN_MOUNTS=1 exec unshare --mount --propagation slave bash "$0" "$@"

@@ -2,7 +2,6 @@
 # mount-examples/exports: a film that an NFS client is reading goes on after a restart of the mount. mount-examples/autofs:
 # the store is mounted for whoever looks into its folder, with its web page. Server, client and automounter are those of
 # Linux itself, in a small machine of their own.
-# limit: 240
 . "$(dirname "$0")/../machine_lib.sh"
 for tool in exportfs mount.nfs4; do
     command -v "$tool" >/dev/null || skip "$tool is missing (package nfs-kernel-server)"

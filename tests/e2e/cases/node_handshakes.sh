@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Thousands of connections that never finish their TLS handshake (HANDSHAKES, default 2000) hurt nobody: members of the
 # cluster are served meanwhile, and the others are closed when their time is over.
-# limit: 90
 # mostly waits
 . "$(dirname "$0")/../node_lib.sh"
 

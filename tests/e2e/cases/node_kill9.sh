@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # kill -9 of a storage node under load: what it acknowledged is there after the restart, what it
 # deleted is gone, nothing is wrong. NODE_KILL_CYCLES (default 5) times on the same store.
-# limit: 300
 . "$(dirname "$0")/../node_lib.sh"
 
 CYCLES=${NODE_KILL_CYCLES:-5}

@@ -2,7 +2,6 @@
 # shellcheck disable=SC1003 # backslashes at an end are what this is about
 # Any path that Linux allows may be the data directory, a disk and the mount point: mounted, listed,
 # found by commands that are not told where, unmounted by each way there is.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 long=$(printf '%0254d' 0) # with the letter before it: a name of 255 bytes

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Players open and seek on the mount: ffprobe, mpv, VLC as another user, and frame for frame with ffmpeg.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 need_nobody # VLC refuses to run as root
 

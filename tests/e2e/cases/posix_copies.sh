@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# limit: 240
 # cp -a, rsync -aX and tar --xattrs carry everything into the mount, out of it and within it, for root
 # and for an ordinary user, without a word of complaint.
 . "$(dirname "$0")/../lib.sh"

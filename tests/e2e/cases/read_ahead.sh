@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A player has more than 25 s buffered while it reads at the pace of a film; probes and copies beside it do not take
 # them away; and the stores are asked for hardly more than what is read.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 RATE=1000000 # bytes per second: 8 Mbit/s

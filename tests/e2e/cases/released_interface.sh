@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Commands, flags, mount options, routes, JSON fields, attributes and exit codes of each release
 # (tests/released/*/interface.md) are still there and mean the same.
-# limit: 400
 . "$(dirname "$0")/../cluster_lib.sh"
 need_root "a mount for others, and disks of its own"
 

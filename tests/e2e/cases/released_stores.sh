@@ -2,7 +2,6 @@
 # Stores as released (tests/released/*, made by make.sh there) open with this build: everything is whole,
 # also after they were written to and mounted again; uploads that a kill had cut off are treated as
 # documented; the lost disk is reported.
-# limit: 400
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
 need_root "the released trees have files of other owners"

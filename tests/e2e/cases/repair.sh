@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # What a lost disk held is made again on the others, without anybody asking, while films are read; then
 # any two disks may be lost again. A disk that comes back, or a new one in its place, is used.
-# limit: 240
 . "$(dirname "$0")/../lib.sh"
 
 DISKS=()

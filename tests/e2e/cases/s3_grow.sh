@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # A store grows from one disk to a disk and a bucket, and back, while its film plays.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
 

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Films that nobody watches move from the disks into a bucket; one that is watched comes back, while it plays. What is
 # new is on disks first. Without the bucket all films are on the disks again.
-# limit: 400
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
 

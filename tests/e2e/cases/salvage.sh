@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # The metadata is deleted: the stores alone give everything back, and so do any three of the five.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 salvage() {

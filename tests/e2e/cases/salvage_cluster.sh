@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Every replica of the metadata is deleted, after everything died at once: the stores of three of the
 # five nodes give all of them back; and so does a backup.
-# limit: 300
 . "$(dirname "$0")/../cluster_lib.sh"
 
 # replicas COMMAND...: once for each, into its directory.

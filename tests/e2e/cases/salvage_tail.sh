@@ -2,7 +2,6 @@
 # The metadata is deleted after everything died: what the stores say they have comes back to the byte,
 # small files, folders, links, attributes, renames and removals too; what they lack is only the last
 # moment, and is told.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 need_root "attributes of other owners"
 

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Two mounts of one cluster: one of them tells the stores what both change; each knows how far that is.
 # When it dies the other one goes on with it; and when everything has died the stores have all of it.
-# limit: 300
 . "$(dirname "$0")/../cluster_lib.sh"
 
 OTHER=$CASE_DIR/other

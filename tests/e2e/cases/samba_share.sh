@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # mount-examples/smb.conf: a guest plays a film and cannot change it, a member copies one in, and nobody finds an
 # empty library while the store is not mounted. In a network of its own.
-# limit: 100
 if [ -z "${VS_OWN_NETWORK:-}" ] && [ "$(id -u)" -eq 0 ]; then
     VS_OWN_NETWORK=1 exec unshare --net bash "$0" "$@"
 fi

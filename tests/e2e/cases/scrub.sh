@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Bits that rot on the disks of a mount are found and healed while nobody reads the films.
-# limit: 200
 . "$(dirname "$0")/../lib.sh"
 
 FLIP_EVERY=${FLIP_EVERY:-5000} # bytes; so 11,000 bits are flipped, at least one in each block of 64 KiB

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # What systemd hears of each program: that it is ready, that it still does its work, that it stops. A store or a
 # mount that hangs in a process that lives is not told as alive. Lines for the journal have a level.
-# limit: 100
 . "$(dirname "$0")/../node_lib.sh"
 
 VSTACK_META=${VSTACK_META:-$BUILD/vstack-meta}

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # df, du and `vstackfs df` tell the truth; films cost at most 1.72 times their bytes on disk; deleting gives it back.
-# limit: 240
 . "$(dirname "$0")/../lib.sh"
 
 used() {

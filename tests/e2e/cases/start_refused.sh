@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A start or an end that is refused says so in one sentence: what, why, what to do; and leaves nothing
 # in folders that are not ours. In a mount namespace of its own, for disks that are full or read-only.
-# limit: 240
 if [ -z "${VS_OWN_MOUNTS:-}" ] && [ "$(id -u)" -eq 0 ]; then
     # slave: what others unmount goes here, too
     VS_OWN_MOUNTS=1 exec unshare --mount --propagation slave bash "$0" "$@"

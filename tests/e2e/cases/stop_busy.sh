@@ -2,7 +2,6 @@
 # SIGTERM ends a mount within 5 s, whatever runs on it, STOP_ROUNDS times (default 3; 50 is the long form): an embedded
 # mount, and two mounts of one cluster with writers, renames, listers and readers in one folder of theirs. What was
 # acknowledged is there afterwards, also what was copied into the inbox. A mount that is killed ends, too.
-# limit: 900
 . "$(dirname "$0")/../cluster_lib.sh"
 
 ROUNDS=${STOP_ROUNDS:-3}

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Any two of five stores removed, emptied, cut, zeroed or full of flipped bits, mount running or not:
 # every file reads byte-exact.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 make_bytes "$WORK/noise.bin" $((3 * CHUNK + 4321))

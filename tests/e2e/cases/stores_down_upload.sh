@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Uploads while stores are down: coded for those that are left, said in stored_as and status; with one
 # left of five refused. All readable when the others are back, and after two more losses.
-# limit: 240
 . "$(dirname "$0")/../lib.sh"
 
 make_bytes "$WORK/noise.bin" $((2 * CHUNK + 17))

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Uploads, replacements, rewrites, appends, truncates, renames, links and unlinks by four processes at
 # once, while two read everything: no wrong byte, no lost name, then and after a remount or a kill.
-# limit: 240
 . "$(dirname "$0")/../lib.sh"
 
 seconds=${STRESS_S:-10}

@@ -2,7 +2,6 @@
 # The package under a systemd that is the first process of a container: the mount is ready when its start returns, is
 # watched, logs with levels, ends in time, and is back after a reboot. A film plays on while a node and a replica of a
 # cluster are restarted, hang, and get an upgrade. The films stay when the package goes. systemd keeps a key.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 . "$ROOT/tests/e2e/machine_root.sh"
 need_root "it starts a container"

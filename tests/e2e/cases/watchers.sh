@@ -1,7 +1,6 @@
 #!/bin/bash
 # Programs that watch the library with inotify hear of films that the inbox publishes, and of what another mount of the
 # cluster makes, changes, renames and removes, as if it had been done here. Nobody sees anything else of it.
-# limit: 300
 . "$(dirname "$0")/../cluster_lib.sh"
 
 OTHER=$CASE_DIR/other

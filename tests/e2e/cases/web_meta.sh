@@ -2,7 +2,6 @@
 # The web page from a metadata replica (vstack-meta --web), in a real Chromium: a film plays while another
 # replica and a node are stopped, and the picture of a chunk shows who agrees and who is away. The page's
 # mount ends with the replica, however that ends. `make screenshots` keeps the pictures.
-# limit: 100
 . "$(dirname "$0")/../cluster_lib.sh"
 
 for program in chromium chromedriver; do

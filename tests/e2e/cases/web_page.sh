@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # The web page in a real Chromium: the library, folders, search, playing and seeking, the live view, sign-in; by
 # mouse and by keyboard, at 1280 pixels and on a phone in the dark. `make screenshots` keeps the pictures.
-# limit: 300
 . "$(dirname "$0")/../lib.sh"
 
 for program in chromium chromedriver; do

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # The object store of the tests is only what we believe of such servers. Here the same cases run on a real one: Ceph.
-# limit: 900
 . "$(dirname "$0")/../lib.sh"
 
 port=$((20000 + RANDOM % 400 * 25))

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Thousands of files whose name in the inbox others write to right away: none is lost. The same where the mount is in a
 # PID namespace of its own, as in a container, and does not learn which thread calls.
-# limit: 900
 . "$(dirname "$0")/../lib.sh"
 
 vs_mount
