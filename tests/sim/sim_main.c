@@ -70,6 +70,7 @@ static int run_schedules(const struct sim_run *run)
     s = cpu_seconds() - start + 1e-9;
     if (sum.violations > 0)
         printf("again, with every event: make sim TRACE=1 N=1 SEED=%" PRIu64 "\n", sum.first_seed);
+    printf("outliers: %" PRIu64 "\n", sum.outliers);
     printf("events: %.0f per schedule, %.1f million/s\n",
            (double)sum.events / (double)(sum.schedules > 0 ? sum.schedules : 1),
            (double)sum.events / s / 1e6);

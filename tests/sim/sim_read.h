@@ -45,9 +45,12 @@ struct read_store {
     uint64_t busy_to;    /* with the requests it has */
     uint64_t good_since; /* UINT64_MAX: it is dead, frozen, or gives wrong bytes */
     uint64_t trouble_to; /* until then, what happened to it may cost extra bytes */
-    uint64_t bytes;      /* asked for */
-    unsigned turns;      /* reads that want its fragment, some time after the faults */
-    unsigned gets;       /* of these, how many it got */
+    unsigned pending;    /* requests without a response */
+    uint64_t silent_us;  /* time with pending requests since its last response, up to counted_to */
+    uint64_t counted_to;
+    uint64_t bytes; /* asked for */
+    unsigned turns; /* reads that want its fragment, some time after the faults */
+    unsigned gets;  /* of these, how many it got */
     struct node_stats stats;
 };
 
@@ -133,6 +136,8 @@ static inline unsigned read_store_of(const struct read_sim *s, uint64_t chunk, u
 void read_stores_setup(struct read_sim *s);
 /* fetch -1: a probe. Returns the request. */
 int read_store_get(struct read_sim *s, unsigned store, int fetch, unsigned part, uint32_t bytes);
+/* Its requests have gone unanswered for so long that the mount may suspect it. */
+bool read_store_is_silent(const struct read_sim *s, unsigned store);
 void read_store_cancel(struct read_sim *s, int get);
 void read_store_timer(struct read_sim *s, uint64_t data);
 void read_store_fault(struct read_sim *s);

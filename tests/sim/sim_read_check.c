@@ -46,9 +46,11 @@ void read_check_running(struct read_sim *s, const struct read_fetch *f)
 static bool has_excuse(const struct read_sim *s, const struct read_fetch *f)
 {
     for (unsigned i = 0; i < READ_N; i++) {
-        const struct read_store *store = &s->store[read_store_of(s, f->chunk, i)];
+        unsigned n = read_store_of(s, f->chunk, i);
+        const struct read_store *store = &s->store[n];
 
-        if (store->good_since == UINT64_MAX || store->trouble_to > f->began)
+        if (store->good_since == UINT64_MAX || store->trouble_to > f->began ||
+            read_store_is_silent(s, n))
             return true;
     }
     return world_now(s->w) - f->began >= NODE_SILENT_NS_MIN / 1000;
@@ -64,9 +66,8 @@ static void check_bytes(struct read_sim *s, const struct read_fetch *f)
         world_violation(s->w, "every fragment was asked for more than twice");
     if (f->asked_bytes > needed && !has_excuse(s, f))
         s->extra_bytes += f->asked_bytes - needed;
-    /* Some healthy stores are taken for silent ones, and then fragments are read whatever it costs.
-     */
-    max = 1.5 * (FETCH_EXTRA_BYTES + (double)s->delivered_bytes / FETCH_EXTRA_DIVISOR);
+    /* Exact: all other extra bytes come from the allowance, which is a token bucket. */
+    max = FETCH_EXTRA_BYTES + (double)s->delivered_bytes / FETCH_EXTRA_DIVISOR;
     if ((double)s->extra_bytes > max)
         world_violation(s->w, "%.1f MB more than needed were asked for, for %.1f MB",
                         (double)s->extra_bytes / 1e6, (double)s->delivered_bytes / 1e6);
@@ -111,6 +112,9 @@ static void check_used_again(struct read_sim *s)
     }
 }
 
+/* Without faults, equal stores get equal loads and few extra bytes are read. Both bounds are
+ * statistical. A burst of reads queues at some stores, which then measure slow or silent and are
+ * avoided until a probe corrects that. A schedule can be shorter than this correction takes. */
 void read_check_end(struct read_sim *s)
 {
     double sum = 0, squares = 0, mean, deviation;
@@ -127,8 +131,8 @@ void read_check_end(struct read_sim *s)
     mean = sum / s->stores;
     deviation = sqrt(squares / s->stores - mean * mean) / mean;
     if (deviation > DEVIATION_MAX)
-        world_violation(s->w, "the load of equal stores deviates by %.1f %%", 100 * deviation);
+        world_outlier(s->w, "the load of equal stores deviates by %.1f %%", 100 * deviation);
     if (sum > FETCH_EXTRA_BYTES + 1.05 * (double)s->delivered_bytes)
-        world_violation(s->w, "without any fault %.1f MB were read for %.1f MB", sum / 1e6,
-                        (double)s->delivered_bytes / 1e6);
+        world_outlier(s->w, "without any fault %.1f MB were read for %.1f MB", sum / 1e6,
+                      (double)s->delivered_bytes / 1e6);
 }

@@ -50,7 +50,8 @@ static void fetch_probe(struct read_sim *s, const struct read_fetch *f,
         if ((plan->ask >> i & 1) != 0 || (!node->probe_due && !measure) || !is_affordable)
             continue;
         fetch_spend(s, bytes);
-        s->extra_bytes += bytes;
+        if (!read_store_is_silent(s, read_store_of(s, f->chunk, i)))
+            s->extra_bytes += bytes;
         read_store_get(s, read_store_of(s, f->chunk, i), -1, i, bytes);
     }
 }

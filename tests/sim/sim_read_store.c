@@ -40,6 +40,26 @@ static void store_trouble(struct read_store *store, uint64_t to)
         store->trouble_to = to;
 }
 
+/* ---- silence ---- */
+
+/* Cancelled requests count: a frozen store whose reads are all hedged is silent, too. So is a
+ * healthy disk that is late several times in a row. */
+static uint64_t silent_us(const struct read_store *store, uint64_t now)
+{
+    return store->silent_us + (store->pending > 0 ? now - store->counted_to : 0);
+}
+
+static void count_silence(struct read_store *store, uint64_t now)
+{
+    store->silent_us = silent_us(store, now);
+    store->counted_to = now;
+}
+
+bool read_store_is_silent(const struct read_sim *s, unsigned store)
+{
+    return silent_us(&s->store[store], world_now(s->w)) >= NODE_SILENT_NS_MIN / 1000;
+}
+
 /* ---- requests ---- */
 
 static void answer_at(struct read_sim *s, int get, uint64_t at)
@@ -66,6 +86,8 @@ int read_store_get(struct read_sim *s, unsigned store, int fetch, unsigned part,
                                      .fetch = fetch,
                                      .call = { .bytes = bytes, .is_probe = fetch < 0 } };
     node_stats_begin(&to->stats, &s->get[get].call, read_ns(now));
+    count_silence(to, now);
+    to->pending++;
     to->bytes += bytes;
     if (!to->is_dead) {
         to->busy_to = (to->busy_to > now ? to->busy_to : now) + bytes * WORLD_S / to->bytes_per_s;
@@ -87,6 +109,14 @@ static void get_end(struct read_sim *s, int get, enum node_outcome outcome)
 
     if (read_ns(now) - g->call.began_ns >= NODE_SILENT_NS_MIN)
         store_trouble(store, now + READ_AFTERMATH_US);
+    if (read_store_is_silent(s, g->store))
+        store_trouble(store, now + 1);
+    count_silence(store, now);
+    store->pending--;
+    if (outcome == NODE_DOWN)
+        store->silent_us = NODE_SILENT_NS_MIN / 1000;
+    else if (outcome != NODE_CANCELLED)
+        store->silent_us = 0;
     node_stats_end(&store->stats, &g->call, outcome, read_ns(now));
     g->is_used = false;
 }

@@ -18,8 +18,14 @@ static void sum_add(struct sim_sum *sum, const struct sim_run *run, uint64_t see
     sum->schedules++;
     sum->events += r->events;
     sum->hash = mix(sum->hash, r->hash);
-    if (!r->violated)
+    if (!r->violated && !r->is_outlier)
         return;
+    if (!r->violated &&
+        ++sum->outliers <= SIM_OUTLIERS_FREE + sum->schedules / SIM_SCHEDULES_PER_OUTLIER) {
+        if (sum->outliers <= run->tell)
+            fprintf(out, "outlier: %s, seed %" PRIu64 ": %s\n", system, seed, r->text);
+        return;
+    }
     if (sum->violations++ == 0) {
         sum->first_seed = seed;
         memcpy(sum->first_text, r->text, sizeof(sum->first_text));
@@ -52,7 +58,7 @@ int sim_run(const struct sim_run *run, bool stop_first, FILE *out, struct sim_su
         }
         sim_world_run(worlds[s], seed, run->trace, &result);
         sum_add(ret, run, seed, sim_systems[s]->name, &result, out);
-        if (stop_first && result.violated)
+        if (stop_first && ret->violations > 0)
             break;
     }
     for (unsigned s = 0; s < sim_systems_count; s++)

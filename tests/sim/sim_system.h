@@ -13,7 +13,7 @@ struct sim_mutant {
     int number;
     const char *system; /* that finds it */
     const char *what;
-    uint64_t seed; /* where the search begins: no earlier one finds it */
+    uint64_t seed; /* where the search begins: it finds the mutant soon */
 };
 
 extern const struct sim_mutant sim_mutants[];
@@ -26,8 +26,13 @@ struct sim_run {
     unsigned tell; /* so many violations are printed */
 };
 
+/* A run may have SIM_OUTLIERS_FREE outliers, and one more for every SIM_SCHEDULES_PER_OUTLIER
+ * schedules. Each further one is a violation. */
+#define SIM_OUTLIERS_FREE         3
+#define SIM_SCHEDULES_PER_OUTLIER 10000
+
 struct sim_sum {
-    uint64_t schedules, violations, events, hash;
+    uint64_t schedules, violations, outliers, events, hash;
     uint64_t first_seed; /* that was violated */
     char first_text[WORLD_TEXT_MAX];
 };

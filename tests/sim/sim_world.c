@@ -390,3 +390,14 @@ _Noreturn void world_violation(struct sim_world *w, const char *fmt, ...)
     world_say(w, "VIOLATION %s", w->result->text);
     longjmp(w->out, 1);
 }
+
+void world_outlier(struct sim_world *w, const char *fmt, ...)
+{
+    va_list ap;
+
+    w->result->is_outlier = true;
+    va_start(ap, fmt);
+    vsnprintf(w->result->text, sizeof(w->result->text), fmt, ap);
+    va_end(ap);
+    world_say(w, "OUTLIER %s", w->result->text);
+}

@@ -75,7 +75,8 @@ struct world_result {
     uint64_t hash;
     unsigned events;
     bool violated;
-    char text[WORLD_TEXT_MAX]; /* of the violation */
+    bool is_outlier;           /* see world_outlier() */
+    char text[WORLD_TEXT_MAX]; /* of the violation or outlier */
 };
 
 /* NULL: no memory. */
@@ -131,6 +132,8 @@ bool world_tracing(const struct sim_world *w);
 void world_say(struct sim_world *w, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 _Noreturn void world_violation(struct sim_world *w, const char *fmt, ...)
     __attribute__((format(printf, 2, 3)));
+/* The schedule missed a statistical bound. sim_run() limits how many schedules may. */
+void world_outlier(struct sim_world *w, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 #define WORLD_HEAL_EVENTS 20000
 

@@ -1,5 +1,6 @@
 /* Some thousand schedules of every simulated system, as part of every test run; many more:
  * make sim N=1000000. */
+#include "tests/sim/sim_read.h"
 #include "tests/sim/sim_system.h"
 #include "tests/support/seeds.h"
 #include <setjmp.h>
@@ -28,8 +29,27 @@ static void no_schedule_breaks_an_invariant(void **state)
         struct sim_sum sum = run(SEED_FIRST, SEED_COUNT(SEEDS), sim_systems[i]);
 
         assert_int_equal(sum.violations, 0);
+        assert_int_equal(sum.outliers, 0);
         assert_true(sum.events > 100 * sum.schedules);
     }
+}
+
+/* A healthy disk is late several times in a row, and is suspected until it is probed. */
+static void reads_around_a_silent_store_are_outside_the_allowance(void **state)
+{
+    (void)state;
+    assert_int_equal(run(26626, 1, &sim_read_system).violations, 0);
+    assert_int_equal(run(766422, 1, &sim_read_system).violations, 0);
+}
+
+/* Mutant 27 shows that frequent outliers are violations. */
+static void one_uneven_load_is_an_outlier(void **state)
+{
+    struct sim_sum sum = run(732146, 1, &sim_read_system);
+
+    (void)state;
+    assert_int_equal(sum.outliers, 1);
+    assert_int_equal(sum.violations, 0);
 }
 
 static void the_same_seeds_have_the_same_trace(void **state)
@@ -45,6 +65,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(no_schedule_breaks_an_invariant),
+        cmocka_unit_test(reads_around_a_silent_store_are_outside_the_allowance),
+        cmocka_unit_test(one_uneven_load_is_an_outlier),
         cmocka_unit_test(the_same_seeds_have_the_same_trace),
     };
 
