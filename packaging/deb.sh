@@ -20,7 +20,7 @@ echo /etc/vstack/mount.conf >"$root/DEBIAN/conffiles"
 # Linked libraries, and those that the programs load when they need them.
 printf 'Source: vstack\n\nPackage: vstack\nArchitecture: any\n' >"$tree/debian/control"
 linked=$(cd "$tree" && dpkg-shlibdeps -O "$root"/usr/bin/* 2>/dev/null)
-loaded=$(for library in curl crypto rocksdb avformat avcodec avutil; do
+loaded=$(for library in curl rocksdb avformat avcodec avutil; do
     realpath "$(gcc -print-file-name="lib$library.so")"
 done | xargs dpkg-query -S | cut -d: -f1 | sort -u | paste -sd, | sed 's/,/, /g')
 

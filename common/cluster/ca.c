@@ -96,7 +96,7 @@ static int explain(int r, const char *dir, char *why)
         return vs_explain(r, why, CLUSTER_CA_WHY_BYTES,
                           "the request is invalid, or %.300s/ca.crt or ca.key is damaged", dir);
     return vs_explain(r, why, CLUSTER_CA_WHY_BYTES, "cannot make a certificate: %s",
-                      r == -ELIBACC ? "the library libcrypto is missing" : vs_err_text(r));
+                      vs_err_text(r));
 }
 
 int cluster_ca_sign(const char *dir, const char *name, const char *request, const char *revoked,

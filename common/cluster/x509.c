@@ -3,36 +3,14 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
-#include "common/cluster/libcrypto.h"
 #include "common/http/identity.h"
-#include "common/os/library.h"
 #include <inttypes.h>
-#include <pthread.h>
+#include <openssl/bio.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define X509_VERSION_3 2
-
-static struct libcrypto crypto;
-static pthread_once_t crypto_once = PTHREAD_ONCE_INIT;
-static int crypto_loaded;
-
-static void crypto_load(void)
-{
-#define LIBCRYPTO_NAME(name) #name,
-    static const char *const names[] = { LIBCRYPTO_FUNCTIONS(LIBCRYPTO_NAME) };
-
-    _Static_assert(sizeof(names) == sizeof(crypto), "a pointer for each name");
-    crypto_loaded = vs_library_load("libcrypto.so.3", names, (void **)&crypto,
-                                    sizeof(names) / sizeof(names[0]));
-}
-
-static int begin(void)
-{
-    pthread_once(&crypto_once, crypto_load);
-    return crypto_loaded;
-}
 
 /* ---- objects and their texts ---- */
 
@@ -42,12 +20,12 @@ static int text_of(BIO *bio, bool is_written, char **ret)
     char text[X509_PEM_BYTES_MAX] = "";
     int r = -ENOMEM;
 
-    if (is_written && crypto.BIO_read(bio, text, sizeof(text) - 1) > 0) {
+    if (is_written && BIO_read(bio, text, sizeof(text) - 1) > 0) {
         *ret = strdup(text);
         r = *ret != NULL ? 0 : -ENOMEM;
     }
     explicit_bzero(text, sizeof(text));
-    crypto.BIO_free(bio);
+    BIO_free(bio);
     return r;
 }
 
@@ -63,37 +41,35 @@ static int no_password(char *text, int bytes, int is_new, void *arg)
 
 static EVP_PKEY *key_read(const char *text)
 {
-    BIO *bio = crypto.BIO_new_mem_buf(text, -1);
-    EVP_PKEY *key =
-        bio != NULL ? crypto.PEM_read_bio_PrivateKey(bio, NULL, no_password, NULL) : NULL;
+    BIO *bio = BIO_new_mem_buf(text, -1);
+    EVP_PKEY *key = bio != NULL ? PEM_read_bio_PrivateKey(bio, NULL, no_password, NULL) : NULL;
 
-    crypto.BIO_free(bio);
+    BIO_free(bio);
     return key;
 }
 
 static X509 *cert_read(const char *text)
 {
-    BIO *bio = crypto.BIO_new_mem_buf(text, -1);
-    X509 *cert = bio != NULL ? crypto.PEM_read_bio_X509(bio, NULL, no_password, NULL) : NULL;
+    BIO *bio = BIO_new_mem_buf(text, -1);
+    X509 *cert = bio != NULL ? PEM_read_bio_X509(bio, NULL, no_password, NULL) : NULL;
 
-    crypto.BIO_free(bio);
+    BIO_free(bio);
     return cert;
 }
 
 /* Return the public key of a request whose signature is right, or NULL. */
 static EVP_PKEY *request_read(const char *text)
 {
-    BIO *bio = crypto.BIO_new_mem_buf(text, -1);
-    X509_REQ *request =
-        bio != NULL ? crypto.PEM_read_bio_X509_REQ(bio, NULL, no_password, NULL) : NULL;
-    EVP_PKEY *key = request != NULL ? crypto.X509_REQ_get_pubkey(request) : NULL;
+    BIO *bio = BIO_new_mem_buf(text, -1);
+    X509_REQ *request = bio != NULL ? PEM_read_bio_X509_REQ(bio, NULL, no_password, NULL) : NULL;
+    EVP_PKEY *key = request != NULL ? X509_REQ_get_pubkey(request) : NULL;
 
-    if (key != NULL && crypto.X509_REQ_verify(request, key) != 1) {
-        crypto.EVP_PKEY_free(key);
+    if (key != NULL && X509_REQ_verify(request, key) != 1) {
+        EVP_PKEY_free(key);
         key = NULL;
     }
-    crypto.X509_REQ_free(request);
-    crypto.BIO_free(bio);
+    X509_REQ_free(request);
+    BIO_free(bio);
     return key;
 }
 
@@ -102,18 +78,16 @@ static EVP_PKEY *request_read(const char *text)
 int x509_key_new(char **ret_key)
 {
     EVP_PKEY *key;
-    int r = begin();
     BIO *bio;
+    int r;
 
-    if (r < 0)
-        return r;
-    key = crypto.EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256");
-    bio = crypto.BIO_new(crypto.BIO_s_mem());
+    key = EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256");
+    bio = BIO_new(BIO_s_mem());
     r = text_of(bio,
                 key != NULL && bio != NULL &&
-                    crypto.PEM_write_bio_PrivateKey(bio, key, NULL, NULL, 0, NULL, NULL) == 1,
+                    PEM_write_bio_PrivateKey(bio, key, NULL, NULL, 0, NULL, NULL) == 1,
                 ret_key);
-    crypto.EVP_PKEY_free(key);
+    EVP_PKEY_free(key);
     return r;
 }
 
@@ -128,23 +102,21 @@ int x509_request(const char *key_text, char **ret_request)
 {
     X509_REQ *request;
     EVP_PKEY *key;
-    int r = begin();
     BIO *bio;
+    int r;
 
-    if (r < 0)
-        return r;
     key = key_read(key_text);
     if (key == NULL)
         return -EINVAL;
-    request = crypto.X509_REQ_new();
-    bio = crypto.BIO_new(crypto.BIO_s_mem());
+    request = X509_REQ_new();
+    bio = BIO_new(BIO_s_mem());
     r = text_of(bio,
-                request != NULL && bio != NULL && crypto.X509_REQ_set_pubkey(request, key) == 1 &&
-                    crypto.X509_REQ_sign(request, key, crypto.EVP_sha256()) > 0 &&
-                    crypto.PEM_write_bio_X509_REQ(bio, request) == 1,
+                request != NULL && bio != NULL && X509_REQ_set_pubkey(request, key) == 1 &&
+                    X509_REQ_sign(request, key, EVP_sha256()) > 0 &&
+                    PEM_write_bio_X509_REQ(bio, request) == 1,
                 ret_request);
-    crypto.X509_REQ_free(request);
-    crypto.EVP_PKEY_free(key);
+    X509_REQ_free(request);
+    EVP_PKEY_free(key);
     return r;
 }
 
@@ -156,11 +128,11 @@ static bool add_extension(X509 *cert, X509 *issuer, int nid, const char *value)
     X509V3_CTX ctx;
     bool ok;
 
-    crypto.X509V3_set_ctx(&ctx, issuer, cert, NULL, NULL, 0);
-    e = crypto.X509V3_EXT_conf_nid(NULL, &ctx, nid, value);
-    ok = e != NULL && crypto.X509_add_ext(cert, e, -1) == 1;
+    X509V3_set_ctx(&ctx, issuer, cert, NULL, NULL, 0);
+    e = X509V3_EXT_conf_nid(NULL, &ctx, nid, value);
+    ok = e != NULL && X509_add_ext(cert, e, -1) == 1;
     if (e != NULL)
-        crypto.X509_EXTENSION_free(e);
+        X509_EXTENSION_free(e);
     return ok;
 }
 
@@ -204,7 +176,7 @@ static bool add_uses(X509 *cert, X509 *issuer, const struct x509_grant *g)
 static bool cert_make(X509 *cert, X509 *issuer, EVP_PKEY *ca_key, EVP_PKEY *key,
                       const struct x509_grant *g)
 {
-    X509_NAME *subject = crypto.X509_get_subject_name(cert);
+    X509_NAME *subject = X509_get_subject_name(cert);
     char name[HTTP_MEMBER_BYTES];
     uint64_t serial;
 
@@ -216,15 +188,15 @@ static bool cert_make(X509 *cert, X509 *issuer, EVP_PKEY *ca_key, EVP_PKEY *key,
     else
         snprintf(name, sizeof(name), "V-Stack %s %016" PRIx64, g->site != NULL ? "page" : "cluster",
                  serial);
-    return crypto.X509_set_version(cert, X509_VERSION_3) == 1 &&
-           crypto.ASN1_INTEGER_set_uint64(crypto.X509_get_serialNumber(cert), serial >> 1) == 1 &&
-           crypto.ASN1_TIME_set(crypto.X509_getm_notBefore(cert), g->begins_s) != NULL &&
-           crypto.ASN1_TIME_set(crypto.X509_getm_notAfter(cert), g->ends_s) != NULL &&
-           crypto.X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC, (const uint8_t *)name, -1,
-                                             -1, 0) == 1 &&
-           crypto.X509_set_issuer_name(cert, crypto.X509_get_subject_name(issuer)) == 1 &&
-           crypto.X509_set_pubkey(cert, key) == 1 && add_uses(cert, issuer, g) &&
-           crypto.X509_sign(cert, ca_key, crypto.EVP_sha256()) > 0;
+    return X509_set_version(cert, X509_VERSION_3) == 1 &&
+           ASN1_INTEGER_set_uint64(X509_get_serialNumber(cert), serial >> 1) == 1 &&
+           ASN1_TIME_set(X509_getm_notBefore(cert), g->begins_s) != NULL &&
+           ASN1_TIME_set(X509_getm_notAfter(cert), g->ends_s) != NULL &&
+           X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC, (const uint8_t *)name, -1, -1,
+                                      0) == 1 &&
+           X509_set_issuer_name(cert, X509_get_subject_name(issuer)) == 1 &&
+           X509_set_pubkey(cert, key) == 1 && add_uses(cert, issuer, g) &&
+           X509_sign(cert, ca_key, EVP_sha256()) > 0;
 }
 
 int x509_certify(const char *ca_cert, const char *ca_key, const char *request,
@@ -232,28 +204,26 @@ int x509_certify(const char *ca_cert, const char *ca_key, const char *request,
 {
     X509 *issuer = NULL, *cert = NULL;
     EVP_PKEY *signer, *key;
-    int r = begin();
     BIO *bio;
+    int r;
 
-    if (r < 0)
-        return r;
     signer = key_read(ca_key);
     key = request_read(request);
     if (ca_cert != NULL)
         issuer = cert_read(ca_cert);
     r = signer == NULL || key == NULL || (ca_cert != NULL && issuer == NULL) ? -EINVAL : 0;
     if (r == 0) {
-        cert = crypto.X509_new();
-        bio = crypto.BIO_new(crypto.BIO_s_mem());
+        cert = X509_new();
+        bio = BIO_new(BIO_s_mem());
         r = text_of(bio,
                     cert != NULL && bio != NULL &&
                         cert_make(cert, issuer != NULL ? issuer : cert, signer, key, grant) &&
-                        crypto.PEM_write_bio_X509(bio, cert) == 1,
+                        PEM_write_bio_X509(bio, cert) == 1,
                     ret_cert);
     }
-    crypto.X509_free(cert);
-    crypto.X509_free(issuer);
-    crypto.EVP_PKEY_free(key);
-    crypto.EVP_PKEY_free(signer);
+    X509_free(cert);
+    X509_free(issuer);
+    EVP_PKEY_free(key);
+    EVP_PKEY_free(signer);
     return r;
 }

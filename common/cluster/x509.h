@@ -3,8 +3,8 @@
  *
  * A request (PKCS #10) proves that who makes it has the private key, which stays with them.
  *
- * No files. Threads: any. Errors: -ELIBACC: libcrypto is missing; -EINVAL: a text is not what it
- * should be; -ENOMEM. */
+ * No files. Threads: any. Errors: -EINVAL: a text is not what it should be;
+ * -ENOMEM. */
 #ifndef VS_COMMON_CLUSTER_X509_H
 #define VS_COMMON_CLUSTER_X509_H
 

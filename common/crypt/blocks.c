@@ -1,12 +1,9 @@
-/* blocks: AES-256-GCM by this CPU's own instructions (common/crypt/gcm.h), or, where it lacks them,
- * through libcrypto (common/os/library.h says why that is loaded). */
+/* blocks: AES-256-GCM through libcrypto's EVP interface. */
 #include "common/crypt/blocks.h"
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
-#include "common/crypt/gcm.h"
 #include "common/crypt/secret.h"
-#include "common/os/library.h"
 #include <openssl/evp.h>
 #include <pthread.h>
 #include <string.h>
@@ -21,33 +18,13 @@ _Static_assert(CRYPT_KEY_BYTES == SECRET_BYTES, "the key of a chunk is a signatu
 
 static const char magic[MAGIC_BYTES] = { 'V', 'S', 'E', '1' };
 
-static struct {
-    typeof(EVP_CIPHER_fetch) *EVP_CIPHER_fetch;
-    typeof(EVP_CIPHER_CTX_new) *EVP_CIPHER_CTX_new;
-    typeof(EVP_CIPHER_CTX_free) *EVP_CIPHER_CTX_free;
-    typeof(EVP_CIPHER_CTX_ctrl) *EVP_CIPHER_CTX_ctrl;
-    typeof(EVP_CipherInit_ex) *EVP_CipherInit_ex;
-    typeof(EVP_CipherUpdate) *EVP_CipherUpdate;
-    typeof(EVP_CipherFinal_ex) *EVP_CipherFinal_ex;
-} crypto;
-static pthread_once_t crypto_once = PTHREAD_ONCE_INIT;
-static int crypto_loaded;
-static const EVP_CIPHER *aes; /* for all threads and for good, since fetching it takes time */
+/* Fetched once for all threads, because a fetch takes a lock and a search. NULL: no provider. */
+static const EVP_CIPHER *aes;
+static pthread_once_t aes_once = PTHREAD_ONCE_INIT;
 
-static void crypto_load(void)
+static void aes_fetch(void)
 {
-    static const char *const names[] = { "EVP_CIPHER_fetch",    "EVP_CIPHER_CTX_new",
-                                         "EVP_CIPHER_CTX_free", "EVP_CIPHER_CTX_ctrl",
-                                         "EVP_CipherInit_ex",   "EVP_CipherUpdate",
-                                         "EVP_CipherFinal_ex" };
-
-    _Static_assert(sizeof(names) == sizeof(crypto), "a pointer for each name");
-    crypto_loaded = vs_library_load("libcrypto.so.3", names, (void **)&crypto,
-                                    sizeof(names) / sizeof(names[0]));
-    if (crypto_loaded == 0)
-        aes = crypto.EVP_CIPHER_fetch(NULL, "AES-256-GCM", NULL);
-    if (crypto_loaded == 0 && aes == NULL)
-        crypto_loaded = -ELIBACC;
+    aes = EVP_CIPHER_fetch(NULL, "AES-256-GCM", NULL);
 }
 
 /* HKDF-Expand (RFC 5869, 2.3) for one block of output: the key of the store is random. */
@@ -62,88 +39,56 @@ static int derive(const struct crypt_key *key, const char purpose[8], const stru
     return secret_sign(key->bytes, info, sizeof(info), ret);
 }
 
-/* The key of what is encrypted or decrypted: in one of the two. */
-struct cipher {
-    EVP_CIPHER_CTX *ctx; /* NULL: `own` has it */
-    struct gcm_key own;
-};
-
-/* Prepare for libcrypto. */
-static int begin_ctx(struct cipher *c, const uint8_t key[SECRET_BYTES], bool encrypts)
-{
-    pthread_once(&crypto_once, crypto_load);
-    if (crypto_loaded < 0)
-        return crypto_loaded;
-    c->ctx = crypto.EVP_CIPHER_CTX_new();
-    if (c->ctx != NULL && crypto.EVP_CipherInit_ex(c->ctx, aes, NULL, key, NULL, encrypts) == 1)
-        return 0;
-    crypto.EVP_CIPHER_CTX_free(c->ctx);
-    return -ENOMEM;
-}
-
-/* Begin to encrypt or decrypt blocks of what has this id. */
-static int begin(struct cipher *c, const struct crypt_key *key, const struct vs_id *id,
-                 bool encrypts)
+/* Create a cipher context with the key of the object `id`. Free it with EVP_CIPHER_CTX_free(). */
+static int cipher_new(EVP_CIPHER_CTX **ret, const struct crypt_key *key, const struct vs_id *id,
+                      bool encrypts)
 {
     uint8_t own[SECRET_BYTES];
-    int r = derive(key, "vs chunk", id, own);
+    EVP_CIPHER_CTX *ctx;
+    int r;
 
-    c->ctx = NULL;
-    if (r == 0 && gcm_supported())
-        gcm_key_init(&c->own, own);
-    else if (r == 0)
-        r = begin_ctx(c, own, encrypts);
+    pthread_once(&aes_once, aes_fetch);
+    if (aes == NULL)
+        return -ELIBACC;
+    ctx = EVP_CIPHER_CTX_new();
+    r = ctx != NULL ? derive(key, "vs chunk", id, own) : -ENOMEM;
+    if (r == 0 && EVP_CipherInit_ex(ctx, aes, NULL, own, NULL, encrypts) != 1)
+        r = -ENOMEM;
     explicit_bzero(own, sizeof(own));
-    return r;
-}
-
-static void end(struct cipher *c)
-{
-    if (c->ctx != NULL)
-        crypto.EVP_CIPHER_CTX_free(c->ctx);
+    if (r < 0)
+        EVP_CIPHER_CTX_free(ctx);
     else
-        explicit_bzero(&c->own, sizeof(c->own));
-}
-
-static bool run_ctx(EVP_CIPHER_CTX *ctx, bool encrypts, const uint8_t *about, const uint8_t *from,
-                    uint8_t *to, size_t bytes, const uint8_t *nonce, uint8_t *tag)
-{
-    int n;
-
-    return crypto.EVP_CipherInit_ex(ctx, NULL, NULL, NULL, nonce, encrypts) == 1 &&
-           crypto.EVP_CipherUpdate(ctx, NULL, &n, about, ABOUT_BYTES) == 1 &&
-           crypto.EVP_CipherUpdate(ctx, to, &n, from, (int)bytes) == 1 &&
-           (encrypts ||
-            crypto.EVP_CIPHER_CTX_ctrl(ctx, EVP_CTRL_AEAD_SET_TAG, TAG_BYTES, tag) == 1) &&
-           crypto.EVP_CipherFinal_ex(ctx, to + bytes, &n) == 1 &&
-           (!encrypts ||
-            crypto.EVP_CIPHER_CTX_ctrl(ctx, EVP_CTRL_AEAD_GET_TAG, TAG_BYTES, tag) == 1);
+        *ret = ctx;
+    return r;
 }
 
 /* Encrypt or decrypt the block that begins at `at` of `len` bytes. False: out of memory, or the
  * tag is wrong. */
-static bool run_block(const struct cipher *c, bool encrypts, uint64_t len, uint64_t at,
+static bool run_block(EVP_CIPHER_CTX *ctx, bool encrypts, uint64_t len, uint64_t at,
                       const uint8_t *from, uint8_t *to, size_t bytes, const uint8_t *nonce,
                       uint8_t *tag)
 {
-    uint8_t about[ABOUT_BYTES], found[TAG_BYTES];
+    uint8_t about[ABOUT_BYTES];
+    int n;
 
     for (unsigned i = 0; i < 8; i++) {
         about[i] = (uint8_t)(len >> 8 * i);
         about[8 + i] = (uint8_t)(at >> 8 * i);
     }
-    if (c->ctx != NULL)
-        return run_ctx(c->ctx, encrypts, about, from, to, bytes, nonce, tag);
-    gcm_run(&c->own, encrypts, nonce, about, from, to, bytes, encrypts ? tag : found);
-    return encrypts || secret_is_same(tag, found, TAG_BYTES);
+    return EVP_CipherInit_ex(ctx, NULL, NULL, NULL, nonce, encrypts) == 1 &&
+           EVP_CipherUpdate(ctx, NULL, &n, about, ABOUT_BYTES) == 1 &&
+           EVP_CipherUpdate(ctx, to, &n, from, (int)bytes) == 1 &&
+           (encrypts || EVP_CIPHER_CTX_ctrl(ctx, EVP_CTRL_AEAD_SET_TAG, TAG_BYTES, tag) == 1) &&
+           EVP_CipherFinal_ex(ctx, to + bytes, &n) == 1 &&
+           (!encrypts || EVP_CIPHER_CTX_ctrl(ctx, EVP_CTRL_AEAD_GET_TAG, TAG_BYTES, tag) == 1);
 }
 
 int crypt_encrypt(const struct crypt_key *key, const struct vs_id *id, const void *bytes,
                   size_t len, uint8_t *ret)
 {
     const uint8_t *from = bytes;
-    struct cipher c;
-    int r = begin(&c, key, id, true);
+    EVP_CIPHER_CTX *ctx;
+    int r = cipher_new(&ctx, key, id, true);
 
     if (r < 0)
         return r;
@@ -153,19 +98,19 @@ int crypt_encrypt(const struct crypt_key *key, const struct vs_id *id, const voi
 
         memcpy(ret, magic, MAGIC_BYTES);
         vs_rand_system(nonce, NONCE_BYTES);
-        if (!run_block(&c, true, len, at, from + at, data, n, nonce, data + n))
+        if (!run_block(ctx, true, len, at, from + at, data, n, nonce, data + n))
             r = -ENOMEM;
         ret += n + CRYPT_EXTRA_BYTES;
     }
-    end(&c);
+    EVP_CIPHER_CTX_free(ctx);
     return r;
 }
 
 int crypt_decrypt(const struct crypt_key *key, const struct vs_id *id, uint64_t len, uint64_t from,
                   uint64_t to, const uint8_t *stored, uint8_t *ret)
 {
-    struct cipher c;
-    int r = begin(&c, key, id, false);
+    EVP_CIPHER_CTX *ctx;
+    int r = cipher_new(&ctx, key, id, false);
 
     VS_ASSERT(from % CRYPT_DATA_BYTES == 0 && to <= len);
     if (r < 0)
@@ -177,11 +122,11 @@ int crypt_decrypt(const struct crypt_key *key, const struct vs_id *id, uint64_t 
 
         memcpy(tag, data + n, TAG_BYTES);
         if (memcmp(stored, magic, MAGIC_BYTES) != 0 ||
-            !run_block(&c, false, len, at, data, ret + (at - from), n, nonce, tag))
+            !run_block(ctx, false, len, at, data, ret + (at - from), n, nonce, tag))
             r = -VS_ECORRUPT;
         stored += n + CRYPT_EXTRA_BYTES;
     }
-    end(&c);
+    EVP_CIPHER_CTX_free(ctx);
     return r;
 }
 

@@ -7,8 +7,8 @@
  * noticed. docs/FORMAT.md, "Encrypted blocks", has every byte.
  *
  * Happy path: one expanded key serves all blocks of a call.
- * Failure: -VS_ECORRUPT: the bytes were changed, or the key is another one; -ELIBACC: there is no
- * libcrypto; -ENOMEM. Threads: any. */
+ * Failure: -VS_ECORRUPT: the bytes were changed, or the key is another one; -ELIBACC: libcrypto
+ * does not provide the cipher; -ENOMEM. Threads: any. */
 #ifndef VS_COMMON_CRYPT_BLOCKS_H
 #define VS_COMMON_CRYPT_BLOCKS_H
 

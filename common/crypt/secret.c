@@ -1,30 +1,11 @@
-/* Passwords and signatures through libcrypto (common/os/library.h says why it is loaded). */
+/* Passwords and signatures through libcrypto. */
 #include "common/crypt/secret.h"
 
-#include "common/os/library.h"
-
 #include <errno.h>
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
-#include <pthread.h>
 #include <string.h>
-
-static struct {
-    typeof(EVP_PBE_scrypt) *EVP_PBE_scrypt;
-    typeof(EVP_sha256) *EVP_sha256;
-    typeof(HMAC) *HMAC;
-} crypto;
-static pthread_once_t crypto_once = PTHREAD_ONCE_INIT;
-static int crypto_loaded;
-
-static void crypto_load(void)
-{
-    static const char *const names[] = { "EVP_PBE_scrypt", "EVP_sha256", "HMAC" };
-
-    _Static_assert(sizeof(names) == sizeof(crypto), "a pointer for each name");
-    crypto_loaded = vs_library_load("libcrypto.so.3", names, (void **)&crypto,
-                                    sizeof(names) / sizeof(names[0]));
-}
 
 static uint64_t memory_of(const struct secret_cost *cost)
 {
@@ -45,12 +26,9 @@ int secret_hash(const char *password, const uint8_t salt[SECRET_SALT_BYTES],
 
     if (!secret_cost_is_valid(cost))
         return -EINVAL;
-    pthread_once(&crypto_once, crypto_load);
-    if (crypto_loaded < 0)
-        return crypto_loaded;
-    return crypto.EVP_PBE_scrypt(password, strlen(password), salt, SECRET_SALT_BYTES,
-                                 UINT64_C(1) << cost->log_n, cost->r, cost->p, memory_max, ret,
-                                 SECRET_BYTES) == 1
+    return EVP_PBE_scrypt(password, strlen(password), salt, SECRET_SALT_BYTES,
+                          UINT64_C(1) << cost->log_n, cost->r, cost->p, memory_max, ret,
+                          SECRET_BYTES) == 1
                ? 0
                : -ENOMEM;
 }
@@ -58,19 +36,10 @@ int secret_hash(const char *password, const uint8_t salt[SECRET_SALT_BYTES],
 int secret_sign(const uint8_t key[SECRET_BYTES], const void *bytes, size_t len,
                 uint8_t ret[SECRET_BYTES])
 {
-    pthread_once(&crypto_once, crypto_load);
-    if (crypto_loaded < 0)
-        return crypto_loaded;
-    return crypto.HMAC(crypto.EVP_sha256(), key, SECRET_BYTES, bytes, len, ret, NULL) != NULL
-               ? 0
-               : -ENOMEM;
+    return HMAC(EVP_sha256(), key, SECRET_BYTES, bytes, len, ret, NULL) != NULL ? 0 : -ENOMEM;
 }
 
 bool secret_is_same(const uint8_t *a, const uint8_t *b, size_t len)
 {
-    unsigned differs = 0;
-
-    for (size_t i = 0; i < len; i++)
-        differs |= a[i] ^ b[i];
-    return differs == 0;
+    return CRYPTO_memcmp(a, b, len) == 0;
 }

@@ -1,5 +1,5 @@
 /* secret: what is left of a password in a file (scrypt, RFC 7914), and signatures (HMAC-SHA256, RFC
- * 2104). The door to these functions of libcrypto, which is loaded for the first of them.
+ * 2104). The door to these functions of libcrypto.
  *
  * Threads: any. */
 #ifndef VS_COMMON_CRYPT_SECRET_H
@@ -23,11 +23,11 @@ struct secret_cost {
 /* Say whether scrypt can be asked for that, within these two limits. */
 bool secret_cost_is_valid(const struct secret_cost *cost);
 
-/* Hash a password. -ELIBACC: there is no libcrypto; -ENOMEM; -EINVAL: the cost is not valid. */
+/* Hash a password. -ENOMEM; -EINVAL: the cost is not valid. */
 int secret_hash(const char *password, const uint8_t salt[SECRET_SALT_BYTES],
                 const struct secret_cost *cost, uint8_t ret[SECRET_BYTES]);
 
-/* Sign bytes with a key. -ELIBACC: there is no libcrypto. */
+/* Sign bytes with a key. Errors: -ENOMEM. */
 int secret_sign(const uint8_t key[SECRET_BYTES], const void *bytes, size_t len,
                 uint8_t ret[SECRET_BYTES]);
 

@@ -14,7 +14,7 @@
 #define FILM_LINK_BYTES (3 * 4096 + 128)
 
 /* Write the part of the address behind the server's name, "/?film=...". `film` is a path below the
- * folder of the mount, of at most 4095 bytes. -ELIBACC, -ENAMETOOLONG. */
+ * folder of the mount, of at most 4095 bytes. -ENOMEM, -ENAMETOOLONG. */
 int film_link_make(const uint8_t key[SECRET_BYTES], const char *film, int64_t until_s,
                    char ret[FILM_LINK_BYTES]);
 

@@ -123,7 +123,6 @@ static void code_block(struct up_attempt *a, size_t at, size_t len)
  * is in the CPU cache. */
 static void fragments_describe(struct up_attempt *a, struct describing *d, unsigned count)
 {
-    const uint8_t *piece[VS_EC_N_MAX];
     unsigned block = 0;
 
     for (size_t at = 0; at < a->fragment_bytes; at += FRAG_BLOCK_BYTES, block++) {
@@ -133,10 +132,9 @@ static void fragments_describe(struct up_attempt *a, struct describing *d, unsig
         if (a->parity != NULL)
             code_block(a, at, len);
         for (unsigned i = 0; i < count; i++) {
-            piece[i] = a->fragment[i] + at;
-            frag_crc_table(piece[i], len, &d->table[i][block]);
+            frag_crc_table(a->fragment[i] + at, len, &d->table[i][block]);
+            vs_sha_update(d->sha[i], a->fragment[i] + at, len);
         }
-        vs_sha_update_each(d->sha, piece, count, len);
     }
     for (unsigned i = 0; i < count; i++) {
         a->frag[i].table_crc = frag_table_crc(d->table[i], block);

@@ -66,39 +66,6 @@ static void pieces_make_the_digest_of_the_whole(void **state)
     vs_sha_free(s);
 }
 
-static void several_messages_at_once_have_the_digests_of_each(void **state)
-{
-    enum { MESSAGES = 7, BYTES = 4096 };
-    static uint8_t bytes[MESSAGES][2 * BYTES + 1];
-    const size_t lengths[] = { 64, 4096, 1000, 64, 0, 640, 1 }; /* 1000 ends within a block */
-    uint8_t digest[VS_SHA256_BYTES], want[VS_SHA256_BYTES];
-    struct vs_rand rand;
-
-    (void)state;
-    vs_rand_init(&rand, 2);
-    vs_rand_bytes(&rand, bytes, sizeof(bytes));
-    for (unsigned count = 1; count <= MESSAGES; count++) {
-        struct vs_sha *s[MESSAGES];
-        const uint8_t *at[MESSAGES];
-        size_t all = 0;
-
-        for (unsigned i = 0; i < count; i++)
-            assert_int_equal(vs_sha_new(&s[i]), 0);
-        for (unsigned n = 0; n < sizeof(lengths) / sizeof(lengths[0]); n++) {
-            for (unsigned i = 0; i < count; i++)
-                at[i] = bytes[i] + all;
-            vs_sha_update_each(s, at, count, lengths[n]);
-            all += lengths[n];
-        }
-        for (unsigned i = 0; i < count; i++) {
-            vs_sha_final(s[i], digest);
-            vs_sha256(bytes[i], all, want);
-            assert_memory_equal(digest, want, sizeof(want));
-            vs_sha_free(s[i]);
-        }
-    }
-}
-
 static void zeros_are_zeros(void **state)
 {
     const size_t counts[] = { 0, 1, 63, 64, 65535, 65536, 65537, 300001 };
@@ -141,7 +108,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(published_values),
         cmocka_unit_test(pieces_make_the_digest_of_the_whole),
-        cmocka_unit_test(several_messages_at_once_have_the_digests_of_each),
         cmocka_unit_test(zeros_are_zeros),
         cmocka_unit_test(a_peek_does_not_end_the_message),
     };

@@ -1,7 +1,7 @@
 /* blocks: what was encrypted comes back from any place, and nothing else does. */
 #include "common/base/err.h"
+#include "common/base/hex.h"
 #include "common/crypt/blocks.h"
-#include "common/crypt/gcm.h"
 #include "tests/support/rand_bytes.h"
 
 #include <setjmp.h>
@@ -141,31 +141,27 @@ static void a_number_is_hidden_and_found_again(void **state)
     assert_int_equal(number, 17);
 }
 
-/* What a CPU with instructions for it has stored can be read by one without, and the reverse. */
-static void any_cpu_reads_what_another_has_stored(void **state)
+/* Known answers in the released format (docs/FORMAT.md, "Encrypted blocks"). */
+static void a_block_in_the_released_format_is_decrypted(void **state)
 {
-    struct fixture *x = *state;
+    static const char plain[] = "More than two blocks of AES, and a rest";
+    static const char hex[] = "56534531"
+                              "0102030405060708090a0b0c"
+                              "4f95398abee9afe29ef1665a7de377a08f5b305e32cbb6ed704f937dc4be3701"
+                              "97039d8f372d2a"
+                              "f5d92d52e2ae5c48422540ba04e8ae38";
+    enum { BYTES = sizeof(plain) - 1 };
+    uint8_t stored[BYTES + CRYPT_EXTRA_BYTES], back[BYTES];
+    uint64_t number = 0;
+    struct vs_id id;
 
-    for (unsigned i = 0; i < 2; i++) {
-        gcm_is_hidden = i == 0;
-        assert_int_equal(open_all(x), 0);
-        assert_memory_equal(x->back, x->data, LEN);
-        assert_int_equal(crypt_encrypt(&key, &x->id, x->data, LEN, x->stored), 0);
-    }
-}
-
-static int hide(void **state)
-{
     (void)state;
-    gcm_is_hidden = true;
-    return 0;
-}
-
-static int unhide(void **state)
-{
-    (void)state;
-    gcm_is_hidden = false;
-    return 0;
+    memcpy(id.b, "0123456789abcdef", VS_ID_BYTES);
+    assert_int_equal(vs_hex_bytes(hex, stored, sizeof(stored)), 0);
+    assert_int_equal(crypt_decrypt(&key, &id, BYTES, 0, BYTES, stored, back), 0);
+    assert_memory_equal(back, plain, BYTES);
+    assert_int_equal(crypt_number(&key, &id, &number), 0);
+    assert_int_equal(number, UINT64_C(0x477735820c23e78c));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -179,9 +175,8 @@ int main(void)
         TEST(a_changed_byte_is_noticed_anywhere),
         TEST(blocks_cannot_be_exchanged_or_cut_off),
         TEST(a_number_is_hidden_and_found_again),
-        TEST(any_cpu_reads_what_another_has_stored),
+        cmocka_unit_test(a_block_in_the_released_format_is_decrypted),
     };
 
-    return cmocka_run_group_tests(tests, NULL, unhide) +
-           cmocka_run_group_tests_name("without the instructions of the CPU", tests, hide, unhide);
+    return cmocka_run_group_tests(tests, NULL, NULL);
 }
