@@ -10,6 +10,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/seccomp.h>
 #include <seccomp.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -61,6 +62,14 @@ static int try_exec(void)
 static int try_open(void)
 {
     return result_of(open(own_file, O_RDONLY));
+}
+
+static long path_call; /* the system call that try_path_call() makes */
+
+/* The other arguments are invalid: only the filter answers EACCES. */
+static int try_path_call(void)
+{
+    return result_of(syscall(path_call, -1L, NULL, NULL, 0L, NULL));
 }
 
 static int try_create(void)
@@ -147,8 +156,12 @@ static void assert_killed(int status)
 }
 
 /* Sanitizers need files and system calls themselves, so the sandbox has neither wall then. */
-static void skip_with_sanitizers(void)
+static void skip_without_seccomp(void)
 {
+    if (syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, NULL) < 0 && errno == ENOSYS) {
+        print_message("skipped: this kernel or emulator has no seccomp\n");
+        skip();
+    }
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
     print_message("skipped: with sanitizers the sandbox only limits resources\n");
     skip();
@@ -164,9 +177,27 @@ static void what_parsing_needs_works(void **state)
 static void files_and_processes_are_refused(void **state)
 {
     (void)state;
-    skip_with_sanitizers();
+    skip_without_seccomp();
     assert_ends_with(status_of(enter, try_open), REFUSED);
     assert_ends_with(status_of(enter, try_fork), REFUSED);
+}
+
+/* The C library picks the form by architecture and version; arm64 has only the *at forms. */
+static void every_form_of_a_path_lookup_is_refused(void **state)
+{
+    static const long calls[] = {
+        SYS_faccessat, SYS_faccessat2, SYS_newfstatat, SYS_openat,   SYS_readlinkat, SYS_statx,
+#ifdef SYS_access
+        SYS_access,    SYS_lstat,      SYS_open,       SYS_readlink, SYS_stat,
+#endif
+    };
+
+    (void)state;
+    skip_without_seccomp();
+    for (size_t i = 0; i < sizeof(calls) / sizeof(calls[0]); i++) {
+        path_call = calls[i];
+        assert_ends_with(status_of(enter, try_path_call), REFUSED);
+    }
 }
 
 static void whoever_connects_executes_or_signals_is_killed(void **state)
@@ -175,7 +206,7 @@ static void whoever_connects_executes_or_signals_is_killed(void **state)
                                       try_create,  try_signal, try_executable_memory };
 
     (void)state;
-    skip_with_sanitizers();
+    skip_without_seccomp();
     for (size_t i = 0; i < sizeof(attempts) / sizeof(attempts[0]); i++)
         assert_killed(status_of(enter, attempts[i]));
 }
@@ -197,7 +228,7 @@ static void landlock_alone_refuses_files(void **state)
 static void without_landlock_the_system_calls_are_limited(void **state)
 {
     (void)state;
-    skip_with_sanitizers();
+    skip_without_seccomp();
     assert_ends_with(status_of(enter_without_landlock, try_open), REFUSED);
     assert_killed(status_of(enter_without_landlock, try_connect));
 }
@@ -219,7 +250,7 @@ static void a_killed_parser_costs_one_description(void **state)
     struct cutter *c = NULL;
 
     (void)state;
-    skip_with_sanitizers();
+    skip_without_seccomp();
     assert_int_equal(cutter_start(&c, "/proc/self/exe"), 0);
     for (unsigned n = 0; n < 2; n++)
         assert_int_equal(cutter_probe(c, 1000, read_magic, NULL, &r), -EPIPE);
@@ -256,6 +287,7 @@ int main(int argc, char **argv)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_parsing_needs_works),
         cmocka_unit_test(files_and_processes_are_refused),
+        cmocka_unit_test(every_form_of_a_path_lookup_is_refused),
         cmocka_unit_test(whoever_connects_executes_or_signals_is_killed),
         cmocka_unit_test(landlock_alone_refuses_files),
         cmocka_unit_test(without_landlock_the_system_calls_are_limited),
