@@ -7,6 +7,7 @@
 #include "meta/model/place_value.h"
 #include "meta/names/read_section.h"
 #include <string.h>
+#include <unistd.h>
 
 /* Say whether the store of this node is a bucket; with node 0, whether any store is. */
 static bool is_bucket(struct store_set *set, uint32_t node)
@@ -76,7 +77,7 @@ int probe_chunk_store(struct vsfs *fs, struct content *c, struct upload_session 
                       struct mf_media *media)
 {
     const struct upload_config config = { .session = session, .ino = NS_INO_PROBE };
-    VS_AUTO_FREE struct probe_pack *pack = probe_pack_new(media, c->size);
+    VS_AUTO_FREE struct probe_pack *pack = probe_pack_new(media, c->size, (uint32_t)getpagesize());
     uint64_t share = c->size / PROBE_CHUNK_SHARE, index, stored;
     struct mf_probe_chunk made = { .range_count = 0 };
     struct vs_buf bytes = { 0 };

@@ -8,6 +8,7 @@
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 struct content_segment {
     uint32_t count;
@@ -299,7 +300,7 @@ void content_take_media(struct content *c, const void *bytes, size_t len)
         t->bps = media.duration_ms > 0
                      ? (uint64_t)((double)c->size * 1000 / (double)media.duration_ms)
                      : 0;
-        t->pack = probe_pack_new(&media, c->size);
+        t->pack = probe_pack_new(&media, c->size, (uint32_t)getpagesize());
         /* The description may be that of a newer version of the file. */
         if (memcmp(media.probe_chunk.root, c->head.root, sizeof(c->head.root)) == 0) {
             t->probe_chunk = media.probe_chunk;

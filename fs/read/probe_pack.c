@@ -4,7 +4,6 @@
 #include "sched/fetch/fetch.h"
 #include <stdlib.h>
 
-#define PAGE_BYTES           4096u
 /* The kernel's read-ahead for a program that reads 32 KiB at a time, as libavformat does: the first
  * request has 128 KiB, and each further one twice as much as the one before, up to 1 MiB
  * (fs/cli/mount.c). A request is sent when the program reaches the one before it. */
@@ -27,20 +26,23 @@ static uint64_t kernel_bytes(uint64_t bytes)
 
 /* The range that the kernel requests for a recorded one. After a jump it requests the pages of the
  * first read alone, and reads ahead from the second one on. */
-static struct mf_range kernel_range(const struct mf_range *r, uint64_t file_bytes)
+static struct mf_range kernel_range(const struct mf_range *r, uint64_t file_bytes,
+                                    uint64_t page_bytes)
 {
-    uint64_t from = r->offset / PAGE_BYTES * PAGE_BYTES, bytes;
+    uint64_t from = r->offset / page_bytes * page_bytes, bytes;
+    uint64_t first_bytes = page_bytes > KERNEL_STEP_BYTES ? page_bytes : KERNEL_STEP_BYTES;
 
     if (from == 0)
         bytes = kernel_bytes(r->bytes);
     else if (r->bytes > KERNEL_STEP_BYTES)
-        bytes = KERNEL_STEP_BYTES + kernel_bytes(r->bytes - KERNEL_STEP_BYTES);
+        bytes = first_bytes + kernel_bytes(r->bytes - KERNEL_STEP_BYTES);
     else
-        bytes = (r->offset + r->bytes - from + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+        bytes = (r->offset + r->bytes - from + page_bytes - 1) / page_bytes * page_bytes;
     return (struct mf_range){ from, bytes < file_bytes - from ? bytes : file_bytes - from };
 }
 
-struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_bytes)
+struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_bytes,
+                                  uint32_t page_bytes)
 {
     size_t size = sizeof(struct probe_pack) + media->probe_pack_count * sizeof(struct mf_range);
     struct probe_pack *p = media->probe_pack_count > 0 ? calloc(1, size) : NULL;
@@ -52,7 +54,7 @@ struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_by
 
         if (media->probe_pack[n].offset >= file_bytes || sum == PROBE_PACK_BYTES_MAX)
             break;
-        r = kernel_range(&media->probe_pack[n], file_bytes);
+        r = kernel_range(&media->probe_pack[n], file_bytes, page_bytes);
         end = r.offset + r.bytes;
         if (last != NULL && r.offset <= last->offset + last->bytes) {
             r.offset = last->offset + last->bytes;

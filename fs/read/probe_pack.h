@@ -27,9 +27,10 @@ struct probe_pack {
     struct mf_range at[]; /* a film in fragments has one for each of them */
 };
 
-/* Make the pack of a film of `file_bytes` bytes. NULL: nothing was recorded, or out of memory. The
- * result is on the heap. */
-struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_bytes);
+/* Make the pack of a film of `file_bytes` bytes, for a kernel whose pages have `page_bytes` bytes
+ * (4 to 64 KiB). NULL: nothing was recorded, or out of memory. The result is on the heap. */
+struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_bytes,
+                                  uint32_t page_bytes);
 
 /* Start to fetch the ranges, without the bytes before `from`, which were read already. Call it
  * inside a read section that began before `c` was chosen. */

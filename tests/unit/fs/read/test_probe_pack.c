@@ -18,7 +18,7 @@ static struct probe_pack *make(struct mf_range *ranges, uint32_t count, uint64_t
 {
     struct mf_media media = { .probe_pack = ranges, .probe_pack_count = count };
 
-    return probe_pack_new(&media, file_bytes);
+    return probe_pack_new(&media, file_bytes, 4 * KIB);
 }
 
 static void it_has_what_the_kernel_requests(void **state)
@@ -77,6 +77,29 @@ static void each_of_many_fragments_is_there_with_its_pages_alone(void **state)
         assert_int_equal(p->at[n].bytes, 36 * KIB);
     assert_int_equal(p->at[299].bytes, 160 * KIB);
     free(p);
+}
+
+/* The kernel requests whole pages, and a partly fetched page costs another round trip. */
+static void a_range_is_covered_by_whole_pages_of_any_size(void **state)
+{
+    static const uint32_t lengths[] = { 1, 32 * KIB, 32 * KIB + 1, 100 * KIB, 3 * MIB };
+
+    (void)state;
+    for (uint32_t page = 4 * KIB; page <= 64 * KIB; page *= 4) {
+        for (uint64_t offset = 0; offset < 200 * KIB; offset += 3 * KIB - 1) {
+            for (size_t n = 0; n < sizeof(lengths) / sizeof(lengths[0]); n++) {
+                struct mf_range read = { offset, lengths[n] };
+                struct mf_media media = { .probe_pack = &read, .probe_pack_count = 1 };
+                struct probe_pack *p = probe_pack_new(&media, 100 * MIB, page);
+
+                assert_non_null(p);
+                assert_int_equal(p->at[0].offset, offset - offset % page);
+                assert_int_equal(p->at[0].bytes % page, 0);
+                assert_true(p->at[0].offset + p->at[0].bytes >= offset + lengths[n]);
+                free(p);
+            }
+        }
+    }
 }
 
 static void a_pack_is_limited(void **state)
@@ -149,6 +172,7 @@ int main(void)
         cmocka_unit_test(it_has_what_the_kernel_requests),
         cmocka_unit_test(ranges_that_meet_are_one),
         cmocka_unit_test(each_of_many_fragments_is_there_with_its_pages_alone),
+        cmocka_unit_test(a_range_is_covered_by_whole_pages_of_any_size),
         cmocka_unit_test(a_pack_is_limited),
         cmocka_unit_test(without_records_there_is_none),
         cmocka_unit_test(the_ranges_of_a_probe_chunk_lie_side_by_side),
