@@ -310,6 +310,11 @@ status_is() {
 EQUALLY_FULL='.repair.state == "idle" and .repair.chunks_to_move == 0 and
     ([.nodes[].fragment_bytes] | (max - min) / max <= 0.05)'
 
+# An upload goes on without a node that is slow. Call this before a check that needs every fragment.
+await_full_redundancy() {
+    await "$PATIENCE_S" status_is .chunks_degraded 0
+}
+
 # reads_back WHEN: every file of $WORK has the same bytes on the mount.
 reads_back() {
     local file
@@ -359,6 +364,16 @@ at_least() {
 
 exists() {
     [ -e "$1" ] || [ -L "$1" ] || fail "$1 does not exist"
+}
+
+# published PATH: a file that was just closed in the inbox is at PATH in the library. The first lookup finds it, or has
+# waited for it for INBOX_EXPECT_WAIT_MS (fs/inbox/inbox.h); then the machine is slow, and the file comes later.
+published() {
+    local began_us=${EPOCHREALTIME/./}
+    [ ! -e "$1" ] || return 0
+    at_least "microseconds for which the lookup of $1 waited" $((${EPOCHREALTIME/./} - began_us)) 1000000
+    timely fail "$1 was not published within a second"
+    await "$PATIENCE_S" exists "$1"
 }
 
 absent() {
