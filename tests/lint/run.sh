@@ -52,4 +52,5 @@ check "rules" tests/lint/lint.py .
 check "each rule says no to a bad tree" tests/lint/selftest.sh
 check "format (make format mends it)" check_format
 check "scripts" check_scripts
+check "Python and JavaScript" tests/lint/python_js.sh .
 exit $red

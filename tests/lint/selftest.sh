@@ -110,4 +110,20 @@ append common/base/tool.c 'int f(int a)' '{' '    if (a)' '        return 1;' ' 
     bad=1
 }
 
+# python_js.sh: each tool finds its fault; exempt files are not checked, and tests need no types.
+good_tree
+mkdir -p "$tree/tests/lint" "$tree/bench"
+printf '%s\n' bench/old.py bench/old.js bench/gone.py >"$tree/tests/lint/exempt.txt"
+echo 'import os' | tee "$tree/bench/old.py" >"$tree/tests/unused.py"
+echo 'const unused = 1;' >"$tree/tests/unused.js"
+printf 'def f(a):\n    return a\n' | tee "$tree/tests/untyped.py" >"$tree/bench/untyped.py"
+echo 'export const f = (a) => a;' | tee "$tree/bench/old.js" "$tree/tests/untyped.js" >"$tree/bench/untyped.js"
+echo 'export { f } from "./old.js";' >"$tree/bench/imports.js"
+! out=$("$(dirname "$lint")/python_js.sh" "$tree") || { echo "selftest: python_js.sh accepts a bad tree"; bad=1; }
+found=$(grep -oE '(tests|bench)/\w+\.(py|js)' <<<"$out" | sort -u | xargs) || :
+[ "$found" = "bench/gone.py bench/untyped.js bench/untyped.py tests/unused.js tests/unused.py" ] || {
+    echo "selftest: python_js.sh: unexpected findings: $out"
+    bad=1
+}
+
 exit $bad

@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# Runs flake8 and eslint on the Python and JavaScript files of a tree, and mypy and tsc on those outside tests/.
+# Files listed in ROOT/tests/lint/exempt.txt are left out. Exit code 0: no finding.
+#
+#   tests/lint/python_js.sh ROOT
+#
+# eslint and tsc are installed by npm, in the versions of js/package-lock.json, below $XDG_CACHE_HOME/vstack-lint.
+set -uo pipefail
+here=$(dirname "$(realpath "$0")")
+cd "${1:?usage: tests/lint/python_js.sh ROOT}" || exit 2
+EXEMPT=tests/lint/exempt.txt
+TOOLS=${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/vstack-lint/$(cat "$here"/js/* | sha256sum | cut -c 1-16)
+failed=0
+
+# list_files FIND_TEST...: matching files that are not exempt.
+list_files() {
+    find . \( -path './build*' -o -path ./.git \) -prune -o -type f \( "$@" \) -printf '%P\n' | sort | grep -vxFf "$EXEMPT"
+}
+
+install_js_tools() {
+    [ ! -e "$TOOLS/installed" ] || return 0
+    mkdir -p "$TOOLS" && cp "$here"/js/* "$TOOLS" &&
+        npm ci --prefix "$TOOLS" --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error &&
+        touch "$TOOLS/installed"
+}
+
+# tsc also checks the exempt files that these import; such findings are dropped.
+check_js_types() {
+    local output
+    output=$("$TOOLS/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --pretty false \
+        --target es2022 --module es2022 --moduleResolution bundler --lib es2022,dom,dom.iterable "$@") && return 0
+    [[ $output == *"error TS"* ]] || { echo "tsc failed: $output"; return 1; }
+    awk -F '(' 'NR == FNR { exempt[$0]; next } /^[^ ]/ && !($1 in exempt) { print; found = 1 } END { exit found }' \
+        "$EXEMPT" - <<<"$output"
+}
+
+# check COMMAND... -- FILE...: does nothing without files.
+check() {
+    local command=()
+    while [ "$1" != -- ]; do command+=("$1") && shift; done
+    shift
+    [ $# -eq 0 ] || "${command[@]}" "$@" || failed=1
+}
+
+while read -r path; do
+    [ -e "$path" ] || { echo "$EXEMPT: $path does not exist"; failed=1; }
+done < <(grep -v '^#' "$EXEMPT")
+
+mapfile -t python < <(list_files -name '*.py')
+mapfile -t python_source < <(list_files -name '*.py' ! -path './tests/*')
+mapfile -t js < <(list_files -name '*.js' -o -name '*.mjs')
+mapfile -t js_source < <(list_files \( -name '*.js' -o -name '*.mjs' \) ! -path './tests/*')
+
+[ ${#js[@]} -eq 0 ] || install_js_tools || exit 1
+check /usr/bin/flake8 --max-line-length 120 -- "${python[@]}"
+check /usr/bin/mypy --strict --follow-imports silent --no-error-summary --cache-dir /dev/null -- "${python_source[@]}"
+check "$TOOLS/node_modules/.bin/eslint" --config "$TOOLS/eslint.config.mjs" -- "${js[@]}"
+check check_js_types -- "${js_source[@]}"
+exit $failed
