@@ -90,7 +90,7 @@ REPLAY_PROGRAMS   := $(call test_program,$(call chosen,$(FUZZ_TARGETS)))
 
 # ---- rules -------------------------------------------------------------------------------------
 
-.PHONY: all deps demo demo-stop test test-unit screenshots test-e2e test-long fuzz bench unit lint format help clean
+.PHONY: all deps demo demo-stop test test-extended test-timing test-unit screenshots test-e2e test-long fuzz bench unit lint format help clean
 .DELETE_ON_ERROR:
 
 # These goals install what is missing before anything is compiled; the others only say so.
@@ -231,7 +231,7 @@ $(FUZZ_BUILD)/fuzz_%: $(FUZZ_BUILD)/obj/tests/fuzz/fuzz_%.o $(FUZZ_BUILD)/libfuz
 	@$(FUZZ_CC) -pthread -fsanitize=fuzzer,address,undefined -o $@ $^ $(ALL_LIBS) -lcmocka
 
 deps: ## install the missing Debian packages (says which; needs root or sudo then)
-	@tests/tools/deps.sh $(if $(filter-out demo,$(MAKECMDGOALS)),,build demo)
+	@tests/tools/deps.sh build demo $(if $(filter-out demo,$(MAKECMDGOALS)),test) $(if $(filter deps lint models,$(MAKECMDGOALS)),lint)
 
 # ---- tests -------------------------------------------------------------------------------------
 
@@ -244,10 +244,22 @@ CASE ?=
 chosen_cases  = $(foreach c,$(CASES),$(if $(or $(if $(CASE),,y),$(findstring $(CASE),$(notdir $c))),$c))
 BUILT_PROGRAMS = $(addprefix $(BUILD)/,$(PROGRAMS))
 
-test: $(BUILT_PROGRAMS) $(UNIT_PROGRAMS) $(CONTRACT_PROGRAMS) $(REPLAY_PROGRAMS) ## everything: deps, build, all tests (UNIT_ONLY=1: no mounts)
-	@$(RUN_TESTS) $(UNIT_PROGRAMS) $(CONTRACT_PROGRAMS) $(REPLAY_PROGRAMS) $(if $(UNIT_ONLY),,$(chosen_cases))
+TEST_PROGRAMS  = $(UNIT_PROGRAMS) $(CONTRACT_PROGRAMS) $(REPLAY_PROGRAMS)
+CORE_CASES    := $(patsubst %,tests/e2e/cases/%.sh,$(shell grep '^[a-z]' tests/e2e/core.txt))
 
-test-unit: $(UNIT_PROGRAMS) $(CONTRACT_PROGRAMS) $(REPLAY_PROGRAMS) ## unit and contract tests (FOLDER=node: of that folder's files)
+test: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(CORE_CASES) ## install, build, run the unit tests and the core end-to-end cases (UNIT_ONLY=1: no cases)
+	@$(RUN_TESTS) $(TEST_PROGRAMS) $(if $(UNIT_ONLY),,$(filter $(CORE_CASES),$(chosen_cases)))
+
+test-extended: $(BUILT_PROGRAMS) ## the end-to-end cases that `make test` leaves out
+	@$(RUN_TESTS) $(filter-out $(CORE_CASES),$(chosen_cases))
+
+# The tests with checks that only VS_TIMING=1 enables (tests/support/timing.h).
+TIMED := $(shell grep -lE 'timely|timing_is_checked|VS_TIMING|await [0-9]' $(UNIT_TESTS) $(CONTRACTS) $(CASES))
+TIMED_PROGRAMS := $(call test_program,$(call chosen,$(filter %.c,$(TIMED))))
+test-timing: $(BUILT_PROGRAMS) $(TIMED_PROGRAMS) ## the tests' assertions on speed and latency; needs an idle machine
+	@VS_TIMING=1 JOBS=1 $(RUN_TESTS) $(TIMED_PROGRAMS) $(filter $(TIMED),$(chosen_cases))
+
+test-unit: $(TEST_PROGRAMS) ## unit and contract tests (FOLDER=node: of that folder's files)
 	@$(RUN_TESTS) $^
 
 screenshots: $(BUILT_PROGRAMS) ## those of the web page in docs/, made by its test
@@ -258,9 +270,11 @@ test-e2e: $(BUILT_PROGRAMS) ## the cases on a real mount (CASE=word: those with 
 
 # The same cases, longer: figures that take hours are reached here, not in CI.
 LONG_PROGRAMS := $(addprefix $(BUILD)/tests/unit/node/disk/,test_recover test_scrub test_maint)
-test-long: $(BUILT_PROGRAMS) $(LONG_PROGRAMS) ## hours: power cuts and faults over 10^4 operations, 1000 kill -9 cycles, 200 seeds of random writes, 16 GiB through the inbox, an hour of films on a cluster under all faults, 100 faults on three metadata replicas, their deliberate errors, 20,000 operations on two mounts, half an hour of random operations on one file, and of random calls by six processes; the package on a bare Debian, and the image for Docker
+test-long: $(BUILT_PROGRAMS) $(LONG_PROGRAMS) ## hours: test-timing, test-platforms, and chaos and soak runs
+	@$(MAKE) --no-print-directory test-timing
+	@$(MAKE) --no-print-directory test-platforms
 	@VS_SWEEP=$${VS_SWEEP:-50} KILL_CYCLES=$${KILL_CYCLES:-1000} SEEDS="$${SEEDS:-$$(seq -s ' ' 200)}" BIG_MIB=$${BIG_MIB:-16384} \
-	    FAULTS=$${FAULTS:-100} KILLS=$${KILLS:-25} FREEZES=$${FREEZES:-25} GAP_MS=$${GAP_MS:-1000} OPERATIONS=$${OPERATIONS:-20000} FSX_S=$${FSX_S:-1800} FSSTRESS_S=$${FSSTRESS_S:-1800} GROW_MIB=$${GROW_MIB:-60} CHAOS_S=$${CHAOS_S:-3600} LIMIT_FACTOR=100 \
+	    FAULTS=$${FAULTS:-100} KILLS=$${KILLS:-25} FREEZES=$${FREEZES:-25} GAP_MS=$${GAP_MS:-1000} OPERATIONS=$${OPERATIONS:-20000} FSX_S=$${FSX_S:-1800} FSSTRESS_S=$${FSSTRESS_S:-1800} GROW_MIB=$${GROW_MIB:-60} CHAOS_S=$${CHAOS_S:-3600} LIMIT_FACTOR=100 VS_TIMING=1 JOBS=1 \
 	    tests/run.sh $(BUILD) $(LONG_PROGRAMS) $(foreach c,kill9 backward_writes big_file meta_chaos cluster_chaos cluster_two_mounts_random fsx fsstress live_recording,tests/e2e/cases/$c.sh) $(wildcard tests/e2e/long/*.sh)
 	@tests/chaos/mutants.sh $(BUILD) $(CHAOS_MUTANTS)
 
@@ -269,7 +283,7 @@ fuzz: $(FUZZ_BINS) ## libFuzzer on every parser, FUZZ_S=60 seconds each (T=fuzz_
 	    ASAN_OPTIONS=quarantine_size_mb=8 $$t -max_total_time=$(FUZZ_S) -rss_limit_mb=3000 -timeout=30 -print_final_stats=1 -artifact_prefix=$(FUZZ_BUILD)/$$name- \
 	        $(FUZZ_BUILD)/corpus/$$name $$(ls -d tests/fuzz/corpus/$$name 2>/dev/null); done
 
-unit: $(UNIT_PROGRAMS) $(CONTRACT_PROGRAMS) $(REPLAY_PROGRAMS) ## run test programs with their own output: make unit T=test_codec
+unit: $(TEST_PROGRAMS) ## run test programs with their own output: make unit T=test_codec
 	$(if $(and $(T)$(FOLDER),$(if $^,,y)),$(error no test program matches T=$(T) FOLDER=$(FOLDER)))
 	@set -e; for t in $^; do echo "== $$t"; $$t; done
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that building and testing need.
 #
-#   tests/tools/deps.sh [build] [demo] [test] [ci] [bench]     default: build demo test
+#   tests/tools/deps.sh [build] [demo] [test] [lint] [ci] [bench]     default: build demo test
 #
 # Says what it installs, does nothing when all are there, asks apt-get for new package lists only
 # when something is missing. Needs root or sudo then; without either it says what to type.
@@ -18,10 +18,11 @@ build libfuse3-dev fuse3 libcurl4-openssl-dev libmicrohttpd-dev libcjson-dev lib
 build librocksdb-dev libssl-dev libseccomp-dev uthash-dev
 build libavformat-dev libavcodec-dev libavutil-dev
 demo  ffmpeg
-test  libcmocka-dev shellcheck clang-format clang-tidy git spin
+test  libcmocka-dev git man-db dpkg-dev
 test  ffmpeg mpv vlc-bin vlc-plugin-base
 test  attr jq gojq xxhash openssl rsync strace python3 util-linux procps systemd logrotate psmisc iproute2
-ci    systemd-container user-mode-linux kmod nfs-kernel-server autofs samba smbclient docker-compose
+lint  shellcheck clang-format clang-tidy flake8 mypy python3 git npm spin
+ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba smbclient docker-compose
 ci    chromium chromium-driver prometheus ccache lld clang-14 libclang-rt-14-dev
 bench fio python3
 LIST
@@ -34,6 +35,9 @@ wanted=$(for g in "${groups[@]}"; do
     packages | awk -v g="$g" '$1 == g { for (i = 2; i <= NF; i++) print $i }'
 done | sort -u)
 [ -n "$wanted" ] || { echo "deps: no such group: ${groups[*]}" >&2; exit 2; }
+
+# Node.js from other sources brings its own npm, and conflicts with Debian's.
+! command -v npm >/dev/null || wanted=$(grep -vx npm <<<"$wanted")
 
 if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
     echo "deps: this is not a Debian system; install by hand what these packages hold:" >&2
