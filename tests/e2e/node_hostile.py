@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """What a storage node must survive: bad input as bytes on sockets, each with the answer it must get.
 
-    node_hostile.py PORT PID [ROUNDS]     exit code 0: every row was answered as it must be, nothing
+    node_hostile.py PORT PID ROUNDS       exit code 0: every row was answered as it must be, nothing
                                           was stored, descriptors and memory are where they were
+    node_hostile.py PORT PID slow         the same for requests that never complete; the node must
+                                          run with --timeout 1
 
-The node must run with --timeout 1. Prints one line per row that is not as it must be."""
+Prints one line per row that is not as it must be."""
 
+import contextlib
 import hashlib
 import json
 import os
@@ -15,8 +18,11 @@ import sys
 import threading
 import time
 
+from timing import HANG_S, TIMING_IS_CHECKED
+
 PORT, PID = int(sys.argv[1]), int(sys.argv[2])
-ROUNDS = int(sys.argv[3]) if len(sys.argv) > 3 else 20
+IS_SLOW = sys.argv[3] == "slow"
+ROUNDS = 1 if IS_SLOW else int(sys.argv[3])
 ID = "0123456789abcdef0123456789abcdef"
 KEY = ID + ".0.1"
 BODY = bytes(range(256)) * 40
@@ -31,7 +37,7 @@ def connect(receive_bytes=0):
     s = socket.socket()
     if receive_bytes:
         s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, receive_bytes)
-    s.settimeout(30)
+    s.settimeout(HANG_S)
     s.connect(("127.0.0.1", PORT))
     return s
 
@@ -198,7 +204,7 @@ def slow_rows():
             start = time.monotonic()
             answer = run()
             check(name, answer, statuses, True)
-            if time.monotonic() - start > 10:
+            if TIMING_IS_CHECKED and time.monotonic() - start > 10:
                 failures.append("%s: took %.1f s" % (name, time.monotonic() - start))
         threads.append(threading.Thread(target=one))
     for t in threads:
@@ -210,9 +216,14 @@ def slow_rows():
 def one_round():
     for name, raw, statuses, ours in ROWS:
         check(name, ask(raw), statuses, ours)
-    ask(put(GOOD_SHA)[:200], pause="close")
-    ask(put(GOOD_SHA)[:-1], pause="close")
-    ask(b"", pause="close")
+
+
+def slow_round():
+    for _ in range(5):  # The node may notice only at its timeout that these clients have gone.
+        ask(put(GOOD_SHA)[:200], pause="close")
+        ask(put(GOOD_SHA)[:-1], pause="close")
+        ask(b"", pause="close")
+    slow_rows()
 
 
 def fds():
@@ -224,32 +235,41 @@ def memory_kib():
         return int(re.search(r"VmRSS:\s+(\d+)", f.read())[1])
 
 
+def open_sockets():
+    count = 0
+    for fd in os.listdir("/proc/%d/fd" % PID):
+        with contextlib.suppress(FileNotFoundError):
+            count += os.readlink("/proc/%d/fd/%s" % (PID, fd)).startswith("socket:")
+    return count
+
+
 def settled_fds():
-    """Their number once the node knows of no connection but the one that asks it."""
-    for _ in range(200):
-        answer = ask(head("GET", "/health", "Connection: close"))
-        if json.loads(answer[2])["connections"] <= 1:
+    """Their number once the node has closed all connections."""
+    deadline = time.monotonic() + HANG_S
+    while open_sockets() > sockets_at_start:
+        if time.monotonic() > deadline:
+            failures.append("connections stay open")
             break
-        time.sleep(0.05)
-    time.sleep(0.1)
+        time.sleep(0.02)
     return fds()
 
 
-one_round()  # warms everything that is made once
-slow_rows()
+sockets_at_start = open_sockets()
+run_round = slow_round if IS_SLOW else one_round
+run_round()  # warms everything that is made once
 fds_before, memory_before = settled_fds(), memory_kib()
 for _ in range(ROUNDS):
-    one_round()
-slow_rows()
+    run_round()
 fds_after, memory_after = settled_fds(), memory_kib()
 if fds_after > fds_before:
     failures.append("%d descriptors before, %d after %d rounds" % (fds_before, fds_after, ROUNDS))
 if memory_after > memory_before + SLACK_KIB:
     failures.append("%d KiB before, %d KiB after %d rounds" % (memory_before, memory_after, ROUNDS))
-listed = ask(head("GET", "/list"))
-if listed[0] != 200 or listed[2] != b"":
-    failures.append("something was stored: %r" % (listed[2][:200],))
-check("a good request afterwards", ask(put(GOOD_SHA)), [201], False)
+if not IS_SLOW:  # a short timeout may expire for a good request, too
+    listed = ask(head("GET", "/list"))
+    if listed[0] != 200 or listed[2] != b"":
+        failures.append("something was stored: %r" % (listed[2][:200],))
+    check("a good request afterwards", ask(put(GOOD_SHA)), [201], False)
 
 print("%d rows, %d rounds: %d descriptors, %d -> %d KiB"
       % (len(ROWS), ROUNDS, fds_after, memory_before, memory_after))

@@ -5,7 +5,7 @@
 
 Opens IDLE connections that have answered one request each, lets READERS read fragment KEY over and
 over for SECONDS, and measures pings on connections of their own meanwhile. Prints the figures; with
-LIMIT_MS exits 1 when the 99th percentile of the pings is above it."""
+LIMIT_MS and VS_TIMING=1 exits 1 when the 99th percentile of the pings is above it."""
 
 import os
 import re
@@ -14,6 +14,8 @@ import socket
 import sys
 import threading
 import time
+
+from timing import HANG_S, assert_timely
 
 port, pid, idle, readers, seconds = (int(a) for a in sys.argv[1:6])
 key = sys.argv[6]
@@ -28,7 +30,7 @@ def memory_kib():
 
 def connect():
     s = socket.create_connection(("127.0.0.1", port))
-    s.settimeout(60)
+    s.settimeout(HANG_S)
     return s
 
 
@@ -85,7 +87,7 @@ child = os.fork()
 if child == 0:
     reader(until, pipe)
 times = []
-while time.monotonic() < until:
+while not times or time.monotonic() < until:
     start = time.monotonic()
     s = connect()
     ping(s)
@@ -100,5 +102,5 @@ for s in sockets[:: max(1, idle // 50)]:  # the idle ones are still served
     ping(s)
 print("%d idle connections, %.0f bytes each; %d readers, %d reads; %d pings, p50 %.2f ms, p99 %.2f ms"
       % (idle, each, readers, reads, len(times), times[len(times) // 2], p99))
-if limit_ms is not None and p99 > limit_ms:
-    sys.exit("p99 of pings is above %.0f ms" % limit_ms)
+if limit_ms is not None:
+    assert_timely(p99 <= limit_ms, "p99 of pings is above %.0f ms" % limit_ms)

@@ -2,7 +2,8 @@
 # Storage nodes for the end-to-end cases: real processes of vstack-node, curl, raw sockets.
 #
 #   . "$(dirname "$0")/../node_lib.sh"
-#   node_start [FLAG...]         starts node n1 on $NODE_DATA, returns when it is ready
+#   node_start [FLAG...]         starts node n1 on $NODE_DATA, returns when it is ready; its timeouts
+#                                expire only if a FLAG sets them
 #   daemon_stop  daemon_kill9    ends it politely (exit code must be 0), or not
 #   node_refused PATTERN FLAG... this start must fail with exit code 1 and such a sentence
 #   node_put KEY FILE            prints the HTTP status;  node_get KEY FILE  the same
@@ -12,9 +13,12 @@
 
 VSTACK_NODE=${VSTACK_NODE:-$BUILD/vstack-node}
 NODE_DATA=$CASE_DIR/node
+export PYTHONPATH=$ROOT/tests/e2e # for timing.py
 [ -x "$VSTACK_NODE" ] || fail "$VSTACK_NODE is not built; run make first"
 
 node_start() {
+    has_word --timeout "$@" || set -- --timeout "$PATIENCE_S" "$@"
+    has_word --drain "$@" || set -- --drain "$PATIENCE_S" "$@"
     daemon_start "vstack-node n1" "$VSTACK_NODE" --id n1 --listen 127.0.0.1:0 --data "$NODE_DATA" "$@"
 }
 

@@ -16,6 +16,8 @@ import random
 import sys
 import threading
 
+from timing import HANG_S
+
 
 def payload(number):
     size = random.Random(number).choice([1, 4095, 4096, 65536, 65537, 300000, 1398101])
@@ -37,7 +39,7 @@ def write(port, ledger, seed, threads):
     def worker(i):
         rand = random.Random(seed * 1000 + i)
         mine, n = [], 0
-        conn = http.client.HTTPConnection("127.0.0.1", port, timeout=30)
+        conn = http.client.HTTPConnection("127.0.0.1", port, timeout=HANG_S)
         try:
             while True:
                 if mine and rand.random() < 0.25:
@@ -77,7 +79,7 @@ def check(port, ledger):
         for line in f:
             number, what = line.split()
             last[int(number)] = what
-    conn = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
+    conn = http.client.HTTPConnection("127.0.0.1", port, timeout=HANG_S)
     bad = 0
     for number, what in sorted(last.items()):
         conn.request("GET", path(number))

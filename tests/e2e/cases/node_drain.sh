@@ -8,13 +8,14 @@ equal "put" "$(node_put "$(node_key 1)" "$WORK/f")" 201
 
 # A body that is half way when the signal comes, and a reader that has not read.
 cat >"$WORK/drain.py" <<'PY'
-import hashlib, os, signal, socket, sys, time
+import hashlib, os, signal, socket, sys
+from timing import HANG_S
 port, pid, film = int(sys.argv[1]), int(sys.argv[2]), open(sys.argv[3], "rb").read()
 def connect(receive=0):
     s = socket.socket()
     if receive:
         s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, receive)
-    s.settimeout(30)
+    s.settimeout(HANG_S)
     s.connect(("127.0.0.1", port))
     return s
 def answer(s):
@@ -27,12 +28,14 @@ def answer(s):
         body += s.recv(65536) or sys.exit("answer cut off")
     return head, body
 writer, reader, idle = connect(), connect(4096), connect()
-writer.sendall(b"PUT /chunk/%032x.0.1 HTTP/1.1\r\nHost: x\r\nX-Vstack-SHA256: %s\r\nContent-Length: %d\r\n\r\n"
-               % (2, hashlib.sha256(film).hexdigest().encode(), len(film)) + film[:1000000])
+writer.sendall(b"PUT /chunk/%032x.0.1 HTTP/1.1\r\nHost: x\r\nX-Vstack-SHA256: %s\r\nContent-Length: %d\r\n"
+               b"Expect: 100-continue\r\n\r\n" % (2, hashlib.sha256(film).hexdigest().encode(), len(film)))
+assert writer.recv(4096).startswith(b"HTTP/1.1 100"), "the request has begun"
+writer.sendall(film[:1000000])
 reader.sendall(b"GET /chunk/%032x.0.1 HTTP/1.1\r\nHost: x\r\n\r\n" % 1)
 idle.sendall(b"GET /ping HTTP/1.1\r\nHost: x\r\n\r\n")
 answer(idle)
-time.sleep(0.3)
+assert reader.recv(1, socket.MSG_PEEK), "the response has begun"
 os.kill(pid, signal.SIGTERM)
 assert idle.recv(1) == b"", "an idle connection is closed"
 try:
@@ -62,22 +65,23 @@ same "$WORK/f" "$WORK/g"
 
 # A client that never goes on does not keep the node: --drain 1.
 daemon_stop
-node_start --drain 1
+node_start --drain 1 --timeout 3600
 python3 - "$DAEMON_PORT" "$DAEMON_PID" <<'PY'
-import os, signal, socket, sys
-s = socket.create_connection(("127.0.0.1", int(sys.argv[1])))
-s.sendall(b"PUT /chunk/%032x.0.1 HTTP/1.1\r\nHost: x\r\nX-Vstack-SHA256: %s\r\nContent-Length: 9\r\n\r\nabc" % (3, b"0" * 64))
-s.settimeout(30)
-import time
-time.sleep(0.2)
+import os, signal, socket, sys, time
+from timing import HANG_S, assert_timely
+s = socket.create_connection(("127.0.0.1", int(sys.argv[1])), HANG_S)
+s.sendall(b"PUT /chunk/%032x.0.1 HTTP/1.1\r\nHost: x\r\nX-Vstack-SHA256: %s\r\nContent-Length: 9\r\n"
+          b"Expect: 100-continue\r\n\r\n" % (3, b"0" * 64))
+assert s.recv(4096).startswith(b"HTTP/1.1 100"), "the request has begun"
+s.sendall(b"abc")
 os.kill(int(sys.argv[2]), signal.SIGTERM)
 start = time.monotonic()
 try:
     while s.recv(65536):
         pass
-except OSError:
+except ConnectionResetError:
     pass
-assert time.monotonic() - start < 8, "cut off late"
+assert_timely(time.monotonic() - start < 8, "cut off late")
 PY
 wait "$DAEMON_PID" || fail "exit code $?"
 DAEMON_PID=''

@@ -10,7 +10,7 @@ for cycle in $(seq "$CYCLES"); do
     node_start
     python3 "$WRITERS" write "$DAEMON_PORT" "$WORK/ledger" "$cycle" 4 &
     writers=$!
-    await 30 test -s "$WORK/ledger" # a busy machine may not have acknowledged anything yet
+    await "$PATIENCE_S" grep -q "^${cycle}[0-9]\{6\} put" "$WORK/ledger" # a busy machine may not have acknowledged anything yet
     sleep "0.$((RANDOM % 8 + 2))" # any moment will do
     daemon_kill9
     wait "$writers" || fail "cycle $cycle: a writer was answered what it must not be"

@@ -37,15 +37,16 @@ daemon_stop
 
 cat >"$WORK/notified.py" <<'PY'
 import os, socket, subprocess, sys, signal
+from timing import HANG_S
 s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 s.bind("\0vstack-case-%d" % os.getpid())
-s.settimeout(60)
+s.settimeout(HANG_S)
 env = dict(os.environ, NOTIFY_SOCKET="@vstack-case-%d" % os.getpid())
 node = subprocess.Popen(sys.argv[1:], env=env, stdout=subprocess.DEVNULL)
 assert s.recv(4096).startswith(b"READY=1\nSTATUS=Serving "), "not ready"
 node.send_signal(signal.SIGINT)
 assert s.recv(4096) == b"STOPPING=1", "not stopping"
-assert node.wait(60) == 0
+assert node.wait(HANG_S) == 0
 PY
 python3 "$WORK/notified.py" "$VSTACK_NODE" "${ARGS[@]}" 0.0.0.0:0 --insecure-lan
 
