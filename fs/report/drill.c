@@ -34,12 +34,20 @@ static uint64_t rebuilt_bytes(struct vsfs *fs)
 
 /* ---- what is asked for ---- */
 
+static bool store_has_name(const struct store_set *set, unsigned i, const char *name, size_t len)
+{
+    const struct store_set_entry *e = &set->entries[i];
+
+    return !store_set_is_removed(set, i) && len < sizeof(e->name) && e->name[len] == '\0' &&
+           strncmp(e->name, name, len) == 0;
+}
+
 /* Take one fault, such as "n1=dead". */
 static int take_fault(struct drill *d, const char *text, char *why)
 {
     const struct store_set *set = &d->fs->stores;
     const char *fault = text != NULL ? strchr(text, '=') : NULL;
-    unsigned i = 0, f = 0;
+    unsigned i = 0, f = 0, count = set->count;
 
     while (fault != NULL && f < DRILL_FAULTS && strcmp(fault + 1, drill_fault_names[f]) != 0)
         f++;
@@ -48,11 +56,9 @@ static int take_fault(struct drill *d, const char *text, char *why)
                           "%.100s: give a store and its fault: ID=dead, ID=frozen, ID=slow or "
                           "ID=wrong",
                           text != NULL ? text : "a fault");
-    while (i < set->count && (store_set_is_removed(set, i) ||
-                              strlen(set->entries[i].name) != (size_t)(fault - text) ||
-                              memcmp(set->entries[i].name, text, (size_t)(fault - text)) != 0))
+    while (i < count && !store_has_name(set, i, text, (size_t)(fault - text)))
         i++;
-    if (i == set->count)
+    if (i == count)
         return vs_explain(-ENOENT, why, DATA_DIR_WHY_BYTES,
                           "there is no store %.*s; `vstackfs status` lists them",
                           (int)(fault - text), text);

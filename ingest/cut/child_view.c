@@ -86,7 +86,14 @@ static int view_send_film(const struct cutter_film *f)
 
 /* ---- the MP4 stream ---- */
 
-static int view_write(void *opaque, uint8_t *bytes, int len)
+/* The buffer of the write callback is const since libavformat 61 (FFmpeg 7). */
+#if LIBAVFORMAT_VERSION_MAJOR >= 61
+#define VIEW_WRITE_CONST const
+#else
+#define VIEW_WRITE_CONST
+#endif
+
+static int view_write(void *opaque, VIEW_WRITE_CONST uint8_t *bytes, int len)
 {
     (void)opaque;
     return child_send(CUTTER_PIECE, bytes, (size_t)len) < 0 ? AVERROR(EIO) : len;

@@ -56,10 +56,11 @@ int meta_call(struct meta_client *c, struct meta_req *r)
 
     r->done = meta_call_done;
     r->waiter = &w;
-    if (meta_answer(c, r))
-        return r->status;
-    meta_submit(c, r);
-    waiter_wait(&w);
+    if (!meta_answer(c, r)) {
+        meta_submit(c, r);
+        waiter_wait(&w);
+    }
+    r->waiter = NULL;
     return r->status;
 }
 
