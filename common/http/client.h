@@ -15,6 +15,7 @@
  *   -EBADMSG       the answer is not HTTP, or gives no length of its body (a truncated one would
  *                  look whole), or a header that was asked for came twice or does not fit
  *   -EMSGSIZE      the body of a 2xx is longer than body_cap
+ *   -EINVAL        not sent because of a local error, which `error` describes; do not retry
  *   -ECANCELED     cancelled, or the host was closed
  *   -EAGAIN        too many requests for this host; -ENOMEM
  *
@@ -29,7 +30,6 @@
  * warning says why. A host that is `foreign` is no part of the cluster, such as an object store: it
  * never sees that identity, and with https it is trusted if a CA of the system has certified it, or
  * one in the file that SSL_CERT_FILE of the environment names.
- *
  * Threads: any. Locks: none held while `done` runs. */
 #ifndef VS_COMMON_HTTP_CLIENT_H
 #define VS_COMMON_HTTP_CLIENT_H

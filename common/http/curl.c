@@ -156,6 +156,25 @@ static size_t on_body(char *bytes, size_t one, size_t len, void *arg)
 
 /* ---- slots: a libcurl handle for one exchange at a time ---- */
 
+bool http_slot_check_option(struct http_slot *s, const char *option, CURLcode result)
+{
+    if (result != CURLE_OK && result != CURLE_OUT_OF_MEMORY) {
+        snprintf(s->error, sizeof(s->error), "%s: %s", option, curl.easy_strerror(result));
+        s->why = -EINVAL;
+    }
+    return result == CURLE_OK;
+}
+
+/* Fail a request for the reason in s->error, which lies on this machine. */
+static int slot_fail_locally(struct http_slot *s, struct http_request *r)
+{
+    snprintf(r->error, sizeof(r->error), "%s", s->error);
+    /* The owners of other requests fail over to another server and report no reason. */
+    if (r->keys == NULL && http_transport_may_warn(s->transport))
+        vs_warn("local libcurl error: %s -> the request was not sent", s->error);
+    return -EINVAL;
+}
+
 /* Set the options that are the same for every exchange. */
 static bool slot_set_up(struct http_slot *s, bool is_foreign)
 {
@@ -169,7 +188,6 @@ static bool slot_set_up(struct http_slot *s, bool is_foreign)
     SET(CURLOPT_PROXY, "");
     SET(CURLOPT_PROTOCOLS_STR, "http,https");
     SET(CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-    SET(CURLOPT_PATH_AS_IS, 1L);
     SET(CURLOPT_UPLOAD_BUFFERSIZE, SEND_BUFFER_BYTES);
     SET(CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
     SET(CURLOPT_HEADERFUNCTION, on_header);
@@ -197,7 +215,8 @@ int http_slot_new(struct http_slot **ret, struct http_transport *t, bool is_fore
     s->transport = t;
     vs_list_init(&s->unread);
     s->easy = curl.easy_init();
-    if (s->easy == NULL || !slot_set_up(s, is_foreign)) {
+    s->is_unusable = s->easy == NULL || !slot_set_up(s, is_foreign);
+    if (s->is_unusable && s->why != -EINVAL) {
         http_slot_free(s);
         return -ENOMEM;
     }
@@ -238,6 +257,9 @@ static bool slot_set_headers(struct http_slot *s, const struct http_request *r)
 
     snprintf(how, sizeof(how), "aws:amz:%s:s3", k != NULL ? k->region : "");
     SET(CURLOPT_AWS_SIGV4, k != NULL ? how : NULL);
+    /* libcurl 8.14 refuses to sign a path that it may not normalize. Normalizing only removes "."
+     * and ".." segments, which object names never have (node/s3/place.c). */
+    SET(CURLOPT_PATH_AS_IS, k != NULL ? 0L : 1L);
     SET(CURLOPT_USERNAME, k != NULL ? k->key : NULL);
     SET(CURLOPT_PASSWORD, k != NULL ? k->secret : NULL);
     SET(CURLOPT_LOW_SPEED_LIMIT, k != NULL ? 1L : 0L);
@@ -306,11 +328,12 @@ int http_slot_begin(struct http_slot *s, struct http_request *r, const char *ori
     char url[URL_BYTES];
     bool ok = true;
 
-    if (s->identity != NULL && http_identity_newest(s->identity) != s->identity &&
-        !http_slot_set_identity(s, http_identity_newest(s->identity)))
-        return -ENOMEM;
-    s->request = r;
+    if (s->is_unusable)
+        return slot_fail_locally(s, r);
     s->why = 0;
+    if (s->identity != NULL && http_identity_newest(s->identity) != s->identity)
+        ok = http_slot_set_identity(s, http_identity_newest(s->identity));
+    s->request = r;
     s->fd = -1;
     s->tried_again = false;
     http_answer_start(&s->answer, r);
@@ -319,7 +342,7 @@ int http_slot_begin(struct http_slot *s, struct http_request *r, const char *ori
     if (connect_to[0] != '\0') {
         connect_timeout_ms += HANDSHAKE_MS;
         s->connect_to = curl.slist_append(NULL, connect_to);
-        ok = s->connect_to != NULL;
+        ok = ok && s->connect_to != NULL;
         SET(CURLOPT_CONNECT_TO, s->connect_to);
     }
     SET(CURLOPT_BUFFERSIZE, receive_bytes(r));
@@ -329,7 +352,7 @@ int http_slot_begin(struct http_slot *s, struct http_request *r, const char *ori
     if (!ok || !slot_set_method(s, r) || !slot_set_headers(s, r) ||
         curl.multi_add_handle(s->transport->multi, s->easy) != CURLM_OK) {
         slot_end(s);
-        return -ENOMEM;
+        return s->why == -EINVAL ? slot_fail_locally(s, r) : -ENOMEM;
     }
     return 0;
 }
@@ -383,6 +406,12 @@ static struct http_request *slot_done(struct http_slot *s, CURLcode result)
     r->status = result != CURLE_OK && s->why != 0 ? s->why : libcurl_status(result);
     if (r->status == 0)
         r->status = http_answer_whole(&s->answer, code);
+    /* libcurl uses some of these codes for a malformed response, too. */
+    if (libcurl_is_local_error(result) && s->answer.headers_bytes == 0) {
+        if (s->error[0] == '\0')
+            snprintf(s->error, sizeof(s->error), "%s", curl.easy_strerror(result));
+        r->status = slot_fail_locally(s, r);
+    }
     if (r->status == -EKEYREJECTED && s->identity != NULL) {
         r->status = -ECONNREFUSED; /* One that is no member of the cluster counts as unreachable. */
         http_slot_warn_distrust(s);

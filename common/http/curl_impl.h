@@ -15,7 +15,7 @@ struct http_transport {
     atomic_bool woken; /* whether `wake_fd` is readable or will be at once */
     /* monotonic time at which libcurl wants to be called; INT64_MAX when it does not */
     int64_t timer_due_ns;
-    int64_t warned_ns; /* monotonic time of the last warning that a server is not trusted */
+    int64_t warned_ns; /* monotonic time of the last warning about a failed exchange */
     /* struct http_slot, linked by `unread`: OpenSSL may have more records of their answers than
      * libcurl has taken */
     struct vs_list unread;
@@ -25,6 +25,7 @@ struct http_slot {
     struct http_transport *transport;
     CURL *easy;
     const struct http_identity *identity; /* who this process is to servers; NULL: plain HTTP */
+    bool is_unusable; /* libcurl refused an option that every exchange needs; see `error` */
     /* The fields from here on belong to the current exchange. */
     struct http_request *request;
     struct curl_slist *headers, *connect_to;
@@ -37,14 +38,19 @@ struct http_slot {
 };
 
 /* Set an option of the slot `s`, unless `ok` is false already. */
-#define SET(option, value) (ok = ok && curl.easy_setopt(s->easy, option, value) == CURLE_OK)
+#define SET(option, value)                                                                         \
+    (ok = ok && http_slot_check_option(s, #option, curl.easy_setopt(s->easy, option, value)))
+/* Return whether `result` is success. If libcurl refused the option, set `why` and `error`. */
+bool http_slot_check_option(struct http_slot *s, const char *option, CURLcode result);
 
 /* ---- common/http/curl_tls.c ---- */
 
 /* Trust only servers that the CA of the cluster has certified, and show them who this is. libcurl
- * keeps using connections for which the same was set, and makes others anew. False: out of
- * memory. */
+ * keeps using connections for which the same was set, and makes others anew. False: an option
+ * could not be set. */
 bool http_slot_set_identity(struct http_slot *s, const struct http_identity *me);
+/* Rate limit for warnings about failed exchanges. */
+bool http_transport_may_warn(struct http_transport *t);
 /* Warn that a server is not trusted, but not at each attempt to reach it. */
 void http_slot_warn_distrust(struct http_slot *s);
 

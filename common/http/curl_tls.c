@@ -33,16 +33,21 @@
  * more than it saves. */
 #define READ_BYTES    ((size_t)2 * (16384 + 22) + 3)
 
-void http_slot_warn_distrust(struct http_slot *s)
+bool http_transport_may_warn(struct http_transport *t)
 {
     int64_t now_ns = vs_now_ns(&vs_clock_system);
-    struct http_transport *t = s->transport;
 
     if (t->warned_ns != 0 && now_ns < t->warned_ns + WARN_AGAIN_NS)
-        return;
+        return false;
     t->warned_ns = now_ns;
-    vs_warn("server at %s: %s -> not trusted, as if it were down", s->connect_to->data + 2,
-            s->error);
+    return true;
+}
+
+void http_slot_warn_distrust(struct http_slot *s)
+{
+    if (http_transport_may_warn(s->transport))
+        vs_warn("server at %s: %s -> not trusted, as if it were down", s->connect_to->data + 2,
+                s->error);
 }
 
 /* Called when a connection is there, before the request is sent: refuse a server whose certificate
@@ -88,7 +93,7 @@ static void openssl_load(void)
     static const char *const names[] = { "SSL_CTX_ctrl", "SSL_CTX_set_default_read_buffer_len" };
 
     _Static_assert(sizeof(names) == sizeof(openssl), "a pointer for each name");
-    openssl_is_loaded = vs_library_load("libcurl.so.4", names, (void **)&openssl, 2) == 0;
+    openssl_is_loaded = vs_library_load(LIBCURL_FILE, names, (void **)&openssl, 2) == 0;
 }
 
 /* Called for each new connection. OpenSSL would read five bytes of a record, and then its rest,
@@ -128,6 +133,7 @@ bool http_slot_set_identity(struct http_slot *s, const struct http_identity *me)
     (void)curl.easy_setopt(s->easy, CURLOPT_SSL_CTX_FUNCTION, on_context);
     SET(CURLOPT_PREREQDATA, s);
     SET(CURLOPT_PREREQFUNCTION, me->revoked[0] != '\0' ? on_connected : NULL);
-    s->identity = me;
+    if (ok)
+        s->identity = me;
     return ok;
 }

@@ -11,7 +11,7 @@ int libcurl_load(void)
     static const char *const names[] = { LIBCURL_FUNCTIONS(LIBCURL_NAME) };
 
     _Static_assert(sizeof(names) == sizeof(curl), "a pointer for each name");
-    return vs_library_load("libcurl.so.4", names, (void **)&curl, sizeof(names) / sizeof(names[0]));
+    return vs_library_load(LIBCURL_FILE, names, (void **)&curl, sizeof(names) / sizeof(names[0]));
 }
 
 int libcurl_status(CURLcode code)
@@ -24,7 +24,6 @@ int libcurl_status(CURLcode code)
     case CURLE_SSL_CONNECT_ERROR:
         return -ECONNREFUSED;
     case CURLE_PEER_FAILED_VERIFICATION:
-    case CURLE_SSL_CACERT_BADFILE:
         return -EKEYREJECTED;
     case CURLE_OPERATION_TIMEDOUT:
         return -ETIMEDOUT;
@@ -36,5 +35,23 @@ int libcurl_status(CURLcode code)
     default:
         /* The answer is invalid. libcurl also reports an endless header line as "out of memory". */
         return -EBADMSG;
+    }
+}
+
+bool libcurl_is_local_error(CURLcode code)
+{
+    switch (code) {
+    case CURLE_FAILED_INIT:
+    case CURLE_URL_MALFORMAT:
+    case CURLE_NOT_BUILT_IN:
+    case CURLE_BAD_FUNCTION_ARGUMENT:
+    case CURLE_UNKNOWN_OPTION:
+    case CURLE_SETOPT_OPTION_SYNTAX:
+    case CURLE_SSL_CERTPROBLEM:
+    case CURLE_SSL_CIPHER:
+    case CURLE_SSL_CACERT_BADFILE:
+        return true;
+    default:
+        return false;
     }
 }

@@ -7,12 +7,16 @@
 #define VS_COMMON_HTTP_LIBCURL_H
 
 #include <curl/curl.h>
+#include <stdbool.h>
+
+#define LIBCURL_FILE "libcurl.so.4"
 
 #define LIBCURL_FUNCTIONS(F)                                                                       \
     F(easy_cleanup)                                                                                \
     F(easy_getinfo)                                                                                \
     F(easy_init)                                                                                   \
     F(easy_setopt)                                                                                 \
+    F(easy_strerror)                                                                               \
     F(global_init)                                                                                 \
     F(multi_add_handle)                                                                            \
     F(multi_assign)                                                                                \
@@ -37,5 +41,7 @@ extern struct libcurl curl;
 int libcurl_load(void);
 /* Return the status of a request (common/http/client.h) that ended like this. */
 int libcurl_status(CURLcode code);
+/* Return whether the cause lies in libcurl or its settings, so that no retry can help. */
+bool libcurl_is_local_error(CURLcode code);
 
 #endif

@@ -48,6 +48,8 @@ static void explain(const struct http_request *r, int status, const char *origin
 
     if (status > 0 && vs_json_parse(r->error, strlen(r->error), &j) == 0)
         said = vs_json_get_text(j, "error");
+    if (status == -EINVAL && r->error[0] != '\0')
+        said = r->error;
     snprintf(why, ONE_REQUEST_WHY_BYTES, "%.200s: %.300s", origin,
              said != NULL  ? said
              : status >= 0 ? "the server there does not know this question"

@@ -110,6 +110,11 @@ static void report_read(const struct store_http *s, struct store_health *ret)
 
     if (r->status == -ETIMEDOUT) {
         health_down(s, "does not answer", ret);
+    } else if (r->status == -EINVAL) {
+        *ret = (struct store_health){ .state = STORE_DOWN };
+        snprintf(ret->why, sizeof(ret->why),
+                 "Local error, no request was sent to storage node %.40s (%.48s): %.100s",
+                 node_or_origin(s), s->origin, r->error);
     } else if (r->status != 0) {
         snprintf(fact, sizeof(fact), "cannot be reached (%s)", vs_err_text(r->status));
         health_down(s, fact, ret);

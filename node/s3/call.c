@@ -336,7 +336,7 @@ static void call_answered(struct http_request *r)
     /* An error counts even if the connection broke behind it: a server may refuse a body. */
     c->verdict =
         s3_judge(r->status == 0 || r->http_status >= 300 ? r->http_status : 0, r->error, c->code);
-    if (r->status == -EMSGSIZE || r->status == -EKEYREJECTED)
+    if (r->status == -EMSGSIZE || r->status == -EKEYREJECTED || r->status == -EINVAL)
         c->verdict = S3_ODD;
     if (c->verdict == S3_AGAIN && c->sent == 2 && !is_refused) /* twice is no accident */
         s3_health_check(s, false);

@@ -75,6 +75,12 @@ void s3_explain(const struct s3_call *c, char why[S3_WHY_BYTES])
                 "The certificate of the object store %.60s is not trusted. If a CA of your own has "
                 "signed it, name that in the environment: SSL_CERT_FILE=FILE.",
                 p->origin);
+        else if (c->req.status == -EINVAL)
+            (void)vs_explain(
+                0, why, S3_WHY_BYTES,
+                "Local error, no request was sent to %.60s (libcurl: %.100s). Check the endpoint "
+                "and SSL_CERT_FILE.",
+                p->origin, c->req.error);
         else if (c->req.status < 0)
             (void)vs_explain(
                 0, why, S3_WHY_BYTES,

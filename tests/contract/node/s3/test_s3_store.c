@@ -311,6 +311,36 @@ static void the_sentence_says_what_is_wrong(void **state)
     }
 }
 
+static void a_local_error_is_reported_as_local_and_not_retried(void **state)
+{
+    struct fixture *f = *state;
+    struct store_costs costs;
+
+    /* libcurl rejects the port. */
+    snprintf(f->s3.place, sizeof(f->s3.place), "s3+http://127.0.0.1:99999/films?keys=%s",
+             f->s3.keys);
+    fixture_open(f, 60000, 200);
+    assert_int_equal(put(f, 1), -VS_EDOWN);
+    wait_for(f, STORE_DOWN, "Local error");
+    assert_true(chunk_store_costs(f->ss.s, &costs));
+    assert_int_equal(costs.repeated, 0);
+}
+
+static void a_prefix_with_dots_and_tildes_is_signed_and_listed(void **state)
+{
+    struct fixture *f = *state;
+    char why[S3_WHY_BYTES];
+
+    snprintf(strchr(f->s3.place, '?'), sizeof(f->s3.place) - strcspn(f->s3.place, "?"),
+             "-/.../..a/b../~c_?keys=%s", f->s3.keys);
+    assert_int_equal(s3_store_format(f->s3.place, &cluster, &node, why), 0);
+    fixture_open(f, 60000, 200);
+    assert_int_equal(put(f, 1), 0);
+    fixture_open(f, 60000, 200);
+    wait_for_count(f, 1);
+    assert_int_equal(check(f, 1), 0);
+}
+
 static void new_keys_are_found_by_themselves(void **state)
 {
     struct fixture *f = *state;
@@ -524,6 +554,8 @@ int main(void)
         RULE(what_others_remove_is_found_in_the_background),
         RULE(without_conditional_puts_other_content_is_refused_too),
         RULE(the_sentence_says_what_is_wrong),
+        RULE(a_local_error_is_reported_as_local_and_not_retried),
+        RULE(a_prefix_with_dots_and_tildes_is_signed_and_listed),
         RULE(new_keys_are_found_by_themselves),
         RULE(temporary_keys_are_renewed_while_the_store_is_used),
         RULE(a_full_store_reads_and_takes_puts_again_when_there_is_room),

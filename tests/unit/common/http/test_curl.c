@@ -2,6 +2,7 @@
 #include "common/http/client.h"
 
 #include "common/base/err.h"
+#include "common/http/libcurl.h"
 #include "tests/support/http_rig.h"
 
 #include <setjmp.h>
@@ -153,6 +154,86 @@ static void a_request_with_keys_is_signed_and_the_next_one_without_is_not(void *
     free(s->body);
     free(s);
     http_call_free(c);
+}
+
+static void paths_are_sent_unchanged_with_and_without_a_signature(void **state)
+{
+    static const struct http_keys keys = { "AKEY", "hush", "eu-1" };
+    static const struct http_header hash = { "x-amz-content-sha256", "UNSIGNED-PAYLOAD" };
+    static const struct {
+        const char *path;
+        const struct http_keys *keys;
+    } rows[] = {
+        { "/a/../b/./c", NULL },
+        { "/.../.a/..b/c../~d_-/0.1.2", &keys },
+        { "/b?list-type=2&prefix=a%2F..%2Fb%2B", &keys },
+        { "/a/../b/./c", NULL },
+    };
+    struct http_rig *f = *state;
+    struct seen *s = calloc(1, sizeof(*s));
+
+    http_rig_serve_with(f, remember, s, 1, 10);
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct http_call *c = http_call_new();
+        char line[100];
+
+        c->r.path = rows[i].path;
+        c->r.keys = rows[i].keys;
+        c->r.headers = &hash;
+        c->r.headers_count = 1;
+        assert_int_equal(http_call_run(f, c), 0);
+        snprintf(line, sizeof(line), "GET %s HTTP/1.1", rows[i].path);
+        assert_memory_equal(s->head, line, strlen(line));
+        free(s->body);
+        http_call_free(c);
+    }
+    free(s);
+}
+
+static void a_malformed_url_is_a_local_error(void **state)
+{
+    struct http_rig *f = *state;
+    struct http_call *c = http_call_new();
+
+    http_rig_serve(f, http_answer_ok, NULL);
+    c->r.path = "/a b";
+    assert_int_equal(http_call_run(f, c), -EINVAL);
+    assert_non_null(strstr(c->r.error, "URL"));
+    http_call_free(c);
+}
+
+static CURLcode refuse_option(CURL *easy, CURLoption option, ...)
+{
+    (void)easy;
+    (void)option;
+    return CURLE_NOT_BUILT_IN;
+}
+
+/* Once for the options of a new handle, and once for those of a request on a used handle. */
+static void a_refused_option_is_a_local_error_that_names_it(void **state)
+{
+    typeof(curl.easy_setopt) real_setopt = curl.easy_setopt;
+    struct http_rig *f = *state;
+
+    for (unsigned is_used = 0; is_used < 2; is_used++) {
+        struct http_call *c;
+        int status;
+
+        http_rig_serve_with(f, http_answer_ok, NULL, 1, 10);
+        if (is_used) {
+            c = http_call_new();
+            assert_int_equal(http_call_run(f, c), 0);
+            http_call_free(c);
+        }
+        c = http_call_new();
+        curl.easy_setopt = refuse_option;
+        status = http_call_run(f, c);
+        curl.easy_setopt = real_setopt;
+        assert_int_equal(status, -EINVAL);
+        assert_non_null(strstr(c->r.error, is_used ? "CURLOPT_URL" : "CURLOPT_PRIVATE"));
+        http_call_free(c);
+        http_rig_leave(f);
+    }
 }
 
 static void methods_are_said_as_asked_also_after_one_another(void **state)
@@ -343,6 +424,9 @@ int main(void)
         RULE(proxies_of_the_environment_are_not_asked),
         RULE(a_put_sends_its_body_and_headers_as_they_are),
         RULE(a_request_with_keys_is_signed_and_the_next_one_without_is_not),
+        RULE(paths_are_sent_unchanged_with_and_without_a_signature),
+        RULE(a_malformed_url_is_a_local_error),
+        RULE(a_refused_option_is_a_local_error_that_names_it),
         RULE(methods_are_said_as_asked_also_after_one_another),
         RULE(a_head_has_a_length_and_no_body),
         RULE(a_body_that_is_too_long_is_refused_and_never_written_beyond_its_room),
