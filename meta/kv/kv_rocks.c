@@ -27,6 +27,9 @@
 #define KV_ROCKS_BLOOM_BITS           10.0
 #define KV_ROCKS_ACCEPTOR_BLOCK_BYTES (32u << 10)
 #define KV_ROCKS_INFO_LOG_LEVEL_WARN  2
+/* The newest table format that RocksDB 7.8 (Debian 12) reads. RocksDB 9 defaults to 6, which older
+ * versions report as corrupt. */
+#define KV_ROCKS_TABLE_FORMAT         5
 /* the open fails if the log is damaged anywhere before its end */
 #define KV_ROCKS_RECOVER_TORN_TAIL    0
 /* the log is used up to the first damaged record; the journal replays the later changes */
@@ -279,6 +282,7 @@ static rocksdb_options_t *kv_rocks_options(bool create, enum kv_kind kind)
     if (kind == KV_ACCEPTOR)
         rocks.block_based_options_set_block_size(table, KV_ROCKS_ACCEPTOR_BLOCK_BYTES);
 
+    rocks.block_based_options_set_format_version(table, KV_ROCKS_TABLE_FORMAT);
     rocks.block_based_options_set_block_cache(table, cache);
     rocks.block_based_options_set_filter_policy(
         table, rocks.filterpolicy_create_bloom_full(KV_ROCKS_BLOOM_BITS));

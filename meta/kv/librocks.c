@@ -8,6 +8,7 @@
 #define TEXT(macro)   TEXT_OF(macro)
 
 struct librocks rocks;
+const char librocks_file[] = TEXT(LIBROCKSDB);
 static int loaded;
 
 static void load(void)
@@ -17,7 +18,7 @@ static void load(void)
 
     _Static_assert(sizeof(names) == sizeof(rocks), "a pointer for each name");
     loaded =
-        vs_library_load(TEXT(LIBROCKSDB), names, (void **)&rocks, sizeof(names) / sizeof(names[0]));
+        vs_library_load(librocks_file, names, (void **)&rocks, sizeof(names) / sizeof(names[0]));
 }
 
 int librocks_load(void)

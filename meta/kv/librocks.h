@@ -14,6 +14,7 @@
     F(block_based_options_set_block_cache)                                                         \
     F(block_based_options_set_block_size)                                                          \
     F(block_based_options_set_filter_policy)                                                       \
+    F(block_based_options_set_format_version)                                                      \
     F(cache_create_lru)                                                                            \
     F(cache_destroy)                                                                               \
     F(close)                                                                                       \
@@ -83,6 +84,7 @@ struct librocks {
 };
 
 extern struct librocks rocks;
+extern const char librocks_file[]; /* soname of the version that this program was built for */
 
 /* Load the library. -ELIBACC: the version that this program was built for is missing, and a warning
  * says so. Later calls return the result of the first one. Threads: any. */

@@ -5,6 +5,7 @@
 #include "common/base/rand.h"
 #include "meta/kv/kv.h"
 #include "tests/support/temp_dir.h"
+#include <glob.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -435,6 +436,29 @@ static void an_idle_database_takes_little_room(void **state)
     assert_int_equal(system(cmd), 0);
 }
 
+/* A table ends with its format version (32 bits, little-endian) and a magic number of 8 bytes. */
+static void tables_have_the_format_that_rocksdb_7_8_reads(void **state)
+{
+    struct kv_fixture *f = *state;
+    char pattern[TEMP_DIR_BYTES + 8];
+    uint8_t version[4];
+    glob_t tables;
+    FILE *table;
+
+    put(f, "a", "1");
+    commit(f, true);
+    assert_int_equal(kv_flush(f->kv), 0);
+    snprintf(pattern, sizeof(pattern), "%s/*.sst", f->dir);
+    assert_int_equal(glob(pattern, 0, NULL, &tables), 0);
+    table = fopen(tables.gl_pathv[0], "r");
+    assert_non_null(table);
+    assert_int_equal(fseek(table, -12, SEEK_END), 0);
+    assert_int_equal(fread(version, sizeof(version), 1, table), 1);
+    assert_memory_equal(version, "\5\0\0\0", sizeof(version));
+    fclose(table);
+    globfree(&tables);
+}
+
 #define KV_TEST(fn, setup_fn)                                                                      \
     {                                                                                              \
 #fn, fn, setup_fn, teardown, NULL                                                          \
@@ -461,10 +485,12 @@ int main(void)
         KV_TEST(what_is_not_there_is_not_made_by_an_open, setup_acceptor),
         KV_TEST(damaged_files_are_said_to_be_corrupt, setup_acceptor),
         KV_TEST(an_idle_database_takes_little_room, setup_acceptor),
+        KV_TEST(tables_have_the_format_that_rocksdb_7_8_reads, setup_acceptor),
     };
     const struct CMUnitTest names[] = {
         KV_SUITE(setup_namespace),
         KV_TEST(what_was_written_is_there_after_reopen, setup_namespace),
+        KV_TEST(tables_have_the_format_that_rocksdb_7_8_reads, setup_namespace),
     };
     int failed = cmocka_run_group_tests_name("kv_mem", mem, NULL, NULL);
 
