@@ -7,6 +7,7 @@
 #include "common/os/child.h"
 #include "common/os/exec.h"
 #include "fs/inode/inode_table.h"
+#include "fs/inode/notify.h"
 #include "fs/inode/read_report.h"
 #include <errno.h>
 #include <stdatomic.h>
@@ -187,6 +188,17 @@ static void event_run(struct vs_job *job)
     free(e);
 }
 
+static void event_submit(struct vs_job *job)
+{
+    struct event *e = vs_container_of(job, struct event, job);
+    VS_LOCK_SCOPE(&e->a->lock);
+
+    if (e->a->closed)
+        free(e);
+    else
+        vs_exec_run(e->a->exec, &e->job, event_run);
+}
+
 static void event_queue(struct announce *a, unsigned kind, uint64_t dir, const char *name,
                         size_t len)
 {
@@ -208,14 +220,13 @@ static void event_queue(struct announce *a, unsigned kind, uint64_t dir, const c
     e->dir = dir;
     e->name_len = len;
     memcpy(e->name, name, len);
-    e->job.fn = event_run;
-    pthread_mutex_lock(&a->lock);
-    if (!a->closed) {
-        vs_exec_submit(a->exec, &e->job);
-        e = NULL;
-    }
-    pthread_mutex_unlock(&a->lock);
-    free(e);
+    e->job.fn = event_submit;
+    /* The kernel must get the invalidations for this change first: while it still caches a removed
+     * directory, it refuses the child's unlink with EISDIR and sends no event. */
+    if (a->fs->notify != NULL)
+        notify_fence(a->fs->notify, &e->job);
+    else
+        event_submit(&e->job);
 }
 
 void announce_name(struct announce *a, uint64_t dir, const char *name, size_t len, bool is_there)

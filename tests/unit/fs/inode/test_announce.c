@@ -2,6 +2,8 @@
  * changes nothing; all others see what there is. The child here only says that it runs: the test
  * makes its requests. */
 #include "fs/inode/announce.h"
+#include "common/os/waiter.h"
+#include "fs/inode/notify.h"
 #include "tests/support/fuse_rig.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -162,6 +164,34 @@ static void a_name_that_is_gone_is_removed_again_for_its_event(void **state)
     assert_int_equal(fuse_rig_lookup(k, ROOT, "film", &e), -ENOENT);
 }
 
+struct blocker {
+    struct vs_job job;
+    struct waiter released;
+};
+
+static void block_notify_thread(struct vs_job *job)
+{
+    waiter_wait(&vs_container_of(job, struct blocker, job)->released);
+}
+
+/* While the kernel still caches a removed directory, it refuses the child's unlink with EISDIR. */
+static void an_event_waits_for_earlier_invalidations(void **state)
+{
+    static struct blocker b = { .job.fn = block_notify_thread, .released = WAITER_INIT };
+    struct announcing *x = *state;
+    unsigned early_kind;
+
+    await_child(x);
+    notify_fence(x->k.fs->notify, &b.job);
+    notify_entry(x->k.fs->notify, ROOT, "dir", 3);
+    announce_name(x->a, ROOT, "dir", 3, false);
+    usleep(100000); /* time for a wrong implementation to go on */
+    early_kind = announce_kind_of(x->a, ROOT, "dir", 3);
+    waiter_wake(&b.released);
+    announce(x, "dir", false, ANNOUNCE_GONE);
+    assert_int_equal(early_kind, 0);
+}
+
 static void without_a_mount_nothing_is_announced(void **state)
 {
     (void)state;
@@ -180,6 +210,7 @@ int main(int argc, char **argv)
         ANNOUNCE_TEST(a_new_file_is_made_again_for_its_event),
         ANNOUNCE_TEST(the_child_changes_nothing),
         ANNOUNCE_TEST(a_name_that_is_gone_is_removed_again_for_its_event),
+        ANNOUNCE_TEST(an_event_waits_for_earlier_invalidations),
         cmocka_unit_test(without_a_mount_nothing_is_announced),
     };
 
