@@ -22,7 +22,8 @@ import time
 import urllib.error
 import urllib.request
 
-PATIENCE_S = 30 * int(os.environ.get("LIMIT_FACTOR", "1"))
+from timing import HANG_S
+
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"  # the key that the standard gives to elements
 
 
@@ -57,6 +58,7 @@ class Browser:
                 + (["--force-dark-mode"] if dark else []),
             }
             made = self.ask("POST", "", {"capabilities": {"alwaysMatch": {
+                "timeouts": {"script": 1000 * HANG_S, "pageLoad": 1000 * HANG_S},
                 "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}}})
             self.session = made["sessionId"]
             # The window's size includes the frame; pages are measured by what they see.
@@ -79,7 +81,7 @@ class Browser:
                                          method=method)
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         try:
-            with opener.open(request, timeout=2 * PATIENCE_S) as answer:
+            with opener.open(request, timeout=2 * HANG_S) as answer:
                 return json.load(answer)["value"]
         except urllib.error.HTTPError as e:
             value = json.load(e)["value"]
@@ -95,7 +97,7 @@ class Browser:
     def run(self, script, *arguments):
         return self.ask("POST", "/execute/sync", {"script": script, "args": list(arguments)})
 
-    def wait(self, script, *arguments, limit=PATIENCE_S):
+    def wait(self, script, *arguments, limit=HANG_S):
         end = time.monotonic() + limit
         while True:
             got = self.run(script, *arguments)

@@ -2,7 +2,7 @@
 # The first program of the small machine of machine_lib.sh. It makes a root folder of $WORK/root, in which the programs are
 # those of the real machine, and runs SCRIPT there.
 #
-# In the environment: SCRIPT; WORK, the folder of the case; VSTACKFS; MODULES, those of this kernel; PATH.
+# In the environment: SCRIPT; WORK, the folder of the case; VSTACKFS; MODULES, those of this kernel; PATIENCE_S; PATH.
 set -eu
 . "${0%/*}/machine_root.sh"
 

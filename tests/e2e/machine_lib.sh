@@ -28,7 +28,7 @@ machine_run() {
     # What the kernel does not know on its command line becomes the environment of its first program.
     setsid linux.uml mem=768M uml_dir="$WORK" quiet selinux=0 con=null con0=null,fd:1 \
         root=/dev/root rootfstype=hostfs rootflags=/ ro init="$WORK/machine.sh" "$@" \
-        SCRIPT="$WORK/$script" WORK="$WORK" VSTACKFS="$VSTACKFS" MODULES="$modules" PATH="$PATH" \
+        SCRIPT="$WORK/$script" WORK="$WORK" VSTACKFS="$VSTACKFS" MODULES="$modules" PATIENCE_S="$PATIENCE_S" PATH="$PATH" \
         </dev/null >"$WORK/console" 2>&1 &
     machine=$!
     wait "$machine" || :

@@ -34,9 +34,9 @@ check_automount() {
     echo "/- /etc/auto.vstack" >/etc/auto.master
     automount --dont-check-daemon --pid-file /run/automount.pid /etc/auto.master
     grep -q '^/etc/auto.vstack /mnt/videos autofs ' /proc/mounts
-    timeout 60 ls -d /mnt/videos/inbox
+    timeout "$PATIENCE_S" ls -d /mnt/videos/inbox
     grep ' /mnt/videos fuse.vstackfs .*nosuid' /proc/mounts
-    curl -sSf -m 60 -o /run/page http://127.0.0.1:8080/
+    curl -sSf -m "$PATIENCE_S" -o /run/page http://127.0.0.1:8080/
     kill "$(cat /run/automount.pid)" # it unmounts
     while is_mounted; do sleep 0.1; done
 }

@@ -19,6 +19,8 @@ import subprocess
 import sys
 import threading
 
+from timing import HANG_S
+
 
 def plain(fd):
     at, parts = 0, []
@@ -121,7 +123,7 @@ def served(path, empty):
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         for _ in range(3):
-            c = http.client.HTTPConnection("127.0.0.1", server.server_port, timeout=30)
+            c = http.client.HTTPConnection("127.0.0.1", server.server_port, timeout=HANG_S)
             c.request("GET", "/" + os.path.basename(path))
             answer = c.getresponse()
             body = answer.read()

@@ -9,6 +9,8 @@ import multiprocessing
 import os
 import sys
 
+from timing import HANG_S
+
 NAMES = 20  # files of each writer, written anew in turn
 GONE = {errno.ENOTCONN, errno.ECONNABORTED, errno.EIO, errno.ESHUTDOWN, errno.ENXIO, errno.ENODEV}
 MOVED = {errno.ENOENT, errno.ESTALE, errno.EEXIST}  # or made, by another worker
@@ -94,7 +96,7 @@ def start_all(state, folders):
             workers.append(multiprocessing.Process(target=work, args=(job, folder, me, state, busy)))
             workers[-1].start()
     for _ in workers:
-        if not busy.acquire(timeout=float(os.environ.get("PATIENCE_S", "30"))):
+        if not busy.acquire(timeout=HANG_S):
             sys.exit("FAILED: some of the workers never got anything done")
     print("busy", flush=True)
     for worker in workers:

@@ -19,11 +19,14 @@ import struct
 import sys
 import time
 
+from timing import HANG_S
+
 NOISE = random.Random(1).randbytes(24 << 20)
 GONE = (errno.ENOENT, errno.ESTALE, errno.ENOTDIR)
 SIZES = [8, 100, 5000, 65536, 65537, 300000, 4 << 20, 9_000_001]
 SIZE_MAX = 12 << 20
 FILES_MAX = 40
+STEPS_MIN = 50  # of each writer, however slow the machine is
 WRITERS, READERS = 4, 2
 MENU = {
     "create": 5, "upload": 5, "part": 3, "replace": 4, "rewrite": 3, "append": 5, "patch": 5,
@@ -52,6 +55,14 @@ def check_file(path, seed, size):
     if data != want:
         first = next((i for i, (a, b) in enumerate(zip(data, want)) if a != b), len(data))
         raise ValueError(f"{path}: wrong from byte {first} of {size}")
+
+
+def await_published(path):
+    deadline = time.monotonic() + HANG_S
+    while not os.path.exists(path):
+        if time.monotonic() > deadline:
+            raise ValueError(f"{path}: not published")
+        time.sleep(0.02)
 
 
 class Writer:
@@ -95,12 +106,14 @@ class Writer:
         self.write(f"{self.mount}/inbox/{sub}{name}", os.O_CREAT | os.O_EXCL, seed, 0, size)
         if self.rng.random() < 0.5:
             os.utime(f"{self.mount}/inbox/{sub}{name}", (1000, 1000))
+        await_published(f"{self.mount}/{sub}{name}")
         self.files[f"{self.mount}/{sub}{name}"] = (seed, size)
 
     def part(self):
         name, (seed, size) = self.name(), self.content()
         self.write(f"{self.mount}/inbox/{name}.part", os.O_CREAT, seed, 0, size)
         os.rename(f"{self.mount}/inbox/{name}.part", f"{self.mount}/inbox/{name}")
+        await_published(f"{self.mount}/{name}")
         self.files[f"{self.mount}/{name}"] = (seed, size)
 
     def replace(self):
@@ -175,7 +188,7 @@ class Writer:
     def run(self, until):
         menu = [name for name, weight in MENU.items() for _ in range(weight)]
         steps = 0
-        while time.monotonic() < until:
+        while steps < STEPS_MIN or time.monotonic() < until:
             step = "unlink" if len(self.files) >= FILES_MAX else self.rng.choice(menu)
             try:
                 getattr(self, step)()

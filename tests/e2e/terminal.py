@@ -19,7 +19,7 @@ import sys
 import termios
 import time
 
-PATIENCE_S = 30
+from timing import HANG_S
 
 
 def resize(fd, text):
@@ -54,14 +54,14 @@ class Terminal:
         return got != b""
 
     def see(self, text):
-        end = time.monotonic() + PATIENCE_S
+        end = time.monotonic() + HANG_S
         while text.encode() not in self.seen:
             if time.monotonic() > end or not self.read():
                 sys.exit("no %r in %s" % (text, self.seen.decode(errors="replace")))
         self.seen = b""
 
     def end(self):
-        end = time.monotonic() + PATIENCE_S
+        end = time.monotonic() + HANG_S
         pid = 0
         while pid == 0:
             self.read()

@@ -31,6 +31,7 @@ cd /home/anna
 echo "she mounts with nothing but two names"
 as anna "$VSTACKFS" --data /home/anna/films /home/anna/videos
 as anna cp "$WORK/film.mkv" videos/inbox/
+as anna timeout "$PATIENCE_S" sh -c 'until [ -e videos/film.mkv ]; do sleep 0.05; done'
 as anna cmp "$WORK/film.mkv" videos/film.mkv
 as anna "$VSTACKFS" safe videos/film.mkv
 as anna "$VSTACKFS" status || [ $? -eq 3 ]

@@ -44,13 +44,15 @@ def seek(b, time):
         const video = document.getElementById('video'), time = arguments[0], start = performance.now();
         window.picture = null;
         const shown = (_, frame) => {
-            if (Math.abs(frame.mediaTime - time) < 1) window.picture = performance.now() - start;
+            if (!video.seeking && Math.abs(frame.mediaTime - video.currentTime) < 1)
+                window.picture = performance.now() - start;
             else video.requestVideoFrameCallback(shown);
         };
         video.requestVideoFrameCallback(shown);
         video.currentTime = time;
     """, time)
     ms = b.wait("return window.picture")
+    assert b.run(STATE)["time"] >= time - 1, b.run(STATE)
     goes_on(b)
     return ms
 
@@ -59,7 +61,7 @@ def unknown_time(b):
     """Return a time that is not in the buffer."""
     return b.run("""
         const buffered = document.getElementById('video').buffered;
-        for (let time = 150; time > 0; time--) {
+        for (let time = 120; time > 0; time--) {
             let known = false;
             for (let i = 0; i < buffered.length; i++)
                 known ||= buffered.start(i) - 3 < time && time < buffered.end(i) + 3;
@@ -78,11 +80,11 @@ with Browser() as b:
     play(b, "film")
     print(f"first picture after {b.wait('return window.picture'):.0f} ms")
     goes_on(b)
-    state = b.run(STATE)
-    assert state["said"] == "", state
+    b.wait("return [...document.querySelectorAll('#player p')].every(p => p.hidden || !p.textContent)")
     # The buffer is filled for half a minute, and not with the whole film.
     b.wait("return document.getElementById('video').buffered.end(0) > 20")
-    assert b.run(STATE)["buffered"][0][1] < 80, b.run(STATE)
+    state = b.run(STATE)
+    assert state["buffered"][0][1] - state["time"] < 80, state
 
     print(f"jump to a time that is not in the buffer: {seek(b, unknown_time(b)):.0f} ms")
     print(f"back to one that is: {seek(b, 5):.0f} ms")

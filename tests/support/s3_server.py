@@ -10,7 +10,8 @@ testsecret, region us-east-1. Each request's signature is computed again (AWS Si
 that it names. What this server does not know, it refuses: so a request that a real server might ignore is noticed.
 
     POST /-/faults  {"slow_down": 3, ...}  sets faults; a number counts down, true stays
-    GET /-/counts    {"PUT": 12, "GET": 40, "LIST": 1, "DELETE": 1, "fragments_read": 38, "sent": bytes, "received": bytes}
+    GET /-/counts    {"PUT": 12, "GET": 40, "LIST": 1, "DELETE": 1, "sent": bytes, "received": bytes}
+    GET /-/reads     the file and the range of each GET of a fragment since the last such request, one per line
 
 Faults: slow_down (503), error (500), lose (a PUT is done and gets no answer), hang (never answers),
 hang_list (never answers a listing), delay_ms, no_conditions (501 for If-None-Match), no_bucket, revoked (403 InvalidAccessKeyId), token (keys need
@@ -233,6 +234,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if path == "/-/faults":
             self.server.faults = json.loads(body)
             return self.answer(200)
+        if path == "/-/reads":
+            with self.server.lock:
+                reads, self.server.reads = self.server.reads, []
+            return self.answer(200, "".join(reads).encode())
         return self.answer(200, json.dumps(self.server.counts).encode())
 
     # ---- requests ----
@@ -255,7 +260,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return self.answer(200, headers=[("ETag", '"%s"' % hashlib.md5(body).hexdigest())])
 
     def on_get(self, bucket, key, _):
-        self.server.count("fragments_read", "/chunk/" in key)
+        if "/chunk/" in key:
+            with self.server.lock:
+                self.server.reads.append("%s %s\n" % (self.server.store.path(bucket, key), self.headers.get("Range")))
         meta, body = self.server.store.get(bucket, key)
         headers, status, total = list(meta.items()), 200, len(body)
         wanted = self.headers.get("Range")
@@ -307,7 +314,7 @@ class Server(socketserver.ThreadingMixIn, http.server.HTTPServer):
 
     def __init__(self, address, data):
         super().__init__(address, Handler)
-        self.store, self.faults, self.counts = Store(data), {}, {}
+        self.store, self.faults, self.counts, self.reads = Store(data), {}, {}, []
         self.lock, self.ended = threading.Lock(), threading.Event()
 
     def fault(self, name, keep=False):

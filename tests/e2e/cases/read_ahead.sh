@@ -19,15 +19,15 @@ ratio() {
         "$(awk "BEGIN { print ($(reads 'bytes_from_stores - .reads.bytes_extra') - $from) / ($(reads bytes_delivered) - $to) }")" "$limit"
 }
 
-# play FILE SECONDS: read as a player does, then the rest at once. In the background only.
+# play FILE: read as a player does until $WORK/rush exists, then the rest at once. In the background only.
 play() {
-    exec python3 - "$1" "$2" $RATE <<'PY'
+    exec python3 - "$1" "$WORK/rush" $RATE <<'PY'
 import os, sys, time
-fd, end, rate = os.open(sys.argv[1], os.O_RDONLY), time.monotonic() + float(sys.argv[2]), int(sys.argv[3])
+fd, rush, rate = os.open(sys.argv[1], os.O_RDONLY), sys.argv[2], int(sys.argv[3])
 start, got = time.monotonic(), 0
 while piece := os.read(fd, 65536):
     got += len(piece)
-    if time.monotonic() < end:
+    if not os.path.exists(rush):
         time.sleep(max(0, start + got / rate - time.monotonic()))
 PY
 }
@@ -43,17 +43,22 @@ for _ in range(200):
 PY
 }
 
-play_and_look() {
-    local sum=0 looks=0 until
-    play "$MNT/film.bin" 20 &
-    await 60 buffered 25000
-    until=$((SECONDS + 8)) # two chunks are played meanwhile
+stays_buffered() {
+    local sum=0 looks=0 until=$((SECONDS + 8)) # two chunks are played meanwhile
     while [ $SECONDS -lt $until ]; do
         sum=$((sum + $(reads buffered_ms_mean))) looks=$((looks + 1))
         moment 20
     done
     at_least "ms buffered while the film plays on, mean" $((sum / looks)) 25000
+}
+
+play_and_look() {
+    play "$MNT/film.bin" &
+    await 60 buffered 25000
+    timely stays_buffered
+    touch "$WORK/rush"
     wait $!
+    rm "$WORK/rush"
 }
 
 vs_mount
@@ -69,7 +74,7 @@ ratio "200 seeks" 1.5 seeks "$MNT/long.bin"
 echo "-- probes and a copy beside a player, in a small cache"
 vs_umount
 vs_mount -o cache=256M
-play "$MNT/film.bin" 600 &
+play "$MNT/film.bin" &
 player=$!
 await 60 buffered 15000
 probes_and_a_copy() {
@@ -83,14 +88,17 @@ probes_and_a_copy() {
 }
 probes_and_a_copy &
 beside=$!
-least=99999
-while kill -0 "$beside" 2>>"$CASE_DIR/said"; do
-    # while a slow probe counts as a player, too, the least is not that of the player
-    now=$(vs_status '.reads | if .streams.playback == 1 then .buffered_ms_min else 99999 end')
-    least=$((now < least ? now : least))
-done
+keeps_its_buffer() {
+    local now least=99999
+    while kill -0 "$beside" 2>>"$CASE_DIR/said"; do
+        # while a slow probe counts as a player, too, the least is not that of the player
+        now=$(vs_status '.reads | if .streams.playback == 1 then .buffered_ms_min else 99999 end')
+        least=$((now < least ? now : least))
+    done
+    at_least "ms buffered beside them" "$least" 5000
+}
+timely keeps_its_buffer
 wait "$beside" || fail "a probe or the copy failed"
-at_least "ms buffered beside them" "$least" 5000
 at_most "bytes in the cache" "$(reads cache_bytes)" $((256 * MIB))
 kill "$player"
 wait "$player" || :

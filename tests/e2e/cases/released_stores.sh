@@ -36,7 +36,7 @@ whole() { # MANIFEST
     equal "user.mine of a folder" "$(getfattr --absolute-names --only-values -n user.mine "$MNT/Series")" "kept, too"
     cut_off_as_documented
     equal "state of the lost disk" "$(node_state n4)" down
-    equal "state" "$(vs_status .state)" degraded
+    await "$PATIENCE_S" status_is .state degraded
     equal "chunks lost" "$(vs_status .chunks_lost)" 0
 }
 

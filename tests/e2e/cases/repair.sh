@@ -30,7 +30,7 @@ vs_umount
 vs_mount --repair-after 1
 reads_back "while it is repaired"
 await 60 status_is .chunks_degraded 0
-advises 'with all its redundancy; bring the disk back or .*vstackfs node remove ID' || fail "$(vs_status .advice)"
+await 30 advises 'with all its redundancy; bring the disk back or .*vstackfs node remove ID'
 vs_umount
 
 # So two more may go.
@@ -40,7 +40,7 @@ vs_mount --repair-after 1
 reads_back "three disks lost, one after the other"
 await 60 status_is '.repair.chunks_waiting > 0' true # no disk can take what is missing
 equal "nothing is lost" "$(vs_status .chunks_lost)" 0
-advises 'no other store can take what is missing: bring the disk back' || fail "$(vs_status .advice)"
+await 30 advises 'no other store can take what is missing: bring the disk back'
 
 # A new disk in the place of a lost one is filled.
 mkdir "$CASE_DIR/new1"

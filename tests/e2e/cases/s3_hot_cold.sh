@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Films that nobody watches move from the disks into a bucket; one that is watched comes back, while it plays. What is
 # new is on disks first. Without the bucket all films are on the disks again.
+# timely: the periodic view report, which comes once a minute
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
 
-REPORT_S=60 # VIEW_REPORT_S of fs/jobs/view_report.h
 film=$MNT/film.bin
 
 # Past the page cache, and without counting as a view.
@@ -21,26 +21,40 @@ play_on() {
 stored() {
     [ "$(vattr "$1" stored_as)" = "$2" ] && ! vattr "$1" placement | cut -d ' ' -f 2- | tr ' ' '\n' | finds -Ev "^($3)$"
 }
+start_player() {
+    rm -f "$CASE_DIR/stop"
+    play_on &
+    player=$!
+}
+stop_player() {
+    touch "$CASE_DIR/stop"
+    wait "$player" || fail "the film did not play while it moved"
+}
 redundancy() {
     vs redundancy "$@"
 }
 
 s3_start
-make_bytes "$WORK/film.bin" $((40 * MIB + 4321))
+cp "$(make_video mkv)" "$WORK/film.bin"
 vs_mount
 cp "$WORK/film.bin" "$film"
 refute redundancy config cold=replicate:1@bucket --mount "$MNT"
 vs node add "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --mount "$MNT" | finds '^n6 is a new store'
-play_on &
-player=$!
+await "$PATIENCE_S" vs_info "$film" '.duration_ms > 0'
+start_player
 
 redundancy config hot=rs:3+2@disk cold=replicate:1@bucket hot_above=0 cold_at=0 --mount "$MNT" >"$CASE_DIR/said"
 await 90 stored "$film" replicate:1 n6
 
 exec {viewer}<"$film"
-dd iflag=direct bs=1M count=40 status=none <&"$viewer" >"$CASE_DIR/played" # and then the player waits
-await $((REPORT_S + 60)) stored "$film" rs:3+2 'n[1-5]'
+dd iflag=direct bs=1M count=8 status=none <&"$viewer" >"$CASE_DIR/played"
+sleep 3.1 # A view lasts at least a tenth of the video's duration.
+timely await 120 stored "$film" rs:3+2 'n[1-5]'
 exec {viewer}<&-
+stop_player
+vs_remount # reports the view
+start_player
+await "$PATIENCE_S" stored "$film" rs:3+2 'n[1-5]'
 
 mkdir "$MNT/archive"
 cp "$WORK/film.bin" "$MNT/new.bin"
@@ -57,8 +71,7 @@ vs node drain n6 --mount "$MNT"
 for file in "$film" "$MNT/new.bin" "$MNT/archive/old.bin"; do
     await 90 stored "$file" rs:3+2 'n[1-5]'
 done
-touch "$CASE_DIR/stop"
-wait "$player" || fail "the film did not play while it moved"
+stop_player
 await 90 status_is '.nodes[] | select(.id == "n6") | .fragments' 0
 vs node remove n6 --mount "$MNT"
 vs_status .advice | finds '^cold=replicate:1@bucket: there is no bucket; .* stored as usual' || fail "status says: $(vs_status .advice)"

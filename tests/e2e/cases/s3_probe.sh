@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
 
-requests() { curl -sf "$ENDPOINT/-/counts" | jq '.fragments_read // 0'; }
+new_reads() { curl -sSf "$ENDPOINT/-/reads"; }
 is_described() { [ "$(vs_info "$1" .probe_ranges)" -gt 0 ]; }
 probe() { ffprobe -v error -show_streams "$1"; }
 # objects_of INODE: the files of the object store whose notes have this number (docs/FORMAT.md).
@@ -18,14 +18,17 @@ for path in sys.argv[2:]:
 PY
 }
 probe_chunks_are() { [ "$(objects_of 5 | wc -l)" = "$1" ]; }
-# costs_two CONTAINER
+# costs_two CONTAINER: a prefetch for the previous file may reach the bucket late, so only this file's objects count.
 costs_two() {
-    local before count
-    before=$(requests)
+    { objects_of "$(vs_info "$MNT/$1" .inode)" && objects_of 5; } >"$WORK/objects"
+    new_reads >"$WORK/reads"
     probe "$MNT/$1" >"$WORK/said"
-    count=$(($(requests) - before))
-    echo "$1: $count requests; its probe chunk has $(vs_info "$MNT/$1" .probe_chunk_bytes) bytes"
-    at_most "requests for $1" $count 2
+    new_reads >"$WORK/reads"
+    echo "$1: its probe chunk has $(vs_info "$MNT/$1" .probe_chunk_bytes) bytes; requests:"
+    cat "$WORK/reads"
+    at_most "requests for $1" "$(grep -cFf "$WORK/objects" "$WORK/reads")" 2
+    at_least "requests for $1" "$(grep -cFf "$WORK/objects" "$WORK/reads")" 1
+    timely at_most "all requests during the probe of $1" "$(wc -l <"$WORK/reads")" 2
     same "$(make_video "$1")" "$MNT/$1" # the kernel has kept what ffprobe read
 }
 

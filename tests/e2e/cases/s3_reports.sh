@@ -15,12 +15,20 @@ reports() {
     getfattr -n user.vstack.placement "$MNT/film" >"$WORK/said" 2>&1
     finds '^vstack_mount_chunks' "$MNT/.vstack/metrics"
 }
-# costs_no_listing STATE: these reports would need 35. The repair and an audit may list meanwhile, since the mount is new.
-costs_no_listing() {
+# listings_for STATE ROUNDS: how many listings there are during so many rounds of reports.
+listings_for() {
     local before
     before=$(listings)
-    for _ in 1 2 3 4 5; do reports "$1"; done
-    at_most "listings during reports" $(($(listings) - before)) 8
+    for _ in $(seq "$2"); do reports "$1"; done
+    echo $(($(listings) - before))
+}
+lists_nothing() { [ "$(listings_for "$1" 1)" = 0 ]; }
+lists_little() { at_most "listings during reports" "$(listings_for "$1" 5)" 8; }
+# costs_no_listing STATE: each round would need 7. The repair and an audit may list meanwhile, since the mount is new.
+costs_no_listing() {
+    reports "$1"
+    timely lists_little "$1"
+    await "$PATIENCE_S" lists_nothing "$1"
 }
 lose_a_chunk() { rm "$(find "$CASE_DIR/s3/films" -name "$1%2F*" -size +4000k | sed -n 1p)"; }
 

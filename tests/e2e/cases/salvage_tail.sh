@@ -42,6 +42,7 @@ for dir in a a/b "a/b/with space" c; do
 done
 cp -p "$film" "$MNT/a/film.mkv"
 cp "$WORK/big" "$MNT/c/big"
+await "$PATIENCE_S" covered # so the tail has several records
 mv "$MNT/a/1" "$MNT/c/renamed"
 mv "$MNT/a/b/2" "$MNT/a/b/3" # replaces it
 mv "$MNT/a/b/with space" "$MNT/moved"
@@ -91,13 +92,15 @@ cmp "$WORK/before" "$WORK/after" || fail "$(diff "$WORK/before" "$WORK/after")"
 echo in place >"$MNT/in place"
 await "$PATIENCE_S" covered
 mkdir "$MNT/many"
+for i in {0..99}; do echo "$i" >"$MNT/many/$i"; done
+await "$PATIENCE_S" covered
 (
     trap - ERR
-    i=0
+    i=100
     while echo "$i" >"$MNT/many/$i"; do i=$((i + 1)); done 2>/dev/null
 ) &
 writer=$!
-await "$PATIENCE_S" exists "$MNT/many/500"
+await "$PATIENCE_S" exists "$MNT/many/600"
 died
 wait "$writer" || fail "the writer ended with exit code $?, not because nothing could be written"
 r=$(salvage)
@@ -107,6 +110,7 @@ r=$(salvage)
 vs_mount
 count=$(find "$MNT/many" -type f | wc -l)
 at_least "files that are back" "$count" 100
+timely at_least "files that are back, of a writer that never pauses" "$count" 200
 for ((i = 0; i < count - 1; i++)); do equal "file $i" "$(cat "$MNT/many/$i")" "$i"; done
 [ -f "$MNT/many/$((count - 1))" ] || fail "$count files are back, and not the first ones"
 

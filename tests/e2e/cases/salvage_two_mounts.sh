@@ -22,11 +22,10 @@ fill() { # MOUNT NAME
 }
 
 make_bytes "$WORK/big" $((CHUNK + 5))
-cl_up --metas 3
+cl_daemons --metas 3
+cl_mount "$MNT" -o lease=3600
 await $((2 * PATIENCE_S)) covered "$MNT" # it keeps the tail
-mkdir "$OTHER"
-timeout "$PATIENCE_S" "$VSTACKFS" --cluster "$DATA/cluster.json" --data "$CASE_DIR/other_data" "$OTHER" \
-    >>"$CASE_DIR/vstackfs.out" 2>>"$CASE_DIR/vstackfs.err"
+cl_mount "$OTHER" -o lease=3600
 fill "$MNT" here
 fill "$OTHER" there
 cp "$WORK/big" "$OTHER/there/big"
@@ -36,6 +35,8 @@ vs_kill9 # the one that keeps it
 umount -l "$MNT"
 fill "$OTHER" "alone"
 [ "$(status_of "$OTHER" .metadata_copy_lag_ms)" -gt 0 ] || fail "nobody keeps the tail, and the lag is 0"
+vs umount "$OTHER"
+cl_mount "$OTHER" -o lease=3 # A mount judges the others by its own lease time.
 await $((3 * PATIENCE_S)) covered "$OTHER" # it waits until the other one is known to be gone
 mv "$OTHER/here" "$OTHER/moved"
 echo last >"$OTHER/alone/last"

@@ -14,9 +14,9 @@ for n in 2 4; do
     "$ROOT/tests/e2e/damage.py" flip "$DATA/nodes/n$n" "$FLIP_EVERY" $n
     rm -f "$DATA/nodes/n$n/scrub" # begin a new pass, which is due every 14 days
 done >"$CASE_DIR/damage.log"
-vs_mount
 began=$(date +%s)
-await 120 status_is "[.nodes[] | select(.id == \"n2\" or .id == \"n4\") | .verified_s >= $((began - 1))] | all" true
+vs_mount
+await 120 status_is "[.nodes[] | select(.id == \"n2\" or .id == \"n4\") | .verified_s >= $began] | all" true
 await 60 status_is '.repair.chunks_healed > 0 and .repair.state == "idle" and .bad_fragments == 0' true
 vs_umount
 

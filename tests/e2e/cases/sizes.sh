@@ -23,6 +23,8 @@ for n in "${sizes[@]}"; do
     cp "$WORK/$n" "$MNT/inbox/in-$n"
     cp "$WORK/$n" "$MNT/tree/$n"
 done
+timely check_all # a lookup waits a second for a file that is being published
+for n in "${sizes[@]}"; do await "$PATIENCE_S" exists "$MNT/in-$n"; done
 check_all
 vs_remount
 check_all

@@ -32,6 +32,7 @@ else
 fi
 
 for c in "${CONTAINERS[@]}"; do cp "$(make_video "$c")" "$MNT/inbox/"; done
+for c in "${CONTAINERS[@]}"; do await "$PATIENCE_S" exists "$MNT/$(basename "$(make_video "$c")")"; done
 for i in $(seq 200); do echo "episode $i" >"$MNT/note-$i.nfo"; done
 bytes=$(stored)
 films=$(cat "$MNT"/*-large.* | wc -c) # the notes live in the metadata
@@ -68,6 +69,7 @@ given_back() { # given_back ALLOWANCE: a mounted store keeps up to 64 MiB ready 
 }
 await 60 given_back $((5 * 64 * MIB))
 equal "status: logical_bytes" "$(vs_status .logical_bytes)" 0
+await 60 status_is ".fragment_bytes < $((films / 100))" true # an unmount deletes for one second only
 vs_umount
 given_back 0 || fail "$(used "$DATA") bytes after everything was deleted"
 

@@ -20,7 +20,7 @@ equal "mounts on the mount point" "$(our_mounts | wc -l)" 1
 
 # umount takes away a dead mount, too.
 vs_kill9
-timeout 30 "$VSTACKFS" umount "$MNT"
+timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT"
 refute is_mounted
 vs_mount
 equal "after umount of a dead mount" "$(cat "$MNT/film.txt")" film
@@ -28,14 +28,14 @@ equal "after umount of a dead mount" "$(cat "$MNT/film.txt")" film
 for _ in 1 2 3 4 5; do
     make_bytes "$WORK/x" $CHUNK
     cp "$WORK/x" "$MNT/x"
-    timeout 30 "$VSTACKFS" umount "$MNT"
+    timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT"
     vs_mount
     same "$WORK/x" "$MNT/x"
 done
 # A mount in use does not go without --force.
 exec {busy}<"$MNT/film.txt"
-refute timeout 30 "$VSTACKFS" umount "$MNT"
+refute timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT"
 equal "still mounted" "$(cat "$MNT/film.txt")" film
-timeout 30 "$VSTACKFS" umount --force "$MNT"
+timeout "$PATIENCE_S" "$VSTACKFS" umount --force "$MNT"
 refute is_mounted
 exec {busy}<&-

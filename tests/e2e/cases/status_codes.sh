@@ -9,6 +9,15 @@ code_is() { # CODE ARGUMENT...
     timeout "$PATIENCE_S" "$VSTACKFS" "$@" >"$CASE_DIR/said" 2>&1 || got=$?
     [ $got -eq "$want" ] || fail "vstackfs $*: exit code $got, expected $want: $(cat "$CASE_DIR/said")"
 }
+# status_becomes CODE TEXT: `status` waits half a second for the stores, and then uses their last known state.
+status_becomes() {
+    timely code_is "$1" status --mount "$MNT"
+    await "$PATIENCE_S" reports "$@"
+}
+reports() { # CODE TEXT
+    code_is "$1" status --mount "$MNT"
+    says "$2"
+}
 says() {
     grep -qF -- "$1" "$CASE_DIR/said" || fail "it does not say '$1': $(cat "$CASE_DIR/said")"
 }
@@ -21,8 +30,7 @@ echo small >"$MNT/small.txt"
 for report in status nodes gc; do code_is 0 $report --mount "$MNT"; done
 
 rm -r "$DATA/nodes/n2"
-code_is 3 status --mount "$MNT"
-says "1 of 5 stores is down: every film still plays"
+status_becomes 3 "1 of 5 stores is down: every film still plays"
 code_is 3 status --json --mount "$MNT"
 code_is 0 nodes --mount "$MNT"
 code_is 0 gc --mount "$MNT"
@@ -32,8 +40,7 @@ says "all of it can be read"
 code_is 1 safe "$MNT/Series/1.ts" # the original had better stay for now
 
 rm -r "$DATA/nodes/n3" "$DATA/nodes/n5"
-code_is 4 status --mount "$MNT"
-says "3 files cannot be read whole: bring the missing stores back"
+status_becomes 4 "3 files cannot be read whole: bring the missing stores back"
 for i in 1 2 3; do says "cannot be read whole: Series/$i.ts"; done
 code_is 4 status --json --mount "$MNT"
 equal "files named" "$(jq -c '[(.lost_files | sort), .lost_files_count, .lost_files_complete]' "$CASE_DIR/said")" \

@@ -31,9 +31,16 @@ stop_under_load() {
         kill "-$SIGNAL" "$pid"
         gone_within "$PATIENCE_S" "$pid" || { free_all; fail "process $pid hangs after SIG$SIGNAL"; }
         echo "ended after $(($(date +%s%3N) - began)) ms"
-        at_most "ms from SIG$SIGNAL to the end" $(($(date +%s%3N) - began)) "$STOP_MS"
+        timely at_most "ms from SIG$SIGNAL to the end" $(($(date +%s%3N) - began)) "$STOP_MS"
     done
     wait "$load" || fail "a worker ended for another reason than the mount's end"
+}
+
+# A mount that needs more than 4 s to stop exits as in a crash, and a later one publishes its inbox.
+check_acknowledged() {
+    local check=("$ROOT/tests/e2e/stop_load.py" check "$STATE" "$MNT/Busy")
+    [ "$SIGNAL" = KILL ] || timely "${check[@]}"
+    "${check[@]}" || await 100 "${check[@]}"
 }
 
 vs_mount
@@ -42,7 +49,7 @@ for round in $(seq "$ROUNDS"); do
     echo "embedded, round $round"
     stop_under_load "$(vs_pid)" "$MNT"
     vs_mount
-    "$ROOT/tests/e2e/stop_load.py" check "$STATE" "$MNT/Busy"
+    check_acknowledged
 done
 vs_umount
 rm -rf "$DATA"
@@ -56,9 +63,8 @@ for round in $(seq "$ROUNDS") killed; do
     pids=$(cl_mount_pid "$MNT")
     pids+=" $(cl_mount_pid "$OTHER")"
     stop_under_load "$pids" "$MNT" "$OTHER"
-    cl_up
-    # What a killed mount had in its inbox is published by another one within a minute.
-    if [ "$round" = killed ]; then await 100 "$ROOT/tests/e2e/stop_load.py" check "$STATE" "$MNT/Busy"; fi
-    "$ROOT/tests/e2e/stop_load.py" check "$STATE" "$MNT/Busy"
+    # What a killed mount had in its inbox is published by another one when the lease has expired.
+    if [ "$round" = killed ]; then cl_mount "$MNT" -o lease=3; else cl_up; fi
+    check_acknowledged
 done
 cl_down

@@ -40,12 +40,12 @@ same "$WORK/film" "$MNT/sync.mkv"
 release
 grep -q 'EIO.*INJECTED' "$CASE_DIR/strace.log" || fail "nothing was injected: this case tests nothing"
 equal "failed syncs asked again" "$(grep -c INJECTED "$CASE_DIR/strace.log")" 1
-node_is n2 down || fail "a store whose sync failed is $(node_state n2)"
+await "$PATIENCE_S" node_is n2 down
 equal "stored_as" "$(vattr "$MNT/sync.mkv" stored_as)" rs:2+2
 inject n4 pwritev
 cp "$WORK/film" "$MNT/write.mkv"
 release
-node_is n4 down || fail "a store whose write failed is $(node_state n4)"
+await "$PATIENCE_S" node_is n4 down
 equal "stored_as" "$(vattr "$MNT/write.mkv" stored_as)" replicate:3
 # Both are opened again by the next mount, and nothing is missing: even without two others.
 vs_remount

@@ -43,8 +43,8 @@ vs_umount
 # A store of another data folder, and two swapped ones.
 MNT2=$CASE_DIR/mnt2
 mkdir "$MNT2"
-timeout 30 "$VSTACKFS" --data "$CASE_DIR/foreign" "$MNT2" >>"$CASE_DIR/vstackfs.out"
-timeout 30 "$VSTACKFS" umount "$MNT2"
+timeout "$PATIENCE_S" "$VSTACKFS" --data "$CASE_DIR/foreign" "$MNT2" >>"$CASE_DIR/vstackfs.out"
+timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT2"
 mv "$DATA/nodes/n2" "$aside/"
 cp -a "$CASE_DIR/foreign/nodes/n2" "$DATA/nodes/n2"
 print=$(find "$DATA/nodes/n2" -type f -exec xxh128sum -q {} +)

@@ -18,7 +18,8 @@ for down in 1 2 3; do
     equal "stores up" "$(vs_status '[.nodes[] | select(.state == "up")] | length')" $((5 - down))
     cp "$WORK/noise.bin" "$MNT/inbox/noise-$down.bin"
     cp "$film" "$MNT/inbox/film-$down.mkv"
-    exists "$MNT/film-$down.mkv"
+    await "$PATIENCE_S" exists "$MNT/noise-$down.bin"
+    await "$PATIENCE_S" exists "$MNT/film-$down.mkv"
     equal "stored_as with $down down" "$(vattr "$MNT/film-$down.mkv" stored_as)" "${form[down]}"
     same "$film" "$MNT/film-$down.mkv"
     refute test "$(vs_status .state)" = ok

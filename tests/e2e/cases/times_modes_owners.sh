@@ -21,7 +21,8 @@ call utime "$MNT/direct.bin" -315619199000000001 16725225600000000007
 was=$(stat -c '%.9X %.9Y' "$MNT/direct.bin")
 equal "times of 1959 and 2500" "$was" "-315619199.000000001 16725225600.000000007"
 install -m 604 "$WORK/f" "$MNT/inbox/installed.bin"
-await 5 test "$(stat -c %a "$MNT/installed.bin")" = 604
+has_mode() { [ "$(stat -c %a "$1")" = "$2" ]; }
+await 5 has_mode "$MNT/installed.bin" 604
 
 # Owner, group and umask of the caller.
 mkdir -m 1777 "$MNT/public"

@@ -37,11 +37,12 @@ vs_mount
 
 name=$'new\e[2J.mkv'
 begin_upload "$name"
+has_percent() { vs inbox ls --mount "$MNT" | finds -E '^uploading +new.*: 2[0-9] % of '; }
+await 20 has_percent # once the container's header was parsed
 vs top --once --mount "$MNT" >"$WORK/top"
 grep -Eq '^\[##-+\] +2[0-9] % .* inbox/new\\x1b\[2J.mkv$' "$WORK/top" || fail "top --once has no upload: $(cat "$WORK/top")"
 grep -Eq '^n4 +down ' "$WORK/top" || fail "top --once has no store that is down: $(cat "$WORK/top")"
 equal "top --json" "$(vs top --json --mount "$MNT" | jq -r '.uploads[0].size')" 10000000
-vs inbox ls --mount "$MNT" | finds -E '^uploading +new.*: 2[0-9] % of ' || fail "inbox ls has no percent: $(vs inbox ls --mount "$MNT")"
 
 # A terminal: drawn anew, in a window that gets narrow, until q or Ctrl-C.
 terminal see=inbox/new 'see=n5 ' size=40x12 see=… key=q -- "$VSTACKFS" top --mount "$MNT" >"$WORK/said" || fail "top: exit code $?: $(cat "$WORK/said")"
@@ -73,4 +74,5 @@ grep -q 'published' "$WORK/window" || fail "the last lines do not stay in the wi
 
 # A name that waits has its reason.
 cp "$WORK/head" "$MNT/inbox/half.part"
-vs inbox ls --mount "$MNT" | finds 'half.part: has a temporary name' || fail "inbox ls: $(vs inbox ls --mount "$MNT")"
+has_reason() { vs inbox ls --mount "$MNT" | finds 'half.part: has a temporary name'; }
+await 20 has_reason

@@ -8,7 +8,7 @@ need_root "it has users of its own"
 
 cp "$(make_video mkv small)" "$WORK/film.mkv"
 cp "$ROOT/tests/e2e/user_mounts.sh" "$WORK"
-export WORK VSTACKFS
+export WORK VSTACKFS PATIENCE_S
 export -f make_root mount_programs
 mkdir "$CASE_DIR/root"
 # Its mounts and processes end with it.

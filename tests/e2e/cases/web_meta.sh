@@ -43,7 +43,7 @@ meta_start
 
 cl_signal_metas STOP 3
 cl_signal STOP n2
-PYTHONPATH=$ROOT/tests/e2e timeout 80 python3 "$ROOT/tests/e2e/web_meta.py" "$url" "http://127.0.0.1:$port" "$WORK"
+PYTHONPATH=$ROOT/tests/e2e python3 "$ROOT/tests/e2e/web_meta.py" "$url" "http://127.0.0.1:$port" "$WORK"
 [ -z "${SHOTS:-}" ] || for shot in "$WORK"/web-*.png; do
     ffmpeg -nostdin -v error -y -i "$shot" -quality 80 "$SHOTS/$(basename "$shot" .png).webp"
 done

@@ -25,6 +25,10 @@ for film in 'The Long Way Home' 'The Lighthouse' 'Part 2' 'Night Train' 'Part 10
     cp "$WORK/$n.jpg" "$MNT/$film.jpg"
     n=$((n + 1))
 done
+has_durations() {
+    curl -sS --noproxy '*' "${url}api/list" | jq -e '[.entries[] | select(.kind == "film") | .duration_ms > 0] | all'
+}
+await "$PATIENCE_S" has_durations
 
 # The same library, for people who sign in.
 "$VSTACKFS" web-user add anna --role administer --web-users "$WORK/users" <<<'correct horse'
@@ -32,7 +36,7 @@ done
 "$VSTACKFS" web "$MNT" --listen 127.0.0.1:0 --web-users "$WORK/users" >"$WORK/ready" &
 await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready"
 
-PYTHONPATH=$ROOT/tests/e2e timeout 280 python3 "$ROOT/tests/e2e/web_page.py" "$url" "$WORK" "$odd" \
+PYTHONPATH=$ROOT/tests/e2e python3 "$ROOT/tests/e2e/web_page.py" "$url" "$WORK" "$odd" \
     "http://$(sed 's/.* //' "$WORK/ready")"
 [ -z "${SHOTS:-}" ] || for shot in "$WORK"/web-*.png; do
     ffmpeg -nostdin -v error -y -i "$shot" -quality 80 "$SHOTS/$(basename "$shot" .png).webp"

@@ -20,7 +20,7 @@ no_page() {
     [ -z "$(page_pids)" ]
 }
 listens() {
-    curl -sS --max-time 1 -o /dev/null "$url/"
+    curl -sS --max-time "$PATIENCE_S" -o /dev/null "$url/"
 }
 
 vs_mount --web 127.0.0.1:0

@@ -35,11 +35,12 @@ refute curl -sS --tls-max 1.2 -k "https://127.0.0.1:$port/"
 
 # ---- a new certificate ----
 cp "$TLS/privkey.pem" "$WORK/former.pem"
-exec 5< <(get '/file?path=film.mp4' -b "$WORK/cookie" --limit-rate 10M) # goes on meanwhile
+exec 5< <(get '/file?path=film.mp4' -b "$WORK/cookie") # goes on meanwhile
+cmp -n 1 "$film" <(dd bs=1 count=1 status=none <&5)
 vs web-cert "$TLS" --force localhost >"$WORK/made"
 equal "fingerprint of the new one" "$(fingerprint)" "$(tail -n 1 "$WORK/made")"
 cp "$WORK/former.pem" "$TLS/privkey.pem" # does not belong to it
 equal "fingerprint while the files do not fit" "$(fingerprint)" "$(tail -n 1 "$WORK/made")"
-cmp "$film" - <&5
+cmp -i 1:0 "$film" - <&5
 exec 5<&-
 vs_umount

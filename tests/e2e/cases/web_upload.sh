@@ -114,15 +114,16 @@ curl -sS --noproxy '*' -X DELETE "$upload/$id"
 await "$PATIENCE_S" absent_in "$MNT/inbox" "bad.ts.$id.part"
 
 # A hundred at once: all have begun before the first one ends, and not all can have memory.
-python3 - "$port" "$film" <<'END'
+PYTHONPATH=$ROOT/tests/e2e python3 - "$port" "$film" <<'END'
 import http.client, json, sys, threading, time
+from timing import HANG_S
 port, film = int(sys.argv[1]), open(sys.argv[2], "rb").read()[:1 << 20]
-together = threading.Barrier(100, timeout=100)
+together = threading.Barrier(100, timeout=HANG_S)
 busy, done = [], []
 
 def ask(path, body):
     while True:
-        c = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
+        c = http.client.HTTPConnection("127.0.0.1", port, timeout=HANG_S)
         c.request("POST", path, body)
         answer = c.getresponse()
         text = answer.read()

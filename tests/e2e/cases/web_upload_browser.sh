@@ -9,7 +9,7 @@ missing=$(python3 -c 'import browser; print(browser.missing() or "")')
 
 name="a <b>film</b> & \"it's\" 📼.ts" # it does not say how long it is, so a half would be published
 name=${name//\//}
-make_bytes "$WORK/$name" $((24 * MIB + 5))
+make_bytes "$WORK/$name" $((128 * MIB + 5)) # At 1 MiB/s only a hang lets it complete early.
 mkdir -p "$WORK/Series/Season 1"
 for n in 1 2 3 4 5; do echo "episode $n" >"$WORK/Series/Season 1/e$n.srt"; done
 touch "$WORK/Series/.DS_Store"

@@ -25,7 +25,7 @@ ffmpeg -nostdin -v error -i "$(make_video mkv small)" -c:v copy -c:a ac3 "$MNT/c
 serve
 
 mkfifo "$WORK/commands" "$WORK/commands.done"
-PYTHONPATH=$ROOT/tests/e2e timeout 250 python3 "$ROOT/tests/e2e/web_view.py" "http://127.0.0.1:$port/" "$WORK/commands" &
+PYTHONPATH=$ROOT/tests/e2e python3 "$ROOT/tests/e2e/web_view.py" "http://127.0.0.1:$port/" "$WORK/commands" &
 browser=$!
 for _ in 1 2 3; do
     read -r command <"$WORK/commands"
