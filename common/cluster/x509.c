@@ -136,6 +136,18 @@ static bool add_extension(X509 *cert, X509 *issuer, int nid, const char *value)
     return ok;
 }
 
+/* Add the key identifiers that RFC 5280 (4.2.1.1, 4.2.1.2) and strict verifiers require.
+ *
+ * A CA from an earlier version has no identifier. Its copy in memory gets the usual hash of its
+ * key, so the new certificate also matches that CA once it is re-signed (docs/SECURITY.md). */
+static bool add_key_identifiers(X509 *cert, X509 *issuer)
+{
+    return add_extension(cert, issuer, NID_subject_key_identifier, "hash") &&
+           (X509_get_ext_by_NID(issuer, NID_subject_key_identifier, -1) >= 0 ||
+            add_extension(issuer, issuer, NID_subject_key_identifier, "hash")) &&
+           add_extension(cert, issuer, NID_authority_key_identifier, "keyid:always");
+}
+
 /* List the host names that stand for a server (http_member_host()). */
 static void list_hosts(const struct http_member *m, char *text, size_t bytes)
 {
@@ -196,7 +208,7 @@ static bool cert_make(X509 *cert, X509 *issuer, EVP_PKEY *ca_key, EVP_PKEY *key,
                                       0) == 1 &&
            X509_set_issuer_name(cert, X509_get_subject_name(issuer)) == 1 &&
            X509_set_pubkey(cert, key) == 1 && add_uses(cert, issuer, g) &&
-           X509_sign(cert, ca_key, EVP_sha256()) > 0;
+           add_key_identifiers(cert, issuer) && X509_sign(cert, ca_key, EVP_sha256()) > 0;
 }
 
 int x509_certify(const char *ca_cert, const char *ca_key, const char *request,
