@@ -1,46 +1,70 @@
 #!/usr/bin/env bash
-# install.sh install|uninstall BUILD ROOT PREFIX: the programs, their man pages, completions, units and
-# settings below ROOT. Settings in /etc/vstack and films are never replaced or removed.
+# install.sh install|uninstall BUILD ROOT PREFIX: the programs, their man pages, docs, completions, units and
+# settings below ROOT. Settings and videos are never replaced or removed.
+#
+# The prefixes /usr and /usr/local keep their settings in /etc/vstack. Any other prefix is private: its settings
+# are in PREFIX/etc/vstack (fs/people/users.c follows the same rule), and nothing is written outside it.
 set -euo pipefail
 
-what=$1 build=$2 root=$3 prefix=$4
+what=$1 build=$2 root=$3
 here=$(dirname "$(realpath "$0")")
+prefix=${4/#\~\//${HOME:-}/} # not every shell expands PREFIX=~/DIR
+prefix=$(realpath -ms -- "${prefix:-/}")
+prefix=${prefix%/}
 share=$prefix/share
-made=$(mktemp -d)
-trap 'rm -rf "$made"' EXIT
+doc=$share/doc/vstack
+case $prefix in
+/usr | /usr/local) etc=/etc/vstack ;;
+*) etc=$prefix/etc/vstack ;;
+esac
 
-# put MODE SOURCE TARGET
+# put MODE TARGET COMMAND...: install what COMMAND prints as TARGET, or remove TARGET.
 put() {
     if [ "$what" = uninstall ]; then
-        rm -f "$root$3"
-        return
+        rm -f "$root$2"
+    else
+        "${@:3}" | install -D -m "$1" /dev/stdin "$root$2"
     fi
-    sed -e "s|@BIN@|$prefix/bin|; s|@SHARE@|$share|" "$2" >"$made/file"
-    install -D -m "$1" "$made/file" "$root$3"
+}
+
+# configured FILE: print a file of this directory with the paths of this installation.
+configured() {
+    local text
+    text=$(<"$here/$1")
+    text=${text//\/etc\/vstack/"$etc"}
+    text=${text//@BIN@/"$prefix/bin"}
+    case $prefix/ in
+    /home/* | /root/*) text=${text//ProtectHome=true/ProtectHome=read-only} ;; # the unit must see its program
+    esac
+    printf '%s\n' "${text//@SHARE@/"$share"}"
 }
 
 for program in vstackfs vstack-meta vstack-node; do
-    if [ "$what" = uninstall ]; then
-        rm -f "$root$prefix/bin/$program"
-    else
-        install -D -m 755 "$build/$program" "$root$prefix/bin/$program"
-        "$here/man.sh" "$build/$program" >"$made/$program.1"
-    fi
-    put 644 "$made/$program.1" "$share/man/man1/$program.1"
+    [ "$what" = uninstall ] || [ -x "$build/$program" ] || { echo "$build/$program is not built; run make" >&2; exit 1; }
+    put 755 "$prefix/bin/$program" cat "$build/$program"
+    put 644 "$share/man/man1/$program.1" "$here/man.sh" "$build/$program"
 done
 for unit in vstackfs vstack-node@ vstack-meta@; do
-    put 644 "$here/$unit.service" "$prefix/lib/systemd/system/$unit.service"
+    put 644 "$prefix/lib/systemd/system/$unit.service" configured "$unit.service"
 done
-put 644 "$here/sysusers.conf" "$prefix/lib/sysusers.d/vstack.conf"
-put 644 "$here/completion.bash" "$share/bash-completion/completions/vstackfs"
-put 644 "$here/completion.zsh" "$share/zsh/vendor-completions/_vstackfs"
-put 644 "$here/completion.fish" "$share/fish/vendor_completions.d/vstackfs.fish"
-for example in node.conf meta.conf cluster.json; do put 644 "$here/$example" "$share/doc/vstack/examples/$example"; done
-put 644 "$here/../LICENSE" "$share/doc/vstack/copyright"
-if [ "$what" = install ] && [ ! -e "$root/etc/vstack/mount.conf" ]; then
-    put 644 "$here/mount.conf" /etc/vstack/mount.conf
-fi
+put 644 "$prefix/lib/sysusers.d/vstack.conf" configured sysusers.conf
+put 644 "$share/bash-completion/completions/vstackfs" configured completion.bash
+put 644 "$share/zsh/vendor-completions/_vstackfs" configured completion.zsh
+put 644 "$share/fish/vendor_completions.d/vstackfs.fish" configured completion.fish
+for example in node.conf meta.conf cluster.json; do put 644 "$doc/examples/$example" configured "$example"; done
+put 644 "$doc/copyright" cat "$here/../LICENSE"
+while IFS= read -r page; do
+    put 644 "$doc/$page" cat "$here/../$page"
+done < <(cd "$here/.." && find README.md docs -type f)
+
 if [ "$what" = uninstall ]; then
-    find "$root$share/doc/vstack" -depth -type d -empty -delete 2>/dev/null || :
-    echo "removed. Left as they are: /etc/vstack, and the films and metadata in /var/lib/vstack"
+    [ ! -d "$root$doc" ] || find "$root$doc" -depth -type d -empty -delete
+    echo "removed. Left as they are: $etc, and the videos and metadata in /var/lib/vstack"
+elif [ ! -e "$root$etc/mount.conf" ]; then
+    put 644 "$etc/mount.conf" configured mount.conf
+    if [ "$etc" != /etc/vstack ]; then
+        echo "The settings are in $etc. To use the units, as root: systemctl link $prefix/lib/systemd/system/*.service"
+        echo "Nodes and replicas also need their user: systemd-sysusers $prefix/lib/sysusers.d/vstack.conf"
+        [ ! -d "$root/etc/vstack" ] || echo "This installation does not read /etc/vstack. Copy the settings that it should use."
+    fi
 fi

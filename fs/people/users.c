@@ -12,10 +12,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#define FILE_NAME          "web-users"
 #define FILE_BYTES_MAX     (1u << 20)
 #define LINE_BYTES         512
 #define WORDS              9
@@ -45,16 +47,41 @@ enum user_role user_role_parse(const char *word)
     return 0;
 }
 
+/* Write the default path for root. A program in PREFIX/bin uses PREFIX/etc/vstack if that exists,
+ * as it does after `make install` with a private prefix. */
+static void system_users_path(char ret[USERS_PATH_BYTES])
+{
+    VS_AUTO_FREE char *prefix = realpath("/proc/self/exe", NULL);
+    char *bin = NULL;
+
+    if (prefix != NULL) {
+        *strrchr(prefix, '/') = '\0';
+        bin = strrchr(prefix, '/');
+    }
+    if (bin != NULL && strcmp(bin, "/bin") == 0) {
+        int len;
+
+        *bin = '\0';
+        len = snprintf(ret, USERS_PATH_BYTES, "%s/etc/vstack/", prefix);
+        if (strcmp(prefix, "/usr") != 0 && strcmp(prefix, "/usr/local") != 0 &&
+            (size_t)len + sizeof(FILE_NAME) <= USERS_PATH_BYTES && access(ret, F_OK) == 0) {
+            memcpy(ret + len, FILE_NAME, sizeof(FILE_NAME));
+            return;
+        }
+    }
+    snprintf(ret, USERS_PATH_BYTES, "/etc/vstack/" FILE_NAME);
+}
+
 void users_default_path(char ret[USERS_PATH_BYTES])
 {
     const char *xdg = getenv("XDG_CONFIG_HOME"), *home = getenv("HOME");
 
     if (getuid() == 0 || home == NULL || home[0] != '/')
-        snprintf(ret, USERS_PATH_BYTES, "/etc/vstack/web-users");
+        system_users_path(ret);
     else if (xdg != NULL && xdg[0] == '/')
-        snprintf(ret, USERS_PATH_BYTES, "%s/vstack/web-users", xdg);
+        snprintf(ret, USERS_PATH_BYTES, "%s/vstack/" FILE_NAME, xdg);
     else
-        snprintf(ret, USERS_PATH_BYTES, "%s/.config/vstack/web-users", home);
+        snprintf(ret, USERS_PATH_BYTES, "%s/.config/vstack/" FILE_NAME, home);
 }
 
 /* ---- the text ---- */

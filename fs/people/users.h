@@ -40,8 +40,8 @@ struct users {
 const char *user_role_word(enum user_role role);
 enum user_role user_role_parse(const char *word);
 
-/* Write the path of the file that is used when nobody names one: for root /etc/vstack/web-users,
- * else ~/.config/vstack/web-users. */
+/* Write the path of the file that is used when nobody names one: for root /etc/vstack/web-users
+ * (below the prefix of a private installation), else ~/.config/vstack/web-users. */
 void users_default_path(char ret[USERS_PATH_BYTES]);
 
 /* Read the text of a file. -EINVAL: `why` names the line. Close `ret` in every case. */
