@@ -1,42 +1,75 @@
 #!/usr/bin/env bash
-# deb.sh BUILD FOLDER: a Debian package of the programs in BUILD, into FOLDER. Prints its path.
+# deb.sh DIRECTORY: compile the programs with Debian's hardening flags in build/deb, and write a package for this
+# distribution into DIRECTORY. Prints its path. DEBFULLNAME and DEBEMAIL name the maintainer.
 set -euo pipefail
+umask 022
 
-build=$(realpath "$1") folder=$(realpath "$2")
+mkdir -p "$1"
+folder=$(realpath "$1")
 here=$(dirname "$(realpath "$0")")
+cd "$here/.."
+build=build/deb
 tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 root=$tree/root
-version=$("$build/vstackfs" --version)
-architecture=$(dpkg --print-architecture)
+doc=$root/usr/share/doc/vstack
+maintainer="${DEBFULLNAME:-V-Stack maintainers} <${DEBEMAIL:-maintainers@v-stack.invalid}>"
 
-"$here/install.sh" install "$build" "$root" /usr
-strip --strip-unneeded "$root"/usr/bin/*
-gzip -9n "$root"/usr/share/man/man1/*
+# The programs are stripped, so they need no debug information. Without it and without the options that hide the
+# checkout's path in it, ccache serves every checkout.
+flags() {
+    DEB_BUILD_MAINT_OPTIONS='hardening=+all reproducible=-fixfilepath,-fixdebugpath' dpkg-buildflags --get "$1"
+}
+cppflags=$(flags CPPFLAGS)
+cflags="$(flags CFLAGS) -g0"
+ldflags=$(flags LDFLAGS)
+mkdir -p $build
+exec {lock}>$build/lock
+flock "$lock" # several tests build the package
+MAKEFLAGS='' make --no-print-directory all VARIANT=release BUILD=$build WERROR= \
+    CPPFLAGS="$cppflags" CFLAGS="$cflags" LDFLAGS="$ldflags" >&2
+"$here/install.sh" install $build "$root" /usr
+exec {lock}>&-
+
+version=$("$root/usr/bin/vstackfs" --version)
+version=${version##* }
+architecture=$(dpkg --print-architecture)
+strip --strip-unneeded --remove-section=.comment --remove-section=.note "$root"/usr/bin/*
+install -m 644 "$here/copyright" "$doc/copyright"
+cat >"$doc/changelog" <<CHANGELOG
+vstack ($version) unstable; urgency=medium
+
+  * Package of V-Stack $version, built from its source tree.
+
+ -- $maintainer  $(date -uR -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}")
+CHANGELOG
+gzip -9n "$root"/usr/share/man/man1/* "$doc/changelog"
+
 mkdir "$root/DEBIAN" "$tree/debian"
 for script in postinst prerm; do install -m 755 "$here/$script" "$root/DEBIAN/$script"; done
 echo /etc/vstack/mount.conf >"$root/DEBIAN/conffiles"
+(cd "$root" && find usr -type f -print0 | sort -z | xargs -0 md5sum) >"$root/DEBIAN/md5sums"
 
-# Linked libraries, and those that the programs load when they need them.
+# dpkg-shlibdeps sees only linked libraries. An empty program stands in for those that are loaded with dlopen(3).
+echo 'int main(void) { return 0; }' |
+    gcc -x c -o "$tree/loaded" - -Wl,--no-as-needed -l:libcurl.so.4 -lrocksdb -lavformat -lavcodec -lavutil
 printf 'Source: vstack\n\nPackage: vstack\nArchitecture: any\n' >"$tree/debian/control"
-linked=$(cd "$tree" && dpkg-shlibdeps -O "$root"/usr/bin/* 2>/dev/null)
-loaded=$(for library in curl rocksdb avformat avcodec avutil; do
-    realpath "$(gcc -print-file-name="lib$library.so")"
-done | xargs dpkg-query -S | cut -d: -f1 | sort -u | paste -sd, | sed 's/,/, /g')
+libraries=$(cd "$tree" && dpkg-shlibdeps --warnings=0 -O "$root"/usr/bin/* loaded 2>shlibdeps.log) ||
+    { cat "$tree/shlibdeps.log" >&2; exit 1; }
 
 cat >"$root/DEBIAN/control" <<CONTROL
 Package: vstack
-Version: ${version##* }
+Version: $version
 Architecture: $architecture
-Maintainer: V-Stack maintainers <maintainers@localhost>
-Installed-Size: $(du -sk "$root/usr" | cut -f1)
-Depends: ${linked#shlibs:Depends=}, $loaded, fuse3, systemd-standalone-sysusers | systemd
+Maintainer: $maintainer
+Installed-Size: $(du -sk --apparent-size "$root/usr" | cut -f1)
+Depends: ${libraries#shlibs:Depends=}, fuse3, systemd-standalone-sysusers | systemd
 Section: video
 Priority: optional
-Description: video store that is used as a folder
- Copy a film into a folder and play it with anything. Films are kept on several
- disks or machines, any two of which may fail while people watch.
+Description: distributed video store that is mounted as a directory
+ Copy a video into a directory and play it with any program. Videos are stored
+ on several disks or machines, any two of which may fail during playback.
 CONTROL
-package=$folder/vstack_${version##* }_$architecture.deb
+package=$folder/vstack_${version}_$architecture.deb
 dpkg-deb --root-owner-group --build "$root" "$package" >/dev/null
 echo "$package"

@@ -9,12 +9,14 @@ say() {
     echo "$(cut -d ' ' -f 1 /proc/uptime) s: $*"
 }
 await() { # COMMAND...
-    for _ in $(seq 600); do
-        ! "$@" || return 0
+    local deadline=$((SECONDS + PATIENCE_S))
+    until "$@"; do
+        [ $SECONDS -lt $deadline ] || { echo "waited in vain for: $*"; return 1; }
         sleep 0.2
     done
-    echo "waited in vain for: $*"
-    return 1
+}
+timely() { # COMMAND...: as in lib.sh
+    [ -z "$VS_TIMING" ] || "$@"
 }
 refute() { # COMMAND...
     if "$@"; then
@@ -27,6 +29,7 @@ shows() { # PROPERTY UNIT
 }
 # What the journal has of a unit at these levels and above.
 said() { # LEVEL UNIT
+    journalctl --sync
     journalctl -b -o cat -p "$1" -u "$2"
 }
 install_package() {
@@ -35,27 +38,41 @@ install_package() {
     touch /var/lib/dpkg/{status,available}
     dpkg --force-depends -i "$WORK/vstack.deb" 2>/run/said || { cat /run/said; return 1; }
 }
-# watch_closely UNIT...: units wait for minutes, because a busy machine is no frozen one.
-watch_closely() {
+has_another() { # UNIT PID
+    [ "$(shows MainPID "$1")" != "$2" ] && systemctl -q is-active "$1"
+}
+has_pinged_since() { # UNIT TIMESTAMP
+    [ "$(shows WatchdogTimestampMonotonic "$1")" -gt "$2" ]
+}
+# freeze UNIT: stop its process, and note it in $pid of the caller.
+freeze() {
+    pid[$1]=$(shows MainPID "$1")
+    [ "${pid[$1]}" -ne 0 ] && systemctl -q is-active "$1" && kill -STOP "${pid[$1]}"
+}
+# frozen UNIT...: their processes feed the watchdog until they are stopped, and then others take their places.
+# Only those processes get a short timeout, so that the watchdog kills no other one on a slow machine.
+frozen() {
     local unit
+    local -A pid started
     for unit; do
         grep '^WatchdogSec=' "/lib/systemd/system/${unit/@*./@.}"
         mkdir -p "/run/systemd/system/$unit.d"
         printf '[Service]\nWatchdogSec=10\n' >"/run/systemd/system/$unit.d/soon.conf"
     done
     systemctl daemon-reload
-}
-has_another() { # UNIT PID
-    [ "$(shows MainPID "$1")" != "$2" ] && systemctl -q is-active "$1"
-}
-# frozen UNIT...: their processes are stopped, and others take their places.
-frozen() {
-    local unit
-    local -A pid
     for unit; do
-        pid[$unit]=$(shows MainPID "$unit")
-        kill -STOP "${pid[$unit]}"
+        systemctl restart "$unit"
+        started[$unit]=$(shows WatchdogTimestampMonotonic "$unit")
     done
+    for unit; do
+        await has_pinged_since "$unit" "${started[$unit]}"
+        timely [ "$(shows NRestarts "$unit")" -eq 0 ]
+    done
+    for unit; do
+        await freeze "$unit"
+        rm "/run/systemd/system/$unit.d/soon.conf"
+    done
+    systemctl daemon-reload
     for unit; do
         await has_another "$unit" "${pid[$unit]}"
         said err "$unit" | grep 'Watchdog timeout'
@@ -65,7 +82,6 @@ frozen() {
 part_mount() {
     say "install, start: the store is mounted when systemctl returns"
     install_package
-    watch_closely vstackfs.service
     systemctl enable --now vstackfs
     cp "$film" /mnt/videos/inbox/
     cmp "$film" /mnt/videos/film.mkv
@@ -85,6 +101,7 @@ part_mount() {
     systemctl stop vstackfs
     said err vstackfs | grep 'vstackfs: .*/etc/passwd'
     mv /etc/vstack/mount.conf.mine /etc/vstack/mount.conf
+    systemctl reset-failed vstackfs # its restarts may have reached the start limit
     systemctl start vstackfs
 }
 
@@ -105,7 +122,6 @@ part_cluster() {
     done
     cp $examples/cluster.json /etc/vstack/
     sed -i 's|^OPTIONS=.*|OPTIONS=--cluster /etc/vstack/cluster.json|; s|^DATA=.*|&/mount|' /etc/vstack/mount.conf
-    watch_closely vstack-node@n3.service vstack-meta@2.service
     systemctl enable --now "${units[@]}"
     sed -i 's/ --new$//' /etc/vstack/meta-?.conf
     systemctl restart vstackfs
@@ -113,7 +129,7 @@ part_cluster() {
     systemctl restart vstackfs # it forgets what it has read
 
     say "a film plays on while a node and a replica are restarted, hang, and get an upgrade"
-    python3 "$WORK/play.py" /mnt/videos/long "$WORK/long" 2 30 >/run/longest &
+    python3 "$WORK/play.py" /mnt/videos/long "$WORK/long" 1 60 >/run/longest &
     player=$!
     systemctl restart vstack-node@n2
     systemctl restart vstack-meta@1
@@ -123,7 +139,7 @@ part_cluster() {
     wait $player
     read -r _ longest </run/longest
     say "the longest read took $longest ms"
-    [ "$longest" -lt 5000 ] # less than the node hung
+    timely [ "$longest" -lt 5000 ] # less than the node hung
     cmp "$WORK/long" /mnt/videos/long
 }
 

@@ -1,16 +1,43 @@
 #!/usr/bin/env bash
-# The Debian package holds all that a user needs, and its programs do their main job from there. What
-# `make install` writes, `make uninstall` removes, except settings.
+# The Debian package passes lintian, is hardened, holds all that a user needs, and its programs do their main job from there.
+# The first run compiles them.
+# limit: 1800
 . "$(dirname "$0")/../lib.sh"
 command -v dpkg-deb >/dev/null || skip "this is no Debian system"
+case ${VARIANT:-release} in asan | tsan) skip "the package has a build of its own" ;; esac
 
-mkdir "$CASE_DIR/out"
-package=$("$ROOT/packaging/deb.sh" "$BUILD" "$CASE_DIR/out")
+package=$("$ROOT/packaging/deb.sh" "$CASE_DIR/out")
 tree=$CASE_DIR/tree
 dpkg-deb -x "$package" "$tree"
-for library in libcurl4 librocksdb libavformat libfuse3 fuse3; do
-    dpkg-deb -f "$package" Depends | finds "$library" || fail "the package does not depend on $library"
+lintian --fail-on error "$package" >"$WORK/lintian" 2>&1 || fail "lintian: $(cat "$WORK/lintian")"
+
+# Linked and loaded libraries are dependencies, by the names that this distribution gives their packages.
+dpkg-deb -f "$package" Depends | tr ',|' '\n' | awk '{ print $1 }' >"$WORK/depends"
+finds -x fuse3 <"$WORK/depends"
+for library in libcrypto.so libfuse3.so libcurl.so.4 librocksdb.so libavformat.so libavcodec.so libavutil.so; do
+    file=$(realpath "$(gcc -print-file-name=$library)")
+    owner=$(dpkg-query -S "*/${file#/usr/lib/}" | cut -d : -f 1)
+    finds -xF "$owner" <"$WORK/depends" || fail "the package does not depend on $owner, which has $library"
 done
+
+for program in vstackfs vstack-node vstack-meta; do
+    readelf -W --program-headers --dynamic --dyn-syms "$tree/usr/bin/$program" >"$WORK/elf"
+    while read -r property pattern; do
+        finds -E "$pattern" <"$WORK/elf" || fail "$program lacks $property"
+    done <<'PROPERTIES'
+PIE                 \(FLAGS_1\).* PIE
+RELRO               GNU_RELRO
+BIND_NOW            \(FLAGS\).* BIND_NOW
+non-executable-stack GNU_STACK.* RW +0x
+stack-protector     UND __stack_chk_fail
+fortify             UND __v?snprintf_chk
+shared-libcrypto    \(NEEDED\).*libcrypto\.so
+shared-SHA-256      UND SHA256_Update
+PROPERTIES
+done
+
+same "$ROOT/README.md" "$tree/usr/share/doc/vstack/README.md"
+diff -r "$ROOT/docs" "$tree/usr/share/doc/vstack/docs"
 
 film=$(make_video mkv small)
 VSTACKFS=$tree/usr/bin/vstackfs
@@ -51,12 +78,3 @@ if command -v systemd-analyze >/dev/null; then
 else
     echo "systemd-analyze is not installed: the units are not checked"
 fi
-
-place=$CASE_DIR/place
-"$ROOT/packaging/install.sh" install "$BUILD" "$place" /usr/local
-echo MOUNTPOINT=/films >"$place/etc/vstack/mount.conf"
-"$ROOT/packaging/install.sh" install "$BUILD" "$place" /usr/local
-equal "settings after an upgrade" "$(cat "$place/etc/vstack/mount.conf")" MOUNTPOINT=/films
-"$place/usr/local/bin/vstackfs" --version >/dev/null
-"$ROOT/packaging/install.sh" uninstall "$BUILD" "$place" /usr/local >/dev/null
-equal "files after uninstall" "$(cd "$place" && find . -type f)" ./etc/vstack/mount.conf

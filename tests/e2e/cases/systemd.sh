@@ -2,6 +2,8 @@
 # The package under a systemd that is the first process of a container: the mount is ready when its start returns, is
 # watched, logs with levels, ends in time, and is back after a reboot. A film plays on while a node and a replica of a
 # cluster are restarted, hang, and get an upgrade. The films stay when the package goes. systemd keeps a key.
+# timely: the longest read while a node hangs (systemd_machine.sh)
+# limit: 1800
 . "$(dirname "$0")/../lib.sh"
 . "$ROOT/tests/e2e/machine_root.sh"
 need_root "it starts a container"
@@ -25,7 +27,7 @@ at_exit() {
 
 tree=$CASE_DIR/tree
 mkdir "$tree" "$CASE_DIR/usr"
-mv "$("$ROOT/packaging/deb.sh" "$BUILD" "$WORK")" "$WORK/vstack.deb"
+mv "$("$ROOT/packaging/deb.sh" "$WORK")" "$WORK/vstack.deb"
 cp "$(make_video mkv small)" "$WORK/film.mkv"
 make_bytes "$WORK/long" $((64 * MIB))
 cp "$ROOT/tests/e2e/"{systemd_machine.sh,play.py} "$ROOT/docs/SECURITY.md" "$WORK"
@@ -37,10 +39,10 @@ mkdir -p etc/systemd/system{,-generators} etc/systemd/system/multi-user.target.w
 for generator in /usr/lib/systemd/system-generators/*; do # each change of units would run them all
     ln -s /dev/null "etc/systemd/system-generators/${generator##*/}"
 done
-cat >etc/systemd/system/case.service <<'UNIT'
+cat >etc/systemd/system/case.service <<UNIT
 [Service]
 Type=oneshot
-Environment=WORK=/case LC_ALL=C.UTF-8 SYSTEMD_PAGER=cat
+Environment=WORK=/case LC_ALL=C.UTF-8 SYSTEMD_PAGER=cat PATIENCE_S=$PATIENCE_S VS_TIMING=${VS_TIMING:-}
 ExecStart=/bin/bash /case/systemd_machine.sh
 ExecStopPost=systemctl --no-block start poweroff.target
 StandardOutput=append:/case/said

@@ -23,7 +23,7 @@ buildah "${store[@]}" commit -q "$base" "docker.io/library/$(sed -n 's/^FROM //p
     >"$CASE_DIR/said"
 
 cp "$ROOT"/mount-examples/docker/* "$WORK"
-mv "$("$ROOT/packaging/deb.sh" "$BUILD" "$WORK")" "$WORK/vstack.deb"
+mv "$("$ROOT/packaging/deb.sh" "$WORK")" "$WORK/vstack.deb"
 buildah "${store[@]}" build --pull-never -t vstack "$WORK" >"$CASE_DIR/build.log" 2>&1 ||
     fail "buildah build: $(tail -n 5 "$CASE_DIR/build.log")"
 image=$(buildah "${store[@]}" from --pull-never localhost/vstack)

@@ -10,7 +10,7 @@ shopt -s nullglob
 
 tree=$CASE_DIR/debian
 codename=$(. /etc/os-release && echo "$VERSION_CODENAME")
-package=$("$ROOT/packaging/deb.sh" "$BUILD" "$CASE_DIR")
+package=$("$ROOT/packaging/deb.sh" "$CASE_DIR")
 sources=(/etc/apt/sources.lis[t] /etc/apt/sources.list.d/*.{list,sources}) # those that exist
 mmdebstrap --variant=minbase "$codename" "$tree" "${sources[@]}" \
     >"$CASE_DIR/made.log" 2>&1 || fail "mmdebstrap: $(tail -n 3 "$CASE_DIR/made.log")"
@@ -42,10 +42,8 @@ inside sh -ec '
     vstackfs /mnt/videos
     cp /root/*.mkv /mnt/videos/inbox/film.mkv
     vstackfs wait /mnt/videos/film.mkv
-    for i in $(seq 300); do # films are described after they are stored
-        ! vstackfs info /mnt/videos/film.mkv | grep matroska || break
-        sleep 0.1
-    done
+    # Videos are described after they are stored.
+    timeout "$0" sh -c "until vstackfs info /mnt/videos/film.mkv | grep matroska; do sleep 0.1; done"
     echo "# mine" >>/etc/vstack/mount.conf
     exec 3</mnt/videos/film.mkv
     dpkg -i /root/next.deb
@@ -59,5 +57,6 @@ inside sh -ec '
     vstackfs umount /mnt/videos
     apt-get -q -y purge vstack
     test ! -e /usr/bin/vstackfs
-    test -d /var/lib/vstack/nodes' >"$CASE_DIR/inside.log" 2>&1 || fail "on a bare Debian: $(tail -n 8 "$CASE_DIR/inside.log")"
+    test -d /var/lib/vstack/nodes' "$PATIENCE_S" >"$CASE_DIR/inside.log" 2>&1 ||
+    fail "on a bare Debian: $(tail -n 8 "$CASE_DIR/inside.log")"
 grep -q matroska "$CASE_DIR/inside.log" || fail "the film was not described: $(cat "$CASE_DIR/inside.log")"
