@@ -20,7 +20,8 @@
 /* The last known state of another mount. */
 struct lease_seen {
     uint64_t mount, keepalives;
-    int64_t since_ns; /* time at which this number of keep-alives was first read */
+    int64_t read_ns;   /* time at which this number of keep-alives was last read */
+    int64_t silent_ns; /* for how long it was seen not to change */
 };
 
 struct mount_lease {
@@ -57,10 +58,13 @@ static void lease_forget_orphans(struct mount_lease *l)
 
 /* ---- other mounts ---- */
 
-/* Return for how long another mount has sent no new keep-alive. */
+/* Return for how long another mount has sent no new keep-alive. At most two renewal intervals count
+ * between two reads: a longer gap is an outage of the metadata or a pause of the machine, during
+ * which the other mount could not renew either. */
 static int64_t lease_silent_ns(struct mount_lease *l, uint64_t mount, uint64_t keepalives,
                                int64_t now_ns)
 {
+    int64_t gap_max_ns = 2 * lease_ns(l->fs) / LEASE_RENEWALS;
     struct lease_seen *s = NULL;
 
     for (unsigned n = 0; n < l->seen_count && s == NULL; n++)
@@ -70,11 +74,13 @@ static int64_t lease_silent_ns(struct mount_lease *l, uint64_t mount, uint64_t k
         l->seen_count = 0; /* The list is full of mounts that have ended, so it begins again. */
     if (s == NULL) {
         s = &l->seen[l->seen_count++];
-        *s = (struct lease_seen){ mount, keepalives, now_ns };
+        *s = (struct lease_seen){ mount, keepalives, now_ns, 0 };
     }
     if (s->keepalives != keepalives)
-        *s = (struct lease_seen){ mount, keepalives, now_ns };
-    return now_ns - s->since_ns;
+        *s = (struct lease_seen){ mount, keepalives, now_ns, 0 };
+    s->silent_ns += now_ns - s->read_ns < gap_max_ns ? now_ns - s->read_ns : gap_max_ns;
+    s->read_ns = now_ns;
+    return s->silent_ns;
 }
 
 /* End the other mounts whose lease has expired. True: there was one. */

@@ -144,6 +144,30 @@ static void what_others_removed_before_the_start_is_forgotten_by_it(void **state
     assert_false(names_rig_is_orphan(r, ino));
 }
 
+/* Let time pass, with a turn at each renewal interval. */
+static void turn_for(struct names_rig *r, unsigned seconds)
+{
+    for (unsigned s = 0; s < seconds; s += LEASE_LAPSE_S / LEASE_RENEWALS) {
+        r->clock.ahead_ns += LEASE_LAPSE_S / LEASE_RENEWALS * VS_NS_PER_S;
+        mount_lease_turn(r->fs->lease);
+    }
+}
+
+/* While the metadata is down no mount can renew its lease, and none can watch the others. */
+static void the_first_mount_back_from_an_outage_does_not_end_the_others(void **state)
+{
+    struct names_rig *r = *state;
+
+    assert_int_equal(mount_lease_start(&r->fs->lease, r->fs), 0);
+    assert_int_equal(sign(r, THEM), 0);
+    mount_lease_turn(r->fs->lease);
+    r->clock.ahead_ns += 10 * LEASE_LAPSE_S * VS_NS_PER_S;
+    mount_lease_turn(r->fs->lease);
+    assert_int_equal(signs_of(r, THEM), 1);
+    turn_for(r, LEASE_LAPSE_S);
+    assert_int_equal(signs_of(r, THEM), 0);
+}
+
 /* Killed with a film open, or cut off: silent for LEASE_LAPSE_S. */
 static void a_mount_that_gives_no_sign_is_ended_and_holds_nothing(void **state)
 {
@@ -156,17 +180,14 @@ static void a_mount_that_gives_no_sign_is_ended_and_holds_nothing(void **state)
     ino = names_rig_ino(r, ROOT, "film");
     assert_int_equal(names_rig_unlink(r, ROOT, "film"), 0);
     mount_lease_turn(r->fs->lease); /* seen first */
-    r->clock.ahead_ns += (LEASE_LAPSE_S - 1) * VS_NS_PER_S;
-    mount_lease_turn(r->fs->lease);
+    turn_for(r, LEASE_LAPSE_S - LEASE_LAPSE_S / LEASE_RENEWALS);
     assert_int_equal(signs_of(r, THEM), 1);
     assert_int_equal(sign(r, THEM), 0); /* just in time */
-    r->clock.ahead_ns += 2 * VS_NS_PER_S;
-    mount_lease_turn(r->fs->lease);
+    turn_for(r, LEASE_LAPSE_S / LEASE_RENEWALS);
     orphan_wait();
     assert_int_equal(signs_of(r, THEM), 2);
     assert_true(names_rig_is_orphan(r, ino));
-    r->clock.ahead_ns += LEASE_LAPSE_S * VS_NS_PER_S;
-    mount_lease_turn(r->fs->lease);
+    turn_for(r, LEASE_LAPSE_S);
     orphan_wait();
     assert_int_equal(signs_of(r, THEM), 0);
     assert_true(signs_of(r, US) > 0);
@@ -269,6 +290,7 @@ int main(void)
         LEASE_TEST(what_is_removed_here_stays_while_another_mount_may_have_it_open),
         LEASE_TEST(what_others_removed_before_the_start_is_forgotten_by_it),
         LEASE_TEST(a_mount_that_gives_no_sign_is_ended_and_holds_nothing),
+        LEASE_TEST(the_first_mount_back_from_an_outage_does_not_end_the_others),
         LEASE_TEST(a_file_that_another_mount_removed_is_not_opened),
         cmocka_unit_test(an_open_upload_gives_a_sign_each_time_and_a_freed_one_none),
     };
