@@ -32,7 +32,9 @@ bool heal_forms_look(struct heal_forms *f)
     struct form_list list;
     bool is_first = !f->is_known, is_new;
 
-    if (now_ns < f->next_ns)
+    /* Unlisted chunks do not wait for the interval: a new leader would begin it again. Only a walk
+     * finds them, so this adds at most one read of the list to each walk. */
+    if (now_ns < f->next_ns && f->unlisted.len == 0)
         return false;
     f->next_ns = now_ns + f->look_ns;
     if (meta_call(f->meta, &stats) < 0)

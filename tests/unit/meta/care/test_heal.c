@@ -398,6 +398,25 @@ static void the_settings_of_the_store_decide(void **state)
     assert_int_equal(whole(r), CHUNKS);
 }
 
+/* A leader that changes more often than the interval would otherwise never recode such a chunk. */
+static void an_unlisted_chunk_is_checked_without_waiting_for_the_next_look(void **state)
+{
+    struct heal_rig *r = *state;
+    struct heal_forms f = { .meta = r->f->meta,
+                            .clock = &vs_clock_system,
+                            .look_ns = 3600 * VS_NS_PER_S };
+    const struct vs_form copies = { .red = { .kind = VS_RED_REPLICATE, .k = 1, .m = 2 } };
+    const struct redundancy_domains domains = { .of = { [VS_PLACE_ANY] = 5, [VS_PLACE_DISK] = 5 } };
+    const struct vs_id id = vs_id_make(1, 1, 1, VS_ID_CHUNK);
+
+    assert_true(heal_forms_look(&f));
+    (void)heal_forms_want_found(&f, &id, 0, &copies, &domains);
+    assert_false(heal_forms_has_changed(&f));
+    assert_false(heal_forms_look(&f));
+    assert_true(heal_forms_has_changed(&f));
+    heal_forms_close(&f);
+}
+
 /* A process that is killed again and again while it recodes. */
 static void restarts_do_not_lift_the_limit_of_a_day(void **state)
 {
@@ -432,6 +451,7 @@ int main(void)
         HEAL_TEST(a_healer_that_is_killed_is_continued_by_the_next),
         HEAL_TEST(a_file_that_is_watched_much_gets_copies),
         HEAL_TEST(the_settings_of_the_store_decide),
+        HEAL_TEST(an_unlisted_chunk_is_checked_without_waiting_for_the_next_look),
         HEAL_TEST(restarts_do_not_lift_the_limit_of_a_day),
         HEAL_TEST(a_file_gets_the_form_set_for_it_or_for_its_folder),
     };
