@@ -275,7 +275,7 @@ test-long: $(BUILT_PROGRAMS) $(LONG_PROGRAMS) ## hours: test-timing, test-platfo
 	@$(MAKE) --no-print-directory test-platforms
 	@VS_SWEEP=$${VS_SWEEP:-50} KILL_CYCLES=$${KILL_CYCLES:-1000} SEEDS="$${SEEDS:-$$(seq -s ' ' 200)}" BIG_MIB=$${BIG_MIB:-16384} \
 	    FAULTS=$${FAULTS:-100} KILLS=$${KILLS:-25} FREEZES=$${FREEZES:-25} GAP_MS=$${GAP_MS:-1000} OPERATIONS=$${OPERATIONS:-20000} FSX_S=$${FSX_S:-1800} FSSTRESS_S=$${FSSTRESS_S:-1800} GROW_MIB=$${GROW_MIB:-60} CHAOS_S=$${CHAOS_S:-3600} LIMIT_FACTOR=100 VS_TIMING=1 JOBS=1 \
-	    tests/run.sh $(BUILD) $(LONG_PROGRAMS) $(foreach c,kill9 backward_writes big_file meta_chaos cluster_chaos cluster_two_mounts_random fsx fsstress live_recording,tests/e2e/cases/$c.sh) $(wildcard tests/e2e/long/*.sh)
+	    tests/run.sh $(BUILD) $(LONG_PROGRAMS) $(foreach c,kill9 backward_writes big_file cluster_two_mounts_random fsx fsstress live_recording,tests/e2e/cases/$c.sh) $(wildcard tests/e2e/long/*.sh)
 	@tests/chaos/mutants.sh $(BUILD) $(CHAOS_MUTANTS)
 
 fuzz: $(FUZZ_BINS) ## libFuzzer on every parser, FUZZ_S=60 seconds each (T=fuzz_codec: only that one); needs clang-14

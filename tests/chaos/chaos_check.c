@@ -16,13 +16,13 @@
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
 #include "tests/chaos/chaos.h"
+#include "tests/support/timing.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include <uthash.h>
 
-#define SETTLE_MS      30000
 #define SETTLE_STEP_MS 50
 #define TABLES         256
 
@@ -256,7 +256,7 @@ static void check_acceptors(struct chaos *c)
 /* Until all say that they have applied the same. */
 static void await_same_slot(struct chaos *c)
 {
-    int64_t until = chaos_now() + SETTLE_MS * VS_NS_PER_MS;
+    int64_t until = chaos_now() + HANG_NS;
     bool same = false;
 
     while (!same && chaos_now() < until) {

@@ -3,15 +3,15 @@
  * Happy path: a plan of kinds is drawn from the seed, with at least the asked number of kills and
  * freezes of the leader; each is done to whoever leads at that moment, lasts a drawn time, is
  * healed; the next one waits until pairs succeed again. Failure modes: a cluster that does not come
- * back in RECOVERY_MS is a violation. */
+ * back in HANG_MS is a violation. */
 #include "common/base/clock.h"
 #include "tests/chaos/chaos.h"
+#include "tests/support/timing.h"
 
 #include <signal.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#define RECOVERY_MS   30000
 #define PAIRS_BETWEEN 5
 #define HOLD_MS_MIN   300
 #define HOLD_MS_MAX   1500
@@ -65,12 +65,12 @@ static int64_t drawn_ms(struct chaos *c, uint64_t min, uint64_t max)
 static void await_service(struct chaos *c)
 {
     unsigned long until = atomic_load(&c->pairs) + PAIRS_BETWEEN;
-    int64_t deadline = chaos_now() + RECOVERY_MS * VS_NS_PER_MS;
+    int64_t deadline = chaos_now() + HANG_NS;
 
     while (atomic_load(&c->pairs) < until && chaos_now() < deadline)
         wait_ms(5);
     if (atomic_load(&c->pairs) < until)
-        chaos_violation(c, "no service for %d s although all is healed", RECOVERY_MS / 1000);
+        chaos_violation(c, "no service for %d s although all is healed", HANG_S);
 }
 
 static void restart(struct chaos *c, unsigned i)
@@ -151,11 +151,11 @@ static bool wants_follower(enum fault kind)
 
 static void fault_run(struct chaos *c, unsigned number, enum fault kind)
 {
-    unsigned victim = chaos_leader(c, RECOVERY_MS), metas = (unsigned)c->config.metas;
+    unsigned victim = chaos_leader(c, HANG_MS), metas = (unsigned)c->config.metas;
     int64_t hold_ms = drawn_ms(c, HOLD_MS_MIN, HOLD_MS_MAX), gap_ms;
 
     if (victim == CHAOS_METAS_MAX) {
-        chaos_violation(c, "no leader for %d s", RECOVERY_MS / 1000);
+        chaos_violation(c, "no leader for %d s", HANG_S);
         return;
     }
     if (wants_follower(kind))

@@ -27,6 +27,6 @@ $(BUILD)/vstack-meta-mutants: $(patsubst %.c,$(BUILD)/obj/mutants/%.o,$(MUTANT_S
 	@echo "  LD    $@"
 	@$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
 
-# The case meta_chaos runs it.
-test-extended test-timing test-e2e test-long: $(BUILD)/chaos
+# tests/e2e/long/meta_chaos.sh runs it.
+test-long: $(BUILD)/chaos
 test-long: $(BUILD)/vstack-meta-mutants

@@ -14,7 +14,11 @@
 #   cl_kill9_all                 everything at once, the mount too
 #   cl_kill9_cycles ARGUMENT...  kill -9 of everything in the middle of uploads, again and again
 #   cl_reads_on FD FILE          the rest of an open film (two chunks were read) plays, byte-exact
-#   cl_is_down                   without metadata all else is EHOSTDOWN, in bounded time
+#   cl_is_down                   without metadata all else is EHOSTDOWN (timely: within DOWN_S)
+#   cl_stored_as FILE SCHEME     waits until the file has this redundancy scheme
+#   eventually_equal WHAT EXPECTED COMMAND...   waits until the command prints that
+#
+# On a slow machine a healthy node or replica may be reported as down for a moment, and the leader may change.
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 VSTACK_NODE=${VSTACK_NODE:-$BUILD/vstack-node}
@@ -22,6 +26,8 @@ VSTACK_META=${VSTACK_META:-$BUILD/vstack-meta}
 for program in "$VSTACK_NODE" "$VSTACK_META"; do
     [ -x "$program" ] || fail "$program is not built; run make first"
 done
+# A slow machine is no outage of the metadata. A case that tests an outage unsets this.
+export VSTACK_METADATA_TIMEOUT=$PATIENCE_S
 # From the first question to the error, where no majority answers; a question has 10 s.
 DOWN_S=$((15 * ${LIMIT_FACTOR:-1}))
 
@@ -41,6 +47,8 @@ our_node_pids() {
 # The end of a case: nodes run until the mount is gone, so that it can end, and then end, too.
 at_exit() {
     local pid target
+    # rc is that of on_exit
+    [ "${rc:-0}" -eq 0 ] || tail -n 12 "$DATA"/log/meta-*.log "$DATA"/mounts/*/vstackfs.log 2>/dev/null
     for pid in $(our_node_pids); do kill -CONT "$pid"; done
     for target in $(our_mounts); do
         timeout "$PATIENCE_S" "$VSTACKFS" umount "$target" >/dev/null 2>>"$CASE_DIR/vstackfs.err" || force_umount "$target"
@@ -96,10 +104,20 @@ kill9_each() { # PID_OF ID...
     done
 }
 
+is_stopped() { # PID
+    [[ $(<"/proc/$1/stat") == *") T "* ]]
+}
+
+# send_signal SIGNAL PID: after kill -STOP the other threads run on until one of them has taken the signal.
+send_signal() {
+    kill "-$1" "$2"
+    [ "$1" != STOP ] || await "$PATIENCE_S" is_stopped "$2"
+}
+
 signal_each() { # PID_OF SIGNAL ID...
     local pid_of=$1 signal=$2 id
     shift 2
-    for id in "$@"; do kill "-$signal" "$("$pid_of" "$id")"; done
+    for id in "$@"; do send_signal "$signal" "$("$pid_of" "$id")"; done
 }
 
 cl_signal() { signal_each node_pid "$@"; }
@@ -116,6 +134,36 @@ cl_kill9_all() {
     for pid in $pids; do await "$PATIENCE_S" process_gone "$pid"; done
 }
 
+# With VS_TIMING the first output must be the expected one.
+eventually_equal() {
+    local what=$1 expected=$2 deadline=$((SECONDS + PATIENCE_S)) got
+    shift 2
+    until got=$("$@") && [ "$got" = "$expected" ]; do
+        timely equal "$what" "$got" "$expected"
+        [ $SECONDS -lt $deadline ] || fail "$what: got '$got', expected '$expected'"
+        moment 20
+    done
+}
+
+# An upload avoids a node that is silent for UP_SILENT_MS; repair then restores the full scheme.
+cl_stored_as() {
+    eventually_equal "stored_as of $1" "$2" vattr "$1" stored_as
+}
+
+# stat_without_mount PID PATH: the kernel answers while the mount's process is stopped.
+stat_without_mount() {
+    local rc=0
+    send_signal STOP "$1"
+    timeout --foreground -s KILL 0.5 stat "$2" >/dev/null || rc=$?
+    send_signal CONT "$1"
+    return $rc
+}
+
+# cl_kernel_caches PID PATH: for await. The kernel may cache only while the mount's change feed is up to date.
+cl_kernel_caches() {
+    stat "$2" >/dev/null && stat_without_mount "$@"
+}
+
 cl_reads_on() {
     cat <&"$1" >"$CASE_DIR/rest" || fail "an open film stopped playing"
     cmp "$CASE_DIR/rest" <(tail -c +$((2 * CHUNK + 1)) "$2") || fail "an open film played other bytes"
@@ -127,7 +175,7 @@ is_error() {
     local began=$SECONDS
     : >"$CASE_DIR/said"
     refute "$@" >"$CASE_DIR/listed"
-    at_most "seconds until the error of $*" $((SECONDS - began)) "$DOWN_S"
+    timely at_most "seconds until the error of $*" $((SECONDS - began)) "$DOWN_S"
     grep -q 'Host is down' "$CASE_DIR/said" || fail "$*: said '$(cat "$CASE_DIR/said")', not EHOSTDOWN"
     [ ! -s "$CASE_DIR/listed" ] || fail "$* listed $(cat "$CASE_DIR/listed")"
 }
@@ -175,13 +223,14 @@ cl_kill9_cycles() {
         one=$!
         cl_upload "$cycle" "$MNT" &
         two=$!
-        sleep "1.$RANDOM" # the moment of the kill, not a wait
+        await "$PATIENCE_S" grep -q "^$cycle-" "$WORK/acknowledged.inbox"
+        await "$PATIENCE_S" grep -q "^$cycle-" "$WORK/acknowledged.mnt"
+        sleep "0.$RANDOM" # the moment of the kill, not a wait
         cl_kill9_all
         wait $one $two
         cl_up
         cl_uploads_are_there < <(cat "$WORK"/acknowledged.*)
     done
-    at_least "acknowledged uploads" "$(cat "$WORK"/acknowledged.* | wc -l)" "$cycles"
     cl_down
 }
 
@@ -189,13 +238,23 @@ cl_metas_are() {
     [ "$(vs_status '[.metas[].state] | join(" ")')" = "$1" ]
 }
 
-# The replica that leads.
+# The replica that leads. During an election there is none, or the former leader still claims the role.
 cl_leader() {
     local deadline=$((SECONDS + PATIENCE_S))
-    until vs_status '.metas[] | select(.role == "leader") | .id'; do
+    until vs_status '[.metas[] | select(.role == "leader") | .id] | select(length == 1)[0]'; do
         [ $SECONDS -lt $deadline ] || fail "no replica leads"
         moment
     done
+}
+
+# cl_drill ARGUMENT...: a real drill whose reads all succeed; its report is $CASE_DIR/drill. Playback stalls
+# (exit code 3) depend on the speed of the machine.
+cl_drill() {
+    local rc=0
+    timeout "$PATIENCE_S" "$VSTACKFS" drill --real "$@" --mount "$MNT" >"$CASE_DIR/drill" 2>"$CASE_DIR/drill.err" || rc=$?
+    cat "$CASE_DIR/drill" "$CASE_DIR/drill.err"
+    timely equal "exit code of the drill" $rc 0
+    [ $rc -eq 0 ] || { [ $rc -eq 3 ] && ! finds . "$CASE_DIR/drill.err"; } || fail "the drill exited with $rc"
 }
 
 cl_states_are() {

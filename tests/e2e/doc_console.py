@@ -10,13 +10,20 @@ first command that does something else.
 The first kind is a block ```console, or with a WORD ```console WORD: lines that begin with "$ " are commands;
 a line "> " goes on with its command; the lines below a command are its output (standard output and error). A
 line "..." stands for any lines. The second kind is each line of a plain block ``` below that heading, but for
-those that match the regular expression SKIP."""
+those that match the regular expression SKIP.
 
+With DOC_CONSOLE_AWAIT=1 a command of the first kind is repeated until it prints its output: for read-only
+examples of a state that a cluster reaches in the background."""
+
+import os
 import re
 import subprocess
 import sys
+import time
 
+from timing import HANG_S
 
+AWAIT_S = HANG_S if os.environ.get("DOC_CONSOLE_AWAIT") else 0
 SECTION = sys.argv[2] if sys.argv[2:] and sys.argv[2].startswith("#") else None
 FENCE = "```" if SECTION else " ".join(["```console"] + sys.argv[2:3])
 
@@ -66,8 +73,10 @@ def pattern(lines):
 END = "--- end of command ---"
 shell = subprocess.Popen(["bash"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                          text=True, bufsize=1)
-count = 0
-for number, command, expected in examples(sys.argv[1]):
+
+
+def run(command):
+    """(exit code, output)"""
     shell.stdin.write("%s\ncode=$?; echo; echo '%s' $code\n" % (command, END))
     shell.stdin.flush()
     said = []
@@ -78,7 +87,16 @@ for number, command, expected in examples(sys.argv[1]):
             break
         said.append(line.rstrip("\r"))
     said = said[:-1]  # the echo before the end
-    text = "".join(line + "\n" for line in said)
+    return code, "".join(line + "\n" for line in said)
+
+
+count = 0
+for number, command, expected in examples(sys.argv[1]):
+    deadline = time.monotonic() + AWAIT_S
+    code, text = run(command)
+    while expected and not pattern(expected).fullmatch(text) and time.monotonic() < deadline:
+        time.sleep(0.1)
+        code, text = run(command)
     if expected is None and code != 0:
         print("%s:%d: %s\nexit code %d:\n%s" % (sys.argv[1], number, command, code, text))
         sys.exit(1)

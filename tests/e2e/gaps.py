@@ -26,7 +26,7 @@ def main():
     folder, stop = sys.argv[1:]
     errors = collections.Counter()
     count, longest, last, n = 0, 0.0, time.monotonic(), 0
-    while not os.path.exists(stop):
+    while n == 0 or not os.path.exists(stop):
         try:
             pair(folder, n)
             count += 1

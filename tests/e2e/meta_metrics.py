@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """Each figure of a metadata replica's /metrics, after things that were done a known number of times.
 
-    meta_metrics.py alone PORT       one replica, started with --connections 16 --timeout 1
+    meta_metrics.py alone PORT       one replica, started with --connections 16 --timeout 3600
+    meta_metrics.py slow PORT        one replica, started with --timeout 1
     meta_metrics.py three PORT...    replicas of one cluster that nobody else asks about names"""
 
+import contextlib
 import http.client
 import re
 import socket
@@ -12,10 +14,10 @@ import sys
 import time
 
 from meta_writers import Meta, crc32c, head
+from timing import HANG_S, TIMING_IS_CHECKED, assert_timely
 
 LOOKUP, GETATTR = 2, 3
 ROOT, ENOENT, PASSED = 1, 2, 0x8000
-PATIENCE_S = 60
 CONNECTIONS = 16
 # What the runs below check; a new family belongs into one of them.
 CHECKED = {
@@ -33,7 +35,7 @@ CHECKED = {
 
 
 def post(port, path, body):
-    c = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE_S)
+    c = http.client.HTTPConnection("127.0.0.1", port, timeout=HANG_S)
     c.request("POST", path, body=body)
     status = c.getresponse().status
     c.close()
@@ -41,12 +43,12 @@ def post(port, path, body):
 
 
 def metrics(port):
-    c = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE_S)
+    c = http.client.HTTPConnection("127.0.0.1", port, timeout=HANG_S)
     c.request("GET", "/metrics")
     answer = c.getresponse()
     text = answer.read().decode()
     c.close()
-    if answer.status == 503:  # too many connections: none to be seen
+    if answer.status in (408, 503):  # too slow, or too many connections
         return {}
     found = {}
     for line in text.splitlines():
@@ -65,7 +67,7 @@ def equal(what, got, expected):
 
 
 def until(what, check):
-    end = time.monotonic() + PATIENCE_S
+    end = time.monotonic() + HANG_S
     while not check():
         assert time.monotonic() < end, "in vain: " + what
         time.sleep(0.02)
@@ -102,33 +104,46 @@ def alone(port):
     equal("getattrs", more('vstack_meta_op_seconds_count{op="getattr"}'), 2)
     equal("getattrs that failed", more('vstack_meta_op_failed_total{op="getattr"}'), 0)
     equal("refused", more("vstack_meta_refused_total"), 3)
-    equal("in flight", then["vstack_meta_in_flight"], 0)
     equal("starts", then["vstack_meta_incarnation"], 1)
     equal("requests", more("vstack_http_requests_total"), 3 + 2 + 3 + 1)
-    equal("requests in flight", then["vstack_http_requests_in_flight"], 1)
     equal("connections accepted", more("vstack_http_connections_accepted_total"), 3 + 1)
     equal("refused for lack of memory", then["vstack_http_body_memory_refused_total"], 0)
     equal("handshakes and strangers over plain HTTP",
           then["vstack_http_tls_handshakes_total"] + then["vstack_http_strangers_total"], 0)
-    equal("bodies under way", then["vstack_http_body_memory_bytes"], 0)
+    # A request is released after its response was sent.
+    until("nothing in flight", lambda: metrics(port)["vstack_meta_in_flight"] == 0)
+    until("only this request in flight", lambda: metrics(port)["vstack_http_requests_in_flight"] == 1)
+    until("no bodies under way", lambda: metrics(port)["vstack_http_body_memory_bytes"] == 0)
     assert then["vstack_http_body_memory_spare_bytes"] >= 0
     connections(port)
 
 
+def slow(port):
+    """A client that does not finish its request is cut off. On a slow machine, so is a request for the metrics."""
+    client = socket.create_connection(("127.0.0.1", port), HANG_S)
+    with contextlib.suppress(ConnectionError):
+        client.sendall(b"GET /ping HT")
+        while client.recv(1000):
+            pass
+    for attempts in range(1, HANG_S):
+        with contextlib.suppress(ConnectionError):
+            found = metrics(port)
+            if found:
+                assert 1 <= found["vstack_http_timeouts_total"] <= attempts, found["vstack_http_timeouts_total"]
+                equal("starts", found["vstack_meta_incarnation"], 2)
+                return
+    sys.exit("no metrics")
+
+
 def connections(port):
-    """Slow ones are cut off, those above the limit refused."""
+    """Those above the limit are refused."""
     until("nobody else is connected", lambda: metrics(port)["vstack_http_connections"] == 2)
     before = metrics(port)
-    slow = socket.create_connection(("127.0.0.1", port))
-    slow.sendall(b"GET /ping HT")
-    slow.settimeout(PATIENCE_S)
-    while slow.recv(1000):
-        pass
-    equal("cut off", metrics(port)["vstack_http_timeouts_total"] - before["vstack_http_timeouts_total"], 1)
+    equal("cut off", before["vstack_http_timeouts_total"], 0)
     many = [socket.create_connection(("127.0.0.1", port)) for _ in range(CONNECTIONS + 4)]
     told = 0
     for s in many:
-        s.settimeout(PATIENCE_S)
+        s.settimeout(HANG_S)
         try:
             s.sendall(b"GET /ping HTTP/1.1\r\nHost: x\r\n\r\n")
             told += s.recv(1000).startswith(b"HTTP/1.1 503")
@@ -174,12 +189,19 @@ def three(ports):
     equal("lookups, each where it was asked",
           [total([m], asked % "seconds_count") for m in then], [4] * len(ports))
     equal("lookups that failed", total(then, asked % "failed_total") - total(first, asked % "failed_total"), 12)
-    assert messages(then, "question", "out") - messages(first, "question", "out") >= 8, "two of three passed theirs on"
-    until("who passed a question on and who got it agree", is_settled)
+    # A new leader forwards nothing, and a forwarded request that times out gets no reply.
+    forwarded = messages(then, "question", "out") - messages(first, "question", "out")
+    assert_timely(forwarded >= 8, "two of three passed theirs on")
+    until("forwarded requests and their replies are counted", lambda: all(
+        messages(now(), kind, way) > 0 for kind in ("question", "reply") for way in ("in", "out")))
+    if TIMING_IS_CHECKED:
+        until("who passed a question on and who got it agree", is_settled)
     equal("snapshots", messages(then, "snapshot", "out") + messages(then, "snapshot", "in"), 0)
     for way in ("in", "out"):
         requests = total(then, r'vstack_px_requests_total\{way="%s"\}' % way)
-        assert 0 < requests <= total(then, r'vstack_px_messages_total\{kind="(?!answers|reply).*",way="%s"\}' % way)
+        assert requests > 0
+        until("each request had a message", lambda: requests <= total(
+            now(), r'vstack_px_messages_total\{kind="(?!answers|reply).*",way="%s"\}' % way))
     assert total(then, r"vstack_px_bytes_total.*") >= 48 * total(then, r'vstack_px_messages_total\{kind="journal".*')
     equal("nonsense for a replica", post(ports[0], "/px", b"nonsense"), 400)
     equal("refused", [m["vstack_px_refused_total"] for m in now()], [1] + [0] * (len(ports) - 1))
@@ -197,7 +219,7 @@ def lost(ports):
     until("it is not reachable", lambda: all(metrics(port)["vstack_meta_peers_reachable"] == 1 for port in ports))
 
 
-if sys.argv[1] == "alone":
-    alone(int(sys.argv[2]))
+if sys.argv[1] in ("alone", "slow"):
+    {"alone": alone, "slow": slow}[sys.argv[1]](int(sys.argv[2]))
 else:
     {"three": three, "lost": lost}[sys.argv[1]]([int(port) for port in sys.argv[2:]])

@@ -16,6 +16,8 @@ import struct
 import sys
 import threading
 
+from timing import HANG_S
+
 CHANGE, LOOKUP, STATS = 1, 2, 13
 TABLE = []
 for n in range(256):
@@ -33,7 +35,7 @@ def crc32c(data):
 
 class Meta:
     def __init__(self, port):
-        self.conn = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
+        self.conn = http.client.HTTPConnection("127.0.0.1", port, timeout=HANG_S)
         self.cluster = bytes(16)
         status, body = self.ask(0, b"")
         assert status == 0, "hello: %d" % status

@@ -4,7 +4,8 @@ import os
 import sys
 import time
 
-PATIENCE_S = float(os.environ.get("PATIENCE_S", "30"))
+from timing import HANG_S
+
 MIB = 1 << 20
 
 
@@ -14,7 +15,7 @@ def fail(text):
 
 
 def await_true(what, ask):
-    until = time.monotonic() + PATIENCE_S
+    until = time.monotonic() + HANG_S
     while not ask():
         if time.monotonic() > until:
             fail(f"never: {what}")

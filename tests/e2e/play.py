@@ -2,9 +2,10 @@
 """Reads a film at playback pace while storage nodes are frozen: how long the longest read took.
 
 play.py FILE SAME MIB_PER_S SECONDS [PID... | COMMAND...]: reads FILE, whose bytes must be those of SAME, in
-pieces of 128 KiB. After a third of the time the processes are stopped (SIGSTOP), and nobody continues them here;
+pieces of 128 KiB; at its end it starts again. A slow machine reads as many bytes, and takes longer.
+After a third of them the processes are stopped (SIGSTOP), and nobody continues them here;
 or the command is run. SIGTERM ends it sooner.
-Prints the longest read before that and after it, in ms. Exit code 1: other bytes, or the file ended.
+Prints the longest read before that and after it, in ms. Exit code 1: other bytes.
 """
 import os
 import signal
@@ -30,15 +31,18 @@ def main():
     began, longest, done = time.monotonic(), [0.0, 0.0], 0
     ended = []
     signal.signal(signal.SIGTERM, lambda *_: ended.append(True))
-    while not ended and time.monotonic() - began < seconds:
-        if later and time.monotonic() - began > seconds / 3:
+    while not ended and done < seconds * rate:
+        if later and done > seconds * rate / 3:
             disturb(later)
             later = None
         before = time.monotonic()
         data = film.read(PIECE)
         took = time.monotonic() - before
-        if not data or data != same.read(len(data)):
+        if data != same.read(len(data) or 1) or not (data or done):
             sys.exit(f"other bytes at {done}")
+        if not data:
+            film.seek(0)
+            same.seek(0)
         phase = 0 if later else 1
         longest[phase] = max(longest[phase], took)
         done += len(data)

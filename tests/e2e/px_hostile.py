@@ -15,6 +15,8 @@ import struct
 import sys
 import time
 
+from timing import HANG_S
+
 PORT, PID, CLUSTER = int(sys.argv[1]), int(sys.argv[2]), bytes.fromhex(sys.argv[3])
 ASKS, ANSWERS, JOURNAL, MOVE = 1, 2, 3, 4
 HIGH = 0x7FFFFFFF
@@ -41,7 +43,7 @@ def frame(kind, pid, inc, body=b"", cluster=CLUSTER, count=1, length=None, epoch
 
 def post(path, body):
     """(status, word of the error)"""
-    c = http.client.HTTPConnection("127.0.0.1", PORT, timeout=30)
+    c = http.client.HTTPConnection("127.0.0.1", PORT, timeout=HANG_S)
     try:
         c.request("POST", path, body=body)
         a = c.getresponse()
@@ -54,7 +56,7 @@ def post(path, body):
 
 
 def health():
-    c = http.client.HTTPConnection("127.0.0.1", PORT, timeout=30)
+    c = http.client.HTTPConnection("127.0.0.1", PORT, timeout=HANG_S)
     c.request("GET", "/health")
     data = json.loads(c.getresponse().read())
     c.close()
@@ -109,7 +111,7 @@ for n in range(300):
     if got[0] not in (204, 200, 400, 409, 503):
         failures.append("chance %d: %s" % (n, got))
 
-end = time.monotonic() + 60
+end = time.monotonic() + HANG_S
 while True:
     h = health()
     if h["majority"] and descriptors() <= before + 8:

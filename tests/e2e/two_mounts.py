@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What one mount changes is seen on the other: two_mounts.py A B [METRICS_URL...]
 
-Each change is made on A, and B asks until it sees it, at most PATIENCE_S: prints what it took. Before
+Each change is made on A, and B asks until it sees it, at most HANG_S: prints what it took. Before
 each change B has asked for the same thing, so that its kernel keeps the old answer. With METRICS_URL
 the questions that the metadata were asked are counted: B's repeated stat asks none.
 """
@@ -12,7 +12,8 @@ import sys
 import time
 import urllib.request
 
-PATIENCE_S = float(os.environ.get("PATIENCE_S", "30"))
+from timing import HANG_S
+
 a, b = sys.argv[1], sys.argv[2]
 metrics = sys.argv[3:]
 delays = {}
@@ -41,7 +42,7 @@ def seen(what, change, ask, wanted):
         now = answer(ask)
         if wanted(now) if callable(wanted) else now == wanted:
             break
-        if time.monotonic() - began > PATIENCE_S:
+        if time.monotonic() - began > HANG_S:
             fail(f"{what}: {now!r} is all that B sees")
     delays.setdefault(what, []).append((time.monotonic() - changed) * 1000)
 
@@ -60,7 +61,7 @@ def questions():
     """Lookups and getattrs that the replicas were asked so far."""
     n = 0
     for url in metrics:
-        text = urllib.request.urlopen(url + "/metrics", timeout=PATIENCE_S).read().decode()
+        text = urllib.request.urlopen(url + "/metrics", timeout=HANG_S).read().decode()
         for op in ("lookup", "getattr"):
             n += int(re.search(r'vstack_meta_op_seconds_count{op="%s"} (\d+)' % op, text).group(1))
     return n
@@ -94,7 +95,7 @@ def one_round(n):
 def stats_ask_nothing():
     """While nothing changes, B's kernel answers by itself."""
     put(f"{a}/quiet", b"quiet")
-    until = time.monotonic() + PATIENCE_S
+    until = time.monotonic() + HANG_S
     while True:
         os.stat(f"{b}/quiet")
         before = questions()

@@ -11,6 +11,7 @@ import threading
 import time
 
 from mounts_lib import MIB, await_true, direct, fail, missing
+from timing import HANG_S
 
 a, b = sys.argv[1], sys.argv[2]
 
@@ -59,14 +60,15 @@ def rewritten():
 
     w = threading.Thread(target=writer)
     w.start()
+    until = time.monotonic() + HANG_S
     last, reads, offset, seen = 1, 0, 0, set()
     while not done.is_set() or last < versions:
-        was_done = done.is_set()
+        if not done.is_set():
+            until = time.monotonic() + HANG_S
         piece = direct(fd, offset, MIB)
-        kinds = set(piece)
         # a rewrite is stored at close: until then the file may be seen empty, never in parts
-        if piece and (len(piece) != MIB or len(kinds) != 1):
-            fail(f"one read gave {len(piece)} bytes of versions {sorted(kinds)}")
+        if piece and piece != piece[:1] * MIB:
+            fail(f"one read gave {len(piece)} bytes of versions {sorted(set(piece))}")
         if piece:
             v = piece[0]
             if v < last:
@@ -75,7 +77,7 @@ def rewritten():
             seen.add(v)
         reads += 1
         offset = (offset + MIB) % size
-        if was_done and reads > 1000000:
+        if time.monotonic() > until:
             fail(f"the newest version never came, {last} did")
     w.join()
     with open(path_b, "rb") as f:

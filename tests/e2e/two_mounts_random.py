@@ -4,8 +4,8 @@
 Each operation is made on one of the mounts, by its path, and answered before the next; its result (or
 errno) must be the model's. The model is a directory of this machine's own file system, on which the
 same call is made. What the other mount answers may be as old as its feed; so before an operation moves
-from one mount to the other, that is waited for: a mark (a name of its own, made last on the one) is
-looked up on the other until it is there, and a mount hears of changes in their order. On failure the
+from one mount to the other, that is waited for: a mark, whose name the other has cached, is removed on
+the one and looked up on the other until it is gone; a mount hears of changes in their order. On failure the
 seed and the last operations are printed: the same arguments give the same operations again.
 """
 import errno
@@ -15,7 +15,8 @@ import stat
 import sys
 import time
 
-PATIENCE_S = float(os.environ.get("PATIENCE_S", "30"))
+from timing import HANG_S
+
 a, b, seed, count = sys.argv[1], sys.argv[2], int(sys.argv[3]), int(sys.argv[4])
 model = sys.argv[5]
 rng = random.Random(seed)
@@ -108,15 +109,17 @@ def fail(text):
 def follow(to, number):
     """All that was answered on the other mount so far is known on this one."""
     mark = f".mark{number}"
-    os.mkdir(f"{b if to == a else a}/{mark}")
-    until = time.monotonic() + PATIENCE_S
+    os.mkdir(f"{to}/{mark}")
+    os.rmdir(f"{b if to == a else a}/{mark}")
+    until = time.monotonic() + HANG_S
     while True:
         try:
-            os.rmdir(f"{to}/{mark}")
-            return
+            os.close(os.open(f"{to}/{mark}", os.O_PATH))  # unlike stat, this uses the cached name alone
         except FileNotFoundError:
-            if time.monotonic() > until:
-                fail("a mark of the other mount never came")
+            return
+        if time.monotonic() > until:
+            fail("a mark that the other mount removed is still there")
+        time.sleep(0.001)
 
 
 def tree(root):

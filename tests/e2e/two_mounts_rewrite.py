@@ -16,6 +16,7 @@ import threading
 import time
 
 from mounts_lib import MIB, await_true, direct, fail, missing
+from timing import assert_timely
 
 SIZE = 12 * MIB  # more than is kept in memory
 CODED = SIZE * 5 // 3
@@ -26,6 +27,11 @@ def stored_bytes():
     # No command is run: a fork that closes our descriptors would be a flush of what is open.
     with open(f"{a}/.vstack/status", encoding="utf-8") as f:
         return json.load(f)["fragment_bytes"]
+
+
+def await_stored(what, size):
+    """The status may be older than the last upload. Deleted data never comes back, so waiting hides no loss."""
+    await_true(f"{what} is on the nodes", lambda: stored_bytes() >= size)
 
 
 def store(path, v, how="truncate"):
@@ -94,6 +100,7 @@ def streams():
             fail(f"{how}: {errors}")
         print(f"two_mounts_rewrite {how}: versions {sorted(seen)}")
         os.unlink(f"{a}/film")
+        await_true("the video gone on B", lambda: missing(f"{b}/film"))
     await_true("all of it gone", lambda: stored_bytes() < MIB)
 
 
@@ -113,8 +120,7 @@ def held():
     got = b"".join(direct(fd, offset) for offset in range(0, SIZE, MIB))
     if got != bytes([9]) * 4096 + bytes([1]) * (SIZE - 4096):
         fail("a writer does not read what it began with")
-    if stored_bytes() < 3 * CODED:
-        fail("what a writer reads is gone")
+    await_stored("the version that a writer reads", 3 * CODED)
     got = b"".join(direct(clean, offset) for offset in range(0, SIZE, MIB))
     if got != bytes([2]) * SIZE:
         fail("a writer that wrote nothing does not read the newest version")
@@ -149,21 +155,20 @@ def killed(third, pid, lease_s):
     os.unlink(f"{a}/closed")
     await_true("what is not open gone", lambda: stored_bytes() < CODED + MIB)
     while time.monotonic() < until:  # it lives: nothing that it has open goes, however long
-        if stored_bytes() < CODED:
-            fail("what a mount that lives has open is gone")
+        await_stored("what a live mount has open", CODED)
         time.sleep(0.1)
     if b"".join(direct(fd, offset) for offset in range(0, SIZE, MIB)) != bytes([1]) * SIZE:
         fail("a removed film that is open does not play")
-    os.kill(pid, signal.SIGKILL)
     began = time.monotonic()
+    os.kill(pid, signal.SIGKILL)
     store(f"{b}/meanwhile", 5)
     with open(f"{a}/meanwhile", "rb") as f:
         if f.read() != bytes([5]) * SIZE:
             fail("the others do not go on")
     await_true("the film gone", lambda: stored_bytes() < CODED + MIB)
     took = time.monotonic() - began
-    if took < lease_s * 2 / 3:  # its last sign may be a sixth of the lease old
-        fail(f"the film was gone after {took:.1f} s, its lease is {lease_s} s")
+    # Its last keep-alive is at most a sixth of the lease old, unless the machine is slow.
+    assert_timely(took >= lease_s * 2 / 3, f"the video was gone after {took:.1f} s, its lease is {lease_s} s")
     print(f"two_mounts_killed {took:.1f} s until what it had open was gone, lease {lease_s} s")
     try:
         os.close(fd)

@@ -26,10 +26,11 @@ killed_up() { # WHEN_THIS_IS_THERE
     "$VSTACKFS" up --dir "$DATA" >/dev/null 2>&1 &
     local up=$!
     await "$PATIENCE_S" test -e "$DATA/$1"
-    kill -KILL "$up"
+    kill -KILL "$up" 2>>"$CASE_DIR/said" || process_gone "$up"
     local rc=0
     wait "$up" || rc=$?
-    equal "end of the killed up" "$rc" 137
+    [ "$rc" -eq 0 ] || equal "exit code of the killed up" "$rc" 137
+    timely equal "exit code of an up that was killed before it finished" "$rc" 137
 }
 for there in metas/setup log/meta-2.log log/n3.log; do
     killed_up "$there"

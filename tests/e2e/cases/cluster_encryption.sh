@@ -12,6 +12,7 @@ umask 022
 refute "$VSTACKFS" up --dir "$DATA" --encrypt --key-file "$CASE_DIR/a,b.key"
 cl_up --nodes 6 --repair-after 1 --encrypt --key-file "$CASE_DIR/a,b.key"
 cp "$WORK/diary.txt" "$MNT/inbox/"
+published "$MNT/diary.txt"
 same "$WORK/diary.txt" "$MNT/diary.txt"
 mkdir "$CASE_DIR/two"
 refute "$VSTACKFS" --cluster "$DATA/cluster.json" --data "$CASE_DIR/two.data" "$CASE_DIR/two" </dev/null
@@ -48,7 +49,7 @@ PYTHON
 
 cl_kill9 n2
 cl_empty n2
-await 120 status_is .chunks_degraded 0
+await "$PATIENCE_S" status_is '"\(.nodes[] | select(.id == "n2") | .state) \(.chunks_degraded)"' "down 0"
 await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
 ! grep -rlaF -e "$sentence" -e diary.txt "$DATA/nodes" || fail "these nodes show something"
 ! grep -rlaF "$sentence" "$DATA" || fail "these files show a film"

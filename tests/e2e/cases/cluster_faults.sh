@@ -8,7 +8,7 @@
 film=$(make_video mkv)
 cl_up --allow-faults --metas 0
 cp "$film" "$MNT/film.mkv"
-equal "stored_as" "$(vattr "$MNT/film.mkv" stored_as)" rs:3+2
+cl_stored_as "$MNT/film.mkv" rs:3+2
 
 url() { jq -er ".nodes[] | select(.id == \"$1\") | .url" "$DATA/cluster.json"; }
 # hits NODE KIND: requests that a fault of it concerned.
@@ -43,9 +43,10 @@ vs_refused 'no node n9' node fault n9 loss --cluster "$DATA/cluster.json"
 fault n2 clear >"$CASE_DIR/said"
 pids() { jq -c '[.nodes[].pid]' "$DATA/cluster.json"; }
 before=$(pids) old=$(node_pid n1)
-vs drill --real n1=dead n4=wrong "$MNT/film.mkv" --seconds 5 --streams 2 --json --mount "$MNT" >"$CASE_DIR/drill.json" ||
-    fail "the drill ended with $?: $(cat "$CASE_DIR/drill.json" "$CASE_DIR/vstackfs.err")"
-jq -e '.passed and .real and .rebuilt_bytes > 0' "$CASE_DIR/drill.json" >"$CASE_DIR/said" || fail "$(cat "$CASE_DIR/drill.json")"
+await "$PATIENCE_S" cl_states_are "up up up up up"
+cl_drill n1=dead n4=wrong "$MNT/film.mkv" --seconds 5 --streams 2 --json
+jq -e .real "$CASE_DIR/drill"
+timely jq -e '.passed and .rebuilt_bytes > 0' "$CASE_DIR/drill"
 refute test "$(pids)" = "$before"
 process_gone "$old" || fail "n1 was not killed"
 equal "faults of n4 after the drill" "$(curl -sS -m "$PATIENCE_S" "$(url n4)/faults" | jq -r .profile)" normal

@@ -21,7 +21,9 @@ url_of() {
 cl_up
 cp "$(make_video mkv)" "$WORK/wedding.mkv"
 cp "$WORK/wedding.mkv" "$FILM"
-fsck_says 0 '^1 file checked: all is well$'
+cl_stored_as "$FILM" rs:3+2
+await "$PATIENCE_S" vs_info "$FILM" .time_map # made in the background; without it fsck reports bytes, not times
+await "$PATIENCE_S" fsck_is 0 '^1 file checked: all is well$'
 
 # The newest chunk of the film with large fragments; their names differ by their number.
 for name in $(curl -sS "$(url_of n1)/list" | tac); do
@@ -43,19 +45,24 @@ fsck_says 4 "^$FILM 00:00:[0-9]{2}-00:00:[0-9]{2}  is lost$"
 cp "$WORK/wedding.mkv" "$MNT/inbox/"
 await 20 absent_in "$MNT/inbox" wedding.mkv
 same "$WORK/wedding.mkv" "$FILM"
-fsck_says 0 'all is well$'
+await "$PATIENCE_S" fsck_is 0 'all is well$'
 
 cl_kill9 n2
+await "$PATIENCE_S" node_is n2 down
 "$ROOT/tests/e2e/damage.py" flip "$DATA/nodes/n2" $((4 * MIB)) >"$CASE_DIR/damage.log"
-cl_up
-await 30 node_is n2 up
-# A node that starts also scrubs its store by itself. What that has found already is a part at risk.
+# Without its own scrub, which could have the damage repaired before fsck sees it.
+"$VSTACK_NODE" --id n2 --listen "$(url_of n2 | sed 's|http://||')" --data "$DATA/nodes/n2" --scrub-rate 0 \
+    --cluster "$(jq -r .cluster "$DATA/cluster.json")" --metas "$(jq -r '[.metas[].url] | join(",")' "$DATA/cluster.json")" \
+    >"$CASE_DIR/n2.log" 2>&1 </dev/null &
+await "$PATIENCE_S" cl_states_are "up up up up up"
 fsck_says 3 "^$FILM (has [0-9]+ damaged fragments|00:[0-9:-]+  at risk$)" --verify
 await 60 fsck_is 0 'all is well$' --verify
 
 # Without metadata nothing can be said of any file, and that is said at once.
+unset VSTACK_METADATA_TIMEOUT
+cl_remount
 for i in $(seq 20); do echo "$i" >"$MNT/note-$i.nfo"; done
 cl_kill9_metas 1 2 3
 began=$SECONDS
 fsck_says 1 'Host is down'
-at_most "seconds until fsck gives up" $((SECONDS - began)) $((2 * DOWN_S))
+timely at_most "seconds until fsck gives up" $((SECONDS - began)) $((2 * DOWN_S))

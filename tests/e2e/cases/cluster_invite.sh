@@ -27,6 +27,7 @@ node() { # ID FOLDER
 film=$(make_video mkv)
 cl_up --tls --metas 1 --nodes 3
 cp "$film" "$MNT/inbox/film.mkv"
+published "$MNT/film.mkv"
 exec 5<"$MNT/film.mkv"
 cmp <(head -c $((2 * CHUNK)) "$film") <(head -c $((2 * CHUNK)) <&5)
 cd "$WORK" || exit
@@ -41,7 +42,7 @@ cluster join node-n6.invitation two >two.said 2>&1 && joined=two refused=one || 
 wait $! || [ "$joined" = two ] || fail "nobody could join: $(cat one.said two.said)"
 finds 'vstack-node --id n6' <"$joined.said"
 finds 'This invitation was used before' <"$refused.said"
-is_logged 'invited/node/n6: its invitation was used before -> refused'
+await "$PATIENCE_S" is_logged 'invited/node/n6: its invitation was used before -> refused'
 node n6 "$joined"
 
 # ---- renewal ----
@@ -51,7 +52,7 @@ is_ending() {
     [ "$(vs_status '.certificates[0].member')" = node/n7 ]
 }
 await "$PATIENCE_S" is_ending
-equal state "$(vs_status .state)" degraded
+eventually_equal state degraded vs_status .state
 status_says() {
     { vs status --cluster "$DATA/cluster.json" || :; } | finds "$1"
 }
@@ -83,7 +84,7 @@ cluster revoke node/n6 --cluster "$DATA/cluster.json" >said
 for member in meta/1 node/n1 node/n2; do
     await "$PATIENCE_S" says 'the certificate of client/anna was revoked' client-anna $member
 done
-is_logged 'the certificate of client/anna was revoked'
+await "$PATIENCE_S" is_logged 'the certificate of client/anna was revoked'
 await "$PATIENCE_S" node_is n6 down
 await "$PATIENCE_S" is_logged 'the certificate of node/n6 was revoked -> not trusted'
 
@@ -91,7 +92,7 @@ await "$PATIENCE_S" is_logged 'the certificate of node/n6 was revoked -> not tru
 # ---- what ended ----
 until [ $SECONDS -ge $late ]; do moment; done
 refute cluster join client-late.invitation
-is_logged 'its certificate has ended'
+await "$PATIENCE_S" is_logged 'its certificate has ended'
 
 # ---- a restart forgets nothing ----
 cl_kill9_metas 1

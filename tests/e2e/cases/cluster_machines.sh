@@ -68,10 +68,12 @@ vs cluster member "$CA" client/home >>"$WORK/said"
 timeout $((2 * PATIENCE_S)) "$VSTACKFS" --cluster "$DATA/cluster.json" "$MNT" >>"$CASE_DIR/vstackfs.out" 2>>"$CASE_DIR/vstackfs.err"
 
 # ---- a film is stored, and plays ----
-SECONDS_EACH=9
+SECONDS_EACH=3
+[ -z "${VS_TIMING:-}" ] || SECONDS_EACH=9 # the longest read needs a longer sample
 make_bytes "$WORK/film.mkv" $((SECONDS_EACH * 6 * MIB))
 # On a busy machine the replicas may need several elections before one leads.
 await "$PATIENCE_S" cp "$WORK/film.mkv" "$MNT/film.mkv"
+cl_stored_as "$MNT/film.mkv" rs:3+2
 cl_remount
 python3 "$ROOT/tests/e2e/play.py" "$MNT/film.mkv" "$WORK/film.mkv" 0.5 "$((4 * PATIENCE_S))" >"$WORK/played" &
 player=$!
@@ -127,7 +129,7 @@ sign() { # TICKET FOLDER: the same ticket, signed with that key
 }
 ticket_is_refused() { # TICKET FRAGMENT SENTENCE
     ask "$CA/client-guest" node/n1 "/chunk/$2" -X DELETE -H "X-Vstack-Ticket: $1" | finds -F "$3"
-    finds -F "client/guest may not delete fragment $2: its ticket $3" <"$LOG/node-n1.log"
+    await "$PATIENCE_S" grep -F "client/guest may not delete fragment $2: its ticket $3" "$LOG/node-n1.log"
 }
 id=$(ask "$CA/client-guest" meta/1 /videos | jq '.videos[] | select(.path == "film.mkv") | .id')
 ask "$CA/client-guest" meta/1 "/manifest/$id" | jq -r '.chunks[].id' >"$WORK/chunks"
@@ -150,7 +152,10 @@ node 6
 await 90 status_is '"\(.chunks_degraded) \(.chunks_lost)"' "0 0"
 kill "$player"
 wait "$player" || fail "the film did not play on: exit code $?"
-equal "chunks of the film on the new node" "$(ask "$CA/client-home" node/n6 /list | grep -cF -f "$WORK/chunks")" "$(wc -l <"$WORK/chunks")"
+chunks_on_new_node() {
+    ask "$CA/client-home" node/n6 /list | grep -cF -f "$WORK/chunks"
+}
+eventually_equal "chunks of the video on the new node" "$(wc -l <"$WORK/chunks")" chunks_on_new_node
 
 # ---- two links are cut ----
 printf 'link set node-%s down\n' n1 n3 >"$WORK/cut"
@@ -159,7 +164,7 @@ python3 "$ROOT/tests/e2e/play.py" "$MNT/film.mkv" "$WORK/film.mkv" 4 $SECONDS_EA
     fail "the film did not play with two links cut"
 read -r before after <"$WORK/longest"
 echo "two links cut: longest read $after ms, $before ms before"
-at_most "ms of the longest read with two links cut" "$after" $((before + 250 * ${LIMIT_FACTOR:-1}))
+timely at_most "ms of the longest read with two links cut" "$after" $((before + 250 * ${LIMIT_FACTOR:-1}))
 avoided() { # silent, or down by their health
     [ "$(vs nodes --json --mount "$MNT" | jq -r '[.nodes[] | select(.breaker != "closed" or .state == "down") | .id] | sort | join(" ")')" = "$1" ]
 }

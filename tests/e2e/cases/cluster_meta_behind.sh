@@ -27,7 +27,7 @@ pid=$(meta_pid 5)
 cl_signal_metas CONT 5
 await "$PATIENCE_S" knows_members 5 2
 equal "the process of replica 5" "$(meta_pid 5)" "$pid"
-grep -q 'left behind by epoch 2: voting' "$DATA/log/meta-5.log" || fail "replica 5 was not left behind"
+await "$PATIENCE_S" grep -q 'left behind by epoch 2: voting' "$DATA/log/meta-5.log"
 
 # Its vote is needed, and its records.
 cl_kill9_metas 1 3

@@ -3,6 +3,7 @@
 # told within 5 s; folders that were listed before are listed at once; once the majority is back, everything
 # works again by itself.
 . "$(dirname "$0")/../cluster_lib.sh"
+unset VSTACK_METADATA_TIMEOUT
 
 ANSWER_S=$((5 * ${LIMIT_FACTOR:-1})) # META_HTTP_DEADLINE_MS, and a moment on a busy machine
 
@@ -12,7 +13,7 @@ fails_soon() {
     shift
     : >"$CASE_DIR/said"
     refute timeout "$PATIENCE_S" "$@" >"$CASE_DIR/listed"
-    at_most "seconds until the error of $*" "$(awk -v a="$began" -v b="$EPOCHREALTIME" 'BEGIN { print b - a }')" "$limit"
+    timely at_most "seconds until the error of $*" "$(awk -v a="$began" -v b="$EPOCHREALTIME" 'BEGIN { print b - a }')" "$limit"
     grep -q 'Host is down' "$CASE_DIR/said" || fail "$*: said '$(cat "$CASE_DIR/said")', not EHOSTDOWN"
     [ ! -s "$CASE_DIR/listed" ] || fail "$* listed $(cat "$CASE_DIR/listed")"
 }
@@ -29,7 +30,7 @@ all_fail_soon() {
 seen_is_there() {
     local began=$EPOCHREALTIME
     timeout "$PATIENCE_S" ls -l "$MNT/seen" >"$CASE_DIR/seen.again"
-    at_most "seconds of a listing that was made before" \
+    timely at_most "seconds of a listing that was made before" \
         "$(awk -v a="$began" -v b="$EPOCHREALTIME" 'BEGIN { print b - a }')" $((3 * ${LIMIT_FACTOR:-1}))
     same "$CASE_DIR/seen" "$CASE_DIR/seen.again"
 }
@@ -37,7 +38,7 @@ seen_is_there() {
 works_again() {
     local began=$EPOCHREALTIME
     await "$PATIENCE_S" ls "$MNT/unseen"
-    at_most "seconds until a listing works again" \
+    timely at_most "seconds until a listing works again" \
         "$(awk -v a="$began" -v b="$EPOCHREALTIME" 'BEGIN { print b - a }')" $((3 * ${LIMIT_FACTOR:-1}))
     same "$WORK/film" "$MNT/film.bin"
     cp "$WORK/film" "$MNT/inbox/$1.bin"
@@ -45,13 +46,19 @@ works_again() {
     same "$WORK/film" "$MNT/$1.bin"
 }
 
+# The first response of a new mount's change feed drops what the mount has kept until then.
+remount_and_list() {
+    cl_remount
+    await "$PATIENCE_S" cl_kernel_caches "$(vs_pid)" "$MNT/seen"
+    ls -l "$MNT/seen" >"$CASE_DIR/seen"
+}
+
 make_bytes "$WORK/film" $((2 * CHUNK + 77))
 cl_up --metas 3
 mkdir "$MNT/seen" "$MNT/unseen"
 for n in 1 2 3; do echo $n | tee "$MNT/seen/$n.srt" >"$MNT/unseen/$n.srt"; done
 cp "$WORK/film" "$MNT/film.bin"
-cl_remount
-ls -l "$MNT/seen" >"$CASE_DIR/seen"
+remount_and_list
 exec {film}<"$MNT/film.bin"
 head -c $((2 * CHUNK)) <&"$film" >"$CASE_DIR/read"
 
@@ -64,11 +71,18 @@ exec {film}<&-
 cl_signal_metas CONT 1 3
 works_again frozen
 
-cl_remount
-ls -l "$MNT/seen" >"$CASE_DIR/seen"
+remount_and_list
 cl_kill9_metas 2 3
 seen_is_there
 all_fail_soon
 cl_daemons
 works_again dead
+
+# With a longer timeout a request outlasts the outage.
+VSTACK_METADATA_TIMEOUT=$PATIENCE_S cl_remount
+cl_signal_metas STOP 1 2 3
+mkdir "$MNT/patient" &
+sleep 6 # longer than META_HTTP_DEADLINE_MS
+cl_signal_metas CONT 1 2 3
+wait $! || fail "mkdir did not wait for VSTACK_METADATA_TIMEOUT"
 cl_down

@@ -7,8 +7,9 @@ film=$(make_video mkv)
 make_bytes "$WORK/noise.bin" $((2 * CHUNK + 4321))
 PAUSE_MS=$((5000 * ${LIMIT_FACTOR:-1})) # on a busy machine; the figure is printed
 cl_up --metas 3
-equal "replicas" "$(vs_status '[.metas[].state] | join(" ")')" "up up up"
+eventually_equal "replicas" "up up up" vs_status '[.metas[].state] | join(" ")'
 cp "$film" "$MNT/inbox/film.mkv"
+published "$MNT/film.mkv"
 mkdir "$MNT/gaps"
 
 # lose_during NAME ACTION ID: what happens while others are at work.
@@ -31,8 +32,9 @@ lose_during() {
     rm "$MNT"/gaps/*
     echo "replica $id $name: $said"
     said=${said#*gap }
-    at_most "longest pause, $name" "${said%% ms*}" "$PAUSE_MS"
+    timely at_most "longest pause, $name" "${said%% ms*}" "$PAUSE_MS"
     for i in 1 2 3; do
+        await "$PATIENCE_S" test -e "$MNT/$name.$i.mkv" # an election delays the move out of the inbox
         same "$film" "$MNT/$name.$i.mkv"
         same "$WORK/noise.bin" "$MNT/$name.$i.bin"
     done
@@ -47,7 +49,7 @@ wipe_it() {
 }
 
 lose_during killed kill_it "$(cl_leader)"
-equal "state with one less" "$(vs_status '"\(.state) \([.metas[].state] | sort | join(" "))"')" "degraded down up up"
+eventually_equal "state with one less" "degraded down up up" vs_status '"\(.state) \([.metas[].state] | sort | join(" "))"'
 cl_up
 await "$PATIENCE_S" cl_metas_are "up up up"
 lead=$(cl_leader)

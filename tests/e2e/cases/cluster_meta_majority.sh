@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # Two of three metadata replicas gone: an open film plays on, a listing is an error and never empty, a write
 # fails with EHOSTDOWN, all in bounded time, and all is well when they are back.
+# timely: the time until each error
 . "$(dirname "$0")/../cluster_lib.sh"
+unset VSTACK_METADATA_TIMEOUT
 
 film=$(make_video mkv)
 make_bytes "$WORK/noise.bin" $((2 * CHUNK + 4321))
@@ -9,7 +11,7 @@ echo small >"$WORK/small.txt"
 cl_up --metas 3
 cp "$film" "$MNT/inbox/film.mkv"
 cp "$WORK/noise.bin" "$WORK/small.txt" "$MNT/inbox/"
-await "$PATIENCE_S" test -e "$MNT/noise.bin"
+for name in film.mkv noise.bin; do published "$MNT/$name"; done
 
 # lost ACTION...: in the middle of a film
 lost() {

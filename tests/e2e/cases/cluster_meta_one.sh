@@ -2,17 +2,20 @@
 # A mount whose metadata is a process of its own: films in, byte-exact, the same after down and up, after
 # kill -9 of everything; an emptied replica is refused; the metadata gone: an error in bounded time, never
 # an empty listing, and all is well when it is back.
+# timely: the time until each error, and until a file has left the inbox
 . "$(dirname "$0")/../cluster_lib.sh"
+unset VSTACK_METADATA_TIMEOUT
 
 film=$(make_video mkv)
 make_bytes "$WORK/noise.bin" $((2 * CHUNK + 4321))
 echo small >"$WORK/small.txt"
 cl_up --metas 1
 equal "metadata" "$(vs_status .metadata)" replicas
-equal "replicas" "$(vs_status '[.metas[] | "\(.id) \(.state)"] | join(" ")')" "1 up"
-equal "state" "$(vs_status .state)" ok
+eventually_equal "replicas" "1 up" vs_status '[.metas[] | "\(.id) \(.state)"] | join(" ")'
+eventually_equal "state" ok vs_status .state
 cp "$film" "$MNT/inbox/film.mkv"
 cp "$WORK/noise.bin" "$WORK/small.txt" "$MNT/inbox/"
+for name in film.mkv noise.bin small.txt; do published "$MNT/$name"; done
 same "$film" "$MNT/film.mkv"
 same "$WORK/noise.bin" "$MNT/noise.bin"
 

@@ -59,7 +59,7 @@ make_leader 4
 await "$PATIENCE_S" writes led
 same "$WORK/noise.bin" "$MNT/led.bin"
 same "$film" "$MNT/film.mkv"
-equal "nodes that are up" "$(vs_status '[.nodes[] | select(.state == "up")] | length')" 5
+await "$PATIENCE_S" cl_states_are "up up up up up"
 cl_up
 
 # None of those that mount and nodes were started with is left.
@@ -79,6 +79,7 @@ equal "the mount's process" "$(vs_pid)" "$pid"
 mapfile -d '' -t old_line <"/proc/$(node_pid n1)/cmdline"
 cl_kill9 n1
 "${old_line[@]}" >"$CASE_DIR/n1.out" 2>"$CASE_DIR/n1.err" </dev/null &
+await "$PATIENCE_S" grep -q ready "$CASE_DIR/n1.out"
 for id in 4 5 6; do await "$PATIENCE_S" nodes_up_at $id 5; done
 timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT"
 await "$PATIENCE_S" process_gone "$pid"

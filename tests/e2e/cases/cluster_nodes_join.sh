@@ -37,15 +37,19 @@ n8_is_elsewhere() {
 
 make_bytes "$WORK/a.bin" $((8 * CHUNK + 4321))
 cl_up --metas 1 --nodes 7
+await "$PATIENCE_S" cl_states_are "up up up up up up up"
 META_URL=$(jq -r '.metas[0].url' "$DATA/cluster.json")
 CLUSTER=$(jq -r .cluster "$DATA/cluster.json")
-equal "form" "$(vs_status .new_files_stored_as)" rs:3+2
+eventually_equal "scheme" rs:3+2 vs_status .new_files_stored_as
 for n in 1 2 3 4 5; do cp "$WORK/a.bin" "$MNT/a$n.bin"; done
 for n in 1 2 3 4 5; do same "$WORK/a.bin" "$MNT/a$n.bin"; done
 for n in n1 n2 n3 n4 n5 n6 n7; do
     [ "$(fragments $n)" -gt 0 ] || fail "node $n holds no fragment of 45 chunks"
 done
-equal "registered nodes" "$(curl -sS -m "$PATIENCE_S" "$META_URL/nodes/health-summary" | jq -c '[.nodes, .up]')" "[7,7]"
+registered_and_up() {
+    curl -sS -m "$PATIENCE_S" "$META_URL/nodes/health-summary" | jq -c '[.nodes, .up]'
+}
+eventually_equal "registered nodes" "[7,7]" registered_and_up
 
 # A node joins.
 join
@@ -59,7 +63,7 @@ await "$PATIENCE_S" node_state_is n1 draining
 had=$(fragments n1)
 for n in 9 10 11; do cp "$WORK/a.bin" "$MNT/a$n.bin"; done
 [ "$(fragments n1)" -le "$had" ] || fail "the drained node got fragments: $had before, $(fragments n1) now"
-equal "form" "$(vs_status .new_files_stored_as)" rs:3+2
+eventually_equal "scheme" rs:3+2 vs_status .new_files_stored_as
 
 # A node moves.
 was=$(vs_status '.nodes[] | select(.id == "n8") | .path')

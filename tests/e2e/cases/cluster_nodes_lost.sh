@@ -11,6 +11,8 @@ STALL_S=8 # of a whole film behind two frozen nodes, on a busy machine
 cl_up --metas 0
 cp "$film" "$MNT/inbox/film.mkv"
 cp "$WORK/noise.bin" "$WORK/small.txt" "$MNT/inbox/"
+for name in film.mkv noise.bin small.txt; do published "$MNT/$name"; done
+cl_stored_as "$MNT/film.mkv" rs:3+2
 
 # read_during ACTION...: what happens in the middle of a read.
 read_during() {
@@ -24,7 +26,7 @@ read_during() {
     exec {r}<&-
     cmp "$CASE_DIR/read" "$film" || fail "a reader under way got other bytes: $*"
     same "$WORK/noise.bin" "$MNT/noise.bin"
-    at_most "seconds of reading: $*" $((SECONDS - began)) $((STALL_S * ${LIMIT_FACTOR:-1}))
+    timely at_most "seconds of reading: $*" $((SECONDS - began)) $((STALL_S * ${LIMIT_FACTOR:-1}))
 }
 
 # upload_during NAME ACTION...: what happens in the middle of an upload. What cp was told is true.
@@ -60,7 +62,7 @@ upload_during killed.mkv cl_kill9 n3 n4
 cl_up
 await "$PATIENCE_S" cl_states_are "up up up up up"
 cp "$WORK/noise.bin" "$MNT/after.bin"
-equal "stored_as when all are back" "$(vattr "$MNT/after.bin" stored_as)" rs:3+2
+cl_stored_as "$MNT/after.bin" rs:3+2
 
 # Three gone: an error for what needs them, at once; what is small is there, and listings are.
 cl_kill9 n1 n3 n5

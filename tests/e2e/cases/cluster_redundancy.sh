@@ -15,19 +15,20 @@ cp "$WORK/film.bin" "$film"
 vs redundancy set "$film" replicate:3
 await 90 stored_as replicate:3
 dd if="$film" iflag=direct bs=1M status=none | cmp - "$WORK/film.bin"
-at_least "recoded chunks" "$(vs_status .repair.chunks_recoded)" 7
+timely await 2 status_is '.repair.chunks_recoded >= 7' true # a new leader counts from 0
 vs redundancy set "$film" auto
 await 90 stored_as rs:3+2
 dd if="$film" iflag=direct bs=1M status=none | cmp - "$WORK/film.bin"
-equal "state" "$(vs_status '"\(.state) \(.chunks_degraded)"')" "ok 0"
+eventually_equal "state" "ok 0" vs_status '"\(.state) \(.chunks_degraded)"'
 
 # A drill that is real, with what is named and with what is drawn.
 vs_refused 'films need 2; leave out 1=dead' drill --real 1=dead 2=frozen --mount "$MNT"
 old=$(meta_pid 2)
-vs drill --real n1=frozen 2=dead "$film" --seconds 4 --streams 1 --json --mount "$MNT" >"$CASE_DIR/drill.json" ||
-    fail "the drill ended with $?: $(cat "$CASE_DIR/drill.json" "$CASE_DIR/vstackfs.err")"
-jq -e '.passed and .faults == ["n1=frozen"] and .replicas == ["2=dead"]' "$CASE_DIR/drill.json" >"$CASE_DIR/said" ||
-    fail "$(cat "$CASE_DIR/drill.json")"
+cl_drill n1=frozen 2=dead "$film" --seconds 4 --streams 1 --json
+jq -e '.faults == ["n1=frozen"] and .replicas == ["2=dead"]' "$CASE_DIR/drill"
+timely jq -e .passed "$CASE_DIR/drill"
 process_gone "$old" || fail "replica 2 was not killed"
-vs drill --real "$film" --seconds 4 --streams 1 --seed 5 --mount "$MNT" | finds -Ex 'replicas of the metadata: [123]=(dead|frozen)'
+await "$PATIENCE_S" status_is '[.metas[].state, .nodes[].state] | unique | join(" ")' up
+cl_drill "$film" --seconds 4 --streams 1 --seed 5
+finds -Ex 'replicas of the metadata: [123]=(dead|frozen)' "$CASE_DIR/drill"
 await "$PATIENCE_S" status_is '[.metas[].state] | unique | join(" ")' up

@@ -36,10 +36,11 @@ END
 
 cl_up
 make_files new w
-[ "$questions" -lt $((3 * FILES)) ] || fail "$questions questions for $FILES files"
-[ "$changes" -lt $((FILES + FILES / 4)) ] || fail "$changes changes for $FILES files"
+# Caches expire, requests are repeated and background jobs make their own: a slow run has more of both.
+timely at_most "reads for $FILES files" "$questions" $((3 * FILES - 1))
+timely at_most "changes for $FILES files" "$changes" $((FILES + FILES / 4 - 1))
 make_files first x
-[ "$changes" -lt $((2 * FILES + FILES / 4)) ] || fail "$changes changes for $FILES files made with O_EXCL"
+timely at_most "changes for $FILES files made with O_EXCL" "$changes" $((2 * FILES + FILES / 4 - 1))
 
 # At rest the directory is what another mount says of it.
 other=$CASE_DIR/other

@@ -22,7 +22,7 @@ handshakes_are_reused() {
 }
 
 film=$(make_video mkv)
-cl_up --tls
+cl_up --tls --repair-after 3600
 client=$(jq -r .tls "$DATA/cluster.json")
 equal "plain addresses" "$(jq -r '(.metas + .nodes)[].url | select(startswith("https://127.0.0.1:") | not)' "$DATA/cluster.json")" ""
 # ---- a hundred readers share a few connections, which are kept although late reads are cancelled ----
@@ -34,6 +34,7 @@ handshakes() {
 }
 make_bytes "$WORK/long" $((100 * MIB))
 cp "$WORK/long" "$MNT/long"
+cl_stored_as "$MNT/long" rs:3+2
 cl_remount
 handshakes >"$WORK/before"
 readers=()
@@ -47,11 +48,12 @@ for url in $(jq -r '.nodes[].url' "$DATA/cluster.json"); do
 done
 # A node also counts the handshakes of a new leader of the replicas, and those that follow 2 s of its own silence.
 while read -r before after; do
-    at_most "handshakes of a node for a hundred readers" $((after - before)) $((2 * CONNECTIONS))
+    timely at_most "handshakes of a node for a hundred readers" $((after - before)) $((2 * CONNECTIONS))
 done < <(paste -d ' ' "$WORK/before" <(handshakes))
 
 # ---- a node dies while a film is read ----
 cp "$film" "$MNT/inbox/film.mkv"
+published "$MNT/film.mkv"
 exec 5<"$MNT/film.mkv"
 cmp -n 100000 "$film" <(head -c 100000 <&5)
 cl_kill9 n2
@@ -69,10 +71,11 @@ has_lost_them() { # NODE: it has no fragment of the chunks in $WORK/chunks
     ! ask "$client" "node/$1" /list | grep -F -f "$WORK/chunks" >"$WORK/said"
 }
 cp "$film" "$MNT/inbox/other.mkv"
+published "$MNT/other.mkv"
 same "$film" "$MNT/other.mkv"
 chunks other.mkv >"$WORK/chunks"
 ! has_lost_them n3 || fail "n3 has got nothing of the second film"
-fragment=$(ask "$client" node/n3 /list | head -n 1)
+fragment=$(ask "$client" node/n3 /list | sed -n 1p)
 ask "$client" node/n3 "/chunk/$fragment" -X DELETE | finds "client/local may not delete fragment $fragment: its ticket is missing"
 ask "$client" node/n3 "/chunk/$fragment" -X DELETE -H "X-Vstack-Ticket: e30=.e30=.e30=" | finds 'was not signed by the metadata'
 head -c 9 "$film" >"$WORK/junk"
@@ -88,14 +91,14 @@ same "$film" "$MNT/film.mkv"
 fragment=$(ask "$client" node/n3 /list | grep -F "$(chunks long | sed -n 1p)")
 equal "a fragment that the caller has" "$(ask "$client" node/n3 "/chunk/$fragment" -H 'If-None-Match: *' -w '%{http_code}')" 304
 ask "$client" node/n3 "/chunk/$fragment" >"$WORK/fragment"
-python3 - "$client" "$(jq -r '.nodes[] | select(.id == "n3") | .url' "$DATA/cluster.json")" "$fragment" "$WORK/fragment" <<'PY'
+python3 - "$client" "$(jq -r '.nodes[] | select(.id == "n3") | .url' "$DATA/cluster.json")" "$fragment" "$WORK/fragment" "$PATIENCE_S" <<'PY'
 import socket, ssl, sys
 folder, url, name, expected = *sys.argv[1:4], open(sys.argv[4], "rb").read()
 tls = ssl.create_default_context(cafile=folder + "/ca.crt")
 tls.load_cert_chain(folder + "/own.crt", folder + "/own.key")
 s = tls.wrap_socket(socket.socket(), server_hostname="n3.node.vstack")
 s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-s.settimeout(60)
+s.settimeout(int(sys.argv[5]))
 s.connect(("127.0.0.1", int(url.rsplit(":", 1)[1])))
 s.sendall(f"GET /chunk/{name} HTTP/1.1\r\nHost: n3\r\n\r\n".encode() * 8)
 answers = s.makefile("rb")
@@ -140,6 +143,7 @@ shows_new_certificate() {
 }
 await "$PATIENCE_S" shows_new_certificate
 cp "$film" "$MNT/inbox/second.mkv"
+published "$MNT/second.mkv"
 same "$film" "$MNT/second.mkv"
 
 # ---- a node elsewhere ----

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Two mounts of one cluster: each sees what the other changes at once, and keeps it in its kernel until
-# then; with the metadata silent nothing is kept.
+# then; with the metadata silent the kernel keeps nothing.
 . "$(dirname "$0")/../cluster_lib.sh"
 
 OTHER=$CASE_DIR/other
@@ -9,23 +9,26 @@ cl_up --metas 1
 timeout "$PATIENCE_S" "$VSTACKFS" --cluster "$DATA/cluster.json" --data "$CASE_DIR/other_data" "$OTHER" \
     >>"$CASE_DIR/vstackfs.out" 2>>"$CASE_DIR/vstackfs.err"
 url=$(jq -r '.metas[0].url' "$DATA/cluster.json")
-export PATIENCE_S
 ROUNDS=${ROUNDS:-5} python3 "$ROOT/tests/e2e/two_mounts.py" "$MNT" "$OTHER" "$url"
 
 # The other direction.
 ROUNDS=1 python3 "$ROOT/tests/e2e/two_mounts.py" "$OTHER" "$MNT" "$url"
 
-# Frozen metadata: an old answer of B's kernel is not taken for long. Its question is answered when they
-# go on.
+# Frozen metadata: within a second B's kernel stops answering from its cache. How soon B itself then answers proves
+# nothing: it falls back to earlier responses once any of its requests has waited for META_HTTP_STALE_MS.
 echo one >"$MNT/file"
-await "$PATIENCE_S" test -e "$OTHER/file"
+other=$(cl_mount_pid "$OTHER")
+await "$PATIENCE_S" cl_kernel_caches "$other" "$OTHER/file"
 equal "size on the other mount" "$(stat -c %s "$OTHER/file")" 4
-meta=$(jq -r '.metas[0].pid' "$DATA/cluster.json")
-kill -STOP "$meta"
-sleep 1.1 # the promise: a second
+cl_signal_metas STOP 1
+sleep 1.1
+kernel_asks_mount() {
+    ! stat_without_mount "$other" "$OTHER/file"
+}
+timely kernel_asks_mount
+await "$PATIENCE_S" kernel_asks_mount
 stat -c %s "$OTHER/file" >"$WORK/size" &
 asker=$!
-refute timeout 0.5 tail --pid="$asker" -f /dev/null
-kill -CONT "$meta"
+cl_signal_metas CONT 1
 wait "$asker"
 equal "size when they go on" "$(cat "$WORK/size")" 4

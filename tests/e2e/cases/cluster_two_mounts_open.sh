@@ -8,7 +8,6 @@ mkdir -p "$OTHER"
 cl_up --metas 1
 timeout "$PATIENCE_S" "$VSTACKFS" --cluster "$DATA/cluster.json" --data "$CASE_DIR/other_data" -o cache=8M "$OTHER" \
     >>"$CASE_DIR/vstackfs.out" 2>>"$CASE_DIR/vstackfs.err"
-export PATIENCE_S
 python3 "$ROOT/tests/e2e/two_mounts_open.py" "$MNT" "$OTHER"
 
 nothing_is_left() {

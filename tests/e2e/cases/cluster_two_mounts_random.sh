@@ -28,7 +28,7 @@ faults() {
 all_replicas_agree() {
     local url
     [ "$(for url in $(jq -r '.metas[].url' "$DATA/cluster.json"); do
-        curl -sS -m 1 "$url/health" | jq -r '"\(.majority) \(.leader)"'
+        curl -sS -m "$PATIENCE_S" "$url/health" | jq -r '"\(.majority) \(.leader)"'
     done | sort | uniq -c | awk '{ print $1, $2 }')" = "3 true" ]
 }
 
@@ -36,7 +36,6 @@ cl_daemons --metas 3
 cl_mount "$MNT"
 cl_mount "$OTHER"
 mkdir "$MODEL"
-export PATIENCE_S
 if [ -n "${FAULTS:-}" ]; then
     faults "$FAULTS" &
     faults=$!

@@ -2,6 +2,7 @@
 # A film that is read on one mount while the other one rewrites it, in every way there is: each read
 # gives one version; what is replaced goes when nobody reads it any more, and not before. Three replicas
 # of the metadata; the leader is killed in between.
+# timely: the time for which the files of a killed mount are kept
 . "$(dirname "$0")/../cluster_lib.sh"
 
 OTHER=$CASE_DIR/other THIRD=$CASE_DIR/third
@@ -9,7 +10,6 @@ LEASE_S=3
 cl_daemons --metas 3
 cl_mount "$MNT" -o lease=$LEASE_S -o cache=8M
 cl_mount "$OTHER" -o lease=$LEASE_S -o cache=8M
-export PATIENCE_S
 python3 "$ROOT/tests/e2e/two_mounts_rewrite.py" "$MNT" "$OTHER" streams
 cl_kill9_metas "$(cl_leader)"
 python3 "$ROOT/tests/e2e/two_mounts_rewrite.py" "$MNT" "$OTHER" streams held

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A local cluster from one command: up, films in, byte-exact; down leaves no process; up again finds all;
 # refusals are sentences, and leave nothing running.
+# timely: states and schemes are right at the first attempt
 . "$(dirname "$0")/../cluster_lib.sh"
 
 film=$(make_video mkv small)
@@ -9,7 +10,7 @@ vs_refused 'No such file' down --dir "$DATA"
 cl_up --metas 0
 grep -qF "vstackfs down --dir $DATA" "$CASE_DIR/vstackfs.out" || fail "the first start does not say how to stop"
 equal "nodes" "$(vs_status '[.nodes[].id] | join(" ")')" "n1 n2 n3 n4 n5"
-cl_states_are "up up up up up" || fail "not all nodes are up: $(vs_status .advice)"
+eventually_equal "states" "up up up up up" vs_status '[.nodes[].state] | join(" ")'
 equal "metadata" "$(vs_status .metadata)" "this mount alone"
 equal "cluster.json" "$(jq -r '"\(.version) \(.metas | length) \(.nodes | length) \(.mounts[0].path)"' "$DATA/cluster.json")" "1 0 5 $MNT"
 for n in 1 2 3 4 5; do
@@ -17,9 +18,11 @@ for n in 1 2 3 4 5; do
 done
 equal "the mount's process" "$(jq -r '.mounts[0].pid' "$DATA/cluster.json")" "$(vs_pid)"
 cp "$film" "$WORK/noise.bin" "$MNT/inbox/"
+published "$MNT/$(basename "$film")"
+published "$MNT/noise.bin"
 same "$film" "$MNT/$(basename "$film")"
 same "$WORK/noise.bin" "$MNT/noise.bin"
-equal "stored_as" "$(vattr "$MNT/noise.bin" stored_as)" rs:3+2
+cl_stored_as "$MNT/noise.bin" rs:3+2
 [ "$(df --output=avail -B1 "$MNT" | tail -n 1)" -gt 0 ] || fail "df says there is no room"
 
 # Up once more changes nothing; what cannot be is refused.
@@ -51,7 +54,7 @@ cl_kill9 n2
 await "$PATIENCE_S" cl_states_are "up down up up up"
 rm "$MNT/noise.bin"
 cp "$WORK/noise.bin" "$MNT/noise.bin"
-equal "stored_as without n2" "$(vattr "$MNT/noise.bin" stored_as)" rs:2+2
+cl_stored_as "$MNT/noise.bin" rs:2+2
 rm "$MNT/noise.bin" # else n2 gets its share when it is back
 holds_film_alone() {
     local bytes

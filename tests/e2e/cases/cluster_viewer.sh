@@ -26,7 +26,7 @@ timeout "$PATIENCE_S" "$VSTACKFS" --cluster "$WORK/tv.json" --data "$TV.data" "$
 finds "$TV is read-only, because its certificate is that of viewer/tv" <"$WORK/greeting"
 same "$film" "$TV/film.mkv"
 expect_errno EROFS unlink "$TV/film.mkv"
-equal "state of the cluster, as a viewer sees it" "$(reported vs status --json --mount "$TV" | jq -r .state)" ok
+MNT=$TV eventually_equal "state of the cluster, as a viewer sees it" ok vs_status .state
 cp "$film" "$MNT/later.mkv"
 same "$film" "$TV/later.mkv"
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Every figure of a metadata replica's /metrics counts what its help text says.
+# timely: the exact numbers of forwarded requests
 . "$(dirname "$0")/../cluster_lib.sh"
 cluster_exit() { :; }
 eval "$(declare -f at_exit | sed '1s/at_exit/cluster_exit/')"
@@ -9,11 +10,11 @@ at_exit() {
     cluster_exit
 }
 
-meta_start --connections 16 --timeout 1
+meta_start --connections 16 --timeout 3600
 python3 "$ROOT/tests/e2e/meta_metrics.py" alone "$DAEMON_PORT"
 daemon_stop
-meta_start
-equal "starts" "$(meta_get /metrics | sed -n 's/^vstack_meta_incarnation //p')" 2
+meta_start --timeout 1
+python3 "$ROOT/tests/e2e/meta_metrics.py" slow "$DAEMON_PORT"
 daemon_stop
 
 cl_daemons --metas 3

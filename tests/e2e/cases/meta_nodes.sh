@@ -32,6 +32,10 @@ all_up() {
     [ "$(meta_get /nodes/health-summary | jq -c '[.nodes, .up]')" = "[$1,$1]" ]
 }
 
+healthy_are() {
+    [ "$(meta_get /nodes/healthy | jq -c '[.nodes[].id] | sort')" = "$1" ]
+}
+
 heard_all() {
     [ "$(meta_get /nodes/all | jq '[.nodes[] | select(.heard)] | length')" = "$1" ]
 }
@@ -42,22 +46,21 @@ for n in 1 2 3 4 5; do run_node $n; done
 await "$PATIENCE_S" all_up 5
 slot=$(meta_get /stats | jq .applied_slot)
 
-# Killed: suspect, down; started again: up, without an entry but for its new address.
+# n3 is killed and n2 frozen: suspect, then down. Back, they are up, without an entry but for the new address of n3.
+kill -STOP "${NODE_PID[2]}"
 kill -KILL "${NODE_PID[3]}"
 wait "${NODE_PID[3]}" || equal "how n3 ended" $? 137
-await "$PATIENCE_S" state_is n3 suspect
-await "$PATIENCE_S" state_is n3 down
-equal "healthy nodes" "$(meta_get /nodes/healthy | jq -c '[.nodes[].id] | sort')" '["n1","n2","n4","n5"]'
+for node in n2 n3; do timely await 5 state_is $node suspect; done # this state lasts only 3 s
+for node in n2 n3; do
+    await "$PATIENCE_S" state_is $node down
+    await "$PATIENCE_S" grep -F "node $node: suspect -> down" "$CASE_DIR/daemon.err"
+done
+await "$PATIENCE_S" healthy_are '["n1","n4","n5"]'
+kill -CONT "${NODE_PID[2]}"
 run_node 3
+await "$PATIENCE_S" state_is n2 up
 await "$PATIENCE_S" state_is n3 up
 [ "$(meta_get /stats | jq .applied_slot)" -le $((slot + 1)) ] || fail "heartbeats cost entries of the journal"
-
-# Frozen.
-kill -STOP "${NODE_PID[2]}"
-await "$PATIENCE_S" state_is n2 suspect
-await "$PATIENCE_S" state_is n2 down
-kill -CONT "${NODE_PID[2]}"
-await "$PATIENCE_S" state_is n2 up
 
 # The store of another cluster, and another store under a name that is taken.
 FOREIGN=$(printf '%032x' 77)

@@ -78,17 +78,18 @@ meta_refused 'is behind what it has acknowledged' "${ARGS[@]}" 127.0.0.1:0
 
 cat >"$WORK/notified.py" <<'PY'
 import os, socket, subprocess, sys, signal
+from timing import HANG_S
 s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 s.bind("\0vstack-case-%d" % os.getpid())
-s.settimeout(60)
+s.settimeout(HANG_S)
 env = dict(os.environ, NOTIFY_SOCKET="@vstack-case-%d" % os.getpid())
 meta = subprocess.Popen(sys.argv[1:], env=env, stdout=subprocess.DEVNULL)
 assert s.recv(4096).startswith(b"READY=1\nSTATUS=Serving "), "not ready"
 meta.send_signal(signal.SIGINT)
 assert s.recv(4096) == b"STOPPING=1", "not stopping"
-assert meta.wait(60) == 0
+assert meta.wait(HANG_S) == 0
 PY
-python3 "$WORK/notified.py" "$VSTACK_META" --id 1 --data "$CASE_DIR/m3" --listen 0.0.0.0:0 --insecure-lan
+PYTHONPATH=$ROOT/tests/e2e python3 "$WORK/notified.py" "$VSTACK_META" --id 1 --data "$CASE_DIR/m3" --listen 0.0.0.0:0 --insecure-lan
 
 unit=$ROOT/mount-examples/vstack-meta.service
 if command -v systemd-analyze >/dev/null; then

@@ -18,6 +18,7 @@ writes() {
 }
 
 new_meta() { # ID REPLACE PEERS: in the background; its messages in meta4.err
+    : >"$CASE_DIR/meta4.out" # is_ready must not see the line of the previous process
     "$VSTACK_META" --id "$1" --replace "$2" --listen "127.0.0.1:$PORT" --data "$NEW_DATA" \
         --cluster "$CLUSTER" --peers "$3" >"$CASE_DIR/meta4.out" 2>"$CASE_DIR/meta4.err" </dev/null &
     NEW_PID=$!
@@ -28,7 +29,8 @@ CLUSTER=$(jq -r .cluster "$DATA/cluster.json")
 URL1=$(jq -r '.metas[] | select(.id == "1") | .url' "$DATA/cluster.json")
 URL3=$(jq -r '.metas[] | select(.id == "3") | .url' "$DATA/cluster.json")
 LOST=$(jq -r '.metas[] | select(.id == "2") | .data' "$DATA/cluster.json")
-PORT=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
+PORT=$((20000 + RANDOM % 10000)) # below the ephemeral ports, which any outgoing connection may take
+while [ -n "$(ss -Htan "sport = $PORT")" ]; do PORT=$((PORT + 1)); done
 PEERS="1=$URL1,3=$URL3,4=http://127.0.0.1:$PORT"
 await 30 writes before
 
@@ -40,7 +42,7 @@ await 30 writes after
 
 # Its vote is needed now, and its records.
 cl_kill9_metas 1
-await 30 mkdir "$MNT/with_four"
+await 30 mkdir -p "$MNT/with_four"
 same "$WORK/before" "$MNT/before"
 same "$WORK/after" "$MNT/after"
 
@@ -49,7 +51,7 @@ kill -TERM "$NEW_PID"
 wait "$NEW_PID" || fail "replica 4 ended with exit code $?"
 new_meta 4 2 "$PEERS"
 await 30 is_ready
-await 30 mkdir "$MNT/again"
+await 30 mkdir -p "$MNT/again"
 kill -KILL "$NEW_PID"
 wait "$NEW_PID" || equal "how replica 4 ended" $? 137
 rm -rf "$NEW_DATA"
