@@ -39,6 +39,9 @@ start() {
     ls -l "$dir/sample.mkv"
     say "copy it in: cp sample.mkv $mnt/inbox/"
     cp "$dir/sample.mkv" "$mnt/inbox/"
+    for _ in {1..120}; do # a lookup waits up to a second for a file to leave the inbox
+        [ ! -e "$mnt/sample.mkv" ] || break
+    done
     say "it is in the tree, stored as Reed-Solomon 3+2 over five stores"
     ls -l "$mnt"
     "$program" wait "$mnt/sample.mkv"
