@@ -159,7 +159,7 @@ class Caller:
         if self.few:
             menu = [self.creat, self.truncate, self.read, self.rename, self.link, self.unlink]
         count = 0
-        while time.monotonic() < until:
+        while count == 0 or time.monotonic() < until:
             call = self.rng.choice(menu)
             try:
                 call()
@@ -197,7 +197,7 @@ def main():
 
         some(0, end - seconds / 2, False)
         turn = 0
-        while time.monotonic() < end and not any(bad for _, bad in results):
+        while (turn == 0 or time.monotonic() < end) and not any(bad for _, bad in results):
             turn += 1
             some(turn, time.monotonic() + 0.03, True)
             results.append((0, whole(root)))

@@ -30,12 +30,12 @@ class Reader:
             raise ValueError(f"an old reader got {self.at} bytes of {len(written)}")
 
 
-def check_new(path, written, rng):
+def check_new(path, written, write_began, rng):
     fd = os.open(path, os.O_RDONLY)
     st, named = os.fstat(fd), os.stat(path)
     if st.st_size != len(written) or named.st_size != len(written):
         raise ValueError(f"its size is {st.st_size} by fstat, {named.st_size} by stat, not {len(written)}")
-    if abs(named.st_mtime - time.time()) > 30:
+    if not write_began - 30 <= named.st_mtime <= time.time() + 30:
         raise ValueError(f"its time is {time.time() - named.st_mtime:.0f} s old while it is written")
     start = max(0, len(written) - rng.choice([1, 5000, 300000]))
     if os.pread(fd, 1 << 20, start) != written[start:]:
@@ -55,12 +55,13 @@ def main():
     try:
         while len(written) < total:
             data = rng.randbytes(rng.choice([1, 188, 4096, rng.randrange(1, 20000), 65536, 131072, 700001]))
+            write_began = time.time()
             if os.write(fd, data) != len(data):
                 raise ValueError("short write")
             written += data
             reader = reader or Reader(path)
             reader.follow(written)
-            check_new(path, written, rng)
+            check_new(path, written, write_began, rng)
             if how == "reopen" and rng.random() < 0.3:
                 os.close(fd)
                 fd = os.open(path, flags)

@@ -5,7 +5,7 @@
 
 Ends with 0 once SECONDS have passed in which no file below any DIR changed and no entry came into
 the journal of the metadata replica at PORT, but for those KINDs (meta/model/kinds.h) that are stated
-heartbeats. Ends with 1 when that has not happened in SECONDS + 60. Prints a line for each change."""
+heartbeats. Ends with 1 when that has not happened in SECONDS + HANG_S. Prints a line for each change."""
 
 import argparse
 import os
@@ -16,8 +16,8 @@ import time
 from pathlib import Path
 
 from meta_writers import Meta
+from timing import HANG_S
 
-SETTLE_S = 60
 ENTRIES, WAIT_MS, HINT = 19, 500, 1
 KINDS_H = (Path(__file__).parents[2] / "meta/model/kinds.h").read_text(encoding="utf-8")
 KINDS = {int(number): name for name, number in re.findall(r"NS_E_(\w+) = (\d+)", KINDS_H)}
@@ -75,7 +75,7 @@ def main():
             print("%6.1f s  %s" % (now - began, line), flush=True)
         if any(line[6:] not in args.beats.split(",") for line in said):
             last = now
-        if now - began > SETTLE_S + args.seconds:
+        if now - began > HANG_S + args.seconds:
             sys.exit("never idle for %g s" % args.seconds)
 
 

@@ -10,6 +10,8 @@ import os
 import sys
 import time
 
+from timing import HANG_S
+
 first, second, count = sys.argv[1], sys.argv[2], int(sys.argv[3])
 wanted = mmap.mmap(-1, 4)
 END = 0xffffffff
@@ -36,7 +38,7 @@ def copy(path, text, by_handle):
 
 
 def content(name):
-    deadline = time.monotonic() + 60
+    deadline = time.monotonic() + HANG_S
     while not os.path.exists(f"{first}/{name}"):
         assert time.monotonic() < deadline, f"{name} is lost"
         time.sleep(0.01)

@@ -10,6 +10,8 @@ import os
 import sys
 import time
 
+from timing import HANG_S
+
 first, second, count = sys.argv[1], sys.argv[2], int(sys.argv[3])
 run = os.getpid()
 
@@ -84,14 +86,14 @@ def missing():
 COMES = [copied, moved, linked]
 calls = [cut_by_open, cut_by_open, cut_by_handle, cut_by_handle, cut_by_path, renamed_over] + [scan] * ("--scan" in sys.argv)
 processes = multiprocessing.get_context("fork")
-turn = processes.Barrier(len(calls) + 1, timeout=120)
+turn = processes.Barrier(len(calls) + 1, timeout=HANG_S)
 for call in calls:
     processes.Process(target=follow, args=(call,), daemon=True).start()
 for n in range(count):
     COMES[n % 3](f"{run}-{n}", b"first %d" % n)
     turn.wait()
     turn.wait()
-deadline = time.monotonic() + 30
+deadline = time.monotonic() + HANG_S
 while lost := missing():
     if time.monotonic() > deadline:
         sys.exit(f"{len(lost)} of {count} files are lost: {', '.join(lost[:20])}")

@@ -11,10 +11,11 @@ plays() {
     dd if="$film" iflag=direct bs=1M status=none | cmp - "$WORK/film.bin"
 }
 play_on() {
-    while [ ! -e "$WORK/stop" ]; do
-        plays || return 1
+    while plays; do
         echo round >>"$WORK/rounds"
+        [ ! -e "$WORK/stop" ] || return 0
     done
+    return 1
 }
 stored_as() { # stored_as FILE FORM
     [ "$(vattr "$1" stored_as)" = "$2" ]
@@ -33,22 +34,20 @@ redundancy set "$film" replicate:3
 await 90 stored_as "$film" replicate:3
 redundancy set "$film" auto
 await 90 stored_as "$film" rs:3+2
-at_least "recoded chunks" "$(vs_status .repair.chunks_recoded)" 50
+await "$PATIENCE_S" status_is '.repair.chunks_recoded >= 50' true
 touch "$WORK/stop"
 wait "$player" || fail "the film did not play while it was recoded"
 at_least "rounds played" "$(wc -l <"$WORK/rounds")" 1
 
 # Killed with some of the chunks recoded: the next mount goes on.
 redundancy set "$film" replicate:3
-await 60 stored_as "$film" mixed
+await 60 refute stored_as "$film" rs:3+2
+timely stored_as "$film" mixed # a slow observer may see only the result
 vs_kill9
-ends() { grep -c 'chunks were healed' "$DATA/vstackfs.log"; } # the log's line when all is done
-ends=$(ends)
-more_ends() { [ "$(ends)" -gt "$ends" ]; }
 vs_mount
 plays
 await 90 stored_as "$film" replicate:3
-await 30 more_ends # all is counted
+await 30 status_is .repair.state idle # all is counted
 plays
 
 # What cannot be done is refused, and says why.
@@ -87,7 +86,7 @@ redundancy config cold=auto --mount "$MNT"
 await 90 stored_as "$MNT/other/film.bin" rs:3+2
 
 # Copies survive what the usual form survives.
-equal "state" "$(vs_status '"\(.state) \(.chunks_degraded)"')" "ok 0"
+await "$PATIENCE_S" status_is '"\(.state) \(.chunks_degraded)"' "ok 0"
 vs_umount
 mv "$DATA/nodes/n1" "$CASE_DIR/n1"
 mv "$DATA/nodes/n4" "$CASE_DIR/n4"

@@ -20,14 +20,16 @@ cp "$WORK/big" "$MNT/kept/goes.ts"
 echo "small" >"$MNT/kept/small.nfo"
 fingerprint "$MNT/kept" >"$WORK/before"
 for ((i = 0; ; i++)); do
-    cp "$WORK/big" "$MNT/load/$i.ts" && echo "$i" >"$MNT/load/$i.nfo" || exit 0
+    [ ! -e "$WORK/stop" ] || break
+    cp "$WORK/big" "$MNT/load/$i.ts"
+    echo "$i" >"$MNT/load/$i.nfo"
 done &
 writer=$!
 await "$PATIENCE_S" exists "$MNT/load/1.ts"
 vs backup "$WORK/backup" --mount "$MNT"
 absent "$WORK/backup.part"
-kill "$writer"
-wait "$writer" || equal "how the writer ended" $? 143
+touch "$WORK/stop" # a signal would leave its cp running, and the mount busy
+wait "$writer" || fail "a write failed during the backup"
 writer=
 refute vs backup "$WORK/backup" --mount "$MNT" # it is there
 refute vs backup "$MNT/backup" --mount "$MNT"  # it would wait for itself

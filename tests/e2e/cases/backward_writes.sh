@@ -15,14 +15,14 @@ for out in plain.mp4 plain.mkv plain.avi plain.mov; do
     mux "$WORK/$out"
     mux "$MNT/inbox/$out"
     mux "$MNT/tree/$out"
-    exists "$MNT/$out"
+    published "$MNT/$out"
     same "$WORK/$out" "$MNT/$out"
     same "$WORK/$out" "$MNT/tree/$out"
 done
 mux -movflags +faststart "$WORK/fast.mp4"
 mux -movflags +faststart "$MNT/inbox/fast.mp4"
 mux -movflags +faststart "$MNT/tree/fast.mp4"
-exists "$MNT/fast.mp4"
+published "$MNT/fast.mp4"
 same "$WORK/fast.mp4" "$MNT/fast.mp4"
 same "$WORK/fast.mp4" "$MNT/tree/fast.mp4"
 vs_remount

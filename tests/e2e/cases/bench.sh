@@ -51,35 +51,38 @@ await "$PATIENCE_S" process_gone "$earlier"
 equal "process of the mount" "$(jq .mount_pid "$WORK/figures")" "$(vs_pid)"
 equal "file system" "$(jq -r .file_system "$WORK/figures")" fuse.vstackfs
 
-# bench_begin PATH ARGUMENT...: it runs as $bench_pid, and has opened a file below that path.
+# bench_begin ARGUMENT...: it runs as $bench_pid, and has begun to upload.
 bench_begin() {
-    local path=$1
-    shift
     "$VSTACKFS" bench "$@" --json >"$WORK/figures" 2>"$WORK/said" &
     bench_pid=$!
-    await "$PATIENCE_S" has_open "$path"
+    await "$PATIENCE_S" has_uploaded
 }
-has_open() {
-    find "/proc/$bench_pid/fd" -lname "$1/vstack-bench-*/film-*" | finds .
+has_uploaded() {
+    compgen -G "$MNT/inbox/vstack-bench-*/film-*" || compgen -G "$MNT/vstack-bench-*/film-*"
 }
 
-# A mount that hangs for longer than a player's buffer lasts (5 s): the picture stands still, once.
+# A mount that hangs for longer than a player's buffer lasts (5 s): the picture stands still, once. The hang must begin
+# while the player runs; tests/unit/fs/bench/test_player.c has the same rule without a real clock.
 is_playing() { [ "$(vs_status .reads.buffered_ms_min)" -gt 0 ]; }
-bench_begin "$MNT" "$MNT" --streams 1 --minutes 0.25
-await "$PATIENCE_S" is_playing
-pid=$(vs_pid)
-kill -STOP "$pid"
-end=$((SECONDS + 9))
-while [ $SECONDS -lt $end ]; do moment 50; done
-kill -CONT "$pid"
-wait "$bench_pid" || fail "bench: exit code $?: $(cat "$WORK/said")"
-equal "rebufferings" "$(figure play.rebuffers)" 1
-at_least "seconds without a picture" "$(figure play.rebuffer_s)" 1
-at_least "longest read, ms" "$(figure play.longest_read_ms)" 6000
-nothing_left "$MNT"
+check_playback_stall() {
+    local pid end
+    bench_begin "$MNT" --streams 1 --minutes 0.25
+    await "$PATIENCE_S" is_playing
+    pid=$(vs_pid)
+    kill -STOP "$pid"
+    end=$((SECONDS + 9))
+    while [ $SECONDS -lt $end ]; do moment 50; done
+    kill -CONT "$pid"
+    wait "$bench_pid" || fail "bench: exit code $?: $(cat "$WORK/said")"
+    equal "rebufferings" "$(figure play.rebuffers)" 1
+    at_least "seconds without a picture" "$(figure play.rebuffer_s)" 1
+    at_least "longest read, ms" "$(figure play.longest_read_ms)" 6000
+    nothing_left "$MNT"
+}
+timely check_playback_stall
 
-# Ctrl-C during the first upload, or soon after it.
-bench_begin "$MNT/inbox" "$MNT" --size 128M
+# Ctrl-C during the first upload, or soon after it. The playback keeps it running until the signal comes.
+bench_begin "$MNT" write play --size 128M --streams 1 --minutes 2
 kill -TERM "$bench_pid"
 rc=0
 wait "$bench_pid" || rc=$?

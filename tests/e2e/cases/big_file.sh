@@ -12,11 +12,11 @@ pid=$(vs_pid)
 result=$("$ROOT/tests/e2e/stream.py" write "$MNT/inbox/big.bin" "$MIBS" "$DATA" 1.72 $((6 * 64 * MIB)))
 read -r close_s rate <<<"$result"
 echo "written at $rate MB/s, close took $close_s s"
-exists "$MNT/big.bin"
+published "$MNT/big.bin"
 peak() { awk '/^VmHWM/ { printf "%.0f", $2 * 1024 }' "/proc/$pid/status"; }
 echo "peak memory after writing: $(($(peak) / MIB)) MiB"
 if [ "${VARIANT:-release}" != asan ] && [ "${VARIANT:-release}" != tsan ]; then
-    at_most "seconds in close" "$close_s" 2
+    timely at_most "seconds in close" "$close_s" 2
     at_most "peak memory, bytes" "$(peak)" $((768 * MIB))
 fi
 "$ROOT/tests/e2e/stream.py" check "$MNT/big.bin" "$MIBS" || fail "read back, warm"

@@ -27,8 +27,8 @@ rm "$MNT/file"
 vs_refused 'below|inside|under' --data "$MNT/data" "$MNT"
 vs_refused 'frob' -o frob=1 --data "$DATA" "$MNT"
 equal "what refused starts left behind" "$(find "$MNT" -mindepth 1)" ""
-refute timeout 30 "$VSTACKFS" umount "$MNT"
-refute timeout 30 "$VSTACKFS" status --mount "$MNT"
+refute timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT"
+refute timeout "$PATIENCE_S" "$VSTACKFS" status --mount "$MNT"
 
 # The first mount says where things are and what to do next.
 run --data "$DATA" "$MNT"
@@ -63,7 +63,7 @@ done
 # The copy of the metadata that the stores keep comes a moment after the start, and counts, too.
 at_most "chunks of an empty store" "$(vs_status .chunks)" 4
 at_most "fragment_bytes of an empty store" "$(vs_status .fragment_bytes)" 65536
-refute timeout 30 "$VSTACKFS" info "$MNT/nothing" --json
+refute timeout "$PATIENCE_S" "$VSTACKFS" info "$MNT/nothing" --json
 echo x >"$MNT/x"
 equal "info of a small file" "$(vs_info "$MNT/x" .stored_as)" metadata
 run info "$MNT/x"
@@ -77,12 +77,12 @@ run umount "$MNT"
 refute test "$code" -eq 0
 
 # As fstab writes it: SOURCE MOUNTPOINT -o OPTIONS; and from a relative path.
-timeout 30 "$VSTACKFS" "$DATA" "$MNT" -o rw,alias=5 >/dev/null
+timeout "$PATIENCE_S" "$VSTACKFS" "$DATA" "$MNT" -o rw,alias=5 >/dev/null
 equal "content by source" "$(cat "$MNT/x")" x
-timeout 30 "$VSTACKFS" umount "$MNT"
-(cd "$CASE_DIR" && timeout 30 "$VSTACKFS" --data data ./mnt >/dev/null)
+timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT"
+(cd "$CASE_DIR" && timeout "$PATIENCE_S" "$VSTACKFS" --data data ./mnt >/dev/null)
 equal "content from a relative path" "$(cat "$MNT/x")" x
-(cd "$CASE_DIR" && timeout 30 "$VSTACKFS" umount mnt)
+(cd "$CASE_DIR" && timeout "$PATIENCE_S" "$VSTACKFS" umount mnt)
 refute is_mounted
 
 # In the foreground; ended by a signal it unmounts.
@@ -103,6 +103,7 @@ DATA=$CASE_DIR/elsewhere
 vs_mount "${disks[@]}"
 make_bytes "$WORK/f" $((CHUNK * 2))
 cp "$WORK/f" "$MNT/f"
+await_full_redundancy
 for i in 1 2 3 4 5; do
     [ -n "$(find "$CASE_DIR/disk$i" -name 'sb-*')" ] || fail "disk$i holds nothing"
 done

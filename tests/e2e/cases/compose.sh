@@ -32,8 +32,11 @@ mapfile -t services <"$WORK/pids"
 equal "services" "${#services[@]}" 9
 
 await "$PATIENCE_S" page /
+is_complete() { status_is '"\(.state) \(.metas | length) \(.nodes | length)"' "ok 3 5"; }
+await "$PATIENCE_S" is_complete
 make_bytes "$WORK/film.bin" $((CHUNK + 4321))
 cp "$WORK/film.bin" "$MNT/inbox/"
+published "$MNT/film.bin"
 same "$WORK/film.bin" "$MNT/film.bin"
-equal "state" "$(vs_status '"\(.state) \(.metas | length) \(.nodes | length)"')" "ok 3 5"
+await "$PATIENCE_S" is_complete
 equal "stored as" "$(vattr "$MNT/film.bin" stored_as)" rs:3+2

@@ -21,6 +21,7 @@ for i in $(seq 8); do
 done
 for j in "${jobs[@]}"; do wait "$j" || fail "one of them failed"; done
 for i in $(seq 8); do
+    published "$MNT/up-$i.bin"
     same "$WORK/up-$i" "$MNT/up-$i.bin"
     same "$WORK/up-$i" "$MNT/tree-$i.bin"
     equal "names in d-$i" "$(find "$MNT/d-$i" -type f | wc -l)" 27
@@ -42,7 +43,8 @@ tail -c +$((MIB + 1)) "$WORK/up-8" >&$two
 exec {one}>&- {two}>&-
 wait $a
 wait $b
-exists "$MNT/clip.mp4"
+published "$MNT/clip.mp4"
+published "$MNT/sub.mp4"
 same "$WORK/up-7" "$MNT/clip.mp4"
 same "$WORK/up-8" "$MNT/sub.mp4"
 

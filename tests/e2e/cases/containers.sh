@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Films of every container, and what lies beside them, copied in: byte-exact, also after a remount.
+# timely: each file is published within a second of its close
 . "$(dirname "$0")/../lib.sh"
 
 declare -A source
@@ -21,7 +22,7 @@ vs_mount
 for name in "${!source[@]}"; do
     cp -p "${source[$name]}" "$MNT/inbox/"
     # The copy is there under its final name as soon as cp has returned, and no longer in the inbox.
-    exists "$MNT/$name"
+    published "$MNT/$name"
     absent_in "$MNT/inbox" "$name"
     same "${source[$name]}" "$MNT/$name"
 done

@@ -13,10 +13,12 @@ damage() {
     for n; do "$ROOT/tests/e2e/damage.py" "$how" "$DATA/nodes/n$n" $((64 * 1024)); done
 }
 
+is_stored() { [ "$(vs_info "$FILM" .state)" = stored ]; }
+
 # The film can be read, by those who ask now, and so says `info`.
 is_whole() {
     same "$WORK/film.mkv" "$FILM"
-    equal "state" "$(vs_info "$FILM" .state)" stored
+    await "$PATIENCE_S" is_stored
     equal "chunks lost" "$(vs_info "$FILM" .chunks_lost)" 0
     equal "inode" "$(stat -c %i "$FILM")" "$inode"
     equal "tag" "$(getfattr --only-values -n user.tag "$FILM" 2>/dev/null)" ours
@@ -34,8 +36,9 @@ inode=$(stat -c %i "$FILM")
 is_whole
 
 for how in flip zero; do
+    vs_umount # nothing of it stays in memory, and no repair runs during the damage
     damage $how 1 2 4
-    vs_remount # nothing of it is in memory
+    vs_mount
     refute cmp "$WORK/film.mkv" "$FILM"
     mkdir -p "$MNT/inbox/films"
     cp -p "$WORK/film.mkv" "$MNT/inbox/films/wedding.mkv"
@@ -44,8 +47,9 @@ for how in flip zero; do
     same "$WORK/film.mkv" "$MNT/films/link.mkv"
 done
 
+vs_umount
 damage flip 2 3 5
-vs_remount
+vs_mount
 refute cmp "$WORK/film.mkv" "$FILM"
 cp "$WORK/film.mkv" "$FILM"
 is_whole

@@ -36,7 +36,13 @@ export MPV_HOME=$WORK
 make() { # it is built
     :
 }
-export -f make
+mpv() { # on a slow machine a video can take longer to leave the inbox than a lookup waits for it
+    local deadline=$((SECONDS + PATIENCE_S))
+    until [ -e "$1" ] || [ $SECONDS -ge $deadline ]; do sleep 0.05; done
+    command mpv "$@"
+}
+export -f make mpv
+export PATIENCE_S
 
 typed() { # HEADING [WITHOUT]
     python3 "$ROOT/tests/e2e/doc_console.py" "${README:-$ROOT/README.md}" "$@"

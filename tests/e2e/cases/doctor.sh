@@ -1,5 +1,8 @@
 #!/usr/bin/env bash
 # vstackfs doctor finds what is wrong, and nothing is wrong any more after its remedies.
+if [ -z "${VS_OWN_MOUNTS:-}" ] && [ "$(id -u)" -eq 0 ]; then # it hides a directory of /sys
+    VS_OWN_MOUNTS=1 exec unshare --mount --propagation slave bash "$0" "$@"
+fi
 . "$(dirname "$0")/../cluster_lib.sh"
 need_root "it changes the read-ahead and the propagation of a mount"
 
@@ -8,8 +11,10 @@ look() { reported vs doctor --json "$MNT" >"$WORK/said"; }
 finding() { jq -r --arg c "$1" '.findings[] | select(.check == $c) | .ok' "$WORK/said"; }
 
 cl_up --metas 3
-look
-for check in clocks libraries versions mount; do equal "$check" "$(finding $check)" true; done
+clocks_agree() { look && [ "$(finding clocks)" = true ]; } # the doctor waits only 2 s for each daemon
+timely clocks_agree
+await "$PATIENCE_S" clocks_agree
+for check in libraries versions mount; do equal "$check" "$(finding $check)" true; done
 equal "all stores are on one disk" "$(finding disks)" false
 cl_down
 
@@ -18,15 +23,14 @@ mkdir "$CASE_DIR/disk"
 mount -t tmpfs -o size=1g vstack-test "$CASE_DIR/disk"
 mkdir "$CASE_DIR"/{a,b,c,d,disk/e}
 DATA=$CASE_DIR/data2
+# A mount raises its read-ahead again and again for 10 s, unless it cannot do so the first time.
+mount -t tmpfs vstack-test /sys/class/bdi
 vs_mount --disk "$CASE_DIR/a" --disk "$CASE_DIR/b" --disk "$CASE_DIR/c" --disk "$CASE_DIR/d" --disk "$CASE_DIR/disk/e"
+await "$PATIENCE_S" grep -q 'read-ahead stays' "$DATA/vstackfs.log"
+umount /sys/class/bdi
 mount --make-private "$MNT"
-device=$(awk -v m="$MNT" '$5 == m { print $3 }' /proc/self/mountinfo)
-lower_read_ahead() { # a mount that has just begun raises it again
-    echo 64 >"/sys/class/bdi/$device/read_ahead_kb"
-    look
-    [ "$(finding read-ahead)" = false ]
-}
-await 20 lower_read_ahead
+look
+equal read-ahead "$(finding read-ahead)" false
 equal propagation "$(finding propagation)" false
 rc=0
 "$VSTACKFS" doctor "$MNT" >"$WORK/text" || rc=$?

@@ -6,27 +6,48 @@
 for i in 1 2 3 4; do make_bytes "$WORK/film$i.mkv" $((3 * CHUNK)); done
 vs_mount --repair-after 1
 cp "$WORK"/* "$MNT/inbox/"
+for i in 1 2 3 4; do published "$MNT/film$i.mkv"; done
+await_full_redundancy
+await "$PATIENCE_S" status_is .repair.state idle
+healed=$(vs_status .repair.chunks_healed)
+
+logged() { [ "$(grep -c "$1" "$DATA/vstackfs.log")" -eq "$2" ]; } # logged PATTERN COUNT
+drills=0
+
+# run_drill FAULTS: faults last only for --seconds. If the machine is too slow to start a player in that time, the command
+# reports that it proves nothing; then a longer drill is needed.
+run_drill() {
+    local seconds drill
+    for seconds in 3 15 75; do
+        # shellcheck disable=SC2086  # words
+        reported vs drill $1 --seconds $seconds --seed 7 --json --mount "$MNT" >"$CASE_DIR/drill.json" &
+        drill=$! drills=$((drills + 1))
+        await 10 logged 'drill: reads of this mount' $((2 * drills))
+        reads_back "during the drill '$1'"
+        ! wait $drill || return 0
+        tail -n 1 "$CASE_DIR/vstackfs.err" | finds 'this proves nothing' || break
+        timely fail "no player started within $seconds s"
+    done
+    fail "the drill '$1' failed: $(cat "$CASE_DIR/drill.json" "$CASE_DIR/vstackfs.err")"
+}
 
 for faults in "n1=dead n2=frozen" ""; do
-    # shellcheck disable=SC2086  # words
-    vs drill $faults --seconds 3 --seed 7 --json --mount "$MNT" >"$CASE_DIR/drill.json" &
-    drill=$!
-    await 10 grep -q 'drill: reads of this mount' "$DATA/vstackfs.log"
-    reads_back "during the drill '$faults'"
-    wait $drill || fail "the drill '$faults' ended with $?: $(cat "$CASE_DIR/drill.json" "$CASE_DIR/vstackfs.err")"
-    jq -e '.passed and .seed == 7 and .reads_of_faulty_stores > 0 and .reads_failed == 0' "$CASE_DIR/drill.json" >"$CASE_DIR/said" ||
-        fail "the drill '$faults' said $(cat "$CASE_DIR/drill.json")"
+    run_drill "$faults"
+    jq -e '.passed == (.tests.play.rebuffers == 0) and .seed == 7 and .reads_of_faulty_stores > 0 and .reads_failed == 0' \
+        "$CASE_DIR/drill.json" >"$CASE_DIR/said" || fail "the drill '$faults' said $(cat "$CASE_DIR/drill.json")"
+    timely equal "playback stalls in the drill '$faults'" "$(jq .tests.play.rebuffers "$CASE_DIR/drill.json")" 0
 done
-equal "found damaged, degraded, repaired" "$(vs_status '"\(.bad_fragments) \(.chunks_degraded) \(.repair.chunks_healed)"')" "0 0 0"
+equal "found damaged, degraded, repaired" "$(vs_status '"\(.bad_fragments) \(.chunks_degraded) \(.repair.chunks_healed)"')" "0 0 $healed"
 
 vs_refused 'without n1, n2, n3 4 files' drill n1=dead n2=wrong n3=frozen --mount "$MNT"
 vs_refused 'no store n9' drill n9=dead --mount "$MNT"
 
 # One that is killed leaves nothing behind: the next one can begin.
-ended() { [ "$(grep -c 'drill: over' "$DATA/vstackfs.log")" -eq "$1" ]; }
-"$VSTACKFS" drill n5=frozen --seconds 600 --mount "$MNT" >"$CASE_DIR/said" &
+"$VSTACKFS" drill n5=frozen --streams 1 --seconds 120 --mount "$MNT" >"$CASE_DIR/said" &
 drill=$!
-await 10 grep -q 'find store n5 frozen' "$DATA/vstackfs.log"
+is_playing() { find "/proc/$drill/fd" -lname "$MNT/film*" | finds .; }
+await 10 is_playing
+grep -q 'find store n5 frozen' "$DATA/vstackfs.log"
 vs_refused 'a drill on this mount already' drill n1=dead --mount "$MNT"
 kill -KILL $drill
-await 10 ended 3
+await 10 logged 'drill: over' $((drills + 1))

@@ -19,13 +19,26 @@ cat "$WORK/later.bin" >"$MNT/inbox/later.bin"
 await 5 exists "$MNT/later.bin"
 same "$WORK/later.bin" "$MNT/later.bin"
 
-await 90 exists "$MNT/empty.txt"
-at_least "seconds an empty file waited" $((SECONDS - began)) 55
-equal "size" "$(stat -c %s "$MNT/empty.txt")" 0
+# tests/unit/fs/inbox/test_inbox.c waits the minute on an injected clock.
 gone_from_inbox() {
     [ ! -e "$MNT/inbox/taken.txt" ] || absent_in "$MNT/inbox" taken.txt
 }
-await 20 gone_from_inbox
+wait_the_minute() {
+    await 90 exists "$MNT/empty.txt"
+    at_least "seconds an empty file waited" $((SECONDS - began)) 55
+    await 20 gone_from_inbox
+}
+timely wait_the_minute
+is_waiting() {
+    vs inbox ls --json --mount "$MNT" | jq -e --arg n "$1" '.files[] | select(.name == $n) | .state == "waiting"'
+}
+for name in empty.txt taken.txt; do
+    [ -z "${VS_TIMING:-}" ] || break
+    await "$PATIENCE_S" is_waiting $name
+    vs inbox publish $name --mount "$MNT"
+done
+equal "size" "$(stat -c %s "$MNT/empty.txt")" 0
+gone_from_inbox
 equal "the name that was taken" "$(cat "$MNT/taken.txt")" film
 absent "$MNT/taken (2).txt"
 

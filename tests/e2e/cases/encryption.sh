@@ -31,6 +31,7 @@ vs_mount --encrypt --key-file "$CASE_DIR/first.key"
 mkdir "$MNT/Secret Season"
 cp -p "$film" "$MNT/inbox/film.mkv"
 cp -p "$WORK/diary.txt" "$WORK/small.txt" "$MNT/Secret Season/"
+published "$MNT/film.mkv"
 same "$film" "$MNT/film.mkv"
 for file in small.txt diary.txt; do same "$WORK/$file" "$MNT/Secret Season/$file"; done
 for file in "$WORK/diary.txt" "$MNT/Secret Season/diary.txt"; do
@@ -68,9 +69,11 @@ vs redundancy set "$MNT/Secret Season/diary.txt" replicate:3 >>"$CASE_DIR/said"
 is_replicated() { [ "$(vs_info "$MNT/Secret Season/diary.txt" .stored_as)" = replicate:3 ]; }
 await 120 is_replicated
 vs_remount --key-file "$CASE_DIR/first.key" --cache-dir "$CASE_DIR/cache"
-"$ROOT/tests/e2e/play.py" "$MNT/Secret Season/diary.txt" "$WORK/diary.txt" 3 2.5 >>"$CASE_DIR/said"
+exec {playing}<"$MNT/Secret Season/diary.txt" # the cache is filled only for open files
+"$ROOT/tests/e2e/paced_cat.py" 2.5 <&$playing | cmp - "$WORK/diary.txt"
 cache_has_both_chunks() { [ "$(vs_status .disk_cache.chunks)" -ge 2 ]; }
 await "$PATIENCE_S" cache_has_both_chunks
+exec {playing}<&-
 same "$film" "$MNT/film.mkv"
 same "$WORK/diary.txt" "$MNT/Secret Season/diary.txt"
 ! shows "$DATA/nodes" "$CASE_DIR/fresh" || fail "these stores show something after a repair"

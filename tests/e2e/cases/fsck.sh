@@ -47,6 +47,9 @@ cp "$WORK/wedding.mkv" "$FILM"
 echo small >"$MNT/Series/tvshow.nfo"
 inode=$(stat -c %i "$FILM")
 vs wait "$FILM"
+# Both happen in the background; fsck takes the times of a range from the description.
+is_stored_and_described() { vs_info "$FILM" '.state == "stored" and .duration_ms > 0'; }
+await "$PATIENCE_S" is_stored_and_described
 fsck_says 0 "$MNT"
 has '^2 files checked: all is well$'
 
@@ -54,6 +57,7 @@ has '^2 files checked: all is well$'
 is_whole() {
     same "$WORK/wedding.mkv" "$FILM"
     equal "inode" "$(stat -c %i "$FILM")" "$inode"
+    await "$PATIENCE_S" is_stored_and_described
     fsck_says 0 "$MNT"
 }
 

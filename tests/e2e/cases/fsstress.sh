@@ -16,7 +16,7 @@ vs_mount
 equal "the tree after a kill" "$(fingerprint "$MNT/all/t")" "$tree"
 equal "chunks lost" "$(vs_status .chunks_lost)" 0
 make_bytes "$MNT/all/t/more" $((32 * MIB))
-at_least "bytes stored before" "$(vs_status .fragment_bytes)" $((32 * MIB))
+await "$PATIENCE_S" status_is ".fragment_bytes >= $((32 * MIB))" true
 rm -r "$MNT/all"
 nothing_is_left() {
     # the copy of the metadata stays, with all changes since it was made

@@ -11,6 +11,7 @@ kept=0
 refused=
 for i in $(seq 40); do
     if cp "$WORK/film" "$MNT/inbox/film-$i.mkv" 2>>"$CASE_DIR/said"; then
+        published "$MNT/film-$i.mkv"
         kept=$i
     else
         refused=$i
@@ -38,11 +39,11 @@ for i in $(seq 2 "$kept"); do same "$WORK/film" "$MNT/film-$i.mkv"; done
 rm "$MNT"/film-*.mkv
 find "$MNT/inbox" -type f ! -name .ignore -delete
 fits() {
-    cp "$WORK/film" "$MNT/again.mkv"
+    cp "$WORK/film" "$MNT/$1"
 }
-await 30 fits
+await 30 fits again.mkv
 same "$WORK/film" "$MNT/again.mkv"
-cp "$WORK/film" "$MNT/more.mkv"
+await 30 fits more.mkv # space is freed in the background
 vs_remount
 for f in renamed again more; do same "$WORK/film" "$MNT/$f.mkv"; done
 equal "states" "$(vs_status '[.nodes[].state] | unique | join(" ")')" up

@@ -11,6 +11,10 @@ vs_mount
 pid=$(vs_pid)
 cp "$WORK/lies"/* "$MNT/inbox/"
 # Some say that more bytes belong to them: they wait for the rest, until they are told that none comes.
+only_unfinished_are_left() {
+    vs inbox ls --json --mount "$MNT" | jq -e 'all(.files[]; .reason == "looks unfinished")'
+}
+await "$PATIENCE_S" only_unfinished_are_left
 vs inbox ls --json --mount "$MNT" | jq -r '.files[] | select(.reason == "looks unfinished") | .name' >"$WORK/unfinished"
 at_least "files that look unfinished" "$(wc -l <"$WORK/unfinished")" 5
 while read -r name; do
@@ -21,7 +25,8 @@ for f in "$WORK/lies"/*; do same "$f" "$MNT/$(basename "$f")"; done
 # Their descriptions are made, or given up, without harm; then films are cut at keyframes as ever.
 film=$(make_video mkv)
 cp "$film" "$MNT/inbox/good.mkv"
-at_least "cuts at keyframes behind all that" "$(vs_info "$MNT/good.mkv" .cuts.at_keyframe)" 5
+published "$MNT/good.mkv"
+timely at_least "cuts at keyframes behind all that" "$(vs_info "$MNT/good.mkv" .cuts.at_keyframe)" 5
 described() {
     vs_info "$MNT/good.mkv" .duration_ms
 }
@@ -51,7 +56,7 @@ exec {w}>"$MNT/inbox/shrinks.bin"
 cat "$WORK/bytes" >&$w
 truncate -s $CHUNK "$MNT/inbox/shrinks.bin"
 exec {w}>&-
-exists "$MNT/shrinks.bin"
+published "$MNT/shrinks.bin"
 cmp <(head -c $CHUNK "$WORK/bytes") "$MNT/shrinks.bin" || fail "truncated while open"
 exec {w}>"$MNT/inbox/removed.bin"
 cat "$WORK/bytes" >&$w
@@ -59,13 +64,13 @@ rm "$MNT/inbox/removed.bin"
 cat "$WORK/bytes" >&$w
 exec {w}>&-
 echo marker >"$MNT/inbox/marker"
-exists "$MNT/marker"
+published "$MNT/marker"
 absent "$MNT/removed.bin"
 exec {w}>"$MNT/inbox/first.bin"
 cat "$WORK/bytes" >&$w
 mv "$MNT/inbox/first.bin" "$MNT/inbox/second.bin"
 exec {w}>&-
-exists "$MNT/second.bin"
+published "$MNT/second.bin"
 same "$WORK/bytes" "$MNT/second.bin"
 absent "$MNT/first.bin"
 # Mode 000, and a time before there were computers.

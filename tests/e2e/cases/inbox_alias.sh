@@ -5,10 +5,10 @@
 
 film=$(make_video mp4 small)
 make_bytes "$WORK/other" $((CHUNK + 1))
-vs_mount
+vs_mount -o alias=3600 # no alias expires until the last section
 
 cp "$film" "$MNT/inbox/film.mp4"
-exists "$MNT/film.mp4"
+published "$MNT/film.mp4"
 exists "$MNT/inbox/film.mp4"
 absent_in "$MNT/inbox" film.mp4
 touch -d '2003-04-05 06:07:08.9' "$MNT/inbox/film.mp4"
@@ -32,6 +32,7 @@ python3 "$ROOT/tests/e2e/same_name_at_once.py" "$MNT" "$MNT" 90 --scan
 
 # Truncated to nothing, then written: new. The film stays.
 cp "$film" "$MNT/inbox/t.mp4"
+published "$MNT/t.mp4"
 truncate -s 0 "$MNT/inbox/t.mp4"
 same "$film" "$MNT/t.mp4"
 cat "$WORK/other" >"$MNT/inbox/t.mp4"
@@ -49,7 +50,7 @@ same "$WORK/other" "$MNT/r (2).mp4"
 
 # Removing the alias removes the alias; renaming it renames the film.
 cp "$film" "$MNT/inbox/u.mp4"
-exists "$MNT/u.mp4" # waits for the publishing: what is removed before it was never published
+published "$MNT/u.mp4" # waits for the publishing: what is removed before it was never published
 exists "$MNT/inbox/u.mp4"
 rm "$MNT/inbox/u.mp4"
 absent "$MNT/inbox/u.mp4"
@@ -61,10 +62,18 @@ same "$film" "$MNT/new.mp4"
 absent "$MNT/old.mp4"
 
 # It ends, also for a name that came from the tree.
+vs_remount -o alias=2
+cp "$film" "$MNT/inbox/first.mp4"
+published "$MNT/first.mp4"
+last=last.mp4
+mv "$MNT/inbox/first.mp4" "$MNT/inbox/$last" || { # on a slow machine the alias has expired already
+    timely fail "the alias cannot be renamed"
+    last=first.mp4
+}
 cp "$film" "$MNT/back.mp4"
 same "$film" "$MNT/back.mp4"
 mv "$MNT/back.mp4" "$MNT/inbox/again.mp4"
 await 20 absent "$MNT/inbox/again.mp4"
 same "$film" "$MNT/again.mp4"
-await 20 absent "$MNT/inbox/new.mp4"
-exists "$MNT/new.mp4"
+await 20 absent "$MNT/inbox/$last"
+exists "$MNT/$last"

@@ -10,6 +10,10 @@ listed() {
 vs_mount
 cp "$WORK/film" "$MNT/inbox/one.part"
 cp "$WORK/film" "$MNT/inbox/two.part"
+nothing_uploads() { # the kernel reports the last close of a file after close() has returned
+    vs inbox ls --json --mount "$MNT" | jq -e 'all(.files[]; .state != "uploading")'
+}
+await "$PATIENCE_S" nothing_uploads
 vs inbox publish one.part --mount "$MNT"
 await 5 exists "$MNT/one.part"
 same "$WORK/film" "$MNT/one.part"

@@ -33,7 +33,7 @@ equal "why" "$(tail -n 1 "$CASE_DIR/said" | grep -o 'Permission denied')" "Permi
 
 # The one command. It is kept.
 chgrp $media "$MNT/inbox" && chmod 2775 "$MNT/inbox"
-vs_remount
+vs_remount -o alias=3600 # for what rsync does after its close
 equal "the inbox" "$(stat -c '%a %g' "$MNT/inbox")" "2775 $media"
 
 # Copy in, break off, resume, list.

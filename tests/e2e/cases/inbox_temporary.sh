@@ -9,7 +9,7 @@ marker=0
 settle_everything() {
     marker=$((marker + 1))
     echo $marker >"$MNT/inbox/marker-$marker"
-    exists "$MNT/marker-$marker"
+    published "$MNT/marker-$marker"
 }
 
 vs_mount
@@ -46,7 +46,7 @@ for name in "${names[@]}"; do
         ln "$MNT/inbox/$name" "$MNT/inbox/final-$i.mkv"
         rm "$MNT/inbox/$name"
     fi
-    exists "$MNT/final-$i.mkv"
+    published "$MNT/final-$i.mkv"
     same "$WORK/$i" "$MNT/final-$i.mkv"
     equal "time" "$(stat -c %Y "$MNT/final-$i.mkv")" "$(stat -c %Y "$WORK/$i")"
     absent_in "$MNT/inbox" "final-$i.mkv"
@@ -58,7 +58,7 @@ look_at_once() {
     local n
     for n in {1..40}; do
         ln "$MNT/inbox/racing-$1.part" "$MNT/inbox/at-once-$1-$n.mkv"
-        exists "$MNT/at-once-$1-$n.mkv"
+        published "$MNT/at-once-$1-$n.mkv"
         rm "$MNT/at-once-$1-$n.mkv"
     done
 }
@@ -80,10 +80,10 @@ settle_everything
 refute test -e "$MNT/folder/film.mkv" # not settled: it is still being written
 tail -c +$((CHUNK + 1)) "$WORK/9" >&$w
 exec {w}>&-
-exists "$MNT/folder/film.mkv"
+published "$MNT/folder/film.mkv"
 same "$WORK/9" "$MNT/folder/film.mkv"
 echo hidden >"$MNT/inbox/.hidden"
-exists "$MNT/.hidden"
+published "$MNT/.hidden"
 echo x >"$MNT/inbox/cancelled.part"
 rm "$MNT/inbox/cancelled.part"
 absent "$MNT/inbox/cancelled.part"
@@ -96,7 +96,7 @@ settle_everything
 absent "$MNT/growing.mkv"
 equal "size so far" "$(stat -c %s "$MNT/inbox/growing.mkv")" $((CHUNK * 2))
 exec {w}>&-
-exists "$MNT/growing.mkv"
+published "$MNT/growing.mkv"
 same "$WORK/growing" "$MNT/growing.mkv"
 # Straight from the inbox to a place of one's own choice.
 cp "$WORK/1" "$MNT/inbox/own.part"

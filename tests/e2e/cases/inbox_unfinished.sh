@@ -13,7 +13,7 @@ tree_has() { # names in the root that begin with $1
     find "$MNT" -maxdepth 1 -type f -name "$1*" -printf '%f\n' | sort | tr '\n' ','
 }
 
-vs_mount
+vs_mount -o alias=3600 # rsync continues a published half by its alias
 says_nothing=" ts mpg flv ogv "
 n=0
 for container in "${CONTAINERS[@]}"; do

@@ -9,6 +9,7 @@ for c in "${CONTAINERS[@]}"; do
     film=$(make_video "$c")
     cp "$film" "$MNT/inbox/"
     name=$(basename "$film")
+    published "$MNT/$name"
     read -r all key size chunks < <(vs_info "$MNT/$name" '"\(.cuts.interior) \(.cuts.at_keyframe) \(.cuts.by_size) \(.chunks)"')
     echo "$name: $chunks chunks, $all cuts inside, $key at keyframes, $size by size"
     equal "$name: cuts inside" "$all" $((chunks - 1))
@@ -27,13 +28,16 @@ for c in "${CONTAINERS[@]}"; do
     fi
 done
 echo "together: $at_keyframe of $interior cuts at keyframes"
-at_least "cuts at keyframes, per cent" "$(awk -v k=$at_keyframe -v i=$interior 'BEGIN { print 100 * k / i }')" 99
+# An upload cuts by size if the demuxer lags for UPLOAD_LAG_MS_MAX (ingest/put/live.c), so the share depends on speed.
+at_least "cuts at keyframes" $at_keyframe 1
+timely at_least "cuts at keyframes, per cent" "$(awk -v k=$at_keyframe -v i=$interior 'BEGIN { print 100 * k / i }')" 99
 
 # No video, and a video only by name: cut by size, stored all the same.
 make_bytes "$WORK/noise.bin" $((3 * CHUNK + 1))
 cp "$WORK/noise.bin" "$MNT/inbox/noise.bin"
 cp "$WORK/noise.bin" "$MNT/inbox/noise.mkv"
 for name in noise.bin noise.mkv; do
+    published "$MNT/$name"
     equal "chunks of $name" "$(vs_info "$MNT/$name" .chunks)" 4
     equal "cuts by size of $name" "$(vs_info "$MNT/$name" .cuts.by_size)" 3
     same "$WORK/noise.bin" "$MNT/$name"

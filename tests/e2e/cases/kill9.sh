@@ -82,6 +82,7 @@ for cycle in $(seq "$CYCLES"); do
     two=$!
     upload "$cycle" more "$MNT/inbox" &
     three=$!
+    await "$PATIENCE_S" grep -q "^$cycle-" "$WORK"/acknowledged.{inbox,tree,more}
     sleep "0.$((RANDOM % 10))$((RANDOM % 10))" # the moment of the kill, not a wait: some uploads are over, some on their way
     vs_kill9
     wait $one $two $three

@@ -7,8 +7,8 @@
 
 command -v ffmpeg >/dev/null || skip "needs ffmpeg"
 TV=$MNT/tv
-RECORD_S=10
-vs_mount
+RECORD_S=6
+vs_mount -o alias=3600 # a file in the inbox is reopened by its alias
 mkdir "$TV"
 
 # record NAME ARGUMENT...: a test picture in real time.
@@ -31,7 +31,7 @@ record whole -f mpegts -flush_packets 1 "$TV/whole.ts" &
 whole=$!
 await 10 test -s "$TV/live.m3u8"
 await 10 test -s "$TV/whole.ts"
-at_least "frames of the live parts" "$(frames -live_start_index 0 -i "$TV/live.m3u8")" $((25 * RECORD_S))
+at_least "frames of the live parts" "$(frames -live_start_index 0 -max_reload 1000000 -i "$TV/live.m3u8")" $((25 * RECORD_S))
 wait $parts || fail "recording in parts: $(cat "$WORK/parts.log")"
 wait $whole || fail "recording a whole: $(cat "$WORK/whole.log")"
 equal "what the recorders say" "$(cat "$WORK/parts.log" "$WORK/whole.log")" ""

@@ -14,6 +14,8 @@ node() {
 
 vs_mount
 cp "$WORK"/* "$MNT/inbox/"
+for name in noise.bin film.mkv; do published "$MNT/$name"; done
+await_full_redundancy
 refute node remove n2
 grep -q 'vstackfs node drain n2' "$CASE_DIR/said" || fail "no advice: $(cat "$CASE_DIR/said")"
 
@@ -27,7 +29,7 @@ reads_back "n2 is empty"
 at_least "fragments on the new disk" "$(held_by n6)" 1
 node remove n2
 equal "who is left" "$(vs_status '[.nodes[].id] | join(" ")')" "n1 n3 n4 n5 n6"
-equal "state" "$(vs_status '"\(.state) \(.chunks_degraded)"')" "ok 0"
+await 60 status_is '"\(.state) \(.chunks_degraded)"' "ok 0"
 rm -r "$DATA/nodes/n2"
 vs_remount
 reads_back "n2 was removed"

@@ -26,6 +26,7 @@ done
 film=$(make_video mkv small)
 vs_mount
 cp "$film" "$MNT/inbox/film.mkv"
+published "$MNT/film.mkv"
 if command -v mpv >/dev/null; then
     "$examples/play-mpv.sh" "$MNT/film.mkv" --no-config --vo=null --ao=null --untimed --frames=20 \
         >"$WORK/mpv.log" 2>&1 || fail "play-mpv.sh: $(tail -n 3 "$WORK/mpv.log")"
@@ -36,7 +37,7 @@ fi
 if command -v cvlc >/dev/null; then
     mkdir -m 777 "$WORK/vlc"
     out=/tmp/vstack-vlc-$$.ts # what VLC understood of the film
-    as_nobody env HOME="$WORK/vlc" XDG_RUNTIME_DIR="$WORK/vlc" timeout 60 "$examples/play-vlc.sh" \
+    as_nobody env HOME="$WORK/vlc" XDG_RUNTIME_DIR="$WORK/vlc" timeout "$PATIENCE_S" "$examples/play-vlc.sh" \
         "$MNT/film.mkv" --no-repeat --play-and-exit --sout "#std{access=file,mux=ts,dst=$out}" \
         >"$WORK/vlc.log" 2>&1 || fail "play-vlc.sh: $(tail -n 3 "$WORK/vlc.log")"
     seen=$(stat -c %s "$out")

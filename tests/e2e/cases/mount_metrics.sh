@@ -28,7 +28,8 @@ valid() {
 vs_mount
 valid "empty mount"
 equal stores "$(metric 'vstack_mount_stores{state="up"}')" 5
-equal chunks "$(metric vstack_mount_chunks)" 0
+at_most chunks "$(metric vstack_mount_chunks)" 4 # of the metadata snapshot, some seconds after the start
+timely equal chunks "$(metric vstack_mount_chunks)" 0
 
 make_bytes "$WORK/film" $((2 * CHUNK))
 mkfifo "$WORK/rest"
@@ -43,9 +44,10 @@ await 10 metric_is vstack_mount_uploads 0
 await 10 agrees vstack_mount_chunks .chunks
 at_least chunks "$(metric vstack_mount_chunks)" 2
 cat "$MNT/film.mkv" >/dev/null
-agrees vstack_mount_file_bytes .logical_bytes
+await 10 agrees vstack_mount_file_bytes .logical_bytes
 
 # With three of five stores gone chunks are lost; with one of them back they are only at risk.
+await_full_redundancy
 vs_umount
 mkdir "$CASE_DIR/aside"
 mv "$DATA/nodes"/n{1,2,3} "$CASE_DIR/aside/"
@@ -54,10 +56,10 @@ valid "stores lost"
 equal "stores down" "$(metric 'vstack_mount_stores{state="down"}')" 3
 equal "a store that is down" "$(metric 'vstack_mount_store_up{store="n1"}')" 0
 at_least "chunks lost" "$(metric vstack_mount_chunks_lost)" 2
-agrees vstack_mount_chunks_lost .chunks_lost
+await 10 agrees vstack_mount_chunks_lost .chunks_lost
 vs_umount
 mv "$CASE_DIR/aside/n1" "$DATA/nodes/"
 vs_mount
 equal "chunks lost, with a store back" "$(metric vstack_mount_chunks_lost)" 0
 at_least "chunks at risk" "$(metric vstack_mount_chunks_at_risk)" 2
-agrees vstack_mount_chunks_at_risk .chunks_degraded
+await 10 agrees vstack_mount_chunks_at_risk .chunks_degraded

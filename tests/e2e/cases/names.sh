@@ -28,6 +28,7 @@ check() {
     for name in "${names[@]}"; do
         i=$((i + 1))
         same "$WORK/content-$i" "$MNT/tree/$name"
+        published "$MNT/$name"
         same "$WORK/content-$i" "$MNT/$name"
     done
     cmp <(printf '%s\0' "${names[@]}" | sort -z) <(find "$MNT/tree" -mindepth 1 -printf '%f\0' | sort -z) ||

@@ -7,6 +7,7 @@ vs_mount
 for c in mkv mp4 mp4last mp4frag webm ts avi mpg; do
     film=$(make_video "$c")
     cp "$film" "$MNT/inbox/"
+    await "$PATIENCE_S" vs_info "$MNT/${film##*/}" '.duration_ms > 0' # it is described in the background
 done
 vs_remount # nothing is in a cache
 
@@ -66,7 +67,7 @@ if command -v cvlc >/dev/null; then
         name=$(basename "$(make_video $c)")
         out=/tmp/vstack-vlc-$$-$c.ts
         # VLC reads the whole film and writes what it understood of it
-        as_nobody env HOME="$WORK/vlc" XDG_RUNTIME_DIR="$WORK/vlc" timeout 60 cvlc --no-repeat --play-and-exit \
+        as_nobody env HOME="$WORK/vlc" XDG_RUNTIME_DIR="$WORK/vlc" timeout "$PATIENCE_S" cvlc --no-repeat --play-and-exit \
             --sout "#std{access=file,mux=ts,dst=$out}" "$MNT/$name" vlc://quit >"$WORK/vlc.log" 2>&1 ||
             fail "vlc on $name: $(tail -n 5 "$WORK/vlc.log")"
         got=$(ffprobe -v error -select_streams v:0 -count_packets -show_entries stream=nb_read_packets \

@@ -12,7 +12,7 @@ at_exit() {
     rm -rf --one-file-system "$plain"
 }
 chmod 755 "$plain"
-vs_mount
+vs_mount -o alias=3600 # the tools set attributes by name after a file has left the inbox
 
 # attributes FOLDER: what a copy has to have, as text.
 attributes() {

@@ -4,7 +4,7 @@
 # refuses it by itself when it has waited for the rename, on any file system.)
 . "$(dirname "$0")/../lib.sh"
 
-vs_mount
+vs_mount -o alias=3600 # a name in the inbox stays valid after the publish
 cat >"$WORK/replaced.py" <<'END_PY'
 import os, sys, threading, time
 

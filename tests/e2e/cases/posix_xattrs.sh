@@ -27,6 +27,7 @@ expect_errno ENODATA getxattr "$f" security.capability
 expect_errno EOPNOTSUPP setxattr "$f" nonsense.name x
 
 # Ours: read, never listed, not set.
+await "$PATIENCE_S" vs_info "$f" '.state == "stored" and .duration_ms > 0' # both happen in the background
 size=$(stat -c %s "$f")
 equal "sha256" "$(vattr "$f" sha256)" "$(sha256_of "$f")"
 equal "chunks" "$(vattr "$f" chunks)" "$(vs_info "$f" .chunks)"
