@@ -1,9 +1,10 @@
 /* GET /file?path=: the bytes of a film, whole or a range.
  *
- * Happy path: a browser asks for a range, and gets at most WEB_RANGE_BYTES of it, read here, so
- * that no thread of the HTTP server waits for the stores. Browsers ask for the rest when they need
- * it (RFC 9110, 15.3.7 allows a shorter answer). Failure modes: 416 for a range beyond the end; 503
- * without memory. */
+ * Happy path: a client gets exactly the range that it requested. Only the page's own player, which
+ * sends `view`, gets at most WEB_RANGE_BYTES at a time, read here, so that no thread of the HTTP
+ * server waits for the nodes. Browsers request the rest when they need it (RFC 9110, 15.3.7), but
+ * curl, wget and ffmpeg take a shorter response for the end of the file. Failure modes: 416 for a
+ * range beyond the end; 503 without memory. */
 #include "common/base/cleanup.h"
 #include "common/http/range.h"
 #include "fs/web/web.h"
@@ -40,14 +41,23 @@ int web_check_file(int fd, struct stat *ret)
     return S_ISREG(ret->st_mode) ? 0 : S_ISDIR(ret->st_mode) ? -EISDIR : -EACCES;
 }
 
-static void file_reply_range(struct http_req *q, struct handle *h, uint64_t total, uint64_t first,
+static void set_content_range(struct http_req *q, uint64_t total, uint64_t first, uint64_t bytes)
+{
+    char text[96];
+
+    snprintf(text, sizeof(text), "bytes %" PRIu64 "-%" PRIu64 "/%" PRIu64, first, first + bytes - 1,
+             total);
+    http_reply_header(q, "Content-Range", text);
+}
+
+/* Reply to the page's player with the beginning of a range. */
+static void file_reply_piece(struct http_req *q, struct handle *h, uint64_t total, uint64_t first,
                              uint64_t bytes)
 {
     /* After a seek the picture waits for the whole answer, so that one is small. */
     size_t max = first == h->next ? WEB_RANGE_BYTES : WEB_SEEK_BYTES;
     size_t len = bytes < max ? (size_t)bytes : max, got = 0;
     uint8_t *memory = http_req_memory(q, len);
-    char text[96];
     ssize_t n = 1;
 
     if (memory == NULL) {
@@ -63,23 +73,23 @@ static void file_reply_range(struct http_req *q, struct handle *h, uint64_t tota
         return;
     }
     h->next = first + got;
-    snprintf(text, sizeof(text), "bytes %" PRIu64 "-%" PRIu64 "/%" PRIu64, first, first + got - 1,
-             total);
-    http_reply_header(q, "Content-Range", text);
+    set_content_range(q, total, first, got);
     http_reply_lent(q, 206, web_file_type(h->path), memory, got);
 }
 
-/* Reply with the whole file, which a thread of the HTTP server reads while it sends. */
-static void file_reply_whole(struct http_req *q, const struct handle *h, uint64_t total)
+/* Reply with all of these bytes, which a thread of the HTTP server reads while it sends. A read
+ * error cuts the connection before Content-Length is reached. */
+static void file_reply_all(struct http_req *q, const struct handle *h, int status, uint64_t first,
+                           uint64_t bytes)
 {
-    int fd = total > 0 ? fcntl(h->fd, F_DUPFD_CLOEXEC, 0) : -1;
+    int fd = bytes > 0 ? fcntl(h->fd, F_DUPFD_CLOEXEC, 0) : -1;
 
     if (fd >= 0)
-        http_reply_file(q, 200, web_file_type(h->path), fd, 0, total, NULL, NULL);
-    else if (total > 0)
+        http_reply_file(q, status, web_file_type(h->path), fd, first, bytes, NULL, NULL);
+    else if (bytes > 0)
         web_reply_error(q, -errno, h->path);
     else
-        http_reply(q, 200, web_file_type(h->path), "", 0);
+        http_reply(q, status, web_file_type(h->path), "", 0);
 }
 
 static void file_reply(struct http_req *q, struct handle *h, const struct stat *st)
@@ -105,10 +115,13 @@ static void file_reply(struct http_req *q, struct handle *h, const struct stat *
                          h->path, total);
     } else if (http_req_method(q) == HTTP_HEAD) {
         http_reply_head(q, 200, web_file_type(h->path), total);
+    } else if (r == 1 && http_req_query(q, "view") != NULL) {
+        file_reply_piece(q, h, total, first, bytes);
     } else if (r == 1) {
-        file_reply_range(q, h, total, first, bytes);
+        set_content_range(q, total, first, bytes);
+        file_reply_all(q, h, 206, first, bytes);
     } else {
-        file_reply_whole(q, h, total);
+        file_reply_all(q, h, 200, 0, total);
     }
 }
 

@@ -58,6 +58,21 @@ static void a_request_without_range_gets_the_whole_film(void **state)
     raw_answer_close(&a);
 }
 
+/* A resumed download takes the end of the response for the end of the file. */
+static void a_download_gets_all_of_its_range(void **state)
+{
+    struct film *f = *state;
+    struct raw_answer a;
+    char want[64];
+
+    assert_int_equal(web_rig_get(&f->rig, &a, "/file?path=a/film.mp4", "Range: bytes=7-\r\n"), 206);
+    assert_int_equal(a.body_bytes, FILM_BYTES - 7);
+    assert_memory_equal(a.body, f->bytes + 7, a.body_bytes);
+    snprintf(want, sizeof(want), "bytes 7-%u/%u", FILM_BYTES - 1, FILM_BYTES);
+    assert_string_equal(raw_header(&a, "Content-Range"), want);
+    raw_answer_close(&a);
+}
+
 /* Ask for the rest of the film again and again, as browsers do. */
 static void ranges_come_in_limited_pieces_that_make_the_whole(void **state)
 {
@@ -140,6 +155,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         FILM_TEST(a_request_without_range_gets_the_whole_film),
+        FILM_TEST(a_download_gets_all_of_its_range),
         FILM_TEST(ranges_come_in_limited_pieces_that_make_the_whole),
         FILM_TEST(a_range_beyond_the_end_is_refused_with_the_size),
         FILM_TEST(a_replaced_film_is_sent_from_its_start),
