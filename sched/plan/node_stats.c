@@ -182,6 +182,10 @@ static void measure(struct node_stats *s, const struct node_call *call, int64_t 
 
     took_ns = time_that_counts(s, call, took_ns);
     latency_add(&s->latency[class], took_ns, smoothing_of(call));
+    /* Small gets take no longer than large ones. Without this, one slow probe would lower the score
+     * for as long as the node serves only large gets, which keep further probes away. */
+    if (!call->is_put && s->latency[0].smoothed_ns > s->latency[class].smoothed_ns)
+        s->latency[0].smoothed_ns = s->latency[class].smoothed_ns;
     if (call->is_put || call->bytes <= MIDDLE_BYTES_MAX)
         return;
     bytes_per_s = (double)call->bytes * 1e9 / (double)(took_ns > 0 ? took_ns : 1);

@@ -25,8 +25,7 @@
 #define READ_CACHED_MAX   512 /* chunks in memory */
 #define READ_BLOCK_BYTES  (64u << 10)
 #define READ_MOUNT        0 /* the only process */
-/* A read takes no longer if 3 stores can be reached: a silent one is suspected after 2 s at most.
- */
+/* A read takes no longer if 3 stores can be reached, unless stores usually take seconds. */
 #define READ_ANSWER_US    (2500 * WORLD_MS)
 #define READ_AFTERMATH_US (5 * WORLD_S)  /* a fault may cost extra bytes for so long */
 #define READ_RECOVERY_US  (20 * WORLD_S) /* a store that has recovered is used again */
@@ -77,6 +76,7 @@ struct read_fetch {
     int get[READ_N];
     int64_t retry_ns[READ_N]; /* as in struct fetch_plan_part */
     uint32_t failed;          /* fragments with wrong bytes */
+    uint64_t usual_us_max;    /* the longest usual latency that the mount knew of its stores */
     uint64_t asked_bytes, refused_bytes;
 };
 
@@ -136,6 +136,8 @@ static inline unsigned read_store_of(const struct read_sim *s, uint64_t chunk, u
 void read_stores_setup(struct read_sim *s);
 /* fetch -1: a probe. Returns the request. */
 int read_store_get(struct read_sim *s, unsigned store, int fetch, unsigned part, uint32_t bytes);
+/* For how long its requests have gone unanswered since its last response. */
+uint64_t read_store_silent_us(const struct read_sim *s, unsigned store);
 /* Its requests have gone unanswered for so long that the mount may suspect it. */
 bool read_store_is_silent(const struct read_sim *s, unsigned store);
 void read_store_cancel(struct read_sim *s, int get);
@@ -166,6 +168,7 @@ void read_viewer_read(struct read_sim *s, unsigned stream);
 bool read_viewer_fetched(struct read_sim *s, const struct read_fetch *f, bool is_lost);
 
 /* sim_read_check.c: what must hold, seen from outside */
+void read_check_first_requests(struct read_sim *s, const struct read_fetch *f, uint32_t parts);
 void read_check_running(struct read_sim *s, const struct read_fetch *f);
 void read_check_fetched(struct read_sim *s, const struct read_fetch *f, bool is_lost);
 void read_check_end(struct read_sim *s);

@@ -27,16 +27,35 @@ static uint64_t reachable_since(const struct read_sim *s, const struct read_fetc
     return count >= READ_K ? since[READ_K - 1] : UINT64_MAX;
 }
 
-/* A read is answered soon after its deadline if enough stores can be reached. */
+/* No read begins with a store that has been silent for long while enough others respond. */
+void read_check_first_requests(struct read_sim *s, const struct read_fetch *f, uint32_t parts)
+{
+    unsigned responsive = 0;
+
+    for (unsigned i = 0; i < READ_N; i++)
+        responsive += !read_store_is_silent(s, read_store_of(s, f->chunk, i));
+    for (unsigned i = 0; i < READ_N && responsive >= READ_K; i++) {
+        unsigned store = read_store_of(s, f->chunk, i);
+
+        if ((parts >> i & 1) != 0 && read_store_silent_us(s, store) > NODE_SILENT_NS_MAX / 1000)
+            world_violation(s->w, "a read begins with store %u, which is silent", store);
+    }
+}
+
+/* A read is answered soon after its deadline if enough stores can be reached. Each of the other
+ * stores may be tried first and given its usual latency, which long outages raise to seconds. */
 void read_check_running(struct read_sim *s, const struct read_fetch *f)
 {
     uint64_t due = reachable_since(s, f), now = world_now(s->w);
+    uint64_t max_us = (READ_N - READ_K) * f->usual_us_max + FETCH_RETRY_NS / 1000;
 
+    if (max_us < READ_ANSWER_US)
+        max_us = READ_ANSWER_US;
     if (due < f->began)
         due = f->began;
     if (due < f->deadline)
         due = f->deadline;
-    if (due < now && now - due > READ_ANSWER_US)
+    if (due < now && now - due > max_us)
         world_violation(s->w, "a read waits for %.0f ms although %u stores can be reached",
                         (double)(now - due) / 1000, READ_K);
 }

@@ -100,6 +100,9 @@ static void fetch_steer(struct read_sim *s, struct read_fetch *f)
     struct fetch_plan plan;
 
     fetch_describe(s, f, &in);
+    for (unsigned i = 0; i < READ_N; i++)
+        if ((uint64_t)in.part[i].node.usual_ns / 1000 > f->usual_us_max)
+            f->usual_us_max = (uint64_t)in.part[i].node.usual_ns / 1000;
     fetch_plan(&in, read_ns(world_now(s->w)), &plan);
     fetch_stop(s, f, plan.cancel);
     if (plan.is_lost && !f->has_begun_again) { /* the placement may be outdated */
@@ -112,6 +115,8 @@ static void fetch_steer(struct read_sim *s, struct read_fetch *f)
         fetch_end(s, f, plan.is_lost);
         return;
     }
+    if (f->asked_bytes == 0)
+        read_check_first_requests(s, f, plan.ask);
     for (unsigned i = 0; i < READ_N; i++) {
         if ((plan.ask >> i & 1) == 0)
             continue;

@@ -55,9 +55,14 @@ static void count_silence(struct read_store *store, uint64_t now)
     store->counted_to = now;
 }
 
+uint64_t read_store_silent_us(const struct read_sim *s, unsigned store)
+{
+    return silent_us(&s->store[store], world_now(s->w));
+}
+
 bool read_store_is_silent(const struct read_sim *s, unsigned store)
 {
-    return silent_us(&s->store[store], world_now(s->w)) >= NODE_SILENT_NS_MIN / 1000;
+    return read_store_silent_us(s, store) >= NODE_SILENT_NS_MIN / 1000;
 }
 
 /* ---- requests ---- */

@@ -35,7 +35,7 @@ const struct sim_mutant sim_mutants[] = {
     { 23, "journal", "a follower applies a record of another ballot", 1 },
     { 24, "journal", "the leader counts itself unasked", 7785 },
     { 25, "reads", "an answer does not close the circuit breaker", 1 },
-    { 26, "reads", "a silent store is not suspected", 2843 },
+    { 26, "reads", "a silent store is not suspected", 1 },
     { 27, "reads", "the store with the best score gets every read", 1 },
     { 28, "reads", "hedges cost more than their allowance", 7112 },
     { 29, "reads", "a read fails although fragments are left to ask for", 1 },

@@ -42,14 +42,19 @@ static void reads_around_a_silent_store_are_outside_the_allowance(void **state)
     assert_int_equal(run(766422, 1, &sim_read_system).violations, 0);
 }
 
-/* Mutant 27 shows that frequent outliers are violations. */
-static void one_uneven_load_is_an_outlier(void **state)
+static void a_read_waits_longer_for_stores_that_usually_take_seconds(void **state)
+{
+    (void)state;
+    assert_int_equal(run(50015362, 1, &sim_read_system).violations, 0);
+}
+
+static void one_slow_probe_does_not_keep_a_store_unused(void **state)
 {
     struct sim_sum sum = run(732146, 1, &sim_read_system);
 
     (void)state;
-    assert_int_equal(sum.outliers, 1);
-    assert_int_equal(sum.violations, 0);
+    assert_int_equal(sum.outliers + sum.violations, 0);
+    assert_int_equal(run(50042154, 1, &sim_read_system).violations, 0);
 }
 
 static void the_same_seeds_have_the_same_trace(void **state)
@@ -66,7 +71,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(no_schedule_breaks_an_invariant),
         cmocka_unit_test(reads_around_a_silent_store_are_outside_the_allowance),
-        cmocka_unit_test(one_uneven_load_is_an_outlier),
+        cmocka_unit_test(a_read_waits_longer_for_stores_that_usually_take_seconds),
+        cmocka_unit_test(one_slow_probe_does_not_keep_a_store_unused),
         cmocka_unit_test(the_same_seeds_have_the_same_trace),
     };
 

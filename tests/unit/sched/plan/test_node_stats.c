@@ -260,6 +260,16 @@ static void a_node_that_is_back_has_nearly_its_old_score(void **state)
 }
 
 /* A slow disk makes puts wait for seconds; that is no reason to read elsewhere. */
+static void large_gets_correct_the_latency_of_one_slow_small_get(void **state)
+{
+    struct node_stats s = { 0 };
+
+    (void)state;
+    request(&s, SMALL, 200 * MS, NODE_OK);
+    request(&s, LARGE, 5 * MS, NODE_OK);
+    assert_float_equal(look(&s, SMALL).latency_ms, 5, 0.01);
+}
+
 static void puts_may_take_longer_than_gets(void **state)
 {
     struct node_stats s = { 0 };
@@ -397,6 +407,7 @@ int main(void)
         RULE(a_slow_node_that_answers_is_not_suspected),
         RULE(short_waits_in_vain_add_up),
         RULE(a_node_that_is_back_has_nearly_its_old_score),
+        RULE(large_gets_correct_the_latency_of_one_slow_small_get),
         RULE(puts_may_take_longer_than_gets),
         RULE(one_probe_at_a_time_is_sent_to_a_suspected_node_and_more_seldom_each_time),
         RULE(a_cancelled_request_does_not_postpone_a_probe),
