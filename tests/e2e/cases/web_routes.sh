@@ -40,7 +40,10 @@ await "$PATIENCE_S" film_facts # the duration is known a moment after the copy
 get "/file?path=big" -o "$WORK/whole"
 same "$WORK/big" "$WORK/whole"
 get "/file?path=big" -r 1000000-1999999 | cmp - <(head -c 2000000 "$WORK/big" | tail -c 1000000)
-equal "most bytes of a range" "$(get "/file?path=big" -r 0- | wc -c)" "$MIB"
+equal "most bytes of a player's range" "$(get "/file?path=big&view=x" -r 0- | wc -c)" "$MIB"
+head -c 1000 "$WORK/big" >"$WORK/resumed"
+get "/file?path=big" -C - -o "$WORK/resumed"
+same "$WORK/big" "$WORK/resumed"
 equal "state" "$(get /api/status | jq -r .state)" ok
 equal "inbox" "$(get /api/inbox | jq -r '.files | length')" 0
 get /metrics | finds '^vstack' || fail "no figures in /metrics"
