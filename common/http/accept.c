@@ -239,7 +239,8 @@ static void answer_fault(struct http_accept *a, struct http_conn *c, int status,
                                        : "400 Bad Request";
     char body[HTTP_SAY_BYTES_MAX / 2];
 
-    snprintf(body, sizeof(body), "{\"error\":\"%s\",\"code\":\"http\"}\n", why);
+    snprintf(body, sizeof(body), "{\"error\":\"%s\",\"code\":\"%s\"}\n", why,
+             why == http_head_why_length ? "length" : "http");
     answer(a, release_conn(a, c), line, "", body);
 }
 

@@ -12,6 +12,9 @@
 
 #define LENGTH_DIGITS_MAX 18 /* A Content-Length of so many digits always fits into 64 bits. */
 
+const char http_head_why_length[] = "The length of the body must be known before the body arrives: "
+                                    "send Content-Length, once, and no Transfer-Encoding.";
+
 /* A part of the input; it is not NUL-terminated. */
 struct text {
     const char *pos;
@@ -153,6 +156,11 @@ static int check_fields(struct text rest, bool need_host, const char **ret_why)
         if (line.len == 0 || line.pos[0] == ' ' || line.pos[0] == '\t')
             return 0;
         r = check_field(line, &has_host, ret_why);
+        /* libmicrohttpd 1.0 would refuse some of these requests itself, with an HTML page. */
+        if (r == 0 && is_word(name, "Transfer-Encoding")) {
+            *ret_why = http_head_why_length;
+            return 400;
+        }
         if (r == 0 && is_word(name, "Content-Length"))
             r = check_length((struct text){ line.pos + name.len + 1, line.len - name.len - 1 },
                              ret_why);

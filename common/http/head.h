@@ -9,6 +9,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* The reason for refusing a body without one definite length. Its error code is "length". */
+extern const char http_head_why_length[];
+
 /* Returns 0 when nothing is wrong with these bytes, which may be only the beginning of a head.
  * Otherwise the result is the status 400, 413 or 505, and *ret_why is a sentence in static
  * storage. */

@@ -122,9 +122,7 @@ static bool body_allowed(struct http_req *q, bool announced)
     uint32_t max = q->route->body_bytes_max;
 
     if (q->body_bytes == SIZE_MAX || (max > 0 && !announced)) {
-        http_reply_error(q, 400, "length",
-                         "The length of the body must be known before the body arrives: send "
-                         "Content-Length, once, and no Transfer-Encoding.");
+        http_reply_error(q, 400, "length", "%s", http_head_why_length);
         return false;
     }
     if (max == 0 && q->body_bytes > 0) {

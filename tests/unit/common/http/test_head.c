@@ -58,6 +58,8 @@ static void what_is_no_request_is_told(void **state)
         { "GET / HTTP/1.1\r\nX : y\r\n", 400, "Name: value" },
         { "GET / HTTP/1.1\r\n: y\r\n", 400, "Name: value" },
         { "GET / HTTP/1.1\r\nX: y\r\n\r\n", 400, "Host" },
+        { "PUT / HTTP/1.1\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n", 400, "once" },
+        { "PUT / HTTP/1.1\r\ntransfer-encoding: gzip\r\n", 400, "no Transfer-Encoding" },
         { "PUT / HTTP/1.1\r\nContent-Length: x\r\n", 400, "digits" },
         { "PUT / HTTP/1.1\r\ncontent-length: -1\r\n", 400, "digits" },
         { "PUT / HTTP/1.1\r\nContent-Length: 1 2\r\n", 400, "digits" },
