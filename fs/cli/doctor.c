@@ -113,16 +113,26 @@ static void check_limit(struct doctor *d)
 
 static void check_libraries(struct doctor *d)
 {
-    const char *missing = libav_load() < 0 ? "libavformat: films are cut without their keyframes"
-                          : librocks_load() < 0 ? "RocksDB: nothing can be mounted"
-                          : libcurl_load() < 0  ? "libcurl: no cluster can be reached"
-                                                : NULL;
+    const struct {
+        int result;
+        const char *file, *effect;
+    } libraries[] = {
+        { librocks_load(), librocks_file, "nothing can be mounted" },
+        { libcurl_load(), LIBCURL_FILE, "no cluster or bucket can be reached" },
+        { libav_load(), LIBAV_FORMAT_FILE, "videos are not split at keyframes" },
+    };
+    char remedy[TEXT_BYTES];
 
-    if (missing != NULL)
-        found(d, "libraries", "sudo apt-get install libavformat59 librocksdb7.8 libcurl4",
-              "a library is missing, or has another version than this program needs: %s", missing);
-    else
-        found(d, "libraries", NULL, "libavformat, RocksDB and libcurl can be loaded");
+    /* Package names differ between distributions and releases; sonames do not. */
+    for (size_t i = 0; i < sizeof(libraries) / sizeof(libraries[0]); i++) {
+        if (libraries[i].result == 0)
+            continue;
+        snprintf(remedy, sizeof(remedy), "install the package that provides %s", libraries[i].file);
+        found(d, "libraries", remedy, "%s is missing or unusable: %s", libraries[i].file,
+              libraries[i].effect);
+        return;
+    }
+    found(d, "libraries", NULL, "libavformat, RocksDB and libcurl can be loaded");
 }
 
 /* Check that the programs beside this one are of the same version. */

@@ -83,9 +83,9 @@ static void host_end(struct cutter_host *h, int sig)
     while (waitpid(h->pid, &status, 0) < 0 && errno == EINTR)
         ;
     if (WIFEXITED(status) && WEXITSTATUS(status) == CUTTER_NO_LIBRARY)
-        vs_error("libavformat %d is missing -> films are cut by size and not described; install it "
-                 "(Debian: libavformat%d)",
-                 LIBAVFORMAT_VERSION_MAJOR, LIBAVFORMAT_VERSION_MAJOR);
+        vs_error("%s is missing -> videos are cut by size and not described; install the package "
+                 "that provides it",
+                 LIBAV_FORMAT_FILE);
     h->pid = 0;
 }
 

@@ -3,13 +3,11 @@
 #include <dlfcn.h>
 #include <errno.h>
 
-#define LIBAV_FILE(name, version) "lib" name ".so." AV_STRINGIFY(version)
-
 struct libav av;
 
 int libav_load(void)
 {
-    void *format = dlopen(LIBAV_FILE("avformat", LIBAVFORMAT_VERSION_MAJOR), RTLD_LAZY);
+    void *format = dlopen(LIBAV_FORMAT_FILE, RTLD_LAZY);
     void *codec = dlopen(LIBAV_FILE("avcodec", LIBAVCODEC_VERSION_MAJOR), RTLD_LAZY);
     void *util = dlopen(LIBAV_FILE("avutil", LIBAVUTIL_VERSION_MAJOR), RTLD_LAZY);
 

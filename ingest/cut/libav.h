@@ -12,6 +12,9 @@
 #include <libavutil/dict.h>
 #include <libavutil/pixdesc.h>
 
+#define LIBAV_FILE(name, version) "lib" name ".so." AV_STRINGIFY(version)
+#define LIBAV_FORMAT_FILE         LIBAV_FILE("avformat", LIBAVFORMAT_VERSION_MAJOR)
+
 #define LIBAV_FUNCTIONS(F)                                                                         \
     F(format, avformat_open_input)                                                                 \
     F(format, avformat_find_stream_info)                                                           \

@@ -18,6 +18,14 @@ for check in libraries versions mount; do equal "$check" "$(finding $check)" tru
 equal "all stores are on one disk" "$(finding disks)" false
 cl_down
 
+# A missing library is named by its soname, which is the same in every distribution.
+rocksdb=$(realpath "$(gcc -print-file-name=librocksdb.so)")
+soname=$(readelf -d "$rocksdb" | sed -n 's/.*SONAME.*\[\(.*\)\]/\1/p')
+# shellcheck disable=SC2016  # expanded by the inner shell
+reported unshare --mount sh -c 'mount --bind /dev/null "$1" && "$2" doctor --json' - "$rocksdb" "$VSTACKFS" >"$WORK/said"
+equal "remedy for a missing library" "$(jq -r '.findings[] | select(.check == "libraries") | .mend' "$WORK/said")" \
+    "install the package that provides $soname"
+
 # Stores on two disks, and what else can be wrong with a mount.
 mkdir "$CASE_DIR/disk"
 mount -t tmpfs -o size=1g vstack-test "$CASE_DIR/disk"
