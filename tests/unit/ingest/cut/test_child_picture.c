@@ -44,8 +44,7 @@ static const char *run(const struct cutter_rig *f, const char *command)
     snprintf(whole, sizeof(whole), "cd %s && %s", f->dir, command);
     out = popen(whole, "r");
     assert_non_null(out);
-    memset(said, 0, sizeof(said));
-    (void)fread(said, 1, sizeof(said) - 1, out);
+    said[fread(said, 1, sizeof(said) - 1, out)] = '\0';
     assert_int_equal(pclose(out), 0);
     return said;
 }
