@@ -1,5 +1,4 @@
-/* SHA-256 (FIPS 180-4), streaming, through OpenSSL (about 1.7 GB/s per core; several messages at
- * once 2.9 GB/s).
+/* SHA-256 (FIPS 180-4), streaming, through OpenSSL.
  * Threads: one at a time per object. Pure. */
 #ifndef VS_COMMON_BASE_SHA_H
 #define VS_COMMON_BASE_SHA_H
@@ -14,10 +13,6 @@ struct vs_sha; /* A digest in progress; only sha.c knows its content. */
 /* The only error is -ENOMEM. Pair with vs_sha_free(). */
 int vs_sha_new(struct vs_sha **ret);
 void vs_sha_update(struct vs_sha *s, const void *bytes, size_t len);
-/* Continue `count` messages by `len` bytes each: bytes[i] belongs to s[i]. Faster than one after
- * the other, if the CPU has instructions for SHA-256 and `len` is a multiple of 64. */
-void vs_sha_update_each(struct vs_sha *const s[], const uint8_t *const bytes[], unsigned count,
-                        size_t len);
 /* Add `count` zero bytes to the message, such as a hole of a file, without a buffer of zeros. */
 void vs_sha_update_zeros(struct vs_sha *s, uint64_t count);
 /* Write the digest of the message. The object is ready for a new message afterwards. */
