@@ -53,7 +53,7 @@ static void create(struct trio *t, unsigned count)
 
 static void measure(unsigned count)
 {
-    struct trio *t = trio_new_patient(3, true, 20000);
+    struct trio *t = trio_new(3, true);
     struct watch w = { 0 };
     int64_t end_ns;
 

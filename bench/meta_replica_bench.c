@@ -108,6 +108,7 @@ int main(int argc, char **argv)
     if (home != NULL)
         setenv("TMPDIR", home, 1);
     t = trio_new(3, true);
+    link_mem_loss_timeout(t->link, 300); /* Failover includes the wait for a lost request. */
     leader = trio_leader(t, 0);
     bench_placements(t, trio_client(t, leader),
                      chunks != NULL ? strtoul(chunks, NULL, 10) : CHUNKS_DEFAULT);

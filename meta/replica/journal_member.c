@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/thread.h"
+#include "meta/replica/clock_wait.h"
 #include "meta/replica/journal_member_impl.h"
 #include <stdlib.h>
 #include <string.h>
@@ -177,8 +178,8 @@ static void member_sleep(struct journal_member *m)
     m->is_idle = true;
     while (m->is_lent || (!is_due && !member_has_work(m))) {
         m->is_wanted = m->is_lent;
-        is_due = !vs_cond_wait_until(&m->wake, &m->lock,
-                                     m->is_lent ? INT64_MAX : journal_wake_ns(&m->journal));
+        is_due = !clock_wait_until(&m->wake, &m->lock, m->config.clock,
+                                   m->is_lent ? INT64_MAX : journal_wake_ns(&m->journal));
     }
     m->is_idle = m->is_wanted = false;
 }

@@ -5,6 +5,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "common/os/thread.h"
+#include "meta/replica/clock_wait.h"
 #include "meta/replica/reg_coord_impl.h"
 #include <stdlib.h>
 #include <string.h>
@@ -53,7 +54,7 @@ static bool coord_take(struct reg_coord *c, struct vs_list *submitted, struct vs
     while (vs_list_empty(&c->submitted) && vs_list_empty(&c->returned) && !c->is_configured) {
         if (c->is_stopping && vs_list_empty(&c->calls) && c->frame_count == 0)
             break;
-        if (!vs_cond_wait_until(&c->wake, &c->lock, wake_ns))
+        if (!clock_wait_until(&c->wake, &c->lock, c->config.clock, wake_ns))
             break;
     }
     vs_list_splice_tail(submitted, &c->submitted);

@@ -13,7 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CONNECT_MS         REPLICA_HTTP_TELL_MS
 #define THREADS            2
 #define ASK_CONNECTIONS    8
 #define LEADER_CONNECTIONS 64
@@ -118,7 +117,7 @@ static int host_open(struct replica_peer *p, struct http_client *client, bool qu
                                              .quick = quick,
                                              .connections_max = connections,
                                              .queue_max = queue,
-                                             .connect_timeout_ms = CONNECT_MS };
+                                             .connect_timeout_ms = p->http->tell_ms };
 
     snprintf(member, sizeof(member), "meta/%u", (unsigned)p->pid);
     return http_host_open(ret, client, &config);
@@ -201,6 +200,7 @@ int replica_http_open(struct replica_http **ret, const struct replica_http_confi
         return -ENOMEM;
     h->link.ops = &replica_http_ops;
     h->count = config->count;
+    h->tell_ms = config->tell_ms > 0 ? config->tell_ms : REPLICA_HTTP_TELL_MS;
     h->ping_job.fn = ping_all;
     h->end_job.fn = replica_http_ask_end;
     pthread_mutex_init(&h->lock, NULL);

@@ -51,6 +51,7 @@ struct replica_http_config {
     const struct replica_http_peer *peers; /* the other replicas */
     unsigned peer_count;
     struct message_counts *count; /* must stay valid until the stop */
+    unsigned tell_ms; /* timeout for connecting and for a tell; 0 means REPLICA_HTTP_TELL_MS */
 };
 
 /* -EINVAL: an address is malformed, a pid is 0 or occurs twice, or there are too many replicas;

@@ -56,6 +56,7 @@ struct replica_peer {
 struct replica_http {
     struct replica_link link;
     struct message_counts *count;
+    unsigned tell_ms;
     struct http_client *brief, *bulk; /* the two clients do not share connections */
     struct vs_exec *exec;             /* runs the callbacks of `bulk` and the timer of the pings */
     atomic_uint peer_count;           /* It only grows; entries below it never move. */

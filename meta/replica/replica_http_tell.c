@@ -80,7 +80,7 @@ static unsigned lane_patience_ms(const struct frame_queue *lane)
 
     if (doubled > PATIENCE_DOUBLED_MAX)
         doubled = PATIENCE_DOUBLED_MAX;
-    return REPLICA_HTTP_TELL_MS << doubled;
+    return lane->peer->http->tell_ms << doubled;
 }
 
 /* Return a request that is ready to be sent, or NULL. */

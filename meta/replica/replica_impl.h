@@ -23,7 +23,7 @@ struct meta_replica {
     struct replica_link *link;
     struct message_counts *count;
     const struct vs_clock *clock;
-    unsigned patience_ms;
+    _Atomic unsigned patience_ms; /* Tests change it while the replica runs. */
     bool is_alone;
     void (*must_reopen)(void *arg);
     void *must_reopen_arg;

@@ -1,14 +1,17 @@
-/* link_mem: see the header. Every message is a job of two threads; an ask lives until both its
- * message and its timer are through. */
+/* link_mem: see the header. Every message is a job of two threads. */
 #include "tests/support/link_mem.h"
 #include "common/base/assert.h"
 #include "common/os/exec.h"
 #include "meta/client/wire.h"
+#include "meta/consensus/msg.h"
+#include "meta/replica/journal_member.h"
 #include <errno.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+
+#define LOSS_TIMEOUT_MS 10
 
 struct link_mem_end {
     struct replica_link link;
@@ -23,6 +26,7 @@ struct link_mem {
     struct meta_replica *up[LINK_MEM_REPLICAS];
     atomic_bool cut[LINK_MEM_REPLICAS][LINK_MEM_REPLICAS];
     _Atomic int64_t delay_ns;
+    atomic_uint loss_timeout_ms, pinned_leader;
     atomic_uint later; /* messages on their way */
     _Atomic uint64_t tells, asks, answers, questions;
 };
@@ -78,13 +82,28 @@ static void tell_arrive(struct vs_job *job)
     pthread_rwlock_unlock(&l->lock);
 }
 
+static bool is_pre_vote(const void *frame, size_t len)
+{
+    struct journal_item items[JOURNAL_ITEMS_MAX];
+    struct journal_msg msg;
+    struct paxos_head head;
+    bool is_ask;
+
+    VS_ASSERT(journal_msg_decode(frame, len, &head, &msg, items, journal_entry_make, NULL) == 0);
+    is_ask = msg.kind == JOURNAL_MSG_ASK;
+    journal_msg_put(&msg);
+    return is_ask;
+}
+
 static void mem_tell(struct replica_link *link, uint32_t to, const void *frame, size_t len)
 {
     struct link_mem_end *e = vs_container_of(link, struct link_mem_end, link);
+    uint32_t leader = e->mem->pinned_leader;
     struct mem_tell *t;
 
     VS_ASSERT(to >= 1 && to <= LINK_MEM_REPLICAS && to != e->pid);
-    if (link_mem_is_cut(e->mem, e->pid, to))
+    if (link_mem_is_cut(e->mem, e->pid, to) ||
+        (leader != 0 && leader != e->pid && is_pre_vote(frame, len)))
         return;
     t = malloc(sizeof(*t) + len);
     VS_ASSERT(t != NULL);
@@ -104,10 +123,8 @@ struct mem_ask {
     struct link_mem *mem;
     uint32_t from, to;
     enum replica_link_kind kind;
-    struct vs_job arrive, back, patience;
-    pthread_mutex_t lock;
-    struct replica_link_ask *ask; /* under lock: NULL once it has ended */
-    unsigned refs;                /* under lock: the timer, and the message */
+    struct vs_job job;
+    struct replica_link_ask *ask;
     int status;
     struct meta_replica_frame frame;
     struct meta_wire_asked asked;
@@ -116,63 +133,49 @@ struct mem_ask {
     uint8_t bytes[];
 };
 
-static void ask_put(struct mem_ask *a)
-{
-    bool is_last;
-
-    pthread_mutex_lock(&a->lock);
-    is_last = --a->refs == 0;
-    pthread_mutex_unlock(&a->lock);
-    if (!is_last)
-        return;
-    pthread_mutex_destroy(&a->lock);
-    meta_wire_asked_close(&a->asked);
-    vs_buf_close(&a->frame.answer);
-    vs_buf_close(&a->answer);
-    free(a);
-}
-
 static void ask_end(struct mem_ask *a, int status)
 {
-    struct replica_link_ask *ask;
+    struct replica_link_ask *ask = a->ask;
 
-    pthread_mutex_lock(&a->lock);
-    ask = a->ask;
-    a->ask = NULL;
-    pthread_mutex_unlock(&a->lock);
-    if (ask == NULL)
-        return;
-    ask->status = status;
-    if (status == 0 && a->answer.len > ask->answer_max)
-        ask->status = -EMSGSIZE;
-    if (ask->status == 0) {
+    ask->status = status == 0 && a->answer.len > ask->answer_max ? -EMSGSIZE : status;
+    if (ask->status == 0)
         ask->answer = a->answer;
-        a->answer = (struct vs_buf){ 0 };
-    }
+    else
+        vs_buf_close(&a->answer);
+    meta_wire_asked_close(&a->asked);
+    free(a);
     ask->done(ask);
 }
 
-static void ask_patience(struct vs_job *job)
+static void ask_time_out(struct vs_job *job)
 {
-    struct mem_ask *a = vs_container_of(job, struct mem_ask, patience);
-
-    ask_end(a, -ETIMEDOUT);
-    ask_put(a);
-}
-
-/* The timer is not needed any more, unless it runs already. */
-static void ask_back(struct vs_job *job)
-{
-    struct mem_ask *a = vs_container_of(job, struct mem_ask, back);
+    struct mem_ask *a = vs_container_of(job, struct mem_ask, job);
 
     a->mem->later--;
-    if (!link_mem_is_cut(a->mem, a->to, a->from)) {
-        a->mem->answers += a->kind == REPLICA_LINK_FRAME;
-        ask_end(a, a->status);
-        if (vs_exec_cancel_after(a->mem->exec, &a->patience) == 1)
-            ask_put(a);
+    ask_end(a, -ETIMEDOUT);
+}
+
+static void ask_lose(struct mem_ask *a)
+{
+    unsigned ms = a->mem->loss_timeout_ms;
+
+    a->job.fn = ask_time_out;
+    a->mem->later++;
+    vs_exec_after(a->mem->exec, &a->job,
+                  (a->ask->timeout_ms < ms ? a->ask->timeout_ms : ms) * VS_NS_PER_MS);
+}
+
+static void ask_back(struct vs_job *job)
+{
+    struct mem_ask *a = vs_container_of(job, struct mem_ask, job);
+
+    a->mem->later--;
+    if (link_mem_is_cut(a->mem, a->to, a->from)) {
+        ask_lose(a);
+        return;
     }
-    ask_put(a);
+    a->mem->answers += a->kind == REPLICA_LINK_FRAME;
+    ask_end(a, a->status);
 }
 
 static void ask_frame_done(struct meta_replica_frame *f)
@@ -182,7 +185,7 @@ static void ask_frame_done(struct meta_replica_frame *f)
     a->status = f->status;
     a->answer = f->answer;
     f->answer = (struct vs_buf){ 0 };
-    link_mem_later(a->mem, &a->back, ask_back);
+    link_mem_later(a->mem, &a->job, ask_back);
 }
 
 static void ask_question_done(struct meta_req *r)
@@ -190,7 +193,7 @@ static void ask_question_done(struct meta_req *r)
     struct mem_ask *a = r->waiter;
 
     a->status = meta_wire_answer(r, &a->answer);
-    link_mem_later(a->mem, &a->back, ask_back);
+    link_mem_later(a->mem, &a->job, ask_back);
 }
 
 static void ask_hand_over(struct mem_ask *a, struct meta_replica *m)
@@ -212,16 +215,16 @@ static void ask_hand_over(struct mem_ask *a, struct meta_replica *m)
 
 static void ask_arrive(struct vs_job *job)
 {
-    struct mem_ask *a = vs_container_of(job, struct mem_ask, arrive);
+    struct mem_ask *a = vs_container_of(job, struct mem_ask, job);
     struct link_mem *l = a->mem;
 
     l->later--;
     pthread_rwlock_rdlock(&l->lock);
     if (link_mem_is_cut(l, a->from, a->to)) {
-        ask_put(a);
+        ask_lose(a);
     } else if (l->up[a->to - 1] == NULL) {
         a->status = -ECONNREFUSED;
-        link_mem_later(l, &a->back, ask_back);
+        link_mem_later(l, &a->job, ask_back);
     } else {
         ask_hand_over(a, l->up[a->to - 1]);
     }
@@ -242,16 +245,10 @@ static void mem_ask(struct replica_link *link, uint32_t to, struct replica_link_
     a->to = to;
     a->kind = ask->kind;
     a->ask = ask;
-    a->refs = 2;
-    pthread_mutex_init(&a->lock, NULL);
-    a->patience.fn = ask_patience;
-    vs_exec_after(e->mem->exec, &a->patience,
-                  (ask->timeout_ms < LINK_MEM_ASK_MS ? ask->timeout_ms : LINK_MEM_ASK_MS) *
-                      VS_NS_PER_MS);
     if (link_mem_is_cut(e->mem, e->pid, to))
-        ask_put(a);
+        ask_lose(a);
     else
-        link_mem_later(e->mem, &a->arrive, ask_arrive);
+        link_mem_later(e->mem, &a->job, ask_arrive);
 }
 
 /* ---- life ---- */
@@ -264,6 +261,7 @@ struct link_mem *link_mem_new(void)
 
     VS_ASSERT(l != NULL && vs_exec_start(&l->exec, "link", 2) == 0);
     pthread_rwlock_init(&l->lock, NULL);
+    l->loss_timeout_ms = LOSS_TIMEOUT_MS;
     for (uint32_t i = 0; i < LINK_MEM_REPLICAS; i++)
         l->end[i] = (struct link_mem_end){ .link = { &mem_ops }, .mem = l, .pid = i + 1 };
     return l;
@@ -318,6 +316,16 @@ void link_mem_isolate(struct link_mem *l, uint32_t pid, bool is_cut)
 void link_mem_delay(struct link_mem *l, int64_t ns)
 {
     l->delay_ns = ns;
+}
+
+void link_mem_loss_timeout(struct link_mem *l, unsigned ms)
+{
+    l->loss_timeout_ms = ms;
+}
+
+void link_mem_pin_leader(struct link_mem *l, uint32_t pid)
+{
+    l->pinned_leader = pid;
 }
 
 void link_mem_count(struct link_mem *l, struct link_mem_count *ret)

@@ -2,15 +2,15 @@
  * cut one by one, with delays, and with everything counted that crosses.
  *
  * A message of a cut direction is lost: a tell without a word, an ask by its time-out, whichever
- * way was cut. A replica that is down refuses. Threads: any. */
+ * way was cut. No other ask times out, however slow the machine is. A replica that is down
+ * refuses. Threads: any. */
 #ifndef VS_TESTS_LINK_MEM_H
 #define VS_TESTS_LINK_MEM_H
 
 #include "meta/replica/replica.h"
 #include <stdatomic.h>
 
-#define LINK_MEM_REPLICAS 6   /* pids 1 .. */
-#define LINK_MEM_ASK_MS   300 /* no ask is waited for longer */
+#define LINK_MEM_REPLICAS 6 /* pids 1 .. */
 
 struct link_mem;
 
@@ -30,6 +30,10 @@ void link_mem_cut(struct link_mem *l, uint32_t from, uint32_t to, bool is_cut);
 void link_mem_isolate(struct link_mem *l, uint32_t pid, bool is_cut);
 /* Each message takes so long. */
 void link_mem_delay(struct link_mem *l, int64_t ns);
+/* A lost ask times out after this time at most. The default is a few milliseconds. */
+void link_mem_loss_timeout(struct link_mem *l, unsigned ms);
+/* Only `pid` can become the leader: the pre-vote requests of the others are lost. 0: anyone can. */
+void link_mem_pin_leader(struct link_mem *l, uint32_t pid);
 
 struct link_mem_count {
     uint64_t tells, asks, answers, questions; /* that arrived */

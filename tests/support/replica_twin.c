@@ -7,11 +7,10 @@
 #include "common/base/err.h"
 #include "common/os/thread.h"
 #include "meta/replica/replica_http.h"
+#include "tests/support/timing.h"
 
 #include <stdio.h>
 #include <string.h>
-
-#define AWAIT_S 60
 
 static const struct vs_id cluster = { { 7 } };
 
@@ -155,7 +154,7 @@ void replica_twin_stop(struct replica_twin *t)
 
 void replica_twin_await(struct replica_twin *t, unsigned frames)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + AWAIT_S * VS_NS_PER_S;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     VS_LOCK_SCOPE(&t->lock);
 
     while (t->frames < frames)

@@ -2,6 +2,7 @@
 #include "tests/support/snapshot_rig.h"
 #include "common/base/err.h"
 #include "meta/model/entry.h"
+#include "tests/support/timing.h"
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,8 +14,7 @@
 
 #include <cmocka.h>
 
-#define RIG_DEADLINE_NS (60 * VS_NS_PER_S)
-#define RIG_POLL_NS     (2 * VS_NS_PER_MS)
+#define RIG_POLL_NS (2 * VS_NS_PER_MS)
 
 static struct snapshot_rig *rig;                               /* one at a time */
 static pthread_rwlock_t rig_lock = PTHREAD_RWLOCK_INITIALIZER; /* member and snapshots pointers */
@@ -121,7 +121,7 @@ void snapshot_rig_up(struct snapshot_rig *r, unsigned node)
 {
     struct snapshot_node *n = &r->node[node];
     struct journal_member_config config = {
-        .clock = &vs_clock_system,
+        .clock = &r->clock[node].clock,
         .link = &n->link,
         .set = { 1, SNAPSHOT_RIG_NODES, { { 1, "" }, { 2, "" }, { 3, "" } } },
         .ring = SNAPSHOT_RIG_RING,
@@ -162,7 +162,7 @@ void snapshot_rig_up(struct snapshot_rig *r, unsigned node)
     config.writer = n->writer;
     pthread_rwlock_wrlock(&rig_lock); /* it is told to install as soon as it runs */
     assert_int_equal(journal_member_open(&m, &config), 0);
-    n->member = m;
+    n->member = r->clock[node].member = m;
     pthread_rwlock_unlock(&rig_lock);
 }
 
@@ -174,7 +174,7 @@ void snapshot_rig_down(struct snapshot_rig *r, unsigned node)
 
     snapshots_quit(s);
     pthread_rwlock_wrlock(&rig_lock);
-    n->member = NULL;
+    n->member = r->clock[node].member = NULL;
     pthread_rwlock_unlock(&rig_lock);
     journal_member_stop(m); /* until it has ended, it may ask for a snapshot */
     pthread_rwlock_wrlock(&rig_lock);
@@ -187,6 +187,7 @@ void snapshot_rig_down(struct snapshot_rig *r, unsigned node)
     acceptor_store_close(n->store);
     if (!n->ns.in_memory)
         ns_store_close(&n->ns); /* dir stays known */
+    election_hasten(r->clock, SNAPSHOT_RIG_NODES, node + 1);
 }
 
 void snapshot_rig_start(struct snapshot_rig *r, const char *dir)
@@ -204,6 +205,7 @@ void snapshot_rig_start(struct snapshot_rig *r, const char *dir)
         n->link = (struct journal_link){ .send = rig_send, .install = rig_install };
         n->asks.ops = &rig_ops;
         n->pid = i + 1;
+        election_clock_init(&r->clock[i]);
         assert_int_equal(kv_mem_new(&n->acceptor), 0);
         if (dir == NULL) {
             assert_int_equal(ns_store_open(&n->ns, NULL, true), 0);
@@ -216,6 +218,7 @@ void snapshot_rig_start(struct snapshot_rig *r, const char *dir)
     }
     for (unsigned i = 0; i < SNAPSHOT_RIG_NODES; i++)
         snapshot_rig_up(r, i);
+    election_hasten(r->clock, SNAPSHOT_RIG_NODES, 0);
     vs_buf_close(&bytes);
 }
 
@@ -289,7 +292,7 @@ int snapshot_rig_leader(struct snapshot_rig *r)
 void snapshot_rig_change(struct snapshot_rig *r)
 {
     static uint64_t request;
-    int64_t end = vs_now_ns(&vs_clock_system) + RIG_DEADLINE_NS;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct ns_entry entry = { .kind = NS_E_RESERVE, .count = 1, .client = 1 };
 
     entry.request = ++request;
@@ -307,7 +310,7 @@ void snapshot_rig_change(struct snapshot_rig *r)
         }
         snapshot_rig_pause();
     }
-    fail_msg("no change within %d s", (int)(RIG_DEADLINE_NS / VS_NS_PER_S));
+    fail_msg("no change within %d s", HANG_S);
 }
 
 struct rig_read {
@@ -329,9 +332,9 @@ static bool rig_strict(struct snapshot_rig *r, int leader)
     return rig_wait(&q.w) == 0;
 }
 
-void snapshot_rig_settle(struct snapshot_rig *r)
+uint64_t snapshot_rig_settle(struct snapshot_rig *r)
 {
-    int64_t end = vs_now_ns(&vs_clock_system) + RIG_DEADLINE_NS;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
     uint64_t slot = 0;
     bool is_all = false;
 
@@ -349,6 +352,7 @@ void snapshot_rig_settle(struct snapshot_rig *r)
     }
     if (!is_all)
         fail_msg("not all have applied slot %lu", (unsigned long)slot);
+    return slot;
 }
 
 static int rig_next(struct kv_view *v, const uint8_t **key, size_t *key_len, const uint8_t **value,
@@ -361,27 +365,26 @@ static int rig_next(struct kv_view *v, const uint8_t **key, size_t *key_len, con
     return r;
 }
 
-void snapshot_rig_equal(struct snapshot_rig *r, unsigned a, unsigned b)
+bool snapshot_rig_equal(struct snapshot_rig *r, unsigned a, unsigned b)
 {
     struct kv_view *va, *vb;
     const uint8_t *key[2], *value[2];
     size_t key_len[2], value_len[2];
+    bool is_equal;
     int got;
 
     assert_int_equal(kv_view_open(r->node[a].ns.kv, &va), 0);
     assert_int_equal(kv_view_open(r->node[b].ns.kv, &vb), 0);
     do {
         got = rig_next(va, &key[0], &key_len[0], &value[0], &value_len[0]);
-        assert_int_equal(rig_next(vb, &key[1], &key_len[1], &value[1], &value_len[1]), got);
-        if (got == 1) {
-            assert_int_equal(key_len[0], key_len[1]);
-            assert_memory_equal(key[0], key[1], key_len[0]);
-            assert_int_equal(value_len[0], value_len[1]);
-            if (value_len[0] > 0)
-                assert_memory_equal(value[0], value[1], value_len[0]);
-        }
-    } while (got == 1);
-    assert_int_equal(got, 0);
+        assert_in_range(got, 0, 1);
+        is_equal = rig_next(vb, &key[1], &key_len[1], &value[1], &value_len[1]) == got;
+        if (is_equal && got == 1)
+            is_equal = key_len[0] == key_len[1] && memcmp(key[0], key[1], key_len[0]) == 0 &&
+                       value_len[0] == value_len[1] &&
+                       (value_len[0] == 0 || memcmp(value[0], value[1], value_len[0]) == 0);
+    } while (is_equal && got == 1);
     kv_view_close(va);
     kv_view_close(vb);
+    return is_equal;
 }

@@ -7,6 +7,7 @@
 #include "meta/names/store.h"
 #include "meta/replica/journal_member.h"
 #include "meta/replica/snapshots.h"
+#include "tests/support/election.h"
 
 #define SNAPSHOT_RIG_NODES 3
 #define SNAPSHOT_RIG_RING  64 /* slots: a replica is soon away for too long */
@@ -35,6 +36,7 @@ typedef void snapshot_rig_answer_fn(void *arg, unsigned count, struct vs_buf *an
 
 struct snapshot_rig {
     struct snapshot_node node[SNAPSHOT_RIG_NODES];
+    struct election_clock clock[SNAPSHOT_RIG_NODES];
     snapshot_rig_ask_fn *on_ask; /* may be NULL, as the next */
     snapshot_rig_answer_fn *on_answer;
     void *arg;
@@ -49,12 +51,13 @@ void snapshot_rig_down(struct snapshot_rig *r, unsigned node);
 
 /* One change by whoever leads, asked until it is answered. */
 void snapshot_rig_change(struct snapshot_rig *r);
-/* Until all that are up have applied what the leader has, and a strict read was served. */
-void snapshot_rig_settle(struct snapshot_rig *r);
+/* Until all that are up have applied what the leader has, and a strict read was served. Returns
+ * the applied slot. */
+uint64_t snapshot_rig_settle(struct snapshot_rig *r);
 /* Between two looks; who has got a snapshot is down and up again. */
 void snapshot_rig_pause(void);
 int snapshot_rig_leader(struct snapshot_rig *r); /* index; -1: nobody is said to lead */
 /* Their namespaces hold the same, pair by pair, but for what they grew from. */
-void snapshot_rig_equal(struct snapshot_rig *r, unsigned a, unsigned b);
+bool snapshot_rig_equal(struct snapshot_rig *r, unsigned a, unsigned b);
 
 #endif

@@ -1,13 +1,14 @@
 /* trio: see the header. */
 #include "tests/support/trio.h"
 #include "common/base/assert.h"
+#include "meta/replica/reg_coord_impl.h"
 #include "meta/replica/rejoin.h"
+#include "meta/replica/replica_impl.h"
+#include "tests/support/timing.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-
-#define TRIO_WAIT_NS (30 * VS_NS_PER_S)
 
 static void trio_late(void *arg)
 {
@@ -23,11 +24,11 @@ static void trio_open(struct trio *t, uint32_t pid, bool create)
                                           .pid = (uint16_t)pid,
                                           .member_count = t->members,
                                           .members = { 1, 2, 3, 4, 5 },
-                                          .patience_ms = t->patience_ms,
+                                          .patience_ms = HANG_MS,
                                           .in_memory = !t->on_disk,
                                           .ring = t->ring,
                                           .kept = t->kept,
-                                          .clock = &vs_clock_system,
+                                          .clock = &t->clock[pid - 1].clock,
                                           .link = link_mem_of(t->link, pid),
                                           .must_reopen = trio_late,
                                           .arg = &t->late[pid - 1] };
@@ -36,16 +37,21 @@ static void trio_open(struct trio *t, uint32_t pid, bool create)
     snprintf(dir, sizeof(dir), "%s/%u", t->home, pid);
     t->late[pid - 1] = 0;
     VS_ASSERT(meta_replica_open(&t->replica[pid - 1], &config) == 0);
+    t->clock[pid - 1].member = t->replica[pid - 1]->journal;
     link_mem_up(t->link, pid, t->replica[pid - 1]);
 }
 
-static struct trio *trio_open_all(struct trio *t)
+static struct trio *trio_open_all(struct trio *t, uint32_t pinned)
 {
+    static unsigned turn; /* The first leader differs from test to test. */
+
     if (t->on_disk)
         temp_dir_make(t->home);
     t->link = link_mem_new();
+    link_mem_pin_leader(t->link, pinned);
     for (uint32_t pid = 1; pid <= t->members; pid++)
         trio_open(t, pid, true);
+    election_hasten(t->clock, t->members, pinned != 0 ? pinned - 1 : turn++);
     return t;
 }
 
@@ -56,20 +62,20 @@ static struct trio *trio_make(unsigned members, bool on_disk)
     VS_ASSERT(t != NULL);
     t->members = members;
     t->on_disk = on_disk;
+    t->fence_ms = t->known_ms = HANG_MS;
+    for (unsigned i = 0; i < LINK_MEM_REPLICAS; i++)
+        election_clock_init(&t->clock[i]);
     return t;
 }
 
 struct trio *trio_new(unsigned members, bool on_disk)
 {
-    return trio_open_all(trio_make(members, on_disk));
+    return trio_open_all(trio_make(members, on_disk), 0);
 }
 
-struct trio *trio_new_patient(unsigned members, bool on_disk, unsigned patience_ms)
+struct trio *trio_new_pinned(unsigned members)
 {
-    struct trio *t = trio_make(members, on_disk);
-
-    t->patience_ms = patience_ms;
-    return trio_open_all(t);
+    return trio_open_all(trio_make(members, false), 1);
 }
 
 struct trio *trio_new_short(unsigned members, uint32_t ring, uint32_t kept)
@@ -78,13 +84,20 @@ struct trio *trio_new_short(unsigned members, uint32_t ring, uint32_t kept)
 
     t->ring = ring;
     t->kept = kept;
-    return trio_open_all(t);
+    return trio_open_all(t, 0);
+}
+
+void trio_set_patience(struct trio *t, uint32_t pid, unsigned ms)
+{
+    t->replica[pid - 1]->patience_ms = ms;
+    t->replica[pid - 1]->coord->config.patience_ms = ms;
 }
 
 void trio_start(struct trio *t, uint32_t pid)
 {
     VS_ASSERT(t->on_disk && t->replica[pid - 1] == NULL);
     trio_open(t, pid, false);
+    election_hasten(t->clock, LINK_MEM_REPLICAS, pid - 1);
 }
 
 void trio_stop(struct trio *t, uint32_t pid)
@@ -92,6 +105,8 @@ void trio_stop(struct trio *t, uint32_t pid)
     link_mem_down(t->link, pid);
     meta_replica_stop(t->replica[pid - 1]);
     t->replica[pid - 1] = NULL;
+    t->clock[pid - 1].member = NULL;
+    election_hasten(t->clock, LINK_MEM_REPLICAS, pid);
 }
 
 static int trio_enter(struct trio *t, uint32_t pid, uint32_t lost,
@@ -178,7 +193,7 @@ static uint32_t leader_now(struct trio *t, uint32_t but)
 uint32_t trio_leader(struct trio *t, uint32_t but)
 {
     const struct timespec pause = { 0, VS_NS_PER_MS };
-    int64_t end = vs_now_ns(&vs_clock_system) + TRIO_WAIT_NS;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
     uint32_t pid;
 
     while ((pid = leader_now(t, but)) == 0) {

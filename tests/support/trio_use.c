@@ -1,5 +1,7 @@
 /* trio_use: see the header. */
 #include "tests/support/trio_use.h"
+#include "common/base/assert.h"
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -33,6 +35,63 @@ int trio_lookup(struct meta_client *c, const char *name)
     };
 
     return meta_call(c, &r);
+}
+
+struct numbering {
+    struct meta_client client;
+    struct meta_client *inner;
+};
+
+struct numbered {
+    struct meta_req *outer, inner;
+    struct ns_entry entry;
+};
+
+static void numbered_done(struct meta_req *inner)
+{
+    struct numbered *n = vs_container_of(inner, struct numbered, inner);
+    struct meta_req *outer = n->outer;
+
+    outer->status = inner->status;
+    outer->answer = inner->answer;
+    free(n);
+    outer->done(outer);
+}
+
+static void numbering_submit(struct meta_client *c, struct meta_req *r)
+{
+    struct meta_client *inner = vs_container_of(c, struct numbering, client)->inner;
+    struct numbered *n;
+
+    if (r->op != META_CHANGE || r->entry->client != 0) {
+        meta_submit(inner, r);
+        return;
+    }
+    n = malloc(sizeof(*n));
+    VS_ASSERT(n != NULL);
+    *n = (struct numbered){ .outer = r, .inner = *r, .entry = *r->entry };
+    n->entry.client = (uint64_t)7 << 32 | ++requests;
+    n->entry.request = 1;
+    n->inner.entry = &n->entry;
+    n->inner.done = numbered_done;
+    meta_submit(inner, &n->inner);
+}
+
+static void numbering_stop(struct meta_client *c)
+{
+    free(vs_container_of(c, struct numbering, client));
+}
+
+struct meta_client *trio_numbering_client(struct meta_client *inner)
+{
+    static const struct meta_client_ops ops = { .submit = numbering_submit,
+                                                .stop = numbering_stop };
+    struct numbering *n = malloc(sizeof(*n));
+
+    VS_ASSERT(n != NULL);
+    *n = (struct numbering){ .client = *inner, .inner = inner };
+    n->client.ops = &ops;
+    return &n->client;
 }
 
 struct vs_id trio_id(struct meta_client *c)

@@ -8,6 +8,10 @@
 int trio_make_dir(struct meta_client *c, const char *name);
 int trio_lookup(struct meta_client *c, const char *name);
 
+/* A client that numbers each change, as the HTTP client does, so that `inner` can repeat it after
+ * an election. Stopping it leaves `inner` running. */
+struct meta_client *trio_numbering_client(struct meta_client *inner);
+
 /* A chunk's id that nobody has used, of the client's owner. */
 struct vs_id trio_id(struct meta_client *c);
 

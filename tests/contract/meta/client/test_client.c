@@ -10,7 +10,9 @@
 #include "meta/rescue/backup.h"
 #include "tests/support/node_proc.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 #include "tests/support/trio.h"
+#include "tests/support/trio_use.h"
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -73,7 +75,7 @@ static int setup_http(void **state)
     struct fixture *f = calloc(1, sizeof(*f));
     const char *origin = f->proc.origin;
     struct meta_http_config config = {
-        .origins = &origin, .origin_count = 1, .deadline_ms = 60000, .open_ms = 60000
+        .origins = &origin, .origin_count = 1, .deadline_ms = HANG_MS, .open_ms = HANG_MS
     };
 
     VS_ASSERT(f != NULL);
@@ -84,7 +86,6 @@ static int setup_http(void **state)
     VS_ASSERT(http_client_start(&f->client, f->exec) == 0);
     config.client = f->client;
     config.exec = f->exec;
-    config.deadline_ms = 60000;
     return meta_http_open(&f->meta, &config);
 }
 
@@ -94,8 +95,8 @@ static int setup_trio(void **state, bool at_leader)
 
     VS_ASSERT(f != NULL);
     *state = f;
-    f->trio = trio_new(3, false);
-    f->meta = trio_client(f->trio, at_leader ? trio_leader(f->trio, 0) : trio_follower(f->trio));
+    f->trio = trio_new_pinned(3);
+    f->meta = trio_numbering_client(trio_client(f->trio, at_leader ? 1 : 2));
     return 0;
 }
 
@@ -113,6 +114,7 @@ static int teardown_trio(void **state)
 {
     struct fixture *f = *state;
 
+    meta_client_stop(f->meta);
     trio_free(f->trio);
     free(f);
     return 0;

@@ -9,6 +9,7 @@
 #include "tests/support/raw_http.h"
 #include "tests/support/replica_twin.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -188,7 +189,7 @@ static unsigned post_as(struct http_host *host, uint32_t pid)
                                  .path = "/px",
                                  .send = b.data,
                                  .send_bytes = b.len,
-                                 .timeout_ms = 20000,
+                                 .timeout_ms = HANG_MS,
                                  .done = call_done };
     http_client_submit(host, &c.r);
     waiter_wait(&c.waiter);
@@ -202,7 +203,7 @@ static void the_number_in_a_frame_is_that_of_the_senders_certificate(void **stat
 {
     struct replica_twin *t = calloc(1, sizeof(*t));
     struct http_host_config config = {
-        .member = "meta/1", .connections_max = 1, .queue_max = 2, .connect_timeout_ms = 20000
+        .member = "meta/1", .connections_max = 1, .queue_max = 2, .connect_timeout_ms = HANG_MS
     };
     struct http_client *client;
     struct http_host *host;

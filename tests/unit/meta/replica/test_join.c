@@ -2,8 +2,11 @@
  * never votes again under its old id, and whoever dies in between goes on where it was. */
 #include "common/base/err.h"
 #include "meta/model/place_value.h"
+#include "meta/names/read.h"
 #include "meta/replica/join.h"
+#include "meta/replica/replica_impl.h"
 #include "tests/support/reg_use.h"
+#include "tests/support/timing.h"
 #include "tests/support/trio.h"
 #include <pthread.h>
 #include <setjmp.h>
@@ -13,10 +16,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
-#define REGISTERS 1100 /* more than a page */
+#define REGISTERS   1100 /* more than a page */
+#define PATIENCE_MS 200  /* of requests that must fail */
 
 struct join_fixture {
     struct trio *t;
@@ -29,27 +34,25 @@ struct join_fixture {
     const char *stop_before; /* instead, if it is not NULL: the step of that name */
 };
 
-static int setup(void **state)
+static int setup_with(void **state, unsigned members)
 {
     struct join_fixture *f = calloc(1, sizeof(*f));
 
     f->value = reg_value(PLACE_LIVE, 1);
-    f->t = trio_new_patient(3, true, 1000);
+    f->t = trio_new(members, true);
     *state = f;
     return 0;
+}
+
+static int setup(void **state)
+{
+    return setup_with(state, 3);
 }
 
 /* Five: a majority can go on without one that stays. */
 static int setup_five(void **state)
 {
-    struct join_fixture *f;
-
-    setup(state);
-    f = *state;
-    trio_free(f->t);
-    f->t = trio_new_patient(5, true, 1000);
-    f->t->fence_ms = f->t->known_ms = LINK_MEM_ASK_MS;
-    return 0;
+    return setup_with(state, 5);
 }
 
 static int teardown(void **state)
@@ -82,6 +85,13 @@ static int change_at(struct join_fixture *f, uint32_t pid)
     return status;
 }
 
+static void is_down(struct join_fixture *f, uint32_t pid)
+{
+    trio_set_patience(f->t, pid, PATIENCE_MS);
+    assert_int_equal(change_at(f, pid), -VS_EDOWN);
+    trio_set_patience(f->t, pid, HANG_MS);
+}
+
 /* Fresh ids of that replica, a thousand at a time. */
 static int create_at(struct join_fixture *f, uint32_t pid, unsigned count)
 {
@@ -108,20 +118,6 @@ static int create_at(struct join_fixture *f, uint32_t pid, unsigned count)
     return status;
 }
 
-static void read_all(struct join_fixture *f, uint32_t pid, struct meta_req *r)
-{
-    int64_t end = vs_now_ns(&vs_clock_system) + 60 * VS_NS_PER_S;
-    bool is_down = true;
-
-    while (is_down) {
-        assert_true(vs_now_ns(&vs_clock_system) < end);
-        is_down = meta_call(trio_client(f->t, pid), r) == -VS_EDOWN;
-        for (unsigned i = 0; i < r->reg_count; i++)
-            is_down |= r->regs[i].status == -VS_EDOWN;
-    }
-    assert_int_equal(r->status, 0);
-}
-
 /* All that was answered, from a majority. */
 static void all_there(struct join_fixture *f, uint32_t pid)
 {
@@ -137,7 +133,7 @@ static void all_there(struct join_fixture *f, uint32_t pid)
         memset(regs, 0, n * sizeof(*regs));
         for (unsigned i = 0; i < n; i++)
             regs[i].id = f->id[at + i];
-        read_all(f, pid, &r);
+        assert_int_equal(meta_call(trio_client(f->t, pid), &r), 0);
         for (unsigned i = 0; i < n; i++) {
             assert_int_equal(regs[i].status, 0);
             assert_int_equal(regs[i].current.len, f->value.len);
@@ -146,26 +142,18 @@ static void all_there(struct join_fixture *f, uint32_t pid)
         }
     }
     free(regs);
-    read_all(f, pid, &x);
+    assert_int_equal(meta_call(trio_client(f->t, pid), &x), 0);
     for (size_t i = 0; i < x.bytes.len; i++)
         names += x.bytes.data[i] == '\0';
     assert_int_equal(names, f->changes);
     vs_buf_close(&x.bytes);
 }
 
-/* An election, or a slow machine, may take longer than one request waits. */
 static void fill(struct join_fixture *f, uint32_t pid)
 {
-    int64_t end = vs_now_ns(&vs_clock_system) + 60 * VS_NS_PER_S;
-    unsigned changes = f->changes + 20, registers = f->registers + REGISTERS;
-
-    while (f->changes < changes || f->registers < registers) {
-        assert_true(vs_now_ns(&vs_clock_system) < end);
-        if (f->changes < changes)
-            (void)change_at(f, pid);
-        if (f->registers < registers)
-            (void)create_at(f, pid, registers - f->registers);
-    }
+    for (unsigned n = 0; n < 20; n++)
+        assert_int_equal(change_at(f, pid), 0);
+    assert_int_equal(create_at(f, pid, REGISTERS), 0);
 }
 
 static void lose(struct join_fixture *f, uint32_t pid)
@@ -178,7 +166,7 @@ static void lose(struct join_fixture *f, uint32_t pid)
 static void in_epoch(struct join_fixture *f, uint32_t pid, uint64_t epoch, bool voting)
 {
     const struct timespec pause = { 0, VS_NS_PER_MS };
-    int64_t end = vs_now_ns(&vs_clock_system) + 30 * VS_NS_PER_S;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct meta_replica_state s = { 0 };
 
     while (s.epoch != epoch || s.voting != voting) {
@@ -309,12 +297,12 @@ static void what_is_fenced_stays_fenced_over_a_start(void **state)
     assert_int_equal(trio_join(f->t, 4, 2, stop_at_step, f), -ECANCELED);
     in_epoch(f, 1, 2, false);
     in_epoch(f, 3, 2, false);
-    assert_int_equal(change_at(f, 1), -VS_EDOWN);
+    is_down(f, 1);
     trio_stop(f->t, 1);
     trio_stop(f->t, 3);
     trio_start(f->t, 1);
     trio_start(f->t, 3);
-    assert_int_equal(change_at(f, 3), -VS_EDOWN);
+    is_down(f, 3);
     f->is_stopping = 0;
     assert_int_equal(trio_join(f->t, 4, 2, NULL, NULL), 0);
     all_there(f, 4);
@@ -335,14 +323,14 @@ static void who_was_replaced_does_not_vote_any_more(void **state)
     trio_stop(f->t, 1);
     all_there(f, 4);
     trio_stop(f->t, 3);
-    assert_int_equal(change_at(f, 4), -VS_EDOWN);
-    assert_int_equal(change_at(f, 2), -VS_EDOWN);
+    is_down(f, 4);
+    is_down(f, 2);
 }
 
 static void *stop_soon(void *arg)
 {
     struct join_fixture *f = arg;
-    const struct timespec t = { 1, 0 }; /* a few attempts */
+    const struct timespec t = { 0, META_JOIN_AGAIN_NS * 3 / 2 }; /* two attempts */
 
     nanosleep(&t, NULL);
     f->is_stopping = 1;
@@ -384,6 +372,21 @@ static void a_newcomer_that_was_wiped_needs_the_word_of_all_that_stay(void **sta
 
 /* ---- one that stays is left behind ---- */
 
+/* The join does not wait for replica 5, so this waits for the others to apply its decision. */
+static void await_decision(void *arg, const char *what)
+{
+    struct join_fixture *f = arg;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
+    struct ns_members known;
+
+    for (uint32_t pid = 1; pid <= 4 && strcmp(what, "fencing") == 0; pid++)
+        while (pid != 2 &&
+               (ns_read_members(f->t->replica[pid - 1]->ns, &known) < 0 || known.set.epoch < 2)) {
+            assert_true(vs_now_ns(&vs_clock_system) < end);
+            usleep(1000);
+        }
+}
+
 /* It was cut off while 6 took the place of 2, and holds records that only it has accepted. */
 static void leave_five_behind(struct join_fixture *f, struct vs_id *only_there)
 {
@@ -395,13 +398,15 @@ static void leave_five_behind(struct join_fixture *f, struct vs_id *only_there)
 
     fill(f, 1);
     link_mem_isolate(f->t->link, 5, true);
+    trio_set_patience(f->t, 5, PATIENCE_MS);
     (void)meta_call(c, &r);
     assert_int_equal(reg.status, -VS_EDOWN);
     vs_buf_close(&reg.current);
     *only_there = reg.id;
     lose(f, 2);
     fill(f, 3);
-    assert_int_equal(trio_join(f->t, 6, 2, NULL, NULL), 0);
+    f->t->fence_ms = f->t->known_ms = 1;
+    assert_int_equal(trio_join(f->t, 6, 2, await_decision, f), 0);
     fill(f, 6);
     link_mem_isolate(f->t->link, 5, false);
     in_epoch(f, 5, 2, false);
@@ -485,7 +490,7 @@ static void without_a_majority_it_stays_behind(void **state)
     assert_int_equal(trio_rejoin(f->t, 5, NULL, NULL), -ECANCELED);
     trio_start(f->t, 5);
     in_epoch(f, 5, 2, false);
-    assert_int_equal(change_at(f, 4), -VS_EDOWN);
+    is_down(f, 4);
 }
 
 /* Whoever votes, or waits for an epoch that nobody has opened, is left as it is. */
@@ -518,7 +523,7 @@ struct writer {
     struct join_fixture *f;
     atomic_bool is_stopping;
     int64_t longest_ns;
-    unsigned done;
+    atomic_uint done;
 };
 
 static void *write_on(void *arg)
@@ -551,12 +556,13 @@ static void what_is_written_meanwhile_is_there(void **state)
     fill(f, 1);
     lose(f, 2);
     assert_int_equal(pthread_create(&thread, NULL, write_on, &w), 0);
+    while (w.done == 0)
+        usleep(1000);
     assert_int_equal(trio_join(f->t, 4, 2, NULL, NULL), 0);
     w.is_stopping = true;
     pthread_join(thread, NULL);
-    assert_true(w.done > 0);
     assert_true(f->t->rest <= 2 * (uint64_t)w.done + 2); /* of two members, and one on its way */
-    print_message("%u pairs written, the longest pause %u ms\n", w.done,
+    print_message("%u pairs written, the longest pause %u ms\n", (unsigned)w.done,
                   (unsigned)(w.longest_ns / VS_NS_PER_MS));
     all_there(f, 4);
     trio_stop(f->t, 1);

@@ -2,6 +2,8 @@
 #include "common/base/err.h"
 #include "meta/model/entry.h"
 #include "meta/replica/journal_member.h"
+#include "tests/support/election.h"
+#include "tests/support/timing.h"
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,9 +15,8 @@
 
 #include <cmocka.h>
 
-#define NODES       3
-#define DEADLINE_NS (20 * VS_NS_PER_S)
-#define POLL_NS     (2 * VS_NS_PER_MS)
+#define NODES   3
+#define POLL_NS (2 * VS_NS_PER_MS)
 
 struct node {
     struct journal_link link;
@@ -27,6 +28,7 @@ struct node {
 };
 
 static struct node nodes[NODES];
+static struct election_clock clocks[NODES];
 static pthread_rwlock_t nodes_lock = PTHREAD_RWLOCK_INITIALIZER; /* member pointers */
 
 static void deliver(struct journal_link *l, uint32_t to, const void *frame, size_t len)
@@ -43,7 +45,7 @@ static void deliver(struct journal_link *l, uint32_t to, const void *frame, size
 static void node_up(struct node *n)
 {
     struct journal_member_config config = { .ns = n->ns,
-                                            .clock = &vs_clock_system,
+                                            .clock = &clocks[n->pid - 1].clock,
                                             .link = &n->link,
                                             .set = {
                                                 1, NODES, { { 1, "" }, { 2, "" }, { 3, "" } } } };
@@ -55,7 +57,7 @@ static void node_up(struct node *n)
     config.writer = n->writer;
     assert_int_equal(journal_member_open(&m, &config), 0);
     pthread_rwlock_wrlock(&nodes_lock);
-    n->member = m;
+    n->member = clocks[n->pid - 1].member = m;
     pthread_rwlock_unlock(&nodes_lock);
 }
 
@@ -64,11 +66,12 @@ static void node_down(struct node *n)
     struct journal_member *m = n->member;
 
     pthread_rwlock_wrlock(&nodes_lock);
-    n->member = NULL;
+    n->member = clocks[n->pid - 1].member = NULL;
     pthread_rwlock_unlock(&nodes_lock);
     journal_member_stop(m);
     acceptor_writer_free(n->writer);
     acceptor_store_close(n->store);
+    election_hasten(clocks, NODES, n->pid);
 }
 
 static int setup(void **state)
@@ -83,6 +86,7 @@ static int setup(void **state)
         struct node *n = &nodes[i];
 
         *n = (struct node){ .link = { .send = deliver }, .pid = i + 1 };
+        election_clock_init(&clocks[i]);
         assert_int_equal(kv_mem_new(&n->acceptor), 0);
         assert_int_equal(kv_mem_new(&n->ns), 0);
         assert_int_equal(
@@ -90,6 +94,7 @@ static int setup(void **state)
     }
     for (unsigned i = 0; i < NODES; i++) /* the first one sends to the others at once */
         node_up(&nodes[i]);
+    election_hasten(clocks, NODES, 0);
     vs_buf_close(&bytes);
     return 0;
 }
@@ -175,7 +180,7 @@ static uint64_t reserve(uint64_t client, uint64_t request)
     struct ns_entry entry = {
         .kind = NS_E_RESERVE, .count = 1, .client = client, .request = request
     };
-    int64_t end = vs_now_ns(&vs_clock_system) + DEADLINE_NS;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     for (unsigned attempt = 0; vs_now_ns(&vs_clock_system) < end; attempt++) {
         struct waiter w = { .lock = PTHREAD_MUTEX_INITIALIZER, .wake = PTHREAD_COND_INITIALIZER };
@@ -189,14 +194,14 @@ static uint64_t reserve(uint64_t client, uint64_t request)
         assert_true(w.status == -EREMOTE || w.status == -EAGAIN || w.status == -ETIMEDOUT);
         pause_short();
     }
-    fail_msg("no answer within %d s", (int)(DEADLINE_NS / VS_NS_PER_S));
+    fail_msg("no answer within %d s", HANG_S);
     return 0;
 }
 
 /* A strict read; the slot applied where it was served. */
 static uint64_t strict_slot(void)
 {
-    int64_t end = vs_now_ns(&vs_clock_system) + DEADLINE_NS;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     for (unsigned attempt = 0; vs_now_ns(&vs_clock_system) < end; attempt++) {
         struct strict s = { .read = { .done = read_done },
@@ -209,13 +214,13 @@ static uint64_t strict_slot(void)
             return journal_member_applied(n->member);
         pause_short();
     }
-    fail_msg("no strict read within %d s", (int)(DEADLINE_NS / VS_NS_PER_S));
+    fail_msg("no strict read within %d s", HANG_S);
     return 0;
 }
 
 static void wait_applied(struct node *n, uint64_t slot)
 {
-    int64_t end = vs_now_ns(&vs_clock_system) + DEADLINE_NS;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     while (journal_member_applied(n->member) < slot) {
         assert_true(vs_now_ns(&vs_clock_system) < end);

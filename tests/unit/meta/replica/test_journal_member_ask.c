@@ -4,6 +4,7 @@
 #include "common/base/log.h"
 #include "meta/model/entry.h"
 #include "tests/support/journal_rig.h"
+#include "tests/support/timing.h"
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -71,31 +72,6 @@ static void a_change_is_in_the_log_before_it_is_answered(void **state)
     assert_int_equal(p.slot_seen, 3);
 }
 
-static void changes_that_come_together_share_syncs_and_keep_their_order(void **state)
-{
-    enum { COUNT = 1000 };
-    struct journal_rig *f = *state;
-    struct ns_entry entry = { .kind = NS_E_RESERVE, .count = 10 };
-    struct meta_req *reqs = calloc(COUNT, sizeof(*reqs));
-    struct journal_waiter w = JOURNAL_WAITER(COUNT);
-    uint64_t synced = acceptor_synced(f->store);
-
-    for (unsigned i = 0; i < COUNT; i++) { /* more than there is room for at a time */
-        reqs[i] = (struct meta_req){
-            .op = META_CHANGE, .entry = &entry, .done = journal_waiter_done, .waiter = &w
-        };
-        journal_member_change(f->journal, &reqs[i]);
-    }
-    journal_waiter_wait(&w);
-    assert_true(acceptor_synced(f->store) < synced + COUNT / 2);
-    for (unsigned i = 0; i < COUNT; i++) {
-        assert_int_equal(reqs[i].status, 0);
-        if (i > 0)
-            assert_int_equal(reqs[i].answer.first, reqs[i - 1].answer.first + 10);
-    }
-    free(reqs);
-}
-
 /* A write of the acceptor that takes until it is let go. */
 struct slow_write {
     struct acceptor_job job;
@@ -118,6 +94,36 @@ static void slow_written(struct acceptor_job *job, int err)
     (void)err;
 }
 
+static void changes_that_come_together_share_syncs_and_keep_their_order(void **state)
+{
+    enum { COUNT = 1000 };
+    struct journal_rig *f = *state;
+    struct ns_entry entry = { .kind = NS_E_RESERVE, .count = 10 };
+    struct meta_req *reqs = calloc(COUNT, sizeof(*reqs));
+    struct journal_waiter w = JOURNAL_WAITER(COUNT);
+    uint64_t synced = acceptor_synced(f->store);
+    struct slow_write slow = { .job = { .fill = slow_fill, .done = slow_written },
+                               .lock = PTHREAD_MUTEX_INITIALIZER };
+
+    pthread_mutex_lock(&slow.lock); /* They arrive during one write, however slow this thread is. */
+    acceptor_writer_submit(f->writer, &slow.job);
+    for (unsigned i = 0; i < COUNT; i++) { /* more than there is room for at a time */
+        reqs[i] = (struct meta_req){
+            .op = META_CHANGE, .entry = &entry, .done = journal_waiter_done, .waiter = &w
+        };
+        journal_member_change(f->journal, &reqs[i]);
+    }
+    pthread_mutex_unlock(&slow.lock);
+    journal_waiter_wait(&w);
+    assert_true(acceptor_synced(f->store) < synced + COUNT / 2);
+    for (unsigned i = 0; i < COUNT; i++) {
+        assert_int_equal(reqs[i].status, 0);
+        if (i > 0)
+            assert_int_equal(reqs[i].answer.first, reqs[i - 1].answer.first + 10);
+    }
+    free(reqs);
+}
+
 static atomic_uint refused;
 
 static void count_refused(struct meta_req *r)
@@ -136,7 +142,7 @@ static void what_is_too_much_is_refused_while_the_journal_is_full(void **state)
     struct meta_req *reqs = calloc(COUNT, sizeof(*reqs));
     struct journal_waiter w = JOURNAL_WAITER(COUNT);
     const struct timespec pause = { 0, VS_NS_PER_MS };
-    int64_t end = vs_now_ns(&vs_clock_system) + 10 * VS_NS_PER_S;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
     unsigned refused_in_time;
 
     refused = 0;

@@ -1,6 +1,7 @@
 /* The journal learns that an epoch is open, also when memory was short for a moment. */
 #include "meta/names/read.h"
 #include "meta/replica/replica_impl.h"
+#include "tests/support/timing.h"
 #include "tests/support/trio.h"
 #include <pthread.h>
 #include <setjmp.h>
@@ -64,7 +65,7 @@ static void an_open_epoch_is_recorded_after_a_failed_allocation(void **state)
     assert_int_equal(trio_join(t, 4, 2, NULL, NULL), 0);
     trio_leader(t, 0); /* it begins to tell MEMBERSHIP_RECORD_NS later */
     fails_next = true;
-    end = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
+    end = vs_now_ns(&vs_clock_system) + HANG_NS;
     while (!is_recorded(t, 4, 2) && vs_now_ns(&vs_clock_system) < end)
         nanosleep(&pause, NULL);
     fails_next = false; /* it may not have been needed, if this thread came late */

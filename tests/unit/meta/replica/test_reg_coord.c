@@ -1,6 +1,7 @@
 /* Registers over three replicas in one process: messages, owners, contention. */
 #include "common/base/err.h"
 #include "tests/support/reg_use.h"
+#include "tests/support/timing.h"
 #include "tests/support/trio.h"
 #include "tests/support/trio_use.h"
 #include <pthread.h>
@@ -30,12 +31,16 @@ static void a_fresh_chunk_costs_four_messages_between_three_replicas(void **stat
     struct meta_client *c = trio_client(t, 2);
     struct vs_id id = trio_id(c);
     struct link_mem_count before, after;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     link_mem_count(t->link, &before);
     assert_int_equal(reg_create(c, &id, 1), 0);
     assert_int_equal(reg_generation(c, &id, false), 1); /* both have answered, or a read would */
-    link_mem_count(t->link, &after);
-    assert_in_range(after.asks - before.asks, 3, 4); /* two of them the read's */
+    do {
+        assert_true(vs_now_ns(&vs_clock_system) < end);
+        link_mem_count(t->link, &after);
+    } while (after.asks - before.asks < 3);       /* Only a majority has answered so far. */
+    assert_timely(after.asks - before.asks <= 4); /* two for the read; late responses cost more */
     assert_int_equal(after.questions, before.questions);
 }
 

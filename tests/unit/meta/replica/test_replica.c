@@ -10,12 +10,11 @@
 
 #include <cmocka.h>
 
-#define PATIENCE_MS 400
+#define PATIENCE_MS 100 /* of a request that must fail */
 
 static int setup(void **state)
 {
-    *state = trio_new_patient(3, false, PATIENCE_MS);
-    (void)trio_leader(*state, 0);
+    *state = trio_new_pinned(3);
     return 0;
 }
 
@@ -39,6 +38,7 @@ static void whoever_waits_at_the_stop_is_answered(void **state)
     assert_int_equal(trio_make_dir(c, "x"), 0);
     for (uint32_t pid = 1; pid <= 3; pid++)
         link_mem_isolate(t->link, pid, true);
+    trio_set_patience(t, 1, PATIENCE_MS);
     assert_int_equal(trio_lookup(c, "x"), -VS_EDOWN);
     for (uint32_t pid = 1; pid <= 3; pid++)
         trio_stop(t, pid);

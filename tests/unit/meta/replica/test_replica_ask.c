@@ -3,6 +3,7 @@
 #include "common/base/err.h"
 #include "meta/replica/replica_impl.h"
 #include "tests/support/reg_use.h"
+#include "tests/support/timing.h"
 #include "tests/support/trio.h"
 #include "tests/support/trio_use.h"
 #include <setjmp.h>
@@ -13,24 +14,18 @@
 #include <cmocka.h>
 
 #define BOUND_NS    (20 * VS_NS_PER_S)
-#define PATIENCE_MS 1500 /* longer than an election takes on a busy machine */
+#define PATIENCE_MS 100 /* of requests that must fail */
 
+/* Replica 1 leads. */
 static int setup(void **state)
 {
-    *state = trio_new_patient(3, false, PATIENCE_MS);
-    (void)trio_leader(*state, 0);
-    return 0;
-}
-
-static int setup_patient(void **state)
-{
-    *state = trio_new(3, false);
+    *state = trio_new_pinned(3);
     return 0;
 }
 
 static int setup_five(void **state)
 {
-    *state = trio_new(5, false);
+    *state = trio_new_pinned(5);
     return 0;
 }
 
@@ -53,7 +48,13 @@ static void all_goes_on(struct meta_client *c, const char *name)
 
 static void is_soon(int64_t since_ns)
 {
-    assert_true(vs_now_ns(&vs_clock_system) - since_ns < BOUND_NS);
+    assert_timely(vs_now_ns(&vs_clock_system) - since_ns < BOUND_NS);
+}
+
+static void isolate_leader(struct trio *t)
+{
+    link_mem_isolate(t->link, trio_leader(t, 0), true);
+    link_mem_pin_leader(t->link, 0);
 }
 
 /* ---- a minority ---- */
@@ -85,7 +86,7 @@ static void without_its_leader_the_majority_goes_on_soon(void **state)
     int64_t start;
 
     all_goes_on(c, "before");
-    link_mem_isolate(t->link, leader, true);
+    isolate_leader(t);
     start = vs_now_ns(&vs_clock_system);
     assert_int_equal(trio_make_dir(c, "after"), 0);
     is_soon(start);
@@ -104,10 +105,11 @@ static void a_leader_that_resigns_sends_whoever_asks_elsewhere(void **state)
     int64_t start;
 
     all_goes_on(c, "before");
+    link_mem_pin_leader(t->link, 0);
     meta_replica_resign(t->replica[leader - 1]);
     start = vs_now_ns(&vs_clock_system);
     assert_int_equal(trio_lookup(trio_client(t, leader), "before"), -VS_EDOWN);
-    assert_true(vs_now_ns(&vs_clock_system) - start < META_REPLICA_PATIENCE_MS * VS_NS_PER_MS);
+    assert_true(vs_now_ns(&vs_clock_system) - start < HANG_NS);
     all_goes_on(c, "after");
     assert_int_not_equal(trio_leader(t, leader), leader);
 }
@@ -118,7 +120,7 @@ static void two_of_five_may_be_away(void **state)
     uint32_t leader = trio_leader(t, 0), other = leader == 1 ? 2 : 1, third = leader == 3 ? 4 : 3;
     struct meta_client *c = trio_client(t, third);
 
-    link_mem_isolate(t->link, leader, true);
+    isolate_leader(t);
     link_mem_isolate(t->link, other, true);
     all_goes_on(c, "three");
     assert_int_equal(trio_lookup(c, "three"), 0);
@@ -132,7 +134,8 @@ static void a_leader_that_is_cut_off_answers_nothing_strict(void **state)
     struct meta_client *c = trio_client(t, leader);
 
     assert_int_equal(trio_make_dir(c, "old"), 0);
-    link_mem_isolate(t->link, leader, true);
+    isolate_leader(t);
+    trio_set_patience(t, leader, PATIENCE_MS);
     assert_int_equal(trio_lookup(c, "old"), -VS_EDOWN);
     (void)trio_leader(t, leader);
     assert_int_equal(trio_make_dir(trio_client(t, other), "new"), 0);
@@ -159,6 +162,7 @@ static void without_a_majority_a_hint_is_all_there_is(void **state)
     link_mem_cut(t->link, 1, 3, false);
     assert_int_equal(trio_make_dir(c, "before"), 0);
     link_mem_isolate(t->link, 1, true);
+    trio_set_patience(t, 1, PATIENCE_MS);
     start = vs_now_ns(&vs_clock_system);
     assert_int_equal(reg_generation(c, &id, true), 1);
     (void)meta_call(c, &content);
@@ -172,6 +176,7 @@ static void without_a_majority_a_hint_is_all_there_is(void **state)
     assert_int_equal(meta_call(c, &stats), -VS_EDOWN);
     is_soon(start);
     link_mem_isolate(t->link, 1, false);
+    trio_set_patience(t, 1, HANG_MS);
     assert_int_equal(reg_raise(c, &id, 2), 0);
     assert_int_equal(reg_generation(c, &id, false), 2);
 }
@@ -194,7 +199,7 @@ static void the_ids_of_a_session_are_those_of_who_was_asked(void **state)
 {
     struct trio *t = *state;
     struct meta_client *c = trio_client(t, trio_follower(t));
-    struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 4 };
+    struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 4, .client = 77, .request = 1 };
     struct meta_req r = { .op = META_CHANGE, .entry = &open };
     struct vs_id id;
 
@@ -216,6 +221,7 @@ static void a_change_whose_answer_is_lost_happens_once(void **state)
     assert_int_equal(meta_call(trio_client(t, other), &r), 0);
     first = r.answer.first;
     link_mem_cut(t->link, leader, other, true);
+    trio_set_patience(t, other, PATIENCE_MS);
     reserve.request = 2;
     assert_int_equal(meta_call(trio_client(t, other), &r), -VS_EDOWN);
     assert_int_equal(meta_call(trio_client(t, 6 - leader - other), &r), 0);
@@ -224,6 +230,20 @@ static void a_change_whose_answer_is_lost_happens_once(void **state)
     reserve.request = 3;
     assert_int_equal(meta_call(trio_client(t, trio_leader(t, 0)), &r), 0);
     assert_int_equal(r.answer.first, first + 2);
+}
+
+/* It cannot be repeated, so an election during the call makes it fail. */
+static void a_change_without_a_number_is_forwarded(void **state)
+{
+    struct trio *t = *state;
+    struct meta_client *c = trio_client(t, trio_follower(t));
+    struct ns_entry nop = { .kind = NS_E_NOP };
+    struct meta_req r = { .op = META_CHANGE, .entry = &nop };
+    int status = meta_call(c, &r);
+
+    assert_true(status == 0 || status == -VS_EDOWN);
+    assert_true(r.was_forwarded);
+    assert_timely(status == 0);
 }
 
 static int no_write(struct kv *kv, struct kv_batch *b, bool sync)
@@ -246,26 +266,27 @@ static void a_leader_that_cannot_apply_a_change_does_not_fail_it(void **state)
     broken = *names->ops;
     broken.write = no_write;
     names->ops = &broken;
+    link_mem_pin_leader(t->link, 0);
     assert_int_equal(trio_make_dir(trio_client(t, other), "dir"), 0);
     assert_int_equal(trio_lookup(trio_client(t, other), "dir"), 0);
 }
 
-#define TEST(fn)    cmocka_unit_test_setup_teardown(fn, setup, teardown)
-#define PATIENT(fn) cmocka_unit_test_setup_teardown(fn, setup_patient, teardown)
+#define TEST(fn) cmocka_unit_test_setup_teardown(fn, setup, teardown)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        PATIENT(a_minority_that_is_cut_off_either_way_is_not_noticed),
-        PATIENT(without_its_leader_the_majority_goes_on_soon),
-        PATIENT(a_leader_that_resigns_sends_whoever_asks_elsewhere),
+        TEST(a_minority_that_is_cut_off_either_way_is_not_noticed),
+        TEST(without_its_leader_the_majority_goes_on_soon),
+        TEST(a_leader_that_resigns_sends_whoever_asks_elsewhere),
         cmocka_unit_test_setup_teardown(two_of_five_may_be_away, setup_five, teardown),
         TEST(a_leader_that_is_cut_off_answers_nothing_strict),
         TEST(without_a_majority_a_hint_is_all_there_is),
-        PATIENT(what_is_passed_on_is_not_passed_on_again),
-        PATIENT(the_ids_of_a_session_are_those_of_who_was_asked),
+        TEST(what_is_passed_on_is_not_passed_on_again),
+        TEST(the_ids_of_a_session_are_those_of_who_was_asked),
         TEST(a_change_whose_answer_is_lost_happens_once),
-        PATIENT(a_leader_that_cannot_apply_a_change_does_not_fail_it),
+        TEST(a_change_without_a_number_is_forwarded),
+        TEST(a_leader_that_cannot_apply_a_change_does_not_fail_it),
     };
 
     return cmocka_run_group_tests_name("meta_replica_ask", tests, NULL, NULL);

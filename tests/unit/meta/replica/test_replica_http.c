@@ -6,6 +6,7 @@
 #include "meta/replica/replica_http.h"
 #include "tests/support/http_script.h"
 #include "tests/support/replica_twin.h"
+#include "tests/support/timing.h"
 
 #include <semaphore.h>
 #include <setjmp.h>
@@ -17,8 +18,7 @@
 
 #include <cmocka.h>
 
-#define HEAD    (REPLICA_FRAME_HEAD_BYTES + REPLICA_FRAME_CRC_BYTES)
-#define LONG_MS 60000
+#define HEAD (REPLICA_FRAME_HEAD_BYTES + REPLICA_FRAME_CRC_BYTES)
 
 struct fixture {
     struct replica_twin two; /* replica 2; the link is replica 1's */
@@ -55,9 +55,9 @@ static int teardown(void **state)
 static void open_with(struct fixture *f, const char *three)
 {
     const struct replica_http_peer peers[] = { { 2, f->two.origin }, { 3, three } };
-    const struct replica_http_config config = { .peers = peers,
-                                                .peer_count = 2,
-                                                .count = &f->count };
+    const struct replica_http_config config = {
+        .peers = peers, .peer_count = 2, .count = &f->count, .tell_ms = HANG_MS
+    };
 
     assert_int_equal(replica_http_open(&f->http, &config), 0);
     f->link = replica_http_link(f->http);
@@ -197,7 +197,7 @@ static void heartbeats_do_not_wait_behind_bulk(void **state)
     open_with(f, http_script_origin(f->script));
     for (unsigned i = 0; i < 10; i++) {
         tell(f, 3, i, 1u << 20);
-        ask_start(f, &k[i], 3, 5000);
+        ask_start(f, &k[i], 3, HANG_MS);
     }
     for (unsigned i = 0; i < 20; i++) { /* one after the other: each is answered at once */
         tell(f, 3, i, HEAD);
@@ -229,7 +229,7 @@ static void a_silent_peer_costs_the_others_nothing(void **state)
             replica_twin_await(&f->two, i / 2 + 1);
         }
     }
-    assert_int_equal(ask(f, 2, LONG_MS), 0);
+    assert_int_equal(ask(f, 2, HANG_MS), 0);
 }
 
 /* The twin takes what is under way and does not end it: all others wait, until there are too many.
@@ -266,7 +266,7 @@ static void an_ask_brings_back_what_it_was_answered(void **state)
     struct replica_frame in;
 
     open_with(f, "http://127.0.0.1:1");
-    ask_start(f, &k, 2, LONG_MS);
+    ask_start(f, &k, 2, HANG_MS);
     while (sem_wait(&k.done) != 0)
         ;
     assert_int_equal(k.a.status, 0);
@@ -279,11 +279,11 @@ static void an_ask_brings_back_what_it_was_answered(void **state)
     assert_int_equal(vs_counter_get(&f->count.messages[REPLICA_FRAME_ANSWERS][MESSAGE_COUNT_IN]),
                      1);
     f->two.status = -EAGAIN;
-    assert_int_equal(ask(f, 2, LONG_MS), -EAGAIN);
+    assert_int_equal(ask(f, 2, HANG_MS), -EAGAIN);
     f->two.status = -ESTALE;
-    assert_int_equal(ask(f, 2, LONG_MS), -ECONNREFUSED);
-    assert_int_equal(ask(f, 9, LONG_MS), -ENOENT);
-    assert_int_equal(ask(f, 3, LONG_MS), -ECONNREFUSED);
+    assert_int_equal(ask(f, 2, HANG_MS), -ECONNREFUSED);
+    assert_int_equal(ask(f, 9, HANG_MS), -ENOENT);
+    assert_int_equal(ask(f, 3, HANG_MS), -ECONNREFUSED);
     f->two.hold = true;
     assert_int_equal(ask(f, 2, 50), -ETIMEDOUT);
 }
@@ -315,7 +315,7 @@ static void an_ask_says_whether_it_may_have_arrived(void **state)
     for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         f->script = http_script_start(serve_text, (void *)(uintptr_t)rows[i].said);
         open_with(f, http_script_origin(f->script));
-        assert_int_equal(ask(f, 3, LONG_MS), rows[i].status);
+        assert_int_equal(ask(f, 3, HANG_MS), rows[i].status);
         replica_http_stop(f->http);
         f->http = NULL;
         http_script_stop(f->script);
@@ -330,7 +330,7 @@ static void a_question_goes_where_questions_go(void **state)
                                .bytes = "question",
                                .len = 8,
                                .answer_max = 100,
-                               .timeout_ms = LONG_MS,
+                               .timeout_ms = HANG_MS,
                                .done = asking_done } };
 
     open_with(f, "http://127.0.0.1:1");
@@ -357,12 +357,14 @@ static void who_answers_is_reachable(void **state)
     struct timespec step = { 0, VS_NS_PER_MS };
 
     open_with(f, "http://127.0.0.1:1");
-    for (unsigned i = 0; replica_http_reachable(f->http) < 1; i++) {
-        assert_true(i < LONG_MS);
+    /* A pause between the two calls can make the peer unreachable again. */
+    for (unsigned i = 0; replica_http_reachable(f->http) < 1 ||
+                         replica_http_peers(f->http, peers) != 2 || !peers[0].reachable;
+         i++) {
+        assert_true(i < HANG_MS);
         nanosleep(&step, NULL);
     }
-    assert_int_equal(replica_http_peers(f->http, peers), 2);
-    assert_true(peers[0].pid == 2 && peers[0].reachable);
+    assert_int_equal(peers[0].pid, 2);
     assert_true(peers[1].pid == 3 && !peers[1].reachable);
 }
 

@@ -36,7 +36,9 @@ static void registers_are_listed_from_a_majority(void **state)
         made[i] = trio_id(c);
         assert_int_equal(reg_create(c, &made[i], 1), 0);
     }
-    link_mem_isolate(t->link, 3, false);
+    /* Replica 1 stays cut off from 3: its last frames may not have been sent yet. */
+    link_mem_cut(t->link, 2, 3, false);
+    link_mem_cut(t->link, 3, 2, false);
     assert_int_equal(meta_call(trio_client(t, 3), &r), 0);
     assert_int_equal(r.scan_count, 4);
     assert_memory_equal(ids, made, sizeof(ids));

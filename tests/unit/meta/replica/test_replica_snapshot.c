@@ -1,6 +1,7 @@
 /* Whole replicas: one that was away for longer than the others keep comes back by a snapshot, and
  * knows, votes and leads like the others. */
 #include "common/base/err.h"
+#include "tests/support/timing.h"
 #include "tests/support/trio.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -61,7 +62,7 @@ static int look(struct trio *t, uint32_t pid, unsigned n)
 static void wait_applied(struct trio *t, uint32_t pid, uint64_t slot)
 {
     const struct timespec pause = { 0, VS_NS_PER_MS };
-    int64_t end = vs_now_ns(&vs_clock_system) + 60 * VS_NS_PER_S;
+    int64_t end = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct meta_replica_state s;
 
     for (;;) {

@@ -67,11 +67,17 @@ static unsigned go_away(struct snapshot_fixture *f)
     return away;
 }
 
+/* An election adds an entry at any moment. Only that may explain a difference. */
 static void all_are_equal(struct snapshot_fixture *f)
 {
-    snapshot_rig_settle(&f->r);
-    snapshot_rig_equal(&f->r, 0, 1);
-    snapshot_rig_equal(&f->r, 0, 2);
+    uint64_t slot = snapshot_rig_settle(&f->r);
+
+    while (!snapshot_rig_equal(&f->r, 0, 1) || !snapshot_rig_equal(&f->r, 0, 2)) {
+        uint64_t before = slot;
+
+        slot = snapshot_rig_settle(&f->r);
+        assert_true(slot > before);
+    }
 }
 
 /* The others go away in turn: whoever is left must have been a whole member. */
@@ -81,8 +87,10 @@ static void leads_afterwards(struct snapshot_fixture *f, unsigned node)
         int leader = snapshot_rig_leader(&f->r);
 
         assert_true(tries < 50);
-        if (leader < 0)
+        if (leader < 0) {
+            snapshot_rig_settle(&f->r);
             continue;
+        }
         snapshot_rig_down(&f->r, (unsigned)leader);
         snapshot_rig_change(&f->r);
         snapshot_rig_up(&f->r, (unsigned)leader);
