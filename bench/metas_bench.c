@@ -45,7 +45,7 @@ static uint64_t all_metas(void *arg, const char *begin)
 
 static struct msg_counts settled(void)
 {
-    return msg_counts_settled(all_metas, NULL);
+    return msg_counts_settled(all_metas, NULL, 0);
 }
 
 /* ---- messages ---------------------------------------------------------------------------------

@@ -6,8 +6,10 @@
 #include "common/base/err.h"
 #include "common/base/id.h"
 #include "common/base/rand.h"
+#include "meta/client/http_impl.h"
 #include "tests/support/own_port.h"
 #include "tests/support/raw_http.h"
+#include "tests/support/timing.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -18,7 +20,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#define PATIENCE_MS   60000
 #define METRICS_BYTES (256u << 10)
 #define CLUSTER       "0193561a4c007000800000000000c0de" /* version 7: all begin alike */
 
@@ -92,10 +93,11 @@ void metas_rig_isolate(struct metas_rig *f, unsigned i, bool is_cut)
 
 /* ---- how they are ---- */
 
-static bool page(struct metas_rig *f, unsigned i, const char *path, char *ret, size_t cap)
+static bool page(struct metas_rig *f, unsigned i, const char *path, time_t timeout_s, char *ret,
+                 size_t cap)
 {
     char ask[128];
-    const struct timeval patience = { 1, 0 };
+    const struct timeval patience = { timeout_s, 0 };
     struct sockaddr_in a = { .sin_family = AF_INET,
                              .sin_addr.s_addr = htonl(INADDR_LOOPBACK),
                              .sin_port = htons(f->port[i]) };
@@ -108,20 +110,21 @@ static bool page(struct metas_rig *f, unsigned i, const char *path, char *ret, s
     (void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     if (connect(fd, (struct sockaddr *)&a, sizeof(a)) == 0 &&
         send(fd, ask, strlen(ask), MSG_NOSIGNAL) == (ssize_t)strlen(ask))
-        while (len < cap - 1 && (n = recv(fd, ret + len, cap - 1 - len, 0)) > 0)
+        while (len < cap - 1 && (n = TEMP_FAILURE_RETRY(recv(fd, ret + len, cap - 1 - len, 0))) > 0)
             len += (size_t)n;
     ret[len] = '\0';
     close(fd);
     return n == 0 && len > 0;
 }
 
-bool metas_rig_health(struct metas_rig *f, unsigned i, const char *name, char *ret, size_t cap)
+static bool health(struct metas_rig *f, unsigned i, const char *name, time_t timeout_s, char *ret,
+                   size_t cap)
 {
     char text[8192], key[64];
     const char *at;
 
     snprintf(key, sizeof(key), "\"%s\":", name);
-    if (f->proc[i].pid == 0 || !page(f, i, "/health", text, sizeof(text)) ||
+    if (f->proc[i].pid == 0 || !page(f, i, "/health", timeout_s, text, sizeof(text)) ||
         (at = strstr(text, key)) == NULL)
         return false;
     at += strlen(key);
@@ -129,12 +132,17 @@ bool metas_rig_health(struct metas_rig *f, unsigned i, const char *name, char *r
     return true;
 }
 
+bool metas_rig_health(struct metas_rig *f, unsigned i, const char *name, char *ret, size_t cap)
+{
+    return health(f, i, name, HANG_S, ret, cap);
+}
+
 uint64_t metas_rig_count(struct metas_rig *f, unsigned i, const char *begin)
 {
     static char text[METRICS_BYTES];
     uint64_t sum = 0;
 
-    VS_ASSERT(page(f, i, "/metrics", text, sizeof(text)));
+    VS_ASSERT(page(f, i, "/metrics", HANG_S, text, sizeof(text)));
     for (const char *at = text; (at = strchr(at, '\n')) != NULL;) {
         at++;
         if (strncmp(at, begin, strlen(begin)) == 0 && strchr(at, ' ') != NULL)
@@ -145,7 +153,7 @@ uint64_t metas_rig_count(struct metas_rig *f, unsigned i, const char *begin)
 
 unsigned metas_rig_leader(struct metas_rig *f)
 {
-    int64_t end_ns = vs_now_ns(&vs_clock_system) + PATIENCE_MS * VS_NS_PER_MS;
+    int64_t end_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct timespec step = { 0, 10 * VS_NS_PER_MS };
 
     for (;;) {
@@ -155,7 +163,7 @@ unsigned metas_rig_leader(struct metas_rig *f)
             char leader[32];
             unsigned long n = 0;
 
-            if (metas_rig_health(f, i, "leader", leader, sizeof(leader)))
+            if (health(f, i, "leader", 1, leader, sizeof(leader))) /* It may be frozen. */
                 n = strtoul(leader, NULL, 10);
             if (n >= 1 && n <= f->count && ++says[n] * 2 > f->count)
                 return (unsigned)n - 1;
@@ -172,16 +180,21 @@ struct meta_client *metas_rig_open(struct metas_rig *f, unsigned deadline_ms)
                                              .origins = f->origins,
                                              .origin_count = f->count,
                                              .deadline_ms = deadline_ms,
-                                             .open_ms = PATIENCE_MS };
+                                             .open_ms = HANG_MS };
     struct meta_client *meta;
 
     VS_ASSERT(meta_http_open(&meta, &config) == 0);
     return meta;
 }
 
+void metas_rig_set_deadline(struct meta_client *meta, unsigned deadline_ms)
+{
+    vs_container_of(meta, struct meta_http, base)->config.deadline_ms = deadline_ms;
+}
+
 void metas_rig_settle(struct meta_client *meta)
 {
-    int64_t end_ns = vs_now_ns(&vs_clock_system) + PATIENCE_MS * VS_NS_PER_MS;
+    int64_t end_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     bool passed = true;
 
     while (passed) {

@@ -38,14 +38,16 @@ void metas_rig_isolate(struct metas_rig *f, unsigned i, bool is_cut);
 
 /* Who leads, as a majority of those that answer says; waits for that. */
 unsigned metas_rig_leader(struct metas_rig *f);
-/* A number or word of /health of one replica as it stands there ("true", "3"); false: it does not
- * answer. */
+/* A number or word of /health of one replica as it stands there ("true", "3"); false: it is down.
+ * It must not be frozen. */
 bool metas_rig_health(struct metas_rig *f, unsigned i, const char *name, char *ret, size_t cap);
 /* The sum of all counters of one replica's /metrics that begin so; it must answer. */
 uint64_t metas_rig_count(struct metas_rig *f, unsigned i, const char *begin);
 
 /* A client of all of them. deadline_ms 0: the default. */
 struct meta_client *metas_rig_open(struct metas_rig *f, unsigned deadline_ms);
+/* Change the deadline of an HTTP client that has no request in flight. */
+void metas_rig_set_deadline(struct meta_client *meta, unsigned deadline_ms);
 /* Ask until it is the leader that the client asks, and no other replica. */
 void metas_rig_settle(struct meta_client *meta);
 

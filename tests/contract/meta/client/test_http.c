@@ -5,9 +5,11 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "meta/client/http.h"
+#include "tests/support/metas_rig.h"
 #include "tests/support/node_proc.h"
 #include "tests/support/reg_use.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 
 #include <arpa/inet.h>
 #include <pthread.h>
@@ -24,10 +26,10 @@
 
 #include <cmocka.h>
 
-#define PATIENCE_MS 60000
-#define WRITERS     4
-#define KILLS       5
-#define PER_KILL    40 /* acknowledgements between two kills */
+#define SHORT_MS 200 /* deadline of requests that must fail */
+#define WRITERS  4
+#define KILLS    5
+#define PER_KILL 40 /* acknowledgements between two kills */
 
 struct fixture {
     struct vs_exec *exec;
@@ -74,7 +76,7 @@ static int open_at(struct fixture *f, const char *const origins[], unsigned coun
 
 static struct meta_client *open_one(struct fixture *f, unsigned deadline_ms)
 {
-    const struct meta_http_config config = { .deadline_ms = deadline_ms, .open_ms = PATIENCE_MS };
+    const struct meta_http_config config = { .deadline_ms = deadline_ms, .open_ms = HANG_MS };
     const char *origin = f->proc.origin;
     struct meta_client *meta = NULL;
 
@@ -159,7 +161,7 @@ static void *writer_run(void *arg)
 static void await_acks(atomic_uint *acks, unsigned until)
 {
     struct timespec step = { 0, VS_NS_PER_MS };
-    int64_t end_ns = vs_now_ns(&vs_clock_system) + PATIENCE_MS * VS_NS_PER_MS;
+    int64_t end_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     while (atomic_load(acks) < until) {
         assert_true(vs_now_ns(&vs_clock_system) < end_ns);
@@ -170,7 +172,7 @@ static void await_acks(atomic_uint *acks, unsigned until)
 static void changes_go_on_over_kills_and_each_is_applied_once(void **state)
 {
     struct fixture *f = *state;
-    struct meta_client *meta = open_one(f, PATIENCE_MS);
+    struct meta_client *meta = open_one(f, HANG_MS);
     struct writer writers[WRITERS];
     pthread_t threads[WRITERS];
     atomic_uint acks = 0;
@@ -200,7 +202,7 @@ static void changes_go_on_over_kills_and_each_is_applied_once(void **state)
 static void a_session_outlives_the_replica_that_opened_it(void **state)
 {
     struct fixture *f = *state;
-    struct meta_client *meta = open_one(f, PATIENCE_MS);
+    struct meta_client *meta = open_one(f, HANG_MS);
     const struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 8 };
     struct ns_answer a;
 
@@ -219,7 +221,7 @@ static void a_session_outlives_the_replica_that_opened_it(void **state)
 static void a_change_that_comes_twice_is_applied_once_and_answered_alike(void **state)
 {
     struct fixture *f = *state;
-    struct meta_client *meta = open_one(f, PATIENCE_MS);
+    struct meta_client *meta = open_one(f, HANG_MS);
     struct ns_entry e = { .kind = NS_E_RESERVE, .client = 5, .request = 1, .count = 10 };
     struct ns_answer first, again, next;
 
@@ -246,7 +248,7 @@ static unsigned ms_since(int64_t start_ns)
 static void a_dead_replica_is_an_error_within_the_deadline(void **state)
 {
     struct fixture *f = *state;
-    struct meta_client *meta = open_one(f, 400);
+    struct meta_client *meta = open_one(f, SHORT_MS);
     struct ns_dirent page[4];
     struct meta_reg reg = { .id = vs_id_make(1, 1, 1, VS_ID_CHUNK) };
     struct meta_req list = {
@@ -262,7 +264,7 @@ static void a_dead_replica_is_an_error_within_the_deadline(void **state)
     assert_int_equal(meta_call(meta, &read), -VS_EDOWN);
     assert_int_equal(reg.status, -VS_EDOWN);
     assert_int_equal(make_dir(meta, "d", 20), -VS_EDOWN);
-    assert_true(ms_since(start_ns) >= 2 * 400 && ms_since(start_ns) < PATIENCE_MS);
+    assert_true(ms_since(start_ns) >= 2 * SHORT_MS && ms_since(start_ns) < HANG_MS);
     meta_client_stop(meta);
 }
 
@@ -270,20 +272,21 @@ static void a_dead_replica_is_an_error_within_the_deadline(void **state)
 static void while_nobody_answers_a_read_is_refused_soon(void **state)
 {
     struct fixture *f = *state;
-    struct meta_client *meta = open_one(f, 4000);
+    struct meta_client *meta = open_one(f, 1000);
     struct meta_req read = { .op = META_GETATTR, .ino = NS_INO_ROOT };
     int64_t start_ns;
 
     node_proc_freeze(&f->proc);
     start_ns = vs_now_ns(&vs_clock_system);
     assert_int_equal(meta_call(meta, &read), -VS_EDOWN);
-    assert_true(ms_since(start_ns) >= 4000);
+    assert_true(ms_since(start_ns) >= 1000);
     start_ns = vs_now_ns(&vs_clock_system);
     assert_int_equal(meta_call(meta, &read), -VS_EDOWN);
-    assert_in_range(ms_since(start_ns), 200, 3999);
+    assert_true(ms_since(start_ns) >= 200);
+    assert_timely(ms_since(start_ns) < 1000);
     node_proc_thaw(&f->proc);
     while (meta_call(meta, &read) < 0) /* it has its words back in a moment */
-        assert_true(ms_since(start_ns) < PATIENCE_MS);
+        assert_true(ms_since(start_ns) < HANG_MS);
     meta_client_stop(meta);
 }
 
@@ -291,7 +294,7 @@ static void while_nobody_answers_a_read_is_refused_soon(void **state)
 static void what_was_listed_is_listed_at_once_while_nobody_answers(void **state)
 {
     struct fixture *f = *state;
-    struct meta_client *meta = open_one(f, 4000);
+    struct meta_client *meta = open_one(f, HANG_MS);
     struct ns_dirent page[8];
     struct meta_req list = { .op = META_READDIR, .ino = NS_INO_ROOT, .dirents = page };
     int64_t start_ns;
@@ -307,13 +310,16 @@ static void what_was_listed_is_listed_at_once_while_nobody_answers(void **state)
     node_proc_freeze(&f->proc);
     start_ns = vs_now_ns(&vs_clock_system);
     assert_int_equal(meta_call(meta, &list), 0);
-    assert_in_range(ms_since(start_ns), 0, 3999);
+    assert_true(ms_since(start_ns) < HANG_MS / 2);
+    assert_timely(ms_since(start_ns) < 4000);
     assert_int_equal(list.dirents_count, 2);
     start_ns = vs_now_ns(&vs_clock_system);
     for (unsigned n = 0; n < 100; n++)
         assert_int_equal(meta_call(meta, &list), 0);
-    assert_in_range(ms_since(start_ns), 0, 3999);
+    assert_true(ms_since(start_ns) < HANG_MS / 2);
+    assert_timely(ms_since(start_ns) < 4000);
     list.stale_if_down = false;
+    metas_rig_set_deadline(meta, SHORT_MS);
     assert_int_equal(meta_call(meta, &list), -VS_EDOWN);
     node_proc_thaw(&f->proc);
     meta_client_stop(meta);
@@ -322,14 +328,15 @@ static void what_was_listed_is_listed_at_once_while_nobody_answers(void **state)
 static void a_frozen_replica_is_an_error_within_the_deadline_and_thaws(void **state)
 {
     struct fixture *f = *state;
-    struct meta_client *meta = open_one(f, 400);
+    struct meta_client *meta = open_one(f, HANG_MS);
     uint64_t ino = reserve(meta, 4);
 
     node_proc_freeze(&f->proc);
+    metas_rig_set_deadline(meta, SHORT_MS);
     assert_int_equal(make_dir(meta, "one", ino), -VS_EDOWN); /* nobody knows */
     node_proc_thaw(&f->proc);
     meta_client_stop(meta);
-    meta = open_one(f, PATIENCE_MS);
+    meta = open_one(f, HANG_MS);
     assert_int_equal(make_dir(meta, "two", ino + 1), 0);
     assert_in_range(directories(meta), 3, 4);
     meta_client_stop(meta);
@@ -354,8 +361,8 @@ static void the_next_replica_is_asked_when_one_is_silent(void **state)
     char silent[64];
     int fd = silent_socket(silent);
     const char *const origins[] = { silent, "http://127.0.0.1:1", f->proc.origin };
-    const struct meta_http_config config = { .deadline_ms = PATIENCE_MS,
-                                             .open_ms = PATIENCE_MS,
+    const struct meta_http_config config = { .deadline_ms = HANG_MS,
+                                             .open_ms = HANG_MS,
                                              .first_ms = 100 };
     struct meta_client *meta = NULL;
     uint64_t ino;
@@ -377,8 +384,8 @@ static void metadata_of_another_cluster_is_refused(void **state)
 {
     struct fixture *f = *state;
     const char *origin = f->proc.origin;
-    const struct meta_http_config config = { .cluster = { { 1 } }, .open_ms = PATIENCE_MS };
-    struct meta_client *meta = open_one(f, 300);
+    const struct meta_http_config config = { .cluster = { { 1 } }, .open_ms = HANG_MS };
+    struct meta_client *meta = open_one(f, SHORT_MS);
 
     assert_int_equal(open_at(f, &origin, 1, &config, &meta), -ESTALE);
     meta->cluster.b[0] ^= 1; /* as after another cluster came to that address */

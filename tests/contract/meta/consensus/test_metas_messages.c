@@ -5,12 +5,14 @@
  *
  * Three real metadata processes; one operation at a time, so that no two share a frame. An
  * operation that finds no majority within PAXOS_PATIENCE_US asks again, and costs more, as it may
- * on a busy machine. So none may cost less, and ten must cost exactly that. */
+ * on a busy machine. So none may cost less, and ten must cost exactly that. A sample during which a
+ * frame timed out says nothing. */
 #include "common/base/assert.h"
 #include "meta/model/place_value.h"
 #include "tests/support/metas_rig.h"
 #include "tests/support/msg_counts.h"
 #include "tests/support/reg_use.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -24,8 +26,6 @@
 #define TRIES    (4 * COUNTED)
 #define TOGETHER 64
 
-#define PATIENCE_MS 60000 /* a busy machine may need longer than a mount would wait */
-
 #define FRESH      6
 #define CHANGE     12
 #define OWN_FRESH  2 /* of them within the coordinator's replica */
@@ -37,6 +37,7 @@ struct fixture {
     uint64_t next, end; /* ids of ours */
     uint16_t pid;
     uint32_t inc;
+    uint64_t lost; /* frames that have timed out */
 };
 
 static int setup(void **state)
@@ -45,7 +46,7 @@ static int setup(void **state)
 
     VS_ASSERT(f != NULL);
     metas_rig_start(&f->rig, 3);
-    f->meta = metas_rig_open(&f->rig, PATIENCE_MS);
+    f->meta = metas_rig_open(&f->rig, HANG_MS);
     metas_rig_settle(f->meta);
     *state = f;
     return 0;
@@ -107,27 +108,41 @@ static uint64_t sum(void *arg, const char *begin)
 static bool costs(struct fixture *f, int (*carry_out)(struct fixture *f), unsigned messages,
                   unsigned own)
 {
+    int64_t end_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct msg_counts before, now, cost;
+    bool is_valid;
 
     need_ids(f, TOGETHER);
-    before = msg_counts_settled(sum, f);
+    before = msg_counts_settled(sum, f, f->lost);
     assert_int_equal(carry_out(f), 0);
-    now = msg_counts_settled(sum, f);
-    if (!is_owner(f))
-        return false;
+    now = msg_counts_settled(sum, f, before.lost);
     cost = msg_counts_since(&before, &now);
-    assert_true(cost.wire + cost.own >= messages);
+    is_valid = is_owner(f) && before.lost == f->lost && cost.lost == 0;
+    f->lost = now.lost;
+    if (!is_valid)
+        return false;
+    /* The request can be answered before its last frame is sent. */
+    while (cost.wire + cost.own < messages) {
+        assert_true(vs_now_ns(&vs_clock_system) < end_ns);
+        now = msg_counts_settled(sum, f, f->lost);
+        cost = msg_counts_since(&before, &now);
+        if (cost.lost != 0)
+            return false;
+    }
     return cost.wire + cost.own == messages && cost.own == own && cost.questions == 1;
 }
 
 static void some_cost(struct fixture *f, int (*carry_out)(struct fixture *f), unsigned messages,
                       unsigned own)
 {
-    unsigned counted = 0;
+    int64_t end_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
+    unsigned tries = 0;
 
-    for (unsigned i = 0; i < TRIES && counted < COUNTED; i++)
+    for (unsigned counted = 0; counted < COUNTED; tries++) {
+        assert_true(vs_now_ns(&vs_clock_system) < end_ns);
         counted += costs(f, carry_out, messages, own);
-    assert_int_equal(counted, COUNTED);
+    }
+    assert_timely(tries <= TRIES);
 }
 
 static int make_fresh(struct fixture *f)
@@ -187,15 +202,15 @@ static void a_change_costs_twelve_messages_four_of_them_within_the_coordinators_
     some_cost(f, raise_it, CHANGE, OWN_CHANGE);
 }
 
-#define RULE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        RULE(a_fresh_chunk_costs_six_messages_two_of_them_within_the_coordinators_replica),
-        RULE(sixty_four_fresh_chunks_together_cost_the_same_six),
-        RULE(a_change_costs_twelve_messages_four_of_them_within_the_coordinators_replica),
+        cmocka_unit_test(
+            a_fresh_chunk_costs_six_messages_two_of_them_within_the_coordinators_replica),
+        cmocka_unit_test(sixty_four_fresh_chunks_together_cost_the_same_six),
+        cmocka_unit_test(
+            a_change_costs_twelve_messages_four_of_them_within_the_coordinators_replica),
     };
 
-    return cmocka_run_group_tests_name("metas_messages", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("metas_messages", tests, setup, teardown);
 }

@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "meta/model/place_value.h"
 #include "tests/support/metas_rig.h"
+#include "tests/support/timing.h"
 
 #include <pthread.h>
 #include <semaphore.h>
@@ -19,16 +20,16 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
-#define PATIENCE_MS  60000
 #define WRITERS      3
 #define PER_FAULT    10    /* rounds of each writer before and behind a fault */
 #define AHEAD        10    /* rounds that a writer goes on when no more are waited for */
 #define PAUSE_MS_MAX 10000 /* a busy machine; the aim is 1000 */
 #define LOOKED_AT    50    /* of the last rounds each one is looked up, of all others one in 20 */
-#define DOWN_MS      1500  /* deadline of who finds no majority */
+#define DOWN_MS      300   /* deadline of who finds no majority */
 
 static int64_t now_ns(void)
 {
@@ -216,7 +217,7 @@ static int setup(void **state)
     for (unsigned i = 0; i < WRITERS; i++) {
         struct writer *w = &f->writer[i];
 
-        f->meta[i] = metas_rig_open(&f->rig, PATIENCE_MS);
+        f->meta[i] = metas_rig_open(&f->rig, HANG_MS);
         *w = (struct writer){ .meta = f->meta[i], .id = i, .stop = &f->stop };
         w->first_ino = reserve(w->meta, ROUNDS_MAX);
         w->first_seq = open_session(w->meta, ROUNDS_MAX);
@@ -230,7 +231,7 @@ static int setup(void **state)
 /* Each writer ends that many rounds, and is in the middle of others then. */
 static void go_on(struct fixture *f, unsigned rounds)
 {
-    int64_t end_ns = now_ns() + PATIENCE_MS * VS_NS_PER_MS;
+    int64_t end_ns = now_ns() + HANG_NS;
     struct timespec step = { 0, VS_NS_PER_MS };
     unsigned until[WRITERS];
 
@@ -257,7 +258,7 @@ static void pause_is_bounded(struct fixture *f, const char *what)
         longest = ns > longest ? ns : longest;
     }
     printf("longest pause, %s: %u ms\n", what, (unsigned)(longest / VS_NS_PER_MS));
-    assert_true(longest < PAUSE_MS_MAX * VS_NS_PER_MS);
+    assert_timely(longest < PAUSE_MS_MAX * VS_NS_PER_MS);
 }
 
 static void stop_writers(struct fixture *f)
@@ -429,10 +430,11 @@ static void without_a_majority_everything_is_an_error_in_time(void **state)
 
     go_on(f, PER_FAULT);
     stop_writers(f);
-    meta = metas_rig_open(&f->rig, DOWN_MS);
-    id = writer_id(&f->writer[0], 0);
-    reg.id = id;
+    meta = metas_rig_open(&f->rig, HANG_MS);
+    reg.id = id = writer_id(&f->writer[0], ROUNDS_MAX - 1);
     node_proc_kill(&f->rig.proc[0]);
+    assert_int_equal(create_register(meta, &id, 0), 0); /* Both survivors have it now. */
+    metas_rig_set_deadline(meta, DOWN_MS);
     node_proc_freeze(&f->rig.proc[1]);
     start = now_ns();
     assert_int_equal(meta_call(meta, &list), -VS_EDOWN);
@@ -441,12 +443,16 @@ static void without_a_majority_everything_is_an_error_in_time(void **state)
     assert_int_equal(make_dir(meta, "nobody", 3), -VS_EDOWN);
     assert_int_equal(meta_call(meta, &read), -VS_EDOWN);
     assert_int_equal(reg.status, -VS_EDOWN);
-    assert_true(now_ns() - start < (4 * DOWN_MS + PAUSE_MS_MAX) * VS_NS_PER_MS);
+    assert_timely(now_ns() - start < (4 * DOWN_MS + PAUSE_MS_MAX) * VS_NS_PER_MS);
     /* What a player needs goes on. */
+    metas_rig_set_deadline(meta, HANG_MS);
     assert_int_equal(meta_call(meta, &hint), 0);
     assert_int_equal(reg.status, 0);
-    assert_true(metas_rig_health(&f->rig, 2, "majority", word, sizeof(word)));
-    assert_string_equal(word, "false");
+    do {
+        assert_true(now_ns() - start < HANG_NS);
+        usleep(10000);
+        assert_true(metas_rig_health(&f->rig, 2, "majority", word, sizeof(word)));
+    } while (strcmp(word, "false") != 0);
     vs_buf_close(&reg.current);
     node_proc_thaw(&f->rig.proc[1]);
     (void)metas_rig_leader(&f->rig);
@@ -484,7 +490,7 @@ static void a_replica_that_was_away_catches_up_and_can_stand_in(void **state)
 {
     struct fixture *f = *state;
     struct timespec step = { 0, 10 * VS_NS_PER_MS };
-    int64_t end_ns = now_ns() + PATIENCE_MS * VS_NS_PER_MS;
+    int64_t end_ns = now_ns() + HANG_NS;
     unsigned leader = metas_rig_leader(&f->rig), away = (leader + 1) % 3;
     uint64_t slot;
 
