@@ -199,7 +199,7 @@ int fuse_loop_run(struct vsfs *fs)
     while (r == 0 && sem_wait(&loop_over) < 0) /* A signal may interrupt the wait (EINTR). */
         continue;
     if (loop_is_told_to_end)
-        stop_limit_start(fs->opt.mountpoint);
+        stop_limit_start(fs->opt.mountpoint, STOP_LIMIT_MS);
     l.refusing = true;
     announce_close(fs->announce);
     notify_close(fs->notify);

@@ -103,7 +103,7 @@ static int walk_entry(struct walk *w, const char *path, const struct ns_dirent *
 
 static bool walk_has_time(const struct walk *w)
 {
-    return vs_now_ns(&vs_clock_system) < w->until_ns;
+    return vs_now_ns(w->fs->clock) < w->until_ns;
 }
 
 static int walk_dir(struct walk *w, const struct walk_dir *d, struct ns_dirent *page)
@@ -150,7 +150,7 @@ int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
                       .lost = lost,
                       .lost_count = count,
                       .named = vs_json_array(),
-                      .until_ns = vs_now_ns(&vs_clock_system) + LOST_FILES_MS * VS_NS_PER_MS };
+                      .until_ns = vs_now_ns(fs->clock) + LOST_FILES_MS * VS_NS_PER_MS };
     bool is_complete = walk_all(&w);
 
     vs_json_set(status, "lost_files", w.named);

@@ -60,7 +60,7 @@ static void verify_chunk(struct vsfs *fs, const struct vs_id *id, const struct p
 
 int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_result *ret)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + VERIFY_MS * VS_NS_PER_MS;
+    int64_t until_ns = vs_now_ns(fs->clock) + VERIFY_MS * VS_NS_PER_MS;
     struct file_info info;
     int r = file_info_load(fs, ino, FILE_INFO_PLACES, &info);
 
@@ -73,7 +73,7 @@ int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_resu
         if (c->offset < from || vs_id_is_zero(&c->id))
             continue;
         verify_chunk(fs, &c->id, &info.places[i], ret);
-        if (i + 1 < info.chunk_count && vs_now_ns(&vs_clock_system) >= until_ns)
+        if (i + 1 < info.chunk_count && vs_now_ns(fs->clock) >= until_ns)
             ret->next = c->offset + c->bytes;
     }
     file_info_close(&info);

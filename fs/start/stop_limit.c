@@ -11,6 +11,7 @@ static struct {
     pthread_mutex_t lock;
     /* `lock` guards the fields from here on. */
     const char *mountpoint; /* NULL after the unmount */
+    unsigned ms;
     uintptr_t started,
         ended; /* numbers of the last stop that has begun, and of the last one that has ended */
 } limit = { .lock = PTHREAD_MUTEX_INITIALIZER };
@@ -18,23 +19,29 @@ static struct {
 /* `arg` is the number of the stop. */
 static void *limit_main(void *arg)
 {
-    usleep(STOP_LIMIT_MS * 1000);
+    unsigned ms;
+
+    pthread_mutex_lock(&limit.lock);
+    ms = limit.ms;
+    pthread_mutex_unlock(&limit.lock);
+    usleep(ms * 1000);
     VS_LOCK_SCOPE(&limit.lock);
     if (limit.ended >= (uintptr_t)arg)
         return NULL;
-    vs_warn("mount: not stopped after %d ms -> ended as by a crash; what was acknowledged is kept",
-            STOP_LIMIT_MS);
+    vs_warn("mount: not stopped after %u ms -> ended as by a crash; what was acknowledged is kept",
+            ms);
     if (limit.mountpoint != NULL)
         connection_cut(limit.mountpoint, true);
     _exit(1);
 }
 
-void stop_limit_start(const char *mountpoint)
+void stop_limit_start(const char *mountpoint, unsigned ms)
 {
     pthread_t thread;
 
     VS_LOCK_SCOPE(&limit.lock);
     limit.mountpoint = mountpoint;
+    limit.ms = ms;
     limit.started++;
     if (vs_thread_start(&thread, limit_main, (void *)limit.started) == 0)
         pthread_detach(thread);

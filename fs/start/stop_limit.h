@@ -12,9 +12,9 @@
 
 #define STOP_LIMIT_MS 4000
 
-/* Start the limit. `mountpoint` must stay valid until stop_limit_unmounted(). If no thread can be
- * started, there is no limit. */
-void stop_limit_start(const char *mountpoint);
+/* Start a limit of `ms`. `mountpoint` must stay valid until stop_limit_unmounted(). If no thread
+ * can be started, there is no limit. */
+void stop_limit_start(const char *mountpoint, unsigned ms);
 void stop_limit_unmounted(void); /* From now on another mount may use the mount point. */
 void stop_limit_end(void);       /* Allowed also if the limit was not started. */
 

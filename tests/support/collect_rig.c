@@ -7,6 +7,7 @@
 #include "meta/replica/replica.h"
 #include "tests/support/store_mem.h"
 #include "tests/support/store_sync.h"
+#include "tests/support/timing.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -15,8 +16,6 @@
 #include <sys/stat.h>
 
 #include <cmocka.h>
-
-#define CRIG_DRAIN_NS (20 * VS_NS_PER_S)
 
 /* ---- metadata ---- */
 
@@ -332,7 +331,7 @@ void crig_free(struct collect_rig *f)
 
 void crig_drain(struct collect_rig *f)
 {
-    assert_int_equal(collect_drain(f->collect, CRIG_DRAIN_NS), 0);
+    assert_int_equal(collect_drain(f->collect, HANG_NS), 0);
     assert_int_equal(crig_released_waiting(f), 0);
 }
 

@@ -6,6 +6,7 @@
 #include "fs/fuse/loop.h"
 #include "fs/fuse/ops.h"
 #include "fs/inode/notify.h"
+#include "tests/support/timing.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -142,7 +143,7 @@ static uint64_t receive(struct fuse_rig *k, int *ret_status)
     struct pollfd p = { .fd = k->fd, .events = POLLIN };
     ssize_t n;
 
-    if (poll(&p, 1, FUSE_RIG_PATIENCE_MS) != 1)
+    if (poll(&p, 1, HANG_MS) != 1)
         fail_msg("no answer");
     n = readv(k->fd, iov, 2);
     assert_true(n >= (ssize_t)sizeof(h) && h.len == (size_t)n);

@@ -2,17 +2,16 @@
  * and answers as <linux/fuse.h> has them.
  *
  * The mount is that of names_rig: metadata and stores in memory, a clock that can be turned. All
- * calls fail the test when no answer comes within FUSE_RIG_PATIENCE_MS. */
+ * calls fail the test when no answer comes within HANG_S. */
 #ifndef VS_TESTS_FUSE_RIG_H
 #define VS_TESTS_FUSE_RIG_H
 
 #include "tests/support/names_rig.h"
 #include <linux/fuse.h>
 
-#define FUSE_RIG_BYTES       (160u << 10) /* one answer */
-#define FUSE_RIG_PATIENCE_MS 20000
-#define FUSE_RIG_NOTES_MAX   256 /* the newest are kept */
-#define FUSE_RIG_EARLY_MAX   64
+#define FUSE_RIG_BYTES     (160u << 10) /* one answer */
+#define FUSE_RIG_NOTES_MAX 256          /* the newest are kept */
+#define FUSE_RIG_EARLY_MAX 64
 
 /* What the mount tells the kernel unasked: enum fuse_notify_code. */
 struct fuse_rig_note {

@@ -14,26 +14,10 @@
 
 static const struct names_caller nobody = { .uid = 1000, .gid = 1000, .thread = 1 };
 
-static int64_t names_now(const struct vs_clock *c)
-{
-    const struct names_clock *n = (const struct names_clock *)c;
-
-    return vs_clock_system.now_ns(&vs_clock_system) + n->ahead_ns;
-}
-
-static int64_t names_real(const struct vs_clock *c)
-{
-    const struct names_clock *n = (const struct names_clock *)c;
-
-    return vs_clock_system.real_ns(&vs_clock_system) + n->ahead_ns;
-}
-
 void names_rig_open(struct names_rig *r)
 {
-    *r = (struct names_rig){ .clock = { .clock = { names_now, names_real } } };
     rig_open(&r->rig);
     r->fs = &r->rig.fs;
-    r->fs->clock = &r->clock.clock;
     r->fs->opt.alias_s = 10;
     assert_int_equal(provisional_new(&r->fs->provisional, r->fs->inodes), 0);
     assert_int_equal(inbox_start(&r->fs->inbox, r->fs), 0);
@@ -242,7 +226,7 @@ void names_rig_advance(struct names_rig *r, int64_t s)
     uint64_t before;
 
     names_rig_settle(r);
-    r->clock.ahead_ns += s * VS_NS_PER_S;
+    r->rig.clock.ahead_ns += s * VS_NS_PER_S;
     pthread_mutex_lock(&b->lock);
     before = b->ticks;
     inbox_tick_by(b, 0);

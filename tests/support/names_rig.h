@@ -10,14 +10,8 @@
 
 #define NAMES_TEXT_MAX 256
 
-struct names_clock {
-    struct vs_clock clock; /* first: the functions get a pointer to it */
-    _Atomic int64_t ahead_ns;
-};
-
 struct names_rig {
     struct rig rig;
-    struct names_clock clock;
     struct vsfs *fs;
 };
 

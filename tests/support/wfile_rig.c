@@ -10,6 +10,7 @@
 #include "meta/replica/replica.h"
 #include "tests/support/rand_bytes.h"
 #include "tests/support/store_mem.h"
+#include "tests/support/timing.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -23,15 +24,35 @@
 
 #define RIG_REGISTERS_MAX 4096
 
+static int64_t rig_now(const struct vs_clock *c)
+{
+    const struct rig_clock *clock = (const struct rig_clock *)c;
+    int64_t started_ns = clock->started_ns;
+
+    return 1000000 * VS_NS_PER_S + clock->ahead_ns +
+           (started_ns != 0 ? vs_now_ns(&vs_clock_system) - started_ns : 0);
+}
+
+void rig_start_clock(struct rig *r)
+{
+    r->clock.started_ns = vs_now_ns(&vs_clock_system);
+}
+
+static int64_t rig_real(const struct vs_clock *c)
+{
+    return vs_real_ns(&vs_clock_system) + ((const struct rig_clock *)c)->ahead_ns;
+}
+
 void rig_open(struct rig *r)
 {
     struct meta_replica_config meta = { .create = true, .in_memory = true };
     struct upload_env_config uploads;
     struct vsfs *fs = &r->fs;
 
-    *r = (struct rig){ .fs = { .staging_fd = -1 } };
+    *r = (struct rig){ .fs = { .staging_fd = -1 }, .clock.clock = { rig_now, rig_real } };
     temp_dir_make(r->dir);
-    meta.clock = fs->clock = &vs_clock_system;
+    meta.clock = &vs_clock_system;
+    fs->clock = &r->clock.clock;
     memset(meta.cluster.b, 7, VS_ID_BYTES);
     fs->opt.staging_bytes_max = UINT64_C(1) << 30;
     fs->staging_fd = open(r->dir, O_RDONLY | O_DIRECTORY);
@@ -52,7 +73,7 @@ void rig_open(struct rig *r)
                                           .meta = fs->meta,
                                           .exec = fs->exec,
                                           .budget_bytes = 64u << 20,
-                                          .clock = fs->clock };
+                                          .clock = &vs_clock_system };
     assert_int_equal(upload_env_new(&fs->uploads, &uploads), 0);
     assert_int_equal(collect_start(&fs->collect, fs->meta, &fs->stores, fs->ops), 0);
     assert_int_equal(inode_table_new(&fs->inodes, fs, files_drop_state), 0);
@@ -422,7 +443,7 @@ static uint64_t rig_fragments(struct rig *r)
 /* What was dropped is aborted when its last put has been answered: only then it is released. */
 static void rig_await_uploads(struct rig *r)
 {
-    int64_t deadline = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
+    int64_t deadline = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct upload_env *env = r->fs.uploads;
     unsigned objects = 1;
 
@@ -446,7 +467,7 @@ void rig_check_no_leak(struct rig *r)
     };
 
     rig_await_uploads(r);
-    assert_int_equal(collect_drain(r->fs.collect, 10 * VS_NS_PER_S), 0);
+    assert_int_equal(collect_drain(r->fs.collect, HANG_NS), 0);
     used.count = all.count = 0;
     assert_int_equal(meta_call(r->fs.meta, &req), 0);
     for (uint32_t k = 0; k < req.dirents_count; k++)

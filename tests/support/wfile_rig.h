@@ -10,16 +10,26 @@
 #define RIG_STORES 5
 #define RIG_BYTES  (16u << 20)
 
+/* The clock of the mount. Its monotonic time stands still, so no timer expires by itself. */
+struct rig_clock {
+    struct vs_clock clock;      /* first: the functions get a pointer to it */
+    _Atomic int64_t ahead_ns;   /* The test adds to this. */
+    _Atomic int64_t started_ns; /* system time of rig_start_clock(), or 0 */
+};
+
 struct rig {
     struct vsfs fs;
     struct vs_exec *store_exec;
     struct chunk_store *mem[RIG_STORES];
     char dir[TEMP_DIR_BYTES];
     uint8_t *bytes, *other; /* RIG_BYTES each, random, different from each other */
+    struct rig_clock clock;
 };
 
 void rig_open(struct rig *r);
 void rig_close(struct rig *r);
+/* Let the clock run from now on: for a call that blocks until a timer expires. */
+void rig_start_clock(struct rig *r);
 
 /* The rig as a CMocka fixture: *state is a struct rig. */
 int rig_setup(void **state);

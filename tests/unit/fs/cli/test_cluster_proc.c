@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 
 #include <fcntl.h>
 #include <setjmp.h>
@@ -78,7 +79,7 @@ static void start(struct rig *rig, const char *text)
 
 static int await(struct rig *rig)
 {
-    return cluster_proc_await(&rig->proc, vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S, rig->why);
+    return cluster_proc_await(&rig->proc, vs_now_ns(&vs_clock_system) + HANG_NS, rig->why);
 }
 
 static void one_that_says_ready_is_awaited_and_ended(void **state)
@@ -86,7 +87,7 @@ static void one_that_says_ready_is_awaited_and_ended(void **state)
     struct rig *rig = *state;
     int status, pid;
 
-    start(rig, "#!/bin/sh\necho who ready on 127.0.0.1:1\nexec sleep 60\n");
+    start(rig, "#!/bin/sh\necho who ready on 127.0.0.1:1\nexec sleep 1000\n");
     pid = rig->proc.started;
     assert_int_equal(await(rig), 0);
     assert_int_equal(rig->proc.port_fd, -1);

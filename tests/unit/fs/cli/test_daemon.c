@@ -2,6 +2,7 @@
 #include "fs/cli/daemon.h"
 
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -47,7 +48,7 @@ static pid_t start(struct rig *rig, char *const argv[], int *out)
 /* Wait until it runs its program: the pipe's other end, which the child copies, tells nothing. */
 static void await_exec(pid_t pid, const char *program, const char *arg)
 {
-    for (unsigned i = 0; i < 5000 && !daemon_is(pid, program, arg); i++)
+    for (unsigned i = 0; i < HANG_MS && !daemon_is(pid, program, arg); i++)
         usleep(1000);
     assert_true(daemon_is(pid, program, arg));
 }
@@ -58,7 +59,7 @@ static void end(pid_t pid, int out)
 
     assert_true(fd >= 0);
     assert_int_equal(daemon_signal(fd, SIGKILL), 0);
-    assert_int_equal(daemon_wait(fd, 5000), 0);
+    assert_int_equal(daemon_wait(fd, HANG_MS), 0);
     close(fd);
     close(out);
     waitpid(pid, NULL, 0);

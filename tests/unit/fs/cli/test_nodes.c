@@ -2,7 +2,9 @@
  * anything. */
 #include "common/cluster/file.h"
 #include "common/http/server.h"
+#include "common/http/timeout_floor.h"
 #include "tests/support/cli_rig.h"
+#include "tests/support/timing.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -208,5 +210,6 @@ int main(void)
         CLI_TEST(a_hostile_answer_is_an_error),
     };
 
+    http_timeout_floor_ms = HANG_MS;
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

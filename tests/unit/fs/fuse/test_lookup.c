@@ -5,6 +5,7 @@
 #include "fs/write/orphan.h"
 #include "tests/support/fuse_rig.h"
 #include "tests/support/meta_twist.h"
+#include "tests/support/timing.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
@@ -122,6 +123,7 @@ static void a_film_that_is_not_published_is_not_waited_for_for_ever(void **state
     assert_int_equal(fuse_rig_create(k, INBOX, "film.mkv", O_WRONLY | O_CREAT, 0600, &e, &fh), 0);
     assert_int_equal(fuse_rig_write(k, e.nodeid, fh, 0, "bytes", 5, 0), 5);
     assert_int_equal(fuse_rig_flush(k, e.nodeid, fh), 0);
+    rig_start_clock(&k->names.rig);
     assert_int_equal(missing(k, ROOT, "film.mkv"), -ENOENT);
     assert_int_equal(fuse_rig_release(k, e.nodeid, fh), 0);
     names_rig_settle(&k->names);
@@ -153,7 +155,7 @@ static void what_the_kernel_forgets_is_let_go_when_all_lookups_are_counted(void 
     batch.one[0] = (struct fuse_forget_one){ .nodeid = a, .nlookup = 1 };
     batch.one[1] = (struct fuse_forget_one){ .nodeid = b, .nlookup = 1 };
     fuse_rig_send(k, FUSE_BATCH_FORGET, 0, &batch, sizeof(batch), NULL, 0);
-    for (unsigned n = 0; n < 1000 && (is_known(k, a) || is_known(k, b)); n++)
+    for (unsigned n = 0; n < HANG_MS && (is_known(k, a) || is_known(k, b)); n++)
         assert_int_equal(missing(k, ROOT, "none"), -ENOENT);
     assert_false(is_known(k, a));
     assert_false(is_known(k, b));

@@ -120,13 +120,13 @@ static void each_thread_has_to_look_again_by_itself(void **state)
 static void threads_without_numbers_are_refused_until_one_looks_into_the_tree(void **state)
 {
     struct names_rig *r = *state;
-    int64_t begin_ns = vs_now_ns(r->fs->clock);
+    int64_t begin_ns = vs_now_ns(&vs_clock_system);
     struct inode *i = looked_up_and_published(r);
 
     inbox_note_lookup(r->fs, i, ROOT);
     for (unsigned n = 0; n < 3; n++)
         assert_int_equal(opens(r, 0, i->ino, O_WRONLY | O_TRUNC), -ESTALE);
-    assert_true(vs_now_ns(r->fs->clock) - begin_ns >= INBOX_UNKNOWN_WAIT_MS * VS_NS_PER_MS);
+    assert_true(vs_now_ns(&vs_clock_system) - begin_ns >= INBOX_UNKNOWN_WAIT_MS * VS_NS_PER_MS);
     inbox_note_lookup(r->fs, i, ROOT);
     assert_int_equal(opens(r, 0, i->ino, O_WRONLY), 0);
     inode_put(r->fs->inodes, i);
@@ -233,6 +233,7 @@ static void cut_by_a_handle_before_its_publish_it_is_published_instead(void **st
 
     names_rig_write(r, one, 0, "one");
     assert_int_equal(inbox_flush(r->fs, one), 0);
+    rig_start_clock(&r->rig);
     other = names_rig_open_file(r, INBOX, "two", O_WRONLY);
     names_rig_setattr(r, other->inode->ino, other, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
     inbox_release(r->fs, one);

@@ -5,6 +5,7 @@
 #include "common/os/waiter.h"
 #include "fs/inode/notify.h"
 #include "tests/support/fuse_rig.h"
+#include "tests/support/timing.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
@@ -19,8 +20,7 @@
 
 #include <cmocka.h>
 
-#define ROOT      NS_INO_ROOT
-#define TRIES_MAX 20000 /* of a millisecond */
+#define ROOT NS_INO_ROOT
 
 /* The child: its process number goes to the file that the mount point names; no order is ever done.
  */
@@ -47,7 +47,7 @@ static pid_t await_child(const struct announcing *x)
     for (unsigned n = 0; pid == 0; n++) {
         FILE *f = fopen(x->file, "r");
 
-        assert_true(n < TRIES_MAX);
+        assert_true(n < HANG_MS);
         usleep(1000);
         if (f != NULL && fscanf(f, "%d\n", &pid) != 1)
             pid = 0;
@@ -102,7 +102,7 @@ static void announce(struct announcing *x, const char *name, bool is_there, unsi
 
     announce_name(x->a, ROOT, name, strlen(name), is_there);
     for (unsigned n = 0; announce_kind_of(x->a, ROOT, name, strlen(name)) != kind; n++) {
-        assert_true(n < TRIES_MAX);
+        assert_true(n < HANG_MS);
         usleep(1000);
     }
     x->k.pid = (uint32_t)pid;

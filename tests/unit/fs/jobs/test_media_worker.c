@@ -3,6 +3,7 @@
  * The test program is its own cutter child (--cutter). The film is made with ffmpeg. */
 #include "fs/jobs/media_worker.h"
 #include "tests/support/made_file.h"
+#include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
 #include <fcntl.h>
 #include <setjmp.h>
@@ -17,7 +18,6 @@
 
 #define NAME    "film.mkv"
 #define SECONDS 20
-#define WAIT_NS (60 * VS_NS_PER_S)
 
 static uint8_t *film; /* 8 to 16 MiB of Matroska */
 static size_t film_len;
@@ -110,7 +110,7 @@ static void a_film_gets_its_description_and_its_time_map(void **state)
 
     start(r);
     rig_store(r, NS_INO_ROOT, NAME, film, film_len);
-    assert_int_equal(media_worker_idle_wait(&r->fs, WAIT_NS), 0);
+    assert_int_equal(media_worker_idle_wait(&r->fs, HANG_NS), 0);
     assert_false(due(r, NAME));
     media = media_of(r, NAME);
     assert_non_null(strstr(media.container, "matroska"));
@@ -132,7 +132,7 @@ static void what_is_no_video_is_said_to_be_none(void **state)
 
     start(r);
     rig_store(r, NS_INO_ROOT, "noise", r->bytes, 3u << 20);
-    assert_int_equal(media_worker_idle_wait(&r->fs, WAIT_NS), 0);
+    assert_int_equal(media_worker_idle_wait(&r->fs, HANG_NS), 0);
     assert_false(due(r, "noise"));
     media = media_of(r, "noise");
     assert_string_equal(media.container, "");
@@ -146,7 +146,7 @@ static void small_files_are_not_looked_at(void **state)
     start(r);
     rig_store(r, NS_INO_ROOT, "film.nfo", r->bytes, 1000);
     assert_false(due(r, "film.nfo"));
-    assert_int_equal(media_worker_idle_wait(&r->fs, WAIT_NS), 0);
+    assert_int_equal(media_worker_idle_wait(&r->fs, HANG_NS), 0);
 }
 
 static void what_was_due_at_the_last_stop_is_described_after_the_start(void **state)
@@ -157,7 +157,7 @@ static void what_was_due_at_the_last_stop_is_described_after_the_start(void **st
     rig_store(r, NS_INO_ROOT, NAME, film, film_len);
     assert_true(due(r, NAME));
     start(r);
-    assert_int_equal(media_worker_idle_wait(&r->fs, WAIT_NS), 0);
+    assert_int_equal(media_worker_idle_wait(&r->fs, HANG_NS), 0);
     assert_false(due(r, NAME));
     media = media_of(r, NAME);
     assert_non_null(strstr(media.container, "matroska"));
@@ -172,12 +172,12 @@ static void a_film_that_cannot_be_read_stays_due(void **state)
     rig_store(r, NS_INO_ROOT, NAME, film, film_len);
     rig_stores_down(r, RIG_STORES, true);
     start(r);
-    assert_int_equal(media_worker_idle_wait(&r->fs, WAIT_NS), 0);
+    assert_int_equal(media_worker_idle_wait(&r->fs, HANG_NS), 0);
     assert_true(due(r, NAME));
     rig_stores_down(r, RIG_STORES, false);
     stop(r);
     start(r);
-    assert_int_equal(media_worker_idle_wait(&r->fs, WAIT_NS), 0);
+    assert_int_equal(media_worker_idle_wait(&r->fs, HANG_NS), 0);
     assert_false(due(r, NAME));
 }
 
@@ -194,7 +194,7 @@ static void the_last_of_many_versions_is_the_one_described(void **state)
         rig_write_all(r, i, 0, n == 2 ? film : r->other, n == 2 ? film_len : 2u << 20);
         assert_int_equal(rig_release(r, i), 0);
     }
-    assert_int_equal(media_worker_idle_wait(&r->fs, WAIT_NS), 0);
+    assert_int_equal(media_worker_idle_wait(&r->fs, HANG_NS), 0);
     assert_false(due(r, NAME));
     media = media_of(r, NAME);
     assert_non_null(strstr(media.container, "matroska"));
@@ -209,7 +209,7 @@ static void without_a_cutter_nothing_stays_due(void **state)
     r->fs.cutter = NULL;
     start(r);
     rig_store(r, NS_INO_ROOT, NAME, film, film_len);
-    assert_int_equal(media_worker_idle_wait(&r->fs, WAIT_NS), 0);
+    assert_int_equal(media_worker_idle_wait(&r->fs, HANG_NS), 0);
     assert_false(due(r, NAME));
     stop(r);
     r->fs.cutter = cutter;

@@ -6,6 +6,7 @@
 #include "ingest/put/env.h"
 #include "meta/model/tail_record.h"
 #include "tests/support/meta_twist.h"
+#include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
 
 #include <setjmp.h>
@@ -16,8 +17,6 @@
 #include <unistd.h>
 
 #include <cmocka.h>
-
-#define PATIENCE_NS (60 * VS_NS_PER_S)
 
 static struct meta_tail *t;
 
@@ -60,7 +59,7 @@ static void base(void)
 /* The last changes may still be on their way to the tail. */
 static void await_stored(void)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + PATIENCE_NS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     while (meta_tail_lag_ms(t) > 0) {
         assert_true(vs_now_ns(&vs_clock_system) < until_ns);
@@ -98,7 +97,7 @@ static void a_change_that_a_broken_tail_lacks_asks_for_a_copy(void **state)
 /* Another mount has made a last copy at its stop, and nothing changes after that. */
 static void an_aborted_session_is_noticed_without_a_change(void **state)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + PATIENCE_NS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct rig *r = *state;
 
     r->fs.mount = 7;
@@ -113,7 +112,7 @@ static void an_aborted_session_is_noticed_without_a_change(void **state)
 /* The mount that kept the tail before has reported its progress late. */
 static void progress_that_another_mount_overwrote_is_stored_again(void **state)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + PATIENCE_NS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct ns_entry copy = { .kind = NS_E_SWAP,
                              .ino = NS_INO_COPY,
                              .content = { .kind = NS_CONTENT_INLINE } };
@@ -148,7 +147,7 @@ static void a_session_that_got_no_more_ids_is_not_written_to_for_ever(void **sta
     assert_int_equal(meta_tail_start(&t, &r->fs), 0);
     base();
     meta_twist_set(r->fs.meta, no_more_ids, NULL);
-    for (unsigned n = 0; s.is_complete && n < 1000; n++) {
+    for (unsigned n = 0; s.is_complete && n < HANG_MS / 10; n++) {
         change(r, n);
         s = next_state();
     }
@@ -203,7 +202,7 @@ static void copies_that_fail_leave_one_session_open(void **state)
 static void sessions_that_no_store_takes_end_in_the_journal(void **state)
 {
     struct rig *r = *state;
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + PATIENCE_NS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     uint64_t slot;
 
     assert_int_equal(meta_tail_start(&t, &r->fs), 0);

@@ -3,6 +3,7 @@
 #include "fs/jobs/store_watch.h"
 #include "tests/support/exec_serial.h"
 #include "tests/support/store_twist.h"
+#include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
 #include <sched.h>
 #include <setjmp.h>
@@ -123,7 +124,7 @@ static void a_store_that_is_not_emptied_any_further_is_audited(void **state)
 {
     struct fixture *x = *state;
     struct chunk_store *store = atomic_load(&x->rig.fs.stores.entries[0].store);
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + 10 * VS_NS_PER_S;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     atomic_store(&x->rig.fs.stores.entries[0].takes, STORE_TAKES_NOTHING);
     assert_int_equal(store_watch_start(&x->w, &x->rig.fs), 0);

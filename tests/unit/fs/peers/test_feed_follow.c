@@ -7,6 +7,7 @@
 #include "fs/peers/feed_follow.h"
 #include "tests/support/fuse_rig.h"
 #include "tests/support/meta_twist.h"
+#include "tests/support/timing.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
@@ -21,7 +22,6 @@
 #define ROOT       NS_INO_ROOT
 #define INC_EPOCH  8 /* FUSE_NOTIFY_INC_EPOCH */
 #define OWN_CLIENT 100
-#define TRIES_MAX  20000 /* of a millisecond */
 
 /* What the metadata answer is held, or refused. */
 static struct {
@@ -29,6 +29,17 @@ static struct {
     _Atomic int down; /* the same, until it is 0 */
     struct waiter held, go;
 } twist;
+
+/* The clock of the guard. At 0 the change feed is never too old, however slow the machine is. */
+static _Atomic int64_t guard_ns;
+
+static int64_t guard_now(const struct vs_clock *c)
+{
+    (void)c;
+    return guard_ns;
+}
+
+static const struct vs_clock guard_clock = { guard_now, guard_now };
 
 static void twist_answer(void *arg, struct meta_req *r)
 {
@@ -53,7 +64,7 @@ static void pause_ms(void)
 static void await_live(struct fuse_rig *k, bool live)
 {
     for (unsigned n = 0; cache_guard_is_live(k->fs->guard) != live; n++) {
-        assert_true(n < TRIES_MAX);
+        assert_true(n < HANG_MS);
         pause_ms();
     }
 }
@@ -61,7 +72,7 @@ static void await_live(struct fuse_rig *k, bool live)
 static void await_told(struct fuse_rig *k, int code, uint64_t node, const char *name)
 {
     for (unsigned n = 0; !fuse_rig_was_told(k, code, node, name); n++) {
-        assert_true(n < TRIES_MAX);
+        assert_true(n < HANG_MS);
         pause_ms();
     }
 }
@@ -73,7 +84,7 @@ static void await_heard(struct fuse_rig *k)
 
     assert_int_equal(meta_call(k->fs->meta, &r), 0);
     for (unsigned n = 0; atomic_load(&k->fs->feed_slot) < r.stats.applied_slot; n++) {
-        assert_true(n < TRIES_MAX);
+        assert_true(n < HANG_MS);
         pause_ms();
     }
 }
@@ -87,6 +98,7 @@ static int begin(void **state, void (*prepare)(struct fuse_rig *k))
     k->prepare = prepare;
     fuse_rig_begin(k, ~(1u << 30));
     *state = k;
+    guard_ns = 0;
     atomic_store(&twist.hold, 0);
     atomic_store(&twist.down, 0);
     twist.held = twist.go = (struct waiter)WAITER_INIT;
@@ -96,7 +108,7 @@ static int begin(void **state, void (*prepare)(struct fuse_rig *k))
     meta_twist_set(k->fs->meta, twist_answer, NULL);
     k->fs->shared = true;
     if (r == 0)
-        r = cache_guard_new(&k->fs->guard, &vs_clock_system);
+        r = cache_guard_new(&k->fs->guard, &guard_clock);
     if (r == 0)
         r = feed_follow_start(&k->fs->follow, k->fs);
     if (r == 0)
@@ -264,6 +276,7 @@ static void while_nothing_is_heard_nothing_is_kept(void **state)
     assert_int_equal(fuse_rig_release(k, node, o.fh), 0);
     k->note_count = 0;
     atomic_store(&twist.down, META_CHANGES + 1);
+    guard_ns = vs_now_ns(&vs_clock_system) + CACHE_GUARD_LIVE_NS;
     await_live(k, false);
     await_told(k, INC_EPOCH, 0, NULL); /* all names */
     await_told(k, FUSE_NOTIFY_INVAL_INODE, node, NULL);
@@ -273,13 +286,14 @@ static void while_nothing_is_heard_nothing_is_kept(void **state)
     assert_false(o.open_flags & FOPEN_KEEP_CACHE);
     assert_int_equal(fuse_rig_release(k, node, o.fh), 0);
 
+    guard_ns = 0;
     atomic_store(&twist.down, 0);
     await_live(k, true);
     await_heard(k);
     assert_true(found(k, "film").attr_valid >= 60);
     o.open_flags = 0; /* what is made of the file meanwhile (its description) may still be told */
     for (unsigned n = 0; !(o.open_flags & FOPEN_KEEP_CACHE); n++) {
-        assert_true(n < TRIES_MAX);
+        assert_true(n < HANG_MS);
         assert_int_equal(fuse_rig_open(k, node, O_RDONLY, &o), 0);
         assert_int_equal(fuse_rig_release(k, node, o.fh), 0);
         pause_ms();
@@ -309,7 +323,7 @@ static void other_content_drops_pages_and_is_read(void **state)
     (void)change(k, e, 0);
     await_told(k, FUSE_NOTIFY_INVAL_INODE, node, NULL);
     for (unsigned n = 0; fuse_rig_read(k, node, o.fh, 0, 100) != 7; n++) {
-        assert_true(n < TRIES_MAX); /* the handle that is open moves to the new version */
+        assert_true(n < HANG_MS); /* the handle that is open moves to the new version */
         pause_ms();
     }
     assert_memory_equal(k->body, "another", 7);
@@ -355,7 +369,7 @@ static void a_new_mount_announces_no_names_from_before_its_start(void **state)
     make_dir(k, "after");
     for (unsigned n = 0; l.after == 0;
          n++) { /* names are announced in the order of their changes */
-        assert_true(n < TRIES_MAX);
+        assert_true(n < HANG_MS);
         pause_ms();
     }
     assert_int_equal(l.before, 0);

@@ -148,7 +148,7 @@ static void what_others_removed_before_the_start_is_forgotten_by_it(void **state
 static void turn_for(struct names_rig *r, unsigned seconds)
 {
     for (unsigned s = 0; s < seconds; s += LEASE_LAPSE_S / LEASE_RENEWALS) {
-        r->clock.ahead_ns += LEASE_LAPSE_S / LEASE_RENEWALS * VS_NS_PER_S;
+        r->rig.clock.ahead_ns += LEASE_LAPSE_S / LEASE_RENEWALS * VS_NS_PER_S;
         mount_lease_turn(r->fs->lease);
     }
 }
@@ -161,7 +161,7 @@ static void the_first_mount_back_from_an_outage_does_not_end_the_others(void **s
     assert_int_equal(mount_lease_start(&r->fs->lease, r->fs), 0);
     assert_int_equal(sign(r, THEM), 0);
     mount_lease_turn(r->fs->lease);
-    r->clock.ahead_ns += 10 * LEASE_LAPSE_S * VS_NS_PER_S;
+    r->rig.clock.ahead_ns += 10 * LEASE_LAPSE_S * VS_NS_PER_S;
     mount_lease_turn(r->fs->lease);
     assert_int_equal(signs_of(r, THEM), 1);
     turn_for(r, LEASE_LAPSE_S);

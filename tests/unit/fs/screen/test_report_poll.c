@@ -1,6 +1,7 @@
 /* Reports that come by themselves, and errors like them; a reader that hangs hinders nobody. */
 #include "fs/screen/report_poll.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -19,7 +20,7 @@ static int take(struct report_poll *f, struct past *p)
 {
     struct pollfd fd = { .fd = report_poll_fd(f), .events = POLLIN };
 
-    assert_int_equal(poll(&fd, 1, 20000), 1);
+    assert_int_equal(poll(&fd, 1, HANG_MS), 1);
     return report_poll_take(f, p);
 }
 

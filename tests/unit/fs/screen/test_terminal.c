@@ -2,6 +2,7 @@
  * test. */
 #include "common/base/clock.h"
 #include "fs/screen/terminal.h"
+#include "tests/support/timing.h"
 #include <errno.h>
 #include <poll.h>
 #include <pty.h>
@@ -16,8 +17,6 @@
 #include <unistd.h>
 
 #include <cmocka.h>
-
-#define PATIENCE_NS (20 * VS_NS_PER_S)
 
 struct window {
     int fd;
@@ -44,7 +43,7 @@ static void run(void)
             lines_add(&l, "row %u", i);
         terminal_draw(&l);
         vs_buf_close(&l.text);
-        news = terminal_wait(&t, -1, vs_now_ns(&vs_clock_system) + PATIENCE_NS);
+        news = terminal_wait(&t, -1, vs_now_ns(&vs_clock_system) + HANG_NS);
     }
     terminal_close(&t);
     terminal_close(&t);
@@ -53,7 +52,7 @@ static void run(void)
 
 static void await_text(struct window *w, const char *text)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + PATIENCE_NS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     while (strstr(w->seen, text) == NULL) {
         struct pollfd fd = { .fd = w->fd, .events = POLLIN };

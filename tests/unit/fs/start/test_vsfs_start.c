@@ -7,6 +7,7 @@
 #include "meta/kv/kv.h"
 #include "meta/model/schema.h"
 #include "tests/support/store_twist.h"
+#include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
 #include <dirent.h>
 #include <fcntl.h>
@@ -165,7 +166,7 @@ static void a_stop_under_a_writer_keeps_what_was_committed(void **state)
     start(x);
     rig_check_stored(&x->rig, "film", x->rig.bytes, 3000000);
     assert_null(rig_find(&x->rig, NS_INO_ROOT, "half"));
-    assert_int_equal(collect_drain(x->rig.fs.collect, 10 * VS_NS_PER_S), 0);
+    assert_int_equal(collect_drain(x->rig.fs.collect, HANG_NS), 0);
     rig_check_stored(&x->rig, "film", x->rig.bytes, 3000000);
 }
 
@@ -203,7 +204,7 @@ static uint64_t unaudited(struct fixture *x)
 /* Until all stores have been asked about their fragments. */
 static void audited(struct fixture *x)
 {
-    int64_t deadline = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
+    int64_t deadline = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     while (unaudited(x) != 0) {
         assert_true(vs_now_ns(&vs_clock_system) < deadline);
@@ -264,7 +265,7 @@ static void a_store_that_missed_a_removal_is_asked_and_the_others_are_not(void *
     i = rig_find(&x->rig, NS_INO_ROOT, "film");
     assert_int_equal(wfile_open(&x->rig.fs, i, true), 0);
     assert_int_equal(rig_release(&x->rig, i), 0);
-    assert_int_equal(collect_drain(x->rig.fs.collect, 10 * VS_NS_PER_S), 0);
+    assert_int_equal(collect_drain(x->rig.fs.collect, HANG_NS), 0);
     assert_int_equal(unaudited(x), 1u << 1);
     assert_true(next_start_asks(x, 1));
     start(x);

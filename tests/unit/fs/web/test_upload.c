@@ -5,6 +5,7 @@
 #include "fs/web/upload.h"
 #include "tests/support/raw_http.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 
 #include <fcntl.h>
 #include <setjmp.h>
@@ -240,13 +241,13 @@ static void a_piece_is_written_while_it_arrives_and_goes_on_over_another_connect
         film[i] = (char)('a' + i % 25);
     assert_true(raw_send(fd, film, SENT));
     for (unsigned n = 0; at == 0; n++) {
-        assert_true(n < 20000);
+        assert_true(n < HANG_MS);
         usleep(1000);
         at = offset_of(id);
     }
     published("cut.mkv", "cut.mkv");
     for (unsigned n = 0; status == 503 || status == 409; n++) {
-        assert_true(n < 20000);
+        assert_true(n < HANG_MS);
         at = offset_of(id);
         status = send_piece(id, at, film + at, SIZE - at);
     }
@@ -321,7 +322,7 @@ static void what_was_given_up_is_removed(void **state)
     assert_int_equal(ask(NULL, request, ""), 204);
     assert_int_equal(piece(NULL, id, 3, "bad"), 404);
     for (unsigned n = 0; access(file(part), F_OK) == 0; n++) {
-        assert_true(n < 20000);
+        assert_true(n < HANG_MS);
         usleep(1000);
     }
 }

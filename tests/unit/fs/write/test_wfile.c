@@ -4,6 +4,7 @@
 #include "meta/care/step.h"
 #include "sched/fetch/fetch.h"
 #include "tests/support/store_stall.h"
+#include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
 #include <errno.h>
 #include <linux/falloc.h>
@@ -436,7 +437,7 @@ static void what_a_read_waits_for_is_collected_behind_it(void **state)
     waits = collect_drain(r->fs.collect, 100 * VS_NS_PER_MS);
     late_read_end(r, &s, reader, r->bytes + MIB);
     assert_int_equal(waits, -ETIMEDOUT);
-    assert_int_equal(collect_drain(r->fs.collect, 10 * VS_NS_PER_S), 0);
+    assert_int_equal(collect_drain(r->fs.collect, HANG_NS), 0);
 }
 
 /* Another mount collects, which has taken this one for dead. */

@@ -4,6 +4,7 @@
 #include "meta/model/place_value.h"
 #include "tests/support/collect_rig.h"
 #include "tests/support/store_mem.h"
+#include "tests/support/timing.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -229,7 +230,7 @@ static void audits_run_in_the_background_and_stop_when_told(void **state)
     crig_put_frag(f, 1, &id, 3, 1);
     collect_audit(f->collect, 0);
     for (unsigned i = 0; crig_has_frag(f, 1, &id, 3, 1); i++) {
-        assert_true(i < 5000);
+        assert_true(i < HANG_MS);
         usleep(1000);
     }
     assert_true(crig_has_chunk(f, &id, 1));
@@ -247,12 +248,12 @@ static void an_audit_counts_when_it_has_ended_well(void **state)
     store_mem_set_down(f->stores[0], true);
     collect_audit(f->collect, 0); /* the lower one is asked first */
     collect_audit(f->collect, 1);
-    for (unsigned n = 0; n < 20000 && (collect_unaudited(f->collect) & 2) != 0; n++)
+    for (unsigned n = 0; n < HANG_MS && (collect_unaudited(f->collect) & 2) != 0; n++)
         usleep(1000);
     assert_int_equal(collect_unaudited(f->collect), 1);
     store_mem_set_down(f->stores[0], false);
     collect_audit(f->collect, 0);
-    for (unsigned n = 0; n < 20000 && collect_unaudited(f->collect) != 0; n++)
+    for (unsigned n = 0; n < HANG_MS && collect_unaudited(f->collect) != 0; n++)
         usleep(1000);
     assert_int_equal(collect_unaudited(f->collect), 0);
 }
@@ -278,7 +279,7 @@ static void the_brake_keeps_everything_until_a_person_lets_go(void **state)
     id = crig_put_chunk(f, 1);
     crig_put_frag(f, 3, &old, 0, 1);
     crig_abort_session(f);
-    assert_int_equal(collect_drain(f->collect, VS_NS_PER_S), -EBUSY);
+    assert_int_equal(collect_drain(f->collect, HANG_NS), -EBUSY);
     for (unsigned i = 0; i < CRIG_NODES; i++)
         collect_audit(f->collect, i);
     usleep(100000); /* it had time to do wrong */
@@ -293,7 +294,7 @@ static void the_brake_keeps_everything_until_a_person_lets_go(void **state)
 
     assert_int_equal(collect_allow_removals(f->collect), 0);
     crig_drain(f);
-    for (unsigned n = 0; n < 20000 && collect_unaudited(f->collect) != 0; n++)
+    for (unsigned n = 0; n < HANG_MS && collect_unaudited(f->collect) != 0; n++)
         usleep(1000);
     assert_false(crig_has_chunk(f, &id, 1));
     assert_false(crig_has_frag(f, 3, &old, 0, 1));
@@ -314,7 +315,7 @@ static void too_many_unknown_fragments_put_the_brake_on(void **state)
     }
     brake(f, "");
     crig_abort_session(f); /* their session is closed: they would go */
-    for (unsigned n = 0; n < 20000 && stats.stats.brake[0] == '\0'; n++) {
+    for (unsigned n = 0; n < HANG_MS && stats.stats.brake[0] == '\0'; n++) {
         collect_audit(f->collect, 2);
         usleep(1000);
         assert_int_equal(meta_call(f->meta, &stats), 0);

@@ -7,6 +7,7 @@
 #include "tests/support/collect_rig.h"
 #include "tests/support/store_mem.h"
 #include "tests/support/store_sync.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -19,7 +20,6 @@
 
 #define CHUNKS  40
 #define LOOK_NS (2 * VS_NS_PER_MS)
-#define WAIT_NS (60 * VS_NS_PER_S)
 
 static const struct vs_redundancy rs32 = { VS_RED_RS, 3, 2 };
 
@@ -93,7 +93,7 @@ static unsigned whole(struct heal_rig *r)
 /* Wait until so many chunks were healed, and wait for a store, and nothing is due. */
 static struct repair_report await(struct heal_rig *r, uint64_t healed, uint64_t waiting)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + WAIT_NS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct repair_report s;
 
     for (;;) {
@@ -192,7 +192,7 @@ static unsigned held_by(struct heal_rig *r, unsigned entry)
 /* Wait until nothing is due, and a fragment was moved since the start. */
 static uint64_t await_moves(struct heal_rig *r)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + WAIT_NS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct repair_report s;
 
     for (;;) {
@@ -252,7 +252,7 @@ static void fragments_that_came_into_one_domain_are_parted(void **state)
 static void a_healer_that_is_killed_is_continued_by_the_next(void **state)
 {
     struct heal_rig *r = *state;
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + WAIT_NS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct repair_report s;
 
     r->config.balance_bytes = 1;
@@ -275,7 +275,7 @@ static void a_healer_that_is_killed_is_continued_by_the_next(void **state)
 /* Wait until so many chunks were recoded since the start, and no others are to be. */
 static void await_recoded(struct heal_rig *r, uint64_t recoded)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + WAIT_NS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct repair_report s;
 
     for (;;) {

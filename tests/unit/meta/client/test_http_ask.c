@@ -2,6 +2,7 @@
 #include "common/base/err.h"
 #include "meta/client/http_ask.h"
 #include "tests/support/server_rig.h"
+#include "tests/support/timing.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -23,9 +24,9 @@ static void each_answer_is_its_own(void **state)
     snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", (unsigned)x->port);
     assert_int_equal(vs_exec_start(&exec, "ask", 1), 0);
     assert_int_equal(http_client_start(&client, exec), 0);
-    asks[0] = (struct http_ask){ .origin = origin, .path = "/hello?name=1", .timeout_ms = 5000 };
-    asks[1] = (struct http_ask){ .origin = origin, .path = "/hello", .timeout_ms = 5000 };
-    asks[2] = (struct http_ask){ .origin = "", .path = "/hello", .timeout_ms = 5000 };
+    asks[0] = (struct http_ask){ .origin = origin, .path = "/hello?name=1", .timeout_ms = HANG_MS };
+    asks[1] = (struct http_ask){ .origin = origin, .path = "/hello", .timeout_ms = HANG_MS };
+    asks[2] = (struct http_ask){ .origin = "", .path = "/hello", .timeout_ms = HANG_MS };
     http_ask_all(client, asks, 3);
     assert_int_equal(asks[0].status, 0); /* "1" is JSON */
     assert_non_null(asks[0].json);
@@ -36,7 +37,6 @@ static void each_answer_is_its_own(void **state)
 
     server_rig_teardown(state);
     *state = NULL;
-    asks[0].timeout_ms = 2000;
     http_ask_all(client, asks, 1);
     assert_int_equal(asks[0].status, -ECONNREFUSED);
     http_client_stop(client);

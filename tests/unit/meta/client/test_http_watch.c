@@ -8,14 +8,13 @@
 
 #include "meta/client/http_impl.h"
 #include "tests/support/http_rig.h"
+#include "tests/support/timing.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #define REPLICAS 2
-#define WAIT_US  1000
-#define WAITS    20000
 
 /* The part of a client that knows its replicas: two that answer nothing of use. */
 struct fixture {
@@ -96,8 +95,8 @@ static void a_new_replica_at_the_address_of_a_silent_one_is_asked(void **state)
     assert_int_equal(meta_http_next_replica(&f->m, 1u << 0), META_HTTP_NO_REPLICA);
     list_replicas(f, 2, 1);
     for (unsigned i = 0; is_probed(f, 1); i++) {
-        assert_true(i < WAITS);
-        usleep(WAIT_US);
+        assert_true(i < HANG_MS);
+        usleep(1000);
     }
     assert_int_equal(meta_http_next_replica(&f->m, 1u << 0), META_HTTP_NO_REPLICA);
     list_replicas(f, 3, 2);

@@ -14,6 +14,7 @@
 #include "meta/daemon/server.h"
 #include "meta/model/manifest.h"
 #include "meta/replica/replica.h"
+#include "tests/support/timing.h"
 
 #include <semaphore.h>
 #include <stdio.h>
@@ -64,7 +65,7 @@ static int setup(void **state)
                                          .arg = &f->m };
     struct http_host_config host = { .connections_max = 1,
                                      .queue_max = 2,
-                                     .connect_timeout_ms = 5000 };
+                                     .connect_timeout_ms = HANG_MS };
     struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 8, .pid = 1 };
     char why[HTTP_WHY_BYTES], origin[64];
     struct ns_answer a;
@@ -129,7 +130,7 @@ static unsigned ask(struct fixture *f, enum http_method method, const char *body
                                    .send_bytes = body != NULL ? strlen(body) : 0,
                                    .body = f->answer,
                                    .body_cap = sizeof(f->answer) - 1,
-                                   .timeout_ms = 60000,
+                                   .timeout_ms = HANG_MS,
                                    .done = asked_done };
     http_client_submit(f->host, &a.req);
     sem_wait(&f->told);

@@ -11,6 +11,7 @@
 #include "common/base/log.h"
 #include "meta/daemon/nodes.h"
 #include "meta/replica/replica.h"
+#include "tests/support/timing.h"
 
 #include <stdatomic.h>
 #include <stdio.h>
@@ -249,8 +250,8 @@ static void a_replica_that_starts_calls_nobody_down_before_it_has_listened(void 
     pass(f, HEALTH_DOWN_MS);
     assert_int_equal(row_of(f, "n1").now.state, HEALTH_DOWN);
     restart(f);
-    for (unsigned i = 0; i < 1000 && row_of(f, "n1").now.state == HEALTH_STATES; i++)
-        usleep(5000); /* until it has read the list */
+    for (unsigned i = 0; i < HANG_MS && row_of(f, "n1").now.state == HEALTH_STATES; i++)
+        usleep(1000); /* until it has read the list */
     assert_int_equal(row_of(f, "n1").now.state, HEALTH_UP);
     assert_false(row_of(f, "n1").now.has_reported);
     assert_int_equal(heard(f, "n1", 1, 1, 6), -ENOENT); /* it must register here, too */

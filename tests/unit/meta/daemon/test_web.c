@@ -6,6 +6,7 @@
 #include "meta/daemon/web.h"
 #include "meta/replica/replica.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <signal.h>
@@ -18,8 +19,6 @@
 #include <unistd.h>
 
 #include <cmocka.h>
-
-#define PATIENCE_S 30
 
 struct rig {
     struct meta_server m;
@@ -99,7 +98,7 @@ static int teardown(void **state)
 
 static void await_port(struct rig *rig, unsigned port)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + PATIENCE_S * VS_NS_PER_S;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
 
     while (atomic_load(&rig->m.web_port) != port && vs_now_ns(&vs_clock_system) < until_ns)
         usleep(1000);

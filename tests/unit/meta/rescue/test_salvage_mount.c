@@ -7,6 +7,7 @@
 #include "ingest/cut/cutter.h"
 #include "meta/rescue/salvage.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
 #include <dirent.h>
 #include <fcntl.h>
@@ -43,8 +44,8 @@ static void start(struct fixture *x)
 static void await_covered(struct fixture *x)
 {
     for (unsigned n = 0; meta_copy_lag_ms(x->rig.fs.copy) != 0; n++) {
-        assert_true(n < 3000);
-        usleep(10000);
+        assert_true(n < HANG_MS);
+        usleep(1000);
     }
 }
 
