@@ -121,8 +121,11 @@ static int host_ask(struct cutter_host *h, const char *request, const int fds[2]
 
     if (r == 0)
         r = host_send(h->fd, request, CUTTER_FORMAT_BYTES, fds, 2);
-    if (r == 0)
-        r = host_receive(h->fd, &code, sizeof(code), &pidfd, 1);
+    if (r == 0) {
+        do /* With a receive timeout, even a stop or a suspend of this process causes -EINTR. */
+            r = host_receive(h->fd, &code, sizeof(code), &pidfd, 1);
+        while (r == -EINTR);
+    }
     if (r == -ENOENT)
         return code; /* The host has reported why it has no child. */
     if (r < 0)
