@@ -31,6 +31,7 @@ static struct fixture *open_fixture(struct chunk_rig *rig)
                           .fs = { .meta = &rig->meta,
                                   .stores = rig->stores,
                                   .exec = rig->exec,
+                                  .clock = &vs_clock_system,
                                   .reader = rig->reader } };
     for (unsigned i = 0; i < CHUNK_RIG_STORES; i++)
         snprintf(f.fs.stores.entries[i].name, sizeof(f.fs.stores.entries[i].name), "n%u", i + 1);

@@ -149,11 +149,12 @@ static void all_there(struct join_fixture *f, uint32_t pid)
     vs_buf_close(&x.bytes);
 }
 
+/* The first call writes more than a page of registers, which every later copy includes. */
 static void fill(struct join_fixture *f, uint32_t pid)
 {
     for (unsigned n = 0; n < 20; n++)
         assert_int_equal(change_at(f, pid), 0);
-    assert_int_equal(create_at(f, pid, REGISTERS), 0);
+    assert_int_equal(create_at(f, pid, f->registers == 0 ? REGISTERS : 50), 0);
 }
 
 static void lose(struct join_fixture *f, uint32_t pid)
