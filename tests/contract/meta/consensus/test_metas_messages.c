@@ -5,8 +5,9 @@
  *
  * Three real metadata processes; one operation at a time, so that no two share a frame. An
  * operation that finds no majority within PAXOS_PATIENCE_US asks again, and costs more, as it may
- * on a busy machine. So none may cost less, and ten must cost exactly that. A sample during which a
- * frame timed out says nothing. */
+ * on a busy machine, where a PREPARE that is no longer needed may also stay unsent. So every
+ * operation costs at least the messages of a majority. On an idle machine none may cost less than
+ * stated, and ten must cost exactly that. */
 #include "common/base/assert.h"
 #include "meta/model/place_value.h"
 #include "tests/support/metas_rig.h"
@@ -108,7 +109,6 @@ static uint64_t sum(void *arg, const char *begin)
 static bool costs(struct fixture *f, int (*carry_out)(struct fixture *f), unsigned messages,
                   unsigned own)
 {
-    int64_t end_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct msg_counts before, now, cost;
     bool is_valid;
 
@@ -119,30 +119,21 @@ static bool costs(struct fixture *f, int (*carry_out)(struct fixture *f), unsign
     cost = msg_counts_since(&before, &now);
     is_valid = is_owner(f) && before.lost == f->lost && cost.lost == 0;
     f->lost = now.lost;
+    assert_true(cost.wire + cost.own >= messages * 2 / 3);
     if (!is_valid)
         return false;
-    /* The request can be answered before its last frame is sent. */
-    while (cost.wire + cost.own < messages) {
-        assert_true(vs_now_ns(&vs_clock_system) < end_ns);
-        now = msg_counts_settled(sum, f, f->lost);
-        cost = msg_counts_since(&before, &now);
-        if (cost.lost != 0)
-            return false;
-    }
+    assert_timely(cost.wire + cost.own >= messages);
     return cost.wire + cost.own == messages && cost.own == own && cost.questions == 1;
 }
 
 static void some_cost(struct fixture *f, int (*carry_out)(struct fixture *f), unsigned messages,
                       unsigned own)
 {
-    int64_t end_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
-    unsigned tries = 0;
+    unsigned counted = 0;
 
-    for (unsigned counted = 0; counted < COUNTED; tries++) {
-        assert_true(vs_now_ns(&vs_clock_system) < end_ns);
+    for (unsigned i = 0; i < (timing_is_checked() ? TRIES : 3) && counted < COUNTED; i++)
         counted += costs(f, carry_out, messages, own);
-    }
-    assert_timely(tries <= TRIES);
+    assert_timely(counted == COUNTED);
 }
 
 static int make_fresh(struct fixture *f)
