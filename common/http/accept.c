@@ -145,7 +145,7 @@ static void answer(struct http_accept *a, int fd, const char *status, const char
     http_send_raw(fd, status, headers, body);
     shutdown(fd, SHUT_WR);
     answered_close(r);
-    *r = (struct answered){ fd, vs_now_ns(&vs_clock_system) + ANSWERED_NS };
+    *r = (struct answered){ fd, vs_now_ns(a->config.conns->clock) + ANSWERED_NS };
     a->answered_next = (a->answered_next + 1) % ANSWERED_MAX;
     /* If this fails, answered_sweep() closes the connection at its deadline. */
     (void)epoll_ctl(a->epoll_fd, EPOLL_CTL_ADD, fd, &ev);
@@ -174,7 +174,7 @@ static int release_conn(struct http_accept *a, struct http_conn *c)
 
 static void add_conn(struct http_accept *a, int fd)
 {
-    int64_t deadline_ns = vs_now_ns(&vs_clock_system) + a->config.idle_ns;
+    int64_t deadline_ns = vs_now_ns(a->config.conns->clock) + a->config.idle_ns;
     struct epoll_event ev = { .events = EPOLLIN | EPOLLRDHUP };
     struct http_conn *c;
     int on = 1;
@@ -263,7 +263,7 @@ static void read_first_bytes(struct http_accept *a, struct http_conn *c)
     char first[HTTP_PEEK_BYTES];
     int status;
     ssize_t n = recv(c->fd, first, sizeof(first), MSG_PEEK | MSG_DONTWAIT);
-    int64_t deadline_ns = vs_now_ns(&vs_clock_system) + a->config.head_ns;
+    int64_t deadline_ns = vs_now_ns(a->config.conns->clock) + a->config.head_ns;
     const char *why;
 
     if (n < 0 && (errno == EAGAIN || errno == EINTR))
@@ -351,7 +351,6 @@ static void *accept_main(void *arg)
     pthread_setname_np(pthread_self(), "http-accept");
     while (!accept_is_over(a)) {
         int n = epoll_wait(a->epoll_fd, events, EVENTS_MAX, SWEEP_MS);
-        int64_t now_ns;
 
         for (int i = 0; i < n; i++) {
             if (events[i].data.ptr == &a->wake_fd)
@@ -365,12 +364,13 @@ static void *accept_main(void *arg)
         }
         if (a->listening && (atomic_load(&a->quiesce) || atomic_load(&a->stop)))
             stop_listening(a);
-        now_ns = vs_now_ns(&vs_clock_system);
-        if (now_ns - sweep_ns >= SWEEP_MS * VS_NS_PER_MS) {
+        if (vs_now_ns(&vs_clock_system) - sweep_ns >= SWEEP_MS * VS_NS_PER_MS) {
+            int64_t now_ns = vs_now_ns(a->config.conns->clock);
+
             http_conns_sweep(a->config.conns, now_ns);
             http_linger_sweep(a->config.conns, now_ns);
             answered_sweep(a, now_ns);
-            sweep_ns = now_ns;
+            sweep_ns = vs_now_ns(&vs_clock_system);
         }
     }
     return NULL;

@@ -18,11 +18,12 @@
 
 #define FD_MAX 262144u
 
-int http_conns_init(struct http_conns *t, unsigned count_max, int64_t linger_ns)
+int http_conns_init(struct http_conns *t, unsigned count_max, int64_t linger_ns,
+                    const struct vs_clock *clock)
 {
     struct rlimit files = { 0 };
 
-    *t = (struct http_conns){ .count_max = count_max, .linger_ns = linger_ns };
+    *t = (struct http_conns){ .clock = clock, .count_max = count_max, .linger_ns = linger_ns };
     pthread_mutex_init(&t->lock, NULL);
     vs_list_init(&t->all);
     vs_list_init(&t->lingers);
@@ -50,7 +51,7 @@ void http_conns_close(struct http_conns *t)
  * after linger_ns, or soon if the client has received them. The caller holds the lock. */
 static void orphan_lingers(struct http_conns *t, const struct http_conn *c)
 {
-    int64_t until_ns = http_linger_is_sent(c->fd) ? 0 : vs_now_ns(&vs_clock_system) + t->linger_ns;
+    int64_t until_ns = http_linger_is_sent(c->fd) ? 0 : vs_now_ns(t->clock) + t->linger_ns;
     struct http_linger *l;
 
     vs_list_each (l, &t->lingers, link) {

@@ -20,6 +20,7 @@
 #define VS_COMMON_HTTP_CONNS_H
 
 #include "common/base/buf.h"
+#include "common/base/clock.h"
 #include "common/base/list.h"
 #include "common/http/identity.h"
 #include <pthread.h>
@@ -73,6 +74,7 @@ struct http_conn {
 };
 
 struct http_conns {
+    const struct vs_clock *clock; /* of all deadlines */
     pthread_mutex_t lock;
     struct vs_list all;
     struct http_conn **by_fd; /* connection of each descriptor, or NULL; `fd_max` entries */
@@ -85,7 +87,8 @@ struct http_conns {
 };
 
 /* The only error is -ENOMEM. */
-int http_conns_init(struct http_conns *t, unsigned count_max, int64_t linger_ns);
+int http_conns_init(struct http_conns *t, unsigned count_max, int64_t linger_ns,
+                    const struct vs_clock *clock);
 /* Free the table. Call http_linger_close() before. A zeroed struct is allowed. */
 void http_conns_close(struct http_conns *t);
 

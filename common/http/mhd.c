@@ -109,7 +109,7 @@ static void on_completed(void *cls, struct MHD_Connection *mhd, void **con_cls,
     http_linger_add(&s->conns, c, q->linger);
     http_req_free(q);
     idle_ms = c != NULL && c->caller != NULL ? HTTP_MEMBER_IDLE_MS : s->config.idle_ms;
-    (void)http_conn_enter(c, HTTP_IDLE, vs_now_ns(&vs_clock_system) + idle_ms * VS_NS_PER_MS);
+    (void)http_conn_enter(c, HTTP_IDLE, vs_now_ns(s->config.clock) + idle_ms * VS_NS_PER_MS);
     VS_LOCK_SCOPE(&s->lock);
     s->in_flight--;
     if (s->in_flight == 0)
@@ -224,6 +224,7 @@ static int options(struct http_server *s, const struct http_server_config *confi
     c->grace_ms = c->grace_ms > 0 ? c->grace_ms : 10000;
     c->rate_bytes_per_s_min = c->rate_bytes_per_s_min > 0 ? c->rate_bytes_per_s_min : 262144;
     c->body_memory_bytes_max = c->body_memory_bytes_max > 0 ? c->body_memory_bytes_max : 256 << 20;
+    c->clock = c->clock != NULL ? c->clock : &vs_clock_system;
     if (c->threads > HTTP_THREADS_MAX || c->quick_threads > HTTP_THREADS_MAX ||
         c->connections_max > HTTP_CONNECTIONS_MAX)
         return -EINVAL;
@@ -322,7 +323,8 @@ static int server_start(struct http_server *s, char why[HTTP_WHY_BYTES])
                     HTTP_WHY_BYTES);
     if (r < 0)
         return r;
-    r = http_conns_init(&s->conns, s->config.connections_max, s->config.grace_ms * VS_NS_PER_MS);
+    r = http_conns_init(&s->conns, s->config.connections_max, s->config.grace_ms * VS_NS_PER_MS,
+                        s->config.clock);
     s->conns.tls = s->config.identity != NULL || s->config.site_cert != NULL;
     if (r == 0)
         r = http_reply_init(s);

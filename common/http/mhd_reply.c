@@ -29,7 +29,7 @@ int64_t http_deadline_ns(const struct http_server *s, uint64_t bytes)
     uint64_t ms = s->config.grace_ms + bytes / rate * 1000 + bytes % rate * 1000 / rate;
 
     ms = ms < DEADLINE_MS_MAX ? ms : DEADLINE_MS_MAX;
-    return vs_now_ns(&vs_clock_system) + (int64_t)ms * VS_NS_PER_MS;
+    return vs_now_ns(s->config.clock) + (int64_t)ms * VS_NS_PER_MS;
 }
 
 /* ---- setting the answer of a request ---- */
@@ -84,7 +84,7 @@ bool http_reply_send(struct http_req *q)
     bool in_memory = q->linger == NULL && q->fill == NULL; /* so it is short, and costs memory */
 
     if (in_memory ? !http_conn_enter(q->conn, HTTP_SEND, http_deadline_ns(s, q->reply_bytes))
-                  : !http_conn_send_long(q->conn, vs_now_ns(&vs_clock_system),
+                  : !http_conn_send_long(q->conn, vs_now_ns(s->config.clock),
                                          s->config.idle_ms * VS_NS_PER_MS))
         return false;
     if (q->conn != NULL) /* What `fill` makes may take its time, and a 304 has only a length. */

@@ -89,8 +89,8 @@ struct http_server_config {
     /* A whole body, or an answer from memory, may take grace_ms and the time that its bytes need at
      * this rate. Default 262144. */
     unsigned rate_bytes_per_s_min;
-    /* limit of the memory of all request bodies together; default 256 MiB */
-    uint64_t body_memory_bytes_max;
+    uint64_t body_memory_bytes_max; /* for all request bodies together; default 256 MiB */
+    const struct vs_clock *clock;   /* for the time limits above; default vs_clock_system */
 };
 
 /* Start the server. `routes` and `arg` must stay valid until http_server_stop() returns. -EINVAL:

@@ -1,4 +1,4 @@
-/* The inside of an executor; for the files exec*.c and the serial executor of the tests only. */
+/* The inside of an executor; for the files exec*.c and the executors of the tests only. */
 #ifndef VS_COMMON_OS_EXEC_IMPL_H
 #define VS_COMMON_OS_EXEC_IMPL_H
 

@@ -18,7 +18,8 @@ static int read_op_resolve(struct read_op *op);
 static void read_op_answer(struct read_op *op)
 {
     if (op->started_ns != 0)
-        read_ahead_waited(op->fs->ahead, op->cursor, vs_now_ns(&vs_clock_system) - op->started_ns);
+        read_ahead_waited(op->fs->ahead, op->cursor,
+                          store_set_now_ns(&op->fs->stores) - op->started_ns);
     op->done(op);
 }
 
@@ -357,7 +358,7 @@ int read_op_start(struct vsfs *fs, struct inode *i, struct read_op *op)
     op->retries = 0;
     op->lost = 0;
     op->want = op->bytes;
-    op->started_ns = vs_now_ns(&vs_clock_system);
+    op->started_ns = store_set_now_ns(&op->fs->stores);
     op->section = read_section_enter();
     {
         VS_LOCK_SCOPE(&i->lock);

@@ -24,6 +24,13 @@
 #define CONNECT_MS     900
 #define SENTENCE_BYTES 300
 
+const struct node_metas_times node_metas_default_times = {
+    .beat_ms = 1000,
+    .beat_timeout_ms = 1000,
+    .backoff_ms = 250,
+    .register_timeout_ms = 6000, /* long, because the replicas have to agree */
+};
+
 /* What the node knows of one replica of the metadata. */
 struct replica {
     struct node_metas *n;
@@ -47,6 +54,7 @@ struct replica {
 struct node_metas {
     struct node *node; /* owned by the caller */
     char own_url[NODE_METAS_URL_BYTES];
+    struct node_metas_times times;
     struct http_client *client;
     pthread_t thread;
     bool threaded;
@@ -180,7 +188,7 @@ static void log_change_locked(struct replica *w, const char *sentence)
 static void back_off_locked(struct replica *w, int64_t now_ns)
 {
     unsigned shift = w->failures < 4 ? w->failures : 4;
-    uint64_t ms = NODE_METAS_BACKOFF_MS << shift;
+    uint64_t ms = (uint64_t)w->n->times.backoff_ms << shift;
 
     w->registered = false;
     w->failures++;
@@ -242,7 +250,7 @@ static void heartbeat_answered_locked(struct replica *w, int64_t now_ns)
 {
     unsigned status = w->req.http_status;
 
-    w->due_ns = w->began_ns + NODE_METAS_BEAT_MS * VS_NS_PER_MS;
+    w->due_ns = w->began_ns + w->n->times.beat_ms * VS_NS_PER_MS;
     if (w->req.status < 0 || status == 503) {
         log_failure_locked(w);
     } else if (status == 200) {
@@ -292,7 +300,7 @@ static bool prepare_message_locked(struct replica *w, int64_t now_ns)
     w->seq++;
     w->sent = next_message(w);
     if (w->sent == NULL) {
-        w->due_ns = now_ns + NODE_METAS_BEAT_MS * VS_NS_PER_MS;
+        w->due_ns = now_ns + w->n->times.beat_ms * VS_NS_PER_MS;
         return false;
     }
     if (is_heartbeat)
@@ -308,7 +316,7 @@ static bool prepare_message_locked(struct replica *w, int64_t now_ns)
         .send_bytes = strlen(w->sent),
         .body = w->answer,
         .body_cap = sizeof(w->answer),
-        .timeout_ms = is_heartbeat ? NODE_METAS_BEAT_MS : NODE_METAS_REGISTER_MS,
+        .timeout_ms = is_heartbeat ? w->n->times.beat_timeout_ms : w->n->times.register_timeout_ms,
         .done = replica_answered,
     };
     return true;
@@ -469,7 +477,7 @@ static int replicas_open(struct node_metas *n, char urls[NODE_METAS_MAX][NODE_ME
 
 int node_metas_start(struct node_metas **ret, struct node *node,
                      char urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES], unsigned count,
-                     const char *own_url)
+                     const char *own_url, const struct node_metas_times *times)
 {
     struct node_metas *n = calloc(1, sizeof(*n));
     uint64_t seed;
@@ -478,6 +486,7 @@ int node_metas_start(struct node_metas **ret, struct node *node,
     if (n == NULL)
         return -ENOMEM;
     n->node = node;
+    n->times = *times;
     n->beyond_loopback = http_identity() != NULL;
     snprintf(n->own_url, sizeof(n->own_url), "%s", own_url);
     vs_rand_system(&seed, sizeof(seed));

@@ -22,16 +22,23 @@
 #define NODE_METAS_MAX              7 /* most replicas that the command line may name */
 /* most replicas that are remembered, including replaced ones */
 #define NODE_METAS_REPLICAS_MAX     32
-#define NODE_METAS_BEAT_MS          1000
-/* pause after a failed registration; it doubles with each further failure */
-#define NODE_METAS_BACKOFF_MS       250
 #define NODE_METAS_BACKOFF_MS_MAX   4000
-/* timeout of a registration, which is long because the replicas have to agree */
-#define NODE_METAS_REGISTER_MS      6000
 #define NODE_METAS_URL_BYTES        256
 #define NODE_METAS_DOMAIN_BYTES_MAX 63 /* longest failure domain that the metadata can store */
 
 struct node_metas;
+
+struct node_metas_times {
+    unsigned beat_ms; /* from one heartbeat to the next */
+    unsigned beat_timeout_ms;
+    /* pause after a failed registration; it doubles with each further failure, up to
+     * NODE_METAS_BACKOFF_MS_MAX */
+    unsigned backoff_ms;
+    unsigned register_timeout_ms;
+};
+
+/* The times of vstack-node. */
+extern const struct node_metas_times node_metas_default_times;
 
 /* Parse "URL,URL,...", each http://HOST:PORT or https://HOST:PORT. Only addresses of this machine
  * are valid, unless `beyond_loopback` is set. Returns the number of URLs, or -EINVAL and a
@@ -47,7 +54,7 @@ int node_metas_own_url(const char *listen, unsigned port, char url[NODE_METAS_UR
  * -EMFILE, -EAGAIN, -EINVAL. */
 int node_metas_start(struct node_metas **ret, struct node *node,
                      char urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES], unsigned count,
-                     const char *own_url);
+                     const char *own_url, const struct node_metas_times *times);
 /* Stop. Waits until the requests in flight are cancelled. NULL is allowed. */
 void node_metas_stop(struct node_metas *n);
 

@@ -80,7 +80,8 @@ static int metas_start(struct node_metas **ret, struct node *node, struct node_o
     else
         r = node_metas_own_url(o->listen, http_server_port(node->http), url);
     if (r == 0)
-        r = node_metas_start(ret, node, o->meta_urls, o->metas_count, url);
+        r = node_metas_start(ret, node, o->meta_urls, o->metas_count, url,
+                             &node_metas_default_times);
     if (r < 0)
         fprintf(stderr, "vstack-node: cannot register with the metadata: %s\n", vs_err_text(r));
     return r;

@@ -132,7 +132,7 @@ static void call_timer(struct vs_job *job);
 static void call_later_locked(struct s3_call *c, int64_t delay_ns)
 {
     struct s3_store *s = c->store;
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    int64_t now_ns = vs_now_ns(s->config.clock);
 
     if (now_ns + delay_ns < s->slow_until_ns) /* not all of them at the same time */
         delay_ns =
@@ -155,7 +155,7 @@ static bool call_has_room_locked(const struct s3_call *c)
 /* Send the call as soon as there is a connection for it. */
 static void call_go_locked(struct s3_call *c)
 {
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    int64_t now_ns = vs_now_ns(c->store->config.clock);
 
     if (call_is_over_locked(c, now_ns) || now_ns < c->store->slow_until_ns) {
         call_later_locked(c, 0);
@@ -209,7 +209,7 @@ static void call_timer(struct vs_job *job)
     pthread_mutex_lock(&s->lock);
     vs_list_del(&c->link);
     c->state = S3_CALL_IDLE;
-    is_over = call_is_over_locked(c, vs_now_ns(&vs_clock_system));
+    is_over = call_is_over_locked(c, vs_now_ns(s->config.clock));
     if (!is_over)
         call_go_locked(c);
     pthread_mutex_unlock(&s->lock);
@@ -270,7 +270,7 @@ void s3_calls_wake_locked(struct s3_store *s)
 /* Adapt the pause of all requests to an answer. Returns whether to tell people about it. */
 static bool slow_adapt_locked(struct s3_store *s, enum s3_verdict verdict)
 {
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    int64_t now_ns = vs_now_ns(s->config.clock);
 
     if (verdict == S3_OK)
         s->slow_ns /= 2;
@@ -330,7 +330,7 @@ static void call_answered(struct http_request *r)
     struct s3_call *c = vs_container_of(r, struct s3_call, req);
     struct s3_store *s = c->store;
     bool is_refused = r->status == -ECANCELED || r->status == -EAGAIN || r->status == -ENOMEM;
-    int64_t spent_ns = vs_now_ns(&vs_clock_system) - c->sent_ns;
+    int64_t spent_ns = vs_now_ns(s->config.clock) - c->sent_ns;
     bool tell, again;
 
     /* An error counts even if the connection broke behind it: a server may refuse a body. */
@@ -351,7 +351,7 @@ static void call_answered(struct http_request *r)
             spent_ns < c->extra_ms * VS_NS_PER_MS ? spent_ns : c->extra_ms * VS_NS_PER_MS;
     tell = slow_adapt_locked(s, c->verdict);
     again = (c->verdict == S3_AGAIN || c->verdict == S3_SLOW_DOWN) && !is_refused &&
-            !call_is_over_locked(c, vs_now_ns(&vs_clock_system));
+            !call_is_over_locked(c, vs_now_ns(s->config.clock));
     if (again)
         call_later_locked(c, pause_locked(c));
     pthread_mutex_unlock(&s->lock);

@@ -128,7 +128,7 @@ static void look_answered(struct s3_call *c)
         if (c->verdict != S3_AGAIN && c->verdict != S3_SLOW_DOWN)
             s->silent_since_ns = 0;
         else if (s->silent_since_ns == 0)
-            s->silent_since_ns = vs_now_ns(&vs_clock_system);
+            s->silent_since_ns = vs_now_ns(s->config.clock);
         s->looks_failed = is_bad ? s->looks_failed + 1 : 0;
     }
     s->is_looking = false;
@@ -172,7 +172,7 @@ void s3_health_start(struct s3_store *s)
     s->state = STORE_DOWN;
     snprintf(s->why, sizeof(s->why), "The object store %.60s has not answered yet.",
              s->place.origin);
-    s->silent_since_ns = vs_now_ns(&vs_clock_system);
+    s->silent_since_ns = vs_now_ns(s->config.clock);
     look_plan_locked(s, 0);
 }
 
@@ -184,7 +184,7 @@ void s3_health_refused(struct s3_store *s, const struct s3_call *c)
 
     s3_explain(c, why);
     VS_LOCK_SCOPE(&s->lock);
-    s->refused_until_ns = vs_now_ns(&vs_clock_system) + s->config.look_ms * VS_NS_PER_MS;
+    s->refused_until_ns = vs_now_ns(s->config.clock) + s->config.look_ms * VS_NS_PER_MS;
     s->is_full = c->verdict == S3_FULL;
     memcpy(s->refused_why, why, sizeof(why));
 }
@@ -204,7 +204,7 @@ void s3_store_health(struct chunk_store *base, struct store_health *ret)
     struct s3_store *s = s3_store_of(base);
     VS_LOCK_SCOPE(&s->lock);
     uint64_t room = s->place.size_bytes != 0 ? s->place.size_bytes : ROOM_BYTES;
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    int64_t now_ns = vs_now_ns(s->config.clock);
     bool is_refused = now_ns < s->refused_until_ns;
 
     ret->state = s->state == STORE_UP && is_refused ? STORE_READONLY : s->state;

@@ -61,6 +61,8 @@ static void config_fill(struct s3_store *s, const struct s3_store_config *config
     struct s3_store_config *c = &s->config;
 
     *c = *config;
+    if (c->clock == NULL)
+        c->clock = &vs_clock_system;
     c->place = NULL; /* s->place has it. */
     if (c->get_timeout_ms == 0)
         c->get_timeout_ms = GET_TIMEOUT_MS_DEFAULT;

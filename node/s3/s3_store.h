@@ -17,6 +17,7 @@
 #ifndef VS_NODE_S3_S3_STORE_H
 #define VS_NODE_S3_S3_STORE_H
 
+#include "common/base/clock.h"
 #include "node/s3/place.h"
 #include "node/store/chunk_store.h"
 
@@ -29,6 +30,9 @@ struct s3_store_config {
     /* Pause between looks at the identity while nothing else happens; default 60000. A store
      * that is used is listed again after one such pause, and one more for each 1,000 objects. */
     unsigned look_ms;
+    /* Decides when these times are over; default vs_clock_system. A single exchange and the pauses
+     * between exchanges always take real time. */
+    const struct vs_clock *clock;
 };
 
 /* Open a store. It need not be reachable: then its health says why. If the result is negative,

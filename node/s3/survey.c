@@ -15,9 +15,9 @@
 /* The listings of some servers are behind their objects: by this part of look_ms, it is assumed. */
 #define LISTING_LAG_DIVISOR 4
 
-static int64_t now_ms(void)
+static int64_t now_ms(const struct s3_store *s)
 {
-    return vs_now_ns(&vs_clock_system) / VS_NS_PER_MS;
+    return vs_now_ns(s->config.clock) / VS_NS_PER_MS;
 }
 
 /* Return a time at least `lag_ms` before the last exchange of a call began. */
@@ -30,7 +30,7 @@ static int64_t before_sent_ms(const struct s3_call *c, int64_t lag_ms)
 
 static void unsure_locked(struct s3_store *s)
 {
-    s->unsure_ns = vs_now_ns(&vs_clock_system);
+    s->unsure_ns = vs_now_ns(s->config.clock);
     s->is_survey_wanted = true;
 }
 
@@ -41,7 +41,7 @@ void s3_survey_put(struct s3_store *s, const struct store_put *p)
     VS_LOCK_SCOPE(&s->lock);
 
     if (p->status == 0)
-        s3_known_there(&s->known, &p->key, (uint32_t)p->bytes, now_ms());
+        s3_known_there(&s->known, &p->key, (uint32_t)p->bytes, now_ms(s));
     else
         unsure_locked(s);
 }
@@ -51,7 +51,7 @@ void s3_survey_deleted(struct s3_store *s, const struct store_del *d)
     VS_LOCK_SCOPE(&s->lock);
 
     if (d->status == 0)
-        s3_known_gone(&s->known, &d->key, now_ms());
+        s3_known_gone(&s->known, &d->key, now_ms(s));
     else
         unsure_locked(s);
     s->is_survey_wanted = true; /* Only a survey frees the memory of objects that are gone. */
@@ -95,7 +95,7 @@ static void survey_done(struct s3_walk *w)
     s->is_surveying = false;
     if (w->status == 0) {
         s->survey_began_ns = o->began_ns;
-        s->survey_ended_ns = vs_now_ns(&vs_clock_system);
+        s->survey_ended_ns = vs_now_ns(s->config.clock);
     } else {
         s->is_survey_wanted = true;
     }
@@ -105,7 +105,7 @@ static void survey_done(struct s3_walk *w)
 /* Make the operation of a survey, if one is due. */
 static struct survey_op *survey_new(struct s3_store *s)
 {
-    int64_t now_ns = vs_now_ns(&vs_clock_system), pause_ns;
+    int64_t now_ns = vs_now_ns(s->config.clock), pause_ns;
     struct survey_op *o;
     VS_LOCK_SCOPE(&s->lock);
 

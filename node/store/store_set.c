@@ -83,7 +83,7 @@ void store_set_hurry(struct store_set *set)
 void store_set_begin(struct store_set *set, unsigned i, struct node_call *call)
 {
     VS_LOCK_SCOPE(&set->entries[i].stats_lock);
-    node_stats_begin(&set->entries[i].stats, call, vs_now_ns(&vs_clock_system));
+    node_stats_begin(&set->entries[i].stats, call, store_set_now_ns(set));
 }
 
 static enum node_outcome outcome_of(int status)
@@ -113,7 +113,7 @@ void store_set_end(struct store_set *set, unsigned i, const struct node_call *ca
     uint32_t bytes = status == 0 || status == -VS_ECORRUPT ? call->bytes : 0;
     VS_LOCK_SCOPE(&set->entries[i].stats_lock);
 
-    node_stats_end(&set->entries[i].stats, call, outcome_of(status), vs_now_ns(&vs_clock_system));
+    node_stats_end(&set->entries[i].stats, call, outcome_of(status), store_set_now_ns(set));
     *(call->is_put ? &use->puts : &use->gets) += 1;
     *(call->is_put ? &use->put_bytes : &use->get_bytes) += bytes;
 }
@@ -143,7 +143,7 @@ void store_set_look(struct store_set *set, unsigned i, uint32_t bytes, bool is_p
                     struct node_view *ret)
 {
     VS_LOCK_SCOPE(&set->entries[i].stats_lock);
-    node_stats_look(&set->entries[i].stats, bytes, is_put, vs_now_ns(&vs_clock_system), ret);
+    node_stats_look(&set->entries[i].stats, bytes, is_put, store_set_now_ns(set), ret);
 }
 
 unsigned store_set_up_count(struct store_set *set)

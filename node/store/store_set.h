@@ -9,6 +9,7 @@
 #ifndef VS_NODE_STORE_STORE_SET_H
 #define VS_NODE_STORE_STORE_SET_H
 
+#include "common/base/clock.h"
 #include "node/store/bad_frags.h"
 #include "node/store/chunk_store.h"
 #include "sched/plan/node_stats.h"
@@ -58,7 +59,14 @@ struct store_set {
     struct chunk_store *retired[STORE_SET_RETIRED_MAX];
     unsigned retired_count;
     struct bad_frags bad_frags; /* reported by readers */
+    /* Times the requests to the stores, and the reads that wait for them. NULL: vs_clock_system. */
+    const struct vs_clock *clock;
 };
+
+static inline int64_t store_set_now_ns(const struct store_set *set)
+{
+    return vs_now_ns(set->clock != NULL ? set->clock : &vs_clock_system);
+}
 
 static inline bool store_set_is_removed(const struct store_set *set, unsigned i)
 {
@@ -91,7 +99,7 @@ void store_set_health(struct store_set *set, unsigned i, struct store_health *re
 void store_set_refresh(struct store_set *set, int64_t timeout_ns);
 
 /* Report each get and put of entry i, so that readers, writers and status share one opinion about
- * its store (sched/plan/node_stats.h). The times are those of vs_clock_system. */
+ * its store (sched/plan/node_stats.h). The times are those of store_set_now_ns(). */
 void store_set_begin(struct store_set *set, unsigned i, struct node_call *call);
 /* `status` is that of the request, or -VS_ECORRUPT if the reader has found wrong bytes. */
 void store_set_end(struct store_set *set, unsigned i, const struct node_call *call, int status);

@@ -71,9 +71,9 @@ struct disk_write {
     int64_t used_s;
 };
 
-static int64_t disk_now_ns(void)
+static int64_t disk_now_ns(const struct disk_cache *d)
 {
-    return vs_now_ns(&vs_clock_system);
+    return vs_now_ns(d->config.clock);
 }
 
 static int64_t disk_real_s(void)
@@ -150,7 +150,7 @@ static void list_add(struct disk_cache *d, const struct chunk_listed *l, struct 
     }
     entry_init(e, &l->chunk, l->file_bytes, l->used_s);
     e->is_written = true;
-    chunk_cache_add(&d->kept, &e->entry, disk_now_ns(), gone);
+    chunk_cache_add(&d->kept, &e->entry, disk_now_ns(d), gone);
 }
 
 static void list_job(struct vs_job *job)
@@ -259,7 +259,7 @@ static void watch_job(struct vs_job *job)
 
     pthread_mutex_lock(&d->lock);
     while ((r = reads_oldest(d)) != NULL) {
-        int64_t left_ns = r->began_ns + DISK_CACHE_LATE_NS - disk_now_ns();
+        int64_t left_ns = r->began_ns + DISK_CACHE_LATE_NS - disk_now_ns(d);
         struct disk_get *g = r->get;
 
         if (left_ns > 0) {
@@ -298,7 +298,7 @@ bool disk_cache_get(struct disk_cache *d, struct disk_get *g)
                              .chunk_bytes = g->chunk_bytes,
                              .from = g->offset / CHUNK_FILE_BLOCK_BYTES * CHUNK_FILE_BLOCK_BYTES,
                              .to = g->chunk_bytes,
-                             .began_ns = disk_now_ns() };
+                             .began_ns = disk_now_ns(d) };
     end = (end + CHUNK_FILE_BLOCK_BYTES - 1) / CHUNK_FILE_BLOCK_BYTES * CHUNK_FILE_BLOCK_BYTES;
     if (end < r->to)
         r->to = end;
@@ -333,7 +333,7 @@ static int disk_make_room(struct disk_cache *d, uint64_t file_bytes)
         cap += d->queued_bytes - file_bytes; /* their turn comes later */
         if (cap > d->config.bytes_max)
             cap = d->config.bytes_max;
-        chunk_cache_set_cap(&d->kept, cap, disk_now_ns(), &gone);
+        chunk_cache_set_cap(&d->kept, cap, disk_now_ns(d), &gone);
         fits = d->kept.used_bytes <= cap;
     }
     files_remove(d, &gone);
@@ -440,7 +440,7 @@ static void entry_played(struct disk_cache *d, struct disk_entry *e)
     int64_t now_s = disk_real_s();
 
     if (e->entry.use != CHUNK_PLAYED)
-        chunk_cache_set_use(&d->kept, &e->entry, CHUNK_PLAYED, disk_now_ns(), &none);
+        chunk_cache_set_use(&d->kept, &e->entry, CHUNK_PLAYED, disk_now_ns(d), &none);
     e->entry.needed_ns = PLAYED_NEEDED_NS;
     if (now_s - e->used_s < USED_EVERY_S)
         return;
@@ -469,7 +469,7 @@ static void disk_write(struct disk_cache *d, struct disk_write *w, struct disk_e
                      d->kept.use_bytes[CHUNK_COPIED] < d->kept.cap_bytes / COPIES_SHARE;
 
     vs_list_init(&w->gone);
-    chunk_cache_add(&d->kept, &e->entry, is_modest ? disk_now_ns() : 0, &w->gone);
+    chunk_cache_add(&d->kept, &e->entry, is_modest ? disk_now_ns(d) : 0, &w->gone);
     if (entry_find(d, &w->chunk) != NULL) { /* else it found no room, and is in w->gone */
         w->mem = pool_buf_ref(mem);
         d->queued_bytes += file_bytes;
@@ -531,6 +531,8 @@ int disk_cache_new(struct disk_cache **ret, const struct disk_cache_config *conf
         return -ENOMEM;
     }
     d->config = *config;
+    if (config->clock == NULL)
+        d->config.clock = &vs_clock_system;
     pthread_mutex_init(&d->lock, NULL);
     pthread_cond_init(&d->unwatched, NULL);
     vs_list_init(&d->reads);

@@ -33,6 +33,7 @@ struct disk_cache_config {
     const char *path;     /* of the directory, for messages; stays valid */
     uint64_t bytes_max;   /* of all files */
     struct vs_exec *exec; /* runs timers until disk_cache_stop() */
+    const struct vs_clock *clock; /* decides when a read is late; NULL: vs_clock_system */
 };
 
 /* The files that are there are listed in the background; until then they are not found. */

@@ -71,7 +71,7 @@ struct chunk_fetch {
     struct mf_chunk chunk;
     uint32_t offset, bytes; /* inside the chunk; whole chunk: 0 and its length */
     uint64_t ino;           /* for messages */
-    int64_t deadline_ns;    /* when playback needs the bytes, by vs_clock_system; 0: now;
+    int64_t deadline_ns;    /* when playback needs the bytes, by store_set_now_ns(); 0: now;
                                FETCH_NO_DEADLINE: nobody waits */
     chunk_fetch_fn *done;
     int status;           /* result: 0 or a negative code */

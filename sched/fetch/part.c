@@ -68,7 +68,7 @@ static void part_done(struct store_get *g)
     pthread_mutex_lock(&f->lock);
     p->state = status == 0 ? FETCH_READ : FETCH_FAILED;
     if (status == -VS_EDOWN || status == -EAGAIN) /* it may be back soon */
-        p->retry_ns = vs_now_ns(&vs_clock_system) + FETCH_RETRY_NS;
+        p->retry_ns = store_set_now_ns(f->env->stores) + FETCH_RETRY_NS;
     fetch_event_end_locked(f);
 }
 

@@ -61,9 +61,9 @@ struct shared_fetch {
     UT_hash_handle hh;
 };
 
-static int64_t reader_now_ns(void)
+static int64_t reader_now_ns(const struct chunk_reader *cr)
 {
-    return vs_now_ns(&vs_clock_system);
+    return store_set_now_ns(cr->env.stores);
 }
 
 /* A reply still uses it. */
@@ -171,7 +171,7 @@ static void shared_fetch_keep(struct shared_fetch *sf, struct vs_list *evicted)
         .chunk_bytes = f->chunk.bytes,
         .is_unread = vs_list_empty(&sf->waiters)
     };
-    chunk_cache_add(&cr->cache, &c->entry, reader_now_ns(), evicted);
+    chunk_cache_add(&cr->cache, &c->entry, reader_now_ns(cr), evicted);
 }
 
 /* A fetch has ended. If it failed with the stores of a drill, make it ready to be started again
@@ -275,7 +275,7 @@ static bool shared_fetch_extend(struct shared_fetch *sf, uint32_t bytes, enum ch
 {
     struct chunk_reader *cr = sf->reader;
 
-    if (!chunk_cache_reserve(&cr->cache, bytes, reader_now_ns(), evicted))
+    if (!chunk_cache_reserve(&cr->cache, bytes, reader_now_ns(cr), evicted))
         return false;
     if (!vs_table_add(cr->by_id, id, sizeof(struct vs_id), sf)) {
         chunk_cache_unreserve(&cr->cache, bytes);
@@ -508,7 +508,7 @@ void chunk_reader_look(struct chunk_reader *cr, struct prefetch_chunk *chunks, u
             if (e->needed_ns < needed_ns)
                 e->needed_ns = needed_ns;
             if (e->use < use)
-                chunk_cache_set_use(&cr->cache, e, use, reader_now_ns(), &evicted);
+                chunk_cache_set_use(&cr->cache, e, use, reader_now_ns(cr), &evicted);
         }
     }
     chunk_reader_drop(cr, &evicted);
@@ -532,7 +532,7 @@ void chunk_reader_passed(struct chunk_reader *cr, const struct vs_id *id, enum c
         if (e != NULL && (use == CHUNK_PASSED || e->use == use)) {
             if (use == CHUNK_COPIED)
                 e->needed_ns = 0;
-            chunk_cache_set_use(&cr->cache, e, use, reader_now_ns(), &evicted);
+            chunk_cache_set_use(&cr->cache, e, use, reader_now_ns(cr), &evicted);
         }
     }
     chunk_reader_drop(cr, &evicted);

@@ -73,7 +73,7 @@ static void timer_set_locked(struct chunk_fetch *f, int64_t at_ns, int64_t now_n
 
 void chunk_fetch_hurry(struct chunk_fetch *f)
 {
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    int64_t now_ns = store_set_now_ns(f->env->stores);
     VS_LOCK_SCOPE(&f->lock);
 
     if (f->deadline_ns > now_ns)
@@ -198,7 +198,7 @@ static int64_t steer_group_locked(struct chunk_fetch *f, struct fetch_group *g, 
 
 void fetch_steer_locked(struct chunk_fetch *f)
 {
-    int64_t now_ns = vs_now_ns(&vs_clock_system), next_ns = INT64_MAX;
+    int64_t now_ns = store_set_now_ns(f->env->stores), next_ns = INT64_MAX;
     bool is_complete = true;
 
     for (unsigned n = 0; n < f->group_count && !f->is_decided; n++) {

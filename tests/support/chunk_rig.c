@@ -6,6 +6,7 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "common/os/waiter.h"
+#include "tests/support/exec_counted.h"
 #include "tests/support/rand_bytes.h"
 #include "tests/support/store_mem.h"
 
@@ -405,7 +406,9 @@ int chunk_rig_setup(void **state)
 
     assert_non_null(f);
     pthread_mutex_init(&f->lock, NULL);
-    assert_int_equal(vs_exec_start(&f->exec, "test", 3), 0);
+    assert_int_equal(vs_exec_counted_start(&f->exec, "test", 3), 0);
+    manual_clock_init(&f->clock);
+    f->stores.clock = &f->clock.clock;
     f->meta.ops = &rig_ops;
     f->stores.count = CHUNK_RIG_STORES;
     for (unsigned i = 0; i < CHUNK_RIG_STORES; i++) {

@@ -9,6 +9,7 @@
 #include "fs/read/content.h"
 #include "meta/model/place_value.h"
 #include "sched/fetch/reader.h"
+#include "tests/support/manual_clock.h"
 #include "tests/support/store_twist.h"
 #include <pthread.h>
 
@@ -29,8 +30,10 @@ struct chunk_rig_file {
 };
 
 struct chunk_rig {
-    struct vs_exec *exec;
-    struct store_set stores;                     /* of twists */
+    /* Of the stores. Unless a test advances it, no store is late and no read is hedged. */
+    struct manual_clock clock;
+    struct vs_exec *exec;    /* exec_counted.h: runs the jobs of the stores and the metadata */
+    struct store_set stores; /* of twists */
     struct chunk_store *twist[CHUNK_RIG_STORES]; /* in front of */
     struct chunk_store *mem[CHUNK_RIG_STORES];
     struct meta_client meta;

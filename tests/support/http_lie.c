@@ -3,6 +3,7 @@
 
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
+#include "tests/support/timing.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -121,13 +122,25 @@ unsigned http_lie_requests(struct http_lie_rig *f)
     return f->lie.requests;
 }
 
+void http_lie_open_store(struct http_lie_rig *f, unsigned timeout_ms)
+{
+    const struct store_http_config config = { .client = f->client,
+                                              .exec = f->exec,
+                                              .origin = http_script_origin(f->script),
+                                              .name = "n1",
+                                              .connect_timeout_ms = HANG_MS,
+                                              .get_timeout_ms = timeout_ms,
+                                              .put_timeout_ms = timeout_ms,
+                                              .health_ms = HTTP_LIE_HEALTH_MS,
+                                              .health_timeout_ms = HANG_MS };
+
+    chunk_store_stop(f->ss.s);
+    VS_ASSERT(store_http_new(&f->ss.s, &config) == 0);
+}
+
 int http_lie_setup(void **state)
 {
     struct http_lie_rig *f = calloc(1, sizeof(*f));
-    struct store_http_config config = { .name = "n1",
-                                        .health_ms = HTTP_LIE_HEALTH_MS,
-                                        .get_timeout_ms = 2000,
-                                        .put_timeout_ms = 2000 };
     uint8_t *bytes = sync_bytes(5, HTTP_LIE_PAYLOAD);
 
     VS_ASSERT(f != NULL);
@@ -138,10 +151,7 @@ int http_lie_setup(void **state)
     VS_ASSERT(vs_exec_start(&f->exec, "http", 2) == 0);
     VS_ASSERT(http_client_start(&f->client, f->exec) == 0);
     f->script = http_script_start(node_script, &f->lie);
-    config.client = f->client;
-    config.exec = f->exec;
-    config.origin = http_script_origin(f->script);
-    VS_ASSERT(store_http_new(&f->ss.s, &config) == 0);
+    http_lie_open_store(f, HANG_MS);
     *state = f;
     return 0;
 }

@@ -42,6 +42,8 @@ struct http_lie_rig {
 /* For CMocka. */
 int http_lie_setup(void **state);
 int http_lie_teardown(void **state);
+/* Replace the store by one with this timeout for gets and puts. At first it is HANG_MS. */
+void http_lie_open_store(struct http_lie_rig *f, unsigned timeout_ms);
 
 /* A report of health: state and why. */
 extern const char http_lie_report[];

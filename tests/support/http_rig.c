@@ -36,7 +36,7 @@ void http_rig_serve_with(struct http_rig *f, http_script_fn *fn, void *arg, unsi
     struct http_host_config config = {
         .connections_max = connections,
         .queue_max = queue,
-        .connect_timeout_ms = 2000,
+        .connect_timeout_ms = HANG_MS,
     };
 
     f->script = http_script_start(fn, arg);
@@ -156,6 +156,7 @@ void http_drip(struct script_conn *c)
 {
     if (!script_read(c) || !script_say(c, "HTTP/1.1 200 OK\r\nContent-Length: 900\r\n\r\n"))
         return;
-    while (script_say(c, "x"))
+    for (unsigned sent = 0; sent < 899 && script_say(c, "x"); sent++)
         usleep(5000);
+    script_stall(c);
 }

@@ -5,13 +5,14 @@
 
 #include "common/http/client.h"
 #include "tests/support/http_script.h"
+#include "tests/support/timing.h"
 
 #include <semaphore.h>
 #include <stdatomic.h>
 
 #define HTTP_RIG_BODY_CAP 1000
 #define HTTP_RIG_GUARD    0xA5
-#define HTTP_RIG_LONG_MS  20000 /* a deadline no test reaches */
+#define HTTP_RIG_LONG_MS  HANG_MS /* a deadline no test reaches */
 
 struct http_rig {
     struct http_client *client;
@@ -40,7 +41,7 @@ void http_answer_ok(struct script_conn *c);
 void http_answer_once(struct script_conn *c);
 /* Takes a request and says nothing. */
 void http_answer_nothing(struct script_conn *c);
-/* An answer of one byte each 5 ms. */
+/* A response of one byte each 5 ms that never completes. */
 void http_drip(struct script_conn *c);
 
 /* One request, GET unless changed, with room for an answer, and a guard behind the room. */

@@ -173,8 +173,14 @@ bool script_read(struct script_conn *c)
     free(c->body);
     c->body = malloc(c->body_bytes + 1);
     VS_ASSERT(c->body != NULL);
-    return c->body_bytes == 0 ||
-           recv(c->fd, c->body, c->body_bytes, MSG_WAITALL) == (ssize_t)c->body_bytes;
+    for (size_t got = 0; got < c->body_bytes;) { /* a stop of the process cuts MSG_WAITALL short */
+        ssize_t n = recv(c->fd, c->body + got, c->body_bytes - got, MSG_WAITALL);
+
+        if (n <= 0)
+            return false;
+        got += (size_t)n;
+    }
+    return true;
 }
 
 const char *script_header(struct script_conn *c, const char *name)

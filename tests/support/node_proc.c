@@ -4,6 +4,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "tests/support/own_port.h"
+#include "tests/support/timing.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -14,8 +15,6 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-#define READY_TIMEOUT_MS 60000 /* a sanitizer on a busy machine */
 
 static void program_path(const char *program, char path[4096])
 {
@@ -66,7 +65,7 @@ static uint16_t read_ready(int fd)
         struct pollfd pfd = { fd, POLLIN, 0 };
         ssize_t n;
 
-        if (poll(&pfd, 1, READY_TIMEOUT_MS) != 1)
+        if (poll(&pfd, 1, HANG_MS) != 1)
             return 0;
         n = read(fd, line + len, sizeof(line) - 1 - len);
         if (n <= 0)

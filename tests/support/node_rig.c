@@ -86,6 +86,7 @@ static struct node_rig *rig_new(void **state)
 
     VS_ASSERT(rig != NULL);
     signal(SIGPIPE, SIG_IGN);
+    manual_clock_init(&rig->clock);
     VS_ASSERT(vs_exec_start(&rig->exec, "node-rig", 2) == 0);
     snprintf(rig->node.name, sizeof(rig->node.name), "n1");
     rig->node.reserve_percent = 5;
@@ -100,8 +101,7 @@ static int rig_serve(struct node_rig *rig)
         .routes = node_routes,
         .route_count = node_routes_count,
         .arg = &rig->node,
-        .head_ms = 2000,
-        .grace_ms = 2000,
+        .clock = &rig->clock.clock,
     };
     char why[HTTP_WHY_BYTES];
 
@@ -170,6 +170,14 @@ int node_rig_teardown(void **state)
 
 /* ---- requests ---------------------------------------------------------------------------------
  */
+
+unsigned node_rig_in_flight(struct node_rig *rig)
+{
+    struct http_server_stats stats;
+
+    http_server_stats(rig->node.http, &stats);
+    return stats.in_flight;
+}
 
 void node_rig_key(uint64_t n, char text[FRAG_KEY_TEXT_BYTES])
 {

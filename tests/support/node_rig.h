@@ -4,12 +4,14 @@
 #define VS_TESTS_NODE_RIG_H
 
 #include "node/daemon/node.h"
+#include "tests/support/manual_clock.h"
 #include "tests/support/raw_http.h"
 #include "tests/support/store_sync.h"
 #include "tests/support/temp_dir.h"
 
 struct node_rig {
-    struct node node; /* "n1" */
+    struct manual_clock clock; /* of the HTTP server's time limits */
+    struct node node;          /* "n1" */
     uint16_t port;
     struct vs_exec *exec;
     char dir[TEMP_DIR_BYTES]; /* or "" */
@@ -25,6 +27,9 @@ int node_rig_setup_faults(void **state);
 /* Every request of the store is answered with rig->answer. */
 int node_rig_setup_refusing(void **state);
 int node_rig_teardown(void **state);
+
+/* Requests that the server has not finished. It finishes one after the client has the response. */
+unsigned node_rig_in_flight(struct node_rig *rig);
 
 /* Fragment number n of `bytes` bytes: sync_bytes(n, bytes) under sync_key(n). */
 int node_rig_put(struct node_rig *rig, uint64_t n, size_t bytes);

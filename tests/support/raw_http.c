@@ -2,6 +2,7 @@
 #include "tests/support/raw_http.h"
 
 #include "common/base/assert.h"
+#include "tests/support/timing.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -20,7 +21,7 @@
 int raw_connect(uint16_t port, int receive_bytes)
 {
     struct sockaddr_in to = { .sin_family = AF_INET, .sin_port = htons(port) };
-    struct timeval wait = { RAW_HTTP_WAIT_S, 0 };
+    struct timeval wait = { HANG_S, 0 };
     int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
     VS_ASSERT(fd >= 0);
@@ -41,6 +42,8 @@ bool raw_send(int fd, const void *bytes, size_t len)
     while (len > 0) {
         ssize_t n = send(fd, pos, len, MSG_NOSIGNAL);
 
+        if (n < 0 && errno == EINTR)
+            continue;
         if (n <= 0)
             return false;
         pos += n;
@@ -71,12 +74,12 @@ void raw_say(int fd, const char *fmt, ...)
 }
 
 /* With a time limit a receive is interrupted also by the end of a child process. */
-static ssize_t receive(int fd, void *to, size_t len)
+static ssize_t receive(int fd, void *to, size_t len, int flags)
 {
     ssize_t n;
 
     do
-        n = recv(fd, to, len, 0);
+        n = recv(fd, to, len, flags);
     while (n < 0 && errno == EINTR);
     return n;
 }
@@ -86,7 +89,7 @@ static bool read_head(int fd, char head[RAW_HTTP_HEAD_MAX])
 {
     size_t n = 0;
 
-    while (n < RAW_HTTP_HEAD_MAX - 1 && receive(fd, head + n, 1) == 1) {
+    while (n < RAW_HTTP_HEAD_MAX - 1 && receive(fd, head + n, 1, 0) == 1) {
         head[++n] = '\0';
         if (n >= 4 && memcmp(head + n - 4, "\r\n\r\n", 4) == 0)
             return true;
@@ -127,7 +130,7 @@ void raw_read(int fd, bool head, struct raw_answer *a)
     a->body = malloc(want + 1);
     VS_ASSERT(a->body != NULL);
     while (a->body_bytes < want) {
-        ssize_t n = receive(fd, a->body + a->body_bytes, want - a->body_bytes);
+        ssize_t n = receive(fd, a->body + a->body_bytes, want - a->body_bytes, 0);
 
         if (n <= 0)
             break;
@@ -143,11 +146,19 @@ void raw_answer_close(struct raw_answer *a)
     *a = (struct raw_answer){ 0 };
 }
 
-bool raw_is_closed(int fd)
+bool raw_has_response(int fd)
 {
     char byte;
 
-    return receive(fd, &byte, 1) <= 0;
+    return receive(fd, &byte, 1, MSG_PEEK) == 1;
+}
+
+bool raw_is_closed(int fd)
+{
+    char byte;
+    ssize_t n = receive(fd, &byte, 1, 0);
+
+    return n == 0 || (n < 0 && errno != EAGAIN);
 }
 
 int raw_ask(uint16_t port, struct raw_answer *a, const char *fmt, ...)

@@ -1,5 +1,5 @@
 /* raw_http: requests to an HTTP server as bytes, so that a test can send what no client would.
- * Blocking; every wait ends after RAW_HTTP_WAIT_S at the latest. */
+ * Blocking; every wait ends after HANG_S at the latest. */
 #ifndef VS_TESTS_RAW_HTTP_H
 #define VS_TESTS_RAW_HTTP_H
 
@@ -8,7 +8,6 @@
 #include <stdint.h>
 
 #define RAW_HTTP_HEAD_MAX 16384
-#define RAW_HTTP_WAIT_S   20
 
 struct raw_answer {
     int status;                   /* 0: the connection ended without an answer */
@@ -28,6 +27,8 @@ void raw_read(int fd, bool head, struct raw_answer *a);
 void raw_answer_close(struct raw_answer *a);
 /* The value of a header, or NULL; lives as long as the next call. */
 const char *raw_header(const struct raw_answer *a, const char *name);
+/* Wait for the first byte of a response without reading it. False if none arrives. */
+bool raw_has_response(int fd);
 /* True when the peer has closed the connection, or does within the wait. */
 bool raw_is_closed(int fd);
 

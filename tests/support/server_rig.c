@@ -2,6 +2,9 @@
 #include "tests/support/server_rig.h"
 
 #include "common/base/err.h"
+#include "common/http/impl.h"
+#include "common/http/linger.h"
+#include "tests/support/await.h"
 
 #include <fcntl.h>
 #include <setjmp.h>
@@ -111,8 +114,8 @@ static void file_run(struct http_req *q)
     int fd = open(x->path, O_RDONLY | O_CLOEXEC);
 
     assert_true(fd >= 0);
-    http_reply_file(q, 200, "application/octet-stream", fd, 1, SERVER_RIG_FILE_BYTES - 1, file_done,
-                    x);
+    http_reply_file(q, 200, "application/octet-stream", fd, 1, (uint64_t)lseek(fd, 0, SEEK_END) - 1,
+                    file_done, x);
 }
 
 static int64_t fill_a(struct http_req *q, uint64_t pos, void *dst, size_t max)
@@ -218,11 +221,13 @@ int server_rig_setup_stopped(void **state)
     int fd;
 
     signal(SIGPIPE, SIG_IGN);
+    manual_clock_init(&x->clock);
     x->config = (struct http_server_config){
         .listen = "127.0.0.1:0",
         .routes = routes,
         .route_count = sizeof(routes) / sizeof(routes[0]),
         .arg = x,
+        .clock = &x->clock.clock,
     };
     sem_init(&x->begun, 0, 0);
     sem_init(&x->release, 0, 0);
@@ -259,10 +264,16 @@ int server_rig_teardown(void **state)
     return 0;
 }
 
+void server_rig_advance_ms(struct server_rig *x, int64_t ms)
+{
+    x->clock.now_ns += ms * VS_NS_PER_MS;
+    http_conns_sweep(&x->s->conns, x->clock.now_ns);
+    http_linger_sweep(&x->s->conns, x->clock.now_ns);
+}
+
 void server_rig_await(atomic_uint *counter, unsigned want)
 {
-    for (unsigned i = 0; i < 2000 && atomic_load(counter) != want; i++)
-        usleep(5000);
+    await_true(atomic_load(counter) >= want);
     assert_int_equal(atomic_load(counter), want);
 }
 

@@ -13,6 +13,7 @@
 
 #include "common/http/server.h"
 #include "common/os/exec.h"
+#include "tests/support/manual_clock.h"
 #include "tests/support/temp_dir.h"
 
 #include <semaphore.h>
@@ -23,6 +24,7 @@
     (1u << 20) /* a server queues it, a client with a small buffer does not */
 
 struct server_rig {
+    struct manual_clock clock; /* of the server */
     struct http_server_config config;
     struct http_server *s;
     uint16_t port;
@@ -41,6 +43,8 @@ int server_rig_setup_stopped(void **state);
 int server_rig_teardown(void **state);
 void server_rig_start(struct server_rig *x);
 
+/* Advance the server's clock, and cut off the connections that are past their deadline then. */
+void server_rig_advance_ms(struct server_rig *x, int64_t ms);
 /* Wait until the counter has that value. */
 void server_rig_await(atomic_uint *counter, unsigned want);
 struct http_server_stats server_rig_stats(struct server_rig *x);

@@ -27,9 +27,10 @@
 static int64_t rig_now_ns(const struct vs_clock *c)
 {
     const struct upload_rig_clock *clock = vs_container_of(c, const struct upload_rig_clock, clock);
+    int64_t since_ns = clock->running_since_ns;
 
-    return (clock->stopped_ns != 0 ? clock->stopped_ns : vs_now_ns(&vs_clock_system)) +
-           clock->ahead_ns;
+    return clock->opened_ns + clock->ahead_ns +
+           (since_ns != 0 ? vs_now_ns(&vs_clock_system) - since_ns : 0);
 }
 
 static int64_t rig_real_ns(const struct vs_clock *c)
@@ -44,6 +45,11 @@ void upload_rig_skip_ms(struct upload_rig *rig, int64_t ms)
     rig->clock.ahead_ns += ms * VS_NS_PER_MS;
 }
 
+void upload_rig_run_clock(struct upload_rig *rig)
+{
+    rig->clock.running_since_ns = vs_now_ns(&vs_clock_system);
+}
+
 void upload_rig_open(struct upload_rig *rig, unsigned stores, size_t budget_bytes,
                      struct cutter *cutter)
 {
@@ -52,6 +58,9 @@ void upload_rig_open(struct upload_rig *rig, unsigned stores, size_t budget_byte
 
     memset(rig, 0, sizeof(*rig));
     rig->clock.clock = (struct vs_clock){ .now_ns = rig_now_ns, .real_ns = rig_real_ns };
+    rig->clock.opened_ns = vs_now_ns(&vs_clock_system);
+    manual_clock_init(&rig->stores_clock);
+    rig->stores.clock = &rig->stores_clock.clock;
     meta.cluster.b[0] = 1;
     meta.clock = &vs_clock_system;
     assert_int_equal(vs_exec_start(&rig->exec, "upload", 2), 0);

@@ -6,19 +6,22 @@
 
 #include "ingest/put/upload.h"
 #include "meta/model/place_value.h"
+#include "tests/support/manual_clock.h"
 #include "tests/support/store_stall.h"
 
 #define UPLOAD_RIG_STORES_MAX 8
 
-/* The system's clock, which tests can put forward. */
+/* A clock that stands still until upload_rig_run_clock(), and that tests can put forward. */
 struct upload_rig_clock {
     struct vs_clock clock;
+    int64_t opened_ns;
     _Atomic int64_t ahead_ns;
-    _Atomic int64_t stopped_ns; /* it stands still here; 0: it runs */
+    _Atomic int64_t running_since_ns; /* by the system's clock; 0: it stands still */
 };
 
 struct upload_rig {
-    struct upload_rig_clock clock; /* of the env */
+    struct upload_rig_clock clock;    /* of the env */
+    struct manual_clock stores_clock; /* never advanced: no store is suspected for its latency */
     struct vs_exec *exec, *store_exec;
     struct store_set stores;
     struct chunk_store *mem[UPLOAD_RIG_STORES_MAX];   /* behind ... */
@@ -34,6 +37,8 @@ void upload_rig_open(struct upload_rig *rig, unsigned stores, size_t budget_byte
 void upload_rig_close(struct upload_rig *rig);
 
 void upload_rig_skip_ms(struct upload_rig *rig, int64_t ms);
+/* Let the clock of the env follow real time from now on. */
+void upload_rig_run_clock(struct upload_rig *rig);
 
 /* Bytes that are different everywhere: a function of the seed and the offset in the file. */
 void upload_rig_fill(void *dst, uint64_t seed, uint64_t offset, size_t len);

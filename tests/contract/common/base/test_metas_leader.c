@@ -5,6 +5,7 @@
 #include "common/base/assert.h"
 #include "tests/support/metas_rig.h"
 #include "tests/support/reg_use.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -29,7 +30,7 @@ static int setup(void **state)
 
     VS_ASSERT(f != NULL);
     metas_rig_start(&f->rig, 3);
-    f->meta = metas_rig_open(&f->rig, 0);
+    f->meta = metas_rig_open(&f->rig, HANG_MS);
     *state = f;
     return 0;
 }
@@ -76,15 +77,22 @@ static uint64_t placed(struct fixture *f, uint16_t *ret_pid)
     return messages(f) - before;
 }
 
-/* Does a fresh chunk cost no more messages than FRESH? A replica asks again when an answer is late,
- * as on a busy machine, so the cheapest of some batches counts. */
-static bool is_cheap(struct fixture *f, uint16_t *ret_pid)
+/* Wait for a batch in which a fresh chunk costs no more messages than FRESH, and whose ids are the
+ * leader's. A replica asks again when an answer is late, and a late heartbeat starts an election;
+ * such a batch does not count. Returns the leader. */
+static unsigned await_cheap_batch(struct fixture *f)
 {
-    bool cheap = false;
+    int64_t end_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
 
-    for (unsigned batch = 0; !cheap && batch < BATCHES; batch++)
-        cheap = placed(f, ret_pid) <= CHUNKS * FRESH;
-    return cheap;
+    for (unsigned batch = 0;; batch++) {
+        uint16_t pid;
+
+        assert_true(vs_now_ns(&vs_clock_system) < end_ns);
+        assert_timely(batch < BATCHES);
+        metas_rig_settle(f->meta);
+        if (placed(f, &pid) <= CHUNKS * FRESH && pid == metas_rig_leader(&f->rig) + 1)
+            return pid - 1u;
+    }
 }
 
 static void the_leader_is_asked_itself_also_behind_a_failover(void **state)
@@ -104,20 +112,13 @@ static void the_leader_is_asked_itself_also_behind_a_failover(void **state)
 static void fresh_chunks_cost_the_same_behind_a_failover_and_a_restart(void **state)
 {
     struct fixture *f = *state;
-    uint16_t before, after;
-    unsigned leader;
+    unsigned leader = await_cheap_batch(f), after;
 
-    metas_rig_settle(f->meta);
-    assert_true(is_cheap(f, &before));
-    leader = metas_rig_leader(&f->rig);
-    assert_int_equal(before, leader + 1);
     node_proc_kill(&f->rig.proc[leader]);
     metas_rig_settle(f->meta);
     metas_rig_restart(&f->rig, leader);
-    (void)metas_rig_leader(&f->rig);
-    metas_rig_settle(f->meta);
-    assert_true(is_cheap(f, &after));
-    assert_int_not_equal(after, before);
+    after = await_cheap_batch(f);
+    assert_timely(after != leader); /* after a pause it may be elected again */
 }
 
 int main(void)

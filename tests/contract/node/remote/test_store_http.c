@@ -8,6 +8,7 @@
 #include "tests/support/node_proc.h"
 #include "tests/support/store_sync.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 
 #include <semaphore.h>
 #include <setjmp.h>
@@ -20,8 +21,7 @@
 #include <cmocka.h>
 
 #define BYTES      200000
-#define TIMEOUT_MS 300 /* of gets; a node that is not frozen is faster even under a sanitizer */
-#define WAIT_MS    60000
+#define TIMEOUT_MS 300 /* for requests to a frozen node */
 
 struct fixture {
     struct sync_store ss;
@@ -31,10 +31,29 @@ struct fixture {
     char dir[TEMP_DIR_BYTES], data[TEMP_DIR_BYTES + 8], other[TEMP_DIR_BYTES + 8];
 };
 
+/* For a store whose requests never time out: to wait for that would be a hang. */
+static struct store_http_config patient_config(struct fixture *f)
+{
+    return (struct store_http_config){ .client = f->client,
+                                       .exec = f->exec,
+                                       .origin = f->node.origin,
+                                       .name = "n1",
+                                       .connect_timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX,
+                                       .get_timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX,
+                                       .put_timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX,
+                                       .health_ms = 20,
+                                       .health_timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX };
+}
+
+static int64_t since_ms(int64_t began_ns)
+{
+    return (vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS;
+}
+
 static int setup(void **state)
 {
     struct fixture *f = calloc(1, sizeof(*f));
-    struct store_http_config config = { .name = "n1", .health_ms = 20, .get_timeout_ms = 20000 };
+    struct store_http_config config;
 
     VS_ASSERT(f != NULL);
     temp_dir_make(f->dir);
@@ -43,9 +62,7 @@ static int setup(void **state)
     VS_ASSERT(node_proc_start(&f->node, "n1", f->data, 0, NULL) == 0);
     VS_ASSERT(vs_exec_start(&f->exec, "http", 2) == 0);
     VS_ASSERT(http_client_start(&f->client, f->exec) == 0);
-    config.client = f->client;
-    config.exec = f->exec;
-    config.origin = f->node.origin;
+    config = patient_config(f);
     VS_ASSERT(store_http_new(&f->ss.s, &config) == 0);
     *state = f;
     return 0;
@@ -84,7 +101,7 @@ static void wait_state(struct fixture *f, enum store_state state)
 {
     struct store_health h;
 
-    for (unsigned i = 0; i < WAIT_MS; i++) {
+    for (unsigned i = 0; i < HANG_MS; i++) {
         chunk_store_health(f->ss.s, &h);
         if (h.state == state)
             return;
@@ -125,7 +142,7 @@ static void a_killed_node_is_down_at_once(void **state)
     node_proc_kill(&f->node);
     began_ns = vs_now_ns(&vs_clock_system);
     assert_int_equal(check(f, 1), -VS_EDOWN);
-    assert_in_range((vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS, 0, 5000);
+    assert_timely(since_ms(began_ns) <= 5000);
     wait_state(f, STORE_DOWN);
     assert_int_equal(node_proc_start(&f->node, "n1", f->data, port, NULL), 0);
 }
@@ -133,29 +150,28 @@ static void a_killed_node_is_down_at_once(void **state)
 static void a_frozen_node_is_down_at_the_deadline_and_well_when_it_thaws(void **state)
 {
     struct fixture *f = *state;
-    struct store_http_config config = { .client = f->client,
-                                        .exec = f->exec,
-                                        .origin = f->node.origin,
-                                        .get_timeout_ms = TIMEOUT_MS,
-                                        .health_ms = 20,
-                                        .health_timeout_ms = TIMEOUT_MS };
+    struct store_http_config config = patient_config(f);
     struct sync_store patient = f->ss, lister = f->ss;
     struct frag_key keys[3];
     int64_t began_ns;
     uint32_t n;
 
     put(f, 1);
+    config.get_timeout_ms = config.health_timeout_ms = TIMEOUT_MS;
     assert_int_equal(store_http_new(&f->ss.s, &config), 0);
     node_proc_freeze(&f->node);
-    config.get_timeout_ms = 60000; /* a listing is as quick as a report, or does not come */
+    /* A listing is as quick as a report, or does not come. */
+    config.get_timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX;
     assert_int_equal(store_http_new(&lister.s, &config), 0);
     began_ns = vs_now_ns(&vs_clock_system);
     assert_int_equal(sync_list(&lister, NULL, keys, 3, &n), -VS_EDOWN);
-    assert_in_range((vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS, TIMEOUT_MS, 10000);
+    assert_true(since_ms(began_ns) >= TIMEOUT_MS);
+    assert_timely(since_ms(began_ns) <= 10000);
     chunk_store_stop(lister.s);
     began_ns = vs_now_ns(&vs_clock_system);
     assert_int_equal(check(f, 1), -VS_EDOWN);
-    assert_in_range((vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS, TIMEOUT_MS, 10000);
+    assert_true(since_ms(began_ns) >= TIMEOUT_MS);
+    assert_timely(since_ms(began_ns) <= 10000);
     wait_state(f, STORE_DOWN);
     node_proc_thaw(&f->node);
     wait_state(f, STORE_UP);
@@ -186,12 +202,7 @@ static void a_node_with_another_disk_is_not_taken_for_this_one(void **state)
 {
     struct fixture *f = *state;
     struct vs_id cluster, uuid;
-    struct store_http_config config = { .client = f->client,
-                                        .exec = f->exec,
-                                        .origin = f->node.origin,
-                                        .name = "n1",
-                                        .store = &uuid,
-                                        .health_ms = 20 };
+    struct store_http_config config = patient_config(f);
     struct sync_store careless = f->ss;
     struct vs_io *io;
 
@@ -199,6 +210,7 @@ static void a_node_with_another_disk_is_not_taken_for_this_one(void **state)
     assert_int_equal(vs_io_posix_new(&io, f->data), 0);
     assert_int_equal(sb_store_identify(io, &cluster, &uuid), 0);
     vs_io_free(io);
+    config.store = &uuid;
     assert_int_equal(store_http_new(&f->ss.s, &config), 0);
     wait_state(f, STORE_UP);
     assert_int_equal(check(f, 1), 0);
@@ -224,18 +236,15 @@ static uint64_t fragments_now(struct chunk_store *store, int64_t timeout_ns)
 static void who_asks_how_a_node_is_now_is_not_told_how_it_was(void **state)
 {
     struct fixture *f = *state;
-    struct store_http_config config = { .client = f->client,
-                                        .exec = f->exec,
-                                        .origin = f->node.origin,
-                                        .health_ms = 3600 * 1000,
-                                        .health_timeout_ms = TIMEOUT_MS };
+    struct store_http_config config = patient_config(f);
     struct store_health before;
     struct chunk_store *rare;
 
+    config.health_ms = 3600 * 1000;
     assert_int_equal(store_http_new(&rare, &config), 0);
     for (uint64_t n = 1; n <= 5; n++) {
         put(f, n);
-        assert_int_equal(fragments_now(rare, 60 * VS_NS_PER_S), n);
+        assert_int_equal(fragments_now(rare, HANG_NS), n);
     }
     put(f, 6);
     chunk_store_health(rare, &before);
@@ -264,11 +273,7 @@ static void an_overloaded_node_says_come_again(void **state)
     static const char *const args[] = { "--body-memory", "16M", NULL };
     static const struct frag_note note;
     struct fixture *f = *state;
-    struct store_http_config config = { .client = f->client,
-                                        .exec = f->exec,
-                                        .connections_max = PUTS,
-                                        .get_timeout_ms = WAIT_MS,
-                                        .put_timeout_ms = WAIT_MS };
+    struct store_http_config config = patient_config(f);
     struct sync_store few = f->ss;
     struct burst *puts = calloc(PUTS, sizeof(*puts));
     uint8_t *data = sync_bytes(1, PUT_BYTES);
@@ -277,7 +282,7 @@ static void an_overloaded_node_says_come_again(void **state)
 
     node_proc_kill(&f->node);
     assert_int_equal(node_proc_start(&f->node, "n1", f->data, 0, args), 0);
-    config.origin = f->node.origin;
+    config.connections_max = PUTS;
     assert_int_equal(store_http_new(&f->ss.s, &config), 0);
     sem_init(&done, 0, 0);
     for (unsigned i = 0; i < PUTS; i++) {

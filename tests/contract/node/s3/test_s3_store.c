@@ -1,103 +1,6 @@
 /* An object store and what may go wrong with it. The server is a real process that fails when it is
  * told to. */
-#include "common/base/assert.h"
-#include "common/base/clock.h"
-#include "common/base/err.h"
-#include "node/s3/s3_store.h"
-#include "node/store/store_cost.h"
-#include "tests/support/s3_rig.h"
-#include "tests/support/store_sync.h"
-
-#include <semaphore.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
-
-#include <cmocka.h>
-
-#define BYTES  200000
-#define WAIT_S 60
-
-struct fixture {
-    struct sync_store ss;
-    struct s3_rig s3;
-};
-
-static const struct vs_id cluster = { { 1 } }, node = { { 2 } };
-
-static void fixture_open(struct fixture *f, unsigned get_timeout_ms, unsigned look_ms)
-{
-    const struct s3_store_config config = { .place = f->s3.place,
-                                            .cluster = cluster,
-                                            .store = node,
-                                            .get_timeout_ms = get_timeout_ms,
-                                            .put_timeout_ms = get_timeout_ms,
-                                            .look_ms = look_ms };
-    char why[S3_WHY_BYTES];
-
-    chunk_store_stop(f->ss.s);
-    VS_ASSERT(s3_store_open(&f->ss.s, &config, why) == 0);
-}
-
-static int setup(void **state)
-{
-    struct fixture *f = calloc(1, sizeof(*f));
-    char why[S3_WHY_BYTES];
-
-    VS_ASSERT(f != NULL);
-    unsetenv("S3_ENDPOINT"); /* These rules need a server that fails when it is told to. */
-    s3_rig_start(&f->s3);
-    VS_ASSERT(s3_store_format(f->s3.place, &cluster, &node, why) == 0);
-    fixture_open(f, 60000, 200);
-    *state = f;
-    return 0;
-}
-
-static int teardown(void **state)
-{
-    struct fixture *f = *state;
-
-    chunk_store_stop(f->ss.s);
-    s3_rig_stop(&f->s3);
-    free(f);
-    return 0;
-}
-
-static int put(struct fixture *f, uint64_t n)
-{
-    struct frag_key key = sync_key(n);
-    uint8_t *data = sync_bytes(n, BYTES);
-    int r = sync_put(&f->ss, &key, NULL, data, BYTES);
-
-    free(data);
-    return r;
-}
-
-static int check(struct fixture *f, uint64_t n)
-{
-    struct frag_key key = sync_key(n);
-
-    return sync_check(&f->ss, &key, n, BYTES);
-}
-
-/* Wait until the store is in this state, with this word in its sentence. */
-static void wait_for(struct fixture *f, enum store_state state, const char *word)
-{
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + WAIT_S * VS_NS_PER_S;
-    struct store_health h;
-
-    do {
-        chunk_store_health_wait(f->ss.s, chunk_store_health_ask(f->ss.s), until_ns);
-        chunk_store_health(f->ss.s, &h);
-        if (h.state == state && strstr(h.why, word) != NULL)
-            return;
-        usleep(1000);
-    } while (vs_now_ns(&vs_clock_system) < until_ns);
-    fail_msg("state %d instead of %d: %s", (int)h.state, (int)state, h.why);
-}
+#include "tests/support/s3_fixture.h"
 
 /* ---- answers that do not come, or ask for patience ---- */
 
@@ -122,6 +25,8 @@ static void errors_and_slow_down_cost_patience_and_no_request(void **state)
     struct fixture *f = *state;
     struct store_costs costs;
 
+    fixture_open_with(f, PATIENT_MS, RARELY_MS, &vs_clock_system); /* its pauses must end */
+    await_settled(f);
     s3_rig_faults(&f->s3, "{\"slow_down\":3}");
     assert_int_equal(put(f, 1), 0);
     s3_rig_faults(&f->s3, "{\"error\":3}");
@@ -131,20 +36,35 @@ static void errors_and_slow_down_cost_patience_and_no_request(void **state)
     assert_true(costs.repeated > 3);
 }
 
+struct pending_stat {
+    struct store_stat stat;
+    _Atomic bool is_done;
+};
+
+static void stat_done(struct store_stat *st)
+{
+    vs_container_of(st, struct pending_stat, stat)->is_done = true;
+}
+
 static void a_server_that_never_answers_is_asked_again(void **state)
 {
     struct fixture *f = *state;
     struct frag_key key = sync_key(1);
+    struct pending_stat pending = { .stat = { .key = key, .done = stat_done } };
     struct store_stat st;
 
     assert_int_equal(put(f, 1), 0);
-    fixture_open(f, 3000, 200);
-    wait_for(f, STORE_UP, "");
+    fixture_open(f, 1500); /* an exchange is repeated after 500 ms, until the clock is advanced */
+    await_settled(f);
     s3_rig_faults(&f->s3, "{\"hang\":1}");
     assert_int_equal(sync_stat(&f->ss, &key, &st), 0);
     s3_rig_faults(&f->s3, "{\"hang\":true}");
-    assert_int_equal(sync_stat(&f->ss, &key, &st), -VS_EDOWN);
-    wait_for(f, STORE_DOWN, "cannot be reached");
+    chunk_store_stat(f->ss.s, &pending.stat);
+    f->clock.now_ns += 1500 * VS_NS_PER_MS;
+    await_true(pending.is_done);
+    assert_int_equal(pending.stat.status, -VS_EDOWN);
+    await_true(is_down_or_ages(f));
+    assert_non_null(strstr(health(f).why, "cannot be reached"));
     s3_rig_faults(&f->s3, "{}");
     wait_for(f, STORE_UP, "");
     assert_int_equal(check(f, 1), 0);
@@ -173,28 +93,19 @@ static void what_was_acknowledged_survives_a_kill_of_the_server(void **state)
         assert_int_equal(check(f, i), 0);
 }
 
-static struct store_health health(struct fixture *f)
-{
-    struct store_health h;
-
-    chunk_store_health(f->ss.s, &h);
-    return h;
-}
-
 static void a_silent_server_may_return_for_as_long_as_a_put_is_sent_again(void **state)
 {
     struct fixture *f = *state;
 
-    wait_for(f, STORE_UP, "");
     assert_false(health(f).may_return);
     s3_rig_faults(&f->s3, "{\"error\":true}");
-    wait_for(f, STORE_DOWN, "");
+    await_true(is_down_or_ages(f));
     assert_true(health(f).may_return);
     s3_rig_faults(&f->s3, "{\"revoked\":true}");
     wait_for(f, STORE_DOWN, "refuses the keys");
     assert_false(health(f).may_return); /* Waiting would not help. */
     s3_rig_faults(&f->s3, "{\"error\":true}");
-    fixture_open(f, 100, 200);
+    fixture_open_with(f, 100, RARELY_MS, &vs_clock_system);
     assert_int_equal(put(f, 1), -VS_EDOWN);
     assert_false(health(f).may_return);
 }
@@ -213,18 +124,14 @@ static uint32_t count_from_memory(struct fixture *f)
 /* Wait until the store has been listed, and reports so many fragments. */
 static void wait_for_count(struct fixture *f, uint32_t count)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + WAIT_S * VS_NS_PER_S;
-
-    while (health(f).is_unlisted || count_from_memory(f) != count || health(f).fragments != count) {
-        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
-        usleep(1000);
-    }
+    await_true(!health(f).is_unlisted && count_from_memory(f) == count &&
+               health(f).fragments == count);
 }
 
 /* Remove an object as somebody else would, of whom the store knows nothing. */
 static void remove_elsewhere(struct fixture *f, uint64_t n)
 {
-    const struct s3_store_config config = { .place = f->s3.place };
+    const struct s3_store_config config = { .place = f->s3.place, .clock = &f->clock.clock };
     struct sync_store other = { 0 };
     struct frag_key key = sync_key(n);
     char why[S3_WHY_BYTES];
@@ -241,7 +148,7 @@ static void one_listing_is_enough_to_know_the_objects(void **state)
     unsigned listings;
 
     assert_int_equal(put(f, 0), 0);
-    fixture_open(f, 60000, 600000);
+    fixture_open(f, PATIENT_MS);
     wait_for_count(f, 1);
     listings = s3_rig_count(&f->s3, "LIST");
     assert_int_equal(put(f, 1), 0);
@@ -249,6 +156,7 @@ static void one_listing_is_enough_to_know_the_objects(void **state)
     assert_int_equal(count_from_memory(f), 2);
     assert_int_equal(health(f).payload_bytes, 2 * BYTES);
     remove_elsewhere(f, 1);
+    f->clock.now_ns += VS_NS_PER_S; /* a miss counts only if it is clearly newer than the put */
     assert_int_equal(check(f, 1), -ENOENT);
     assert_int_equal(count_from_memory(f), 1);
     assert_int_equal(sync_del(&f->ss, &key), 0);
@@ -264,6 +172,7 @@ static void what_others_remove_is_found_in_the_background(void **state)
 {
     struct fixture *f = *state;
 
+    fixture_open_with(f, PATIENT_MS, 200, &vs_clock_system);
     assert_int_equal(put(f, 1), 0);
     assert_int_equal(put(f, 2), 0);
     wait_for_count(f, 2);
@@ -319,7 +228,7 @@ static void a_local_error_is_reported_as_local_and_not_retried(void **state)
     /* libcurl rejects the port. */
     snprintf(f->s3.place, sizeof(f->s3.place), "s3+http://127.0.0.1:99999/films?keys=%s",
              f->s3.keys);
-    fixture_open(f, 60000, 200);
+    fixture_open(f, PATIENT_MS);
     assert_int_equal(put(f, 1), -VS_EDOWN);
     wait_for(f, STORE_DOWN, "Local error");
     assert_true(chunk_store_costs(f->ss.s, &costs));
@@ -334,9 +243,9 @@ static void a_prefix_with_dots_and_tildes_is_signed_and_listed(void **state)
     snprintf(strchr(f->s3.place, '?'), sizeof(f->s3.place) - strcspn(f->s3.place, "?"),
              "-/.../..a/b../~c_?keys=%s", f->s3.keys);
     assert_int_equal(s3_store_format(f->s3.place, &cluster, &node, why), 0);
-    fixture_open(f, 60000, 200);
+    fixture_open(f, PATIENT_MS);
     assert_int_equal(put(f, 1), 0);
-    fixture_open(f, 60000, 200);
+    fixture_open(f, PATIENT_MS);
     wait_for_count(f, 1);
     assert_int_equal(check(f, 1), 0);
 }
@@ -348,7 +257,7 @@ static void new_keys_are_found_by_themselves(void **state)
     struct vs_id a, b;
 
     s3_rig_keys(&f->s3, "testkey", "wrong", NULL);
-    fixture_open(f, 60000, 200);
+    fixture_open(f, PATIENT_MS);
     wait_for(f, STORE_DOWN, "refuses the keys (SignatureDoesNotMatch)");
     assert_int_equal(s3_store_identify(f->s3.place, &a, &b, why), -VS_EDOWN);
     assert_non_null(strstr(why, f->s3.keys));
@@ -392,7 +301,7 @@ static void a_full_store_reads_and_takes_puts_again_when_there_is_room(void **st
     assert_int_equal(put(f, 1), 0);
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         s3_rig_faults(&f->s3, "{}");
-        fixture_open(f, 60000, 600000);
+        fixture_open(f, PATIENT_MS);
         wait_for(f, STORE_UP, "");
         s3_rig_faults(&f->s3, rows[i].fault);
         assert_int_equal(put(f, 2 + i), rows[i].status);
@@ -401,9 +310,10 @@ static void a_full_store_reads_and_takes_puts_again_when_there_is_room(void **st
         assert_non_null(strstr(h.why, rows[i].why));
         assert_int_equal(check(f, 1), 0);
     }
-    fixture_open(f, 60000, 200);
+    fixture_open(f, PATIENT_MS);
     assert_int_equal(put(f, 2), -EROFS);
     s3_rig_faults(&f->s3, "{}");
+    f->clock.now_ns += RARELY_MS * VS_NS_PER_MS;
     wait_for(f, STORE_UP, "");
     assert_int_equal(put(f, 2), 0);
 }
@@ -486,10 +396,12 @@ static void deletes_that_come_together_go_in_few_requests(void **state)
     sem_init(&many.done, 0, 0);
     for (unsigned i = 0; i < 3; i++)
         assert_int_equal(put(f, i * 700), 0);
+    node_proc_freeze(&f->s3.server); /* they come together however slowly they are submitted */
     for (unsigned i = 0; i < COUNT; i++) {
         dels[i] = (struct store_del){ .key = sync_key(i), .done = deleted };
         chunk_store_del(f->ss.s, &dels[i]);
     }
+    node_proc_thaw(&f->s3.server);
     for (unsigned i = 0; i < COUNT; i++)
         sem_wait(&many.done);
     assert_int_equal(many.failed, 0);
@@ -513,8 +425,11 @@ static void a_stop_and_a_cancel_end_what_waits(void **state)
     struct store_get gets[2];
 
     for (unsigned round = 0; round < 2; round++) {
-        unsigned before = s3_rig_count(&f->s3, "GET");
+        unsigned before;
 
+        fixture_open_with(f, PATIENT_MS, RARELY_MS, &vs_clock_system); /* its pauses must end */
+        await_settled(f);
+        before = s3_rig_count(&f->s3, "GET");
         /* First the requests are with the server, then they wait to be sent again. */
         s3_rig_faults(&f->s3, round == 0 ? "{\"hang\":true}" : "{\"slow_down\":true}");
         many.failed = 0;
@@ -535,7 +450,6 @@ static void a_stop_and_a_cancel_end_what_waits(void **state)
         assert_int_equal(many.failed, 2);
         sem_destroy(&many.done);
         s3_rig_faults(&f->s3, "{}");
-        fixture_open(f, 60000, 200);
     }
 }
 

@@ -6,6 +6,7 @@
 #include "node/disk/store.h"
 #include "node/remote/store_http.h"
 #include "node/s3/s3_store.h"
+#include "tests/support/await.h"
 #include "tests/support/fault_io.h"
 #include "tests/support/node_proc.h"
 #include "tests/support/s3_rig.h"
@@ -26,8 +27,7 @@
 
 #define MIB (1u << 20)
 
-#define HEALTH_MS  20    /* of the store over HTTP */
-#define HEALTHY_MS 30000 /* the longest wait for its news */
+#define HEALTH_MS 20 /* of the store over HTTP */
 
 enum kind { IN_MEMORY, ON_DISK, SIMULATED, OVER_HTTP, IN_BUCKET };
 
@@ -75,7 +75,12 @@ static void fixture_open(struct fixture *f)
 static int setup_node(struct fixture *f)
 {
     const char *const args[] = { "--reserve", "1", "--superblock-size", "64M", NULL };
-    struct store_http_config config = { .name = "n1", .health_ms = HEALTH_MS };
+    struct store_http_config config = { .name = "n1",
+                                        .connect_timeout_ms = HANG_MS,
+                                        .get_timeout_ms = HANG_MS,
+                                        .put_timeout_ms = HANG_MS,
+                                        .health_ms = HEALTH_MS,
+                                        .health_timeout_ms = HANG_MS };
 
     temp_dir_make(f->dir);
     VS_ASSERT(node_proc_start(&f->node, "n1", f->dir, 0, args) == 0);
@@ -89,7 +94,11 @@ static int setup_node(struct fixture *f)
 
 static int setup_bucket(struct fixture *f)
 {
-    struct s3_store_config config = { .cluster = cluster, .store = node, .look_ms = HEALTH_MS };
+    struct s3_store_config config = { .cluster = cluster,
+                                      .store = node,
+                                      .get_timeout_ms = 3 * HANG_MS,
+                                      .put_timeout_ms = 3 * HANG_MS,
+                                      .look_ms = HEALTH_MS };
     char why[S3_WHY_BYTES];
 
     s3_rig_start(&f->s3);
@@ -408,6 +417,12 @@ static void list_gives_every_key_once_in_order_page_by_page(void **state)
     assert_int_equal(seen, COUNT);
 }
 
+static bool is_up_with(struct fixture *f, uint64_t fragments, struct store_health *ret)
+{
+    chunk_store_health(f->ss.s, ret);
+    return ret->state == STORE_UP && ret->fragments == fragments;
+}
+
 static void health_counts_what_is_live(void **state)
 {
     struct fixture *f = *state;
@@ -419,10 +434,8 @@ static void health_counts_what_is_live(void **state)
     assert_int_equal(sync_del(&f->ss, &key), 0);
     chunk_store_health(f->ss.s, &h);
     /* News from afar take their time. */
-    for (unsigned i = 0; f->kind >= OVER_HTTP && h.fragments != 3 && i < HEALTHY_MS; i++) {
-        usleep(1000);
-        chunk_store_health(f->ss.s, &h);
-    }
+    if (f->kind >= OVER_HTTP)
+        await_true(is_up_with(f, 3, &h));
     assert_int_equal(h.state, STORE_UP);
     assert_int_equal(h.fragments, 3);
     assert_int_equal(h.payload_bytes, 3000);

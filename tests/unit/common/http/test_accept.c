@@ -3,6 +3,8 @@
 #include "common/base/err.h"
 #include "common/http/accept.h"
 #include "common/http/listen.h"
+#include "tests/support/await.h"
+#include "tests/support/manual_clock.h"
 #include "tests/support/raw_http.h"
 
 #include <semaphore.h>
@@ -17,6 +19,7 @@
 #include <cmocka.h>
 
 struct fixture {
+    struct manual_clock clock;
     struct http_conns conns;
     struct http_accept *a;
     uint16_t port;
@@ -47,7 +50,8 @@ static void start(struct fixture *x, unsigned connections, int64_t idle_ns)
     };
     char why[256];
 
-    assert_int_equal(http_conns_init(&x->conns, connections, VS_NS_PER_S), 0);
+    manual_clock_init(&x->clock);
+    assert_int_equal(http_conns_init(&x->conns, connections, VS_NS_PER_S, &x->clock.clock), 0);
     assert_int_equal(
         http_listen("127.0.0.1:0", false, &config.listen_fd, &x->port, why, sizeof(why)), 0);
     assert_int_equal(http_accept_start(&x->a, &config), 0);
@@ -152,6 +156,8 @@ static void silence_ends_in_time(void **state)
 
     start(x, 10, VS_NS_PER_S / 20);
     fd = raw_connect(x->port, 0);
+    await_true(http_conns_count(&x->conns) == 1);
+    x->clock.now_ns += VS_NS_PER_S / 20;
     assert_true(raw_is_closed(fd));
     close(fd);
 }
@@ -214,13 +220,18 @@ static void without_descriptors_it_is_503_too(void **state)
     struct fixture *x = *state;
     struct rlimit before, low;
     struct raw_answer a;
-    int top, fd;
+    int top, fd, other;
 
     start(x, 10, 60 * VS_NS_PER_S);
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
-    fd = raw_connect(x->port, 0); /* the lowest free number is taken by it or its other end */
-    while (http_conns_count(&x->conns) == 0)
-        usleep(1000);
+    fd = raw_connect(x->port, 0);
+    /* Even an accept that finds no connection holds a descriptor for a moment. The thread has left
+     * that call once it hands over a later connection. */
+    other = raw_connect(x->port, 0);
+    raw_say(other, "GET /ping");
+    sem_wait(&x->handed);
+    close(x->fd);
+    close(other);
     top = dup(0);
     close(top);
     low = before;

@@ -5,6 +5,7 @@
 #include "common/base/err.h"
 #include "tests/support/http_rig.h"
 #include "tests/support/own_port.h"
+#include "tests/support/timing.h"
 
 #include <pthread.h>
 #include <setjmp.h>
@@ -31,7 +32,8 @@ static void a_deadline_ends_what_stalls_and_what_drips(void **state)
         c->r.timeout_ms = 150;
         assert_int_equal(http_call_run(f, c), -ETIMEDOUT);
         took_ms = (vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS;
-        assert_in_range(took_ms, 150, 5000);
+        assert_true(took_ms >= 150);
+        assert_timely(took_ms <= 5000);
         http_call_free(c);
         http_rig_leave(f);
     }
@@ -60,7 +62,7 @@ static void nobody_there_is_refused_at_once(void **state)
     struct http_call *c = http_call_new();
     char origin[64];
     struct http_host_config config = {
-        .origin = origin, .connections_max = 1, .queue_max = 1, .connect_timeout_ms = 1000
+        .origin = origin, .connections_max = 1, .queue_max = 1, .connect_timeout_ms = HANG_MS
     };
 
     snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", (unsigned)own_port());

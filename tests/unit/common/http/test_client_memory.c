@@ -3,6 +3,7 @@
 #include "common/base/err.h"
 #include "common/http/client.h"
 #include "tests/support/http_rig.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -43,10 +44,10 @@ static void without_memory_for_a_connection_the_answer_comes_at_once(void **stat
         int64_t began_ns = vs_now_ns(&vs_clock_system);
         struct http_call *c = http_call_new();
 
+        c->r.timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX; /* to wait for it would be a hang */
         atomic_store(&empty, i < CALLS);
         assert_int_equal(http_call_run(f, c), i < CALLS ? -ENOMEM : 0);
-        assert_in_range((vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS, 0,
-                        HTTP_RIG_LONG_MS / 2);
+        assert_timely(vs_now_ns(&vs_clock_system) - began_ns <= 10 * VS_NS_PER_S);
         http_call_free(c);
     }
 }

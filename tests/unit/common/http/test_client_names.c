@@ -43,7 +43,7 @@ static bool sem_await(sem_t *s)
     struct timespec until;
 
     clock_gettime(CLOCK_REALTIME, &until);
-    until.tv_sec += HTTP_RIG_LONG_MS / 4000;
+    until.tv_sec += HANG_S;
     return sem_timedwait(s, &until) == 0;
 }
 
@@ -53,7 +53,7 @@ static void a_name_without_an_answer_holds_up_neither_its_request_nor_other_host
     const struct http_host_config config = { .origin = "http://" NAME_SILENT ":1",
                                              .connections_max = 1,
                                              .queue_max = 1,
-                                             .connect_timeout_ms = HTTP_RIG_LONG_MS };
+                                             .connect_timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX };
     struct http_call *silent = http_call_new(), *other = http_call_new();
     struct http_rig *f = *state;
     struct http_host *host;

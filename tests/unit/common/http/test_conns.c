@@ -26,7 +26,7 @@ static int set_up(void **state)
     struct fixture *x = *state = calloc(1, sizeof(*x));
     int pair[2];
 
-    assert_int_equal(http_conns_init(&x->t, 2, VS_NS_PER_S), 0);
+    assert_int_equal(http_conns_init(&x->t, 2, VS_NS_PER_S, &vs_clock_system), 0);
     assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
     x->server = pair[0];
     x->client = pair[1];

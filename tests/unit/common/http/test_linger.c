@@ -2,10 +2,12 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/http/linger.h"
+#include "tests/support/manual_clock.h"
 #include "tests/support/raw_http.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -20,6 +22,7 @@
 #define AFTER_BYTES  (64u << 10) /* more than the client acknowledges at once */
 
 struct fixture {
+    struct manual_clock clock;
     struct http_conns t;
     int server, client;
     struct http_conn *c;
@@ -44,7 +47,8 @@ static int set_up(void **state)
     close(listener);
     assert_true(send(x->server, bytes, QUEUED_BYTES, MSG_DONTWAIT) > 0);
     free(bytes);
-    assert_int_equal(http_conns_init(&x->t, 4, VS_NS_PER_S), 0);
+    manual_clock_init(&x->clock);
+    assert_int_equal(http_conns_init(&x->t, 4, VS_NS_PER_S, &x->clock.clock), 0);
     assert_int_equal(http_conns_add(&x->t, x->server, INT64_MAX, &x->c), 0);
     return 0;
 }
@@ -77,14 +81,21 @@ static void add(struct fixture *x, struct http_conn *c)
     http_linger_add(&x->t, c, l);
 }
 
+/* Let the client read up to `max` bytes. There may be none while the server's queue is not empty:
+ * bytes stay in it until their acknowledgement arrives, which may be delayed. */
+static void read_some(struct fixture *x, size_t max)
+{
+    static char bytes[1 << 20];
+
+    if (poll(&(struct pollfd){ .fd = x->client, .events = POLLIN }, 1, 1) == 1)
+        assert_true(recv(x->client, bytes, max < sizeof(bytes) ? max : sizeof(bytes), 0) > 0);
+}
+
 /* Read until the server's queue is empty. */
 static void drain(struct fixture *x)
 {
-    char *bytes = malloc(1 << 20);
-
     while (!http_linger_is_sent(x->server))
-        assert_true(recv(x->client, bytes, 1 << 20, 0) > 0);
-    free(bytes);
+        read_some(x, SIZE_MAX);
 }
 
 static void a_file_waits_for_its_queue_to_empty(void **state)
@@ -127,7 +138,7 @@ static void a_pipelined_request_says_nothing_about_bytes_in_the_queue(void **sta
 static void a_file_does_not_wait_for_what_was_sent_after_it(void **state)
 {
     struct fixture *x = *state;
-    char *bytes = calloc(1, QUEUED_BYTES), some[4096];
+    char *bytes = calloc(1, QUEUED_BYTES);
     size_t after = 0;
 
     add(x, x->c);
@@ -135,12 +146,13 @@ static void a_file_does_not_wait_for_what_was_sent_after_it(void **state)
         ssize_t n = send(x->server, bytes, QUEUED_BYTES, MSG_DONTWAIT);
 
         after += n > 0 ? (size_t)n : 0;
-        assert_true(n > 0 || recv(x->client, some, sizeof(some), 0) > 0);
+        if (n <= 0)
+            read_some(x, 4096);
     }
     free(bytes);
     add(x, x->c);
     while (x->done == 0) {
-        assert_true(recv(x->client, some, sizeof(some), 0) > 0);
+        read_some(x, 4096);
         http_linger_next_request(&x->t, x->c);
     }
     assert_int_equal(x->done, 1);
@@ -152,14 +164,12 @@ static void a_file_does_not_wait_for_what_was_sent_after_it(void **state)
 static void after_a_close_only_time_helps(void **state)
 {
     struct fixture *x = *state;
-    int64_t now_ns;
 
     add(x, x->c);
     http_conns_remove(&x->t, x->c);
-    now_ns = vs_now_ns(&vs_clock_system);
-    http_linger_sweep(&x->t, now_ns);
+    http_linger_sweep(&x->t, x->clock.now_ns + VS_NS_PER_S - 1);
     assert_int_equal(x->done, 0);
-    http_linger_sweep(&x->t, now_ns + 2 * VS_NS_PER_S);
+    http_linger_sweep(&x->t, x->clock.now_ns + VS_NS_PER_S);
     assert_int_equal(x->done, 1);
 }
 

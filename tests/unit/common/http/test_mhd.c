@@ -1,5 +1,6 @@
 /* The HTTP server: its threads, the time that clients have, its end, its start. */
 #include "common/base/err.h"
+#include "tests/support/await.h"
 #include "tests/support/raw_http.h"
 #include "tests/support/server_rig.h"
 
@@ -18,13 +19,36 @@
 /* ---- time -------------------------------------------------------------------------------------
  */
 
+#define HEAD_MS    300
+#define GRACE_MS   500
+#define IDLE_MS    700
+#define LONG_BYTES (8u << 20) /* more than the kernel queues */
+
 static void start_impatient(struct server_rig *x)
 {
-    x->config.head_ms = 300;
-    x->config.grace_ms = 300;
-    x->config.idle_ms = 700;
+    x->config.head_ms = HEAD_MS;
+    x->config.grace_ms = GRACE_MS;
+    x->config.idle_ms = IDLE_MS;
     x->config.rate_bytes_per_s_min = 1 << 30;
     server_rig_start(x);
+}
+
+/* Advance the clock by a millisecond. Returns the number of connections that have timed out. */
+static uint64_t tick(struct server_rig *x)
+{
+    server_rig_advance_ms(x, 1);
+    return server_rig_stats(x).timeouts;
+}
+
+/* A connection on which the server is sending a long file that nobody reads yet. */
+static int request_long_file(struct server_rig *x)
+{
+    int fd = raw_connect(x->port, 4096);
+
+    assert_int_equal(truncate(x->path, LONG_BYTES), 0);
+    raw_say(fd, "GET /file HTTP/1.1\r\nHost: h\r\n\r\n");
+    assert_true(raw_has_response(fd));
+    return fd;
 }
 
 static void headers_that_do_not_come_are_408(void **state)
@@ -33,9 +57,11 @@ static void headers_that_do_not_come_are_408(void **state)
     struct raw_answer a;
     int fd;
 
-    start_impatient(x);
+    x->config.head_ms = 10;
+    server_rig_start(x);
     fd = raw_connect(x->port, 0);
     raw_say(fd, "GET /hello HTTP/1.1\r\nHos");
+    await_true(tick(x) > 0);
     raw_read(fd, false, &a);
     assert_int_equal(a.status, 408);
     assert_non_null(strstr(a.body, "\"error\""));
@@ -55,17 +81,20 @@ static void a_body_of_one_byte_at_a_time_is_408(void **state)
     start_impatient(x);
     fd = raw_connect(x->port, 0);
     raw_say(fd, "PUT /echo/ HTTP/1.1\r\nHost: h\r\nContent-Length: 100000\r\n\r\n");
-    for (unsigned i = 0; i < 2000 && server_rig_stats(x).timeouts == 0; i++) {
-        (void)raw_send(fd, "x", 1);
-        usleep(10000);
+    server_rig_await(&x->begins, 1);
+    for (unsigned sent = 1; sent <= 2; sent++) {
+        assert_true(raw_send(fd, "x", 1));
+        server_rig_await(&x->bodies, sent);
+        server_rig_advance_ms(x, GRACE_MS - 1); /* each pause is allowed; both together are not */
     }
+    assert_int_equal(server_rig_stats(x).timeouts, 1);
     raw_read(fd, false, &a);
     assert_int_equal(a.status, 408);
     raw_answer_close(&a);
     close(fd);
     server_rig_await(&x->ends, 1);
     assert_int_equal(atomic_load(&x->sent_status), 0);
-    assert_int_equal(server_rig_stats(x).body_memory_bytes, 0);
+    await_true(server_rig_stats(x).body_memory_bytes == 0);
 }
 
 static void a_reader_that_does_not_read_is_cut_off(void **state)
@@ -75,21 +104,17 @@ static void a_reader_that_does_not_read_is_cut_off(void **state)
     int fd;
 
     start_impatient(x);
-    fd = raw_connect(x->port, 4096);
-    for (unsigned i = 0; i < 8; i++) /* more than the kernel queues */
-        raw_say(fd, "GET /file HTTP/1.1\r\nHost: h\r\n\r\n");
-    for (unsigned i = 0; i < 2000 && server_rig_stats(x).timeouts == 0; i++)
-        usleep(10000);
+    fd = request_long_file(x);
+    while (server_rig_stats(x).timeouts == 0) /* what its receive buffer takes counts as reading */
+        server_rig_advance_ms(x, IDLE_MS);
     assert_int_equal(server_rig_stats(x).timeouts, 1);
-    do {
-        raw_read(fd, false, &a);
-        if (a.status == 0 || !a.whole)
-            break;
-        raw_answer_close(&a);
-    } while (true);
+    raw_read(fd, false, &a);
+    assert_false(a.whole);
     raw_answer_close(&a);
     close(fd);
-    server_rig_await(&x->files_done, atomic_load(&x->begins));
+    await_true(server_rig_stats(x).connections == 0);
+    server_rig_advance_ms(x, GRACE_MS);
+    server_rig_await(&x->files_done, 1);
 }
 
 /* A film that is played from one answer: it takes longer than any answer from memory may. */
@@ -99,19 +124,13 @@ static void a_file_is_received_however_slowly(void **state)
     struct raw_answer a;
     int fd;
 
-    x->config.grace_ms = 100;
-    x->config.rate_bytes_per_s_min = 1 << 30;
-    server_rig_start(x);
-    fd = raw_connect(x->port, 4096);
-    for (unsigned i = 0; i < 8; i++) /* more than the kernel queues */
-        raw_say(fd, "GET /file HTTP/1.1\r\nHost: h\r\n\r\n");
-    usleep(500000); /* There is no event to wait for: nothing must happen. */
-    for (unsigned i = 0; i < 8; i++) {
-        raw_read(fd, false, &a);
-        assert_int_equal(a.status, 200);
-        assert_true(a.whole);
-        raw_answer_close(&a);
-    }
+    start_impatient(x);
+    fd = request_long_file(x);
+    server_rig_advance_ms(x, IDLE_MS - 1); /* longer than GRACE_MS */
+    raw_read(fd, false, &a);
+    assert_int_equal(a.status, 200);
+    assert_true(a.whole);
+    raw_answer_close(&a);
     close(fd);
     assert_int_equal(server_rig_stats(x).timeouts, 0);
 }
@@ -129,11 +148,11 @@ static void an_idle_connection_is_closed_in_silence(void **state)
     raw_read(used, false, &a);
     assert_int_equal(a.status, 200);
     raw_answer_close(&a);
+    await_true(server_rig_stats(x).in_flight == 0);
+    server_rig_advance_ms(x, IDLE_MS);
     assert_true(raw_is_closed(fresh));
     assert_true(raw_is_closed(used));
-    for (unsigned i = 0; i < 2000 && server_rig_stats(x).connections > 0; i++)
-        usleep(5000);
-    assert_int_equal(server_rig_stats(x).connections, 0);
+    await_true(server_rig_stats(x).connections == 0);
     close(fresh);
     close(used);
 }
@@ -162,7 +181,7 @@ static void *stop_main(void *arg)
 {
     struct server_rig *x = arg;
 
-    http_server_stop(x->s, 5000);
+    http_server_stop(x->s, HANG_MS);
     return NULL;
 }
 

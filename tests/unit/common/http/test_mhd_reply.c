@@ -1,5 +1,6 @@
 /* Answers of the HTTP server: of every kind, at once or later. */
 #include "common/base/err.h"
+#include "tests/support/await.h"
 #include "tests/support/raw_http.h"
 #include "tests/support/server_rig.h"
 
@@ -84,7 +85,9 @@ static void a_file_is_not_given_back_while_its_bytes_wait_in_the_socket(void **s
     int fd = raw_connect(x->port, 4096);
 
     raw_say(fd, "GET /file HTTP/1.1\r\nHost: h\r\n\r\n");
-    usleep(400000); /* several sweeps; nothing to await: what is proved is that nothing happens */
+    assert_true(raw_has_response(fd));
+    await_true(server_rig_stats(x).in_flight == 0); /* the kernel has all of it */
+    server_rig_advance_ms(x, 60000);
     assert_int_equal(atomic_load(&x->files_done), 0);
     raw_read(fd, false, &a);
     assert_true(a.whole);

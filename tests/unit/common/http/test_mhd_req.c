@@ -1,5 +1,6 @@
 /* Requests of the HTTP server: routes, bodies, what is refused. */
 #include "common/base/err.h"
+#include "tests/support/await.h"
 #include "tests/support/raw_http.h"
 #include "tests/support/server_rig.h"
 
@@ -202,7 +203,7 @@ static void a_body_arrives_whole_and_is_seen_on_its_way(void **state)
     server_rig_await(&x->ends, 1);
     assert_int_equal(atomic_load(&x->bodies), SERVER_RIG_BODY_MAX);
     assert_int_equal(atomic_load(&x->sent_status), 200);
-    assert_int_equal(server_rig_stats(x).body_memory_bytes, 0);
+    await_true(server_rig_stats(x).body_memory_bytes == 0);
     close(fd);
     free(body);
 }

@@ -2,13 +2,12 @@
 #include "common/http/watchdog.h"
 #include "tests/support/http_rig.h"
 #include "tests/support/notify_socket.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 
 #include <cmocka.h>
-
-#define LONG_MS 20000 /* a time that no test waits for */
 
 static uint16_t port_of(const struct http_script *server)
 {
@@ -23,8 +22,8 @@ static void an_answer_is_told(void **state)
 
     (void)state;
     assert_int_equal(http_watchdog_start(&w, "127.0.0.1:0", port_of(server), "/"), 0);
-    assert_string_equal(notify_socket_next(fd, LONG_MS), "WATCHDOG_USEC=10000000");
-    assert_string_equal(notify_socket_next(fd, LONG_MS), "WATCHDOG=1");
+    assert_string_equal(notify_socket_next(fd, HANG_MS), "WATCHDOG_USEC=10000000");
+    assert_string_equal(notify_socket_next(fd, HANG_MS), "WATCHDOG=1");
     http_watchdog_stop(w);
     http_script_stop(server);
     notify_socket_close(fd);
@@ -38,10 +37,10 @@ static void a_server_that_accepts_and_says_nothing_is_not_alive(void **state)
 
     (void)state;
     assert_int_equal(http_watchdog_start(&w, "127.0.0.1:0", port_of(server), "/"), 0);
-    assert_string_equal(notify_socket_next(fd, LONG_MS), "WATCHDOG_USEC=100000");
+    assert_string_equal(notify_socket_next(fd, HANG_MS), "WATCHDOG_USEC=100000");
     assert_string_equal(notify_socket_next(fd, 300), "");
     http_watchdog_stop(w); /* ends the question that is being asked */
-    assert_string_equal(notify_socket_next(fd, LONG_MS), "WATCHDOG_USEC=0");
+    assert_string_equal(notify_socket_next(fd, HANG_MS), "WATCHDOG_USEC=0");
     http_script_stop(server);
     notify_socket_close(fd);
 }

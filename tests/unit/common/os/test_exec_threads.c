@@ -5,6 +5,7 @@
 #include "common/base/rand.h"
 #include "common/os/exec.h"
 #include "tests/support/aborts.h"
+#include "tests/support/timing.h"
 #include <dirent.h>
 #include <fcntl.h>
 #include <semaphore.h>
@@ -311,7 +312,7 @@ static void a_timer_that_races_its_cancel_runs_or_is_taken_back(void **state)
     }
     vs_exec_stop(e);
     assert_int_equal(timers_ran + taken_back, 20 * TIMERS);
-    assert_true(taken_back > 0);
+    assert_timely(taken_back > 0);
 }
 
 static void the_number_of_threads_has_limits(void **state)

@@ -1,14 +1,13 @@
 /* systemd hears of a program as long as that answers. */
 #include "common/os/watchdog.h"
 #include "tests/support/notify_socket.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdatomic.h>
 
 #include <cmocka.h>
-
-#define LONG_MS 20000 /* a time that no test waits for */
 
 struct program {
     atomic_bool is_alive;
@@ -38,9 +37,9 @@ static void each_answer_is_told_and_silence_is_not(void **state)
 
     (void)state;
     assert_int_equal(vs_watchdog_start(&w, answers, &p), 0);
-    assert_string_equal(notify_socket_next(fd, LONG_MS), "WATCHDOG_USEC=40000");
+    assert_string_equal(notify_socket_next(fd, HANG_MS), "WATCHDOG_USEC=40000");
     for (int i = 0; i < 3; i++)
-        assert_string_equal(notify_socket_next(fd, LONG_MS), "WATCHDOG=1");
+        assert_string_equal(notify_socket_next(fd, HANG_MS), "WATCHDOG=1");
     p.is_alive = false;
     await_silences(&p, 1); /* Messages of earlier answers have been sent by then. */
     while (notify_socket_next(fd, 0)[0] != '\0')
@@ -48,9 +47,9 @@ static void each_answer_is_told_and_silence_is_not(void **state)
     await_silences(&p, 3);
     assert_string_equal(notify_socket_next(fd, 0), "");
     p.is_alive = true;
-    assert_string_equal(notify_socket_next(fd, LONG_MS), "WATCHDOG=1");
+    assert_string_equal(notify_socket_next(fd, HANG_MS), "WATCHDOG=1");
     vs_watchdog_stop(&w);
-    while (strcmp(notify_socket_next(fd, LONG_MS), "WATCHDOG=1") == 0)
+    while (strcmp(notify_socket_next(fd, HANG_MS), "WATCHDOG=1") == 0)
         continue;
     vs_watchdog_stop(&w);
     assert_string_equal(notify_socket_next(fd, 0), "");

@@ -6,8 +6,11 @@
 #include "fs/inode/inode_table.h"
 #include "fs/read/held.h"
 #include "fs/read/read_op.h"
+#include "fs/read/read_stream.h"
 #include "sched/fetch/fetch.h"
+#include "tests/support/await.h"
 #include "tests/support/chunk_rig.h"
+#include "tests/support/exec_counted.h"
 #include "tests/support/exec_serial.h"
 #include "tests/support/fault_io.h"
 #include <setjmp.h>
@@ -27,9 +30,8 @@
 
 struct fixture {
     struct chunk_rig *rig;
-    struct vs_clock clock;
-    _Atomic int64_t now_ns;
-    struct vs_exec *exec; /* plans, and runs timers, when told */
+    struct manual_clock clock; /* of the reader; that of the stores stands still */
+    struct vs_exec *exec;      /* plans, and runs timers, when told */
     struct vsfs fs;
     struct inode inode;
     struct read_cursor cursor;
@@ -39,11 +41,6 @@ struct fixture {
     struct fault_io *sim; /* NULL: without a disk cache */
     struct disk_cache *disk;
 };
-
-static int64_t fixture_now(const struct vs_clock *c)
-{
-    return vs_container_of(c, struct fixture, clock)->now_ns;
-}
 
 /* The description of every film. */
 static void describe(void *arg, struct meta_req *r)
@@ -94,13 +91,15 @@ static int set_up(void **state)
     x->rig->answering = describe;
     x->rig->arg = x;
     x->chunk_ms = 4000;
-    x->clock.now_ns = fixture_now;
-    x->now_ns = vs_now_ns(&vs_clock_system);
+    manual_clock_init(&x->clock);
+    x->clock.now_ns = x->rig->clock.now_ns;
+    x->fs.stores.clock = &x->rig->clock.clock;
     assert_int_equal(vs_exec_serial_new(&x->exec), 0);
     x->fs.meta = &x->rig->meta;
     assert_int_equal(
         chunk_reader_new(&x->fs.reader, &x->rig->stores, &x->rig->meta, x->rig->exec, MEMORY), 0);
-    assert_int_equal(read_ahead_new(&x->fs.ahead, x->fs.reader, x->fs.meta, x->exec, &x->clock), 0);
+    assert_int_equal(
+        read_ahead_new(&x->fs.ahead, x->fs.reader, x->fs.meta, x->exec, &x->clock.clock), 0);
     pthread_mutex_init(&x->inode.lock, NULL);
     open_film(x, 0);
     *state = x;
@@ -144,7 +143,7 @@ static void read_range(struct fixture *x, struct read_cursor *cursor, uint64_t f
             .waiter = WAITER_INIT
         };
 
-        x->now_ns += (int64_t)(PIECE * (uint64_t)VS_NS_PER_S / bps);
+        x->clock.now_ns += (int64_t)(PIECE * (uint64_t)VS_NS_PER_S / bps);
         if (read_op_start(&x->fs, &x->inode, &w.op) == 0)
             waiter_wait(&w.waiter);
         assert_int_equal(w.op.status, 0);
@@ -167,29 +166,37 @@ static enum prefetch_state state_of(struct fixture *x, unsigned chunk)
     return c.state;
 }
 
-static void await_state(struct fixture *x, unsigned chunk, enum prefetch_state state)
+/* No chunk is being fetched or written, and no request for metadata is open. */
+static bool is_idle(struct fixture *x)
 {
-    int64_t deadline = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
+    struct disk_cache_stats s = { .chunks = 0 };
+    VS_LOCK_SCOPE(&x->fs.ahead->lock);
 
-    while (state_of(x, chunk) != state) {
-        assert_true(vs_now_ns(&vs_clock_system) < deadline);
-        usleep(1000);
-        vs_exec_run_all(x->exec);
-    }
+    if (x->fs.ahead->asking > 0 ||
+        chunk_reader_limits(x->fs.reader).fetches < CHUNK_READER_PREFETCH_MAX)
+        return false;
+    if (x->disk != NULL)
+        disk_cache_get_stats(x->disk, &s);
+    return s.bytes / CHUNK == s.chunks; /* `bytes` lacks those that wait for the writer */
 }
 
-/* Wait until no prefetch runs and none is due. */
+static bool is_quiet(struct fixture *x)
+{
+    do
+        vs_exec_await_idle(x->rig->exec);
+    while (vs_exec_run_all(x->exec) > 0);
+    return is_idle(x) && vs_exec_run_all(x->exec) == 0;
+}
+
+/* Wait until nothing more happens without a read or the passing of time. */
 static void await_quiet(struct fixture *x)
 {
-    int64_t deadline = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
+    await_true(is_quiet(x));
+}
 
-    for (unsigned quiet = 0; quiet < 20; quiet++) {
-        assert_true(vs_now_ns(&vs_clock_system) < deadline);
-        if (vs_exec_run_all(x->exec) > 0 ||
-            chunk_reader_limits(x->fs.reader).fetches < CHUNK_READER_PREFETCH_MAX)
-            quiet = 0;
-        usleep(1000);
-    }
+static void await_state(struct fixture *x, unsigned chunk, enum prefetch_state state)
+{
+    await_true(is_quiet(x) && state_of(x, chunk) == state);
 }
 
 /* Without what hedges and probes of stores cost: that has a limit of its own. */
@@ -207,7 +214,6 @@ static void a_copy_finds_the_next_chunks_in_the_cache(void **state)
 
     read_range(x, &x->cursor, 0, 2 * CHUNK, 1000000000);
     await_state(x, 1 + PREFETCH_COPY_CHUNKS, PREFETCH_CACHED);
-    await_quiet(x);
     assert_int_equal(state_of(x, 3 + PREFETCH_COPY_CHUNKS), PREFETCH_ABSENT);
     chunk_rig_down(x->rig, 31);
     read_range(x, &x->cursor, 2 * CHUNK, 7 * CHUNK, 1000000000);
@@ -222,32 +228,25 @@ static void a_player_gets_thirty_seconds_without_a_read_in_hand(void **state)
 
     read_range(x, &x->cursor, 0, 2 * CHUNK + PIECE, PACE);
     await_state(x, 9, PREFETCH_CACHED);
-    await_quiet(x);
     assert_int_equal(state_of(x, 11), PREFETCH_ABSENT);
     read_ahead_get_stats(x->fs.ahead, &s);
     assert_int_equal(s.streams[READ_PLAYBACK], 1);
     assert_in_range(s.buffered_ms_min, 28000, 36000);
     assert_true((int64_t)from_stores(x) < 12 * (int64_t)CHUNK);
     /* Paused for an hour: no timer, no fetch. */
-    x->now_ns += 3600 * VS_NS_PER_S;
+    x->clock.now_ns += 3600 * VS_NS_PER_S;
     vs_exec_advance(x->exec, 3600 * VS_NS_PER_S);
     assert_int_equal(vs_exec_run_all(x->exec), 0);
     assert_int_equal(state_of(x, 11), PREFETCH_ABSENT);
     /* It goes on from the cache, which gets another chunk for each that was played. */
     read_range(x, &x->cursor, 2 * CHUNK + PIECE, 4 * CHUNK + PIECE, PACE);
     await_state(x, 11, PREFETCH_CACHED);
-    await_quiet(x);
     assert_int_equal(state_of(x, 13), PREFETCH_ABSENT);
 }
 
 static void await_description(struct fixture *x)
 {
-    int64_t deadline = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
-
-    while (atomic_load(&x->inode.content->times) == NULL) {
-        assert_true(vs_now_ns(&vs_clock_system) < deadline);
-        usleep(1000);
-    }
+    await_true(is_quiet(x) && atomic_load(&x->inode.content->times) != NULL);
 }
 
 /* Only who plays a film notices a wait, and only a long one. */
@@ -343,7 +342,7 @@ static void a_seek_keeps_what_is_on_its_way(void **state)
 
 static void pass_time(struct fixture *x, int64_t ns)
 {
-    x->now_ns += ns;
+    x->clock.now_ns += ns;
     vs_exec_advance(x->exec, ns);
     vs_exec_run_all(x->exec);
 }
@@ -457,7 +456,7 @@ static void it_goes_on_in_the_next_segment_of_the_manifest(void **state)
 {
     struct fixture *x = *state;
     struct read_cursor cursor = { 0 };
-    int64_t lens[300], deadline = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
+    int64_t lens[300];
     struct mf_chunk chunk;
     uint64_t index;
 
@@ -468,26 +467,21 @@ static void it_goes_on_in_the_next_segment_of_the_manifest(void **state)
     x->inode.content = NULL;
     x->inode.ino = 100 + x->file;
     read_range(x, &cursor, 30 * PIECE, 51 * PIECE, 1000000000); /* up to chunk 255 */
-    while (content_peek(x->inode.content, 52 * PIECE, &chunk, &index) != 1) {
-        assert_true(vs_now_ns(&vs_clock_system) < deadline);
-        usleep(1000);
-        vs_exec_run_all(x->exec);
-    }
+    await_true(is_quiet(x) && content_peek(x->inode.content, 52 * PIECE, &chunk, &index) == 1);
     read_ahead_closed(x->fs.ahead, &cursor);
 }
 
 static void disk_open(struct fixture *x, uint64_t bytes)
 {
-    struct disk_cache_config config = { .path = "/cache",
-                                        .bytes_max = bytes,
-                                        .exec = x->rig->exec };
+    struct disk_cache_config config = {
+        .path = "/cache", .bytes_max = bytes, .exec = x->rig->exec, .clock = &x->rig->clock.clock
+    };
     struct disk_cache_stats s = { .is_listed = false };
 
     x->sim = fault_io_new();
     config.io = fault_io_boot(x->sim);
     assert_int_equal(disk_cache_new(&x->disk, &config), 0);
-    while (!s.is_listed)
-        disk_cache_get_stats(x->disk, &s);
+    await_true((disk_cache_get_stats(x->disk, &s), s.is_listed));
     chunk_reader_env(x->fs.reader)->disk = x->disk;
 }
 
@@ -501,13 +495,7 @@ static uint64_t chunks_on_disk(struct fixture *x)
 
 static void await_on_disk(struct fixture *x, uint64_t chunks)
 {
-    int64_t deadline = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
-
-    while (chunks_on_disk(x) < chunks) {
-        assert_true(vs_now_ns(&vs_clock_system) < deadline);
-        usleep(1000);
-        vs_exec_run_all(x->exec);
-    }
+    await_true(is_quiet(x) && chunks_on_disk(x) >= chunks);
 }
 
 /* The whole film has two minutes. Its first chunk was read in parts, and is there as well. */
@@ -531,7 +519,6 @@ static void players_leave_half_of_a_small_disk_cache(void **state)
     disk_open(x, 32 * CHUNK);
     read_range(x, &x->cursor, 0, 2 * CHUNK + PIECE, PACE);
     await_on_disk(x, 2 + 16);
-    await_quiet(x);
     assert_in_range(chunks_on_disk(x), 18, 20);
 }
 

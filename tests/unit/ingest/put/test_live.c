@@ -89,12 +89,6 @@ static void begin(struct fixture *x, uint64_t bytes, uint64_t gap_max)
     x->u = upload_rig_upload(&x->rig, "film.mkv", true, true);
 }
 
-/* No time passes from here on, however slow this machine is. */
-static void stop_clock(struct fixture *x)
-{
-    x->rig.clock.stopped_ns = vs_now_ns(&vs_clock_system);
-}
-
 static void append(struct fixture *x, uint64_t bytes)
 {
     assert_int_equal(upload_rig_append(x->u, 1, bytes, 131072), 0);
@@ -122,7 +116,6 @@ static void interior_cuts_are_at_keyframes(void **state)
 
     (void)state;
     begin(&x, 50 * MIB + 11, 2 * MIB);
-    stop_clock(&x);
     append(&x, x.film.bytes);
     flush_and_check(&x);
     assert_int_equal(count_cuts(&x.f, MF_CUT_KEYFRAME), x.f.chunk_count - 1);
@@ -137,7 +130,6 @@ static void windows_without_a_keyframe_are_cut_by_size(void **state)
 
     (void)state;
     begin(&x, 60 * MIB, 20 * MIB);
-    stop_clock(&x);
     append(&x, x.film.bytes);
     flush_and_check(&x);
     assert_true(count_cuts(&x.f, MF_CUT_SIZE) > 0);
@@ -151,7 +143,6 @@ static void a_demuxer_that_lags_is_waited_for_with_bytes_not_with_time(void **st
 
     (void)state;
     begin(&x, 60 * MIB, 2 * MIB);
-    stop_clock(&x);
     cutter_fake_lag(x.cutter, 25 * MIB);
     append(&x, x.film.bytes);
     flush_and_check(&x);
@@ -165,7 +156,6 @@ static void a_demuxer_that_takes_nothing_for_a_moment_costs_no_keyframe(void **s
 
     (void)state;
     begin(&x, 30 * MIB, 2 * MIB);
-    stop_clock(&x);
     append(&x, 10 * MIB);
     cutter_fake_refuse(x.cutter, 5);
     append(&x, x.film.bytes - upload_end(x.u));
@@ -184,6 +174,7 @@ static void a_demuxer_that_hangs_is_left_after_a_moment(void **state)
     append(&x, 20 * MIB);
     cutter_fake_feed_status(x.cutter, -EAGAIN);
     begun = vs_now_ns(&vs_clock_system);
+    upload_rig_run_clock(&x.rig);
     append(&x, 131072); /* waits for the demuxer, then no more */
     assert_true(vs_now_ns(&vs_clock_system) - begun >= UPLOAD_LAG_MS_MAX * VS_NS_PER_MS / 2);
     append(&x, x.film.bytes - upload_end(x.u));
@@ -216,6 +207,7 @@ static void a_demuxer_that_never_starts_is_left(void **state)
     (void)state;
     begin(&x, 60 * MIB, 2 * MIB);
     cutter_fake_hold_open(x.cutter, true);
+    upload_rig_run_clock(&x.rig);
     append(&x, x.film.bytes);
     flush_and_check(&x);
     assert_int_equal(count_cuts(&x.f, MF_CUT_SIZE), x.f.chunk_count - 1);
@@ -259,6 +251,7 @@ static void a_demuxer_that_says_nothing_is_left_when_enough_is_held(void **state
     held = x.u->end - x.u->window_from;
     pthread_mutex_unlock(&x.rig.env->lock);
     assert_in_range(held, 8 * MIB, UPLOAD_HOLD_BYTES_MAX);
+    upload_rig_run_clock(&x.rig);
     flush_and_check(&x); /* waits for the last reports, but not long */
     assert_int_equal(count_cuts(&x.f, MF_CUT_SIZE), x.f.chunk_count - 1);
     end(&x);

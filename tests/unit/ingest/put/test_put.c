@@ -1,6 +1,7 @@
 /* Stores that do not answer, answer late, or answer something else than what was asked. */
 #include "common/base/err.h"
 #include "ingest/put/chunk.h"
+#include "tests/support/await.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/store_mem.h"
 #include "tests/support/upload_rig.h"
@@ -43,20 +44,22 @@ static bool is_waiting(struct upload_rig *rig, unsigned chunks, unsigned puts)
     return chunks == 0;
 }
 
-/* Time passes for one store that holds a put of each of so many chunks; the next look finds out. */
+static bool is_silent(struct upload_rig *rig, unsigned store)
+{
+    VS_LOCK_SCOPE(&rig->env->lock);
+
+    return rig->env->store[store].silent;
+}
+
+/* Time passes for one store that holds a put of each of so many chunks, until it counts as silent.
+ */
 static void time_out(struct upload_rig *rig, unsigned store, unsigned chunks)
 {
     store_stall_await_held(rig->stall[store], chunks);
     while (!is_waiting(rig, chunks, 1))
         usleep(1000);
     upload_rig_skip_ms(rig, UPLOAD_PUT_TIMEOUT_MS);
-}
-
-static bool is_silent(struct upload_rig *rig, unsigned store)
-{
-    VS_LOCK_SCOPE(&rig->env->lock);
-
-    return rig->env->store[store].silent;
+    await_true(is_silent(rig, store));
 }
 
 /* What is still in flight comes to its end; then the session and env are gone. */
@@ -266,7 +269,6 @@ static void silence_of_all_is_waited_for(void **state)
 
     (void)state;
     upload_rig_open(&rig, 5, 0, NULL);
-    rig.clock.stopped_ns = vs_now_ns(&vs_clock_system);
     for (unsigned i = 0; i < 5; i++)
         store_stall_hold(rig.stall[i], true);
     u = upload_of(&rig, 1, 4 * MIB);

@@ -199,15 +199,19 @@ static void arrives_whole(struct node_rig *rig, uint32_t bytes)
     int fd = raw_connect(rig->port, 4096);
     char text[FRAG_KEY_TEXT_BYTES];
     struct raw_answer a;
-    char byte;
 
     assert_int_equal(node_rig_put(rig, 1, bytes), 201);
     node_rig_key(1, text);
     raw_say(fd, "GET /chunk/%s HTTP/1.1\r\nHost: h\r\n\r\n", text);
-    assert_int_equal(recv(fd, &byte, 1, MSG_PEEK), 1); /* it is being sent */
+    assert_true(raw_has_response(fd)); /* it is being sent */
     assert_int_equal(sync_del(&ss, &key), 0);
     assert_int_equal(node_rig_get(rig, 1, "", NULL), 404);
-    usleep(1200000); /* two ticks of the store, which punches at each */
+    usleep(250000); /* two sweeps of the server, neither of which may release the fragment */
+    for (uint64_t n = 2; n <= 3; n++) { /* each delete makes the store punch all that it may */
+        key = sync_key(n);
+        assert_int_equal(node_rig_put(rig, n, 10000), 201);
+        assert_int_equal(sync_del(&ss, &key), 0);
+    }
     raw_read(fd, false, &a);
     assert_int_equal(a.body_bytes, bytes);
     assert_memory_equal(a.body, data, bytes);

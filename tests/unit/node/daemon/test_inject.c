@@ -1,6 +1,7 @@
 /* Faults that a node makes on purpose, as its clients meet them. */
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "tests/support/await.h"
 #include "tests/support/node_rig.h"
 
 #include <setjmp.h>
@@ -16,17 +17,17 @@
 
 #define BYTES 100000
 
-static void await_waiting(struct node_rig *rig, unsigned count)
+static unsigned waiting(struct node_rig *rig)
 {
-    int64_t end_ns = vs_now_ns(&vs_clock_system) + RAW_HTTP_WAIT_S * VS_NS_PER_S;
     struct inject_state s;
 
-    for (inject_state(rig->node.inject, &s); s.waiting != count;
-         inject_state(rig->node.inject, &s)) {
-        if (vs_now_ns(&vs_clock_system) > end_ns)
-            fail_msg("%u requests wait, not %u", s.waiting, count);
-        nanosleep(&(struct timespec){ .tv_nsec = VS_NS_PER_MS }, NULL);
-    }
+    inject_state(rig->node.inject, &s);
+    return s.waiting;
+}
+
+static void await_waiting(struct node_rig *rig, unsigned count)
+{
+    await_true(waiting(rig) == count);
 }
 
 /* Begin a GET of fragment 1; its answer is to be read. */
@@ -71,19 +72,19 @@ static void delayed_requests_block_no_thread(void **state)
     await_waiting(rig, NODE_RIG_WAITING_MAX);
     assert_int_equal(get_end(get_begin(rig)), 0); /* one too many */
     began_ns = vs_now_ns(&vs_clock_system);
-    assert_int_equal(node_rig_faults(rig, "{\"delay\":{\"ms\":300}}", NULL), 200);
+    assert_int_equal(node_rig_faults(rig, "{\"delay\":{\"ms\":100}}", NULL), 200);
     for (unsigned i = 0; i < NODE_RIG_WAITING_MAX; i++)
         assert_int_equal(get_end(fds[i]), 200); /* another plan lets them go on */
     assert_int_equal(get_end(get_begin(rig)), 200);
-    assert_true(since_ms(began_ns) >= 300);
+    assert_true(since_ms(began_ns) >= 100);
 }
 
 /* A seed by which the first request waits for long, and the second hardly. */
 static uint64_t seed_long_short(struct inject_plan *p)
 {
     for (p->seed = 0;; p->seed++)
-        if (inject_decide(p, 0, 0).due_ns > 100 * VS_NS_PER_S &&
-            inject_decide(p, 1, 0).due_ns < VS_NS_PER_S)
+        if (inject_decide(p, 0, 0).due_ns > 2 * HANG_NS &&
+            inject_decide(p, 1, 0).due_ns < VS_NS_PER_S / 10)
             return p->seed;
 }
 
@@ -119,16 +120,15 @@ static void a_hung_request_is_answered_when_the_fault_ends(void **state)
     await_waiting(rig, 1);
     assert_int_equal(node_rig_faults(rig, "{\"profile\":\"normal\"}", NULL), 200);
     assert_int_equal(get_end(fd), 200);
-    assert_int_equal(node_rig_faults(rig, "{\"hang\":{\"seconds\":1}}", NULL), 200);
     began_ns = vs_now_ns(&vs_clock_system);
+    assert_int_equal(node_rig_faults(rig, "{\"hang\":{\"seconds\":1}}", NULL), 200);
     assert_int_equal(get_end(get_begin(rig)), 200);
-    assert_true(since_ms(began_ns) >= 900); /* it began within a moment of the PUT */
+    assert_true(since_ms(began_ns) >= 1000);
 }
 
 static void a_hung_request_is_dropped_when_its_client_hangs_up(void **state)
 {
     struct node_rig *rig = *state;
-    struct http_server_stats stats;
 
     assert_int_equal(node_rig_put(rig, 1, BYTES), 201);
     assert_int_equal(node_rig_faults(rig, "{\"hang\":{}}", NULL), 200);
@@ -139,9 +139,7 @@ static void a_hung_request_is_dropped_when_its_client_hangs_up(void **state)
         close(fd);
         await_waiting(rig, 0);
     }
-    for (http_server_stats(rig->node.http, &stats); stats.in_flight > 0;
-         http_server_stats(rig->node.http, &stats)) /* the program's time limit ends this */
-        nanosleep(&(struct timespec){ .tv_nsec = VS_NS_PER_MS }, NULL);
+    await_true(node_rig_in_flight(rig) == 0);
 }
 
 static void a_stopping_node_answers_what_hangs(void **state)
@@ -201,7 +199,7 @@ static void a_byte_is_wrong_in_the_answer_and_right_on_the_disk(void **state)
     assert_int_equal(wrong_bytes(rig, "", 0, BYTES), 0);
 }
 
-/* Two payloads of 100000 bytes need a second at 200000 bytes per second, also at the same time. */
+/* Two payloads of 100000 bytes need 200 ms at 1 MB/s, also at the same time. */
 static void payloads_take_their_time(void **state)
 {
     struct node_rig *rig = *state;
@@ -209,15 +207,15 @@ static void payloads_take_their_time(void **state)
     int fd;
 
     assert_int_equal(node_rig_put(rig, 1, BYTES), 201);
-    assert_int_equal(node_rig_faults(rig, "{\"rate\":{\"bytes_per_s\":200000}}", NULL), 200);
+    assert_int_equal(node_rig_faults(rig, "{\"rate\":{\"bytes_per_s\":1000000}}", NULL), 200);
     began_ns = vs_now_ns(&vs_clock_system);
     fd = get_begin(rig);
     assert_int_equal(get_end(get_begin(rig)), 200);
     assert_int_equal(get_end(fd), 200);
-    assert_true(since_ms(began_ns) >= 1000);
+    assert_true(since_ms(began_ns) >= 200);
     began_ns = vs_now_ns(&vs_clock_system);
     assert_int_equal(node_rig_put(rig, 2, BYTES), 201);
-    assert_true(since_ms(began_ns) >= 500);
+    assert_true(since_ms(began_ns) >= 100);
 }
 
 static void health_is_concerned_only_if_told(void **state)

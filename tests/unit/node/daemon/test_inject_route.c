@@ -2,6 +2,7 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "tests/support/node_rig.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -68,7 +69,7 @@ static void what_is_in_force_is_said(void **state)
     assert_int_equal(number(rule, "ms"), 1);
     assert_int_equal(number(rule, "jitter_ms"), 2);
     assert_int_equal(number(rule, "hits"), 1);
-    assert_in_range(number(rule, "seconds"), 400, 500);
+    assert_in_range(number(rule, "seconds"), 500 - HANG_S, 500);
     rule = vs_json_get(j, "rate"); /* of the profile */
     assert_int_equal(number(rule, "percent"), 100);
     assert_true(number(rule, "bytes_per_s") > 0);

@@ -10,6 +10,7 @@
 #include "common/base/log.h"
 #include "common/os/conf.h"
 #include "node/daemon/metas.h"
+#include "tests/support/await.h"
 #include "tests/support/http_script.h"
 #include "tests/support/store_mem.h"
 #include "tests/support/temp_dir.h"
@@ -20,8 +21,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-#define WAIT_STEPS 4000 /* of 5 ms */
 
 /* What a replica of the test does, and what it has seen. */
 struct replica {
@@ -112,8 +111,13 @@ static int teardown(void **state)
 
 static void start_with(struct fixture *f, unsigned count)
 {
-    assert_int_equal(node_metas_start(&f->metas, &f->node, f->urls, count, "http://127.0.0.1:7001"),
-                     0);
+    static const struct node_metas_times times = { .beat_ms = 10,
+                                                   .beat_timeout_ms = 2 * HANG_MS,
+                                                   .backoff_ms = 5,
+                                                   .register_timeout_ms = 2 * HANG_MS };
+
+    assert_int_equal(
+        node_metas_start(&f->metas, &f->node, f->urls, count, "http://127.0.0.1:7001", &times), 0);
 }
 
 static void start(struct fixture *f)
@@ -123,9 +127,7 @@ static void start(struct fixture *f)
 
 static void await(atomic_uint *counter, unsigned want)
 {
-    for (unsigned i = 0; i < WAIT_STEPS && atomic_load(counter) < want; i++)
-        usleep(5000);
-    assert_true(atomic_load(counter) >= want);
+    await_true(atomic_load(counter) >= want);
 }
 
 static void a_node_registers_everywhere_and_its_heart_beats_everywhere(void **state)
@@ -163,7 +165,8 @@ static void a_replica_that_does_not_know_the_node_is_told_again(void **state)
     await(&f->replicas[0].beats, 1);
     atomic_store(&f->replicas[0].forgets, true);
     await(&f->replicas[0].registered, 2);
-    await(&f->replicas[0].beats, 2);
+    await(&f->replicas[0].beats, atomic_load(&f->replicas[0].beats) + 1);
+    await(&f->replicas[1].beats, 1);
     assert_int_equal(atomic_load(&f->replicas[1].registered), 1);
 }
 
@@ -191,6 +194,7 @@ static void a_newcomer_is_told_and_who_was_replaced_is_not_also_after_a_start(vo
 {
     struct fixture *f = *state;
     char newer[1024], older[1024];
+    unsigned beats;
 
     list(http_script_origin(f->replicas[1].script), newer, 3);
     list(http_script_origin(f->replicas[0].script), older, 2);
@@ -199,9 +203,11 @@ static void a_newcomer_is_told_and_who_was_replaced_is_not_also_after_a_start(vo
     assert_int_equal(atomic_load(&f->replicas[1].registered), 0);
     atomic_store(&f->replicas[0].lists, newer);
     await(&f->replicas[1].beats, 2);
+    beats = atomic_load(&f->replicas[0].beats);
     atomic_store(&f->replicas[1].lists, older); /* is not news */
-    await(&f->replicas[1].beats, atomic_load(&f->replicas[1].beats) + 2);
-    assert_in_range(atomic_load(&f->replicas[0].beats), 2, 3); /* one may have been on its way */
+    await(&f->replicas[1].beats, atomic_load(&f->replicas[1].beats) + 5);
+    /* One may have been on its way. */
+    assert_in_range(atomic_load(&f->replicas[0].beats), beats, beats + 1);
     node_metas_stop(f->metas);
 
     /* The command line still says the one that was replaced, which is silent by now. */

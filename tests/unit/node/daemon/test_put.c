@@ -1,6 +1,7 @@
 /* PUT of a fragment. */
 #include "common/base/err.h"
 #include "common/base/hex.h"
+#include "tests/support/await.h"
 #include "tests/support/node_rig.h"
 
 #include <setjmp.h>
@@ -168,6 +169,12 @@ static void a_body_that_is_not_what_its_hash_says_is_not_stored(void **state)
     assert_true(nothing_is_stored(rig));
 }
 
+static bool is_idle_a_second_later(struct node_rig *rig)
+{
+    rig->clock.now_ns += VS_NS_PER_S;
+    return node_rig_in_flight(rig) == 0;
+}
+
 static void a_client_that_goes_away_stores_nothing(void **state)
 {
     struct node_rig *rig = *state;
@@ -180,11 +187,12 @@ static void a_client_that_goes_away_stores_nothing(void **state)
     raw_say(fd, "PUT /chunk/%s HTTP/1.1\r\nHost: h\r\nContent-Length: %u\r\n%s\r\n", key, BYTES,
             sha);
     assert_true(raw_send(fd, data, BYTES - 1));
+    await_true(node_rig_in_flight(rig) == 1);
     close(fd);
     free(data);
-    for (unsigned i = 0; i < 1000 && vs_counter_get(&rig->node.metrics.op[NODE_OP_PUT].lost) == 0;
-         i++)
-        usleep(5000);
+    /* If the end of the stream arrives together with the last bytes, libmicrohttpd misses it, and
+     * the time limit of the body ends the request. */
+    await_true(is_idle_a_second_later(rig));
     assert_true(nothing_is_stored(rig));
     assert_int_equal(vs_counter_get(&rig->node.metrics.op[NODE_OP_PUT].lost), 1);
 }

@@ -2,6 +2,7 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "node/disk/store.h"
+#include "tests/support/await.h"
 #include "tests/support/node_rig.h"
 
 #include <setjmp.h>
@@ -122,10 +123,8 @@ static void metrics_are_prometheus_text(void **state)
     struct raw_answer a;
 
     assert_int_equal(node_rig_put(rig, 1, 1000), 201);
-    /* A request is counted behind the last byte of its answer: its client may be quicker. */
-    while (raw_ask(rig->port, &a, "GET /metrics HTTP/1.1\r\nHost: h\r\n\r\n") == 200 &&
-           strstr(a.body, "\nvstack_node_op_seconds_count{op=\"put\"} 0\n") != NULL)
-        raw_answer_close(&a);
+    await_true(node_rig_in_flight(rig) == 0);
+    assert_int_equal(raw_ask(rig->port, &a, "GET /metrics HTTP/1.1\r\nHost: h\r\n\r\n"), 200);
     assert_string_equal(raw_header(&a, "Content-Type"), "text/plain; version=0.0.4");
     for (unsigned i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
         if (strstr(a.body, lines[i]) == NULL)

@@ -1,5 +1,6 @@
 /* What all routes of a storage node have in common: keys, errors as sentences, counting. */
 #include "common/base/err.h"
+#include "tests/support/await.h"
 #include "tests/support/node_rig.h"
 
 #include <setjmp.h>
@@ -213,6 +214,7 @@ static void an_allocation_that_fails_is_an_answer_and_harms_nothing(void **state
         assert_int_equal(node_rig_get(rig, n, "", NULL), 200);
     } while (atomic_load(&failed));
     assert_true(nth > 50); /* it has failed that often */
+    await_true(node_rig_in_flight(rig) == 0);
     http_server_stats(rig->node.http, &st);
     assert_int_equal(st.body_memory_bytes, 0);
     print_message("%ld allocations\n", nth);

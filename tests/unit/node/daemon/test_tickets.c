@@ -10,6 +10,7 @@
 #include "node/remote/store_http.h"
 #include "tests/support/store_mem.h"
 #include "tests/support/temp_dir.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -49,7 +50,9 @@ static int setup(void **state)
     struct http_server_config config = { .listen = "127.0.0.1:0",
                                          .routes = node_routes,
                                          .route_count = node_routes_count,
-                                         .arg = &rig->node };
+                                         .arg = &rig->node,
+                                         .head_ms = HANG_MS,
+                                         .grace_ms = HANG_MS };
     char why[HTTP_WHY_BYTES];
 
     vs_log_set_level(VS_LOG_ERROR);

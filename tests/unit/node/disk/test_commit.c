@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "tests/support/sb_rig.h"
+#include "tests/support/timing.h"
 
 #include <poll.h>
 #include <pthread.h>
@@ -188,8 +189,8 @@ static void many_puts_share_one_sync(void **state)
             continue;
     for (unsigned i = 0; i < COUNT; i++)
         assert_int_equal(v[i].put.status, 0);
-    syncs = fault_io_calls(rig->sim, FAULT_IO_SYNC) - syncs;
-    assert_in_range(syncs, 1, COUNT / 4);
+    assert_true(fault_io_calls(rig->sim, FAULT_IO_SYNC) > syncs);
+    assert_timely(fault_io_calls(rig->sim, FAULT_IO_SYNC) - syncs <= COUNT / 4);
     sem_destroy(&done);
     free(v);
 }

@@ -2,6 +2,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "node/disk/format_state.h"
+#include "tests/support/await.h"
 #include "tests/support/sb_rig.h"
 
 #include <setjmp.h>
@@ -177,15 +178,13 @@ static void it_is_written_down_while_the_store_still_runs(void **state)
     struct sb_rig *rig = *state;
     struct vs_io *io = sb_rig_io(rig);
     struct vs_file *f;
-    unsigned waited_ms = 0;
     int r;
 
     rig->config.serial = NULL;
     assert_int_equal(sb_rig_open(rig), 0);
     fault_io_fail_at(rig->sim, FAULT_IO_SYNC, 0, -EIO, true);
     assert_int_equal(sb_rig_put(rig, 77, FRAG), -VS_EDOWN);
-    while ((r = vs_io_open(io, SB_FAULTS_NAME, VS_IO_READ, &f)) == -ENOENT && waited_ms++ < 5000)
-        nanosleep(&(struct timespec){ .tv_nsec = VS_NS_PER_MS }, NULL);
+    await_true((r = vs_io_open(io, SB_FAULTS_NAME, VS_IO_READ, &f)) != -ENOENT);
     assert_int_equal(r, 0);
     vs_file_close(f);
     vs_io_free(io);

@@ -1,6 +1,7 @@
 /* Fragments held in their place while they are sent. */
 #include "common/base/err.h"
 #include "node/store/store_hold.h"
+#include "tests/support/await.h"
 #include "tests/support/sb_rig.h"
 
 #include <fcntl.h>
@@ -127,22 +128,21 @@ static void a_deleted_fragment_keeps_its_bytes_until_the_last_hold_ends(void **s
     assert_int_equal(sb_rig_open(rig), 0);
     assert_int_equal(sb_rig_put(rig, 1, BYTES), 0);
     assert_int_equal(sb_rig_put(rig, 2, BYTES), 0);
+    assert_int_equal(sb_rig_put(rig, 3, BYTES), 0);
     assert_int_equal(hold(rig, &x, 1), 0);
     assert_int_equal(hold(rig, &y, 1), 0);
     full = allocated(rig);
     assert_int_equal(sb_rig_del(rig, 1), 0);
     assert_int_equal(sb_rig_del(rig, 2), 0);
-    for (unsigned i = 0; i < 1000 && allocated(rig) > full - BYTES + SLACK; i++)
-        usleep(5000); /* what is not held is given back beside it */
-    assert_true(allocated(rig) <= full - BYTES + SLACK);
+    await_true(allocated(rig) <= full - BYTES + SLACK); /* what is not held is given back */
     chunk_store_unhold(rig->ss.s, &x.h);
-    usleep(1100000); /* two ticks: nothing to await, for nothing may happen */
+    assert_int_equal(sb_rig_del(rig, 3), 0); /* makes the store punch all that it may */
+    await_true(allocated(rig) <= full - 2 * BYTES + SLACK);
+    assert_int_equal(sb_store_checkpoint(rig->ss.s), 0);
     assert_true(bytes_are(&y, 1));
-    assert_true(allocated(rig) > full - 2 * BYTES + SLACK);
+    assert_true(allocated(rig) > full - 3 * BYTES + SLACK);
     chunk_store_unhold(rig->ss.s, &y.h);
-    for (unsigned i = 0; i < 1000 && allocated(rig) > full - 2 * BYTES + SLACK; i++)
-        usleep(5000);
-    assert_true(allocated(rig) <= full - 2 * BYTES + SLACK);
+    await_true(allocated(rig) <= full - 3 * BYTES + SLACK);
     sb_rig_close(rig);
 }
 

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "node/disk/format_state.h"
+#include "tests/support/await.h"
 #include "tests/support/sb_rig.h"
 
 #include <setjmp.h>
@@ -241,7 +242,6 @@ static void rotten_checkpoints_and_identities_are_found_and_written_again(void *
 static void it_reads_no_faster_than_it_may_and_a_stop_does_not_wait_for_it(void **state)
 {
     struct sb_rig *rig = *state;
-    struct sb_scrub_progress p;
     int64_t began_ns, took_ns;
 
     rig->config.clock = &vs_clock_system;
@@ -252,12 +252,8 @@ static void it_reads_no_faster_than_it_may_and_a_stop_does_not_wait_for_it(void 
     rig->config.scrub_bytes_s = 4 << 20;
     began_ns = vs_now_ns(&vs_clock_system);
     assert_int_equal(sb_rig_open(rig), 0);
-    do {
-        nanosleep(&(struct timespec){ .tv_nsec = 10 * VS_NS_PER_MS }, NULL);
-        p = progress(rig);
-        took_ns = vs_now_ns(&vs_clock_system) - began_ns;
-    } while (p.ended_ns == 0 && took_ns < 20 * VS_NS_PER_S);
-    assert_true(p.ended_ns != 0);
+    await_true(progress(rig).ended_ns != 0);
+    took_ns = vs_now_ns(&vs_clock_system) - began_ns;
     /* the last records may still be owed for */
     assert_true(took_ns >= 20 * (int64_t)FRAG * VS_NS_PER_S / (4 << 20) - 60 * VS_NS_PER_MS);
     sb_rig_close(rig);
@@ -270,7 +266,7 @@ static void it_reads_no_faster_than_it_may_and_a_stop_does_not_wait_for_it(void 
         nanosleep(&(struct timespec){ .tv_nsec = VS_NS_PER_MS }, NULL);
     began_ns = vs_now_ns(&vs_clock_system);
     sb_rig_close(rig);
-    assert_true(vs_now_ns(&vs_clock_system) - began_ns < 5 * VS_NS_PER_S);
+    assert_timely(vs_now_ns(&vs_clock_system) - began_ns < 5 * VS_NS_PER_S);
     rig->config.scrub_bytes_s = 0;
     assert_int_equal(sb_rig_open(rig), 0);
     assert_true(rig->recovery.clean);

@@ -3,6 +3,7 @@
 #include "common/base/crc.h"
 #include "common/base/err.h"
 #include "node/disk/format.h"
+#include "tests/support/await.h"
 #include "tests/support/sb_rig.h"
 
 #include <endian.h>
@@ -453,16 +454,14 @@ static void an_idle_store_notices_within_a_second_that_it_was_emptied(void **sta
 {
     struct sb_rig *rig = *state;
     struct store_health h;
-    unsigned waited_ms = 0;
+    int64_t began_ns;
 
     assert_int_equal(sb_rig_open(rig), 0);
     assert_int_equal(sb_rig_put(rig, 1, FRAG), 0);
     remove_all(rig, false);
-    while (state_of(rig, &h) != STORE_DOWN && waited_ms < 5000) {
-        usleep(10000);
-        waited_ms += 10;
-    }
-    assert_true(waited_ms < 1500);
+    began_ns = vs_now_ns(&vs_clock_system);
+    await_true(state_of(rig, &h) == STORE_DOWN);
+    assert_timely(vs_now_ns(&vs_clock_system) - began_ns < 1500 * VS_NS_PER_MS);
     assert_non_null(strstr(h.why, "emptied"));
 }
 

@@ -6,6 +6,7 @@
 #include "common/os/waiter.h"
 #include "tests/support/http_lie.h"
 #include "tests/support/own_port.h"
+#include "tests/support/timing.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -16,8 +17,6 @@
 
 #include <cmocka.h>
 
-#define WAIT_MS 20000
-
 /* ---- health -----------------------------------------------------------------------------------
  */
 
@@ -25,7 +24,7 @@ static enum store_state wait_health(struct http_lie_rig *f, const char *why)
 {
     struct store_health h;
 
-    for (unsigned i = 0; i < WAIT_MS; i++) {
+    for (unsigned i = 0; i < HANG_MS; i++) {
         chunk_store_health(f->ss.s, &h);
         if (strstr(h.why, why) != NULL && (why[0] != '\0' || h.state == STORE_UP))
             return h.state;
@@ -114,9 +113,10 @@ static void a_node_with_a_bucket_has_time_for_as_long_as_it_reports(void **state
     const struct store_http_config config = { .client = f->client,
                                               .exec = f->exec,
                                               .origin = http_script_origin(f->script),
+                                              .connect_timeout_ms = HANG_MS,
                                               .get_timeout_ms = 20,
                                               .put_timeout_ms = 20,
-                                              .health_timeout_ms = WAIT_MS,
+                                              .health_timeout_ms = HANG_MS,
                                               .health_ms = HTTP_LIE_HEALTH_MS };
     static uint8_t dst[FRAG_BLOCK_BYTES];
     struct store_get get = {
@@ -135,7 +135,7 @@ static void a_node_with_a_bucket_has_time_for_as_long_as_it_reports(void **state
     chunk_store_get(f->ss.s, &get);
     while (vs_now_ns(&vs_clock_system) - began_ns < 10 * VS_NS_PER_MS * config.get_timeout_ms)
         chunk_store_health_wait(f->ss.s, chunk_store_health_ask(f->ss.s),
-                                began_ns + WAIT_MS * VS_NS_PER_MS);
+                                began_ns + HANG_MS * VS_NS_PER_MS);
     assert_int_equal(get.status, -EAGAIN); /* as it was set when the get began */
     http_lie_health(f, "<html>");
     waiter_wait(&get_ended);
@@ -159,7 +159,7 @@ static void health_of_a_silent_node_does_not_block(void **state)
     assert_int_equal(store_http_new(&silent, &config), 0);
     for (unsigned i = 0; i < 1000; i++)
         chunk_store_health(silent, &h);
-    assert_in_range((vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS, 0, 5000);
+    assert_timely(vs_now_ns(&vs_clock_system) - began_ns <= 5 * VS_NS_PER_S);
     assert_int_equal(h.state, STORE_DOWN);
     f->ss.s = silent;
     wait_health(f, "cannot be reached");

@@ -232,6 +232,7 @@ static void half_an_answer_and_silence_are_down(void **state)
     http_lie_then(f, CLOSE);
     assert_int_equal(get_all(f), -VS_EDOWN);
     http_lie_then(f, STALL);
+    http_lie_open_store(f, 100);
     assert_int_equal(get_all(f), -VS_EDOWN); /* at its deadline */
 }
 

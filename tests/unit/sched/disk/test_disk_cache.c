@@ -4,6 +4,7 @@
 #include "common/os/waiter.h"
 #include "sched/disk/chunk_file.h"
 #include "sched/disk/disk_cache.h"
+#include "tests/support/await.h"
 #include "tests/support/fault_io.h"
 #include "tests/support/rand_bytes.h"
 #include "tests/support/temp_dir.h"
@@ -38,12 +39,7 @@ static struct disk_cache_stats stats_of(struct fixture *x)
 
 static void await_listed(struct fixture *x)
 {
-    int64_t deadline = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
-
-    while (!stats_of(x).is_listed) {
-        assert_true(vs_now_ns(&vs_clock_system) < deadline);
-        usleep(1000);
-    }
+    await_true(stats_of(x).is_listed);
 }
 
 /* A cache for so many chunks, with what the directory has. */
@@ -388,7 +384,7 @@ static void a_slow_disk_holds_nobody_up(void **state)
     struct disk_cache_config config = { .path = x->dir,
                                         .bytes_max = 4 * FILE_BYTES,
                                         .exec = x->exec };
-    int64_t began_ns, deadline = vs_now_ns(&vs_clock_system) + 20 * VS_NS_PER_S;
+    int64_t began_ns;
 
     start(x, 4);
     fetch_all(x, 0, 2, DISK_WORTH_PLAYED);
@@ -406,10 +402,7 @@ static void a_slow_disk_holds_nobody_up(void **state)
     assert_int_equal(get_when(x, 1, 0, CHUNK, false), -ENOENT); /* it is not asked meanwhile */
     assert_int_equal(stats_of(x).late, 1);
     waiter_wake(&let_go);
-    while (get_when(x, 1, 0, CHUNK, false) != 0) {
-        assert_true(vs_now_ns(&vs_clock_system) < deadline);
-        usleep(1000);
-    }
+    await_true(get_when(x, 1, 0, CHUNK, false) == 0);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

@@ -3,6 +3,7 @@
 #include "common/os/waiter.h"
 #include "sched/disk/chunk_file.h"
 #include "sched/fetch/fetch.h"
+#include "tests/support/await.h"
 #include "tests/support/chunk_rig.h"
 #include "tests/support/fault_io.h"
 #include <setjmp.h>
@@ -24,15 +25,16 @@ struct fixture {
 
 static void open_disk(struct fixture *x)
 {
-    const struct disk_cache_config config = {
-        .io = fault_io_boot(x->sim), .path = "/cache", .bytes_max = 64u << 20, .exec = x->rig->exec
-    };
+    const struct disk_cache_config config = { .io = fault_io_boot(x->sim),
+                                              .path = "/cache",
+                                              .bytes_max = 64u << 20,
+                                              .exec = x->rig->exec,
+                                              .clock = &x->rig->clock.clock };
     struct disk_cache_stats s = { .is_listed = false };
 
     x->io = config.io;
     assert_int_equal(disk_cache_new(&x->disk, &config), 0);
-    while (!s.is_listed)
-        disk_cache_get_stats(x->disk, &s);
+    await_true((disk_cache_get_stats(x->disk, &s), s.is_listed));
     chunk_rig_fresh_reader(x->rig);
     chunk_reader_env(x->rig->reader)->disk = x->disk;
 }
@@ -147,14 +149,15 @@ static void wrong_bytes_on_the_disk_are_fetched_from_the_stores(void **state)
 /* Reads of files wait until the disk has counted as late. */
 static struct vs_io_ops slow_ops;
 static int64_t (*fast_pread)(struct vs_file *f, void *dst, size_t len, uint64_t offset);
-static struct disk_cache *slow_disk;
+static struct fixture *slow;
 
 static int64_t slow_pread(struct vs_file *f, void *dst, size_t len, uint64_t offset)
 {
     struct disk_cache_stats s = { .late = 0 };
 
+    slow->rig->clock.now_ns += DISK_CACHE_LATE_NS;
     while (s.late == 0) {
-        disk_cache_get_stats(slow_disk, &s);
+        disk_cache_get_stats(slow->disk, &s);
         usleep(1000);
     }
     return fast_pread(f, dst, len, offset);
@@ -169,7 +172,7 @@ static void a_slow_disk_is_waited_for_when_the_stores_are_down(void **state)
     fast_pread = slow_ops.pread;
     slow_ops.pread = slow_pread;
     x->io->ops = &slow_ops;
-    slow_disk = x->disk;
+    slow = x;
     chunk_rig_down(x->rig, 31);
     assert_int_equal(fetch(x, c, 0, BYTES), 0);
     chunk_rig_down(x->rig, 0);

@@ -277,19 +277,12 @@ static void a_prefetch_that_fails_says_nothing(void **state)
 
 /* ---- ranges ---- */
 
-/* Without hedges, whose bytes may come late on a busy machine: see without_hedges(). */
 static uint64_t from_stores(struct chunk_rig *f)
 {
     struct chunk_reader_stats s;
 
     chunk_reader_get_stats(f->reader, &s);
     return s.bytes_from_stores;
-}
-
-/* Call it before the first read. */
-static void without_hedges(struct chunk_rig *f)
-{
-    chunk_reader_env(f->reader)->policy = FETCH_NAIVE;
 }
 
 /* Read 1000 bytes at `offset`, and let fetch_bytes be fetched with them. */
@@ -335,7 +328,6 @@ static void a_read_before_a_kept_range_fetches_only_itself(void **state)
     unsigned c = chunk_rig_write(f, 3000000, rs32);
     uint64_t before;
 
-    without_hedges(f);
     assert_int_equal(read_more(f, c, 140000, UINT32_MAX), 0);
     before = from_stores(f);
     assert_int_equal(read_more(f, c, 10000, UINT32_MAX), 0);
@@ -379,7 +371,6 @@ static void a_chunk_that_a_reader_has_begun_is_not_prefetched(void **state)
     };
     uint64_t bytes;
 
-    without_hedges(f);
     assert_int_equal(read_more(f, c, 140000, UINT32_MAX), 0);
     bytes = from_stores(f);
     chunk_reader_look(f->reader, look, 2, 0, CHUNK_PLAYED, 0);
@@ -396,7 +387,6 @@ static void without_room_a_read_gets_only_what_it_asks_for(void **state)
     struct read_wait w[4];
     uint64_t before;
 
-    without_hedges(f);
     for (unsigned n = 0; n < 4; n++) {
         unsigned c = chunk_rig_write(f, 1000000, rs32);
 

@@ -5,6 +5,8 @@
 #include "common/os/waiter.h"
 #include "sched/fetch/fetch.h"
 #include "tests/support/chunk_rig.h"
+#include "tests/support/exec_counted.h"
+#include "tests/support/exec_serial.h"
 #include "tests/support/store_late.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -18,7 +20,7 @@
 
 struct steer_rig {
     struct chunk_rig *f;
-    struct chunk_fetch_env env;
+    struct chunk_fetch_env env; /* its executor is serial, and follows the clock of the stores */
     struct place_cache places;
     struct buf_pool mem;
     struct chunk_store *late[CHUNK_RIG_STORES];
@@ -26,7 +28,7 @@ struct steer_rig {
 
 struct fetching {
     struct chunk_fetch fetch;
-    struct waiter waiter;
+    atomic_bool is_done;
 };
 
 static int setup(void **state)
@@ -35,11 +37,10 @@ static int setup(void **state)
 
     chunk_rig_setup(state);
     rig = (struct steer_rig){ .f = *state };
-    rig.env = (struct chunk_fetch_env){ .stores = &rig.f->stores,
-                                        .meta = &rig.f->meta,
-                                        .exec = rig.f->exec,
-                                        .places = &rig.places,
-                                        .mem = &rig.mem };
+    rig.env = (struct chunk_fetch_env){
+        .stores = &rig.f->stores, .meta = &rig.f->meta, .places = &rig.places, .mem = &rig.mem
+    };
+    assert_int_equal(vs_exec_serial_new(&rig.env.exec), 0);
     place_cache_init(&rig.places);
     buf_pool_init(&rig.mem, 1u << 20);
     for (unsigned i = 0; i < CHUNK_RIG_STORES; i++)
@@ -53,6 +54,7 @@ static int teardown(void **state)
     struct steer_rig *rig = *state;
 
     chunk_fetch_env_close(&rig->env);
+    vs_exec_stop(rig->env.exec);
     buf_pool_close(&rig->mem);
     place_cache_close(&rig->places);
     *state = rig->f;
@@ -61,7 +63,7 @@ static int teardown(void **state)
 
 static void fetch_done(struct chunk_fetch *fetch)
 {
-    waiter_wake(&vs_container_of(fetch, struct fetching, fetch)->waiter);
+    vs_container_of(fetch, struct fetching, fetch)->is_done = true;
 }
 
 static void begin(struct steer_rig *rig, struct fetching *w, unsigned c, uint32_t offset,
@@ -71,14 +73,31 @@ static void begin(struct steer_rig *rig, struct fetching *w, unsigned c, uint32_
                                        .chunk = rig->f->at[c].chunk,
                                        .offset = offset,
                                        .bytes = bytes,
-                                       .done = fetch_done },
-                            .waiter = WAITER_INIT };
+                                       .done = fetch_done } };
     chunk_fetch_start(&w->fetch);
+}
+
+/* Time passes only while nothing else can happen, so only a store that is held can be late. */
+static void step(struct steer_rig *rig, struct fetching *w)
+{
+    if (vs_exec_run_all(rig->env.exec) > 0)
+        return;
+    vs_exec_await_idle(rig->f->exec);
+    if (vs_exec_run_all(rig->env.exec) > 0 || w->is_done)
+        return;
+    rig->f->clock.now_ns += VS_NS_PER_MS;
+    vs_exec_advance(rig->env.exec, VS_NS_PER_MS);
+}
+
+static void await_done(struct steer_rig *rig, struct fetching *w)
+{
+    while (!w->is_done)
+        step(rig, w);
 }
 
 static int end(struct steer_rig *rig, struct fetching *w, unsigned c)
 {
-    waiter_wait(&w->waiter);
+    await_done(rig, w);
     if (w->fetch.status == 0) {
         assert_memory_equal(w->fetch.data, rig->f->at[c].bytes + w->fetch.offset, w->fetch.bytes);
         pool_buf_put(w->fetch.mem);
@@ -89,9 +108,12 @@ static int end(struct steer_rig *rig, struct fetching *w, unsigned c)
 static int fetch(struct steer_rig *rig, unsigned c, uint32_t offset, uint32_t bytes)
 {
     struct fetching w;
+    int status;
 
     begin(rig, &w, c, offset, bytes);
-    return end(rig, &w, c);
+    status = end(rig, &w, c);
+    vs_exec_await_idle(rig->f->exec); /* probes, too */
+    return status;
 }
 
 /* The store that has fragment n of a chunk. */
@@ -163,7 +185,7 @@ static void three_late_stores_are_waited_for(void **state)
         store_late_hold(holder(rig, c, n), true);
     begin(rig, &w, c, 0, BYTES);
     while (atomic_load(&rig->env.stats.hedged) == 0) /* the others were asked */
-        nanosleep(&(struct timespec){ .tv_nsec = VS_NS_PER_MS }, NULL);
+        step(rig, &w);
     store_late_hold(holder(rig, c, 1), false);
     assert_int_equal(end(rig, &w, c), 0);
     store_late_hold(holder(rig, c, 0), false);
@@ -266,7 +288,7 @@ static void a_disk_that_hangs_is_done_without_and_writes_to_no_answer(void **sta
         store_late_no_cancel(late);
         store_late_hold(late, true);
         begin(rig, &w, c, 0, BYTES);
-        waiter_wait(&w.waiter);
+        await_done(rig, &w);
         assert_int_equal(w.fetch.status, 0);
         assert_int_equal(store_late_held(late), 1);
         for (unsigned i = 0; i < CHUNK_RIG_STORES; i++)
@@ -355,8 +377,7 @@ static void stores_said_to_be_down_are_asked_when_nothing_else_helps(void **stat
 
     store_late_state(holder(rig, c, 0), STORE_DOWN);
     assert_int_equal(fetch(rig, c, 0, BYTES), 0);
-    if (rig->env.stats.hedged == 0) /* on a busy machine the others may be late */
-        assert_int_equal(store_late_gets(holder(rig, c, 0)), 0);
+    assert_int_equal(store_late_gets(holder(rig, c, 0)), 0);
     store_late_state(holder(rig, c, 1), STORE_DOWN);
     store_late_state(holder(rig, c, 3), STORE_DOWN);
     assert_int_equal(fetch(rig, c, 0, BYTES), 0);
