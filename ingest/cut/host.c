@@ -66,7 +66,7 @@ static int host_receive(int fd, void *bytes, size_t len, int *fds, size_t fd_cou
 
 void cutter_host_init(struct cutter_host *h, const char *program)
 {
-    *h = (struct cutter_host){ .pid = 0 };
+    *h = (struct cutter_host){ .patience_s = HOST_PATIENCE_S };
     snprintf(h->program, sizeof(h->program), "%s", program);
     pthread_mutex_init(&h->lock, NULL);
 }
@@ -98,7 +98,7 @@ void cutter_host_stop(struct cutter_host *h)
 static int host_start(struct cutter_host *h)
 {
     char *argv[] = { "vstackfs", "--cutter", NULL };
-    struct timeval patience = { .tv_sec = HOST_PATIENCE_S };
+    struct timeval patience = { .tv_sec = h->patience_s };
     int pair[2], r;
 
     cutter_sandbox_report();

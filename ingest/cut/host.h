@@ -15,6 +15,7 @@
 #define CUTTER_NO_LIBRARY   3  /* exit code of a host that could not load libavformat */
 
 struct cutter_host {
+    int patience_s; /* timeout of a request; it may be changed before the first one */
     char program[256];
     pthread_mutex_t lock;
     pid_t pid; /* 0 when the host was not started */

@@ -1,7 +1,18 @@
 /* cutter_rig: starts and stops the cutter of a group of tests, and makes their folder. */
 #include "tests/support/cutter_rig.h"
+#include "ingest/cut/impl.h"
+#include "tests/support/timing.h"
 #include <errno.h>
 #include <stdlib.h>
+
+int cutter_rig_start(struct cutter **ret, const char *program)
+{
+    int r = cutter_start(ret, program);
+
+    if (r == 0)
+        (*ret)->host.patience_s = HANG_S;
+    return r;
+}
 
 int cutter_rig_setup(void **state)
 {
@@ -11,7 +22,7 @@ int cutter_rig_setup(void **state)
         return -ENOMEM;
     temp_dir_make(r->dir);
     *state = r;
-    return cutter_start(&r->cutter, "/proc/self/exe");
+    return cutter_rig_start(&r->cutter, "/proc/self/exe");
 }
 
 int cutter_rig_teardown(void **state)

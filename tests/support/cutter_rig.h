@@ -15,4 +15,7 @@ struct cutter_rig {
 int cutter_rig_setup(void **state);
 int cutter_rig_teardown(void **state);
 
+/* As cutter_start(), but the host process may take HANG_S to start. */
+int cutter_rig_start(struct cutter **ret, const char *program);
+
 #endif

@@ -9,6 +9,7 @@
 #include "ingest/cut/impl.h"
 #include "tests/support/cutter_rig.h"
 #include "tests/support/made_file.h"
+#include "tests/support/timing.h"
 #include <fcntl.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -27,7 +28,6 @@
 #define KEYFRAMES      20 /* one a second */
 #define SEEN_MAX       4096
 #define SPACING_BYTES  (32u << 10) /* nearer keyframes are not told */
-#define OVER_WAIT_S    30
 
 struct film {
     uint8_t *bytes;
@@ -67,7 +67,7 @@ static void seen_wait_over(struct seen *s)
     struct timespec until;
 
     clock_gettime(CLOCK_REALTIME, &until);
-    until.tv_sec += OVER_WAIT_S;
+    until.tv_sec += HANG_S;
     VS_LOCK_SCOPE(&s->lock);
     while (s->overs == 0)
         assert_int_equal(pthread_cond_timedwait(&s->cond, &s->lock, &until), 0);

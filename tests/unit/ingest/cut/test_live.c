@@ -7,6 +7,7 @@
 #include "ingest/cut/cutter.h"
 #include "ingest/cut/host.h"
 #include "ingest/cut/proto.h"
+#include "tests/support/cutter_rig.h"
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -103,7 +104,7 @@ static void without_memory_a_feed_takes_none_of_its_bytes(void **state)
     assert_non_null(bytes);
     for (size_t i = 0; i < STREAM_BYTES; i++)
         bytes[i] = stream_byte(i);
-    assert_int_equal(cutter_start(&c, "/proc/self/exe"), 0);
+    assert_int_equal(cutter_rig_start(&c, "/proc/self/exe"), 0);
     assert_int_equal(cutter_live_open(&l, c, bytes, 4096, on_keyframe, &s), 0);
     assert_int_equal(cutter_live_feed(l, bytes, 1000), 0); /* a block that has room for more */
     for (long nth = 0; nth < 2; nth++) {

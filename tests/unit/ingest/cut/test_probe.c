@@ -4,6 +4,8 @@
 #include "common/base/err.h"
 #include "ingest/cut/cutter.h"
 #include "ingest/cut/host.h"
+#include "tests/support/cutter_rig.h"
+#include "tests/support/timing.h"
 #include <poll.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -11,11 +13,10 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include <cmocka.h>
-
-#define CHILD_LIVES_S 5
 
 /* How many times this thread has waited: first to send the file's size, then for the child's
  * answer, where a signal comes before the time is over. */
@@ -52,16 +53,41 @@ static void the_deadline_also_holds_after_a_signal(void **state)
     struct cutter *c = NULL;
 
     (void)state;
-    assert_int_equal(cutter_start(&c, "/proc/self/exe"), 0);
+    assert_int_equal(cutter_rig_start(&c, "/proc/self/exe"), 0);
     assert_int_equal(cutter_probe(c, 1000, read_film, NULL, &r), -ETIMEDOUT);
     assert_int_equal(waits, 3);
+    cutter_stop(c);
+}
+
+static void ignore(int sig)
+{
+    (void)sig;
+}
+
+/* The host needs many of these intervals to start. */
+static void a_signal_does_not_fail_the_start_of_a_child(void **state)
+{
+    const struct itimerval often = { { 0, 500 }, { 0, 500 } }, never = { { 0, 0 }, { 0, 0 } };
+    const struct sigaction handler = { .sa_handler = ignore, .sa_flags = SA_RESTART };
+    struct cutter_probe_result result;
+    struct cutter *c = NULL;
+    int r;
+
+    (void)state;
+    waits = 0;
+    assert_int_equal(cutter_rig_start(&c, "/proc/self/exe"), 0);
+    assert_int_equal(sigaction(SIGALRM, &handler, NULL), 0);
+    assert_int_equal(setitimer(ITIMER_REAL, &often, NULL), 0);
+    r = cutter_probe(c, 1000, read_film, NULL, &result);
+    assert_int_equal(setitimer(ITIMER_REAL, &never, NULL), 0);
+    assert_int_equal(r, -ETIMEDOUT); /* the child was there, and said nothing */
     cutter_stop(c);
 }
 
 static int say_nothing(const char *format)
 {
     (void)format;
-    alarm(CHILD_LIVES_S);
+    alarm(HANG_S);
     return pause();
 }
 
@@ -69,6 +95,7 @@ int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_deadline_also_holds_after_a_signal),
+        cmocka_unit_test(a_signal_does_not_fail_the_start_of_a_child),
     };
 
     if (argc > 1 && strcmp(argv[1], "--cutter") == 0)

@@ -7,6 +7,7 @@
 #include "ingest/cut/host.h"
 #include "ingest/cut/proto.h"
 #include "ingest/cut/sandbox.h"
+#include "tests/support/cutter_rig.h"
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -251,7 +252,7 @@ static void a_killed_parser_costs_one_description(void **state)
 
     (void)state;
     skip_without_seccomp();
-    assert_int_equal(cutter_start(&c, "/proc/self/exe"), 0);
+    assert_int_equal(cutter_rig_start(&c, "/proc/self/exe"), 0);
     for (unsigned n = 0; n < 2; n++)
         assert_int_equal(cutter_probe(c, 1000, read_magic, NULL, &r), -EPIPE);
     cutter_stop(c);

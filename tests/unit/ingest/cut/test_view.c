@@ -6,6 +6,7 @@
 #include "ingest/cut/child.h"
 #include "ingest/cut/host.h"
 #include "ingest/cut/view.h"
+#include "tests/support/cutter_rig.h"
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -181,7 +182,7 @@ static int behave(const char *format)
 
 static int set_up(void **state)
 {
-    return cutter_start((struct cutter **)state, "/proc/self/exe");
+    return cutter_rig_start((struct cutter **)state, "/proc/self/exe");
 }
 
 static int tear_down(void **state)
