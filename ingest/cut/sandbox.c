@@ -81,13 +81,13 @@ static bool limit_system_calls(void)
     };
     /* Libraries look for time zones, character sets, terminals and more processors, and go on
      * without them. Every form of a call is listed: arm64 has only the *at forms, and libseccomp
-     * ignores a call that the architecture lacks. */
+     * ignores a call that the architecture lacks. glibc blocks signals before it clones. */
     static const int refused[] = {
         SCMP_SYS(access),     SCMP_SYS(clone),    SCMP_SYS(clone3),     SCMP_SYS(faccessat),
         SCMP_SYS(faccessat2), SCMP_SYS(fcntl),    SCMP_SYS(fstat),      SCMP_SYS(ioctl),
         SCMP_SYS(lseek),      SCMP_SYS(lstat),    SCMP_SYS(newfstatat), SCMP_SYS(open),
-        SCMP_SYS(openat),     SCMP_SYS(readlink), SCMP_SYS(readlinkat), SCMP_SYS(stat),
-        SCMP_SYS(statx),      SCMP_SYS(sysinfo),  SCMP_SYS(uname),
+        SCMP_SYS(openat),     SCMP_SYS(readlink), SCMP_SYS(readlinkat), SCMP_SYS(rt_sigprocmask),
+        SCMP_SYS(stat),       SCMP_SYS(statx),    SCMP_SYS(sysinfo),    SCMP_SYS(uname),
     };
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_KILL_PROCESS);
 
