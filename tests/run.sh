@@ -251,6 +251,7 @@ start() {
 
 # Simulates an overloaded machine: freezes all tests for STALL_MS, at random intervals of up to 3 s.
 stall_tests() {
+    exec 2>/dev/null # the group is removed at the end of the run
     trap 'echo 0 >"$ALL_GROUPS/cgroup.freeze"; exit' TERM
     while sleep "$((RANDOM % 3)).$((RANDOM % 10))" && [ -e "/proc/$$" ]; do
         echo 1 >"$ALL_GROUPS/cgroup.freeze"
