@@ -9,7 +9,7 @@ import multiprocessing
 import os
 import sys
 
-from timing import HANG_S
+from timing import HANG_S, assert_timely
 
 NAMES = 20  # files of each writer, written anew in turn
 GONE = {errno.ENOTCONN, errno.ECONNABORTED, errno.EIO, errno.ESHUTDOWN, errno.ENXIO, errno.ENODEV}
@@ -80,6 +80,11 @@ def work(job, folder, me, state, busy):
         except StopIteration:
             steps = job(folder, me, note)
         except OSError as error:
+            if error.errno == errno.EHOSTDOWN:  # The outcome is unknown, as after an unmount.
+                if first:
+                    busy.release()
+                assert_timely(False, f"the metadata missed the mount's deadline: {error}")
+                return
             if error.errno in GONE or not os.path.isdir(folder):
                 return
             if error.errno not in MOVED:

@@ -27,6 +27,7 @@ import hashlib
 import hmac
 import http.server
 import json
+import mmap
 import os
 import re
 import signal
@@ -84,7 +85,9 @@ class Store:
     def get(self, bucket, key):
         try:
             with open(self.path(bucket, key), "rb") as f:
-                return json.loads(f.readline()), f.read()
+                headers = json.loads(f.readline())
+                # Mapped, so that a request for a small range does not read the whole object.
+                return headers, memoryview(mmap.mmap(f.fileno(), 0, prot=mmap.PROT_READ))[f.tell():]
         except FileNotFoundError:
             raise Refused(404, "NoSuchKey") from None
 

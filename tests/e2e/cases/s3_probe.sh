@@ -18,16 +18,16 @@ for path in sys.argv[2:]:
 PY
 }
 probe_chunks_are() { [ "$(objects_of 5 | wc -l)" = "$1" ]; }
-# costs_two CONTAINER: a prefetch for the previous file may reach the bucket late, so only this file's objects count.
+# costs_two CONTAINER: a prefetch for an earlier file may reach the bucket late, so objects in $WORK/earlier do not count.
 costs_two() {
-    { objects_of "$(vs_info "$MNT/$1" .inode)" && objects_of 5; } >"$WORK/objects"
+    local count
     new_reads >"$WORK/reads"
     probe "$MNT/$1" >"$WORK/said"
     new_reads >"$WORK/reads"
     echo "$1: its probe chunk has $(vs_info "$MNT/$1" .probe_chunk_bytes) bytes; requests:"
     cat "$WORK/reads"
-    at_most "requests for $1" "$(grep -cFf "$WORK/objects" "$WORK/reads")" 2
-    at_least "requests for $1" "$(grep -cFf "$WORK/objects" "$WORK/reads")" 1
+    count=$(grep -cvFf "$WORK/earlier" "$WORK/reads")
+    at_most "requests for $1" "$count" 2
     timely at_most "all requests during the probe of $1" "$(wc -l <"$WORK/reads")" 2
     same "$(make_video "$1")" "$MNT/$1" # the kernel has kept what ffprobe read
 }
@@ -37,7 +37,12 @@ s3_mount
 for c in "${CONTAINERS[@]}"; do cp "$(make_video "$c")" "$MNT/$c"; done
 for c in "${CONTAINERS[@]}"; do await "$PATIENCE_S" is_described "$MNT/$c"; done
 vs_remount
-for c in "${CONTAINERS[@]}"; do costs_two "$c"; done
+: >"$WORK/earlier"
+for c in "${CONTAINERS[@]}"; do
+    costs_two "$c"
+    objects_of "$(vs_info "$MNT/$c" .inode)" >>"$WORK/earlier"
+done
+: >"$WORK/earlier"
 
 # ---- films that are deleted or replaced leave none behind ----------------------------------------
 

@@ -1,8 +1,8 @@
 /* announce: the child that makes inotify events is answered as if it had changed something, and
  * changes nothing; all others see what there is. The child here only says that it runs: the test
  * makes its requests. */
-#include "fs/inode/announce.h"
 #include "common/os/waiter.h"
+#include "fs/inode/announce.h"
 #include "fs/inode/notify.h"
 #include "tests/support/fuse_rig.h"
 #include "tests/support/timing.h"
