@@ -41,8 +41,10 @@ static int teardown(void **state)
 
 static void file_write(const struct rig *x, const char *text, mode_t mode)
 {
-    int fd = open(x->path, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+    int fd;
 
+    unlink(x->path); /* only root could write over a read-only file */
+    fd = open(x->path, O_WRONLY | O_CREAT | O_EXCL, 0600);
     assert_int_equal(write(fd, text, strlen(text)), strlen(text));
     assert_int_equal(fchmod(fd, mode), 0);
     close(fd);
