@@ -14,9 +14,12 @@ TRIPLET=aarch64-linux-gnu
 TOOLS=("gcc-$TRIPLET" libc6-dev-arm64-cross qemu-user mmdebstrap make pkg-config)
 BUILD=build/arm64
 RELEASE=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
-PACKAGES=$(sed -n 's/^build //p' tests/tools/deps.sh | grep -oE '[^ ]+-dev\b' | tr '\n' ,)libcmocka-dev
+PACKAGES=$(sed -n 's/^build //p' tests/tools/deps.sh | grep -oE '[^ ]+-dev\b' | tr '\n' ,)
+PACKAGES+=libcmocka-dev
 CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/vstack-platforms
 SYSROOT=$CACHE/arm64-$RELEASE
+# The tests run as an ordinary user: root of a user namespace lacks the rights that they expect.
+AS_USER=(unshare --map-user=1000 --map-group=1000)
 
 install_tools() {
     local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300)
@@ -72,13 +75,42 @@ enable_emulation() {
     mount -t overlay -o "ro,lowerdir=$layers" none /usr/lib
 }
 
-# The tests run as an ordinary user: root of a user namespace lacks the rights that they expect.
 cross_make() {
     PKG_CONFIG_SYSROOT_DIR=$SYSROOT PKG_CONFIG_PATH='' \
         PKG_CONFIG_LIBDIR=$SYSROOT/usr/lib/$TRIPLET/pkgconfig:$SYSROOT/usr/share/pkgconfig \
-        unshare --map-user=1000 --map-group=1000 make --no-print-directory BUILD=$BUILD \
+        make --no-print-directory BUILD=$BUILD \
         VARIANT=release WERROR=1 CC="$(command -v ccache) $TRIPLET-gcc --sysroot=$SYSROOT" \
         AR=$TRIPLET-ar CFLAGS=-g0 LDFLAGS="-B$BUILD/stubs" "$@"
+}
+
+# The test programs that this qemu-user cannot run. A line: program, then the reason.
+unsupported_tests() {
+    local version name
+    echo "unit/common/os/test_child qemu-user hides a failed exec from posix_spawn"
+    printf 'unit/common/http/%s qemu-user truncates TCP_INFO\n' test_conns test_linger
+    version=$(qemu-aarch64 --version | awk 'NR == 1 { print $3 }')
+    dpkg --compare-versions "$version" lt 9.2 || return 0
+    for name in fuzz/fuzz_requests unit/fs/web/test_{file,frame,handles,list,status,upload,view}; do
+        echo "$name qemu-user $version has no openat2"
+    done
+}
+
+run_tests() {
+    local program reason programs=() unsupported
+    unsupported=$(unsupported_tests)
+    cross_make test-unit RUN_TESTS="printf '%s\\n' >$BUILD/programs"
+    while read -r program; do
+        reason=$(sed -n "s|^${program#*/tests/} ||p" <<<"$unsupported")
+        if [ -n "$reason" ]; then
+            echo "not run: ${program#*/tests/}: $reason"
+        else
+            programs+=("$program")
+        fi
+    done <$BUILD/programs
+    # Native runs cover 4 KiB pages. With 64 KiB, qemu 7.2 crashes while it loads libraries.
+    export QEMU_CPU=${QEMU_CPU:-neoverse-n1} QEMU_PAGESIZE=${QEMU_PAGESIZE:-16384}
+    ulimit -c 0 # qemu writes its own core file for each test that expects an abort
+    LIMIT_FACTOR=${LIMIT_FACTOR:-4} "${AS_USER[@]}" tests/run.sh $BUILD "${programs[@]}"
 }
 
 if [ "${1:-}" != --in-namespaces ]; then
@@ -92,7 +124,4 @@ fi
 
 enable_emulation
 cross_make all
-# Native runs cover 4 KiB pages. With 64 KiB, qemu 7.2 crashes while it loads libraries.
-export QEMU_CPU=${QEMU_CPU:-neoverse-n1} QEMU_PAGESIZE=${QEMU_PAGESIZE:-16384}
-ulimit -c 0 # qemu writes its own core file for each test that expects an abort
-cross_make test-unit LIMIT_FACTOR="${LIMIT_FACTOR:-4}"
+run_tests
