@@ -79,6 +79,20 @@ static int header_take(struct http_answer *a, const char *line, size_t len)
     return 0;
 }
 
+/* libcurl 8.14 takes the first three digits of a longer status code: 2000 would be a success. */
+static bool status_code_is_too_long(const char *line, size_t len)
+{
+    size_t at = 0, digits = 0;
+
+    while (at < len && !is_blank(line[at]))
+        at++;
+    while (at < len && is_blank(line[at]))
+        at++;
+    while (at + digits < len && !is_blank(line[at + digits]))
+        digits++;
+    return digits > 3;
+}
+
 int http_answer_header(struct http_answer *a, const char *line, size_t len)
 {
     if (len > HTTP_ANSWER_HEADERS_BYTES_MAX - a->headers_bytes)
@@ -86,7 +100,7 @@ int http_answer_header(struct http_answer *a, const char *line, size_t len)
     a->headers_bytes += len;
     if (len >= 5 && memcmp(line, "HTTP/", 5) == 0) {
         answer_begin(a);
-        return 0;
+        return status_code_is_too_long(line, len) ? -EBADMSG : 0;
     }
     if (a->headers_done) /* These are trailers of a chunked body, which are ignored. */
         return 0;
