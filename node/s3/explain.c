@@ -19,6 +19,37 @@ static long minutes_ahead(const char *date)
     return (ahead_s + (ahead_s < 0 ? -30 : 30)) / 60;
 }
 
+/* A request that got no response, or one with no known error code. */
+static void explain_unclassified(const struct s3_call *c, char why[S3_WHY_BYTES])
+{
+    const struct s3_place *p = &c->store->place;
+
+    if (c->req.status == -EKEYREJECTED)
+        (void)vs_explain(
+            0, why, S3_WHY_BYTES,
+            "The certificate of the object store %.60s is not trusted. If a CA of your own has "
+            "signed it, name that in the environment: SSL_CERT_FILE=FILE.",
+            p->origin);
+    else if (c->req.status == -EINVAL)
+        (void)vs_explain(
+            0, why, S3_WHY_BYTES,
+            "Local error, no request was sent to %.60s (libcurl: %.100s). Check the endpoint "
+            "and SSL_CERT_FILE.",
+            p->origin, c->req.error);
+    else if (c->req.status < 0)
+        (void)vs_explain(
+            0, why, S3_WHY_BYTES,
+            "The object store %.60s cannot be reached (%s). Its films are back when it "
+            "answers; look at the network and at its endpoint.",
+            p->origin, vs_err_text(c->req.status));
+    else
+        (void)vs_explain(
+            0, why, S3_WHY_BYTES,
+            "The object store %.60s answers %u%s%s to a request for bucket %s. Ask its "
+            "provider, or wait.",
+            p->origin, c->req.http_status, c->code[0] != '\0' ? " " : "", c->code, p->bucket);
+}
+
 void s3_explain(const struct s3_call *c, char why[S3_WHY_BYTES])
 {
     const struct s3_place *p = &c->store->place;
@@ -69,29 +100,6 @@ void s3_explain(const struct s3_call *c, char why[S3_WHY_BYTES])
             p->bucket, p->origin, c->code[0] != '\0' ? c->code : "507");
         break;
     default:
-        if (c->req.status == -EKEYREJECTED)
-            (void)vs_explain(
-                0, why, S3_WHY_BYTES,
-                "The certificate of the object store %.60s is not trusted. If a CA of your own has "
-                "signed it, name that in the environment: SSL_CERT_FILE=FILE.",
-                p->origin);
-        else if (c->req.status == -EINVAL)
-            (void)vs_explain(
-                0, why, S3_WHY_BYTES,
-                "Local error, no request was sent to %.60s (libcurl: %.100s). Check the endpoint "
-                "and SSL_CERT_FILE.",
-                p->origin, c->req.error);
-        else if (c->req.status < 0)
-            (void)vs_explain(
-                0, why, S3_WHY_BYTES,
-                "The object store %.60s cannot be reached (%s). Its films are back when it "
-                "answers; look at the network and at its endpoint.",
-                p->origin, vs_err_text(c->req.status));
-        else
-            (void)vs_explain(
-                0, why, S3_WHY_BYTES,
-                "The object store %.60s answers %u%s%s to a request for bucket %s. Ask its "
-                "provider, or wait.",
-                p->origin, c->req.http_status, c->code[0] != '\0' ? " " : "", c->code, p->bucket);
+        explain_unclassified(c, why);
     }
 }

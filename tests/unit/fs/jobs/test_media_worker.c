@@ -2,6 +2,7 @@
  *
  * The test program is its own cutter child (--cutter). The film is made with ffmpeg. */
 #include "fs/jobs/media_worker.h"
+#include "tests/support/cutter_rig.h"
 #include "tests/support/made_file.h"
 #include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
@@ -58,7 +59,7 @@ static int setup(void **state)
     if (rig_setup(state) != 0)
         return 1;
     r = *state;
-    return cutter_start(&r->fs.cutter, "/proc/self/exe");
+    return cutter_rig_start(&r->fs.cutter, "/proc/self/exe");
 }
 
 static int teardown(void **state)
