@@ -80,7 +80,7 @@ cross_make() {
         PKG_CONFIG_LIBDIR=$SYSROOT/usr/lib/$TRIPLET/pkgconfig:$SYSROOT/usr/share/pkgconfig \
         make --no-print-directory BUILD=$BUILD \
         VARIANT=release WERROR=1 CC="$(command -v ccache) $TRIPLET-gcc --sysroot=$SYSROOT" \
-        AR=$TRIPLET-ar CFLAGS=-g0 LDFLAGS="-B$BUILD/stubs" "$@"
+        AR=$TRIPLET-ar CFLAGS=-g0 CPPFLAGS=-DVS_TESTS_EMULATED LDFLAGS="-B$BUILD/stubs" "$@"
 }
 
 # The test programs that this qemu-user cannot run. A line: program, then the reason.

@@ -361,6 +361,7 @@ static int64_t film_breaks_off(void *arg, uint64_t offset, void *dst, size_t len
 static void a_process_that_forks_children_is_replaced_when_it_died_or_hangs(void **state)
 {
     static const int signals[] = { SIGKILL, SIGSTOP, SIGKILL };
+    const struct timeval brief = { .tv_usec = 10000 };
     struct cutter_rig *f = *state;
     struct cutter_probe_result r;
 
@@ -370,6 +371,9 @@ static void a_process_that_forks_children_is_replaced_when_it_died_or_hangs(void
         assert_int_equal(cutter_probe(f->cutter, 1000000, film_breaks_off, &was_read, &r), -EIO);
         assert_true(f->cutter->host.pid > 0);
         assert_int_equal(kill(f->cutter->host.pid, signals[n]), 0);
+        /* Only the wait for this process may expire; its successor gets HANG_S again. */
+        assert_int_equal(
+            setsockopt(f->cutter->host.fd, SOL_SOCKET, SO_RCVTIMEO, &brief, sizeof(brief)), 0);
     }
 }
 
