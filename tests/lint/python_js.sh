@@ -5,6 +5,7 @@
 #   tests/lint/python_js.sh ROOT
 #
 # eslint and tsc are installed by npm, in the versions of js/package-lock.json, below $XDG_CACHE_HOME/vstack-lint.
+# shellcheck disable=SC2317  # check() calls functions by name
 set -uo pipefail
 here=$(dirname "$(realpath "$0")")
 cd "${1:?usage: tests/lint/python_js.sh ROOT}" || exit 2
