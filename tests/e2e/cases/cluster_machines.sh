@@ -73,7 +73,7 @@ SECONDS_EACH=3
 make_bytes "$WORK/film.mkv" $((SECONDS_EACH * 6 * MIB))
 # On a busy machine the replicas may need several elections before one leads.
 await "$PATIENCE_S" cp "$WORK/film.mkv" "$MNT/film.mkv"
-cl_stored_as "$MNT/film.mkv" rs:3+2
+cl_stored_as "$MNT/film.mkv" rs:3+2 "$WORK/film.mkv"
 cl_remount
 python3 "$ROOT/tests/e2e/play.py" "$MNT/film.mkv" "$WORK/film.mkv" 0.5 "$((4 * PATIENCE_S))" >"$WORK/played" &
 player=$!
