@@ -95,16 +95,21 @@ static int teardown(void **state)
 }
 #define ANNOUNCE_TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
+static void await_event(struct announcing *x, const char *name, unsigned kind)
+{
+    for (unsigned n = 0; announce_kind_of(x->a, ROOT, name, strlen(name)) != kind; n++) {
+        assert_true(n < HANG_MS);
+        usleep(1000);
+    }
+}
+
 /* The child is about to make the event: the requests from here on are its own. */
 static void announce(struct announcing *x, const char *name, bool is_there, unsigned kind)
 {
     pid_t pid = await_child(x);
 
     announce_name(x->a, ROOT, name, strlen(name), is_there);
-    for (unsigned n = 0; announce_kind_of(x->a, ROOT, name, strlen(name)) != kind; n++) {
-        assert_true(n < HANG_MS);
-        usleep(1000);
-    }
+    await_event(x, name, kind);
     x->k.pid = (uint32_t)pid;
 }
 
@@ -188,7 +193,7 @@ static void an_event_waits_for_earlier_invalidations(void **state)
     usleep(100000); /* time for a wrong implementation to go on */
     early_kind = announce_kind_of(x->a, ROOT, "dir", 3);
     waiter_wake(&b.released);
-    announce(x, "dir", false, ANNOUNCE_GONE);
+    await_event(x, "dir", ANNOUNCE_GONE);
     assert_int_equal(early_kind, 0);
 }
 

@@ -342,16 +342,33 @@ static void box_gone(struct box_run *b, uint64_t ino)
             b->alive[i] = false;
 }
 
+struct box_path {
+    uint64_t dir;
+    const char *name;
+};
+
+/* Separate statements: the order in which arguments are evaluated differs between compilers. */
+static struct box_path box_path(struct box_run *b)
+{
+    struct box_path p;
+
+    p.name = box_name(b);
+    p.dir = box_dir(b);
+    return p;
+}
+
 static void box_create(struct box_run *b)
 {
     unsigned i = (unsigned)vs_rand_below(&b->rand, FILES);
+    struct box_path p;
     char text[16];
     int64_t ino;
 
     if (b->ino[i] != 0)
         return;
     snprintf(text, sizeof(text), "file %u", i % 8); /* often two have the same */
-    ino = nsf_file(b->f, box_dir(b), box_name(b), text);
+    p = box_path(b);
+    ino = nsf_file(b->f, p.dir, p.name, text);
     if (ino > 0) {
         b->ino[i] = (uint64_t)ino;
         b->alive[i] = true;
@@ -360,7 +377,8 @@ static void box_create(struct box_run *b)
 
 static void box_mkdir(struct box_run *b)
 {
-    int64_t ino = nsf_mkdir(b->f, box_dir(b), box_name(b));
+    struct box_path p = box_path(b);
+    int64_t ino = nsf_mkdir(b->f, p.dir, p.name);
     struct ns_attr a;
 
     if (ino < 0)
@@ -374,8 +392,9 @@ static void box_mkdir(struct box_run *b)
 static void box_rename(struct box_run *b)
 {
     uint32_t flags = (uint32_t)vs_rand_below(&b->rand, 3);
+    struct box_path to = box_path(b), from = box_path(b);
 
-    if (nsf_rename(b->f, box_dir(b), box_name(b), box_dir(b), box_name(b), flags) == 0 &&
+    if (nsf_rename(b->f, from.dir, from.name, to.dir, to.name, flags) == 0 &&
         b->f->answer.replaced.ino != 0 && b->f->answer.replaced.nlink == 0)
         box_gone(b, b->f->answer.replaced.ino);
 }
@@ -410,9 +429,12 @@ static void box_publish(struct box_run *b)
 
 static void box_remove(struct box_run *b)
 {
-    if (vs_rand_below(&b->rand, 2) == 0)
-        nsf_rmdir(b->f, box_dir(b), box_name(b));
-    else if (nsf_unlink(b->f, box_dir(b), box_name(b)) == 0 && b->f->answer.replaced.nlink == 0)
+    bool is_dir = vs_rand_below(&b->rand, 2) == 0;
+    struct box_path p = box_path(b);
+
+    if (is_dir)
+        nsf_rmdir(b->f, p.dir, p.name);
+    else if (nsf_unlink(b->f, p.dir, p.name) == 0 && b->f->answer.replaced.nlink == 0)
         box_gone(b, b->f->answer.replaced.ino);
 }
 
