@@ -12,7 +12,10 @@ objects_of() {
     python3 - "$1" "$CASE_DIR"/s3/films/*chunk* <<'PY'
 import base64, json, sys
 for path in sys.argv[2:]:
-    about = base64.b64decode(json.loads(open(path, "rb").readline())["x-amz-meta-vstack"])
+    try:
+        about = base64.b64decode(json.loads(open(path, "rb").readline())["x-amz-meta-vstack"])
+    except FileNotFoundError:  # the mount deletes old metadata snapshots and logs at any time
+        continue
     if int.from_bytes(about[73:81], "little") == int(sys.argv[1]):
         print(path)
 PY
