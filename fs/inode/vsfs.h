@@ -61,7 +61,9 @@ struct vsfs_options {
     const char *cluster_file;
     bool foreground;
     bool allow_other;
-    bool encrypt; /* option --encrypt: a new store gets a key */
+    bool existing;  /* option --existing: never create a library */
+    bool read_only; /* option -o ro */
+    bool encrypt;   /* option --encrypt: a new store gets a key */
     /* where the secret of an encrypted store comes from; NULL: the terminal is not asked */
     struct key_source *key_source;
     uint8_t read_policy; /* option -o read-policy, as enum fetch_policy */
@@ -84,6 +86,8 @@ struct vsfs {
     struct vsfs_options opt;
     const struct vs_clock *clock;
     int64_t started_ns; /* by `clock` */
+    /* path of the pinned data directory (common/os/pinned_dir.h); NULL until it is open */
+    const char *data_pinned;
     struct meta_client *meta;
     struct store_set stores;
     struct data_cluster *nodes; /* connections to the nodes with --cluster; otherwise NULL */
@@ -118,8 +122,8 @@ struct vsfs {
     /* causes inotify events for changes without a system call; may be NULL */
     struct announce *announce;
     bool shared; /* whether other mounts may change the cluster */
-    /* The certificate of this mount has the role of a viewer, which may only read: `collect`,
-     * `media` and `copy` are NULL, and `mount` is 0. */
+    /* This mount may only read, because its certificate has the role of a viewer or its data
+     * directory is read-only: `collect`, `heal`, `media` and `copy` are NULL, and `mount` is 0. */
     bool is_viewer;
     /* decides whether the kernel may cache an answer; NULL: it always may */
     struct cache_guard *guard;

@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "common/http/server.h"
 #include "common/os/metrics.h"
+#include "common/os/pinned_dir.h"
 #include "meta/client/client.h"
 #include "meta/daemon/peers.h"
 #include "meta/model/place_value.h"
@@ -20,6 +21,7 @@
 struct meta_server {
     unsigned id;                       /* id of this replica, also as a proposer */
     char data[256];                    /* directory of this replica, for messages */
+    struct pinned_dir dir;             /* the same directory, for all access */
     char own_name[META_URL_BYTES_MAX]; /* host by which others know this replica */
     struct meta_client *meta;
     struct meta_peers peers;  /* the other replicas */

@@ -85,6 +85,11 @@ static int write_cluster(struct meta_web *w, char why[WHY_BYTES])
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
     int r = file != NULL ? set_nodes(w, file) : -ENOMEM;
 
+    /* The page's process reaches its directory by name. */
+    if (pinned_dir_is_hidden(&w->m->dir, w->m->data))
+        return vs_explain(-ESTALE, why, WHY_BYTES,
+                          "%s is no longer the directory of this replica; restart vstack-meta",
+                          w->m->data);
     if (r < 0)
         return vs_explain(r, why, WHY_BYTES, "no majority of the replicas answers (%s)",
                           vs_err_text(r));

@@ -159,6 +159,19 @@ unsigned store_set_up_count(struct store_set *set)
     return up;
 }
 
+unsigned store_set_readable_count(struct store_set *set)
+{
+    unsigned readable = 0;
+
+    for (unsigned i = 0; i < set->count; i++) {
+        struct store_health health;
+
+        store_set_health(set, i, &health);
+        readable += health.state != STORE_DOWN;
+    }
+    return readable;
+}
+
 int store_set_add(struct store_set *set, uint32_t node, const char *name, const char *path,
                   uint64_t domain, struct chunk_store *store, const char *why)
 {
@@ -185,6 +198,24 @@ int store_set_add(struct store_set *set, uint32_t node, const char *name, const 
     return 0;
 }
 
+/* The caller holds `paths`. */
+static void entry_renew(struct store_set_entry *entry, const char *path)
+{
+    pthread_mutex_lock(&entry->stats_lock);
+    node_stats_reset(&entry->stats);
+    pthread_mutex_unlock(&entry->stats_lock);
+    /* A plain write, because ThreadSanitizer does not see writes of the C library. */
+    entry->path[0] = '\0';
+    snprintf(entry->path, sizeof(entry->path), "%s", path);
+}
+
+void store_set_reopened(struct store_set *set, unsigned i, const char *path)
+{
+    VS_ASSERT(i < set->count);
+    VS_LOCK_SCOPE(&paths);
+    entry_renew(&set->entries[i], path);
+}
+
 int store_set_replace(struct store_set *set, unsigned i, struct chunk_store *store,
                       const char *path)
 {
@@ -196,14 +227,9 @@ int store_set_replace(struct store_set *set, unsigned i, struct chunk_store *sto
     if (set->retired_count == STORE_SET_RETIRED_MAX)
         return -ENOBUFS;
     old = atomic_exchange(&entry->store, store);
-    pthread_mutex_lock(&entry->stats_lock);
-    node_stats_reset(&entry->stats);
-    pthread_mutex_unlock(&entry->stats_lock);
     if (old != NULL)
         set->retired[set->retired_count++] = old;
-    /* A plain write, because ThreadSanitizer does not see writes of the C library. */
-    entry->path[0] = '\0';
-    snprintf(entry->path, sizeof(entry->path), "%s", path);
+    entry_renew(entry, path);
     return 0;
 }
 

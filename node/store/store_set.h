@@ -112,6 +112,9 @@ void store_set_use(struct store_set *set, unsigned i, struct store_use *ret);
 /* Return the number of entries whose store is up and accepts puts. */
 unsigned store_set_up_count(struct store_set *set);
 
+/* Return the number of entries whose store serves reads. */
+unsigned store_set_readable_count(struct store_set *set);
+
 /* Add a node with its store, which the set owns from now on, also on failure. `store` is NULL if it
  * could not be opened; `why` has the reason then. Only one thread at a time may call this.
  * -ENOBUFS: the set is full; -EEXIST: the node is in it. */
@@ -122,6 +125,9 @@ int store_set_add(struct store_set *set, uint32_t node, const char *name, const 
  * many stores were replaced. */
 int store_set_replace(struct store_set *set, unsigned i, struct chunk_store *store,
                       const char *path);
+
+/* The store of entry `i` was reopened in `path`: forget the failures of its earlier requests. */
+void store_set_reopened(struct store_set *set, unsigned i, const char *path);
 
 /* Call chunk_store_hurry() for all stores. A zeroed or closed set is allowed. */
 void store_set_hurry(struct store_set *set);
