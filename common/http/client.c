@@ -25,7 +25,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
-#include "common/http/timeout_floor.h"
 #include "common/os/thread.h"
 
 #include <stdio.h>
@@ -71,13 +70,6 @@ struct http_host {
 };
 
 /* ---- finishing requests ---- */
-
-unsigned http_timeout_floor_ms;
-
-static unsigned floored_ms(unsigned ms)
-{
-    return ms > http_timeout_floor_ms ? ms : http_timeout_floor_ms;
-}
 
 /* The callback of a request that was made by request_leave_rest(). */
 static void rest_done(struct http_request *rest)
@@ -165,8 +157,7 @@ void http_client_submit(struct http_host *h, struct http_request *r)
     r->http_status = 0;
     r->body_bytes = 0;
     r->error[0] = '\0';
-    r->deadline_ns =
-        vs_now_ns(&vs_clock_system) + (int64_t)floored_ms(r->timeout_ms) * VS_NS_PER_MS;
+    r->deadline_ns = vs_now_ns(&vs_clock_system) + (int64_t)r->timeout_ms * VS_NS_PER_MS;
     VS_LOCK_SCOPE(&c->lock);
     r->state = WAITING;
     vs_list_add_tail(&h->waiting, &r->link);
@@ -265,8 +256,7 @@ static void client_send_waiting(struct http_client *c)
 
     while ((r = client_next_to_send(c)) != NULL) {
         const struct http_host *h = r->host;
-        int e = http_slot_begin(r->slot, r, h->origin, h->connect_to,
-                                floored_ms(h->config.connect_timeout_ms));
+        int e = http_slot_begin(r->slot, r, h->origin, h->connect_to, h->config.connect_timeout_ms);
 
         if (e < 0) {
             r->status = e;

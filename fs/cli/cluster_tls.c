@@ -17,6 +17,7 @@
 #include "common/http/one_request.h"
 #include "common/http/revoked.h"
 #include "common/os/conf.h"
+#include "common/os/min_timeout.h"
 #include "common/os/text_file.h"
 #include "fs/cli/cli.h"
 #include <errno.h>
@@ -149,9 +150,11 @@ static int sign_here(const char *ca, const char *name, int64_t valid_s, struct i
 static int ask_metas(const struct cluster_json *file, const char *path, const char *text,
                      char *answer, size_t cap)
 {
-    struct one_question q = {
-        .member = "meta", .method = HTTP_POST, .path = path, .text = text, .timeout_ms = ASK_MS
-    };
+    struct one_question q = { .member = "meta",
+                              .method = HTTP_POST,
+                              .path = path,
+                              .text = text,
+                              .timeout_ms = vs_timeout_ms(ASK_MS) };
     char why[ONE_REQUEST_WHY_BYTES] = "no metadata replica was ever started";
     struct one_request ask;
     int r = one_request_open(&ask);

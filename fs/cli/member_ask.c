@@ -1,6 +1,7 @@
 /* member_ask: sends one HTTP request with a client of its own, and waits for the answer. */
 #include "fs/cli/member_ask.h"
 #include "common/base/json.h"
+#include "common/os/min_timeout.h"
 #include "common/os/waiter.h"
 #include <stdio.h>
 #include <string.h>
@@ -32,9 +33,10 @@ static void explain(const struct http_request *req, char *why)
 int member_ask(const char *origin, enum http_method method, const char *path,
                const struct http_header *header, const char *json, char why[MEMBER_ASK_WHY_BYTES])
 {
-    const struct http_host_config config = {
-        .origin = origin, .connections_max = 1, .queue_max = 1, .connect_timeout_ms = MEMBER_ASK_MS
-    };
+    const struct http_host_config config = { .origin = origin,
+                                             .connections_max = 1,
+                                             .queue_max = 1,
+                                             .connect_timeout_ms = vs_timeout_ms(MEMBER_ASK_MS) };
     struct http_client *client = NULL;
     struct http_host *host = NULL;
     struct sent s = { .waiter = WAITER_INIT };
@@ -49,7 +51,7 @@ int member_ask(const char *origin, enum http_method method, const char *path,
                                        .headers_count = header != NULL,
                                        .send = json,
                                        .send_bytes = strlen(json),
-                                       .timeout_ms = MEMBER_ASK_MS,
+                                       .timeout_ms = vs_timeout_ms(MEMBER_ASK_MS),
                                        .done = sent_done };
         http_client_submit(host, &s.req);
         waiter_wait(&s.waiter);

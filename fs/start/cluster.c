@@ -5,6 +5,7 @@
 #include "common/cluster/file.h"
 #include "common/cluster/identity_update.h"
 #include "common/http/identity.h"
+#include "common/os/min_timeout.h"
 #include "meta/client/http_ask.h"
 #include "node/remote/store_http.h"
 #include <stdio.h>
@@ -235,11 +236,28 @@ static bool store_expected(const struct data_cluster *dc, const struct store_set
     return false;
 }
 
+/* Wait for the first health report of each expected store, or for the timeout of that request. */
+static void await_first_reports(struct vsfs *fs)
+{
+    int64_t deadline_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ms(start_ms()) * VS_NS_PER_MS;
+
+    for (unsigned i = 0; i < fs->stores.count; i++) {
+        struct store_set_entry *e = &fs->stores.entries[i];
+        struct chunk_store *store = atomic_load(&e->store);
+        struct store_health h;
+
+        store_set_health(&fs->stores, i, &h);
+        if (h.state == STORE_DOWN && store_expected(fs->nodes, e))
+            chunk_store_health_wait(store, chunk_store_health_ask(store), deadline_ns);
+    }
+}
+
 unsigned data_cluster_wait(struct vsfs *fs)
 {
     int64_t deadline_ns = vs_now_ns(&vs_clock_system) + start_ms() * VS_NS_PER_MS;
     bool late;
 
+    await_first_reports(fs);
     do {
         late = false;
         for (unsigned i = 0; i < fs->stores.count; i++) {

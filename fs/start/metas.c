@@ -1,7 +1,6 @@
 /* metas: connects a mount to the metadata replicas of a cluster. */
 #include "fs/start/metas.h"
 #include "common/base/cleanup.h"
-#include "common/base/decimal.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/cluster/member_file.h"
@@ -13,9 +12,6 @@
 #include <string.h>
 
 #define THREADS 4 /* threads for callbacks, which decode answers and continue reads and uploads */
-
-#define TIMEOUT_VARIABLE "VSTACK_METADATA_TIMEOUT"
-#define TIMEOUT_S_MAX    3600
 
 struct data_metas {
     struct vs_exec *exec;
@@ -79,21 +75,6 @@ static void add_origin(struct meta_http_config *c, const char *origins[META_HTTP
         origins[c->origin_count++] = url;
 }
 
-/* Return for how long a request waits for a majority of the replicas; 0 means the default. */
-static unsigned deadline_ms(void)
-{
-    const char *text = getenv(TIMEOUT_VARIABLE);
-    uint64_t seconds;
-
-    if (text == NULL)
-        return 0;
-    if (vs_decimal(&text, TIMEOUT_S_MAX, &seconds) == 0 && *text == '\0' && seconds > 0)
-        return (unsigned)seconds * 1000;
-    vs_warn("metadata: " TIMEOUT_VARIABLE " is not a number of seconds from 1 to %d -> ignored",
-            TIMEOUT_S_MAX);
-    return 0;
-}
-
 static int open_client(struct vsfs *fs, const struct cluster_json *file)
 {
     const char *origins[META_HTTP_ORIGINS_MAX];
@@ -115,7 +96,6 @@ static int open_client(struct vsfs *fs, const struct cluster_json *file)
         r = -VS_EDOWN; /* No replica was ever started. */
     config.client = dm->client;
     config.exec = dm->exec;
-    config.deadline_ms = deadline_ms();
     return r == 0 ? meta_http_open(&fs->meta, &config) : r;
 }
 

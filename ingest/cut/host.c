@@ -5,6 +5,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/child.h"
+#include "common/os/min_timeout.h"
 #include "ingest/cut/libav.h"
 #include "ingest/cut/proto.h"
 #include "ingest/cut/sandbox.h"
@@ -66,7 +67,7 @@ static int host_receive(int fd, void *bytes, size_t len, int *fds, size_t fd_cou
 
 void cutter_host_init(struct cutter_host *h, const char *program)
 {
-    *h = (struct cutter_host){ .patience_s = HOST_PATIENCE_S };
+    *h = (struct cutter_host){ .patience_s = (int)(vs_timeout_ms(HOST_PATIENCE_S * 1000) / 1000) };
     snprintf(h->program, sizeof(h->program), "%s", program);
     pthread_mutex_init(&h->lock, NULL);
 }

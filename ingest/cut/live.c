@@ -9,6 +9,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/min_timeout.h"
 #include "ingest/cut/box_scan.h"
 #include "ingest/cut/cut_plan.h"
 #include "ingest/cut/impl.h"
@@ -342,7 +343,7 @@ static void live_step(struct cutter_live *l, short events_in, short events_out)
         live_over(l, NULL);
     else if (r < 0)
         live_over(l, r == -EPIPE ? "the parser ended early" : "the parser sent nonsense");
-    else if ((waiting || end) && now - l->moved_ns > LIVE_STALL_NS)
+    else if ((waiting || end) && now - l->moved_ns > vs_timeout_ns(LIVE_STALL_NS))
         live_over(l, "the parser hangs");
     else if (!waiting && !end)
         l->moved_ns = now; /* The child has nothing to read, so it does not count as hanging. */

@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 #include "ingest/cut/box_scan.h"
 #include "ingest/cut/impl.h"
 #include <stdlib.h>
@@ -181,7 +182,7 @@ int cutter_probe(struct cutter *c, uint64_t file_bytes, cutter_read_fn *read, vo
     p->read = read;
     p->arg = arg;
     p->file_bytes = file_bytes;
-    p->deadline_ns = vs_now_ns(&vs_clock_system) + PROBE_TIME_NS;
+    p->deadline_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ns(PROBE_TIME_NS);
     r = prober_may_be_video(p);
     if (r > 0) {
         r = cutter_child_spawn(c, NULL, &p->child);

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 #include "ingest/cut/impl.h"
 
 /* The child must send its next message, or take an answer, within this time. */
@@ -17,7 +18,7 @@ struct viewer {
 
 static int64_t viewer_deadline_ns(void)
 {
-    return vs_now_ns(&vs_clock_system) + VIEW_CHILD_NS;
+    return vs_now_ns(&vs_clock_system) + vs_timeout_ns(VIEW_CHILD_NS);
 }
 
 static int viewer_read(struct viewer *w, const uint8_t *bytes, size_t len)

@@ -7,6 +7,7 @@
  * UP_STALL_MS, unless they wait for buckets that take puts. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 #include "ingest/put/chunk.h"
 
 #include <string.h>
@@ -17,6 +18,8 @@ static uint64_t overdue_locked(struct up_chunk *c, int64_t now_ns)
     struct up_attempt *a = c->attempt;
     uint64_t overdue = 0;
 
+    if (now_ns - a->asked_ns < vs_timeout_ns(0))
+        return 0;
     for (unsigned i = 0; i < a->place.count; i++) {
         struct up_store *known = up_store_record_locked(c->env, a->place.entry[i]);
 

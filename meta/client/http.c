@@ -11,6 +11,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
+#include "common/os/min_timeout.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -300,6 +301,10 @@ static void ask_done(struct http_request *req)
         r = meta_wire_answered(a->answer.data, a->answer.len, a->r);
     else if (r == 0)
         r = req->http_status == 400 ? -EOPNOTSUPP : -VS_EDOWN;
+    /* The replica has stopped waiting for a majority. Only this client's deadline ends a request.
+     */
+    if (r == 0 && a->r->status == -VS_EDOWN)
+        r = -VS_EDOWN;
     switch (r) {
     case 0:
         if (a->tries > 1) /* From now on this replica, which has answered, is asked first. */
@@ -463,9 +468,9 @@ static void config_fill(struct meta_http_config *c)
     if (c->first_ms == 0)
         c->first_ms = c->origin_count > 1 ? FIRST_MS_DEFAULT : FIRST_MS_ONE;
     if (c->deadline_ms == 0)
-        c->deadline_ms = META_HTTP_DEADLINE_MS;
+        c->deadline_ms = vs_timeout_ms(META_HTTP_DEADLINE_MS);
     if (c->open_ms == 0)
-        c->open_ms = OPEN_MS_DEFAULT;
+        c->open_ms = vs_timeout_ms(OPEN_MS_DEFAULT);
 }
 
 int meta_http_add(struct meta_http *m, const char *origin)

@@ -58,9 +58,9 @@ struct meta_http_config {
     struct vs_id cluster;  /* uuid of the expected cluster; zero accepts any */
     /* For each field from here on, 0 means the default. */
     unsigned first_ms; /* time for the first answer; default 300, with a single replica 2000 */
-    /* time for a request with all repetitions; default META_HTTP_DEADLINE_MS */
+    /* time for a request with all repetitions; default vs_timeout_ms(META_HTTP_DEADLINE_MS) */
     unsigned deadline_ms;
-    /* time for the first replica to answer when the client opens; default 10000 */
+    /* time for the first replica to answer when the client opens; default vs_timeout_ms(10000) */
     unsigned open_ms;
     /* Called with the set of replicas when a newer epoch is learned; the first such epoch is 2. It
      * may be called inside meta_http_open(). May be NULL. */

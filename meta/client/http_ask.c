@@ -1,6 +1,7 @@
 /* http_ask: requests JSON reports from several processes at once. */
 #include "meta/client/http_ask.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 
 #define CONNECT_TIMEOUT_MS 1000
 
@@ -21,7 +22,7 @@ static void ask_start(struct http_client *client, struct http_ask *a)
         .origin = a->origin,
         .connections_max = 1,
         .queue_max = 1,
-        .connect_timeout_ms = CONNECT_TIMEOUT_MS,
+        .connect_timeout_ms = vs_timeout_ms(CONNECT_TIMEOUT_MS),
     };
 
     a->status = a->origin[0] != '\0' ? http_host_open(&a->host, client, &host) : -ENOENT;
@@ -32,7 +33,7 @@ static void ask_start(struct http_client *client, struct http_ask *a)
         .path = a->path,
         .body = a->body,
         .body_cap = sizeof(a->body),
-        .timeout_ms = a->timeout_ms,
+        .timeout_ms = vs_timeout_ms(a->timeout_ms),
         .done = ask_done,
     };
     http_client_submit(a->host, &a->req);

@@ -94,14 +94,18 @@ int meta_http_open_hello(struct meta_http *m, struct meta_wire_hello *ret)
     struct timespec pause = { 0, HELLO_PAUSE_NS };
     /* number of answers in this round that did not come from replicas of this cluster */
     unsigned others = 0;
+    unsigned timeouts = 0;
     int r;
 
     for (unsigned n = 0; now_ns < end_ns; n++) {
         unsigned left_ms = (unsigned)((end_ns - now_ns) / VS_NS_PER_MS) + 1;
+        /* A timeout closes the connection, so a slow TLS handshake needs a longer one next time. */
+        unsigned try_ms = m->config.first_ms * (1 + timeouts / m->host_count);
+        int64_t sent_ns = now_ns;
 
         others = n % m->host_count == 0 ? 0 : others;
-        r = first_ask(m, n % m->host_count,
-                      left_ms < m->config.first_ms ? left_ms : m->config.first_ms, ret);
+        r = first_ask(m, n % m->host_count, left_ms < try_ms ? left_ms : try_ms, ret);
+        timeouts += vs_now_ns(&vs_clock_system) - sent_ns >= try_ms * VS_NS_PER_MS;
         if (r == 0 && is_ours(m, ret)) {
             note_owner(m, n % m->host_count, ret);
             atomic_store(&m->preferred, n % m->host_count);

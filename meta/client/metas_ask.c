@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 #include "meta/client/http_ask.h"
 #include "meta/client/nodes_report.h"
 #include <inttypes.h>
@@ -116,7 +117,7 @@ void metas_missing_text(unsigned missing, char *text, size_t cap)
 static int nodes_of(struct http_client *client, const struct meta_replica_status *m,
                     struct http_ask *ask, struct vs_json *nodes)
 {
-    int64_t end = vs_now_ns(&vs_clock_system) + METAS_ASK_NODES_MS * VS_NS_PER_MS;
+    int64_t end = vs_now_ns(&vs_clock_system) + vs_timeout_ms(METAS_ASK_NODES_MS) * VS_NS_PER_MS;
     uint64_t offset = 0;
     char path[64];
     int r;

@@ -12,6 +12,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
+#include "common/os/min_timeout.h"
 #include "common/os/thread.h"
 
 #include <stdio.h>
@@ -190,7 +191,7 @@ static void poll_send_locked(struct store_http *s)
         .body_cap = sizeof(s->poll_body),
         /* With TLS, which makes a new connection expensive, health_host has one for itself. */
         .own_connection = !http_origin_is_tls(s->config.origin),
-        .timeout_ms = s->config.health_timeout_ms,
+        .timeout_ms = vs_timeout_ms(s->config.health_timeout_ms),
         .done = poll_done,
     };
     http_client_submit(s->health_host, &s->poll);

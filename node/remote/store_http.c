@@ -12,6 +12,7 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "common/cluster/json.h"
+#include "common/os/min_timeout.h"
 #include "common/os/thread.h"
 
 #include <stdio.h>
@@ -40,8 +41,9 @@ void *http_op_new(struct store_http *s, size_t bytes, enum http_method method, h
     op->req.headers = op->headers;
     op->req.picks = op->picks;
     op->req.done = done;
-    op->req.timeout_ms = method == HTTP_PUT || method == HTTP_DELETE ? s->config.put_timeout_ms
-                                                                     : s->config.get_timeout_ms;
+    op->req.timeout_ms =
+        vs_timeout_ms(method == HTTP_PUT || method == HTTP_DELETE ? s->config.put_timeout_ms
+                                                                  : s->config.get_timeout_ms);
     if (store_http_has_bucket(s)) /* The node itself ends a request that its bucket leaves open. */
         op->req.timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX;
     http_op_pick(op, NODE_HEADER_ERROR, op->error_word, sizeof(op->error_word));
@@ -299,7 +301,7 @@ static int store_http_open_host(struct store_http *s)
         .member = member,
         .connections_max = c->connections_max,
         .queue_max = CHUNK_STORE_QUEUE_MAX,
-        .connect_timeout_ms = c->connect_timeout_ms,
+        .connect_timeout_ms = vs_timeout_ms(c->connect_timeout_ms),
     };
     struct http_host_config health = host;
     int e;

@@ -30,7 +30,7 @@ struct store_http_config {
     /* Uuid of the node's store, or NULL if it is unknown. If the node has another store, because
      * its disk was emptied or replaced, its answers are refused. */
     const struct vs_id *store;
-    /* For each field from here on, 0 means the default. */
+    /* For each field from here on, 0 means the default. vs_timeout_ms() raises the timeouts. */
     unsigned connections_max;    /* default 16 */
     unsigned connect_timeout_ms; /* default 1000 */
     /* time for a get or stat until the whole answer has arrived; default 10000 */

@@ -26,8 +26,6 @@ VSTACK_META=${VSTACK_META:-$BUILD/vstack-meta}
 for program in "$VSTACK_NODE" "$VSTACK_META"; do
     [ -x "$program" ] || fail "$program is not built; run make first"
 done
-# A slow machine is no outage of the metadata. A case that tests an outage unsets this.
-export VSTACK_METADATA_TIMEOUT=$PATIENCE_S
 # From the first question to the error, where no majority answers; a question has 10 s.
 DOWN_S=$((15 * ${LIMIT_FACTOR:-1}))
 
@@ -132,6 +130,17 @@ cl_kill9_all() {
         kill -KILL "$pid" 2>>"$CASE_DIR/said" || process_gone "$pid" || fail "$pid cannot be killed"
     done
     for pid in $pids; do await "$PATIENCE_S" process_gone "$pid"; done
+}
+
+# despite_timeouts COMMAND...: for a mount with default_timeouts, which takes a stall of the machine for an outage of the
+# metadata. The command is repeated while it fails with EHOSTDOWN; any other failure ends the case.
+despite_timeouts() {
+    local deadline=$((SECONDS + PATIENCE_S)) errors
+    until errors=$("$@" 2>&1); do
+        timely fail "$*: $errors"
+        [[ $errors == *'Host is down'* ]] && [ $SECONDS -lt $deadline ] || fail "$*: $errors"
+        moment
+    done
 }
 
 # With VS_TIMING the first output must be the expected one.

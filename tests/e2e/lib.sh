@@ -35,6 +35,14 @@ SYS=$ROOT/tests/e2e/sys.py
 }
 # The deadline that catches hangs; tests/support/timing.h states the rules.
 PATIENCE_S=$((120 * ${LIMIT_FACTOR:-1}))
+# A slow machine is no failure of a node, a replica or the video parser (docs/TIMEOUTS.md).
+export VSTACK_MIN_TIMEOUT=$PATIENCE_S
+
+# default_timeouts COMMAND...: for the processes that must notice a frozen node or an outage of the metadata.
+# Without a command it applies to the rest of the case. Such processes can also time out on a slow machine.
+default_timeouts() {
+    if [ $# -eq 0 ]; then VSTACK_MIN_TIMEOUT=0; else VSTACK_MIN_TIMEOUT=0 "$@"; fi
+}
 
 # Cases ask for a field of JSON thousands of times. jq 1.6 takes 30 ms to start, and gojq 3; it prints keys in sorted order.
 jq() {

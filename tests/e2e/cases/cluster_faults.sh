@@ -21,7 +21,7 @@ fault() { vs node fault "$@" --cluster "$DATA/cluster.json"; }
 corrupted=0 hung=0
 for pair in "1 2" "4 3"; do
     read -r one two <<<"$pair"
-    cl_remount
+    default_timeouts cl_remount
     faults "n$one" '{"corrupt":{}}'
     faults "n$two" '{"hang":{}}'
     same "$film" "$MNT/film.mkv"

@@ -59,9 +59,8 @@ fsck_says 3 "^$FILM (has [0-9]+ damaged fragments|00:[0-9:-]+  at risk$)" --veri
 await 60 fsck_is 0 'all is well$' --verify
 
 # Without metadata nothing can be said of any file, and that is said at once.
-unset VSTACK_METADATA_TIMEOUT
-cl_remount
 for i in $(seq 20); do echo "$i" >"$MNT/note-$i.nfo"; done
+default_timeouts cl_remount
 cl_kill9_metas 1 2 3
 began=$SECONDS
 fsck_says 1 'Host is down'

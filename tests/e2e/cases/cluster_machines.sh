@@ -71,8 +71,7 @@ timeout $((2 * PATIENCE_S)) "$VSTACKFS" --cluster "$DATA/cluster.json" "$MNT" >>
 SECONDS_EACH=3
 [ -z "${VS_TIMING:-}" ] || SECONDS_EACH=9 # the longest read needs a longer sample
 make_bytes "$WORK/film.mkv" $((SECONDS_EACH * 6 * MIB))
-# On a busy machine the replicas may need several elections before one leads.
-await "$PATIENCE_S" cp "$WORK/film.mkv" "$MNT/film.mkv"
+cp "$WORK/film.mkv" "$MNT/film.mkv"
 cl_stored_as "$MNT/film.mkv" rs:3+2 "$WORK/film.mkv"
 cl_remount
 python3 "$ROOT/tests/e2e/play.py" "$MNT/film.mkv" "$WORK/film.mkv" 0.5 "$((4 * PATIENCE_S))" >"$WORK/played" &
@@ -159,7 +158,7 @@ eventually_equal "chunks of the video on the new node" "$(wc -l <"$WORK/chunks")
 
 # ---- two links are cut ----
 printf 'link set node-%s down\n' n1 n3 >"$WORK/cut"
-cl_remount
+default_timeouts cl_remount
 python3 "$ROOT/tests/e2e/play.py" "$MNT/film.mkv" "$WORK/film.mkv" 4 $SECONDS_EACH ip -n lan -batch "$WORK/cut" >"$WORK/longest" ||
     fail "the film did not play with two links cut"
 read -r before after <"$WORK/longest"

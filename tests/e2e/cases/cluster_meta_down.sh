@@ -3,7 +3,6 @@
 # told within 5 s; folders that were listed before are listed at once; once the majority is back, everything
 # works again by itself.
 . "$(dirname "$0")/../cluster_lib.sh"
-unset VSTACK_METADATA_TIMEOUT
 
 ANSWER_S=$((5 * ${LIMIT_FACTOR:-1})) # META_HTTP_DEADLINE_MS, and a moment on a busy machine
 
@@ -40,15 +39,15 @@ works_again() {
     await "$PATIENCE_S" ls "$MNT/unseen"
     timely at_most "seconds until a listing works again" \
         "$(awk -v a="$began" -v b="$EPOCHREALTIME" 'BEGIN { print b - a }')" $((3 * ${LIMIT_FACTOR:-1}))
-    same "$WORK/film" "$MNT/film.bin"
-    cp "$WORK/film" "$MNT/inbox/$1.bin"
+    despite_timeouts same "$WORK/film" "$MNT/film.bin"
+    despite_timeouts cp "$WORK/film" "$MNT/inbox/$1.bin"
     await "$PATIENCE_S" test -e "$MNT/$1.bin"
-    same "$WORK/film" "$MNT/$1.bin"
+    despite_timeouts same "$WORK/film" "$MNT/$1.bin"
 }
 
 # The first response of a new mount's change feed drops what the mount has kept until then.
 remount_and_list() {
-    cl_remount
+    default_timeouts cl_remount
     await "$PATIENCE_S" cl_kernel_caches "$(vs_pid)" "$MNT/seen"
     ls -l "$MNT/seen" >"$CASE_DIR/seen"
 }
@@ -79,10 +78,10 @@ cl_daemons
 works_again dead
 
 # With a longer timeout a request outlasts the outage.
-VSTACK_METADATA_TIMEOUT=$PATIENCE_S cl_remount
+cl_remount
 cl_signal_metas STOP 1 2 3
 mkdir "$MNT/patient" &
 sleep 6 # longer than META_HTTP_DEADLINE_MS
 cl_signal_metas CONT 1 2 3
-wait $! || fail "mkdir did not wait for VSTACK_METADATA_TIMEOUT"
+wait $! || fail "mkdir did not wait for VSTACK_MIN_TIMEOUT"
 cl_down

@@ -3,7 +3,6 @@
 # fails with EHOSTDOWN, all in bounded time, and all is well when they are back.
 # timely: the time until each error
 . "$(dirname "$0")/../cluster_lib.sh"
-unset VSTACK_METADATA_TIMEOUT
 
 film=$(make_video mkv)
 make_bytes "$WORK/noise.bin" $((2 * CHUNK + 4321))
@@ -16,7 +15,7 @@ for name in film.mkv noise.bin; do published "$MNT/$name"; done
 # lost ACTION...: in the middle of a film
 lost() {
     local r
-    cl_remount
+    default_timeouts cl_remount
     exec {r}<"$MNT/film.mkv"
     head -c $((2 * CHUNK)) <&"$r" >"$CASE_DIR/read"
     "$@"
@@ -28,11 +27,11 @@ lost() {
 well_again() {
     await "$PATIENCE_S" cl_metas_are "up up up"
     await "$PATIENCE_S" test -e "$MNT/film.mkv"
-    same "$film" "$MNT/film.mkv"
-    same "$WORK/noise.bin" "$MNT/noise.bin"
-    cp "$WORK/noise.bin" "$MNT/again.bin"
-    same "$WORK/noise.bin" "$MNT/again.bin"
-    rm "$MNT/again.bin"
+    despite_timeouts same "$film" "$MNT/film.mkv"
+    despite_timeouts same "$WORK/noise.bin" "$MNT/noise.bin"
+    despite_timeouts cp "$WORK/noise.bin" "$MNT/again.bin"
+    despite_timeouts same "$WORK/noise.bin" "$MNT/again.bin"
+    despite_timeouts rm -f "$MNT/again.bin"
     absent "$MNT/new.txt"
 }
 

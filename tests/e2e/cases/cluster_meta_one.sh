@@ -4,7 +4,6 @@
 # an empty listing, and all is well when it is back.
 # timely: the time until each error, and until a file has left the inbox
 . "$(dirname "$0")/../cluster_lib.sh"
-unset VSTACK_METADATA_TIMEOUT
 
 film=$(make_video mkv)
 make_bytes "$WORK/noise.bin" $((2 * CHUNK + 4321))
@@ -31,15 +30,17 @@ same "$film" "$MNT/film.mkv"
 equal "a small file" "$(cat "$MNT/small.txt")" small
 
 # The metadata is gone.
+default_timeouts cl_remount
+await "$PATIENCE_S" cl_kernel_caches "$(vs_pid)" "$MNT/small.txt" # then status can reach .vstack during the outage
 cl_kill9_metas 1
 cl_is_down
 
 # It is back.
 cl_up
 await "$PATIENCE_S" test -e "$MNT/film.mkv"
-same "$film" "$MNT/film.mkv"
-cp "$WORK/noise.bin" "$MNT/again.bin"
-same "$WORK/noise.bin" "$MNT/again.bin"
+despite_timeouts same "$film" "$MNT/film.mkv"
+despite_timeouts cp "$WORK/noise.bin" "$MNT/again.bin"
+despite_timeouts same "$WORK/noise.bin" "$MNT/again.bin"
 await "$PATIENCE_S" cl_states_are "up up up up up"
 
 # Everything is killed at once.

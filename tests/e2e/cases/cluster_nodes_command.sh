@@ -5,7 +5,6 @@
 # package restarts replicas and nodes while films play.
 # timely: each report is right at the first attempt
 . "$(dirname "$0")/../cluster_lib.sh"
-unset VSTACK_METADATA_TIMEOUT
 
 FILE=$DATA/cluster.json
 ALL_UP="n1 up n2 up n3 up n4 up n5 up"
@@ -45,6 +44,8 @@ last_row() {
 eventually_equal "last row" "7: n3 is down: start vstack-node there ag" last_row
 
 # The leader is frozen: the others say it, of a cluster that is degraded.
+default_timeouts
+cl_remount
 leader=$(cl_leader)
 cl_signal_metas STOP "$leader"
 eventually_equal "states with a frozen leader" "${ALL_UP/n3 up/n3 down}" states --cluster "$FILE"
@@ -66,7 +67,9 @@ for command in nodes status; do
 done
 
 cl_signal_metas CONT "$leader"
+VSTACK_MIN_TIMEOUT=$PATIENCE_S
 cl_up
+cl_remount
 await "$PATIENCE_S" states_are "$ALL_UP"
 
 # The package asks systemd to restart them one after the other: SIGTERM, and a start. Here the processes of the

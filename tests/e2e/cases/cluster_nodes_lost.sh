@@ -50,6 +50,7 @@ upload_during() {
 read_during cl_signal STOP n2 n4
 cl_signal CONT n2 n4
 await "$PATIENCE_S" cl_states_are "up up up up up"
+default_timeouts cl_remount
 upload_during frozen.mkv cl_signal STOP n1 n5
 cl_signal CONT n1 n5
 await "$PATIENCE_S" cl_states_are "up up up up up"

@@ -43,11 +43,6 @@ check_acknowledged() {
     "${check[@]}" || await 100 "${check[@]}"
 }
 
-# after_backlog COMMAND...: a new mount gives the replicas 5 s to answer. They may still be busy with the old ones' requests.
-after_backlog() {
-    if [ -n "${VS_TIMING:-}" ]; then "$@"; else await "$PATIENCE_S" "$@"; fi
-}
-
 vs_mount
 mkdir "$MNT/Busy"
 for round in $(seq "$ROUNDS"); do
@@ -69,7 +64,7 @@ for round in $(seq "$ROUNDS") killed; do
     pids+=" $(cl_mount_pid "$OTHER")"
     stop_under_load "$pids" "$MNT" "$OTHER"
     # What a killed mount had in its inbox is published by another one when the lease has expired.
-    if [ "$round" = killed ]; then after_backlog cl_mount "$MNT" -o lease=3; else after_backlog cl_up; fi
+    if [ "$round" = killed ]; then cl_mount "$MNT" -o lease=3; else cl_up; fi
     check_acknowledged
 done
 vs_umount

@@ -39,7 +39,7 @@ url=$(jq -r '.metas[0].url' "$DATA/cluster.json")
 mapfile -d '' replica <"/proc/$(meta_pid 1)/cmdline"
 replica[0]=$VSTACK_META
 cl_kill9_metas 1
-meta_start
+default_timeouts meta_start
 
 cl_signal_metas STOP 3
 cl_signal STOP n2

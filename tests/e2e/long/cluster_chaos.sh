@@ -3,6 +3,7 @@
 # rot, disks are lost, nodes come and go: no error, no wrong byte, and all is whole at the end. SEED=N repeats
 # the faults; each kind happens at least once, and more often in CHAOS_S=SECONDS.
 . "$(dirname "$0")/../cluster_lib.sh"
+default_timeouts
 
 OTHER=$CASE_DIR/other
 cl_up --nodes 6 --repair-after 2

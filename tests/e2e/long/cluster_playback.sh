@@ -2,6 +2,7 @@
 # Two of five nodes are frozen while a film plays: no read takes 250 ms longer than the longest one before.
 # vstackfs nodes says which ones are avoided.
 . "$(dirname "$0")/../cluster_lib.sh"
+default_timeouts
 
 SECONDS_EACH=9
 make_bytes "$WORK/film" $((SECONDS_EACH * 6 * MIB))

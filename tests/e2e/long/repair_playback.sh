@@ -3,6 +3,7 @@
 # minutes for 10 GiB. REPAIR_MIB: what the films have together; REPAIR_STREAMS: players, each of 8 Mbit/s with a film of its own.
 # limit: 3600
 . "$(dirname "$0")/../cluster_lib.sh"
+default_timeouts
 
 streams=${REPAIR_STREAMS:-20}
 mib=${REPAIR_MIB:-10240}

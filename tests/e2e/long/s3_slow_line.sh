@@ -4,6 +4,7 @@
 # limit: 1800
 [ -n "${VS_OWN_NETWORK:-}" ] || [ "$(id -u)" -ne 0 ] || VS_OWN_NETWORK=1 exec unshare --net bash "$0" "$@"
 . "$(dirname "$0")/../cluster_lib.sh"
+default_timeouts
 . "$(dirname "$0")/../s3_lib.sh"
 
 LINE_MBIT=${LINE_MBIT:-2}

@@ -6,7 +6,9 @@
 #include "common/base/assert.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "meta/client/http.h"
 #include "meta/model/place_value.h"
+#include "meta/replica/replica.h"
 #include "tests/support/metas_rig.h"
 #include "tests/support/timing.h"
 
@@ -477,6 +479,47 @@ static void all_of_them_killed_and_started_again_have_everything(void **state)
     check_all(f);
 }
 
+struct request {
+    struct meta_client *meta;
+    struct vs_id id;
+    int status;
+};
+
+static void *request_run(void *arg)
+{
+    struct request *r = arg;
+
+    r->status = create_register(r->meta, &r->id, 0);
+    return NULL;
+}
+
+/* A replica without a majority fails a request after its own timeout. The client's is longer. */
+static void a_request_outlasts_the_timeout_of_a_replica(void **state)
+{
+    struct fixture *f = *state;
+    const struct meta_http_config config = { .client = f->rig.client,
+                                             .exec = f->rig.exec,
+                                             .origins = f->rig.origins,
+                                             .origin_count = 1,
+                                             .first_ms = 2 * META_REPLICA_PATIENCE_MS,
+                                             .deadline_ms = HANG_MS,
+                                             .open_ms = HANG_MS };
+    struct request r = { .id = writer_id(&f->writer[0], ROUNDS_MAX - 1) };
+    pthread_t thread;
+
+    stop_writers(f);
+    assert_int_equal(meta_http_open(&r.meta, &config), 0);
+    node_proc_kill(&f->rig.proc[1]);
+    node_proc_kill(&f->rig.proc[2]);
+    assert_int_equal(pthread_create(&thread, NULL, request_run, &r), 0);
+    usleep((META_REPLICA_PATIENCE_MS + 500) * 1000); /* the length of the outage, not a wait */
+    metas_rig_restart(&f->rig, 1);
+    metas_rig_restart(&f->rig, 2);
+    pthread_join(thread, NULL);
+    meta_client_stop(r.meta);
+    assert_int_equal(r.status, 0);
+}
+
 static uint64_t applied(struct fixture *f, unsigned i)
 {
     char text[32];
@@ -533,6 +576,7 @@ int main(void)
         TEST(a_way_cut_in_one_direction_stops_nobody),
         TEST(without_a_majority_everything_is_an_error_in_time),
         TEST(all_of_them_killed_and_started_again_have_everything),
+        TEST(a_request_outlasts_the_timeout_of_a_replica),
         TEST(a_replica_that_was_away_catches_up_and_can_stand_in),
         TEST(a_session_outlives_the_replica_that_opened_it),
     };

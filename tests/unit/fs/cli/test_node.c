@@ -2,7 +2,7 @@
  * of the node that cluster.json names. */
 #include "common/cluster/file.h"
 #include "common/http/server.h"
-#include "common/http/timeout_floor.h"
+#include "common/os/min_timeout.h"
 #include "tests/support/cli_rig.h"
 #include "tests/support/timing.h"
 #include <setjmp.h>
@@ -142,6 +142,6 @@ int main(void)
         CLI_TEST(other_words_are_refused),
     };
 
-    http_timeout_floor_ms = HANG_MS;
+    vs_min_timeout_set_ms(HANG_MS);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,7 +2,7 @@
  * anything. */
 #include "common/cluster/file.h"
 #include "common/http/server.h"
-#include "common/http/timeout_floor.h"
+#include "common/os/min_timeout.h"
 #include "tests/support/cli_rig.h"
 #include "tests/support/timing.h"
 #include <setjmp.h>
@@ -210,6 +210,6 @@ int main(void)
         CLI_TEST(a_hostile_answer_is_an_error),
     };
 
-    http_timeout_floor_ms = HANG_MS;
+    vs_min_timeout_set_ms(HANG_MS);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

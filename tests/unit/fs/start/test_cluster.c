@@ -1,6 +1,6 @@
 /* Stores that are nodes somewhere else: the right ones or none, and nothing is made anew. */
 #include "common/base/err.h"
-#include "common/http/timeout_floor.h"
+#include "common/os/min_timeout.h"
 #include "fs/start/cluster.h"
 #include "tests/support/nodes_rig.h"
 #include "tests/support/timing.h"
@@ -164,6 +164,6 @@ int main(void)
         RULE(a_clusters_directory_is_not_mounted_as_anything_else),
     };
 
-    http_timeout_floor_ms = HANG_MS;
+    vs_min_timeout_set_ms(HANG_MS);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,7 +1,7 @@
 /* A mount whose metadata is a replica somewhere else: the right one or none, and its nodes are
  * recorded once, whoever mounts first. */
 #include "common/base/err.h"
-#include "common/http/timeout_floor.h"
+#include "common/os/min_timeout.h"
 #include "fs/start/metas.h"
 #include "tests/support/node_proc.h"
 #include "tests/support/nodes_rig.h"
@@ -133,6 +133,6 @@ int main(void)
         RULE(a_replica_that_is_gone_or_is_another_one_is_said),
     };
 
-    http_timeout_floor_ms = HANG_MS;
+    vs_min_timeout_set_ms(HANG_MS);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

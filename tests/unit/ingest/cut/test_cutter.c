@@ -3,6 +3,7 @@
  * The test program is its own child (--cutter). Videos are made with ffmpeg. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 #include "ingest/cut/child.h"
 #include "ingest/cut/cut_plan.h"
 #include "ingest/cut/cutter.h"
@@ -393,5 +394,6 @@ int main(int argc, char **argv)
     if (argc > 1 && strcmp(argv[1], "--cutter") == 0)
         return cutter_main();
     signal(SIGPIPE, SIG_IGN);
+    vs_min_timeout_set_ms(HANG_MS);
     return cmocka_run_group_tests(tests, cutter_rig_setup, cutter_rig_teardown);
 }
