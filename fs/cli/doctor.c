@@ -11,6 +11,7 @@
 #include "common/http/identity.h"
 #include "common/http/libcurl.h"
 #include "common/os/child.h"
+#include "common/os/min_timeout.h"
 #include "common/os/text_file.h"
 #include "common/os/waiter.h"
 #include "fs/cli/cli.h"
@@ -293,7 +294,8 @@ static bool ask_clock(struct http_client *client, const char *origin, time_t *re
     const struct http_host_config config = { .origin = origin,
                                              .connections_max = 1,
                                              .queue_max = 1,
-                                             .connect_timeout_ms = CLOCK_TIMEOUT_MS };
+                                             .connect_timeout_ms =
+                                                 vs_timeout_ms(CLOCK_TIMEOUT_MS) };
     struct clock_ask a = { .waiter = WAITER_INIT };
     struct http_host *host;
     struct tm tm = { 0 };
@@ -305,7 +307,7 @@ static bool ask_clock(struct http_client *client, const char *origin, time_t *re
                                    .path = "/ping",
                                    .picks = &a.date,
                                    .picks_count = 1,
-                                   .timeout_ms = CLOCK_TIMEOUT_MS,
+                                   .timeout_ms = vs_timeout_ms(CLOCK_TIMEOUT_MS),
                                    .done = clock_told };
     http_client_submit(host, &a.req);
     waiter_wait(&a.waiter);
@@ -327,12 +329,14 @@ static unsigned compare_clocks(struct doctor *d, struct http_client *client,
 
     for (const struct vs_json *n = vs_json_first(list); n != NULL; n = vs_json_next(n)) {
         const char *url = vs_json_get_text(n, key);
-        long long off;
+        long long sent_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S, received_s, off;
 
         if (url == NULL || http_origin_host(url) == NULL || !ask_clock(client, url, &theirs))
             continue;
         count++;
-        off = (long long)theirs - vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
+        received_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
+        /* The server read its clock at some time between these two, so delay is not skew. */
+        off = theirs < sent_s ? theirs - sent_s : theirs > received_s ? theirs - received_s : 0;
         if (off > CLOCK_DIFFERENCE_S || off < -CLOCK_DIFFERENCE_S)
             found(d, "clocks", "sudo timedatectl set-ntp true, on both machines",
                   "the clock of %s (%s) differs from this one by %lld s", cli_text(n, "id"), url,

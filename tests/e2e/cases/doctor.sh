@@ -11,10 +11,8 @@ look() { reported vs doctor --json "$MNT" >"$WORK/said"; }
 finding() { jq -r --arg c "$1" '.findings[] | select(.check == $c) | .ok' "$WORK/said"; }
 
 cl_up --metas 3
-clocks_agree() { look && [ "$(finding clocks)" = true ]; } # the doctor waits only 2 s for each daemon
-timely clocks_agree
-await "$PATIENCE_S" clocks_agree
-for check in libraries versions mount; do equal "$check" "$(finding $check)" true; done
+look
+for check in clocks libraries versions mount; do equal "$check" "$(finding $check)" true; done
 equal "all stores are on one disk" "$(finding disks)" false
 cl_down
 
