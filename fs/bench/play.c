@@ -215,22 +215,29 @@ static void viewers_set(const struct bench *b, struct viewer *viewers, unsigned 
     }
 }
 
-int bench_test_play(struct bench *b)
+int bench_play_prepare(struct bench *b)
+{
+    unsigned count = (unsigned)b->o->streams;
+    uint64_t film_bytes = (uint64_t)(b->o->bitrate / 8 * (b->o->minutes * 60 + PLAYER_BUFFER_S));
+    int r = b->o->file_count == 0 ? bench_have_films(b, count, film_bytes) : 0;
+
+    if (r == 0)
+        bench_cool(b, count * film_bytes);
+    return r;
+}
+
+int bench_play(struct bench *b)
 {
     unsigned count = (unsigned)b->o->streams;
     VS_AUTO_FREE struct viewer *viewers = calloc(count, sizeof(*viewers));
-    uint64_t film_bytes = (uint64_t)(b->o->bitrate / 8 * (b->o->minutes * 60 + PLAYER_BUFFER_S));
     struct bench_meter meter;
-    int r = viewers != NULL ? 0 : -ENOMEM;
+    int r;
 
-    if (r == 0 && b->o->file_count == 0)
-        r = bench_have_films(b, count, film_bytes);
-    if (r < 0)
-        return r;
+    if (viewers == NULL)
+        return -ENOMEM;
     report_test(&b->report, "play", "%u players at once, %.1f Mbit/s each, for %.3g min, cold",
                 count, b->o->bitrate / 1e6, b->o->minutes);
     report_amount(&b->report, "streams", count);
-    bench_cool(b, count * film_bytes);
     viewers_set(b, viewers, count);
     meter = bench_meter_start(b);
     r = crew_run(count, viewer_run, viewers);
@@ -244,4 +251,11 @@ int bench_test_play(struct bench *b)
     if (r == 0)
         report_playback(b, viewers, count);
     return r;
+}
+
+int bench_test_play(struct bench *b)
+{
+    int r = bench_play_prepare(b);
+
+    return r < 0 ? r : bench_play(b);
 }

@@ -63,4 +63,9 @@ bench_test_fn bench_test_write, bench_test_read, bench_test_random, bench_test_s
 bench_test_fn bench_test_small;                        /* small.c */
 bench_test_fn bench_test_first_frame, bench_test_play; /* play.c */
 
+/* The two steps of bench_test_play(). The first takes an unknown time; the second starts the
+ * players at once. */
+int bench_play_prepare(struct bench *b);
+int bench_play(struct bench *b);
+
 #endif

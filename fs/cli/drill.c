@@ -8,10 +8,12 @@
  *
  * Exit code 0: passed; CLI_DEGRADED: a picture stood still, or a read failed; 1: the drill did not
  * take place, and one sentence on stderr says why. */
+#include "fs/report/drill.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "common/os/conf.h"
+#include "common/os/min_timeout.h"
 #include "fs/bench/run.h"
 #include "fs/bench/stop.h"
 #include "fs/cli/cli.h"
@@ -29,8 +31,8 @@
 #define FILM_BYTES_MIN (1 << 20)
 #define FILM_BITRATE   8e6
 #define SEED_DRAWN_MAX 1000000
-#define LATE_SHARE     10 /* The faults end by themselves so much later than the players. */
-#define REAL_SHARE     20 /* Real ones begin and end while films play, so far from both ends. */
+#define LATE_MS        30000 /* The faults end with this command, or so much later if it hangs. */
+#define REAL_SHARE     20    /* Real ones begin and end while films play, so far from both ends. */
 
 struct drill_run {
     char mount[CLI_PATH_BYTES];
@@ -244,13 +246,14 @@ static int draw_films(struct drill_run *d)
 static int begin(struct drill_run *d, int fd)
 {
     struct vs_json *command = vs_json_object(), *faults = vs_json_array(), *answer = NULL;
+    uint64_t seconds = d->seconds + vs_timeout_ms(LATE_MS) / 1000;
     int r;
 
     vs_json_set_text(command, "command", "drill");
     for (unsigned i = 0; i < d->fault_count; i++)
         vs_json_add_text(faults, d->faults[i]);
     vs_json_set(command, "faults", faults);
-    vs_json_set_u64(command, "seconds", d->seconds + d->seconds / LATE_SHARE);
+    vs_json_set_u64(command, "seconds", seconds < DRILL_SECONDS_MAX ? seconds : DRILL_SECONDS_MAX);
     vs_json_set_bool(command, "real", d->is_real);
     r = cli_control_ask(fd, d->mount, command, &answer);
     vs_json_free(command);
@@ -351,11 +354,14 @@ static int play(struct drill_run *d, int *ret_played)
         real.faults[i] = d->faults[i];
     for (unsigned i = 0; i < d->replica_count; i++)
         real.faults[real.count++] = d->replicas[i];
+    /* This may take long, so the timer of real faults starts after it. */
+    if (bench_play_prepare(&d->bench) < 0)
+        return cli_fail("%s", d->bench.why);
     if (d->is_real)
         r = drill_real_start(&real);
     if (r != 0)
         return r;
-    *ret_played = bench_test_play(&d->bench);
+    *ret_played = bench_play(&d->bench);
     return d->is_real ? drill_real_end(&real) : 0;
 }
 

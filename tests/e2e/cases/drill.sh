@@ -14,21 +14,14 @@ healed=$(vs_status .repair.chunks_healed)
 logged() { [ "$(grep -c "$1" "$DATA/vstackfs.log")" -eq "$2" ]; } # logged PATTERN COUNT
 drills=0
 
-# run_drill FAULTS: faults last only for --seconds. If the machine is too slow to start a player in that time, the command
-# reports that it proves nothing; then a longer drill is needed.
-run_drill() {
-    local seconds drill
-    for seconds in 3 15 75; do
-        # shellcheck disable=SC2086  # words
-        reported vs drill $1 --seconds $seconds --seed 7 --json --mount "$MNT" >"$CASE_DIR/drill.json" &
-        drill=$! drills=$((drills + 1))
-        await 10 logged 'drill: reads of this mount' $((2 * drills))
-        reads_back "during the drill '$1'"
-        ! wait $drill || return 0
-        tail -n 1 "$CASE_DIR/vstackfs.err" | finds 'this proves nothing' || break
-        timely fail "no player started within $seconds s"
-    done
-    fail "the drill '$1' failed: $(cat "$CASE_DIR/drill.json" "$CASE_DIR/vstackfs.err")"
+run_drill() { # FAULTS
+    local drill
+    # shellcheck disable=SC2086  # words
+    reported vs drill $1 --seconds 3 --seed 7 --json --mount "$MNT" >"$CASE_DIR/drill.json" &
+    drill=$! drills=$((drills + 1))
+    await 10 logged 'drill: reads of this mount' $((2 * drills))
+    reads_back "during the drill '$1'"
+    wait $drill || fail "the drill '$1' failed: $(cat "$CASE_DIR/drill.json" "$CASE_DIR/vstackfs.err")"
 }
 
 for faults in "n1=dead n2=frozen" ""; do
