@@ -51,8 +51,18 @@ struct kv {
 enum kv_kind { KV_ACCEPTOR, KV_NAMESPACE };
 
 /* Open a database. -ENOENT: there is none and `create` is false; -EAGAIN: another process has it
- * open; -VS_ECORRUPT; -EIO. */
+ * open; -VS_ECORRUPT; -ENOSPC; -EIO.
+ *
+ * On a full disk the open, a write and a flush take space from the reserve in the parent of `dir`
+ * (meta/kv/reserve.h). They fail with -ENOSPC only when that is used up. Reads keep working then,
+ * the failed batch may or may not be stored, and a later write can succeed. */
 int kv_rocks_open(struct kv **ret, const char *dir, bool create, enum kv_kind kind);
+/* A write or flush that would fail with -ENOSPC calls this with BEGIN, with WAIT before each
+ * further attempt, and with END. WAIT should pause; if it returns false, the write fails. */
+enum kv_blocked { KV_BLOCKED_BEGIN, KV_BLOCKED_WAIT, KV_BLOCKED_END };
+typedef bool kv_blocked_fn(void *arg, enum kv_blocked step);
+/* Set that function, once. `arg` must stay valid until the close. */
+void kv_rocks_wait_for_space(struct kv *kv, kv_blocked_fn *fn, void *arg);
 /* Make a store in memory, for tests. */
 int kv_mem_new(struct kv **ret);
 /* Remove a database that nobody has open, and its directory. Returns 0 also when there is none.
@@ -72,7 +82,7 @@ int kv_view_open(struct kv *kv, struct kv_view **ret);
 /* Return to the position before the first pair. */
 void kv_view_rewind(struct kv_view *v);
 /* 1: the next pair, which is valid until the next call; 0: there are no more; -VS_ECORRUPT,
- * -EIO. */
+ * -EIO; -ESTALE: the database had to be reopened on a full disk, which ends its views. */
 int kv_view_next(struct kv_view *v, const uint8_t **key, size_t *key_len, const uint8_t **value,
                  size_t *value_len);
 void kv_view_close(struct kv_view *v); /* NULL is allowed. */

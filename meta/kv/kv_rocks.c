@@ -2,16 +2,19 @@
  *
  * Happy path: one database directory, its options chosen for small memory, few files and little
  * preallocated room. Failure: the result is a code, and RocksDB's error text is logged as a
- * warning. After an error of a write RocksDB refuses further writes: the caller decides whether
+ * warning. After an error of a write RocksDB refuses further writes. If the disk was full, the
+ * database is reopened and the write is repeated; after other errors the caller decides whether
  * that ends the process (acceptor/) or the namespace. */
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/base/list.h"
 #include "common/base/log.h"
-#include "meta/kv/kv.h"
-#include "meta/kv/librocks.h"
+#include "meta/kv/kv_rocks_impl.h"
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* With two memtables and a block cache per database, two databases need less than 50 MiB of
@@ -19,21 +22,19 @@
 #define KV_ROCKS_MEMTABLE_BYTES       (4u << 20)
 #define KV_ROCKS_CACHE_BYTES          (8u << 20)
 #define KV_ROCKS_OPEN_FILES_MAX       64
-#define KV_ROCKS_INFO_LOG_BYTES_MAX   (128u << 10)
 #define KV_ROCKS_INFO_LOGS_MAX        2
 #define KV_ROCKS_MANIFEST_BYTES_MAX   (1u << 20)
 #define KV_ROCKS_MANIFEST_STEP_BYTES  (64u << 10)
 #define KV_ROCKS_FILE_BYTES           (8u << 20)
 #define KV_ROCKS_BLOOM_BITS           10.0
 #define KV_ROCKS_ACCEPTOR_BLOCK_BYTES (32u << 10)
-#define KV_ROCKS_INFO_LOG_LEVEL_WARN  2
+/* above every level: errors are logged by kv_rocks_code() */
+#define KV_ROCKS_INFO_LOG_LEVEL_NONE  6
+/* Writes never stop to wait for a compaction, for which the disk may have no space. */
+#define KV_ROCKS_LEVEL0_FILES_MAX     (1 << 20)
 /* The newest table format that RocksDB 7.8 (Debian 12) reads. RocksDB 9 defaults to 6, which older
  * versions report as corrupt. */
 #define KV_ROCKS_TABLE_FORMAT         5
-/* the open fails if the log is damaged anywhere before its end */
-#define KV_ROCKS_RECOVER_TORN_TAIL    0
-/* the log is used up to the first damaged record; the journal replays the later changes */
-#define KV_ROCKS_RECOVER_TO_FIRST_BAD 2
 
 #ifdef __SANITIZE_THREAD__
 /* The RocksDB library has no ThreadSanitizer instrumentation, so its locks are not seen, and
@@ -45,19 +46,23 @@ const char *__tsan_default_suppressions(void)
 }
 #endif
 
-struct kv_rocks {
-    struct kv kv;
-    rocksdb_env_t *env; /* environment with files in memory; NULL for a database on a disk */
-    rocksdb_t *db;
-    rocksdb_options_t *options;
-    rocksdb_readoptions_t *read;
-    rocksdb_writeoptions_t *write, *write_sync;
-    rocksdb_flushoptions_t *flush;
-    rocksdb_writebatch_t *batch; /* used by the only writer */
-};
+static void db_unshare(struct kv_rocks **k)
+{
+    pthread_rwlock_unlock(&(*k)->db_lock);
+}
 
-/* Translate RocksDB's error text to a code, and free the text. */
-static int kv_rocks_code(char *err, const char *doing)
+static struct kv_rocks *db_share(struct kv *kv)
+{
+    struct kv_rocks *k = vs_container_of(kv, struct kv_rocks, kv);
+
+    pthread_rwlock_rdlock(&k->db_lock);
+    return k;
+}
+
+/* Keeps the result of db_share() from being reopened until the end of the scope. */
+#define DB_SHARED __attribute__((cleanup(db_unshare)))
+
+int kv_rocks_code(char *err, const char *doing)
 {
     static const struct {
         const char *text;
@@ -67,6 +72,7 @@ static int kv_rocks_code(char *err, const char *doing)
         { "While lock file", -EAGAIN },
         { "Corruption", -VS_ECORRUPT },
         { "No space left on device", -ENOSPC },
+        { "Disk quota exceeded", -ENOSPC },
         { "Permission denied", -EACCES },
         { "Read-only file system", -EROFS },
         { "does not exist (create_if_missing is false)", -ENOENT },
@@ -81,7 +87,7 @@ static int kv_rocks_code(char *err, const char *doing)
             break;
         }
     }
-    if (code != -EAGAIN && code != -ENOENT)
+    if (code != -EAGAIN && code != -ENOENT && code != -ENOSPC)
         vs_warn("metadata database: %s: %s", doing, err);
     rocks.free(err);
     return code;
@@ -89,13 +95,16 @@ static int kv_rocks_code(char *err, const char *doing)
 
 static int kv_rocks_get(struct kv *kv, const void *key, size_t key_len, struct vs_buf *ret)
 {
-    struct kv_rocks *k = vs_container_of(kv, struct kv_rocks, kv);
+    DB_SHARED struct kv_rocks *k = db_share(kv);
     char *err = NULL;
-    rocksdb_pinnableslice_t *slice = rocks.get_pinned(k->db, k->read, key, key_len, &err);
+    rocksdb_pinnableslice_t *slice;
     const char *value;
     size_t value_len = 0;
     int r;
 
+    if (k->db == NULL)
+        return -EIO;
+    slice = rocks.get_pinned(k->db, k->read, key, key_len, &err);
     if (err != NULL)
         return kv_rocks_code(err, "get");
     if (slice == NULL)
@@ -110,12 +119,15 @@ static int kv_rocks_get(struct kv *kv, const void *key, size_t key_len, struct v
 static int kv_rocks_scan(struct kv *kv, const void *from, size_t from_len, const void *to,
                          size_t to_len, kv_scan_fn *fn, void *arg)
 {
-    struct kv_rocks *k = vs_container_of(kv, struct kv_rocks, kv);
-    rocksdb_readoptions_t *read = rocks.readoptions_create();
+    DB_SHARED struct kv_rocks *k = db_share(kv);
+    rocksdb_readoptions_t *read;
     rocksdb_iterator_t *it;
     char *err = NULL;
     int r = 0;
 
+    if (k->db == NULL)
+        return -EIO;
+    read = rocks.readoptions_create();
     if (to_len > 0)
         rocks.readoptions_set_iterate_upper_bound(read, to, to_len);
     it = rocks.create_iterator(k->db, read);
@@ -152,41 +164,38 @@ static int kv_rocks_add(void *arg, const uint8_t *key, size_t key_len, const uin
 static int kv_rocks_write(struct kv *kv, struct kv_batch *b, bool sync)
 {
     struct kv_rocks *k = vs_container_of(kv, struct kv_rocks, kv);
-    char *err = NULL;
 
     rocks.writebatch_clear(k->batch);
     kv_batch_each(b, kv_rocks_add, k->batch);
-    rocks.write(k->db, sync ? k->write_sync : k->write, k->batch, &err);
-    return kv_rocks_code(err, "write");
+    return kv_rocks_db_write(k, sync ? k->write_sync : k->write);
 }
 
 static int kv_rocks_flush(struct kv *kv)
 {
-    struct kv_rocks *k = vs_container_of(kv, struct kv_rocks, kv);
-    char *err = NULL;
-
-    rocks.flush(k->db, k->flush, &err);
-    return kv_rocks_code(err, "flush");
+    return kv_rocks_db_write(vs_container_of(kv, struct kv_rocks, kv), NULL);
 }
 
-/* A RocksDB iterator, which always shows the state at its creation. */
-struct kv_view {
-    rocksdb_readoptions_t *read;
-    rocksdb_iterator_t *it;
-    bool is_at; /* whether the iterator is at the pair that was returned last */
-};
+/* ---- views ---- */
 
 void kv_view_rewind(struct kv_view *v)
 {
-    rocks.iter_seek_to_first(v->it);
+    DB_SHARED struct kv_rocks *k = db_share(&v->owner->kv);
+
+    if (k->db != NULL && v->it != NULL)
+        rocks.iter_seek_to_first(v->it);
     v->is_at = false;
 }
 
 int kv_view_next(struct kv_view *v, const uint8_t **key, size_t *key_len, const uint8_t **value,
                  size_t *value_len)
 {
+    DB_SHARED struct kv_rocks *k = db_share(&v->owner->kv);
+    const char *key_at, *value_at;
     char *err = NULL;
+    int r;
 
+    if (k->db == NULL || v->it == NULL)
+        return -ESTALE;
     if (v->is_at && rocks.iter_valid(v->it))
         rocks.iter_next(v->it);
     v->is_at = true;
@@ -194,8 +203,16 @@ int kv_view_next(struct kv_view *v, const uint8_t **key, size_t *key_len, const 
         rocks.iter_get_error(v->it, &err);
         return kv_rocks_code(err, "view");
     }
-    *key = (const uint8_t *)rocks.iter_key(v->it, key_len);
-    *value = (const uint8_t *)rocks.iter_value(v->it, value_len);
+    key_at = rocks.iter_key(v->it, key_len);
+    value_at = rocks.iter_value(v->it, value_len);
+    v->pair.len = 0;
+    r = vs_buf_append(&v->pair, key_at, *key_len, KV_KEY_BYTES_MAX + KV_VALUE_BYTES_MAX);
+    if (r == 0)
+        r = vs_buf_append(&v->pair, value_at, *value_len, KV_KEY_BYTES_MAX + KV_VALUE_BYTES_MAX);
+    if (r < 0)
+        return r;
+    *key = v->pair.data;
+    *value = v->pair.data + *key_len;
     return 1;
 }
 
@@ -203,33 +220,54 @@ void kv_view_close(struct kv_view *v)
 {
     if (v == NULL)
         return;
-    rocks.iter_destroy(v->it);
+    VS_LOCK_SCOPE(&v->owner->views_lock);
+    vs_list_del(&v->link);
+    if (v->it != NULL)
+        rocks.iter_destroy(v->it);
     rocks.readoptions_destroy(v->read);
+    vs_buf_close(&v->pair);
     free(v);
 }
 
 int kv_view_open(struct kv *kv, struct kv_view **ret)
 {
-    struct kv_rocks *k = vs_container_of(kv, struct kv_rocks, kv);
-    struct kv_view *v = calloc(1, sizeof(*v));
+    DB_SHARED struct kv_rocks *k = db_share(kv);
+    struct kv_view *v;
 
+    if (k->db == NULL)
+        return -EIO;
+    v = calloc(1, sizeof(*v));
     if (v == NULL)
         return -ENOMEM;
+    v->owner = k;
     v->read = rocks.readoptions_create();
     /* The pairs are read only once, so they are kept out of the block cache. */
     rocks.readoptions_set_fill_cache(v->read, 0);
     v->it = rocks.create_iterator(k->db, v->read);
-    kv_view_rewind(v);
+    rocks.iter_seek_to_first(v->it);
+    VS_LOCK_SCOPE(&k->views_lock);
+    vs_list_add(&k->views, &v->link);
     *ret = v;
     return 0;
 }
+
+/* ---- open and close ---- */
 
 static void kv_rocks_close(struct kv *kv)
 {
     struct kv_rocks *k = vs_container_of(kv, struct kv_rocks, kv);
 
-    if (k->db != NULL)
-        rocks.close(k->db);
+    kv_rocks_db_close(k);
+    if (k->dir_fd >= 0) {
+        (void)flock(k->dir_fd, LOCK_UN); /* A child that has not called exec yet shares the lock. */
+        close(k->dir_fd);
+    }
+    if (k->parent_fd >= 0)
+        close(k->parent_fd);
+    pthread_rwlock_destroy(&k->db_lock);
+    pthread_mutex_destroy(&k->views_lock);
+    pinned_dir_close(&k->info_dir);
+    free(k->dir);
     rocks.writebatch_destroy(k->batch);
     rocks.flushoptions_destroy(k->flush);
     rocks.writeoptions_destroy(k->write);
@@ -258,8 +296,7 @@ static rocksdb_options_t *kv_rocks_options(bool create, enum kv_kind kind)
     rocks.options_set_create_if_missing(o, create);
     rocks.options_set_paranoid_checks(o, 1);
     rocks.options_set_recycle_log_file_num(o, 0);
-    rocks.options_set_wal_recovery_mode(o, kind == KV_ACCEPTOR ? KV_ROCKS_RECOVER_TORN_TAIL
-                                                               : KV_ROCKS_RECOVER_TO_FIRST_BAD);
+    rocks.options_set_level0_stop_writes_trigger(o, KV_ROCKS_LEVEL0_FILES_MAX);
     rocks.options_set_write_buffer_size(o, KV_ROCKS_MEMTABLE_BYTES);
     rocks.options_set_max_write_buffer_number(o, 2);
     rocks.options_set_target_file_size_base(o, KV_ROCKS_FILE_BYTES);
@@ -269,8 +306,7 @@ static rocksdb_options_t *kv_rocks_options(bool create, enum kv_kind kind)
     rocks.options_set_max_file_opening_threads(o, 1);
     rocks.options_set_max_manifest_file_size(o, KV_ROCKS_MANIFEST_BYTES_MAX);
     rocks.options_set_manifest_preallocation_size(o, KV_ROCKS_MANIFEST_STEP_BYTES);
-    rocks.options_set_info_log_level(o, KV_ROCKS_INFO_LOG_LEVEL_WARN);
-    rocks.options_set_max_log_file_size(o, KV_ROCKS_INFO_LOG_BYTES_MAX);
+    rocks.options_set_info_log_level(o, KV_ROCKS_INFO_LOG_LEVEL_NONE);
     rocks.options_set_keep_log_file_num(o, KV_ROCKS_INFO_LOGS_MAX);
     rocks.options_set_stats_dump_period_sec(o, 0);
     rocks.options_set_stats_persist_period_sec(o, 0);
@@ -292,11 +328,22 @@ static rocksdb_options_t *kv_rocks_options(bool create, enum kv_kind kind)
     return o;
 }
 
+/* Open and lock the directory. A file system without flock(2) leaves only RocksDB's lock. */
+static int dir_take(struct kv_rocks *k, bool create)
+{
+    if (create && mkdir(k->dir, 0755) < 0 && errno != EEXIST)
+        return errno == EDQUOT ? -ENOSPC : -errno;
+    k->dir_fd = open(k->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (k->dir_fd < 0)
+        return -errno;
+    k->parent_fd = openat(k->dir_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return flock(k->dir_fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK ? -EAGAIN : 0;
+}
+
 static int kv_rocks_start(struct kv **ret, const char *dir, bool in_memory, bool create,
                           enum kv_kind kind)
 {
     struct kv_rocks *k;
-    char *err = NULL;
     int r = librocks_load();
 
     if (r < 0)
@@ -305,6 +352,12 @@ static int kv_rocks_start(struct kv **ret, const char *dir, bool in_memory, bool
     if (k == NULL)
         return -ENOMEM;
     k->kv.ops = &kv_rocks_ops;
+    k->kind = kind;
+    k->dir = strdup(dir);
+    k->dir_fd = k->parent_fd = -1;
+    pthread_rwlock_init(&k->db_lock, NULL); /* These calls cannot fail on Linux. */
+    pthread_mutex_init(&k->views_lock, NULL);
+    vs_list_init(&k->views);
     k->options = kv_rocks_options(create, kind);
     if (in_memory) {
         k->env = rocks.create_mem_env();
@@ -317,10 +370,12 @@ static int kv_rocks_start(struct kv **ret, const char *dir, bool in_memory, bool
     k->flush = rocks.flushoptions_create();
     rocks.flushoptions_set_wait(k->flush, 1);
     k->batch = rocks.writebatch_create();
-    k->db = rocks.open(k->options, dir, &err);
-    if (err != NULL) {
+    r = k->dir == NULL ? -ENOMEM : in_memory ? 0 : dir_take(k, create);
+    if (r == 0)
+        r = kv_rocks_db_open(k);
+    if (r < 0) {
         kv_rocks_close(&k->kv);
-        return kv_rocks_code(err, dir);
+        return r;
     }
     *ret = &k->kv;
     return 0;

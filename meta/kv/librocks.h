@@ -28,6 +28,7 @@
     F(flushoptions_destroy)                                                                        \
     F(flushoptions_set_wait)                                                                       \
     F(free)                                                                                        \
+    F(get_latest_sequence_number)                                                                  \
     F(get_pinned)                                                                                  \
     F(iter_destroy)                                                                                \
     F(iter_get_error)                                                                              \
@@ -38,19 +39,21 @@
     F(iter_valid)                                                                                  \
     F(iter_value)                                                                                  \
     F(open)                                                                                        \
+    F(open_for_read_only)                                                                          \
     F(options_create)                                                                              \
     F(options_destroy)                                                                             \
     F(options_set_block_based_table_factory)                                                       \
     F(options_set_compression)                                                                     \
     F(options_set_create_if_missing)                                                               \
+    F(options_set_db_log_dir)                                                                      \
     F(options_set_env)                                                                             \
     F(options_set_info_log_level)                                                                  \
     F(options_set_keep_log_file_num)                                                               \
+    F(options_set_level0_stop_writes_trigger)                                                      \
     F(options_set_manifest_preallocation_size)                                                     \
     F(options_set_max_background_jobs)                                                             \
     F(options_set_max_bytes_for_level_base)                                                        \
     F(options_set_max_file_opening_threads)                                                        \
-    F(options_set_max_log_file_size)                                                               \
     F(options_set_max_manifest_file_size)                                                          \
     F(options_set_max_open_files)                                                                  \
     F(options_set_max_write_buffer_number)                                                         \

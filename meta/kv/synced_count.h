@@ -26,7 +26,7 @@ struct synced_count {
  * cluster. */
 int synced_count_open(struct synced_count *s, struct vs_io *io, const struct vs_id *cluster);
 
-/* Write and sync the count. After an error the file has the old count, and the caller must stop. */
+/* Write and sync the count. After an error the file has the old count. */
 int synced_count_record(struct synced_count *s, uint64_t count);
 
 void synced_count_close(struct synced_count *s); /* A zeroed or closed struct is allowed. */
