@@ -67,6 +67,8 @@ static struct vs_json *view_json(const char *cluster_file, const struct meta_rep
     if (up <= count / 2) {
         metas_no_majority_text(up, count, text, sizeof(text));
         state = "down";
+    } else if (metas_full_text(metas, count, text, sizeof(text))) {
+        state = "degraded";
     } else if (!nodes_report_advice(nodes, true, text) && up < count) {
         metas_missing_text(count - up, text, sizeof(text));
         state = "degraded";

@@ -282,6 +282,11 @@ void fuse_call_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t siz
         write_wait(req, ino, f, buf, size, (uint64_t)off);
         return;
     }
+    /* A small write is stored only at the close, whose error shells and many programs ignore. */
+    if (!f->wrote && meta_client_is_full(fuse_fs(req)->meta)) {
+        fuse_reply_err(req, ENOSPC);
+        return;
+    }
     f->wrote = true;
     /* The current value of O_APPEND is used, because fcntl(2) may have changed it since the open. A
      * page of a mapping has a fixed offset and ignores it. */

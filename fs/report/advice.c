@@ -75,6 +75,8 @@ void advice_make(const struct advice_facts *f, char text[ADVICE_BYTES])
 {
     if (f->census.lost > 0)
         advice_lost(f, text);
+    else if (f->meta_full[0] != '\0')
+        snprintf(text, ADVICE_BYTES, "%s", f->meta_full);
     else if (f->up < f->count)
         advice_down(f, text);
     else if (f->metas_missing > 0)

@@ -16,7 +16,8 @@ struct advice_facts {
     unsigned count, up, full; /* stores */
     const char *first_full;   /* name of a store */
     unsigned metas_missing;
-    int64_t lost_files; /* -1 when unknown */
+    char meta_full[ADVICE_BYTES]; /* which metadata disk is full, as a sentence; otherwise "" */
+    int64_t lost_files;           /* -1 when unknown */
     struct repair_report repair;
     bool is_cluster;          /* the stores are processes */
     bool is_single_device;    /* all stores are on one file system */

@@ -173,6 +173,8 @@ int statfs_fill(struct vsfs *fs, struct statvfs *ret)
     domains = store_domains(&fs->stores);
     avail = statfs_film_bytes(stores, count, domains.usable, domains.known.of[VS_PLACE_ANY]) /
             STATFS_BLOCK;
+    if (meta_client_is_full(fs->meta))
+        avail = 0;
     *ret = (struct statvfs){ .f_bsize = STATFS_BLOCK,
                              .f_frsize = STATFS_BLOCK,
                              .f_bfree = avail,

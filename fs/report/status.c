@@ -161,12 +161,26 @@ static struct vs_json *status_metas(struct vsfs *fs,
     return metas_ask_json(metas, *ret_count, ret_up);
 }
 
+static void status_meta_full(struct vs_json *j, struct vsfs *fs, struct advice_facts *s,
+                             const struct meta_replica_status *replicas, unsigned count)
+{
+    if (meta_client_is_full(fs->meta))
+        snprintf(s->meta_full, sizeof(s->meta_full),
+                 "the disk of the metadata is full: writes are refused, videos still play; free "
+                 "some space on the disk of %.300s",
+                 fs->opt.data_dir);
+    else
+        (void)metas_full_text(replicas, count, s->meta_full, sizeof(s->meta_full));
+    vs_json_set_bool(j, "metadata_full", s->meta_full[0] != '\0');
+}
+
 /* Return the state of the mount. A missing metadata replica is harmless at first, but it must be
  * replaced, so the state is "degraded". */
 static const char *status_state(const struct advice_facts *s)
 {
     return s->census.lost > 0 ? "lost"
-           : s->census.degraded > 0 || s->up < s->count || s->metas_missing > 0 || s->full > 0
+           : s->census.degraded > 0 || s->up < s->count || s->metas_missing > 0 || s->full > 0 ||
+                   s->meta_full[0] != '\0'
                ? "degraded"
                : "ok";
 }
@@ -305,6 +319,7 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, int *
     metas = status_metas(fs, replicas, &metas_up, &metas_count, &s.repair);
     s.metas_missing = metas_count - metas_up;
     nodes = status_nodes(fs, &s, &fragment_bytes);
+    status_meta_full(j, fs, &s, replicas, metas_count);
     vs_json_set_text(j, "state", is_down ? "down" : status_state(&s));
     if (is_down) {
         vs_buf_close(&lost);

@@ -397,7 +397,8 @@ int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYT
         data_dir_explain(fs->opt.data_dir, r, why);
     else
         r = data_lock(d, fs, why);
-    if (r == 0 && free_space_check(fs->opt.data_dir) < 0) {
+    /* A directory that was used before starts from the reserve of its metadata. */
+    if (r == 0 && free_space_check(fs->opt.data_dir) < 0 && !data_path_exists(fs, STAGING_NAME)) {
         r = -ENOSPC;
         data_dir_explain(fs->opt.data_dir, r, why);
     }

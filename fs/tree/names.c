@@ -166,6 +166,9 @@ int names_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
         r = -ENOTDIR;
     if (r == 0 && dir.nlink == 0)
         r = -ENOENT;
+    /* The file is committed at its close, whose error shells and many programs ignore. */
+    if (r == 0 && meta_client_is_full(fs->meta))
+        r = -ENOSPC;
     if (r == 0)
         r = inode_number_new(fs->inodes, &ino);
     if (r < 0)

@@ -13,6 +13,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 struct acceptor_store {
     struct kv *kv;
@@ -34,6 +35,11 @@ struct acceptor_store {
  * may be answered any more. */
 static void acceptor_halt(const char *what, int err)
 {
+    if (err == -ENOSPC) { /* A running replica waits for space, so it is starting or stopping. */
+        vs_error("metadata (acceptor): its disk is full -> exiting; nothing that was acknowledged "
+                 "is lost; free some space there, then start again");
+        _exit(EXIT_FAILURE);
+    }
     vs_error("metadata (acceptor): %s failed: %s -> stopping, so that nothing that was promised "
              "is forgotten; check the disk, then mount again",
              what, vs_err_text(err));
@@ -507,6 +513,7 @@ void acceptor_record_count(struct acceptor_store *s)
     if (!s->has_recorded || s->recorded.recorded == count)
         return;
     r = synced_count_record(&s->recorded, count);
-    if (r < 0)
+    /* The file is only a lower bound, and a copy-on-write file system needs space to overwrite. */
+    if (r < 0 && r != -ENOSPC && r != -EDQUOT)
         acceptor_halt("recording the count of synced batches", r);
 }

@@ -107,7 +107,7 @@ int acceptor_records_scan(struct acceptor_store *s, uint64_t from, acceptor_reco
                           void *arg);
 
 /* Write the number of synced batches to its file (meta/kv/synced_count.h) if it has changed. An
- * error ends the process. */
+ * error other than a full disk ends the process. */
 void acceptor_record_count(struct acceptor_store *s);
 
 #endif

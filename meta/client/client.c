@@ -45,6 +45,11 @@ bool meta_answer(struct meta_client *c, struct meta_req *r)
     return c->ops->answer != NULL && c->ops->answer(c, r);
 }
 
+bool meta_client_is_full(struct meta_client *c)
+{
+    return c->ops->is_full != NULL && c->ops->is_full(c);
+}
+
 static void meta_call_done(struct meta_req *r)
 {
     waiter_wake(r->waiter);

@@ -25,6 +25,8 @@ struct meta_client_ops {
     bool (*answer)(struct meta_client *c, struct meta_req *r);
     /* See meta_client_owner(). NULL if `pid` and `inc` below are always the result. */
     void (*owner)(struct meta_client *c, uint16_t *ret_pid, uint32_t *ret_inc);
+    /* See meta_client_is_full(). NULL if the metadata is in another process. */
+    bool (*is_full)(struct meta_client *c);
 };
 
 struct meta_client {
@@ -71,6 +73,8 @@ void meta_regs_close(struct meta_reg *regs, uint32_t n);
  * that gets the requests now. It will propose the registers of these ids, and an owner needs only
  * one phase for that. Another owner would be correct, but cost more messages. */
 void meta_client_owner(struct meta_client *c, uint16_t *ret_pid, uint32_t *ret_inc);
+/* Say whether the metadata is in this process, and its disk is full (meta/replica/disk_space.h). */
+bool meta_client_is_full(struct meta_client *c);
 /* Wait until all requests in flight are answered, and free the client. No request may be submitted
  * after this call. NULL is allowed. */
 void meta_client_stop(struct meta_client *c);

@@ -36,6 +36,7 @@ static void meta_judge(struct meta_replica_status *m, const struct vs_id *cluste
         role = vs_json_get_text(j, "role");
         snprintf(m->role, sizeof(m->role), "%.15s", role != NULL ? role : "");
         m->has_applied = vs_json_get_u64(j, "applied_slot", &m->applied) == 0;
+        m->is_full = vs_json_get(j, "full") != NULL;
         m->repair = repair_report_read(vs_json_get(j, "repair"));
         ending_from_json(j, &m->ending);
         m->reachable = true;
@@ -77,6 +78,8 @@ struct vs_json *metas_ask_json(const struct meta_replica_status *metas, unsigned
             vs_json_set_text(j, "role", metas[i].role);
         if (metas[i].has_applied)
             vs_json_set_u64(j, "applied", metas[i].applied);
+        if (metas[i].is_full)
+            vs_json_set_bool(j, "full", true);
         if (metas[i].why[0] != '\0')
             vs_json_set_text(j, "why", metas[i].why);
         vs_json_add(arr, j);
@@ -109,6 +112,21 @@ void metas_missing_text(unsigned missing, char *text, size_t cap)
              "%u metadata replica%s down: all works; start vstack-meta there again (vstackfs up "
              "--dir DIR) before another one fails",
              missing, missing == 1 ? " is" : "s are");
+}
+
+bool metas_full_text(const struct meta_replica_status *metas, unsigned count, char *text,
+                     size_t cap)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (!metas[i].is_full)
+            continue;
+        snprintf(text, cap,
+                 "the disk of metadata replica %.16s is full: writes may be refused; free some "
+                 "space on that disk",
+                 metas[i].id);
+        return true;
+    }
+    return false;
 }
 
 /* ---- the list of storage nodes ---- */

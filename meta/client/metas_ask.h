@@ -28,6 +28,7 @@ struct meta_replica_status {
     bool reachable; /* whether the expected replica of this cluster has answered */
     char role[16];  /* "leader", "follower", "alone", or "" when unknown */
     char why[128];  /* reason why it is not reachable */
+    bool is_full;   /* whether the disk of its metadata is full */
     bool has_applied;
     uint64_t applied;            /* last slot of the journal that it has applied */
     struct repair_report repair; /* progress of the repair; only the leader reports it */
@@ -38,8 +39,8 @@ struct meta_replica_status {
 void metas_ask(struct http_client *client, const struct vs_id *cluster,
                struct meta_replica_status *metas, unsigned count);
 
-/* Make a JSON array with id, url, state, role, applied and why of each replica. *ret_up is the
- * number of replicas that answered. */
+/* Make a JSON array with id, url, state, role, applied, full and why of each replica. *ret_up is
+ * the number of replicas that answered. */
 struct vs_json *metas_ask_json(const struct meta_replica_status *metas, unsigned count,
                                unsigned *ret_up);
 
@@ -51,6 +52,10 @@ void metas_ask_ending(const struct meta_replica_status *metas, unsigned count,
  * majority; or if `missing` replicas do not answer, but a majority does. */
 void metas_no_majority_text(unsigned up, unsigned count, char *text, size_t cap);
 void metas_missing_text(unsigned missing, char *text, size_t cap);
+
+/* Write the sentence about the first replica whose disk is full. False: there is none. */
+bool metas_full_text(const struct meta_replica_status *metas, unsigned count, char *text,
+                     size_t cap);
 
 /* Read the list of nodes (meta/client/nodes_report.h) from a replica that has answered metas_ask().
  * -VS_EDOWN: none has; -EBADMSG: its list is invalid; -ETIMEDOUT; errors of http_client. */

@@ -14,6 +14,7 @@
 #include "meta/replica/replica.h"
 
 #include <dirent.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -49,6 +50,14 @@ static int dir_state(const char *path)
     }
     closedir(dir);
     return state;
+}
+
+/* Existing metadata can start on a full disk, from its reserve. */
+static bool has_metadata(const char *dir)
+{
+    char path[PATH_MAX];
+
+    return snprintf(path, sizeof(path), "%s/namespace", dir) < PATH_MAX && access(path, F_OK) == 0;
 }
 
 /* Write the sentence for a replica that has lost acknowledged changes and must not vote any
@@ -304,8 +313,10 @@ void meta_close(struct meta_server *m)
 
 int meta_open(struct meta_server *m, const struct meta_options *o, char why[META_WHY_BYTES])
 {
-    int state = dir_state(o->data), r = free_space_check(o->data) < 0 ? -ENOSPC : state;
+    int state = dir_state(o->data), r = state;
 
+    if (free_space_check(o->data) < 0 && !has_metadata(o->data))
+        r = -ENOSPC;
     *m = (struct meta_server){ .id = (unsigned)o->id };
     snprintf(m->data, sizeof(m->data), "%s", o->data);
     if (r >= 0)

@@ -33,6 +33,8 @@ void meta_health_run(struct http_req *q)
     vs_json_set_u64(j, "incarnation", m->meta->inc);
     vs_json_set_u64(j, "replicas", m->peers.members);
     vs_json_set_text(j, "state", meta_peers_report(&m->peers, j) ? "up" : "no-majority");
+    if (meta_client_is_full(m->meta))
+        vs_json_set_bool(j, "full", true);
     vs_json_set_u64(j, "uptime_s",
                     (uint64_t)((vs_now_ns(&vs_clock_system) - m->started_ns) / VS_NS_PER_S));
     vs_json_set_u64(j, "connections", http.connections);
@@ -80,6 +82,8 @@ void meta_metrics_run(struct http_req *q)
     struct vs_metrics_text t = { .buf = &buf };
 
     ops_text(&t, m);
+    vs_metrics_one(&t, "vstack_meta_disk_full", "gauge",
+                   "1 while the disk of this replica is full.", meta_client_is_full(m->meta));
     meta_peers_metrics(&m->peers, &t);
     http_server_metrics(m->http, &t);
     if (t.err < 0)

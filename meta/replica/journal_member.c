@@ -126,6 +126,13 @@ void journal_member_resign(struct journal_member *m)
     member_wake(m);
 }
 
+void journal_member_pause(struct journal_member *m, bool is_paused)
+{
+    pthread_mutex_lock(&m->lock);
+    m->wants_pause = is_paused;
+    member_wake(m);
+}
+
 uint32_t journal_member_leader(struct journal_member *m)
 {
     return m->leader;
@@ -166,7 +173,8 @@ static bool member_has_work(const struct journal_member *m)
     return m->is_configured || !vs_list_empty(&m->messages) || !vs_list_empty(&m->changes) ||
            !vs_list_empty(&m->refused) || !vs_list_empty(&m->reads) ||
            !vs_list_empty(&m->written) || m->has_no_snapshot || m->is_failed || m->is_resigned ||
-           m->is_stopping || m->applied > m->journal.applied || m->flushed > m->journal.flushed;
+           m->is_stopping || m->applied > m->journal.applied || m->flushed > m->journal.flushed ||
+           m->wants_pause != m->is_paused;
 }
 
 /* Wait for work, for the time of the next timer, and until no caller uses the core. The thread
@@ -275,17 +283,28 @@ static void member_configure(struct journal_member *m, bool is_open)
     member_step(m, &ev);
 }
 
+static bool member_votes(const struct journal_member *m)
+{
+    return !m->config.is_closed && !m->has_failed && !m->is_paused;
+}
+
 /* Use the configuration that another thread has set. Only this thread uses m->config. */
 static void member_take_config(struct journal_member *m)
 {
     struct journal_member_config *c = &m->config;
 
     pthread_mutex_lock(&m->lock);
+    if (m->wants_pause != m->is_paused) {
+        m->is_paused = m->wants_pause;
+        pthread_mutex_unlock(&m->lock);
+        member_configure(m, member_votes(m));
+        pthread_mutex_lock(&m->lock);
+    }
     if (m->is_configured && m->next.epoch >= c->set.epoch) {
         c->set = m->next;
         c->is_closed = !m->is_next_open;
         pthread_mutex_unlock(&m->lock);
-        member_configure(m, !c->is_closed && !m->has_failed);
+        member_configure(m, member_votes(m));
         pthread_mutex_lock(&m->lock);
     }
     m->is_configured = false;

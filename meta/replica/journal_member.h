@@ -79,6 +79,8 @@ int journal_member_open(struct journal_member **ret, const struct journal_member
 /* Leave the journal before a stop. This replica gives up leadership, does not vote any more, and
  * answers waiting requests, so that their callers can ask another replica at once. */
 void journal_member_resign(struct journal_member *m);
+/* Give up leadership and stop voting while this replica cannot write, or take part again. */
+void journal_member_pause(struct journal_member *m, bool is_paused);
 /* Stop the replica. Waiting requests get an answer. The namespace is not made durable, because the
  * next start can apply the entries again. */
 void journal_member_stop(struct journal_member *m);

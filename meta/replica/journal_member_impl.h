@@ -44,6 +44,7 @@ struct journal_member {
     struct vs_list pending; /* changes for which the journal has no room yet */
     /* whether the namespace has failed or the replica has resigned, so that it does not vote */
     bool has_failed;
+    bool is_paused;  /* `wants_pause` as the core knows it */
     uint64_t put_to; /* `applying` has no references for slots up to this one */
     /* whether the thread that uses the core, a caller's, writes the next batch and applies entries
      */
@@ -62,7 +63,7 @@ struct journal_member {
     struct vs_list refused;
     unsigned message_count, change_count, batches;
     uint64_t applied, flushed;
-    bool has_no_snapshot, is_failed, is_resigned, is_stopping;
+    bool has_no_snapshot, is_failed, is_resigned, is_stopping, wants_pause;
     bool is_idle;       /* whether the thread waits for work */
     bool is_lent;       /* whether a caller's thread uses the core */
     bool is_wanted;     /* whether the thread waits for the core to be given back */

@@ -12,6 +12,7 @@ struct reg_serve {
     struct paxos_acceptor acceptor;
     struct paxos_head head;
     struct vs_buf storage; /* memory of the current register's value */
+    _Atomic bool is_paused;
 };
 
 struct serve_job {
@@ -115,6 +116,11 @@ static void serve_done(struct acceptor_job *job, int err)
     f->done(f);
 }
 
+void reg_serve_pause(struct reg_serve *s, bool is_paused)
+{
+    s->is_paused = is_paused;
+}
+
 void reg_serve_frame(struct reg_serve *s, struct meta_replica_frame *f)
 {
     struct serve_job *j = malloc(sizeof(*j));
@@ -125,6 +131,8 @@ void reg_serve_frame(struct reg_serve *s, struct meta_replica_frame *f)
         f->status = register_msg_open(f->bytes, f->len, &j->in);
     if (f->status == 0 && j->in.kind != REPLICA_FRAME_ASKS)
         f->status = -VS_ECORRUPT;
+    if (f->status == 0 && s->is_paused)
+        f->status = -EAGAIN;
     if (f->status < 0) {
         free(j);
         f->done(f);

@@ -31,6 +31,9 @@ void reg_serve_free(struct reg_serve *s);
  * on the writer's thread, in the `fill` of the job that stores the configuration. */
 void reg_serve_configure(struct reg_serve *s, const struct acceptor_members *now);
 
+/* While paused, frames get -EAGAIN instead of waiting for the writer. Any thread. */
+void reg_serve_pause(struct reg_serve *s, bool is_paused);
+
 /* Answer a frame of the kind REPLICA_FRAME_ASKS; `done` is called as for meta_replica_receive(). */
 void reg_serve_frame(struct reg_serve *s, struct meta_replica_frame *f);
 

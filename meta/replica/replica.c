@@ -16,6 +16,7 @@
 #define ALONE_PID    1     /* proposer id of a single replica without one in its configuration */
 #define ALONE_RING   16384 /* number of slots that a single replica keeps */
 #define ALONE_KEPT   16
+#define REFILL_NS    (5 * VS_NS_PER_S)
 #define LEAD_POLL_NS VS_NS_PER_MS
 
 /* ---- requests of clients ---- */
@@ -141,6 +142,18 @@ static bool replica_answer(struct meta_client *c, struct meta_req *r)
     return true;
 }
 
+static void replica_no_space_job(struct vs_job *job)
+{
+    struct meta_req *r = vs_container_of(job, struct meta_req, job);
+    struct meta_replica *m = r->client;
+
+    r->status = -ENOSPC;
+    for (uint32_t i = 0; i < r->reg_count; i++)
+        r->regs[i].status = -ENOSPC;
+    r->done(r);
+    replica_leave(m);
+}
+
 static void replica_submit(struct meta_client *c, struct meta_req *r)
 {
     struct meta_replica *m = vs_container_of(c, struct meta_replica, client);
@@ -162,7 +175,13 @@ static void replica_submit(struct meta_client *c, struct meta_req *r)
     case META_REG_CREATE:
     case META_REG_READ:
     case META_REG_CHANGE:
-        reg_coord_submit(m->coord, r);
+        if (m->is_alone && disk_space_is_blocked(m->space)) {
+            replica_enter(m);
+            r->job.fn = replica_no_space_job;
+            vs_exec_submit(m->readers, &r->job);
+        } else {
+            reg_coord_submit(m->coord, r);
+        }
         return;
     case META_SCAN:
         if (r->scan == META_SCAN_REGISTERS) {
@@ -181,9 +200,15 @@ static void replica_client_stop(struct meta_client *c)
     meta_replica_stop(vs_container_of(c, struct meta_replica, client));
 }
 
+static bool replica_is_full(struct meta_client *c)
+{
+    return disk_space_is_full(vs_container_of(c, struct meta_replica, client)->space);
+}
+
 static const struct meta_client_ops replica_ops = { .submit = replica_submit,
                                                     .stop = replica_client_stop,
-                                                    .answer = replica_answer };
+                                                    .answer = replica_answer,
+                                                    .is_full = replica_is_full };
 
 struct meta_client *meta_replica_client(struct meta_replica *m)
 {
@@ -332,6 +357,7 @@ static int open_snapshots(struct meta_replica *m)
     struct snapshots_config config = { .store = &m->dir.names,
                                        .dumps = &m->dumps,
                                        .readers = m->readers,
+                                       .space = m->space,
                                        .link = m->link,
                                        .cluster = m->client.cluster,
                                        .pid = m->client.pid,
@@ -405,8 +431,26 @@ static int open_lead(struct meta_replica *m)
     return journal_member_failed(m->journal);
 }
 
+/* A member that cannot write leaves the decisions to the others. */
+static void replica_blocked(void *arg, bool is_blocked)
+{
+    struct meta_replica *m = arg;
+
+    if (m->is_alone)
+        return;
+    journal_member_pause(m->journal, is_blocked);
+    reg_serve_pause(m->serve, is_blocked);
+}
+
+/* A leader refills its reserve before each change. A follower gets no such calls. */
+static void replica_refill(struct vs_periodic *p)
+{
+    (void)disk_space_is_full(vs_container_of(p, struct meta_replica, refill)->space);
+}
+
 static void replica_close(struct meta_replica *m, bool flush)
 {
+    vs_periodic_stop(&m->refill);
     membership_quit(m->membership);
     snapshots_quit(m->snapshots);
     journal_member_stop(m->journal);
@@ -421,7 +465,9 @@ static void replica_close(struct meta_replica *m, bool flush)
     meta_snapshots_close(&m->dumps);
     feed_free(m->feed);
     feed_free(m->entries);
-    meta_dir_close(&m->dir, flush);
+    /* A flush is optional, and not worth a part of the reserve. */
+    meta_dir_close(&m->dir, flush && !disk_space_is_full(m->space));
+    disk_space_free(m->space);
     pthread_cond_destroy(&m->idle);
     pthread_mutex_destroy(&m->lock);
     free(m);
@@ -449,6 +495,8 @@ int meta_replica_open(struct meta_replica **ret, const struct meta_replica_confi
     pthread_cond_init(&m->idle, NULL);
     r = open_dir(m, config);
     if (r == 0)
+        r = disk_space_new(&m->space, config->in_memory ? NULL : config->dir);
+    if (r == 0)
         r = acceptor_writer_new(&m->writer, m->dir.store, m->clock);
     if (r == 0)
         r = vs_exec_start(&m->readers, "vs-meta-read", threads);
@@ -472,6 +520,9 @@ int meta_replica_open(struct meta_replica **ret, const struct meta_replica_confi
         replica_close(m, false);
         return r;
     }
+    disk_space_watch(m->space, &m->dir, replica_blocked, m);
+    if (!m->is_alone)
+        vs_periodic_start(&m->refill, m->readers, REFILL_NS, REFILL_NS, replica_refill);
     *ret = m;
     return 0;
 }
@@ -514,6 +565,7 @@ void meta_replica_stop(struct meta_replica *m)
     if (m == NULL)
         return;
     replica_end(m);
+    disk_space_quit(m->space);
     pthread_mutex_lock(&m->lock);
     while (m->asks > 0)
         pthread_cond_wait(&m->idle, &m->lock);

@@ -11,6 +11,7 @@
 #include "common/base/err.h"
 #include "common/os/waiter.h"
 #include "meta/client/wire.h"
+#include "meta/model/record.h"
 #include "meta/names/read.h"
 #include "meta/replica/replica_impl.h"
 #include <stdlib.h>
@@ -180,6 +181,30 @@ static void ask_changed(struct meta_req *change)
     }
 }
 
+static void ask_no_space_job(struct vs_job *job)
+{
+    ask_end_without(vs_container_of(job, struct replica_ask, job), -ENOSPC);
+}
+
+/* Say whether this change repeats one that was applied, because the response was lost. */
+static bool ask_was_applied(const struct replica_ask *a)
+{
+    struct ns_key key = ns_key_u64(NS_T_RETRY, a->entry.client);
+    struct ns_retry last;
+
+    return a->entry.client != 0 && ns_read_record(a->m->ns, &key, NULL, &last) == 0 &&
+           last.request == a->entry.request;
+}
+
+/* Say whether a change must be refused because the disk is full. The leader decides. */
+static bool ask_lacks_space(const struct replica_ask *a)
+{
+    struct meta_replica *m = a->m;
+
+    return (m->is_alone || journal_member_leader(m->journal) == m->client.pid) &&
+           !disk_space_admits(m->space, &a->entry) && !ask_was_applied(a);
+}
+
 static void ask_locally(struct replica_ask *a)
 {
     struct meta_replica *m = a->m;
@@ -188,6 +213,11 @@ static void ask_locally(struct replica_ask *a)
     if (a->r->op != META_CHANGE) {
         a->read.done = ask_read_confirmed;
         journal_member_read(m->journal, &a->read);
+        return;
+    }
+    if (ask_lacks_space(a)) {
+        a->job.fn = ask_no_space_job;
+        vs_exec_submit(m->readers, &a->job);
         return;
     }
     a->change = (struct meta_req){ .op = META_CHANGE, .entry = &a->entry, .done = ask_changed };

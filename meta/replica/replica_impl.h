@@ -5,9 +5,11 @@
 #define VS_META_REPLICA_REPLICA_IMPL_H
 
 #include "common/os/exec.h"
+#include "common/os/periodic.h"
 #include "meta/names/feed.h"
 #include "meta/names/meta_snapshots.h"
 #include "meta/replica/dir.h"
+#include "meta/replica/disk_space.h"
 #include "meta/replica/journal_member.h"
 #include "meta/replica/membership.h"
 #include "meta/replica/reg_coord.h"
@@ -19,6 +21,8 @@ struct meta_replica {
     struct meta_client client;
     struct journal_link journal_link;
     struct meta_dir dir;
+    struct disk_space *space;
+    struct vs_periodic refill;
     struct kv *ns;
     struct replica_link *link;
     struct message_counts *count;

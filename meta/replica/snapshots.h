@@ -25,6 +25,7 @@
 /* pause before a failure is reported to the journal */
 #define SNAPSHOT_AGAIN_NS       (500 * VS_NS_PER_MS)
 
+struct disk_space;
 struct snapshots;
 
 struct snapshots_config {
@@ -32,6 +33,7 @@ struct snapshots_config {
     struct meta_snapshots *dumps; /* the snapshots that this replica sends, */
     struct vs_exec *readers;      /* and the threads that read them */
     struct replica_link *link;
+    struct disk_space *space; /* No snapshot is fetched while the disk is full. May be NULL. */
     struct vs_id cluster;
     uint32_t pid, inc;
     /* The result of snapshots_install(): the slot of the namespace that the next open uses, or 0

@@ -9,6 +9,7 @@
 #include "meta/kv/dump_kv.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
+#include "meta/replica/disk_space.h"
 #include "meta/replica/link_wait.h"
 #include "meta/replica/snapshots.h"
 #include <stdatomic.h>
@@ -150,6 +151,8 @@ int snapshot_fetch(const struct snapshots_config *config, uint32_t from,
     struct fetch t = { .config = config, .is_stopping = is_stopping, .from = from };
     int r = config->store->kv != NULL ? dump_in_init(&t.in) : -EIO;
 
+    if (r == 0 && config->space != NULL && disk_space_is_full(config->space))
+        r = -ENOSPC;
     if (r == 0)
         r = ns_store_fresh(config->store);
     if (r == 0)
