@@ -399,7 +399,7 @@ static void apply_newer_list(struct node_metas *n)
     pthread_mutex_unlock(&n->lock);
     if (set.count == 0)
         return;
-    r = member_file_save(n->node->data, &set);
+    r = member_file_save(node_dir(n->node), &set);
     vs_info("node %s: registers with the metadata replicas of epoch %llu from now on",
             n->node->name, (unsigned long long)set.epoch);
     if (r < 0)
@@ -467,7 +467,7 @@ static int replicas_open(struct node_metas *n, char urls[NODE_METAS_MAX][NODE_ME
             replica_list_locked(w);
     }
     n->epoch = 1; /* The saved epoch is not used, because restored metadata may have a lower one. */
-    if (r == 0 && member_file_load(n->node->data, &kept) == 0) {
+    if (r == 0 && member_file_load(node_dir(n->node), &kept) == 0) {
         apply_list_locked(n, &kept);
         for (unsigned i = 0; i < n->count; i++)
             n->replicas[i].is_member = true;

@@ -5,6 +5,7 @@
 
 #include "common/http/server.h"
 #include "common/os/metrics.h"
+#include "common/os/pinned_dir.h"
 #include "node/daemon/inject.h"
 #include "node/remote/wire.h"
 #include "node/store/chunk_store.h"
@@ -34,6 +35,7 @@ struct node {
     char name[NODE_NAME_BYTES_MAX + 1];
     char domain[NODE_DOMAIN_BYTES_MAX + 1]; /* failure domain HOST/RACK; "" if not given */
     char data[256];                         /* path of the node's directory, for messages */
+    struct pinned_dir dir; /* the same directory, for all access; locked. Unset for a bucket. */
     struct vs_id cluster, uuid;
     unsigned reserve_percent;
     struct chunk_store *store;
@@ -47,6 +49,12 @@ struct node {
     int64_t started_ns; /* monotonic time of the start */
     struct node_metrics metrics;
 };
+
+/* Return the path by which the node's own files are accessed. */
+static inline const char *node_dir(const struct node *node)
+{
+    return node->dir.path[0] != '\0' ? node->dir.path : node->data;
+}
 
 /* The state of one request from its start to its end, when it is freed. The request to the store
  * follows it in memory. */

@@ -5,7 +5,8 @@
  * reopens the log, where standard error is a file.
  * Failure modes: a start that fails prints one sentence and exits 1. A disk that goes down while
  * it serves (a failed write or sync) ends the process with 1 after a sentence in the log, so that
- * what supervises it starts it again: only a store opened anew knows what is on its disk. */
+ * what supervises it starts it again: only a store opened anew knows what is on its disk. When
+ * a read-only disk becomes writable, the process executes itself again. */
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
@@ -22,7 +23,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#define WATCH_MS 500 /* time between two checks of the store's health */
+#define WATCH_MS 500  /* time between two checks of the store's health */
+#define RESTART  (-1) /* in place of an exit code: execute the program again */
 
 /* With --allow-faults, prepare to make faults on purpose. */
 static int faults_start(struct node *node, const struct node_options *o)
@@ -90,7 +92,7 @@ static int metas_start(struct node_metas **ret, struct node *node, struct node_o
 /* Keep the certificates of the node up to date, with the help of the metadata. */
 static struct identity_update *update_start(const struct node *node, const struct node_options *o)
 {
-    struct identity_update_config config = { .dir = node->data };
+    struct identity_update_config config = { .dir = node_dir(node) };
     struct identity_update *update;
 
     for (unsigned i = 0; i < o->metas_count; i++)
@@ -108,7 +110,7 @@ static void say_ready(const struct node *node, const struct node_options *o)
     vs_service_ready(who, o->listen, http_server_port(node->http), node->data);
 }
 
-/* Wait for a signal, or until the store is down. Returns the exit code, 0 or 1. */
+/* Wait for a signal, or until the store is down. Returns the exit code, 0 or 1, or RESTART. */
 static int wait_for_end(struct node *node, const sigset_t *waited)
 {
     struct timespec step = { 0, WATCH_MS * VS_NS_PER_MS };
@@ -128,6 +130,10 @@ static int wait_for_end(struct node *node, const sigset_t *waited)
         if (h.state == STORE_DOWN && h.place != VS_PLACE_BUCKET) {
             vs_error("node %s: %s -> the process ends, to be started again", node->name, h.why);
             return 1;
+        }
+        if (h.should_reopen) {
+            vs_info("node %s: its disk is writable again -> restarting", node->name);
+            return RESTART;
         }
     }
 }
@@ -153,7 +159,8 @@ static int serve(struct node *node, struct node_options *o, const sigset_t *wait
             vs_warn("node %s: no memory for its watchdog -> systemd may restart it", node->name);
         code = wait_for_end(node, waited);
     }
-    (void)vs_sd_notify("STOPPING=1");
+    if (code != RESTART)
+        (void)vs_sd_notify("STOPPING=1");
     http_watchdog_stop(watchdog);
     identity_update_stop(update);
     node_metas_stop(metas);
@@ -196,5 +203,9 @@ int main(int argc, char **argv)
     node_tickets_free(node.tickets);
     chunk_store_stop(node.store);
     close(lock_fd);
-    return code;
+    if (code != RESTART)
+        return code;
+    execv("/proc/self/exe", argv);
+    fprintf(stderr, "vstack-node: cannot restart: %s\n", vs_err_text(-errno));
+    return 1;
 }

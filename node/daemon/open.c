@@ -35,9 +35,9 @@
 /* ---- the directory ---- */
 
 /* Open the directory. Unless it must exist, make it; its parent must exist. */
-static int dir_open(const char *path, bool existing, char *why)
+static int dir_open(struct pinned_dir *dir, const char *path, bool existing, char *why)
 {
-    int fd, r;
+    int r;
 
     if (!existing && mkdir(path, 0700) < 0 && errno != EEXIST) {
         r = -errno;
@@ -46,10 +46,9 @@ static int dir_open(const char *path, bool existing, char *why)
                  vs_err_text(r));
         return r;
     }
-    fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd >= 0)
-        return fd;
-    r = -errno;
+    r = pinned_dir_open(dir, path);
+    if (r == 0)
+        return dir->fd;
     snprintf(why, NODE_WHY_BYTES, "cannot open the directory %.200s: %s; %s", path, vs_err_text(r),
              r == -ENOENT    ? "is its disk mounted?"
              : r == -ENOTDIR ? "give a directory as --data"
@@ -100,21 +99,21 @@ static bool dir_is_new(int fd)
 
 /* Check that the directory belongs to this node. A store without a name gets ours: the start that
  * made it was interrupted. */
-static int name_check(const struct node_options *o, char *why)
+static int name_check(const struct node *node, const struct node_options *o, char *why)
 {
     char path[PATH_MAX], ours[NODE_NAME_BYTES_MAX + 2];
     VS_AUTO_FREE char *name = NULL;
     size_t len;
     int r = 0;
 
-    snprintf(path, sizeof(path), "%s/" NAME_FILE, o->data);
+    snprintf(path, sizeof(path), "%s/" NAME_FILE, node->dir.path);
     if (text_file_load(path, NAME_FILE_BYTES_MAX, &name, &len) == 0)
         name[strcspn(name, "\n")] = '\0';
     if (name == NULL || name[0] == '\0') {
         snprintf(ours, sizeof(ours), "%s\n", o->id);
         r = text_file_save(path, ours, 0600);
-        /* A full disk is served without the name file; the next start tries again. */
-        if (r == -ENOSPC)
+        /* A full or read-only disk is served without the name file; the next start tries again. */
+        if (r == -ENOSPC || r == -EROFS)
             r = 0;
         if (r < 0)
             snprintf(why, NODE_WHY_BYTES, "cannot write in %.200s: %s", o->data, vs_err_text(r));
@@ -227,7 +226,7 @@ static int store_find(struct node *node, const struct node_options *o, int dir, 
                  o->data);
         return -EINVAL;
     }
-    r = vs_io_posix_new(&io, o->data);
+    r = vs_io_posix_new(&io, node->dir.path);
     if (r == 0) {
         r = is_new ? store_make(io, node, o) : sb_store_identify(io, &node->cluster, &node->uuid);
         if (r < 0)
@@ -239,7 +238,7 @@ static int store_find(struct node *node, const struct node_options *o, int dir, 
     }
     r = cluster_check(node, o, why);
     if (r == 0)
-        r = name_check(o, why);
+        r = name_check(node, o, why);
     if (r < 0) {
         vs_io_free(io);
         return r;
@@ -295,14 +294,14 @@ int node_open(struct node *node, const struct node_options *o, int *ret_lock_fd,
         *ret_lock_fd = -1;
         return bucket_open(node, o, why);
     }
-    fd = dir_open(o->data, o->existing, why);
+    fd = dir_open(&node->dir, o->data, o->existing, why);
     if (fd < 0)
         return fd;
     r = dir_lock(fd, o->data, why);
     if (r == 0)
         r = store_find(node, o, fd, why);
     if (r < 0) {
-        close(fd);
+        pinned_dir_close(&node->dir);
         return r;
     }
     *ret_lock_fd = fd;

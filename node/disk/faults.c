@@ -51,10 +51,26 @@ int sb_faults_open(struct sb_store *s)
     s->state = STORE_READONLY;
     snprintf(s->why, sizeof(s->why),
              "Its disk failed twice within an hour (last: %s): it reads and deletes, and takes "
-             "nothing new. Drain it and replace the disk; or check it (dmesg, smartctl), remove "
-             "the file '" SB_FAULTS_NAME "' in its directory and start it again.",
+             "nothing new. Drain it and replace the disk; or check it (dmesg, smartctl) and remove "
+             "the file '" SB_FAULTS_NAME "' in its directory.",
              vs_err_text(-(int)list.v[list.count - 1].err));
     return 0;
+}
+
+void sb_faults_check_cleared(struct sb_store *s)
+{
+    struct vs_file *f = NULL;
+    int r;
+
+    if (s->is_immutable || !sb_store_is_readonly(s))
+        return;
+    r = vs_io_open(s->io, SB_FAULTS_NAME, VS_IO_READ, &f);
+    vs_file_close(f);
+    VS_LOCK_SCOPE(&s->lock);
+    if (r == -ENOENT && s->state == STORE_READONLY) {
+        s->state = STORE_UP;
+        s->why[0] = '\0';
+    }
 }
 
 void sb_faults_record(struct sb_store *s)

@@ -13,6 +13,8 @@ bool sb_fault_counts(int err);
 /* Read the errors when a store opens, and make it read-only if its disk has failed twice.
  * -VS_ENEWER, -ENOMEM. */
 int sb_faults_open(struct sb_store *s);
+/* Accept puts again if somebody has removed the file. The caller holds no lock. */
+void sb_faults_check_cleared(struct sb_store *s);
 /* Remember the error that took the store down, if it did and the error is not remembered yet. This
  * may fail silently, because the disk has just failed. The caller holds no lock. */
 void sb_faults_record(struct sb_store *s);

@@ -11,7 +11,7 @@
 
 void sb_files_init(struct sb_files *t, struct vs_io *io)
 {
-    *t = (struct sb_files){ .io = io };
+    *t = (struct sb_files){ .io = io, .how = VS_IO_WRITE };
     vs_list_init(&t->lru);
     pthread_mutex_init(&t->lock, NULL);
 }
@@ -147,7 +147,7 @@ static int pin(struct sb_files *t, uint64_t id, bool may_open, struct sb_file **
         if (!may_open)
             return -EAGAIN;
         sb_name(id, name);
-        r = vs_io_open(t->io, name, VS_IO_WRITE, &f->fd);
+        r = vs_io_open(t->io, name, t->how, &f->fd);
         if (r < 0)
             return r;
     }

@@ -14,6 +14,7 @@
 
 struct sb_files {
     struct vs_io *io;   /* directory of the store, which owns it */
+    unsigned how;       /* how files are opened: VS_IO_WRITE, or VS_IO_READ on a read-only disk */
     struct sb_file **v; /* the files by ascending id; the table owns them */
     uint32_t count, cap;
     struct vs_list lru; /* open files without users, the least recently used first */

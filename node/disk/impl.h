@@ -50,7 +50,9 @@ struct sb_store {
     struct vs_io *io;
     struct vs_exec *exec;
     struct vs_file *ident; /* file store.id; its link count is 0 when the directory was deleted */
-    bool threads;          /* whether the commit thread runs */
+    /* The file system was read-only at the open: nothing is written, and `ident` may be NULL. */
+    bool is_immutable;
+    bool threads; /* whether the commit thread runs */
     pthread_t committer;
     pthread_mutex_t maint_lock, append_lock, lock;
     pthread_cond_t wake;    /* wakes the commit thread */
@@ -65,6 +67,7 @@ struct sb_store {
     /* `lock` guards the fields from here on. */
     enum store_state state;
     char why[256];
+    bool should_reopen;  /* `is_immutable`, but the file system is writable now */
     int fault_err;       /* errno value that took the store down, until the file `faults` has it */
     bool stopping, quit; /* `stopping` refuses new requests; `quit` ends the commit thread */
     struct sb_index index;

@@ -24,7 +24,7 @@ static bool checkpoint_due(const struct sb_store *s)
 
 bool sb_maint_due(struct sb_store *s)
 {
-    return s->state != STORE_DOWN &&
+    return s->state != STORE_DOWN && !s->is_immutable &&
            ((s->dead_count > 0 && !s->punch_postponed) || s->maint_wanted || checkpoint_due(s));
 }
 

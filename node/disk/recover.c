@@ -38,7 +38,7 @@ static int found_add(void *arg, const char *name, uint64_t file_bytes)
 
     if (strcmp(name, SB_BALLAST_NAME) == 0)
         found->s->ballast = file_bytes >= SB_BALLAST_BYTES;
-    if (len > 4 && strcmp(name + len - 4, ".tmp") == 0)
+    if (len > 4 && strcmp(name + len - 4, ".tmp") == 0 && !found->s->is_immutable)
         (void)vs_io_unlink(found->s->io, name);
     if (sb == 0)
         return 0;
@@ -155,7 +155,7 @@ static int file_super(struct sb_replay *rp, const struct found_file *found,
                                     .run_seq = known->run_seq,
                                     .prev_sb = known->prev_sb,
                                     .prev_seq = known->prev_seq };
-    if (bad > 0 && found->bytes >= SB_RECORDS_OFFSET) {
+    if (bad > 0 && found->bytes >= SB_RECORDS_OFFSET && !s->is_immutable) {
         r = sb_file_write_super(fd, super);
         if (r < 0)
             return r;
@@ -217,7 +217,7 @@ static int file_walk(struct sb_replay *rp, struct sb_file *f, struct vs_file *fd
     uint64_t keep_bytes;
     int r;
 
-    r = vs_file_fdatasync(fd);
+    r = rp->store->is_immutable ? 0 : vs_file_fdatasync(fd);
     if (r < 0)
         return r;
     sb_name(f->id, name);
@@ -226,7 +226,7 @@ static int file_walk(struct sb_replay *rp, struct sb_file *f, struct vs_file *fd
         return r;
     r = sb_replay_file(rp, f, direct, known, &keep_bytes);
     vs_file_close(direct);
-    return r < 0 ? r : file_trim(fd, f, keep_bytes);
+    return r < 0 || rp->store->is_immutable ? r : file_trim(fd, f, keep_bytes);
 }
 
 /* Open a file, apply its records, and add it to the table. */
@@ -242,7 +242,7 @@ static int file_open(struct sb_replay *rp, const struct found_file *found,
 
     sb_name(found->sb, name);
     if (known != NULL && known->state == SB_STATE_DOOMED)
-        return vs_io_unlink(s->io, name);
+        return s->is_immutable ? 0 : vs_io_unlink(s->io, name);
     f = file_new(found);
     if (f == NULL)
         return -ENOMEM;
@@ -256,7 +256,7 @@ static int file_open(struct sb_replay *rp, const struct found_file *found,
     rp->result.clean = false;
     if (rp->walked_from == 0)
         rp->walked_from = found->sb;
-    r = vs_io_open(s->io, name, VS_IO_WRITE, &fd);
+    r = vs_io_open(s->io, name, s->files.how, &fd);
     if (r < 0) {
         free(f);
         return r;
@@ -271,7 +271,7 @@ static int file_open(struct sb_replay *rp, const struct found_file *found,
         if (r == 0)
             r = sb_files_add(&s->files, f);
         f = r == 0 ? NULL : f;
-    } else if (r == 0 && found->bytes <= SB_RECORDS_OFFSET) {
+    } else if (r == 0 && found->bytes <= SB_RECORDS_OFFSET && !s->is_immutable) {
         r = vs_io_unlink(s->io, name); /* Its creation was interrupted, so it never got a record. */
     }
     vs_file_close(fd);
@@ -298,7 +298,7 @@ static int open_files(struct sb_replay *rp, struct found_files *found, struct sb
         if (found->v[i].sb >= s->next_sb)
             s->next_sb = found->v[i].sb + 1;
     }
-    return vs_io_sync_dir(s->io);
+    return s->is_immutable ? 0 : vs_io_sync_dir(s->io);
 }
 
 /* ---- the state after all files were read ---- */
@@ -399,7 +399,9 @@ int sb_recover(struct sb_store *s, struct sb_recovery *ret)
         rp.result.fragments = s->live;
         *ret = rp.result;
     }
-    if (r == 0 && !rp.result.clean && s->files.count > 0) {
+    if (s->is_immutable) {
+        s->tombs.count = 0; /* The next writable open finds these replaced records again. */
+    } else if (r == 0 && !rp.result.clean && s->files.count > 0) {
         r = sb_checkpoint_write(s, false);
         if (r == -VS_EDOWN && s->fault_err != 0)
             r = -s->fault_err; /* the error that took the store down */

@@ -59,6 +59,8 @@ static int torn_erase(struct sb_store *s, const struct sb_replay_data *d)
     struct sb_file *f;
     int r;
 
+    if (s->is_immutable)
+        return 1; /* It is ignored now, and punched by the next writable open. */
     r = sb_files_pin(&s->files, d->sb, &f);
     if (r < 0)
         return r;

@@ -40,7 +40,7 @@ void sb_store_fail(struct sb_store *s, int err, const char *fmt, ...)
     va_start(args, fmt);
     vsnprintf(what, sizeof(what), fmt, args);
     va_end(args);
-    snprintf(s->why, sizeof(s->why), "%s: %s. It answers nothing until it is started again.", what,
+    snprintf(s->why, sizeof(s->why), "%s: %s. It is down until it can be reopened.", what,
              vs_err_text(err));
     s->state = STORE_DOWN;
     s->fault_err = sb_fault_counts(err) ? -err : 0;
@@ -68,6 +68,20 @@ uint64_t sb_store_reserve_bytes(const struct sb_store *s, const struct vs_io_spa
     return space->total_bytes / 100 * s->config.reserve_percent;
 }
 
+/* Open store.id for writing. This is the only call that shows, without a write, that a file system
+ * has become read-only or writable, or was shut down because its device is gone. */
+static void store_check_access(struct sb_store *s)
+{
+    struct vs_file *f = NULL;
+    int r = vs_io_open(s->io, SB_IDENT_NAME, VS_IO_WRITE, &f);
+
+    vs_file_close(f);
+    if (r == -EIO || (r == -EROFS && !s->is_immutable))
+        sb_store_fail(s, r, "Its file system has failed");
+    VS_LOCK_SCOPE(&s->lock);
+    s->should_reopen = s->is_immutable && r == 0;
+}
+
 void sb_store_check_directory(struct sb_store *s)
 {
     struct vs_io_space space = { 0 };
@@ -75,7 +89,7 @@ void sb_store_check_directory(struct sb_store *s)
 
     if (sb_store_is_down(s))
         return;
-    r = vs_file_linked(s->ident);
+    r = s->ident != NULL ? vs_file_linked(s->ident) : 1;
     if (r != 1) {
         sb_store_fail(s, r < 0 ? r : -ENOENT, "Its directory was removed or emptied");
         return;
@@ -85,6 +99,8 @@ void sb_store_check_directory(struct sb_store *s)
         sb_store_fail(s, r, "Its directory cannot be read");
         return;
     }
+    store_check_access(s);
+    sb_faults_check_cleared(s);
     VS_LOCK_SCOPE(&s->lock);
     s->space = space;
 }
@@ -98,6 +114,8 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     reserve = sb_store_reserve_bytes(s, &s->space);
     ret->state = s->state;
     ret->place = VS_PLACE_DISK;
+    ret->is_immutable = s->is_immutable;
+    ret->should_reopen = s->should_reopen;
     memcpy(ret->why, s->why, sizeof(ret->why));
     ret->fragments = s->live;
     ret->payload_bytes = s->live_bytes;
@@ -196,6 +214,8 @@ static void sb_store_del(struct chunk_store *base, struct store_del *d)
 
     d->store = s;
     d->status = store_enter(s, false);
+    if (d->status == 0 && s->is_immutable)
+        d->status = -EROFS;
     if (d->status < 0) {
         d->job.fn = refused_del_job;
         vs_exec_submit(s->exec, &d->job);
@@ -332,7 +352,8 @@ static void sb_store_stop(struct chunk_store *base)
 
     store_drain(s);
     VS_ASSERT(s->holds == NULL);
-    store_close_clean(s);
+    if (!s->is_immutable)
+        store_close_clean(s);
     sb_faults_record(s);
     store_free(s);
 }
@@ -384,6 +405,17 @@ static int store_options(struct sb_store *s)
     return 0;
 }
 
+static void store_make_immutable(struct sb_store *s)
+{
+    s->is_immutable = true;
+    s->files.how = VS_IO_READ;
+    s->config.scrub_bytes_s = 0; /* A scrub repairs what it finds. */
+    s->state = STORE_READONLY;
+    snprintf(s->why, sizeof(s->why),
+             "Its file system is read-only. Check the disk (dmesg, fsck), then remount it "
+             "read-write, or replace it.");
+}
+
 /* Check that the directory holds the expected store. Its identity file stays open. */
 static int store_identify(struct sb_store *s)
 {
@@ -401,10 +433,14 @@ static int store_identify(struct sb_store *s)
         r = sb_ident_write(s->io, &id);
         if (r == -ENOSPC && vs_io_unlink(s->io, SB_BALLAST_NAME) == 0)
             r = sb_ident_write(s->io, &id);
-        if (r < 0)
-            return r;
     }
-    return vs_io_open(s->io, SB_IDENT_NAME, VS_IO_READ, &s->ident);
+    if (r == 0)
+        r = vs_io_open(s->io, SB_IDENT_NAME, VS_IO_WRITE, &s->ident);
+    if (r == -EROFS)
+        store_make_immutable(s);
+    if (r == -EROFS || ((r == -EACCES || r == -EPERM) && !damaged))
+        r = vs_io_open(s->io, SB_IDENT_NAME, VS_IO_READ, &s->ident);
+    return r == -ENOENT && s->is_immutable ? 0 : r;
 }
 
 static int store_start(struct sb_store *s)
@@ -454,7 +490,7 @@ int sb_store_open(struct chunk_store **ret, const struct sb_store_config *config
         r = store_options(s);
     if (r == 0)
         r = store_identify(s);
-    if (r == 0)
+    if (r == 0 && !s->is_immutable)
         r = sb_faults_open(s);
     if (r == 0)
         r = sb_recover(s, &recovery);

@@ -8,6 +8,9 @@
  * happened twice within an hour, later runs are STORE_READONLY (puts are -EROFS) until the file
  * `faults` is removed from the directory.
  *
+ * On a read-only file system the store opens as STORE_READONLY, recovers in memory only, and
+ * refuses puts and deletes with -EROFS.
+ *
  * sb_store_format() makes a store directory, which keeps the uuids of the cluster and of the store.
  * A directory that is empty or has other uuids is refused and never initialised by itself.
  *
