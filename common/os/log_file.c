@@ -11,12 +11,35 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static char log_path[PATH_MAX]; /* "" when standard error is no file that can be reopened */
+/* The directory is held open, so that the log never moves to a disk that is mounted over it. */
+static int log_dir = -1; /* -1 when standard error is no file that can be reopened */
+static char log_name[NAME_MAX + 1];
+
+static void log_file_forget(void)
+{
+    if (log_dir >= 0)
+        close(log_dir);
+    log_dir = -1;
+}
+
+static int log_file_remember(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    char dir[PATH_MAX];
+
+    log_file_forget();
+    if (slash == NULL)
+        return -EINVAL;
+    snprintf(dir, sizeof(dir), "%.*s", (int)(slash - path) + 1, path);
+    snprintf(log_name, sizeof(log_name), "%s", slash + 1);
+    log_dir = open(dir, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    return log_dir < 0 ? -errno : 0;
+}
 
 /* Open the file and make it standard error. The function is async-signal-safe. */
-static int log_file_take(const char *path)
+static int log_file_take(void)
 {
-    int fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    int fd = openat(log_dir, log_name, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     int r = 0;
 
     if (fd < 0)
@@ -29,34 +52,35 @@ static int log_file_take(const char *path)
 
 int log_file_open(const char *path)
 {
-    int r = log_file_take(path);
+    int r = log_file_remember(path);
 
     if (r == 0)
-        snprintf(log_path, sizeof(log_path), "%s", path);
+        r = log_file_take();
+    if (r < 0)
+        log_file_forget();
     return r;
 }
 
 bool log_file_find(void)
 {
     struct stat st, named;
+    char log_path[PATH_MAX];
     ssize_t n;
 
-    log_path[0] = '\0';
+    log_file_forget();
     if (fstat(STDERR_FILENO, &st) < 0 || !S_ISREG(st.st_mode))
         return false;
     n = readlink("/proc/self/fd/2", log_path, sizeof(log_path) - 1);
     log_path[n > 0 ? n : 0] = '\0';
-    if (stat(log_path, &named) == 0 && named.st_dev == st.st_dev && named.st_ino == st.st_ino)
-        return true;
-    /* The log was deleted, or another file has its name: it cannot be reopened. */
-    log_path[0] = '\0';
-    return false;
+    /* If the log was deleted, or another file has its name, it cannot be reopened. */
+    return stat(log_path, &named) == 0 && named.st_dev == st.st_dev && named.st_ino == st.st_ino &&
+           log_file_remember(log_path) == 0;
 }
 
 void log_file_reopen(void)
 {
-    if (log_path[0] != '\0')
-        (void)log_file_take(log_path); /* If this fails, lines still go to the old file. */
+    if (log_dir >= 0)
+        (void)log_file_take(); /* If this fails, lines still go to the old file. */
 }
 
 static void on_hangup(int sig)

@@ -27,7 +27,7 @@
 
 enum dir_state {
     DIR_OTHERS, /* The directory has other files. */
-    DIR_EMPTY,  /* The directory has nothing but lost+found, or does not exist. */
+    DIR_EMPTY,  /* The directory has nothing but lost+found. */
     /* The directory has only acceptor/, because the first start may have been interrupted. */
     DIR_BEGUN,
 };
@@ -40,7 +40,7 @@ static int dir_state(const char *path)
     const struct dirent *e;
 
     if (dir == NULL)
-        return errno == ENOENT ? DIR_EMPTY : -errno;
+        return -errno;
     while (state != DIR_OTHERS && (e = readdir(dir)) != NULL) {
         if (strcmp(e->d_name, "acceptor") == 0)
             state = DIR_BEGUN;
@@ -139,7 +139,7 @@ static void left_behind(void *arg)
 static int open_member(struct meta_server *m, const struct meta_options *o, bool create)
 {
     struct meta_replica_config config = {
-        .dir = o->data,
+        .dir = m->dir.path,
         .create = create,
         .root_uid = getuid(),
         .root_gid = getgid(),
@@ -172,7 +172,7 @@ static int open_member(struct meta_server *m, const struct meta_options *o, bool
 static int open_alone(struct meta_server *m, const struct meta_options *o, bool create)
 {
     struct meta_replica_config config = {
-        .dir = o->data,
+        .dir = m->dir.path,
         .create = create,
         .pid = (uint16_t)o->id,
         .root_uid = getuid(),
@@ -232,7 +232,7 @@ static int join(struct meta_server *m, const struct meta_options *o,
                 int (*how)(const struct meta_join_config *config))
 {
     static const _Atomic int go_on;
-    struct meta_join_config config = { .dir = o->data,
+    struct meta_join_config config = { .dir = m->dir.path,
                                        .pid = (uint16_t)o->id,
                                        .lost = (uint16_t)o->replace,
                                        .url = o->url,
@@ -291,9 +291,23 @@ static void why_join(int err, const struct meta_options *o, char *why)
 
 /* Say whether new metadata may be made. If one of several replicas has an empty directory, it may
  * have lost its promises, so a user must confirm this with --new. */
-static bool may_make(const struct meta_server *m, const struct meta_options *o)
+static bool may_make(const struct meta_options *o)
 {
-    return !o->existing && (m->peers.members == 1 || o->is_new);
+    return !o->existing && (o->peer_count == 0 || o->is_new);
+}
+
+/* Pin the directory, and create it if it may get new metadata. Returns its state, or a negative
+ * errno. */
+static int dir_pin(struct meta_server *m, const struct meta_options *o)
+{
+    bool may_create = may_make(o) || (o->replace != 0 && !o->existing);
+    int r = may_create ? pinned_dir_make(&m->dir, o->data) : pinned_dir_open(&m->dir, o->data);
+
+    if (r == 0)
+        r = free_space_check(m->dir.path);
+    if (r == -ENOSPC && has_metadata(m->dir.path))
+        r = 0;
+    return r < 0 ? r : dir_state(m->dir.path);
 }
 
 /* Open the metadata, or make it if there is none. */
@@ -301,7 +315,7 @@ static int open_or_make(struct meta_server *m, const struct meta_options *o, int
 {
     int r = state == DIR_EMPTY ? -ENOENT : open_waiting(m, o, false);
 
-    return r != -ENOENT || state == DIR_OTHERS || !may_make(m, o) ? r : open_waiting(m, o, true);
+    return r != -ENOENT || state == DIR_OTHERS || !may_make(o) ? r : open_waiting(m, o, true);
 }
 
 void meta_close(struct meta_server *m)
@@ -309,16 +323,18 @@ void meta_close(struct meta_server *m)
     meta_client_stop(m->meta);
     m->meta = NULL;
     meta_peers_end(&m->peers);
+    pinned_dir_close(&m->dir);
 }
 
 int meta_open(struct meta_server *m, const struct meta_options *o, char why[META_WHY_BYTES])
 {
-    int state = dir_state(o->data), r = state;
+    int state, r;
 
-    if (free_space_check(o->data) < 0 && !has_metadata(o->data))
-        r = -ENOSPC;
     *m = (struct meta_server){ .id = (unsigned)o->id };
     snprintf(m->data, sizeof(m->data), "%s", o->data);
+    r = state = dir_pin(m, o);
+    if (state == DIR_EMPTY && o->existing)
+        r = -ENOENT;
     if (r >= 0)
         r = meta_peers_begin(&m->peers, o);
     if (r == 0 && o->replace != 0) {
@@ -336,7 +352,7 @@ int meta_open(struct meta_server *m, const struct meta_options *o, char why[META
         r = open_or_make(m, o, state);
     if (r == 0)
         r = check_owner(m->meta, o, why);
-    else if (r == -ENOENT && m->peers.members > 1 && state != DIR_OTHERS && !may_make(m, o))
+    else if (r == -ENOENT && o->peer_count > 0 && state != DIR_OTHERS && !may_make(o))
         snprintf(why, META_WHY_BYTES,
                  "%.200s has no metadata in it, and should hold that of replica %u; is its disk "
                  "mounted? If it is lost, a replica with a number never used takes its place: "
