@@ -19,6 +19,8 @@ int cli_help(int argc, char **argv)
          "  --cluster FILE  cluster.json of a cluster, whose nodes and metadata replicas are\n"
          "               separate processes (vstackfs up makes one); the mount keeps its own\n"
          "               files beside it, or in --data\n"
+         "  --existing   never create a library: refuse a data directory without one, whose\n"
+         "               disk may not be mounted yet (also -o existing)\n"
          "  --reserve N  percent of each disk to keep free (default 5)\n"
          "  --repair-after S  seconds that a store must be down before its data is rebuilt on\n"
          "               others (default 60)\n"

@@ -33,6 +33,7 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 
+#define MOUNT_LOG_NAME           "vstackfs.log"
 #define MOUNT_LOG_BYTES_MAX      (16u << 20)
 #define MOUNT_READ_AHEAD_KB      1024
 #define MOUNT_READ_AHEAD_MS      10000
@@ -130,20 +131,25 @@ static int mount_refuse(struct mounting *m)
  * used, vsfs_start() reports why. */
 static void mount_log_to_file(struct mounting *m)
 {
-    int null;
+    int null, r;
 
     if (m->tell_fd < 0) {
         log_file_find();
         return;
     }
-    snprintf(m->log, sizeof(m->log), "%s/vstackfs.log", m->options.fs.data_dir);
-    if (data_path_make(m->options.fs.data_dir) < 0 || log_file_open(m->log) < 0)
+    snprintf(m->log, sizeof(m->log), "%s/" MOUNT_LOG_NAME, m->options.fs.data_dir);
+    r = m->options.fs.existing ? 0 : data_path_make(m->options.fs.data_dir);
+    if (r == 0)
+        r = log_file_open(m->log);
+    if (r < 0)
         m->log[0] = '\0';
     null = open("/dev/null", O_RDWR | O_CLOEXEC);
     if (null < 0)
         return;
     dup2(null, 0);
     dup2(null, 1);
+    if (r == -EROFS) /* The mount may start, and must not keep its caller's pipe open. */
+        dup2(null, 2);
     close(null);
 }
 
@@ -151,13 +157,13 @@ static void mount_log_to_file(struct mounting *m)
  * of the data directory, because another mount may write to that log. */
 static void mount_log_rotate(const struct mounting *m)
 {
-    char old[sizeof(m->log) + 2];
+    int dir = m->data.data.fd;
     struct stat st;
 
-    snprintf(old, sizeof(old), "%s.1", m->log);
-    if (m->log[0] == '\0' || stat(m->log, &st) < 0 || st.st_size <= MOUNT_LOG_BYTES_MAX)
+    if (m->log[0] == '\0' || fstatat(dir, MOUNT_LOG_NAME, &st, 0) < 0 ||
+        st.st_size <= MOUNT_LOG_BYTES_MAX)
         return;
-    if (rename(m->log, old) < 0)
+    if (renameat(dir, MOUNT_LOG_NAME, dir, MOUNT_LOG_NAME ".1") < 0)
         vs_warn("%s: cannot be renamed -> the log keeps growing", m->log);
     log_file_reopen();
 }

@@ -115,7 +115,8 @@ static void greet_first(struct vsfs *fs, FILE *out)
 
 char *mount_greet(struct vsfs *fs, const struct data_dir *data)
 {
-    unsigned up = store_set_up_count(&fs->stores);
+    unsigned up = store_set_readable_count(&fs->stores);
+    unsigned read_only = up - store_set_up_count(&fs->stores);
     char mnt[CLI_QUOTED_BYTES];
     char *text = NULL;
     size_t len;
@@ -125,7 +126,7 @@ char *mount_greet(struct vsfs *fs, const struct data_dir *data)
         return NULL;
     if (data->created)
         greet_first(fs, out);
-    if (fs->is_viewer)
+    if (fs->is_viewer && data->shadow[0] == '\0')
         fprintf(out, "V-Stack: %s is read-only, because its certificate is that of %s\n",
                 fs->opt.mountpoint, http_identity()->member.name);
     if (data->added > 0)
@@ -134,6 +135,9 @@ char *mount_greet(struct vsfs *fs, const struct data_dir *data)
     if (!data->created && up < fs->stores.count)
         fprintf(out, "V-Stack: %u of %u stores are down; see vstackfs status --mount %s\n",
                 fs->stores.count - up, fs->stores.count, cli_quote(fs->opt.mountpoint, mnt));
+    if (read_only > 0 && read_only <= up && !fs->opt.read_only)
+        fprintf(out, "V-Stack: %u of %u nodes are read-only; see vstackfs status --mount %s\n",
+                read_only, fs->stores.count, cli_quote(fs->opt.mountpoint, mnt));
     fclose(out);
     return text;
 }

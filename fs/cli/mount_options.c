@@ -149,6 +149,10 @@ static int mount_opt_ours(struct mount_options *o, const char *opt, char *why)
         o->fs.encrypt = true;
         return 0;
     }
+    if (strcmp(opt, "existing") == 0) {
+        o->fs.existing = true;
+        return 0;
+    }
     if (mount_opt_is(opt, "key-file", &v))
         return mount_key_file(o, v, why);
     if (mount_opt_is(opt, "web", &v))
@@ -291,7 +295,8 @@ static int mount_flag(struct mount_options *o, int argc, char **argv, int *i, ch
         o->fs.foreground = true;
         return 0;
     }
-    if (strcmp(flag, "--insecure-lan") == 0 || strcmp(flag, "--encrypt") == 0)
+    if (strcmp(flag, "--insecure-lan") == 0 || strcmp(flag, "--encrypt") == 0 ||
+        strcmp(flag, "--existing") == 0)
         return mount_opt_ours(o, flag + 2, why);
     while (f < sizeof(flags) / sizeof(flags[0]) &&
            (strncmp(flags[f][0], flag, len) != 0 || flags[f][0][len] != '\0'))
@@ -486,6 +491,7 @@ int mount_options_parse(struct mount_options *o, int argc, char **argv, char why
     }
     mount_numbers_take(o);
     o->fs.key_source = &o->key;
+    o->fs.read_only = (o->flags & MOUNT_FLAG_RDONLY) != 0;
     if (place_count == 0)
         return vs_explain(-EINVAL, why, MOUNT_WHY_BYTES,
                           "give the mount point: vstackfs MOUNTPOINT; see vstackfs --help");

@@ -8,6 +8,7 @@
 #include "fs/cli/cli.h"
 #include "fs/cli/member_ask.h"
 #include "fs/cli/node_cluster.h"
+#include "fs/start/store.h"
 #include "node/remote/wire.h"
 #include <errno.h>
 #include <stdio.h>
@@ -90,18 +91,41 @@ static char *new_place(const struct cli_args *a, const char *path)
     return dir;
 }
 
+static bool holds_node(const char *dir)
+{
+    struct vs_id cluster, uuid;
+
+    return !s3_place_is(dir) && data_store_identify(dir, &cluster, &uuid) == 0;
+}
+
+/* A new node of a cluster cannot use such a directory, and `replace` would find that out only after
+ * it has removed the old node. */
+static int refuse_used_directory(const char *dir)
+{
+    return cli_fail("%s holds a V-Stack node; nothing was changed: keep its files. If it belongs "
+                    "to this cluster, mount it at that node's directory and run vstackfs up; for a "
+                    "new node use another disk",
+                    dir);
+}
+
 static int node_replace(const struct cli_args *a)
 {
     VS_AUTO_FREE char *dir = new_place(a, a->rest[2]);
     const char *const pairs[4] = { "id", a->rest[1], "path", dir };
+    bool has_data;
     int r;
 
     if (dir == NULL)
         return 1;
+    has_data = holds_node(dir);
+    if (a->cluster != NULL && has_data)
+        return refuse_used_directory(dir);
     if (a->cluster != NULL)
         return node_cluster_replace(a->cluster, a->rest[1], dir, a->domain);
     r = send_command(a, "node-replace", pairs, NULL);
-    if (r == 0)
+    if (r == 0 && has_data)
+        printf("%s is back in %s, with its data\n", a->rest[1], dir);
+    else if (r == 0)
         printf("%s is now the empty store %s; it is being filled, and new films use it at once\n",
                a->rest[1], dir);
     return r;
@@ -112,14 +136,20 @@ static int node_add(const struct cli_args *a)
     VS_AUTO_FREE char *dir = new_place(a, a->rest[1]);
     const char *const pairs[4] = { "path", dir, a->domain != NULL ? "domain" : NULL, a->domain };
     struct vs_json *j = NULL;
+    bool has_data;
     int r;
 
     if (dir == NULL)
         return 1;
+    has_data = holds_node(dir);
+    if (a->cluster != NULL && has_data)
+        return refuse_used_directory(dir);
     if (a->cluster != NULL)
         return node_cluster_add(a->cluster, dir, a->domain);
     r = send_command(a, "node-add", pairs, &j);
-    if (r == 0)
+    if (r == 0 && has_data)
+        printf("%s is back in %s, with its data\n", cli_text(j, "id"), dir);
+    else if (r == 0)
         printf("%s is a new store in %s; new films use it at once\n", cli_text(j, "id"), dir);
     vs_json_free(j);
     return r;

@@ -21,11 +21,13 @@ static int umount_lock_fd(const char *mount)
 {
     char data[CLI_PATH_BYTES], path[CLI_PATH_BYTES + 8];
     long user;
+    int fd;
 
     if (!mount_point_find(mount, data, &user))
         return -1;
     snprintf(path, sizeof(path), "%s/lock", data);
-    return open(path, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+    fd = open(path, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+    return fd < 0 && errno == EROFS ? open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW) : fd;
 }
 
 /* Wait for the end of the mount's process. It releases its lock last. */

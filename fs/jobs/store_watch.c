@@ -6,6 +6,7 @@
 #include "common/os/periodic.h"
 #include "common/os/waiter.h"
 #include <stdlib.h>
+#include <sys/stat.h>
 
 /* A store that was down for so many seconds may have fragments that were repaired elsewhere. */
 #define AWAY_LONG_S 10
@@ -24,6 +25,7 @@ struct store_watch {
     unsigned stuck[STORE_SET_MAX];
     /* bits of the stores whose audit was started and has not succeeded yet */
     uint64_t audits_started;
+    bool is_data_hidden; /* at the last check */
 };
 
 static void watch_log(const struct store_set *set, unsigned i, const struct store_health *h)
@@ -120,11 +122,29 @@ static void watch_let_nodes_verify(struct vsfs *fs)
     }
 }
 
+/* Log when the data directory has lost its name, usually to a disk that was mounted too late. */
+static void watch_data_dir(struct store_watch *w)
+{
+    const struct vsfs *fs = w->fs;
+    struct stat pinned, named;
+    bool was_hidden = w->is_data_hidden;
+
+    if (fs->data_pinned == NULL || fs->is_viewer || stat(fs->data_pinned, &pinned) < 0)
+        return;
+    w->is_data_hidden = stat(fs->opt.data_dir, &named) < 0 || named.st_dev != pinned.st_dev ||
+                        named.st_ino != pinned.st_ino;
+    if (w->is_data_hidden && !was_hidden)
+        vs_error("mount %s: %s was moved, or a disk was mounted over it -> the mount keeps using "
+                 "the hidden directory; unmount and mount again to use that disk",
+                 fs->opt.mountpoint, fs->opt.data_dir);
+}
+
 static void watch_turn(struct vs_periodic *p)
 {
     struct store_watch *w = vs_container_of(p, struct store_watch, turn);
 
     watch_check(w, true);
+    watch_data_dir(w);
     watch_let_nodes_verify(w->fs);
 }
 

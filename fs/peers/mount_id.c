@@ -27,7 +27,8 @@ int mount_id_take(const struct vsfs *fs, uint64_t *ret)
     size_t len;
     int r = 0;
 
-    snprintf(path, sizeof(path), "%s/mount.id", fs->opt.data_dir);
+    snprintf(path, sizeof(path), "%s/mount.id",
+             fs->data_pinned != NULL ? fs->data_pinned : fs->opt.data_dir);
     if (text_file_load(path, ID_DIGITS + 1, &kept, &len) == 0)
         id = mount_id_parse(kept);
     if (id == 0) {

@@ -47,6 +47,14 @@ static int claim_judge(const char *path, const char *cluster_file, char ret_othe
     return !ours && ret_other[0] != '\0';
 }
 
+static bool claim_lacks(const char *dir, const char *name)
+{
+    char path[DATA_PATH_BYTES];
+
+    snprintf(path, sizeof(path), "%s/%s", dir, name);
+    return access(path, F_OK) < 0 && errno == ENOENT;
+}
+
 int data_claim_check(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES])
 {
     char other[256];
@@ -63,6 +71,9 @@ int data_claim_check(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES])
         if (r < 0)
             return r;
     }
+    /* Each mount leaves staging/; a restored library has only meta/. */
+    if (o->existing && claim_lacks(o->data_dir, "staging") && claim_lacks(o->data_dir, "meta"))
+        return data_dir_refuse_new(o, why);
     if (claim_judge(o->data_dir, o->cluster_file, other) == 0)
         return 0;
     snprintf(why, DATA_DIR_WHY_BYTES,

@@ -46,7 +46,7 @@ void clean_mark_take(const struct vsfs *fs, struct clean_mark *ret)
     int r;
 
     *ret = m;
-    data_path(fs, CLEAN_MARK_NAME, path);
+    data_path_pinned(fs, CLEAN_MARK_NAME, path);
     r = text_file_load(path, CLEAN_MARK_TEXT_BYTES - 1, &text, &len);
     /* The mark is removed before anything changes, so that the start after a crash finds none. */
     if (r == -ENOENT || data_path_remove(fs, CLEAN_MARK_NAME) < 0 || r < 0)
@@ -79,7 +79,7 @@ void clean_mark_put(const struct vsfs *fs, const struct clean_mark *m)
     char text[CLEAN_MARK_TEXT_BYTES], path[DATA_PATH_BYTES];
 
     clean_mark_print(m, text);
-    data_path(fs, CLEAN_MARK_NAME, path);
+    data_path_pinned(fs, CLEAN_MARK_NAME, path);
     if (text_file_save(path, text, 0600) < 0)
         vs_info("mount: %s/" CLEAN_MARK_NAME " cannot be written -> the next start checks the "
                 "fragments of every store",

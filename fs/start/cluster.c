@@ -96,7 +96,7 @@ static int ask_all(struct data_cluster *dc)
 /* Keep the certificates of the mount up to date, with the help of the metadata replicas. */
 static int update_start(const struct vsfs *fs, struct data_cluster *dc)
 {
-    struct identity_update_config config = { .dir = fs->opt.data_dir };
+    struct identity_update_config config = { .dir = fs->data_pinned };
 
     for (unsigned i = 0; i < dc->file.metas_count; i++)
         identity_update_add(&config, dc->file.metas[i].url);
@@ -270,5 +270,5 @@ unsigned data_cluster_wait(struct vsfs *fs)
         if (late)
             nanosleep(&(struct timespec){ .tv_nsec = WAIT_STEP_NS }, NULL);
     } while (late && vs_now_ns(&vs_clock_system) < deadline_ns);
-    return store_set_up_count(&fs->stores);
+    return store_set_readable_count(&fs->stores);
 }

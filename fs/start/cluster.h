@@ -44,7 +44,7 @@ void data_cluster_locate(const struct vsfs *fs, struct ns_node *node);
 int data_cluster_store(struct vsfs *fs, const struct ns_node *node, char path[256],
                        struct chunk_store **ret, char why[256]);
 /* Wait until the stores of all nodes that have answered are up, but no longer than that. Returns
- * the number of stores that are up. */
+ * the number of stores that serve reads. */
 unsigned data_cluster_wait(struct vsfs *fs);
 
 #endif

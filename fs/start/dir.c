@@ -6,6 +6,7 @@
 #include "common/os/free_space.h"
 #include "fs/mounts/mount_point.h"
 #include "fs/start/cluster.h"
+#include "fs/start/disk.h"
 #include "fs/start/key.h"
 #include "fs/start/members.h"
 #include "fs/start/metas.h"
@@ -30,7 +31,8 @@ void data_dir_explain(const char *dir, int err, char why[DATA_DIR_WHY_BYTES])
     const char *advice = "give another one with --data DIR";
 
     if (err == -EROFS)
-        advice = "make its file system writable (mount -o remount,rw), or give another --data";
+        advice =
+            "make its file system writable (mount -o remount,rw), or read its library with -o ro";
     else if (err == -ENOSPC)
         advice = "free some space on its disk, or give another --data";
     else if (err == -EACCES || err == -EPERM)
@@ -41,19 +43,32 @@ void data_dir_explain(const char *dir, int err, char why[DATA_DIR_WHY_BYTES])
 
 /* ---- the lock of the directory ---- */
 
-static int data_lock(struct data_dir *d, const struct vsfs *fs, char *why)
+/* Open DATA/lock. With -o ro a read-only file system is accepted, and sets fs->is_viewer. Returns 0
+ * also if such a directory has no lock. */
+static int data_open_lock(struct data_dir *d, struct vsfs *fs)
+{
+    d->lock_fd = openat(d->data.fd, "lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    if (d->lock_fd >= 0 && (faccessat(d->data.fd, "meta", W_OK, 0) == 0 || errno != EROFS))
+        return 0;
+    if (errno != EROFS || !fs->opt.read_only)
+        return -errno;
+    fs->is_viewer = true;
+    if (d->lock_fd < 0)
+        d->lock_fd = openat(d->data.fd, "lock", O_RDONLY | O_CLOEXEC);
+    return d->lock_fd >= 0 || errno == ENOENT ? 0 : -errno;
+}
+
+static int data_lock(struct data_dir *d, struct vsfs *fs, char *why)
 {
     char path[DATA_PATH_BYTES], other[MOUNT_POINT_PATH_BYTES];
     int64_t deadline = vs_now_ns(fs->clock) + DATA_DIR_LOCK_WAIT_S * VS_NS_PER_S;
-    int r = 0;
+    int r = data_open_lock(d, fs);
 
     data_path(fs, "lock", path);
-    d->lock_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (d->lock_fd < 0) {
-        r = -errno;
+    if (r < 0)
         data_dir_explain(fs->opt.data_dir, r, why);
+    if (r < 0 || d->lock_fd < 0)
         return r;
-    }
     /* The previous process may still be closing the directory. */
     while (flock(d->lock_fd, LOCK_EX | LOCK_NB) < 0) {
         if (errno == EINTR)
@@ -115,15 +130,20 @@ static int data_check_cluster(const struct vsfs *fs, char *why)
     return -ESTALE;
 }
 
-static int data_open_meta(struct vsfs *fs, char *why)
+static int data_open_meta(struct data_dir *d, struct vsfs *fs, char *why)
 {
     struct meta_replica_config config = { .clock = fs->clock };
     char meta[DATA_PATH_BYTES];
     int r;
 
+    data_path_pinned(fs, "meta", meta);
+    r = pinned_dir_open(&d->meta, meta);
     data_path(fs, "meta", meta);
-    config.dir = meta;
-    r = meta_replica_alone(&fs->meta, &config);
+    config.dir = d->meta.path;
+    if (r == 0)
+        r = meta_replica_alone(&fs->meta, &config);
+    if (r == 0 && fs->is_viewer)
+        r = read_only_wrap_meta(&fs->meta);
     if (r == 0) {
         fs->cluster = fs->meta->cluster;
         if (fs->nodes != NULL)
@@ -180,11 +200,11 @@ static bool data_open_store(struct vsfs *fs, struct ns_node *node, struct store_
         r = data_cluster_store(fs, node, e->path, &store, e->why);
     } else {
         data_store_locate(fs, node, e->path);
-        r = data_store_open(fs, node, e->path, &store, e->why);
+        r = data_disk_open(fs, node, e->path, &store, e->why);
     }
     if (r < 0)
         vs_error("store %s", e->why);
-    else if (fs->nodes == NULL)
+    else if (fs->nodes == NULL && !fs->is_viewer)
         data_note_moved(fs, node, e->path);
     atomic_store(&e->store, store);
     return r == 0;
@@ -257,7 +277,7 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
     else
         store_set_refresh(&fs->stores, STORES_WAIT_NS); /* Buckets have not answered yet. */
     if (up > 0)
-        return data_add_disks(d, fs, nodes, req.nodes_count, why);
+        return fs->is_viewer ? 0 : data_add_disks(d, fs, nodes, req.nodes_count, why);
     if (fs->stores.count > 0)
         store_set_health(&fs->stores, 0, &first);
     snprintf(why, DATA_DIR_WHY_BYTES,
@@ -294,8 +314,9 @@ static int data_open_staging(struct vsfs *fs, char *why)
     char path[DATA_PATH_BYTES];
     int r;
 
-    data_path(fs, STAGING_NAME, path);
+    data_path_pinned(fs, STAGING_NAME, path);
     r = data_path_make(path);
+    data_path(fs, STAGING_NAME, path);
     if (r == 0)
         r = data_path_open_dir(fs, STAGING_NAME);
     if (r < 0)
@@ -305,16 +326,23 @@ static int data_open_staging(struct vsfs *fs, char *why)
     return r < 0 ? r : 0;
 }
 
+int data_dir_refuse_new(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES])
+{
+    return vs_explain(-ENOENT, why, DATA_DIR_WHY_BYTES,
+                      "%s holds no library; is its disk mounted? A new one is created only %s",
+                      o->data_dir, o->existing ? "without --existing" : "in a writable directory");
+}
+
 /* Open the metadata in this directory, or make it at the first start. */
 static int data_open_own_meta(struct data_dir *d, struct vsfs *fs, char *why)
 {
     char path[DATA_PATH_BYTES];
-    int r = data_setup_pending(fs) ? data_setup_undo(fs, why) : 0;
+    int r = data_setup_pending(fs) && !fs->is_viewer ? data_setup_undo(fs, why) : 0;
 
     if (r < 0)
         return r;
     if (data_path_exists(fs, "meta/acceptor") || data_path_exists(fs, "meta/namespace"))
-        return data_open_meta(fs, why);
+        return data_open_meta(d, fs, why);
     if (data_was_used(fs, path)) {
         snprintf(why, DATA_DIR_WHY_BYTES,
                  "%s was in use, but its metadata is missing: %s/meta; put meta/ back, or make it "
@@ -324,7 +352,9 @@ static int data_open_own_meta(struct data_dir *d, struct vsfs *fs, char *why)
                  s3_place_is(path) ? path : fs->opt.data_dir, fs->opt.data_dir);
         return -ENOENT;
     }
-    r = data_setup_create(fs, why);
+    if (fs->opt.existing || fs->is_viewer)
+        return data_dir_refuse_new(&fs->opt, why);
+    r = data_setup_create(d, fs, why);
     d->created = r == 0;
     return r;
 }
@@ -381,6 +411,33 @@ int data_dir_check_path(const char *path, char why[DATA_DIR_WHY_BYTES])
     return -ENAMETOOLONG;
 }
 
+/* Pin the data directory. Unless it must exist, create it first. */
+static int data_pin(struct data_dir *d, struct vsfs *fs, char *why)
+{
+    int r = fs->opt.existing ? 0 : data_path_make(fs->opt.data_dir);
+
+    if (r == 0)
+        r = pinned_dir_open(&d->data, fs->opt.data_dir);
+    if (r == 0)
+        fs->data_pinned = d->data.path;
+    else
+        data_dir_explain(fs->opt.data_dir, r, why);
+    return r;
+}
+
+static int data_open_shadow(struct data_dir *d, struct vsfs *fs, char *why)
+{
+    int r = shadow_create(d->data.path, d->shadow);
+
+    if (r < 0)
+        return vs_explain(r, why, DATA_DIR_WHY_BYTES,
+                          "%s is read-only, and the logs of its metadata cannot be copied to a "
+                          "temporary directory: %s; set TMPDIR to a writable one",
+                          fs->opt.data_dir, vs_err_text(r));
+    fs->data_pinned = d->shadow;
+    return 0;
+}
+
 int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
 {
     int r = data_dir_check_path(fs->opt.data_dir, why);
@@ -392,13 +449,13 @@ int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYT
         return r;
     d->opened = true;
     fs->staging_fd = -1;
-    r = data_path_make(fs->opt.data_dir);
-    if (r < 0)
-        data_dir_explain(fs->opt.data_dir, r, why);
-    else
+    r = data_pin(d, fs, why);
+    if (r == 0)
         r = data_lock(d, fs, why);
+    if (r == 0 && fs->is_viewer)
+        r = data_open_shadow(d, fs, why);
     /* A directory that was used before starts from the reserve of its metadata. */
-    if (r == 0 && free_space_check(fs->opt.data_dir) < 0 && !data_path_exists(fs, STAGING_NAME)) {
+    if (r == 0 && free_space_check(fs->data_pinned) < 0 && !data_path_exists(fs, STAGING_NAME)) {
         r = -ENOSPC;
         data_dir_explain(fs->opt.data_dir, r, why);
     }
@@ -414,6 +471,7 @@ void data_dir_close(struct data_dir *d, struct vsfs *fs)
     if (!d->opened)
         return;
     d->opened = false;
+    store_set_hurry(&fs->stores); /* A disk that is being reopened looks at all stores. */
     store_set_close(&fs->stores);
     data_metas_close(fs);
     meta_client_stop(fs->meta);
@@ -424,6 +482,10 @@ void data_dir_close(struct data_dir *d, struct vsfs *fs)
     data_cluster_stop(fs);
     crypt_key_free(fs->key);
     fs->key = NULL;
+    fs->data_pinned = NULL;
+    shadow_remove(d->shadow);
+    pinned_dir_close(&d->meta);
+    pinned_dir_close(&d->data);
     if (d->lock_fd >= 0)
         close(d->lock_fd);
     d->lock_fd = -1;

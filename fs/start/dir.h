@@ -15,30 +15,37 @@
  * stores but no metadata, because a media server would find an empty file system and forget its
  * library. A store or metadata that was in use is never made again automatically. An interrupted
  * first start, which has left DATA/setup and has served nothing yet, is repeated from the
- * beginning. */
+ * beginning. DATA is pinned, so a file system that is mounted over it later is never written to. */
 #ifndef VS_FS_START_DIR_H
 #define VS_FS_START_DIR_H
 
+#include "common/os/pinned_dir.h"
 #include "fs/start/path.h"
+#include "fs/start/read_only.h"
 
 #define DATA_DIR_NODES_DEFAULT 5
 #define DATA_DIR_LOCK_WAIT_S   10
 #define DATA_DIR_WHY_BYTES     (3 * (size_t)DATA_PATH_BYTES) /* a sentence may name two paths */
 
 struct data_dir {
-    bool opened;    /* whether there is anything to close */
-    bool created;   /* whether this start has made the cluster */
-    unsigned added; /* number of --disk options that became new stores */
-    int lock_fd;    /* -1 when the lock is not held */
+    bool opened;                    /* whether there is anything to close */
+    bool created;                   /* whether this start has made the cluster */
+    unsigned added;                 /* number of --disk options that became new stores */
+    int lock_fd;                    /* -1 when the lock is not held */
+    struct pinned_dir data, meta;   /* DATA and DATA/meta, either of which may be a mount point */
+    char shadow[SHADOW_PATH_BYTES]; /* stands in for a read-only DATA; otherwise "" */
 };
 
-/* Lock the directory, and open or make its content. This sets fs->meta, fs->stores, fs->cluster,
- * fs->key, fs->staging_fd and fs->single_device. After an error `why` is a sentence for the user,
- * and everything is closed again. */
+/* Lock the directory, and open or make its content. This sets fs->data_pinned, fs->meta,
+ * fs->stores, fs->cluster, fs->key, fs->staging_fd and fs->single_device. After an error `why` is a
+ * sentence for the user, and everything is closed again. */
 int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
 
 /* Write the sentence that explains why a data directory cannot be used after this error. */
 void data_dir_explain(const char *dir, int err, char why[DATA_DIR_WHY_BYTES]);
+
+/* Write the sentence for a data directory that has no library and may not get one. -ENOENT. */
+int data_dir_refuse_new(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES]);
 
 /* Close everything that the open has opened, in the right order, and release the lock. A partly
  * opened, zeroed or closed struct is allowed. */

@@ -67,22 +67,21 @@ static int dir_lock(int dir_fd, const char *path, char *why)
 }
 
 /* Returns the descriptor of the lock. */
-static int dir_open(const char *path, char *why)
+static int dir_open(struct pinned_dir *dir, const char *path, char *why)
 {
-    VS_AUTO_FD int fd = -1;
     struct stat st;
+    int r = pinned_dir_make(dir, path);
 
-    if (mkdir(path, 0700) < 0 && errno != EEXIST)
-        return -errno;
-    fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0 || fstat(fd, &st) < 0)
+    if (r < 0)
+        return r;
+    if (fstat(dir->fd, &st) < 0)
         return -errno;
     if (st.st_uid != geteuid() || (st.st_mode & (S_IWGRP | S_IWOTH)) != 0)
         return vs_explain(-EPERM, why, DATA_DIR_WHY_BYTES,
                           "--cache-dir %s: others may write there, and could change films; give a "
                           "directory that belongs to you alone",
                           path);
-    return dir_lock(fd, path, why);
+    return dir_lock(dir->fd, path, why);
 }
 
 int disk_cache_dir_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
@@ -90,17 +89,19 @@ int disk_cache_dir_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     struct disk_cache_config config = { .path = fs->opt.cache_dir,
                                         .bytes_max = fs->opt.cache_dir_bytes,
                                         .exec = fs->exec };
+    struct pinned_dir dir;
     int lock, r;
 
     if (fs->opt.cache_dir == NULL)
         return 0;
     why[0] = '\0';
-    lock = dir_open(fs->opt.cache_dir, why);
+    lock = dir_open(&dir, fs->opt.cache_dir, why);
+    r = lock < 0 ? lock : vs_io_posix_new(&config.io, dir.path);
+    pinned_dir_close(&dir);
     if (why[0] != '\0')
         return lock;
     if (config.bytes_max == 0)
         config.bytes_max = DISK_CACHE_BYTES_DEFAULT;
-    r = lock < 0 ? lock : vs_io_posix_new(&config.io, fs->opt.cache_dir);
     if (r == 0)
         r = disk_cache_new(&fs->disk, &config);
     if (r < 0) {

@@ -87,7 +87,7 @@ static void mark_put(const struct vsfs *fs)
 {
     char path[DATA_PATH_BYTES];
 
-    data_path(fs, MARK_NAME, path);
+    data_path_pinned(fs, MARK_NAME, path);
     if (text_file_save(path, "", 0600) < 0)
         vs_debug("%s cannot be written", path);
 }
@@ -115,7 +115,7 @@ int data_key_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     else if (r == 0 && fs->opt.encrypt)
         r = key_make(fs, source, why);
     fs->meta->encrypts = fs->key != NULL;
-    if (fs->key != NULL && !data_key_is_expected(fs->opt.data_dir))
+    if (fs->key != NULL && !data_path_exists(fs, MARK_NAME))
         mark_put(fs);
     key_source_wipe(source);
     vs_buf_close(&text);

@@ -3,8 +3,11 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/start/disk.h"
 #include "fs/start/store.h"
 #include "meta/model/placement.h"
+#include "node/s3/place.h"
+#include "node/store/retry_store.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -65,22 +68,72 @@ static int refuse_in_cluster(const struct vsfs *fs, const char *what, char *why)
                       fs->opt.cluster_file, what, fs->opt.cluster_file);
 }
 
+/* ---- disks of this library ---- */
+
+/* Return the node whose disk is in `path`, or NULL. */
+static struct ns_node *member_in(const struct vsfs *fs, const struct members *m, const char *path)
+{
+    struct vs_id cluster, uuid;
+
+    if (s3_place_is(path) || data_store_identify(path, &cluster, &uuid) < 0 ||
+        vs_id_cmp(&cluster, &fs->cluster) != 0)
+        return NULL;
+    for (unsigned n = 0; n < m->count; n++)
+        if (m->nodes[n].state != NS_NODE_GONE && vs_id_cmp(&m->nodes[n].uuid, &uuid) == 0)
+            return &m->nodes[n];
+    return NULL;
+}
+
+/* The disk of node `name` is in `path`: use it there, with its fragments. */
+static int member_reattach(struct vsfs *fs, const struct members *m, const char *name,
+                           const char *path, char *why)
+{
+    char old[STORE_SET_PATH_BYTES];
+    struct store_health h;
+    struct ns_node *node;
+    unsigned i;
+    int r = member_find(fs, m, name, &node, &i, why);
+
+    if (r < 0)
+        return r;
+    store_set_refresh(&fs->stores, VS_NS_PER_S);
+    store_set_health(&fs->stores, i, &h);
+    store_set_path(&fs->stores, i, old);
+    if (h.state != STORE_DOWN && data_store_is(old, &fs->cluster, &node->uuid))
+        return vs_explain(-EBUSY, why, DATA_DIR_WHY_BYTES,
+                          "%s holds node %s of this library, which works in %s; nothing was "
+                          "changed: keep its files",
+                          path, name, old);
+    r = data_store_place(fs, node, path);
+    if (r == 0)
+        r = data_store_record(fs, node);
+    if (r < 0)
+        return r;
+    store_set_reopened(&fs->stores, i, path);
+    retry_store_check(atomic_load(&fs->stores.entries[i].store));
+    store_set_health(&fs->stores, i, &h);
+    if (h.state == STORE_DOWN)
+        return vs_explain(-VS_EDOWN, why, DATA_DIR_WHY_BYTES,
+                          "%s holds node %s of this library, but cannot be opened (%s); keep its "
+                          "files: it is retried every second",
+                          path, name, h.why);
+    vs_info("node %s: its disk is now in %s -> used with its fragments", name, path);
+    return 0;
+}
+
 /* ---- replace ---- */
 
 /* Refuse to replace a store that works and holds fragments, because the name may be a typing
  * error. */
 static int data_check_replaceable(struct vsfs *fs, unsigned i, const struct ns_node *node,
-                                  const char *path, char *why)
+                                  char *why)
 {
     const struct store_set_entry *e = &fs->stores.entries[i];
     char old[STORE_SET_PATH_BYTES];
     struct store_health h;
-    int r = data_dir_check_path(path, why);
 
-    if (r < 0)
-        return r;
     store_set_health(&fs->stores, i, &h);
-    if (h.state == STORE_DOWN || h.fragments == 0 ||
+    if (h.state == STORE_DOWN || h.is_immutable || h.fragments == 0 ||
         !data_store_is(store_set_path(&fs->stores, i, old), &fs->cluster, &node->uuid))
         return 0;
     snprintf(why, DATA_DIR_WHY_BYTES,
@@ -95,8 +148,10 @@ static int data_put_new_store(struct vsfs *fs, unsigned i, struct ns_node *node,
                               char *why)
 {
     struct chunk_store *store = NULL;
-    int r = data_store_format(fs, node, path, why);
+    int opened, r = data_check_replaceable(fs, i, node, why);
 
+    if (r == 0)
+        r = data_store_format(fs, node, path, why);
     if (r < 0)
         return r;
     r = data_store_place(fs, node, path);
@@ -106,22 +161,30 @@ static int data_put_new_store(struct vsfs *fs, unsigned i, struct ns_node *node,
         data_store_unformat(path, &fs->cluster);
         return r;
     }
-    r = data_store_open(fs, node, path, &store, why);
-    if (r == 0)
-        r = store_set_replace(&fs->stores, i, store, path);
-    if (r < 0)
+    retry_store_retire(atomic_load(&fs->stores.entries[i].store));
+    opened = data_disk_open(fs, node, path, &store, why);
+    if (store == NULL)
+        return opened;
+    r = store_set_replace(&fs->stores, i, store, path);
+    if (r < 0) {
         chunk_store_stop(store);
-    return r;
+        return r;
+    }
+    data_dir_note_devices(fs);
+    vs_info("node %s: its store is now %s, empty", node->name, path);
+    return opened;
 }
 
 int data_member_replace(struct vsfs *fs, const char *name, const char *path,
                         char why[DATA_DIR_WHY_BYTES])
 {
     struct members m = { NULL, 0 };
-    struct ns_node *node;
+    struct ns_node *node, *owner;
     unsigned i;
     int r = refuse_in_cluster(fs, "replace ID DIR", why);
 
+    if (r == 0)
+        r = data_dir_check_path(path, why);
     if (r < 0)
         return r;
     VS_LOCK_SCOPE(&one_at_a_time);
@@ -129,16 +192,18 @@ int data_member_replace(struct vsfs *fs, const char *name, const char *path,
     r = members_read(fs, &m);
     if (r == 0)
         r = member_find(fs, &m, name, &node, &i, why);
-    if (r == 0)
-        r = data_check_replaceable(fs, i, node, path, why);
-    if (r == 0)
+    owner = member_in(fs, &m, path);
+    if (r == 0 && owner == NULL)
         r = data_put_new_store(fs, i, node, path, why);
+    else if (r == 0 && owner == node)
+        r = member_reattach(fs, &m, name, path, why);
+    else if (r == 0)
+        r = vs_explain(-EEXIST, why, DATA_DIR_WHY_BYTES,
+                       "%s holds node %s of this library, not %s; nothing was changed: keep its "
+                       "files; if %s is down, `vstackfs node replace %s %s` uses it again",
+                       path, owner->name, name, owner->name, owner->name, path);
     free(m.nodes);
-    if (r < 0)
-        return explain_else(r, "replace", name, why);
-    data_dir_note_devices(fs);
-    vs_info("node %s: its store is now %s, empty", name, path);
-    return 0;
+    return r < 0 ? explain_else(r, "replace", name, why) : 0;
 }
 
 /* ---- add ---- */
@@ -176,7 +241,7 @@ static int member_make(struct vsfs *fs, struct ns_node *node, const char *path, 
         data_store_unformat(path, &fs->cluster);
         return r;
     }
-    r = data_store_open(fs, node, path, &store, why);
+    r = data_disk_open(fs, node, path, &store, why);
     return store_set_add(&fs->stores, node->node, node->name, path, placement_domain(node->domain),
                          store, r < 0 ? why : "");
 }
@@ -185,6 +250,7 @@ int data_member_add(struct vsfs *fs, const char *path, const char *domain,
                     char name[DATA_MEMBER_NAME_BYTES], char why[DATA_DIR_WHY_BYTES])
 {
     struct members m = { NULL, 0 };
+    const struct ns_node *owner;
     struct ns_node node;
     int r = refuse_in_cluster(fs, "add DIR", why);
 
@@ -195,6 +261,13 @@ int data_member_add(struct vsfs *fs, const char *path, const char *domain,
     VS_LOCK_SCOPE(&one_at_a_time);
     why[0] = '\0';
     r = members_read(fs, &m);
+    owner = member_in(fs, &m, path);
+    if (owner != NULL) {
+        snprintf(name, DATA_MEMBER_NAME_BYTES, "%s", owner->name);
+        r = member_reattach(fs, &m, name, path, why);
+        free(m.nodes);
+        return r < 0 ? explain_else(r, "add", path, why) : 0;
+    }
     if (r == 0)
         r = member_next(fs, &m, &node, why);
     if (r == 0 && domain != NULL)
@@ -219,7 +292,8 @@ static int check_removable(struct vsfs *fs, unsigned i, const struct ns_node *no
 
     store_set_refresh(&fs->stores, VS_NS_PER_S);
     store_set_health(&fs->stores, i, &h);
-    if (h.state == STORE_DOWN || (node->state == NS_NODE_DRAINING && h.fragments == 0))
+    if (h.state == STORE_DOWN || h.is_immutable ||
+        (node->state == NS_NODE_DRAINING && h.fragments == 0))
         return 0;
     if (node->state == NS_NODE_DRAINING)
         return vs_explain(-EBUSY, why, DATA_DIR_WHY_BYTES,
@@ -263,6 +337,8 @@ int data_member_set(struct vsfs *fs, const char *name, enum ns_node_state state,
     if (r < 0)
         return explain_else(r, "change", name, why);
     atomic_store(&fs->stores.entries[i].takes, (uint8_t)takes[state]);
+    if (state == NS_NODE_GONE)
+        retry_store_retire(atomic_load(&fs->stores.entries[i].store));
     vs_info("node %s: %s", name, said[state]);
     return 0;
 }

@@ -4,6 +4,9 @@
  * fragments are rebuilt and others moved in the background (meta/care/heal.h). Failure: `why` is a
  * sentence that says what to do, and nothing has changed.
  *
+ * Adding a directory that holds the disk of a node that is down, or replacing that node by it, uses
+ * the disk again with its fragments.
+ *
  * In a cluster only data_member_set() works, because a mount cannot start or end the processes of
  * the nodes. If the cluster has metadata replicas, it cannot remove a node either.
  *
@@ -21,13 +24,13 @@ int data_member_add(struct vsfs *fs, const char *path, const char *domain,
                     char name[DATA_MEMBER_NAME_BYTES], char why[DATA_DIR_WHY_BYTES]);
 
 /* Replace the store of node `name` by a new one in the directory `path`, which must exist and be
- * empty. -EBUSY: the old store works and has fragments. */
+ * empty. -EBUSY: the old store works, is writable and has fragments. */
 int data_member_replace(struct vsfs *fs, const char *name, const char *path,
                         char why[DATA_DIR_WHY_BYTES]);
 
 /* Change the state of a node: NS_NODE_DRAINING empties its store, NS_NODE_IN lets it take new
  * fragments again, NS_NODE_GONE removes it for ever. -EBUSY: only a store that is empty and
- * draining, or down, can be removed. */
+ * draining, down, or on a read-only file system can be removed. */
 int data_member_set(struct vsfs *fs, const char *name, enum ns_node_state state,
                     char why[DATA_DIR_WHY_BYTES]);
 

@@ -16,7 +16,8 @@
 struct data_metas {
     struct vs_exec *exec;
     struct http_client *client;
-    const char *dir; /* data directory of the mount, not owned */
+    const char *dir;    /* data directory of the mount, for messages; not owned */
+    const char *pinned; /* the same, for access */
     pthread_mutex_t lock;
     /* the current replicas, under `lock`; `count` is 0 if they were not reported yet, and then
      * those of cluster.json are used */
@@ -56,7 +57,7 @@ static void replicas_changed(void *arg, const struct member_set *set)
 
     pthread_mutex_lock(&dm->lock);
     dm->now = *set;
-    r = member_file_save(dm->dir, set);
+    r = member_file_save(dm->pinned, set);
     pthread_mutex_unlock(&dm->lock);
     vs_info("metadata: the replicas of epoch %llu are used", (unsigned long long)set->epoch);
     if (r < 0)
@@ -89,7 +90,7 @@ static int open_client(struct vsfs *fs, const struct cluster_json *file)
         r = http_client_start(&dm->client, dm->exec);
     for (unsigned i = 0; i < file->metas_count; i++)
         add_origin(&config, origins, file->metas[i].url);
-    (void)member_file_load(dm->dir, &kept); /* If there is no readable file, `kept` is empty. */
+    (void)member_file_load(dm->pinned, &kept); /* If there is no readable file, `kept` is empty. */
     for (unsigned i = 0; i < kept.count; i++)
         add_origin(&config, origins, kept.member[i].url);
     if (r == 0 && config.origin_count == 0)
@@ -155,6 +156,7 @@ int data_metas_open(struct vsfs *fs, bool *ret_created, char why[DATA_DIR_WHY_BY
         return -ENOMEM;
     }
     fs->metas->dir = fs->opt.data_dir;
+    fs->metas->pinned = fs->data_pinned;
     pthread_mutex_init(&fs->metas->lock, NULL);
     r = open_client(fs, data_cluster_file(fs));
     if (r < 0) {
@@ -163,7 +165,8 @@ int data_metas_open(struct vsfs *fs, bool *ret_created, char why[DATA_DIR_WHY_BY
     }
     fs->cluster = fs->meta->cluster;
     fs->shared = true;
-    fs->is_viewer = http_identity() != NULL && http_identity()->member.role == HTTP_ROLE_VIEWER;
+    if (http_identity() != NULL && http_identity()->member.role == HTTP_ROLE_VIEWER)
+        fs->is_viewer = true;
     return record_nodes(fs, ret_created, why);
 }
 

@@ -17,12 +17,30 @@ void data_path(const struct vsfs *fs, const char *name, char path[DATA_PATH_BYTE
     VS_ASSERT(n > 0 && n < DATA_PATH_BYTES);
 }
 
+void data_path_pinned(const struct vsfs *fs, const char *name, char path[DATA_PATH_BYTES])
+{
+    int n = snprintf(path, DATA_PATH_BYTES, "%s/%s",
+                     fs->data_pinned != NULL ? fs->data_pinned : fs->opt.data_dir, name);
+
+    VS_ASSERT(n > 0 && n < DATA_PATH_BYTES);
+}
+
+const char *data_path_reach(const struct vsfs *fs, const char *path, char buffer[DATA_PATH_BYTES])
+{
+    size_t len = strlen(fs->opt.data_dir);
+
+    if (strncmp(path, fs->opt.data_dir, len) != 0 || path[len] != '/')
+        return path;
+    data_path_pinned(fs, path + len + 1, buffer);
+    return buffer;
+}
+
 bool data_path_exists(const struct vsfs *fs, const char *name)
 {
     char path[DATA_PATH_BYTES];
     struct stat st;
 
-    data_path(fs, name, path);
+    data_path_pinned(fs, name, path);
     return lstat(path, &st) == 0;
 }
 
@@ -31,7 +49,7 @@ int data_path_open_dir(const struct vsfs *fs, const char *name)
     char path[DATA_PATH_BYTES];
     int fd;
 
-    data_path(fs, name, path);
+    data_path_pinned(fs, name, path);
     fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     return fd < 0 ? -errno : fd;
 }

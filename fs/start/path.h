@@ -8,8 +8,14 @@
 /* limit for the data directory itself, and for a --disk directory */
 #define DATA_PATH_DIR_BYTES_MAX 3900
 
-/* Write the path DATA/name. */
+/* Write the path DATA/name, for messages and records. A disk may have been mounted over DATA since
+ * the start, so files are accessed through the next two functions only. */
 void data_path(const struct vsfs *fs, const char *name, char path[DATA_PATH_BYTES]);
+/* Write the path of `name` in the pinned data directory. */
+void data_path_pinned(const struct vsfs *fs, const char *name, char path[DATA_PATH_BYTES]);
+/* Return the path by which `path` is accessed: itself, or the pinned one in `buffer` if it is below
+ * DATA. */
+const char *data_path_reach(const struct vsfs *fs, const char *path, char buffer[DATA_PATH_BYTES]);
 bool data_path_exists(const struct vsfs *fs, const char *name);
 /* Open the directory DATA/name for reading and syncing; "." is DATA itself. Negative errno. */
 int data_path_open_dir(const struct vsfs *fs, const char *name);

@@ -53,7 +53,7 @@ static int setup_write(const struct vsfs *fs)
     char text[VS_ID_TEXT_BYTES], path[DATA_PATH_BYTES];
 
     vs_id_to_text(&fs->cluster, text);
-    data_path(fs, SETUP_NAME, path);
+    data_path_pinned(fs, SETUP_NAME, path);
     return text_file_save(path, text, 0600);
 }
 
@@ -66,7 +66,7 @@ static struct vs_id setup_read(const struct vsfs *fs)
     char path[DATA_PATH_BYTES];
     size_t len;
 
-    data_path(fs, SETUP_NAME, path);
+    data_path_pinned(fs, SETUP_NAME, path);
     if (text_file_load(path, VS_ID_TEXT_BYTES - 1, &text, &len) == 0)
         vs_id_from_text(text, &id);
     return id;
@@ -98,6 +98,7 @@ static int setup_remove_files(const char *path)
 static int setup_undo_stores(struct vsfs *fs, char path[DATA_PATH_BYTES], char *why)
 {
     struct vs_id cluster = setup_read(fs);
+    char pinned[DATA_PATH_BYTES];
 
     if (fs->nodes != NULL && data_cluster_used(fs, path)) {
         snprintf(
@@ -111,8 +112,8 @@ static int setup_undo_stores(struct vsfs *fs, char path[DATA_PATH_BYTES], char *
         int r;
 
         data_setup_place(fs, n, path);
-        r = data_store_unformat(path, &cluster);
-        if (r == -ENOTEMPTY && data_store_exists(path))
+        r = data_store_unformat(data_path_reach(fs, path, pinned), &cluster);
+        if (r == -ENOTEMPTY && data_store_exists(data_path_reach(fs, path, pinned)))
             snprintf(why, DATA_DIR_WHY_BYTES,
                      "%s/setup says that a first start was interrupted, but the store in %s is in "
                      "use; nothing was changed: if all is in its place, remove %s/setup and mount "
@@ -129,14 +130,14 @@ static int setup_undo_stores(struct vsfs *fs, char path[DATA_PATH_BYTES], char *
 int data_setup_undo(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
 {
     static const char *const dirs[] = { "meta/acceptor", "meta/namespace", "meta" };
-    char path[DATA_PATH_BYTES] = "";
+    char path[DATA_PATH_BYTES] = "", pinned[DATA_PATH_BYTES];
     int r;
 
     why[0] = '\0';
     r = setup_undo_stores(fs, path, why);
     for (unsigned i = 0; r == 0 && i < sizeof(dirs) / sizeof(dirs[0]); i++) {
         data_path(fs, dirs[i], path);
-        r = setup_remove_files(path);
+        r = setup_remove_files(data_path_reach(fs, path, pinned));
     }
     if (r < 0 && why[0] == '\0')
         snprintf(why, DATA_DIR_WHY_BYTES,
@@ -160,7 +161,7 @@ static int setup_nodes(struct vsfs *fs, struct ns_node *nodes, char *why)
 
 static int setup_stores(struct vsfs *fs, struct ns_node *nodes, char *why)
 {
-    char path[DATA_PATH_BYTES];
+    char path[DATA_PATH_BYTES], pinned[DATA_PATH_BYTES];
 
     for (unsigned n = 1; n <= data_setup_count(fs); n++) {
         int r;
@@ -168,7 +169,7 @@ static int setup_stores(struct vsfs *fs, struct ns_node *nodes, char *why)
         data_setup_node(n, &nodes[n - 1]);
         data_setup_place(fs, n, path);
         r = fs->opt.disk_count > 0 ? data_store_place(fs, &nodes[n - 1], path)
-                                   : data_path_make(path);
+                                   : data_path_make(data_path_reach(fs, path, pinned));
         if (r < 0) {
             snprintf(why, DATA_DIR_WHY_BYTES, "cannot make %s: %s", path, vs_err_text(r));
             return r;
@@ -180,7 +181,7 @@ static int setup_stores(struct vsfs *fs, struct ns_node *nodes, char *why)
     return 0;
 }
 
-int data_setup_create(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int data_setup_create(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
 {
     struct ns_node nodes[STORE_SET_MAX];
     struct meta_replica_config config = {
@@ -193,10 +194,10 @@ int data_setup_create(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
         fs->cluster = data_cluster_file(fs)->cluster;
     else
         vs_rand_system(&fs->cluster, sizeof(fs->cluster));
-    data_path(fs, "meta", meta);
+    data_path_pinned(fs, "meta", meta);
     r = setup_write(fs);
     if (r == 0)
-        r = data_path_make(meta);
+        r = pinned_dir_make(&d->meta, meta);
     if (r < 0) {
         data_dir_explain(fs->opt.data_dir, r, why);
         return r;
@@ -204,7 +205,7 @@ int data_setup_create(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     r = fs->nodes != NULL ? setup_nodes(fs, nodes, why) : setup_stores(fs, nodes, why);
     if (r < 0)
         return r;
-    config.dir = meta;
+    config.dir = d->meta.path;
     config.cluster = fs->cluster;
     r = meta_replica_alone(&fs->meta, &config);
     for (unsigned n = 0; r == 0 && n < data_setup_count(fs); n++)
@@ -212,7 +213,7 @@ int data_setup_create(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     if (r == 0)
         r = data_path_remove(fs, SETUP_NAME);
     if (r < 0)
-        snprintf(why, DATA_DIR_WHY_BYTES, "cannot make the metadata in %s: %s", meta,
-                 vs_err_text(r));
+        snprintf(why, DATA_DIR_WHY_BYTES, "cannot make the metadata in %s/meta: %s",
+                 fs->opt.data_dir, vs_err_text(r));
     return r;
 }

@@ -34,13 +34,13 @@ int data_store_place(const struct vsfs *fs, struct ns_node *node, const char *pa
         snprintf(node->path, sizeof(node->path), "%s", path);
         return 0;
     }
-    data_path(fs, LINKS_NAME, link);
+    data_path_pinned(fs, LINKS_NAME, link);
     r = data_path_make(link);
     if (r < 0)
         return r;
     snprintf(node->path, sizeof(node->path), LINKS_NAME "/%s", node->name);
-    data_path(fs, node->path, link);
-    data_path(fs, LINKS_NAME "/new", made);
+    data_path_pinned(fs, node->path, link);
+    data_path_pinned(fs, LINKS_NAME "/new", made);
     if ((unlink(made) < 0 && errno != ENOENT) || symlink(path, made) < 0 || rename(made, link) < 0)
         return -errno;
     return 0;
@@ -156,19 +156,21 @@ static int open_bucket(const struct vsfs *fs, const struct ns_node *node, const 
 int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *path,
                     struct chunk_store **ret, char why[256])
 {
+    char pinned[DATA_PATH_BYTES];
+    const char *dir = data_path_reach(fs, path, pinned);
     struct sb_store_config config = { .cluster = fs->cluster,
                                       .node = node->uuid,
                                       .file_bytes = fs->opt.superblock_bytes,
                                       .reserve_percent = fs->opt.reserve_percent,
                                       .gather_us = 500,
-                                      .scrub_bytes_s = scrub_rate(path),
+                                      .scrub_bytes_s = scrub_rate(dir),
                                       .clock = fs->clock };
     struct sb_recovery rec;
     int r;
 
     if (s3_place_is(path))
         return open_bucket(fs, node, path, ret, why);
-    r = vs_io_posix_new(&config.io, path);
+    r = vs_io_posix_new(&config.io, dir);
     if (r == 0)
         r = sb_store_open(ret, &config, &rec);
     switch (r) {
@@ -182,8 +184,9 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
     case -ENOENT:
     case -ENOTDIR:
         snprintf(why, 256,
-                 "%.120s: no store here -> down; bring the disk back, or `vstackfs node "
-                 "replace %.32s DIR`",
+                 "%.110s: no store here -> down; mount its disk, which is then used at once; if it "
+                 "is lost: `vstackfs node "
+                 "replace %.20s DIR`",
                  path, node->name);
         break;
     case -ESTALE:
@@ -203,21 +206,38 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
     return r;
 }
 
+/* Explain why a directory with files is not formatted, without inviting anyone to empty it. */
+static void explain_not_empty(const struct vsfs *fs, const char *path, char why[256])
+{
+    struct vs_id cluster, uuid;
+    int r = data_store_identify(path, &cluster, &uuid);
+
+    if (r == -ENOENT)
+        snprintf(why, 256, "%.150s is not empty; give an empty directory", path);
+    else
+        snprintf(why, 256,
+                 "%.130s holds %s; nothing was changed: keep its files, and use another disk", path,
+                 r < 0                                    ? "V-Stack data that cannot be read"
+                 : vs_id_cmp(&cluster, &fs->cluster) == 0 ? "a former node of this library"
+                                                          : "a node of another V-Stack library");
+}
+
 int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path, char why[256])
 {
+    char pinned[DATA_PATH_BYTES];
     struct vs_io *io;
     int r;
 
     vs_rand_system(&node->uuid, sizeof(node->uuid));
     if (s3_place_is(path))
         return s3_store_format(path, &fs->cluster, &node->uuid, why);
-    r = vs_io_posix_new(&io, path);
+    r = vs_io_posix_new(&io, data_path_reach(fs, path, pinned));
     if (r == 0) {
         r = sb_store_format(io, &fs->cluster, &node->uuid);
         vs_io_free(io);
     }
     if (r == -ENOTEMPTY)
-        snprintf(why, 256, "%.150s is not empty; give an empty directory", path);
+        explain_not_empty(fs, path, why);
     else if (r == -ENOENT)
         snprintf(why, 256, "%.150s does not exist; is that disk mounted? make the directory first",
                  path);

@@ -97,7 +97,7 @@ static int vsfs_start_heal(struct vsfs *fs)
                                         .leftover = audit_leftover,
                                         .arg = fs };
 
-    return fs->metas != NULL ? 0 : heal_start(&fs->heal, &config);
+    return fs->metas != NULL || fs->is_viewer ? 0 : heal_start(&fs->heal, &config);
 }
 
 static int open_node(void *arg, const struct ns_node *node, char path[256],

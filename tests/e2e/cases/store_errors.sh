@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A disk that fails a write or a sync takes its store down, not the mount; nothing is acknowledged that
-# rests on it. What it failed is never asked again: a second sync would lie.
+# rests on it. What it failed is never asked again: a second sync would lie. The store is reopened instead.
 . "$(dirname "$0")/../lib.sh"
 need_root "it attaches strace to the mount"
 command -v strace >/dev/null || skip "strace is not installed"
@@ -13,7 +13,8 @@ cp "$WORK/film" "$MNT/before.mkv"
 # the stores are traced: a tracer that arrives while another thread starts a child can stop both.
 inject() {
     local files=() threads=() task f
-    while IFS= read -r f; do files+=(-P "$f"); done < <(find "$DATA/nodes/$1" -name 'sb-*.dat')
+    mv "$DATA/nodes/$1" "$CASE_DIR/" # so that it stays down until the case moves it back
+    while IFS= read -r f; do files+=(-P "$f"); done < <(find "$CASE_DIR/$1" -name 'sb-*.dat')
     for task in "/proc/$(vs_pid)/task"/*; do
         case $(cat "$task/comm") in sb-io | sb-commit) threads+=("${task##*/}") ;; esac
     done
@@ -47,9 +48,9 @@ cp "$WORK/film" "$MNT/write.mkv"
 release
 await "$PATIENCE_S" node_is n4 down
 equal "stored_as" "$(vattr "$MNT/write.mkv" stored_as)" replicate:3
-# Both are opened again by the next mount, and nothing is missing: even without two others.
-vs_remount
-equal "states" "$(vs_status '[.nodes[].state] | unique | join(" ")')" up
+# Both are reopened without a remount, and nothing is missing: even without two others.
+mv "$CASE_DIR"/n{2,4} "$DATA/nodes/"
+await 10 status_is '[.nodes[].state] | unique | join(" ")' up
 for f in before sync write; do same "$WORK/film" "$MNT/$f.mkv"; done
 vs_umount
 rm -rf "$DATA/nodes/n1" "$DATA/nodes/n3"

@@ -136,10 +136,14 @@ static void only_an_empty_folder_is_formatted(void **state)
     uint64_t print = data_rig_print(r, "store");
 
     assert_int_equal(data_store_format(&r->fs, &node, data_rig_path(r, "store"), why), -ENOTEMPTY);
-    assert_non_null(strstr(why, "give an empty directory"));
+    assert_non_null(strstr(why, "node of this library; nothing was changed"));
     assert_int_equal(data_rig_print(r, "store"), print);
     assert_int_equal(data_store_format(&r->fs, &node, data_rig_path(r, "no"), why), -ENOENT);
     assert_non_null(strstr(why, "does not exist"));
+    data_rig_mkdir(r, "used");
+    data_rig_write(r, "used/letter", "text");
+    assert_int_equal(data_store_format(&r->fs, &node, data_rig_path(r, "used"), why), -ENOTEMPTY);
+    assert_non_null(strstr(why, "give an empty directory"));
     data_rig_mkdir(r, "disk");
     data_rig_mkdir(r, "disk/lost+found"); /* of a fresh file system */
     assert_int_equal(data_store_format(&r->fs, &node, data_rig_path(r, "disk"), why), 0);

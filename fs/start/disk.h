@@ -1,0 +1,17 @@
+/* disk: keeps the disk of a node in use for as long as the mount runs (node/store/retry_store.h).
+ *
+ * A disk that is down is looked for once a second: at the path of its entry in fs->stores, and in
+ * the --disk directories. It is recognised by its uuid, so nothing is written to an empty mount
+ * point or to another disk. It is opened when its files are the same at two checks in a row, so
+ * that a directory is not opened while it is being copied or deleted. */
+#ifndef VS_FS_START_DISK_H
+#define VS_FS_START_DISK_H
+
+#include "fs/start/path.h"
+
+/* Like data_store_open(), but a directory gets a store in *ret even if the result is negative: one
+ * that is down until the disk returns. Otherwise *ret is NULL after an error. */
+int data_disk_open(struct vsfs *fs, const struct ns_node *node, const char *path,
+                   struct chunk_store **ret, char why[256]);
+
+#endif
