@@ -30,7 +30,7 @@ static void advice_down(const struct advice_facts *f, char text[ADVICE_BYTES])
 {
     const char *back = f->is_cluster ? "start vstack-node there again (vstackfs up --dir DIR)"
                                      : "bring the disk back or `vstackfs node replace ID DIR`";
-    unsigned down = f->count - f->up;
+    unsigned down = f->count - f->up - f->read_only;
     char pace[REPAIR_PACE_BYTES];
     size_t len;
 
@@ -77,6 +77,11 @@ void advice_make(const struct advice_facts *f, char text[ADVICE_BYTES])
         advice_lost(f, text);
     else if (f->meta_full[0] != '\0')
         snprintf(text, ADVICE_BYTES, "%s", f->meta_full);
+    else if (f->read_only > 0 && f->up + f->read_only == f->count)
+        snprintf(text, ADVICE_BYTES,
+                 "%u of %u nodes %s read-only: every video still plays, and new data goes to "
+                 "writable nodes only; the reason is listed with each node",
+                 f->read_only, f->count, f->read_only == 1 ? "is" : "are");
     else if (f->up < f->count)
         advice_down(f, text);
     else if (f->metas_missing > 0)

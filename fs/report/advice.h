@@ -14,6 +14,7 @@
 struct advice_facts {
     struct census census;
     unsigned count, up, full; /* stores */
+    unsigned read_only;       /* of the stores that are not up */
     const char *first_full;   /* name of a store */
     unsigned metas_missing;
     char meta_full[ADVICE_BYTES]; /* which metadata disk is full, as a sentence; otherwise "" */

@@ -197,6 +197,7 @@ static struct vs_json *status_nodes(struct vsfs *fs, struct advice_facts *s, uin
         store_set_health(&fs->stores, i, &h);
         s->count++;
         s->up += h.state == STORE_UP;
+        s->read_only += h.state == STORE_READONLY;
         if (store_is_full(&h) && s->full++ == 0)
             s->first_full = fs->stores.entries[i].name;
         *ret_bytes += h.payload_bytes;

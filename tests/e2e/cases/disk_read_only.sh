@@ -38,6 +38,7 @@ vs_umount
 remount ro "$d"{2,3,4}
 vs_mount
 equal "states" "$(states)" "up readonly readonly readonly up"
+vs_status .advice | finds '3 of 5 nodes are read-only'
 same "$WORK/old" "$MNT/old"
 rm "$MNT/deleted"
 remount rw "$d"{2,3,4}
