@@ -3,8 +3,8 @@
  * Happy path: it waits for one of the slots of the pipeline. It is coded on the executor while its
  * id is being reserved. Its fragments are put (ingest/put/put.c), and its register is created
  * (ingest/put/reg.c). Its memory is freed once it is also hashed. Failure modes: the upload fails
- * without memory, without an id, or with too few stores, and then ends all its chunks. A chunk that
- * a job, a store or the metadata is working on ends when that work is done. */
+ * without memory, without an id, or with too few stores, and then ends this chunk and all later
+ * ones. A chunk that a job, a store or the metadata is working on ends when that work is done. */
 #include "ingest/put/chunk.h"
 
 #include "common/base/assert.h"
@@ -15,7 +15,7 @@
 
 bool up_chunk_is_wanted(const struct up_chunk *c)
 {
-    return c->upload != NULL && c->upload->status == 0;
+    return c->upload != NULL && c->index < c->upload->failed_index;
 }
 
 static bool holds_slot(enum up_state s)
@@ -164,7 +164,7 @@ static void id_served_locked(struct up_id_request *w, int status)
 
     if (status < 0) {
         /* c->upload is set: a freed upload has removed its requests for ids. */
-        upload_fail_locked(c->upload, status);
+        upload_fail_locked(c->upload, c->index, status);
         return;
     }
     take_id_locked(c);
@@ -278,7 +278,7 @@ void up_chunk_end_locked(struct up_chunk *c)
 void up_chunk_fail_locked(struct up_chunk *c, int status)
 {
     if (c->upload != NULL)
-        upload_fail_locked(c->upload, status);
+        upload_fail_locked(c->upload, c->index, status);
     up_chunk_end_locked(c);
 }
 

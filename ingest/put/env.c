@@ -90,23 +90,34 @@ void upload_uncharge_locked(struct upload_env *env, uint64_t bytes)
 }
 
 /* All writers wait, and nothing is in progress: cut the fullest window at its end, so that its
- * memory can be freed. */
-static void cut_fullest_locked(struct upload_env *env)
+ * memory can be freed. False: there is none that can be cut. */
+static bool cut_fullest_locked(struct upload_env *env)
 {
     struct upload *fullest = NULL;
     struct upload *u;
 
     vs_list_each (u, &env->uploads, link) {
-        if (u->appending || u->status < 0 || u->flush != NULL || upload_held(u) == 0)
+        if (u->appending || u->status < 0 || u->flush != NULL || u->paused || upload_held(u) == 0)
             continue;
         if (fullest == NULL || upload_held(u) > upload_held(fullest))
             fullest = u;
     }
     if (fullest == NULL)
-        return;
+        return false;
     upload_cut_due_locked(fullest, true, false);
     if (env->chunks == 0)
         upload_cut_here_locked(fullest);
+    return true;
+}
+
+static bool has_paused_upload_locked(struct upload_env *env)
+{
+    struct upload *u;
+
+    vs_list_each (u, &env->uploads, link)
+        if (u->paused)
+            return true;
+    return false;
 }
 
 /* If nothing is in progress and there is room, all writers continue, since nothing would wake the
@@ -127,6 +138,9 @@ void upload_rooms_locked(struct upload_env *env)
             expected += UPLOAD_APPEND_BYTES;
         upload_room_end_locked(u, 0);
     }
-    if (waiting && idle)
-        cut_fullest_locked(env);
+    if (!waiting || !idle || cut_fullest_locked(env) || !has_paused_upload_locked(env))
+        return;
+    /* Paused uploads hold the memory until their commits end, and these may wait for it. */
+    vs_list_each (u, &env->rooms, room_link)
+        upload_room_end_locked(u, 0);
 }

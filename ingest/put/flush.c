@@ -8,7 +8,7 @@
 #include "ingest/put/chunk.h"
 #include "meta/model/types.h"
 
-static void done_job(struct vs_job *job)
+void upload_flush_done_job(struct vs_job *job)
 {
     struct upload_flush *f = vs_container_of(job, struct upload_flush, job);
 
@@ -30,7 +30,7 @@ static void finish_locked(struct upload *u, int status)
         f->stored_bytes = u->stored_bytes;
         f->degraded = u->degraded;
     }
-    vs_exec_run(u->env->exec, &f->job, done_job);
+    vs_exec_run(u->env->exec, &f->job, upload_flush_done_job);
 }
 
 /* ---- small files, which are not cut ---- */
@@ -73,6 +73,7 @@ static void finish_inline_locked(struct upload *u)
 
 void upload_finish_if_done_locked(struct upload *u)
 {
+    upload_pause_finish_locked(u);
     if (u->freed || u->flush == NULL || u->flushed)
         return;
     if (u->status < 0) {
@@ -102,7 +103,7 @@ void upload_flush(struct upload *u, struct upload_flush *f)
     upload_flush_fn *done = f->done;
     VS_LOCK_SCOPE(&u->env->lock);
 
-    VS_ASSERT(u->flush == NULL && !u->freed);
+    VS_ASSERT(u->flush == NULL && !u->freed && !u->paused);
     *f = (struct upload_flush){ .done = done };
     u->flush = f;
     upload_finish_if_done_locked(u);

@@ -40,7 +40,10 @@ struct upload {
     struct vs_list link; /* env->uploads */
     int status;          /* 0 or the first error, which stays */
     bool appending;      /* its writer copies into the window, without the lock */
-    bool freed, flushed, inlined, rest_cut;
+    bool freed, flushed, inlined, rest_cut, paused;
+    size_t committed_count; /* chunks that were committed in earlier sessions */
+    /* Chunks from this index on are dropped because of `status`; SIZE_MAX without an error. */
+    size_t failed_index;
     struct vs_form form; /* of the chunks that are cut next; kind VS_RED_NONE: the usual one */
     unsigned busy;       /* running jobs that use the upload; the last one frees a freed upload */
     uint64_t end;
@@ -60,6 +63,7 @@ struct upload {
     struct upload_room *room;
     struct vs_list room_link; /* env->rooms */
     struct upload_flush *flush;
+    struct upload_flush *pause; /* waits for the chunks in flight */
     struct vs_job destroy_job;
     struct { /* SHA-256 of the whole upload, in file order */
         struct vs_sha *sha;
@@ -88,10 +92,21 @@ static inline uint64_t upload_held(const struct upload *u)
     return u->end - u->window_from;
 }
 
-/* ---- ingest/put/upload.c, ingest/put/flush.c ---- */
+/* Return the number of chunks and holes that no error has dropped. */
+static inline size_t upload_valid_count(const struct upload *u)
+{
+    return u->failed_index < u->chunk_count ? u->failed_index : u->chunk_count;
+}
+
+/* ---- ingest/put/upload.c, ingest/put/flush.c, ingest/put/pause.c ---- */
 /* End the wait of the upload's writer: 0: there is room; negative: the upload has failed. */
 void upload_room_end_locked(struct upload *u, int status);
-void upload_fail_locked(struct upload *u, int status);
+/* Fail the upload, and drop its window and the chunks from `index` on. Earlier chunks are still
+ * stored, so that the owner can commit them. */
+void upload_fail_locked(struct upload *u, size_t index, int status);
+void upload_flush_done_job(struct vs_job *job);
+/* Call `done` of a pause if no chunk is in flight any more. */
+void upload_pause_finish_locked(struct upload *u);
 /* Call after each step of the upload that ended: finishes the flush if everything is done. */
 void upload_finish_if_done_locked(struct upload *u);
 /* Count jobs that use the upload. The last one frees a freed upload. */

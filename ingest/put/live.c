@@ -80,7 +80,7 @@ void upload_plan_locked(struct upload *u, bool look)
     u->planned = true;
     upload_session_prepare_locked(u->session);
     if (cut_plan_init(&u->plan, u->window_from, expects) < 0) {
-        upload_fail_locked(u, -ENOMEM);
+        upload_fail_locked(u, u->chunk_count, -ENOMEM);
         return;
     }
     if (!expects)

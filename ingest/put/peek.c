@@ -68,6 +68,15 @@ static int look_locked(struct upload *u, uint64_t offset, struct up_view *ret,
     return 0;
 }
 
+/* Say whether the error of the upload has dropped the byte at `offset`. */
+static bool is_dropped(const struct upload *u, uint64_t offset)
+{
+    size_t count = upload_valid_count(u);
+
+    return u->status < 0 &&
+           (count == 0 || offset >= u->chunks[count - 1].offset + u->chunks[count - 1].bytes);
+}
+
 int64_t upload_peek(struct upload *u, uint64_t offset, void *dst, size_t len,
                     struct mf_chunk *ret_chunk)
 {
@@ -75,7 +84,7 @@ int64_t upload_peek(struct upload *u, uint64_t offset, void *dst, size_t len,
     int r;
 
     pthread_mutex_lock(&u->env->lock);
-    if (u->status < 0)
+    if (is_dropped(u, offset))
         r = u->status;
     else if (offset < u->start || offset >= u->end)
         r = -EINVAL;

@@ -2,8 +2,8 @@
  *
  * Happy path: append copies bytes into the window and cuts it where the plan says so. A flush cuts
  * the rest, and is done when every chunk is placed and hashed. Failure modes: the first error is
- * sticky. It ends each chunk as soon as nothing works on it, ends the wait of a writer, and is
- * returned by the flush. */
+ * sticky. It ends the failed chunk and all later ones as soon as nothing works on them, ends the
+ * wait of a writer, and is returned by the flush. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "ingest/put/chunk.h"
@@ -34,6 +34,7 @@ int upload_new(struct upload **ret, struct upload_env *env, const struct upload_
     if (u->name_bytes > 0)
         memcpy(u->name, config->name, u->name_bytes);
     u->next_start_ms = UINT32_MAX;
+    u->failed_index = SIZE_MAX;
     u->hold_bytes = UPLOAD_HOLD_BYTES_MAX;
     if (u->hold_bytes > env->budget / 2)
         u->hold_bytes = env->budget / 2;
@@ -94,10 +95,10 @@ void upload_job_end_locked(struct upload *u)
     destroy_if_unused_locked(u);
 }
 
-/* Give up the ids of placed chunks that will not be in a manifest. */
-static void give_up_placed_locked(struct upload *u)
+/* Give up the ids of the placed chunks from index `first` on, which will not be in a manifest. */
+static void give_up_placed_locked(struct upload *u, size_t first)
 {
-    for (size_t i = 0; i < u->chunk_count; i++) {
+    for (size_t i = first; i < upload_valid_count(u); i++) {
         if (!vs_id_is_zero(&u->chunks[i].id))
             upload_session_give_up_locked(u->session, &u->chunks[i].id);
     }
@@ -112,9 +113,9 @@ void upload_free(struct upload *u)
         return;
     env = u->env;
     VS_LOCK_SCOPE(&env->lock);
-    VS_ASSERT(!u->freed && !u->appending);
+    VS_ASSERT(!u->freed && !u->appending && u->pause == NULL);
     if (!u->flushed || u->status < 0)
-        give_up_placed_locked(u);
+        give_up_placed_locked(u, u->committed_count);
     vs_list_del(&u->link);
     upload_room_end_locked(u, -ECANCELED);
     u->freed = true;
@@ -124,20 +125,26 @@ void upload_free(struct upload *u)
     destroy_if_unused_locked(u);
 }
 
-void upload_fail_locked(struct upload *u, int status)
+void upload_fail_locked(struct upload *u, size_t index, int status)
 {
+    size_t failed_before = u->failed_index;
     struct up_chunk *c;
 
     VS_ASSERT(status < 0);
-    if (u->status < 0)
+    if (index >= failed_before)
         return;
-    u->status = status;
-    u->hash.known = false;
-    if (!u->appending) /* If the writer is appending, append_some_locked() drops it. */
-        upload_window_drop_locked(u);
-    upload_room_end_locked(u, status);
+    give_up_placed_locked(u, index);
+    u->failed_index = index;
+    if (u->status == 0) {
+        u->status = status;
+        upload_room_end_locked(u, status);
+        if (!u->appending) /* If the writer is appending, append_some_locked() drops it. */
+            upload_window_drop_locked(u);
+        upload_hash_give_up_locked(u);
+    }
     vs_list_each (c, &u->live, of_upload)
-        up_chunk_unwanted_locked(c);
+        if (c->index >= index && c->index < failed_before)
+            up_chunk_unwanted_locked(c);
     upload_finish_if_done_locked(u);
 }
 
@@ -174,7 +181,7 @@ static int64_t append_some_locked(struct upload *u, const uint8_t *bytes, size_t
         return u->status;
     p = upload_window_tail_locked(u);
     if (p == NULL) {
-        upload_fail_locked(u, -ENOMEM);
+        upload_fail_locked(u, u->chunk_count, -ENOMEM);
         return u->status;
     }
     n = p->bytes_max - p->bytes < len ? p->bytes_max - p->bytes : len;
@@ -236,12 +243,12 @@ int upload_hole(struct upload *u, uint64_t bytes)
     int r;
     VS_LOCK_SCOPE(&u->env->lock);
 
-    VS_ASSERT(u->flush == NULL && u->room == NULL);
+    VS_ASSERT(u->flush == NULL && u->room == NULL && !u->paused);
     if (u->status == 0 && bytes > 0) {
         upload_cut_rest_locked(u);
         r = u->status == 0 ? hole_entry_locked(u, bytes) : u->status;
         if (r < 0)
-            upload_fail_locked(u, r);
+            upload_fail_locked(u, u->chunk_count, r);
     }
     if (u->status < 0 || bytes == 0)
         return u->status;

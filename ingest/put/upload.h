@@ -8,7 +8,8 @@
  * or does not answer within UPLOAD_PUT_TIMEOUT_MS is left out, and the chunk is coded again, with a
  * higher generation, for the others (5: 3+2, 4: 2+2, 3: three copies, 2: two copies, 1: one copy
  * only where the set has one store, else -EIO). The error of a failed upload is sticky: every later
- * call returns it. upload_free() gives up what the upload has stored.
+ * call returns it. The chunks before the failed one are still stored, and can be committed
+ * (ingest/put/pause.h). upload_free() gives up what the upload has stored.
  *
  * Memory: all uploads of an env share one budget (buffers of bytes not yet durable). Above it an
  * append is still taken, but the caller is told to wait. So memory exceeds the budget by at most
@@ -118,8 +119,8 @@ uint64_t upload_end(const struct upload *u);
 
 /* Read bytes that the upload has taken, at a file `offset` in [config.offset, upload_end). Returns
  * how many bytes (at most `len`) were copied from memory or are zeros of a hole; 0 if the bytes are
- * in *ret_chunk, which is placed and can be read from the stores; or the upload's error, or -EINVAL
- * outside the range. */
+ * in *ret_chunk, which is placed and can be read from the stores; or the upload's error if it has
+ * dropped these bytes, or -EINVAL outside the range. */
 int64_t upload_peek(struct upload *u, uint64_t offset, void *dst, size_t len,
                     struct mf_chunk *ret_chunk);
 

@@ -150,20 +150,23 @@ static void cut_locked(struct upload *u, const struct cut *cut)
                               .bytes = cut->offset - u->window_from,
                               .cut = cut->cut };
     uint32_t start_ms = u->next_start_ms;
+    size_t index = u->chunk_count;
     int r;
 
     u->next_start_ms = cut->time_ms;
     r = upload_entry_locked(u, &entry, start_ms);
     if (r == 0)
-        r = up_chunk_new_locked(u, u->chunk_count - 1, (uint32_t)entry.bytes);
+        r = up_chunk_new_locked(u, index, (uint32_t)entry.bytes);
     if (r < 0)
-        upload_fail_locked(u, r);
+        upload_fail_locked(u, index, r);
 }
 
 void upload_cut_due_locked(struct upload *u, bool must, bool final)
 {
     struct cut cut;
 
+    if (u->paused)
+        return;
     if (u->is_one_chunk) {
         if (final)
             upload_cut_here_locked(u);
