@@ -41,6 +41,8 @@ int cli_help(int argc, char **argv)
          "  --version    print the version\n"
          "  -o OPTS      those of mount(8); allow_other, taken=keep-both|replace|refuse,\n"
          "               alias=SECONDS, staging=SIZE, write-buffer=SIZE;\n"
+         "               commit=S: commit a file that is being written S seconds after a change,\n"
+         "               which limits what a crash loses (default 20);\n"
          "               cache=SIZE: memory for reads and read-ahead (default: a quarter of the\n"
          "               machine's, at least 256M);\n"
          "               read-policy=smart|naive|random|round-robin: how reads choose stores;\n"

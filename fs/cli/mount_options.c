@@ -69,6 +69,7 @@ static int mount_number(struct mount_options *o, const char *name, size_t len, c
     struct mount_numbers *n = &o->numbers;
     const struct conf_flag flags[] = {
         { "-o alias", CONF_NUMBER, &n->alias_s, 0, 3600, "seconds", false },
+        { "-o commit", CONF_NUMBER, &n->commit_s, 0, 86400, "seconds", false },
         { "-o lease", CONF_NUMBER, &n->lease_s, LEASE_LAPSE_S_MIN, LEASE_LAPSE_S_MAX, "seconds",
           false },
         { "-o staging", CONF_SIZE, &n->staging_bytes, 0, MOUNT_SIZE_MAX, "bytes", false },
@@ -451,6 +452,7 @@ static void mount_numbers_take(struct mount_options *o)
     const struct mount_numbers *n = &o->numbers;
 
     o->fs.alias_s = (unsigned)n->alias_s;
+    o->fs.commit_s = (unsigned)n->commit_s;
     o->fs.lease_s = (unsigned)n->lease_s;
     o->fs.staging_bytes_max = n->staging_bytes;
     o->fs.cache_bytes = n->cache_bytes;

@@ -19,7 +19,7 @@
 /* Numbers given as options. 0 means that the module that uses the number takes its default, but
  * alias_s and reserve_percent may really be 0. */
 struct mount_numbers {
-    uint64_t alias_s, lease_s, staging_bytes, cache_bytes, write_bytes, superblock_bytes;
+    uint64_t alias_s, commit_s, lease_s, staging_bytes, cache_bytes, write_bytes, superblock_bytes;
     uint64_t reserve_percent, repair_after_s, cache_dir_bytes;
 };
 

@@ -17,6 +17,7 @@
 #include "fs/inode/notify.h"
 #include "fs/peers/feed_follow.h"
 #include "fs/start/stop_limit.h"
+#include "fs/write/checkpoints.h"
 #include "fs/write/orphan.h"
 #include <stdio.h>
 #include <string.h>
@@ -148,6 +149,7 @@ void fuse_ops_unmount(struct vsfs *fs)
     fuse_wait_all(); /* Replies need the session. */
     fs->follow = NULL;
     feed_follow_stop(follow);
+    checkpoints_stop(fs->checkpoints);
     inbox_quiesce(fs->inbox);
     orphan_wait();
     fs->notify = NULL;

@@ -248,6 +248,8 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
     if (r < 0)
         return r;
     facts.writers = inode_state(i).writers > 0;
+    if (s->from != NULL && inode_state(i).write_failed)
+        facts.named = false; /* rsync --partial renames its temporary file after an error, too. */
     if (s->at_once && facts.writers)
         return -EBUSY;
     v = s->at_once ? INBOX_PUBLISH : inbox_decide(&facts);

@@ -185,6 +185,7 @@ struct inode_state inode_state(struct inode *i)
     s.is_stored = !i->unlinked && !i->provisional;
     s.is_file = i->told.ino != 0 && S_ISREG(i->told.mode);
     s.has_wfile = i->wfile != NULL;
+    s.write_failed = i->write_failed;
     s.writers = i->writers;
     memcpy(s.name, i->name, s.len);
     return s;

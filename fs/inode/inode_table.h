@@ -53,6 +53,7 @@ struct inode {
     int64_t inbox_mark_ns;      /* time at which the mark was set */
     bool inbox_refused_unknown; /* whether a thread without a number was refused for this mark */
     bool unlinked; /* The last name was removed, and the content is deleted when `opens` is 0. */
+    bool write_failed; /* whether its last writer got an error, so that it is incomplete */
     /* whether the file has no security.capability, for which the kernel asks before each write */
     bool no_capability;
     bool no_xattrs; /* whether the file has no extended attributes */
@@ -106,7 +107,7 @@ struct inode_state {
      * unlinked */
     bool is_stored;
     bool is_file; /* whether the kernel knows the inode as a regular file */
-    bool has_wfile;
+    bool has_wfile, write_failed;
     unsigned writers;
 };
 struct inode_state inode_state(struct inode *i);

@@ -38,6 +38,7 @@ struct inode_table;
 struct provisional;
 struct inbox;
 struct media_worker;
+struct checkpoints;
 struct store_watch;
 struct node_follow;
 struct view_report;
@@ -69,6 +70,7 @@ struct vsfs_options {
     uint8_t read_policy; /* option -o read-policy, as enum fetch_policy */
     uint8_t taken;       /* option -o taken=keep-both|replace|refuse, as enum ns_taken */
     unsigned alias_s;    /* option -o alias=S, default 10 */
+    unsigned commit_s;   /* option -o commit=S; 0 means the default */
     /* option -o staging=SIZE; 0 means a quarter of the free space at the start */
     uint64_t staging_bytes_max;
     uint64_t superblock_bytes; /* option --superblock-size; 0 means the default */
@@ -113,6 +115,7 @@ struct vsfs {
     /* A file could not be stored; `inbox ls` shows it. */
     void (*not_stored)(struct vsfs *fs, struct inode *i, int err);
     struct media_worker *media;
+    struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */
     struct store_watch *watch;
     /* used if the replicas of the metadata are in other processes */
     struct node_follow *node_follow;

@@ -21,6 +21,7 @@
 #include "fs/start/disk_cache_dir.h"
 #include "fs/start/stop_limit.h"
 #include "fs/tree/files.h"
+#include "fs/write/checkpoints.h"
 #include "fs/write/staging.h"
 #include "meta/care/node_follow.h"
 #include "sched/disk/disk_cache.h"
@@ -131,6 +132,8 @@ static int vsfs_start_names(struct vsfs *fs)
         r = inbox_start(&fs->inbox, fs);
     if (r == 0 && !fs->is_viewer)
         r = media_worker_start(&fs->media, fs);
+    if (r == 0 && !fs->is_viewer)
+        r = checkpoints_start(&fs->checkpoints, fs, files_commit);
     if (r == 0)
         r = announce_new(&fs->announce, fs, "/proc/self/exe");
     if (r == 0)
@@ -222,6 +225,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
 {
     struct clean_mark mark = { .count = 0 };
 
+    checkpoints_stop(fs->checkpoints);
     store_set_hurry(&fs->stores);
     read_ahead_stop(fs->ahead);
     mount_lease_stop(fs->lease);
@@ -241,6 +245,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     vs_exec_stop(fs->ops);
     provisional_free(fs->provisional);
     inode_table_free(fs->inodes);
+    checkpoints_free(fs->checkpoints);
     upload_env_free(fs->uploads);
     cutter_stop(fs->cutter);
     disk_cache_stop(fs->disk);    /* what it cannot answer any more goes to the stores */

@@ -106,7 +106,7 @@ static int create_enter(struct vsfs *fs, struct inode *i, uint64_t parent, const
     i->name_len = (uint8_t)len;
     i->provisional = true;
     i->no_capability = true;
-    r = wfile_create(i);
+    r = wfile_create(fs, i);
     if (r < 0)
         return r;
     r = provisional_put(fs->provisional, i);

@@ -4,8 +4,9 @@
  *
  * Happy path: the layers become chunks or inline bytes, then the manifest and the journal entry are
  * made. Then the new version is the base of an empty write state. Failure: the error is kept for
- * all later calls, the old version stays, and the upload session is aborted when the write state is
- * freed. A file without a name is not committed, and its layers stay in the write state. */
+ * all later calls, and the bytes that were stored are committed as an incomplete file
+ * (fs/write/partial.c). Otherwise the upload session is aborted when the write state is freed. A
+ * file without a name is not committed, and its layers stay in the write state. */
 #include "fs/write/commit.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
@@ -15,6 +16,7 @@
 #include "fs/write/orphan.h"
 #include "ingest/put/wait.h"
 #include "meta/names/read_section.h"
+#include <stdio.h>
 #include <string.h>
 
 /* ---- chunks that the file does not use any more ---- */
@@ -63,8 +65,9 @@ static int commit_release_all(struct commit *c)
     size_t count = 0;
     int r = commit_release_chunks(c, c->w->base_chunks, c->w->base_chunk_count);
 
-    if (r == 0)
-        r = commit_release_chunks(c, c->tail.flush.chunks, c->tail.flush.chunk_count);
+    if (r == 0 && c->tail_first < c->tail.flush.chunk_count)
+        r = commit_release_chunks(c, c->tail.flush.chunks + c->tail_first,
+                                  c->tail.flush.chunk_count - c->tail_first);
     if (base != NULL && base->kind == NS_CONTENT_CHUNKS && c->chunk_count == 0)
         for (uint32_t k = 0; k < base->head.segment_count && r == 0; k++)
             r = commit_release(c, &base->head.segments[k].id);
@@ -164,8 +167,8 @@ static int commit_make_inline(struct commit *c)
     c->inline_bytes = malloc(NS_INLINE_BYTES_MAX);
     if (c->inline_bytes == NULL)
         return -ENOMEM;
-    n = wfile_view_read(c->fs, c->inode, c->w, 0, c->inline_bytes, c->w->size, false);
-    if (n < 0 || (uint64_t)n != c->w->size)
+    n = wfile_view_read(c->fs, c->inode, c->w, 0, c->inline_bytes, c->size, false);
+    if (n < 0 || (uint64_t)n != c->size)
         return n < 0 ? (int)n : -EIO;
     to->kind = n > 0 ? NS_CONTENT_INLINE : NS_CONTENT_NONE;
     to->bytes = c->inline_bytes;
@@ -177,9 +180,9 @@ static int commit_make_content(struct commit *c)
 {
     int r;
 
-    c->content.size = c->w->size;
-    c->content.flushed = c->how != WFILE_FSYNC;
-    r = c->w->size <= NS_INLINE_BYTES_MAX ? commit_make_inline(c) : commit_make_chunks(c);
+    c->content.size = c->size;
+    c->content.flushed = c->how != WFILE_FSYNC && !c->is_partial && !c->w->partial.has_refused;
+    r = c->size <= NS_INLINE_BYTES_MAX ? commit_make_inline(c) : commit_make_chunks(c);
     if (r == 0)
         r = commit_release_all(c);
     if (r < 0)
@@ -226,6 +229,17 @@ static void commit_entry_swap(struct commit *c, struct ns_entry *e)
         e->now = c->w->mtime; /* stat() has returned this time since the last write. */
 }
 
+void commit_created(struct vsfs *fs, struct inode *i, const struct ns_attr *attr)
+{
+    {
+        VS_LOCK_SCOPE(&i->lock);
+        i->provisional = i->replace = false;
+        i->attr = *attr;
+    }
+    if (fs->provisional != NULL)
+        provisional_drop(fs->provisional, i);
+}
+
 static int commit_enter(struct commit *c)
 {
     struct ns_entry e = { .ino = c->inode->ino, .content = c->content };
@@ -251,17 +265,12 @@ static int commit_enter(struct commit *c)
         return 0;
     if (c->fs->is_inbox_dir != NULL && c->fs->is_inbox_dir(c->fs, parent))
         e.mount = c->fs->mount;
+    c->entry_sent = true;
     r = vsfs_change(c->fs, &e, &c->answer);
-    if (r < 0 || !created)
-        return r;
-    {
-        VS_LOCK_SCOPE(&i->lock);
-        i->provisional = i->replace = false;
-        i->attr = c->answer.attr;
-    }
-    if (c->fs->provisional != NULL)
-        provisional_drop(c->fs->provisional, i);
-    return 0;
+    c->applied = r == 0;
+    if (r == 0 && created)
+        commit_created(c->fs, i, &c->answer.attr);
+    return r;
 }
 
 /* One entry can release NS_RELEASED_MAX chunks. Further SWAPs to the same content release the
@@ -291,18 +300,25 @@ static void commit_release_rest(struct commit *c)
 
 /* ---- the write state after the entry ---- */
 
-/* Begin an empty write state on the committed version. */
+/* Continue the write state on the committed version. */
 static int commit_rebase(struct commit *c)
 {
     const struct ns_attr *attr = &c->answer.attr;
+    enum wfile_base kind = WFILE_BASE_WRITTEN;
     struct content *base = NULL;
     int r = content_made(&base, c->fs->meta, attr, &c->content);
 
     if (r < 0)
         return r;
-    wfile_rebase(c->inode, c->w, base, attr, true); /* The kernel's pages have the written bytes. */
+    if (c->keeps_tail) {
+        commit_continue_tail(c, base);
+        return 0;
+    }
+    if (c->is_partial)
+        kind = c->how == WFILE_CHECKPOINT ? WFILE_BASE_CHECKPOINT : WFILE_BASE_OTHER;
+    wfile_rebase(c->inode, c->w, base, attr, kind);
     VS_LOCK_SCOPE(&c->w->lock);
-    c->w->complete_due = c->how == WFILE_FSYNC;
+    c->w->complete_due = !c->content.flushed;
     return 0;
 }
 
@@ -324,13 +340,14 @@ static int commit_applied(struct commit *c)
     orphan_lost_name(c->fs, &c->answer.replaced);
     if (c->released_count > 0 && c->fs->collect != NULL)
         collect_wake(c->fs->collect);
-    if (c->answer.attr.flags & NS_F_MEDIA_DUE)
+    /* A file that is still being written is described after its last commit, or after a crash. */
+    if ((c->answer.attr.flags & NS_F_MEDIA_DUE) && c->how != WFILE_CHECKPOINT)
         media_worker_add(c->fs->media, c->inode->ino, c->answer.attr.version, c->start_ms,
                          c->chunk_count);
     return r;
 }
 
-static int commit_run_all(struct commit *c)
+int commit_run_all(struct commit *c)
 {
     int r = commit_make_content(c);
     unsigned section;
@@ -389,54 +406,73 @@ static int commit_errno(int error)
     return error == -ECANCELED ? -EIO : error;
 }
 
-/* Keep the error for all later calls, and log it once per write state. It may come from a commit,
- * or from a write whose bytes could not be stored. */
-static void commit_fail(struct vsfs *fs, struct inode *i, struct wfile *w, int error)
+/* Log the error once per write state. `kept`: the result of partial_keep_stored(). */
+static void commit_log_error(struct vsfs *fs, struct inode *i, struct wfile *w, int error, int kept)
 {
     struct inode_state now = inode_state(i);
-    bool said;
+    const char *result = now.provisional ? "it is not kept" : "the last stored version stays";
+    char text[64];
 
-    {
-        VS_LOCK_SCOPE(&w->lock);
-        said = w->error_logged;
-        w->error_logged = true;
-        if (w->error == 0)
-            w->error = commit_errno(error);
-    }
-    if (said || now.unlinked)
+    if (w->error_logged || now.unlinked)
         return;
+    w->error_logged = true;
+    snprintf(text, sizeof(text), "its first %llu bytes are kept", (unsigned long long)w->size);
+    if (kept != 0)
+        result = kept > 0 ? text : "its stored bytes are committed when the metadata takes changes";
     vs_error("%.*s: cannot be stored (%s) -> %s; %s", (int)now.len, now.name, vs_err_text(error),
-             now.provisional ? "it is not kept" : "the last stored version stays",
-             commit_advice(error));
+             result, commit_advice(error));
     if (fs->not_stored != NULL)
         fs->not_stored(fs, i, error);
 }
 
-static int commit_owner(struct vsfs *fs, struct inode *i, struct wfile *w, enum wfile_flush how)
+/* Keep the error for all later calls, and commit what was stored. The error may come from a commit,
+ * or from a write whose bytes could not be stored. */
+static void commit_fail(struct vsfs *fs, struct inode *i, struct wfile *w, int error)
 {
-    struct commit c = { .fs = fs, .inode = i, .w = w, .how = how };
-    struct inode_state now = inode_state(i);
-    int r = w->error;
+    bool is_new;
 
-    if (r == 0 && now.unlinked)
-        return 0;
-    if (r == 0 && !w->dirty && (!now.provisional || how == WFILE_FLUSH))
-        return how != WFILE_FSYNC && w->complete_due ? commit_complete(fs, i, w) : 0;
-    if (r == 0) {
-        r = commit_run_all(&c);
-        commit_close(&c);
+    {
+        VS_LOCK_SCOPE(&w->lock);
+        is_new = w->error == 0;
+        if (is_new)
+            w->error = commit_errno(error);
     }
-    if (r < 0)
-        commit_fail(fs, i, w, r);
-    return commit_errno(r);
+    commit_log_error(fs, i, w, error, partial_keep_stored(fs, i, w, is_new ? error : 0));
+}
+
+static int commit_flush(struct vsfs *fs, struct inode *i, struct wfile *w, enum wfile_flush how)
+{
+    struct commit c = { .fs = fs, .inode = i, .w = w, .how = how, .size = w->size };
+    int r;
+
+    if (!w->dirty && (!inode_state(i).provisional || how == WFILE_FLUSH))
+        return how != WFILE_FSYNC && w->complete_due && !w->partial.has_refused
+                   ? commit_complete(fs, i, w)
+                   : 0;
+    r = commit_run_all(&c);
+    commit_close(&c);
+    return r;
 }
 
 int wfile_commit(struct vsfs *fs, struct inode *i, struct wfile *w, enum wfile_flush how)
 {
     int r;
 
+    if (how == WFILE_CHECKPOINT && !partial_can_begin(fs, w))
+        return 0;
     wfile_begin(w);
-    r = commit_owner(fs, i, w, how);
+    r = w->error;
+    if (r == 0 && !inode_state(i).unlinked)
+        r = how == WFILE_CHECKPOINT ? partial_checkpoint(fs, i, w) : commit_flush(fs, i, w, how);
+    if (r < 0)
+        commit_fail(fs, i, w, r);
+    {
+        VS_LOCK_SCOPE(&i->lock);
+        if (r < 0 || w->partial.has_refused)
+            i->write_failed = true;
+        else if (w->marked_complete)
+            i->write_failed = false;
+    }
     wfile_end(w);
-    return r;
+    return commit_errno(r);
 }

@@ -44,8 +44,18 @@ struct commit {
     struct inode *inode;
     struct wfile *w;
     enum wfile_flush how;
+    uint64_t size; /* of the file after this commit */
+    /* A partial commit (fs/write/partial.c) pauses the tail instead of flushing it. */
+    bool is_partial, is_paused;
+    bool keeps_tail; /* whether the tail continues after the commit */
+    bool
+        ignores_staged; /* whether staged bytes and zeros are left out, so that nothing is stored */
+    uint64_t placed_end; /* partial: end of the base and the durable chunks of the tail */
+    uint64_t stream_end; /* partial: end of the tail when the commit began */
+    struct upload_session *next_session; /* for a tail that continues */
 
     struct commit_flush tail;
+    size_t tail_first;        /* first chunk in `tail` that no checkpoint has added to the base */
     struct commit_chunk *old; /* the file before this commit, in order */
     size_t old_count;
     struct commit_run *runs;
@@ -63,11 +73,27 @@ struct commit {
     struct ns_answer answer;
     /* whether the last name was removed, so that nothing was committed and the write state stays */
     bool unlinked;
+    bool entry_sent, applied;
 };
 
+/* ---- functions of fs/write/commit.c ---- */
+/* Make the content and the journal entry, and continue the write state on the new version. */
+int commit_run_all(struct commit *c);
+/* Note that the metadata has a file that was provisional. The caller holds inode->names. */
+void commit_created(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
+
+/* ---- functions of fs/write/partial.c ---- */
+/* Make the committed version the base of a tail that continues. Takes the reference to `base`. */
+void commit_continue_tail(struct commit *c, struct content *base);
+
+/* ---- functions of fs/write/rewrite.c ---- */
+void commit_pause_tail(struct commit *c);
+/* Wait until c->tail lists the durable chunks of the tail. Returns the error of the tail. */
+int commit_tail_wait(struct commit *c);
 /* Make all bytes durable, and set chunks, start_ms and sha. */
 int commit_chunks(struct commit *c);
-/* Wait for running flushes, and free everything that this commit has allocated. */
+/* Wait for running flushes, and free everything that this commit has allocated. If it was not
+ * applied, the ids that it has stored are given up. */
 void commit_close(struct commit *c);
 
 #endif

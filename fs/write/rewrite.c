@@ -3,11 +3,13 @@
  * Happy path of a sequential writer: the tail is flushed, and its chunks are the file. If staged
  * bytes or zeros hide parts of chunks, each run of such chunks is read through the layers and
  * stored by a separate upload. If that is more than half of the file, the whole file is stored
- * again, which gives it new cut points and a known SHA-256. Failure: any error ends the commit; the
- * old version stays. */
+ * again, which gives it new cut points and a known SHA-256. A partial commit takes the chunks of
+ * the tail that are durable, and stores a copy of the remaining bytes as one more run. Failure: any
+ * error ends the commit; the old version stays. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "fs/write/commit.h"
+#include "ingest/put/pause.h"
 #include <string.h>
 
 /* ---- flushing uploads ---- */
@@ -17,14 +19,15 @@ static void commit_flushed(struct upload_flush *f)
     waiter_wake(&vs_container_of(f, struct commit_flush, flush)->waiter);
 }
 
-/* Make an upload of this file durable. */
-static void commit_flush_start(struct commit *c, struct upload *u, struct commit_flush *f)
+/* Call upload_flush() or upload_pause() on an upload of this file. */
+static void commit_flush_start(struct commit *c, struct upload *u, struct commit_flush *f,
+                               void (*start)(struct upload *u, struct upload_flush *f))
 {
     *f = (struct commit_flush){ .flush = { .done = commit_flushed },
                                 .waiter = WAITER_INIT,
                                 .started = true };
     VS_LOCK_SCOPE(&c->w->lock); /* The lock keeps out readers, which call upload_peek(). */
-    upload_flush(u, &f->flush);
+    start(u, &f->flush);
 }
 
 static int commit_flush_wait(struct commit_flush *f)
@@ -35,11 +38,55 @@ static int commit_flush_wait(struct commit_flush *f)
     return f->flush.status;
 }
 
+int commit_tail_wait(struct commit *c)
+{
+    const struct upload_flush *f = &c->tail.flush;
+    int r = commit_flush_wait(&c->tail);
+
+    while (c->tail_first < f->chunk_count && f->chunks[c->tail_first].offset < c->w->tail_start)
+        c->tail_first++;
+    return r;
+}
+
+void commit_pause_tail(struct commit *c)
+{
+    commit_flush_start(c, c->w->tail, &c->tail, upload_pause);
+    c->is_paused = true;
+}
+
+/* Give up the chunks of a run that is durable; upload_free() gives up those of any other. */
+static void commit_give_up_run(struct commit *c, const struct commit_run *run)
+{
+    const struct mf_chunk *chunks = run->upload != NULL ? run->flush.flush.chunks : run->chunks;
+
+    for (size_t k = 0; k < run->flush.flush.chunk_count; k++)
+        upload_session_give_up(c->w->session, &chunks[k].id);
+}
+
+/* Give up the segments of the new manifest that the base does not have. */
+static void commit_give_up_segments(struct commit *c)
+{
+    const struct mf_head *head = &c->manifest.head, *base = c->manifest.base;
+
+    for (uint32_t k = 0; k < head->segment_count; k++) {
+        const struct mf_segment_ref *segment = &head->segments[k];
+        int at = base != NULL ? mf_head_find(base, segment->offset) : -ENOENT;
+
+        if (at < 0 || vs_id_cmp(&base->segments[at].id, &segment->id) != 0)
+            upload_session_give_up(c->w->session, &segment->id);
+    }
+}
+
 void commit_close(struct commit *c)
 {
     (void)commit_flush_wait(&c->tail);
+    if (!c->applied)
+        commit_give_up_segments(c);
+    upload_session_free(c->next_session);
     for (size_t k = 0; k < c->run_count; k++) {
         (void)commit_flush_wait(&c->runs[k].flush);
+        if (!c->applied)
+            commit_give_up_run(c, &c->runs[k]);
         upload_free(c->runs[k].upload);
         free(c->runs[k].chunks);
         free(c->runs[k].start_ms);
@@ -76,29 +123,76 @@ static void commit_add_old(struct commit *c, const struct mf_chunk *chunk, uint6
         else
             to->dirty = true;
     }
-    if (extent_set_bytes_in(&w->staged, chunk->offset, to->end) > 0 ||
-        (!hole && extent_set_bytes_in(&w->zeros, chunk->offset, to->end) > 0))
+    if (!c->ignores_staged &&
+        (extent_set_bytes_in(&w->staged, chunk->offset, to->end) > 0 ||
+         (!hole && extent_set_bytes_in(&w->zeros, chunk->offset, to->end) > 0)))
         to->dirty = true;
     c->old_count++;
+}
+
+static uint64_t commit_old_end(const struct commit *c)
+{
+    return c->old_count > 0 ? c->old[c->old_count - 1].end : 0;
+}
+
+/* Add the bytes after the durable chunks of a partial commit. Large chunks of the copy that the
+ * last checkpoint has stored are used again, so that a slow writer costs little. */
+static void commit_list_rest(struct commit *c)
+{
+    const struct wfile *w = c->w;
+    bool has_copy = c->keeps_tail && c->placed_end == w->tail_start;
+
+    for (size_t k = 0; has_copy && k < w->base_chunk_count; k++) {
+        const struct mf_chunk *copy = &w->base_chunks[k];
+
+        if (copy->offset == commit_old_end(c) && copy->bytes >= WFILE_MERGE_BYTES &&
+            copy->offset + copy->bytes <= w->partial.copied_end)
+            commit_add_old(c, copy, c->size, UINT32_MAX);
+    }
+    if (commit_old_end(c) < c->size) {
+        struct mf_chunk rest = { .offset = commit_old_end(c),
+                                 .bytes = c->size - commit_old_end(c) };
+
+        c->old[c->old_count++] = (struct commit_chunk){ .c = rest, .end = c->size, .dirty = true };
+    }
 }
 
 static int commit_list_old(struct commit *c)
 {
     const struct upload_flush *f = &c->tail.flush;
     struct wfile *w = c->w;
-    uint64_t base_end = w->base_end < w->size ? w->base_end : w->size;
+    uint64_t base_end = w->base_end < c->size ? w->base_end : c->size;
+    size_t at = 0;
 
     c->old = calloc(w->base_chunk_count + f->chunk_count + 1, sizeof(*c->old));
     if (c->old == NULL)
         return -ENOMEM;
-    for (size_t k = 0; k < w->base_chunk_count; k++)
-        commit_add_old(c, &w->base_chunks[k], base_end, UINT32_MAX);
-    for (size_t k = 0; k < f->chunk_count; k++)
-        commit_add_old(c, &f->chunks[k], w->size, upload_chunk_start_ms(w->tail, k));
+    for (size_t k = 0; k < w->base_chunk_count; k++) {
+        const struct mf_chunk *chunk = &w->base_chunks[k];
+        bool from_tail;
+
+        /* The tail knows the start times of the chunks that checkpoints have added to the base. */
+        while (at < c->tail_first && f->chunks[at].offset < chunk->offset)
+            at++;
+        from_tail = at < c->tail_first && f->chunks[at].offset == chunk->offset;
+        commit_add_old(c, chunk, base_end,
+                       from_tail ? upload_chunk_start_ms(w->tail, at) : UINT32_MAX);
+    }
+    for (size_t k = c->tail_first; k < f->chunk_count; k++)
+        commit_add_old(c, &f->chunks[k], c->size, upload_chunk_start_ms(w->tail, k));
+    if (c->is_partial)
+        commit_list_rest(c);
     return 0;
 }
 
 /* ---- storing runs of chunks again ---- */
+
+/* Call wfile_is_hole() with the lock, because a writer may append during a checkpoint. */
+static bool commit_is_hole(struct commit *c, uint64_t offset, uint64_t *ret_end)
+{
+    VS_LOCK_SCOPE(&c->w->lock);
+    return wfile_is_hole(c->w, offset, ret_end);
+}
 
 static int commit_run_write(struct commit *c, struct upload *u, uint64_t at, uint64_t end,
                             uint8_t *buf)
@@ -108,8 +202,8 @@ static int commit_run_write(struct commit *c, struct upload *u, uint64_t at, uin
         int64_t n;
         int r;
 
-        if (wfile_is_hole(c->w, at, &to)) {
-            while (to < end && wfile_is_hole(c->w, to, &more))
+        if (commit_is_hole(c, at, &to)) {
+            while (to < end && commit_is_hole(c, to, &more))
                 to = more;
             to = to < end ? to : end;
             r = wfile_upload_gap(c->w, u, to - at);
@@ -131,12 +225,13 @@ static int commit_run_write(struct commit *c, struct upload *u, uint64_t at, uin
 static int commit_run_store(struct commit *c, struct commit_run *run, uint8_t *buf)
 {
     uint64_t start = c->old[run->first].c.offset;
-    int r = wfile_upload_new(c->fs, c->inode, c->w, start, false, &run->upload);
+    enum wfile_upload kind = c->is_partial ? WFILE_UPLOAD_PARTIAL : WFILE_UPLOAD_RUN;
+    int r = wfile_upload_new(c->fs, c->inode, c->w, start, kind, &run->upload);
 
     if (r == 0)
         r = commit_run_write(c, run->upload, start, c->old[run->last - 1].end, buf);
     if (r == 0)
-        commit_flush_start(c, run->upload, &run->flush);
+        commit_flush_start(c, run->upload, &run->flush, upload_flush);
     return r;
 }
 
@@ -165,7 +260,7 @@ static int commit_run_finish(struct commit_run *run)
 }
 
 /* Find the runs of dirty chunks. If more than half of the bytes are dirty, the whole file is one
- * run. */
+ * run. A partial commit stores no more than it must, and needs a cut where a tail continues. */
 static int commit_find_runs(struct commit *c)
 {
     uint64_t dirty = 0, all = 0;
@@ -182,12 +277,13 @@ static int commit_find_runs(struct commit *c)
         if (!o->dirty)
             continue;
         dirty += o->end - o->c.offset;
-        if (c->run_count > 0 && c->runs[c->run_count - 1].last == k)
+        if (c->run_count > 0 && c->runs[c->run_count - 1].last == k &&
+            !(c->keeps_tail && o->c.offset == c->placed_end))
             c->runs[c->run_count - 1].last++;
         else
             c->runs[c->run_count++] = (struct commit_run){ .first = k, .last = k + 1 };
     }
-    if (dirty > all / 2) {
+    if (dirty > all / 2 && !c->is_partial) {
         c->runs[0] = (struct commit_run){ .first = 0, .last = c->old_count };
         c->run_count = 1;
     }
@@ -255,7 +351,7 @@ static int commit_list_new(struct commit *c)
     }
     VS_ASSERT(c->chunk_count > 0 &&
               c->chunks[c->chunk_count - 1].offset + c->chunks[c->chunk_count - 1].bytes ==
-                  c->w->size);
+                  c->size);
     return 0;
 }
 
@@ -267,8 +363,8 @@ static const uint8_t *commit_sha(const struct commit *c)
 
     if (c->run_count == 1 && c->runs[0].first == 0 && c->runs[0].last == c->old_count)
         return c->runs[0].sha_known ? c->runs[0].sha256 : NULL;
-    if (c->run_count == 0 && w->tail != NULL && w->tail_start == 0 &&
-        upload_end(w->tail) == w->size && c->tail.flush.sha_known)
+    if (c->run_count == 0 && c->tail.flush.sha_known && upload_end(w->tail) == c->size &&
+        (w->tail_start == 0 || w->partial.tail_hashes_base))
         return c->tail.flush.sha256;
     return NULL;
 }
@@ -276,17 +372,17 @@ static const uint8_t *commit_sha(const struct commit *c)
 int commit_chunks(struct commit *c)
 {
     struct wfile *w = c->w;
-    int r = wfile_drain(c->fs, c->inode, w, w->size);
+    int r = c->is_partial ? 0 : wfile_drain(c->fs, c->inode, w, c->size);
 
     if (r == 0)
         r = wfile_load_chunks(w);
-    if (r == 0 && w->tail != NULL) {
+    if (r == 0 && w->tail != NULL && !c->is_partial) {
         {
             VS_LOCK_SCOPE(&w->lock);
             w->tail_closed = true;
         }
-        commit_flush_start(c, w->tail, &c->tail);
-        r = commit_flush_wait(&c->tail);
+        commit_flush_start(c, w->tail, &c->tail, upload_flush);
+        r = commit_tail_wait(c);
     }
     if (r == 0)
         r = commit_list_old(c);

@@ -2,7 +2,7 @@
  *
  * Truncating never changes what is committed: the base is shortened in memory; the tail is dropped,
  * begun again if little of it is left, or masked. So a crash before the next commit leaves the old
- * version, even after O_TRUNC. */
+ * version, even after O_TRUNC; fs/write/partial.c decides when that commit is made. */
 #include "common/base/err.h"
 #include "fs/write/state.h"
 #include <fcntl.h>
@@ -17,9 +17,14 @@ static struct upload *wfile_cut_layers(struct wfile *w, uint64_t size)
     if (w->tail != NULL && size <= w->tail_start) {
         gone = w->tail;
         w->tail = NULL;
-        w->tail_closed = false;
+        w->tail_closed = w->partial.tail_hashes_base = false;
         extent_set_close(&w->tail_holes);
     }
+    if (size == 0 && w->base != NULL && w->base->size > 0)
+        w->partial.overwrites = true;
+    if (size <= w->partial.refused_offset)
+        w->partial.has_refused = false;
+    w->partial.copied_end = w->whole_bytes = w->whole_due_bytes = 0;
     if (size < w->base_end)
         w->base_end = size;
     /* This cannot fail: with a range up to the very end, the last extent is shortened and none is

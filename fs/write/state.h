@@ -17,7 +17,8 @@
  * Changes: a thread that must wait while it changes the state owns it (`busy`), from wfile_begin()
  * to wfile_end(). There is one owner at a time per file; commits own the state, too. Only the owner
  * writes the fields. It holds `lock` for that, because of readers, but may read them without it.
- * While there is no owner, a FUSE thread makes an append that need not wait, and holds `lock`.
+ * While there is no owner, a FUSE thread makes an append that need not wait, and holds `lock`. It
+ * also does so during a checkpoint, up to `partial.append_limit`.
  * Readers choose a layer under `lock`, and hold a reference while they read. If a commit has
  * replaced that layer meanwhile (`epoch`), they choose again.
  *
@@ -27,6 +28,7 @@
 
 #include "common/os/waiter.h"
 #include "fs/write/extent_set.h"
+#include "fs/write/partial.h"
 #include "fs/write/staging.h"
 #include "fs/write/wfile.h"
 
@@ -53,8 +55,8 @@ struct wfile {
     bool busy;
     /* error after which written bytes are lost; every later call returns it */
     int error;
-    bool error_logged; /* whether `error` was logged */
-    /* whether the file differs from the committed content, or was never committed */
+    bool error_logged; /* whether `error` was logged; only the owner uses this */
+    /* whether the file was changed since the last flush or fsync; a checkpoint leaves it set */
     bool dirty;
     /* whether the file is marked as complete (NS_F_FLUSHED); a change must clear that mark first */
     bool marked_complete;
@@ -86,6 +88,7 @@ struct wfile {
     struct extent_set tail_holes;
     struct extent_set zeros, staged;
     struct staging *staging;
+    struct wfile_partial partial;
 };
 
 /* Return the end of base and tail, where an append continues. The caller holds the lock or is the
@@ -106,10 +109,14 @@ bool wfile_is_outdated(const struct wfile *w);
 /* Call wfile_begin() before a change, and use the newest version if wfile_is_outdated(). Call
  * wfile_end() even after an error. This blocks. */
 int wfile_begin_change(struct vsfs *fs, struct inode *i, struct wfile *w);
-/* Start an empty write state on `base`, whose reference it takes. `is_cached`: the kernel's pages
- * are of that version. Only the owner may call this. */
+enum wfile_base {
+    WFILE_BASE_WRITTEN,    /* the result of a flush or fsync; the kernel's pages are of it */
+    WFILE_BASE_CHECKPOINT, /* the result of a checkpoint; the file stays dirty */
+    WFILE_BASE_OTHER,      /* it differs from the bytes that were written here */
+};
+/* Start an empty write state on `base`, whose reference it takes. Only the owner may call this. */
 void wfile_rebase(struct inode *i, struct wfile *w, struct content *base,
-                  const struct ns_attr *attr, bool is_cached);
+                  const struct ns_attr *attr, enum wfile_base kind);
 /* Call this before a change of bytes or size. Returns 0 or w->error. Clears the mark that a file in
  * the inbox is complete. Only the owner may call this, and it blocks. */
 int wfile_change(struct vsfs *fs, struct inode *i, struct wfile *w);
@@ -120,6 +127,9 @@ void wfile_changed(struct vsfs *fs, struct wfile *w, uint64_t size);
 int wfile_add_handle(struct vsfs *fs, struct inode *i);
 /* Remove a handle. The last one commits, and frees the write state. */
 int wfile_remove_handle(struct vsfs *fs, struct inode *i);
+/* Make `base` the content that reads of the inode use. Returns the former one, which the caller
+ * releases after the locks. The caller holds i->lock. */
+struct content *wfile_inode_content(struct inode *i, struct content *base, bool is_cached);
 /* Say whether the file is in the inbox; also true if this is unknown. This blocks. */
 bool wfile_in_inbox(struct vsfs *fs, struct inode *i);
 
@@ -146,9 +156,14 @@ int wfile_tail_start(struct vsfs *fs, struct inode *i, struct wfile *w);
 /* Begin the tail of a file without a base, which need not wait for a read. The caller is the owner,
  * or holds the lock while there is no owner. */
 int wfile_tail_start_empty(struct vsfs *fs, struct inode *i, struct wfile *w);
+enum wfile_upload {
+    WFILE_UPLOAD_TAIL,
+    WFILE_UPLOAD_RUN,     /* stores chunks again for a commit */
+    WFILE_UPLOAD_PARTIAL, /* the same for a partial commit, which does not wait for keyframes */
+};
 /* Make an upload for bytes from `start` on. */
 int wfile_upload_new(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t start,
-                     bool allow_inline, struct upload **ret);
+                     enum wfile_upload kind, struct upload **ret);
 /* Append to an upload of this file, and wait for room. */
 int wfile_upload_append(struct wfile *w, struct upload *u, const void *bytes, size_t len);
 /* Append a gap of `bytes` bytes: a hole, or zeros if it is short. */

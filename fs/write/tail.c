@@ -2,15 +2,17 @@
  *
  * An append to a stored file with a short last chunk continues in that chunk: it is read back and
  * stored again together with the new bytes, so that many small appends do not leave many small
- * chunks. Failure: if an upload fails, the write state keeps the error for all later calls, because
- * the bytes that the upload took are lost. */
+ * chunks. Failure: if the tail fails, the write state keeps the error for all later calls, because
+ * bytes that it took are lost. Other uploads only copy bytes that the layers still have. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "fs/write/state.h"
 #include "ingest/put/wait.h"
 
-static int wfile_set_error(struct wfile *w, int error)
+static int wfile_upload_failed(struct wfile *w, const struct upload *u, int error)
 {
+    if (u != w->tail)
+        return error;
     VS_LOCK_SCOPE(&w->lock);
     if (w->error == 0)
         w->error = error;
@@ -18,14 +20,14 @@ static int wfile_set_error(struct wfile *w, int error)
 }
 
 int wfile_upload_new(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t start,
-                     bool allow_inline, struct upload **ret)
+                     enum wfile_upload kind, struct upload **ret)
 {
     struct upload_config config = { .ino = i->ino,
                                     .name = w->name,
                                     .name_len = w->name_len,
                                     .offset = start,
-                                    .live_cut = start == 0,
-                                    .allow_inline = allow_inline };
+                                    .live_cut = start == 0 && kind != WFILE_UPLOAD_PARTIAL,
+                                    .allow_inline = start == 0 && kind == WFILE_UPLOAD_TAIL };
     int r;
 
     if (w->session == NULL) {
@@ -33,7 +35,7 @@ int wfile_upload_new(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t
         if (r < 0)
             return r;
     }
-    if (!allow_inline)
+    if (!config.allow_inline)
         wfile_form_find(fs, i, w);
     config.session = w->session;
     if (start > 0 && w->base != NULL && w->base->kind == NS_CONTENT_CHUNKS)
@@ -54,7 +56,7 @@ int wfile_upload_append(struct wfile *w, struct upload *u, const void *bytes, si
             upload_append_wait(u, (const uint8_t *)bytes + done, n, &w->lock);
 
         if (r < 0)
-            return wfile_set_error(w, r);
+            return wfile_upload_failed(w, u, r);
         done += n;
     }
     return 0;
@@ -76,14 +78,14 @@ int wfile_upload_gap(struct wfile *w, struct upload *u, uint64_t bytes)
             (void)extent_set_add(&w->tail_holes, at, at + bytes);
         r = upload_hole(u, bytes);
     }
-    return r < 0 ? wfile_set_error(w, r) : 0;
+    return r < 0 ? wfile_upload_failed(w, u, r) : 0;
 }
 
 int wfile_tail_start_empty(struct vsfs *fs, struct inode *i, struct wfile *w)
 {
     VS_ASSERT(w->tail == NULL && w->base_end == 0);
     w->tail_start = 0;
-    return wfile_upload_new(fs, i, w, 0, true, &w->tail);
+    return wfile_upload_new(fs, i, w, 0, WFILE_UPLOAD_TAIL, &w->tail);
 }
 
 /* Choose the beginning of the tail if the base ends at `base_end` > 0. */
@@ -120,7 +122,7 @@ static int wfile_tail_copy(struct vsfs *fs, struct inode *i, struct wfile *w, ui
 
     if (buf == NULL)
         return -ENOMEM;
-    r = wfile_upload_new(fs, i, w, start, start == 0, &u);
+    r = wfile_upload_new(fs, i, w, start, WFILE_UPLOAD_TAIL, &u);
     if (r < 0)
         return r;
     while (start < end) {
@@ -168,6 +170,7 @@ int wfile_tail_restart(struct vsfs *fs, struct inode *i, struct wfile *w, uint64
         VS_LOCK_SCOPE(&w->lock);
         old = w->tail;
         w->tail = u;
+        w->partial.tail_hashes_base = false;
         extent_set_close(&w->tail_holes);
     }
     upload_free(old);

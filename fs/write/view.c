@@ -111,6 +111,15 @@ static bool view_is_old(struct wfile *w, const struct view_piece *p)
     return w->epoch != p->epoch;
 }
 
+/* Say whether a piece has left the staging file, which then reads as zeros without an error. */
+static bool view_is_unstaged(struct wfile *w, uint64_t offset, const struct view_piece *p)
+{
+    if (p->from != VIEW_STAGED)
+        return false;
+    VS_LOCK_SCOPE(&w->lock);
+    return extent_set_bytes_in(&w->staged, offset, offset + p->len) != p->len;
+}
+
 int64_t wfile_view_read(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t offset,
                         void *dst, size_t len, bool whole)
 {
@@ -135,6 +144,8 @@ int64_t wfile_view_read(struct vsfs *fs, struct inode *i, struct wfile *w, uint6
             continue;
         if (r < 0)
             return r;
+        if (view_is_unstaged(w, offset + got, &p))
+            continue;
         got += p.len;
     }
     return (int64_t)got;

@@ -2,11 +2,13 @@
  *
  * The state belongs to the inode while handles that may write are open. The last one commits, then
  * removes it. An unlinked file keeps its state until the caller frees it, because other handles may
- * still read from it. */
+ * still read from it. If the metadata is unavailable when a failed file is closed, the last handle
+ * lingers until the bytes that were stored can be committed. */
 #include "common/base/err.h"
 #include "fs/inode/notify.h"
 #include "fs/inode/provisional.h"
 #include "fs/read/held.h"
+#include "fs/write/orphan.h"
 #include "fs/write/state.h"
 #include <stdatomic.h>
 #include <string.h>
@@ -38,6 +40,8 @@ static void wfile_layers_take(struct wfile *from, struct wfile *to)
     from->tail_closed = false;
     from->tail_start = from->base_end = 0;
     from->staging = NULL;
+    from->partial.copied_end = 0;
+    from->partial.tail_hashes_base = false;
     from->tail_holes = from->zeros = from->staged = (struct extent_set){ 0 };
 }
 
@@ -57,13 +61,14 @@ void wfile_put(struct wfile *w)
 {
     if (w == NULL || atomic_fetch_sub(&w->refs, 1) > 1)
         return;
+    checkpoints_cancel(&w->partial.timer);
     wfile_layers_free(w);
     pthread_cond_destroy(&w->idle);
     pthread_mutex_destroy(&w->lock);
     free(w);
 }
 
-static struct wfile *wfile_new(void)
+static struct wfile *wfile_new(struct vsfs *fs, const struct inode *i)
 {
     struct wfile *w = calloc(1, sizeof(*w));
 
@@ -71,6 +76,7 @@ static struct wfile *wfile_new(void)
         return NULL;
     atomic_store(&w->refs, 1);
     w->handles = 1;
+    checkpoint_timer_init(&w->partial.timer, fs->checkpoints, i->ino);
     pthread_mutex_init(&w->lock, NULL);
     pthread_cond_init(&w->idle, NULL);
     return w;
@@ -101,14 +107,15 @@ static void wfile_attach(struct inode *i, struct wfile *w)
     i->wfile = w;
 }
 
-int wfile_create(struct inode *i)
+int wfile_create(struct vsfs *fs, struct inode *i)
 {
-    struct wfile *w = wfile_new();
+    struct wfile *w = wfile_new(fs, i);
 
     if (w == NULL)
         return -ENOMEM;
     VS_LOCK_SCOPE(&i->lock);
     w->mtime = i->attr.mtime;
+    partial_note_change(fs, w); /* The name needs a checkpoint, even if no byte follows. */
     wfile_attach(i, w);
     return 0;
 }
@@ -125,7 +132,7 @@ static bool wfile_join(struct inode *i)
 
 static int wfile_load(struct vsfs *fs, struct inode *i)
 {
-    struct wfile *w = wfile_new();
+    struct wfile *w = wfile_new(fs, i);
     struct content *old;
     struct ns_attr attr;
     int r;
@@ -150,8 +157,26 @@ static int wfile_load(struct vsfs *fs, struct inode *i)
     return 0;
 }
 
+/* Return the error of a write state whose handle lingers, or 0. */
+static int wfile_lingering_error(struct inode *i)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    if (i->wfile == NULL || !i->wfile->partial.lingers)
+        return 0;
+    VS_LOCK_SCOPE(&i->wfile->lock);
+    return i->wfile->error;
+}
+
 int wfile_add_handle(struct vsfs *fs, struct inode *i)
 {
+    int r = wfile_lingering_error(i);
+
+    if (r < 0) { /* A new writer must not inherit the error of one that has closed the file. */
+        (void)wfile_flush(fs, i, WFILE_CHECKPOINT);
+        r = wfile_lingering_error(i);
+    }
+    if (r < 0)
+        return r;
     /* Only one thread loads the base, and no commit changes it meanwhile. */
     VS_LOCK_SCOPE(&i->names);
     return wfile_join(i) ? 1 : wfile_load(fs, i);
@@ -174,26 +199,34 @@ int wfile_open(struct vsfs *fs, struct inode *i, bool truncate)
 
 /* ---- newer versions by other mounts ---- */
 
+struct content *wfile_inode_content(struct inode *i, struct content *base, bool is_cached)
+{
+    /* A newer version was announced before this one was registered as in use. */
+    if (base->version < i->version)
+        base->newest = i->version;
+    i->cached_version = is_cached && !content_is_replaced(base) ? base->version : 0;
+    return read_op_take_content(i, base);
+}
+
 void wfile_rebase(struct inode *i, struct wfile *w, struct content *base,
-                  const struct ns_attr *attr, bool is_cached)
+                  const struct ns_attr *attr, enum wfile_base kind)
 {
     struct content *before;
     struct wfile old;
 
     {
         VS_LOCK_SCOPE(&i->lock);
-        /* A newer version was announced before this one was registered as in use. */
-        if (base->version < i->version)
-            base->newest = i->version;
-        i->cached_version = is_cached && !content_is_replaced(base) ? base->version : 0;
-        before = read_op_take_content(i, base);
+        before = wfile_inode_content(i, base, kind == WFILE_BASE_WRITTEN);
         VS_LOCK_SCOPE(&w->lock);
         wfile_layers_take(w, &old);
         w->base = base;
         w->size = w->base_end = base->size;
         w->base_data_bytes = attr->data_bytes;
-        w->dirty = w->mtime_set = false;
-        w->mtime = attr->mtime;
+        if (kind != WFILE_BASE_CHECKPOINT) {
+            w->dirty = w->mtime_set = false;
+            w->mtime = attr->mtime;
+        }
+        w->partial.is_due = w->partial.overwrites = false;
         w->marked_complete = attr->flags & NS_F_FLUSHED;
         w->epoch++;
     }
@@ -217,7 +250,7 @@ static int wfile_load_newest(struct vsfs *fs, struct inode *i, struct wfile *w)
         return 0;
     r = content_load_wait(fs->meta, i->ino, &base, &attr);
     if (r == 0)
-        wfile_rebase(i, w, base, &attr, false);
+        wfile_rebase(i, w, base, &attr, WFILE_BASE_OTHER);
     return r;
 }
 
@@ -308,6 +341,7 @@ int wfile_change(struct vsfs *fs, struct inode *i, struct wfile *w)
 
 void wfile_changed(struct vsfs *fs, struct wfile *w, uint64_t size)
 {
+    partial_note_change(fs, w);
     w->size = size;
     w->dirty = true;
     w->complete_due = false; /* The commit of this change marks the file as complete. */
@@ -425,6 +459,37 @@ static void wfile_forget_name(struct vsfs *fs, struct inode *i)
     notify_entry(fs->notify, at.parent, at.name, at.len);
 }
 
+/* Keep the last handle of a failed file while its stored bytes wait for their commit. */
+static bool wfile_linger_begin(struct vsfs *fs, struct inode *i, struct wfile *w)
+{
+    inode_ref(i, fs->inodes);
+    {
+        VS_LOCK_SCOPE(&i->lock);
+        VS_LOCK_SCOPE(&w->lock);
+        if (w->handles == 1 && w->partial.keep_pending && fs->checkpoints != NULL) {
+            w->partial.lingers = true;
+            i->opens++;
+            return true;
+        }
+    }
+    inode_put(fs->inodes, i);
+    return false;
+}
+
+/* Close a lingering handle if it has nothing to wait for any more. */
+static void wfile_linger_end(struct vsfs *fs, struct inode *i, struct wfile *w)
+{
+    {
+        VS_LOCK_SCOPE(&i->lock);
+        VS_LOCK_SCOPE(&w->lock);
+        if (!w->partial.lingers || w->partial.keep_pending)
+            return;
+        w->partial.lingers = false;
+    }
+    (void)wfile_remove_handle(fs, i);
+    orphan_handle_closed(fs, i);
+}
+
 int wfile_remove_handle(struct vsfs *fs, struct inode *i)
 {
     struct wfile *w, *detached = NULL;
@@ -442,6 +507,10 @@ int wfile_remove_handle(struct vsfs *fs, struct inode *i)
         atomic_fetch_add(&w->refs, 1);
     }
     r = wfile_commit(fs, i, w, WFILE_RELEASE);
+    if (r < 0 && wfile_linger_begin(fs, i, w)) {
+        wfile_put(w);
+        return r;
+    }
     if (r < 0)
         wfile_forget_name(fs, i);
     {
@@ -469,6 +538,8 @@ int wfile_flush(struct vsfs *fs, struct inode *i, enum wfile_flush how)
     if (w == NULL)
         return 0;
     r = wfile_commit(fs, i, w, how);
+    if (r < 0)
+        wfile_linger_end(fs, i, w);
     wfile_put(w);
     return r;
 }

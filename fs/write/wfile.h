@@ -6,9 +6,10 @@
  * On top are staged extents: bytes written out of order, in a sparse file in DATA/staging. A
  * sequential writer never needs the staging file. Happy path: after the writes a flush makes the
  * tail durable and writes a manifest, and one journal entry (CREATE for a provisional file, SWAP
- * for a stored one) makes the new content visible. Failure: if bytes cannot be stored, this flush
- * and all later calls return the errno, and the base is unchanged. A SWAP whose base version is not
- * the current one any more is -ESTALE.
+ * for a stored one) makes the new content visible. A file that stays open is also committed
+ * periodically (fs/write/partial.c). Failure: if bytes cannot be stored, this flush and all later
+ * calls return the errno, and the bytes that were stored before are committed as an incomplete
+ * file. A SWAP whose base version is not the current one any more is -ESTALE.
  *
  * Threads: wfile_write(), wfile_getattr() and wfile_read_start() never block, and run on FUSE
  * threads; the others block, and run on ops threads. All take inode->lock, so callers must not hold
@@ -21,7 +22,7 @@
 
 /* Give a provisional inode, whose fields the caller has set, an empty write state with one handle,
  * that of the creator. WFILE_RELEASE ends this handle, like that of every wfile_open(). */
-int wfile_create(struct inode *i);
+int wfile_create(struct vsfs *fs, struct inode *i);
 
 /* Add a handle for writing, and load the base if there is no write state yet. `truncate` is set for
  * O_TRUNC; the committed version stays until the next commit. On an error no handle is counted.
@@ -70,19 +71,20 @@ READ_OP_MUST_CHECK int wfile_read_start(struct vsfs *fs, struct inode *i, struct
 /* Find data or a hole in all layers. -ENXIO. This blocks. */
 int64_t wfile_seek(struct vsfs *fs, struct inode *i, uint64_t offset, bool data);
 
-enum wfile_flush { WFILE_FSYNC, WFILE_FLUSH, WFILE_RELEASE };
+enum wfile_flush { WFILE_FSYNC, WFILE_FLUSH, WFILE_RELEASE, WFILE_CHECKPOINT };
 /* Commit the bytes that were written since the last commit, and wait until they are durable. If
  * there are none, this returns 0 at once, but FSYNC and RELEASE store an empty provisional file.
  * WFILE_FLUSH and WFILE_RELEASE mark a file in the inbox as complete. inode->names is held only for
- * the journal entry; a CREATE removes the provisional name.
+ * the journal entry; a CREATE removes the provisional name. WFILE_CHECKPOINT is the periodic commit
+ * (fs/write/checkpoints.h); it returns only errors that the writer gets, too.
  *
  * RELEASE removes one handle; of several writers only the last one commits. Then the write state is
  * freed, except that of an unlinked inode, from which other handles may still read: it stays until
- * wfile_drop(). If the commit fails for a file that was never committed, the file is removed: its
- * provisional name is dropped and the inode is unlinked.
+ * wfile_drop(). If nothing of a new file could be stored, the file is removed: its provisional name
+ * is dropped and the inode is unlinked.
  *
  * Unlinked inodes are not committed, and the result is 0. After an error every later write and
- * flush of this write state returns that error, and the last committed version stays. */
+ * flush of this write state returns that error. */
 int wfile_flush(struct vsfs *fs, struct inode *i, enum wfile_flush how);
 
 /* Free the write state of an unlinked file without a commit, when its last handle is closed. An
@@ -93,7 +95,7 @@ void wfile_drop(struct inode *i);
  * 0: that is unknown, or it is complete. This blocks. */
 uint64_t wfile_whole_bytes(struct vsfs *fs, struct inode *i);
 
-/* Say whether the file was written or truncated, and this is not committed yet. */
+/* Say whether the file was written or truncated since the last flush or fsync. */
 bool wfile_dirty(struct inode *i);
 
 #endif

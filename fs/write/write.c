@@ -22,7 +22,9 @@ static bool wfile_can_append(const struct wfile *w, uint64_t offset, size_t len)
 {
     struct extent e;
 
-    if (w->busy || w->marked_complete || w->tail_closed || wfile_is_outdated(w))
+    if (w->busy && offset + len > w->partial.append_limit)
+        return false;
+    if (w->marked_complete || w->tail_closed || wfile_is_outdated(w))
         return false;
     if (offset != wfile_stream_end(w) || offset > w->size)
         return false;
@@ -57,6 +59,7 @@ static int wfile_append(struct vsfs *fs, struct inode *i, struct wfile *w, uint6
         w->error = r;
         return r;
     }
+    partial_note_write(w, offset, len, 0);
     wfile_changed(fs, w, offset + len > w->size ? offset + len : w->size);
     return r;
 }
@@ -211,6 +214,10 @@ int wfile_write_wait(struct vsfs *fs, struct inode *i, uint64_t offset, const vo
             wfile_changed(fs, w, offset + len > w->size ? offset + len : w->size);
         }
         r = wfile_absorb(fs, i, w);
+    }
+    {
+        VS_LOCK_SCOPE(&w->lock);
+        partial_note_write(w, offset == WFILE_AT_END ? w->size : offset, len, r);
     }
     if (r == 0)
         atomic_fetch_add(&fs->written_bytes, len);

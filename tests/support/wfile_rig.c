@@ -147,7 +147,7 @@ struct inode *rig_create(struct rig *r, uint64_t parent, const char *name)
                                 .mtime = now,
                                 .ctime = now,
                                 .btime = now };
-    assert_int_equal(wfile_create(i), 0);
+    assert_int_equal(wfile_create(&r->fs, i), 0);
     return i;
 }
 

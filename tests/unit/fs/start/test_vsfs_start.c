@@ -150,9 +150,7 @@ static void a_stop_forgives(void **state)
     check_closed(x);
 }
 
-/* Under an open writer, with bytes on their way: what was committed is there, what was not is not.
- */
-static void a_stop_under_a_writer_keeps_what_was_committed(void **state)
+static void a_stop_under_a_writer_commits_what_was_written(void **state)
 {
     struct fixture *x = *state;
     struct inode *i;
@@ -165,8 +163,8 @@ static void a_stop_under_a_writer_keeps_what_was_committed(void **state)
     check_closed(x);
     start(x);
     rig_check_stored(&x->rig, "film", x->rig.bytes, 3000000);
-    assert_null(rig_find(&x->rig, NS_INO_ROOT, "half"));
     assert_int_equal(collect_drain(x->rig.fs.collect, HANG_NS), 0);
+    rig_check_stored(&x->rig, "half", x->rig.bytes, 6000000);
     rig_check_stored(&x->rig, "film", x->rig.bytes, 3000000);
 }
 
@@ -355,7 +353,7 @@ int main(int argc, char **argv)
         TEST(what_was_stored_is_there_after_each_start),
         TEST(starts_and_stops_leave_no_descriptor_behind),
         TEST(a_stop_forgives),
-        TEST(a_stop_under_a_writer_keeps_what_was_committed),
+        TEST(a_stop_under_a_writer_commits_what_was_written),
         TEST(what_a_crash_left_in_the_staging_is_removed),
         TEST(every_store_is_asked_unless_the_stop_was_clean),
         TEST(a_store_that_missed_a_removal_is_asked_and_the_others_are_not),

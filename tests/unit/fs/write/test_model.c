@@ -1,6 +1,7 @@
 /* A file with write state is an array of bytes: random sequences of everything a program may do to
  * it, compared with one. What was committed is what is there after the state is lost. */
 #include "common/base/rand.h"
+#include "fs/write/partial.h"
 #include "tests/support/seeds.h"
 #include "tests/support/wfile_rig.h"
 #include <errno.h>
@@ -174,6 +175,30 @@ static void step_commit(struct model *m)
         committed(m);
 }
 
+/* A checkpoint commits everything, except that a truncation to 0 alone replaces nothing. */
+static void step_checkpoint(struct model *m)
+{
+    m->rig.clock.ahead_ns += PARTIAL_INTERVAL_S * VS_NS_PER_S;
+    assert_int_equal(wfile_flush(&m->rig.fs, m->i, WFILE_CHECKPOINT), 0);
+    if (m->size > 0 || m->stored_size == 0)
+        committed(m);
+    assert_int_equal(rig_stored_attr(&m->rig, NS_INO_ROOT, NAME).size, m->stored_size);
+}
+
+/* A SHA-256 that the manifest states is that of the file. */
+static void check_hash(struct model *m)
+{
+    uint8_t want[VS_SHA256_BYTES];
+    struct content *c;
+
+    assert_int_equal(content_load_wait(m->rig.fs.meta, m->i->ino, &c, NULL), 0);
+    if (c->kind == NS_CONTENT_CHUNKS && c->head.has_sha) {
+        vs_sha256(m->bytes, m->size, want);
+        assert_memory_equal(c->head.sha256, want, sizeof(want));
+    }
+    content_put(c);
+}
+
 static void open_again(struct model *m, bool truncate)
 {
     m->i = rig_open_file(&m->rig, NS_INO_ROOT, NAME, truncate);
@@ -188,6 +213,7 @@ static void step_reopen(struct model *m)
     if (below(m, 3) == 0) {
         m->i = rig_find(&m->rig, NS_INO_ROOT, NAME);
         rig_check(&m->rig, m->i, m->bytes, m->size);
+        check_hash(m);
         rig_put(&m->rig, m->i);
         rig_check_no_leak(&m->rig);
     }
@@ -209,7 +235,7 @@ static void step_crash(struct model *m)
 
 static void step(struct model *m)
 {
-    uint64_t kind = below(m, 100);
+    uint64_t kind = below(m, 115);
 
     m->steps++;
     if (kind < 25)
@@ -231,8 +257,10 @@ static void step(struct model *m)
         step_commit(m);
     else if (kind < 97)
         step_reopen(m);
-    else
+    else if (kind < 100)
         step_crash(m);
+    else
+        step_checkpoint(m);
 }
 
 static void run(struct model *m, uint64_t seed, unsigned steps)
