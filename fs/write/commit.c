@@ -445,10 +445,11 @@ static int commit_flush(struct vsfs *fs, struct inode *i, struct wfile *w, enum 
     struct commit c = { .fs = fs, .inode = i, .w = w, .how = how, .size = w->size };
     int r;
 
-    if (!w->dirty && (!inode_state(i).provisional || how == WFILE_FLUSH))
-        return how != WFILE_FSYNC && w->complete_due && !w->partial.has_refused
-                   ? commit_complete(fs, i, w)
-                   : 0;
+    if (!w->dirty && (!inode_state(i).provisional || how == WFILE_FLUSH)) {
+        if (w->partial.has_refused) /* That write may have failed before it cleared the mark. */
+            return wfile_change(fs, i, w);
+        return how != WFILE_FSYNC && w->complete_due ? commit_complete(fs, i, w) : 0;
+    }
     r = commit_run_all(&c);
     commit_close(&c);
     return r;

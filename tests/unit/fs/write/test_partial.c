@@ -301,7 +301,7 @@ static void a_file_is_incomplete_until_a_refused_write_is_repeated(void **state)
 
 /* ---- outages of the metadata ---- */
 
-/* The write states use a client that fails on command; uploads keep the rig's own. */
+/* The write states use a client whose answers a test can change; uploads keep the rig's own. */
 static int outage_setup(void **state)
 {
     struct rig *r;
@@ -392,6 +392,61 @@ static void a_file_that_is_closed_in_an_outage_is_committed_after_it(void **stat
     rig_check_no_leak(r);
 }
 
+static void a_write_that_an_outage_refuses_makes_a_flushed_file_incomplete(void **state)
+{
+    struct rig *r = *state;
+    struct inode *i;
+
+    r->fs.meta = meta_fail_new(r->fs.meta, r->fs.exec);
+    i = rig_create(r, NS_INO_INBOX, NAME);
+    write_range(r, i, 0, 100);
+    assert_int_equal(wfile_flush(&r->fs, i, WFILE_FLUSH), 0);
+    meta_fail_changes(r->fs.meta, NS_E_SETATTR, -VS_EDOWN);
+    assert_int_equal(rig_write(r, i, 100, r->bytes, 100), -VS_EDOWN);
+    meta_fail_changes(r->fs.meta, NS_E_SETATTR, 0);
+    assert_int_equal(rig_release(r, i), 0);
+    assert_false(rig_stored_attr(r, NS_INO_INBOX, NAME).flags & NS_F_FLUSHED);
+}
+
+/* ---- writes during a checkpoint ---- */
+
+struct appender {
+    struct rig *rig;
+    struct inode *inode;
+    int results[2];
+};
+
+/* Append 2 MiB to a file of 3 MiB, and try a patch, while the checkpoint waits for its entry. */
+static void write_during_entry(void *arg, struct meta_req *req)
+{
+    struct appender *a = arg;
+    struct rig *r = a->rig;
+
+    if (req->op != META_CHANGE)
+        return;
+    a->results[0] = wfile_write(&r->fs, a->inode, 3 * MIB, r->bytes + 3 * MIB, 2 * MIB, NULL);
+    a->results[1] = wfile_write(&r->fs, a->inode, 0, r->other, 1, NULL);
+}
+
+static void an_append_does_not_wait_for_a_checkpoint_and_is_part_of_the_next(void **state)
+{
+    struct rig *r = *state;
+    struct appender a = { r, rig_create(r, NS_INO_ROOT, NAME), { 1, 1 } };
+
+    write_range(r, a.inode, 0, 3 * MIB);
+    meta_twist_set(r->fs.meta, write_during_entry, &a);
+    assert_int_equal(checkpoint(r, a.inode), 0);
+    meta_twist_set(r->fs.meta, NULL, NULL);
+    assert_int_equal(a.results[0], 0);
+    assert_int_equal(a.results[1], -EINPROGRESS);
+    check_committed(r, r->bytes, 3 * MIB, false);
+    assert_int_equal(checkpoint(r, a.inode), 0);
+    check_committed(r, r->bytes, 5 * MIB, false);
+    assert_int_equal(rig_release(r, a.inode), 0);
+    assert_true(has_hash(r, 5 * MIB));
+    rig_check_no_leak(r);
+}
+
 #define OUTAGE_TEST(name) cmocka_unit_test_setup_teardown(name, outage_setup, outage_teardown)
 
 int main(void)
@@ -413,6 +468,8 @@ int main(void)
         OUTAGE_TEST(an_outage_between_two_writes_does_not_fail_the_writer),
         OUTAGE_TEST(a_checkpoint_whose_answer_is_lost_fails_the_writer_and_keeps_the_file),
         OUTAGE_TEST(a_file_that_is_closed_in_an_outage_is_committed_after_it),
+        RIG_TEST(a_write_that_an_outage_refuses_makes_a_flushed_file_incomplete),
+        OUTAGE_TEST(an_append_does_not_wait_for_a_checkpoint_and_is_part_of_the_next),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
