@@ -25,7 +25,7 @@ await "$PATIENCE_S" test -e "$MNT/flushed"
 is_interrupted "$MNT" camera.ts
 same "$bytes" "$MNT/inbox/camera.ts"
 
-VSTACK_METADATA_TIMEOUT=5 cl_mount "$OTHER" -o lease=3,commit=3600
+default_timeouts cl_mount "$OTHER" -o lease=3,commit=3600
 is_interrupted "$OTHER" camera.ts
 head -c 1000 "$bytes" >"$WORK/small"
 record "$OTHER/inbox/outage.log" "$bytes" 1000

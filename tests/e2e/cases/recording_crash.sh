@@ -48,19 +48,19 @@ if [ -n "${VS_TIMING:-}" ] || grep -q 'stopped.ts: still being written' "$DATA/v
 fi
 equal "a file whose overwrite was stopped" "$(cat "$MNT/truncated.ts")" old
 
-video=$(make_video ts)
+sample=$(make_video ts)
 mkfifo "$WORK/stream"
 dd if="$WORK/stream" of="$MNT/inbox/live.ts" bs=1M status=none &
 dd_pid=$!
 for part in 0 1; do
-    dd if="$video" bs=7M skip=$part count=1 status=none
+    dd if="$sample" bs=7M skip=$part count=1 status=none
     committed "$MNT/inbox/live.ts" $(((part + 1) * 7 * MIB))
-    [ $part -eq 0 ] || dd if="$video" bs=7M skip=2 status=none
+    [ $part -eq 0 ] || dd if="$sample" bs=7M skip=2 status=none
 done >"$WORK/stream"
 wait $dd_pid
 published "$MNT/live.ts"
-same "$video" "$MNT/live.ts"
-equal "SHA-256" "$(vs_info "$MNT/live.ts" .sha256)" "$(sha256_of "$video")"
+same "$sample" "$MNT/live.ts"
+equal "SHA-256" "$(vs_info "$MNT/live.ts" .sha256)" "$(sha256_of "$sample")"
 equal "interior cuts" "$(vs_info "$MNT/live.ts" '.chunks - .cuts.interior')" 1
 timely equal "cuts by size" "$(vs_info "$MNT/live.ts" .cuts.by_size)" 0
 vs fsck --mount "$MNT"

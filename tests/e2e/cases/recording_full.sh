@@ -32,7 +32,7 @@ refute cp "$bytes" "$MNT/old.ts"
 equal "after a failed overwrite" "$(cat "$MNT/old.ts")" old
 is_interrupted "$MNT" camera.ts
 
-vs_remount
+vs_remount "${disks[@]}"
 is_interrupted "$MNT" camera.ts
 holds_start "$MNT/inbox/camera.ts" "$bytes" "$kept"
 for n in 1 2 3 4 5; do mount -o remount,size=400M "$CASE_DIR/disk$n"; done
