@@ -33,6 +33,7 @@ configured() {
     text=$(<"$here/$1")
     text=${text//\/etc\/vstack/"$etc"}
     text=${text//@BIN@/"$prefix/bin"}
+    text=${text//@LIB@/"$prefix/lib/vstack"}
     case $prefix/ in
     /home/* | /root/*) text=${text//ProtectHome=true/ProtectHome=read-only} ;; # the unit must see its program
     esac
@@ -47,6 +48,7 @@ done
 for unit in vstackfs vstack-node@ vstack-meta@; do
     put 644 "$prefix/lib/systemd/system/$unit.service" configured "$unit.service"
 done
+put 755 "$prefix/lib/vstack/unit-helper" cat "$here/unit-helper.sh"
 put 644 "$prefix/lib/sysusers.d/vstack.conf" configured sysusers.conf
 put 644 "$share/bash-completion/completions/vstackfs" configured completion.bash
 put 644 "$share/zsh/vendor-completions/_vstackfs" configured completion.zsh
@@ -59,6 +61,7 @@ done < <(cd "$here/.." && find README.md docs -type f)
 
 if [ "$what" = uninstall ]; then
     [ ! -d "$root$doc" ] || find "$root$doc" -depth -type d -empty -delete
+    [ ! -d "$root$prefix/lib/vstack" ] || rmdir --ignore-fail-on-non-empty "$root$prefix/lib/vstack"
     echo "removed. Left as they are: $etc, and the videos and metadata in /var/lib/vstack"
 elif [ ! -e "$root$etc/mount.conf" ]; then
     put 644 "$etc/mount.conf" configured mount.conf

@@ -79,6 +79,67 @@ frozen() {
     done
 }
 
+# ---- a boot in which the address and the disks are late ----
+
+late_address=192.0.2.1 # on the loopback interface of the container's private network
+# systemd has mount units for the first disks. It knows nothing of the others, which a script mounts.
+unit_disks=(/srv/vstack/{n1,n2,meta-1} /srv/first /srv/first-disk)
+script_disks=(/srv/vstack/{n3,n4,meta-2} /var/lib/vstack)
+late_units=(vstackfs embedded first vstack-node@n{1..5} vstack-meta@{1..3})
+
+# another_mount NAME DATA OPTIONS: a copy of the packaged unit that mounts /mnt/NAME.
+another_mount() {
+    printf 'DATA=%s\nMOUNTPOINT=/mnt/%s\nOPTIONS=%s\n' "$2" "$1" "$3" >"/etc/vstack/$1.conf"
+    sed "s|/mount.conf|/$1.conf|" /lib/systemd/system/vstackfs.service >"/etc/systemd/system/$1.service"
+    systemctl enable "$1"
+}
+arrange_late_boot() {
+    local dir unit
+    another_mount embedded /var/lib/vstack ''
+    another_mount first /srv/first/library '--disk /srv/first-disk' # its very first start is in the late boot
+    systemctl start embedded
+    systemctl stop "${late_units[@]}"
+    sed -i "s/127.0.0.1:7/$late_address:7/g; s/^OPTIONS=.*/& --insecure-lan/" /etc/vstack/{node-*.conf,meta-*.conf,cluster.json}
+    sed -i 's/^OPTIONS=.*/& --new/' /etc/vstack/meta-?.conf # as if the administrator had forgotten to remove it
+    mkdir /shelf /srv/first /srv/first-disk
+    for dir in "${unit_disks[@]}" "${script_disks[@]}"; do
+        mv "$dir" /shelf/
+        mkdir "$dir"
+    done
+    for dir in "${unit_disks[@]}"; do
+        unit=$(systemd-escape --path --suffix=mount "$dir")
+        printf '%s\n' '[Unit]' DefaultDependencies=no After=late.service '[Mount]' "What=/shelf/${dir##*/}" "Where=$dir" \
+            Options=bind,nofail '[Install]' WantedBy=multi-user.target >"/etc/systemd/system/$unit"
+        systemctl enable "$unit"
+    done
+    {
+        printf '%s\n' '[Service]' Type=oneshot 'ExecStart=sleep 30' "ExecStart=ip address add $late_address/32 dev lo"
+        for dir in "${script_disks[@]}"; do echo "ExecStart=mount --bind /shelf/${dir##*/} $dir"; done
+        printf '%s\n' '[Install]' WantedBy=multi-user.target
+    } >/etc/systemd/system/late.service
+    # Like a wait-online service that gives up early. It notes whether any unit has started before its end.
+    printf '%s\n' '[Unit]' Before=network-online.target '[Service]' Type=oneshot 'ExecStart=sleep 3' \
+        "ExecStart=systemctl show -P InactiveExitTimestampMonotonic ${late_units[*]}" StandardOutput=file:/run/early \
+        '[Install]' WantedBy=network-online.target >/etc/systemd/system/wait-online.service
+    systemctl enable late wait-online
+}
+check_late_boot() {
+    local unit
+    await mountpoint -q "${script_disks[-1]}"
+    for unit in "${late_units[@]}"; do await systemctl -q is-active "$unit"; done
+    [ "$(grep . /run/early | sort -u)" = 0 ]
+    timely [ "$(shows NRestarts vstack-node@n5)" -gt 5 ] # more than systemd's default limit
+    await cmp "$WORK/long" /mnt/videos/long
+    cmp "$film" /mnt/embedded/film.mkv
+    ls -d /shelf/first/library/meta /shelf/first-disk/store.id
+    said err embedded | grep -m 1 'is empty, but embedded.service has used it before'
+    mkdir /run/below
+    mount --bind / /run/below
+    [ -z "$(cd /run/below && find "${unit_disks[@]/#/.}" "${script_disks[@]/#/.}" -mindepth 1)" ]
+    umount /run/below
+    systemctl disable --now embedded first
+}
+
 part_mount() {
     say "install, start: the store is mounted when systemctl returns"
     install_package
@@ -101,7 +162,6 @@ part_mount() {
     systemctl stop vstackfs
     said err vstackfs | grep 'vstackfs: .*/etc/passwd'
     mv /etc/vstack/mount.conf.mine /etc/vstack/mount.conf
-    systemctl reset-failed vstackfs # its restarts may have reached the start limit
     systemctl start vstackfs
 }
 
@@ -134,19 +194,21 @@ part_cluster() {
     systemctl restart vstack-node@n2
     systemctl restart vstack-meta@1
     frozen vstack-node@n3.service vstack-meta@2.service
+    rm /var/lib/vstack-units/vstackfs.service # as after a start by an older version
     dpkg --force-depends -i "$WORK/vstack.deb"
+    grep -x /var/lib/vstack/mount /var/lib/vstack-units/vstackfs.service
     kill -TERM $player || say "the film was over before that"
     wait $player
     read -r _ longest </run/longest
     say "the longest read took $longest ms"
     timely [ "$longest" -lt 5000 ] # less than the node hung
     cmp "$WORK/long" /mnt/videos/long
+    arrange_late_boot
 }
 
 part_end() {
-    say "the cluster is back after a start of the machine"
-    await systemctl -q is-active vstackfs
-    cmp "$WORK/long" /mnt/videos/long
+    say "everything is back after a boot in which the address and the disks arrive 30 s late"
+    check_late_boot
 
     say "the package goes, the films stay"
     dpkg --purge vstack

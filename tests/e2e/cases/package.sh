@@ -70,7 +70,7 @@ equal "completion of status --" "$(complete_words status --)" "--json --cost --m
 
 if command -v systemd-analyze >/dev/null; then
     for unit in vstackfs vstack-node@n1 vstack-meta@1; do
-        sed "s|/usr/bin/vstack|$tree/usr/bin/vstack|; s/^User=vstack/User=nobody/" \
+        sed "s|/usr/bin/vstack|$tree&|; s|/usr/lib/vstack|$tree&|; s/^User=vstack/User=nobody/" \
             "$tree/usr/lib/systemd/system/${unit%@*}$([[ $unit != *@* ]] || echo @).service" >"$WORK/$unit.service"
         systemd-analyze verify --man=no "$WORK/$unit.service" >"$WORK/systemd.log" 2>&1 ||
             fail "systemd-analyze verify $unit: $(cat "$WORK/systemd.log")"

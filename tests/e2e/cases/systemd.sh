@@ -2,6 +2,7 @@
 # The package under a systemd that is the first process of a container: the mount is ready when its start returns, is
 # watched, logs with levels, ends in time, and is back after a reboot. A film plays on while a node and a replica of a
 # cluster are restarted, hang, and get an upgrade. The films stay when the package goes. systemd keeps a key.
+# In the last boot the address and the disks arrive 30 s late: every unit comes up, and no mount point is written to.
 # timely: the longest read while a node hangs (systemd_machine.sh)
 # limit: 1800
 . "$(dirname "$0")/../lib.sh"

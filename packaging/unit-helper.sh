@@ -1,0 +1,95 @@
+#!/bin/sh
+# Run as root by the systemd units of V-Stack.
+#
+#   unit-helper prepare UNIT OWNER DATA [OPTION...]   before each start
+#   unit-helper started UNIT DATA                     after each successful start
+#
+# The paths of a unit are in its settings, where RequiresMountsFor= cannot see them, so `prepare` waits for their mount
+# units. `started` records DATA on the system disk. From then on `prepare` sets EXISTING=--existing for the unit, so
+# that an empty mount point never becomes a new library, node or replica.
+set -eu
+
+action=$1 unit=$2
+record=/var/lib/vstack-units/$unit
+environment=/run/vstack-units/$unit
+
+# mount_units PATH: print the mount units that systemd knows for PATH and its parents.
+mount_units() {
+    case $1 in /*) ;; *) return 0 ;; esac # a bucket
+    path=$(realpath -m -- "$1")
+    while [ "$path" != / ]; do
+        name=$(systemd-escape --path --suffix=mount -- "$path" 2>/dev/null) || name=
+        [ -z "$name" ] || [ "$(systemctl show -P LoadState -- "$name")" != loaded ] || printf '%s\n' "$name"
+        path=$(dirname -- "$path")
+    done
+}
+
+# require_disk PATH: mount the disks of PATH, or fail, after which systemd tries again.
+require_disk() {
+    for name in $(mount_units "$1"); do
+        systemctl -q is-active -- "$name" || systemctl start -- "$name" || {
+            printf '%s\n' "the disk of $1 is not mounted; see: systemctl status '$name'" >&2
+            exit 1
+        }
+    done
+}
+
+# await_disk PATH: wait only while systemd is mounting its disks. A dead disk must not keep the library offline, and
+# the mount uses a disk that arrives later.
+await_disk() {
+    for name in $(mount_units "$1"); do
+        [ -z "$(systemctl show -P Job -- "$name")" ] || systemctl start -- "$name" || :
+    done
+}
+
+was_started() {
+    grep -qsxF -- "$data" "$record"
+}
+
+is_empty() {
+    [ -z "$(find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit 2>/dev/null)" ]
+}
+
+prepare() {
+    require_disk "$data"
+    for_disk=require_disk existing=''
+    ! was_started || for_disk=await_disk existing=--existing
+    previous='' flag=$existing
+    for option; do
+        case $previous=$option in
+        --disk=*) $for_disk "$option" ;;
+        --cache-dir=*) await_disk "$option" ;;
+        *=--existing) flag= ;; # The daemons refuse an option that is given twice.
+        *=--disk=*) $for_disk "${option#*=}" ;;
+        *=--cache-dir=*) await_disk "${option#*=}" ;;
+        esac
+        previous=$option
+    done
+    mkdir -p "${environment%/*}"
+    echo "EXISTING=$flag" >"$environment"
+    case $data in /*) ;; *) return 0 ;; esac
+    if [ -n "$existing" ] && is_empty "$data"; then
+        printf '%s\n' "$data is empty, but $unit has used it before; mount its disk. To start over: rm $record" >&2
+        exit 1
+    fi
+    [ -n "$existing" ] || [ "$owner" = root ] || install -d -o "$owner" -g "$owner" -- "$data"
+}
+
+case $action in
+prepare)
+    owner=$3 data=$4
+    shift 4
+    prepare "$@"
+    ;;
+started)
+    data=$3
+    ! was_started || exit 0
+    mkdir -p "${record%/*}"
+    printf '%s\n' "$data" >>"$record"
+    sync "$record" "${record%/*}"
+    ;;
+*)
+    echo "usage: $0 prepare UNIT OWNER DATA [OPTION...] | started UNIT DATA" >&2
+    exit 2
+    ;;
+esac
