@@ -266,6 +266,13 @@ static int mount_text(const char **to, const char *value)
     return 0;
 }
 
+/* Return whether this flag has no value, and is also an option of -o. */
+static bool mount_is_switch(const char *flag)
+{
+    return strcmp(flag, "--insecure-lan") == 0 || strcmp(flag, "--encrypt") == 0 ||
+           strcmp(flag, "--existing") == 0;
+}
+
 /* Take the flag argv[*i], which begins with a dash. Its value is after '=' or is the next
  * argument. */
 static int mount_flag(struct mount_options *o, int argc, char **argv, int *i, char *why)
@@ -296,8 +303,7 @@ static int mount_flag(struct mount_options *o, int argc, char **argv, int *i, ch
         o->fs.foreground = true;
         return 0;
     }
-    if (strcmp(flag, "--insecure-lan") == 0 || strcmp(flag, "--encrypt") == 0 ||
-        strcmp(flag, "--existing") == 0)
+    if (mount_is_switch(flag))
         return mount_opt_ours(o, flag + 2, why);
     while (f < sizeof(flags) / sizeof(flags[0]) &&
            (strncmp(flags[f][0], flag, len) != 0 || flags[f][0][len] != '\0'))

@@ -50,9 +50,8 @@ struct sb_store {
     struct vs_io *io;
     struct vs_exec *exec;
     struct vs_file *ident; /* file store.id; its link count is 0 when the directory was deleted */
-    /* The file system was read-only at the open: nothing is written, and `ident` may be NULL. */
-    bool is_immutable;
-    bool threads; /* whether the commit thread runs */
+    bool is_immutable;     /* opened on a read-only file system; `ident` may be NULL */
+    bool threads;          /* whether the commit thread runs */
     pthread_t committer;
     pthread_mutex_t maint_lock, append_lock, lock;
     pthread_cond_t wake;    /* wakes the commit thread */
@@ -67,7 +66,6 @@ struct sb_store {
     /* `lock` guards the fields from here on. */
     enum store_state state;
     char why[256];
-    bool should_reopen;  /* `is_immutable`, but the file system is writable now */
     int fault_err;       /* errno value that took the store down, until the file `faults` has it */
     bool stopping, quit; /* `stopping` refuses new requests; `quit` ends the commit thread */
     struct sb_index index;
@@ -95,7 +93,7 @@ struct sb_store {
     int64_t tick_ns, checkpoint_ns;
     uint64_t checks_begun, checks_done; /* of the directory, by the commit thread */
     struct vs_job maint_job;
-    bool ballast; /* whether the ballast file exists */
+    bool ballast, should_reopen; /* the ballast file exists; the immutable disk is writable now */
     struct sb_scrubber scrubber;
 
     struct sb_append *group[SB_GROUP_MAX]; /* only the commit thread uses it */

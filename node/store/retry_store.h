@@ -33,8 +33,8 @@ int retry_store_new(struct chunk_store **ret, const struct retry_store_config *c
 
 /* Check now, and wait for the result. Both functions do nothing for NULL or another kind of
  * store. */
-void retry_store_check(struct chunk_store *s);
+void retry_store_check(struct chunk_store *base);
 /* Let the next check close the store for good. This does not wait for the disk. */
-void retry_store_retire(struct chunk_store *s);
+void retry_store_retire(struct chunk_store *base);
 
 #endif
