@@ -18,6 +18,7 @@ inject() {
     for task in "/proc/$(vs_pid)/task"/*; do
         case $(cat "$task/comm") in sb-io | sb-commit) threads+=("${task##*/}") ;; esac
     done
+    store_threads=${#threads[@]}
     strace -q -o "$CASE_DIR/strace.log" "${threads[@]/#/-p}" "${files[@]}" -e trace="$2" -e inject="$2":error=EIO &
     tracer=$!
     for f in "${threads[@]}"; do # attached when the thread says who traces it
@@ -43,6 +44,10 @@ grep -q 'EIO.*INJECTED' "$CASE_DIR/strace.log" || fail "nothing was injected: th
 equal "failed syncs asked again" "$(grep -c INJECTED "$CASE_DIR/strace.log")" 1
 await "$PATIENCE_S" node_is n2 down
 equal "stored_as" "$(vattr "$MNT/sync.mkv" stored_as)" rs:2+2
+four_stores_are_open() {
+    [ "$(cat "/proc/$(vs_pid)/task"/*/comm | grep -cx 'sb-io\|sb-commit')" -eq $((store_threads * 4 / 5)) ]
+}
+await "$PATIENCE_S" four_stores_are_open # strace cannot attach to the threads of n2 while they exit
 inject n4 pwritev
 cp "$WORK/film" "$MNT/write.mkv"
 release
