@@ -10,11 +10,11 @@ static _Atomic unsigned min_ms;
 
 static void read_environment(void)
 {
-    const char *name = "VSTACK_MIN_TIMEOUT", *text = getenv(name);
+    const char *name = "VSTACK_METADATA_TIMEOUT", *text = getenv(name); /* the former name */
     uint64_t seconds;
 
     if (text == NULL) {
-        name = "VSTACK_METADATA_TIMEOUT"; /* the former name */
+        name = "VSTACK_MIN_TIMEOUT";
         text = getenv(name);
     }
     if (text == NULL || *text == '\0')

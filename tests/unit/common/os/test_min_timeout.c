@@ -17,7 +17,7 @@ static void assert_timeout(const char *name, const char *value, unsigned ms, uns
 
     assert_true(pid >= 0);
     if (pid == 0) {
-        unsetenv("VSTACK_MIN_TIMEOUT");
+        unsetenv("VSTACK_METADATA_TIMEOUT");
         setenv(name, value, 1);
         _exit(vs_timeout_ms(ms) != expected_ms ||
               vs_timeout_ns(ms * VS_NS_PER_MS) != expected_ms * VS_NS_PER_MS);
