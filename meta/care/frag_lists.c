@@ -3,14 +3,19 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "meta/care/step.h"
+#include "meta/care/store_domains.h"
 #include <stdlib.h>
 
-#define WEAK_STORES_MIN 5 /* With fewer stores a weaker redundancy is the best possible one. */
+/* With so many stores a chunk should survive WEAK_LOSSES, even if they share failure domains. */
+#define WEAK_STORES_MIN 5
 #define WEAK_LOSSES     2
 
 int frag_lists_open(struct frag_lists *l, struct store_set *stores, uint32_t page)
 {
+    const struct redundancy_domains domains = store_domains(stores).known;
+
     *l = (struct frag_lists){ .count = stores->count, .page = page };
+    l->losses = l->count >= WEAK_STORES_MIN ? WEAK_LOSSES : redundancy_usual(&domains).m;
     VS_ASSERT(page >= FRAG_LISTS_PAGE_MIN && page <= FRAG_LISTS_PAGE_MAX);
     for (unsigned i = 0; i < l->count; i++) {
         struct frag_list *s = &l->list[i];
@@ -22,6 +27,7 @@ int frag_lists_open(struct frag_lists *l, struct store_set *stores, uint32_t pag
             s->store = store_set_get(stores, s->node);
         s->is_away = s->store == NULL && !store_set_is_removed(stores, i);
         s->is_unlisted = h.is_unlisted;
+        s->is_bucket = h.place == VS_PLACE_BUCKET;
         s->keys = calloc(page, sizeof(*s->keys));
         if (s->keys == NULL) {
             frag_lists_close(l);
@@ -128,6 +134,16 @@ bool frag_lists_returns(struct frag_lists *l, const struct vs_id *chunk,
     return v->state == PLACE_LIVE && lists_count(l, chunk, v, true) >= v->red.k;
 }
 
+/* Buckets keep copies themselves (redundancy_is_safe()). */
+static bool is_in_buckets(const struct frag_lists *l, const struct place_value *v)
+{
+    for (unsigned f = 0; f < (unsigned)v->red.k + v->red.m; f++)
+        for (unsigned i = 0; i < l->count; i++)
+            if (l->list[i].node == v->frag[f].node && !l->list[i].is_bucket)
+                return false;
+    return true;
+}
+
 enum chunk_left frag_lists_judge(struct frag_lists *l, const struct vs_id *chunk,
                                  const struct place_value *v)
 {
@@ -137,5 +153,5 @@ enum chunk_left frag_lists_judge(struct frag_lists *l, const struct vs_id *chunk
         return CHUNK_LOST;
     if (there < (unsigned)v->red.k + v->red.m)
         return CHUNK_DEGRADED;
-    return v->red.m < WEAK_LOSSES && l->count >= WEAK_STORES_MIN ? CHUNK_WEAK : CHUNK_WHOLE;
+    return v->red.m < l->losses && !is_in_buckets(l, v) ? CHUNK_WEAK : CHUNK_WHOLE;
 }

@@ -23,6 +23,7 @@ struct frag_list {
     struct chunk_store *store; /* not owned; NULL when the store is down */
     bool is_away;              /* the store is down, and may come back with its fragments */
     bool is_unlisted;          /* see struct store_health */
+    bool is_bucket;
     uint32_t node;
     /* a page of the list: all keys behind `after` up to the last one in it */
     struct frag_key *keys;
@@ -37,6 +38,7 @@ struct frag_lists {
      * struct store_list). One that has not been listed yet counts as having all its fragments. */
     bool from_memory;
     unsigned count;
+    unsigned losses; /* number of lost stores that a chunk on disks should survive */
     uint32_t page;
     struct frag_list list[STORE_SET_MAX];
 };
@@ -50,7 +52,7 @@ void frag_lists_forget(struct frag_lists *l);
 
 enum chunk_left {
     CHUNK_WHOLE,
-    /* The chunk is complete, but survives the loss of fewer than two of five stores. */
+    /* The chunk is complete, but survives fewer losses than the stores allow. */
     CHUNK_WEAK,
     CHUNK_DEGRADED, /* Fragments are missing, but the chunk can be read. */
     CHUNK_LOST,     /* There are fewer than k fragments, or the register is a TOMB. */

@@ -45,6 +45,7 @@ start_player
 
 redundancy config hot=rs:3+2@disk cold=replicate:1@bucket hot_above=0 cold_at=0 --mount "$MNT" >"$CASE_DIR/said"
 await 90 stored "$film" replicate:1 n6
+await "$PATIENCE_S" status_is '"\(.state) \(.chunks_degraded)"' "ok 0" # a bucket keeps copies itself
 
 exec {viewer}<"$film"
 dd iflag=direct bs=1M count=8 status=none <&"$viewer" >"$CASE_DIR/played"

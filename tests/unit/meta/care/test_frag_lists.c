@@ -177,6 +177,8 @@ static void with_few_stores_the_best_form_there_is_is_whole(void **state)
     unsigned c = chunk_rig_write(f, 1000, two);
 
     assert_int_equal(judge_fresh(f, c), CHUNK_WEAK);
+    f->stores.count = 3;
+    assert_int_equal(judge_fresh(f, c), CHUNK_WEAK);
     f->stores.count = 2;
     assert_int_equal(judge_fresh(f, c), CHUNK_WHOLE);
     f->stores.count = CHUNK_RIG_STORES;
