@@ -14,6 +14,7 @@
 #include "meta/care/heal_pace.h"
 #include "meta/care/heal_queue.h"
 #include "meta/care/heal_segment.h"
+#include "meta/care/heal_weak.h"
 #include "meta/care/step.h"
 #include "meta/care/store_domains.h"
 #include <string.h>
@@ -56,6 +57,7 @@ struct heal {
     struct redundancy_domains domains;
     struct vs_redundancy usual; /* redundancy of most files with these domains */
     struct heal_forms forms;    /* which files should have another redundancy */
+    struct heal_weak weak;
     /* when to repeat the pass, and after which pause; 0 if not at all */
     int64_t retry_at_ns, retry_ns;
     uint64_t waiting;    /* number of chunks that this pass could not heal yet */
@@ -86,12 +88,6 @@ static bool must_move(const struct heal *h, const struct place_value *v)
             return true;
     }
     return heal_plan_can_part(v, &h->now.map);
-}
-
-/* Say whether the chunk was stored with less redundancy than it can have now. */
-static bool is_weak(const struct heal *h, const struct place_value *v, const struct vs_form *want)
-{
-    return v->red.m < h->usual.m && v->red.m < want->red.m;
 }
 
 /* Compare how full the disks are. Returns whether fragments should move to emptier ones. Nothing
@@ -125,7 +121,7 @@ static void walk_found(void *arg, const struct vs_id *id, const struct place_val
     if (left == CHUNK_LOST)
         return;
     due.want = heal_forms_want_found(&h->forms, id, v->session, &has, &h->domains);
-    if (left != CHUNK_DEGRADED && !must_move(h, v) && !is_weak(h, v, &due.want))
+    if (left != CHUNK_DEGRADED && !must_move(h, v) && !heal_is_weak(&v->red, &h->usual, &due.want))
         due.kind = vs_form_is_met(&due.want, &has) ? HEAL_BALANCE : HEAL_RECODE;
     if (due.kind == HEAL_BALANCE && !(h->is_uneven && balance_choose(&h->balance, v, &due.move)))
         return;
@@ -176,6 +172,8 @@ static void walk_begin(struct heal *h)
         .meta = h->config.meta, .found = walk_found, .segment = walk_segment, .arg = h
     };
     heal_queue_clear(&h->queue);
+    heal_weak_clear(&h->weak);
+    heal_forms_forget_uploads(&h->forms);
     store_set_refresh(h->config.stores, HEAL_FRESH_NS);
     h->is_uneven = balance_look(h, &h->balance);
     h->has_progress = false;
@@ -465,6 +463,8 @@ static int64_t heal_step(struct heal *h)
                 (h->retry_at_ns != 0 && now_ns >= h->retry_at_ns);
     if (h->is_due && !heal_stores_unsettled(&h->now, now_ns))
         walk_begin(h);
+    if (heal_weak_take(&h->weak, &h->now, &h->domains, &h->forms, &h->queue))
+        h->is_due = true;
     if (bad_frags_take(&h->config.stores->bad_frags, &bad)) {
         suspect.due.id = bad.key.chunk;
         suspect.is_suspect = bad.status == -VS_ECORRUPT;
@@ -535,6 +535,7 @@ int heal_start(struct heal **ret, const struct heal_config *config)
     h->forms = (struct heal_forms){ .meta = config->meta,
                                     .clock = config->clock,
                                     .look_ns = HEAL_FORMS_LOOKS * h->config.look_ns };
+    heal_weak_start(&h->weak, config->meta);
     pthread_mutex_init(&h->lock, NULL);
     pthread_cond_init(&h->ended, NULL);
     h->is_running = true;
@@ -572,6 +573,7 @@ void heal_stop(struct heal *h)
     vs_exec_stop(h->workers);
     if (h->is_walking)
         chunk_walk_close(&h->walk);
+    heal_weak_stop(&h->weak);
     heal_forms_close(&h->forms);
     chunk_fetch_env_close(&h->fetch);
     buf_pool_close(&h->mem);

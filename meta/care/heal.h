@@ -5,8 +5,9 @@
  * When a store is lost, comes back, is replaced, is to be emptied, or joins, all chunks are checked
  * (meta/care/chunk_walk.h), and those that are not as they should be are healed, the most
  * endangered first (meta/care/heal_chunk.h). A chunk of which a reader got wrong bytes is healed at
- * once. When nothing is left to repair, fragments move from fuller stores to emptier ones
- * (meta/care/balance.h), such as a new one. Nothing is read or written while nothing changes.
+ * once, and so is a new one that got too few fragments (meta/care/heal_weak.h). When nothing is
+ * left to repair, fragments move from fuller stores to emptier ones (meta/care/balance.h), such as
+ * a new one. Nothing is read or written while nothing changes.
  *
  * Failure: a chunk that cannot be healed now (a store is down or full, too few failure domains)
  * waits for the next change of the stores; after other errors all chunks are checked again later.

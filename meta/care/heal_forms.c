@@ -12,6 +12,11 @@
 /* Read the list again after this time even if the metadata has not changed, because heat fades. */
 #define READ_ANEW_NS (3600 * VS_NS_PER_S)
 
+struct uploading_chunk {
+    uint64_t session;
+    struct vs_id id;
+};
+
 static int64_t real_s(const struct heal_forms *f)
 {
     return vs_real_ns(f->clock) / VS_NS_PER_S;
@@ -22,6 +27,44 @@ static void check_unlisted(struct heal_forms *f)
 {
     if (vs_buf_append(&f->changed, f->unlisted.data, f->unlisted.len, SIZE_MAX) == 0)
         vs_buf_close(&f->unlisted);
+}
+
+/* Say whether the upload of a chunk has ended, so that its file, if there is one, is visible. */
+static bool is_uploaded(struct heal_forms *f, const struct vs_id *id, uint64_t session)
+{
+    struct meta_req q = { .op = META_RESERVED, .ino = session, .scan_after_id = *id };
+    int r = session == 0 || session == f->closed_session ? -ESTALE : meta_call(f->meta, &q);
+
+    if (r != -ESTALE && r != -ENOENT)
+        return false;
+    f->closed_session = session;
+    return true;
+}
+
+static int by_session(const void *a, const void *b)
+{
+    const struct uploading_chunk *x = a, *y = b;
+
+    return (x->session > y->session) - (x->session < y->session);
+}
+
+/* Move the chunks of finished uploads to `unlisted`. This takes one request for each upload. */
+static void check_uploading(struct heal_forms *f)
+{
+    struct uploading_chunk *chunks = (void *)f->uploading.data;
+    size_t count = f->uploading.len / sizeof(*chunks), kept = 0;
+
+    if (count > 0)
+        qsort(chunks, count, sizeof(*chunks), by_session);
+    for (size_t i = 0; i < count; i++) {
+        const struct uploading_chunk c = chunks[i];
+
+        if ((kept > 0 && chunks[kept - 1].session == c.session) ||
+            !is_uploaded(f, &c.id, c.session) ||
+            vs_buf_append(&f->unlisted, &c.id, sizeof(c.id), SIZE_MAX) < 0)
+            chunks[kept++] = c;
+    }
+    f->uploading.len = kept * sizeof(*chunks);
 }
 
 bool heal_forms_look(struct heal_forms *f)
@@ -37,6 +80,7 @@ bool heal_forms_look(struct heal_forms *f)
     if (now_ns < f->next_ns && f->unlisted.len == 0)
         return false;
     f->next_ns = now_ns + f->look_ns;
+    check_uploading(f); /* before the slot is read, so that the list includes their files */
     if (meta_call(f->meta, &stats) < 0)
         return false;
     if (!is_first && stats.stats.applied_slot == f->slot && now_ns - f->read_ns < READ_ANEW_NS) {
@@ -86,16 +130,17 @@ struct vs_form heal_forms_want(const struct heal_forms *f, const struct vs_id *i
     return redundancy_form(&f->rules, wish != NULL ? wish : &none, has, domains);
 }
 
-/* Say whether the upload of a chunk has ended, so that its file, if there is one, is visible. */
-static bool is_uploaded(struct heal_forms *f, const struct vs_id *id, uint64_t session)
+struct vs_form heal_forms_want_new(struct heal_forms *f, const struct vs_id *id, uint64_t session,
+                                   const struct vs_form *has,
+                                   const struct redundancy_domains *domains)
 {
-    struct meta_req q = { .op = META_RESERVED, .ino = session, .scan_after_id = *id };
-    int r = session == 0 || session == f->closed_session ? -ESTALE : meta_call(f->meta, &q);
+    const struct vs_form want = heal_forms_want(f, id, has, domains);
+    const struct uploading_chunk c = { session, *id };
 
-    if (r != -ESTALE && r != -ENOENT)
-        return false;
-    f->closed_session = session;
-    return true;
+    if (vs_form_is_met(&want, has) || form_list_find(&f->list, id) != NULL)
+        return want;
+    (void)vs_buf_append(&f->uploading, &c, sizeof(c), HEAL_FORMS_UPLOADING_MAX * sizeof(c));
+    return keep(has, domains);
 }
 
 struct vs_form heal_forms_want_found(struct heal_forms *f, const struct vs_id *id, uint64_t session,
@@ -106,10 +151,21 @@ struct vs_form heal_forms_want_found(struct heal_forms *f, const struct vs_id *i
 
     if (vs_form_is_met(&want, has) || form_list_find(&f->list, id) != NULL)
         return want;
+    if (!is_uploaded(f, id, session))
+        return heal_forms_want_new(f, id, session, has, domains);
     /* Without memory the next walk finds the chunk again. */
-    if (is_uploaded(f, id, session))
-        (void)vs_buf_append(&f->unlisted, id, sizeof(*id), SIZE_MAX);
+    (void)vs_buf_append(&f->unlisted, id, sizeof(*id), SIZE_MAX);
     return keep(has, domains);
+}
+
+struct vs_redundancy heal_forms_of_uploads(const struct heal_forms *f,
+                                           const struct redundancy_domains *domains)
+{
+    const struct redundancy_wish none = { 0 };
+    const struct vs_form usual = { .red = redundancy_usual(domains) };
+    const struct vs_form cold = redundancy_form(&f->rules, &none, &usual, domains);
+
+    return cold.place == VS_PLACE_BUCKET ? usual.red : cold.red; /* It is written to disks first. */
 }
 
 int heal_forms_check(struct heal_forms *f, const struct vs_id *id)
@@ -168,6 +224,7 @@ bool heal_forms_may_recode(struct heal_forms *f)
 
 void heal_forms_close(struct heal_forms *f)
 {
+    vs_buf_close(&f->uploading);
     vs_buf_close(&f->unlisted);
     form_list_close(&f->list);
     vs_buf_close(&f->changed);

@@ -5,7 +5,7 @@
  * fades (meta/care/form_list.h). The healer then checks the chunks that should have another form
  * than before, or all chunks if the settings of the store have changed. Reading takes at most a
  * fiftieth of the time. A chunk that is not in the list may be newer than the list, so it keeps its
- * form until the list was read once more.
+ * form until its upload has finished and the list was read once more.
  *
  * Failure: until the list was read once, each chunk keeps its form.
  *
@@ -18,7 +18,9 @@
 #include "meta/care/redundancy_config.h"
 #include "meta/model/place_value.h"
 
-#define HEAL_FORMS_PAGE 256
+#define HEAL_FORMS_PAGE          256
+/* Further chunks of open uploads are left to the next check of all chunks. */
+#define HEAL_FORMS_UPLOADING_MAX (1u << 18)
 
 struct heal_forms {
     struct meta_client *meta;
@@ -33,6 +35,8 @@ struct heal_forms {
     struct vs_buf changed; /* ids of the chunks that have to be checked */
     /* ids of chunks that the list lacks, to be checked when it was read again */
     struct vs_buf unlisted;
+    /* chunks that become `unlisted` when their upload has finished */
+    struct vs_buf uploading;
     uint64_t closed_session; /* the last upload session that was found closed */
     struct redundancy_day day;
     bool is_day_read;             /* `day` and `stored` are known. */
@@ -52,6 +56,27 @@ struct vs_form heal_forms_want(const struct heal_forms *f, const struct vs_id *i
 struct vs_form heal_forms_want_found(struct heal_forms *f, const struct vs_id *id, uint64_t session,
                                      const struct vs_form *has,
                                      const struct redundancy_domains *domains);
+
+/* The same for a chunk that was stored a moment ago. It does not make the list be read sooner. */
+struct vs_form heal_forms_want_new(struct heal_forms *f, const struct vs_id *id, uint64_t session,
+                                   const struct vs_form *has,
+                                   const struct redundancy_domains *domains);
+/* Forget the chunks of open uploads, because a check of all chunks begins and finds them again. */
+static inline void heal_forms_forget_uploads(struct heal_forms *f)
+{
+    vs_buf_close(&f->uploading);
+}
+
+/* Return the redundancy that uploads use for a file without a setting while all nodes are up. */
+struct vs_redundancy heal_forms_of_uploads(const struct heal_forms *f,
+                                           const struct redundancy_domains *domains);
+
+/* Say whether a chunk survives fewer losses than it can and should. Changing that is a repair. */
+static inline bool heal_is_weak(const struct vs_redundancy *has, const struct vs_redundancy *usual,
+                                const struct vs_form *want)
+{
+    return has->m < usual->m && has->m < want->red.m;
+}
 
 /* Take some of the chunks that have to be checked, and read their registers. Returns the number of
  * ids and values, at most HEAL_FORMS_PAGE, or a negative code. */

@@ -146,6 +146,12 @@ void meta_client_owner(struct meta_client *c, uint16_t *ret_pid, uint32_t *ret_i
         c->ops->owner(c, ret_pid, ret_inc);
 }
 
+void meta_watch_places(struct meta_client *c, meta_place_fn *fn, void *arg)
+{
+    if (c->ops->watch_places != NULL)
+        c->ops->watch_places(c, fn, arg);
+}
+
 void meta_client_stop(struct meta_client *c)
 {
     if (c != NULL)

@@ -18,6 +18,8 @@
 
 struct meta_client;
 
+typedef void meta_place_fn(void *arg, const struct vs_id *chunk, const void *value, size_t len);
+
 struct meta_client_ops {
     void (*submit)(struct meta_client *c, struct meta_req *r);
     void (*stop)(struct meta_client *c);
@@ -27,6 +29,8 @@ struct meta_client_ops {
     void (*owner)(struct meta_client *c, uint16_t *ret_pid, uint32_t *ret_inc);
     /* See meta_client_is_full(). NULL if the metadata is in another process. */
     bool (*is_full)(struct meta_client *c);
+    /* See meta_watch_places(). NULL if the client has no acceptor. */
+    void (*watch_places)(struct meta_client *c, meta_place_fn *fn, void *arg);
 };
 
 struct meta_client {
@@ -75,6 +79,11 @@ void meta_regs_close(struct meta_reg *regs, uint32_t n);
 void meta_client_owner(struct meta_client *c, uint16_t *ret_pid, uint32_t *ret_inc);
 /* Say whether the metadata is in this process, and its disk is full (meta/replica/disk_space.h). */
 bool meta_client_is_full(struct meta_client *c);
+/* Have `fn` called with each value that the acceptor of this process is asked to accept for a
+ * chunk, once that is durable there. The value may be repeated, or never be decided. `fn` runs on
+ * the acceptor's thread and must be short. There is one watcher; NULL removes it, and waits for a
+ * call in progress. A client over HTTP never calls `fn`. */
+void meta_watch_places(struct meta_client *c, meta_place_fn *fn, void *arg);
 /* Wait until all requests in flight are answered, and free the client. No request may be submitted
  * after this call. NULL is allowed. */
 void meta_client_stop(struct meta_client *c);

@@ -2,16 +2,21 @@
  * uses the acceptor and the registers. */
 #include "meta/replica/reg_serve.h"
 #include "common/base/assert.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "meta/consensus/msg.h"
+#include <pthread.h>
 #include <stdlib.h>
 
 struct reg_serve {
     struct acceptor_writer *writer;
     struct paxos_acceptor acceptor;
     struct paxos_head head;
-    struct vs_buf storage; /* memory of the current register's value */
+    struct vs_buf storage;      /* memory of the current register's value */
+    pthread_mutex_t watch_lock; /* guards the next two fields, and is held during the call */
+    meta_place_fn *watch;
+    void *watch_arg;
     _Atomic bool is_paused;
 };
 
@@ -19,7 +24,7 @@ struct serve_job {
     struct acceptor_job job;
     struct reg_serve *serve;
     struct meta_replica_frame *frame;
-    struct register_msg_in in;
+    struct register_msg_in in; /* stays at the first ask; readers copy it */
 };
 
 /* Answer one ask from its register. False: it gets no answer. */
@@ -86,12 +91,13 @@ static int serve_fill(struct acceptor_job *job, struct acceptor_store *store)
     struct serve_job *j = vs_container_of(job, struct serve_job, job);
     struct meta_replica_frame *f = j->frame;
     struct reg_serve *s = j->serve;
+    struct register_msg_in in = j->in;
 
     switch (paxos_admit(&s->acceptor, &j->in.head, f->from)) {
     case PAXOS_ADMIT:
     case PAXOS_OLD_EPOCH:
         s->head.epoch = s->acceptor.epoch;
-        f->status = serve_asks(s, store, &j->in, &f->answer);
+        f->status = serve_asks(s, store, &in, &f->answer);
         break;
     case PAXOS_STRANGER:
         f->status = -ESTALE;
@@ -106,12 +112,33 @@ static int serve_fill(struct acceptor_job *job, struct acceptor_store *store)
     return 0;
 }
 
+static void notify_watcher(struct reg_serve *s, struct register_msg_in in)
+{
+    struct paxos_ask ask;
+    VS_LOCK_SCOPE(&s->watch_lock);
+
+    while (s->watch != NULL && register_msg_next_ask(&in, &ask))
+        if ((ask.phase == PAXOS_ACCEPT0 || ask.phase == PAXOS_ACCEPT) &&
+            vs_id_type(&ask.id) == VS_ID_CHUNK)
+            s->watch(s->watch_arg, &ask.id, ask.value.value, ask.value.value_len);
+}
+
+void reg_serve_watch(struct reg_serve *s, meta_place_fn *fn, void *arg)
+{
+    VS_LOCK_SCOPE(&s->watch_lock);
+
+    s->watch = fn;
+    s->watch_arg = arg;
+}
+
 static void serve_done(struct acceptor_job *job, int err)
 {
     struct serve_job *j = vs_container_of(job, struct serve_job, job);
     struct meta_replica_frame *f = j->frame;
 
     VS_ASSERT(err == 0);
+    if (f->status == 0)
+        notify_watcher(j->serve, j->in);
     free(j);
     f->done(f);
 }
@@ -176,6 +203,7 @@ int reg_serve_new(struct reg_serve **ret, struct acceptor_writer *writer,
     if (s == NULL)
         return -ENOMEM;
     s->writer = writer;
+    pthread_mutex_init(&s->watch_lock, NULL);
     s->head = (struct paxos_head){
         .cluster = id->cluster, .epoch = now->set.epoch, .pid = id->pid, .inc = id->inc
     };
@@ -189,5 +217,6 @@ void reg_serve_free(struct reg_serve *s)
     if (s == NULL)
         return;
     vs_buf_close(&s->storage);
+    pthread_mutex_destroy(&s->watch_lock);
     free(s);
 }

@@ -34,6 +34,9 @@ void reg_serve_configure(struct reg_serve *s, const struct acceptor_members *now
 /* While paused, frames get -EAGAIN instead of waiting for the writer. Any thread. */
 void reg_serve_pause(struct reg_serve *s, bool is_paused);
 
+/* See meta_watch_places(). */
+void reg_serve_watch(struct reg_serve *s, meta_place_fn *fn, void *arg);
+
 /* Answer a frame of the kind REPLICA_FRAME_ASKS; `done` is called as for meta_replica_receive(). */
 void reg_serve_frame(struct reg_serve *s, struct meta_replica_frame *f);
 

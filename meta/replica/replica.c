@@ -205,10 +205,16 @@ static bool replica_is_full(struct meta_client *c)
     return disk_space_is_full(vs_container_of(c, struct meta_replica, client)->space);
 }
 
+static void replica_watch_places(struct meta_client *c, meta_place_fn *fn, void *arg)
+{
+    reg_serve_watch(vs_container_of(c, struct meta_replica, client)->serve, fn, arg);
+}
+
 static const struct meta_client_ops replica_ops = { .submit = replica_submit,
                                                     .stop = replica_client_stop,
                                                     .answer = replica_answer,
-                                                    .is_full = replica_is_full };
+                                                    .is_full = replica_is_full,
+                                                    .watch_places = replica_watch_places };
 
 struct meta_client *meta_replica_client(struct meta_replica *m)
 {

@@ -15,7 +15,7 @@
 #   cl_kill9_cycles ARGUMENT...  kill -9 of everything in the middle of uploads, again and again
 #   cl_reads_on FD FILE          the rest of an open film (two chunks were read) plays, byte-exact
 #   cl_is_down                   without metadata all else is EHOSTDOWN (timely: within DOWN_S)
-#   cl_stored_as FILE SCHEME SOURCE   the file, a copy of SOURCE, is written with this redundancy scheme
+#   cl_stored_as FILE SCHEME     waits until the file has this redundancy scheme
 #   eventually_equal WHAT EXPECTED COMMAND...   waits until the command prints that
 #
 # On a slow machine a healthy node or replica may be reported as down for a moment, and the leader may change.
@@ -154,17 +154,9 @@ eventually_equal() {
     done
 }
 
-# On a slow machine a healthy node can be silent for UP_SILENT_MS, and the upload goes on without it. Unless the leader
-# saw that outage too, repair finds such chunks only in its daily pass, so the file is written again.
+# An upload goes on without a node that seems to be down, and repair then completes its chunks.
 cl_stored_as() {
-    eventually_equal "stored_as of $1" "$2" stored_as_or_rewrite "$@"
-}
-
-stored_as_or_rewrite() { # FILE SCHEME SOURCE
-    local scheme
-    scheme=$(vattr "$1" stored_as)
-    echo "$scheme"
-    [ "$scheme" = "$2" ] || { echo "$1 was stored as $scheme; writing it again" >&2; cp "$3" "$1"; }
+    eventually_equal "stored_as of $1" "$2" vattr "$1" stored_as
 }
 
 # stat_without_mount PID PATH: the kernel answers while the mount's process is stopped.

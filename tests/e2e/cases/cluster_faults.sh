@@ -8,7 +8,7 @@
 film=$(make_video mkv)
 cl_up --allow-faults --metas 0
 cp "$film" "$MNT/film.mkv"
-cl_stored_as "$MNT/film.mkv" rs:3+2 "$film"
+cl_stored_as "$MNT/film.mkv" rs:3+2
 
 url() { jq -er ".nodes[] | select(.id == \"$1\") | .url" "$DATA/cluster.json"; }
 # hits NODE KIND: requests that a fault of it concerned.

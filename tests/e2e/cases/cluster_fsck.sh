@@ -21,7 +21,7 @@ url_of() {
 cl_up
 cp "$(make_video mkv)" "$WORK/wedding.mkv"
 cp "$WORK/wedding.mkv" "$FILM"
-cl_stored_as "$FILM" rs:3+2 "$WORK/wedding.mkv"
+cl_stored_as "$FILM" rs:3+2
 await "$PATIENCE_S" vs_info "$FILM" .time_map # made in the background; without it fsck reports bytes, not times
 await "$PATIENCE_S" fsck_is 0 '^1 file checked: all is well$'
 

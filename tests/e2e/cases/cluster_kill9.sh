@@ -29,5 +29,5 @@ other_store_is_said() {
 await "$PATIENCE_S" other_store_is_said
 make_bytes "$WORK/new.bin" 300000
 cp "$WORK/new.bin" "$MNT/new.bin"
-cl_stored_as "$MNT/new.bin" rs:2+2 "$WORK/new.bin"
+cl_stored_as "$MNT/new.bin" rs:2+2
 cl_uploads_are_there < <(tail -n 5 "$WORK/acknowledged.mnt")

@@ -72,7 +72,7 @@ SECONDS_EACH=3
 [ -z "${VS_TIMING:-}" ] || SECONDS_EACH=9 # the longest read needs a longer sample
 make_bytes "$WORK/film.mkv" $((SECONDS_EACH * 6 * MIB))
 cp "$WORK/film.mkv" "$MNT/film.mkv"
-cl_stored_as "$MNT/film.mkv" rs:3+2 "$WORK/film.mkv"
+cl_stored_as "$MNT/film.mkv" rs:3+2
 cl_remount
 python3 "$ROOT/tests/e2e/play.py" "$MNT/film.mkv" "$WORK/film.mkv" 0.5 "$((4 * PATIENCE_S))" >"$WORK/played" &
 player=$!

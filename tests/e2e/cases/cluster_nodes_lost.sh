@@ -12,7 +12,7 @@ cl_up --metas 0
 cp "$film" "$MNT/inbox/film.mkv"
 cp "$WORK/noise.bin" "$WORK/small.txt" "$MNT/inbox/"
 for name in film.mkv noise.bin small.txt; do published "$MNT/$name"; done
-cl_stored_as "$MNT/film.mkv" rs:3+2 "$WORK/film.mkv"
+cl_stored_as "$MNT/film.mkv" rs:3+2
 
 # read_during ACTION...: what happens in the middle of a read.
 read_during() {
@@ -63,7 +63,7 @@ upload_during killed.mkv cl_kill9 n3 n4
 cl_up
 await "$PATIENCE_S" cl_states_are "up up up up up"
 cp "$WORK/noise.bin" "$MNT/after.bin"
-cl_stored_as "$MNT/after.bin" rs:3+2 "$WORK/noise.bin"
+cl_stored_as "$MNT/after.bin" rs:3+2
 
 # Three gone: an error for what needs them, at once; what is small is there, and listings are.
 cl_kill9 n1 n3 n5

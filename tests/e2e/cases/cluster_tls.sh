@@ -34,7 +34,7 @@ handshakes() {
 }
 make_bytes "$WORK/long" $((100 * MIB))
 cp "$WORK/long" "$MNT/long"
-cl_stored_as "$MNT/long" rs:3+2 "$WORK/long"
+cl_stored_as "$MNT/long" rs:3+2
 cl_remount
 handshakes >"$WORK/before"
 readers=()

@@ -22,7 +22,7 @@ published "$MNT/$(basename "$film")"
 published "$MNT/noise.bin"
 same "$film" "$MNT/$(basename "$film")"
 same "$WORK/noise.bin" "$MNT/noise.bin"
-cl_stored_as "$MNT/noise.bin" rs:3+2 "$WORK/noise.bin"
+cl_stored_as "$MNT/noise.bin" rs:3+2
 [ "$(df --output=avail -B1 "$MNT" | tail -n 1)" -gt 0 ] || fail "df says there is no room"
 
 # Up once more changes nothing; what cannot be is refused.
@@ -54,7 +54,7 @@ cl_kill9 n2
 await "$PATIENCE_S" cl_states_are "up down up up up"
 rm "$MNT/noise.bin"
 cp "$WORK/noise.bin" "$MNT/noise.bin"
-cl_stored_as "$MNT/noise.bin" rs:2+2 "$WORK/noise.bin"
+cl_stored_as "$MNT/noise.bin" rs:2+2
 rm "$MNT/noise.bin" # else n2 gets its share when it is back
 holds_film_alone() {
     local bytes

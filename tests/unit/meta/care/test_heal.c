@@ -98,7 +98,8 @@ static struct repair_report await(struct heal_rig *r, uint64_t healed, uint64_t 
 
     for (;;) {
         heal_get_report(r->heal, &s);
-        if (s.healed == healed && s.waiting == waiting && s.due + s.move_due == 0 && !s.is_looking)
+        if (s.is_known && s.healed == healed && s.waiting == waiting && s.due + s.move_due == 0 &&
+            !s.is_looking)
             return s;
         assert_true(vs_now_ns(&vs_clock_system) < until_ns);
         nanosleep(&(struct timespec){ .tv_nsec = LOOK_NS }, NULL);
@@ -398,6 +399,42 @@ static void the_settings_of_the_store_decide(void **state)
     assert_int_equal(whole(r), CHUNKS);
 }
 
+/* No node changes its state in these tests, so nothing starts a check of all chunks. */
+static void a_weak_chunk_is_repaired_while_its_upload_is_open(void **state)
+{
+    struct heal_rig *r = *state;
+    const struct vs_redundancy two_copies = { VS_RED_REPLICATE, 1, 1 };
+    struct vs_id id;
+
+    start(r);
+    await(r, 0, 0);
+    crig_open_session(r->f, 1);
+    id = crig_write_chunk(r->f, two_copies, 1, CRIG_CHUNK_BYTES, 1);
+    await(r, 1, 0);
+    assert_int_equal(crig_place(r->f, &id).red.k, 3);
+    assert_true(crig_is_whole(r->f, &id));
+}
+
+static void short_chunks_get_all_fragments_when_their_upload_has_finished(void **state)
+{
+    struct heal_rig *r = *state;
+    const struct vs_redundancy rs22 = { VS_RED_RS, 2, 2 };
+    struct rig_file film;
+
+    /* The first check of all chunks finds two of them, and the acceptor reports the others. */
+    crig_open_session(r->f, 16);
+    for (unsigned i = 0; i < 4; i++) {
+        if (i == 2) {
+            start(r);
+            await(r, 0, 0);
+        }
+        film.chunks[i] = crig_write_chunk(r->f, rs22, i, CRIG_CHUNK_BYTES, 1);
+    }
+    crig_link_file(r->f, &film, 4, rs22);
+    await_recoded(r, 4);
+    assert_film(r, &film, "rs:3+2");
+}
+
 /* A leader that changes more often than the interval would otherwise never recode such a chunk. */
 static void an_unlisted_chunk_is_checked_without_waiting_for_the_next_look(void **state)
 {
@@ -452,6 +489,8 @@ int main(void)
         HEAL_TEST(a_file_that_is_watched_much_gets_copies),
         HEAL_TEST(the_settings_of_the_store_decide),
         HEAL_TEST(an_unlisted_chunk_is_checked_without_waiting_for_the_next_look),
+        HEAL_TEST(a_weak_chunk_is_repaired_while_its_upload_is_open),
+        HEAL_TEST(short_chunks_get_all_fragments_when_their_upload_has_finished),
         HEAL_TEST(restarts_do_not_lift_the_limit_of_a_day),
         HEAL_TEST(a_file_gets_the_form_set_for_it_or_for_its_folder),
     };
