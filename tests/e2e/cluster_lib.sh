@@ -138,7 +138,7 @@ despite_timeouts() {
     local deadline=$((SECONDS + PATIENCE_S)) errors
     until errors=$("$@" 2>&1); do
         timely fail "$*: $errors"
-        [[ $errors == *'Host is down'* ]] && [ $SECONDS -lt $deadline ] || fail "$*: $errors"
+        [[ $errors == *'Host is down'* && $SECONDS -lt $deadline ]] || fail "$*: $errors"
         moment
     done
 }

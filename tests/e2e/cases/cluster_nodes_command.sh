@@ -67,7 +67,7 @@ for command in nodes status; do
 done
 
 cl_signal_metas CONT "$leader"
-VSTACK_MIN_TIMEOUT=$PATIENCE_S
+export VSTACK_MIN_TIMEOUT=$PATIENCE_S
 cl_up
 cl_remount
 await "$PATIENCE_S" states_are "$ALL_UP"
