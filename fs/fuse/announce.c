@@ -14,8 +14,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* Inode numbers for removed names, which the metadata and aliases never use. */
-#define GONE_NODEIDS ((INODE_ALIAS_FIRST << 1) - (UINT64_C(1) << 40))
+/* Inode numbers for removed names, which the metadata and inbox nodes never use. */
+#define GONE_NODEIDS ((INODE_INBOX_FIRST << 1) - (UINT64_C(1) << 40))
 
 static bool is_child(fuse_req_t req)
 {
@@ -72,9 +72,8 @@ static int work_find(struct fuse_call *c)
         r = inbox_open(c->fs, &c->who, m.attr.ino, O_RDONLY, &c->file, &c->keep_pages);
     if (r < 0 || c->file == NULL)
         return r;
-    /* No name is passed, so that inode->inbox_mark is unchanged: a process that still uses
-     * the film by its name in the inbox must look it up again before it writes. */
-    r = fuse_entry(c->fs, c->since, c->new_ino, NULL, 0, c->attr.ino, &c->attr, &c->entry);
+    r = fuse_entry(c->fs, c->since, c->new_ino, c->name, c->name_len, c->attr.ino, &c->attr,
+                   &c->entry);
     c->entry.entry_timeout = 0;
     if (r < 0)
         inbox_release(c->fs, c->file);

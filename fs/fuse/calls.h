@@ -36,6 +36,14 @@ void fuse_call_rename(fuse_req_t req, fuse_ino_t parent, const char *name, fuse_
 void fuse_call_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode,
                       struct fuse_file_info *fi);
 
+/* Functions of fs/fuse/ignore.c. True: the name is inbox/.ignore, and the request is taken. */
+bool fuse_ignore_unlink(fuse_req_t req, fuse_ino_t parent, const char *name);
+/* `fi` is NULL for mknod. */
+bool fuse_ignore_create(fuse_req_t req, fuse_ino_t parent, const char *name,
+                        const struct fuse_file_info *fi);
+/* Rename c->name in c->ino to inbox/.ignore. 0: that is not the new name; 1: done. This blocks. */
+int fuse_ignore_rename(struct fuse_call *c);
+
 /* functions of fs/fuse/attr.c */
 void fuse_call_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
 void fuse_call_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to_set,
@@ -64,6 +72,8 @@ void fuse_file_release(struct vsfs *fs, struct file *f);
 /* Finish the open of c->file: O_TRUNC changes its times, and may have to clear suid and sgid. On an
  * error the file is closed again. This blocks. */
 int fuse_file_opened(struct fuse_call *c);
+/* Open the file c->ino of fs/report/control.h as c->file. This blocks. */
+int fuse_file_open_control(struct fuse_call *c);
 void fuse_call_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
 void fuse_call_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,
                     struct fuse_file_info *fi);

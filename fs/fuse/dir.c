@@ -242,7 +242,7 @@ static int dir_begin(struct vsfs *fs, struct dir *d)
     if (control_owns(d->ino))
         return 0;
     r = provisional_list(fs->provisional, d->ino, &d->provisional, &d->provisional_count);
-    if (r < 0 || d->ino != NS_INO_INBOX)
+    if (r < 0 || d->ino != NS_INO_INBOX || !control_has_ignore(fs))
         return r;
     more = realloc(d->provisional, (d->provisional_count + 1) * sizeof(*more));
     if (more == NULL)

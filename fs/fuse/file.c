@@ -66,7 +66,7 @@ int fuse_file_opened(struct fuse_call *c)
 
 /* ---- open ---- */
 
-static int open_control(struct fuse_call *c)
+int fuse_file_open_control(struct fuse_call *c)
 {
     struct file *f = calloc(1, sizeof(*f));
     int r = f != NULL ? control_open(c->fs, c->ino, &f->control) : -ENOMEM;
@@ -83,7 +83,7 @@ static int work_open(struct fuse_call *c)
     int r;
 
     if (control_owns(c->ino))
-        return files_found_gone(open_control(c));
+        return files_found_gone(fuse_file_open_control(c));
     r = inbox_open(c->fs, &c->who, c->ino, c->fi.flags, &c->file, &c->keep_pages);
     return files_found_gone(r < 0 ? r : fuse_file_opened(c));
 }
@@ -116,6 +116,7 @@ void fuse_call_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 
 struct reading {
     fuse_req_t req;
+    struct inode *target; /* of the inbox node, with a reference; or NULL */
     struct read_op op;
 };
 
@@ -139,6 +140,7 @@ static void read_reply_copied(fuse_req_t req, const struct read_op *op)
 static void read_done(struct read_op *op)
 {
     struct reading *r = vs_container_of(op, struct reading, op);
+    struct vsfs *fs = fuse_fs(r->req);
 
     if (op->status < 0) {
         read_report(op->fs, op->inode, op->offset, op->bytes, op->status);
@@ -151,6 +153,7 @@ static void read_done(struct read_op *op)
         fuse_reply_iov(r->req, op->iov, op->iovcnt);
     }
     read_op_put(op);
+    inode_put(fs->inodes, r->target);
     free(r);
     fuse_end();
 }
@@ -194,6 +197,9 @@ void fuse_call_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,
         fuse_reply_err(req, ENOMEM);
         return;
     }
+    /* All handles of a node share its page cache, so they read the file that it forwards to now. */
+    if (f->node != NULL && !f->changed)
+        i = r->target = inode_resolve(fuse_fs(req)->inodes, f->node->ino);
     fuse_begin();
     r->req = req;
     r->op.offset = (uint64_t)off;
@@ -220,8 +226,14 @@ struct writing {
 
 static void write_reply(fuse_req_t req, struct file *f, int r, size_t len)
 {
-    if (r >= 0 && f->alias) /* The kernel has updated the alias, but not the film itself. */
-        notify_attr(fuse_fs(req)->notify, f->inode->ino);
+    struct vsfs *fs = fuse_fs(req);
+
+    if (r >= 0 && f->node != NULL) {
+        inbox_dir_active(fs->inbox, inode_state(f->node).parent);
+        /* The kernel has updated the inbox node, but not the library node. */
+        if (inode_is_known(fs->inodes, f->inode->ino))
+            notify_attr(fs->notify, f->inode->ino);
+    }
     if (r < 0)
         fuse_reply_error(req, r);
     else
@@ -239,7 +251,6 @@ static void write_room(struct upload_room *room)
 
 static int work_write(struct fuse_call *c)
 {
-    struct inode *i = c->file->inode;
     int r;
 
     c->count = (int64_t)c->len;
@@ -248,8 +259,8 @@ static int work_write(struct fuse_call *c)
         c->file->control_answer = c->offset + c->len;
         return c->count < 0 ? (int)c->count : 0;
     }
-    r = c->kills_privs ? files_drop_privs(c->fs, i) : 0;
-    return r < 0 ? r : wfile_write_wait(c->fs, i, c->offset, c->text, c->len);
+    r = c->kills_privs ? files_drop_privs(c->fs, c->file->inode) : 0;
+    return r < 0 ? r : inbox_write(c->fs, c->file, c->offset, c->text, c->len);
 }
 
 static void answer_write(struct fuse_call *c)
@@ -287,14 +298,14 @@ void fuse_call_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t siz
         fuse_reply_err(req, ENOSPC);
         return;
     }
-    f->wrote = true;
     /* The current value of O_APPEND is used, because fcntl(2) may have changed it since the open. A
      * page of a mapping has a fixed offset and ignores it. */
     offset = (fi->flags & O_APPEND) && !fi->writepage ? WFILE_AT_END : (uint64_t)off;
-    if (fuse_wire_kills_privs() && files_may_have_privs(i)) {
+    if ((f->node != NULL && !f->changed) || (fuse_wire_kills_privs() && files_may_have_privs(i))) {
         write_wait(req, ino, f, buf, size, offset);
         return;
     }
+    f->wrote = true;
     w = calloc(1, sizeof(*w));
     if (w == NULL) {
         fuse_reply_err(req, ENOMEM);
@@ -387,7 +398,7 @@ static int work_fallocate(struct fuse_call *c)
     struct inode *i = c->file->inode;
     int r = i != NULL && c->who.uid != 0 ? files_drop_privs(c->fs, i) : 0;
 
-    return r < 0 ? r : files_fallocate(c->fs, c->file, (int)c->mode, c->offset, c->len);
+    return r < 0 ? r : inbox_fallocate(c->fs, c->file, (int)c->mode, c->offset, c->len);
 }
 
 void fuse_call_fallocate(fuse_req_t req, fuse_ino_t ino, int mode, off_t offset, off_t length,

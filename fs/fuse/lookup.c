@@ -19,7 +19,7 @@ struct lookup {
     struct dir_view_moment moment;
     char name[NS_NAME_BYTES_MAX + 1];
     size_t len;
-    struct inode *alias; /* the alias while its film is being looked up */
+    struct inode *node; /* the inbox node of an alias, with a reference; or NULL */
     struct meta_req meta;
     struct inbox_wait wait;
     /* whether an upload was about to get the name when the request to the metadata began */
@@ -30,14 +30,13 @@ struct lookup {
 /* Reply to the request; no other function does. If `r` is 0, `nodeid` with `attr` was found. */
 static void lookup_answer(struct lookup *l, int r, uint64_t nodeid, const struct ns_attr *attr)
 {
-    if (r == -ENOENT && l->alias == NULL)
+    if (r == -ENOENT)
         dir_view_missing(l->fs->dirs, &l->moment, l->parent, l->name, l->len);
     if (r < 0)
         fuse_reply_error(l->req, r);
     else
         fuse_reply_found(l->req, l->since, l->parent, l->name, l->len, nodeid, attr);
-    if (l->alias != NULL)
-        inode_put(l->fs->inodes, l->alias);
+    inode_put(l->fs->inodes, l->node);
     free(l);
     fuse_end();
 }
@@ -52,38 +51,36 @@ static void lookup_waited(struct inbox_wait *w)
     lookup_ask(l);
 }
 
-static void lookup_alias(struct lookup *l);
+static void lookup_missing(struct lookup *l);
 
 static void lookup_alias_done(struct meta_req *m)
 {
     struct lookup *l = vs_container_of(m, struct lookup, meta);
-    char name[NS_NAME_BYTES_MAX];
-    uint64_t parent;
-    size_t len;
+    bool is_gone = m->status == -ENOENT || (m->status == 0 && m->attr.nlink == 0);
 
-    if (m->status == -ENOENT && l->alias->alias_of != m->ino) {
-        lookup_alias(l); /* The alias stands for another film now. */
+    if (is_gone && inbox_alias_find(l->fs, l->parent, l->name, l->len) != m->ino) {
+        lookup_missing(l); /* The upload was a duplicate, and the alias leads to the original. */
         return;
     }
-    if (m->status == -ENOENT) /* The film was deleted. */
-        inbox_alias_take(l->fs, l->alias, &parent, name, &len);
-    lookup_answer(l, m->status, l->alias->ino, &m->attr);
-}
-
-static void lookup_alias(struct lookup *l)
-{
-    l->meta = (struct meta_req){ .op = META_GETATTR,
-                                 .done = lookup_alias_done,
-                                 .ino = l->alias->alias_of };
-    fuse_ask(l->fs, &l->meta);
+    if (is_gone)
+        inbox_alias_drop(l->fs, l->parent, l->name, l->len);
+    if (is_gone || m->status < 0) {
+        lookup_answer(l, is_gone ? -ENOENT : m->status, 0, NULL);
+        return;
+    }
+    l->node = inbox_node(l->fs, l->parent, l->name, l->len, m->ino);
+    lookup_answer(l, l->node != NULL ? 0 : -ENOMEM, l->node != NULL ? l->node->ino : 0, &m->attr);
 }
 
 /* Continue after the metadata has reported that it does not have the name. */
 static void lookup_missing(struct lookup *l)
 {
-    l->alias = inbox_alias_find(l->fs, l->parent, l->name, l->len);
-    if (l->alias != NULL) {
-        lookup_alias(l);
+    uint64_t published = inbox_alias_find(l->fs, l->parent, l->name, l->len);
+
+    if (published != 0) {
+        l->meta =
+            (struct meta_req){ .op = META_GETATTR, .done = lookup_alias_done, .ino = published };
+        fuse_ask(l->fs, &l->meta);
         return;
     }
     l->wait = (struct inbox_wait){ .dir = l->parent,
@@ -181,15 +178,34 @@ static int number_see_parents(struct vsfs *fs, const struct ns_attr *dir)
     return r;
 }
 
+/* An inbox node that the kernel has forgotten is valid while its file is in the inbox. Later it is
+ * unknown which file the node was forwarding to. c->node gets a reference. */
+static int number_inbox_node(struct fuse_call *c)
+{
+    struct inode *i = inode_get(c->fs->inodes, c->ino % INODE_INBOX_STEP);
+    struct inode_state at;
+    int r = i == NULL ? -ENOMEM : fuse_provisional_attr(i, &c->attr) ? 1 : 0;
+
+    if (r == 0)
+        r = inbox_locate(c->fs, i, &c->attr);
+    if (r == 1) {
+        at = inode_state(i);
+        c->node = inbox_node(c->fs, at.parent, at.name, at.len, i->ino);
+    }
+    inode_put(c->fs->inodes, i);
+    if (r < 0)
+        return r;
+    return c->node != NULL && c->node->ino == c->ino ? 0 : -ESTALE;
+}
+
 static int lookup_number(struct fuse_call *c)
 {
     int r;
 
     if (control_owns(c->ino))
         return control_getattr(c->fs, c->ino, &c->attr);
-    if (inode_is_alias(c->ino))
-        /* The alias is from before a remount, and its film has a number of its own. */
-        return -ESTALE;
+    if (inode_is_inbox_node(c->ino))
+        return number_inbox_node(c);
     r = number_getattr(c->fs, c->ino, &c->attr);
     if (r == 0 && strcmp(c->name, "..") == 0)
         r = number_getattr(c->fs, c->attr.parent, &c->attr);
@@ -201,7 +217,8 @@ static int lookup_number(struct fuse_call *c)
 static void lookup_number_answer(struct fuse_call *c)
 {
     struct fuse_entry_param e;
-    int r = fuse_entry(c->fs, c->since, c->attr.parent, NULL, 0, c->attr.ino, &c->attr, &e);
+    uint64_t nodeid = c->node != NULL ? c->node->ino : c->attr.ino;
+    int r = fuse_entry(c->fs, c->since, c->attr.parent, NULL, 0, nodeid, &c->attr, &e);
 
     if (r < 0) {
         fuse_reply_error(c->req, r);

@@ -48,6 +48,8 @@ static void start_make(fuse_req_t req, fuse_ino_t parent, const char *name, mode
 
 void fuse_call_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t rdev)
 {
+    if (S_ISREG(mode) && fuse_ignore_create(req, parent, name, NULL))
+        return;
     start_make(req, parent, name, (mode & S_IFMT) != 0 ? mode : mode | S_IFREG, rdev, NULL);
 }
 
@@ -96,7 +98,8 @@ static int work_unlink(struct fuse_call *c)
 
 void fuse_call_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
-    struct fuse_call *c = call_new(req, parent, parent, name, false);
+    struct fuse_call *c =
+        fuse_ignore_unlink(req, parent, name) ? NULL : call_new(req, parent, parent, name, false);
 
     if (c != NULL)
         fuse_call_start(c, work_unlink, fuse_answer_done);
@@ -117,8 +120,11 @@ void fuse_call_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
 
 static int work_rename(struct fuse_call *c)
 {
-    int r = control_check_name(c->new_ino, c->new_name, c->new_name_len, true);
+    int r = fuse_ignore_rename(c);
 
+    if (r != 0)
+        return r;
+    r = control_check_name(c->new_ino, c->new_name, c->new_name_len, true);
     return r < 0 ? r
                  : inbox_rename(c->fs, c->ino, c->name, c->name_len, c->new_ino, c->new_name,
                                 c->new_name_len, c->flags);
@@ -138,16 +144,10 @@ void fuse_call_rename(fuse_req_t req, fuse_ino_t parent, const char *name, fuse_
 
 /* ---- create: making and opening a file ---- */
 
-/* Note the name as a lookup does, because a file in the inbox may be published before its open. */
-static int note_found(struct fuse_call *c, struct names_found *found)
+static int create_node(struct fuse_call *c, const struct inode *i)
 {
-    if (found->inode == NULL)
-        found->inode = inode_get(c->fs->inodes, found->attr.ino);
-    if (found->inode == NULL)
-        return -ENOMEM;
-    names_set_last(found->inode, c->new_ino, c->name, c->name_len);
-    inbox_note_lookup(c->fs, found->inode, c->new_ino);
-    return 0;
+    c->node = inbox_node(c->fs, c->new_ino, c->name, c->name_len, i->ino);
+    return c->node != NULL ? 0 : -ENOMEM;
 }
 
 /* Another process or mount has made the name since the kernel's lookup: open the file that has
@@ -155,7 +155,6 @@ static int note_found(struct fuse_call *c, struct names_found *found)
 static int create_existing(struct fuse_call *c)
 {
     struct names_found found;
-    uint64_t ino;
     int r;
 
     if (c->fi.flags & O_EXCL)
@@ -163,15 +162,18 @@ static int create_existing(struct fuse_call *c)
     r = inbox_find(c->fs, c->new_ino, c->name, c->name_len, &found);
     if (r < 0)
         return r;
-    ino = found.inode != NULL ? found.inode->ino : found.attr.ino;
     r = found.kind != NAMES_NONE ? 0 : -ENOENT;
     /* With this error the kernel looks the name up again. */
     if (found.kind == NAMES_STORED && !S_ISREG(found.attr.mode))
         r = S_ISDIR(found.attr.mode) ? -EISDIR : -ESTALE;
-    if (r == 0 && found.kind == NAMES_STORED)
-        r = note_found(c, &found);
+    if (r == 0 && found.inode == NULL)
+        found.inode = inode_get(c->fs->inodes, found.attr.ino);
     if (r == 0)
-        r = inbox_open(c->fs, &c->who, ino, c->fi.flags, &c->file, &c->keep_pages);
+        r = found.inode != NULL ? create_node(c, found.inode) : -ENOMEM;
+    if (r == 0 && found.kind == NAMES_STORED)
+        names_set_last(found.inode, c->new_ino, c->name, c->name_len);
+    if (r == 0)
+        r = inbox_open(c->fs, &c->who, c->node->ino, c->fi.flags, &c->file, &c->keep_pages);
     if (r == 0)
         r = fuse_file_opened(c);
     if (r == 0)
@@ -207,9 +209,13 @@ static int create(struct fuse_call *c)
         return create_existing(c);
     if (r < 0)
         return r;
-    r = files_open(c->fs, i, true, &c->file);
+    r = create_node(c, i);
     if (r == 0)
+        r = files_open(c->fs, i, true, &c->file);
+    if (r == 0) {
+        inbox_attach(c->fs, &c->who, c->node->ino, c->file);
         r = create_reserve(c, i);
+    }
     if (r < 0)
         inbox_unlink(c->fs, c->new_ino, c->name, c->name_len);
     else
@@ -223,7 +229,7 @@ static int work_create(struct fuse_call *c)
     int r = create(c);
 
     if (r == 0)
-        r = fuse_entry(c->fs, c->since, c->new_ino, c->name, c->name_len, c->attr.ino, &c->attr,
+        r = fuse_entry(c->fs, c->since, c->new_ino, c->name, c->name_len, c->node->ino, &c->attr,
                        &c->entry);
     if (r < 0 && c->file != NULL)
         inbox_release(c->fs, c->file);
@@ -233,7 +239,8 @@ static int work_create(struct fuse_call *c)
 void fuse_call_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode,
                       struct fuse_file_info *fi)
 {
-    struct fuse_call *c = call_new(req, 0, parent, name, true);
+    struct fuse_call *c =
+        fuse_ignore_create(req, parent, name, fi) ? NULL : call_new(req, 0, parent, name, true);
 
     if (c == NULL)
         return;

@@ -3,8 +3,8 @@
  * These features are negotiated with the kernel: no writeback cache, so that writes arrive in order
  * and close() reports their errors; suid and sgid are cleared by this program, which saves a
  * request before each write; parallel directory operations; O_TRUNC as part of the open, because an
- * alias must notice it; cached symlinks; locks that are local to this machine; file handles that
- * stay valid when the kernel drops its caches; entries and attributes that are cached for long
+ * inbox node must notice it; cached symlinks; locks that are local to this machine; file handles
+ * that stay valid when the kernel drops its caches; entries and attributes that are cached for long
  * (FUSE_TREE_TIMEOUT_S). */
 #include "fs/fuse/ops.h"
 #include "common/base/err.h"
@@ -85,18 +85,32 @@ static const struct fuse_lowlevel_ops ops_table = {
 
 /* ---- messages to the kernel ---- */
 
-static int kernel_inode(void *se, uint64_t ino, int64_t offset)
+/* The kernel may know a file as two nodes, that of the library and that of the inbox. */
+static int kernel_inode(void *arg, uint64_t ino, int64_t offset)
 {
-    return fuse_lowlevel_notify_inval_inode(se, ino, offset, 0);
+    struct vsfs *fs = arg;
+    int r = fuse_lowlevel_notify_inval_inode(fs->se, ino, offset, 0);
+
+    if (inode_is_known(fs->inodes, INODE_INBOX_FIRST + ino))
+        fuse_lowlevel_notify_inval_inode(fs->se, INODE_INBOX_FIRST + ino, offset, 0);
+    return r;
 }
 
-static void kernel_entry(void *se, uint64_t parent, const char *name, size_t len)
+static void kernel_entry(void *arg, uint64_t parent, const char *name, size_t len)
 {
-    fuse_lowlevel_notify_inval_entry(se, parent, name, len);
+    const struct vsfs *fs = arg;
+
+    fuse_lowlevel_notify_inval_entry(fs->se, parent, name, len);
 }
 
-static const struct notify_ops kernel_messages = { kernel_inode, kernel_entry,
-                                                   fuse_wire_forget_names };
+static int kernel_names(void *arg)
+{
+    const struct vsfs *fs = arg;
+
+    return fuse_wire_forget_names(fs->se);
+}
+
+static const struct notify_ops kernel_messages = { kernel_inode, kernel_entry, kernel_names };
 
 /* ---- mount and unmount ---- */
 
@@ -124,7 +138,7 @@ int fuse_ops_mount(struct vsfs *fs, const char *opts)
     if (r == 0)
         r = fuse_quick_start();
     if (r == 0)
-        r = notify_start(&fs->notify, &kernel_messages, fs->se);
+        r = notify_start(&fs->notify, &kernel_messages, fs);
     if (r == 0 && fuse_session_mount(fs->se, fs->opt.mountpoint) < 0)
         r = -EIO;
     if (r == 0)

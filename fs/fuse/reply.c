@@ -105,8 +105,7 @@ struct fuse_call *fuse_call_new(fuse_req_t req, uint64_t ino)
     c->req = req;
     c->fs = fuse_fs(req);
     c->ino = ino;
-    c->who =
-        (struct names_caller){ .uid = ctx->uid, .gid = ctx->gid, .thread = (uint32_t)ctx->pid };
+    c->who = (struct names_caller){ .uid = ctx->uid, .gid = ctx->gid };
     c->kills_privs = fuse_wire_kills_privs();
     c->since = cache_guard_moment(c->fs->guard);
     fuse_begin();
@@ -115,6 +114,7 @@ struct fuse_call *fuse_call_new(fuse_req_t req, uint64_t ino)
 
 static void fuse_call_free(struct fuse_call *c)
 {
+    inode_put(c->fs->inodes, c->node);
     vs_buf_close(&c->bytes);
     free(c->text);
     free(c);
@@ -227,7 +227,7 @@ void fuse_answer_created(struct fuse_call *c)
     fuse_file_track(c->file);
     if (fuse_reply_create(c->req, &c->entry, &c->fi) == -ENOENT) { /* the call was interrupted */
         fuse_file_release(c->fs, c->file);
-        inode_forget(c->fs->inodes, c->attr.ino, 1);
+        inode_forget(c->fs->inodes, c->entry.ino, 1);
     }
 }
 
@@ -308,8 +308,8 @@ static double fuse_attr_timeout(struct vsfs *fs, uint64_t since, uint64_t parent
     wfile_getattr(i, attr);
     if (lost_name_is_pending(i)) /* Then the kernel ignores the attributes of this answer. */
         notify_attr(fs->notify, i->ino);
-    if (attr_is_old(i, attr) || dir_moving(fs, attr) || inode_is_alias(nodeid) || inode_moving(i) ||
-        inbox_has_dir(fs->inbox, parent) || inbox_has_dir(fs->inbox, nodeid) ||
+    if (attr_is_old(i, attr) || dir_moving(fs, attr) || inode_is_inbox_node(nodeid) ||
+        inode_moving(i) || inbox_has_dir(fs->inbox, parent) || inbox_has_dir(fs->inbox, nodeid) ||
         !cache_guard_inode(fs->guard, i->ino, since))
         return 0;
     xattrs_note(i, attr);
@@ -319,14 +319,13 @@ static double fuse_attr_timeout(struct vsfs *fs, uint64_t since, uint64_t parent
 static double fuse_entry_timeout(struct vsfs *fs, uint64_t since, uint64_t parent, const char *name,
                                  size_t len, struct inode *i)
 {
-    bool provisional;
-
-    pthread_mutex_lock(&i->lock);
-    provisional = i->provisional; /* If a commit fails, the name becomes provisional again. */
-    pthread_mutex_unlock(&i->lock);
-    if (provisional || inbox_has_dir(fs->inbox, parent) ||
-        !cache_guard_name(fs->guard, parent, name, len, since))
+    if (inbox_has_dir(fs->inbox, parent) || !cache_guard_name(fs->guard, parent, name, len, since))
         return 0;
+    VS_LOCK_SCOPE(&i->lock);
+    /* If a commit fails, the name becomes provisional again. */
+    if (i->provisional || i->name_uncached)
+        return 0;
+    i->name_cached = true;
     return feed_follow_names_long(fs->follow) ? FUSE_TREE_TIMEOUT_S : FEED_FOLLOW_NAMES_S;
 }
 
@@ -341,20 +340,21 @@ int fuse_entry(struct vsfs *fs, uint64_t since, uint64_t parent, const char *nam
         fuse_stat(attr, &ret->attr);
         return 0;
     }
-    i = inode_get(fs->inodes, nodeid);
-    target = i != NULL ? inode_resolve(fs->inodes, nodeid) : NULL;
+    i = nodeid == attr->ino && !S_ISDIR(attr->mode) && name != NULL
+            ? inbox_node(fs, parent, name, len, nodeid)
+            : inode_get(fs->inodes, nodeid);
+    target = i != NULL ? inode_get(fs->inodes, attr->ino) : NULL;
     if (target == NULL) {
         inode_put(fs->inodes, i);
         return -ENOMEM;
     }
     if (S_ISDIR(attr->mode))
         inbox_dir_seen(fs->inbox, parent, name, len, attr);
-    if (name != NULL && i == target) {
-        names_set_last(i, parent, name, len);
-        inbox_note_lookup(fs, i, parent);
-    }
+    if (name != NULL && nodeid == attr->ino)
+        names_set_last(target, parent, name, len);
+    ret->ino = i->ino;
     inode_looked_up(fs->inodes, i); /* From here on, changes of the inode are sent to the kernel. */
-    ret->attr_timeout = fuse_attr_timeout(fs, since, parent, nodeid, target, &now);
+    ret->attr_timeout = fuse_attr_timeout(fs, since, parent, i->ino, target, &now);
     ret->entry_timeout = i != target ? 0 : fuse_entry_timeout(fs, since, parent, name, len, i);
     fuse_stat(&now, &ret->attr);
     inode_put(fs->inodes, i);
@@ -373,7 +373,7 @@ void fuse_reply_found(fuse_req_t req, uint64_t since, uint64_t parent, const cha
         fuse_reply_error(req, r);
     /* The call was interrupted, so the kernel does not count the lookup. */
     else if (fuse_reply_entry(req, &e) == -ENOENT)
-        inode_forget(fs->inodes, nodeid, 1);
+        inode_forget(fs->inodes, e.ino, 1);
 }
 
 bool fuse_provisional_attr(struct inode *i, struct ns_attr *ret)

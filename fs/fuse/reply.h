@@ -55,6 +55,7 @@ struct fuse_call {
     /* These fields are results. */
     struct ns_attr attr;
     struct fuse_entry_param entry;
+    struct inode *node; /* a reference that is released with the call, or NULL */
     int64_t count;
     struct vs_buf bytes;
     bool keep_pages;
@@ -119,9 +120,10 @@ struct vsfs *fuse_fs(fuse_req_t req);
 /* `r` is 0 or negative, and may be one of V-Stack's own codes. */
 void fuse_reply_error(fuse_req_t req, int r);
 void fuse_stat(const struct ns_attr *attr, struct stat *ret);
-/* Fill in the answer to a lookup: `nodeid`, which is attr.ino or an alias of it, was found as
- * `name` in `parent`. This counts the lookup. `since` is the value of cache_guard_moment() before
- * the request to the metadata. The only error is -ENOMEM. */
+/* Fill in the answer to a lookup: attr.ino was found as `name` in `parent`. `nodeid` is that
+ * number, or an inbox node that the caller holds; ret->ino is the node that the kernel gets. This
+ * counts the lookup. `since` is the value of cache_guard_moment() before the request to the
+ * metadata. The only error is -ENOMEM. */
 int fuse_entry(struct vsfs *fs, uint64_t since, uint64_t parent, const char *name, size_t len,
                uint64_t nodeid, const struct ns_attr *attr, struct fuse_entry_param *ret);
 /* Fill in the answer like fuse_entry(), and send it. */

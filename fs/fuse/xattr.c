@@ -236,7 +236,7 @@ static int xattr_check(struct vsfs *fs, uint64_t ino, const char *name, const vo
 {
     int r = name_check(name);
 
-    if (control_owns(ino))
+    if (r == 0 && control_owns(ino))
         return -EPERM;
     if (r < 0 || !name_begins(name, XATTRS_PREFIX))
         return r < 0 ? r : 1;

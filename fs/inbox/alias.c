@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static unsigned alias_key(struct inbox_key *key, uint64_t parent, const char *name, size_t len)
+unsigned inbox_key_init(struct inbox_key *key, uint64_t parent, const char *name, size_t len)
 {
     key->parent = parent;
     memcpy(key->name, name, len);
@@ -26,67 +26,38 @@ static struct inbox_alias *alias_find(struct inbox *b, uint64_t parent, const ch
 
     if (len > NS_NAME_BYTES_MAX)
         return NULL;
-    key_len = alias_key(&key, parent, name, len);
+    key_len = inbox_key_init(&key, parent, name, len);
     HASH_FIND(hh, b->aliases, &key, key_len, a);
     return a;
 }
 
-/* Delete an alias. Returns its inode, whose reference belongs to the caller, who holds b->lock. */
-static struct inode *alias_delete(struct inbox *b, struct inbox_alias *a)
+/* The caller holds b->lock. */
+static void alias_delete(struct inbox *b, struct inbox_alias *a)
 {
-    struct inode *i = a->inode;
-
     HASH_DEL(b->aliases, a);
     free(a);
     pthread_cond_broadcast(&b->changed); /* This wakes inbox_alias_place(). */
-    return i;
-}
-
-void inbox_aliases_close(struct inbox *b)
-{
-    struct inbox_alias *a, *next;
-
-    HASH_ITER (hh, b->aliases, a, next)
-        inode_put(b->fs->inodes, alias_delete(b, a));
-}
-
-static void alias_set_place(struct inbox_alias *a, uint64_t dir, const char *name, size_t len)
-{
-    a->dir = dir;
-    memmove(a->dir_name, name, len);
-    a->dir_name_len = (uint8_t)len;
 }
 
 int inbox_alias_add(struct vsfs *fs, uint64_t parent, const char *name, size_t len, uint64_t film)
 {
     struct inbox *b = fs->inbox;
-    struct inbox_alias *a = calloc(1, sizeof(*a));
+    struct inbox_alias *a = calloc(1, sizeof(*a)), *earlier;
 
     if (a == NULL)
         return -ENOMEM;
-    a->inode = inode_alias_new(fs->inodes, film);
-    if (a->inode == NULL) {
-        free(a);
-        return -ENOMEM;
-    }
-    a->inode->parent = parent; /* No other thread knows the object yet. */
-    memcpy(a->inode->name, name, len);
-    a->inode->name_len = (uint8_t)len;
+    a->ino = film;
     a->publishing = true;
     a->until_ns = INT64_MAX;
-    a->key_len = alias_key(&a->key, parent, name, len);
-    /* This is the alias of an earlier film of that name. */
-    inbox_alias_drop(fs, parent, name, len);
-    pthread_mutex_lock(&b->lock);
-    if (HASH_COUNT(b->aliases) >= INBOX_ALIASES_MAX || alias_find(b, parent, name, len) != NULL ||
-        !vs_table_add(b->aliases, key, a->key_len, a)) {
-        pthread_mutex_unlock(&b->lock);
-        inode_put(fs->inodes, a->inode);
-        free(a);
-        return -ENOBUFS;
-    }
-    pthread_mutex_unlock(&b->lock);
-    return 0;
+    a->key_len = inbox_key_init(&a->key, parent, name, len);
+    VS_LOCK_SCOPE(&b->lock);
+    earlier = alias_find(b, parent, name, len);
+    if (earlier != NULL)
+        alias_delete(b, earlier);
+    if (HASH_COUNT(b->aliases) < INBOX_ALIASES_MAX && vs_table_add(b->aliases, key, a->key_len, a))
+        return 0;
+    free(a);
+    return -ENOBUFS;
 }
 
 void inbox_alias_set(struct vsfs *fs, uint64_t parent, const char *name, size_t len, uint64_t film,
@@ -100,9 +71,11 @@ void inbox_alias_set(struct vsfs *fs, uint64_t parent, const char *name, size_t 
     if (a == NULL || !a->publishing)
         return;
     a->publishing = false;
-    a->inode->alias_of = film;
+    a->ino = film;
     a->until_ns = vs_now_ns(fs->clock) + (int64_t)fs->opt.alias_s * VS_NS_PER_S;
-    alias_set_place(a, dir, dir_name, dir_name_len);
+    a->dir = dir;
+    memmove(a->dir_name, dir_name, dir_name_len);
+    a->dir_name_len = (uint8_t)dir_name_len;
     pthread_cond_broadcast(&b->changed);
     inbox_tick_by(b, a->until_ns);
 }
@@ -115,65 +88,32 @@ int64_t inbox_aliases_expire(struct inbox *b, int64_t now_ns)
     VS_LOCK_SCOPE(&b->lock);
     HASH_ITER (hh, b->aliases, a, next) {
         if (a->until_ns <= now_ns)
-            /* This is allowed, because the inode table's lock comes after b->lock. */
-            inode_put(b->fs->inodes, alias_delete(b, a));
+            alias_delete(b, a);
         else if (a->until_ns < soonest)
             soonest = a->until_ns;
     }
     return soonest;
 }
 
-struct inode *inbox_alias_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
+uint64_t inbox_alias_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
 {
-    struct inbox *b = fs->inbox;
-    struct inode *i = NULL;
     struct inbox_alias *a;
 
-    pthread_mutex_lock(&b->lock);
-    a = alias_find(b, parent, name, len);
-    if (a != NULL && a->until_ns > vs_now_ns(fs->clock))
-        i = inode_ref(a->inode, fs->inodes);
-    pthread_mutex_unlock(&b->lock);
-    if (i != NULL)
-        inbox_touch(b);
-    return i;
+    VS_LOCK_SCOPE(&fs->inbox->lock);
+    a = alias_find(fs->inbox, parent, name, len);
+    return a != NULL && a->until_ns > vs_now_ns(fs->clock) ? a->ino : 0;
 }
 
 int inbox_alias_drop(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
 {
-    struct inbox *b = fs->inbox;
-    struct inode *i = NULL;
     struct inbox_alias *a;
 
-    pthread_mutex_lock(&b->lock);
-    a = alias_find(b, parent, name, len);
-    if (a != NULL)
-        i = alias_delete(b, a);
-    pthread_mutex_unlock(&b->lock);
-    inode_put(fs->inodes, i);
-    return i != NULL ? 1 : 0;
-}
-
-int inbox_alias_take(struct vsfs *fs, const struct inode *alias, uint64_t *ret_parent,
-                     char ret_name[NS_NAME_BYTES_MAX], size_t *ret_len)
-{
-    struct inbox *b = fs->inbox;
-    struct inode *i = NULL;
-    struct inbox_alias *a;
-
-    pthread_mutex_lock(&b->lock);
-    /* The parent and name of an alias never change, so no lock is needed to read them. */
-    a = alias_find(b, alias->parent, alias->name, alias->name_len);
-    if (a != NULL && a->inode == alias)
-        i = alias_delete(b, a);
-    pthread_mutex_unlock(&b->lock);
-    if (i == NULL)
-        return -ENOENT;
-    *ret_parent = alias->parent;
-    *ret_len = alias->name_len;
-    memcpy(ret_name, alias->name, alias->name_len);
-    inode_put(fs->inodes, i);
-    return 0;
+    VS_LOCK_SCOPE(&fs->inbox->lock);
+    a = alias_find(fs->inbox, parent, name, len);
+    if (a == NULL)
+        return 0;
+    alias_delete(fs->inbox, a);
+    return 1;
 }
 
 int inbox_alias_place(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
@@ -189,7 +129,7 @@ int inbox_alias_place(struct vsfs *fs, uint64_t parent, const char *name, size_t
     while ((a = alias_find(b, parent, name, len)) != NULL && a->publishing)
         pthread_cond_wait(&b->changed, &b->lock);
     if (a != NULL) {
-        film = a->inode->alias_of;
+        film = a->ino;
         req.ino = a->dir;
         req.name_len = a->dir_name_len;
         memcpy(ret_name, a->dir_name, a->dir_name_len);
@@ -211,15 +151,8 @@ void inbox_alias_moved(struct vsfs *fs, uint64_t parent, const char *name, size_
                        uint64_t new_parent, const char *new_name, size_t new_len, uint64_t dir,
                        const char *dir_name, size_t dir_name_len)
 {
-    struct inbox *b = fs->inbox;
-    struct inbox_alias *a;
-    uint64_t film = 0;
+    uint64_t film = inbox_alias_find(fs, parent, name, len);
 
-    pthread_mutex_lock(&b->lock);
-    a = alias_find(b, parent, name, len);
-    if (a != NULL)
-        film = a->inode->alias_of;
-    pthread_mutex_unlock(&b->lock);
     if (film == 0 || inbox_alias_drop(fs, parent, name, len) == 0 || new_parent == 0)
         return;
     if (inbox_alias_add(fs, new_parent, new_name, new_len, film) == 0)

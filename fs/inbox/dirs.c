@@ -12,8 +12,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* Return a directory of the inbox, or NULL. The caller holds b->lock. */
-static struct inbox_dir *dirs_find(struct inbox *b, uint64_t ino)
+struct inbox_dir *inbox_dir_find(struct inbox *b, uint64_t ino)
 {
     struct inbox_dir *d;
 
@@ -34,7 +33,7 @@ void inbox_dirs_close(struct inbox *b)
 /* Change the number of children of a directory. The caller holds b->lock. */
 static void dir_count_child(struct inbox *b, uint64_t parent, int n)
 {
-    struct inbox_dir *d = dirs_find(b, parent);
+    struct inbox_dir *d = inbox_dir_find(b, parent);
 
     if (d != NULL)
         d->children += (unsigned)n;
@@ -69,8 +68,8 @@ bool inbox_dir_seen(struct inbox *b, uint64_t parent, const char *name, size_t l
     struct inbox_dir *d;
 
     VS_LOCK_SCOPE(&b->lock);
-    d = dirs_find(b, dir->ino);
-    if (d == NULL && dir->ino != NS_INO_INBOX && dirs_find(b, parent) == NULL)
+    d = inbox_dir_find(b, dir->ino);
+    if (d == NULL && dir->ino != NS_INO_INBOX && inbox_dir_find(b, parent) == NULL)
         return false;
     if (d == NULL) {
         if (HASH_COUNT(b->dirs) >= INBOX_DIRS_MAX)
@@ -93,7 +92,7 @@ bool inbox_has_dir(struct inbox *b, uint64_t dir)
     bool has;
 
     pthread_mutex_lock(&b->lock);
-    has = dirs_find(b, dir) != NULL;
+    has = inbox_dir_find(b, dir) != NULL;
     pthread_mutex_unlock(&b->lock);
     if (has)
         inbox_touch(b);
@@ -106,7 +105,7 @@ static struct inbox_dir dir_copy(struct inbox *b, uint64_t dir)
     const struct inbox_dir *d;
 
     VS_LOCK_SCOPE(&b->lock);
-    d = dirs_find(b, dir);
+    d = inbox_dir_find(b, dir);
     return d != NULL ? *d : (struct inbox_dir){ .ino = 0 };
 }
 
@@ -125,7 +124,7 @@ void inbox_dir_set_mirror(struct inbox *b, uint64_t dir, uint64_t mirror)
     struct inbox_dir *d;
 
     VS_LOCK_SCOPE(&b->lock);
-    d = dirs_find(b, dir);
+    d = inbox_dir_find(b, dir);
     if (d != NULL)
         d->mirror = mirror;
 }
@@ -135,7 +134,7 @@ void inbox_dir_moved(struct inbox *b, uint64_t dir, uint64_t parent, const char 
     struct inbox_dir *d;
 
     VS_LOCK_SCOPE(&b->lock);
-    d = dirs_find(b, dir);
+    d = inbox_dir_find(b, dir);
     if (d != NULL)
         dir_set_name(b, d, parent, name, len);
 }
@@ -146,7 +145,7 @@ static bool dir_is_below(struct inbox *b, const struct inbox_dir *d, uint64_t ab
     for (unsigned n = 0; d != NULL && n < INBOX_DEPTH_MAX; n++) {
         if (d->ino == above)
             return true;
-        d = dirs_find(b, d->parent);
+        d = inbox_dir_find(b, d->parent);
     }
     return false;
 }
@@ -156,7 +155,7 @@ void inbox_dir_gone(struct inbox *b, uint64_t dir)
     struct inbox_dir *d, *next;
 
     VS_LOCK_SCOPE(&b->lock);
-    d = dirs_find(b, dir);
+    d = inbox_dir_find(b, dir);
     if (d == NULL || dir == NS_INO_INBOX)
         return;
     if (d->children == 0) {
@@ -174,16 +173,34 @@ void inbox_dir_gone(struct inbox *b, uint64_t dir)
     }
 }
 
-void inbox_dir_used(struct inbox *b, uint64_t dir)
+void inbox_dir_active(struct inbox *b, uint64_t dir)
+{
+    int64_t now_ns = vs_now_ns(b->fs->clock);
+    struct inbox_dir *d;
+
+    VS_LOCK_SCOPE(&b->lock);
+    d = inbox_dir_find(b, dir);
+    if (d == NULL)
+        return;
+    if (d->active_ns == 0 || now_ns - d->active_ns > INBOX_BATCH_GAP_S * VS_NS_PER_S) {
+        d->batch_ns = now_ns;
+        d->videos_listed = false;
+    }
+    d->active_ns = now_ns;
+}
+
+void inbox_dir_used(struct inbox *b, uint64_t dir, const char *name, size_t len)
 {
     struct inbox_dir *d;
 
+    inbox_dir_active(b, dir);
+    inbox_video_note(b, dir, name, len, 0);
     pthread_mutex_lock(&b->lock);
-    d = dirs_find(b, dir);
+    d = inbox_dir_find(b, dir);
     for (unsigned n = 0; d != NULL && n < INBOX_DEPTH_MAX; n++) {
         d->uses++;
         d->emptied = false;
-        d = dirs_find(b, d->parent);
+        d = inbox_dir_find(b, d->parent);
     }
     pthread_mutex_unlock(&b->lock);
     inbox_touch(b);
@@ -197,7 +214,7 @@ bool inbox_dir_busy(struct vsfs *fs, uint64_t dir)
     if (provisional_any(fs->provisional, dir))
         return true;
     VS_LOCK_SCOPE(&b->lock);
-    d = dirs_find(b, dir);
+    d = inbox_dir_find(b, dir);
     if (d == NULL || d->children == 0)
         return false;
     HASH_ITER (hh, b->dirs, d, next) {
@@ -217,14 +234,14 @@ void inbox_path(struct inbox *b, uint64_t dir, const char *name, size_t len,
     at -= len;
     memcpy(ret + at, name, len);
     VS_LOCK_SCOPE(&b->lock);
-    d = dirs_find(b, dir);
+    d = inbox_dir_find(b, dir);
     for (unsigned n = 0; d != NULL && d->ino != NS_INO_INBOX && n < INBOX_DEPTH_MAX; n++) {
         if (d->name_len + 1u > at)
             break;
         ret[--at] = '/';
         at -= d->name_len;
         memcpy(ret + at, d->name, d->name_len);
-        d = dirs_find(b, d->parent);
+        d = inbox_dir_find(b, d->parent);
     }
     memmove(ret, ret + at, INBOX_PATH_MAX - at);
 }
@@ -263,7 +280,7 @@ static uint64_t dir_mark(struct inbox *b, uint64_t dir, uint64_t uses)
     struct inbox_dir *d;
 
     VS_LOCK_SCOPE(&b->lock);
-    d = dirs_find(b, dir);
+    d = inbox_dir_find(b, dir);
     if (d == NULL || d->uses != uses || d->emptied)
         return 0;
     d->emptied = true;

@@ -1,303 +1,170 @@
-/* files: opens, closes and changes files with the rules of the inbox.
- *
- * A handle of an alias reads and writes the film itself. But if it truncates, a new upload begins
- * with the name of the alias, and the film is unchanged. */
+/* files: opens, closes and changes files with the rules of the inbox. */
 #include "common/base/cleanup.h"
 #include "fs/inbox/parts.h"
 #include "fs/inode/notify.h"
 #include <errno.h>
 #include <fcntl.h>
-#include <stdlib.h>
-#include <string.h>
+#include <linux/falloc.h>
 
 /* ---- opening files ---- */
 
-/* Check a writer that has found the inode by a name. If the file was published from the inbox
- * meanwhile, the writer does not mean the film. Then -ESTALE makes the kernel look up the name
- * again, which leads to the alias. The result is the same if it `cuts` a complete upload in the
- * inbox to 0, which is published first. The caller holds i->names, so that the file is not
- * published between the check and the open. */
-static int check_writer(struct vsfs *fs, const struct names_caller *who, struct inode *i, bool cuts)
+void inbox_attach(struct vsfs *fs, const struct names_caller *who, uint64_t node, struct file *f)
 {
-    struct inode_state at = inode_state(i);
-    int r;
+    struct inode *i = f->inode;
 
-    if (cuts && at.is_stored && inbox_publish_first(fs, i->ino, at.parent, at.name, at.len) > 0)
-        return -ESTALE;
-    r = inbox_has_moved(fs, who, i); /* last, because another mount may just have published it */
-    return r > 0 ? -ESTALE : r;
+    if (!inode_is_inbox_node(node))
+        return;
+    f->node = inode_find(fs->inodes, node);
+    f->opener = *who;
+    VS_LOCK_SCOPE(&i->lock);
+    i->inbox_writers += f->writer && f->node != NULL;
 }
 
-/* Say whether a node id is the alias of a published film, and not yet that of a new upload. */
-static bool is_alias_of_film(struct vsfs *fs, uint64_t ino)
+static int truncate_handle(struct vsfs *fs, struct file *f, uint64_t size)
 {
-    struct inode *alias = inode_is_alias(ino) ? inode_find(fs->inodes, ino) : NULL;
-    bool of_film = alias != NULL && !inode_state(alias).replace;
+    struct ns_attr before;
+    int r = names_attr(fs, f->inode, &before);
 
-    inode_put(fs->inodes, alias);
-    return of_film;
-}
-
-/* Open a handle on `i`, for which the kernel has sent the node id `ino`. */
-static int hold(struct vsfs *fs, const struct names_caller *who, uint64_t ino, struct inode *i,
-                bool writer, bool cuts, struct file **ret)
-{
-    struct inode_state at = inode_state(i);
-    bool inside = writer && inbox_has_dir(fs->inbox, at.parent);
-    int r;
-
-    if (!writer)
-        return at.unlinked && inbox_refuses(fs, who, i) ? -ESTALE : files_open(fs, i, false, ret);
-    if (cuts && inode_is_alias(ino) && !inside)
-        return -ESTALE; /* The new upload that this alias began has been published, too. */
-    pthread_mutex_lock(&i->names);
-    r = at.unlinked || !is_alias_of_film(fs, ino) ? check_writer(fs, who, i, cuts) : 0;
+    if (r == 0 && f->node != NULL && before.size != size)
+        r = inbox_protect(fs, f, size);
     if (r == 0)
-        r = files_open(fs, i, true, ret);
-    pthread_mutex_unlock(&i->names);
-    if (r == -ESTALE && who->thread == 0)
-        inbox_refused_unknown(fs, i);
-    if (r == 0)
-        (*ret)->from_tree = !inode_is_alias(ino) && !inside;
+        r = wfile_truncate(fs, f->inode, size);
+    if (r == 0 && before.size == size)
+        r = files_touch(fs, f->inode);
+    if (r == 0 && f->writer)
+        f->wrote = true;
     return r;
-}
-
-/* An alias is truncated: begin a new upload with its name, which the caller owns. From now on the
- * alias stands for the new file, and the film is unchanged. *ret has a reference to the new file.
- * -ENODATA: the alias stands for a new upload already; -ESTALE: the alias has lost its name. */
-static int restart_alias(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
-                         struct inode **ret)
-{
-    struct inode *alias = inode_find(fs->inodes, ino), *film = inode_resolve(fs->inodes, ino);
-    char name[NS_NAME_BYTES_MAX];
-    struct ns_attr attr;
-    uint64_t parent;
-    size_t len;
-    int r = -ENOMEM;
-
-    if (alias != NULL && film != NULL)
-        r = inode_state(alias).replace ? -ENODATA : names_attr(fs, film, &attr);
-    if (r == 0)
-        r = inbox_alias_take(fs, alias, &parent, name, &len);
-    if (r == 0)
-        r = inbox_create(fs, who, parent, name, len, attr.mode & 07777, ret);
-    if (r == -ENOENT || r == -EEXIST)
-        r = -ESTALE; /* The kernel looks up the name again. The film must never be truncated. */
-    if (r == 0) {
-        inbox_mark(fs, *ret);
-        VS_LOCK_SCOPE(&alias->lock);
-        alias->alias_of = (*ret)->ino; /* Calls on the alias reach the new file from now on. */
-        alias->replace = true;
-    }
-    inode_put(fs->inodes, alias);
-    inode_put(fs->inodes, film);
-    return r;
-}
-
-static int open_existing(struct vsfs *fs, const struct names_caller *who, uint64_t ino, int flags,
-                         struct file **ret, bool *ret_keep_pages)
-{
-    struct inode *i = inode_resolve(fs->inodes, ino);
-    bool writer = files_open_writes(flags), truncate = (flags & O_TRUNC) != 0;
-    int r;
-
-    if (i == NULL)
-        return -ENOMEM;
-    if (writer && !truncate)
-        /* The file may be about to be published. After that the next lookup finds its alias. */
-        inbox_await(fs, i);
-    r = hold(fs, who, ino, i, writer, truncate, ret);
-    if (r == 0 && writer)
-        inbox_unexpect(fs, i->ino);
-    inode_put(fs->inodes, i);
-    return r < 0 ? r : files_load(fs, *ret, truncate, ret_keep_pages);
 }
 
 int inbox_open(struct vsfs *fs, const struct names_caller *who, uint64_t ino, int flags,
                struct file **ret, bool *ret_keep_pages)
 {
-    struct inode *fresh = NULL;
-    int r = -ENODATA;
+    struct inode *i = inode_resolve(fs->inodes, ino);
+    bool by_inbox = inode_is_inbox_node(ino), truncate = (flags & O_TRUNC) != 0;
+    struct inode_state state;
+    struct file *f = NULL;
+    int r = i != NULL ? files_open(fs, i, files_open_writes(flags), &f) : -ENOMEM;
 
     *ret_keep_pages = false;
-    if (inode_is_alias(ino) && (flags & O_TRUNC) != 0)
-        r = restart_alias(fs, who, ino, &fresh);
-    if (r == -ENODATA)
-        r = open_existing(fs, who, ino, flags, ret, ret_keep_pages);
-    else if (r == 0)
-        r = files_open(fs, fresh, true, ret);
-    inode_put(fs->inodes, fresh);
-    if (r < 0 || !inode_is_alias(ino))
+    inode_put(fs->inodes, i);
+    if (r == 0)
+        r = files_load(fs, f, truncate && !by_inbox, ret_keep_pages);
+    if (r < 0)
         return r;
-    (*ret)->alias = true;
-    *ret_keep_pages = false;
+    inbox_attach(fs, who, ino, f);
+    *ret_keep_pages = *ret_keep_pages && !by_inbox;
+    /* A publish that had begun has ended now, because files_load() takes i->names for a writer. */
+    state = inode_state(i);
+    if (f->writer && (state.displaced || (by_inbox && state.unlinked)))
+        r = -ESTALE; /* The kernel looks up the name again. */
+    else if (by_inbox && truncate)
+        r = truncate_handle(fs, f, 0);
+    if (r < 0) {
+        inbox_release(fs, f);
+        return r;
+    }
+    if (f->writer)
+        inbox_unexpect(fs, f->inode->ino);
+    *ret = f;
     return 0;
 }
 
 /* ---- flush and release ---- */
 
-/* A handle of an alias has changed the film, which the kernel has cached as another inode. */
-static void drop_film_pages(struct vsfs *fs, const struct file *f, struct inode *i)
+/* Writes through an inbox node bypass the kernel's pages of the library node. */
+static void drop_library_pages(struct vsfs *fs, const struct file *f, struct inode *i)
 {
-    if (f->alias && f->wrote)
+    if (f->changed && inode_is_known(fs->inodes, i->ino))
         files_drop_pages(fs, i);
 }
 
 int inbox_flush(struct vsfs *fs, struct file *f)
 {
-    struct inode *i = f->inode; /* A truncate of the alias may replace f->inode meanwhile. */
+    struct inode *i = f->inode; /* A concurrent overwrite may replace f->inode. */
     bool complete = f->writer && f->wrote;
     int r = files_flush(fs, f);
 
+    if (r == 0 && f->changed && inode_state(i).displaced && wfile_dirty(i))
+        r = -ESTALE;
+    if (f->node != NULL)
+        inbox_dir_active(fs->inbox, inode_state(f->node).parent);
     if (r == 0 && complete)
         inbox_flushed(fs, i);
-    drop_film_pages(fs, f, i);
+    drop_library_pages(fs, f, i);
     return r;
 }
 
-static void leave(struct vsfs *fs, struct inode *i)
+int inbox_leave(struct vsfs *fs, const struct file *f, struct inode *i, bool settle)
 {
     bool last;
     int r = files_close_writer(fs, i, &last);
 
-    if (r == 0)
+    pthread_mutex_lock(&i->lock);
+    i->inbox_writers -= f->node != NULL;
+    pthread_mutex_unlock(&i->lock);
+    if (r == 0 && settle)
         inbox_flushed(fs, i);
     else
-        /* The commit has logged the error, and close() has returned it. */
         inbox_unexpect(fs, i->ino);
-    if (r == 0 && last)
+    if (r == 0 && last && settle)
         inbox_released(fs, i);
     if (last)
         /* The kernel may still have attributes from the time of the upload. */
         notify_attr(fs->notify, i->ino);
+    drop_library_pages(fs, f, i);
+    return r;
 }
 
 void inbox_release(struct vsfs *fs, struct file *f)
 {
-    struct inode *used[] = { f->left, f->inode };
-
-    for (unsigned n = 0; n < 2; n++) {
-        if (used[n] != NULL && f->writer)
-            leave(fs, used[n]);
-        if (used[n] != NULL)
-            drop_film_pages(fs, f, used[n]);
-    }
+    if (f->writer)
+        (void)inbox_leave(fs, f, f->inode, true); /* close() has returned any error. */
     files_release(fs, f);
 }
 
-/* ---- truncate ---- */
+/* ---- changes of size and attributes ---- */
 
-/* Let the handle continue with the new upload for which its alias stands. */
-static int truncate_switch(struct vsfs *fs, struct file *f, struct inode *fresh)
+int inbox_fallocate(struct vsfs *fs, struct file *f, int mode, uint64_t offset, uint64_t len)
 {
-    struct file *other;
-    int r = files_open(fs, fresh, true, &other);
-
-    if (r < 0)
-        return r;
-    f->left = f->inode; /* The old inode is released together with the handle. */
-    f->inode = other->inode;
-    f->wrote = true;
-    free(other);
-    return 0;
-}
-
-/* truncate(2) of an alias to 0: make a new, empty upload. 1: done; 0: `ino` is a new upload
- * already, and is truncated like any file. */
-static int truncate_alias(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
-                          struct file *f)
-{
-    struct inode *fresh;
-    int r = restart_alias(fs, who, ino, &fresh);
-
-    if (r < 0)
-        return r == -ENODATA ? 0 : r;
-    if (f != NULL && f->left == NULL) {
-        r = truncate_switch(fs, f, fresh);
-    } else {
-        r = files_commit(fs, fresh, WFILE_RELEASE); /* No handle of the new file is open. */
-        if (r == 0) {
-            inbox_flushed(fs, fresh);
-            inbox_released(fs, fresh);
-        }
-    }
-    inode_put(fs->inodes, fresh);
-    return r < 0 ? r : 1;
-}
-
-/* Check an ftruncate(2) to 0. -ESTALE: the file was a complete upload by another writer, and is
- * published now. Or the handle has the film of an alias, which another writer has truncated. */
-static int truncate_check(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
-                          struct file *f)
-{
-    struct inode *i = f->inode, *meant = inode_resolve(fs->inodes, ino);
-    bool same = meant == i;
-
-    inode_put(fs->inodes, meant);
-    if (!same)
-        return -ESTALE;
-    VS_LOCK_SCOPE(&i->names);
-    return f->wrote || f->from_tree ? 0 : check_writer(fs, who, i, true);
-}
-
-/* truncate(2), which has no handle. -ESTALE: the kernel must look up the name again. */
-static int truncate_unopened(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
-                             struct inode *i, uint64_t size)
-{
-    struct file *f;
-    bool others;
-    int r = hold(fs, who, ino, i, true, size == 0, &f);
-
-    if (r < 0)
-        return r;
-    others = inode_state(i).writers > 1;
-    r = wfile_truncate(fs, i, size);
-    /* The other writers have closed the file meanwhile, so this is the last close. */
-    if (files_uncount_writer(i) && others)
-        inbox_released(fs, i);
-    files_release(fs, f);
-    return r;
-}
-
-static int truncate_file(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
-                         struct file *f, uint64_t size)
-{
-    struct ns_attr before;
-    struct inode *i;
+    struct ns_attr attr;
     int r = 0;
 
-    if (size == 0 && inode_is_alias(ino))
-        r = truncate_alias(fs, who, ino, f);
-    if (size == 0 && f != NULL && r == 0)
-        r = truncate_check(fs, who, ino, f);
-    if (r != 0)
-        return r < 0 ? r : 0;
-    i = f != NULL ? inode_ref(f->inode, fs->inodes) : inode_resolve(fs->inodes, ino);
-    if (i == NULL)
-        return -ENOMEM;
-    r = names_attr(fs, i, &before);
-    if (r == 0)
-        r = f != NULL ? wfile_truncate(fs, i, size) : truncate_unopened(fs, who, ino, i, size);
-    if (r == 0 && before.size == size)
-        r = files_touch(fs, i);
-    if (r == 0 && f != NULL && f->writer)
-        f->wrote = true;
-    if (inode_is_alias(ino))
-        files_drop_pages(fs, i); /* The kernel has truncated only the pages of the alias. */
-    inode_put(fs->inodes, i);
-    return r;
+    if (f->node != NULL && mode != FALLOC_FL_KEEP_SIZE) {
+        r = names_attr(fs, f->inode, &attr);
+        if (r == 0 && (mode != 0 || offset + len > attr.size))
+            r = inbox_protect(fs, f, UINT64_MAX);
+    }
+    return r < 0 ? r : files_fallocate(fs, f, mode, offset, len);
 }
 
-/* ---- setattr ---- */
+/* truncate(2), which has no handle. */
+static int truncate_unopened(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
+                             uint64_t size)
+{
+    struct file *f;
+    bool keep_pages, preallocates;
+    int r = inbox_open(fs, who, ino, O_WRONLY, &f, &keep_pages), committed;
+
+    if (r < 0)
+        return r;
+    /* NFS clients set the size before they write. */
+    preallocates = size > wfile_stored_bytes(fs, f->inode) && inode_state(f->inode).writers == 1;
+    r = truncate_handle(fs, f, size);
+    committed = inbox_leave(fs, f, f->inode, r < 0 || !preallocates);
+    files_release(fs, f);
+    return r < 0 ? r : committed;
+}
 
 int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino, struct file *f,
                   uint32_t set, const struct ns_attr *attr, const uint64_t *size,
                   struct ns_attr *ret)
 {
-    int r = size != NULL ? truncate_file(fs, who, ino, f, *size) : 0;
     struct inode *i;
     uint64_t mirror;
+    int r = 0;
 
+    if (size != NULL)
+        r = f != NULL ? truncate_handle(fs, f, *size) : truncate_unopened(fs, who, ino, *size);
     if (r < 0)
         return r;
     i = f != NULL ? inode_ref(f->inode, fs->inodes) : inode_resolve(fs->inodes, ino);
@@ -307,8 +174,7 @@ int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
         r = files_setattr(fs, i, set, attr);
     if (r == 0)
         r = names_attr(fs, i, ret);
-    if (r == 0 && inode_is_alias(ino))
-        /* The kernel has changed only the attributes of the alias. */
+    if (r == 0 && inode_is_inbox_node(ino) && inode_is_known(fs->inodes, i->ino))
         notify_attr(fs->notify, i->ino);
     mirror = inbox_dir_mirror(fs->inbox, ino);
     if (r == 0 && mirror != 0)

@@ -2,7 +2,6 @@
 #include "fs/inbox/inbox.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/os/waiter.h"
 #include "fs/inbox/parts.h"
 #include "fs/inbox/rules.h"
 #include <stdlib.h>
@@ -46,6 +45,7 @@ int inbox_start(struct inbox **ret, struct vsfs *fs)
     *ret = b;
     fs->is_inbox_dir = is_inbox_dir;
     fs->not_stored = inbox_not_stored;
+    fs->check_overwrite = inbox_check_overwrite;
     return 0;
 }
 
@@ -81,7 +81,8 @@ void inbox_stop(struct inbox *b)
     if (b == NULL)
         return;
     inbox_quiesce(b);
-    inbox_aliases_close(b);
+    inbox_aliases_expire(b, INT64_MAX);
+    inbox_videos_clear(b);
     inbox_dirs_close(b);
     inbox_free_lists(b);
     pthread_cond_destroy(&b->changed);
@@ -276,7 +277,7 @@ bool inbox_wait(struct vsfs *fs, struct inbox_wait *w)
     if (b->stopping || x == NULL)
         return false;
     held = waiting_find(b, x->ino);
-    if (held != NULL && held->why == INBOX_FOR_START)
+    if (held != NULL && (held->why == INBOX_FOR_START || held->why == INBOX_FOR_VIDEO))
         /* A lookup in the library needs this file, so it is published without the rest of its
          * wait. */
         waiting_end_now(b, held);
@@ -285,36 +286,6 @@ bool inbox_wait(struct vsfs *fs, struct inbox_wait *w)
     vs_list_add_tail(&b->waits, &w->link);
     inbox_tick_by(b, w->until_ns);
     return true;
-}
-
-struct inbox_awaiting {
-    struct inbox_wait wait;
-    struct waiter waiter;
-};
-
-static void await_done(struct inbox_wait *w)
-{
-    waiter_wake(&vs_container_of(w, struct inbox_awaiting, wait)->waiter);
-}
-
-void inbox_await(struct vsfs *fs, struct inode *i)
-{
-    struct inbox_awaiting a = { .wait = { .wait_ms = INBOX_OPEN_WAIT_MS, .done = await_done },
-                                .waiter = WAITER_INIT };
-    char name[NS_NAME_BYTES_MAX];
-    struct inbox_expected *x;
-
-    pthread_mutex_lock(&fs->inbox->lock);
-    x = expected_find(fs->inbox, i->ino);
-    if (x != NULL) {
-        memcpy(name, x->name, x->name_len);
-        a.wait.dir = x->dir;
-        a.wait.name = name;
-        a.wait.name_len = x->name_len;
-    }
-    pthread_mutex_unlock(&fs->inbox->lock);
-    if (a.wait.name != NULL && inbox_wait(fs, &a.wait))
-        waiter_wait(&a.waiter);
 }
 
 /* ---- the timer ---- */
@@ -370,25 +341,30 @@ static void waiting_forget(struct inbox *b, const struct inbox_waiting *of)
 static void waiting_end_now(struct inbox *b, struct inbox_waiting *w)
 {
     vs_list_del(&w->link);
-    w->due_ns = vs_now_ns(b->fs->clock);
+    w->due_ns = w->latest_ns = vs_now_ns(b->fs->clock);
     vs_list_add(&b->waiting, &w->link);
     inbox_tick_by(b, w->due_ns);
 }
 
+/* The caller holds b->lock. */
+static void waiting_insert(struct inbox *b, struct inbox_waiting *w)
+{
+    struct vs_list *at = b->waiting.prev;
+
+    while (at != &b->waiting && vs_container_of(at, struct inbox_waiting, link)->due_ns > w->due_ns)
+        at = at->prev;
+    vs_list_add(at, &w->link);
+}
+
 int inbox_waiting_add(struct inbox *b, struct inbox_waiting *w)
 {
-    struct vs_list *at;
-
     VS_LOCK_SCOPE(&b->lock);
     waiting_forget(b, w);
     if (b->waiting_count >= INBOX_WAITING_MAX) {
         free(w);
         return -ENOBUFS;
     }
-    at = b->waiting.prev;
-    while (at != &b->waiting && vs_container_of(at, struct inbox_waiting, link)->due_ns > w->due_ns)
-        at = at->prev;
-    vs_list_add(at, &w->link);
+    waiting_insert(b, w);
     b->waiting_count++;
     inbox_tick_by(b, w->due_ns);
     return 0;
@@ -419,44 +395,62 @@ bool inbox_waiting_playlist(struct inbox *b, uint64_t dir, struct inbox_waiting 
     return false;
 }
 
-void inbox_waiting_parts(struct inbox *b, uint64_t dir)
+void inbox_waiting_release(struct inbox *b, uint64_t dir, const char *name, size_t len)
 {
+    size_t stem = inbox_video_stem(name, len);
+    bool is_playlist = inbox_is_playlist(name, len);
     struct inbox_waiting *w;
 
     VS_LOCK_SCOPE(&b->lock);
     vs_list_each (w, &b->waiting, link) {
-        if (w->why == INBOX_FOR_PARTS && w->parent == dir)
+        if (w->parent != dir)
+            continue;
+        if ((w->why == INBOX_FOR_PARTS && is_playlist) ||
+            (w->why == INBOX_FOR_VIDEO && inbox_is_sidecar(w->name, w->name_len, stem) &&
+             memcmp(w->name, name, stem) == 0))
             waiting_end_now(b, w);
     }
+}
+
+/* Take the next file whose wait has ended. NULL: there is none, and *ret_due_ns is the time at
+ * which the next wait ends. */
+static struct inbox_waiting *waiting_take(struct inbox *b, int64_t now_ns, int64_t *ret_due_ns)
+{
+    struct inbox_waiting *w;
+
+    VS_LOCK_SCOPE(&b->lock);
+    while ((w = vs_list_first(&b->waiting, struct inbox_waiting, link)) != NULL &&
+           w->due_ns <= now_ns) {
+        const struct inbox_dir *d = inbox_dir_find(b, w->parent);
+
+        vs_list_del(&w->link);
+        w->due_ns = now_ns + INBOX_SIDECAR_WAIT_S * VS_NS_PER_S;
+        if (w->latest_ns <= now_ns || d == NULL ||
+            now_ns - d->active_ns >= INBOX_SIDECAR_WAIT_S * VS_NS_PER_S) {
+            b->waiting_count--;
+            return w;
+        }
+        waiting_insert(b, w);
+    }
+    *ret_due_ns = w != NULL ? w->due_ns : INT64_MAX;
+    return NULL;
 }
 
 /* Settle the files whose wait has ended. Returns the time at which the next wait ends. */
 static int64_t waiting_due(struct inbox *b, int64_t now_ns)
 {
-    for (;;) {
-        struct inbox_waiting *w;
-        int64_t due = INT64_MAX;
+    struct inbox_waiting *w;
+    int64_t due_ns = INT64_MAX;
 
-        pthread_mutex_lock(&b->lock);
-        w = vs_list_first(&b->waiting, struct inbox_waiting, link);
-        if (w != NULL && w->due_ns > now_ns) {
-            due = w->due_ns;
-            w = NULL;
-        } else if (w != NULL) {
-            vs_list_del(&w->link);
-            b->waiting_count--;
-        }
-        pthread_mutex_unlock(&b->lock);
-        if (w == NULL)
-            return due;
+    while ((w = waiting_take(b, now_ns, &due_ns)) != NULL) {
         inbox_settle_soon(b->fs, &(struct inbox_settle){ .ino = w->ino,
                                                          .parent = w->parent,
                                                          .name = w->name,
                                                          .len = w->name_len,
-                                                         .due_version = w->version,
-                                                         .alias = true });
+                                                         .due_version = w->version });
         free(w);
     }
+    return due_ns;
 }
 
 static void sweep(struct vsfs *fs)

@@ -3,12 +3,13 @@
  * The inbox is a real directory of the namespace. A file in it is *settled* when its last writer
  * closes it under a name that is not temporary (fs/inbox/rules.h), or when it gets such a name by
  * rename or link. Then one journal entry, PUBLISH, moves it to its place in the tree, the library.
- * For a while the old name still leads to the film. This *alias* has its own inode number; a lookup
- * finds it, but it is not listed.
+ * For a while the old name still leads to the file; a lookup finds this *alias*, a listing does
+ * not. Requests by inbox paths arrive on inbox nodes (fs/inode/inode_table.h), and never change
+ * published bytes (fs/inbox/overwrite.c).
  *
- * Some settled files are not published at once. Empty files wait INBOX_EMPTY_WAIT_S. A file whose
- * container says that more bytes belong to it waits for them, until it has not changed for
- * INBOX_UNFINISHED_WAIT_S. If the name is taken in the tree by a shorter file with the same
+ * Some settled files are not published at once. Empty files wait INBOX_EMPTY_WAIT_S. A video that
+ * lacks bytes, by its container or because it has holes, waits for them until it has not changed
+ * for INBOX_UNFINISHED_WAIT_S. If the name is taken in the tree by a shorter file with the same
  * beginning, the longer file replaces it. Emptied directories are hidden, and removed after
  * INBOX_DIR_WAIT_S without any operation in the inbox.
  *
@@ -26,14 +27,14 @@
 #include "fs/tree/files.h"
 #include "fs/tree/names.h"
 
-#define INBOX_UNKNOWN_WAIT_MS   250 /* see fs/inbox/moved.c */
 #define INBOX_EMPTY_WAIT_S      60
 #define INBOX_UNFINISHED_WAIT_S 3600
 #define INBOX_START_WAIT_S      5
 #define INBOX_REFUSED_WAIT_S    86400
 #define INBOX_DIR_WAIT_S        600
 #define INBOX_EXPECT_WAIT_MS    1000
-#define INBOX_OPEN_WAIT_MS      250
+#define INBOX_BATCH_GAP_S       2 /* see fs/inbox/sidecar.c */
+#define INBOX_SIDECAR_WAIT_S    10
 #define INBOX_ALIASES_MAX       65536
 #define INBOX_RESULTS_MAX       64   /* number of results that `inbox ls` shows */
 #define INBOX_LIST_MAX          4096 /* number of files that inbox_list() returns */
@@ -86,10 +87,15 @@ int inbox_rename(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
 
 /* ---- files: functions of fs/inbox/files.c ---- */
 
-/* `flags` are those of open(2). *ret_keep_pages: the pages of the file that the kernel has cached
- * are current. */
+/* Give a handle of a new file the inbox node `node`; any other node id is ignored. */
+void inbox_attach(struct vsfs *fs, const struct names_caller *who, uint64_t node, struct file *f);
+/* `ino` is a node id, `flags` are those of open(2). *ret_keep_pages: the pages of the file that the
+ * kernel has cached are current. */
 int inbox_open(struct vsfs *fs, const struct names_caller *who, uint64_t ino, int flags,
                struct file **ret, bool *ret_keep_pages);
+/* Like wfile_write_wait(). The first write of a handle with an inbox node must come here. */
+int inbox_write(struct vsfs *fs, struct file *f, uint64_t offset, const void *bytes, size_t len);
+int inbox_fallocate(struct vsfs *fs, struct file *f, int mode, uint64_t offset, uint64_t len);
 int inbox_flush(struct vsfs *fs, struct file *f);
 /* Free the handle. If it is a writer, the file is committed. */
 void inbox_release(struct vsfs *fs, struct file *f);
@@ -106,13 +112,22 @@ int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
 bool inbox_dir_seen(struct inbox *b, uint64_t parent, const char *name, size_t len,
                     const struct ns_attr *dir);
 bool inbox_has_dir(struct inbox *b, uint64_t dir);
+/* A file in this directory is being written. */
+void inbox_dir_active(struct inbox *b, uint64_t dir);
 /* Say whether the directory is emptied, and therefore not listed. */
 bool inbox_dir_hidden(struct inbox *b, uint64_t dir);
 
 /* ---- lookups ---- */
 
-/* The kernel is about to learn of an inode by a name in the directory `parent`. */
-void inbox_note_lookup(struct vsfs *fs, struct inode *i, uint64_t parent);
+/* Return, with a reference, the node by which the kernel gets to know the file `ino` under this
+ * name: the inode itself, or its inbox node. NULL when out of memory. */
+struct inode *inbox_node(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
+                         uint64_t ino);
+/* Find the name that a stored file has in the inbox, and make it its last known name. 1: found, and
+ * *ret has the attributes; 0: it has none. (waits) */
+int inbox_locate(struct vsfs *fs, struct inode *i, struct ns_attr *ret);
+/* Return why the file is not a complete copy of its original, or NULL. (waits) */
+const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr);
 
 /* Say whether an upload was flushed that will be published as (dir, name) of the tree. Call this
  * before the metadata is asked. Otherwise a file that is published in between would neither be
@@ -135,13 +150,10 @@ struct inbox_wait {
 };
 bool inbox_wait(struct vsfs *fs, struct inbox_wait *w);
 
-/* Return the alias of that name: an inode with `alias_of` set, with a reference. NULL: there is
- * none. */
-struct inode *inbox_alias_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
-/* Remove the name of an alias, because a new upload will get it. Returns the name. -ENOENT: the
- * alias has no name any more. */
-int inbox_alias_take(struct vsfs *fs, const struct inode *alias, uint64_t *ret_parent,
-                     char ret_name[NS_NAME_BYTES_MAX], size_t *ret_len);
+/* Return the inode number of the file that has this alias; 0 if there is none. */
+uint64_t inbox_alias_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
+/* Remove an alias. 1: done; 0: there was none. */
+int inbox_alias_drop(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
 
 /* ---- functions for commands ---- */
 

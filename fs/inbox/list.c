@@ -56,6 +56,39 @@ static int inbox_walk(struct vsfs *fs, vsfs_name_fn *fn, void *arg)
     return r;
 }
 
+static int locate_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
+{
+    struct names_found *wanted = arg;
+
+    (void)fs;
+    if (e->attr.ino != wanted->inode->ino)
+        return 0;
+    names_set_last(wanted->inode, dir, e->name, e->name_len);
+    wanted->attr = e->attr;
+    return 1;
+}
+
+int inbox_locate(struct vsfs *fs, struct inode *i, struct ns_attr *ret)
+{
+    struct inode_state at = inode_state(i);
+    struct meta_req req = {
+        .op = META_LOOKUP, .ino = at.parent, .name = at.name, .name_len = at.len
+    };
+    struct names_found wanted = { .inode = i };
+    int r;
+
+    if (at.parent != 0 && !inbox_has_dir(fs->inbox, at.parent))
+        return 0;
+    r = at.parent != 0 ? meta_call(fs->meta, &req) : -ENOENT;
+    if (r < 0 && r != -ENOENT)
+        return r;
+    wanted.attr = req.attr;
+    /* The last known name is outdated if another mount has renamed or published the file. */
+    r = r == 0 && req.attr.ino == i->ino ? 1 : inbox_walk(fs, locate_one, &wanted);
+    *ret = wanted.attr;
+    return r;
+}
+
 /* ---- publishing the remaining files after a start ---- */
 
 /* Returns 1 if another mount with a valid lease will publish this file. The order of the two
@@ -178,10 +211,11 @@ static void list_why(struct vsfs *fs, struct vs_json *j, const struct listed *f,
                          failure == -EEXIST
                              ? "its name is taken in the library; rename one of the two"
                              : vs_err_text(failure));
-    if (w.whole_bytes == 0)
+    if (w.whole_bytes == 0 && w.why != INBOX_FOR_HOLES)
         return;
     left_s = (w.due_ns - vs_now_ns(fs->clock)) / VS_NS_PER_S;
-    vs_json_set_u64(j, "whole_size", w.whole_bytes);
+    if (w.whole_bytes > 0)
+        vs_json_set_u64(j, "whole_size", w.whole_bytes);
     vs_json_set_u64(j, "publish_in_s", left_s > 0 ? (uint64_t)left_s : 0);
 }
 
@@ -372,8 +406,7 @@ int inbox_publish(struct vsfs *fs, const char *path)
                                                      .parent = p.dir,
                                                      .name = p.name,
                                                      .len = p.len,
-                                                     .at_once = true,
-                                                     .alias = true });
+                                                     .at_once = true });
     names_found_close(fs, &found);
     return r;
 }

@@ -56,15 +56,21 @@ static bool look_may_go_on(struct inbox *b)
     return !b->stopping;
 }
 
-/* Say whether `whole` begins with all bytes of `part`: 1 or 0. -ECANCELED: the mount ends. */
-static int content_begins_with(struct vsfs *fs, struct content *whole, struct content *part)
+static bool is_video_with_holes(const struct ns_attr *attr, const char *name, size_t len)
+{
+    return attr->data_bytes < attr->size && inbox_video_stem(name, len) > 0;
+}
+
+/* Say whether both have the same bytes in this range: 1 or 0. -ECANCELED: the mount ends. */
+static int range_is_equal(struct vsfs *fs, struct content *whole, struct content *part, uint64_t at,
+                          uint64_t end)
 {
     VS_AUTO_FREE uint8_t *a = malloc(COMPARE_BYTES), *b = malloc(COMPARE_BYTES);
 
     if (a == NULL || b == NULL)
         return 0;
-    for (uint64_t at = 0; at < part->size; at += COMPARE_BYTES) {
-        size_t len = part->size - at < COMPARE_BYTES ? part->size - at : COMPARE_BYTES;
+    for (; at < end; at += COMPARE_BYTES) {
+        size_t len = end - at < COMPARE_BYTES ? end - at : COMPARE_BYTES;
 
         if (!look_may_go_on(fs->inbox))
             return -ECANCELED;
@@ -76,24 +82,47 @@ static int content_begins_with(struct vsfs *fs, struct content *whole, struct co
     return 1;
 }
 
-/* Find out whether the file in the tree is the beginning of this file. */
-static int look_at_part(struct vsfs *fs, const struct ns_attr *there, struct content *whole,
-                        bool recover, struct inbox_look *ret)
+/* Like range_is_equal(), for all of `part` except its holes. */
+static int data_is_equal(struct vsfs *fs, struct content *whole, struct content *part)
 {
+    VS_AUTO_FREE struct mf_chunk *chunks = NULL;
+    size_t count = 0;
+    int r = content_chunks_wait(part, &chunks, &count) == 0;
+
+    for (size_t n = 0; r == 1 && n < count; n++) {
+        if (!vs_id_is_zero(&chunks[n].id))
+            r = range_is_equal(fs, whole, part, chunks[n].offset,
+                               chunks[n].offset + chunks[n].bytes);
+    }
+    return r;
+}
+
+/* Find out whether the file in the tree is an interrupted copy of this file. */
+static int look_at_part(struct vsfs *fs, const struct inbox_settle *s, const struct ns_attr *there,
+                        struct content *whole, struct inbox_look *ret)
+{
+    struct meta_req own = { .op = META_GETATTR, .ino = s->ino };
+    bool has_holes = is_video_with_holes(there, s->name, s->len);
+    bool fills = has_holes && there->size == whole->size && meta_call(fs->meta, &own) == 0 &&
+                 own.attr.data_bytes > there->data_bytes &&
+                 (own.attr.uid == there->uid || own.attr.uid == 0);
     struct content *part;
     struct ns_attr attr;
-    int r;
+    int r = 0;
 
-    if (there->size == 0 || there->size >= whole->size)
+    if (!fills && (there->size == 0 || there->size >= whole->size))
         return 0;
-    if (recover && there->size > COMPARE_SOON_BYTES)
+    if (s->recover && there->size > COMPARE_SOON_BYTES)
         return -EAGAIN;
     if (content_load_wait(fs->meta, there->ino, &part, &attr) < 0)
         return 0;
-    r = part->size < whole->size ? content_begins_with(fs, whole, part) : 0;
+    if (part->version == there->version)
+        r = has_holes ? data_is_equal(fs, whole, part)
+                      : range_is_equal(fs, whole, part, 0, part->size);
     if (r == 1) {
         ret->part = there->ino;
         ret->part_version = part->version;
+        ret->fills_holes = fills;
     }
     content_put(part);
     return r < 0 ? r : 0;
@@ -128,10 +157,11 @@ static int look_at_place(struct vsfs *fs, const struct inbox_settle *s, struct c
     struct meta_req there = { .op = META_LOOKUP, .name = s->name, .name_len = s->len };
 
     there.ino = inbox_dir_mirror(fs->inbox, s->parent);
-    if (there.ino == 0 || meta_call(fs->meta, &there) < 0 || !S_ISREG(there.attr.mode))
+    ret->name_is_taken = there.ino != 0 && meta_call(fs->meta, &there) == 0;
+    if (!ret->name_is_taken || !S_ISREG(there.attr.mode))
         return 0;
     ret->heal = place_is_to_heal(fs, &there.attr, s->ino);
-    return whole == NULL ? 0 : look_at_part(fs, &there.attr, whole, s->recover, ret);
+    return whole == NULL ? 0 : look_at_part(fs, s, &there.attr, whole, ret);
 }
 
 /* ---- recordings in progress ---- */
@@ -190,6 +220,8 @@ static enum inbox_why look_at_recording(struct vsfs *fs, const struct inbox_sett
         return playlist_goes_on(fs, c) ? INBOX_FOR_PLAYLIST : INBOX_FOR_NOTHING;
     if (look_at_playlist(fs, s))
         return INBOX_FOR_PARTS;
+    if (inbox_sidecar_waits(fs, s->parent, s->name, s->len))
+        return INBOX_FOR_VIDEO;
     return box_scan_playlist_may_name(s->name, s->len) ? INBOX_FOR_START : INBOX_FOR_NOTHING;
 }
 
@@ -211,6 +243,33 @@ bool inbox_is_recording(struct vsfs *fs, uint64_t ino, const char *name, size_t 
 
 /* ---- the whole examination ---- */
 
+bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr *attr)
+{
+    struct look_reader l = { .fs = fs, .content = look_content(fs, i, attr->version) };
+    struct inode_state at = inode_state(i);
+    bool is = is_video_with_holes(attr, at.name, at.len) ||
+              (l.content != NULL && box_scan_whole_bytes(l.content->size, look_read, &l) > 0);
+
+    content_put(l.content);
+    return is;
+}
+
+const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr)
+{
+    struct inode *i = inode_find(fs->inodes, attr->ino);
+    struct inode_state at = i != NULL ? inode_state(i) : (struct inode_state){ 0 };
+    const char *text = NULL;
+    struct ns_attr now;
+
+    if (is_video_with_holes(attr, at.name, at.len))
+        text = "parts of the video were never written";
+    else if (at.parent != 0 && S_ISREG(attr->mode) && inbox_locate(fs, i, &now) == 1 &&
+             ((now.flags & NS_F_FLUSHED) == 0 || inbox_is_unfinished(fs, i, &now)))
+        text = "the upload is incomplete";
+    inode_put(fs->inodes, i);
+    return text;
+}
+
 void inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct inbox_look *ret)
 {
     *ret = (struct inbox_look){ 0 };
@@ -228,9 +287,13 @@ int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, u
         return 0;
     ret->version = l.content->version;
     ret->whole_bytes = box_scan_whole_bytes(l.content->size, look_read, &l);
-    ret->why = ret->whole_bytes > 0  ? INBOX_FOR_BYTES
-               : l.content->size > 0 ? look_at_recording(fs, s, l.content)
-                                     : INBOX_FOR_NOTHING;
+    if (ret->whole_bytes > 0)
+        ret->why = INBOX_FOR_BYTES;
+    else if (l.content->kind == NS_CONTENT_CHUNKS && l.content->head.hole_count > 0 &&
+             inbox_video_stem(s->name, s->len) > 0)
+        ret->why = INBOX_FOR_HOLES;
+    else if (l.content->size > 0)
+        ret->why = look_at_recording(fs, s, l.content);
     if (ret->why == INBOX_FOR_NOTHING || s->due_version == ret->version || s->at_once)
         r = look_at_place(fs, s, l.content, ret);
     content_put(l.content);

@@ -3,6 +3,7 @@
  * A stored name hides an alias. The alias of a film is added before its PUBLISH, and is found as
  * soon as the stored name is removed. */
 #include "fs/inbox/parts.h"
+#include "fs/inode/notify.h"
 #include <errno.h>
 #include <sys/stat.h>
 
@@ -13,10 +14,23 @@ int inbox_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
 
     if (r < 0 || ret->kind != NAMES_NONE)
         return r;
-    ret->inode = inbox_alias_find(fs, parent, name, len);
-    if (ret->inode != NULL)
+    ret->attr.ino = inbox_alias_find(fs, parent, name, len);
+    if (ret->attr.ino != 0)
         ret->kind = NAMES_ALIAS;
     return 0;
+}
+
+struct inode *inbox_node(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
+                         uint64_t ino)
+{
+    struct inode *node;
+
+    if (!inbox_has_dir(fs->inbox, parent))
+        return inode_get(fs->inodes, ino);
+    node = inode_inbox_node(fs->inodes, ino);
+    if (node != NULL)
+        names_set_last(node, parent, name, len);
+    return node;
 }
 
 static int name_is_free(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
@@ -39,7 +53,7 @@ int inbox_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
         return r;
     /* A new upload gets the name. The film that was published with this name is unchanged. */
     inbox_alias_drop(fs, parent, name, len);
-    inbox_dir_used(fs->inbox, parent);
+    inbox_dir_used(fs->inbox, parent, name, len);
     return 0;
 }
 
@@ -52,25 +66,35 @@ int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
         r = names_make(fs, who, parent, name, len, mode, rdev, target, ret);
     if (r < 0)
         return r;
-    inbox_dir_used(fs->inbox, parent);
+    inbox_dir_used(fs->inbox, parent, name, len);
     if (S_ISDIR(mode))
         inbox_dir_seen(fs->inbox, parent, name, len, ret);
     else
-        inbox_named(fs, ret->ino, parent, name, len, NULL, 0);
+        inbox_named(fs, ret->ino, parent, name, len);
     return 0;
 }
 
 int inbox_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name, size_t len,
                struct ns_attr *ret)
 {
-    int r = name_is_free(fs, parent, name, len);
+    struct inode *i = inode_get(fs->inodes, ino);
+    int r = i != NULL ? name_is_free(fs, parent, name, len) : -ENOMEM;
 
-    if (r == 0)
+    if (r == 0 && inbox_has_dir(fs->inbox, parent)) {
+        r = names_attr(fs, i, ret);
+        if (r == 0)
+            r = inbox_declare_complete(fs, ret, NULL, 0, parent, name, len);
+    }
+    if (r == 0) {
+        inbox_relinked(fs, i);
         r = names_link(fs, ino, parent, name, len, ret);
+    }
+    inode_put(fs->inodes, i);
     if (r < 0)
         return r;
-    inbox_dir_used(fs->inbox, parent);
-    inbox_named(fs, ino, parent, name, len, NULL, 0);
+    notify_attr(fs->notify, ino); /* The kernel may know the file as two nodes. */
+    inbox_dir_used(fs->inbox, parent, name, len);
+    inbox_named(fs, ino, parent, name, len);
     return 0;
 }
 

@@ -5,16 +5,18 @@
 
 #include "fs/inbox/state.h"
 
-/* ---- functions of fs/inbox/moved.c ---- */
-/* The kernel has this inode under a name that it may lose without the kernel's knowledge. */
-void inbox_mark(struct vsfs *fs, struct inode *i);
-/* For an inode that has lost such a name: say whether the caller must look up its path again. */
-bool inbox_refuses(struct vsfs *fs, const struct names_caller *who, struct inode *i);
-/* Call this before a writer whose thread is unknown gets -ESTALE, without i->names. (waits) */
-void inbox_refused_unknown(struct vsfs *fs, struct inode *i);
-/* 1: the file has left the inbox, and the caller must look up its path again. Otherwise 0, or an
- * error of the metadata. The caller holds i->names. (waits) */
-int inbox_has_moved(struct vsfs *fs, const struct names_caller *who, struct inode *i);
+/* ---- functions of fs/inbox/overwrite.c (they wait) ---- */
+/* Call this before a handle with an inbox node truncates, extends or zeroes its file. The handle
+ * may continue with a new upload that has the first `keep_bytes` bytes. */
+int inbox_protect(struct vsfs *fs, struct file *f, uint64_t keep_bytes);
+/* A user moves this file out of the inbox, or links it. Its present writers keep it. */
+void inbox_relinked(struct vsfs *fs, struct inode *i);
+/* This is fs->check_overwrite. */
+int inbox_check_overwrite(struct vsfs *fs, struct inode *i);
+
+/* ---- functions of fs/inbox/files.c ---- */
+/* End the writing of `i` by this handle: commit the file, and with `settle` publish it. (waits) */
+int inbox_leave(struct vsfs *fs, const struct file *f, struct inode *i, bool settle);
 
 /* ---- functions of fs/inbox/inbox.c ---- */
 /* close() of this file has stored it. From now on a lookup at its place in the tree waits until it
@@ -25,9 +27,6 @@ void inbox_flushed(struct vsfs *fs, struct inode *i);
 void inbox_unexpect(struct vsfs *fs, uint64_t ino);
 /* The file with this name in the inbox was removed. Lookups stop waiting for it. */
 void inbox_unexpect_name(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
-/* If close() has stored this file, wait until it is published, but at most INBOX_OPEN_WAIT_MS.
- * (waits) */
-void inbox_await(struct vsfs *fs, struct inode *i);
 /* Run the inbox's timer at this time or earlier. The caller holds b->lock. */
 void inbox_tick_by(struct inbox *b, int64_t due_ns);
 /* Run `fn` on fs->ops; the stop of the inbox waits for it. The caller owns the job, and `fn` must
@@ -48,14 +47,16 @@ bool inbox_waiting_find(struct inbox *b, uint64_t ino, struct inbox_waiting *ret
 /* Return the waiting playlist in this directory, which belongs to a recording in progress. False:
  * there is none. */
 bool inbox_waiting_playlist(struct inbox *b, uint64_t dir, struct inbox_waiting *ret);
-/* The recording in this directory has ended: call inbox_settle() for its parts now. */
-void inbox_waiting_parts(struct inbox *b, uint64_t dir);
+/* Call inbox_settle() now for the files that wait for this playlist or video. */
+void inbox_waiting_release(struct inbox *b, uint64_t dir, const char *name, size_t len);
 
 /* ---- functions of fs/inbox/dirs.c ---- */
 void inbox_dir_moved(struct inbox *b, uint64_t dir, uint64_t parent, const char *name, size_t len);
 void inbox_dir_gone(struct inbox *b, uint64_t dir);
+/* Return a directory of the inbox, or NULL. The caller holds b->lock. */
+struct inbox_dir *inbox_dir_find(struct inbox *b, uint64_t ino);
 /* A name was made in a directory of the inbox: list that directory, and those above it, again. */
-void inbox_dir_used(struct inbox *b, uint64_t dir);
+void inbox_dir_used(struct inbox *b, uint64_t dir, const char *name, size_t len);
 /* A name was removed from a directory of the inbox: hide the directory if it is empty now.
  * (waits) */
 void inbox_dir_left(struct vsfs *fs, uint64_t dir);
@@ -76,8 +77,8 @@ int inbox_dirs_all(struct inbox *b, uint64_t **ret, size_t *ret_count);
 int inbox_dirs_sweep(struct vsfs *fs, uint64_t dir, unsigned depth);
 
 /* ---- functions of fs/inbox/alias.c ---- */
-/* Remove an alias. 1: done; 0: there was none. */
-int inbox_alias_drop(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
+/* Fill in a key, and return its length. */
+unsigned inbox_key_init(struct inbox_key *key, uint64_t parent, const char *name, size_t len);
 /* Return the present place of the film of an alias; waits for a publish in progress. -ENOENT: the
  * film was renamed or removed. (waits) */
 int inbox_alias_place(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
@@ -87,7 +88,6 @@ int inbox_alias_place(struct vsfs *fs, uint64_t parent, const char *name, size_t
 void inbox_alias_moved(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
                        uint64_t new_parent, const char *new_name, size_t new_len, uint64_t dir,
                        const char *dir_name, size_t dir_name_len);
-void inbox_aliases_close(struct inbox *b);
 /* Add the alias of a file that is about to be published. -ENOBUFS: there are too many. */
 int inbox_alias_add(struct vsfs *fs, uint64_t parent, const char *name, size_t len, uint64_t film);
 /* The publish has ended, and `film` is at (dir, dir_name) of the tree. */
@@ -96,18 +96,32 @@ void inbox_alias_set(struct vsfs *fs, uint64_t parent, const char *name, size_t 
 /* Remove expired aliases. Returns the time at which the next one expires, or INT64_MAX. */
 int64_t inbox_aliases_expire(struct inbox *b, int64_t now_ns);
 
+/* ---- functions of fs/inbox/sidecar.c ---- */
+/* A file with this name is arriving (`number` is 0), or was published with this number. Only videos
+ * are noted. */
+void inbox_video_note(struct inbox *b, uint64_t dir, const char *name, size_t len, unsigned number);
+void inbox_videos_clear(struct inbox *b);
+/* Write the name with which this file is published to `ret`, and return its length. */
+size_t inbox_sidecar_name(struct inbox *b, uint64_t dir, const char *name, size_t len,
+                          char ret[NS_NAME_BYTES_MAX]);
+/* Say whether this is a sidecar file whose video may be still to come. (waits) */
+bool inbox_sidecar_waits(struct vsfs *fs, uint64_t dir, const char *name, size_t len);
+
 /* ---- functions of fs/inbox/publish.c ---- */
 /* The last writer has closed this file, and it is committed: publish it if it is settled.
  * (waits) */
 void inbox_released(struct vsfs *fs, struct inode *i);
 /* A complete file got this name by rename, link, symlink or mknod: publish it soon, unless the name
- * is temporary. `from` and `from_len` are the old name of a rename, or NULL. */
-void inbox_named(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name, size_t len,
-                 const char *from, size_t from_len);
+ * is temporary. */
+void inbox_named(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name, size_t len);
+/* A user is about to give this stored file a name by rename or link, and thereby declares it
+ * complete. `from` is its present name; NULL for a link. (waits) */
+int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, const char *from,
+                           size_t from_len, uint64_t parent, const char *name, size_t len);
 
 /* Another upload is about to replace the file of this name in the inbox. If that file is complete,
  * publish it first, because its close() has promised this. The caller holds inode->names. 1: the
- * file was published, and the caller must look up the name again; 0: it may be replaced. (waits) */
+ * file has left the inbox; 0: it may be replaced; or an error. (waits) */
 int inbox_publish_first(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
                         size_t len);
 /* Add an upload that could not be stored to the results of `inbox ls`. Files outside the inbox are
@@ -117,11 +131,10 @@ void inbox_not_stored(struct vsfs *fs, struct inode *i, int err);
  * inbox_decide(). */
 struct inbox_settle {
     uint64_t ino, parent;
-    const char *name, *from;
-    size_t len, from_len;
+    const char *name;
+    size_t len;
     uint64_t due_version; /* the version whose wait has ended, which is published unchanged */
-    bool named, alias;
-    bool recover; /* set at the start of the mount, when not much may be read */
+    bool recover;         /* set at the start of the mount, when not much may be read */
     /* set by a command: publish whatever the name or state is; -EBUSY while the file is written */
     bool at_once;
 };
@@ -138,6 +151,8 @@ struct inbox_look {
     bool heal; /* if the file in the tree has the same content, give it the chunks of this one */
     /* the file in the tree if this one begins with its bytes, otherwise 0; and its version */
     uint64_t part, part_version;
+    bool fills_holes;   /* `part` has the same size, and this file has data where it has holes */
+    bool name_is_taken; /* in the tree */
 };
 /* Read this version of the file; 0 means the newest one that this mount knows. The caller holds no
  * lock. -EAGAIN: s->recover is set, and there is much to read; -ECANCELED: the mount ends.
@@ -147,7 +162,9 @@ int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, u
 /* Say whether this file is the playlist or a part of a recording in progress. Then a new file of
  * that name replaces it before it is published. (waits) */
 bool inbox_is_recording(struct vsfs *fs, uint64_t ino, const char *name, size_t len);
-/* Set only ret->heal. (waits) */
+/* Say whether bytes are missing from this stored video. (waits) */
+bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
+/* Set only ret->heal and ret->name_is_taken. (waits) */
 void inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct inbox_look *ret);
 
 #endif

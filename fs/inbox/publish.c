@@ -16,6 +16,7 @@
 #include "fs/read/held.h"
 #include "fs/tree/names.h"
 #include "fs/write/orphan.h"
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -93,15 +94,38 @@ void inbox_not_stored(struct vsfs *fs, struct inode *i, int err)
 
 /* ---- publishing a file ---- */
 
-/* This inode has lost its name, but the kernel may still find it there. Make the next open for
- * writing look up the name again. */
-static void force_new_lookup(struct vsfs *fs, uint64_t ino)
+/* The publish has dropped or replaced an inode that the kernel may still reach by a cached name. A
+ * dropped upload is represented by its duplicate in the library from now on. */
+static void displace(struct vsfs *fs, const struct ns_answer *a)
 {
-    struct inode *i = inode_find(fs->inodes, ino);
+    struct inode *i = a->replaced.nlink == 0 ? inode_find(fs->inodes, a->replaced.ino) : NULL;
+    struct inode *node = NULL, *same = NULL;
 
-    if (i != NULL)
-        inbox_mark(fs, i);
+    if (i == NULL)
+        return;
+    pthread_mutex_lock(&i->lock);
+    i->displaced = true;
+    pthread_mutex_unlock(&i->lock);
+    if (a->published == NS_PUBLISHED_SAME && a->attr.size == a->replaced.size) {
+        node = inode_inbox_node(fs->inodes, i->ino);
+        same = inode_get(fs->inodes, a->attr.ino);
+    }
+    if (node != NULL && same != NULL)
+        inode_redirect(fs->inodes, node, same);
+    inode_put(fs->inodes, same);
+    inode_put(fs->inodes, node);
     inode_put(fs->inodes, i);
+}
+
+/* Return the number that the publish has added to the name; 1 if there is none. */
+static unsigned published_number(const struct inbox_settle *s, const struct ns_answer *a)
+{
+    size_t at = inbox_video_stem(s->name, s->len) + strlen(" (");
+    unsigned number = 0;
+
+    while (a->name_len > s->len && at < a->name_len && isdigit((uint8_t)a->name[at]))
+        number = number * 10 + (unsigned)(a->name[at++] - '0');
+    return number > 0 ? number : 1;
 }
 
 /* The file had the same content as the film in the tree. The film may have got the chunks of the
@@ -119,12 +143,18 @@ static void published(struct vsfs *fs, const struct inbox_settle *s, const struc
 {
     struct inode *i = inode_find(fs->inodes, s->ino);
 
-    if (i != NULL && a->attr.ino == s->ino)
+    if (i != NULL && a->attr.ino == s->ino) {
         names_set_last(i, a->dir, a->name, a->name_len);
+        VS_LOCK_SCOPE(&i->lock);
+        i->relinked = i->name_uncached = false;
+    }
     inode_put(fs->inodes, i);
+    /* An empty file is dropped if its name is taken, and is no copy of that file. */
+    if (a->published == NS_PUBLISHED_SAME && a->attr.size != a->replaced.size)
+        inbox_alias_drop(fs, s->parent, s->name, s->len);
     inbox_alias_set(fs, s->parent, s->name, s->len, a->attr.ino, a->dir, a->name, a->name_len);
     inbox_dir_set_mirror(fs->inbox, s->parent, a->dir);
-    force_new_lookup(fs, a->replaced.ino);
+    displace(fs, a);
     if (a->published == NS_PUBLISHED_SAME)
         published_same(fs, &a->attr);
     orphan_lost_name(fs, &a->replaced);
@@ -135,8 +165,8 @@ static void published(struct vsfs *fs, const struct inbox_settle *s, const struc
     if (a->published != NS_PUBLISHED_SAME)
         announce_name(fs->announce, a->dir, a->name, a->name_len, true);
     log_published(fs->inbox, s, a, look);
-    if (inbox_is_playlist(s->name, s->len))
-        inbox_waiting_parts(fs->inbox, s->parent);
+    inbox_video_note(fs->inbox, s->parent, s->name, s->len, published_number(s, a));
+    inbox_waiting_release(fs->inbox, s->parent, s->name, s->len);
     inbox_unexpect(fs, s->ino); /* Lookups that wait for the film find it now. */
     inbox_dir_left(fs, s->parent);
 }
@@ -157,7 +187,42 @@ static int wait_for(struct vsfs *fs, const struct inbox_settle *s, uint64_t vers
     w->name_len = (uint8_t)s->len;
     memcpy(w->name, s->name, s->len);
     w->due_ns = vs_now_ns(fs->clock) + wait_s * VS_NS_PER_S;
+    if (why == INBOX_FOR_VIDEO)
+        w->latest_ns = w->due_ns + INBOX_UNFINISHED_WAIT_S * VS_NS_PER_S;
     return inbox_waiting_add(fs->inbox, w);
+}
+
+/* Give a sidecar file the number of its video. If that fails, it is published under its own name.
+ * `name` must last as long as `e`. */
+static void number_sidecar(struct vsfs *fs, struct ns_entry *e, char name[NS_NAME_BYTES_MAX])
+{
+    struct ns_entry rename = { .kind = NS_E_RENAME,
+                               .flags = NS_RENAME_NOREPLACE,
+                               .parent = e->parent,
+                               .name = e->name,
+                               .name_len = e->name_len,
+                               .new_parent = e->parent,
+                               .new_name = name };
+
+    rename.new_name_len = inbox_sidecar_name(fs->inbox, e->parent, e->name, e->name_len, name);
+    if (rename.new_name_len == e->name_len || vsfs_change(fs, &rename, NULL) < 0)
+        return;
+    e->name = name;
+    e->name_len = rename.new_name_len;
+}
+
+/* Say whether the file in the library is still the version that was compared. The journal checks
+ * this only for a shorter file. */
+static bool part_is_unchanged(struct vsfs *fs, const struct inbox_settle *s,
+                              const struct inbox_look *look)
+{
+    struct meta_req req = { .op = META_LOOKUP,
+                            .ino = inbox_dir_mirror(fs->inbox, s->parent),
+                            .name = s->name,
+                            .name_len = s->len };
+
+    return meta_call(fs->meta, &req) == 0 && req.attr.ino == look->part &&
+           req.attr.version == look->part_version;
 }
 
 /* Publish a file without further checks. The caller holds inode->names. */
@@ -171,18 +236,22 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
                           .ino = look->part,
                           .base_version = look->part_version,
                           .count = look->version };
+    char numbered[NS_NAME_BYTES_MAX];
     struct ns_answer answer;
     bool alias = false;
     int r;
 
+    if (look->fills_holes && part_is_unchanged(fs, s, look))
+        e.taken = NS_TAKEN_REPLACE;
     if (look->heal)
         e.taken |= NS_TAKEN_HEAL;
     /* With `at_once` the owner of the mount has decided, so access rights are not checked. */
     if (!s->at_once)
         e.taken |= NS_TAKEN_CHECKED;
     /* If there are too many aliases, the film is published without one. */
-    if (s->alias && fs->opt.alias_s > 0)
+    if (!s->recover && fs->opt.alias_s > 0)
         alias = inbox_alias_add(fs, s->parent, s->name, s->len, s->ino) == 0;
+    number_sidecar(fs, &e, numbered);
     r = vsfs_change(fs, &e, &answer);
     if (r == 0) {
         published(fs, s, &answer, look);
@@ -190,7 +259,8 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
     }
     if (alias)
         inbox_alias_drop(fs, s->parent, s->name, s->len);
-    log_failed(fs->inbox, s->parent, s->name, s->len, r);
+    if (r != -ENOENT) /* Otherwise another mount was faster. */
+        log_failed(fs->inbox, s->parent, e.name, e.name_len, r);
     inbox_unexpect(fs, s->ino);
     if (r == -EACCES)
         wait_for(fs, s, look->version, 0, INBOX_FOR_RIGHTS, INBOX_REFUSED_WAIT_S);
@@ -215,9 +285,10 @@ static int settle_wait(struct vsfs *fs, const struct inbox_settle *s, const stru
 {
     int64_t wait_s = attr->size == 0                ? INBOX_EMPTY_WAIT_S
                      : look->why == INBOX_FOR_START ? INBOX_START_WAIT_S
+                     : look->why == INBOX_FOR_VIDEO ? INBOX_SIDECAR_WAIT_S
                                                     : INBOX_UNFINISHED_WAIT_S;
 
-    if (s->recover && attr->size > 0)
+    if (s->recover && attr->size > 0 && look->why != INBOX_FOR_VIDEO)
         wait_s -= waited_s(fs, attr, wait_s);
     return wait_for(fs, s, attr->version, look->whole_bytes, look->why, wait_s);
 }
@@ -233,14 +304,14 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
     struct inbox_facts facts = { .attr = &req.attr,
                                  .name = s->name,
                                  .len = s->len,
-                                 .named = s->named,
-                                 .from = s->from,
-                                 .from_len = s->from_len,
+                                 .name_is_taken = look->name_is_taken,
                                  .why = look->why };
     enum inbox_verdict v;
     int r;
 
     r = meta_call(fs->meta, &req);
+    if (r == -ENOENT)
+        inbox_unexpect_name(fs, s->parent, s->name, s->len);
     if (r == -ENOENT || (r == 0 && req.attr.ino != s->ino))
         /* The file was renamed, removed or published by another thread, which did the remaining
          * work. */
@@ -248,8 +319,6 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
     if (r < 0)
         return r;
     facts.writers = inode_state(i).writers > 0;
-    if (s->from != NULL && inode_state(i).write_failed)
-        facts.named = false; /* rsync --partial renames its temporary file after an error, too. */
     if (s->at_once && facts.writers)
         return -EBUSY;
     v = s->at_once ? INBOX_PUBLISH : inbox_decide(&facts);
@@ -261,7 +330,7 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
         v = INBOX_PUBLISH;
     if (v == INBOX_PUBLISH)
         return publish(fs, s, look);
-    if (v == INBOX_WAIT && look->why == INBOX_FOR_START)
+    if (v == INBOX_WAIT && (look->why == INBOX_FOR_START || look->why == INBOX_FOR_VIDEO))
         /* A lookup in the tree can end this wait, so the file stays expected. */
         return settle_wait(fs, s, &req.attr, look);
     if (v == INBOX_WAIT || !facts.writers || (req.attr.flags & NS_F_FLUSHED) == 0)
@@ -309,9 +378,7 @@ int inbox_settle(struct vsfs *fs, const struct inbox_settle *s)
 void inbox_released(struct vsfs *fs, struct inode *i)
 {
     struct inode_state at = inode_state(i);
-    struct inbox_settle s = {
-        .ino = i->ino, .parent = at.parent, .name = at.name, .len = at.len, .alias = true
-    };
+    struct inbox_settle s = { .ino = i->ino, .parent = at.parent, .name = at.name, .len = at.len };
 
     if (at.is_stored && at.parent != 0)
         inbox_settle(fs, &s);
@@ -323,19 +390,23 @@ int inbox_publish_first(struct vsfs *fs, uint64_t ino, uint64_t parent, const ch
                         size_t len)
 {
     struct meta_req req = { .op = META_LOOKUP, .ino = parent, .name = name, .name_len = len };
-    struct inbox_settle s = {
-        .ino = ino, .parent = parent, .name = name, .len = len, .alias = true
-    };
+    struct inbox_settle s = { .ino = ino, .parent = parent, .name = name, .len = len };
     struct inbox_look look;
+    int r;
 
     if (!inbox_has_dir(fs->inbox, parent) || inbox_is_temporary(name, len))
         return 0;
-    if (meta_call(fs->meta, &req) < 0 || req.attr.ino != ino || !S_ISREG(req.attr.mode) ||
-        req.attr.size == 0 || (req.attr.flags & NS_F_FLUSHED) == 0 ||
+    r = meta_call(fs->meta, &req);
+    if (r < 0 || req.attr.ino != ino)
+        return r == 0 || r == -ENOENT ? 1 : r;
+    if (!S_ISREG(req.attr.mode) || req.attr.size == 0 || (req.attr.flags & NS_F_FLUSHED) == 0 ||
         inbox_is_recording(fs, ino, name, len))
         return 0;
     inbox_look_at_target(fs, &s, &look);
-    return publish(fs, &s, &look) == 0;
+    r = publish(fs, &s, &look);
+    if (r == -EEXIST || r == -EACCES)
+        return 0; /* The library refuses it. */
+    return r == 0 || r == -ENOENT ? 1 : r;
 }
 
 /* ---- settle in the background ---- */
@@ -344,7 +415,7 @@ struct settle_job {
     struct vs_job job;
     struct vsfs *fs;
     struct inbox_settle s;
-    char name[NS_NAME_BYTES_MAX], from[NS_NAME_BYTES_MAX];
+    char name[NS_NAME_BYTES_MAX];
 };
 
 static void settle_run(struct vs_job *job)
@@ -367,24 +438,34 @@ void inbox_settle_soon(struct vsfs *fs, const struct inbox_settle *s)
     j->s = *s;
     j->s.recover = false;
     j->s.name = memcpy(j->name, s->name, s->len);
-    if (s->from != NULL)
-        j->s.from = memcpy(j->from, s->from, s->from_len);
     if (!inbox_job_start(fs->inbox, &j->job, settle_run))
         free(j);
 }
 
-void inbox_named(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name, size_t len,
-                 const char *from, size_t from_len)
+void inbox_named(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name, size_t len)
 {
     if (!inbox_has_dir(fs->inbox, parent) || inbox_is_temporary(name, len))
         return;
     inbox_expect(fs, ino, parent, name, len);
-    inbox_settle_soon(fs, &(struct inbox_settle){ .ino = ino,
-                                                  .parent = parent,
-                                                  .name = name,
-                                                  .len = len,
-                                                  .from = from,
-                                                  .from_len = from_len,
-                                                  .named = true,
-                                                  .alias = true });
+    inbox_settle_soon(
+        fs, &(struct inbox_settle){ .ino = ino, .parent = parent, .name = name, .len = len });
+}
+
+int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, const char *from,
+                           size_t from_len, uint64_t parent, const char *name, size_t len)
+{
+    struct ns_entry e = {
+        .kind = NS_E_SETATTR, .ino = attr->ino, .set = NS_SET_FLAGS, .flags_set = NS_F_FLUSHED
+    };
+    struct inode *i;
+    bool is_incomplete;
+
+    if (!S_ISREG(attr->mode) || (attr->flags & NS_F_FLUSHED) || !inbox_has_dir(fs->inbox, parent) ||
+        inbox_is_temporary(name, len) || (from != NULL && !inbox_is_temporary(from, from_len)))
+        return 0;
+    i = inode_find(fs->inodes, attr->ino);
+    /* An open file is marked by its close(). rsync --partial renames after an error, too. */
+    is_incomplete = i != NULL && (inode_state(i).writers > 0 || inode_state(i).write_failed);
+    inode_put(fs->inodes, i);
+    return is_incomplete ? 0 : vsfs_change(fs, &e, NULL);
 }

@@ -86,12 +86,6 @@ static void unlock_names(struct inode *a, struct inode *b)
         pthread_mutex_unlock(&b->names);
 }
 
-/* Return the file that has the new name, or NULL. An alias is only removed. */
-static struct inode *target_inode(const struct rename_ends *e)
-{
-    return e->dst.kind != NAMES_ALIAS ? e->dst.inode : NULL;
-}
-
 /* Check that the new name still belongs to the file that was found. If that is a complete upload in
  * the inbox, it is published first, because two cameras may both name a film CLIP0001.MP4. -ESTALE:
  * look up both names again. The caller holds both inode->names. */
@@ -134,7 +128,7 @@ static int rename_provisional(struct vsfs *fs, struct rename_ends *e)
     bool hid = false;
     int r, over = 0;
 
-    lock_names(i, target_inode(e)); /* This prevents commits of both files meanwhile. */
+    lock_names(i, e->dst.inode); /* This prevents commits of both files meanwhile. */
     r = inode_state(i).provisional ? target_check(fs, e) : -ESTALE;
     if (r == 0)
         r = over = target_clear(fs, e);
@@ -147,7 +141,7 @@ static int rename_provisional(struct vsfs *fs, struct rename_ends *e)
         i->replace = over == 1;
         pthread_mutex_unlock(&i->lock);
     }
-    unlock_names(i, target_inode(e));
+    unlock_names(i, e->dst.inode);
     if (r == 0 && hid) {
         r = names_unlink_stored(fs, 0, e->parent, e->name, e->len);
         if (r == -ENOENT)
@@ -173,23 +167,14 @@ static void renamed_dir(struct vsfs *fs, const struct rename_ends *e, const stru
         notify_attr(fs->notify, a->dir);
 }
 
-/* A file got a new name, by which it may be settled. A file from the tree is complete. */
+/* A file got a new name, by which it may be settled. */
 static void renamed_file(struct vsfs *fs, const struct names_found *f, uint64_t parent,
-                         const char *name, size_t len, uint64_t old_parent, const char *old_name,
-                         size_t old_len)
+                         const char *name, size_t len)
 {
-    bool inside = inbox_has_dir(fs->inbox, old_parent);
-
     if (f->inode != NULL)
         names_set_last(f->inode, parent, name, len);
-    /* The kernel takes the name along with the time for which it may keep a name of the tree, and
-     * would reach the film by it after the publish. The mark holds until the message is there. */
-    if (f->inode != NULL && !inside && inbox_has_dir(fs->inbox, parent)) {
-        inbox_mark(fs, f->inode);
-        notify_entry(fs->notify, parent, name, len);
-    }
     inbox_unexpect(fs, f->attr.ino);
-    inbox_named(fs, f->attr.ino, parent, name, len, inside ? old_name : NULL, old_len);
+    inbox_named(fs, f->attr.ino, parent, name, len);
 }
 
 static void renamed_stored(struct vsfs *fs, const struct rename_ends *e, const struct ns_answer *a)
@@ -197,15 +182,13 @@ static void renamed_stored(struct vsfs *fs, const struct rename_ends *e, const s
     if (found_dir(&e->src))
         renamed_dir(fs, e, a);
     else
-        renamed_file(fs, &e->src, e->new_parent, e->new_name, e->new_len, e->parent, e->name,
-                     e->len);
+        renamed_file(fs, &e->src, e->new_parent, e->new_name, e->new_len);
     if ((e->flags & RENAME_EXCHANGE) == 0)
         return;
     if (found_dir(&e->dst))
         inbox_dir_moved(fs->inbox, e->dst.attr.ino, e->parent, e->name, e->len);
     else
-        renamed_file(fs, &e->dst, e->parent, e->name, e->len, e->new_parent, e->new_name,
-                     e->new_len);
+        renamed_file(fs, &e->dst, e->parent, e->name, e->len);
 }
 
 static int rename_stored(struct vsfs *fs, struct rename_ends *e)
@@ -217,7 +200,7 @@ static int rename_stored(struct vsfs *fs, struct rename_ends *e)
                               .new_parent = e->new_parent,
                               .new_name = e->new_name,
                               .new_name_len = e->new_len };
-    struct inode *src = e->src.inode, *dst = target_inode(e);
+    struct inode *src = e->src.inode, *dst = e->dst.inode;
     struct ns_answer answer;
     int r;
 
@@ -225,12 +208,17 @@ static int rename_stored(struct vsfs *fs, struct rename_ends *e)
         return 0; /* The two names belong to one file, so rename(2) does nothing. */
     entry.flags = ((e->flags & RENAME_NOREPLACE) ? NS_RENAME_NOREPLACE : 0) |
                   ((e->flags & RENAME_EXCHANGE) ? NS_RENAME_EXCHANGE : 0);
+    /* Another mount may have completed an upload under the new name since the lookup. */
+    if (e->dst.kind != NAMES_STORED && inbox_has_dir(fs->inbox, e->new_parent))
+        entry.flags |= NS_RENAME_NOREPLACE;
     lock_names(src, dst);
     if (dst != NULL)
         lost_name_begin(dst);
     r = target_check(fs, e);
     if (r == 0)
         r = vsfs_change(fs, &entry, &answer);
+    if (r == -EEXIST && (e->flags & RENAME_NOREPLACE) == 0)
+        r = -ESTALE;
     if (r == 0)
         orphan_lost_name(fs, &answer.replaced);
     if (r == 0 && e->dst.kind == NAMES_PROVISIONAL)
@@ -273,7 +261,50 @@ static int rename_alias(struct vsfs *fs, struct rename_ends *e)
     return 0;
 }
 
-/* -ESTALE: one of the two files has changed its kind meanwhile (provisional, stored, published). */
+/* ---- any rename ---- */
+
+/* The kernel moves a cached name together with its node and its timeout, so the inbox name would
+ * lead to the library node. True: it must first look up the old name again, which -ESTALE makes it
+ * do, and then gets no timeout. */
+static bool uncache_name(struct inode *i)
+{
+    bool was_cached;
+
+    VS_LOCK_SCOPE(&i->lock);
+    was_cached = i->name_cached;
+    i->name_cached = false;
+    i->name_uncached = true;
+    return was_cached;
+}
+
+/* Prepare the file `f` for the move from the first name to the second. 1: see uncache_name(). */
+static int move_prepare(struct vsfs *fs, const struct names_found *f, uint64_t parent,
+                        const char *name, size_t len, uint64_t new_parent, const char *new_name,
+                        size_t new_len)
+{
+    bool from_inbox = inbox_has_dir(fs->inbox, parent);
+    bool to_inbox = inbox_has_dir(fs->inbox, new_parent);
+    struct inode *node;
+
+    if (f->inode != NULL && from_inbox && !to_inbox)
+        inbox_relinked(fs, f->inode);
+    if (f->inode != NULL && !from_inbox && to_inbox && uncache_name(f->inode)) {
+        notify_entry(fs->notify, new_parent, new_name,
+                     new_len); /* for nfsd, which does not retry */
+        return 1;
+    }
+    if (f->inode != NULL && to_inbox && !found_dir(f)) {
+        /* Open handles need the new name of their node. */
+        node = inbox_node(fs, new_parent, new_name, new_len, f->inode->ino);
+        inode_put(fs->inodes, node);
+    }
+    return f->kind != NAMES_STORED ? 0
+                                   : inbox_declare_complete(fs, &f->attr, from_inbox ? name : NULL,
+                                                            len, new_parent, new_name, new_len);
+}
+
+/* 1: see uncache_name(). -ESTALE: one of the two files has changed its kind meanwhile (provisional,
+ * stored, published). */
 static int rename_once(struct vsfs *fs, struct rename_ends *e)
 {
     int r = inbox_find(fs, e->parent, e->name, e->len, &e->src);
@@ -286,8 +317,16 @@ static int rename_once(struct vsfs *fs, struct rename_ends *e)
         e->dst.inode = inode_get(fs->inodes, e->dst.attr.ino);
         r = e->dst.inode != NULL ? 0 : -ENOMEM;
     }
-    if (r < 0)
+    if (r == 0)
+        r = move_prepare(fs, &e->src, e->parent, e->name, e->len, e->new_parent, e->new_name,
+                         e->new_len);
+    if (r == 0 && (e->flags & RENAME_EXCHANGE))
+        r = move_prepare(fs, &e->dst, e->new_parent, e->new_name, e->new_len, e->parent, e->name,
+                         e->len);
+    if (r != 0)
         return r;
+    /* This comes first, because the file may be published before the rename returns. */
+    inbox_dir_used(fs->inbox, e->new_parent, e->new_name, e->new_len);
     if (e->src.kind == NAMES_PROVISIONAL)
         r = rename_provisional(fs, e);
     else if (e->src.kind == NAMES_ALIAS)
@@ -324,9 +363,8 @@ int inbox_rename(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
         names_found_close(fs, &e.src);
         names_found_close(fs, &e.dst);
     }
-    if (r < 0)
-        return r == -ESTALE ? -ENOENT : r;
-    inbox_dir_used(fs->inbox, new_parent);
+    if (r != 0)
+        return r == -ESTALE ? -ENOENT : r > 0 ? -ESTALE : r;
     inbox_dir_left(fs, parent);
     return 0;
 }

@@ -1,5 +1,7 @@
 /* rules: recognises temporary names, and decides when a file is settled. */
 #include "fs/inbox/rules.h"
+#include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 
 const char *const inbox_temporary_patterns[] = {
@@ -57,10 +59,45 @@ bool inbox_is_playlist(const char *name, size_t len)
     return inbox_glob("*.m3u8", name, len);
 }
 
+/* Return the position of the last dot if one of these extensions follows it; else 0. The list has
+ * a dot before and after each one. */
+static size_t extension_at(const char *list, const char *name, size_t len)
+{
+    size_t at = len;
+
+    while (at > 0 && name[--at] != '.')
+        ;
+    for (; at > 0 && list[1] != '\0'; list = strchr(list + 1, '.')) {
+        if (strncasecmp(list, name + at, len - at) == 0 && list[len - at] == '.')
+            return at;
+    }
+    return 0;
+}
+
+size_t inbox_video_stem(const char *name, size_t len)
+{
+    return extension_at(".3gp.asf.avi.braw.crm.dv.flv.insv.m2t.m2ts.m4v.mkv.mod.mov.mp4.mpeg.mpg"
+                        ".mts.mxf.ogv.r3d.tod.ts.vob.webm.wmv.",
+                        name, len);
+}
+
+bool inbox_is_sidecar(const char *name, size_t len, size_t stem)
+{
+    size_t dot = extension_at(".aae.ass.edl.gpx.idx.jpeg.jpg.json.lrf.lrv.moi.nfo.png.smi.srt.ssa"
+                              ".sub.sup.thm.vtt.wav.xml.xmp.",
+                              name, len);
+
+    /* a.srt, a.en.srt, a-poster.jpg, and Sony's C0001M01.XML */
+    return stem > 0 && stem <= dot &&
+           (name[stem] == '.' || name[stem] == '-' || inbox_glob("M0?", name + stem, dot - stem));
+}
+
 const char *inbox_why_text(enum inbox_why why)
 {
     static const char *const texts[] = {
         [INBOX_FOR_BYTES] = "looks unfinished",
+        [INBOX_FOR_HOLES] = "looks unfinished: parts of it were never written",
+        [INBOX_FOR_VIDEO] = "is a sidecar file, and waits briefly for its video",
         [INBOX_FOR_PLAYLIST] = "looks unfinished: the playlist has no end yet",
         [INBOX_FOR_PARTS] = "looks unfinished: part of a recording whose playlist has no end yet",
         [INBOX_FOR_START] = "looks unfinished: may be the first part of a recording",
@@ -74,13 +111,17 @@ const char *inbox_why_text(enum inbox_why why)
 
 enum inbox_verdict inbox_decide(const struct inbox_facts *f)
 {
-    bool said = f->named && (f->from == NULL || inbox_is_temporary(f->from, f->from_len));
+    /* Programs create empty placeholders and fill them later, but a hidden file such as .nomedia is
+     * meant to be empty. "._NAME" is a placeholder of macOS. */
+    bool is_marker = f->name[0] == '.' && !inbox_glob("._*", f->name, f->len) && !f->name_is_taken;
 
     if (f->writers || inbox_is_temporary(f->name, f->len) || S_ISDIR(f->attr->mode))
         return INBOX_LEAVE;
     if (!S_ISREG(f->attr->mode))
         return INBOX_PUBLISH; /* A link or a device is complete when it is made. */
-    if ((f->attr->flags & NS_F_FLUSHED) == 0 && !said)
+    if ((f->attr->flags & NS_F_FLUSHED) == 0)
         return INBOX_LEAVE; /* The upload was interrupted, and its writer may continue. */
-    return f->attr->size == 0 || f->why != INBOX_FOR_NOTHING ? INBOX_WAIT : INBOX_PUBLISH;
+    if (f->attr->size == 0)
+        return is_marker ? INBOX_PUBLISH : INBOX_WAIT;
+    return f->why != INBOX_FOR_NOTHING ? INBOX_WAIT : INBOX_PUBLISH;
 }

@@ -23,10 +23,14 @@ bool inbox_is_temporary(const char *name, size_t len);
 /* Say whether this is the name of an HLS playlist. */
 bool inbox_is_playlist(const char *name, size_t len);
 
+/* If the extension is that of a video, return the length of the name without it; else 0. */
+size_t inbox_video_stem(const char *name, size_t len);
+/* Say whether this is a sidecar file of a video whose name begins with the same `stem` bytes:
+ * subtitles, metadata, thumbnails, proxies and sound tracks. */
+bool inbox_is_sidecar(const char *name, size_t len, size_t stem);
+
 /* What to do with a file of the inbox. It is settled if it is complete (a FLUSH or RELEASE followed
- * its last write), is not being written, and has no temporary name. It also counts as complete if
- * it was renamed from a temporary name, moved in from the tree, linked, or made by symlink or
- * mknod. */
+ * its last write), is not being written, and has no temporary name. */
 enum inbox_verdict {
     INBOX_LEAVE,   /* Do nothing, because the file is incomplete. */
     INBOX_WAIT,    /* The file is empty or looks unfinished: publish it later. */
@@ -37,6 +41,8 @@ enum inbox_verdict {
 enum inbox_why {
     INBOX_FOR_NOTHING,
     INBOX_FOR_BYTES, /* By its container, more bytes belong to it. */
+    INBOX_FOR_HOLES, /* It is a video with ranges that were never written. */
+    INBOX_FOR_VIDEO, /* It is a sidecar file, and its video may be still to come. */
     /* It is a playlist without an end, which a recorder replaces again and again. */
     INBOX_FOR_PLAYLIST,
     INBOX_FOR_PARTS,  /* A playlist without an end in the same directory names it. */
@@ -50,10 +56,8 @@ struct inbox_facts {
     const struct ns_attr *attr; /* committed attributes */
     const char *name;
     size_t len;
-    bool writers;     /* whether the file is open for writing */
-    bool named;       /* whether it has just got this name by rename, link, symlink or mknod */
-    const char *from; /* old name, if the file was renamed within the inbox; otherwise NULL */
-    size_t from_len;
+    bool writers;       /* whether the file is open for writing */
+    bool name_is_taken; /* in the tree */
     enum inbox_why why;
 };
 enum inbox_verdict inbox_decide(const struct inbox_facts *f);

@@ -22,8 +22,10 @@ struct inbox_dir {
     uint64_t mirror; /* directory of the tree in which its files are published; 0 when unknown */
     /* counts the names that were made in it, to notice a new one while the directory is read */
     uint64_t uses;
-    unsigned children; /* number of directories in `dirs` whose parent it is */
-    bool emptied;      /* whether it is hidden in listings and will be removed */
+    int64_t active_ns, batch_ns; /* last activity in it, and start of the current batch */
+    bool videos_listed;          /* whether this batch has read the names in `mirror` */
+    unsigned children;           /* number of directories in `dirs` whose parent it is */
+    bool emptied;                /* whether it is hidden in listings and will be removed */
     uint8_t name_len;
     char name[NS_NAME_BYTES_MAX];
     UT_hash_handle hh;
@@ -38,7 +40,7 @@ struct inbox_key {
 struct inbox_alias {
     struct inbox_key key;
     unsigned key_len;
-    struct inode *inode; /* has a reference */
+    uint64_t ino;
     /* whether the publish is in progress, and `dir` and `dir_name` are unknown */
     bool publishing;
     int64_t until_ns;
@@ -63,6 +65,7 @@ struct inbox_waiting {
     uint64_t ino, parent, version;
     uint64_t whole_bytes; /* least size of the complete file, by its header; 0 when unknown */
     uint8_t why;          /* enum inbox_why; INBOX_FOR_NOTHING means that the file is empty */
+    int64_t latest_ns;    /* activity in its directory extends the wait up to this time */
     uint8_t name_len;
     char name[NS_NAME_BYTES_MAX];
 };
@@ -74,14 +77,6 @@ struct inbox_result {
     char name[INBOX_PATH_MAX], path[INBOX_PATH_MAX]; /* path in the inbox, and path in the tree */
     const char *what;                                /* static text */
     int err;
-};
-
-/* A thread that had to look up a path again (fs/inbox/moved.c). It makes one call at a time, so one
- * entry is enough for it. A thread whose entry another one takes meanwhile gets ESTALE. */
-#define INBOX_REFUSED_MAX 1024
-struct inbox_refused {
-    uint32_t thread;
-    uint64_t mark;
 };
 
 struct inbox {
@@ -100,13 +95,12 @@ struct inbox {
     bool swept; /* whether no directory was emptied since emptied ones were last removed */
     struct inbox_dir *dirs;
     struct inbox_alias *aliases;
+    struct inbox_video *videos;
     struct vs_list expected, waits;
     struct vs_list waiting; /* ordered by `due_ns` */
     unsigned expected_count, waiting_count;
     struct inbox_result *results; /* a ring of INBOX_RESULTS_MAX results */
     unsigned result_count;        /* number of results since the start */
-    _Atomic uint64_t marks;       /* the last number that became an inode->inbox_mark */
-    struct inbox_refused refused[INBOX_REFUSED_MAX]; /* by the number of the thread */
 };
 
 #endif

@@ -17,9 +17,8 @@
 struct inode_table {
     struct vsfs *fs;
     inode_drop_fn *drop;
-    pthread_mutex_t lock; /* guards by_ino, next_alias, and `nlookup` and `refs` of every object */
+    pthread_mutex_t lock; /* guards by_ino, and `nlookup`, `refs` and `target` of every object */
     struct inode *by_ino;
-    uint64_t next_alias;
     pthread_mutex_t reserve; /* guards next_ino and end_ino */
     uint64_t next_ino, end_ino;
 };
@@ -32,9 +31,6 @@ int inode_table_new(struct inode_table **ret, struct vsfs *fs, inode_drop_fn *dr
         return -ENOMEM;
     t->fs = fs;
     t->drop = drop;
-    /* The numbers begin at the current time, so that those of different mounts differ. So an old
-     * file handle becomes stale and does not lead to another file. */
-    t->next_alias = INODE_ALIAS_FIRST + (uint64_t)vs_real_ns(fs->clock);
     pthread_mutex_init(&t->lock, NULL);
     pthread_mutex_init(&t->reserve, NULL);
     /* The root is never freed, because its last known attributes lead to `.vstack` when the
@@ -49,6 +45,7 @@ int inode_table_new(struct inode_table **ret, struct vsfs *fs, inode_drop_fn *dr
 
 static void inode_free(struct inode_table *t, struct inode *i)
 {
+    inode_put(t, i->target);
     t->drop(i);
     pthread_mutex_destroy(&i->names);
     pthread_mutex_destroy(&i->lock);
@@ -64,6 +61,7 @@ void inode_table_free(struct inode_table *t)
     /* After an unmount the kernel sends no FORGET for each inode. */
     HASH_ITER (hh, t->by_ino, i, next) {
         HASH_DEL(t->by_ino, i);
+        i->target = NULL;
         inode_free(t, i);
     }
     pthread_mutex_destroy(&t->lock);
@@ -83,14 +81,13 @@ static struct inode *inode_find_locked(struct inode_table *t, uint64_t ino)
 }
 
 /* Add an object. The caller holds t->lock. */
-static struct inode *inode_add_locked(struct inode_table *t, uint64_t ino, uint64_t alias_of)
+static struct inode *inode_add_locked(struct inode_table *t, uint64_t ino)
 {
     struct inode *i = calloc(1, sizeof(*i));
 
     if (i == NULL)
         return NULL;
     i->ino = ino;
-    i->alias_of = alias_of;
     i->refs = 1;
     if (!vs_table_add(t->by_ino, ino, sizeof(i->ino), i)) {
         free(i);
@@ -101,13 +98,17 @@ static struct inode *inode_add_locked(struct inode_table *t, uint64_t ino, uint6
     return i;
 }
 
+static struct inode *inode_get_locked(struct inode_table *t, uint64_t ino)
+{
+    struct inode *i = inode_find_locked(t, ino);
+
+    return i != NULL ? i : inode_add_locked(t, ino);
+}
+
 struct inode *inode_get(struct inode_table *t, uint64_t ino)
 {
-    struct inode *i;
-
     VS_LOCK_SCOPE(&t->lock);
-    i = inode_find_locked(t, ino);
-    return i != NULL ? i : inode_add_locked(t, ino, 0);
+    return inode_get_locked(t, ino);
 }
 
 struct inode *inode_find(struct inode_table *t, uint64_t ino)
@@ -181,12 +182,14 @@ struct inode_state inode_state(struct inode *i)
     s.provisional = i->provisional;
     s.unlinked = i->unlinked;
     s.replace = i->replace;
-    s.has_inbox_mark = i->inbox_mark != 0;
+    s.displaced = i->displaced;
+    s.relinked = i->relinked;
     s.is_stored = !i->unlinked && !i->provisional;
     s.is_file = i->told.ino != 0 && S_ISREG(i->told.mode);
     s.has_wfile = i->wfile != NULL;
     s.write_failed = i->write_failed;
     s.writers = i->writers;
+    s.inbox_writers = i->inbox_writers;
     memcpy(s.name, i->name, s.len);
     return s;
 }
@@ -198,6 +201,11 @@ bool inode_is_known(struct inode_table *t, uint64_t ino)
     VS_LOCK_SCOPE(&t->lock);
     HASH_FIND(hh, t->by_ino, &ino, sizeof(ino), i);
     return i != NULL && i->nlookup > 0;
+}
+
+bool inode_is_reachable(struct inode_table *t, uint64_t ino)
+{
+    return inode_is_known(t, ino) || inode_is_known(t, INODE_INBOX_FIRST + ino);
 }
 
 int64_t inode_list(struct inode_table *t, uint64_t **ret)
@@ -219,13 +227,12 @@ struct inode *inode_resolve(struct inode_table *t, uint64_t ino)
     struct inode *i;
 
     VS_LOCK_SCOPE(&t->lock);
-    i = inode_find_locked(t, ino);
-    if (i != NULL && i->alias_of != 0) {
-        i->refs--; /* The alias is kept, because the kernel's lookup is counted. */
-        ino = i->alias_of;
-        i = inode_find_locked(t, ino);
-    }
-    return i != NULL ? i : inode_add_locked(t, ino, 0);
+    i = inode_get_locked(t, ino);
+    if (i == NULL || i->target == NULL)
+        return i;
+    i->refs--; /* The node existed, so somebody else holds it. */
+    i->target->refs++;
+    return i->target;
 }
 
 int inode_number_new(struct inode_table *t, uint64_t *ret)
@@ -247,9 +254,37 @@ int inode_number_new(struct inode_table *t, uint64_t *ret)
     return 0;
 }
 
-struct inode *inode_alias_new(struct inode_table *t, uint64_t ino)
+struct inode *inode_inbox_node(struct inode_table *t, uint64_t ino)
 {
-    VS_ASSERT(!inode_is_alias(ino));
-    VS_LOCK_SCOPE(&t->lock);
-    return inode_add_locked(t, t->next_alias++, ino);
+    struct inode *file = inode_get(t, ino), *node = NULL;
+
+    VS_ASSERT(ino < INODE_INBOX_STEP);
+    pthread_mutex_lock(&t->lock);
+    for (uint64_t id = INODE_INBOX_FIRST + ino; file != NULL && inode_is_inbox_node(id);
+         id += INODE_INBOX_STEP) {
+        node = inode_get_locked(t, id);
+        if (node != NULL && node->target == NULL) {
+            node->target = file;
+            file->refs++;
+        }
+        if (node == NULL || node->target == file)
+            break;
+        node->refs--;
+        node = NULL;
+    }
+    pthread_mutex_unlock(&t->lock);
+    inode_put(t, file);
+    return node;
+}
+
+void inode_redirect(struct inode_table *t, struct inode *node, struct inode *target)
+{
+    struct inode *old;
+
+    pthread_mutex_lock(&t->lock);
+    old = node->target;
+    node->target = target;
+    target->refs++;
+    pthread_mutex_unlock(&t->lock);
+    inode_put(t, old);
 }

@@ -3,9 +3,11 @@
  *
  * A FUSE node id is the inode number (root is 1 in both). An inode object lives while the kernel
  * remembers it (lookup count) or a reference is held here. Provisional files (created, not yet
- * committed) have a number from the reserved range and no metadata yet. An alias is the name in the
- * inbox of a file that was published. It has its own number, which the metadata never uses, and
- * stands for the inode `alias_of`.
+ * committed) have a number from the reserved range and no metadata yet.
+ *
+ * Through a name in the inbox the kernel gets another node id, that of an *inbox node*, so every
+ * request shows by which path it came. An inbox node forwards to the file `target` and holds a
+ * reference to it. Its id is derived from the inode number, so NFS handles survive a remount.
  *
  * Threads: any. */
 #ifndef VS_FS_INODE_INODE_TABLE_H
@@ -20,18 +22,19 @@ struct content;
 struct wfile;
 struct file_xattrs;
 
-/* lowest number of an alias: above all inodes of the metadata, below those of `.vstack`
- * (fs/report/control.h) */
-#define INODE_ALIAS_FIRST (UINT64_C(1) << 62)
+/* Ids of inbox nodes are INODE_INBOX_FIRST + n * INODE_INBOX_STEP + inode number: above all inodes
+ * of the metadata, below those of `.vstack` (fs/report/control.h). n is 0 unless that node has been
+ * redirected to another file. */
+#define INODE_INBOX_FIRST (UINT64_C(1) << 62)
+#define INODE_INBOX_STEP  (UINT64_C(1) << 48)
 
-static inline bool inode_is_alias(uint64_t ino)
+static inline bool inode_is_inbox_node(uint64_t ino)
 {
-    return ino >= INODE_ALIAS_FIRST && ino < INODE_ALIAS_FIRST << 1;
+    return ino >= INODE_INBOX_FIRST && ino < INODE_INBOX_FIRST << 1;
 }
 
 struct inode {
-    uint64_t ino;              /* never changes */
-    _Atomic uint64_t alias_of; /* the inode that an alias stands for; 0 if this is no alias */
+    uint64_t ino; /* never changes */
     /* Held while a name of the file changes, and during its commit. Only ops threads may take
      * it. */
     pthread_mutex_t names;
@@ -41,17 +44,19 @@ struct inode {
     struct content *content; /* the version that was opened last, with a reference, or NULL */
     /* version whose pages the kernel may have cached; 0 when there is none */
     uint64_t cached_version;
-    uint64_t version; /* newest version that this mount knows; 0 when there is none */
-    unsigned opens;   /* number of open handles */
-    unsigned writers; /* number of open handles that may write */
+    uint64_t version;       /* newest version that this mount knows; 0 when there is none */
+    unsigned opens;         /* number of open handles */
+    unsigned writers;       /* number of open handles that may write */
+    unsigned inbox_writers; /* those of them that were opened through the inbox */
     /* The metadata does not have the file yet: only `attr`, `parent` and `name` here describe
      * it. */
     bool provisional;
-    /* Not 0: the name by which the kernel found this file may have been removed without notice to
-     * the kernel, because it was in the inbox or was replaced by a publish (fs/inbox/moved.c). */
-    uint64_t inbox_mark;
-    int64_t inbox_mark_ns;      /* time at which the mark was set */
-    bool inbox_refused_unknown; /* whether a thread without a number was refused for this mark */
+    /* A publish has dropped or replaced this file, so bytes written to it would be lost. */
+    bool displaced;
+    /* A user has moved or linked this upload while it was open for writing. */
+    bool relinked;
+    bool name_cached;   /* The kernel was allowed to cache a name of this file. */
+    bool name_uncached; /* It may not do so again, because the file is moving into the inbox. */
     bool unlinked; /* The last name was removed, and the content is deleted when `opens` is 0. */
     bool write_failed; /* whether its last writer got an error, so that it is incomplete */
     /* whether the file has no security.capability, for which the kernel asks before each write */
@@ -71,11 +76,10 @@ struct inode {
     uint64_t parent;
     char name[NS_NAME_BYTES_MAX];
     uint8_t name_len;
-    /* For a provisional file: it will replace the stored file of that name. For an alias: it stands
-     * for a new upload and not for the published film. */
-    bool replace;
+    bool replace;     /* A provisional file will replace the stored file of that name. */
     uint64_t nlookup; /* The table's lock guards this field and the following ones. */
     unsigned refs;
+    struct inode *target; /* of an inbox node; else NULL */
     UT_hash_handle hh;
 };
 
@@ -102,18 +106,20 @@ struct inode_state {
     uint64_t parent; /* 0 when unknown */
     char name[NS_NAME_BYTES_MAX];
     size_t len;
-    bool provisional, unlinked, replace, has_inbox_mark;
+    bool provisional, unlinked, replace, displaced, relinked;
     /* whether the metadata has the file with a name, so that it is neither provisional nor
      * unlinked */
     bool is_stored;
     bool is_file; /* whether the kernel knows the inode as a regular file */
     bool has_wfile, write_failed;
-    unsigned writers;
+    unsigned writers, inbox_writers;
 };
 struct inode_state inode_state(struct inode *i);
 
 /* Say whether the kernel has looked up the inode and not forgotten it. */
 bool inode_is_known(struct inode_table *t, uint64_t ino);
+/* Like inode_is_known(), by a name in the library or in the inbox. */
+bool inode_is_reachable(struct inode_table *t, uint64_t ino);
 /* Return the numbers of all inode objects, on the heap. The result is their count, or -ENOMEM. */
 int64_t inode_list(struct inode_table *t, uint64_t **ret);
 
@@ -121,11 +127,13 @@ int64_t inode_list(struct inode_table *t, uint64_t **ret);
  * journal, which blocks, so only ops threads may call this. */
 int inode_number_new(struct inode_table *t, uint64_t *ret);
 
-/* Return the inode behind a node id of the kernel with a new reference. For an alias this is the
- * file that it stands for. NULL when out of memory. */
+/* Return the inode behind a node id of the kernel with a new reference. For an inbox node this is
+ * its target. NULL when out of memory. */
 struct inode *inode_resolve(struct inode_table *t, uint64_t ino);
 
-/* Make an alias of `ino`, and return it with a reference. */
-struct inode *inode_alias_new(struct inode_table *t, uint64_t ino);
+/* Return the inbox node of the file `ino` with a new reference. NULL when out of memory. */
+struct inode *inode_inbox_node(struct inode_table *t, uint64_t ino);
+/* Make an inbox node forward to another file. */
+void inode_redirect(struct inode_table *t, struct inode *node, struct inode *target);
 
 #endif

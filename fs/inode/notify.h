@@ -1,7 +1,7 @@
 /* notify: invalidates the kernel's caches of names and inodes.
  *
- * Attributes are invalidated at once, on the caller's thread, because a program that changes a film
- * through its alias must not get the old ones. To invalidate names and pages, the kernel takes the
+ * Attributes are invalidated at once, on the caller's thread, because a program that changes a file
+ * through the inbox must not get the old ones. To invalidate names and pages, the kernel takes the
  * lock of the directory or page, which a request in flight may hold. So a separate thread sends
  * these messages. It holds no lock, and nobody waits for it. Failure: when the queue is full or
  * memory is out, the message is dropped, which is logged once; the kernel's cache then expires by

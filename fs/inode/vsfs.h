@@ -114,6 +114,8 @@ struct vsfs {
     bool (*is_inbox_dir)(struct vsfs *fs, uint64_t dir);
     /* A file could not be stored; `inbox ls` shows it. */
     void (*not_stored)(struct vsfs *fs, struct inode *i, int err);
+    /* -ESTALE: a commit may not change stored bytes, because the file was published meanwhile */
+    int (*check_overwrite)(struct vsfs *fs, struct inode *i);
     struct media_worker *media;
     struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */
     struct store_watch *watch;
@@ -159,6 +161,9 @@ struct vsfs {
     /* whether all stores are on one file system, so that no lost disk is survived, only
      * corruption */
     _Atomic bool single_device;
+    /* owner of inbox/.ignore, and the time until which it counts as removed */
+    _Atomic uint32_t ignore_uid;
+    _Atomic int64_t ignore_removed_until_ns;
 };
 
 /* Return the current time in the form of the metadata. */

@@ -119,7 +119,7 @@ static void apply_inode_change(struct feed_follow *w, const struct feed_change *
     invalidate_attr(w, c->ino);
     if ((c->what & FEED_GONE) != 0 && (c->what & FEED_ATTR) != 0 && fs->lease != NULL)
         orphan_unlinked(fs, c->ino); /* The inode is unlinked, and no FORGET was sent yet. */
-    if ((c->what & FEED_CONTENT) != 0 && inode_is_known(fs->inodes, c->ino))
+    if ((c->what & FEED_CONTENT) != 0 && inode_is_reachable(fs->inodes, c->ino))
         notify_pages(fs->notify, c->ino);
     if (is_after_start(w) && (c->what & (FEED_CONTENT | FEED_ATTR)) != 0 &&
         (c->what & FEED_GONE) == 0)

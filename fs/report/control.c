@@ -42,6 +42,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#define IGNORE_TIME_S          946684800 /* 2000-01-01 */
 #define CONTROL_TEXT_BYTES_MAX (16u << 20)
 #define CONTROL_MEDIA_WAIT_NS  (60 * VS_NS_PER_S)
 
@@ -137,6 +138,11 @@ bool control_has_name(uint64_t parent, const char *name, size_t len)
     return parent == NS_INO_INBOX && name_is(name, len, CONTROL_IGNORE_NAME);
 }
 
+bool control_has_ignore(const struct vsfs *fs)
+{
+    return vs_now_ns(fs->clock) >= fs->ignore_removed_until_ns;
+}
+
 /* Set the attributes that do not depend on the text of the file. */
 static int control_attr(struct vsfs *fs, uint64_t ino, struct ns_attr *ret)
 {
@@ -156,7 +162,10 @@ static int control_attr(struct vsfs *fs, uint64_t ino, struct ns_attr *ret)
         ret->mode = S_IFDIR | 0555;
         ret->nlink = 2;
     } else if (ino == CONTROL_INO_IGNORE) {
-        ret->mode = S_IFREG | 0444;
+        /* Constant times, because backup programs report a file that changes while it is read. */
+        ret->mode = S_IFREG | 0644;
+        ret->uid = fs->ignore_uid != 0 ? fs->ignore_uid : ret->uid;
+        ret->atime = ret->mtime = ret->ctime = ret->btime = (struct ns_time){ .s = IGNORE_TIME_S };
     } else if (index < CONTROL_FILES) {
         ret->mode = control_files[index].mode;
     } else {
@@ -219,7 +228,8 @@ int control_lookup(struct vsfs *fs, uint64_t parent, const char *name, size_t le
                 return control_find(fs, CONTROL_INO_FIRST + i, ret);
         return -ENOENT;
     }
-    if (!control_has_name(parent, name, len) || control_owns(parent))
+    if (!control_has_name(parent, name, len) || control_owns(parent) ||
+        (parent == NS_INO_INBOX && !control_has_ignore(fs)))
         return -ENOENT;
     return control_getattr(fs, parent == NS_INO_ROOT ? CONTROL_INO_DIR : CONTROL_INO_IGNORE, ret);
 }

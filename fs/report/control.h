@@ -40,6 +40,8 @@ static inline uint64_t control_number(uint64_t ino)
 
 /* Say whether this is `.vstack`, `.ignore` in the inbox, or a name below `.vstack`. */
 bool control_has_name(uint64_t parent, const char *name, size_t len);
+/* False: `.ignore` was removed a moment ago (fs/fuse/ignore.c). */
+bool control_has_ignore(const struct vsfs *fs);
 /* Say whether users may create (`fresh`), remove or rename this name: 0, -EPERM, or -EINVAL for a
  * new name in the inbox. */
 int control_check_name(uint64_t parent, const char *name, size_t len, bool fresh);

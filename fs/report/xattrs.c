@@ -2,6 +2,7 @@
 #include "fs/report/xattrs.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "fs/inbox/inbox.h"
 #include "fs/inode/inode_table.h"
 #include "fs/report/damage.h"
 #include "fs/tree/file_info.h"
@@ -98,10 +99,15 @@ static int xattr_placement(struct vsfs *fs, const struct file_info *i, struct vs
 static int xattr_safe(struct vsfs *fs, const struct file_info *i, struct vs_buf *ret)
 {
     uint64_t chunks = i->lost > 0 ? i->lost : i->degraded;
+    const char *incomplete = i->uploading ? NULL : inbox_incomplete_text(fs, &i->attr);
     char text[128];
 
     if (i->uploading)
         return xattr_text(ret, "no: what was written is not stored yet");
+    if (incomplete != NULL) {
+        snprintf(text, sizeof(text), "no: %s", incomplete);
+        return xattr_text(ret, text);
+    }
     if (chunks > 0) {
         snprintf(text, sizeof(text), "no: %" PRIu64 " of %" PRIu64 " chunk%s %s", chunks,
                  (uint64_t)i->chunk_count, i->chunk_count == 1 ? "" : "s",

@@ -20,6 +20,11 @@ static void size_text(const struct vs_json *e, char ret[TEXT_BYTES])
     char text[LINES_CELL_BYTES];
 
     ret[0] = '\0';
+    if (vs_json_get_u64(e, "publish_in_s", &left_s) == 0)
+        snprintf(ret, TEXT_BYTES,
+                 "; copy it again, or it is published as it is in %llu minutes, or now by: "
+                 "vstackfs inbox publish NAME",
+                 (unsigned long long)(left_s + 59) / 60);
     if (vs_json_get_u64(e, "whole_size", &whole) < 0 || vs_json_get_u64(e, "size", &size) < 0 ||
         whole == 0)
         return;

@@ -55,10 +55,12 @@ int files_open(struct vsfs *fs, struct inode *i, bool writer, struct file **ret)
     return 0;
 }
 
-bool files_uncount_writer(struct inode *i)
+/* True: this was the last writer. */
+static bool files_uncount_writer(struct inode *i)
 {
     VS_LOCK_SCOPE(&i->lock);
     VS_ASSERT(i->writers > 0);
+    i->relinked = i->relinked && i->writers > 1;
     return --i->writers == 0;
 }
 
@@ -177,7 +179,8 @@ int files_flush(struct vsfs *fs, struct file *f)
         return 0;
     /* dd and shells close a copy of the descriptor before the first write. The file is not complete
      * then. */
-    return files_commit(fs, f->inode, f->wrote ? WFILE_FLUSH : WFILE_FSYNC);
+    return files_commit(fs, f->inode,
+                        file_is_new(f->inode) || !f->wrote ? WFILE_FSYNC : WFILE_FLUSH);
 }
 
 int files_fsync(struct vsfs *fs, struct file *f)
@@ -214,5 +217,6 @@ void files_release(struct vsfs *fs, struct file *f)
     if (f->left != NULL)
         orphan_handle_closed(fs, f->left);
     orphan_handle_closed(fs, f->inode);
+    inode_put(fs->inodes, f->node);
     free(f);
 }

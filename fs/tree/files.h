@@ -22,9 +22,11 @@ struct control_file;
 struct file {
     /* The file that it reads and writes: a reference that counts in inode->opens. */
     _Atomic(struct inode *) inode;
-    /* The published film that this handle had open before it truncated the alias of the film, which
-     * began a new upload. A reference that counts in inode->opens, or NULL. */
+    /* The published file that this handle had open before it began a new upload
+     * (fs/inbox/overwrite.c). A reference that counts in inode->opens, or NULL. */
     struct inode *left;
+    struct inode *node; /* the inbox node through which it was opened, with a reference; or NULL */
+    struct names_caller opener; /* set with `node` */
     /* set for a file of .vstack (fs/fuse/file.c); `inode` is NULL then */
     struct control_file *control;
     /* position in the file at which the answer of the last command begins */
@@ -33,12 +35,9 @@ struct file {
     struct view_track track; /* for the report of views */
     /* link in the list of handles that the kernel has (fs/fuse/reply.h) */
     struct vs_list of_session;
-    bool writer; /* result of files_open_writes() */
-    /* The file was opened through an alias, so its writes do not change the kernel's pages of the
-     * film. */
-    bool alias;
-    bool from_tree;     /* whether a writer has opened the file outside the inbox */
-    _Atomic bool wrote; /* whether it has written bytes that a flush must make durable */
+    bool writer;          /* result of files_open_writes() */
+    _Atomic bool changed; /* whether it has changed bytes or the size through `node` */
+    _Atomic bool wrote;   /* whether it has written bytes that a flush must make durable */
 };
 
 /* Translate the result `r` of the metadata for an inode that was found by its path. -ENOENT becomes
@@ -58,14 +57,12 @@ int files_open(struct vsfs *fs, struct inode *i, bool writer, struct file **ret)
 /* Load the write state for a writer, or the current content for a reader. An error frees the
  * handle. *ret_keep_pages: the pages of the file that the kernel has cached are current. */
 int files_load(struct vsfs *fs, struct file *f, bool truncate, bool *ret_keep_pages);
-/* Remove a writer from inode->writers. True: it was the last one. */
-bool files_uncount_writer(struct inode *i);
 /* Say whether this handle has written bytes, or created a file, that a close() must make durable.
  * This never blocks. */
 bool files_flush_due(struct file *f);
 int files_flush(struct vsfs *fs, struct file *f);
 int files_fsync(struct vsfs *fs, struct file *f);
-/* A writer closes its handle: commit the file, then call files_uncount_writer(). */
+/* A writer closes its handle: commit the file, then remove it from inode->writers. */
 int files_close_writer(struct vsfs *fs, struct inode *i, bool *ret_last);
 /* Say whether closing this handle may block, so that it must run on an ops thread. */
 bool files_release_waits(struct file *f);

@@ -5,6 +5,7 @@
 #include "common/base/err.h"
 #include "fs/inode/dir_view.h"
 #include "fs/inode/lost_name.h"
+#include "fs/inode/notify.h"
 #include "fs/inode/provisional.h"
 #include "fs/tree/files.h"
 #include "fs/write/orphan.h"
@@ -198,6 +199,7 @@ int names_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
     struct ns_answer answer;
     int r;
 
+    e.content.flushed = S_ISREG(mode); /* There is no close() that would mark it as complete. */
     if (target != NULL) {
         e.content.kind = NS_CONTENT_INLINE;
         e.content.bytes = target;
@@ -296,6 +298,8 @@ int names_unlink_locked(struct vsfs *fs, uint64_t parent, const char *name, size
 
     if (r < 0)
         return r;
+    if (answer.replaced.nlink > 0) /* The kernel may know the file as two nodes. */
+        notify_attr(fs->notify, answer.replaced.ino);
     orphan_lost_name(fs, &answer.replaced);
     return 0;
 }

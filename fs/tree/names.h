@@ -17,7 +17,6 @@
 
 struct names_caller {
     uint32_t uid, gid;
-    uint32_t thread; /* 0: it is outside the PID namespace of this process */
 };
 
 enum names_kind {
@@ -31,9 +30,8 @@ enum names_kind {
  * valid. */
 struct names_found {
     enum names_kind kind;
-    struct ns_attr attr; /* set for NAMES_STORED */
-    /* a reference for a provisional name or an alias; for a stored one only if the inode table has
-     * it */
+    struct ns_attr attr; /* set for NAMES_STORED; for NAMES_ALIAS only `ino` is */
+    /* a reference for a provisional name; for a stored one only if the inode table has it */
     struct inode *inode;
 };
 int names_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len,

@@ -265,6 +265,9 @@ static int commit_enter(struct commit *c)
         return 0;
     if (c->fs->is_inbox_dir != NULL && c->fs->is_inbox_dir(c->fs, parent))
         e.mount = c->fs->mount;
+    r = c->w->changes_base && c->fs->check_overwrite != NULL ? c->fs->check_overwrite(c->fs, i) : 0;
+    if (r < 0)
+        return r;
     c->entry_sent = true;
     r = vsfs_change(c->fs, &e, &c->answer);
     c->applied = r == 0;

@@ -90,7 +90,7 @@ static void kept_close(bool all)
     pthread_mutex_unlock(&forgets.lock);
     vs_list_each (k, &looking, link) {
         if (!all && ++k->looks < ORPHAN_KEEP_NS / ORPHAN_GATHER_NS &&
-            inode_is_known(k->fs->inodes, k->inode->ino))
+            inode_is_reachable(k->fs->inodes, k->inode->ino))
             continue;
         vs_list_del(&k->link);
         orphan_handle_closed(k->fs, k->inode);
@@ -176,12 +176,11 @@ void orphan_handle_closed(struct vsfs *fs, struct inode *i)
     inode_put(fs->inodes, i);
 }
 
-/* False: the file must not be kept. A writer that has found it in the inbox has to look its name up
- * again, because it would write into a file without a name. */
+/* False: there is no content to keep. */
 static bool kept_open(struct inode *i)
 {
     VS_LOCK_SCOPE(&i->lock);
-    if (i->unlinked || i->inbox_mark != 0 || S_ISDIR(i->told.mode))
+    if (i->unlinked || S_ISDIR(i->told.mode))
         return false;
     i->opens++;
     return true;
@@ -189,7 +188,8 @@ static bool kept_open(struct inode *i)
 
 void orphan_keep(struct vsfs *fs, struct inode *i)
 {
-    struct kept *k = i != NULL && inode_is_known(fs->inodes, i->ino) ? malloc(sizeof(*k)) : NULL;
+    struct kept *k =
+        i != NULL && inode_is_reachable(fs->inodes, i->ino) ? malloc(sizeof(*k)) : NULL;
 
     if (k == NULL || !kept_open(i)) {
         free(k);

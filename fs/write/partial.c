@@ -128,7 +128,7 @@ void commit_continue_tail(struct commit *c, struct content *base)
         w->partial.tail_hashes_base =
             (w->tail_start == 0 || w->partial.tail_hashes_base) && !is_patched;
         w->partial.copied_end = c->stream_end;
-        w->partial.overwrites = false;
+        w->partial.overwrites = w->changes_base = false;
         w->base = base;
         w->base_end = w->tail_start = end;
         w->base_data_bytes = placed_data_bytes(c);

@@ -58,6 +58,7 @@ struct wfile {
     bool error_logged; /* whether `error` was logged; only the owner uses this */
     /* whether the file was changed since the last flush or fsync; a checkpoint leaves it set */
     bool dirty;
+    bool changes_base; /* whether bytes of the base were overwritten, zeroed or truncated */
     /* whether the file is marked as complete (NS_F_FLUSHED); a change must clear that mark first */
     bool marked_complete;
     /* whether an fsync has committed the file, so that the next FLUSH must mark it as complete */
@@ -96,6 +97,12 @@ struct wfile {
 static inline uint64_t wfile_stream_end(const struct wfile *w)
 {
     return w->tail != NULL ? upload_end(w->tail) : w->base_end;
+}
+
+/* Note a change from `offset` on. The caller holds the lock and is the owner. */
+static inline void wfile_note_overwrite(struct wfile *w, uint64_t offset)
+{
+    w->changes_base = w->changes_base || (w->base != NULL && offset < w->base->size);
 }
 
 /* ---- functions of fs/write/wfile.c ---- */

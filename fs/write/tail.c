@@ -67,7 +67,8 @@ int wfile_upload_gap(struct wfile *w, struct upload *u, uint64_t bytes)
     static const uint8_t zeros[WFILE_HOLE_BYTES_MIN];
     int r;
 
-    if (bytes < WFILE_HOLE_BYTES_MIN)
+    /* A gap at the end is always a hole, which shows that a preallocated file was not filled. */
+    if (bytes < WFILE_HOLE_BYTES_MIN && upload_end(u) + bytes != w->size)
         return wfile_upload_append(w, u, zeros, (size_t)bytes);
     {
         VS_LOCK_SCOPE(&w->lock);

@@ -151,6 +151,15 @@ int64_t wfile_view_read(struct vsfs *fs, struct inode *i, struct wfile *w, uint6
     return (int64_t)got;
 }
 
+int64_t wfile_read_wait(struct vsfs *fs, struct inode *i, uint64_t offset, void *dst, size_t len)
+{
+    struct wfile *w = wfile_get(i);
+    int64_t n = w != NULL ? wfile_view_read(fs, i, w, offset, dst, len, true) : -EBADF;
+
+    wfile_put(w);
+    return n;
+}
+
 /* ---- chunks of the base ---- */
 
 int wfile_load_chunks(struct wfile *w)

@@ -226,7 +226,7 @@ void wfile_rebase(struct inode *i, struct wfile *w, struct content *base,
             w->dirty = w->mtime_set = false;
             w->mtime = attr->mtime;
         }
-        w->partial.is_due = w->partial.overwrites = false;
+        w->partial.is_due = w->partial.overwrites = w->changes_base = false;
         w->marked_complete = attr->flags & NS_F_FLUSHED;
         w->epoch++;
     }
@@ -408,6 +408,16 @@ void wfile_getattr(struct inode *i, struct ns_attr *attr)
     if (!w->mtime_set && (attr->ctime.s < w->mtime.s ||
                           (attr->ctime.s == w->mtime.s && attr->ctime.ns < w->mtime.ns)))
         attr->ctime = w->mtime;
+}
+
+uint64_t wfile_stored_bytes(struct vsfs *fs, struct inode *i)
+{
+    wfile_drop_outdated_base(fs, i);
+    VS_LOCK_SCOPE(&i->lock);
+    if (i->wfile == NULL)
+        return 0;
+    VS_LOCK_SCOPE(&i->wfile->lock);
+    return i->wfile->base != NULL ? i->wfile->base->size : 0;
 }
 
 bool wfile_dirty(struct inode *i)

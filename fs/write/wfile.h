@@ -68,6 +68,10 @@ void wfile_getattr(struct inode *i, struct ns_attr *attr);
 /* Read from a file with a write state. The results 1 and 0 are those of read_op_start()
  * (fs/read/read_op.h). */
 READ_OP_MUST_CHECK int wfile_read_start(struct vsfs *fs, struct inode *i, struct read_op *op);
+/* Read from a file with a write state; short at its end. This blocks. */
+int64_t wfile_read_wait(struct vsfs *fs, struct inode *i, uint64_t offset, void *dst, size_t len);
+/* Return the size of the committed version on which the write state is based. This blocks. */
+uint64_t wfile_stored_bytes(struct vsfs *fs, struct inode *i);
 /* Find data or a hole in all layers. -ENXIO. This blocks. */
 int64_t wfile_seek(struct vsfs *fs, struct inode *i, uint64_t offset, bool data);
 

@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-static const struct names_caller nobody = { .uid = 1000, .gid = 1000, .thread = 1 };
+static const struct names_caller nobody = { .uid = 1000, .gid = 1000 };
 
 void names_rig_open(struct names_rig *r)
 {
@@ -53,34 +53,44 @@ int names_rig_teardown(void **state)
 
 struct file *names_rig_create(struct names_rig *r, uint64_t parent, const char *name)
 {
-    struct inode *i;
+    struct inode *i, *node;
     struct file *f;
 
     assert_int_equal(inbox_create(r->fs, &nobody, parent, name, strlen(name), 0644, &i), 0);
     assert_int_equal(files_open(r->fs, i, true, &f), 0);
+    node = inbox_node(r->fs, parent, name, strlen(name), i->ino);
+    inbox_attach(r->fs, &nobody, node->ino, f);
+    inode_put(r->fs->inodes, node);
     inode_put(r->fs->inodes, i);
     return f;
+}
+
+uint64_t names_rig_lookup(struct names_rig *r, uint64_t parent, const char *name)
+{
+    uint64_t ino = names_rig_ino(r, parent, name), id;
+    struct inode *node, *i;
+
+    if (ino == 0)
+        return 0;
+    node = inbox_node(r->fs, parent, name, strlen(name), ino);
+    i = inode_get(r->fs->inodes, ino);
+    if (names_rig_kind(r, parent, name) == NAMES_STORED)
+        names_set_last(i, parent, name, strlen(name));
+    inode_looked_up(r->fs->inodes, node);
+    id = node->ino;
+    inode_put(r->fs->inodes, i);
+    inode_put(r->fs->inodes, node);
+    return id;
 }
 
 int names_rig_open_name(struct names_rig *r, uint64_t parent, const char *name, int flags,
                         struct file **ret)
 {
-    struct names_found found;
+    uint64_t node = names_rig_lookup(r, parent, name);
     bool keep;
-    int e;
+    int e = node != 0 ? inbox_open(r->fs, &nobody, node, flags, ret, &keep) : -ENOENT;
 
-    assert_int_equal(inbox_find(r->fs, parent, name, strlen(name), &found), 0);
-    if (found.kind == NAMES_NONE)
-        return -ENOENT;
-    if (found.kind == NAMES_STORED && found.inode == NULL) /* what a lookup's reply does */
-        found.inode = inode_get(r->fs->inodes, found.attr.ino);
-    assert_non_null(found.inode);
-    if (found.kind == NAMES_STORED) {
-        names_set_last(found.inode, parent, name, strlen(name));
-        inbox_note_lookup(r->fs, found.inode, parent);
-    }
-    e = inbox_open(r->fs, &nobody, found.inode->ino, flags, ret, &keep);
-    names_found_close(r->fs, &found);
+    inode_forget(r->fs->inodes, node, 1);
     return e;
 }
 
@@ -97,8 +107,7 @@ struct file *names_rig_open_file(struct names_rig *r, uint64_t parent, const cha
 
 void names_rig_write(struct names_rig *r, struct file *f, uint64_t offset, const char *text)
 {
-    f->wrote = true;
-    assert_int_equal(rig_write(&r->rig, f->inode, offset, text, strlen(text)), 0);
+    assert_int_equal(inbox_write(r->fs, f, offset, text, strlen(text)), 0);
 }
 
 int names_rig_close_file(struct names_rig *r, struct file *f)
@@ -159,7 +168,7 @@ uint64_t names_rig_ino(struct names_rig *r, uint64_t parent, const char *name)
     uint64_t ino;
 
     assert_int_equal(inbox_find(r->fs, parent, name, strlen(name), &found), 0);
-    ino = found.kind == NAMES_STORED ? found.attr.ino : found.inode != NULL ? found.inode->ino : 0;
+    ino = found.inode != NULL ? found.inode->ino : found.attr.ino;
     names_found_close(r->fs, &found);
     return ino;
 }

@@ -44,6 +44,8 @@ uint64_t names_rig_mkdir(struct names_rig *r, uint64_t parent, const char *name)
 enum names_kind names_rig_kind(struct names_rig *r, uint64_t parent, const char *name);
 /* Its inode number; 0: none. */
 uint64_t names_rig_ino(struct names_rig *r, uint64_t parent, const char *name);
+/* Look up a name like the kernel, which remembers the node. Returns its id, or 0. */
+uint64_t names_rig_lookup(struct names_rig *r, uint64_t parent, const char *name);
 int names_rig_unlink(struct names_rig *r, uint64_t parent, const char *name);
 int names_rig_rename(struct names_rig *r, uint64_t parent, const char *name, uint64_t new_parent,
                      const char *new_name, unsigned flags);

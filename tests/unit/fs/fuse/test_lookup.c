@@ -55,7 +55,7 @@ static void stored_and_provisional_and_control_names_are_found(void **state)
     assert_int_equal(fuse_rig_release(k, n.nodeid, fh), 0);
     assert_int_equal(found(k, ROOT, ".vstack").nodeid, CONTROL_INO_DIR);
     assert_int_equal(found(k, ROOT, ".vstack").entry_valid, 0);
-    assert_int_equal(found(k, INBOX, ".ignore").attr.mode, S_IFREG | 0444);
+    assert_int_equal(found(k, INBOX, ".ignore").attr.mode, S_IFREG | 0644);
     assert_int_equal(missing(k, ROOT, "none"), -ENOENT);
     assert_int_equal(missing(k, node, "below a file"), -ENOTDIR);
     assert_int_equal(missing(k, 999, "below nothing"), -ENOENT);
@@ -190,7 +190,7 @@ static void an_inode_is_found_by_its_number(void **state)
     assert_int_equal(fuse_rig_create(k, ROOT, "new", O_WRONLY | O_CREAT, 0600, &e, &fh), 0);
     assert_int_equal(found(k, e.nodeid, ".").nodeid, e.nodeid);
     assert_int_equal(missing(k, 999, "."), -ESTALE);
-    assert_int_equal(missing(k, INODE_ALIAS_FIRST, "."), -ESTALE);
+    assert_int_equal(missing(k, INODE_INBOX_FIRST, "."), -ESTALE);
 }
 
 static void answer_down(void *arg, struct meta_req *r)

@@ -14,7 +14,7 @@
 #define ROOT  NS_INO_ROOT
 #define INBOX NS_INO_INBOX
 
-static const struct names_caller caller = { .uid = 1000, .gid = 1000, .thread = 1 };
+static const struct names_caller caller = { .uid = 1000, .gid = 1000 };
 
 /* "film" is published, its alias fresh. */
 static int setup(void **state)
@@ -29,39 +29,40 @@ static int setup(void **state)
 static void an_alias_has_a_number_of_its_own(void **state)
 {
     struct names_rig *r = *state;
-    uint64_t alias = names_rig_ino(r, INBOX, "film");
+    uint64_t alias = names_rig_lookup(r, INBOX, "film");
 
-    assert_true(inode_is_alias(alias));
+    assert_true(inode_is_inbox_node(alias));
     assert_true(names_rig_ino(r, ROOT, "film") != alias);
 }
 
-static void attributes_and_bytes_reach_the_film(void **state)
+static void attributes_and_appended_bytes_reach_the_film(void **state)
 {
     struct names_rig *r = *state;
     struct ns_attr set = { .mtime = { .s = 1234 }, .mode = 0600 };
     struct meta_req req = { .op = META_LOOKUP, .ino = ROOT, .name = "film", .name_len = 4 };
     struct file *f;
 
-    names_rig_setattr(r, names_rig_ino(r, INBOX, "film"), NULL, NS_SET_MTIME | NS_SET_MODE, &set,
+    names_rig_setattr(r, names_rig_lookup(r, INBOX, "film"), NULL, NS_SET_MTIME | NS_SET_MODE, &set,
                       NULL, 0);
     assert_int_equal(meta_call(r->fs->meta, &req), 0);
     assert_int_equal(req.attr.mtime.s, 1234);
     assert_int_equal(req.attr.mode & 07777, 0600);
     names_rig_check(r, INBOX, "film", "bytes");
     f = names_rig_open_file(r, INBOX, "film", O_RDWR);
-    names_rig_write(r, f, 0, "B");
+    names_rig_write(r, f, 5, "!");
     assert_int_equal(names_rig_close_file(r, f), 0);
-    names_rig_check(r, ROOT, "film", "Bytes");
+    names_rig_check(r, ROOT, "film", "bytes!");
 }
 
-static void a_truncation_to_another_size_cuts_the_film(void **state)
+static void a_truncation_to_another_size_cuts_a_copy(void **state)
 {
     struct names_rig *r = *state;
     uint64_t size = 2;
 
-    names_rig_setattr(r, names_rig_ino(r, INBOX, "film"), NULL, 0, &(struct ns_attr){ 0 }, &size,
+    names_rig_setattr(r, names_rig_lookup(r, INBOX, "film"), NULL, 0, &(struct ns_attr){ 0 }, &size,
                       0);
-    names_rig_check(r, ROOT, "film", "by");
+    names_rig_check(r, ROOT, "film", "bytes");
+    names_rig_check(r, ROOT, "film (2)", "by");
 }
 
 static void after_its_time_the_name_is_gone_and_the_film_stays(void **state)
@@ -101,7 +102,7 @@ static void the_alias_of_dropped_content_reaches_what_was_there(void **state)
     struct meta_req req = { .op = META_LOOKUP, .ino = ROOT, .name = "film", .name_len = 4 };
 
     names_rig_put(r, INBOX, "film", "bytes"); /* the same again */
-    names_rig_setattr(r, names_rig_ino(r, INBOX, "film"), NULL, NS_SET_MTIME, &set, NULL, 0);
+    names_rig_setattr(r, names_rig_lookup(r, INBOX, "film"), NULL, NS_SET_MTIME, &set, NULL, 0);
     assert_int_equal(meta_call(r->fs->meta, &req), 0);
     assert_int_equal(req.attr.mtime.s, 77);
 }
@@ -143,8 +144,7 @@ static void opened_with_truncation_before_its_publish_it_is_published_first(void
 
     names_rig_write(r, one, 0, "one");
     assert_int_equal(inbox_flush(r->fs, one), 0);
-    assert_int_equal(names_rig_open_name(r, INBOX, "two", O_WRONLY | O_TRUNC, &other), -ESTALE);
-    other = names_rig_open_file(r, INBOX, "two", O_WRONLY | O_TRUNC); /* the kernel's second look */
+    assert_int_equal(names_rig_open_name(r, INBOX, "two", O_WRONLY | O_TRUNC, &other), 0);
     names_rig_write(r, other, 0, "other");
     inbox_release(r->fs, one);
     assert_int_equal(names_rig_close_file(r, other), 0);
@@ -171,7 +171,7 @@ static void what_is_not_complete_is_cut_as_anywhere_else(void **state)
 static void truncating_an_open_alias_turns_the_handle_to_a_new_upload(void **state)
 {
     struct names_rig *r = *state;
-    uint64_t alias = names_rig_ino(r, INBOX, "film"), zero = 0;
+    uint64_t alias = names_rig_lookup(r, INBOX, "film"), zero = 0;
     struct file *f = names_rig_open_file(r, INBOX, "film", O_RDWR);
     struct inode *i = inode_find(r->fs->inodes, alias), *now; /* the kernel has it open */
 
@@ -190,7 +190,7 @@ static void truncating_an_open_alias_turns_the_handle_to_a_new_upload(void **sta
 static void truncating_by_name_leaves_an_empty_upload(void **state)
 {
     struct names_rig *r = *state;
-    uint64_t alias = names_rig_ino(r, INBOX, "film"), zero = 0;
+    uint64_t alias = names_rig_lookup(r, INBOX, "film"), zero = 0;
     struct inode *i = inode_find(r->fs->inodes, alias); /* the kernel remembers it */
 
     names_rig_setattr(r, alias, NULL, 0, &(struct ns_attr){ 0 }, &zero, 0);
@@ -200,18 +200,20 @@ static void truncating_by_name_leaves_an_empty_upload(void **state)
     names_rig_check(r, INBOX, "film", "");
 }
 
-static void an_alias_that_lost_its_name_never_cuts_the_film(void **state)
+static void an_expired_alias_never_cuts_the_film(void **state)
 {
     struct names_rig *r = *state;
-    uint64_t alias = names_rig_ino(r, INBOX, "film"), zero = 0;
+    uint64_t alias = names_rig_lookup(r, INBOX, "film"), zero = 0;
     struct inode *i = inode_find(r->fs->inodes, alias); /* the kernel remembers it */
     struct file *f;
     bool keep;
 
     names_rig_advance(r, 11);
-    names_rig_setattr(r, alias, NULL, 0, &(struct ns_attr){ 0 }, &zero, -ESTALE);
-    assert_int_equal(inbox_open(r->fs, &caller, alias, O_WRONLY | O_TRUNC, &f, &keep), -ESTALE);
-    names_rig_check(r, ROOT, "film", "bytes");
+    names_rig_setattr(r, alias, NULL, 0, &(struct ns_attr){ 0 }, &zero, 0);
+    assert_int_equal(inbox_open(r->fs, &caller, alias, O_WRONLY | O_TRUNC, &f, &keep), 0);
+    names_rig_write(r, f, 0, "second");
+    assert_int_equal(names_rig_close_file(r, f), 0);
+    expect_both(r, "second");
     inode_put(r->fs->inodes, i);
 }
 
@@ -301,8 +303,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         ALIAS_TEST(an_alias_has_a_number_of_its_own),
-        ALIAS_TEST(attributes_and_bytes_reach_the_film),
-        ALIAS_TEST(a_truncation_to_another_size_cuts_the_film),
+        ALIAS_TEST(attributes_and_appended_bytes_reach_the_film),
+        ALIAS_TEST(a_truncation_to_another_size_cuts_a_copy),
         ALIAS_TEST(after_its_time_the_name_is_gone_and_the_film_stays),
         ALIAS_TEST(without_aliases_the_name_is_gone_at_once),
         ALIAS_TEST(unlinking_drops_the_alias_alone),
@@ -314,7 +316,7 @@ int main(void)
         ALIAS_TEST(renaming_onto_what_is_about_to_be_published_leaves_it_alone),
         ALIAS_TEST(truncating_an_open_alias_turns_the_handle_to_a_new_upload),
         ALIAS_TEST(truncating_by_name_leaves_an_empty_upload),
-        ALIAS_TEST(an_alias_that_lost_its_name_never_cuts_the_film),
+        ALIAS_TEST(an_expired_alias_never_cuts_the_film),
         ALIAS_TEST(renaming_onto_the_alias_leaves_the_film_alone),
         ALIAS_TEST(renaming_onto_an_unfinished_upload_takes_its_name),
         ALIAS_TEST(renaming_the_alias_renames_the_film),

@@ -133,8 +133,6 @@ static void a_file_that_is_being_written_is_not_settled(void **state)
     (void)state;
     f.writers = true;
     assert_int_equal(inbox_decide(&f), INBOX_LEAVE);
-    f.named = true;
-    assert_int_equal(inbox_decide(&f), INBOX_LEAVE);
 }
 
 static void a_temporary_name_is_never_settled(void **state)
@@ -143,8 +141,6 @@ static void a_temporary_name_is_never_settled(void **state)
     struct inbox_facts f = facts(&attr, "film.mkv.part");
 
     (void)state;
-    assert_int_equal(inbox_decide(&f), INBOX_LEAVE);
-    f.named = true;
     assert_int_equal(inbox_decide(&f), INBOX_LEAVE);
 }
 
@@ -156,34 +152,40 @@ static void an_interrupted_file_is_not_settled(void **state)
     (void)state;
     attr.flags = 0;
     assert_int_equal(inbox_decide(&f), INBOX_LEAVE);
-    f.named = true; /* renamed from one final name to another: nobody says that it is complete */
-    f.from = "old.mkv";
-    f.from_len = 7;
-    assert_int_equal(inbox_decide(&f), INBOX_LEAVE);
 }
 
-static void a_rename_from_a_temporary_name_settles(void **state)
+static void an_empty_hidden_file_is_a_marker(void **state)
 {
     struct ns_attr attr;
-    struct inbox_facts f = facts(&attr, "film.mkv");
+    struct inbox_facts f = facts(&attr, ".plexignore");
 
     (void)state;
-    attr.flags = 0;
-    f.named = true;
-    f.from = "film.mkv.part";
-    f.from_len = strlen(f.from);
+    attr.size = 0;
     assert_int_equal(inbox_decide(&f), INBOX_PUBLISH);
+    f.name_is_taken = true; /* It would be dropped, although its content may follow. */
+    assert_int_equal(inbox_decide(&f), INBOX_WAIT);
+    f = facts(&attr, "._film.mkv");
+    attr.size = 0;
+    assert_int_equal(inbox_decide(&f), INBOX_WAIT);
 }
 
-static void a_link_or_a_move_from_the_tree_settles(void **state)
+static void videos_and_sidecar_files_are_known_by_their_extension(void **state)
 {
-    struct ns_attr attr;
-    struct inbox_facts f = facts(&attr, "film.mkv");
+    static const char *const sidecars[] = { "C0001.srt", "C0001.en.SRT", "C0001-poster.jpg",
+                                            "C0001M01.XML" };
+    static const char *const others[] = { "C00012.srt", "C0001.mp4", "C0001.srtx", "C0001.sr",
+                                          "C0001",      "C0001.",    "a.srt" };
 
     (void)state;
-    attr.flags = 0;
-    f.named = true;
-    assert_int_equal(inbox_decide(&f), INBOX_PUBLISH);
+    assert_int_equal(inbox_video_stem("a.b.MP4", 7), 3);
+    assert_int_equal(inbox_video_stem("a.wmv", 5), 1);
+    assert_int_equal(inbox_video_stem("a.mp", 4), 0);
+    assert_int_equal(inbox_video_stem(".mp4", 4), 0);
+    assert_int_equal(inbox_video_stem("mp4", 3), 0);
+    for (size_t n = 0; n < sizeof(sidecars) / sizeof(sidecars[0]); n++)
+        assert_true(inbox_is_sidecar(sidecars[n], strlen(sidecars[n]), 5));
+    for (size_t n = 0; n < sizeof(others) / sizeof(others[0]); n++)
+        assert_false(inbox_is_sidecar(others[n], strlen(others[n]), 5));
 }
 
 static void an_empty_file_waits(void **state)
@@ -223,8 +225,8 @@ int main(void)
         cmocka_unit_test(a_file_that_is_being_written_is_not_settled),
         cmocka_unit_test(a_temporary_name_is_never_settled),
         cmocka_unit_test(an_interrupted_file_is_not_settled),
-        cmocka_unit_test(a_rename_from_a_temporary_name_settles),
-        cmocka_unit_test(a_link_or_a_move_from_the_tree_settles),
+        cmocka_unit_test(an_empty_hidden_file_is_a_marker),
+        cmocka_unit_test(videos_and_sidecar_files_are_known_by_their_extension),
         cmocka_unit_test(an_empty_file_waits),
         cmocka_unit_test(links_and_devices_are_settled_when_made_and_directories_never),
     };

@@ -95,37 +95,45 @@ static void forgetting_what_is_not_there_is_forgiven(void **state)
     assert_null(inode_find(fs->inodes, 4711));
 }
 
-static void an_alias_resolves_to_its_film_and_others_to_themselves(void **state)
+static uint64_t resolved(struct vsfs *fs, uint64_t node)
 {
-    struct vsfs *fs = *state;
-    struct inode *alias = inode_alias_new(fs->inodes, 20), *i;
+    struct inode *i = inode_resolve(fs->inodes, node);
+    uint64_t ino = i->ino;
 
-    assert_non_null(alias);
-    assert_true(inode_is_alias(alias->ino));
-    i = inode_resolve(fs->inodes, alias->ino);
-    assert_int_equal(i->ino, 20);
     inode_put(fs->inodes, i);
-    alias->alias_of = 30; /* it has become another file */
-    i = inode_resolve(fs->inodes, alias->ino);
-    assert_int_equal(i->ino, 30);
-    inode_put(fs->inodes, i);
-    i = inode_resolve(fs->inodes, 20);
-    assert_int_equal(i->ino, 20);
-    inode_put(fs->inodes, i);
-    inode_put(fs->inodes, alias);
-    assert_false(is_there(fs, 20));
+    return ino;
 }
 
-static void numbers_of_aliases_are_their_own(void **state)
+static void an_inbox_node_holds_its_file_and_resolves_to_it(void **state)
 {
     struct vsfs *fs = *state;
-    struct inode *a = inode_alias_new(fs->inodes, 20), *b = inode_alias_new(fs->inodes, 20);
+    struct inode *node = inode_inbox_node(fs->inodes, 20);
 
-    assert_true(a->ino != b->ino);
-    assert_false(inode_is_alias(20));
-    assert_false(inode_is_alias(UINT64_C(1) << 63)); /* those of .vstack */
+    assert_int_equal(node->ino, INODE_INBOX_FIRST + 20);
+    assert_true(is_there(fs, 20));
+    assert_int_equal(resolved(fs, node->ino), 20);
+    assert_int_equal(resolved(fs, 20), 20);
+    inode_put(fs->inodes, node);
+    assert_false(is_there(fs, 20));
+    assert_false(inode_is_inbox_node(20));
+    assert_false(inode_is_inbox_node(UINT64_C(1) << 63)); /* those of .vstack */
+}
+
+static void a_redirected_node_is_not_given_out_for_its_first_file(void **state)
+{
+    struct vsfs *fs = *state;
+    struct inode *a = inode_inbox_node(fs->inodes, 20), *other = inode_get(fs->inodes, 30), *b;
+
+    inode_redirect(fs->inodes, a, other);
+    inode_put(fs->inodes, other);
+    assert_false(is_there(fs, 20));
+    b = inode_inbox_node(fs->inodes, 20);
+    assert_true(inode_is_inbox_node(b->ino));
+    assert_int_equal(resolved(fs, a->ino), 30);
+    assert_int_equal(resolved(fs, b->ino), 20);
     inode_put(fs->inodes, a);
     inode_put(fs->inodes, b);
+    assert_false(is_there(fs, 30));
 }
 
 static void fresh_numbers_never_come_twice(void **state)
@@ -210,9 +218,10 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_forgotten_object_stays_while_somebody_holds_it, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(forgetting_what_is_not_there_is_forgiven, setup, teardown),
-        cmocka_unit_test_setup_teardown(an_alias_resolves_to_its_film_and_others_to_themselves,
+        cmocka_unit_test_setup_teardown(an_inbox_node_holds_its_file_and_resolves_to_it, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(a_redirected_node_is_not_given_out_for_its_first_file,
                                         setup, teardown),
-        cmocka_unit_test_setup_teardown(numbers_of_aliases_are_their_own, setup, teardown),
         cmocka_unit_test_setup_teardown(fresh_numbers_never_come_twice, setup, teardown),
         cmocka_unit_test_setup_teardown(threads_share_the_table, setup, teardown),
     };

@@ -133,7 +133,7 @@ static void what_is_there_is_found_with_its_rights(void **state)
     assert_int_equal(a.mode, S_IFDIR | 0555);
     assert_int_equal(lookup(r, INBOX, ".ignore", &a), 0);
     assert_int_equal(a.ino, CONTROL_INO_IGNORE);
-    assert_int_equal(a.mode, S_IFREG | 0444);
+    assert_int_equal(a.mode, S_IFREG | 0644);
     assert_int_equal(lookup(r, CONTROL_INO_DIR, "status", &a), 0);
     assert_int_equal(a.mode, S_IFREG | 0444);
     assert_int_equal(lookup(r, CONTROL_INO_DIR, "inbox", &a), 0);

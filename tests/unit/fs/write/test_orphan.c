@@ -113,16 +113,15 @@ static void what_is_still_linked_is_refused_by_the_journal(void **state)
     names_rig_check(r, ROOT, "film", "bytes");
 }
 
-/* A file that the kernel has looked up in `parent` and that is removed then. The test runs the
+/* A file that the kernel has looked up and that is removed then. The test runs the
  * timers of `fs`. */
-static struct inode *removed_after_lookup(struct names_rig *r, struct vsfs *fs, uint64_t parent)
+static struct inode *removed_after_lookup(struct names_rig *r, struct vsfs *fs)
 {
     struct inode *i;
 
     names_rig_put(r, ROOT, "film", "bytes");
     i = inode_get(fs->inodes, names_rig_ino(r, ROOT, "film"));
     inode_looked_up(fs->inodes, i);
-    inbox_note_lookup(fs, i, parent);
     assert_int_equal(vs_exec_serial_new(&fs->ops), 0);
     assert_int_equal(names_unlink(fs, ROOT, "film", 4), 0);
     return i;
@@ -141,7 +140,7 @@ static int read_removed(struct names_rig *r, struct vsfs *fs, struct inode *i)
 {
     struct file *f;
     bool keep;
-    int e = inbox_open(fs, &(struct names_caller){ .thread = 1 }, i->ino, O_RDONLY, &f, &keep);
+    int e = inbox_open(fs, &(struct names_caller){ 0 }, i->ino, O_RDONLY, &f, &keep);
 
     if (e == 0) {
         names_rig_check_file(r, f, "bytes");
@@ -161,7 +160,7 @@ static void a_removed_file_opens_until_the_kernel_forgets_it(void **state)
 {
     struct names_rig *r = *state;
     struct vsfs fs = *r->fs;
-    struct inode *i = removed_after_lookup(r, &fs, ROOT);
+    struct inode *i = removed_after_lookup(r, &fs);
 
     assert_int_equal(read_removed(r, &fs, i), 0);
     inode_forget(fs.inodes, i->ino, 1);
@@ -174,7 +173,7 @@ static void a_removed_file_goes_even_if_the_kernel_remembers_it(void **state)
 {
     struct names_rig *r = *state;
     struct vsfs fs = *r->fs;
-    struct inode *i = removed_after_lookup(r, &fs, ROOT);
+    struct inode *i = removed_after_lookup(r, &fs);
 
     let_pass(&fs, ORPHAN_KEEP_NS - ORPHAN_GATHER_NS);
     assert_int_equal(read_removed(r, &fs, i), 0);
@@ -188,18 +187,7 @@ static void a_stop_does_not_wait_for_the_kernel(void **state)
     struct names_rig *r = *state;
     struct vsfs fs = *r->fs;
 
-    check_gone(r, &fs, removed_after_lookup(r, &fs, ROOT));
-}
-
-static void a_file_found_in_the_inbox_is_not_kept(void **state)
-{
-    struct names_rig *r = *state;
-    struct vsfs fs = *r->fs;
-    struct inode *i = removed_after_lookup(r, &fs, NS_INO_INBOX);
-
-    assert_int_equal(read_removed(r, &fs, i), -ESTALE);
-    assert_int_equal(read_removed(r, &fs, i), -ESTALE); /* and on its second try */
-    check_gone(r, &fs, i);
+    check_gone(r, &fs, removed_after_lookup(r, &fs));
 }
 
 int main(void)
@@ -212,7 +200,6 @@ int main(void)
         NAMES_TEST(a_removed_file_opens_until_the_kernel_forgets_it),
         NAMES_TEST(a_removed_file_goes_even_if_the_kernel_remembers_it),
         NAMES_TEST(a_stop_does_not_wait_for_the_kernel),
-        NAMES_TEST(a_file_found_in_the_inbox_is_not_kept),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
