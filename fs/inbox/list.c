@@ -203,7 +203,8 @@ static void list_why(struct vsfs *fs, struct vs_json *j, const struct listed *f,
         vs_json_set_text(j, "reason", "has a temporary name, and is published once it is renamed");
     else if (strcmp(f->state, "interrupted") == 0)
         vs_json_set_text(j, "reason",
-                         "the program that wrote it has ended before its end; copy it again");
+                         "its writer did not finish; copy it again, or keep it as it is: "
+                         "vstackfs inbox publish NAME");
     else if (is_timed)
         vs_json_set_text(j, "reason", "is empty, and is published soon if it stays so");
     else if (failure < 0)

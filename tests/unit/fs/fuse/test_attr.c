@@ -24,7 +24,8 @@ static struct fuse_attr_out attr_of(struct fuse_rig *k, uint64_t node)
     struct fuse_attr_out a;
 
     assert_int_equal(fuse_rig_getattr(k, node, &a), 0);
-    assert_int_equal(a.attr.ino, control_owns(node) ? control_number(node) : node % INODE_INBOX_STEP);
+    assert_int_equal(a.attr.ino,
+                     control_owns(node) ? control_number(node) : node % INODE_INBOX_STEP);
     return a;
 }
 
