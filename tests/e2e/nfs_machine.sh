@@ -41,6 +41,21 @@ check_automount() {
     while is_mounted; do sleep 0.1; done
 }
 
+# The client copies two different files to one name in the inbox; the second copy does not truncate.
+check_upload() {
+    local deadline=$((SECONDS + PATIENCE_S))
+    say "the client uploads"
+    exportfs -o rw,no_root_squash,fsid=71,no_subtree_check 127.0.0.1:/mnt/videos
+    mount.nfs4 127.0.0.1:/mnt/videos /mnt/writer -o nosharecache
+    cp -p "$WORK/film" /mnt/writer/inbox/clip
+    dd if="$WORK/other" of=/mnt/writer/inbox/clip conv=notrunc bs=1M status=none
+    until cmp -s "$WORK/other" "/mnt/videos/clip (2)"; do
+        [ $SECONDS -lt $deadline ]
+        sleep 0.2
+    done
+    cmp "$WORK/film" /mnt/videos/clip
+}
+
 is_mounted() {
     local target
     while read -r _ target _; do [ "$target" != /mnt/videos ] || return 0; done </proc/mounts
@@ -49,7 +64,7 @@ is_mounted() {
 
 run() {
     local half=$((1 << 20)) device reader
-    mkdir -p /mnt/{videos,data,client,other} /var/lib/nfs/v4recovery
+    mkdir -p /mnt/{videos,data,client,writer,other} /var/lib/nfs/v4recovery
     touch /var/lib/nfs/{etab,rmtab}
     cp "$WORK/exports" /etc
     cp "$WORK/autofs" /etc/auto.vstack
@@ -89,6 +104,7 @@ run() {
     say "the client gets the second half"
     wait $reader
     cmp "$WORK/film" /run/film
+    check_upload
     say "all is well"
 }
 

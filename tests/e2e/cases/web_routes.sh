@@ -44,6 +44,11 @@ equal "most bytes of a player's range" "$(get "/file?path=big&view=x" -r 0- | wc
 head -c 1000 "$WORK/big" >"$WORK/resumed"
 get "/file?path=big" -C - -o "$WORK/resumed"
 same "$WORK/big" "$WORK/resumed"
+truncate -s 1000 "$WORK/resumed"
+wget -q --no-proxy -c -O "$WORK/resumed" "$url/file?path=big"
+same "$WORK/big" "$WORK/resumed"
+ffmpeg -nostdin -v error -f data -i "$url/file?path=big" -map 0 -c copy -f data "$WORK/by-ffmpeg"
+same "$WORK/big" "$WORK/by-ffmpeg"
 equal "state" "$(get /api/status | jq -r .state)" ok
 equal "inbox" "$(get /api/inbox | jq -r '.files | length')" 0
 get /metrics | finds '^vstack' || fail "no figures in /metrics"

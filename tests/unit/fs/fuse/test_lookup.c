@@ -193,6 +193,25 @@ static void an_inode_is_found_by_its_number(void **state)
     assert_int_equal(missing(k, INODE_INBOX_FIRST, "."), -ESTALE);
 }
 
+/* An NFS client keeps the handle of its upload although the kernel forgets the node. */
+static void an_inbox_node_is_found_by_its_number_until_the_publish(void **state)
+{
+    struct fuse_rig *k = *state;
+    struct ns_entry publish = {
+        .kind = NS_E_PUBLISH, .parent = INBOX, .name = "a.part", .name_len = 6
+    };
+    uint64_t node = fuse_rig_put(k, INBOX, "a.part", "bytes");
+
+    assert_true(inode_is_inbox_node(node));
+    inode_forget(k->fs->inodes, node, UINT64_MAX);
+    assert_int_equal(found(k, node, ".").nodeid, node);
+    assert_int_equal(found(k, node, ".").attr.size, 5);
+    inode_forget(k->fs->inodes, node, UINT64_MAX);
+    assert_int_equal(vsfs_change(k->fs, &publish, NULL), 0);
+    assert_int_equal(missing(k, node, "."), -ESTALE);
+    assert_int_equal(found(k, ROOT, "a.part").nodeid, node - INODE_INBOX_FIRST);
+}
+
 static void answer_down(void *arg, struct meta_req *r)
 {
     (void)arg;
@@ -224,6 +243,7 @@ int main(void)
         FUSE_TEST(what_the_kernel_forgets_is_let_go_when_all_lookups_are_counted),
         FUSE_TEST(only_links_are_read_as_links),
         FUSE_TEST(an_inode_is_found_by_its_number),
+        FUSE_TEST(an_inbox_node_is_found_by_its_number_until_the_publish),
         FUSE_TEST(metadata_out_of_reach_is_not_a_missing_name),
     };
 
