@@ -52,6 +52,7 @@ wait "$NEW_PID" || fail "replica 4 ended with exit code $?"
 new_meta 4 2 "$PEERS"
 await 30 is_ready
 await 30 mkdir -p "$MNT/again"
+vs_umount # without a majority the mount would wait for its metadata timeout
 kill -KILL "$NEW_PID"
 wait "$NEW_PID" || equal "how replica 4 ended" $? 137
 rm -rf "$NEW_DATA"
