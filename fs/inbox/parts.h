@@ -117,7 +117,7 @@ void inbox_named(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *nam
 /* A user is about to give this stored file a name by rename or link, and thereby declares it
  * complete. `from` is its present name; NULL for a link. (waits) */
 int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, const char *from,
-                           size_t from_len, uint64_t parent, const char *name, size_t len);
+                           size_t len, uint64_t new_parent, const char *new_name, size_t new_len);
 
 /* Another upload is about to replace the file of this name in the inbox. If that file is complete,
  * publish it first, because its close() has promised this. The caller holds inode->names. 1: the

@@ -452,7 +452,7 @@ void inbox_named(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *nam
 }
 
 int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, const char *from,
-                           size_t from_len, uint64_t parent, const char *name, size_t len)
+                           size_t len, uint64_t new_parent, const char *new_name, size_t new_len)
 {
     struct ns_entry e = {
         .kind = NS_E_SETATTR, .ino = attr->ino, .set = NS_SET_FLAGS, .flags_set = NS_F_FLUSHED
@@ -460,8 +460,9 @@ int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, const ch
     struct inode *i;
     bool is_incomplete;
 
-    if (!S_ISREG(attr->mode) || (attr->flags & NS_F_FLUSHED) || !inbox_has_dir(fs->inbox, parent) ||
-        inbox_is_temporary(name, len) || (from != NULL && !inbox_is_temporary(from, from_len)))
+    if (!S_ISREG(attr->mode) || (attr->flags & NS_F_FLUSHED) ||
+        !inbox_has_dir(fs->inbox, new_parent) || inbox_is_temporary(new_name, new_len) ||
+        (from != NULL && !inbox_is_temporary(from, len)))
         return 0;
     i = inode_find(fs->inodes, attr->ino);
     /* An open file is marked by its close(). rsync --partial renames after an error, too. */

@@ -4,8 +4,8 @@
     inbox_model.py MOUNT MOUNT2 FIRST_SEED COUNT
 
 Whatever was closed successfully under a final name, and whatever was seen in the library, must be in the library in the
-end. The documented exceptions apply: a file may be continued, a temporary name may be overwritten, and programs that write
-to one name at the same time share the file or get an error.
+end. The documented exceptions apply: a file may be continued, a temporary name may be overwritten, and programs that
+write to one name at the same time share the file or get an error.
 """
 import errno
 import os
@@ -91,7 +91,8 @@ class Round:
         offset = self.random.choice([0, size, size, self.random.randint(0, size), size + 5])
         data = self.random.randbytes(self.random.choice([8, 100, 100, 70000]))
         self.change(handle)
-        self.attempt(handle.shared, f"write {handle.fd} {offset}+{len(data)}", lambda: os.pwrite(handle.fd, data, offset))
+        self.attempt(handle.shared, f"write {handle.fd} {offset}+{len(data)}",
+                     lambda: os.pwrite(handle.fd, data, offset))
         handle.content.extend(bytes(max(0, offset - size)))
         handle.content[offset:offset + len(data)] = data
 
@@ -136,7 +137,8 @@ class Round:
             steps = [self.open] * (3 - len(self.handles)) + [self.rename, self.scan]
             if self.handles:
                 handle = self.random.choice(self.handles)
-                steps += [lambda: self.write(handle)] * 4 + [lambda: self.truncate(handle)] + [lambda: self.close(handle)] * 4
+                steps += [lambda: self.write(handle)] * 4 + [lambda: self.close(handle)] * 4
+                steps.append(lambda: self.truncate(handle))
             self.random.choice(steps)()
         while self.handles:
             self.close(self.handles[0])

@@ -60,27 +60,27 @@ same <(cat "$WORK/first" "$WORK/second") "$MNT/log"
 equal "inode numbers" "$(stat -c %i "$MNT/log" "$MNT/inbox/log" | uniq)" "$inode"
 
 # A preallocated copy stops halfway.
-video=$(make_video mkv small)
+clip=$(make_video mkv small)
 half_copy() {
     python3 -c 'import os, sys
 data = open(sys.argv[1], "rb").read()
 fd = os.open(sys.argv[2], os.O_WRONLY | os.O_CREAT)
 os.posix_fallocate(fd, 0, len(data))
 os.write(fd, data[:len(data) // 2])
-os.close(fd)' "$video" "$MNT/inbox/$1"
+os.close(fd)' "$clip" "$MNT/inbox/$1"
     await "$PATIENCE_S" waits_for_holes "$1"
     absent "$MNT/$1"
     refute vs safe "$MNT/inbox/$1"
 }
 waits_for_holes() { vs inbox ls --mount "$MNT" | grep -F "$1" | finds "never written"; }
 half_copy cp.mkv
-cp "$video" "$MNT/inbox/cp.mkv"
+cp "$clip" "$MNT/inbox/cp.mkv"
 half_copy rsync.mkv
-rsync -I "$video" "$MNT/inbox/rsync.mkv"
+rsync -I "$clip" "$MNT/inbox/rsync.mkv"
 half_copy inplace.mkv
-rsync -I --inplace "$video" "$MNT/inbox/inplace.mkv"
+rsync -I --inplace "$clip" "$MNT/inbox/inplace.mkv"
 for name in cp rsync inplace; do
-    await "$PATIENCE_S" same "$video" "$MNT/$name.mkv"
+    await "$PATIENCE_S" same "$clip" "$MNT/$name.mkv"
     absent "$MNT/$name (2).mkv"
 done
 half_copy forced.mkv
