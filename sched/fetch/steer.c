@@ -73,9 +73,14 @@ static void timer_set_locked(struct chunk_fetch *f, int64_t at_ns, int64_t now_n
 
 void chunk_fetch_hurry(struct chunk_fetch *f)
 {
-    int64_t now_ns = store_set_now_ns(f->env->stores);
+    int64_t now_ns;
     VS_LOCK_SCOPE(&f->lock);
 
+    if (!f->is_started) { /* `env` may not be set yet. */
+        f->deadline_ns = 0;
+        return;
+    }
+    now_ns = store_set_now_ns(f->env->stores);
     if (f->deadline_ns > now_ns)
         f->deadline_ns = now_ns;
     /* When the fetch is decided, its groups are freed without the lock. */

@@ -265,6 +265,16 @@ static void a_cancelled_fetch_ends_at_once_and_leaves_no_get_behind(void **state
     assert_int_equal(fetch(rig, c, 0, BYTES), 0);
 }
 
+/* A read can join a prefetch that its thread has listed, but not started yet. */
+static void a_fetch_can_be_hurried_before_its_inputs_are_set(void **state)
+{
+    struct chunk_fetch unstarted = { .deadline_ns = INT64_MAX };
+
+    (void)state;
+    chunk_fetch_hurry(&unstarted);
+    assert_int_equal(unstarted.deadline_ns, 0);
+}
+
 static void flip_a_byte(void *arg, struct store_get *g)
 {
     (void)arg;
@@ -444,6 +454,7 @@ int main(void)
         RULE(a_late_extra_that_nobody_needs_is_cancelled),
         RULE(a_cancelled_fetch_ends_at_once_and_leaves_no_get_behind),
         RULE(a_disk_that_hangs_is_done_without_and_writes_to_no_answer),
+        RULE(a_fetch_can_be_hurried_before_its_inputs_are_set),
         RULE(a_cancelled_fetch_does_not_wait_for_the_metadata),
         RULE(stores_that_are_not_used_are_probed),
         RULE(a_late_copy_is_done_without),
