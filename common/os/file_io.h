@@ -40,6 +40,8 @@ struct vs_io_space {
     uint64_t total_bytes, free_bytes;
     /* st_dev of stat(2): stores with the same value share the free space */
     uint64_t device;
+    /* whether a punched hole frees space only if it covers a whole allocation, as on btrfs */
+    bool frees_whole_extents;
 };
 
 typedef int vs_io_list_fn(void *arg, const char *name, uint64_t file_bytes);

@@ -12,11 +12,12 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
+#include <sys/statfs.h>
 #include <unistd.h>
 
 #define FILE_MODE 0600 /* Only the owner of the store may read the stored data. */
@@ -280,17 +281,18 @@ static int posix_list(struct vs_io *io, vs_io_list_fn *fn, void *arg)
 
 static int posix_space(struct vs_io *io, struct vs_io_space *ret)
 {
-    struct statvfs vfs;
+    struct statfs vfs;
     struct stat st;
 
-    if (fstatvfs(io_dir_fd(io), &vfs) < 0 || fstat(io_dir_fd(io), &st) < 0)
+    if (fstatfs(io_dir_fd(io), &vfs) < 0 || fstat(io_dir_fd(io), &st) < 0)
         return -errno;
     /* f_bavail leaves out the blocks reserved for root, which f_bfree counts. They are for the
      * system, also when this program runs as root. */
     *ret = (struct vs_io_space){
-        .total_bytes = (uint64_t)vfs.f_blocks * vfs.f_frsize,
-        .free_bytes = (uint64_t)vfs.f_bavail * vfs.f_frsize,
+        .total_bytes = (uint64_t)vfs.f_blocks * (uint64_t)vfs.f_frsize,
+        .free_bytes = (uint64_t)vfs.f_bavail * (uint64_t)vfs.f_frsize,
         .device = st.st_dev,
+        .frees_whole_extents = (uint32_t)vfs.f_type == BTRFS_SUPER_MAGIC,
     };
     return 0;
 }

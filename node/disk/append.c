@@ -97,6 +97,50 @@ static int append_grow(struct sb_store *s, struct sb_file *f, uint64_t need_end,
     return grow_to(s, f, need_end, for_put);
 }
 
+/* Allocate the next record of a sparse file. Its payload gets an extent of its own, because btrfs
+ * frees an extent only when all of it is punched, and the header is never punched. */
+static int sparse_allocate(struct sb_store *s, struct sb_file *f, uint64_t bytes)
+{
+    uint64_t end = f->append + bytes;
+    int r = 0;
+
+    if (end > f->allocated_to) {
+        uint64_t size = round_up(end, SB_PREALLOCATE_BYTES);
+
+        if (size > s->config.file_bytes)
+            size = end > s->config.file_bytes ? end : s->config.file_bytes;
+        r = vs_file_truncate(f->fd, size);
+        if (r == 0)
+            r = vs_file_fdatasync(f->fd);
+        if (r == 0)
+            f->allocated_to = size;
+    }
+    /* The last allocation was not used, and may have another size. */
+    if (r == 0 && f->extents_to > f->append)
+        r = vs_file_punch(f->fd, f->append, f->extents_to - f->append);
+    if (r == 0) {
+        f->extents_to = end;
+        r = vs_file_allocate(f->fd, f->append, SB_BLOCK_BYTES);
+    }
+    if (r == 0 && bytes > SB_BLOCK_BYTES)
+        r = vs_file_allocate(f->fd, f->append + SB_BLOCK_BYTES, bytes - SB_BLOCK_BYTES);
+    if (r == 0 || r == -ENOSPC)
+        return r;
+    sb_store_fail(s, r, "Growing superblock file %" PRIu64 " failed", f->id);
+    return -VS_EDOWN;
+}
+
+static int sparse_room(struct sb_store *s, struct sb_file *f, uint64_t bytes, bool for_put)
+{
+    int r = space_allows(s, bytes, for_put);
+
+    if (r == 0)
+        r = sparse_allocate(s, f, bytes);
+    if (r == -ENOSPC && !for_put && sb_ballast_release(s))
+        r = sparse_allocate(s, f, bytes);
+    return r;
+}
+
 static bool append_fits(const struct sb_store *s, const struct sb_file *f, uint64_t bytes)
 {
     if (f->records == 0)
@@ -134,6 +178,7 @@ static int append_create(struct sb_store *s)
         .prev_seq = s->last_sb_seq,
     };
     VS_AUTO_FREE struct sb_file *f = calloc(1, sizeof(*f));
+    struct vs_io_space space;
     struct vs_file *fd;
     int r;
 
@@ -157,6 +202,7 @@ static int append_create(struct sb_store *s)
         .prev_seq = super.prev_seq,
         .append = SB_RECORDS_OFFSET,
         .allocated_to = SB_RECORDS_OFFSET,
+        .is_sparse = vs_io_space(s->io, &space) == 0 && space.frees_whole_extents,
         .state = SB_STATE_OPEN,
         .last_seq = super.prev_seq,
         /* Pinned before it is in the table, where the scrubber may find it at once. */
@@ -200,6 +246,8 @@ int sb_append_room(struct sb_store *s, uint64_t payload_bytes, bool for_put)
             return r;
     }
     f = s->active;
+    if (f->is_sparse)
+        return sparse_room(s, f, bytes, for_put);
     if (f->append + bytes <= f->allocated_to)
         return 0;
     r = append_grow(s, f, f->append + bytes, for_put);
@@ -223,7 +271,7 @@ void sb_append_reserve(struct sb_store *s, struct sb_append *a, uint64_t payload
     f->records++;
     f->pending++;
     VS_ASSERT(f->append <= f->allocated_to);
-    s->unused_bytes = f->allocated_to - f->append;
+    s->unused_bytes = f->is_sparse ? 0 : f->allocated_to - f->append;
     sb_files_pin_again(&s->files, f);
     vs_list_add_tail(&s->outstanding, &a->link);
 }

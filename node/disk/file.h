@@ -20,6 +20,9 @@ struct sb_file {
      * files. `append` changes only under the store's `lock` as well. */
     uint64_t append;       /* offset of the next record */
     uint64_t allocated_to; /* size of the file, allocated blocks included */
+    /* whether the active file grows as a hole, in which each record is allocated separately */
+    bool is_sparse;
+    uint64_t extents_to; /* if it is sparse: end of the last allocation */
     /* The store's `lock` guards the fields from here on. */
     enum sb_state state;
     bool to_seal; /* whether the file is full and gets its SEAL once `pending` is 0 */

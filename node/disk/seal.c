@@ -88,10 +88,11 @@ static int seal_write(const struct sb_file *f, const struct seal *seal, uint64_t
     uint8_t header[SB_BLOCK_BYTES];
     struct iovec iov[2] = { { header, sizeof(header) }, { seal->payload.data, seal->payload.len } };
     uint64_t end = f->append + sizeof(header) + seal->payload.len;
+    uint64_t allocated_to = f->is_sparse ? f->append : f->allocated_to;
     int r = 0;
 
-    if (end > f->allocated_to)
-        r = vs_file_allocate(f->fd, f->allocated_to, end - f->allocated_to);
+    if (end > allocated_to)
+        r = vs_file_allocate(f->fd, allocated_to, end - allocated_to);
     if (r < 0)
         return r;
     rec.seq = rec.birth = f->last_seq;

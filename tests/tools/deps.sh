@@ -18,7 +18,7 @@ build libfuse3-dev fuse3 libcurl4-openssl-dev libmicrohttpd-dev libcjson-dev lib
 build librocksdb-dev libssl-dev libseccomp-dev uthash-dev
 build libavformat-dev libavcodec-dev libavutil-dev
 demo  ffmpeg
-test  libcmocka-dev git man-db dpkg-dev curl ca-certificates e2fsprogs
+test  libcmocka-dev git man-db dpkg-dev curl ca-certificates e2fsprogs xfsprogs btrfs-progs
 test  ffmpeg mpv vlc-bin vlc-plugin-base
 test  attr jq gojq xxhash openssl rsync wget strace python3 util-linux procps systemd logrotate psmisc iproute2
 lint  shellcheck clang-format clang-tidy flake8 mypy python3 git npm spin
