@@ -8,11 +8,12 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/os/memory_size.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define SPARE_BYTES_MAX (64u << 20) /* limit of all spare blocks together */
+#define SPARE_BYTES_MAX memory_scale(64u << 20, 0) /* limit of all spare blocks together */
 
 void http_memory_init(struct http_memory *m, uint64_t max)
 {

@@ -17,6 +17,7 @@
 #include "common/http/head.h"
 #include "common/http/impl.h"
 #include "common/http/listen.h"
+#include "common/os/memory_size.h"
 #include "common/os/thread.h"
 
 #include <microhttpd.h>
@@ -223,7 +224,8 @@ static int options(struct http_server *s, const struct http_server_config *confi
     c->head_ms = c->head_ms > 0 ? c->head_ms : 10000;
     c->grace_ms = c->grace_ms > 0 ? c->grace_ms : 10000;
     c->rate_bytes_per_s_min = c->rate_bytes_per_s_min > 0 ? c->rate_bytes_per_s_min : 262144;
-    c->body_memory_bytes_max = c->body_memory_bytes_max > 0 ? c->body_memory_bytes_max : 256 << 20;
+    if (c->body_memory_bytes_max == 0)
+        c->body_memory_bytes_max = memory_scale(256 << 20, HTTP_BODY_BYTES_MAX);
     c->clock = c->clock != NULL ? c->clock : &vs_clock_system;
     if (c->threads > HTTP_THREADS_MAX || c->quick_threads > HTTP_THREADS_MAX ||
         c->connections_max > HTTP_CONNECTIONS_MAX)

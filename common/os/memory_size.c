@@ -6,6 +6,7 @@
 #include "common/os/text_file.h"
 
 #include <limits.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -69,4 +70,29 @@ uint64_t memory_size(const char *root)
         least = limit < least ? limit : least;
     }
     return least;
+}
+
+static uint64_t own_bytes;
+
+static void own_bytes_read(void)
+{
+    own_bytes = memory_size("");
+}
+
+bool memory_is_ample(void)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+
+    pthread_once(&once, own_bytes_read);
+    return own_bytes >= MEMORY_AMPLE_BYTES;
+}
+
+uint64_t memory_scale(uint64_t ample, uint64_t least)
+{
+    uint64_t scaled;
+
+    if (memory_is_ample())
+        return ample;
+    scaled = ample * own_bytes / MEMORY_AMPLE_BYTES;
+    return scaled > least ? scaled : least;
 }

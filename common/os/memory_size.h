@@ -4,11 +4,22 @@
 #ifndef VS_COMMON_OS_MEMORY_SIZE_H
 #define VS_COMMON_OS_MEMORY_SIZE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* Return the machine's memory in bytes, or the lowest limit of the control groups that this process
  * is in (cgroups(7), versions 1 and 2) if that is less. A limit that cannot be read is ignored.
  * `root` is put before the paths in /proc and /sys; only tests give another one than "". */
 uint64_t memory_size(const char *root);
+
+/* The default sizes of buffers are meant for this much memory or more. */
+#define MEMORY_AMPLE_BYTES (UINT64_C(2) << 30)
+
+/* Say whether this process has that much. The limit is read once, here and in memory_scale(). */
+bool memory_is_ample(void);
+
+/* Return `ample`, a default size or count, reduced in proportion if this process has less memory
+ * than MEMORY_AMPLE_BYTES, but not below `least`. docs/RESOURCES.md adds up the results. */
+uint64_t memory_scale(uint64_t ample, uint64_t least);
 
 #endif

@@ -44,7 +44,7 @@ int cli_help(int argc, char **argv)
          "               commit=S: commit a file that is being written S seconds after a change,\n"
          "               which limits what a crash loses (default 20);\n"
          "               cache=SIZE: memory for reads and read-ahead (default: a quarter of the\n"
-         "               machine's, at least 256M);\n"
+         "               memory; both buffers are smaller with less than 2G of it);\n"
          "               read-policy=smart|naive|random|round-robin: how reads choose stores;\n"
          "               the others are there to compare with smart;\n"
          "               lease=S: seconds after which a silent mount counts as ended, and files\n"

@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/log_file.h"
+#include "common/os/memory_size.h"
 #include "common/os/sd_notify.h"
 #include "common/os/thread.h"
 #include "fs/cli/cli.h"
@@ -40,6 +41,9 @@
 #define MOUNT_READ_AHEAD_STEP_MS 50
 #define MOUNT_REASON_BYTES       512
 #define MOUNT_FILES_MAX          65536
+/* with little memory: the smallest block that is mapped, just above the size of a FUSE request */
+#define MOUNT_MALLOC_MMAP_SMALL  (5 << 18)
+#define MOUNT_MALLOC_ARENAS      8
 #define MOUNT_MALLOC_TOP         (64u << 20)
 
 struct mounting {
@@ -306,8 +310,10 @@ static void mount_limits(void)
     }
     signal(SIGPIPE, SIG_IGN);
     /* Reuse the memory of chunk buffers instead of mapping new pages each time. */
-    mallopt(M_MMAP_THRESHOLD, 32 << 20);
-    mallopt(M_TRIM_THRESHOLD, MOUNT_MALLOC_TOP);
+    mallopt(M_MMAP_THRESHOLD, memory_is_ample() ? 32 << 20 : MOUNT_MALLOC_MMAP_SMALL);
+    if (!memory_is_ample()) /* Each arena keeps the memory that its threads have freed. */
+        mallopt(M_ARENA_MAX, (int)memory_scale(MOUNT_MALLOC_ARENAS, 1));
+    mallopt(M_TRIM_THRESHOLD, (int)memory_scale(MOUNT_MALLOC_TOP, 0));
     umask(0077);
 }
 

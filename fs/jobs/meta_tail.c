@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/memory_size.h"
 #include "common/os/thread.h"
 #include "fs/jobs/tail_owner.h"
 #include "ingest/put/wait.h"
@@ -448,7 +449,7 @@ struct meta_tail_state meta_tail_state(struct meta_tail *t)
 
     VS_LOCK_SCOPE(&t->lock);
     s = t->state;
-    s.is_full = t->pending.len > META_TAIL_PENDING_BYTES;
+    s.is_full = t->pending.len > memory_scale(META_TAIL_PENDING_BYTES, TAIL_RECORD_BYTES_MAX / 2);
     return s;
 }
 

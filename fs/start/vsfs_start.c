@@ -33,7 +33,10 @@
  * removes the remaining fragments */
 #define VSFS_STOP_COLLECT_NS (1 * VS_NS_PER_S)
 
-#define VSFS_CACHE_BYTES_MIN (UINT64_C(256) << 20) /* lower limit of the default */
+#define VSFS_FIXED_BYTES     (UINT64_C(128) << 20) /* code, threads, metadata and video parsers */
+/* lower limits of the defaults */
+#define VSFS_CACHE_BYTES_MIN (UINT64_C(32) << 20)
+#define VSFS_WRITE_BYTES_MIN (UINT64_C(32) << 20)
 
 static size_t vsfs_cache_bytes(const struct vsfs *fs)
 {
@@ -41,14 +44,23 @@ static size_t vsfs_cache_bytes(const struct vsfs *fs)
 
     if (fs->opt.cache_bytes > 0)
         return fs->opt.cache_bytes;
+    if (!memory_is_ample()) /* The parts that do not shrink need their share first. */
+        quarter -= quarter > VSFS_FIXED_BYTES / 4 ? VSFS_FIXED_BYTES / 4 : 0;
     return quarter > VSFS_CACHE_BYTES_MIN ? quarter : VSFS_CACHE_BYTES_MIN;
+}
+
+static size_t vsfs_write_bytes(const struct vsfs *fs)
+{
+    if (fs->opt.write_bytes > 0)
+        return fs->opt.write_bytes;
+    return memory_scale(UPLOAD_BUDGET_BYTES_DEFAULT, VSFS_WRITE_BYTES_MIN);
 }
 
 static int vsfs_start_paths(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
 {
     struct upload_env_config up = { .stores = &fs->stores,
                                     .meta = fs->meta,
-                                    .budget_bytes = fs->opt.write_bytes,
+                                    .budget_bytes = vsfs_write_bytes(fs),
                                     .mount = fs->mount,
                                     .missed = &fs->missed,
                                     .key = fs->key,

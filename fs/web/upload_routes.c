@@ -7,6 +7,7 @@
 #include "common/base/decimal.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
+#include "common/os/memory_size.h"
 #include "fs/inbox/rules.h"
 #include "fs/report/control.h"
 #include "fs/web/upload.h"
@@ -142,9 +143,11 @@ static atomic_size_t pieces_bytes; /* of the pieces of all requests */
  * request was answered. */
 static bool count_piece(struct http_req *q)
 {
+    uint64_t limit =
+        memory_scale(WEB_UPLOAD_MEMORY_BYTES, UINT64_C(2) * WEB_UPLOAD_PIECE_BYTES_MAX);
     size_t bytes = http_req_body_bytes(q);
 
-    if (atomic_fetch_add(&pieces_bytes, bytes) + bytes <= WEB_UPLOAD_MEMORY_BYTES || bytes == 0)
+    if (atomic_fetch_add(&pieces_bytes, bytes) + bytes <= limit || bytes == 0)
         return true;
     http_reply_error(q, 503, "busy", "Too many films arrive at once; try again in a second.");
     return false;

@@ -9,6 +9,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/memory_size.h"
 #include "common/os/min_timeout.h"
 #include "ingest/cut/box_scan.h"
 #include "ingest/cut/cut_plan.h"
@@ -18,6 +19,7 @@
 #include <string.h>
 
 #define LIVE_STALL_NS    (10 * VS_NS_PER_S)
+#define LIVE_SMALL_MAX   32 /* with little memory: one child, of about 4 MiB, per 64 MiB */
 #define LIVE_BLOCK_BYTES (1u << 20)
 #define LIVE_INPUT_BYTES 65536
 
@@ -54,6 +56,11 @@ static int live_nonblocking(int fd)
     return fcntl(fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
 }
 
+static unsigned live_count_max(void)
+{
+    return memory_is_ample() ? CUTTER_LIVE_MAX : (unsigned)memory_scale(LIVE_SMALL_MAX, 1);
+}
+
 int cutter_live_open(struct cutter_live **ret, struct cutter *c, const void *head, size_t head_len,
                      cutter_keyframe_fn *fn, void *arg)
 {
@@ -80,7 +87,7 @@ int cutter_live_open(struct cutter_live **ret, struct cutter *c, const void *hea
         r = live_nonblocking(l->child.from_fd);
     if (r == 0) {
         VS_LOCK_SCOPE(&c->lock);
-        if (c->live_count == CUTTER_LIVE_MAX || c->stopping) {
+        if (c->live_count >= live_count_max() || c->stopping) {
             r = -EAGAIN;
         } else {
             c->live_count++;

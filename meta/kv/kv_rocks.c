@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/memory_size.h"
 #include "meta/kv/kv_rocks_impl.h"
 #include <fcntl.h>
 #include <stdio.h>
@@ -291,7 +292,8 @@ static rocksdb_options_t *kv_rocks_options(bool create, enum kv_kind kind)
 {
     rocksdb_options_t *o = rocks.options_create();
     rocksdb_block_based_table_options_t *table = rocks.block_based_options_create();
-    rocksdb_cache_t *cache = rocks.cache_create_lru(KV_ROCKS_CACHE_BYTES);
+    rocksdb_cache_t *cache =
+        rocks.cache_create_lru(memory_scale(KV_ROCKS_CACHE_BYTES, KV_ROCKS_CACHE_BYTES / 4));
 
     rocks.options_set_create_if_missing(o, create);
     rocks.options_set_paranoid_checks(o, 1);

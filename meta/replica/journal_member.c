@@ -3,6 +3,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/memory_size.h"
 #include "common/os/thread.h"
 #include "meta/replica/clock_wait.h"
 #include "meta/replica/journal_member_impl.h"
@@ -404,6 +405,7 @@ static int member_load_slot(void *arg, uint64_t slot, const struct paxos_ballot 
 static int member_load(struct journal_member *m)
 {
     struct paxos_ballot promised = acceptor_promised(m->config.store);
+    uint64_t ring_bytes = memory_scale(JOURNAL_MEMBER_RING_BYTES, UINT64_C(2) * NS_ENTRY_BYTES_MAX);
     uint32_t window = m->config.ring / 2;
     struct journal_config config = { .pid = m->head.pid,
                                      .inc = m->head.inc,
@@ -411,7 +413,7 @@ static int member_load(struct journal_member *m)
                                      .window =
                                          window < JOURNAL_WINDOW_MAX ? window : JOURNAL_WINDOW_MAX,
                                      .kept = m->config.kept,
-                                     .ring_bytes = JOURNAL_MEMBER_RING_BYTES,
+                                     .ring_bytes = ring_bytes,
                                      .slots = m->slots,
                                      .found = m->found };
     uint64_t flushed = journal_applier_slot(m->applier);

@@ -5,6 +5,7 @@
 #include "meta/replica/replica.h"
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "common/os/memory_size.h"
 #include "common/os/waiter.h"
 #include "meta/consensus/frame.h"
 #include "meta/names/read.h"
@@ -509,9 +510,10 @@ int meta_replica_open(struct meta_replica **ret, const struct meta_replica_confi
     if (r == 0)
         meta_snapshots_init(&m->dumps, m->ns, m->readers, m->clock);
     if (r == 0)
-        r = feed_new(&m->feed, m->readers, FEED_BYTES_MAX);
+        r = feed_new(&m->feed, m->readers, memory_scale(FEED_BYTES_MAX, FEED_BYTES_MAX / 4));
     if (r == 0)
-        r = feed_new(&m->entries, m->readers, FEED_ENTRIES_BYTES_MAX);
+        r = feed_new(&m->entries, m->readers,
+                     memory_scale(FEED_ENTRIES_BYTES_MAX, UINT64_C(2) * NS_ENTRY_BYTES_MAX));
     if (r == 0)
         r = open_registers(m);
     if (r == 0)

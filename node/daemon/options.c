@@ -8,6 +8,7 @@
 #include "common/base/id.h"
 #include "common/cluster/json.h"
 #include "common/http/server.h"
+#include "common/os/memory_size.h"
 #include "node/daemon/node.h"
 #include "node/disk/store.h"
 
@@ -36,7 +37,8 @@ const char node_options_help[] =
     "  --reserve PCT           percent of the disk to keep free: 0 to 50 (default 5)\n"
     "  --scrub-rate N          bytes per second that the scrub may read: 0 to 1G (default 20M)\n"
     "  --connections N         limit of open connections: 16 to 60000 (default 12000)\n"
-    "  --body-memory N         memory for the bodies of requests: 16M to 1T (default 256M)\n"
+    "  --body-memory N         memory for the bodies of requests: 16M to 1T (default 256M,\n"
+    "                          or 1/8 of the memory if that is less)\n"
     "  --timeout S             seconds that a client has for headers, between two pieces of a\n"
     "                          body, and for a body or an answer beside 1 s per 256 KiB:\n"
     "                          1 to 3600 (default 10)\n"
@@ -129,7 +131,7 @@ int node_options_parse(struct node_options *o, int argc, char **argv, char why[C
         .timeout_s = 10,
         .drain_s = 10,
         .connections_max = HTTP_CONNECTIONS_DEFAULT,
-        .body_memory_bytes = 256 << 20,
+        .body_memory_bytes = memory_scale(256 << 20, UINT64_C(2) * FRAG_BYTES_MAX),
         .scrub_bytes_s = 20 << 20,
     };
     if (vs_conf_flags(flags, sizeof(flags) / sizeof(flags[0]), argc, argv, why) < 0)

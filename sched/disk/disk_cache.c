@@ -7,6 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/memory_size.h"
 #include "sched/disk/chunk_file.h"
 #include "sched/disk/chunk_list.h"
 #include "sched/plan/chunk_cache.h"
@@ -488,7 +489,7 @@ void disk_cache_put(struct disk_cache *d, const struct vs_id *chunk, struct pool
     VS_LOCK_SCOPE(&d->lock);
 
     if (d->is_stopping || d->stats.has_failed || entry_find(d, chunk) != NULL ||
-        d->queued_bytes + file_bytes > DISK_CACHE_QUEUE_BYTES ||
+        d->queued_bytes + file_bytes > memory_scale(DISK_CACHE_QUEUE_BYTES, file_bytes) ||
         !disk_hints_take(&d->hints, chunk, &worth))
         return;
     w = calloc(1, sizeof(*w));

@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/memory_size.h"
 #include "meta/names/read_section.h"
 #include "sched/fetch/plain.h"
 #include <string.h>
@@ -82,7 +83,7 @@ int chunk_reader_new(struct chunk_reader **ret, struct store_set *stores, struct
     pthread_mutex_init(&cr->lock, NULL);
     pthread_cond_init(&cr->idle, NULL);
     place_cache_init(&cr->places);
-    buf_pool_init(&cr->mem, CHUNK_READER_UNUSED_BYTES);
+    buf_pool_init(&cr->mem, memory_scale(CHUNK_READER_UNUSED_BYTES, 0));
     chunk_cache_init(&cr->cache, cache_bytes);
     cr->cache.is_pinned = cached_is_pinned;
     cr->env.stores = stores;
