@@ -7,6 +7,7 @@
 
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
+#include "common/os/memory_size.h"
 
 #include <sys/mman.h>
 
@@ -14,7 +15,7 @@
 
 void buf_pool_init(struct buf_pool *p, size_t keep_bytes)
 {
-    *p = (struct buf_pool){ .keep_bytes = keep_bytes };
+    *p = (struct buf_pool){ .keep_bytes = memory_is_tight() ? 0 : keep_bytes };
     pthread_mutex_init(&p->lock, NULL);
     vs_list_init(&p->unused);
 }
@@ -65,7 +66,8 @@ static struct pool_buf *buf_make(struct buf_pool *p, size_t cap)
     if (cap >= HUGE_PAGE_BYTES) {
         b->bytes += -(uintptr_t)map % HUGE_PAGE_BYTES;
         /* An error here is harmless: the buffer has small pages, which take longer to get. */
-        (void)madvise(b->bytes, cap / HUGE_PAGE_BYTES * HUGE_PAGE_BYTES, MADV_HUGEPAGE);
+        (void)madvise(b->bytes, cap / HUGE_PAGE_BYTES * HUGE_PAGE_BYTES,
+                      memory_is_tight() ? MADV_NOHUGEPAGE : MADV_HUGEPAGE);
     }
     return b;
 }

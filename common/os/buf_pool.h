@@ -4,6 +4,9 @@
  * stream that reuses the buffers of earlier chunks pays that only once. A pool keeps at most
  * `keep_bytes` of unused buffers; the oldest are returned to the system.
  *
+ * If memory is tight (common/os/memory_size.h), nothing is recycled and huge pages are not used.
+ * Budgets count the bytes in a buffer, and only a new buffer takes no more memory than those.
+ *
  * Threads: any; the users of a buffer agree on who writes to it. */
 #ifndef VS_COMMON_OS_BUF_POOL_H
 #define VS_COMMON_OS_BUF_POOL_H

@@ -87,6 +87,11 @@ bool memory_is_ample(void)
     return own_bytes >= MEMORY_AMPLE_BYTES;
 }
 
+bool memory_is_tight(void)
+{
+    return !memory_is_ample() && own_bytes <= MEMORY_TIGHT_BYTES;
+}
+
 uint64_t memory_scale(uint64_t ample, uint64_t least)
 {
     uint64_t scaled;

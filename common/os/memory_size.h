@@ -14,9 +14,12 @@ uint64_t memory_size(const char *root);
 
 /* The default sizes of buffers are meant for this much memory or more. */
 #define MEMORY_AMPLE_BYTES (UINT64_C(2) << 30)
+/* With this much or less, saving memory matters more than saving page faults. */
+#define MEMORY_TIGHT_BYTES (UINT64_C(512) << 20)
 
-/* Say whether this process has that much. The limit is read once, here and in memory_scale(). */
+/* Compare the memory of this process with these. It is read once, here and in memory_scale(). */
 bool memory_is_ample(void);
+bool memory_is_tight(void);
 
 /* Return `ample`, a default size or count, reduced in proportion if this process has less memory
  * than MEMORY_AMPLE_BYTES, but not below `least`. docs/RESOURCES.md adds up the results. */

@@ -41,8 +41,7 @@
 #define MOUNT_READ_AHEAD_STEP_MS 50
 #define MOUNT_REASON_BYTES       512
 #define MOUNT_FILES_MAX          65536
-/* with little memory: the smallest block that is mapped, just above the size of a FUSE request */
-#define MOUNT_MALLOC_MMAP_SMALL  (5 << 18)
+#define MOUNT_MALLOC_MMAP_TIGHT  (128 << 10) /* M_MMAP_THRESHOLD if memory is tight */
 #define MOUNT_MALLOC_ARENAS      8
 #define MOUNT_MALLOC_TOP         (64u << 20)
 
@@ -310,7 +309,7 @@ static void mount_limits(void)
     }
     signal(SIGPIPE, SIG_IGN);
     /* Reuse the memory of chunk buffers instead of mapping new pages each time. */
-    mallopt(M_MMAP_THRESHOLD, memory_is_ample() ? 32 << 20 : MOUNT_MALLOC_MMAP_SMALL);
+    mallopt(M_MMAP_THRESHOLD, memory_is_tight() ? MOUNT_MALLOC_MMAP_TIGHT : 32 << 20);
     if (!memory_is_ample()) /* Each arena keeps the memory that its threads have freed. */
         mallopt(M_ARENA_MAX, (int)memory_scale(MOUNT_MALLOC_ARENAS, 1));
     mallopt(M_TRIM_THRESHOLD, (int)memory_scale(MOUNT_MALLOC_TOP, 0));

@@ -299,7 +299,8 @@ static rocksdb_options_t *kv_rocks_options(bool create, enum kv_kind kind)
     rocks.options_set_paranoid_checks(o, 1);
     rocks.options_set_recycle_log_file_num(o, 0);
     rocks.options_set_level0_stop_writes_trigger(o, KV_ROCKS_LEVEL0_FILES_MAX);
-    rocks.options_set_write_buffer_size(o, KV_ROCKS_MEMTABLE_BYTES);
+    rocks.options_set_write_buffer_size(
+        o, memory_scale(KV_ROCKS_MEMTABLE_BYTES, KV_ROCKS_MEMTABLE_BYTES / 2));
     rocks.options_set_max_write_buffer_number(o, 2);
     rocks.options_set_target_file_size_base(o, KV_ROCKS_FILE_BYTES);
     rocks.options_set_max_bytes_for_level_base(o, UINT64_C(4) * KV_ROCKS_FILE_BYTES);

@@ -27,7 +27,7 @@ CHECKED = {
         vstack_http_timeouts_total vstack_http_requests_total vstack_http_requests_in_flight
         vstack_http_body_memory_bytes vstack_http_body_memory_spare_bytes
         vstack_http_body_memory_refused_total vstack_http_tls_handshakes_total
-        vstack_http_strangers_total""",
+        vstack_http_strangers_total vstack_meta_disk_full""",
     "three": """vstack_px_messages_total vstack_px_bytes_total vstack_px_requests_total
         vstack_px_lost_total vstack_px_refused_total vstack_meta_leader vstack_meta_peers_reachable
         vstack_meta_applied_slot vstack_meta_commit_slot""",
@@ -105,6 +105,7 @@ def alone(port):
     equal("getattrs that failed", more('vstack_meta_op_failed_total{op="getattr"}'), 0)
     equal("refused", more("vstack_meta_refused_total"), 3)
     equal("starts", then["vstack_meta_incarnation"], 1)
+    equal("disk full", then["vstack_meta_disk_full"], 0)
     equal("requests", more("vstack_http_requests_total"), 3 + 2 + 3 + 1)
     equal("connections accepted", more("vstack_http_connections_accepted_total"), 3 + 1)
     equal("refused for lack of memory", then["vstack_http_body_memory_refused_total"], 0)

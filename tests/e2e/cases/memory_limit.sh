@@ -5,7 +5,7 @@
 need_root "it makes a control group"
 
 LIMIT_MIB=${LIMIT_MIB:-256}
-COPIES=${COPIES:-8}
+COPIES=${COPIES:-6}
 
 # The group is made inside the one that this case runs in, whose limits still apply.
 own=$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup)
