@@ -54,7 +54,8 @@ equal "metadata_full" "$(vs_status '.metadata_full | tostring')" false
 
 free_disk "$SMALL"
 await "$PATIENCE_S" cp "$WORK/video" "$MNT/after"
-vs_remount
+vs_umount
+vs_mount
 for name in kept after; do same "$WORK/video" "$MNT/$name"; done
 absent "$MNT/first"
 absent "$MNT/new"

@@ -23,7 +23,7 @@ struct fixture {
     struct meta_replica_config config;
     struct meta_client *meta;
     _Atomic bool stop_churn;
-    _Atomic int churn_status;
+    int churn_status;
 };
 
 static int setup(void **state)
@@ -108,8 +108,8 @@ static void *churn_main(void *arg)
 {
     struct fixture *f = arg;
 
-    while (!f->stop_churn && (f->churn_status = churn_once(f)) == 0)
-        ;
+    while (!f->stop_churn && f->churn_status == 0)
+        f->churn_status = churn_once(f);
     return NULL;
 }
 
