@@ -153,6 +153,8 @@ static int data_open_meta(struct data_dir *d, struct vsfs *fs, char *why)
     if (r == -VS_ENEWER)
         snprintf(why, DATA_DIR_WHY_BYTES,
                  "%s was written by a newer version of V-Stack; use that version", meta);
+    else if (r == -ENOSPC)
+        data_dir_explain(fs->opt.data_dir, r, why);
     else if (r == -VS_EFORGOT)
         snprintf(why, DATA_DIR_WHY_BYTES,
                  "%s lacks changes that it has confirmed before (is it an old copy?); put the "

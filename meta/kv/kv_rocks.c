@@ -29,8 +29,8 @@
 #define KV_ROCKS_FILE_BYTES           (8u << 20)
 #define KV_ROCKS_BLOOM_BITS           10.0
 #define KV_ROCKS_ACCEPTOR_BLOCK_BYTES (32u << 10)
-/* above every level: errors are logged by kv_rocks_code() */
-#define KV_ROCKS_INFO_LOG_LEVEL_NONE  6
+/* only the lines of an open: errors are logged by kv_rocks_code() */
+#define KV_ROCKS_INFO_LOG_LEVEL_HEAD  5
 /* Writes never stop to wait for a compaction, for which the disk may have no space. */
 #define KV_ROCKS_LEVEL0_FILES_MAX     (1 << 20)
 /* The newest table format that RocksDB 7.8 (Debian 12) reads. RocksDB 9 defaults to 6, which older
@@ -309,7 +309,7 @@ static rocksdb_options_t *kv_rocks_options(bool create, enum kv_kind kind)
     rocks.options_set_max_file_opening_threads(o, 1);
     rocks.options_set_max_manifest_file_size(o, KV_ROCKS_MANIFEST_BYTES_MAX);
     rocks.options_set_manifest_preallocation_size(o, KV_ROCKS_MANIFEST_STEP_BYTES);
-    rocks.options_set_info_log_level(o, KV_ROCKS_INFO_LOG_LEVEL_NONE);
+    rocks.options_set_info_log_level(o, KV_ROCKS_INFO_LOG_LEVEL_HEAD);
     rocks.options_set_keep_log_file_num(o, KV_ROCKS_INFO_LOGS_MAX);
     rocks.options_set_stats_dump_period_sec(o, 0);
     rocks.options_set_stats_persist_period_sec(o, 0);

@@ -6,6 +6,7 @@
 #include "tests/support/full_disk.h"
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -166,6 +167,19 @@ static void writes_use_up_the_reserve_then_fail_and_resume(void **state)
     assert_all_there(f);
 }
 
+/* RocksDB 7 leaves a temporary file if it cannot store the options; later versions fail. */
+static void the_options_can_be_stored(void **state)
+{
+    struct fixture *f = begin(state);
+    char pattern[128];
+    glob_t found;
+
+    assert_int_equal(kv_rocks_open(&f->kv, f->db, true, KV_ACCEPTOR), 0);
+    snprintf(pattern, sizeof(pattern), "%s/OPTIONS-*[0-9]", f->db);
+    assert_int_equal(glob(pattern, 0, NULL, &found), 0);
+    globfree(&found);
+}
+
 static void a_database_opens_on_a_full_disk(void **state)
 {
     struct fixture *f = begin(state);
@@ -220,6 +234,7 @@ int main(void)
         TEST(the_reserve_is_released_file_by_file_and_refilled),
         TEST(a_sparse_copy_of_the_reserve_is_allocated_again),
         TEST(writes_use_up_the_reserve_then_fail_and_resume),
+        TEST(the_options_can_be_stored),
         TEST(a_database_opens_on_a_full_disk),
         TEST(no_amount_of_free_space_ends_in_an_assertion),
     };
