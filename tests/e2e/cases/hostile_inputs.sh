@@ -54,10 +54,17 @@ equal "a symbolic link that came in" "$(readlink "$MNT/link" || readlink "$MNT/i
 make_bytes "$WORK/bytes" $((3 * CHUNK))
 exec {w}>"$MNT/inbox/shrinks.bin"
 cat "$WORK/bytes" >&$w
-truncate -s $CHUNK "$MNT/inbox/shrinks.bin"
+python3 -c 'import os, sys; os.ftruncate(1, int(sys.argv[1]))' $CHUNK >&$w
 exec {w}>&-
 published "$MNT/shrinks.bin"
 cmp <(head -c $CHUNK "$WORK/bytes") "$MNT/shrinks.bin" || fail "truncated while open"
+# cat has closed its descriptor, so for another writer the file is complete.
+exec {w}>"$MNT/inbox/by-name.bin"
+cat "$WORK/bytes" >&$w
+truncate -s $CHUNK "$MNT/inbox/by-name.bin"
+exec {w}>&-
+await "$PATIENCE_S" same "$MNT/shrinks.bin" "$MNT/by-name (2).bin"
+same "$WORK/bytes" "$MNT/by-name.bin"
 exec {w}>"$MNT/inbox/removed.bin"
 cat "$WORK/bytes" >&$w
 rm "$MNT/inbox/removed.bin"

@@ -75,6 +75,7 @@ await "$PATIENCE_S" cl_states_are "up up"
 await "$PATIENCE_S" is_listed
 await "$PATIENCE_S" status_is .repair.state idle
 cp "$WORK/film" "$MNT/film"
+await "$PATIENCE_S" status_is .state ok # Chunks from before the mount knew n2 get their second copy.
 faults '{"hang_list": true}'
 reports stored
 faults '{}'

@@ -8,6 +8,7 @@ mkdir "$MNT/Series"
 cp "$WORK/video" "$MNT/Series/1.mkv"
 cp "$WORK/video" "$MNT/inbox/2.mkv.part"
 ln -s Series/1.mkv "$MNT/latest"
+touch -h -d 2020-01-01 "$MNT/Series" "$MNT/latest" # rsync does not set a time that differs by less than a second
 before=$(fingerprint "$MNT")
 
 # restore COMMAND...: into an emptied library.
