@@ -14,6 +14,7 @@
 #define SLOW_ANSWER       4   /* times the usual time */
 #define SMOOTHING         0.125
 #define PROBE_SMOOTHING   0.5 /* a probe stands for all the reads that the node did not get */
+#define RARE_NS           VS_NS_PER_S
 #define BYTES_PER_S_GUESS 1e8
 #define SIZED_NS_MAX      (10 * VS_NS_PER_S) /* a bandwidth is measured again after this time */
 
@@ -154,6 +155,7 @@ void node_stats_begin(struct node_stats *s, struct node_call *call, int64_t now_
     notice_silence(s, now_ns);
     call->epoch = s->epoch;
     call->began_ns = now_ns;
+    call->is_rare = now_ns - s->used_ns >= RARE_NS;
     if (q->in_flight++ == 0)
         q->since_ns = now_ns;
     if (!call->is_probe)
@@ -178,10 +180,14 @@ static void measure(struct node_stats *s, const struct node_call *call, int64_t 
                     int64_t now_ns)
 {
     unsigned class = class_of(call->bytes, call->is_put);
-    double bytes_per_s;
+    double bytes_per_s, smoothing = smoothing_of(call);
 
     took_ns = time_that_counts(s, call, took_ns);
-    latency_add(&s->latency[class], took_ns, smoothing_of(call));
+    /* A node that is avoided still gets a read now and then, which keeps the probes away. If that
+     * read shows a recovery, it counts as much as a probe. */
+    if (call->is_rare && !call->is_put && (double)took_ns < s->latency[class].smoothed_ns)
+        smoothing = PROBE_SMOOTHING;
+    latency_add(&s->latency[class], took_ns, smoothing);
     /* Small gets take no longer than large ones. Without this, one slow probe would lower the score
      * for as long as the node serves only large gets, which keep further probes away. */
     if (!call->is_put && s->latency[0].smoothed_ns > s->latency[class].smoothed_ns)
@@ -190,7 +196,7 @@ static void measure(struct node_stats *s, const struct node_call *call, int64_t 
         return;
     bytes_per_s = (double)call->bytes * 1e9 / (double)(took_ns > 0 ? took_ns : 1);
     s->bytes_per_s = s->bytes_per_s > 0
-                         ? s->bytes_per_s + smoothing_of(call) * (bytes_per_s - s->bytes_per_s)
+                         ? s->bytes_per_s + smoothing * (bytes_per_s - s->bytes_per_s)
                          : bytes_per_s;
     s->sized_ns = now_ns;
 }

@@ -46,6 +46,7 @@ struct node_call {
     uint32_t bytes;
     bool is_put;
     bool is_probe; /* sent to learn about the node; nobody waits for it */
+    bool is_rare;  /* the node had not been used for a while */
     uint32_t epoch;
     int64_t began_ns;
 };

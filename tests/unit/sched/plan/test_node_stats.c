@@ -391,6 +391,21 @@ static void answers_to_the_store_that_was_replaced_are_ignored(void **state)
     node_stats_end(&s, &new, NODE_OK, now);
 }
 
+/* Reads less than 3 s apart prevent probes, so they must have the same effect. */
+static void five_rare_reads_bring_back_a_node_that_was_slow(void **state)
+{
+    struct node_stats slow = { 0 }, fast = { 0 };
+
+    (void)state;
+    requests(&fast, 20, SMALL, 20 * MS);
+    requests(&slow, 20, SMALL, 200 * MS);
+    for (unsigned n = 0; n < 5; n++) {
+        now += 2 * S;
+        request(&slow, SMALL, 20 * MS, NODE_OK);
+    }
+    assert_true(look(&slow, SMALL).score > 0.8 * look(&fast, SMALL).score);
+}
+
 #define RULE(name) cmocka_unit_test_setup(name, begin_now)
 
 int main(void)
@@ -413,6 +428,7 @@ int main(void)
         RULE(a_cancelled_request_does_not_postpone_a_probe),
         RULE(a_node_that_nobody_uses_is_probed_every_3_s),
         RULE(five_good_probes_bring_back_a_node_that_was_slow),
+        RULE(five_rare_reads_bring_back_a_node_that_was_slow),
         RULE(answers_to_the_store_that_was_replaced_are_ignored),
     };
 
