@@ -11,6 +11,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#define SAME_SECOND_MAX 1000 /* Directories that are set aside within one second are numbered. */
+
 /* Return the process that has the metadata in `dir` open, or 0. RocksDB locks the file LOCK of each
  * of its directories. */
 static pid_t aside_user(const char *dir)
@@ -37,7 +39,7 @@ int cli_set_aside(const char *dir, char kept[CLI_PATH_BYTES])
 {
     int len = (int)strlen(dir);
     time_t now = (time_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_S);
-    char when[32] = "";
+    char when[32] = "", number[16] = "";
     struct tm tm;
     pid_t user;
 
@@ -53,9 +55,19 @@ int cli_set_aside(const char *dir, char kept[CLI_PATH_BYTES])
                         dir, (int)user);
     if (gmtime_r(&now, &tm) != NULL)
         strftime(when, sizeof(when), "%Y%m%d-%H%M%S", &tm);
-    if (snprintf(kept, CLI_PATH_BYTES, "%.*s.aside-%s", len, dir, when) < CLI_PATH_BYTES &&
-        access(kept, F_OK) < 0 && rename(dir, kept) == 0)
-        return 0;
+    for (unsigned n = 2; n <= SAME_SECOND_MAX; n++) {
+        errno = ENAMETOOLONG;
+        if (snprintf(kept, CLI_PATH_BYTES, "%.*s.aside-%s%s", len, dir, when, number) >=
+            CLI_PATH_BYTES)
+            break;
+        if (access(kept, F_OK) < 0) {
+            if (rename(dir, kept) == 0)
+                return 0;
+            break;
+        }
+        errno = EEXIST;
+        snprintf(number, sizeof(number), "-%u", n);
+    }
     kept[0] = '\0';
     return cli_fail("%s cannot be set aside: %s; move its content elsewhere by hand", dir,
                     strerror(errno));

@@ -84,9 +84,24 @@ static void metadata_in_use_stays(void **state)
     assert_int_equal(access(dir, F_OK), 0);
 }
 
+static void metadata_can_be_set_aside_again_at_once(void **state)
+{
+    struct cli_rig *r = *state;
+    char kept[CLI_PATH_BYTES], before[CLI_PATH_BYTES] = "";
+
+    for (unsigned n = 0; n < 3; n++) {
+        assert_int_equal(mkdir(cli_rig_path(r, "again"), 0700), 0);
+        cli_rig_write(r, "again/file", "metadata");
+        assert_int_equal(cli_set_aside(cli_rig_path(r, "again"), kept), 0);
+        assert_string_not_equal(kept, before);
+        memcpy(before, kept, sizeof(before));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        CLI_TEST(metadata_can_be_set_aside_again_at_once),
         CLI_TEST(what_is_there_is_kept_under_another_name),
         CLI_TEST(nothing_and_an_empty_folder_are_no_metadata),
         CLI_TEST(metadata_in_use_stays),
