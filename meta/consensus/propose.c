@@ -76,13 +76,13 @@ static void set_patience(struct paxos_propose *p, struct paxos_actions *ret)
 
 static void begin_fresh(struct paxos_propose *p, struct paxos_actions *ret)
 {
-    struct paxos_accepted absent = { 0 };
-
     enter(p, PAXOS_ASKING0);
+    /* After a change of epoch this still has the value that an abandoned attempt has found. */
+    p->cur = (struct paxos_accepted){ 0 };
     p->ballot = (struct paxos_ballot){ .pid = p->proposer->pid, .inc = p->proposer->inc };
     if (PX_MUTANT == 9)
         p->ballot.inc = vs_id_inc(&p->wish.id);
-    p->next = paxos_follow(&absent, &p->wish.op, p->wish.value, p->wish.value_len);
+    p->next = paxos_follow(&p->cur, &p->wish.op, p->wish.value, p->wish.value_len);
     send(p, PAXOS_ACCEPT0, everybody(p), ret);
     set_patience(p, ret);
 }

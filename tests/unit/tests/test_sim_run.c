@@ -1,6 +1,7 @@
 /* Some thousand schedules of every simulated system, as part of every test run; many more:
  * make sim N=1000000. */
 #include "tests/sim/sim_read.h"
+#include "tests/sim/sim_reg.h"
 #include "tests/sim/sim_system.h"
 #include "tests/support/seeds.h"
 #include <setjmp.h>
@@ -57,6 +58,14 @@ static void one_slow_probe_does_not_keep_a_store_unused(void **state)
     assert_int_equal(run(50042154, 1, &sim_read_system).violations, 0);
 }
 
+/* A create falls back to phase 1, finds a later value that is never chosen, and starts again in
+ * round 0 of the next epoch. */
+static void a_create_forgets_what_it_found_in_an_earlier_epoch(void **state)
+{
+    (void)state;
+    assert_int_equal(run(80761724, 1, &sim_reg_system).violations, 0);
+}
+
 static void the_same_seeds_have_the_same_trace(void **state)
 {
     struct sim_sum a = run(7, 300, NULL), b = run(7, 300, NULL), other = run(8, 300, NULL);
@@ -73,6 +82,7 @@ int main(void)
         cmocka_unit_test(reads_around_a_silent_store_are_outside_the_allowance),
         cmocka_unit_test(a_read_waits_longer_for_stores_that_usually_take_seconds),
         cmocka_unit_test(one_slow_probe_does_not_keep_a_store_unused),
+        cmocka_unit_test(a_create_forgets_what_it_found_in_an_earlier_epoch),
         cmocka_unit_test(the_same_seeds_have_the_same_trace),
     };
 
