@@ -185,7 +185,8 @@ static void measure(struct node_stats *s, const struct node_call *call, int64_t 
     took_ns = time_that_counts(s, call, took_ns);
     /* A node that is avoided still gets a read now and then, which keeps the probes away. If that
      * read shows a recovery, it counts as much as a probe. */
-    if (call->is_rare && !call->is_put && (double)took_ns < s->latency[class].smoothed_ns)
+    if (call->is_rare && !call->is_put && (double)took_ns < s->latency[class].smoothed_ns &&
+        PX_MUTANT != 30)
         smoothing = PROBE_SMOOTHING;
     latency_add(&s->latency[class], took_ns, smoothing);
     /* Small gets take no longer than large ones. Without this, one slow probe would lower the score
