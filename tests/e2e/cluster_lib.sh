@@ -71,7 +71,7 @@ cl_daemons() {
 cl_mount() {
     local dir=$1
     shift
-    mkdir -p "$dir"
+    mkdir -p "$dir" 2>/dev/null || : # It fails on a killed mount, which the new one replaces.
     timeout "$PATIENCE_S" "$VSTACKFS" --cluster "$DATA/cluster.json" --data "$dir.data" "$@" "$dir" \
         >>"$CASE_DIR/vstackfs.out" 2>>"$CASE_DIR/vstackfs.err" </dev/null ||
         fail "vstackfs --cluster $DATA/cluster.json $* $dir: exit code $?: $(tail -n 3 "$CASE_DIR/vstackfs.err")"
