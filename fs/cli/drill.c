@@ -32,7 +32,7 @@
 #define FILM_BITRATE   8e6
 #define SEED_DRAWN_MAX 1000000
 #define LATE_MS        30000 /* The faults end with this command, or so much later if it hangs. */
-#define REAL_SHARE     20    /* Real ones begin and end while films play, so far from both ends. */
+#define REAL_SHARE     20    /* Real faults keep this far from both ends of the playback. */
 
 struct drill_run {
     char mount[CLI_PATH_BYTES];

@@ -5,7 +5,7 @@
  * reopens the log, where standard error is a file.
  * Failure modes: a start that fails prints one sentence and exits 1. A disk that goes down while
  * it serves (a failed write or sync) ends the process with 1 after a sentence in the log, so that
- * what supervises it starts it again: only a store opened anew knows what is on its disk. When
+ * what supervises it starts it again: only a reopened store knows what is on its disk. When
  * a read-only disk becomes writable, the process executes itself again. */
 #include "common/base/clock.h"
 #include "common/base/err.h"
