@@ -313,6 +313,11 @@ status_is() {
     [ "$(vs_status "$1")" = "$2" ]
 }
 
+# advice_matches REGEX: for await. The advice depends on the last repair pass.
+advice_matches() {
+    vs_status .advice | finds -E -- "$1"
+}
+
 # For status_is: nothing moves any more, and the fullest and the emptiest store differ by 5 % at most.
 # shellcheck disable=SC2034
 EQUALLY_FULL='.repair.state == "idle" and .repair.chunks_to_move == 0 and

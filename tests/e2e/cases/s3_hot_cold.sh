@@ -75,7 +75,7 @@ done
 stop_player
 await 90 status_is '.nodes[] | select(.id == "n6") | .fragments' 0
 vs node remove n6 --mount "$MNT"
-vs_status .advice | finds '^cold=replicate:1@bucket: there is no bucket; .* stored as usual' || fail "status says: $(vs_status .advice)"
+await "$PATIENCE_S" advice_matches '^cold=replicate:1@bucket: there is no bucket; .* stored as usual'
 s3_kill
 vs_remount
 same "$WORK/film.bin" "$film"
