@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Records of the metadata's tail on stores that nobody uses (docs/FORMAT.md, "Tail of the copy").
+"""Records of the metadata's tail on stores that nobody uses (docs/FORMAT.md, "Metadata snapshot and log").
 
     tail_records.py list DIR...          first and last slot of each whose first fragment is there
     tail_records.py break SLOT DIR...    the record that has SLOT is damaged: one bit in its fragment
