@@ -3,7 +3,7 @@
  * Happy path: the headers say what it is; the body arrives in the memory that the store writes
  * from, and is checked: by its CRC table when all of it is there, if the client has sent the
  * table's checksum, else by SHA-256 while it arrives. The store makes it durable; 201, or 200 when
- * the same was there already.
+ * the same was there already. The CRC check saves 3+2 nodes hashing 1.67 GiB per GiB of video.
  * Failure modes: headers that are missing or wrong, a body that is not what they say: 400, and
  * nothing was stored. A client that goes away before the end has stored nothing; one that goes
  * after it has stored the fragment, and may send it again. */

@@ -2,6 +2,8 @@
  *
  * Happy path: the CRC table is computed, a place is reserved under the locks, and one pwritev()
  * writes header, payload (not copied) and padding. The commit thread does the rest.
+ * Writes go through the page cache: O_DIRECT would save only 0.1 to 0.2 s of CPU per GiB, because
+ * most fragments would first have to be copied to aligned memory.
  * Failure modes: a full disk is found while the file grows, before a record has a place, and the
  * put ends with -ENOSPC. Any error of a write or a sync takes the store down: what is on the disk
  * is unknown from then on. */
