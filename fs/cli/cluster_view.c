@@ -2,12 +2,13 @@
  * it. */
 #include "fs/cli/cluster_view.h"
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/cluster/file.h"
 #include "common/cluster/identity_update.h"
 #include "common/os/exec.h"
 #include "meta/client/metas_ask.h"
-#include "meta/client/nodes_report.h"
+#include "meta/client/verdict.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -36,50 +37,29 @@ static unsigned view_metas(const struct cluster_json *file, const struct vs_json
     return count;
 }
 
-/* Add what the leader of the replicas says of the repair, also to the advice. */
-static void view_repair(struct vs_json *j, const struct meta_replica_status *metas, unsigned count,
-                        char text[NODES_REPORT_ADVICE_BYTES])
+static struct vs_json *view_json(const struct cluster_json *file, const char *cluster_file,
+                                 const struct meta_replica_status *metas, unsigned count,
+                                 struct vs_json *nodes, const struct meta_replica_status *by)
 {
-    char pace[REPAIR_PACE_BYTES];
-    size_t len = strlen(text);
+    const struct verdict_facts facts = { .cluster_file = cluster_file,
+                                         .is_cluster = true,
+                                         .is_local_cluster = verdict_is_local_cluster(file),
+                                         .replicas = metas,
+                                         .replica_count = count,
+                                         .now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S,
+                                         .nodes = nodes,
+                                         .count = VERDICT_COUNT_NEVER,
+                                         .repair = metas_ask_repair(metas, count) };
+    struct vs_json *j = vs_json_object();
+    struct verdict verdict;
 
-    while (count > 0 && !metas[count - 1].repair.is_known)
-        count--;
-    if (count == 0)
-        return;
-    vs_json_set(j, "repair", repair_report_json(&metas[count - 1].repair));
-    if (metas[count - 1].repair.due > 0)
-        snprintf(text + len, NODES_REPORT_ADVICE_BYTES - len,
-                 "; missing fragments are being made again on the other nodes%s",
-                 repair_report_pace(&metas[count - 1].repair, pace));
-}
-
-static struct vs_json *view_json(const char *cluster_file, const struct meta_replica_status *metas,
-                                 unsigned count, struct vs_json *nodes,
-                                 const struct meta_replica_status *by)
-{
-    struct vs_json *j = vs_json_object(), *replicas;
-    char text[NODES_REPORT_ADVICE_BYTES] = "all replicas and nodes are up";
-    const char *state = nodes_report_state(nodes);
-    unsigned up;
-
-    replicas = metas_ask_json(metas, count, &up);
-    if (up <= count / 2) {
-        metas_no_majority_text(up, count, text, sizeof(text));
-        state = "down";
-    } else if (metas_full_text(metas, count, text, sizeof(text))) {
-        state = "degraded";
-    } else if (!nodes_report_advice(nodes, true, text) && up < count) {
-        metas_missing_text(count - up, text, sizeof(text));
-        state = "degraded";
-    }
-    view_repair(j, metas, count, text);
-    vs_json_set_text(j, "state", state);
-    vs_json_set_text(j, "advice", text);
-    metas_ask_ending(metas, count, j);
+    verdict_make(&facts, &verdict);
+    verdict_to_json(&verdict, j);
+    if (facts.repair.is_known)
+        vs_json_set(j, "repair", repair_report_json(&facts.repair));
     vs_json_set_text(j, "cluster", cluster_file);
     vs_json_set_text(j, "metadata", "replicas");
-    vs_json_set(j, "metas", replicas);
+    metas_ask_to_json(metas, count, j);
     vs_json_set_text(j, "nodes_said_by", by->id);
     vs_json_set(j, "nodes", nodes);
     return j;
@@ -103,7 +83,7 @@ static int view_ask(const struct cluster_json *file, const char *cluster_file,
         r = metas_ask_nodes(client, metas, count, &nodes, &by);
     }
     if (r == 0)
-        *ret = view_json(cluster_file, metas, count, nodes, by);
+        *ret = view_json(file, cluster_file, metas, count, nodes, by);
     http_client_stop(client);
     vs_exec_stop(exec);
     return r;

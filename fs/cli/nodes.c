@@ -1,5 +1,6 @@
 /* vstackfs nodes [--json] [--mount MNT | --cluster FILE]: prints a table of the storage nodes, and
- * advice if one is not up. If the cluster has metadata replicas, they are asked, else the mount. */
+ * the advice of `status` unless all is well. If the cluster has metadata replicas, they are asked,
+ * else the mount. */
 #include "fs/cli/cli.h"
 #include "fs/cli/cluster_view.h"
 #include "meta/client/nodes_report.h"
@@ -74,8 +75,20 @@ static void nodes_print(const struct vs_json *nodes, const char *advice)
         cli_print_escaped(cli_text(n, "address"));
         putchar('\n');
     }
-    if (advice != NULL)
-        puts(advice);
+    if (advice != NULL) {
+        cli_print_escaped(advice);
+        putchar('\n');
+    }
+}
+
+/* A mount knows more than the replicas, so its verdict counts. */
+static void copy_verdict(const struct vs_json *from, struct vs_json *to)
+{
+    static const char *const keys[] = { "state", "cause", "advice" };
+
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+        if (vs_json_get_text(from, keys[i]) != NULL)
+            vs_json_set_text(to, keys[i], vs_json_get_text(from, keys[i]));
 }
 
 /* Get the list of nodes from the metadata replicas, if there are any, else from the mount. Returns
@@ -102,21 +115,19 @@ static int nodes_take(const struct cli_args *a, struct vs_json **ret)
         if (cluster != NULL)
             vs_json_set_text(*ret, "cluster", cluster);
         vs_json_set(*ret, "nodes", nodes_report_stores(j));
-        vs_json_set_text(*ret, "state", nodes_report_state(vs_json_get(*ret, "nodes")));
     } else {
         r = cli_fail_answer("the mount");
     }
+    if (r == 0)
+        copy_verdict(j, *ret);
     vs_json_free(j);
     return r;
 }
 
 int cli_nodes(int argc, char **argv)
 {
-    char advice[NODES_REPORT_ADVICE_BYTES];
-    const struct vs_json *nodes;
     struct vs_json *j = NULL;
     struct cli_args a;
-    bool act;
     int r;
 
     if (!cli_parse(&a, argc, argv))
@@ -126,14 +137,11 @@ int cli_nodes(int argc, char **argv)
     r = nodes_take(&a, &j);
     if (r != 0)
         return r;
-    nodes = vs_json_get(j, "nodes");
-    act = nodes_report_advice(nodes, vs_json_get_text(j, "cluster") != NULL, advice);
-    if (!a.json)
-        nodes_print(nodes, act ? advice : NULL);
-    else if (vs_json_get_text(j, "advice") == NULL)
-        vs_json_set_text(j, "advice", act ? advice : "all nodes are up");
     if (a.json)
         r = cli_print_json(j);
+    else
+        nodes_print(vs_json_get(j, "nodes"),
+                    cli_state_is(j, "ok") ? NULL : vs_json_get_text(j, "advice"));
     vs_json_free(j);
     return r;
 }

@@ -3,10 +3,11 @@
 #include "common/base/err.h"
 #include "fs/jobs/meta_copy.h"
 #include "fs/read/read_ahead.h"
-#include "fs/report/advice.h"
+#include "fs/report/census.h"
 #include "fs/report/cost.h"
 #include "fs/report/lost_files.h"
 #include "fs/report/space.h"
+#include "fs/start/cluster.h"
 #include "fs/start/metas.h"
 #include "meta/care/redundancy_config.h"
 #include "meta/care/store_domains.h"
@@ -79,6 +80,8 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
         vs_json_set_bool(j, "unlisted", true);
     if (store_is_full(h))
         vs_json_set_bool(j, "full", true);
+    if (h->place == VS_PLACE_BUCKET || s3_place_is(path))
+        vs_json_set_bool(j, "bucket", true);
     status_speed(j, fs, i);
     return j;
 }
@@ -134,58 +137,7 @@ static void status_setting(struct vsfs *fs, char why[REDUNDANCY_RULES_WHY_BYTES]
         (void)redundancy_rules_check(&rules, &redundancy_rules_default, &domains, why);
 }
 
-static void status_advice(struct vs_json *j, struct vsfs *fs, struct advice_facts *s)
-{
-    char text[ADVICE_BYTES];
-
-    s->is_cluster = fs->nodes != NULL;
-    s->is_single_device = fs->single_device;
-    s->is_one_object_store = is_one_object_store(&fs->stores);
-    s->others_take_all = others_take_all(fs);
-    status_setting(fs, s->setting);
-    advice_make(s, text);
-    vs_json_set_text(j, "advice", text);
-}
-
-/* Make the list of the metadata replicas, and count those that there are and those that answer.
- * `repair` is set to the leader's report about the repair, if it answers. */
-static struct vs_json *status_metas(struct vsfs *fs,
-                                    struct meta_replica_status metas[CLUSTER_METAS_MAX],
-                                    unsigned *ret_up, unsigned *ret_count,
-                                    struct repair_report *repair)
-{
-    *ret_count = data_metas_ask(fs, metas);
-    for (unsigned i = 0; i < *ret_count; i++)
-        if (metas[i].repair.is_known)
-            *repair = metas[i].repair;
-    return metas_ask_json(metas, *ret_count, ret_up);
-}
-
-static void status_meta_full(struct vs_json *j, struct vsfs *fs, struct advice_facts *s,
-                             const struct meta_replica_status *replicas, unsigned count)
-{
-    if (meta_client_is_full(fs->meta))
-        snprintf(s->meta_full, sizeof(s->meta_full),
-                 "the disk of the metadata is full: writes are refused, videos still play; free "
-                 "some space on the disk of %.300s",
-                 fs->opt.data_dir);
-    else
-        (void)metas_full_text(replicas, count, s->meta_full, sizeof(s->meta_full));
-    vs_json_set_bool(j, "metadata_full", s->meta_full[0] != '\0');
-}
-
-/* Return the state of the mount. A missing metadata replica is harmless at first, but it must be
- * replaced, so the state is "degraded". */
-static const char *status_state(const struct advice_facts *s)
-{
-    return s->census.lost > 0 ? "lost"
-           : s->census.degraded > 0 || s->up < s->count || s->metas_missing > 0 || s->full > 0 ||
-                   s->meta_full[0] != '\0'
-               ? "degraded"
-               : "ok";
-}
-
-static struct vs_json *status_nodes(struct vsfs *fs, struct advice_facts *s, uint64_t *ret_bytes)
+static struct vs_json *status_nodes(struct vsfs *fs, uint64_t *ret_bytes)
 {
     struct vs_json *nodes = vs_json_array();
 
@@ -195,15 +147,38 @@ static struct vs_json *status_nodes(struct vsfs *fs, struct advice_facts *s, uin
         if (store_set_is_removed(&fs->stores, i))
             continue;
         store_set_health(&fs->stores, i, &h);
-        s->count++;
-        s->up += h.state == STORE_UP;
-        s->read_only += h.state == STORE_READONLY;
-        if (store_is_full(&h) && s->full++ == 0)
-            s->first_full = fs->stores.entries[i].name;
         *ret_bytes += h.payload_bytes;
         vs_json_add(nodes, status_node(fs, i, &h));
     }
     return nodes;
+}
+
+/* Return the facts that the mount has in memory. */
+static struct verdict_facts status_facts(struct vsfs *fs)
+{
+    const struct store_domains domains = store_domains(&fs->stores);
+
+    return (struct verdict_facts){
+        .mountpoint = fs->opt.mountpoint,
+        .data_dir = fs->opt.data_dir,
+        .cluster_file = fs->opt.cluster_file,
+        .is_cluster = fs->nodes != NULL,
+        .is_local_cluster = fs->nodes != NULL && verdict_is_local_cluster(data_cluster_file(fs)),
+        .now_s = vsfs_now(fs).s,
+        .uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE,
+        .others_take_all = others_take_all(fs),
+        .is_single_device = fs->single_device,
+        .is_one_object_store = is_one_object_store(&fs->stores),
+    };
+}
+
+static bool is_metadata_full(const struct verdict_facts *f)
+{
+    bool is_full = f->is_data_disk_full;
+
+    for (unsigned i = 0; i < f->replica_count; i++)
+        is_full = is_full || f->replicas[i].is_full;
+    return is_full;
 }
 
 /* Count the chunks; without `ret_lost` a recent count is enough. The stores are asked for their
@@ -212,15 +187,6 @@ static int status_count(struct vsfs *fs, struct census *ret, struct vs_buf *ret_
 {
     store_set_refresh(&fs->stores, STATUS_FRESH_NS);
     return ret_lost != NULL ? census_take(fs, ret, ret_lost) : census_recent(fs, ret);
-}
-
-static void status_lost_files(struct vs_json *j, struct vsfs *fs, struct advice_facts *s,
-                              struct vs_buf *lost)
-{
-    const struct vs_id *ids = (const void *)lost->data;
-
-    s->lost_files = lost->len > 0 ? lost_files_add(fs, ids, lost->len / sizeof(*ids), j) : -1;
-    vs_buf_close(lost);
 }
 
 /* How files are read now, and what that costs. */
@@ -293,21 +259,22 @@ static void status_numbers(struct vs_json *j, struct vsfs *fs, const struct cens
 
 /* While the replicas of the metadata cannot be reached, report the known facts, and never that all
  * is well. */
-static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, int *ret_status)
+static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struct verdict *verdict,
+                                   int *ret_status)
 {
     struct meta_req req = { .op = META_STATS };
-    struct vs_json *j, *nodes, *metas;
-    struct advice_facts s = { .up = 0 };
+    struct vs_json *j, *nodes;
+    struct census census = { .chunks = 0 };
     struct vs_buf lost = { 0 }; /* ids of lost chunks */
     uint64_t fragment_bytes = 0;
     struct meta_replica_status replicas[CLUSTER_METAS_MAX];
-    unsigned metas_up, metas_count;
-    char text[256];
+    char setting[REDUNDANCY_RULES_WHY_BYTES] = "";
+    struct verdict_facts f;
     int r = meta_call(fs->meta, &req);
     bool is_down;
 
     if (r == 0)
-        r = status_count(fs, &s.census, is_recent_enough ? NULL : &lost);
+        r = status_count(fs, &census, is_recent_enough ? NULL : &lost);
     is_down = r == -VS_EDOWN && fs->metas != NULL;
     *ret_status = is_down ? 0 : r;
     if (*ret_status < 0) {
@@ -315,22 +282,28 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, int *
         return NULL;
     }
     j = vs_json_object();
+    f = status_facts(fs);
+    f.replicas = replicas;
+    f.replica_count = data_metas_ask(fs, replicas);
+    f.repair = metas_ask_repair(replicas, f.replica_count);
     if (fs->heal != NULL)
-        heal_get_report(fs->heal, &s.repair);
-    metas = status_metas(fs, replicas, &metas_up, &metas_count, &s.repair);
-    s.metas_missing = metas_count - metas_up;
-    nodes = status_nodes(fs, &s, &fragment_bytes);
-    status_meta_full(j, fs, &s, replicas, metas_count);
-    vs_json_set_text(j, "state", is_down ? "down" : status_state(&s));
-    if (is_down) {
-        vs_buf_close(&lost);
-        metas_no_majority_text(metas_up, metas_count, text, sizeof(text));
-        vs_json_set_text(j, "advice", text);
-    } else {
-        status_lost_files(j, fs, &s, &lost);
-        status_advice(j, fs, &s);
-    }
-    metas_ask_ending(replicas, metas_count, j);
+        heal_get_report(fs->heal, &f.repair);
+    f.nodes = nodes = status_nodes(fs, &fragment_bytes);
+    f.is_data_disk_full = meta_client_is_full(fs->meta);
+    f.metadata_answers = !is_down;
+    f.count = VERDICT_COUNT_DONE;
+    f.chunks_degraded = census.degraded;
+    f.chunks_lost = census.lost;
+    f.chunks_gone = census.gone;
+    f.setting = setting;
+    if (!is_down)
+        status_setting(fs, setting);
+    if (!is_down && lost.len > 0)
+        f.lost_files = lost_files_add(fs, (void *)lost.data, lost.len / sizeof(struct vs_id), j);
+    vs_buf_close(&lost);
+    verdict_make(&f, verdict);
+    verdict_to_json(verdict, j);
+    vs_json_set_bool(j, "metadata_full", is_metadata_full(&f));
     vs_json_set_text(j, "mountpoint", fs->opt.mountpoint);
     vs_json_set_text(j, "data", fs->opt.data_dir);
     vs_json_set_text(j, "metadata",
@@ -340,13 +313,11 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, int *
     if (fs->opt.cluster_file != NULL)
         vs_json_set_text(j, "cluster", fs->opt.cluster_file);
     if (!is_down)
-        status_numbers(j, fs, &s.census, &req.stats, fragment_bytes);
-    if (s.repair.is_known)
-        vs_json_set(j, "repair", repair_report_json(&s.repair));
+        status_numbers(j, fs, &census, &req.stats, fragment_bytes);
+    if (f.repair.is_known)
+        vs_json_set(j, "repair", repair_report_json(&f.repair));
     if (fs->metas != NULL)
-        vs_json_set(j, "metas", metas);
-    else
-        vs_json_free(metas);
+        metas_ask_to_json(replicas, f.replica_count, j);
     vs_json_set(j, "nodes", nodes);
     /* found by reads of this mount, and not mended yet */
     vs_json_set_u64(j, "bad_fragments", bad_frags_count(&fs->stores.bad_frags));
@@ -361,10 +332,24 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, int *
 
 struct vs_json *status_json(struct vsfs *fs, int *ret_status)
 {
-    return status_make(fs, false, ret_status);
+    struct verdict verdict;
+
+    return status_make(fs, false, &verdict, ret_status);
 }
 
 struct vs_json *status_json_recent(struct vsfs *fs, int *ret_status)
 {
-    return status_make(fs, true, ret_status);
+    struct verdict verdict;
+
+    return status_make(fs, true, &verdict, ret_status);
+}
+
+void status_verdict(struct vsfs *fs, struct verdict *ret)
+{
+    struct verdict_facts f = status_facts(fs);
+    int r;
+
+    vs_json_free(status_make(fs, true, ret, &r));
+    if (r < 0)
+        verdict_make(&f, ret);
 }

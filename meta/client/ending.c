@@ -1,10 +1,9 @@
-/* ending: lists certificates that end soon, and says what to do. */
+/* ending: lists certificates that end soon. */
 #include "meta/client/ending.h"
 #include <stdio.h>
 #include <string.h>
 
-#define ADVICE_BYTES 1024
-#define KEY          "certificates"
+#define KEY "certificates"
 
 void ending_to_json(const struct ending *e, struct vs_json *report)
 {
@@ -48,31 +47,4 @@ void ending_add(struct ending *all, const struct ending *e)
         if (at == all->count && at < ENDING_MAX)
             all->member[all->count++] = e->member[i];
     }
-}
-
-void ending_advise(const struct ending *e, int64_t now_s, struct vs_json *state)
-{
-    const char *word = vs_json_get_text(state, "state"),
-               *advice = vs_json_get_text(state, "advice");
-    const struct http_member *first = &e->member[0];
-    char text[ADVICE_BYTES], more[32] = "";
-    bool is_ok = word != NULL && strcmp(word, "ok") == 0;
-
-    if (e->count == 0)
-        return;
-    for (unsigned i = 1; i < e->count; i++)
-        if (e->member[i].ends_s < first->ends_s)
-            first = &e->member[i];
-    if (e->count > 1)
-        snprintf(more, sizeof(more), " (and %u more)", e->count - 1);
-    snprintf(
-        text, sizeof(text),
-        "%.500s%sthe certificate of %s%s ends in %lld days: the log of that member says why it "
-        "was not renewed; vstackfs cluster invite %s makes a new one",
-        is_ok || advice == NULL ? "" : advice, is_ok || advice == NULL ? "" : "; ", first->name,
-        more, (long long)((first->ends_s - now_s) / 86400), first->name);
-    ending_to_json(e, state);
-    if (is_ok)
-        vs_json_set_text(state, "state", "degraded");
-    vs_json_set_text(state, "advice", text);
 }

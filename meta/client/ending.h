@@ -25,8 +25,4 @@ void ending_from_json(const struct vs_json *report, struct ending *ret);
 /* Add to `all` those of `e` that it lacks. */
 void ending_add(struct ending *all, const struct ending *e);
 
-/* Add them to the state of a cluster, if there are any: as "certificates", and to "advice"; the
- * "state" ok becomes degraded. */
-void ending_advise(const struct ending *e, int64_t now_s, struct vs_json *state);
-
 #endif

@@ -10,6 +10,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+#define SETTLE_PAUSE_US 50000
 
 static void meta_judge(struct meta_replica_status *m, const struct vs_id *cluster,
                        const struct http_ask *said)
@@ -17,8 +20,10 @@ static void meta_judge(struct meta_replica_status *m, const struct vs_id *cluste
     const struct vs_json *j = said->json;
     const char *of, *role;
     struct vs_id whose;
+    bool has_majority = true;
     uint64_t id;
 
+    m->reachable = m->leads = m->has_leader = false;
     if (said->status < 0) {
         snprintf(m->why, sizeof(m->why), "%s",
                  said->status == -ENOENT ? "it was never started" : vs_err_text(said->status));
@@ -37,37 +42,81 @@ static void meta_judge(struct meta_replica_status *m, const struct vs_id *cluste
         snprintf(m->role, sizeof(m->role), "%.15s", role != NULL ? role : "");
         m->has_applied = vs_json_get_u64(j, "applied_slot", &m->applied) == 0;
         m->is_full = vs_json_get(j, "full") != NULL;
+        (void)vs_json_get_bool(j, "majority", &has_majority);
+        m->has_leader = has_majority;
+        m->leads = has_majority && strcmp(m->role, "follower") != 0;
         m->repair = repair_report_read(vs_json_get(j, "repair"));
         ending_from_json(j, &m->ending);
         m->reachable = true;
     }
 }
 
-void metas_ask(struct http_client *client, const struct vs_id *cluster,
-               struct meta_replica_status *metas, unsigned count)
+/* Ask all replicas, or with `again` only those that have responded and are not in step. */
+static void ask_round(struct http_client *client, const struct vs_id *cluster,
+                      struct meta_replica_status *metas, unsigned count, bool again)
 {
     VS_AUTO_FREE struct http_ask *asks = calloc(CLUSTER_METAS_MAX, sizeof(*asks));
+    struct meta_replica_status *asked[CLUSTER_METAS_MAX];
+    unsigned n = 0;
 
-    if (asks == NULL)
-        return;
-    for (unsigned i = 0; i < count; i++) {
-        asks[i].origin = metas[i].url;
-        asks[i].path = "/health";
-        asks[i].timeout_ms = METAS_ASK_MS;
+    for (unsigned i = 0; asks != NULL && i < count; i++) {
+        if (again && (!metas[i].reachable || metas[i].is_in_step))
+            continue;
+        asks[n].origin = metas[i].url;
+        asks[n].path = "/health";
+        asks[n].timeout_ms = METAS_ASK_MS;
+        asked[n++] = &metas[i];
     }
-    http_ask_all(client, asks, count);
-    for (unsigned i = 0; i < count; i++) {
-        meta_judge(&metas[i], cluster, &asks[i]);
+    http_ask_all(client, asks, n);
+    for (unsigned i = 0; i < n; i++) {
+        meta_judge(asked[i], cluster, &asks[i]);
         vs_json_free(asks[i].json);
     }
 }
 
-struct vs_json *metas_ask_json(const struct meta_replica_status *metas, unsigned count,
-                               unsigned *ret_up)
+/* Set `is_in_step`. Returns whether asking again can change nothing. The leader is in step and is
+ * not asked again, so the slot that the others must reach stays the same. */
+static bool mark_in_step(struct meta_replica_status *metas, unsigned count)
 {
+    const struct meta_replica_status *leader = NULL;
+    unsigned up = 0, in_step = 0;
+
+    for (unsigned i = 0; i < count; i++)
+        if (metas[i].leads && (leader == NULL || metas[i].applied > leader->applied))
+            leader = &metas[i];
+    for (unsigned i = 0; i < count; i++) {
+        struct meta_replica_status *m = &metas[i];
+
+        m->is_in_step = leader != NULL && m->has_leader && m->applied >= leader->applied;
+        up += m->reachable;
+        in_step += m->is_in_step;
+    }
+    return in_step == up || up <= count / 2;
+}
+
+void metas_ask(struct http_client *client, const struct vs_id *cluster,
+               struct meta_replica_status *metas, unsigned count)
+{
+    const int64_t latest_ns =
+        vs_now_ns(&vs_clock_system) + vs_timeout_ms(2 * METAS_SETTLE_MS) * VS_NS_PER_MS;
+    int64_t until_ns;
+
+    ask_round(client, cluster, metas, count, false);
+    until_ns = vs_now_ns(&vs_clock_system) + METAS_SETTLE_MS * VS_NS_PER_MS;
+    until_ns = until_ns < latest_ns ? until_ns : latest_ns;
+    for (unsigned n = 0; !mark_in_step(metas, count) && vs_now_ns(&vs_clock_system) < until_ns;
+         n++) {
+        usleep(n == 0 ? SETTLE_PAUSE_US / 10 : SETTLE_PAUSE_US);
+        ask_round(client, cluster, metas, count, true);
+    }
+}
+
+void metas_ask_to_json(const struct meta_replica_status *metas, unsigned count,
+                       struct vs_json *report)
+{
+    const struct ending ending = metas_ask_ending(metas, count);
     struct vs_json *arr = vs_json_array();
 
-    *ret_up = 0;
     for (unsigned i = 0; i < count; i++) {
         struct vs_json *j = vs_json_object();
 
@@ -82,51 +131,32 @@ struct vs_json *metas_ask_json(const struct meta_replica_status *metas, unsigned
             vs_json_set_bool(j, "full", true);
         if (metas[i].why[0] != '\0')
             vs_json_set_text(j, "why", metas[i].why);
+        if (metas[i].reachable)
+            vs_json_set_bool(j, "in_step", metas[i].is_in_step);
         vs_json_add(arr, j);
-        *ret_up += metas[i].reachable;
     }
-    return arr;
+    vs_json_set(report, "metas", arr);
+    if (ending.count > 0)
+        ending_to_json(&ending, report);
 }
 
-void metas_ask_ending(const struct meta_replica_status *metas, unsigned count,
-                      struct vs_json *state)
+struct ending metas_ask_ending(const struct meta_replica_status *metas, unsigned count)
 {
     struct ending all = { .count = 0 };
 
     for (unsigned i = 0; i < count; i++)
         ending_add(&all, &metas[i].ending);
-    ending_advise(&all, vs_real_ns(&vs_clock_system) / VS_NS_PER_S, state);
+    return all;
 }
 
-void metas_no_majority_text(unsigned up, unsigned count, char *text, size_t cap)
+struct repair_report metas_ask_repair(const struct meta_replica_status *metas, unsigned count)
 {
-    snprintf(text, cap,
-             "no majority of the metadata replicas (%u of %u answer): open films play on, "
-             "everything else fails; start vstack-meta there again (vstackfs up --dir DIR)",
-             up, count);
-}
+    struct repair_report repair = { .is_known = false };
 
-void metas_missing_text(unsigned missing, char *text, size_t cap)
-{
-    snprintf(text, cap,
-             "%u metadata replica%s down: all works; start vstack-meta there again (vstackfs up "
-             "--dir DIR) before another one fails",
-             missing, missing == 1 ? " is" : "s are");
-}
-
-bool metas_full_text(const struct meta_replica_status *metas, unsigned count, char *text,
-                     size_t cap)
-{
-    for (unsigned i = 0; i < count; i++) {
-        if (!metas[i].is_full)
-            continue;
-        snprintf(text, cap,
-                 "the disk of metadata replica %.16s is full: writes may be refused; free some "
-                 "space on that disk",
-                 metas[i].id);
-        return true;
-    }
-    return false;
+    for (unsigned i = 0; i < count; i++)
+        if (metas[i].repair.is_known)
+            repair = metas[i].repair;
+    return repair;
 }
 
 /* ---- the list of storage nodes ---- */

@@ -19,6 +19,7 @@
 #include <stdbool.h>
 
 #define METAS_ASK_MS       1500 /* time for one answer */
+#define METAS_SETTLE_MS    1000
 #define METAS_ASK_NODES_MS 3000 /* time for all pages of one replica */
 
 /* The state of one replica, as it reports it. The caller fills in `id` and `url`; `url` is "" if
@@ -29,33 +30,32 @@ struct meta_replica_status {
     char role[16];  /* "leader", "follower", "alone", or "" when unknown */
     char why[128];  /* reason why it is not reachable */
     bool is_full;   /* whether the disk of its metadata is full */
+    /* negative: the write check of that disk has failed; -ETIMEDOUT: it has not returned */
+    int disk_error;
+    bool leads;      /* it is the leader of a majority, or the only replica */
+    bool has_leader; /* it votes, and hears from a leader */
+    bool is_in_step; /* it also has applied what the leader had when the inquiry began */
     bool has_applied;
     uint64_t applied;            /* last slot of the journal that it has applied */
     struct repair_report repair; /* progress of the repair; only the leader reports it */
     struct ending ending;        /* certificates that end soon */
 };
 
-/* Ask `count` replicas, at most CLUSTER_METAS_MAX. */
+/* Ask `count` replicas, at most CLUSTER_METAS_MAX. A follower is always a moment behind, and an
+ * election takes a moment, so those that are not in step are asked again for METAS_SETTLE_MS. */
 void metas_ask(struct http_client *client, const struct vs_id *cluster,
                struct meta_replica_status *metas, unsigned count);
 
-/* Make a JSON array with id, url, state, role, applied, full and why of each replica. *ret_up is
- * the number of replicas that answered. */
-struct vs_json *metas_ask_json(const struct meta_replica_status *metas, unsigned count,
-                               unsigned *ret_up);
+/* Set the members `metas` (id, url, state, role, applied, full and why of each replica) and, if any
+ * expire soon, `certificates` of a report. */
+void metas_ask_to_json(const struct meta_replica_status *metas, unsigned count,
+                       struct vs_json *report);
 
-/* Add what the replicas say of certificates that end soon to the state of a cluster. */
-void metas_ask_ending(const struct meta_replica_status *metas, unsigned count,
-                      struct vs_json *state);
+/* Return the certificates that expire soon, by the reports of all replicas. */
+struct ending metas_ask_ending(const struct meta_replica_status *metas, unsigned count);
 
-/* Write a sentence that says what to do: if only `up` of `count` replicas answer, which is no
- * majority; or if `missing` replicas do not answer, but a majority does. */
-void metas_no_majority_text(unsigned up, unsigned count, char *text, size_t cap);
-void metas_missing_text(unsigned missing, char *text, size_t cap);
-
-/* Write the sentence about the first replica whose disk is full. False: there is none. */
-bool metas_full_text(const struct meta_replica_status *metas, unsigned count, char *text,
-                     size_t cap);
+/* Return the leader's report on the repair; `is_known` is false if there is none. */
+struct repair_report metas_ask_repair(const struct meta_replica_status *metas, unsigned count);
 
 /* Read the list of nodes (meta/client/nodes_report.h) from a replica that has answered metas_ask().
  * -VS_EDOWN: none has; -EBADMSG: its list is invalid; -ETIMEDOUT; errors of http_client. */

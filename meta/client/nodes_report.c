@@ -74,13 +74,18 @@ static void set_full(struct vs_json *node)
 
 static bool copy_node(const struct vs_json *from, struct vs_json *to)
 {
-    bool has_reported;
+    bool has_reported, is_writable = true;
 
     if (!copy_text(from, "id", WORD_BYTES_MAX, "id", to) || !copy_state(from, to) ||
         !copy_text(from, "domain", WORD_BYTES_MAX, "domain", to) ||
         !copy_text(from, "url", URL_BYTES_MAX, "address", to) ||
         vs_json_get_bool(from, "heard", &has_reported) < 0)
         return false;
+    (void)vs_json_get_bool(from, "writable", &is_writable);
+    if (!has_reported)
+        vs_json_set_bool(to, "unheard", true);
+    else if (!is_writable)
+        vs_json_set_bool(to, "unwritable", true);
     return !has_reported || /* The other members are missing then. */
            (copy_number(from, "silent_ms", to) && copy_number(from, "free_bytes", to) &&
             copy_number(from, "total_bytes", to) && copy_number(from, "fragments", to));
@@ -160,86 +165,4 @@ struct vs_json *nodes_report_stores(const struct vs_json *status)
         vs_json_add(nodes, one);
     }
     return nodes;
-}
-
-/* ---- advice for users ---- */
-
-struct advice {
-    const char *state, *processes, *stores;
-};
-
-/* ordered by urgency, the worst state first */
-static const struct advice advices[] = {
-    { "down",
-      "start vstack-node there again (vstackfs up --dir DIR), or repair its machine or network",
-      "bring the disk back or `vstackfs node replace ID DIR`" },
-    { "suspect", "it was silent for 2 s: look again in a few seconds (vstackfs nodes)",
-      "look again in a few seconds (vstackfs nodes)" },
-    { "readonly", "make room on its disk, or look at its log",
-      "make room on its disk, or look into the mount's log (DATA/vstackfs.log)" },
-    { "draining",
-      "it gets no new fragments; when it is empty, `vstackfs node remove ID --cluster "
-      "CLUSTER.json` removes it; `vstackfs node use ID` lets it take films again",
-      "it gets no new fragments; when it is empty, `vstackfs node remove ID` removes it; `vstackfs "
-      "node use ID` lets it take films again" },
-    { "full", "every film plays, new ones may be refused; make room on its disk, or remove films",
-      "every film plays, new ones may be refused; make room on its disk, or remove films" },
-};
-
-static bool node_is(const struct vs_json *n, const char *state)
-{
-    const char *text = vs_json_get_text(n, "state");
-
-    if (strcmp(state, "full") == 0) /* A node can be full in any other state. */
-        return vs_json_get(n, "full") != NULL && text != NULL && strcmp(text, "gone") != 0;
-    return text != NULL && strcmp(text, state) == 0;
-}
-
-/* The fragments of a film are on up to five nodes, and any two of these may be lost. */
-#define LOSSES_SURVIVED 2
-
-const char *nodes_report_state(const struct vs_json *nodes)
-{
-    unsigned count = 0, up = 0, down = 0;
-
-    for (const struct vs_json *n = vs_json_first(nodes); n != NULL; n = vs_json_next(n)) {
-        const char *state = vs_json_get_text(n, "state");
-
-        if (state == NULL || strcmp(state, "gone") == 0)
-            continue;
-        count++;
-        up += strcmp(state, "up") == 0 && vs_json_get(n, "full") == NULL;
-        down += strcmp(state, "down") == 0;
-    }
-    return down > LOSSES_SURVIVED || (down > 0 && down == count) ? "lost"
-           : up < count                                          ? "degraded"
-                                                                 : "ok";
-}
-
-bool nodes_report_advice(const struct vs_json *nodes, bool processes,
-                         char text[NODES_REPORT_ADVICE_BYTES])
-{
-    for (size_t i = 0; i < sizeof(advices) / sizeof(advices[0]); i++) {
-        const char *first = NULL;
-        unsigned count = 0;
-
-        for (const struct vs_json *n = vs_json_first(nodes); n != NULL; n = vs_json_next(n)) {
-            if (!node_is(n, advices[i].state))
-                continue;
-            if (count++ == 0)
-                first = vs_json_get_text(n, "id");
-        }
-        if (count == 0)
-            continue;
-        if (count == 1)
-            snprintf(text, NODES_REPORT_ADVICE_BYTES, "%.63s is %s: %s",
-                     first != NULL ? first : "a node", advices[i].state,
-                     processes ? advices[i].processes : advices[i].stores);
-        else
-            snprintf(text, NODES_REPORT_ADVICE_BYTES, "%u %s are %s: %s", count,
-                     processes ? "nodes" : "stores", advices[i].state,
-                     processes ? advices[i].processes : advices[i].stores);
-        return true;
-    }
-    return false;
 }

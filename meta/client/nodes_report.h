@@ -3,7 +3,8 @@
  *
  * Each node has id, state ("up", "suspect", "down", "draining", "gone"; a store of a mount also
  * "readonly"), address, and if they are known: domain, silent_ms (time since its last message),
- * free_bytes, total_bytes, fragments.
+ * free_bytes, total_bytes, fragments. The flags full, unwritable and unheard (it has sent no
+ * heartbeat yet) are present only if true.
  *
  * No I/O; threads: any. The report may come from an attacker. Each member must have its type, be
  * within its limit and have no control characters; otherwise the whole page is -EBADMSG. So is a
@@ -13,9 +14,8 @@
 
 #include "common/base/json.h"
 
-#define NODES_REPORT_PAGE         20 /* so many of the longest rows fit into HTTP_ASK_BODY_BYTES */
-#define NODES_REPORT_MAX          1024
-#define NODES_REPORT_ADVICE_BYTES 512
+#define NODES_REPORT_PAGE 20 /* so many of the longest rows fit into HTTP_ASK_BODY_BYTES */
+#define NODES_REPORT_MAX  1024
 
 /* Append a page of GET /nodes/all (docs/API.md), which begins at `offset`, to `nodes`. *ret_next is
  * the offset of the next page, or 0 after the last one. */
@@ -33,14 +33,5 @@ void nodes_report_add_speeds(struct vs_json *report, const struct vs_json *statu
 /* Say whether there is too little room for a film: less than a hundredth of the disk or less than
  * 128 MiB. With 1 GiB there is enough on any disk. */
 bool nodes_report_is_full(uint64_t free_bytes, uint64_t total_bytes);
-
-/* Return "ok"; "degraded": some nodes are not up, or full; or "lost": more nodes are down than the
- * fragments of a film survive. */
-const char *nodes_report_state(const struct vs_json *nodes);
-
-/* Write a sentence that says what to do. `processes` says whether the nodes are processes or the
- * stores of a mount. False: all nodes are up and have room, or were removed for good. */
-bool nodes_report_advice(const struct vs_json *nodes, bool processes,
-                         char text[NODES_REPORT_ADVICE_BYTES]);
 
 #endif

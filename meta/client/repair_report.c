@@ -1,4 +1,4 @@
-/* repair_report: writes and reads the report of the repair as JSON, and as a sentence for users. */
+/* repair_report: writes and reads the report of the repair as JSON. */
 #include "meta/client/repair_report.h"
 #include <stdio.h>
 #include <string.h>
@@ -67,41 +67,4 @@ const char *repair_report_pace(const struct repair_report *r, char text[REPAIR_P
              (unsigned long long)(has_minutes ? (r->left_s + 30) / 60 : r->left_s),
              has_minutes ? "minutes" : "seconds");
     return text;
-}
-
-void repair_report_text(const struct repair_report *r, uint64_t degraded, char *text, size_t cap)
-{
-    const char *has = degraded == 1 ? " has" : "s have";
-    char pace[REPAIR_PACE_BYTES];
-
-    if (r->is_known && r->waiting > 0 && r->due == 0 && !r->is_looking)
-        snprintf(text, cap,
-                 "%llu chunk%s less redundancy than there should be: all films play, and no store "
-                 "can take what is missing; bring the missing disk back, or put a new one in its "
-                 "place",
-                 (unsigned long long)degraded, has);
-    else
-        snprintf(text, cap,
-                 "%llu chunk%s less redundancy than there should be: all films play, and the "
-                 "redundancy is being restored%s",
-                 (unsigned long long)degraded, has, repair_report_pace(r, pace));
-}
-
-void repair_report_moves_text(const struct repair_report *r, char *text, size_t cap)
-{
-    snprintf(text, cap,
-             "the stores are being made equally full: %llu chunk%s a fragment that moves to an "
-             "emptier store; nothing needs to be done",
-             (unsigned long long)r->move_due, r->move_due == 1 ? " has" : "s have");
-}
-
-void repair_report_elsewhere_text(const struct repair_report *r, char *text, size_t cap)
-{
-    snprintf(
-        text, cap,
-        "%llu chunk%s into the bucket or onto the disks that the settings name, where no store "
-        "can take %s now: all films play from where they are, as safe as before; make room "
-        "there, or add a store",
-        (unsigned long long)r->elsewhere, r->elsewhere == 1 ? " belongs" : "s belong",
-        r->elsewhere == 1 ? "it" : "them");
 }

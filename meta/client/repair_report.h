@@ -45,12 +45,4 @@ struct repair_report repair_report_read(const struct vs_json *j);
 #define REPAIR_PACE_BYTES 96
 const char *repair_report_pace(const struct repair_report *r, char text[REPAIR_PACE_BYTES]);
 
-/* Write a sentence that says what happens to `degraded` chunks with too little redundancy, and what
- * the user can do. */
-void repair_report_text(const struct repair_report *r, uint64_t degraded, char *text, size_t cap);
-/* Write a sentence for the time in which fragments move to emptier stores and all else is well. */
-void repair_report_moves_text(const struct repair_report *r, char *text, size_t cap);
-/* Write a sentence for chunks that cannot move where they belong, while all else is well. */
-void repair_report_elsewhere_text(const struct repair_report *r, char *text, size_t cap);
-
 #endif

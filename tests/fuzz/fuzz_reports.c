@@ -10,7 +10,7 @@
 #include "common/http/revoked.h"
 #include "meta/acceptor/codec.h"
 #include "meta/client/nodes_report.h"
-#include "meta/client/repair_report.h"
+#include "meta/client/verdict.h"
 #include "meta/kv/synced_count.h"
 #include "meta/model/redundancy_rules.h"
 #include "node/disk/format.h"
@@ -21,16 +21,25 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+static void judge(const struct vs_json *list, struct repair_report repair)
+{
+    const struct verdict_facts f = {
+        .mountpoint = "/mnt", .metadata_answers = true, .nodes = list, .repair = repair
+    };
+    struct verdict v;
+
+    verdict_make(&f, &v);
+    VS_ASSERT(v.state != VERDICT_OK); /* The chunks were not counted. */
+}
+
 static void nodes(const struct vs_json *page)
 {
     struct vs_json *list = vs_json_array();
-    char advice[NODES_REPORT_ADVICE_BYTES];
     uint64_t next;
 
     if (nodes_report_page(page, 0, list, &next) == 0)
         VS_ASSERT(vs_json_count(list) <= NODES_REPORT_PAGE && next <= NODES_REPORT_PAGE);
-    (void)nodes_report_state(list);
-    (void)nodes_report_advice(list, true, advice);
+    judge(list, (struct repair_report){ .is_known = false });
     vs_json_free(list);
 }
 
@@ -52,12 +61,8 @@ static void status(const struct vs_json *j)
 {
     struct repair_report repair = repair_report_read(vs_json_get(j, "repair"));
     struct vs_json *list = nodes_report_stores(j), *report = vs_json_object();
-    char text[1024];
 
-    repair_report_text(&repair, 1, text, sizeof(text));
-    repair_report_moves_text(&repair, text, sizeof(text));
-    (void)nodes_report_state(list);
-    (void)nodes_report_advice(list, false, text);
+    judge(list, repair);
     vs_json_set(report, "nodes", list);
     nodes_report_add_speeds(report, j);
     vs_json_free(report);

@@ -41,7 +41,7 @@ await "$PATIENCE_S" states_are "${ALL_UP/n3 up/n3 down}"
 last_row() {
     vs nodes --cluster "$FILE" | awk 'END { print NR ": " substr($0, 1, 38) }'
 }
-eventually_equal "last row" "7: n3 is down: start vstack-node there ag" last_row
+eventually_equal "last row" "7: 1 of 5 nodes is down (n3): run \`vstack" last_row
 
 # The leader is frozen: the others say it, of a cluster that is degraded.
 default_timeouts

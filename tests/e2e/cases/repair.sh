@@ -25,12 +25,12 @@ advises() {
 # One disk of six is gone: the sixth takes its place.
 mv "$CASE_DIR/disk2" "$CASE_DIR/away"
 vs_mount --repair-after 3600
-await 30 advises '^1 of 6 stores is down: .* made again on the others unless it is back soon'
+await 30 advises '^1 of 6 nodes is down \(n2\): .* rebuilt on the other nodes unless it is back soon'
 vs_umount
 vs_mount --repair-after 1
 reads_back "while it is repaired"
 await 60 status_is .chunks_degraded 0
-await 30 advises 'with all its redundancy; bring the disk back or .*vstackfs node remove ID'
+await 30 advises 'with full redundancy; bring the disk back or .*vstackfs node remove n2'
 vs_umount
 
 # So two more may go.
@@ -40,7 +40,7 @@ vs_mount --repair-after 1
 reads_back "three disks lost, one after the other"
 await 60 status_is '.repair.chunks_waiting > 0' true # no disk can take what is missing
 equal "nothing is lost" "$(vs_status .chunks_lost)" 0
-await 30 advises 'no other store can take what is missing: bring the disk back'
+await 30 advises 'no spare node can take the missing data: bring the disk back'
 
 # A new disk in the place of a lost one is filled.
 mkdir "$CASE_DIR/new1"

@@ -97,7 +97,8 @@ static void what_cannot_be_asked_for_is_refused(void **state)
 static void a_mount_lists_its_stores(void **state)
 {
     static const char status[] =
-        "{\"mountpoint\":\"/m\",\"nodes\":["
+        "{\"mountpoint\":\"/m\",\"state\":\"degraded\",\"advice\":\"replace n2\","
+        "\"nodes\":["
         "{\"id\":\"n1\",\"state\":\"up\",\"path\":\"/disk/"
         "1\",\"fragments\":3,\"free_bytes\":1610612736,"
         "\"total_bytes\":2147483648},"
@@ -111,7 +112,7 @@ static void a_mount_lists_its_stores(void **state)
     assert_int_equal(RUN(r, "nodes", "--mount", r->mount), 0);
     assert_non_null(strstr(r->out, "1.5 GiB      2.0 GiB          3"));
     assert_non_null(strstr(r->out, "/disk\\x1b/2\n")); /* moves no cursor */
-    assert_non_null(strstr(r->out, "n2 is down: bring the disk back or `vstackfs node replace"));
+    assert_non_null(strstr(r->out, "\nreplace n2\n"));
     assert_int_equal(RUN(r, "nodes", "--json", "--mount", r->mount), 0);
     assert_int_equal(vs_json_parse(r->out, strlen(r->out) - 1, &j), 0);
     assert_non_null(vs_json_get_text(j, "advice"));
@@ -141,14 +142,15 @@ static void a_replica_lists_the_nodes_in_pages(void **state)
     assert_non_null(strstr(r->out, "0.4 s ago"));
     assert_non_null(strstr(r->out, "10 min ago"));
     assert_non_null(strstr(r->out, " http://127.0.0.1:7001\n"));
-    assert_non_null(strstr(r->out, "n2 is down: start vstack-node there again"));
+    assert_non_null(
+        strstr(r->out, "is down (n2): start vstack-node for n2 at http://127.0.0.1:7001"));
     assert_int_equal(RUN(r, "nodes", "--json", "--cluster", x.cluster), 0);
     assert_int_equal(vs_json_parse(r->out, strlen(r->out) - 1, &j), 0);
     assert_int_equal(vs_json_count(vs_json_get(j, "nodes")), 2);
     assert_string_equal(vs_json_get_text(j, "nodes_said_by"), "1");
     vs_json_free(j);
     assert_int_equal(RUN(r, "status", "--cluster", x.cluster), CLI_DEGRADED);
-    assert_non_null(strstr(r->out, "cluster.json: degraded: n2 is down"));
+    assert_non_null(strstr(r->out, "cluster.json: degraded: 1 of 2 nodes is down (n2)"));
     assert_non_null(strstr(r->out, "meta 1   up     alone"));
     assert_non_null(strstr(r->out, "applied 12"));
     x.page[0] = "{\"nodes\":[" NODE("n1", "up", "400") "],\"next_offset\":null}";

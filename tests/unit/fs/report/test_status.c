@@ -101,9 +101,9 @@ static void every_number_of_stores_down_is_said(void **state)
                                          "none: uploads fail" };
     static const char *const states[] = { "ok", "degraded", "degraded", "lost", "lost", "lost" };
     static const char *const advice[] = { "all is well",
-                                          "1 of 5 stores is down: every film still plays",
-                                          "2 of 5 stores are down",
-                                          "1 file cannot be read whole: bring the missing stores",
+                                          "1 of 5 nodes is down (1): every video still plays",
+                                          "2 of 5 nodes are down (1, 2)",
+                                          "1 file cannot be read whole: bring the missing nodes",
                                           "cannot be read",
                                           "cannot be read" };
 
@@ -219,7 +219,7 @@ static void a_full_disk_is_said(void **state)
     store_twist_set(store_twist_entry(&r->fs.stores, 1), &twist);
     j = status(r);
     assert_string_equal(vs_json_get_text(j, "state"), "degraded");
-    check_text(j, "advice", "the disk of 2 is full: every film plays; make room there");
+    check_text(j, "advice", "1 of 5 nodes is full (2): every video plays");
     assert_int_equal(
         vs_json_get_bool(vs_json_next(vs_json_first(vs_json_get(j, "nodes"))), "full", &full), 0);
     assert_true(full);
@@ -265,8 +265,8 @@ static void less_redundancy_than_there_could_be_is_said(void **state)
     j = status(r);
     assert_string_equal(vs_json_get_text(j, "state"), "degraded");
     assert_int_equal(number(j, "chunks_degraded"), 1);
-    check_text(j, "advice", "1 chunk has less redundancy than there should be");
-    check_text(j, "advice", "the redundancy is being restored");
+    check_text(j, "advice", "1 chunk has reduced redundancy");
+    check_text(j, "advice", "repair is in progress");
     vs_json_free(j);
 }
 
@@ -278,12 +278,12 @@ static void too_few_stores_are_said_loudly(void **state)
     r->fs.stores.count = 1;
     j = status(r);
     assert_string_equal(vs_json_get_text(j, "new_files_stored_as"), "replicate:1");
-    check_text(j, "advice", "only 1 store: the loss of it loses films");
+    check_text(j, "advice", "only 1 node: the loss of it loses videos");
     vs_json_free(j);
     r->fs.stores.count = 2;
     j = status(r);
     assert_string_equal(vs_json_get_text(j, "new_files_stored_as"), "replicate:2");
-    check_text(j, "advice", "only 2 stores: the loss of both loses films");
+    check_text(j, "advice", "only 2 nodes: the loss of both loses videos");
     vs_json_free(j);
     r->fs.stores.count = RIG_STORES;
 }

@@ -21,40 +21,6 @@ static struct ending two(void)
     return e;
 }
 
-static void a_good_state_becomes_degraded_and_names_the_first_to_end(void **state)
-{
-    const struct ending e = two(), none = { .count = 0 };
-    struct vs_json *j = vs_json_object();
-
-    (void)state;
-    vs_json_set_text(j, "state", "ok");
-    vs_json_set_text(j, "advice", "all is well");
-    ending_advise(&none, 0, j);
-    assert_string_equal(vs_json_get_text(j, "state"), "ok");
-    assert_null(vs_json_get(j, "certificates"));
-    ending_advise(&e, DAY_S, j);
-    assert_string_equal(vs_json_get_text(j, "state"), "degraded");
-    assert_ptr_equal(strstr(vs_json_get_text(j, "advice"),
-                            "the certificate of client/anna (and 1 more) ends in 4 days"),
-                     vs_json_get_text(j, "advice"));
-    assert_int_equal(vs_json_count(vs_json_get(j, "certificates")), 2);
-    vs_json_free(j);
-}
-
-static void a_worse_state_stays_and_so_does_its_advice(void **state)
-{
-    const struct ending e = two();
-    struct vs_json *j = vs_json_object();
-
-    (void)state;
-    vs_json_set_text(j, "state", "lost");
-    vs_json_set_text(j, "advice", "bring the disk back");
-    ending_advise(&e, 0, j);
-    assert_string_equal(vs_json_get_text(j, "state"), "lost");
-    assert_non_null(strstr(vs_json_get_text(j, "advice"), "bring the disk back; the certificate"));
-    vs_json_free(j);
-}
-
 static void several_replicas_name_each_member_once(void **state)
 {
     const struct ending e = two();
@@ -76,8 +42,6 @@ static void several_replicas_name_each_member_once(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_good_state_becomes_degraded_and_names_the_first_to_end),
-        cmocka_unit_test(a_worse_state_stays_and_so_does_its_advice),
         cmocka_unit_test(several_replicas_name_each_member_once),
     };
 

@@ -109,30 +109,6 @@ static void a_list_ends(void **state)
     vs_json_free(nodes);
 }
 
-static void advise(const char *list, bool processes, const char *want)
-{
-    char text[NODES_REPORT_ADVICE_BYTES] = "";
-    struct vs_json *nodes = NULL;
-
-    assert_int_equal(vs_json_parse(list, strlen(list), &nodes), 0);
-    assert_int_equal(nodes_report_advice(nodes, processes, text), want != NULL);
-    if (want != NULL && strstr(text, want) == NULL)
-        fail_msg("%s: '%s' does not say '%s'", list, text, want);
-    vs_json_free(nodes);
-}
-
-static void the_worst_is_what_is_advised_on(void **state)
-{
-    (void)state;
-    advise("[]", true, NULL);
-    advise("[{\"id\":\"n1\",\"state\":\"up\"},{\"id\":\"n2\",\"state\":\"gone\"}]", true, NULL);
-    advise("[{\"id\":\"n1\",\"state\":\"suspect\"}]", true, "n1 is suspect: it was silent");
-    advise("[{\"id\":\"n1\",\"state\":\"draining\"},{\"id\":\"n2\",\"state\":\"down\"}]", true,
-           "n2 is down: start vstack-node there again (vstackfs up --dir DIR)");
-    advise("[{\"id\":\"n1\",\"state\":\"down\"},{\"id\":\"n2\",\"state\":\"down\"}]", false,
-           "2 stores are down: bring the disk back or `vstackfs node replace ID DIR`");
-}
-
 static void a_mount_adds_how_it_finds_each_node(void **state)
 {
     static const char said[] = "{\"nodes\":[{\"id\":\"n2\",\"state\":\"up\"},{\"id\":\"n1\"}]}";
@@ -164,7 +140,6 @@ int main(void)
         cmocka_unit_test(what_is_known_of_a_node_is_passed_on),
         cmocka_unit_test(a_member_that_cannot_be_spoils_the_page),
         cmocka_unit_test(a_list_ends),
-        cmocka_unit_test(the_worst_is_what_is_advised_on),
         cmocka_unit_test(a_mount_adds_how_it_finds_each_node),
     };
 

@@ -1,4 +1,4 @@
-/* repair_report: what is said of a repair survives its way as JSON, and becomes a sentence. */
+/* repair_report: what is said of a repair survives its way as JSON. */
 #include "meta/client/repair_report.h"
 
 #include <setjmp.h>
@@ -42,34 +42,10 @@ static void a_report_reads_back_as_it_was(void **state)
     assert_false(repair_report_read(NULL).is_known);
 }
 
-static void the_sentence_says_whether_a_person_must_do_something(void **state)
-{
-    struct repair_report r = { .is_known = true, .due = 5, .left_s = 300 };
-    char text[256];
-
-    (void)state;
-    repair_report_text(&r, 5, text, sizeof(text));
-    assert_non_null(strstr(text, "5 chunks have less"));
-    assert_non_null(strstr(text, "being restored, for about 5 more minutes"));
-    r = (struct repair_report){
-        .is_known = true, .due = 50, .left_s = 10, .healed = 10, .written_bytes = 20000000
-    };
-    repair_report_text(&r, 50, text, sizeof(text));
-    assert_non_null(strstr(text, "being restored, at 10.0 MB/s, for about 10 more seconds"));
-    r = (struct repair_report){ .is_known = true, .waiting = 1 };
-    repair_report_text(&r, 1, text, sizeof(text));
-    assert_non_null(strstr(text, "1 chunk has less"));
-    assert_non_null(strstr(text, "no store can take what is missing; bring"));
-    r = (struct repair_report){ .is_known = true, .move_due = 1 };
-    repair_report_moves_text(&r, text, sizeof(text));
-    assert_non_null(strstr(text, "1 chunk has a fragment that moves to an emptier store"));
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_report_reads_back_as_it_was),
-        cmocka_unit_test(the_sentence_says_whether_a_person_must_do_something),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
