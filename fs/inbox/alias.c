@@ -4,32 +4,18 @@
  * Until the journal answers, the film's place in the library is unknown, and inbox_alias_place()
  * waits. */
 #include "common/base/cleanup.h"
-#include "common/base/err.h"
 #include "fs/inbox/parts.h"
+#include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
-unsigned inbox_key_init(struct inbox_key *key, uint64_t parent, const char *name, size_t len)
-{
-    key->parent = parent;
-    memcpy(key->name, name, len);
-    return (unsigned)(offsetof(struct inbox_key, name) + len);
-}
+#define PUBLISHING INT64_MAX
 
-/* Return the alias of that name, or NULL. The caller holds b->lock. */
-static struct inbox_alias *alias_find(struct inbox *b, uint64_t parent, const char *name,
-                                      size_t len)
-{
-    struct inbox_key key;
-    struct inbox_alias *a;
-    unsigned key_len;
-
-    if (len > NS_NAME_BYTES_MAX)
-        return NULL;
-    key_len = inbox_key_init(&key, parent, name, len);
-    HASH_FIND(hh, b->aliases, &key, key_len, a);
-    return a;
-}
+struct inbox_alias {
+    struct inbox_name at, place; /* in the inbox, and in the tree */
+    uint64_t ino;
+    int64_t until_ns; /* or PUBLISHING, while `place` is unknown */
+    UT_hash_handle hh;
+};
 
 /* The caller holds b->lock. */
 static void alias_delete(struct inbox *b, struct inbox_alias *a)
@@ -39,60 +25,55 @@ static void alias_delete(struct inbox *b, struct inbox_alias *a)
     pthread_cond_broadcast(&b->changed); /* This wakes inbox_alias_place(). */
 }
 
-int inbox_alias_add(struct vsfs *fs, uint64_t parent, const char *name, size_t len, uint64_t film)
+/* Return the valid alias of that name, or NULL. The caller holds b->lock. */
+static struct inbox_alias *alias_find(struct inbox *b, struct inbox_name at)
 {
-    struct inbox *b = fs->inbox;
-    struct inbox_alias *a = calloc(1, sizeof(*a)), *earlier;
+    struct inbox_alias *a;
+
+    HASH_FIND(hh, b->aliases, &at.dir, INBOX_KEY_BYTES(at), a);
+    if (a == NULL || a->until_ns > vs_now_ns(b->fs->clock))
+        return a;
+    alias_delete(b, a);
+    return NULL;
+}
+
+void inbox_aliases_expire(struct inbox *b, int64_t now_ns)
+{
+    while (b->aliases != NULL && b->aliases->until_ns <= now_ns)
+        alias_delete(b, b->aliases);
+}
+
+int inbox_alias_add(struct inbox *b, struct inbox_name at, uint64_t ino)
+{
+    struct inbox_alias *a = malloc(sizeof(*a)), *earlier;
 
     if (a == NULL)
         return -ENOMEM;
-    a->ino = film;
-    a->publishing = true;
-    a->until_ns = INT64_MAX;
-    a->key_len = inbox_key_init(&a->key, parent, name, len);
+    *a = (struct inbox_alias){ .at = at, .ino = ino, .until_ns = PUBLISHING };
     VS_LOCK_SCOPE(&b->lock);
-    earlier = alias_find(b, parent, name, len);
+    inbox_aliases_expire(b, vs_now_ns(b->fs->clock));
+    earlier = alias_find(b, at);
     if (earlier != NULL)
         alias_delete(b, earlier);
-    if (HASH_COUNT(b->aliases) < INBOX_ALIASES_MAX && vs_table_add(b->aliases, key, a->key_len, a))
+    if (HASH_COUNT(b->aliases) < INBOX_ALIASES_MAX &&
+        vs_table_add(b->aliases, at.dir, INBOX_KEY_BYTES(at), a))
         return 0;
     free(a);
     return -ENOBUFS;
 }
 
-void inbox_alias_set(struct vsfs *fs, uint64_t parent, const char *name, size_t len, uint64_t film,
-                     uint64_t dir, const char *dir_name, size_t dir_name_len)
+void inbox_alias_set(struct inbox *b, struct inbox_name at, uint64_t ino, struct inbox_name place)
 {
-    struct inbox *b = fs->inbox;
     struct inbox_alias *a;
 
     VS_LOCK_SCOPE(&b->lock);
-    a = alias_find(b, parent, name, len);
-    if (a == NULL || !a->publishing)
+    a = alias_find(b, at);
+    if (a == NULL || a->until_ns != PUBLISHING)
         return;
-    a->publishing = false;
-    a->ino = film;
-    a->until_ns = vs_now_ns(fs->clock) + (int64_t)fs->opt.alias_s * VS_NS_PER_S;
-    a->dir = dir;
-    memmove(a->dir_name, dir_name, dir_name_len);
-    a->dir_name_len = (uint8_t)dir_name_len;
+    a->ino = ino;
+    a->place = place;
+    a->until_ns = vs_now_ns(b->fs->clock) + (int64_t)b->fs->opt.alias_s * VS_NS_PER_S;
     pthread_cond_broadcast(&b->changed);
-    inbox_tick_by(b, a->until_ns);
-}
-
-int64_t inbox_aliases_expire(struct inbox *b, int64_t now_ns)
-{
-    struct inbox_alias *a, *next;
-    int64_t soonest = INT64_MAX;
-
-    VS_LOCK_SCOPE(&b->lock);
-    HASH_ITER (hh, b->aliases, a, next) {
-        if (a->until_ns <= now_ns)
-            alias_delete(b, a);
-        else if (a->until_ns < soonest)
-            soonest = a->until_ns;
-    }
-    return soonest;
 }
 
 uint64_t inbox_alias_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
@@ -100,8 +81,8 @@ uint64_t inbox_alias_find(struct vsfs *fs, uint64_t parent, const char *name, si
     struct inbox_alias *a;
 
     VS_LOCK_SCOPE(&fs->inbox->lock);
-    a = alias_find(fs->inbox, parent, name, len);
-    return a != NULL && a->until_ns > vs_now_ns(fs->clock) ? a->ino : 0;
+    a = alias_find(fs->inbox, inbox_name(parent, name, len));
+    return a != NULL ? a->ino : 0;
 }
 
 int inbox_alias_drop(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
@@ -109,52 +90,29 @@ int inbox_alias_drop(struct vsfs *fs, uint64_t parent, const char *name, size_t 
     struct inbox_alias *a;
 
     VS_LOCK_SCOPE(&fs->inbox->lock);
-    a = alias_find(fs->inbox, parent, name, len);
+    a = alias_find(fs->inbox, inbox_name(parent, name, len));
     if (a == NULL)
         return 0;
     alias_delete(fs->inbox, a);
     return 1;
 }
 
-int inbox_alias_place(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
-                      uint64_t *ret_dir, char ret_name[NS_NAME_BYTES_MAX], size_t *ret_len)
+int inbox_alias_place(struct vsfs *fs, struct inbox_name at, struct inbox_name *ret)
 {
     struct inbox *b = fs->inbox;
-    struct meta_req req = { .op = META_LOOKUP, .name = ret_name };
     struct inbox_alias *a;
-    uint64_t film = 0;
+    struct ns_attr attr;
+    uint64_t ino = 0;
     int r;
 
     pthread_mutex_lock(&b->lock);
-    while ((a = alias_find(b, parent, name, len)) != NULL && a->publishing)
+    while ((a = alias_find(b, at)) != NULL && a->until_ns == PUBLISHING)
         pthread_cond_wait(&b->changed, &b->lock);
     if (a != NULL) {
-        film = a->ino;
-        req.ino = a->dir;
-        req.name_len = a->dir_name_len;
-        memcpy(ret_name, a->dir_name, a->dir_name_len);
+        ino = a->ino;
+        *ret = a->place;
     }
     pthread_mutex_unlock(&b->lock);
-    if (a == NULL)
-        return -ENOENT;
-    r = meta_call(fs->meta, &req);
-    if (r < 0)
-        return r;
-    if (req.attr.ino != film)
-        return -ENOENT;
-    *ret_dir = req.ino;
-    *ret_len = req.name_len;
-    return 0;
-}
-
-void inbox_alias_moved(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
-                       uint64_t new_parent, const char *new_name, size_t new_len, uint64_t dir,
-                       const char *dir_name, size_t dir_name_len)
-{
-    uint64_t film = inbox_alias_find(fs, parent, name, len);
-
-    if (film == 0 || inbox_alias_drop(fs, parent, name, len) == 0 || new_parent == 0)
-        return;
-    if (inbox_alias_add(fs, new_parent, new_name, new_len, film) == 0)
-        inbox_alias_set(fs, new_parent, new_name, new_len, film, dir, dir_name, dir_name_len);
+    r = ino != 0 ? inbox_stat(fs, *ret, &attr) : -ENOENT;
+    return r == 0 && attr.ino != ino ? -ENOENT : r;
 }

@@ -9,7 +9,6 @@
 #include "fs/inode/provisional.h"
 #include "fs/tree/names.h"
 #include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 
 struct inbox_dir *inbox_dir_find(struct inbox *b, uint64_t ino)
@@ -18,16 +17,6 @@ struct inbox_dir *inbox_dir_find(struct inbox *b, uint64_t ino)
 
     HASH_FIND(hh, b->dirs, &ino, sizeof(ino), d);
     return d;
-}
-
-void inbox_dirs_close(struct inbox *b)
-{
-    struct inbox_dir *d, *next;
-
-    HASH_ITER (hh, b->dirs, d, next) {
-        HASH_DEL(b->dirs, d);
-        free(d);
-    }
 }
 
 /* Change the number of children of a directory. The caller holds b->lock. */
@@ -42,24 +31,17 @@ static void dir_count_child(struct inbox *b, uint64_t parent, int n)
 /* Remove a directory from the table. The caller holds b->lock. */
 static void dir_delete(struct inbox *b, struct inbox_dir *d)
 {
-    dir_count_child(b, d->parent, -1);
+    dir_count_child(b, d->at.dir, -1);
     HASH_DEL(b->dirs, d);
     free(d);
 }
 
-/* Set the name of a directory. The caller holds b->lock. */
-static void dir_set_name(struct inbox *b, struct inbox_dir *d, uint64_t parent, const char *name,
-                         size_t len)
+/* Set the name of a directory; without text, only its parent. The caller holds b->lock. */
+static void dir_set_name(struct inbox *b, struct inbox_dir *d, struct inbox_name at)
 {
-    if (d->parent != parent) {
-        dir_count_child(b, d->parent, -1);
-        dir_count_child(b, parent, 1);
-        d->parent = parent;
-    }
-    if (name == NULL || len > NS_NAME_BYTES_MAX)
-        return;
-    memmove(d->name, name, len);
-    d->name_len = (uint8_t)len;
+    dir_count_child(b, d->at.dir, -1);
+    dir_count_child(b, at.dir, 1);
+    d->at = at.len > 0 ? at : inbox_name(at.dir, d->at.text, d->at.len);
 }
 
 bool inbox_dir_seen(struct inbox *b, uint64_t parent, const char *name, size_t len,
@@ -82,21 +64,18 @@ bool inbox_dir_seen(struct inbox *b, uint64_t parent, const char *name, size_t l
             return true; /* Files below it are published only at the next start. */
         }
     }
-    dir_set_name(b, d, parent, name, len);
+    dir_set_name(b, d, inbox_name(parent, name, len));
     d->mirror = d->ino == NS_INO_INBOX ? NS_INO_ROOT : dir->mirror;
     return true;
 }
 
 bool inbox_has_dir(struct inbox *b, uint64_t dir)
 {
-    bool has;
-
-    pthread_mutex_lock(&b->lock);
-    has = inbox_dir_find(b, dir) != NULL;
-    pthread_mutex_unlock(&b->lock);
-    if (has)
-        inbox_touch(b);
-    return has;
+    VS_LOCK_SCOPE(&b->lock);
+    if (inbox_dir_find(b, dir) == NULL)
+        return false;
+    b->last_use_ns = vs_now_ns(b->fs->clock);
+    return true;
 }
 
 /* Return a copy of the entry of a directory; all zero if it is not in the inbox. */
@@ -119,6 +98,11 @@ uint64_t inbox_dir_mirror(struct inbox *b, uint64_t dir)
     return dir_copy(b, dir).mirror;
 }
 
+struct inbox_name inbox_target(struct inbox *b, struct inbox_name at)
+{
+    return inbox_name(inbox_dir_mirror(b, at.dir), at.text, at.len);
+}
+
 void inbox_dir_set_mirror(struct inbox *b, uint64_t dir, uint64_t mirror)
 {
     struct inbox_dir *d;
@@ -129,14 +113,14 @@ void inbox_dir_set_mirror(struct inbox *b, uint64_t dir, uint64_t mirror)
         d->mirror = mirror;
 }
 
-void inbox_dir_moved(struct inbox *b, uint64_t dir, uint64_t parent, const char *name, size_t len)
+void inbox_dir_moved(struct inbox *b, uint64_t dir, struct inbox_name to)
 {
     struct inbox_dir *d;
 
     VS_LOCK_SCOPE(&b->lock);
     d = inbox_dir_find(b, dir);
     if (d != NULL)
-        dir_set_name(b, d, parent, name, len);
+        dir_set_name(b, d, to);
 }
 
 /* Say whether `d` is the directory `above` or is below it. The caller holds b->lock. */
@@ -145,7 +129,7 @@ static bool dir_is_below(struct inbox *b, const struct inbox_dir *d, uint64_t ab
     for (unsigned n = 0; d != NULL && n < INBOX_DEPTH_MAX; n++) {
         if (d->ino == above)
             return true;
-        d = inbox_dir_find(b, d->parent);
+        d = inbox_dir_find(b, d->at.dir);
     }
     return false;
 }
@@ -189,21 +173,20 @@ void inbox_dir_active(struct inbox *b, uint64_t dir)
     d->active_ns = now_ns;
 }
 
-void inbox_dir_used(struct inbox *b, uint64_t dir, const char *name, size_t len)
+void inbox_dir_used(struct inbox *b, struct inbox_name made)
 {
     struct inbox_dir *d;
 
-    inbox_dir_active(b, dir);
-    inbox_video_note(b, dir, name, len, 0);
-    pthread_mutex_lock(&b->lock);
-    d = inbox_dir_find(b, dir);
+    inbox_dir_active(b, made.dir);
+    inbox_video_note(b, made, 0);
+    b->last_use_ns = vs_now_ns(b->fs->clock);
+    VS_LOCK_SCOPE(&b->lock);
+    d = inbox_dir_find(b, made.dir);
     for (unsigned n = 0; d != NULL && n < INBOX_DEPTH_MAX; n++) {
         d->uses++;
         d->emptied = false;
-        d = inbox_dir_find(b, d->parent);
+        d = inbox_dir_find(b, d->at.dir);
     }
-    pthread_mutex_unlock(&b->lock);
-    inbox_touch(b);
 }
 
 bool inbox_dir_busy(struct vsfs *fs, uint64_t dir)
@@ -224,43 +207,22 @@ bool inbox_dir_busy(struct vsfs *fs, uint64_t dir)
     return false;
 }
 
-void inbox_path(struct inbox *b, uint64_t dir, const char *name, size_t len,
-                char ret[INBOX_PATH_MAX])
+void inbox_path(struct inbox *b, struct inbox_name at, char ret[INBOX_PATH_MAX])
 {
-    size_t at = INBOX_PATH_MAX - 1;
-    struct inbox_dir *d;
+    size_t start = INBOX_PATH_MAX;
+    const struct inbox_dir *d;
 
-    ret[at] = '\0';
-    at -= len;
-    memcpy(ret + at, name, len);
     VS_LOCK_SCOPE(&b->lock);
-    d = inbox_dir_find(b, dir);
-    for (unsigned n = 0; d != NULL && d->ino != NS_INO_INBOX && n < INBOX_DEPTH_MAX; n++) {
-        if (d->name_len + 1u > at)
+    for (char end = '\0'; at.len < start; end = '/') {
+        ret[--start] = end;
+        start -= at.len;
+        memcpy(ret + start, at.text, at.len);
+        d = inbox_dir_find(b, at.dir);
+        if (d == NULL || d->ino == NS_INO_INBOX)
             break;
-        ret[--at] = '/';
-        at -= d->name_len;
-        memcpy(ret + at, d->name, d->name_len);
-        d = inbox_dir_find(b, d->parent);
+        at = d->at;
     }
-    memmove(ret, ret + at, INBOX_PATH_MAX - at);
-}
-
-int inbox_dirs_all(struct inbox *b, uint64_t **ret, size_t *ret_count)
-{
-    struct inbox_dir *d, *next;
-    uint64_t *all;
-    size_t n = 0;
-
-    VS_LOCK_SCOPE(&b->lock);
-    all = malloc((HASH_COUNT(b->dirs) + 1) * sizeof(*all));
-    if (all == NULL)
-        return -ENOMEM;
-    HASH_ITER (hh, b->dirs, d, next)
-        all[n++] = d->ino;
-    *ret = all;
-    *ret_count = n;
-    return 0;
+    memmove(ret, ret + start, INBOX_PATH_MAX - start);
 }
 
 /* ---- emptied directories ---- */
@@ -273,20 +235,27 @@ static int name_is_content(struct vsfs *fs, uint64_t dir, const struct ns_dirent
     return !S_ISDIR(e->attr.mode) || !inbox_dir_hidden(fs->inbox, e->attr.ino);
 }
 
-/* Mark a directory as emptied, unless a name was made in it since `uses` was read. Returns its
- * parent, or 0 if it was not marked. */
-static uint64_t dir_mark(struct inbox *b, uint64_t dir, uint64_t uses)
+/* Mark a directory as emptied, unless a name was made in it since `uses` was read. */
+static bool dir_mark(struct inbox *b, uint64_t dir, uint64_t uses)
 {
     struct inbox_dir *d;
 
     VS_LOCK_SCOPE(&b->lock);
     d = inbox_dir_find(b, dir);
     if (d == NULL || d->uses != uses || d->emptied)
-        return 0;
+        return false;
     d->emptied = true;
-    b->swept = false;
-    inbox_tick_by(b, vs_now_ns(b->fs->clock) + INBOX_DIR_WAIT_S * VS_NS_PER_S);
-    return d->parent;
+    return true;
+}
+
+/* Remove emptied directories once the inbox has not been used for INBOX_DIR_WAIT_S. */
+static int sweep_when_idle(struct vsfs *fs, const struct inbox_settle *unused)
+{
+    int64_t ns = fs->inbox->last_use_ns + INBOX_DIR_WAIT_S * VS_NS_PER_S - vs_now_ns(fs->clock);
+
+    (void)unused;
+    return ns > 0 ? inbox_task_start(fs->inbox, &(struct inbox_task){ .fn = sweep_when_idle }, ns)
+                  : inbox_dirs_sweep(fs, NS_INO_INBOX, 0);
 }
 
 void inbox_dir_left(struct vsfs *fs, uint64_t dir)
@@ -295,9 +264,12 @@ void inbox_dir_left(struct vsfs *fs, uint64_t dir)
         struct inbox_dir before = dir_copy(fs->inbox, dir);
 
         if (before.ino == 0 || provisional_any(fs->provisional, dir) ||
-            vsfs_each_name(fs, dir, false, name_is_content, NULL) != 0)
+            vsfs_each_name(fs, dir, false, name_is_content, NULL) != 0 ||
+            !dir_mark(fs->inbox, dir, before.uses))
             return;
-        dir = dir_mark(fs->inbox, dir, before.uses);
+        (void)inbox_task_start(fs->inbox, &(struct inbox_task){ .fn = sweep_when_idle },
+                               INBOX_DIR_WAIT_S * VS_NS_PER_S);
+        dir = before.at.dir;
     }
 }
 

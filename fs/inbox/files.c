@@ -106,8 +106,8 @@ int inbox_leave(struct vsfs *fs, const struct file *f, struct inode *i, bool set
         inbox_flushed(fs, i);
     else
         inbox_unexpect(fs, i->ino);
-    if (r == 0 && last && settle)
-        inbox_released(fs, i);
+    if (r == 0 && last && settle && inode_state(i).is_stored)
+        inbox_settle(fs, &(struct inbox_settle){ .ino = i->ino, .at = inbox_name_of(i) });
     if (last)
         /* The kernel may still have attributes from the time of the upload. */
         notify_attr(fs->notify, i->ino);

@@ -144,7 +144,8 @@ struct inbox_wait {
     size_t name_len;
     int64_t wait_ms;
     inbox_wait_fn *done;
-    int64_t until_ns; /* private to the inbox from here on */
+    struct inbox *inbox; /* private to the inbox from here on */
+    int64_t until_ns;
     struct vs_list link;
     struct vs_job job;
 };

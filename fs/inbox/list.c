@@ -9,12 +9,10 @@
 #include "common/base/json.h"
 #include "common/base/log.h"
 #include "fs/inbox/parts.h"
-#include "fs/inbox/rules.h"
 #include "fs/inode/provisional.h"
 #include "fs/tree/names.h"
 #include "fs/write/wfile.h"
 #include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 
 #define INBOX_TEMPORARY_AGE_S INT64_C(86400)
@@ -31,15 +29,16 @@ struct inbox_walk {
 static int walk_name(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
 {
     struct inbox_walk *w = arg;
+    int r = 0;
 
-    if (!S_ISDIR(e->attr.mode))
-        return w->fn(fs, dir, e, w->arg);
-    inbox_dir_seen(fs->inbox, dir, e->name, e->name_len, &e->attr);
-    return vs_buf_append(&w->dirs, &e->attr.ino, sizeof(e->attr.ino), WALK_DIRS_BYTES_MAX);
+    if (S_ISDIR(e->attr.mode)) {
+        inbox_dir_seen(fs->inbox, dir, e->name, e->name_len, &e->attr);
+        r = vs_buf_append(&w->dirs, &e->attr.ino, sizeof(e->attr.ino), WALK_DIRS_BYTES_MAX);
+    }
+    return r < 0 ? r : w->fn(fs, dir, e, w->arg);
 }
 
-/* Call `fn` for each stored name below the inbox, except directories, until it returns a value
- * other than 0. */
+/* Call `fn` for each stored name below the inbox, until it returns a value other than 0. */
 static int inbox_walk(struct vsfs *fs, vsfs_name_fn *fn, void *arg)
 {
     struct inbox_walk w = { .fn = fn, .arg = arg };
@@ -61,7 +60,7 @@ static int locate_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, 
     struct names_found *wanted = arg;
 
     (void)fs;
-    if (e->attr.ino != wanted->inode->ino)
+    if (e->attr.ino != wanted->inode->ino || S_ISDIR(e->attr.mode))
         return 0;
     names_set_last(wanted->inode, dir, e->name, e->name_len);
     wanted->attr = e->attr;
@@ -70,21 +69,17 @@ static int locate_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, 
 
 int inbox_locate(struct vsfs *fs, struct inode *i, struct ns_attr *ret)
 {
-    struct inode_state at = inode_state(i);
-    struct meta_req req = {
-        .op = META_LOOKUP, .ino = at.parent, .name = at.name, .name_len = at.len
-    };
+    struct inbox_name at = inbox_name_of(i);
     struct names_found wanted = { .inode = i };
     int r;
 
-    if (at.parent != 0 && !inbox_has_dir(fs->inbox, at.parent))
+    if (at.dir != 0 && !inbox_has_dir(fs->inbox, at.dir))
         return 0;
-    r = at.parent != 0 ? meta_call(fs->meta, &req) : -ENOENT;
+    r = inbox_stat(fs, at, &wanted.attr);
     if (r < 0 && r != -ENOENT)
         return r;
-    wanted.attr = req.attr;
     /* The last known name is outdated if another mount has renamed or published the file. */
-    r = r == 0 && req.attr.ino == i->ino ? 1 : inbox_walk(fs, locate_one, &wanted);
+    r = r == 0 && wanted.attr.ino == i->ino ? 1 : inbox_walk(fs, locate_one, &wanted);
     *ret = wanted.attr;
     return r;
 }
@@ -109,13 +104,12 @@ static int recover_is_theirs(struct vsfs *fs, uint64_t ino)
 
 static int recover_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
 {
-    struct inbox_settle s = {
-        .ino = e->attr.ino, .parent = dir, .name = e->name, .len = e->name_len, .recover = true
-    };
+    struct inbox_name at = inbox_name(dir, e->name, e->name_len);
+    struct inbox_settle s = { .ino = e->attr.ino, .at = at, .recover = true };
     const bool *playlists = arg;
     int r;
 
-    if (inbox_is_playlist(s.name, s.len) != *playlists)
+    if (S_ISDIR(e->attr.mode) || inbox_is_playlist(at.text, at.len) != *playlists)
         return 0;
     r = recover_is_theirs(fs, s.ino);
     if (r != 0)
@@ -143,21 +137,22 @@ int inbox_recover(struct vsfs *fs)
     return r < 0 ? r : inbox_dirs_sweep(fs, NS_INO_INBOX, 0);
 }
 
-static void recover_run(struct vsfs *fs)
+static int recover_run(struct vsfs *fs, const struct inbox_settle *unused)
 {
     int r = recover_all(fs);
 
+    (void)unused;
     if (r < 0)
-        vs_warn(
-            "inbox: the files of a mount that has ended cannot be published now: %s -> the next "
-            "start of a mount publishes them",
-            vs_err_text(r));
+        vs_warn("inbox: the files of a stopped mount cannot be published now: %s -> the next start "
+                "of a mount publishes them",
+                vs_err_text(r));
+    return r;
 }
 
 void inbox_recover_soon(struct vsfs *fs)
 {
     if (fs->inbox != NULL)
-        inbox_call_soon(fs, recover_run);
+        (void)inbox_task_start(fs->inbox, &(struct inbox_task){ .fn = recover_run }, 0);
 }
 
 /* ---- inbox ls ---- */
@@ -168,13 +163,10 @@ struct inbox_lister {
     unsigned count;
 };
 
-struct listed {
-    const char *name, *state;
-    size_t len;
-    uint64_t size;
-    uint64_t whole_size; /* of an upload, if it is known; else 0 */
-    uint64_t waits;      /* inode number of a file that may wait for something; else 0 */
-};
+static bool is_interrupted(const struct ns_attr *a)
+{
+    return S_ISREG(a->mode) && (a->flags & NS_F_FLUSHED) == 0;
+}
 
 /* Return why the last attempt to publish this file has failed: 0 if it has not. */
 static int list_failure(struct inbox *b, const char *path)
@@ -190,121 +182,92 @@ static int list_failure(struct inbox *b, const char *path)
 }
 
 /* Add the reason why a file waits, and for how long. */
-static void list_why(struct vsfs *fs, struct vs_json *j, const struct listed *f, const char *path)
+static void list_why(struct vsfs *fs, struct vs_json *j, const struct ns_dirent *e,
+                     const char *path)
 {
-    struct inbox_waiting w = { .why = INBOX_FOR_NOTHING };
-    bool is_timed = inbox_waiting_find(fs->inbox, f->waits, &w);
+    struct inbox_task w = { .why = INBOX_FOR_NOTHING };
+    bool is_timed = inbox_waiting_find(fs->inbox, e->attr.ino, &w);
+    int64_t left_s = (w.due_ns - vs_now_ns(fs->clock)) / VS_NS_PER_S;
     int failure = list_failure(fs->inbox, path);
-    int64_t left_s;
+    const char *reason = failure < 0 ? vs_err_text(failure) : NULL;
 
     if (w.why != INBOX_FOR_NOTHING)
-        vs_json_set_text(j, "reason", inbox_why_text(w.why));
-    else if (inbox_is_temporary(f->name, f->len))
-        vs_json_set_text(j, "reason", "has a temporary name, and is published once it is renamed");
-    else if (strcmp(f->state, "interrupted") == 0)
-        vs_json_set_text(j, "reason",
-                         "its writer did not finish; copy it again, or keep it as it is: "
-                         "vstackfs inbox publish NAME");
+        reason = inbox_why_text(w.why);
+    else if (inbox_is_temporary(e->name, e->name_len))
+        reason = "has a temporary name, and is published once it is renamed";
+    else if (is_interrupted(&e->attr))
+        reason = "its writer did not finish; copy it again, or keep it as it is: "
+                 "vstackfs inbox publish NAME";
     else if (is_timed)
-        vs_json_set_text(j, "reason", "is empty, and is published soon if it stays so");
-    else if (failure < 0)
-        vs_json_set_text(j, "reason",
-                         failure == -EEXIST
-                             ? "its name is taken in the library; rename one of the two"
-                             : vs_err_text(failure));
-    if (w.whole_bytes == 0 && w.why != INBOX_FOR_HOLES)
-        return;
-    left_s = (w.due_ns - vs_now_ns(fs->clock)) / VS_NS_PER_S;
+        reason = "is empty, and is published soon if it stays so";
+    else if (failure == -EEXIST)
+        reason = "its name is taken in the library; rename one of the two";
+    if (reason != NULL)
+        vs_json_set_text(j, "reason", reason);
     if (w.whole_bytes > 0)
         vs_json_set_u64(j, "whole_size", w.whole_bytes);
-    vs_json_set_u64(j, "publish_in_s", left_s > 0 ? (uint64_t)left_s : 0);
+    if (w.whole_bytes > 0 || w.why == INBOX_FOR_HOLES)
+        vs_json_set_u64(j, "publish_in_s", left_s > 0 ? (uint64_t)left_s : 0);
 }
 
-static void list_file(struct vsfs *fs, struct inbox_lister *l, uint64_t dir, const struct listed *f)
+static const char *list_state(const struct inbox_lister *l, const struct ns_dirent *e)
 {
-    struct vs_json *j = vs_json_object();
-    char path[INBOX_PATH_MAX];
+    int64_t changed = e->attr.ctime.s > e->attr.mtime.s ? e->attr.ctime.s : e->attr.mtime.s;
 
-    inbox_path(fs->inbox, dir, f->name, f->len, path);
-    vs_json_set_text(j, "name", path);
-    vs_json_set_text(j, "state", f->state);
-    vs_json_set_u64(j, "size", f->size);
-    if (f->whole_size > 0)
-        vs_json_set_u64(j, "whole_size", f->whole_size);
-    if (f->waits != 0)
-        list_why(fs, j, f, path);
-    vs_json_add(l->files, j);
-    l->count++;
-}
-
-static const char *list_state(const struct inbox_lister *l, const struct ns_dirent *e, bool writers)
-{
-    const struct ns_attr *a = &e->attr;
-    int64_t changed = a->ctime.s > a->mtime.s ? a->ctime.s : a->mtime.s;
-
-    if (writers)
-        return "uploading";
     if (inbox_is_temporary(e->name, e->name_len))
         return l->now.s - changed > INBOX_TEMPORARY_AGE_S ? "temporary" : "waiting";
-    return (a->flags & NS_F_FLUSHED) || !S_ISREG(a->mode) ? "waiting" : "interrupted";
+    return is_interrupted(&e->attr) ? "interrupted" : "waiting";
 }
 
-/* Set the size of a file as its writers see it. Returns whether it has any. */
-static bool list_size(struct vsfs *fs, uint64_t ino, struct listed *f)
+/* Add a stored file, or with `e` NULL the uncommitted file `ino`. 1: the list is full. */
+static int list_file(struct vsfs *fs, struct inbox_lister *l, uint64_t ino, struct inbox_name at,
+                     const struct ns_dirent *e)
 {
-    struct inode *i = inode_find(fs->inodes, ino);
-    struct ns_attr attr = { .size = f->size };
-    bool writers = false;
-
-    if (i != NULL) {
-        writers = inode_state(i).writers > 0;
-        names_attr(fs, i, &attr);
-        f->whole_size = writers ? wfile_whole_bytes(fs, i) : 0;
-    }
-    inode_put(fs->inodes, i);
-    f->size = attr.size;
-    return writers;
-}
-
-static int list_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
-{
-    struct inbox_lister *l = arg;
-    struct listed f = { .name = e->name, .len = e->name_len, .size = e->attr.size };
+    struct ns_attr attr = { .size = e != NULL ? e->attr.size : 0 };
+    char path[INBOX_PATH_MAX];
+    struct vs_json *j;
+    struct inode *i;
+    uint64_t whole_bytes;
     bool writers;
 
-    if (l->count == INBOX_LIST_MAX)
+    if (l->count++ >= INBOX_LIST_MAX)
         return 1;
-    writers = list_size(fs, e->attr.ino, &f);
-    f.state = list_state(l, e, writers);
-    f.waits = writers ? 0 : e->attr.ino;
-    list_file(fs, l, dir, &f);
+    i = inode_find(fs->inodes, ino);
+    writers = i != NULL && inode_state(i).writers > 0;
+    whole_bytes = writers ? wfile_whole_bytes(fs, i) : 0;
+    if (i != NULL)
+        names_attr(fs, i, &attr); /* the size as its writers see it */
+    inode_put(fs->inodes, i);
+    inbox_path(fs->inbox, at, path);
+    j = vs_json_object();
+    vs_json_set_text(j, "name", path);
+    vs_json_set_text(j, "state", writers || e == NULL ? "uploading" : list_state(l, e));
+    vs_json_set_u64(j, "size", attr.size);
+    if (whole_bytes > 0)
+        vs_json_set_u64(j, "whole_size", whole_bytes);
+    if (!writers && e != NULL)
+        list_why(fs, j, e, path);
+    vs_json_add(l->files, j);
     return 0;
 }
 
-/* List the uncommitted files. */
-static int list_provisional(struct vsfs *fs, struct inbox_lister *l)
+static int list_provisional(struct vsfs *fs, struct inbox_lister *l, uint64_t dir)
 {
-    uint64_t *dirs;
-    size_t dir_count;
-    int r = inbox_dirs_all(fs->inbox, &dirs, &dir_count);
+    VS_AUTO_FREE struct provisional_name *p = NULL;
+    size_t count = 0;
+    int r = provisional_list(fs->provisional, dir, &p, &count);
 
-    for (size_t d = 0; r == 0 && d < dir_count; d++) {
-        struct provisional_name *names = NULL;
-        size_t count = 0;
-
-        r = provisional_list(fs->provisional, dirs[d], &names, &count);
-        for (size_t n = 0; r == 0 && n < count && l->count < INBOX_LIST_MAX; n++) {
-            struct listed f = { .name = names[n].name,
-                                .len = names[n].name_len,
-                                .state = "uploading" };
-
-            (void)list_size(fs, names[n].ino, &f);
-            list_file(fs, l, dirs[d], &f);
-        }
-        free(names);
-    }
-    free(dirs);
+    for (size_t n = 0; r == 0 && n < count; n++)
+        r = list_file(fs, l, p[n].ino, inbox_name(dir, p[n].name, p[n].name_len), NULL);
     return r;
+}
+
+/* A directory's uncommitted files come before its stored ones, so that a commit hides no file. */
+static int list_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
+{
+    if (!S_ISDIR(e->attr.mode))
+        return list_file(fs, arg, e->attr.ino, inbox_name(dir, e->name, e->name_len), e);
+    return list_provisional(fs, arg, e->attr.ino);
 }
 
 static void list_results(struct inbox *b, struct vs_json *results)
@@ -334,7 +297,7 @@ struct vs_json *inbox_list(struct vsfs *fs)
 {
     struct inbox_lister l = { .files = vs_json_array(), .now = vsfs_now(fs) };
     struct vs_json *j = vs_json_object(), *results = vs_json_array();
-    int r = list_provisional(fs, &l);
+    int r = list_provisional(fs, &l, NS_INO_INBOX);
 
     if (r == 0)
         r = inbox_walk(fs, list_one, &l);
@@ -352,35 +315,24 @@ struct vs_json *inbox_list(struct vsfs *fs)
 
 /* ---- the commands publish and cancel ---- */
 
-struct inbox_place {
-    uint64_t dir;
-    const char *name; /* points into the caller's path */
-    size_t len;
-};
-
 /* Look up the directories of a path. The last name need not exist. */
-static int place_find(struct vsfs *fs, const char *path, struct inbox_place *ret)
+static int path_find(struct vsfs *fs, const char *path, struct inbox_name *ret)
 {
-    uint64_t dir = NS_INO_INBOX;
+    struct ns_attr dir = { .ino = NS_INO_INBOX };
 
     for (unsigned n = 0; n < INBOX_DEPTH_MAX; n++) {
         size_t len = strcspn(path, "/");
-        struct meta_req req = { .op = META_LOOKUP, .ino = dir, .name = path, .name_len = len };
         int r;
 
         if (len == 0 || len > NS_NAME_BYTES_MAX)
             return len == 0 ? -EINVAL : -ENAMETOOLONG;
-        if (path[len] == '\0') {
-            *ret = (struct inbox_place){ .dir = dir, .name = path, .len = len };
+        *ret = inbox_name(dir.ino, path, len);
+        if (path[len] == '\0')
             return 0;
-        }
-        r = meta_call(fs->meta, &req);
-        if (r < 0)
-            return r;
-        if (!S_ISDIR(req.attr.mode))
-            return -ENOTDIR;
-        inbox_dir_seen(fs->inbox, dir, path, len, &req.attr);
-        dir = req.attr.ino;
+        r = inbox_stat(fs, *ret, &dir);
+        if (r < 0 || !S_ISDIR(dir.mode))
+            return r < 0 ? r : -ENOTDIR;
+        inbox_dir_seen(fs->inbox, ret->dir, path, len, &dir);
         path += len + 1;
     }
     return -ENAMETOOLONG;
@@ -388,34 +340,27 @@ static int place_find(struct vsfs *fs, const char *path, struct inbox_place *ret
 
 int inbox_publish(struct vsfs *fs, const char *path)
 {
+    struct inbox_settle s = { .at_once = true };
     struct names_found found;
-    struct inbox_place p;
-    int r = place_find(fs, path, &p);
+    int r = path_find(fs, path, &s.at);
 
     if (r == 0)
-        r = inbox_find(fs, p.dir, p.name, p.len, &found);
+        r = inbox_find(fs, s.at.dir, s.at.text, s.at.len, &found);
     if (r < 0)
         return r;
-    if (found.kind == NAMES_PROVISIONAL)
-        r = -EBUSY;
-    else if (found.kind != NAMES_STORED)
-        r = -ENOENT;
-    else if (S_ISDIR(found.attr.mode))
-        r = -EISDIR;
+    s.ino = found.attr.ino;
+    if (found.kind != NAMES_STORED)
+        r = found.kind == NAMES_PROVISIONAL ? -EBUSY : -ENOENT;
     else
-        r = inbox_settle(fs, &(struct inbox_settle){ .ino = found.attr.ino,
-                                                     .parent = p.dir,
-                                                     .name = p.name,
-                                                     .len = p.len,
-                                                     .at_once = true });
+        r = S_ISDIR(found.attr.mode) ? -EISDIR : inbox_settle(fs, &s);
     names_found_close(fs, &found);
     return r;
 }
 
 int inbox_cancel(struct vsfs *fs, const char *path)
 {
-    struct inbox_place p;
-    int r = place_find(fs, path, &p);
+    struct inbox_name at;
+    int r = path_find(fs, path, &at);
 
-    return r < 0 ? r : inbox_unlink(fs, p.dir, p.name, p.len);
+    return r < 0 ? r : inbox_unlink(fs, at.dir, at.text, at.len);
 }

@@ -15,7 +15,6 @@
 #include "ingest/cut/box_scan_whole.h"
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 
 #define COMPARE_BYTES      (1u << 20) /* bytes that are compared at a time */
@@ -102,7 +101,7 @@ static int look_at_part(struct vsfs *fs, const struct inbox_settle *s, const str
                         struct content *whole, struct inbox_look *ret)
 {
     struct meta_req own = { .op = META_GETATTR, .ino = s->ino };
-    bool has_holes = is_video_with_holes(there, s->name, s->len);
+    bool has_holes = is_video_with_holes(there, s->at.text, s->at.len);
     bool fills = has_holes && there->size == whole->size && meta_call(fs->meta, &own) == 0 &&
                  own.attr.data_bytes > there->data_bytes &&
                  (own.attr.uid == there->uid || own.attr.uid == 0);
@@ -151,94 +150,64 @@ static bool place_is_to_heal(struct vsfs *fs, const struct ns_attr *there, uint6
     return heal;
 }
 
-static int look_at_place(struct vsfs *fs, const struct inbox_settle *s, struct content *whole,
+int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct content *whole,
                          struct inbox_look *ret)
 {
-    struct meta_req there = { .op = META_LOOKUP, .name = s->name, .name_len = s->len };
+    struct ns_attr there;
 
-    there.ino = inbox_dir_mirror(fs->inbox, s->parent);
-    ret->name_is_taken = there.ino != 0 && meta_call(fs->meta, &there) == 0;
-    if (!ret->name_is_taken || !S_ISREG(there.attr.mode))
+    ret->name_is_taken = inbox_stat(fs, inbox_target(fs->inbox, s->at), &there) == 0;
+    if (!S_ISREG(there.mode))
         return 0;
-    ret->heal = place_is_to_heal(fs, &there.attr, s->ino);
-    return whole == NULL ? 0 : look_at_part(fs, s, &there.attr, whole, ret);
+    ret->heal = place_is_to_heal(fs, &there, s->ino);
+    return whole == NULL ? 0 : look_at_part(fs, s, &there, whole, ret);
 }
 
 /* ---- recordings in progress ---- */
 
-/* Read the text of the file to the heap, if it is a playlist without an end. False: it is not. */
-static bool playlist_load(struct vsfs *fs, struct content *c, char **ret)
+/* Say whether this is a playlist without an end that names `part`, which may be NULL. */
+static bool playlist_goes_on(struct vsfs *fs, struct content *c, const struct inbox_name *part)
 {
-    char *text;
+    VS_AUTO_FREE char *text =
+        c->size > 0 && c->size <= BOX_SCAN_PLAYLIST_BYTES ? malloc(c->size) : NULL;
 
-    if (c->size == 0 || c->size > BOX_SCAN_PLAYLIST_BYTES)
-        return false;
-    text = malloc(c->size);
-    if (text == NULL)
-        return false;
-    if (content_read_wait(c, fs->reader, 0, text, c->size) == (int64_t)c->size &&
-        box_scan_playlist_goes_on(text, c->size)) {
-        *ret = text;
-        return true;
-    }
-    free(text);
-    return false;
+    return text != NULL && content_read_wait(c, fs->reader, 0, text, c->size) == (int64_t)c->size &&
+           box_scan_playlist_goes_on(text, c->size) &&
+           (part == NULL || box_scan_playlist_names(text, c->size, part->text, part->len));
 }
 
-static bool playlist_goes_on(struct vsfs *fs, struct content *c)
+/* The same for the file of this name; a recorder replaces its playlist again and again. */
+static bool playlist_goes_on_at(struct vsfs *fs, struct inbox_name at,
+                                const struct inbox_name *part)
 {
-    VS_AUTO_FREE char *text = NULL;
-
-    return playlist_load(fs, c, &text);
-}
-
-/* Say whether a playlist without an end in the same directory names this file. */
-static bool look_at_playlist(struct vsfs *fs, const struct inbox_settle *s)
-{
-    struct inbox_waiting list;
-    struct meta_req req = { .op = META_LOOKUP, .ino = s->parent, .name = list.name };
-    VS_AUTO_FREE char *text = NULL;
-    struct content *c;
     struct ns_attr attr;
-    bool names;
+    struct content *c;
+    bool goes_on;
 
-    if (!inbox_waiting_playlist(fs->inbox, s->parent, &list))
+    if (inbox_stat(fs, at, &attr) < 0 || content_load_wait(fs->meta, attr.ino, &c, &attr) < 0)
         return false;
-    /* The playlist is looked up by name, because a recorder replaces it again and again. */
-    req.name_len = list.name_len;
-    if (meta_call(fs->meta, &req) < 0 || content_load_wait(fs->meta, req.attr.ino, &c, &attr) < 0)
-        return false;
-    names = playlist_load(fs, c, &text) && box_scan_playlist_names(text, c->size, s->name, s->len);
+    goes_on = playlist_goes_on(fs, c, part);
     content_put(c);
-    return names;
+    return goes_on;
 }
 
 static enum inbox_why look_at_recording(struct vsfs *fs, const struct inbox_settle *s,
                                         struct content *c)
 {
-    if (inbox_is_playlist(s->name, s->len))
-        return playlist_goes_on(fs, c) ? INBOX_FOR_PLAYLIST : INBOX_FOR_NOTHING;
-    if (look_at_playlist(fs, s))
+    if (inbox_is_playlist(s->at.text, s->at.len))
+        return playlist_goes_on(fs, c, NULL) ? INBOX_FOR_PLAYLIST : INBOX_FOR_NOTHING;
+    if (playlist_goes_on_at(fs, inbox_waiting_playlist(fs->inbox, s->at.dir), &s->at))
         return INBOX_FOR_PARTS;
-    if (inbox_sidecar_waits(fs, s->parent, s->name, s->len))
+    if (inbox_sidecar_waits(fs, s->at))
         return INBOX_FOR_VIDEO;
-    return box_scan_playlist_may_name(s->name, s->len) ? INBOX_FOR_START : INBOX_FOR_NOTHING;
+    return box_scan_playlist_may_name(s->at.text, s->at.len) ? INBOX_FOR_START : INBOX_FOR_NOTHING;
 }
 
-bool inbox_is_recording(struct vsfs *fs, uint64_t ino, const char *name, size_t len)
+bool inbox_is_recording(struct vsfs *fs, uint64_t ino, struct inbox_name at)
 {
-    struct inbox_waiting w;
-    struct ns_attr attr;
-    struct content *c;
-    bool goes_on;
+    struct inbox_task w;
 
-    if (inbox_waiting_find(fs->inbox, ino, &w) && w.why == INBOX_FOR_PARTS)
-        return true;
-    if (!inbox_is_playlist(name, len) || content_load_wait(fs->meta, ino, &c, &attr) < 0)
-        return false;
-    goes_on = playlist_goes_on(fs, c);
-    content_put(c);
-    return goes_on;
+    return (inbox_waiting_find(fs->inbox, ino, &w) && w.why == INBOX_FOR_PARTS) ||
+           (inbox_is_playlist(at.text, at.len) && playlist_goes_on_at(fs, at, NULL));
 }
 
 /* ---- the whole examination ---- */
@@ -270,12 +239,6 @@ const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr)
     return text;
 }
 
-void inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct inbox_look *ret)
-{
-    *ret = (struct inbox_look){ 0 };
-    (void)look_at_place(fs, s, NULL, ret);
-}
-
 int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, uint64_t version,
                struct inbox_look *ret)
 {
@@ -290,12 +253,12 @@ int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, u
     if (ret->whole_bytes > 0)
         ret->why = INBOX_FOR_BYTES;
     else if (l.content->kind == NS_CONTENT_CHUNKS && l.content->head.hole_count > 0 &&
-             inbox_video_stem(s->name, s->len) > 0)
+             inbox_video_stem(s->at.text, s->at.len) > 0)
         ret->why = INBOX_FOR_HOLES;
     else if (l.content->size > 0)
         ret->why = look_at_recording(fs, s, l.content);
     if (ret->why == INBOX_FOR_NOTHING || s->due_version == ret->version || s->at_once)
-        r = look_at_place(fs, s, l.content, ret);
+        r = inbox_look_at_target(fs, s, l.content, ret);
     content_put(l.content);
     return r;
 }

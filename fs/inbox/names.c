@@ -7,6 +7,27 @@
 #include <errno.h>
 #include <sys/stat.h>
 
+int inbox_stat(struct vsfs *fs, struct inbox_name at, struct ns_attr *ret)
+{
+    struct meta_req req = { .op = META_LOOKUP, .ino = at.dir, .name = at.text, .name_len = at.len };
+    int r = at.dir != 0 ? meta_call(fs->meta, &req) : -ENOENT;
+
+    *ret = r == 0 ? req.attr : (struct ns_attr){ 0 };
+    return r;
+}
+
+struct inbox_name inbox_name_of(struct inode *i)
+{
+    struct inode_state at = inode_state(i);
+
+    return inbox_name(at.parent, at.name, at.len);
+}
+
+bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b)
+{
+    return a->dir == b->dir && a->len == b->len && memcmp(a->text, b->text, a->len) == 0;
+}
+
 int inbox_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
                struct names_found *ret)
 {
@@ -53,7 +74,7 @@ int inbox_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
         return r;
     /* A new upload gets the name. The film that was published with this name is unchanged. */
     inbox_alias_drop(fs, parent, name, len);
-    inbox_dir_used(fs->inbox, parent, name, len);
+    inbox_dir_used(fs->inbox, inbox_name(parent, name, len));
     return 0;
 }
 
@@ -66,11 +87,11 @@ int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
         r = names_make(fs, who, parent, name, len, mode, rdev, target, ret);
     if (r < 0)
         return r;
-    inbox_dir_used(fs->inbox, parent, name, len);
+    inbox_dir_used(fs->inbox, inbox_name(parent, name, len));
     if (S_ISDIR(mode))
         inbox_dir_seen(fs->inbox, parent, name, len, ret);
     else
-        inbox_named(fs, ret->ino, parent, name, len);
+        inbox_named(fs, ret->ino, inbox_name(parent, name, len));
     return 0;
 }
 
@@ -83,7 +104,7 @@ int inbox_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
     if (r == 0 && inbox_has_dir(fs->inbox, parent)) {
         r = names_attr(fs, i, ret);
         if (r == 0)
-            r = inbox_declare_complete(fs, ret, NULL, 0, parent, name, len);
+            r = inbox_declare_complete(fs, ret, inbox_name(parent, name, len));
     }
     if (r == 0) {
         inbox_relinked(fs, i);
@@ -93,8 +114,8 @@ int inbox_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
     if (r < 0)
         return r;
     notify_attr(fs->notify, ino); /* The kernel may know the file as two nodes. */
-    inbox_dir_used(fs->inbox, parent, name, len);
-    inbox_named(fs, ino, parent, name, len);
+    inbox_dir_used(fs->inbox, inbox_name(parent, name, len));
+    inbox_named(fs, ino, inbox_name(parent, name, len));
     return 0;
 }
 
@@ -103,7 +124,7 @@ int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
     int r = names_unlink(fs, parent, name, len);
 
     if (r == 0)
-        inbox_unexpect_name(fs, parent, name, len);
+        inbox_unexpect_name(fs, inbox_name(parent, name, len));
     else if (r == -ENOENT && inbox_alias_drop(fs, parent, name, len) == 1)
         r = 0; /* The file was published, perhaps a moment ago, so only its alias was removed. */
     if (r == 0)

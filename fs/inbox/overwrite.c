@@ -13,7 +13,6 @@
 #include "fs/inode/notify.h"
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define COPY_BYTES (1u << 20)
 
@@ -78,44 +77,42 @@ static int copy_bytes(struct vsfs *fs, struct inode *from, struct inode *to, uin
 }
 
 /* The published file keeps its inbox name if that is a hard link. Free that name. */
-static int free_name(struct vsfs *fs, struct inode *i, const struct inode_state *at)
+static int free_name(struct vsfs *fs, struct inode *i, struct inbox_name at)
 {
-    struct meta_req req = {
-        .op = META_LOOKUP, .ino = at->parent, .name = at->name, .name_len = at->len
-    };
+    struct ns_attr attr;
     int r;
 
     VS_LOCK_SCOPE(&i->names);
-    if (meta_call(fs->meta, &req) < 0 || req.attr.ino != i->ino || req.attr.nlink == 1)
+    if (inbox_stat(fs, at, &attr) < 0 || attr.ino != i->ino || attr.nlink == 1)
         return 0;
-    r = inbox_publish_first(fs, i->ino, at->parent, at->name, at->len);
-    return r == 0 ? names_unlink_locked(fs, at->parent, at->name, at->len) : r;
+    r = inbox_publish_first(fs, i->ino, at);
+    return r == 0 ? names_unlink_locked(fs, at.dir, at.text, at.len) : r;
 }
 
 /* Create the new upload, and open it. */
 static int copy_create(struct vsfs *fs, const struct file *f, uint64_t keep_bytes,
                        struct file **ret)
 {
-    struct inode_state at = inode_state(f->node);
+    struct inbox_name at = inbox_name_of(f->node);
     struct names_caller owner = f->opener;
     struct inode *copy;
     struct ns_attr attr;
     int r = names_attr(fs, f->inode, &attr);
 
     if (r == 0)
-        r = free_name(fs, f->inode, &at);
+        r = free_name(fs, f->inode, at);
     if (r < 0)
         return r;
     if (keep_bytes > 0) /* The writer may lack the permission to read these bytes. */
         owner = (struct names_caller){ .uid = attr.uid, .gid = attr.gid };
-    r = inbox_create(fs, &owner, at.parent, at.name, at.len, attr.mode & 0777, &copy);
+    r = inbox_create(fs, &owner, at.dir, at.text, at.len, attr.mode & 0777, &copy);
     if (r < 0)
         return r;
     r = files_open(fs, copy, true, ret);
     if (r == 0 && keep_bytes > 0)
         r = copy_bytes(fs, f->inode, copy, keep_bytes < attr.size ? keep_bytes : attr.size);
     if (r < 0)
-        (void)names_unlink(fs, at.parent, at.name, at.len);
+        (void)names_unlink(fs, at.dir, at.text, at.len);
     inode_put(fs->inodes, copy);
     return r;
 }
@@ -157,19 +154,17 @@ static int protect(struct vsfs *fs, struct file *f, uint64_t keep_bytes, enum ch
 {
     struct inode *i = f->inode, *target = inode_resolve(fs->inodes, f->node->ino);
     bool may_copy = target == i && f->left == NULL;
-    struct inode_state at = inode_state(i);
     struct ns_attr attr;
     int r;
 
     inode_put(fs->inodes, target);
-    if (f->changed && at.relinked)
+    if (f->changed && inode_state(i).relinked)
         return 0;
     r = is_upload(fs, i, &attr);
     if (r == 1 && !f->changed && (attr.flags & NS_F_FLUSHED) &&
         (change == CHANGE_OVERWRITES || !inbox_is_unfinished(fs, i, &attr))) {
         VS_LOCK_SCOPE(&i->names);
-        at = inode_state(i);
-        r = inbox_publish_first(fs, i->ino, at.parent, at.name, at.len);
+        r = inbox_publish_first(fs, i->ino, inbox_name_of(i));
         r = r < 0 ? r : is_upload(fs, i, &attr);
     }
     if (r == 0 && (change != CHANGE_APPENDS || inode_state(i).displaced))

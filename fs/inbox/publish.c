@@ -9,7 +9,6 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "fs/inbox/parts.h"
-#include "fs/inbox/rules.h"
 #include "fs/inode/announce.h"
 #include "fs/inode/notify.h"
 #include "fs/jobs/media_worker.h"
@@ -18,8 +17,6 @@
 #include "fs/write/orphan.h"
 #include <ctype.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 
 /* ---- results for `inbox ls` and the log ---- */
@@ -62,8 +59,8 @@ static void log_published(struct inbox *b, const struct inbox_settle *s, const s
     const char *what = published_text(a, look);
     char from[INBOX_PATH_MAX], to[INBOX_PATH_MAX];
 
-    inbox_path(b, s->parent, s->name, s->len, from);
-    inbox_path(b, s->parent, a->name, a->name_len, to);
+    inbox_path(b, s->at, from);
+    inbox_path(b, inbox_name(s->at.dir, a->name, a->name_len), to);
     if (a->published == NS_PUBLISHED_MOVED)
         vs_info("inbox: %s -> %s", from, to);
     else
@@ -71,11 +68,11 @@ static void log_published(struct inbox *b, const struct inbox_settle *s, const s
     result_add(b, s->ino, from, to, what, 0);
 }
 
-static void log_failed(struct inbox *b, uint64_t parent, const char *name, size_t len, int err)
+static void log_failed(struct inbox *b, struct inbox_name at, int err)
 {
     char from[INBOX_PATH_MAX];
 
-    inbox_path(b, parent, name, len, from);
+    inbox_path(b, at, from);
     vs_warn("inbox: %s: cannot be published: %s -> it stays in the inbox; see vstackfs inbox ls",
             from, vs_err_text(err));
     result_add(b, 0, from, "", err == -EEXIST ? "name is taken, refused" : "not published", err);
@@ -83,12 +80,12 @@ static void log_failed(struct inbox *b, uint64_t parent, const char *name, size_
 
 void inbox_not_stored(struct vsfs *fs, struct inode *i, int err)
 {
-    struct inode_state at = inode_state(i);
+    struct inbox_name at = inbox_name_of(i);
     char path[INBOX_PATH_MAX];
 
-    if (!inbox_has_dir(fs->inbox, at.parent))
+    if (!inbox_has_dir(fs->inbox, at.dir))
         return;
-    inbox_path(fs->inbox, at.parent, at.name, at.len, path);
+    inbox_path(fs->inbox, at, path);
     result_add(fs->inbox, 0, path, "", "not stored", err);
 }
 
@@ -120,10 +117,10 @@ static void displace(struct vsfs *fs, const struct ns_answer *a)
 /* Return the number that the publish has added to the name; 1 if there is none. */
 static unsigned published_number(const struct inbox_settle *s, const struct ns_answer *a)
 {
-    size_t at = inbox_video_stem(s->name, s->len) + strlen(" (");
+    size_t at = inbox_video_stem(s->at.text, s->at.len) + strlen(" (");
     unsigned number = 0;
 
-    while (a->name_len > s->len && at < a->name_len && isdigit((uint8_t)a->name[at]))
+    while (a->name_len > s->at.len && at < a->name_len && isdigit((uint8_t)a->name[at]))
         number = number * 10 + (unsigned)(a->name[at++] - '0');
     return number > 0 ? number : 1;
 }
@@ -151,9 +148,9 @@ static void published(struct vsfs *fs, const struct inbox_settle *s, const struc
     inode_put(fs->inodes, i);
     /* An empty file is dropped if its name is taken, and is no copy of that file. */
     if (a->published == NS_PUBLISHED_SAME && a->attr.size != a->replaced.size)
-        inbox_alias_drop(fs, s->parent, s->name, s->len);
-    inbox_alias_set(fs, s->parent, s->name, s->len, a->attr.ino, a->dir, a->name, a->name_len);
-    inbox_dir_set_mirror(fs->inbox, s->parent, a->dir);
+        inbox_alias_drop(fs, s->at.dir, s->at.text, s->at.len);
+    inbox_alias_set(fs->inbox, s->at, a->attr.ino, inbox_name(a->dir, a->name, a->name_len));
+    inbox_dir_set_mirror(fs->inbox, s->at.dir, a->dir);
     displace(fs, a);
     if (a->published == NS_PUBLISHED_SAME)
         published_same(fs, &a->attr);
@@ -165,83 +162,56 @@ static void published(struct vsfs *fs, const struct inbox_settle *s, const struc
     if (a->published != NS_PUBLISHED_SAME)
         announce_name(fs->announce, a->dir, a->name, a->name_len, true);
     log_published(fs->inbox, s, a, look);
-    inbox_video_note(fs->inbox, s->parent, s->name, s->len, published_number(s, a));
-    inbox_waiting_release(fs->inbox, s->parent, s->name, s->len);
+    inbox_video_note(fs->inbox, s->at, published_number(s, a));
+    inbox_waiting_release(fs->inbox, s->at);
     inbox_unexpect(fs, s->ino); /* Lookups that wait for the film find it now. */
-    inbox_dir_left(fs, s->parent);
+    inbox_dir_left(fs, s->at.dir);
 }
 
 /* Call inbox_settle() again after `wait_s` seconds, if the file still has this version then. */
 static int wait_for(struct vsfs *fs, const struct inbox_settle *s, uint64_t version,
                     uint64_t whole_bytes, enum inbox_why why, int64_t wait_s)
 {
-    struct inbox_waiting *w = calloc(1, sizeof(*w));
+    struct inbox_task t = { .fn = inbox_settle, .why = why, .whole_bytes = whole_bytes };
 
-    if (w == NULL)
-        return -ENOMEM;
-    w->ino = s->ino;
-    w->parent = s->parent;
-    w->version = version;
-    w->whole_bytes = whole_bytes;
-    w->why = (uint8_t)why;
-    w->name_len = (uint8_t)s->len;
-    memcpy(w->name, s->name, s->len);
-    w->due_ns = vs_now_ns(fs->clock) + wait_s * VS_NS_PER_S;
-    if (why == INBOX_FOR_VIDEO)
-        w->latest_ns = w->due_ns + INBOX_UNFINISHED_WAIT_S * VS_NS_PER_S;
-    return inbox_waiting_add(fs->inbox, w);
+    t.s = (struct inbox_settle){ .ino = s->ino, .at = s->at, .due_version = version };
+    return inbox_task_start(fs->inbox, &t, wait_s * VS_NS_PER_S);
 }
 
-/* Give a sidecar file the number of its video. If that fails, it is published under its own name.
- * `name` must last as long as `e`. */
-static void number_sidecar(struct vsfs *fs, struct ns_entry *e, char name[NS_NAME_BYTES_MAX])
+/* Give a sidecar file the number of its video, if possible. Returns the name that it has then. */
+static struct inbox_name number_sidecar(struct vsfs *fs, struct inbox_name at)
 {
+    struct inbox_name to = inbox_sidecar_name(fs->inbox, at);
     struct ns_entry rename = { .kind = NS_E_RENAME,
                                .flags = NS_RENAME_NOREPLACE,
-                               .parent = e->parent,
-                               .name = e->name,
-                               .name_len = e->name_len,
-                               .new_parent = e->parent,
-                               .new_name = name };
+                               .parent = at.dir,
+                               .name = at.text,
+                               .name_len = at.len,
+                               .new_parent = at.dir,
+                               .new_name = to.text,
+                               .new_name_len = to.len };
 
-    rename.new_name_len = inbox_sidecar_name(fs->inbox, e->parent, e->name, e->name_len, name);
-    if (rename.new_name_len == e->name_len || vsfs_change(fs, &rename, NULL) < 0)
-        return;
-    e->name = name;
-    e->name_len = rename.new_name_len;
-}
-
-/* Say whether the file in the library is still the version that was compared. The journal checks
- * this only for a shorter file. */
-static bool part_is_unchanged(struct vsfs *fs, const struct inbox_settle *s,
-                              const struct inbox_look *look)
-{
-    struct meta_req req = { .op = META_LOOKUP,
-                            .ino = inbox_dir_mirror(fs->inbox, s->parent),
-                            .name = s->name,
-                            .name_len = s->len };
-
-    return meta_call(fs->meta, &req) == 0 && req.attr.ino == look->part &&
-           req.attr.version == look->part_version;
+    return to.len == at.len || vsfs_change(fs, &rename, NULL) < 0 ? at : to;
 }
 
 /* Publish a file without further checks. The caller holds inode->names. */
 static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct inbox_look *look)
 {
     struct ns_entry e = { .kind = NS_E_PUBLISH,
-                          .parent = s->parent,
-                          .name = s->name,
-                          .name_len = s->len,
+                          .parent = s->at.dir,
                           .taken = fs->opt.taken,
                           .ino = look->part,
                           .base_version = look->part_version,
                           .count = look->version };
-    char numbered[NS_NAME_BYTES_MAX];
+    struct inbox_name name;
     struct ns_answer answer;
+    struct ns_attr there;
     bool alias = false;
     int r;
 
-    if (look->fills_holes && part_is_unchanged(fs, s, look))
+    /* The journal checks that the compared file is unchanged only if that file is shorter. */
+    if (look->fills_holes && inbox_stat(fs, inbox_target(fs->inbox, s->at), &there) == 0 &&
+        there.ino == look->part && there.version == look->part_version)
         e.taken = NS_TAKEN_REPLACE;
     if (look->heal)
         e.taken |= NS_TAKEN_HEAL;
@@ -250,17 +220,19 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
         e.taken |= NS_TAKEN_CHECKED;
     /* If there are too many aliases, the film is published without one. */
     if (!s->recover && fs->opt.alias_s > 0)
-        alias = inbox_alias_add(fs, s->parent, s->name, s->len, s->ino) == 0;
-    number_sidecar(fs, &e, numbered);
+        alias = inbox_alias_add(fs->inbox, s->at, s->ino) == 0;
+    name = number_sidecar(fs, s->at);
+    e.name = name.text;
+    e.name_len = name.len;
     r = vsfs_change(fs, &e, &answer);
     if (r == 0) {
         published(fs, s, &answer, look);
         return 0;
     }
     if (alias)
-        inbox_alias_drop(fs, s->parent, s->name, s->len);
+        inbox_alias_drop(fs, s->at.dir, s->at.text, s->at.len);
     if (r != -ENOENT) /* Otherwise another mount was faster. */
-        log_failed(fs->inbox, s->parent, e.name, e.name_len, r);
+        log_failed(fs->inbox, name, r);
     inbox_unexpect(fs, s->ino);
     if (r == -EACCES)
         wait_for(fs, s, look->version, 0, INBOX_FOR_RIGHTS, INBOX_REFUSED_WAIT_S);
@@ -298,21 +270,18 @@ static int settle_wait(struct vsfs *fs, const struct inbox_settle *s, const stru
 static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct inode *i,
                          struct inbox_look *look)
 {
-    struct meta_req req = {
-        .op = META_LOOKUP, .ino = s->parent, .name = s->name, .name_len = s->len
-    };
-    struct inbox_facts facts = { .attr = &req.attr,
-                                 .name = s->name,
-                                 .len = s->len,
+    struct ns_attr attr;
+    struct inbox_facts facts = { .attr = &attr,
+                                 .name = s->at.text,
+                                 .len = s->at.len,
                                  .name_is_taken = look->name_is_taken,
                                  .why = look->why };
     enum inbox_verdict v;
-    int r;
+    int r = inbox_stat(fs, s->at, &attr);
 
-    r = meta_call(fs->meta, &req);
     if (r == -ENOENT)
-        inbox_unexpect_name(fs, s->parent, s->name, s->len);
-    if (r == -ENOENT || (r == 0 && req.attr.ino != s->ino))
+        inbox_unexpect_name(fs, s->at);
+    if (r == -ENOENT || (r == 0 && attr.ino != s->ino))
         /* The file was renamed, removed or published by another thread, which did the remaining
          * work. */
         return 0;
@@ -322,20 +291,20 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
     if (s->at_once && facts.writers)
         return -EBUSY;
     v = s->at_once ? INBOX_PUBLISH : inbox_decide(&facts);
-    if (v != INBOX_LEAVE && S_ISREG(req.attr.mode) && look->version != req.attr.version) {
-        look->version = req.attr.version;
+    if (v != INBOX_LEAVE && S_ISREG(attr.mode) && look->version != attr.version) {
+        look->version = attr.version;
         return 1;
     }
-    if (v == INBOX_WAIT && s->due_version == req.attr.version && look->why != INBOX_FOR_PARTS)
+    if (v == INBOX_WAIT && s->due_version == attr.version && look->why != INBOX_FOR_PARTS)
         v = INBOX_PUBLISH;
     if (v == INBOX_PUBLISH)
         return publish(fs, s, look);
     if (v == INBOX_WAIT && (look->why == INBOX_FOR_START || look->why == INBOX_FOR_VIDEO))
         /* A lookup in the tree can end this wait, so the file stays expected. */
-        return settle_wait(fs, s, &req.attr, look);
-    if (v == INBOX_WAIT || !facts.writers || (req.attr.flags & NS_F_FLUSHED) == 0)
+        return settle_wait(fs, s, &attr, look);
+    if (v == INBOX_WAIT || !facts.writers || (attr.flags & NS_F_FLUSHED) == 0)
         inbox_unexpect(fs, s->ino); /* Otherwise its last writer is about to close it. */
-    return v == INBOX_WAIT ? settle_wait(fs, s, &req.attr, look) : 0;
+    return v == INBOX_WAIT ? settle_wait(fs, s, &attr, look) : 0;
 }
 
 /* Say whether this mount has the newest content. Then the content is examined once before the first
@@ -343,7 +312,7 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
 static bool settle_knows(struct inode *i, const struct inbox_settle *s)
 {
     VS_LOCK_SCOPE(&i->lock);
-    return i->content != NULL && i->writers == 0 && !inbox_is_temporary(s->name, s->len);
+    return i->content != NULL && i->writers == 0 && !inbox_is_temporary(s->at.text, s->at.len);
 }
 
 int inbox_settle(struct vsfs *fs, const struct inbox_settle *s)
@@ -353,7 +322,7 @@ int inbox_settle(struct vsfs *fs, const struct inbox_settle *s)
     unsigned n = 0;
     int r;
 
-    if (!inbox_has_dir(fs->inbox, s->parent))
+    if (!inbox_has_dir(fs->inbox, s->at.dir))
         return 0;
     i = inode_get(fs->inodes, s->ino);
     if (i == NULL)
@@ -371,88 +340,47 @@ int inbox_settle(struct vsfs *fs, const struct inbox_settle *s)
         r = -EAGAIN; /* The file has changed during each examination. */
     inode_put(fs->inodes, i);
     if (r == -EAGAIN)
-        inbox_settle_soon(fs, s);
+        (void)inbox_task_start(fs->inbox, &(struct inbox_task){ .fn = inbox_settle, .s = *s }, 0);
     return r == -EAGAIN || r == -ECANCELED ? 0 : r;
-}
-
-void inbox_released(struct vsfs *fs, struct inode *i)
-{
-    struct inode_state at = inode_state(i);
-    struct inbox_settle s = { .ino = i->ino, .parent = at.parent, .name = at.name, .len = at.len };
-
-    if (at.is_stored && at.parent != 0)
-        inbox_settle(fs, &s);
 }
 
 /* ---- before a complete file is replaced ---- */
 
-int inbox_publish_first(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
-                        size_t len)
+int inbox_publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at)
 {
-    struct meta_req req = { .op = META_LOOKUP, .ino = parent, .name = name, .name_len = len };
-    struct inbox_settle s = { .ino = ino, .parent = parent, .name = name, .len = len };
-    struct inbox_look look;
+    struct inbox_settle s = { .ino = ino, .at = at };
+    struct inbox_look look = { 0 };
+    struct ns_attr attr;
     int r;
 
-    if (!inbox_has_dir(fs->inbox, parent) || inbox_is_temporary(name, len))
+    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_is_temporary(at.text, at.len))
         return 0;
-    r = meta_call(fs->meta, &req);
-    if (r < 0 || req.attr.ino != ino)
+    r = inbox_stat(fs, at, &attr);
+    if (r < 0 || attr.ino != ino)
         return r == 0 || r == -ENOENT ? 1 : r;
-    if (!S_ISREG(req.attr.mode) || req.attr.size == 0 || (req.attr.flags & NS_F_FLUSHED) == 0 ||
-        inbox_is_recording(fs, ino, name, len))
+    if (!S_ISREG(attr.mode) || attr.size == 0 || (attr.flags & NS_F_FLUSHED) == 0 ||
+        inbox_is_recording(fs, ino, at))
         return 0;
-    inbox_look_at_target(fs, &s, &look);
+    (void)inbox_look_at_target(fs, &s, NULL, &look);
     r = publish(fs, &s, &look);
     if (r == -EEXIST || r == -EACCES)
         return 0; /* The library refuses it. */
     return r == 0 || r == -ENOENT ? 1 : r;
 }
 
-/* ---- settle in the background ---- */
+/* ---- new names ---- */
 
-struct settle_job {
-    struct vs_job job;
-    struct vsfs *fs;
-    struct inbox_settle s;
-    char name[NS_NAME_BYTES_MAX];
-};
-
-static void settle_run(struct vs_job *job)
+void inbox_named(struct vsfs *fs, uint64_t ino, struct inbox_name at)
 {
-    struct settle_job *j = vs_container_of(job, struct settle_job, job);
-    struct inbox *b = j->fs->inbox;
+    struct inbox_task t = { .fn = inbox_settle, .s = { .ino = ino, .at = at } };
 
-    inbox_settle(j->fs, &j->s);
-    free(j);
-    inbox_job_end(b);
-}
-
-void inbox_settle_soon(struct vsfs *fs, const struct inbox_settle *s)
-{
-    struct settle_job *j = calloc(1, sizeof(*j));
-
-    if (j == NULL)
-        return; /* The next start publishes the file. */
-    j->fs = fs;
-    j->s = *s;
-    j->s.recover = false;
-    j->s.name = memcpy(j->name, s->name, s->len);
-    if (!inbox_job_start(fs->inbox, &j->job, settle_run))
-        free(j);
-}
-
-void inbox_named(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name, size_t len)
-{
-    if (!inbox_has_dir(fs->inbox, parent) || inbox_is_temporary(name, len))
+    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_is_temporary(at.text, at.len))
         return;
-    inbox_expect(fs, ino, parent, name, len);
-    inbox_settle_soon(
-        fs, &(struct inbox_settle){ .ino = ino, .parent = parent, .name = name, .len = len });
+    inbox_expect(fs, ino, at);
+    (void)inbox_task_start(fs->inbox, &t, 0);
 }
 
-int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, const char *from,
-                           size_t len, uint64_t new_parent, const char *new_name, size_t new_len)
+int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, struct inbox_name to)
 {
     struct ns_entry e = {
         .kind = NS_E_SETATTR, .ino = attr->ino, .set = NS_SET_FLAGS, .flags_set = NS_F_FLUSHED
@@ -460,9 +388,8 @@ int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, const ch
     struct inode *i;
     bool is_incomplete;
 
-    if (!S_ISREG(attr->mode) || (attr->flags & NS_F_FLUSHED) ||
-        !inbox_has_dir(fs->inbox, new_parent) || inbox_is_temporary(new_name, new_len) ||
-        (from != NULL && !inbox_is_temporary(from, len)))
+    if (!S_ISREG(attr->mode) || (attr->flags & NS_F_FLUSHED) || !inbox_has_dir(fs->inbox, to.dir) ||
+        inbox_is_temporary(to.text, to.len))
         return 0;
     i = inode_find(fs->inodes, attr->ino);
     /* An open file is marked by its close(). rsync --partial renames after an error, too. */

@@ -16,15 +16,12 @@
 #include "fs/tree/names.h"
 #include "fs/write/orphan.h"
 #include <linux/fs.h>
-#include <string.h>
 #include <sys/stat.h>
 
 #define RENAME_TRIES_MAX 5 /* Each retry means that a file has changed its kind meanwhile. */
 
 struct rename_ends {
-    uint64_t parent, new_parent;
-    const char *name, *new_name;
-    size_t len, new_len;
+    struct inbox_name from, to;
     unsigned flags;
     struct names_found src, dst;
 };
@@ -36,7 +33,7 @@ static bool found_dir(const struct names_found *f)
 
 static int rename_check(struct vsfs *fs, const struct rename_ends *e)
 {
-    bool crosses = inbox_has_dir(fs->inbox, e->parent) != inbox_has_dir(fs->inbox, e->new_parent);
+    bool crosses = inbox_has_dir(fs->inbox, e->from.dir) != inbox_has_dir(fs->inbox, e->to.dir);
     bool exchange = (e->flags & RENAME_EXCHANGE) != 0;
 
     if (e->src.kind == NAMES_NONE || (exchange && e->dst.kind == NAMES_NONE))
@@ -66,12 +63,9 @@ static int rename_check(struct vsfs *fs, const struct rename_ends *e)
 
 static void lock_names(struct inode *a, struct inode *b)
 {
-    struct inode *first = a, *second = b;
+    bool swap = a != NULL && b != NULL && a->ino > b->ino;
+    struct inode *first = swap ? b : a, *second = swap ? a : b;
 
-    if (a != NULL && b != NULL && a->ino > b->ino) {
-        first = b;
-        second = a;
-    }
     if (first != NULL)
         pthread_mutex_lock(&first->names);
     if (second != NULL && second != first)
@@ -96,7 +90,7 @@ static int target_check(struct vsfs *fs, const struct rename_ends *e)
     if (e->dst.kind == NAMES_PROVISIONAL)
         return inode_state(e->dst.inode).provisional ? 0 : -ESTALE;
     if (e->dst.kind == NAMES_STORED && !found_dir(&e->dst) && (e->flags & RENAME_EXCHANGE) == 0)
-        r = inbox_publish_first(fs, e->dst.attr.ino, e->new_parent, e->new_name, e->new_len);
+        r = inbox_publish_first(fs, e->dst.attr.ino, e->to);
     return r > 0 ? -ESTALE : r;
 }
 
@@ -112,13 +106,13 @@ static int target_clear(struct vsfs *fs, const struct rename_ends *e)
         return names_detach(fs, e->dst.inode);
     if (e->dst.kind != NAMES_STORED)
         return 0;
-    if (!inbox_has_dir(fs->inbox, e->new_parent))
+    if (!inbox_has_dir(fs->inbox, e->to.dir))
         return 1;
     /* An incomplete upload can be removed, because close() has not succeeded for it. If it stayed
      * hidden, it could be completed, and would then be replaced. */
-    r = names_unlink_locked(fs, e->new_parent, e->new_name, e->new_len);
+    r = names_unlink_locked(fs, e->to.dir, e->to.text, e->to.len);
     if (r == 0)
-        inbox_unexpect_name(fs, e->new_parent, e->new_name, e->new_len);
+        inbox_unexpect_name(fs, e->to);
     return r;
 }
 
@@ -133,8 +127,7 @@ static int rename_provisional(struct vsfs *fs, struct rename_ends *e)
     if (r == 0)
         r = over = target_clear(fs, e);
     if (r >= 0)
-        r = provisional_move(fs->provisional, i, e->new_parent, e->new_name, e->new_len,
-                             vsfs_now(fs));
+        r = provisional_move(fs->provisional, i, e->to.dir, e->to.text, e->to.len, vsfs_now(fs));
     if (r == 0) {
         pthread_mutex_lock(&i->lock);
         hid = i->replace;
@@ -143,7 +136,7 @@ static int rename_provisional(struct vsfs *fs, struct rename_ends *e)
     }
     unlock_names(i, e->dst.inode);
     if (r == 0 && hid) {
-        r = names_unlink_stored(fs, 0, e->parent, e->name, e->len);
+        r = names_unlink_stored(fs, 0, e->from.dir, e->from.text, e->from.len);
         if (r == -ENOENT)
             r = 0;
     }
@@ -152,54 +145,44 @@ static int rename_provisional(struct vsfs *fs, struct rename_ends *e)
 
 /* ---- renaming a stored file or directory ---- */
 
-/* The directories of the inbox have counterparts in the tree. The journal has renamed the
- * counterpart of this directory, too, which the kernel does not know. */
-static void renamed_dir(struct vsfs *fs, const struct rename_ends *e, const struct ns_answer *a)
+/* A file or directory got a new name. A file may be settled by it. */
+static void renamed(struct vsfs *fs, const struct names_found *f, struct inbox_name to)
 {
-    uint64_t mirror = inbox_dir_mirror(fs->inbox, e->parent);
+    if (found_dir(f)) {
+        inbox_dir_moved(fs->inbox, f->attr.ino, to);
+        return;
+    }
+    if (f->inode != NULL)
+        names_set_last(f->inode, to.dir, to.text, to.len);
+    inbox_unexpect(fs, f->attr.ino);
+    inbox_named(fs, f->attr.ino, to);
+}
 
-    inbox_dir_moved(fs->inbox, e->src.attr.ino, e->new_parent, e->new_name, e->new_len);
+static void renamed_stored(struct vsfs *fs, const struct rename_ends *e, const struct ns_answer *a)
+{
+    uint64_t mirror = found_dir(&e->src) ? inbox_dir_mirror(fs->inbox, e->from.dir) : 0;
+
+    renamed(fs, &e->src, e->to);
+    if (e->flags & RENAME_EXCHANGE)
+        renamed(fs, &e->dst, e->from);
     if (mirror == 0)
         return;
-    notify_entry(fs->notify, mirror, e->name, e->len);
+    /* The journal has renamed the directory's counterpart in the tree, too. */
+    notify_entry(fs->notify, mirror, e->from.text, e->from.len);
     notify_attr(fs->notify, mirror);
     if (a->dir != 0)
         notify_attr(fs->notify, a->dir);
 }
 
-/* A file got a new name, by which it may be settled. */
-static void renamed_file(struct vsfs *fs, const struct names_found *f, uint64_t parent,
-                         const char *name, size_t len)
-{
-    if (f->inode != NULL)
-        names_set_last(f->inode, parent, name, len);
-    inbox_unexpect(fs, f->attr.ino);
-    inbox_named(fs, f->attr.ino, parent, name, len);
-}
-
-static void renamed_stored(struct vsfs *fs, const struct rename_ends *e, const struct ns_answer *a)
-{
-    if (found_dir(&e->src))
-        renamed_dir(fs, e, a);
-    else
-        renamed_file(fs, &e->src, e->new_parent, e->new_name, e->new_len);
-    if ((e->flags & RENAME_EXCHANGE) == 0)
-        return;
-    if (found_dir(&e->dst))
-        inbox_dir_moved(fs->inbox, e->dst.attr.ino, e->parent, e->name, e->len);
-    else
-        renamed_file(fs, &e->dst, e->parent, e->name, e->len);
-}
-
 static int rename_stored(struct vsfs *fs, struct rename_ends *e)
 {
     struct ns_entry entry = { .kind = NS_E_RENAME,
-                              .parent = e->parent,
-                              .name = e->name,
-                              .name_len = e->len,
-                              .new_parent = e->new_parent,
-                              .new_name = e->new_name,
-                              .new_name_len = e->new_len };
+                              .parent = e->from.dir,
+                              .name = e->from.text,
+                              .name_len = e->from.len,
+                              .new_parent = e->to.dir,
+                              .new_name = e->to.text,
+                              .new_name_len = e->to.len };
     struct inode *src = e->src.inode, *dst = e->dst.inode;
     struct ns_answer answer;
     int r;
@@ -209,7 +192,7 @@ static int rename_stored(struct vsfs *fs, struct rename_ends *e)
     entry.flags = ((e->flags & RENAME_NOREPLACE) ? NS_RENAME_NOREPLACE : 0) |
                   ((e->flags & RENAME_EXCHANGE) ? NS_RENAME_EXCHANGE : 0);
     /* Another mount may have completed an upload under the new name since the lookup. */
-    if (e->dst.kind != NAMES_STORED && inbox_has_dir(fs->inbox, e->new_parent))
+    if (e->dst.kind != NAMES_STORED && inbox_has_dir(fs->inbox, e->to.dir))
         entry.flags |= NS_RENAME_NOREPLACE;
     lock_names(src, dst);
     if (dst != NULL)
@@ -224,7 +207,7 @@ static int rename_stored(struct vsfs *fs, struct rename_ends *e)
     if (r == 0 && e->dst.kind == NAMES_PROVISIONAL)
         names_detach(fs, dst);
     if (dst != NULL)
-        lost_name_end(fs, dst, e->parent, e->name, e->len);
+        lost_name_end(fs, dst, e->from.dir, e->from.text, e->from.len);
     unlock_names(src, dst);
     if (r == 0)
         renamed_stored(fs, e, &answer);
@@ -235,29 +218,27 @@ static int rename_stored(struct vsfs *fs, struct rename_ends *e)
 
 static int rename_alias(struct vsfs *fs, struct rename_ends *e)
 {
-    bool inside = inbox_has_dir(fs->inbox, e->new_parent);
-    uint64_t dir, to = inside ? inbox_dir_mirror(fs->inbox, e->new_parent) : e->new_parent;
-    char name[NS_NAME_BYTES_MAX];
-    size_t len;
-    int r;
+    bool inside = inbox_has_dir(fs->inbox, e->to.dir);
+    struct inbox_name from, to = inside ? inbox_target(fs->inbox, e->to) : e->to;
+    uint64_t ino;
+    int r = inbox_alias_place(fs, e->from, &from);
 
-    r = inbox_alias_place(fs, e->parent, e->name, e->len, &dir, name, &len);
-    if (r < 0)
-        return r;
-    if (to == 0)
-        return -ENOENT;
+    if (r < 0 || to.dir == 0)
+        return r < 0 ? r : -ENOENT;
     /* A rename within the inbox never replaces a published film. */
-    r = inbox_rename(fs, dir, name, len, to, e->new_name, e->new_len,
+    r = inbox_rename(fs, from.dir, from.text, from.len, to.dir, to.text, to.len,
                      inside ? RENAME_NOREPLACE : e->flags);
     if (r < 0)
         return r;
     if (inside && (e->dst.kind == NAMES_PROVISIONAL || e->dst.kind == NAMES_STORED))
-        inbox_unlink(fs, e->new_parent, e->new_name, e->new_len);
-    inbox_alias_moved(fs, e->parent, e->name, e->len, inside ? e->new_parent : 0, e->new_name,
-                      e->new_len, to, e->new_name, e->new_len);
-    notify_entry(fs->notify, dir, name, len);
-    notify_attr(fs->notify, dir);
-    notify_attr(fs->notify, to);
+        inbox_unlink(fs, e->to.dir, e->to.text, e->to.len);
+    ino = inbox_alias_find(fs, e->from.dir, e->from.text, e->from.len);
+    if (inbox_alias_drop(fs, e->from.dir, e->from.text, e->from.len) == 1 && inside &&
+        inbox_alias_add(fs->inbox, e->to, ino) == 0)
+        inbox_alias_set(fs->inbox, e->to, ino, to);
+    notify_entry(fs->notify, from.dir, from.text, from.len);
+    notify_attr(fs->notify, from.dir);
+    notify_attr(fs->notify, to.dir);
     return 0;
 }
 
@@ -277,40 +258,34 @@ static bool uncache_name(struct inode *i)
     return was_cached;
 }
 
-/* Prepare the file `f` for the move from the first name to the second. 1: see uncache_name(). */
-static int move_prepare(struct vsfs *fs, const struct names_found *f, uint64_t parent,
-                        const char *name, size_t len, uint64_t new_parent, const char *new_name,
-                        size_t new_len)
+/* Prepare the file `f` for its move. 1: see uncache_name(). */
+static int move_prepare(struct vsfs *fs, const struct names_found *f, struct inbox_name from,
+                        struct inbox_name to)
 {
-    bool from_inbox = inbox_has_dir(fs->inbox, parent);
-    bool to_inbox = inbox_has_dir(fs->inbox, new_parent);
-    struct inode *node;
+    bool from_inbox = inbox_has_dir(fs->inbox, from.dir);
+    bool to_inbox = inbox_has_dir(fs->inbox, to.dir);
 
     if (f->inode != NULL && from_inbox && !to_inbox)
         inbox_relinked(fs, f->inode);
     if (f->inode != NULL && !from_inbox && to_inbox && uncache_name(f->inode)) {
-        notify_entry(fs->notify, new_parent, new_name,
-                     new_len); /* for nfsd, which does not retry */
+        notify_entry(fs->notify, to.dir, to.text, to.len); /* for nfsd, which does not retry */
         return 1;
     }
-    if (f->inode != NULL && to_inbox && !found_dir(f)) {
-        /* Open handles need the new name of their node. */
-        node = inbox_node(fs, new_parent, new_name, new_len, f->inode->ino);
-        inode_put(fs->inodes, node);
-    }
-    return f->kind != NAMES_STORED ? 0
-                                   : inbox_declare_complete(fs, &f->attr, from_inbox ? name : NULL,
-                                                            len, new_parent, new_name, new_len);
+    if (f->inode != NULL && to_inbox && !found_dir(f)) /* Open handles need their new name. */
+        inode_put(fs->inodes, inbox_node(fs, to.dir, to.text, to.len, f->inode->ino));
+    if (f->kind != NAMES_STORED || (from_inbox && !inbox_is_temporary(from.text, from.len)))
+        return 0;
+    return inbox_declare_complete(fs, &f->attr, to);
 }
 
 /* 1: see uncache_name(). -ESTALE: one of the two files has changed its kind meanwhile (provisional,
  * stored, published). */
 static int rename_once(struct vsfs *fs, struct rename_ends *e)
 {
-    int r = inbox_find(fs, e->parent, e->name, e->len, &e->src);
+    int r = inbox_find(fs, e->from.dir, e->from.text, e->from.len, &e->src);
 
     if (r == 0)
-        r = inbox_find(fs, e->new_parent, e->new_name, e->new_len, &e->dst);
+        r = inbox_find(fs, e->to.dir, e->to.text, e->to.len, &e->dst);
     if (r == 0)
         r = rename_check(fs, e);
     if (r == 0 && e->dst.kind == NAMES_STORED && e->dst.inode == NULL) {
@@ -318,15 +293,13 @@ static int rename_once(struct vsfs *fs, struct rename_ends *e)
         r = e->dst.inode != NULL ? 0 : -ENOMEM;
     }
     if (r == 0)
-        r = move_prepare(fs, &e->src, e->parent, e->name, e->len, e->new_parent, e->new_name,
-                         e->new_len);
+        r = move_prepare(fs, &e->src, e->from, e->to);
     if (r == 0 && (e->flags & RENAME_EXCHANGE))
-        r = move_prepare(fs, &e->dst, e->new_parent, e->new_name, e->new_len, e->parent, e->name,
-                         e->len);
+        r = move_prepare(fs, &e->dst, e->to, e->from);
     if (r != 0)
         return r;
     /* This comes first, because the file may be published before the rename returns. */
-    inbox_dir_used(fs->inbox, e->new_parent, e->new_name, e->new_len);
+    inbox_dir_used(fs->inbox, e->to);
     if (e->src.kind == NAMES_PROVISIONAL)
         r = rename_provisional(fs, e);
     else if (e->src.kind == NAMES_ALIAS)
@@ -335,8 +308,8 @@ static int rename_once(struct vsfs *fs, struct rename_ends *e)
         r = rename_stored(fs, e);
     if (r == 0 && e->dst.kind == NAMES_ALIAS)
         /* Only the alias is removed; its film is unchanged. */
-        inbox_alias_drop(fs, e->new_parent, e->new_name, e->new_len);
-    if (r == -ENOENT && e->src.kind == NAMES_STORED && inbox_has_dir(fs->inbox, e->parent))
+        inbox_alias_drop(fs, e->to.dir, e->to.text, e->to.len);
+    if (r == -ENOENT && e->src.kind == NAMES_STORED && inbox_has_dir(fs->inbox, e->from.dir))
         r = -ESTALE; /* The file was published after it was found. */
     return r;
 }
@@ -344,20 +317,17 @@ static int rename_once(struct vsfs *fs, struct rename_ends *e)
 int inbox_rename(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
                  uint64_t new_parent, const char *new_name, size_t new_len, unsigned flags)
 {
-    struct rename_ends e = { .parent = parent,
-                             .name = name,
-                             .len = len,
-                             .new_parent = new_parent,
-                             .new_name = new_name,
-                             .new_len = new_len,
+    struct rename_ends e = { .from = inbox_name(parent, name, len),
+                             .to = inbox_name(new_parent, new_name, new_len),
                              .flags = flags };
-    int r;
+    int r = -ESTALE;
 
     if (flags & ~(unsigned)(RENAME_NOREPLACE | RENAME_EXCHANGE))
         return -EINVAL;
-    if (parent == new_parent && len == new_len && memcmp(name, new_name, len) == 0)
+    if (e.from.dir == 0 || e.to.dir == 0)
+        return -ENAMETOOLONG;
+    if (inbox_name_equal(&e.from, &e.to))
         return 0;
-    r = -ESTALE;
     for (unsigned n = 0; r == -ESTALE && n < RENAME_TRIES_MAX; n++) {
         r = rename_once(fs, &e);
         names_found_close(fs, &e.src);

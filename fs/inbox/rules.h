@@ -6,9 +6,6 @@
 
 #include "meta/model/types.h"
 
-#define INBOX_PATTERNS_MAX      64
-#define INBOX_PATTERN_BYTES_MAX 64
-
 /* Names that programs use while they write. '*' matches any bytes, '?' one byte, all other bytes
  * themselves. Other names that begin with a dot are published. */
 extern const char *const inbox_temporary_patterns[];

@@ -11,7 +11,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define VIDEOS_MAX    65536
 #define NUMBER_KEEP_S 3600
@@ -22,7 +21,7 @@ struct inbox_video {
     unsigned number; /* 0: it was only found in the library */
     int64_t published_ns;
     bool is_followed; /* Another video of this name has begun to arrive. */
-    uint8_t key[];    /* the used part of a struct inbox_key */
+    uint8_t key[];    /* the key of a struct inbox_name */
 };
 
 /* The caller holds b->lock, or is the only thread. */
@@ -37,14 +36,13 @@ void inbox_videos_clear(struct inbox *b)
 }
 
 /* The caller holds b->lock. */
-static struct inbox_video *video_get(struct inbox *b, uint64_t dir, const char *name, size_t stem,
+static struct inbox_video *video_get(struct inbox *b, struct inbox_name at, size_t stem,
                                      bool create)
 {
-    struct inbox_key key;
-    unsigned key_len = inbox_key_init(&key, dir, name, stem);
+    unsigned key_len = (unsigned)(sizeof(at.dir) + stem);
     struct inbox_video *v;
 
-    HASH_FIND(hh, b->videos, &key, key_len, v);
+    HASH_FIND(hh, b->videos, &at.dir, key_len, v);
     if (v != NULL || !create || stem == 0)
         return v;
     if (HASH_COUNT(b->videos) == VIDEOS_MAX)
@@ -52,19 +50,19 @@ static struct inbox_video *video_get(struct inbox *b, uint64_t dir, const char *
     v = calloc(1, sizeof(*v) + key_len);
     if (v == NULL)
         return NULL;
-    memcpy(v->key, &key, key_len);
+    memcpy(v->key, (char *)&at + offsetof(struct inbox_name, dir), key_len);
     if (vs_table_add(b->videos, key[0], key_len, v))
         return v;
     free(v);
     return NULL;
 }
 
-void inbox_video_note(struct inbox *b, uint64_t dir, const char *name, size_t len, unsigned number)
+void inbox_video_note(struct inbox *b, struct inbox_name at, unsigned number)
 {
     struct inbox_video *v;
 
     VS_LOCK_SCOPE(&b->lock);
-    v = video_get(b, dir, name, inbox_video_stem(name, len), number > 0);
+    v = video_get(b, at, inbox_video_stem(at.text, at.len), number > 0);
     if (v == NULL)
         return;
     v->is_followed = number == 0;
@@ -75,78 +73,72 @@ void inbox_video_note(struct inbox *b, uint64_t dir, const char *name, size_t le
 }
 
 /* Return the video with the longest stem that fits this sidecar file. The caller holds b->lock. */
-static const struct inbox_video *video_of(struct inbox *b, uint64_t dir, const char *name,
-                                          size_t len, size_t *ret_stem)
+static const struct inbox_video *video_of(struct inbox *b, struct inbox_name at, size_t *ret_stem)
 {
     const struct inbox_video *v = NULL;
 
-    for (*ret_stem = len; v == NULL && --*ret_stem > 0;)
-        v = inbox_is_sidecar(name, len, *ret_stem) ? video_get(b, dir, name, *ret_stem, false) : v;
+    for (*ret_stem = at.len; v == NULL && --*ret_stem > 0;)
+        v = inbox_is_sidecar(at.text, at.len, *ret_stem) ? video_get(b, at, *ret_stem, false) : v;
     return v;
 }
 
-size_t inbox_sidecar_name(struct inbox *b, uint64_t dir, const char *name, size_t len,
-                          char ret[NS_NAME_BYTES_MAX])
+struct inbox_name inbox_sidecar_name(struct inbox *b, struct inbox_name at)
 {
     char numbered[NS_NAME_BYTES_MAX + 1];
     const struct inbox_video *v;
     size_t stem, n = SIZE_MAX;
 
     VS_LOCK_SCOPE(&b->lock);
-    v = video_of(b, dir, name, len, &stem);
+    v = video_of(b, at, &stem);
     if (v != NULL && v->number > 1 &&
         vs_now_ns(b->fs->clock) - v->published_ns < NUMBER_KEEP_S * VS_NS_PER_S)
-        n = (size_t)snprintf(numbered, sizeof(numbered), "%.*s (%u)%.*s", (int)stem, name,
-                             v->number, (int)(len - stem), name + stem);
-    memcpy(ret, n < sizeof(numbered) ? numbered : name, n < sizeof(numbered) ? n : len);
-    return n < sizeof(numbered) ? n : len;
+        n = (size_t)snprintf(numbered, sizeof(numbered), "%.*s (%u)%.*s", (int)stem, at.text,
+                             v->number, (int)(at.len - stem), at.text + stem);
+    return n < sizeof(numbered) ? inbox_name(at.dir, numbered, n) : at;
 }
 
 static int note_library_video(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
 {
-    const uint64_t *inbox_dir = arg;
+    struct inbox_name at = inbox_name(*(const uint64_t *)arg, e->name, e->name_len);
 
     (void)dir;
     VS_LOCK_SCOPE(&fs->inbox->lock);
-    video_get(fs->inbox, *inbox_dir, e->name, inbox_video_stem(e->name, e->name_len), true);
+    video_get(fs->inbox, at, inbox_video_stem(at.text, at.len), true);
     return 0;
 }
 
 /* 1: the sidecar file must wait; 0: its video is in this batch; -ENOENT: no video is known;
  * -EAGAIN: none is known, and this batch has not listed the library directory. */
-static int video_check(struct inbox *b, uint64_t dir, const char *name, size_t len, bool listed)
+static int video_check(struct inbox *b, struct inbox_name at, bool listed)
 {
     const struct inbox_video *v;
     struct inbox_dir *d;
     size_t stem;
 
     VS_LOCK_SCOPE(&b->lock);
-    d = inbox_dir_find(b, dir);
+    d = inbox_dir_find(b, at.dir);
     if (d == NULL)
         return -ENOENT;
     d->videos_listed = d->videos_listed || listed;
-    v = video_of(b, dir, name, len, &stem);
+    v = video_of(b, at, &stem);
     if (v == NULL)
         return d->videos_listed ? -ENOENT : -EAGAIN;
     return v->number == 0 || v->is_followed || v->published_ns < d->batch_ns;
 }
 
-bool inbox_sidecar_waits(struct vsfs *fs, uint64_t dir, const char *name, size_t len)
+bool inbox_sidecar_waits(struct vsfs *fs, struct inbox_name at)
 {
-    char numbered[NS_NAME_BYTES_MAX];
-    struct meta_req req = { .op = META_LOOKUP, .name = numbered };
-    const char *dot = memrchr(name, '.', len);
+    struct inbox *b = fs->inbox;
+    uint64_t mirror = inbox_dir_mirror(b, at.dir);
+    const char *dot = memrchr(at.text, '.', at.len);
+    struct ns_attr attr;
     int r;
 
-    req.ino = inbox_dir_mirror(fs->inbox, dir);
-    if (req.ino == 0 || dot == NULL || !inbox_is_sidecar(name, len, (size_t)(dot - name)))
+    if (mirror == 0 || dot == NULL || !inbox_is_sidecar(at.text, at.len, (size_t)(dot - at.text)))
         return false;
-    r = video_check(fs->inbox, dir, name, len, false);
-    if (r == -EAGAIN && vsfs_each_name(fs, req.ino, false, note_library_video, &dir) == 0)
-        r = video_check(fs->inbox, dir, name, len, true);
-    if (r != 0)
-        return r == 1;
+    r = video_check(b, at, false);
+    if (r == -EAGAIN && vsfs_each_name(fs, mirror, false, note_library_video, &at.dir) == 0)
+        r = video_check(b, at, true);
     /* If that video has this sidecar file already, this one is the first of the next card. */
-    req.name_len = inbox_sidecar_name(fs->inbox, dir, name, len, numbered);
-    return meta_call(fs->meta, &req) == 0;
+    return r != 0 ? r == 1 : inbox_stat(fs, inbox_target(b, inbox_sidecar_name(b, at)), &attr) == 0;
 }

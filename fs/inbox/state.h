@@ -9,16 +9,35 @@
 #include "common/base/list.h"
 #include "fs/inbox/inbox.h"
 #include "fs/inbox/rules.h"
+#include <string.h>
 
 #define INBOX_DIRS_MAX     (1u << 20)
 #define INBOX_EXPECTED_MAX 4096
 #define INBOX_WAITING_MAX  65536
 #define INBOX_PATH_MAX     4096
 
+/* A name in a directory, passed by value. `dir` and the used part of `text` are its hash key. */
+struct inbox_name {
+    size_t len;
+    uint64_t dir; /* 0: no name */
+    char text[NS_NAME_BYTES_MAX];
+};
+#define INBOX_KEY_BYTES(name) ((unsigned)(sizeof((name).dir) + (name).len))
+
+static inline struct inbox_name inbox_name(uint64_t dir, const char *text, size_t len)
+{
+    struct inbox_name n = { .dir = len <= NS_NAME_BYTES_MAX ? dir : 0 };
+
+    n.len = n.dir != 0 && text != NULL ? len : 0;
+    memcpy(n.text, n.len > 0 ? text : "", n.len);
+    return n;
+}
+
 /* The inbox, or a directory in it. The kernel looks up a directory before it uses anything in it,
  * so every directory in use is in this table. */
 struct inbox_dir {
-    uint64_t ino, parent;
+    uint64_t ino;
+    struct inbox_name at;
     uint64_t mirror; /* directory of the tree in which its files are published; 0 when unknown */
     /* counts the names that were made in it, to notice a new one while the directory is read */
     uint64_t uses;
@@ -26,48 +45,30 @@ struct inbox_dir {
     bool videos_listed;          /* whether this batch has read the names in `mirror` */
     unsigned children;           /* number of directories in `dirs` whose parent it is */
     bool emptied;                /* whether it is hidden in listings and will be removed */
-    uint8_t name_len;
-    char name[NS_NAME_BYTES_MAX];
     UT_hash_handle hh;
 };
 
-struct inbox_key {
-    uint64_t parent;
-    char name[NS_NAME_BYTES_MAX];
-};
-
-/* The alias of a published film, or of one that is being published. */
-struct inbox_alias {
-    struct inbox_key key;
-    unsigned key_len;
+/* A file of the inbox that inbox_settle() publishes, leaves, or lets wait. */
+struct inbox_settle {
     uint64_t ino;
-    /* whether the publish is in progress, and `dir` and `dir_name` are unknown */
-    bool publishing;
-    int64_t until_ns;
-    uint64_t dir; /* place of the film in the tree */
-    uint8_t dir_name_len;
-    char dir_name[NS_NAME_BYTES_MAX];
-    UT_hash_handle hh;
+    struct inbox_name at;
+    uint64_t due_version; /* the version whose wait has ended, which is published unchanged */
+    bool recover;         /* set at the start of the mount, when not much may be read */
+    /* set by a command: publish whatever the name or state is; -EBUSY while the file is written */
+    bool at_once;
 };
 
-/* A file that close() has stored, and that will be published as (dir, name) of the tree. */
-struct inbox_expected {
-    struct vs_list link;
-    uint64_t ino, dir;
-    uint8_t name_len;
-    char name[NS_NAME_BYTES_MAX];
-};
-
-/* A file that will be published at `due_ns`, if it still has this version then. */
-struct inbox_waiting {
-    struct vs_list link;
-    int64_t due_ns;
-    uint64_t ino, parent, version;
+/* A call on fs->ops, usually of inbox_settle(). A task with a delay is *waiting*. */
+struct inbox_task {
+    int (*fn)(struct vsfs *fs, const struct inbox_settle *s);
+    struct inbox_settle s;
+    enum inbox_why why;   /* INBOX_FOR_NOTHING if the file waits because it is empty */
     uint64_t whole_bytes; /* least size of the complete file, by its header; 0 when unknown */
-    uint8_t why;          /* enum inbox_why; INBOX_FOR_NOTHING means that the file is empty */
-    int64_t latest_ns;    /* activity in its directory extends the wait up to this time */
-    uint8_t name_len;
-    char name[NS_NAME_BYTES_MAX];
+    /* inbox_task_start() sets the rest. A sidecar file's wait is extended up to `latest_ns`. */
+    int64_t due_ns, latest_ns;
+    struct inbox *inbox;
+    struct vs_list link; /* in b->waiting, or empty */
+    struct vs_job job;
 };
 
 /* The result for a file, which `inbox ls` shows. */
@@ -82,25 +83,17 @@ struct inbox_result {
 struct inbox {
     struct vsfs *fs;
     pthread_mutex_t lock;
-    pthread_cond_t changed; /* signalled when a job or a publish has ended */
+    pthread_cond_t changed; /* signalled when a task or a publish has ended */
     bool stopping;
-    unsigned jobs; /* running or queued jobs, `tick_job` included; the stop waits for them */
-    /* The timer. `ticking` means that it is set for `tick_due_ns`, or runs (`tick_runs`). While it
-     * runs, `tick_due_ns` is the earliest time that was requested meanwhile. */
-    struct vs_job tick_job;
-    bool ticking, tick_runs;
-    int64_t tick_due_ns;
-    uint64_t ticks; /* number of runs of the timer, for which tests wait */
+    unsigned tasks; /* number of tasks, waiting ones included; the stop waits for them */
     _Atomic int64_t last_use_ns;
-    bool swept; /* whether no directory was emptied since emptied ones were last removed */
     struct inbox_dir *dirs;
     struct inbox_alias *aliases;
     struct inbox_video *videos;
-    struct vs_list expected, waits;
-    struct vs_list waiting; /* ordered by `due_ns` */
+    struct vs_list expected, waits, waiting;
     unsigned expected_count, waiting_count;
-    struct inbox_result *results; /* a ring of INBOX_RESULTS_MAX results */
-    unsigned result_count;        /* number of results since the start */
+    struct inbox_result results[INBOX_RESULTS_MAX]; /* a ring */
+    unsigned result_count;                          /* number of results since the start */
 };
 
 #endif

@@ -218,13 +218,24 @@ bool names_rig_is_orphan(struct names_rig *r, uint64_t ino)
 
 /* ---- the inbox's own work ---- */
 
+/* Say whether the wait of a task has ended by the rig's clock. The caller holds b->lock. */
+static bool has_due_task(struct inbox *b)
+{
+    struct inbox_task *t;
+
+    vs_list_each (t, &b->waiting, link) {
+        if (t->due_ns <= vs_now_ns(b->fs->clock))
+            return true;
+    }
+    return false;
+}
+
 void names_rig_settle(struct names_rig *r)
 {
     struct inbox *b = r->fs->inbox;
 
     pthread_mutex_lock(&b->lock);
-    /* a tick that is only due some day does not count */
-    while (b->tick_runs || b->jobs > (b->ticking ? 1u : 0u))
+    while (b->tasks > b->waiting_count || has_due_task(b))
         pthread_cond_wait(&b->changed, &b->lock);
     pthread_mutex_unlock(&b->lock);
 }
@@ -232,15 +243,18 @@ void names_rig_settle(struct names_rig *r)
 void names_rig_advance(struct names_rig *r, int64_t s)
 {
     struct inbox *b = r->fs->inbox;
-    uint64_t before;
+    struct inbox_task *t;
 
     names_rig_settle(r);
-    r->rig.clock.ahead_ns += s * VS_NS_PER_S;
     pthread_mutex_lock(&b->lock);
-    before = b->ticks;
-    inbox_tick_by(b, 0);
-    while (b->ticks == before)
-        pthread_cond_wait(&b->changed, &b->lock);
+    r->rig.clock.ahead_ns += s * VS_NS_PER_S;
+    /* The executor's timers follow the system clock, so they are set again. */
+    vs_list_each (t, &b->waiting, link) {
+        int64_t left_ns = t->due_ns - vs_now_ns(r->fs->clock);
+
+        if (vs_exec_cancel_after(r->fs->ops, &t->job) == 1)
+            vs_exec_after(r->fs->ops, &t->job, left_ns > 0 ? left_ns : 0);
+    }
     pthread_mutex_unlock(&b->lock);
     names_rig_settle(r);
 }

@@ -96,7 +96,7 @@ static void a_pattern_matches_bytes_and_knows_nothing_else(void **state)
 /* A pattern of stars against a long name must not explode. */
 static void matching_is_bounded(void **state)
 {
-    char name[NS_NAME_BYTES_MAX], pattern[INBOX_PATTERN_BYTES_MAX] = { 0 };
+    char name[NS_NAME_BYTES_MAX], pattern[64] = { 0 };
 
     (void)state;
     memset(name, 'a', sizeof(name));

@@ -255,7 +255,7 @@ static unsigned fill_inbox(void *arg)
     for (unsigned i = 0; i < ITEMS; i++) {
         int len = snprintf(name, sizeof(name), "film%u", i);
 
-        refused += inbox_alias_add(r->fs, NS_INO_INBOX, name, (size_t)len, 1000 + i) != 0;
+        refused += inbox_alias_add(b, inbox_name(NS_INO_INBOX, name, (size_t)len), 1000 + i) != 0;
     }
     for (unsigned i = 0; i < ITEMS; i++) {
         int len = snprintf(name, sizeof(name), "film%u", i);
