@@ -1,11 +1,5 @@
-# A cluster with Docker: three metadata replicas, five storage nodes, and a mount with the web page. In this folder:
-#   make -C ../.. deb && mv ../../build/vstack_*.deb vstack.deb
-#   FIRST=--new docker compose up -d --build     # then the page is at http://127.0.0.1:8080
-#   docker compose up -d                         # once more, without FIRST, and from now on
-#   docker compose exec mount vstackfs web-user add anna --role administer --web-users /data/web-users
-#
-# FIRST lets replicas begin with nothing. Later that would be wrong: one that lost its disk has forgotten its promises.
-# The films are in /mnt/videos of this machine, too. Any two nodes may be lost, so give each volume a disk of its own.
+# Three metadata replicas, five storage nodes, and a mount with the web interface.
+# Setup, and the meaning of FIRST: docs/SHARING.md, "Containers".
 x-vstack: &vstack
   build: .
   image: vstack

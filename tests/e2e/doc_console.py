@@ -1,19 +1,19 @@
 #!/usr/bin/env python3
 """Runs the examples of a document.
 
-    doc_console.py FILE [WORD]                 those that say what they print
-    doc_console.py FILE "## Heading" [SKIP]    the commands of a section, which must succeed
+    doc_console.py FILE [WORD]                 the ```console blocks, or with a WORD the ```console WORD blocks
+    doc_console.py FILE "## Heading" [SKIP]    the plain and ```console blocks from that heading to the next one,
+                                               except for commands that match the regular expression SKIP
 
-In the current directory, with the environment as it is, one after the other in one bash. Exit code 1 at the
-first command that does something else.
+The commands run in one bash, in the current directory and environment. Exit code 1 at the first one that fails.
 
-The first kind is a block ```console, or with a WORD ```console WORD: lines that begin with "$ " are commands;
-a line "> " goes on with its command; the lines below a command are its output (standard output and error). A
-line "..." stands for any lines. The second kind is each line of a plain block ``` below that heading, but for
-those that match the regular expression SKIP.
+In a plain block, each line is a command that must succeed. In a ```console block, lines that begin with "$ " are
+commands, a line "> " continues its command, and the lines below a command are its output (standard output and
+error). A line "..." stands for any lines. Under a heading, "..." within a line also stands for any text, and a number
+of four or more digits (a size, a port) for any number.
 
-With DOC_CONSOLE_AWAIT=1 a command of the first kind is repeated until it prints its output: for read-only
-examples of a state that a cluster reaches in the background."""
+Under a heading, or with DOC_CONSOLE_AWAIT=1, a command that has output is repeated until it prints that output: for
+states that are reached in the background."""
 
 import os
 import re
@@ -23,34 +23,38 @@ import time
 
 from timing import HANG_S
 
-AWAIT_S = HANG_S if os.environ.get("DOC_CONSOLE_AWAIT") else 0
 SECTION = sys.argv[2] if sys.argv[2:] and sys.argv[2].startswith("#") else None
-FENCE = "```" if SECTION else " ".join(["```console"] + sys.argv[2:3])
+SKIP = sys.argv[3] if SECTION and sys.argv[3:] else None
+AWAIT_S = HANG_S if SECTION or os.environ.get("DOC_CONSOLE_AWAIT") else 0
+FENCES = ["```", "```console"] if SECTION else [" ".join(["```console"] + sys.argv[2:3])]
 
 
 def blocks(path):
-    block = None
+    """(opening fence, [(line number, line)])"""
+    fence, block = None, []
     inside = SECTION is None
     with open(path, encoding="utf-8") as f:
         for number, line in enumerate(f, 1):
             line = line.rstrip("\n")
-            if SECTION and block is None and line.startswith("#"):
-                inside = line == SECTION
-            if inside and line == FENCE and block is None:
-                block = []
-            elif line == "```" and block is not None:
-                yield block
-                block = None
-            elif block is not None:
+            if fence is None:
+                if SECTION and line.startswith("#"):
+                    inside = line == SECTION
+                elif line.startswith("```"):
+                    fence, block = line, []
+            elif line == "```":
+                if inside and fence in FENCES:
+                    yield fence, block
+                fence = None
+            else:
                 block.append((number, line))
 
 
 def examples(path):
     """(line number, command, expected lines, or None: it must succeed)"""
-    for block in blocks(path):
+    for fence, block in blocks(path):
         current = None
-        if SECTION:
-            yield from ((n, line, None) for n, line in block if not sys.argv[3:] or not re.search(sys.argv[3], line))
+        if fence == "```":
+            yield from ((number, line, None) for number, line in block)
             continue
         for number, line in block:
             if line.startswith("$ "):
@@ -65,9 +69,17 @@ def examples(path):
             yield current
 
 
+def line_pattern(line):
+    if line == "...":
+        return r"(?:.*\n)*?"
+    text = re.escape(line)
+    if SECTION:
+        text = re.sub(r"\b\d{4,}\b", r"\\d+", text).replace(re.escape("..."), ".*")
+    return text + r"\n"
+
+
 def pattern(lines):
-    parts = [r"(?:.*\n)*?" if line == "..." else re.escape(line) + r"\n" for line in lines]
-    return re.compile("".join(parts))
+    return re.compile("".join(map(line_pattern, lines)))
 
 
 END = "--- end of command ---"
@@ -92,6 +104,8 @@ def run(command):
 
 count = 0
 for number, command, expected in examples(sys.argv[1]):
+    if SKIP and re.search(SKIP, command):
+        continue
     deadline = time.monotonic() + AWAIT_S
     code, text = run(command)
     while expected and not pattern(expected).fullmatch(text) and time.monotonic() < deadline:

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A household shares a library, by the commands that the README has: members of the group `media` add,
+# A household shares a library, by the commands of docs/SHARING.md: members of the group `media` add,
 # change and remove each other's films, by hand and through the inbox; everybody else only watches.
 . "$(dirname "$0")/../lib.sh"
 need_nobody
@@ -7,17 +7,15 @@ for tool in groupadd usermod useradd unshare setpriv; do
     command -v $tool >/dev/null || skip "$tool is not installed"
 done
 
-readme='groupadd media
+recipe='groupadd media
 usermod -aG media anna
 chgrp -R media /mnt/videos
 chmod -R g+w /mnt/videos
 find /mnt/videos -type d -exec chmod g+s {} +
 echo umask 002 >/etc/profile.d/media.sh'
-if grep -q 'groupadd media' "$ROOT/README.md"; then
-    while read -r line; do
-        grep -qF -- "$line" "$ROOT/README.md" || fail "the README has other commands than this case: $line"
-    done <<<"$readme"
-fi
+while read -r line; do
+    grep -qF -- "$line" "$ROOT/docs/SHARING.md" || fail "docs/SHARING.md has other commands than this case: $line"
+done <<<"$recipe"
 
 vs_mount
 home=$(mktemp -d /tmp/vstack-household.XXXXXX) # where ordinary users get to
@@ -45,7 +43,7 @@ mount -t tmpfs none /mnt
 mkdir /mnt/videos
 mount --bind "$MNT" /mnt/videos
 for who in anna ben guest; do useradd \$who; done
-$readme
+$recipe
 usermod -aG media ben
 as() { # as USER COMMAND: from a login of its own
     setpriv --reuid "\$1" --regid "\$1" --init-groups -- env HOME=/ sh -lc "cd /mnt/videos; \$2"
