@@ -1,4 +1,4 @@
-# The protocol as models, searched exhaustively by spin (docs/CHUNKPAXOS.md, "How it is proven").
+# The protocol as models, searched exhaustively by spin (docs/CHUNKPAXOS.md, "Verification").
 FULL ?=
 
 .PHONY: models

@@ -1,4 +1,4 @@
-# The deterministic simulator of the consensus code (docs/CHUNKPAXOS.md, "How it is proven"), of reads and of repairs.
+# The deterministic simulator of the consensus code (docs/CHUNKPAXOS.md, "Verification"), of reads and of repairs.
 # Two programs: sim runs the object files of the daemons; sim-mutants has the deliberate errors built
 # in (-DPX_MUTANTS), one of which is chosen when it runs.
 SIM_SRCS  := $(sort $(wildcard tests/sim/*.c))

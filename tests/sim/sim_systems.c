@@ -1,4 +1,4 @@
-/* sim_systems: what is simulated, and the mutants (docs/CHUNKPAXOS.md, "How it is proven"). */
+/* sim_systems: what is simulated, and the mutants (docs/CHUNKPAXOS.md, "Verification"). */
 #include "tests/sim/sim_journal.h"
 #include "tests/sim/sim_read.h"
 #include "tests/sim/sim_reg.h"
