@@ -1,7 +1,7 @@
 /* vstackfs node add PLACE | replace ID PLACE | drain ID | use ID | remove ID: changes the stores of
  * a mount, or, with --cluster, the nodes of a cluster (fs/cli/node_cluster.h). vstackfs node fault
  * ID PROFILE|clear: makes a storage node fail or slow down on purpose, for demos and tests
- * (docs/NODE_API.md, "Faults on purpose"). */
+ * (docs/NODE_API.md, "Fault injection"). */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/cluster/file.h"
