@@ -126,4 +126,49 @@ found=$(grep -oE '(tests|bench)/\w+\.(py|js)' <<<"$out" | sort -u | xargs) || :
     bad=1
 }
 
+# links.py: a page with every accepted kind of reference, then one fault at a time.
+lint=$(dirname "$lint")/links.py
+good_pages() {
+    mkdir -p "$tree/docs" "$tree/build"
+    touch "$tree/build/made.txt"
+    cat >"$tree/docs/PAGE.md" <<'MD'
+# Add `a` disk, now
+## Again
+## Again
+[up](../ARCHITECTURE.md#sub-folders) [here](#add-a-disk-now) [second](#again-1) [directory](../node) [web](https://example.org/node/x)
+`node/disk/sum.c`, `node/disk/sum`, `node/disk/*.h`, `node/disk/NAME.c`, `node/<part>/sum.c`, ARCHITECTURE.md and common/base.
+Not cited: `node/n3`, `/srv/node/gone`, `DATA/node/gone`, `build/gone`, `[code](gone)`.
+```
+# No heading
+[code](gone)
+```
+MD
+}
+good_tree
+good_pages
+"$lint" "$tree" || { echo "selftest: links.py: the good tree has findings"; bad=1; }
+while read -r rule text; do
+    good_pages
+    append docs/PAGE.md "$(printf '%b' "$text")"
+    says "$rule" docs/PAGE.md
+done <<'FAULTS'
+link [page](GONE.md)
+link [relative to the page, not to the root](ARCHITECTURE.md)
+link ![image](gone.png "title")
+link [`code` in the text](gone)
+link [name]: gone.txt
+link [build output](../build/made.txt)
+link [outside the tree](../../tree/ARCHITECTURE.md)
+anchor [own page](#gone)
+anchor [other page](../ARCHITECTURE.md#gone)
+anchor [comment in a code block](#no-heading)
+anchor [third of two](#again-2)
+path `node/disk/gone.c`
+path See node/disk/gone.c.
+path `node/disk/gone*.c`
+path `node/gone/NAME.c`
+path `GONE.md`
+path ```\nbash ./node/gone.sh\n```
+FAULTS
+
 exit $bad
