@@ -29,6 +29,7 @@
 
 static atomic_int log_level = VS_LOG_INFO;
 static atomic_int log_fd = STDERR_FILENO;
+static _Atomic(vs_log_queue_fn *) log_queue;
 
 void vs_log_set_level(enum vs_log_level level)
 {
@@ -102,7 +103,12 @@ static size_t log_escape(const uint8_t *text, size_t len, size_t *ret_used, char
     return (size_t)snprintf(out, 8, "\\x%02x", text[0]);
 }
 
-static void log_write(const char *line, size_t len)
+void vs_log_set_queue(vs_log_queue_fn *fn)
+{
+    atomic_store(&log_queue, fn);
+}
+
+void vs_log_write(const char *line, size_t len)
 {
     int fd = atomic_load(&log_fd);
     ssize_t written;
@@ -110,6 +116,14 @@ static void log_write(const char *line, size_t len)
     do
         written = write(fd, line, len);
     while (written < 0 && errno == EINTR);
+}
+
+static void log_write(const char *line, size_t len)
+{
+    vs_log_queue_fn *queue = atomic_load(&log_queue);
+
+    if (queue == NULL || !queue(line, len))
+        vs_log_write(line, len);
 }
 
 void vs_log(enum vs_log_level level, const char *fmt, ...)

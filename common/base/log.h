@@ -8,11 +8,19 @@
 #ifndef VS_COMMON_BASE_LOG_H
 #define VS_COMMON_BASE_LOG_H
 
+#include <stdbool.h>
+#include <stddef.h>
+
 enum vs_log_level { VS_LOG_ERROR, VS_LOG_WARN, VS_LOG_INFO, VS_LOG_DEBUG };
 
 void vs_log_set_level(enum vs_log_level level); /* The default is VS_LOG_INFO. */
 /* The caller keeps `fd` open. The default is 2, standard error. */
 void vs_log_to_fd(int fd);
+/* Offer each finished line to `fn` (common/os/log_queue.h). If it returns true, it has taken the
+ * line, and passes it to vs_log_write(). */
+typedef bool vs_log_queue_fn(const char *line, size_t len);
+void vs_log_set_queue(vs_log_queue_fn *fn);
+void vs_log_write(const char *line, size_t len);
 
 void vs_log(enum vs_log_level level, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 

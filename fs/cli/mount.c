@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/log_file.h"
+#include "common/os/log_queue.h"
 #include "common/os/memory_size.h"
 #include "common/os/sd_notify.h"
 #include "common/os/thread.h"
@@ -400,6 +401,7 @@ static int mount_child(struct mounting *m)
     if (vsfs_start(&m->fs, &m->data, m->why) < 0)
         return mount_refuse(m);
     mount_log_rotate(m);
+    (void)log_queue_start(); /* Without it lines are written directly. */
     vs_info("mount %s: serving %s%s", m->fs.opt.mountpoint, m->fs.opt.data_dir,
             m->fs.is_viewer ? ", read-only" : "");
     r = mount_serve(m);
