@@ -3,7 +3,7 @@
  *
  *   put -> I/O thread: place, header, write -> outstanding -> commit thread: sync, index, answer
  *   delete -> commit thread: one TOMB record for all waiting deletes; then holes are punched
- *   get -> I/O thread: index, header, payload, index again
+ *   get -> read thread: index, header, payload, index again
  *
  * Locks, outermost first:
  *   maint_lock   allows one checkpoint, sealing, removal or punching at a time
@@ -48,7 +48,8 @@ struct sb_store {
     /* These fields do not change after the open. */
     struct sb_store_config config;
     struct vs_io *io;
-    struct vs_exec *exec;
+    /* Reads have their own threads, because a disk that blocks writes may still be readable. */
+    struct vs_exec *exec, *read_exec;
     struct vs_file *ident; /* file store.id; its link count is 0 when the directory was deleted */
     bool is_immutable;     /* opened on a read-only file system; `ident` may be NULL */
     bool threads;          /* whether the commit thread runs */

@@ -196,7 +196,7 @@ static void sb_store_get(struct chunk_store *base, struct store_get *g)
     g->got_bytes = g->payload_bytes = 0;
     g->status = store_enter(s, false);
     g->job.fn = sb_get_job;
-    vs_exec_submit(s->exec, &g->job);
+    vs_exec_submit(s->read_exec, &g->job);
 }
 
 static void refused_del_job(struct vs_job *job)
@@ -233,7 +233,7 @@ static void sb_store_stat(struct chunk_store *base, struct store_stat *st)
     st->store = s;
     st->status = store_enter(s, false);
     st->job.fn = sb_stat_job;
-    vs_exec_submit(s->exec, &st->job);
+    vs_exec_submit(s->read_exec, &st->job);
 }
 
 static void sb_store_list(struct chunk_store *base, struct store_list *l)
@@ -244,7 +244,7 @@ static void sb_store_list(struct chunk_store *base, struct store_list *l)
     l->keys_count = 0;
     l->status = store_enter(s, false);
     l->job.fn = sb_list_job;
-    vs_exec_submit(s->exec, &l->job);
+    vs_exec_submit(s->read_exec, &l->job);
 }
 
 static void sb_store_hold(struct chunk_store *base, struct store_hold *h)
@@ -254,7 +254,7 @@ static void sb_store_hold(struct chunk_store *base, struct store_hold *h)
     h->store = s;
     h->status = store_enter(s, false);
     h->job.fn = sb_hold_job;
-    vs_exec_submit(s->exec, &h->job);
+    vs_exec_submit(s->read_exec, &h->job);
 }
 
 static int sb_store_hold_now(struct chunk_store *base, struct store_hold *h)
@@ -330,6 +330,8 @@ static void store_free(struct sb_store *s)
 {
     if (s->active != NULL)
         sb_files_unpin(&s->files, s->active);
+    if (s->read_exec != s->exec)
+        vs_exec_stop(s->read_exec);
     vs_exec_stop(s->exec);
     sb_tombs_close(&s->tombs);
     free(s->dead);
@@ -447,9 +449,14 @@ static int store_start(struct sb_store *s)
 {
     int r;
 
-    if (s->config.serial != NULL)
-        return s->config.serial->exec_new(&s->exec);
+    if (s->config.serial != NULL) {
+        r = s->config.serial->exec_new(&s->exec);
+        s->read_exec = s->exec;
+        return r;
+    }
     r = vs_exec_start(&s->exec, "sb-io", s->config.io_threads);
+    if (r == 0)
+        r = vs_exec_start(&s->read_exec, "sb-read", s->config.io_threads);
     if (r < 0)
         return r;
     /* This is set before the thread runs, because the thread starts maintenance, which reads it. */

@@ -41,7 +41,7 @@ struct sb_store_config {
     /* size of a superblock file; 0 takes 1/256 of the file system, within the limits above */
     uint64_t file_bytes;
     unsigned reserve_percent; /* share of the file system that puts must leave free, 0 .. 50 */
-    unsigned io_threads;      /* number of I/O threads; 0 means SB_IO_THREADS_DEFAULT */
+    unsigned io_threads;      /* threads for reads, and for writes; 0: SB_IO_THREADS_DEFAULT */
     /* how long a group commit waits for more puts, in microseconds; 0 does not wait */
     unsigned gather_us;
     unsigned checkpoint_s; /* seconds between checkpoints; 0 means 60 */
