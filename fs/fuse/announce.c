@@ -96,7 +96,8 @@ static void start_found(fuse_req_t req, fuse_ino_t parent, const char *name, mod
     c->mode = type;
     if (fi != NULL)
         c->fi = *fi;
-    fuse_call_start(c, work_find, fi != NULL ? fuse_answer_created : fuse_answer_entry);
+    fuse_call_start(c, FUSE_POOL_READS, work_find,
+                    fi != NULL ? fuse_answer_created : fuse_answer_entry);
 }
 
 void fuse_announce_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode,

@@ -148,7 +148,7 @@ void fuse_call_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
     if (control_owns(ino)) {
         c = fuse_call_new(req, ino);
         if (c != NULL)
-            fuse_call_start(c, getattr_control, answer_attr);
+            fuse_call_start(c, FUSE_POOL_STATUS, getattr_control, answer_attr);
         return;
     }
     i = inode_resolve(fs->inodes, ino);
@@ -239,9 +239,11 @@ void fuse_call_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to
     c->has_size = to_set & FUSE_SET_ATTR_SIZE;
     c->size = (uint64_t)attr->st_size;
     if (c->has_size)
-        fuse_call_start_long(c, work_setattr, answer_attr);
+        fuse_call_start(c, control_owns(ino) ? FUSE_POOL_STATUS : FUSE_POOL_FILES, work_setattr,
+                        answer_attr);
     else
-        fuse_call_start(c, to_set == 0 ? work_chown_nothing : work_setattr, answer_attr);
+        fuse_call_start(c, FUSE_POOL_NAMES, to_set == 0 ? work_chown_nothing : work_setattr,
+                        answer_attr);
 }
 
 /* ---- statfs ---- */
@@ -262,5 +264,5 @@ void fuse_call_statfs(fuse_req_t req, fuse_ino_t ino)
     struct fuse_call *c = fuse_call_new(req, ino);
 
     if (c != NULL)
-        fuse_call_start(c, work_statfs, answer_statfs);
+        fuse_call_start(c, FUSE_POOL_READS, work_statfs, answer_statfs);
 }

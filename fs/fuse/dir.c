@@ -11,6 +11,7 @@
 #include "fs/fuse/calls.h"
 #include "fs/inbox/inbox.h"
 #include "fs/inode/provisional.h"
+#include <linux/fuse.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -291,6 +292,20 @@ static int work_readdir(struct fuse_call *c)
     return r;
 }
 
+static void answer_readdir(struct fuse_call *c)
+{
+    if (fuse_reply_buf(c->req, (const char *)c->bytes.data, c->bytes.len) != -ENOENT ||
+        c->flags == 0)
+        return;
+    /* The call was interrupted, so the kernel does not count the lookups. */
+    for (size_t at = 0; at < c->bytes.len;) {
+        const struct fuse_direntplus *e = (const void *)(c->bytes.data + at);
+
+        inode_forget(c->fs->inodes, e->entry_out.nodeid, 1);
+        at += FUSE_DIRENTPLUS_SIZE(e);
+    }
+}
+
 static void readdir_start(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,
                           struct fuse_file_info *fi, bool plus)
 {
@@ -302,7 +317,8 @@ static void readdir_start(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off
     c->len = size < FUSE_DIR_BYTES_MAX ? size : FUSE_DIR_BYTES_MAX;
     c->offset = (uint64_t)off;
     c->flags = plus;
-    fuse_call_start(c, work_readdir, fuse_answer_bytes);
+    fuse_call_start(c, control_owns(ino) ? FUSE_POOL_STATUS : FUSE_POOL_READS, work_readdir,
+                    answer_readdir);
 }
 
 void fuse_call_readdir(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,

@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/fuse/calls.h"
+#include "fs/fuse/inflight.h"
 #include "fs/fuse/wire.h"
 #include "fs/inode/notify.h"
 #include "fs/inode/read_report.h"
@@ -106,10 +107,12 @@ void fuse_call_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
     if (c == NULL)
         return;
     c->fi = *fi;
-    if (files_open_writes(fi->flags))
-        fuse_call_start_long(c, work_open, answer_open); /* A truncate may take long. */
+    if (control_owns(ino))
+        fuse_call_start(c, FUSE_POOL_STATUS, work_open, answer_open);
+    else if (files_open_writes(fi->flags)) /* A truncate may take long. */
+        fuse_call_start(c, FUSE_POOL_FILES, work_open, answer_open);
     else
-        fuse_call_start(c, work_open, answer_open);
+        fuse_call_start(c, FUSE_POOL_READS, work_open, answer_open);
 }
 
 /* ---- read ---- */
@@ -189,7 +192,7 @@ void fuse_call_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,
         c->file = f;
         c->offset = (uint64_t)off;
         c->len = size < FUSE_OPS_BYTES_MAX ? size : FUSE_OPS_BYTES_MAX;
-        fuse_call_start(c, work_read_control, fuse_answer_bytes);
+        fuse_call_start(c, FUSE_POOL_STATUS, work_read_control, fuse_answer_bytes);
         return;
     }
     r = calloc(1, sizeof(*r));
@@ -277,7 +280,8 @@ static void write_wait(fuse_req_t req, uint64_t ino, struct file *f, const char 
         return;
     c->file = f;
     c->offset = offset;
-    fuse_call_start_long(c, work_write, answer_write);
+    fuse_call_start(c, f->control != NULL ? FUSE_POOL_COMMANDS : FUSE_POOL_FILES, work_write,
+                    answer_write);
 }
 
 void fuse_call_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t size, off_t off,
@@ -317,8 +321,10 @@ void fuse_call_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t siz
     w->len = size;
     w->room.done = write_room;
     r = wfile_write(fuse_fs(req), i, offset, buf, size, &w->room);
-    if (r == 1)
-        return; /* write_room() answers, perhaps already. */
+    if (r == 1) { /* write_room() answers, perhaps already. */
+        fuse_inflight_write_accepted();
+        return;
+    }
     free(w);
     if (r == -EINPROGRESS)
         write_wait(req, ino, f, buf, size, offset);
@@ -347,7 +353,7 @@ void fuse_call_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
     if (c == NULL)
         return;
     c->file = f;
-    fuse_call_start_long(c, work_flush, fuse_answer_done);
+    fuse_call_start(c, FUSE_POOL_FILES, work_flush, fuse_answer_done);
 }
 
 static int work_fsync(struct fuse_call *c)
@@ -363,7 +369,7 @@ void fuse_call_fsync(fuse_req_t req, fuse_ino_t ino, int datasync, struct fuse_f
     if (c == NULL)
         return;
     c->file = fuse_file(fi);
-    fuse_call_start_long(c, work_fsync, fuse_answer_done);
+    fuse_call_start(c, FUSE_POOL_FILES, work_fsync, fuse_answer_done);
 }
 
 static int work_release(struct fuse_call *c)
@@ -386,7 +392,8 @@ void fuse_call_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
     if (c == NULL)
         return; /* There is no memory to close the file, so it stays open until the mount ends. */
     c->file = f;
-    fuse_call_start_long(c, work_release, fuse_answer_done);
+    fuse_call_start(c, f->control != NULL ? FUSE_POOL_STATUS : FUSE_POOL_FILES, work_release,
+                    fuse_answer_done);
 }
 
 /* ---- fallocate, lseek ---- */
@@ -412,7 +419,7 @@ void fuse_call_fallocate(fuse_req_t req, fuse_ino_t ino, int mode, off_t offset,
     c->mode = (uint32_t)mode;
     c->offset = (uint64_t)offset;
     c->len = (uint64_t)length;
-    fuse_call_start_long(c, work_fallocate, fuse_answer_done);
+    fuse_call_start(c, FUSE_POOL_FILES, work_fallocate, fuse_answer_done);
 }
 
 static int work_seek(struct fuse_call *c)
@@ -429,6 +436,8 @@ static void answer_seek(struct fuse_call *c)
 void fuse_call_lseek(fuse_req_t req, fuse_ino_t ino, off_t off, int whence,
                      struct fuse_file_info *fi)
 {
+    struct inode *i = fuse_file(fi)->inode;
+    bool is_written = i != NULL && inode_has_wfile(i);
     struct fuse_call *c;
 
     if (whence != SEEK_DATA && whence != SEEK_HOLE) {
@@ -441,5 +450,5 @@ void fuse_call_lseek(fuse_req_t req, fuse_ino_t ino, off_t off, int whence,
     c->file = fuse_file(fi);
     c->offset = (uint64_t)off;
     c->data = whence == SEEK_DATA;
-    fuse_call_start_long(c, work_seek, answer_seek);
+    fuse_call_start(c, is_written ? FUSE_POOL_FILES : FUSE_POOL_READS, work_seek, answer_seek);
 }

@@ -51,9 +51,9 @@ bool fuse_ignore_create(fuse_req_t req, fuse_ino_t parent, const char *name,
     c = fuse_call_new(req, CONTROL_INO_IGNORE);
     if (c != NULL && fi != NULL) {
         c->fi = *fi;
-        fuse_call_start(c, work_create, fuse_answer_created);
+        fuse_call_start(c, FUSE_POOL_NAMES, work_create, fuse_answer_created);
     } else if (c != NULL) {
-        fuse_call_start(c, work_restore, fuse_answer_entry);
+        fuse_call_start(c, FUSE_POOL_NAMES, work_restore, fuse_answer_entry);
     }
     return true;
 }

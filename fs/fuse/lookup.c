@@ -3,7 +3,7 @@
  *
  * A lookup searches the control files, the provisional names, the metadata and the aliases of the
  * inbox, in this order. If an upload is about to be published with the name, the lookup waits for
- * that once. Only control files need a thread of fs->ops, so lookups never wait behind commits. */
+ * that once. Only control files need a thread of a pool, so lookups never wait behind commits. */
 #include "common/base/err.h"
 #include "fs/fuse/calls.h"
 #include "fs/inode/dir_view.h"
@@ -242,13 +242,16 @@ void fuse_call_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
     if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0) {
         c = fuse_call_new(req, parent);
         if (c != NULL && fuse_call_name(c, name))
-            fuse_call_start(c, lookup_number, lookup_number_answer);
+            fuse_call_start(c, FUSE_POOL_READS, lookup_number, lookup_number_answer);
         return;
     }
     if (control_has_name(parent, name, len)) {
+        bool is_inbox_list = strcmp(name, "inbox") == 0;
+
         c = fuse_call_new(req, parent);
         if (c != NULL && fuse_call_name(c, name))
-            fuse_call_start(c, lookup_control, fuse_answer_entry);
+            fuse_call_start(c, is_inbox_list ? FUSE_POOL_REPORTS : FUSE_POOL_STATUS, lookup_control,
+                            fuse_answer_entry);
         return;
     }
     l = len <= NS_NAME_BYTES_MAX ? calloc(1, sizeof(*l)) : NULL;

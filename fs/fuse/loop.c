@@ -7,6 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/os/thread.h"
+#include "fs/fuse/inflight.h"
 #include "fs/fuse/reply.h"
 #include "fs/fuse/wire.h"
 #include "fs/inode/announce.h"
@@ -161,7 +162,7 @@ static void *loop_thread(void *arg)
         if (l->refusing)
             fuse_wire_refuse(l->se, buf.mem, buf.size);
         else
-            fuse_session_process_buf(l->se, &buf);
+            fuse_inflight_process(buf.mem, (size_t)n);
         loop_idle(l, t);
     }
     free(buf.mem);

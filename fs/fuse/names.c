@@ -43,7 +43,7 @@ static void start_make(fuse_req_t req, fuse_ino_t parent, const char *name, mode
     c->new_ino = parent;
     c->mode = mode;
     c->rdev = (uint32_t)rdev;
-    fuse_call_start(c, work_make, fuse_answer_entry);
+    fuse_call_start(c, FUSE_POOL_NAMES, work_make, fuse_answer_entry);
 }
 
 void fuse_call_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t rdev)
@@ -86,7 +86,7 @@ void fuse_call_link(fuse_req_t req, fuse_ino_t ino, fuse_ino_t newparent, const 
     if (c == NULL)
         return;
     c->new_ino = newparent;
-    fuse_call_start_long(c, work_link, fuse_answer_entry);
+    fuse_call_start(c, FUSE_POOL_FILES, work_link, fuse_answer_entry);
 }
 
 /* ---- removing and renaming names ---- */
@@ -102,7 +102,7 @@ void fuse_call_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
         fuse_ignore_unlink(req, parent, name) ? NULL : call_new(req, parent, parent, name, false);
 
     if (c != NULL)
-        fuse_call_start(c, work_unlink, fuse_answer_done);
+        fuse_call_start(c, FUSE_POOL_NAMES, work_unlink, fuse_answer_done);
 }
 
 static int work_rmdir(struct fuse_call *c)
@@ -115,7 +115,7 @@ void fuse_call_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
     struct fuse_call *c = call_new(req, parent, parent, name, false);
 
     if (c != NULL)
-        fuse_call_start(c, work_rmdir, fuse_answer_done);
+        fuse_call_start(c, FUSE_POOL_NAMES, work_rmdir, fuse_answer_done);
 }
 
 static int work_rename(struct fuse_call *c)
@@ -139,7 +139,7 @@ void fuse_call_rename(fuse_req_t req, fuse_ino_t parent, const char *name, fuse_
         return;
     c->new_ino = newparent;
     c->flags = flags;
-    fuse_call_start(c, work_rename, fuse_answer_done);
+    fuse_call_start(c, FUSE_POOL_NAMES, work_rename, fuse_answer_done);
 }
 
 /* ---- create: making and opening a file ---- */
@@ -247,5 +247,5 @@ void fuse_call_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_
     c->new_ino = parent;
     c->mode = mode;
     c->fi = *fi;
-    fuse_call_start(c, work_create, fuse_answer_created);
+    fuse_call_start(c, FUSE_POOL_NAMES, work_create, fuse_answer_created);
 }

@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "fs/fuse/calls.h"
+#include "fs/fuse/inflight.h"
 #include "fs/fuse/loop.h"
 #include "fs/fuse/wire.h"
 #include "fs/inbox/inbox.h"
@@ -136,7 +137,9 @@ int fuse_ops_mount(struct vsfs *fs, const char *opts)
 
     fuse_loop_catch_signals();
     if (r == 0)
-        r = fuse_quick_start();
+        r = fuse_pools_start();
+    if (r == 0)
+        r = fuse_inflight_start(fs);
     if (r == 0)
         r = notify_start(&fs->notify, &kernel_messages, fs);
     if (r == 0 && fuse_session_mount(fs->se, fs->opt.mountpoint) < 0)
@@ -161,6 +164,7 @@ void fuse_ops_unmount(struct vsfs *fs)
     if (fs->se == NULL)
         return;
     fuse_wait_all(); /* Replies need the session. */
+    fuse_inflight_stop();
     fs->follow = NULL;
     feed_follow_stop(follow);
     checkpoints_stop(fs->checkpoints);
@@ -172,7 +176,7 @@ void fuse_ops_unmount(struct vsfs *fs)
     stop_limit_unmounted();
     fuse_session_destroy(fs->se);
     fs->se = NULL;
-    fuse_quick_stop();
+    fuse_pools_stop();
     fuse_file_drop_all();
     fuse_dir_drop_all();
 }

@@ -17,24 +17,39 @@
 #define FUSE_BLOCK_BYTES     (1u << 20)
 #define FUSE_DIR_BLOCK_BYTES 4096u
 
-/* The number of requests that are not answered yet, and the quick threads. There is one session per
+/* The number of requests that are not answered yet. There is one session per
  * process. */
 static struct {
     pthread_mutex_t lock;
     pthread_cond_t none;
     unsigned count;
 } fuse_open_calls = { PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, 0 };
-static struct vs_exec *fuse_quick;
 
-int fuse_quick_start(void)
+static struct {
+    const char *name;
+    unsigned threads;
+    struct vs_exec *exec;
+} fuse_pools[FUSE_POOL_FILES] = {
+    [FUSE_POOL_READS] = { "reads", 8 },       [FUSE_POOL_NAMES] = { "names", 8 },
+    [FUSE_POOL_REPORTS] = { "reports", 4 },   [FUSE_POOL_STATUS] = { "status", 4 },
+    [FUSE_POOL_COMMANDS] = { "commands", 4 },
+};
+
+int fuse_pools_start(void)
 {
-    return vs_exec_start(&fuse_quick, "names", FUSE_QUICK_THREADS);
+    int r = 0;
+
+    for (unsigned n = 0; r == 0 && n < FUSE_POOL_FILES; n++)
+        r = vs_exec_start(&fuse_pools[n].exec, fuse_pools[n].name, fuse_pools[n].threads);
+    return r;
 }
 
-void fuse_quick_stop(void)
+void fuse_pools_stop(void)
 {
-    vs_exec_stop(fuse_quick);
-    fuse_quick = NULL;
+    for (unsigned n = 0; n < FUSE_POOL_FILES; n++) {
+        vs_exec_stop(fuse_pools[n].exec);
+        fuse_pools[n].exec = NULL;
+    }
 }
 
 void fuse_begin(void)
@@ -170,8 +185,8 @@ static void fuse_call_run(struct vs_job *job)
     fuse_call_free(c);
 }
 
-static void fuse_call_start_on(struct fuse_call *c, struct vs_exec *exec, fuse_work_fn *work,
-                               fuse_answer_fn *answer)
+void fuse_call_start(struct fuse_call *c, enum fuse_pool pool, fuse_work_fn *work,
+                     fuse_answer_fn *answer)
 {
     c->work = work;
     c->answer = answer;
@@ -179,18 +194,9 @@ static void fuse_call_start_on(struct fuse_call *c, struct vs_exec *exec, fuse_w
         fuse_call_run(&c->job);
         fuse_loop_call_end();
     } else {
-        vs_exec_run(exec, &c->job, fuse_call_run);
+        vs_exec_run(pool == FUSE_POOL_FILES ? c->fs->ops : fuse_pools[pool].exec, &c->job,
+                    fuse_call_run);
     }
-}
-
-void fuse_call_start(struct fuse_call *c, fuse_work_fn *work, fuse_answer_fn *answer)
-{
-    fuse_call_start_on(c, fuse_quick, work, answer);
-}
-
-void fuse_call_start_long(struct fuse_call *c, fuse_work_fn *work, fuse_answer_fn *answer)
-{
-    fuse_call_start_on(c, c->fs->ops, work, answer);
 }
 
 void fuse_ask(struct vsfs *fs, struct meta_req *r)

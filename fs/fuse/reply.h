@@ -2,9 +2,8 @@
  * send attributes to the kernel with the time for which it may cache them.
  *
  * A call runs on the thread that has read it, as long as enough others read requests
- * (fs/fuse/loop.h). For further calls there are two pools of threads. The quick threads wait only
- * for the metadata (names, attributes), those of fs->ops also for stores (flush, release,
- * truncate). So a rename never waits behind an upload.
+ * (fs/fuse/loop.h). Further calls go to a pool of threads, by what they may wait for (enum
+ * fuse_pool). So a rename never waits behind an upload, and no read behind a hung change.
  *
  * Every request is counted from its callback to its reply, so that an unmount can wait for all.
  *
@@ -71,10 +70,19 @@ bool fuse_call_new_name(struct fuse_call *c, const char *name);
 /* Copy bytes and a NUL to c->text. False: there is no memory; the kernel got the error, and the
  * call is freed. */
 bool fuse_call_text(struct fuse_call *c, const void *bytes, size_t len);
-/* Run `work` and then `answer`: at once if this thread may block, otherwise on a quick thread, or
- * for a long call on one of fs->ops. Then free the call. */
-void fuse_call_start(struct fuse_call *c, fuse_work_fn *work, fuse_answer_fn *answer);
-void fuse_call_start_long(struct fuse_call *c, fuse_work_fn *work, fuse_answer_fn *answer);
+
+enum fuse_pool {
+    FUSE_POOL_READS,    /* reads the metadata: opens for reading, listings, statfs */
+    FUSE_POOL_NAMES,    /* changes the metadata */
+    FUSE_POOL_REPORTS,  /* asks the nodes or the inbox: user.vstack.*, .vstack/inbox */
+    FUSE_POOL_STATUS,   /* the other files of .vstack/, whose functions have a deadline */
+    FUSE_POOL_COMMANDS, /* writes to .vstack/control */
+    FUSE_POOL_FILES,    /* writes to the nodes: flush, release, truncate; this is fs->ops */
+};
+/* Run `work` and then `answer`: at once if this thread may block, otherwise on a thread of the
+ * pool. Then free the call. */
+void fuse_call_start(struct fuse_call *c, enum fuse_pool pool, fuse_work_fn *work,
+                     fuse_answer_fn *answer);
 /* Functions that answer a call: without data; with c->bytes; with c->attr, which was found as
  * c->name in c->new_ino; with c->entry, whose file is open. */
 void fuse_answer_done(struct fuse_call *c);
@@ -85,10 +93,9 @@ void fuse_answer_created(struct fuse_call *c);
 /* Send a request to the metadata. r->done may run before this returns. */
 void fuse_ask(struct vsfs *fs, struct meta_req *r);
 
-#define FUSE_QUICK_THREADS 8
-int fuse_quick_start(void);
+int fuse_pools_start(void);
 /* Call this after fuse_wait_all(). Allowed also if no thread was started. */
-void fuse_quick_stop(void);
+void fuse_pools_stop(void);
 
 /* Count a request that has no struct fuse_call, from its callback to its reply. */
 void fuse_begin(void);

@@ -1,8 +1,8 @@
 /* wire: reads and changes requests and replies between the kernel and libfuse.
  *
- * The thread that reads a request also runs its callback, so the flags of a request are kept per
- * thread. */
+ * The flags of a request are kept by the thread that runs its callback. */
 #include "fs/fuse/wire.h"
+#include "fs/fuse/inflight.h"
 #include "fs/fuse/reply.h"
 #include <errno.h>
 #include <linux/fuse.h>
@@ -34,14 +34,13 @@ bool fuse_wire_kills_privs(void)
     return wire_kills;
 }
 
-/* Copy the fixed part of a request's argument. Fields that an older kernel does not send are
- * zero. */
-static void wire_arg(const uint8_t *request, size_t len, void *ret, size_t bytes)
+void fuse_wire_arg(const void *request, size_t len, void *ret, size_t bytes)
 {
     size_t there = len - sizeof(struct fuse_in_header);
 
     memset(ret, 0, bytes);
-    memcpy(ret, request + sizeof(struct fuse_in_header), there < bytes ? there : bytes);
+    memcpy(ret, (const uint8_t *)request + sizeof(struct fuse_in_header),
+           there < bytes ? there : bytes);
 }
 
 static bool wire_request_kills(uint32_t opcode, const uint8_t *request, size_t len)
@@ -55,16 +54,16 @@ static bool wire_request_kills(uint32_t opcode, const uint8_t *request, size_t l
 
     switch (opcode) {
     case FUSE_WRITE:
-        wire_arg(request, len, &in.write, sizeof(in.write));
+        fuse_wire_arg(request, len, &in.write, sizeof(in.write));
         return (in.write.write_flags & FUSE_WRITE_KILL_SUIDGID) != 0;
     case FUSE_SETATTR:
-        wire_arg(request, len, &in.setattr, sizeof(in.setattr));
+        fuse_wire_arg(request, len, &in.setattr, sizeof(in.setattr));
         return (in.setattr.valid & FATTR_KILL_SUIDGID) != 0;
     case FUSE_OPEN:
-        wire_arg(request, len, &in.open, sizeof(in.open));
+        fuse_wire_arg(request, len, &in.open, sizeof(in.open));
         return (in.open.open_flags & FUSE_OPEN_KILL_SUIDGID) != 0;
     case FUSE_CREATE:
-        wire_arg(request, len, &in.create, sizeof(in.create));
+        fuse_wire_arg(request, len, &in.create, sizeof(in.create));
         return (in.create.open_flags & FUSE_OPEN_KILL_SUIDGID) != 0;
     default:
         return false;
@@ -80,9 +79,17 @@ static void wire_look(const uint8_t *request, size_t len)
     wire_kills = wire_request_kills(h.opcode, request, len);
     if (h.opcode != FUSE_INIT)
         return;
-    wire_arg(request, len, &init, sizeof(init));
+    fuse_wire_arg(request, len, &init, sizeof(init));
     atomic_store(&wire_flags, init.flags & WIRE_FLAGS);
     atomic_store(&wire_init, h.unique);
+}
+
+void fuse_wire_process(struct fuse_session *se, void *request, size_t len)
+{
+    const struct fuse_buf buf = { .mem = request, .size = len };
+
+    wire_look(request, len);
+    fuse_session_process_buf(se, &buf);
 }
 
 static ssize_t wire_read(int fd, void *buf, size_t len, void *userdata)
@@ -96,8 +103,6 @@ static ssize_t wire_read(int fd, void *buf, size_t len, void *userdata)
         errno = ENODEV;
         return -1;
     }
-    if (n >= (ssize_t)sizeof(struct fuse_in_header))
-        wire_look(buf, (size_t)n);
     return n;
 }
 
@@ -118,8 +123,14 @@ static ssize_t wire_writev(int fd, struct iovec *iov, int count, void *userdata)
 {
     struct iovec parts[WIRE_INIT_REPLY_PARTS];
     struct fuse_init_out out = { 0 };
+    struct fuse_out_header h;
 
     (void)userdata;
+    memcpy(&h, iov[0].iov_base, sizeof(h)); /* Notifications have the number 0. */
+    if (h.unique != 0 && !fuse_inflight_finish(h.unique)) {
+        errno = ENOENT; /* as from the kernel, for a request that it does not know any more */
+        return -1;
+    }
     if (!wire_is_init(iov, count))
         return writev(fd, iov, count);
     atomic_store(&wire_init, 0);
@@ -147,19 +158,29 @@ int fuse_wire_forget_names(void *session)
     return write(fuse_session_fd(session), &h, sizeof(h)) == (ssize_t)sizeof(h) ? 0 : -errno;
 }
 
+bool fuse_wire_has_reply(uint32_t opcode)
+{
+    return opcode != FUSE_FORGET && opcode != FUSE_BATCH_FORGET && opcode != FUSE_INTERRUPT &&
+           opcode != FUSE_NOTIFY_REPLY;
+}
+
+void fuse_wire_reply(struct fuse_session *se, uint64_t unique, int error, const void *body,
+                     size_t len)
+{
+    struct fuse_out_header out = { (uint32_t)(sizeof(out) + len), error, unique };
+    const struct iovec iov[] = { { &out, sizeof(out) }, { (void *)body, len } };
+
+    if (writev(fuse_session_fd(se), iov, 2) < 0)
+        return; /* ENOENT: the request has ended; ENODEV: the file system was unmounted. */
+}
+
 void fuse_wire_refuse(struct fuse_session *se, const void *request, size_t len)
 {
     struct fuse_in_header in;
-    struct fuse_out_header out = { .len = sizeof(out), .error = -ENOTCONN };
 
     if (len < sizeof(in))
         return;
     memcpy(&in, request, sizeof(in));
-    if (in.opcode == FUSE_FORGET || in.opcode == FUSE_BATCH_FORGET || in.opcode == FUSE_INTERRUPT)
-        return; /* These requests have no answer. */
-    out.unique = in.unique;
-    if (write(fuse_session_fd(se), &out, sizeof(out)) < 0)
-        /* -ENOENT: the process that made the request was killed; -ENODEV: the file system was
-         * unmounted */
-        return;
+    if (fuse_wire_has_reply(in.opcode))
+        fuse_wire_reply(se, in.unique, -ENOTCONN, NULL, 0);
 }

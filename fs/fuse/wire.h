@@ -17,6 +17,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 struct fuse_session;
 
@@ -26,6 +27,16 @@ int fuse_wire_attach(struct fuse_session *se);
 /* Make the kernel look up every name again before it is used (FUSE_NOTIFY_INC_EPOCH, since Linux
  * 6.16). -EINVAL: the kernel does not support that. */
 int fuse_wire_forget_names(void *session);
+
+/* Run the callback of a request on this thread. */
+void fuse_wire_process(struct fuse_session *se, void *request, size_t len);
+/* Copy the fixed part of a request's argument. Fields that an older kernel does not send are
+ * zero. */
+void fuse_wire_arg(const void *request, size_t len, void *ret, size_t bytes);
+bool fuse_wire_has_reply(uint32_t opcode);
+/* Send a reply without libfuse. `error` is 0 or a negative errno. */
+void fuse_wire_reply(struct fuse_session *se, uint64_t unique, int error, const void *body,
+                     size_t len);
 
 /* Answer a request that was read from `se` with -ENOTCONN and without a callback, because the mount
  * is stopping. */

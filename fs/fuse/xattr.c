@@ -211,7 +211,7 @@ void fuse_call_getxattr(fuse_req_t req, fuse_ino_t ino, const char *name, size_t
         if (c == NULL || !fuse_call_name(c, name))
             return;
         c->size = size;
-        fuse_call_start(c, work_get_virtual, answer_bytes);
+        fuse_call_start(c, FUSE_POOL_REPORTS, work_get_virtual, answer_bytes);
     } else {
         getxattr_start(req, ino, name, size);
     }
@@ -344,7 +344,7 @@ static void xattr_start(fuse_req_t req, fuse_ino_t ino, const char *name, const 
         !fuse_call_text(c, value != NULL ? value : "", size))
         return;
     c->flags = r == 0 ? 0 : (unsigned)flags;
-    fuse_call_start(c, work, fuse_answer_done);
+    fuse_call_start(c, FUSE_POOL_NAMES, work, fuse_answer_done);
 }
 
 void fuse_call_setxattr(fuse_req_t req, fuse_ino_t ino, const char *name, const char *value,
