@@ -133,8 +133,17 @@ $(BUILD)/libsupport.a: $(call objects,$(SUPPORT_SRCS))
 	@echo "  AR    $@"
 	@rm -f $@ && $(AR) rcsD $@ $(filter %.o,$^)
 
+# The commit is in this object alone, so that a new commit recompiles nothing else.
+$(BUILD)/version.c: FORCE
+	@mkdir -p $(@D)
+	@printf '#include "common/base/version.h"\nconst char *vs_version(void) { return VS_VERSION "+%s"; }\n' \
+	    "$$(packaging/commit.sh)" >$@.$$$$ && if cmp -s $@.$$$$ $@; then rm $@.$$$$; else mv $@.$$$$ $@; fi
+$(BUILD)/version.o: $(BUILD)/version.c common/base/version.h $(BUILD)/flags
+	@echo "  CC    $<"
+	@$(CC) $(ALL_CFLAGS) -c -o $@ $<
+
 define program_rule
-$(BUILD)/$1: $(call objects,$($1_SRCS)) $(call archives,$(patsubst %/,%,$(dir $(firstword $($1_SRCS)))))
+$(BUILD)/$1: $(call objects,$($1_SRCS)) $(BUILD)/version.o $(call archives,$(patsubst %/,%,$(dir $(firstword $($1_SRCS)))))
 	@echo "  LD    $$@"
 	@$(CC) $$(ALL_LDFLAGS) -o $$@ $$^ $$(ALL_LIBS)
 endef

@@ -33,6 +33,7 @@ exec {lock}>&-
 
 version=$("$root/usr/bin/vstackfs" --version)
 version=${version##* }
+version=${version%%+*} # Commits have no order, and dpkg would take some upgrades for downgrades.
 architecture=$(dpkg --print-architecture)
 strip --strip-unneeded --remove-section=.comment --remove-section=.note "$root"/usr/bin/*
 install -m 644 "$here/copyright" "$doc/copyright"

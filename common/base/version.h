@@ -1,7 +1,17 @@
-/* version: the version number of all programs, defined only here. Pure. */
+/* version: the version of all programs, defined only here. Pure. */
 #ifndef VS_COMMON_BASE_VERSION_H
 #define VS_COMMON_BASE_VERSION_H
 
-#define VS_VERSION "0.1.0"
+#include <stdbool.h>
+
+#define VS_VERSION       "0.1.0"
+#define VS_VERSION_BYTES 48 /* limit of a version with its commit and a NUL */
+
+/* Return the version with the commit of this build, such as "0.1.0+2f141ed". It ends in ".dirty" if
+ * the checkout had uncommitted changes, and in "+unknown" if the commit is not known. */
+const char *vs_version(void);
+
+/* Say whether another process has sent a version that fits and is safe to print. NULL is not. */
+bool vs_version_is_valid(const char *text);
 
 #endif

@@ -16,7 +16,7 @@ enum vs_asked vs_service_asked(int argc, char **argv, const char *program)
         if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0)
             return VS_ASKED_HELP;
         if (strcmp(argv[i], "--version") == 0) {
-            printf("%s " VS_VERSION "\n", program);
+            printf("%s %s\n", program, vs_version());
             return VS_ASKED_VERSION;
         }
     }

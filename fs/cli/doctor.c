@@ -140,7 +140,7 @@ static void check_libraries(struct doctor *d)
 static void check_programs(struct doctor *d)
 {
     static const char *const names[] = { "vstack-node", "vstack-meta" };
-    char self[CLI_PATH_BYTES] = "", path[CLI_PATH_BYTES + 16], said[64], want[64];
+    char self[CLI_PATH_BYTES] = "", path[CLI_PATH_BYTES + 16], said[96], want[96];
     ssize_t len = readlink("/proc/self/exe", self, sizeof(self) - 1);
 
     if (len <= 0)
@@ -151,7 +151,7 @@ static void check_programs(struct doctor *d)
         struct vs_child child = { 0 };
 
         snprintf(path, sizeof(path), "%s/%s", self, names[i]);
-        snprintf(want, sizeof(want), "%s %s\n", names[i], VS_VERSION);
+        snprintf(want, sizeof(want), "%s %s\n", names[i], vs_version());
         if (access(path, X_OK) < 0 || vs_child_start(&child, path, argv, 0) < 0)
             continue;
         len = fd_read_all(child.from_fd, said, sizeof(said) - 1);
@@ -159,11 +159,11 @@ static void check_programs(struct doctor *d)
         said[len > 0 ? len : 0] = '\0';
         if (strcmp(said, want) != 0) {
             found(d, "versions", "install all programs of V-Stack from one package",
-                  "%s is not of version " VS_VERSION ", as this program is", path);
+                  "%s is not of version %s, as this program is", path, vs_version());
             return;
         }
     }
-    found(d, "versions", NULL, "all programs beside this one are of version " VS_VERSION);
+    found(d, "versions", NULL, "all programs beside this one are of version %s", vs_version());
 }
 
 /* ---- a mount ---- */
@@ -231,12 +231,14 @@ static void check_propagation(struct doctor *d, const char *mount)
 static void check_mount_version(struct doctor *d, const char *mount)
 {
     VS_AUTO_FREE char *text = cli_read_control(mount, "metrics");
+    char label[VS_VERSION_BYTES + 16];
 
-    if (text == NULL || strstr(text, "{version=\"" VS_VERSION "\"}") == NULL)
+    snprintf(label, sizeof(label), "{version=\"%s\"}", vs_version());
+    if (text == NULL || strstr(text, label) == NULL)
         found(d, "mount", "unmount, and mount again with this program",
-              "the mount runs another version than " VS_VERSION);
+              "the mount runs another version than %s", vs_version());
     else
-        found(d, "mount", NULL, "the mount runs version " VS_VERSION);
+        found(d, "mount", NULL, "the mount runs version %s", vs_version());
 }
 
 static void check_space(struct doctor *d, const char *data)

@@ -210,7 +210,7 @@ void metrics_write(struct vs_metrics_text *t, const struct vs_json *live)
     char text[LABEL_BYTES];
 
     vs_metrics_family(t, "vstack_mount_info", "gauge", "The version of the mount; always 1.");
-    vs_metrics_u64(t, "vstack_mount_info", label(text, "version", VS_VERSION), 1);
+    vs_metrics_u64(t, "vstack_mount_info", label(text, "version", vs_version()), 1);
     vs_metrics_one(t, "vstack_mount_metadata_up", "gauge",
                    "1: the metadata can be reached; 0: open films play on, everything else fails.",
                    state != NULL && strcmp(state, "down") != 0);

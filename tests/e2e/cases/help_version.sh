@@ -14,7 +14,7 @@ says() {
 versions=()
 for program in vstackfs vstack-node vstack-meta; do
     path=$(dirname "$VSTACKFS")/$program
-    says "^$program [0-9]+\.[0-9]+\.[0-9]+\$" "$path" --version
+    says "^$program [0-9]+\.[0-9]+\.[0-9]+\+[0-9A-Za-z.]+\$" "$path" --version
     versions+=("$("$path" --version | cut -d ' ' -f 2)")
     for flag in --help -h; do
         says "$program .*(--data|MOUNTPOINT)" "$path" "$flag"
@@ -22,6 +22,26 @@ for program in vstackfs vstack-node vstack-meta; do
 done
 equal "versions" "$(printf '%s\n' "${versions[@]}" | sort -u | wc -l)" 1
 says '^vstackfs ' "$VSTACKFS" -f --version "$MNT"
+
+# The commit comes from git in a checkout, and from `git archive` in a tarball.
+tree=$WORK/tree
+mkdir -p "$tree/packaging" "$WORK/tarball"
+cp "$ROOT/.gitattributes" "$tree"
+# This source tree may itself come from a tarball.
+sed "s/^archived=.*/archived='\$Format:%H\$'/" "$ROOT/packaging/commit.sh" >"$tree/packaging/commit.sh"
+commit_of() { VSTACK_COMMIT='' sh "$1/packaging/commit.sh"; }
+equal "commit of a plain copy" "$(commit_of "$tree")" unknown
+equal "commit by variable" "$(VSTACK_COMMIT='deb12 "u1"' sh "$tree/packaging/commit.sh")" deb12..u1.
+in_tree() { GIT_CONFIG_GLOBAL=/dev/null git -C "$tree" -c user.name=test -c user.email=test@localhost "$@"; }
+in_tree init -q
+in_tree add .
+in_tree commit -q -m first
+commit=$(in_tree rev-parse --short=7 HEAD)
+equal "commit of a checkout" "$(commit_of "$tree")" "$commit"
+in_tree archive HEAD | tar -x -C "$WORK/tarball"
+equal "commit of a tarball" "$(commit_of "$WORK/tarball")" "$commit"
+echo >>"$tree/.gitattributes"
+equal "commit of a changed checkout" "$(commit_of "$tree")" "$commit.dirty"
 
 # Every command that the help lists.
 commands=$("$VSTACKFS" --help | sed -n '/^Commands:/,$ s/^  vstackfs \([a-z]*\).*/\1/p' | sort -u)

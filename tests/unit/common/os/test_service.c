@@ -85,7 +85,7 @@ static void help_and_version_are_asked_for_anywhere(void **state)
     assert_int_equal(asked("--new", said), VS_ASKED_NOTHING);
     assert_string_equal(said, "");
     assert_int_equal(asked("--version", said), VS_ASKED_VERSION);
-    assert_string_equal(said, "vstack-node " VS_VERSION "\n");
+    assert_string_equal(said, "vstack-node " VS_VERSION "+unknown\n");
 }
 
 int main(void)

@@ -35,9 +35,9 @@ static void what_is_wrong_with_a_mount_is_said_with_its_remedy(void **state)
     has(r->out, "WRONG  disks        all stores are on one disk");
     assert_int_equal(RUN(r, "doctor", "--json", "--mount", r->mount), CLI_DEGRADED);
     has(r->out, "\"ok\":\tfalse");
-    cli_rig_write(r, ".vstack/metrics", "vstack_mount_info{version=\"" VS_VERSION "\"} 1\n");
+    cli_rig_write(r, ".vstack/metrics", "vstack_mount_info{version=\"" VS_VERSION "+unknown\"} 1\n");
     RUN(r, "doctor", r->mount);
-    has(r->out, "ok     mount        the mount runs version " VS_VERSION "\n");
+    has(r->out, "ok     mount        the mount runs version " VS_VERSION "+unknown\n");
 }
 
 static void a_place_that_is_not_there_is_an_error(void **state)
