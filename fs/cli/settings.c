@@ -9,6 +9,7 @@
  * vstackfs status --cost. */
 #include "common/base/cleanup.h"
 #include "fs/cli/cli.h"
+#include "meta/model/format.h"
 #include "meta/model/redundancy.h"
 #include <errno.h>
 #include <stdio.h>
@@ -84,6 +85,7 @@ static int redundancy_get(const struct cli_args *a)
 static int explain(const char *path, const char *form, int err)
 {
     struct vs_form set = { .place = VS_PLACE_ANY };
+    char or_version[128] = "";
     bool is_bucket;
 
     if (redundancy_set_parse(form, strlen(form), &set) < 0)
@@ -92,11 +94,15 @@ static int explain(const char *path, const char *form, int err)
             "rs:3+2 (data + parity, up to 12+4), both also with @disk or @bucket behind",
             form);
     is_bucket = set.place == VS_PLACE_BUCKET;
+    if (set.red.k > FORMAT_1_K_MAX)
+        snprintf(or_version, sizeof(or_version),
+                 ". If there are enough, upgrade all replicas to V-Stack %s or later",
+                 format_version(2));
     if (err == EOPNOTSUPP)
         return cli_fail("%s: needs %d %s that fail independently, and there are fewer; nothing was "
-                        "changed; vstackfs node add %s adds one",
+                        "changed; vstackfs node add %s adds one%s",
                         form, set.red.k + set.red.m, is_bucket ? "buckets" : "disks or machines",
-                        is_bucket ? "s3://BUCKET --endpoint URL" : "DIR");
+                        is_bucket ? "s3://BUCKET --endpoint URL" : "DIR", or_version);
     if (err == EPERM)
         return cli_fail("%s: would survive the loss of fewer disks than files do without it; "
                         "nothing was changed",

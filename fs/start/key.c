@@ -6,6 +6,7 @@
 #include "common/crypt/key_source.h"
 #include "common/os/text_file.h"
 #include "meta/care/root_attr.h"
+#include "meta/model/format.h"
 #include <stdio.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -46,6 +47,10 @@ static int key_make(struct vsfs *fs, const struct key_source *source, char *why)
         return 0;
     crypt_key_free(fs->key);
     fs->key = NULL;
+    if (r == -EOPNOTSUPP)
+        return vs_explain(r, why, DATA_DIR_WHY_BYTES,
+                          "cannot encrypt: all replicas must be up and run V-Stack %s or later",
+                          format_version(2));
     return vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot make a key for this store: %s%s",
                       vs_err_text(r), r == -EEXIST ? "; another mount was faster, try again" : "");
 }

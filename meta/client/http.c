@@ -4,14 +4,17 @@
  * after the other until one answers. Its state is on the heap until then. Failure modes: without
  * memory, or with a field beyond its limit, a job answers the request with an error. Without an
  * answer the next replica is asked, with a pause when all have been tried, until the deadline. A
- * replica that cannot read the request has another version: -EOPNOTSUPP. */
+ * replica that cannot read the request is of an older version. A change is then repeated in the
+ * preceding format (meta/model/format.h) if that can express it; otherwise: -EOPNOTSUPP. */
 #include "meta/client/http_impl.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/base/log.h"
 #include "common/base/rand.h"
 #include "common/os/min_timeout.h"
+#include "meta/model/format.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,6 +36,7 @@ struct ask {
     struct meta_http *m;
     struct meta_req *r;
     struct vs_buf frame, answer;
+    struct ns_entry entry; /* the change as it is sent */
     int64_t began_ns, deadline_ns;
     uint64_t moment;   /* result of meta_stale_moment() when the request began */
     unsigned tries;    /* number of tries */
@@ -46,6 +50,7 @@ struct ask {
 };
 
 static void ask_begin(struct ask *a);
+static void ask_encode_and_send(struct ask *a);
 
 /* ---- ending a request ---- */
 
@@ -289,6 +294,26 @@ static void ask_again(struct ask *a)
     vs_exec_after(a->m->config.exec, &a->job, PAUSE_NS_MIN << doublings(a));
 }
 
+/* Repeat a change that a replica could not decode in an older format. It keeps its request number,
+ * because an earlier try may have been applied. False: no older format can express it. */
+static bool ask_in_older_format(struct ask *a)
+{
+    if (a->r->op != META_CHANGE || format_of(&a->entry) == FORMAT_OLDEST ||
+        format_fit(&a->entry, format_of(&a->entry) - 1) < 0)
+        return false;
+    a->tries = a->tried = 0;
+    ask_encode_and_send(a);
+    return true;
+}
+
+static void log_if_too_new(const struct ask *a, int status)
+{
+    if (status == -EOPNOTSUPP && a->r->op == META_CHANGE && format_of(&a->entry) > FORMAT_OLDEST)
+        vs_warn("metadata: a change needs cluster format %u -> refused; all replicas must be up "
+                "and run V-Stack %s or later",
+                format_of(&a->entry), format_version(format_of(&a->entry)));
+}
+
 static void ask_done(struct http_request *req)
 {
     struct ask *a = vs_container_of(req, struct ask, req);
@@ -305,6 +330,9 @@ static void ask_done(struct http_request *req)
      */
     if (r == 0 && a->r->status == -VS_EDOWN)
         r = -VS_EDOWN;
+    if (r == -EOPNOTSUPP && ask_in_older_format(a))
+        return;
+    log_if_too_new(a, r == 0 ? a->r->status : r);
     switch (r) {
     case 0:
         if (a->tries > 1) /* From now on this replica, which has answered, is asked first. */
@@ -327,27 +355,35 @@ static void ask_done(struct http_request *req)
 
 /* Number the change. A session without an owner gets the replica that answered first, even if it
  * was restarted or replaced since. */
-static int encode_change(struct ask *a)
+static void number_change(struct ask *a)
 {
     struct meta_http *m = a->m;
-    struct ns_entry entry = *a->r->entry;
-    struct meta_req r = { .op = META_CHANGE,
-                          .entry = &entry,
-                          .with_tickets = a->r->with_tickets,
-                          .encrypts = m->base.encrypts };
+    struct ns_entry *entry = &a->entry;
 
+    *entry = *a->r->entry;
     if (a->lane >= 0) { /* No other request uses the lane while it is busy, so no lock is needed. */
-        entry.client = m->first_client + (unsigned)a->lane;
-        entry.request = ++m->lanes[a->lane].request;
+        entry->client = m->first_client + (unsigned)a->lane;
+        entry->request = ++m->lanes[a->lane].request;
     }
-    if (entry.kind == NS_E_SESSION_OPEN && entry.pid == 0) {
-        entry.pid = m->base.pid;
-        entry.inc = m->base.inc;
+    if (entry->kind == NS_E_SESSION_OPEN && entry->pid == 0) {
+        entry->pid = m->base.pid;
+        entry->inc = m->base.inc;
     }
-    return meta_wire_ask(&r, &m->base.cluster, &a->frame);
 }
 
-static void ask_begin(struct ask *a)
+static int encode_change(struct ask *a)
+{
+    const struct meta_req r = { .op = META_CHANGE,
+                                .entry = &a->entry,
+                                .with_tickets = a->r->with_tickets,
+                                .encrypts = a->m->base.encrypts };
+
+    format_mark(&a->entry, format_needed(&a->entry));
+    a->frame.len = 0;
+    return meta_wire_ask(&r, &a->m->base.cluster, &a->frame);
+}
+
+static void ask_encode_and_send(struct ask *a)
 {
     struct meta_http *m = a->m;
     int r = a->r->op == META_CHANGE ? encode_change(a)
@@ -365,6 +401,13 @@ static void ask_begin(struct ask *a)
                                     .body_cap = meta_wire_answer_max(a->r),
                                     .done = ask_done };
     ask_send(a);
+}
+
+static void ask_begin(struct ask *a)
+{
+    if (a->r->op == META_CHANGE)
+        number_change(a);
+    ask_encode_and_send(a);
 }
 
 /* True: the change has a lane. False: it waits for one. */

@@ -14,12 +14,14 @@
 #include "common/os/service.h"
 #include "meta/daemon/care.h"
 #include "meta/daemon/end.h"
+#include "meta/daemon/format_watch.h"
 #include "meta/daemon/nodes.h"
 #include "meta/daemon/open.h"
 #include "meta/daemon/options.h"
 #include "meta/daemon/reaper.h"
 #include "meta/daemon/server.h"
 #include "meta/daemon/web.h"
+#include "meta/model/format.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -159,6 +161,7 @@ int main(int argc, char **argv)
 {
     struct meta_options o;
     struct meta_reaper *reaper = NULL;
+    struct format_watch *formats;
     struct meta_server m;
     char why[META_WHY_BYTES], name[32];
     enum vs_asked asked;
@@ -175,6 +178,11 @@ int main(int argc, char **argv)
         fprintf(stderr, "vstack-meta: %s\n", why);
         return 1;
     }
+    if (format_watch_limit() < 0) {
+        fprintf(stderr, "vstack-meta: VSTACK_MAX_FORMAT must be a cluster format from %u to %u\n",
+                FORMAT_OLDEST, FORMAT_NEWEST);
+        return 1;
+    }
     vs_service_begin(&waited);
     if (o.web == NULL)
         /* Only the mount of a web page needs a set-user-ID program (fusermount3). */
@@ -189,7 +197,10 @@ int main(int argc, char **argv)
         vs_warn("replica %u: no memory -> abandoned uploads keep their space", m.id);
     if (care_start(&m, &o) < 0)
         vs_warn("replica %u: no memory -> it does not repair", m.id);
+    if (format_watch_start(&formats, &m.peers, &m.meta->cluster) < 0)
+        vs_warn("replica %u: no memory -> it does not raise the cluster format", m.id);
     code = serve(&m, &o, &waited, &again);
+    format_watch_stop(formats);
     meta_reaper_stop(reaper);
     meta_care_stop(m.care);
     vs_exec_stop(m.api);

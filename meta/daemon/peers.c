@@ -7,8 +7,11 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
+#include "common/base/version.h"
 #include "common/cluster/member_file.h"
+#include "meta/daemon/format_watch.h"
 #include "meta/daemon/server.h"
+#include "meta/model/format.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -21,6 +24,7 @@ int meta_peers_begin(struct meta_peers *p, const struct meta_options *o)
                                           .count = &p->count };
 
     *p = (struct meta_peers){ .id = (uint16_t)o->id, .members = o->peer_count + 1 };
+    p->max_format = (unsigned)format_watch_limit(); /* main() has checked it. */
     snprintf(p->url, sizeof(p->url), "%s", o->url);
     p->member[0] = p->id;
     for (unsigned i = 0; i < o->peer_count; i++) {
@@ -117,6 +121,18 @@ bool meta_peers_leads(const struct meta_peers *p)
     return state.leading;
 }
 
+unsigned meta_peers_format(const struct meta_peers *p)
+{
+    return p->replica != NULL ? meta_replica_format(p->replica) : FORMAT_NEWEST;
+}
+
+unsigned meta_peers_max_format(const struct meta_peers *p)
+{
+    unsigned in_use = meta_peers_format(p);
+
+    return in_use > p->max_format ? in_use : p->max_format;
+}
+
 bool meta_peers_report(struct meta_peers *p, struct vs_json *j)
 {
     struct meta_replica_state state;
@@ -125,6 +141,9 @@ bool meta_peers_report(struct meta_peers *p, struct vs_json *j)
     unsigned reachable;
     bool majority;
 
+    vs_json_set_text(j, "version", vs_version());
+    vs_json_set_u64(j, "format", meta_peers_format(p));
+    vs_json_set_u64(j, "max_format", meta_peers_max_format(p));
     if (p->replica == NULL) {
         vs_json_set_text(j, "role", "alone");
         vs_json_set_bool(j, "majority", true);

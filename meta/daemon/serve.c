@@ -11,6 +11,7 @@
 #include "meta/client/wire.h"
 #include "meta/daemon/nodes.h"
 #include "meta/daemon/tickets.h"
+#include "meta/model/format.h"
 
 #include <stdlib.h>
 
@@ -179,6 +180,8 @@ static void serve(struct serve *s)
     const void *body = http_req_body(s->q, &len);
     int err = meta_wire_asked(body, len, &s->asked);
 
+    if (err == 0 && format_of(&s->asked.entry) > meta_peers_max_format(&s->m->peers))
+        err = -VS_ENEWER;
     if (err == -VS_ENEWER)
         refuse(s, 400, "newer",
                "The request is of a newer version of V-Stack; update this replica.");

@@ -307,3 +307,10 @@ int ns_entry_decode(const void *bytes, size_t len, struct ns_entry *ret, void **
     *ret_ids = NULL; /* Nothing had to be copied, so there is nothing to free. */
     return 0;
 }
+
+unsigned ns_entry_format(const void *bytes, size_t len)
+{
+    unsigned rules = len > 0 ? *(const uint8_t *)bytes >> ENTRY_RULES_SHIFT : 0;
+
+    return len > 0 && rules <= NS_RULES ? rules + 1 : 0;
+}

@@ -88,7 +88,7 @@ static void create_attr(struct ns_tx *tx, const struct ns_entry *e, const struct
     a->rdev = S_ISCHR(a->mode) || S_ISBLK(a->mode) ? e->attr.rdev : 0;
     a->nlink = S_ISDIR(a->mode) ? 2 : 1;
     /* Linux does the same in inode_init_owner(). */
-    if ((dir->attr.mode & S_ISGID) != 0 && (e->set & NS_SET_GID) == 0) {
+    if ((dir->attr.mode & S_ISGID) != 0 && (tx->rules == 0 || (e->set & NS_SET_GID) == 0)) {
         a->gid = dir->attr.gid;
         if (S_ISDIR(a->mode))
             a->mode |= S_ISGID;

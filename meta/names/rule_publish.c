@@ -214,10 +214,12 @@ static int publish_heal(struct ns_tx *tx, struct publish *p)
 
 int ns_rule_publish(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
+    /* A replica of the first release refuses the other flags, so all replicas must. */
+    const uint8_t known_flags = tx->rules == 0 ? NS_TAKEN_LOST : NS_TAKEN_FLAGS;
     struct publish p = { .e = e };
     int r;
 
-    if ((e->taken & (uint8_t)~NS_TAKEN_FLAGS) > NS_TAKEN_REFUSE)
+    if ((e->taken & (uint8_t)~known_flags) > NS_TAKEN_REFUSE)
         return -EINVAL;
     r = publish_load(tx, &p);
     if (r == 0)

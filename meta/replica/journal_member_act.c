@@ -5,6 +5,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "meta/model/entry.h"
 #include "meta/replica/journal_member_impl.h"
 #include <stdlib.h>
 #include <string.h>
@@ -123,6 +124,8 @@ static void act_apply(struct journal_member *m, const struct journal_apply *a)
 {
     struct meta_req *r = (struct meta_req *)(uintptr_t)a->token;
 
+    if (a->entry != NULL)
+        journal_member_raise_format(m, ns_entry_format(a->entry->bytes, a->entry->len));
     m->applying[a->slot % JOURNAL_APPLIES_MAX] = journal_entry_get(a->entry);
     if (!m->applies_here || !journal_applier_run(m->applier, a->slot, a->entry, r))
         journal_applier_add(m->applier, a->slot, a->entry, r);

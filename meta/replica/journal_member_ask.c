@@ -3,16 +3,31 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "meta/model/entry.h"
+#include "meta/model/format.h"
 #include "meta/replica/journal_member_impl.h"
 
-/* Encode the entry with the version of this program's rules. The ids of a session belong to the
- * replica that proposes it. */
+unsigned journal_member_format(struct journal_member *m)
+{
+    return m->format;
+}
+
+void journal_member_raise_format(struct journal_member *m, unsigned format)
+{
+    unsigned current = m->format;
+
+    while (current < format && !atomic_compare_exchange_weak(&m->format, &current, format))
+        continue;
+}
+
+/* Encode the entry in the cluster format. The ids of a session belong to the replica that proposes
+ * it. */
 static int member_encode(struct journal_member *m, struct meta_req *r, struct journal_entry **ret)
 {
     struct ns_entry entry = *r->entry;
-    int err;
+    int err = format_fit(&entry, m->format);
 
-    entry.rules = NS_RULES;
+    if (err < 0)
+        return err;
     if (entry.kind == NS_E_SESSION_OPEN && entry.pid == 0) {
         entry.pid = (uint16_t)m->head.pid;
         entry.inc = m->head.inc;

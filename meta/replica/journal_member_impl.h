@@ -53,6 +53,7 @@ struct journal_member {
     _Atomic uint32_t leader;
     _Atomic uint64_t applied_seen, commit_seen, epoch_seen;
     _Atomic int failed_seen;
+    _Atomic unsigned format; /* the cluster format; it only grows */
 
     pthread_mutex_t lock;
     pthread_cond_t wake;

@@ -325,6 +325,7 @@ static int open_dir(struct meta_replica *m, const struct meta_replica_config *c)
                                       .born_ns = c->born_ns,
                                       .root_uid = c->root_uid,
                                       .root_gid = c->root_gid,
+                                      .format = c->format,
                                       .pid = c->pid };
     int r = meta_dir_open(&m->dir, &config);
     const struct acceptor_identity *id;

@@ -11,6 +11,7 @@
 #include "common/base/err.h"
 #include "common/os/waiter.h"
 #include "meta/client/wire.h"
+#include "meta/model/format.h"
 #include "meta/model/record.h"
 #include "meta/names/read.h"
 #include "meta/replica/replica_impl.h"
@@ -261,6 +262,9 @@ static void ask_forwarded(struct replica_link_ask *pass)
     case -ENOENT:
         ask_again(a);
         return;
+    case -EOPNOTSUPP:
+        ask_end_without(a, pass->status);
+        return;
     default:
         ask_doubt(a);
     }
@@ -279,9 +283,17 @@ static unsigned pass_ms(const struct replica_ask *a)
 static int pass_encode(struct replica_ask *a)
 {
     struct meta_req request = *a->r;
+    struct ns_entry entry = a->entry;
 
-    if (request.op == META_CHANGE)
-        request.entry = &a->entry;
+    if (request.op == META_CHANGE) {
+        /* The leader may be of a version that proposes entries as it gets them. */
+        int r = format_fit(&entry, journal_member_format(a->m->journal));
+
+        if (r < 0)
+            return r;
+        format_mark(&entry, format_needed(&entry));
+        request.entry = &entry;
+    }
     request.answer_locally = true;
     a->frame.len = 0;
     return meta_wire_ask(&request, &a->m->client.cluster, &a->frame);

@@ -58,7 +58,9 @@ static void asked_done(struct http_request *req)
     struct replica_link_ask *a = s->a;
 
     count_answer(s, req);
-    a->status = status_of(req);
+    a->status = a->kind == REPLICA_LINK_REQUEST && req->status == 0 && req->http_status == 400
+                    ? -EOPNOTSUPP
+                    : status_of(req);
     if (a->status < 0)
         vs_buf_close(&a->answer);
     free(s);

@@ -31,7 +31,8 @@ struct replica_link_ask {
     unsigned timeout_ms; /* at least 1 */
     void (*done)(struct replica_link_ask *a);
     /* result: 0; -ETIMEDOUT, -ECONNRESET: it is unknown whether the ask has arrived; -ECONNREFUSED,
-     * -EAGAIN: it has not; -ENOENT: there is no such replica */
+     * -EAGAIN: it has not; -ENOENT: there is no such replica; -EOPNOTSUPP: its version cannot
+     * decode the forwarded request */
     int status;
     struct vs_buf answer; /* result, which the caller closes */
     void *state;          /* private to the link from here on */

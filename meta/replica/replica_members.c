@@ -113,3 +113,13 @@ void replica_heard(struct journal_link *l, uint64_t epoch, uint32_t from)
     if (membership != NULL) /* Without it, the journal will report the epoch again. */
         membership_heard(membership, epoch, from);
 }
+
+unsigned meta_replica_format(struct meta_replica *m)
+{
+    return journal_member_format(m->journal);
+}
+
+void meta_replica_raise_format(struct meta_replica *m, unsigned format)
+{
+    journal_member_raise_format(m->journal, format);
+}

@@ -353,6 +353,31 @@ static void entries_of_the_first_release_keep_their_rules(void **state)
     assert_int_equal(nsf_ino(f, ROOT, "Other"), tree);
 }
 
+/* Replicas of the first release apply the same entries during an upgrade, and must not diverge. */
+static void entries_of_the_first_release_have_no_later_options(void **state)
+{
+    struct nsf *f = *state;
+    uint64_t shared = (uint64_t)nsf_mkdir(f, ROOT, "shared");
+    struct ns_entry create = { .kind = NS_E_CREATE,
+                               .parent = shared,
+                               .name = "b",
+                               .name_len = 1,
+                               .set = NS_SET_GID,
+                               .attr = { .mode = S_IFREG | 0644, .gid = 60 } };
+
+    f->first_rules = true;
+    nsf_file(f, BOX, "a", "1");
+    assert_int_equal(nsf_publish(f, BOX, "a", NS_TAKEN_CHECKED), -EINVAL);
+    assert_int_equal(nsf_publish(f, BOX, "a", NS_TAKEN_HEAL), -EINVAL);
+    assert_int_equal(nsf_publish(f, BOX, "a", NS_TAKEN_LOST), 0);
+    set(f, shared, NS_SET_GID, 50);
+    set(f, shared, NS_SET_MODE, 02775);
+    assert_int_equal(nsf_do(f, &(struct ns_entry){ .kind = NS_E_RESERVE, .count = 1 }), 0);
+    create.ino = f->answer.first;
+    assert_int_equal(nsf_do(f, &create), 0);
+    assert_int_equal(nsf_attr(f, create.ino).gid, 50);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -375,6 +400,7 @@ int main(void)
         NSF_TEST(a_foreign_counterpart_takes_nothing_and_does_not_follow),
         NSF_TEST(a_set_group_id_folder_gives_its_group_to_what_is_published_there),
         NSF_TEST(entries_of_the_first_release_keep_their_rules),
+        NSF_TEST(entries_of_the_first_release_have_no_later_options),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
