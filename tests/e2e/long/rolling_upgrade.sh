@@ -82,6 +82,9 @@ upgrade_metas() {
         make_leader 3
         works "replica $id is new, and an old one leads"
     done
+    restart_meta 1 "$OLD"
+    works "replica 1 is old again"
+    restart_meta 1 "$NEW"
     restart_meta 3 "$NEW"
     for id in 1 2 3; do await "$PATIENCE_S" meta_health_is $id '.format == .max_format' true; done
     works "all replicas are new"
