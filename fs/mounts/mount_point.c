@@ -41,9 +41,9 @@ void mount_point_resolve(const char *path, char ret[MOUNT_POINT_PATH_BYTES])
         snprintf(ret, MOUNT_POINT_PATH_BYTES, "%s/%s", strcmp(real, "/") == 0 ? "" : real, name);
 }
 
-int mount_point_each(mount_point_fn *fn, void *arg)
+static int each_line(const char *mountinfo, mount_point_fn *fn, void *arg)
 {
-    FILE *f = fopen("/proc/self/mountinfo", "re");
+    FILE *f = fopen(mountinfo, "re");
     VS_AUTO_FREE char *line = NULL;
     size_t cap = 0;
     int r = 0;
@@ -58,6 +58,19 @@ int mount_point_each(mount_point_fn *fn, void *arg)
     }
     fclose(f);
     return r;
+}
+
+int mount_point_each(mount_point_fn *fn, void *arg)
+{
+    return each_line("/proc/self/mountinfo", fn, arg);
+}
+
+int mount_point_each_of(pid_t pid, mount_point_fn *fn, void *arg)
+{
+    char mountinfo[64];
+
+    snprintf(mountinfo, sizeof(mountinfo), "/proc/%d/mountinfo", (int)pid);
+    return each_line(mountinfo, fn, arg);
 }
 
 struct mount_wanted {

@@ -6,6 +6,7 @@
 #include "fs/mounts/mount_line.h"
 #include <stdbool.h>
 #include <stddef.h>
+#include <sys/types.h>
 
 #define MOUNT_POINT_FSTYPE     "fuse.vstackfs"
 #define MOUNT_POINT_PATH_BYTES 4096
@@ -19,6 +20,8 @@ int mount_point_prepare(const char *path, char why[512]);
  * its data directory. */
 typedef int mount_point_fn(void *arg, const struct mount_line *mount);
 int mount_point_each(mount_point_fn *fn, void *arg);
+/* The same for the mount namespace of a process. */
+int mount_point_each_of(pid_t pid, mount_point_fn *fn, void *arg);
 
 bool mount_point_is_ours(const char *path);
 /* Find the topmost V-Stack mount on `path`. `data` gets its data directory, and *ret_user the uid
