@@ -1,3 +1,4 @@
+/* The version of the programs, and the syntax of versions that other processes send. */
 #include "common/base/version.h"
 #include <setjmp.h>
 #include <stdarg.h>

@@ -35,7 +35,8 @@ static void what_is_wrong_with_a_mount_is_said_with_its_remedy(void **state)
     has(r->out, "WRONG  disks        all stores are on one disk");
     assert_int_equal(RUN(r, "doctor", "--json", "--mount", r->mount), CLI_DEGRADED);
     has(r->out, "\"ok\":\tfalse");
-    cli_rig_write(r, ".vstack/metrics", "vstack_mount_info{version=\"" VS_VERSION "+unknown\"} 1\n");
+    cli_rig_write(r, ".vstack/metrics",
+                  "vstack_mount_info{version=\"" VS_VERSION "+unknown\"} 1\n");
     RUN(r, "doctor", r->mount);
     has(r->out, "ok     mount        the mount runs version " VS_VERSION "+unknown\n");
 }

@@ -1,3 +1,4 @@
+/* Which cluster format an entry needs, and how it is rewritten for an older one. */
 #include "meta/model/entry.h"
 #include "meta/model/format.h"
 #include "meta/model/redundancy_rules.h"
