@@ -410,34 +410,9 @@ int cli_open_control(const char *mount, const char *name, int flags)
     if (asprintf(&path, "%s/.vstack/%s", mount, name) < 0)
         return -1;
     fd = open(path, flags | O_CLOEXEC);
-    if (fd < 0 && errno == ENOTCONN)
-        cli_fail("%s: the process of this mount has ended; mount it again as before, or remove it "
-                 "with `vstackfs umount %s`",
-                 mount, mount);
-    else if (fd < 0)
-        cli_fail("%s: %s%s", path, strerror(errno),
-                 errno == ENOENT ? "; is that a V-Stack mount?" : "");
+    if (fd < 0)
+        cli_fail_control(mount, name, -errno);
     return fd;
-}
-
-char *cli_read_control(const char *mount, const char *name)
-{
-    int fd = cli_open_control(mount, name, O_RDONLY);
-    char *text = fd >= 0 ? cli_read_all(fd) : NULL;
-
-    if (fd >= 0 && text == NULL)
-        cli_fail("%s/.vstack/%s: %s", mount, name, strerror(errno));
-    return text;
-}
-
-struct vs_json *cli_read_report(const char *mount, const char *name)
-{
-    VS_AUTO_FREE char *text = cli_read_control(mount, name);
-    struct vs_json *j = NULL;
-
-    if (text != NULL && vs_json_parse_report(text, strlen(text), &j) < 0)
-        cli_fail_answer(mount);
-    return j;
 }
 
 int cli_read_state(const struct cli_args *a, struct vs_json **ret)
@@ -450,7 +425,7 @@ int cli_read_state(const struct cli_args *a, struct vs_json **ret)
         return cluster_view(a->cluster, NULL, ret, why) < 0 ? cli_fail("%s", why) : 0;
     if (!cli_mount(a, mount))
         return 1;
-    *ret = cli_read_report(mount, "status");
+    *ret = cli_read_status(mount);
     return *ret != NULL ? 0 : 1;
 }
 
@@ -464,7 +439,9 @@ int cli_load_cluster(const struct cli_args *a, const char *without, struct clust
     if (r == 0 && path == NULL)
         path = vs_json_get_text(j, "cluster");
     if (r == 0 && path == NULL)
-        r = cli_fail("%s", without);
+        r = cli_fail("%s", vs_json_get(j, "nodes") == NULL && cli_state_is(j, "down")
+                               ? cli_text(j, "advice")
+                               : without);
     else if (r == 0 && cluster_file_load(path, ret, why) < 0)
         r = cli_fail("%s", why);
     vs_json_free(j);

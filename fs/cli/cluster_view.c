@@ -23,10 +23,13 @@ static unsigned view_metas(const struct cluster_json *file, const struct vs_json
 
     for (; n != NULL && count < CLUSTER_METAS_MAX; n = vs_json_next(n)) {
         const char *id = vs_json_get_text(n, "id"), *url = vs_json_get_text(n, "url");
+        const char *state = vs_json_get_text(n, "state"), *role = vs_json_get_text(n, "role");
         struct meta_replica_status *m = &metas[count++];
 
         snprintf(m->id, sizeof(m->id), "%s", id != NULL ? id : "");
         snprintf(m->url, sizeof(m->url), "%s", url != NULL ? url : "");
+        snprintf(m->role, sizeof(m->role), "%s", role != NULL ? role : "");
+        m->reachable = state != NULL && strcmp(state, "up") == 0;
     }
     for (unsigned i = 0; said == NULL && i < file->metas_count; i++) {
         struct meta_replica_status *m = &metas[count++];
@@ -79,7 +82,8 @@ static int view_ask(const struct cluster_json *file, const char *cluster_file,
     if (r == 0)
         r = http_client_start(&client, exec);
     if (r == 0) {
-        metas_ask(client, &file->cluster, metas, count);
+        if (said == NULL) /* A second wait for a hung replica would exceed the time of a command. */
+            metas_ask(client, &file->cluster, metas, count);
         r = metas_ask_nodes(client, metas, count, &nodes, &by);
     }
     if (r == 0)

@@ -11,11 +11,11 @@
 
 #define CLUSTER_VIEW_WHY_BYTES 1024
 
-/* Ask the replicas in `metas`, which is the list from the status of a mount; if that is NULL, ask
- * those of `cluster_file`, which may be older. The caller frees *ret. It has the members state,
- * advice, cluster, metadata, metas (metas_ask_to_json()), nodes_said_by (id of a replica) and nodes
- * (meta/client/nodes_report.h). On failure `why` is a sentence; -VS_EDOWN means that no replica
- * answers. */
+/* Ask the replicas of `cluster_file`. With `metas`, the list from the status of a mount, only the
+ * nodes are requested, and the rest of the result is incomplete. The caller frees *ret. It has the
+ * members state, advice, cluster, metadata, metas (metas_ask_to_json()), nodes_said_by (id of a
+ * replica) and nodes (meta/client/nodes_report.h). On failure `why` is a sentence; -VS_EDOWN means
+ * that no replica answers. */
 int cluster_view(const char *cluster_file, const struct vs_json *metas, struct vs_json **ret,
                  char why[CLUSTER_VIEW_WHY_BYTES]);
 

@@ -28,12 +28,13 @@
 #include <sys/statvfs.h>
 #include <time.h>
 
-#define TEXT_BYTES          1024
+#define TEXT_BYTES          2048
 #define FILE_BYTES_MAX      (1u << 20)
 #define DESCRIPTORS_MIN     4096
 #define READ_AHEAD_KB       1024 /* what a mount of root sets (fs/cli/mount.c) */
 #define DATA_FREE_BYTES_MIN (UINT64_C(1) << 30)
-#define CLOCK_DIFFERENCE_S  2 /* answers tell whole seconds */
+#define CLOCK_DIFFERENCE_S  2                     /* answers tell whole seconds */
+#define STATUS_LATE_NS      (1400 * VS_NS_PER_MS) /* less than the wait for a hung member */
 #define CLOCK_TIMEOUT_MS    2000
 
 struct doctor {
@@ -268,7 +269,8 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
         else if (strcmp(cli_text(n, "state"), "down") == 0)
             found(d, "stores", "vstackfs status", "store %s is down", cli_text(n, "id"));
     }
-    (void)vs_json_get_bool(status, "one_file_system", &is_one);
+    if (vs_json_get_bool(status, "one_file_system", &is_one) < 0)
+        return;
     if (is_one)
         found(d, "disks", "vstackfs node add DIR, with a directory of another disk",
               "all stores are on one disk: when it fails, all films are lost");
@@ -333,7 +335,8 @@ static unsigned compare_clocks(struct doctor *d, struct http_client *client,
         const char *url = vs_json_get_text(n, key);
         long long sent_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S, received_s, off;
 
-        if (url == NULL || http_origin_host(url) == NULL || !ask_clock(client, url, &theirs))
+        if (url == NULL || cli_state_is(n, "down") || http_origin_host(url) == NULL ||
+            !ask_clock(client, url, &theirs))
             continue;
         count++;
         received_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
@@ -374,18 +377,35 @@ static void check_clocks(struct doctor *d, const struct vs_json *status)
 
 /* ---- the command ---- */
 
+static void check_verdict(struct doctor *d, const char *mount, const struct vs_json *status)
+{
+    char command[CLI_QUOTED_BYTES + 64], quoted[CLI_QUOTED_BYTES];
+
+    snprintf(command, sizeof(command), "follow that advice; details: vstackfs status %s",
+             cli_quote(mount, quoted));
+    found(d, "verdict", cli_state_is(status, "ok") ? NULL : command, "%s: %s",
+          cli_text(status, "state"), cli_text(status, "advice"));
+}
+
 static int check_mount(struct doctor *d, const char *mount)
 {
-    struct vs_json *status = cli_read_report(mount, "status");
+    const int64_t late_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ns(STATUS_LATE_NS);
+    struct vs_json *status = cli_read_status(mount);
+    bool is_late = vs_now_ns(&vs_clock_system) > late_ns;
 
     if (status == NULL)
         return 1;
-    check_mount_version(d, mount);
+    check_verdict(d, mount, status);
+    if (!is_late)
+        check_mount_version(d, mount);
     check_read_ahead(d, mount);
     check_propagation(d, mount);
     check_space(d, vs_json_get_text(status, "data"));
     check_stores(d, status);
-    check_clocks(d, status);
+    if (!is_late)
+        check_clocks(d, status);
+    else
+        found(d, "skipped", NULL, "the status took too long to also check versions and clocks");
     vs_json_free(status);
     return 0;
 }
@@ -410,6 +430,20 @@ static int find_any(void *arg, const struct mount_line *mount)
     return 1;
 }
 
+/* Find the mount that holds `path` in the kernel's list, which works while the mount hangs. */
+static bool find_listed_mount(const char *path, char ret[CLI_PATH_BYTES])
+{
+    snprintf(ret, CLI_PATH_BYTES, "%s", path);
+    while (!mount_point_is_ours(ret)) {
+        char *slash = strrchr(ret, '/');
+
+        if (slash == NULL)
+            return false;
+        *slash = '\0';
+    }
+    return true;
+}
+
 /* Look at the mount or data directory that was named, else at the only mount, if there is any. */
 static int check_place(struct doctor *d, struct cli_args *a)
 {
@@ -419,8 +453,10 @@ static int check_place(struct doctor *d, struct cli_args *a)
         return 0;
     if (!cli_mount(a, named))
         return 1;
+    for (size_t len = strlen(named); len > 1 && named[len - 1] == '/'; len--)
+        named[len - 1] = '\0'; /* realpath() would ask the mount whether it is a directory. */
     mount_point_resolve(named, place);
-    if (cli_mount_of(place, mounted))
+    if (find_listed_mount(place, mounted) || cli_mount_of(place, mounted))
         return check_mount(d, mounted);
     if (mount_point_of(place, mounted)) /* It is the data directory of this mount. */
         return check_mount(d, mounted);

@@ -1,11 +1,13 @@
 /* vstackfs nodes [--json] [--mount MNT | --cluster FILE]: prints a table of the storage nodes, and
  * the advice of `status` unless all is well. If the cluster has metadata replicas, they are asked,
  * else the mount. */
+#include "common/base/cleanup.h"
 #include "fs/cli/cli.h"
 #include "fs/cli/cluster_view.h"
 #include "meta/client/nodes_report.h"
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #define CELL_BYTES CLI_SIZE_BYTES
 
@@ -81,14 +83,23 @@ static void nodes_print(const struct vs_json *nodes, const char *advice)
     }
 }
 
-/* A mount knows more than the replicas, so its verdict counts. */
+/* Copy the verdict of a mount, and what it has just learned from the replicas. */
 static void copy_verdict(const struct vs_json *from, struct vs_json *to)
 {
-    static const char *const keys[] = { "state", "cause", "advice" };
+    static const char *const texts[] = { "state", "cause", "advice" };
+    static const char *const trees[] = { "metas", "repair", "certificates" };
 
-    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
-        if (vs_json_get_text(from, keys[i]) != NULL)
-            vs_json_set_text(to, keys[i], vs_json_get_text(from, keys[i]));
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+        if (vs_json_get_text(from, texts[i]) != NULL)
+            vs_json_set_text(to, texts[i], vs_json_get_text(from, texts[i]));
+    for (size_t i = 0; i < sizeof(trees) / sizeof(trees[0]); i++) {
+        const struct vs_json *tree = vs_json_get(from, trees[i]);
+        VS_AUTO_FREE char *text = tree != NULL ? vs_json_print(tree, false) : NULL;
+        struct vs_json *copy;
+
+        if (text != NULL && vs_json_parse(text, strlen(text), &copy) == 0)
+            vs_json_set(to, trees[i], copy);
+    }
 }
 
 /* Get the list of nodes from the metadata replicas, if there are any, else from the mount. Returns
@@ -115,6 +126,8 @@ static int nodes_take(const struct cli_args *a, struct vs_json **ret)
         if (cluster != NULL)
             vs_json_set_text(*ret, "cluster", cluster);
         vs_json_set(*ret, "nodes", nodes_report_stores(j));
+    } else if (cli_state_is(j, "down")) {
+        r = cli_fail("%s", cli_text(j, "advice"));
     } else {
         r = cli_fail_answer("the mount");
     }

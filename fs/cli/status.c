@@ -1,8 +1,84 @@
 /* vstackfs status [--json] [--mount MNT | --cluster FILE]: prints the state of a mount, or of a
  * cluster as its metadata replicas see it. The exit code is that of the state
  * (cli_state_code()). With --cost it prints what the stores of the mount cost. */
+#include "common/base/cleanup.h"
 #include "fs/cli/cli.h"
+#include "fs/screen/report_read.h"
+#include "meta/client/verdict.h"
+#include <errno.h>
 #include <stdio.h>
+#include <string.h>
+
+/* ---- reading the reports of a mount, also for other commands ---- */
+
+/* Make the status of a mount that does not respond: only the verdict and `mountpoint`. */
+static struct vs_json *silent_report(const char *mount)
+{
+    const struct verdict_facts facts = { .mountpoint = mount, .is_mount_silent = true };
+    struct vs_json *j = vs_json_object();
+    struct verdict verdict;
+
+    verdict_make(&facts, &verdict);
+    verdict_to_json(&verdict, j);
+    vs_json_set_text(j, "mountpoint", mount);
+    return j;
+}
+
+void cli_fail_control(const char *mount, const char *name, int error)
+{
+    struct vs_json *silent = error == -ETIME ? silent_report(mount) : NULL;
+
+    if (silent != NULL)
+        cli_fail("%s", cli_text(silent, "advice"));
+    else if (error == -ENOTCONN)
+        cli_fail("%s: the process of this mount has ended; mount it again as before, or remove it "
+                 "with `vstackfs umount %s`",
+                 mount, mount);
+    else
+        cli_fail("%s/.vstack/%s: %s%s", mount, name, strerror(-error),
+                 error == -ENOENT ? "; is that a V-Stack mount?" : "");
+    vs_json_free(silent);
+}
+
+char *cli_read_control(const char *mount, const char *name)
+{
+    char *text = NULL;
+    int r = report_read_timed(mount, name, &text);
+
+    if (r < 0)
+        cli_fail_control(mount, name, r);
+    return text;
+}
+
+static struct vs_json *report_parse(const char *mount, const char *text)
+{
+    struct vs_json *j = NULL;
+
+    if (text != NULL && vs_json_parse_report(text, strlen(text), &j) < 0)
+        cli_fail_answer(mount);
+    return j;
+}
+
+struct vs_json *cli_read_report(const char *mount, const char *name)
+{
+    VS_AUTO_FREE char *text = cli_read_control(mount, name);
+
+    return report_parse(mount, text);
+}
+
+struct vs_json *cli_read_status(const char *mount)
+{
+    VS_AUTO_FREE char *text = NULL;
+    int r = report_read_timed(mount, "status", &text);
+
+    if (r == -ETIME)
+        return silent_report(mount);
+    if (r < 0)
+        cli_fail_control(mount, "status", r);
+    return report_parse(mount, text);
+}
+
+/* ---- the status ---- */
 
 /* Print the metadata replicas: id, state, role, and how much of the journal each has applied. */
 static void status_print_metas(const struct vs_json *j)
@@ -30,9 +106,14 @@ static void status_print_counts(const struct vs_json *j)
         return;
     printf("  files %llu, bytes %llu, on disk %llu\n", cli_number(j, "files"),
            cli_number(j, "logical_bytes"), cli_number(j, "fragment_bytes"));
-    printf("  chunks %llu, degraded %llu, lost %llu; new files are stored as %s\n",
-           cli_number(j, "chunks"), cli_number(j, "chunks_degraded"), cli_number(j, "chunks_lost"),
-           cli_text(j, "new_files_stored_as"));
+    if (vs_json_get(j, "chunks") != NULL)
+        printf("  chunks %llu, degraded %llu, lost %llu", cli_number(j, "chunks"),
+               cli_number(j, "chunks_degraded"), cli_number(j, "chunks_lost"));
+    else
+        fputs("  chunks are being counted", stdout);
+    if (vs_json_get(j, "chunks_counted_s_ago") != NULL)
+        printf(" (counted %llu s ago)", cli_number(j, "chunks_counted_s_ago"));
+    printf("; new files are stored as %s\n", cli_text(j, "new_files_stored_as"));
 }
 
 /* Print the files that cannot be read whole, because too few of their fragments are left. */
@@ -71,8 +152,10 @@ static void status_print(const struct vs_json *j)
     const struct vs_json *n = vs_json_first(vs_json_get(j, "nodes"));
     const char *mountpoint = vs_json_get_text(j, "mountpoint");
 
-    printf("%s: %s: %s\n", cli_text(j, mountpoint != NULL ? "mountpoint" : "cluster"),
-           cli_text(j, "state"), cli_text(j, "advice"));
+    printf("%s: %s: ", cli_text(j, mountpoint != NULL ? "mountpoint" : "cluster"),
+           cli_text(j, "state"));
+    cli_print_escaped(cli_text(j, "advice"));
+    putchar('\n');
     status_print_lost(j);
     status_print_counts(j);
     if (vs_json_get(j, "metas") != NULL)

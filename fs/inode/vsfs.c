@@ -50,6 +50,7 @@ int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret
     VS_ASSERT(r <= 0);
     if (r == -VS_EDOWN)
         atomic_store(&fs->lost_answer_until_ns, vs_now_ns(&vs_clock_system) + VSFS_LOST_ANSWER_NS);
+    fs->change_error = r == -VS_EDOWN || r == -EIO ? r : 0;
     if (ret != NULL)
         *ret = req.answer;
     return r;

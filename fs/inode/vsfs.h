@@ -16,6 +16,7 @@
 #include "common/base/clock.h"
 #include "common/crypt/key_source.h"
 #include "common/os/exec.h"
+#include "common/os/timed_call.h"
 #include "ingest/cut/cutter.h"
 #include "ingest/put/upload.h"
 #include "meta/care/collect.h"
@@ -141,13 +142,14 @@ struct vsfs {
     struct mount_lease *lease; /* NULL unless `shared` */
     /* receives changes by other mounts; NULL unless `shared` and mounted */
     struct feed_follow *follow;
-    struct fuse_session *se; /* set once the file system is mounted */
-    /* descriptor of the directory for staging files, DATA/staging */
-    int staging_fd;
+    struct fuse_session *se;        /* set once the file system is mounted */
+    int staging_fd;                 /* directory for staging files, DATA/staging */
     uint64_t staging_used;          /* in bytes; changed atomically */
     _Atomic uint64_t written_bytes; /* taken from writers since the start */
     /* the newest count of all chunks (fs/report/census.h), on the heap; NULL: there is none */
     struct census_memo *census;
+    struct timed_calls checks, disk_checks, change_checks, counts; /* fs/report/evidence.h */
+    _Atomic int change_error; /* of the last change, if the metadata could not carry it out */
     /* whether it was logged that the staging space is full; reset when half of it is free again */
     _Atomic bool staging_full_logged;
     struct vs_id cluster;
@@ -156,11 +158,8 @@ struct vsfs {
     uint64_t mount;
     /* whether a replaced fragment could not be deleted (fs/start/clean_mark.h) */
     _Atomic bool missed;
-    /* time at which the last audit of all stores began; 0 before the first one */
-    int64_t audited_s;
-    /* whether all stores are on one file system, so that no lost disk is survived, only
-     * corruption */
-    _Atomic bool single_device;
+    int64_t audited_s; /* when the last audit of all stores began; 0 before the first one */
+    _Atomic bool single_device; /* all stores are on one file system */
     /* owner of inbox/.ignore, and the time until which it counts as removed */
     _Atomic uint32_t ignore_uid;
     _Atomic int64_t ignore_removed_until_ns;

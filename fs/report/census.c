@@ -8,6 +8,7 @@
 struct census_memo {
     struct census last;
     int64_t ended_ns, took_ns;
+    uint64_t down;    /* bits of the stores that were down */
     bool is_counting; /* somebody makes a new one */
 };
 static pthread_mutex_t memo_lock = PTHREAD_MUTEX_INITIALIZER; /* guards all of them */
@@ -46,21 +47,47 @@ int census_take(struct vsfs *fs, struct census *ret, struct vs_buf *ret_lost)
     *ret = (struct census){ 0 };
     if (r < 0)
         return r;
-    while ((r = chunk_walk_page(&w)) > 0)
+    while ((r = chunk_walk_page(&w)) > 0 && !fs->counts.is_ending)
         ;
     chunk_walk_close(&w);
-    return r;
+    return r > 0 ? -ECANCELED : r;
+}
+
+static uint64_t stores_down(struct vsfs *fs)
+{
+    uint64_t down = 0;
+
+    for (unsigned i = 0; i < fs->stores.count; i++) {
+        struct store_health h;
+
+        store_set_health(&fs->stores, i, &h);
+        down |= (uint64_t)(h.state == STORE_DOWN) << i;
+    }
+    return down;
+}
+
+bool census_last(struct vsfs *fs, struct census *ret, int64_t *ret_age_ns)
+{
+    const uint64_t down = stores_down(fs);
+
+    VS_LOCK_SCOPE(&memo_lock);
+    if (fs->census == NULL || fs->census->down != down)
+        return false;
+    *ret = fs->census->last;
+    *ret_age_ns = vs_now_ns(fs->clock) - fs->census->ended_ns;
+    return true;
 }
 
 /* Return whether the last count is good enough. If not, the caller makes a new one. */
 static bool memo_find(struct vsfs *fs, struct census *ret)
 {
     int64_t now_ns = vs_now_ns(fs->clock);
+    const uint64_t down = stores_down(fs);
     struct census_memo *m;
 
     VS_LOCK_SCOPE(&memo_lock);
     m = fs->census;
-    if (m == NULL)
+    if (m == NULL || m->down != down)
         return false;
     *ret = m->last;
     if (m->is_counting || now_ns - m->ended_ns < CENSUS_REST * m->took_ns)
@@ -71,12 +98,15 @@ static bool memo_find(struct vsfs *fs, struct census *ret)
 
 int census_recent(struct vsfs *fs, struct census *ret)
 {
-    int64_t began_ns = vs_now_ns(fs->clock), ended_ns;
-    int r;
+    return memo_find(fs, ret) ? 0 : census_renew(fs, ret, NULL);
+}
 
-    if (memo_find(fs, ret))
-        return 0;
-    r = census_take(fs, ret, NULL);
+int census_renew(struct vsfs *fs, struct census *ret, struct vs_buf *ret_lost)
+{
+    const uint64_t down = stores_down(fs);
+    int64_t began_ns = vs_now_ns(fs->clock), ended_ns;
+    int r = census_take(fs, ret, ret_lost);
+
     ended_ns = vs_now_ns(fs->clock);
     VS_LOCK_SCOPE(&memo_lock);
     if (fs->census == NULL && r == 0)
@@ -84,7 +114,7 @@ int census_recent(struct vsfs *fs, struct census *ret)
     if (fs->census == NULL) /* The next report counts again. */
         return r;
     if (r == 0)
-        *fs->census = (struct census_memo){ *ret, ended_ns, ended_ns - began_ns, false };
+        *fs->census = (struct census_memo){ *ret, ended_ns, ended_ns - began_ns, down, false };
     fs->census->is_counting = false;
     return r;
 }

@@ -34,5 +34,10 @@ int census_take(struct vsfs *fs, struct census *ret, struct vs_buf *ret_lost);
  * however large the library is. */
 #define CENSUS_REST 20
 int census_recent(struct vsfs *fs, struct census *ret);
+/* census_take(), whose result is kept as the last count. */
+int census_renew(struct vsfs *fs, struct census *ret, struct vs_buf *ret_lost);
+/* Return the last count and its age, without blocking. False: there is none, or a store has gone
+ * down or come back since. */
+bool census_last(struct vsfs *fs, struct census *ret, int64_t *ret_age_ns);
 
 #endif

@@ -6,6 +6,7 @@
 #include "fs/report/lost_files.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 #include "fs/jobs/media_worker.h"
 #include "fs/read/content.h"
 #include <stdio.h>
@@ -150,7 +151,8 @@ int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
                       .lost = lost,
                       .lost_count = count,
                       .named = vs_json_array(),
-                      .until_ns = vs_now_ns(fs->clock) + LOST_FILES_MS * VS_NS_PER_MS };
+                      .until_ns =
+                          vs_now_ns(fs->clock) + vs_timeout_ns(LOST_FILES_MS * VS_NS_PER_MS) };
     bool is_complete = walk_all(&w);
 
     vs_json_set(status, "lost_files", w.named);

@@ -11,7 +11,7 @@
 #include "fs/inode/vsfs.h"
 
 #define LOST_FILES_NAMED 10
-#define LOST_FILES_MS    2000
+#define LOST_FILES_MS    700 /* must fit between two deadlines of fs/report/evidence.h */
 
 /* `lost` has the ids of lost chunks, ascending. These members are added to `status`:
  *   lost_files           up to LOST_FILES_NAMED paths, from the mount point on

@@ -200,6 +200,23 @@ static void streams_write(struct vs_metrics_text *t, const struct vs_json *strea
     }
 }
 
+static void verdict_write(struct vs_metrics_text *t, const struct vs_json *live)
+{
+    static const char *const states[] = { "ok", "degraded", "lost", "down" };
+    const char *state = vs_json_get_text(live, "state");
+    char text[LABEL_BYTES];
+
+    vs_metrics_family(t, "vstack_mount_verdict", "gauge",
+                      "1 for the state that `vstackfs status` reports, 0 for the others.");
+    for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++)
+        vs_metrics_u64(t, "vstack_mount_verdict", label(text, "state", states[i]),
+                       state != NULL && strcmp(state, states[i]) == 0);
+    vs_metrics_family(t, "vstack_mount_verdict_cause", "gauge",
+                      "The most urgent cause of that state; always 1.");
+    vs_metrics_u64(t, "vstack_mount_verdict_cause",
+                   label(text, "cause", vs_json_get_text(live, "cause")), 1);
+}
+
 void metrics_write(struct vs_metrics_text *t, const struct vs_json *live)
 {
     static const struct figure applied = { NULL, "applied", "vstack_mount_replica_applied_slot",
@@ -214,6 +231,7 @@ void metrics_write(struct vs_metrics_text *t, const struct vs_json *live)
     vs_metrics_one(t, "vstack_mount_metadata_up", "gauge",
                    "1: the metadata can be reached; 0: open films play on, everything else fails.",
                    state != NULL && strcmp(state, "down") != 0);
+    verdict_write(t, live);
     figures_write(t, live);
     streams_write(t, vs_json_get(vs_json_get(live, "reads"), "streams"));
     stores_write(t, vs_json_get(live, "nodes"));

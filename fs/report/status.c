@@ -1,23 +1,14 @@
 /* status: makes the report on the state of a mount. */
 #include "fs/report/status.h"
-#include "common/base/err.h"
 #include "fs/jobs/meta_copy.h"
 #include "fs/read/read_ahead.h"
-#include "fs/report/census.h"
-#include "fs/report/cost.h"
-#include "fs/report/lost_files.h"
-#include "fs/report/space.h"
+#include "fs/report/evidence.h"
 #include "fs/start/cluster.h"
-#include "fs/start/metas.h"
-#include "meta/care/redundancy_config.h"
 #include "meta/care/store_domains.h"
 #include "meta/client/nodes_report.h"
 #include "node/s3/place.h"
 #include "sched/disk/disk_cache.h"
-#include <stdio.h>
-
-/* After this time without an answer the last known state of a store is used. */
-#define STATUS_FRESH_NS (500 * VS_NS_PER_MS)
+#include <errno.h>
 
 static bool store_is_full(const struct store_health *h)
 {
@@ -76,6 +67,8 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
     vs_json_set_u64(j, "corrupt_records", h->corrupt_records);
     if (h->verified_s > 0)
         vs_json_set_u64(j, "verified_s", h->verified_s);
+    if (h->is_hung)
+        vs_json_set_bool(j, "hung", true);
     if (h->is_unlisted)
         vs_json_set_bool(j, "unlisted", true);
     if (store_is_full(h))
@@ -125,18 +118,6 @@ static bool is_one_object_store(struct store_set *set)
     return is_one;
 }
 
-/* Say which form of the settings the stores do not allow any more, such as one for buckets after
- * the last bucket was removed. */
-static void status_setting(struct vsfs *fs, char why[REDUNDANCY_RULES_WHY_BYTES])
-{
-    const struct redundancy_domains domains = store_domains(&fs->stores).known;
-    struct redundancy_rules rules;
-
-    why[0] = '\0';
-    if (redundancy_config_read(fs->meta, &rules) == 0)
-        (void)redundancy_rules_check(&rules, &redundancy_rules_default, &domains, why);
-}
-
 static struct vs_json *status_nodes(struct vsfs *fs, uint64_t *ret_bytes)
 {
     struct vs_json *nodes = vs_json_array();
@@ -153,23 +134,24 @@ static struct vs_json *status_nodes(struct vsfs *fs, uint64_t *ret_bytes)
     return nodes;
 }
 
-/* Return the facts that the mount has in memory. */
-static struct verdict_facts status_facts(struct vsfs *fs)
+/* Add the facts that the mount has in memory. */
+static void status_facts(struct vsfs *fs, struct verdict_facts *f)
 {
     const struct store_domains domains = store_domains(&fs->stores);
 
-    return (struct verdict_facts){
-        .mountpoint = fs->opt.mountpoint,
-        .data_dir = fs->opt.data_dir,
-        .cluster_file = fs->opt.cluster_file,
-        .is_cluster = fs->nodes != NULL,
-        .is_local_cluster = fs->nodes != NULL && verdict_is_local_cluster(data_cluster_file(fs)),
-        .now_s = vsfs_now(fs).s,
-        .uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE,
-        .others_take_all = others_take_all(fs),
-        .is_single_device = fs->single_device,
-        .is_one_object_store = is_one_object_store(&fs->stores),
-    };
+    f->mountpoint = fs->opt.mountpoint;
+    f->data_dir = fs->opt.data_dir;
+    f->cluster_file = fs->opt.cluster_file;
+    f->is_cluster = fs->nodes != NULL;
+    f->is_local_cluster = f->is_cluster && verdict_is_local_cluster(data_cluster_file(fs));
+    f->now_s = vsfs_now(fs).s;
+    f->uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE;
+    f->others_take_all = others_take_all(fs);
+    f->is_single_device = fs->single_device;
+    f->is_one_object_store = is_one_object_store(&fs->stores);
+    f->repair = metas_ask_repair(f->replicas, f->replica_count);
+    if (fs->heal != NULL)
+        heal_get_report(fs->heal, &f->repair);
 }
 
 static bool is_metadata_full(const struct verdict_facts *f)
@@ -179,14 +161,6 @@ static bool is_metadata_full(const struct verdict_facts *f)
     for (unsigned i = 0; i < f->replica_count; i++)
         is_full = is_full || f->replicas[i].is_full;
     return is_full;
-}
-
-/* Count the chunks; without `ret_lost` a recent count is enough. The stores are asked for their
- * state first, so that fragments on a store that has just gone down do not count. */
-static int status_count(struct vsfs *fs, struct census *ret, struct vs_buf *ret_lost)
-{
-    store_set_refresh(&fs->stores, STATUS_FRESH_NS);
-    return ret_lost != NULL ? census_take(fs, ret, ret_lost) : census_recent(fs, ret);
 }
 
 /* How files are read now, and what that costs. */
@@ -235,72 +209,28 @@ static struct vs_json *status_disk_cache(struct vsfs *fs)
     return j;
 }
 
-/* Add the numbers that only the metadata and the census know. */
-static void status_numbers(struct vs_json *j, struct vsfs *fs, const struct census *census,
-                           const struct meta_stats *stats, uint64_t fragment_bytes)
+/* Add the numbers that are left out while the metadata does not respond. */
+static void status_numbers(struct vs_json *j, struct vsfs *fs, uint64_t fragment_bytes)
 {
-    vs_json_set_u64(j, "files", stats->files);
-    vs_json_set_u64(j, "directories", stats->directories);
-    vs_json_set_u64(j, "chunks", census->chunks);
-    vs_json_set_u64(j, "chunks_degraded", census->degraded);
-    vs_json_set_u64(j, "chunks_lost", census->lost);
-    vs_json_set_u64(j, "logical_bytes", stats->logical_bytes);
     vs_json_set_u64(j, "fragment_bytes", fragment_bytes);
     status_form(j, fs);
     vs_json_set_bool(j, "one_file_system", fs->single_device);
-    vs_json_set(j, "space", space_json(fs, stats, &census->forms));
-    vs_json_set_u64(j, "synced_batches", stats->synced_batches);
-    vs_json_set_u64(j, "waiting_to_be_collected", stats->released_waiting);
-    if (stats->brake[0] != '\0')
-        vs_json_set_text(j, "brake", stats->brake);
     if (fs->copy != NULL)
         vs_json_set_u64(j, "metadata_copy_lag_ms", (uint64_t)meta_copy_lag_ms(fs->copy));
 }
 
-/* While the replicas of the metadata cannot be reached, report the known facts, and never that all
- * is well. */
-static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struct verdict *verdict,
-                                   int *ret_status)
+/* Only evidence_collect() may wait; all else must come from memory. */
+static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struct verdict *verdict)
 {
-    struct meta_req req = { .op = META_STATS };
+    struct verdict_facts f = { .count = VERDICT_COUNT_PENDING };
     struct vs_json *j, *nodes;
-    struct census census = { .chunks = 0 };
-    struct vs_buf lost = { 0 }; /* ids of lost chunks */
     uint64_t fragment_bytes = 0;
-    struct meta_replica_status replicas[CLUSTER_METAS_MAX];
-    char setting[REDUNDANCY_RULES_WHY_BYTES] = "";
-    struct verdict_facts f;
-    int r = meta_call(fs->meta, &req);
-    bool is_down;
+    struct evidence e;
 
-    if (r == 0)
-        r = status_count(fs, &census, is_recent_enough ? NULL : &lost);
-    is_down = r == -VS_EDOWN && fs->metas != NULL;
-    *ret_status = is_down ? 0 : r;
-    if (*ret_status < 0) {
-        vs_buf_close(&lost);
-        return NULL;
-    }
-    j = vs_json_object();
-    f = status_facts(fs);
-    f.replicas = replicas;
-    f.replica_count = data_metas_ask(fs, replicas);
-    f.repair = metas_ask_repair(replicas, f.replica_count);
-    if (fs->heal != NULL)
-        heal_get_report(fs->heal, &f.repair);
+    evidence_collect(fs, is_recent_enough, &e, &f);
+    j = e.report;
+    status_facts(fs, &f);
     f.nodes = nodes = status_nodes(fs, &fragment_bytes);
-    f.is_data_disk_full = meta_client_is_full(fs->meta);
-    f.metadata_answers = !is_down;
-    f.count = VERDICT_COUNT_DONE;
-    f.chunks_degraded = census.degraded;
-    f.chunks_lost = census.lost;
-    f.chunks_gone = census.gone;
-    f.setting = setting;
-    if (!is_down)
-        status_setting(fs, setting);
-    if (!is_down && lost.len > 0)
-        f.lost_files = lost_files_add(fs, (void *)lost.data, lost.len / sizeof(struct vs_id), j);
-    vs_buf_close(&lost);
     verdict_make(&f, verdict);
     verdict_to_json(verdict, j);
     vs_json_set_bool(j, "metadata_full", is_metadata_full(&f));
@@ -312,12 +242,12 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
                                          : "this mount");
     if (fs->opt.cluster_file != NULL)
         vs_json_set_text(j, "cluster", fs->opt.cluster_file);
-    if (!is_down)
-        status_numbers(j, fs, &census, &req.stats, fragment_bytes);
+    if (f.metadata_answers)
+        status_numbers(j, fs, fragment_bytes);
     if (f.repair.is_known)
         vs_json_set(j, "repair", repair_report_json(&f.repair));
     if (fs->metas != NULL)
-        metas_ask_to_json(replicas, f.replica_count, j);
+        metas_ask_to_json(f.replicas, f.replica_count, j);
     vs_json_set(j, "nodes", nodes);
     /* found by reads of this mount, and not mended yet */
     vs_json_set_u64(j, "bad_fragments", bad_frags_count(&fs->stores.bad_frags));
@@ -325,31 +255,28 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
     if (fs->disk != NULL)
         vs_json_set(j, "disk_cache", status_disk_cache(fs));
     vs_json_set_u64(j, "written_bytes", atomic_load(&fs->written_bytes));
-    if (!is_down)
-        cost_add(fs, j);
     return j;
 }
 
 struct vs_json *status_json(struct vsfs *fs, int *ret_status)
 {
     struct verdict verdict;
+    struct vs_json *j = status_make(fs, false, &verdict);
 
-    return status_make(fs, false, &verdict, ret_status);
+    *ret_status = j != NULL ? 0 : -ENOMEM;
+    return j;
 }
 
 struct vs_json *status_json_recent(struct vsfs *fs, int *ret_status)
 {
     struct verdict verdict;
+    struct vs_json *j = status_make(fs, true, &verdict);
 
-    return status_make(fs, true, &verdict, ret_status);
+    *ret_status = j != NULL ? 0 : -ENOMEM;
+    return j;
 }
 
 void status_verdict(struct vsfs *fs, struct verdict *ret)
 {
-    struct verdict_facts f = status_facts(fs);
-    int r;
-
-    vs_json_free(status_make(fs, true, ret, &r));
-    if (r < 0)
-        verdict_make(&f, ret);
+    vs_json_free(status_make(fs, true, ret));
 }

@@ -1,6 +1,6 @@
 /* status: the state of a mount as JSON: `.vstack/status`, `vstackfs status --json`.
  *
- * Threads: those of fs->ops, because this blocks; it counts every chunk. */
+ * Threads: any that may block for EVIDENCE_MS (fs/report/evidence.h). */
 #ifndef VS_FS_REPORT_STATUS_H
 #define VS_FS_REPORT_STATUS_H
 
@@ -8,7 +8,7 @@
 #include "fs/inode/vsfs.h"
 #include "meta/client/verdict.h"
 
-/* Make the report. NULL and a negative *ret_status: the metadata cannot be reached. */
+/* Make the report. NULL and a negative *ret_status: out of memory. */
 struct vs_json *status_json(struct vsfs *fs, int *ret_status);
 /* The same for those who ask every few seconds: the numbers of chunks may be older
  * (census_recent()), and lost files are not named. */

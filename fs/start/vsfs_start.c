@@ -129,10 +129,24 @@ static int vsfs_follow_nodes(struct vsfs *fs)
     return fs->metas == NULL ? 0 : node_follow_start(&fs->node_follow, &config);
 }
 
+/* The way to `.vstack/status` leads through the root, so its attributes must be known even if the
+ * metadata fails before the kernel has asked for them (fs/fuse/attr.c). */
+static void vsfs_note_root(struct vsfs *fs)
+{
+    struct meta_req req = { .op = META_GETATTR, .stale_if_down = true, .ino = NS_INO_ROOT };
+    struct inode *root = inode_find(fs->inodes, NS_INO_ROOT);
+
+    if (root != NULL && meta_call(fs->meta, &req) == 0)
+        root->told = req.attr; /* No other thread uses the table yet. */
+    inode_put(fs->inodes, root);
+}
+
 static int vsfs_start_names(struct vsfs *fs)
 {
     int r = inode_table_new(&fs->inodes, fs, files_drop_state);
 
+    if (r == 0 && fs->shared)
+        vsfs_note_root(fs);
     if (r == 0 && fs->shared)
         r = cache_guard_new(&fs->guard, &vs_clock_system);
     if (r == 0 && fs->shared)
@@ -239,6 +253,10 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
 
     checkpoints_stop(fs->checkpoints);
     store_set_hurry(&fs->stores);
+    timed_calls_end(&fs->counts);
+    timed_calls_end(&fs->checks);
+    timed_calls_end(&fs->disk_checks);
+    timed_calls_end(&fs->change_checks);
     read_ahead_stop(fs->ahead);
     mount_lease_stop(fs->lease);
     view_report_stop(fs->view_report);

@@ -14,21 +14,14 @@
 
 #define SETTLE_PAUSE_US 50000
 
-static void meta_judge(struct meta_replica_status *m, const struct vs_id *cluster,
-                       const struct http_ask *said)
+void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
+                    const struct vs_json *j)
 {
-    const struct vs_json *j = said->json;
-    const char *of, *role;
+    const char *of, *role, *disk = vs_json_get_text(j, "disk");
     struct vs_id whose;
     bool has_majority = true;
     uint64_t id;
 
-    m->reachable = m->leads = m->has_leader = false;
-    if (said->status < 0) {
-        snprintf(m->why, sizeof(m->why), "%s",
-                 said->status == -ENOENT ? "it was never started" : vs_err_text(said->status));
-        return;
-    }
     of = vs_json_get_text(j, "cluster");
     if (of == NULL || vs_id_from_text(of, &whose) < 0 || vs_json_get_u64(j, "id", &id) < 0) {
         snprintf(m->why, sizeof(m->why), "the server there is not a metadata replica");
@@ -45,6 +38,8 @@ static void meta_judge(struct meta_replica_status *m, const struct vs_id *cluste
         (void)vs_json_get_bool(j, "majority", &has_majority);
         m->has_leader = has_majority;
         m->leads = has_majority && strcmp(m->role, "follower") != 0;
+        m->disk_error = disk == NULL ? 0 : strcmp(disk, "hung") == 0 ? -ETIMEDOUT : -EIO;
+        m->is_emptied = vs_json_get(j, "emptied") != NULL;
         m->repair = repair_report_read(vs_json_get(j, "repair"));
         ending_from_json(j, &m->ending);
         m->reachable = true;
@@ -69,7 +64,15 @@ static void ask_round(struct http_client *client, const struct vs_id *cluster,
     }
     http_ask_all(client, asks, n);
     for (unsigned i = 0; i < n; i++) {
-        meta_judge(asked[i], cluster, &asks[i]);
+        struct meta_replica_status *m = asked[i];
+
+        m->reachable = m->leads = m->has_leader = false;
+        if (asks[i].status < 0)
+            snprintf(m->why, sizeof(m->why), "%s",
+                     asks[i].status == -ENOENT ? "it was never started"
+                                               : vs_err_text(asks[i].status));
+        else
+            metas_ask_read(m, cluster, asks[i].json);
         vs_json_free(asks[i].json);
     }
 }
@@ -131,6 +134,8 @@ void metas_ask_to_json(const struct meta_replica_status *metas, unsigned count,
             vs_json_set_bool(j, "full", true);
         if (metas[i].why[0] != '\0')
             vs_json_set_text(j, "why", metas[i].why);
+        if (metas[i].is_emptied)
+            vs_json_set_bool(j, "emptied", true);
         if (metas[i].reachable)
             vs_json_set_bool(j, "in_step", metas[i].is_in_step);
         vs_json_add(arr, j);

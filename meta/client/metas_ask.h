@@ -32,6 +32,7 @@ struct meta_replica_status {
     bool is_full;   /* whether the disk of its metadata is full */
     /* negative: the write check of that disk has failed; -ETIMEDOUT: it has not returned */
     int disk_error;
+    bool is_emptied; /* it has lost its state, and was started with --new */
     bool leads;      /* it is the leader of a majority, or the only replica */
     bool has_leader; /* it votes, and hears from a leader */
     bool is_in_step; /* it also has applied what the leader had when the inquiry began */
@@ -45,6 +46,10 @@ struct meta_replica_status {
  * election takes a moment, so those that are not in step are asked again for METAS_SETTLE_MS. */
 void metas_ask(struct http_client *client, const struct vs_id *cluster,
                struct meta_replica_status *metas, unsigned count);
+
+/* Take the state of a replica, except `is_in_step`, from its report of GET /health. */
+void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
+                    const struct vs_json *health);
 
 /* Set the members `metas` (id, url, state, role, applied, full and why of each replica) and, if any
  * expire soon, `certificates` of a report. */

@@ -91,6 +91,16 @@ static bool copy_node(const struct vs_json *from, struct vs_json *to)
             copy_number(from, "total_bytes", to) && copy_number(from, "fragments", to));
 }
 
+bool nodes_report_add(const struct vs_json *row, struct vs_json *nodes)
+{
+    struct vs_json *one = vs_json_object();
+    bool is_valid = copy_node(row, one);
+
+    set_full(one);
+    vs_json_add(nodes, one);
+    return is_valid;
+}
+
 int nodes_report_page(const struct vs_json *page, uint64_t offset, struct vs_json *nodes,
                       uint64_t *ret_next)
 {
@@ -101,12 +111,8 @@ int nodes_report_page(const struct vs_json *page, uint64_t offset, struct vs_jso
     if (!vs_json_is_array(list))
         return -EBADMSG;
     for (; n != NULL; n = vs_json_next(n)) {
-        struct vs_json *one = vs_json_object();
-        bool fine = copy_node(n, one);
-
-        set_full(one);
-        vs_json_add(nodes, one);
-        if (!fine || ++count > NODES_REPORT_PAGE || offset + count > NODES_REPORT_MAX)
+        if (!nodes_report_add(n, nodes) || ++count > NODES_REPORT_PAGE ||
+            offset + count > NODES_REPORT_MAX)
             return -EBADMSG;
     }
     r = vs_json_get_u64(page, "next_offset", &next);

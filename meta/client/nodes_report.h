@@ -22,6 +22,9 @@
 int nodes_report_page(const struct vs_json *page, uint64_t offset, struct vs_json *nodes,
                       uint64_t *ret_next);
 
+/* Append one row of such a page. False: it is invalid. */
+bool nodes_report_add(const struct vs_json *row, struct vs_json *nodes);
+
 /* Make the same kind of list from the stores in the status of a mount. */
 struct vs_json *nodes_report_stores(const struct vs_json *status);
 

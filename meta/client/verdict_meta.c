@@ -25,6 +25,12 @@ static bool is_apart(const struct meta_replica_status *m)
     return m->reachable && !m->is_in_step;
 }
 
+/* The second case is a replica that could not find out, or is too old to. */
+static bool is_emptied(const struct meta_replica_status *m)
+{
+    return (m->reachable && m->is_emptied) || (is_apart(m) && m->has_applied && m->applied == 0);
+}
+
 static bool is_leader(const struct meta_replica_status *m)
 {
     return m->reachable && m->leads;
@@ -209,18 +215,22 @@ void verdict_rule_replica_down(const struct verdict_facts *f, struct verdict *v)
 void verdict_rule_replica_apart(const struct verdict_facts *f, struct verdict *v)
 {
     const struct verdict_group apart = replicas_that(f, is_apart);
+    const struct verdict_group emptied = replicas_that(f, is_emptied);
     const struct verdict_group leader = replicas_that(f, is_leader);
 
     if (f->replica_count > 0 && leader.count == 0) {
         verdict_decide(v, VERDICT_DEGRADED, "no_leader");
         advise(v, "no metadata replica reports that it leads; check again in a few seconds");
-    } else if (apart.count > 0 && apart.replica->has_applied && apart.replica->applied == 0) {
+    } else if (emptied.count > 0) {
         verdict_decide(v, VERDICT_DEGRADED, "replica_empty");
-        advise(v,
-               "metadata replica %s is empty and does not follow the leader; if its directory was "
-               "emptied, stop it and replace it: ",
-               apart.first);
-        add_replica_replace(v, f, apart.first);
+        advise(
+            v,
+            emptied.replica->is_emptied
+                ? "metadata replica %s was emptied and has lost its votes; stop it and replace it: "
+                : "metadata replica %s is empty and does not follow the leader; if its "
+                  "directory was emptied, stop it and replace it: ",
+            emptied.first);
+        add_replica_replace(v, f, emptied.first);
     } else if (apart.count > 0) {
         verdict_decide(v, VERDICT_DEGRADED, "replica_behind");
         advise(v,

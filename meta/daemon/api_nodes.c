@@ -255,8 +255,6 @@ static void heartbeat_run(struct http_req *q, const char *name)
     vs_json_free(j);
 }
 
-static void set_row(struct vs_json *j, const struct meta_nodes_row *row);
-
 static void state_answer(struct meta_server *m, struct http_req *q)
 {
     static const char *const words[] = {
@@ -290,7 +288,7 @@ static void state_answer(struct meta_server *m, struct http_req *q)
         meta_api_error(q, err, "node %s", name);
     } else {
         out = vs_json_object();
-        set_row(out, &row);
+        meta_node_set_row(out, &row);
         http_reply_json(q, 200, out);
     }
     vs_json_free(j);
@@ -320,7 +318,7 @@ void meta_node_post_run(struct http_req *q)
 
 /* ---- lists of nodes ---- */
 
-static void set_row(struct vs_json *j, const struct meta_nodes_row *row)
+void meta_node_set_row(struct vs_json *j, const struct meta_nodes_row *row)
 {
     char uuid[VS_ID_TEXT_BYTES];
 
@@ -359,7 +357,7 @@ static void list_reply(struct http_req *q, const struct meta_nodes_row *rows, un
         if (seen++ < offset || given == limit)
             continue;
         one = vs_json_object();
-        set_row(one, &rows[i]);
+        meta_node_set_row(one, &rows[i]);
         vs_json_add(list, one);
         given++;
     }

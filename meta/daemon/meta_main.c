@@ -19,6 +19,7 @@
 #include "meta/daemon/open.h"
 #include "meta/daemon/options.h"
 #include "meta/daemon/reaper.h"
+#include "meta/daemon/self_check.h"
 #include "meta/daemon/server.h"
 #include "meta/daemon/web.h"
 #include "meta/model/format.h"
@@ -119,7 +120,7 @@ static int serve(struct meta_server *m, const struct meta_options *o, const sigs
 
     if (vs_exec_start(&m->api, "vs-meta-api", META_SERVER_API_THREADS) < 0 ||
         (http_identity() != NULL && vs_exec_start(&m->signer, "vs-meta-sign", 1) < 0) ||
-        meta_nodes_start(&m->nodes, m->meta, NULL) < 0) {
+        self_check_start(&m->check, m, o) < 0 || meta_nodes_start(&m->nodes, m->meta, NULL) < 0) {
         fprintf(stderr, "vstack-meta: no memory for its threads\n");
         return 1;
     }
@@ -205,6 +206,7 @@ int main(int argc, char **argv)
     meta_care_stop(m.care);
     vs_exec_stop(m.api);
     vs_exec_stop(m.signer);
+    self_check_stop(m.check);
     meta_nodes_stop(m.nodes);
     meta_close(&m);
     return again ? begin_again(argv) : code;

@@ -9,6 +9,7 @@
 #include "meta/client/ending.h"
 #include "meta/client/wire.h"
 #include "meta/daemon/care.h"
+#include "meta/daemon/self_check.h"
 
 #include <stdio.h>
 
@@ -17,9 +18,8 @@ void meta_ping_run(struct http_req *q)
     http_reply(q, 200, "text/plain", "ok\n", 3);
 }
 
-void meta_health_run(struct http_req *q)
+struct vs_json *meta_health_json(struct meta_server *m)
 {
-    struct meta_server *m = http_req_arg(q);
     struct vs_json *j = vs_json_object();
     struct http_server_stats http;
     struct repair_report repair;
@@ -48,7 +48,13 @@ void meta_health_run(struct http_req *q)
         m->http, vs_real_ns(&vs_clock_system) / VS_NS_PER_S + ENDING_S, ending.member, ENDING_MAX);
     if (ending.count > 0)
         ending_to_json(&ending, j);
-    http_reply_json(q, 200, j);
+    self_check_report(m->check, j);
+    return j;
+}
+
+void meta_health_run(struct http_req *q)
+{
+    http_reply_json(q, 200, meta_health_json(http_req_arg(q)));
 }
 
 static void ops_text(struct vs_metrics_text *t, struct meta_server *m)

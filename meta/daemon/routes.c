@@ -14,6 +14,7 @@
     }
 WAITS(meta_stats)
 WAITS(meta_videos)
+WAITS(meta_verdict)
 WAITS(meta_manifest)
 WAITS(meta_node_register)
 WAITS(meta_popularity)
@@ -69,6 +70,7 @@ const struct http_route meta_routes[] = {
       .run = meta_px_tell_run,
       .end = frame_server_end },
     { .path = "/stats", .callers = READERS, .methods = HTTP_GET, .run = meta_stats_run },
+    { .path = "/verdict", .callers = READERS, .methods = HTTP_GET, .run = meta_verdict_run },
     { .path = "/videos", .callers = READERS, .methods = HTTP_GET, .run = meta_videos_run },
     { .path = "/manifest/", .callers = READERS, .methods = HTTP_GET, .run = meta_manifest_run },
     { .path = "/consensus/", .callers = READERS, .methods = HTTP_GET, .run = meta_consensus_run },

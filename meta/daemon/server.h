@@ -27,6 +27,7 @@ struct meta_server {
     struct meta_peers peers;  /* the other replicas */
     struct meta_nodes *nodes; /* the storage nodes and their health */
     struct meta_care *care;   /* repairs lost fragments while this replica leads */
+    struct self_check *check; /* its own disk; set before the first request is answered */
     atomic_uint web_port;     /* port of the web page of the cluster; 0 while there is none */
     struct http_server *http; /* set before the first request is answered */
     /* runs the requests of users and scripts, which wait for the metadata */
@@ -60,6 +61,7 @@ void meta_serve_end(struct http_req *q);
 /* ---- reports from memory: functions of meta/daemon/report.c ---- */
 
 void meta_ping_run(struct http_req *q);
+struct vs_json *meta_health_json(struct meta_server *m);
 void meta_health_run(struct http_req *q);
 void meta_metrics_run(struct http_req *q);
 
@@ -100,6 +102,7 @@ meta_api_fn meta_commit;      /* for POST /chunk/{id}/commit, in meta/daemon/api
 meta_api_fn meta_commit_look; /* for GET /chunk/{id}/commit: whether the placement is decided */
 meta_api_fn meta_popularity;  /* in meta/daemon/api_views.c */
 meta_api_fn meta_view;
+meta_api_fn meta_verdict; /* in meta/daemon/api_verdict.c */
 /* meta/daemon/api_redundancy.c */
 meta_api_fn meta_recommend, meta_override,
     meta_override_end; /* POST, DELETE /redundancy/override */
@@ -120,6 +123,8 @@ void meta_changes_end(struct http_req *q);
 
 /* ---- functions of meta/daemon/api_nodes.c ---- */
 
+struct meta_nodes_row;
+void meta_node_set_row(struct vs_json *j, const struct meta_nodes_row *row);
 void meta_nodes_run(struct http_req *q);     /* for GET /nodes/... */
 meta_api_fn meta_node_register;              /* for POST /nodes/register */
 void meta_node_post_run(struct http_req *q); /* for POST /nodes/{id}/... */

@@ -34,20 +34,18 @@ function nodes(list) {
   ])));
 }
 
-function advice(health) {
-  const away = (health.peers ?? []).filter((peer) => !peer.reachable).map((peer) => peer.id);
-  const [word, text] = !health.majority ? ["down", "No majority of the replicas answers, so nothing can be looked up or changed. Start those that are away."]
-    : away.length ? ["degraded", `The others do the work of replica ${away.join(" and ")}, which does not answer. Start it again.`]
-    : ["ok", health.replicas > 1 ? "All replicas answer." : "This replica keeps the metadata alone."];
-  return make("div", { className: "advice", dataset: { state: word } }, make("strong", { textContent: word }), ` ${text}`);
+function advice(verdict) {
+  return make("div", { className: "advice", dataset: { state: verdict.state } },
+    make("strong", { textContent: verdict.state }), ` ${verdict.advice}`);
 }
 
 async function look() {
   if (!document.hidden) {
     try {
-      const [health, all] = await Promise.all([ask("/health"), ask("/nodes/all?limit=1000").catch(() => null)]);
+      const [verdict, health, all] = await Promise.all([ask("/verdict"), ask("/health"),
+        ask("/nodes/all?limit=1000").catch(() => null)]);
       const scrolled = [...state.querySelectorAll(".wide")].map((element) => element.scrollLeft);
-      state.replaceChildren(advice(health), replicas(health), all ? nodes(all.nodes) : "");
+      state.replaceChildren(advice(verdict), replicas(health), all ? nodes(all.nodes) : "");
       state.querySelectorAll(".wide").forEach((element, i) => { element.scrollLeft = scrolled[i] ?? 0; });
       trouble.hidden = true;
     } catch (error) {

@@ -150,7 +150,7 @@ static char *next_message(const struct replica *w)
     vs_json_set_u64(j, "total_bytes", h.total_bytes);
     vs_json_set_u64(j, "fragments", h.fragments);
     vs_json_set_u64(j, "errors", h.corrupt_records);
-    vs_json_set_bool(j, "writable", h.state == STORE_UP);
+    vs_json_set_bool(j, "writable", h.state == STORE_UP && !h.is_hung);
     if (w->registered) {
         vs_json_set_u64(j, "boot", w->boot);
         vs_json_set_u64(j, "seq", w->seq);

@@ -88,6 +88,8 @@ void node_health_run(struct http_req *q)
         vs_json_set_bool(j, "may_return", true);
     if (h.is_unlisted)
         vs_json_set_bool(j, "unlisted", true);
+    if (h.is_hung)
+        vs_json_set_bool(j, "hung", true);
     vs_json_set_id(j, "cluster", &node->cluster);
     vs_json_set_id(j, "uuid", &node->uuid);
     vs_json_set_text(j, "domain", node->domain);

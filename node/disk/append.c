@@ -306,7 +306,7 @@ void sb_append_write(struct sb_store *s, struct sb_append *a, struct sb_record *
     VS_LOCK_SCOPE(&s->lock);
     a->written = true;
     if (a->put != NULL)
-        s->puts_waiting--;
+        sb_puts_waiting_add(s, -1);
     pthread_cond_signal(&s->wake);
 }
 
@@ -350,7 +350,7 @@ static int put_claim(struct sb_store *s, struct store_put *p, struct sb_append *
         return -VS_EDOWN;
     if (e != NULL && (e->flags & SB_BUSY) != 0) {
         vs_list_add_tail(&s->blocked_puts, &p->job.link);
-        s->puts_waiting--;
+        sb_puts_waiting_add(s, -1);
         return PUT_LATER;
     }
     if (e != NULL && (e->flags & SB_BAD) == 0) {
@@ -463,7 +463,7 @@ void sb_put_job(struct vs_job *job)
     p->existed = r == PUT_EXISTS;
     p->status = r == PUT_EXISTS ? 0 : r;
     pthread_mutex_lock(&s->lock);
-    s->puts_waiting--;
+    sb_puts_waiting_add(s, -1);
     pthread_mutex_unlock(&s->lock);
     p->done(p);
     sb_store_leave(s, 1);

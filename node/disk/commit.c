@@ -138,7 +138,7 @@ void sb_commit_retry_blocked(struct sb_store *s)
     vs_list_splice_tail(&s->dels, &s->blocked_dels);
     while ((p = vs_list_first(&s->blocked_puts, struct store_put, job.link)) != NULL) {
         vs_list_del(&p->job.link);
-        s->puts_waiting++;
+        sb_puts_waiting_add(s, 1);
         vs_exec_submit(s->exec, &p->job);
     }
 }
@@ -309,6 +309,7 @@ void *sb_commit_main(void *arg)
     while (!s->quit) {
         int64_t now_ns = vs_now_ns(&vs_clock_system);
 
+        s->round_ns = now_ns;
         if (now_ns >= s->tick_ns) {
             s->tick_ns = now_ns + SB_TICK_NS;
             s->tombs_postponed = s->punch_postponed = false;

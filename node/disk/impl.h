@@ -48,8 +48,7 @@ struct sb_store {
     /* These fields do not change after the open. */
     struct sb_store_config config;
     struct vs_io *io;
-    /* Reads have their own threads, because a disk that blocks writes may still be readable. */
-    struct vs_exec *exec, *read_exec;
+    struct vs_exec *exec, *read_exec; /* A disk that blocks writes may still be readable. */
     struct vs_file *ident; /* file store.id; its link count is 0 when the directory was deleted */
     bool is_immutable;     /* opened on a read-only file system; `ident` may be NULL */
     bool threads;          /* whether the commit thread runs */
@@ -58,6 +57,7 @@ struct sb_store {
     pthread_cond_t wake;    /* wakes the commit thread */
     pthread_cond_t changed; /* signalled when in_flight, commits, maint_running or state changes */
     struct sb_files files;
+    struct sb_append *group[SB_GROUP_MAX]; /* only the commit thread uses it */
 
     /* Changing these fields needs both append_lock and lock; reading them needs either. */
     struct sb_file *active; /* pinned; NULL until the first put makes a file */
@@ -92,12 +92,11 @@ struct sb_store {
     struct vs_io_space space;
     uint64_t unused_bytes; /* preallocated bytes without records, reported as free space */
     int64_t tick_ns, checkpoint_ns;
+    int64_t round_ns, put_progress_ns;  /* last signs of life of the commit thread, and of puts */
     uint64_t checks_begun, checks_done; /* of the directory, by the commit thread */
     struct vs_job maint_job;
     bool ballast, should_reopen; /* the ballast file exists; the immutable disk is writable now */
     struct sb_scrubber scrubber;
-
-    struct sb_append *group[SB_GROUP_MAX]; /* only the commit thread uses it */
     /* maint_lock guards the fields from here on. */
     uint64_t ckpt_number; /* highest number of a checkpoint file */
     uint64_t ckpt_good;   /* newest checkpoint that is known to be valid; 0 when there is none */
@@ -115,8 +114,8 @@ void sb_store_fail(struct sb_store *s, int err, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 bool sb_store_is_down(struct sb_store *s);
 bool sb_store_is_readonly(struct sb_store *s);
-/* Report that `count` requests have been answered. */
-void sb_store_leave(struct sb_store *s, unsigned count);
+void sb_store_leave(struct sb_store *s, unsigned count);  /* `count` requests were answered */
+void sb_puts_waiting_add(struct sb_store *s, int change); /* 1 or -1, under s->lock */
 /* Check that the directory still exists, and how much room is left. */
 void sb_store_check_directory(struct sb_store *s);
 /* Return the number of free bytes that puts must leave on the disk. */

@@ -8,6 +8,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 #include "common/os/thread.h"
 #include "node/disk/checkpoint.h"
 #include "node/disk/faults.h"
@@ -24,6 +25,8 @@
 #define SCRUB_PERIOD_S_DEFAULT (14u * 24 * 3600)
 /* by default a superblock file has this fraction of the file system's size */
 #define FILE_BYTES_DIVISOR     256
+
+#define HUNG_NS (5 * VS_NS_PER_S) /* without progress of the writes */
 
 static const struct chunk_store_ops sb_store_ops;
 
@@ -75,6 +78,8 @@ static void store_check_access(struct sb_store *s)
     struct vs_file *f = NULL;
     int r = vs_io_open(s->io, SB_IDENT_NAME, VS_IO_WRITE, &f);
 
+    if (r == 0 && vs_file_fd(f) >= 0 && pwrite(vs_file_fd(f), "", 0, 0) < 0)
+        r = -errno; /* It writes nothing, but waits while the file system is frozen. */
     vs_file_close(f);
     if (r == -EIO || (r == -EROFS && !s->is_immutable))
         sb_store_fail(s, r, "Its file system has failed");
@@ -105,6 +110,22 @@ void sb_store_check_directory(struct sb_store *s)
     s->space = space;
 }
 
+void sb_puts_waiting_add(struct sb_store *s, int change)
+{
+    if (change < 0 || s->puts_waiting == 0)
+        s->put_progress_ns = vs_now_ns(&vs_clock_system);
+    s->puts_waiting += (unsigned)change;
+}
+
+/* The caller holds s->lock. */
+static bool store_is_hung(const struct sb_store *s)
+{
+    int64_t since_ns = vs_now_ns(&vs_clock_system) - vs_timeout_ns(HUNG_NS);
+
+    return s->round_ns != 0 && s->state != STORE_DOWN &&
+           (s->round_ns < since_ns || (s->puts_waiting > 0 && s->put_progress_ns < since_ns));
+}
+
 static void sb_store_health(struct chunk_store *base, struct store_health *ret)
 {
     struct sb_store *s = sb_store_of(base);
@@ -115,6 +136,7 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     ret->state = s->state;
     ret->place = VS_PLACE_DISK;
     ret->is_immutable = s->is_immutable;
+    ret->is_hung = store_is_hung(s);
     ret->should_reopen = s->should_reopen;
     memcpy(ret->why, s->why, sizeof(ret->why));
     ret->fragments = s->live;
@@ -161,7 +183,7 @@ static int store_enter(struct sb_store *s, bool put)
     VS_ASSERT(!s->stopping);
     s->in_flight++;
     if (put)
-        s->puts_waiting++;
+        sb_puts_waiting_add(s, 1);
     if (s->state == STORE_DOWN)
         return -VS_EDOWN;
     return s->in_flight > CHUNK_STORE_QUEUE_MAX ? -EAGAIN : 0;

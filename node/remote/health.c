@@ -100,6 +100,7 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
                           &h.verified_s); /* Not every node reports this. */
     (void)vs_json_get_bool(j, "unlisted", &h.is_unlisted);
     (void)vs_json_get_bool(j, "may_return", &h.may_return);
+    (void)vs_json_get_bool(j, "hung", &h.is_hung);
     *ret = h;
 }
 

@@ -22,8 +22,9 @@ struct store_health {
     /* It is a bucket that is down only because it has not answered for a short time. It takes puts,
      * and sends them until it is back or their time is over. */
     bool may_return;
-    bool is_immutable;  /* It was opened on a read-only file system, and refuses deletes, too. */
-    bool should_reopen; /* That file system is writable now. */
+    bool is_immutable; /* It was opened on a read-only file system, and refuses deletes, too. */
+    bool is_hung;      /* Its disk has not completed a write, or a write check, for some seconds. */
+    bool should_reopen;                /* That file system is writable now. */
     uint64_t fragments, payload_bytes; /* number of live fragments, and the sum of their payloads */
     uint64_t total_bytes;              /* size of the file system that holds the store */
     uint64_t free_bytes; /* that puts may use: without the reserve, with preallocated space */

@@ -2,9 +2,11 @@
  */
 #include "common/base/err.h"
 #include "common/base/json.h"
+#include "common/os/min_timeout.h"
 #include "fs/report/control.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/names_rig.h"
+#include "tests/support/timing.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
@@ -310,15 +312,16 @@ static void answer_down(void *arg, struct meta_req *r)
         r->status = -VS_EDOWN;
 }
 
-static void a_status_that_cannot_be_made_is_an_errno(void **state)
+static void the_status_opens_while_the_metadata_is_down(void **state)
 {
     struct names_rig *r = *state;
     struct control_file *f = NULL;
 
     r->fs->meta = meta_twist_new(r->fs->meta);
     meta_twist_set(r->fs->meta, answer_down, NULL);
-    assert_int_equal(control_open(r->fs, ino_of(r, "status"), &f), vs_err_to_errno(-VS_EDOWN));
-    assert_null(f);
+    assert_int_equal(control_open(r->fs, ino_of(r, "status"), &f), 0);
+    assert_non_null(memmem(f->text.data, f->text.len, "\"down\"", 6));
+    control_close(f);
     meta_twist_set(r->fs->meta, NULL, NULL);
 }
 
@@ -492,7 +495,7 @@ int main(void)
         TEST(the_size_of_an_open_file_is_that_of_its_text),
         TEST(an_open_finds_the_text_whose_size_was_told),
         TEST(the_ignore_file_is_empty),
-        TEST(a_status_that_cannot_be_made_is_an_errno),
+        TEST(the_status_opens_while_the_metadata_is_down),
         TEST(what_is_no_command_is_refused_with_a_sentence),
         TEST(inbox_commands_reach_the_inbox),
         TEST(nothing_to_describe_is_waited_for_at_once),
@@ -502,5 +505,6 @@ int main(void)
         TEST(one_descriptor_may_be_read_and_written_at_once),
     };
 
+    vs_min_timeout_set_ms(HANG_MS);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

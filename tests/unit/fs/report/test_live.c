@@ -1,7 +1,9 @@
 /* What a mount does at this moment: files that are being written, beside the state of all. */
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 #include "fs/report/live.h"
 #include "tests/support/names_rig.h"
+#include "tests/support/timing.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -60,5 +62,6 @@ int main(void)
         NAMES_TEST(a_file_is_an_upload_until_it_is_closed),
     };
 
+    vs_min_timeout_set_ms(HANG_MS);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,12 @@
 /* The state of a mount, as `vstackfs status --json` prints it: true for every set of stores down,
  * and with a sentence that says what to do. */
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 #include "fs/report/lost_files.h"
 #include "fs/report/status.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/store_twist.h"
+#include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -295,21 +297,41 @@ static void answer_down(void *arg, struct meta_req *r)
 }
 
 /* Never an empty or a good-looking status instead. */
-static void metadata_out_of_reach_is_an_error(void **state)
+static void check_verdict(struct rig *r, const char *state, const char *cause)
+{
+    struct vs_json *j = status(r);
+
+    assert_string_equal(vs_json_get_text(j, "state"), state);
+    assert_string_equal(vs_json_get_text(j, "cause"), cause);
+    assert_int_equal(vs_json_get(j, "chunks") == NULL, strcmp(state, "down") == 0);
+    vs_json_free(j);
+}
+
+static void metadata_out_of_reach_is_down(void **state)
 {
     struct rig *r = *state;
     enum meta_op op = META_STATS;
-    int e = 0;
 
     r->fs.meta = meta_twist_new(r->fs.meta);
     meta_twist_set(r->fs.meta, answer_down, &op);
-    assert_null(status_json(&r->fs, &e));
-    assert_int_equal(e, -VS_EDOWN);
+    check_verdict(r, "down", "metadata_not_responding");
     op = META_SCAN;
-    e = 0;
-    assert_null(status_json(&r->fs, &e));
-    assert_int_equal(e, -VS_EDOWN);
+    check_verdict(r, "down", "metadata_not_responding");
     meta_twist_set(r->fs.meta, NULL, NULL);
+}
+
+static void a_failed_change_counts_until_a_probe_succeeds(void **state)
+{
+    struct rig *r = *state;
+    const struct ns_entry change = { .kind = NS_E_RESERVE, .count = 1 };
+    enum meta_op op = META_CHANGE;
+
+    r->fs.meta = meta_twist_new(r->fs.meta);
+    meta_twist_set(r->fs.meta, answer_down, &op);
+    assert_int_equal(vsfs_change(&r->fs, &change, NULL), -VS_EDOWN);
+    check_verdict(r, "degraded", "metadata_error");
+    meta_twist_set(r->fs.meta, NULL, NULL);
+    check_verdict(r, "ok", "none");
 }
 
 int main(void)
@@ -324,8 +346,10 @@ int main(void)
         RIG_TEST(a_store_that_takes_no_puts_is_said_with_its_reason),
         RIG_TEST(less_redundancy_than_there_could_be_is_said),
         RIG_TEST(too_few_stores_are_said_loudly),
-        RIG_TEST(metadata_out_of_reach_is_an_error),
+        RIG_TEST(metadata_out_of_reach_is_down),
+        RIG_TEST(a_failed_change_counts_until_a_probe_succeeds),
     };
 
+    vs_min_timeout_set_ms(HANG_MS);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

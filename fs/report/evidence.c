@@ -1,0 +1,213 @@
+/* evidence: the timed calls of a status. The checks and the first read of the metadata run while
+ * the replicas are asked. The count follows, and then the details, which need the count. */
+#include "fs/report/evidence.h"
+#include "common/base/err.h"
+#include "common/os/min_timeout.h"
+#include "common/os/write_check.h"
+#include "fs/report/cost.h"
+#include "fs/report/lost_files.h"
+#include "fs/report/space.h"
+#include "fs/start/metas.h"
+#include "meta/care/redundancy_config.h"
+#include "meta/care/store_domains.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* After this time without an answer the last known state of a store is used. */
+#define REFRESH_NS      (500 * VS_NS_PER_MS)
+#define TASK_NS_MIN     (500 * VS_NS_PER_MS) /* for a task that starts late */
+/* A request to unreachable metadata ends some seconds after its caller has left. */
+#define ABANDONED_MAX   32
+#define MOUNT_OF_NOBODY UINT64_C(0xffffffffffff)
+
+/* The arguments and results of any of the calls. */
+struct task {
+    struct timed_call call;
+    struct vsfs *fs;
+    int64_t started_ns;
+    int status;
+    bool is_full, is_recent_enough;
+    struct meta_stats stats;
+    struct census census;
+    struct vs_buf lost; /* ids of lost chunks */
+    int64_t lost_files;
+    char setting[REDUNDANCY_RULES_WHY_BYTES];
+    struct vs_json *report;
+};
+
+static struct task *task_of(struct timed_call *c)
+{
+    return vs_container_of(c, struct task, call);
+}
+
+static void task_free(struct timed_call *c)
+{
+    struct task *t = task_of(c);
+
+    vs_buf_close(&t->lost);
+    vs_json_free(t->report);
+    free(t);
+}
+
+/* Start a task with the arguments in `t`, whose buffer it takes over. NULL: out of memory. */
+static struct task *task_start(struct timed_calls *group, unsigned abandoned_max,
+                               void (*run)(struct timed_call *c), struct task *t)
+{
+    struct task *copy = malloc(sizeof(*copy));
+
+    if (copy == NULL)
+        return NULL;
+    *copy = *t;
+    t->lost = (struct vs_buf){ 0 };
+    copy->started_ns = vs_now_ns(&vs_clock_system);
+    copy->call = (struct timed_call){ .run = run, .discard = task_free };
+    timed_call_start(group, &copy->call, abandoned_max);
+    return copy;
+}
+
+/* Wait for a task until `ms` after `began_ns`, and move its results to *ret. Returns its status, or
+ * -ETIMEDOUT. */
+static int task_finish(struct task *t, int64_t began_ns, unsigned ms, struct task *ret)
+{
+    int64_t until_ns = began_ns + ms * VS_NS_PER_MS;
+
+    if (t == NULL)
+        return -ENOMEM;
+    if (until_ns < t->started_ns + vs_timeout_ns(TASK_NS_MIN))
+        until_ns = t->started_ns + vs_timeout_ns(TASK_NS_MIN);
+    if (!timed_call_wait(&t->call, until_ns))
+        return -ETIMEDOUT;
+    *ret = *t;
+    free(t);
+    return ret->status;
+}
+
+/* ---- the calls ---- */
+
+static void run_disk_check(struct timed_call *c)
+{
+    struct task *t = task_of(c);
+    const struct vsfs *fs = t->fs;
+    char meta[64];
+
+    if (fs->data_pinned != NULL && !fs->is_viewer) {
+        snprintf(meta, sizeof(meta), "%s/meta", fs->data_pinned); /* may be another file system */
+        t->status = write_check(fs->data_pinned, NULL);
+        if (t->status == 0)
+            t->status = write_check(meta, "acceptor/CURRENT");
+    }
+    t->is_full = t->status == 0 && meta_client_is_full(fs->meta);
+}
+
+/* After a failed change, make one without any effect. Its result replaces the error. */
+static void run_change_check(struct timed_call *c)
+{
+    const struct ns_entry touch = { .kind = NS_E_SESSION_TOUCH, .mount = MOUNT_OF_NOBODY };
+
+    (void)vsfs_change(task_of(c)->fs, &touch, NULL);
+}
+
+static void run_stats(struct timed_call *c)
+{
+    struct task *t = task_of(c);
+    struct meta_req req = { .op = META_STATS };
+
+    /* Fragments on a store that has just gone down must not count. */
+    store_set_refresh(&t->fs->stores, REFRESH_NS);
+    t->status = meta_call(t->fs->meta, &req);
+    t->stats = req.stats;
+}
+
+static void run_census(struct timed_call *c)
+{
+    struct task *t = task_of(c);
+
+    t->status = t->is_recent_enough ? census_recent(t->fs, &t->census)
+                                    : census_renew(t->fs, &t->census, &t->lost);
+}
+
+static void run_details(struct timed_call *c)
+{
+    struct task *t = task_of(c);
+    struct vsfs *fs = t->fs;
+    const struct redundancy_domains domains = store_domains(&fs->stores).known;
+    struct vs_json *j = t->report = vs_json_object();
+    struct redundancy_rules rules;
+
+    /* A scheme for buckets, say, is impossible after the last bucket was removed. */
+    if (redundancy_config_read(fs->meta, &rules) == 0)
+        (void)redundancy_rules_check(&rules, &redundancy_rules_default, &domains, t->setting);
+    vs_json_set_u64(j, "files", t->stats.files);
+    vs_json_set_u64(j, "directories", t->stats.directories);
+    vs_json_set_u64(j, "logical_bytes", t->stats.logical_bytes);
+    vs_json_set(j, "space", space_json(fs, &t->stats, &t->census.forms));
+    vs_json_set_u64(j, "synced_batches", t->stats.synced_batches);
+    vs_json_set_u64(j, "waiting_to_be_collected", t->stats.released_waiting);
+    if (t->stats.brake[0] != '\0')
+        vs_json_set_text(j, "brake", t->stats.brake);
+    cost_add(fs, j);
+    if (t->lost.len > 0)
+        t->lost_files =
+            lost_files_add(fs, (const void *)t->lost.data, t->lost.len / sizeof(struct vs_id), j);
+}
+
+/* ---- collecting ---- */
+
+/* Count the chunks and get the details. `t` has the statistics. False: the metadata has stopped
+ * responding. */
+static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e,
+                            struct verdict_facts *f)
+{
+    struct vsfs *fs = t->fs;
+    int64_t age_ns = -1;
+    int r = task_finish(task_start(&fs->counts, 1, run_census, t), began_ns, EVIDENCE_CENSUS_MS, t);
+    bool is_counted = r == 0 || (r == -ETIMEDOUT && census_last(fs, &t->census, &age_ns));
+
+    if (r < 0 && r != -ETIMEDOUT)
+        return false;
+    if (task_finish(task_start(&fs->checks, ABANDONED_MAX, run_details, t), began_ns, EVIDENCE_MS,
+                    t) < 0)
+        return false;
+    e->report = t->report;
+    memcpy(e->setting, t->setting, sizeof(e->setting));
+    if (!is_counted)
+        return true;
+    f->count = VERDICT_COUNT_DONE;
+    f->chunks_degraded = t->census.degraded;
+    f->chunks_lost = t->census.lost;
+    f->chunks_gone = t->census.gone;
+    f->lost_files = t->lost_files;
+    vs_json_set_u64(e->report, "chunks", t->census.chunks);
+    vs_json_set_u64(e->report, "chunks_degraded", t->census.degraded);
+    vs_json_set_u64(e->report, "chunks_lost", t->census.lost);
+    if (age_ns >= 0)
+        vs_json_set_u64(e->report, "chunks_counted_s_ago", (uint64_t)(age_ns / VS_NS_PER_S));
+    return true;
+}
+
+void evidence_collect(struct vsfs *fs, bool is_recent_enough, struct evidence *e,
+                      struct verdict_facts *f)
+{
+    const int64_t began_ns = vs_now_ns(&vs_clock_system);
+    struct task t = { .fs = fs, .is_recent_enough = is_recent_enough }, checked = t;
+    struct task *disk = task_start(&fs->disk_checks, 1, run_disk_check, &t);
+    struct task *stats = task_start(&fs->checks, ABANDONED_MAX, run_stats, &t);
+    struct task *change =
+        fs->change_error != 0 ? task_start(&fs->change_checks, 1, run_change_check, &t) : NULL;
+
+    e->report = NULL;
+    e->setting[0] = '\0';
+    f->setting = e->setting;
+    f->replicas = e->replicas;
+    f->replica_count = data_metas_ask(fs, e->replicas);
+    f->metadata_answers = task_finish(stats, began_ns, EVIDENCE_METADATA_MS, &t) == 0 &&
+                          collect_details(&t, began_ns, e, f);
+    vs_buf_close(&t.lost);
+    if (e->report == NULL)
+        e->report = vs_json_object();
+    f->data_disk_error = task_finish(disk, began_ns, EVIDENCE_METADATA_MS, &checked);
+    f->is_data_disk_full = checked.is_full;
+    (void)task_finish(change, began_ns, EVIDENCE_METADATA_MS, &checked);
+    f->change_error = fs->change_error;
+}

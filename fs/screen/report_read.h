@@ -1,0 +1,12 @@
+/* report_read: reads a report of a mount, and gives up in time for a command to answer within 5 s.
+ * VSTACK_MIN_TIMEOUT raises the limit.
+ *
+ * Threads: any. */
+#ifndef VS_FS_SCREEN_REPORT_READ_H
+#define VS_FS_SCREEN_REPORT_READ_H
+
+/* Read the whole text of MOUNT/.vstack/NAME; the caller frees it. Returns a negative errno; -ETIME:
+ * the mount does not respond. */
+int report_read_timed(const char *mount, const char *name, char **ret);
+
+#endif

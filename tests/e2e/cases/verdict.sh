@@ -1,0 +1,191 @@
+#!/usr/bin/env bash
+# Each row of the table at the end injects one fault. While it lasts, status, nodes, doctor and the metrics must give the
+# same verdict, with its exit code and cause. When it has ended, the verdict must return to "ok" without a write by a user.
+# ROW=NAME runs one row.
+# timely: every command answers within 5 s
+. "$(dirname "$0")/../cluster_lib.sh"
+. "$(dirname "$0")/../small_disk_lib.sh"
+
+need_root "it freezes file systems on loop devices"
+default_timeouts
+META_DISK=$CASE_DIR/meta NODE_DISK=$CASE_DIR/nodes
+make_bytes "$WORK/video" $((CHUNK / 4))
+
+eval "cluster_$(declare -f at_exit)"
+at_exit() {
+    local pid disk
+    for disk in "$META_DISK" "$NODE_DISK"; do ! mountpoint -q "$disk" || fsfreeze -u "$disk" 2>/dev/null; done
+    for pid in $(our_pids); do kill -CONT "$pid"; done
+    cluster_at_exit
+    for disk in "$META_DISK" "$NODE_DISK"; do ! mountpoint -q "$disk" || umount -l "$disk"; done
+}
+
+# ---- installations: start_NAME mounts $MNT, and stop_NAME ends it ------------------------------------
+
+start_disks() {
+    local i disks=()
+    DATA=$META_DISK/data
+    for i in 1 2 3 4 5; do
+        mkdir "$NODE_DISK/$i"
+        disks+=(--disk "$NODE_DISK/$i")
+    done
+    vs_mount "${disks[@]}"
+}
+stop_disks() {
+    vs_umount
+    rm -r "$NODE_DISK"/?
+}
+
+start_cluster() {
+    DATA=$NODE_DISK/cluster
+    cl_daemons --metas 3
+    cl_mount "$MNT"
+}
+stop_cluster() {
+    vs_umount
+    cl_down
+}
+
+# ---- faults: inject_NAME and recover_NAME ------------------------------------------------------------
+
+inject_hung_metadata_disk() { fsfreeze -f "$META_DISK"; }
+recover_hung_metadata_disk() { fsfreeze -u "$META_DISK"; }
+
+inject_hung_node_disks() { fsfreeze -f "$NODE_DISK"; }
+recover_hung_node_disks() { fsfreeze -u "$NODE_DISK"; }
+
+inject_full_metadata_disk() { fill_disk "$META_DISK"; }
+recover_full_metadata_disk() { free_disk "$META_DISK"; }
+
+inject_lost_disk() { rm -r "$NODE_DISK/3"; }
+recover_lost_disk() {
+    mkdir "$NODE_DISK/6"
+    await "$PATIENCE_S" vs node replace n3 "$NODE_DISK/6" --mount "$MNT"
+}
+
+inject_stopped_mount() { send_signal STOP "$(vs_pid)"; }
+recover_stopped_mount() { send_signal CONT "$(vs_pid)"; }
+
+inject_stopped_node() { cl_signal STOP n2; }
+recover_stopped_node() { cl_signal CONT n2; }
+
+inject_stopped_replica() { cl_signal_metas STOP 2; }
+recover_stopped_replica() { cl_signal_metas CONT 2; }
+
+inject_hung_cluster_disk() { fsfreeze -f "$NODE_DISK"; }
+recover_hung_cluster_disk() { fsfreeze -u "$NODE_DISK"; }
+
+# The kernel has not yet asked this mount for anything.
+inject_no_majority() {
+    vs_umount
+    cl_mount "$MNT"
+    cl_signal_metas STOP 1 3
+}
+recover_no_majority() { cl_signal_metas CONT 1 3; }
+
+inject_emptied_replica() {
+    local command
+    mapfile -d '' command <"/proc/$(meta_pid 2)/cmdline"
+    has_word --new "${command[@]}" || command+=(--new)
+    cl_kill9_metas 2
+    find "$DATA/metas/2" -mindepth 1 -delete
+    # It asks the others whether they know it, which must not time out by chance.
+    VSTACK_MIN_TIMEOUT=$PATIENCE_S "${command[@]}" >"$WORK/emptied.log" 2>&1 &
+    EMPTIED_PID=$!
+}
+recover_emptied_replica() {
+    kill -TERM "$EMPTIED_PID"
+    wait "$EMPTIED_PID"
+    VSTACK_MIN_TIMEOUT=$PATIENCE_S cl_daemons --replace-meta 2
+}
+
+# ---- checks ------------------------------------------------------------------------------------------
+
+# answers FILE CODE COMMAND...: it exits with this code; its output is in FILE.
+answers() {
+    local file=$1 want=$2 got=0 began=${EPOCHREALTIME/./}
+    shift 2
+    timeout "$PATIENCE_S" "$@" >"$file" 2>&1 || got=$?
+    [ $((${EPOCHREALTIME/./} - began)) -le 5000000 ] || echo "$*" >>"$WORK/slow"
+    [[ $got =~ ^($want)$ ]]
+}
+
+# These use the STATE, CODE, CAUSE and ADVICE of the row.
+has_verdict() {
+    jq -e --arg state "$STATE" --arg cause "$CAUSE" --arg advice "$ADVICE" \
+        '(.state | test("^(\($state))$")) and (.cause | test("^(\($cause))$")) and (.advice | test($advice))' "$1"
+}
+view_status() { answers "$1" "$CODE" "$VSTACKFS" status --json --mount "$MNT" && has_verdict "$1"; }
+view_cluster() { answers "$1" "$CODE" "$VSTACKFS" status --json --cluster "$DATA/cluster.json" && has_verdict "$1"; }
+view_nodes() { answers "$1" 0 "$VSTACKFS" nodes --json --mount "$MNT" && has_verdict "$1"; }
+view_nodes_fail() { answers "$1" 1 "$VSTACKFS" nodes --mount "$MNT" && grep -E "$ADVICE" "$1"; }
+view_doctor() {
+    answers "$1" 3 "$VSTACKFS" doctor --json "$MNT/" &&
+        jq -e --arg advice "^($STATE): .*$ADVICE" '.findings[] | select(.check == "verdict") | (.ok | not) and (.what | test($advice))' "$1"
+}
+view_metrics() {
+    answers "$1" 0 cat "$MNT/.vstack/metrics" && grep -xE "vstack_mount_verdict.state=\"($STATE)\". 1" "$1" &&
+        grep -xE "vstack_mount_verdict_cause.cause=\"($CAUSE)\". 1" "$1"
+}
+# The page of a replica advises for a cluster on several machines.
+view_page() {
+    answers "$1" 0 curl -sf "$(jq -r '.metas[0].url' "$DATA/cluster.json")/verdict" && ADVICE='' has_verdict "$1"
+}
+
+# all_show VIEW...: they are awaited at the same time, because each may take seconds.
+all_show() {
+    local view pids=() i=0
+    for view in "$@"; do
+        await "$PATIENCE_S" "view_$view" "$WORK/$view.out" &
+        pids+=($!)
+    done
+    for view in "$@"; do
+        wait "${pids[i++]}" || fail "$FAULT: $view does not show $STATE, $CAUSE, '$ADVICE': $(head -c 3000 "$WORK/$view.out")"
+    done
+}
+
+is_ok() {
+    STATE=ok CODE=0 CAUSE=none ADVICE='' all_show "$@"
+}
+
+# row INSTALLATION FAULT STATE CODE CAUSE ADVICE [VIEW...]: STATE to ADVICE are regular expressions. Neighbouring rows share
+# their installation, which holds one file, $MNT/video.
+row() {
+    local installation=$1 FAULT=$2 STATE=$3 CODE=$4 CAUSE=$5 ADVICE=$6 views=("${@:7}") began=$SECONDS
+    [ "${ROW:-$FAULT}" = "$FAULT" ] || return 0
+    [ ${#views[@]} -gt 0 ] || views=(status nodes doctor metrics)
+    if [ "$installation" != "$RUNNING" ]; then
+        [ -z "$RUNNING" ] || "stop_$RUNNING"
+        RUNNING=$installation
+        "start_$installation"
+        despite_timeouts cp "$WORK/video" "$MNT/video"
+        is_ok status
+    fi
+    "inject_$FAULT"
+    all_show "${views[@]}"
+    "recover_$FAULT"
+    if has_word cluster "${views[@]}"; then is_ok status cluster; else is_ok status; fi
+    timely absent "$WORK/slow"
+    echo "$FAULT: $((SECONDS - began)) s"
+}
+
+small_disk "$META_DISK" 300M
+small_disk "$NODE_DISK" 2G
+RUNNING=
+ALL=(status cluster nodes doctor metrics page)
+
+row disks hung_metadata_disk degraded 3 metadata_disk 'the disk of the metadata \(.*/meta/data\) does not respond'
+row disks hung_node_disks degraded 3 node_disk 'the disk of nodes n1, n2, n3, n4, n5 does not respond'
+row disks full_metadata_disk degraded 3 metadata_full 'free some space on the disk of .*/meta/data'
+row disks lost_disk degraded 3 node_down 'vstackfs node replace n3 DIR'
+row disks stopped_mount down 4 mount_not_responding 'the mount .*/mnt/? does not respond' status nodes_fail doctor
+row cluster stopped_node degraded 3 node_down 'is down \(n2\).*vstackfs up --dir .*/nodes/cluster' "${ALL[@]}"
+row cluster stopped_replica degraded 3 replica_down 'metadata replica 2 is down' "${ALL[@]}"
+# Reads continue while the leader stays. If a stall of the machine deposes it, frozen disks cannot elect another.
+row cluster hung_cluster_disk 'degraded|down' '3|4' 'metadata_disk|no_leader|no_majority|metadata_not_responding' \
+    'the disk of metadata replicas 1, 2, 3 does not respond' "${ALL[@]}"
+row cluster no_majority down 4 no_majority 'replicas 1, 3 are down' status cluster nodes doctor metrics
+row cluster emptied_replica degraded 3 replica_empty 'vstackfs up --dir .*/nodes/cluster --replace-meta 2' "${ALL[@]}"
+
+[ -n "$RUNNING" ] || fail "there is no row $ROW"
+"stop_$RUNNING"
