@@ -15,6 +15,7 @@
 #ifndef VS_COMMON_OS_FILE_IO_H
 #define VS_COMMON_OS_FILE_IO_H
 
+#include "common/base/disk_set.h"
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/uio.h>
@@ -38,8 +39,9 @@ enum vs_io_open {
 struct vs_io_space {
     /* sizes of the file system; `free_bytes` is what this process may use */
     uint64_t total_bytes, free_bytes;
-    /* st_dev of stat(2): stores with the same value share the free space */
+    /* stores with the same value share the free space (common/os/device.h) */
     uint64_t device;
+    struct disk_set disks;
     /* whether a punched hole frees space only if it covers a whole allocation, as on btrfs */
     bool frees_whole_extents;
 };

@@ -7,8 +7,10 @@
 #include "common/os/file_io.h"
 
 #include "common/base/assert.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/list.h"
+#include "common/os/device.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -25,6 +27,8 @@
 struct posix_io {
     struct vs_io io;
     int dir_fd;
+    pthread_mutex_t lock;
+    struct device_identity device; /* found at the first use, under `lock` */
 };
 
 struct posix_file {
@@ -281,17 +285,21 @@ static int posix_list(struct vs_io *io, vs_io_list_fn *fn, void *arg)
 
 static int posix_space(struct vs_io *io, struct vs_io_space *ret)
 {
+    struct posix_io *p = vs_container_of(io, struct posix_io, io);
     struct statfs vfs;
-    struct stat st;
 
-    if (fstatfs(io_dir_fd(io), &vfs) < 0 || fstat(io_dir_fd(io), &st) < 0)
+    if (fstatfs(p->dir_fd, &vfs) < 0)
         return -errno;
+    VS_LOCK_SCOPE(&p->lock);
+    if (p->device.disks.count == 0)
+        device_identify(p->dir_fd, &p->device);
     /* f_bavail leaves out the blocks reserved for root, which f_bfree counts. They are for the
      * system, also when this program runs as root. */
     *ret = (struct vs_io_space){
         .total_bytes = (uint64_t)vfs.f_blocks * (uint64_t)vfs.f_frsize,
         .free_bytes = (uint64_t)vfs.f_bavail * (uint64_t)vfs.f_frsize,
-        .device = st.st_dev,
+        .device = p->device.pool,
+        .disks = p->device.disks,
         .frees_whole_extents = (uint32_t)vfs.f_type == BTRFS_SUPER_MAGIC,
     };
     return 0;
@@ -333,7 +341,7 @@ int vs_io_posix_new(struct vs_io **ret, const char *path)
     p = malloc(sizeof(*p));
     if (p == NULL)
         return -ENOMEM;
-    *p = (struct posix_io){ .io.ops = &posix_ops };
+    *p = (struct posix_io){ .io.ops = &posix_ops, .lock = PTHREAD_MUTEX_INITIALIZER };
     p->dir_fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (p->dir_fd < 0) {
         int r = -errno;

@@ -4,6 +4,7 @@
 #include "fs/cli/cli.h"
 #include "fs/report/statfs.h"
 #include "meta/care/store_domains.h"
+#include "meta/care/tolerance.h"
 #include "node/s3/place.h"
 #include <stdio.h>
 #include <string.h>
@@ -14,35 +15,6 @@ static double greet_room_gib(struct vsfs *fs)
     struct statvfs st;
 
     return statfs_fill(fs, &st) == 0 ? (double)st.f_bavail * (double)st.f_frsize / (1u << 30) : 0;
-}
-
-unsigned mount_greet_disks(const uint64_t disk[], unsigned stores, unsigned losses,
-                           unsigned *ret_disks)
-{
-    unsigned on[STORE_SET_MAX] = { 0 }, disks = 0, lost = 0;
-
-    /* on[i] counts the stores on the disk whose first store is store i. */
-    for (unsigned i = 0; i < stores; i++) {
-        unsigned first = 0;
-
-        while (disk[first] != disk[i])
-            first++;
-        disks += on[first]++ == 0;
-    }
-    *ret_disks = disks;
-    while (lost < disks) { /* The worst case is that the disks with the most stores fail first. */
-        unsigned most = 0;
-
-        for (unsigned i = 1; i < stores; i++)
-            if (on[i] > on[most])
-                most = i;
-        if (on[most] > losses)
-            break;
-        losses -= on[most];
-        on[most] = 0;
-        lost++;
-    }
-    return lost;
 }
 
 /* Say whether the only store is a bucket. Its room is not known, and the object store keeps copies
@@ -59,26 +31,19 @@ static void greet_survives(struct vsfs *fs, FILE *out)
 {
     struct store_domains domains = store_domains(&fs->stores);
     struct vs_redundancy form = store_domains_form(&domains);
-    uint64_t disk[STORE_SET_MAX];
-    unsigned disks, lost;
+    struct tolerance_map map;
 
-    for (unsigned i = 0; i < fs->stores.count; i++) {
-        struct store_health h;
-
-        store_set_health(&fs->stores, i, &h);
-        disk[i] = h.device;
-    }
-    lost = mount_greet_disks(disk, fs->stores.count, form.m, &disks);
+    tolerance_map_init(&map, &fs->stores);
     if (greet_is_bucket(fs))
         fputs("what the object store survives, which keeps copies itself\n", out);
     else if (form.m == 0)
         fputs("nothing: there is one copy of each film; with more disks, give --disk for each\n",
               out);
-    else if (lost > 0)
-        fprintf(out, "the loss of any %u of %u disks\n", lost, disks);
+    else if (map.worst.disks > 0)
+        fprintf(out, "the loss of any %u of %u disks\n", map.worst.disks, map.worst.of_disks);
     else
         fprintf(out, "corruption in any %u store%s, not the loss of %s\n", form.m,
-                form.m == 1 ? "" : "s", disks == 1 ? "this one disk" : "a disk");
+                form.m == 1 ? "" : "s", map.worst.of_disks == 1 ? "this one disk" : "a disk");
 }
 
 static void greet_first(struct vsfs *fs, FILE *out)

@@ -9,9 +9,4 @@
  * `data` is the data directory as this start has opened it. */
 char *mount_greet(struct vsfs *fs, const struct data_dir *data);
 
-/* Return how many disks may fail, whichever they are, if the loss of `losses` stores destroys
- * nothing. disk[i] is the disk of store i. *ret_disks is set to the number of disks. */
-unsigned mount_greet_disks(const uint64_t disk[], unsigned stores, unsigned losses,
-                           unsigned *ret_disks);
-
 #endif

@@ -115,7 +115,7 @@ static int xattr_safe(struct vsfs *fs, const struct file_info *i, struct vs_buf 
         return xattr_text(ret, text);
     }
     if (fs->single_device)
-        return xattr_text(ret, "yes: all of it is stored; but all stores are on one file system, "
+        return xattr_text(ret, "yes: all of it is stored; but all nodes are on one disk, "
                                "which survives corruption, not the loss of that disk");
     return xattr_text(ret, "yes");
 }

@@ -292,21 +292,23 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
 void data_dir_note_devices(struct vsfs *fs)
 {
     char path[STORE_SET_PATH_BYTES];
-    uint64_t device = 0;
+    struct disk_set shared = { 0 }; /* disks that all stores so far depend on */
     bool single = true;
 
-    for (unsigned i = 0; i < fs->stores.count; i++) {
+    for (unsigned i = 0; single && i < fs->stores.count; i++) {
+        struct disk_set disks, kept = { 0 };
         struct store_health h;
 
         store_set_health(&fs->stores, i, &h);
         if (h.state == STORE_DOWN)
             continue;
+        disks = store_health_disks(&h);
+        for (unsigned n = 0; n < disks.count; n++)
+            if (shared.count == 0 || disk_set_has(&shared, disks.id[n]))
+                disk_set_add(&kept, disks.id[n]);
+        shared = kept;
         /* An object store keeps copies itself, on several disks. */
-        if (s3_place_is(store_set_path(&fs->stores, i, path)))
-            single = false;
-        if (device != 0 && h.device != device)
-            single = false;
-        device = h.device;
+        single = shared.count > 0 && !s3_place_is(store_set_path(&fs->stores, i, path));
     }
     fs->single_device = single;
 }

@@ -54,7 +54,7 @@ void data_dir_close(struct data_dir *d, struct vsfs *fs);
 /* Refuse a path that is too long for records and buffers. If it was truncated, it would be another
  * place. */
 int data_dir_check_path(const char *path, char why[DATA_DIR_WHY_BYTES]);
-/* Find out whether all stores are on one file system, and set fs->single_device. */
+/* Find out whether all stores depend on one physical disk, and set fs->single_device. */
 void data_dir_note_devices(struct vsfs *fs);
 
 #endif

@@ -105,11 +105,13 @@ uint64_t frag_lists_with(struct frag_lists *l, const struct vs_id *id, unsigned 
     return with;
 }
 
-/* Count the fragments that are there; with `with_away` also those on stores that are down. */
-static unsigned lists_count(struct frag_lists *l, const struct vs_id *chunk,
-                            const struct place_value *v, bool with_away)
+/* Return a bit for each fragment that is there; with `with_away` also for those on stores that are
+ * down. */
+static uint64_t lists_present(struct frag_lists *l, const struct vs_id *chunk,
+                              const struct place_value *v, bool with_away)
 {
-    unsigned total = (unsigned)v->red.k + v->red.m, there = 0;
+    unsigned total = (unsigned)v->red.k + v->red.m;
+    uint64_t there = 0;
 
     for (unsigned f = 0; v->state == PLACE_LIVE && f < total; f++) {
         struct frag_key key = { *chunk, (uint8_t)f, v->frag[f].generation };
@@ -117,7 +119,7 @@ static unsigned lists_count(struct frag_lists *l, const struct vs_id *chunk,
         for (unsigned i = 0; i < l->count; i++)
             if (l->list[i].node == v->frag[f].node &&
                 (list_has(l, &l->list[i], &key) || (with_away && l->list[i].is_away)))
-                there++;
+                there |= UINT64_C(1) << f;
     }
     return there;
 }
@@ -125,13 +127,20 @@ static unsigned lists_count(struct frag_lists *l, const struct vs_id *chunk,
 unsigned frag_lists_count(struct frag_lists *l, const struct vs_id *chunk,
                           const struct place_value *v)
 {
-    return lists_count(l, chunk, v, false);
+    return (unsigned)__builtin_popcountll(lists_present(l, chunk, v, false));
+}
+
+uint64_t frag_lists_present(struct frag_lists *l, const struct vs_id *chunk,
+                            const struct place_value *v)
+{
+    return lists_present(l, chunk, v, false);
 }
 
 bool frag_lists_returns(struct frag_lists *l, const struct vs_id *chunk,
                         const struct place_value *v)
 {
-    return v->state == PLACE_LIVE && lists_count(l, chunk, v, true) >= v->red.k;
+    return v->state == PLACE_LIVE &&
+           __builtin_popcountll(lists_present(l, chunk, v, true)) >= v->red.k;
 }
 
 /* Buckets keep copies themselves (redundancy_is_safe()). */

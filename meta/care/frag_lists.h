@@ -64,6 +64,9 @@ uint64_t frag_lists_with(struct frag_lists *l, const struct vs_id *id, unsigned 
 /* How many fragments of a chunk are listed where its placement says. */
 unsigned frag_lists_count(struct frag_lists *l, const struct vs_id *chunk,
                           const struct place_value *v);
+/* The same as a bit for each fragment number. */
+uint64_t frag_lists_present(struct frag_lists *l, const struct vs_id *chunk,
+                            const struct place_value *v);
 
 /* Say whether a lost chunk can be read again when the stores that are down are back. */
 bool frag_lists_returns(struct frag_lists *l, const struct vs_id *chunk,

@@ -9,9 +9,11 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/mix.h"
+#include "common/os/device.h"
 #include "node/disk/store.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <string.h>
@@ -71,6 +73,21 @@ static uint64_t node_device_here(uint64_t device)
     return node_device(host_text, device);
 }
 
+static void hardware_to_json(const struct store_health *h, struct vs_json *j)
+{
+    const struct disk_set disks = store_health_disks(h);
+    struct vs_json *list = vs_json_array();
+    char text[17];
+
+    for (unsigned n = 0; n < disks.count; n++) {
+        snprintf(text, sizeof(text), "%016" PRIx64, disks.id[n]);
+        vs_json_add_text(list, text);
+    }
+    vs_json_set(j, "disks", list);
+    snprintf(text, sizeof(text), "%016" PRIx64, device_machine());
+    vs_json_set_text(j, "machine", text);
+}
+
 void node_health_run(struct http_req *q)
 {
     struct node *node = http_req_arg(q);
@@ -99,6 +116,7 @@ void node_health_run(struct http_req *q)
     vs_json_set_u64(j, "free_bytes", h.free_bytes);
     vs_json_set_u64(j, "reserve_percent", node->reserve_percent);
     vs_json_set_u64(j, "device", node_device_here(h.device));
+    hardware_to_json(&h, j);
     vs_json_set_u64(j, "corrupt_records", h.corrupt_records);
     vs_json_set_u64(j, "uptime_s",
                     (uint64_t)((vs_now_ns(&vs_clock_system) - node->started_ns) / VS_NS_PER_S));

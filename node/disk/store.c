@@ -8,6 +8,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/os/device.h"
 #include "common/os/min_timeout.h"
 #include "common/os/thread.h"
 #include "node/disk/checkpoint.h"
@@ -146,6 +147,8 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     if (s->space.free_bytes > reserve)
         ret->free_bytes += s->space.free_bytes - reserve;
     ret->device = s->space.device;
+    ret->disks = s->space.disks;
+    ret->machine = device_machine();
     ret->corrupt_records = s->corrupt_records;
     ret->verified_s = s->scrubber.pos.ended_ns / (uint64_t)VS_NS_PER_S;
 }

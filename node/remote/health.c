@@ -16,6 +16,7 @@
 #include "common/os/thread.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 static const char *node_or_origin(const struct store_http *s)
@@ -69,6 +70,25 @@ static int report_numbers(const struct vs_json *j, struct store_health *h)
     return h->free_bytes <= h->total_bytes ? 0 : -EINVAL;
 }
 
+static uint64_t hardware_id(const struct vs_json *j)
+{
+    const char *text = j != NULL ? vs_json_text(j) : NULL;
+
+    return text != NULL ? strtoull(text, NULL, 16) : 0;
+}
+
+/* Older nodes report neither their disks nor their machine. */
+static void report_hardware(const struct vs_json *j, struct store_health *h)
+{
+    const struct vs_json *disks = vs_json_get(j, "disks");
+
+    h->machine = hardware_id(vs_json_get(j, "machine"));
+    if (!vs_json_is_array(disks))
+        return;
+    for (const struct vs_json *d = vs_json_first(disks); d != NULL; d = vs_json_next(d))
+        disk_set_add(&h->disks, hardware_id(d));
+}
+
 /* Take the health from the report `j`. An invalid report means that the node is down. */
 static void report_take(const struct store_http *s, const struct vs_json *j,
                         struct store_health *ret)
@@ -91,6 +111,7 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
         health_down(s, "has another store than the one it was registered with", ret);
         return;
     }
+    report_hardware(j, &h);
     if (h.place == VS_PLACE_ANY) /* Older nodes, which do not say it, have disks. */
         h.place = VS_PLACE_DISK;
     if (h.state != STORE_UP)

@@ -2,6 +2,7 @@
 #ifndef VS_NODE_STORE_STORE_HEALTH_H
 #define VS_NODE_STORE_STORE_HEALTH_H
 
+#include "common/base/disk_set.h"
 #include "common/base/form.h"
 #include <stdbool.h>
 #include <stdint.h>
@@ -27,10 +28,18 @@ struct store_health {
     bool should_reopen;                /* That file system is writable now. */
     uint64_t fragments, payload_bytes; /* number of live fragments, and the sum of their payloads */
     uint64_t total_bytes;              /* size of the file system that holds the store */
-    uint64_t free_bytes; /* that puts may use: without the reserve, with preallocated space */
-    uint64_t device;     /* stores with the same number share a file system and its free space */
+    uint64_t free_bytes;   /* that puts may use: without the reserve, with preallocated space */
+    uint64_t device;       /* stores with the same number share a file system and its free space */
+    struct disk_set disks; /* read it with store_health_disks() */
+    uint64_t machine;      /* device_machine() of the node; 0: unknown, or a bucket of this mount */
     uint64_t corrupt_records; /* damaged records found since the start of the store */
     uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */
 };
+
+/* Return the physical disks of a store. If they are unknown, its file system or bucket is one. */
+static inline struct disk_set store_health_disks(const struct store_health *h)
+{
+    return h->disks.count > 0 ? h->disks : (struct disk_set){ 1, { h->device } };
+}
 
 #endif

@@ -1,0 +1,31 @@
+/* device: finds the physical disks behind a directory, and the pool of free space that it uses.
+ *
+ * Partitions, device-mapper volumes (LVM, LUKS) and MD arrays are resolved in sysfs, and a btrfs
+ * subvolume to the devices of its file system. A ZFS pool, an NFS or SMB server and a loop device
+ * each count as one disk. Failure: what cannot be resolved counts as a disk of its own.
+ *
+ * Identities of disks are hashes. They differ between machines, and are valid until the next boot.
+ * Threads: any. Only sysfs and procfs are read. */
+#ifndef VS_COMMON_OS_DEVICE_H
+#define VS_COMMON_OS_DEVICE_H
+
+#include "common/base/disk_set.h"
+#include <sys/types.h>
+
+struct device_identity {
+    uint64_t pool; /* equal for directories of this machine that share their free space */
+    struct disk_set disks;
+};
+
+/* Identify the file system of an open directory. */
+void device_identify(int dir_fd, struct device_identity *ret);
+
+/* The same from the directory's st_dev, with sys/ and proc/ below `root`, which is "" except in
+ * tests. `btrfs_uuid` is NULL for other file systems. */
+void device_identify_in(const char *root, dev_t dev, const char *btrfs_uuid,
+                        struct device_identity *ret);
+
+/* Identify the running kernel, so that containers on one host are one machine. Never 0. */
+uint64_t device_machine(void);
+
+#endif

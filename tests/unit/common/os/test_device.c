@@ -1,0 +1,118 @@
+/* device: stacks of block devices in a made-up sysfs. tests/e2e/cases/shared_disks.sh has real
+ * ones. */
+#include "common/os/device.h"
+#include "tests/support/temp_dir.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/sysmacros.h>
+
+#include <cmocka.h>
+
+static char root[TEMP_DIR_BYTES];
+
+static const char tree[] =
+    "mkdir -p sys/devices sys/dev/block sys/fs/btrfs/u1/devices proc/self; D=$PWD/sys/devices\n"
+    "disk() { mkdir -p $D/$1/slaves; ln -s $D/$1 sys/dev/block/$2; }\n"
+    "part() { mkdir $D/$1; : >$D/$1/partition; ln -s $D/$1 sys/dev/block/$2; }\n"
+    "on() { ln -s $D/$2 $D/$1/slaves/; }\n"
+    "disk sda 8:0; part sda/sda1 8:1; part sda/sda2 8:2; disk sdb 8:16; part sdb/sdb1 8:17\n"
+    "disk dm-0 253:0; on dm-0 sda/sda2\n"               /* LUKS */
+    "disk dm-1 253:1; on dm-1 dm-0; on dm-1 sda/sda1\n" /* LVM on one disk */
+    "disk md0 9:0; on md0 sda/sda1; on md0 sdb/sdb1; part md0/md0p1 259:9\n"
+    "disk dm-2 253:2; on dm-2 dm-2\n" /* a cycle */
+    "disk nvme0n1 259:0; disk nvme0n2 259:1; mkdir $D/nvme0\n"
+    "ln -s $D/nvme0 $D/nvme0n1/device; ln -s $D/nvme0 $D/nvme0n2/device\n"
+    "ln -s $D/dm-0 $D/sdb sys/fs/btrfs/u1/devices/\n"
+    "printf '1 2 0:%s / /m rw shared:1 - %s %s rw\\n' 50 zfs tank 51 zfs tank/a/b 52 zfs tank2/a "
+    "60 nfs4 nas:/a 61 cifs //nas/b 62 nfs other:/a 70 tmpfs x 71 tmpfs x >proc/self/mountinfo\n";
+
+static int setup(void **state)
+{
+    char script[sizeof(tree) + TEMP_DIR_BYTES + 32];
+
+    (void)state;
+    temp_dir_make(root);
+    snprintf(script, sizeof(script), "set -e; cd '%s'\n%s", root, tree);
+    return system(script); /* NOLINT(cert-env33-c) */
+}
+
+static int teardown(void **state)
+{
+    (void)state;
+    temp_dir_remove(root);
+    return 0;
+}
+
+static struct device_identity identify(unsigned major, unsigned minor, const char *btrfs)
+{
+    struct device_identity found;
+
+    device_identify_in(root, makedev(major, minor), btrfs, &found);
+    return found;
+}
+
+static uint64_t only_disk(unsigned major, unsigned minor)
+{
+    struct device_identity found = identify(major, minor, NULL);
+
+    assert_int_equal(found.disks.count, 1);
+    return found.disks.id[0];
+}
+
+static void assert_on_both_disks(struct device_identity found)
+{
+    assert_int_equal(found.disks.count, 2);
+    assert_true(disk_set_has(&found.disks, only_disk(8, 0)));
+    assert_true(disk_set_has(&found.disks, only_disk(8, 16)));
+}
+
+static void partitions_and_volumes_share_their_disk_but_not_their_space(void **state)
+{
+    (void)state;
+    assert_int_equal(only_disk(8, 1), only_disk(8, 2));
+    assert_int_equal(only_disk(8, 1), only_disk(253, 1));
+    assert_int_equal(only_disk(259, 0), only_disk(259, 1));
+    assert_int_not_equal(only_disk(8, 1), only_disk(8, 17));
+    assert_int_not_equal(identify(8, 1, NULL).pool, identify(8, 2, NULL).pool);
+    assert_on_both_disks(identify(259, 9, NULL));
+}
+
+static void subvolumes_and_datasets_share_both(void **state)
+{
+    (void)state;
+    assert_on_both_disks(identify(0, 40, "u1"));
+    assert_int_equal(identify(0, 40, "u1").pool, identify(0, 41, "u1").pool);
+    assert_int_not_equal(identify(0, 40, "u1").pool, identify(0, 42, "u2").pool);
+    assert_int_equal(only_disk(0, 50), only_disk(0, 51));
+    assert_int_equal(identify(0, 50, NULL).pool, identify(0, 51, NULL).pool);
+    assert_int_not_equal(only_disk(0, 50), only_disk(0, 52));
+}
+
+static void a_file_server_is_one_disk(void **state)
+{
+    (void)state;
+    assert_int_equal(only_disk(0, 60), only_disk(0, 61));
+    assert_int_not_equal(only_disk(0, 60), only_disk(0, 62));
+}
+
+static void what_cannot_be_resolved_is_a_disk_of_its_own(void **state)
+{
+    (void)state;
+    assert_int_not_equal(only_disk(0, 70), only_disk(0, 71));
+    assert_int_not_equal(only_disk(7, 0), only_disk(7, 1));
+    assert_int_not_equal(only_disk(253, 2), only_disk(8, 0));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(partitions_and_volumes_share_their_disk_but_not_their_space),
+        cmocka_unit_test(subvolumes_and_datasets_share_both),
+        cmocka_unit_test(a_file_server_is_one_disk),
+        cmocka_unit_test(what_cannot_be_resolved_is_a_disk_of_its_own),
+    };
+
+    return cmocka_run_group_tests(tests, setup, teardown);
+}
