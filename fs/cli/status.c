@@ -116,6 +116,18 @@ static void status_print_counts(const struct vs_json *j)
     printf("; new files are stored as %s\n", cli_text(j, "new_files_stored_as"));
 }
 
+static void status_print_tolerance(const struct vs_json *t)
+{
+    if (t == NULL)
+        return;
+    printf("  survives the loss of any %llu of %llu disks", cli_number(t, "disks"),
+           cli_number(t, "of_disks"));
+    if (vs_json_get(t, "machines") != NULL)
+        printf(", and %llu of %llu machines", cli_number(t, "machines"),
+               cli_number(t, "of_machines"));
+    putchar('\n');
+}
+
 /* Print the files that cannot be read whole, because too few of their fragments are left. */
 static void status_print_lost(const struct vs_json *j)
 {
@@ -158,6 +170,7 @@ static void status_print(const struct vs_json *j)
     putchar('\n');
     status_print_lost(j);
     status_print_counts(j);
+    status_print_tolerance(vs_json_get(j, "tolerates"));
     if (vs_json_get(j, "metas") != NULL)
         printf("  cluster %s; the metadata is with its replicas\n", cli_text(j, "cluster"));
     else if (vs_json_get_text(j, "cluster") != NULL)

@@ -159,7 +159,7 @@ struct vsfs {
     /* whether a replaced fragment could not be deleted (fs/start/clean_mark.h) */
     _Atomic bool missed;
     int64_t audited_s; /* when the last audit of all stores began; 0 before the first one */
-    _Atomic bool single_device; /* all stores are on one file system */
+    _Atomic bool single_device; /* all stores are on one disk */
     /* owner of inbox/.ignore, and the time until which it counts as removed */
     _Atomic uint32_t ignore_uid;
     _Atomic int64_t ignore_removed_until_ns;

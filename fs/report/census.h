@@ -9,6 +9,7 @@
 #define VS_FS_REPORT_CENSUS_H
 
 #include "fs/inode/vsfs.h"
+#include "meta/care/tolerance.h"
 #include "meta/model/form_sums.h"
 
 struct census {
@@ -20,6 +21,7 @@ struct census {
     uint64_t gone; /* lost chunks that stay so when the stores that are down are back */
     /* degraded chunks that have all their fragments, but were coded for fewer stores */
     uint64_t weak;
+    struct tolerance tolerates; /* of the worst-placed chunk */
     struct form_sums
         forms; /* the room that all chunks take, without those whose register is lost */
 };

@@ -261,9 +261,8 @@ static void add_remark(const struct verdict_facts *f, struct verdict *v)
         advise(v, "the nodes are being rebalanced: %llu chunk%s left to move; no action is needed",
                (unsigned long long)r->move_due, plural(r->move_due));
     } else if (f->is_single_device) {
-        advise(v,
-               "all nodes are on one file system: this survives corruption, not the loss of that "
-               "disk");
+        advise(v, "all nodes are on one disk: this survives corruption, not the loss of that "
+                  "disk");
     } else {
         advise(v, "all is well");
     }

@@ -59,7 +59,7 @@ static void an_empty_mount_is_ok(void **state)
     assert_string_equal(vs_json_get_text(j, "mountpoint"), "/mnt/videos");
     assert_string_equal(vs_json_get_text(j, "data"), "/data");
     assert_string_equal(vs_json_get_text(j, "new_files_stored_as"), "rs:3+2");
-    check_text(j, "advice", "on one file system: this survives corruption, not the loss");
+    check_text(j, "advice", "on one disk: this survives corruption, not the loss");
     assert_int_equal(vs_json_get_bool(j, "one_file_system", &one_file_system), 0);
     assert_true(one_file_system);
     assert_int_equal(number(j, "files"), 0);

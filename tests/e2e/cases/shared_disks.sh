@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# Subvolumes and partitions of one disk are one disk, and shared space is counted once; `tolerates` is that of the
+# worst-placed chunk. tests/unit/common/os/test_device.c has the stacks that this kernel may lack.
+. "$(dirname "$0")/../cluster_lib.sh"
+. "$(dirname "$0")/../small_disk_lib.sh"
+need_root "it mounts disk images"
+
+D=$CASE_DIR/disks
+tolerates() { # DISKS/OF MACHINES/OF
+    await "$PATIENCE_S" status_is '.tolerates | "\(.disks)/\(.of_disks) \(.machines)/\(.of_machines)"' "$1 $2"
+}
+# new_library SENTENCE DIR...
+new_library() {
+    local dir disks=()
+    for dir in "${@:2}"; do
+        mkdir -p "$dir"
+        disks+=(--disk "$dir")
+    done
+    rm -rf "$DATA" "$CASE_DIR/vstackfs.out"
+    vs_mount "${disks[@]}"
+    grep -q "survives .*$1" "$CASE_DIR/vstackfs.out" || fail "the first mount prints: $(cat "$CASE_DIR/vstackfs.out")"
+    cp "$WORK/video" "$MNT/video"
+}
+make_bytes "$WORK/video" "$MIB"
+
+# ---- btrfs subvolumes ----
+small_disk "$D/btrfs" 1G btrfs
+for n in 1 2 3 4 5; do btrfs -q subvolume create "$D/btrfs/$n"; done
+new_library 'not the loss of this one disk' "$D"/btrfs/{1..5}
+tolerates 0/1 0/1
+equal "one disk" "$(vs_status .one_file_system)" true
+at_most "size" "$(vs_status .space.size_bytes)" $((1024 * MIB))
+at_most "free space" "$(df -B 1 --output=avail "$MNT" | tail -n 1)" $((1024 * MIB * 3 / 5))
+vs_umount
+
+# ---- separate disks, and one of them fails ----
+for n in 1 2 3 4 5; do small_disk "$D/$n" 200M; done
+new_library 'the loss of any 2 of 5 disks' "$D"/{1..5}/a
+tolerates 2/5 0/1
+reported vs status --mount "$MNT" | finds 'survives the loss of any 2 of 5 disks'
+rm -r "$D/5/a"
+tolerates 1/4 0/1
+vs_umount
+
+# ---- two partitions of one disk ----
+truncate -s 400M "$D/partitioned.img"
+loop=$(losetup -f --show -P "$D/partitioned.img")
+exec {held}<"$loop"
+losetup -d "$loop" # It is detached when its last user has ended.
+for n in 1 2; do
+    addpart "$loop" $n $((2048 + (n - 1) * 400000)) 400000
+    [ -b "${loop}p$n" ] || skip "partitions of loop devices do not appear in this /dev"
+    mkfs.ext4 -q "${loop}p$n"
+    mkdir "$D/p$n"
+    mount "${loop}p$n" "$D/p$n"
+done
+exec {held}<&-
+new_library 'the loss of any 1 of 4 disks' "$D"/{p1,p2,1,2,3}/b
+tolerates 1/4 0/1
+at_least "size" "$(vs_status .space.size_bytes)" $((5 * 170 * MIB))
+vs_umount
+
+# ---- a cluster, whose nodes report their disks ----
+rm -rf "$DATA"
+DATA=$D/btrfs/1/cluster
+cl_up --metas 1 --nodes 5
+cp "$WORK/video" "$MNT/video"
+tolerates 0/1 0/1
+mkdir "$D"/btrfs/2/c "$D"/4/c
+vs node add "$D/btrfs/2/c" --cluster "$DATA/cluster.json" >/dev/null
+# This node has the boot id of another machine.
+cat /proc/sys/kernel/random/uuid >"$WORK/boot_id"
+# shellcheck disable=SC2016  # The inner shell expands them.
+unshare -m sh -ec 'umount -l "$1"; mount --bind "$2" /proc/sys/kernel/random/boot_id; shift 2; exec "$@"' sh \
+    "$MNT" "$WORK/boot_id" "$VSTACKFS" node add "$D/4/c" --cluster "$DATA/cluster.json" >/dev/null
+await "$PATIENCE_S" status_is '[.nodes[] | select(.state == "up")] | length' 7
+tolerates 0/2 0/2
