@@ -272,7 +272,7 @@ static struct request *next_overdue(int64_t now_ns)
     struct request *r;
 
     vs_list_each (r, &table.by_age, by_age) {
-        if (now_ns - r->began_ns < INFLIGHT_PATIENCE_NS)
+        if (now_ns - r->began_ns < vs_timeout_ns(INFLIGHT_PATIENCE_NS))
             break;
         if (r->is_abandoned || r->is_writeback || r->poll == table.polls ||
             (r->kind == REQUEST_RELEASES && ++releases <= INFLIGHT_RELEASES_MAX))

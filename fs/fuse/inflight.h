@@ -20,6 +20,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* VSTACK_MIN_TIMEOUT raises these three times. */
 #define INFLIGHT_PATIENCE_NS   VS_NS_PER_S
 /* Time from a SIGINT or SIGTERM that the caller handles to the early reply. */
 #define INFLIGHT_GRACE_NS      (3 * VS_NS_PER_S)

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../small_disk_lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
-default_timeouts # VSTACK_MIN_TIMEOUT also delays the reply to programs that handle their signal.
+default_timeouts # VSTACK_MIN_TIMEOUT also delays the reply to a terminated program.
 
 META=$CASE_DIR/meta NODES=$CASE_DIR/nodes
 DATA=$META/data

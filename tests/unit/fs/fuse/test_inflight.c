@@ -1,4 +1,5 @@
 /* inflight: requests of a killed process are abandoned, and nothing overtakes them. */
+#include "common/os/min_timeout.h"
 #include "common/os/waiter.h"
 #include "tests/support/fuse_rig.h"
 #include "tests/support/meta_twist.h"
@@ -45,6 +46,7 @@ static int setup(void **state)
     assert_non_null(k);
     k->prepare = twist_meta;
     fuse_rig_begin(k, ~(1u << 30));
+    vs_min_timeout_set_ms(0);
     return 0;
 }
 
