@@ -42,7 +42,7 @@ fails_soon() { # PID...
 is_readable() { # NAME
     timeout -s KILL "$PATIENCE_S" cp "$MNT/$1" "$WORK/read" || fail "$1 cannot be read"
     same "$WORK/video" "$WORK/read"
-    timeout -s KILL "$PATIENCE_S" ls -l "$MNT/" "$MNT/.vstack" >/dev/null
+    timeout -s KILL "$PATIENCE_S" ls -l "$MNT/" >/dev/null
     timeout -s KILL "$PATIENCE_S" stat -f "$MNT" >/dev/null
     equal "chunks of $1" "$(vattr "$MNT/$1" chunks)" 3
 }
@@ -111,6 +111,7 @@ for n in {1..70}; do
 done
 await "$PATIENCE_S" is_blocked $!
 is_readable one
+timeout -s KILL "$PATIENCE_S" cat "$MNT/.vstack/status" | jq -e .state >/dev/null
 kill -KILL "${pids[@]}"
 fails_soon "${pids[@]}" 2>>"$CASE_DIR/said"
 is_readable one
