@@ -10,11 +10,13 @@ __attribute__((weak)) const char *vs_version(void)
     return VS_VERSION "+unknown";
 }
 
-bool vs_version_is_valid(const char *text)
+void vs_version_copy(char ret[VS_VERSION_BYTES], const char *text)
 {
     static const char allowed[] =
         "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.+-~";
     size_t len = text != NULL ? strspn(text, allowed) : 0;
 
-    return len > 0 && len < VS_VERSION_BYTES && text[len] == '\0';
+    ret[0] = '\0';
+    if (len > 0 && len < VS_VERSION_BYTES && text[len] == '\0')
+        memcpy(ret, text, len + 1);
 }

@@ -2,8 +2,6 @@
 #ifndef VS_COMMON_BASE_VERSION_H
 #define VS_COMMON_BASE_VERSION_H
 
-#include <stdbool.h>
-
 #define VS_VERSION       "0.1.0"
 #define VS_VERSION_BYTES 48 /* limit of a version with its commit and a NUL */
 
@@ -11,7 +9,8 @@
  * the checkout had uncommitted changes, and in "+unknown" if the commit is not known. */
 const char *vs_version(void);
 
-/* Say whether another process has sent a version that fits and is safe to print. NULL is not. */
-bool vs_version_is_valid(const char *text);
+/* Copy the version that another process has sent. `ret` is "" if that is NULL, too long, or not
+ * safe to print. */
+void vs_version_copy(char ret[VS_VERSION_BYTES], const char *text);
 
 #endif

@@ -223,7 +223,7 @@ static void check_propagation(struct doctor *d, const char *mount)
         *end = '\0';
     snprintf(mend, sizeof(mend), "sudo mount --make-shared %s", cli_quote(mount, quoted));
     if (strstr(line, " shared:") != NULL)
-        found(d, "propagation", NULL, "containers see the mount, also after it was mounted again");
+        found(d, "propagation", NULL, "containers that bind the parent directory follow a remount");
     else
         found(d, "propagation", mend,
               "containers that run do not see it when the mount is mounted again");

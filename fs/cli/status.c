@@ -2,6 +2,7 @@
  * cluster as its metadata replicas see it. The exit code is that of the state
  * (cli_state_code()). With --cost it prints what the stores of the mount cost. */
 #include "common/base/cleanup.h"
+#include "common/base/version.h"
 #include "fs/cli/cli.h"
 #include "fs/screen/report_read.h"
 #include "meta/client/verdict.h"
@@ -80,6 +81,17 @@ struct vs_json *cli_read_status(const char *mount)
 
 /* ---- the status ---- */
 
+/* Print the version of the mount, a replica or a node, followed by `after`. Members of
+ * older releases, and those that are down, report none. */
+static void status_print_version(const struct vs_json *member, const char *after)
+{
+    char version[VS_VERSION_BYTES];
+
+    vs_version_copy(version, vs_json_get_text(member, "version"));
+    if (version[0] != '\0')
+        printf("  version %s%s", version, after);
+}
+
 /* Print the metadata replicas: id, state, role, and how much of the journal each has applied. */
 static void status_print_metas(const struct vs_json *j)
 {
@@ -96,6 +108,7 @@ static void status_print_metas(const struct vs_json *j)
                cli_text(n, "role"), cli_text(n, "url"));
         if (vs_json_get_u64(n, "applied", &applied) == 0)
             printf("  applied %llu", (unsigned long long)applied);
+        status_print_version(n, "");
         printf("%s%s\n", why != NULL ? "  " : "", why != NULL ? why : "");
     }
 }
@@ -177,14 +190,16 @@ static void status_print(const struct vs_json *j)
         printf("  cluster %s; the metadata is with %s, in %s/meta: keep a copy of it\n",
                cli_text(j, "cluster"), cli_text(j, "metadata"), cli_text(j, "data"));
     status_print_disk_cache(vs_json_get(j, "disk_cache"));
+    status_print_version(j, "\n");
     status_print_metas(j);
     for (; n != NULL; n = vs_json_next(n)) {
         const char *why = vs_json_get_text(n, "why");
 
-        printf("  %-6s %-8s %s%s%s%s\n", cli_text(n, "id"), cli_text(n, "state"),
-               cli_text(n, mountpoint != NULL ? "path" : "address"),
-               vs_json_get(n, "full") != NULL ? "  its disk is full" : "", why != NULL ? "  " : "",
-               why != NULL ? why : "");
+        printf("  %-6s %-8s %s", cli_text(n, "id"), cli_text(n, "state"),
+               cli_text(n, mountpoint != NULL ? "path" : "address"));
+        status_print_version(n, "");
+        printf("%s%s%s\n", vs_json_get(n, "full") != NULL ? "  its disk is full" : "",
+               why != NULL ? "  " : "", why != NULL ? why : "");
     }
 }
 

@@ -60,6 +60,8 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
     vs_json_set_text(j, "path", store_set_path(&fs->stores, i, path));
     if (h->why[0] != '\0')
         vs_json_set_text(j, "why", h->why);
+    if (h->version[0] != '\0')
+        vs_json_set_text(j, "version", h->version);
     vs_json_set_u64(j, "fragments", h->fragments);
     vs_json_set_u64(j, "fragment_bytes", h->payload_bytes);
     vs_json_set_u64(j, "free_bytes", h->free_bytes);
@@ -236,6 +238,7 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
     vs_json_set_bool(j, "metadata_full", is_metadata_full(&f));
     vs_json_set_text(j, "mountpoint", fs->opt.mountpoint);
     vs_json_set_text(j, "data", fs->opt.data_dir);
+    vs_json_set_text(j, "version", vs_version());
     vs_json_set_text(j, "metadata",
                      fs->metas != NULL   ? "replicas"
                      : fs->nodes != NULL ? "this mount alone"

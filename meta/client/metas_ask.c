@@ -33,6 +33,7 @@ void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
     } else {
         role = vs_json_get_text(j, "role");
         snprintf(m->role, sizeof(m->role), "%.15s", role != NULL ? role : "");
+        vs_version_copy(m->version, vs_json_get_text(j, "version"));
         m->has_applied = vs_json_get_u64(j, "applied_slot", &m->applied) == 0;
         m->is_full = vs_json_get(j, "full") != NULL;
         (void)vs_json_get_bool(j, "majority", &has_majority);
@@ -128,6 +129,8 @@ void metas_ask_to_json(const struct meta_replica_status *metas, unsigned count,
         vs_json_set_text(j, "state", metas[i].reachable ? "up" : "down");
         if (metas[i].role[0] != '\0')
             vs_json_set_text(j, "role", metas[i].role);
+        if (metas[i].version[0] != '\0')
+            vs_json_set_text(j, "version", metas[i].version);
         if (metas[i].has_applied)
             vs_json_set_u64(j, "applied", metas[i].applied);
         if (metas[i].is_full)

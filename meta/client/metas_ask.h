@@ -12,6 +12,7 @@
 #define VS_META_CLIENT_METAS_ASK_H
 
 #include "common/base/json.h"
+#include "common/base/version.h"
 #include "common/cluster/json.h"
 #include "common/http/client.h"
 #include "meta/client/ending.h"
@@ -36,6 +37,7 @@ struct meta_replica_status {
     bool leads;      /* it is the leader of a majority, or the only replica */
     bool has_leader; /* it votes, and hears from a leader */
     bool is_in_step; /* it also has applied what the leader had when the inquiry began */
+    char version[VS_VERSION_BYTES]; /* of its program; "" if it reports none */
     bool has_applied;
     uint64_t applied;            /* last slot of the journal that it has applied */
     struct repair_report repair; /* progress of the repair; only the leader reports it */

@@ -1,5 +1,6 @@
 /* nodes_report: makes the list of storage nodes from the reports of the metadata or of a mount. */
 #include "meta/client/nodes_report.h"
+#include "common/base/version.h"
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -81,6 +82,7 @@ static bool copy_node(const struct vs_json *from, struct vs_json *to)
         !copy_text(from, "url", URL_BYTES_MAX, "address", to) ||
         vs_json_get_bool(from, "heard", &has_reported) < 0)
         return false;
+    (void)copy_text(from, "version", VS_VERSION_BYTES - 1, "version", to);
     (void)vs_json_get_bool(from, "writable", &is_writable);
     if (!has_reported)
         vs_json_set_bool(to, "unheard", true);

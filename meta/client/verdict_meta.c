@@ -2,6 +2,7 @@
 #include "common/base/err.h"
 #include "meta/client/verdict_impl.h"
 #include <stdlib.h>
+#include <string.h>
 
 typedef bool replica_test_fn(const struct meta_replica_status *m);
 
@@ -238,6 +239,9 @@ void verdict_rule_replica_apart(const struct verdict_facts *f, struct verdict *v
                "changes); if it does not catch up, check its log, its version and its network",
                apart.first, (unsigned long long)apart.replica->applied,
                (unsigned long long)leader.replica->applied);
+        if (leader.replica->version[0] != '\0' &&
+            strcmp(apart.replica->version, leader.replica->version) != 0)
+            advise(v, "; it does not run the leader's version, %s", leader.replica->version);
     }
 }
 

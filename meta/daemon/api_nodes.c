@@ -69,6 +69,7 @@ static bool read_heartbeat(struct http_req *q, const struct vs_json *j, struct h
                                     .fragments = number_or_0(j, "fragments"),
                                     .errors = number_or_0(j, "errors") };
     (void)vs_json_get_bool(j, "writable", &b->writable);
+    vs_version_copy(b->version, vs_json_get_text(j, "version"));
     if (uuid != NULL && vs_id_from_text(uuid, &b->uuid) == 0 && !vs_id_is_zero(&b->uuid))
         return true;
     http_reply_error(q, 400, "invalid", "uuid is that of the node's store: 32 hex digits.");
@@ -336,6 +337,8 @@ void meta_node_set_row(struct vs_json *j, const struct meta_nodes_row *row)
     vs_json_set_u64(j, "total_bytes", row->now.total_bytes);
     vs_json_set_u64(j, "fragments", row->now.fragments);
     vs_json_set_u64(j, "errors", row->errors);
+    if (row->version[0] != '\0')
+        vs_json_set_text(j, "version", row->version);
 }
 
 /* Answer with a page of all nodes, or of those that are up. */

@@ -31,6 +31,7 @@ struct meta_nodes_row {
     struct ns_node node;
     struct health_now now;
     uint64_t errors;
+    char version[VS_VERSION_BYTES]; /* "" if unknown */
     uint64_t silent_ms; /* time since its last message, without pauses of this replica */
 };
 

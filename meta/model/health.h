@@ -21,6 +21,7 @@
 #define VS_META_MODEL_HEALTH_H
 
 #include "common/base/id.h"
+#include "common/base/version.h"
 #include "meta/model/node.h"
 #include <stdbool.h>
 #include <stdint.h>
@@ -50,8 +51,9 @@ struct health_heartbeat {
     uint32_t boot;     /* number of times that the node was started */
     uint64_t seq;      /* number of the message since this start; the first is 1 */
     uint64_t free_bytes, total_bytes, fragments;
-    uint64_t errors; /* damaged records that the node has found since this start */
-    bool writable;   /* whether its store accepts puts */
+    uint64_t errors;                /* damaged records that the node has found since this start */
+    bool writable;                  /* whether its store accepts puts */
+    char version[VS_VERSION_BYTES]; /* of its program; "" if it reports none */
 };
 
 struct health_node {

@@ -10,6 +10,7 @@
 #include "common/base/json.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "common/base/version.h"
 #include "common/cluster/json.h"
 #include "common/cluster/member_file.h"
 #include "common/http/client.h"
@@ -146,6 +147,7 @@ static char *next_message(const struct replica *w)
 
     chunk_store_health(node->store, &h);
     vs_json_set_id(j, "uuid", &node->uuid);
+    vs_json_set_text(j, "version", vs_version());
     vs_json_set_u64(j, "free_bytes", h.free_bytes);
     vs_json_set_u64(j, "total_bytes", h.total_bytes);
     vs_json_set_u64(j, "fragments", h.fragments);

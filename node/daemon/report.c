@@ -9,6 +9,7 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/mix.h"
+#include "common/base/version.h"
 #include "common/os/device.h"
 #include "node/disk/store.h"
 
@@ -98,6 +99,7 @@ void node_health_run(struct http_req *q)
     chunk_store_health(node->store, &h);
     http_server_stats(node->http, &http);
     vs_json_set_text(j, "id", node->name);
+    vs_json_set_text(j, "version", vs_version());
     vs_json_set_text(j, "state", state_words[h.state]);
     vs_json_set_text(j, "why", h.why);
     vs_json_set_text(j, "place", vs_place_name(h.place));

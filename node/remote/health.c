@@ -119,6 +119,7 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
                  why != NULL && why[0] != '\0' ? why : "The storage node does not say why.");
     (void)vs_json_get_u64(vs_json_get(j, "scrub"), "ended_s",
                           &h.verified_s); /* Not every node reports this. */
+    vs_version_copy(h.version, vs_json_get_text(j, "version"));
     (void)vs_json_get_bool(j, "unlisted", &h.is_unlisted);
     (void)vs_json_get_bool(j, "may_return", &h.may_return);
     (void)vs_json_get_bool(j, "hung", &h.is_hung);

@@ -4,6 +4,7 @@
 
 #include "common/base/disk_set.h"
 #include "common/base/form.h"
+#include "common/base/version.h"
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -34,6 +35,7 @@ struct store_health {
     uint64_t machine;      /* device_machine() of the node; 0: unknown, or a bucket of this mount */
     uint64_t corrupt_records; /* damaged records found since the start of the store */
     uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */
+    char version[VS_VERSION_BYTES]; /* of the vstack-node that serves it; "" if unknown or none */
 };
 
 /* Return the physical disks of a store. If they are unknown, its file system or bucket is one. */

@@ -22,14 +22,21 @@ done
 
 make_bytes "$WORK/file" 5000
 VSTACK_MAX_FORMAT=1 cl_daemons --metas 3
-equal "announcement" "$(meta_health 1 '"\(.version) \(.format) \(.max_format)"')" \
-    "$("$VSTACK_META" --version | cut -d ' ' -f 2) 1 1"
+version=$("$VSTACK_META" --version | cut -d ' ' -f 2)
+equal "announcement" "$(meta_health 1 '"\(.version) \(.format) \(.max_format)"')" "$version 1 1"
 
 # What has no equivalent in format 1 is refused by naming the version. Everything else works.
 vs_refused 'run V-Stack 0\.1\.0\+2f141ed or later' --cluster "$DATA/cluster.json" --data "$WORK/encrypted" \
     --encrypt --key-file <(echo "a passphrase for this test") "$MNT"
 cl_mount "$MNT"
 publish on-old-replicas
+
+# status shows the version of the mount, of 3 replicas and of 5 nodes.
+shows_versions() { # COUNT ARGUMENT...
+    [ "$(vs status "${@:2}" | grep -cF "  version $version")" = "$1" ]
+}
+await "$PATIENCE_S" shows_versions 9 --mount "$MNT"
+await "$PATIENCE_S" shows_versions 8 --cluster "$DATA/cluster.json"
 
 # Two new replicas wait for the third, whether it is old or down.
 restart_meta 1

@@ -104,6 +104,15 @@ upgrade_mount() {
     works "the mount is new"
 }
 
+# The first release cannot follow a cluster that has left its format. status says so, and an upgrade cures it.
+downgrade_is_reported() {
+    restart_meta 3 "$OLD"
+    touch "$MNT/after-the-downgrade"
+    await "$PATIENCE_S" advice_matches "replica 3 does not follow .* does not run the leader's version"
+    restart_meta 3 "$NEW"
+    works "replica 3 is new again"
+}
+
 for release in $RELEASES; do
     build_release "$release"
     OLD=$CACHE/$release
@@ -118,6 +127,7 @@ for release in $RELEASES; do
         await "$PATIENCE_S" status_is .state ok
         vs fsck --mount "$MNT" >"$CASE_DIR/fsck" || fail "fsck: $(cat "$CASE_DIR/fsck")"
         refute grep -r 'applying a change failed' "$DATA/log"
+        [ "${FORMAT_OF[$release]}" != 1 ] || downgrade_is_reported
         timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT"
         cl_down
         rm -r "$DATA" "$MNT.data" "$WORK/files"
