@@ -453,9 +453,7 @@ static int check_place(struct doctor *d, struct cli_args *a)
         return 0;
     if (!cli_mount(a, named))
         return 1;
-    for (size_t len = strlen(named); len > 1 && named[len - 1] == '/'; len--)
-        named[len - 1] = '\0'; /* realpath() would ask the mount whether it is a directory. */
-    mount_point_resolve(named, place);
+    cli_resolve_hung(named, place);
     if (find_listed_mount(place, mounted) || cli_mount_of(place, mounted))
         return check_mount(d, mounted);
     if (mount_point_of(place, mounted)) /* It is the data directory of this mount. */

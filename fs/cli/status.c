@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/version.h"
 #include "fs/cli/cli.h"
+#include "fs/mounts/mount_point.h"
 #include "fs/screen/report_read.h"
 #include "meta/client/verdict.h"
 #include <errno.h>
@@ -12,13 +13,31 @@
 
 /* ---- reading the reports of a mount, also for other commands ---- */
 
-/* Make the status of a mount that does not respond: only the verdict and `mountpoint`. */
+void cli_resolve_hung(const char *path, char ret[CLI_PATH_BYTES])
+{
+    char plain[CLI_PATH_BYTES];
+
+    snprintf(plain, sizeof(plain), "%s", path);
+    for (size_t len = strlen(plain); len > 1 && plain[len - 1] == '/'; len--)
+        plain[len - 1] = '\0'; /* realpath() would ask the mount whether it is a directory. */
+    mount_point_resolve(plain, ret);
+}
+
+/* Make the status of a mount that does not respond: only the verdict and `mountpoint`. The cause
+ * may be its disk, because the kernel locks the root while a change in it waits. */
 static struct vs_json *silent_report(const char *mount)
 {
-    const struct verdict_facts facts = { .mountpoint = mount, .is_mount_silent = true };
+    struct verdict_facts facts = { .mountpoint = mount, .is_mount_silent = true };
+    char path[MOUNT_POINT_PATH_BYTES], data[MOUNT_POINT_PATH_BYTES];
     struct vs_json *j = vs_json_object();
     struct verdict verdict;
+    long user;
 
+    cli_resolve_hung(mount, path);
+    if (mount_point_find(path, data, &user)) {
+        facts.data_dir = data;
+        facts.data_disk_error = report_check_disk(data);
+    }
     verdict_make(&facts, &verdict);
     verdict_to_json(&verdict, j);
     vs_json_set_text(j, "mountpoint", mount);

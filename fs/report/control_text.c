@@ -3,11 +3,17 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/os/min_timeout.h"
 
 #include <errno.h>
 
 /* time for which a text can be used again; the time that it took to make the text is added */
 #define FRESH_NS (20 * VS_NS_PER_MS)
+
+/* The kernel looks up a name for one reader at a time. So a text that took SLOW_NS, because
+ * something hangs, is also given to those who have waited behind its lookup. */
+#define SLOW_NS   (1400 * VS_NS_PER_MS)
+#define SHARED_NS (500 * VS_NS_PER_MS)
 
 /* The texts of all mounts of this process. */
 static struct {
@@ -79,6 +85,8 @@ static int text_make(struct vsfs *fs, control_text_fn *make, struct control_text
     }
     end_ns = vs_now_ns(&vs_clock_system);
     t->fresh_until_ns = end_ns + (end_ns - start_ns) + FRESH_NS;
+    if (end_ns - start_ns > vs_timeout_ns(SLOW_NS))
+        t->shared_until_ns = end_ns + SHARED_NS;
     *ret = t;
     return 0;
 }
@@ -90,7 +98,8 @@ static struct control_text *text_fresh(struct vsfs *fs, uint64_t first, uint64_t
     struct control_text *t;
 
     vs_list_each (t, &texts.list, link) {
-        if (t->fs == fs && (t->ino - first) % step == 0 && !t->opened && now_ns < t->fresh_until_ns)
+        if (t->fs == fs && (t->ino - first) % step == 0 &&
+            now_ns < (t->opened ? t->shared_until_ns : t->fresh_until_ns))
             return text_ref(t);
     }
     return NULL;

@@ -29,6 +29,7 @@ struct control_text {
     bool opened;
     /* time until which lookups return this text, so that an open after a stat finds it */
     int64_t fresh_until_ns;
+    int64_t shared_until_ns; /* the same after it was opened; 0 unless it was slow to make */
 };
 
 /* Appends the current text of the file. */

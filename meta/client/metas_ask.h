@@ -51,7 +51,7 @@ void metas_ask(struct http_client *client, const struct vs_id *cluster,
 
 /* Take the state of a replica, except `is_in_step`, from its report of GET /health. */
 void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
-                    const struct vs_json *health);
+                    const struct vs_json *j);
 
 /* Set the members `metas` (id, url, state, role, applied, full and why of each replica) and, if any
  * expire soon, `certificates` of a report. */

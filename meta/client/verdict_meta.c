@@ -102,10 +102,13 @@ void verdict_rule_mount_silent(const struct verdict_facts *f, struct verdict *v)
     if (!f->is_mount_silent)
         return;
     verdict_decide(v, VERDICT_DOWN, "mount_not_responding");
-    advise(v,
-           "the mount %s does not respond: its vstackfs process is stopped, or waits for a disk; "
-           "check it with `ps -C vstackfs -o pid,stat,args`",
-           f->mountpoint);
+    advise(v, "the mount %s does not respond: ", f->mountpoint);
+    if (f->data_disk_error < 0)
+        advise(v, "the disk of its data directory (%s) %s; check that disk and `dmesg`",
+               f->data_dir, disk_error_text(f->data_disk_error));
+    else
+        advise(v, "its vstackfs process is stopped, or waits for a disk or the metadata; check it "
+                  "with `ps -C vstackfs -o pid,stat,args`");
 }
 
 /* A mount knows whether the metadata responds. Other observers infer it from the replicas. */

@@ -66,6 +66,16 @@ recover_lost_disk() {
 inject_stopped_mount() { send_signal STOP "$(vs_pid)"; }
 recover_stopped_mount() { send_signal CONT "$(vs_pid)"; }
 
+# The command then checks the disk itself. A change that hangs in the root has the same effect as the signal.
+inject_silent_mount_on_hung_disk() {
+    inject_stopped_mount
+    inject_hung_metadata_disk
+}
+recover_silent_mount_on_hung_disk() {
+    recover_hung_metadata_disk
+    recover_stopped_mount
+}
+
 inject_stopped_node() { cl_signal STOP n2; }
 recover_stopped_node() { cl_signal CONT n2; }
 
@@ -165,13 +175,14 @@ row() {
     all_show "${views[@]}"
     "recover_$FAULT"
     if has_word cluster "${views[@]}"; then is_ok status cluster; else is_ok status; fi
-    timely absent "$WORK/slow"
+    timely equal "commands that took more than 5 s" "$(cat "$WORK/slow")" ""
     echo "$FAULT: $((SECONDS - began)) s"
 }
 
 small_disk "$META_DISK" 300M
 small_disk "$NODE_DISK" 2G
 RUNNING=
+: >"$WORK/slow"
 ALL=(status cluster nodes doctor metrics page)
 
 row disks hung_metadata_disk degraded 3 metadata_disk 'the disk of the metadata \(.*/meta/data\) does not respond'
@@ -179,6 +190,7 @@ row disks hung_node_disks degraded 3 node_disk 'the disk of nodes n1, n2, n3, n4
 row disks full_metadata_disk degraded 3 metadata_full 'free some space on the disk of .*/meta/data'
 row disks lost_disk degraded 3 node_down 'vstackfs node replace n3 DIR'
 row disks stopped_mount down 4 mount_not_responding 'the mount .*/mnt/? does not respond' status nodes_fail doctor
+row disks silent_mount_on_hung_disk down 4 mount_not_responding 'data directory \(.*/meta/data\) does not respond' status
 row cluster stopped_node degraded 3 node_down 'is down \(n2\).*vstackfs up --dir .*/nodes/cluster' "${ALL[@]}"
 row cluster stopped_replica degraded 3 replica_down 'metadata replica 2 is down' "${ALL[@]}"
 # Reads continue while the leader stays. If a stall of the machine deposes it, frozen disks cannot elect another.
