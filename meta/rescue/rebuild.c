@@ -10,6 +10,7 @@
 #include "meta/names/read.h"
 #include "meta/names/store.h"
 #include <fcntl.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -67,20 +68,78 @@ static uint32_t rebuild_incarnation(void)
     return INC_FIRST + inc % INC_SPREAD;
 }
 
+static int rebuild_make_parents(struct meta_rebuild *b)
+{
+    char path[META_REBUILD_PATH_MAX];
+
+    for (size_t i = 1; b->dir[i] != '\0'; i++) {
+        if (b->dir[i] != '/')
+            continue;
+        snprintf(path, sizeof(path), "%.*s", (int)i, b->dir);
+        if (access(path, F_OK) == 0)
+            continue;
+        if (mkdir(path, 0700) < 0)
+            return -errno;
+        b->parents_made++;
+    }
+    return 0;
+}
+
+static void rebuild_remove_parents(struct meta_rebuild *b)
+{
+    char path[META_REBUILD_PATH_MAX], *parent = path;
+
+    memcpy(path, b->dir, sizeof(path));
+    for (; b->parents_made > 0; b->parents_made--) {
+        parent = dirname(parent);
+        (void)rmdir(parent);
+    }
+}
+
+/* Make the empty directory DIR.part. */
+static int rebuild_make_part(struct meta_rebuild *b, const char *dir)
+{
+    size_t len = strlen(dir);
+    int r;
+
+    while (len > 1 && dir[len - 1] == '/')
+        len--;
+    if (len == 0 || len >= sizeof(b->dir))
+        return len == 0 ? -ENOENT : -ENAMETOOLONG;
+    snprintf(b->dir, sizeof(b->dir), "%.*s", (int)len, dir);
+    snprintf(b->part, sizeof(b->part), "%s.part", b->dir);
+    if (rmdir(b->dir) < 0 && errno != ENOENT) /* An empty directory is removed. */
+        return errno == ENOTEMPTY ? -EEXIST : -errno;
+    rebuild_remove(b); /* This is the directory of an interrupted rebuild. */
+    r = rebuild_make_parents(b);
+    if (r == 0 && mkdir(b->part, 0700) < 0)
+        r = -errno;
+    if (r < 0)
+        rebuild_remove_parents(b);
+    return r;
+}
+
+int meta_rebuild_check(const char *dir)
+{
+    struct meta_rebuild b = { .pid = 0 };
+    int r = rebuild_make_part(&b, dir);
+
+    if (r == 0) {
+        (void)rmdir(b.part);
+        rebuild_remove_parents(&b);
+    }
+    return r;
+}
+
 int meta_rebuild_begin(struct meta_rebuild *b, const char *dir, uint16_t id, uint16_t fresh)
 {
     int r;
 
     *b = (struct meta_rebuild){ .pid = id != 0 ? id : fresh };
     b->inc = id != 0 ? rebuild_incarnation() : 0;
-    if (snprintf(b->dir, sizeof(b->dir), "%s", dir) >= (int)sizeof(b->dir))
-        return -ENAMETOOLONG;
-    snprintf(b->part, sizeof(b->part), "%s.part", b->dir);
-    if (rmdir(dir) < 0 && errno != ENOENT) /* An empty directory is removed. */
-        return errno == ENOTEMPTY ? -EEXIST : -errno;
-    rebuild_remove(b); /* This is the directory of an interrupted rebuild. */
-    if (mkdir(b->part, 0700) < 0)
-        return -errno;
+    r = rebuild_make_part(b, dir);
+    if (r < 0)
+        return r;
     r = rebuild_kv(b, "namespace", KV_NAMESPACE, &b->ns);
     if (r == 0)
         r = rebuild_kv(b, "acceptor", KV_ACCEPTOR, &b->acceptor);
@@ -223,7 +282,9 @@ void meta_rebuild_close(struct meta_rebuild *b)
     kv_close(b->acceptor);
     kv_batch_free(b->batch);
     vs_buf_close(&b->record);
-    if (b->part[0] != '\0')
+    if (b->part[0] != '\0') {
         rebuild_remove(b);
+        rebuild_remove_parents(b);
+    }
     *b = (struct meta_rebuild){ .pid = 0 };
 }

@@ -21,8 +21,9 @@
 struct meta_rebuild {
     char dir[META_REBUILD_PATH_MAX];
     char part[META_REBUILD_PATH_MAX + 8];
-    struct kv *ns;       /* filled by the caller */
-    struct kv *acceptor; /* private to rebuild.c from here on */
+    struct kv *ns;         /* filled by the caller */
+    struct kv *acceptor;   /* private to rebuild.c from here on */
+    unsigned parents_made; /* missing parents of `dir` that were created */
     struct kv_batch *batch;
     size_t bytes;
     uint16_t pid;
@@ -35,8 +36,13 @@ struct meta_rebuild {
  * users choose from for the replicas of a new cluster. */
 uint16_t meta_rebuild_pid(const uint8_t seen[META_REBUILD_PIDS / 8]);
 
-/* `id` is that of the replica, 1 .. 255; with 0 `fresh` is used, which is from meta_rebuild_pid().
- * -EEXIST: DIR exists and is not empty; -ENOMEM; I/O errors. */
+/* Check that meta_rebuild_begin() can use `dir`, before long work that precedes it. The same
+ * errors. */
+int meta_rebuild_check(const char *dir);
+
+/* Missing parents of `dir` are created. `id` is that of the replica, 1 .. 255; with 0 `fresh` is
+ * used, which is from meta_rebuild_pid(). -EEXIST: DIR exists and is not empty; -ENOMEM; I/O
+ * errors. */
 int meta_rebuild_begin(struct meta_rebuild *b, const char *dir, uint16_t id, uint16_t fresh);
 int meta_rebuild_register(struct meta_rebuild *b, const struct vs_id *id, const void *value,
                           size_t len);

@@ -48,9 +48,10 @@ static uint16_t salvage_pid(const struct salvage *s)
     return meta_rebuild_pid(seen);
 }
 
-static int salvage_begin(struct salvage *s)
+/* A scan of the stores can take hours, so a bad target is reported before it. */
+static int salvage_check_target(struct salvage *s)
 {
-    int r = meta_rebuild_begin(&s->rebuild, s->config->into, s->config->id, salvage_pid(s));
+    int r = meta_rebuild_check(s->config->into);
 
     if (r == -EEXIST)
         return salvage_fail(
@@ -61,11 +62,17 @@ static int salvage_begin(struct salvage *s)
     return r;
 }
 
+static int salvage_begin(struct salvage *s)
+{
+    return meta_rebuild_begin(&s->rebuild, s->config->into, s->config->id, salvage_pid(s));
+}
+
 static int salvage_all(struct salvage *s)
 {
     static int (*const steps[])(struct salvage * s) = {
-        salvage_stores_open, salvage_begin,       salvage_base_load, salvage_tail_apply,
-        salvage_base_ready,  salvage_files_merge, salvage_regs_make, salvage_base_end,
+        salvage_check_target, salvage_stores_open, salvage_begin,
+        salvage_base_load,    salvage_tail_apply,  salvage_base_ready,
+        salvage_files_merge,  salvage_regs_make,   salvage_base_end,
     };
     int r = 0;
 
