@@ -10,6 +10,44 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#define UTF8_BOM  "\xef\xbb\xbf"
+#define BOM_BYTES (sizeof(UTF8_BOM) - 1)
+
+static const char *hint_of(const char *bytes, size_t len)
+{
+    if (len >= 2 && (memcmp(bytes, "\xff\xfe", 2) == 0 || memcmp(bytes, "\xfe\xff", 2) == 0))
+        return "; the key file begins with the byte order mark of UTF-16: save it as UTF-8";
+    if (memmem(bytes, len, "\r\n", 2) != NULL)
+        return "; the key file has several lines with CRLF line ends: check that no editor has "
+               "changed them";
+    return "";
+}
+
+static int make_spellings(struct key_source *s, const char *bytes, size_t len)
+{
+    char *text;
+
+    if (len >= BOM_BYTES && memcmp(bytes, UTF8_BOM, BOM_BYTES) == 0) {
+        bytes += BOM_BYTES;
+        len -= BOM_BYTES;
+    }
+    if (len > 0 && bytes[len - 1] == '\r')
+        len--;
+    text = malloc(BOM_BYTES + len + 1);
+    if (text == NULL)
+        return -ENOMEM;
+    memcpy(text, UTF8_BOM, BOM_BYTES);
+    memcpy(text + BOM_BYTES, bytes, len);
+    text[BOM_BYTES + len] = '\r';
+    key_secret_make(&s->spellings[0], text + BOM_BYTES, len);
+    key_secret_make(&s->spellings[1], text + BOM_BYTES, len + 1);
+    key_secret_make(&s->spellings[2], text, BOM_BYTES + len);
+    key_secret_make(&s->spellings[3], text, BOM_BYTES + len + 1);
+    explicit_bzero(text, BOM_BYTES + len + 1);
+    free(text);
+    return 0;
+}
+
 static int take(struct key_source *s, const char *bytes, size_t len, bool is_new, char *why)
 {
     if (len > 0 && bytes[len - 1] == '\n')
@@ -20,7 +58,10 @@ static int take(struct key_source *s, const char *bytes, size_t len, bool is_new
     if (is_new && len < KEY_BYTES_MIN)
         return vs_explain(-EINVAL, why, KEY_SOURCE_WHY_BYTES,
                           "a key has at least %d characters; choose a longer one", KEY_BYTES_MIN);
+    if (make_spellings(s, bytes, len) < 0)
+        return vs_explain(-ENOMEM, why, KEY_SOURCE_WHY_BYTES, "out of memory");
     key_secret_make(&s->secret, bytes, len);
+    s->hint = hint_of(bytes, len);
     s->is_read = true;
     return 0;
 }
@@ -131,8 +172,25 @@ int key_source_read(struct key_source *s, bool is_new, char why[KEY_SOURCE_WHY_B
                       "the store is encrypted, and its key is not known; give --key-file FILE");
 }
 
+int key_source_open(const struct key_source *s, const struct key_slots *slots,
+                    struct crypt_key *ret)
+{
+    int r = key_slots_open(slots, &s->secret, ret);
+
+    for (unsigned i = 0; r == -EACCES && i < KEY_SPELLINGS; i++)
+        if (s->spellings[i].text[0] != '\0' && strcmp(s->spellings[i].text, s->secret.text) != 0)
+            r = key_slots_open(slots, &s->spellings[i], ret);
+    return r;
+}
+
+const char *key_source_hint(const struct key_source *s)
+{
+    return s->hint != NULL ? s->hint : "";
+}
+
 void key_source_wipe(struct key_source *s)
 {
+    explicit_bzero(s->spellings, sizeof(s->spellings));
     explicit_bzero(&s->secret, sizeof(s->secret));
     s->is_read = false;
 }

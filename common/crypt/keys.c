@@ -12,7 +12,7 @@
 
 #define KEYS_FORMAT 1
 
-static const struct secret_cost usual_cost = { .log_n = 15, .r = 8, .p = 1 };
+static const struct secret_cost usual_cost = { .log_n = 17, .r = 8, .p = 1 };
 /* What a key is wrapped as: it belongs to no chunk. */
 static const struct vs_id no_id;
 

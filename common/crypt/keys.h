@@ -2,8 +2,8 @@
  * people have. Each secret has a slot of its own, so any of them opens the store, and changing one
  * writes a few hundred bytes.
  *
- * Happy path: key_slots_open() tries the secret on each slot. The time of a try, a tenth of a
- * second and 32 MiB of memory, is there to make guessing slow. Failure: -EACCES: no slot has this
+ * Happy path: key_slots_open() tries the secret on each slot. The time of a try, half a
+ * second and 128 MiB of memory, is there to make guessing slow. Failure: -EACCES: no slot has this
  * secret. The text of the slots comes from disks: -VS_ECORRUPT, -VS_ENEWER. docs/FORMAT.md, "Key
  * slots", has every member.
  *

@@ -74,10 +74,11 @@ static int add(const struct cli_args *a, struct key_slots *s)
     int r = key != NULL ? key_source_read(&now, false, why) : -ENOMEM;
 
     if (r == 0) {
-        r = key_slots_open(s, &now.secret, key);
-        snprintf(why, sizeof(why), "%s",
+        r = key_source_open(&now, s, key);
+        snprintf(why, sizeof(why), "%s%s",
                  r == -EACCES ? "the present key does not open the store; nothing was changed"
-                              : vs_err_text(r));
+                              : vs_err_text(r),
+                 key_source_hint(&now));
     }
     if (r >= 0)
         r = key_source_read(&fresh, true, why);

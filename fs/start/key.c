@@ -64,7 +64,7 @@ static int key_open(struct vsfs *fs, const struct key_source *source, const stru
     if (r == 0)
         fs->key = crypt_key_new(NULL);
     if (r == 0)
-        r = fs->key != NULL ? key_slots_open(&slots, &source->secret, fs->key) : -ENOMEM;
+        r = fs->key != NULL ? key_source_open(source, &slots, fs->key) : -ENOMEM;
     if (r >= 0)
         return 0;
     crypt_key_free(fs->key);
@@ -72,7 +72,8 @@ static int key_open(struct vsfs *fs, const struct key_source *source, const stru
     if (r == -EACCES)
         return vs_explain(r, why, DATA_DIR_WHY_BYTES,
                           "this key does not open the store; nothing was mounted: give the right "
-                          "one (--key-file FILE, or the passphrase)");
+                          "one (--key-file FILE, or the passphrase)%s",
+                          key_source_hint(source));
     return vs_explain(r, why, DATA_DIR_WHY_BYTES, "the keys of the store cannot be used: %s",
                       vs_err_text(r));
 }

@@ -34,7 +34,7 @@ static int slots_try(struct key_search *k, const struct segment_cover *cover)
     if (r == 0 && s->key == NULL)
         s->key = crypt_key_new(NULL);
     if (r == 0)
-        r = s->key != NULL ? key_slots_open(&slots, &source->secret, s->key) : -ENOMEM;
+        r = s->key != NULL ? key_source_open(source, &slots, s->key) : -ENOMEM;
     return r == -EACCES ? 1 : r < 0 ? r : 0;
 }
 
@@ -87,7 +87,9 @@ int salvage_key_open(struct salvage *s, const struct vs_id *ids, size_t count)
     if (k.has_slots)
         return salvage_fail(s, -EACCES,
                             "this key does not open the stores; they were not changed: give the "
-                            "right one (--key-file FILE, or the passphrase)");
+                            "right one (--key-file FILE, or the passphrase)%s",
+                            s->config->key_source != NULL ? key_source_hint(s->config->key_source)
+                                                          : "");
     return salvage_fail(s, -ENOKEY,
                         "the stores are encrypted, and their keys are kept with the copy of the "
                         "metadata, which is on none of these stores; give all stores that there "

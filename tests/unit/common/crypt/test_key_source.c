@@ -75,6 +75,57 @@ static void a_newline_at_the_end_does_not_count(void **state)
     reads_as(x, x->path, "two\nlines\n");
 }
 
+static int open_with(struct rig *x, const struct key_slots *slots, const char *text)
+{
+    struct key_source s = { .file = x->path };
+    struct crypt_key got;
+
+    file_write(x, text, 0600);
+    assert_int_equal(key_source_read(&s, false, x->why), 0);
+    snprintf(x->why, sizeof(x->why), "%s", key_source_hint(&s));
+    return key_source_open(&s, slots, &got);
+}
+
+/* A cheap slot, wrapped as docs/FORMAT.md describes it. */
+static struct key_slots slots_for(const char *secret_text)
+{
+    struct key_slots slots = { .at = { { .number = 1, .cost = { 4, 1, 1 } } }, .count = 1 };
+    struct crypt_key own, key = { { 7 } };
+    struct key_secret secret;
+
+    key_secret_make(&secret, secret_text, strlen(secret_text));
+    assert_int_equal(secret_hash(secret.text, slots.at[0].salt, &slots.at[0].cost, own.bytes), 0);
+    assert_int_equal(crypt_encrypt(&own, &(struct vs_id){ { 0 } }, key.bytes, CRYPT_KEY_BYTES,
+                                   slots.at[0].wrapped),
+                     0);
+    return slots;
+}
+
+#define BOM "\xef\xbb\xbf"
+
+static void crlf_and_a_bom_do_not_matter_on_either_side(void **state)
+{
+    static const char *const made[] = { "passphrase", "passphrase\r", BOM "passphrase",
+                                        BOM "passphrase\r" };
+    static const char *const files[] = { "passphrase", "passphrase\n", "passphrase\r\n",
+                                         BOM "passphrase\n", BOM "passphrase\r\n" };
+    struct rig *x = *state;
+    struct key_slots slots;
+
+    for (size_t m = 0; m < sizeof(made) / sizeof(made[0]); m++) {
+        slots = slots_for(made[m]);
+        for (size_t f = 0; f < sizeof(files) / sizeof(files[0]); f++)
+            assert_int_equal(open_with(x, &slots, files[f]), 0);
+        assert_int_equal(open_with(x, &slots, "passphras\r\n"), -EACCES);
+    }
+    assert_int_equal(open_with(x, &slots, "\xff\xfepassphrase"), -EACCES);
+    assert_non_null(strstr(x->why, "UTF-16"));
+    assert_int_equal(open_with(x, &slots, "two\r\nlines\r\n"), -EACCES);
+    assert_non_null(strstr(x->why, "CRLF"));
+    slots = slots_for("two\r\nlines\r");
+    assert_int_equal(open_with(x, &slots, "two\r\nlines\r\n"), 0);
+}
+
 static void two_secrets_come_from_two_lines(void **state)
 {
     static const char text[] = "first secret\nsecond secret\n";
@@ -132,6 +183,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_newline_at_the_end_does_not_count),
+        TEST(crlf_and_a_bom_do_not_matter_on_either_side),
         TEST(two_secrets_come_from_two_lines),
         TEST(without_a_file_systemd_is_asked),
         TEST(what_cannot_be_a_key_is_refused),

@@ -57,6 +57,7 @@ static void the_text_brings_the_slots_back_and_no_secret(void **state)
     assert_null(memmem(text.data, text.len, secret.text, 16));
     assert_int_equal(key_slots_parse(text.data, text.len, &back), 0);
     assert_int_equal(back.at[0].made_s, 1234);
+    assert_int_equal(back.at[0].cost.log_n, 17);
     assert_int_equal(key_slots_open(&back, &secret, &got), 0);
     assert_memory_equal(&got, key, sizeof(got));
     for (size_t len = 0; len < text.len; len++)
