@@ -262,6 +262,17 @@ static void mount_release_stderr(int real, int said, char reason[MOUNT_REASON_BY
     close(said);
 }
 
+/* Return the SELinux options. A kernel without SELinux refuses them, so they are dropped there, as
+ * mount(8) does. */
+static const char *mount_contexts(const struct mount_options *o)
+{
+    if (o->contexts[0] == '\0' || access("/sys/fs/selinux/enforce", F_OK) == 0)
+        return o->contexts;
+    vs_warn("mount %s: SELinux is not enabled -> mounted without its context options",
+            o->fs.mountpoint);
+    return "";
+}
+
 static int mount_session(struct mounting *m)
 {
     const struct vsfs_options *o = &m->options.fs;
@@ -275,8 +286,8 @@ static int mount_session(struct mounting *m)
     if (source == NULL)
         return -ENOMEM;
     mount_escape(o->data_dir, source);
-    if (asprintf(&opts, "fsname=%s,subtype=vstackfs,default_permissions%s%s", source,
-                 o->allow_other ? ",allow_other" : "", flags) < 0)
+    if (asprintf(&opts, "fsname=%s,subtype=vstackfs,default_permissions%s%s%s", source,
+                 o->allow_other ? ",allow_other" : "", flags, mount_contexts(&m->options)) < 0)
         return -ENOMEM;
     real = mount_catch_stderr(&said);
     r = fuse_ops_mount(&m->fs, opts);

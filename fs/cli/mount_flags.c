@@ -44,15 +44,49 @@ static const char *const accepted[] = {
     "users",    "nousers", "owner",   "noowner",  "group",
     "nogroup",  "nofail",  "_netdev", "iversion", "noiversion",
     "mand",     "nomand",  "silent",  "loud",     "default_permissions",
+    "seclabel",
 };
 
-/* These are accepted without effect, with any value. SELinux labels FUSE mounts by its own policy.
- * `mount -o remount` reads user_id, group_id and max_read from the list of mounts and passes them
- * on. */
+/* These are accepted without effect, with any value. `mount -o remount` reads user_id, group_id and
+ * max_read from the list of mounts and passes them on. */
 static const char *const accepted_begins[] = {
-    "x-",         "X-",          "comment=",     "user=",    "uhelper=",  "context=",
-    "fscontext=", "defcontext=", "rootcontext=", "user_id=", "group_id=", "max_read=",
+    "x-", "X-", "comment=", "user=", "uhelper=", "user_id=", "group_id=", "max_read=",
 };
+
+bool mount_flags_is_context(const char *option)
+{
+    static const char *const names[] = { "context=", "fscontext=", "defcontext=", "rootcontext=" };
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        if (strncmp(option, names[i], strlen(names[i])) == 0)
+            return true;
+    return false;
+}
+
+bool mount_flags_add_context(char text[MOUNT_CONTEXTS_BYTES], const char *option)
+{
+    const char *value = strchr(option, '=') + 1, *quote;
+    int name_len = (int)(value - option);
+    size_t len = strlen(value), at = strlen(text);
+
+    if (len >= 2 && value[0] == '"' && value[len - 1] == '"') {
+        value++;
+        len -= 2;
+    }
+    if (len == 0 || strcspn(value, "\"\\") < len ||
+        at + (size_t)name_len + 2 * len + sizeof(",\"\"") > MOUNT_CONTEXTS_BYTES)
+        return false;
+    quote = memchr(value, ',', len) != NULL ? "\"" : "";
+    at +=
+        (size_t)snprintf(text + at, MOUNT_CONTEXTS_BYTES - at, ",%.*s%s", name_len, option, quote);
+    for (size_t i = 0; i < len; i++) {
+        if (value[i] == ',')
+            text[at++] = '\\';
+        text[at++] = value[i];
+    }
+    snprintf(text + at, MOUNT_CONTEXTS_BYTES - at, "%s", quote);
+    return true;
+}
 
 bool mount_flags_take(unsigned long *flags, const char *option)
 {

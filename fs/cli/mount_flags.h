@@ -35,6 +35,14 @@ enum mount_flag {
  * one. If it is none of mount(8)'s, this returns false and leaves *flags as it was. */
 bool mount_flags_take(unsigned long *flags, const char *option);
 
+/* Say whether an option begins with context=, fscontext=, defcontext= or rootcontext=. These set
+ * SELinux labels, which may have commas between double quotes. */
+bool mount_flags_is_context(const char *option);
+#define MOUNT_CONTEXTS_BYTES 2048
+/* Append such an option to `text`, after a comma, quoted for the kernel and escaped for libfuse.
+ * False: its value is empty or too long, or has a backslash or a stray quote. */
+bool mount_flags_add_context(char text[MOUNT_CONTEXTS_BYTES], const char *option);
+
 #define MOUNT_FLAGS_TEXT_BYTES 64
 /* Write the flags that libfuse and fusermount3 know to `text`, as options that each follow a comma
  * (",ro,noexec"). Returns the other flags, which have to be set on the mount afterwards. The mount

@@ -192,14 +192,17 @@ static int mount_opt_ours(struct mount_options *o, const char *opt, char *why)
 }
 
 /* Cut the next option off the list at *pos, in place. Returns NULL if none is left. As in libfuse,
- * a backslash escapes a comma within a value. */
+ * a backslash escapes a comma within a value. As in mount(8), an SELinux label may be quoted. */
 static char *mount_opt_next(char **pos)
 {
     char *from = *pos, *to = *pos, *opt = *pos;
+    bool may_quote = mount_flags_is_context(opt), is_quoted = false;
 
     if (*from == '\0')
         return NULL;
-    for (; *from != '\0' && *from != ','; from++) {
+    for (; *from != '\0' && (*from != ',' || is_quoted); from++) {
+        if (may_quote && *from == '"')
+            is_quoted = !is_quoted;
         if (from[0] == '\\' && (from[1] == ',' || from[1] == '\\'))
             from++;
         *to++ = *from;
@@ -207,6 +210,16 @@ static char *mount_opt_next(char **pos)
     *pos = from + (*from == ',');
     *to = '\0';
     return opt;
+}
+
+static int mount_context(struct mount_options *o, const char *opt, char *why)
+{
+    if (mount_flags_add_context(o->contexts, opt))
+        return 0;
+    return vs_explain(-EINVAL, why, MOUNT_WHY_BYTES,
+                      "-o %.200s is not a valid SELinux label; write it like "
+                      "context=\"system_u:object_r:container_file_t:s0:c1,c2\"",
+                      opt);
 }
 
 static int mount_opts(struct mount_options *o, const char *opts, char *why)
@@ -219,6 +232,8 @@ static int mount_opts(struct mount_options *o, const char *opts, char *why)
     while ((opt = mount_opt_next(&pos)) != NULL) {
         int r = opt[0] != '\0' ? mount_opt_ours(o, opt, why) : 0;
 
+        if (r == -ENOENT && mount_flags_is_context(opt))
+            r = mount_context(o, opt, why);
         if (r == -ENOENT && !mount_flags_take(&o->flags, opt))
             return vs_explain(-EINVAL, why, MOUNT_WHY_BYTES,
                               "-o %.100s is not known; vstackfs --help lists what is", opt);

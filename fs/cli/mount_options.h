@@ -26,11 +26,12 @@ struct mount_numbers {
 struct mount_options {
     /* options for vsfs_start(); its paths point to the fields below */
     struct vsfs_options fs;
-    struct mount_numbers numbers; /* as given on the command line; copied to `fs` */
-    unsigned long flags;          /* bits of enum mount_flag */
-    char web[MOUNT_WEB_BYTES];    /* HOST:PORT of the web page; "" when there is none */
-    bool insecure_lan;            /* whether the page may be where other machines can reach it */
-    struct key_source key;        /* of an encrypted store */
+    struct mount_numbers numbers;        /* as given on the command line; copied to `fs` */
+    unsigned long flags;                 /* bits of enum mount_flag */
+    char contexts[MOUNT_CONTEXTS_BYTES]; /* see mount_flags_add_context() */
+    char web[MOUNT_WEB_BYTES];           /* HOST:PORT of the web page; "" when there is none */
+    bool insecure_lan;     /* whether the page may be where other machines can reach it */
+    struct key_source key; /* of an encrypted store */
     char key_file[MOUNT_POINT_PATH_BYTES];  /* of --key-file */
     char web_users[MOUNT_POINT_PATH_BYTES]; /* file of --web-users; "" when it was not given */
     char web_tls[MOUNT_POINT_PATH_BYTES];   /* directory of --web-tls; "" when it was not given */

@@ -82,12 +82,28 @@ static void libfuse_gets_what_it_knows(void **state)
     assert_string_equal(text, "");
 }
 
+static void a_label_is_quoted_and_escaped(void **state)
+{
+    char text[MOUNT_CONTEXTS_BYTES] = "", longest[MOUNT_CONTEXTS_BYTES] = "context=";
+
+    (void)state;
+    assert_true(mount_flags_add_context(text, "fscontext=a:b:c:s0"));
+    assert_true(mount_flags_add_context(text, "context=\"a:b:c:s0:c1,c2\""));
+    assert_false(mount_flags_add_context(text, "context="));
+    assert_false(mount_flags_add_context(text, "context=\"a,suid"));
+    assert_false(mount_flags_add_context(text, "context=\"a\",suid,\"b\""));
+    memset(longest + 8, ',', sizeof(longest) / 2);
+    assert_false(mount_flags_add_context(text, longest));
+    assert_string_equal(text, ",fscontext=a:b:c:s0,context=\"a:b:c:s0:c1\\,c2\"");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_last_of_opposites_wins),
         cmocka_unit_test(what_is_for_mount_itself_changes_nothing),
         cmocka_unit_test(other_options_are_not_taken),
+        cmocka_unit_test(a_label_is_quoted_and_escaped),
         cmocka_unit_test(libfuse_gets_what_it_knows),
     };
 
