@@ -29,6 +29,8 @@
 
 /* The library's buffer per connection: headers of request and answer, and a piece of a body. */
 #define CONNECTION_MEMORY_BYTES 16384u
+/* The same for browsers. The library keeps cookies twice, and 64 bytes for each. */
+#define BROWSER_MEMORY_BYTES    65536u
 /* The library makes a thread pool only if it has at least two threads. */
 #define THREADS_MIN             2u
 #define THREADS_DEFAULT_MAX     16u
@@ -245,6 +247,7 @@ static struct MHD_Daemon *daemon_start(struct http_server *s, bool quick)
     const char *key = me != NULL ? me->key : site != NULL ? http_site_cert_key(site) : NULL;
     unsigned flags = MHD_USE_EPOLL_INTERNAL_THREAD | MHD_USE_ITC | MHD_USE_NO_LISTEN_SOCKET |
                      MHD_ALLOW_SUSPEND_RESUME | (cert != NULL ? MHD_USE_TLS : 0);
+    size_t memory = s->config.serves_browsers ? BROWSER_MEMORY_BYTES : CONNECTION_MEMORY_BYTES;
     struct MHD_OptionItem tls[] = {
         { MHD_OPTION_HTTPS_MEM_CERT, 0, (void *)(uintptr_t)cert },
         { MHD_OPTION_HTTPS_MEM_KEY, 0, (void *)(uintptr_t)key },
@@ -260,11 +263,11 @@ static struct MHD_Daemon *daemon_start(struct http_server *s, bool quick)
     return MHD_start_daemon(
         flags, 0, NULL, NULL, on_request, s, MHD_OPTION_THREAD_POOL_SIZE, threads,
         MHD_OPTION_CONNECTION_LIMIT, (s->config.connections_max + 1) * threads,
-        MHD_OPTION_CONNECTION_TIMEOUT, 0u, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-        (size_t)CONNECTION_MEMORY_BYTES, MHD_OPTION_NOTIFY_CONNECTION, on_connection, s,
-        MHD_OPTION_NOTIFY_COMPLETED, on_completed, s, MHD_OPTION_SIGPIPE_HANDLED_BY_APP, 1,
-        MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_UNESCAPE_CALLBACK, on_unescape, s,
-        MHD_OPTION_ARRAY, cert != NULL ? tls : &tls[TLS_OPTIONS], MHD_OPTION_END);
+        MHD_OPTION_CONNECTION_TIMEOUT, 0u, MHD_OPTION_CONNECTION_MEMORY_LIMIT, memory,
+        MHD_OPTION_NOTIFY_CONNECTION, on_connection, s, MHD_OPTION_NOTIFY_COMPLETED, on_completed,
+        s, MHD_OPTION_SIGPIPE_HANDLED_BY_APP, 1, MHD_OPTION_STRICT_FOR_CLIENT, 1,
+        MHD_OPTION_UNESCAPE_CALLBACK, on_unescape, s, MHD_OPTION_ARRAY,
+        cert != NULL ? tls : &tls[TLS_OPTIONS], MHD_OPTION_END);
 }
 
 /* Threads inherit the priority of the one that starts them (nice(2) is per thread on Linux). Those

@@ -65,6 +65,8 @@ struct http_server_config {
     const struct http_identity *identity;
     /* Speak TLS 1.3 with everybody, and show this certificate; not together with `identity`. */
     struct http_site_cert *site_cert;
+    /* Browsers send it the cookies of every service on the same host, so headers may be large. */
+    bool serves_browsers;
     const struct http_route *routes;
     unsigned route_count;
     void *arg;

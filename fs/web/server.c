@@ -69,6 +69,7 @@ static dev_t device_of(const char *mountpoint)
 static int serve(const struct web_config *config, uint16_t *ret_port, char why[WEB_WHY_BYTES])
 {
     struct http_server_config http = { .listen = config->listen,
+                                       .serves_browsers = true,
                                        .routes = web_routes,
                                        .route_count = web_routes_count,
                                        .arg = &web,

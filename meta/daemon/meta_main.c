@@ -33,6 +33,7 @@
 static int http_start(struct meta_server *m, const struct meta_options *o, char why[HTTP_WHY_BYTES])
 {
     struct http_server_config config = {
+        .serves_browsers = true,
         .listen = o->listen,
         .beyond_loopback = o->insecure_lan || o->tls != NULL,
         .identity = http_identity(),

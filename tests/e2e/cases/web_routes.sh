@@ -32,6 +32,10 @@ cp "$WORK/big" "$MNT/big"
 
 # ---- answers ---------------------------------------------------------------------------------------
 
+# A browser sends the cookies of every service on the same host.
+equal "one large cookie" "$(status_of / -H "Cookie: a=$(printf '%016384d' 0)")" 200
+equal "many cookies" "$(status_of "/file?path=big" -H "Cookie: $(printf 'c%03d=%0100d; ' {1..304})")" 200
+
 film_facts() {
     get "/api/list?path=" | jq -e '.entries[] | select(.name == "film.mp4") | .kind == "film" and .state == "stored"
         and .redundancy == "rs:3+2" and .views == 0 and (.duration_ms >= 3900 and .duration_ms <= 4200)'
