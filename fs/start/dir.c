@@ -283,8 +283,7 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
     if (fs->stores.count > 0)
         store_set_health(&fs->stores, 0, &first);
     snprintf(why, DATA_DIR_WHY_BYTES,
-             "none of the %u stores can be used: the film data is missing, so nothing is mounted; "
-             "bring the disks back (the first: %s)",
+             "none of the %u stores can be used, so nothing is mounted (the first: %s)",
              fs->stores.count, fs->stores.count > 0 ? first.why : "none recorded");
     return -VS_EDOWN;
 }

@@ -235,7 +235,7 @@ static void without_any_store_a_start_is_refused(void **state)
 
     make_used(r);
     data_rig_move(r, "data/nodes", "aside");
-    data_rig_must_refuse(r, -VS_EDOWN, "bring the disks back");
+    data_rig_must_refuse(r, -VS_EDOWN, "so nothing is mounted");
     assert_non_null(strstr(r->why, "none of the 5 stores"));
     assert_false(data_rig_exists(r, "data/nodes"));
     data_rig_mkdir(r, "data/nodes");
@@ -245,7 +245,7 @@ static void without_any_store_a_start_is_refused(void **state)
         snprintf(path, sizeof(path), "data/nodes/n%u", i);
         data_rig_mkdir(r, path);
     }
-    data_rig_must_refuse(r, -VS_EDOWN, "bring the disks back");
+    data_rig_must_refuse(r, -VS_EDOWN, "so nothing is mounted");
     data_rig_remove(r, "data/nodes");
     data_rig_move(r, "aside", "data/nodes");
     data_rig_must_open(r);
