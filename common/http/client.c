@@ -190,7 +190,7 @@ static struct http_slot *host_take_slot_locked(struct http_host *h)
     if (h->slots_free_count > 0)
         return h->slots_free[--h->slots_free_count];
     if (h->slots_made == h->config.connections_max ||
-        http_slot_new(&s, h->client->transport, h->config.foreign) < 0)
+        http_slot_new(&s, h->client->transport, &h->config) < 0)
         return NULL;
     h->slots_made++;
     return s;

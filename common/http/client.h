@@ -22,8 +22,8 @@
  * If the server closed a connection while it was idle, the request is sent once more on a new one,
  * unless a part of an answer had come. Requests must therefore be idempotent.
  *
- * No redirects, no proxy from the environment, no cookies, no compression, HTTP/1.1. The door to
- * libcurl is common/http/curl.c.
+ * No redirects, no proxy unless the host asks for it, no cookies, no compression, HTTP/1.1. The
+ * door to libcurl is common/http/curl.c.
  *
  * A process with an identity (common/http/identity.h) asks over TLS 1.3 alone, and trusts only
  * servers that its cluster's CA has certified. One that is not trusted counts as unreachable, and a
@@ -44,8 +44,8 @@
 #define HTTP_CLIENT_CONNECTIONS_MAX 1024 /* connections to one host */
 #define HTTP_CLIENT_QUEUE_MAX       8192 /* requests to one host, those in flight included */
 #define HTTP_CLIENT_TIMEOUT_MS_MAX  3600000u
-#define HTTP_ORIGIN_BYTES_MAX       300 /* room for "https://HOST:PORT" and a NUL */
-#define HTTP_PATH_BYTES_MAX         512 /* room for path, query and a NUL */
+#define HTTP_ORIGIN_BYTES_MAX       300  /* room for "https://HOST:PORT" and a NUL */
+#define HTTP_PATH_BYTES_MAX         2048 /* room for path, query and a NUL */
 #define HTTP_REQUEST_HEADERS_MAX    8
 #define HTTP_HEADER_BYTES_MAX       8192 /* size of one request header, name and value together */
 /* number of bytes that are kept of the body of an answer that is not 2xx */
@@ -128,8 +128,10 @@ struct http_host_config {
     const char *origin;
     /* the member that an https server must be, as http_member_host() takes it; NULL: any */
     const char *member;
-    bool quick;               /* the requests are for quick routes */
-    bool foreign;             /* no member of the cluster, see the top of this file */
+    bool quick;   /* the requests are for quick routes */
+    bool foreign; /* no member of the cluster, see the top of this file */
+    /* A foreign host only: honour http_proxy, https_proxy, all_proxy and no_proxy, as curl(1). */
+    bool use_proxy;
     unsigned connections_max; /* 1 .. HTTP_CLIENT_CONNECTIONS_MAX */
     unsigned queue_max;       /* 1 .. HTTP_CLIENT_QUEUE_MAX */
     /* time for a TCP connection to be made; 1 .. HTTP_CLIENT_TIMEOUT_MS_MAX */

@@ -15,8 +15,8 @@ int http_transport_new(struct http_transport **ret);
 /* All slots must be freed before. NULL is allowed. */
 void http_transport_free(struct http_transport *t);
 
-/* `is_foreign`: for a host that is no member of the cluster. */
-int http_slot_new(struct http_slot **ret, struct http_transport *t, bool is_foreign);
+int http_slot_new(struct http_slot **ret, struct http_transport *t,
+                  const struct http_host_config *host);
 void http_slot_free(struct http_slot *s);
 
 /* Begin the exchange of a request. `origin` is the beginning of its URL. If the host there stands

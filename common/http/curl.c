@@ -176,7 +176,7 @@ static int slot_fail_locally(struct http_slot *s, struct http_request *r)
 }
 
 /* Set the options that are the same for every exchange. */
-static bool slot_set_up(struct http_slot *s, bool is_foreign)
+static bool slot_set_up(struct http_slot *s, const struct http_host_config *host)
 {
     bool ok = true;
 
@@ -185,7 +185,9 @@ static bool slot_set_up(struct http_slot *s, bool is_foreign)
     /* An exchange that ends while libcurl's thread still looks up the name must not wait for that
      * thread, because the exchanges of all hosts would wait, too. The thread frees what it has. */
     SET(CURLOPT_QUICK_EXIT, 1L);
-    SET(CURLOPT_PROXY, "");
+    if (!host->foreign || !host->use_proxy)
+        SET(CURLOPT_PROXY, "");
+    SET(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
     SET(CURLOPT_PROTOCOLS_STR, "http,https");
     SET(CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     SET(CURLOPT_UPLOAD_BUFFERSIZE, SEND_BUFFER_BYTES);
@@ -195,7 +197,7 @@ static bool slot_set_up(struct http_slot *s, bool is_foreign)
     SET(CURLOPT_WRITEFUNCTION, on_body);
     SET(CURLOPT_WRITEDATA, s);
     SET(CURLOPT_ERRORBUFFER, s->error);
-    if (is_foreign) {
+    if (host->foreign) {
         const char *ca = getenv("SSL_CERT_FILE"); /* else the CAs that the system trusts */
 
         if (ca != NULL && ca[0] != '\0')
@@ -206,7 +208,8 @@ static bool slot_set_up(struct http_slot *s, bool is_foreign)
     return ok && (http_identity() == NULL || http_slot_set_identity(s, http_identity()));
 }
 
-int http_slot_new(struct http_slot **ret, struct http_transport *t, bool is_foreign)
+int http_slot_new(struct http_slot **ret, struct http_transport *t,
+                  const struct http_host_config *host)
 {
     struct http_slot *s = calloc(1, sizeof(*s));
 
@@ -215,7 +218,7 @@ int http_slot_new(struct http_slot **ret, struct http_transport *t, bool is_fore
     s->transport = t;
     vs_list_init(&s->unread);
     s->easy = curl.easy_init();
-    s->is_unusable = s->easy == NULL || !slot_set_up(s, is_foreign);
+    s->is_unusable = s->easy == NULL || !slot_set_up(s, host);
     if (s->is_unusable && s->why != -EINVAL) {
         http_slot_free(s);
         return -ENOMEM;
@@ -252,7 +255,7 @@ static bool slot_add_header(struct http_slot *s, const char *name, const char *v
 static bool slot_set_headers(struct http_slot *s, const struct http_request *r)
 {
     const struct http_keys *k = r->keys;
-    bool ok = true;
+    bool ok = true, has_type = false;
     char how[128];
 
     snprintf(how, sizeof(how), "aws:amz:%s:s3", k != NULL ? k->region : "");
@@ -264,13 +267,15 @@ static bool slot_set_headers(struct http_slot *s, const struct http_request *r)
     SET(CURLOPT_PASSWORD, k != NULL ? k->secret : NULL);
     SET(CURLOPT_LOW_SPEED_LIMIT, k != NULL ? 1L : 0L);
     SET(CURLOPT_LOW_SPEED_TIME, k != NULL ? SILENCE_S : 0L);
-    for (unsigned i = 0; ok && i < r->headers_count; i++)
+    for (unsigned i = 0; ok && i < r->headers_count; i++) {
         ok = slot_add_header(s, r->headers[i].name, r->headers[i].value);
+        has_type = has_type || strcmp(r->headers[i].name, "Content-Type") == 0;
+    }
     if (r->method == HTTP_PUT || r->method == HTTP_POST) {
         /* Without this, libcurl sends "Expect: 100-continue", which costs a round trip. It only
          * pays where servers often refuse a body, as object stores do. */
         ok = ok && (r->keys != NULL || slot_add_header(s, "Expect", "")) &&
-             slot_add_header(s, "Content-Type", "application/octet-stream");
+             (has_type || slot_add_header(s, "Content-Type", "application/octet-stream"));
     }
     SET(CURLOPT_HTTPHEADER, s->headers);
     return ok;

@@ -20,6 +20,8 @@ int libcurl_status(CURLcode code)
     case CURLE_OK:
         return 0;
     case CURLE_COULDNT_RESOLVE_HOST:
+    case CURLE_COULDNT_RESOLVE_PROXY:
+    case CURLE_PROXY:
     case CURLE_COULDNT_CONNECT:
     case CURLE_SSL_CONNECT_ERROR:
         return -ECONNREFUSED;

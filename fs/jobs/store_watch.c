@@ -17,8 +17,9 @@
 struct store_watch {
     struct vsfs *fs;
     struct vs_periodic turn;
-    uint8_t state[STORE_SET_MAX]; /* enum store_state of each store at the last check */
-    unsigned away[STORE_SET_MAX]; /* number of checks in a row at which the store was down */
+    uint8_t state[STORE_SET_MAX];    /* enum store_state of each store at the last check */
+    bool was_failing[STORE_SET_MAX]; /* at the last check; deletes may have failed */
+    unsigned away[STORE_SET_MAX];    /* number of checks in a row at which the store was down */
     /* of a store that is being emptied: its fragments, and for how many checks in a row it has had
      * so many */
     uint64_t left[STORE_SET_MAX];
@@ -85,10 +86,11 @@ static void watch_check(struct store_watch *w, bool say)
         if (say && h.state != w->state[i])
             watch_log(&w->fs->stores, i, &h);
         if (say && h.state == STORE_UP && w->fs->collect != NULL)
-            watch_audit(w, i, w->state[i] != STORE_UP);
+            watch_audit(w, i, w->state[i] != STORE_UP || (w->was_failing[i] && !h.is_failing));
         if (h.state == STORE_UP && w->fs->collect != NULL)
             watch_emptying(w, i, &h);
         w->state[i] = (uint8_t)h.state;
+        w->was_failing[i] = h.is_failing;
         w->away[i] = h.state == STORE_DOWN ? w->away[i] + 1 : 0;
     }
 }

@@ -166,7 +166,7 @@ static const struct {
     { "stored_as", FILE_INFO_PLACES, "stored_as", NULL },
     { "stored_bytes", 0, "stored_bytes", NULL },
     { "placement", FILE_INFO_PLACES, NULL, xattr_placement },
-    { "safe", FILE_INFO_CHECKED, NULL, xattr_safe },
+    { "safe", FILE_INFO_READ, NULL, xattr_safe },
     { "info", FILE_INFO_PLACES, NULL, xattr_info },
     { "views", 0, NULL, xattr_views },
     { "damage", FILE_INFO_CHECKED, NULL, xattr_damage },

@@ -6,11 +6,13 @@
 #include "fs/inode/inode_table.h"
 #include "fs/write/wfile.h"
 #include "meta/care/frag_lists.h"
+#include "meta/care/step.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#define FILE_INFO_TRIES_MAX 4 /* number of tries if the file is rewritten meanwhile */
+#define FILE_INFO_TRIES_MAX 4  /* number of tries if the file is rewritten meanwhile */
+#define READ_CHUNKS_MAX     64 /* chunks that are read from a bucket at once */
 
 static enum file_chunk_state file_info_judge(struct frag_lists *lists, const struct vs_id *id,
                                              const struct place_value *v)
@@ -25,6 +27,71 @@ static enum file_chunk_state file_info_judge(struct frag_lists *lists, const str
         return frag_lists_returns(lists, id, v) ? FILE_CHUNK_AWAY : FILE_CHUNK_LOST;
     }
     return FILE_CHUNK_LOST;
+}
+
+/* A chunk has `unreadable` fragments that are listed but cannot be read. */
+static void file_info_discount(struct file_info *i, struct frag_lists *lists, size_t n,
+                               unsigned unreadable)
+{
+    const struct place_value *v = &i->places[n];
+
+    if (unreadable > 0 && i->states[n] < FILE_CHUNK_AWAY)
+        i->states[n] = frag_lists_count(lists, &i->chunks[n].id, v) < v->red.k + unreadable
+                           ? FILE_CHUNK_AWAY
+                           : FILE_CHUNK_DEGRADED;
+}
+
+/* Read one byte of each fragment that a bucket has of the chunks [from, from + count). A failure is
+ * counted in unreadable[chunk - from]. */
+static int file_info_read_bucket(const struct file_info *i, const struct frag_list *bucket,
+                                 size_t from, unsigned count, uint8_t *unreadable)
+{
+    struct frag_key keys[READ_CHUNKS_MAX];
+    uint64_t sessions[READ_CHUNKS_MAX];
+    int status[READ_CHUNKS_MAX], r;
+    unsigned chunk_of[READ_CHUNKS_MAX], asked = 0;
+
+    for (unsigned n = 0; n < count; n++) {
+        const struct place_value *v = &i->places[from + n];
+
+        for (unsigned f = 0; v->state == PLACE_LIVE && f < (unsigned)v->red.k + v->red.m; f++) {
+            if (v->frag[f].node != bucket->node)
+                continue;
+            keys[asked] =
+                (struct frag_key){ i->chunks[from + n].id, (uint8_t)f, v->frag[f].generation };
+            chunk_of[asked++] = n;
+            break; /* A node has one fragment of a chunk. */
+        }
+    }
+    r = collect_stat(bucket->store, keys, asked, sessions, status);
+    for (unsigned k = 0; r == 0 && k < asked; k++)
+        unreadable[chunk_of[k]] += status[k] < 0 && status[k] != -ENOENT;
+    return r;
+}
+
+/* Correct the states of the chunks by what the buckets can read; `all`: not only failing ones. */
+static int file_info_read_buckets(struct vsfs *fs, struct file_info *i, struct frag_lists *lists,
+                                  bool all)
+{
+    int r = 0;
+
+    for (size_t from = 0; r == 0 && from < i->chunk_count; from += READ_CHUNKS_MAX) {
+        size_t left = i->chunk_count - from;
+        unsigned count = left < READ_CHUNKS_MAX ? (unsigned)left : READ_CHUNKS_MAX;
+        uint8_t unreadable[READ_CHUNKS_MAX] = { 0 };
+
+        for (unsigned s = 0; r == 0 && s < lists->count; s++) {
+            const struct frag_list *list = &lists->list[s];
+            struct store_health h;
+
+            store_set_health(&fs->stores, s, &h);
+            if (list->is_bucket && list->store != NULL && (all || h.is_failing))
+                r = file_info_read_bucket(i, list, from, count, unreadable);
+        }
+        for (unsigned n = 0; n < count; n++)
+            file_info_discount(i, lists, from + n, unreadable[n]);
+    }
+    return r;
 }
 
 /* Read the registers of the chunks [from, from + count), and count the remaining fragments of
@@ -51,15 +118,13 @@ static int file_info_batch(struct vsfs *fs, struct file_info *i, struct frag_lis
                 place_value_decode(regs[at].current.data, regs[at].current.len, v) < 0)
                 v->state = PLACE_TOMB;
             i->states[from + n] = (uint8_t)file_info_judge(lists, &regs[at].id, v);
-            i->lost += i->states[from + n] >= FILE_CHUNK_AWAY;
-            i->degraded += i->states[from + n] == FILE_CHUNK_DEGRADED;
         }
         vs_buf_close(&regs[at++].current);
     }
     return r;
 }
 
-static int file_info_places(struct vsfs *fs, struct file_info *i, bool from_memory)
+static int file_info_places(struct vsfs *fs, struct file_info *i, unsigned want)
 {
     VS_AUTO_FREE struct meta_reg *regs = calloc(META_REGISTER_BATCH_MAX, sizeof(*regs));
     struct frag_lists lists;
@@ -74,13 +139,19 @@ static int file_info_places(struct vsfs *fs, struct file_info *i, bool from_memo
         page = FRAG_LISTS_PAGE_MIN;
     r = frag_lists_open(&lists, &fs->stores,
                         page < FRAG_LISTS_PAGE_MAX ? (uint32_t)page : FRAG_LISTS_PAGE_MAX);
-    lists.from_memory = from_memory;
+    lists.from_memory = (want & FILE_INFO_CHECKED) != FILE_INFO_CHECKED;
     for (size_t from = 0; r == 0 && from < i->chunk_count; from += META_REGISTER_BATCH_MAX) {
         size_t left = i->chunk_count - from;
 
         r = file_info_batch(fs, i, &lists, regs, from,
                             left < META_REGISTER_BATCH_MAX ? (uint32_t)left
                                                            : META_REGISTER_BATCH_MAX);
+    }
+    if (r == 0 && !lists.from_memory)
+        r = file_info_read_buckets(fs, i, &lists, (want & FILE_INFO_READ) == FILE_INFO_READ);
+    for (size_t n = 0; n < i->chunk_count; n++) {
+        i->lost += i->states[n] >= FILE_CHUNK_AWAY;
+        i->degraded += i->states[n] == FILE_CHUNK_DEGRADED;
     }
     frag_lists_close(&lists);
     return r;
@@ -161,7 +232,7 @@ static int file_info_read(struct vsfs *fs, uint64_t ino, unsigned want, struct f
     }
     content_put(c);
     if (r == 0 && (want & FILE_INFO_PLACES) != 0)
-        r = file_info_places(fs, ret, (want & FILE_INFO_CHECKED) != FILE_INFO_CHECKED);
+        r = file_info_places(fs, ret, want);
     if (r == 0) {
         file_info_stored_as(ret);
         r = file_info_media(fs, ret);

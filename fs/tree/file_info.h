@@ -15,6 +15,9 @@ enum file_info_want {
     FILE_INFO_PLACES = 2,
     /* the same, but buckets are asked which fragments they have now, and not known from memory */
     FILE_INFO_CHECKED = 4 | FILE_INFO_PLACES,
+    /* the same, and one byte of each fragment in a bucket is read, because a listing also shows
+     * archived objects. FILE_INFO_CHECKED does this only in buckets that are known to fail. */
+    FILE_INFO_READ = 8 | FILE_INFO_CHECKED,
 };
 
 /* The state of a chunk, the worst one last. */

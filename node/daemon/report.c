@@ -105,6 +105,10 @@ void node_health_run(struct http_req *q)
     vs_json_set_text(j, "place", vs_place_name(h.place));
     if (h.may_return)
         vs_json_set_bool(j, "may_return", true);
+    if (h.is_failing)
+        vs_json_set_bool(j, "failing", true);
+    if (h.keeps_versions)
+        vs_json_set_bool(j, "keeps_versions", true);
     if (h.is_unlisted)
         vs_json_set_bool(j, "unlisted", true);
     if (h.is_hung)

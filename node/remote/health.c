@@ -114,7 +114,9 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
     report_hardware(j, &h);
     if (h.place == VS_PLACE_ANY) /* Older nodes, which do not say it, have disks. */
         h.place = VS_PLACE_DISK;
-    if (h.state != STORE_UP)
+    (void)vs_json_get_bool(j, "failing", &h.is_failing);
+    (void)vs_json_get_bool(j, "keeps_versions", &h.keeps_versions);
+    if (h.state != STORE_UP || h.is_failing)
         snprintf(h.why, sizeof(h.why), "%s",
                  why != NULL && why[0] != '\0' ? why : "The storage node does not say why.");
     (void)vs_json_get_u64(vs_json_get(j, "scrub"), "ended_s",

@@ -9,6 +9,7 @@
 
 #include <pthread.h>
 
+#define STORE_HTTP_PATH_BYTES       512
 #define STORE_HTTP_HEALTH_BYTES_MAX 65536u
 #define STORE_HTTP_NUMBER_BYTES     24
 #define STORE_HTTP_RANGE_BYTES      64
@@ -50,7 +51,7 @@ struct store_http {
 struct http_op {
     struct http_request req;
     struct store_http *store;
-    char path[HTTP_PATH_BYTES_MAX];
+    char path[STORE_HTTP_PATH_BYTES];
     char error_word[STORE_HTTP_WORD_BYTES];
     struct http_header headers[6];
     struct http_pick picks[6];

@@ -24,8 +24,9 @@ enum s3_verdict {
     S3_FORBIDDEN, /* these keys may not do this */
     S3_CLOCK,     /* the clocks differ too much */
     S3_NO_BUCKET,
-    S3_REGION, /* the bucket is in another region */
-    S3_ODD,    /* anything else */
+    S3_ARCHIVED, /* the object is in an archive storage class, and must be restored first */
+    S3_REGION,   /* the bucket is in another region */
+    S3_ODD,      /* anything else */
 };
 
 /* Judge an answer. `http_status` is 0 if there was none. `body` is the beginning of an error's
@@ -39,13 +40,24 @@ const char *s3_tag(const char *xml, const char *tag, char *text, size_t cap);
 struct s3_page {
     const char *at; /* position in the answer */
     bool more;      /* whether the listing has more pages */
+    /* The last object has a storage class that most servers cannot read without a restore. */
+    bool is_archive_class;
 };
 /* Begin with the answer to a list request. -VS_ECORRUPT: it is no listing. */
 int s3_page_begin(struct s3_page *p, const char *xml);
 /* Read the next object: its whole name and its length. Returns 1, 0 at the end, or -VS_ECORRUPT. */
 int s3_page_next(struct s3_page *p, char *name, size_t cap, uint64_t *ret_bytes);
 
-/* Say whether the answer to a deletion of many objects names this one as not deleted. */
-bool s3_kept(const char *xml, const char *name);
+/* Copy the continuation token of a listing, percent-encoded for a query. False: there is none, or
+ * it does not fit. */
+bool s3_page_token(const char *xml, char *query, size_t cap);
+
+/* Say whether the response to DeleteObjects leaves this object undeleted. If so, `code` is the
+ * error code, or "". */
+bool s3_kept(const char *xml, const char *name, char code[S3_CODE_BYTES]);
+
+/* Say whether a lifecycle configuration expires the noncurrent versions of all objects whose names
+ * begin with `prefix`. */
+bool s3_expires_versions(const char *xml, const char *prefix);
 
 #endif

@@ -5,7 +5,7 @@
  * again, each time longer, until its time is over. SlowDown makes all requests of the store wait:
  * the pause doubles with each such answer, and is halved by each success. On a slow line fewer
  * large bodies are sent at once, since each of many would stand still for so long that it is given
- * up.
+ * up. If the keys are refused, they are read again and the request is repeated.
  *
  * A call is counted in s->calls from its start until `done` has returned, so a stop can wait for
  * all. */
@@ -30,6 +30,7 @@
 /* More time for the bytes of an exchange: all connections together may be as slow as 1 Mbit/s. The
  * HTTP client ends an exchange whose bytes stop. */
 #define BYTES_PER_MS   (128 / S3_CONNECTIONS_MAX)
+#define OPTIONAL_MS    5000
 #define LARGE_BYTES    (1u << 20)
 #define LARGE_MIN      2
 #define LARGE_SLOW_NS  (5 * VS_NS_PER_S) /* An exchange that takes longer shows a slow line. */
@@ -55,17 +56,24 @@ void s3_call_prepare(struct s3_call *c, enum http_method method, const char *nam
         .method = method, .path = c->path, .headers = c->headers, .picks = c->picks
     };
     c->headers_count = c->sent = 0;
+    c->is_optional = c->were_keys_refused = false;
     c->done = done;
     c->timeout_ms = method == HTTP_GET || method == HTTP_HEAD ? s->config.get_timeout_ms
                                                               : s->config.put_timeout_ms;
-    c->kind = method == HTTP_PUT    ? STORE_COST_PUT
-              : method == HTTP_POST ? STORE_COST_DELETE
-                                    : STORE_COST_GET;
+    c->kind = method == HTTP_PUT                             ? STORE_COST_PUT
+              : method == HTTP_POST || method == HTTP_DELETE ? STORE_COST_DELETE
+                                                             : STORE_COST_GET;
     if (name != NULL)
         snprintf(c->path, sizeof(c->path), "%s%s", s->root, name);
     else
         snprintf(c->path, sizeof(c->path), "/%s", s->place.bucket);
     s3_call_pick(c, "Date", c->date, sizeof(c->date));
+}
+
+void s3_call_make_optional(struct s3_call *c)
+{
+    c->is_optional = true;
+    c->timeout_ms = c->timeout_ms < OPTIONAL_MS ? c->timeout_ms : OPTIONAL_MS;
 }
 
 void s3_call_header(struct s3_call *c, const char *name, const char *value)
@@ -194,7 +202,8 @@ static void call_finish(struct s3_call *c)
     c->is_cancelled = c->is_cancelled || s->stopping;
     c->status = status_of(c);
     pthread_mutex_unlock(&s->lock);
-    if (c->status == 0 || (c->status == -VS_EDOWN && c->verdict >= S3_SLOW_DOWN))
+    if (c->status == 0 || (c->status == -VS_EDOWN && c->verdict >= S3_SLOW_DOWN &&
+                           c->verdict != S3_ARCHIVED && !c->is_optional))
         s3_health_check(s, c->status == 0);
     c->done(c);
     s3_answered(s);
@@ -325,6 +334,30 @@ static void call_next_locked(struct s3_lane *lane)
     }
 }
 
+/* Read the keys again after a refusal. Returns whether to repeat the request. */
+static bool renew_keys(struct s3_call *c)
+{
+    struct s3_store *s = c->store;
+    struct s3_keys *k = NULL;
+    char why[S3_WHY_BYTES];
+    bool is_first = !c->were_keys_refused;
+
+    if (c->verdict != S3_KEYS && c->verdict != S3_FORBIDDEN)
+        return false;
+    c->were_keys_refused = true;
+    (void)s3_keys_load(&k, &s->place, why); /* The file may be half written. */
+    VS_LOCK_SCOPE(&s->lock);
+    if (k != NULL && !s3_keys_same(k, s->keys)) {
+        k->older = s->keys;
+        s->keys = k;
+        vs_info("object store %s: new keys were found -> used from now on", s->place.origin);
+    } else {
+        s3_keys_free(k);
+    }
+    /* Another request may have loaded the new keys already. */
+    return c->req.keys != &s->keys->http || (is_first && c->verdict == S3_KEYS);
+}
+
 static void call_answered(struct http_request *r)
 {
     struct s3_call *c = vs_container_of(r, struct s3_call, req);
@@ -338,8 +371,9 @@ static void call_answered(struct http_request *r)
         s3_judge(r->status == 0 || r->http_status >= 300 ? r->http_status : 0, r->error, c->code);
     if (r->status == -EMSGSIZE || r->status == -EKEYREJECTED || r->status == -EINVAL)
         c->verdict = S3_ODD;
-    if (c->verdict == S3_AGAIN && c->sent == 2 && !is_refused) /* twice is no accident */
-        s3_health_check(s, false);
+    if (c->verdict == S3_AGAIN && c->sent == 2 && !is_refused && !c->is_optional)
+        s3_health_check(s, false); /* Twice is no accident. */
+    again = c->verdict == S3_AGAIN || c->verdict == S3_SLOW_DOWN || renew_keys(c);
     pthread_mutex_lock(&s->lock);
     c->state = S3_CALL_IDLE;
     large_adapt_locked(c, spent_ns);
@@ -350,8 +384,7 @@ static void call_answered(struct http_request *r)
         c->until_ns +=
             spent_ns < c->extra_ms * VS_NS_PER_MS ? spent_ns : c->extra_ms * VS_NS_PER_MS;
     tell = slow_adapt_locked(s, c->verdict);
-    again = (c->verdict == S3_AGAIN || c->verdict == S3_SLOW_DOWN) && !is_refused &&
-            !call_is_over_locked(c, vs_now_ns(s->config.clock));
+    again = again && !is_refused && !call_is_over_locked(c, vs_now_ns(s->config.clock));
     if (again)
         call_later_locked(c, pause_locked(c));
     pthread_mutex_unlock(&s->lock);

@@ -36,6 +36,7 @@ struct s3_call {
     struct http_pick picks[4];
     unsigned headers_count;        /* without those that are added when it is sent */
     unsigned timeout_ms, extra_ms; /* time for its exchanges, and for the bytes of each */
+    bool is_optional;              /* Its failure says nothing about the health of the store. */
     struct vs_job timer;
     /* store->lock guards the fields from here on. */
     struct vs_list link;
@@ -44,6 +45,7 @@ struct s3_call {
     int64_t sent_ns;  /* when its last exchange began */
     unsigned sent;    /* how often it was sent */
     bool is_cancelled;
+    bool were_keys_refused; /* in an earlier exchange */
 };
 
 /* Allocate an operation of `bytes` bytes that begins with a struct s3_call. NULL: out of memory. */
@@ -54,6 +56,8 @@ void s3_call_prepare(struct s3_call *c, enum http_method method, const char *nam
                      s3_done_fn *done);
 void s3_call_header(struct s3_call *c, const char *name, const char *value);
 void s3_call_pick(struct s3_call *c, const char *name, char *text, size_t cap);
+/* Give a prepared request little time, and let the health ignore its failure. */
+void s3_call_make_optional(struct s3_call *c);
 /* Send it until there is an answer. `done` runs once, on another thread or later. */
 void s3_call_start(struct s3_call *c);
 /* End it soon, with -ECANCELED or its own result. The caller ensures that `done` has not ended. */

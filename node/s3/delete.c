@@ -40,12 +40,18 @@ static void del_finish(struct del_op *o, int status)
     char name[DELETE_KEY_BYTES];
     struct store_del *d;
 
+    o->call.status = status;
     while ((d = vs_list_first(&o->dels, struct store_del, job.link)) != NULL) {
         vs_list_del(&d->job.link);
         object_name(s, &d->key, name);
-        d->status = status == 0 && s3_kept(o->answer, name) ? -VS_EDOWN : status;
-        if (d->status == 0)
+        d->status = status == 0 && s3_kept(o->answer, name, o->call.code) ? -VS_EDOWN : status;
+        if (d->status == 0) {
             s3_damaged_set(s, &d->key, false);
+            s3_failure_resolve(s, S3_FAILURE_DELETE, &d->key);
+            s3_failure_resolve(s, S3_FAILURE_READ, &d->key);
+        } else {
+            s3_failure_record(&o->call, S3_FAILURE_DELETE, &d->key);
+        }
         s3_survey_deleted(s, d);
         d->done(d);
         s3_answered(s);

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -17,6 +18,32 @@ static long minutes_ahead(const char *date)
         return 0;
     ahead_s = (long)(vs_real_ns(&vs_clock_system) / VS_NS_PER_S - timegm(&tm));
     return (ahead_s + (ahead_s < 0 ? -30 : 30)) / 60;
+}
+
+static const char *verb_of(const struct s3_call *c)
+{
+    static const char *const verbs[STORE_COST_KINDS] = { [STORE_COST_PUT] = "write to",
+                                                         [STORE_COST_GET] = "read from",
+                                                         [STORE_COST_LIST] = "list",
+                                                         [STORE_COST_DELETE] = "delete from" };
+
+    return verbs[c->kind];
+}
+
+/* Say whether libcurl may have taken a proxy for this endpoint from the environment. */
+static bool may_use_proxy(const struct s3_place *p)
+{
+    bool is_tls = strncmp(p->origin, "https:", 6) == 0;
+    const char *const names[] = { is_tls ? "https_proxy" : "http_proxy", "all_proxy", "ALL_PROXY",
+                                  "HTTPS_PROXY" };
+
+    for (unsigned i = 0; i < (is_tls ? 4u : 3u); i++) {
+        const char *value = getenv(names[i]);
+
+        if (value != NULL && value[0] != '\0')
+            return true;
+    }
+    return false;
 }
 
 /* A request that got no response, or one with no known error code. */
@@ -39,15 +66,26 @@ static void explain_unclassified(const struct s3_call *c, char why[S3_WHY_BYTES]
     else if (c->req.status < 0)
         (void)vs_explain(
             0, why, S3_WHY_BYTES,
-            "The object store %.60s cannot be reached (%s). Its films are back when it "
-            "answers; look at the network and at its endpoint.",
-            p->origin, vs_err_text(c->req.status));
+            "The object store %.60s cannot be reached (%s). Its videos are back when it "
+            "responds; check the network%s and the endpoint.",
+            p->origin, vs_err_text(c->req.status), may_use_proxy(p) ? ", the proxy variables" : "");
+    else if (c->req.http_status < 300) /* DeleteObjects, or a listing that cannot be used */
+        (void)vs_explain(0, why, S3_WHY_BYTES,
+                         "Cannot %s bucket %s at %.60s (%s). Check the permissions of the keys and "
+                         "the log of the server.",
+                         verb_of(c), p->bucket, p->origin,
+                         c->code[0] != '\0' ? c->code : "invalid response");
+    else if (c->code[0] == '\0')
+        (void)vs_explain(0, why, S3_WHY_BYTES,
+                         "The object store %.60s responds with HTTP %u and no S3 error code. Check "
+                         "the endpoint, and any proxy before it.",
+                         p->origin, c->req.http_status);
     else
         (void)vs_explain(
             0, why, S3_WHY_BYTES,
-            "The object store %.60s answers %u%s%s to a request for bucket %s. Ask its "
+            "The object store %.60s answers %u %s to a request to %s bucket %s. Ask its "
             "provider, or wait.",
-            p->origin, c->req.http_status, c->code[0] != '\0' ? " " : "", c->code, p->bucket);
+            p->origin, c->req.http_status, c->code, verb_of(c), p->bucket);
 }
 
 void s3_explain(const struct s3_call *c, char why[S3_WHY_BYTES])
@@ -67,9 +105,15 @@ void s3_explain(const struct s3_call *c, char why[S3_WHY_BYTES])
     case S3_FORBIDDEN:
         (void)vs_explain(
             0, why, S3_WHY_BYTES,
-            "The keys may not %s bucket %s at %.60s. Give them the rights to list, read, write "
-            "and delete there.",
-            c->req.method == HTTP_PUT ? "write to" : "read", p->bucket, p->origin);
+            "The keys may not %s bucket %s at %.60s (%s). Give them the rights to list, read, "
+            "write and delete there.",
+            verb_of(c), p->bucket, p->origin, c->code[0] != '\0' ? c->code : "403");
+        break;
+    case S3_ARCHIVED:
+        (void)vs_explain(0, why, S3_WHY_BYTES,
+                         "Bucket %s at %.60s has archived objects, which cannot be read (%s). "
+                         "Restore them, and remove the lifecycle rule that archives them.",
+                         p->bucket, p->origin, c->code);
         break;
     case S3_CLOCK:
         minutes = minutes_ahead(c->date);
@@ -95,7 +139,7 @@ void s3_explain(const struct s3_call *c, char why[S3_WHY_BYTES])
     case S3_FULL:
         (void)vs_explain(
             0, why, S3_WHY_BYTES,
-            "Bucket %s at %.60s is full (%s). Films in it can be read; raise its limit, or "
+            "Bucket %s at %.60s is full (%s). Its videos can be read; raise its quota, or "
             "delete something.",
             p->bucket, p->origin, c->code[0] != '\0' ? c->code : "507");
         break;

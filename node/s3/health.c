@@ -2,13 +2,12 @@
  *
  * Happy path: one small GET a minute.
  * Failure: what is wrong with the identity becomes the sentence of the health. It is then looked at
- * again after 1 s, 2 s, ... up to the usual pause. Refused keys are read again from where they
- * were: somebody may have replaced them. */
+ * again after 1 s, 2 s, ... up to the usual pause. A good look is followed by the failed requests
+ * that are due to be repeated (node/s3/failure.h). */
 #include "node/s3/impl.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/base/log.h"
 #include "common/os/thread.h"
 
 #include <stdio.h>
@@ -30,6 +29,7 @@ static void look_plan_locked(struct s3_store *s, int64_t delay_ns)
         (s->is_look_planned && vs_exec_cancel_after(s->exec, &s->look_timer) == 0))
         return; /* It is under way, or about to begin. */
     s->is_look_planned = true;
+    s->look_due_ns = vs_now_ns(s->config.clock) + delay_ns;
     s->look_timer.fn = look_begin;
     vs_exec_after(s->exec, &s->look_timer, delay_ns);
 }
@@ -38,8 +38,20 @@ static int64_t pause_locked(const struct s3_store *s)
 {
     int64_t usual = s->config.look_ms * VS_NS_PER_MS;
     int64_t failed = VS_NS_PER_S << (s->looks_failed < 10 ? s->looks_failed : 10);
+    int64_t due_ns = s3_failures_due_ns_locked(s), now_ns = vs_now_ns(s->config.clock);
 
-    return s->state == STORE_DOWN && failed / 2 < usual ? failed / 2 : usual;
+    if (s->state == STORE_DOWN)
+        return failed / 2 < usual ? failed / 2 : usual;
+    if (due_ns <= now_ns) /* The look that has just ended starts that request. */
+        return VS_NS_PER_S < usual ? VS_NS_PER_S : usual;
+    return due_ns - now_ns < usual ? due_ns - now_ns : usual;
+}
+
+void s3_health_look_soon_locked(struct s3_store *s)
+{
+    /* A look that is planned for now, which somebody may wait for, must not be postponed. */
+    if (!s->is_look_planned || s->look_due_ns > vs_now_ns(s->config.clock) + pause_locked(s))
+        look_plan_locked(s, pause_locked(s));
 }
 
 void s3_health_check(struct s3_store *s, bool is_success)
@@ -89,38 +101,14 @@ static bool look_judge(struct look_op *o, char why[S3_WHY_BYTES])
     return true;
 }
 
-/* Read the keys again. Returns whether they are others now. */
-static bool keys_renew(struct s3_store *s)
-{
-    struct s3_keys *k = NULL;
-    char why[S3_WHY_BYTES];
-    bool is_new;
-
-    if (s3_keys_load(&k, &s->place, why) < 0)
-        return false;
-    pthread_mutex_lock(&s->lock);
-    is_new = !s3_keys_same(k, s->keys);
-    if (is_new) {
-        k->older = s->keys;
-        s->keys = k;
-    }
-    pthread_mutex_unlock(&s->lock);
-    if (is_new)
-        vs_info("object store %s: new keys were found -> used from now on", s->place.origin);
-    else
-        s3_keys_free(k);
-    return is_new;
-}
-
 static void look_answered(struct s3_call *c)
 {
     struct look_op *o = vs_container_of(c, struct look_op, call);
     struct s3_store *s = c->store;
     char why[S3_WHY_BYTES] = "";
     bool is_known = c->status != -ECANCELED && c->status != -EAGAIN;
-    bool is_bad = is_known && look_judge(o, why), has_keys;
+    bool is_bad = is_known && look_judge(o, why);
 
-    has_keys = (c->verdict == S3_KEYS || c->verdict == S3_FORBIDDEN) && keys_renew(s);
     pthread_mutex_lock(&s->lock);
     if (is_known) {
         s->state = is_bad ? STORE_DOWN : STORE_UP;
@@ -130,13 +118,16 @@ static void look_answered(struct s3_call *c)
         else if (s->silent_since_ns == 0)
             s->silent_since_ns = vs_now_ns(s->config.clock);
         s->looks_failed = is_bad ? s->looks_failed + 1 : 0;
+        if (is_bad)
+            s3_failures_outage_locked(s);
     }
     s->is_looking = false;
     s->looks_done = s->looks_begun;
     pthread_cond_broadcast(&s->changed);
-    look_plan_locked(s, s->look_again || has_keys ? 0 : pause_locked(s));
+    look_plan_locked(s, s->look_again ? 0 : pause_locked(s));
     pthread_mutex_unlock(&s->lock);
     free(o);
+    s3_failures_recheck(s);
     s3_survey_if_due(s);
 }
 
@@ -178,17 +169,6 @@ void s3_health_start(struct s3_store *s)
 
 /* ---- what it says ---- */
 
-void s3_health_refused(struct s3_store *s, const struct s3_call *c)
-{
-    char why[S3_WHY_BYTES];
-
-    s3_explain(c, why);
-    VS_LOCK_SCOPE(&s->lock);
-    s->refused_until_ns = vs_now_ns(s->config.clock) + s->config.look_ms * VS_NS_PER_MS;
-    s->is_full = c->verdict == S3_FULL;
-    memcpy(s->refused_why, why, sizeof(why));
-}
-
 /* Stores with the same number share their room: buckets of one endpoint count as one device. */
 static uint64_t device_of(const struct s3_place *p)
 {
@@ -205,19 +185,19 @@ void s3_store_health(struct chunk_store *base, struct store_health *ret)
     VS_LOCK_SCOPE(&s->lock);
     uint64_t room = s->place.size_bytes != 0 ? s->place.size_bytes : ROOM_BYTES;
     int64_t now_ns = vs_now_ns(s->config.clock);
-    bool is_refused = now_ns < s->refused_until_ns;
 
-    ret->state = s->state == STORE_UP && is_refused ? STORE_READONLY : s->state;
+    ret->state = s->state;
     ret->may_return = s->silent_since_ns != 0 && !s->is_hurried &&
                       now_ns - s->silent_since_ns < s->config.put_timeout_ms * VS_NS_PER_MS;
     ret->place = VS_PLACE_BUCKET;
-    memcpy(ret->why, ret->state == STORE_READONLY ? s->refused_why : s->why, sizeof(ret->why));
+    memcpy(ret->why, s->why, sizeof(ret->why));
     s3_survey_health_locked(s, ret);
     ret->total_bytes = room;
-    if (ret->payload_bytes < room && !(is_refused && s->is_full))
+    if (ret->payload_bytes < room)
         ret->free_bytes = room - ret->payload_bytes;
     ret->device = device_of(&s->place);
     ret->corrupt_records = s->damaged_count;
+    s3_failures_health_locked(s, ret);
 }
 
 /* Return the number of the next look, for s3_store_health_await(). */

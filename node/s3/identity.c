@@ -62,7 +62,7 @@ static int ask(struct ask *a, enum http_method method, char *why)
     if (method == HTTP_PUT) {
         c->req.send = a->text;
         c->req.send_bytes = strlen(a->text);
-        if (!c->store->no_conditions)
+        if (c->store->conditions != S3_CONDITIONS_NONE)
             s3_call_header(c, "If-None-Match", "*");
     } else if (method == HTTP_GET) {
         c->req.body = a->text;
@@ -193,7 +193,7 @@ static int make_identity(struct s3_store *s, struct ask *a, const struct s3_iden
     identity_to_text(id, a->text);
     r = ask(a, HTTP_PUT, why);
     if (r < 0 && a->call.verdict == S3_NO_CONDITIONS) {
-        s->no_conditions = true; /* No other thread uses this store. */
+        s->conditions = S3_CONDITIONS_NONE; /* No other thread uses this store. */
         r = ask(a, HTTP_PUT, why);
     }
     if (r < 0 && a->call.verdict != S3_EXISTS)

@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/rand.h"
 #include "node/s3/call.h"
+#include "node/s3/failure.h"
 #include "node/s3/keys.h"
 #include "node/s3/known.h"
 #include "node/s3/s3_store.h"
@@ -12,13 +13,23 @@
 
 #include <pthread.h>
 
-#define S3_CHUNKS          "chunk/"
-#define S3_IDENTITY        "store.id"
-#define S3_DAMAGED_MAX     256 /* damaged fragments that are remembered */
-#define S3_LIST_MAX        1000u
-#define S3_CONNECTIONS_MAX 16         /* for reads, and as many for writes */
-#define S3_LARGE_FIRST     4          /* `large_max` at the start */
-#define S3_LIST_BYTES      (1u << 20) /* room for the XML of so many objects */
+#define S3_CHUNKS           "chunk/"
+#define S3_IDENTITY         "store.id"
+#define S3_PROBE            "write-probe"
+#define S3_DAMAGED_MAX      256 /* damaged fragments that are remembered */
+#define S3_LIST_MAX         1000u
+#define S3_CONNECTIONS_MAX  16 /* for reads, and as many for writes */
+#define S3_LARGE_FIRST      4  /* `large_max` at the start */
+#define S3_LIST_TOKEN_BYTES 1536
+#define S3_LIST_BYTES       (1u << 20) /* room for the XML of so many objects */
+
+/* Whether the server honours If-None-Match in a PUT. */
+enum s3_conditions {
+    S3_CONDITIONS_UNKNOWN,
+    S3_CONDITIONS_PROBING,
+    S3_CONDITIONS_WORK,
+    S3_CONDITIONS_NONE, /* It refuses the header, or ignores it. */
+};
 
 struct s3_store {
     struct chunk_store base;
@@ -42,8 +53,8 @@ struct s3_store {
     struct s3_keys *keys;
     unsigned calls; /* requests of the vtable and of the store itself that are not finished */
     bool stopping;
-    bool is_hurried;                /* see chunk_store_hurry() */
-    bool no_conditions;             /* the server has no conditional PUT */
+    bool is_hurried; /* see chunk_store_hurry() */
+    enum s3_conditions conditions;
     struct vs_list pausing;         /* struct s3_call that will be sent later, linked by `link` */
     int64_t slow_ns, slow_until_ns; /* how long, and until when, nothing is sent */
     int64_t slow_told_ns;           /* when the last warning about that was written */
@@ -61,17 +72,18 @@ struct s3_store {
     char why[S3_WHY_BYTES];
     int64_t
         silent_since_ns; /* since when the looks get no answer, or only errors 5xx; 0: they do */
-    int64_t refused_until_ns; /* puts were refused: the store only reads until then */
-    bool is_full;             /* because there is no room */
-    char refused_why[S3_WHY_BYTES];
+    struct s3_failure failures[S3_FAILURE_KINDS];
+    struct store_del recheck_del; /* repeats a failed delete */
     struct vs_job look_timer;
+    int64_t look_due_ns;
     bool is_look_planned, is_looking, look_again;
     uint64_t looks_begun, looks_done;
     unsigned looks_failed; /* in a row */
 
     /* which objects there are (node/s3/survey.c) */
     struct s3_known known;
-    bool is_surveying, is_survey_wanted;
+    bool is_surveying, is_survey_wanted, is_survey_urgent;
+    bool is_versioned, expires_versions;
     /* when the last complete survey began and ended; 0: there was none */
     int64_t survey_began_ns, survey_ended_ns;
     int64_t unsure_ns; /* when a put or delete last ended with an unknown outcome */
@@ -122,6 +134,11 @@ struct s3_walk {
     bool (*each)(struct s3_walk *w, const struct frag_key *key);
     void (*done)(struct s3_walk *w);
     int status; /* result */
+    /* result: a random one of the objects in an archive storage class, and their number */
+    struct frag_key archived;
+    uint64_t archived_count;
+    char token[S3_LIST_TOKEN_BYTES]; /* private: continuation token, percent-encoded, or "" */
+    unsigned empty_pages;            /* private: pages in a row without a fragment */
     char xml[S3_LIST_BYTES];
 };
 
@@ -139,12 +156,16 @@ void s3_damaged_set(struct s3_store *s, const struct frag_key *key, bool is_dama
 /* Remember the result of a put or delete. */
 void s3_survey_put(struct s3_store *s, const struct store_put *p);
 void s3_survey_deleted(struct s3_store *s, const struct store_del *d);
+/* Remember that a put has created a version. */
+void s3_survey_versioned(struct s3_store *s);
 /* Remember what a finished read has found. */
 void s3_survey_read(const struct s3_read *r);
 /* Remember that `key` follows w->after in a listing; NULL: nothing follows. */
 void s3_survey_listed(const struct s3_walk *w, const struct frag_key *key, uint64_t bytes);
 /* List the whole store, if that is wanted and the last time is long enough ago. */
 void s3_survey_if_due(struct s3_store *s);
+/* List the whole store after the next look, however recent the last listing is. */
+void s3_survey_hurry_locked(struct s3_store *s);
 /* Say whether `known` has all objects. The caller holds s->lock. */
 bool s3_survey_is_done_locked(const struct s3_store *s);
 /* Fill in what the store holds. The caller holds s->lock. */
@@ -155,8 +176,8 @@ void s3_survey_health_locked(const struct s3_store *s, struct store_health *ret)
 void s3_health_start(struct s3_store *s);
 /* Look at the identity soon, if the result of a request contradicts the health. */
 void s3_health_check(struct s3_store *s, bool is_success);
-/* Remember that the server takes no puts for now. */
-void s3_health_refused(struct s3_store *s, const struct s3_call *c);
+/* Plan the next look again, because a failed request is due to be repeated. */
+void s3_health_look_soon_locked(struct s3_store *s);
 void s3_store_health(struct chunk_store *base, struct store_health *ret);
 uint64_t s3_store_health_ask(struct chunk_store *base);
 void s3_store_health_await(struct chunk_store *base, uint64_t asked, int64_t until_ns);

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #define KEYS_FILE_BYTES_MAX 65536
+#define UTF8_BOM            "\xef\xbb\xbf"
 #define USUAL_PROFILE       "default"
 
 /* ---- the text of a file ---- */
@@ -53,6 +54,8 @@ bool s3_keys_parse(const char *text, const char *profile, struct s3_keys *k)
 {
     bool ours = true, fits = true;
 
+    if (strncmp(text, UTF8_BOM, strlen(UTF8_BOM)) == 0)
+        text += strlen(UTF8_BOM);
     for (const char *line = text, *end; *line != '\0'; line = end + (*end == '\n')) {
         end = line + strcspn(line, "\n");
         while (line < end && is_blank(*line))
@@ -86,7 +89,10 @@ static int from_file(struct s3_keys *k, const char *path, const char *profile, c
     if (r < 0)
         return vs_explain(r, why, S3_WHY_BYTES, "the keys in %.150s cannot be read: %s", path,
                           vs_err_text(r));
-    if (!s3_keys_parse(text, profile, k))
+    if (strncmp(text, "\xff\xfe", 2) == 0 || strncmp(text, "\xfe\xff", 2) == 0)
+        r = vs_explain(-EINVAL, why, S3_WHY_BYTES,
+                       "%.150s begins with the byte order mark of UTF-16; save it as UTF-8", path);
+    else if (!s3_keys_parse(text, profile, k))
         r = vs_explain(-EINVAL, why, S3_WHY_BYTES,
                        "%.120s has no aws_access_key_id and aws_secret_access_key for [%.40s]",
                        path, profile);

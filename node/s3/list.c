@@ -1,9 +1,10 @@
 /* Lists objects, in the order of their keys.
  *
- * Happy path: one request per page; the next page begins after the last key of the last one, so no
- * token of the server has to be kept. Objects with other names, which are not ours, are skipped.
- * Failure: a page that is no listing, or whose keys do not ascend, ends the whole listing with
- * -VS_EDOWN, because a caller would take a missing key for a lost fragment. */
+ * Happy path: one request per page; the next page begins after the last key of the last one. After
+ * a page without a fragment, the server's continuation token is used instead. Objects with other
+ * names, which are not ours, are skipped. Failure: a page that is no listing, or whose keys do not
+ * ascend, ends the whole listing with -VS_EDOWN, because a caller would take a missing key for a
+ * lost fragment. */
 #include "node/s3/impl.h"
 
 #include "common/base/cleanup.h"
@@ -13,9 +14,32 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NAME_BYTES 1100 /* the longest name that a server allows has 1024 */
+#define NAME_BYTES      1100 /* the longest name that a server allows has 1024 */
+/* Pages without a fragment cover deleted objects; this many mean that the server is in a loop. */
+#define EMPTY_PAGES_MAX 100000
 
 /* ---- pages ---- */
+
+/* Keep one of the archived objects, each with the same probability. */
+static void sample_archived(struct s3_walk *w, const struct frag_key *key)
+{
+    struct s3_store *s = w->call.store;
+    VS_LOCK_SCOPE(&s->lock);
+
+    if (vs_rand_below(&s->rand, ++w->archived_count) == 0)
+        w->archived = *key;
+}
+
+/* Continue after a truncated page without a fragment. False: the listing makes no progress. */
+static bool follow_token(struct s3_walk *w)
+{
+    char token[S3_LIST_TOKEN_BYTES];
+
+    if (!s3_page_token(w->xml, token, sizeof(token)) || strcmp(token, w->token) == 0)
+        return false;
+    memcpy(w->token, token, strlen(token) + 1);
+    return ++w->empty_pages < EMPTY_PAGES_MAX;
+}
 
 /* Hand the objects of a page to the owner. Returns 1 if another page must follow. */
 static int walk_take(struct s3_walk *w)
@@ -39,14 +63,32 @@ static int walk_take(struct s3_walk *w)
         s3_survey_listed(w, &key, bytes);
         w->after = key;
         has_own = true;
+        w->token[0] = '\0';
+        w->empty_pages = 0;
+        if (page.is_archive_class)
+            sample_archived(w, &key);
         if (w->each != NULL && !w->each(w, &key))
             return 0;
     }
-    if (r < 0 || (page.more && !has_own))
+    if (r < 0 || (page.more && !has_own && !follow_token(w)))
         return -VS_EDOWN;
     if (!page.more)
         s3_survey_listed(w, NULL, 0);
     return page.more;
+}
+
+static void archived_checked(struct s3_read *r)
+{
+    free(r);
+}
+
+/* Some servers read every storage class, so only a failed read makes the store unhealthy. */
+static void check_archived(const struct s3_walk *w)
+{
+    struct s3_read *r = s3_call_new(w->call.store, sizeof(*r));
+
+    if (r != NULL)
+        s3_read_start(r, &w->archived, 0, 0, NULL, archived_checked);
 }
 
 static void walk_answered(struct s3_call *c)
@@ -54,10 +96,15 @@ static void walk_answered(struct s3_call *c)
     struct s3_walk *w = vs_container_of(c, struct s3_walk, call);
 
     w->status = c->status == 0 ? walk_take(w) : c->status == -ENOENT ? -VS_EDOWN : c->status;
-    if (w->status == 1)
+    if (w->status == 1) {
         s3_walk_start(w);
-    else
-        w->done(w);
+        return;
+    }
+    if (w->status < 0)
+        s3_failure_record(c, S3_FAILURE_LIST, NULL);
+    if (w->archived_count > 0)
+        check_archived(w);
+    w->done(w);
 }
 
 /* Append a text to the path with "/" escaped, as the signature wants it in a query. */
@@ -76,15 +123,18 @@ void s3_walk_start(struct s3_walk *w)
     const char *prefix = s->root + strlen(s->place.bucket) + 2;
     char *path = w->call.path, name[S3_NAME_BYTES];
     size_t cap = sizeof(w->call.path), len;
+    bool has_token = w->token[0] != '\0';
 
     s3_call_prepare(&w->call, HTTP_GET, NULL, walk_answered);
     w->call.kind = STORE_COST_LIST;
     len = strlen(path);
     /* The signature wants the parameters in the order of their names. */
-    snprintf(path + len, cap - len, "?list-type=2&max-keys=%u&prefix=", w->page_max);
+    snprintf(path + len, cap - len,
+             "?%s%s%slist-type=2&max-keys=%u&prefix=", has_token ? "continuation-token=" : "",
+             w->token, has_token ? "&" : "", has_token ? S3_LIST_MAX : w->page_max);
     add_escaped(path, cap, prefix);
     add_escaped(path, cap, S3_CHUNKS);
-    if (frag_key_cmp(&w->after, &none) != 0) {
+    if (!has_token && frag_key_cmp(&w->after, &none) != 0) {
         s3_name_to_text(&w->after, name);
         add_escaped(path, cap, "&start-after=");
         add_escaped(path, cap, prefix);

@@ -70,6 +70,10 @@ static void read_answered(struct s3_call *c)
     if (r->status == 0 && !read_fits(r))
         r->status = -VS_ECORRUPT;
     r->got = r->status == 0 ? (uint32_t)c->req.body_bytes : 0;
+    if (c->status == 0 || c->status == -ENOENT)
+        s3_failure_resolve(c->store, S3_FAILURE_READ, &r->key);
+    else if (c->req.status != -EMSGSIZE)
+        s3_failure_record(c, S3_FAILURE_READ, &r->key);
     s3_survey_read(r);
     r->done(r);
 }

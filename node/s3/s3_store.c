@@ -77,6 +77,7 @@ static int client_open(struct s3_store *s)
     const struct http_host_config host = {
         .origin = s->place.origin,
         .foreign = true,
+        .use_proxy = true,
         .connections_max = S3_CONNECTIONS_MAX,
         .queue_max = HTTP_CLIENT_QUEUE_MAX,
         .connect_timeout_ms = CONNECT_TIMEOUT_MS,

@@ -10,8 +10,8 @@
  * is sent again with growing pauses until its time is over; a put that may have been stored is then
  * compared with what is there. When a request fails for good, the store's identity is asked for,
  * and what is wrong with that becomes the sentence of chunk_store_health(): keys refused, clocks
- * that differ, no bucket. After a refused put (no room, no right to write) the store only reads for
- * REFUSED_NS.
+ * that differ, no bucket. If the identity can be read, the health reports the failed request
+ * instead, until a repetition succeeds (node/s3/failure.h).
  *
  * Threads: the calls from any thread; callbacks on threads of the store. */
 #ifndef VS_NODE_S3_S3_STORE_H

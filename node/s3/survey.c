@@ -3,6 +3,7 @@
  * Happy path: a survey, which is a listing of the whole store, runs after the start. From then on
  * puts and deletes are added as they end. Later surveys find what others have changed: they run
  * only if objects were deleted or reports were made, and cost about one request for each look.
+ * Each begins by asking whether the bucket keeps old versions.
  * Failure: a survey that fails is made again after the next look. After a put or delete with an
  * unknown outcome the store does not count as empty until a survey has found it so. */
 #include "node/s3/impl.h"
@@ -10,10 +11,13 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* The listings of some servers are behind their objects: by this part of look_ms, it is assumed. */
 #define LISTING_LAG_DIVISOR 4
+#define SETTING_BYTES_MAX   65536
 
 static int64_t now_ms(const struct s3_store *s)
 {
@@ -57,6 +61,13 @@ void s3_survey_deleted(struct s3_store *s, const struct store_del *d)
     s->is_survey_wanted = true; /* Only a survey frees the memory of objects that are gone. */
 }
 
+void s3_survey_versioned(struct s3_store *s)
+{
+    VS_LOCK_SCOPE(&s->lock);
+
+    s->is_versioned = true;
+}
+
 void s3_survey_read(const struct s3_read *r)
 {
     struct s3_store *s = r->call.store;
@@ -96,6 +107,7 @@ static void survey_done(struct s3_walk *w)
     if (w->status == 0) {
         s->survey_began_ns = o->began_ns;
         s->survey_ended_ns = vs_now_ns(s->config.clock);
+        s3_failure_clear_locked(s, S3_FAILURE_LIST);
     } else {
         s->is_survey_wanted = true;
     }
@@ -111,7 +123,7 @@ static struct survey_op *survey_new(struct s3_store *s)
 
     pause_ns = s->config.look_ms * VS_NS_PER_MS * (int64_t)(s->known.objects / S3_LIST_MAX + 1);
     if (s->state != STORE_UP || s->is_surveying || s->stopping ||
-        (s3_survey_is_done_locked(s) &&
+        (s3_survey_is_done_locked(s) && !s->is_survey_urgent &&
          (!s->is_survey_wanted || now_ns - s->survey_ended_ns < pause_ns)))
         return NULL;
     o = s3_call_new(s, sizeof(*o));
@@ -119,10 +131,60 @@ static struct survey_op *survey_new(struct s3_store *s)
         return NULL;
     if (s->known.is_incomplete)
         s->survey_began_ns = 0;
-    s->known.is_incomplete = s->is_survey_wanted = false;
+    s->known.is_incomplete = s->is_survey_wanted = s->is_survey_urgent = false;
     s->is_surveying = true;
     o->began_ns = now_ns;
     return o;
+}
+
+void s3_survey_hurry_locked(struct s3_store *s)
+{
+    s->is_survey_urgent = true;
+}
+
+/* Ask for a setting of the bucket. The keys need not have the permission for that. */
+static void ask_setting(struct s3_walk *w, const char *name, s3_done_fn *done)
+{
+    struct s3_call *c = &w->call;
+
+    s3_call_prepare(c, HTTP_GET, NULL, done);
+    s3_call_make_optional(c);
+    snprintf(c->path + strlen(c->path), sizeof(c->path) - strlen(c->path), "?%s=", name);
+    c->req.body = w->xml;
+    c->req.body_cap = SETTING_BYTES_MAX;
+    s3_call_start(c);
+}
+
+static void lifecycle_answered(struct s3_call *c)
+{
+    struct s3_walk *w = vs_container_of(c, struct s3_walk, call);
+    struct s3_store *s = c->store;
+    char prefix[sizeof(s->root) + sizeof(S3_CHUNKS)];
+
+    snprintf(prefix, sizeof(prefix), "%s" S3_CHUNKS, s->root + strlen(s->place.bucket) + 2);
+    w->xml[c->status == 0 ? c->req.body_bytes : 0] = '\0';
+    pthread_mutex_lock(&s->lock);
+    s->expires_versions = s3_expires_versions(w->xml, prefix);
+    pthread_mutex_unlock(&s->lock);
+    s3_walk_start(w);
+}
+
+static void versioning_answered(struct s3_call *c)
+{
+    struct s3_walk *w = vs_container_of(c, struct s3_walk, call);
+    struct s3_store *s = c->store;
+    bool is_versioned;
+
+    w->xml[c->status == 0 ? c->req.body_bytes : 0] = '\0';
+    pthread_mutex_lock(&s->lock);
+    if (c->status == 0)
+        s->is_versioned = strstr(w->xml, "<Status>Enabled<") != NULL;
+    is_versioned = s->is_versioned;
+    pthread_mutex_unlock(&s->lock);
+    if (is_versioned)
+        ask_setting(w, "lifecycle", lifecycle_answered);
+    else
+        s3_walk_start(w);
 }
 
 void s3_survey_if_due(struct s3_store *s)
@@ -133,7 +195,7 @@ void s3_survey_if_due(struct s3_store *s)
         return;
     o->walk.done = survey_done;
     o->walk.page_max = S3_LIST_MAX;
-    s3_walk_start(&o->walk);
+    ask_setting(&o->walk, "versioning", versioning_answered);
 }
 
 bool s3_survey_is_done_locked(const struct s3_store *s)
@@ -149,4 +211,5 @@ void s3_survey_health_locked(const struct s3_store *s, struct store_health *ret)
     /* 0 only if that is sure: an empty store may be removed. */
     ret->fragments = s->known.objects > 0 || is_sure ? s->known.objects : 1;
     ret->payload_bytes = s->known.bytes;
+    ret->keeps_versions = s->is_versioned && !s->expires_versions;
 }

@@ -3,16 +3,20 @@
  * Happy path: one PUT on the condition that there is no such object; its SHA-256 is in a
  * signed header, so the server refuses bytes that were changed on their way. If there is an object,
  * its description is read: the same content is a success, also when an earlier PUT without an
- * answer has stored it. A server without conditional PUT is asked for the object first. Failure:
+ * answer has stored it. Unless conditional PUT is known to work, the object is asked for first.
+ * Some servers ignore the condition, so the first PUT is sent twice: the second must fail. Failure:
  * what the server does not confirm is -VS_EDOWN; -ENOSPC or -EROFS if it refuses puts. */
 #include "node/s3/impl.h"
 
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/hex.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define VERSION_ID_BYTES 1025 /* Amazon's limit, and a NUL */
 
 /* ---- put ---- */
 
@@ -21,6 +25,7 @@ struct put_op {
     struct store_put *put;
     bool is_plain; /* whether the next PUT has no condition */
     char sha[2 * VS_SHA256_BYTES + 1], about[S3_ABOUT_TEXT_BYTES];
+    char version[VERSION_ID_BYTES];
 };
 
 static void put_store(struct put_op *o);
@@ -61,6 +66,34 @@ static void put_compare(struct put_op *o)
     s3_read_start(&o->read, &o->put->key, 0, 0, NULL, put_compared);
 }
 
+static void put_send(struct put_op *o, bool is_conditional, s3_done_fn *done);
+
+static void probe_answered(struct s3_call *c)
+{
+    struct s3_store *s = c->store;
+
+    pthread_mutex_lock(&s->lock);
+    if (c->verdict == S3_EXISTS)
+        s->conditions = S3_CONDITIONS_WORK;
+    else if (c->verdict == S3_AGAIN || c->verdict == S3_SLOW_DOWN)
+        s->conditions = S3_CONDITIONS_UNKNOWN;
+    else
+        s->conditions = S3_CONDITIONS_NONE;
+    pthread_mutex_unlock(&s->lock);
+    put_finish(vs_container_of(c, struct put_op, read.call), 0);
+}
+
+/* Say whether this put is the one that probes for conditional PUT. */
+static bool probe_claim(struct s3_store *s)
+{
+    VS_LOCK_SCOPE(&s->lock);
+
+    if (s->conditions != S3_CONDITIONS_UNKNOWN)
+        return false;
+    s->conditions = S3_CONDITIONS_PROBING;
+    return true;
+}
+
 static void put_answered(struct s3_call *c)
 {
     struct put_op *o = vs_container_of(c, struct put_op, read.call);
@@ -72,30 +105,46 @@ static void put_answered(struct s3_call *c)
     }
     if (c->verdict == S3_NO_CONDITIONS && !o->is_plain) {
         pthread_mutex_lock(&s->lock);
-        s->no_conditions = true;
+        s->conditions = S3_CONDITIONS_NONE;
         pthread_mutex_unlock(&s->lock);
         put_compare(o);
         return;
     }
     if (c->verdict == S3_FORBIDDEN)
         c->status = -EROFS;
-    if (c->status == -EROFS || c->status == -ENOSPC)
-        s3_health_refused(s, c);
-    if (c->status == 0)
-        s3_damaged_set(s, &o->put->key, false);
-    put_finish(o, c->status);
+    if (c->status < 0) {
+        s3_failure_record(c, S3_FAILURE_WRITE, &o->put->key);
+        put_finish(o, c->status);
+        return;
+    }
+    s3_damaged_set(s, &o->put->key, false);
+    s3_failure_stored(s, o->put->bytes);
+    if (o->version[0] != '\0' && strcmp(o->version, "null") != 0)
+        s3_survey_versioned(s);
+    if (probe_claim(s))
+        put_send(o, true, probe_answered);
+    else
+        put_finish(o, 0);
 }
 
 static void put_store(struct put_op *o)
+{
+    put_send(o, !o->is_plain, put_answered);
+}
+
+static void put_send(struct put_op *o, bool is_conditional, s3_done_fn *done)
 {
     char name[S3_NAME_BYTES + sizeof(S3_CHUNKS)] = S3_CHUNKS;
     struct s3_call *c = &o->read.call;
 
     s3_name_to_text(&o->put->key, name + strlen(S3_CHUNKS));
-    s3_call_prepare(c, HTTP_PUT, name, put_answered);
+    s3_call_prepare(c, HTTP_PUT, name, done);
+    if (done == probe_answered)
+        s3_call_make_optional(c);
+    s3_call_pick(c, "x-amz-version-id", o->version, sizeof(o->version));
     s3_call_header(c, "x-amz-content-sha256", o->sha);
     s3_call_header(c, S3_ABOUT_HEADER, o->about);
-    if (!o->is_plain)
+    if (is_conditional)
         s3_call_header(c, "If-None-Match", "*");
     c->req.send = o->put->data;
     c->req.send_bytes = o->put->bytes;
@@ -137,9 +186,11 @@ void s3_store_put(struct chunk_store *base, struct store_put *p)
         return;
     }
     o->put = p;
+    /* The fragment is wanted again, so a failed delete of it must not be repeated. */
+    s3_failure_resolve(s, S3_FAILURE_DELETE, &p->key);
     o->is_plain = s3_damaged_has(s, &p->key);
     pthread_mutex_lock(&s->lock);
-    no_conditions = s->no_conditions && !o->is_plain;
+    no_conditions = s->conditions != S3_CONDITIONS_WORK && !o->is_plain;
     pthread_mutex_unlock(&s->lock);
     if (no_conditions)
         put_compare(o);

@@ -75,7 +75,7 @@ void chunk_store_health(struct chunk_store *s, struct store_health *ret)
 {
     *ret = (struct store_health){ 0 };
     s->ops->health(s, ret);
-    VS_ASSERT((ret->state == STORE_UP) == (ret->why[0] == '\0'));
+    VS_ASSERT((ret->state == STORE_UP && !ret->is_failing) == (ret->why[0] == '\0'));
 }
 
 void chunk_store_cancel(struct chunk_store *s, struct store_get *g)

@@ -17,7 +17,13 @@ enum store_state {
 struct store_health {
     enum store_state state;
     enum vs_place place; /* VS_PLACE_ANY: not known */
-    char why[256];       /* reason as a sentence; "" when the store is up */
+    char why[256];       /* reason as a sentence; "" when the store is up and not failing */
+    /* It responds, but some requests fail, such as reads of archived objects. `why` has the error
+     * code of the server. This ends when such a request succeeds. */
+    bool is_failing;
+    /* It is a versioned bucket with no known rule that expires old versions: deletes free nothing.
+     */
+    bool keeps_versions;
     /* It is a bucket that has not been listed since its start: the numbers below are too low, and
      * it cannot list `from_memory`. */
     bool is_unlisted;

@@ -5,7 +5,10 @@
 #   . "$(dirname "$0")/../s3_lib.sh"      after lib.sh
 #   s3_start [--tls]          sets $ENDPOINT and $KEYS; a bucket `films` is there; $PREFIX is free in it
 #   s3_kill  s3_start         what it has acknowledged is there again
+#   s3_faults JSON            replaces the faults of tests/support/s3_server.py
 
+# Buckets honour the proxy variables, and the server is on this machine.
+unset http_proxy https_proxy HTTPS_PROXY all_proxy ALL_PROXY no_proxy NO_PROXY
 KEYS=$CASE_DIR/keys
 PREFIX=$CASE-$$
 S3_PID=
@@ -44,6 +47,10 @@ s3_kill() {
     else
         skip "this kills the object store; run it without S3_ENDPOINT, or with S3_CEPH"
     fi
+}
+
+s3_faults() {
+    curl -sf -d "$1" "$ENDPOINT/-/faults"
 }
 
 # s3_mount [ARGUMENT...]: a mount whose only store is the bucket.

@@ -89,7 +89,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         break;
     default:
         VS_ASSERT(s3_judge(400, text, code) != S3_OK);
-        (void)s3_kept(text, "a/1");
+        (void)s3_kept(text, "a/1", code);
+        (void)s3_page_token(text, code, sizeof(code));
+        (void)s3_expires_versions(text, "a/");
         break;
     }
     return 0;

@@ -29,6 +29,7 @@ void s3_rig_start(struct s3_rig *r)
     const char *endpoint = getenv("S3_ENDPOINT");
     uint64_t number;
 
+    setenv("no_proxy", "*", 1); /* Buckets honour the proxy variables of the environment. */
     *r = (struct s3_rig){ .dir = "" };
     vs_rand_system(&number, sizeof(number));
     temp_dir_make(r->dir);

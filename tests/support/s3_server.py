@@ -17,7 +17,13 @@ Faults: slow_down (503), error (500), lose (a PUT is done and gets no answer), h
 hang_list (never answers a listing), delay_ms, no_conditions (501 for If-None-Match), no_bucket, revoked (403 InvalidAccessKeyId), token (keys need
 this session token), forbid_put (403 AccessDenied),
 full (403 QuotaExceeded), clock_s (its clock is ahead by so much), rot (a bit of each answered payload is wrong),
-drop_idle (closes a connection after each answer without saying so).
+drop_idle (closes a connection after each answer without saying so), bare (a status without an S3 error, as from a
+reverse proxy) with bare_status, expired (400 ExpiredToken), ignore_conditions (as Garage), refuse_put ([status, code,
+message]), quota (objects above this size get MinIO's quota error), archived (fragments cannot be read),
+storage_class (of all listed objects), keep (DeleteObjects reports this code for each key), forbid_list,
+empty_pages (so many empty, truncated pages precede each page of a listing), versioned, lifecycle (its XML).
+
+It also accepts requests in the form that an HTTP proxy gets, and counts them as "proxied".
 """
 import argparse
 import base64
@@ -45,9 +51,9 @@ NS = 'xmlns="http://s3.amazonaws.com/doc/2006-03-01/"'
 
 
 class Refused(Exception):
-    def __init__(self, status, code):
+    def __init__(self, status, code, message="as asked"):
         super().__init__(code)
-        self.status, self.code = status, code
+        self.status, self.code, self.message = status, code, message
 
 
 class Store:
@@ -184,9 +190,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.server.count("sent", len(body))
         self.close_connection = self.close_connection or bool(self.server.fault("drop_idle"))
 
-    def refuse(self, status, code):
-        self.answer(status, ('<?xml version="1.0" encoding="UTF-8"?><Error><Code>%s</Code><Message>as asked</Message>'
-                             '</Error>' % code).encode(), [("Content-Type", "application/xml")])
+    def refuse(self, status, code, message="as asked"):
+        self.answer(status, ('<?xml version="1.0" encoding="UTF-8"?><Error><Code>%s</Code><Message>%s</Message>'
+                             '</Error>' % (code, message)).encode(), [("Content-Type", "application/xml")])
 
     def handle_expect_100(self):
         """A server that refuses says so before the body is sent."""
@@ -202,6 +208,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def work(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         path, _, raw = self.path.partition("?")
+        if path.startswith("http://"):
+            self.server.count("proxied", 1)
+            path = urllib.parse.urlsplit(path).path
         if path.startswith("/-/"):
             return self.control(path, body)
         server = self.server
@@ -217,6 +226,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 raise Refused(503, "SlowDown")
             if server.fault("error"):
                 raise Refused(500, "InternalError")
+            if server.fault("bare"):
+                return self.answer(server.fault("bare_status", keep=True), b"page not found\n")
+            if server.fault("expired"):
+                raise Refused(400, "ExpiredToken")
             self.check_signature(path, query, body)
             bucket, _, key = urllib.parse.unquote(path[1:]).partition("/")
             if server.fault("no_bucket", keep=True):
@@ -225,11 +238,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 return self.list(bucket, dict(query))
             if is_delete:
                 return self.delete_many(bucket, body)
+            if raw in ("versioning=", "lifecycle="):
+                return self.setting(raw)
             if query:
                 raise Refused(501, "NotImplemented")
             getattr(self, "on_" + self.command.lower())(bucket, key, body)
         except Refused as e:
-            self.refuse(e.status, e.code)
+            self.refuse(e.status, e.code, e.message)
 
     do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = work
 
@@ -245,6 +260,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     # ---- requests ----
 
+    def setting(self, name):
+        if name == "versioning=":
+            status = "<Status>Enabled</Status>" if self.server.fault("versioned", keep=True) else ""
+            return self.answer(200, ("<VersioningConfiguration %s>%s</VersioningConfiguration>" % (NS, status)).encode())
+        rules = self.server.fault("lifecycle", keep=True)
+        if not rules:
+            raise Refused(404, "NoSuchLifecycleConfiguration")
+        return self.answer(200, ("<LifecycleConfiguration %s>%s</LifecycleConfiguration>" % (NS, rules)).encode())
+
     def on_put(self, bucket, key, body):
         only_new = self.headers.get("If-None-Match")
         if not key:
@@ -254,6 +278,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
             raise Refused(403, "AccessDenied")
         if self.server.fault("full", keep=True):
             raise Refused(403, "QuotaExceeded")
+        if self.server.fault("refuse_put", keep=True):
+            raise Refused(*self.server.fault("refuse_put", keep=True))
+        if 0 < self.server.fault("quota", keep=True) < len(body):
+            raise Refused(400, "XMinioAdminBucketQuotaExceeded")
+        if self.server.fault("ignore_conditions", keep=True):
+            only_new = None
         if only_new is not None and (only_new != "*" or self.server.fault("no_conditions", keep=True)):
             raise Refused(501, "NotImplemented")
         meta = {k.lower(): v for k, v in self.headers.items() if k.lower().startswith("x-amz-meta-")}
@@ -267,6 +297,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             with self.server.lock:
                 self.server.reads.append("%s %s\n" % (self.server.store.path(bucket, key), self.headers.get("Range")))
         meta, body = self.server.store.get(bucket, key)
+        if "/chunk/" in key and self.server.fault("archived", keep=True):
+            raise Refused(403, "InvalidObjectState")
         headers, status, total = list(meta.items()), 200, len(body)
         wanted = self.headers.get("Range")
         if wanted:
@@ -295,20 +327,34 @@ class Handler(http.server.BaseHTTPRequestHandler):
         keys = re.findall(r"<Object><Key>([^<]+)</Key></Object>", body.decode())
         if not 1 <= len(keys) <= 1000 or not body.startswith(b"<Delete>"):
             raise Refused(400, "MalformedXML")
+        code, errors = self.server.fault("keep", keep=True), ""
         for key in keys:
-            self.server.store.delete(bucket, key)
-        self.answer(200, ("<DeleteResult %s></DeleteResult>" % NS).encode())
+            if code:
+                errors += "<Error><Key>%s</Key><Code>%s</Code></Error>" % (key, code)
+            else:
+                self.server.store.delete(bucket, key)
+        self.answer(200, ("<DeleteResult %s>%s</DeleteResult>" % (NS, errors)).encode())
 
     def list(self, bucket, q):
-        known = {"list-type", "max-keys", "prefix", "start-after"}
+        known = {"list-type", "max-keys", "prefix", "start-after", "continuation-token"}
         if set(q) - known or q["list-type"] != "2":
             raise Refused(501, "NotImplemented")
-        found, more = self.server.store.list(bucket, q.get("prefix", ""), q.get("start-after", ""),
-                                             min(int(q.get("max-keys", 1000)), 1000))
+        if self.server.fault("forbid_list", keep=True):
+            raise Refused(403, "AccessDenied")
+        # A token has characters that need escapes in XML and in a query.
+        skipped, _, after = q.get("continuation-token", "0 +/&=" + q.get("start-after", "")).partition(" +/&=")
+        if int(skipped) < self.server.fault("empty_pages", keep=True):
+            found, more, token = [], True, "%d +/&=%s" % (int(skipped) + 1, after)
+        else:
+            found, more = self.server.store.list(bucket, q.get("prefix", ""), after, min(int(q.get("max-keys", 1000)), 1000))
+            token = "0 +/&=" + (found[-1][0] if found else after)
+        storage_class = self.server.fault("storage_class", keep=True) or "STANDARD"
+        contents = "".join("<Contents><Key>%s</Key><LastModified>2026-01-01T00:00:00.000Z</LastModified><Size>%d</Size>"
+                           "<StorageClass>%s</StorageClass></Contents>" % (escape(k), n, storage_class) for k, n in found)
+        if more:
+            contents += "<NextContinuationToken>%s</NextContinuationToken>" % escape(token)
         self.answer(200, ('<?xml version="1.0" encoding="UTF-8"?><ListBucketResult %s><Name>%s</Name><IsTruncated>%s'
-                          "</IsTruncated>%s</ListBucketResult>" % (NS, bucket, str(more).lower(), "".join(
-                              "<Contents><Key>%s</Key><LastModified>2026-01-01T00:00:00.000Z</LastModified><Size>%d</Size>"
-                              "</Contents>" % (escape(k), n) for k, n in found))).encode())
+                          "</IsTruncated>%s</ListBucketResult>" % (NS, bucket, str(more).lower(), contents)).encode())
 
 
 class Server(socketserver.ThreadingMixIn, http.server.HTTPServer):

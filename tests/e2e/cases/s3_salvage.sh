@@ -17,7 +17,13 @@ rm -rf "$DATA"
 # A mount does not begin anew over the films that are there.
 vs_refused "vstackfs salvage --from" --disk "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --data "$DATA" "$MNT"
 rm -rf "$DATA"
-mkdir "$DATA"
+
+# A bad target is reported before the bucket is contacted: no server listens at this endpoint. Missing parents are created.
+vs_refused "before/meta: Not a directory" salvage --from "s3://films/$PREFIX" --endpoint http://127.0.0.1:1 --credentials "$KEYS" \
+    --into "$WORK/before/meta"
+vs salvage --from "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --into "$DATA/deep/meta/" --dry-run >/dev/null
+absent "$DATA"
+[ -z "$S3_PID" ] || s3_faults '{"empty_pages":2}'
 vs salvage --from "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --into "$DATA/meta" \
     >"$CASE_DIR/salvage.out" || fail "$(tail -n 5 "$CASE_DIR/salvage.out" "$CASE_DIR/vstackfs.err")"
 vs_mount

@@ -9,13 +9,14 @@ static void a_put_without_an_answer_that_was_stored_is_a_success(void **state)
     struct fixture *f = *state;
     struct store_costs costs;
 
+    assert_int_equal(put(f, 0), 0); /* It is sent twice, to probe for conditional PUT. */
     s3_rig_faults(&f->s3, "{\"lose\":1}");
     assert_int_equal(put(f, 1), 0);
     assert_int_equal(check(f, 1), 0);
-    assert_int_equal(s3_rig_count(&f->s3, "PUT"), 3); /* the identity, and this one twice */
+    assert_int_equal(s3_rig_count(&f->s3, "PUT"), 5); /* the identity, and each one twice */
     assert_true(chunk_store_costs(f->ss.s, &costs));
     /* On a kept connection the HTTP client itself has sent it again. */
-    assert_in_range(costs.of[STORE_COST_PUT].requests, 1, 2);
+    assert_in_range(costs.of[STORE_COST_PUT].requests, 3, 4);
     assert_int_equal(costs.of[STORE_COST_PUT].sent_bytes,
                      costs.of[STORE_COST_PUT].requests * BYTES);
 }
@@ -286,38 +287,6 @@ static void temporary_keys_are_renewed_while_the_store_is_used(void **state)
     }
 }
 
-static void a_full_store_reads_and_takes_puts_again_when_there_is_room(void **state)
-{
-    static const struct {
-        const char *fault, *why;
-        int status;
-    } rows[] = {
-        { "{\"full\":true}", "is full (QuotaExceeded)", -ENOSPC },
-        { "{\"forbid_put\":true}", "may not write", -EROFS },
-    };
-    struct fixture *f = *state;
-    struct store_health h;
-
-    assert_int_equal(put(f, 1), 0);
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        s3_rig_faults(&f->s3, "{}");
-        fixture_open(f, PATIENT_MS);
-        wait_for(f, STORE_UP, "");
-        s3_rig_faults(&f->s3, rows[i].fault);
-        assert_int_equal(put(f, 2 + i), rows[i].status);
-        chunk_store_health(f->ss.s, &h);
-        assert_int_equal(h.state, STORE_READONLY);
-        assert_non_null(strstr(h.why, rows[i].why));
-        assert_int_equal(check(f, 1), 0);
-    }
-    fixture_open(f, PATIENT_MS);
-    assert_int_equal(put(f, 2), -EROFS);
-    s3_rig_faults(&f->s3, "{}");
-    f->clock.now_ns += RARELY_MS * VS_NS_PER_MS;
-    wait_for(f, STORE_UP, "");
-    assert_int_equal(put(f, 2), 0);
-}
-
 static void two_clusters_cannot_share_a_prefix(void **state)
 {
     const struct vs_id other = { { 3 } };
@@ -364,7 +333,7 @@ static void a_damaged_object_is_found_and_replaced_by_the_next_put(void **state)
     assert_int_equal(sync_list_of(&f->ss, &list), 0);
     assert_int_equal(list.keys_count, 1);
     assert_int_equal(put(f, 1), 0);
-    assert_int_equal(s3_rig_count(&f->s3, "PUT"), 4);
+    assert_int_equal(s3_rig_count(&f->s3, "PUT"), 5);
     list = (struct store_list){ .keys = keys, .keys_max = 2, .damaged_only = true };
     assert_int_equal(sync_list_of(&f->ss, &list), 0);
     assert_int_equal(list.keys_count, 0);
@@ -472,7 +441,6 @@ int main(void)
         RULE(a_prefix_with_dots_and_tildes_is_signed_and_listed),
         RULE(new_keys_are_found_by_themselves),
         RULE(temporary_keys_are_renewed_while_the_store_is_used),
-        RULE(a_full_store_reads_and_takes_puts_again_when_there_is_room),
         RULE(two_clusters_cannot_share_a_prefix),
         RULE(a_damaged_object_is_found_and_replaced_by_the_next_put),
         RULE(deletes_that_come_together_go_in_few_requests),

@@ -21,7 +21,12 @@ static void the_code_of_an_answer_decides_then_its_status(void **state)
         { 206, "", S3_OK },
         { 404, "NoSuchKey", S3_MISSING },
         { 404, "NoSuchBucket", S3_NO_BUCKET },
-        { 404, "", S3_MISSING },
+        { 404, "", S3_AGAIN },
+        { 404, "NoSuchUpload", S3_ODD },
+        { 520, "", S3_AGAIN },
+        { 599, "SomethingNew", S3_AGAIN },
+        { 400, "XMinioAdminBucketQuotaExceeded", S3_FULL },
+        { 403, "InvalidObjectState", S3_ARCHIVED },
         { 412, "PreconditionFailed", S3_EXISTS },
         { 416, "InvalidRange", S3_BEYOND },
         { 501, "NotImplemented", S3_NO_CONDITIONS },
@@ -118,13 +123,44 @@ static void only_an_error_names_what_was_kept(void **state)
     static const char xml[] = "<DeleteResult><Deleted><Key>a/1</Key></Deleted><Error><Key>a/2</Key>"
                               "<Code>InternalError</Code></Error><Deleted><Key>a/3</Key></Deleted>"
                               "</DeleteResult>";
+    char code[S3_CODE_BYTES];
 
     (void)state;
-    assert_false(s3_kept(xml, "a/1"));
-    assert_true(s3_kept(xml, "a/2"));
-    assert_false(s3_kept(xml, "a/3"));
-    assert_false(s3_kept(xml, "a/"));
-    assert_false(s3_kept("", "a/1"));
+    assert_false(s3_kept(xml, "a/1", code));
+    assert_true(s3_kept(xml, "a/2", code));
+    assert_string_equal(code, "InternalError");
+    assert_false(s3_kept(xml, "a/3", code));
+    assert_false(s3_kept(xml, "a/", code));
+    assert_true(s3_kept("<html>maintenance</html>", "a/1", code));
+    assert_true(s3_kept("<Error><Code>\033[2J</Code></Error>", "a/1", code));
+    assert_string_equal(code, "");
+}
+
+static void a_token_is_encoded_for_a_query_or_refused(void **state)
+{
+    static const char xml[] = "<NextContinuationToken>a+/=&amp;~</NextContinuationToken>";
+    char query[32];
+
+    (void)state;
+    assert_true(s3_page_token(xml, query, sizeof(query)));
+    assert_string_equal(query, "a%2B%2F%3D%26~");
+    assert_false(s3_page_token(xml, query, 8));
+    assert_false(s3_page_token(LIST("true", ""), query, sizeof(query)));
+}
+
+#define RULE(status, filter, action) "<Rule><Status>" status "</Status>" filter action "</Rule>"
+#define EXPIRE                       "<NoncurrentVersionExpiration>1</NoncurrentVersionExpiration>"
+
+static void only_an_enabled_rule_for_our_prefix_expires_versions(void **state)
+{
+    (void)state;
+    assert_true(s3_expires_versions(RULE("Enabled", "<Filter/>", EXPIRE), "a/chunk/"));
+    assert_true(s3_expires_versions(
+        RULE("Enabled", "", "") RULE("Enabled", "<Prefix>a/</Prefix>", EXPIRE), "a/chunk/"));
+    assert_false(s3_expires_versions(RULE("Enabled", "<Prefix>b/</Prefix>", EXPIRE), "a/chunk/"));
+    assert_false(s3_expires_versions(RULE("Enabled", "<Tag>t</Tag>", EXPIRE), "a/chunk/"));
+    assert_false(
+        s3_expires_versions(RULE("Enabled", "", "") RULE("Disabled", "", EXPIRE), "a/chunk/"));
 }
 
 int main(void)
@@ -134,6 +170,8 @@ int main(void)
         cmocka_unit_test(a_page_has_names_and_lengths),
         cmocka_unit_test(what_is_no_listing_is_never_an_empty_one),
         cmocka_unit_test(only_an_error_names_what_was_kept),
+        cmocka_unit_test(a_token_is_encoded_for_a_query_or_refused),
+        cmocka_unit_test(only_an_enabled_rule_for_our_prefix_expires_versions),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

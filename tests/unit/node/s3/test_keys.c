@@ -25,6 +25,9 @@ static void a_profile_has_its_own_keys(void **state)
     struct s3_keys k = { .key = "" };
 
     (void)state;
+    assert_true(s3_keys_parse("\xef\xbb\xbf"
+                              "aws_access_key_id=A\r\naws_secret_access_key=s\r\n",
+                              "default", &k));
     assert_true(s3_keys_parse(text, "default", &k));
     assert_string_equal(k.key, "AAA");
     assert_string_equal(k.secret, "s/+=");
