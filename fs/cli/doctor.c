@@ -263,6 +263,11 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
 
     for (const struct vs_json *n = vs_json_first(vs_json_get(status, "nodes")); n != NULL;
          n = vs_json_next(n)) {
+        if (vs_json_get(n, "keeps_versions") != NULL)
+            found(d, "versioning",
+                  "add a lifecycle rule that expires noncurrent versions (docs/OBJECT_STORES.md)",
+                  "the bucket of node %s keeps old versions: deleting videos frees no space",
+                  cli_text(n, "id"));
         if (vs_json_get_bool(n, "full", &is_full) == 0 && is_full)
             found(d, "stores", "vstackfs node add DIR", "the disk of store %s is full",
                   cli_text(n, "id"));

@@ -71,6 +71,10 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
         vs_json_set_u64(j, "verified_s", h->verified_s);
     if (h->is_hung)
         vs_json_set_bool(j, "hung", true);
+    if (h->is_failing && h->state == STORE_UP)
+        vs_json_set_text(j, "error", h->why);
+    if (h->keeps_versions)
+        vs_json_set_bool(j, "keeps_versions", true);
     if (h->is_unlisted)
         vs_json_set_bool(j, "unlisted", true);
     if (store_is_full(h))
