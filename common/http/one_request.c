@@ -86,6 +86,33 @@ int one_request_ask(struct one_request *o, const struct one_question *question, 
     return r;
 }
 
+int one_request_post_foreign(struct one_request *o, const struct one_question *question)
+{
+    static const struct http_header json = { "Content-Type", "application/json" };
+    const struct http_host_config config = { .origin = question->origin,
+                                             .foreign = true,
+                                             .connections_max = 1,
+                                             .queue_max = 1,
+                                             .connect_timeout_ms = question->timeout_ms };
+    struct http_host *host = NULL;
+    int r = http_host_open(&host, o->client, &config);
+
+    o->req = (struct http_request){ .method = HTTP_POST,
+                                    .path = question->path,
+                                    .headers = &json,
+                                    .headers_count = 1,
+                                    .send = question->text,
+                                    .send_bytes = strlen(question->text),
+                                    .own_connection = true,
+                                    .timeout_ms = question->timeout_ms,
+                                    .done = answered };
+    if (r == 0)
+        r = exchange(o, host);
+    http_host_close(host);
+    /* The status counts even if the body is too long or has no length. */
+    return o->req.http_status >= 200 ? (int)o->req.http_status : r;
+}
+
 void one_request_cancel(struct one_request *o)
 {
     pthread_mutex_lock(&o->lock);

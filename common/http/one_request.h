@@ -33,6 +33,9 @@ int one_request_open(struct one_request *o);
  * `cap` - 1 bytes. Else `why` is a sentence. */
 int one_request_ask(struct one_request *o, const struct one_question *question, char *body,
                     size_t cap, char why[ONE_REQUEST_WHY_BYTES]);
+/* POST the JSON `text` to a server outside the cluster, and discard the body of the response.
+ * Returns the HTTP status or a negative code. */
+int one_request_post_foreign(struct one_request *o, const struct one_question *question);
 /* End the question in flight, and each later one, with -ECANCELED. */
 void one_request_cancel(struct one_request *o);
 void one_request_close(struct one_request *o);

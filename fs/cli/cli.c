@@ -18,6 +18,7 @@
 #define CLI_ATTR_BYTES_MAX 65536
 
 const struct cli_command cli_commands[] = {
+    { "alert", cli_alert, "alert test [--json] [--mount MNT]" },
     { "backup", cli_backup, "backup FILE [--json] [--mount MNT | --cluster CLUSTER.json]" },
     { "bench", cli_bench,
       "bench DIR | --cluster CLUSTER.json [--key-file FILE] [--policy POLICY]  [TEST ...] "

@@ -41,10 +41,10 @@ const struct cli_command *cli_find(const char *word);
 /* Run a command, or print its usage if `--help` is among the arguments. argv[0] is its name. */
 int cli_run(const struct cli_command *command, int argc, char **argv);
 
-cli_fn cli_backup, cli_bench, cli_cluster, cli_df, cli_doctor, cli_down, cli_drill, cli_fsck,
-    cli_gc, cli_help, cli_info, cli_inbox, cli_key, cli_node, cli_nodes, cli_prices, cli_redundancy,
-    cli_restore, cli_safe, cli_salvage, cli_status, cli_top, cli_umount, cli_up, cli_wait, cli_web,
-    cli_web_cert, cli_web_link, cli_web_user;
+cli_fn cli_alert, cli_backup, cli_bench, cli_cluster, cli_df, cli_doctor, cli_down, cli_drill,
+    cli_fsck, cli_gc, cli_help, cli_info, cli_inbox, cli_key, cli_node, cli_nodes, cli_prices,
+    cli_redundancy, cli_restore, cli_safe, cli_salvage, cli_status, cli_top, cli_umount, cli_up,
+    cli_wait, cli_web, cli_web_cert, cli_web_link, cli_web_user;
 
 /* ---- functions that commands share ---- */
 

@@ -21,6 +21,7 @@
 #include "fs/fuse/ops.h"
 #include "fs/inbox/inbox.h"
 #include "fs/mounts/mount_point.h"
+#include "fs/report/status.h"
 #include "fs/start/claim.h"
 #include "fs/start/key.h"
 #include "fs/start/path.h"
@@ -55,6 +56,7 @@ struct mounting {
     char why[DATA_DIR_WHY_BYTES];
     struct vs_child page; /* serves the web page; zeroed when there is none */
     struct mount_watchdog watchdog;
+    struct alerts *alerts;
 };
 
 /* ---- going to the background ---- */
@@ -358,6 +360,23 @@ static int mount_page(struct mounting *m, char **ret_line)
     return r;
 }
 
+static bool mount_check_for_alerts(void *arg, struct alert_status *ret)
+{
+    struct vsfs *fs = arg;
+
+    status_verdict(fs, &ret->verdict);
+    for (unsigned i = 0; ret->verdict.state != VERDICT_OK && i < fs->stores.count; i++) {
+        size_t len = strlen(ret->nodes);
+        struct store_health h;
+
+        store_set_health(&fs->stores, i, &h);
+        if ((h.state != STORE_UP || h.is_failing) && !store_set_is_removed(&fs->stores, i))
+            snprintf(ret->nodes + len, sizeof(ret->nodes) - len, "%s%s", len > 0 ? " " : "",
+                     fs->stores.entries[i].name);
+    }
+    return strcmp(ret->verdict.cause, "not_counted") != 0;
+}
+
 static int mount_serve(struct mounting *m)
 {
     VS_AUTO_FREE char *greeting = NULL;
@@ -392,11 +411,15 @@ static int mount_serve(struct mounting *m)
     if (mount_watchdog_start(&m->watchdog, m->fs.opt.mountpoint) < 0)
         vs_warn("mount %s: no thread for its watchdog -> systemd may restart it",
                 m->fs.opt.mountpoint);
+    if (alerts_start(m->fs.alerts, mount_check_for_alerts, &m->fs) < 0)
+        vs_error("mount %s: cannot start the threads for alerts -> none will be sent",
+                 m->fs.opt.mountpoint);
     r = fuse_loop_run(&m->fs);
     (void)vs_sd_notify("STOPPING=1");
     mount_watchdog_stop(&m->watchdog);
     vs_child_end(&m->page); /* before the end of this process, so that the port is free by then */
     fuse_ops_unmount(&m->fs);
+    alerts_stop(m->fs.alerts);
     return r < 0 ? 1 : 0;
 }
 
@@ -409,6 +432,9 @@ static int mount_child(struct mounting *m)
     mount_limits();
     mount_log_to_file(m);
     log_file_on_hangup();
+    if (alerts_new(&m->alerts, &m->options.alerts, m->why) < 0)
+        return mount_refuse(m);
+    m->fs.alerts = m->alerts;
     if (vsfs_start(&m->fs, &m->data, m->why) < 0)
         return mount_refuse(m);
     mount_log_rotate(m);
@@ -469,6 +495,7 @@ int mount_main(int argc, char **argv)
         cli_fail("%s", m->why);
     else if (mount_background(m, &code) == 0)
         code = mount_child(m);
+    alerts_free(m->alerts);
     key_source_wipe(&m->options.key);
     free(m);
     return code;

@@ -82,6 +82,8 @@ static int mount_number(struct mount_options *o, const char *name, size_t len, c
           "bytes", false },
         { "-o cache-size", CONF_SIZE, &n->cache_dir_bytes, MOUNT_CACHE_DIR_MIN, MOUNT_SIZE_MAX,
           "bytes", false },
+        { "--alert-interval", CONF_NUMBER, &n->alert_interval_s, 1, 86400, "seconds", false },
+        { "-o alert-interval", CONF_NUMBER, &n->alert_interval_s, 1, 86400, "seconds", false },
         { "--repair-after", CONF_NUMBER, &n->repair_after_s, 1, MOUNT_REPAIR_AFTER_S_MAX, "seconds",
           false },
     };
@@ -129,6 +131,29 @@ static int mount_key_file(struct mount_options *o, const char *value, char *why)
         return mount_absolute(value, o->key_file, why);
     snprintf(o->key_file, sizeof(o->key_file), "-");
     return 0;
+}
+
+/* Set a receiver of alerts by the name of its option, without dashes. -ENOENT: it is none. */
+static int mount_alert(struct mount_options *o, const char *name, size_t len, const char *value,
+                       char *why)
+{
+    const struct {
+        const char *name, **field;
+        char *text;
+    } options[] = { { "alert-url", &o->alerts.url, o->alert_url },
+                    { "alert-url-file", &o->alerts.url_file, o->alert_url_file },
+                    { "alert-command", &o->alerts.command, o->alert_command } };
+
+    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+        if (strncmp(options[i].name, name, len) != 0 || options[i].name[len] != '\0')
+            continue;
+        *options[i].field = options[i].text;
+        if (options[i].text != o->alert_url)
+            return mount_absolute(value, options[i].text, why);
+        snprintf(o->alert_url, sizeof(o->alert_url), "%s", value); /* alerts_new() allows less */
+        return 0;
+    }
+    return -ENOENT;
 }
 
 /* Set one of V-Stack's own -o options. -EINVAL means that the value is wrong, and `why` is a
@@ -231,7 +256,10 @@ static int mount_opts(struct mount_options *o, const char *opts, char *why)
         return -ENOMEM;
     while ((opt = mount_opt_next(&pos)) != NULL) {
         int r = opt[0] != '\0' ? mount_opt_ours(o, opt, why) : 0;
+        size_t len = strcspn(opt, "=");
 
+        if (r == -ENOENT && opt[len] == '=')
+            r = mount_alert(o, opt, len, opt + len + 1, why);
         if (r == -ENOENT && mount_flags_is_context(opt))
             r = mount_context(o, opt, why);
         if (r == -ENOENT && !mount_flags_take(&o->flags, opt))
@@ -288,29 +316,35 @@ static bool mount_is_switch(const char *flag)
            strcmp(flag, "--existing") == 0;
 }
 
+/* The flags that have a value, and its name. mount_flag() relies on this order. */
+static const char *const value_flags[][2] = {
+    { "-o", "OPTIONS" },
+    { "--data", "DIR" },
+    { "--superblock-size", "SIZE" },
+    { "--disk", "DIR" },
+    { "--cluster", "FILE" },
+    { "--reserve", "PERCENT" },
+    { "--repair-after", "SECONDS" },
+    { "--web", "HOST:PORT" },
+    { "--web-users", "FILE" },
+    { "--cache-dir", "DIR" },
+    { "--cache-size", "SIZE" },
+    { "--key-file", "FILE" },
+    { "--web-tls", "DIR" },
+    { "--endpoint", "URL" },
+    { "--region", "NAME" },
+    { "--credentials", "FILE" },
+    { "--size", "SIZE" },
+    { "--alert-command", "PROGRAM" },
+    { "--alert-url", "URL" },
+    { "--alert-url-file", "FILE" },
+    { "--alert-interval", "SECONDS" },
+};
+
 /* Take the flag argv[*i], which begins with a dash. Its value is after '=' or is the next
  * argument. */
 static int mount_flag(struct mount_options *o, int argc, char **argv, int *i, char *why)
 {
-    static const char *const flags[][2] = {
-        { "-o", "OPTIONS" },
-        { "--data", "DIR" },
-        { "--superblock-size", "SIZE" },
-        { "--disk", "DIR" },
-        { "--cluster", "FILE" },
-        { "--reserve", "PERCENT" },
-        { "--repair-after", "SECONDS" },
-        { "--web", "HOST:PORT" },
-        { "--web-users", "FILE" },
-        { "--cache-dir", "DIR" },
-        { "--cache-size", "SIZE" },
-        { "--key-file", "FILE" },
-        { "--web-tls", "DIR" },
-        { "--endpoint", "URL" },
-        { "--region", "NAME" },
-        { "--credentials", "FILE" },
-        { "--size", "SIZE" },
-    };
     const char *flag = argv[*i], *v = NULL;
     size_t len = strcspn(flag, "="), f = 0;
 
@@ -320,16 +354,16 @@ static int mount_flag(struct mount_options *o, int argc, char **argv, int *i, ch
     }
     if (mount_is_switch(flag))
         return mount_opt_ours(o, flag + 2, why);
-    while (f < sizeof(flags) / sizeof(flags[0]) &&
-           (strncmp(flags[f][0], flag, len) != 0 || flags[f][0][len] != '\0'))
+    while (f < sizeof(value_flags) / sizeof(value_flags[0]) &&
+           (strncmp(value_flags[f][0], flag, len) != 0 || value_flags[f][0][len] != '\0'))
         f++;
-    if (f == sizeof(flags) / sizeof(flags[0]))
+    if (f == sizeof(value_flags) / sizeof(value_flags[0]))
         return vs_explain(-EINVAL, why, MOUNT_WHY_BYTES,
                           "%.200s is not known; vstackfs --help lists what is", flag);
     v = flag[len] == '=' ? flag + len + 1 : *i + 1 < argc ? argv[++*i] : "";
     if (v[0] == '\0')
-        return vs_explain(-EINVAL, why, MOUNT_WHY_BYTES, "%s needs a value: %s %s", flags[f][0],
-                          flags[f][0], flags[f][1]);
+        return vs_explain(-EINVAL, why, MOUNT_WHY_BYTES, "%s needs a value: %s %s",
+                          value_flags[f][0], value_flags[f][0], value_flags[f][1]);
     switch (f) {
     case 0:
         return mount_opts(o, v, why);
@@ -357,6 +391,10 @@ static int mount_flag(struct mount_options *o, int argc, char **argv, int *i, ch
         return mount_credentials(o, v, why);
     case 16:
         return mount_text(&o->bucket.size, v);
+    case 17:
+    case 18:
+    case 19:
+        return mount_alert(o, flag + 2, len - 2, v, why);
     default:
         return mount_number(o, flag, len, v, why);
     }
@@ -472,6 +510,7 @@ static void mount_numbers_take(struct mount_options *o)
 {
     const struct mount_numbers *n = &o->numbers;
 
+    o->alerts.interval_ms = (unsigned)n->alert_interval_s * 1000;
     o->fs.alias_s = (unsigned)n->alias_s;
     o->fs.commit_s = (unsigned)n->commit_s;
     o->fs.lease_s = (unsigned)n->lease_s;
@@ -518,7 +557,7 @@ int mount_options_parse(struct mount_options *o, int argc, char **argv, char why
     if (place_count == 0)
         return vs_explain(-EINVAL, why, MOUNT_WHY_BYTES,
                           "give the mount point: vstackfs MOUNTPOINT; see vstackfs --help");
-    o->fs.mountpoint = o->mountpoint;
+    o->fs.mountpoint = o->alerts.mountpoint = o->mountpoint;
     r = mount_absolute(places[place_count - 1], o->mountpoint, why);
     if (r == 0 && place_count == 2 && o->fs.data_dir == NULL && o->fs.cluster_file == NULL)
         r = mount_source(o, places[0], why);

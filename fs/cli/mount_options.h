@@ -11,6 +11,7 @@
 #include "fs/cli/mount_flags.h"
 #include "fs/inode/vsfs.h"
 #include "fs/mounts/mount_point.h"
+#include "fs/report/alert.h"
 #include "node/s3/place.h"
 
 #define MOUNT_WHY_BYTES 512
@@ -20,7 +21,7 @@
  * alias_s and reserve_percent may really be 0. */
 struct mount_numbers {
     uint64_t alias_s, commit_s, lease_s, staging_bytes, cache_bytes, write_bytes, superblock_bytes;
-    uint64_t reserve_percent, repair_after_s, cache_dir_bytes;
+    uint64_t reserve_percent, repair_after_s, cache_dir_bytes, alert_interval_s;
 };
 
 struct mount_options {
@@ -36,6 +37,9 @@ struct mount_options {
     char web_users[MOUNT_POINT_PATH_BYTES]; /* file of --web-users; "" when it was not given */
     char web_tls[MOUNT_POINT_PATH_BYTES];   /* directory of --web-tls; "" when it was not given */
     char mountpoint[MOUNT_POINT_PATH_BYTES], data_dir[MOUNT_POINT_PATH_BYTES];
+    struct alert_config alerts; /* its texts point to the next three */
+    char alert_command[MOUNT_POINT_PATH_BYTES], alert_url_file[MOUNT_POINT_PATH_BYTES];
+    char alert_url[MOUNT_POINT_PATH_BYTES];
     char cache_dir[MOUNT_POINT_PATH_BYTES];
     /* for each --disk s3://BUCKET/PREFIX; its file of keys is `credentials` */
     struct s3_place_options bucket;

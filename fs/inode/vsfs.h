@@ -38,6 +38,7 @@ struct inode;
 struct inode_table;
 struct provisional;
 struct inbox;
+struct alerts;
 struct media_worker;
 struct checkpoints;
 struct store_watch;
@@ -110,6 +111,7 @@ struct vsfs {
     struct inode_table *inodes;
     struct provisional *provisional;
     struct inbox *inbox;
+    struct alerts *alerts; /* owned by fs/cli/mount.c; NULL without a receiver */
     /* Functions of the inbox, which commits need and cannot include. NULL without an inbox. */
     /* says whether this directory is in the inbox */
     bool (*is_inbox_dir)(struct vsfs *fs, uint64_t dir);

@@ -17,6 +17,7 @@
  *                  of a file for a moment; the answer has "next" until all are checked
  *                  {"command":"keys"}: the key slots of an encrypted store, as text, or ""; with
  *                  "was" and "keys" the second text replaces the first one
+ *                  {"command":"alert-test"}, {"command":"alert-result"}: see fs/report/alert.h
  *                  {"command":"wait-media"}: wait until every stored video is described
  * Only root and the owner of the mount may open `control`. */
 #include "fs/report/control.h"
@@ -26,6 +27,7 @@
 #include "common/base/log.h"
 #include "fs/inbox/inbox.h"
 #include "fs/jobs/media_worker.h"
+#include "fs/report/alert.h"
 #include "fs/report/backup.h"
 #include "fs/report/control_command.h"
 #include "fs/report/drill.h"
@@ -479,6 +481,10 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
         return control_prices(fs, cmd, answer, why);
     case CONTROL_KEYS:
         return control_keys(fs, cmd, answer, why);
+    case CONTROL_ALERT_TEST:
+    case CONTROL_ALERT_RESULT:
+        alerts_test(fs->alerts, c->verb == CONTROL_ALERT_TEST, answer);
+        return 0;
     case CONTROL_WAIT_MEDIA:
         return media_worker_idle_wait(fs, CONTROL_MEDIA_WAIT_NS);
     }

@@ -25,6 +25,8 @@ static const struct {
     [CONTROL_PRICES] = { "prices", 0 },
     [CONTROL_KEYS] = { "keys", 0 },
     [CONTROL_WAIT_MEDIA] = { "wait-media", 0 },
+    [CONTROL_ALERT_TEST] = { "alert-test", 0 },
+    [CONTROL_ALERT_RESULT] = { "alert-result", 0 },
 };
 
 /* The names of docs/API.md. */

@@ -25,6 +25,8 @@ enum control_verb {
     CONTROL_PRICES,
     CONTROL_KEYS,
     CONTROL_WAIT_MEDIA,
+    CONTROL_ALERT_TEST,
+    CONTROL_ALERT_RESULT,
 };
 
 struct control_command {
