@@ -24,7 +24,7 @@ chmod 700 "$WORK/command"
 chmod 600 "$WORK/url"
 # The proxy variables are for buckets only; nothing listens on that port.
 mount_with_alerts() {
-    AWS_SECRET_ACCESS_KEY=hunter2 http_proxy=http://127.0.0.1:1 no_proxy='' \
+    AWS_SECRET_ACCESS_KEY=hunter2 http_proxy=http://127.0.0.1:1 no_proxy='' VSTACK_MIN_TIMEOUT=$((5 * PATIENCE_S)) \
         vs_mount --alert-command "$WORK/command" -o "alert-url-file=$WORK/url,alert-interval=1"
 }
 mount_with_alerts
@@ -55,6 +55,7 @@ rm "$WORK/fail"
 for file in posts runs; do
     await "$PATIENCE_S" received $file '.event == "change" and .state == "degraded" and .nodes == "n2" and (.text | test("n2"))'
 done
+mkdir "$WORK/new"
 vs node replace n2 "$WORK/new" --mount "$MNT"
 for file in posts runs; do
     await "$PATIENCE_S" received $file '.event == "change" and .state == "ok" and .previous_state == "degraded"'
@@ -67,7 +68,7 @@ echo '{"command":"alert-test"}' >"$MNT/.vstack/control"
 await "$PATIENCE_S" test -e "$WORK/hang.seen" -a -s "$WORK/hung.pid"
 echo text >"$MNT/file"
 ! finds -a hunter2 "/proc/$(vs_pid)/cmdline" || fail "the URL is in the arguments"
-vs_umount # A delivery would time out only after PATIENCE_S.
+vs_umount # A delivery would time out long after this gives up.
 await "$PATIENCE_S" process_gone "$(cat "$WORK/hung.pid")"
 ! finds hunter2 "$DATA/vstackfs.log" "$CASE_DIR/vstackfs.err" "$WORK/env" "$WORK/runs" || fail "a secret has leaked"
 
