@@ -77,3 +77,10 @@ vs_umount
 refute timeout "$PATIENCE_S" mount -t fuse.vstackfs -o relatime,frob=1 "$DATA" "$MNT"
 equal "sentences that name frob=1" "$(grep -c 'frob=1' "$CASE_DIR/said")" 1
 refute is_mounted
+
+# With SELinux, labels reach the kernel with their quotes. The call is traced, and made to fail.
+# shellcheck disable=SC2016  # for the inner shell
+timeout "$PATIENCE_S" unshare -m sh -c 'mount -t tmpfs none /sys/fs && mkdir /sys/fs/selinux && touch /sys/fs/selinux/enforce &&
+    exec "$@"' sh strace -f --seccomp-bpf -s 500 -e trace=mount -e inject=mount:error=EINVAL -o "$WORK/calls" \
+    "$VSTACKFS" -f -o 'context="a:b:c:s0:c1,c2",noexec' "$DATA" "$MNT" >"$WORK/out" 2>&1 || :
+finds -F 'context=\"a:b:c:s0:c1,c2\"' "$WORK/calls" || fail "context= was not passed on: $(cat "$WORK/calls" "$WORK/out")"
