@@ -61,12 +61,11 @@ struct http_route {
 struct http_server_config {
     const char *listen;   /* "HOST:PORT" or "[::1]:PORT"; port 0 chooses a free one */
     bool beyond_loopback; /* whether it may listen on addresses that other machines can reach */
+    bool serves_browsers; /* whether headers may be large: cookies of all services of the host */
     /* Speak TLS 1.3 with members of this cluster alone; NULL: plain HTTP with everybody. */
     const struct http_identity *identity;
     /* Speak TLS 1.3 with everybody, and show this certificate; not together with `identity`. */
     struct http_site_cert *site_cert;
-    /* Browsers send it the cookies of every service on the same host, so headers may be large. */
-    bool serves_browsers;
     const struct http_route *routes;
     unsigned route_count;
     void *arg;
@@ -76,7 +75,6 @@ struct http_server_config {
     http_req_fn *admit;
 
     /* For each field from here on, 0 means the default. */
-
     /* number of threads for other than quick routes; default: number of processors, 2 .. 16 */
     unsigned threads;
     /* number of threads for quick routes; default 2, which is the minimum */

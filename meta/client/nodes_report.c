@@ -73,6 +73,18 @@ static void set_full(struct vs_json *node)
         vs_json_set_bool(node, "full", true);
 }
 
+/* Heartbeats carry only the error code of a bucket; the node itself has the whole message. */
+static void copy_error(const struct vs_json *from, struct vs_json *to)
+{
+    char text[WORD_BYTES_MAX + URL_BYTES_MAX + 64];
+
+    if (!copy_text(from, "error_code", WORD_BYTES_MAX, "error_code", to))
+        return;
+    snprintf(text, sizeof(text), "%s; for details see its log, or GET %s/health",
+             vs_json_get_text(from, "error_code"), vs_json_get_text(from, "url"));
+    vs_json_set_text(to, "error", text);
+}
+
 static bool copy_node(const struct vs_json *from, struct vs_json *to)
 {
     bool has_reported, is_writable = true;
@@ -84,6 +96,7 @@ static bool copy_node(const struct vs_json *from, struct vs_json *to)
         return false;
     (void)copy_text(from, "version", VS_VERSION_BYTES - 1, "version", to);
     (void)vs_json_get_bool(from, "writable", &is_writable);
+    copy_error(from, to);
     if (!has_reported)
         vs_json_set_bool(to, "unheard", true);
     else if (!is_writable)

@@ -60,6 +60,7 @@ static bool is_that_node(struct http_req *q, const char *name)
 static bool read_heartbeat(struct http_req *q, const struct vs_json *j, struct health_heartbeat *b)
 {
     const char *uuid = vs_json_get_text(j, "uuid");
+    const char *code = vs_json_get_text(j, "error_code");
 
     *b = (struct health_heartbeat){ .writable = true,
                                     .boot = (uint32_t)number_or_0(j, "boot"),
@@ -70,6 +71,9 @@ static bool read_heartbeat(struct http_req *q, const struct vs_json *j, struct h
                                     .errors = number_or_0(j, "errors") };
     (void)vs_json_get_bool(j, "writable", &b->writable);
     vs_version_copy(b->version, vs_json_get_text(j, "version"));
+    if (code != NULL)
+        snprintf(b->error_code, sizeof(b->error_code), "%.47s",
+                 is_valid_name(code, "._-") ? code : "unknown");
     if (uuid != NULL && vs_id_from_text(uuid, &b->uuid) == 0 && !vs_id_is_zero(&b->uuid))
         return true;
     http_reply_error(q, 400, "invalid", "uuid is that of the node's store: 32 hex digits.");
@@ -339,6 +343,8 @@ void meta_node_set_row(struct vs_json *j, const struct meta_nodes_row *row)
     vs_json_set_u64(j, "errors", row->errors);
     if (row->version[0] != '\0')
         vs_json_set_text(j, "version", row->version);
+    if (row->error_code[0] != '\0')
+        vs_json_set_text(j, "error_code", row->error_code);
 }
 
 /* Answer with a page of all nodes, or of those that are up. */

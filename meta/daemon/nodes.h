@@ -32,6 +32,7 @@ struct meta_nodes_row {
     struct health_now now;
     uint64_t errors;
     char version[VS_VERSION_BYTES]; /* "" if unknown */
+    char error_code[HEALTH_ERROR_CODE_BYTES];
     uint64_t silent_ms; /* time since its last message, without pauses of this replica */
 };
 

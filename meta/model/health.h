@@ -44,6 +44,8 @@ enum health_state {
 };
 #define HEALTH_STATES 5
 
+#define HEALTH_ERROR_CODE_BYTES 48
+
 /* What a node reports when it registers, and with each heartbeat. */
 struct health_heartbeat {
     uint32_t node;     /* number of the node in the metadata; the first is 1 */
@@ -54,6 +56,7 @@ struct health_heartbeat {
     uint64_t errors;                /* damaged records that the node has found since this start */
     bool writable;                  /* whether its store accepts puts */
     char version[VS_VERSION_BYTES]; /* of its program; "" if it reports none */
+    char error_code[HEALTH_ERROR_CODE_BYTES]; /* of requests to its bucket that fail, or "" */
 };
 
 struct health_node {

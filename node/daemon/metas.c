@@ -153,6 +153,8 @@ static char *next_message(const struct replica *w)
     vs_json_set_u64(j, "fragments", h.fragments);
     vs_json_set_u64(j, "errors", h.corrupt_records);
     vs_json_set_bool(j, "writable", h.state == STORE_UP && !h.is_hung);
+    if (h.is_failing && h.state == STORE_UP)
+        vs_json_set_text(j, "error_code", h.error_code);
     if (w->registered) {
         vs_json_set_u64(j, "boot", w->boot);
         vs_json_set_u64(j, "seq", w->seq);

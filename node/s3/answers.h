@@ -29,6 +29,14 @@ enum s3_verdict {
     S3_ODD,      /* anything else */
 };
 
+/* Whether the server honours If-None-Match in a PUT. */
+enum s3_conditions {
+    S3_CONDITIONS_UNKNOWN,
+    S3_CONDITIONS_PROBING,
+    S3_CONDITIONS_WORK,
+    S3_CONDITIONS_NONE, /* It refuses the header, or ignores it. */
+};
+
 /* Judge an answer. `http_status` is 0 if there was none. `body` is the beginning of an error's
  * body; its code is copied to `code`, "" if there is none. */
 enum s3_verdict s3_judge(unsigned http_status, const char *body, char code[S3_CODE_BYTES]);

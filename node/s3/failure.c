@@ -70,6 +70,12 @@ void s3_failure_record(const struct s3_call *c, enum s3_failure_kind kind,
     if (key != NULL)
         f->key = *key;
     memcpy(f->why, why, sizeof(why));
+    if (c->code[0] != '\0')
+        memcpy(f->code, c->code, sizeof(f->code));
+    else if (c->req.http_status != 0)
+        snprintf(f->code, sizeof(f->code), "HTTP-%u", c->req.http_status);
+    else
+        snprintf(f->code, sizeof(f->code), "NoResponse");
     if (is_new) {
         vs_warn("bucket %s: %s fail: %s", s->place.bucket, kind_names[kind], why);
         s3_health_look_soon_locked(s);
@@ -126,8 +132,10 @@ void s3_failures_health_locked(const struct s3_store *s, struct store_health *re
         ret->state = STORE_READONLY;
     for (unsigned i = 0; i < S3_FAILURE_KINDS && !ret->is_failing; i++) {
         ret->is_failing = s->failures[i].is_set;
-        if (ret->is_failing)
-            memcpy(ret->why, s->failures[i].why, sizeof(ret->why));
+        if (!ret->is_failing)
+            continue;
+        memcpy(ret->why, s->failures[i].why, sizeof(ret->why));
+        snprintf(ret->error_code, sizeof(ret->error_code), "%s", s->failures[i].code);
     }
 }
 

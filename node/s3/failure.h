@@ -25,6 +25,7 @@ struct s3_failure {
     size_t about_bytes;       /* length of the description of the last refused write */
     int64_t pause_ns, due_ns; /* of the next repetition */
     char why[S3_WHY_BYTES];
+    char code[S3_CODE_BYTES]; /* never empty */
 };
 
 /* Record the failure of a finished call. `key` is NULL if it was not about a fragment. */

@@ -23,14 +23,6 @@
 #define S3_LIST_TOKEN_BYTES 1536
 #define S3_LIST_BYTES       (1u << 20) /* room for the XML of so many objects */
 
-/* Whether the server honours If-None-Match in a PUT. */
-enum s3_conditions {
-    S3_CONDITIONS_UNKNOWN,
-    S3_CONDITIONS_PROBING,
-    S3_CONDITIONS_WORK,
-    S3_CONDITIONS_NONE, /* It refuses the header, or ignores it. */
-};
-
 struct s3_store {
     struct chunk_store base;
     struct s3_store_config config; /* with the defaults filled in */

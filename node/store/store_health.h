@@ -21,6 +21,7 @@ struct store_health {
     /* It responds, but some requests fail, such as reads of archived objects. `why` has the error
      * code of the server. This ends when such a request succeeds. */
     bool is_failing;
+    char error_code[48]; /* one word for that failure, or ""; only a bucket itself sets it */
     /* It is a versioned bucket with no known rule that expires old versions: deletes free nothing.
      */
     bool keeps_versions;

@@ -10,7 +10,8 @@ make_bytes "$WORK/video" 300000
 
 # Nothing listens at the endpoint; the server is also the proxy.
 s3_faults '{"versioned":true}'
-http_proxy=$ENDPOINT ENDPOINT=http://127.0.0.1:1 s3_mount
+proxy=$ENDPOINT
+http_proxy=$proxy ENDPOINT=http://127.0.0.1:1 s3_mount
 cp "$WORK/video" "$MNT/video"
 at_least "requests through the proxy" "$(curl -sf "$ENDPOINT/-/counts" | jq .proxied)" 1
 

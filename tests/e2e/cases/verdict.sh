@@ -5,6 +5,7 @@
 # timely: every command answers within 5 s
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../small_disk_lib.sh"
+. "$(dirname "$0")/../s3_lib.sh"
 
 need_root "it freezes file systems on loop devices"
 default_timeouts
@@ -44,6 +45,29 @@ start_cluster() {
 stop_cluster() {
     vs_umount
     cl_down
+}
+
+start_bucket() {
+    DATA=$META_DISK/bucket
+    s3_start
+    s3_mount
+}
+stop_bucket() {
+    vs_umount
+    s3_kill
+}
+
+start_bucket_cluster() {
+    DATA=$NODE_DISK/bucket_cluster
+    s3_start
+    cl_daemons --metas 1 --nodes 2
+    despite_timeouts vs node add "s3://films/$PREFIX-cluster" --endpoint "$ENDPOINT" --credentials "$KEYS" --cluster "$DATA/cluster.json"
+    cl_mount "$MNT"
+    await "$PATIENCE_S" node_is n3 up
+}
+stop_bucket_cluster() {
+    stop_cluster
+    s3_kill
 }
 
 # ---- faults: inject_NAME and recover_NAME ------------------------------------------------------------
@@ -108,6 +132,29 @@ recover_emptied_replica() {
     wait "$EMPTIED_PID"
     VSTACK_MIN_TIMEOUT=$PATIENCE_S cl_daemons --replace-meta 2
 }
+
+inject_bucket_quota() {
+    s3_faults '{"quota":100000}'
+    refute cp "$WORK/video" "$MNT/refused"
+}
+recover_bucket_quota() { s3_faults '{}'; }
+
+# `safe` reads from the bucket, whatever is cached.
+inject_archived_objects() {
+    s3_faults '{"archived":true}'
+    await "$PATIENCE_S" read_fails
+}
+read_fails() { refute vs safe "$MNT/video" && status_is .cause node_error; }
+recover_archived_objects() { s3_faults '{}'; }
+inject_archived_cluster_objects() { inject_archived_objects; }
+recover_archived_cluster_objects() { s3_faults '{}'; }
+
+inject_refused_deletes() {
+    await "$PATIENCE_S" cp "$WORK/video" "$MNT/deleted" # Uploads avoid a node for a moment after it was full.
+    s3_faults '{"keep":"AccessDenied"}'
+    rm "$MNT/deleted"
+}
+recover_refused_deletes() { s3_faults '{}'; }
 
 # ---- checks ------------------------------------------------------------------------------------------
 
@@ -198,6 +245,10 @@ row cluster hung_cluster_disk 'degraded|down' '3|4' 'metadata_disk|no_leader|no_
     'the disk of metadata replicas 1, 2, 3 does not respond' "${ALL[@]}"
 row cluster no_majority down 4 no_majority 'replicas 1, 3 are down' status cluster nodes doctor metrics
 row cluster emptied_replica degraded 3 replica_empty 'vstackfs up --dir .*/nodes/cluster --replace-meta 2' "${ALL[@]}"
+row bucket bucket_quota degraded 3 node_error 'is full \(XMinioAdminBucketQuotaExceeded\)'
+row bucket archived_objects degraded 3 node_error 'archived objects.*InvalidObjectState'
+row bucket refused_deletes degraded 3 node_error 'Cannot delete from bucket films .*AccessDenied'
+row bucket_cluster archived_cluster_objects degraded 3 node_error 'node n3 fail: .*InvalidObjectState' "${ALL[@]}"
 
 [ -n "$RUNNING" ] || fail "there is no row $ROW"
 "stop_$RUNNING"
