@@ -109,6 +109,12 @@ force_umount() {
     fi
 }
 
+# force_writable DIR: clear the kernel's read-only flag of a mount. FUSE refuses a remount through fsconfig(2), which
+# util-linux uses from 2.39 on.
+force_writable() {
+    LIBMOUNT_FORCE_MOUNT2=always mount -i -o remount,rw "$1"
+}
+
 # A case may define it anew: what must end before the mount can.
 at_exit() {
     :

@@ -31,7 +31,7 @@ cp "$film" "$MNT/later.mkv"
 same "$film" "$TV/later.mkv"
 
 # ---- the metadata and the nodes say no, too ----
-mount -i -o remount,rw "$TV"
+force_writable "$TV"
 expect_errno EROFS unlink "$TV/film.mkv"
 expect_errno EROFS mkdir "$TV/folder"
 await "$PATIENCE_S" is_logged meta-1 'viewer/tv may not change anything; its role may only read'

@@ -60,7 +60,7 @@ equal "output" "$said" ""
 reads_back "read-only"
 equal "lost chunks" "$(vs_status .chunks_lost)" 0
 expect_errno EROFS mkdir "$MNT/folder"
-mount -i -o remount,rw "$MNT"
+force_writable "$MNT"
 expect_errno EROFS mkdir "$MNT/folder"
 refute cp "$WORK/last" "$MNT/another"
 refute rm "$MNT/old"
