@@ -46,6 +46,10 @@ cli_fn cli_alert, cli_backup, cli_bench, cli_cluster, cli_df, cli_doctor, cli_do
     cli_redundancy, cli_restore, cli_safe, cli_salvage, cli_status, cli_top, cli_umount, cli_up,
     cli_wait, cli_web, cli_web_cert, cli_web_link, cli_web_user;
 
+/* Mount a library. `argv` is without the program's name. Returns the exit code of the process: in
+ * the background once the mount serves, or 1 after one sentence on stderr. */
+int mount_main(int argc, char **argv);
+
 /* ---- functions that commands share ---- */
 
 struct cluster_json;

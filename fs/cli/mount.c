@@ -3,7 +3,6 @@
  *
  * The process forks before it starts threads. The parent waits on a pipe for the result: "+" and a
  * greeting once the mount serves, or the reason why there is no mount. */
-#include "fs/cli/mount.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"

@@ -10,7 +10,6 @@
  * The last four are started by a mount, not by people. */
 #include "common/os/service.h"
 #include "fs/cli/cli.h"
-#include "fs/cli/mount.h"
 #include "fs/cli/watchdog.h"
 #include "fs/cli/web.h"
 #include "fs/inode/announce_child.h"
