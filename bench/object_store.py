@@ -220,6 +220,7 @@ class Bench:
 
 
 def main():
+    os.environ["no_proxy"] = "*"  # Buckets honour the proxy variables, and Ceph runs on this machine.
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("folder", metavar="DIR")
     parser.add_argument("films", nargs="+", metavar="FILM")
