@@ -13,7 +13,8 @@ error). A line "..." stands for any lines. Under a heading, "..." within a line 
 of four or more digits (a size, a port) for any number.
 
 Under a heading, or with DOC_CONSOLE_AWAIT=1, a command that has output is repeated until it prints that output: for
-states that are reached in the background."""
+states that are reached in the background. For the same reason, `vstackfs status` in a plain block is repeated while
+its verdict is not "ok"."""
 
 import os
 import re
@@ -102,13 +103,19 @@ def run(command):
     return code, "".join(line + "\n" for line in said)
 
 
+def must_wait(command, expected, code, text):
+    if expected is None:
+        return command.startswith("vstackfs status") and code in (3, 4)
+    return expected and not pattern(expected).fullmatch(text)
+
+
 count = 0
 for number, command, expected in examples(sys.argv[1]):
     if SKIP and re.search(SKIP, command):
         continue
     deadline = time.monotonic() + AWAIT_S
     code, text = run(command)
-    while expected and not pattern(expected).fullmatch(text) and time.monotonic() < deadline:
+    while must_wait(command, expected, code, text) and time.monotonic() < deadline:
         time.sleep(0.1)
         code, text = run(command)
     if expected is None and code != 0:
