@@ -16,12 +16,15 @@
 #include "fs/inbox/inbox.h"
 #include "fs/inode/announce.h"
 #include "fs/inode/notify.h"
+#include "fs/mounts/mount_copy.h"
 #include "fs/peers/feed_follow.h"
 #include "fs/start/stop_limit.h"
 #include "fs/write/checkpoints.h"
 #include "fs/write/orphan.h"
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #define FUSE_BACKGROUND_MAX 64
 #define FUSE_CONGESTION     48
@@ -131,6 +134,30 @@ static int ops_session(struct vsfs *fs, const char *opts)
     return r;
 }
 
+static dev_t own_device; /* of this process's mount; 0 if unknown */
+
+static dev_t device_at_mount_point(const struct vsfs *fs)
+{
+    struct mount_identity id;
+
+    return mount_copy_identify(fs->opt.mountpoint, &id) ? id.device : 0;
+}
+
+/* A container can keep the session alive after the unmount, and the path may lead to another file
+ * system by now. libfuse unmounts that path unless its descriptor reports POLLERR, so the
+ * descriptor is replaced with a pipe that has no reader. */
+static void ops_unmount_if_ours(struct vsfs *fs)
+{
+    int fds[2];
+
+    if (own_device != 0 && device_at_mount_point(fs) != own_device && pipe2(fds, O_CLOEXEC) == 0) {
+        (void)dup3(fds[1], fuse_session_fd(fs->se), O_CLOEXEC);
+        close(fds[0]);
+        close(fds[1]);
+    }
+    fuse_session_unmount(fs->se);
+}
+
 int fuse_ops_mount(struct vsfs *fs, const char *opts)
 {
     int r = ops_session(fs, opts);
@@ -144,6 +171,7 @@ int fuse_ops_mount(struct vsfs *fs, const char *opts)
         r = notify_start(&fs->notify, &kernel_messages, fs);
     if (r == 0 && fuse_session_mount(fs->se, fs->opt.mountpoint) < 0)
         r = -EIO;
+    own_device = r == 0 ? device_at_mount_point(fs) : 0;
     if (r == 0)
         r = fuse_wire_attach(fs->se);
     if (r == 0 && fs->shared)
@@ -172,7 +200,7 @@ void fuse_ops_unmount(struct vsfs *fs)
     orphan_wait();
     fs->notify = NULL;
     notify_stop(notify);
-    fuse_session_unmount(fs->se);
+    ops_unmount_if_ours(fs);
     stop_limit_unmounted();
     fuse_session_destroy(fs->se);
     fs->se = NULL;

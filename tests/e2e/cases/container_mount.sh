@@ -79,6 +79,17 @@ await "$PATIENCE_S" process_gone "$pid"
 vs_mount
 stop_container
 
+# The stopped process leaves the file system alone that its mount had covered.
+vs_umount
+mount -t tmpfs below "$MNT"
+vs_mount
+start_container "$MNT"
+vs umount "$MNT"
+equal "file system at the mount point" "$(findmnt -n -o SOURCE "$MNT")" below
+stop_container
+umount "$MNT"
+vs_mount
+
 # The recommended volume is the parent of the mount point.
 page=$ROOT/mount-examples/jellyfin.md
 mount_point=$(sed -n 's/^vstackfs --data [^ ]* \([^ ]*\)$/\1/p' "$page")
