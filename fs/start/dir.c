@@ -130,6 +130,27 @@ static int data_check_cluster(const struct vsfs *fs, char *why)
     return -ESTALE;
 }
 
+/* Append the two commands that recover the metadata. */
+static void add_recovery_advice(const struct vsfs *fs, const char *option, char *why)
+{
+    const char *data = fs->opt.data_dir;
+    bool has_own_nodes = data_path_exists(fs, "nodes");
+    size_t len = strlen(why);
+    FILE *f = fmemopen(why + len, DATA_DIR_WHY_BYTES - len, "w");
+
+    if (f == NULL)
+        return;
+    fprintf(f, "`vstackfs restore BACKUP --data %s%s`, or without a backup `vstackfs salvage", data,
+            option);
+    if (has_own_nodes)
+        fprintf(f, " --from '%s'", data);
+    for (unsigned i = 0; i < fs->opt.disk_count; i++)
+        fprintf(f, " --from '%s'", fs->opt.disks[i]);
+    fprintf(f, "%s --into %s/meta%s`, with one --from for each disk or bucket of the library",
+            has_own_nodes || fs->opt.disk_count > 0 ? "" : " --from DISK ...", data, option);
+    fclose(f);
+}
+
 static int data_open_meta(struct data_dir *d, struct vsfs *fs, char *why)
 {
     struct meta_replica_config config = { .clock = fs->clock };
@@ -160,13 +181,12 @@ static int data_open_meta(struct data_dir *d, struct vsfs *fs, char *why)
                  "%s lacks changes that it has confirmed before (is it an old copy?); put the "
                  "newest copy back",
                  meta);
-    else
-        snprintf(
-            why, DATA_DIR_WHY_BYTES,
-            "cannot open the metadata in %s: %s; nothing was changed; if it stays so, `vstackfs "
-            "restore BACKUP --data %s --set-aside`, or without a backup `vstackfs salvage --from "
-            "%s --into %s --set-aside`",
-            meta, vs_err_text(r), fs->opt.data_dir, fs->opt.data_dir, meta);
+    else {
+        snprintf(why, DATA_DIR_WHY_BYTES,
+                 "cannot open the metadata in %s: %s; nothing was changed; if it stays so, run ",
+                 meta, vs_err_text(r));
+        add_recovery_advice(fs, " --set-aside", why);
+    }
     return r;
 }
 
@@ -348,11 +368,9 @@ static int data_open_own_meta(struct data_dir *d, struct vsfs *fs, char *why)
         return data_open_meta(d, fs, why);
     if (data_was_used(fs, path)) {
         snprintf(why, DATA_DIR_WHY_BYTES,
-                 "%s was in use, but its metadata is missing: %s/meta; put meta/ back, or make it "
-                 "anew: `vstackfs restore BACKUP --data %s`, or without a backup `vstackfs salvage "
-                 "--from '%s' --into %s/meta`",
-                 path, fs->opt.data_dir, fs->opt.data_dir,
-                 s3_place_is(path) ? path : fs->opt.data_dir, fs->opt.data_dir);
+                 "%s was in use, but its metadata is missing: %s/meta; put meta/ back, or run ",
+                 path, fs->opt.data_dir);
+        add_recovery_advice(fs, "", why);
         return -ENOENT;
     }
     if (fs->opt.existing || fs->is_viewer)

@@ -72,6 +72,11 @@ timeout "$PATIENCE_S" "$VSTACKFS" --data "$DATA" --disk "$CASE_DIR/d1" --disk "$
 grep -q '1 new disk was added' "$WORK/out" || fail "a disk was added: $(cat "$WORK/out")"
 equal "stores" "$(vs_status '.nodes | length')" 3
 vs_umount
+# Without metadata, the advice names the disks instead of the data directory.
+mv "$DATA/meta" "$WORK/meta"
+refused "salvage --from '$CASE_DIR/d1' --from '$CASE_DIR/d2' --into" "$VSTACKFS" --data "$DATA" --disk "$CASE_DIR/d1" --disk "$CASE_DIR/d2" "$MNT"
+refused "salvage --from DISK \.\.\. --into" "$VSTACKFS" --data "$DATA" "$MNT"
+mv "$WORK/meta" "$DATA/meta"
 
 # ---- no FUSE -------------------------------------------------------------------------------------
 
