@@ -246,6 +246,10 @@ static void add_remark(const struct verdict_facts *f, struct verdict *v)
                "%llu chunk%s cannot move to the bucket or disks that the settings name, and %s as "
                "safe as before; free some space there, or add a node",
                (unsigned long long)r->elsewhere, plural(r->elsewhere), is_are(r->elsewhere));
+    } else if (draining.count > 0 && r->waiting > 0 && r->due == 0 && !r->is_looking) {
+        add_nodes(v, f, &draining, "draining");
+        advise(v, ", but no other node can take the data: add a node, or cancel with ");
+        advise_node_command(v, f, "use", draining.first, "");
     } else if (draining.count > 0) {
         add_nodes(v, f, &draining, "draining");
         advise(v, ": when it is empty, run ");

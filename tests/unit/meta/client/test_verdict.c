@@ -178,7 +178,9 @@ static void remarks_leave_the_state_ok(void **state)
     check(x, "ok", "none", "all videos are in one object store");
     node_set(x, 5, "state", "draining");
     check(x, "ok", "none", "`vstackfs node remove n5`");
-    x->f.repair.is_looking = false;
+    x->f.repair = (struct repair_report){ .waiting = 2 };
+    check(x, "ok", "none", "no other node can take the data");
+    x->f.repair = (struct repair_report){ .elsewhere = 3 };
     check(x, "ok", "none", "3 chunks cannot move");
     x->f.setting = "cold=x: there is no bucket";
     check(x, "ok", "none", "cold=x: there is no bucket; until then videos are stored as usual");
