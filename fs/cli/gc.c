@@ -10,7 +10,9 @@ static void gc_print(const struct vs_json *j, bool yes)
     const struct vs_json *n = vs_json_first(vs_json_get(j, "nodes"));
 
     if (brake != NULL)
-        printf("nothing is being removed: %s\n", brake);
+        printf("%s: %s\n",
+               yes ? "the deletion hold is released; its reason was" : "nothing is being removed",
+               brake);
     printf("%llu chunks of removed files are still stored; they are removed by themselves\n",
            cli_number(j, "waiting"));
     for (; n != NULL; n = vs_json_next(n)) {

@@ -246,6 +246,7 @@ static void cost_row_print(const char *id, const struct vs_json *row)
 static int cost_print(const struct vs_json *cost, bool as_json)
 {
     unsigned long long minutes = cli_number(cost, "seconds") / 60;
+    const char *currency;
 
     if (cost == NULL)
         return cli_fail("nobody says what the stores cost: ask a mount, not a cluster, while its "
@@ -258,10 +259,11 @@ static int cost_print(const struct vs_json *cost, bool as_json)
          n = vs_json_next(n))
         cost_row_print(cli_text(n, "id"), n);
     cost_row_print("all", cost);
+    currency = cli_text(vs_json_get(cost, "prices"), "currency");
     printf(
-        "Costs in %s, since this mount began %llu h %llu min ago; a month: if that goes on, with "
-        "what is stored\n",
-        cli_text(vs_json_get(cost, "prices"), "currency"), minutes / 60, minutes % 60);
+        "Costs%s%s since the mount started %llu h %llu min ago; \"a month\" extrapolates them and "
+        "adds storage\n",
+        currency[0] != '\0' ? " in " : "", currency, minutes / 60, minutes % 60);
     if (cost_of(cost, "cost") == 0 && cost_of(cost, "cost_per_month") == 0)
         puts("All is 0 without prices: vstackfs prices read_1000=0.0004 out_gb=0.09 month_gb=0.023 "
              "currency=EUR");

@@ -75,7 +75,7 @@ same "$WORK/big" "$(find "$MNT" -name late.ts | head -n 1)"
 
 # A person lets go.
 before=$(fragments)
-vs gc --yes --mount "$MNT" >"$WORK/gc"
+vs gc --yes --mount "$MNT" | finds 'the deletion hold is released'
 let_go() {
     [ "$(vs_status .waiting_to_be_collected)" = 0 ] && [ "$(fragments)" -lt "$before" ]
 }
