@@ -143,7 +143,7 @@ static bool place_is_to_heal(struct vsfs *fs, const struct ns_attr *there, uint6
         if (heal)
             return true;
     }
-    if (file_info_load(fs, there->ino, FILE_INFO_CHECKED, &info) < 0)
+    if (file_info_load(fs, there->ino, FILE_INFO_READ, &info) < 0)
         return true; /* The chunk list of the film cannot be read either. */
     heal = info.lost > 0;
     file_info_close(&info);
