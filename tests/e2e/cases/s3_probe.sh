@@ -22,6 +22,7 @@ PY
 }
 probe_chunks_are() { [ "$(objects_of 5 | wc -l)" = "$1" ]; }
 # costs_two CONTAINER: a prefetch for an earlier file may reach the bucket late, so objects in $WORK/earlier do not count.
+# Nor do the one-byte reads by which background jobs get an object's headers.
 costs_two() {
     local count
     new_reads >"$WORK/reads"
@@ -29,7 +30,7 @@ costs_two() {
     new_reads >"$WORK/reads"
     echo "$1: its probe chunk has $(vs_info "$MNT/$1" .probe_chunk_bytes) bytes; requests:"
     cat "$WORK/reads"
-    count=$(grep -cvFf "$WORK/earlier" "$WORK/reads")
+    count=$(grep -v ' bytes=0-0$' "$WORK/reads" | grep -cvFf "$WORK/earlier")
     at_most "requests for $1" "$count" 2
     timely at_most "all requests during the probe of $1" "$(wc -l <"$WORK/reads")" 2
     same "$(make_video "$1")" "$MNT/$1" # the kernel has kept what ffprobe read
