@@ -25,7 +25,7 @@ static void the_table_has_a_row_for_each_store_and_the_sum(void **state)
     assert_non_null(strstr(r->out, "\nn1               12       3400"));
     assert_non_null(strstr(r->out, "\nall              12       3400"));
     assert_non_null(strstr(r->out, "0.2500        17.50\n"));
-    assert_non_null(strstr(r->out, "in EUR, since this mount began 2 h 1 min ago"));
+    assert_non_null(strstr(r->out, "in EUR since the mount started 2 h 1 min ago"));
     assert_null(strstr(r->out, "without prices"));
     assert_int_equal(RUN(r, "status", "--cost", "--json", "--mount", r->mount), 0);
     assert_non_null(strstr(r->out, "\"cost_per_month\":\t17.5"));
