@@ -183,10 +183,15 @@ int cli_node(int argc, char **argv)
         return node_fault(&a);
     if (a.rest_count == 2 && strcmp(op, "add") == 0)
         return node_add(&a);
-    if (a.rest_count == 2 && strcmp(op, "drain") == 0)
-        return node_state(&a, "draining",
-                          "is being emptied; `vstackfs status` says how far that is, then: "
-                          "vstackfs node remove ID");
+    if (a.rest_count == 2 && strcmp(op, "drain") == 0) {
+        char done[256];
+
+        snprintf(done, sizeof(done),
+                 "is being emptied; `vstackfs status` shows the progress; then run `vstackfs node "
+                 "remove %.64s`",
+                 a.rest[1]);
+        return node_state(&a, "draining", done);
+    }
     if (a.rest_count == 2 && strcmp(op, "use") == 0)
         return node_state(&a, "in", "takes new films again");
     if (a.rest_count == 2 && strcmp(op, "remove") == 0)
