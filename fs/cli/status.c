@@ -152,11 +152,16 @@ static void status_print_tolerance(const struct vs_json *t)
 {
     if (t == NULL)
         return;
-    printf("  survives the loss of any %llu of %llu disks", cli_number(t, "disks"),
-           cli_number(t, "of_disks"));
-    if (vs_json_get(t, "machines") != NULL)
-        printf(", and %llu of %llu machines", cli_number(t, "machines"),
+    if (cli_number(t, "disks") == 0)
+        printf("  does not survive the loss of a disk (%llu in use)", cli_number(t, "of_disks"));
+    else
+        printf("  survives the loss of any %llu of %llu disks", cli_number(t, "disks"),
+               cli_number(t, "of_disks"));
+    if (cli_number(t, "machines") > 0)
+        printf(", or any %llu of %llu machines", cli_number(t, "machines"),
                cli_number(t, "of_machines"));
+    else if (cli_number(t, "disks") > 0 && vs_json_get(t, "machines") != NULL)
+        printf(", but not of a machine (%llu in use)", cli_number(t, "of_machines"));
     putchar('\n');
 }
 

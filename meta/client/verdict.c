@@ -267,6 +267,9 @@ static void add_remark(const struct verdict_facts *f, struct verdict *v)
     } else if (f->is_single_device) {
         advise(v, "all nodes are on one disk: this survives corruption, not the loss of that "
                   "disk");
+    } else if (f->tolerates_no_disk && nodes_that(f, "bucket").count == 0) {
+        advise(v, "several nodes share a disk, whose loss would lose videos; give each node a disk "
+                  "of its own");
     } else {
         advise(v, "all is well");
     }

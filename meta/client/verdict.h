@@ -63,6 +63,7 @@ struct verdict_facts {
     bool uploads_fail;        /* too few failure domains accept new data */
     bool others_take_all;     /* the nodes that are up can hold what the others held */
     bool is_single_device;    /* all nodes are on one disk */
+    bool tolerates_no_disk;   /* the loss of some disk or object store would lose a chunk */
     bool is_one_object_store; /* all nodes are buckets of one provider */
     const char *setting;      /* why a scheme of `vstackfs redundancy config` is impossible */
 

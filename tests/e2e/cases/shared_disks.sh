@@ -60,6 +60,13 @@ tolerates 1/4 0/1
 at_least "size" "$(vs_status .space.size_bytes)" $((5 * 170 * MIB))
 vs_umount
 
+# ---- five nodes on two disks ----
+new_library 'not the loss of a disk' "$D"/1/{x,y,z} "$D"/2/{x,y}
+tolerates 0/2 0/1
+await "$PATIENCE_S" advice_matches 'several nodes share a disk'
+reported vs status --mount "$MNT" | finds -F 'does not survive the loss of a disk (2 in use)'
+vs_umount
+
 # ---- a cluster, whose nodes report their disks ----
 rm -rf "$DATA"
 DATA=$D/btrfs/1/cluster
