@@ -153,7 +153,7 @@ static void status_print_tolerance(const struct vs_json *t)
     if (t == NULL)
         return;
     if (cli_number(t, "disks") == 0)
-        printf("  does not survive the loss of a disk (%llu in use)", cli_number(t, "of_disks"));
+        printf("  survives the loss of no disk (%llu in use)", cli_number(t, "of_disks"));
     else
         printf("  survives the loss of any %llu of %llu disks", cli_number(t, "disks"),
                cli_number(t, "of_disks"));

@@ -64,7 +64,7 @@ vs_umount
 new_library 'not the loss of a disk' "$D"/1/{x,y,z} "$D"/2/{x,y}
 tolerates 0/2 0/1
 await "$PATIENCE_S" advice_matches 'several nodes share a disk'
-reported vs status --mount "$MNT" | finds -F 'does not survive the loss of a disk (2 in use)'
+reported vs status --mount "$MNT" | finds -F 'survives the loss of no disk (2 in use)'
 vs_umount
 
 # ---- a cluster, whose nodes report their disks ----
