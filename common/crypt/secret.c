@@ -33,10 +33,16 @@ int secret_hash(const char *password, const uint8_t salt[SECRET_SALT_BYTES],
                : -ENOMEM;
 }
 
+int secret_hmac(const void *key, size_t key_len, const void *bytes, size_t len,
+                uint8_t ret[SECRET_BYTES])
+{
+    return HMAC(EVP_sha256(), key, (int)key_len, bytes, len, ret, NULL) != NULL ? 0 : -ENOMEM;
+}
+
 int secret_sign(const uint8_t key[SECRET_BYTES], const void *bytes, size_t len,
                 uint8_t ret[SECRET_BYTES])
 {
-    return HMAC(EVP_sha256(), key, SECRET_BYTES, bytes, len, ret, NULL) != NULL ? 0 : -ENOMEM;
+    return secret_hmac(key, SECRET_BYTES, bytes, len, ret);
 }
 
 bool secret_is_same(const uint8_t *a, const uint8_t *b, size_t len)

@@ -31,6 +31,10 @@ int secret_hash(const char *password, const uint8_t salt[SECRET_SALT_BYTES],
 int secret_sign(const uint8_t key[SECRET_BYTES], const void *bytes, size_t len,
                 uint8_t ret[SECRET_BYTES]);
 
+/* Like secret_sign(), with a key of any length. */
+int secret_hmac(const void *key, size_t key_len, const void *bytes, size_t len,
+                uint8_t ret[SECRET_BYTES]);
+
 /* Compare two secrets of `len` bytes in a time that does not tell where they differ. */
 bool secret_is_same(const uint8_t *a, const uint8_t *b, size_t len);
 

@@ -15,6 +15,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/http/identity.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -97,6 +98,23 @@ static struct s3_lane *lane_of(const struct s3_call *c)
     return c->req.method == HTTP_PUT ? &c->store->writes : &c->store->reads;
 }
 
+/* Sign a listing that libcurl would sign wrongly, and add its headers after the first `n`. Returns
+ * the new number of headers. */
+static unsigned call_sign_listing(struct s3_call *c, const struct s3_keys *k, unsigned n)
+{
+    const char *host = http_origin_host(c->store->place.origin);
+    int64_t now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
+
+    if (c->kind != STORE_COST_LIST || strstr(c->path, "%2B") == NULL ||
+        s3_sign_get(k, host, c->path, now_s, &c->signature) < 0)
+        return n;
+    VS_ASSERT(c->headers_count == 0);
+    c->headers[n++] = (struct http_header){ "Host", host };
+    c->headers[n++] = (struct http_header){ "x-amz-date", c->signature.date };
+    c->headers[n++] = (struct http_header){ "Authorization", c->signature.authorization };
+    return n;
+}
+
 /* The caller holds store->lock, so that a stop cannot close the host meanwhile. */
 static void call_send_locked(struct s3_call *c, int64_t now_ns)
 {
@@ -111,7 +129,7 @@ static void call_send_locked(struct s3_call *c, int64_t now_ns)
         c->headers[n++] = (struct http_header){ "x-amz-content-sha256", "UNSIGNED-PAYLOAD" };
     if (k->token[0] != '\0')
         c->headers[n++] = (struct http_header){ "x-amz-security-token", k->token };
-    c->req.headers_count = n;
+    c->req.headers_count = call_sign_listing(c, k, n);
     c->req.keys = &k->http;
     c->req.done = call_answered;
     c->req.timeout_ms = c->timeout_ms / TRIES + c->extra_ms + 1;

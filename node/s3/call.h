@@ -7,6 +7,7 @@
 
 #include "common/http/client.h"
 #include "node/s3/answers.h"
+#include "node/s3/sign.h"
 #include "node/store/store_cost.h"
 
 #define S3_DATE_BYTES 48
@@ -34,6 +35,7 @@ struct s3_call {
     char path[HTTP_PATH_BYTES_MAX];
     struct http_header headers[HTTP_REQUEST_HEADERS_MAX];
     struct http_pick picks[4];
+    struct s3_signature signature; /* if libcurl cannot sign the request */
     unsigned headers_count;        /* without those that are added when it is sent */
     unsigned timeout_ms, extra_ms; /* time for its exchanges, and for the bytes of each */
     bool is_optional;              /* Its failure says nothing about the health of the store. */
