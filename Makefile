@@ -5,9 +5,8 @@ BUILD   ?= build/$(VARIANT)
 PREFIX  ?= /usr/local
 DESTDIR ?=
 
-# Sub-folders of the production code, from top to bottom: a file may include from its own and from those
-# below it. A sub-folder becomes an archive, and archives are linked in this order.
-ROOMS := $(shell sed -n 's/^| `\([a-z]*\/[a-z0-9]*\)` .*/\1/p' ARCHITECTURE.md)
+ROOMS :=
+include layers.mk
 
 # As many jobs as there are processors, unless -j says otherwise.
 ifeq ($(filter -j%,$(MAKEFLAGS)),)
@@ -115,8 +114,11 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/flags
 # RocksDB is loaded when it is needed, by the name that the dynamic linker would look for.
 %/meta/kv/librocks.o: FILE_CFLAGS = -DLIBROCKSDB=$(shell readelf -d "$$($(CC) -print-file-name=librocksdb.so)" | sed -n 's/.*SONAME.*\[\(.*\)\]/\1/p')
 
-# The files of the web page are compiled into this object.
-$(BUILD)/obj/meta/page/page.o $(BUILD)/fuzz/obj/meta/page/page.o: $(filter-out %.c %.h,$(wildcard meta/page/*))
+# The files of the web pages are compiled into these objects.
+embedders = $(BUILD)/obj/$1.o $(BUILD)/fuzz/obj/$1.o
+$(call embedders,common/page/page): $(filter-out %.c %.h,$(wildcard common/page/*))
+$(call embedders,fs/web/page): $(wildcard fs/web/page/*)
+$(call embedders,meta/daemon/page): $(wildcard meta/daemon/page/*)
 
 # The list makes an archive anew when a source file is gone, too.
 define archive_rule
@@ -315,7 +317,7 @@ $(BUILD)/tidy/$1.clean: $(call objects,$2) .clang-tidy tests/.clang-tidy
 endef
 $(foreach d,$(TIDY_DIRS),$(eval $(call tidy_rule,$d,$(filter-out tests/support/all.c tests/fuzz/replay.c,$(sort $(wildcard $d/*.c))))))
 
-lint: $(TIDY_DIRS:%=$(BUILD)/tidy/%.clean) | $(DEPS_FIRST) ## the rules of the house: includes, purity, doors, lengths, format, scripts; clang-tidy
+lint: $(TIDY_DIRS:%=$(BUILD)/tidy/%.clean) | $(DEPS_FIRST) ## check layers, purity, lengths, format, scripts and links; run clang-tidy
 	@tests/lint/run.sh $(TIDY_DIRS:%=$(BUILD)/tidy/%.txt)
 
 format: ## clang-format every source file
@@ -323,7 +325,7 @@ format: ## clang-format every source file
 
 # ---- the rest ----------------------------------------------------------------------------------
 
-demo: $(BUILT_PROGRAMS) ## mount, store a sample film, play it; leaves it mounted (DEMO_DIR=folder)
+demo: $(BUILT_PROGRAMS) ## mount, store a sample video, play it; leaves it mounted (DEMO_DIR=folder)
 	@VSTACKFS=$(abspath $(BUILD))/vstackfs mount-examples/demo.sh start
 
 demo-stop: ## unmount the demo

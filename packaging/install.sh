@@ -3,7 +3,7 @@
 # settings below ROOT. Settings and videos are never replaced or removed.
 #
 # The prefixes /usr and /usr/local keep their settings in /etc/vstack. Any other prefix is private: its settings
-# are in PREFIX/etc/vstack (fs/people/users.c follows the same rule), and nothing is written outside it.
+# are in PREFIX/etc/vstack (fs/web/users.c follows the same rule), and nothing is written outside it.
 set -euo pipefail
 
 what=$1 build=$2 root=$3

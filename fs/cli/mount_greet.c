@@ -3,8 +3,8 @@
 #include "common/http/identity.h"
 #include "fs/cli/cli.h"
 #include "fs/report/statfs.h"
-#include "meta/care/store_domains.h"
-#include "meta/care/tolerance.h"
+#include "meta/inventory/store_domains.h"
+#include "meta/inventory/tolerance.h"
 #include "node/s3/place.h"
 #include <stdio.h>
 #include <string.h>

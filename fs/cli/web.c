@@ -15,8 +15,8 @@
 #include "common/os/text_file.h"
 #include "fs/cli/cli.h"
 #include "fs/mounts/mount_point.h"
-#include "fs/people/film_link.h"
 #include "fs/web/cert_make.h"
+#include "fs/web/film_link.h"
 #include "fs/web/server.h"
 #include <errno.h>
 #include <signal.h>

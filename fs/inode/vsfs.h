@@ -19,9 +19,9 @@
 #include "common/os/timed_call.h"
 #include "ingest/cut/cutter.h"
 #include "ingest/put/upload.h"
-#include "meta/care/collect.h"
-#include "meta/care/heal.h"
 #include "meta/client/client.h"
+#include "meta/gc/collect.h"
+#include "meta/repair/heal.h"
 #include "node/store/store_set.h"
 #include "sched/fetch/reader.h"
 

@@ -7,7 +7,7 @@
 #include "fs/jobs/meta_tail.h"
 #include "fs/read/content.h"
 #include "ingest/put/wait.h"
-#include "meta/care/root_attr.h"
+#include "meta/client/root_attr.h"
 #include "meta/rescue/backup.h"
 #include <string.h>
 #include <sys/stat.h>

@@ -2,7 +2,7 @@
 #include "fs/report/census.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "meta/care/chunk_walk.h"
+#include "meta/inventory/chunk_walk.h"
 
 /* The last count of a mount. */
 struct census_memo {

@@ -1,5 +1,5 @@
 /* census: checks whether the stores have all fragments that the registers name, and counts the
- * chunks with missing fragments (meta/care/frag_lists.h).
+ * chunks with missing fragments (meta/inventory/frag_lists.h).
  *
  * The lists of registers and of fragments are both ascending, so one pass over both is enough for
  * all chunks. Chunks that are written or deleted meanwhile do not count as lost.
@@ -9,7 +9,7 @@
 #define VS_FS_REPORT_CENSUS_H
 
 #include "fs/inode/vsfs.h"
-#include "meta/care/tolerance.h"
+#include "meta/inventory/tolerance.h"
 #include "meta/model/form_sums.h"
 
 struct census {

@@ -36,10 +36,10 @@
 #include "fs/report/status.h"
 #include "fs/report/verify.h"
 #include "fs/start/members.h"
-#include "meta/care/prices.h"
-#include "meta/care/redundancy_config.h"
-#include "meta/care/root_attr.h"
-#include "meta/care/store_domains.h"
+#include "meta/client/root_attr.h"
+#include "meta/inventory/store_domains.h"
+#include "meta/prices/prices.h"
+#include "meta/tiering/redundancy_config.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -1,6 +1,6 @@
 /* cost: a row for each store, and their sums. */
 #include "fs/report/cost.h"
-#include "meta/care/prices.h"
+#include "meta/prices/prices.h"
 
 struct cost_sums {
     struct price_use use;

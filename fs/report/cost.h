@@ -1,5 +1,5 @@
 /* cost: what the stores were asked for since the mount began, and what that costs by the prices of
- * meta/care/prices.h; a part of the report `status`. */
+ * meta/prices/prices.h; a part of the report `status`. */
 #ifndef VS_FS_REPORT_COST_H
 #define VS_FS_REPORT_COST_H
 

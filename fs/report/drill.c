@@ -4,7 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "fs/report/lost_files.h"
-#include "meta/care/chunk_walk.h"
+#include "meta/inventory/chunk_walk.h"
 #include "node/store/drill_store.h"
 #include <stdio.h>
 #include <stdlib.h>

@@ -8,8 +8,8 @@
 #include "fs/report/lost_files.h"
 #include "fs/report/space.h"
 #include "fs/start/metas.h"
-#include "meta/care/redundancy_config.h"
-#include "meta/care/store_domains.h"
+#include "meta/inventory/store_domains.h"
+#include "meta/tiering/redundancy_config.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -9,7 +9,7 @@
  * min(free, domains on it * S) over all devices is at least (k + m) * S. */
 #include "fs/report/statfs.h"
 #include "common/base/err.h"
-#include "meta/care/store_domains.h"
+#include "meta/inventory/store_domains.h"
 #include <string.h>
 
 #define STATFS_BLOCK           4096u

@@ -4,8 +4,8 @@
 #include "fs/read/read_ahead.h"
 #include "fs/report/evidence.h"
 #include "fs/start/cluster.h"
-#include "meta/care/store_domains.h"
 #include "meta/client/nodes_report.h"
+#include "meta/inventory/store_domains.h"
 #include "node/s3/place.h"
 #include "sched/disk/disk_cache.h"
 #include <errno.h>

@@ -1,8 +1,9 @@
 /* verify: has the stores compare the bytes of a file with their checksums.
  *
  * Happy path: each store reads its fragments of the file; only the results are sent. What a store
- * finds damaged counts as missing from then on (meta/care/frag_lists.h), and is made again from the
- * other fragments without being asked. Failure: a store that does not answer is passed over.
+ * finds damaged counts as missing from then on (meta/inventory/frag_lists.h), and is made again
+ * from the other fragments without being asked. Failure: a store that does not answer is passed
+ * over.
  *
  * Threads: those of fs->ops, because verify_file() blocks. */
 #ifndef VS_FS_REPORT_VERIFY_H

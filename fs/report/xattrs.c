@@ -7,7 +7,7 @@
 #include "fs/report/damage.h"
 #include "fs/tree/file_info.h"
 #include "fs/tree/file_xattrs.h"
-#include "meta/care/store_domains.h"
+#include "meta/inventory/store_domains.h"
 #include "meta/model/record.h"
 #include "meta/model/redundancy.h"
 #include "meta/model/views.h"

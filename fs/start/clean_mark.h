@@ -1,7 +1,7 @@
 /* clean_mark: the file DATA/clean, which a clean stop writes for the next start. It names the
  * stores that need no check for fragments that should have been removed.
  *
- * After a crash every fragment of each store is checked against its register (meta/care/collect.h):
+ * After a crash every fragment of each store is checked against its register (meta/gc/collect.h):
  * that may be millions of reads. After a clean stop only stores that missed a removal need it.
  * Happy path: a stop writes DATA/clean; the next start removes it durably before it changes
  * anything, and skips the stores that it names. Failure: if the mark is missing, incomplete, from

@@ -5,7 +5,7 @@
 #include "common/base/log.h"
 #include "common/crypt/key_source.h"
 #include "common/os/text_file.h"
-#include "meta/care/root_attr.h"
+#include "meta/client/root_attr.h"
 #include "meta/model/format.h"
 #include <stdio.h>
 #include <sys/xattr.h>

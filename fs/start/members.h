@@ -1,8 +1,8 @@
 /* members: adds, replaces, drains and removes stores while the mount runs.
  *
  * Happy path: the change is recorded in the metadata, then the store is used or not any more. Lost
- * fragments are rebuilt and others moved in the background (meta/care/heal.h). Failure: `why` is a
- * sentence that says what to do, and nothing has changed.
+ * fragments are rebuilt and others moved in the background (meta/repair/heal.h). Failure: `why` is
+ * a sentence that says what to do, and nothing has changed.
  *
  * Adding a directory that holds the disk of a node that is down, or replacing that node by it, uses
  * the disk again with its fragments.

@@ -23,7 +23,7 @@
 #include "fs/tree/files.h"
 #include "fs/write/checkpoints.h"
 #include "fs/write/staging.h"
-#include "meta/care/node_follow.h"
+#include "meta/inventory/node_follow.h"
 #include "sched/disk/disk_cache.h"
 #include "sched/fetch/fetch.h"
 #include <stdio.h>

@@ -5,8 +5,8 @@
 #include "common/base/hex.h"
 #include "fs/inode/inode_table.h"
 #include "fs/write/wfile.h"
-#include "meta/care/frag_lists.h"
-#include "meta/care/step.h"
+#include "meta/inventory/frag_lists.h"
+#include "meta/inventory/step.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -6,7 +6,7 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "common/base/log.h"
-#include "fs/people/film_link.h"
+#include "fs/web/film_link.h"
 #include "fs/web/web.h"
 
 #include <errno.h>

@@ -8,7 +8,7 @@
  *   POST /sign-out                    ends this session
  *   POST /api/link?path=&valid=7d     a link that plays this film without sign-in
  *
- * Happy path: a cookie names a session (fs/people/sessions.h). Failure modes: 401 who is not signed
+ * Happy path: a cookie names a session (fs/web/sessions.h). Failure modes: 401 who is not signed
  * in; 403 whose role is too low; 429 who guesses passwords; 503 when too many sign in at once.
  *
  * Passwords are checked one after the other, by a thread that does nothing else, so that strangers
@@ -19,7 +19,7 @@
 #define VS_FS_WEB_PEOPLE_H
 
 #include "common/http/server.h"
-#include "fs/people/users.h"
+#include "fs/web/users.h"
 
 struct people;
 

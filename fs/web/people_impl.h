@@ -4,9 +4,9 @@
 
 #include "common/os/exec.h"
 #include "common/os/text_file.h"
-#include "fs/people/attempts.h"
-#include "fs/people/sessions.h"
+#include "fs/web/attempts.h"
 #include "fs/web/people.h"
+#include "fs/web/sessions.h"
 #include <pthread.h>
 
 #define PEOPLE_COOKIE_BYTES 16

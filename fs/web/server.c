@@ -7,9 +7,9 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/page/page.h"
 #include "fs/mounts/mount_point.h"
 #include "fs/web/web.h"
-#include "meta/page/page.h"
 #include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
@@ -120,7 +120,7 @@ int web_server_start(const struct web_config *config, uint16_t *ret_port, char w
     routes_add(web_upload_routes, web_upload_routes_count);
     routes_add(web_view_routes, web_view_routes_count);
     routes_add(web_people_routes, web_people_routes_count);
-    web_routes[web_routes_count++] = page_route; /* It is for everybody, and matches every path. */
+    web_routes[web_routes_count++] = web_page_route;
     r = vs_exec_start(&web.exec, "vs-web", WEB_THREADS);
     if (r < 0)
         return vs_explain(r, why, WEB_WHY_BYTES, "cannot start threads: %s", vs_err_text(r));

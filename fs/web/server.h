@@ -5,7 +5,7 @@
 #define VS_FS_WEB_SERVER_H
 
 #include "common/http/server.h"
-#include "fs/people/users.h"
+#include "fs/web/users.h"
 
 #define WEB_WHY_BYTES USERS_WHY_BYTES
 
@@ -13,7 +13,7 @@ struct web_config {
     const char *mountpoint; /* absolute path without symbolic links */
     const char *listen;     /* "HOST:PORT"; port 0 chooses a free one */
     bool beyond_loopback;   /* whether it may listen where other machines can reach it */
-    const char *users_file; /* who may sign in (fs/people/users.h) */
+    const char *users_file; /* who may sign in (fs/web/users.h) */
     /* folder with the certificate of the page (common/http/site_cert.h); NULL: plain HTTP */
     const char *tls;
     /* Demand sign-in on loopback, too. Where other machines can reach the page it is always

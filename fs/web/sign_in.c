@@ -4,7 +4,7 @@
 #include "common/base/hex.h"
 #include "common/base/json.h"
 #include "common/base/rand.h"
-#include "fs/people/film_link.h"
+#include "fs/web/film_link.h"
 #include "fs/web/people_impl.h"
 #include "fs/web/web.h"
 

@@ -75,4 +75,7 @@ extern const unsigned web_file_routes_count, web_frame_routes_count, web_list_ro
 extern const struct http_route web_upload_routes[], web_view_routes[];
 extern const unsigned web_upload_routes_count, web_view_routes_count;
 
+/* Needs no sign-in. It matches every path, so it comes last in a table. */
+extern const struct http_route web_page_route;
+
 #endif

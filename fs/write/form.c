@@ -4,11 +4,11 @@
  * Happy path: the metadata are asked once for each write state, before its first chunk. A file in
  * the inbox gets the form of the folder of the library in which it will appear. Files that are kept
  * in the metadata have no chunks, so nothing is asked for them. Failure: without an answer the file
- * gets the usual form, which the healer (meta/care/heal.h) changes later. */
+ * gets the usual form, which the healer (meta/repair/heal.h) changes later. */
 #include "fs/inode/inode_table.h"
 #include "fs/write/state.h"
-#include "meta/care/redundancy_config.h"
-#include "meta/care/store_domains.h"
+#include "meta/inventory/store_domains.h"
+#include "meta/tiering/redundancy_config.h"
 
 #define INBOX_DEPTH_MAX 16 /* Files deeper in the inbox get the form of a folder above. */
 

@@ -65,7 +65,7 @@ struct up_placement {
 /* Choose form and stores, with at most one fragment in each failure domain. The form is `form`, if
  * the usable domains allow exactly that. What belongs into a bucket is written to disks first, if
  * these have room and alone survive as many losses as usual: whoever copies a film does not wait
- * for the network, and the healer (meta/care/heal.h) moves it. Otherwise, or if its kind is
+ * for the network, and the healer (meta/repair/heal.h) moves it. Otherwise, or if its kind is
  * VS_RED_NONE, it is the usual one: 3+2, or the strongest form that the domains allow. If there are
  * more than five, weighted rendezvous hashing on free space chooses five (meta/model/placement.h).
  * `turn`, a number of the chunk, is its key, and decides which of them gets fragment 0. Suspect

@@ -1,5 +1,5 @@
-/* repair_report: the progress of the repair of chunks. The repairer (meta/care/heal.h) runs in the
- * mount, or in the leader of the metadata replicas; `vstackfs status` shows the report.
+/* repair_report: the progress of the repair of chunks. The repairer (meta/repair/heal.h) runs in
+ * the mount, or in the leader of the metadata replicas; `vstackfs status` shows the report.
  *
  * Threads: any. */
 #ifndef VS_META_CLIENT_REPAIR_REPORT_H

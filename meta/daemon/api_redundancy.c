@@ -2,7 +2,7 @@
  * setting of its owner, and how much room the chunks take now.
  *
  * Happy path: a setting is an extended attribute of the file or folder, which the repair obeys
- * (meta/care/heal_forms.h). Failure modes, each answered with a sentence: there is no such file;
+ * (meta/tiering/heal_forms.h). Failure modes, each answered with a sentence: there is no such file;
  * the redundancy is invalid, or the storage nodes do not allow it. The sums read the register of
  * every chunk, so their time grows with the number of chunks. */
 #include "meta/daemon/server.h"
@@ -11,11 +11,11 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/os/conf.h"
-#include "meta/care/redundancy_config.h"
 #include "meta/model/form_sums.h"
 #include "meta/model/placement.h"
 #include "meta/model/record.h"
 #include "meta/model/redundancy.h"
+#include "meta/tiering/redundancy_config.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include "common/base/log.h"
 #include "common/http/client.h"
 #include "common/os/periodic.h"
-#include "meta/care/node_follow.h"
+#include "meta/inventory/node_follow.h"
 #include "node/remote/store_http.h"
 #include <stdio.h>
 

@@ -1,15 +1,15 @@
 /* care: repairs the chunks of a cluster while this metadata replica is the leader.
  *
  * Happy path: the leader is connected to all storage nodes, and rebuilds lost and damaged fragments
- * (meta/care/heal.h). Failure: for a moment two replicas may both act as the leader. That is
+ * (meta/repair/heal.h). Failure: for a moment two replicas may both act as the leader. That is
  * harmless, because each register is changed by compare-and-set.
  *
  * Threads: it has its own; any thread may call meta_care_report(). */
 #ifndef VS_META_DAEMON_CARE_H
 #define VS_META_DAEMON_CARE_H
 
-#include "meta/care/heal.h"
 #include "meta/client/client.h"
+#include "meta/repair/heal.h"
 
 #define META_CARE_LOOK_MS 1000 /* pause between two checks whether this replica leads */
 

@@ -112,7 +112,7 @@ meta_api_fn meta_redundancy_config, meta_redundancy_config_set, meta_redundancy_
 /* meta/daemon/api_members.c */
 meta_api_fn meta_members_revoked, meta_members_revoke, meta_members_certificate;
 
-/* ---- for browsers: functions of meta/daemon/web_page.c ---- */
+/* ---- for browsers: functions of meta/daemon/page.c ---- */
 
 void meta_page_admit(struct http_req *q);    /* for `admit` of the server */
 void meta_page_run(struct http_req *q);      /* for GET / and the files of the page */

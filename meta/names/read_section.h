@@ -3,7 +3,7 @@
  * This is a read-side critical section, as in RCU (McKenney and Slingwine, Read-copy update, 1998).
  * If a reader gets the list of a file's chunks inside a section, it may read these chunks until the
  * section ends, even if a newer version replaces them. The garbage collector lists the released
- * chunks, waits, and only then deletes them (meta/care/step.h).
+ * chunks, waits, and only then deletes them (meta/inventory/step.h).
  *
  * Rule for writers: one section must contain the change that releases chunks and the step that
  * makes the new version known to this process. So the collector waits twice. After the first wait

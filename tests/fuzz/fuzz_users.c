@@ -1,8 +1,8 @@
 /* The file of the web page's users, and links to films that come from anywhere; the key slots of an
  * encrypted store, which come from disks. */
 #include "common/crypt/keys.h"
-#include "fs/people/film_link.h"
-#include "fs/people/users.h"
+#include "fs/web/film_link.h"
+#include "fs/web/users.h"
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

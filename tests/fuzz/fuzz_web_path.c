@@ -1,8 +1,8 @@
 /* Paths, links and headers of browsers: what is taken as a path never leaves the folder, and no
  * link is valid that was not made here. */
-#include "fs/people/film_link.h"
+#include "common/page/site.h"
+#include "fs/web/film_link.h"
 #include "fs/web/web_path.h"
-#include "meta/page/site.h"
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -3,8 +3,8 @@
 
     tests/lint/lint.py [ROOT]          exit code 0 = no finding, 1 = findings
 
-Which sub-folder may include which comes from the list in ARCHITECTURE.md, so that the map people read is
-the map that is enforced. A file is pure when its first comment, or that of its header, says "Pure".
+Which sub-folder may include which comes from layers.mk. The table in ARCHITECTURE.md must
+agree with it. A file is pure when its first comment, or that of its header, says "Pure".
 Which file may include a library: doors.txt.
 clang-format and shellcheck are run by run.sh; selftest.sh feeds this program one bad tree per rule.
 """
@@ -16,7 +16,7 @@ import sys
 FOLDERS = ["fs", "ingest", "meta", "node", "sched", "common"]
 FILES_MAX = 60  # in a sub-folder
 ROOT_MAY_HOLD = set(FOLDERS) | {
-    "Makefile", "README.md", "ARCHITECTURE.md", "HACKING.md", "LICENSE", ".clang-format",
+    "Makefile", "layers.mk", "README.md", "ARCHITECTURE.md", "HACKING.md", "LICENSE", ".clang-format",
     ".clang-tidy", ".gitignore", ".gitattributes", ".ci", ".git", "build", "tests", "mount-examples", "packaging",
     "docs", "bench",
 }
@@ -80,23 +80,22 @@ def line_of(text, offset):
     return text.count("\n", 0, offset) + 1
 
 
-# ---- the map: sub-folders of ARCHITECTURE.md, doors ----------------------------------------------
+# ---- the map: sub-folders of layers.mk, doors ----------------------------------------------------
 
 class Rooms:
-    """The sub-folders, from top to bottom: rows "| `fs/cli` | what it holds |". And who is pure."""
+    """The sub-folders, from top to bottom: lines "ROOMS += fs/cli". And who is pure."""
 
     def __init__(self, root, files):
         self.order, self.pure, self.files = [], set(), files
-        path = os.path.join(root, "ARCHITECTURE.md")
-        if not os.path.exists(path):
-            report("ARCHITECTURE.md", 1, "rooms", "is missing; the list of sub-folders is there")
-            return
-        with open(path, encoding="utf-8") as f:
-            self.order = re.findall(r"^\| `([a-z]+/[a-z0-9]+)` ", f.read(), re.M)
+        with open(os.path.join(root, "layers.mk"), encoding="utf-8") as f:
+            self.order = re.findall(r"^ROOMS \+= (\S+)$", f.read(), re.M)
+        with open(os.path.join(root, "ARCHITECTURE.md"), encoding="utf-8") as f:
+            if re.findall(r"^\| `([a-z]+/[a-z0-9]+)` ", f.read(), re.M) != self.order:
+                report("ARCHITECTURE.md", 1, "rooms", "the table of layers differs from layers.mk")
         for room in self.order:
             count = sum(os.path.dirname(f) == room for f in files)
             if count == 0 or self.order.count(room) > 1:
-                report("ARCHITECTURE.md", 1, "rooms", f"names {room}, which is empty or named twice")
+                report("layers.mk", 1, "rooms", f"names {room}, which is empty or named twice")
             if count > FILES_MAX:
                 report(room, 1, "rooms", f"has {count} files; {FILES_MAX} are allowed")
         for path in files:
@@ -147,7 +146,7 @@ def check_own_include(path, line, header, rooms, files):
     here, there = rooms.place(path), rooms.place(header)
     if here is not None and there is not None and there < here:
         report(path, line, "order", f"{os.path.dirname(path)} may not include "
-               f"{os.path.dirname(header)}, which is above it in ARCHITECTURE.md")
+               f"{os.path.dirname(header)}, which is above it in layers.mk")
 
 
 def check_includes(path, text, rooms, doors, files):
@@ -223,7 +222,7 @@ def check_c(path, text, rooms, doors, files):
     code = blank_comments_and_strings(text)
     pure = rooms.is_pure(path)
     if path.split("/")[0] in FOLDERS and rooms.place(path) is None:
-        report(path, 1, "rooms", "lies in no sub-folder of the list in ARCHITECTURE.md")
+        report(path, 1, "rooms", "lies in no sub-folder of the list in layers.mk")
     check_includes(path, text, rooms, doors, files)
     check_calls(path, code, pure)
     check_lengths(path, text, code)

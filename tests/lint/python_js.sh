@@ -27,9 +27,18 @@ install_js_tools() {
 
 # tsc also checks the exempt files that these import; such findings are dropped.
 check_js_types() {
-    local output
-    output=$("$TOOLS/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --pretty false \
-        --target es2022 --module es2022 --moduleResolution bundler --lib es2022,dom,dom.iterable "$@") && return 0
+    local output status config
+    config=$(mktemp --suffix .json)
+    # A page is served from one URL path together with common/page, hence rootDirs.
+    python3 -c 'import json, os, sys
+files = [os.path.abspath(f) for f in sys.argv[1:]]
+roots = sorted({os.path.dirname(f) for f in files} | {os.path.abspath("common/page")})
+json.dump({"files": files, "compilerOptions": {"rootDirs": roots}}, sys.stdout)' "$@" >"$config"
+    output=$("$TOOLS/node_modules/.bin/tsc" -p "$config" --noEmit --allowJs --checkJs --strict --pretty false \
+        --target es2022 --module es2022 --moduleResolution bundler --lib es2022,dom,dom.iterable)
+    status=$?
+    rm -f "$config"
+    [ $status -ne 0 ] || return 0
     [[ $output == *"error TS"* ]] || { echo "tsc failed: $output"; return 1; }
     awk -F '(' 'NR == FNR { exempt[$0]; next } /^[^ ]/ && !($1 in exempt) { print; found = 1 } END { exit found }' \
         "$EXEMPT" - <<<"$output"

@@ -18,6 +18,7 @@ good_tree() {
 | `node/disk` | sums |
 | `common/base` | words |
 MD
+    printf 'ROOMS += %s\n' node/disk common/base >"$tree/layers.mk"
     local path
     for path in common/base/word common/base/tool node/disk/sum; do
         local guard=VS_${path^^}_H
@@ -92,7 +93,10 @@ printf '\r\n' >>"$tree/common/module.mk"; says text common/module.mk
 echo 'ls | gr''ep -qx a' >"$tree/common/new.sh"; says pipe common/new.sh
 printf '/* new */\n' >"$tree/common/new.c"; says rooms common/new.c
 echo '| `common/gone` | nothing |' >>"$tree/ARCHITECTURE.md"; says rooms ARCHITECTURE.md
-echo '| `common/base` | again |' >>"$tree/ARCHITECTURE.md"; says rooms ARCHITECTURE.md
+for room in common/gone common/base; do
+    echo "ROOMS += $room" >>"$tree/layers.mk"
+    echo "| \`$room\` | empty, or listed twice |" >>"$tree/ARCHITECTURE.md"; says rooms layers.mk
+done
 for n in {1..60}; do echo '/* One of many. */' >"$tree/node/disk/f$n.c"; done; says rooms node/disk
 touch "$tree/notes.txt"; says root notes.txt
 sed -i 's/^#endif/int word(void);\n&/' "$tree/common/base/word.h"; says uncalled common/base/word.h

@@ -2,7 +2,7 @@
  * share.
  *
  * Two healers work at the same time, as when a leader was replaced and does not know it yet. Each
- * checks chunk after chunk and audits stores; meta/care/heal_plan and meta/consensus/frag_rule
+ * checks chunk after chunk and audits stores; meta/repair/heal_plan and meta/consensus/frag_rule
  * decide. They crash and pause at any point; their requests arrive late. Meanwhile users store,
  * delete and recode chunks, and stores go down, come back, are emptied, lose fragments or die.
  *
@@ -11,8 +11,8 @@
 #ifndef VS_TESTS_SIM_SIM_REPAIR_H
 #define VS_TESTS_SIM_SIM_REPAIR_H
 
-#include "meta/care/heal_plan.h"
 #include "meta/consensus/frag_rule.h"
+#include "meta/repair/heal_plan.h"
 #include "tests/sim/sim_world.h"
 
 #define REPAIR_CHUNKS_MAX   12 /* in one schedule, deleted ones included */

@@ -1,5 +1,5 @@
-/* sim_repair_heal: the healers of the simulated repairs. They carry out what meta/care/heal_chunk.c
- * and meta/care/audit.c do with real stores, in the same order. */
+/* sim_repair_heal: the healers of the simulated repairs. They carry out what
+ * meta/repair/heal_chunk.c and meta/gc/audit.c do with real stores, in the same order. */
 #include "tests/sim/sim_repair.h"
 #include <string.h>
 

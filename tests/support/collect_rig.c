@@ -1,7 +1,7 @@
 /* collect_rig: see the header. */
 #include "tests/support/collect_rig.h"
 #include "common/base/err.h"
-#include "meta/care/audit.h"
+#include "meta/gc/audit.h"
 #include "meta/model/manifest.h"
 #include "meta/model/place_value.h"
 #include "meta/replica/replica.h"

@@ -3,7 +3,7 @@
 #ifndef VS_TESTS_COLLECT_RIG_H
 #define VS_TESTS_COLLECT_RIG_H
 
-#include "meta/care/collect.h"
+#include "meta/gc/collect.h"
 #include "meta/model/place_value.h"
 
 #define CRIG_NODES       3 /* at the start */

@@ -2,7 +2,7 @@
  * repair. */
 #include "common/base/err.h"
 #include "fs/report/verify.h"
-#include "meta/care/step.h"
+#include "meta/inventory/step.h"
 #include "tests/support/store_mem.h"
 #include "tests/support/wfile_rig.h"
 #include <setjmp.h>

@@ -2,7 +2,7 @@
 #include "common/base/clock.h"
 #include "common/base/hex.h"
 #include "common/os/text_file.h"
-#include "fs/people/film_link.h"
+#include "fs/web/film_link.h"
 #include "fs/web/people.h"
 #include "fs/web/people_impl.h"
 #include "tests/support/web_rig.h"

@@ -1,7 +1,7 @@
 /* Rules of the write state: when a file is created, what the inbox is told, who may look while. */
 #include "common/base/cleanup.h"
 #include "common/base/rand.h"
-#include "meta/care/step.h"
+#include "meta/inventory/step.h"
 #include "sched/fetch/fetch.h"
 #include "tests/support/store_stall.h"
 #include "tests/support/timing.h"

@@ -1,0 +1,94 @@
+/* Makes and checks links to single films. */
+#include "fs/web/film_link.h"
+
+#include "common/base/hex.h"
+#include "common/os/conf.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#define FILM_BYTES 4096
+
+static int sign(const uint8_t key[SECRET_BYTES], const char *film, int64_t until_s,
+                uint8_t ret[SECRET_BYTES])
+{
+    char text[FILM_BYTES + 32];
+    int len = snprintf(text, sizeof(text), "%" PRId64 " %s", until_s, film);
+
+    return len < (int)sizeof(text) ? secret_sign(key, text, (size_t)len, ret) : -ENAMETOOLONG;
+}
+
+int film_link_make(const uint8_t key[SECRET_BYTES], const char *film, int64_t until_s,
+                   char ret[FILM_LINK_BYTES])
+{
+    uint8_t signature[SECRET_BYTES];
+    char hex[2 * SECRET_BYTES + 1];
+    size_t at = (size_t)snprintf(ret, FILM_LINK_BYTES, "/?film=");
+    int r = strlen(film) < FILM_BYTES ? sign(key, film, until_s, signature) : -ENAMETOOLONG;
+
+    if (r < 0)
+        return r;
+    for (; *film != '\0'; film++)
+        at += (size_t)snprintf(
+            ret + at, FILM_LINK_BYTES - at,
+            isalnum((unsigned char)*film) || strchr("/._-", *film) != NULL ? "%c" : "%%%02X",
+            (unsigned char)*film);
+    vs_hex(signature, sizeof(signature), hex);
+    snprintf(ret + at, FILM_LINK_BYTES - at, "&link=%" PRId64 "-%s", until_s, hex);
+    return 0;
+}
+
+bool film_link_is_valid(const uint8_t key[SECRET_BYTES], const char *film, const char *link,
+                        int64_t now_s, int64_t *ret_until_s)
+{
+    const char *dash = strchr(link, '-');
+    uint8_t given[SECRET_BYTES], right[SECRET_BYTES];
+    char number[24];
+    uint64_t until;
+
+    if (dash == NULL || (size_t)(dash - link) >= sizeof(number) ||
+        strlen(dash + 1) != sizeof(given) * 2 || vs_hex_bytes(dash + 1, given, SECRET_BYTES) < 0)
+        return false;
+    snprintf(number, sizeof(number), "%.*s", (int)(dash - link), link);
+    if (vs_conf_number(number, 0, INT64_MAX, &until) < 0 || (int64_t)until <= now_s ||
+        sign(key, film, (int64_t)until, right) < 0 || !secret_is_same(given, right, sizeof(right)))
+        return false;
+    *ret_until_s = (int64_t)until;
+    return true;
+}
+
+bool film_link_covers(const char *film, const char *path)
+{
+    const char *slash = strrchr(film, '/'), *name = slash != NULL ? slash + 1 : film;
+    const char *dot = strrchr(name, '.'), *rest;
+    size_t stem = dot != NULL && dot > name ? (size_t)(dot - film) : strlen(film);
+
+    if (strcmp(film, path) == 0)
+        return true;
+    if (strncmp(film, path, stem) != 0 || path[stem] != '.')
+        return false;
+    rest = path + stem;
+    if (strlen(rest) > 4) /* a language, of two or three letters */
+        for (rest++; isalpha((unsigned char)*rest) && rest - (path + stem) <= 3; rest++)
+            ;
+    return strcasecmp(rest, ".srt") == 0 || strcasecmp(rest, ".vtt") == 0;
+}
+
+int64_t film_link_seconds(const char *text)
+{
+    size_t len = strlen(text);
+    int64_t unit = len < 2 ? 0 : text[len - 1] == 'd' ? 86400 : text[len - 1] == 'h' ? 3600 : 0;
+    char number[8];
+    uint64_t count;
+
+    if (unit == 0 || len > sizeof(number))
+        return -EINVAL;
+    snprintf(number, sizeof(number), "%.*s", (int)len - 1, text);
+    return vs_conf_number(number, 1, (uint64_t)(FILM_LINK_S_MAX / unit), &count) == 0
+               ? (int64_t)count * unit
+               : -EINVAL;
+}

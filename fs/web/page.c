@@ -1,0 +1,25 @@
+/* page: serves the HTML and scripts of the web application, which are in fs/web/page. */
+#include "common/page/page.h"
+#include "fs/web/web.h"
+
+#define APP_FILES(FILE)                                                                            \
+    FILE(index_html, "fs/web/page/", "index.html")                                                 \
+    FILE(sign_in_html, "fs/web/page/", "sign-in.html")                                             \
+    FILE(library_js, "fs/web/page/", "library.js")                                                 \
+    FILE(live_js, "fs/web/page/", "live.js")                                                       \
+    FILE(main_js, "fs/web/page/", "main.js")                                                       \
+    FILE(player_js, "fs/web/page/", "player.js")                                                   \
+    FILE(share_js, "fs/web/page/", "share.js")                                                     \
+    FILE(sign_in_js, "fs/web/page/", "sign-in.js")                                                 \
+    FILE(upload_js, "fs/web/page/", "upload.js")                                                   \
+    FILE(view_js, "fs/web/page/", "view.js")
+PAGE_DEFINE(files, APP_FILES);
+
+static void page_run(struct http_req *q)
+{
+    const char *name = http_req_tail(q);
+
+    page_reply(q, files, name[0] != '\0' ? name : "index.html");
+}
+
+const struct http_route web_page_route = { .path = "/", .methods = HTTP_GET, .run = page_run };

@@ -1,0 +1,375 @@
+/* The file of users: read, checked, changed. */
+#include "fs/web/users.h"
+
+#include "common/base/array.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/base/hex.h"
+#include "common/base/rand.h"
+#include "common/os/conf.h"
+#include "common/os/text_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#define FILE_NAME          "web-users"
+#define FILE_BYTES_MAX     (1u << 20)
+#define LINE_BYTES         512
+#define WORDS              9
+#define PASSWORD_BYTES_MIN 8
+#define PASSWORD_BYTES_MAX 1024
+
+/* 32 MiB, and about 0.3 s on a processor of 2020 (OWASP, Password Storage Cheat Sheet). */
+#define NEW_COST                                                                                   \
+    {                                                                                              \
+        .log_n = 15, .r = 8, .p = 3                                                                \
+    }
+
+static const char *const role_words[] = {
+    [USER_WATCH] = "watch", [USER_UPLOAD] = "upload", [USER_ADMINISTER] = "administer"
+};
+
+const char *user_role_word(enum user_role role)
+{
+    return role_words[role];
+}
+
+enum user_role user_role_parse(const char *word)
+{
+    for (enum user_role role = USER_WATCH; role <= USER_ADMINISTER; role++)
+        if (strcmp(role_words[role], word) == 0)
+            return role;
+    return 0;
+}
+
+/* Write the default path for root. A program in PREFIX/bin uses PREFIX/etc/vstack if that exists,
+ * as it does after `make install` with a private prefix. */
+static void system_users_path(char ret[USERS_PATH_BYTES])
+{
+    VS_AUTO_FREE char *prefix = realpath("/proc/self/exe", NULL);
+    char *bin = NULL;
+
+    if (prefix != NULL) {
+        *strrchr(prefix, '/') = '\0';
+        bin = strrchr(prefix, '/');
+    }
+    if (bin != NULL && strcmp(bin, "/bin") == 0) {
+        int len;
+
+        *bin = '\0';
+        len = snprintf(ret, USERS_PATH_BYTES, "%s/etc/vstack/", prefix);
+        if (strcmp(prefix, "/usr") != 0 && strcmp(prefix, "/usr/local") != 0 &&
+            (size_t)len + sizeof(FILE_NAME) <= USERS_PATH_BYTES && access(ret, F_OK) == 0) {
+            memcpy(ret + len, FILE_NAME, sizeof(FILE_NAME));
+            return;
+        }
+    }
+    snprintf(ret, USERS_PATH_BYTES, "/etc/vstack/" FILE_NAME);
+}
+
+void users_default_path(char ret[USERS_PATH_BYTES])
+{
+    const char *xdg = getenv("XDG_CONFIG_HOME"), *home = getenv("HOME");
+
+    if (getuid() == 0 || home == NULL || home[0] != '/')
+        system_users_path(ret);
+    else if (xdg != NULL && xdg[0] == '/')
+        snprintf(ret, USERS_PATH_BYTES, "%s/vstack/" FILE_NAME, xdg);
+    else
+        snprintf(ret, USERS_PATH_BYTES, "%s/.config/vstack/" FILE_NAME, home);
+}
+
+/* ---- the text ---- */
+
+/* A name is a word, so that a line of the file has a known number of them. */
+static bool name_is_valid(const char *name)
+{
+    size_t len = strlen(name);
+
+    for (size_t i = 0; i < len; i++)
+        if ((unsigned char)name[i] <= ' ' || name[i] == '\x7f')
+            return false;
+    return len > 0 && len < USER_NAME_BYTES;
+}
+
+/* Cut a line into words, in place. Returns their number; more than WORDS are WORDS + 1. */
+static unsigned words_of(char *line, char *words[WORDS])
+{
+    unsigned count = 0;
+    char *rest = line, *word;
+
+    while ((word = strsep(&rest, " ")) != NULL) {
+        if (word[0] == '\0')
+            continue;
+        if (count == WORDS)
+            return WORDS + 1;
+        words[count++] = word;
+    }
+    return count;
+}
+
+static bool hex_is(const char *text, uint8_t *bytes, size_t len)
+{
+    return strlen(text) == 2 * len && vs_hex_bytes(text, bytes, len) == 0;
+}
+
+static bool user_from_words(char *words[WORDS], struct user *ret)
+{
+    uint64_t cost[3];
+
+    for (unsigned i = 0; i < 3; i++)
+        if (vs_conf_number(words[4 + i], 0, UINT32_MAX, &cost[i]) < 0)
+            return false;
+    *ret = (struct user){ .role = user_role_parse(words[2]),
+                          .cost = { (uint32_t)cost[0], (uint32_t)cost[1], (uint32_t)cost[2] } };
+    snprintf(ret->name, sizeof(ret->name), "%s", words[1]);
+    return name_is_valid(words[1]) && ret->role != 0 && strcmp(words[3], "scrypt") == 0 &&
+           secret_cost_is_valid(&ret->cost) && hex_is(words[7], ret->salt, sizeof(ret->salt)) &&
+           hex_is(words[8], ret->hash, sizeof(ret->hash));
+}
+
+static int add(struct users *u, const struct user *user)
+{
+    if (u->count == USERS_MAX)
+        return -ENOSPC;
+    if (vs_array_room(u->v, u->count, u->cap) < 0)
+        return -ENOMEM;
+    u->v[u->count++] = *user;
+    return 0;
+}
+
+static int line_take(struct users *u, const char *from, size_t len, bool *has_key)
+{
+    char line[LINE_BYTES], *words[WORDS];
+    struct user user;
+    unsigned count;
+
+    if (len >= sizeof(line))
+        return -EINVAL;
+    memcpy(line, from, len);
+    line[len] = '\0';
+    count = words_of(line, words);
+    if (count == 0)
+        return 0;
+    if (count == 2 && strcmp(words[0], "links") == 0 && !*has_key) {
+        *has_key = true;
+        return hex_is(words[1], u->link_key, SECRET_BYTES) ? 0 : -EINVAL;
+    }
+    if (count != WORDS || strcmp(words[0], "user") != 0 || !user_from_words(words, &user) ||
+        users_find(u, user.name) != NULL)
+        return -EINVAL;
+    return add(u, &user);
+}
+
+int users_parse(const char *text, struct users *ret, char why[USERS_WHY_BYTES])
+{
+    bool has_key = false;
+    int r = 0;
+
+    *ret = (struct users){ .count = 0 };
+    for (unsigned number = 1; r == 0 && *text != '\0'; number++) {
+        size_t len = strcspn(text, "\n");
+
+        r = line_take(ret, text, len, &has_key);
+        if (r < 0)
+            return vs_explain(r, why, USERS_WHY_BYTES, "line %u is no user", number);
+        text += len + (text[len] == '\n');
+    }
+    return has_key ? 0
+                   : vs_explain(-EINVAL, why, USERS_WHY_BYTES, "the line \"links KEY\" is missing");
+}
+
+/* Returns text on the heap; NULL when out of memory. */
+static char *print(const struct users *u)
+{
+    size_t size = (u->count + 1) * LINE_BYTES, at;
+    char *text = malloc(size), salt[2 * SECRET_SALT_BYTES + 1], hash[2 * SECRET_BYTES + 1];
+
+    if (text == NULL)
+        return NULL;
+    vs_hex(u->link_key, SECRET_BYTES, hash);
+    at = (size_t)snprintf(text, size, "links %s\n", hash);
+    for (size_t i = 0; i < u->count; i++) {
+        const struct user *user = &u->v[i];
+
+        vs_hex(user->salt, sizeof(user->salt), salt);
+        vs_hex(user->hash, sizeof(user->hash), hash);
+        at += (size_t)snprintf(text + at, size - at, "user %s %s scrypt %u %u %u %s %s\n",
+                               user->name, user_role_word(user->role), user->cost.log_n,
+                               user->cost.r, user->cost.p, salt, hash);
+    }
+    return text;
+}
+
+/* ---- the file ---- */
+
+int users_load(const char *path, struct users *ret, char why[USERS_WHY_BYTES])
+{
+    VS_AUTO_FREE char *text = NULL;
+    char fault[USERS_WHY_BYTES];
+    struct stat st;
+    size_t len;
+    int r;
+
+    *ret = (struct users){ .count = 0 };
+    if (stat(path, &st) < 0)
+        return vs_explain(-errno, why, USERS_WHY_BYTES, "%.300s: %s", path, strerror(errno));
+    if (!S_ISREG(st.st_mode) || (st.st_mode & 077) != 0)
+        return vs_explain(-EACCES, why, USERS_WHY_BYTES,
+                          "%.200s may be read by others, so nobody can sign in; type: chmod 600 "
+                          "%.200s",
+                          path, path);
+    r = text_file_load(path, FILE_BYTES_MAX, &text, &len);
+    if (r < 0)
+        return vs_explain(r, why, USERS_WHY_BYTES, "%.300s: %s", path, vs_err_text(r));
+    r = users_parse(text, ret, fault);
+    if (r < 0)
+        return vs_explain(r, why, USERS_WHY_BYTES, "%.300s: %.100s; mend it, or remove the file",
+                          path, fault);
+    return 0;
+}
+
+void users_close(struct users *u)
+{
+    free(u->v);
+    *u = (struct users){ .count = 0 };
+}
+
+/* Open the folder of the file, which is made if it is missing, and lock it. The descriptor is the
+ * lock. */
+static int folder_lock(const char *path)
+{
+    VS_AUTO_FREE char *dir = strdup(path);
+    char *slash = dir != NULL ? strrchr(dir, '/') : NULL;
+    int fd;
+
+    if (dir == NULL)
+        return -ENOMEM;
+    if (slash != NULL)
+        slash[slash == dir ? 1 : 0] = '\0';
+    if (slash != NULL && mkdir(dir, 0755) < 0 && errno != EEXIST)
+        return -errno;
+    fd = open(slash != NULL ? dir : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd >= 0 && flock(fd, LOCK_EX) == 0)
+        return fd;
+    if (fd >= 0)
+        close(fd);
+    return -errno;
+}
+
+static int save(const char *path, const struct users *u, const struct stat *before)
+{
+    VS_AUTO_FREE char *text = print(u);
+    int r = text != NULL ? text_file_save(path, text, 0600) : -ENOMEM;
+
+    /* The server of the page may run as another user, who owns the file. */
+    if (r == 0 && before->st_uid != geteuid() && chown(path, before->st_uid, before->st_gid) < 0)
+        r = -errno;
+    return r;
+}
+
+int users_change(const char *path, char why[USERS_WHY_BYTES], users_change_fn *change, void *arg)
+{
+    VS_AUTO_FD int folder = folder_lock(path);
+    struct stat before = { .st_uid = geteuid() };
+    struct users u = { .count = 0 };
+    int r = folder;
+
+    if (r >= 0 && stat(path, &before) == 0)
+        r = users_load(path, &u, why);
+    else if (r >= 0)
+        vs_rand_system(u.link_key, sizeof(u.link_key));
+    else
+        vs_explain(r, why, USERS_WHY_BYTES, "%.300s: %s", path, vs_err_text(r));
+    if (r >= 0)
+        r = change(&u, arg, why);
+    if (r >= 0) {
+        r = save(path, &u, &before);
+        if (r < 0)
+            vs_explain(r, why, USERS_WHY_BYTES, "%.300s cannot be written: %s", path,
+                       vs_err_text(r));
+    }
+    users_close(&u);
+    return r;
+}
+
+/* ---- users ---- */
+
+struct user *users_find(const struct users *u, const char *name)
+{
+    for (size_t i = 0; i < u->count; i++)
+        if (strcmp(u->v[i].name, name) == 0)
+            return &u->v[i];
+    return NULL;
+}
+
+int users_set(struct users *u, const char *name, enum user_role role, const char *password,
+              char why[USERS_WHY_BYTES])
+{
+    struct user *known = users_find(u, name), user = { .cost = NEW_COST };
+    size_t len = strlen(password);
+    int r;
+
+    if (!name_is_valid(name))
+        return vs_explain(-EINVAL, why, USERS_WHY_BYTES,
+                          "a name has 1 to %d bytes, and no blanks; choose another one",
+                          USER_NAME_BYTES - 1);
+    if (len < PASSWORD_BYTES_MIN || len > PASSWORD_BYTES_MAX)
+        return vs_explain(-EINVAL, why, USERS_WHY_BYTES,
+                          "a password has at least %d characters; choose a longer one",
+                          PASSWORD_BYTES_MIN);
+    snprintf(user.name, sizeof(user.name), "%s", name);
+    user.role = role != 0 ? role : known != NULL ? known->role : USER_WATCH;
+    vs_rand_system(user.salt, sizeof(user.salt));
+    r = secret_hash(password, user.salt, &user.cost, user.hash);
+    if (r == 0 && known != NULL)
+        *known = user;
+    else if (r == 0)
+        r = add(u, &user);
+    return r == 0
+               ? 0
+               : vs_explain(r, why, USERS_WHY_BYTES, "the user cannot be kept: %s", vs_err_text(r));
+}
+
+static int no_user(const char *name, char why[USERS_WHY_BYTES])
+{
+    return vs_explain(-ENOENT, why, USERS_WHY_BYTES,
+                      "there is no user %.64s; vstackfs web-user list shows all", name);
+}
+
+int users_set_role(struct users *u, const char *name, enum user_role role,
+                   char why[USERS_WHY_BYTES])
+{
+    struct user *user = users_find(u, name);
+
+    if (user == NULL)
+        return no_user(name, why);
+    user->role = role;
+    return 0;
+}
+
+int users_remove(struct users *u, const char *name, char why[USERS_WHY_BYTES])
+{
+    struct user *user = users_find(u, name);
+
+    if (user == NULL)
+        return no_user(name, why);
+    *user = u->v[--u->count];
+    return 0;
+}
+
+bool user_has_password(const struct user *user, const char *password)
+{
+    static const struct user nobody = { .cost = NEW_COST };
+    const struct user *who = user != NULL ? user : &nobody;
+    uint8_t hash[SECRET_BYTES];
+
+    return strlen(password) <= PASSWORD_BYTES_MAX &&
+           secret_hash(password, who->salt, &who->cost, hash) == 0 &&
+           secret_is_same(hash, who->hash, sizeof(hash)) && user != NULL;
+}

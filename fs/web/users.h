@@ -1,0 +1,76 @@
+/* users: who may sign in to the web page, and the key of its links to single films, in one file:
+ *
+ *   links KEY
+ *   user NAME ROLE scrypt LOG_N R P SALT HASH
+ *
+ * KEY, SALT and HASH are hex digits. The file has the mode 0600, or it is refused.
+ *
+ * Threads: one at a time for one struct users. On failure `why` is a sentence for the user. */
+#ifndef VS_FS_WEB_USERS_H
+#define VS_FS_WEB_USERS_H
+
+#include "common/crypt/secret.h"
+
+#define USERS_MAX        1000
+#define USERS_WHY_BYTES  512
+#define USERS_PATH_BYTES 4096
+#define USER_NAME_BYTES  65
+
+/* What somebody may do. Each role may do what those before it may. */
+enum user_role {
+    USER_WATCH = 1,  /* see and play */
+    USER_UPLOAD,     /* also store films */
+    USER_ADMINISTER, /* everything */
+};
+
+struct user {
+    char name[USER_NAME_BYTES];
+    enum user_role role;
+    struct secret_cost cost;
+    uint8_t salt[SECRET_SALT_BYTES], hash[SECRET_BYTES];
+};
+
+struct users {
+    uint8_t link_key[SECRET_BYTES];
+    struct user *v;
+    size_t count, cap;
+};
+
+/* Return "watch", "upload" or "administer"; and the role of such a word, or 0. */
+const char *user_role_word(enum user_role role);
+enum user_role user_role_parse(const char *word);
+
+/* Write the path of the file that is used when nobody names one: for root /etc/vstack/web-users
+ * (below the prefix of a private installation), else ~/.config/vstack/web-users. */
+void users_default_path(char ret[USERS_PATH_BYTES]);
+
+/* Read the text of a file. -EINVAL: `why` names the line. Close `ret` in every case. */
+int users_parse(const char *text, struct users *ret, char why[USERS_WHY_BYTES]);
+
+/* Load the file. -ENOENT: there is none, so nobody may sign in; -EACCES: others may read it. Close
+ * `ret` in every case. */
+int users_load(const char *path, struct users *ret, char why[USERS_WHY_BYTES]);
+void users_close(struct users *u);
+
+/* Change the file: `change` gets its content, and what it leaves there is saved unless it returns a
+ * negative errno. Other changes of the same file wait meanwhile. A file that is missing is made,
+ * with a new key. */
+typedef int users_change_fn(struct users *u, void *arg, char why[USERS_WHY_BYTES]);
+int users_change(const char *path, char why[USERS_WHY_BYTES], users_change_fn *change, void *arg);
+
+/* Find a user; NULL: there is none of this name. */
+struct user *users_find(const struct users *u, const char *name);
+/* Give the user `name` a password, and `role` unless that is 0. A new one is added, who watches
+ * unless `role` says more. */
+int users_set(struct users *u, const char *name, enum user_role role, const char *password,
+              char why[USERS_WHY_BYTES]);
+/* Give a user another role. Sessions go on with it. */
+int users_set_role(struct users *u, const char *name, enum user_role role,
+                   char why[USERS_WHY_BYTES]);
+int users_remove(struct users *u, const char *name, char why[USERS_WHY_BYTES]);
+
+/* Say whether the password is that of `user`. NULL is nobody: it takes the same time, and is false.
+ * It takes the memory and time that the user's cost says. */
+bool user_has_password(const struct user *user, const char *password);
+
+#endif

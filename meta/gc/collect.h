@@ -1,0 +1,48 @@
+/* collect: the garbage collector, which deletes chunks, segments and fragments that are not used
+ * any more.
+ *
+ * Released chunks and segments get a TOMB in their register. Then their fragments are deleted on
+ * the stores that are up, and the journal removes their ids. A store that was down keeps its
+ * fragments until an audit (collect_audit) removes them by frag_rule(). Brake: nothing is deleted
+ * if one audit would remove more than 1 % of a store's fragments (and more than 1000), nor after a
+ * restore or a salvage, until a user allows it (collect_allow_removals). The metadata keeps the
+ * reason, which META_STATS returns.
+ *
+ * It runs one job at a time on `exec`. The jobs block, so neither the stores nor the metadata may
+ * need the threads of `exec`. */
+#ifndef VS_META_GC_COLLECT_H
+#define VS_META_GC_COLLECT_H
+
+#include "meta/client/client.h"
+#include "node/store/store_set.h"
+
+struct collect;
+
+int collect_start(struct collect **ret, struct meta_client *meta, struct store_set *stores,
+                  struct vs_exec *exec);
+/* Start a collection pass soon, because chunks were released. Threads: any. */
+void collect_wake(struct collect *c);
+/* Abort the upload sessions that an earlier run of `mount` has left open; the ids that they
+ * reserved get TOMBs. `mount` is 0 if no other mount uses these metadata: then all sessions are
+ * aborted and all orphaned inodes are deleted. Sessions that keep journal entries on the stores
+ * (meta/model/tail_record.h) stay; the next copy of the metadata ends them. This blocks; call it
+ * before the first upload of a start. */
+int collect_abort_old_sessions(struct collect *c, uint64_t mount);
+/* Check every fragment on entry `i` of the store set, and remove those that no register names. This
+ * runs in the background. */
+void collect_audit(struct collect *c, unsigned i);
+/* A user has allowed all removals: release the brake, and audit every store, including fragments
+ * whose ids were reserved by metadata that a restore has replaced. */
+int collect_allow_removals(struct collect *c);
+/* Count the fragments on entry `i`, and those that collect_allow_removals() would remove. This
+ * blocks. */
+int collect_count_doomed(struct collect *c, unsigned i, uint64_t *ret_seen, uint64_t *ret_doomed);
+/* Bit i is set while entry `i` may have fragments that should have been removed: no audit of it has
+ * succeeded yet, or a delete failed there. Threads: any. */
+uint64_t collect_unaudited(struct collect *c);
+/* Wait until all released ids are removed that no other mount may still be reading. For tests and
+ * clean stops. -ETIMEDOUT; -EBUSY: the brake is on; or the error of the last pass. */
+int collect_drain(struct collect *c, int64_t timeout_ns);
+void collect_stop(struct collect *c);
+
+#endif

@@ -1,0 +1,42 @@
+/* store_domains: counts the failure domains of the stores. */
+#include "meta/inventory/store_domains.h"
+#include "common/base/assert.h"
+#include "meta/model/placement.h"
+
+/* Count the domains of the stores in one place. A store whose place is not known yet may be in
+ * it. */
+static void count(struct store_set *set, enum vs_place place, struct placement_map *ret)
+{
+    placement_clear(ret);
+    for (unsigned i = 0; i < set->count; i++) {
+        const struct store_set_entry *e = &set->entries[i];
+        struct store_health h;
+
+        store_set_health(set, i, &h);
+        if (store_set_counts(set, i, h.place) &&
+            (place == VS_PLACE_ANY || h.place == VS_PLACE_ANY || h.place == place))
+            VS_ASSERT(placement_add(ret, i + 1, store_domain(e, i), h.place, 1,
+                                    h.state == STORE_UP &&
+                                        atomic_load(&e->takes) != STORE_TAKES_NOTHING) == 0);
+    }
+}
+
+struct store_domains store_domains(struct store_set *set)
+{
+    struct store_domains ret = { .usable = 0 };
+    struct placement_map map;
+
+    for (unsigned place = VS_PLACE_ANY; place < VS_PLACES; place++) {
+        count(set, (enum vs_place)place, &map);
+        ret.known.of[place] = map.domains_known;
+        ret.usable = place == VS_PLACE_ANY ? map.domains_usable : ret.usable;
+    }
+    return ret;
+}
+
+struct vs_redundancy store_domains_form(const struct store_domains *d)
+{
+    const struct vs_redundancy asked = { VS_RED_RS, 3, 2 };
+
+    return placement_form(&asked, d->usable, d->known.of[VS_PLACE_ANY]);
+}

@@ -1,0 +1,28 @@
+/* store_domains: counts the failure domains of the stores of a mount, which decides the redundancy
+ * of new files. */
+#ifndef VS_META_INVENTORY_STORE_DOMAINS_H
+#define VS_META_INVENTORY_STORE_DOMAINS_H
+
+#include "meta/model/redundancy.h"
+#include "node/store/store_set.h"
+
+struct store_domains {
+    unsigned usable; /* domains that have a store which accepts data now */
+    struct redundancy_domains known;
+};
+
+struct store_domains store_domains(struct store_set *set);
+
+/* Return the failure domain of entry i, as a number. A store without one is a domain of its own. */
+static inline uint64_t store_domain(const struct store_set_entry *e, unsigned i)
+{
+    uint64_t domain = atomic_load(&e->domain);
+
+    return domain != 0 ? domain : i + 1;
+}
+
+/* Return the redundancy of new files now. The kind VS_RED_NONE means that there are too few
+ * domains, so uploads fail. */
+struct vs_redundancy store_domains_form(const struct store_domains *d);
+
+#endif

@@ -1,0 +1,146 @@
+/* tolerance: lets the disks or machines with the most fragments fail first. That is exact if each
+ * node has one disk. Otherwise a fragment may be counted twice, which errs on the safe side. */
+#include "meta/inventory/tolerance.h"
+#include "meta/inventory/store_domains.h"
+
+_Static_assert(VS_EC_N_MAX <= 64 && STORE_SET_MAX <= 64, "fragments are bits of a uint64_t");
+
+/* Disks or machines, and the fragments of one chunk on each. */
+struct units {
+    unsigned count;
+    struct {
+        uint64_t id, fragments;
+    } at[STORE_SET_MAX * DISK_SET_MAX];
+};
+
+static void units_add(struct units *u, const struct disk_set *ids, unsigned fragment)
+{
+    for (unsigned n = 0; n < ids->count; n++) {
+        unsigned i = 0;
+
+        while (i < u->count && u->at[i].id != ids->id[n])
+            i++;
+        if (i == u->count) {
+            u->at[u->count].id = ids->id[n];
+            u->at[u->count++].fragments = 0;
+        }
+        u->at[i].fragments |= UINT64_C(1) << fragment;
+    }
+}
+
+/* Return how many units may fail if `spare` fragments may be lost. This clears their fragments. */
+static unsigned units_tolerate(struct units *u, int spare)
+{
+    unsigned failed = 0;
+
+    for (; failed + 1 < u->count; failed++) {
+        unsigned most = 0;
+
+        for (unsigned i = 1; i < u->count; i++)
+            if (__builtin_popcountll(u->at[i].fragments) >
+                __builtin_popcountll(u->at[most].fragments))
+                most = i;
+        spare -= __builtin_popcountll(u->at[most].fragments);
+        if (spare < 0)
+            break;
+        u->at[most].fragments = 0;
+    }
+    return failed;
+}
+
+/* A failure domain gets at most one fragment of a new chunk, so each stands for one. */
+static void assume_new_chunk(struct tolerance_map *m, int spare)
+{
+    struct units disks, machines;
+
+    disks.count = machines.count = 0;
+    for (unsigned i = 0; i < m->count; i++) {
+        unsigned first = 0;
+
+        while (m->nodes[first].domain != m->nodes[i].domain)
+            first++;
+        units_add(&disks, &m->nodes[i].disks, first);
+        units_add(&machines, &m->nodes[i].machine, first);
+    }
+    m->worst.of_disks = disks.count;
+    m->worst.of_machines = machines.count;
+    m->worst.disks = units_tolerate(&disks, spare);
+    m->worst.machines = units_tolerate(&machines, spare);
+}
+
+/* A node of an older version has the disks of a newer one on the same file system. */
+static struct disk_set disks_of(struct store_set *stores, const struct store_health *h)
+{
+    for (unsigned i = 0; h->disks.count == 0 && i < stores->count; i++) {
+        struct store_health other;
+
+        store_set_health(stores, i, &other);
+        if (other.device == h->device && other.disks.count > 0)
+            return other.disks;
+    }
+    return store_health_disks(h);
+}
+
+void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
+{
+    const struct store_domains domains = store_domains(stores);
+
+    m->count = 0;
+    m->has_chunks = false;
+    m->worst = (struct tolerance){ .has_machines = true };
+    for (unsigned i = 0; i < stores->count; i++) {
+        struct tolerance_node *n = &m->nodes[m->count];
+        struct store_health h;
+
+        store_set_health(stores, i, &h);
+        if (h.state == STORE_DOWN || store_set_is_removed(stores, i))
+            continue;
+        if (h.machine == 0 && h.place == VS_PLACE_BUCKET)
+            h.machine = h.device;
+        *n = (struct tolerance_node){ .node = stores->entries[i].node,
+                                      .domain = store_domain(&stores->entries[i], i),
+                                      .disks = disks_of(stores, &h),
+                                      .machine = { 1, { h.machine } } };
+        m->worst.has_machines = m->worst.has_machines && h.machine != 0;
+        m->count++;
+    }
+    assume_new_chunk(m, store_domains_form(&domains).m);
+}
+
+void tolerance_map_add(struct tolerance_map *m, const struct place_value *v, uint64_t present)
+{
+    struct units disks, machines;
+    unsigned disk_losses, machine_losses;
+    int spare = -(int)v->red.k;
+
+    disks.count = machines.count = 0;
+    for (unsigned f = 0; f < (unsigned)v->red.k + v->red.m; f++) {
+        for (unsigned i = 0; i < m->count && (present >> f & 1) != 0; i++) {
+            if (m->nodes[i].node != v->frag[f].node)
+                continue;
+            units_add(&disks, &m->nodes[i].disks, f);
+            units_add(&machines, &m->nodes[i].machine, f);
+            spare++;
+        }
+    }
+    disk_losses = units_tolerate(&disks, spare);
+    machine_losses = units_tolerate(&machines, spare);
+    if (!m->has_chunks || disk_losses < m->worst.disks)
+        m->worst.disks = disk_losses;
+    if (!m->has_chunks || machine_losses < m->worst.machines)
+        m->worst.machines = machine_losses;
+    m->has_chunks = true;
+}
+
+struct vs_json *tolerance_json(const struct tolerance *t)
+{
+    struct vs_json *j = vs_json_object();
+
+    vs_json_set_u64(j, "disks", t->disks);
+    vs_json_set_u64(j, "of_disks", t->of_disks);
+    if (t->has_machines) {
+        vs_json_set_u64(j, "machines", t->machines);
+        vs_json_set_u64(j, "of_machines", t->of_machines);
+    }
+    return j;
+}

@@ -1,0 +1,61 @@
+/* balance: decides which fragments move to emptier stores, until all stores are equally full.
+ *
+ * Happy path: balance_begin() gives each store a target, its share of all bytes by its size. Since
+ * a failure domain holds at most one fragment of a chunk, no domain's target exceeds the bytes that
+ * it could hold so. Then balance_choose() is called for each chunk, and chooses the move between
+ * the two stores that differ most, if they differ less after it. So no fragment moves back.
+ *
+ * Failure: a store that takes no new fragments is left as it is.
+ *
+ * Pure. */
+#ifndef VS_META_REBALANCE_BALANCE_H
+#define VS_META_REBALANCE_BALANCE_H
+
+#include "meta/model/place_value.h"
+#include "meta/model/placement.h"
+
+/* Moves begin when the fullest and the emptiest store differ by more than this share of their
+ * targets, and go on until no two stores differ by more than the second one. The gap between them
+ * keeps new and deleted files from causing a few moves each day. */
+#define BALANCE_BEGIN_PERCENT 5
+#define BALANCE_END_PERCENT   2
+/* Moves begin only when the difference is more than so many bytes, about one fragment. */
+#define BALANCE_BYTES_MIN     (UINT64_C(2) << 20)
+
+struct balance_move {
+    uint32_t from, to; /* nodes */
+    uint32_t bytes;    /* length of the fragment */
+    float gain;        /* difference between the two stores, as a share of their targets */
+};
+
+struct balance {
+    unsigned count;
+    struct balance_store {
+        uint32_t node;
+        uint64_t domain;
+        bool takes;  /* The store accepts new fragments, so it takes part. */
+        double used; /* bytes of its fragments, with all moves that were chosen */
+        double size; /* bytes that it could hold */
+        double target;
+    } at[PLACEMENT_NODES_MAX];
+};
+
+void balance_clear(struct balance *b);
+/* Add a store. `domain` is the number of its failure domain, `free_bytes` what it can still
+ * take. There are at most PLACEMENT_NODES_MAX. */
+void balance_add(struct balance *b, uint32_t node, uint64_t domain, uint64_t used_bytes,
+                 uint64_t free_bytes, bool takes);
+
+/* Compute the targets, and say whether the stores differ so much that fragments should move.
+ * `width` is the number of fragments of a chunk. */
+bool balance_begin(struct balance *b, unsigned width, uint64_t bytes_min);
+
+/* Choose a move for one fragment of a chunk that is whole, and count it as done. Returns false if
+ * no move of this chunk is useful. */
+bool balance_choose(struct balance *b, const struct place_value *v, struct balance_move *ret);
+
+/* Say whether a move that was chosen earlier is still useful. `b` has the stores as they are now.
+ */
+bool balance_is_useful(struct balance *b, const struct balance_move *move);
+
+#endif

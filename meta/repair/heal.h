@@ -1,0 +1,57 @@
+/* heal: repairs chunks that have lost fragments, gives chunks another form, and keeps the stores
+ * equally full, without being asked.
+ *
+ * Happy path: every HEAL_LOOK_NS the health of the stores is compared with that of the last time.
+ * When a store is lost, comes back, is replaced, is to be emptied, or joins, all chunks are checked
+ * (meta/inventory/chunk_walk.h), and those that are not as they should be are healed, the most
+ * endangered first (meta/repair/heal_chunk.h). A chunk of which a reader got wrong bytes is healed
+ * at once, and so is a new one that got too few fragments (meta/repair/heal_weak.h). When nothing
+ * is left to repair, fragments move from fuller stores to emptier ones (meta/rebalance/balance.h),
+ * such as a new one. Nothing is read or written while nothing changes.
+ *
+ * Failure: a chunk that cannot be healed now (a store is down or full, too few failure domains)
+ * waits for the next change of the stores; after other errors all chunks are checked again later.
+ *
+ * Users go first: while they read or write, healing pauses after each chunk for several times as
+ * long as the chunk took, unless that chunk would not survive another loss
+ * (meta/repair/heal_pace.h).
+ *
+ * One job at a time on `exec`, whose jobs block. Threads: any may call. */
+#ifndef VS_META_REPAIR_HEAL_H
+#define VS_META_REPAIR_HEAL_H
+
+#include "common/base/clock.h"
+#include "common/os/exec.h"
+#include "meta/client/client.h"
+#include "meta/client/repair_report.h"
+#include "meta/repair/heal_stores.h"
+
+#define HEAL_LOOK_NS (2 * VS_NS_PER_S)
+
+struct heal;
+
+struct heal_config {
+    struct meta_client *meta;
+    struct store_set *stores;
+    struct vs_exec *exec;    /* runs the jobs of the repair, which block */
+    struct vs_exec *compute; /* runs the computations for reads of chunks */
+    const struct vs_clock *clock;
+    /* how long a store may be down before its fragments are made again elsewhere; 0 means
+     * HEAL_AFTER_NS_DEFAULT */
+    int64_t repair_after_ns;
+    int64_t look_ns; /* time between two checks of the stores; 0 means HEAL_LOOK_NS */
+    /* how many bytes two stores must differ by before fragments move to emptier ones; 0 means
+     * BALANCE_BYTES_MIN */
+    uint64_t balance_bytes;
+    /* Called when these entries of the store set (one bit each) need an audit, because nothing
+     * refers to some fragment there any more. May be NULL. */
+    void (*leftover)(void *arg, uint64_t entries);
+    void *arg;
+};
+
+int heal_start(struct heal **ret, const struct heal_config *config);
+void heal_get_report(struct heal *h, struct repair_report *ret);
+/* Stop. Waits for the chunk that is being healed. NULL is allowed. */
+void heal_stop(struct heal *h);
+
+#endif

@@ -1,0 +1,32 @@
+/* heal_pace: lets repairs give way to users.
+ *
+ * Happy path: a chunk is healed as quickly as the quickest ones lately, so nobody else uses the
+ * disks much, and there is no pause. When each of the last HEAL_PACE_LAST chunks took longer than
+ * twice that, users are reading or writing: the pause is a multiple of the chunk's time. A single
+ * slow chunk says nothing, since a disk takes longer now and then. (Background transfers that watch
+ * delay do the same: LEDBAT, RFC 6817.) A chunk that would not survive another loss is never made
+ * to wait.
+ *
+ * Pure. */
+#ifndef VS_META_REPAIR_HEAL_PACE_H
+#define VS_META_REPAIR_HEAL_PACE_H
+
+#include "common/base/clock.h"
+#include <stdint.h>
+
+#define HEAL_PACE_FACTOR    4       /* pause, in times of the duration, while users are busy */
+#define HEAL_PACE_BYTES_MIN 1000000 /* smaller chunks say nothing about the speed of the disks */
+#define HEAL_PACE_LAST      3
+#define HEAL_PACE_PAUSE_MAX (10 * VS_NS_PER_S)
+
+struct heal_pace {
+    double best_ns; /* per byte; 0: not known yet */
+    double last_ns[HEAL_PACE_LAST];
+    unsigned next; /* the element of last_ns[] for the next chunk */
+};
+
+/* A chunk for which `bytes` bytes were read and written took took_ns; `spare`: fragments that could
+ * still be lost before the chunk is. Returns the pause in ns. */
+int64_t heal_pace_pause(struct heal_pace *p, uint64_t bytes, int64_t took_ns, unsigned spare);
+
+#endif

@@ -1,0 +1,248 @@
+/* heal_segment: see the header. */
+#include "meta/repair/heal_segment.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/os/waiter.h"
+#include "meta/inventory/step.h"
+#include <string.h>
+
+/* Where the copies are: the store that has number f, or STORE_SET_MAX. */
+struct copies {
+    unsigned at[HEAL_SEGMENT_COPIES];
+    uint64_t has; /* the same, as bits of stores */
+};
+
+static bool stays(const struct heal_store_now *n)
+{
+    return n->state == HEAL_STORE_UP;
+}
+
+static unsigned copies_wanted(const struct heal_stores *now)
+{
+    unsigned takes = 0;
+
+    for (unsigned i = 0; i < now->count; i++)
+        takes += now->at[i].takes_data;
+    return takes < HEAL_SEGMENT_COPIES ? takes : HEAL_SEGMENT_COPIES;
+}
+
+static unsigned copies_staying(const struct heal_stores *now, uint64_t has)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < now->count; i++)
+        count += (has >> i & 1) != 0 && stays(&now->at[i]);
+    return count;
+}
+
+bool heal_segment_is_due(const struct heal_stores *now, uint64_t has)
+{
+    if (has == 0)
+        return false;
+    for (unsigned i = 0; i < now->count; i++)
+        if ((has >> i & 1) != 0 && now->at[i].state == HEAL_STORE_LEAVING)
+            return copies_wanted(now) > 0;
+    return copies_staying(now, has) < copies_wanted(now);
+}
+
+/* ---- one store ---- */
+
+struct segment_io {
+    union {
+        struct store_stat stat;
+        struct store_get get;
+        struct store_put put;
+    };
+    struct waiter waiter;
+};
+
+static void stat_done(struct store_stat *s)
+{
+    waiter_wake(&vs_container_of(s, struct segment_io, stat)->waiter);
+}
+
+static void get_done(struct store_get *g)
+{
+    waiter_wake(&vs_container_of(g, struct segment_io, get)->waiter);
+}
+
+static void put_done(struct store_put *p)
+{
+    waiter_wake(&vs_container_of(p, struct segment_io, put)->waiter);
+}
+
+/* Find the copies: each store is asked for the keys that it lists of this segment. */
+static void copies_find(const struct heal_env *env, const struct vs_id *id, struct copies *ret)
+{
+    ret->has = 0;
+    for (unsigned f = 0; f < HEAL_SEGMENT_COPIES; f++)
+        ret->at[f] = STORE_SET_MAX;
+    for (unsigned i = 0; i < env->now->count; i++) {
+        const struct heal_store_now *n = &env->now->at[i];
+        struct frag_key keys[HEAL_SEGMENT_COPIES], after = { .chunk = *id };
+        int count = 0;
+
+        if (n->store != NULL && (stays(n) || n->state == HEAL_STORE_LEAVING))
+            count = collect_list(n->store, &after, keys, HEAL_SEGMENT_COPIES);
+        for (int k = 0; k < count; k++) {
+            if (vs_id_cmp(&keys[k].chunk, id) != 0 || keys[k].fragment >= HEAL_SEGMENT_COPIES)
+                break;
+            if (ret->at[keys[k].fragment] == STORE_SET_MAX || stays(n))
+                ret->at[keys[k].fragment] = i;
+            ret->has |= UINT64_C(1) << i;
+        }
+    }
+}
+
+/* One copy in memory. */
+struct segment_bytes {
+    struct frag_note note;
+    uint8_t sha256[VS_SHA256_BYTES];
+    uint8_t *data;
+    uint32_t len;
+};
+
+static int copy_read(struct chunk_store *store, const struct frag_key *key,
+                     struct segment_bytes *ret)
+{
+    VS_AUTO_FREE struct segment_io *io = calloc(1, sizeof(*io));
+    uint32_t table_crc;
+    int r;
+
+    if (io == NULL)
+        return -ENOMEM;
+    io->waiter = (struct waiter)WAITER_INIT;
+    io->stat = (struct store_stat){ .key = *key, .done = stat_done };
+    chunk_store_stat(store, &io->stat);
+    waiter_wait(&io->waiter);
+    if (io->stat.status < 0)
+        return io->stat.status;
+    ret->note = io->stat.note;
+    /* It may have been written while there were fewer stores, for fewer copies. */
+    ret->note.red = (struct vs_redundancy){ VS_RED_REPLICATE, 1, HEAL_SEGMENT_COPIES - 1 };
+    ret->len = io->stat.payload_bytes;
+    table_crc = io->stat.table_crc;
+    memcpy(ret->sha256, io->stat.sha256, sizeof(ret->sha256));
+    ret->data = malloc(ret->len + 1);
+    if (ret->data == NULL)
+        return -ENOMEM;
+    io->get =
+        (struct store_get){ .key = *key, .bytes = ret->len, .dst = ret->data, .done = get_done };
+    chunk_store_get(store, &io->get);
+    waiter_wait(&io->waiter);
+    r = io->get.status < 0 ? io->get.status : frag_verify(&io->get, table_crc, ret->len);
+    if (r < 0) {
+        free(ret->data);
+        ret->data = NULL;
+    }
+    return r;
+}
+
+static int copy_write(struct chunk_store *store, const struct frag_key *key,
+                      const struct segment_bytes *bytes)
+{
+    VS_AUTO_FREE struct segment_io *io = calloc(1, sizeof(*io));
+
+    if (io == NULL)
+        return -ENOMEM;
+    io->waiter = (struct waiter)WAITER_INIT;
+    io->put = (struct store_put){ .key = *key,
+                                  .note = &bytes->note,
+                                  .data = bytes->data,
+                                  .bytes = bytes->len,
+                                  .done = put_done };
+    memcpy(io->put.sha256, bytes->sha256, sizeof(io->put.sha256));
+    chunk_store_put(store, &io->put);
+    waiter_wait(&io->waiter);
+    return io->put.status;
+}
+
+/* ---- all stores ---- */
+
+/* Read any copy that is good. */
+static int copies_read(const struct heal_env *env, const struct vs_id *id, const struct copies *c,
+                       struct segment_bytes *ret)
+{
+    int r = -ENOENT;
+
+    for (unsigned f = 0; f < HEAL_SEGMENT_COPIES && r < 0; f++) {
+        struct frag_key key = { *id, (uint8_t)f, 1 };
+
+        if (c->at[f] != STORE_SET_MAX)
+            r = copy_read(env->now->at[c->at[f]].store, &key, ret);
+    }
+    return r;
+}
+
+/* Write copies until there are enough, under the numbers that no staying store has. */
+static int copies_add(const struct heal_env *env, const struct vs_id *id, struct copies *c,
+                      const struct segment_bytes *bytes)
+{
+    unsigned have = copies_staying(env->now, c->has), want = copies_wanted(env->now), f = 0;
+    int made = 0;
+
+    for (unsigned i = 0; i < env->now->count && have < want; i++) {
+        const struct heal_store_now *n = &env->now->at[i];
+        struct frag_key key = { .chunk = *id, .generation = 1 };
+
+        if (!n->takes_data || n->store == NULL || (c->has >> i & 1) != 0)
+            continue;
+        while (f < HEAL_SEGMENT_COPIES && c->at[f] != STORE_SET_MAX &&
+               stays(&env->now->at[c->at[f]]))
+            f++;
+        if (f == HEAL_SEGMENT_COPIES)
+            break;
+        key.fragment = (uint8_t)f;
+        if (copy_write(n->store, &key, bytes) < 0)
+            continue;
+        c->at[f] = i;
+        c->has |= UINT64_C(1) << i;
+        have++;
+        made++;
+    }
+    return have >= want ? made : -ENOSPC;
+}
+
+/* Remove the copies on stores that are to be emptied. */
+static int copies_drop(const struct heal_env *env, const struct vs_id *id, const struct copies *c)
+{
+    int dropped = 0;
+
+    for (unsigned i = 0; i < env->now->count; i++) {
+        const struct heal_store_now *n = &env->now->at[i];
+
+        if ((c->has >> i & 1) == 0 || n->state != HEAL_STORE_LEAVING)
+            continue;
+        for (unsigned f = 0; f < HEAL_SEGMENT_COPIES; f++) {
+            struct frag_key key = { *id, (uint8_t)f, 1 };
+
+            dropped += collect_delete(n->store, &key, 1) == 0; /* 0 also when it was not there */
+        }
+    }
+    return dropped;
+}
+
+int heal_segment(const struct heal_env *env, const struct vs_id *id)
+{
+    struct segment_bytes bytes = { .data = NULL };
+    struct meta_reg reg = { .id = *id };
+    struct copies c;
+    int made, r = meta_regs_read(env->meta, id, 1, &reg);
+
+    if (r == 0)
+        r = reg.status;
+    if (r == 0 && (reg.current.len == 0 || reg.current.data[0] != PLACE_SEGMENT))
+        r = -ESTALE;
+    meta_regs_close(&reg, 1);
+    if (r < 0)
+        return r == -ENOENT ? -ESTALE : r;
+    copies_find(env, id, &c);
+    if (!heal_segment_is_due(env->now, c.has))
+        return 0;
+    r = copies_read(env, id, &c, &bytes);
+    if (r < 0)
+        return r;
+    made = copies_add(env, id, &c, &bytes);
+    free(bytes.data);
+    return made < 0 ? made : made + copies_drop(env, id, &c);
+}

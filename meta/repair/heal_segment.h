@@ -1,0 +1,23 @@
+/* heal_segment: keeps enough copies of a manifest's segment on the stores, from which salvage
+ * learns which chunks a file has (meta/model/segment_note.h).
+ *
+ * Happy path: a copy is read from a store that has one, and written to stores that have none; then
+ * stores that are to be emptied give up theirs. Failure: what is not copied now is copied by the
+ * next pass. Nobody who reads films needs these copies: the registers have everything.
+ *
+ * Threads: any that may block, but no thread of the metadata or of a store. */
+#ifndef VS_META_REPAIR_HEAL_SEGMENT_H
+#define VS_META_REPAIR_HEAL_SEGMENT_H
+
+#include "meta/repair/heal_chunk.h"
+
+#define HEAL_SEGMENT_COPIES 5
+
+/* Are there too few copies, or is one on a store that is to be emptied? Bit i of `has`: entry i of
+ * the set has one. A segment without any copy is left alone: there is nothing to copy. */
+bool heal_segment_is_due(const struct heal_stores *now, uint64_t has);
+
+/* Returns how many copies were written or removed; -ESTALE the segment was deleted. */
+int heal_segment(const struct heal_env *env, const struct vs_id *id);
+
+#endif

@@ -1,0 +1,113 @@
+/* heal_stores: watches for a repair which stores are up, and since when others are down. */
+#include "meta/repair/heal_stores.h"
+#include "common/base/assert.h"
+#include "common/base/clock.h"
+#include "meta/inventory/store_domains.h"
+#include <math.h>
+
+#define COPY_READ_BYTES (1u << 20) /* size of a typical read of a film that many people watch */
+#define SPEED_MAX       10.0       /* Larger differences count as this one. */
+/* A store with less room is almost full: it gets no whole copies, however fast it is. */
+#define ROOM_BYTES      (2 * (uint64_t)FRAG_BYTES_MAX)
+
+static enum heal_store state_of(const struct store_set_entry *e, const struct store_health *h,
+                                int64_t down_ns, int64_t repair_after_ns)
+{
+    enum store_takes takes = (enum store_takes)atomic_load(&e->takes);
+
+    if (h->state == STORE_DOWN)
+        return takes == STORE_REMOVED || down_ns >= repair_after_ns ? HEAL_STORE_GONE
+                                                                    : HEAL_STORE_AWAY;
+    return takes >= STORE_TAKES_NOTHING ? HEAL_STORE_LEAVING : HEAL_STORE_UP;
+}
+
+/* Say whether a store that is being emptied has kept the rest of its fragments for HEAL_LEFT_NS:
+ * uploads may have stored them after the last check of all chunks. One more check for each such
+ * number is enough, because some may have no other place. */
+static bool has_left_over(struct heal_store_now *n, const struct heal_store_now *was,
+                          uint64_t fragments, int64_t now_ns)
+{
+    n->left = n->state == HEAL_STORE_LEAVING ? fragments : 0;
+    n->left_since_ns = n->left == was->left ? was->left_since_ns : now_ns;
+    if (n->left == 0 || n->left_since_ns == 0 || now_ns - n->left_since_ns < HEAL_LEFT_NS)
+        return false;
+    n->left_since_ns = 0;
+    return true;
+}
+
+/* Say how many times better this entry serves reads than the first one. */
+static double speed_of(struct store_set *set, unsigned i)
+{
+    struct node_view view, first;
+
+    store_set_look(set, 0, COPY_READ_BYTES, false, &first);
+    store_set_look(set, i, COPY_READ_BYTES, false, &view);
+    return fmin(fmax(node_view_gain(&view, &first), 1 / SPEED_MAX), SPEED_MAX);
+}
+
+static void map_add(struct heal_stores *s, const struct heal_store_now *n, uint64_t domain,
+                    double speed, const struct store_health *h)
+{
+    bool has_room = n->takes_data && h->free_bytes >= ROOM_BYTES;
+    uint64_t copies = (uint64_t)((double)h->free_bytes * speed * speed) + 1;
+
+    VS_ASSERT(placement_add(&s->map, n->node, domain, h->place, h->free_bytes + 1, n->takes_data) ==
+                  0 &&
+              placement_add(&s->copies, n->node, domain, h->place, copies, has_room) == 0 &&
+              placement_add(&s->roomy, n->node, domain, h->place, h->free_bytes, has_room) == 0);
+}
+
+bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repair_after_ns,
+                      int64_t now_ns)
+{
+    unsigned count = set->count;
+    bool is_new = count != s->count;
+
+    placement_clear(&s->map);
+    placement_clear(&s->copies);
+    placement_clear(&s->roomy);
+    for (unsigned i = 0; i < count; i++) {
+        struct store_set_entry *e = &set->entries[i];
+        struct heal_store_now *n = &s->at[i],
+                              was = i < s->count ? *n : (struct heal_store_now){ 0 };
+        struct store_health h;
+
+        store_set_health(set, i, &h);
+        *n = (struct heal_store_now){ .node = e->node,
+                                      .store = atomic_load(&e->store),
+                                      .down_since_ns = was.down_since_ns,
+                                      .corrupt_records = h.corrupt_records };
+        if (h.state != STORE_DOWN)
+            n->down_since_ns = 0;
+        else if (n->down_since_ns == 0)
+            n->down_since_ns = now_ns;
+        n->state = state_of(e, &h, now_ns - n->down_since_ns, repair_after_ns);
+        n->takes_data =
+            n->state == HEAL_STORE_UP && h.state == STORE_UP && atomic_load(&e->takes) == 0;
+        if (n->state != HEAL_STORE_AWAY && n->state != HEAL_STORE_GONE &&
+            (i >= s->count || n->state != was.state || n->store != was.store ||
+             n->corrupt_records != was.corrupt_records))
+            s->damaged |= UINT64_C(1) << i;
+        is_new = has_left_over(n, &was, h.fragments, now_ns) || is_new || n->state != was.state ||
+                 n->store != was.store || n->takes_data != was.takes_data;
+        map_add(s, n, store_domain(e, i), speed_of(set, i), &h);
+    }
+    s->count = count;
+    return is_new;
+}
+
+bool heal_stores_unsettled(const struct heal_stores *s, int64_t now_ns)
+{
+    for (unsigned i = 0; i < s->count; i++)
+        if (s->at[i].state == HEAL_STORE_AWAY && now_ns - s->at[i].down_since_ns < HEAL_SETTLE_NS)
+            return true;
+    return false;
+}
+
+const struct heal_store_now *heal_stores_find(const struct heal_stores *s, uint32_t node)
+{
+    for (unsigned i = 0; i < s->count; i++)
+        if (s->at[i].node == node)
+            return &s->at[i];
+    return NULL;
+}

@@ -1,0 +1,101 @@
+/* tolerance: how many disks and machines may fail, by where the fragments are. */
+#include "meta/inventory/tolerance.h"
+#include "tests/support/store_twist.h"
+#include "tests/support/wfile_rig.h"
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+/* Each hexadecimal digit of `disks` is a disk; 0 is a node of an older version. */
+static struct hardware {
+    unsigned disks, machine;
+} hardware[RIG_STORES];
+
+static void report_hardware(void *arg, struct store_health *h)
+{
+    const struct hardware *of = arg;
+
+    h->device = 7;
+    h->machine = of->machine;
+    h->disks.count = 0;
+    for (unsigned left = of->disks; left != 0; left >>= 4)
+        disk_set_add(&h->disks, left & 15);
+}
+
+static void map_init(struct tolerance_map *m, struct rig *r, const struct hardware of[RIG_STORES])
+{
+    for (unsigned i = 0; i < RIG_STORES; i++) {
+        const struct store_twist twist = { .arg = &hardware[i], .healthy = report_hardware };
+
+        hardware[i] = of[i];
+        store_twist_set(store_twist_entry(&r->fs.stores, i), &twist);
+    }
+    tolerance_map_init(m, &r->fs.stores);
+}
+
+static struct place_value on_first_nodes(uint8_t k, uint8_t m)
+{
+    struct place_value v = { .state = PLACE_LIVE, .red = { VS_RED_RS, k, m } };
+
+    for (unsigned f = 0; f < (unsigned)k + m; f++)
+        v.frag[f].node = f + 1;
+    return v;
+}
+
+static void the_units_with_the_most_fragments_fail_first(void **state)
+{
+    static const struct {
+        struct hardware of[RIG_STORES];
+        struct tolerance is;
+    } rows[] = {
+        { { { 1, 1 }, { 1, 1 }, { 1, 1 }, { 1, 1 }, { 1, 1 } }, { 0, 0, 1, 1, true } },
+        { { { 1, 1 }, { 2, 2 }, { 3, 3 }, { 4, 4 }, { 5, 5 } }, { 2, 2, 5, 5, true } },
+        { { { 1, 1 }, { 2, 1 }, { 3, 2 }, { 4, 2 }, { 5, 3 } }, { 2, 1, 5, 3, true } },
+        { { { 1, 1 }, { 2, 1 }, { 3, 1 }, { 1, 1 }, { 1, 1 } }, { 0, 0, 3, 1, true } },
+        { { { 0x16, 1 }, { 0x27, 1 }, { 3, 1 }, { 4, 1 }, { 5, 1 } }, { 2, 0, 7, 1, true } },
+        { { { 0x12, 1 }, { 2, 1 }, { 3, 1 }, { 4, 1 }, { 5, 1 } }, { 1, 0, 5, 1, true } },
+        { { { 1, 1 }, { 0, 0 }, { 0, 0 }, { 1, 1 }, { 1, 1 } }, { 0, 0, 1, 2, false } },
+    };
+    const struct place_value v = on_first_nodes(3, 2);
+    struct tolerance_map m;
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        map_init(&m, *state, rows[i].of);
+        for (int chunks = 0; chunks < 2; chunks++) { /* A new chunk would be placed like this. */
+            assert_int_equal(m.worst.disks, rows[i].is.disks);
+            assert_int_equal(m.worst.machines, rows[i].is.machines);
+            assert_int_equal(m.worst.of_disks, rows[i].is.of_disks);
+            assert_int_equal(m.worst.of_machines, rows[i].is.of_machines);
+            assert_int_equal(m.worst.has_machines, rows[i].is.has_machines);
+            tolerance_map_add(&m, &v, UINT64_MAX);
+        }
+    }
+}
+
+static void the_worst_chunk_counts(void **state)
+{
+    static const struct hardware of[] = { { 1, 1 }, { 2, 2 }, { 3, 3 }, { 4, 4 }, { 5, 5 } };
+    const struct place_value coded = on_first_nodes(3, 2), copies = on_first_nodes(1, 3);
+    struct tolerance_map m;
+
+    map_init(&m, *state, of);
+    tolerance_map_add(&m, &copies, UINT64_MAX);
+    assert_int_equal(m.worst.disks, 3);
+    tolerance_map_add(&m, &coded, 0x1e);
+    tolerance_map_add(&m, &coded, 0x1f);
+    assert_int_equal(m.worst.disks, 1);
+    assert_int_equal(m.worst.machines, 1);
+    tolerance_map_add(&m, &coded, 0x03); /* lost */
+    assert_int_equal(m.worst.disks, 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RIG_TEST(the_units_with_the_most_fragments_fail_first),
+        RIG_TEST(the_worst_chunk_counts),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,499 @@
+/* heal: what is lost is made again without anybody asking. */
+#include "common/base/err.h"
+#include "meta/model/redundancy.h"
+#include "meta/repair/heal.h"
+#include "meta/tiering/heal_forms.h"
+#include "meta/tiering/redundancy_config.h"
+#include "tests/support/collect_rig.h"
+#include "tests/support/store_mem.h"
+#include "tests/support/store_sync.h"
+#include "tests/support/timing.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include <cmocka.h>
+
+#define CHUNKS  40
+#define LOOK_NS (2 * VS_NS_PER_MS)
+
+static const struct vs_redundancy rs32 = { VS_RED_RS, 3, 2 };
+
+struct heal_rig {
+    struct collect_rig *f;
+    struct vs_exec *compute, *exec;
+    struct heal *heal;
+    struct vs_id chunk[CHUNKS];
+    struct heal_config config;
+    _Atomic uint64_t leftover;
+};
+
+static void leftover(void *arg, uint64_t entries)
+{
+    struct heal_rig *r = arg;
+
+    atomic_fetch_or(&r->leftover, entries);
+}
+
+static int setup(void **state)
+{
+    struct heal_rig *r = calloc(1, sizeof(*r));
+
+    r->f = crig_new();
+    while (r->f->set.count < 5)
+        crig_add_node(r->f);
+    assert_int_equal(vs_exec_start(&r->compute, "compute", 1), 0);
+    assert_int_equal(vs_exec_start(&r->exec, "heal", 1), 0);
+    crig_open_session(r->f, CHUNKS);
+    for (unsigned i = 0; i < CHUNKS; i++)
+        r->chunk[i] = crig_write_chunk(r->f, rs32, i, 1000 + i, 1);
+    r->config = (struct heal_config){ .meta = r->f->meta,
+                                      .stores = &r->f->set,
+                                      .exec = r->exec,
+                                      .compute = r->compute,
+                                      .clock = &vs_clock_system,
+                                      .repair_after_ns = 1,
+                                      .look_ns = LOOK_NS,
+                                      .leftover = leftover,
+                                      .arg = r };
+    *state = r;
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    struct heal_rig *r = *state;
+
+    heal_stop(r->heal);
+    vs_exec_stop(r->exec);
+    vs_exec_stop(r->compute);
+    crig_free(r->f);
+    free(r);
+    return 0;
+}
+
+static void start(struct heal_rig *r)
+{
+    assert_int_equal(heal_start(&r->heal, &r->config), 0);
+}
+
+static unsigned whole(struct heal_rig *r)
+{
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < CHUNKS; i++)
+        n += crig_is_whole(r->f, &r->chunk[i]);
+    return n;
+}
+
+/* Wait until so many chunks were healed, and wait for a store, and nothing is due. */
+static struct repair_report await(struct heal_rig *r, uint64_t healed, uint64_t waiting)
+{
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
+    struct repair_report s;
+
+    for (;;) {
+        heal_get_report(r->heal, &s);
+        if (s.is_known && s.healed == healed && s.waiting == waiting && s.due + s.move_due == 0 &&
+            !s.is_looking)
+            return s;
+        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
+        nanosleep(&(struct timespec){ .tv_nsec = LOOK_NS }, NULL);
+    }
+}
+
+static void a_lost_store_waits_for_a_new_one_which_is_then_filled(void **state)
+{
+    struct heal_rig *r = *state;
+
+    store_mem_set_down(r->f->stores[2], true);
+    start(r);
+    await(r, 0, CHUNKS); /* five domains: no other store may have a second fragment */
+    crig_add_node(r->f);
+    await(r, CHUNKS, 0);
+    assert_int_equal(whole(r), CHUNKS);
+    assert_int_equal(r->leftover, 1 << 2);
+}
+
+static void an_emptied_store_is_filled_again(void **state)
+{
+    struct heal_rig *r = *state;
+    struct chunk_store *empty;
+    struct repair_report s;
+
+    start(r);
+    await(r, 0, 0);
+    assert_int_equal(store_mem_new(&empty, r->f->store_exec), 0);
+    assert_int_equal(store_set_replace(&r->f->set, 1, empty, "/new"), 0);
+    r->f->stores[1] = empty;
+    s = await(r, CHUNKS, 0);
+    assert_int_equal(s.read_bytes, 3 * s.written_bytes);
+    assert_int_equal(whole(r), CHUNKS);
+    assert_int_equal(crig_place(r->f, &r->chunk[0]).generation, 1);
+}
+
+static void a_reader_s_report_is_followed_at_once(void **state)
+{
+    struct heal_rig *r = *state;
+    struct frag_key key = { r->chunk[7], 0, 1 };
+
+    start(r);
+    await(r, 0, 0);
+    assert_int_equal(store_mem_flip(r->f->stores[0], &key, 0), 0);
+    bad_frags_add(&r->f->set.bad_frags,
+                  &(struct bad_frag){ .key = key, .node = 1, .status = -VS_ECORRUPT });
+    await(r, 1, 0);
+    assert_int_equal(whole(r), CHUNKS);
+}
+
+static void what_a_scrub_finds_is_healed(void **state)
+{
+    struct heal_rig *r = *state;
+
+    assert_int_equal(store_mem_damage(r->f->stores[0], &(struct frag_key){ r->chunk[3], 0, 1 }), 0);
+    start(r);
+    await(r, 1, 0); /* found before the start */
+    for (unsigned i = 10; i < 20; i++)
+        assert_int_equal(store_mem_damage(r->f->stores[1], &(struct frag_key){ r->chunk[i], 1, 1 }),
+                         0);
+    await(r, 11, 0);
+    assert_int_equal(whole(r), CHUNKS);
+    assert_int_equal(crig_place(r->f, &r->chunk[3]).generation, 1);
+}
+
+static void a_store_is_emptied(void **state)
+{
+    struct heal_rig *r = *state;
+    uint32_t count;
+    struct frag_key key, first = { 0 };
+
+    crig_add_node(r->f);
+    start(r);
+    await(r, 0, 0);
+    atomic_store(&r->f->set.entries[4].takes, STORE_TAKES_NOTHING);
+    await(r, CHUNKS, 0);
+    assert_int_equal(whole(r), CHUNKS);
+    assert_int_equal(
+        sync_list(&(struct sync_store){ .s = r->f->stores[4] }, &first, &key, 1, &count), 0);
+    assert_int_equal(count, 0);
+}
+
+static unsigned held_by(struct heal_rig *r, unsigned entry)
+{
+    struct store_health h;
+
+    store_set_health(&r->f->set, entry, &h);
+    return (unsigned)h.fragments;
+}
+
+/* Wait until nothing is due, and a fragment was moved since the start. */
+static uint64_t await_moves(struct heal_rig *r)
+{
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
+    struct repair_report s;
+
+    for (;;) {
+        heal_get_report(r->heal, &s);
+        if (s.moved > 0 && s.move_due == 0 && s.due == 0 && !s.is_looking)
+            return s.moved;
+        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
+        nanosleep(&(struct timespec){ .tv_nsec = LOOK_NS }, NULL);
+    }
+}
+
+static void a_new_store_fills_up_after_the_repairs(void **state)
+{
+    struct heal_rig *r = *state;
+
+    r->config.balance_bytes = 1;
+    start(r);
+    await(r, 0, 0); /* five domains: nothing can move */
+    store_mem_set_down(r->f->stores[0], true);
+    await(r, 0, CHUNKS);
+    crig_add_node(r->f);
+    crig_add_node(r->f);
+    await_moves(r);
+    assert_int_equal(whole(r), CHUNKS);
+    for (unsigned i = 1; i < 7; i++) /* 200 fragments on six stores */
+        assert_in_range(held_by(r, i), CHUNKS * 5 / 6 - 2, CHUNKS * 5 / 6 + 2);
+}
+
+static void a_new_store_fills_up_although_no_repair_writes_anything(void **state)
+{
+    struct heal_rig *r = *state;
+
+    for (uint8_t i = 0; i < 3; i++) /* too many to repair it */
+        assert_int_equal(store_mem_damage(r->f->stores[i], &(struct frag_key){ r->chunk[3], i, 1 }),
+                         0);
+    r->config.balance_bytes = 1;
+    crig_add_node(r->f);
+    start(r);
+    await_moves(r);
+    assert_in_range(held_by(r, 5), CHUNKS * 5 / 6 - 2, CHUNKS * 5 / 6 + 2);
+}
+
+static void fragments_that_came_into_one_domain_are_parted(void **state)
+{
+    struct heal_rig *r = *state;
+
+    for (unsigned i = 3; i < 5; i++) /* as when two disks are put into one machine */
+        r->f->set.entries[i].domain = 9;
+    crig_add_node(r->f);
+    start(r);
+    await(r, CHUNKS, 0);
+    assert_int_equal(whole(r), CHUNKS);
+    assert_int_equal(held_by(r, 3) + held_by(r, 4), CHUNKS);
+    assert_int_equal(held_by(r, 5), CHUNKS);
+}
+
+static void a_healer_that_is_killed_is_continued_by_the_next(void **state)
+{
+    struct heal_rig *r = *state;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
+    struct repair_report s;
+
+    r->config.balance_bytes = 1;
+    crig_add_node(r->f);
+    start(r);
+    do
+        heal_get_report(r->heal, &s);
+    while (s.moved == 0);
+    heal_stop(r->heal);
+    start(r);
+    while (held_by(r, 5) < CHUNKS * 5 / 6 - 2) {
+        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
+        nanosleep(&(struct timespec){ .tv_nsec = LOOK_NS }, NULL);
+    }
+    await(r, 0, 0);
+    assert_int_equal(whole(r), CHUNKS);
+    assert_in_range(held_by(r, 5), CHUNKS * 5 / 6 - 2, CHUNKS * 5 / 6 + 2);
+}
+
+/* Wait until so many chunks were recoded since the start, and no others are to be. */
+static void await_recoded(struct heal_rig *r, uint64_t recoded)
+{
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
+    struct repair_report s;
+
+    for (;;) {
+        heal_get_report(r->heal, &s);
+        if (s.recoded == recoded && s.recode_due == 0 && !s.is_looking)
+            return;
+        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
+        nanosleep(&(struct timespec){ .tv_nsec = LOOK_NS }, NULL);
+    }
+}
+
+/* Set a form, as its owner does. */
+static void set_form(struct heal_rig *r, uint64_t ino, const char *form, uint64_t recoded)
+{
+    struct ns_entry e = { .kind = NS_E_SETXATTR,
+                          .ino = ino,
+                          .name = REDUNDANCY_XATTR,
+                          .name_len = strlen(REDUNDANCY_XATTR),
+                          .value = form,
+                          .value_len = strlen(form) };
+
+    assert_int_equal(crig_change(r->f, &e, NULL), 0);
+    await_recoded(r, recoded);
+}
+
+static void assert_film(struct heal_rig *r, const struct rig_file *film, const char *form)
+{
+    for (unsigned i = 0; i < 4; i++) {
+        struct place_value v = crig_place(r->f, &film->chunks[i]);
+        char text[24];
+
+        vs_redundancy_to_text(&v.red, text);
+        assert_string_equal(text, form);
+        assert_true(crig_is_whole(r->f, &film->chunks[i]));
+    }
+}
+
+static struct rig_file put_film(struct heal_rig *r)
+{
+    struct rig_file film;
+
+    crig_open_session(r->f, 16);
+    for (unsigned i = 0; i < 4; i++)
+        film.chunks[i] = crig_write_chunk(r->f, rs32, i, CRIG_CHUNK_BYTES, 1);
+    crig_link_file(r->f, &film, 4, rs32);
+    return film;
+}
+
+static void a_file_that_is_watched_much_gets_copies(void **state)
+{
+    struct heal_rig *r = *state;
+    struct rig_file film = put_film(r);
+    struct views_item item = { .ino = film.ino, .count = 1100, .report = film.segment };
+    struct ns_entry e = { .kind = NS_E_VIEWS,
+                          .now = { .s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S } };
+    struct vs_buf report = { 0 };
+
+    start(r);
+    await(r, 0, 0);
+    assert_int_equal(views_report_encode(&item, 1, &report), 0);
+    e.value = report.data;
+    e.value_len = report.len;
+    assert_int_equal(crig_change(r->f, &e, NULL), 0);
+    vs_buf_close(&report);
+    await_recoded(r, 4);
+    assert_film(r, &film, "replicate:3");
+    assert_int_equal(whole(r), CHUNKS);
+}
+
+static void a_file_gets_the_form_set_for_it_or_for_its_folder(void **state)
+{
+    struct heal_rig *r = *state;
+    struct rig_file film = put_film(r);
+
+    start(r);
+    await(r, 0, 0);
+    set_form(r, NS_INO_ROOT, "replicate:3", 4);
+    assert_film(r, &film, "replicate:3");
+    set_form(r, film.ino, "rs:2+2", 8); /* the nearest one counts */
+    assert_film(r, &film, "rs:2+2");
+    set_form(r, film.ino, "auto", 12);
+    assert_film(r, &film, "replicate:3");
+    set_form(r, NS_INO_ROOT, "auto", 16);
+    assert_film(r, &film, "rs:3+2");
+    assert_int_equal(whole(r), CHUNKS); /* those of no file keep their form */
+    assert_int_equal(crig_place(r->f, &r->chunk[0]).generation, 1);
+}
+
+/* Change a setting of the store, and wait until so many chunks were recoded since the start. */
+static void set_rule(struct heal_rig *r, const char *name, const char *value, uint64_t recoded)
+{
+    struct vs_json *changes = vs_json_object();
+    const struct redundancy_domains domains = { { 5, 5, 0 } };
+    char why[REDUNDANCY_RULES_WHY_BYTES];
+    struct redundancy_rules rules;
+
+    vs_json_set_text(changes, name, value);
+    assert_int_equal(
+        redundancy_config_change(r->f->meta, &vs_clock_system, changes, &domains, &rules, why), 0);
+    vs_json_free(changes);
+    await_recoded(r, recoded);
+}
+
+static void the_settings_of_the_store_decide(void **state)
+{
+    struct heal_rig *r = *state;
+    struct rig_file film = put_film(r);
+
+    start(r);
+    await(r, 0, 0);
+    set_rule(r, "cold", "rs:2+2", 4);
+    assert_film(r, &film, "rs:2+2");
+    /* Chunks of an upload that goes on are in no file yet, so nobody knows their form. */
+    assert_int_equal(crig_place(r->f, &r->chunk[0]).generation, 1);
+    set_rule(r, "day_bytes", "1", 4);
+    set_rule(r, "cold", "auto", 4); /* the day's limit is reached */
+    assert_film(r, &film, "rs:2+2");
+    set_rule(r, "day_bytes", "1T", 8);
+    assert_film(r, &film, "rs:3+2");
+    assert_int_equal(whole(r), CHUNKS);
+}
+
+/* No node changes its state in these tests, so nothing starts a check of all chunks. */
+static void a_weak_chunk_is_repaired_while_its_upload_is_open(void **state)
+{
+    struct heal_rig *r = *state;
+    const struct vs_redundancy two_copies = { VS_RED_REPLICATE, 1, 1 };
+    struct vs_id id;
+
+    start(r);
+    await(r, 0, 0);
+    crig_open_session(r->f, 1);
+    id = crig_write_chunk(r->f, two_copies, 1, CRIG_CHUNK_BYTES, 1);
+    await(r, 1, 0);
+    assert_int_equal(crig_place(r->f, &id).red.k, 3);
+    assert_true(crig_is_whole(r->f, &id));
+}
+
+static void short_chunks_get_all_fragments_when_their_upload_has_finished(void **state)
+{
+    struct heal_rig *r = *state;
+    const struct vs_redundancy rs22 = { VS_RED_RS, 2, 2 };
+    struct rig_file film;
+
+    /* The first check of all chunks finds two of them, and the acceptor reports the others. */
+    crig_open_session(r->f, 16);
+    for (unsigned i = 0; i < 4; i++) {
+        if (i == 2) {
+            start(r);
+            await(r, 0, 0);
+        }
+        film.chunks[i] = crig_write_chunk(r->f, rs22, i, CRIG_CHUNK_BYTES, 1);
+    }
+    crig_link_file(r->f, &film, 4, rs22);
+    await_recoded(r, 4);
+    assert_film(r, &film, "rs:3+2");
+}
+
+/* A leader that changes more often than the interval would otherwise never recode such a chunk. */
+static void an_unlisted_chunk_is_checked_without_waiting_for_the_next_look(void **state)
+{
+    struct heal_rig *r = *state;
+    struct heal_forms f = { .meta = r->f->meta,
+                            .clock = &vs_clock_system,
+                            .look_ns = 3600 * VS_NS_PER_S };
+    const struct vs_form copies = { .red = { .kind = VS_RED_REPLICATE, .k = 1, .m = 2 } };
+    const struct redundancy_domains domains = { .of = { [VS_PLACE_ANY] = 5, [VS_PLACE_DISK] = 5 } };
+    const struct vs_id id = vs_id_make(1, 1, 1, VS_ID_CHUNK);
+
+    assert_true(heal_forms_look(&f));
+    (void)heal_forms_want_found(&f, &id, 0, &copies, &domains);
+    assert_false(heal_forms_has_changed(&f));
+    assert_false(heal_forms_look(&f));
+    assert_true(heal_forms_has_changed(&f));
+    heal_forms_close(&f);
+}
+
+/* A process that is killed again and again while it recodes. */
+static void restarts_do_not_lift_the_limit_of_a_day(void **state)
+{
+    struct heal_rig *r = *state;
+    unsigned starts = 0;
+    bool may_recode = true;
+
+    while (may_recode && starts < 100) {
+        struct heal_forms f = { .meta = r->f->meta, .clock = &vs_clock_system, .look_ns = 1 };
+
+        assert_true(heal_forms_look(&f));
+        may_recode = heal_forms_may_recode(&f);
+        heal_forms_close(&f);
+        starts += may_recode;
+    }
+    assert_int_equal(starts, 64);
+}
+
+#define HEAL_TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        HEAL_TEST(a_lost_store_waits_for_a_new_one_which_is_then_filled),
+        HEAL_TEST(an_emptied_store_is_filled_again),
+        HEAL_TEST(a_reader_s_report_is_followed_at_once),
+        HEAL_TEST(what_a_scrub_finds_is_healed),
+        HEAL_TEST(a_store_is_emptied),
+        HEAL_TEST(a_new_store_fills_up_after_the_repairs),
+        HEAL_TEST(a_new_store_fills_up_although_no_repair_writes_anything),
+        HEAL_TEST(fragments_that_came_into_one_domain_are_parted),
+        HEAL_TEST(a_healer_that_is_killed_is_continued_by_the_next),
+        HEAL_TEST(a_file_that_is_watched_much_gets_copies),
+        HEAL_TEST(the_settings_of_the_store_decide),
+        HEAL_TEST(an_unlisted_chunk_is_checked_without_waiting_for_the_next_look),
+        HEAL_TEST(a_weak_chunk_is_repaired_while_its_upload_is_open),
+        HEAL_TEST(short_chunks_get_all_fragments_when_their_upload_has_finished),
+        HEAL_TEST(restarts_do_not_lift_the_limit_of_a_day),
+        HEAL_TEST(a_file_gets_the_form_set_for_it_or_for_its_folder),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

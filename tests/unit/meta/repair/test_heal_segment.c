@@ -1,0 +1,135 @@
+/* heal_segment: the stores keep enough copies of what salvage needs. */
+#include "common/base/clock.h"
+#include "common/base/err.h"
+#include "meta/repair/heal_segment.h"
+#include "tests/support/collect_rig.h"
+#include "tests/support/store_mem.h"
+#include "tests/support/store_sync.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+struct segment_rig {
+    struct collect_rig *f;
+    struct rig_file file;
+    struct heal_stores now;
+    struct heal_env env;
+};
+
+/* A file whose segment has copies 0 .. 4 on nodes 1 .. 5 of six. */
+static int setup(void **state)
+{
+    struct segment_rig *r = calloc(1, sizeof(*r));
+
+    r->f = crig_new();
+    while (r->f->set.count < 6)
+        crig_add_node(r->f);
+    crig_put_file(r->f, &r->file, 1);
+    for (unsigned n = 1; n <= 5; n++)
+        crig_put_frag(r->f, n, &r->file.segment, (uint8_t)(n - 1), 1);
+    r->env = (struct heal_env){ .meta = r->f->meta, .stores = &r->f->set, .now = &r->now };
+    *state = r;
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    struct segment_rig *r = *state;
+
+    crig_free(r->f);
+    free(r);
+    return 0;
+}
+
+static int heal(struct segment_rig *r)
+{
+    heal_stores_look(&r->now, &r->f->set, 1, VS_NS_PER_S);
+    heal_stores_look(&r->now, &r->f->set, 1, 2 * VS_NS_PER_S);
+    return heal_segment(&r->env, &r->file.segment);
+}
+
+static bool has(struct segment_rig *r, unsigned node, unsigned number)
+{
+    return crig_has_frag(r->f, node, &r->file.segment, (uint8_t)number, 1);
+}
+
+static void five_copies_are_enough(void **state)
+{
+    struct segment_rig *r = *state;
+
+    assert_int_equal(heal(r), 0);
+    assert_false(has(r, 6, 0));
+}
+
+static void a_lost_copy_is_written_to_another_store(void **state)
+{
+    struct segment_rig *r = *state;
+
+    store_mem_set_down(r->f->stores[2], true);
+    assert_int_equal(heal(r), 1);
+    assert_true(has(r, 6, 2));
+    assert_int_equal(heal(r), 0);
+}
+
+static void a_store_that_is_emptied_gives_up_its_copy(void **state)
+{
+    struct segment_rig *r = *state;
+
+    atomic_store(&r->f->set.entries[0].takes, STORE_TAKES_NOTHING);
+    assert_true(heal(r) > 0);
+    assert_false(has(r, 1, 0));
+    assert_true(has(r, 6, 0));
+    assert_int_equal(heal(r), 0);
+}
+
+/* While two of six stores were away, a segment got four copies, and a form without a fifth one. */
+static void a_segment_with_few_copies_gets_all(void **state)
+{
+    static const uint8_t payload[CRIG_CHUNK_BYTES];
+    struct segment_rig *r = *state;
+    struct frag_note note = { .red = { VS_RED_REPLICATE, 1, 2 }, .chunk_bytes = sizeof(payload) };
+
+    for (unsigned n = 0; n < 5; n++) {
+        struct sync_store store = { .s = r->f->stores[n] };
+        struct frag_key key = { r->file.segment, (uint8_t)n, 1 };
+
+        assert_int_equal(sync_del(&store, &key), 0);
+        if (n < 3)
+            assert_int_equal(sync_put(&store, &key, &note, payload, sizeof(payload)), 0);
+    }
+    atomic_store(&r->f->set.entries[0].takes, STORE_TAKES_NOTHING);
+    assert_true(heal(r) > 0);
+    assert_false(has(r, 1, 0));
+    assert_int_equal(heal(r), 0);
+}
+
+static void copies_of_a_deleted_segment_are_left_to_the_collector(void **state)
+{
+    struct segment_rig *r = *state;
+    struct ns_entry forget = { .kind = NS_E_FORGET, .ino = r->file.ino };
+
+    crig_unlink_film(r->f);
+    assert_int_equal(crig_change(r->f, &forget, NULL), 0);
+    crig_drain(r->f);
+    assert_int_equal(heal(r), -ESTALE);
+    assert_false(has(r, 6, 0));
+}
+
+#define SEGMENT_TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        SEGMENT_TEST(five_copies_are_enough),
+        SEGMENT_TEST(a_lost_copy_is_written_to_another_store),
+        SEGMENT_TEST(a_store_that_is_emptied_gives_up_its_copy),
+        SEGMENT_TEST(a_segment_with_few_copies_gets_all),
+        SEGMENT_TEST(copies_of_a_deleted_segment_are_left_to_the_collector),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
