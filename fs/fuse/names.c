@@ -171,7 +171,7 @@ static int create_existing(struct fuse_call *c)
     if (r == 0)
         r = found.inode != NULL ? create_node(c, found.inode) : -ENOMEM;
     if (r == 0 && found.kind == NAMES_STORED)
-        names_set_last(found.inode, c->new_ino, c->name, c->name_len);
+        inode_set_name(found.inode, c->new_ino, c->name, c->name_len);
     if (r == 0)
         r = inbox_open(c->fs, &c->who, c->node->ino, c->fi.flags, &c->file, &c->keep_pages);
     if (r == 0)

@@ -357,7 +357,7 @@ int fuse_entry(struct vsfs *fs, uint64_t since, uint64_t parent, const char *nam
     if (S_ISDIR(attr->mode))
         inbox_dir_seen(fs->inbox, parent, name, len, attr);
     if (name != NULL && nodeid == attr->ino)
-        names_set_last(target, parent, name, len);
+        inode_set_name(target, parent, name, len);
     ret->ino = i->ino;
     inode_looked_up(fs->inodes, i); /* From here on, changes of the inode are sent to the kernel. */
     ret->attr_timeout = fuse_attr_timeout(fs, since, parent, i->ino, target, &now);

@@ -11,73 +11,6 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-struct inbox_dir *inbox_dir_find(struct inbox *b, uint64_t ino)
-{
-    struct inbox_dir *d;
-
-    HASH_FIND(hh, b->dirs, &ino, sizeof(ino), d);
-    return d;
-}
-
-/* Change the number of children of a directory. The caller holds b->lock. */
-static void dir_count_child(struct inbox *b, uint64_t parent, int n)
-{
-    struct inbox_dir *d = inbox_dir_find(b, parent);
-
-    if (d != NULL)
-        d->children += (unsigned)n;
-}
-
-/* Remove a directory from the table. The caller holds b->lock. */
-static void dir_delete(struct inbox *b, struct inbox_dir *d)
-{
-    dir_count_child(b, d->at.dir, -1);
-    HASH_DEL(b->dirs, d);
-    free(d);
-}
-
-/* Set the name of a directory; without text, only its parent. The caller holds b->lock. */
-static void dir_set_name(struct inbox *b, struct inbox_dir *d, struct inbox_name at)
-{
-    dir_count_child(b, d->at.dir, -1);
-    dir_count_child(b, at.dir, 1);
-    d->at = at.len > 0 ? at : inbox_name(at.dir, d->at.text, d->at.len);
-}
-
-bool inbox_dir_seen(struct inbox *b, uint64_t parent, const char *name, size_t len,
-                    const struct ns_attr *dir)
-{
-    struct inbox_dir *d;
-
-    VS_LOCK_SCOPE(&b->lock);
-    d = inbox_dir_find(b, dir->ino);
-    if (d == NULL && dir->ino != NS_INO_INBOX && inbox_dir_find(b, parent) == NULL)
-        return false;
-    if (d == NULL) {
-        if (HASH_COUNT(b->dirs) >= INBOX_DIRS_MAX)
-            return true;
-        d = calloc(1, sizeof(*d));
-        if (d != NULL)
-            d->ino = dir->ino;
-        if (d == NULL || !vs_table_add(b->dirs, ino, sizeof(d->ino), d)) {
-            free(d);
-            return true; /* Files below it are published only at the next start. */
-        }
-    }
-    dir_set_name(b, d, inbox_name(parent, name, len));
-    d->mirror = d->ino == NS_INO_INBOX ? NS_INO_ROOT : dir->mirror;
-    return true;
-}
-
-bool inbox_has_dir(struct inbox *b, uint64_t dir)
-{
-    VS_LOCK_SCOPE(&b->lock);
-    if (inbox_dir_find(b, dir) == NULL)
-        return false;
-    b->last_use_ns = vs_now_ns(b->fs->clock);
-    return true;
-}
-
 /* Return a copy of the entry of a directory; all zero if it is not in the inbox. */
 static struct inbox_dir dir_copy(struct inbox *b, uint64_t dir)
 {
@@ -113,16 +46,6 @@ void inbox_dir_set_mirror(struct inbox *b, uint64_t dir, uint64_t mirror)
         d->mirror = mirror;
 }
 
-void inbox_dir_moved(struct inbox *b, uint64_t dir, struct inbox_name to)
-{
-    struct inbox_dir *d;
-
-    VS_LOCK_SCOPE(&b->lock);
-    d = inbox_dir_find(b, dir);
-    if (d != NULL)
-        dir_set_name(b, d, to);
-}
-
 /* Say whether `d` is the directory `above` or is below it. The caller holds b->lock. */
 static bool dir_is_below(struct inbox *b, const struct inbox_dir *d, uint64_t above)
 {
@@ -143,7 +66,7 @@ void inbox_dir_gone(struct inbox *b, uint64_t dir)
     if (d == NULL || dir == NS_INO_INBOX)
         return;
     if (d->children == 0) {
-        dir_delete(b, d);
+        inbox_dir_delete(b, d);
         return;
     }
     /* The directories are marked first, because dir_is_below() needs the whole table. */
@@ -153,7 +76,7 @@ void inbox_dir_gone(struct inbox *b, uint64_t dir)
     }
     HASH_ITER (hh, b->dirs, d, next) {
         if (d->uses == UINT64_MAX)
-            dir_delete(b, d);
+            inbox_dir_delete(b, d);
     }
 }
 
@@ -205,24 +128,6 @@ bool inbox_dir_busy(struct vsfs *fs, uint64_t dir)
             return true;
     }
     return false;
-}
-
-void inbox_path(struct inbox *b, struct inbox_name at, char ret[INBOX_PATH_MAX])
-{
-    size_t start = INBOX_PATH_MAX;
-    const struct inbox_dir *d;
-
-    VS_LOCK_SCOPE(&b->lock);
-    for (char end = '\0'; at.len < start; end = '/') {
-        ret[--start] = end;
-        start -= at.len;
-        memcpy(ret + start, at.text, at.len);
-        d = inbox_dir_find(b, at.dir);
-        if (d == NULL || d->ino == NS_INO_INBOX)
-            break;
-        at = d->at;
-    }
-    memmove(ret, ret + start, INBOX_PATH_MAX - start);
 }
 
 /* ---- emptied directories ---- */

@@ -12,11 +12,6 @@ struct inbox_expected {
     struct inbox_name target;
 };
 
-static bool is_inbox_dir(struct vsfs *fs, uint64_t dir)
-{
-    return inbox_has_dir(fs->inbox, dir);
-}
-
 int inbox_start(struct inbox **ret, struct vsfs *fs)
 {
     static const struct ns_attr root = { .ino = NS_INO_INBOX };
@@ -36,9 +31,6 @@ int inbox_start(struct inbox **ret, struct vsfs *fs)
         return -ENOMEM;
     }
     *ret = b;
-    fs->is_inbox_dir = is_inbox_dir;
-    fs->not_stored = inbox_not_stored;
-    fs->check_overwrite = inbox_check_overwrite;
     return 0;
 }
 

@@ -24,6 +24,7 @@
 #ifndef VS_FS_INBOX_INBOX_H
 #define VS_FS_INBOX_INBOX_H
 
+#include "fs/inode/inbox_state.h"
 #include "fs/tree/files.h"
 #include "fs/tree/names.h"
 
@@ -36,9 +37,7 @@
 #define INBOX_BATCH_GAP_S       2 /* see fs/inbox/sidecar.c */
 #define INBOX_SIDECAR_WAIT_S    10
 #define INBOX_ALIASES_MAX       65536
-#define INBOX_RESULTS_MAX       64   /* number of results that `inbox ls` shows */
 #define INBOX_LIST_MAX          4096 /* number of files that inbox_list() returns */
-#define INBOX_DEPTH_MAX         256  /* number of directories in a path below the inbox */
 /* `what` of a result for a file whose content the library had under that name already */
 #define INBOX_SAME_TEXT         "same content was there already"
 
@@ -107,11 +106,6 @@ int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
 
 /* ---- directories that the kernel knows ---- */
 
-/* The kernel is about to learn of this directory in `parent`. Remember the directory if it is in
- * the inbox. Returns whether it is. */
-bool inbox_dir_seen(struct inbox *b, uint64_t parent, const char *name, size_t len,
-                    const struct ns_attr *dir);
-bool inbox_has_dir(struct inbox *b, uint64_t dir);
 /* A file in this directory is being written. */
 void inbox_dir_active(struct inbox *b, uint64_t dir);
 /* Say whether the directory is emptied, and therefore not listed. */
@@ -123,9 +117,6 @@ bool inbox_dir_hidden(struct inbox *b, uint64_t dir);
  * name: the inode itself, or its inbox node. NULL when out of memory. */
 struct inode *inbox_node(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
                          uint64_t ino);
-/* Find the name that a stored file has in the inbox, and make it its last known name. 1: found, and
- * *ret has the attributes; 0: it has none. (waits) */
-int inbox_locate(struct vsfs *fs, struct inode *i, struct ns_attr *ret);
 /* Return why the file is not a complete copy of its original, or NULL. (waits) */
 const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr);
 

@@ -7,22 +7,6 @@
 #include <errno.h>
 #include <sys/stat.h>
 
-int inbox_stat(struct vsfs *fs, struct inbox_name at, struct ns_attr *ret)
-{
-    struct meta_req req = { .op = META_LOOKUP, .ino = at.dir, .name = at.text, .name_len = at.len };
-    int r = at.dir != 0 ? meta_call(fs->meta, &req) : -ENOENT;
-
-    *ret = r == 0 ? req.attr : (struct ns_attr){ 0 };
-    return r;
-}
-
-struct inbox_name inbox_name_of(struct inode *i)
-{
-    struct inode_state at = inode_state(i);
-
-    return inbox_name(at.parent, at.name, at.len);
-}
-
 bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b)
 {
     return a->dir == b->dir && a->len == b->len && memcmp(a->text, b->text, a->len) == 0;
@@ -50,7 +34,7 @@ struct inode *inbox_node(struct vsfs *fs, uint64_t parent, const char *name, siz
         return inode_get(fs->inodes, ino);
     node = inode_inbox_node(fs->inodes, ino);
     if (node != NULL)
-        names_set_last(node, parent, name, len);
+        inode_set_name(node, parent, name, len);
     return node;
 }
 

@@ -16,39 +16,14 @@
 
 #define COPY_BYTES (1u << 20)
 
-/* 1: the file is an upload, and *ret has its attributes if it is stored; 0: it is published. */
-static int is_upload(struct vsfs *fs, struct inode *i, struct ns_attr *ret)
-{
-    struct inode_state state = inode_state(i);
-    int r;
-
-    *ret = (struct ns_attr){ 0 };
-    if (!state.is_stored)
-        return !state.displaced;
-    r = inbox_locate(fs, i, ret);
-    return r == 1 ? ret->nlink == 1 : r;
-}
-
 void inbox_relinked(struct vsfs *fs, struct inode *i)
 {
     struct ns_attr attr;
 
-    if (inode_state(i).inbox_writers == 0 || is_upload(fs, i, &attr) != 1)
+    if (inode_state(i).inbox_writers == 0 || inbox_is_upload(fs, i, &attr) != 1)
         return;
     VS_LOCK_SCOPE(&i->lock);
     i->relinked = i->writers > 0;
-}
-
-int inbox_check_overwrite(struct vsfs *fs, struct inode *i)
-{
-    struct inode_state state = inode_state(i);
-    struct ns_attr attr;
-    int r;
-
-    if (state.relinked || state.inbox_writers == 0 || state.inbox_writers < state.writers)
-        return 0;
-    r = is_upload(fs, i, &attr);
-    return r == 0 ? -ESTALE : r < 0 ? r : 0;
 }
 
 /* ---- the private copy ---- */
@@ -160,12 +135,12 @@ static int protect(struct vsfs *fs, struct file *f, uint64_t keep_bytes, enum ch
     inode_put(fs->inodes, target);
     if (f->changed && inode_state(i).relinked)
         return 0;
-    r = is_upload(fs, i, &attr);
+    r = inbox_is_upload(fs, i, &attr);
     if (r == 1 && !f->changed && (attr.flags & NS_F_FLUSHED) &&
         (change == CHANGE_OVERWRITES || !inbox_is_unfinished(fs, i, &attr))) {
         VS_LOCK_SCOPE(&i->names);
         r = inbox_publish_first(fs, i->ino, inbox_name_of(i));
-        r = r < 0 ? r : is_upload(fs, i, &attr);
+        r = r < 0 ? r : inbox_is_upload(fs, i, &attr);
     }
     if (r == 0 && (change != CHANGE_APPENDS || inode_state(i).displaced))
         r = may_copy ? copy_on_write(fs, f, keep_bytes) : -ESTALE;
@@ -198,7 +173,7 @@ static int protect_overlap(struct vsfs *fs, struct file *f, uint64_t offset, con
     VS_AUTO_FREE uint8_t *stored = NULL;
     struct ns_attr attr;
     size_t n = 0;
-    int64_t r = is_upload(fs, f->inode, &attr);
+    int64_t r = inbox_is_upload(fs, f->inode, &attr);
 
     if (r < 0 || (r == 1 && (f->changed || (attr.flags & NS_F_FLUSHED) == 0)))
         return r < 0 ? (int)r : 0;

@@ -11,18 +11,12 @@
 int inbox_protect(struct vsfs *fs, struct file *f, uint64_t keep_bytes);
 /* A user moves this file out of the inbox, or links it. Its present writers keep it. */
 void inbox_relinked(struct vsfs *fs, struct inode *i);
-/* This is fs->check_overwrite. */
-int inbox_check_overwrite(struct vsfs *fs, struct inode *i);
 
 /* ---- functions of fs/inbox/files.c ---- */
 /* End the writing of `i` by this handle: commit the file, and with `settle` publish it. (waits) */
 int inbox_leave(struct vsfs *fs, const struct file *f, struct inode *i, bool settle);
 
 /* ---- functions of fs/inbox/names.c ---- */
-/* Look up a stored name. On failure *ret is zero. (waits) */
-int inbox_stat(struct vsfs *fs, struct inbox_name at, struct ns_attr *ret);
-/* Return the last known name of an inode. */
-struct inbox_name inbox_name_of(struct inode *i);
 bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b);
 
 /* ---- functions of fs/inbox/inbox.c ---- */
@@ -50,11 +44,7 @@ struct inbox_name inbox_waiting_playlist(struct inbox *b, uint64_t dir);
 /* End the waits of the files that wait for this playlist or video. */
 void inbox_waiting_release(struct inbox *b, struct inbox_name at);
 
-/* ---- functions of fs/inbox/dirs.c ---- */
-void inbox_dir_moved(struct inbox *b, uint64_t dir, struct inbox_name to);
 void inbox_dir_gone(struct inbox *b, uint64_t dir);
-/* Return a directory of the inbox, or NULL. The caller holds b->lock. */
-struct inbox_dir *inbox_dir_find(struct inbox *b, uint64_t ino);
 /* A name was made in a directory of the inbox: list that directory, and those above it, again. */
 void inbox_dir_used(struct inbox *b, struct inbox_name made);
 /* A name was removed from a directory of the inbox: hide the directory if it is empty now.
@@ -68,8 +58,6 @@ uint64_t inbox_dir_mirror(struct inbox *b, uint64_t dir);
 void inbox_dir_set_mirror(struct inbox *b, uint64_t dir, uint64_t mirror);
 /* Return the same name in the mirror of its directory. */
 struct inbox_name inbox_target(struct inbox *b, struct inbox_name at);
-/* Write the path of a name relative to the inbox, such as "a/b.mkv". */
-void inbox_path(struct inbox *b, struct inbox_name at, char ret[INBOX_PATH_MAX]);
 /* Remove all directories without files below `dir`. (waits) */
 int inbox_dirs_sweep(struct vsfs *fs, uint64_t dir, unsigned depth);
 
@@ -105,9 +93,6 @@ int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, struct i
  * publish it first, because its close() has promised this. The caller holds inode->names. 1: the
  * file has left the inbox; 0: it may be replaced; or an error. (waits) */
 int inbox_publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at);
-/* Add an upload that could not be stored to the results of `inbox ls`. Files outside the inbox are
- * ignored. */
-void inbox_not_stored(struct vsfs *fs, struct inode *i, int err);
 /* Publish a file, leave it, or let it wait, by the result of inbox_decide(). (waits) */
 int inbox_settle(struct vsfs *fs, const struct inbox_settle *s);
 

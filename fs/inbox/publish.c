@@ -21,21 +21,6 @@
 
 /* ---- results for `inbox ls` and the log ---- */
 
-static void result_add(struct inbox *b, uint64_t ino, const char *name, const char *path,
-                       const char *what, int err)
-{
-    struct inbox_result *r;
-
-    VS_LOCK_SCOPE(&b->lock);
-    r = &b->results[b->result_count++ % INBOX_RESULTS_MAX];
-    r->at = vsfs_now(b->fs);
-    r->ino = ino;
-    r->what = what;
-    r->err = err;
-    snprintf(r->name, sizeof(r->name), "%s", name);
-    snprintf(r->path, sizeof(r->path), "%s", path);
-}
-
 /* Return the result of a PUBLISH as text for the log. */
 static const char *published_text(const struct ns_answer *a, const struct inbox_look *look)
 {
@@ -65,7 +50,7 @@ static void log_published(struct inbox *b, const struct inbox_settle *s, const s
         vs_info("inbox: %s -> %s", from, to);
     else
         vs_info("inbox: %s -> %s (%s)", from, to, what);
-    result_add(b, s->ino, from, to, what, 0);
+    inbox_result_add(b, s->ino, from, to, what, 0);
 }
 
 static void log_failed(struct inbox *b, struct inbox_name at, int err)
@@ -75,18 +60,8 @@ static void log_failed(struct inbox *b, struct inbox_name at, int err)
     inbox_path(b, at, from);
     vs_warn("inbox: %s: cannot be published: %s -> it stays in the inbox; see vstackfs inbox ls",
             from, vs_err_text(err));
-    result_add(b, 0, from, "", err == -EEXIST ? "name is taken, refused" : "not published", err);
-}
-
-void inbox_not_stored(struct vsfs *fs, struct inode *i, int err)
-{
-    struct inbox_name at = inbox_name_of(i);
-    char path[INBOX_PATH_MAX];
-
-    if (!inbox_has_dir(fs->inbox, at.dir))
-        return;
-    inbox_path(fs->inbox, at, path);
-    result_add(fs->inbox, 0, path, "", "not stored", err);
+    inbox_result_add(b, 0, from, "", err == -EEXIST ? "name is taken, refused" : "not published",
+                     err);
 }
 
 /* ---- publishing a file ---- */
@@ -141,7 +116,7 @@ static void published(struct vsfs *fs, const struct inbox_settle *s, const struc
     struct inode *i = inode_find(fs->inodes, s->ino);
 
     if (i != NULL && a->attr.ino == s->ino) {
-        names_set_last(i, a->dir, a->name, a->name_len);
+        inode_set_name(i, a->dir, a->name, a->name_len);
         VS_LOCK_SCOPE(&i->lock);
         i->relinked = i->name_uncached = false;
     }

@@ -153,7 +153,7 @@ static void renamed(struct vsfs *fs, const struct names_found *f, struct inbox_n
         return;
     }
     if (f->inode != NULL)
-        names_set_last(f->inode, to.dir, to.text, to.len);
+        inode_set_name(f->inode, to.dir, to.text, to.len);
     inbox_unexpect(fs, f->attr.ino);
     inbox_named(fs, f->attr.ino, to);
 }

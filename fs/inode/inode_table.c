@@ -288,3 +288,14 @@ void inode_redirect(struct inode_table *t, struct inode *node, struct inode *tar
     pthread_mutex_unlock(&t->lock);
     inode_put(t, old);
 }
+
+void inode_set_name(struct inode *i, uint64_t parent, const char *name, size_t len)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    /* Only provisional_move() changes a provisional name. */
+    if (i->provisional || len > NS_NAME_BYTES_MAX)
+        return;
+    i->parent = parent;
+    memmove(i->name, name, len);
+    i->name_len = (uint8_t)len;
+}

@@ -115,6 +115,8 @@ struct inode_state {
     unsigned writers, inbox_writers;
 };
 struct inode_state inode_state(struct inode *i);
+/* Set the last known name of an inode, which inode_state() returns. */
+void inode_set_name(struct inode *i, uint64_t parent, const char *name, size_t len);
 
 /* Say whether the kernel has looked up the inode and not forgotten it. */
 bool inode_is_known(struct inode_table *t, uint64_t ino);

@@ -112,13 +112,6 @@ struct vsfs {
     struct provisional *provisional;
     struct inbox *inbox;
     struct alerts *alerts; /* owned by fs/cli/mount.c; NULL without a receiver */
-    /* Functions of the inbox, which commits need and cannot include. NULL without an inbox. */
-    /* says whether this directory is in the inbox */
-    bool (*is_inbox_dir)(struct vsfs *fs, uint64_t dir);
-    /* A file could not be stored; `inbox ls` shows it. */
-    void (*not_stored)(struct vsfs *fs, struct inode *i, int err);
-    /* -ESTALE: a commit may not change stored bytes, because the file was published meanwhile */
-    int (*check_overwrite)(struct vsfs *fs, struct inode *i);
     struct media_worker *media;
     struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */
     struct store_watch *watch;

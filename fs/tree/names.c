@@ -45,17 +45,6 @@ void names_found_close(struct vsfs *fs, struct names_found *f)
     f->inode = NULL;
 }
 
-void names_set_last(struct inode *i, uint64_t parent, const char *name, size_t len)
-{
-    VS_LOCK_SCOPE(&i->lock);
-    /* Only provisional_move() changes a provisional name. */
-    if (i->provisional || len > NS_NAME_BYTES_MAX)
-        return;
-    i->parent = parent;
-    memmove(i->name, name, len);
-    i->name_len = (uint8_t)len;
-}
-
 int names_attr(struct vsfs *fs, struct inode *i, struct ns_attr *ret)
 {
     struct meta_req req = { .op = META_GETATTR, .ino = i->ino };
@@ -243,7 +232,7 @@ int names_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
     if (i != NULL) {
         wfile_getattr(i, ret);
         /* This is the last known name, which the inbox uses when the file is closed. */
-        names_set_last(i, parent, name, len);
+        inode_set_name(i, parent, name, len);
     }
     inode_put(fs->inodes, i);
     return 0;

@@ -66,7 +66,4 @@ int names_unlink_locked(struct vsfs *fs, uint64_t parent, const char *name, size
  * meanwhile. */
 int names_detach(struct vsfs *fs, struct inode *i);
 
-/* Set the last known name of an inode, which inode_state() returns. */
-void names_set_last(struct inode *i, uint64_t parent, const char *name, size_t len);
-
 #endif

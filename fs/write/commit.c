@@ -10,6 +10,7 @@
 #include "fs/write/commit.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/inode/inbox_state.h"
 #include "fs/inode/provisional.h"
 #include "fs/jobs/media_worker.h"
 #include "fs/read/held.h"
@@ -263,9 +264,9 @@ static int commit_enter(struct commit *c)
     }
     if (c->unlinked)
         return 0;
-    if (c->fs->is_inbox_dir != NULL && c->fs->is_inbox_dir(c->fs, parent))
+    if (c->fs->inbox != NULL && inbox_has_dir(c->fs->inbox, parent))
         e.mount = c->fs->mount;
-    r = c->w->changes_base && c->fs->check_overwrite != NULL ? c->fs->check_overwrite(c->fs, i) : 0;
+    r = c->w->changes_base && c->fs->inbox != NULL ? inbox_check_overwrite(c->fs, i) : 0;
     if (r < 0)
         return r;
     c->entry_sent = true;
@@ -424,8 +425,8 @@ static void commit_log_error(struct vsfs *fs, struct inode *i, struct wfile *w, 
         result = kept > 0 ? text : "its stored bytes are committed when the metadata takes changes";
     vs_error("%.*s: cannot be stored (%s) -> %s; %s", (int)now.len, now.name, vs_err_text(error),
              result, commit_advice(error));
-    if (fs->not_stored != NULL)
-        fs->not_stored(fs, i, error);
+    if (fs->inbox != NULL)
+        inbox_not_stored(fs, i, error);
 }
 
 /* Keep the error for all later calls, and commit what was stored. The error may come from a commit,

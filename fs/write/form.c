@@ -5,12 +5,12 @@
  * the inbox gets the form of the folder of the library in which it will appear. Files that are kept
  * in the metadata have no chunks, so nothing is asked for them. Failure: without an answer the file
  * gets the usual form, which the healer (meta/repair/heal.h) changes later. */
-#include "fs/inode/inode_table.h"
+#include "fs/inode/inbox_state.h"
 #include "fs/write/state.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/tiering/redundancy_config.h"
 
-#define INBOX_DEPTH_MAX 16 /* Files deeper in the inbox get the form of a folder above. */
+#define FORM_DEPTH_MAX 16 /* Files deeper in the inbox get the form of a folder above. */
 
 /* Find the folder `name` in `dir`. Returns `dir` itself if there is none. */
 static uint64_t folder_in(struct vsfs *fs, uint64_t dir, uint64_t inbox_dir)
@@ -32,13 +32,13 @@ static uint64_t folder_in(struct vsfs *fs, uint64_t dir, uint64_t inbox_dir)
  * nearest one above it that exists. */
 static uint64_t library_folder(struct vsfs *fs, uint64_t dir)
 {
-    uint64_t inside[INBOX_DEPTH_MAX];
+    uint64_t inside[FORM_DEPTH_MAX];
     unsigned depth = 0;
 
     while (dir != NS_INO_INBOX) {
         struct meta_req q = { .op = META_GETATTR, .ino = dir, .stale_if_down = true };
 
-        if (depth == INBOX_DEPTH_MAX || meta_call(fs->meta, &q) < 0 || q.attr.parent == 0)
+        if (depth == FORM_DEPTH_MAX || meta_call(fs->meta, &q) < 0 || q.attr.parent == 0)
             return NS_INO_ROOT;
         if (q.attr.mirror != 0) {
             dir = q.attr.mirror;
@@ -74,7 +74,7 @@ void wfile_form_find(struct vsfs *fs, struct inode *i, struct wfile *w)
         return;
     if (s.is_stored)
         r = redundancy_setting_read(fs->meta, i->ino, &wish.set);
-    if (dir != 0 && fs->is_inbox_dir != NULL && fs->is_inbox_dir(fs, dir))
+    if (dir != 0 && fs->inbox != NULL && inbox_has_dir(fs->inbox, dir))
         dir = library_folder(fs, dir);
     if (r == 0 && wish.set.red.kind == VS_RED_NONE && dir != 0)
         r = redundancy_setting_above(fs->meta, dir, &wish.set);

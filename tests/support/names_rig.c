@@ -75,7 +75,7 @@ uint64_t names_rig_lookup(struct names_rig *r, uint64_t parent, const char *name
     node = inbox_node(r->fs, parent, name, strlen(name), ino);
     i = inode_get(r->fs->inodes, ino);
     if (names_rig_kind(r, parent, name) == NAMES_STORED)
-        names_set_last(i, parent, name, strlen(name));
+        inode_set_name(i, parent, name, strlen(name));
     inode_looked_up(r->fs->inodes, node);
     id = node->ino;
     inode_put(r->fs->inodes, i);
