@@ -1,6 +1,9 @@
 # The subdirectories of the production code, from top to bottom. A file may include from its own and from those
 # below it. Each becomes an archive, linked in this order. ARCHITECTURE.md describes them.
 ROOMS += fs/cli
+ROOMS += fs/daemon
+ROOMS += fs/cluster
+ROOMS += fs/command
 ROOMS += fs/screen
 ROOMS += fs/bench
 ROOMS += fs/web

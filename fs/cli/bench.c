@@ -7,7 +7,7 @@
 #include "fs/bench/run.h"
 #include "fs/bench/stop.h"
 #include "fs/cli/cli.h"
-#include "fs/cli/cluster_mounts.h"
+#include "fs/cluster/cluster_mounts.h"
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -8,9 +8,9 @@
 #include "common/base/err.h"
 #include "common/os/conf.h"
 #include "fs/cli/cli.h"
-#include "fs/cli/cluster_mounts.h"
-#include "fs/cli/cluster_run.h"
-#include "fs/cli/daemon.h"
+#include "fs/cluster/cluster_mounts.h"
+#include "fs/cluster/cluster_run.h"
+#include "fs/cluster/daemon.h"
 #include "fs/mounts/mount_point.h"
 #include <signal.h>
 #include <stdio.h>

@@ -3,8 +3,8 @@
  *
  * The mount only acts as if it were so (fs/report/drill.h): nothing stored is changed, and the
  * drill ends with this process, however that ends. With --real, nodes of a local cluster and one
- * replica of its metadata are really killed, frozen and started again (fs/cli/drill_real.h). What
- * is not given is drawn by the seed.
+ * replica of its metadata are really killed, frozen and started again (fs/cluster/drill_real.h).
+ * What is not given is drawn by the seed.
  *
  * Exit code 0: passed; CLI_DEGRADED: a picture stood still, or a read failed; 1: the drill did not
  * take place, and one sentence on stderr says why. */
@@ -17,7 +17,7 @@
 #include "fs/bench/run.h"
 #include "fs/bench/stop.h"
 #include "fs/cli/cli.h"
-#include "fs/cli/drill_real.h"
+#include "fs/cluster/drill_real.h"
 #include <fcntl.h>
 #include <fts.h>
 #include <stdio.h>

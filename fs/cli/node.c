@@ -1,13 +1,13 @@
 /* vstackfs node add PLACE | replace ID PLACE | drain ID | use ID | remove ID: changes the stores of
- * a mount, or, with --cluster, the nodes of a cluster (fs/cli/node_cluster.h). vstackfs node fault
- * ID PROFILE|clear: makes a storage node fail or slow down on purpose, for demos and tests
+ * a mount, or, with --cluster, the nodes of a cluster (fs/cluster/node_cluster.h). vstackfs node
+ * fault ID PROFILE|clear: makes a storage node fail or slow down on purpose, for demos and tests
  * (docs/NODE_API.md, "Fault injection"). */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/cluster/file.h"
 #include "fs/cli/cli.h"
-#include "fs/cli/member_ask.h"
-#include "fs/cli/node_cluster.h"
+#include "fs/cluster/member_ask.h"
+#include "fs/cluster/node_cluster.h"
 #include "fs/start/store.h"
 #include "node/remote/wire.h"
 #include <errno.h>

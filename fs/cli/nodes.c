@@ -3,7 +3,7 @@
  * else the mount. */
 #include "common/base/cleanup.h"
 #include "fs/cli/cli.h"
-#include "fs/cli/cluster_view.h"
+#include "fs/command/cluster_view.h"
 #include "meta/client/nodes_report.h"
 #include <inttypes.h>
 #include <stdio.h>

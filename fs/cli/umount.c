@@ -4,7 +4,7 @@
  * mount bound keeps the session alive, so the process is then stopped with SIGTERM. */
 #include "common/base/cleanup.h"
 #include "fs/cli/cli.h"
-#include "fs/cli/daemon.h"
+#include "fs/cluster/daemon.h"
 #include "fs/mounts/mount_copy.h"
 #include <errno.h>
 #include <fcntl.h>

@@ -4,14 +4,15 @@
  *   vstackfs COMMAND ...       runs a command; each has its file in fs/cli/
  *   vstackfs --announcer MNT   child of a mount, makes inotify events (fs/inode/announce.h)
  *   vstackfs --cutter          child that runs libavformat (ingest/cut/cutter.h)
- *   vstackfs --page MNT ...    child that serves the web page (fs/cli/web.h)
- *   vstackfs --watchdog MNT    child that asks whether the mount answers (fs/cli/watchdog.h)
+ *   vstackfs --page MNT ...    child that serves the web page (fs/daemon/web.h)
+ *   vstackfs --watchdog MNT    child that asks whether the mount answers (fs/daemon/watchdog.h)
  *
  * The last four are started by a mount, not by people. */
 #include "common/os/service.h"
 #include "fs/cli/cli.h"
-#include "fs/cli/watchdog.h"
-#include "fs/cli/web.h"
+#include "fs/daemon/mount.h"
+#include "fs/daemon/watchdog.h"
+#include "fs/daemon/web.h"
 #include "fs/inode/announce_child.h"
 #include "ingest/cut/cutter.h"
 #include <string.h>

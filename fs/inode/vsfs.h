@@ -1,5 +1,5 @@
 /* vsfs: the struct of a mount, which all file-system operations use. fs/start/vsfs_start.c and
- * fs/cli/mount.c fill it.
+ * fs/daemon/mount.c fill it.
  *
  * Threads and their work:
  *   FUSE loop threads   decode requests, append written bytes, start reads; never wait for a disk
@@ -111,7 +111,7 @@ struct vsfs {
     struct inode_table *inodes;
     struct provisional *provisional;
     struct inbox *inbox;
-    struct alerts *alerts; /* owned by fs/cli/mount.c; NULL without a receiver */
+    struct alerts *alerts; /* owned by fs/daemon/mount.c; NULL without a receiver */
     struct media_worker *media;
     struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */
     struct store_watch *watch;

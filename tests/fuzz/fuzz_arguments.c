@@ -3,7 +3,7 @@
 #include "common/base/assert.h"
 #include "fs/bench/options.h"
 #include "fs/cli/cli.h"
-#include "fs/cli/mount_options.h"
+#include "fs/daemon/mount_options.h"
 #include "node/daemon/options.h"
 
 #include <stdlib.h>

@@ -1,0 +1,136 @@
+/* cluster_members: who belongs to a local cluster: a new replica in the place of a lost one, nodes
+ * that come and go. See fs/cluster/cluster_run.h. */
+#include "common/base/err.h"
+#include "fs/cluster/cluster_run.h"
+#include "node/s3/place.h"
+#include <dirent.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- replicas ---- */
+
+static struct cluster_member *replacing(struct cluster_run *c, const char *lost)
+{
+    for (unsigned i = 0; i < c->file.metas_count; i++) {
+        struct cluster_member *m = &c->file.metas[i];
+
+        if (m->replaces[0] != '\0' && (strcmp(m->replaces, lost) == 0 || strcmp(m->id, lost) == 0))
+            return m;
+    }
+    return NULL;
+}
+
+/* One more than the highest number ever given. That one is still listed, even if its replica is the
+ * lost one. */
+static unsigned meta_number_next(const struct cluster_run *c)
+{
+    unsigned long highest = 0;
+
+    for (unsigned i = 0; i < c->file.metas_count; i++) {
+        unsigned long n = strtoul(c->file.metas[i].id, NULL, 10);
+
+        highest = n > highest ? n : highest;
+    }
+    return (unsigned)highest + 1;
+}
+
+int cluster_run_replace(struct cluster_run *c, const char *lost, char why[CLUSTER_RUN_WHY_BYTES])
+{
+    struct cluster_member *m;
+    unsigned at = 0;
+    int r;
+
+    if (replacing(c, lost) != NULL)
+        return 0;
+    while (at < c->file.metas_count && strcmp(c->file.metas[at].id, lost) != 0)
+        at++;
+    if (at == c->file.metas_count || c->file.metas_count < 3) {
+        snprintf(why, CLUSTER_RUN_WHY_BYTES,
+                 at == c->file.metas_count
+                     ? "there is no replica %s in %s; its \"metas\" list them"
+                     : "replica %s is the only one of %s, so no other can replace it; make its "
+                       "metadata anew from a backup (vstackfs restore) or from the stores "
+                       "(vstackfs salvage)",
+                 lost, c->path);
+        return at == c->file.metas_count ? -ENOENT : -EINVAL;
+    }
+    r = cluster_proc_runs(&c->procs[at], why);
+    if (r != 0) {
+        if (r == 1)
+            snprintf(why, CLUSTER_RUN_WHY_BYTES,
+                     "replica %s runs; if it is to be replaced for ever, end it first: kill %d",
+                     lost, (int)c->file.metas[at].pid);
+        return r == 1 ? -EBUSY : r;
+    }
+    m = &c->file.metas[at];
+    *m = cluster_run_member(c->dir, "metas", "", meta_number_next(c));
+    snprintf(m->replaces, sizeof(m->replaces), "%s", lost);
+    cluster_run_list(c);
+    return cluster_run_save(c, why);
+}
+
+/* ---- nodes ---- */
+
+static int check_empty(const char *path, char *why)
+{
+    const struct dirent *e;
+    DIR *d = opendir(path);
+    bool empty = true;
+
+    if (d == NULL)
+        return vs_explain(-errno, why, CLUSTER_RUN_WHY_BYTES,
+                          "%.300s: %s; the new node needs an existing, empty directory (mkdir)",
+                          path, strerror(errno));
+    while (empty && (e = readdir(d)) != NULL)
+        empty = strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0 ||
+                strcmp(e->d_name, "lost+found") == 0;
+    closedir(d);
+    return empty ? 0
+                 : vs_explain(-ENOTEMPTY, why, CLUSTER_RUN_WHY_BYTES,
+                              "%.300s is not empty; give an empty directory", path);
+}
+
+int cluster_run_add_node(struct cluster_run *c, const char *id, const char *data,
+                         char why[CLUSTER_RUN_WHY_BYTES])
+{
+    struct cluster_member *m = &c->file.nodes[c->file.nodes_count];
+    int r = s3_place_is(data) ? 0 : check_empty(data, why); /* The node itself looks there. */
+
+    if (r < 0)
+        return r;
+    if (c->file.nodes_count == CLUSTER_NODES_MAX)
+        return vs_explain(-ENOBUFS, why, CLUSTER_RUN_WHY_BYTES,
+                          "%.300s has %d nodes, and there can be no more", c->path,
+                          CLUSTER_NODES_MAX);
+    if (strlen(data) >= sizeof(m->data))
+        return vs_explain(-EMSGSIZE, why, CLUSTER_RUN_WHY_BYTES,
+                          "the path %.300s is too long (%zu bytes at most)", data,
+                          sizeof(m->data) - 1);
+    *m = (struct cluster_member){ .pid = 0 };
+    snprintf(m->id, sizeof(m->id), "%s", id);
+    snprintf(m->domain, sizeof(m->domain), "%s", id);
+    snprintf(m->data, sizeof(m->data), "%s", data);
+    c->file.nodes_count++;
+    cluster_run_list(c);
+    return 0;
+}
+
+int cluster_run_drop_node(struct cluster_run *c, const char *id, char why[CLUSTER_RUN_WHY_BYTES])
+{
+    unsigned at = 0;
+
+    while (at < c->file.nodes_count && strcmp(c->file.nodes[at].id, id) != 0)
+        at++;
+    if (at == c->file.nodes_count)
+        return 0;
+    if (cluster_procs_end(&c->procs[c->file.metas_count + at], 1, false) > 0)
+        return vs_explain(-EBUSY, why, CLUSTER_RUN_WHY_BYTES,
+                          "the process of %s does not end, because its disk does not answer", id);
+    c->file.nodes_count--;
+    memmove(&c->file.nodes[at], &c->file.nodes[at + 1],
+            (c->file.nodes_count - at) * sizeof(c->file.nodes[0]));
+    c->nodes_made -= at < c->nodes_made;
+    cluster_run_list(c);
+    return cluster_run_save(c, why);
+}

@@ -1,0 +1,133 @@
+/* cluster_new: prepares the directory of a new local cluster; the rules are in the header. */
+#include "fs/cluster/cluster_new.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include <dirent.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define PATH_BYTES (CLUSTER_RUN_DIR_BYTES_MAX + 64)
+
+static bool exists(const char *dir, const char *name)
+{
+    char path[PATH_BYTES];
+
+    snprintf(path, sizeof(path), "%s/%s", dir, name);
+    return access(path, F_OK) == 0;
+}
+
+/* Find a name in DIR/FOLDER (in DIR itself if `folder` is "") that an interrupted first `up` cannot
+ * have left there. `ret` is "" if there is none. */
+static int find_other(const char *dir, const char *folder, char ret[NAME_MAX + 1])
+{
+    static const char *const ours[] = { ".",     "..",  "lost+found", "up.lock", "cluster.json.new",
+                                        "nodes", "log", "metas",      "tls" };
+    unsigned count = folder[0] == '\0' ? sizeof(ours) / sizeof(ours[0]) : 2;
+    const struct dirent *e;
+    char path[PATH_BYTES];
+    DIR *d;
+
+    snprintf(path, sizeof(path), "%s/%s", dir, folder);
+    d = opendir(path);
+    if (d == NULL)
+        return errno == ENOENT ? 0 : -errno;
+    ret[0] = '\0';
+    while (ret[0] == '\0' && (e = readdir(d)) != NULL) {
+        unsigned i = 0;
+
+        while (i < count && strcmp(e->d_name, ours[i]) != 0)
+            i++;
+        if (i == count)
+            snprintf(ret, NAME_MAX + 1, "%s", e->d_name);
+    }
+    closedir(d);
+    return 0;
+}
+
+int cluster_new_check(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
+{
+    static const char *const folders[] = { "", "nodes", "log", "metas" };
+    unsigned i, count = exists(dir, CLUSTER_NEW_SETUP) ? 1 : 4;
+    char other[NAME_MAX + 1] = "";
+    int r = 0;
+
+    for (i = 0; r == 0 && other[0] == '\0' && i < count; i++)
+        r = find_other(dir, folders[i], other);
+    if (r < 0)
+        return vs_explain(r, why, CLUSTER_RUN_WHY_BYTES, "cannot look into %s: %s", dir,
+                          vs_err_text(r));
+    if (other[0] == '\0')
+        return 0;
+    if (exists(dir, "meta/namespace") || exists(dir, "nodes/n1") || exists(dir, "metas/1"))
+        snprintf(why, CLUSTER_RUN_WHY_BYTES,
+                 "%s holds films, and no cluster.json: it is the data of a single mount (vstackfs "
+                 "--data %s MOUNTPOINT), or cluster.json is lost; choose another --dir, or put it "
+                 "back",
+                 dir, dir);
+    else
+        snprintf(why, CLUSTER_RUN_WHY_BYTES,
+                 "%s holds other files (%s%s%s) and no cluster; choose a new or an empty directory "
+                 "as --dir",
+                 dir, folders[i - 1], i > 1 ? "/" : "", other);
+    return -EEXIST;
+}
+
+/* ---- making the folders, and the mark of an unfinished first start ---- */
+
+static int cannot(const char *what, const char *path, int err, char *why)
+{
+    return vs_explain(err, why, CLUSTER_RUN_WHY_BYTES, "cannot %s %s: %s; %s", what, path,
+                      vs_err_text(err),
+                      err == -ENOSPC   ? "make room on its disk, and try again"
+                      : err == -EACCES ? "do it as the user who may write there"
+                                       : "see whether its disk is mounted and works");
+}
+
+int cluster_new_folders(const char *dir, bool metas, char why[CLUSTER_RUN_WHY_BYTES])
+{
+    static const char *const names[] = { "nodes", "log", "metas" };
+    char path[PATH_BYTES];
+
+    for (unsigned i = 0; i < (metas ? 3 : 2); i++) {
+        snprintf(path, sizeof(path), "%s/%s", dir, names[i]);
+        if (mkdir(path, 0700) < 0 && errno != EEXIST)
+            return cannot("make", path, -errno, why);
+    }
+    return 0;
+}
+
+static int sync_metas(const char *dir)
+{
+    char path[PATH_BYTES];
+    VS_AUTO_FD int fd = -1;
+
+    snprintf(path, sizeof(path), "%s/metas", dir);
+    fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return fd < 0 || fsync(fd) < 0 ? -errno : 0;
+}
+
+int cluster_new_begin(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
+{
+    char path[PATH_BYTES];
+    VS_AUTO_FD int fd = -1;
+    int r;
+
+    snprintf(path, sizeof(path), "%s/" CLUSTER_NEW_SETUP, dir);
+    fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+    r = fd < 0 ? -errno : sync_metas(dir);
+    return r < 0 ? cannot("make", path, r, why) : 0;
+}
+
+int cluster_new_end(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
+{
+    char path[PATH_BYTES];
+    int r;
+
+    snprintf(path, sizeof(path), "%s/" CLUSTER_NEW_SETUP, dir);
+    r = unlink(path) < 0 && errno != ENOENT ? -errno : sync_metas(dir);
+    return r < 0 ? cannot("remove", path, r, why) : 0;
+}
