@@ -10,6 +10,6 @@
 
 _Noreturn void vs_assert_fail(const char *expr, const char *file, int line, const char *func)
 {
-    vs_error("%s:%d %s: assertion \"%s\" does not hold -> abort", file, line, func, expr);
+    vs_error("%s:%d %s: assertion \"%s\" failed -> abort", file, line, func, expr);
     abort();
 }

@@ -274,7 +274,7 @@ static int parse(const char *text, size_t len, size_t bytes_max, struct vs_json 
         snprintf(why, VS_JSON_WHY_BYTES, "line %u: %s", line_of(text, fault.at), fault.why);
         return r;
     }
-    snprintf(why, VS_JSON_WHY_BYTES, "there is no memory to read it");
+    snprintf(why, VS_JSON_WHY_BYTES, "out of memory");
     root = cJSON_ParseWithLength(text, len);
     if (root == NULL) /* the text is valid, so the only cause left is a failed allocation */
         return -ENOMEM;

@@ -30,7 +30,7 @@ static size_t left(const struct check *c)
 static bool set_fault(struct check *c, const uint8_t *at, const char *why)
 {
     if (c->why == NULL) {
-        c->why = at < c->end ? why : "the text ends too early: a value or a bracket is missing";
+        c->why = at < c->end ? why : "unexpected end of input: a value or a bracket is missing";
         c->bad = at;
     }
     return false;
@@ -92,8 +92,8 @@ static bool check_number(struct check *c)
     if (!take_number(c))
         return set_fault(c, first,
                          c->pos == first
-                             ? "a value is missing: text in double quotes, a number, true, "
-                               "false, null, [...] or {...}"
+                             ? "a value is missing: a string, a number, true, false, null, [...] "
+                               "or {...}"
                              : "this is not a number");
     return c->pos - first <= VS_JSON_NUMBER_BYTES_MAX ||
            set_fault(c, first, "a number has too many digits");
@@ -142,7 +142,7 @@ static bool check_string(struct check *c)
         size_t n;
 
         if (left(c) == 0 || *at == '\n')
-            return set_fault(c, first, "a text has no closing quote");
+            return set_fault(c, first, "a string has no closing quote");
         if (take(c, '\\')) {
             if (!check_escape(c))
                 return set_fault(c, at,
@@ -152,7 +152,7 @@ static bool check_string(struct check *c)
         }
         n = vs_utf8_char(c->pos, left(c), &code);
         if (n == 0 || code < 0x20)
-            return set_fault(c, at, "a text holds a byte that is no UTF-8, or a control character");
+            return set_fault(c, at, "a string contains invalid UTF-8 or a control character");
         c->pos += n;
     }
     return true;
@@ -206,7 +206,7 @@ static bool check_value(struct check *c)
     case '{':
     case '[':
         if (c->depth_left == 0)
-            return set_fault(c, c->pos, "too many brackets are open");
+            return set_fault(c, c->pos, "nesting is too deep");
         c->depth_left--;
         object = take(c, '{');
         ok = (object || take(c, '[')) && check_members(c, object);

@@ -65,8 +65,8 @@ static int ca_load(const char *dir, struct ca *ret, char *why)
 
     if (r == 0 && stat(path, &st) == 0 && (st.st_mode & 077) != 0)
         return vs_explain(-EACCES, why, CLUSTER_CA_WHY_BYTES,
-                          "others may read %.300s, the key of the whole cluster; type chmod 600 "
-                          "%.100s",
+                          "%.300s, the cluster's CA key, is readable by other users; run: chmod "
+                          "600 %.100s",
                           path, path);
     r = r == 0 ? text_file_load(path, X509_PEM_BYTES_MAX, &ret->key, &len) : r;
     if (r == 0) {
@@ -75,8 +75,8 @@ static int ca_load(const char *dir, struct ca *ret, char *why)
     }
     return r == 0 ? 0
                   : vs_explain(r, why, CLUSTER_CA_WHY_BYTES,
-                               "%.300s has no certificate authority: %s; make one with vstackfs "
-                               "cluster init, or give the directory where it is",
+                               "%.300s has no certificate authority: %s; create one with vstackfs "
+                               "cluster init, or give its directory",
                                dir, vs_err_text(r));
 }
 
@@ -84,7 +84,7 @@ static int make_dir(const char *dir, char *why)
 {
     if (mkdir(dir, 0700) == 0 || errno == EEXIST)
         return 0;
-    return vs_explain(-errno, why, CLUSTER_CA_WHY_BYTES, "cannot make %.300s: %s", dir,
+    return vs_explain(-errno, why, CLUSTER_CA_WHY_BYTES, "cannot create %.300s: %s", dir,
                       strerror(errno));
 }
 
@@ -95,7 +95,7 @@ static int explain(int r, const char *dir, char *why)
     if (r == -EINVAL)
         return vs_explain(r, why, CLUSTER_CA_WHY_BYTES,
                           "the request is invalid, or %.300s/ca.crt or ca.key is damaged", dir);
-    return vs_explain(r, why, CLUSTER_CA_WHY_BYTES, "cannot make a certificate: %s",
+    return vs_explain(r, why, CLUSTER_CA_WHY_BYTES, "cannot create a certificate: %s",
                       vs_err_text(r));
 }
 
@@ -215,7 +215,7 @@ static int folder_make(const char *dir, const char *folder, const struct http_me
     if (r == 0)
         r = save(fresh, "ca.crt", ca.cert, why);
     if (r == 0 && rename(fresh, folder) < 0)
-        r = vs_explain(-errno, why, CLUSTER_CA_WHY_BYTES, "cannot make %.300s: %s", folder,
+        r = vs_explain(-errno, why, CLUSTER_CA_WHY_BYTES, "cannot create %.300s: %s", folder,
                        strerror(errno));
     x509_key_free(key);
     ca_close(&ca);
@@ -266,8 +266,8 @@ static int member_parse(const char *name, struct http_member *ret, char *why)
     if (cluster_ca_names_member(name, ret))
         return 0;
     return vs_explain(-EINVAL, why, CLUSTER_CA_WHY_BYTES,
-                      "'%.100s' names no member of a cluster; give meta/NUMBER, node/ID, "
-                      "client/NAME or viewer/NAME, in letters, digits and '.', '_', '-'",
+                      "'%.100s' is not a valid member name; use meta/NUMBER, node/ID, client/NAME "
+                      "or viewer/NAME, with letters, digits and '.', '_', '-'",
                       name);
 }
 
@@ -327,8 +327,8 @@ int cluster_ca_revoke(const char *dir, const char *name, int64_t now_s, char **r
         return vs_explain(-ENOMEM, why, CLUSTER_CA_WHY_BYTES, "out of memory");
     if (strlen(list) > HTTP_REVOKED_BYTES_MAX)
         return vs_explain(-ENOSPC, why, CLUSTER_CA_WHY_BYTES,
-                          "so many certificates were revoked that the list is full; make a new "
-                          "certificate authority, and give each member a new folder");
+                          "the revocation list is full; create a new certificate authority and "
+                          "issue new certificates to all members");
     r = save(dir, HTTP_REVOKED_FILE, list, why);
     if (r == 0)
         *ret_list = vs_take(&list);

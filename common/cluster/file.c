@@ -15,7 +15,8 @@ int cluster_file_load(const char *path, struct cluster_json *ret, char why[CLUST
 
     if (r < 0) {
         snprintf(why, CLUSTER_WHY_BYTES, "%.300s: %s", path,
-                 r == -EMSGSIZE ? "longer than 1 MiB, so it is no cluster.json" : vs_err_text(r));
+                 r == -EMSGSIZE ? "larger than 1 MiB, too large for a cluster.json"
+                                : vs_err_text(r));
         return r;
     }
     r = cluster_json_parse(ret, text, len, what);

@@ -72,9 +72,9 @@ static void reload_files(struct identity_update *u, const char *revoked)
     if (http_identity_reload(revoked, why) >= 0)
         why[0] = '\0';
     if (http_identity()->member.serial != serial)
-        vs_info("certificates: there are new files in %s -> used for new connections",
+        vs_info("certificates: new files in %s -> used for new connections",
                 http_identity()->folder);
-    report(u, FILES, why, "the former ones stay in use");
+    report(u, FILES, why, "the previous ones stay in use");
 }
 
 /* ---- questions to the replicas ---- */
@@ -115,10 +115,11 @@ static void ask_revoked(struct identity_update *u)
     list = http_revoked_merge(http_identity()->revoked, u->answer);
     if (list == NULL || strcmp(list, http_identity()->revoked) == 0)
         return;
-    vs_info("certificates: the list of revoked ones has grown -> they are refused");
+    vs_info("certificates: the revocation list has grown -> revoked certificates are refused");
     /* First the file: who was refused once is refused after a restart, too. */
     if (http_identity_save_revoked(list, why) < 0)
-        vs_warn("certificates: %s -> the next start asks the metadata for the revoked ones", why);
+        vs_warn("certificates: %s -> the next start fetches the revocation list from the metadata",
+                why);
     reload_files(u, list);
 }
 
@@ -169,7 +170,7 @@ static void renew(struct identity_update *u)
         why[0] = '\0';
         reload_files(u, "");
     }
-    snprintf(decision, sizeof(decision), "that of %.80s ends in %lld days; trying again",
+    snprintf(decision, sizeof(decision), "the certificate of %.80s expires in %lld days; retrying",
              me->member.name, (long long)((me->member.ends_s - now_s) / 86400));
     report(u, RENEWAL, why, decision);
 }

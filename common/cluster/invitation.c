@@ -49,11 +49,11 @@ int invitation_parse(struct invitation *ret, const char *text, size_t len,
     int r = -EINVAL;
 
     memset(ret, 0, sizeof(*ret));
-    snprintf(why, CLUSTER_WHY_BYTES, "it is no invitation; make one with vstackfs cluster invite");
+    snprintf(why, CLUSTER_WHY_BYTES, "not an invitation; create one with vstackfs cluster invite");
     if (vs_json_parse(text, len, &j) == 0 && vs_json_get_u64(j, "version", &version) == 0) {
         if (version != VERSION)
             snprintf(why, CLUSTER_WHY_BYTES,
-                     "this invitation is of another version of V-Stack; use the same");
+                     "this invitation is from another version of V-Stack; use the same version");
         member = vs_json_get_text(j, "member");
         cluster = vs_json_print(vs_json_get(j, "cluster"), false);
         ret->ca = copy_text(j, "ca");

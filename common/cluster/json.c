@@ -96,9 +96,10 @@ static int check_member(const char *list, unsigned i, const struct cluster_membe
         return refuse(why, "%s[%u].domain is '%.80s': HOST/RACK in letters, digits and '._-/'",
                       list, i, m->domain);
     if (m->replaces[0] != '\0' && !id_ok(m->replaces, CLUSTER_ID_LETTERS))
-        return refuse(why, "%s[%u].replaces is '%.80s', which is no id", list, i, m->replaces);
+        return refuse(why, "%s[%u].replaces is '%.80s', which is not a valid id", list, i,
+                      m->replaces);
     if (m->pid < 0 || m->pid > CLUSTER_PID_MAX)
-        return refuse(why, "%s[%u].pid is no process number", list, i);
+        return refuse(why, "%s[%u].pid is not a process ID", list, i);
     if (strncmp(m->data, BUCKET, strlen(BUCKET)) == 0) /* The rest has the form of a path. */
         return check_path(where, m->data + strcspn(m->data, "/"), why);
     return m->data[0] != '\0' ? check_path(where, m->data, why) : 0;
@@ -136,7 +137,7 @@ static int check_all(const struct cluster_json *c, char *why)
     int r;
 
     if (vs_id_is_zero(&c->cluster))
-        return refuse(why, "cluster is no uuid of 32 hex digits");
+        return refuse(why, "cluster is not a uuid of 32 hex digits");
     if (c->metas_count > CLUSTER_METAS_MAX || c->nodes_count == 0 ||
         c->nodes_count > CLUSTER_NODES_MAX || c->mounts_count > CLUSTER_MOUNTS_MAX)
         return refuse(why, "1 to %d nodes, at most %d metas and %d mounts are possible",
@@ -152,7 +153,7 @@ static int check_all(const struct cluster_json *c, char *why)
         snprintf(where, sizeof(where), "mounts[%u].path", i);
         r = check_path(where, c->mounts[i].path, why);
         if (r == 0 && (c->mounts[i].pid < 0 || c->mounts[i].pid > CLUSTER_PID_MAX))
-            r = refuse(why, "mounts[%u].pid is no process number", i);
+            r = refuse(why, "mounts[%u].pid is not a process ID", i);
     }
     return r;
 }
@@ -167,7 +168,7 @@ static int read_text(const struct vs_json *j, const char *where, const char *key
     const char *text = vs_json_get_text(j, key);
 
     if (text == NULL && (needed || vs_json_get(j, key) != NULL))
-        return refuse(why, "%s.%s is missing, or no text", where, key);
+        return refuse(why, "%s.%s is missing or not a string", where, key);
     if (text != NULL && strlen(text) >= cap)
         return refuse(why, "%s.%s is longer than %zu bytes", where, key, cap - 1);
     snprintf(dst, cap, "%s", text != NULL ? text : "");
@@ -180,7 +181,7 @@ static int read_pid(const struct vs_json *j, const char *where, int32_t *ret, ch
     int r = vs_json_get_u64(j, "pid", &v);
 
     if ((r < 0 && r != -ENOENT) || v > CLUSTER_PID_MAX)
-        return refuse(why, "%s.pid is no process number", where);
+        return refuse(why, "%s.pid is not a process ID", where);
     *ret = (int32_t)v;
     return 0;
 }
@@ -192,7 +193,7 @@ static int check_keys(const struct vs_json *j, const char *where, const char *co
 
     if (unknown == NULL)
         return 0;
-    return refuse(why, "%s has a member '%.60s', which is not understood", where, unknown);
+    return refuse(why, "%s has an unknown member '%.60s'", where, unknown);
 }
 
 static int read_member(const struct vs_json *j, const char *where, bool node,
@@ -224,7 +225,7 @@ static int read_members(const struct vs_json *top, const char *list, struct clus
     int r = 0;
 
     if (!vs_json_is_array(arr))
-        return refuse(why, "%s is missing, or no list", list);
+        return refuse(why, "%s is missing or not an array", list);
     if (count > max)
         return refuse(why, "%s has %zu members, at most %u are possible", list, count, max);
     for (unsigned i = 0; r == 0 && i < count; i++, j = vs_json_next(j)) {
@@ -244,7 +245,7 @@ static int read_mounts(const struct vs_json *top, struct cluster_json *c, char *
     int r = 0;
 
     if (!vs_json_is_array(arr))
-        return refuse(why, "mounts is missing, or no list");
+        return refuse(why, "mounts is missing or not an array");
     if (count > CLUSTER_MOUNTS_MAX)
         return refuse(why, "mounts has %zu members, at most %d are possible", count,
                       CLUSTER_MOUNTS_MAX);
@@ -270,14 +271,15 @@ static int read_all(const struct vs_json *j, struct cluster_json *c, char *why)
     int r;
 
     if (vs_json_get_u64(j, "version", &version) < 0)
-        return refuse(why, "version is missing, or no number");
+        return refuse(why, "version is missing or not a number");
     if (version != CLUSTER_JSON_VERSION) {
-        refuse(why, "version %llu is not known here (%d is); use the V-Stack that wrote it",
+        refuse(why,
+               "version %llu is not supported (expected %d); use the V-Stack version that wrote it",
                (unsigned long long)version, CLUSTER_JSON_VERSION);
         return -VS_ENEWER;
     }
     if (uuid == NULL || vs_id_from_text(uuid, &c->cluster) < 0)
-        return refuse(why, "cluster is no uuid of 32 hex digits");
+        return refuse(why, "cluster is not a uuid of 32 hex digits");
     r = check_keys(j, "it", known, 6, why);
     if (r == 0)
         r = read_text(j, "it", "tls", false, c->tls, sizeof(c->tls), why);
@@ -292,7 +294,7 @@ int cluster_json_parse(struct cluster_json *ret, const char *text, size_t len,
                        char why[CLUSTER_WHY_BYTES])
 {
     VS_AUTO_FREE struct cluster_json *c = calloc(1, sizeof(*c));
-    char what[VS_JSON_WHY_BYTES] = "there is no memory to read it";
+    char what[VS_JSON_WHY_BYTES] = "out of memory";
     /* Editors on Windows put a byte order mark before the text; it is skipped. */
     size_t skip = len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
     struct vs_json *j = NULL;

@@ -57,7 +57,8 @@ static int take(struct key_source *s, const char *bytes, size_t len, bool is_new
                           "the key is empty; give --key-file FILE, or type a passphrase");
     if (is_new && len < KEY_BYTES_MIN)
         return vs_explain(-EINVAL, why, KEY_SOURCE_WHY_BYTES,
-                          "a key has at least %d characters; choose a longer one", KEY_BYTES_MIN);
+                          "a key must have at least %d characters; choose a longer one",
+                          KEY_BYTES_MIN);
     if (make_spellings(s, bytes, len) < 0)
         return vs_explain(-ENOMEM, why, KEY_SOURCE_WHY_BYTES, "out of memory");
     key_secret_make(&s->secret, bytes, len);
@@ -73,8 +74,7 @@ static int check_private(int fd, const char *path, char *why)
 
     if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && (st.st_mode & 077) != 0)
         return vs_explain(-EACCES, why, KEY_SOURCE_WHY_BYTES,
-                          "others can read the key file %.200s; type: chmod 600 %.200s", path,
-                          path);
+                          "others can read the key file %.200s; run: chmod 600 %.200s", path, path);
     return 0;
 }
 
@@ -106,7 +106,7 @@ static int read_fd(struct key_source *s, int fd, const char *name, bool one_line
                        name, vs_err_text((int)n));
     else if (n > KEY_FILE_BYTES_MAX)
         r = vs_explain(-EMSGSIZE, why, KEY_SOURCE_WHY_BYTES,
-                       "%.200s is no key file: it is longer than %d bytes", name,
+                       "%.200s is not a key file: it is longer than %d bytes", name,
                        KEY_FILE_BYTES_MAX);
     else
         r = take(s, bytes, (size_t)n, is_new, why);
@@ -136,14 +136,13 @@ static int read_file(struct key_source *s, const char *path, bool is_credential,
 static int read_terminal(struct key_source *s, bool is_new, char *why)
 {
     char typed[1024];
-    int r = is_new ? secret_input_new("New passphrase of the store: ", typed, sizeof(typed))
-                   : secret_input("Passphrase of the store: ", typed, sizeof(typed));
+    int r = is_new ? secret_input_new("New passphrase of the library: ", typed, sizeof(typed))
+                   : secret_input("Passphrase of the library: ", typed, sizeof(typed));
 
     if (r == 0)
         r = take(s, typed, strlen(typed), is_new, why);
     else if (r == -EINVAL)
-        (void)vs_explain(r, why, KEY_SOURCE_WHY_BYTES,
-                         "these were two different passphrases; try again");
+        (void)vs_explain(r, why, KEY_SOURCE_WHY_BYTES, "the passphrases do not match; try again");
     else
         (void)vs_explain(r, why, KEY_SOURCE_WHY_BYTES,
                          "no passphrase was read (%s); give --key-file FILE", vs_err_text(r));
@@ -169,7 +168,7 @@ int key_source_read(struct key_source *s, bool is_new, char why[KEY_SOURCE_WHY_B
     if (s->may_ask)
         return read_terminal(s, is_new, why);
     return vs_explain(-ENOKEY, why, KEY_SOURCE_WHY_BYTES,
-                      "the store is encrypted, and its key is not known; give --key-file FILE");
+                      "the library is encrypted, and no key was given; give --key-file FILE");
 }
 
 int key_source_open(const struct key_source *s, const struct key_slots *slots,

@@ -155,8 +155,7 @@ static void refuse(struct http_accept *a, int fd)
 {
     atomic_fetch_add(&a->refused, 1);
     answer(a, fd, "503 Service Unavailable", "Retry-After: 1\r\n",
-           "{\"error\":\"This server has no connection to spare; try again in a "
-           "second.\",\"code\":\"busy\"}\n");
+           "{\"error\":\"Too many connections; retry in a second.\",\"code\":\"busy\"}\n");
 }
 
 /* Take back a connection that was not handed to a pool, and return its descriptor. */
@@ -254,7 +253,7 @@ static int check_first(const struct http_accept *a, const struct http_conn *c, c
     if (first[0] == TLS_HANDSHAKE)
         return 0;
     a->config.on_plain(a->config.arg, c->fd);
-    *ret_why = "This port speaks HTTPS alone; ask with https://.";
+    *ret_why = "This port accepts only HTTPS; use https://.";
     return 400;
 }
 

@@ -46,13 +46,13 @@ static bool caller_judge(struct http_req *q, char why[HTTP_IDENTITY_WHY_BYTES])
         MHD_get_connection_info(q->mhd, MHD_CONNECTION_INFO_GNUTLS_SESSION);
     struct http_member caller, *kept;
 
-    snprintf(why, HTTP_IDENTITY_WHY_BYTES, "its connection is not known");
+    snprintf(why, HTTP_IDENTITY_WHY_BYTES, "unknown connection");
     if (q->conn == NULL || info == NULL ||
         http_certificate_judge(info->tls_session, &caller, why) < 0)
         return false;
     kept = malloc(sizeof(*kept));
     if (kept == NULL) {
-        snprintf(why, HTTP_IDENTITY_WHY_BYTES, "there is no memory to remember it");
+        snprintf(why, HTTP_IDENTITY_WHY_BYTES, "out of memory");
         return false;
     }
     *kept = caller;
@@ -74,8 +74,8 @@ static bool caller_cleared(struct http_req *q, char why[HTTP_IDENTITY_WHY_BYTES]
     if (http_identity_refuses(me, caller)) {
         snprintf(
             why, HTTP_IDENTITY_WHY_BYTES,
-            "the certificate of %s was revoked; if that member is to take part again, invite it "
-            "(vstackfs cluster invite)",
+            "the certificate of %s was revoked; to readmit that member, invite it again (vstackfs "
+            "cluster invite)",
             caller->name);
         return false;
     }
@@ -103,7 +103,7 @@ bool http_caller_allowed(struct http_req *q)
 
     if (caller == NULL || (q->route->callers & caller->role) != 0)
         return true;
-    snprintf(why, sizeof(why), "%s may not ask for %s; its role has no right to that", caller->name,
+    snprintf(why, sizeof(why), "%s may not access %s; its role does not permit it", caller->name,
              q->route->path);
     http_caller_log(q->server, http_req_fd(q), why);
     http_reply_error(q, 403, "role", "%s.", why);

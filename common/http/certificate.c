@@ -89,17 +89,18 @@ int http_certificate_judge(void *session, struct http_member *ret,
     const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &count);
 
     if (chain == NULL || count == 0)
-        return refuse(why, "it shows no certificate; give it one of this cluster");
+        return refuse(why, "it presents no certificate; give it one from this cluster");
     if (gnutls_certificate_verify_peers2(session, &status) < 0)
-        return refuse(why, "its certificate cannot be checked; give it one of this cluster");
+        return refuse(why, "its certificate cannot be checked; give it one from this cluster");
     if ((status & (GNUTLS_CERT_SIGNER_NOT_FOUND | GNUTLS_CERT_SIGNATURE_FAILURE)) != 0)
-        return refuse(why, "its certificate is from another cluster; give it one of this cluster");
+        return refuse(why,
+                      "its certificate is from another cluster; give it one from this cluster");
     if ((status & GNUTLS_CERT_EXPIRED) != 0)
-        return refuse(why, "its certificate has ended; invite it again (vstackfs cluster invite), "
-                           "and see whether the clocks of both machines are right");
+        return refuse(why, "its certificate has expired; invite it again (vstackfs cluster "
+                           "invite), and check the clocks of both machines");
     if ((status & GNUTLS_CERT_NOT_ACTIVATED) != 0)
         return refuse(why, "its certificate is not valid yet; set the clocks of both machines");
     if (status != 0 || member_of(&chain[0], GNUTLS_X509_FMT_DER, ret) < 0)
-        return refuse(why, "its certificate is not valid; give it one of this cluster");
+        return refuse(why, "its certificate is not valid; give it one from this cluster");
     return 0;
 }

@@ -12,8 +12,8 @@
 
 #define LENGTH_DIGITS_MAX 18 /* A Content-Length of so many digits always fits into 64 bits. */
 
-const char http_head_why_length[] = "The length of the body must be known before the body arrives: "
-                                    "send Content-Length, once, and no Transfer-Encoding.";
+const char http_head_why_length[] = "Send exactly one Content-Length header and no "
+                                    "Transfer-Encoding.";
 
 /* A part of the input; it is not NUL-terminated. */
 struct text {
@@ -64,10 +64,10 @@ static int check_version(struct text version, const char **ret_why)
     if (is_word(version, "HTTP/1.1") || is_word(version, "HTTP/1.0"))
         return 0;
     if (version.len >= 5 && memcmp(version.pos, "HTTP/", 5) == 0) {
-        *ret_why = "Only HTTP/1.1 and HTTP/1.0 are spoken here; ask in one of them.";
+        *ret_why = "Only HTTP/1.1 and HTTP/1.0 are supported.";
         return 505;
     }
-    *ret_why = "The request line must read METHOD PATH HTTP/1.1; this one does not.";
+    *ret_why = "The request line must be METHOD PATH HTTP/1.1.";
     return 400;
 }
 
@@ -78,12 +78,12 @@ static int check_request_line(struct text line, const char **ret_why)
     while (end > 0 && line.pos[end - 1] != ' ')
         end--;
     if (method == 0 || method == line.len || line.pos[method] != ' ' || end < method + 3) {
-        *ret_why = "The request line must read METHOD PATH HTTP/1.1; this one does not.";
+        *ret_why = "The request line must be METHOD PATH HTTP/1.1.";
         return 400;
     }
     /* The library would close the connection without an answer. */
     if (memchr(line.pos + method + 1, ' ', end - method - 2) != NULL) {
-        *ret_why = "A path has no blanks; write %20 for each.";
+        *ret_why = "A path must not contain spaces; encode them as %20.";
         return 400;
     }
     return check_version((struct text){ line.pos + end, line.len - end }, ret_why);
@@ -96,7 +96,7 @@ static int check_beginning(struct text begun, const char **ret_why)
 
     if (method == begun.len || (method > 0 && begun.pos[method] == ' '))
         return 0;
-    *ret_why = "This is no HTTP request; plain HTTP/1.1 is spoken here.";
+    *ret_why = "Not an HTTP request; this port expects plain HTTP/1.1.";
     return 400;
 }
 
@@ -119,7 +119,7 @@ static int check_length(struct text value, const char **ret_why)
         return 400;
     }
     if (digits > LENGTH_DIGITS_MAX) {
-        *ret_why = "Content-Length is larger than any body may be; send less.";
+        *ret_why = "Content-Length exceeds the maximum body size.";
         return 413;
     }
     return 0;
@@ -131,7 +131,7 @@ static int check_field(struct text line, bool *has_host, const char **ret_why)
     size_t name = token_len(line);
 
     if (name == 0 || name == line.len || line.pos[name] != ':') {
-        *ret_why = "A header must read Name: value, without a blank before the colon.";
+        *ret_why = "A header must be Name: value, without a space before the colon.";
         return 400;
     }
     line.len = name;
@@ -150,7 +150,7 @@ static int check_fields(struct text rest, bool need_host, const char **ret_why)
         int r;
 
         if (line.len == 0 && need_host && !has_host) {
-            *ret_why = "A request in HTTP/1.1 must have a header Host; send one.";
+            *ret_why = "An HTTP/1.1 request must have a Host header.";
             return 400;
         }
         if (line.len == 0 || line.pos[0] == ' ' || line.pos[0] == '\t')

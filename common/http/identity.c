@@ -115,8 +115,8 @@ static int check_key(const char *folder, char *why)
     if (stat(path, &st) < 0 || (st.st_mode & 07777) == 0600)
         return 0; /* load() says why a file cannot be read. */
     snprintf(why, HTTP_IDENTITY_WHY_BYTES,
-             "the private key %.300s has the mode %04o, so others may have read it; type chmod 600 "
-             "%.100s, or make a new one",
+             "the private key %.300s has the mode %04o, so others may have read it; run chmod 600 "
+             "%.100s, or create a new one",
              path, (unsigned)(st.st_mode & 07777), path);
     return -EACCES;
 }
@@ -153,19 +153,19 @@ static int identity_check(struct http_identity *me, const char *folder, const ch
     if (http_certificate_member(me->cert, &me->member) < 0)
         return vs_explain(
             -EINVAL, why, HTTP_IDENTITY_WHY_BYTES,
-            "%.300s/own.crt is no certificate of a member of a cluster; make one with "
-            "vstackfs cluster member",
+            "%.300s/own.crt is not a cluster member certificate; create one with vstackfs cluster "
+            "member",
             folder);
     if (expected != NULL && strcmp(expected, me->member.name) != 0)
         return vs_explain(
             -EINVAL, why, HTTP_IDENTITY_WHY_BYTES,
-            "the certificate in %.250s is that of %s, and this process is %.80s; give "
-            "it the folder of its own",
+            "the certificate in %.250s belongs to %s, but this process is %.80s; give it its own "
+            "certificate directory",
             folder, me->member.name, expected);
     if (http_certificate_prepare(me) < 0)
         return vs_explain(-EINVAL, why, HTTP_IDENTITY_WHY_BYTES,
-                          "own.key, own.crt and ca.crt in %.300s do not belong together; copy all "
-                          "three from the folder that was made for %s",
+                          "own.key, own.crt and ca.crt in %.300s do not match; copy all three "
+                          "from the directory created for %s",
                           folder, me->member.name);
     return 0;
 }

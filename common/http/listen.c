@@ -93,12 +93,12 @@ int http_listen(const char *address, bool beyond_loopback, int *ret_fd, uint16_t
     int r;
 
     if (split(address, host, port) < 0) {
-        snprintf(why, why_bytes, "'%.100s' is no address to listen on; give HOST:PORT", address);
+        snprintf(why, why_bytes, "'%.100s' is not a valid listen address; give HOST:PORT", address);
         return -EINVAL;
     }
     r = getaddrinfo(host, port, &hints, &list);
     if (r != 0) {
-        snprintf(why, why_bytes, "'%.100s' is no address of this machine: %s", host,
+        snprintf(why, why_bytes, "'%.100s' is not an address of this machine: %s", host,
                  gai_strerror(r));
         return -EINVAL;
     }

@@ -283,7 +283,7 @@ static int priority_raise(void)
 
 static void on_plain(void *arg, int fd)
 {
-    http_caller_log(arg, fd, "it speaks plain HTTP, and this port speaks HTTPS alone");
+    http_caller_log(arg, fd, "it uses plain HTTP, but this port accepts only HTTPS");
 }
 
 static int start_accept(struct http_server *s, int listen_fd)

@@ -251,8 +251,8 @@ void http_reply_error(struct http_req *q, int status, const char *code, const ch
 
 int http_reply_init(struct http_server *s)
 {
-    static const char text[] = "{\"error\":\"This server has no memory left for the answer; try "
-                               "again in a second.\",\"code\":\"memory\"}\n";
+    static const char text[] = "{\"error\":\"Out of memory; retry in a "
+                               "second.\",\"code\":\"memory\"}\n";
 
     s->no_memory = MHD_create_response_from_buffer(sizeof(text) - 1, (void *)(uintptr_t)text,
                                                    MHD_RESPMEM_PERSISTENT);

@@ -130,8 +130,7 @@ static bool body_allowed(struct http_req *q, bool announced)
         return false;
     }
     if (q->body_bytes > max) {
-        http_reply_error(q, 413, "too-long",
-                         "The body has %zu bytes, and at most %u are taken here; send less.",
+        http_reply_error(q, 413, "too-long", "The body has %zu bytes; the limit is %u.",
                          q->body_bytes, (unsigned)max);
         return false;
     }
@@ -146,7 +145,7 @@ static bool host_allowed(struct http_req *q)
 
     if (header_count(q, MHD_HTTP_HEADER_HOST) <= 1 && (host == NULL || http_head_is_host(host)))
         return true;
-    http_reply_error(q, 400, "host", "Send the header Host once, as HOST or HOST:PORT.");
+    http_reply_error(q, 400, "host", "Send the Host header once, as HOST or HOST:PORT.");
     return false;
 }
 
@@ -181,24 +180,21 @@ static bool route_take(struct http_req *q, const char *target)
 
     if (q->method == 0) {
         http_reply_error(q, 501, "method",
-                         "Only GET, HEAD, PUT, POST, DELETE and OPTIONS are "
-                         "spoken here; ask with one of them.");
+                         "Only GET, HEAD, PUT, POST, DELETE and OPTIONS are supported.");
         return false;
     }
     q->route = route_of(q->server, path, q->method, &q->tail, &allowed);
     if (q->route != NULL)
         return true;
     if (allowed == 0 || (path[0] == '*' && q->method != HTTP_OPTIONS)) {
-        http_reply_error(q, 404, "path", "There is nothing at %.100s; check the path.", path);
+        http_reply_error(q, 404, "path", "Not found: %.100s; check the path.", path);
         return false;
     }
     allow_header(q, allowed);
     if (q->method == HTTP_OPTIONS)
         http_reply(q, 204, NULL, "", 0);
     else
-        http_reply_error(q, 405, "method",
-                         "There is no such operation on %.100s; the header Allow has those that "
-                         "are.",
+        http_reply_error(q, 405, "method", "Method not allowed on %.100s; see the Allow header.",
                          path);
     return false;
 }
@@ -210,7 +206,7 @@ static void req_begin(struct http_req *q, const char *target, bool draining)
 
     if (draining) {
         http_reply_error(q, 503, "stopping",
-                         "This server is being stopped; use another one, or try again soon.");
+                         "This server is shutting down; use another one, or retry soon.");
         return;
     }
     if (!http_caller_known(q) || !host_allowed(q) || !admitted(q) || !route_take(q, target) ||
@@ -224,7 +220,7 @@ static void req_begin(struct http_req *q, const char *target, bool draining)
     if (!http_req_replied(q) && q->body_bytes > 0 &&
         http_memory_get(&q->server->memory, q->body_bytes, &q->block) < 0)
         http_reply_error(q, 503, "busy",
-                         "Other requests hold all the memory for bodies; try again in a second.");
+                         "The memory for request bodies is exhausted; retry in a second.");
 }
 
 struct http_req *http_req_new(struct http_server *s, struct MHD_Connection *mhd, const char *url,
@@ -271,8 +267,7 @@ void http_req_take(struct http_req *q, const void *bytes, size_t len)
     }
     /* This should not happen, because the library ends a body at its Content-Length. */
     if (len > q->body_bytes - q->got) {
-        http_reply_error(q, 400, "length",
-                         "The body is longer than its Content-Length; let both agree.");
+        http_reply_error(q, 400, "length", "The body is longer than its Content-Length.");
         return;
     }
     memcpy(q->block.data + q->got, bytes, len);
@@ -289,8 +284,7 @@ void http_req_run(struct http_req *q)
     if (q->got == q->body_bytes)
         q->route->run(q);
     else
-        http_reply_error(q, 400, "length",
-                         "The body is shorter than its Content-Length; let both agree.");
+        http_reply_error(q, 400, "length", "The body is shorter than its Content-Length.");
 }
 
 void http_req_free(struct http_req *q)

@@ -52,7 +52,7 @@ static void explain(const struct http_request *r, int status, const char *origin
         said = r->error;
     snprintf(why, ONE_REQUEST_WHY_BYTES, "%.200s: %.300s", origin,
              said != NULL  ? said
-             : status >= 0 ? "the server there does not know this question"
+             : status >= 0 ? "the server does not support this request"
                            : vs_err_text(status));
     vs_json_free(j);
 }

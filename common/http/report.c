@@ -12,12 +12,12 @@ void http_server_metrics(struct http_server *http, struct vs_metrics_text *t)
                    s.accepted);
     vs_metrics_one(t, "vstack_http_connections_refused_total", "counter",
                    "Connections refused because there were too many.", s.refused);
-    vs_metrics_one(t, "vstack_http_timeouts_total", "counter",
-                   "Connections cut off for being slow.", s.timeouts);
+    vs_metrics_one(t, "vstack_http_timeouts_total", "counter", "Connections closed by a timeout.",
+                   s.timeouts);
     vs_metrics_one(t, "vstack_http_tls_handshakes_total", "counter",
                    "TLS connections of members of the cluster.", s.handshakes);
     vs_metrics_one(t, "vstack_http_strangers_total", "counter",
-                   "Requests refused because of who sent them.", s.strangers);
+                   "Requests refused because the caller was not authorized.", s.strangers);
     vs_metrics_one(t, "vstack_http_requests_total", "counter",
                    "Requests whose headers have arrived.", s.requests);
     vs_metrics_one(t, "vstack_http_requests_in_flight", "gauge", "Requests in flight.",

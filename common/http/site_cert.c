@@ -37,8 +37,8 @@ static int load(const char *folder, const char *name, char **ret, char *why)
 
     if (r == 0 && strcmp(name, SITE_CERT_KEY) == 0 && stat(path, &st) == 0 && (st.st_mode & 7) != 0)
         return vs_explain(-EACCES, why, SITE_CERT_WHY_BYTES,
-                          "all users may read the private key %.300s; type chmod 600 %.100s, or "
-                          "make a new one",
+                          "all users may read the private key %.300s; run chmod 600 %.100s, or "
+                          "create a new one",
                           path, path);
     if (r == 0)
         r = text_file_load(path, FILE_BYTES_MAX, ret, &len);
@@ -46,7 +46,7 @@ static int load(const char *folder, const char *name, char **ret, char *why)
                ? 0
                : vs_explain(r, why, SITE_CERT_WHY_BYTES,
                             "cannot read the certificate of the web page: %.300s/%s: %s; vstackfs "
-                            "web-cert %.100s makes one",
+                            "web-cert %.100s creates one",
                             folder, name, vs_err_text(r), folder);
 }
 
@@ -71,7 +71,7 @@ static int load_both(const char *folder, gnutls_certificate_credentials_t *ret, 
             gnutls_certificate_free_credentials(made);
             r = vs_explain(-EINVAL, why, SITE_CERT_WHY_BYTES,
                            "%.300s: " SITE_CERT_CHAIN " and " SITE_CERT_KEY
-                           " are no certificate and its key",
+                           " are not a matching certificate and key",
                            folder);
         }
     }
@@ -147,7 +147,7 @@ void http_site_cert_show(struct http_site_cert *c, void *session)
         memcpy(c->stamps, now, sizeof(now));
         /* The former credentials are not freed, because connections may still use them. */
         if (load_both(c->folder, &c->shown, NULL, NULL, why) < 0)
-            vs_warn("web page: %s -> the former certificate stays in use", why);
+            vs_warn("web page: %s -> the previous certificate stays in use", why);
         else
             vs_info("web page: a new certificate is in use");
     }

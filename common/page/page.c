@@ -53,7 +53,7 @@ void page_reply(struct http_req *q, const struct page_file *files, const char *n
     if (file == NULL)
         file = find_file(shared_files, name);
     if (file == NULL) {
-        http_reply_error(q, 404, "path", "There is nothing at /%.100s; the page is at /.", name);
+        http_reply_error(q, 404, "path", "Not found: /%.100s; the page is at /.", name);
         return;
     }
     len = (size_t)(file->end - file->bytes);
@@ -91,7 +91,7 @@ void page_admit(struct http_req *q, const char *own_name)
                          host != NULL ? host : "", machine);
     else if (changes && !site_is_own(host, origin, http_req_header(q, "Sec-Fetch-Site")))
         http_reply_error(q, 403, "other-site",
-                         "Another site, %.100s, asked for this change, so nothing was changed; use "
-                         "the page of this server.",
-                         origin != NULL ? origin : "which has no name");
+                         "Cross-site request from %.100s refused; nothing was changed. Use this "
+                         "server's own page.",
+                         origin != NULL ? origin : "an unnamed origin");
 }

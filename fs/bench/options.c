@@ -59,12 +59,12 @@ static int parse_files(struct bench_options *o, int argc, char **argv, int i, ch
 
     for (; i < argc && strncmp(argv[i], "--", 2) != 0; i++) {
         if (o->file_count == BENCH_FILES_MAX)
-            return vs_explain(-EINVAL, why, BENCH_WHY_BYTES, "--file takes %d films at most",
+            return vs_explain(-EINVAL, why, BENCH_WHY_BYTES, "--file takes %d videos at most",
                               BENCH_FILES_MAX);
         o->files[o->file_count++] = argv[i];
     }
     if (i == first)
-        return vs_explain(-EINVAL, why, BENCH_WHY_BYTES, "--file needs a film: --file FILE ...");
+        return vs_explain(-EINVAL, why, BENCH_WHY_BYTES, "--file needs a video: --file FILE ...");
     return i - 1;
 }
 

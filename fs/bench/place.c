@@ -137,8 +137,8 @@ int place_check_room(const struct place *p, uint64_t bytes, char why[BENCH_WHY_B
     if (room >= bytes)
         return 0;
     return vs_explain(-ENOSPC, why, BENCH_WHY_BYTES,
-                      "%s has room for %.0f MB, and %.0f MB are needed at a time; free some space, "
-                      "or give a smaller --size, fewer --streams or --minutes",
+                      "%s has %.0f MB of free space, and %.0f MB are needed at a time; free some "
+                      "space, or give a smaller --size, fewer --streams or --minutes",
                       p->write_dir, (double)room / 1e6, (double)bytes / 1e6);
 }
 
@@ -238,7 +238,7 @@ int place_open(struct place *p, const char *dir, const char *write_dir, double b
 
         free(p->noise);
         *p = (struct place){ .noise = NULL };
-        return vs_explain(err, why, BENCH_WHY_BYTES, "no folder can be made in %s: %s", parent,
+        return vs_explain(err, why, BENCH_WHY_BYTES, "cannot create a directory in %s: %s", parent,
                           vs_err_text(err));
     }
     snprintf(p->read_dir, sizeof(p->read_dir), "%.*s%s", DIR_BYTES_MAX, dir,

@@ -178,7 +178,7 @@ int bench_test_first_frame(struct bench *b)
 
     if (r < 0)
         return r;
-    report_test(&b->report, "first-frame", "%u films opened one after the other, cold",
+    report_test(&b->report, "first-frame", "%u videos opened one after the other, cold",
                 BENCH_SHORT_FILMS);
     report_amount(&b->report, "films", BENCH_SHORT_FILMS);
     bench_cool(b, BENCH_SHORT_FILMS * bytes);

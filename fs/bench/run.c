@@ -153,8 +153,9 @@ static void bench_facts(struct bench *b, const char *dir)
 {
     const char *cold = b->drops_caches
                            ? "before each cold read the kernel's caches are dropped (drop_caches)"
-                           : "before each cold read the films are dropped from the kernel's cache "
-                             "(posix_fadvise); names stay in it, since only root can drop them";
+                           : "before each cold read the videos are dropped from the kernel's "
+                             "cache (posix_fadvise); names stay in it, since only root can drop "
+                             "them";
 
     report_fact(&b->report, "folder", dir);
     report_fact(&b->report, "file_system", b->mount.type);
@@ -206,7 +207,7 @@ int bench_run(const struct bench_options *o, const char *dir, char why[BENCH_WHY
         if (o->tests[i])
             r = bench_is_stopped() ? -EINTR : tests[i](b);
     if (r == -EINTR)
-        snprintf(b->why, sizeof(b->why), "stopped before the end");
+        snprintf(b->why, sizeof(b->why), "interrupted");
     if (r == 0 && o->keep)
         report_fact(&b->report, "kept", b->place.read_dir);
     if (r == 0)

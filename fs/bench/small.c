@@ -86,7 +86,7 @@ int bench_test_small(struct bench *b)
     count = count < SMALL_FILES_MIN ? SMALL_FILES_MIN : count;
     report_test(&b->report, "small",
                 "%u files of 4 KiB: written one by one, listed and looked up %s", count,
-                b->drops_caches ? "cold" : "while the kernel knows them");
+                b->drops_caches ? "cold" : "from the kernel's cache");
     report_amount(&b->report, "files", count);
     began_ns = now_ns();
     r = place_put_smalls(&b->place, count, SMALL_BYTES, b->why);

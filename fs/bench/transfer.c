@@ -36,7 +36,7 @@ int bench_test_write(struct bench *b)
 
     if (r < 0)
         return r;
-    report_test(&b->report, "write", "one film of %.0f MB, until it is durable",
+    report_test(&b->report, "write", "one video of %.0f MB, until it is durable",
                 (double)b->o->size / 1e6);
     machine_warm_memory(2 * b->o->size);
     meter = bench_meter_start(b);
@@ -137,7 +137,7 @@ int bench_test_read(struct bench *b)
 
     if (r < 0)
         return r;
-    report_test(&b->report, "read", "the film once from its start to its end, cold");
+    report_test(&b->report, "read", "sequential read of the video, cold");
     return read_film(b, 1);
 }
 
@@ -149,7 +149,8 @@ int bench_test_readers(struct bench *b)
 
     if (r < 0)
         return r;
-    report_test(&b->report, "readers", "%u at once, each another part of the film, cold", count);
+    report_test(&b->report, "readers", "%u readers, each in another part of the video, cold",
+                count);
     report_amount(&b->report, "readers", count);
     return read_film(b, count);
 }
@@ -219,7 +220,7 @@ int bench_test_random(struct bench *b)
 
     if (r < 0)
         return r;
-    report_test(&b->report, "random", "128 KiB at random places of a film, cold");
+    report_test(&b->report, "random", "random 128 KiB reads of a video, cold");
     return test_blocks(b, RANDOM_BYTES, RANDOM_READS_MAX);
 }
 
@@ -229,7 +230,7 @@ int bench_test_seek(struct bench *b)
 
     if (r < 0)
         return r;
-    report_test(&b->report, "seek", "1 MiB at random places of a film, cold");
+    report_test(&b->report, "seek", "random 1 MiB reads of a video, cold");
     return test_blocks(b, READ_BYTES, SEEKS_MAX);
 }
 
@@ -241,7 +242,7 @@ int bench_test_uploads(struct bench *b)
 
     if (r < 0)
         return r;
-    report_test(&b->report, "uploads", "%u films of %.0f MB at once, until all are durable",
+    report_test(&b->report, "uploads", "%u videos of %.0f MB at once, until all are durable",
                 BENCH_SHORT_FILMS, (double)each / 1e6);
     report_amount(&b->report, "films", BENCH_SHORT_FILMS);
     machine_warm_memory(each * 2 * BENCH_SHORT_FILMS);

@@ -211,8 +211,8 @@ static void event_queue(struct announce *a, unsigned kind, uint64_t dir, const c
     if (e == NULL) {
         atomic_fetch_sub(&a->queued, 1);
         if (!atomic_exchange(&a->full_logged, true))
-            vs_info("mount: more changes at once than can be announced -> programs that watch for "
-                    "new files may miss some of them");
+            vs_info("mount: too many changes for inotify events -> programs that watch for new "
+                    "files may miss some");
         return;
     }
     e->a = a;
@@ -296,8 +296,8 @@ static void start_run(struct vs_job *job)
     struct announce *a = vs_container_of(job, struct announce, start);
 
     if (!a->closed && child_start(a) < 0)
-        vs_warn("mount: no process for inotify events -> programs that watch for new files are not "
-                "told of those from the inbox, or from other mounts");
+        vs_warn("mount: no process for inotify events -> programs that watch for new files are "
+                "not notified of those from the inbox, or from other mounts");
 }
 
 void announce_start(struct announce *a)

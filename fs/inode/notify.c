@@ -110,7 +110,7 @@ static void notify_queue(struct notify *n, uint64_t ino, const char *name, size_
         atomic_fetch_sub(&n->queued, 1);
         if (!atomic_exchange(&n->full_logged, true))
             vs_warn("mount: too many cache invalidations wait for the kernel -> it may show old "
-                    "attributes until its time-outs");
+                    "attributes until its cache expires");
         return;
     }
     *m = (struct notify_msg){ .n = n, .ino = ino, .name_len = len };

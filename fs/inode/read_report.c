@@ -81,7 +81,7 @@ void read_report(struct vsfs *fs, struct inode *i, uint64_t offset, uint64_t byt
         return;
     read_report_path(fs, i, path);
     vs_error("%s: bytes %" PRIu64 " to %" PRIu64
-             " cannot be read: %s -> EIO; the rest of the folder "
+             " cannot be read: %s -> EIO; the rest of the mount "
              "works, see vstackfs status",
              path, offset, offset + bytes, vs_err_text(status));
 }

@@ -186,7 +186,7 @@ static void media_work(struct vsfs *fs, const struct media_item *item)
         collect_wake(fs->collect); /* The former probe chunk was released. */
     /* -ESTALE means that the file was replaced, and the newer version is in the queue. */
     if (r < 0 && r != -ENOENT && r != -ESTALE)
-        vs_warn("inode %llu: its video description could not be made (%s) -> tried again at the "
+        vs_warn("inode %llu: its video description could not be created (%s) -> retried at the "
                 "next start",
                 (unsigned long long)item->ino, vs_err_text(r));
 }

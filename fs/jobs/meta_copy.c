@@ -218,7 +218,7 @@ static void copy_now(struct meta_copy *m)
     }
     if (r < 0) {
         if (m->failures++ == 0)
-            vs_warn("copy of the metadata on the stores: %s -> tried again", vs_err_text(r));
+            vs_warn("metadata snapshot on the nodes: %s -> retrying", vs_err_text(r));
         m->up_count = store_set_up_count(&m->fs->stores);
         m->next_ns = now_ns + retry_ns(m);
         return;

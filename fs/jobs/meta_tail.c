@@ -380,7 +380,7 @@ static void write_failed(struct meta_tail *t, int r)
     is_over = r == -ECANCELED || r == -EIO || t->failures == FAILURES_MAX;
     pthread_mutex_unlock(&t->lock);
     if (r < 0 && !said)
-        vs_warn("tail of the metadata on the stores: %s -> tried again", vs_err_text(r));
+        vs_warn("metadata log on the nodes: %s -> retrying", vs_err_text(r));
     /* The copy of another mount has aborted the session, or the session can get no more ids. */
     if (is_over)
         session_break(t);

@@ -36,13 +36,14 @@ static void watch_log(const struct store_set *set, unsigned i, const struct stor
 
     store_set_path(set, i, path);
     if (h->state == STORE_UP)
-        vs_info("store %s (%s): it is up again", name, path);
+        vs_info("node %s (%s): it is up again", name, path);
     else if (h->state == STORE_READONLY)
-        vs_warn("store %s (%s): %s -> it is read, new films go to the others; see vstackfs status",
+        vs_warn("node %s (%s): %s -> still readable, new data goes to the other nodes; see "
+                "vstackfs status",
                 name, path, h->why);
     else
-        vs_error("store %s (%s): %s -> the others serve its films; see vstackfs status", name, path,
-                 h->why);
+        vs_error("node %s (%s): %s -> the other nodes serve its videos; see vstackfs status", name,
+                 path, h->why);
 }
 
 /* A store is up. Two kinds of fragments on it are not needed any more: those that were deleted

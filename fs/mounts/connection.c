@@ -43,10 +43,9 @@ void connection_cut(const char *mountpoint, bool detach)
     snprintf(path, sizeof(path), "/sys/fs/fuse/connections/%d/abort", w.number);
     fd = open(path, O_WRONLY | O_CLOEXEC);
     if (fd < 0 || write(fd, "1", 1) < 0)
-        vs_warn(
-            "mount %s: its connection cannot be cut -> if its process hangs, umount -f %s frees "
-            "it",
-            mountpoint, mountpoint);
+        vs_warn("mount %s: cannot abort its FUSE connection -> if its process hangs, umount -f %s "
+                "frees it",
+                mountpoint, mountpoint);
     if (detach)
         /* If this fails, the next mount on that directory does it. */
         (void)mount_point_detach(mountpoint, true);

@@ -157,7 +157,7 @@ static int mount_point_check_empty(const char *path, char *why)
         int err = errno;
 
         snprintf(why, 512, "cannot mount on %.300s: %s%s", path, strerror(err),
-                 err == ENOENT    ? "; make it with mkdir"
+                 err == ENOENT    ? "; create it with mkdir"
                  : err == ENOTDIR ? "; choose an empty directory"
                                   : "");
         return -err;
@@ -195,7 +195,7 @@ int mount_point_prepare(const char *path, char why[512])
                      vs_err_text(r));
             return r;
         }
-        vs_info("mount %s: its process had ended -> unmounted, mounting again", real);
+        vs_info("mount %s: its process had exited -> unmounted, mounting again", real);
     }
     return mount_point_check_empty(real, why);
 }

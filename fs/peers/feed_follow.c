@@ -160,7 +160,7 @@ static void invalidate_all(struct feed_follow *w, bool contents)
             notify_pages(fs->notify, inos[n]);
     }
     if (count < 0)
-        vs_error("mount: no memory to invalidate what the kernel has cached -> it may show old "
+        vs_error("mount: out of memory for kernel cache invalidation -> it may show old "
                  "attributes");
     free(inos);
 }
@@ -270,7 +270,7 @@ static void send_request(struct feed_follow *w, int64_t now_ns)
 /* The metadata has not answered for too long: stop caching. */
 static void expire(struct feed_follow *w)
 {
-    vs_warn("mount: the metadata does not answer -> nothing is cached until it does");
+    vs_warn("mount: the metadata does not respond -> nothing is cached until it does");
     cache_guard_renew(w->fs->guard, 0);
     invalidate_all(w, false);
 }

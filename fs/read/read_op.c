@@ -163,7 +163,7 @@ static bool read_op_again(struct read_op *op)
 static int read_op_without_probe_chunk(struct read_op *op)
 {
     if (!atomic_exchange(&op->content->probe_chunk_failed, true))
-        vs_info("inode %llu: its probe chunk: %s -> these bytes are read from the film itself",
+        vs_info("inode %llu: its probe chunk: %s -> these bytes are read from the video itself",
                 (unsigned long long)op->content->ino, vs_err_text(op->status));
     op->uses_probe_chunk = false;
     while (op->part_count > 0)

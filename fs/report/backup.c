@@ -119,19 +119,19 @@ int backup_cluster(const char *cluster_file, const char *path, struct meta_backu
     if (file->metas_count == 0)
         return vs_explain(
             -EINVAL, why, BACKUP_WHY_BYTES,
-            "%.600s: the metadata of this cluster is with its only mount; while that runs: "
+            "%.600s: this cluster's metadata is held by its only mount; while it is mounted, run: "
             "vstackfs backup FILE --mount MNT",
             cluster_file);
     r = backup_of(file, path, ret);
     if (r == -VS_EDOWN)
         snprintf(why, BACKUP_WHY_BYTES,
-                 "no majority of the metadata replicas in %.600s answers; see vstackfs status, "
+                 "no majority of the metadata replicas in %.600s responds; see vstackfs status, "
                  "and start them (vstackfs up --dir DIR)",
                  cluster_file);
     else if (r < 0) /* A failing disk may also refuse to remove the file. */
         snprintf(why, BACKUP_WHY_BYTES, "%.600s: %s; %s", path, vs_err_text(r),
                  r == -EEXIST || access(path, F_OK) < 0
                      ? "nothing was written"
-                     : "the file may be gone after a power cut: back up to another disk");
+                     : "the file may not survive a power cut: back up to another disk");
     return r;
 }

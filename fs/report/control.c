@@ -337,7 +337,7 @@ static int control_gc(struct vsfs *fs, bool yes, struct vs_json *answer, char *w
     int r;
 
     if (fs->collect == NULL)
-        return vs_explain(-EROFS, why, DATA_DIR_WHY_BYTES, "gc: this mount may only read");
+        return vs_explain(-EROFS, why, DATA_DIR_WHY_BYTES, "gc: this mount is read-only");
     r = meta_call(fs->meta, &req);
     if (req.stats.brake[0] != '\0')
         vs_json_set_text(answer, "brake", req.stats.brake);
@@ -349,7 +349,7 @@ static int control_gc(struct vsfs *fs, bool yes, struct vs_json *answer, char *w
     if (r == 0 && yes)
         r = collect_allow_removals(fs->collect);
     if (r == 0 && yes)
-        vs_info("collecting: allowed by vstackfs gc --yes -> what nothing refers to is removed");
+        vs_info("garbage collection: allowed by vstackfs gc --yes -> unreferenced data is removed");
     return r;
 }
 
@@ -372,7 +372,8 @@ static int control_drill(struct vsfs *fs, struct control_file *f, bool ends,
 
     if (ends != (f->drill != NULL))
         return vs_explain(-EINVAL, why, DATA_DIR_WHY_BYTES, "drill: %s",
-                          ends ? "this file has begun none" : "this file has begun one already");
+                          ends ? "no drill was started on this file descriptor"
+                               : "a drill was already started on this file descriptor");
     if (!ends)
         return drill_begin(fs, cmd, &f->drill, why);
     drill_end(f->drill, answer);
@@ -437,7 +438,7 @@ static int control_keys(struct vsfs *fs, const struct vs_json *cmd, struct vs_js
         if (text.len == 0 || was == NULL || strlen(was) != text.len ||
             memcmp(was, text.data, text.len) != 0)
             r = vs_explain(-EBUSY, why, DATA_DIR_WHY_BYTES,
-                           "the keys were changed meanwhile; nothing was done: try again");
+                           "the keys were changed concurrently; nothing was done: try again");
         else
             r = key_slots_parse(keys, strlen(keys), &slots);
         if (r == 0)

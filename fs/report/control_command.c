@@ -50,7 +50,7 @@ static bool read_state(const struct vs_json *json, enum ns_node_state *ret)
 static int refuse(char *why, const char *word)
 {
     return vs_explain(-EINVAL, why, CONTROL_WHY_BYTES,
-                      "%.100s: not understood, or an argument is missing", word);
+                      "%.100s: unknown command or missing argument", word);
 }
 
 int control_command_read(const struct vs_json *json, struct control_command *ret,
@@ -81,7 +81,7 @@ int control_command_read(const struct vs_json *json, struct control_command *ret
     has |= read_state(json, &ret->state) ? STATE : 0;
     if (v == CONTROL_NODE_STATE && (has & STATE) == 0)
         return vs_explain(-EINVAL, why, CONTROL_WHY_BYTES,
-                          "node-state: \"state\" is in, draining or gone");
+                          "node-state: \"state\" must be in, draining or gone");
     if ((verbs[v].needs & ~has) != 0)
         return refuse(why, word);
     (void)vs_json_get_u64(json, "from", &ret->from);
@@ -89,6 +89,6 @@ int control_command_read(const struct vs_json *json, struct control_command *ret
     r = vs_json_get_bool(json, "yes", &ret->yes);
     if (v == CONTROL_GC && r < 0 && r != -ENOENT)
         return vs_explain(-EINVAL, why, CONTROL_WHY_BYTES,
-                          "gc: \"yes\" is true or false; nothing was removed");
+                          "gc: \"yes\" must be true or false; nothing was removed");
     return 0;
 }

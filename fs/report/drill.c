@@ -53,14 +53,14 @@ static int take_fault(struct drill *d, const char *text, char *why)
         f++;
     if (fault == NULL || f == DRILL_FAULTS)
         return vs_explain(-EINVAL, why, DATA_DIR_WHY_BYTES,
-                          "%.100s: give a store and its fault: ID=dead, ID=frozen, ID=slow or "
+                          "%.100s: give a node and its fault: ID=dead, ID=frozen, ID=slow or "
                           "ID=wrong",
                           text != NULL ? text : "a fault");
     while (i < count && !store_has_name(set, i, text, (size_t)(fault - text)))
         i++;
     if (i == count)
         return vs_explain(-ENOENT, why, DATA_DIR_WHY_BYTES,
-                          "there is no store %.*s; `vstackfs status` lists them",
+                          "there is no node %.*s; `vstackfs status` lists them",
                           (int)(fault - text), text);
     d->fault[i] = f + 1;
     return 0;
@@ -173,14 +173,14 @@ static int check_lost(struct drill *d, char *why)
     subtract(&lost, &before);
     if (r < 0) {
         vs_explain(r, why, DATA_DIR_WHY_BYTES,
-                   "it cannot be found out what the stores hold: %s; no fault was made",
+                   "cannot determine what the nodes hold: %s; no fault was injected",
                    vs_err_text(r));
     } else if (lost.len > 0) {
         name_missing(d, missing);
         name_lost(d->fs, &lost, what);
         r = vs_explain(-VS_ELOST, why, DATA_DIR_WHY_BYTES,
-                       "refused, because without %s %s could not be read; take fewer stores away, "
-                       "or bring back those that are down",
+                       "refused, because without %s %s could not be read; fail fewer nodes, or "
+                       "bring back those that are down",
                        missing, what);
     }
     vs_buf_close(&lost);
@@ -223,7 +223,7 @@ static void add_faults(struct drill *d)
         atomic_store(&d->stores.entries[i].store, &d->faulty[i].store);
         snprintf(d->stores.entries[i].path, STORE_SET_PATH_BYTES, "%.4000s (%s in a drill)",
                  store_set_path(&d->fs->stores, i, path), drill_fault_names[d->fault[i] - 1]);
-        vs_info("drill: reads of this mount find store %s %s -> nothing is changed on it",
+        vs_info("drill: reads on this mount treat node %s as %s -> the node itself is not changed",
                 d->stores.entries[i].name, drill_fault_names[d->fault[i] - 1]);
     }
 }
@@ -252,7 +252,7 @@ int drill_begin(struct vsfs *fs, const struct vs_json *cmd, struct drill **ret,
     chunk_reader_forget(fs->reader);
     if (r < 0)
         return vs_explain(r, why, DATA_DIR_WHY_BYTES,
-                          "there is a drill on this mount already; wait for its end");
+                          "a drill is already running on this mount; wait until it finishes");
     *ret = vs_take(&d);
     return 0;
 }
@@ -279,7 +279,7 @@ void drill_end(struct drill *d, struct vs_json *answer)
         keep_bad_frags(d);
         for (unsigned i = 0; i < d->stores.count; i++)
             met += atomic_load(&d->faulty[i].met);
-        vs_info("drill: over -> reads use the stores as they are");
+        vs_info("drill: finished -> reads use all nodes again");
         vs_json_set_u64(answer, "reads_of_faulty_stores", met);
         vs_json_set_u64(answer, "reads_failed", failed);
     }

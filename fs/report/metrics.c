@@ -15,68 +15,67 @@ struct figure {
 static const struct figure figures[] = {
     { NULL, "files", "vstack_mount_files", "gauge", "Files stored." },
     { NULL, "directories", "vstack_mount_directories", "gauge", "Directories." },
-    { NULL, "logical_bytes", "vstack_mount_file_bytes", "gauge", "Size of all files together." },
+    { NULL, "logical_bytes", "vstack_mount_file_bytes", "gauge", "Total size of all files." },
     { NULL, "chunks", "vstack_mount_chunks", "gauge", "Chunks stored." },
     { NULL, "chunks_degraded", "vstack_mount_chunks_at_risk", "gauge",
-      "Chunks that can be read, with less redundancy than they should have." },
+      "Readable chunks with reduced redundancy." },
     { NULL, "chunks_lost", "vstack_mount_chunks_lost", "gauge",
-      "Chunks that cannot be read now, because too many of their fragments are missing." },
+      "Chunks that are unreadable because too many fragments are missing." },
     { NULL, "bad_fragments", "vstack_mount_bad_fragments", "gauge",
-      "Fragments that reads found missing or damaged, and that are not repaired yet." },
+      "Missing or corrupt fragments found by reads and not yet repaired." },
     { NULL, "waiting_to_be_collected", "vstack_mount_removed_chunks", "gauge",
-      "Chunks of removed and replaced files that are still stored." },
+      "Chunks of deleted and replaced files that await garbage collection." },
     { NULL, "metadata_copy_lag_ms", "vstack_mount_metadata_copy_lag_seconds", "gauge",
-      "Age of the oldest change of the metadata of which the stores have no copy yet; 0: they have "
-      "all." },
+      "Age of the oldest metadata change not yet copied to the nodes; 0 if there is none." },
     { "space", "room_bytes", "vstack_mount_room_bytes", "gauge",
-      "Size of the films that still fit, with the redundancy of new files." },
+      "Usable free space, with the redundancy scheme of new files." },
     { "space", "size_bytes", "vstack_mount_disk_bytes", "gauge",
-      "Size of the disks of all stores that are up." },
+      "Raw capacity of all nodes that are up." },
     { "space", "used_bytes", "vstack_mount_used_bytes", "gauge",
-      "Bytes of all fragments on the stores that are up." },
+      "Bytes of all fragments on the nodes that are up." },
     { "space", "free_bytes", "vstack_mount_free_bytes", "gauge",
-      "Free bytes of the disks of all stores that are up." },
+      "Raw free space of all nodes that are up." },
     { "reads", "stalls", "vstack_mount_stalls_total", "counter",
-      "Reads of playing films that took a second or longer, so that the player may have stopped." },
+      "Playback reads that took a second or longer and may have stalled the player." },
     { "reads", "buffered_ms_min", "vstack_mount_buffered_seconds", "gauge",
-      "Playing time in memory of the playing film that has the least; 0 if none plays." },
+      "Smallest prefetched playing time among the playing videos; 0 if none is playing." },
     { "reads", "cache_bytes", "vstack_mount_cache_bytes", "gauge",
-      "Memory for chunks that were read or will be read soon." },
+      "Memory used by cached and prefetched chunks." },
     { "reads", "cache_bytes_max", "vstack_mount_cache_limit_bytes", "gauge",
-      "Limit of that memory." },
+      "Memory limit for cached and prefetched chunks." },
     { "reads", "bytes_delivered", "vstack_mount_read_bytes_total", "counter",
-      "Bytes of chunks that were read from the cache or the stores." },
+      "Bytes of chunks that were read from the cache or the nodes." },
     { "reads", "bytes_from_stores", "vstack_mount_store_read_bytes_total", "counter",
-      "Bytes that the stores sent." },
+      "Bytes fetched from the nodes." },
     { "reads", "round_trips", "vstack_mount_store_round_trips_total", "counter",
-      "How often stores were asked while a reader waited." },
+      "Fetches from the nodes that a reader had to wait for." },
     { "reads", "bytes_never_read", "vstack_mount_cache_unread_bytes_total", "counter",
-      "Bytes that were fetched ahead and dropped before anybody read them." },
+      "Prefetched bytes that were evicted unread." },
     { "disk_cache", "bytes", "vstack_mount_disk_cache_bytes", "gauge",
-      "Size of the read cache on the disk of this machine." },
+      "Size of the local disk cache." },
     { "disk_cache", "bytes_max", "vstack_mount_disk_cache_limit_bytes", "gauge",
-      "Limit of that size; lower than it was set while the disk is full." },
+      "Size limit of the disk cache; lower than configured while its disk is full." },
     { "disk_cache", "hits", "vstack_mount_disk_cache_reads_total", "counter",
-      "Reads that this cache has answered in the place of the stores." },
+      "Reads served from the disk cache." },
     { "disk_cache", "bytes_saved", "vstack_mount_disk_cache_saved_bytes_total", "counter",
-      "Bytes that the stores did not have to send." },
+      "Bytes served from the disk cache." },
     { "disk_cache", "corrupt_files", "vstack_mount_disk_cache_corrupt_files_total", "counter",
-      "Files of this cache that were damaged and removed; no reader has got their bytes." },
+      "Corrupt disk cache files that were removed; their data was never returned to a reader." },
     { NULL, "uploads_count", "vstack_mount_uploads", "gauge", "Files that are being written." },
     { NULL, "written_bytes", "vstack_mount_written_bytes_total", "counter",
-      "Bytes taken from writers." },
+      "Bytes accepted from writers." },
     { "repair", "chunks_due", "vstack_mount_repair_due_chunks", "gauge",
-      "Damaged chunks that are repaired next." },
+      "Degraded chunks queued for repair." },
     { "repair", "chunks_waiting", "vstack_mount_repair_waiting_chunks", "gauge",
-      "Damaged chunks of which no store can take fragments now." },
+      "Degraded chunks that cannot be repaired because no spare node is available." },
     { "repair", "chunks_healed", "vstack_mount_repaired_chunks_total", "counter",
-      "Chunks repaired since the repairer was started." },
+      "Chunks repaired since repair was started." },
     { "repair", "written_bytes", "vstack_mount_repair_written_bytes_total", "counter",
       "Bytes written to repair chunks." },
     { "repair", "read_bytes", "vstack_mount_repair_read_bytes_total", "counter",
-      "Bytes read from stores to repair chunks." },
+      "Bytes read from nodes to repair chunks." },
     { "repair", "chunks_moved", "vstack_mount_moved_chunks_total", "counter",
-      "Chunks of which a fragment was moved to an emptier store." },
+      "Chunks with a fragment moved by rebalancing." },
 };
 
 static void figures_write(struct vs_metrics_text *t, const struct vs_json *live)
@@ -163,25 +162,25 @@ static void stores_write(struct vs_metrics_text *t, const struct vs_json *nodes)
     static const char *const states[] = { "up", "readonly", "draining", "down" };
     static const struct figure columns[] = {
         { NULL, "free_bytes", "vstack_mount_store_free_bytes", "gauge",
-          "Bytes that new fragments may use." },
+          "Bytes available for new fragments." },
         { NULL, "total_bytes", "vstack_mount_store_disk_bytes", "gauge",
-          "Size of the file system that holds the store." },
+          "Size of the file system that holds the node." },
         { NULL, "fragment_bytes", "vstack_mount_store_used_bytes", "gauge",
-          "Bytes of the fragments on the store." },
+          "Bytes of the fragments on the node." },
         { NULL, "corrupt_records", "vstack_mount_store_corrupt_records", "gauge",
-          "Damaged records found since the store was started." },
+          "Corrupt records found since the node started." },
         { NULL, "in_flight", "vstack_mount_store_in_flight", "gauge",
-          "Requests of this mount that the store has not answered yet." },
+          "Requests in flight from this mount to the node." },
         { NULL, "read_bytes", "vstack_mount_store_sent_bytes_total", "counter",
-          "Bytes that the store sent to this mount." },
+          "Bytes that this mount fetched from the node." },
     };
     char text[LABEL_BYTES];
 
-    vs_metrics_family(t, "vstack_mount_stores", "gauge", "Stores by state.");
+    vs_metrics_family(t, "vstack_mount_stores", "gauge", "Nodes by state.");
     for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++)
         vs_metrics_u64(t, "vstack_mount_stores", label(text, "state", states[i]),
                        count_states(nodes, states[i]));
-    up_write(t, nodes, "store", "vstack_mount_store_up", "0: the store is down.");
+    up_write(t, nodes, "store", "vstack_mount_store_up", "1 if the node is up, 0 if it is down.");
     for (size_t i = 0; i < sizeof(columns) / sizeof(columns[0]); i++)
         column_write(t, nodes, "store", &columns[i]);
 }
@@ -193,7 +192,7 @@ static void streams_write(struct vs_metrics_text *t, const struct vs_json *strea
     uint64_t v = 0;
 
     vs_metrics_family(t, "vstack_mount_streams", "gauge",
-                      "Open files that have been read, by how they are read.");
+                      "Open files that have been read, by access pattern.");
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
         (void)vs_json_get_u64(streams, kinds[i], &v);
         vs_metrics_u64(t, "vstack_mount_streams", label(text, "kind", kinds[i]), v);
@@ -220,8 +219,7 @@ static void verdict_write(struct vs_metrics_text *t, const struct vs_json *live)
 void metrics_write(struct vs_metrics_text *t, const struct vs_json *live)
 {
     static const struct figure applied = { NULL, "applied", "vstack_mount_replica_applied_slot",
-                                           "gauge",
-                                           "Slots of the journal that the replica has applied." };
+                                           "gauge", "Journal slots that the replica has applied." };
     const struct vs_json *metas = vs_json_get(live, "metas");
     const char *state = vs_json_get_text(live, "state");
     char text[LABEL_BYTES];
@@ -229,13 +227,14 @@ void metrics_write(struct vs_metrics_text *t, const struct vs_json *live)
     vs_metrics_family(t, "vstack_mount_info", "gauge", "The version of the mount; always 1.");
     vs_metrics_u64(t, "vstack_mount_info", label(text, "version", vs_version()), 1);
     vs_metrics_one(t, "vstack_mount_metadata_up", "gauge",
-                   "1: the metadata can be reached; 0: open films play on, everything else fails.",
+                   "1 if the metadata is reachable; at 0, open videos keep playing and everything "
+                   "else fails.",
                    state != NULL && strcmp(state, "down") != 0);
     verdict_write(t, live);
     figures_write(t, live);
     streams_write(t, vs_json_get(vs_json_get(live, "reads"), "streams"));
     stores_write(t, vs_json_get(live, "nodes"));
     up_write(t, metas, "replica", "vstack_mount_replica_up",
-             "0: this replica of the metadata does not answer.");
+             "1 if the metadata replica responds, 0 otherwise.");
     column_write(t, metas, "replica", &applied);
 }

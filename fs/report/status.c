@@ -94,7 +94,7 @@ static void status_form(struct vs_json *j, struct vsfs *fs)
     vs_redundancy_to_text(&red, text);
     if (red.kind == VS_RED_NONE)
         vs_json_set_text(j, "new_files_stored_as",
-                         d.usable > 0 ? "none: uploads fail until a second store is up"
+                         d.usable > 0 ? "none: uploads fail until a second node is up"
                                       : "none: uploads fail");
     else
         vs_json_set_text(j, "new_files_stored_as", text);

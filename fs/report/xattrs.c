@@ -103,7 +103,7 @@ static int xattr_safe(struct vsfs *fs, const struct file_info *i, struct vs_buf 
     char text[128];
 
     if (i->uploading)
-        return xattr_text(ret, "no: what was written is not stored yet");
+        return xattr_text(ret, "no: written data is not stored yet");
     if (incomplete != NULL) {
         snprintf(text, sizeof(text), "no: %s", incomplete);
         return xattr_text(ret, text);
@@ -111,7 +111,7 @@ static int xattr_safe(struct vsfs *fs, const struct file_info *i, struct vs_buf 
     if (chunks > 0) {
         snprintf(text, sizeof(text), "no: %" PRIu64 " of %" PRIu64 " chunk%s %s", chunks,
                  (uint64_t)i->chunk_count, i->chunk_count == 1 ? "" : "s",
-                 i->lost > 0 ? "cannot be read" : "with less redundancy than there should be");
+                 i->lost > 0 ? "cannot be read" : "with reduced redundancy");
         return xattr_text(ret, text);
     }
     if (fs->single_device)

@@ -65,8 +65,8 @@ int data_claim_check(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES])
 
         if (r == -ENOENT)
             snprintf(why, DATA_DIR_WHY_BYTES,
-                     "there is no cluster file %s; vstackfs up --dir DIR makes a cluster, and its "
-                     "file DIR/cluster.json",
+                     "there is no cluster file %s; vstackfs up --dir DIR creates a cluster and "
+                     "DIR/cluster.json",
                      o->cluster_file);
         if (r < 0)
             return r;
@@ -77,7 +77,7 @@ int data_claim_check(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES])
     if (claim_judge(o->data_dir, o->cluster_file, other) == 0)
         return 0;
     snprintf(why, DATA_DIR_WHY_BYTES,
-             "the data directory %s holds other things (%s) and no video store; nothing was "
+             "the data directory %s contains other files (%s) and no library; nothing was "
              "written: give --data an empty or a new directory",
              o->data_dir, other);
     return -ENOTEMPTY;

@@ -82,6 +82,6 @@ void clean_mark_put(const struct vsfs *fs, const struct clean_mark *m)
     data_path_pinned(fs, CLEAN_MARK_NAME, path);
     if (text_file_save(path, text, 0600) < 0)
         vs_info("mount: %s/" CLEAN_MARK_NAME " cannot be written -> the next start checks the "
-                "fragments of every store",
+                "fragments of every node",
                 fs->opt.data_dir);
 }

@@ -46,7 +46,7 @@ static void ask_judge(struct node_ask *a, const struct vs_id *cluster,
     struct vs_id whose;
 
     if (said->status < 0 && said->status != -EBADMSG) {
-        snprintf(a->why, sizeof(a->why), "%.60s at %.100s does not answer (%s)", m->id, m->url,
+        snprintf(a->why, sizeof(a->why), "%.60s at %.100s does not respond (%s)", m->id, m->url,
                  said->status == -ENOENT ? "it was never started" : vs_err_text(said->status));
         return;
     }
@@ -216,7 +216,7 @@ int data_cluster_store(struct vsfs *fs, const struct ns_node *node, char path[25
 
     snprintf(path, 256, "%.255s", url);
     if (url[0] == '\0') {
-        snprintf(why, 256, "node %.63s: %.150s has no address of it -> down", node->name,
+        snprintf(why, 256, "node %.63s: %.150s has no address for it -> down", node->name,
                  fs->opt.cluster_file);
         return -ENOENT;
     }

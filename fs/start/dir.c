@@ -36,7 +36,7 @@ void data_dir_explain(const char *dir, int err, char why[DATA_DIR_WHY_BYTES])
     else if (err == -ENOSPC)
         advice = "free some space on its disk, or give another --data";
     else if (err == -EACCES || err == -EPERM)
-        advice = "give --data a directory in which you may write";
+        advice = "give --data a writable directory";
     snprintf(why, DATA_DIR_WHY_BYTES, "the data directory %s cannot be used: %s; %s", dir,
              vs_err_text(err), advice);
 }
@@ -89,7 +89,7 @@ static int data_lock(struct data_dir *d, struct vsfs *fs, char *why)
     }
     /* This text is only for `vstackfs down` and users. The lock protects the directory. */
     if (ftruncate(d->lock_fd, 0) < 0 || dprintf(d->lock_fd, "%d\n", (int)getpid()) < 0)
-        vs_debug("%s: the process number cannot be written", path);
+        vs_debug("%s: cannot write the process ID", path);
     return 0;
 }
 
@@ -178,13 +178,14 @@ static int data_open_meta(struct data_dir *d, struct vsfs *fs, char *why)
         data_dir_explain(fs->opt.data_dir, r, why);
     else if (r == -VS_EFORGOT)
         snprintf(why, DATA_DIR_WHY_BYTES,
-                 "%s lacks changes that it has confirmed before (is it an old copy?); put the "
-                 "newest copy back",
+                 "%s lacks changes that it has acknowledged (is it an old copy?); put the newest "
+                 "copy back",
                  meta);
     else {
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "cannot open the metadata in %s: %s; nothing was changed; if it stays so, run ",
-                 meta, vs_err_text(r));
+        snprintf(
+            why, DATA_DIR_WHY_BYTES,
+            "cannot open the metadata in %s: %s; nothing was changed; if the error persists, run ",
+            meta, vs_err_text(r));
         add_recovery_advice(fs, " --set-aside", why);
     }
     return r;
@@ -201,9 +202,9 @@ static void data_note_moved(struct vsfs *fs, struct ns_node *node, const char *p
     if (data_path_same(recorded, path) && (!s3_place_is(path) || strcmp(recorded, path) == 0))
         return;
     if (data_store_place(fs, node, path) < 0 || data_store_record(fs, node) < 0)
-        vs_warn("store %s: its new place cannot be recorded -> mount with --disk again", path);
+        vs_warn("node %s: cannot record its new path -> mount with --disk again", path);
     else
-        vs_info("store %s: it was in %s -> its new place is recorded", path, recorded);
+        vs_info("node %s: moved from %s -> its new path is recorded", path, recorded);
 }
 
 /* Open the store of one node and fill in its entry. False: it is down. */
@@ -225,7 +226,7 @@ static bool data_open_store(struct vsfs *fs, struct ns_node *node, struct store_
         r = data_disk_open(fs, node, e->path, &store, e->why);
     }
     if (r < 0)
-        vs_error("store %s", e->why);
+        vs_error("node %s", e->why);
     else if (fs->nodes == NULL && !fs->is_viewer)
         data_note_moved(fs, node, e->path);
     atomic_store(&e->store, store);
@@ -287,7 +288,7 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
     int r = nodes != NULL ? meta_call(fs->meta, &req) : -ENOMEM;
 
     if (r < 0) {
-        snprintf(why, DATA_DIR_WHY_BYTES, "cannot read the list of stores: %s", vs_err_text(r));
+        snprintf(why, DATA_DIR_WHY_BYTES, "cannot read the list of nodes: %s", vs_err_text(r));
         return r;
     }
     qsort(nodes, req.nodes_count, sizeof(nodes[0]), node_cmp);
@@ -303,7 +304,7 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
     if (fs->stores.count > 0)
         store_set_health(&fs->stores, 0, &first);
     snprintf(why, DATA_DIR_WHY_BYTES,
-             "none of the %u stores can be used, so nothing is mounted (the first: %s)",
+             "none of the %u nodes can be used, so nothing is mounted (the first: %s)",
              fs->stores.count, fs->stores.count > 0 ? first.why : "none recorded");
     return -VS_EDOWN;
 }

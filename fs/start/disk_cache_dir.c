@@ -44,8 +44,8 @@ static int dir_lock(int dir_fd, const char *path, char *why)
 
     if (is_new && !dir_is_empty(dir_fd))
         return vs_explain(-ENOTEMPTY, why, DATA_DIR_WHY_BYTES,
-                          "--cache-dir %s: the directory has files and is no read cache; give an "
-                          "empty one",
+                          "--cache-dir %s: the directory is not empty and is not a read cache; "
+                          "give an empty one",
                           path);
     fd = openat(dir_fd, LOCK_NAME, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (fd < 0)
@@ -78,8 +78,8 @@ static int dir_open(struct pinned_dir *dir, const char *path, char *why)
         return -errno;
     if (st.st_uid != geteuid() || (st.st_mode & (S_IWGRP | S_IWOTH)) != 0)
         return vs_explain(-EPERM, why, DATA_DIR_WHY_BYTES,
-                          "--cache-dir %s: others may write there, and could change films; give a "
-                          "directory that belongs to you alone",
+                          "--cache-dir %s is writable by other users, who could alter videos; "
+                          "give a directory that only you can write to",
                           path);
     return dir_lock(dir->fd, path, why);
 }
@@ -105,7 +105,7 @@ int disk_cache_dir_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     if (r == 0)
         r = disk_cache_new(&fs->disk, &config);
     if (r < 0) {
-        vs_warn("read cache %s: %s -> the mount goes on without it", fs->opt.cache_dir,
+        vs_warn("read cache %s: %s -> the mount continues without it", fs->opt.cache_dir,
                 vs_err_text(r));
         if (lock >= 0)
             close(lock);

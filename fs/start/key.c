@@ -23,8 +23,8 @@ static int check_new(struct vsfs *fs, char *why)
     if (stats.stats.files == 0)
         return 0;
     return vs_explain(-ENOTEMPTY, why, DATA_DIR_WHY_BYTES,
-                      "this store was made without --encrypt, and has files; leave --encrypt out, "
-                      "or copy them into a new store");
+                      "this library was created without --encrypt and contains files; omit "
+                      "--encrypt, or copy them into a new library");
 }
 
 /* Make a key with one slot. -EEXIST: another mount has just done so. */
@@ -51,8 +51,9 @@ static int key_make(struct vsfs *fs, const struct key_source *source, char *why)
         return vs_explain(r, why, DATA_DIR_WHY_BYTES,
                           "cannot encrypt: all replicas must be up and run V-Stack %s or later",
                           format_version(2));
-    return vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot make a key for this store: %s%s",
-                      vs_err_text(r), r == -EEXIST ? "; another mount was faster, try again" : "");
+    return vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot create a key for this library: %s%s",
+                      vs_err_text(r),
+                      r == -EEXIST ? "; another mount created one first, try again" : "");
 }
 
 static int key_open(struct vsfs *fs, const struct key_source *source, const struct vs_buf *text,
@@ -71,10 +72,10 @@ static int key_open(struct vsfs *fs, const struct key_source *source, const stru
     fs->key = NULL;
     if (r == -EACCES)
         return vs_explain(r, why, DATA_DIR_WHY_BYTES,
-                          "this key does not open the store; nothing was mounted: give the right "
-                          "one (--key-file FILE, or the passphrase)%s",
+                          "this key does not unlock the library; nothing was mounted: give the "
+                          "right one (--key-file FILE, or the passphrase)%s",
                           key_source_hint(source));
-    return vs_explain(r, why, DATA_DIR_WHY_BYTES, "the keys of the store cannot be used: %s",
+    return vs_explain(r, why, DATA_DIR_WHY_BYTES, "the keys of the library cannot be used: %s",
                       vs_err_text(r));
 }
 
@@ -110,7 +111,7 @@ int data_key_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
         r = vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot read the metadata: %s", vs_err_text(r));
     else if (!has_keys && !fs->opt.encrypt && source->file != NULL)
         r = vs_explain(-EINVAL, why, DATA_DIR_WHY_BYTES,
-                       "this store is not encrypted; leave the key file out, or make a new store "
+                       "this library is not encrypted; omit the key file, or create a new library "
                        "with --encrypt");
     else if (!has_keys && fs->opt.encrypt)
         r = check_new(fs, why);

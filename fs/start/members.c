@@ -64,7 +64,7 @@ static int refuse_in_cluster(const struct vsfs *fs, const char *what, char *why)
         return 0;
     return vs_explain(-EOPNOTSUPP, why, DATA_DIR_WHY_BYTES,
                       "the nodes of a cluster are separate processes, which a mount cannot start "
-                      "or end; on the machine of %.300s type: vstackfs node %s --cluster %.300s",
+                      "or stop; on the machine of %.300s run: vstackfs node %s --cluster %.300s",
                       fs->opt.cluster_file, what, fs->opt.cluster_file);
 }
 
@@ -101,7 +101,7 @@ static int member_reattach(struct vsfs *fs, const struct members *m, const char 
     store_set_path(&fs->stores, i, old);
     if (h.state != STORE_DOWN && data_store_is(old, &fs->cluster, &node->uuid))
         return vs_explain(-EBUSY, why, DATA_DIR_WHY_BYTES,
-                          "%s holds node %s of this library, which works in %s; nothing was "
+                          "%s holds node %s of this library, which is running in %s; nothing was "
                           "changed: keep its files",
                           path, name, old);
     r = data_store_place(fs, node, path);
@@ -137,8 +137,8 @@ static int data_check_replaceable(struct vsfs *fs, unsigned i, const struct ns_n
         !data_store_is(store_set_path(&fs->stores, i, old), &fs->cluster, &node->uuid))
         return 0;
     snprintf(why, DATA_DIR_WHY_BYTES,
-             "%s works and holds %llu fragments in %s, which would be given up; to have it "
-             "elsewhere, unmount, move that directory, and mount once with --disk NEWDIR for it",
+             "%s is up and holds %llu fragments in %s, which would be lost; to relocate it, "
+             "unmount, move that directory, and mount once with --disk NEWDIR",
              e->name, (unsigned long long)h.fragments, old);
     return -EBUSY;
 }
@@ -171,7 +171,7 @@ static int data_put_new_store(struct vsfs *fs, unsigned i, struct ns_node *node,
         return r;
     }
     data_dir_note_devices(fs);
-    vs_info("node %s: its store is now %s, empty", node->name, path);
+    vs_info("node %s: replaced by %s, which is empty", node->name, path);
     return opened;
 }
 
@@ -218,9 +218,10 @@ static int member_next(const struct vsfs *fs, const struct members *m, struct ns
         number = m->nodes[n].node > number ? m->nodes[n].node : number;
     number++;
     if (fs->stores.count == STORE_SET_MAX || number > NS_NODE_NUMBER_MAX)
-        return vs_explain(-ENOBUFS, why, DATA_DIR_WHY_BYTES,
-                          "a mount uses at most %d stores; replace a small one by a larger one",
-                          STORE_SET_MAX);
+        return vs_explain(
+            -ENOBUFS, why, DATA_DIR_WHY_BYTES,
+            "a mount supports at most %d nodes; replace a small one with a larger one",
+            STORE_SET_MAX);
     *ret = (struct ns_node){ .node = number };
     snprintf(ret->name, sizeof(ret->name), "n%u", number);
     snprintf(ret->domain, sizeof(ret->domain), "n%u", number);
@@ -280,7 +281,7 @@ int data_member_add(struct vsfs *fs, const char *path, const char *domain,
     snprintf(name, DATA_MEMBER_NAME_BYTES, "%s", node.name);
     store_set_refresh(&fs->stores, STORES_WAIT_NS); /* A bucket has not answered yet. */
     data_dir_note_devices(fs);
-    vs_info("node %s: a new store in %s -> used from now on", name, path);
+    vs_info("node %s: created in %s -> used from now on", name, path);
     return 0;
 }
 
@@ -297,11 +298,11 @@ static int check_removable(struct vsfs *fs, unsigned i, const struct ns_node *no
         return 0;
     if (node->state == NS_NODE_DRAINING)
         return vs_explain(-EBUSY, why, DATA_DIR_WHY_BYTES,
-                          "%s still holds %llu fragments, which are being moved to other stores; "
+                          "%s still holds %llu fragments, which are being moved to other nodes; "
                           "`vstackfs status` shows the progress",
                           node->name, (unsigned long long)h.fragments);
     return vs_explain(-EBUSY, why, DATA_DIR_WHY_BYTES,
-                      "%s is in use; empty it first: vstackfs node drain %s", node->name,
+                      "%s is in use; drain it first: vstackfs node drain %s", node->name,
                       node->name);
 }
 
@@ -311,8 +312,8 @@ int data_member_set(struct vsfs *fs, const char *name, enum ns_node_state state,
     static const enum store_takes takes[] = { [NS_NODE_IN] = STORE_TAKES_ALL,
                                               [NS_NODE_DRAINING] = STORE_TAKES_NOTHING,
                                               [NS_NODE_GONE] = STORE_REMOVED };
-    static const char *const said[] = { [NS_NODE_IN] = "takes new fragments",
-                                        [NS_NODE_DRAINING] = "is being emptied",
+    static const char *const said[] = { [NS_NODE_IN] = "accepts new fragments",
+                                        [NS_NODE_DRAINING] = "is being drained",
                                         [NS_NODE_GONE] = "was removed" };
     struct members m = { NULL, 0 };
     struct ns_node *node;

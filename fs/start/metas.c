@@ -32,7 +32,7 @@ static void explain(const struct vsfs *fs, int r, char *why)
 
     if (r == -VS_EDOWN)
         snprintf(why, DATA_DIR_WHY_BYTES,
-                 "no metadata replica of %.300s answers, or no majority of them; start them "
+                 "no metadata replica of %.300s responds, or no majority does; start them "
                  "(vstackfs up --dir DIR, or vstack-meta on its machine) and mount again",
                  file);
     else if (r == -ESTALE)
@@ -40,9 +40,10 @@ static void explain(const struct vsfs *fs, int r, char *why)
                  "the metadata replicas in %.300s belong to another cluster; give the right file",
                  file);
     else if (r == -VS_ENEWER || r == -EOPNOTSUPP)
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "the metadata replicas of %.300s are of another version of V-Stack; use the same",
-                 file);
+        snprintf(
+            why, DATA_DIR_WHY_BYTES,
+            "the metadata replicas of %.300s run another version of V-Stack; use the same version",
+            file);
     else
         snprintf(why, DATA_DIR_WHY_BYTES, "cannot use the metadata replicas of %.300s: %s", file,
                  vs_err_text(r));
@@ -62,7 +63,7 @@ static void replicas_changed(void *arg, const struct member_set *set)
     vs_info("metadata: the replicas of epoch %llu are used", (unsigned long long)set->epoch);
     if (r < 0)
         vs_warn("metadata: cannot write %s/" MEMBER_FILE_NAME
-                ": %s -> the next mount knows the replicas of cluster.json alone",
+                ": %s -> the next mount will know only the replicas in cluster.json",
                 dm->dir, vs_err_text(r));
 }
 
@@ -116,8 +117,8 @@ static int record_nodes(struct vsfs *fs, bool *ret_created, char *why)
     if (fs->is_viewer)
         return r == 0 && *ret_created
                    ? vs_explain(-EROFS, why, DATA_DIR_WHY_BYTES,
-                                "%.300s is a new cluster, and this certificate may only read; "
-                                "mount it first with that of a client",
+                                "%.300s is a new cluster, and this certificate is read-only; "
+                                "mount it first with a client certificate",
                                 fs->opt.cluster_file)
                    : r;
     for (unsigned n = 1; r == 0 && n <= data_cluster_file(fs)->nodes_count; n++) {

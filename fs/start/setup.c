@@ -101,11 +101,10 @@ static int setup_undo_stores(struct vsfs *fs, char path[DATA_PATH_BYTES], char *
     char pinned[DATA_PATH_BYTES];
 
     if (fs->nodes != NULL && data_cluster_used(fs, path)) {
-        snprintf(
-            why, DATA_DIR_WHY_BYTES,
-            "%s/setup says that a first start was interrupted, but %s holds fragments; nothing "
-            "was changed: if all is in its place, remove %s/setup and mount again",
-            fs->opt.data_dir, path, fs->opt.data_dir);
+        snprintf(why, DATA_DIR_WHY_BYTES,
+                 "%s/setup marks an interrupted first start, but %s holds fragments; nothing was "
+                 "changed: if all disks are in place, remove %s/setup and mount again",
+                 fs->opt.data_dir, path, fs->opt.data_dir);
         return -ENOTEMPTY;
     }
     for (unsigned n = 1; fs->nodes == NULL && n <= data_setup_count(fs); n++) {
@@ -115,8 +114,8 @@ static int setup_undo_stores(struct vsfs *fs, char path[DATA_PATH_BYTES], char *
         r = data_store_unformat(data_path_reach(fs, path, pinned), &cluster);
         if (r == -ENOTEMPTY && data_store_exists(data_path_reach(fs, path, pinned)))
             snprintf(why, DATA_DIR_WHY_BYTES,
-                     "%s/setup says that a first start was interrupted, but the store in %s is in "
-                     "use; nothing was changed: if all is in its place, remove %s/setup and mount "
+                     "%s/setup marks an interrupted first start, but the node in %s is in use; "
+                     "nothing was changed: if all disks are in place, remove %s/setup and mount "
                      "again",
                      fs->opt.data_dir, path, fs->opt.data_dir);
         else if (r == -ENOTEMPTY || r == -ESTALE)
@@ -141,8 +140,8 @@ int data_setup_undo(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     }
     if (r < 0 && why[0] == '\0')
         snprintf(why, DATA_DIR_WHY_BYTES,
-                 "a first start was interrupted, and what it made in %s cannot be removed: %s; "
-                 "empty that directory and mount again",
+                 "a first start was interrupted, and its files in %s cannot be removed: %s; empty "
+                 "that directory and mount again",
                  path, vs_err_text(r));
     return r;
 }
@@ -171,7 +170,7 @@ static int setup_stores(struct vsfs *fs, struct ns_node *nodes, char *why)
         r = fs->opt.disk_count > 0 ? data_store_place(fs, &nodes[n - 1], path)
                                    : data_path_make(data_path_reach(fs, path, pinned));
         if (r < 0) {
-            snprintf(why, DATA_DIR_WHY_BYTES, "cannot make %s: %s", path, vs_err_text(r));
+            snprintf(why, DATA_DIR_WHY_BYTES, "cannot create %s: %s", path, vs_err_text(r));
             return r;
         }
         r = data_store_format(fs, &nodes[n - 1], path, why);
@@ -213,7 +212,7 @@ int data_setup_create(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY
     if (r == 0)
         r = data_path_remove(fs, SETUP_NAME);
     if (r < 0)
-        snprintf(why, DATA_DIR_WHY_BYTES, "cannot make the metadata in %s/meta: %s",
+        snprintf(why, DATA_DIR_WHY_BYTES, "cannot create the metadata in %s/meta: %s",
                  fs->opt.data_dir, vs_err_text(r));
     return r;
 }

@@ -28,7 +28,8 @@ static void *limit_main(void *arg)
     VS_LOCK_SCOPE(&limit.lock);
     if (limit.ended >= (uintptr_t)arg)
         return NULL;
-    vs_warn("mount: not stopped after %u ms -> ended as by a crash; what was acknowledged is kept",
+    vs_warn("mount: not stopped after %u ms -> exiting without a clean shutdown; acknowledged "
+            "data is kept",
             ms);
     if (limit.mountpoint != NULL)
         connection_cut(limit.mountpoint, true);

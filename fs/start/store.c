@@ -177,22 +177,20 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
     case 0:
         why[0] = '\0';
         if (!rec.clean || rec.corrupt > 0)
-            vs_info("store %s: recovered %llu fragments from %llu files, %llu damaged records",
-                    path, (unsigned long long)rec.fragments, (unsigned long long)rec.files,
+            vs_info("node %s: recovered %llu fragments from %llu files, %llu damaged records", path,
+                    (unsigned long long)rec.fragments, (unsigned long long)rec.files,
                     (unsigned long long)rec.corrupt);
         return 0;
     case -ENOENT:
     case -ENOTDIR:
         snprintf(why, 256,
-                 "%.110s: no store here -> down; mount its disk, which is then used at once; if it "
-                 "is lost: `vstackfs node "
-                 "replace %.20s DIR`",
+                 "%.110s: no node data here -> down; mount its disk, which is then used at once; "
+                 "if it is lost: `vstackfs node replace %.20s DIR`",
                  path, node->name);
         break;
     case -ESTALE:
         snprintf(why, 256,
-                 "%.150s: the store of another node or cluster is here -> down; mount the "
-                 "right disk",
+                 "%.150s: holds the data of another node or cluster -> down; mount the right disk",
                  path);
         break;
     case -VS_ENEWER:
@@ -239,12 +237,12 @@ int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path, c
     if (r == -ENOTEMPTY)
         explain_not_empty(fs, path, why);
     else if (r == -ENOENT)
-        snprintf(why, 256, "%.150s does not exist; is that disk mounted? make the directory first",
-                 path);
+        snprintf(why, 256,
+                 "%.150s does not exist; is that disk mounted? create the directory first", path);
     else if (r == -EOPNOTSUPP)
         snprintf(why, 256,
-                 "%.150s: this file system cannot give space back (no hole punching); use "
-                 "ext4, xfs, btrfs or tmpfs",
+                 "%.150s: this file system cannot release space (no hole punching); use ext4, "
+                 "xfs, btrfs or tmpfs",
                  path);
     else if (r < 0)
         snprintf(why, 256, "%.150s: %s", path, vs_err_text(r));

@@ -80,7 +80,7 @@ static int vsfs_start_paths(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     if (r == 0)
         r = read_ahead_new(&fs->ahead, fs->reader, fs->meta, fs->exec, fs->clock);
     if (r == 0 && cutter_start(&fs->cutter, "/proc/self/exe") < 0)
-        vs_warn("cutter: cannot start -> films are cut by size");
+        vs_warn("cutter: cannot start -> videos are cut by size");
     up.exec = fs->exec;
     up.cutter = fs->cutter;
     if (r == 0)

@@ -126,7 +126,7 @@ int files_load(struct vsfs *fs, struct file *f, bool truncate, bool *ret_keep_pa
 void files_drop_state(struct inode *i)
 {
     if (wfile_dirty(i) && !i->unlinked) /* The uncommitted bytes are lost, as after a crash. */
-        vs_warn("%.*s: still being written at the stop -> it is kept as of its last commit",
+        vs_warn("%.*s: still being written at shutdown -> it is kept as of its last commit",
                 (int)i->name_len, i->name);
     wfile_drop(i);
     content_put(i->content);

@@ -36,7 +36,7 @@ static int list_names(const char *const names[], unsigned count, char **ret, cha
 
         if (!is_address && !cluster_word_ok(names[i], NAME_BYTES, CLUSTER_ID_LETTERS))
             r = vs_explain(-EINVAL, why, SITE_CERT_WHY_BYTES,
-                           "'%.100s' is neither the name of a machine nor an address", names[i]);
+                           "'%.100s' is neither a host name nor an IP address", names[i]);
         fprintf(out, "%s%s:%s", i > 0 ? "," : "", is_address ? "IP" : "DNS", names[i]);
     }
     if (out != NULL)
@@ -67,7 +67,7 @@ int web_cert_make(const char *folder, const char *const names[], unsigned count,
         return r;
     grant.site = site;
     if (mkdir(folder, 0700) < 0 && errno != EEXIST)
-        return vs_explain(-errno, why, SITE_CERT_WHY_BYTES, "cannot make %.300s: %s", folder,
+        return vs_explain(-errno, why, SITE_CERT_WHY_BYTES, "cannot create %.300s: %s", folder,
                           vs_err_text(-errno));
     r = x509_key_new(&key);
     if (r == 0)
@@ -75,7 +75,7 @@ int web_cert_make(const char *folder, const char *const names[], unsigned count,
     if (r == 0)
         r = x509_certify(NULL, key, request, &grant, &cert);
     if (r < 0)
-        (void)vs_explain(r, why, SITE_CERT_WHY_BYTES, "cannot make a certificate: %s",
+        (void)vs_explain(r, why, SITE_CERT_WHY_BYTES, "cannot create a certificate: %s",
                          vs_err_text(r));
     else
         r = save(folder, SITE_CERT_KEY, key, 0600, why);

@@ -61,7 +61,7 @@ static void file_reply_piece(struct http_req *q, struct handle *h, uint64_t tota
     ssize_t n = 1;
 
     if (memory == NULL) {
-        http_reply_error(q, 503, "busy", "Too much is being read at once; ask again in a second.");
+        http_reply_error(q, 503, "busy", "Too many concurrent reads; retry in a second.");
         return;
     }
     while (got < len && n > 0) {
@@ -111,8 +111,9 @@ static void file_reply(struct http_req *q, struct handle *h, const struct stat *
     if (r < 0) {
         snprintf(tag, sizeof(tag), "bytes */%" PRIu64, total);
         http_reply_header(q, "Content-Range", tag);
-        http_reply_error(q, 416, "range", "'%.300s' has %" PRIu64 " bytes; ask for some of them.",
-                         h->path, total);
+        http_reply_error(q, 416, "range",
+                         "'%.300s' has %" PRIu64 " bytes; request a range within them.", h->path,
+                         total);
     } else if (http_req_method(q) == HTTP_HEAD) {
         http_reply_head(q, 200, web_file_type(h->path), total);
     } else if (r == 1 && http_req_query(q, "view") != NULL) {

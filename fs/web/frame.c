@@ -116,7 +116,7 @@ static bool frame_reply(int folder, struct http_req *q, const char *path)
         return false;
     memory = http_req_memory(q, (size_t)st.st_size);
     if (memory == NULL || fd_read_all(fd, memory, (size_t)st.st_size) != (ssize_t)st.st_size) {
-        http_reply_error(q, 503, "busy", "'%.300s' cannot be read now; ask again.", path);
+        http_reply_error(q, 503, "busy", "'%.300s' cannot be read now; try again.", path);
         return true;
     }
     http_reply_header(q, "Cache-Control", "private, max-age=60");

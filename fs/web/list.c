@@ -213,7 +213,7 @@ static bool get_number(struct http_req *q, const char *name, uint64_t max, uint6
 
     if (text == NULL || vs_conf_number(text, 0, max, ret) == 0)
         return true;
-    http_reply_error(q, 400, "invalid", "%s is a number up to %llu; '%.32s' is not.", name,
+    http_reply_error(q, 400, "invalid", "%s must be a number up to %llu, not '%.32s'.", name,
                      (unsigned long long)max, text);
     return false;
 }
@@ -267,7 +267,7 @@ static void search_answer(struct web *w, struct http_req *q)
     int r;
 
     if (l.want == NULL || l.want[strspn(l.want, " ")] == '\0') {
-        http_reply_error(q, 400, "invalid", "Say what to look for: /api/search?q=words.");
+        http_reply_error(q, 400, "invalid", "The search term is missing: /api/search?q=words.");
         return;
     }
     r = folder < 0 ? folder : list_tree(folder, &l);

@@ -55,7 +55,7 @@ int people_start(struct people **ret, const char *users_file, char why[USERS_WHY
         if (p != NULL)
             free(p->users_file);
         free(p);
-        return vs_explain(r, why, USERS_WHY_BYTES, "people cannot sign in: %s", vs_err_text(r));
+        return vs_explain(r, why, USERS_WHY_BYTES, "users cannot sign in: %s", vs_err_text(r));
     }
     pthread_mutex_init(&p->lock, NULL);
     people_refresh_locked(p);
@@ -143,9 +143,9 @@ static bool refuse(struct http_req *q, const struct person *who, enum user_role 
 {
     if (who->role == 0)
         http_reply_error(q, 401, "sign-in",
-                         who->film != NULL ? "This link is to another film; sign in to see more."
+                         who->film != NULL ? "This link is for another video; sign in to see more."
                          : http_req_query(q, "link") != NULL
-                             ? "This link has ended; ask whoever sent it for a new one."
+                             ? "This link has expired; ask whoever sent it for a new one."
                              : "Sign in first: open the page, or POST /sign-in.");
     else
         http_reply_error(q, 403, "role",

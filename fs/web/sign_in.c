@@ -146,7 +146,7 @@ static void check_password(struct vs_job *job)
         set_cookie(s->q, key);
         reply_me(s->q, &who);
     } else {
-        http_reply_error(s->q, 401, "password", "This name and password do not belong together.");
+        http_reply_error(s->q, 401, "password", "Wrong user name or password.");
     }
     sign_in_end(s);
 }
@@ -162,12 +162,12 @@ static bool begin_attempt(struct people *p, struct sign_in *s)
     people_refresh_locked(p);
     if (p->users.count == 0) {
         http_reply_error(s->q, 503, "users",
-                         "Nobody can sign in yet. On the machine of this page, vstackfs web-user "
-                         "list says why.");
+                         "Nobody can sign in yet. Run vstackfs web-user list on the server to see "
+                         "why.");
         return false;
     }
     if (p->waiting == PEOPLE_WAITING_MAX) {
-        http_reply_error(s->q, 503, "busy", "Too many people sign in at once; try again soon.");
+        http_reply_error(s->q, 503, "busy", "Too many concurrent sign-ins; try again soon.");
         return false;
     }
     wait_ns = attempts_begin(&p->attempts, s->user.name, s->address, vs_now_ns(&vs_clock_system));
@@ -252,7 +252,7 @@ static void link_answer(struct web *w, struct http_req *q)
         http_reply_error(q, 400, "valid",
                          w->people == NULL
                              ? "This page needs no sign-in, so its own address is the link."
-                             : "Say how long the link is to work: valid=12h or 7d, up to 366d.");
+                             : "Give the link's lifetime: valid=12h or 7d, up to 366d.");
         return;
     }
     fd = web_open(w, path, O_PATH);

@@ -38,7 +38,7 @@ void web_start(struct http_req *q, web_fn *fn)
         if (t != NULL)
             atomic_fetch_sub(&w->tasks, 1);
         free(t);
-        http_reply_error(q, 503, "busy", "Too many requests at once; ask again in a second.");
+        http_reply_error(q, 503, "busy", "Too many concurrent requests; retry in a second.");
         return;
     }
     *t = (struct web_task){ .w = w, .q = q, .fn = fn };
@@ -93,7 +93,7 @@ bool web_get_path(struct http_req *q, char ret[WEB_PATH_BYTES])
 
     if (r < 0)
         http_reply_error(q, r == -EACCES ? 403 : 400, "path",
-                         "'%.200s' is no path of a film here; give one as in Series/Film.mkv.",
+                         "'%.200s' is not a valid path in the library; example: Series/Video.mkv.",
                          text);
     return r == 0;
 }
@@ -110,16 +110,17 @@ void web_reply_error(struct http_req *q, int err, const char *path)
         break;
     case -EACCES:
     case -EPERM:
-        http_reply_error(q, 403, "denied", "'%.300s' may not be read by this page's user.", path);
+        http_reply_error(q, 403, "denied", "'%.300s' is not readable by the web server's user.",
+                         path);
         break;
     case -EISDIR:
-        http_reply_error(q, 400, "folder", "'%.300s' is a folder; ask /api/list for it.", path);
+        http_reply_error(q, 400, "folder", "'%.300s' is a folder; use /api/list.", path);
         break;
     case -ENOTCONN:
-        http_reply_error(q, 503, "ended", "The mount has ended; mount it again.");
+        http_reply_error(q, 503, "ended", "The library was unmounted; mount it again.");
         break;
     default:
-        http_reply_error(q, 500, "read", "'%.300s' cannot be read: %s; vstackfs status says why.",
-                         path, vs_err_text(err));
+        http_reply_error(q, 500, "read", "'%.300s' cannot be read: %s; see vstackfs status.", path,
+                         vs_err_text(err));
     }
 }

@@ -239,8 +239,7 @@ void web_upload_file_result_unknown(const struct web_upload_place *p, struct web
     ret->phase = WEB_UPLOAD_STORED;
     snprintf(ret->path, sizeof(ret->path), "%s/%.*s", INBOX,
              (int)(sizeof(ret->path) - sizeof(INBOX) - 1), p->path);
-    snprintf(ret->note, sizeof(ret->note),
-             "It is in the inbox; vstackfs inbox ls says what becomes of it.");
+    snprintf(ret->note, sizeof(ret->note), "It is in the inbox; see vstackfs inbox ls.");
 }
 
 /* The file has its name, and is still in the inbox: 1 if it will stay there for a while. */
@@ -262,8 +261,8 @@ static int result_waits(const struct web_upload_place *p, const struct vs_json *
         return 0;
     ret->phase = WEB_UPLOAD_REFUSED;
     snprintf(ret->note, sizeof(ret->note),
-             "The library does not take it: %s (%s). It stays in the inbox; remove it there, or "
-             "upload it under another name.",
+             "It cannot be published: %s (%s). It stays in the inbox; remove it there, or upload "
+             "it under another name.",
              vs_json_get_text(refused, "what"), why);
     return 1;
 }

@@ -44,20 +44,21 @@ struct fault {
 
 static const struct fault faults[] = {
     { -EBUSY, 503, "busy", "Other pieces are being written; try again in a second." },
-    { -ESTALE, 409, "offset", "The upload goes on at another byte; `offset` says at which." },
-    { -EFBIG, 400, "size", "This piece would make the film longer than `size`; send less." },
-    { -EEXIST, 409, "id", "This id belongs to the upload of another film; begin without an id." },
-    { -EALREADY, 409, "stored", "All of it has arrived; delete the film in the library instead." },
-    { -ECANCELED, 410, "gone", "The upload was given up; begin it again." },
+    { -ESTALE, 409, "offset", "The upload continues at another position; see `offset`." },
+    { -EFBIG, 400, "size", "This piece would make the file longer than `size`." },
+    { -EEXIST, 409, "id", "This id belongs to the upload of another file; start without an id." },
+    { -EALREADY, 409, "stored", "The upload is complete; delete the file in the library instead." },
+    { -ECANCELED, 410, "gone", "The upload was cancelled; start it again." },
     { -ENOSPC, 507, "full",
-      "The store has no room for the film: delete something or add a node, then go on." },
+      "The library has no free space for this file: delete files or add a node, then resume." },
     { -EACCES, 403, "denied",
-      "This page's user may not write to that folder of the inbox; permit it (chgrp, chmod)." },
+      "The web server's user may not write to that folder of the inbox; permit it (chgrp, "
+      "chmod)." },
     { -EISDIR, 409, "folder", "The inbox has a folder of that name; choose another name." },
     { -ENOTDIR, 409, "folder",
       "A file has the name of one of the folders; choose another folder." },
     { -ENAMETOOLONG, 400, "path", "A name has at most 255 bytes; choose a shorter one." },
-    { -ENOTCONN, 503, "ended", "The mount has ended; mount it again, then go on." },
+    { -ENOTCONN, 503, "ended", "The library was unmounted; mount it again, then resume." },
 };
 
 /* Answer with the state of the upload, and with an error if there is one. */
@@ -78,8 +79,7 @@ static void reply(struct web_upload *u, void *arg, int err)
     } else if (err < 0) {
         char text[SENTENCE_BYTES];
 
-        snprintf(text, sizeof(text),
-                 "The film cannot be written: %s; vstackfs status says what is wrong.",
+        snprintf(text, sizeof(text), "The file cannot be written: %s; see vstackfs status.",
                  vs_err_text(err));
         vs_json_set_text(j, "error", text);
         vs_json_set_text(j, "code", "write");
@@ -98,7 +98,7 @@ static bool get_number(struct http_req *q, const char *name, uint64_t *ret)
 
     if (text != NULL && vs_decimal(&pos, INT64_MAX, ret) == 0 && *pos == '\0')
         return true;
-    http_reply_error(q, 400, name, "Say %s=BYTES, a whole number, in the address.", name);
+    http_reply_error(q, 400, name, "The URL must have %s=BYTES, an integer.", name);
     return false;
 }
 
@@ -109,14 +109,13 @@ static const char *path_fault(const char *path)
     const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
 
     if (name[0] == '\0')
-        return "Name the film: path=FOLDER/NAME.";
+        return "The URL must have path=FOLDER/NAME.";
     if (strlen(name) > NS_NAME_BYTES_MAX)
         return "A name has at most 255 bytes; choose a shorter one.";
     if (inbox_is_temporary(name, strlen(name)))
-        return "Programs give such names to unfinished files, which are never published; choose "
-               "another one.";
+        return "This name marks a temporary file, which is never published; choose another one.";
     if (control_check_name(NS_INO_INBOX, path, strcspn(path, "/"), true) < 0)
-        return "The mount keeps this name for itself; choose another one.";
+        return "This name is reserved; choose another one.";
     return NULL;
 }
 
@@ -149,7 +148,7 @@ static bool count_piece(struct http_req *q)
 
     if (atomic_fetch_add(&pieces_bytes, bytes) + bytes <= limit || bytes == 0)
         return true;
-    http_reply_error(q, 503, "busy", "Too many films arrive at once; try again in a second.");
+    http_reply_error(q, 503, "busy", "Too many uploads are starting; try again in a second.");
     return false;
 }
 
@@ -182,7 +181,7 @@ static void post_run(struct http_req *q)
         (modified != NULL && !get_number(q, "modified", &modified_ms)))
         return;
     if (id != NULL && !web_upload_is_id(id)) {
-        http_reply_error(q, 400, "id", "An id is what an earlier POST /upload has answered.");
+        http_reply_error(q, 400, "id", "id must come from an earlier POST /upload.");
         return;
     }
     r = web_upload_new(http_req_arg(q), path, id, size,
@@ -190,7 +189,7 @@ static void post_run(struct http_req *q)
     if (r < 0) {
         http_reply_error(q, r == -EEXIST ? 409 : 503, r == -EEXIST ? "id" : "busy",
                          r == -EEXIST
-                             ? "This id belongs to the upload of another film; begin without an id."
+                             ? "This id belongs to the upload of another file; start without an id."
                              : "Too many uploads at once; try again in a second.");
         return;
     }
@@ -215,8 +214,8 @@ static struct web_upload *find(struct http_req *q)
     http_req_set_state(q, u);
     if (u == NULL)
         http_reply_error(q, 404, "id",
-                         "There is no such upload any more; POST /upload with the same path, size "
-                         "and id goes on with what is there.");
+                         "This upload no longer exists; POST /upload with the same path, size and "
+                         "id resumes it.");
     return u;
 }
 

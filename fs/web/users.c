@@ -177,7 +177,7 @@ int users_parse(const char *text, struct users *ret, char why[USERS_WHY_BYTES])
 
         r = line_take(ret, text, len, &has_key);
         if (r < 0)
-            return vs_explain(r, why, USERS_WHY_BYTES, "line %u is no user", number);
+            return vs_explain(r, why, USERS_WHY_BYTES, "line %u is not a valid user entry", number);
         text += len + (text[len] == '\n');
     }
     return has_key ? 0
@@ -221,7 +221,7 @@ int users_load(const char *path, struct users *ret, char why[USERS_WHY_BYTES])
         return vs_explain(-errno, why, USERS_WHY_BYTES, "%.300s: %s", path, strerror(errno));
     if (!S_ISREG(st.st_mode) || (st.st_mode & 077) != 0)
         return vs_explain(-EACCES, why, USERS_WHY_BYTES,
-                          "%.200s may be read by others, so nobody can sign in; type: chmod 600 "
+                          "%.200s may be read by others, so nobody can sign in; run: chmod 600 "
                           "%.200s",
                           path, path);
     r = text_file_load(path, FILE_BYTES_MAX, &text, &len);
@@ -229,7 +229,7 @@ int users_load(const char *path, struct users *ret, char why[USERS_WHY_BYTES])
         return vs_explain(r, why, USERS_WHY_BYTES, "%.300s: %s", path, vs_err_text(r));
     r = users_parse(text, ret, fault);
     if (r < 0)
-        return vs_explain(r, why, USERS_WHY_BYTES, "%.300s: %.100s; mend it, or remove the file",
+        return vs_explain(r, why, USERS_WHY_BYTES, "%.300s: %.100s; correct it, or remove the file",
                           path, fault);
     return 0;
 }
@@ -317,11 +317,11 @@ int users_set(struct users *u, const char *name, enum user_role role, const char
 
     if (!name_is_valid(name))
         return vs_explain(-EINVAL, why, USERS_WHY_BYTES,
-                          "a name has 1 to %d bytes, and no blanks; choose another one",
+                          "a name must have 1 to %d bytes and no spaces; choose another one",
                           USER_NAME_BYTES - 1);
     if (len < PASSWORD_BYTES_MIN || len > PASSWORD_BYTES_MAX)
         return vs_explain(-EINVAL, why, USERS_WHY_BYTES,
-                          "a password has at least %d characters; choose a longer one",
+                          "a password must have at least %d characters; choose a longer one",
                           PASSWORD_BYTES_MIN);
     snprintf(user.name, sizeof(user.name), "%s", name);
     user.role = role != 0 ? role : known != NULL ? known->role : USER_WATCH;
@@ -331,9 +331,8 @@ int users_set(struct users *u, const char *name, enum user_role role, const char
         *known = user;
     else if (r == 0)
         r = add(u, &user);
-    return r == 0
-               ? 0
-               : vs_explain(r, why, USERS_WHY_BYTES, "the user cannot be kept: %s", vs_err_text(r));
+    return r == 0 ? 0
+                  : vs_explain(r, why, USERS_WHY_BYTES, "cannot save the user: %s", vs_err_text(r));
 }
 
 static int no_user(const char *name, char why[USERS_WHY_BYTES])

@@ -239,7 +239,7 @@ static void view_begin(struct http_req *q, bool describes_only)
     pthread_once(&views.once, views_start);
     v = views.started == 0 ? calloc(1, sizeof(*v)) : NULL;
     if (v == NULL) {
-        http_reply_error(q, 503, "busy", "This machine has no memory left; ask again later.");
+        http_reply_error(q, 503, "busy", "The server is out of memory; try again later.");
         return;
     }
     if (sound != NULL && strcmp(sound, "none") == 0)
@@ -247,8 +247,7 @@ static void view_begin(struct http_req *q, bool describes_only)
     else if (!number_arg(q, "audio", MF_STREAMS_MAX, &audio) ||
              !number_arg(q, "from", VIEW_FROM_S_MAX, &from_s)) {
         http_reply_error(q, 400, "invalid",
-                         "'from' is a number of seconds, and 'audio' the number "
-                         "of a track, or none.");
+                         "'from' must be a number of seconds, and 'audio' a track number or none.");
         free(v);
         return;
     }
@@ -275,7 +274,7 @@ static void view_begin(struct http_req *q, bool describes_only)
         return;
     }
     view_free(v);
-    http_reply_error(q, 503, "busy", "%u films are being watched here already; close one of them.",
+    http_reply_error(q, 503, "busy", "%u videos are being watched here already; close one of them.",
                      VIEWS_MAX);
 }
 
@@ -299,7 +298,7 @@ static void open_run(struct http_req *q)
 
 static void reply_gone(struct http_req *q)
 {
-    http_reply_error(q, 404, "ended", "This view has ended; open the film again.");
+    http_reply_error(q, 404, "ended", "This playback session has expired; open the video again.");
 }
 
 static void next_run(struct http_req *q)

@@ -73,11 +73,11 @@ static void trouble_text(const struct cutter_film *film, char *ret, size_t bytes
         if (film->media.streams[i].type == 'v')
             video = film->media.streams[i].codec;
     if (film->media.container[0] == '\0')
-        snprintf(ret, bytes, "This file is no film.");
+        snprintf(ret, bytes, "This file is not a video.");
     else if (video == NULL)
-        snprintf(ret, bytes, "This file has no pictures.");
+        snprintf(ret, bytes, "This file has no video track.");
     else if (strcmp(video, "h264") == 0)
-        snprintf(ret, bytes, "This file does not say when its pictures are shown.");
+        snprintf(ret, bytes, "This file has no video timestamps.");
     else if (strcmp(video, "vp8") == 0)
         snprintf(ret, bytes, "Browsers can show VP8 video only from a WebM file.");
     else

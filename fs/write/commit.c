@@ -392,15 +392,15 @@ static const char *commit_advice(int error)
 {
     switch (error) {
     case -ENOSPC:
-        return "delete something or add a disk (vstackfs status), then write it again";
+        return "delete files or add a disk (vstackfs status), then write it again";
     case -ESTALE:
-        return "another version was stored meanwhile: look at it before writing again";
+        return "another version was stored concurrently: check it before writing again";
     case -ECANCELED:
-        return "its upload got no keep-alive for so long that it was given up: write it again";
+        return "its upload expired for lack of a keep-alive: write it again";
     case -EEXIST:
         return "another file took its name meanwhile: write it under another one";
     default:
-        return "bring the stores back (vstackfs status), then write it again";
+        return "bring the nodes back (vstackfs status), then write it again";
     }
 }
 
@@ -422,7 +422,8 @@ static void commit_log_error(struct vsfs *fs, struct inode *i, struct wfile *w, 
     w->error_logged = true;
     snprintf(text, sizeof(text), "its first %llu bytes are kept", (unsigned long long)w->size);
     if (kept != 0)
-        result = kept > 0 ? text : "its stored bytes are committed when the metadata takes changes";
+        result =
+            kept > 0 ? text : "its stored bytes are committed when the metadata accepts changes";
     vs_error("%.*s: cannot be stored (%s) -> %s; %s", (int)now.len, now.name, vs_err_text(error),
              result, commit_advice(error));
     if (fs->inbox != NULL)

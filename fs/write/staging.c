@@ -140,8 +140,8 @@ static int staging_count(struct staging *s, uint64_t bytes)
     staging_uncount(s, bytes);
     if (!atomic_exchange(&s->fs->staging_full_logged, true))
         vs_error(
-            "%s/staging is full: %llu bytes that were not written in order wait in it -> further "
-            "ones get ENOSPC; write fewer files at once, or mount with -o staging=SIZE",
+            "%s/staging is full: %llu bytes of out-of-order writes are buffered -> further ones "
+            "get ENOSPC; write fewer files at once, or mount with -o staging=SIZE",
             s->fs->opt.data_dir, (unsigned long long)s->fs->opt.staging_bytes_max);
     return -ENOSPC;
 }

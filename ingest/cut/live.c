@@ -349,7 +349,8 @@ static void live_step(struct cutter_live *l, short events_in, short events_out)
     if (r == 1)
         live_over(l, NULL);
     else if (r < 0)
-        live_over(l, r == -EPIPE ? "the parser ended early" : "the parser sent nonsense");
+        live_over(l,
+                  r == -EPIPE ? "the parser exited early" : "the parser sent an invalid response");
     else if ((waiting || end) && now - l->moved_ns > vs_timeout_ns(LIVE_STALL_NS))
         live_over(l, "the parser hangs");
     else if (!waiting && !end)

@@ -139,8 +139,8 @@ void cutter_sandbox_report(void)
     if (atomic_flag_test_and_set(&is_said))
         return;
     if (syscall(SYS_seccomp, SECCOMP_GET_ACTION_AVAIL, 0, &kill_process) < 0)
-        vs_warn("this kernel has no seccomp, so films cannot be parsed safely -> they are cut by "
+        vs_warn("this kernel has no seccomp, so videos cannot be parsed safely -> they are cut by "
                 "size and not described");
     else if (landlock_version() < 1)
-        vs_info("this kernel has no Landlock -> the parser of films is confined by seccomp alone");
+        vs_info("this kernel has no Landlock -> the video parser is confined by seccomp alone");
 }

@@ -37,11 +37,11 @@ static void acceptor_halt(const char *what, int err)
 {
     if (err == -ENOSPC) { /* A running replica waits for space, so it is starting or stopping. */
         vs_error("metadata (acceptor): its disk is full -> exiting; nothing that was acknowledged "
-                 "is lost; free some space there, then start again");
+                 "is lost; free some space there, then restart");
         _exit(EXIT_FAILURE);
     }
-    vs_error("metadata (acceptor): %s failed: %s -> stopping, so that nothing that was promised "
-             "is forgotten; check the disk, then mount again",
+    vs_error("metadata (acceptor): %s failed: %s -> stopping, to keep its promises; check the "
+             "disk, then mount again",
              what, vs_err_text(err));
     abort();
 }

@@ -243,8 +243,8 @@ static void add_remark(const struct verdict_facts *f, struct verdict *v)
         advise(v, "%s; until then videos are stored as usual", f->setting);
     } else if (r->elsewhere > 0 && !r->is_looking) { /* During a pass the number is outdated. */
         advise(v,
-               "%llu chunk%s cannot move to the bucket or disks that the settings name, and %s as "
-               "safe as before; free some space there, or add a node",
+               "%llu chunk%s cannot move to the configured bucket or disks, and %s as safe as "
+               "before; free some space there, or add a node",
                (unsigned long long)r->elsewhere, plural(r->elsewhere), is_are(r->elsewhere));
     } else if (draining.count > 0 && r->waiting > 0 && r->due == 0 && !r->is_looking) {
         add_nodes(v, f, &draining, "draining");
@@ -293,11 +293,10 @@ static void add_certificates(const struct verdict_facts *f, struct verdict *v)
     advise(v, "the certificate of %s", first->name);
     if (all.count > 1)
         advise(v, " (and %u more)", all.count - 1);
-    advise(
-        v,
-        " ends in %lld days: the log of that member says why it was not renewed; vstackfs cluster "
-        "invite %s makes a new one",
-        (long long)((first->ends_s - f->now_s) / 86400), first->name);
+    advise(v,
+           " expires in %lld days: see that member's log for why it was not renewed; vstackfs "
+           "cluster invite %s issues a new one",
+           (long long)((first->ends_s - f->now_s) / 86400), first->name);
 }
 
 void verdict_make(const struct verdict_facts *f, struct verdict *ret)

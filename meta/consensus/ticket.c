@@ -96,7 +96,7 @@ static bool allows_delete(const struct ticket *t, const struct frag_key *key, ui
                  t->place.generation);
         return false;
     default:
-        snprintf(why, TICKET_WHY_BYTES, "says that this node is to keep the fragment");
+        snprintf(why, TICKET_WHY_BYTES, "requires this node to keep the fragment");
         return false;
     }
 }
@@ -112,7 +112,8 @@ bool ticket_allows(const struct ticket *t, enum ticket_op op, const struct frag_
     }
     if (now_s >= 0 && (uint64_t)now_s > t->end_s) {
         snprintf(why, TICKET_WHY_BYTES,
-                 "ended %" PRIu64 " s ago by the clock of this node; vstackfs doctor compares the "
+                 "expired %" PRIu64
+                 " s ago by the clock of this node; vstackfs doctor compares the "
                  "clocks",
                  (uint64_t)now_s - t->end_s);
         return false;

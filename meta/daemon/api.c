@@ -50,7 +50,7 @@ void meta_api_start(struct http_req *q, meta_api_fn *fn)
         if (t != NULL)
             atomic_fetch_sub(&m->api_in_flight, 1);
         free(t);
-        http_reply_error(q, 503, "busy", "Too many requests at once; ask again in a second.");
+        http_reply_error(q, 503, "busy", "Too many concurrent requests; retry in a second.");
         return;
     }
     *t = (struct api_task){ .job = { .fn = api_run }, .m = m, .q = q, .fn = fn };
@@ -68,7 +68,7 @@ void meta_api_error(struct http_req *q, int err, const char *fmt, ...)
     if (err == -ENOENT)
         http_reply_error(q, 404, "missing", "There is no %s.", what);
     else if (err == -VS_EDOWN || err == -EAGAIN)
-        http_reply_error(q, 503, "down", "The metadata is out of reach; ask again in a second.");
+        http_reply_error(q, 503, "down", "The metadata is unreachable; retry in a second.");
     else if (err == -EOPNOTSUPP)
         http_reply_error(q, 409, "older", "All replicas must be up and run V-Stack %s or later.",
                          format_version(FORMAT_NEWEST));
@@ -90,7 +90,7 @@ bool meta_api_number(struct http_req *q, const char *name, uint64_t max, uint64_
 
     if (text == NULL || vs_conf_number(text, 0, max, ret) == 0)
         return true;
-    http_reply_error(q, 400, "invalid", "%s is a number from 0 to %" PRIu64 "; '%.32s' is not.",
+    http_reply_error(q, 400, "invalid", "%s must be a number from 0 to %" PRIu64 ", not '%.32s'.",
                      name, max, text);
     return false;
 }
@@ -111,7 +111,7 @@ struct vs_json *meta_api_body(struct http_req *q)
 
     if (vs_json_parse(body, len, &j) == 0)
         return j;
-    http_reply_error(q, 400, "invalid", "The body is no JSON object (docs/API.md).");
+    http_reply_error(q, 400, "invalid", "The body is not a JSON object (docs/API.md).");
     return NULL;
 }
 
@@ -135,7 +135,7 @@ void meta_stats(struct meta_server *m, struct http_req *q)
     struct vs_json *j;
 
     if (err < 0) {
-        meta_api_error(q, err, "the figures");
+        meta_api_error(q, err, "the metrics");
         return;
     }
     j = vs_json_object();
@@ -282,7 +282,7 @@ void meta_videos(struct meta_server *m, struct http_req *q)
         err = walk(w);
         if (err == -E2BIG)
             http_reply_error(q, 500, "too-many",
-                             "More than %d names lie before that page; list folders on a mount "
+                             "More than %d names precede that page; list directories on a mount "
                              "instead.",
                              WALK_NAMES_MAX);
         else if (err < 0)

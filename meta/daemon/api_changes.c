@@ -95,7 +95,7 @@ void meta_changes_run(struct http_req *q)
         if (a != NULL)
             atomic_fetch_sub(&m->in_flight, 1);
         free(a);
-        http_reply_error(q, 503, "busy", "Too many requests at once; ask again in a second.");
+        http_reply_error(q, 503, "busy", "Too many concurrent requests; retry in a second.");
         return;
     }
     http_req_set_state(q, a);

@@ -25,7 +25,7 @@ bool meta_api_chunk_path(struct http_req *q, const char *suffix, char text[VS_ID
     if (strlen(tail) >= VS_ID_TEXT_BYTES - 1 && strcmp(tail + VS_ID_TEXT_BYTES - 1, suffix) == 0 &&
         vs_id_from_text(text, ret) == 0)
         return true;
-    http_reply_error(q, 400, "invalid", "'%.64s' names no chunk; a name is 32 hex digits.", tail);
+    http_reply_error(q, 400, "invalid", "'%.64s' is not a chunk id (32 hex digits).", tail);
     return false;
 }
 
@@ -110,7 +110,7 @@ static void fragments(struct meta_server *m, struct http_req *q)
         err = place_value_decode(value.data, value.len, &v);
     vs_buf_close(&value);
     if (err == 0 && v.state != PLACE_LIVE)
-        http_reply_error(q, 410, "gone", "Chunk %s is gone for ever.", text);
+        http_reply_error(q, 410, "gone", "Chunk %s was permanently deleted.", text);
     else if (err == 0)
         err = fragments_reply(m, q, text, &v);
     if (err < 0)

@@ -117,20 +117,20 @@ static bool value_of(struct commit *c, const struct vs_json *j)
         !u32_of(j, "generation", &v->generation) || !u32_of(j, "expect", &c->expect) ||
         !u32_of(j, "bytes", &v->chunk_bytes) || red == NULL ||
         vs_redundancy_from_text(red, &v->red) < 0 || vs_redundancy_check(&v->red) < 0) {
-        refuse(c, "A placement has session, generation, expect (the current generation, 0 for "
-                  "none), bytes, redundancy (rs:3+2) and fragments (docs/API.md).");
+        refuse(c, "A placement requires session, generation, expect (the current generation, 0 "
+                  "for none), bytes, redundancy (rs:3+2) and fragments (docs/API.md).");
         return false;
     }
     for (n = 0; f != NULL && n < VS_EC_N_MAX; f = vs_json_next(f), n++)
         if (!fragment_of(f, &v->frag[n]))
             break;
     if (f != NULL || n != (unsigned)v->red.k + v->red.m) {
-        refuse(c, "fragments are k+m in their order, each with node, generation, sha256 (64 hex "
-                  "digits) and table_crc32c, all of them numbers but the hash.");
+        refuse(c, "fragments must list k+m entries in order, each with sha256 (64 hex digits) and "
+                  "the numbers node, generation and table_crc32c.");
         return false;
     }
     if (v->generation <= c->expect) {
-        refuse(c, "generation is higher than expect: each placement has a generation of its own.");
+        refuse(c, "generation must be higher than expect: each placement has its own generation.");
         return false;
     }
     return true;
@@ -158,7 +158,7 @@ static bool nodes_ok(struct commit *c)
             twice = twice || c->value.frag[k].node == node;
         if (!known || twice) {
             http_reply_error(c->q, 400, "invalid", "Fragment %u is on node %u, which %s.", i, node,
-                             known ? "has another one already" : "is not of this cluster");
+                             known ? "already holds another one" : "is not in this cluster");
             err = -EINVAL;
         }
     }
@@ -175,7 +175,7 @@ static bool session_ok(struct commit *c)
 
     if (err == -ESTALE)
         http_reply_error(c->q, 409, "session",
-                         "Session %" PRIu64 " is not open: its upload was committed or given up.",
+                         "Session %" PRIu64 " is not open: its upload was committed or aborted.",
                          c->value.session);
     else if (err == -ENOENT)
         http_reply_error(c->q, 409, "session", "Chunk %s was not reserved in session %" PRIu64 ".",
@@ -198,11 +198,11 @@ static void conflict_reply(struct commit *c, const struct vs_buf *current)
         http_reply_error(c->q, 500, "metadata", "The register of chunk %s cannot be read.",
                          c->text);
     else if (v.state == PLACE_TOMB)
-        http_reply_error(c->q, 410, "gone", "Chunk %s is gone for ever.", c->text);
+        http_reply_error(c->q, 410, "gone", "Chunk %s was permanently deleted.", c->text);
     else
         http_reply_error(c->q, 409, "generation",
-                         "Chunk %s is at generation %u, and %u was expected; read it and decide "
-                         "again.",
+                         "Chunk %s is at generation %u, and %u was expected; read it again and "
+                         "retry.",
                          c->text, v.generation, c->expect);
 }
 
@@ -218,8 +218,8 @@ static void propose(struct commit *c)
 
     if (err < 0) {
         http_reply_error(c->q, 400, "invalid",
-                         "That is no placement: generations begin at 1, no fragment's is above the "
-                         "placement's, and a chunk has 1 to %u bytes.",
+                         "Invalid placement: generations start at 1, a fragment's must not exceed "
+                         "the placement's, and a chunk has 1 to %u bytes.",
                          MF_CHUNK_BYTES_MAX);
         vs_buf_close(&value);
         return;
@@ -253,7 +253,7 @@ void meta_commit(struct meta_server *m, struct http_req *q)
     if (!meta_api_chunk_path(q, "/commit", c.text, &c.id))
         return;
     if (vs_id_type(&c.id) != VS_ID_CHUNK) {
-        refuse(&c, "Only chunks have placements; that id is of something else.");
+        refuse(&c, "Only chunks have placements; that id is not a chunk.");
         return;
     }
     j = meta_api_body(q);

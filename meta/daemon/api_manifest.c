@@ -142,7 +142,7 @@ void meta_manifest(struct meta_server *m, struct http_req *q)
 
     if (vs_conf_number(http_req_tail(q), 1, UINT64_MAX, &ino) < 0) {
         http_reply_error(q, 400, "invalid",
-                         "'%.32s' is no file; its id is the decimal number that /videos gives.",
+                         "'%.32s' is not a file id; use the decimal id from /videos.",
                          http_req_tail(q));
         return;
     }

@@ -195,8 +195,8 @@ static bool is_entitled(struct meta_server *m, struct http_req *q, const char *r
     if (r == -EEXIST) {
         vs_warn("caller %s: its invitation was used before -> refused", caller->name);
         http_reply_error(q, 403, "used",
-                         "This invitation was used before; make a new one (vstackfs cluster "
-                         "invite). If you have not used it, revoke what it was for.");
+                         "This invitation was used before; create a new one (vstackfs cluster "
+                         "invite). If you did not use it, revoke the member that it was for.");
     } else if (r < 0) {
         meta_api_error(q, r, "the invitations");
     }
@@ -216,8 +216,8 @@ void meta_members_certificate(struct meta_server *m, struct http_req *q)
     if (caller == NULL || asprintf(&key, "%s/ca.key", http_identity()->folder) < 0 ||
         access(key, R_OK) < 0) {
         http_reply_error(q, 409, "unsigned",
-                         "This replica signs no certificates, because there is no ca.key in the "
-                         "folder of its own; copy it there from the folder of the CA.");
+                         "This replica cannot sign certificates: its certificate directory has no "
+                         "ca.key; copy it there from the CA directory.");
         return;
     }
     request = strndup(body, len);

@@ -50,7 +50,8 @@ static bool is_that_node(struct http_req *q, const char *name)
     if (caller == NULL ||
         (caller->role == HTTP_ROLE_NODE && strcmp(strchr(caller->name, '/') + 1, name) == 0))
         return true;
-    http_reply_error(q, 403, "role", "%s may not speak for node %s; start that with its own --tls.",
+    http_reply_error(q, 403, "role",
+                     "%s is not authorized for node %s; start that node with its own --tls.",
                      caller->name, name);
     return false;
 }
@@ -76,7 +77,7 @@ static bool read_heartbeat(struct http_req *q, const struct vs_json *j, struct h
                  is_valid_name(code, "._-") ? code : "unknown");
     if (uuid != NULL && vs_id_from_text(uuid, &b->uuid) == 0 && !vs_id_is_zero(&b->uuid))
         return true;
-    http_reply_error(q, 400, "invalid", "uuid is that of the node's store: 32 hex digits.");
+    http_reply_error(q, 400, "invalid", "uuid must be the node's uuid: 32 hex digits.");
     return false;
 }
 
@@ -99,21 +100,20 @@ static bool read_node(struct http_req *q, const struct vs_json *j, struct ns_nod
     *node = (struct ns_node){ .capacity_bytes = number_or_0(j, "total_bytes") };
     if (!is_valid_name(id, "._-")) {
         http_reply_error(q, 400, "invalid",
-                         "id is the node's name: 1 to %d letters, digits and '.', '_', '-'.",
+                         "id must be the node's name: 1 to %d letters, digits and '.', '_', '-'.",
                          NODE_NAME_MAX);
         return false;
     }
     if (url == NULL || cluster_url_port(url) == 0) {
-        http_reply_error(q, 400, "invalid",
-                         "url is where the node can be reached: http://HOST:PORT.");
+        http_reply_error(q, 400, "invalid", "url must be the node's address: http://HOST:PORT.");
         return false;
     }
     if (domain == NULL || domain[0] == '\0')
         domain = id;
     if (!is_valid_name(domain, "._-/")) {
         http_reply_error(q, 400, "invalid",
-                         "domain is what fails together with the node: 1 to %d letters, digits "
-                         "and '.', '_', '-', '/'.",
+                         "domain must be the node's failure domain: 1 to %d letters, digits and "
+                         "'.', '_', '-', '/'.",
                          NODE_NAME_MAX);
         return false;
     }
@@ -135,27 +135,27 @@ static void refuse_node(struct http_req *q, int err, const struct ns_node *said,
     if (err == -EEXIST && same_name && vs_id_cmp(&said->uuid, &r->uuid) == 0)
         http_reply_error(
             q, 409, "other-store",
-            "The store of %s is in use at %s, and this one is a copy of it; end one of "
-            "the two nodes.",
+            "Node %s is already running at %s, and this directory is a copy of it; stop one of "
+            "the two.",
             r->name, r->path);
     else if (err == -EEXIST && same_name)
         http_reply_error(q, 409, "other-store",
-                         "%s is the id of another node, with store %s, at %s; mount the right "
+                         "%s is the id of another node, with uuid %s, at %s; mount the right "
                          "disk, or give this one an --id of its own.",
                          said->name, uuid, r->path);
     else if (err == -EEXIST)
         http_reply_error(q, 409, "other-id",
-                         "This store belongs to node %s, not to %s; start it with --id %s.",
+                         "This directory belongs to node %s, not to %s; start it with --id %s.",
                          r->name, said->name, r->name);
     else if (err == -ESTALE)
         http_reply_error(q, 410, "gone",
-                         "Node %s was removed from this cluster for good; with an empty directory "
-                         "and a new --id this machine can join again.",
+                         "Node %s was permanently removed from this cluster; rejoin with an empty "
+                         "directory and a new --id.",
                          said->name);
     else if (err == -ENOBUFS)
         http_reply_error(q, 409, "full",
-                         "This cluster has %d storage nodes, or has had %u since it was made, and "
-                         "no more are possible.",
+                         "This cluster has reached its limit of %d storage nodes, or of %u since "
+                         "it was created.",
                          NS_NODES_MAX, NS_NODE_NUMBER_MAX);
     else
         meta_api_error(q, err, "the list of nodes");
@@ -189,11 +189,12 @@ void meta_node_register(struct meta_server *m, struct http_req *q)
 
         vs_id_to_text(&m->meta->cluster, ours);
         http_reply_error(q, 421, "other-cluster",
-                         "This is cluster %s, and the node's store belongs to cluster %.32s; mount "
-                         "the right disk, or look up --metas in cluster.json.",
+                         "This is cluster %s, and the node belongs to cluster %.32s; mount the "
+                         "right disk, or look up --metas in cluster.json.",
                          ours, text);
     } else if (text == NULL || vs_id_from_text(text, &cluster) < 0) {
-        http_reply_error(q, 400, "invalid", "cluster is whose store it is: 32 hex digits.");
+        http_reply_error(q, 400, "invalid",
+                         "cluster must be the uuid of the node's cluster: 32 hex digits.");
     } else if (read_heartbeat(q, j, &b) && read_node(q, j, &said) && is_that_node(q, said.name)) {
         said.uuid = b.uuid;
         err = meta_nodes_register(m->nodes, &said, &b, &row, &boot);
@@ -244,16 +245,16 @@ static void heartbeat_run(struct http_req *q, const char *name)
             http_reply_json(q, 200, out);
         } else if (err == -ENOENT) {
             http_reply_error(q, 404, "missing",
-                             "Node %s has not registered here since it was started, or since this "
-                             "replica was; it must do that first.",
+                             "Node %s has not registered since it or this replica started; it "
+                             "must register first.",
                              name);
         } else if (err == -EEXIST) {
             http_reply_error(q, 409, "other-store",
-                             "%s is the id of another node, with another store; mount the right "
+                             "%s is the id of another node, with another uuid; mount the right "
                              "disk, or give this one an --id of its own.",
                              name);
         } else {
-            http_reply_error(q, 410, "gone", "Node %s was removed from this cluster for good.",
+            http_reply_error(q, 410, "gone", "Node %s was permanently removed from this cluster.",
                              name);
         }
     }
@@ -277,7 +278,7 @@ static void state_answer(struct meta_server *m, struct http_req *q)
     while (to <= NS_NODE_GONE && (text == NULL || strcmp(text, words[to]) != 0))
         to++;
     if (to > NS_NODE_GONE || !path_name(q, "/state", name)) {
-        http_reply_error(q, 400, "invalid", "state is \"in\", \"draining\" or \"gone\".");
+        http_reply_error(q, 400, "invalid", "state must be \"in\", \"draining\" or \"gone\".");
         vs_json_free(j);
         return;
     }
@@ -285,10 +286,11 @@ static void state_answer(struct meta_server *m, struct http_req *q)
     if (err == -EBUSY) {
         http_reply_error(q, 409, "busy",
                          "Node %s is %s, with %" PRIu64 " fragments; drain it and wait until it is "
-                         "empty, or stop it for good.",
+                         "empty, or stop it permanently.",
                          name, health_state_text(row.now.state), row.now.fragments);
     } else if (err == -ESTALE) {
-        http_reply_error(q, 410, "gone", "Node %s was removed from this cluster for good.", name);
+        http_reply_error(q, 410, "gone", "Node %s was permanently removed from this cluster.",
+                         name);
     } else if (err < 0) {
         meta_api_error(q, err, "node %s", name);
     } else {
@@ -318,7 +320,7 @@ void meta_node_post_run(struct http_req *q)
     else if (path_name(q, "/state", name))
         state_run(q);
     else
-        http_reply_error(q, 404, "path", "There is nothing at /nodes/%.100s.", http_req_tail(q));
+        http_reply_error(q, 404, "path", "Not found: /nodes/%.100s.", http_req_tail(q));
 }
 
 /* ---- lists of nodes ---- */
@@ -416,7 +418,7 @@ void meta_nodes_run(struct http_req *q)
     unsigned count;
 
     if (rows == NULL) {
-        http_reply_error(q, 503, "busy", "No memory for this request now; ask again in a second.");
+        http_reply_error(q, 503, "busy", "Out of memory; retry in a second.");
         return;
     }
     count = meta_nodes_list(m->nodes, rows, META_NODES_ROWS_MAX);
@@ -428,8 +430,6 @@ void meta_nodes_run(struct http_req *q)
         summary_reply(q, rows, count);
     else
         http_reply_error(q, 404, "path",
-                         "There is nothing at /nodes/%.100s; there are all, healthy and "
-                         "health-summary.",
-                         which);
+                         "Not found: /nodes/%.100s; use all, healthy or health-summary.", which);
     free(rows);
 }

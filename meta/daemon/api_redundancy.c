@@ -29,8 +29,8 @@ static bool path_ino(struct http_req *q, uint64_t *ret)
 
     if (vs_conf_number(tail, 1, UINT64_MAX, ret) == 0)
         return true;
-    http_reply_error(q, 404, "path",
-                     "'%.100s' is no file; its id is the decimal number that /videos gives.", tail);
+    http_reply_error(q, 404, "path", "'%.100s' is not a file id; use the decimal id from /videos.",
+                     tail);
     return false;
 }
 
@@ -164,8 +164,8 @@ void meta_override(struct meta_server *m, struct http_req *q)
     vs_json_free(j);
     if (err < 0) {
         http_reply_error(q, 400, "invalid",
-                         "redundancy is auto, replicate:N (whole copies) or rs:K+M (data + "
-                         "parity), both also with @disk or @bucket behind.");
+                         "redundancy must be auto, replicate:N (full copies) or rs:K+M (data + "
+                         "parity), optionally followed by @disk or @bucket.");
         return;
     }
     err = domains_of(m, &domains);
@@ -174,12 +174,12 @@ void meta_override(struct meta_server *m, struct http_req *q)
     if (err == -ENOSPC)
         http_reply_error(
             q, 409, "domains",
-            "That redundancy needs %d failure domains, and there are %u; add storage nodes.",
+            "That scheme needs %d failure domains, and there are %u; add storage nodes.",
             set.red.k + set.red.m, domains.of[set.place]);
     else if (err == -EPERM)
         http_reply_error(q, 409, "weak",
-                         "That redundancy survives the loss of %u nodes, and the usual one that of "
-                         "%u; choose one that survives as many.",
+                         "That scheme survives the loss of %u nodes, the default scheme of %u; "
+                         "choose one that survives as many.",
                          set.red.m, redundancy_usual(&domains).m);
     else if (err < 0)
         meta_api_error(q, err, "the storage nodes");

@@ -63,7 +63,7 @@ void meta_verdict(struct meta_server *m, struct http_req *q)
     struct verdict verdict;
 
     if (rows == NULL || http_client_start(&client, NULL) < 0) {
-        http_reply_error(q, 503, "busy", "No memory for this request now; ask again in a second.");
+        http_reply_error(q, 503, "busy", "Out of memory; retry in a second.");
         return;
     }
     f.replica_count = ask_replicas(m, client, replicas);

@@ -27,7 +27,7 @@ static bool path_ino(struct http_req *q, const char *suffix, uint64_t *ret)
     snprintf(text, sizeof(text), "%.*s", (int)(digits < 22 ? digits : 22), tail);
     if (strcmp(tail + digits, suffix) == 0 && vs_conf_number(text, 1, UINT64_MAX, ret) == 0)
         return true;
-    http_reply_error(q, 404, "path", "There is nothing at /video/%.100s.", tail);
+    http_reply_error(q, 404, "path", "Not found: /video/%.100s.", tail);
     return false;
 }
 
@@ -89,8 +89,8 @@ static bool view_of(struct http_req *q, struct views_item *item)
     item->count = (uint32_t)count;
     if (j != NULL && !ok)
         http_reply_error(q, 400, "invalid",
-                         "A report of views has request, 32 random hex digits that stay the same "
-                         "when it is sent again, and views, 1 to %d.",
+                         "A view report requires request (32 random hex digits, unchanged on "
+                         "retry) and views (1 to %d).",
                          VIEWS_COUNT_MAX);
     vs_json_free(j);
     return ok;

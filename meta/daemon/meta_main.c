@@ -66,7 +66,8 @@ static struct identity_update *update_start(const struct meta_server *m,
     for (unsigned i = 0; i < o->peer_count; i++)
         identity_update_add(&config, o->peer[i].url);
     if (identity_update_start(&update, &config) < 0)
-        vs_warn("replica %u: no memory -> new certificates count from its next start", m->id);
+        vs_warn("replica %u: out of memory -> new certificates take effect at its next start",
+                m->id);
     return update;
 }
 
@@ -122,7 +123,7 @@ static int serve(struct meta_server *m, const struct meta_options *o, const sigs
     if (vs_exec_start(&m->api, "vs-meta-api", META_SERVER_API_THREADS) < 0 ||
         (http_identity() != NULL && vs_exec_start(&m->signer, "vs-meta-sign", 1) < 0) ||
         self_check_start(&m->check, m, o) < 0 || meta_nodes_start(&m->nodes, m->meta, NULL) < 0) {
-        fprintf(stderr, "vstack-meta: no memory for its threads\n");
+        fprintf(stderr, "vstack-meta: out of memory for threads\n");
         return 1;
     }
     if (http_start(m, o, why) < 0) {
@@ -131,12 +132,11 @@ static int serve(struct meta_server *m, const struct meta_options *o, const sigs
     }
     r = meta_web_start(&web, m, o);
     if (r < 0)
-        vs_warn("replica %u: no web page: %s -> it serves the metadata alone", m->id,
-                vs_err_text(r));
+        vs_warn("replica %u: no web page: %s -> serving metadata only", m->id, vs_err_text(r));
     update = update_start(m, o);
     say_ready(m, o);
     if (http_watchdog_start(&watchdog, o->listen, http_server_port(m->http), "/videos?limit=1") < 0)
-        vs_warn("replica %u: no memory for its watchdog -> systemd may restart it", m->id);
+        vs_warn("replica %u: out of memory for its watchdog -> systemd may restart it", m->id);
     *ret_again = meta_wait_for_end(m, waited);
     meta_web_stop(web);
     identity_update_stop(update);
@@ -155,7 +155,7 @@ static int serve(struct meta_server *m, const struct meta_options *o, const sigs
 static int begin_again(char **argv)
 {
     execv("/proc/self/exe", argv);
-    fprintf(stderr, "vstack-meta: cannot start again: %s\n", vs_err_text(-errno));
+    fprintf(stderr, "vstack-meta: cannot restart: %s\n", vs_err_text(-errno));
     return 1;
 }
 
@@ -196,11 +196,11 @@ int main(int argc, char **argv)
     }
     m.started_ns = vs_now_ns(&vs_clock_system);
     if (reaper_start(&reaper, &m, &o) < 0)
-        vs_warn("replica %u: no memory -> abandoned uploads keep their space", m.id);
+        vs_warn("replica %u: out of memory -> abandoned uploads keep their space", m.id);
     if (care_start(&m, &o) < 0)
-        vs_warn("replica %u: no memory -> it does not repair", m.id);
+        vs_warn("replica %u: out of memory -> repair is disabled", m.id);
     if (format_watch_start(&formats, &m.peers, &m.meta->cluster) < 0)
-        vs_warn("replica %u: no memory -> it does not raise the cluster format", m.id);
+        vs_warn("replica %u: out of memory -> it does not raise the cluster format", m.id);
     code = serve(&m, &o, &waited, &again);
     format_watch_stop(formats);
     meta_reaper_stop(reaper);

@@ -69,9 +69,9 @@ static void why_forgot(const struct meta_options *o, char *why)
              "It must not vote any more; put the right directory back%s",
              o->data,
              o->peer_count == 0 ? ""
-                                : ", or put another one in its place: vstack-meta --id NEW "
-                                  "--replace N --data EMPTY_DIRECTORY --listen HOST:PORT "
-                                  "--cluster UUID --peers ID=URL,...");
+                                : ", or replace it: vstack-meta --id NEW --replace N --data "
+                                  "EMPTY_DIRECTORY --listen HOST:PORT --cluster UUID --peers "
+                                  "ID=URL,...");
 }
 
 static void why_open(int err, const struct meta_options *o, char *why)
@@ -84,9 +84,10 @@ static void why_open(int err, const struct meta_options *o, char *why)
             o->data, FREE_SPACE_START_MIB);
         break;
     case -EROFS:
-        snprintf(why, META_WHY_BYTES,
-                 "%.200s is on a read-only file system; make that writable, or give another --data",
-                 o->data);
+        snprintf(
+            why, META_WHY_BYTES,
+            "%.200s is on a read-only file system; remount it read-write, or give another --data",
+            o->data);
         break;
     case -EAGAIN:
         snprintf(why, META_WHY_BYTES,
@@ -94,21 +95,21 @@ static void why_open(int err, const struct meta_options *o, char *why)
         break;
     case -ENOENT:
         snprintf(why, META_WHY_BYTES,
-                 "%.200s is not empty, and there is no metadata in it; give an empty directory, or "
-                 "mount the disk that belongs there",
+                 "%.200s is not empty and holds no metadata; give an empty directory, or mount "
+                 "the disk that belongs there",
                  o->data);
         break;
     case -ESTALE:
         snprintf(why, META_WHY_BYTES,
-                 "the metadata in %.200s is not that of replica %u of cluster %.32s; mount the "
-                 "right disk, or look at --id and --cluster",
+                 "the metadata in %.200s does not belong to replica %u of cluster %.32s; mount "
+                 "the right disk, or check --id and --cluster",
                  o->data, (unsigned)o->id, o->cluster);
         break;
     case -EDOM:
         snprintf(why, META_WHY_BYTES,
-                 "%.200s holds the metadata of another number of replicas than the %u that this "
-                 "command line says; start it with the --peers that it was made with. A cluster "
-                 "keeps its number: for another one make a new cluster, and copy the films into it",
+                 "%.200s was created for another number of replicas than the %u on this command "
+                 "line; start it with its original --peers. The number is fixed: to change it, "
+                 "create a new cluster and copy the videos into it",
                  o->data, o->peer_count + 1);
         break;
     case -VS_ENEWER:
@@ -274,19 +275,18 @@ static void why_join(int err, const struct meta_options *o, char *why)
         break;
     case -ENOENT:
         snprintf(why, META_WHY_BYTES,
-                 "replica %u is none of the metadata replicas; GET /health of another one says "
-                 "which there are",
+                 "replica %u is not a member of this cluster; GET /health on another replica "
+                 "lists the members",
                  lost);
         break;
     case -EEXIST:
         snprintf(why, META_WHY_BYTES,
-                 "%.200s holds other metadata; give an empty directory to take the place of "
-                 "replica %u",
+                 "%.200s holds other metadata; give an empty directory to replace replica %u",
                  o->data, lost);
         break;
     default:
-        snprintf(why, META_WHY_BYTES, "cannot take the place of replica %u in %.200s: %s", lost,
-                 o->data, vs_err_text(err));
+        snprintf(why, META_WHY_BYTES, "cannot replace replica %u in %.200s: %s", lost, o->data,
+                 vs_err_text(err));
     }
 }
 
@@ -355,18 +355,18 @@ int meta_open(struct meta_server *m, const struct meta_options *o, char why[META
         r = check_owner(m->meta, o, why);
     else if (r == -ENOENT && o->peer_count > 0 && state != DIR_OTHERS && !may_make(o))
         snprintf(why, META_WHY_BYTES,
-                 "%.200s has no metadata in it, and should hold that of replica %u; is its disk "
-                 "mounted? If it is lost, a replica with a number never used takes its place: "
-                 "--id NEW --replace %u. Only while the cluster is made: --new",
+                 "%.200s has no metadata, but should hold replica %u; is its disk mounted? If it "
+                 "is lost, replace it under an unused id: --id NEW --replace %u. Use --new only "
+                 "to create the cluster",
                  o->data, m->id, m->id);
     else if (r == -ENOENT && o->existing)
         snprintf(why, META_WHY_BYTES,
-                 "%.200s has no metadata in it, and should hold that of replica %u; is its disk "
-                 "mounted? Without --existing an empty directory becomes new, empty metadata",
+                 "%.200s has no metadata, but should hold replica %u; is its disk mounted? To "
+                 "create new, empty metadata, omit --existing",
                  o->data, m->id);
     else if (r == -ENOENT && state != DIR_OTHERS)
         snprintf(why, META_WHY_BYTES,
-                 "cannot make the directory %.200s; make the one it is in, or give another --data",
+                 "cannot create the directory %.200s; create its parent, or give another --data",
                  o->data);
     else
         why_open(r, o, why);

@@ -174,9 +174,8 @@ void meta_peers_metrics(struct meta_peers *p, struct vs_metrics_text *t)
         return;
     meta_replica_state(p->replica, &state);
     vs_metrics_one(t, "vstack_meta_leader", "gauge",
-                   "Number of the replica that leads, as far as this one knows; 0: none.",
-                   state.leader);
-    vs_metrics_one(t, "vstack_meta_peers_reachable", "gauge", "Other replicas that answer.",
+                   "Id of the leader as known to this replica; 0 if there is none.", state.leader);
+    vs_metrics_one(t, "vstack_meta_peers_reachable", "gauge", "Other replicas that respond.",
                    replica_http_reachable(p->http));
     vs_metrics_one(t, "vstack_meta_applied_slot", "gauge", "Journal slots applied here.",
                    state.applied_slot);

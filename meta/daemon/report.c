@@ -61,13 +61,12 @@ static void ops_text(struct vs_metrics_text *t, struct meta_server *m)
 {
     vs_metrics_family(
         t, "vstack_meta_op_seconds", "histogram",
-        "Time of client requests, from their headers to the last byte of the answer.");
+        "Latency of client requests, from the request headers to the last byte of the response.");
     for (unsigned i = 0; i < META_OPS; i++)
         vs_metrics_histogram(t, "vstack_meta_op_seconds", meta_wire_ops[i].label,
                              &m->op[i].latency);
-    vs_metrics_family(
-        t, "vstack_meta_op_failed_total", "counter",
-        "Client requests that the metadata answered with an error, such as a missing file.");
+    vs_metrics_family(t, "vstack_meta_op_failed_total", "counter",
+                      "Client requests that returned an error, such as a missing file.");
     for (unsigned i = 0; i < META_OPS; i++)
         vs_metrics_u64(t, "vstack_meta_op_failed_total", meta_wire_ops[i].label,
                        vs_counter_get(&m->op[i].failed));
@@ -77,8 +76,8 @@ static void ops_text(struct vs_metrics_text *t, struct meta_server *m)
                    vs_counter_get(&m->refused));
     vs_metrics_one(t, "vstack_meta_in_flight", "gauge", "Client requests in flight.",
                    atomic_load(&m->in_flight));
-    vs_metrics_one(t, "vstack_meta_incarnation", "gauge", "How often this replica was started.",
-                   m->meta->inc);
+    vs_metrics_one(t, "vstack_meta_incarnation", "gauge",
+                   "Number of times this replica was started.", m->meta->inc);
 }
 
 void meta_metrics_run(struct http_req *q)
@@ -93,7 +92,7 @@ void meta_metrics_run(struct http_req *q)
     meta_peers_metrics(&m->peers, &t);
     http_server_metrics(m->http, &t);
     if (t.err < 0)
-        http_reply_error(q, 503, "busy", "No memory for the metrics: %s.", vs_err_text(t.err));
+        http_reply_error(q, 503, "busy", "Out of memory for the metrics: %s.", vs_err_text(t.err));
     else
         http_reply(q, 200, "text/plain; version=0.0.4", buf.data, buf.len);
     vs_buf_close(&buf);

@@ -27,7 +27,7 @@ struct serve {
 static void reply_frame(struct serve *s, int err)
 {
     if (err < 0) {
-        http_reply_error(s->q, 500, "answer", "The answer cannot be sent: %s.", vs_err_text(err));
+        http_reply_error(s->q, 500, "answer", "The response cannot be sent: %s.", vs_err_text(err));
         return;
     }
     if (s->asked.req.answer_locally)
@@ -42,7 +42,7 @@ static void reply_with_tickets(struct serve *s)
 
     meta_tickets_add(r, vs_real_ns(&vs_clock_system) / VS_NS_PER_S);
     if (r->status == -VS_EDOWN && atomic_load(&s->m->is_ending))
-        http_reply_error(s->q, 503, "stopping", "This replica stops; ask another one.");
+        http_reply_error(s->q, 503, "stopping", "This replica is stopping; use another one.");
     else
         reply_frame(s, meta_wire_answer(r, &s->out));
 }
@@ -112,7 +112,7 @@ static int limit_viewer(struct serve *s)
     s->asked.req.with_tickets = false;
     if (!is_change(&s->asked.req))
         return 0;
-    http_req_note_refusal(s->q, "may not change anything; its role may only read");
+    http_req_note_refusal(s->q, "may not change anything; its role is read-only");
     return -EROFS;
 }
 
@@ -184,11 +184,11 @@ static void serve(struct serve *s)
         err = -VS_ENEWER;
     if (err == -VS_ENEWER)
         refuse(s, 400, "newer",
-               "The request is of a newer version of V-Stack; update this replica.");
+               "The request is from a newer version of V-Stack; upgrade this replica.");
     else if (err == -ENOMEM)
-        refuse(s, 503, "busy", "No memory for this request now; send it again in a second.");
+        refuse(s, 503, "busy", "Out of memory; retry in a second.");
     else if (err < 0)
-        refuse(s, 400, "question", "That is no request to the metadata (docs/API.md).");
+        refuse(s, 400, "question", "Not a valid metadata request (docs/API.md).");
     else if (s->asked.hello)
         reply_hello(s);
     else if (vs_id_cmp(&s->asked.cluster, &s->m->meta->cluster) != 0)
@@ -204,14 +204,13 @@ void meta_serve_run(struct http_req *q)
     struct serve *s = calloc(1, sizeof(*s));
 
     if (s == NULL) {
-        http_reply_error(q, 503, "busy",
-                         "No memory for this request now; send it again in a second.");
+        http_reply_error(q, 503, "busy", "Out of memory; retry in a second.");
         return;
     }
     *s = (struct serve){ .m = m, .q = q };
     http_req_set_state(q, s);
     if (atomic_fetch_add(&m->in_flight, 1) >= META_SERVER_IN_FLIGHT)
-        refuse(s, 503, "busy", "Too many requests at once; send it again in a second.");
+        refuse(s, 503, "busy", "Too many concurrent requests; retry in a second.");
     else
         serve(s);
 }

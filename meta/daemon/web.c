@@ -91,7 +91,7 @@ static int write_cluster(struct meta_web *w, char why[WHY_BYTES])
                           "%s is no longer the directory of this replica; restart vstack-meta",
                           w->m->data);
     if (r < 0)
-        return vs_explain(r, why, WHY_BYTES, "no majority of the replicas answers (%s)",
+        return vs_explain(r, why, WHY_BYTES, "no majority of the replicas responds (%s)",
                           vs_err_text(r));
     if (file->nodes_count == 0)
         return vs_explain(-ENOENT, why, WHY_BYTES,
@@ -120,7 +120,7 @@ static void take_line(struct meta_web *w, char *line, char why[WHY_BYTES])
     }
     atomic_store(&w->m->web_port, (unsigned)strtoul(colon + 1, NULL, 10));
     w->warned[0] = '\0';
-    snprintf(why, WHY_BYTES, "the process of the page has ended");
+    snprintf(why, WHY_BYTES, "the web server process exited");
     vs_info("replica %u: the web page is at http://%s/", w->m->id, ready + strlen(READY));
 }
 
@@ -163,7 +163,7 @@ static void run_page(struct meta_web *w, char why[WHY_BYTES])
 
     if (r < 0) {
         snprintf(why, WHY_BYTES,
-                 "%.300s cannot be started: %s; install it beside vstack-meta, or leave --web out",
+                 "%.300s cannot be started: %s; install it beside vstack-meta, or omit --web",
                  w->program, vs_err_text(r));
         return;
     }
@@ -208,7 +208,7 @@ static void *web_thread(void *arg)
         pause_ns = 2 * pause_ns < PAUSE_MAX_NS ? 2 * pause_ns : PAUSE_MAX_NS;
         VS_LOCK_SCOPE(&w->lock);
         if (!w->is_stopping && strcmp(why, w->warned) != 0)
-            vs_warn("replica %u: no web page: %s -> trying again", w->m->id, why);
+            vs_warn("replica %u: no web page: %s -> retrying", w->m->id, why);
         snprintf(w->warned, sizeof(w->warned), "%s", why);
     } while (rest(w, pause_ns));
     return NULL;

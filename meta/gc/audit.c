@@ -284,7 +284,7 @@ static int audit_remove(struct collect_audit *a, const struct collect_env *env)
 
     if (left == 0) {
         if (a->removed > 0)
-            vs_info("store %s: %llu of %llu fragments belonged to nothing -> removed", a->name,
+            vs_info("node %s: %llu of %llu fragments were unreferenced -> removed", a->name,
                     (unsigned long long)a->removed, (unsigned long long)a->seen);
         return 0;
     }

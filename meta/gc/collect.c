@@ -190,8 +190,7 @@ static void collect_released_step(struct collect *c)
     if (r > 0)
         return;
     if (r < 0)
-        vs_warn("collecting what was removed: %s -> tried again after the next removal",
-                vs_err_text(r));
+        vs_warn("garbage collection: %s -> retried after the next deletion", vs_err_text(r));
     collect_set_pass(c, r == 0 && c->pass == PASS_RELEASED ? PASS_WHOLE : PASS_NONE, r);
 }
 
@@ -201,12 +200,13 @@ static void collect_audit_brake(struct collect *c)
     char why[NS_BRAKE_BYTES_MAX + 1];
     int r;
 
-    snprintf(why, sizeof(why), "more than %u fragments on store %s are not known to the metadata",
+    snprintf(why, sizeof(why), "more than %u fragments on node %s are not known to the metadata",
              c->audit.doomed_max, c->audit.name);
     r = collect_brake(&c->env, why);
     vs_warn(
-        "%s -> nothing is removed any more%s%s: if an older copy of the metadata is in use, put "
-        "the newer one back; `vstackfs gc` says what would go, `vstackfs gc --yes` removes it",
+        "%s -> deletion hold, nothing is removed%s%s: if an older copy of the metadata is in use, "
+        "put the newer one back; `vstackfs gc` shows what would be deleted, `vstackfs gc --yes` "
+        "removes it",
         why, r < 0 ? ", and that could not be recorded: " : "", r < 0 ? vs_err_text(r) : "");
 }
 
@@ -216,7 +216,7 @@ static void collect_audit_end(struct collect *c, int r)
     bool well = r == 0 && c->audit.is_removing;
 
     if (r < 0 && r != -VS_EDOWN)
-        vs_warn("store %s: its fragments could not be checked: %s -> checked again at the next "
+        vs_warn("node %s: its fragments could not be checked: %s -> checked again at the next "
                 "start",
                 c->audit.name, vs_err_text(r));
     if (c->audit.is_above_limit)

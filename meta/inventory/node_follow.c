@@ -118,9 +118,9 @@ static void log_takes(const struct ns_node *node, enum store_takes was, enum sto
          * that. */
         return;
     vs_info("node %s: %s", node->name,
-            is == STORE_TAKES_ALL         ? "takes new fragments again"
-            : node->state == NS_NODE_GONE ? "was removed -> gets nothing new"
-                                          : "is being emptied -> gets nothing new");
+            is == STORE_TAKES_ALL         ? "accepts new fragments again"
+            : node->state == NS_NODE_GONE ? "was removed -> receives no new fragments"
+                                          : "is being drained -> receives no new fragments");
 }
 
 /* Is the node no longer where it was reached? The metadata may be behind: a node that answers stays

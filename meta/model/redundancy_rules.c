@@ -67,29 +67,30 @@ int redundancy_rules_set(struct redundancy_rules *r, const char *name, const cha
 
     if (!field_of(r, name, &f)) {
         snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%.40s is no setting; there are hot_above, cold_at, cold_days, hot, cold and "
+                 "%.40s is not a setting; use hot_above, cold_at, cold_days, hot, cold or "
                  "day_bytes",
                  name);
         return -EINVAL;
     }
     if (f.form != NULL && redundancy_set_parse(value, strlen(value), f.form) < 0) {
         snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%s=%.40s: no form; there are replicate:3 (whole copies, up to 5), rs:3+2 (data + "
-                 "parity, up to 12+4), both also with @disk or @bucket behind, and, for cold, auto",
+                 "%s=%.40s: invalid redundancy scheme; use replicate:3 (full copies, up to 5) or "
+                 "rs:3+2 (data + parity, up to 12+4), optionally followed by @disk or @bucket; "
+                 "cold also accepts auto",
                  name, value);
         return -EINVAL;
     }
     if (f.size != NULL && vs_conf_size(value, f.size) < 0) {
         snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%s=%.40s: no size; it is a number of bytes, or one with K, M, G or T, such as "
-                 "500G",
+                 "%s=%.40s: invalid size; give a number of bytes, optionally with K, M, G or T, "
+                 "such as 500G",
                  name, value);
         return -EINVAL;
     }
     if (f.number == NULL)
         return 0;
     if (vs_conf_number(value, 0, f.max, &n) < 0) {
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES, "%s=%.40s: it is a number from 0 to %" PRIu64,
+        snprintf(why, REDUNDANCY_RULES_WHY_BYTES, "%s=%.40s: must be a number from 0 to %" PRIu64,
                  name, value, f.max);
         return -EINVAL;
     }
@@ -135,14 +136,15 @@ int redundancy_rules_check(const struct redundancy_rules *r, const struct redund
     if (r->cold_at > r->hot_above) {
         snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
                  "cold_at is %" PRIu32 " and hot_above %" PRIu32
-                 "; cold_at cannot be the higher one, since a film would be hot and cold at once",
+                 "; cold_at must not be higher, or a "
+                 "video would be both hot and cold",
                  r->cold_at, r->hot_above);
         return -EINVAL;
     }
     if (r->hot.red.kind == VS_RED_NONE) {
         snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "hot=auto: hot films need a form, such as replicate:3; to keep them as all others "
-                 "are, give hot the form of cold");
+                 "hot=auto: hot videos need a redundancy scheme, such as replicate:3; to treat "
+                 "them like all others, give hot the scheme of cold");
         return -EINVAL;
     }
     if (!vs_form_same(&r->hot, &old->hot))

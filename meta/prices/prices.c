@@ -67,7 +67,7 @@ static int price_change(struct prices *p, size_t i, const struct vs_json *change
         return 0;
     if (r < 0 || v < 0 || v > PRICE_MAX)
         return vs_explain(-EINVAL, why, PRICES_WHY_BYTES,
-                          "%s=%.40s: a price is a number such as 0.005", numbers[i].name,
+                          "%s=%.40s: a price must be a number such as 0.005", numbers[i].name,
                           text != NULL ? text : "?");
     *number_of(p, i) = v;
     return 0;
@@ -83,7 +83,7 @@ static int currency_change(struct prices *p, const struct vs_json *changes,
     for (const char *c = text; *c != '\0'; c++)
         if ((unsigned char)*c <= ' ' || *c == 0x7f || c - text >= PRICES_CURRENCY_BYTES - 1)
             return vs_explain(-EINVAL, why, PRICES_WHY_BYTES,
-                              "currency=%.40s: it is one word of at most %d letters, such as EUR",
+                              "currency=%.40s: must be one word of at most %d letters, such as EUR",
                               text, PRICES_CURRENCY_BYTES - 1);
     memcpy(p->currency, text, strlen(text) + 1);
     return 0;
@@ -99,8 +99,8 @@ static int prices_apply(struct prices *p, const struct vs_json *changes, char wh
     unknown = vs_json_unknown_key(changes, known, NUMBERS + 1);
     if (unknown != NULL)
         return vs_explain(-EINVAL, why, PRICES_WHY_BYTES,
-                          "%.40s is no price; there are write_1000, read_1000, out_gb, month_gb "
-                          "and currency",
+                          "%.40s is not a price setting; use write_1000, read_1000, out_gb, "
+                          "month_gb or currency",
                           unknown);
     for (size_t i = 0; i < NUMBERS && r == 0; i++)
         r = price_change(p, i, changes, why);

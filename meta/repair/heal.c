@@ -216,10 +216,10 @@ static void walk_step(struct heal *h)
         heal_queue_forget(&h->queue, HEAL_BALANCE, NULL);
     heal_queue_sort(&h->queue);
     if (h->queue.waiting[HEAL_BALANCE] > 0)
-        vs_info("the stores are not equally full -> fragments of %u chunks move to emptier stores",
+        vs_info("the nodes are unevenly filled -> rebalancing fragments of %u chunks",
                 h->queue.waiting[HEAL_BALANCE]);
     if (h->queue.waiting[HEAL_REPAIR] + h->queue.waiting[HEAL_RECODE] > 0)
-        vs_info("%u chunks are not stored as they should be -> being healed",
+        vs_info("%u chunks are degraded or need another scheme -> repairing",
                 h->queue.waiting[HEAL_REPAIR] + h->queue.waiting[HEAL_RECODE]);
 }
 
@@ -232,8 +232,8 @@ static void pass_end(struct heal *h)
         return;
     if (h->has_progress)
         store_set_refresh(h->config.stores, HEAL_FRESH_NS);
-    vs_info("since the start %llu chunks were healed, %llu got another form, and %llu moved a "
-            "fragment to an emptier store; %llu wait for a store that can take them",
+    vs_info("since the start %llu chunks were repaired, %llu converted to another scheme, and "
+            "%llu rebalanced; %llu wait for a spare node",
             (unsigned long long)h->report.healed, (unsigned long long)h->report.recoded,
             (unsigned long long)h->report.moved, (unsigned long long)h->waiting);
     /* After repairs that wrote nothing, the next pass keeps its moves. */

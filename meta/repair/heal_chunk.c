@@ -182,9 +182,8 @@ static int fragment_describe(struct healing *h, unsigned i, const struct place_f
                            memcmp(f->sha256, h->old.frag[i].sha256, sizeof(f->sha256)) == 0))
         return 0;
     vs_id_to_text(&h->id, chunk);
-    vs_error("chunk %s: fragment %u was made again, and its hash is not that of the register -> "
-             "not written",
-             chunk, i);
+    vs_error("chunk %s: rebuilt fragment %u does not match its recorded hash -> not written", chunk,
+             i);
     return -VS_ECORRUPT;
 }
 

@@ -40,12 +40,11 @@ static void refuse(struct frame_server *s, struct http_req *q, int err)
     switch (err) {
     case -VS_ENEWER:
         http_reply_error(q, 400, "newer",
-                         "The frame is of a newer version of V-Stack; update this "
-                         "replica.");
+                         "The frame is from a newer version of V-Stack; upgrade this replica.");
         return;
     case -EXDEV:
         http_reply_error(q, 421, "other-cluster",
-                         "This replica is of another cluster; look at --peers and --cluster.");
+                         "This replica belongs to another cluster; check --peers and --cluster.");
         return;
     case -EPERM:
         http_reply_error(q, 403, "stranger",
@@ -54,16 +53,16 @@ static void refuse(struct frame_server *s, struct http_req *q, int err)
     case -ESTALE:
         http_reply_error(
             q, 409, "former-life",
-            "The sender is an earlier start of that replica; only its latest is accepted.");
+            "The sender is an earlier incarnation of that replica; only the latest is accepted.");
         return;
     case -EAGAIN:
     case -ENOMEM:
     case -ENOBUFS:
-        http_reply_error(q, 503, "busy", "Too much at once; ask again in a moment.");
+        http_reply_error(q, 503, "busy", "Overloaded; retry in a moment.");
         return;
     default:
         http_reply_error(q, 400, "frame",
-                         "The body is not a row of frames between replicas (docs/API.md).");
+                         "The body is not a sequence of replica frames (docs/API.md).");
     }
 }
 

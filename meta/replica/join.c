@@ -30,8 +30,8 @@ void join_step(const struct join *j, const char *what)
         vs_info("metadata: replica %u was left behind by epoch %llu: %s", j->config->pid,
                 (unsigned long long)j->to.epoch, what);
     else
-        vs_info("metadata: replica %u takes the place of replica %u: %s", j->config->pid,
-                j->config->lost, what);
+        vs_info("metadata: replica %u replaces replica %u: %s", j->config->pid, j->config->lost,
+                what);
     if (j->config->step != NULL)
         j->config->step(j->config->arg, what);
 }
@@ -533,7 +533,7 @@ int join_try(const struct meta_join_config *config, join_attempt_fn *attempt)
 
         if (is_final(r))
             return r;
-        vs_warn("metadata: replica %u does not vote yet: %s -> tried again", config->pid,
+        vs_warn("metadata: replica %u does not vote yet: %s -> retrying", config->pid,
                 vs_err_text(r));
         if (join_pause(&j, META_JOIN_AGAIN_NS) < 0)
             return -ECANCELED;

@@ -115,7 +115,7 @@ static void member_failed(void *arg, int err)
     struct journal_member *m = arg;
 
     vs_error("metadata (namespace): applying a change failed: %s -> this replica does not vote "
-             "until it is started again, which carries on from the journal; check the disk first",
+             "until it is restarted and replays the journal; check the disk first",
              vs_err_text(err));
     m->failed_seen = err;
     pthread_mutex_lock(&m->lock);

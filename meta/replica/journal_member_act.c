@@ -63,8 +63,8 @@ int member_batch_fill(struct acceptor_job *job, struct acceptor_store *store)
         r = acceptor_head_put(store, &b->promised, b->first);
     /* The core relies on this batch. Without it the replica could break a promise. */
     if (r < 0) {
-        vs_error("metadata (journal): a record cannot be stored: %s -> stopping, so that nothing "
-                 "that was promised is forgotten; free some memory, then start again",
+        vs_error("metadata (journal): a record cannot be stored: %s -> stopping, to keep its "
+                 "promises; free some memory, then restart",
                  vs_err_text(r));
         abort();
     }
@@ -95,7 +95,8 @@ static void act_persist(struct journal_member *m)
     struct member_batch *b = malloc(sizeof(*b) + out->puts * sizeof(b->item[0]));
 
     if (b == NULL) {
-        vs_error("metadata (journal): no memory for records -> stopping; free some, start again");
+        vs_error("metadata (journal): out of memory for records -> stopping; free some memory, "
+                 "then restart");
         abort();
     }
     *b = (struct member_batch){

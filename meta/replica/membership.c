@@ -167,8 +167,8 @@ static void membership_left_out(struct membership *m, const struct member_set *s
         m->config.must_reopen(m->config.arg);
     } else if (is_first) {
         vs_error("metadata: replica %u was replaced (epoch %llu), so it must not vote any more -> "
-                 "stop it; a new one takes its place with: vstack-meta --id NEW "
-                 "--replace LOST --data EMPTY_DIRECTORY --listen HOST:PORT --peers ID=URL,...",
+                 "stop it; start a replacement with: vstack-meta --id NEW --replace LOST --data "
+                 "EMPTY_DIRECTORY --listen HOST:PORT --peers ID=URL,...",
                  m->config.pid, (unsigned long long)set->epoch);
     }
 }

@@ -49,7 +49,7 @@ static bool serve_ask(struct reg_serve *s, struct acceptor_store *store,
         char id[VS_ID_TEXT_BYTES];
 
         vs_id_to_text(&ask->id, id);
-        vs_warn("metadata (acceptor): register %s: %s -> not answered; the other replicas decide "
+        vs_warn("metadata (acceptor): register %s: %s -> no response; the other replicas decide "
                 "without this one",
                 id, vs_err_text(r));
     }

@@ -175,7 +175,7 @@ static void replica_http_learn(struct replica_link *l, uint32_t pid, const char 
         r = peer_open(h, &who);
     pthread_mutex_unlock(&h->lock);
     if (r < 0)
-        vs_warn("metadata: replica %u at %s cannot be reached: %s -> start this replica again", pid,
+        vs_warn("metadata: replica %u at %s cannot be reached: %s -> restart this replica", pid,
                 url, vs_err_text(r));
 }
 

@@ -35,8 +35,8 @@ static void give_piece(struct snapshots *s, uint32_t from, struct snapshot_msg *
                                                          : SNAPSHOT_MSG_FAILED };
     if (m->reason == SNAPSHOT_MSG_FAILED &&
         r != -ENOENT) /* There is no namespace yet, which is no fault of the disk. */
-        vs_warn("metadata: a snapshot for another replica cannot be read: %s -> it asks again; "
-                "check the disk",
+        vs_warn("metadata: a snapshot for another replica cannot be read: %s -> that replica will "
+                "retry; check the disk",
                 vs_err_text(r));
 }
 
@@ -88,7 +88,7 @@ static void install_job(struct vs_job *job)
         r = ns_store_keep(s->config.store);
     if (r == 0) {
         vs_info("metadata: this replica lacks journal entries that the others have deleted -> "
-                "it begins again with replica %u's snapshot of slot %llu",
+                "restarting from replica %u's snapshot of slot %llu",
                 s->from, (unsigned long long)s->installed);
         if (!s->is_stopping)
             told_job(&s->told);
@@ -96,8 +96,7 @@ static void install_job(struct vs_job *job)
     }
     s->installed = 0;
     if (r != -ECANCELED && r != -EALREADY)
-        vs_warn("metadata: no snapshot of replica %u: %s -> tried again soon", s->from,
-                vs_err_text(r));
+        vs_warn("metadata: no snapshot of replica %u: %s -> retrying", s->from, vs_err_text(r));
     /* The failure is reported after a pause, because the journal asks for a snapshot again at
      * once. */
     pthread_mutex_lock(&s->lock);

@@ -134,17 +134,16 @@ int meta_restore(const char *path, const char *into, uint16_t id, struct meta_re
     w->ret = ret;
     r = restore_read(w);
     if (r < 0) {
-        snprintf(why, META_RESTORE_WHY_BYTES, "%s: %s; nothing was made: use another backup", path,
-                 r == -VS_ECORRUPT ? "it is not a complete backup" : vs_err_text(r));
+        snprintf(why, META_RESTORE_WHY_BYTES, "%s: %s; nothing was created: use another backup",
+                 path, r == -VS_ECORRUPT ? "it is not a complete backup" : vs_err_text(r));
         return r;
     }
     r = restore_make(w, into, id);
     if (r == -EEXIST)
-        snprintf(
-            why, META_RESTORE_WHY_BYTES,
-            "%s holds metadata already, and nothing is written over it; to keep that beside the "
-            "new one, add --set-aside",
-            into);
+        snprintf(why, META_RESTORE_WHY_BYTES,
+                 "%s holds metadata already, which is never overwritten; to keep it beside the new "
+                 "metadata, add --set-aside",
+                 into);
     else if (r < 0)
         snprintf(why, META_RESTORE_WHY_BYTES, "%s: %s", into, vs_err_text(r));
     return r;

@@ -56,8 +56,8 @@ static int salvage_check_target(struct salvage *s)
     if (r == -EEXIST)
         return salvage_fail(
             s, r,
-            "%s holds metadata already, and nothing is written over it; to keep that beside the "
-            "new one, add --set-aside",
+            "%s holds metadata already, which is never overwritten; to keep it beside the new "
+            "metadata, add --set-aside",
             s->config->into);
     return r;
 }
@@ -101,7 +101,7 @@ int salvage_run(const struct salvage_config *config, struct salvage_result *resu
         salvage_stores_close(s);
     }
     if (r < 0 && why[0] == '\0')
-        snprintf(why, SALVAGE_WHY_BYTES, "%s: %s; the stores were not changed", config->into,
+        snprintf(why, SALVAGE_WHY_BYTES, "%s: %s; the nodes were not changed", config->into,
                  vs_err_text(r));
     free(s);
     return r;

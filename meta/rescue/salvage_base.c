@@ -130,13 +130,13 @@ int salvage_base_load(struct salvage *s)
             return base_read(s, about, s->rebuild.ns);
         }
         salvage_say(s, SALVAGE_LOST,
-                    "a copy of the metadata is not whole on these stores, so an older one is used: "
+                    "a metadata snapshot is incomplete on these nodes, so an older one is used: "
                     "small files, folders, renames and removals since then may be missing; give "
-                    "all stores that there are");
+                    "all available nodes");
     }
     salvage_say(s, SALVAGE_LOST,
-                "no copy of the metadata is on these stores: folders, small files, renames and "
-                "attributes are not known; give all stores that there are");
+                "no metadata snapshot is on these nodes: folders, small files, renames and "
+                "attributes are unknown; give all available nodes");
     return base_empty(s);
 }
 

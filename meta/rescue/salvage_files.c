@@ -259,12 +259,12 @@ static void say_broken(struct salvage *s, const struct file_about *about, bool k
         return;
     if (known)
         salvage_say(s, SALVAGE_CHANGED,
-                    "%.*s: a newer version is not whole on these stores; the one before is kept",
+                    "%.*s: a newer version is incomplete on these nodes; the previous one is kept",
                     len, name);
     else
         salvage_say(s, SALVAGE_LOST,
-                    "%.*s: too few fragments of it are on these stores; give all there are", len,
-                    name);
+                    "%.*s: too few of its fragments are on these nodes; give all available nodes",
+                    len, name);
 }
 
 /* Add one file. 1: done; 0: the commit is incomplete or not needed. */
@@ -296,7 +296,7 @@ static int merge_one(struct salvage *s, const struct file_about *about)
         say_broken(s, about, known == 0);
     if (!newer && r == 0)
         salvage_say(s, SALVAGE_CHANGED,
-                    "%.*s: the copy does not know it, and it is whole; it is back",
+                    "%.*s: not in the metadata snapshot, but complete; recovered",
                     (int)about->name_len, about->name);
     if (r == 0 && about->ino != NS_INO_COPY)
         s->result->newer++;

@@ -86,14 +86,13 @@ int salvage_key_open(struct salvage *s, const struct vs_id *ids, size_t count)
     s->key = NULL;
     if (k.has_slots)
         return salvage_fail(s, -EACCES,
-                            "this key does not open the stores; they were not changed: give the "
+                            "this key does not unlock the nodes; they were not changed: give the "
                             "right one (--key-file FILE, or the passphrase)%s",
                             s->config->key_source != NULL ? key_source_hint(s->config->key_source)
                                                           : "");
     return salvage_fail(s, -ENOKEY,
-                        "the stores are encrypted, and their keys are kept with the copy of the "
-                        "metadata, which is on none of these stores; give all stores that there "
-                        "are");
+                        "the nodes are encrypted, and their keys are in the metadata snapshot, "
+                        "which is on none of them; give all available nodes");
 }
 
 int salvage_key_note(const struct salvage *s, const struct vs_id *id, struct vs_buf *payload)

@@ -158,18 +158,19 @@ static int file_judge(struct salvage *s, uint64_t ino, const struct mf_head *hea
         !may_be_elsewhere(s)) {
         s->result->deleted++;
         s->result->files--;
-        salvage_say(s, SALVAGE_INFO, "%s: removed after the copy was made; it stays removed", path);
+        salvage_say(s, SALVAGE_INFO, "%s: removed after the metadata snapshot; it stays removed",
+                    path);
         return file_remove(s, ino);
     }
     if (f->segments_lost > 0)
         salvage_say(s, SALVAGE_LOST,
-                    "%s: %llu of %u lists of its chunks are not on these stores; give all there "
-                    "are",
+                    "%s: %llu of its %u chunk lists are not on these nodes; give all available "
+                    "nodes",
                     path, (unsigned long long)f->segments_lost, head->segment_count);
     else
         salvage_say(s, SALVAGE_LOST,
-                    "%s: %llu of its %llu chunks have too few fragments on these stores; the rest "
-                    "of it reads",
+                    "%s: %llu of its %llu chunks have too few fragments on these nodes; the rest "
+                    "is readable",
                     path, (unsigned long long)f->chunks_lost, (unsigned long long)f->chunks);
     return 0;
 }

@@ -71,20 +71,20 @@ static int store_open(struct salvage *s, const char *path)
     int r;
 
     if (s->store_count == STORE_SET_MAX)
-        return salvage_fail(s, -EINVAL, "more than %u stores were given", STORE_SET_MAX);
+        return salvage_fail(s, -EINVAL, "more than %u nodes were given", STORE_SET_MAX);
     r = store_scan(&st->scan, path);
     if (r < 0)
         return salvage_fail(s, r,
-                            "%s: the store cannot be read: %s; leave it out, any three of "
-                            "five are enough",
+                            "%s: the node cannot be read: %s; leave it out, any three of five are "
+                            "enough",
                             path, vs_err_text(r));
     if (s->store_count == 0)
         s->cluster = st->scan.cluster;
     if (vs_id_cmp(&s->cluster, &st->scan.cluster) != 0) {
         sb_scan_close(&st->scan);
         return salvage_fail(s, -ESTALE,
-                            "%s: the store of another cluster than %s; give the stores "
-                            "of one cluster",
+                            "%s: this node belongs to another cluster than %s; give the nodes of "
+                            "one cluster",
                             path, s->stores[0].path);
     }
     for (unsigned i = 0; i < s->store_count; i++)
@@ -143,7 +143,7 @@ static int dir_open(struct salvage *s, const char *path)
     if (r == 0)
         r = stores_below(s, path);
     if (r == 0)
-        return salvage_fail(s, -ENOENT, "%s: no store is there, nor in a folder of it", path);
+        return salvage_fail(s, -ENOENT, "%s: no node found there or in its subdirectories", path);
     return r < 0 ? r : 0;
 }
 
@@ -284,7 +284,7 @@ int salvage_stores_open(struct salvage *s)
         r = dir_open(s, s->config->dirs[i]);
     s->result->stores = s->store_count;
     if (r == 0 && s->store_count == 0)
-        r = salvage_fail(s, -EINVAL, "no store was given");
+        r = salvage_fail(s, -EINVAL, "no node was given");
     return r < 0 ? r : records_gather(s);
 }
 

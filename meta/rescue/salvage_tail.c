@@ -170,7 +170,7 @@ static int entry_apply(struct tail *t, struct ns_apply *apply, const struct tail
     free(ids);
     if (r < 0)
         return salvage_fail(t->s, r,
-                            "slot %llu of the journal cannot be applied: %s; the stores were not "
+                            "slot %llu of the journal cannot be applied: %s; the nodes were not "
                             "changed",
                             (unsigned long long)te->slot, vs_err_text(r));
     t->slot = te->slot;
@@ -203,8 +203,8 @@ static bool say_gap(struct tail *t, const struct tail_item *item)
         return false;
     salvage_say(
         t->s, SALVAGE_LOST,
-        "the journal's slots %llu to %llu are on none of these stores: small files, folders, "
-        "renames and removals after slot %llu are missing; give all stores that there are",
+        "the journal's slots %llu to %llu are on none of these nodes: small files, folders, "
+        "renames and removals after slot %llu are missing; give all available nodes",
         (unsigned long long)t->slot + 1, (unsigned long long)item->after,
         (unsigned long long)t->slot);
     return true;
@@ -230,7 +230,7 @@ static void say_torn(struct tail *t)
             torn = &t->items[i];
     if (torn != NULL && newest != 0)
         salvage_say(t->s, SALVAGE_LOST,
-                    "the newest record of the journal is not whole on these stores: small files, "
+                    "the newest record of the journal is incomplete on these nodes: small files, "
                     "folders, renames and removals after slot %llu are missing",
                     (unsigned long long)t->slot);
 }

@@ -113,7 +113,7 @@ static int rule_change(struct redundancy_rules *rules, const struct vs_json *cha
             return 0;
         if (r < 0)
             return vs_explain(r, why, REDUNDANCY_RULES_WHY_BYTES,
-                              "%s: the value is a text or a whole number", name);
+                              "%s: the value must be a string or an integer", name);
         snprintf(digits, sizeof(digits), "%" PRIu64, n);
         text = digits;
     }

@@ -92,9 +92,7 @@ static bool conditions_take(struct get_req *r, const uint8_t sha256[VS_SHA256_BY
     if (match != NULL && !tag_listed(match, tag, false)) {
         http_reply_header(q, NODE_HEADER_ERROR, "condition");
         http_reply_error(q, 412, "condition",
-                         "The fragment is there with other content than If-Match names: its tag is "
-                         "%s.",
-                         tag);
+                         "The fragment does not match If-Match: its tag is %s.", tag);
         return false;
     }
     if (none_match != NULL && tag_listed(none_match, tag, true)) {
@@ -120,8 +118,8 @@ static bool range_take(struct get_req *r, uint32_t payload_bytes)
         http_reply_header(q, "Content-Range", value);
         http_reply_header(q, NODE_HEADER_ERROR, "range");
         http_reply_error(q, 416, "range",
-                         "Range '%.64s' does not fit a payload of %" PRIu32
-                         " bytes; ask for one range, bytes=FIRST-LAST.",
+                         "Range '%.64s' does not fit a payload of %" PRIu32 " bytes; request one "
+                         "range, bytes=FIRST-LAST.",
                          text, payload_bytes);
         return false;
     }

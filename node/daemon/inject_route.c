@@ -57,8 +57,8 @@ static int number_take(const struct vs_json *j, const char *of, enum number n, u
         return 0;
     if (r < 0 || v < numbers[n].min || v > numbers[n].max)
         return vs_explain(-EINVAL, why, WHY_BYTES,
-                          "\"%s\" of %s is a number from %" PRIu64 " to %" PRIu64, numbers[n].name,
-                          of, numbers[n].min, numbers[n].max);
+                          "\"%s\" of %s must be a number from %" PRIu64 " to %" PRIu64,
+                          numbers[n].name, of, numbers[n].min, numbers[n].max);
     *ret = v;
     return 0;
 }
@@ -70,8 +70,8 @@ static int rule_take(const struct vs_json *j, enum inject_kind k, uint64_t secon
     const char *name = kinds[k].name, *unknown;
 
     if (!vs_json_is_object(j))
-        return vs_explain(-EINVAL, why, WHY_BYTES, "\"%s\" is an object, such as {\"percent\":10}",
-                          name);
+        return vs_explain(-EINVAL, why, WHY_BYTES,
+                          "\"%s\" must be an object, such as {\"percent\":10}", name);
     unknown = vs_json_unknown_key(j, kinds[k].known, kinds[k].known_count);
     if (unknown != NULL)
         return vs_explain(-EINVAL, why, WHY_BYTES, "\"%s\" has no \"%.40s\"", name, unknown);
@@ -103,17 +103,18 @@ static int plan_take(const struct vs_json *j, int64_t now_ns, struct inject_plan
 
     *ret = (struct inject_plan){ .seed = 1 };
     if (unknown != NULL)
-        return vs_explain(-EINVAL, why, WHY_BYTES, "\"%.40s\" is not known here", unknown);
+        return vs_explain(-EINVAL, why, WHY_BYTES, "unknown member \"%.40s\"", unknown);
     if (number_take(j, "the faults", SECONDS, &seconds, why) < 0)
         return -EINVAL;
     if ((profile == NULL && vs_json_get(j, "profile") != NULL) ||
         inject_plan_profile(ret, profile != NULL ? profile : "normal", (unsigned)seconds, now_ns) <
             0)
-        return vs_explain(-EINVAL, why, WHY_BYTES, "\"profile\" is one of " INJECT_PROFILE_NAMES);
+        return vs_explain(-EINVAL, why, WHY_BYTES,
+                          "\"profile\" must be one of " INJECT_PROFILE_NAMES);
     if (vs_json_get_u64(j, "seed", &ret->seed) == -EINVAL)
-        return vs_explain(-EINVAL, why, WHY_BYTES, "\"seed\" is a number from 0");
+        return vs_explain(-EINVAL, why, WHY_BYTES, "\"seed\" must be a number from 0");
     if (vs_json_get_bool(j, "health", &ret->health) == -EINVAL)
-        return vs_explain(-EINVAL, why, WHY_BYTES, "\"health\" is true or false");
+        return vs_explain(-EINVAL, why, WHY_BYTES, "\"health\" must be true or false");
     for (unsigned k = 0; k < INJECT_KINDS; k++) {
         const struct vs_json *rule = vs_json_get(j, kinds[k].name);
 
@@ -175,8 +176,8 @@ void node_faults_run(struct http_req *q)
 
     if (node->inject == NULL) {
         http_reply_error(q, 403, "faults",
-                         "Node %s makes no faults on purpose; for demos and tests, start it with "
-                         "--allow-faults.",
+                         "Fault injection is disabled on node %s; for demos and tests, start it "
+                         "with --allow-faults.",
                          node->name);
         return;
     }
@@ -185,12 +186,11 @@ void node_faults_run(struct http_req *q)
         r = vs_json_parse_why(text, len, &j, why);
         if (r == 0)
             r = vs_json_is_object(j) ? plan_take(j, vs_now_ns(&vs_clock_system), &plan, why)
-                                     : vs_explain(-EINVAL, why, WHY_BYTES, "it is no object");
+                                     : vs_explain(-EINVAL, why, WHY_BYTES, "not a JSON object");
         vs_json_free(j);
         if (r < 0) {
             http_reply_error(q, 400, "invalid",
-                             "The body does not say which faults to make: %s. Nothing was changed.",
-                             why);
+                             "Invalid fault specification: %s. Nothing was changed.", why);
             return;
         }
         inject_set_plan(node->inject, &plan);

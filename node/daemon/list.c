@@ -82,13 +82,12 @@ static bool query_take(struct list_req *r)
     if (after != NULL && after[0] != '\0' && frag_key_from_text(after, &r->list.after) < 0) {
         node_reply_error(
             r->req.q, -EINVAL,
-            "The argument after='%.64s' names no fragment; give the last line of the page "
-            "before.",
+            "after='%.64s' is not a fragment name; give the last line of the previous page.",
             after);
         return false;
     }
     if (max != NULL && vs_conf_number(max, 1, NODE_LIST_MAX, &n) < 0) {
-        node_reply_error(r->req.q, -EINVAL, "The argument max is 1 to %u lines; '%.32s' is not.",
+        node_reply_error(r->req.q, -EINVAL, "max must be 1 to %u lines, not '%.32s'.",
                          NODE_LIST_MAX, max);
         return false;
     }

@@ -178,7 +178,7 @@ static void log_change_locked(struct replica *w, const char *sentence)
     if (strcmp(w->last_warning, sentence) == 0)
         return;
     if (sentence[0] == '\0')
-        vs_info("node %s: metadata at %s: answers", name, w->url);
+        vs_info("node %s: metadata at %s: reachable", name, w->url);
     else
         vs_warn("node %s: metadata at %s: %s -> retrying; the node keeps serving", name, w->url,
                 sentence);

@@ -32,9 +32,9 @@ static int faults_start(struct node *node, const struct node_options *o)
     int r = o->allow_faults ? inject_start(&node->inject, INJECT_WAITING_MAX) : 0;
 
     if (r < 0)
-        fprintf(stderr, "vstack-node: --allow-faults cannot be prepared: %s\n", vs_err_text(r));
+        fprintf(stderr, "vstack-node: cannot enable --allow-faults: %s\n", vs_err_text(r));
     else if (o->allow_faults)
-        vs_warn("node %s: --allow-faults -> whoever reaches it may make it slow, silent or wrong",
+        vs_warn("node %s: --allow-faults -> any client can inject delays, failures and corruption",
                 node->name);
     return r;
 }
@@ -98,7 +98,8 @@ static struct identity_update *update_start(const struct node *node, const struc
     for (unsigned i = 0; i < o->metas_count; i++)
         identity_update_add(&config, o->meta_urls[i]);
     if (identity_update_start(&update, &config) < 0)
-        vs_warn("node %s: no memory -> new certificates count from its next start", node->name);
+        vs_warn("node %s: out of memory -> new certificates take effect at its next start",
+                node->name);
     return update;
 }
 
@@ -128,7 +129,7 @@ static int wait_for_end(struct node *node, const sigset_t *waited)
         chunk_store_health(node->store, &h);
         /* A bucket comes back without a new start. */
         if (h.state == STORE_DOWN && h.place != VS_PLACE_BUCKET) {
-            vs_error("node %s: %s -> the process ends, to be started again", node->name, h.why);
+            vs_error("node %s: %s -> exiting, to be restarted", node->name, h.why);
             return 1;
         }
         if (h.should_reopen) {
@@ -156,7 +157,8 @@ static int serve(struct node *node, struct node_options *o, const sigset_t *wait
         say_ready(node, o);
         if (http_watchdog_start(&watchdog, o->listen, http_server_port(node->http),
                                 NODE_LIST_PATH "?max=1") < 0)
-            vs_warn("node %s: no memory for its watchdog -> systemd may restart it", node->name);
+            vs_warn("node %s: out of memory for its watchdog -> systemd may restart it",
+                    node->name);
         code = wait_for_end(node, waited);
     }
     if (code != RESTART)

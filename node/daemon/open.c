@@ -42,7 +42,7 @@ static int dir_open(struct pinned_dir *dir, const char *path, bool existing, cha
     if (!existing && mkdir(path, 0700) < 0 && errno != EEXIST) {
         r = -errno;
         snprintf(why, NODE_WHY_BYTES,
-                 "cannot make the directory %.200s: %s; make it, or give another --data", path,
+                 "cannot create the directory %.200s: %s; create it, or give another --data", path,
                  vs_err_text(r));
         return r;
     }
@@ -52,7 +52,7 @@ static int dir_open(struct pinned_dir *dir, const char *path, bool existing, cha
     snprintf(why, NODE_WHY_BYTES, "cannot open the directory %.200s: %s; %s", path, vs_err_text(r),
              r == -ENOENT    ? "is its disk mounted?"
              : r == -ENOTDIR ? "give a directory as --data"
-                             : "run this as the user whose it is");
+                             : "run this as its owner");
     return r;
 }
 
@@ -134,13 +134,13 @@ static void why_store(int r, const char *path, char *why)
     switch (r) {
     case -ENOENT:
         snprintf(why, NODE_WHY_BYTES,
-                 "%.200s is not empty, and there is no store in it; give an empty directory, or "
-                 "mount the disk that belongs there",
+                 "%.200s is not empty and holds no node data; give an empty directory, or mount "
+                 "the disk that belongs there",
                  path);
         break;
     case -EOPNOTSUPP:
         snprintf(why, NODE_WHY_BYTES,
-                 "%.200s: this file system cannot give space back (no hole punching); use ext4, "
+                 "%.200s: this file system cannot release space (no hole punching); use ext4, "
                  "xfs, btrfs or tmpfs",
                  path);
         break;
@@ -149,7 +149,7 @@ static void why_store(int r, const char *path, char *why)
                  "%.200s was written by a newer version of V-Stack; use that version", path);
         break;
     default:
-        snprintf(why, NODE_WHY_BYTES, "cannot open the store in %.200s: %s", path, vs_err_text(r));
+        snprintf(why, NODE_WHY_BYTES, "cannot open the node in %.200s: %s", path, vs_err_text(r));
     }
 }
 
@@ -200,7 +200,7 @@ static int cluster_check(const struct node *node, const struct node_options *o, 
         return 0;
     vs_id_to_text(&node->cluster, uuid);
     snprintf(why, NODE_WHY_BYTES,
-             "the store in %.200s belongs to cluster %s, not to %.32s; mount the right disk",
+             "the node in %.200s belongs to cluster %s, not to %.32s; mount the right disk",
              o->data, uuid, o->cluster);
     return -ESTALE;
 }
@@ -214,15 +214,15 @@ static int store_find(struct node *node, const struct node_options *o, int dir, 
     if (is_new && o->existing) {
         snprintf(
             why, NODE_WHY_BYTES,
-            "%.200s is empty, and should hold the store of node %.63s; is its disk mounted? To "
-            "begin with a new, empty store, leave --existing out",
+            "%.200s is empty, but should hold node %.63s; is its disk mounted? To create a new, "
+            "empty node, omit --existing",
             o->data, o->id);
         return -ENOENT;
     }
     if (is_new && o->metas_count > 0 && o->cluster[0] == '\0') {
         snprintf(why, NODE_WHY_BYTES,
-                 "%.200s is to become a new store, and nothing says of which cluster; add "
-                 "--cluster UUID (cluster.json, or GET /health of a metadata replica)",
+                 "a new node in %.200s needs the uuid of its cluster; add --cluster UUID (see "
+                 "cluster.json, or GET /health of a metadata replica)",
                  o->data);
         return -EINVAL;
     }
@@ -260,8 +260,8 @@ static int bucket_open(struct node *node, const struct node_options *o, char *wh
 
     if (r == -ENOENT && o->existing)
         return vs_explain(r, why, NODE_WHY_BYTES,
-                          "%.200s has no store, and should hold that of node %.63s; to begin with "
-                          "a new one, leave --existing out",
+                          "%.200s has no node data, but should hold node %.63s; to create a new "
+                          "node, omit --existing",
                           o->data, o->id);
     if (r == -ENOENT) {
         ids_make(node, o);

@@ -37,21 +37,21 @@ static bool headers_take(struct put_req *r)
     if (sha == NULL || frag_sha_from_text(sha, r->put.sha256) < 0) {
         node_reply_error(q, -EINVAL,
                          "%s must be the SHA-256 of the body as 64 hex digits; it is %s.",
-                         NODE_HEADER_SHA256, sha == NULL ? "missing" : "something else");
+                         NODE_HEADER_SHA256, sha == NULL ? "missing" : "malformed");
         return false;
     }
     if (table_crc != NULL && frag_crcs_from_text(table_crc, r->crc) != 1) {
-        node_reply_error(q, -EINVAL, "%s must be 8 hex digits; it is something else.",
-                         NODE_HEADER_TABLE_CRC);
+        node_reply_error(q, -EINVAL, "%s must be 8 hex digits.", NODE_HEADER_TABLE_CRC);
         return false;
     }
     r->has_table_crc = table_crc != NULL;
     r->table_crc = r->crc[0];
     if (note != NULL && frag_note_from_text(note, &r->note) < 0) {
-        node_reply_error(q, -EINVAL,
-                         "%s must read kind=rs;k=3;m=2;chunk=BYTES;session=N;inode=N;seq=N;"
-                         "offset=N;name=percent-encoded; it does not.",
-                         NODE_HEADER_RECORD);
+        node_reply_error(
+            q, -EINVAL,
+            "%s must have the format "
+            "kind=rs;k=3;m=2;chunk=BYTES;session=N;inode=N;seq=N;offset=N;name=percent-encoded.",
+            NODE_HEADER_RECORD);
         return false;
     }
     if (frag_check(&r->req.key, &r->note, http_req_body_bytes(q)) < 0) {
@@ -125,8 +125,8 @@ static void put_go(struct http_req *q)
 
     if (!body_is_right(r, data, bytes)) {
         node_reply_error(q, -EINVAL,
-                         "The body of %zu bytes does not have the %s that %s says; it was "
-                         "changed on its way, send it again.",
+                         "The body of %zu bytes does not match the %s in %s; it was corrupted in "
+                         "transit, send it again.",
                          bytes, r->has_table_crc ? "checksum" : "SHA-256",
                          r->has_table_crc ? NODE_HEADER_TABLE_CRC : NODE_HEADER_SHA256);
         return;

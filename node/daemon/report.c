@@ -147,17 +147,18 @@ static void ops_text(struct vs_metrics_text *t, struct node_metrics *m)
 {
     vs_metrics_family(
         t, "vstack_node_op_seconds", "histogram",
-        "Time of successful requests, from their headers to the last byte of the answer.");
+        "Latency of successful requests, from the request headers to the last byte of the "
+        "response.");
     for (unsigned i = 0; i < NODE_OPS; i++)
         vs_metrics_histogram(t, "vstack_node_op_seconds", op_labels[i], &m->op[i].latency);
     vs_metrics_family(t, "vstack_node_op_failed_total", "counter",
-                      "Requests answered with 4xx or 5xx.");
+                      "Requests that returned 4xx or 5xx.");
     for (unsigned i = 0; i < NODE_OPS; i++)
         vs_metrics_u64(t, "vstack_node_op_failed_total", op_labels[i],
                        vs_counter_get(&m->op[i].failed));
     vs_metrics_family(
         t, "vstack_node_op_lost_total", "counter",
-        "Requests whose client had gone, or was cut off, before the answer was complete.");
+        "Requests whose client disconnected or timed out before the response was complete.");
     for (unsigned i = 0; i < NODE_OPS; i++)
         vs_metrics_u64(t, "vstack_node_op_lost_total", op_labels[i],
                        vs_counter_get(&m->op[i].lost));
@@ -166,7 +167,7 @@ static void ops_text(struct vs_metrics_text *t, struct node_metrics *m)
     vs_metrics_one(t, "vstack_node_get_bytes_total", "counter", "Bytes of fragments sent.",
                    vs_counter_get(&m->get_bytes));
     vs_metrics_one(t, "vstack_node_tickets_refused_total", "counter",
-                   "Requests of clients to store or delete that the metadata has not allowed.",
+                   "Write and delete requests that the metadata did not authorize.",
                    vs_counter_get(&m->tickets_refused));
 }
 
@@ -176,14 +177,14 @@ static void store_text(struct vs_metrics_text *t, struct node *node)
 
     chunk_store_health(node->store, &h);
     vs_metrics_one(t, "vstack_node_up", "gauge",
-                   "1: the store takes and serves fragments; 0: it is read-only or down.",
+                   "1 if the node accepts and serves fragments, 0 if it is read-only or down.",
                    h.state == STORE_UP);
     vs_metrics_one(t, "vstack_node_fragments", "gauge", "Fragments stored.", h.fragments);
     vs_metrics_one(t, "vstack_node_payload_bytes", "gauge", "Bytes of the stored fragments.",
                    h.payload_bytes);
     vs_metrics_one(t, "vstack_node_disk_bytes", "gauge", "Size of the file system.", h.total_bytes);
     vs_metrics_one(t, "vstack_node_free_bytes", "gauge",
-                   "Bytes that new fragments may use, without the reserve.", h.free_bytes);
+                   "Bytes available for new fragments, excluding the reserve.", h.free_bytes);
     vs_metrics_one(t, "vstack_node_corrupt_records_total", "counter",
                    "Damaged records found since the start.", h.corrupt_records);
 }
@@ -194,7 +195,7 @@ static void scrub_text(struct vs_metrics_text *t, struct node *node)
 
     sb_store_scrub_progress(node->store, &p);
     vs_metrics_one(t, "vstack_node_scrub_passes_total", "counter",
-                   "Scrub passes begun since the store was made.", p.pass);
+                   "Scrub passes started since the node was created.", p.pass);
     vs_metrics_one(t, "vstack_node_scrub_pass_done_bytes", "gauge",
                    "Bytes that this scrub pass has read.", p.done_bytes);
     vs_metrics_one(t, "vstack_node_scrub_pass_bytes", "gauge",
@@ -217,7 +218,7 @@ void node_metrics_run(struct http_req *q)
         scrub_text(&t, node);
     http_server_metrics(node->http, &t);
     if (t.err < 0)
-        node_reply_error(q, t.err, "Node %s has no memory for its metrics.", node->name);
+        node_reply_error(q, t.err, "Node %s is out of memory for its metrics.", node->name);
     else
         http_reply(q, 200, "text/plain; version=0.0.4", buf.data, buf.len);
     vs_buf_close(&buf);

@@ -86,7 +86,7 @@ static bool is_for_this_node(struct http_req *q, const struct node *node)
             return true;
         http_reply_header(q, NODE_HEADER_ERROR, "other-store");
         http_reply_error(q, 421, "other-store",
-                         "The store of node %s is %s, and the request is for %.64s; was its disk "
+                         "The uuid of node %s is %s, and the request is for %.64s; was its disk "
                          "replaced?",
                          node->name, uuid, store);
         return false;
@@ -109,14 +109,14 @@ void *node_req_new(struct http_req *q, size_t bytes, enum node_op op, bool keyed
         return NULL;
     if (keyed && frag_key_from_text(http_req_tail(q), &key) < 0) {
         node_reply_error(q, -EINVAL,
-                         "'%.64s' names no fragment; a name is 32 hex digits of the chunk, the "
-                         "number of the fragment and its generation (from 1): %s%032d.0.1",
+                         "'%.64s' is not a fragment name; expected the chunk id (32 hex digits), "
+                         "fragment number and generation (from 1): %s%032d.0.1",
                          http_req_tail(q), NODE_CHUNK_PATH, 0);
         return NULL;
     }
     r = calloc(1, bytes);
     if (r == NULL) {
-        node_reply_error(q, -ENOMEM, "Node %s has no memory for this request.", node->name);
+        node_reply_error(q, -ENOMEM, "Node %s is out of memory.", node->name);
         return NULL;
     }
     *r = (struct node_req){ .node = node, .q = q, .key = key, .op = op };
@@ -209,14 +209,14 @@ void node_reply_err(struct node_req *r, int err)
         break;
     case -VS_EEXISTS_OTHER:
         node_reply_error(r->q, err,
-                         "Node %s has other content as fragment %s, and content never changes; "
-                         "write it with another generation.",
+                         "Node %s already has fragment %s with different content, and fragments "
+                         "are immutable; write it with another generation.",
                          name, key);
         break;
     case -ENOSPC:
         node_reply_error(r->q, err,
-                         "Node %s is full: its disk has no more than the reserve of %u %% left. "
-                         "Reading and deleting work; delete something, or add a node.",
+                         "Node %s is full: only the reserve of %u %% is left. Reading and "
+                         "deleting work; delete files, or add a node.",
                          name, r->node->reserve_percent);
         break;
     case -VS_ECORRUPT:
@@ -232,14 +232,14 @@ void node_reply_err(struct node_req *r, int err)
                          key);
         break;
     case -EROFS:
-        reply_store_why(r, err, "It reads and deletes, and takes nothing new.");
+        reply_store_why(r, err, "Reads and deletes work; writes are refused.");
         break;
     case -VS_EDOWN:
-        reply_store_why(r, err, "Its store is down.");
+        reply_store_why(r, err, "The node is down.");
         break;
     default:
-        node_reply_error(r->q, err, "Node %s has too much to do now (%s); try again in a second.",
-                         name, vs_err_text(err));
+        node_reply_error(r->q, err, "Node %s is overloaded (%s); retry in a second.", name,
+                         vs_err_text(err));
     }
 }
 

@@ -193,7 +193,7 @@ static int append_create(struct sb_store *s)
     if (r == -ENOSPC || r == -ENOMEM || r == -EAGAIN)
         return r;
     if (r < 0) {
-        sb_store_fail(s, r, "Making superblock file %" PRIu64 " failed", super.sb);
+        sb_store_fail(s, r, "Creating superblock file %" PRIu64 " failed", super.sb);
         return -VS_EDOWN;
     }
     *f = (struct sb_file){

@@ -50,8 +50,8 @@ int sb_faults_open(struct sb_store *s)
     VS_LOCK_SCOPE(&s->lock);
     s->state = STORE_READONLY;
     snprintf(s->why, sizeof(s->why),
-             "Its disk failed twice within an hour (last: %s): it reads and deletes, and takes "
-             "nothing new. Drain it and replace the disk; or check it (dmesg, smartctl) and remove "
+             "Its disk failed twice within an hour (last: %s): reads and deletes work, writes are "
+             "refused. Drain it and replace the disk; or check it (dmesg, smartctl) and remove "
              "the file '" SB_FAULTS_NAME "' in its directory.",
              vs_err_text(-(int)list.v[list.count - 1].err));
     return 0;

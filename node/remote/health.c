@@ -31,7 +31,7 @@ static void health_down(const struct store_http *s, const char *fact, struct sto
     snprintf(
         ret->why, sizeof(ret->why),
         "Storage node %.40s (%.48s) %.72s. The others serve its files. Start vstack-node there, "
-        "or look at its log.",
+        "or check its log.",
         node_or_origin(s), s->origin, fact);
 }
 
@@ -99,16 +99,16 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
     char fact[80];
 
     if (id == NULL || report_state(j, &h.state) < 0 || report_numbers(j, &h) < 0) {
-        health_down(s, "answers something that is not a node's report", ret);
+        health_down(s, "returns an invalid health report", ret);
         return;
     }
     if (s->name[0] != '\0' && strcmp(id, s->name) != 0) {
-        snprintf(fact, sizeof(fact), "answers as another node, %.40s", id);
+        snprintf(fact, sizeof(fact), "responds as another node, %.40s", id);
         health_down(s, fact, ret);
         return;
     }
     if (s->store[0] != '\0' && (uuid == NULL || strcmp(uuid, s->store) != 0)) {
-        health_down(s, "has another store than the one it was registered with", ret);
+        health_down(s, "has another uuid than the one it was registered with", ret);
         return;
     }
     report_hardware(j, &h);
@@ -118,7 +118,7 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
     (void)vs_json_get_bool(j, "keeps_versions", &h.keeps_versions);
     if (h.state != STORE_UP || h.is_failing)
         snprintf(h.why, sizeof(h.why), "%s",
-                 why != NULL && why[0] != '\0' ? why : "The storage node does not say why.");
+                 why != NULL && why[0] != '\0' ? why : "The storage node reports no reason.");
     (void)vs_json_get_u64(vs_json_get(j, "scrub"), "ended_s",
                           &h.verified_s); /* Not every node reports this. */
     vs_version_copy(h.version, vs_json_get_text(j, "version"));
@@ -135,7 +135,7 @@ static void report_read(const struct store_http *s, struct store_health *ret)
     char fact[80];
 
     if (r->status == -ETIMEDOUT) {
-        health_down(s, "does not answer", ret);
+        health_down(s, "does not respond", ret);
     } else if (r->status == -EINVAL) {
         *ret = (struct store_health){ .state = STORE_DOWN };
         snprintf(ret->why, sizeof(ret->why),
@@ -145,7 +145,7 @@ static void report_read(const struct store_http *s, struct store_health *ret)
         snprintf(fact, sizeof(fact), "cannot be reached (%s)", vs_err_text(r->status));
         health_down(s, fact, ret);
     } else if (r->http_status != 200 || vs_json_parse(s->poll_body, r->body_bytes, &j) < 0) {
-        snprintf(fact, sizeof(fact), "answers %u and no report", r->http_status);
+        snprintf(fact, sizeof(fact), "returns HTTP %u without a health report", r->http_status);
         health_down(s, fact, ret);
     } else {
         report_take(s, j, ret);
@@ -237,7 +237,7 @@ void store_http_health_start(struct store_http *s)
 {
     VS_LOCK_SCOPE(&s->lock);
 
-    health_down(s, "has not answered yet", &s->health);
+    health_down(s, "has not responded yet", &s->health);
     s->timer.fn = poll_timer;
     s->polling = true;
     poll_send_locked(s);

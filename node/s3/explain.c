@@ -83,7 +83,7 @@ static void explain_unclassified(const struct s3_call *c, char why[S3_WHY_BYTES]
     else
         (void)vs_explain(
             0, why, S3_WHY_BYTES,
-            "The object store %.60s answers %u %s to a request to %s bucket %s. Ask its "
+            "The object store %.60s returns %u %s for a request to %s bucket %s. Ask its "
             "provider, or wait.",
             p->origin, c->req.http_status, c->code, verb_of(c), p->bucket);
 }
@@ -98,8 +98,8 @@ void s3_explain(const struct s3_call *c, char why[S3_WHY_BYTES])
     case S3_KEYS:
         (void)vs_explain(
             0, why, S3_WHY_BYTES,
-            "The object store %.60s refuses the keys (%s). Put valid ones into %.80s: they are "
-            "read again by themselves.",
+            "The object store %.60s refuses the keys (%s). Put valid ones into %.80s; they are "
+            "reloaded automatically.",
             p->origin, c->code, keys);
         break;
     case S3_FORBIDDEN:
@@ -126,8 +126,8 @@ void s3_explain(const struct s3_call *c, char why[S3_WHY_BYTES])
     case S3_NO_BUCKET:
         (void)vs_explain(
             0, why, S3_WHY_BYTES,
-            "There is no bucket %s at %.60s. Make it; or, if it had films, ask its provider where "
-            "it is.",
+            "There is no bucket %s at %.60s. Create it; or, if it held videos, ask its provider "
+            "where it is.",
             p->bucket, p->origin);
         break;
     case S3_REGION:

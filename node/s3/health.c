@@ -79,8 +79,8 @@ static bool look_judge(struct look_op *o, char why[S3_WHY_BYTES])
     if (o->call.verdict == S3_MISSING) {
         (void)vs_explain(
             0, why, S3_WHY_BYTES,
-            "Bucket %s at %.60s has no store under \"%s\" any more: somebody has removed it. "
-            "`vstackfs node replace` makes a new one.",
+            "Bucket %s at %.60s has no node data under \"%s\" any more: it was deleted. `vstackfs "
+            "node replace` creates a new node.",
             p->bucket, p->origin, p->prefix);
         return true;
     }
@@ -95,8 +95,8 @@ static bool look_judge(struct look_op *o, char why[S3_WHY_BYTES])
         return false;
     (void)vs_explain(
         0, why, S3_WHY_BYTES,
-        "Bucket %s at %.60s has the store of another cluster or node under \"%s\". Mount with "
-        "the right bucket.",
+        "Bucket %s at %.60s has the data of another cluster or node under \"%s\". Mount with the "
+        "right bucket.",
         p->bucket, p->origin, p->prefix);
     return true;
 }
@@ -161,7 +161,7 @@ void s3_health_start(struct s3_store *s)
     VS_LOCK_SCOPE(&s->lock);
 
     s->state = STORE_DOWN;
-    snprintf(s->why, sizeof(s->why), "The object store %.60s has not answered yet.",
+    snprintf(s->why, sizeof(s->why), "The object store %.60s has not responded yet.",
              s->place.origin);
     s->silent_since_ns = vs_now_ns(s->config.clock);
     look_plan_locked(s, 0);

@@ -217,7 +217,7 @@ int s3_store_format(const char *place, const struct vs_id *cluster, const struct
     if (r == -ENOTEMPTY)
         (void)vs_explain(
             0, why, S3_WHY_BYTES,
-            "bucket %s has a store under \"%s\" already; use another prefix: s3://%s/NAME",
+            "bucket %s has a node under \"%s\" already; use another prefix: s3://%s/NAME",
             s->place.bucket, s->place.prefix, s->place.bucket);
     close_ask(s, a);
     return r;

@@ -82,7 +82,7 @@ static int from_file(struct s3_keys *k, const char *path, const char *profile, c
 
     if (r == 0 && (st.st_mode & 077) != 0)
         return vs_explain(-EACCES, why, S3_WHY_BYTES,
-                          "%.90s holds keys, and others may read it; type: chmod 600 %.90s", path,
+                          "%.90s holds keys, and others may read it; run: chmod 600 %.90s", path,
                           path);
     if (r == 0)
         r = text_file_load(path, KEYS_FILE_BYTES_MAX, &text, &len);

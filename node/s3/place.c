@@ -54,8 +54,8 @@ static int options_parse(const char *text, struct s3_place *p, char *why)
 
         if (strncmp(text, "region=", 7) == 0) {
             if (len == 7 || !take(p->region, sizeof(p->region), text + 7, len - 7, LETTERS "-_"))
-                return vs_explain(-EINVAL, why, S3_WHY_BYTES,
-                                  "%.*s is no region of an object store", (int)len, text);
+                return vs_explain(-EINVAL, why, S3_WHY_BYTES, "%.*s is not a valid region",
+                                  (int)len, text);
         } else if (strncmp(text, "keys=/", 6) == 0) {
             snprintf(p->keys, sizeof(p->keys), "%.*s", (int)(len - 5), text + 5);
         } else if (strncmp(text, "size=", 5) == 0) {
@@ -64,12 +64,12 @@ static int options_parse(const char *text, struct s3_place *p, char *why)
             if (!take(size, sizeof(size), text + 5, len - 5, LETTERS) ||
                 vs_conf_size(size, &p->size_bytes) < 0 || p->size_bytes == 0)
                 return vs_explain(-EINVAL, why, S3_WHY_BYTES,
-                                  "%.*s: the size of a store in a bucket is a number of bytes, or "
-                                  "one with K, M, G or T, such as 500G",
+                                  "%.*s: the size of a bucket node must be a number of bytes, "
+                                  "optionally with K, M, G or T, such as 500G",
                                   (int)(len < 40 ? len : 40), text);
         } else {
             return vs_explain(-EINVAL, why, S3_WHY_BYTES,
-                              "%.*s: after the '?' of a bucket stand region=NAME, size=SIZE and "
+                              "%.*s: the parameters of a bucket are region=NAME, size=SIZE and "
                               "keys=/FILE",
                               (int)len, text);
         }
@@ -86,7 +86,7 @@ int s3_place_parse(const char *text, struct s3_place *ret, char why[S3_WHY_BYTES
 
     if (!s3_place_is(text) || strncmp(text, SHORT, strlen(SHORT)) == 0 ||
         strlen(text) >= S3_PLACE_BYTES)
-        return vs_explain(-EINVAL, why, S3_WHY_BYTES, "%.150s is no bucket with its endpoint",
+        return vs_explain(-EINVAL, why, S3_WHY_BYTES, "%.150s is not a bucket URL with an endpoint",
                           text);
     host += 3;
     host_len = strcspn(host, "/?");
@@ -96,13 +96,14 @@ int s3_place_parse(const char *text, struct s3_place *ret, char why[S3_WHY_BYTES
     prefix = bucket + bucket_len + (bucket[bucket_len] == '/');
     options = prefix + strcspn(prefix, "?");
     if (host_len == 0 || strcspn(host, "@") < host_len)
-        return vs_explain(-EINVAL, why, S3_WHY_BYTES,
-                          "%.150s: the endpoint is http://HOST:PORT or https://HOST, without keys",
-                          p.origin);
+        return vs_explain(
+            -EINVAL, why, S3_WHY_BYTES,
+            "%.150s: the endpoint must be http://HOST:PORT or https://HOST, without keys",
+            p.origin);
     if (bucket_len < 3 || !take(p.bucket, sizeof(p.bucket), bucket, bucket_len, LETTERS "-._"))
         return vs_explain(
             -EINVAL, why, S3_WHY_BYTES,
-            "%.*s is no name of a bucket: it has 3 to 63 letters, digits, '-' and '.'",
+            "%.*s is not a valid bucket name: use 3 to 63 letters, digits, '-' and '.'",
             (int)(bucket_len < 80 ? bucket_len : 80), bucket);
     if (!take_prefix(p.prefix, prefix, (size_t)(options - prefix)))
         return vs_explain(-EINVAL, why, S3_WHY_BYTES,
@@ -161,8 +162,8 @@ int s3_place_complete(const char *text, const struct s3_place_options *o, char r
     if (n >= S3_PLACE_BYTES)
         return vs_explain(
             -EINVAL, why, S3_WHY_BYTES,
-            "%.100s: endpoint, bucket, prefix and the path of the keys are longer than "
-            "%d letters together; use a shorter prefix",
+            "%.100s: endpoint, bucket, prefix and the path of the keys are longer than %d "
+            "characters in total; use a shorter prefix",
             text, S3_PLACE_BYTES - 1);
     if (s3_place_parse(full, &p, why) < 0)
         return -EINVAL;

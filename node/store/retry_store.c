@@ -70,7 +70,7 @@ static void retry_health(struct chunk_store *base, struct store_health *ret)
     } else {
         ret->state = STORE_DOWN;
         snprintf(ret->why, sizeof(ret->why), "%s",
-                 s->why[0] != '\0' ? s->why : "the store is not open");
+                 s->why[0] != '\0' ? s->why : "the node is not open");
     }
     pthread_rwlock_unlock(&s->lock);
 }
@@ -163,7 +163,7 @@ static void retry_stop(struct chunk_store *base)
     struct retry_store *s = retry_of(base);
 
     vs_periodic_stop(&s->timer);
-    switch_store(s, NULL, "the store is closed");
+    switch_store(s, NULL, "the node is closed");
     vs_exec_stop(s->exec);
     pthread_rwlock_destroy(&s->lock);
     pthread_mutex_destroy(&s->check_lock);

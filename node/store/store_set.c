@@ -50,7 +50,7 @@ void store_set_health(struct store_set *set, unsigned i, struct store_health *re
     *ret = (struct store_health){ .state = STORE_DOWN,
                                   .place = (enum vs_place)atomic_load(&entry->place) };
     snprintf(ret->why, sizeof(ret->why), "%s",
-             entry->why[0] != '\0' ? entry->why : "the store is not open");
+             entry->why[0] != '\0' ? entry->why : "the node is not open");
 }
 
 void store_set_refresh(struct store_set *set, int64_t timeout_ns)

@@ -29,7 +29,7 @@ void fetch_report_part(const struct fetch_part *p, int status)
     if (!may_log(&p->env->log_ns[p->entry]))
         return;
     vs_id_to_text(&p->get.key.chunk, chunk);
-    vs_warn("store %s: fragment %u of chunk %s (inode %llu): %s -> rebuilt from the others",
+    vs_warn("node %s: fragment %u of chunk %s (inode %llu): %s -> rebuilt from the others",
             store_set_path(set, p->entry, path), p->get.key.fragment, chunk,
             (unsigned long long)p->ino, vs_err_text(status));
 }
@@ -61,7 +61,7 @@ void fetch_report_lost(struct chunk_fetch *f)
             len += (size_t)snprintf(where + len, sizeof(where) - len, " %s",
                                     store_set_path(set, i, path));
     vs_id_to_text(&f->chunk.id, chunk);
-    vs_error("chunk %s of inode %llu: too few fragments can be read, missing or wrong at%s -> EIO "
-             "for this range; bring one of these stores back",
+    vs_error("chunk %s of inode %llu: too few fragments can be read, missing or corrupt on%s -> "
+             "EIO for this range; bring one of these nodes back",
              chunk, (unsigned long long)f->ino, where);
 }

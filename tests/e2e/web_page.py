@@ -108,7 +108,7 @@ def people(b):
     shot(b, "sign-in")
     screen(b, 390)
     sign_in(b, "bob", "wrong")
-    b.wait("return document.querySelector('#trouble').textContent.includes('do not belong together')")
+    b.wait("return document.querySelector('#trouble').textContent.includes('Wrong user name or password')")
     b.keys("battery staple" + ENTER)
     tiles(b, 1)  # the folder that was asked for
     shown = b.run("return ['go-library', 'go-live', 'upload', 'sign-out']"

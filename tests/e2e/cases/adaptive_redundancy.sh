@@ -73,7 +73,7 @@ same "$WORK/film.bin" "$MNT/loved/old/film.bin"
 
 # The rules are settings of the store, and outlast a restart.
 refute redundancy config cold_at=2000 --mount "$MNT"
-grep -q 'cold_at cannot be the higher one' "$CASE_DIR/said" || fail "no reason: $(cat "$CASE_DIR/said")"
+grep -q 'cold_at must not be higher' "$CASE_DIR/said" || fail "no reason: $(cat "$CASE_DIR/said")"
 refute redundancy config cold=rs:8+4 --mount "$MNT"
 refute redundancy config warm=3 --mount "$MNT"
 redundancy config cold=replicate:3 cold_days=14 --mount "$MNT" | finds '^cold=replicate:3 '

@@ -87,10 +87,10 @@ kill -TERM "$bench_pid"
 rc=0
 wait "$bench_pid" || rc=$?
 equal "exit code after a signal" "$rc" 1
-grep -q 'stopped before the end' "$WORK/said" || fail "it said $(cat "$WORK/said")"
+grep -q 'interrupted' "$WORK/said" || fail "it said $(cat "$WORK/said")"
 nothing_left "$MNT"
 
-vs_refused 'has room for .* smaller --size' bench "$MNT" write --size 1T
+vs_refused 'of free space, and .* smaller --size' bench "$MNT" write --size 1T
 vs_refused 'frob is no test' bench "$MNT" frob
 vs_refused "$WORK/none: No such file" bench "$MNT" --file "$WORK/none"
 nothing_left "$MNT"

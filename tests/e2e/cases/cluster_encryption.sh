@@ -16,15 +16,15 @@ published "$MNT/diary.txt"
 same "$WORK/diary.txt" "$MNT/diary.txt"
 mkdir "$CASE_DIR/two"
 refute "$VSTACKFS" --cluster "$DATA/cluster.json" --data "$CASE_DIR/two.data" "$CASE_DIR/two" </dev/null
-grep -q 'its key is not known' "$CASE_DIR/said"
+grep -q 'no key was given' "$CASE_DIR/said"
 cl_mount "$CASE_DIR/two" --key-file "$CASE_DIR/a,b.key"
 same "$WORK/diary.txt" "$CASE_DIR/two/diary.txt"
 
 # The mounts that commands make for themselves need the key, too.
 bench=("$VSTACKFS" bench --cluster "$DATA/cluster.json" --size 4M read)
-vs_refused 'its key is not known; give --key-file' "${bench[@]:1}"
+vs_refused 'no key was given; give --key-file' "${bench[@]:1}"
 "${bench[@]}" --key-file "$CASE_DIR/a,b.key" >>"$CASE_DIR/said"
-vs_refused 'its key is not known; give --key-file' web --cluster "$DATA/cluster.json" --listen 127.0.0.1:0
+vs_refused 'no key was given; give --key-file' web --cluster "$DATA/cluster.json" --listen 127.0.0.1:0
 "$VSTACKFS" web --cluster "$DATA/cluster.json" --listen 127.0.0.1:0 --key-file "$CASE_DIR/a,b.key" >"$WORK/ready" &
 page=$!
 await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready"

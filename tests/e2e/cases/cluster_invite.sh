@@ -56,7 +56,7 @@ eventually_equal state degraded vs_status .state
 status_says() {
     { vs status --cluster "$DATA/cluster.json" || :; } | finds "$1"
 }
-await "$PATIENCE_S" status_says 'the certificate of node/n7 ends in 4 days'
+await "$PATIENCE_S" status_says 'the certificate of node/n7 expires in 4 days'
 mv "$DATA/tls/node-n7" old
 cluster member "$DATA/tls" node/n7 --valid 10m >said # so short that it is renewed at once
 is_well() {
@@ -92,7 +92,7 @@ await "$PATIENCE_S" is_logged 'the certificate of node/n6 was revoked -> not tru
 # ---- what ended ----
 until [ $SECONDS -ge $late ]; do moment; done
 refute cluster join client-late.invitation
-await "$PATIENCE_S" is_logged 'its certificate has ended'
+await "$PATIENCE_S" is_logged 'its certificate has expired'
 
 # ---- a restart forgets nothing ----
 cl_kill9_metas 1

@@ -24,7 +24,7 @@ cl_up --degraded
 "$VSTACK_NODE" --id n1 --listen "$(jq -r '.nodes[0].url | ltrimstr("http://")' "$DATA/cluster.json")" \
     --data "$DATA/nodes/n1" --cluster "$cluster" >"$CASE_DIR/n1.out" 2>&1 &
 other_store_is_said() {
-    vs_status '.nodes[0] | select(.state == "down") | .why' | finds 'another store'
+    vs_status '.nodes[0] | select(.state == "down") | .why' | finds 'another uuid'
 }
 await "$PATIENCE_S" other_store_is_said
 make_bytes "$WORK/new.bin" 300000

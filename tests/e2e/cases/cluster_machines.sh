@@ -109,13 +109,13 @@ refused() {
 } >>"$WORK/said"
 
 refused "$WORK/other/client-guest" 'its certificate is from another cluster'
-refused "$CA/node-n2" 'node/n2 may not ask for /'
+refused "$CA/node-n2" 'node/n2 may not access /'
 for server in meta-1:1:$META_PORT node-n1:11:$NODE_PORT; do
     IFS=: read -r name number port <<<"$server"
-    (on stranger curl -sS --max-time "$PATIENCE_S" "http://$LAN.$number:$port/health") | finds 'speaks HTTPS alone'
-    await "$PATIENCE_S" is_logged "$name" 'it speaks plain HTTP'
+    (on stranger curl -sS --max-time "$PATIENCE_S" "http://$LAN.$number:$port/health") | finds 'accepts only HTTPS'
+    await "$PATIENCE_S" is_logged "$name" 'it uses plain HTTP'
 done
-refused "$CA/client-late" 'its certificate has ended'
+refused "$CA/client-late" 'its certificate has expired'
 
 # A ticket allows one thing, whoever shows it: what it says, if a replica of this cluster has signed it.
 sign() { # TICKET FOLDER: the same ticket, signed with that key
@@ -137,8 +137,8 @@ fragment=$(head -n 1 "$WORK/fragments")
 other=$(tail -n 1 "$WORK/fragments")
 ticket=$(on stranger python3 "$ROOT/tests/e2e/ticket.py" "$CA/client-guest" $LAN.1 $META_PORT 1 "${fragment%%.*}")
 ticket_is_refused "$ticket" "$other" 'is for another chunk'
-ticket_is_refused "$ticket" "$fragment" 'says that this node is to keep the fragment'
-ticket_is_refused "$(sign "$ticket" "$CA/meta-1")" "$fragment" 'says that this node is to keep the fragment'
+ticket_is_refused "$ticket" "$fragment" 'requires this node to keep the fragment'
+ticket_is_refused "$(sign "$ticket" "$CA/meta-1")" "$fragment" 'requires this node to keep the fragment'
 ticket_is_refused "$(sign "$ticket" "$WORK/other/meta-1")" "$fragment" 'was not signed by the metadata of this cluster'
 
 vs cluster revoke client/guest --cluster "$DATA/cluster.json" >>"$WORK/said"

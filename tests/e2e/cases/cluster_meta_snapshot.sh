@@ -22,7 +22,7 @@ EOF
 cl_up
 pid=$(meta_pid 3)
 await "$PATIENCE_S" has_applied 3 "$(applied 1)"
-await "$PATIENCE_S" grep -q 'it begins again with replica' "$DATA/log/meta-3.log"
+await "$PATIENCE_S" grep -q 'restarting from replica' "$DATA/log/meta-3.log"
 equal "the process of replica 3" "$(meta_pid 3)" "$pid"
 kill -0 "$pid" || fail "replica 3 is another process"
 

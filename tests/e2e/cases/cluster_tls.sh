@@ -110,17 +110,17 @@ PY
 
 # ---- who is refused ----
 meta=$(jq -r '.metas[0].url' "$DATA/cluster.json")
-curl -sS "http://${meta#https://}/health" | finds 'speaks HTTPS alone'
-await "$PATIENCE_S" is_logged meta-1 'it speaks plain HTTP, and this port speaks HTTPS alone'
+curl -sS "http://${meta#https://}/health" | finds 'accepts only HTTPS'
+await "$PATIENCE_S" is_logged meta-1 'it uses plain HTTP, but this port accepts only HTTPS'
 curl -sS --cacert "$DATA/tls/ca.crt" --connect-to "::${meta#https://}" https://meta.vstack/health | finds '"code":"stranger"'
-await "$PATIENCE_S" is_logged meta-1 'it shows no certificate; give it one of this cluster'
+await "$PATIENCE_S" is_logged meta-1 'it presents no certificate; give it one from this cluster'
 vs cluster init "$WORK/other" >"$WORK/said"
 vs cluster member "$WORK/other" client/eve >"$WORK/said"
 ask "$WORK/other/client-eve" node/n1 /list | finds 'from another cluster'
-await "$PATIENCE_S" is_logged n1 'its certificate is from another cluster; give it one of this cluster'
-ask "$client" meta/1 /px -d x | finds 'client/local may not ask for /px'
-ask "$DATA/tls/node-n1" node/n3 /chunk/x | finds 'node/n1 may not ask for /chunk/'
-await "$PATIENCE_S" is_logged n3 'node/n1 may not ask for /chunk/; its role has no right to that'
+await "$PATIENCE_S" is_logged n1 'its certificate is from another cluster; give it one from this cluster'
+ask "$client" meta/1 /px -d x | finds 'client/local may not access /px'
+ask "$DATA/tls/node-n1" node/n3 /chunk/x | finds 'node/n1 may not access /chunk/'
+await "$PATIENCE_S" is_logged n3 'node/n1 may not access /chunk/; its role does not permit it'
 
 # ---- private keys, which also sign the tickets, are in their files and nowhere else ----
 sed -s -n 2p "$DATA"/tls/*.key "$DATA"/tls/*/*.key | sort -u >"$WORK/secrets"
@@ -151,9 +151,9 @@ node() { # ID FOLDER
     timeout "$PATIENCE_S" "$VSTACK_NODE" --id "$1" --listen 0.0.0.0:0 --data "$CASE_DIR/n9" --tls "$2" 2>&1
 }
 vs cluster member "$DATA/tls" node/n9 | finds 'node-n9 has the certificates of node/n9'
-(node n8 "$DATA/tls/node-n9" || :) | finds 'is that of node/n9, and this process is node/n8'
+(node n8 "$DATA/tls/node-n9" || :) | finds 'belongs to node/n9, but this process is node/n8'
 chmod 644 "$DATA/tls/node-n9/own.key"
-(node n9 "$DATA/tls/node-n9" || :) | finds 'type chmod 600'
+(node n9 "$DATA/tls/node-n9" || :) | finds 'run chmod 600'
 chmod 600 "$DATA/tls/node-n9/own.key"
 "$VSTACK_NODE" --id n9 --listen 0.0.0.0:0 --data "$CASE_DIR/n9" --tls "$DATA/tls/node-n9" >"$WORK/ready" 2>"$WORK/said" &
 await "$PATIENCE_S" grep -q 'vstack-node n9 ready on 0.0.0.0' "$WORK/ready"

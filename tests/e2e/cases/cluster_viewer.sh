@@ -34,15 +34,15 @@ same "$film" "$TV/later.mkv"
 force_writable "$TV"
 expect_errno EROFS unlink "$TV/film.mkv"
 expect_errno EROFS mkdir "$TV/folder"
-await "$PATIENCE_S" is_logged meta-1 'viewer/tv may not change anything; its role may only read'
+await "$PATIENCE_S" is_logged meta-1 'viewer/tv may not change anything; its role is read-only'
 id=$(ask meta/1 /videos | jq '.videos[] | select(.path == "film.mkv") | .id')
 chunk=$(ask meta/1 "/manifest/$id" | jq -r '.chunks[0].id')
 ask meta/1 "/video/$id/view" -d '{"request": "000102030405060708090a0b0c0d0e0f"}' | finds '"views":1'
-ask meta/1 "/redundancy/override/$id" -X DELETE | finds 'viewer/tv may not ask for /redundancy/override/'
+ask meta/1 "/redundancy/override/$id" -X DELETE | finds 'viewer/tv may not access /redundancy/override/'
 fragment=$(ask node/n1 /list | grep -F "$chunk")
 ask node/n1 "/chunk/$fragment" -o "$WORK/fragment"
 [ -s "$WORK/fragment" ] || fail "a viewer gets no fragment"
-ask node/n1 "/chunk/$fragment" -X DELETE | finds 'viewer/tv may not ask for /chunk/'
+ask node/n1 "/chunk/$fragment" -X DELETE | finds 'viewer/tv may not access /chunk/'
 "$ROOT/tests/e2e/ticket.py" "$DATA/tls/viewer-tv" 127.0.0.1 "$(jq -r '.metas[0].url | split(":")[2]' "$DATA/cluster.json")" 1 "$chunk" \
     2>"$WORK/no_ticket" && fail "a viewer got a ticket"
 finds 'status 0' <"$WORK/no_ticket"

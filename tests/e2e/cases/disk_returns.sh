@@ -69,7 +69,7 @@ node_is n2 down || fail "n2 has taken the disk of n1"
 
 # ---- commands ----
 refused "holds node n2 of this library, not n4" replace n4 "$CASE_DIR/two"
-refused "holds node n5 of this library, which works" add "${d}5"
+refused "holds node n5 of this library, which is running" add "${d}5"
 vs node replace n2 "$CASE_DIR/two" --mount "$MNT" | finds "n2 is back in .*, with its data"
 vs node add "$CASE_DIR/four" --mount "$MNT" | finds "n4 is back in .*, with its data"
 equal "states" "$(vs_status '[.nodes[].state] | join(" ")')" "up up up up up"

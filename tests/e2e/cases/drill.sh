@@ -19,7 +19,7 @@ run_drill() { # FAULTS
     # shellcheck disable=SC2086  # words
     reported vs drill $1 --seconds 3 --seed 7 --json --mount "$MNT" >"$CASE_DIR/drill.json" &
     drill=$! drills=$((drills + 1))
-    await 10 logged 'drill: reads of this mount' $((2 * drills))
+    await 10 logged 'drill: reads on this mount' $((2 * drills))
     reads_back "during the drill '$1'"
     wait $drill || fail "the drill '$1' failed: $(cat "$CASE_DIR/drill.json" "$CASE_DIR/vstackfs.err")"
 }
@@ -33,14 +33,14 @@ done
 equal "found damaged, degraded, repaired" "$(vs_status '"\(.bad_fragments) \(.chunks_degraded) \(.repair.chunks_healed)"')" "0 0 $healed"
 
 vs_refused 'without n1, n2, n3 4 files' drill n1=dead n2=wrong n3=frozen --mount "$MNT"
-vs_refused 'no store n9' drill n9=dead --mount "$MNT"
+vs_refused 'no node n9' drill n9=dead --mount "$MNT"
 
 # One that is killed leaves nothing behind: the next one can begin.
 "$VSTACKFS" drill n5=frozen --streams 1 --seconds 120 --mount "$MNT" >"$CASE_DIR/said" &
 drill=$!
 is_playing() { find "/proc/$drill/fd" -lname "$MNT/film*" | finds .; }
 await 10 is_playing
-grep -q 'find store n5 frozen' "$DATA/vstackfs.log"
-vs_refused 'a drill on this mount already' drill n1=dead --mount "$MNT"
+grep -q 'treat node n5 as frozen' "$DATA/vstackfs.log"
+vs_refused 'a drill is already running' drill n1=dead --mount "$MNT"
 kill -KILL $drill
-await 10 logged 'drill: over' $((drills + 1))
+await 10 logged 'drill: finished' $((drills + 1))

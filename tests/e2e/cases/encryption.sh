@@ -23,7 +23,7 @@ shows() {
 cp "$CASE_DIR/first.key" "$CASE_DIR/open.key"
 chmod 644 "$CASE_DIR/open.key"
 vs_refused 'others can read the key file.*chmod 600' --encrypt --key-file "$CASE_DIR/open.key" --data "$DATA" "$MNT"
-vs_refused 'its key is not known; give --key-file' --encrypt --data "$DATA" "$MNT"
+vs_refused 'no key was given; give --key-file' --encrypt --data "$DATA" "$MNT"
 vs_mount --encrypt --key-file "$CASE_DIR/first.key"
 
 # ---- stored and played, and nothing to be seen -------------------------------------------------------
@@ -49,8 +49,8 @@ done
 # ---- only the right key opens it ---------------------------------------------------------------------
 
 vs_umount
-vs_refused 'its key is not known; give --key-file' --data "$DATA" "$MNT"
-vs_refused 'this key does not open the store' --key-file "$CASE_DIR/second.key" --data "$DATA" "$MNT"
+vs_refused 'no key was given; give --key-file' --data "$DATA" "$MNT"
+vs_refused 'this key does not unlock the library' --key-file "$CASE_DIR/second.key" --data "$DATA" "$MNT"
 timeout "$PATIENCE_S" "$VSTACKFS" --key-file - --data "$DATA" "$MNT" <"$CASE_DIR/first.key" >>"$CASE_DIR/vstackfs.out"
 for at in 0 65503 65504 1000001 7654321; do # each time a chunk's first bytes, its middle, over a border of blocks
     cmp <(tail -c +$((at + 1)) "$film" | head -c 70001) <(dd if="$MNT/film.mkv" iflag=skip_bytes,count_bytes skip=$at count=70001 bs=1M status=none) ||
@@ -96,7 +96,7 @@ equal "slots" "$(vs key ls --json --mount "$MNT" | jq -c 'map(.slot)')" '[2]'
 await "$PATIENCE_S" slots_are 1
 fingerprint "$MNT" >"$WORK/before"
 vs_umount
-vs_refused 'this key does not open the store' --key-file "$CASE_DIR/first.key" --data "$DATA" "$MNT"
+vs_refused 'this key does not unlock the library' --key-file "$CASE_DIR/first.key" --data "$DATA" "$MNT"
 
 # ---- the metadata is lost: the stores and the key are enough -----------------------------------------
 
@@ -105,9 +105,9 @@ salvage() {
     "$VSTACKFS" salvage --from "$DATA" --from "$CASE_DIR/fresh" --into "$DATA/meta" "$@" </dev/null >>"$CASE_DIR/salvage.out" 2>"$CASE_DIR/said"
 }
 refute salvage
-grep -q 'its key is not known' "$CASE_DIR/said"
+grep -q 'no key was given' "$CASE_DIR/said"
 refute salvage --key-file "$CASE_DIR/first.key"
-grep -q 'this key does not open the stores' "$CASE_DIR/said"
+grep -q 'this key does not unlock the nodes' "$CASE_DIR/said"
 salvage --key-file "$CASE_DIR/second.key" || last_moment "$CASE_DIR/salvage.out" || fail "$(cat "$CASE_DIR/said")"
 vs_mount --key-file "$CASE_DIR/second.key"
 fingerprint "$MNT" >"$WORK/after"

@@ -10,24 +10,24 @@ meta_refused '0\.0\.0\.0:0 can be reached by other machines.*--insecure-lan' "${
 meta_refused 'HOST:PORT' "${ARGS[@]}" 8080
 meta_refused '^vstack-meta: --data is missing' --id 1 --listen 127.0.0.1:0
 meta_refused '--id is 1 to 65535' --id 0 --listen 127.0.0.1:0 --data "$META_DATA"
-meta_refused 'cannot make the directory' --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/no/such"
+meta_refused 'cannot create the directory' --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/no/such"
 PEERS=1=http://127.0.0.1:7101,2=http://127.0.0.1:7102,3=http://127.0.0.1:7103
 UUID=00112233445566778899aabbccddeeff
 meta_refused 'are 2 replicas; a cluster has 1, 3 or 5' "${ARGS[@]}" 127.0.0.1:0 --peers 2=http://127.0.0.1:7102 \
     --cluster $UUID
 meta_refused 'give --cluster UUID' "${ARGS[@]}" 127.0.0.1:0 --peers "$PEERS"
-meta_refused "not that of replica 1 of cluster $UUID" "${ARGS[@]}" 127.0.0.1:0 --peers "$PEERS" --cluster $UUID
+meta_refused "does not belong to replica 1 of cluster $UUID" "${ARGS[@]}" 127.0.0.1:0 --peers "$PEERS" --cluster $UUID
 meta_refused '--peers is ID=URL' "${ARGS[@]}" 127.0.0.1:0 --peers nonsense
 meta_refused '--cluster is a uuid' "${ARGS[@]}" 127.0.0.1:0 --cluster nonsense
-meta_refused 'has no metadata in it, and should hold that of replica 1' --id 1 --listen 127.0.0.1:0 \
+meta_refused 'has no metadata, but should hold replica 1' --id 1 --listen 127.0.0.1:0 \
     --data "$CASE_DIR/empty" --existing
 [ ! -e "$CASE_DIR/empty" ] || fail "--existing made a directory"
-meta_refused 'has no metadata in it.*--id NEW --replace 1' --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/empty" \
+meta_refused 'has no metadata, .*--id NEW --replace 1' --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/empty" \
     --peers "$PEERS" --cluster $UUID
 [ ! -e "$CASE_DIR/empty" ] || fail "a replica that lost its disk began anew"
 mkdir "$CASE_DIR/other"
 echo film >"$CASE_DIR/other/film.mkv"
-meta_refused 'is not empty, and there is no metadata in it' --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/other"
+meta_refused 'is not empty and holds no metadata' --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/other"
 equal "what is in that folder" "$(ls "$CASE_DIR/other")" film.mkv
 "$VSTACK_META" --help | finds '^usage: vstack-meta' || fail "--help says nothing"
 
@@ -42,7 +42,7 @@ equal "state" "$(meta_get /health | jq -er .state)" up
 daemon_stop
 meta_refused 'is the directory of replica 1, not of 2.*--id 1' --id 2 --listen 127.0.0.1:0 --data "$META_DATA"
 meta_refused "belongs to cluster $cluster, not to" "${ARGS[@]}" 127.0.0.1:0 --cluster $UUID
-meta_refused "holds the metadata of another number of replicas than the 3" "${ARGS[@]}" 127.0.0.1:0 \
+meta_refused "was created for another number of replicas than the 3" "${ARGS[@]}" 127.0.0.1:0 \
     --peers "$PEERS" --cluster "$cluster"
 meta_start --existing --cluster "$cluster"
 equal "cluster after a restart" "$(meta_get /health | jq -er .cluster)" "$cluster"
@@ -65,7 +65,7 @@ DAEMON_PID=$!
 three_ready() { [ -s "$CASE_DIR/three.out" ] || ! [ -e "/proc/$DAEMON_PID" ]; }
 await "$PATIENCE_S" three_ready
 daemon_stop
-meta_refused "holds the metadata of another number of replicas than the 1" --id 1 --listen 127.0.0.1:0 \
+meta_refused "was created for another number of replicas than the 1" --id 1 --listen 127.0.0.1:0 \
     --data "$CASE_DIR/three" --cluster $UUID
 
 # ---- an acceptor that lost its memory does not start -------------------------------------------------

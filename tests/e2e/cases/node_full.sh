@@ -34,7 +34,7 @@ node_start --reserve 20 --superblock-size 64M
 fill 1
 first_full=$LAST
 at_least "fragments of 4 MiB on 256 MiB less 20 %" "$first_full" 30
-jq -er .error "$CASE_DIR/answer" | finds 'is full: its disk has no more than the reserve of 20 % left' ||
+jq -er .error "$CASE_DIR/answer" | finds 'is full: only the reserve of 20 % is left' ||
     fail "507 says $(cat "$CASE_DIR/answer")"
 equal "code" "$(jq -er .code "$CASE_DIR/answer")" full
 

@@ -15,9 +15,9 @@ gone_within "$PATIENCE_S" "$DAEMON_PID" || fail "the node goes on without its di
 wait "$DAEMON_PID" || rc=$?
 DAEMON_PID=''
 equal "exit code" "$rc" 1
-grep -q 'Its directory .*was removed.* -> the process ends, to be started again' "$CASE_DIR/daemon.err" ||
+grep -q 'Its directory .*was removed.* -> exiting, to be restarted' "$CASE_DIR/daemon.err" ||
     fail "the log says: $(cat "$CASE_DIR/daemon.err")"
-node_refused 'is empty, and should hold the store of node n1; is its disk mounted' \
+node_refused 'is empty, but should hold node n1; is its disk mounted' \
     --id n1 --listen 127.0.0.1:0 --data "$NODE_DATA" --existing
 
 # The disk comes back, as it was under the running node.

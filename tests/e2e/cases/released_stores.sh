@@ -121,7 +121,7 @@ for released in "$ROOT"/tests/released/*/encrypted.tar.xz; do
     echo "== $released"
     unpack "$released"
     DATA=$CASE_DIR/encrypted
-    vs_refused 'its key is not known' --data "$DATA" "$MNT"
+    vs_refused 'no key was given' --data "$DATA" "$MNT"
     whole_again "${released%.tar.xz}.manifest"
     write_to_it
     vs_umount

@@ -23,7 +23,7 @@ refused() {
 foreign=$CASE_DIR/foreign
 mkdir "$foreign"
 echo hi >"$foreign/letter.txt"
-refused "$foreign holds other things \(letter.txt\).*empty or a new directory" "$VSTACKFS" --data "$foreign" "$MNT"
+refused "$foreign contains other files \(letter.txt\).*empty or a new directory" "$VSTACKFS" --data "$foreign" "$MNT"
 refused "letter.txt" "$VSTACKFS" --cluster "$foreign/letter.txt" "$MNT"
 refused "there is no cluster file .*vstackfs up --dir" "$VSTACKFS" --cluster "$foreign/none.json" "$MNT"
 equal "the foreign folder" "$(ls -A "$foreign")" letter.txt

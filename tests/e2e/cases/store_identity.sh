@@ -29,10 +29,10 @@ back "$DATA/meta"
 
 # All stores are missing beside existing metadata.
 mv "$DATA/nodes"/n* "$aside/"
-vs_refused 'store' --data "$DATA" "$MNT"
+vs_refused 'none of the 5 nodes can be used' --data "$DATA" "$MNT"
 equal "stores made anew" "$(find "$DATA/nodes" -mindepth 1)" ""
 mkdir "$DATA/nodes"/n{1,2,3,4,5}
-vs_refused 'store' --data "$DATA" "$MNT"
+vs_refused 'none of the 5 nodes can be used' --data "$DATA" "$MNT"
 equal "files in them" "$(find "$DATA/nodes" -type f)" ""
 rmdir "$DATA/nodes"/n*
 back "$DATA/nodes"

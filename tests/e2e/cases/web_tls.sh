@@ -11,8 +11,8 @@ get() { # PATH [OPTION...]
     curl -sS -m "$PATIENCE_S" --cacert "$TLS/fullchain.pem" "https://localhost:$port$1" "${@:2}"
 }
 
-vs_refused 'neither the name of a machine nor an address' web-cert "$TLS" 'nas;rm'
-vs_refused "web-cert $TLS makes one" --web 0.0.0.0:0 --web-tls "$TLS" --data "$DATA" "$MNT"
+vs_refused 'neither a host name nor an IP address' web-cert "$TLS" 'nas;rm'
+vs_refused "web-cert $TLS creates one" --web 0.0.0.0:0 --web-tls "$TLS" --data "$DATA" "$MNT"
 vs web-cert "$TLS" localhost 127.0.0.1 >"$WORK/made"
 equal "mode of the key" "$(stat -c %a "$TLS/privkey.pem")" 600
 vs web-cert "$TLS" | finds 'has a certificate' # which stays
@@ -30,7 +30,7 @@ finds -i '^Set-Cookie: .*; Secure' <"$WORK/headers"
 finds -i '^Strict-Transport-Security: max-age=' <"$WORK/headers"
 get '/file?path=film.mp4' -b "$WORK/cookie" | cmp - "$film"
 get "/upload?path=text.srt" -b "$WORK/cookie" -H "Origin: https://localhost:$port" -d text | finds '"state":"stored"'
-curl -sS "http://127.0.0.1:$port/" | finds 'speaks HTTPS alone'
+curl -sS "http://127.0.0.1:$port/" | finds 'accepts only HTTPS'
 refute curl -sS --tls-max 1.2 -k "https://127.0.0.1:$port/"
 
 # ---- a new certificate ----

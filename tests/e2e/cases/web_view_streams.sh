@@ -31,7 +31,7 @@ done
 
 # What is no film, no path and no view is a sentence.
 echo text >"$MNT/text.mkv"
-equal "a text" "$(info text.mkv .trouble)" "This file is no film."
+equal "a text" "$(info text.mkv .trouble)" "This file is not a video."
 equal "a missing film" "$(info nothing.mkv .code)" missing
 equal "a command of the mount" "$(info .vstack/status .code)" path
 equal "a view that has ended" "$(ask "$url/view/next?id=0" | jq -r .code)" ended

@@ -306,7 +306,7 @@ static void two_clusters_cannot_share_a_prefix(void **state)
     assert_int_equal(sync_del(&f->ss, &key), 0);
     assert_int_equal(s3_store_unformat(f->s3.place, &cluster, why), 0);
     assert_int_equal(s3_store_identify(f->s3.place, &a, &b, why), -ENOENT);
-    wait_for(f, STORE_DOWN, "somebody has removed it");
+    wait_for(f, STORE_DOWN, "it was deleted");
     assert_int_equal(s3_store_format(f->s3.place, &other, &node, why), 0);
     wait_for(f, STORE_DOWN, "another cluster");
 }

@@ -224,16 +224,16 @@ static void a_mistake_is_named_by_line_and_cause(void **state)
         { "[1\n\n2]", "line 3: a comma or ] is missing before this" },
         { "{\n'a': 1}", "line 2: a name in double quotes is missing" },
         { "{\n\"a\" 1}", "line 2: a colon is missing after a name" },
-        { "{\"a\":\n}", "line 2: a value is missing: text in double quotes, a number, true, false, "
+        { "{\"a\":\n}", "line 2: a value is missing: a string, a number, true, false, "
                         "null, [...] or {...}" },
-        { "{\"a\": \"/srv\n}", "line 1: a text has no closing quote" },
+        { "{\"a\": \"/srv\n}", "line 1: a string has no closing quote" },
         { "{\n\"a\": \"C:\\srv\"}", "line 2: a backslash begins an unknown escape sequence; write "
                                     "it twice for a plain backslash" },
         { "{\"a\": [1, 2}", "line 1: a comma or ] is missing before this" },
-        { "{\"a\": 1", "line 1: the text ends too early: a value or a bracket is missing" },
+        { "{\"a\": 1", "line 1: unexpected end of input: a value or a bracket is missing" },
         { "{\"a\": 1.}", "line 1: this is not a number" },
         { "{}\n}", "line 2: there is more text after the end of the value" },
-        { "", "line 1: the text ends too early: a value or a bracket is missing" },
+        { "", "line 1: unexpected end of input: a value or a bracket is missing" },
         /* a key that is given twice, however it is written, in whatever object */
         { "{\"a\":1,\n\"b\":2,\n\"a\":3}", "line 3: \"a\" is given a second time; remove one" },
         { "{\"x:\\\"\":[{\"a\":\"a\"},\n{\"a\":1,\"b\":\":\",\n\"\\u0061\" :2}],\n\"a\":1}",

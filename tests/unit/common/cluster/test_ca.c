@@ -289,7 +289,7 @@ static void a_route_is_open_to_its_roles_alone(void **state)
     struct http_request r = ask_as(rig, rig->ca, "client/anna", now_s(), "/metas");
 
     assert_int_equal(r.http_status, 403);
-    assert_non_null(strstr(r.error, "client/anna may not ask for /metas"));
+    assert_non_null(strstr(r.error, "client/anna may not access /metas"));
     assert_int_equal(ask_as(rig, rig->ca, "meta/2", now_s(), "/metas").http_status, 200);
 }
 
@@ -299,7 +299,7 @@ static void an_ended_certificate_is_refused(void **state)
     struct http_request r = ask_as(rig, rig->ca, "client/old", now_s() - CENTURY_S / 2, "/who");
 
     assert_int_equal(r.http_status, 403);
-    assert_non_null(strstr(r.error, "has ended"));
+    assert_non_null(strstr(r.error, "has expired"));
     r = ask_as(rig, rig->ca, "client/early", now_s() + CENTURY_S / 4, "/who");
     assert_non_null(strstr(r.error, "not valid yet"));
 }
@@ -457,7 +457,7 @@ static void new_files_count_for_new_connections_of_servers_and_clients(void **st
                      0);
     replace_file(rig, "own.key");
     assert_int_equal(http_identity_reload("", rig->why), -EINVAL);
-    assert_non_null(strstr(rig->why, "do not belong together"));
+    assert_non_null(strstr(rig->why, "do not match"));
     replace_file(rig, "own.crt");
     assert_int_equal(http_identity_reload("", rig->why), 1);
     assert_int_equal(http_identity_reload("", rig->why), 0);
@@ -481,7 +481,7 @@ static void a_key_that_others_may_read_is_refused(void **state)
     assert_non_null(strstr(rig->why, "chmod 600"));
     assert_int_equal(chmod(key, 0600), 0);
     assert_int_equal(http_identity_load(rig->folder, "node/n8", rig->why), -EINVAL);
-    assert_non_null(strstr(rig->why, "is that of node/n7, and this process is node/n8"));
+    assert_non_null(strstr(rig->why, "belongs to node/n7, but this process is node/n8"));
     assert_int_equal(unlink(key), 0);
     assert_int_equal(http_identity_load(rig->folder, NULL, rig->why), -ENOENT);
 }

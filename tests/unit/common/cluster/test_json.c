@@ -71,11 +71,11 @@ static void what_cannot_be_is_refused_by_its_place(void **state)
         int err;
         const char *why;
     } rows[] = {
-        { "{", -VS_ECORRUPT, "line 1: the text ends too early" },
+        { "{", -VS_ECORRUPT, "line 1: unexpected end of input" },
         { "[]", -EINVAL, "version is missing" },
         { "{\"cluster\":\"" UUID "\"}", -EINVAL, "version is missing" },
-        { "{\"version\":2}", -VS_ENEWER, "version 2 is not known" },
-        { "{\"version\":1,\"cluster\":\"12\"}", -EINVAL, "cluster is no uuid" },
+        { "{\"version\":2}", -VS_ENEWER, "version 2 is not supported" },
+        { "{\"version\":1,\"cluster\":\"12\"}", -EINVAL, "cluster is not a uuid" },
         { "{\"version\":1,\"cluster\":\"" UUID "\",\"nodes\":[" NODE "],\"mounts\":[]}", -EINVAL,
           "metas is missing" },
         { TEXT("", ""), -EINVAL, "1 to 64 nodes" },

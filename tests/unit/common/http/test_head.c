@@ -42,8 +42,8 @@ static void what_is_no_request_is_told(void **state)
         int status;
         const char *said;
     } rows[] = {
-        { "\x16\x03\x01", 400, "no HTTP request" },
-        { "{\"json\":1}", 400, "no HTTP request" },
+        { "\x16\x03\x01", 400, "Not an HTTP request" },
+        { "{\"json\":1}", 400, "Not an HTTP request" },
         { " GET / HTTP/1.1\r\n", 400, "METHOD PATH" },
         { "SSH-2.0-OpenSSH\r\n", 400, "METHOD PATH" },
         { "GET /ping\r\n", 400, "METHOD PATH" },
@@ -65,7 +65,7 @@ static void what_is_no_request_is_told(void **state)
         { "PUT / HTTP/1.1\r\nContent-Length: 1 2\r\n", 400, "digits" },
         { "PUT / HTTP/1.1\r\nContent-Length:\r\n", 400, "digits" },
         { "PUT / HTTP/1.1\r\nContent-Length: 1000000000000000000\r\n", 413,
-          "larger than any body" },
+          "exceeds the maximum body size" },
     };
     const char *why;
 

@@ -81,7 +81,7 @@ static void what_is_no_address_is_told(void **state)
     (void)state;
     for (unsigned i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
         assert_int_equal(try(bad[i], false, &port, why), -EINVAL);
-        assert_non_null(strstr(why, " no address "));
+        assert_true(strstr(why, "not a valid listen address") || strstr(why, "not an address"));
     }
 }
 

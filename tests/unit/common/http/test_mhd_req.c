@@ -274,7 +274,7 @@ static void a_body_over_the_limit_is_413(void **state)
                              "Content-Length: %u\r\n\r\n",
                              SERVER_RIG_BODY_MAX + 1),
                      413);
-    assert_non_null(strstr(a.body, "at most 1048576"));
+    assert_non_null(strstr(a.body, "the limit is 1048576"));
     raw_answer_close(&a);
     assert_int_equal(raw_ask(x->port, NULL,
                              "PUT /echo/ HTTP/1.1\r\nHost: h\r\n"

@@ -111,7 +111,7 @@ static void what_makes_no_sense_is_refused_with_a_sentence(void **state)
         { "--bitrate", "nan", "0.1 to 200 Mbit/s" },
         { "--minutes", "-1", "0.05 to 1440 minutes" },
         { "--json", "frob", "frob is no test" },
-        { "--json", "--file", "--file needs a film" },
+        { "--json", "--file", "--file needs a video" },
         { "--json", "--minutes", "'nothing' is not" },
     };
 

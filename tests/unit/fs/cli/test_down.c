@@ -24,7 +24,7 @@ static void a_directory_that_is_no_cluster_is_refused(void **state)
     assert_int_equal(RUN(r, "down", "--dir", r->mount, "--now"), 1);
     cli_rig_write(r, "cluster.json", "{\"version\":9}");
     assert_int_equal(RUN(r, "down", "--dir", r->mount), 1);
-    assert_non_null(strstr(r->err, "version 9 is not known"));
+    assert_non_null(strstr(r->err, "version 9 is not supported"));
 }
 
 /* Numbers in the file, and in the lock, that are not what they were. */

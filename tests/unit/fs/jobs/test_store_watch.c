@@ -90,21 +90,21 @@ static void every_change_is_said_once(void **state)
 
     assert_int_equal(store_watch_start(&x->w, &x->rig.fs), 0);
     later(x);
-    assert_int_equal(times_said(x, "store"), 0);
+    assert_int_equal(times_said(x, "node"), 0);
     x->state = STORE_DOWN;
     for (unsigned n = 0; n < 3; n++)
         later(x);
-    assert_int_equal(times_said(x, "error store 1 (/disk/1): Its disk is gone -> the others serve"),
-                     1);
+    assert_int_equal(
+        times_said(x, "error node 1 (/disk/1): Its disk is gone -> the other nodes serve"), 1);
     x->state = STORE_READONLY;
     later(x);
-    assert_int_equal(times_said(x, "Its disk is gone -> it is read, new films go to the others"),
-                     1);
+    assert_int_equal(
+        times_said(x, "Its disk is gone -> still readable, new data goes to the other nodes"), 1);
     x->state = STORE_UP;
     later(x);
     later(x);
-    assert_int_equal(times_said(x, "store 1 (/disk/1): it is up again"), 1);
-    assert_int_equal(times_said(x, "store"), 3);
+    assert_int_equal(times_said(x, "node 1 (/disk/1): it is up again"), 1);
+    assert_int_equal(times_said(x, "node"), 3);
 }
 
 /* The start has said it. */
@@ -115,7 +115,7 @@ static void what_is_down_from_the_start_is_not_said_again(void **state)
     x->state = STORE_DOWN;
     assert_int_equal(store_watch_start(&x->w, &x->rig.fs), 0);
     later(x);
-    assert_int_equal(times_said(x, "store"), 0);
+    assert_int_equal(times_said(x, "node"), 0);
 }
 
 /* Fragments that nothing refers to would stay on a store that is being emptied: an audit removes

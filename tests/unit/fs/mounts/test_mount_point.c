@@ -70,7 +70,7 @@ static void what_is_no_empty_folder_is_refused(void **state)
     int fd;
 
     (void)state;
-    check_refused(below("nothing"), -ENOENT, "make it with mkdir");
+    check_refused(below("nothing"), -ENOENT, "create it with mkdir");
     assert_int_equal(mkdir(below("full"), 0700), 0);
     fd = open(below("full/.hidden"), O_CREAT | O_WRONLY, 0600);
     assert_true(fd >= 0);

@@ -366,12 +366,12 @@ static void what_is_no_command_is_refused_with_a_sentence(void **state)
     check_refused(r, "[]", "no command");
     check_refused(r, "{\"command\":7}", "no command");
     check_refused(r, "{\"command\":\"frob\"}", "frob: not understood");
-    check_refused(r, "{\"command\":\"inbox-publish\"}", "an argument is missing");
-    check_refused(r, "{\"command\":\"inbox-cancel\"}", "an argument is missing");
-    check_refused(r, "{\"command\":\"node-replace\",\"id\":\"n1\"}", "an argument is missing");
-    check_refused(r, "{\"command\":\"node-replace\",\"path\":\"/x\"}", "an argument is missing");
+    check_refused(r, "{\"command\":\"inbox-publish\"}", "missing argument");
+    check_refused(r, "{\"command\":\"inbox-cancel\"}", "missing argument");
+    check_refused(r, "{\"command\":\"node-replace\",\"id\":\"n1\"}", "missing argument");
+    check_refused(r, "{\"command\":\"node-replace\",\"path\":\"/x\"}", "missing argument");
     check_refused(r, "{\"command\":\"node-replace\",\"id\":\"n1\",\"path\":\"x\"}",
-                  "an argument is missing"); /* relative: to what? */
+                  "missing argument"); /* relative: to what? */
     check_refused(r, "{\"command\":\"node-replace\",\"id\":\"n1\",\"path\":\"/x\"}", "no node n1");
 }
 

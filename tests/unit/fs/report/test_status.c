@@ -99,7 +99,7 @@ static void every_number_of_stores_down_is_said(void **state)
                                          "rs:2+2",
                                          "replicate:3",
                                          "replicate:2",
-                                         "fail until a second store is up",
+                                         "fail until a second node is up",
                                          "none: uploads fail" };
     static const char *const states[] = { "ok", "degraded", "degraded", "lost", "lost", "lost" };
     static const char *const advice[] = { "all is well",

@@ -150,14 +150,13 @@ static void safe_is_a_clear_yes_or_a_reason(void **state)
     assert_non_null(strstr(get(r, ino, "safe"), "not the loss of that disk"));
     r->fs.single_device = false;
     rig_stores_down(r, 1, true);
-    assert_string_equal(get(r, ino, "safe"),
-                        "no: 2 of 2 chunks with less redundancy than there should be");
+    assert_string_equal(get(r, ino, "safe"), "no: 2 of 2 chunks with reduced redundancy");
     rig_stores_down(r, 3, true);
     assert_string_equal(get(r, ino, "safe"), "no: 2 of 2 chunks cannot be read");
     rig_stores_down(r, 3, false);
     i = rig_open_file(r, NS_INO_ROOT, "film", false);
     rig_write_all(r, i, 0, r->other, 10);
-    assert_string_equal(get(r, ino, "safe"), "no: what was written is not stored yet");
+    assert_string_equal(get(r, ino, "safe"), "no: written data is not stored yet");
     assert_int_equal(rig_release(r, i), 0);
     assert_string_equal(get(r, ino, "safe"), "yes");
     assert_string_equal(get(r, NS_INO_ROOT, "safe"), "-ENODATA");

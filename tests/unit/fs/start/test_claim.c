@@ -36,7 +36,7 @@ static void a_folder_of_somebody_else_is_refused(void **state)
     data_rig_mkdir(r, "data");
     data_rig_write(r, "data/lock", "theirs");
     data_rig_write(r, "data/photo.jpg", "mine");
-    check_refused(r, -ENOTEMPTY, "holds other things (photo.jpg)");
+    check_refused(r, -ENOTEMPTY, "contains other files (photo.jpg)");
     assert_non_null(strstr(r->why, r->data_dir));
 }
 

@@ -91,7 +91,7 @@ static void a_node_that_is_gone_later_is_down(void **state)
     assert_int_equal(data_rig_state(r->data, 1), STORE_DOWN);
     data_rig_close(r->data);
     nodes_rig_end(r, 0);
-    data_rig_must_refuse(r->data, -VS_EDOWN, "none of the 2 stores can be used");
+    data_rig_must_refuse(r->data, -VS_EDOWN, "none of the 2 nodes can be used");
 }
 
 /* Its disk was emptied, and somebody made a store of it: it is not ours. */

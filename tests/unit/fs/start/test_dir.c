@@ -236,7 +236,7 @@ static void without_any_store_a_start_is_refused(void **state)
     make_used(r);
     data_rig_move(r, "data/nodes", "aside");
     data_rig_must_refuse(r, -VS_EDOWN, "so nothing is mounted");
-    assert_non_null(strstr(r->why, "none of the 5 stores"));
+    assert_non_null(strstr(r->why, "none of the 5 nodes"));
     assert_false(data_rig_exists(r, "data/nodes"));
     data_rig_mkdir(r, "data/nodes");
     for (unsigned i = 1; i <= 5; i++) {

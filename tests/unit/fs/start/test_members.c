@@ -72,7 +72,7 @@ static void a_store_that_works_is_not_thrown_away(void **state)
     data_rig_mkdir(r, "new");
     data_rig_must_open(r);
     assert_int_equal(replace(r, "n2", data_rig_path(r, "new")), -EBUSY);
-    assert_non_null(strstr(r->why, "would be given up"));
+    assert_non_null(strstr(r->why, "would be lost"));
     assert_int_equal(data_rig_check(r, 1), 5);
     data_rig_close(r);
     data_rig_must_open(r);

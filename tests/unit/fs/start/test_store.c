@@ -120,9 +120,9 @@ static void what_cannot_be_opened_is_down_with_a_sentence(void **state)
     assert_int_equal(open_status(r, &node, "store", ""), 0);
     assert_int_equal(open_status(r, &node, "nothing", "node replace n1 DIR"), -ENOENT);
     data_rig_mkdir(r, "empty");
-    assert_int_equal(open_status(r, &node, "empty", "no store here -> down"), -ENOENT);
+    assert_int_equal(open_status(r, &node, "empty", "no node data here -> down"), -ENOENT);
     data_rig_write(r, "file", "text");
-    assert_int_equal(open_status(r, &node, "file", "no store here -> down"), -ENOTDIR);
+    assert_int_equal(open_status(r, &node, "file", "no node data here -> down"), -ENOTDIR);
     assert_int_equal(open_status(r, &other, "store", "another node or cluster"), -ESTALE);
     r->fs.cluster = id_of(2);
     assert_int_equal(open_status(r, &node, "store", "another node or cluster"), -ESTALE);

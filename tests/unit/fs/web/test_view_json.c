@@ -57,7 +57,7 @@ static void a_film_without_a_stream_says_why(void **state)
         { "mpeg4", "Browsers cannot show MPEG-4 (DivX, Xvid) video." },
         { "wmv3", "Browsers cannot show Windows Media video." },
         { "theora", "Browsers cannot show theora video." },
-        { "h264", "This file does not say when its pictures are shown." },
+        { "h264", "This file has no video timestamps." },
     };
 
     (void)state;

@@ -242,7 +242,7 @@ static void what_cannot_be_stored_is_said_once_with_its_name(void **state)
     wfile_drop(i);
     rig_put(r, i);
     assert_int_equal(times_said(log, "film of the wedding: cannot be stored"), 1);
-    assert_int_equal(times_said(log, "it is not kept; bring the stores back"), 1);
+    assert_int_equal(times_said(log, "it is not kept; bring the nodes back"), 1);
     i = rig_open_file(r, NS_INO_ROOT, "stored", false);
     rig_write_all(r, i, 0, r->other, 10);
     assert_true(rig_release(r, i) < 0);

@@ -60,8 +60,8 @@ static void what_the_register_names_is_kept_by_its_node_alone(void **state)
     const struct ticket t = of_register(PLACE_LIVE);
 
     (void)state;
-    check(&t, TICKET_DELETE, key_of(10, 0, 1), 3, "is to keep the fragment");
-    check(&t, TICKET_DELETE, key_of(10, 1, 5), 4, "is to keep the fragment");
+    check(&t, TICKET_DELETE, key_of(10, 0, 1), 3, "to keep the fragment");
+    check(&t, TICKET_DELETE, key_of(10, 1, 5), 4, "to keep the fragment");
     check(&t, TICKET_DELETE, key_of(10, 0, 1), 4, NULL); /* left over on another node */
     check(&t, TICKET_DELETE, key_of(10, 1, 1), 4, NULL); /* replaced by a later one */
     check(&t, TICKET_DELETE, key_of(10, 2, 5), 3, NULL); /* of a form with more fragments */
@@ -81,7 +81,7 @@ static void a_node_that_does_not_know_its_number_keeps_what_could_be_named(void 
     const struct ticket t = of_register(PLACE_LIVE);
 
     (void)state;
-    check(&t, TICKET_DELETE, key_of(10, 0, 1), 0, "is to keep the fragment");
+    check(&t, TICKET_DELETE, key_of(10, 0, 1), 0, "to keep the fragment");
     check(&t, TICKET_DELETE, key_of(10, 1, 1), 0, NULL);
 }
 
@@ -106,7 +106,7 @@ static void a_ticket_is_for_one_operation_and_ends(void **state)
     put.end_s = NOW;
     check(&put, TICKET_PUT, key_of(10, 0, 1), 1, NULL);
     put.end_s = NOW - 1;
-    check(&put, TICKET_PUT, key_of(10, 0, 1), 1, "ended 1 s ago by the clock of this node");
+    check(&put, TICKET_PUT, key_of(10, 0, 1), 1, "expired 1 s ago by the clock of this node");
 }
 
 static void a_ticket_comes_back_as_it_was_and_never_damaged(void **state)

@@ -87,7 +87,7 @@ static void settings_must_fit_each_other_and_the_stores(void **state)
     assert_int_equal(check("hot", "replicate:4", ""), 0);
     assert_int_equal(check("cold_at", "1000", ""), 0);
     assert_int_equal(check("cold_at", "1001", "higher"), -EINVAL);
-    assert_int_equal(check("hot", "auto", "need a form"), -EINVAL);
+    assert_int_equal(check("hot", "auto", "need a redundancy scheme"), -EINVAL);
     assert_int_equal(check("cold", "rs:8+4", "needs 12 disks"), -EINVAL);
     assert_int_equal(check("cold", "replicate:1@bucket", "there is no bucket"), -EINVAL);
     assert_int_equal(check("cold", "rs:4+1", "survive the loss of 1 disks"), -EINVAL);

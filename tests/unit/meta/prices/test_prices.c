@@ -42,16 +42,16 @@ static void prices_stay_until_they_are_changed(void **state)
 static void nonsense_is_refused_with_a_sentence_and_changes_nothing(void **state)
 {
     static const char *const wrong[][2] = {
-        { "{\"read_1000\":\"1e3\"}", "a price is a number" },
-        { "{\"read_1000\":\"-1\"}", "a price is a number" },
-        { "{\"read_1000\":\"\"}", "a price is a number" },
-        { "{\"read_1000\":\"1.2.3\"}", "a price is a number" },
-        { "{\"read_1000\":-1}", "a price is a number" },
-        { "{\"read_1000\":true}", "a price is a number" },
-        { "{\"out_gb\":\"9999999999\"}", "a price is a number" },
+        { "{\"read_1000\":\"1e3\"}", "a price must be a number" },
+        { "{\"read_1000\":\"-1\"}", "a price must be a number" },
+        { "{\"read_1000\":\"\"}", "a price must be a number" },
+        { "{\"read_1000\":\"1.2.3\"}", "a price must be a number" },
+        { "{\"read_1000\":-1}", "a price must be a number" },
+        { "{\"read_1000\":true}", "a price must be a number" },
+        { "{\"out_gb\":\"9999999999\"}", "a price must be a number" },
         { "{\"currency\":\"US dollars\"}", "one word" },
         { "{\"currency\":\"dollars-us\"}", "one word" },
-        { "{\"read\":1}", "read is no price; there are" },
+        { "{\"read\":1}", "read is not a price setting; use" },
         { "{\"month_gb\":1,\"out_gb\":\"x\"}", "out_gb=x" },
     };
     struct collect_rig *f = crig_new();

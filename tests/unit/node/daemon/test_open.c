@@ -110,7 +110,7 @@ static void a_directory_with_something_else_in_it_is_left_alone(void **state)
     assert_int_equal(mkdir(x->path, 0700), 0);
     write_file(x, "film.mkv", "x");
     assert_int_equal(open_it(x), -ENOENT);
-    assert_non_null(strstr(x->why, "is not empty, and there is no store in it"));
+    assert_non_null(strstr(x->why, "is not empty and holds no node data"));
     x->o.data = x->dir; /* holds a folder */
     assert_int_equal(open_it(x), -ENOENT);
 }
@@ -123,7 +123,7 @@ static void a_directory_that_cannot_be_is_told(void **state)
     snprintf(path, sizeof(path), "%s/no/such", x->dir);
     x->o.data = path;
     assert_int_equal(open_it(x), -ENOENT);
-    assert_non_null(strstr(x->why, "cannot make the directory"));
+    assert_non_null(strstr(x->why, "cannot create the directory"));
     x->o.data = "/dev/null";
     assert_true(open_it(x) < 0);
     assert_true(x->why[0] != '\0');

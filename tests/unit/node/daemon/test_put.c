@@ -146,7 +146,7 @@ static void a_body_is_checked_by_its_table_checksum_if_that_is_sent(void **state
     sha_header(1, sha);
     snprintf(headers, sizeof(headers), "%sX-Vstack-Table-CRC32C: %08x\r\n", sha, sum);
     assert_int_equal(put(rig, 2, headers, &a), 400); /* another body */
-    assert_non_null(strstr(a.body, "does not have the checksum that X-Vstack-Table-CRC32C says"));
+    assert_non_null(strstr(a.body, "does not match the checksum in X-Vstack-Table-CRC32C"));
     raw_answer_close(&a);
     assert_true(nothing_is_stored(rig));
     assert_int_equal(put(rig, 1, headers, &a), 201);
@@ -164,7 +164,7 @@ static void a_body_that_is_not_what_its_hash_says_is_not_stored(void **state)
 
     sha_header(2, sha);
     assert_int_equal(put(rig, 1, sha, &a), 400);
-    assert_non_null(strstr(a.body, "was changed on its way, send it again"));
+    assert_non_null(strstr(a.body, "was corrupted in transit, send it again"));
     raw_answer_close(&a);
     assert_true(nothing_is_stored(rig));
 }

@@ -30,7 +30,7 @@ static void a_path_that_names_no_fragment_is_400_for_every_method(void **state)
             raw_ask(rig->port, &a, "%s /chunk/%s HTTP/1.1\r\nHost: h\r\n%s\r\n", methods[m], bad[i],
                     length);
             assert_int_equal(a.status, 400);
-            assert_non_null(strstr(a.body, "names no fragment"));
+            assert_non_null(strstr(a.body, "is not a fragment name"));
             assert_string_equal(raw_header(&a, "X-Vstack-Error"), "invalid");
             raw_answer_close(&a);
         }
@@ -81,8 +81,8 @@ static void every_error_of_the_store_has_status_word_and_sentence(void **state)
         { -EINVAL, 400, "invalid", "number, redundancy and length must agree" },
         { -EROFS, 403, "readonly", "Node n1: The disk failed twice." },
         { -VS_EDOWN, 500, "down", "Node n1: The disk is gone." },
-        { -EAGAIN, 503, "busy", "try again in a second" },
-        { -ENOMEM, 503, "busy", "try again in a second" },
+        { -EAGAIN, 503, "busy", "retry in a second" },
+        { -ENOMEM, 503, "busy", "retry in a second" },
     };
     struct node_rig *rig = *state;
 

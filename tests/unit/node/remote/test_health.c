@@ -62,11 +62,11 @@ static void a_report_that_is_none_or_of_another_node_is_down(void **state)
     http_lie_health(
         f, "{\"id\":\"n2\",\"state\":\"up\",\"why\":\"\",\"fragments\":3,\"payload_bytes\":"
            "4,\"total_bytes\":100,\"free_bytes\":50,\"device\":7,\"corrupt_records\":0}");
-    assert_int_equal(wait_health(f, "answers as another node, n2"), STORE_DOWN);
+    assert_int_equal(wait_health(f, "responds as another node, n2"), STORE_DOWN);
     http_lie_health(f, "{\"id\":\"n1\",\"state\":\"up\"}");
-    assert_int_equal(wait_health(f, "not a node's report"), STORE_DOWN);
+    assert_int_equal(wait_health(f, "invalid health report"), STORE_DOWN);
     http_lie_health(f, "<html>");
-    assert_int_equal(wait_health(f, "no report"), STORE_DOWN);
+    assert_int_equal(wait_health(f, "without a health report"), STORE_DOWN);
 }
 
 static void nothing_done(struct store_get *g)
@@ -90,7 +90,7 @@ static void a_node_with_much_to_do_is_not_down(void **state)
         chunk_store_get(f->ss.s, &gets[i]);
     }
     http_lie_health(f, "<html>");
-    assert_int_equal(wait_health(f, "no report"), STORE_DOWN);
+    assert_int_equal(wait_health(f, "without a health report"), STORE_DOWN);
     http_lie_health(f, "");
     assert_int_equal(wait_health(f, ""), STORE_UP);
     chunk_store_stop(f->ss.s);
