@@ -13,7 +13,7 @@ say() { printf '\n== %s\n' "$*"; }
 stop() {
     if mountpoint -q "$mnt"; then
         "$program" umount "$mnt"
-        echo "unmounted; the films stay in $dir/data (make demo mounts them again, rm -r $dir removes them)"
+        echo "unmounted; the videos stay in $dir/data (make demo mounts them again, rm -r $dir removes them)"
     else
         echo "nothing is mounted on $mnt"
     fi
@@ -31,10 +31,10 @@ start() {
     mkdir "$mnt" 2>/dev/null || ls "$mnt" >/dev/null 2>&1 ||
         "$program" umount "$mnt" # a mount that was killed is still there
     if ! mountpoint -q "$mnt"; then
-        say "mount a video store on $mnt"
+        say "mount a library on $mnt"
         "$program" --data "$dir/data" "$mnt"
     fi
-    say "make a sample film"
+    say "create a sample video"
     sample
     ls -l "$dir/sample.mkv"
     say "copy it in: cp sample.mkv $mnt/inbox/"
@@ -42,7 +42,7 @@ start() {
     for _ in {1..120}; do # a lookup waits up to a second for a file to leave the inbox
         [ ! -e "$mnt/sample.mkv" ] || break
     done
-    say "it is in the tree, stored as Reed-Solomon 3+2 over five stores"
+    say "it is in the library, stored as Reed-Solomon 3+2 on five nodes"
     ls -l "$mnt"
     "$program" wait "$mnt/sample.mkv"
     "$program" info "$mnt/sample.mkv"

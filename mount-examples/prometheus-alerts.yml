@@ -7,7 +7,7 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: No mount reports its figures, so no other alert of V-Stack can be raised
+          summary: No mount reports metrics, so no other V-Stack alert can fire
           action: "`vstackfs status` on the machine of the mount; if nothing is mounted, mount again"
 
       - alert: VstackMetadataDown
@@ -15,7 +15,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: The metadata cannot be reached; open films play on, everything else fails
+          summary: The metadata cannot be reached; open videos keep playing, everything else fails
           action: "`vstackfs status` names the replicas that are down; start them again"
 
       - alert: VstackReplicaDown
@@ -23,7 +23,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Replica {{ $labels.replica }} of the metadata does not answer"
+          summary: "Metadata replica {{ $labels.replica }} does not respond"
           action: Start vstack-meta there again; all goes on while a majority of the replicas is up
 
       - alert: VstackChunksLost
@@ -47,7 +47,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Store {{ $labels.store }} is down"
+          summary: "Node {{ $labels.store }} is down"
           action: "Bring its disk or machine back, or `vstackfs node replace {{ $labels.store }} DIR`"
 
       - alert: VstackStoreReadonly
@@ -55,7 +55,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} stores take no new data"
+          summary: "{{ $value }} nodes do not accept writes"
           action: "`vstackfs status` says why; a disk that fails is replaced with `vstackfs node replace ID DIR`"
 
       - alert: VstackSpaceShort
@@ -70,7 +70,7 @@ groups:
         expr: increase(vstack_mount_stalls_total[10m]) > 3
         labels: { severity: warning }
         annotations:
-          summary: Films that play have waited for their stores, so viewers may have seen them stop
+          summary: Playback reads waited for the nodes, so viewers may have seen stalls
           action: "`vstackfs top` shows which films and which stores are slow"
 
       - alert: VstackMetadataCopyOld
@@ -78,5 +78,5 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The stores have had no copy of newer names and small files for more than ten minutes
+          summary: Metadata changes have not been copied to the nodes for more than ten minutes
           action: "`vstackfs status` names the stores that are down; until they are up, back up with `vstackfs backup FILE`"

@@ -31,7 +31,7 @@ export function count(n, noun) {
   return `${Number(n).toLocaleString("en")} ${noun}${Number(n) === 1 ? "" : "s"}`;
 }
 
-/** "rs:3+2" is "3+2": any 2 of 5 stores may be lost. */
+/** "rs:3+2" is "3+2": any 2 of 5 nodes may be lost. */
 export function redundancy(form) {
   const [, kind, what] = /^(rs|replicate):(.*)$/.exec(form) ?? [];
   return kind === "rs" ? what : kind === "replicate" ? `${what} copies` : form;
@@ -40,9 +40,9 @@ export function redundancy(form) {
 export function redundancyMeaning(form) {
   const [, k, m] = /^rs:(\d+)\+(\d+)$/.exec(form) ?? [];
   const copies = /^replicate:(\d+)$/.exec(form)?.[1];
-  if (k) return `any ${m} of ${Number(k) + Number(m)} stores may be lost`;
-  if (copies) return copies > 1 ? `any ${copies - 1} of ${copies} stores may be lost` : "one copy: no store may be lost";
-  return form === "metadata" ? "a small file, kept with the names" : form;
+  if (k) return `any ${m} of ${Number(k) + Number(m)} nodes may be lost`;
+  if (copies) return copies > 1 ? `any ${copies - 1} of ${copies} nodes may be lost` : "one copy: no node may be lost";
+  return form === "metadata" ? "a small file, stored in the metadata" : form;
 }
 
 // Who has followed a link to one film shows it with each request.
@@ -58,11 +58,11 @@ export async function ask(path, signal) {
     answer = await fetch(address(path), { signal });
   } catch (error) {
     if (error.name === "AbortError") throw error;
-    throw new Error("The server does not answer. Has the mount ended?");
+    throw new Error("The server does not respond. Is the library still mounted?");
   }
   const body = await answer.json().catch(() => ({}));
   if (answer.status === 401) location.replace(`/sign-in.html${location.search}${location.hash}`);
-  if (!answer.ok) throw new Error(body.error ?? `The server answers ${answer.status}.`);
+  if (!answer.ok) throw new Error(body.error ?? `The server returned HTTP ${answer.status}.`);
   return body;
 }
 

@@ -31,7 +31,7 @@ def overview(b):
            " && document.querySelectorAll('#state tbody').length === 2"
            " && document.querySelector('.advice').dataset.state === 'degraded'")
     text = b.run("return document.querySelector('main').innerText")
-    check("overview", text, all(word in text for word in ("no answer", "n5", "<script>alert(1)")))
+    check("overview", text, all(word in text for word in ("no response", "n5", "<script>alert(1)")))
     check("a name became HTML", "", b.run("return !document.querySelector('main script, main img')"))
 
 
@@ -50,7 +50,7 @@ def consensus(b):
     state = b.run("return [...document.querySelectorAll('.replica')].map((r) => r.classList[1]).join(' ')")
     check("replicas", state, state == "live live unreachable")
     text = b.run("return document.querySelector('svg').textContent")
-    check("picture", text, "accepted by 2 of 3" in text and "no answer" in text)
+    check("picture", text, "accepted by 2 of 3" in text and "no response" in text)
     check("agreement", "", b.run("return document.querySelectorAll('.value').length === 1"
                                  " && document.querySelector('.value.agreed') !== null"))
 

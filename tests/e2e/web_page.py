@@ -86,7 +86,7 @@ def live(b):
     b.open(URL + "/#live")
     b.wait("return document.querySelectorAll('#live tbody tr').length === 5")
     text = b.run("return document.querySelector('#live').innerText")
-    check("live", text, all(word in text for word in ("Streams", "Uploads", "Repair", "Stores", "n5")))
+    check("live", text, all(word in text for word in ("Streams", "Uploads", "Repair", "Nodes", "n5")))
 
 
 def sign_in(b, name, password):

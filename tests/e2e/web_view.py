@@ -99,7 +99,7 @@ with Browser() as b:
     print(f"jump without a storage directory: {seek(b, unknown_time(b)):.0f} ms")
     case("stop the server")
     b.run("document.getElementById('video').currentTime = arguments[0]", unknown_time(b))
-    b.wait("return document.querySelector('#player p[role=status]').textContent.startsWith('Waiting for the film')")
+    b.wait("return document.querySelector('#player p[role=status]').textContent.startsWith('Waiting for the video')")
     case("start the server")
     goes_on(b)
     b.wait("return document.querySelector('#player p[role=status]').hidden")
@@ -119,7 +119,7 @@ with Browser() as b:
     play(b, "cinema")
     b.wait("return window.picture")
     said = b.run(STATE)["said"]
-    assert said.startswith("This browser cannot play the film's sound (Dolby Digital). Open it in"), said
+    assert said.startswith("This browser cannot play the audio track (Dolby Digital). Open it in"), said
     b.click("#close")
     b.wait("return !document.querySelector('#player p[role=status]')")
 

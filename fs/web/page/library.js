@@ -25,7 +25,7 @@ function showCrumbs(path) {
 
 /** The words for a file's state that need attention. */
 const troubles = {
-  degraded: "less redundancy than it should have",
+  degraded: "reduced redundancy",
   lost: "a part cannot be read",
   uploading: "still being written",
 };
@@ -80,7 +80,7 @@ async function load(query, offset, noun) {
     counter.textContent = page.incomplete ? `more than ${count(page.total, noun)}` : count(page.total, noun);
     if (page.total === 0)
       counter.textContent = noun !== "item" ? "No name has all of these words."
-        : `No films here yet.${document.getElementById("upload").hasChildNodes() ? " Drop some on this page." : ""}`;
+        : `No videos here yet.${document.getElementById("upload").hasChildNodes() ? " Drop some on this page." : ""}`;
     if (page.next_offset) {
       more.hidden = false;
       more.onclick = () => load(query, page.next_offset, noun);

@@ -19,7 +19,7 @@ function streams(status) {
     ["Copies", kinds.copy],
     ["Library scans", kinds.scan],
     ["Other reads", kinds.random],
-    ["Least buffer", kinds.playback ? duration(reads.buffered_ms_min) : null],
+    ["Smallest buffer", kinds.playback ? duration(reads.buffered_ms_min) : null],
     ["Cache", `${bytes(reads.cache_bytes ?? 0)} of ${bytes(reads.cache_bytes_max ?? 0)}`],
   ]));
 }
@@ -29,7 +29,7 @@ function films(status) {
   const list = status.streams ?? [];
   if (!list.length) return null;
   const more = Number(status.streams_count) - list.length;
-  return card("Being read", table(["Film", "", "At", "Buffer", "Rate", "Stalls"], list.map((s) => [
+  return card("Being read", table(["Video", "", "At", "Buffer", "Rate", "Stalls"], list.map((s) => [
     s.path || "a removed file",
     s.kind === "copy" ? "copied" : "played",
     make("span", {}, meter(s.position, s.size, `${bytes(s.position)} of ${bytes(s.size)}`),
@@ -61,7 +61,7 @@ function repair(status) {
     ["Waiting", r.chunks_waiting],
     ["Repaired", r.chunks_healed],
     ["Written", r.written_bytes ? bytes(r.written_bytes) : null],
-    ["Ends in", r.seconds_left !== undefined ? duration(r.seconds_left * 1000) : null],
+    ["Time left", r.seconds_left !== undefined ? duration(r.seconds_left * 1000) : null],
     ["Bad fragments found", status.bad_fragments],
   ]));
 }
@@ -78,16 +78,16 @@ function space(status) {
   const s = status.space ?? {};
   const saved = asCopies(s.forms ?? []) - Number(s.stored_bytes ?? 0);
   return card("Space", figures([
-    ["Films", `${bytes(s.file_bytes ?? 0)} in ${count(status.files ?? 0, "file")}`],
+    ["Videos", `${bytes(s.file_bytes ?? 0)} in ${count(status.files ?? 0, "file")}`],
     ["On the disks", bytes(s.used_bytes ?? 0)],
-    ["Saved against copies", saved > 0 ? bytes(saved) : null],
-    ["Room for", `${bytes(s.room_bytes ?? 0)} more`],
-    ["New films stored as", redundancy(status.new_files_stored_as ?? "")],
+    ["Saved over replication", saved > 0 ? bytes(saved) : null],
+    ["Free space", bytes(s.room_bytes ?? 0)],
+    ["New videos stored as", redundancy(status.new_files_stored_as ?? "")],
   ]));
 }
 
 function nodes(list = []) {
-  return card("Stores", table(["Store", "State", "Score", "Load", "Latency", "Space"], list.map((n) => {
+  return card("Nodes", table(["Node", "State", "Score", "Load", "Latency", "Space"], list.map((n) => {
     const used = Number(n.total_bytes) - Number(n.free_bytes);
     const label = `${bytes(used)} of ${bytes(n.total_bytes)} used`;
     return [
@@ -123,7 +123,7 @@ function show(status, inbox) {
     lost.length ? card("Cannot be read whole", make("ul", {}, ...lost.map((path) => make("li", { textContent: path })))) : "",
     make("div", { className: "cards" }, streams(status), uploads(inbox), repair(status), space(status)),
     films(status) ?? "", nodes(status.nodes), metas(status.metas) ?? "",
-    make("details", { open }, make("summary", { textContent: "All figures" }), all(status)));
+    make("details", { open }, make("summary", { textContent: "All metrics" }), all(status)));
   live.querySelectorAll(".wide").forEach((element, i) => { element.scrollLeft = scrolled[i] ?? 0; });
 }
 

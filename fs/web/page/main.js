@@ -26,7 +26,7 @@ function decode(text) {
 function route() {
   const hash = location.hash.slice(1);
   const isLive = hash === "live";
-  if (hash === "content") return; // "Skip to the films" moves the focus alone
+  if (hash === "content") return; // "Skip to the videos" moves the focus alone
   document.getElementById("library").hidden = isLive;
   document.getElementById("live").hidden = !isLive;
   document.getElementById("go-library").toggleAttribute("aria-current", !isLive);

@@ -74,7 +74,7 @@ video.addEventListener("error", () => {
     showView();
     return;
   }
-  trouble.textContent = `This browser cannot play the film: ${video.error?.message || "unknown format"}.`;
+  trouble.textContent = `This browser cannot play the video: ${video.error?.message || "unknown format"}.`;
   trouble.hidden = false;
 });
 

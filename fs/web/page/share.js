@@ -7,12 +7,12 @@ export function mountShare(button, element, currentPath) {
     const answer = await fetch(`/api/link?path=${encodeURIComponent(currentPath())}`, { method: "POST" }).catch(() => null);
     const body = await answer?.json().catch(() => ({}));
     if (!answer?.ok) {
-      element.textContent = body?.error ?? "The server does not answer. Has the mount ended?";
+      element.textContent = body?.error ?? "The server does not respond. Is the library still mounted?";
       return;
     }
     const until = new Date(body.until_s * 1000).toLocaleDateString("en", { day: "numeric", month: "long" });
     const address = make("input", { readOnly: true, value: location.origin + body.link });
-    element.replaceChildren(make("label", {}, `Whoever has this address can watch the film until ${until}:`, address));
+    element.replaceChildren(make("label", {}, `Anyone with this link can watch the video until ${until}:`, address));
     address.focus(); // It scrolls into view, and can be copied.
     address.select();
   });

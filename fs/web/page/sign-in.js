@@ -7,7 +7,7 @@ const password = document.getElementById("password");
 async function signIn() {
   const body = JSON.stringify({ name: document.getElementById("name").value.trim(), password: password.value });
   const answer = await fetch("/sign-in", { method: "POST", body });
-  if (!answer.ok) throw new Error((await answer.json().catch(() => ({}))).error ?? `The server answers ${answer.status}.`);
+  if (!answer.ok) throw new Error((await answer.json().catch(() => ({}))).error ?? `The server returned HTTP ${answer.status}.`);
 }
 
 form.addEventListener("submit", async (event) => {
@@ -18,11 +18,11 @@ form.addEventListener("submit", async (event) => {
     await signIn();
     location.replace(`/${location.hash}`);
   } catch (error) {
-    trouble.textContent = error instanceof TypeError ? "The server does not answer. Has the mount ended?" : error.message;
+    trouble.textContent = error instanceof TypeError ? "The server does not respond. Is the library still mounted?" : error.message;
     button.disabled = false;
     password.select();
   }
 });
 
 if (new URLSearchParams(location.search).has("link"))
-  trouble.textContent = "This link has ended. Ask whoever sent it for a new one.";
+  trouble.textContent = "This link has expired. Ask whoever sent it for a new one.";

@@ -51,9 +51,9 @@ function post(upload, url, body) {
       if (request.status === 200) resolve(answer);
       else if (request.status >= 500 && request.status !== 507) reject(new Error(answer.error));
       else if (answer.code === "offset" || request.status === 404) reject(new Error());
-      else reject(new Refused(answer.error ?? `The server answers ${request.status}.`));
+      else reject(new Refused(answer.error ?? `The server returned HTTP ${request.status}.`));
     };
-    request.onerror = () => reject(new Error("The connection was cut."));
+    request.onerror = () => reject(new Error("The connection was lost."));
     request.onabort = () => reject(new Stopped());
     request.send(body);
   });
@@ -104,7 +104,7 @@ async function sendThroughCuts(upload) {
       if (error instanceof Refused || error instanceof Stopped) throw error;
       await checkReadable(upload.file);
       upload.piece = Math.max(PIECE_MIN, upload.piece / 2); // a slow connection is cut in the middle of a long one
-      if (error.message) upload.say(`${error.message} It goes on by itself.`);
+      if (error.message) upload.say(`${error.message} The upload resumes automatically.`);
       const pause = Math.min(RETRY_MS_MAX, 250 * (2 ** upload.failures++ - 1)); // none at first
       await new Promise((resolve, reject) => {
         const timer = setTimeout(resolve, pause);
@@ -184,7 +184,7 @@ export function mountUploads(element, currentFolder) {
   let running = 0;
   const list = make("ul", { className: "uploads" });
   const state = make("p", { attributes: { role: "status" } });
-  const rest = make("button", { type: "button", textContent: "Cancel those that wait", hidden: true });
+  const rest = make("button", { type: "button", textContent: "Cancel queued uploads", hidden: true });
   const films = make("input", { type: "file", multiple: true, hidden: true, id: "upload-films" });
   const folder = make("input", { type: "file", webkitdirectory: true, hidden: true, id: "upload-folder" });
   const announce = (text) => {
@@ -283,7 +283,7 @@ export function mountUploads(element, currentFolder) {
   }
   rest.addEventListener("click", () => {
     waiting.length = 0;
-    announce("Only what has begun goes on.");
+    announce("Queued uploads were cancelled; running ones continue.");
   });
   // The whole page takes drops: beside a small area the browser would open the film instead.
   const hasFiles = (event) => event.dataTransfer?.types.includes("Files");
@@ -306,8 +306,8 @@ export function mountUploads(element, currentFolder) {
   });
   forgetOld();
   element.replaceChildren(
-    make("p", { className: "drop" }, "Drop films or folders here, or ",
-      make("button", { type: "button", textContent: "Choose films", onclick: () => films.click() }), " ",
+    make("p", { className: "drop" }, "Drop videos or folders here, or ",
+      make("button", { type: "button", textContent: "Choose videos", onclick: () => films.click() }), " ",
       make("button", { type: "button", textContent: "Choose a folder", onclick: () => folder.click() })),
     films, folder, state, rest, list);
 }

@@ -117,7 +117,7 @@ export function openView(video, path, player) {
     if (!MediaSource.isTypeSupported(film.mime)) {
       throw new Final(`This browser cannot show ${film.tracks[film.video].codec} video. ${elsewhere(film)}`);
     }
-    if (silent) say(`This browser cannot play the film's sound (${silent.codec}). ${elsewhere(film)}`);
+    if (silent) say(`This browser cannot play the audio track (${silent.codec}). ${elsewhere(film)}`);
     buffer = media.addSourceBuffer(film.mime);
     if (film.duration_ms) media.duration = film.duration_ms / 1000;
     audio = `&audio=${film.audio ?? "none"}`;
@@ -240,7 +240,7 @@ export function openView(video, path, player) {
         if (error.code === "ended") continue;
         if (!isPlayable()) {
           note.dataset.waiting = "yes";
-          say(`Waiting for the film: ${error.message}`);
+          say(`Waiting for the video: ${error.message}`);
         }
         await somethingMoved(RETRY_MS);
       }

@@ -42,7 +42,7 @@ function messages(replicas, asked, at) {
     const top = ROWS.message + 10 * (Math.abs(i - from) === 1);
     return [
       draw("path", { class: away ? "message away" : "message", d: `M${x1} ${ROWS.replica - 17} Q${(x1 + x2) / 2} ${2 * top - ROWS.replica + 17} ${x2} ${ROWS.replica - 17}` }),
-      draw("text", { x: at(i), y: ROWS.replica - RADIUS - 8, class: away ? "away" : "" }, away ? "no answer" : milliseconds(replica.answered_us ?? 0)),
+      draw("text", { x: at(i), y: ROWS.replica - RADIUS - 8, class: away ? "away" : "" }, away ? "no response" : milliseconds(replica.answered_us ?? 0)),
     ];
   });
 }
@@ -62,7 +62,7 @@ function fragments(list, width, x, y) {
 }
 
 function describe(consensus) {
-  const said = consensus.replicas.map((r) => `replica ${r.id}: ${r.state === "unreachable" ? "no answer" : r.accepted ? `accepted ${ballot(r.accepted)}` : r.state}`);
+  const said = consensus.replicas.map((r) => `replica ${r.id}: ${r.state === "unreachable" ? "no response" : r.accepted ? `accepted ${ballot(r.accepted)}` : r.state}`);
   return `${consensus.agreed ? "A majority agrees" : "No majority agrees"}. ${said.join("; ")}.`;
 }
 
@@ -105,11 +105,11 @@ function facts(consensus) {
   const { asks, answers } = consensus.messages ?? {};
   return card("This chunk", figures([
     ["Name", consensus.chunk],
-    ["Made by", `replica ${consensus.owner}`],
+    ["Created by", `replica ${consensus.owner}`],
     ["Size", value.bytes !== undefined ? bytes(value.bytes) : null],
     ["Stored as", value.redundancy ? `${redundancy(value.redundancy)}: ${redundancyMeaning(value.redundancy)}` : null],
-    [`Questions of replica ${consensus.asked}, for all chunks`, asks ? `${asks.out} sent, ${asks.in} received` : null],
-    ["Answers", answers ? `${answers.out} sent, ${answers.in} received` : null],
+    [`Requests of replica ${consensus.asked}, for all chunks`, asks ? `${asks.out} sent, ${asks.in} received` : null],
+    ["Responses", answers ? `${answers.out} sent, ${answers.in} received` : null],
   ]));
 }
 

@@ -20,7 +20,7 @@ function replicas(health) {
   const role = (id) => (id === health.leader || health.role === "alone" ? "leads" : "follows");
   const rows = [[`${health.id} (this one)`, mark("up"), role(health.id), link(location.origin), `running for ${duration(health.uptime_s * 1000)}`]];
   for (const peer of health.peers ?? [])
-    rows.push([String(peer.id), peer.reachable ? mark("up") : mark("down", "no answer"), peer.reachable ? role(peer.id) : "",
+    rows.push([String(peer.id), peer.reachable ? mark("up") : mark("down", "no response"), peer.reachable ? role(peer.id) : "",
       link(peer.url), peer.heard_ms_ago === null ? "never heard" : `heard ${duration(peer.heard_ms_ago)} ago`]);
   return card("Metadata replicas", table(["Replica", "State", "Role", "Address", ""], rows));
 }
@@ -71,7 +71,7 @@ async function showChunks(id, list, offset) {
   try {
     const manifest = await ask(`/manifest/${id}?limit=${NAMES}&offset=${offset}`);
     list.append(...(manifest.chunks ?? []).map(chunkLink));
-    if (offset === 0 && !manifest.chunks?.length) list.append(make("li", { textContent: "none: it is kept with the names" }));
+    if (offset === 0 && !manifest.chunks?.length) list.append(make("li", { textContent: "none: stored in the metadata" }));
     if (!manifest.next_offset) return;
     const next = make("button", { type: "button", textContent: "Show more" });
     next.addEventListener("click", () => {

@@ -57,7 +57,7 @@ with Browser() as b:
 
     server.kill()
     server.wait()
-    says(b, "It goes on by itself")
+    says(b, "The upload resumes automatically")
     assert name not in os.listdir(mnt)
     server = serve()
     at = sent(b, max(at, 3 << 20))
