@@ -3,6 +3,7 @@
 ROOMS += fs/cli
 ROOMS += fs/daemon
 ROOMS += fs/cluster
+ROOMS += fs/machine
 ROOMS += fs/command
 ROOMS += fs/screen
 ROOMS += fs/bench

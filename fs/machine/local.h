@@ -1,0 +1,58 @@
+/* local: this machine's files in the configuration directory, usually /etc/vstack.
+ *
+ *   machine.json     who this machine is
+ *   machines.json    the newest list of machines that it has seen (fs/machine/list.h)
+ *   cluster.json     for its mount and commands; follows that list
+ *   tls/             the CA (common/cluster/ca.h), and a directory for each of its members
+ *   mount.conf, node-ID.conf, meta-N.conf   settings of the units (fs/machine/units.h)
+ *   lock             held while any of them is being changed
+ *
+ * Threads: one. On failure `why` is a sentence for the user. */
+#ifndef VS_FS_MACHINE_LOCAL_H
+#define VS_FS_MACHINE_LOCAL_H
+
+#include "fs/machine/list.h"
+
+#define MACHINE_PATH_BYTES 1024
+#define MACHINE_USER       "vstack" /* runs the nodes and replicas */
+
+struct machine_local {
+    char name[MACHINE_NAME_BYTES];
+    struct vs_id uuid;
+    char data[CLUSTER_DATA_BYTES]; /* holds the directories of its replica and its mount */
+    bool is_client;                /* it only mounts, and is not in the list */
+    bool is_viewer;                /* a client that only reads */
+    bool is_founder;               /* it ran `setup`, not `join` */
+    bool is_member;                /* false: setup or join stopped before it started any daemon */
+};
+
+/* Return $VSTACK_CONFIG_DIR; or PREFIX/etc/vstack for a program in a private PREFIX/bin, if that
+ * exists; or /etc/vstack. */
+const char *machine_config_dir(void);
+/* Write the path of a file in that directory. Returns `ret`. */
+const char *machine_config_path(char ret[MACHINE_PATH_BYTES], const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* Wait for the lock. Returns a descriptor, whose closing releases it, or a negative errno. */
+int machine_lock(char why[MACHINE_WHY_BYTES]);
+
+/* -ENOENT: this machine was not set up. */
+int machine_local_load(struct machine_local *ret, char why[MACHINE_WHY_BYTES]);
+int machine_local_save(const struct machine_local *local, char why[MACHINE_WHY_BYTES]);
+/* Write "client/NAME" or "viewer/NAME", the identity of this machine's mount and commands. */
+void machine_local_member(const struct machine_local *local, char ret[CLUSTER_ID_BYTES]);
+
+/* Load machines.json. The revision is 0 if there is none. */
+int machine_saved_list(struct machine_list *ret, char why[MACHINE_WHY_BYTES]);
+int machine_save_list(const struct machine_list *list, char why[MACHINE_WHY_BYTES]);
+/* Write cluster.json: `file`, with this machine's certificate. */
+int machine_save_cluster(const struct machine_local *local, struct cluster_json *file,
+                         char why[MACHINE_WHY_BYTES]);
+/* Load cluster.json, and with it the identity of this process. */
+int machine_load_cluster(struct cluster_json *ret, char why[MACHINE_WHY_BYTES]);
+
+/* Replace a file atomically, unless it already has this text. */
+int machine_save_text(const char *path, const char *text, unsigned mode,
+                      char why[MACHINE_WHY_BYTES]);
+
+#endif
