@@ -68,6 +68,20 @@ int member_set_replace(const struct member_set *s, uint32_t lost, uint32_t pid, 
     return 0;
 }
 
+int member_set_grow(const struct member_set *s, const struct member added[2],
+                    struct member_set *ret)
+{
+    if (member_set_find(s, added[0].pid) >= 0 || member_set_find(s, added[1].pid) >= 0)
+        return -EEXIST;
+    if (s->count + 2 > MEMBER_SET_MAX)
+        return -EINVAL;
+    *ret = *s;
+    ret->epoch++;
+    ret->member[ret->count++] = added[0];
+    ret->member[ret->count++] = added[1];
+    return member_set_is_valid(ret) ? 0 : -EINVAL;
+}
+
 int member_set_encode(const struct member_set *s, struct vs_buf *ret)
 {
     size_t start = ret->len;

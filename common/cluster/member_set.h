@@ -40,6 +40,11 @@ int member_set_find(const struct member_set *s, uint32_t pid);
 int member_set_replace(const struct member_set *s, uint32_t lost, uint32_t pid, const char *url,
                        struct member_set *ret);
 
+/* Make the next set, which has the two members `added` at its end. -EEXIST: one of them is a
+ * member already; -EINVAL: the next set would be invalid. */
+int member_set_grow(const struct member_set *s, const struct member added[2],
+                    struct member_set *ret);
+
 /* Append the encoded set to `ret`. -EINVAL: the set is invalid; -ENOMEM; -EMSGSIZE. */
 int member_set_encode(const struct member_set *s, struct vs_buf *ret);
 /* Decode a set. -VS_ECORRUPT: the bytes or the set are invalid; -VS_ENEWER: unknown format

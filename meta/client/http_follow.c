@@ -52,6 +52,8 @@ static bool use_list_locked(struct meta_http *m, const struct member_set *set)
         atomic_store(&m->listed, listed);
     else
         atomic_fetch_or(&m->listed, listed);
+    if (set->count > 1 && m->is_first_ms_default)
+        m->first_ms = META_HTTP_FIRST_MS;
     m->list_refresh.epoch = set->epoch;
     return true;
 }
@@ -78,7 +80,7 @@ static void refresh_done(struct http_request *req)
     if (said)
         meta_http_use_list(m, &hello.members);
     f->tried = said ? 0 : f->tried | 1u << f->hello.replica;
-    if (!said)
+    if (!said && atomic_load(&m->host_count) > 1) /* A single replica lists nothing. */
         atomic_store(&f->due_ns, vs_now_ns(&vs_clock_system) + META_HTTP_PROBE_MS * VS_NS_PER_MS);
     pthread_mutex_lock(&m->lock);
     f->running = false;
@@ -103,7 +105,7 @@ void meta_http_refresh_list(struct meta_http *m, int64_t now_ns)
     int64_t due_ns = atomic_load(&f->due_ns);
     unsigned replica;
 
-    if (now_ns < due_ns || atomic_load(&m->host_count) == 1 ||
+    if (now_ns < due_ns ||
         !atomic_compare_exchange_strong(&f->due_ns, &due_ns,
                                         now_ns + META_HTTP_REFRESH_MS * VS_NS_PER_MS) ||
         !refresh_begin(m))
@@ -111,5 +113,5 @@ void meta_http_refresh_list(struct meta_http *m, int64_t now_ns)
     replica = meta_http_next_replica(m, f->tried);
     if (replica == META_HTTP_NO_REPLICA)
         replica = meta_http_next_replica(m, f->tried = 0);
-    meta_http_ask_hello(m, &f->hello, replica, m->config.first_ms, false, refresh_done);
+    meta_http_ask_hello(m, &f->hello, replica, m->first_ms, false, refresh_done);
 }

@@ -100,7 +100,7 @@ int meta_http_open_hello(struct meta_http *m, struct meta_wire_hello *ret)
     for (unsigned n = 0; now_ns < end_ns; n++) {
         unsigned left_ms = (unsigned)((end_ns - now_ns) / VS_NS_PER_MS) + 1;
         /* A timeout closes the connection, so a slow TLS handshake needs a longer one next time. */
-        unsigned try_ms = m->config.first_ms * (1 + timeouts / m->host_count);
+        unsigned try_ms = m->first_ms * (1 + timeouts / m->host_count);
         int64_t sent_ns = now_ns;
 
         others = n % m->host_count == 0 ? 0 : others;

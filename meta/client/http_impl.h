@@ -12,6 +12,7 @@
 #include <stdatomic.h>
 
 #define META_HTTP_PATH           "/meta"
+#define META_HTTP_FIRST_MS       300 /* default with several replicas */
 #define META_HTTP_PROBE_MS       200 /* pause between two hellos to a silent replica */
 #define META_HTTP_FIND_LEADER_MS 500 /* least time between two searches for the leader */
 #define META_HTTP_NO_REPLICA     UINT_MAX
@@ -57,6 +58,9 @@ struct meta_http {
     struct meta_client base;
     /* configuration with the defaults filled in; `origins` is not kept */
     struct meta_http_config config;
+    /* time for the first answer; its default changes when a single replica gets company */
+    atomic_uint first_ms;
+    bool is_first_ms_default;
     struct http_host *hosts[META_HTTP_HOSTS_MAX];
     char origin[META_HTTP_HOSTS_MAX][HTTP_ORIGIN_BYTES_MAX];
     atomic_uint host_count; /* number of replicas that were ever known; it only grows */

@@ -48,7 +48,7 @@ static void probe_send(struct vs_job *job)
     struct meta_http_probe *p = vs_container_of(job, struct meta_http_probe, job);
     struct meta_http *m = p->hello.m;
 
-    meta_http_ask_hello(m, &p->hello, p->hello.replica, m->config.first_ms, true, probe_done);
+    meta_http_ask_hello(m, &p->hello, p->hello.replica, m->first_ms, true, probe_done);
 }
 
 void meta_http_mark_silent(struct meta_http *m, unsigned replica)
@@ -118,7 +118,7 @@ static void find_send(struct vs_job *job)
         return;
     }
     l->asked |= 1u << replica;
-    meta_http_ask_hello(m, &l->hello, replica, m->config.first_ms, false, find_done);
+    meta_http_ask_hello(m, &l->hello, replica, m->first_ms, false, find_done);
 }
 
 static void find_done(struct http_request *req)

@@ -108,8 +108,8 @@ static void why_open(int err, const struct meta_options *o, char *why)
     case -EDOM:
         snprintf(why, META_WHY_BYTES,
                  "%.200s was created for another number of replicas than the %u on this command "
-                 "line; start it with its original --peers. The number is fixed: to change it, "
-                 "create a new cluster and copy the videos into it",
+                 "line; start it with its original --peers. To add two replicas, name them in "
+                 "--peers, omit --new, and start them with --join",
                  o->data, o->peer_count + 1);
         break;
     case -VS_ENEWER:
@@ -147,6 +147,7 @@ static int open_member(struct meta_server *m, const struct meta_options *o, bool
         .pid = (uint16_t)o->id,
         .format = m->peers.max_format,
         .member_count = m->peers.members,
+        .may_grow = !o->is_new,
         .read_threads = READ_THREADS,
         .clock = &vs_clock_system,
         .link = replica_http_link(m->peers.http),
@@ -237,6 +238,7 @@ static int join(struct meta_server *m, const struct meta_options *o,
     struct meta_join_config config = { .dir = m->dir.path,
                                        .pid = (uint16_t)o->id,
                                        .lost = (uint16_t)o->replace,
+                                       .is_joining = o->join,
                                        .url = o->url,
                                        .peer_count = o->peer_count,
                                        .link = replica_http_link(m->peers.http),
@@ -265,6 +267,14 @@ static void why_join(int err, const struct meta_options *o, char *why)
 {
     unsigned lost = (unsigned)o->replace, id = (unsigned)o->id;
 
+    if (o->join && err != -VS_EFORGOT) {
+        snprintf(why, META_WHY_BYTES, "replica %u cannot join in %.200s: %s", id, o->data,
+                 err == -EINVAL   ? "--peers must name all current replicas, and two new ones with "
+                                    "the highest ids; GET /health on a replica lists the members"
+                 : err == -EEXIST ? "it holds other metadata; give an empty directory"
+                                  : vs_err_text(err));
+        return;
+    }
     switch (err) {
     case -VS_EFORGOT:
         snprintf(
@@ -301,7 +311,7 @@ static bool may_make(const struct meta_options *o)
  * errno. */
 static int dir_pin(struct meta_server *m, const struct meta_options *o)
 {
-    bool may_create = may_make(o) || (o->replace != 0 && !o->existing);
+    bool may_create = may_make(o) || ((o->replace != 0 || o->join) && !o->existing);
     int r = may_create ? pinned_dir_make(&m->dir, o->data) : pinned_dir_open(&m->dir, o->data);
 
     if (r == 0)
@@ -338,7 +348,7 @@ int meta_open(struct meta_server *m, const struct meta_options *o, char why[META
         r = -ENOENT;
     if (r >= 0)
         r = meta_peers_begin(&m->peers, o);
-    if (r == 0 && o->replace != 0) {
+    if (r == 0 && (o->replace != 0 || o->join)) {
         r = join(m, o, meta_join);
         if (r < 0) {
             why_join(r, o, why);

@@ -26,6 +26,7 @@ const char meta_options_help[] =
     "that\n"
     "                          was never used and an empty directory; --peers names the others\n"
     "                          and this one. At later starts it has no effect\n"
+    "  --join                  be one of two new replicas that enlarge a cluster of 1 or 3\n"
     "  --new                   make new metadata in the empty directory of one of several\n"
     "                          replicas. Only for the first start: a replica that has lost its\n"
     "                          disk has forgotten its promises and must not vote (see --replace)\n"
@@ -121,6 +122,10 @@ static int peers_parse(struct meta_options *o, char *why)
                  (unsigned)o->replace, (unsigned)o->id);
         return -EINVAL;
     }
+    if (o->join && (o->url[0] == '\0' || named == 0 || o->replace != 0 || o->is_new))
+        return vs_explain(-EINVAL, why, CONF_WHY_BYTES,
+                          "--join needs --peers with all replicas, including this one, and "
+                          "excludes --new and --replace");
     if (named == 0 || named == 2 || named == 4)
         return 0;
     snprintf(why, CONF_WHY_BYTES,
@@ -139,6 +144,7 @@ int meta_options_parse(struct meta_options *o, int argc, char **argv, char why[C
         { "--peers", CONF_TEXT, &o->peers, 0, 0, NULL, false },
         { "--cluster", CONF_UUID, &o->cluster, 0, 0, NULL, false },
         { "--replace", CONF_NUMBER, &o->replace, 1, UINT16_MAX, NULL, false },
+        { "--join", CONF_SWITCH, &o->join, 0, 0, NULL, false },
         { "--new", CONF_SWITCH, &o->is_new, 0, 0, NULL, false },
         { "--existing", CONF_SWITCH, &o->existing, 0, 0, NULL, false },
         { "--connections", CONF_NUMBER, &o->connections_max, 16, HTTP_CONNECTIONS_MAX, NULL,

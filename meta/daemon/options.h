@@ -23,6 +23,7 @@ struct meta_options {
     /* id of the lost replica that this one replaces; 0 when there is none */
     uint64_t replace;
     uint64_t connections_max, timeout_s, drain_s, session_idle_s, repair_after_s;
+    bool join; /* this is one of two replicas that enlarge the cluster */
     bool existing, is_new, insecure_lan;
 };
 

@@ -121,6 +121,15 @@ bool meta_peers_leads(const struct meta_peers *p)
     return state.leading;
 }
 
+unsigned meta_peers_count(const struct meta_peers *p)
+{
+    struct member_set set = { .count = 1 };
+
+    if (p->replica != NULL)
+        (void)meta_replica_members(p->replica, &set);
+    return set.count;
+}
+
 unsigned meta_peers_format(const struct meta_peers *p)
 {
     return p->replica != NULL ? meta_replica_format(p->replica) : FORMAT_NEWEST;

@@ -47,6 +47,8 @@ bool meta_peers_leads(const struct meta_peers *p);
  * is unknown, and clients then keep the one that they have. False: this is a single replica, or it
  * does not vote now. */
 bool meta_peers_members(struct meta_peers *p, struct member_set *ret);
+/* Return the number of replicas in the current configuration. */
+unsigned meta_peers_count(const struct meta_peers *p);
 /* Return the cluster format (meta/model/format.h) that this replica knows to be in use. */
 unsigned meta_peers_format(const struct meta_peers *p);
 /* Return the newest format that it accepts: `max_format`, unless the cluster is past that. */

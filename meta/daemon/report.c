@@ -31,7 +31,7 @@ struct vs_json *meta_health_json(struct meta_server *m)
     vs_json_set_u64(j, "id", m->id);
     vs_json_set_text(j, "cluster", cluster);
     vs_json_set_u64(j, "incarnation", m->meta->inc);
-    vs_json_set_u64(j, "replicas", m->peers.members);
+    vs_json_set_u64(j, "replicas", meta_peers_count(&m->peers));
     vs_json_set_text(j, "state", meta_peers_report(&m->peers, j) ? "up" : "no-majority");
     if (meta_client_is_full(m->meta))
         vs_json_set_bool(j, "full", true);

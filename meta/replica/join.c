@@ -29,6 +29,8 @@ void join_step(const struct join *j, const char *what)
     if (j->is_rejoin)
         vs_info("metadata: replica %u was left behind by epoch %llu: %s", j->config->pid,
                 (unsigned long long)j->to.epoch, what);
+    else if (j->config->lost == 0)
+        vs_info("metadata: replica %u joins the cluster: %s", j->config->pid, what);
     else
         vs_info("metadata: replica %u replaces replica %u: %s", j->config->pid, j->config->lost,
                 what);
@@ -401,17 +403,25 @@ static int join_clear(struct join *j)
     return r;
 }
 
-static int join_make(struct join *j)
+static int join_open_acceptor(struct join *j, bool create)
 {
     char path[NS_STORE_PATH_MAX];
     int r = join_path(j, "acceptor", path);
 
     if (r == 0)
-        r = kv_rocks_open(&j->acceptor, path, true, KV_ACCEPTOR);
-    if (r == 0)
+        r = kv_rocks_open(&j->acceptor, path, create, KV_ACCEPTOR);
+    if (r == 0 && create)
         r = acceptor_store_create_joining(j->acceptor, &j->config->cluster, j->config->pid, &j->to);
+    return r == 0 ? acceptor_store_open(&j->store, j->acceptor, j->io) : r;
+}
+
+/* Begin with an empty directory. */
+static int join_make(struct join *j)
+{
+    int r = join_clear(j);
+
     if (r == 0)
-        r = acceptor_store_open(&j->store, j->acceptor, j->io);
+        r = join_open_acceptor(j, true);
     if (r == 0)
         r = ns_store_open(&j->ns, j->config->dir, true);
     if (r == 0)
@@ -464,14 +474,60 @@ static int join_move(struct join *j)
         r = join_open(j);
     }
     if (r == 0)
-        vs_info("metadata: epoch %llu is open: replica %u votes in the place of replica %u; "
-                "writes waited %lld ms, while it copied %llu registers",
-                (unsigned long long)j->to.epoch, j->config->pid, j->config->lost,
+        vs_info("metadata: epoch %llu is open: replica %u votes; writes waited %lld ms, while it "
+                "copied %llu registers",
+                (unsigned long long)j->to.epoch, j->config->pid,
                 (long long)((vs_now_ns(j->config->clock) - begin_ns) / VS_NS_PER_MS),
                 (unsigned long long)j->rest);
     if (r == 0 && j->config->rest != NULL)
         *j->config->rest = j->rest;
     return r;
+}
+
+/* For a growing cluster: repeat the survey until it sets *flag. */
+static int survey_until(struct join *j, const bool *flag)
+{
+    int r = 0;
+
+    if (!*flag)
+        join_step(j, "waiting for the other new replica");
+    while (r == 0 && !*flag) {
+        r = join_pause(j, META_JOIN_AGAIN_NS);
+        r = r < 0 ? r : join_survey(j);
+    }
+    return r;
+}
+
+/* The first, or only, new member: fence the epoch and open the next one. */
+static int join_first(struct join *j)
+{
+    int r = j->config->lost == 0 ? survey_until(j, &j->is_proposed) : 0;
+
+    if (r == 0)
+        r = join_make(j);
+    if (r == 0) {
+        join_step(j, "the others decide on it");
+        r = join_decide(j);
+    }
+    if (r == 0)
+        r = join_copy(j);
+    return r == 0 ? join_move(j) : r;
+}
+
+/* The second new member. Its directory is never cleared again, because without it this id would be
+ * refused once the epoch is open. It ends as that of a member without records. */
+static int join_late(struct join *j)
+{
+    struct acceptor_members left = { .state = ACCEPTOR_LEFT };
+    int r = j->is_begun ? join_open_acceptor(j, false) : join_make(j);
+
+    j->is_begun = true;
+    if (r == 0 && !j->is_open && !j->is_proposed)
+        r = join_decide(j);
+    if (r == 0)
+        r = survey_until(j, &j->is_open);
+    left.set = j->to;
+    return r == 0 ? acceptor_members_commit(j->store, &left) : r;
 }
 
 static int join_attempt(const struct meta_join_config *config)
@@ -481,26 +537,12 @@ static int join_attempt(const struct meta_join_config *config)
 
     if (r == 0)
         r = join_look(&j);
-    if (r == 1) {
-        join_close(&j);
-        return 0;
-    }
     if (r == 0)
         r = join_survey(&j);
     if (r == 0)
-        r = join_clear(&j);
-    if (r == 0)
-        r = join_make(&j);
-    if (r == 0) {
-        join_step(&j, "the others decide on it");
-        r = join_decide(&j);
-    }
-    if (r == 0)
-        r = join_copy(&j);
-    if (r == 0)
-        r = join_move(&j);
+        r = j.is_late ? join_late(&j) : join_first(&j);
     join_close(&j);
-    return r;
+    return r == 1 ? 0 : r;
 }
 
 /* False: another attempt may succeed. */

@@ -1,5 +1,6 @@
-/* join: a new replica replaces a lost one (docs/CHUNKPAXOS.md, "Membership"). meta_join() turns an
- * empty directory into one that meta_replica_open() opens as a member of the next epoch.
+/* join: a new replica replaces another one, or two new ones enlarge the cluster
+ * (docs/CHUNKPAXOS.md, "Membership"). meta_join() turns an empty directory into one that
+ * meta_replica_open() opens as a member of the next epoch.
  *
  * Happy path: the other replicas report the current configuration, and the journal decides on the
  * next one. While the others continue to work, the registers of every member that stays and the
@@ -9,6 +10,10 @@
  * directory has no meaning, so after an error or a crash everything begins again. For a directory
  * that belongs to a member already, the call does nothing. An id that was a member before and has
  * lost its disk is refused for ever, because it does not know its own promises.
+ *
+ * Of two new replicas, the one with the lower id does all this, but only after the other one has
+ * created its directory and proposed the configuration. That other one waits until the epoch is
+ * open, and is then a late member (meta/replica/rejoin.h).
  *
  * Threads: one; it blocks, and waits for replicas that do not answer until it is told to stop. */
 #ifndef VS_META_REPLICA_JOIN_H
@@ -31,7 +36,10 @@ struct meta_join_config {
     /* It is made if it does not exist. All pointers below must stay valid during the call. */
     const char *dir;
     struct vs_id cluster;
+    /* With `lost` 0 the cluster grows. Then `peer` names all other members of the next epoch, of
+     * which the two with the highest ids are new. */
     uint16_t pid, lost;
+    bool is_joining; /* for meta_rejoin(): the directory may come from a growth of the cluster */
     /* address at which the others reach this replica; may be empty if their link knows it */
     const char *url;
     /* the other replicas that are known, with their addresses */

@@ -71,14 +71,70 @@ static bool all_stay_said(const struct join *j, const uint32_t *said, unsigned c
     return true;
 }
 
+/* Find the two new members of a growing cluster, which have the highest ids. */
+static void find_newcomers(const struct meta_join_config *c, struct member ret[2])
+{
+    ret[0] = (struct member){ .pid = 0 };
+    ret[1] = (struct member){ .pid = c->pid };
+    snprintf(ret[1].url, sizeof(ret[1].url), "%s", c->url);
+    for (unsigned i = 0; i < c->peer_count; i++) {
+        if (c->peer[i].pid > ret[1].pid) {
+            ret[0] = ret[1];
+            ret[1] = c->peer[i];
+        } else if (c->peer[i].pid > ret[0].pid) {
+            ret[0] = c->peer[i];
+        }
+    }
+}
+
+/* Set j->from and j->to for a growing cluster. `best` is the newest configuration: the current one,
+ * or the next one if an earlier attempt has fenced a member. */
+static int plan_growth(struct join *j, const struct member_set *best, const struct member added[2])
+{
+    const struct meta_join_config *c = j->config;
+    int r = 0;
+
+    j->from = j->to = *best;
+    if (best->count >= 3 && best->member[best->count - 2].pid == added[0].pid &&
+        best->member[best->count - 1].pid == added[1].pid) {
+        j->from.count -= 2;
+        j->from.epoch--;
+    } else {
+        r = member_set_grow(best, added, &j->to);
+        add_urls(j, &j->to);
+    }
+    if (r < 0 || j->to.count != c->peer_count + 1 || member_set_find(&j->from, c->pid) >= 0)
+        return -EINVAL;
+    for (unsigned i = 0; i < c->peer_count; i++)
+        if (member_set_find(&j->to, c->peer[i].pid) < 0)
+            return -EINVAL;
+    return 0;
+}
+
+static int plan_replacement(struct join *j, const struct member_set *best)
+{
+    int r;
+
+    if (member_set_find(best, j->config->pid) >= 0)
+        return resume(j, best);
+    j->from = *best;
+    r = member_set_replace(best, j->config->lost, j->config->pid, j->config->url, &j->to);
+    add_urls(j, &j->to);
+    return r;
+}
+
 int join_survey(struct join *j)
 {
     struct member_set best = { 0 }, set;
+    struct member added[2];
     uint32_t said[MEMBER_SET_MAX];
     unsigned said_count = 0;
     struct membership_msg state;
+    uint64_t applied = 0;
     int r = -VS_EDOWN, at;
 
+    find_newcomers(j->config, added);
+    j->is_late = j->config->lost == 0 && added[1].pid == j->config->pid;
     for (unsigned i = 0; i < j->config->peer_count; i++) {
         int err = join_who(j, j->config->peer[i].pid, &state, &set);
 
@@ -86,25 +142,26 @@ int join_survey(struct join *j)
             return err;
         if (err < 0)
             continue;
-        if (member_set_find(&set, j->config->pid) >= 0 && state.whole)
-            return -VS_EFORGOT; /* The epoch is open, so this id may have voted in it. */
+        if (member_set_find(&set, j->config->pid) >= 0 && state.whole) {
+            /* The epoch is open, so this id may have voted in it. A late member has created its
+             * directory before that, which proves that it has not. */
+            j->is_open = true;
+            j->to = set;
+            return j->is_late && j->is_begun ? 0 : -VS_EFORGOT;
+        }
         if (set.epoch > best.epoch)
             best = set;
+        applied = state.mark > applied ? state.mark : applied;
         said[said_count++] = j->config->peer[i].pid;
         r = 0;
     }
     if (r < 0)
         return r;
     at = member_set_find(&best, j->config->pid);
-    if (at >= 0) {
-        r = resume(j, &best);
-    } else {
-        j->from = best;
-        r = member_set_replace(&best, j->config->lost, j->config->pid, j->config->url, &j->to);
-        add_urls(j, &j->to);
-    }
+    r = j->config->lost == 0 ? plan_growth(j, &best, added) : plan_replacement(j, &best);
     if (r == 0 && !paxos_fence_sizes(j->from.count, j->to.count))
         r = -EINVAL;
+    j->is_proposed = applied >= j->to.epoch;
     j->stay = 0;
     for (unsigned i = 0; r == 0 && i < j->from.count; i++)
         if (member_set_find(&j->to, j->from.member[i].pid) >= 0)

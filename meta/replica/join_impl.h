@@ -29,6 +29,9 @@ struct join {
     uint64_t rest;     /* number of registers copied after the fence, while writes wait */
     /* set by meta_rejoin(): fence.members are then those members of `to` that vote already */
     bool is_rejoin;
+    bool is_late;     /* this is the second of two new members, which does not fence */
+    bool is_proposed; /* a member has applied a configuration for the next epoch */
+    bool is_open;     /* for a late member: the epoch is open */
     struct vs_buf answer, storage;
 };
 

@@ -110,6 +110,8 @@ static int rejoin_survey(struct rejoin *l)
     if (r < 0)
         return r;
     own = member_set_find(&best, l->j.config->pid);
+    if (best.epoch < l->now.set.epoch && l->j.config->is_joining && !l->now.whole)
+        return -VS_EDOWN; /* It has no namespace yet, so it must not serve. */
     if (best.epoch < l->now.set.epoch || own < 0)
         return NOT_NEEDED; /* The epoch is not open yet, or this replica was replaced. */
     if (best.epoch == l->now.set.epoch && paxos_fence_keeps(l->begin, own, l->now.whole))

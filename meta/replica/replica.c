@@ -260,6 +260,17 @@ static int receive_journal(struct meta_replica *m, const struct meta_replica_fra
     return r == -ENOBUFS ? -EAGAIN : r;
 }
 
+/* Say whether another replica claims to vote in an epoch that has this one as its only member. It
+ * was created as a cluster of its own, instead of joining. */
+static bool is_rival(const struct meta_replica *m, const struct meta_replica_frame *f,
+                     const struct replica_frame *frame)
+{
+    const struct member_set *first = &m->members_at_open.set;
+
+    return first->count == 1 && frame->head.epoch == first->epoch && f->from != m->client.pid &&
+           (frame->kind == REPLICA_FRAME_ASKS || frame->kind == REPLICA_FRAME_JOURNAL);
+}
+
 void meta_replica_receive(struct meta_replica *m, struct meta_replica_frame *f)
 {
     struct replica_frame frame;
@@ -268,6 +279,8 @@ void meta_replica_receive(struct meta_replica *m, struct meta_replica_frame *f)
     f->status = replica_frame_open(f->bytes, f->len, &frame);
     if (f->status == 0 && vs_id_cmp(&frame.head.cluster, &m->client.cluster) != 0)
         f->status = -ESTALE;
+    if (f->status == 0 && is_rival(m, f, &frame))
+        f->status = -EPERM;
     if (f->status == 0 && frame.kind == REPLICA_FRAME_ASKS) {
         reg_serve_frame(m->serve, f);
         return;

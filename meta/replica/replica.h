@@ -38,6 +38,7 @@ struct meta_replica_config {
     uint16_t pid;
     unsigned member_count; /* number of members with this one: 1, 3 or 5 */
     uint16_t members[JOURNAL_REPLICAS_MAX];
+    bool may_grow;         /* `members` may name two that have not joined yet */
     unsigned read_threads; /* 0 means 2 */
     unsigned patience_ms;  /* 0 means META_REPLICA_PATIENCE_MS */
     bool in_memory;        /* for tests */

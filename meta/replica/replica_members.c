@@ -47,6 +47,14 @@ static int store_first_members(struct meta_replica *m, const struct meta_replica
     return acceptor_members_commit(m->dir.store, &first);
 }
 
+/* Say whether the caller's number of members fits the stored configuration. It may be outdated
+ * after a change, or name the two members that are about to join. */
+static bool is_count_plausible(const struct member_set *set, const struct meta_replica_config *c)
+{
+    return set->count == c->member_count || (set->epoch > 1 && c->member_count > 1) ||
+           (c->may_grow && set->count + 2 == c->member_count);
+}
+
 int replica_open_members(struct meta_replica *m, const struct meta_replica_config *c)
 {
     int r = acceptor_members(m->dir.store) == NULL ? store_first_members(m, c) : 0;
@@ -56,9 +64,9 @@ int replica_open_members(struct meta_replica *m, const struct meta_replica_confi
     m->members_at_open = *acceptor_members(m->dir.store);
     if (m->members_at_open.state == ACCEPTOR_JOINING)
         return -EINPROGRESS;
-    if (m->members_at_open.set.count != c->member_count)
+    if (!is_count_plausible(&m->members_at_open.set, c))
         return -EDOM;
-    m->is_alone = m->members_at_open.set.count == 1;
+    m->is_alone = c->member_count == 1;
     replica_members_changed(m, &m->members_at_open.set);
     return 0;
 }

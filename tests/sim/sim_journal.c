@@ -45,7 +45,7 @@ static void sj_setup_clients(struct sim_journal *s)
 static void sj_setup_admin(struct sim_journal *s)
 {
     s->admin = (struct sj_admin){ .proc = world_proc_add(s->w, "admin", 0), .epoch = 1 };
-    if (world_chance(s->w, 30))
+    if (world_chance(s->w, 30) || s->members == 1) /* A single replica grows to three. */
         s->admin.changes = 1 + (unsigned)world_below(s->w, 2);
     world_timer(s->w, s->admin.proc, world_below(s->w, 3 * WORLD_S), SJ_T_ADMIN, 0);
     memset(s->cut_us, 0, sizeof(s->cut_us));
@@ -66,7 +66,8 @@ static void sj_setup(void *sys, struct sim_world *w)
 
     s->w = w;
     sj_ghost_reset(s);
-    members = world_chance(w, 75) ? 3 : 5;
+    members = (unsigned)world_below(w, 100);
+    members = members < 6 ? 1 : members < 75 ? 3 : 5;
     s->replicas = members + 2;
     s->clients = 2 + (unsigned)world_below(w, SJ_CLIENTS - 1);
     s->ring = 8 + 4 * (unsigned)world_below(w, (SJ_RING - 8) / 4 + 1);
@@ -84,7 +85,7 @@ static void sj_setup(void *sys, struct sim_world *w)
     if (world_chance(w, 5)) /* disks that hang */
         world_rates(w)->sync_us = (100 + world_below(w, 2000)) * WORLD_MS;
     sj_setup_ops(s);
-    frail = (unsigned)world_below(w, members);
+    frail = members > 1 ? (unsigned)world_below(w, members) : SJ_REPLICAS;
     for (unsigned i = 0; i < s->replicas; i++) /* at most one disk is lost, of the first set */
         s->replica[i].proc = world_proc_add(w, names[i], i == frail ? may | WORLD_MAY_WIPE : may);
     sj_setup_clients(s);

@@ -69,7 +69,7 @@ static void admin_begin(struct sim_journal *s)
         unsigned second = admin_spare(s, members | spare);
 
         a->changes--;
-        if (__builtin_popcount(members) == 3 && second != 0)
+        if (__builtin_popcount(members) <= 3 && second != 0)
             members |= spare | second;
         else
             members = (members & ~admin_some(s, members)) | spare;

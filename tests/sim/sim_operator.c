@@ -34,7 +34,7 @@ static void remove_one(struct reg_sim *s, struct reg_config *c)
 static void change_begin(struct reg_sim *s)
 {
     unsigned newcomer = s->voters + s->spares_used, spares = s->replicas - newcomer;
-    unsigned add = 1 + (unsigned)world_below(s->w, spares), n = s->config.n;
+    unsigned n = s->config.n, add = n == 1 ? 2 : 1 + (unsigned)world_below(s->w, spares);
     bool grows = add == 2 && n < PAXOS_ACCEPTORS_MAX;
 
     s->coming = s->config;
@@ -73,7 +73,8 @@ void reg_operator_timer(struct reg_sim *s)
 
     if (world_healed(s->w))
         return;
-    if (calm && s->wiped == 0 && world_chance(s->w, 30) && world_up(s->w, victim))
+    if (calm && s->wiped == 0 && s->config.n > 1 && world_chance(s->w, 30) &&
+        world_up(s->w, victim))
         world_crash(s->w, victim, true);
     else if (calm && spares_up(s))
         change_begin(s);

@@ -48,8 +48,10 @@ static void setup_shape(struct reg_sim *s)
 {
     struct sim_world *w = s->w;
     unsigned spares = world_chance(w, 40) ? 1 + (unsigned)world_below(w, 2) : 0;
+    unsigned size = (unsigned)world_below(w, 100);
 
-    s->voters = world_chance(w, spares > 0 ? 65 : 75) ? 3 : 5; /* of three, none comes late */
+    /* Of three, none comes late. A single replica grows to three. */
+    s->voters = spares == 2 && size < 15 ? 1 : size < (spares > 0 ? 65 : 75) ? 3 : 5;
     s->replicas = s->voters + spares;
     s->keys_wanted = world_chance(w, 80) ? 1 + (unsigned)world_below(w, 4) : REG_KEYS_MAX;
     if (s->replicas > s->voters && world_chance(w, 25))

@@ -43,7 +43,7 @@ daemon_stop
 meta_refused 'is the directory of replica 1, not of 2.*--id 1' --id 2 --listen 127.0.0.1:0 --data "$META_DATA"
 meta_refused "belongs to cluster $cluster, not to" "${ARGS[@]}" 127.0.0.1:0 --cluster $UUID
 meta_refused "was created for another number of replicas than the 3" "${ARGS[@]}" 127.0.0.1:0 \
-    --peers "$PEERS" --cluster "$cluster"
+    --peers "$PEERS" --cluster "$cluster" --new
 meta_start --existing --cluster "$cluster"
 equal "cluster after a restart" "$(meta_get /health | jq -er .cluster)" "$cluster"
 daemon_stop

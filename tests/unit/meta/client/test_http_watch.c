@@ -32,7 +32,7 @@ static int setup(void **state)
     assert_int_equal(vs_exec_start(&f->m.config.exec, "http", 1), 0);
     assert_int_equal(http_client_start(&f->m.config.client, f->m.config.exec), 0);
     assert_int_equal(meta_wire_ask_hello(&f->m.hello), 0);
-    f->m.config.first_ms = HTTP_RIG_LONG_MS;
+    f->m.first_ms = HTTP_RIG_LONG_MS;
     f->m.list_refresh.epoch = 1;
     for (unsigned i = 0; i < REPLICAS; i++) {
         f->script[i] = http_script_start(http_say_and_close, "");
