@@ -125,8 +125,8 @@ static void what_is_no_request_is_answered_here(void **state)
     raw_read(fd, false, &a);
     assert_int_equal(a.status, 400);
     assert_true(a.whole);
-    assert_string_equal(a.body, "{\"error\":\"This is no HTTP request; plain HTTP/1.1 is spoken "
-                                "here.\",\"code\":\"http\"}\n");
+    assert_string_equal(a.body, "{\"error\":\"Not an HTTP request; this port expects plain "
+                                "HTTP/1.1.\",\"code\":\"http\"}\n");
     raw_answer_close(&a);
     assert_true(raw_is_closed(fd));
     assert_int_equal(sem_trywait(&x->handed), -1);

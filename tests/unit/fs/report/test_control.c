@@ -365,7 +365,7 @@ static void what_is_no_command_is_refused_with_a_sentence(void **state)
     check_refused(r, "{}", "no command");
     check_refused(r, "[]", "no command");
     check_refused(r, "{\"command\":7}", "no command");
-    check_refused(r, "{\"command\":\"frob\"}", "frob: not understood");
+    check_refused(r, "{\"command\":\"frob\"}", "frob: unknown command");
     check_refused(r, "{\"command\":\"inbox-publish\"}", "missing argument");
     check_refused(r, "{\"command\":\"inbox-cancel\"}", "missing argument");
     check_refused(r, "{\"command\":\"node-replace\",\"id\":\"n1\"}", "missing argument");

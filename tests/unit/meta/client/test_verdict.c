@@ -195,7 +195,7 @@ static void an_expiring_certificate_is_added_to_any_cause(void **state)
     x->replicas[1].ending = (struct ending){
         2, { { .name = "node/n1", .ends_s = 9 * DAY_S }, { .name = "meta/2", .ends_s = 5 * DAY_S } }
     };
-    check(x, "degraded", "certificate", "the certificate of meta/2 (and 1 more) ends in 4 days");
+    check(x, "degraded", "certificate", "the certificate of meta/2 (and 1 more) expires in 4 days");
     x->replicas[2].reachable = false;
     check(x, "degraded", "replica_down", "before another one fails; the certificate of meta/2");
 }
