@@ -20,7 +20,8 @@
 #include <unistd.h>
 
 #define STACK_DEPTH_MAX 8 /* of block devices on top of each other */
-#define BOOT_ID_BYTES   64
+#define ID_FILE_BYTES   64
+#define BOOT_ID_FILE    "proc/sys/kernel/random/boot_id"
 #define UUID_TEXT_BYTES 37
 
 static uint64_t hash_text(uint64_t seed, const char *text, size_t len)
@@ -30,29 +31,52 @@ static uint64_t hash_text(uint64_t seed, const char *text, size_t len)
     return seed;
 }
 
-static uint64_t machine;
-
-static void machine_read(void)
+/* Hash the identifier in ROOT/NAME. A missing file counts as empty. */
+static uint64_t hash_id_file(uint64_t seed, const char *root, const char *name)
 {
-    VS_AUTO_FREE char *boot_id = NULL;
+    VS_AUTO_FREE char *text = NULL;
+    char path[PATH_MAX];
     size_t len = 0;
 
-    if (text_file_load("/proc/sys/kernel/random/boot_id", BOOT_ID_BYTES, &boot_id, &len) < 0)
-        len = 0; /* All such machines count as one. */
-    machine = hash_text(1, boot_id, len) | 1;
+    snprintf(path, sizeof(path), "%s/%s", root, name);
+    if (text_file_load(path, ID_FILE_BYTES, &text, &len) < 0)
+        len = 0;
+    return hash_text(seed, text, len) | 1;
+}
+
+uint64_t device_machine_in(const char *root, const char *name)
+{
+    if (name != NULL && name[0] != '\0')
+        return hash_text(2, name, strlen(name)) | 1;
+    return hash_id_file(hash_id_file(1, root, BOOT_ID_FILE), root, "etc/machine-id");
+}
+
+static pthread_once_t ids_once = PTHREAD_ONCE_INIT;
+static uint64_t kernel, machine;
+
+static void ids_read(void)
+{
+    kernel = hash_id_file(1, "", BOOT_ID_FILE);
+    machine = device_machine_in("", getenv("VSTACK_MACHINE"));
 }
 
 uint64_t device_machine(void)
 {
-    static pthread_once_t once = PTHREAD_ONCE_INIT;
-
-    pthread_once(&once, machine_read);
+    pthread_once(&ids_once, ids_read);
     return machine;
 }
 
+void device_machine_set(const char *name)
+{
+    pthread_once(&ids_once, ids_read);
+    machine = device_machine_in("", name);
+}
+
+/* Device names belong to the kernel, whichever machine its containers claim to be. */
 static uint64_t local_id(const char *name)
 {
-    return hash_text(device_machine(), name, strlen(name));
+    pthread_once(&ids_once, ids_read);
+    return hash_text(kernel, name, strlen(name));
 }
 
 /* Resolve DIR/NAME. False: it does not exist. */

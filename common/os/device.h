@@ -25,7 +25,12 @@ void device_identify(int dir_fd, struct device_identity *ret);
 void device_identify_in(const char *root, dev_t dev, const char *btrfs_uuid,
                         struct device_identity *ret);
 
-/* Identify the running kernel, so that containers on one host are one machine. Never 0. */
+/* Identify this machine; never 0. That is the name in $VSTACK_MACHINE, or else the boot id together
+ * with /etc/machine-id: clones of a system differ in the first, and containers in the second. */
 uint64_t device_machine(void);
+/* Name this machine. Call it before any thread starts. */
+void device_machine_set(const char *name);
+/* The identity for this name, or, if it is NULL or empty, for the files below `root`. */
+uint64_t device_machine_in(const char *root, const char *name);
 
 #endif

@@ -25,6 +25,9 @@ static const char tree[] =
     "disk nvme0n1 259:0; disk nvme0n2 259:1; mkdir $D/nvme0\n"
     "ln -s $D/nvme0 $D/nvme0n1/device; ln -s $D/nvme0 $D/nvme0n2/device\n"
     "ln -s $D/dm-0 $D/sdb sys/fs/btrfs/u1/devices/\n"
+    "ids() { mkdir -p $1/proc/sys/kernel/random $1/etc; echo $3 >$1/etc/machine-id\n"
+    "echo $2 >$1/proc/sys/kernel/random/boot_id; }\n"
+    "ids host b1 m1; ids same b1 m1; ids container b1 m2; ids clone b2 m1\n"
     "printf '1 2 0:%s / /m rw shared:1 - %s %s rw\\n' 50 zfs tank 51 zfs tank/a/b 52 zfs tank2/a "
     "60 nfs4 nas:/a 61 cifs //nas/b 62 nfs other:/a 70 tmpfs x 71 tmpfs x >proc/self/mountinfo\n";
 
@@ -105,6 +108,24 @@ static void what_cannot_be_resolved_is_a_disk_of_its_own(void **state)
     assert_int_not_equal(only_disk(253, 2), only_disk(8, 0));
 }
 
+static uint64_t machine_of(const char *system, const char *name)
+{
+    char path[TEMP_DIR_BYTES + 16];
+
+    snprintf(path, sizeof(path), "%s/%s", root, system);
+    return device_machine_in(path, name);
+}
+
+static void a_machine_is_its_name_or_else_its_boot_id_and_machine_id(void **state)
+{
+    (void)state;
+    assert_int_equal(machine_of("host", NULL), machine_of("same", ""));
+    assert_int_not_equal(machine_of("host", NULL), machine_of("container", NULL));
+    assert_int_not_equal(machine_of("host", NULL), machine_of("clone", NULL));
+    assert_int_equal(machine_of("host", "alpha"), machine_of("clone", "alpha"));
+    assert_int_not_equal(machine_of("host", "alpha"), machine_of("host", "beta"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -112,6 +133,7 @@ int main(void)
         cmocka_unit_test(subvolumes_and_datasets_share_both),
         cmocka_unit_test(a_file_server_is_one_disk),
         cmocka_unit_test(what_cannot_be_resolved_is_a_disk_of_its_own),
+        cmocka_unit_test(a_machine_is_its_name_or_else_its_boot_id_and_machine_id),
     };
 
     return cmocka_run_group_tests(tests, setup, teardown);
