@@ -52,7 +52,7 @@ cl_down
 
 # An emptied directory is a missing disk, not a new one.
 mv "$DATA/metas/1" "$CASE_DIR/aside"
-vs_refused 'replica 1 did not start: .*holds no metadata' up --dir "$DATA" "$MNT"
+vs_refused 'replica 1 did not start: .*has no metadata, but should hold' up --dir "$DATA" "$MNT"
 refute test -e "$DATA/metas/1/acceptor"
 mv "$CASE_DIR/aside" "$DATA/metas/1"
 cl_up
