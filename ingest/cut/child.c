@@ -7,12 +7,14 @@
 #include "ingest/cut/sandbox.h"
 #include <malloc.h>
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 /* Freed memory up to this size is used again for the next picture. By default the kernel gets back
  * that of each large picture, and clears new memory for the next one. */
-#define CHILD_KEPT_BYTES (32 << 20)
+#define CHILD_KEPT_BYTES    (32 << 20)
+#define CHILD_BAD_READS_MAX 1000 /* in a row */
 
 int child_read(void *dst, size_t len)
 {
@@ -27,6 +29,58 @@ int child_send(uint8_t type, const void *payload, size_t len)
     cutter_header_encode(header, type, (uint32_t)len);
     r = fd_write_all(CUTTER_FD_OUT, header, sizeof(header));
     return r < 0 ? r : fd_write_all(CUTTER_FD_OUT, payload, len);
+}
+
+int child_read_request(struct child_request *ret)
+{
+    uint8_t bytes[CUTTER_REQUEST_BYTES];
+    struct vs_rd r = vs_rd_init(bytes, sizeof(bytes));
+
+    if (child_read(bytes, sizeof(bytes)) < 0)
+        return -EPIPE;
+    ret->from_ms = vs_rd_u32(&r);
+    ret->stream = vs_rd_u32(&r);
+    ret->to_ms = vs_rd_u32(&r);
+    ret->audio_mode = vs_rd_u32(&r);
+    return 0;
+}
+
+static char last_error[120];
+
+__attribute__((format(printf, 3, 0))) static void keep_error(void *context, int level,
+                                                             const char *format, va_list arguments)
+{
+    (void)context;
+    if (level > AV_LOG_ERROR)
+        return;
+    vsnprintf(last_error, sizeof(last_error), format, arguments);
+    last_error[strcspn(last_error, "\n")] = '\0';
+}
+
+void child_capture_errors(void)
+{
+    av.av_log_set_callback(keep_error);
+}
+
+void child_error_text(int err, char *ret, size_t bytes)
+{
+    char text[AV_ERROR_MAX_STRING_SIZE];
+
+    av.av_strerror(err, text, sizeof(text));
+    if (last_error[0] != '\0')
+        snprintf(ret, bytes, "%s (%s)", text, last_error);
+    else
+        snprintf(ret, bytes, "%s", text);
+}
+
+int child_fail(enum cutter_failure reason, const char *action, int err)
+{
+    char cause[192], message[256];
+
+    child_error_text(err, cause, sizeof(cause));
+    snprintf(message, sizeof(message), "%c%.60s: %s", (char)reason, action, cause);
+    (void)child_send(CUTTER_FAILED, message, strlen(message));
+    return err;
 }
 
 /* Refuse to open further files, which a container can name (playlists, concat scripts). */
@@ -54,6 +108,33 @@ AVFormatContext *child_context(AVIOContext *io)
     c->format_whitelist =
         av.av_strdup("matroska,webm,mov,mp4,m4a,3gp,3g2,mj2,avi,flv,ogg,mpeg,mpegts,asf,mxf,rm");
     return c;
+}
+
+int child_read_packet(AVFormatContext *c, AVPacket *ret)
+{
+    int r = AVERROR(EAGAIN);
+
+    for (unsigned i = 0;
+         i < CHILD_BAD_READS_MAX && (r == AVERROR(EAGAIN) || r == AVERROR_INVALIDDATA); i++)
+        r = av.av_read_frame(c, ret);
+    return r;
+}
+
+int child_open_decoder(const AVStream *st, AVCodecContext **ret)
+{
+    const AVCodec *codec = av.avcodec_find_decoder(st->codecpar->codec_id);
+    AVCodecContext *c = codec != NULL ? av.avcodec_alloc_context3(codec) : NULL;
+    int r =
+        c != NULL ? av.avcodec_parameters_to_context(c, st->codecpar) : AVERROR_DECODER_NOT_FOUND;
+
+    if (r < 0)
+        return r;
+    c->thread_count = 1; /* This process may start no threads. */
+    c->pkt_timebase = st->time_base;
+    r = av.avcodec_open2(c, codec, NULL);
+    if (r >= 0)
+        *ret = c;
+    return r;
 }
 
 uint32_t child_time_ms(const AVStream *st, int64_t ts)
@@ -92,6 +173,8 @@ static int child_run(const char *format)
         r = cutter_child_view();
     else if (strcmp(format, CUTTER_PICTURE_FORMAT) == 0)
         r = cutter_child_picture();
+    else if (strcmp(format, CUTTER_SUBTITLES_FORMAT) == 0)
+        r = cutter_child_subtitles();
     else
         r = format[0] != '\0' ? cutter_child_live(format) : cutter_child_probe();
     return r < 0 ? 1 : 0;

@@ -12,6 +12,22 @@ int cutter_child_live(const char *format);
 int cutter_child_probe(void);
 int cutter_child_view(void);
 int cutter_child_picture(void);
+int cutter_child_subtitles(void);
+
+/* The fields of struct cutter_view (ingest/cut/view.h) that the parent sends. */
+struct child_request {
+    uint32_t from_ms, stream, to_ms, audio_mode;
+};
+
+/* Read the request, which follows the file size. */
+int child_read_request(struct child_request *ret);
+
+/* Keep the last error that the libraries log, for the two functions below. */
+void child_capture_errors(void);
+/* Describe `err`, an error code of the libraries. */
+void child_error_text(int err, char *ret, size_t bytes);
+/* Report to the parent that `action` ("cannot read the file") has failed. Returns `err`. */
+int child_fail(enum cutter_failure reason, const char *action, int err);
 
 /* Read or write exactly `len` bytes on the pipes. Returns 0, or a negative code at the end or after
  * an error. */
@@ -24,6 +40,11 @@ AVFormatContext *child_context(AVIOContext *io);
 
 /* Make such a context for the stored file that the parent serves, with a buffer of that size. */
 AVFormatContext *child_file_context(int buffer_bytes);
+
+/* Like av_read_frame(), but skips damaged packets. */
+int child_read_packet(AVFormatContext *c, AVPacket *ret);
+
+int child_open_decoder(const AVStream *st, AVCodecContext **ret);
 
 /* Fill in the container, the streams, the duration and the bit rate. */
 void child_describe(const AVFormatContext *c, struct mf_media *m);

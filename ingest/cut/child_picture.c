@@ -13,18 +13,6 @@
 #define PICTURE_AVIO_BYTES  (128 << 10)
 #define PICTURE_PACKETS_MAX 4000 /* packets of all streams that are read for it */
 
-static AVCodecContext *decoder_open(const AVStream *st)
-{
-    const AVCodec *codec = av.avcodec_find_decoder(st->codecpar->codec_id);
-    AVCodecContext *c = codec != NULL ? av.avcodec_alloc_context3(codec) : NULL;
-
-    if (c == NULL || av.avcodec_parameters_to_context(c, st->codecpar) < 0)
-        return NULL;
-    c->thread_count = 1; /* This process may start no threads. */
-    c->skip_frame = AVDISCARD_NONKEY;
-    return av.avcodec_open2(c, codec, NULL) < 0 ? NULL : c;
-}
-
 /* Decode the next keyframe. */
 static int decode_next(AVFormatContext *in, int video, AVCodecContext *c, AVFrame *ret)
 {
@@ -152,10 +140,10 @@ int cutter_child_picture(void)
     AVFormatContext *in = child_file_context(PICTURE_AVIO_BYTES);
     AVFrame *whole = av.av_frame_alloc(), *small = av.av_frame_alloc();
     AVCodecContext *decoder;
-    uint8_t request[8]; /* that of a view, without a meaning here */
+    struct child_request request; /* that of a view, without a meaning here */
     int video, r;
 
-    if (in == NULL || whole == NULL || small == NULL || child_read(request, sizeof(request)) < 0)
+    if (in == NULL || whole == NULL || small == NULL || child_read_request(&request) < 0)
         return -ENOMEM;
     in->fps_probe_size = 0;
     r = av.avformat_open_input(&in, "", NULL, NULL);
@@ -163,9 +151,9 @@ int cutter_child_picture(void)
         return r;
     av.avformat_find_stream_info(in, NULL);
     video = child_video_stream(in);
-    decoder = video >= 0 ? decoder_open(in->streams[video]) : NULL;
-    if (decoder == NULL)
+    if (video < 0 || child_open_decoder(in->streams[video], &decoder) < 0)
         return -ENOTSUP;
+    decoder->skip_frame = AVDISCARD_NONKEY;
     if (in->duration > 0)
         (void)av.av_seek_frame(
             in, -1, in->duration / 10 + (in->start_time != AV_NOPTS_VALUE ? in->start_time : 0),

@@ -1,42 +1,79 @@
-/* child_view: copies the coded pictures and sounds of a stored film into fragmented MP4
- * (ISO/IEC 14496-12), which it sends to the parent process.
+/* child_view: describes a stored video, chooses its streams, seeks, and passes the packets to the
+ * remuxer (ingest/cut/child_remux.h).
  *
- * Times are those of the film: with them a browser can put the streams of several views together.
  * Containers without an index (MPEG transport streams) are searched for a keyframe from further and
- * further back. */
+ * further back. Failure: damaged packets are skipped; any other error is reported to the parent. */
 #include "common/base/err.h"
-#include "ingest/cut/child.h"
-#include "ingest/cut/view.h"
+#include "ingest/cut/child_remux.h"
+#include <stdio.h>
 #include <string.h>
 
-/* A fragment ends at a keyframe, or after this time: the first picture waits for the first one. */
-#define VIEW_FRAGMENT_US "100000"
 /* how far before the wanted time the search for a keyframe begins, and that is multiplied by 4 */
-#define VIEW_BACK_US     INT64_C(2000000)
-#define VIEW_AVIO_BYTES  (128 << 10)
-#define VIEW_STREAMS     2
+#define VIEW_BACK_US    INT64_C(2000000)
+#define VIEW_AVIO_BYTES (128 << 10)
 
 struct view {
-    AVFormatContext *in, *out;
+    AVFormatContext *in;
     AVPacket *packet;
-    AVBSFContext *adts;          /* removes the headers of AAC in transport streams; or NULL */
-    int64_t start_us;            /* time in the file at which the film begins */
-    uint32_t from[VIEW_STREAMS]; /* numbers of the streams in the film */
+    int64_t start_us; /* time in the file at which the film begins */
+    uint32_t video;   /* number of the stream */
 };
 
 /* ---- which streams ---- */
 
+static uint8_t track_flags(const AVStream *st)
+{
+    const AVCodecParameters *p = st->codecpar;
+    const AVCodecDescriptor *d = av.avcodec_descriptor_get(p->codec_id);
+    bool is_audio = p->codec_type == AVMEDIA_TYPE_AUDIO;
+    bool is_text = d != NULL && (d->props & AV_CODEC_PROP_TEXT_SUB) != 0;
+    uint8_t flags = 0;
+
+    if ((st->disposition & AV_DISPOSITION_ATTACHED_PIC) != 0 ||
+        (is_audio && (p->sample_rate <= 0 || p->ch_layout.nb_channels <= 0)))
+        return CUTTER_TRACK_UNUSED;
+    if ((st->disposition & AV_DISPOSITION_DEFAULT) != 0)
+        flags |= CUTTER_TRACK_DEFAULT;
+    if ((st->disposition & AV_DISPOSITION_FORCED) != 0)
+        flags |= CUTTER_TRACK_FORCED;
+    if ((is_audio || is_text) && av.avcodec_find_decoder(p->codec_id) != NULL)
+        flags |= CUTTER_TRACK_CONVERTIBLE;
+    return flags;
+}
+
+static void describe_tracks(const AVFormatContext *c, struct cutter_film *f)
+{
+    for (uint32_t i = 0; i < f->media.stream_count; i++) {
+        const AVStream *st = c->streams[i];
+        const AVCodecParameters *p = st->codecpar;
+        const AVDictionaryEntry *title = av.av_dict_get(st->metadata, "title", NULL, 0);
+
+        f->tracks[i].flags = track_flags(st);
+        if (title != NULL)
+            snprintf(f->tracks[i].title, CUTTER_TITLE_BYTES, "%s", title->value);
+        if ((f->tracks[i].flags & CUTTER_TRACK_UNUSED) == 0)
+            mp4_codec_name(f->media.streams[i].codec, p->profile, p->extradata,
+                           (size_t)p->extradata_size, f->codecs[i]);
+    }
+}
+
+static bool is_usable_audio(const struct cutter_film *f, uint32_t i)
+{
+    return i < f->media.stream_count && f->media.streams[i].type == 'a' &&
+           (f->codecs[i][0] != '\0' || (f->tracks[i].flags & CUTTER_TRACK_CONVERTIBLE) != 0);
+}
+
 /* Sound that all browsers can play comes first, then the film's own choice. */
-static uint32_t view_best_audio(const AVFormatContext *c, const struct cutter_film *f)
+static uint32_t view_best_audio(const struct cutter_film *f)
 {
     uint32_t best = CUTTER_NO_STREAM;
     int best_score = -1;
 
     for (uint32_t i = 0; i < f->media.stream_count; i++) {
         const char *codec = f->codecs[i];
-        int score = (c->streams[i]->disposition & AV_DISPOSITION_DEFAULT) != 0 ? 1 : 0;
+        int score = (f->tracks[i].flags & CUTTER_TRACK_DEFAULT) != 0 ? 1 : 0;
 
-        if (f->media.streams[i].type != 'a' || codec[0] == '\0')
+        if (!is_usable_audio(f, i))
             continue;
         if (strncmp(codec, "mp4a.40.", 8) == 0 || strcmp(codec, "opus") == 0 ||
             strcmp(codec, "flac") == 0)
@@ -56,24 +93,19 @@ static bool view_has_times(const AVFormatContext *c, int video)
     return strcmp(c->iformat->name, "avi") != 0 || c->streams[video]->codecpar->video_delay == 0;
 }
 
-static void view_choose(const AVFormatContext *c, uint32_t audio, struct cutter_film *f)
+static void view_choose(const AVFormatContext *c, const struct child_request *request,
+                        struct cutter_film *f)
 {
     int video = child_video_stream(c);
+    uint32_t audio = request->stream == CUTTER_BEST_STREAM ? view_best_audio(f) : request->stream;
 
-    for (uint32_t i = 0; i < f->media.stream_count; i++) {
-        const AVCodecParameters *p = c->streams[i]->codecpar;
-
-        mp4_codec_name(f->media.streams[i].codec, p->profile, p->extradata,
-                       (size_t)p->extradata_size, f->codecs[i]);
-    }
     if (video >= 0 && (uint32_t)video < f->media.stream_count && f->codecs[video][0] != '\0' &&
         view_has_times(c, video))
         f->video = (uint32_t)video;
-    if (audio == CUTTER_BEST_STREAM)
-        f->audio = view_best_audio(c, f);
-    else if (audio < f->media.stream_count && f->media.streams[audio].type == 'a' &&
-             f->codecs[audio][0] != '\0')
-        f->audio = audio;
+    if (!is_usable_audio(f, audio))
+        return;
+    f->audio = audio;
+    f->converts_audio = request->audio_mode == CUTTER_AUDIO_CONVERT || f->codecs[audio][0] == '\0';
 }
 
 static int view_send_film(const struct cutter_film *f)
@@ -82,77 +114,6 @@ static int view_send_film(const struct cutter_film *f)
     int r = cutter_film_encode(f, &b);
 
     return r < 0 ? r : child_send(CUTTER_FILM, b.data, b.len);
-}
-
-/* ---- the MP4 stream ---- */
-
-/* The buffer of the write callback is const since libavformat 61 (FFmpeg 7). */
-#if LIBAVFORMAT_VERSION_MAJOR >= 61
-#define VIEW_WRITE_CONST const
-#else
-#define VIEW_WRITE_CONST
-#endif
-
-static int view_write(void *opaque, VIEW_WRITE_CONST uint8_t *bytes, int len)
-{
-    (void)opaque;
-    return child_send(CUTTER_PIECE, bytes, (size_t)len) < 0 ? AVERROR(EIO) : len;
-}
-
-/* The MP4 format has no place for the ADTS headers that AAC has in transport streams. */
-static int view_add_adts(struct view *v, const AVStream *st)
-{
-    int r;
-
-    if (st->codecpar->codec_id != AV_CODEC_ID_AAC || st->codecpar->extradata_size > 0)
-        return 0;
-    r = av.av_bsf_alloc(av.av_bsf_get_by_name("aac_adtstoasc"), &v->adts);
-    if (r >= 0)
-        r = av.avcodec_parameters_copy(v->adts->par_in, st->codecpar);
-    if (r >= 0) {
-        v->adts->time_base_in = st->time_base;
-        r = av.av_bsf_init(v->adts);
-    }
-    return r;
-}
-
-static int view_add_stream(struct view *v, uint32_t from)
-{
-    const AVStream *st = v->in->streams[from];
-    AVStream *to = av.avformat_new_stream(v->out, NULL);
-
-    if (to == NULL || av.avcodec_parameters_copy(to->codecpar, st->codecpar) < 0)
-        return -ENOMEM;
-    v->from[to->index] = from;
-    to->time_base = st->time_base;
-    to->sample_aspect_ratio = st->sample_aspect_ratio;
-    /* Safari wants the parameters of HEVC in the header alone, which this tag says. */
-    to->codecpar->codec_tag =
-        st->codecpar->codec_id == AV_CODEC_ID_HEVC ? MKTAG('h', 'v', 'c', '1') : 0;
-    return view_add_adts(v, st);
-}
-
-static int view_begin(struct view *v, const struct cutter_film *f)
-{
-    AVDictionary *options = NULL;
-    int r = av.avformat_alloc_output_context2(&v->out, NULL, "mp4", NULL);
-
-    if (r < 0)
-        return r;
-    v->out->pb = av.avio_alloc_context(av.av_malloc(CUTTER_PIECE_BYTES), CUTTER_PIECE_BYTES, 1,
-                                       NULL, NULL, view_write, NULL);
-    if (v->out->pb == NULL)
-        return -ENOMEM;
-    v->out->flags |= AVFMT_FLAG_CUSTOM_IO | AVFMT_FLAG_FLUSH_PACKETS;
-    r = view_add_stream(v, f->video);
-    if (r >= 0 && f->audio != CUTTER_NO_STREAM)
-        r = view_add_stream(v, f->audio);
-    /* delay_moov: the header of some codecs is only known after their first packet.
-     * frag_discont: times are kept, and do not begin at 0 in every stream. */
-    av.av_dict_set(&options, "movflags", "delay_moov+default_base_moof+frag_keyframe+frag_discont",
-                   0);
-    av.av_dict_set(&options, "frag_duration", VIEW_FRAGMENT_US, 0);
-    return r < 0 ? r : av.avformat_write_header(v->out, &options);
 }
 
 /* ---- packets ---- */
@@ -173,8 +134,8 @@ static int view_find_keyframe(struct view *v)
 {
     int r;
 
-    while ((r = av.av_read_frame(v->in, v->packet)) >= 0) {
-        if ((uint32_t)v->packet->stream_index == v->from[0] &&
+    while ((r = child_read_packet(v->in, v->packet)) >= 0) {
+        if ((uint32_t)v->packet->stream_index == v->video &&
             (v->packet->flags & AV_PKT_FLAG_KEY) != 0)
             return 0;
         av.av_packet_unref(v->packet);
@@ -186,7 +147,7 @@ static int view_find_keyframe(struct view *v)
 static int view_seek(struct view *v, int64_t from_us)
 {
     if (from_us == 0) /* The beginning was not left yet. */
-        return av.av_read_frame(v->in, v->packet);
+        return child_read_packet(v->in, v->packet);
     if (v->in->duration > 0 && from_us > v->in->duration)
         from_us = v->in->duration;
     for (int64_t back_us = 0;; back_us = back_us > 0 ? 4 * back_us : VIEW_BACK_US) {
@@ -201,53 +162,21 @@ static int view_seek(struct view *v, int64_t from_us)
     }
 }
 
-static int view_put(struct view *v, int to)
-{
-    AVPacket *p = v->packet;
-    AVRational from_base = v->in->streams[v->from[to]]->time_base;
-    int64_t start = av.av_rescale_q(v->start_us, (AVRational){ 1, AV_TIME_BASE }, from_base);
-
-    if (p->pts == AV_NOPTS_VALUE)
-        p->pts = p->dts;
-    if (p->pts != AV_NOPTS_VALUE)
-        p->pts -= start;
-    if (p->dts != AV_NOPTS_VALUE)
-        p->dts -= start;
-    av.av_packet_rescale_ts(p, from_base, v->out->streams[to]->time_base);
-    p->stream_index = to;
-    p->pos = -1;
-    return av.av_write_frame(v->out, p);
-}
-
-static int view_packet(struct view *v)
-{
-    int r;
-
-    if ((uint32_t)v->packet->stream_index == v->from[0])
-        return view_put(v, 0);
-    if (v->out->nb_streams < 2 || (uint32_t)v->packet->stream_index != v->from[1])
-        return 0;
-    if (v->adts == NULL)
-        return view_put(v, 1);
-    r = av.av_bsf_send_packet(v->adts, v->packet);
-    while (r >= 0 && (r = av.av_bsf_receive_packet(v->adts, v->packet)) >= 0)
-        r = view_put(v, 1);
-    return r == AVERROR(EAGAIN) ? 0 : r;
-}
-
-static int view_copy(struct view *v, int64_t from_us)
+static int view_copy(struct view *v, struct remux *out, int64_t from_us)
 {
     int r = view_seek(v, from_us);
 
-    while (r >= 0) {
-        r = view_packet(v);
+    if (r < 0 && r != AVERROR_EOF)
+        return child_fail(CUTTER_FAILED_MEDIA, "cannot seek", r);
+    for (; r >= 0; r = child_read_packet(v->in, v->packet)) {
+        r = remux_put(out, v->packet);
         av.av_packet_unref(v->packet);
-        if (r >= 0)
-            r = av.av_read_frame(v->in, v->packet);
+        if (r < 0)
+            return r;
     }
     if (r != AVERROR_EOF)
-        return r;
-    r = av.av_write_trailer(v->out);
+        return child_fail(CUTTER_FAILED_MEDIA, "cannot read the next packet", r);
+    r = remux_finish(out);
     return r < 0 ? r : child_send(CUTTER_PIECE, "", 0);
 }
 
@@ -255,24 +184,28 @@ int cutter_child_view(void)
 {
     struct cutter_film film = { .video = CUTTER_NO_STREAM, .audio = CUTTER_NO_STREAM };
     struct view v = { .in = child_file_context(VIEW_AVIO_BYTES), .packet = av.av_packet_alloc() };
-    uint8_t request[8];
-    struct vs_rd r = vs_rd_init(request, sizeof(request));
-    uint32_t from_ms;
-    int err;
+    struct child_request request;
+    struct remux out;
+    int r;
 
-    if (v.in == NULL || v.packet == NULL || child_read(request, sizeof(request)) < 0)
+    if (v.in == NULL || v.packet == NULL || child_read_request(&request) < 0)
         return -ENOMEM;
-    from_ms = vs_rd_u32(&r);
+    child_capture_errors();
     v.in->fps_probe_size = 0; /* The frame rate is not needed, and takes long to measure. */
-    if (av.avformat_open_input(&v.in, "", NULL, NULL) < 0)
+    r = av.avformat_open_input(&v.in, "", NULL, NULL);
+    if (r < 0) {
+        child_error_text(r, film.cause, sizeof(film.cause));
         return view_send_film(&film);
+    }
     av.avformat_find_stream_info(v.in, NULL);
     child_describe(v.in, &film.media);
-    view_choose(v.in, vs_rd_u32(&r), &film);
-    err = view_send_film(&film);
-    if (err < 0 || film.video == CUTTER_NO_STREAM)
-        return err;
+    describe_tracks(v.in, &film);
+    view_choose(v.in, &request, &film);
+    r = view_send_film(&film);
+    if (r < 0 || film.video == CUTTER_NO_STREAM)
+        return r;
+    v.video = film.video;
     v.start_us = v.in->start_time != AV_NOPTS_VALUE ? v.in->start_time : 0;
-    err = view_begin(&v, &film);
-    return err < 0 ? err : view_copy(&v, INT64_C(1000) * from_ms);
+    r = remux_init(&out, v.in, &film, request.audio_mode == CUTTER_AUDIO_STRICT);
+    return r < 0 ? r : view_copy(&v, &out, INT64_C(1000) * request.from_ms);
 }

@@ -6,7 +6,7 @@
 #include <string.h>
 
 /* limit of what follows the encoded struct mf_media */
-#define FILM_OWN_BYTES (8192u)
+#define FILM_OWN_BYTES (16384u)
 
 int cutter_film_encode(const struct cutter_film *film, struct vs_buf *ret)
 {
@@ -18,8 +18,13 @@ int cutter_film_encode(const struct cutter_film *film, struct vs_buf *ret)
         vs_wr_blob(&w, media.data, media.len);
         vs_wr_u32(&w, film->video);
         vs_wr_u32(&w, film->audio);
-        for (uint32_t i = 0; i < film->media.stream_count; i++)
+        vs_wr_u8(&w, film->converts_audio);
+        vs_wr_blob(&w, film->cause, strlen(film->cause));
+        for (uint32_t i = 0; i < film->media.stream_count; i++) {
             vs_wr_blob(&w, film->codecs[i], strlen(film->codecs[i]));
+            vs_wr_u8(&w, film->tracks[i].flags);
+            vs_wr_blob(&w, film->tracks[i].title, strlen(film->tracks[i].title));
+        }
         err = w.err;
     }
     vs_buf_close(&media);
@@ -37,11 +42,21 @@ static bool film_codec_copy(const uint8_t *from, size_t len, char to[MP4_CODEC_B
     return true;
 }
 
+/* `to` is zeroed. */
+static void film_text_read(struct vs_rd *r, char *to, size_t bytes)
+{
+    size_t len;
+    const uint8_t *text = vs_rd_blob(r, bytes - 1, &len);
+
+    if (r->err == 0 && len > 0)
+        memcpy(to, text, len);
+}
+
 static bool film_stream_ok(const struct cutter_film *f, uint32_t stream, uint8_t type)
 {
     return stream == CUTTER_NO_STREAM ||
            (stream < f->media.stream_count && f->media.streams[stream].type == type &&
-            f->codecs[stream][0] != '\0');
+            (f->codecs[stream][0] != '\0' || (type == 'a' && f->converts_audio)));
 }
 
 int cutter_film_decode(const void *bytes, size_t len, struct cutter_film *ret)
@@ -59,11 +74,15 @@ int cutter_film_decode(const void *bytes, size_t len, struct cutter_film *ret)
         return err;
     ret->video = vs_rd_u32(&r);
     ret->audio = vs_rd_u32(&r);
+    ret->converts_audio = vs_rd_u8(&r) != 0;
+    film_text_read(&r, ret->cause, sizeof(ret->cause));
     for (uint32_t i = 0; err == 0 && i < ret->media.stream_count; i++) {
         const uint8_t *codec = vs_rd_blob(&r, MP4_CODEC_BYTES - 1, &n);
 
         if (r.err < 0 || !film_codec_copy(codec, n, ret->codecs[i]))
             err = -VS_ECORRUPT;
+        ret->tracks[i].flags = vs_rd_u8(&r);
+        film_text_read(&r, ret->tracks[i].title, CUTTER_TITLE_BYTES);
     }
     if (err == 0)
         err = vs_rd_done(&r);

@@ -11,11 +11,21 @@
 #include <libavformat/avformat.h>
 #include <libavutil/dict.h>
 #include <libavutil/pixdesc.h>
+#include <libswresample/swresample.h>
 
 #define LIBAV_FILE(name, version) "lib" name ".so." AV_STRINGIFY(version)
 #define LIBAV_FORMAT_FILE         LIBAV_FILE("avformat", LIBAVFORMAT_VERSION_MAJOR)
 
+/* Since FFmpeg 6.1 a stream's side data is part of its codec parameters. */
+#define LIBAV_HAS_STREAM_SIDE_DATA (LIBAVFORMAT_VERSION_INT < AV_VERSION_INT(60, 15, 100))
+#if LIBAV_HAS_STREAM_SIDE_DATA
+#define LIBAV_SIDE_DATA_FUNCTIONS(F) F(format, av_stream_new_side_data)
+#else
+#define LIBAV_SIDE_DATA_FUNCTIONS(F)
+#endif
+
 #define LIBAV_FUNCTIONS(F)                                                                         \
+    LIBAV_SIDE_DATA_FUNCTIONS(F)                                                                   \
     F(format, avformat_open_input)                                                                 \
     F(format, avformat_find_stream_info)                                                           \
     F(format, avformat_alloc_context)                                                              \
@@ -51,6 +61,19 @@
     F(codec, avcodec_receive_packet)                                                               \
     F(codec, avcodec_send_frame)                                                                   \
     F(codec, avcodec_send_packet)                                                                  \
+    F(codec, avcodec_parameters_from_context)                                                      \
+    F(codec, avcodec_decode_subtitle2)                                                             \
+    F(codec, avsubtitle_free)                                                                      \
+    F(resample, swr_alloc_set_opts2)                                                               \
+    F(resample, swr_convert)                                                                       \
+    F(resample, swr_free)                                                                          \
+    F(resample, swr_init)                                                                          \
+    F(util, av_channel_layout_compare)                                                             \
+    F(util, av_channel_layout_copy)                                                                \
+    F(util, av_channel_layout_default)                                                             \
+    F(util, av_frame_make_writable)                                                                \
+    F(util, av_log_set_callback)                                                                   \
+    F(util, av_strerror)                                                                           \
     F(util, av_frame_alloc)                                                                        \
     F(util, av_frame_get_buffer)                                                                   \
     F(util, av_pix_fmt_desc_get)                                                                   \

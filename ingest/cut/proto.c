@@ -16,7 +16,7 @@ int cutter_header_decode(const uint8_t in[CUTTER_HEADER_BYTES], struct cutter_he
 
     ret->type = vs_rd_u8(&r);
     ret->bytes = vs_rd_u32(&r);
-    if (ret->type < CUTTER_KEYFRAME || ret->type > CUTTER_PIECE ||
+    if (ret->type < CUTTER_KEYFRAME || ret->type > CUTTER_CUE ||
         ret->bytes > CUTTER_PAYLOAD_BYTES_MAX)
         return -VS_ECORRUPT;
     return 0;

@@ -12,11 +12,15 @@
  * Child to parent, view: READ, as for a probe, and
  *   FILM      its description (ingest/cut/film.h), which comes first
  *   PIECE     the next bytes of the MP4 stream
+ *   FAILED    reason u8 | text                        the last message after an error
+ * Child to parent, subtitles: READ, FAILED, an empty PIECE at the end, and
+ *   CUE       start_ms u32 | end_ms u32 | text        the text has the markup of ASS
  * Child to parent, picture: READ, and PIECE with a JPEG
  * Parent to child, live: the bytes of the file, without headers.
  * Parent to child, probe: the file size u64 without a header; then, for each READ, DATA with at
  * most the requested bytes, empty at the end of the file.
- * Parent to child, view and picture: the same, but from_ms u32 | audio u32 follow the file size.
+ * Parent to child, view, subtitles and picture: the same, but the file size is followed by
+ *   from_ms u32 | stream u32 | to_ms u32 | audio mode u32
  *
  * Pure. */
 #ifndef VS_INGEST_CUT_PROTO_H
@@ -29,10 +33,13 @@
 #define CUTTER_FD_OUT 4
 
 /* This is sent to the host in place of a format's name (ingest/cut/host.h). */
-#define CUTTER_VIEW_FORMAT    "-view"
-#define CUTTER_PICTURE_FORMAT "-picture"
+#define CUTTER_VIEW_FORMAT      "-view"
+#define CUTTER_PICTURE_FORMAT   "-picture"
+#define CUTTER_SUBTITLES_FORMAT "-subtitles"
 
 #define CUTTER_HEADER_BYTES         5
+#define CUTTER_REQUEST_BYTES        16    /* what follows the file size */
+#define CUTTER_CUE_BYTES_MAX        8192u /* of the text of a CUE */
 #define CUTTER_READ_BYTES_MAX       (256u << 10)
 #define CUTTER_PAYLOAD_BYTES_MAX    (16u << 20)
 #define CUTTER_RESULT_KEYFRAMES_MAX CUTTER_KEYFRAMES_MAX
@@ -45,6 +52,13 @@ enum cutter_message {
     CUTTER_DATA = 5,
     CUTTER_FILM = 6,
     CUTTER_PIECE = 7,
+    CUTTER_FAILED = 8,
+    CUTTER_CUE = 9,
+};
+
+enum cutter_failure {
+    CUTTER_FAILED_MEDIA = 1,     /* libavformat has rejected the file */
+    CUTTER_FAILED_AUDIO_GAP = 2, /* see CUTTER_AUDIO_STRICT */
 };
 
 enum cutter_phase {

@@ -5,6 +5,7 @@
 #include "common/base/err.h"
 #include "common/os/min_timeout.h"
 #include "ingest/cut/impl.h"
+#include <string.h>
 
 /* The child must send its next message, or take an answer, within this time. */
 #define VIEW_CHILD_NS (20 * VS_NS_PER_S)
@@ -53,6 +54,27 @@ static int viewer_film(struct viewer *w, const uint8_t *bytes, size_t len)
     return r < 0 || has_video ? r : 1;
 }
 
+static int viewer_failed(const struct viewer *w, const uint8_t *bytes, size_t len)
+{
+    if (len == 0 || len > CUTTER_CAUSE_BYTES)
+        return -VS_ECORRUPT;
+    if (w->v->cause != NULL) {
+        memcpy(w->v->cause, bytes + 1, len - 1);
+        w->v->cause[len - 1] = '\0';
+    }
+    return bytes[0] == CUTTER_FAILED_AUDIO_GAP ? -ENODATA : -EMEDIUMTYPE;
+}
+
+static int viewer_cue(const struct viewer *w, const uint8_t *bytes, size_t len)
+{
+    struct vs_rd r = vs_rd_init(bytes, len);
+    uint32_t start_ms = vs_rd_u32(&r), end_ms = vs_rd_u32(&r);
+
+    if (w->v->cue == NULL || r.err < 0 || vs_rd_left(&r) > CUTTER_CUE_BYTES_MAX)
+        return -VS_ECORRUPT;
+    return w->v->cue(w->v->arg, start_ms, end_ms, (const char *)bytes + 8, vs_rd_left(&r));
+}
+
 /* Handle one message of the child. 1: the stream is complete. */
 static int viewer_step(struct viewer *w)
 {
@@ -68,10 +90,14 @@ static int viewer_step(struct viewer *w)
     case CUTTER_FILM:
         return viewer_film(w, bytes, h.bytes);
     case CUTTER_PIECE:
-        if (!w->is_described || h.bytes > CUTTER_PIECE_BYTES)
+        if (!w->is_described || h.bytes > (w->v->piece != NULL ? CUTTER_PIECE_BYTES : 0))
             return -VS_ECORRUPT;
         /* An empty piece is the end: a stream without it was cut off. */
         return h.bytes > 0 ? w->v->piece(w->v->arg, bytes, h.bytes) : 1;
+    case CUTTER_CUE:
+        return viewer_cue(w, bytes, h.bytes);
+    case CUTTER_FAILED:
+        return viewer_failed(w, bytes, h.bytes);
     default:
         return -VS_ECORRUPT;
     }
@@ -91,12 +117,17 @@ int cutter_view(struct cutter *c, const struct cutter_view *v)
 
     vs_wr_u64(&wr, v->file_bytes);
     vs_wr_u32(&wr, v->from_ms);
-    vs_wr_u32(&wr, v->audio);
+    vs_wr_u32(&wr, v->cue != NULL ? v->stream : v->audio);
+    vs_wr_u32(&wr, v->to_ms);
+    vs_wr_u32(&wr, v->audio_mode);
     r = w != NULL ? wr.err : -ENOMEM;
     if (r == 0) {
         w->v = v;
         w->is_described = v->film == NULL;
-        r = cutter_child_spawn(c, v->film != NULL ? CUTTER_VIEW_FORMAT : CUTTER_PICTURE_FORMAT,
+        r = cutter_child_spawn(c,
+                               v->cue != NULL    ? CUTTER_SUBTITLES_FORMAT
+                               : v->film != NULL ? CUTTER_VIEW_FORMAT
+                                                 : CUTTER_PICTURE_FORMAT,
                                &w->child);
     }
     if (r == 0)

@@ -141,7 +141,7 @@ static void a_wrong_request_is_refused(void **state)
 
 static int behave(const char *format)
 {
-    static uint8_t request[16], bytes[PIECE_BYTES];
+    static uint8_t request[8 + CUTTER_REQUEST_BYTES], bytes[PIECE_BYTES];
     struct mf_stream stream = { .type = 'v', .codec = "h264" };
     struct cutter_film film = {
         .media = { .container = "matroska", .streams = &stream, .stream_count = 1 },

@@ -38,7 +38,7 @@ static void other_types_and_lengths_are_refused(void **state)
     for (unsigned type = 0; type < 256; type++) {
         cutter_header_encode(bytes, (uint8_t)type, 0);
         assert_int_equal(cutter_header_decode(bytes, &h) < 0,
-                         type < CUTTER_KEYFRAME || type > CUTTER_PIECE);
+                         type < CUTTER_KEYFRAME || type > CUTTER_CUE);
     }
     cutter_header_encode(bytes, CUTTER_RESULT, CUTTER_PAYLOAD_BYTES_MAX + 1);
     assert_int_equal(cutter_header_decode(bytes, &h), -VS_ECORRUPT);

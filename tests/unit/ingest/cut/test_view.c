@@ -154,7 +154,7 @@ static void send_read(uint64_t offset, uint32_t len)
 
 static int behave(const char *format)
 {
-    static uint8_t request[16], bytes[CUTTER_PIECE_BYTES + 1];
+    static uint8_t request[8 + CUTTER_REQUEST_BYTES], bytes[CUTTER_PIECE_BYTES + 1];
     enum behaviour b = child_read(request, sizeof(request)) == 0 ? request[8] : DIES;
 
     if (strcmp(format, CUTTER_VIEW_FORMAT) != 0 || b == DIES)
