@@ -3,13 +3,13 @@
 
 #include "common/base/hex.h"
 #include "common/os/conf.h"
+#include "fs/web/sidecar.h"
+#include "fs/web/web_path.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #define FILM_BYTES 4096
 
@@ -27,18 +27,14 @@ int film_link_make(const uint8_t key[SECRET_BYTES], const char *film, int64_t un
 {
     uint8_t signature[SECRET_BYTES];
     char hex[2 * SECRET_BYTES + 1];
-    size_t at = (size_t)snprintf(ret, FILM_LINK_BYTES, "/?film=");
+    char encoded[WEB_PATH_ENCODED_BYTES];
     int r = strlen(film) < FILM_BYTES ? sign(key, film, until_s, signature) : -ENAMETOOLONG;
 
     if (r < 0)
         return r;
-    for (; *film != '\0'; film++)
-        at += (size_t)snprintf(
-            ret + at, FILM_LINK_BYTES - at,
-            isalnum((unsigned char)*film) || strchr("/._-", *film) != NULL ? "%c" : "%%%02X",
-            (unsigned char)*film);
+    web_path_encode(film, encoded);
     vs_hex(signature, sizeof(signature), hex);
-    snprintf(ret + at, FILM_LINK_BYTES - at, "&link=%" PRId64 "-%s", until_s, hex);
+    snprintf(ret, FILM_LINK_BYTES, "/?film=%s&link=%" PRId64 "-%s", encoded, until_s, hex);
     return 0;
 }
 
@@ -63,19 +59,7 @@ bool film_link_is_valid(const uint8_t key[SECRET_BYTES], const char *film, const
 
 bool film_link_covers(const char *film, const char *path)
 {
-    const char *slash = strrchr(film, '/'), *name = slash != NULL ? slash + 1 : film;
-    const char *dot = strrchr(name, '.'), *rest;
-    size_t stem = dot != NULL && dot > name ? (size_t)(dot - film) : strlen(film);
-
-    if (strcmp(film, path) == 0)
-        return true;
-    if (strncmp(film, path, stem) != 0 || path[stem] != '.')
-        return false;
-    rest = path + stem;
-    if (strlen(rest) > 4) /* a language, of two or three letters */
-        for (rest++; isalpha((unsigned char)*rest) && rest - (path + stem) <= 3; rest++)
-            ;
-    return strcasecmp(rest, ".srt") == 0 || strcasecmp(rest, ".vtt") == 0;
+    return strcmp(film, path) == 0 || sidecar_matches_strictly(film, path);
 }
 
 int64_t film_link_seconds(const char *text)

@@ -10,6 +10,7 @@
 #include "common/base/json.h"
 #include "common/os/conf.h"
 #include "fs/web/name_order.h"
+#include "fs/web/sidecar.h"
 #include "fs/web/web.h"
 #include <dirent.h>
 #include <fcntl.h>
@@ -55,8 +56,8 @@ static int listing_add(struct listing *l, const char *dir, const char *name, boo
     return 0;
 }
 
-/* Leave out what is no film: hidden files, and the pictures and descriptions that media servers
- * keep beside films. What is in the inbox has no place in the library yet. */
+/* Leave out what is no film: hidden files, and the pictures, subtitles and descriptions that media
+ * servers keep beside films. What is in the inbox has no place in the library yet. */
 static bool is_shown(const char *dir, const char *name)
 {
     static const char *const beside[] = { ".jpg", ".jpeg", ".png", ".webp", ".nfo" };
@@ -65,7 +66,8 @@ static bool is_shown(const char *dir, const char *name)
     for (size_t i = 0; dot != NULL && i < sizeof(beside) / sizeof(beside[0]); i++)
         if (strcasecmp(dot, beside[i]) == 0)
             return false;
-    return name[0] != '.' && (dir[0] != '\0' || strcmp(name, "inbox") != 0);
+    return name[0] != '.' && !sidecar_is_subtitles(name) &&
+           (dir[0] != '\0' || strcmp(name, "inbox") != 0);
 }
 
 /* Collect the names in one folder. Its sub-folders are also added to `dirs` if that is given. */
@@ -184,10 +186,13 @@ static struct vs_json *row_json(int folder, const struct found *f)
     VS_AUTO_FD int fd = web_open_below(folder, f->path, O_PATH);
     const char *slash = strrchr(f->path, '/');
     struct vs_json *row = vs_json_object();
+    char url_path[WEB_PATH_ENCODED_BYTES];
     struct stat st;
 
+    web_path_encode(f->path, url_path);
     vs_json_set_text(row, "name", slash != NULL ? slash + 1 : f->path);
     vs_json_set_text(row, "path", f->path);
+    vs_json_set_text(row, "url_path", url_path);
     if (fd < 0 || fstat(fd, &st) < 0) {
         vs_json_set_text(row, "kind", "missing");
         return row;

@@ -8,6 +8,8 @@
     FILE(library_js, "fs/web/page/", "library.js")                                                 \
     FILE(live_js, "fs/web/page/", "live.js")                                                       \
     FILE(main_js, "fs/web/page/", "main.js")                                                       \
+    FILE(path_js, "fs/web/page/", "path.js")                                                       \
+    FILE(player_css, "fs/web/page/", "player.css")                                                 \
     FILE(player_js, "fs/web/page/", "player.js")                                                   \
     FILE(share_js, "fs/web/page/", "share.js")                                                     \
     FILE(sign_in_js, "fs/web/page/", "sign-in.js")                                                 \

@@ -1,6 +1,8 @@
 /* Checks paths part by part. */
 #include "fs/web/web_path.h"
+#include <ctype.h>
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 int web_path_check(const char *text, char ret[WEB_PATH_BYTES])
@@ -22,4 +24,19 @@ int web_path_check(const char *text, char ret[WEB_PATH_BYTES])
     }
     memcpy(ret, text, total + 1);
     return 0;
+}
+
+void web_path_encode(const char *path, char ret[WEB_PATH_ENCODED_BYTES])
+{
+    size_t at = 0;
+
+    for (size_t i = 0; path[i] != '\0' && i < WEB_PATH_BYTES - 1; i++) {
+        unsigned char c = (unsigned char)path[i];
+
+        if (c < 0x80 && (isalnum(c) || strchr("/._-", c) != NULL))
+            ret[at++] = (char)c;
+        else
+            at += (size_t)snprintf(ret + at, 4, "%%%02X", c);
+    }
+    ret[at] = '\0';
 }

@@ -1,5 +1,6 @@
 // The library: films and folders with their pictures and facts, a page at a time.
 import { address, ask, bytes, count, duration, make, redundancy, redundancyMeaning } from "./text.js";
+import { encodePath, folderLink, nameOf, readable, withExactPath } from "./path.js";
 import { isPlayable, play } from "./player.js";
 
 const entries = document.getElementById("entries");
@@ -13,11 +14,9 @@ export function currentFolder() {
   return folder;
 }
 
-export const link = (path) => `#/${path.split("/").map(encodeURIComponent).join("/")}`;
-
 function showCrumbs(path) {
   const parts = path ? path.split("/") : [];
-  const links = parts.map((name, i) => make("a", { href: link(parts.slice(0, i + 1).join("/")), textContent: name }));
+  const links = parts.map((name, i) => make("a", { href: folderLink(parts.slice(0, i + 1).join("/")), textContent: readable(name) }));
   links.unshift(make("a", { href: "#/", textContent: "Library" }));
   links.at(-1).setAttribute("aria-current", "page");
   crumbs.replaceChildren(...links);
@@ -44,7 +43,7 @@ function tile(entry) {
     const image = make("img", { alt: "", loading: "lazy", decoding: "async" });
     image.addEventListener("error", () => image.remove()); // there is no picture of it
     // With another time of change it is another picture, so browsers may keep it.
-    image.src = address(`/frame?path=${encodeURIComponent(entry.path)}&at=${entry.modified_s}`);
+    image.src = address(`/frame?path=${encodePath(entry.path)}&at=${entry.modified_s}`);
     picture.append(image);
   }
   if (entry.duration_ms) picture.append(make("span", { className: "time", textContent: duration(entry.duration_ms) }));
@@ -56,12 +55,12 @@ function tile(entry) {
   const parts = [picture, name, facts];
   if (troubles[entry.state])
     parts.push(make("span", { className: "trouble", dataset: { state: entry.state }, textContent: troubles[entry.state] }));
-  if (isFolder) return make("li", {}, make("a", { className: "tile", href: link(entry.path) }, ...parts));
+  if (isFolder) return make("li", {}, make("a", { className: "tile", href: folderLink(entry.path) }, ...parts));
   if (entry.kind === "file" && !isPlayable(entry.name)) {
-    const href = address(`/file?path=${encodeURIComponent(entry.path)}`);
-    return make("li", {}, make("a", { className: "tile", title: entry.path, download: entry.name, href }, ...parts));
+    const href = address(`/file?path=${encodePath(entry.path)}`);
+    return make("li", {}, make("a", { className: "tile", title: readable(entry.path), download: entry.name, href }, ...parts));
   }
-  const button = make("button", { className: "tile", type: "button", title: entry.path }, ...parts);
+  const button = make("button", { className: "tile", type: "button", title: readable(entry.path) }, ...parts);
   button.addEventListener("click", () => play(entry));
   return make("li", {}, button);
 }
@@ -76,7 +75,7 @@ async function load(query, offset, noun) {
   }
   try {
     const page = await ask(`${query}&offset=${offset}`, mine.signal);
-    entries.append(...page.entries.map(tile));
+    entries.append(...page.entries.map(withExactPath).map(tile));
     counter.textContent = page.incomplete ? `more than ${count(page.total, noun)}` : count(page.total, noun);
     if (page.total === 0)
       counter.textContent = noun !== "item" ? "No name has all of these words."
@@ -95,9 +94,9 @@ new IntersectionObserver(([end]) => end.isIntersecting && more.click(), { rootMa
 
 export function showFolder(path) {
   folder = path;
-  document.title = path ? `${path.split("/").at(-1)} – V-Stack` : "V-Stack";
+  document.title = path ? `${nameOf(path)} – V-Stack` : "V-Stack";
   showCrumbs(path);
-  return load(`/api/list?path=${encodeURIComponent(path)}`, 0, "item");
+  return load(`/api/list?path=${encodePath(path)}`, 0, "item");
 }
 
 export function showSearch(text) {
@@ -109,9 +108,6 @@ export function showSearch(text) {
 
 /** Show the one film of a link. */
 export async function showFilm(path, untilS) {
-  await load(`/api/film?path=${encodeURIComponent(path)}`, 0, "film");
+  await load(`/api/film?path=${encodePath(path)}`, 0, "film");
   if (untilS) counter.textContent = `This link works until ${new Date(untilS * 1000).toLocaleString("en", { dateStyle: "long", timeStyle: "short" })}.`;
 }
-
-/** Show the current view again, for example after an upload. */
-addEventListener("library-changed", () => dispatchEvent(new HashChangeEvent("hashchange")));

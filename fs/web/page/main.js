@@ -1,8 +1,9 @@
-// Chooses the view by the address: #/FOLDER, #search=WORDS or #live. So links, bookmarks and the back button work.
-// What the viewer may not do is not shown.
+// Chooses the view by the address: #/FOLDER, #search=WORDS, #live or #play=PATH.
+// So links, bookmarks and the back button work. What the viewer may not do is not shown.
 import { showFilm, showFolder, showSearch, currentFolder } from "./library.js";
 import { showLive, hideLive, watchHealth } from "./live.js";
-import { currentPath } from "./player.js";
+import { decodePath, folderLink, folderOf, videoInAddress } from "./path.js";
+import { currentPath, followAddress, setViewer } from "./player.js";
 import { mountShare } from "./share.js";
 import { ask } from "./text.js";
 import { mountUploads } from "./upload.js";
@@ -12,21 +13,21 @@ const share = document.getElementById("share");
 const signOut = document.getElementById("sign-out");
 const roles = ["link", "watch", "upload", "administer"]; // each may do what those before it may
 const me = await ask("/api/me").catch(() => ({ role: "watch" })); // The library says what is wrong.
-const linked = new URLSearchParams(location.search).get("film"); // by a link to this film alone
+const linked = decodePath(/[?&]film=([^&]*)/.exec(location.search)?.[1] ?? ""); // by a link to this film alone
 const may = (role) => roles.indexOf(me.role) >= roles.indexOf(role);
-
-function decode(text) {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text; // a % that somebody typed
-  }
-}
+let shown = null; // the hash of the view that is shown, which stays behind the player
 
 function route() {
-  const hash = location.hash.slice(1);
+  const video = videoInAddress();
+  const hash = video === null ? location.hash.slice(1) : shown ?? folderLink(folderOf(video)).slice(1);
+  followAddress();
+  if (hash === "content" && shown !== null) return; // The skip link only moves the focus.
+  if (hash !== shown) show(hash === "content" ? "" : hash);
+}
+
+function show(hash) {
   const isLive = hash === "live";
-  if (hash === "content") return; // "Skip to the videos" moves the focus alone
+  shown = hash;
   document.getElementById("library").hidden = isLive;
   document.getElementById("live").hidden = !isLive;
   document.getElementById("go-library").toggleAttribute("aria-current", !isLive);
@@ -42,10 +43,10 @@ function route() {
     return;
   }
   if (hash.startsWith("search=")) {
-    words.value = decode(hash.slice(7));
+    words.value = decodePath(hash.slice(7));
     showSearch(words.value);
   } else {
-    showFolder(hash.split("/").filter(Boolean).map(decode).join("/"));
+    showFolder(hash.split("/").filter(Boolean).map(decodePath).join("/"));
   }
 }
 
@@ -55,6 +56,7 @@ document.getElementById("search").addEventListener("submit", (event) => {
   location.hash = text ? `search=${encodeURIComponent(text)}` : "/";
 });
 addEventListener("hashchange", route);
+addEventListener("library-changed", () => show(shown)); // for example after an upload
 
 for (const element of document.querySelectorAll("[data-needs]")) element.hidden = !may(element.dataset.needs);
 if (may("upload")) mountUploads(document.getElementById("upload"), currentFolder);
@@ -66,4 +68,5 @@ if (me.name) {
   if (may("administer")) mountShare(share, document.getElementById("shared"), currentPath);
   share.hidden = !may("administer");
 }
+setViewer(me.name ?? "");
 route();

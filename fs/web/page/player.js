@@ -1,5 +1,6 @@
 // Plays a film in a dialog: directly if the browser knows its format, else through view.js.
-import { address, bytes, count, duration, make, redundancyMeaning } from "./text.js";
+import { encodePath, folderLink, folderOf, nameOf, readable, videoInAddress, videoLink, withExactPath } from "./path.js";
+import { address, ask, bytes, count, duration, make, redundancyMeaning } from "./text.js";
 import { openView } from "./view.js";
 
 const dialog = document.getElementById("player");
@@ -14,6 +15,8 @@ let view = null;
 let session = ""; // names this viewing to the server, which keeps the film open for it, and counts one view
 let film = null;
 let pausedSince = Infinity;
+let viewer = "";
+let leaving = null; // while history.back() is under way: resolves when it is done
 
 // The first sound makes a browser start another process, which the first film would wait for. So it plays in silence
 // as soon as the page is there.
@@ -29,6 +32,11 @@ export const isPlayable = (name) => direct.test(name) || other.test(name);
 /** The path of the film that is shown. */
 export const currentPath = () => film?.path ?? "";
 
+/** Name the user who is signed in. */
+export function setViewer(name) {
+  viewer = name;
+}
+
 function showView() {
   video.removeAttribute("src");
   view = openView(video, film.path, session);
@@ -36,34 +44,70 @@ function showView() {
 
 function showFacts(entry) {
   const facts = {
-    Size: bytes(entry.size),
+    Size: entry.size !== undefined ? bytes(entry.size) : null,
     Length: entry.duration_ms ? duration(entry.duration_ms) : null,
     Redundancy: entry.redundancy ? redundancyMeaning(entry.redundancy) : null,
     "On the disks": entry.stored_bytes ? bytes(entry.stored_bytes) : null,
     Views: entry.views !== undefined ? count(entry.views, "view") : null,
-    Folder: entry.path.includes("/") ? entry.path.slice(0, entry.path.lastIndexOf("/")) : null,
+    Folder: readable(folderOf(entry.path)) || null,
   };
   document.getElementById("facts").replaceChildren(...Object.entries(facts).filter(([, value]) => value !== null)
     .map(([name, value]) => make("div", {}, make("dt", { textContent: name }), make("dd", { textContent: value }))));
 }
 
-export function play(entry) {
+/** Play an entry of a listing, under its own URL. The player takes one step in the history, whatever it plays. */
+export async function play(entry) {
+  if (leaving) await leaving;
+  if (videoInAddress() === null) history.pushState({ isPlayer: true }, "", videoLink(entry.path));
+  else history.replaceState(history.state, "", videoLink(entry.path));
+  show(entry);
+}
+
+async function entryOf(path) {
+  const page = await ask(`/api/film?path=${encodePath(path)}`).catch(() => null); // Playback reports the error.
+  return page ? withExactPath(page.entries[0]) : { path, name: nameOf(path) };
+}
+
+/** Open or close the player, as the URL says. */
+export async function followAddress() {
+  const path = videoInAddress();
+  if (path === null) {
+    dialog.close();
+  } else if (path !== film?.path) {
+    const entry = await entryOf(path);
+    if (path === videoInAddress()) show(entry);
+  }
+}
+
+/** Return to the URL of the view behind the player. */
+function leaveAddress() {
+  const path = videoInAddress();
+  if (path === null || leaving) return;
+  if (!history.state?.isPlayer) {
+    location.replace(folderLink(folderOf(path)));
+    return;
+  }
+  leaving = new Promise((resolve) => addEventListener("popstate", resolve, { once: true })).then(() => { leaving = null; });
+  history.back();
+}
+
+function show(entry) {
   stop(); // The close event of the film before this one may still be on its way.
   film = entry;
   document.getElementById("film").textContent = entry.name;
   trouble.hidden = true;
   document.getElementById("shared").replaceChildren();
   showFacts(entry);
-  download.href = address(`/file?path=${encodeURIComponent(entry.path)}`);
+  download.href = address(`/file?path=${encodePath(entry.path)}`);
   download.download = entry.name;
-  dialog.showModal();
+  if (!dialog.open) dialog.showModal();
   video.focus(); // so that the space bar pauses
   session = Math.random().toString(36).slice(2);
   if (!direct.test(entry.name)) {
     showView();
     return;
   }
-  video.src = address(`/file?path=${encodeURIComponent(entry.path)}&view=${session}`);
+  video.src = address(`/file?path=${encodePath(entry.path)}&view=${session}`);
   video.play().catch(() => {}); // a browser may want a click first; its controls are there
 }
 
@@ -89,7 +133,7 @@ video.addEventListener("pause", () => { pausedSince = Date.now(); });
 video.addEventListener("play", () => { pausedSince = Infinity; });
 setInterval(() => {
   if (session && Date.now() - pausedSince < PAUSE_MS)
-    fetch(address(`/file?path=${encodeURIComponent(film.path)}&view=${session}`), { method: "HEAD" }).catch(() => {});
+    fetch(address(`/file?path=${encodePath(film.path)}&view=${session}`), { method: "HEAD" }).catch(() => {});
 }, KEEP_MS);
 
 function stop() {
@@ -101,7 +145,10 @@ function stop() {
   video.load(); // ends the download
   endSession();
 }
-dialog.addEventListener("close", () => dialog.open || stop());
-addEventListener("hashchange", () => dialog.close()); // the back button of a phone
+dialog.addEventListener("close", () => {
+  if (dialog.open) return; // The next video was chosen before this event arrived.
+  stop();
+  leaveAddress();
+});
 document.getElementById("close").addEventListener("click", () => dialog.close());
 dialog.addEventListener("click", (event) => event.target === dialog && dialog.close());

@@ -1,6 +1,7 @@
 // Uploads of films from the browser: dropped or chosen, also whole folders, a few at a time. A film is sent in
 // pieces. After a cut connection the server says where it goes on; after a reload of the page the same file, dropped
 // on the same folder again, does.
+import { encodePath } from "./path.js";
 import { bytes, count, duration, make } from "./text.js";
 
 const AT_ONCE = 3;
@@ -62,9 +63,9 @@ function post(upload, url, body) {
 /** Begin the upload, or learn where it goes on. */
 async function begin(upload) {
   const { path, file } = upload;
-  const query = new URLSearchParams({ path, size: file.size, modified: Math.max(0, file.lastModified) });
+  const query = new URLSearchParams({ size: file.size, modified: Math.max(0, file.lastModified) });
   if (upload.id) query.set("id", upload.id);
-  const answer = await post(upload, `/upload?${query}`, null);
+  const answer = await post(upload, `/upload?path=${encodePath(path)}&${query}`, null);
   upload.id = answer.id;
   remember(upload);
   return answer;

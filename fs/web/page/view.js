@@ -4,6 +4,7 @@
 // A view is one stream, from a time in the film on. It ends when the viewer jumps elsewhere, when nobody asks for it
 // for a minute, and after an error: then the next one begins where the buffer ends.
 
+import { encodePath } from "./path.js";
 import { address, make } from "./text.js";
 
 const AHEAD_S = 30; // the buffer is filled so far ahead
@@ -125,7 +126,7 @@ export function openView(video, path, player) {
   }
 
   async function open(from) {
-    const request = `/view/open?path=${encodeURIComponent(path)}&from=${Math.floor(from)}&player=${player}`;
+    const request = `/view/open?path=${encodePath(path)}&from=${Math.floor(from)}&player=${player}`;
     let film = await begin(request);
     if (!buffer && !MediaSource.isTypeSupported(film.mime)) {
       audio = `&audio=${playableSounds(film)[0]?.number ?? "none"}`;
