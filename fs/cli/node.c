@@ -57,23 +57,31 @@ static int node_fault(const struct cli_args *a)
 
 /* ---- members ---- */
 
-/* Send {"command":..., KEY:value} to the mount. If `ret` is not NULL, the caller gets the answer
- * and frees it. */
-static int send_command(const struct cli_args *a, const char *command, const char *const pairs[4],
-                        struct vs_json **ret)
+static int ask_mount(const struct cli_args *a, const struct node_change *c, struct ns_node *ret)
 {
+    static const char *const states[] = { "in", "draining", "gone" };
+    struct vs_json *j, *answer = NULL;
     char mount[CLI_PATH_BYTES];
-    struct vs_json *j;
     int r;
 
     if (!cli_mount(a, mount))
         return 1;
     j = vs_json_object();
-    vs_json_set_text(j, "command", command);
-    for (unsigned i = 0; i < 4 && pairs[i] != NULL; i += 2)
-        vs_json_set_text(j, pairs[i], pairs[i + 1]);
-    r = ret != NULL ? cli_command_ask(mount, j, ret) : cli_command_send(mount, j);
+    vs_json_set_text(j, "command",
+                     c->place == NULL  ? "node-state"
+                     : c->name == NULL ? "node-add"
+                                       : "node-replace");
+    if (c->name != NULL)
+        vs_json_set_text(j, "id", c->name);
+    vs_json_set_text(j, c->place != NULL ? "path" : "state",
+                     c->place != NULL ? c->place : states[c->state]);
+    if (c->domain != NULL)
+        vs_json_set_text(j, "domain", c->domain);
+    r = cli_command_ask(mount, j, &answer);
+    snprintf(ret->name, sizeof(ret->name), "%s",
+             c->name != NULL ? c->name : cli_text(answer, "id"));
     vs_json_free(j);
+    vs_json_free(answer);
     return r;
 }
 
@@ -86,87 +94,48 @@ static char *new_place(const struct cli_args *a, const char *path)
         return cli_bucket(a, path, full) ? strdup(full) : NULL;
     dir = realpath(path, NULL);
     if (dir == NULL)
-        cli_fail("%s: %s; the new store needs an existing, empty directory (mkdir)", path,
+        cli_fail("%s: %s; the new node needs an existing, empty directory (mkdir)", path,
                  strerror(errno));
     return dir;
 }
 
-static bool holds_node(const char *dir)
+/* Run the change of node `name`, or add one if that is NULL. `path` is NULL for a new state. */
+static int node_change(const struct cli_args *a, const char *name, const char *path,
+                       enum ns_node_state state)
 {
+    VS_AUTO_FREE char *dir = path != NULL ? new_place(a, path) : NULL;
+    const struct node_change c = { name, dir, a->domain, state };
     struct vs_id cluster, uuid;
+    struct ns_node node;
+    bool has_data =
+        dir != NULL && !s3_place_is(dir) && data_store_identify(dir, &cluster, &uuid) == 0;
 
-    return !s3_place_is(dir) && data_store_identify(dir, &cluster, &uuid) == 0;
-}
-
-/* A new node of a cluster cannot use such a directory, and `replace` would find that out only after
- * it has removed the old node. */
-static int refuse_used_directory(const char *dir)
-{
-    return cli_fail("%s holds a V-Stack node; nothing was changed: keep its files. If it belongs "
-                    "to this cluster, mount it at that node's directory and run vstackfs up; for a "
-                    "new node use another disk",
-                    dir);
-}
-
-static int node_replace(const struct cli_args *a)
-{
-    VS_AUTO_FREE char *dir = new_place(a, a->rest[2]);
-    const char *const pairs[4] = { "id", a->rest[1], "path", dir };
-    bool has_data;
-    int r;
-
-    if (dir == NULL)
+    if (path != NULL && dir == NULL)
         return 1;
-    has_data = holds_node(dir);
     if (a->cluster != NULL && has_data)
-        return refuse_used_directory(dir);
-    if (a->cluster != NULL)
-        return node_cluster_replace(a->cluster, a->rest[1], dir, a->domain);
-    r = send_command(a, "node-replace", pairs, NULL);
-    if (r == 0 && has_data)
-        printf("%s is back in %s, with its data\n", a->rest[1], dir);
-    else if (r == 0)
-        printf("%s is now the empty store %s; it is being filled, and new films use it at once\n",
-               a->rest[1], dir);
-    return r;
-}
-
-static int node_add(const struct cli_args *a)
-{
-    VS_AUTO_FREE char *dir = new_place(a, a->rest[1]);
-    const char *const pairs[4] = { "path", dir, a->domain != NULL ? "domain" : NULL, a->domain };
-    struct vs_json *j = NULL;
-    bool has_data;
-    int r;
-
-    if (dir == NULL)
+        return cli_fail("%s holds a V-Stack node; nothing was changed: keep its files. If it "
+                        "belongs to this cluster, mount it at that node's directory and start that "
+                        "node; for a new node use another disk",
+                        dir);
+    if ((a->cluster != NULL ? node_cluster_change(a->cluster, &c, &node)
+                            : ask_mount(a, &c, &node)) != 0)
         return 1;
-    has_data = holds_node(dir);
-    if (a->cluster != NULL && has_data)
-        return refuse_used_directory(dir);
-    if (a->cluster != NULL)
-        return node_cluster_add(a->cluster, dir, a->domain);
-    r = send_command(a, "node-add", pairs, &j);
-    if (r == 0 && has_data)
-        printf("%s is back in %s, with its data\n", cli_text(j, "id"), dir);
-    else if (r == 0)
-        printf("%s is a new store in %s; new films use it at once\n", cli_text(j, "id"), dir);
-    vs_json_free(j);
-    return r;
-}
-
-static int node_state(const struct cli_args *a, const char *state, const char *done)
-{
-    const char *const pairs[4] = { "id", a->rest[1], "state", state };
-    int r;
-
-    if (a->cluster != NULL && strcmp(state, "gone") == 0)
-        return node_cluster_remove(a->cluster, a->rest[1]);
-    r = a->cluster != NULL ? node_cluster_state(a->cluster, a->rest[1], state)
-                           : send_command(a, "node-state", pairs, NULL);
-    if (r == 0)
-        printf("%s %s\n", a->rest[1], done);
-    return r;
+    if (has_data)
+        printf("%s is back in %s, with its data\n", node.name, dir);
+    else if (dir != NULL && name != NULL)
+        printf("%s is now %s in %s; repair is filling it\n", name,
+               strcmp(name, node.name) == 0 ? "empty" : node.name, dir);
+    else if (dir != NULL)
+        printf("%s is a new node in %s; new videos use it at once\n", node.name, dir);
+    else if (state == NS_NODE_DRAINING)
+        printf("%s is being drained; `vstackfs status` shows the progress; then run `vstackfs node "
+               "remove %s`\n",
+               name, name);
+    else
+        printf("%s %s\n", name,
+               state == NS_NODE_IN ? "accepts new videos again"
+                                   : "was removed; its directory may be deleted");
+    return 0;
 }
 
 int cli_node(int argc, char **argv)
@@ -178,24 +147,17 @@ int cli_node(int argc, char **argv)
         return 1;
     op = a.rest_count > 0 ? a.rest[0] : "";
     if (a.rest_count == 3 && strcmp(op, "replace") == 0)
-        return node_replace(&a);
+        return node_change(&a, a.rest[1], a.rest[2], NS_NODE_IN);
     if (a.rest_count == 3 && strcmp(op, "fault") == 0)
         return node_fault(&a);
     if (a.rest_count == 2 && strcmp(op, "add") == 0)
-        return node_add(&a);
-    if (a.rest_count == 2 && strcmp(op, "drain") == 0) {
-        char done[256];
-
-        snprintf(done, sizeof(done),
-                 "is being emptied; `vstackfs status` shows the progress; then run `vstackfs node "
-                 "remove %.64s`",
-                 a.rest[1]);
-        return node_state(&a, "draining", done);
-    }
+        return node_change(&a, NULL, a.rest[1], NS_NODE_IN);
+    if (a.rest_count == 2 && strcmp(op, "drain") == 0)
+        return node_change(&a, a.rest[1], NULL, NS_NODE_DRAINING);
     if (a.rest_count == 2 && strcmp(op, "use") == 0)
-        return node_state(&a, "in", "takes new films again");
+        return node_change(&a, a.rest[1], NULL, NS_NODE_IN);
     if (a.rest_count == 2 && strcmp(op, "remove") == 0)
-        return node_state(&a, "gone", "was removed; its directory may be deleted");
+        return node_change(&a, a.rest[1], NULL, NS_NODE_GONE);
     return cli_fail("one of: node add DIR, node replace ID DIR, node drain ID, node use ID, node "
                     "remove ID, node fault ID PROFILE|clear (`vstackfs status` lists the ids)");
 }

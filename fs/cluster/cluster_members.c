@@ -92,28 +92,34 @@ static int check_empty(const char *path, char *why)
 }
 
 int cluster_run_add_node(struct cluster_run *c, const char *id, const char *data,
-                         char why[CLUSTER_RUN_WHY_BYTES])
+                         const char *domain, const char *old, char why[CLUSTER_RUN_WHY_BYTES])
 {
-    struct cluster_member *m = &c->file.nodes[c->file.nodes_count];
+    struct cluster_member m = { .pid = 0 };
+    char ignored[CLUSTER_RUN_WHY_BYTES];
     int r = s3_place_is(data) ? 0 : check_empty(data, why); /* The node itself looks there. */
 
+    if (r == 0 && (c->file.nodes_count == CLUSTER_NODES_MAX || strlen(data) >= sizeof(m.data)))
+        r = vs_explain(-ENOBUFS, why, CLUSTER_RUN_WHY_BYTES,
+                       "a cluster has at most %d nodes, with paths of at most %zu bytes",
+                       CLUSTER_NODES_MAX, sizeof(m.data) - 1);
+    for (unsigned i = 0; r == 0 && i < c->file.nodes_count; i++)
+        if (strcmp(c->file.nodes[i].data, data) == 0)
+            r = strcmp(c->file.nodes[i].id, old) == 0
+                    ? cluster_run_drop_node(c, old, why)
+                    : vs_explain(-EEXIST, why, CLUSTER_RUN_WHY_BYTES,
+                                 "%s is the directory of node %s; mount its disk, or replace it",
+                                 data, c->file.nodes[i].id);
     if (r < 0)
         return r;
-    if (c->file.nodes_count == CLUSTER_NODES_MAX)
-        return vs_explain(-ENOBUFS, why, CLUSTER_RUN_WHY_BYTES,
-                          "%.300s has %d nodes, and there can be no more", c->path,
-                          CLUSTER_NODES_MAX);
-    if (strlen(data) >= sizeof(m->data))
-        return vs_explain(-EMSGSIZE, why, CLUSTER_RUN_WHY_BYTES,
-                          "the path %.300s is too long (%zu bytes at most)", data,
-                          sizeof(m->data) - 1);
-    *m = (struct cluster_member){ .pid = 0 };
-    snprintf(m->id, sizeof(m->id), "%s", id);
-    snprintf(m->domain, sizeof(m->domain), "%s", id);
-    snprintf(m->data, sizeof(m->data), "%s", data);
-    c->file.nodes_count++;
+    snprintf(m.id, sizeof(m.id), "%s", id);
+    snprintf(m.domain, sizeof(m.domain), "%s", domain != NULL ? domain : id);
+    snprintf(m.data, sizeof(m.data), "%s", data);
+    c->file.nodes[c->file.nodes_count++] = m;
     cluster_run_list(c);
-    return 0;
+    r = cluster_run_start_last(c, why);
+    if (r < 0)
+        (void)cluster_run_drop_node(c, id, ignored); /* `why` explains the failure of the start. */
+    return r;
 }
 
 int cluster_run_drop_node(struct cluster_run *c, const char *id, char why[CLUSTER_RUN_WHY_BYTES])

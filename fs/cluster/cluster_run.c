@@ -435,6 +435,17 @@ static int await_one(struct cluster_run *c, unsigned i, int64_t ms, char *why)
     return c->procs[i].out >= 0 ? cluster_proc_await(&c->procs[i], deadline_ns, why) : 0;
 }
 
+int cluster_run_start_last(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES])
+{
+    struct cluster_proc *p = &c->procs[c->count - 1];
+    int r = cluster_proc_address(p, true, why);
+
+    r = r < 0 ? r : cluster_run_save(c, why);
+    r = r < 0 ? r : node_start(c, p, why);
+    r = r < 0 ? r : await_one(c, c->count - 1, READY_MS, why);
+    return r < 0 ? r : cluster_run_save(c, why);
+}
+
 /* Wait for the new replicas. This comes last, because they copy the registers from a majority of
  * the others. */
 static int await_replacements(struct cluster_run *c, char *why)

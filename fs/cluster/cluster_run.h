@@ -73,10 +73,12 @@ void cluster_run_list(struct cluster_run *c);
  * call changes nothing. */
 int cluster_run_replace(struct cluster_run *c, const char *lost, char why[CLUSTER_RUN_WHY_BYTES]);
 
-/* Add a node whose store is made in the empty directory `data`; the next cluster_run_start() starts
- * it. Errors: -ENOBUFS, -ENOTEMPTY, and -EMSGSIZE if the path is too long. */
+/* Add and start a node in the empty directory or bucket `data`. `domain` may be NULL. Only node
+ * `old` may have had the same `data`. Errors: -ENOBUFS, -ENOTEMPTY, -EEXIST, those of the start. */
 int cluster_run_add_node(struct cluster_run *c, const char *id, const char *data,
-                         char why[CLUSTER_RUN_WHY_BYTES]);
+                         const char *domain, const char *old, char why[CLUSTER_RUN_WHY_BYTES]);
+/* Start the last node of the list, and wait until it serves. */
+int cluster_run_start_last(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES]);
 /* End the process of a node, and remove it from cluster.json. Its directory stays. */
 int cluster_run_drop_node(struct cluster_run *c, const char *id, char why[CLUSTER_RUN_WHY_BYTES]);
 

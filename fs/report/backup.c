@@ -6,7 +6,7 @@
 #include "common/base/log.h"
 #include "common/cluster/file.h"
 #include "common/os/text_file.h"
-#include "meta/client/http.h"
+#include "meta/client/connection.h"
 #include <fcntl.h>
 #include <libgen.h>
 #include <stdio.h>
@@ -83,34 +83,12 @@ int backup_run(struct vsfs *fs, const char *path, struct vs_json *answer)
 
 /* ---- backup of a cluster ---- */
 
-static int backup_of(const struct cluster_json *file, const char *path,
-                     struct meta_backup_result *ret)
-{
-    const char *origins[CLUSTER_METAS_MAX];
-    struct meta_http_config config = { .origins = origins, .cluster = file->cluster };
-    struct meta_client *meta = NULL;
-    int r = vs_exec_start(&config.exec, "meta", 1);
-
-    for (unsigned i = 0; i < file->metas_count; i++)
-        if (file->metas[i].url[0] != '\0')
-            origins[config.origin_count++] = file->metas[i].url;
-    if (r == 0)
-        r = http_client_start(&config.client, config.exec);
-    if (r == 0)
-        r = config.origin_count > 0 ? meta_http_open(&meta, &config) : -VS_EDOWN;
-    if (r == 0)
-        r = backup_file(meta, path, ret);
-    meta_client_stop(meta);
-    http_client_stop(config.client);
-    vs_exec_stop(config.exec);
-    return r;
-}
-
 int backup_cluster(const char *cluster_file, const char *path, struct meta_backup_result *ret,
                    char why[BACKUP_WHY_BYTES])
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
     char said[CLUSTER_WHY_BYTES] = "";
+    struct meta_connection replicas;
     int r = file != NULL ? cluster_file_load(cluster_file, file, said) : -ENOMEM;
 
     if (r < 0)
@@ -122,7 +100,10 @@ int backup_cluster(const char *cluster_file, const char *path, struct meta_backu
             "%.600s: this cluster's metadata is held by its only mount; while it is mounted, run: "
             "vstackfs backup FILE --mount MNT",
             cluster_file);
-    r = backup_of(file, path, ret);
+    r = meta_connection_open(&replicas, file);
+    if (r == 0)
+        r = backup_file(replicas.meta, path, ret);
+    meta_connection_close(&replicas);
     if (r == -VS_EDOWN)
         snprintf(why, BACKUP_WHY_BYTES,
                  "no majority of the metadata replicas in %.600s responds; see vstackfs status, "

@@ -353,14 +353,17 @@ static int control_gc(struct vsfs *fs, bool yes, struct vs_json *answer, char *w
     return r;
 }
 
-static int control_node_add(struct vsfs *fs, const char *path, const char *domain,
-                            struct vs_json *answer, char *why)
+static int control_node(struct vsfs *fs, const struct control_command *c, const struct vs_json *cmd,
+                        struct vs_json *answer, char *why)
 {
-    char name[DATA_MEMBER_NAME_BYTES];
-    int r = data_member_add(fs, path, domain, name, why);
+    const struct node_change change = { c->verb != CONTROL_NODE_ADD ? c->id : NULL,
+                                        c->verb != CONTROL_NODE_STATE ? c->path : NULL,
+                                        vs_json_get_text(cmd, "domain"), c->state };
+    struct ns_node node;
+    int r = data_member_change(fs, &change, &node, why);
 
     if (r == 0)
-        vs_json_set_text(answer, "id", name);
+        vs_json_set_text(answer, "id", node.name);
     return r;
 }
 
@@ -458,11 +461,9 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
 {
     switch (c->verb) {
     case CONTROL_NODE_REPLACE:
-        return data_member_replace(fs, c->id, c->path, why);
     case CONTROL_NODE_ADD:
-        return control_node_add(fs, c->path, vs_json_get_text(cmd, "domain"), answer, why);
     case CONTROL_NODE_STATE:
-        return data_member_set(fs, c->id, c->state, why);
+        return control_node(fs, c, cmd, answer, why);
     case CONTROL_INBOX_PUBLISH:
         return inbox_publish(fs, c->name);
     case CONTROL_INBOX_CANCEL:

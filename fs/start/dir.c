@@ -256,14 +256,14 @@ static bool data_disk_is_known(const struct vsfs *fs, const char *disk,
 static int data_add_disks(struct data_dir *d, struct vsfs *fs, const struct ns_node nodes[],
                           unsigned count, char *why)
 {
-    char name[DATA_MEMBER_NAME_BYTES];
+    struct ns_node added;
 
     for (unsigned i = 0; i < fs->opt.disk_count; i++) {
         int r;
 
         if (data_disk_is_known(fs, fs->opt.disks[i], nodes, count))
             continue;
-        r = data_member_add(fs, fs->opt.disks[i], NULL, name, why);
+        r = data_member_change(fs, &(struct node_change){ .place = fs->opt.disks[i] }, &added, why);
         if (r < 0)
             return r;
         d->added++;

@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/thread.h"
+#include "meta/client/node_admin.h"
 #include "meta/names/rules.h"
 
 #include <stdlib.h>
@@ -417,51 +418,32 @@ int meta_nodes_heartbeat(struct meta_nodes *n, const char *name, const struct he
 
 /* ---- decisions of users: draining and removing nodes ---- */
 
-/* Say whether the node can be removed without losing data. It can if it is drained and empty, and
- * also if it is down, because nothing can be read from it any more. */
-static bool is_removable(const struct meta_nodes_row *row)
+static bool observe(void *host, const struct ns_node *node, struct health_now *ret)
 {
-    return row->now.state == HEALTH_DOWN || (row->node.state == NS_NODE_DRAINING &&
-                                             row->now.has_reported && row->now.fragments == 0);
+    struct meta_nodes *n = host;
+    VS_LOCK_SCOPE(&n->lock);
+
+    (void)record_node_locked(n, node);
+    *ret = row_locked(n, node).now;
+    return false;
 }
 
 int meta_nodes_put(struct meta_nodes *n, const char *name, enum ns_node_state state,
                    struct meta_nodes_row *ret)
 {
-    struct meta_nodes_row row;
-    const struct ns_node *node;
-    int r = reload_list(n);
+    const struct node_admin admin = {
+        .meta = n->meta, .clock = n->clock, .host = n, .observe = observe
+    };
+    const struct node_change c = { .name = name, .state = state };
+    char why[NODE_ADMIN_WHY_BYTES];
+    struct ns_node node;
+    int r = node_admin_run(&admin, &c, &node, why);
+    VS_LOCK_SCOPE(&n->lock);
 
-    if (r < 0)
-        return r;
-    pthread_mutex_lock(&n->lock);
-    node = find_locked(n, name);
-    if (node != NULL)
-        row = row_locked(n, node);
-    pthread_mutex_unlock(&n->lock);
-    if (node == NULL)
-        return -ENOENT;
-    *ret = row;
-    if (row.node.state == NS_NODE_GONE)
-        return state == NS_NODE_GONE ? 0 : -ESTALE;
-    if (state == NS_NODE_GONE && !is_removable(&row))
-        return -EBUSY;
-    if (row.node.state != state) {
-        row.node.state = (uint8_t)state;
-        r = change(n, &row.node, &row.node.node);
-    }
-    if (r < 0)
-        return r;
-    pthread_mutex_lock(&n->lock);
-    node = record_node_locked(n, &row.node);
-    if (node != NULL)
-        *ret = row_locked(n, node);
-    pthread_mutex_unlock(&n->lock);
-    vs_info("node %s: set to %s", name,
-            state == NS_NODE_IN     ? "in"
-            : state == NS_NODE_GONE ? "gone"
-                                    : "draining");
-    return 0;
+    if (r == 0)
+        (void)record_node_locked(n, &node);
+    *ret = row_locked(n, &node);
+    return r;
 }
 
 /* ---- lists and health for other files ---- */

@@ -23,7 +23,7 @@ grep -q 'vstackfs node drain n2' "$CASE_DIR/said" || fail "no advice: $(cat "$CA
 node drain n2
 await 60 status_is '.repair.chunks_waiting > 0' true
 mkdir "$CASE_DIR/disk6"
-node add "$CASE_DIR/disk6" | finds '^n6 is a new store'
+node add "$CASE_DIR/disk6" | finds '^n6 is a new node'
 await 60 status_is '.nodes[] | select(.id == "n2") | .fragments' 0
 reads_back "n2 is empty"
 at_least "fragments on the new disk" "$(held_by n6)" 1

@@ -21,7 +21,7 @@ equal "on one disk" "$(vattr "$film" stored_as)" replicate:1
 play_on &
 player=$!
 
-vs node add "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --mount "$MNT" | finds '^n2 is a new store'
+vs node add "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --mount "$MNT" | finds '^n2 is a new node'
 await 90 stored_as "$film" replicate:2
 cp "$WORK/film.bin" "$MNT/second.bin"
 equal "on both" "$(vattr "$MNT/second.bin" stored_as)" replicate:2

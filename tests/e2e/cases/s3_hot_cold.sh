@@ -39,7 +39,7 @@ cp "$(make_video mkv)" "$WORK/film.bin"
 vs_mount
 cp "$WORK/film.bin" "$film"
 refute redundancy config cold=replicate:1@bucket --mount "$MNT"
-vs node add "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --mount "$MNT" | finds '^n6 is a new store'
+vs node add "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --mount "$MNT" | finds '^n6 is a new node'
 await "$PATIENCE_S" vs_info "$film" '.duration_ms > 0'
 start_player
 

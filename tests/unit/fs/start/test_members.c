@@ -24,11 +24,20 @@ static void make_used(struct data_rig *r)
     data_rig_close(r);
 }
 
+static struct ns_node changed;
+
+static int change(struct data_rig *r, const char *node, const char *path, enum ns_node_state state)
+{
+    const struct node_change c = { .name = node, .place = path, .state = state };
+
+    return data_member_change(&r->fs, &c, &changed, r->why);
+}
+
 /* ---- replace ---- */
 
 static int replace(struct data_rig *r, const char *node, const char *path)
 {
-    return data_member_replace(&r->fs, node, path, r->why);
+    return change(r, node, path, NS_NODE_IN);
 }
 
 static void a_lost_store_is_replaced_by_an_empty_one(void **state)
@@ -125,13 +134,12 @@ static void what_cannot_replace_is_refused_with_a_sentence(void **state)
 static void a_store_is_added_and_found_at_the_next_start(void **state)
 {
     struct data_rig *r = *state;
-    char name[DATA_MEMBER_NAME_BYTES];
 
     make_used(r);
     data_rig_mkdir(r, "new");
     data_rig_must_open(r);
-    assert_int_equal(data_member_add(&r->fs, data_rig_path(r, "new"), NULL, name, r->why), 0);
-    assert_string_equal(name, "n6");
+    assert_int_equal(change(r, NULL, data_rig_path(r, "new"), NS_NODE_IN), 0);
+    assert_string_equal(changed.name, "n6");
     assert_int_equal(up_count(r), 6);
     assert_int_equal(data_rig_put(r, 2), 6);
     data_rig_close(r);
@@ -157,15 +165,12 @@ static void a_disk_that_no_store_knows_is_added_by_the_start(void **state)
 static void a_folder_with_files_is_not_taken_as_a_store(void **state)
 {
     struct data_rig *r = *state;
-    char name[DATA_MEMBER_NAME_BYTES];
 
     make_used(r);
     data_rig_must_open(r);
-    assert_int_equal(data_member_add(&r->fs, data_rig_path(r, "data"), NULL, name, r->why),
-                     -ENOTEMPTY);
+    assert_int_equal(change(r, NULL, data_rig_path(r, "data"), NS_NODE_IN), -ENOTEMPTY);
     assert_non_null(strstr(r->why, "give an empty directory"));
-    assert_int_equal(data_member_add(&r->fs, data_rig_path(r, "nowhere"), NULL, name, r->why),
-                     -ENOENT);
+    assert_int_equal(change(r, NULL, data_rig_path(r, "nowhere"), NS_NODE_IN), -ENOENT);
     assert_int_equal(up_count(r), 5);
 }
 
@@ -177,35 +182,34 @@ static void a_store_in_use_is_not_removed(void **state)
 
     make_used(r);
     data_rig_must_open(r);
-    assert_int_equal(data_member_set(&r->fs, "n2", NS_NODE_GONE, r->why), -EBUSY);
+    assert_int_equal(change(r, "n2", NULL, NS_NODE_GONE), -EBUSY);
     assert_non_null(strstr(r->why, "vstackfs node drain n2"));
-    assert_int_equal(data_member_set(&r->fs, "n2", NS_NODE_DRAINING, r->why), 0);
-    assert_int_equal(data_member_set(&r->fs, "n2", NS_NODE_GONE, r->why), -EBUSY);
+    assert_int_equal(change(r, "n2", NULL, NS_NODE_DRAINING), 0);
+    assert_int_equal(change(r, "n2", NULL, NS_NODE_GONE), -EBUSY);
     assert_non_null(strstr(r->why, "still holds 1 fragments"));
     data_rig_close(r);
     data_rig_must_open(r); /* it is still to be emptied */
     assert_int_equal(atomic_load(&r->fs.stores.entries[1].takes), STORE_TAKES_NOTHING);
-    assert_int_equal(data_member_set(&r->fs, "n2", NS_NODE_IN, r->why), 0);
+    assert_int_equal(change(r, "n2", NULL, NS_NODE_IN), 0);
     assert_int_equal(atomic_load(&r->fs.stores.entries[1].takes), STORE_TAKES_ALL);
 }
 
 static void a_lost_store_is_removed_for_good(void **state)
 {
     struct data_rig *r = *state;
-    char name[DATA_MEMBER_NAME_BYTES];
 
     make_used(r);
     data_rig_remove(r, "data/nodes/n3");
     data_rig_mkdir(r, "new");
     data_rig_must_open(r);
-    assert_int_equal(data_member_set(&r->fs, "n3", NS_NODE_GONE, r->why), 0);
+    assert_int_equal(change(r, "n3", NULL, NS_NODE_GONE), 0);
     assert_true(store_set_is_removed(&r->fs.stores, 2));
-    assert_int_equal(data_member_set(&r->fs, "n3", NS_NODE_IN, r->why), -ENOENT);
+    assert_int_equal(change(r, "n3", NULL, NS_NODE_IN), -ESTALE);
     data_rig_close(r);
     data_rig_must_open(r);
     assert_int_equal(r->fs.stores.count, 4);
-    assert_int_equal(data_member_add(&r->fs, data_rig_path(r, "new"), NULL, name, r->why), 0);
-    assert_string_equal(name, "n6"); /* its number is not used again */
+    assert_int_equal(change(r, NULL, data_rig_path(r, "new"), NS_NODE_IN), 0);
+    assert_string_equal(changed.name, "n6"); /* its number is not used again */
 }
 
 int main(void)

@@ -1,0 +1,154 @@
+/* node_admin: the checks of each change of the nodes, and the order of its steps. */
+#include "meta/client/node_admin.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include <stdio.h>
+#include <string.h>
+
+#define refuse(err, ...) vs_explain(err, why, NODE_ADMIN_WHY_BYTES, __VA_ARGS__)
+
+/* All nodes of the metadata, including removed ones. */
+struct nodes {
+    struct ns_node node[NS_NODE_NUMBER_MAX];
+    struct health_now now[NS_NODE_NUMBER_MAX];
+    unsigned count;
+};
+
+/* Check that node `i` is lost or empty. Otherwise its name may be a typing error. */
+static int check_dispensable(const struct node_admin *a, struct nodes *all, unsigned i,
+                             bool is_replaced, char *why)
+{
+    const struct ns_node *node = &all->node[i];
+    struct health_now *now = &all->now[i];
+    bool is_read_only = !now->known && a->observe != NULL && a->observe(a->host, node, now);
+
+    if (is_read_only || now->state == HEALTH_DOWN)
+        return 0;
+    if (node->state != NS_NODE_DRAINING && !is_replaced)
+        return refuse(-EBUSY, "%s is in use; drain it first: vstackfs node drain %s", node->name,
+                      node->name);
+    if (!now->has_reported)
+        return refuse(-EBUSY, "%s has not reported its state yet; retry in a moment", node->name);
+    if (now->fragments == 0)
+        return 0;
+    return refuse(-EBUSY,
+                  is_replaced ? "%s is up and holds %llu fragments, which would be lost; add the "
+                                "new disk, and drain this one"
+                              : "%s still holds %llu fragments, which are being moved to other "
+                                "nodes; `vstackfs status` shows the progress",
+                  node->name, (unsigned long long)now->fragments);
+}
+
+static int set_state(const struct node_admin *a, struct ns_node *node, enum ns_node_state state,
+                     char *why)
+{
+    static const char *const text[] = { "accepts new fragments", "is being drained",
+                                        "was removed" };
+    struct ns_entry e = { .kind = NS_E_NODE_PUT, .node = *node };
+    int r;
+
+    e.node.state = (uint8_t)state;
+    r = node->state != state ? meta_change(a->meta, a->clock, &e, NULL) : 0;
+    if (r < 0)
+        return r;
+    node->state = (uint8_t)state;
+    vs_info("node %s: %s", node->name, text[state]);
+    return a->apply != NULL ? a->apply(a->host, node, why) : 0;
+}
+
+static int attach(const struct node_admin *a, const struct node_change *c, struct ns_node *node,
+                  char *why)
+{
+    struct health_now now;
+
+    if (c->name != NULL && strcmp(c->name, node->name) != 0)
+        return refuse(-EEXIST,
+                      "%.300s holds node %s of this library, not %s; nothing was changed: keep its "
+                      "files; if %s is down, `vstackfs node replace %s %.300s` uses it again",
+                      c->place, node->name, c->name, node->name, node->name, c->place);
+    (void)a->observe(a->host, node, &now);
+    if (now.state != HEALTH_DOWN)
+        return refuse(-EBUSY,
+                      "%.300s holds node %s of this library, which is running; nothing was "
+                      "changed: keep its files",
+                      c->place, node->name);
+    return a->attach(a->host, node, c->place, why);
+}
+
+/* Add a node, in place of node `old` unless that is all->count. */
+static int create(const struct node_admin *a, const struct node_change *c, struct nodes *all,
+                  unsigned old, struct ns_node *ret, char *why)
+{
+    unsigned long last = 0, in_use = 0;
+    int r;
+
+    for (unsigned i = 0; i < all->count; i++) {
+        const struct ns_node *n = &all->node[i];
+        unsigned long named = n->name[0] == 'n' ? strtoul(n->name + 1, NULL, 10) : 0;
+
+        if (n->state != NS_NODE_GONE && a->is_in != NULL && a->is_in(a->host, n, c->place)) {
+            *ret = *n;
+            return attach(a, c, ret, why);
+        }
+        in_use += n->state != NS_NODE_GONE;
+        last = named > last ? named : last;
+        ret->node = n->node > ret->node ? n->node : ret->node;
+    }
+    ret->node++;
+    snprintf(ret->name, sizeof(ret->name), "n%lu", (last < ret->node ? ret->node : last + 1));
+    snprintf(ret->domain, sizeof(ret->domain), "%s", c->domain != NULL ? c->domain : ret->name);
+    if (old == all->count && (in_use >= NS_NODES_MAX || ret->node > NS_NODE_NUMBER_MAX))
+        return refuse(-ENOBUFS, "a library has at most %d nodes; replace a small one",
+                      NS_NODES_MAX);
+    r = old < all->count ? check_dispensable(a, all, old, true, why) : 0;
+    if (r == 0)
+        r = a->create(a->host, c, old < all->count ? &all->node[old] : NULL, ret, why);
+    if (r == 0 && old < all->count && ret->node != all->node[old].node)
+        r = set_state(a, &all->node[old], NS_NODE_GONE, why);
+    return r;
+}
+
+static int change(const struct node_admin *a, const struct node_change *c, struct nodes *all,
+                  struct ns_node *ret, char *why)
+{
+    bool removes = c->place == NULL && c->state == NS_NODE_GONE;
+    unsigned i = 0;
+    int r;
+
+    while (i < all->count && (c->name == NULL || strcmp(all->node[i].name, c->name) != 0))
+        i++;
+    if (c->name != NULL && i == all->count)
+        return refuse(-ENOENT, "there is no node %.100s; `vstackfs nodes` lists them", c->name);
+    /* A removal may be repeated, so that the host can finish one that was interrupted. */
+    if (c->name != NULL && all->node[i].state == NS_NODE_GONE && !removes)
+        return refuse(-ESTALE, "node %s was permanently removed", c->name);
+    if (c->place != NULL)
+        return create(a, c, all, i, ret, why);
+    *ret = all->node[i];
+    r = removes && ret->state != NS_NODE_GONE ? check_dispensable(a, all, i, false, why) : 0;
+    return r < 0 ? r : set_state(a, ret, c->state, why);
+}
+
+int node_admin_run(const struct node_admin *a, const struct node_change *c, struct ns_node *ret,
+                   char why[NODE_ADMIN_WHY_BYTES])
+{
+    VS_AUTO_FREE struct nodes *all = calloc(1, sizeof(*all));
+    struct meta_req req = { .op = META_NODES, .nodes_max = NS_NODE_NUMBER_MAX };
+    int r = -ENOMEM;
+
+    *ret = (struct ns_node){ .node = 0 };
+    why[0] = '\0';
+    if (all != NULL) {
+        req.nodes = all->node;
+        req.nodes_now = all->now;
+        r = meta_call(a->meta, &req);
+        all->count = req.nodes_count;
+    }
+    if (r == 0)
+        r = change(a, c, all, ret, why);
+    if (r < 0 && why[0] == '\0')
+        return refuse(r, "cannot change %.300s: %s", c->name != NULL ? c->name : c->place,
+                      vs_err_text(r));
+    return r;
+}

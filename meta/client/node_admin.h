@@ -1,0 +1,50 @@
+/* node_admin: adds, replaces, drains and removes storage nodes, in every kind of library.
+ *
+ * Happy path: the request is checked against the nodes in the metadata and their health. Then the
+ * host of the node creates or releases it, and the metadata records the result. Fragments are
+ * rebuilt and moved in the background (meta/repair/heal.h). Failure: `why` is a sentence, and
+ * nothing has changed. A replaced node is removed only after its successor exists.
+ *
+ * Threads: any that may block. */
+#ifndef VS_META_CLIENT_NODE_ADMIN_H
+#define VS_META_CLIENT_NODE_ADMIN_H
+
+#include "meta/client/client.h"
+
+#define NODE_ADMIN_WHY_BYTES 1024
+
+/* With `place` alone a node is added, with `name` alone it gets `state`, and with both it is
+ * replaced. If `place` holds the disk of a node that is down, that node is used again. */
+struct node_change {
+    const char *name;
+    const char *place;  /* an existing, empty directory, or a bucket */
+    const char *domain; /* failure domain of a new node; NULL: the default */
+    enum ns_node_state state;
+};
+
+/* A view of the metadata, and the host that runs the nodes. A NULL operation is not needed. */
+struct node_admin {
+    struct meta_client *meta;
+    const struct vs_clock *clock;
+    void *host;
+    /* Fill in the health of a node if the metadata does not. True: its disk is read-only. */
+    bool (*observe)(void *host, const struct ns_node *node, struct health_now *ret);
+    /* Say whether `place` holds the disk of this node; and use it there, with its fragments. */
+    bool (*is_in)(void *host, const struct ns_node *node, const char *place);
+    int (*attach)(void *host, struct ns_node *node, const char *place, char *why);
+    /* Check c->place, and create a registered node there, or nothing. *node has an unused number
+     * and name. The host may choose another name, or keep the identity of `old`, which is NULL
+     * unless a node is replaced. */
+    int (*create)(void *host, const struct node_change *c, const struct ns_node *old,
+                  struct ns_node *node, char *why);
+    /* The metadata has recorded the state of this node. */
+    int (*apply)(void *host, const struct ns_node *node, char *why);
+};
+
+/* Carry out a change; *ret is the new or changed node. -ENOENT: there is no such node; -ESTALE: it
+ * was removed; -EBUSY: it is up and has fragments, or was not drained; -EEXIST: `place` holds
+ * another node; -ENOBUFS: too many nodes; errors of the host and of the metadata. */
+int node_admin_run(const struct node_admin *a, const struct node_change *c, struct ns_node *ret,
+                   char why[NODE_ADMIN_WHY_BYTES]);
+
+#endif
