@@ -1,4 +1,4 @@
-/* node_cluster: the host of the nodes of a local cluster. */
+/* node_cluster: the hosts of a cluster's nodes, and the choice between them. */
 #include "fs/cluster/node_cluster.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
@@ -7,8 +7,12 @@
 #include "fs/command/command.h"
 #include "meta/client/connection.h"
 #include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
+
+/* ---- clusters of `vstackfs up` ---- */
 
 static int create(void *host, const struct node_change *c, const struct ns_node *old,
                   struct ns_node *node, char *why)
@@ -27,46 +31,95 @@ static int apply(void *host, const struct ns_node *node, char *why)
     return node->state == NS_NODE_GONE ? cluster_run_drop_node(host, node->name, why) : 0;
 }
 
-static int change(struct cluster_run *run, const struct node_change *c, struct ns_node *ret,
-                  char *why)
+/* ---- clusters whose daemons are started by hand ---- */
+
+/* Nothing here can start a daemon, so print the command that does. */
+static int explain_start(void *host, const struct node_change *c, const struct ns_node *old,
+                         struct ns_node *node, char *why)
+{
+    const struct cluster_json *file = host;
+    char cluster[VS_ID_TEXT_BYTES], metas[400] = "";
+
+    vs_id_to_text(&file->cluster, cluster);
+    for (unsigned i = 0; i < file->metas_count; i++)
+        snprintf(metas + strlen(metas), sizeof(metas) - strlen(metas), "%s%s", i > 0 ? "," : "",
+                 file->metas[i].url);
+    return vs_explain(
+        -EOPNOTSUPP, why, NODE_ADMIN_WHY_BYTES,
+        "the daemons of this cluster are started by hand; nothing was changed. On the "
+        "machine with the disk, run: vstack-node --id %s --listen HOST:PORT --data "
+        "%.200s --cluster %s --metas %s%s%s%s%s%s",
+        node->name, c->place, cluster, metas, c->domain != NULL ? " --domain " : "",
+        c->domain != NULL ? c->domain : "", file->tls[0] != '\0' ? " --tls DIR" : "",
+        old != NULL ? "; then run: vstackfs node remove " : "", old != NULL ? old->name : "");
+}
+
+/* ---- choosing the host ---- */
+
+static int run_with(struct node_admin *admin, const struct cluster_json *file, const char *path,
+                    const struct node_change *c, struct ns_node *ret, char *why)
 {
     struct meta_connection replicas;
-    int r = meta_connection_open(&replicas, &run->file);
-    const struct node_admin admin = { .meta = replicas.meta,
-                                      .clock = &vs_clock_system,
-                                      .host = run,
-                                      .create = create,
-                                      .apply = apply };
+    int r = meta_connection_open(&replicas, file);
+
+    admin->meta = replicas.meta;
+    admin->clock = &vs_clock_system;
+    if (r < 0)
+        snprintf(why, NODE_ADMIN_WHY_BYTES, "no metadata replica of %.900s responds; start them",
+                 path);
+    else
+        r = node_admin_run(admin, c, ret, why);
+    meta_connection_close(&replicas);
+    return r;
+}
+
+static int change_local(const char *dir, const struct node_change *c, struct ns_node *ret,
+                        char *why)
+{
+    VS_AUTO_FREE struct cluster_run *run = calloc(1, sizeof(*run));
+    struct node_admin admin = { .host = run, .create = create, .apply = apply };
+    int r = run != NULL ? cluster_run_open(run, dir, NULL, why) : -ENOMEM;
 
     if (r < 0)
-        snprintf(why, NODE_ADMIN_WHY_BYTES, "no metadata replica of %s responds; start them",
-                 run->path);
-    else
-        r = node_admin_run(&admin, c, ret, why);
-    meta_connection_close(&replicas);
+        return r;
+    r = run_with(&admin, &run->file, run->path, c, ret, why);
     if (r == -ENOENT && c->state == NS_NODE_GONE && cluster_json_node(&run->file, c->name) != NULL)
-        r = cluster_run_drop_node(run, c->name, why);
+        r = cluster_run_drop_node(run, c->name, why); /* It has never registered. */
+    cluster_run_close(run);
     return r;
+}
+
+/* Say whether `vstackfs up` created this file: it keeps the replicas below the same directory. */
+static bool is_local(const char *path, const char *dir, const struct cluster_json *file)
+{
+    const char *slash = strrchr(path, '/');
+    char metas[PATH_MAX];
+
+    for (unsigned i = 0; i < file->metas_count; i++)
+        if (file->metas[i].data[0] == '\0' || strstr(file->metas[i].url, "//127.0.0.1:") == NULL)
+            return false;
+    snprintf(metas, sizeof(metas), "%s/metas", dir);
+    return strcmp(slash != NULL ? slash + 1 : path, "cluster.json") == 0 &&
+           access(metas, F_OK) == 0;
 }
 
 int node_cluster_change(const char *cluster_file, const struct node_change *c, struct ns_node *ret)
 {
-    VS_AUTO_FREE struct cluster_run *run = calloc(1, sizeof(*run));
-    VS_AUTO_FREE char *dir = strdup(cluster_file);
+    VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
+    VS_AUTO_FREE char *copy = strdup(cluster_file);
+    struct node_admin by_hand = { .host = file, .create = explain_start };
     char why[NODE_ADMIN_WHY_BYTES] = "out of memory";
-    int r = run != NULL && dir != NULL ? cluster_run_open(run, dirname(dir), NULL, why) : -ENOMEM;
+    int r = file != NULL && copy != NULL ? cluster_file_load(cluster_file, file, why) : -ENOMEM;
+    const char *dir = dirname(copy);
 
-    if (r < 0)
-        return cli_fail("%s", why);
     vs_log_set_level(VS_LOG_WARN);
-    if (run->file.metas_count == 0)
-        r = vs_explain(
-            -EINVAL, why, sizeof(why),
+    if (r == 0 && file->metas_count == 0)
+        return cli_fail(
             "the metadata of %s is kept by its mount, so the number of its nodes is "
             "fixed; copy the videos into a cluster with replicas (vstackfs up --metas 3)",
-            run->path);
-    else
-        r = change(run, c, ret, why);
-    cluster_run_close(run);
+            cluster_file);
+    if (r == 0)
+        r = is_local(cluster_file, dir, file) ? change_local(dir, c, ret, why)
+                                              : run_with(&by_hand, file, cluster_file, c, ret, why);
     return r < 0 ? cli_fail("%s", why) : 0;
 }
