@@ -43,8 +43,21 @@ configured() {
 for program in vstackfs vstack-meta vstack-node; do
     [ "$what" = uninstall ] || [ -x "$build/$program" ] || { echo "$build/$program is not built; run make" >&2; exit 1; }
     put 755 "$prefix/bin/$program" cat "$build/$program"
-    put 644 "$share/man/man1/$program.1" "$here/man.sh" "$build/$program"
 done
+# The man pages are printed by the programs. After a cross-build, NATIVE_BUILD names a build that runs on this machine.
+native=${NATIVE_BUILD:-$build}
+if [ "$what" = uninstall ]; then
+    rm -f "$root$share"/man/man1/{vstackfs,vstackfs-*,vstack-meta,vstack-node}.1
+elif commands=$("$native/vstackfs" --complete help); then
+    for program in vstackfs vstack-meta vstack-node; do
+        put 644 "$share/man/man1/$program.1" "$here/man.sh" "$native/$program"
+    done
+    for command in $commands; do
+        put 644 "$share/man/man1/vstackfs-$command.1" "$here/man.sh" "$native/vstackfs" "$command"
+    done
+else
+    echo "$native/vstackfs does not run on this machine, so no man pages are installed; set NATIVE_BUILD=DIR" >&2
+fi
 for unit in vstackfs vstack-node@ vstack-meta@; do
     put 644 "$prefix/lib/systemd/system/$unit.service" configured "$unit.service"
 done

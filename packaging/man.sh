@@ -1,20 +1,23 @@
 #!/usr/bin/env bash
-# man.sh PROGRAM: its man page, made of what it says with --help, so that both say the same.
+# man.sh PROGRAM [COMMAND]: print the man page of a program, or of a command of vstackfs with its subcommands. All text
+# comes from the program's tables, by way of its --help (common/os/usage.c).
 set -euo pipefail
 
-name=$(basename "$1")
-help=$("$1" --help)
-version=$("$1" --version)
-what=$(awk -v name="$name" '
-    index($0, name " - ") == 1 { print substr($0, length(name) + 4); exit }
-    NR == 3 { sub(/\.$/, ""); print; exit }' <<<"$help")
+program=$1 command=${2:-}
+name=$(basename "$program")
+version=$("$program" --version)
+see="vstackfs vstack-meta vstack-node"
+[ -z "$command" ] || see=vstackfs
+[ "$name$command" != vstackfs ] || see="$("$program" --complete help | sed 's/^/vstackfs-/' | xargs) $see"
 
-cat <<HEAD
-.TH ${name^^} 1 "" "V-Stack ${version##* }" "V-Stack"
-.SH NAME
-$name \\- $what
-.SH DESCRIPTION
-.nf
-HEAD
-sed -e 's/\\/\\e/g; s/-/\\-/g; s/^\([.'"'"']\)/\\\&\1/' <<<"$help"
-echo .fi
+helps() {
+    "$program" ${command:+"$command"} --help
+    if [ "$name$command" = vstackfs ]; then
+        "$program" mount --help
+    elif [ -n "$command" ]; then
+        for subcommand in $("$program" --complete help "$command"); do "$program" "$command" "$subcommand" --help; done
+    fi
+}
+
+helps | awk -v name="$name" -v page="$name${command:+-$command}" -v version="${version##* }" -v see="$see" \
+    -f "$(dirname "$0")/man.awk"

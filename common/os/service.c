@@ -2,26 +2,12 @@
  * stays as it is; a "ready" that cannot be delivered is dropped. */
 #include "common/os/service.h"
 
-#include "common/base/version.h"
 #include "common/os/log_file.h"
 #include "common/os/sd_notify.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
-
-enum vs_asked vs_service_asked(int argc, char **argv, const char *program)
-{
-    for (int i = 1; i < argc; i++) {
-        if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0)
-            return VS_ASKED_HELP;
-        if (strcmp(argv[i], "--version") == 0) {
-            printf("%s %s\n", program, vs_version());
-            return VS_ASKED_VERSION;
-        }
-    }
-    return VS_ASKED_NOTHING;
-}
 
 static void raise_limits(void)
 {

@@ -7,14 +7,6 @@
 
 #include <signal.h>
 
-/* What the arguments ask for instead of a normal run of the program. */
-enum vs_asked {
-    VS_ASKED_NOTHING = 0,
-    VS_ASKED_HELP,    /* --help, -h: the caller prints it to standard output */
-    VS_ASKED_VERSION, /* --version: vs_service_asked() has printed it */
-};
-enum vs_asked vs_service_asked(int argc, char **argv, const char *program);
-
 /* Call it before the first thread starts. It allows as many descriptors as the hard limit, ignores
  * SIGPIPE, so that a write to a closed socket returns an error, and blocks SIGTERM, SIGINT and
  * SIGHUP: the main thread waits for these with *ret_waited. SIGHUP asks for log_file_reopen()

@@ -1,16 +1,11 @@
-/* options: the arguments of `vstackfs bench`, decoded and checked.
- *
- *   bench DIR [TEST ...] [--write-dir DIR] [--size SIZE] [--keep] [--json]
- *         [--streams N] [--bitrate R] [--minutes M] [--file FILE ...]
- *   bench --cluster CLUSTER.json [--key-file FILE] [--policy POLICY] [the same without DIR]
+/* options: the settings of `vstackfs bench`, and the checks between them. Its options are rows of
+ * fs/command/options.c.
  *
  * Pure. */
 #ifndef VS_FS_BENCH_OPTIONS_H
 #define VS_FS_BENCH_OPTIONS_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "common/os/conf.h"
 
 #define BENCH_WHY_BYTES   4608 /* a sentence with a path in it */
 #define BENCH_FILES_MAX   1024
@@ -45,8 +40,12 @@ struct bench_options {
     double minutes;   /* how long each of them plays */
 };
 
-/* Parse the arguments behind "bench". Without TEST: those of the playback if one of its options is
- * given, else all. -EINVAL: `why` is a sentence. */
-int bench_options_parse(struct bench_options *o, int argc, char **argv, char why[BENCH_WHY_BYTES]);
+/* Set --bitrate and --minutes, and add a --file. The field of the last is the whole struct. */
+conf_set_fn bench_set_bitrate, bench_set_minutes, bench_add_file;
+
+/* Take the operands [DIR] [TEST]..., which end with NULL, and fill in the defaults. Without a TEST
+ * all run, or only the playback if one of its options was given. -EINVAL: `why` is a message. */
+int bench_options_finish(struct bench_options *o, const char *const *words,
+                         char why[BENCH_WHY_BYTES]);
 
 #endif

@@ -2,6 +2,7 @@
  * result of each (fs/report/alert.h).
  *
  * The mount is polled, so that a hung receiver keeps no file of it open. */
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "fs/cli/cli.h"
 #include <stdio.h>
@@ -9,17 +10,6 @@
 #include <time.h>
 
 #define POLL_MS 100
-
-static int ask(const char *mount, bool send, struct vs_json **ret)
-{
-    struct vs_json *command = vs_json_object();
-    int r;
-
-    vs_json_set_text(command, "command", send ? "alert-test" : "alert-result");
-    r = cli_command_ask(mount, command, ret);
-    vs_json_free(command);
-    return r;
-}
 
 static bool is_pending(const struct vs_json *receivers)
 {
@@ -31,15 +21,14 @@ static bool is_pending(const struct vs_json *receivers)
     return pending;
 }
 
-static int print_results(const struct cli_args *a, const char *mount,
-                         const struct vs_json *receivers)
+static int print_results(const struct cli_args *a, const struct vs_json *receivers)
 {
     int code = 0;
 
     if (vs_json_count(receivers) == 0)
         return cli_fail("%s sends no alerts; mount it with --alert-command PROGRAM or "
                         "--alert-url-file FILE",
-                        mount);
+                        a->mount);
     if (a->json)
         code = cli_print_json(receivers);
     for (const struct vs_json *r = vs_json_first(receivers); r != NULL; r = vs_json_next(r)) {
@@ -53,28 +42,16 @@ static int print_results(const struct cli_args *a, const char *mount,
     return code;
 }
 
-int cli_alert(int argc, char **argv)
+int cli_alert_test(struct cli_args *a)
 {
-    struct vs_json *answer = NULL;
-    char mount[CLI_PATH_BYTES];
-    struct cli_args a;
-    int r;
+    CLI_AUTO_JSON struct vs_json *test = cli_request("alert-test", NULL), *answer = NULL;
+    CLI_AUTO_JSON struct vs_json *poll = cli_request("alert-result", NULL);
+    int r = cli_command_ask(a->mount, test, &answer);
 
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    if (a.rest_count != 1 || strcmp(a.rest[0], "test") != 0)
-        return cli_fail("usage: vstackfs alert test [--mount MNT]");
-    if (!cli_mount(&a, mount))
-        return 1;
-    r = ask(mount, true, &answer);
     while (r == 0 && is_pending(vs_json_get(answer, "receivers"))) {
-        vs_json_free(answer);
-        answer = NULL;
+        vs_json_free(vs_take(&answer));
         nanosleep(&(struct timespec){ .tv_nsec = POLL_MS * VS_NS_PER_MS }, NULL);
-        r = ask(mount, false, &answer);
+        r = cli_command_ask(a->mount, poll, &answer);
     }
-    if (r == 0)
-        r = print_results(&a, mount, vs_json_get(answer, "receivers"));
-    vs_json_free(answer);
-    return r;
+    return r != 0 ? r : print_results(a, vs_json_get(answer, "receivers"));
 }

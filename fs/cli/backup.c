@@ -34,20 +34,11 @@ static int backup_place(const char *path, const char *mount)
     return 0;
 }
 
-static int of_mount(const struct cli_args *a, const char *path, struct vs_json **ret)
+static int of_mount(const char *mount, const char *path, struct vs_json **ret)
 {
-    char mount[CLI_PATH_BYTES];
-    struct vs_json *cmd;
-    int r;
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request("backup", "path", path, NULL);
 
-    if (!cli_mount(a, mount) || backup_place(path, mount) != 0)
-        return 1;
-    cmd = vs_json_object();
-    vs_json_set_text(cmd, "command", "backup");
-    vs_json_set_text(cmd, "path", path);
-    r = cli_command_ask(mount, cmd, ret);
-    vs_json_free(cmd);
-    return r;
+    return cli_command_ask(mount, cmd, ret);
 }
 
 static int of_cluster(const char *cluster, const char *path, struct vs_json **ret)
@@ -55,8 +46,6 @@ static int of_cluster(const char *cluster, const char *path, struct vs_json **re
     struct meta_backup_result result;
     char why[BACKUP_WHY_BYTES];
 
-    if (backup_place(path, NULL) != 0)
-        return 1;
     if (backup_cluster(cluster, path, &result, why) < 0)
         return cli_fail("%s", why);
     *ret = vs_json_object();
@@ -66,33 +55,26 @@ static int of_cluster(const char *cluster, const char *path, struct vs_json **re
     return 0;
 }
 
-int cli_backup(int argc, char **argv)
+int cli_backup(struct cli_args *a)
 {
     VS_AUTO_FREE char *path = NULL;
     char cwd[CLI_PATH_BYTES];
-    struct vs_json *j = NULL;
-    struct cli_args a;
-    int r;
+    CLI_AUTO_JSON struct vs_json *j = NULL;
 
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    if (a.rest_count != 1 || (a.cluster != NULL && a.mount != NULL))
-        return cli_fail("give the name of one new file: vstackfs backup FILE [--mount MNT | "
-                        "--cluster CLUSTER.json]");
+    if (a->cluster != NULL && a->mount != NULL)
+        return cli_fail("--mount and --cluster are mutually exclusive");
     if (getcwd(cwd, sizeof(cwd)) == NULL ||
-        asprintf(&path, "%s%s%s", a.rest[0][0] == '/' ? "" : cwd, a.rest[0][0] == '/' ? "" : "/",
-                 a.rest[0]) < 0)
+        asprintf(&path, "%s%s%s", a->rest[0][0] == '/' ? "" : cwd, a->rest[0][0] == '/' ? "" : "/",
+                 a->rest[0]) < 0)
         return cli_fail("%s: the current directory cannot be read; give an absolute path",
-                        a.rest[0]);
-    r = a.cluster != NULL ? of_cluster(a.cluster, path, &j) : of_mount(&a, path, &j);
-    if (r != 0)
-        return r;
-    if (a.json)
-        r = cli_print_json(j);
-    else
-        printf("%s: all names, small files and locations of chunks as of slot %llu, %llu bytes; "
-               "keep it on another disk than the stores\n",
-               path, cli_number(j, "slot"), cli_number(j, "bytes"));
-    vs_json_free(j);
-    return r;
+                        a->rest[0]);
+    if (backup_place(path, a->mount) != 0 ||
+        (a->cluster != NULL ? of_cluster(a->cluster, path, &j) : of_mount(a->mount, path, &j)) != 0)
+        return 1;
+    if (a->json)
+        return cli_print_json(j);
+    printf("%s: all names, small files and locations of chunks as of slot %llu, %llu bytes; "
+           "keep it on another disk than the stores\n",
+           path, cli_number(j, "slot"), cli_number(j, "bytes"));
+    return 0;
 }

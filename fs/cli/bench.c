@@ -3,7 +3,6 @@
  *
  * Exit code 0: all tests ran, and their figures are on standard output. Failure: one sentence, and
  * no file and no mount is left. */
-#include "common/base/cleanup.h"
 #include "fs/bench/run.h"
 #include "fs/bench/stop.h"
 #include "fs/cli/cli.h"
@@ -12,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define BENCH_MOUNT "bench-mount" /* beside cluster.json; always the same, as is what it keeps */
 
@@ -24,7 +24,7 @@ static int bench_folder(const struct bench_options *o, const char *dir)
 
 static int bench_cluster(const struct bench_options *o)
 {
-    char mount[CLI_PATH_BYTES], *umount_argv[] = { "umount", mount, NULL };
+    char mount[CLI_PATH_BYTES];
     const char *slash = strrchr(o->cluster, '/');
     char opts[64];
     int r;
@@ -39,21 +39,22 @@ static int bench_cluster(const struct bench_options *o)
     r = cluster_mounts_start(o->cluster, mount, opts, o->key_file, true);
     if (r == 0) {
         r = bench_folder(o, mount);
-        if (cli_umount(2, umount_argv) != 0)
+        if (cli_umount(&(struct cli_args){ .rest = { mount } }) != 0)
             r = 1;
     }
     (void)rmdir(mount); /* another benchmark may use it */
     return r;
 }
 
-int cli_bench(int argc, char **argv)
+int cli_bench(struct cli_args *a)
 {
-    VS_AUTO_FREE struct bench_options *o = calloc(1, sizeof(*o));
+    struct bench_options *o = &a->bench;
     char why[BENCH_WHY_BYTES];
 
-    if (o == NULL)
-        return cli_fail("out of memory");
-    if (bench_options_parse(o, argc - 1, argv + 1, why) < 0)
+    o->cluster = a->cluster;
+    o->key_file = a->key_file;
+    o->json = a->json;
+    if (bench_options_finish(o, a->rest, why) < 0)
         return cli_fail("%s", why);
     bench_stop_on_signals();
     return o->cluster != NULL ? bench_cluster(o) : bench_folder(o, o->dir);

@@ -68,41 +68,15 @@ static void df_print(const struct vs_json *status, const struct vs_json *space, 
                removed == 1 ? "" : "s", removed == 1 ? "is" : "are");
 }
 
-/* Take -v, as df(1) has it, from the arguments that are no long options. */
-static bool take_verbose(struct cli_args *a)
+int cli_df(struct cli_args *a)
 {
-    int kept = 0, count = a->rest_count;
+    CLI_AUTO_JSON struct vs_json *status = cli_read_status(a->mount);
+    const struct vs_json *space = vs_json_get(status, "space");
 
-    for (int i = 0; i < count; i++)
-        if (strcmp(a->rest[i], "-v") != 0)
-            a->rest[kept++] = a->rest[i];
-    a->rest_count = kept;
-    return kept < count;
-}
-
-int cli_df(int argc, char **argv)
-{
-    struct vs_json *status = NULL;
-    const struct vs_json *space;
-    bool verbose;
-    struct cli_args a;
-    int r;
-
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    verbose = take_verbose(&a);
-    if (!cli_only_mount(&a))
-        return 1;
-    r = cli_read_state(&a, &status);
-    if (r != 0)
-        return r;
-    space = vs_json_get(status, "space");
     if (space == NULL)
-        r = cli_fail("%s", cli_text(status, "advice"));
-    else if (a.json)
-        r = cli_print_json(space);
-    else
-        df_print(status, space, verbose);
-    vs_json_free(status);
-    return r;
+        return status == NULL ? 1 : cli_fail("%s", cli_text(status, "advice"));
+    if (a->json)
+        return cli_print_json(space);
+    df_print(status, space, a->verbose);
+    return 0;
 }

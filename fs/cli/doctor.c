@@ -469,28 +469,22 @@ static int check_place(struct doctor *d, struct cli_args *a)
     return 0;
 }
 
-int cli_doctor(int argc, char **argv)
+int cli_doctor(struct cli_args *a)
 {
-    struct doctor d = { .findings = NULL };
-    struct vs_json *all;
-    struct cli_args a;
+    CLI_AUTO_JSON struct vs_json *all = vs_json_object();
+    struct doctor d = { .findings = vs_json_array() };
     int r;
 
-    if (!cli_parse(&a, argc, argv) || !cli_only_mount(&a))
-        return 1;
-    all = vs_json_object();
-    d.findings = vs_json_array();
     check_fuse(&d);
     check_limit(&d);
     check_libraries(&d);
     check_programs(&d);
-    r = check_place(&d, &a);
-    if (r == 0 && !a.json)
+    r = check_place(&d, a);
+    if (r == 0 && !a->json)
         print(d.findings);
     vs_json_set_bool(all, "ok", !d.is_wrong);
     vs_json_set(all, "findings", d.findings);
-    if (r == 0 && a.json)
+    if (r == 0 && a->json)
         r = cli_print_json(all);
-    vs_json_free(all);
     return r != 0 ? r : d.is_wrong ? CLI_DEGRADED : 0;
 }

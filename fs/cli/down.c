@@ -6,7 +6,6 @@
  * already. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/os/conf.h"
 #include "fs/cli/cli.h"
 #include "fs/cluster/cluster_mounts.h"
 #include "fs/cluster/cluster_run.h"
@@ -46,7 +45,7 @@ static int down_end_mount(struct cluster_run *c, pid_t pid)
     if (fd < 0 && daemon_has_ended(pid))
         return 0; /* cluster_run_mounts_wait() waits until it releases its lock. */
     if (fd < 0)
-        return cli_fail("process %d holds a lock in %s and is no mount of this cluster; end it "
+        return cli_fail("process %d holds a lock in %s but is not a mount of this cluster; stop it "
                         "(kill %d) and try again",
                         (int)pid, c->dir, (int)pid);
     if (c->file.mounts_count == 0 || daemon_wait(fd, MOUNT_KILLED_MS) < 0)
@@ -68,8 +67,8 @@ static int down_end_mounts(struct cluster_run *c)
         r = down_end_mount(c, pids[i]);
     if (r != 0 || cluster_run_mounts_wait(c, MOUNT_KILLED_MS) == 0)
         return r;
-    return cli_fail("a mount's process does not end, not even by SIGKILL, because a disk does not "
-                    "answer; its number is in %s/lock or %s/mounts/*/lock",
+    return cli_fail("a mount's process does not exit even after SIGKILL, because a disk is not "
+                    "responding; its PID is in %s/lock or %s/mounts/*/lock",
                     c->dir, c->dir);
 }
 
@@ -84,25 +83,17 @@ static int down_run(struct cluster_run *c, bool force)
     return cluster_run_stop(c, why) < 0 ? cli_fail("%s", why) : 0;
 }
 
-int cli_down(int argc, char **argv)
+int cli_down(struct cli_args *a)
 {
     VS_AUTO_FREE struct cluster_run *c = calloc(1, sizeof(*c));
     char why[CLUSTER_RUN_WHY_BYTES];
-    const char *dir = NULL;
-    bool force = false;
-    const struct conf_flag flags[] = {
-        { "--dir", CONF_TEXT, &dir, 0, 0, NULL, true },
-        { "--force", CONF_SWITCH, &force, 0, 0, NULL, false },
-    };
     int r;
 
-    if (vs_conf_flags(flags, 2, argc - 1, argv + 1, why) < 0)
-        return cli_fail("%s", why);
     if (c == NULL)
         return cli_fail("out of memory");
-    if (cluster_run_open(c, dir, NULL, why) < 0)
+    if (cluster_run_open(c, a->dir, NULL, why) < 0)
         return cli_fail("%s", why);
-    r = down_run(c, force);
+    r = down_run(c, a->force);
     cluster_run_close(c);
     return r;
 }

@@ -12,7 +12,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
-#include "common/os/conf.h"
 #include "common/os/min_timeout.h"
 #include "fs/bench/run.h"
 #include "fs/bench/stop.h"
@@ -35,7 +34,7 @@
 #define REAL_SHARE     20    /* Real faults keep this far from both ends of the playback. */
 
 struct drill_run {
-    char mount[CLI_PATH_BYTES];
+    const char *mount;
     char faults[FAULTS_MAX][FAULT_BYTES]; /* such as "n1=dead" */
     unsigned fault_count;
     char replicas[FAULTS_MAX][FAULT_BYTES]; /* the same of metadata replicas, such as "2=frozen" */
@@ -64,46 +63,22 @@ static int take_word(struct drill_run *d, const char *word)
     return 0;
 }
 
-static int parse(struct drill_run *d, int argc, char **argv)
+static int take_args(struct drill_run *d, const struct cli_args *a)
 {
-    uint8_t chance[sizeof(uint64_t)];
-    struct cli_args a = { .mount = NULL };
-    const struct conf_flag flags[] = {
-        { "--seed", CONF_NUMBER, &d->seed, 0, UINT32_MAX, NULL, false },
-        { "--seconds", CONF_NUMBER, &d->seconds, 3, 3600, "seconds", false },
-        { "--streams", CONF_NUMBER, &d->play.streams, 1, BENCH_STREAMS_MAX, "players", false },
-        { "--mount", CONF_TEXT, &a.mount, 0, 0, NULL, false },
-        { "--json", CONF_SWITCH, &d->play.json, 0, 0, NULL, false },
-        { "--real", CONF_SWITCH, &d->is_real, 0, 0, NULL, false },
-    };
-    char *flag_argv[2 * CLI_ARGS_MAX], why[CONF_WHY_BYTES];
-    int flag_argc = 0;
-
-    vs_rand_system(chance, sizeof(chance));
-    memcpy(&d->seed, chance, sizeof(chance));
-    d->seed %= SEED_DRAWN_MAX;
-    d->seconds = 30;
-    d->play.streams = 4;
-    d->play.bitrate = FILM_BITRATE;
-    for (int i = 1; i < argc; i++) {
-        bool is_flag = strncmp(argv[i], "--", 2) == 0;
-
-        if (is_flag && flag_argc + 2 > 2 * CLI_ARGS_MAX)
-            return cli_fail("too many arguments; see vstackfs drill --help");
-        if (!is_flag && take_word(d, argv[i]) != 0)
-            return 1;
-        if (!is_flag)
-            continue;
-        flag_argv[flag_argc++] = argv[i];
-        if (strcmp(argv[i], "--json") != 0 && strcmp(argv[i], "--real") != 0 &&
-            strchr(argv[i], '=') == NULL && i + 1 < argc)
-            flag_argv[flag_argc++] = argv[++i];
-    }
-    if (vs_conf_flags(flags, sizeof(flags) / sizeof(flags[0]), flag_argc, flag_argv, why) < 0)
-        return cli_fail("%s", why);
-    d->play.minutes = (double)d->seconds / 60;
+    vs_rand_system(&d->seed, sizeof(d->seed));
+    d->seed = a->seed != CLI_NOT_GIVEN ? a->seed : d->seed % SEED_DRAWN_MAX;
     vs_rand_init(&d->rand, d->seed);
-    return cli_mount(&a, d->mount) ? 0 : 1;
+    d->mount = a->mount;
+    d->seconds = a->seconds;
+    d->is_real = a->real;
+    d->play.json = a->json;
+    d->play.streams = a->bench.streams > 0 ? a->bench.streams : 4;
+    d->play.bitrate = FILM_BITRATE;
+    d->play.minutes = (double)d->seconds / 60;
+    for (int i = 0; i < a->rest_count; i++)
+        if (take_word(d, a->rest[i]) != 0)
+            return 1;
+    return 0;
 }
 
 /* ---- what the seed decides ---- */
@@ -210,7 +185,7 @@ static bool is_film(const FTSENT *e)
  */
 static int draw_films(struct drill_run *d)
 {
-    char *roots[] = { d->mount, NULL };
+    char *roots[] = { (char *)d->mount, NULL };
     FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR | FTS_XDEV, NULL);
     uint64_t seen = 0;
     FTSENT *e;
@@ -245,31 +220,16 @@ static int draw_films(struct drill_run *d)
 
 static int begin(struct drill_run *d, int fd)
 {
-    struct vs_json *command = vs_json_object(), *faults = vs_json_array(), *answer = NULL;
+    CLI_AUTO_JSON struct vs_json *command = cli_request("drill", NULL);
+    struct vs_json *faults = vs_json_array();
     uint64_t seconds = d->seconds + vs_timeout_ms(LATE_MS) / 1000;
-    int r;
 
-    vs_json_set_text(command, "command", "drill");
     for (unsigned i = 0; i < d->fault_count; i++)
         vs_json_add_text(faults, d->faults[i]);
     vs_json_set(command, "faults", faults);
     vs_json_set_u64(command, "seconds", seconds < DRILL_SECONDS_MAX ? seconds : DRILL_SECONDS_MAX);
     vs_json_set_bool(command, "real", d->is_real);
-    r = cli_control_ask(fd, d->mount, command, &answer);
-    vs_json_free(command);
-    vs_json_free(answer);
-    return r;
-}
-
-static int end(struct drill_run *d, int fd, struct vs_json **ret)
-{
-    struct vs_json *command = vs_json_object();
-    int r;
-
-    vs_json_set_text(command, "command", "drill-end");
-    r = cli_control_ask(fd, d->mount, command, ret);
-    vs_json_free(command);
-    return r;
+    return cli_control_ask(fd, d->mount, command, NULL);
 }
 
 static void report_replicas(struct drill_run *d)
@@ -368,7 +328,7 @@ static int play(struct drill_run *d, int *ret_played)
 static int drill(struct drill_run *d)
 {
     VS_AUTO_FD int fd = cli_open_control(d->mount, "control", O_RDWR);
-    struct vs_json *answer = NULL;
+    CLI_AUTO_JSON struct vs_json *end = cli_request("drill-end", NULL), *answer = NULL;
     int r = fd >= 0 ? begin(d, fd) : 1, played = 0;
 
     if (r != 0)
@@ -377,15 +337,14 @@ static int drill(struct drill_run *d)
     report_open(&d->bench.report, d->play.json);
     r = play(d, &played);
     if (r == 0)
-        r = end(d, fd, &answer);
+        r = cli_control_ask(fd, d->mount, end, &answer);
     if (r == 0)
         r = judge(d, played, answer);
-    vs_json_free(answer);
     report_close(&d->bench.report);
     return r;
 }
 
-int cli_drill(int argc, char **argv)
+int cli_drill(struct cli_args *a)
 {
     VS_AUTO_FREE struct drill_run *d = calloc(1, sizeof(*d));
     int r;
@@ -393,7 +352,7 @@ int cli_drill(int argc, char **argv)
     if (d == NULL)
         return cli_fail("out of memory");
     bench_stop_on_signals();
-    r = parse(d, argc, argv);
+    r = take_args(d, a);
     if (r == 0)
         r = look(d);
     if (r == 0 && d->play.file_count == 0)

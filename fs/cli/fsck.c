@@ -97,9 +97,8 @@ static int verify(const struct fsck *f, uint64_t inode, unsigned long long *ret_
     int r;
 
     do {
-        struct vs_json *command = vs_json_object(), *answer = NULL;
+        CLI_AUTO_JSON struct vs_json *command = cli_request("verify", NULL), *answer = NULL;
 
-        vs_json_set_text(command, "command", "verify");
         vs_json_set_u64(command, "inode", inode);
         vs_json_set_u64(command, "from", from);
         r = cli_command_ask(f->mount, command, &answer);
@@ -108,8 +107,6 @@ static int verify(const struct fsck *f, uint64_t inode, unsigned long long *ret_
             *ret_found += cli_number(answer, "damaged");
             (void)vs_json_get_u64(answer, "next", &from);
         }
-        vs_json_free(answer);
-        vs_json_free(command);
     } while (r == 0 && from > 0);
     return r;
 }
@@ -278,19 +275,15 @@ static void print_sum_json(const struct fsck *f)
         f->files, f->lost, f->away, f->degraded + f->healing, f->unchecked);
 }
 
-int cli_fsck(int argc, char **argv)
+int cli_fsck(struct cli_args *a)
 {
     char path[CLI_PATH_BYTES];
-    struct fsck f = { 0 };
-    struct cli_args a;
+    struct fsck f = { .json = a->json, .verify = a->verify };
     struct stat st;
 
-    if (!cli_parse(&a, argc, argv) || !cli_only_mount(&a) || !cli_mount(&a, path))
-        return 1;
+    snprintf(path, sizeof(path), "%s", a->mount);
     for (size_t len = strlen(path); len > 1 && path[len - 1] == '/'; len--)
         path[len - 1] = '\0';
-    f.json = a.json;
-    f.verify = a.verify;
     if (stat(path, &st) < 0)
         return cli_fail("%s: %s", path, strerror(errno));
     if (!cli_mount_of(path, f.mount))

@@ -35,25 +35,16 @@ static void gc_print(const struct vs_json *j, bool yes)
              "put the newer metadata back instead");
 }
 
-int cli_gc(int argc, char **argv)
+int cli_gc(struct cli_args *a)
 {
-    char mount[CLI_PATH_BYTES];
-    struct vs_json *cmd, *j = NULL;
-    struct cli_args a;
-    int r;
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request("gc", NULL), *j = NULL;
 
-    if (!cli_parse(&a, argc, argv) || !cli_only_mount(&a) || !cli_mount(&a, mount))
-        return 1;
-    cmd = vs_json_object();
-    vs_json_set_text(cmd, "command", "gc");
-    if (a.yes)
+    if (a->yes)
         vs_json_set_bool(cmd, "yes", true);
-    r = cli_command_ask(mount, cmd, &j);
-    vs_json_free(cmd);
-    if (r == 0 && a.json)
-        r = cli_print_json(j);
-    else if (r == 0)
-        gc_print(j, a.yes);
-    vs_json_free(j);
-    return r;
+    if (cli_command_ask(a->mount, cmd, &j) != 0)
+        return 1;
+    if (a->json)
+        return cli_print_json(j);
+    gc_print(j, a->yes);
+    return 0;
 }

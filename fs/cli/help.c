@@ -1,70 +1,78 @@
-/* vstackfs help, and vstackfs --help: print how to use the program. */
+/* vstackfs help, --help and --complete: what the tables say about the commands. */
+#include "common/base/cleanup.h"
+#include "common/os/usage.h"
 #include "fs/cli/cli.h"
 #include <stdio.h>
+#include <string.h>
 
-int cli_help(int argc, char **argv)
+static const struct cli_command overview = {
+    "",
+    "COMMAND [ARGUMENT]...",
+    NULL,
+    "",
+    "a distributed, erasure-coded file system for video",
+    "To mount a library, run vstackfs [OPTION]... MOUNTPOINT. For details of any command, run "
+    "vstackfs help COMMAND; the mount options are under vstackfs help mount.",
+    .examples = "vstackfs /mnt/videos\ncp wedding.mkv /mnt/videos/inbox/\nvstackfs status"
+};
+
+int cli_print_help(const struct cli_command *parent)
 {
-    (void)argc;
-    (void)argv;
-    puts("vstackfs - a video store that is used as a folder\n"
-         "\n"
-         "Mount:  vstackfs [-f] [-o OPTS] [--data DIR] [--disk DIR ...] MOUNTPOINT\n"
-         "        vstackfs [-f] [-o OPTS] --cluster FILE [--data DIR] MOUNTPOINT\n"
-         "  --data DIR   metadata, and the stores unless --disk is given\n"
-         "               (default: /var/lib/vstack, or $XDG_DATA_HOME/vstack)\n"
-         "  --disk DIR   one store per disk; give it once for each disk\n"
-         "  --disk s3://BUCKET/PREFIX --endpoint URL [--credentials FILE] [--region NAME]\n"
-         "               a store in a bucket of an object store; FILE has its keys;\n"
-         "               --size SIZE: it holds at most about so much\n"
-         "  --cluster FILE  cluster.json of a cluster, whose nodes and metadata replicas are\n"
-         "               separate processes (vstackfs up makes one); the mount keeps its own\n"
-         "               files beside it, or in --data\n"
-         "  --existing   never create a library: refuse a data directory without one, whose\n"
-         "               disk may not be mounted yet (also -o existing)\n"
-         "  --reserve N  percent of each disk to keep free (default 5)\n"
-         "  --repair-after S  seconds that a store must be down before its data is rebuilt on\n"
-         "               others (default 60)\n"
-         "  --cache-dir DIR  keep what is played on a disk of this machine, too, for stores that\n"
-         "               are far away; --cache-size SIZE: at most so much (default 64G)\n"
-         "               (also -o cache-dir=DIR,cache-size=SIZE)\n"
-         "  --encrypt    a new store is encrypted; its key is a passphrase, which is asked for at\n"
-         "               each mount, or what --key-file has\n"
-         "  --key-file FILE  opens an encrypted store (-: standard input)\n"
-         "  --web HOST:PORT  serve a web page, where films are found, played and watched over\n"
-         "               (also -o web=HOST:PORT)\n"
-         "  --insecure-lan  the page may be where other machines can reach it, without\n"
-         "               encryption; people sign in there (vstackfs web-user)\n"
-         "  --web-users FILE  who may sign in to the page, on this machine alone, too\n"
-         "  --web-tls DIR  the page speaks HTTPS with the certificate in DIR (vstackfs web-cert\n"
-         "               makes one), and may be where other machines can reach it\n"
-         "  --alert-command PROGRAM  run it when the result of `vstackfs status` changes\n"
-         "  --alert-url URL, --alert-url-file FILE  post such changes as JSON; a file keeps\n"
-         "               a secret URL out of the process list\n"
-         "  --alert-interval S  seconds between checks for alerts (default 30)\n"
-         "               (all four also with -o, such as -o alert-command=PROGRAM)\n"
-         "  -f           stay in the foreground, log to the terminal\n"
-         "  --version    print the version\n"
-         "  -o OPTS      those of mount(8); allow_other, taken=keep-both|replace|refuse,\n"
-         "               alias=SECONDS, staging=SIZE, write-buffer=SIZE;\n"
-         "               commit=S: commit a file that is being written S seconds after a change,\n"
-         "               which limits what a crash loses (default 20);\n"
-         "               cache=SIZE: memory for reads and read-ahead (default: a quarter of the\n"
-         "               memory; both buffers are smaller with less than 2G of it);\n"
-         "               read-policy=smart|naive|random|round-robin: how reads choose stores;\n"
-         "               the others are there to compare with smart;\n"
-         "               lease=S: seconds after which a silent mount counts as ended, and files\n"
-         "               that only it had open may be deleted (default 30; the same for all\n"
-         "               mounts of a cluster)\n"
-         "\n"
-         "Copy in:  cp film.mkv MOUNTPOINT/inbox/    it appears as MOUNTPOINT/film.mkv\n"
-         "          An interrupted copy waits there for its rest. Unchanged for an hour, it\n"
-         "          is stored as it is; vstackfs inbox publish NAME does that at once\n"
-         "The log:  DATA/vstackfs.log; after a rotation SIGHUP makes the mount reopen it\n"
-         "\n"
-         "Commands:");
+    VS_AUTO_FREE char *list = NULL;
+    struct cli_syntax s;
+    size_t len;
+    FILE *out = open_memstream(&list, &len);
+
+    if (out == NULL)
+        return cli_fail("out of memory");
+    cli_describe(parent != NULL ? parent : &overview, &s);
+    if (parent == NULL) {
+        s.command.name = "vstackfs";
+    } else if (parent->fn == NULL && parent->own == NULL) {
+        s.command.operands = "SUBCOMMAND [ARGUMENT]...";
+        fputs("Subcommands:\n", out);
+    }
+    for (const struct cli_command *c = cli_commands; c->name != NULL; c++) {
+        if (parent == NULL && c->task != NULL)
+            fprintf(out, "%s:\n", c->task);
+        if (cli_word_below(parent, c) != NULL)
+            fprintf(out, "%s\t%s\n", cli_word_below(parent, c), c->summary);
+    }
+    fclose(out);
+    s.command.commands = list;
+    vs_usage_print(&s.command);
+    return 0;
+}
+
+int cli_help(struct cli_args *a)
+{
+    const struct cli_command *c = NULL;
+
+    for (int i = 0; i < a->rest_count; i++) {
+        if (cli_find(c, a->rest[i]) == NULL)
+            return cli_fail_unknown(c, a->rest[i]);
+        c = cli_find(c, a->rest[i]);
+    }
+    return cli_print_help(c);
+}
+
+int cli_complete(int argc, char **argv)
+{
+    const struct cli_command *at = NULL;
+    bool is_help = argc > 0 && strcmp(argv[0], "help") == 0;
+    struct cli_syntax s;
+
+    for (int i = is_help; i < argc; i++) {
+        const struct cli_command *next = cli_find(at, argv[i]);
+
+        at = next != NULL ? next : at != NULL ? at : cli_find(NULL, "mount");
+    }
     for (const struct cli_command *c = cli_commands; c->name != NULL; c++)
-        printf("  vstackfs %s\n", c->usage);
-    putchar('\n');
-    fputs(cli_exit_codes, stdout);
+        if (cli_word_below(at, c) != NULL)
+            puts(cli_word_below(at, c));
+    cli_describe(at != NULL ? at : cli_find(NULL, "mount"), &s);
+    for (const struct conf_option *o = s.command.options; !is_help && o->syntax != NULL; o++)
+        if (strncmp(o->syntax, "-o ", 3) != 0)
+            printf("%.*s\n", (int)strcspn(o->syntax, " "), o->syntax);
     return 0;
 }

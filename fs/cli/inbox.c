@@ -31,17 +31,16 @@ static void inbox_print(const struct vs_json *list, const char *key)
     print_lines(&l);
 }
 
-static int inbox_ls(const struct cli_args *a, const char *mount)
+int cli_inbox_ls(struct cli_args *a)
 {
-    VS_AUTO_FREE char *text = a->json ? cli_read_control(mount, "inbox") : NULL;
-    struct vs_json *j = a->json ? NULL : cli_read_report(mount, "inbox");
+    VS_AUTO_FREE char *text = a->json ? cli_read_control(a->mount, "inbox") : NULL;
+    CLI_AUTO_JSON struct vs_json *j = a->json ? NULL : cli_read_report(a->mount, "inbox");
 
     if (text == NULL && j == NULL)
         return 1;
     fputs(text != NULL ? text : "", stdout);
     inbox_print(j, "files");
     inbox_print(j, "results");
-    vs_json_free(j);
     return 0;
 }
 
@@ -101,7 +100,7 @@ static int watch_window(struct terminal *t, struct report_poll *f, struct past *
     return r;
 }
 
-static int inbox_watch(const char *mount, bool until_empty)
+int cli_inbox_watch(struct cli_args *a)
 {
     char path[CLI_PATH_BYTES + 16];
     struct past p = { .count = 0 };
@@ -111,11 +110,11 @@ static int inbox_watch(const char *mount, bool until_empty)
     int r;
 
     if (terminal_open(&t) < 0)
-        return watch_lines(mount, until_empty);
-    snprintf(path, sizeof(path), "%s/.vstack/inbox", mount);
+        return watch_lines(a->mount, a->until_empty);
+    snprintf(path, sizeof(path), "%s/.vstack/inbox", a->mount);
     r = report_poll_start(&f, path, WATCH_PAUSE_MS * VS_NS_PER_MS);
     if (r == 0)
-        r = watch_window(&t, f, &p, until_empty);
+        r = watch_window(&t, f, &p, a->until_empty);
     terminal_close(&t);
     report_poll_stop(f);
     if (p.count > 0) { /* What was seen last stays in the window. */
@@ -125,31 +124,14 @@ static int inbox_watch(const char *mount, bool until_empty)
     }
     past_close(&p);
     if (r < 0) /* Say what is wrong. */
-        vs_json_free(cli_read_report(mount, "inbox"));
+        vs_json_free(cli_read_report(a->mount, "inbox"));
     return r < 0 ? 1 : 0;
 }
 
-int cli_inbox(int argc, char **argv)
+int cli_inbox_change(struct cli_args *a)
 {
-    char mount[CLI_PATH_BYTES], command[32];
-    struct vs_json *j;
-    struct cli_args a;
-    int r;
+    const char *command = strcmp(a->subcommand, "publish") == 0 ? "inbox-publish" : "inbox-cancel";
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request(command, "name", a->rest[0], NULL);
 
-    if (!cli_parse(&a, argc, argv) || !cli_mount(&a, mount))
-        return 1;
-    if (a.rest_count == 1 && strcmp(a.rest[0], "ls") == 0)
-        return inbox_ls(&a, mount);
-    if (a.rest_count == 1 && strcmp(a.rest[0], "watch") == 0)
-        return inbox_watch(mount, a.until_empty);
-    if (a.rest_count != 2 ||
-        (strcmp(a.rest[0], "publish") != 0 && strcmp(a.rest[0], "cancel") != 0))
-        return cli_fail("vstackfs inbox ls | watch | publish NAME | cancel NAME");
-    snprintf(command, sizeof(command), "inbox-%s", a.rest[0]);
-    j = vs_json_object();
-    vs_json_set_text(j, "command", command);
-    vs_json_set_text(j, "name", a.rest[1]);
-    r = cli_command_send(mount, j);
-    vs_json_free(j);
-    return r;
+    return cli_command_ask(a->mount, cmd, NULL);
 }

@@ -41,43 +41,40 @@ static void info_print(const char *file, const struct vs_json *j)
              "status");
 }
 
-int cli_info(int argc, char **argv)
+int cli_info(struct cli_args *a)
 {
-    struct cli_args a;
-    VS_AUTO_FREE char *text = cli_read_attr(&a, argc, argv, "info");
-    struct vs_json *j = NULL;
+    VS_AUTO_FREE char *text = cli_read_attr(a->rest[0], "info");
+    CLI_AUTO_JSON struct vs_json *j = NULL;
 
     if (text == NULL)
         return 1;
     if (vs_json_parse(text, strlen(text), &j) < 0)
-        return cli_fail_answer(a.rest[0]);
-    if (a.json)
+        return cli_fail_answer(a->rest[0]);
+    if (a->json)
         puts(text);
     else
-        info_print(a.rest[0], j);
-    vs_json_free(j);
+        info_print(a->rest[0], j);
     return 0;
 }
 
-int cli_safe(int argc, char **argv)
+int cli_safe(struct cli_args *a)
 {
-    struct cli_args a;
-    VS_AUTO_FREE char *text = cli_read_attr(&a, argc, argv, "safe");
+    VS_AUTO_FREE char *text = cli_read_attr(a->rest[0], "safe");
     struct vs_json *j;
     bool safe;
 
     if (text == NULL)
         return 1;
     safe = strncmp(text, "yes", 3) == 0 && (text[3] == '\0' || text[3] == ':');
-    if (a.json) {
+    if (a->json) {
         j = vs_json_object();
-        vs_json_set_text(j, "file", a.rest[0]);
+        vs_json_set_text(j, "file", a->rest[0]);
         vs_json_set_bool(j, "safe", safe);
         vs_json_set_text(j, "text", text);
         cli_print_json(j);
         vs_json_free(j);
     } else {
-        cli_print_escaped(a.rest[0]);
+        cli_print_escaped(a->rest[0]);
         printf(": %s\n", text);
     }
     return safe ? 0 : 1;

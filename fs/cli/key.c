@@ -18,31 +18,22 @@
  * exit code. */
 static int ask(const char *mount, const char *was, const char *now, char **ret)
 {
-    struct vs_json *cmd = vs_json_object(), *answer = NULL;
-    const char *text;
-    int r;
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request("keys", "was", was, "keys", now, NULL),
+                                 *answer = NULL;
+    int r = cli_command_ask(mount, cmd, &answer);
+    const char *text = vs_json_get_text(answer, "keys");
 
-    vs_json_set_text(cmd, "command", "keys");
-    if (now != NULL) {
-        vs_json_set_text(cmd, "was", was);
-        vs_json_set_text(cmd, "keys", now);
-    }
-    r = cli_command_ask(mount, cmd, &answer);
-    vs_json_free(cmd);
-    text = r == 0 ? vs_json_get_text(answer, "keys") : NULL;
     if (r == 0 && text == NULL)
         r = cli_fail_answer(mount);
     if (r == 0 && ret != NULL)
         *ret = strdup(text);
-    vs_json_free(answer);
     return r;
 }
 
 static int list(const struct cli_args *a, const struct key_slots *s)
 {
-    struct vs_json *all = vs_json_array();
+    CLI_AUTO_JSON struct vs_json *all = vs_json_array();
     char when[64];
-    int r = 0;
 
     for (unsigned i = 0; i < s->count; i++) {
         struct vs_json *one = vs_json_object();
@@ -58,10 +49,7 @@ static int list(const struct cli_args *a, const struct key_slots *s)
         vs_json_set_u64(one, "made_s", s->at[i].made_s);
         vs_json_add(all, one);
     }
-    if (a->json)
-        r = cli_print_json(all);
-    vs_json_free(all);
-    return r;
+    return a->json ? cli_print_json(all) : 0;
 }
 
 /* Add a slot: the present secret opens the key, and the new one wraps it. */
@@ -114,7 +102,7 @@ static int drop(const char *slot, struct key_slots *s)
 static int change(const struct cli_args *a, const char *mount, const char *was, struct key_slots *s)
 {
     struct vs_buf text = { 0 };
-    int r = a->rest_count == 1 ? add(a, s) : drop(a->rest[1], s);
+    int r = a->rest_count == 0 ? add(a, s) : drop(a->rest[0], s);
 
     if (r != 0)
         return r;
@@ -123,32 +111,21 @@ static int change(const struct cli_args *a, const char *mount, const char *was, 
     else
         r = ask(mount, was, (const char *)text.data, NULL);
     vs_buf_close(&text);
-    if (r == 0 && a->rest_count == 1)
+    if (r == 0 && a->rest_count == 0)
         printf("slot %llu was added\n", (unsigned long long)s->at[s->count - 1].number);
     else if (r == 0)
         printf("slot %s was removed; its key opens nothing any more, but backups of before\n",
-               a->rest[1]);
+               a->rest[0]);
     return r;
 }
 
-int cli_key(int argc, char **argv)
+int cli_key(struct cli_args *a)
 {
     VS_AUTO_FREE char *text = NULL;
-    char mount[CLI_PATH_BYTES];
+    const char *mount = a->mount;
     struct key_slots slots;
-    struct cli_args a;
-    const char *verb;
-    int r;
+    int r = ask(mount, NULL, NULL, &text);
 
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    verb = a.rest_count > 0 ? a.rest[0] : "";
-    if (!(a.rest_count == 1 && (strcmp(verb, "ls") == 0 || strcmp(verb, "add") == 0)) &&
-        !(a.rest_count == 2 && strcmp(verb, "remove") == 0))
-        return cli_fail("one of: key ls, key add, key remove SLOT");
-    if (!cli_mount(&a, mount))
-        return 1;
-    r = ask(mount, NULL, NULL, &text);
     if (r != 0)
         return r;
     if (text == NULL || text[0] == '\0')
@@ -156,5 +133,5 @@ int cli_key(int argc, char **argv)
     r = key_slots_parse(text, strlen(text), &slots);
     if (r < 0)
         return cli_fail("the keys of %s cannot be used: %s", mount, vs_err_text(r));
-    return strcmp(verb, "ls") == 0 ? list(&a, &slots) : change(&a, mount, text, &slots);
+    return strcmp(a->subcommand, "ls") == 0 ? list(a, &slots) : change(a, mount, text, &slots);
 }

@@ -1,7 +1,5 @@
-/* vstackfs node add PLACE | replace ID PLACE | drain ID | use ID | remove ID: changes the stores of
- * a mount, or, with --cluster, the nodes of a cluster (fs/cluster/node_cluster.h). vstackfs node
- * fault ID PROFILE|clear: makes a storage node fail or slow down on purpose, for demos and tests
- * (docs/NODE_API.md, "Fault injection"). */
+/* vstackfs node: changes the nodes of a mount or, with --cluster, of a cluster
+ * (fs/cluster/node_cluster.h), and injects faults (docs/NODE_API.md, "Fault injection"). */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/cluster/file.h"
@@ -17,10 +15,10 @@
 
 /* ---- faults ---- */
 
-static int node_fault(const struct cli_args *a)
+int cli_node_fault(struct cli_args *a)
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
-    const char *id = a->rest[1], *profile = a->rest[2];
+    const char *id = a->rest[0], *profile = a->rest[1];
     VS_AUTO_FREE char *text = NULL;
     const struct cluster_member *node;
     struct vs_json *j;
@@ -29,11 +27,11 @@ static int node_fault(const struct cli_args *a)
 
     if (file == NULL)
         return cli_fail("out of memory");
-    if (cli_load_cluster(a,
-                         "the stores of this mount are directories and not processes, so they "
-                         "cannot be made to fail; start a cluster: vstackfs up --allow-faults "
-                         "--dir DIR MOUNTPOINT",
-                         file) != 0)
+    if (cli_load_cluster(
+            a,
+            "the nodes of this mount are directories, not daemons, so faults cannot be injected; "
+            "start a cluster: vstackfs up --allow-faults --dir DIR MOUNTPOINT",
+            file) != 0)
         return 1;
     node = cluster_json_node(file, id);
     if (node == NULL)
@@ -47,7 +45,7 @@ static int node_fault(const struct cli_args *a)
                                   &(struct http_header){ NODE_HEADER_NODE, node->id }, text, why)
                      : -ENOMEM;
     if (r < 0)
-        return cli_fail("node %s (%s) does not answer: %s; `vstackfs nodes` shows its state", id,
+        return cli_fail("node %s (%s) is not responding: %s; `vstackfs nodes` shows its state", id,
                         node->url, vs_err_text(r));
     if (r != 200)
         return cli_fail("%s", why);
@@ -60,28 +58,17 @@ static int node_fault(const struct cli_args *a)
 static int ask_mount(const struct cli_args *a, const struct node_change *c, struct ns_node *ret)
 {
     static const char *const states[] = { "in", "draining", "gone" };
-    struct vs_json *j, *answer = NULL;
-    char mount[CLI_PATH_BYTES];
-    int r;
+    const char *command = c->place == NULL  ? "node-state"
+                          : c->name == NULL ? "node-add"
+                                            : "node-replace";
+    CLI_AUTO_JSON struct vs_json *j =
+        cli_request(command, "id", c->name, "path", c->place, "state",
+                    c->place == NULL ? states[c->state] : NULL, "domain", c->domain, NULL);
+    CLI_AUTO_JSON struct vs_json *answer = NULL;
+    int r = cli_command_ask(a->mount, j, &answer);
 
-    if (!cli_mount(a, mount))
-        return 1;
-    j = vs_json_object();
-    vs_json_set_text(j, "command",
-                     c->place == NULL  ? "node-state"
-                     : c->name == NULL ? "node-add"
-                                       : "node-replace");
-    if (c->name != NULL)
-        vs_json_set_text(j, "id", c->name);
-    vs_json_set_text(j, c->place != NULL ? "path" : "state",
-                     c->place != NULL ? c->place : states[c->state]);
-    if (c->domain != NULL)
-        vs_json_set_text(j, "domain", c->domain);
-    r = cli_command_ask(mount, j, &answer);
     snprintf(ret->name, sizeof(ret->name), "%s",
              c->name != NULL ? c->name : cli_text(answer, "id"));
-    vs_json_free(j);
-    vs_json_free(answer);
     return r;
 }
 
@@ -138,26 +125,27 @@ static int node_change(const struct cli_args *a, const char *name, const char *p
     return 0;
 }
 
-int cli_node(int argc, char **argv)
+int cli_node_add(struct cli_args *a)
 {
-    struct cli_args a;
-    const char *op;
+    return node_change(a, NULL, a->rest[0], NS_NODE_IN);
+}
 
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    op = a.rest_count > 0 ? a.rest[0] : "";
-    if (a.rest_count == 3 && strcmp(op, "replace") == 0)
-        return node_change(&a, a.rest[1], a.rest[2], NS_NODE_IN);
-    if (a.rest_count == 3 && strcmp(op, "fault") == 0)
-        return node_fault(&a);
-    if (a.rest_count == 2 && strcmp(op, "add") == 0)
-        return node_change(&a, NULL, a.rest[1], NS_NODE_IN);
-    if (a.rest_count == 2 && strcmp(op, "drain") == 0)
-        return node_change(&a, a.rest[1], NULL, NS_NODE_DRAINING);
-    if (a.rest_count == 2 && strcmp(op, "use") == 0)
-        return node_change(&a, a.rest[1], NULL, NS_NODE_IN);
-    if (a.rest_count == 2 && strcmp(op, "remove") == 0)
-        return node_change(&a, a.rest[1], NULL, NS_NODE_GONE);
-    return cli_fail("one of: node add DIR, node replace ID DIR, node drain ID, node use ID, node "
-                    "remove ID, node fault ID PROFILE|clear (`vstackfs status` lists the ids)");
+int cli_node_replace(struct cli_args *a)
+{
+    return node_change(a, a->rest[0], a->rest[1], NS_NODE_IN);
+}
+
+int cli_node_drain(struct cli_args *a)
+{
+    return node_change(a, a->rest[0], NULL, NS_NODE_DRAINING);
+}
+
+int cli_node_use(struct cli_args *a)
+{
+    return node_change(a, a->rest[0], NULL, NS_NODE_IN);
+}
+
+int cli_node_remove(struct cli_args *a)
+{
+    return node_change(a, a->rest[0], NULL, NS_NODE_GONE);
 }

@@ -137,24 +137,15 @@ static int nodes_take(const struct cli_args *a, struct vs_json **ret)
     return r;
 }
 
-int cli_nodes(int argc, char **argv)
+int cli_nodes(struct cli_args *a)
 {
-    struct vs_json *j = NULL;
-    struct cli_args a;
-    int r;
+    CLI_AUTO_JSON struct vs_json *j = NULL;
 
-    if (!cli_parse(&a, argc, argv))
+    if (nodes_take(a, &j) != 0)
         return 1;
-    if (a.rest_count != 0)
-        return cli_fail("vstackfs nodes [--json] [--mount MNT | --cluster CLUSTER.json]");
-    r = nodes_take(&a, &j);
-    if (r != 0)
-        return r;
-    if (a.json)
-        r = cli_print_json(j);
-    else
-        nodes_print(vs_json_get(j, "nodes"),
-                    cli_state_is(j, "ok") ? NULL : vs_json_get_text(j, "advice"));
-    vs_json_free(j);
-    return r;
+    if (a->json)
+        return cli_print_json(j);
+    nodes_print(vs_json_get(j, "nodes"),
+                cli_state_is(j, "ok") ? NULL : vs_json_get_text(j, "advice"));
+    return 0;
 }

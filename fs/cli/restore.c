@@ -26,13 +26,12 @@ static void restore_print(const char *into, const struct meta_restored *r)
 static int restore_into(const struct cli_args *a, const char *into)
 {
     char why[META_RESTORE_WHY_BYTES], kept[CLI_PATH_BYTES] = "";
-    uint16_t id = a->id != NULL ? cli_replica(a->id) : 0;
     struct meta_restored restored;
     int r;
 
     if (a->set_aside && cli_set_aside(into, kept) != 0)
         return 1;
-    r = meta_restore(a->rest[0], into, id, &restored, why);
+    r = meta_restore(a->rest[0], into, a->id, &restored, why);
     cli_aside_settle(into, kept, r == 0);
     if (r < 0)
         return cli_fail("%s", why);
@@ -40,32 +39,18 @@ static int restore_into(const struct cli_args *a, const char *into)
     return 0;
 }
 
-/* Restore the backup. Holds the lock of the data directory, so that nothing mounts it meanwhile. */
-static int restore_run(const struct cli_args *a)
+int cli_restore(struct cli_args *a)
 {
-    VS_AUTO_FREE char *into = a->into != NULL ? strdup(a->into) : NULL;
-    int lock = a->data != NULL ? cli_lock_data(a->data) : CLI_LOCK_NONE, r;
+    VS_AUTO_FREE char *into = NULL;
+    VS_AUTO_FD int lock = -1; /* so that nothing mounts the data directory meanwhile */
 
+    if ((a->data == NULL) == (a->into == NULL))
+        return cli_fail("give either --data DIR or, for a replica of a cluster, --into DIR --id N");
+    if (a->data == NULL)
+        return restore_into(a, a->into);
+    lock = cli_lock_data(a->data);
     if (lock == CLI_LOCK_TAKEN)
         return 1;
-    if (into == NULL && (a->data == NULL || asprintf(&into, "%s/meta", a->data) < 0))
-        r = cli_fail("out of memory");
-    else
-        r = restore_into(a, into);
-    if (lock >= 0)
-        close(lock);
-    return r;
-}
-
-int cli_restore(int argc, char **argv)
-{
-    struct cli_args a;
-
-    if (!cli_parse(&a, argc, argv) || (a.id != NULL && cli_replica(a.id) == 0))
-        return 1;
-    if (a.rest_count != 1 || (a.data == NULL) == (a.into == NULL))
-        return cli_fail(
-            "give the backup, and the data directory of the mount: vstackfs restore FILE "
-            "--data DIR (for a replica of a cluster --into DIR --id N)");
-    return restore_run(&a);
+    return asprintf(&into, "%s/meta", a->data) < 0 ? cli_fail("out of memory")
+                                                   : restore_into(a, into);
 }

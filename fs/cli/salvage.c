@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 struct salvage_args {
-    struct cli_args cli;  /* `rest` holds the directories of the stores */
+    struct cli_args *cli; /* `rest` holds the directories of the stores */
     struct vs_json *told; /* list of what was changed or lost, for --json */
 };
 
@@ -19,7 +19,7 @@ static void salvage_on_event(void *arg, enum salvage_word word, const char *text
     };
     struct salvage_args *a = arg;
 
-    if (!a->cli.json) {
+    if (!a->cli->json) {
         printf("  %s", words[word]);
         cli_print_escaped(text);
         putchar('\n');
@@ -38,8 +38,8 @@ static void salvage_print_json(struct salvage_args *a, const struct salvage_resu
     struct vs_json *j = vs_json_object();
 
     vs_json_set_bool(j, "all_back", r->lost == 0);
-    vs_json_set_bool(j, "dry_run", a->cli.dry_run);
-    vs_json_set_text(j, "into", a->cli.into);
+    vs_json_set_bool(j, "dry_run", a->cli->dry_run);
+    vs_json_set_text(j, "into", a->cli->into);
     vs_json_set_u64(j, "stores", r->stores);
     vs_json_set_u64(j, "fragments", r->fragments);
     vs_json_set_u64(j, "damaged_records", r->damaged);
@@ -77,34 +77,34 @@ static void salvage_print(const struct salvage_args *a, const struct salvage_res
         printf("; names, small files and folders as of %s", when);
     printf("\n%llu chunks, %llu of them with fewer fragments than they should have\n",
            (unsigned long long)r->chunks, (unsigned long long)r->chunks_degraded);
-    if (a->cli.dry_run)
+    if (a->cli->dry_run)
         printf("nothing was made (--dry-run)\n");
     else
         printf("%s is ready: mount it as before; nothing is removed from the stores until you say "
                "vstackfs gc --yes\n",
-               a->cli.into);
+               a->cli->into);
 }
 
 /* Print the result. Returns the exit code. */
 static int salvage_report(struct salvage_args *a, const struct salvage_result *r)
 {
-    if (a->cli.json)
+    if (a->cli->json)
         salvage_print_json(a, r);
     else
         salvage_print(a, r);
     if (r->lost == 0)
         return 0;
-    return a->cli.json ? 1 : cli_fail("%llu losses: see above", (unsigned long long)r->lost);
+    return a->cli->json ? 1 : cli_fail("%llu losses: see above", (unsigned long long)r->lost);
 }
 
 static int salvage_make(struct salvage_args *a)
 {
-    struct key_source source = { .file = a->cli.key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
-    struct salvage_config config = { .dirs = a->cli.rest,
-                                     .dir_count = (unsigned)a->cli.rest_count,
-                                     .into = a->cli.into,
-                                     .id = a->cli.id != NULL ? cli_replica(a->cli.id) : 0,
-                                     .dry_run = a->cli.dry_run,
+    struct key_source source = { .file = a->cli->key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
+    struct salvage_config config = { .dirs = a->cli->rest,
+                                     .dir_count = (unsigned)a->cli->rest_count,
+                                     .into = a->cli->into,
+                                     .id = a->cli->id,
+                                     .dry_run = a->cli->dry_run,
                                      .key_source = &source,
                                      .say = salvage_on_event,
                                      .arg = a };
@@ -112,41 +112,37 @@ static int salvage_make(struct salvage_args *a)
     struct salvage_result result;
     int r;
 
-    if (a->cli.set_aside && cli_set_aside(a->cli.into, kept) != 0)
+    if (a->cli->set_aside && cli_set_aside(a->cli->into, kept) != 0)
         return 1;
     a->told = vs_json_array();
     r = salvage_run(&config, &result, why);
     key_source_wipe(&source);
-    cli_aside_settle(a->cli.into, kept, r == 0 && !a->cli.dry_run);
+    cli_aside_settle(a->cli->into, kept, r == 0 && !a->cli->dry_run);
     r = r < 0 ? cli_fail("%s", why) : salvage_report(a, &result);
     vs_json_free(a->told);
     return r;
 }
 
-int cli_salvage(int argc, char **argv)
+int cli_salvage(struct cli_args *a)
 {
     static char buckets[CLI_ARGS_MAX][S3_PLACE_BYTES];
     int locks[CLI_ARGS_MAX], lock_count = 0, r = 0;
-    struct salvage_args a;
 
-    if (!cli_parse(&a.cli, argc, argv) || (a.cli.id != NULL && cli_replica(a.cli.id) == 0))
-        return 1;
-    if (a.cli.rest_count == 0 || a.cli.into == NULL)
-        return cli_fail("give the directories of the stores, and one for the metadata: vstackfs "
-                        "salvage --from DATA --into DATA/meta");
-    for (int i = 0; r == 0 && i < a.cli.rest_count; i++) {
-        if (s3_place_is(a.cli.rest[i])) { /* Nothing can be locked there. */
-            r = cli_bucket(&a.cli, a.cli.rest[i], buckets[i]) ? 0 : 1;
-            a.cli.rest[i] = buckets[i];
+    if (a->rest_count == 0)
+        return cli_fail("missing nodes; usage: vstackfs salvage --from DATA --into DATA/meta");
+    for (int i = 0; r == 0 && i < a->rest_count; i++) {
+        if (s3_place_is(a->rest[i])) { /* Nothing can be locked there. */
+            r = cli_bucket(a, a->rest[i], buckets[i]) ? 0 : 1;
+            a->rest[i] = buckets[i];
             continue;
         }
-        locks[lock_count] = cli_lock_data(a.cli.rest[i]);
+        locks[lock_count] = cli_lock_data(a->rest[i]);
         if (locks[lock_count] == CLI_LOCK_TAKEN)
             r = 1;
         lock_count += locks[lock_count] >= 0;
     }
     if (r == 0)
-        r = salvage_make(&a);
+        r = salvage_make(&(struct salvage_args){ .cli = a });
     while (lock_count > 0)
         close(locks[--lock_count]);
     return r;

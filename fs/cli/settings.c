@@ -1,12 +1,4 @@
-/* Settings of the store, which its metadata keeps.
- *
- * vstackfs redundancy get PATH | set PATH FORM: how a file, or all that is in a folder, is to be
- * stored. Without a setting the store decides, by how often the file is watched.
- *
- * vstackfs redundancy config [KEY=VALUE...]: by which rules the store decides.
- *
- * vstackfs prices [KEY=VALUE...]: what requests to the stores and bytes on them cost, for
- * vstackfs status --cost. */
+/* vstackfs redundancy and vstackfs prices: settings that are kept in the metadata. */
 #include "common/base/cleanup.h"
 #include "fs/cli/cli.h"
 #include "meta/model/format.h"
@@ -52,17 +44,17 @@ static void setting_find(char *path, char text[24], const char **ret_from)
     }
 }
 
-static int redundancy_get(const struct cli_args *a)
+int cli_redundancy_get(struct cli_args *a)
 {
-    VS_AUTO_FREE char *path = realpath(a->rest[1], NULL);
+    VS_AUTO_FREE char *path = realpath(a->rest[0], NULL);
     char text[24];
     const char *from;
     struct vs_json *j;
 
     if (path == NULL)
-        return cli_fail("%s: %s", a->rest[1], strerror(errno));
+        return cli_fail("%s: %s", a->rest[0], strerror(errno));
     if (!setting_of(path, text))
-        return cli_fail("%s: not in a V-Stack mount", a->rest[1]);
+        return cli_fail("%s: not in a V-Stack mount", a->rest[0]);
     setting_find(path, text, &from);
     if (a->json) {
         j = vs_json_object();
@@ -110,9 +102,9 @@ static int explain(const char *path, const char *form, int err)
     return cli_fail("%s: %s", path, strerror(err));
 }
 
-static int redundancy_set(const struct cli_args *a)
+int cli_redundancy_set(struct cli_args *a)
 {
-    const char *path = a->rest[1], *form = a->rest[2];
+    const char *path = a->rest[0], *form = a->rest[1];
     char text[24];
 
     if (!setting_of(path, text))
@@ -127,13 +119,17 @@ static int redundancy_set(const struct cli_args *a)
 
 /* ---- KEY=VALUE ---- */
 
-/* Make the member "set" of the command from the arguments KEY=VALUE. Returns the exit code. */
-static int settings_add(const struct cli_args *a, int first, struct vs_json *cmd)
+/* Change the settings that the arguments KEY=VALUE name, and print all: the member `name` of the
+ * mount's answer to `command`. Returns the exit code. */
+static int settings_run(const struct cli_args *a, const char *command, const char *name,
+                        void (*print)(const struct vs_json *))
 {
-    struct vs_json *set = vs_json_object();
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request(command, NULL), *answer = NULL;
+    struct vs_json *set = a->rest_count > 0 ? vs_json_object() : NULL;
 
-    vs_json_set(cmd, "set", set);
-    for (int i = first; i < a->rest_count; i++) {
+    if (a->rest_count > 0)
+        vs_json_set(cmd, "set", set);
+    for (int i = 0; i < a->rest_count; i++) {
         const char *value = strchr(a->rest[i], '=');
         char key[32];
 
@@ -143,28 +139,12 @@ static int settings_add(const struct cli_args *a, int first, struct vs_json *cmd
         snprintf(key, sizeof(key), "%.*s", (int)(value - a->rest[i]), a->rest[i]);
         vs_json_set_text(set, key, value + 1);
     }
-    return 0;
-}
-
-/* Read the settings that this command of the mount is for, after changing those that the arguments
- * from `first` on name, as KEY=VALUE. Returns the exit code; on 0 the caller frees *ret. */
-static int settings_ask(const struct cli_args *a, int first, const char *command,
-                        struct vs_json **ret)
-{
-    struct vs_json *cmd;
-    char mount[CLI_PATH_BYTES];
-    int r = 0;
-
-    if (!cli_mount(a, mount))
+    if (cli_command_ask(a->mount, cmd, &answer) != 0)
         return 1;
-    cmd = vs_json_object();
-    vs_json_set_text(cmd, "command", command);
-    if (a->rest_count > first)
-        r = settings_add(a, first, cmd);
-    if (r == 0)
-        r = cli_command_ask(mount, cmd, ret);
-    vs_json_free(cmd);
-    return r;
+    if (a->json)
+        return cli_print_json(vs_json_get(answer, name));
+    print(vs_json_get(answer, name));
+    return 0;
 }
 
 /* ---- the rules ---- */
@@ -194,34 +174,9 @@ static void config_print(const struct vs_json *config)
     }
 }
 
-static int redundancy_config(const struct cli_args *a)
+int cli_redundancy_config(struct cli_args *a)
 {
-    struct vs_json *answer = NULL;
-    int r = settings_ask(a, 1, "redundancy-config", &answer);
-
-    if (r == 0 && a->json)
-        r = cli_print_json(vs_json_get(answer, "config"));
-    else if (r == 0)
-        config_print(vs_json_get(answer, "config"));
-    vs_json_free(answer);
-    return r;
-}
-
-int cli_redundancy(int argc, char **argv)
-{
-    struct cli_args a;
-
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    if (a.rest_count == 2 && strcmp(a.rest[0], "get") == 0)
-        return redundancy_get(&a);
-    if (a.rest_count == 3 && strcmp(a.rest[0], "set") == 0)
-        return redundancy_set(&a);
-    if (a.rest_count > 0 && strcmp(a.rest[0], "config") == 0)
-        return redundancy_config(&a);
-    return cli_fail(
-        "vstackfs redundancy get PATH, set PATH auto|replicate:N|rs:K+M[@disk|@bucket], or "
-        "config [KEY=VALUE...]");
+    return settings_run(a, "redundancy-config", "config", config_print);
 }
 
 /* ---- prices ---- */
@@ -249,19 +204,7 @@ static void prices_print(const struct vs_json *j)
     printf("currency=%s\n", cli_text(j, "currency"));
 }
 
-int cli_prices(int argc, char **argv)
+int cli_prices(struct cli_args *a)
 {
-    struct vs_json *answer = NULL;
-    struct cli_args a;
-    int r;
-
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    r = settings_ask(&a, 0, "prices", &answer);
-    if (r == 0 && a.json)
-        r = cli_print_json(vs_json_get(answer, "prices"));
-    else if (r == 0)
-        prices_print(vs_json_get(answer, "prices"));
-    vs_json_free(answer);
-    return r;
+    return settings_run(a, "prices", "prices", prices_print);
 }

@@ -184,28 +184,15 @@ static int cost_print(const struct vs_json *cost, bool as_json)
     return 0;
 }
 
-int cli_status(int argc, char **argv)
+int cli_status(struct cli_args *a)
 {
-    struct vs_json *j = NULL;
-    struct cli_args a;
-    int r;
+    CLI_AUTO_JSON struct vs_json *j = NULL;
 
-    if (!cli_parse(&a, argc, argv) || !cli_only_mount(&a))
+    if (cli_read_state(a, &j) != 0)
         return 1;
-    r = cli_read_state(&a, &j);
-    if (r != 0)
-        return r;
-    if (a.cost) {
-        r = cost_print(vs_json_get(j, "cost"), a.json);
-        vs_json_free(j);
-        return r;
-    }
-    if (a.json)
-        r = cli_print_json(j);
-    else
+    if (a->cost)
+        return cost_print(vs_json_get(j, "cost"), a->json);
+    if (!a->json)
         status_print(j);
-    if (r == 0)
-        r = cli_state_code(j);
-    vs_json_free(j);
-    return r;
+    return a->json && cli_print_json(j) != 0 ? 1 : cli_state_code(j);
 }

@@ -46,21 +46,18 @@ static void top_draw(const struct past *p, int64_t since_ns)
     vs_buf_close(&l.text);
 }
 
-int cli_top(int argc, char **argv)
+int cli_top(struct cli_args *a)
 {
-    char mount[CLI_PATH_BYTES], path[CLI_PATH_BYTES + 16];
+    char path[CLI_PATH_BYTES + 16];
     struct past p = { .count = 0 };
     struct terminal t;
     struct report_poll *f = NULL;
     int64_t since_ns = vs_now_ns(&vs_clock_system); /* the last answer */
-    struct cli_args a;
     int r;
 
-    if (!cli_parse(&a, argc, argv) || !cli_only_mount(&a) || !cli_mount(&a, mount))
-        return 1;
-    if (a.once || a.json)
-        return top_once(mount, a.json);
-    snprintf(path, sizeof(path), "%s/.vstack/live", mount);
+    if (a->once || a->json)
+        return top_once(a->mount, a->json);
+    snprintf(path, sizeof(path), "%s/.vstack/live", a->mount);
     if (terminal_open(&t) < 0)
         return cli_fail("this is no terminal; vstackfs top --once prints it once");
     r = report_poll_start(&f, path, VS_NS_PER_S);
@@ -79,5 +76,5 @@ int cli_top(int argc, char **argv)
     terminal_close(&t);
     report_poll_stop(f);
     past_close(&p);
-    return r < 0 ? top_once(mount, false) : 0; /* which says what is wrong */
+    return r < 0 ? top_once(a->mount, false) : 0; /* which says what is wrong */
 }

@@ -42,7 +42,7 @@ static int umount_wait(int lock_fd, const char *mount)
         usleep(50 * 1000);
     }
     return cli_fail("%s is unmounted, but after %d s its process is still writing to the disks; "
-                    "keep the machine running until it ends",
+                    "keep the machine running until it exits",
                     mount, UMOUNT_WAIT_S);
 }
 
@@ -144,30 +144,25 @@ static int umount_detach(const struct mount_identity *id, const char *mount, boo
         return cli_fail("%s is in use; close what is open there (fuser -vm %s), or add --force",
                         mount, cli_quote(mount, word));
     if (r == -EPERM)
-        return cli_fail("%s was mounted by another user, who can unmount it, as root can: sudo "
+        return cli_fail("%s was mounted by another user; unmount it as that user or as root: sudo "
                         "vstackfs umount %s",
                         mount, cli_quote(mount, word));
     return r < 0 ? cli_fail("%s: %s", mount, strerror(-r)) : 0;
 }
 
-int cli_umount(int argc, char **argv)
+int cli_umount(struct cli_args *a)
 {
     char mount[CLI_PATH_BYTES];
     struct mount_identity id;
     VS_AUTO_FD int lock_fd = -1;
-    struct cli_args a;
     int exits;
 
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    if (a.rest_count != 1)
-        return cli_fail("which mount? vstackfs umount MNT");
-    mount_point_resolve(a.rest[0], mount);
+    mount_point_resolve(a->rest[0], mount);
     if (!mount_copy_identify(mount, &id))
         return cli_fail("%s is not a V-Stack mount", mount);
-    if (!a.force)
+    if (!a->force)
         lock_fd = umount_lock_fd(&id);
-    if (umount_detach(&id, mount, a.force) != 0)
+    if (umount_detach(&id, mount, a->force) != 0)
         return 1;
     exits = umount_release_copies(&id, mount);
     if (exits < 0)

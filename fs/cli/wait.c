@@ -86,19 +86,18 @@ static bool is_one_of(const char *state, const char *const states[])
     return *states != NULL;
 }
 
-int cli_wait(int argc, char **argv)
+int cli_wait(struct cli_args *a)
 {
     static const char *const unfinished[] = { "uploading", "staged", NULL };
     static const char *const durable[] = { "stored", "degraded", "migrating", NULL };
     struct progress p = { .ino = 0 };
-    struct cli_args a;
 
     for (;;) {
-        VS_AUTO_FREE char *state = cli_read_attr(&a, argc, argv, "state");
+        VS_AUTO_FREE char *state = cli_read_attr(a->rest[0], "state");
 
         if (state != NULL && is_one_of(state, unfinished)) {
-            if (a.progress)
-                progress_step(&p, a.rest[0]);
+            if (a->progress)
+                progress_step(&p, a->rest[0]);
             usleep(WAIT_POLL_US);
             continue;
         }
@@ -107,6 +106,6 @@ int cli_wait(int argc, char **argv)
             return 1;
         return is_one_of(state, durable)
                    ? 0
-                   : cli_fail("%s: %s; see vstackfs status", a.rest[0], state);
+                   : cli_fail("%s: %s; see vstackfs status", a->rest[0], state);
     }
 }

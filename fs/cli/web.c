@@ -28,37 +28,31 @@ static const char *users_file(const struct cli_args *a, char usual[USERS_PATH_BY
     return a->web_users != NULL ? a->web_users : usual;
 }
 
-int cli_web(int argc, char **argv)
+int cli_web(struct cli_args *a)
 {
     char mount[CLI_PATH_BYTES], whole[MOUNT_POINT_PATH_BYTES], why[WEB_WHY_BYTES];
     char users[USERS_PATH_BYTES];
     struct web_config config = { .mountpoint = whole };
-    struct cli_args a;
     uint16_t port;
 
-    if (!cli_parse(&a, argc, argv) || !cli_only_mount(&a) ||
-        (a.cluster == NULL && !cli_mount(&a, mount)))
-        return 1;
-    if (a.listen == NULL)
-        return cli_fail("say where the page is to be: vstackfs web MNT --listen 127.0.0.1:8080");
-    if (a.cluster != NULL && a.mount != NULL)
+    if (a->cluster != NULL && a->mount != NULL)
         return cli_fail("give one of them: a mount, or --cluster CLUSTER.json");
-    if (a.cluster == NULL && a.key_file != NULL)
-        return cli_fail("--key-file needs --cluster; %s is mounted already", mount);
-    if (a.cluster != NULL && web_mount_start(a.cluster, a.key_file, mount) != 0)
+    if (a->cluster == NULL && a->key_file != NULL)
+        return cli_fail("--key-file needs --cluster; %s is mounted already", a->mount);
+    if (a->cluster != NULL && web_mount_start(a->cluster, a->key_file, mount) != 0)
         return 1;
-    mount_point_resolve(mount, whole); /* People may give a relative path, or a link. */
-    config.listen = a.listen;
-    config.beyond_loopback = a.insecure_lan;
-    config.always_sign_in = a.web_users != NULL;
-    config.users_file = users_file(&a, users);
-    config.tls = a.web_tls;
+    mount_point_resolve(a->cluster != NULL ? mount : a->mount, whole);
+    config.listen = a->listen;
+    config.beyond_loopback = a->insecure_lan;
+    config.always_sign_in = a->web_users != NULL;
+    config.users_file = users_file(a, users);
+    config.tls = a->web_tls;
     signal(SIGPIPE, SIG_IGN);
     if (web_server_start(&config, &port, why) < 0)
         return cli_fail("%s", why);
     if (why[0] != '\0')
         fprintf(stderr, "%s\n", why);
-    vs_service_ready("vstackfs web", a.listen, port, whole);
+    vs_service_ready("vstackfs web", a->listen, port, whole);
     web_wait_for_end(whole, -1);
     return 0;
 }
@@ -128,11 +122,12 @@ static bool parse_role(const char *word, enum user_role *ret)
     return *ret != 0;
 }
 
-static int add_user(const struct cli_args *a, const char *file)
+int cli_web_user_add(struct cli_args *a)
 {
-    struct change c = { .name = a->rest[1] };
+    char usual[USERS_PATH_BYTES], why[USERS_WHY_BYTES];
+    const char *file = users_file(a, usual);
+    struct change c = { .name = a->rest[0] };
     VS_AUTO_FREE char *password = NULL;
-    char why[USERS_WHY_BYTES];
 
     if (a->role != NULL && !parse_role(a->role, &c.role))
         return 1;
@@ -146,12 +141,12 @@ static int add_user(const struct cli_args *a, const char *file)
     return 0;
 }
 
-static int list_users(const struct cli_args *a, const char *file)
+int cli_web_user_list(struct cli_args *a)
 {
     struct vs_json *list = vs_json_array(), *one;
-    char why[USERS_WHY_BYTES];
+    char usual[USERS_PATH_BYTES], why[USERS_WHY_BYTES];
     struct users u;
-    int r = users_load(file, &u, why);
+    int r = users_load(users_file(a, usual), &u, why);
 
     if (r < 0)
         r = cli_fail(r == -ENOENT ? "%s; add a user: vstackfs web-user add NAME --role administer"
@@ -172,32 +167,15 @@ static int list_users(const struct cli_args *a, const char *file)
     return r;
 }
 
-int cli_web_user(int argc, char **argv)
+int cli_web_user_change(struct cli_args *a)
 {
+    users_change_fn *change = strcmp(a->subcommand, "role") == 0 ? set_role : remove_user;
     char usual[USERS_PATH_BYTES], why[USERS_WHY_BYTES];
-    users_change_fn *change = NULL;
-    const char *file, *verb;
-    struct cli_args a;
-    struct change c;
+    struct change c = { .name = a->rest[0] };
 
-    if (!cli_parse(&a, argc, argv))
+    if (change == set_role && !parse_role(a->rest[1], &c.role))
         return 1;
-    file = users_file(&a, usual);
-    verb = a.rest_count > 0 ? a.rest[0] : "";
-    if (a.rest_count == 1 && strcmp(verb, "list") == 0)
-        return list_users(&a, file);
-    if (a.rest_count == 2 && strcmp(verb, "add") == 0)
-        return add_user(&a, file);
-    if (a.rest_count == 2 && strcmp(verb, "remove") == 0)
-        change = remove_user;
-    else if (a.rest_count == 3 && strcmp(verb, "role") == 0)
-        change = set_role;
-    else
-        return cli_fail("one of: web-user add NAME, role NAME ROLE, remove NAME, list");
-    c = (struct change){ .name = a.rest[1] };
-    if (change == set_role && !parse_role(a.rest[2], &c.role))
-        return 1;
-    return users_change(file, why, change, &c) < 0 ? cli_fail("%s", why) : 0;
+    return users_change(users_file(a, usual), why, change, &c) < 0 ? cli_fail("%s", why) : 0;
 }
 
 /* ---- links ---- */
@@ -241,48 +219,39 @@ static int print_link(const struct cli_args *a, const char *file, int64_t second
     return 0;
 }
 
-int cli_web_link(int argc, char **argv)
+int cli_web_link(struct cli_args *a)
 {
     char usual[USERS_PATH_BYTES], why[USERS_WHY_BYTES];
-    const char *file;
-    struct cli_args a;
-    int64_t seconds;
+    const char *file = users_file(a, usual);
+    int64_t seconds = film_link_seconds(a->valid);
 
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    file = users_file(&a, usual);
-    if (a.end_all && a.rest_count == 0)
+    if (a->end_all && a->rest_count == 0)
         return users_change(file, why, new_key, NULL) < 0 ? cli_fail("%s", why) : 0;
-    if (a.end_all || a.rest_count != 1)
+    if (a->end_all || a->rest_count != 1)
         return cli_fail("which film? vstackfs web-link FILM; --end-all ends all links");
-    seconds = film_link_seconds(a.valid != NULL ? a.valid : "7d");
     if (seconds < 0)
-        return cli_fail("--valid is a time such as 12h or 7d, up to 366d; '%.60s' is not", a.valid);
-    return print_link(&a, file, seconds);
+        return cli_fail("--valid is a time such as 12h or 7d, up to 366d; '%.60s' is not",
+                        a->valid);
+    return print_link(a, file, seconds);
 }
 
 /* ---- the certificate of the page ---- */
 
-int cli_web_cert(int argc, char **argv)
+int cli_web_cert(struct cli_args *a)
 {
     char why[SITE_CERT_WHY_BYTES], print[SITE_CERT_PRINT_BYTES];
     VS_AUTO_FREE char *path = NULL;
     struct http_site_cert *cert;
-    struct cli_args a;
     bool is_new;
 
-    if (!cli_parse(&a, argc, argv))
-        return 1;
-    if (a.rest_count < 1)
-        return cli_fail("where is the certificate to be? vstackfs web-cert DIR [NAME ...]");
-    if (asprintf(&path, "%s/" SITE_CERT_CHAIN, a.rest[0]) < 0)
+    if (asprintf(&path, "%s/" SITE_CERT_CHAIN, a->rest[0]) < 0)
         return cli_fail("out of memory");
-    is_new = a.force || access(path, F_OK) < 0;
-    if ((is_new && web_cert_make(a.rest[0], a.rest + 1, (unsigned)a.rest_count - 1, why) < 0) ||
-        http_site_cert_open(&cert, a.rest[0], why) < 0)
+    is_new = a->force || access(path, F_OK) < 0;
+    if ((is_new && web_cert_make(a->rest[0], a->rest + 1, (unsigned)a->rest_count - 1, why) < 0) ||
+        http_site_cert_open(&cert, a->rest[0], why) < 0)
         return cli_fail("%s", why);
     http_site_cert_print(cert, print);
     printf("%s has %s certificate. Its fingerprint (SHA-256), which browsers show, is\n%s\n",
-           a.rest[0], is_new ? "a new" : "a", print);
+           a->rest[0], is_new ? "a new" : "a", print);
     return 0;
 }

@@ -46,20 +46,20 @@ int cluster_run_replace(struct cluster_run *c, const char *lost, char why[CLUSTE
     while (at < c->file.metas_count && strcmp(c->file.metas[at].id, lost) != 0)
         at++;
     if (at == c->file.metas_count || c->file.metas_count < 3) {
-        snprintf(why, CLUSTER_RUN_WHY_BYTES,
-                 at == c->file.metas_count
-                     ? "there is no replica %s in %s; its \"metas\" list them"
-                     : "replica %s is the only one of %s, so no other can replace it; make its "
-                       "metadata anew from a backup (vstackfs restore) or from the stores "
-                       "(vstackfs salvage)",
-                 lost, c->path);
+        snprintf(
+            why, CLUSTER_RUN_WHY_BYTES,
+            at == c->file.metas_count
+                ? "there is no replica %s in %s; see its \"metas\""
+                : "replica %s is the only one of %s, so it cannot be replaced; recreate its "
+                  "metadata from a backup (vstackfs restore) or from the nodes (vstackfs salvage)",
+            lost, c->path);
         return at == c->file.metas_count ? -ENOENT : -EINVAL;
     }
     r = cluster_proc_runs(&c->procs[at], why);
     if (r != 0) {
         if (r == 1)
             snprintf(why, CLUSTER_RUN_WHY_BYTES,
-                     "replica %s runs; if it is to be replaced for ever, end it first: kill %d",
+                     "replica %s is running; to replace it permanently, stop it first: kill %d",
                      lost, (int)c->file.metas[at].pid);
         return r == 1 ? -EBUSY : r;
     }
@@ -132,7 +132,8 @@ int cluster_run_drop_node(struct cluster_run *c, const char *id, char why[CLUSTE
         return 0;
     if (cluster_procs_end(&c->procs[c->file.metas_count + at], 1, false) > 0)
         return vs_explain(-EBUSY, why, CLUSTER_RUN_WHY_BYTES,
-                          "the process of %s does not end, because its disk does not answer", id);
+                          "the process of %s does not exit, because its disk is not responding",
+                          id);
     c->file.nodes_count--;
     memmove(&c->file.nodes[at], &c->file.nodes[at + 1],
             (c->file.nodes_count - at) * sizeof(c->file.nodes[0]));

@@ -58,15 +58,14 @@ int cluster_new_check(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
     for (i = 0; r == 0 && other[0] == '\0' && i < count; i++)
         r = find_other(dir, folders[i], other);
     if (r < 0)
-        return vs_explain(r, why, CLUSTER_RUN_WHY_BYTES, "cannot look into %s: %s", dir,
-                          vs_err_text(r));
+        return vs_explain(r, why, CLUSTER_RUN_WHY_BYTES, "cannot read %s: %s", dir, vs_err_text(r));
     if (other[0] == '\0')
         return 0;
     if (exists(dir, "meta/namespace") || exists(dir, "nodes/n1") || exists(dir, "metas/1"))
         snprintf(why, CLUSTER_RUN_WHY_BYTES,
-                 "%s holds films, and no cluster.json: it is the data of a single mount (vstackfs "
-                 "--data %s MOUNTPOINT), or cluster.json is lost; choose another --dir, or put it "
-                 "back",
+                 "%s holds videos but no cluster.json: it is the data directory of a single mount "
+                 "(vstackfs --data %s MOUNTPOINT), or cluster.json is lost; choose another --dir, "
+                 "or restore that file",
                  dir, dir);
     else
         snprintf(why, CLUSTER_RUN_WHY_BYTES,
@@ -82,9 +81,9 @@ static int cannot(const char *what, const char *path, int err, char *why)
 {
     return vs_explain(err, why, CLUSTER_RUN_WHY_BYTES, "cannot %s %s: %s; %s", what, path,
                       vs_err_text(err),
-                      err == -ENOSPC   ? "make room on its disk, and try again"
-                      : err == -EACCES ? "do it as the user who may write there"
-                                       : "see whether its disk is mounted and works");
+                      err == -ENOSPC   ? "free space on its disk and try again"
+                      : err == -EACCES ? "run this as a user with write access"
+                                       : "check that its disk is mounted and working");
 }
 
 int cluster_new_folders(const char *dir, bool metas, char why[CLUSTER_RUN_WHY_BYTES])

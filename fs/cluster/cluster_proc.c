@@ -133,11 +133,11 @@ int cluster_proc_runs(struct cluster_proc *p, char why[CLUSTER_PROC_WHY_BYTES])
         if (daemon_wait(fd, LISTEN_STEP_MS) == 0)
             return 0;
     }
-    return vs_explain(
-        -EBUSY, why, CLUSTER_PROC_WHY_BYTES,
-        "%s %s: its process %d does not listen at %s, and does not end; end it (kill -9 %d) "
-        "and try again (its log: %s)",
-        p->kind, p->member->id, (int)p->member->pid, p->member->url, (int)p->member->pid, p->log);
+    return vs_explain(-EBUSY, why, CLUSTER_PROC_WHY_BYTES,
+                      "%s %s: process %d neither listens at %s nor exits; kill it (kill -9 %d) and "
+                      "try again (log: %s)",
+                      p->kind, p->member->id, (int)p->member->pid, p->member->url,
+                      (int)p->member->pid, p->log);
 }
 
 int cluster_proc_address(struct cluster_proc *p, bool may_move, char why[CLUSTER_PROC_WHY_BYTES])
@@ -149,18 +149,16 @@ int cluster_proc_address(struct cluster_proc *p, bool may_move, char why[CLUSTER
     if (fd == -EADDRINUSE && may_move)
         fd = cluster_port_hold(0, &port);
     if (fd < 0 && had != 0) {
-        snprintf(
-            why, CLUSTER_PROC_WHY_BYTES,
-            "%s %s cannot have its address %s (%s), where the others of the cluster look for it; "
-            "end the program that has it, or type vstackfs down, then up",
-            p->kind, m->id, m->url, vs_err_text(fd));
+        snprintf(why, CLUSTER_PROC_WHY_BYTES,
+                 "%s %s cannot bind its address %s (%s), which the cluster relies on; stop the "
+                 "process that uses it, or run vstackfs down, then up",
+                 p->kind, m->id, m->url, vs_err_text(fd));
         return fd;
     }
     if (fd < 0)
-        return vs_explain(
-            fd, why, CLUSTER_PROC_WHY_BYTES,
-            "no port of 127.0.0.1 is free for %s %s (%s); end programs that hold many", p->kind,
-            m->id, vs_err_text(fd));
+        return vs_explain(fd, why, CLUSTER_PROC_WHY_BYTES,
+                          "no port of 127.0.0.1 is free for %s %s (%s)", p->kind, m->id,
+                          vs_err_text(fd));
     close_fd(&p->port_fd);
     p->port_fd = fd;
     snprintf(m->url, sizeof(m->url), "http%s://127.0.0.1:%u", http_identity() != NULL ? "s" : "",
@@ -245,8 +243,8 @@ int cluster_proc_await(struct cluster_proc *p, int64_t deadline_ns,
         return 0;
     log_tail(p->log, tail);
     return vs_explain(-VS_EDOWN, why, CLUSTER_PROC_WHY_BYTES,
-                      "%s %s did not start: %s (%s); to go on without it, add --degraded", p->kind,
-                      p->member->id, tail, p->log);
+                      "%s %s did not start: %s (%s); to continue without it, add --degraded",
+                      p->kind, p->member->id, tail, p->log);
 }
 
 /* ---- ending processes ---- */

@@ -58,14 +58,14 @@ static int run_lock(struct cluster_run *c, char *why)
         if (ms >= LOCK_WAIT_MS)
             return vs_explain(
                 -EBUSY, why, CLUSTER_RUN_WHY_BYTES,
-                "another vstackfs up or down is at work in %s; wait for its end and try again",
+                "another vstackfs up or down is running in %s; try again when it has finished",
                 c->dir);
         sleep_ms(POLL_MS);
     }
     if (c->lock_fd >= 0)
         return 0;
     return vs_explain(-errno, why, CLUSTER_RUN_WHY_BYTES,
-                      "cannot write to %s: %s; do it as the user whose directory that is", path,
+                      "cannot write to %s: %s; run this as the owner of that directory", path,
                       strerror(errno));
 }
 
@@ -130,11 +130,10 @@ static int run_load(struct cluster_run *c, bool may_make, char *why)
         r = cluster_new_check(c->dir, why);
         return r < 0 ? r : 1;
     }
-    return vs_explain(
-        r, why, CLUSTER_RUN_WHY_BYTES,
-        "%s is not there: nothing was started from this --dir; give the one that vstackfs up "
-        "was given",
-        c->path);
+    return vs_explain(r, why, CLUSTER_RUN_WHY_BYTES,
+                      "%s does not exist: no cluster was started in this --dir; use the directory "
+                      "given to vstackfs up",
+                      c->path);
 }
 
 /* Check whether DIR was renamed. Then the data of the first node is in DIR, but cluster.json still
@@ -150,11 +149,10 @@ static int check_moved(const struct cluster_run *c, char *why)
         access(m->data, F_OK) == 0 || access(here, F_OK) < 0)
         return 0;
     len -= n;
-    snprintf(
-        why, CLUSTER_RUN_WHY_BYTES,
-        "%s was %.*s before, and cluster.json still looks for its data there; move it back, or "
-        "type: sed -i 's|%.*s/|%s/|' %s",
-        c->dir, (int)len, m->data, (int)len, m->data, c->dir, c->path);
+    snprintf(why, CLUSTER_RUN_WHY_BYTES,
+             "%s was moved from %.*s, and cluster.json still refers to that path; move it back, or "
+             "run: sed -i 's|%.*s/|%s/|' %s",
+             c->dir, (int)len, m->data, (int)len, m->data, c->dir, c->path);
     return -ESTALE;
 }
 
@@ -200,15 +198,13 @@ int cluster_run_open(struct cluster_run *c, const char *dir, const struct cluste
         r = r < 0 ? r : real == NULL ? -errno : -ENOTDIR;
         return vs_explain(r, why, CLUSTER_RUN_WHY_BYTES, "--dir '%.300s' cannot be %s: %s; %s", dir,
                           fresh != NULL ? "made" : "opened", vs_err_text(r),
-                          fresh != NULL ? "give a directory that you may write to"
-                                        : "give the one that vstackfs up was given");
+                          fresh != NULL ? "choose a writable directory"
+                                        : "use the directory given to vstackfs up");
     }
     if (strlen(real) > CLUSTER_RUN_DIR_BYTES_MAX)
-        return vs_explain(
-            -ENAMETOOLONG, why, CLUSTER_RUN_WHY_BYTES,
-            "--dir %.300s... has a path of %zu bytes, and at most %d are possible; choose a "
-            "shorter one",
-            real, strlen(real), CLUSTER_RUN_DIR_BYTES_MAX);
+        return vs_explain(-ENAMETOOLONG, why, CLUSTER_RUN_WHY_BYTES,
+                          "--dir %.300s... is %zu bytes long; the limit is %d", real, strlen(real),
+                          CLUSTER_RUN_DIR_BYTES_MAX);
     snprintf(c->dir, sizeof(c->dir), "%s", real);
     snprintf(c->path, sizeof(c->path), "%s/cluster.json", real);
     r = run_open(c, fresh, why);
@@ -408,16 +404,16 @@ static void explain_gone(const struct cluster_run *c, const struct cluster_membe
     for (unsigned i = 0; i < count; i++)
         gone += meta_is_gone(&c->file.metas[i]);
     if (gone * 2 < count)
-        snprintf(why, CLUSTER_RUN_WHY_BYTES,
-                 "replica %s has no metadata in %s: is its disk mounted? If it is lost, a new one "
-                 "takes its place: vstackfs up --dir %s --replace-meta %s; to go on without it, "
-                 "add --degraded",
-                 m->id, m->data, c->dir, m->id);
+        snprintf(
+            why, CLUSTER_RUN_WHY_BYTES,
+            "replica %s has no metadata in %s: is its disk mounted? If it is lost, replace it: "
+            "vstackfs up --dir %s --replace-meta %s; to continue without it, add --degraded",
+            m->id, m->data, c->dir, m->id);
     else
         snprintf(why, CLUSTER_RUN_WHY_BYTES,
                  "%u of %u replicas have no metadata (%s): are their disks mounted? If they are "
-                 "lost, make it anew from a backup (vstackfs restore) or from the stores (vstackfs "
-                 "salvage)",
+                 "lost, recreate the metadata from a backup (vstackfs restore) or from the nodes "
+                 "(vstackfs salvage)",
                  gone, count, m->data);
 }
 
@@ -512,11 +508,10 @@ int cluster_run_stop(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES])
 
     left += cluster_procs_end(c->procs, metas, false);
     if (left > 0) {
-        snprintf(
-            why, CLUSTER_RUN_WHY_BYTES,
-            "%u processes of %s do not end, not even by SIGKILL, because a disk does not answer; "
-            "look at the kernel's messages (dmesg)",
-            left, c->dir);
+        snprintf(why, CLUSTER_RUN_WHY_BYTES,
+                 "%u processes of %s do not exit even after SIGKILL, because a disk is not "
+                 "responding; see dmesg",
+                 left, c->dir);
         return -EBUSY;
     }
     return cluster_run_save(c, why);

@@ -32,7 +32,6 @@
 #define CLUSTER_RUN_WHY_BYTES     CLUSTER_PROC_WHY_BYTES
 #define CLUSTER_RUN_NODES_DEFAULT 5
 #define CLUSTER_RUN_METAS_DEFAULT 3
-#define CLUSTER_RUN_METAS_MAX     5
 
 struct cluster_run {
     char dir[CLUSTER_RUN_DIR_BYTES_MAX + 1];   /* absolute path */

@@ -90,7 +90,7 @@ static int64_t cluster_valid_s(const struct cli_args *a, int64_t usual_s)
 
     if (a->valid == NULL || vs_conf_seconds(a->valid, VALID_S_MAX, &valid_s) == 0)
         return valid_s;
-    cli_fail("--valid is a time like 30m, 12h or 90d, up to 3650d; '%s' is not", a->valid);
+    cli_fail("--valid must be a time like 30m, 12h or 90d, up to 3650d, not '%s'", a->valid);
     return -1;
 }
 
@@ -105,9 +105,8 @@ static int open_cluster(const struct cli_args *a, struct cluster_json *file,
         cli_load_cluster(a, "this mount belongs to no cluster; give --cluster CLUSTER.json", file);
 
     if (r == 0 && (file->tls[0] == '\0' || file->metas_count == 0))
-        r = cli_fail("this cluster has no certificates, or no metadata replicas that could sign "
-                     "them; make a "
-                     "new one: vstackfs up --tls --dir DIR");
+        r = cli_fail("this cluster has no certificates, or no metadata replicas to sign them; "
+                     "create a new one: vstackfs up --tls --dir DIR");
     if (r != 0)
         return r;
     /* The folders of members are beside ca.key, unless they were copied elsewhere. */
@@ -129,7 +128,7 @@ static int sign_here(const char *ca, const char *name, int64_t valid_s, struct i
     if (r == 0)
         r = x509_request(i->key, &request);
     if (r < 0)
-        return cli_fail("cannot make a key: %s", vs_err_text(r));
+        return cli_fail("cannot generate a key: %s", vs_err_text(r));
     r = cluster_ca_revoked(ca, &revoked, why);
     if (r == 0)
         r = cluster_ca_sign(ca, name, request, revoked, now_s(), valid_s, &i->cert, why);
@@ -193,9 +192,9 @@ static int write_invitation(const struct invitation *i, const char *path, int64_
     x509_key_free(text);
     if (r < 0)
         return cli_fail("cannot write %s: %s", path, vs_err_text(r));
-    printf("%s is an invitation for %s, for one use within %lld minutes. Whoever has it can become "
-           "that member: copy it to the new machine over a way that nobody reads along, and type "
-           "there: vstackfs cluster join %s\n",
+    printf("%s is an invitation for %s, for one use within %lld minutes. Anyone who has it can "
+           "become that member. Copy it to the new machine over a secure channel, and run there: "
+           "vstackfs cluster join %s\n",
            path, i->member.name, (long long)((valid_s + 59) / 60), path);
     return 0;
 }
@@ -210,7 +209,7 @@ static void forget_processes(struct cluster_json *c)
         c->nodes[n].pid = 0;
 }
 
-static int cluster_invite(const struct cli_args *a)
+int cli_cluster_invite(struct cli_args *a)
 {
     VS_AUTO_FREE struct invitation *i = calloc(1, sizeof(*i));
     char ca[CLUSTER_CA_PATH_BYTES], name[2 * HTTP_MEMBER_BYTES];
@@ -221,18 +220,17 @@ static int cluster_invite(const struct cli_args *a)
         return cli_fail("out of memory");
     if (valid_s < 0)
         return 1;
-    if (!cluster_ca_names_member(a->rest[1], &i->member))
+    if (!cluster_ca_names_member(a->rest[0], &i->member))
         return cli_fail(
-            "'%s' names no member of a cluster; give meta/NUMBER, node/ID, client/NAME or "
-            "viewer/NAME",
-            a->rest[1]);
+            "'%s' is not a member name; use meta/NUMBER, node/ID, client/NAME or viewer/NAME",
+            a->rest[0]);
     if (open_cluster(a, &i->cluster, ca) != 0)
         return 1;
     forget_processes(&i->cluster);
     snprintf(name, sizeof(name), HTTP_INVITED "%s", i->member.name);
     r = sign_here(ca, name, valid_s, i);
     if (r == 0)
-        r = write_invitation(i, a->rest_count > 2 ? a->rest[2] : NULL, valid_s);
+        r = write_invitation(i, a->rest[1], valid_s);
     invitation_close(i);
     return r;
 }
@@ -254,7 +252,7 @@ static int prepare(const char *dir, char **ret_key, char **ret_request)
     int r;
 
     if (mkdir(dir, 0700) < 0 && errno != EEXIST)
-        return cli_fail("cannot make %s: %s", dir, strerror(errno));
+        return cli_fail("cannot create %s: %s", dir, strerror(errno));
     if (cluster_ca_text(dir, "own.key", ret_key) == 0 &&
         cluster_ca_text(dir, "own.request", ret_request) == 0)
         return 0;
@@ -263,7 +261,7 @@ static int prepare(const char *dir, char **ret_key, char **ret_request)
     if (r == 0)
         r = x509_request(*ret_key, ret_request);
     if (r < 0)
-        return cli_fail("cannot make a key: %s", vs_err_text(r));
+        return cli_fail("cannot generate a key: %s", vs_err_text(r));
     r = save(dir, "own.key", *ret_key, 0600);
     return r == 0 ? save(dir, "own.request", *ret_request, 0644) : r;
 }
@@ -279,7 +277,7 @@ static void say_joined(const struct invitation *i, const char *dir)
     const char *id = strchr(i->member.name, '/') + 1;
     char cluster[VS_ID_TEXT_BYTES];
 
-    printf("%s has the certificates of %s, which renew themselves while it runs. ", dir,
+    printf("%s has the certificates of %s, which are renewed automatically while it runs. ", dir,
            i->member.name);
     if (is_client(i)) {
         printf("Mount the cluster: vstackfs --cluster %s/cluster.json MOUNTPOINT\n", dir);
@@ -333,7 +331,7 @@ static int join(struct invitation *i, const char *dir)
     if (r == 0)
         r = ask_metas(&i->cluster, MEMBERS_CERTIFICATE_PATH, request, cert, sizeof(cert));
     if (r == 0 && http_identity_adopt(i->ca, cert, key, why) < 0)
-        r = cli_fail("the metadata replica has signed something else: %s", why);
+        r = cli_fail("the metadata replica returned an invalid certificate: %s", why);
     x509_key_free(key);
     real = r == 0 ? realpath(dir, NULL) : NULL;
     if (real != NULL)
@@ -343,7 +341,7 @@ static int join(struct invitation *i, const char *dir)
     return r;
 }
 
-static int cluster_join(const struct cli_args *a)
+int cli_cluster_join(struct cli_args *a)
 {
     VS_AUTO_FREE struct invitation *i = calloc(1, sizeof(*i));
     char folder[HTTP_MEMBER_BYTES], why[CLUSTER_WHY_BYTES];
@@ -351,18 +349,19 @@ static int cluster_join(const struct cli_args *a)
     char *text = NULL;
     const char *dir;
     size_t len;
-    int r = i != NULL ? text_file_load(a->rest[1], INVITATION_BYTES_MAX, &text, &len) : -ENOMEM;
+    int r = i != NULL ? text_file_load(a->rest[0], INVITATION_BYTES_MAX, &text, &len) : -ENOMEM;
 
     if (r < 0)
-        return cli_fail("%s: %s", a->rest[1], vs_err_text(r));
+        return cli_fail("%s: %s", a->rest[0], vs_err_text(r));
     r = invitation_parse(i, text, len, why);
     x509_key_free(text);
     if (r < 0)
-        return cli_fail("%s: %s", a->rest[1], why);
+        return cli_fail("%s: %s", a->rest[0], why);
     member_folder(&i->member, folder);
-    dir = a->rest_count > 2 ? a->rest[2] : folder;
+    dir = a->rest_count > 1 ? a->rest[1] : folder;
     r = cluster_ca_text(dir, "own.crt", &former) == 0
-            ? cli_fail("%s has certificates already; give another folder, or remove that one", dir)
+            ? cli_fail("%s already has certificates; choose another directory, or remove that one",
+                       dir)
             : join(i, dir);
     invitation_close(i);
     return r;
@@ -370,7 +369,7 @@ static int cluster_join(const struct cli_args *a)
 
 /* ---- revoke ---- */
 
-static int cluster_revoke(const struct cli_args *a)
+int cli_cluster_revoke(struct cli_args *a)
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
     char ca[CLUSTER_CA_PATH_BYTES], why[CLUSTER_CA_WHY_BYTES], answer[16];
@@ -384,7 +383,7 @@ static int cluster_revoke(const struct cli_args *a)
         invitation_close(&owner);
         return 1;
     }
-    r = cluster_ca_revoke(ca, a->rest[1], now_s(), &list, why);
+    r = cluster_ca_revoke(ca, a->rest[0], now_s(), &list, why);
     if (r == 0)
         r = http_identity_adopt(owner.ca, owner.cert, owner.key, why);
     invitation_close(&owner);
@@ -392,49 +391,36 @@ static int cluster_revoke(const struct cli_args *a)
         return cli_fail("%s", why);
     r = ask_metas(file, MEMBERS_REVOKED_PATH, list, answer, sizeof(answer));
     if (r == 0)
-        printf(
-            "The certificates that %s has now are refused by all members within a minute. If it is "
-            "to take part again, invite it: vstackfs cluster invite %s\n",
-            a->rest[1], a->rest[1]);
+        printf("All members will reject the current certificates of %s within a minute. To let it "
+               "rejoin: vstackfs cluster invite %s\n",
+               a->rest[0], a->rest[0]);
     return r;
 }
 
-/* ---- the command ---- */
+/* ---- init and member ---- */
 
-int cluster_tls_command(struct cli_args a)
+int cli_cluster_init(struct cli_args *a)
+{
+    char why[CLUSTER_CA_WHY_BYTES];
+
+    if (cluster_ca_make(a->rest[0], now_s(), why) < 0)
+        return cli_fail("%s", why);
+    printf("%s has the certificate authority of the cluster. Keep its ca.key secret, and issue a "
+           "certificate for each member: vstackfs cluster member %s node/n1\n",
+           a->rest[0], a->rest[0]);
+    return 0;
+}
+
+int cli_cluster_member(struct cli_args *a)
 {
     char folder[CLUSTER_CA_PATH_BYTES], why[CLUSTER_CA_WHY_BYTES];
+    int64_t valid_s = cluster_valid_s(a, 0);
 
-    if (a.rest_count == 2 && strcmp(a.rest[0], "init") == 0) {
-        if (cluster_ca_make(a.rest[1], now_s(), why) < 0)
-            return cli_fail("%s", why);
-        printf(
-            "%s has the certificate authority of the cluster. Keep ca.key there secret, and make "
-            "the certificates of each member: vstackfs cluster member %s node/n1\n",
-            a.rest[1], a.rest[1]);
-        return 0;
-    }
-    if (a.rest_count == 3 && strcmp(a.rest[0], "member") == 0) {
-        int64_t valid_s = cluster_valid_s(&a, 0);
-
-        if (valid_s < 0)
-            return 1;
-        if (cluster_ca_member(a.rest[1], a.rest[2], now_s(), valid_s, folder, why) < 0)
-            return cli_fail("%s", why);
-        printf(
-            "%s has the certificates of %s; copy it to its machine, over a way that nobody reads "
-            "along\n",
-            folder, a.rest[2]);
-        return 0;
-    }
-    if ((a.rest_count == 2 || a.rest_count == 3) && strcmp(a.rest[0], "invite") == 0)
-        return cluster_invite(&a);
-    if ((a.rest_count == 2 || a.rest_count == 3) && strcmp(a.rest[0], "join") == 0)
-        return cluster_join(&a);
-    if (a.rest_count == 2 && strcmp(a.rest[0], "revoke") == 0)
-        return cluster_revoke(&a);
-    return cli_fail(
-        "one of: cluster init DIR, cluster member DIR NAME, cluster invite NAME [FILE], "
-        "cluster join FILE [DIR], cluster revoke NAME; a NAME is meta/N, node/ID or "
-        "client/NAME");
+    if (valid_s < 0)
+        return 1;
+    if (cluster_ca_member(a->rest[0], a->rest[1], now_s(), valid_s, folder, why) < 0)
+        return cli_fail("%s", why);
+    printf("%s has the certificates of %s; copy it to that machine over a secure channel\n", folder,
+           a->rest[1]);
+    return 0;
 }

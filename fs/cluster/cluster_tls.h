@@ -18,7 +18,7 @@ int cluster_tls_member(const struct cluster_run *c, const char *name,
                        char folder[CLUSTER_RUN_DIR_BYTES_MAX + 128],
                        char why[CLUSTER_RUN_WHY_BYTES]);
 
-/* Run `vstackfs cluster`. Returns the exit code. */
-int cluster_tls_command(struct cli_args a);
+cli_fn cli_cluster_init, cli_cluster_member, cli_cluster_invite, cli_cluster_join,
+    cli_cluster_revoke;
 
 #endif

@@ -68,11 +68,11 @@ static int check(const struct drill_real *d, struct cluster_run *c, struct victi
         int status;
 
         if (!find_victim(c, d->faults[i], &victims[i]))
-            return cli_fail("%s: not a node or replica of %s, or not a fault of it", d->faults[i],
-                            d->cluster);
+            return cli_fail("%s: not a node or replica of %s, or not a valid fault for it",
+                            d->faults[i], d->cluster);
         status = node_plan(&victims[i], NULL, why);
         if (status < 0)
-            return cli_fail("%s does not answer already: %s", victims[i].proc->member->id,
+            return cli_fail("%s is already unreachable: %s", victims[i].proc->member->id,
                             vs_err_text(status));
         if (status != 200 && victims[i].fault->sig == 0)
             return cli_fail("%s", why);
@@ -83,7 +83,7 @@ static int check(const struct drill_real *d, struct cluster_run *c, struct victi
 
 static void make_fault(const struct victim *v)
 {
-    char why[MEMBER_ASK_WHY_BYTES] = "it does not answer";
+    char why[MEMBER_ASK_WHY_BYTES] = "no response";
     int r = v->fault->sig != 0 ? cluster_proc_signal(v->proc, v->fault->sig)
                                : node_plan(v, v->fault->plan, why);
 
@@ -155,7 +155,7 @@ int drill_real_start(struct drill_real *d)
     d->fd = fd[0];
     if (d->pid < 0) {
         close(d->fd);
-        return cli_fail("no process can be started: %s", strerror(errno));
+        return cli_fail("cannot start a process: %s", strerror(errno));
     }
     return read(d->fd, &ready, 1) == 1 ? 0 : drill_real_end(d);
 }

@@ -144,26 +144,17 @@ static int cli_mount_add(void *arg, const struct mount_line *mount)
 
 bool cli_bucket(const struct cli_args *a, const char *text, char ret[S3_PLACE_BYTES])
 {
-    VS_AUTO_FREE char *keys = a->credentials != NULL ? realpath(a->credentials, NULL) : NULL;
-    const struct s3_place_options o = { a->endpoint, a->region, keys, a->size };
+    VS_AUTO_FREE char *keys = a->bucket.keys != NULL ? realpath(a->bucket.keys, NULL) : NULL;
+    const struct s3_place_options o = { a->bucket.endpoint, a->bucket.region, keys,
+                                        a->bucket.size };
     char why[S3_WHY_BYTES];
 
-    if (a->credentials != NULL && keys == NULL)
-        cli_fail("%s: %s", a->credentials, strerror(errno));
+    if (a->bucket.keys != NULL && keys == NULL)
+        cli_fail("%s: %s", a->bucket.keys, strerror(errno));
     else if (s3_place_complete(text, &o, ret, why) < 0)
         cli_fail("%s", why);
     else
         return true;
-    return false;
-}
-
-bool cli_only_mount(struct cli_args *a)
-{
-    if (a->rest_count == 1 && a->mount == NULL)
-        a->mount = a->rest[--a->rest_count];
-    if (a->rest_count == 0)
-        return true;
-    cli_fail("%s: one mount at a time, and no other arguments; see vstackfs help", a->rest[0]);
     return false;
 }
 
@@ -238,15 +229,13 @@ int cli_open_control(const char *mount, const char *name, int flags)
 
 int cli_read_state(const struct cli_args *a, struct vs_json **ret)
 {
-    char mount[CLI_PATH_BYTES], why[CLUSTER_VIEW_WHY_BYTES];
+    char why[CLUSTER_VIEW_WHY_BYTES];
 
     if (a->cluster != NULL && a->mount != NULL)
         return cli_fail("give one of them: --mount MNT, or --cluster CLUSTER.json");
     if (a->cluster != NULL)
         return cluster_view(a->cluster, NULL, ret, why) < 0 ? cli_fail("%s", why) : 0;
-    if (!cli_mount(a, mount))
-        return 1;
-    *ret = cli_read_status(mount);
+    *ret = cli_read_status(a->mount);
     return *ret != NULL ? 0 : 1;
 }
 
@@ -283,14 +272,42 @@ int cli_get_attr(const char *path, const char *name, char **ret)
     return 0;
 }
 
+char *cli_read_attr(const char *path, const char *name)
+{
+    char *text = NULL;
+    int r = cli_get_attr(path, name, &text);
+
+    if (r == -ENODATA || r == -EOPNOTSUPP)
+        cli_fail("%s: not a file in a V-Stack mount", path);
+    else if (r < 0)
+        cli_fail("%s: %s", path, strerror(-r));
+    return text;
+}
+
+struct vs_json *cli_request(const char *command, ...)
+{
+    struct vs_json *j = vs_json_object();
+    va_list ap;
+
+    vs_json_set_text(j, "command", command);
+    va_start(ap, command);
+    for (const char *key; (key = va_arg(ap, const char *)) != NULL;) {
+        const char *text = va_arg(ap, const char *);
+
+        if (text != NULL)
+            vs_json_set_text(j, key, text);
+    }
+    va_end(ap);
+    return j;
+}
+
 int cli_control_ask(int fd, const char *mount, const struct vs_json *command, struct vs_json **ret)
 {
     VS_AUTO_FREE char *text = vs_json_print(command, false);
     VS_AUTO_FREE char *answer = NULL;
-    struct vs_json *j = NULL;
+    CLI_AUTO_JSON struct vs_json *j = NULL;
     const char *error;
     bool ok = false;
-    int r = 0;
 
     if (text == NULL || write(fd, text, strlen(text)) < 0)
         return cli_fail("%s: %s", mount, strerror(errno));
@@ -299,33 +316,19 @@ int cli_control_ask(int fd, const char *mount, const struct vs_json *command, st
         return cli_fail_answer(mount);
     error = vs_json_get_text(j, "error");
     if (vs_json_get_bool(j, "ok", &ok) < 0 || !ok)
-        r = cli_fail("%s", error != NULL
-                               ? error
-                               : "the mount has not confirmed the command; see vstackfs status");
-    if (r == 0)
-        *ret = j;
-    else
-        vs_json_free(j);
-    return r;
+        return cli_fail("%s", error != NULL
+                                  ? error
+                                  : "the mount has not confirmed the command; see vstackfs status");
+    if (ret != NULL)
+        *ret = vs_take(&j);
+    return 0;
 }
 
 int cli_command_ask(const char *mount, const struct vs_json *command, struct vs_json **ret)
 {
-    int fd = cli_open_control(mount, "control", O_RDWR);
-    int r = fd >= 0 ? cli_control_ask(fd, mount, command, ret) : 1;
+    VS_AUTO_FD int fd = cli_open_control(mount, "control", O_RDWR);
 
-    if (fd >= 0)
-        close(fd);
-    return r;
-}
-
-int cli_command_send(const char *mount, const struct vs_json *command)
-{
-    struct vs_json *j = NULL;
-    int r = cli_command_ask(mount, command, &j);
-
-    vs_json_free(j);
-    return r;
+    return fd >= 0 ? cli_control_ask(fd, mount, command, ret) : 1;
 }
 
 int cli_lock_data(const char *dir)
@@ -343,15 +346,4 @@ int cli_lock_data(const char *dir)
     close(fd);
     cli_fail("%s is in use by a mount; unmount it first (vstackfs umount MNT)", dir);
     return CLI_LOCK_TAKEN;
-}
-
-uint16_t cli_replica(const char *text)
-{
-    char *end;
-    unsigned long id = strtoul(text, &end, 10);
-
-    if (id >= 1 && id <= 255 && *end == '\0')
-        return (uint16_t)id;
-    cli_fail("--id %s: give the number of the replica, 1 to 255", text);
-    return 0;
 }

@@ -4,12 +4,11 @@
 #define VS_FS_COMMAND_COMMAND_H
 
 #include "common/base/json.h"
-#include "node/s3/place.h"
+#include "fs/command/options.h"
 #include <stdbool.h>
 #include <stdint.h>
 
 #define CLI_PATH_BYTES 4096
-#define CLI_ARGS_MAX   64
 
 /* Exit codes of the command `status`, besides 0 (all is well) and 1 (there is no report). */
 enum cli_state {
@@ -19,22 +18,15 @@ enum cli_state {
 
 struct cluster_json;
 
-struct cli_args {
-    bool json, force, yes, set_aside, dry_run, verify, insecure_lan, once, until_empty, progress;
-    bool end_all, cost;
-    /* values of --mount, --cluster and so on; NULL if not given */
-    const char *mount, *cluster, *data, *into, *id, *listen, *web_users, *role, *valid, *at, *ca;
-    const char *key_file, *new_key_file;
-    const char *web_tls;
-    const char *domain, *endpoint, *region, *credentials, *size;
-    /* arguments that are not flags, and each DIR of --from DIR */
-    const char *rest[CLI_ARGS_MAX];
-    int rest_count;
-};
+/* A command. Returns its exit code. */
+typedef int cli_fn(struct cli_args *a);
 
-/* For commands without other arguments: accept the mount as a plain argument, too (`status
- * /mnt/videos`). If there are more arguments, this returns false, and the error is on stderr. */
-bool cli_only_mount(struct cli_args *a);
+/* Frees a struct vs_json * at the end of its scope. */
+#define CLI_AUTO_JSON __attribute__((cleanup(cli_cleanup_json)))
+static inline void cli_cleanup_json(struct vs_json **j)
+{
+    vs_json_free(*j);
+}
 
 /* Write the full address of the bucket `text`, with --endpoint, --region, --credentials and
  * --size. False: the reason is on stderr. */
@@ -69,17 +61,19 @@ int cli_load_cluster(const struct cli_args *a, const char *without, struct clust
 /* Read the attribute user.vstack.NAME of a file; the caller frees *ret. Returns a negative errno.
  */
 int cli_get_attr(const char *path, const char *name, char **ret);
+/* The same for the file that a user named. If this returns NULL, the reason is on stderr. */
+char *cli_read_attr(const char *path, const char *name);
 
+/* Make a command for the mount, with pairs of keys and texts that end with NULL. A pair whose text
+ * is NULL is left out. The caller frees it. */
+struct vs_json *cli_request(const char *command, ...) __attribute__((sentinel));
 /* Send a command to the mount and wait for its answer. Returns the exit code; on 0 the caller frees
- * the answer *ret. */
+ * the answer *ret, unless `ret` is NULL. */
 int cli_command_ask(const char *mount, const struct vs_json *command, struct vs_json **ret);
 /* The same in two steps, for commands that belong together: open MNT/.vstack/NAME, which returns a
  * descriptor, or -1 with the reason on stderr; then send any number of commands. */
 int cli_open_control(const char *mount, const char *name, int flags);
 int cli_control_ask(int fd, const char *mount, const struct vs_json *command, struct vs_json **ret);
-/* Send a command whose answer holds no data to the mount, and wait until it is done. Returns the
- * exit code. */
-int cli_command_send(const char *mount, const struct vs_json *command);
 
 /* Lock a data directory, so that nothing mounts it meanwhile. Returns a descriptor for the caller
  * to close. CLI_LOCK_NONE means that there is no lock file, so no mount has used this directory;
@@ -87,9 +81,6 @@ int cli_command_send(const char *mount, const struct vs_json *command);
 #define CLI_LOCK_NONE  (-2)
 #define CLI_LOCK_TAKEN (-1)
 int cli_lock_data(const char *dir);
-/* Parse the number of a replica, 1 .. 255. If `text` is no such number, this returns 0, and the
- * error is on stderr. */
-uint16_t cli_replica(const char *text);
 
 /* Quote a path, where needed, so that a shell reads it as one word. Returns `text` itself or
  * `ret`. */

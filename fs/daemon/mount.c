@@ -75,9 +75,11 @@ static int mount_parent(int fd)
         fputs(text + 1, stdout);
         return 0;
     }
-    return cli_fail("%s", len > 0 ? text
-                                  : "the mount's process has ended before it served; the end of "
-                                    "vstackfs.log in the data directory says why");
+    return cli_fail(
+        "%s",
+        len > 0
+            ? text
+            : "the mount's process exited during startup; see vstackfs.log in the data directory");
 }
 
 /* Fork. Returns 0 in the child (or in the foreground), and 1 in the parent, with the exit code in
@@ -116,7 +118,7 @@ static void mount_tell(struct mounting *m, const char *mark, const char *text)
         return;
     }
     if (dprintf(m->tell_fd, "%s%s", mark, text) < 0)
-        vs_warn("mount %s: the command that started it has ended -> it does not learn the result",
+        vs_warn("mount %s: the command that started it has exited -> the result is not reported",
                 m->options.fs.mountpoint);
     close(m->tell_fd);
     m->tell_fd = -1;
@@ -296,13 +298,12 @@ static int mount_session(struct mounting *m)
     mount_release_stderr(real, said, reason);
     if (r < 0 && access("/dev/fuse", R_OK | W_OK) < 0 && errno == EACCES)
         snprintf(m->why, sizeof(m->why),
-                 "cannot mount: you may not use /dev/fuse; as root, run: chmod 666 /dev/fuse");
+                 "cannot mount: no permission to use /dev/fuse; as root, run: chmod 666 /dev/fuse");
     else if (r < 0 && access("/dev/fuse", R_OK | W_OK) < 0)
-        snprintf(
-            m->why, sizeof(m->why),
-            "cannot mount: /dev/fuse cannot be opened (%s); load the kernel's module (modprobe "
-            "fuse), and start a container with --device /dev/fuse",
-            strerror(errno));
+        snprintf(m->why, sizeof(m->why),
+                 "cannot mount: /dev/fuse cannot be opened (%s); load the kernel module (modprobe "
+                 "fuse), or start the container with --device /dev/fuse",
+                 strerror(errno));
     else if (r < 0)
         snprintf(m->why, sizeof(m->why), "cannot mount on %s: %s", o->mountpoint,
                  reason[0] != '\0' ? reason : vs_err_text(r));
@@ -340,14 +341,14 @@ static int mount_page(struct mounting *m, char **ret_line)
     struct web_config config = { .mountpoint = m->fs.opt.mountpoint,
                                  .listen = listen,
                                  .beyond_loopback = o->insecure_lan,
-                                 .users_file = o->web_users[0] != '\0' ? o->web_users : usual,
-                                 .always_sign_in = o->web_users[0] != '\0',
-                                 .tls = o->web_tls[0] != '\0' ? o->web_tls : NULL };
+                                 .users_file = o->web_users != NULL ? o->web_users : usual,
+                                 .always_sign_in = o->web_users != NULL,
+                                 .tls = o->web_tls };
     uint16_t port;
     int r;
 
     *ret_line = NULL;
-    if (listen[0] == '\0')
+    if (listen == NULL || listen[0] == '\0')
         return 0;
     users_default_path(usual);
     r = web_child_start(&m->page, &config, &port, m->why, sizeof(m->why));
@@ -397,9 +398,9 @@ static int mount_serve(struct mounting *m)
     }
     r = m->fs.is_viewer ? 0 : inbox_recover(&m->fs); /* before any request is answered */
     if (r < 0)
-        vs_error("inbox: files that were there at the start cannot be published: %s -> the next "
-                 "start tries again",
-                 vs_err_text(r));
+        vs_error(
+            "inbox: cannot publish the files found at startup: %s -> retrying at the next start",
+            vs_err_text(r));
     if (vs_thread_start(&helper, mount_read_ahead_thread, (void *)m->fs.opt.mountpoint) == 0)
         pthread_detach(helper);
     greeting = mount_greet(&m->fs, &m->data);
@@ -484,14 +485,11 @@ int mount_main(int argc, char **argv)
     if (m == NULL)
         return cli_fail("out of memory");
     if (mount_options_parse(&m->options, argc, argv, m->why) < 0)
-        cli_fail("%s", m->why[0] != '\0' ? m->why : "out of memory");
+        cli_fail("%s", m->why);
     else if ((m->options.flags & MOUNT_FLAG_REMOUNT) != 0)
         code = mount_remount(&m->options);
-    else if (mount_point_prepare(m->options.fs.mountpoint, m->why) < 0)
-        cli_fail("%s", m->why);
-    else if (data_claim_check(&m->options.fs, m->why) < 0)
-        cli_fail("%s", m->why);
-    else if (mount_read_key(m) < 0)
+    else if (mount_point_prepare(m->options.fs.mountpoint, m->why) < 0 ||
+             data_claim_check(&m->options.fs, m->why) < 0 || mount_read_key(m) < 0)
         cli_fail("%s", m->why);
     else if (mount_background(m, &code) == 0)
         code = mount_child(m);

@@ -35,14 +35,15 @@ static void greet_survives(struct vsfs *fs, FILE *out)
 
     tolerance_map_init(&map, &fs->stores);
     if (greet_is_bucket(fs))
-        fputs("what the object store survives, which keeps copies itself\n", out);
+        fputs("whatever the object store survives; it provides the redundancy\n", out);
     else if (form.m == 0)
-        fputs("nothing: there is one copy of each film; with more disks, give --disk for each\n",
+        fputs("nothing: there is one copy of each video; for redundancy, give --disk for each of "
+              "several disks\n",
               out);
     else if (map.worst.disks > 0)
         fprintf(out, "the loss of any %u of %u disks\n", map.worst.disks, map.worst.of_disks);
     else
-        fprintf(out, "corruption in any %u store%s, not the loss of %s\n", form.m,
+        fprintf(out, "corruption in any %u node%s, not the loss of %s\n", form.m,
                 form.m == 1 ? "" : "s", map.worst.of_disks == 1 ? "this one disk" : "a disk");
 }
 
@@ -58,9 +59,9 @@ static void greet_first(struct vsfs *fs, FILE *out)
         *strrchr(place, '/') = '\0';
     snprintf(word, sizeof(word), "%s/inbox/", o->mountpoint);
     memcpy(inbox, word, sizeof(inbox));
-    fprintf(out, "V-Stack: a new video store in %s\n", place);
-    fprintf(out, "  stores      %u%s\n", fs->stores.count,
-            cluster             ? " (separate storage nodes)"
+    fprintf(out, "V-Stack: a new library in %s\n", place);
+    fprintf(out, "  nodes       %u%s\n", fs->stores.count,
+            cluster             ? " (separate daemons)"
             : o->disk_count > 0 ? " (--disk)"
                                 : " below nodes/");
     if (cluster)
@@ -68,12 +69,12 @@ static void greet_first(struct vsfs *fs, FILE *out)
                 fs->metas != NULL ? "metadata replicas"
                                   : "this mount alone, in the directory above");
     if (!greet_is_bucket(fs))
-        fprintf(out, "  room for    %.1f GiB of film\n", greet_room_gib(fs));
+        fprintf(out, "  capacity    %.1f GiB of video\n", greet_room_gib(fs));
     fputs("  survives    ", out);
     greet_survives(fs, out);
-    fprintf(out, "  copy in     cp film.mkv %s   (it appears as %s/film.mkv)\n",
+    fprintf(out, "  copy in     cp video.mkv %s   (it appears as %s/video.mkv)\n",
             cli_quote(inbox, word), o->mountpoint);
-    fprintf(out, "  look        vstackfs status --mount %s\n", cli_quote(o->mountpoint, mnt));
+    fprintf(out, "  check       vstackfs status --mount %s\n", cli_quote(o->mountpoint, mnt));
     fprintf(out, "  stop        vstackfs %s %s\n", cluster ? "down --dir" : "umount",
             cli_quote(cluster ? place : o->mountpoint, mnt));
 }
@@ -95,10 +96,10 @@ char *mount_greet(struct vsfs *fs, const struct data_dir *data)
         fprintf(out, "V-Stack: %s is read-only, because its certificate is that of %s\n",
                 fs->opt.mountpoint, http_identity()->member.name);
     if (data->added > 0)
-        fprintf(out, "V-Stack: %u new disk%s added to the store\n", data->added,
+        fprintf(out, "V-Stack: %u new disk%s added to the library\n", data->added,
                 data->added == 1 ? " was" : "s were");
     if (!data->created && up < fs->stores.count)
-        fprintf(out, "V-Stack: %u of %u stores are down; see vstackfs status --mount %s\n",
+        fprintf(out, "V-Stack: %u of %u nodes are down; see vstackfs status --mount %s\n",
                 fs->stores.count - up, fs->stores.count, cli_quote(fs->opt.mountpoint, mnt));
     if (read_only > 0 && read_only <= up && !fs->opt.read_only)
         fprintf(out, "V-Stack: %u of %u nodes are read-only; see vstackfs status --mount %s\n",

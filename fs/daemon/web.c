@@ -69,7 +69,7 @@ int web_child_start(struct vs_child *ret, const struct web_config *config, uint1
     snprintf(why, why_bytes, "--web: %s",
              r < 0             ? strerror(-r)
              : said[0] != '\0' ? said
-                               : "the process of the page ended before it served");
+                               : "the web server exited during startup");
     vs_child_end(ret);
     return -ECANCELED;
 }

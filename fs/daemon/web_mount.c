@@ -123,7 +123,7 @@ static int check_cluster(const char *cluster_file)
     if (file->metas_count > 0)
         return 0;
     return cli_fail("%s has no metadata replicas, so it can have only one mount, which serves the "
-                    "page: vstackfs --cluster %s --web HOST:PORT MOUNTPOINT",
+                    "web interface: vstackfs --cluster %s --web HOST:PORT MOUNTPOINT",
                     cluster_file, cli_quote(cluster_file, word));
 }
 
@@ -142,7 +142,7 @@ int web_mount_start(const char *cluster_file, const char *key_file, char ret[CLI
         return cli_fail("the path %.200s... is too long; choose a shorter one", dir);
     r = lock(dir[0] != '\0' ? dir : "/");
     if (r == -EWOULDBLOCK)
-        return cli_fail("another process serves the page of %s already; end it first",
+        return cli_fail("another process already serves the web interface of %s; stop it first",
                         cluster_file);
     if (r == 0 && mount_point_is_ours(ret))
         unmount(dir, ret);
@@ -151,8 +151,7 @@ int web_mount_start(const char *cluster_file, const char *key_file, char ret[CLI
     if (r == 0)
         r = keeper_start(dir, ret);
     if (r < 0)
-        return cli_fail("%s cannot be made for the page: %s; copy %s to a folder of your own, and "
-                        "give that",
+        return cli_fail("cannot create %s: %s; copy %s to a writable directory, and use that copy",
                         ret, strerror(-r), cluster_file);
     return cluster_mounts_start(cluster_file, ret, MOUNT_OPTS, key_file, true);
 }

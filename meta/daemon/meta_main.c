@@ -12,6 +12,7 @@
 #include "common/http/watchdog.h"
 #include "common/os/sd_notify.h"
 #include "common/os/service.h"
+#include "common/os/usage.h"
 #include "meta/daemon/care.h"
 #include "meta/daemon/end.h"
 #include "meta/daemon/format_watch.h"
@@ -166,15 +167,11 @@ int main(int argc, char **argv)
     struct format_watch *formats;
     struct meta_server m;
     char why[META_WHY_BYTES], name[32];
-    enum vs_asked asked;
     sigset_t waited;
     bool again = false;
     int code;
 
-    asked = vs_service_asked(argc, argv, "vstack-meta");
-    if (asked == VS_ASKED_HELP)
-        fputs(meta_options_help, stdout);
-    if (asked != VS_ASKED_NOTHING)
+    if (vs_usage_answer(&meta_command, argc - 1, argv + 1))
         return 0;
     if (meta_options_parse(&o, argc - 1, argv + 1, why) < 0) {
         fprintf(stderr, "vstack-meta: %s\n", why);

@@ -1,7 +1,4 @@
-/* Parses the command line of a metadata replica.
- *
- * Happy path: a table has the flags with their ranges and units. Failure modes: a sentence names
- * the wrong flag. */
+/* options: the options of vstack-meta, their help, and the checks between them. */
 #include "meta/daemon/options.h"
 
 #include "common/base/err.h"
@@ -11,48 +8,59 @@
 #include <stdio.h>
 #include <string.h>
 
-const char meta_options_help[] =
-    "usage: vstack-meta --id N --listen HOST:PORT --data DIR [OPTIONS]\n"
-    "\n"
-    "The metadata of a cluster: names, attributes, and where every chunk is, over HTTP.\n"
-    "\n"
-    "  --id N                  number of this replica: 1 to 65535\n"
-    "  --listen HOST:PORT      where to listen; port 0: any free one, printed when ready\n"
-    "  --data DIR              its directory; an empty one becomes new metadata\n"
-    "  --peers ID=URL,...      addresses of the other replicas; with this one there are 1, 3 or 5\n"
-    "  --cluster UUID          uuid of its cluster, 32 hex digits, the same for all replicas\n"
-    "                          (version 7 is best); the metadata of another cluster is refused\n"
-    "  --replace N             take the place of replica N, which is lost for ever, with an id "
-    "that\n"
-    "                          was never used and an empty directory; --peers names the others\n"
-    "                          and this one. At later starts it has no effect\n"
-    "  --join                  be one of two new replicas that enlarge a cluster of 1 or 3\n"
-    "  --new                   make new metadata in the empty directory of one of several\n"
-    "                          replicas. Only for the first start: a replica that has lost its\n"
-    "                          disk has forgotten its promises and must not vote (see --replace)\n"
-    "  --existing              the metadata exists already: an empty directory, which may belong\n"
-    "                          to a disk that is not mounted, is refused and gets no new metadata\n"
-    "  --connections N         limit of open connections: 16 to 60000 (default 12000)\n"
-    "  --timeout S             seconds that a client has for headers and between two pieces of a\n"
-    "                          body: 1 to 3600 (default 10)\n"
-    "  --drain S               seconds that a stop waits for requests: 0 to 3600 (default 10)\n"
-    "  --session-idle S        an upload whose mount sent no keep-alive for so many seconds is\n"
-    "                          given up (default 3600; mounts send one each 300)\n"
-    "  --repair-after S        seconds that a storage node must be down before its fragments are\n"
-    "                          rebuilt on others (default 60)\n"
-    "  --web HOST:PORT         serve the web page of the whole cluster there, too: films, "
-    "uploads,\n"
-    "                          what happens now. It needs vstackfs beside this program, and\n"
-    "                          /dev/fuse\n"
-    "  --tls DIR               speak HTTPS with members of its cluster alone; DIR has its\n"
-    "                          certificates (vstackfs cluster member). It may then listen where\n"
-    "                          other machines can reach it\n"
-    "  --insecure-lan          listen where other machines can reach it, without encryption\n"
-    "  --version               print the version\n"
-    "  --help                  this text\n"
-    "\n"
-    "Ready: one line on standard output, \"vstack-meta N ready on HOST:PORT\". SIGTERM\n"
-    "finishes the requests in flight and stops; after a rotation of the log SIGHUP reopens it.\n";
+#define AT(field) CONF_FIELD(struct meta_options, field)
+
+/* clang-format off */
+static const struct conf_option options[] = {
+    { "--id N", conf_number, AT(id), "Number of this replica.", .min = 1, UINT16_MAX, true },
+    { "--listen HOST:PORT", conf_text, AT(listen),
+      "Address to listen on. With port 0, a free port is chosen.", .required = true },
+    { "--data DIR", conf_text, AT(data), "Data directory.", .required = true },
+    { "--peers ID=URL,ID=URL", conf_text, AT(peers),
+      "The other replicas. A cluster has 1, 3 or 5, including this one." },
+    { "--cluster UUID", conf_uuid, AT(cluster),
+      "UUID of the cluster, the same for all replicas. Another cluster's metadata is refused." },
+    { "--new", conf_switch, AT(is_new),
+      "Initialize the empty directory of one of several replicas. Use it for the first start "
+      "only: a replica that has lost its disk must not vote again (see --replace)." },
+    { "--existing", conf_switch, AT(existing),
+      "Refuse an empty data directory, whose disk may not be mounted." },
+    { "--replace N", conf_number, AT(replace),
+      "Replace the lost replica N. This one needs an unused --id, an empty directory, and its own "
+      "address in --peers. Ignored on later starts.", .min = 1, UINT16_MAX },
+    { "--join", conf_switch, AT(join),
+      "Start as one of two new replicas that enlarge a cluster of 1 or 3." },
+    { "--session-idle SECONDS", conf_number, AT(session_idle_s),
+      "Abort an upload after this long without a keep-alive; mounts send one every 300 seconds.",
+      "3600", 1, 2592000 },
+    { "--repair-after SECONDS", conf_number, AT(repair_after_s),
+      "How long a node must be down before its fragments are rebuilt.", "60", 1, UINT32_MAX },
+    { "--web HOST:PORT", conf_text, AT(web),
+      "Also serve the web interface. Needs /dev/fuse, and vstackfs beside this program." },
+    { "--tls DIR", conf_text, AT(tls),
+      "Use mutual TLS with the certificates in DIR (see vstackfs cluster). This allows addresses "
+      "other than loopback." },
+    { "--insecure-lan", conf_switch, AT(insecure_lan),
+      "Allow addresses other than loopback, without encryption or authentication." },
+    { "--connections N", conf_number, AT(connections_max), "Limit on open connections.", "12000",
+      16, HTTP_CONNECTIONS_MAX },
+    { "--timeout SECONDS", conf_number, AT(timeout_s),
+      "Time limit for a client's headers and for pauses in a body.", "10", 1, 3600 },
+    { "--drain SECONDS", conf_number, AT(drain_s),
+      "How long a shutdown waits for requests in flight.", "10", 0, 3600 },
+    { NULL },
+};
+
+const struct conf_command meta_command = {
+    "vstack-meta", "", "serve a replica of V-Stack's metadata",
+    "Stores a cluster's names, attributes and chunk placements, and serves them over HTTP. When it "
+    "accepts requests, it prints \"vstack-meta N ready on HOST:PORT\" to standard output.\n"
+    "SIGTERM finishes the requests in flight and stops the replica. SIGHUP reopens the log file.",
+    "vstack-meta --id 1 --listen 127.0.0.1:7101 --data /srv/vstack/meta",
+    .notes = "Files:\n/etc/vstack/meta-N.conf\tSettings of the unit vstack-meta@N.",
+    .options = options, .is_strict = true,
+};
+/* clang-format on */
 
 /* Parse ID=URL, which has `len` characters. -EINVAL: the text has another form. */
 static int peer_parse(const char *p, size_t len, bool tls, struct meta_peer *ret)
@@ -137,35 +145,8 @@ static int peers_parse(struct meta_options *o, char *why)
 
 int meta_options_parse(struct meta_options *o, int argc, char **argv, char why[CONF_WHY_BYTES])
 {
-    const struct conf_flag flags[] = {
-        { "--id", CONF_NUMBER, &o->id, 1, UINT16_MAX, NULL, true },
-        { "--listen", CONF_TEXT, &o->listen, 0, 0, NULL, true },
-        { "--data", CONF_TEXT, &o->data, 0, 0, NULL, true },
-        { "--peers", CONF_TEXT, &o->peers, 0, 0, NULL, false },
-        { "--cluster", CONF_UUID, &o->cluster, 0, 0, NULL, false },
-        { "--replace", CONF_NUMBER, &o->replace, 1, UINT16_MAX, NULL, false },
-        { "--join", CONF_SWITCH, &o->join, 0, 0, NULL, false },
-        { "--new", CONF_SWITCH, &o->is_new, 0, 0, NULL, false },
-        { "--existing", CONF_SWITCH, &o->existing, 0, 0, NULL, false },
-        { "--connections", CONF_NUMBER, &o->connections_max, 16, HTTP_CONNECTIONS_MAX, NULL,
-          false },
-        { "--timeout", CONF_NUMBER, &o->timeout_s, 1, 3600, "seconds", false },
-        { "--drain", CONF_NUMBER, &o->drain_s, 0, 3600, "seconds", false },
-        { "--session-idle", CONF_NUMBER, &o->session_idle_s, 1, 2592000, "seconds", false },
-        { "--repair-after", CONF_NUMBER, &o->repair_after_s, 1, UINT32_MAX, "seconds", false },
-        { "--web", CONF_TEXT, &o->web, 0, 0, NULL, false },
-        { "--tls", CONF_TEXT, &o->tls, 0, 0, NULL, false },
-        { "--insecure-lan", CONF_SWITCH, &o->insecure_lan, 0, 0, NULL, false },
-    };
-
-    *o = (struct meta_options){ .cluster = "",
-                                .peers = "",
-                                .timeout_s = 10,
-                                .drain_s = 10,
-                                .session_idle_s = 3600,
-                                .repair_after_s = 60,
-                                .connections_max = HTTP_CONNECTIONS_DEFAULT };
-    if (vs_conf_flags(flags, sizeof(flags) / sizeof(flags[0]), argc, argv, why) < 0)
+    *o = (struct meta_options){ .cluster = "", .peers = "" };
+    if (vs_conf_parse(&meta_command, o, argc, argv, why) < 0)
         return -EINVAL;
     return peers_parse(o, why);
 }

@@ -30,7 +30,7 @@ struct meta_options {
 /* Parse `argv`, which does not have the program's name. -EINVAL: `why` is a sentence. */
 int meta_options_parse(struct meta_options *o, int argc, char **argv, char why[CONF_WHY_BYTES]);
 
-/* The text that --help prints. */
-extern const char meta_options_help[];
+/* The options and the help. */
+extern const struct conf_command meta_command;
 
 #endif

@@ -15,6 +15,7 @@
 #include "common/os/log_file.h"
 #include "common/os/sd_notify.h"
 #include "common/os/service.h"
+#include "common/os/usage.h"
 #include "node/daemon/open.h"
 #include "node/daemon/options.h"
 #include "node/daemon/tickets.h"
@@ -178,14 +179,10 @@ int main(int argc, char **argv)
     struct node_options o;
     char why[NODE_WHY_BYTES], name[HTTP_MEMBER_BYTES];
     struct node node;
-    enum vs_asked asked;
     sigset_t waited;
     int lock_fd, code;
 
-    asked = vs_service_asked(argc, argv, "vstack-node");
-    if (asked == VS_ASKED_HELP)
-        fputs(node_options_help, stdout);
-    if (asked != VS_ASKED_NOTHING)
+    if (vs_usage_answer(&node_command, argc - 1, argv + 1))
         return 0;
     if (node_options_parse(&o, argc - 1, argv + 1, why) < 0) {
         fprintf(stderr, "vstack-node: %s\n", why);

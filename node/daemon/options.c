@@ -1,7 +1,4 @@
-/* options: parses the command line of a storage node.
- *
- * Happy path: a table lists the flags with their ranges and units. Failure modes: a sentence that
- * names the flag. */
+/* options: the options of vstack-node, their help, and the checks between them. */
 #include "node/daemon/options.h"
 
 #include "common/base/err.h"
@@ -15,47 +12,62 @@
 #include <stdio.h>
 #include <string.h>
 
-const char node_options_help[] =
-    "usage: vstack-node --id NAME --listen HOST:PORT --data DIR [OPTIONS]\n"
-    "\n"
-    "One storage node: keeps fragments on one disk and serves them over HTTP.\n"
-    "\n"
-    "  --id NAME               the node's name: letters, digits, '.', '_', '-'\n"
-    "  --listen HOST:PORT      where to listen; port 0: any free one, printed when ready\n"
-    "  --data DIR              its directory; an empty one becomes a new store\n"
-    "  --data s3+URL/BUCKET/PREFIX?keys=FILE  instead: its store is in a bucket of the object\n"
-    "                          store at URL, whose keys are in FILE\n"
-    "  --domain HOST/RACK      its failure domain: what fails together (default: unknown)\n"
-    "  --cluster UUID          uuid of its cluster, 32 hex digits; the store of another cluster\n"
-    "                          is refused\n"
-    "  --existing              the store exists already: an empty directory, which may belong to\n"
-    "                          a disk that is not mounted, is refused and does not become a store\n"
-    "  --metas URL,...         addresses of the metadata replicas of its cluster: it registers\n"
-    "                          there and sends a heartbeat each second (default: none)\n"
-    "  --url URL               address at which others reach it (default: that of --listen)\n"
-    "  --superblock-size N     size of its files: 64M to 1G (default: by the size of the disk)\n"
-    "  --reserve PCT           percent of the disk to keep free: 0 to 50 (default 5)\n"
-    "  --scrub-rate N          bytes per second that the scrub may read: 0 to 1G (default 20M)\n"
-    "  --connections N         limit of open connections: 16 to 60000 (default 12000)\n"
-    "  --body-memory N         memory for the bodies of requests: 16M to 1T (default 256M,\n"
-    "                          or 1/8 of the memory if that is less)\n"
-    "  --timeout S             seconds that a client has for headers, between two pieces of a\n"
-    "                          body, and for a body or an answer beside 1 s per 256 KiB:\n"
-    "                          1 to 3600 (default 10)\n"
-    "  --drain S               seconds that a stop waits for requests: 0 to 3600 (default 10)\n"
-    "  --allow-faults          for demos and tests: whoever reaches it may make it slow, silent "
-    "or\n"
-    "                          wrong at run time (PUT /faults)\n"
-    "  --tls DIR               speak HTTPS with members of its cluster alone; DIR has its\n"
-    "                          certificates (vstackfs cluster member). It may then listen where\n"
-    "                          other machines can reach it\n"
-    "  --insecure-lan          listen where other machines can reach it, without encryption\n"
-    "  --version               print the version\n"
-    "  --help                  this text\n"
-    "\n"
-    "Sizes: bytes, or with K, M, G, T (times 1024). Ready: one line on standard output,\n"
-    "\"vstack-node NAME ready on HOST:PORT\". SIGTERM finishes the requests in\n"
-    "flight and stops; after a rotation of the log SIGHUP reopens it.\n";
+#define AT(field) CONF_FIELD(struct node_options, field)
+
+/* clang-format off */
+static const struct conf_option options[] = {
+    { "--id NAME", conf_text, AT(id), "Name of the node: letters, digits, '.', '_' and '-'.",
+      .required = true },
+    { "--listen HOST:PORT", conf_text, AT(listen),
+      "Address to listen on. With port 0, a free port is chosen.", .required = true },
+    { "--data DIR", conf_text, AT(data),
+      "Data directory; an empty one is initialized. For a bucket, give "
+      "s3+URL/BUCKET/PREFIX?keys=FILE, where FILE holds the credentials.", .required = true },
+    { "--existing", conf_switch, AT(existing),
+      "Refuse an empty data directory, whose disk may not be mounted." },
+    { "--domain HOST/RACK", conf_text, AT(domain), "Failure domain: nodes that fail together." },
+    { "--cluster UUID", conf_uuid, AT(cluster), "Refuse data that belongs to another cluster." },
+    { "--metas URL,URL", conf_text, AT(metas),
+      "Metadata replicas to register with and to send a heartbeat every second." },
+    { "--url URL", conf_text, AT(url), "Address to advertise. Default: that of --listen." },
+    { "--superblock-size SIZE", conf_size, AT(superblock_bytes),
+      "Size of the data files, 64M to 1G. The default depends on the size of the disk.",
+      .min = SB_FILE_BYTES_MIN, SB_FILE_BYTES_MAX },
+    { "--reserve PERCENT", conf_number, AT(reserve_percent),
+      "Disk space to keep free.", "5", 0, 50 },
+    { "--scrub-rate SIZE", conf_size, AT(scrub_bytes_s),
+      "Bytes per second that the scrub reads; 0 disables it.", "20M", 0, 1 << 30 },
+    { "--body-memory SIZE", conf_size, AT(body_memory_bytes),
+      "Memory for request bodies. Default: 256M, or 1/8 of the memory if that is less.",
+      .min = FRAG_BYTES_MAX, 1ull << 40 },
+    { "--tls DIR", conf_text, AT(tls),
+      "Use mutual TLS with the certificates in DIR (see vstackfs cluster). This allows addresses "
+      "other than loopback." },
+    { "--insecure-lan", conf_switch, AT(insecure_lan),
+      "Allow addresses other than loopback, without encryption or authentication." },
+    { "--connections N", conf_number, AT(connections_max), "Limit on open connections.", "12000",
+      16, HTTP_CONNECTIONS_MAX },
+    { "--timeout SECONDS", conf_number, AT(timeout_s),
+      "Time limit for a client's headers and for pauses in a body. A whole body or response "
+      "gets one more second per 256 KiB.", "10", 1, 3600 },
+    { "--drain SECONDS", conf_number, AT(drain_s),
+      "How long a shutdown waits for requests in flight.", "10", 0, 3600 },
+    { "--allow-faults", conf_switch, AT(allow_faults),
+      "Let any client inject faults (vstackfs node fault). For demos and tests only." },
+    { NULL },
+};
+
+const struct conf_command node_command = {
+    "vstack-node", "", "serve a V-Stack storage node",
+    "Stores fragments on one disk or in one bucket, and serves them over HTTP. When it accepts "
+    "requests, it prints \"vstack-node NAME ready on HOST:PORT\" to standard output.\n"
+    "SIGTERM finishes the requests in flight and stops the node. SIGHUP reopens the log file. A "
+    "SIZE is in bytes, or has the suffix K, M, G or T.",
+    "vstack-node --id n1 --listen 127.0.0.1:7201 --data /srv/disk1/vstack",
+    .notes = "Files:\n/etc/vstack/node-NAME.conf\tSettings of the unit vstack-node@NAME.",
+    .options = options, .is_strict = true,
+};
+/* clang-format on */
 
 /* Check with which replicas the node registers, and under which address. */
 static int metas_check(struct node_options *o, char *why)
@@ -98,43 +110,9 @@ static int metas_check(struct node_options *o, char *why)
 
 int node_options_parse(struct node_options *o, int argc, char **argv, char why[CONF_WHY_BYTES])
 {
-    const struct conf_flag flags[] = {
-        { "--id", CONF_TEXT, &o->id, 0, 0, NULL, true },
-        { "--listen", CONF_TEXT, &o->listen, 0, 0, NULL, true },
-        { "--data", CONF_TEXT, &o->data, 0, 0, NULL, true },
-        { "--domain", CONF_TEXT, &o->domain, 0, 0, NULL, false },
-        { "--cluster", CONF_UUID, &o->cluster, 0, 0, NULL, false },
-        { "--existing", CONF_SWITCH, &o->existing, 0, 0, NULL, false },
-        { "--metas", CONF_TEXT, &o->metas, 0, 0, NULL, false },
-        { "--url", CONF_TEXT, &o->url, 0, 0, NULL, false },
-        { "--superblock-size", CONF_SIZE, &o->superblock_bytes, SB_FILE_BYTES_MIN,
-          SB_FILE_BYTES_MAX, "bytes", false },
-        { "--reserve", CONF_NUMBER, &o->reserve_percent, 0, 50, "percent", false },
-        { "--scrub-rate", CONF_SIZE, &o->scrub_bytes_s, 0, 1 << 30, "bytes per second", false },
-        { "--connections", CONF_NUMBER, &o->connections_max, 16, HTTP_CONNECTIONS_MAX, NULL,
-          false },
-        { "--body-memory", CONF_SIZE, &o->body_memory_bytes, FRAG_BYTES_MAX, 1ull << 40, "bytes",
-          false },
-        { "--timeout", CONF_NUMBER, &o->timeout_s, 1, 3600, "seconds", false },
-        { "--drain", CONF_NUMBER, &o->drain_s, 0, 3600, "seconds", false },
-        { "--allow-faults", CONF_SWITCH, &o->allow_faults, 0, 0, NULL, false },
-        { "--tls", CONF_TEXT, &o->tls, 0, 0, NULL, false },
-        { "--insecure-lan", CONF_SWITCH, &o->insecure_lan, 0, 0, NULL, false },
-    };
-
-    *o = (struct node_options){
-        .domain = "",
-        .cluster = "",
-        .metas = "",
-        .url = "",
-        .reserve_percent = 5,
-        .timeout_s = 10,
-        .drain_s = 10,
-        .connections_max = HTTP_CONNECTIONS_DEFAULT,
-        .body_memory_bytes = memory_scale(256 << 20, UINT64_C(2) * FRAG_BYTES_MAX),
-        .scrub_bytes_s = 20 << 20,
-    };
-    if (vs_conf_flags(flags, sizeof(flags) / sizeof(flags[0]), argc, argv, why) < 0)
+    *o = (struct node_options){ .domain = "", .cluster = "", .metas = "", .url = "" };
+    o->body_memory_bytes = memory_scale(256 << 20, UINT64_C(2) * FRAG_BYTES_MAX);
+    if (vs_conf_parse(&node_command, o, argc, argv, why) < 0)
         return -EINVAL;
     if (!cluster_word_ok(o->id, NODE_NAME_BYTES_MAX, CLUSTER_ID_LETTERS)) {
         snprintf(why, CONF_WHY_BYTES,

@@ -27,7 +27,7 @@ struct node_options {
 /* Parse `argv`, which is without the program's name. On -EINVAL, `why` is a sentence. */
 int node_options_parse(struct node_options *o, int argc, char **argv, char why[CONF_WHY_BYTES]);
 
-/* The text of --help. */
-extern const char node_options_help[];
+/* The options and the help. */
+extern const struct conf_command node_command;
 
 #endif

@@ -13,22 +13,26 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#define AT(field) CONF_FIELD(struct chaos_config, field)
+
 static int parse(struct chaos_config *o, int argc, char **argv)
 {
-    const struct conf_flag flags[] = {
-        { "--dir", CONF_TEXT, &o->dir, 0, 0, NULL, false },
-        { "--metas", CONF_NUMBER, &o->metas, 1, CHAOS_METAS_MAX, NULL, false },
-        { "--clients", CONF_NUMBER, &o->clients, 1, CHAOS_CLIENTS_MAX, NULL, false },
-        { "--seed", CONF_NUMBER, &o->seed, 0, UINT32_MAX, NULL, false },
-        { "--faults", CONF_NUMBER, &o->faults, 0, 100000, NULL, false },
-        { "--kills", CONF_NUMBER, &o->kills, 0, 100000, NULL, false },
-        { "--freezes", CONF_NUMBER, &o->freezes, 0, 100000, NULL, false },
-        { "--cuts", CONF_NUMBER, &o->cuts, 0, 100000, NULL, false },
-        { "--seconds", CONF_NUMBER, &o->seconds, 1, 100000, "seconds", false },
-        { "--gap-ms", CONF_NUMBER, &o->gap_ms, 0, 100000, "milliseconds", false },
-        { "--drop", CONF_SWITCH, &o->drop, 0, 0, NULL, false },
-        { "--keep", CONF_SWITCH, &o->keep, 0, 0, NULL, false },
+    static const struct conf_option options[] = {
+        { "--dir DIR", conf_text, AT(dir) },
+        { "--metas N", conf_number, AT(metas), .min = 1, CHAOS_METAS_MAX },
+        { "--clients N", conf_number, AT(clients), .min = 1, CHAOS_CLIENTS_MAX },
+        { "--seed N", conf_number, AT(seed), .min = 0, UINT32_MAX },
+        { "--faults N", conf_number, AT(faults), .min = 0, 100000 },
+        { "--kills N", conf_number, AT(kills), .min = 0, 100000 },
+        { "--freezes N", conf_number, AT(freezes), .min = 0, 100000 },
+        { "--cuts N", conf_number, AT(cuts), .min = 0, 100000 },
+        { "--seconds N", conf_number, AT(seconds), .min = 1, 100000 },
+        { "--gap-ms N", conf_number, AT(gap_ms), .min = 0, 100000 },
+        { "--drop", conf_switch, AT(drop) },
+        { "--keep", conf_switch, AT(keep) },
+        { NULL },
     };
+    const struct conf_command command = { .name = "chaos", .options = options };
     char why[CONF_WHY_BYTES];
 
     *o = (struct chaos_config){ .dir = "",
@@ -40,7 +44,7 @@ static int parse(struct chaos_config *o, int argc, char **argv)
                                 .kills = 3,
                                 .freezes = 3,
                                 .seconds = 60 };
-    if (vs_conf_flags(flags, sizeof(flags) / sizeof(flags[0]), argc - 1, argv + 1, why) == 0)
+    if (vs_conf_parse(&command, o, argc - 1, argv + 1, why) == 0)
         return 0;
     fprintf(stderr, "chaos: %s\n", why);
     return -EINVAL;

@@ -19,20 +19,20 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static void parse(unsigned which, int argc, char **argv)
 {
     static struct mount_options mount;
-    struct bench_options bench;
+    static struct cli_args cli;
     struct node_options node;
-    struct cli_args cli;
     char why[WHY_BYTES] = "";
     int r;
 
-    if (which == 3) {
-        if (cli_parse(&cli, argc, argv)) /* It prints its sentence. */
-            VS_ASSERT(cli.rest_count <= CLI_ARGS_MAX);
+    if (which == 2)
+        argv[0] = "bench";
+    if (which >= 2 && cli_parse(&cli, argc, argv) == NULL) /* It prints its message. */
         return;
-    }
+    VS_ASSERT(cli.rest_count <= CLI_ARGS_MAX);
     r = which == 0   ? node_options_parse(&node, argc, argv, why)
         : which == 1 ? mount_options_parse(&mount, argc, argv, why)
-                     : bench_options_parse(&bench, argc, argv, why);
+        : which == 2 ? bench_options_finish(&cli.bench, cli.rest, why)
+                     : 0;
     VS_ASSERT(memchr(why, '\0', sizeof(why)) != NULL && (r == 0 || why[0] != '\0'));
 }
 

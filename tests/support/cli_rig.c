@@ -76,17 +76,15 @@ void cli_rig_caught(struct cli_rig *r)
 
 int cli_rig_run(struct cli_rig *r, const char *const words[])
 {
-    const struct cli_command *command = cli_find(words[0]);
     char *argv[WORDS_MAX] = { NULL };
     int argc = 0, code;
 
-    assert_non_null(command);
     for (; words[argc] != NULL; argc++) {
         assert_true(argc < WORDS_MAX - 1);
         argv[argc] = strdup(words[argc]);
     }
     cli_rig_catch(r);
-    code = cli_run(command, argc, argv);
+    code = cli_run(argc, argv);
     cli_rig_caught(r);
     for (int i = 0; i < argc; i++)
         free(argv[i]);

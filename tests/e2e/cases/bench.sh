@@ -91,7 +91,7 @@ grep -q 'interrupted' "$WORK/said" || fail "it said $(cat "$WORK/said")"
 nothing_left "$MNT"
 
 vs_refused 'of free space, and .* smaller --size' bench "$MNT" write --size 1T
-vs_refused 'frob is no test' bench "$MNT" frob
+vs_refused "unknown test 'frob'" bench "$MNT" frob
 vs_refused "$WORK/none: No such file" bench "$MNT" --file "$WORK/none"
 nothing_left "$MNT"
 vs_umount

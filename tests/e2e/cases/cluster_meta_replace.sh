@@ -45,7 +45,7 @@ said=$(timeout $((2 * PATIENCE_S)) "$VSTACKFS" up --dir "$DATA" "$MNT" 2>&1) && 
 grep -q 'replica 2 has no metadata in .*is its disk mounted' <<<"$said" || fail "up says: $said"
 said=$(grep -o 'up --dir [^ ]* --replace-meta 2' <<<"$said")
 vs_refused 'there is no replica 9' up --dir "$DATA" --replace-meta 9
-vs_refused "replica 1 runs.*kill $(meta_pid 1)" up --dir "$DATA" --replace-meta 1
+vs_refused "replica 1 is running.*kill $(meta_pid 1)" up --dir "$DATA" --replace-meta 1
 # shellcheck disable=SC2086
 timeout $((2 * PATIENCE_S)) "$VSTACKFS" $said 2>>"$CASE_DIR/vstackfs.err" || fail "vstackfs $said: exit code $?"
 equal "replicas" "$(meta_ids)" "1 4 3"

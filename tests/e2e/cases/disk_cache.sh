@@ -96,7 +96,7 @@ vs_refused 'in use by another mount' "${other[@]}" --cache-dir "$CACHE" "$CASE_D
 vs_refused 'is not a read cache' "${other[@]}" --cache-dir "$CASE_DIR/full" "$CASE_DIR/other"
 vs_refused 'is writable by other users' "${other[@]}" --cache-dir "$CASE_DIR/open" "$CASE_DIR/other"
 vs_refused 'below the mount point' "${other[@]}" --cache-dir "$CASE_DIR/other/cache" "$CASE_DIR/other"
-vs_refused 'give its directory' "${other[@]}" --cache-size 1G "$CASE_DIR/other"
+vs_refused 'requires --cache-dir' "${other[@]}" --cache-size 1G "$CASE_DIR/other"
 equal "files that others may read" "$(find "$CACHE" -type f -perm /077)" ""
 vs_umount
 

@@ -43,8 +43,8 @@ equal "commit of a tarball" "$(commit_of "$WORK/tarball")" "$commit"
 echo >>"$tree/.gitattributes"
 equal "commit of a changed checkout" "$(commit_of "$tree")" "$commit.dirty"
 
-# Every command that the help lists.
-commands=$("$VSTACKFS" --help | sed -n '/^Commands:/,$ s/^  vstackfs \([a-z]*\).*/\1/p' | sort -u)
+# Every command of the table.
+commands=$("$VSTACKFS" --complete help)
 at_least "commands" "$(wc -w <<<"$commands")" 10
 for command in $commands; do
     for flag in --help -h; do

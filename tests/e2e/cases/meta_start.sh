@@ -8,8 +8,8 @@ ARGS=(--id 1 --data "$META_DATA" --listen)
 
 meta_refused '0\.0\.0\.0:0 can be reached by other machines.*--insecure-lan' "${ARGS[@]}" 0.0.0.0:0
 meta_refused 'HOST:PORT' "${ARGS[@]}" 8080
-meta_refused '^vstack-meta: --data is missing' --id 1 --listen 127.0.0.1:0
-meta_refused '--id is 1 to 65535' --id 0 --listen 127.0.0.1:0 --data "$META_DATA"
+meta_refused '^vstack-meta: --data DIR is required' --id 1 --listen 127.0.0.1:0
+meta_refused '--id N must be 1 to 65535' --id 0 --listen 127.0.0.1:0 --data "$META_DATA"
 meta_refused 'cannot create the directory' --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/no/such"
 PEERS=1=http://127.0.0.1:7101,2=http://127.0.0.1:7102,3=http://127.0.0.1:7103
 UUID=00112233445566778899aabbccddeeff
@@ -18,7 +18,7 @@ meta_refused 'are 2 replicas; a cluster has 1, 3 or 5' "${ARGS[@]}" 127.0.0.1:0 
 meta_refused 'give --cluster UUID' "${ARGS[@]}" 127.0.0.1:0 --peers "$PEERS"
 meta_refused "does not belong to replica 1 of cluster $UUID" "${ARGS[@]}" 127.0.0.1:0 --peers "$PEERS" --cluster $UUID
 meta_refused '--peers is ID=URL' "${ARGS[@]}" 127.0.0.1:0 --peers nonsense
-meta_refused '--cluster is a uuid' "${ARGS[@]}" 127.0.0.1:0 --cluster nonsense
+meta_refused '--cluster UUID must be 32 hex' "${ARGS[@]}" 127.0.0.1:0 --cluster nonsense
 meta_refused 'has no metadata, but should hold replica 1' --id 1 --listen 127.0.0.1:0 \
     --data "$CASE_DIR/empty" --existing
 [ ! -e "$CASE_DIR/empty" ] || fail "--existing made a directory"
@@ -29,7 +29,7 @@ mkdir "$CASE_DIR/other"
 echo film >"$CASE_DIR/other/film.mkv"
 meta_refused 'is not empty and holds no metadata' --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/other"
 equal "what is in that folder" "$(ls "$CASE_DIR/other")" film.mkv
-"$VSTACK_META" --help | finds '^usage: vstack-meta' || fail "--help says nothing"
+"$VSTACK_META" --help | finds '^Usage: vstack-meta' || fail "--help says nothing"
 
 # ---- a start, a second one beside it, the same again ---------------------------------------------
 

@@ -8,14 +8,14 @@ ARGS=(--id n1 --data "$NODE_DATA" --listen)
 
 node_refused '0\.0\.0\.0:0 can be reached by other machines.*--insecure-lan' "${ARGS[@]}" 0.0.0.0:0
 node_refused 'HOST:PORT' "${ARGS[@]}" 8080
-node_refused '^vstack-node: --data is missing' --id n1 --listen 127.0.0.1:0
-node_refused '--reserve is 0 to 50 percent' "${ARGS[@]}" 127.0.0.1:0 --reserve 99
+node_refused '^vstack-node: --data DIR is required' --id n1 --listen 127.0.0.1:0
+node_refused '--reserve PERCENT must be 0 to 50' "${ARGS[@]}" 127.0.0.1:0 --reserve 99
 node_refused 'cannot create the directory' --id n1 --listen 127.0.0.1:0 --data "$CASE_DIR/no/such"
 mkdir "$CASE_DIR/other"
 echo film >"$CASE_DIR/other/film.mkv"
 node_refused 'is not empty and holds no node data' --id n1 --listen 127.0.0.1:0 --data "$CASE_DIR/other"
 equal "what is in that folder" "$(ls "$CASE_DIR/other")" film.mkv
-"$VSTACK_NODE" --help | finds '^usage: vstack-node' || fail "--help says nothing"
+"$VSTACK_NODE" --help | finds '^Usage: vstack-node' || fail "--help says nothing"
 
 # ---- a start, and a second one beside it -------------------------------------------------------------
 

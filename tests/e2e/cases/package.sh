@@ -54,6 +54,13 @@ for program in vstackfs vstack-node vstack-meta; do
     equal "what man says of $program" "$(cat "$WORK/man.err")" ""
     grep -q -- '--data DIR' "$WORK/man" || fail "the page of $program has no options"
 done
+for command in $("$VSTACKFS" --complete help); do
+    man --warnings -E UTF-8 -l "$tree/usr/share/man/man1/vstackfs-$command.1.gz" >"$WORK/$command.man" 2>"$WORK/man.err"
+    equal "what man says of $command" "$(cat "$WORK/man.err")" ""
+done
+equal "sections of vstackfs-node(1)" "$(grep -E '^[A-Z ]+$' "$WORK/node.man" | xargs)" \
+    "NAME SYNOPSIS DESCRIPTION OPTIONS EXAMPLES EXIT STATUS SEE ALSO"
+finds 'vstackfs node replace n3' <"$WORK/node.man" || fail "vstackfs-node(1) lacks the example of a subcommand"
 
 # Completion knows commands, their words and their options.
 complete_words() {

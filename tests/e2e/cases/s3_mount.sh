@@ -20,7 +20,7 @@ vs_refused "no bucket nothing" --disk "s3://nothing/$PREFIX" --endpoint "$ENDPOI
 # ---- written, read, and what the bucket holds ----------------------------------------------------
 
 s3_mount
-finds 'what the object store survives' "$CASE_DIR/vstackfs.out" || fail "the first mount says: $(cat "$CASE_DIR/vstackfs.out")"
+finds 'whatever the object store survives' "$CASE_DIR/vstackfs.out" || fail "the first mount says: $(cat "$CASE_DIR/vstackfs.out")"
 ! tr '\0' '\n' <"/proc/$(vs_pid)/cmdline" | finds testsecret || fail "a key is in the arguments"
 cp "$film" "$MNT/inbox/film.mkv"
 cp "$WORK/big" "$MNT/big"

@@ -27,7 +27,7 @@ refused "$foreign contains other files \(letter.txt\).*empty or a new directory"
 refused "letter.txt" "$VSTACKFS" --cluster "$foreign/letter.txt" "$MNT"
 refused "there is no cluster file .*vstackfs up --dir" "$VSTACKFS" --cluster "$foreign/none.json" "$MNT"
 equal "the foreign folder" "$(ls -A "$foreign")" letter.txt
-refused "--data needs a value: --data DIR" "$VSTACKFS" "$MNT" --data
+refused "missing value: --data DIR" "$VSTACKFS" "$MNT" --data
 refused "Not a directory.*give another" "$VSTACKFS" --data "$foreign/letter.txt" "$MNT"
 refused "Not a directory.*empty directory" "$VSTACKFS" --data "$DATA" "$foreign/letter.txt"
 refused "No such file.*mkdir" "$VSTACKFS" --data "$DATA" "$MNT/none"
@@ -52,7 +52,7 @@ umount "$CASE_DIR/full" "$CASE_DIR/ro"
 
 mkdir "$CASE_DIR/d1" "$CASE_DIR/d2" "$CASE_DIR/new" "$CASE_DIR/other"
 timeout "$PATIENCE_S" "$VSTACKFS" --data "$DATA" --disk "$CASE_DIR/d1" --disk "$CASE_DIR/d2" "$MNT" >"$WORK/out"
-grep -q 'survives  *corruption in any 1 store, not the loss of this one disk' "$WORK/out" ||
+grep -q 'survives  *corruption in any 1 node, not the loss of this one disk' "$WORK/out" ||
     fail "two stores on one disk: $(cat "$WORK/out")"
 refused "$DATA is in use .*vstackfs umount $MNT\)" "$VSTACKFS" --data "$DATA" "$CASE_DIR/other"
 refused "$MNT is mounted already.*vstackfs umount $MNT" "$VSTACKFS" --data "$CASE_DIR/x" "$MNT"

@@ -92,17 +92,19 @@ struct values {
 
 static int parse(struct values *v, char why[CONF_WHY_BYTES], int argc, const char *const argv[])
 {
-    const struct conf_flag flags[] = {
-        { "--name", CONF_TEXT, &v->name, 0, 0, NULL, true },
-        { "--size", CONF_SIZE, &v->size, 10, 4096, "bytes", false },
-        { "--count", CONF_NUMBER, &v->count, 1, 5, NULL, false },
-        { "--on", CONF_SWITCH, &v->on, 0, 0, NULL, false },
+    static const struct conf_option options[] = {
+        { "--name NAME", conf_text, CONF_FIELD(struct values, name), .required = true },
+        { "--size SIZE", conf_size, CONF_FIELD(struct values, size), .min = 10, 4096 },
+        { "--count N", conf_number, CONF_FIELD(struct values, count), .min = 1, 5 },
+        { "--on", conf_switch, CONF_FIELD(struct values, on) },
+        { NULL },
     };
+    const struct conf_command command = { .name = "prog", .options = options, .is_strict = true };
     char *copy[16];
 
     for (int i = 0; i < argc; i++)
         copy[i] = (char *)(uintptr_t)argv[i];
-    return vs_conf_flags(flags, 4, argc, copy, why);
+    return vs_conf_parse(&command, v, argc, copy, why);
 }
 
 #define PARSE(v, why, ...)                                                                         \
@@ -130,13 +132,13 @@ static void a_wrong_flag_is_named(void **state)
 
     (void)state;
     assert_int_equal(PARSE(&v, why, "--size", "1K"), -EINVAL);
-    assert_string_equal(why, "--name is missing; --help says what it is");
+    assert_string_equal(why, "--name NAME is required; see prog --help");
     assert_int_equal(PARSE(&v, why, "--name", "n", "--sizes", "1K"), -EINVAL);
-    assert_string_equal(why, "'--sizes' is not known; --help lists what is");
+    assert_string_equal(why, "unknown option '--sizes'; did you mean '--size SIZE'?");
     assert_int_equal(PARSE(&v, why, "--name", "n", "stray"), -EINVAL);
     assert_non_null(strstr(why, "'stray'"));
     assert_int_equal(PARSE(&v, why, "--name"), -EINVAL);
-    assert_string_equal(why, "--name needs a value");
+    assert_string_equal(why, "missing value: --name NAME");
     assert_int_equal(PARSE(&v, why, "--on", "--on", "--name", "n"), -EINVAL);
     assert_string_equal(why, "--on is given twice");
     assert_int_equal(PARSE(&v, why, "--name", "n", "--on=1"), -EINVAL);
@@ -149,9 +151,9 @@ static void a_value_out_of_range_is_told_with_the_range(void **state)
 
     (void)state;
     assert_int_equal(PARSE(&v, why, "--name", "n", "--size", "5K"), -EINVAL);
-    assert_string_equal(why, "--size is 10 to 4K bytes; '5K' is not");
+    assert_string_equal(why, "--size SIZE must be 10 to 4K, not '5K'");
     assert_int_equal(PARSE(&v, why, "--name", "n", "--count=0"), -EINVAL);
-    assert_string_equal(why, "--count is 1 to 5; '0' is not");
+    assert_string_equal(why, "--count N must be 1 to 5, not '0'");
 }
 
 int main(void)

@@ -1,5 +1,4 @@
 /* How a daemon begins, and says that it is ready. */
-#include "common/base/version.h"
 #include "common/os/service.h"
 
 #include <setjmp.h>
@@ -53,46 +52,10 @@ static void ready_is_one_line_with_the_port_that_was_taken(void **state)
     assert_string_equal(line, "vstack-node n1 ready on [::1]:4711\n");
 }
 
-/* What a program says of itself for these arguments, and whether it has more to do. */
-static enum vs_asked asked(char *word, char said[64])
-{
-    char *argv[] = { "program", "--data", "/d", word, NULL };
-    int p[2], out = dup(STDOUT_FILENO);
-    enum vs_asked ret;
-    ssize_t n;
-
-    fflush(stdout);
-    assert_int_equal(pipe(p), 0);
-    assert_int_equal(dup2(p[1], STDOUT_FILENO), STDOUT_FILENO);
-    ret = vs_service_asked(4, argv, "vstack-node");
-    fflush(stdout);
-    dup2(out, STDOUT_FILENO);
-    close(out);
-    close(p[1]);
-    n = read(p[0], said, 63);
-    said[n > 0 ? n : 0] = '\0';
-    close(p[0]);
-    return ret;
-}
-
-static void help_and_version_are_asked_for_anywhere(void **state)
-{
-    char said[64];
-
-    (void)state;
-    assert_int_equal(asked("--help", said), VS_ASKED_HELP);
-    assert_int_equal(asked("-h", said), VS_ASKED_HELP);
-    assert_int_equal(asked("--new", said), VS_ASKED_NOTHING);
-    assert_string_equal(said, "");
-    assert_int_equal(asked("--version", said), VS_ASKED_VERSION);
-    assert_string_equal(said, "vstack-node " VS_VERSION "+unknown\n");
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(its_signals_wait_and_a_closed_socket_is_no_signal),
-        cmocka_unit_test(help_and_version_are_asked_for_anywhere),
         cmocka_unit_test(ready_is_one_line_with_the_port_that_was_taken),
     };
 

@@ -1,6 +1,7 @@
 /* Arguments of the benchmark. */
 #include "common/base/err.h"
 #include "fs/bench/options.h"
+#include "fs/cli/cli.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,13 +15,22 @@ static char why[BENCH_WHY_BYTES];
 
 static int parse(const char *const words[])
 {
-    int argc = 0;
+    static struct cli_args a;
+    struct cli_syntax s;
+    int argc = 0, r;
 
-    why[0] = '\0';
     while (words[argc] != NULL)
         argc++;
-    return bench_options_parse(&o, argc, (char **)words, why);
+    a = (struct cli_args){ .json = false };
+    cli_describe(cli_find(NULL, "bench"), &s);
+    r = vs_conf_parse(&s.command, &a, argc, (char **)words, why);
+    o = a.bench;
+    o.cluster = a.cluster;
+    o.key_file = a.key_file;
+    o.json = a.json;
+    return r < 0 ? r : bench_options_finish(&o, a.rest, why);
 }
+
 #define PARSE(...) parse((const char *const[]){ __VA_ARGS__, NULL })
 
 static unsigned chosen(void)
@@ -67,7 +77,7 @@ static void a_key_is_for_the_mount_of_a_cluster(void **state)
     assert_int_equal(PARSE("--cluster", "c.json", "--key-file", "k"), 0);
     assert_string_equal(o.key_file, "k");
     assert_int_equal(PARSE("/mnt", "--key-file", "k"), -EINVAL);
-    assert_non_null(strstr(why, "--key-file needs --cluster"));
+    assert_non_null(strstr(why, "--key-file requires --cluster"));
 }
 
 static void an_option_of_the_playback_means_the_playback(void **state)
@@ -97,22 +107,22 @@ static void a_cluster_takes_the_place_of_the_folder(void **state)
     assert_int_equal(PARSE("--cluster", "c.json", "write"), 0);
     assert_true(o.dir == NULL && chosen() == 1);
     assert_int_equal(PARSE("/mnt", "--cluster", "c.json"), -EINVAL);
-    assert_non_null(strstr(why, "one of them"));
+    assert_non_null(strstr(why, "unknown test '/mnt'"));
     assert_int_equal(PARSE("--cluster", "c.json", "--write-dir", "d"), -EINVAL);
 }
 
 static void what_makes_no_sense_is_refused_with_a_sentence(void **state)
 {
     static const char *const bad[][3] = {
-        { "--frob", "1", "--frob is not known" },
-        { "--size", "12", "--size is 1M to 1T" },
-        { "--streams", "1001", "1 to 1000 players" },
-        { "--bitrate", "8MB", "0.1 to 200 Mbit/s" },
-        { "--bitrate", "nan", "0.1 to 200 Mbit/s" },
-        { "--minutes", "-1", "0.05 to 1440 minutes" },
-        { "--json", "frob", "frob is no test" },
-        { "--json", "--file", "--file needs a video" },
-        { "--json", "--minutes", "'nothing' is not" },
+        { "--frob", "1", "unknown option '--frob'" },
+        { "--size", "12", "must be 1M to 1T" },
+        { "--streams", "1001", "1 to 1000" },
+        { "--bitrate", "8MB", "0.1M to 200M" },
+        { "--bitrate", "nan", "0.1M to 200M" },
+        { "--minutes", "-1", "0.05 to 1440" },
+        { "--json", "frob", "unknown test 'frob'" },
+        { "--json", "--file", "missing value: --file" },
+        { "--json", "--minutes", "missing value: --minutes" },
     };
 
     (void)state;
@@ -122,7 +132,7 @@ static void what_makes_no_sense_is_refused_with_a_sentence(void **state)
             fail_msg("'%s' does not say '%s'", why, bad[i][2]);
     }
     assert_int_equal(PARSE("--json"), -EINVAL);
-    assert_non_null(strstr(why, "which folder?"));
+    assert_non_null(strstr(why, "missing directory"));
 }
 
 int main(void)

@@ -25,7 +25,7 @@ static void a_place_that_cannot_take_it_is_named(void **state)
     refuse(r, cli_rig_path(r, "none/backup"), "give a directory that exists");
     refuse(r, cli_rig_path(r, "backup"), "is on the mount itself, and would be lost with it");
     assert_int_equal(RUN(r, "backup", "--mount", r->mount), 1);
-    assert_non_null(strstr(r->err, "give the name of one new file"));
+    assert_non_null(strstr(r->err, "missing FILE"));
 }
 
 static void what_the_mount_wrote_is_told(void **state)

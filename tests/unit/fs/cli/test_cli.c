@@ -16,45 +16,44 @@ static bool parse(struct cli_rig *r, struct cli_args *a, int argc, char **argv)
     bool ok;
 
     cli_rig_catch(r);
-    ok = cli_parse(a, argc, argv);
+    ok = cli_parse(a, argc, argv) != NULL;
     cli_rig_caught(r);
     assert_int_equal(ok, r->err[0] == '\0');
     return ok;
 }
 
 #define PARSE(r, a, ...)                                                                           \
-    parse(r, a, (int)(sizeof((char *[]){ "cmd", __VA_ARGS__ }) / sizeof(char *)),                  \
-          (char *[]){ "cmd", __VA_ARGS__ })
+    parse(r, a, (int)(sizeof((char *[]){ "prices", __VA_ARGS__ }) / sizeof(char *)),               \
+          (char *[]){ "prices", __VA_ARGS__ })
 
-static void every_command_is_found_by_its_word(void **state)
-{
-    unsigned n = 0;
-
-    (void)state;
-    for (const struct cli_command *c = cli_commands; c->name != NULL; c++, n++) {
-        assert_ptr_equal(cli_find(c->name), c);
-        assert_memory_equal(c->usage, c->name, strlen(c->name));
-        assert_non_null(c->fn);
-    }
-    assert_true(n >= 7);
-    assert_null(cli_find("frob"));
-    assert_null(cli_find(""));
-    assert_null(cli_find("statu"));
-}
-
-static void every_command_says_how_it_is_used(void **state)
+static void a_mistyped_word_gets_a_suggestion(void **state)
 {
     struct cli_rig *r = *state;
 
-    for (const struct cli_command *c = cli_commands; c->name != NULL; c++) {
-        static const char *const flags[] = { "--help", "-h" };
+    assert_int_equal(RUN(r, "stauts"), 1);
+    assert_non_null(strstr(r->err, "did you mean 'vstackfs status'?"));
+    assert_int_equal(RUN(r, "node", "replcae", "n1", "/d"), 1);
+    assert_non_null(strstr(r->err, "did you mean 'vstackfs node replace'?"));
+    assert_int_equal(RUN(r, "status", "--jsno"), 1);
+    assert_non_null(strstr(r->err, "did you mean '--json'?"));
+    assert_int_equal(RUN(r, "videos"), 1);
+    assert_non_null(strstr(r->err, "use vstackfs ./videos"));
+}
 
-        for (unsigned i = 0; i < 2; i++) {
-            assert_int_equal(RUN(r, c->name, "x", flags[i]), 0);
-            assert_non_null(strstr(r->out, c->usage));
-            assert_string_equal(r->err, "");
-        }
-    }
+static void operands_are_counted_by_the_usage(void **state)
+{
+    struct cli_rig *r = *state;
+    struct cli_args a;
+
+    assert_true(parse(r, &a, 6, (char *[]){ "node", "--domain", "add", "replace", "n1", "/d" }));
+    assert_string_equal(a.subcommand, "replace");
+    assert_string_equal(a.rest[1], "/d");
+    assert_null(a.rest[2]);
+    assert_false(parse(r, &a, 3, (char *[]){ "node", "replace", "n1" }));
+    assert_non_null(strstr(r->err, "missing DIR; usage: vstackfs node replace ID DIR"));
+    assert_false(parse(r, &a, 4, (char *[]){ "node", "drain", "n1", "n2" }));
+    assert_non_null(strstr(r->err, "unexpected argument 'n2'"));
+    assert_false(parse(r, &a, 3, (char *[]){ "status", "/a", "--mount=/b" }));
 }
 
 static void flags_may_stand_anywhere(void **state)
@@ -95,11 +94,11 @@ static void what_is_not_understood_is_refused(void **state)
     struct cli_args a;
 
     assert_false(PARSE(r, &a, "--frob"));
-    assert_non_null(strstr(r->err, "--frob: unknown option"));
+    assert_non_null(strstr(r->err, "unknown option '--frob'"));
     assert_false(PARSE(r, &a, "--mount")); /* without its value */
     assert_false(PARSE(r, &a, "--jsonx"));
     for (unsigned i = 0; i < CLI_ARGS_MAX + 2; i++)
-        words[i] = "x";
+        words[i] = "prices";
     assert_true(parse(r, &a, CLI_ARGS_MAX + 1, words));
     assert_int_equal(a.rest_count, CLI_ARGS_MAX);
     assert_false(parse(r, &a, CLI_ARGS_MAX + 2, words));
@@ -198,7 +197,7 @@ static int send(struct cli_rig *r, const char *command, const char *answer)
     text = vs_json_print(j, false);
     cli_rig_answer(r, text, answer);
     cli_rig_catch(r);
-    code = cli_command_send(r->mount, j);
+    code = cli_command_ask(r->mount, j, NULL);
     cli_rig_caught(r);
     assert_true(cli_rig_was_sent(r, text));
     free(text);
@@ -248,8 +247,8 @@ static void names_cannot_move_the_cursor(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        CLI_TEST(every_command_is_found_by_its_word),
-        CLI_TEST(every_command_says_how_it_is_used),
+        CLI_TEST(a_mistyped_word_gets_a_suggestion),
+        CLI_TEST(operands_are_counted_by_the_usage),
         CLI_TEST(flags_may_stand_anywhere),
         CLI_TEST(behind_two_dashes_all_are_names),
         CLI_TEST(what_is_not_understood_is_refused),

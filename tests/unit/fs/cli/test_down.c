@@ -20,7 +20,7 @@ static void a_directory_that_is_no_cluster_is_refused(void **state)
     assert_int_equal(RUN(r, "down"), 1);
     assert_non_null(strstr(r->err, "--dir"));
     assert_int_equal(RUN(r, "down", "--dir", r->mount), 1);
-    assert_non_null(strstr(r->err, "nothing was started"));
+    assert_non_null(strstr(r->err, "no cluster was started"));
     assert_int_equal(RUN(r, "down", "--dir", r->mount, "--now"), 1);
     cli_rig_write(r, "cluster.json", "{\"version\":9}");
     assert_int_equal(RUN(r, "down", "--dir", r->mount), 1);
@@ -47,7 +47,7 @@ static void processes_of_others_are_not_touched(void **state)
     fd = open(cli_rig_path(r, "lock"), O_RDWR);
     assert_int_equal(flock(fd, LOCK_EX), 0);
     assert_int_equal(RUN(r, "down", "--dir", r->mount), 1);
-    assert_non_null(strstr(r->err, "is no mount of this cluster"));
+    assert_non_null(strstr(r->err, "is not a mount of this cluster"));
     close(fd);
 }
 

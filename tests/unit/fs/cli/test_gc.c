@@ -33,7 +33,7 @@ static void nothing_to_remove_is_said(void **state)
     assert_int_equal(RUN(r, "gc", r->mount), 0); /* the mount, named without --mount */
     assert_non_null(strstr(r->out, "there is nothing else to remove"));
     assert_int_equal(RUN(r, "gc", r->mount, "b"), 1);
-    assert_non_null(strstr(r->err, "one mount at a time"));
+    assert_non_null(strstr(r->err, "unexpected argument"));
 }
 
 int main(void)

@@ -66,10 +66,10 @@ static void other_words_are_refused(void **state)
     struct cli_rig *r = *state;
 
     assert_int_equal(RUN(r, "inbox", "--mount", r->mount), 1);
-    assert_non_null(strstr(r->err, "inbox ls | watch | publish NAME | cancel NAME"));
+    assert_non_null(strstr(r->err, "missing subcommand"));
     assert_int_equal(RUN(r, "inbox", "publish", "--mount", r->mount), 1);
     assert_int_equal(RUN(r, "inbox", "publish", "a", "b", "--mount", r->mount), 1);
-    assert_non_null(strstr(r->err, "inbox ls | watch | publish NAME | cancel NAME"));
+    assert_non_null(strstr(r->err, "unexpected argument"));
     assert_int_equal(RUN(r, "inbox", "frob", "a", "--mount", r->mount), 1);
     assert_int_equal(RUN(r, "inbox", "ls", "a", "--mount", r->mount), 1);
 }

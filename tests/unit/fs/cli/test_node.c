@@ -107,7 +107,7 @@ static void a_fault_is_asked_of_the_node_that_is_named(void **state)
     assert_non_null(strstr(r->err, "there is no node n2"));
     http_server_stop(x.server, 0);
     assert_int_equal(RUN(r, "node", "fault", "n1", "loss", "--cluster", path), 1);
-    assert_non_null(strstr(r->err, "does not answer"));
+    assert_non_null(strstr(r->err, "is not responding"));
 }
 
 static void a_mount_without_a_cluster_has_no_node_to_ask(void **state)
@@ -124,7 +124,7 @@ static void other_words_are_refused(void **state)
     struct cli_rig *r = *state;
 
     assert_int_equal(RUN(r, "node", "--mount", r->mount), 1);
-    assert_non_null(strstr(r->err, "node replace ID DIR"));
+    assert_non_null(strstr(r->err, "see vstackfs node --help"));
     assert_int_equal(RUN(r, "node", "replace", "n3", "--mount", r->mount), 1);
     assert_int_equal(RUN(r, "node", "remove", "n3", "/", "--mount", r->mount), 1);
     assert_int_equal(RUN(r, "node", "replace", "n3", "/", "/", "--mount", r->mount), 1);

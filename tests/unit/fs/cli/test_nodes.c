@@ -82,11 +82,11 @@ static void what_cannot_be_asked_for_is_refused(void **state)
     struct cli_rig *r = *state;
 
     assert_int_equal(RUN(r, "nodes", "n1"), 1);
-    assert_non_null(strstr(r->err, "vstackfs nodes [--json] [--mount MNT | --cluster"));
+    assert_non_null(strstr(r->err, "unexpected argument"));
     assert_int_equal(RUN(r, "nodes", "--mount", r->mount, "--cluster", "c"), 1);
     assert_int_equal(RUN(r, "status", "--mount", r->mount, "--cluster", "c"), 1);
     assert_int_equal(RUN(r, "nodes", "--cluster"), 1);
-    assert_non_null(strstr(r->err, "its value is missing"));
+    assert_non_null(strstr(r->err, "missing value"));
     assert_int_equal(RUN(r, "nodes", "--frob"), 1);
     assert_int_equal(RUN(r, "nodes", "--cluster", cli_rig_path(r, "none")), 1);
     assert_non_null(strstr(r->err, "none"));

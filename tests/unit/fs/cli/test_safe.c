@@ -39,7 +39,7 @@ static int asked(struct cli_rig *r, const char *text)
     int code;
 
     cli_rig_catch(r);
-    code = cli_safe(2, argv);
+    code = cli_run(2, argv);
     cli_rig_caught(r);
     return code;
 }
@@ -81,7 +81,7 @@ static void what_is_no_film_of_ours_is_an_error(void **state)
     assert_int_equal(RUN(r, "safe", cli_rig_path(r, "nothing")), 1);
     assert_non_null(strstr(r->err, "No such file"));
     assert_int_equal(RUN(r, "safe"), 1);
-    assert_non_null(strstr(r->err, "which file?"));
+    assert_non_null(strstr(r->err, "missing FILE"));
 }
 
 int main(void)

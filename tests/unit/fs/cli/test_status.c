@@ -77,7 +77,7 @@ static void the_exit_code_tells_the_state(void **state)
         assert_int_equal(RUN(r, "status", "--json", "--mount", r->mount), cases[i].code);
     }
     assert_int_equal(RUN(r, "status", "--help"), 0);
-    assert_non_null(strstr(r->out, "3  of `status`: degraded"));
+    assert_non_null(strstr(r->out, "3  Degraded"));
 }
 
 static void lost_files_are_named_and_counted(void **state)

@@ -54,7 +54,7 @@ static void exactly_one_mount_is_named(void **state)
     struct cli_rig *r = *state;
 
     assert_int_equal(RUN(r, "umount"), 1);
-    assert_non_null(strstr(r->err, "which mount? vstackfs umount MNT"));
+    assert_non_null(strstr(r->err, "usage: vstackfs umount MOUNT"));
     assert_int_equal(RUN(r, "umount", "/a", "/b"), 1);
     assert_int_equal(RUN(r, "umount", "--frob"), 1);
 }

@@ -17,13 +17,13 @@ static void a_directory_is_needed_and_no_more_than_one_mount_point(void **state)
     assert_int_equal(RUN(r, "up", "/mnt/none"), 1);
     assert_non_null(strstr(r->err, "--dir"));
     assert_int_equal(RUN(r, "up", "--dir", dir, "/a", "/b"), 1);
-    assert_non_null(strstr(r->err, "one mount point too many"));
+    assert_non_null(strstr(r->err, "unexpected argument"));
     assert_int_equal(RUN(r, "up", "--dir", dir, "--nodes", "65"), 1);
     assert_non_null(strstr(r->err, "--nodes"));
     assert_int_equal(RUN(r, "up", "--dir", dir, "--nodes", "0"), 1);
     assert_int_equal(RUN(r, "up", "--dir", dir, "--metas", "6"), 1);
     assert_int_equal(RUN(r, "up", "--dir", dir, "--metas", "2"), 1);
-    assert_non_null(strstr(r->err, "--metas is 1, 3 or 5"));
+    assert_non_null(strstr(r->err, "--metas must be 1, 3 or 5"));
     assert_int_not_equal(access(dir, F_OK), 0);
 }
 

@@ -49,7 +49,7 @@ static void only_what_is_known_to_be_durable_is_success(void **state)
     assert_int_equal(RUN(r, "wait", cli_rig_path(r, "nothing")), 1);
     assert_int_equal(RUN(r, "wait", "/"), 1);
     assert_int_equal(RUN(r, "wait"), 1);
-    assert_non_null(strstr(r->err, "which file?"));
+    assert_non_null(strstr(r->err, "missing FILE"));
 }
 
 struct story {

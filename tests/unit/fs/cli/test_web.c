@@ -17,7 +17,7 @@ static void a_page_needs_an_address_and_a_mount(void **state)
     struct cli_rig *r = *state;
 
     assert_int_equal(RUN(r, "web", "--mount", r->mount), 1);
-    assert_non_null(strstr(r->err, "--listen 127.0.0.1:8080"));
+    assert_non_null(strstr(r->err, "--listen HOST:PORT is required"));
     assert_int_equal(RUN(r, "web", r->mount, "--listen", "127.0.0.1:0"), 1);
     assert_non_null(strstr(r->err, "not a V-Stack mount"));
 }
@@ -45,7 +45,7 @@ static void a_child_that_ends_at_once_is_no_page(void **state)
 
     (void)state;
     assert_int_equal(web_child_start(&child, &config, &port, why, sizeof(why)), -ECANCELED);
-    assert_non_null(strstr(why, "ended before it served"));
+    assert_non_null(strstr(why, "exited during startup"));
     assert_int_equal(child.pid, 0);
 }
 

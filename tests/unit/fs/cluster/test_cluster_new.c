@@ -62,7 +62,7 @@ static void anything_else_is_named_and_refused(void **state)
         { { "up.lock", "Films/", NULL }, "(Films)" },
         { { "log/", "log/mail.log", NULL }, "(log/mail.log)" },
         { { "meta/", "meta/page.html", NULL }, "(meta)" },
-        { { "meta/", "meta/namespace/", "nodes/", NULL }, "the data of a single mount" },
+        { { "meta/", "meta/namespace/", "nodes/", NULL }, "the data directory of a single mount" },
         { { "nodes/", "nodes/n1/", NULL }, "cluster.json is lost" },
         { { "metas/", "metas/1/", NULL }, "cluster.json is lost" },
     };

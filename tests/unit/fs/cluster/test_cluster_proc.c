@@ -118,7 +118,7 @@ static void an_address_stays_unless_it_may_move(void **state)
     snprintf(rig->member.url, sizeof(rig->member.url), "%s", other.url);
     assert_int_equal(listen(second.port_fd, 1), 0);
     assert_int_equal(cluster_proc_address(&rig->proc, false, rig->why), -EADDRINUSE);
-    assert_non_null(strstr(rig->why, "node n1 cannot have its address http://127.0.0.1:"));
+    assert_non_null(strstr(rig->why, "node n1 cannot bind its address http://127.0.0.1:"));
     assert_string_equal(rig->member.url, other.url);
     assert_int_equal(cluster_proc_address(&rig->proc, true, rig->why), 0);
     assert_string_not_equal(rig->member.url, other.url);

@@ -158,7 +158,7 @@ static void what_was_never_started_is_not_ended(void **state)
     assert_int_equal(cluster_run_open(&rig->run, rig->dir, NULL, rig->why), -ENOENT);
     assert_int_not_equal(access(rig->dir, F_OK), 0);
     assert_int_equal(cluster_run_open(&rig->run, rig->parent, NULL, rig->why), -ENOENT);
-    assert_non_null(strstr(rig->why, "nothing was started"));
+    assert_non_null(strstr(rig->why, "no cluster was started"));
 }
 
 /* Neither `up` nor `down` leaves anything in a folder of somebody else. */
@@ -211,9 +211,9 @@ static void a_directory_that_was_moved_says_how_to_go_on(void **state)
     snprintf(now, sizeof(now), "%s/now", rig->parent);
     assert_int_equal(rename(rig->dir, now), 0);
     assert_int_equal(cluster_run_open(&rig->run, now, &three, rig->why), -ESTALE);
-    command = strstr(rig->why, "type: ");
+    command = strstr(rig->why, "run: ");
     assert_non_null(command);
-    assert_int_equal(system(command + 6), 0);
+    assert_int_equal(system(command + 5), 0);
     assert_int_equal(cluster_run_open(&rig->run, now, &three, rig->why), 0);
     snprintf(rig->dir, sizeof(rig->dir), "%s", now);
     assert_string_equal(rig->run.file.metas[2].data, below(rig, "metas/3"));

@@ -70,16 +70,20 @@ static void our_options_are_taken(void **state)
     assert_int_equal(o.fs.lease_s, 3);
     assert_int_equal(o.fs.cache_bytes, 64 << 20);
     assert_int_equal(o.fs.write_bytes, 128 << 20);
+    for (unsigned i = 0; i < FETCH_POLICIES; i++) {
+        assert_int_equal(parse(&o, why, 3, "--read-policy", fetch_policy_names[i], "/m"), 0);
+        assert_int_equal(o.fs.read_policy, i);
+    }
 }
 
 static void the_web_page_has_an_address_in_both_forms(void **state)
 {
-    char why[MOUNT_WHY_BYTES], address[MOUNT_WEB_BYTES + 1];
+    char why[MOUNT_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
     assert_int_equal(parse(&o, why, 1, "/mnt/none"), 0);
-    assert_string_equal(o.web, "");
+    assert_null(o.web);
     assert_false(o.insecure_lan);
     assert_int_equal(parse(&o, why, 3, "--web", "127.0.0.1:80", "/mnt/none"), 0);
     assert_string_equal(o.web, "127.0.0.1:80");
@@ -88,7 +92,7 @@ static void the_web_page_has_an_address_in_both_forms(void **state)
     assert_true(o.insecure_lan);
     assert_int_equal(parse(&o, why, 2, "--insecure-lan", "/mnt/none"), 0);
     assert_true(o.insecure_lan);
-    assert_string_equal(o.web_users, "");
+    assert_null(o.web_users);
     assert_int_equal(parse(&o, why, 3, "--web-users", "/etc/users", "/mnt/none"), 0);
     assert_string_equal(o.web_users, "/etc/users");
     assert_int_equal(parse(&o, why, 3, "-o", "web-users=/etc/others", "/mnt/none"), 0);
@@ -97,10 +101,6 @@ static void the_web_page_has_an_address_in_both_forms(void **state)
     assert_string_equal(o.web_tls, "/etc/page");
     assert_int_equal(parse(&o, why, 3, "-o", "web-tls=/etc/other", "/mnt/none"), 0);
     assert_string_equal(o.web_tls, "/etc/other");
-    memset(address, 'a', sizeof(address));
-    address[MOUNT_WEB_BYTES] = '\0';
-    assert_int_equal(parse(&o, why, 3, "--web", address, "/mnt/none"), -EINVAL);
-    assert_non_null(strstr(why, "HOST:PORT"));
 }
 
 static void a_disk_cache_has_a_directory_outside_the_mount(void **state)
@@ -141,7 +141,7 @@ static void a_clusters_metadata_is_beside_its_file_unless_told(void **state)
     assert_string_equal(o.fs.cluster_file, "/etc/passwd");
     assert_int_equal(parse(&o, why, 5, "--cluster", "/c.json", "--disk", "/d", "/mnt/none"),
                      -EINVAL);
-    assert_non_null(strstr(why, "exclude one another"));
+    assert_non_null(strstr(why, "mutually exclusive"));
 }
 
 /* With as many disks as there may be, too. */
@@ -192,7 +192,7 @@ static void what_is_not_understood_is_named(void **state)
     assert_int_equal(parse(&o, why, 3, "/a", "/b", "/c"), -EINVAL);
     assert_non_null(strstr(why, "/c"));
     assert_int_equal(parse(&o, why, 1, "-f"), -EINVAL);
-    assert_non_null(strstr(why, "give the mount point"));
+    assert_non_null(strstr(why, "missing mount point"));
 }
 
 /* Each flag without a value, with a wrong one, and given twice: what it takes is said. */
@@ -202,19 +202,18 @@ static void a_wrong_value_is_answered_with_what_would_do(void **state)
         char *args[5];
         const char *said;
     } rows[] = {
-        { { "--data" }, "--data needs a value: --data DIR" },
-        { { "--data=" }, "--data needs a value: --data DIR" },
-        { { "--disk" }, "--disk needs a value: --disk DIR" },
-        { { "--cluster" }, "--cluster needs a value: --cluster FILE" },
-        { { "-o" }, "-o needs a value: -o OPTIONS" },
-        { { "--reserve" }, "--reserve needs a value: --reserve PERCENT" },
-        { { "--reserve", "51", "/m" }, "--reserve is 0 to 50 percent; '51' is not" },
-        { { "--superblock-size=1M", "/m" }, "--superblock-size is 64M to 1G bytes; '1M' is not" },
-        { { "-o", "taken=maybe", "/m" },
-          "-o taken is keep-both, replace or refuse; 'maybe' is not" },
-        { { "-o", "alias=1h", "/m" }, "-o alias is 0 to 3600 seconds; '1h' is not" },
-        { { "-o", "lease=1", "/m" }, "-o lease is 3 to 3600 seconds; '1' is not" },
-        { { "-o", "write-buffer=1M", "/m" }, "-o write-buffer is 32M to 1024T bytes; '1M' is not" },
+        { { "--data" }, "missing value: --data DIR" },
+        { { "--data=" }, "missing value: --data DIR" },
+        { { "--disk" }, "missing value: --disk DIR" },
+        { { "--cluster" }, "missing value: --cluster FILE" },
+        { { "-o" }, "missing value: -o OPTIONS" },
+        { { "--reserve" }, "missing value: --reserve PERCENT" },
+        { { "--reserve", "51", "/m" }, "--reserve PERCENT must be 0 to 50, not '51'" },
+        { { "--superblock-size=1M", "/m" }, "must be 64M to 1G, not '1M'" },
+        { { "-o", "taken=maybe", "/m" }, "'maybe'; use -o taken=keep-both|replace|refuse" },
+        { { "-o", "alias=1h", "/m" }, "-o alias=SECONDS must be 0 to 3600, not '1h'" },
+        { { "-o", "lease=1", "/m" }, "-o lease=SECONDS must be 3 to 3600" },
+        { { "-o", "write-buffer=1M", "/m" }, "-o write-buffer=SIZE must be 32M to 1024T" },
         { { "--disk", "/a", "--disk", "/a", "/m" }, "--disk /a is given twice" },
     };
     char why[MOUNT_WHY_BYTES];

@@ -111,7 +111,7 @@ static void a_cluster_is_a_uuid(void **state)
         const char *const more[] = { "--cluster", wrong[i], NULL };
 
         assert_int_equal(parse(&o, more, why), -EINVAL);
-        assert_non_null(strstr(why, "--cluster is a uuid"));
+        assert_non_null(strstr(why, "--cluster UUID must be"));
     }
 }
 
@@ -149,7 +149,7 @@ static void what_is_needed_and_missing_is_named(void **state)
 
     (void)state;
     assert_int_equal(meta_options_parse(&o, 0, argv, why), -EINVAL);
-    assert_non_null(strstr(why, "--id is missing"));
+    assert_non_null(strstr(why, "--id N is required"));
 }
 
 int main(void)

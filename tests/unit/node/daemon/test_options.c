@@ -77,17 +77,17 @@ static void what_is_wrong_is_named(void **state)
     static const struct {
         const char *line, *said;
     } rows[] = {
-        { "--id n1 --listen 127.0.0.1:0", "--data is missing" },
-        { NEEDED " --superblock-size 1M", "--superblock-size is 64M to 1G bytes" },
-        { NEEDED " --superblock-size 2G", "'2G' is not" },
-        { NEEDED " --reserve 51", "--reserve is 0 to 50 percent" },
-        { NEEDED " --reserve -1", "'-1' is not" },
-        { NEEDED " --frobnicate", "'--frobnicate' is not known" },
+        { "--id n1 --listen 127.0.0.1:0", "--data DIR is required" },
+        { NEEDED " --superblock-size 1M", "must be 64M to 1G" },
+        { NEEDED " --superblock-size 2G", "not '2G'" },
+        { NEEDED " --reserve 51", "must be 0 to 50" },
+        { NEEDED " --reserve -1", "not '-1'" },
+        { NEEDED " --frobnicate", "unknown option '--frobnicate'" },
         { "--id a/b --listen 127.0.0.1:0 --data /d", "--id is a name" },
         { "--id= --listen 127.0.0.1:0 --data /d", "--id is a name" },
         { NEEDED " --domain a\"b", "--domain is HOST/RACK" },
-        { NEEDED " --cluster x", "--cluster is a uuid" },
-        { NEEDED " --cluster 00000000000000000000000000000000", "--cluster is a uuid" },
+        { NEEDED " --cluster x", "--cluster UUID must be" },
+        { NEEDED " --cluster 00000000000000000000000000000000", "--cluster UUID must be" },
     };
     struct node_options o;
     char why[CONF_WHY_BYTES];
@@ -100,26 +100,12 @@ static void what_is_wrong_is_named(void **state)
     }
 }
 
-static void help_names_every_flag(void **state)
-{
-    static const char *const flags[] = { "--id",          "--listen",      "--data",
-                                         "--domain",      "--reserve",     "--superblock-size",
-                                         "--scrub-rate",  "--connections", "--body-memory",
-                                         "--timeout",     "--drain",       "--insecure-lan",
-                                         "--allow-faults" };
-
-    (void)state;
-    for (unsigned i = 0; i < sizeof(flags) / sizeof(flags[0]); i++)
-        assert_non_null(strstr(node_options_help, flags[i]));
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(three_flags_are_enough),
         cmocka_unit_test(every_flag_is_taken),
         cmocka_unit_test(what_is_wrong_is_named),
-        cmocka_unit_test(help_names_every_flag),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,252 @@
+/* commands: the table from which the commands of vstackfs are parsed, run and documented. The
+ * options that a row lists are defined in fs/command/options.c. */
+#include "fs/cli/cli.h"
+#include "fs/cluster/cluster_tls.h"
+#include "fs/daemon/mount_options.h"
+
+#define CHECK_CODES(three)                                                                         \
+    "Exit status:\n0\tNo problems.\n1\tThe check could not run; the reason is on standard "        \
+    "error.\n"                                                                                     \
+    "3\t" three "\n"
+#define HEALTH_CODES                                                                               \
+    CHECK_CODES("Degraded: all files are readable, but action is needed.")                         \
+    "4\tLost or down: some files cannot be read."
+
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+/* clang-format off */
+const struct cli_command cli_commands[] = {
+    { "mount", "", NULL, "", "mount a library, or create one", .task = "Mounting",
+      .own = &mount_command },
+    { "umount", "MOUNT", cli_umount, "--force", "unmount a library",
+      "Unmounts, and waits until all data is on the disks.",
+      "vstackfs umount /mnt/videos" },
+
+    { "inbox", "", NULL, "", "watch and control uploads",
+      "Completed files move from inbox/ into the library. An interrupted copy stays there and "
+      "can be resumed; after an hour without changes it is published as it is.",
+      "vstackfs inbox ls", .task = "Videos" },
+    { "inbox ls", "", cli_inbox_ls, "--json --mount", "list the files in the inbox",
+      "Shows why each file is still in the inbox, and the latest results.",
+      "vstackfs inbox ls --json" },
+    { "inbox watch", "", cli_inbox_watch, "--until-empty --mount", "show the progress of uploads",
+      "Draws a bar for each upload. Without a terminal, prints a line for each change.",
+      "vstackfs inbox watch --until-empty" },
+    { "inbox publish", "NAME", cli_inbox_change, "--mount", "publish a file now",
+      "Moves a waiting file into the library as it is.",
+      "vstackfs inbox publish wedding.mkv" },
+    { "inbox cancel", "NAME", cli_inbox_change, "--mount", "discard a file",
+      "Deletes a file from the inbox.",
+      "vstackfs inbox cancel wedding.mkv" },
+    { "wait", "FILE", cli_wait, "--progress", "wait until a file is stored durably",
+      "Succeeds when all of FILE is durable, and fails if it cannot be stored.",
+      "vstackfs wait /mnt/videos/wedding.mkv --progress" },
+    { "safe", "FILE", cli_safe, "--json", "check whether the original of a video can be deleted",
+      "Prints yes or no, with the reason. The exit status is 0 only for yes.",
+      "vstackfs safe /mnt/videos/wedding.mkv" },
+    { "info", "FILE", cli_info, "--json", "show how a file is stored",
+      "Prints the state, redundancy scheme, size, duration and checksum of FILE.",
+      "vstackfs info /mnt/videos/wedding.mkv" },
+
+    { "status", "[MOUNT]", cli_status, "--json --cost --mount --cluster",
+      "show the health of a library and what to do",
+      "Prints the overall state with advice, the fault tolerance, and the state of each node "
+      "and metadata replica.",
+      "vstackfs status /mnt/videos\n"
+      "vstackfs status --json --cluster /etc/vstack/cluster.json", .task = "Monitoring",
+      .operand_is_mount = true, .notes = HEALTH_CODES },
+    { "df", "[MOUNT]", cli_df, "-v --json --mount", "show used and free space",
+      "Prints how much video is stored, how much more fits, and the raw capacity.",
+      "vstackfs df -v", .operand_is_mount = true },
+    { "top", "[MOUNT]", cli_top, "--once --json --mount",
+      "show playback, uploads and repairs live",
+      "Refreshes every second. Press q to quit.",
+      "vstackfs top", .operand_is_mount = true },
+    { "doctor", "[MOUNT|DATA]", cli_doctor, "--json",
+      "check the setup of this machine and a mount",
+      "Checks FUSE, limits, libraries, versions, disks and clocks, and prints a fix for each "
+      "problem.",
+      "vstackfs doctor /mnt/videos", .operand_is_mount = true,
+      .notes = CHECK_CODES("A problem was found.") },
+    { "alert", "", NULL, "", "test alerts",
+      "A mount with --alert-command or --alert-url reports changes of its state.",
+      "vstackfs alert test" },
+    { "alert test", "", cli_alert_test, "--json --mount", "send a test alert",
+      "Sends a test alert to each receiver of the mount, and prints the results.",
+      "vstackfs alert test --mount /mnt/videos" },
+
+    { "nodes", "", cli_nodes, "--json --mount --cluster", "list the nodes",
+      "Prints the state, capacity and speed of each node.",
+      "vstackfs nodes", .task = "Disks and redundancy" },
+    { "node", "", NULL, "", "add, replace, drain or remove a node",
+      "A node is one disk or bucket; vstackfs nodes lists the IDs. DIR is an empty directory, "
+      "or s3://BUCKET/PREFIX with --endpoint.",
+      "vstackfs node add /srv/disk6" },
+    { "node add", "DIR", cli_node_add,
+      "--domain --endpoint --credentials --region --size --mount --cluster",
+      "add a disk or bucket",
+      "Creates a node in DIR, an empty directory or s3://BUCKET/PREFIX. New videos use it at "
+      "once.",
+      "vstackfs node add /srv/disk6" },
+    { "node replace", "ID DIR", cli_node_replace,
+      "--domain --endpoint --credentials --region --size --mount --cluster",
+      "replace a failed disk",
+      "Replaces node ID with a new node in DIR, an empty directory or s3://BUCKET/PREFIX. Its "
+      "fragments are rebuilt in the background; vstackfs status shows the progress.",
+      "vstackfs node replace n3 /srv/new-disk" },
+    { "node drain", "ID", cli_node_drain, "--mount --cluster", "move all data off a node",
+      "Stops writes to the node, and moves its fragments to the others.",
+      "vstackfs node drain n3" },
+    { "node use", "ID", cli_node_use, "--mount --cluster", "cancel a drain",
+      "Lets a draining node accept new data again.",
+      "vstackfs node use n3" },
+    { "node remove", "ID", cli_node_remove, "--mount --cluster", "remove a drained node",
+      "Removes the node from the library. Its directory can then be deleted.",
+      "vstackfs node remove n3" },
+    { "node fault", "ID PROFILE|clear", cli_node_fault, "--mount --cluster",
+      "inject faults into a node",
+      "For demos and tests; the node must run with --allow-faults. The profiles are listed in "
+      "docs/NODE_API.md.",
+      "vstackfs node fault n2 high-latency" },
+    { "redundancy", "", NULL, "", "show or set redundancy schemes",
+      "By default, videos are erasure-coded, and replicated while they are popular.",
+      "vstackfs redundancy get /mnt/videos/family" },
+    { "redundancy get", "PATH", cli_redundancy_get, "--json",
+      "show the scheme of a file or directory",
+      "Prints the scheme that applies to PATH, and where it is set.",
+      "vstackfs redundancy get /mnt/videos/family" },
+    { "redundancy set", "PATH SCHEME", cli_redundancy_set, "--json",
+      "set the scheme of a file or directory",
+      "SCHEME is auto, replicate:N or rs:K+M (data and parity fragments), optionally followed "
+      "by @disk or @bucket. Existing files are converted in the background.",
+      "vstackfs redundancy set /mnt/videos/family replicate:3" },
+    { "redundancy config", "[KEY=VALUE]...", cli_redundancy_config, "--json --mount",
+      "show or change the rules of auto",
+      "Prints the rules with their meanings, after changing those that are given.",
+      "vstackfs redundancy config cold_days=14" },
+    { "prices", "[KEY=VALUE]...", cli_prices, "--json --mount",
+      "show or set the prices of object storage",
+      "Sets the prices for vstackfs status --cost. The keys are write_1000, read_1000, out_gb, "
+      "month_gb and currency.",
+      "vstackfs prices month_gb=0.023 out_gb=0.09 currency=EUR" },
+
+    { "fsck", "[PATH]", cli_fsck, "--verify --json --mount", "list damaged files",
+      "Lists the files below PATH that are unreadable or at risk, with the affected times or "
+      "byte ranges. It runs on a mounted library.",
+      "vstackfs fsck /mnt/videos --verify", .task = "Backup and recovery",
+      .operand_is_mount = true, .notes = HEALTH_CODES },
+    { "backup", "FILE", cli_backup, "--json --mount --cluster", "back up the metadata",
+      "Writes the names, small files and chunk placements to the new file FILE. The videos "
+      "themselves are not included.",
+      "vstackfs backup /backup/videos.meta" },
+    { "restore", "FILE", cli_restore, "--data --into --id --set-aside",
+      "restore the metadata from a backup",
+      "Restores an unmounted library with --data, or each replica of a stopped cluster with "
+      "--into and --id.",
+      "vstackfs restore /backup/videos.meta --data /var/lib/vstack" },
+    { "salvage", "[DIR]...", cli_salvage,
+      "--from --into --id --set-aside --dry-run --key-file --json --endpoint --credentials "
+      "--region", "rebuild the metadata from the nodes alone",
+      "Each DIR is a node, a data directory or s3://BUCKET/PREFIX. The exit status is 0 only if "
+      "everything was recovered.",
+      "vstackfs salvage --from /var/lib/vstack --into /var/lib/vstack/meta" },
+    { "gc", "[MOUNT]", cli_gc, "--yes --json --mount", "list or delete orphaned fragments",
+      "Counts the fragments that the metadata does not refer to. Garbage collection is "
+      "automatic, except during a deletion hold, as after a restore.",
+      "vstackfs gc", .operand_is_mount = true },
+    { "key", "", NULL, "", "manage the keys of an encrypted library",
+      "Each passphrase or key file has a slot. Changing them rewrites no videos.",
+      "vstackfs key ls" },
+    { "key ls", "", cli_key, "--json --mount", "list the key slots",
+      "Prints the number and creation time of each slot.",
+      "vstackfs key ls" },
+    { "key add", "", cli_key, "--key-file --new-key-file --mount", "add a key",
+      "Needs an existing key. Prompts for each key that is not given as a file.",
+      "vstackfs key add --key-file old.key --new-key-file new.key" },
+    { "key remove", "SLOT", cli_key, "--mount", "remove a key",
+      "The last key cannot be removed. Earlier backups still open with a removed key.",
+      "vstackfs key remove 1" },
+
+    { "up", "[MOUNTPOINT]", cli_up,
+      "--dir --metas --nodes --replace-meta --repair-after --degraded --allow-faults --tls "
+      "--encrypt --key-file", "start a cluster on this machine",
+      "Starts the metadata replicas and nodes in DIR as daemons, and mounts the cluster on "
+      "MOUNTPOINT. An empty DIR gets a new cluster.",
+      "vstackfs up --dir /srv/cluster /mnt/videos", .task = "Clusters", .is_strict = true,
+      .notes = "Files:\nDIR/cluster.json\tThe members of the cluster.\nDIR/log/\tTheir logs." },
+    { "down", "", cli_down, "--dir --force", "stop a cluster on this machine",
+      "Unmounts the cluster and stops its daemons.",
+      "vstackfs down --dir /srv/cluster", .is_strict = true },
+    { "cluster", "", NULL, "", "manage the certificates of a cluster",
+      "Members authenticate each other with mutual TLS. The NAME of a member is meta/N, "
+      "node/ID, client/NAME or viewer/NAME.",
+      "vstackfs cluster invite node/n6" },
+    { "cluster init", "DIR", cli_cluster_init, "", "create a certificate authority",
+      "Creates the CA of a new cluster in DIR. Keep DIR/ca.key secret.",
+      "vstackfs cluster init /etc/vstack/ca" },
+    { "cluster member", "DIR NAME", cli_cluster_member, "--valid", "issue a member's certificate",
+      "Signs a certificate for NAME, such as node/n1, with the CA in DIR.",
+      "vstackfs cluster member /etc/vstack/ca node/n1" },
+    { "cluster invite", "NAME [FILE]", cli_cluster_invite, "--valid --ca --mount --cluster",
+      "invite a new member",
+      "Writes an invitation for NAME that can be used once, by default within an hour.",
+      "vstackfs cluster invite client/laptop" },
+    { "cluster join", "FILE [DIR]", cli_cluster_join, "", "accept an invitation",
+      "Creates a key in DIR, has the cluster sign it, and prints how to start the member.",
+      "vstackfs cluster join client-laptop.invitation" },
+    { "cluster revoke", "NAME", cli_cluster_revoke, "--ca --mount --cluster",
+      "revoke a member's certificates",
+      "All members reject the current certificates of NAME within a minute.",
+      "vstackfs cluster revoke client/laptop" },
+
+    { "web", "[MOUNT]", cli_web,
+      "--listen --web-users --web-tls --insecure-lan --mount --cluster --key-file",
+      "serve the web interface",
+      "Serves a mount until it is unmounted. With --cluster, it uses a private mount.",
+      "vstackfs web /mnt/videos --listen 127.0.0.1:8080", .task = "Web interface",
+      .operand_is_mount = true },
+    { "web-user", "", NULL, "", "manage the users of the web interface",
+      "Each user has a password and a role: watch, upload or administer.",
+      "vstackfs web-user list" },
+    { "web-user add", "NAME", cli_web_user_add, "--role --web-users",
+      "add a user or change a password",
+      "Reads the password from the terminal or from standard input.",
+      "vstackfs web-user add anna --role upload" },
+    { "web-user role", "NAME ROLE", cli_web_user_change, "--web-users", "change a user's role",
+      "ROLE is watch, upload or administer.",
+      "vstackfs web-user role anna administer" },
+    { "web-user remove", "NAME", cli_web_user_change, "--web-users", "remove a user",
+      "The user can no longer sign in.",
+      "vstackfs web-user remove anna" },
+    { "web-user list", "", cli_web_user_list, "--json --web-users", "list the users",
+      "Prints the role and name of each user.",
+      "vstackfs web-user list" },
+    { "web-link", "[VIDEO]", cli_web_link, "--valid --at --end-all --web-users",
+      "create a link to one video",
+      "Anyone with the link can play VIDEO without signing in, until the link expires.",
+      "vstackfs web-link /mnt/videos/wedding.mkv --at https://nas:8443" },
+    { "web-cert", "DIR [NAME]...", cli_web_cert, "--force",
+      "create a certificate for the web interface",
+      "Creates a certificate for these host names or addresses in DIR, unless there is one, and "
+      "prints its fingerprint.",
+      "vstackfs web-cert /etc/vstack/web nas.local 192.168.1.10" },
+
+    { "bench", "[DIR] [TEST]...", cli_bench,
+      "--size --write-dir --keep --streams --bitrate --minutes --file --cluster --key-file "
+      "--policy --json", "measure the speed of a directory",
+      "Measures any directory or, with --cluster instead of DIR, a temporary mount. The tests "
+      "are write, read, random, seek, readers, uploads, first-frame, small and play. By default "
+      "all run, or only play if one of its options is given.",
+      "vstackfs bench /mnt/videos write read --size 4G", .task = "Testing and help" },
+    { "drill", "[ID=FAULT]... [VIDEO]...", cli_drill,
+      "--seed --streams --seconds --real --json --mount", "test playback while nodes fail",
+      "Plays videos while nodes fail, and reports stalls and failed reads. FAULT is dead, "
+      "frozen, slow or wrong. Nodes, faults and videos that are not given are chosen at random. "
+      "Without --real the faults are simulated, and no stored data changes.",
+      "vstackfs drill n1=dead n4=slow --seconds 60", .is_strict = true,
+      .notes = CHECK_CODES("Playback stalled or a read failed.") },
+    { "help", "[COMMAND] [SUBCOMMAND]", cli_help, "", "show the help of a command",
+      "The same as vstackfs COMMAND --help. See also man vstackfs-COMMAND.",
+      "vstackfs help node replace" },
+    { NULL },
+};
+/* clang-format on */
