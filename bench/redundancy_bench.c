@@ -25,7 +25,7 @@ struct film {
 };
 
 static const struct vs_redundancy usual = { VS_RED_RS, 3, 2 };
-static const struct redundancy_domains domains = { { 5 } };
+static const struct redundancy_domains domains = { .of = { 5 } };
 
 static double stored(const struct vs_redundancy *red)
 {

@@ -69,8 +69,9 @@ static void status_print_tolerance(const struct vs_json *t)
     if (cli_number(t, "machines") > 0)
         printf(", or any %llu of %llu machines", cli_number(t, "machines"),
                cli_number(t, "of_machines"));
-    else if (cli_number(t, "disks") > 0 && vs_json_get(t, "machines") != NULL)
-        printf(", but not of a machine (%llu in use)", cli_number(t, "of_machines"));
+    else if (vs_json_get(t, "machines") != NULL)
+        printf(", %s of a machine (%llu in use)", cli_number(t, "disks") > 0 ? "but not" : "nor",
+               cli_number(t, "of_machines"));
     putchar('\n');
 }
 

@@ -58,6 +58,7 @@ static struct vs_json *view_json(const struct cluster_json *file, const char *cl
 
     verdict_make(&facts, &verdict);
     verdict_to_json(&verdict, j);
+    verdict_tolerance_to_json(&facts, j);
     if (facts.repair.is_known)
         vs_json_set(j, "repair", repair_report_json(&facts.repair));
     vs_json_set_text(j, "cluster", cluster_file);

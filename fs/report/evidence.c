@@ -178,11 +178,10 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
     f->chunks_lost = t->census.lost;
     f->chunks_gone = t->census.gone;
     f->lost_files = t->lost_files;
-    f->tolerates_no_disk = t->census.tolerates.disks == 0;
+    f->tolerates = t->census.tolerates;
     vs_json_set_u64(e->report, "chunks", t->census.chunks);
     vs_json_set_u64(e->report, "chunks_degraded", t->census.degraded);
     vs_json_set_u64(e->report, "chunks_lost", t->census.lost);
-    vs_json_set(e->report, "tolerates", tolerance_json(&t->census.tolerates));
     if (age_ns >= 0)
         vs_json_set_u64(e->report, "chunks_counted_s_ago", (uint64_t)(age_ns / VS_NS_PER_S));
     return true;

@@ -6,7 +6,8 @@
  * it. So the chunks fit if there is a flow of (k + m) * S from domains to devices: any such flow
  * can be divided into single chunks (McNaughton's wrap-around rule, 1959). With the largest such S,
  * k * S more bytes of film fit. If each domain is on one device, the condition is that the sum of
- * min(free, domains on it * S) over all devices is at least (k + m) * S. */
+ * min(free, domains on it * S) over all devices is at least (k + m) * S. A machine with a limit
+ * takes at most m * S bytes in all its domains together. */
 #include "fs/report/statfs.h"
 #include "common/base/err.h"
 #include "meta/inventory/store_domains.h"
@@ -23,6 +24,8 @@ struct statfs_flow {
     uint64_t flow[STORE_SET_MAX][STORE_SET_MAX];
     /* sums of `flow` for each domain and each device */
     uint64_t from[STORE_SET_MAX], to[STORE_SET_MAX];
+    uint64_t machine[STORE_SET_MAX]; /* of each domain; 0 if it has no limit */
+    unsigned m;
 };
 
 static unsigned statfs_index(uint64_t *list, unsigned *count, uint64_t what)
@@ -45,10 +48,23 @@ static void statfs_flow_init(struct statfs_flow *f, const struct statfs_store *s
         unsigned device = statfs_index(f->device, &f->devices, stores[i].device);
 
         f->on[domain][device] = true;
+        f->machine[domain] = stores[i].machine;
         if (stores[i].free_bytes > f->free[device])
             /* Each store adds its own preallocated space. */
             f->free[device] = stores[i].free_bytes;
     }
+}
+
+/* Return how much more domain i may send, by its own limit `s` and that of its machine. */
+static uint64_t statfs_flow_left(const struct statfs_flow *f, uint64_t s, unsigned i)
+{
+    uint64_t left = f->m * s;
+
+    if (f->machine[i] == 0)
+        return s - f->from[i];
+    for (unsigned other = 0; other < f->domains; other++)
+        left -= f->machine[other] == f->machine[i] ? f->from[other] : 0;
+    return left < s - f->from[i] ? left : s - f->from[i];
 }
 
 /* Find the shortest augmenting path, from a domain that sends less than `s` to a device with room
@@ -61,8 +77,8 @@ static int statfs_flow_way(const struct statfs_flow *f, uint64_t s, int *via_dom
     for (unsigned d = 0; d < f->devices; d++)
         via_device[d] = -1;
     for (unsigned i = 0; i < f->domains; i++) {
-        via_domain[i] = f->from[i] < s ? -1 : -2;
-        if (f->from[i] < s)
+        via_domain[i] = statfs_flow_left(f, s, i) > 0 ? -1 : -2;
+        if (via_domain[i] == -1)
             queue[tail++] = i;
     }
     while (head < tail) {
@@ -94,8 +110,8 @@ static void statfs_flow_send(struct statfs_flow *f, uint64_t s, int last, const 
     for (; via_domain[i] >= 0; d = via_domain[i], i = via_device[d])
         if (f->flow[i][via_domain[i]] < most)
             most = f->flow[i][via_domain[i]];
-    if (s - f->from[i] < most)
-        most = s - f->from[i];
+    if (statfs_flow_left(f, s, (unsigned)i) < most)
+        most = statfs_flow_left(f, s, (unsigned)i);
     f->from[i] += most;
     f->to[last] += most;
     for (d = last, i = via_device[d];; d = via_domain[i], i = via_device[d]) {
@@ -132,6 +148,7 @@ uint64_t statfs_film_bytes(const struct statfs_store *stores, unsigned count, un
     if (up == 0 || (up == 1 && total > 1))
         return 0;
     statfs_flow_init(&f, stores, count);
+    f.m = n - k;
     while (low < high) { /* This searches for the largest `s` that fits. */
         uint64_t mid = low + (high - low + 1) / 2;
 
@@ -143,36 +160,40 @@ uint64_t statfs_film_bytes(const struct statfs_store *stores, unsigned count, un
     return k * low;
 }
 
-static unsigned statfs_stores(struct vsfs *fs, struct statfs_store *ret)
+static unsigned statfs_stores(struct store_set *set, bool has_limit, struct statfs_store *ret)
 {
     unsigned count = 0;
 
-    for (unsigned i = 0; i < fs->stores.count; i++) {
-        const struct store_set_entry *e = &fs->stores.entries[i];
+    for (unsigned i = 0; i < set->count; i++) {
+        const struct store_set_entry *e = &set->entries[i];
         struct store_health h;
 
-        store_set_health(&fs->stores, i, &h);
+        store_set_health(set, i, &h);
         if (h.state == STORE_UP && atomic_load(&e->takes) < STORE_TAKES_NOTHING)
-            ret[count++] = (struct statfs_store){ store_domain(e, i), h.device, h.free_bytes };
+            ret[count++] = (struct statfs_store){ store_domain(e, i), h.device, h.free_bytes,
+                                                  has_limit ? h.machine : 0 };
     }
     return count;
 }
 
+uint64_t statfs_free_bytes(struct store_set *set)
+{
+    const struct store_domains domains = store_domains(set);
+    struct statfs_store stores[STORE_SET_MAX];
+    unsigned count = statfs_stores(set, domains.spreads, stores);
+
+    return statfs_film_bytes(stores, count, domains.width, domains.known.of[VS_PLACE_ANY]);
+}
+
 int statfs_fill(struct vsfs *fs, struct statvfs *ret)
 {
-    struct statfs_store stores[STORE_SET_MAX];
     struct meta_req req = { .op = META_STATS };
     int r = meta_call(fs->meta, &req);
-    struct store_domains domains;
-    unsigned count;
     uint64_t avail;
 
     if (r < 0)
         return r;
-    count = statfs_stores(fs, stores);
-    domains = store_domains(&fs->stores);
-    avail = statfs_film_bytes(stores, count, domains.usable, domains.known.of[VS_PLACE_ANY]) /
-            STATFS_BLOCK;
+    avail = statfs_free_bytes(&fs->stores) / STATFS_BLOCK;
     if (meta_client_is_full(fs->meta))
         avail = 0;
     *ret = (struct statvfs){ .f_bsize = STATFS_BLOCK,

@@ -239,6 +239,7 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
     f.nodes = nodes = status_nodes(fs, &fragment_bytes);
     verdict_make(&f, verdict);
     verdict_to_json(verdict, j);
+    verdict_tolerance_to_json(&f, j);
     vs_json_set_bool(j, "metadata_full", is_metadata_full(&f));
     vs_json_set_text(j, "mountpoint", fs->opt.mountpoint);
     vs_json_set_text(j, "data", fs->opt.data_dir);

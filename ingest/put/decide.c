@@ -50,8 +50,9 @@ static void map_of(struct placement_map *map, const struct up_candidate *stores,
     placement_clear(map);
     for (unsigned i = 0; i < count; i++)
         VS_ASSERT(stores[i].is_leaving ||
-                  placement_add(map, i + 1, domain_of(stores, i), stores[i].place,
-                                stores[i].free_bytes + 1, (usable >> i & 1) != 0) == 0);
+                  placement_add_on(map, stores[i].machine, i + 1, domain_of(stores, i),
+                                   stores[i].place, stores[i].free_bytes + 1,
+                                   (usable >> i & 1) != 0) == 0);
 }
 
 /* Order the chosen stores by their entries, but begin with a different one each turn, so that reads
@@ -72,6 +73,15 @@ static void order_by_turn(const struct placement *p, uint64_t turn, struct up_pl
         ret->entry[i] = (uint8_t)sorted[(turn + i) % n];
 }
 
+/* Only the usual form gets narrower for the sake of machines. Another one was chosen by the owner.
+ */
+static struct vs_redundancy form_on(const struct placement_map *map, const struct look *look)
+{
+    return placement_form(look->form,
+                          look->form == &usual_form ? placement_width(map) : map->domains_usable,
+                          map->domains_known);
+}
+
 static int place_on(const struct up_candidate *stores, unsigned count, uint64_t turn,
                     uint32_t chunk_bytes, struct look look, struct up_placement *ret)
 {
@@ -80,6 +90,7 @@ static int place_on(const struct up_candidate *stores, unsigned count, uint64_t 
     struct vs_redundancy whole, red;
     struct placement_map map;
     unsigned domains;
+    bool must_spread;
     struct placement p;
 
     for (unsigned i = 0; i < count; i++) {
@@ -90,14 +101,16 @@ static int place_on(const struct up_candidate *stores, unsigned count, uint64_t 
     }
     map_of(&map, stores, count, reachable);
     domains = map.domains_usable;
-    whole = placement_form(look.form, domains, map.domains_known);
+    whole = form_on(&map, &look);
+    must_spread =
+        map.machines >= PLACEMENT_MACHINES_SAFE && placement_spreads(map.slots_usable, &whole);
     /* Fewer domains mean longer fragments, which fit on fewer stores: repeat until nothing
      * changes. */
     for (;;) {
         uint64_t kept = 0, needed;
 
         map_of(&map, stores, count, usable);
-        red = placement_form(look.form, map.domains_usable, map.domains_known);
+        red = form_on(&map, &look);
         if (red.kind == VS_RED_NONE)
             break;
         needed = vs_ec_fragment_bytes(chunk_bytes, red.k) + UP_RECORD_EXTRA_BYTES;
@@ -113,6 +126,9 @@ static int place_on(const struct up_candidate *stores, unsigned count, uint64_t 
         return -ENOSPC;
     if (red.kind == VS_RED_NONE)
         return -EIO;
+    /* A machine that is away returns, but a full one would leave the chunk exposed for good. */
+    if (must_spread && !placement_spreads(map.slots_usable, &red))
+        return -ENOSPC;
     VS_ASSERT(placement_choose(&map, &id, &red, &p) == 0 && p.verdict == PLACEMENT_AS_ASKED);
     ret->red = red;
     order_by_turn(&p, turn, ret);
@@ -148,11 +164,24 @@ static bool place_on_disks(const struct up_candidate *stores, unsigned count, ui
     return place_on(stores, count, turn, chunk_bytes, look, ret) == 0 && ret->red.m >= usual_form.m;
 }
 
+/* Return the usual form: 3+2, unless the machines call for 2+2. */
+static struct vs_redundancy best_form(const struct up_candidate *stores, unsigned count)
+{
+    struct placement_map map;
+
+    map_of(&map, stores, count, 0);
+    if (map.unknown == 0 && map.domains_known > PLACEMENT_NARROW_WIDTH &&
+        placement_is_narrow(&map, map.slots_known))
+        return placement_form(&usual_form, PLACEMENT_NARROW_WIDTH, map.domains_known);
+    return usual_form;
+}
+
 int up_choose_stores(const struct up_candidate *stores, unsigned count, uint64_t turn,
                      uint32_t chunk_bytes, const struct vs_form *form, bool may_wait,
                      struct up_placement *ret)
 {
     struct look look = { .form = &usual_form };
+    struct vs_redundancy best;
     struct up_placement more;
     int r;
 
@@ -163,9 +192,10 @@ int up_choose_stores(const struct up_candidate *stores, unsigned count, uint64_t
     if (form->red.kind != VS_RED_NONE &&
         place_as_asked(stores, count, turn, chunk_bytes, form, ret))
         return 0;
+    best = best_form(stores, count);
     r = place_on(stores, count, turn, chunk_bytes, look, ret);
     look.suspect_too = true;
-    if (!is_form(r, ret, &usual_form)) {
+    if (!is_form(r, ret, &best)) {
         int e = place_on(stores, count, turn, chunk_bytes, look, &more);
 
         if (e == 0)
@@ -175,8 +205,30 @@ int up_choose_stores(const struct up_candidate *stores, unsigned count, uint64_t
     look.silent_too = true;
     if (r == -EIO && may_wait)
         r = place_on(stores, count, turn, chunk_bytes, look, ret);
-    ret->is_weak = !is_form(r, ret, &usual_form);
+    ret->is_weak = !is_form(r, ret, &best);
     return r;
+}
+
+unsigned up_choose_copies(const struct up_candidate *stores, unsigned count, uint64_t usable,
+                          unsigned turn, unsigned want, uint8_t ret[])
+{
+    unsigned chosen = 0;
+    struct placement_map map;
+
+    map_of(&map, stores, count, usable);
+    /* The first round takes one store of each machine, and the second one any. */
+    for (unsigned n = map.machines > 1 ? 0 : count; n < 2 * count && chosen < want; n++) {
+        unsigned i = (turn + n) % count;
+        bool takes = (usable >> i & 1) != 0;
+
+        for (unsigned c = 0; n < count && c < chosen; c++)
+            takes = takes && stores[ret[c]].machine != stores[i].machine;
+        if (!takes)
+            continue;
+        ret[chosen++] = (uint8_t)i;
+        usable &= ~(UINT64_C(1) << i);
+    }
+    return chosen;
 }
 
 enum up_next_step up_step_after_put(const enum up_put_state *puts, unsigned count)

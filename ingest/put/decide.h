@@ -51,33 +51,40 @@ struct up_candidate {
     enum vs_place place;
     /* Its disk is almost full: it gets nothing that belongs elsewhere and would soon move. */
     bool is_filling;
-    uint64_t domain; /* number of its failure domain, or 0 if it is alone in one */
+    uint64_t domain;  /* number of its failure domain, or 0 if it is alone in one */
+    uint64_t machine; /* 0 if it is not known */
     uint64_t free_bytes;
 };
 
 struct up_placement {
     struct vs_redundancy red;
-    bool is_weak;               /* neither the requested form nor 3+2 was possible */
+    bool is_weak;               /* neither the requested nor the usual form was possible */
     unsigned count;             /* k+m */
     uint8_t entry[VS_EC_N_MAX]; /* index of the store of each fragment */
 };
 
-/* Choose form and stores, with at most one fragment in each failure domain. The form is `form`, if
- * the usable domains allow exactly that. What belongs into a bucket is written to disks first, if
- * these have room and alone survive as many losses as usual: whoever copies a film does not wait
- * for the network, and the healer (meta/repair/heal.h) moves it. Otherwise, or if its kind is
- * VS_RED_NONE, it is the usual one: 3+2, or the strongest form that the domains allow. If there are
+/* Choose form and stores, with at most one fragment in each failure domain and, if the machines
+ * that can be reached allow it, at most m on each machine. The form is `form`, if the usable
+ * domains allow exactly that. What belongs into a bucket is written to disks first, if these have
+ * room and alone survive as many losses as usual: whoever copies a film does not wait for the
+ * network, and the healer (meta/repair/heal.h) moves it. Otherwise, or if its kind is VS_RED_NONE,
+ * it is the usual one: 3+2, or the strongest form that the domains and machines allow. If there are
  * more than five, weighted rendezvous hashing on free space chooses five (meta/model/placement.h).
  * `turn`, a number of the chunk, is its key, and decides which of them gets fragment 0. Suspect
  * stores are used if 3+2 is impossible without them; silent ones only if no form is possible
  * without them, and not at all if `may_wait` is false.
  *
  *   Errors  -ENOSPC  too few have space: no form, or only copies where coding was possible (copies
- *                    take more space than what was refused)
+ *                    take more space than what was refused), or a crowded machine
  *           -EIO     too few are up */
 int up_choose_stores(const struct up_candidate *stores, unsigned count, uint64_t turn,
                      uint32_t chunk_bytes, const struct vs_form *form, bool may_wait,
                      struct up_placement *ret);
+
+/* Choose up to `want` stores for whole copies among those with a bit in `usable`, beginning at
+ * entry `turn`, and on different machines as far as possible. Returns their number. */
+unsigned up_choose_copies(const struct up_candidate *stores, unsigned count, uint64_t usable,
+                          unsigned turn, unsigned want, uint8_t ret[]);
 
 enum up_put_state { UP_PUT_WAITING, UP_PUT_DURABLE, UP_PUT_FAILED };
 

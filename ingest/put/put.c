@@ -38,6 +38,7 @@ unsigned up_stores_get_health(struct upload_env *env, struct up_candidate stores
                                    .place = health.place,
                                    .is_filling = health.free_bytes < health.total_bytes / 20,
                                    .domain = atomic_load(&e->domain),
+                                   .machine = health.machine,
                                    .free_bytes = health.free_bytes };
     }
     return count;

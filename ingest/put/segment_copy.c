@@ -155,15 +155,14 @@ static void copy_choose(struct segment_copy *c)
     struct upload_env *env = c->env;
     unsigned count = up_stores_get_health(env, looked);
     unsigned turn = c->count > 0 ? (unsigned)(vs_id_seq(&c->item[0].id) % (count + 1)) : 0;
+    uint64_t usable = 0;
 
     VS_LOCK_SCOPE(&env->lock);
-    for (unsigned i = 0; i < count && c->asked < SEGMENT_COPY_STORES; i++) {
-        unsigned e = (turn + i) % count;
-
+    for (unsigned e = 0; e < count; e++)
         if (looked[e].up && !looked[e].closed && !looked[e].silent &&
             !up_store_record_locked(env, e)->silent)
-            c->entry[c->asked++] = (uint8_t)e;
-    }
+            usable |= UINT64_C(1) << e;
+    c->asked = up_choose_copies(looked, count, usable, turn, SEGMENT_COPY_STORES, c->entry);
     /* Without a copy no salvage finds the file, so a bucket that is slow or away is waited for. */
     for (unsigned e = 0; e < count && c->asked == 0; e++)
         if (looked[e].up && !looked[e].closed && looked[e].place == VS_PLACE_BUCKET)

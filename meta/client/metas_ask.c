@@ -18,6 +18,7 @@ void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
                     const struct vs_json *j)
 {
     const char *of, *role, *disk = vs_json_get_text(j, "disk");
+    const char *machine = vs_json_get_text(j, "machine");
     struct vs_id whose;
     bool has_majority = true;
     uint64_t id;
@@ -35,6 +36,7 @@ void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
         snprintf(m->role, sizeof(m->role), "%.15s", role != NULL ? role : "");
         vs_version_copy(m->version, vs_json_get_text(j, "version"));
         m->has_applied = vs_json_get_u64(j, "applied_slot", &m->applied) == 0;
+        m->machine = machine != NULL ? strtoull(machine, NULL, 16) : 0;
         m->is_full = vs_json_get(j, "full") != NULL;
         (void)vs_json_get_bool(j, "majority", &has_majority);
         m->has_leader = has_majority;

@@ -38,6 +38,7 @@ struct meta_replica_status {
     bool has_leader; /* it votes, and hears from a leader */
     bool is_in_step; /* it also has applied what the leader had when the inquiry began */
     char version[VS_VERSION_BYTES]; /* of its program; "" if it reports none */
+    uint64_t machine;               /* its device_machine(); 0 if it reports none */
     bool has_applied;
     uint64_t applied;            /* last slot of the journal that it has applied */
     struct repair_report repair; /* progress of the repair; only the leader reports it */

@@ -22,6 +22,10 @@ struct vs_json *repair_report_json(const struct repair_report *r)
     vs_json_set_u64(j, "chunks_elsewhere", r->elsewhere);
     if (r->left_s > 0)
         vs_json_set_u64(j, "seconds_left", r->left_s);
+    if (r->tolerates.is_known)
+        vs_json_set(j, "tolerates", tolerance_json(&r->tolerates));
+    if (r->is_counting)
+        vs_json_set_bool(j, "counting", true);
     return j;
 }
 
@@ -47,6 +51,8 @@ struct repair_report repair_report_read(const struct vs_json *j)
     (void)vs_json_get_u64(j, "moved_bytes", &r.moved_bytes);
     (void)vs_json_get_u64(j, "chunks_elsewhere", &r.elsewhere);
     (void)vs_json_get_u64(j, "seconds_left", &r.left_s);
+    r.tolerates = tolerance_read(vs_json_get(j, "tolerates"));
+    (void)vs_json_get_bool(j, "counting", &r.is_counting);
     return r;
 }
 

@@ -5,7 +5,7 @@
 #ifndef VS_META_CLIENT_REPAIR_REPORT_H
 #define VS_META_CLIENT_REPAIR_REPORT_H
 
-#include "common/base/json.h"
+#include "meta/client/tolerance_report.h"
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -30,12 +30,14 @@ struct repair_report {
     uint64_t moved_bytes; /* bytes written for that */
     /* estimated seconds until all damaged chunks are repaired; 0 when unknown */
     uint64_t left_s;
+    struct tolerance tolerates; /* of the chunks; only a metadata replica counts it */
+    bool is_counting;           /* It does, and has no result yet. */
 };
 
 /* {"state":"idle"|"looking"|"healing","chunks_due":..,"chunks_waiting":..,"chunks_healed":..,
  * "written_bytes":..,"read_bytes":..,"chunks_to_recode":..,"chunks_recoded":..,"recoded_bytes":..,
  * "chunks_to_move":..,"chunks_moved":..,"moved_bytes":..,"chunks_elsewhere":..,
- * "seconds_left":..} */
+ * "seconds_left":..,"tolerates":{..},"counting":true} */
 struct vs_json *repair_report_json(const struct repair_report *r);
 /* Read a report. Missing members are 0; if `j` is NULL, `is_known` is false. */
 struct repair_report repair_report_read(const struct vs_json *j);

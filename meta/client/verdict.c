@@ -267,9 +267,12 @@ static void add_remark(const struct verdict_facts *f, struct verdict *v)
     } else if (f->is_single_device) {
         advise(v, "all nodes are on one disk: this survives corruption, not the loss of that "
                   "disk");
-    } else if (f->tolerates_no_disk && nodes_that(f, "bucket").count == 0) {
+    } else if (f->tolerates.is_known && f->tolerates.disks == 0 &&
+               nodes_that(f, "bucket").count == 0) {
         advise(v, "several nodes share a disk, whose loss would lose videos; give each node a disk "
                   "of its own");
+    } else if (verdict_has_two_machines(f)) {
+        verdict_remark_two_machines(f, v);
     } else {
         advise(v, "all is well");
     }
@@ -319,6 +322,7 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
         rule_too_few_nodes,
         rule_redundancy,
         rule_not_counted,
+        verdict_rule_machines,
     };
 
     *ret = (struct verdict){ .state = VERDICT_OK, .cause = "none" };

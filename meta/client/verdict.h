@@ -63,15 +63,15 @@ struct verdict_facts {
     bool uploads_fail;        /* too few failure domains accept new data */
     bool others_take_all;     /* the nodes that are up can hold what the others held */
     bool is_single_device;    /* all nodes are on one disk */
-    bool tolerates_no_disk;   /* the loss of some disk or object store would lose a chunk */
     bool is_one_object_store; /* all nodes are buckets of one provider */
     const char *setting;      /* why a scheme of `vstackfs redundancy config` is impossible */
 
     /* ---- the chunks ---- */
     enum verdict_count count;
     uint64_t chunks_degraded, chunks_lost;
-    uint64_t chunks_gone; /* lost chunks that stay lost when all nodes are back */
-    int64_t lost_files;   /* 0 or less when unknown */
+    uint64_t chunks_gone;       /* lost chunks that stay lost when all nodes are back */
+    int64_t lost_files;         /* 0 or less when unknown */
+    struct tolerance tolerates; /* by the count; without one, that in `repair` is used */
     struct repair_report repair;
 };
 
@@ -85,5 +85,8 @@ const char *verdict_state_text(enum verdict_state state);
 
 /* Set the members state, cause and advice of a report. */
 void verdict_to_json(const struct verdict *v, struct vs_json *report);
+/* Set the member `tolerates`, if it is known (meta/client/tolerance_report.h). Its `machines` takes
+ * the metadata into account, and `data_machines` does not. */
+void verdict_tolerance_to_json(const struct verdict_facts *f, struct vs_json *report);
 
 #endif

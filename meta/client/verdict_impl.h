@@ -47,4 +47,10 @@ verdict_rule_fn verdict_rule_mount_silent, verdict_rule_metadata_down, verdict_r
 
 struct verdict_group verdict_replicas_down(const struct verdict_facts *f);
 
+/* ---- meta/client/verdict_machines.c ---- */
+
+verdict_rule_fn verdict_rule_machines, verdict_remark_two_machines;
+/* Say whether there are two machines, and neither may fail. */
+bool verdict_has_two_machines(const struct verdict_facts *f);
+
 #endif

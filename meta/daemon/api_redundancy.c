@@ -51,6 +51,7 @@ static int domains_of(struct meta_server *m, struct redundancy_domains *ret)
     int err = nodes != NULL ? meta_call(m->meta, &r) : -ENOMEM;
     struct placement_map map;
 
+    *ret = (struct redundancy_domains){ .is_narrow = false }; /* Nor does it know the machines. */
     placement_clear(&map);
     for (uint32_t i = 0; err == 0 && i < r.nodes_count; i++) {
         const struct ns_node *n = &nodes[i];

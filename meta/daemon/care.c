@@ -82,6 +82,7 @@ static struct leader_work *leader_work_begin(const struct meta_care *c)
                                           .exec = w->ops,
                                           .compute = w->http_exec,
                                           .clock = &vs_clock_system,
+                                          .counts_tolerance = true,
                                           .repair_after_ns = c->config.repair_after_ns };
 
         r = node_follow_start(&w->follow, &follow);

@@ -6,6 +6,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/device.h"
 #include "meta/client/ending.h"
 #include "meta/client/wire.h"
 #include "meta/daemon/care.h"
@@ -24,12 +25,14 @@ struct vs_json *meta_health_json(struct meta_server *m)
     struct http_server_stats http;
     struct repair_report repair;
     struct ending ending;
-    char cluster[VS_ID_TEXT_BYTES];
+    char cluster[VS_ID_TEXT_BYTES], machine[17];
 
     http_server_stats(m->http, &http);
     vs_id_to_text(&m->meta->cluster, cluster);
     vs_json_set_u64(j, "id", m->id);
     vs_json_set_text(j, "cluster", cluster);
+    snprintf(machine, sizeof(machine), "%016llx", (unsigned long long)device_machine());
+    vs_json_set_text(j, "machine", machine);
     vs_json_set_u64(j, "incarnation", m->meta->inc);
     vs_json_set_u64(j, "replicas", meta_peers_count(&m->peers));
     vs_json_set_text(j, "state", meta_peers_report(&m->peers, j) ? "up" : "no-majority");

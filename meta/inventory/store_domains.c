@@ -3,6 +3,8 @@
 #include "common/base/assert.h"
 #include "meta/model/placement.h"
 
+static const struct vs_redundancy widest = { VS_RED_RS, 3, 2 };
+
 /* Count the domains of the stores in one place. A store whose place is not known yet may be in
  * it. */
 static void count(struct store_set *set, enum vs_place place, struct placement_map *ret)
@@ -15,9 +17,9 @@ static void count(struct store_set *set, enum vs_place place, struct placement_m
         store_set_health(set, i, &h);
         if (store_set_counts(set, i, h.place) &&
             (place == VS_PLACE_ANY || h.place == VS_PLACE_ANY || h.place == place))
-            VS_ASSERT(placement_add(ret, i + 1, store_domain(e, i), h.place, 1,
-                                    h.state == STORE_UP &&
-                                        atomic_load(&e->takes) != STORE_TAKES_NOTHING) == 0);
+            VS_ASSERT(placement_add_on(ret, h.machine, i + 1, store_domain(e, i), h.place, 1,
+                                       h.state == STORE_UP &&
+                                           atomic_load(&e->takes) != STORE_TAKES_NOTHING) == 0);
     }
 }
 
@@ -25,18 +27,26 @@ struct store_domains store_domains(struct store_set *set)
 {
     struct store_domains ret = { .usable = 0 };
     struct placement_map map;
+    struct vs_redundancy red;
 
     for (unsigned place = VS_PLACE_ANY; place < VS_PLACES; place++) {
         count(set, (enum vs_place)place, &map);
         ret.known.of[place] = map.domains_known;
-        ret.usable = place == VS_PLACE_ANY ? map.domains_usable : ret.usable;
+        if (place != VS_PLACE_ANY)
+            continue;
+        ret.usable = map.domains_usable;
+        ret.width = placement_width(&map);
+        ret.known.is_narrow = placement_is_narrow(&map, map.slots_known);
+        ret.known.may_be_narrow = map.machines > 0 &&
+                                  map.machines + map.unknown >= PLACEMENT_MACHINES_SAFE &&
+                                  !placement_spreads(map.slots_known, &widest);
+        red = placement_form(&widest, ret.width, map.domains_known);
+        ret.spreads = red.kind != VS_RED_NONE && placement_spreads(map.slots_usable, &red);
     }
     return ret;
 }
 
 struct vs_redundancy store_domains_form(const struct store_domains *d)
 {
-    const struct vs_redundancy asked = { VS_RED_RS, 3, 2 };
-
-    return placement_form(&asked, d->usable, d->known.of[VS_PLACE_ANY]);
+    return placement_form(&widest, d->width, d->known.of[VS_PLACE_ANY]);
 }

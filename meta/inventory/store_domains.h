@@ -8,6 +8,8 @@
 
 struct store_domains {
     unsigned usable; /* domains that have a store which accepts data now */
+    unsigned width;  /* how many of them decide the scheme; see placement_width() */
+    bool spreads;    /* A new chunk has at most m fragments on each machine. */
     struct redundancy_domains known;
 };
 

@@ -2,6 +2,7 @@
  * node has one disk. Otherwise a fragment may be counted twice, which errs on the safe side. */
 #include "meta/inventory/tolerance.h"
 #include "meta/inventory/store_domains.h"
+#include <string.h>
 
 _Static_assert(VS_EC_N_MAX <= 64 && STORE_SET_MAX <= 64, "fragments are bits of a uint64_t");
 
@@ -81,13 +82,25 @@ static struct disk_set disks_of(struct store_set *stores, const struct store_hea
     return store_health_disks(h);
 }
 
+/* Return the cheapest default scheme that has at most m fragments on each machine. */
+static struct vs_redundancy scheme_for(const struct placement_map *map)
+{
+    const struct vs_redundancy widest = { VS_RED_RS, 3, 2 };
+
+    if (map->slots_known[1] < 2)
+        return (struct vs_redundancy){ VS_RED_NONE, 0, 0 };
+    return placement_form(&widest, map->slots_known[2], map->slots_known[2]);
+}
+
 void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
 {
     const struct store_domains domains = store_domains(stores);
+    struct placement_map map;
 
     m->count = 0;
     m->has_chunks = false;
-    m->worst = (struct tolerance){ .has_machines = true };
+    m->worst = (struct tolerance){ .is_known = true, .has_machines = true };
+    placement_clear(&map);
     for (unsigned i = 0; i < stores->count; i++) {
         struct tolerance_node *n = &m->nodes[m->count];
         struct store_health h;
@@ -95,6 +108,8 @@ void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
         store_set_health(stores, i, &h);
         if (h.state == STORE_DOWN || store_set_is_removed(stores, i))
             continue;
+        (void)placement_add_on(&map, h.machine, i + 1, store_domain(&stores->entries[i], i),
+                               h.place, 1, true); /* It fits, and its number is new. */
         if (h.machine == 0 && h.place == VS_PLACE_BUCKET)
             h.machine = h.device;
         *n = (struct tolerance_node){ .node = stores->entries[i].node,
@@ -104,7 +119,34 @@ void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
         m->worst.has_machines = m->worst.has_machines && h.machine != 0;
         m->count++;
     }
+    memcpy(m->slots, map.slots_known, sizeof(m->slots));
     assume_new_chunk(m, store_domains_form(&domains).m);
+    if (domains.spreads && m->worst.machines == 0)
+        m->worst.machines = 1;
+    m->worst.scheme = scheme_for(&map);
+    m->of_new = m->worst;
+}
+
+static uint64_t stored_bytes(const struct vs_redundancy *red, uint32_t chunk_bytes)
+{
+    return (uint64_t)vs_ec_fragment_bytes(chunk_bytes, red->k) * ((unsigned)red->k + red->m);
+}
+
+/* Count what a chunk needs in order to survive the loss of a machine. */
+static void count_remedy(struct tolerance_map *m, const struct place_value *v)
+{
+    uint64_t now, then;
+
+    if (v->state != PLACE_LIVE || m->worst.scheme.kind == VS_RED_NONE)
+        return;
+    if (placement_spreads(m->slots, &v->red)) {
+        m->worst.to_spread++;
+        return;
+    }
+    now = stored_bytes(&v->red, v->chunk_bytes);
+    then = stored_bytes(&m->worst.scheme, v->chunk_bytes);
+    m->worst.to_recode++;
+    m->worst.extra_bytes += then > now ? then - now : 0;
 }
 
 void tolerance_map_add(struct tolerance_map *m, const struct place_value *v, uint64_t present)
@@ -129,18 +171,7 @@ void tolerance_map_add(struct tolerance_map *m, const struct place_value *v, uin
         m->worst.disks = disk_losses;
     if (!m->has_chunks || machine_losses < m->worst.machines)
         m->worst.machines = machine_losses;
+    if (machine_losses == 0)
+        count_remedy(m, v);
     m->has_chunks = true;
-}
-
-struct vs_json *tolerance_json(const struct tolerance *t)
-{
-    struct vs_json *j = vs_json_object();
-
-    vs_json_set_u64(j, "disks", t->disks);
-    vs_json_set_u64(j, "of_disks", t->of_disks);
-    if (t->has_machines) {
-        vs_json_set_u64(j, "machines", t->machines);
-        vs_json_set_u64(j, "of_machines", t->of_machines);
-    }
-    return j;
 }

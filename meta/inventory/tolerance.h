@@ -8,15 +8,10 @@
 #ifndef VS_META_INVENTORY_TOLERANCE_H
 #define VS_META_INVENTORY_TOLERANCE_H
 
-#include "common/base/json.h"
+#include "meta/client/tolerance_report.h"
 #include "meta/model/place_value.h"
+#include "meta/model/placement.h"
 #include "node/store/store_set.h"
-
-struct tolerance {
-    unsigned disks, machines;       /* that may fail */
-    unsigned of_disks, of_machines; /* that hold a node which is not down */
-    bool has_machines; /* false if a node of an older version does not report its own */
-};
 
 /* The nodes that are not down, with their hardware. */
 struct tolerance_map {
@@ -26,16 +21,14 @@ struct tolerance_map {
         uint64_t domain;
         struct disk_set disks, machine;
     } nodes[STORE_SET_MAX];
-    /* Results. Before the first chunk they are those of the worst placement of a new chunk. */
-    struct tolerance worst;
+    unsigned slots[VS_EC_M_MAX + 1]; /* slots_known of their placement_map */
+    struct tolerance of_new;         /* of the worst placement of a new chunk */
+    struct tolerance worst;          /* of the chunks; `of_new` before the first one */
     bool has_chunks;
 };
 
 void tolerance_map_init(struct tolerance_map *m, struct store_set *stores);
 /* Count a chunk in m->worst. Bit f of `present` is set if fragment f can be read. */
 void tolerance_map_add(struct tolerance_map *m, const struct place_value *v, uint64_t present);
-
-/* {"disks":..,"of_disks":..,"machines":..,"of_machines":..}; the last two may be missing. */
-struct vs_json *tolerance_json(const struct tolerance *t);
 
 #endif

@@ -1,7 +1,7 @@
 /* placement: chooses the storage nodes for the fragments of a chunk.
  *
  * Happy path: a time is drawn for each node, and the nodes with the earliest times get the
- * fragments, one node per failure domain.
+ * fragments, one node per failure domain and, if possible, at most m per machine.
  * Failure modes: with too few domains the chunk gets less redundancy or is refused; two fragments
  * never go to one domain. */
 #include "meta/model/placement.h"
@@ -11,6 +11,7 @@
 #include "common/base/mix.h"
 
 #include <math.h>
+#include <stddef.h>
 #include <string.h>
 
 uint64_t placement_domain(const char *name)
@@ -25,11 +26,46 @@ uint64_t placement_domain(const char *name)
 
 void placement_clear(struct placement_map *map)
 {
-    map->count = map->domains_known = map->domains_usable = 0;
+    memset(map, 0, offsetof(struct placement_map, places));
+}
+
+/* Number the machine of a new node, and count the slots that it adds. */
+static void machine_add(struct placement_map *map, struct placement_place *p)
+{
+    unsigned known = 0, usable = 0; /* slots that its machine has already */
+
+    map->unknown += p->machine_id == 0 && p->place != VS_PLACE_BUCKET;
+    if (p->machine_id == 0)
+        return;
+    p->is_known_slot = true;
+    p->is_usable_slot = p->weight > 0;
+    for (const struct placement_place *other = map->places; other < p; other++) {
+        if (other->domain == p->domain) {
+            p->is_known_slot = p->is_known_slot && !other->is_known_slot;
+            p->is_usable_slot = p->is_usable_slot && !other->is_usable_slot;
+        }
+        if (other->machine_id != p->machine_id)
+            continue;
+        p->machine = other->machine;
+        known += other->is_known_slot;
+        usable += other->is_usable_slot;
+    }
+    if (p->machine == 0)
+        p->machine = (uint16_t)++map->machines;
+    for (unsigned m = 1; m <= VS_EC_M_MAX; m++) {
+        map->slots_known[m] += p->is_known_slot && known < m;
+        map->slots_usable[m] += p->is_usable_slot && usable < m;
+    }
 }
 
 int placement_add(struct placement_map *map, uint32_t node, uint64_t domain, enum vs_place place,
                   uint64_t weight, bool usable)
+{
+    return placement_add_on(map, 0, node, domain, place, weight, usable);
+}
+
+int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node, uint64_t domain,
+                     enum vs_place place, uint64_t weight, bool usable)
 {
     struct placement_place *p = &map->places[map->count];
     /* whether the domain was added before, and has a node that takes data */
@@ -38,6 +74,7 @@ int placement_add(struct placement_map *map, uint32_t node, uint64_t domain, enu
     if (map->count == PLACEMENT_NODES_MAX || node == 0 || domain == 0)
         return -EINVAL;
     *p = (struct placement_place){ .node = node,
+                                   .machine_id = machine,
                                    .domain = (uint16_t)map->domains_known,
                                    .place = (uint8_t)place,
                                    .weight = usable ? (double)weight : 0,
@@ -53,6 +90,7 @@ int placement_add(struct placement_map *map, uint32_t node, uint64_t domain, enu
     }
     map->domains_known += !known;
     map->domains_usable += p->weight > 0 && !served;
+    machine_add(map, p);
     map->count++;
     return 0;
 }
@@ -61,12 +99,13 @@ void placement_limit(const struct placement_map *map, enum vs_place place,
                      struct placement_map *ret)
 {
     placement_clear(ret);
+    ret->weight_min = map->weight_min;
     for (unsigned i = 0; i < map->count; i++) {
         const struct placement_place *p = &map->places[i];
 
-        VS_ASSERT(placement_add(ret, p->node, p->named, (enum vs_place)p->place,
-                                (uint64_t)p->weight,
-                                place == VS_PLACE_ANY || p->place == place) == 0);
+        VS_ASSERT(placement_add_on(ret, p->machine_id, p->node, p->named, (enum vs_place)p->place,
+                                   (uint64_t)p->weight,
+                                   place == VS_PLACE_ANY || p->place == place) == 0);
     }
 }
 
@@ -84,6 +123,34 @@ struct vs_redundancy placement_form(const struct vs_redundancy *asked, unsigned 
     if (asked->kind == VS_RED_RS && usable == 4)
         return (struct vs_redundancy){ VS_RED_RS, 2, 2 };
     return (struct vs_redundancy){ VS_RED_REPLICATE, 1, (uint8_t)(usable - 1) };
+}
+
+bool placement_spreads(const unsigned slots[], const struct vs_redundancy *red)
+{
+    return red->m <= VS_EC_M_MAX && slots[red->m] >= (unsigned)red->k + red->m;
+}
+
+bool placement_is_narrow(const struct placement_map *map, const unsigned slots[])
+{
+    return map->machines + (map->unknown > 0) >= PLACEMENT_MACHINES_SAFE &&
+           !placement_spreads(slots, &(struct vs_redundancy){ VS_RED_RS, 3, 2 });
+}
+
+unsigned placement_width(const struct placement_map *map)
+{
+    return map->domains_usable > PLACEMENT_NARROW_WIDTH &&
+                   placement_is_narrow(map, map->slots_usable)
+               ? PLACEMENT_NARROW_WIDTH
+               : map->domains_usable;
+}
+
+static const struct placement_place *place_of(const struct placement_map *map, uint32_t node)
+{
+    for (unsigned i = 0; i < map->count; i++) {
+        if (map->places[i].node == node)
+            return &map->places[i];
+    }
+    return NULL;
 }
 
 /* Hash an id. The ids of one owner differ only in a few low bits, so they are mixed well. */
@@ -111,15 +178,21 @@ struct race {
     /* drawn time of each node; INFINITY if it takes no new data */
     double when[PLACEMENT_NODES_MAX];
     bool taken[PLACEMENT_NODES_MAX]; /* domains that have a fragment already */
+    /* fragments that a machine should get at most; 0 if there are too few machines for that */
+    unsigned cap;
+    uint8_t held[PLACEMENT_NODES_MAX + 1]; /* fragments on each machine */
 };
 
-static void race_init(struct race *r, const struct placement_map *map, const struct vs_id *id)
+static void race_init(struct race *r, const struct placement_map *map, const struct vs_id *id,
+                      const struct vs_redundancy *red)
 {
     uint64_t hash = id_hash(id);
     double largest = 0; /* weight of a disk */
 
     r->map = map;
+    r->cap = placement_spreads(map->slots_known, red) ? red->m : 0;
     memset(r->taken, 0, sizeof(r->taken));
+    memset(r->held, 0, sizeof(r->held));
     for (unsigned i = 0; i < map->count; i++)
         if (map->places[i].place != VS_PLACE_BUCKET)
             largest = fmax(largest, map->places[i].weight);
@@ -132,9 +205,15 @@ static void race_init(struct race *r, const struct placement_map *map, const str
     }
 }
 
-/* Return the earliest node whose domain has no fragment yet, and mark the domain. 0: there is
- * none. */
-static uint32_t race_next(struct race *r)
+static void race_take(struct race *r, const struct placement_place *p)
+{
+    r->taken[p->domain] = true;
+    r->held[p->machine] += p->machine != 0;
+}
+
+/* Return the earliest node whose domain has no fragment yet, and mark it. With `within_cap` its
+ * machine must have fewer than r->cap. 0: there is none. */
+static uint32_t race_pick(struct race *r, bool within_cap)
 {
     const struct placement_place *best = NULL;
     double when = INFINITY;
@@ -142,15 +221,24 @@ static uint32_t race_next(struct race *r)
     for (unsigned i = 0; i < r->map->count; i++) {
         const struct placement_place *p = &r->map->places[i];
 
-        if (r->taken[p->domain] || r->when[i] >= when)
+        if (r->taken[p->domain] || r->when[i] >= when ||
+            (within_cap && (r->held[p->machine] >= r->cap || p->weight < r->map->weight_min)))
             continue;
         best = p;
         when = r->when[i];
     }
     if (best == NULL)
         return 0;
-    r->taken[best->domain] = true;
+    race_take(r, best);
     return best->node;
+}
+
+/* A fragment on a crowded machine is better than none. */
+static uint32_t race_next(struct race *r)
+{
+    uint32_t node = r->cap > 0 ? race_pick(r, true) : 0;
+
+    return node != 0 ? node : race_pick(r, false);
 }
 
 int placement_choose(const struct placement_map *map, const struct vs_id *id,
@@ -171,41 +259,34 @@ int placement_choose(const struct placement_map *map, const struct vs_id *id,
     ret->verdict = ret->red.kind == asked->kind && ret->red.k == asked->k && ret->red.m == asked->m
                        ? PLACEMENT_AS_ASKED
                        : PLACEMENT_DOWNGRADED;
-    race_init(&race, map, id);
+    race_init(&race, map, id, &ret->red);
     ret->count = (unsigned)ret->red.k + ret->red.m;
     for (unsigned i = 0; i < ret->count; i++) {
         ret->node[i] = race_next(&race);
         /* This cannot fail: placement_form() chooses no more fragments than there are domains. */
         VS_ASSERT(ret->node[i] != 0);
     }
+    ret->is_crowded = placement_is_crowded(map, &ret->red, ret->node);
     return 0;
 }
 
-static const struct placement_place *place_of(const struct placement_map *map, uint32_t node)
+int placement_refill(const struct placement_map *map, const struct vs_id *id,
+                     const struct vs_redundancy *red, uint32_t nodes[])
 {
-    for (unsigned i = 0; i < map->count; i++) {
-        if (map->places[i].node == node)
-            return &map->places[i];
-    }
-    return NULL;
-}
-
-int placement_refill(const struct placement_map *map, const struct vs_id *id, uint32_t nodes[],
-                     unsigned count)
-{
+    unsigned count = (unsigned)red->k + red->m;
     struct race race;
     int missing = 0;
 
     if (count > VS_EC_N_MAX)
         return -EINVAL;
-    race_init(&race, map, id);
+    race_init(&race, map, id, red);
     for (unsigned i = 0; i < count; i++) {
         const struct placement_place *p = place_of(map, nodes[i]);
 
         if (nodes[i] != 0 && p == NULL)
             return -EINVAL;
         if (p != NULL)
-            race.taken[p->domain] = true;
+            race_take(&race, p);
     }
     for (unsigned i = 0; i < count; i++) {
         if (nodes[i] == 0)
@@ -213,4 +294,60 @@ int placement_refill(const struct placement_map *map, const struct vs_id *id, ui
         missing += nodes[i] == 0;
     }
     return missing;
+}
+
+/* ---- machines ---- */
+
+static unsigned machine_of(const struct placement_map *map, uint32_t node)
+{
+    const struct placement_place *p = place_of(map, node);
+
+    return p != NULL ? p->machine : 0;
+}
+
+/* Count the fragments on a machine. The result is 0 if there are too few machines for a limit. */
+static unsigned held_by(const struct placement_map *map, const struct vs_redundancy *red,
+                        const uint32_t nodes[], unsigned machine)
+{
+    unsigned held = 0;
+
+    if (machine == 0 || !placement_spreads(map->slots_known, red))
+        return 0;
+    for (unsigned i = 0; i < (unsigned)red->k + red->m; i++)
+        held += machine_of(map, nodes[i]) == machine;
+    return held;
+}
+
+bool placement_is_crowded(const struct placement_map *map, const struct vs_redundancy *red,
+                          const uint32_t nodes[])
+{
+    for (unsigned i = 0; i < red->k; i++) /* One of any m+1 fragments is among these. */
+        if (held_by(map, red, nodes, machine_of(map, nodes[i])) > red->m)
+            return true;
+    return false;
+}
+
+uint32_t placement_spread(const struct placement_map *map, const struct vs_id *id,
+                          const struct vs_redundancy *red, const uint32_t nodes[], unsigned i)
+{
+    struct race race;
+
+    if (held_by(map, red, nodes, machine_of(map, nodes[i])) <= red->m)
+        return 0;
+    race_init(&race, map, id, red);
+    for (unsigned f = 0; f < (unsigned)red->k + red->m; f++) {
+        const struct placement_place *p = place_of(map, nodes[f]);
+
+        if (f != i && p != NULL)
+            race_take(&race, p);
+    }
+    return race_pick(&race, true);
+}
+
+bool placement_machine_takes(const struct placement_map *map, const struct vs_redundancy *red,
+                             const uint32_t nodes[], unsigned i, uint32_t to)
+{
+    unsigned machine = machine_of(map, to), held = held_by(map, red, nodes, machine);
+
+    return held == 0 || held < red->m || machine == machine_of(map, nodes[i]);
 }

@@ -6,6 +6,10 @@
  * ones win, one of each failure domain. So the choice needs no table, load follows the weights, and
  * when a node comes or goes, at most one of a chunk's nodes changes.
  *
+ * Machines are a second level. If they have enough failure domains for it, a machine gets at most m
+ * of the k+m fragments of a chunk, so that the chunk survives its loss. Otherwise, and if no other
+ * node has free space, machines do not matter.
+ *
  * The nodes that were chosen are written into the chunk's register. No fragment is found by
  * computing this again, so weights may change at any time.
  *
@@ -25,8 +29,20 @@ struct placement_map {
     unsigned count;
     unsigned domains_known;  /* number of domains that have a node */
     unsigned domains_usable; /* number of domains that have a node for new fragments */
+    unsigned machines;       /* number of different ones that are known */
+    unsigned unknown;        /* number of disks whose machine is not known */
+    /* At index m: how many fragments fit if a machine gets at most m; on all nodes whose machine is
+     * known, and on those that take new ones. It is a lower bound if a domain spans machines. */
+    unsigned slots_known[VS_EC_M_MAX + 1], slots_usable[VS_EC_M_MAX + 1];
+    /* A node with less weight is almost full, and never chosen for the sake of its machine. The
+     * owner may set this. */
+    double weight_min;
     struct placement_place {
         uint32_t node;
+        uint16_t machine; /* number of the machine, 1 .. machines; 0 if it is not known */
+        /* whether it stands for its domain in slots_known, and in slots_usable */
+        bool is_known_slot, is_usable_slot;
+        uint64_t machine_id;
         uint16_t domain; /* number of the domain, 0 .. domains_known - 1 */
         uint8_t place;   /* enum vs_place */
         double weight;   /* 0 when the node takes no new fragments */
@@ -48,6 +64,7 @@ struct placement {
     struct vs_redundancy asked;
     struct vs_redundancy red; /* VS_RED_NONE when the chunk is refused */
     unsigned domains_usable, domains_known;
+    bool is_crowded;            /* see placement_is_crowded() */
     unsigned count;             /* red.k + red.m; 0 when the chunk is refused */
     uint32_t node[VS_EC_N_MAX]; /* node of each fragment */
 };
@@ -61,6 +78,10 @@ struct placement {
 void placement_clear(struct placement_map *map);
 int placement_add(struct placement_map *map, uint32_t node, uint64_t domain, enum vs_place place,
                   uint64_t weight, bool usable);
+/* The same for a node on a known machine (common/os/device.h). 0: the node does not respond, is of
+ * an older version, or is a bucket that needs no machine. */
+int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node, uint64_t domain,
+                     enum vs_place place, uint64_t weight, bool usable);
 /* Copy a map, so that only the nodes of one place take new fragments. */
 void placement_limit(const struct placement_map *map, enum vs_place place,
                      struct placement_map *ret);
@@ -75,18 +96,45 @@ uint64_t placement_domain(const char *name);
 struct vs_redundancy placement_form(const struct vs_redundancy *asked, unsigned usable,
                                     unsigned known);
 
+#define PLACEMENT_MACHINES_SAFE 3 /* From so many on, new chunks survive the loss of a machine. */
+#define PLACEMENT_NARROW_WIDTH  4 /* fragments of 2+2 */
+
+/* Say whether the machines call for 2+2 instead of 3+2: there are three, but `slots` (slots_known
+ * or slots_usable) are too few for 3+2. Nodes whose machine is not known count as one more machine.
+ */
+bool placement_is_narrow(const struct placement_map *map, const unsigned slots[]);
+/* Return the `usable` for placement_form() that gives the default scheme of a new chunk. */
+unsigned placement_width(const struct placement_map *map);
+/* Say whether all fragments fit into `slots` (slots_known or slots_usable), at most m on each
+ * machine. */
+bool placement_spreads(const unsigned slots[], const struct vs_redundancy *red);
+
 /* Choose the redundancy and the nodes of a chunk. The caller must report a ret->verdict other than
  * PLACEMENT_AS_ASKED. -EINVAL: `asked` is no valid redundancy. */
 int placement_choose(const struct placement_map *map, const struct vs_id *id,
                      const struct vs_redundancy *asked, struct placement *ret);
 
-/* Choose new nodes for lost fragments. nodes[0 .. count) has the node of each fragment, and 0 for a
- * lost one. Each lost fragment gets the best usable node of a domain that has no other fragment of
- * the chunk. If there is none, it stays 0.
+/* In the functions below, nodes[] has the node of each fragment of a chunk with the scheme `red`.
+ */
+
+/* Choose new nodes for lost fragments, whose entry is 0. Each gets the best usable node of a domain
+ * that has no other fragment of the chunk, if possible on a machine with fewer than m. If there is
+ * none, it stays 0.
  *
  * Returns  the number of fragments that are still 0
  * Errors   -EINVAL: the map does not have a node, or there are too many fragments */
-int placement_refill(const struct placement_map *map, const struct vs_id *id, uint32_t nodes[],
-                     unsigned count);
+int placement_refill(const struct placement_map *map, const struct vs_id *id,
+                     const struct vs_redundancy *red, uint32_t nodes[]);
+
+/* Say whether a machine has more than m fragments, although the machines allow better. */
+bool placement_is_crowded(const struct placement_map *map, const struct vs_redundancy *red,
+                          const uint32_t nodes[]);
+/* If fragment i is on such a machine, return the best node for it on a machine with fewer than m.
+ * Otherwise, or if there is none, return 0. */
+uint32_t placement_spread(const struct placement_map *map, const struct vs_id *id,
+                          const struct vs_redundancy *red, const uint32_t nodes[], unsigned i);
+/* Say whether fragment i can move to node `to` without making another machine crowded. */
+bool placement_machine_takes(const struct placement_map *map, const struct vs_redundancy *red,
+                             const uint32_t nodes[], unsigned i, uint32_t to);
 
 #endif

@@ -30,14 +30,28 @@ struct vs_redundancy redundancy_usual(const struct redundancy_domains *domains)
     const struct vs_redundancy asked = { VS_RED_RS, 3, 2 };
     unsigned count = domains->of[VS_PLACE_ANY];
 
+    if (domains->is_narrow && count > PLACEMENT_NARROW_WIDTH)
+        count = PLACEMENT_NARROW_WIDTH;
     return placement_form(&asked, count, count);
+}
+
+/* Return the form of a chunk for which nothing is set, or nothing possible. */
+static struct vs_form default_form(const struct vs_form *has,
+                                   const struct redundancy_domains *domains)
+{
+    bool is_either =
+        has->red.kind == VS_RED_RS && has->red.m == 2 && has->red.k >= 2 && has->red.k <= 3;
+    bool stays =
+        is_either && domains->may_be_narrow && domains->of[VS_PLACE_ANY] > PLACEMENT_NARROW_WIDTH;
+
+    return (struct vs_form){ .red = stays ? has->red : redundancy_usual(domains) };
 }
 
 struct vs_form redundancy_form(const struct redundancy_rules *rules,
                                const struct redundancy_wish *wish, const struct vs_form *has,
                                const struct redundancy_domains *domains)
 {
-    const struct vs_form usual = { .red = redundancy_usual(domains) };
+    const struct vs_form usual = default_form(has, domains);
     const struct vs_form *want = &rules->cold;
 
     if (wish->set.red.kind != VS_RED_NONE)

@@ -52,6 +52,9 @@ struct redundancy_wish {
  * any store, the others with a store in that place. */
 struct redundancy_domains {
     unsigned of[VS_PLACES];
+    bool is_narrow; /* Only 2+2 survives the loss of a machine; see placement_is_narrow(). */
+    /* That is so, or may turn out so when the nodes that are down report their machines. */
+    bool may_be_narrow;
 };
 
 /* Return the redundancy of files for which nothing else is wanted. Kind VS_RED_NONE: there are no
@@ -64,7 +67,8 @@ static inline bool redundancy_is_safe(const struct vs_form *has, const struct vs
 }
 
 /* Return the form that a chunk should have, which is now stored as `has`. If the failure domains do
- * not allow the wanted form, it is the usual one. */
+ * not allow the wanted form, it is the usual one. But the machines alone never make a chunk change
+ * from 3+2 to 2+2: that takes more space, so the owner has to set it. */
 struct vs_form redundancy_form(const struct redundancy_rules *rules,
                                const struct redundancy_wish *wish, const struct vs_form *has,
                                const struct redundancy_domains *domains);

@@ -6,6 +6,7 @@
 void balance_clear(struct balance *b)
 {
     b->count = 0;
+    b->machines = NULL;
 }
 
 void balance_add(struct balance *b, uint32_t node, uint64_t domain, uint64_t used_bytes,
@@ -129,9 +130,11 @@ bool balance_choose(struct balance *b, const struct place_value *v, struct balan
     double bytes = (double)vs_ec_fragment_bytes(v->chunk_bytes, v->red.k);
     double best = BALANCE_END_PERCENT / 100.0;
     struct balance_store *holders[VS_EC_N_MAX], *from = NULL, *to = NULL;
+    uint32_t nodes[VS_EC_N_MAX];
 
     for (unsigned i = 0; i < count; i++) {
-        holders[i] = store_of(b, v->frag[i].node);
+        nodes[i] = v->frag[i].node;
+        holders[i] = store_of(b, nodes[i]);
         if (holders[i] == NULL)
             return false;
     }
@@ -139,7 +142,9 @@ bool balance_choose(struct balance *b, const struct place_value *v, struct balan
         for (unsigned i = 0; i < count; i++) {
             double gain = gain_of(holders[i], &b->at[n], bytes);
 
-            if (gain <= best || !may_take(&b->at[n], holders, count, i))
+            if (gain <= best || !may_take(&b->at[n], holders, count, i) ||
+                (b->machines != NULL &&
+                 !placement_machine_takes(b->machines, &v->red, nodes, i, b->at[n].node)))
                 continue;
             best = gain;
             from = holders[i];

@@ -29,6 +29,8 @@ struct balance_move {
 };
 
 struct balance {
+    /* The owner may set this: then no move makes a machine crowded. Not owned. */
+    const struct placement_map *machines;
     unsigned count;
     struct balance_store {
         uint32_t node;

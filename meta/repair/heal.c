@@ -58,6 +58,7 @@ struct heal {
     struct vs_redundancy usual; /* redundancy of most files with these domains */
     struct heal_forms forms;    /* which files should have another redundancy */
     struct heal_weak weak;
+    struct heal_count count;
     /* when to repeat the pass, and after which pause; 0 if not at all */
     int64_t retry_at_ns, retry_ns;
     uint64_t waiting;    /* number of chunks that this pass could not heal yet */
@@ -71,14 +72,13 @@ struct heal {
     bool is_running, is_stopping;
     struct repair_report report;
     uint64_t corrupt_taken; /* damaged records of all stores whose chunks were already listed */
-    int64_t began_ns;       /* time since which there are chunks to heal; 0 if there are none */
-    uint64_t began_done;    /* number of chunks that were healed before that time */
+    struct heal_estimate estimate;
 };
 
 /* ---- finding the chunks that need repair ---- */
 
 /* Say whether the chunk has a fragment on a store that is lost or to be emptied, or in the failure
- * domain of another one. */
+ * domain of another one, or on a crowded machine. */
 static bool must_move(const struct heal *h, const struct place_value *v)
 {
     for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++) {
@@ -96,6 +96,7 @@ static bool must_move(const struct heal *h, const struct place_value *v)
 static bool balance_look(struct heal *h, struct balance *ret)
 {
     balance_clear(ret);
+    ret->machines = &h->now.map;
     for (unsigned i = 0; i < h->now.count; i++) {
         const struct heal_store_now *n = &h->now.at[i];
         struct store_health health;
@@ -103,8 +104,7 @@ static bool balance_look(struct heal *h, struct balance *ret)
         if (n->state == HEAL_STORE_AWAY)
             return false;
         store_set_health(h->config.stores, i, &health);
-        balance_add(ret, n->node, store_domain(&h->config.stores->entries[i], i),
-                    health.payload_bytes, health.free_bytes,
+        balance_add(ret, n->node, n->domain, health.payload_bytes, health.free_bytes,
                     n->takes_data && health.place != VS_PLACE_BUCKET);
     }
     return balance_begin(ret, (unsigned)h->usual.k + h->usual.m, h->config.balance_bytes);
@@ -179,6 +179,7 @@ static void walk_begin(struct heal *h)
     h->has_progress = false;
     h->waiting = h->elsewhere = 0;
     h->is_due = false;
+    h->count.is_due = true;
     h->walked_ns = vs_now_ns(h->config.clock);
     h->retry_at_ns = 0;
     h->is_walking = chunk_walk_open(&h->walk, h->config.stores) == 0;
@@ -299,6 +300,7 @@ static void count_result(struct heal *h, const struct heal_result *result, enum 
     if (result->verdict != HEAL_WORK)
         return;
     h->has_progress = true;
+    heal_count_changed(&h->count, NULL);
     if (kind == HEAL_RECODE) {
         h->report.recoded++;
         h->report.recoded_bytes += result->written_bytes;
@@ -402,23 +404,6 @@ static bool may_recode(struct heal *h)
     return h->queue.waiting[HEAL_RECODE] > 0 && heal_forms_may_recode(&h->forms);
 }
 
-/* Estimate the seconds until `due` chunks are done, from the rate since the first of them was
- * begun. `done` is the number of such chunks since the start. */
-static uint64_t seconds_left(struct heal *h, uint64_t due, uint64_t done, int64_t now_ns)
-{
-    if (due == 0)
-        h->began_ns = 0;
-    if (due > 0 && (h->began_ns == 0 || done < h->began_done)) {
-        h->began_ns = now_ns;
-        h->began_done = done;
-    }
-    if (due == 0 || done == h->began_done)
-        return 0;
-    return (uint64_t)((double)(now_ns - h->began_ns) / (double)VS_NS_PER_S /
-                      (double)(done - h->began_done) * (double)due) +
-           1;
-}
-
 static void report_update(struct heal *h)
 {
     static const uint32_t none[HEAL_KINDS] = { 0 };
@@ -434,10 +419,12 @@ static void report_update(struct heal *h)
         h->corrupt_taken = corrupt;
     h->report.is_known = true;
     h->report.is_looking = h->is_walking || h->is_due;
+    h->report.tolerates = h->count.result;
+    h->report.is_counting = h->config.counts_tolerance && !h->count.result.is_known;
     h->report.due = due;
     h->report.recode_due = waiting[HEAL_RECODE] + heal_forms_waiting(&h->forms);
     h->report.move_due = waiting[HEAL_BALANCE];
-    h->report.left_s = seconds_left(h, due, h->report.healed, now_ns);
+    h->report.left_s = heal_estimate_seconds(&h->estimate, due, h->report.healed, now_ns);
     if (!h->is_walking && due == 0) {
         h->report.waiting = h->waiting;
         h->report.elsewhere = h->elsewhere;
@@ -452,11 +439,14 @@ static int64_t heal_step(struct heal *h)
     const struct heal_due *next;
     struct heal_work suspect = { .due.kind = HEAL_REPAIR };
     struct bad_frag bad;
+    bool is_counting;
 
     if (is_new && h->is_walking) {
         chunk_walk_close(&h->walk);
         h->is_walking = false;
     }
+    if (is_new)
+        heal_count_forget(&h->count);
     if (!h->is_walking)
         forms_look(h);
     h->is_due = h->is_due || is_new || now_ns - h->walked_ns >= HEAL_WALK_NS ||
@@ -465,6 +455,7 @@ static int64_t heal_step(struct heal *h)
         walk_begin(h);
     if (heal_weak_take(&h->weak, &h->now, &h->domains, &h->forms, &h->queue))
         h->is_due = true;
+    is_counting = h->config.counts_tolerance && heal_count_step(&h->count);
     if (bad_frags_take(&h->config.stores->bad_frags, &bad)) {
         suspect.due.id = bad.key.chunk;
         suspect.is_suspect = bad.status == -VS_ECORRUPT;
@@ -479,7 +470,7 @@ static int64_t heal_step(struct heal *h)
     } else if ((next = heal_queue_next(&h->queue, may_recode(h))) != NULL) {
         pause_ns = heal_next(h, next);
         pass_end(h);
-    } else {
+    } else if (!is_counting) {
         pause_ns = h->config.look_ns;
     }
     report_update(h);
@@ -535,7 +526,8 @@ int heal_start(struct heal **ret, const struct heal_config *config)
     h->forms = (struct heal_forms){ .meta = config->meta,
                                     .clock = config->clock,
                                     .look_ns = HEAL_FORMS_LOOKS * h->config.look_ns };
-    heal_weak_start(&h->weak, config->meta);
+    heal_count_init(&h->count, config->meta, config->stores, config->clock);
+    heal_weak_start(&h->weak, config->meta, config->counts_tolerance ? &h->count : NULL);
     pthread_mutex_init(&h->lock, NULL);
     pthread_cond_init(&h->ended, NULL);
     h->is_running = true;
@@ -574,6 +566,7 @@ void heal_stop(struct heal *h)
     if (h->is_walking)
         chunk_walk_close(&h->walk);
     heal_weak_stop(&h->weak);
+    heal_count_close(&h->count);
     heal_forms_close(&h->forms);
     chunk_fetch_env_close(&h->fetch);
     buf_pool_close(&h->mem);

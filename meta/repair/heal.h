@@ -43,6 +43,7 @@ struct heal_config {
     /* how many bytes two stores must differ by before fragments move to emptier ones; 0 means
      * BALANCE_BYTES_MIN */
     uint64_t balance_bytes;
+    bool counts_tolerance; /* for the report; a mount counts it itself */
     /* Called when these entries of the store set (one bit each) need an audit, because nothing
      * refers to some fragment there any more. May be NULL. */
     void (*leftover)(void *arg, uint64_t entries);

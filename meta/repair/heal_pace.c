@@ -1,5 +1,6 @@
 /* heal_pace: see the header. */
 #include "meta/repair/heal_pace.h"
+#include "common/base/clock.h"
 
 #define BUSY_RATIO 2.0
 #define FORGET     1.01 /* the best time grows so much with each chunk: disks and load change */
@@ -21,4 +22,19 @@ int64_t heal_pace_pause(struct heal_pace *p, uint64_t bytes, int64_t took_ns, un
         return 0;
     return took_ns < HEAL_PACE_PAUSE_MAX / HEAL_PACE_FACTOR ? HEAL_PACE_FACTOR * took_ns
                                                             : HEAL_PACE_PAUSE_MAX;
+}
+
+uint64_t heal_estimate_seconds(struct heal_estimate *e, uint64_t due, uint64_t done, int64_t now_ns)
+{
+    if (due == 0)
+        e->began_ns = 0;
+    if (due > 0 && (e->began_ns == 0 || done < e->began_done)) {
+        e->began_ns = now_ns;
+        e->began_done = done;
+    }
+    if (due == 0 || done == e->began_done)
+        return 0;
+    return (uint64_t)((double)(now_ns - e->began_ns) / (double)VS_NS_PER_S /
+                      (double)(done - e->began_done) * (double)due) +
+           1;
 }

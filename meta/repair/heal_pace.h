@@ -29,4 +29,15 @@ struct heal_pace {
  * still be lost before the chunk is. Returns the pause in ns. */
 int64_t heal_pace_pause(struct heal_pace *p, uint64_t bytes, int64_t took_ns, unsigned spare);
 
+/* Zeroed before the first use. */
+struct heal_estimate {
+    int64_t began_ns;    /* time since which there are chunks to heal; 0 if there are none */
+    uint64_t began_done; /* number of chunks that were healed before that time */
+};
+
+/* Estimate the seconds until `due` chunks are done, from the rate since the first of them was
+ * begun. `done` is the number of such chunks since the start. 0: unknown. */
+uint64_t heal_estimate_seconds(struct heal_estimate *e, uint64_t due, uint64_t done,
+                               int64_t now_ns);
+
 #endif

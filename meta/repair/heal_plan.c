@@ -47,17 +47,20 @@ struct vs_form heal_plan_form(const struct place_value *v, const struct placemen
 }
 
 /* Plan to code the chunk anew with the redundancy `want`. `there` has the stores where it belongs.
- * Returns false if there are too few domains. */
+ * Returns false if there are too few domains, or if a machine would be crowded and the chunk gains
+ * no parity by it. */
 static bool plan_form(const struct vs_id *id, const struct placement_map *there,
-                      const struct vs_redundancy *want, struct heal_plan *plan)
+                      const struct vs_form *want, struct heal_plan *plan)
 {
     struct placement p;
 
-    if (placement_choose(there, id, want, &p) < 0 ||
+    if (placement_choose(there, id, &want->red, &p) < 0 ||
         (p.verdict != PLACEMENT_AS_ASKED && PX_MUTANT != 35))
         return false;
+    if (p.is_crowded && want->red.m <= plan->red.m && want->place != VS_PLACE_BUCKET)
+        return false;
     plan->verdict = HEAL_WORK;
-    plan->red = *want;
+    plan->red = want->red;
     for (unsigned i = 0; i < p.count; i++) {
         plan->frag[i].step = HEAL_MOVE;
         plan->frag[i].to = p.node[i];
@@ -78,25 +81,40 @@ static bool is_crowded(const struct placement_map *map, const uint32_t nodes[], 
     return false;
 }
 
+static void nodes_of(const struct place_value *v, uint32_t ret[VS_EC_N_MAX])
+{
+    for (unsigned i = 0; i < VS_EC_N_MAX; i++)
+        ret[i] = i < (unsigned)v->red.k + v->red.m ? v->frag[i].node : 0;
+}
+
+bool heal_plan_is_crowded(const struct place_value *v, const struct placement_map *map)
+{
+    uint32_t nodes[VS_EC_N_MAX];
+
+    nodes_of(v, nodes);
+    return placement_is_crowded(map, &v->red, nodes);
+}
+
 bool heal_plan_can_part(const struct place_value *v, const struct placement_map *map)
 {
+    const struct vs_id any = { { 0 } }; /* The id decides which node it is, not if there is one. */
     unsigned count = (unsigned)v->red.k + v->red.m;
     uint32_t nodes[VS_EC_N_MAX];
-    bool crowded = false;
 
-    for (unsigned i = 0; i < count && map->domains_usable >= count; i++) {
-        nodes[i] = v->frag[i].node;
-        crowded = crowded || is_crowded(map, nodes, i);
-    }
-    return crowded;
+    nodes_of(v, nodes);
+    for (unsigned i = 0; i < count; i++)
+        if ((map->domains_usable >= count && is_crowded(map, nodes, i)) ||
+            placement_spread(map, &any, &v->red, nodes, i) != 0)
+            return true;
+    return false;
 }
 
 /* Choose a node for each fragment whose entry is 0, as far as there are places. */
-static void refill(const struct placement_map *map, const struct vs_id *id, uint32_t nodes[],
-                   unsigned count)
+static void refill(const struct placement_map *map, const struct vs_id *id,
+                   const struct vs_redundancy *red, uint32_t nodes[])
 {
     /* The map knows all nodes that are not 0, so this cannot fail. */
-    VS_ASSERT(placement_refill(map, id, nodes, count) >= 0);
+    VS_ASSERT(placement_refill(map, id, red, nodes) >= 0);
 }
 
 /* The stores of a chunk that keeps its redundancy. */
@@ -117,7 +135,8 @@ static bool is_elsewhere(const struct stores *s, uint32_t node)
 
 /* Choose the nodes of all fragments. Lost ones come first: they get any place rather than none.
  * Then those that can still be read leave a store that is being emptied, or a domain that has
- * another fragment, or a place where the chunk does not belong, if there is a node for them. */
+ * another fragment, or a place where the chunk does not belong, if there is a node for them.
+ * Last, fragments leave a crowded machine. */
 static void choose_nodes(const struct vs_id *id, const struct place_value *v,
                          const enum heal_frag state[], const struct stores *s, uint32_t nodes[])
 {
@@ -125,9 +144,9 @@ static void choose_nodes(const struct vs_id *id, const struct place_value *v,
 
     for (unsigned i = 0; i < count; i++)
         nodes[i] = may_stay(s->map, v->frag[i].node, state[i]) ? v->frag[i].node : 0;
-    refill(&s->there, id, nodes, count);
+    refill(&s->there, id, &v->red, nodes);
     if (PX_MUTANT != 40)
-        refill(s->map, id, nodes, count);
+        refill(s->map, id, &v->red, nodes);
     for (unsigned i = 0; i < count; i++) {
         bool must_leave = state[i] == HEAL_FRAG_LEAVING ||
                           (state[i] == HEAL_FRAG_THERE && is_crowded(s->map, nodes, i));
@@ -135,11 +154,17 @@ static void choose_nodes(const struct vs_id *id, const struct place_value *v,
         if (!must_leave && (state[i] != HEAL_FRAG_THERE || !is_elsewhere(s, nodes[i])))
             continue;
         nodes[i] = 0;
-        refill(&s->there, id, nodes, count);
+        refill(&s->there, id, &v->red, nodes);
         if (must_leave)
-            refill(s->map, id, nodes, count);
+            refill(s->map, id, &v->red, nodes);
         if (nodes[i] == 0)
             nodes[i] = v->frag[i].node;
+    }
+    for (unsigned i = count; i-- > 0 && PX_MUTANT != 41;) {
+        uint32_t to =
+            state[i] == HEAL_FRAG_THERE ? placement_spread(&s->there, id, &v->red, nodes, i) : 0;
+
+        nodes[i] = to != 0 ? to : nodes[i];
     }
 }
 
@@ -183,7 +208,7 @@ void heal_plan_make(const struct vs_id *id, const struct place_value *v,
     ret->spare = readable - v->red.k;
     placement_limit(map, s.place, &s.there);
     if (!vs_redundancy_same(&goal.red, &v->red)) {
-        if (plan_form(id, &s.there, &goal.red, ret))
+        if (plan_form(id, &s.there, &goal, ret))
             return;
         s.place = VS_PLACE_ANY; /* It moves when it can be coded anew. */
     }
@@ -200,6 +225,7 @@ void heal_plan_balance(const struct place_value *v, const struct placement_map *
 {
     const struct placement_place *to = place_of(map, move->to);
     unsigned count = (unsigned)v->red.k + v->red.m, moved = count;
+    uint32_t nodes[VS_EC_N_MAX];
 
     if (plan->verdict != HEAL_WHOLE || to == NULL || to->weight <= 0)
         return;
@@ -211,7 +237,8 @@ void heal_plan_balance(const struct place_value *v, const struct placement_map *
         else if (has == NULL || has->domain == to->domain)
             return;
     }
-    if (moved == count)
+    nodes_of(v, nodes);
+    if (moved == count || !placement_machine_takes(map, &v->red, nodes, moved, move->to))
         return;
     plan->frag[moved].step = HEAL_MOVE;
     plan->frag[moved].to = move->to;

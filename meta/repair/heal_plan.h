@@ -2,11 +2,11 @@
  *
  * A fragment whose store is up gets its bytes again there, under the key that the register names. A
  * fragment whose store is lost, or is being emptied, moves to another store, in a failure domain
- * that holds no other fragment of the chunk. A chunk that is to have another redundancy is coded
- * anew, all its fragments as the next generation. One that belongs into another place, such as a
- * bucket, moves there fragment by fragment. A fragment of a whole chunk may move to an emptier
- * store. Failure modes: without a spare domain the fragment stays as it is, and the plan says so;
- * with fewer than k readable fragments the chunk is lost.
+ * that holds no other fragment of the chunk. So do fragments of a crowded machine. A chunk that is
+ * to have another redundancy is coded anew, all its fragments as the next generation. One that
+ * belongs into another place, such as a bucket, moves there fragment by fragment. A fragment of a
+ * whole chunk may move to an emptier store. Failure modes: without a spare domain the fragment
+ * stays as it is, and the plan says so; with fewer than k readable fragments the chunk is lost.
  *
  * Pure. */
 #ifndef VS_META_REPAIR_HEAL_PLAN_H
@@ -61,8 +61,10 @@ struct vs_form heal_plan_form(const struct place_value *v, const struct placemen
 void heal_plan_make(const struct vs_id *id, const struct place_value *v,
                     const enum heal_frag state[], const struct placement_map *map,
                     const struct vs_form *want, struct heal_plan *ret);
-/* Say whether two fragments share a failure domain although there are enough domains for all. Then
- * heal_plan_make() parts them. */
+/* placement_is_crowded() for the nodes of `v`. */
+bool heal_plan_is_crowded(const struct place_value *v, const struct placement_map *map);
+/* Say whether two fragments share a failure domain although there are enough domains for all, or a
+ * fragment can leave a crowded machine. Then heal_plan_make() parts them. */
 bool heal_plan_can_part(const struct place_value *v, const struct placement_map *map);
 /* Add a move to an emptier store to the plan of a chunk that is whole. The plan stays as it is if
  * the chunk or its stores have changed, so that the move is no longer possible. */

@@ -9,7 +9,8 @@
 /* Where the copies are: the store that has number f, or STORE_SET_MAX. */
 struct copies {
     unsigned at[HEAL_SEGMENT_COPIES];
-    uint64_t has; /* the same, as bits of stores */
+    uint64_t has;    /* the same, as bits of stores */
+    uint64_t leaves; /* those of them whose copy is to move */
 };
 
 static bool stays(const struct heal_store_now *n)
@@ -35,13 +36,46 @@ static unsigned copies_staying(const struct heal_stores *now, uint64_t has)
     return count;
 }
 
+/* Say whether store i is on a known machine where none of the stores in `has` is. */
+static bool is_on_new_machine(const struct heal_stores *now, uint64_t has, unsigned i)
+{
+    for (unsigned other = 0; other < now->count; other++)
+        if ((has >> other & 1) != 0 && now->at[other].machine == now->at[i].machine)
+            return false;
+    return now->at[i].machine != 0;
+}
+
+/* Return the stores whose copies are to move: those that are being emptied, or else one of them if
+ * all are on one machine, and another machine has free space. */
+static uint64_t copies_leaving(const struct heal_stores *now, uint64_t has)
+{
+    const uint64_t first = has & (~has + 1);
+    uint64_t leaving = 0;
+    bool is_spread = false, can_spread = false;
+
+    for (unsigned i = 0; i < now->count; i++) {
+        const struct heal_store_now *n = &now->at[i];
+        bool is_elsewhere = is_on_new_machine(now, first, i);
+
+        if ((has >> i & 1) == 0) {
+            can_spread = can_spread || (is_elsewhere && now->roomy.places[i].weight > 0);
+            continue;
+        }
+        leaving |= (uint64_t)(n->state == HEAL_STORE_LEAVING) << i;
+        is_spread = is_spread || is_elsewhere || n->machine == 0;
+    }
+    return leaving == 0 && !is_spread && can_spread &&
+                   copies_staying(now, has) >= copies_wanted(now)
+               ? first
+               : leaving;
+}
+
 bool heal_segment_is_due(const struct heal_stores *now, uint64_t has)
 {
     if (has == 0)
         return false;
-    for (unsigned i = 0; i < now->count; i++)
-        if ((has >> i & 1) != 0 && now->at[i].state == HEAL_STORE_LEAVING)
-            return copies_wanted(now) > 0;
+    if (copies_leaving(now, has) != 0)
+        return copies_wanted(now) > 0;
     return copies_staying(now, has) < copies_wanted(now);
 }
 
@@ -92,6 +126,7 @@ static void copies_find(const struct heal_env *env, const struct vs_id *id, stru
             ret->has |= UINT64_C(1) << i;
         }
     }
+    ret->leaves = copies_leaving(env->now, ret->has);
 }
 
 /* One copy in memory. */
@@ -174,21 +209,25 @@ static int copies_read(const struct heal_env *env, const struct vs_id *id, const
     return r;
 }
 
-/* Write copies until there are enough, under the numbers that no staying store has. */
+/* Write copies until there are enough, under the numbers that no staying store has. The first
+ * round over the stores takes only machines without a copy. */
 static int copies_add(const struct heal_env *env, const struct vs_id *id, struct copies *c,
                       const struct segment_bytes *bytes)
 {
-    unsigned have = copies_staying(env->now, c->has), want = copies_wanted(env->now), f = 0;
+    const struct heal_stores *now = env->now;
+    unsigned have = copies_staying(now, c->has & ~c->leaves), want = copies_wanted(now), f = 0;
     int made = 0;
 
-    for (unsigned i = 0; i < env->now->count && have < want; i++) {
-        const struct heal_store_now *n = &env->now->at[i];
+    for (unsigned turn = 0; turn < 2 * now->count && have < want; turn++) {
+        unsigned i = turn % now->count;
+        const struct heal_store_now *n = &now->at[i];
         struct frag_key key = { .chunk = *id, .generation = 1 };
 
-        if (!n->takes_data || n->store == NULL || (c->has >> i & 1) != 0)
+        if (!n->takes_data || n->store == NULL || (c->has >> i & 1) != 0 ||
+            (turn < now->count && !is_on_new_machine(now, c->has & ~c->leaves, i)))
             continue;
         while (f < HEAL_SEGMENT_COPIES && c->at[f] != STORE_SET_MAX &&
-               stays(&env->now->at[c->at[f]]))
+               (c->leaves >> c->at[f] & 1) == 0)
             f++;
         if (f == HEAL_SEGMENT_COPIES)
             break;
@@ -203,7 +242,7 @@ static int copies_add(const struct heal_env *env, const struct vs_id *id, struct
     return have >= want ? made : -ENOSPC;
 }
 
-/* Remove the copies on stores that are to be emptied. */
+/* Remove the copies that have moved. */
 static int copies_drop(const struct heal_env *env, const struct vs_id *id, const struct copies *c)
 {
     int dropped = 0;
@@ -211,7 +250,7 @@ static int copies_drop(const struct heal_env *env, const struct vs_id *id, const
     for (unsigned i = 0; i < env->now->count; i++) {
         const struct heal_store_now *n = &env->now->at[i];
 
-        if ((c->has >> i & 1) == 0 || n->state != HEAL_STORE_LEAVING)
+        if ((c->leaves >> i & 1) == 0)
             continue;
         for (unsigned f = 0; f < HEAL_SEGMENT_COPIES; f++) {
             struct frag_key key = { *id, (uint8_t)f, 1 };

@@ -13,7 +13,8 @@
 
 #define HEAL_SEGMENT_COPIES 5
 
-/* Are there too few copies, or is one on a store that is to be emptied? Bit i of `has`: entry i of
+/* Are there too few copies, is one on a store that is to be emptied, or are all on one machine
+ * although there is another? Bit i of `has`: entry i of
  * the set has one. A segment without any copy is left alone: there is nothing to copy. */
 bool heal_segment_is_due(const struct heal_stores *now, uint64_t has);
 

@@ -45,16 +45,18 @@ static double speed_of(struct store_set *set, unsigned i)
     return fmin(fmax(node_view_gain(&view, &first), 1 / SPEED_MAX), SPEED_MAX);
 }
 
-static void map_add(struct heal_stores *s, const struct heal_store_now *n, uint64_t domain,
-                    double speed, const struct store_health *h)
+static void map_add(struct heal_stores *s, const struct heal_store_now *n, double speed,
+                    const struct store_health *h)
 {
     bool has_room = n->takes_data && h->free_bytes >= ROOM_BYTES;
     uint64_t copies = (uint64_t)((double)h->free_bytes * speed * speed) + 1;
 
-    VS_ASSERT(placement_add(&s->map, n->node, domain, h->place, h->free_bytes + 1, n->takes_data) ==
-                  0 &&
-              placement_add(&s->copies, n->node, domain, h->place, copies, has_room) == 0 &&
-              placement_add(&s->roomy, n->node, domain, h->place, h->free_bytes, has_room) == 0);
+    VS_ASSERT(placement_add_on(&s->map, n->machine, n->node, n->domain, h->place, h->free_bytes + 1,
+                               n->takes_data) == 0 &&
+              placement_add_on(&s->copies, n->machine, n->node, n->domain, h->place, copies,
+                               has_room) == 0 &&
+              placement_add_on(&s->roomy, n->machine, n->node, n->domain, h->place, h->free_bytes,
+                               has_room) == 0);
 }
 
 bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repair_after_ns,
@@ -64,6 +66,7 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
     bool is_new = count != s->count;
 
     placement_clear(&s->map);
+    s->map.weight_min = (double)ROOM_BYTES;
     placement_clear(&s->copies);
     placement_clear(&s->roomy);
     for (unsigned i = 0; i < count; i++) {
@@ -75,6 +78,8 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
         store_set_health(set, i, &h);
         *n = (struct heal_store_now){ .node = e->node,
                                       .store = atomic_load(&e->store),
+                                      .machine = h.machine,
+                                      .domain = store_domain(e, i),
                                       .down_since_ns = was.down_since_ns,
                                       .corrupt_records = h.corrupt_records };
         if (h.state != STORE_DOWN)
@@ -89,8 +94,9 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
              n->corrupt_records != was.corrupt_records))
             s->damaged |= UINT64_C(1) << i;
         is_new = has_left_over(n, &was, h.fragments, now_ns) || is_new || n->state != was.state ||
-                 n->store != was.store || n->takes_data != was.takes_data;
-        map_add(s, n, store_domain(e, i), speed_of(set, i), &h);
+                 n->store != was.store || n->takes_data != was.takes_data ||
+                 n->machine != was.machine || n->domain != was.domain;
+        map_add(s, n, speed_of(set, i), &h);
     }
     s->count = count;
     return is_new;

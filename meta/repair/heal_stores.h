@@ -27,6 +27,8 @@ struct heal_stores {
         enum heal_store state;
         struct chunk_store *store; /* not owned; NULL if it could not be opened */
         bool takes_data;
+        uint64_t domain;
+        uint64_t machine;         /* 0 if it is not known */
         int64_t down_since_ns;    /* time since which the store is down, while it is AWAY or GONE */
         uint64_t left;            /* number of fragments, while it is LEAVING */
         int64_t left_since_ns;    /* time since which it has been the same; 0: it was reported */

@@ -18,18 +18,22 @@ static void place_stored(void *arg, const struct vs_id *id, const void *value, s
 {
     struct heal_weak *w = arg;
     struct weak_chunk c = { .id = *id };
+    bool is_live = place_value_decode(value, len, &c.value) == 0 && c.value.state == PLACE_LIVE;
 
-    if (place_value_decode(value, len, &c.value) < 0 || c.value.state != PLACE_LIVE ||
-        fragments_of(&c.value.red) >= w->fragments)
+    if (w->count != NULL)
+        heal_count_changed(w->count, is_live ? &c.value : NULL);
+    if (!is_live)
         return;
     VS_LOCK_SCOPE(&w->lock);
+    if (fragments_of(&c.value.red) >= w->fragments && !heal_plan_is_crowded(&c.value, &w->map))
+        return;
     if (vs_buf_append(&w->found, &c, sizeof(c), HEAL_WEAK_MAX * sizeof(c)) < 0)
         w->has_overflowed = true;
 }
 
-void heal_weak_start(struct heal_weak *w, struct meta_client *meta)
+void heal_weak_start(struct heal_weak *w, struct meta_client *meta, struct heal_count *count)
 {
-    *w = (struct heal_weak){ .meta = meta };
+    *w = (struct heal_weak){ .meta = meta, .count = count };
     pthread_mutex_init(&w->lock, NULL);
     meta_watch_places(meta, place_stored, w);
 }
@@ -72,6 +76,9 @@ bool heal_weak_take(struct heal_weak *w, const struct heal_stores *stores,
     bool has_overflowed;
 
     w->fragments = fragments_of(&of_new);
+    pthread_mutex_lock(&w->lock);
+    w->map = stores->map;
+    pthread_mutex_unlock(&w->lock);
     if (stores->roomy.domains_usable < fragments_of(&usual))
         return false;
     has_overflowed = found_move(w, &found);
@@ -82,7 +89,8 @@ bool heal_weak_take(struct heal_weak *w, const struct heal_stores *stores,
         struct heal_due due = { .id = c->id, .kind = HEAL_REPAIR, .spare = has.red.m };
 
         due.want = heal_forms_want_new(forms, &c->id, c->value.session, &has, domains);
-        if (heal_is_weak(&has.red, &usual, &due.want))
+        if (heal_is_weak(&has.red, &usual, &due.want) ||
+            heal_plan_can_part(&c->value, &stores->map))
             heal_queue_add(queue, &due);
     }
     vs_buf_close(&found);

@@ -1,6 +1,7 @@
-/* heal_weak: finds new chunks that were stored with fewer fragments than new chunks should have,
- * because the writer could not reach some nodes. The repair (meta/repair/heal.h) may never see
- * these nodes down, and would then have no reason to check all chunks.
+/* heal_weak: finds new chunks that were stored with fewer fragments than new chunks should have, or
+ * with too many on one machine, because the writer could not reach some nodes. The repair
+ * (meta/repair/heal.h) may never see these nodes down, and would then have no reason to check all
+ * chunks.
  *
  * Happy path: this process's acceptor reports each placement that it stores (meta_watch_places()),
  * so nothing depends on the writer's survival. Short placements are kept. Those that survive fewer
@@ -15,6 +16,7 @@
 #ifndef VS_META_REPAIR_HEAL_WEAK_H
 #define VS_META_REPAIR_HEAL_WEAK_H
 
+#include "meta/repair/heal_count.h"
 #include "meta/repair/heal_queue.h"
 #include "meta/repair/heal_stores.h"
 #include "meta/tiering/heal_forms.h"
@@ -24,15 +26,17 @@
 
 struct heal_weak {
     struct meta_client *meta;
+    struct heal_count *count;   /* is told of each placement; may be NULL */
     _Atomic unsigned fragments; /* number that a new chunk should have; 0 while it is unknown */
     pthread_mutex_t lock;
     /* `lock` guards the fields from here on. */
-    struct vs_buf found; /* of struct weak_chunk */
+    struct placement_map map; /* a copy of that of the stores */
+    struct vs_buf found;      /* of struct weak_chunk */
     bool has_overflowed;
 };
 
 /* `w` must not move until heal_weak_stop(). */
-void heal_weak_start(struct heal_weak *w, struct meta_client *meta);
+void heal_weak_start(struct heal_weak *w, struct meta_client *meta, struct heal_count *count);
 void heal_weak_stop(struct heal_weak *w);
 
 /* Forget what was found, because a check of all chunks begins. */

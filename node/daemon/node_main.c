@@ -12,6 +12,7 @@
 #include "common/base/log.h"
 #include "common/cluster/identity_update.h"
 #include "common/http/watchdog.h"
+#include "common/os/device.h"
 #include "common/os/log_file.h"
 #include "common/os/sd_notify.h"
 #include "common/os/service.h"
@@ -188,6 +189,8 @@ int main(int argc, char **argv)
         fprintf(stderr, "vstack-node: %s\n", why);
         return 1;
     }
+    if (o.machine != NULL && o.machine[0] != '\0')
+        device_machine_set(o.machine);
     vs_service_begin(&waited);
     snprintf(name, sizeof(name), "node/%s", o.id);
     if ((o.tls != NULL && http_identity_load(o.tls, name, why) < 0) ||

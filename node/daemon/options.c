@@ -25,7 +25,11 @@ static const struct conf_option options[] = {
       "s3+URL/BUCKET/PREFIX?keys=FILE, where FILE holds the credentials.", .required = true },
     { "--existing", conf_switch, AT(existing),
       "Refuse an empty data directory, whose disk may not be mounted." },
-    { "--domain HOST/RACK", conf_text, AT(domain), "Failure domain: nodes that fail together." },
+    { "--machine NAME", conf_text, AT(machine),
+      "Name of this machine. Default: $VSTACK_MACHINE, or else the machine is detected." },
+    { "--domain HOST/RACK", conf_text, AT(domain),
+      "Failure domain: all its nodes together hold at most one fragment of a chunk. Machines need "
+      "none." },
     { "--cluster UUID", conf_uuid, AT(cluster), "Refuse data that belongs to another cluster." },
     { "--metas URL,URL", conf_text, AT(metas),
       "Metadata replicas to register with and to send a heartbeat every second." },

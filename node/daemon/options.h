@@ -7,6 +7,7 @@
 
 struct node_options {
     const char *id, *listen, *data, *domain; /* point into argv; `domain` is "" if not given */
+    const char *machine;                     /* NULL if not given */
     const char *cluster;                     /* uuid of the cluster as text; "" if not given */
     const char *metas, *url;                 /* "" if not given */
     /* size of a superblock; 0 means that the size of the file system decides */

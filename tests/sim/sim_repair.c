@@ -129,13 +129,77 @@ static bool could_move(const struct repair_sim *s, const struct repair_chunk *c,
     return false;
 }
 
+static const struct repair_store *store_of(const struct repair_sim *s, const struct repair_chunk *c,
+                                           unsigned i)
+{
+    return &s->store[repair_store_find(s, c->value.frag[i].node)];
+}
+
+static unsigned held_by(const struct repair_sim *s, const struct repair_chunk *c, uint64_t machine)
+{
+    unsigned held = 0;
+
+    for (unsigned i = 0; i < repair_count(&c->value.red); i++)
+        held += store_of(s, c, i)->machine == machine;
+    return held;
+}
+
+/* Count how many fragments surely fit if a machine gets at most m: each domain's first store. */
+static unsigned machine_slots(const struct repair_sim *s, unsigned m)
+{
+    unsigned held[REPAIR_STORES_MAX + 1] = { 0 }, slots = 0;
+
+    for (unsigned i = 0; i < s->stores; i++) {
+        bool is_first = !s->store[i].is_dead;
+
+        for (unsigned j = 0; j < i; j++)
+            is_first =
+                is_first && (s->store[j].is_dead || s->store[j].domain != s->store[i].domain);
+        slots += is_first && held[s->store[i].machine]++ < m;
+    }
+    return slots;
+}
+
+/* A machine has more than m fragments only if none of them can move to one that has fewer. */
+static void check_machines(struct repair_sim *s, unsigned chunk)
+{
+    const struct repair_chunk *c = &s->chunk[chunk];
+    unsigned count = repair_count(&c->value.red), m = c->value.red.m;
+
+    if (machine_slots(s, m) < count || !vs_redundancy_same(&c->value.red, &c->want.red))
+        return;
+    for (const struct repair_store *to = s->store; to < s->store + s->stores; to++) {
+        bool takes = !to->is_dead && !to->is_leaving && held_by(s, c, to->machine) < m &&
+                     (c->want.place == VS_PLACE_ANY || c->want.place == to->place);
+
+        for (unsigned i = 0; i < count; i++)
+            takes = takes && store_of(s, c, i)->domain != to->domain;
+        for (unsigned i = 0; takes && i < count; i++)
+            if (held_by(s, c, store_of(s, c, i)->machine) > m)
+                world_violation(s->w, "chunk %u does not survive the loss of machine %u", chunk,
+                                (unsigned)store_of(s, c, i)->machine);
+    }
+}
+
+/* Say whether the chunk keeps its form because the wanted one would crowd a machine. */
+static bool would_crowd(const struct repair_sim *s, const struct repair_chunk *c)
+{
+    struct placement_map map, there;
+    struct placement p;
+
+    repair_map(s, &map);
+    placement_limit(&map, (enum vs_place)c->want.place, &there);
+    return placement_choose(&there, &c->id, &c->want.red, &p) == 0 && p.is_crowded;
+}
+
 static void check_form(struct repair_sim *s, unsigned chunk)
 {
     const struct repair_chunk *c = &s->chunk[chunk];
     enum vs_place place = (enum vs_place)c->want.place;
     bool is_as_wanted = vs_redundancy_same(&c->value.red, &c->want.red);
 
-    if (!is_as_wanted && repair_domains(s, place, NULL) >= repair_count(&c->want.red))
+    if (!is_as_wanted && repair_domains(s, place, NULL) >= repair_count(&c->want.red) &&
+        !would_crowd(s, c))
         world_violation(s->w, "chunk %u does not have the form that it should", chunk);
     for (unsigned i = 0; is_as_wanted && i < repair_count(&c->value.red); i++)
         if (place != VS_PLACE_ANY &&
@@ -151,6 +215,7 @@ static void check_chunk(struct repair_sim *s, unsigned chunk)
     unsigned count = repair_count(&c->value.red);
 
     check_form(s, chunk);
+    check_machines(s, chunk);
     if (repair_good(s, chunk, &c->value, true) != count)
         world_violation(s->w, "chunk %u has %u of %u fragments in the end", chunk,
                         repair_good(s, chunk, &c->value, true), count);

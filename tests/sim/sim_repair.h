@@ -4,7 +4,8 @@
  * Two healers work at the same time, as when a leader was replaced and does not know it yet. Each
  * checks chunk after chunk and audits stores; meta/repair/heal_plan and meta/consensus/frag_rule
  * decide. They crash and pause at any point; their requests arrive late. Meanwhile users store,
- * delete and recode chunks, and stores go down, come back, are emptied, lose fragments or die.
+ * delete and recode chunks, and stores go down, come back, are emptied, lose fragments or die, and
+ * whole machines go down.
  *
  * Registers change atomically here, since another system simulates how (tests/sim/sim_reg.h). No
  * fault destroys so much that a chunk would be lost without an error of the repair. */
@@ -40,7 +41,7 @@ struct repair_frag {
 
 struct repair_store {
     uint32_t node;
-    uint64_t domain;
+    uint64_t domain, machine;
     enum vs_place place;
     bool is_up, is_leaving, is_dead;
     uint64_t down_since;
@@ -101,6 +102,7 @@ struct repair_healer {
 struct repair_sim {
     struct sim_world *w;
     unsigned chunks, stores;
+    unsigned machines; /* over which the stores are spread */
     uint64_t fault_us;
     bool is_last_audit; /* Each store is audited once more after the faults. */
     struct repair_chunk chunk[REPAIR_CHUNKS_MAX];

@@ -4,8 +4,9 @@
 #include "tests/sim/sim_repair.h"
 #include <string.h>
 
-#define DOWN_MAX    3
-#define DOMAINS_MIN 5 /* A chunk in the form 3+2 needs so many. */
+#define DOWN_MAX     3
+#define MACHINES_MAX 6
+#define DOMAINS_MIN  5 /* A chunk in the form 3+2 needs so many. */
 
 /* ---- looking ---- */
 
@@ -57,8 +58,9 @@ void repair_map(const struct repair_sim *s, struct placement_map *map)
     for (unsigned i = 0; i < s->stores; i++) {
         const struct repair_store *store = &s->store[i];
 
-        VS_ASSERT(placement_add(map, store->node, store->domain, store->place, 1,
-                                store->is_up && !store->is_leaving) == 0);
+        VS_ASSERT(placement_add_on(map, store->is_up ? store->machine : 0, store->node,
+                                   store->domain, store->place, 1,
+                                   store->is_up && !store->is_leaving) == 0);
     }
 }
 
@@ -244,14 +246,17 @@ void repair_store_add(struct repair_sim *s)
         return;
     memset(store, 0, sizeof(*store));
     store->node = s->stores + 1;
-    /* Some share the machine of another one. */
+    if (s->machines == 0)
+        s->machines = 1 + (unsigned)world_below(s->w, MACHINES_MAX);
+    store->machine = 1 + world_below(s->w, s->machines);
+    /* Some share the domain of another one. */
     store->domain = s->stores >= REPAIR_STORES_MIN && world_chance(s->w, 25)
                         ? s->store[world_below(s->w, s->stores)].domain
                         : s->stores + 1;
     store->place = world_chance(s->w, 30) ? VS_PLACE_BUCKET : VS_PLACE_DISK;
     store->is_up = true;
-    world_say(s->w, "store %u is new, a %s in domain %u", s->stores, vs_place_name(store->place),
-              (unsigned)store->domain);
+    world_say(s->w, "store %u is new, a %s in domain %u on machine %u", s->stores,
+              vs_place_name(store->place), (unsigned)store->domain, (unsigned)store->machine);
     s->stores++;
 }
 
@@ -273,6 +278,22 @@ static void store_up(struct repair_sim *s, struct repair_store *store)
     store->is_up = true;
     world_say(s->w, "store %u is up", (unsigned)(store - s->store));
     audit_by_all(s, (unsigned)(store - s->store));
+}
+
+/* All stores of a machine go down, or come back. */
+static void machine_switch(struct repair_sim *s, uint64_t machine, bool is_up)
+{
+    world_say(s->w, "machine %u is %s", (unsigned)machine, is_up ? "up" : "down");
+    for (struct repair_store *store = s->store; store < s->store + s->stores; store++) {
+        if (store->machine != machine || store->is_dead || store->is_up == is_up)
+            continue;
+        if (is_up) {
+            store_up(s, store);
+        } else {
+            store->is_up = false;
+            store->down_since = world_now(s->w);
+        }
+    }
 }
 
 static void store_dies(struct repair_sim *s, struct repair_store *store)
@@ -309,7 +330,9 @@ void repair_fault(struct repair_sim *s)
 
     if (store->is_dead)
         return;
-    if (what < 40 && !store->is_up)
+    if (what < (store->is_up ? 4 : 20))
+        machine_switch(s, store->machine, !store->is_up);
+    else if (what < 40 && !store->is_up)
         store_up(s, store);
     else if (what < 40)
         store_down(s, store);

@@ -50,5 +50,6 @@ const struct sim_mutant sim_mutants[] = {
     { 38, "reads", "a player counts as a copy for ever", 1 },
     { 39, "repair", "a fragment stays where its chunk does not belong", 1 },
     { 40, "repair", "a lost fragment waits for a store where its chunk belongs", 1 },
+    { 41, "repair", "fragments stay on a crowded machine", 1 },
 };
 const unsigned sim_mutants_count = sizeof(sim_mutants) / sizeof(sim_mutants[0]);

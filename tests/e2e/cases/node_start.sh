@@ -25,10 +25,11 @@ node_refused "cannot listen on 127.0.0.1:$DAEMON_PORT: Address already in use" \
 node_refused "another process uses $NODE_DATA" "${ARGS[@]}" 127.0.0.1:0
 equal "state" "$(node_health .state)" up
 equal "name" "$(node_health .id)" n1
-uuid=$(node_health .uuid)
+uuid=$(node_health .uuid) machine=$(node_health .machine)
 daemon_stop
 node_refused "is the directory of node n1, not of n2.*--id n1" --id n2 --listen 127.0.0.1:0 --data "$NODE_DATA"
-node_start --domain host1/rack2 --insecure-lan
+node_start --domain host1/rack2 --machine alpha --insecure-lan
+[ "$(node_health .machine)" != "$machine" ] || fail "--machine has no effect"
 equal "uuid after a restart" "$(node_health .uuid)" "$uuid"
 equal "domain" "$(node_health .domain)" host1/rack2
 daemon_stop

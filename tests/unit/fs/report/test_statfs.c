@@ -25,7 +25,7 @@ static uint64_t film_bytes(const struct device *d, unsigned count, unsigned up, 
 
     for (unsigned i = 0; i < count; i++)
         for (unsigned k = 0; k < d[i].stores; k++, n++)
-            stores[n] = (struct statfs_store){ n, d[i].device, d[i].free_bytes };
+            stores[n] = (struct statfs_store){ n, d[i].device, d[i].free_bytes, 0 };
     return statfs_film_bytes(stores, n, up, total);
 }
 
@@ -164,15 +164,17 @@ static void the_disks_of_one_domain_take_one_fragment_of_a_chunk(void **state)
     /* three machines with three disks each */
     struct statfs_store machines[9];
     /* five, of which one has a second, large disk */
-    const struct statfs_store uneven[] = { { 1, 1, 1000 }, { 2, 2, 1000 }, { 3, 3, 1000 },
-                                           { 4, 4, 1000 }, { 5, 5, 1000 }, { 5, 6, 9000 } };
+    const struct statfs_store uneven[] = {
+        { 1, 1, 1000, 0 }, { 2, 2, 1000, 0 }, { 3, 3, 1000, 0 },
+        { 4, 4, 1000, 0 }, { 5, 5, 1000, 0 }, { 5, 6, 9000, 0 }
+    };
     /* and four small ones besides a large one */
-    const struct statfs_store small[] = { { 1, 1, 300 },  { 2, 2, 1000 }, { 3, 3, 1000 },
-                                          { 4, 4, 1000 }, { 5, 5, 1000 }, { 1, 6, 200 } };
+    const struct statfs_store small[] = { { 1, 1, 300, 0 },  { 2, 2, 1000, 0 }, { 3, 3, 1000, 0 },
+                                          { 4, 4, 1000, 0 }, { 5, 5, 1000, 0 }, { 1, 6, 200, 0 } };
 
     (void)state;
     for (unsigned i = 0; i < 9; i++)
-        machines[i] = (struct statfs_store){ 1 + i / 3, i, 1000 };
+        machines[i] = (struct statfs_store){ 1 + i / 3, i, 1000, 0 };
     assert_int_equal(statfs_film_bytes(machines, 9, 3, 3), 3000); /* three copies */
     assert_int_equal(statfs_film_bytes(uneven, 6, 5, 5), 3000);
     assert_int_equal(statfs_film_bytes(small, 6, 5, 5), 1500);
@@ -181,8 +183,8 @@ static void the_disks_of_one_domain_take_one_fragment_of_a_chunk(void **state)
 static void a_disk_that_domains_share_is_counted_once(void **state)
 {
     /* 2 has nothing but the disk that 1 has as well; 1 has another one */
-    const struct statfs_store stores[] = { { 1, 1, 100 }, { 1, 2, 60 }, { 2, 2, 60 } };
-    const struct statfs_store more[] = { { 1, 1, 40 }, { 1, 2, 60 }, { 2, 2, 60 } };
+    const struct statfs_store stores[] = { { 1, 1, 100, 0 }, { 1, 2, 60, 0 }, { 2, 2, 60, 0 } };
+    const struct statfs_store more[] = { { 1, 1, 40, 0 }, { 1, 2, 60, 0 }, { 2, 2, 60, 0 } };
 
     (void)state;
     assert_int_equal(statfs_film_bytes(stores, 3, 2, 2), 60);

@@ -202,6 +202,38 @@ static void an_expiring_certificate_is_added_to_any_cause(void **state)
 
 #define RULE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
+static void three_machines_must_survive_one_with_chunks_and_metadata(void **state)
+{
+    struct fixture *x = *state;
+    struct tolerance *t = &x->f.repair.tolerates;
+
+    cluster(x);
+    for (unsigned i = 0; i < 3; i++)
+        x->replicas[i].machine = i + 1;
+    x->f.repair.is_counting = true;
+    check(x, "degraded", "not_counted", "fault tolerance is unknown");
+    x->f.repair.is_counting = false;
+    *t = (struct tolerance){ .is_known = true, .has_machines = true, .of_machines = 1 };
+    check(x, "degraded", "machine_data", "add disks on the other machines");
+    t->of_machines = 3;
+    t->scheme = (struct vs_redundancy){ VS_RED_RS, 2, 2 };
+    t->to_spread = 4;
+    check(x, "degraded", "machine_data", "4 chunks have too many fragments on one machine");
+    t->to_recode = 1;
+    t->extra_bytes = UINT64_C(3) << 39;
+    check(x, "degraded", "machine_data",
+          "1.5 TiB more disk space: `vstackfs redundancy config cold=rs:2+2`");
+    t->machines = 1;
+    check(x, "ok", "none", "all is well");
+    x->replicas[2].machine = 1;
+    check(x, "degraded", "machine_metadata", "2 of 3 metadata replicas are on one machine");
+    t->of_machines = 2;
+    check(x, "ok", "none", "only two machines: the loss of one can stop the metadata");
+    t->of_machines = 3;
+    x->replicas[2].machine = 0; /* an older version */
+    check(x, "ok", "none", "all is well");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -211,6 +243,8 @@ int main(void)
         RULE(replicas_must_follow_a_leader),
         RULE(remarks_leave_the_state_ok),
         RULE(an_expiring_certificate_is_added_to_any_cause),
+        cmocka_unit_test_setup_teardown(three_machines_must_survive_one_with_chunks_and_metadata,
+                                        setup, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -47,7 +47,10 @@ static void the_units_with_the_most_fragments_fail_first(void **state)
 {
     static const struct {
         struct hardware of[RIG_STORES];
-        struct tolerance is;
+        struct {
+            unsigned disks, machines, of_disks, of_machines;
+            bool has_machines;
+        } is;
     } rows[] = {
         { { { 1, 1 }, { 1, 1 }, { 1, 1 }, { 1, 1 }, { 1, 1 } }, { 0, 0, 1, 1, true } },
         { { { 1, 1 }, { 2, 2 }, { 3, 3 }, { 4, 4 }, { 5, 5 } }, { 2, 2, 5, 5, true } },

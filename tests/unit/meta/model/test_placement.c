@@ -347,7 +347,7 @@ static void refill_replaces_the_lost_fragments_and_no_other(void **state)
 
         memcpy(nodes, p.node, sizeof(nodes));
         nodes[1] = nodes[3] = 0;
-        assert_int_equal(placement_refill(&map, &id, nodes, p.count), 0);
+        assert_int_equal(placement_refill(&map, &id, &p.red, nodes), 0);
         for (unsigned i = 0; i < p.count; i++) {
             assert_true(nodes[i] != 0);
             if (i != 1 && i != 3)
@@ -374,7 +374,7 @@ static void refill_of_what_the_choice_had_lost_restores_the_choice(void **state)
 
         memcpy(nodes, p.node, sizeof(nodes));
         nodes[i] = 0;
-        assert_int_equal(placement_refill(&map, &id, nodes, p.count), 0);
+        assert_int_equal(placement_refill(&map, &id, &p.red, nodes), 0);
         assert_int_equal(nodes[i], p.node[i]);
     }
 }
@@ -390,11 +390,13 @@ static void refill_without_a_spare_domain_leaves_the_fragment_lost(void **state)
     cluster_make(&c, 5);
     c.nodes[2].usable = false;
     cluster_map(&c, &map);
-    assert_int_equal(placement_refill(&map, &id, nodes, 5), 1);
+    assert_int_equal(placement_refill(&map, &id, &RS_3_2, nodes), 1);
     assert_true((nodes[2] == 5) != (nodes[4] == 5));
     nodes[0] = 99;
-    assert_int_equal(placement_refill(&map, &id, nodes, 5), -EINVAL);
-    assert_int_equal(placement_refill(&map, &id, nodes, VS_EC_N_MAX + 1), -EINVAL);
+    assert_int_equal(placement_refill(&map, &id, &RS_3_2, nodes), -EINVAL);
+    assert_int_equal(
+        placement_refill(&map, &id, &(struct vs_redundancy){ VS_RED_RS, VS_EC_N_MAX, 1 }, nodes),
+        -EINVAL);
 }
 
 static void nonsense_is_refused(void **state)

@@ -24,7 +24,7 @@ static struct vs_redundancy form(enum redundancy_heat heat, struct vs_redundancy
                                  struct vs_redundancy has, unsigned count)
 {
     struct redundancy_wish wish = { .heat = (uint8_t)heat, .set.red = set };
-    const struct redundancy_domains domains = { { count } };
+    const struct redundancy_domains domains = { .of = { count } };
 
     return redundancy_form(rules, &wish, &(struct vs_form){ .red = has }, &domains).red;
 }
@@ -82,7 +82,7 @@ static void what_the_owner_set_comes_before_the_heat(void **state)
 /* Check a form in a store of so many disks and buckets. */
 static int check(const char *text, unsigned disks, unsigned buckets)
 {
-    const struct redundancy_domains domains = { { disks + buckets, disks, buckets } };
+    const struct redundancy_domains domains = { .of = { disks + buckets, disks, buckets } };
     struct vs_form set;
 
     assert_int_equal(redundancy_set_parse(text, strlen(text), &set), 0);
@@ -123,7 +123,7 @@ static void hot_files_are_on_disks_and_cold_ones_in_buckets(void **state)
     const struct vs_form here = { { VS_RED_RS, 3, 2 }, VS_PLACE_DISK },
                          away = { { VS_RED_REPLICATE, 1, 0 }, VS_PLACE_BUCKET };
     const struct redundancy_rules mixed = { .hot = here, .cold = away };
-    const struct redundancy_domains domains = { { 6, 5, 1 } }, disks = { { 5, 5, 0 } };
+    const struct redundancy_domains domains = { .of = { 6, 5, 1 } }, disks = { .of = { 5, 5, 0 } };
     struct redundancy_wish wish = { .heat = REDUNDANCY_HOT };
     struct vs_form want = redundancy_form(&mixed, &wish, &away, &domains);
 
@@ -177,6 +177,26 @@ static void a_day_has_a_limit_and_the_next_one_begins_anew(void **state)
     assert_true(redundancy_day_allows(&d, rules, 6 * DAY_S));
 }
 
+static void the_machines_alone_recode_no_chunk_to_a_costlier_scheme(void **state)
+{
+    struct redundancy_domains d = { .of = { 6 }, .is_narrow = true, .may_be_narrow = true };
+    const struct vs_form wide = { .red = { VS_RED_RS, 3, 2 } },
+                         narrow = { .red = { VS_RED_RS, 2, 2 } };
+    const struct vs_form copies = { .red = { VS_RED_REPLICATE, 1, 2 } };
+    const struct redundancy_wish none = { 0 };
+    struct redundancy_rules consent = *rules;
+
+    (void)state;
+    consent.cold = narrow;
+    assert_form(redundancy_form(rules, &none, &wide, &d).red, wide.red);
+    assert_form(redundancy_form(rules, &none, &copies, &d).red, narrow.red);
+    assert_form(redundancy_form(&consent, &none, &wide, &d).red, narrow.red);
+    d.is_narrow = false; /* The small machines are down. */
+    assert_form(redundancy_form(rules, &none, &narrow, &d).red, narrow.red);
+    d.may_be_narrow = false;
+    assert_form(redundancy_form(rules, &none, &narrow, &d).red, wide.red);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -189,6 +209,7 @@ int main(void)
         cmocka_unit_test(hot_files_are_on_disks_and_cold_ones_in_buckets),
         cmocka_unit_test(a_setting_is_auto_or_a_form),
         cmocka_unit_test(a_day_has_a_limit_and_the_next_one_begins_anew),
+        cmocka_unit_test(the_machines_alone_recode_no_chunk_to_a_costlier_scheme),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-static const struct redundancy_domains domains = { { 5, 5, 0 } };
+static const struct redundancy_domains domains = { .of = { 5, 5, 0 } };
 
 static void settings_read_back_as_they_were_written(void **state)
 {

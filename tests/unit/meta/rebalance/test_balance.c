@@ -241,6 +241,29 @@ static void a_move_is_given_up_when_it_would_help_no_more(void **state)
     }
 }
 
+static void an_empty_store_gets_no_third_fragment_for_its_machine(void **state)
+{
+    static const uint64_t machines[] = { 1, 1, 2, 2, 3, 1 };
+    static struct placement_map map;
+    static struct balance b;
+    struct place_value v = { .chunk_bytes = 300, .red = { VS_RED_RS, 3, 2 } };
+    struct balance_move move;
+
+    (void)state;
+    for (unsigned n = 1; n <= 6; n++) {
+        uint64_t used = n == 6 ? 0 : n == 5 ? 9000 : 5000;
+
+        v.frag[n - 1].node = n;
+        assert_int_equal(placement_add_on(&map, machines[n - 1], n, n, VS_PLACE_DISK, 1, true), 0);
+        balance_add(&b, n, n, used, 100000 - used, true);
+    }
+    b.machines = &map;
+    assert_true(balance_begin(&b, 5, 1));
+    assert_true(balance_choose(&b, &v, &move));
+    assert_int_equal(move.to, 6);
+    assert_in_range(move.from, 1, 2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -251,6 +274,7 @@ int main(void)
         cmocka_unit_test(small_differences_are_left_alone),
         cmocka_unit_test(a_store_that_takes_nothing_is_left_as_it_is),
         cmocka_unit_test(a_move_is_given_up_when_it_would_help_no_more),
+        cmocka_unit_test(an_empty_store_gets_no_third_fragment_for_its_machine),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

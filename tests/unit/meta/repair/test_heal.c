@@ -7,6 +7,7 @@
 #include "tests/support/collect_rig.h"
 #include "tests/support/store_mem.h"
 #include "tests/support/store_sync.h"
+#include "tests/support/store_twist.h"
 #include "tests/support/timing.h"
 
 #include <setjmp.h>
@@ -369,7 +370,7 @@ static void a_file_gets_the_form_set_for_it_or_for_its_folder(void **state)
 static void set_rule(struct heal_rig *r, const char *name, const char *value, uint64_t recoded)
 {
     struct vs_json *changes = vs_json_object();
-    const struct redundancy_domains domains = { { 5, 5, 0 } };
+    const struct redundancy_domains domains = { .of = { 5, 5, 0 } };
     char why[REDUNDANCY_RULES_WHY_BYTES];
     struct redundancy_rules rules;
 
@@ -474,6 +475,45 @@ static void restarts_do_not_lift_the_limit_of_a_day(void **state)
 
 #define HEAL_TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
+static void report_machine(void *arg, struct store_health *h)
+{
+    h->machine = *(const uint64_t *)arg;
+}
+
+static void await_machines_tolerated(struct heal_rig *r, unsigned machines)
+{
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
+    struct repair_report s;
+
+    for (heal_get_report(r->heal, &s); !s.tolerates.is_known || s.tolerates.machines != machines;
+         heal_get_report(r->heal, &s)) {
+        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
+        nanosleep(&(struct timespec){ .tv_nsec = LOOK_NS }, NULL);
+    }
+}
+
+/* Its writer could not reach a machine that the repair sees all the time. */
+static void a_new_chunk_that_crowds_a_machine_is_spread_and_counted_again(void **state)
+{
+    static uint64_t machines[] = { 3, 1, 1, 2, 2, 1 };
+    struct heal_rig *r = *state;
+    struct vs_id id;
+
+    crig_add_node(r->f);
+    for (unsigned i = 0; i < 6; i++)
+        store_twist_set(store_twist_entry(&r->f->set, i),
+                        &(struct store_twist){ .arg = &machines[i], .healthy = report_machine });
+    r->config.counts_tolerance = true;
+    start(r);
+    await(r, 0, 0);
+    await_machines_tolerated(r, 1);
+    crig_open_session(r->f, 1);
+    id = crig_write_chunk(r->f, rs32, 1, CRIG_CHUNK_BYTES, 2);
+    await(r, 1, 0);
+    assert_int_equal(crig_place(r->f, &id).frag[4].node, 1);
+    await_machines_tolerated(r, 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -493,6 +533,8 @@ int main(void)
         HEAL_TEST(short_chunks_get_all_fragments_when_their_upload_has_finished),
         HEAL_TEST(restarts_do_not_lift_the_limit_of_a_day),
         HEAL_TEST(a_file_gets_the_form_set_for_it_or_for_its_folder),
+        cmocka_unit_test_setup_teardown(
+            a_new_chunk_that_crowds_a_machine_is_spread_and_counted_again, setup, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -290,6 +290,97 @@ static void a_lost_fragment_gets_any_place_rather_than_none(void **state)
     assert_int_equal(r.plan.frag[2].to, 7);
 }
 
+/* Node n is on the machine that digit n of `machines` names. */
+static struct plan_rig rig_on(const char *machines, uint64_t unusable)
+{
+    struct plan_rig r = rig(0, 0);
+
+    for (unsigned n = 1; n <= strlen(machines); n++)
+        assert_int_equal(placement_add_on(&r.map, (uint64_t)(machines[n - 1] - '0'), n, n,
+                                          VS_PLACE_DISK, 100, (unusable >> n & 1) == 0),
+                         0);
+    return r;
+}
+
+static unsigned moves(const struct plan_rig *r)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < 5; i++)
+        count += r->plan.frag[i].step == HEAL_MOVE;
+    return count;
+}
+
+static void only_the_surplus_leaves_a_crowded_machine(void **state)
+{
+    struct plan_rig r = rig_on("111112233", 0);
+    struct place_value after;
+
+    (void)state;
+    assert_true(heal_plan_can_part(&r.v, &r.map));
+    assert_int_equal(make(&r, NULL), HEAL_WORK);
+    assert_int_equal(moves(&r), 3);
+    assert_true(heal_plan_value(&r.plan, &r.v, &after));
+    assert_false(heal_plan_is_crowded(&after, &r.map));
+}
+
+static void nothing_moves_where_the_machines_are_too_few_or_full(void **state)
+{
+    struct plan_rig two = rig_on("11111222", 0), full = rig_on("111112233", 0);
+
+    (void)state;
+    assert_false(heal_plan_can_part(&two.v, &two.map));
+    assert_int_equal(make(&two, NULL), HEAL_WHOLE);
+    full.map.weight_min = 101;
+    assert_false(heal_plan_can_part(&full.v, &full.map));
+    assert_int_equal(make(&full, NULL), HEAL_WHOLE);
+}
+
+static void a_lost_or_drained_fragment_avoids_a_crowded_machine_if_it_can(void **state)
+{
+    static const enum heal_frag states[] = { HEAL_FRAG_GONE, HEAL_FRAG_LEAVING };
+
+    (void)state;
+    for (unsigned i = 0; i < 2; i++) {
+        struct plan_rig r = rig_on("112231112223", 1u << 5), none = rig_on("112231", 1u << 5);
+
+        r.state[4] = none.state[4] = states[i];
+        assert_int_equal(make(&r, NULL), HEAL_WORK);
+        assert_int_equal(r.plan.frag[4].to, 12);
+        assert_int_equal(moves(&r), 1);
+        assert_int_equal(make(&none, NULL), HEAL_WORK);
+        assert_int_equal(none.plan.frag[4].to, 6);
+    }
+}
+
+static void neither_rebalancing_nor_recoding_crowds_a_machine(void **state)
+{
+    struct plan_rig r = rig_on("112231", 0);
+
+    (void)state;
+    assert_int_equal(make(&r, NULL), HEAL_WHOLE);
+    heal_plan_balance(&r.v, &r.map, &(struct balance_move){ .from = 5, .to = 6 }, &r.plan);
+    assert_int_equal(r.plan.verdict, HEAL_WHOLE);
+    heal_plan_balance(&r.v, &r.map, &(struct balance_move){ .from = 1, .to = 6 }, &r.plan);
+    assert_int_equal(r.plan.verdict, HEAL_WORK);
+
+    r = rig_on("112231", 1u << 5);
+    r.v.red.k = 2;
+    assert_int_equal(make(&r, &(struct vs_form){ .red = { VS_RED_RS, 3, 2 } }), HEAL_WHOLE);
+}
+
+static void a_domain_has_one_fragment_even_if_its_machine_could_take_two(void **state)
+{
+    struct plan_rig r = rig_on("11123", 0);
+
+    (void)state;
+    assert_int_equal(placement_add_on(&r.map, 2, 6, 4, VS_PLACE_DISK, 100, true), 0);
+    assert_int_equal(make(&r, NULL), HEAL_WHOLE);
+    assert_int_equal(placement_add_on(&r.map, 2, 7, 7, VS_PLACE_DISK, 1, true), 0);
+    assert_int_equal(make(&r, NULL), HEAL_WORK);
+    assert_int_equal(r.plan.frag[2].to, 7);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -311,6 +402,11 @@ int main(void)
         cmocka_unit_test(a_chunk_in_the_right_form_moves_fragment_by_fragment),
         cmocka_unit_test(without_room_where_it_belongs_a_chunk_stays_where_it_is),
         cmocka_unit_test(a_lost_fragment_gets_any_place_rather_than_none),
+        cmocka_unit_test(only_the_surplus_leaves_a_crowded_machine),
+        cmocka_unit_test(nothing_moves_where_the_machines_are_too_few_or_full),
+        cmocka_unit_test(a_lost_or_drained_fragment_avoids_a_crowded_machine_if_it_can),
+        cmocka_unit_test(neither_rebalancing_nor_recoding_crowds_a_machine),
+        cmocka_unit_test(a_domain_has_one_fragment_even_if_its_machine_could_take_two),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -5,6 +5,7 @@
 #include "tests/support/collect_rig.h"
 #include "tests/support/store_mem.h"
 #include "tests/support/store_sync.h"
+#include "tests/support/store_twist.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -121,6 +122,25 @@ static void copies_of_a_deleted_segment_are_left_to_the_collector(void **state)
 
 #define SEGMENT_TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
+static void report_machine(void *arg, struct store_health *h)
+{
+    h->machine = *(const uint64_t *)arg;
+}
+
+static void one_copy_moves_to_a_second_machine(void **state)
+{
+    static uint64_t machines[] = { 1, 1, 1, 1, 1, 2 };
+    struct segment_rig *r = *state;
+
+    for (unsigned i = 0; i < 6; i++)
+        store_twist_set(store_twist_entry(&r->f->set, i),
+                        &(struct store_twist){ .arg = &machines[i], .healthy = report_machine });
+    assert_true(heal(r) > 0);
+    assert_true(has(r, 6, 0));
+    assert_false(has(r, 1, 0));
+    assert_int_equal(heal(r), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -129,6 +149,7 @@ int main(void)
         SEGMENT_TEST(a_store_that_is_emptied_gives_up_its_copy),
         SEGMENT_TEST(a_segment_with_few_copies_gets_all),
         SEGMENT_TEST(copies_of_a_deleted_segment_are_left_to_the_collector),
+        cmocka_unit_test_setup_teardown(one_copy_moves_to_a_second_machine, setup, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -70,11 +70,23 @@ static void what_is_left_on_a_leaving_store_is_looked_for_once(void **state)
     assert_false(look(300));
 }
 
+static void another_machine_or_domain_is_a_change(void **state)
+{
+    (void)state;
+    assert_true(look(1));
+    health.machine = 7;
+    assert_true(look(2));
+    atomic_store(&set.entries[0].domain, 9);
+    assert_true(look(3));
+    assert_false(look(4));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(what_is_left_on_a_leaving_store_is_looked_for_once, set_up,
                                         tear_down),
+        cmocka_unit_test_setup_teardown(another_machine_or_domain_is_a_change, set_up, tear_down),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

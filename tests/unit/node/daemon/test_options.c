@@ -52,12 +52,14 @@ static void every_flag_is_taken(void **state)
     char why[CONF_WHY_BYTES];
 
     (void)state;
-    assert_int_equal(parse(&o, why,
-                           NEEDED " --domain h1/r2 --superblock-size 64M --reserve 2 --timeout 1 "
-                                  "--drain 0 --connections 16 --body-memory 16M --scrub-rate 0 "
-                                  "--insecure-lan --existing --allow-faults "
-                                  "--cluster 000102030405060708090a0b0c0d0e0f"),
-                     0);
+    assert_int_equal(
+        parse(&o, why,
+              NEEDED
+              " --machine alpha --domain h1/r2 --superblock-size 64M --reserve 2 --timeout 1 "
+              "--drain 0 --connections 16 --body-memory 16M --scrub-rate 0 "
+              "--insecure-lan --existing --allow-faults "
+              "--cluster 000102030405060708090a0b0c0d0e0f"),
+        0);
     assert_true(o.existing);
     assert_true(o.allow_faults);
     assert_string_equal(o.cluster, "000102030405060708090a0b0c0d0e0f");
