@@ -58,7 +58,7 @@ elif commands=$("$native/vstackfs" --complete help); then
 else
     echo "$native/vstackfs does not run on this machine, so no man pages are installed; set NATIVE_BUILD=DIR" >&2
 fi
-for unit in vstackfs vstack-node@ vstack-meta@; do
+for unit in vstackfs vstack-agent vstack-node@ vstack-meta@; do
     put 644 "$prefix/lib/systemd/system/$unit.service" configured "$unit.service"
 done
 put 755 "$prefix/lib/vstack/unit-helper" cat "$here/unit-helper.sh"

@@ -24,6 +24,8 @@
  * (common/cluster/x509.h), the certificate; POST of a list, nothing. */
 #define MEMBERS_REVOKED_PATH     "/members/revoked"
 #define MEMBERS_CERTIFICATE_PATH "/members/certificate"
+/* POST of its uuid by an invited storage machine: the key of the CA. */
+#define MEMBERS_AUTHORITY_PATH   "/members/authority"
 
 struct identity_update;
 

@@ -10,10 +10,31 @@
 
 #define VERSION 1
 
+bool invitation_set_name(struct invitation *i, const char *name)
+{
+    char client[HTTP_MEMBER_BYTES];
+
+    i->is_machine = strncmp(name, INVITATION_MACHINE, strlen(INVITATION_MACHINE)) == 0;
+    if (!i->is_machine)
+        return cluster_ca_names_member(name, &i->member);
+    snprintf(client, sizeof(client), "client/%.64s", name + strlen(INVITATION_MACHINE));
+    return cluster_ca_names_member(client, &i->member);
+}
+
+void invitation_name(const struct invitation *i, char ret[HTTP_MEMBER_BYTES])
+{
+    if (i->is_machine)
+        snprintf(ret, HTTP_MEMBER_BYTES, INVITATION_MACHINE "%.63s",
+                 strchr(i->member.name, '/') + 1);
+    else
+        memcpy(ret, i->member.name, HTTP_MEMBER_BYTES);
+}
+
 int invitation_print(const struct invitation *i, char **ret, char why[CLUSTER_WHY_BYTES])
 {
     VS_AUTO_FREE char *cluster = NULL;
     struct vs_json *j, *inner = NULL;
+    char name[HTTP_MEMBER_BYTES];
     int r = cluster_json_print(&i->cluster, &cluster, why);
 
     if (r == 0)
@@ -22,7 +43,8 @@ int invitation_print(const struct invitation *i, char **ret, char why[CLUSTER_WH
         return r;
     j = vs_json_object();
     vs_json_set_u64(j, "version", VERSION);
-    vs_json_set_text(j, "member", i->member.name);
+    invitation_name(i, name);
+    vs_json_set_text(j, "member", name);
     vs_json_set_text(j, "ca", i->ca);
     vs_json_set_text(j, "certificate", i->cert);
     vs_json_set_text(j, "key", i->key);
@@ -59,7 +81,7 @@ int invitation_parse(struct invitation *ret, const char *text, size_t len,
         ret->ca = copy_text(j, "ca");
         ret->cert = copy_text(j, "certificate");
         ret->key = copy_text(j, "key");
-        if (version == VERSION && member != NULL && cluster_ca_names_member(member, &ret->member) &&
+        if (version == VERSION && member != NULL && invitation_set_name(ret, member) &&
             ret->ca != NULL && ret->cert != NULL && ret->key != NULL && cluster != NULL)
             r = cluster_json_parse(&ret->cluster, cluster, strlen(cluster), why);
     }

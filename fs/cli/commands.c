@@ -166,12 +166,35 @@ const struct cli_command cli_commands[] = {
       "The last key cannot be removed. Earlier backups still open with a removed key.",
       "vstackfs key remove 1" },
 
+    { "setup", "[MOUNTPOINT]", cli_setup,
+      "--address --disk --name --data --encrypt --key-file --no-mount --force",
+      "set up the first machine of a cluster",
+      "Creates the certificates and settings, starts a metadata replica and a node for each disk "
+      "under systemd, and mounts the library, by default on /mnt/videos. An existing library in "
+      "--data is converted in place. After an interruption, run it again. See DEPLOYMENT.md.",
+      "vstackfs setup --address alpha --disk /srv/disk1 --disk /srv/disk2", .task = "Clusters" },
+    { "invite", "NAME", cli_invite, "--valid", "invite another machine",
+      "Prints an invitation for the storage machine NAME, for client/NAME, or for the read-only "
+      "viewer/NAME. It is a secret, and can be used once, by default within an hour.",
+      "vstackfs invite beta\n"
+      "vstackfs invite client/laptop --valid 10m", .is_strict = true },
+    { "join", "INVITATION [MOUNTPOINT]", cli_join,
+      "--address --disk --data --key-file --no-mount --force", "add this machine to a cluster",
+      "Sets up this machine with an invitation, which is a file, or - for standard input. A "
+      "storage machine needs --address and --disk. With the third, the metadata gets three "
+      "replicas. After an interruption, run it again.",
+      "vstackfs join - --address beta --disk /srv/disk1 --disk /srv/disk2\n"
+      "vstackfs join laptop.invitation /mnt/videos" },
+    { "agent", "", cli_agent, "", "run the service vstack-agent",
+      "Starts and stops this machine's nodes and replica as the cluster's list of machines "
+      "changes. vstackfs setup and join enable it as a systemd unit.",
+      "vstackfs agent", .is_strict = true },
     { "up", "[MOUNTPOINT]", cli_up,
       "--dir --metas --nodes --replace-meta --repair-after --degraded --allow-faults --tls "
       "--encrypt --key-file", "start a cluster on this machine",
       "Starts the metadata replicas and nodes in DIR as daemons, and mounts the cluster on "
       "MOUNTPOINT. An empty DIR gets a new cluster.",
-      "vstackfs up --dir /srv/cluster /mnt/videos", .task = "Clusters", .is_strict = true,
+      "vstackfs up --dir /srv/cluster /mnt/videos", .is_strict = true,
       .notes = "Files:\nDIR/cluster.json\tThe members of the cluster.\nDIR/log/\tTheir logs." },
     { "down", "", cli_down, "--dir --force", "stop a cluster on this machine",
       "Unmounts the cluster and stops its daemons.",

@@ -7,6 +7,17 @@
 #include <string.h>
 
 #define AT(field) CONF_FIELD(struct cli_args, field)
+#define DATA_HELP "Directory for the metadata. Default: DATA in /etc/vstack/mount.conf."
+
+static int add_disk(const struct conf_value *v)
+{
+    struct cli_args *a = v->values;
+
+    if (a->disk_count == CLI_DISKS_MAX)
+        return vs_explain(-EINVAL, v->why, CONF_WHY_BYTES, "at most %d disks", CLI_DISKS_MAX);
+    a->disks[a->disk_count++] = v->text;
+    return 0;
+}
 
 /* clang-format off */
 static const struct conf_option options[] = {
@@ -17,6 +28,10 @@ static const struct conf_option options[] = {
       "Use the cluster of this cluster.json, not a mount." },
     { "--force", conf_switch, AT(force),
       "Replace an existing certificate.", .command = "web-cert" },
+    { "--force", conf_switch, AT(force),
+      "Accept an address that this machine does not have, as behind NAT.", .command = "setup" },
+    { "--force", conf_switch, AT(force),
+      "Accept an address that this machine does not have, or no disks.", .command = "join" },
     { "--force", conf_switch, AT(force), "Unmount even if files are open." },
     { "--key-file FILE", conf_text, AT(key_file),
       "Read the key of an encrypted library from FILE; - is standard input." },
@@ -54,6 +69,8 @@ static const struct conf_option options[] = {
     { "--size SIZE", conf_text, AT(bucket.size), "Approximate quota for the bucket." },
 
     { "--from DIR", cli_add_operand, AT(rest_count), "The same as an argument DIR." },
+    { "--data DIR", conf_text, AT(data), DATA_HELP, .command = "setup" },
+    { "--data DIR", conf_text, AT(data), DATA_HELP, .command = "join" },
     { "--data DIR", conf_text, AT(data), "Restore the metadata of this data directory." },
     { "--into DIR", conf_text, AT(into), "Write the metadata to DIR.", .required = true,
       .command = "salvage" },
@@ -62,6 +79,12 @@ static const struct conf_option options[] = {
     { "--set-aside", conf_switch, AT(set_aside),
       "First rename existing metadata to DIR.aside-TIME." },
     { "--dry-run", conf_switch, AT(dry_run), "Report what can be recovered, and write nothing." },
+
+    { "--address HOST", conf_text, AT(address),
+      "Host name or IP address at which the other machines reach this one." },
+    { "--disk DIR", add_disk, AT(disk_count), "An empty directory on a disk; repeat it for each." },
+    { "--name NAME", conf_text, AT(name), "Name of this machine. Default: its host name." },
+    { "--no-mount", conf_switch, AT(no_mount), "Do not mount the library on this machine." },
 
     { "--dir DIR", conf_text, AT(dir), "Directory of the local cluster.", .required = true },
     { "--metas N", conf_number, AT(metas),

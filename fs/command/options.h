@@ -7,6 +7,7 @@
 #include "node/s3/place.h"
 
 #define CLI_ARGS_MAX  1024
+#define CLI_DISKS_MAX 64
 #define CLI_NOT_GIVEN UINT64_MAX
 
 /* What was not given is 0 or NULL, unless its row has a default. */
@@ -28,6 +29,9 @@ struct cli_args {
     unsigned nodes, replace_meta, repair_after_s;
     bool degraded, allow_faults, tls, encrypt;
     const char *valid, *ca;
+    const char *name, *address, *disks[CLI_DISKS_MAX];
+    unsigned disk_count;
+    bool no_mount;
     const char *listen, *web_users, *web_tls, *role, *at;
     bool insecure_lan, end_all;
     struct bench_options bench;

@@ -19,6 +19,8 @@
 #include "common/base/log.h"
 #include "common/cluster/ca.h"
 #include "common/cluster/identity_update.h"
+#include "common/cluster/invitation.h"
+#include "common/cluster/x509.h"
 #include "common/http/identity.h"
 #include "common/http/revoked.h"
 
@@ -237,4 +239,31 @@ void meta_members_certificate(struct meta_server *m, struct http_req *q)
     }
     vs_info("certificates: signed one for %s", name);
     http_reply(q, 200, "application/x-pem-file", cert, strlen(cert));
+}
+
+void meta_members_authority(struct meta_server *m, struct http_req *q)
+{
+    static const char machine[] = HTTP_INVITED INVITATION_MACHINE;
+    const struct http_member *caller = http_req_caller(q);
+    VS_AUTO_FREE char *request = NULL;
+    char *key = NULL;
+    size_t len;
+    const char *body = http_req_body(q, &len);
+
+    if (caller == NULL || strncmp(caller->name, machine, strlen(machine)) != 0) {
+        http_reply_error(q, 403, "role", "This needs the invitation of a storage machine.");
+        return;
+    }
+    if (cluster_ca_text(http_identity()->folder, "ca.key", &key) < 0) {
+        http_reply_error(q, 409, "unsigned", "This replica does not have the CA key.");
+        return;
+    }
+    request = len > 0 ? strndup(body, len) : NULL;
+    if (request == NULL) {
+        http_reply_error(q, 400, "request", "The body must be the uuid of the machine.");
+    } else if (is_entitled(m, q, request, "")) {
+        vs_info("certificates: sent the CA key to %s", caller->name + strlen(HTTP_INVITED));
+        http_reply(q, 200, "application/x-pem-file", key, strlen(key));
+    }
+    x509_key_free(key);
 }

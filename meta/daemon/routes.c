@@ -31,6 +31,7 @@ WAITS(meta_storage_overhead)
 WAITS(meta_members_revoked)
 WAITS(meta_members_revoke)
 WAITS(meta_members_certificate)
+WAITS(meta_members_authority)
 
 #define READERS (HTTP_ROLE_CLIENT | HTTP_ROLE_VIEWER | HTTP_ROLE_META)
 
@@ -141,6 +142,11 @@ const struct http_route meta_routes[] = {
       .methods = HTTP_POST,
       .body_bytes_max = X509_PEM_BYTES_MAX,
       .run = meta_members_certificate_run },
+    { .path = MEMBERS_AUTHORITY_PATH,
+      .callers = HTTP_ROLE_INVITED,
+      .methods = HTTP_POST,
+      .body_bytes_max = VS_ID_TEXT_BYTES,
+      .run = meta_members_authority_run },
     { .path = "/changes",
       .callers = READERS,
       .methods = HTTP_GET,

@@ -110,7 +110,8 @@ meta_api_fn meta_redundancy_config, meta_redundancy_config_set, meta_redundancy_
     meta_storage_overhead;
 
 /* meta/daemon/api_members.c */
-meta_api_fn meta_members_revoked, meta_members_revoke, meta_members_certificate;
+meta_api_fn meta_members_revoked, meta_members_revoke, meta_members_certificate,
+    meta_members_authority;
 
 /* ---- for browsers: functions of meta/daemon/page.c ---- */
 

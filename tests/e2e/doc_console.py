@@ -14,7 +14,10 @@ of four or more digits (a size, a port) for any number.
 
 Under a heading, or with DOC_CONSOLE_AWAIT=1, a command that has output is repeated until it prints that output: for
 states that are reached in the background. For the same reason, `vstackfs status` in a plain block is repeated while
-its verdict is not "ok"."""
+its verdict is not "ok".
+
+With DOC_CONSOLE_PROMPT, each command is printed after that prompt, with its output. Only `vstackfs status` is then
+repeated, so that a command that fails the first time is not hidden."""
 
 import os
 import re
@@ -27,6 +30,7 @@ from timing import HANG_S
 SECTION = sys.argv[2] if sys.argv[2:] and sys.argv[2].startswith("#") else None
 SKIP = sys.argv[3] if SECTION and sys.argv[3:] else None
 AWAIT_S = HANG_S if SECTION or os.environ.get("DOC_CONSOLE_AWAIT") else 0
+PROMPT = os.environ.get("DOC_CONSOLE_PROMPT")
 FENCES = ["```", "```console"] if SECTION else [" ".join(["```console"] + sys.argv[2:3])]
 
 
@@ -104,6 +108,8 @@ def run(command):
 
 
 def must_wait(command, expected, code, text):
+    if PROMPT and not command.startswith("vstackfs status"):
+        return False
     if expected is None:
         return command.startswith("vstackfs status") and code in (3, 4)
     return expected and not pattern(expected).fullmatch(text)
@@ -123,8 +129,11 @@ for number, command, expected in examples(sys.argv[1]):
         sys.exit(1)
     if expected is not None and not pattern(expected).fullmatch(text):
         print("%s:%d: $ %s\nprinted:\n%sexpected:\n%s" % (sys.argv[1], number, command, text,
-                                                        "\n".join(expected)))
+                                                          "\n".join(expected)))
         sys.exit(1)
+    if PROMPT:
+        print(PROMPT, command + "\n" + text)
     count += 1
-print("%d examples" % count)
+if not PROMPT:
+    print("%d examples" % count)
 sys.exit(0 if count else 1)

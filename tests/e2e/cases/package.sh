@@ -76,7 +76,7 @@ equal "completion of inbox pub" "$(complete_words inbox pub)" publish
 equal "completion of status --" "$(complete_words status --)" "--json --cost --mount --cluster"
 
 if command -v systemd-analyze >/dev/null; then
-    for unit in vstackfs vstack-node@n1 vstack-meta@1; do
+    for unit in vstackfs vstack-agent vstack-node@n1 vstack-meta@1; do
         sed "s|/usr/bin/vstack|$tree&|; s|/usr/lib/vstack|$tree&|; s/^User=vstack/User=nobody/" \
             "$tree/usr/lib/systemd/system/${unit%@*}$([[ $unit != *@* ]] || echo @).service" >"$WORK/$unit.service"
         systemd-analyze verify --man=no "$WORK/$unit.service" >"$WORK/systemd.log" 2>&1 ||

@@ -1,0 +1,137 @@
+/* agent: the polling loop. */
+#include "fs/machine/agent.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include "common/cluster/identity_update.h"
+#include "fs/machine/apply.h"
+#include "fs/machine/registry.h"
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+/* The list is also applied this often, which replaces expired certificates. */
+#define REAPPLY_NS (3600 * VS_NS_PER_S)
+
+struct agent {
+    struct machine_local local;
+    struct cluster_json file;
+    struct registry registry;
+    struct machine_list saved, list;
+    uint64_t applied; /* revision */
+    int64_t applied_ns;
+    char logged[MACHINE_WHY_BYTES];
+};
+
+/* Copy as much of a sentence as the list accepts. */
+static void set_error(struct machine_disk *disk, const char *sentence)
+{
+    size_t len = strnlen(sentence, sizeof(disk->error) - 1);
+
+    while (((unsigned char)sentence[len] & 0xc0) == 0x80) /* inside a UTF-8 character */
+        len--;
+    snprintf(disk->error, sizeof(disk->error), "%.*s", (int)len, sentence);
+}
+
+static int check_disks(void *arg, struct machine_list *list, char why[MACHINE_WHY_BYTES])
+{
+    const struct agent *a = arg;
+
+    for (unsigned i = 0; i < list->disk_count; i++) {
+        struct machine_disk *disk = &list->disks[i];
+
+        if (strcmp(disk->machine, a->local.name) == 0)
+            set_error(disk, machine_check_new_disk(&a->local, &a->file.cluster, disk, why) < 0
+                                ? why
+                                : "");
+    }
+    return 0;
+}
+
+static int apply(struct agent *a, const struct machine_list *list, char *why)
+{
+    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    int r;
+
+    if (list->revision == a->applied && now_ns - a->applied_ns < REAPPLY_NS)
+        return 0;
+    r = machine_apply(&a->local, list, why);
+    if (r < 0)
+        return r;
+    if (list->revision != a->applied)
+        vs_info("list of machines: revision %llu -> applied", (unsigned long long)list->revision);
+    a->applied = list->revision;
+    a->applied_ns = now_ns;
+    return 0;
+}
+
+/* Renew this machine's client certificate, which no mount does if there is none. */
+static int refresh_identity(struct agent *a, char *why)
+{
+    struct identity_update_config config = { .dir = NULL };
+    int r = a->local.is_client ? 0 : machine_certify_client(&a->local, why);
+
+    if (r == 0)
+        r = machine_load_cluster(&a->file, why);
+    if (r < 0)
+        return r;
+    for (unsigned i = 0; i < a->file.metas_count; i++)
+        identity_update_add(&config, a->file.metas[i].url);
+    if (a->registry.meta != NULL)
+        identity_update_once(&config);
+    r = http_identity_reload("", why);
+    return r < 0 ? r : 0;
+}
+
+static int fetch(struct agent *a, char *why)
+{
+    int r = a->registry.meta == NULL ? registry_open(&a->registry, &a->file, why) : 0;
+
+    if (r == 0 && a->local.is_client)
+        return registry_read(&a->registry, &a->list, why);
+    if (r == 0)
+        r = registry_publish(&a->registry, &a->saved, why);
+    return r < 0 ? r : registry_update(&a->registry, check_disks, a, &a->list, why);
+}
+
+static int poll_once(struct agent *a, char *why)
+{
+    char ignored[MACHINE_WHY_BYTES];
+    int r = machine_local_load(&a->local, why);
+
+    if (r < 0 || !a->local.is_member)
+        return r;
+    r = refresh_identity(a, why);
+    if (r == 0)
+        r = machine_saved_list(&a->saved, why);
+    if (r < 0)
+        return r;
+    /* An interrupted change may be what keeps the metadata down, so finish it first. */
+    if (a->registry.meta == NULL)
+        (void)apply(a, &a->saved, ignored);
+    r = fetch(a, why);
+    if (r == 0)
+        return apply(a, &a->list, why);
+    registry_close(&a->registry); /* cluster.json may have other addresses next time. */
+    return r;
+}
+
+int machine_agent_run(char why[MACHINE_WHY_BYTES])
+{
+    const struct timespec pause = { AGENT_POLL_MS / 1000, AGENT_POLL_MS % 1000 * VS_NS_PER_MS };
+    VS_AUTO_FREE struct agent *a = calloc(1, sizeof(*a));
+    int r = a != NULL ? machine_local_load(&a->local, why)
+                      : vs_explain(-ENOMEM, why, MACHINE_WHY_BYTES, "out of memory");
+
+    if (r < 0)
+        return r;
+    for (;;) {
+        if (poll_once(a, why) == 0)
+            why[0] = '\0';
+        else if (strcmp(why, a->logged) != 0)
+            vs_warn("machine %s: %s -> retrying", a->local.name, why);
+        snprintf(a->logged, sizeof(a->logged), "%s", why);
+        nanosleep(&pause, NULL);
+    }
+}

@@ -1,0 +1,18 @@
+/* agent: the service vstack-agent, which follows the list of machines and applies it to this one.
+ *
+ * Happy path: it reads the list every AGENT_POLL_MS, and applies a new revision. It reports a new
+ * disk that it cannot use in that disk's `error`. If the metadata has an older list than this
+ * machine, as after a restore from a backup, it stores this machine's.
+ *
+ * Failure: it logs each new error once, and tries again. It listens on no port. */
+#ifndef VS_FS_MACHINE_AGENT_H
+#define VS_FS_MACHINE_AGENT_H
+
+#include "fs/machine/list.h"
+
+#define AGENT_POLL_MS 1000
+
+/* Run until the process is killed, which is safe at any moment. Returns only if it cannot start. */
+int machine_agent_run(char why[MACHINE_WHY_BYTES]);
+
+#endif

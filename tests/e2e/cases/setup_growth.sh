@@ -1,0 +1,41 @@
+#!/usr/bin/env bash
+# An encrypted, embedded library becomes a cluster in place, and grows to three machines with three replicas.
+. "$(dirname "$0")/../deploy_lib.sh"
+
+A=$CASE_DIR/alpha
+convert() {
+    dp_on alpha vstackfs setup --name alpha --address alpha "$@"
+}
+
+for name in alpha beta gamma; do dp_machine $name; done
+(umask 077 && echo "the right key" >"$WORK/key" && echo "another key" >"$WORK/wrong")
+make_bytes "$WORK/video" $((CHUNK + 1000))
+DATA=$A/data MNT=$A/mnt
+mkdir "$MNT"
+vs_mount --encrypt --key-file "$WORK/key" --disk "$A/disk1" --disk "$A/disk2"
+cp "$WORK/video" "$MNT/video"
+sed -i "s|^OPTIONS=.*|OPTIONS=--disk $A/disk1 -o taken=replace --disk=$A/disk2|" "$A/etc/mount.conf"
+
+# ---- a refusal leaves the library as it is ----
+dp_refused "unmount it first" convert --key-file "$WORK/key"
+vs_umount
+dp_refused "give --key-file" convert
+dp_refused "does not unlock the library" convert --key-file "$WORK/wrong"
+mv "$A/disk2" "$A/away"
+dp_refused "node n2 is not at" convert --key-file "$WORK/key"
+mv "$A/away" "$A/disk2"
+absent "$A/etc/machine.json"
+absent "$DATA/cluster.json"
+
+# ---- one machine ----
+convert --key-file "$WORK/key" | finds "1 machine, 2 disks and 1 metadata replica"
+same "$WORK/video" "$MNT/video"
+finds -- "-o taken=replace" <"$A/etc/mount.conf"
+vs_refused "directory of a cluster" --key-file "$WORK/key" --data "$DATA" "$CASE_DIR/mnt"
+
+# ---- three machines ----
+dp_refused "give --key-file" dp_join beta
+dp_join beta --key-file "$WORK/key" | finds "2 machines, 4 disks and 1 metadata replica"
+dp_join gamma --no-mount | finds "3 machines, 6 disks and 3 metadata replicas"
+await "$PATIENCE_S" dp_status_is gamma '[.metas[] | select(.state == "up")] | length' 3
+same "$WORK/video" "$MNT/video"
