@@ -70,6 +70,6 @@ END {
     print ".SH \"SEE ALSO\""
     count = split(see, pages, " ")
     for (i = 1; i <= count; i++)
-        if (pages[i] != page) printf ".BR %s (1),\n", escaped(pages[i])
+        if (pages[i] != page) printf ".BR \\%%%s (1),\n", escaped(pages[i])
     print "and the guides in \\fIshare/doc/vstack\\fR."
 }

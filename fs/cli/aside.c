@@ -50,7 +50,7 @@ int cli_set_aside(const char *dir, char kept[CLI_PATH_BYTES])
         return 0; /* there was no old metadata */
     user = aside_user(dir);
     if (user != 0)
-        return cli_fail("%s is in use by process %d; end it first (vstackfs umount MNT, vstackfs "
+        return cli_fail("%s is in use by process %d; stop it first (vstackfs umount MNT, vstackfs "
                         "down --dir DIR)",
                         dir, (int)user);
     if (gmtime_r(&now, &tm) != NULL)
@@ -78,7 +78,8 @@ void cli_aside_settle(const char *dir, const char *kept, bool made)
     if (kept[0] == '\0')
         return;
     if (made)
-        fprintf(stderr, "the old metadata is kept in %s; remove it when all films are there\n",
+        fprintf(stderr,
+                "the old metadata is kept in %s; remove it once you have checked the library\n",
                 kept);
     else if (rename(kept, dir) < 0)
         fprintf(stderr, "vstackfs: %s: %s; the old metadata is in %s\n", dir, strerror(errno),

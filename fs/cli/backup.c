@@ -20,16 +20,15 @@ static int backup_place(const char *path, const char *mount)
     if (dir == NULL)
         return cli_fail("out of memory");
     if (lstat(path, &there) == 0)
-        return cli_fail("%s exists already, and a backup never replaces a file: give another name, "
-                        "or remove that file",
+        return cli_fail("%s already exists, and a backup never replaces a file: choose another "
+                        "name, or remove that file",
                         path);
     *(strrchr(dir, '/') + 1) = '\0';
     if (stat(dir, &there) < 0)
         return cli_fail("%s: %s; give a directory that exists", dir, strerror(errno));
     if (mount != NULL && stat(mount, &store) == 0 && there.st_dev == store.st_dev)
         return cli_fail(
-            "%s is on the mount itself, and would be lost with it: give a file on another "
-            "disk",
+            "%s is on the mount itself, and would be lost with it: choose a file on another disk",
             path);
     return 0;
 }
@@ -73,8 +72,8 @@ int cli_backup(struct cli_args *a)
         return 1;
     if (a->json)
         return cli_print_json(j);
-    printf("%s: all names, small files and locations of chunks as of slot %llu, %llu bytes; "
-           "keep it on another disk than the stores\n",
+    printf("%s: all names, small files and chunk placements as of slot %llu, %llu bytes; keep it "
+           "on a disk that holds no node\n",
            path, cli_number(j, "slot"), cli_number(j, "bytes"));
     return 0;
 }

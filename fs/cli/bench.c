@@ -34,7 +34,7 @@ static int bench_cluster(const struct bench_options *o)
                  o->cluster) >= (int)sizeof(mount))
         return cli_fail("the path %.200s... is too long; choose a shorter one", o->cluster);
     if (mkdir(mount, 0700) < 0 && errno != EEXIST)
-        return cli_fail("%s cannot be made: %s", mount, strerror(errno));
+        return cli_fail("cannot create %s: %s", mount, strerror(errno));
     snprintf(opts, sizeof(opts), "read-policy=%s", o->policy != NULL ? o->policy : "smart");
     r = cluster_mounts_start(o->cluster, mount, opts, o->key_file, true);
     if (r == 0) {

@@ -43,9 +43,9 @@ const struct cli_command cli_commands[] = {
     { "safe", "FILE", cli_safe, "--json", "check whether the original of a video can be deleted",
       "Prints yes or no, with the reason. The exit status is 0 only for yes.",
       "vstackfs safe /mnt/videos/wedding.mkv" },
-    { "info", "FILE", cli_info, "--json", "show how a file is stored",
+    { "info", "FILE", cli_info, "--chunks --json", "show how a file is stored",
       "Prints the state, redundancy scheme, size, duration and checksum of FILE.",
-      "vstackfs info /mnt/videos/wedding.mkv" },
+      "vstackfs info /mnt/videos/wedding.mkv --chunks" },
 
     { "status", "[MOUNT]", cli_status, "--json --cost --mount --cluster",
       "show the health of a library and what to do",

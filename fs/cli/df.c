@@ -18,7 +18,7 @@ static void print_stores(const struct vs_json *space, bool each)
     static const char *const keys[] = { "size_bytes", "used_bytes", "free_bytes" };
     const struct vs_json *n = each ? vs_json_first(vs_json_get(space, "stores")) : NULL;
 
-    printf("%-11s %-8s %10s %10s %10s\n", "store", "state", "size", "used", "free");
+    printf("%-11s %-8s %10s %10s %10s\n", "node", "state", "size", "used", "free");
     for (; n != NULL; n = vs_json_next(n)) {
         printf("%-11s %-8s", cli_text(n, "id"), cli_text(n, "state"));
         print_sizes(n, keys, 3);
@@ -43,7 +43,7 @@ static void print_forms(const struct vs_json *space)
 {
     const struct vs_json *n = vs_json_first(vs_json_get(space, "forms"));
 
-    printf("\n%-11s %8s %10s %10s %10s\n", "stored as", "chunks", "films", "on disk", "overhead");
+    printf("\n%-11s %8s %10s %10s %10s\n", "stored as", "chunks", "videos", "on disk", "overhead");
     for (; n != NULL; n = vs_json_next(n))
         print_form(n, cli_text(n, "redundancy"));
     print_form(space, "all");
@@ -55,16 +55,16 @@ static void df_print(const struct vs_json *status, const struct vs_json *space, 
     unsigned long long removed = cli_number(space, "removed_chunks");
 
     cli_print_escaped(cli_text(status, "mountpoint"));
-    printf(": %s stored, room for %s more\n", cli_size(cli_number(space, "file_bytes"), stored),
+    printf(": %s stored, space for %s more\n", cli_size(cli_number(space, "file_bytes"), stored),
            cli_size(cli_number(space, "room_bytes"), room));
     print_stores(space, verbose);
     if (verbose)
         print_forms(space);
     if (vs_json_get_text(space, "brake") != NULL)
-        printf("nothing is being removed: %s; `vstackfs gc` says what would go\n",
+        printf("deletion hold: %s; `vstackfs gc` shows what would be deleted\n",
                cli_text(space, "brake"));
     else if (removed > 0)
-        printf("%llu chunk%s of removed files %s still stored, and will be deleted soon\n", removed,
+        printf("%llu chunk%s of deleted files %s awaiting garbage collection\n", removed,
                removed == 1 ? "" : "s", removed == 1 ? "is" : "are");
 }
 

@@ -15,10 +15,11 @@
 #include "common/os/text_file.h"
 #include "common/os/waiter.h"
 #include "fs/cli/cli.h"
-#include "fs/mounts/mount_point.h"
+#include "fs/mounts/mount_copy.h"
 #include "ingest/cut/libav.h"
 #include "meta/kv/librocks.h"
 #include <errno.h>
+#include <fcntl.h>
 #include <libgen.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -26,6 +27,7 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/sysmacros.h>
 #include <time.h>
 
 #define TEXT_BYTES          2048
@@ -89,7 +91,7 @@ static void check_fuse(struct doctor *d)
               "/dev/fuse does not exist, so nothing can be mounted");
     else if (access("/dev/fuse", R_OK | W_OK) < 0)
         found(d, "fuse", "sudo chmod 666 /dev/fuse",
-              "you may not use /dev/fuse, so you cannot mount");
+              "no permission to use /dev/fuse, so you cannot mount");
     else
         found(d, "fuse", NULL, "/dev/fuse can be used");
     (void)text_file_load("/etc/fuse.conf", FILE_BYTES_MAX, &conf, &len);
@@ -106,7 +108,7 @@ static void check_limit(struct doctor *d)
 
     getrlimit(RLIMIT_NOFILE, &limit);
     if (limit.rlim_max < DESCRIPTORS_MIN)
-        found(d, "descriptors", "ulimit -Hn 65536; in a unit of systemd: LimitNOFILE=65536",
+        found(d, "descriptors", "ulimit -Hn 65536; in a systemd unit: LimitNOFILE=65536",
               "a process may open only %llu files", (unsigned long long)limit.rlim_max);
     else
         found(d, "descriptors", NULL, "a process may open %llu files",
@@ -159,74 +161,73 @@ static void check_programs(struct doctor *d)
         vs_child_end(&child);
         said[len > 0 ? len : 0] = '\0';
         if (strcmp(said, want) != 0) {
-            found(d, "versions", "install all programs of V-Stack from one package",
-                  "%s is not of version %s, as this program is", path, vs_version());
+            found(d, "versions", "install all V-Stack programs from one package",
+                  "%s is not version %s, like this program", path, vs_version());
             return;
         }
     }
-    found(d, "versions", NULL, "all programs beside this one are of version %s", vs_version());
+    found(d, "versions", NULL, "all V-Stack programs are version %s", vs_version());
 }
 
 /* ---- a mount ---- */
 
-struct mount_facts {
-    const char *path;
-    unsigned device[2];
-    bool is_found;
-};
-
-static int find_mount(void *arg, const struct mount_line *mount)
+static void check_read_ahead(struct doctor *d, const struct mount_identity *id)
 {
-    struct mount_facts *m = arg;
-
-    if (strcmp(mount->path, m->path) != 0)
-        return 0;
-    memcpy(m->device, mount->device, sizeof(m->device));
-    m->is_found = true;
-    return 0;
-}
-
-static void check_read_ahead(struct doctor *d, const char *mount)
-{
-    struct mount_facts m = { .path = mount };
     char path[64], mend[128];
     VS_AUTO_FREE char *text = NULL;
     size_t len;
     long kb;
 
-    mount_point_each(find_mount, &m);
-    snprintf(path, sizeof(path), "/sys/class/bdi/%u:%u/read_ahead_kb", m.device[0], m.device[1]);
-    if (!m.is_found || text_file_load(path, 64, &text, &len) < 0)
+    snprintf(path, sizeof(path), "/sys/class/bdi/%u:%u/read_ahead_kb", major(id->device),
+             minor(id->device));
+    if (text_file_load(path, 64, &text, &len) < 0)
         return;
     kb = strtol(text, NULL, 10);
     snprintf(mend, sizeof(mend), "echo %d | sudo tee %s", READ_AHEAD_KB, path);
     found(d, "read-ahead", kb < READ_AHEAD_KB ? mend : NULL, "the kernel reads %ld KiB ahead%s", kb,
-          kb < READ_AHEAD_KB ? "; players and copies are faster with 1024" : "");
+          kb < READ_AHEAD_KB ? "; playback and copies are faster with 1024" : "");
 }
 
-/* Say whether the mount is passed on to containers that run already ("shared:N" in mountinfo). */
-static void check_propagation(struct doctor *d, const char *mount)
+/* Find the mount that holds the directory above `mount`, and say whether its propagation is shared
+ * ("shared:N" in mountinfo). True also if that cannot be found out. */
+static bool parent_is_shared(const char *mount, char parent[CLI_PATH_BYTES])
 {
     VS_AUTO_FREE char *text = NULL;
-    char word[CLI_PATH_BYTES + 2], mend[CLI_QUOTED_BYTES + 32], quoted[CLI_QUOTED_BYTES];
+    char *pos, *line;
+    struct statx st;
     size_t len;
-    char *line, *end;
 
-    snprintf(word, sizeof(word), " %s ", mount);
-    if (text_file_load("/proc/self/mountinfo", FILE_BYTES_MAX, &text, &len) < 0)
-        return;
-    line = strstr(text, word);
-    if (line == NULL)
-        return;
-    end = strstr(line, " - ");
-    if (end != NULL)
-        *end = '\0';
-    snprintf(mend, sizeof(mend), "sudo mount --make-shared %s", cli_quote(mount, quoted));
-    if (strstr(line, " shared:") != NULL)
+    snprintf(parent, CLI_PATH_BYTES, "%s", mount);
+    do {
+        pos = strrchr(parent, '/');
+        pos[pos == parent] = '\0';
+        if (statx(AT_FDCWD, parent, 0, STATX_MNT_ID, &st) < 0 || !(st.stx_mask & STATX_MNT_ID))
+            return true;
+    } while (!(st.stx_attributes & STATX_ATTR_MOUNT_ROOT) && parent[1] != '\0');
+    (void)text_file_load("/proc/self/mountinfo", FILE_BYTES_MAX, &text, &len);
+    for (pos = text; (line = strsep(&pos, "\n")) != NULL;)
+        if (strtoull(line, NULL, 10) == st.stx_mnt_id)
+            return strstr(line, " shared:") != NULL;
+    return true;
+}
+
+/* A running container sees a new mount only if the parent mount propagates it. */
+static void check_propagation(struct doctor *d, const char *mount, const struct mount_identity *id)
+{
+    char parent[CLI_PATH_BYTES], mend[CLI_QUOTED_BYTES + 32], quoted[CLI_QUOTED_BYTES];
+    pid_t container;
+
+    if (parent_is_shared(mount, parent)) {
         found(d, "propagation", NULL, "containers that bind the parent directory follow a remount");
-    else
+    } else if ((container = mount_copy_in_container(id)) == 0) {
+        found(d, "propagation", NULL, "no container was found that uses this mount");
+    } else {
+        snprintf(mend, sizeof(mend), "sudo mount --make-shared %s", cli_quote(parent, quoted));
         found(d, "propagation", mend,
-              "containers that run do not see it when the mount is mounted again");
+              "the container of process %d loses the library at a remount, because %s is not a "
+              "shared mount; restart the container after the fix",
+              (int)container, parent);
+    }
 }
 
 static void check_mount_version(struct doctor *d, const char *mount)
@@ -237,7 +238,7 @@ static void check_mount_version(struct doctor *d, const char *mount)
     snprintf(label, sizeof(label), "{version=\"%s\"}", vs_version());
     if (text == NULL || strstr(text, label) == NULL)
         found(d, "mount", "unmount, and mount again with this program",
-              "the mount runs another version than %s", vs_version());
+              "the mount runs a version other than %s", vs_version());
     else
         found(d, "mount", NULL, "the mount runs version %s", vs_version());
 }
@@ -251,10 +252,10 @@ static void check_space(struct doctor *d, const char *data)
     if (data == NULL || statvfs(data, &s) < 0)
         return;
     bytes = (uint64_t)s.f_bavail * s.f_frsize;
-    snprintf(mend, sizeof(mend), "make room there: df -h %s", cli_quote(data, quoted));
+    snprintf(mend, sizeof(mend), "free some space: df -h %s", cli_quote(data, quoted));
     found(d, "space", bytes < DATA_FREE_BYTES_MIN ? mend : NULL, "%s has %s free for metadata%s",
           data, cli_size(bytes, text),
-          bytes < DATA_FREE_BYTES_MIN ? "; without any, nothing can be stored" : "");
+          bytes < DATA_FREE_BYTES_MIN ? "; when it runs out, writes fail" : "");
 }
 
 static void check_stores(struct doctor *d, const struct vs_json *status)
@@ -263,24 +264,29 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
 
     for (const struct vs_json *n = vs_json_first(vs_json_get(status, "nodes")); n != NULL;
          n = vs_json_next(n)) {
+        bool is_bucket = vs_json_get(n, "bucket") != NULL;
+
         if (vs_json_get(n, "keeps_versions") != NULL)
             found(d, "versioning",
                   "add a lifecycle rule that expires noncurrent versions (docs/OBJECT_STORES.md)",
                   "the bucket of node %s keeps old versions: deleting videos frees no space",
                   cli_text(n, "id"));
         if (vs_json_get_bool(n, "full", &is_full) == 0 && is_full)
-            found(d, "stores", "vstackfs node add DIR", "the disk of store %s is full",
+            found(d, "stores",
+                  is_bucket ? "raise the quota, or vstackfs node add DIR" : "vstackfs node add DIR",
+                  is_bucket ? "the bucket of node %s has reached its quota"
+                            : "the disk of node %s is full",
                   cli_text(n, "id"));
         else if (strcmp(cli_text(n, "state"), "down") == 0)
-            found(d, "stores", "vstackfs status", "store %s is down", cli_text(n, "id"));
+            found(d, "stores", "vstackfs status", "node %s is down", cli_text(n, "id"));
     }
     if (vs_json_get_bool(status, "one_file_system", &is_one) < 0)
         return;
     if (is_one)
-        found(d, "disks", "vstackfs node add DIR, with a directory of another disk",
-              "all stores are on one disk: when it fails, all films are lost");
+        found(d, "disks", "vstackfs node add DIR, with a directory on another disk",
+              "all nodes are on one disk: if it fails, all videos are lost");
     else
-        found(d, "disks", NULL, "the stores are on more than one disk");
+        found(d, "disks", NULL, "the nodes are on more than one disk");
 }
 
 /* ---- clocks of a cluster ---- */
@@ -397,14 +403,17 @@ static int check_mount(struct doctor *d, const char *mount)
     const int64_t late_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ns(STATUS_LATE_NS);
     struct vs_json *status = cli_read_status(mount);
     bool is_late = vs_now_ns(&vs_clock_system) > late_ns;
+    struct mount_identity id;
 
     if (status == NULL)
         return 1;
     check_verdict(d, mount, status);
     if (!is_late)
         check_mount_version(d, mount);
-    check_read_ahead(d, mount);
-    check_propagation(d, mount);
+    if (mount_copy_identify(mount, &id)) {
+        check_read_ahead(d, &id);
+        check_propagation(d, mount, &id);
+    }
     check_space(d, vs_json_get_text(status, "data"));
     check_stores(d, status);
     if (!is_late)
@@ -420,9 +429,9 @@ static void print(const struct vs_json *findings)
     for (const struct vs_json *f = vs_json_first(findings); f != NULL; f = vs_json_next(f)) {
         const char *mend = vs_json_get_text(f, "mend");
 
-        printf("%-6s %-12s ", mend == NULL ? "ok" : "WRONG", cli_text(f, "check"));
+        printf("%-7s %-12s ", mend == NULL ? "ok" : "PROBLEM", cli_text(f, "check"));
         cli_print_escaped(cli_text(f, "what"));
-        fputs(mend == NULL ? "\n" : "\n       mend it:     ", stdout);
+        fputs(mend == NULL ? "\n" : "\n        fix:         ", stdout);
         cli_print_escaped(mend != NULL ? mend : "");
         fputs(mend == NULL ? "" : "\n", stdout);
     }

@@ -105,7 +105,7 @@ static int draw_faults(struct drill_run *d, const struct vs_json *j)
                  faults[vs_rand_below(&d->rand, d->is_real ? 2 : 4)]);
         up[i] = up[--count];
     }
-    return d->fault_count > 0 ? 0 : cli_fail("%s: no store is up", d->mount);
+    return d->fault_count > 0 ? 0 : cli_fail("%s: no node is up", d->mount);
 }
 
 static bool is_of(const char *fault, const char *id)
@@ -140,9 +140,8 @@ static int choose_replicas(struct drill_run *d, const struct vs_json *metas, boo
     for (const struct vs_json *m = vs_json_first(metas); m != NULL; m = vs_json_next(m))
         up += !cli_state_is(m, "down");
     if (d->replica_count > 0 && up < d->replica_count + count / 2 + 1)
-        return cli_fail(
-            "%u of %zu replicas of the metadata are up, and films need %zu; leave out %s",
-            (unsigned)up, count, count / 2 + 1, d->replicas[0]);
+        return cli_fail("%u of %zu metadata replicas are up, and playback needs %zu; leave out %s",
+                        (unsigned)up, count, count / 2 + 1, d->replicas[0]);
     if (!draws || up < count / 2 + 2)
         return 0;
     at = vs_rand_below(&d->rand, up);
@@ -163,7 +162,7 @@ static int look(struct drill_run *d)
     int r = j != NULL ? 0 : 1;
 
     if (r == 0 && d->is_real && cluster == NULL)
-        r = cli_fail("the stores of this mount are folders, not processes; leave --real out");
+        r = cli_fail("the nodes of this mount are directories, not daemons; leave --real out");
     if (r == 0 && cluster != NULL)
         d->cluster = strdup(cluster);
     if (r == 0 && d->is_real)
@@ -212,7 +211,7 @@ static int draw_films(struct drill_run *d)
         if (d->drawn[i] == NULL)
             return cli_fail("out of memory");
     return seen > 0 ? 0
-                    : cli_fail("%s has no film of 1 MiB or more to play; copy one into its inbox",
+                    : cli_fail("%s has no video of 1 MiB or more to play; copy one into its inbox",
                                d->mount);
 }
 
@@ -240,7 +239,7 @@ static void report_replicas(struct drill_run *d)
         vs_json_add_text(replicas, d->replicas[i]);
     vs_json_set(d->bench.report.root, "replicas", replicas);
     for (unsigned i = 0; i < d->replica_count && !d->play.json; i++)
-        printf("%s%s%s", i == 0 ? "replicas of the metadata: " : " ", d->replicas[i],
+        printf("%s%s%s", i == 0 ? "metadata replicas: " : " ", d->replicas[i],
                i + 1 == d->replica_count ? "\n" : "");
 }
 
@@ -261,13 +260,13 @@ static void report_stores(struct drill_run *d, const struct vs_json *answer)
     vs_json_set_u64(root, "rebuilt_bytes", cli_number(answer, "rebuilt_bytes"));
     if (d->play.json)
         return;
-    printf("\nstores:");
+    printf("\nnodes:");
     for (unsigned i = 0; i < d->fault_count; i++)
         printf(" %s", d->faults[i]);
     printf(" (--seed %llu)\n", (unsigned long long)d->seed);
     if (!d->is_real)
-        printf("  %llu requests met these faults\n", cli_number(answer, "reads_of_faulty_stores"));
-    printf("  %.1f MB were rebuilt from other stores\n",
+        printf("  %llu requests hit these faults\n", cli_number(answer, "reads_of_faulty_stores"));
+    printf("  %.1f MB were reconstructed from other nodes\n",
            (double)cli_number(answer, "rebuilt_bytes") / 1e6);
 }
 
@@ -280,10 +279,10 @@ static int judge(struct drill_run *d, int played, const struct vs_json *answer)
     bool is_passed = played == 0 && stalls == 0 && failed == 0;
 
     if (played == -EINTR)
-        return cli_fail("stopped before the end; the stores are used as they are again");
+        return cli_fail("interrupted; the faults have been cleared");
     if (played == 0 && !d->is_real && cli_number(answer, "reads_of_faulty_stores") == 0)
-        return cli_fail("this proves nothing: no player needed these stores; take others, or play "
-                        "more films (--streams)");
+        return cli_fail("inconclusive: no player read from these nodes; choose others, or play "
+                        "more videos (--streams)");
     report_stores(d, answer);
     if (d->is_real)
         report_replicas(d);
@@ -293,10 +292,10 @@ static int judge(struct drill_run *d, int played, const struct vs_json *answer)
     if (report_finish(&d->bench.report) < 0)
         return cli_fail("out of memory");
     if (!d->play.json && is_passed)
-        puts("passed: no picture stood still, and without these stores nothing is lost");
+        puts("passed: no playback stalls, and no data is lost without these nodes");
     else if (!d->play.json)
-        printf("FAILED: %llu times a picture stood still, %llu reads needed the missing stores\n",
-               stalls, failed);
+        printf("FAILED: %llu playback stalls, %llu reads needed the missing nodes\n", stalls,
+               failed);
     return is_passed ? 0 : CLI_DEGRADED;
 }
 

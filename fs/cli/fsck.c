@@ -54,7 +54,7 @@ static void print_range(const char *path, const struct vs_json *range)
         printf("bytes %llu-%llu", offset, offset + cli_number(range, "bytes") - 1);
     }
     puts(strcmp(state, "degraded") == 0 ? "  at risk"
-         : strcmp(state, "away") == 0   ? "  cannot be read until missing stores are back"
+         : strcmp(state, "away") == 0   ? "  cannot be read until the missing nodes are back"
                                         : "  is lost");
 }
 
@@ -84,7 +84,7 @@ static void print_file(const struct fsck *f, const char *path, struct vs_json *d
     }
     if (found > 0) {
         cli_print_escaped(path);
-        printf(" has %llu damaged fragments, which are made again if enough others are good\n",
+        printf(" has %llu damaged fragments, which will be rebuilt if enough others are intact\n",
                found);
     }
 }
@@ -137,7 +137,7 @@ static int read_damage(struct fsck *f, const char *path, struct vs_json **ret)
         return 0;
     f->is_down = r == -EHOSTDOWN;
     if (r == -EIO) {
-        cli_fail("%s: is lost as a whole: the metadata of its chunks cannot be read", path);
+        cli_fail("%s: the whole file is lost: the metadata of its chunks cannot be read", path);
         return vs_json_parse(no_chunks, strlen(no_chunks), ret) < 0;
     }
     if (r < 0)
@@ -256,16 +256,15 @@ static void print_sum(const struct fsck *f)
     print_count(unread, "cannot be read whole", "cannot be read whole");
     print_count(risk, "is at risk", "are at risk");
     print_count(f->unchecked, "could not be checked", "could not be checked");
-    puts(unread + risk + f->unchecked == 0 ? ": all is well" : "");
+    puts(unread + risk + f->unchecked == 0 ? ": no problems found" : "");
     if (f->lost > 0)
-        puts(
-            "what is lost is on no store any more: copy these files in again, over the old ones or "
-            "through the inbox, and they are whole");
+        puts("the lost data is on no node: to restore these files, copy them in again, over the "
+             "old ones or through the inbox");
     if (f->away > 0)
-        puts("bring the missing stores back; vstackfs status names them");
+        puts("bring the missing nodes back; vstackfs status lists them");
     if (risk > 0)
-        puts("all that is at risk can be read; vstackfs status says whether it is being repaired, "
-             "and what to do");
+        puts("files at risk are still readable; vstackfs status shows whether they are being "
+             "repaired, and what to do");
 }
 
 static void print_sum_json(const struct fsck *f)

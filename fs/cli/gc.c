@@ -10,29 +10,28 @@ static void gc_print(const struct vs_json *j, bool yes)
     const struct vs_json *n = vs_json_first(vs_json_get(j, "nodes"));
 
     if (brake != NULL)
-        printf("%s: %s\n",
-               yes ? "the deletion hold is released; its reason was" : "nothing is being removed",
+        printf("%s: %s\n", yes ? "the deletion hold is released; its reason was" : "deletion hold",
                brake);
-    printf("%llu chunks of removed files are still stored; they are removed by themselves\n",
+    printf("%llu chunks of deleted files are awaiting automatic garbage collection\n",
            cli_number(j, "waiting"));
     for (; n != NULL; n = vs_json_next(n)) {
         const char *why = vs_json_get_text(n, "why");
 
         would_go += cli_number(n, "would_go");
         if (why != NULL)
-            printf("  %-6s cannot be asked now: %s; it is cleaned up when it is back\n",
+            printf("  %-6s is unreachable: %s; it is cleaned up when it is back\n",
                    cli_text(n, "id"), why);
         else
-            printf("  %-6s %llu of %llu fragments belong to nothing that the metadata knows\n",
+            printf("  %-6s %llu of %llu fragments are orphaned (unknown to the metadata)\n",
                    cli_text(n, "id"), cli_number(n, "would_go"), cli_number(n, "fragments"));
     }
     if (would_go == 0)
-        puts("there is nothing else to remove");
+        puts("there is nothing else to delete");
     else if (yes)
-        puts("all of that is being removed now");
+        puts("they are being deleted now");
     else
-        puts("vstackfs gc --yes removes them for ever; if files are missing that should be there, "
-             "put the newer metadata back instead");
+        puts("vstackfs gc --yes deletes them permanently; if files are missing, restore the newer "
+             "metadata instead");
 }
 
 int cli_gc(struct cli_args *a)

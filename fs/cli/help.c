@@ -11,8 +11,8 @@ static const struct cli_command overview = {
     NULL,
     "",
     "a distributed, erasure-coded file system for video",
-    "To mount a library, run vstackfs [OPTION]... MOUNTPOINT. For details of any command, run "
-    "vstackfs help COMMAND; the mount options are under vstackfs help mount.",
+    "vstackfs [OPTION]... MOUNTPOINT is short for vstackfs mount. For the options and examples of "
+    "a command, run vstackfs help COMMAND.",
     .examples = "vstackfs /mnt/videos\ncp wedding.mkv /mnt/videos/inbox/\nvstackfs status"
 };
 

@@ -77,7 +77,7 @@ static void watch_draw(const struct past *p)
     if (p->count > 0)
         inbox_view(&l, p, rows);
     else
-        lines_add(&l, "The mount has not answered yet. q: end");
+        lines_add(&l, "The mount has not responded yet. q: quit");
     terminal_draw(&l);
     vs_buf_close(&l.text);
 }

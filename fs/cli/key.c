@@ -11,7 +11,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 /* Ask the mount for its slots. With `now` it replaces them, if they are still `was`. Returns the
@@ -33,18 +32,14 @@ static int ask(const char *mount, const char *was, const char *now, char **ret)
 static int list(const struct cli_args *a, const struct key_slots *s)
 {
     CLI_AUTO_JSON struct vs_json *all = vs_json_array();
-    char when[64];
+    char when[CLI_SIZE_BYTES];
 
     for (unsigned i = 0; i < s->count; i++) {
         struct vs_json *one = vs_json_object();
-        time_t made = (time_t)s->at[i].made_s;
-        struct tm tm;
 
-        when[0] = '\0';
-        if (gmtime_r(&made, &tm) != NULL)
-            strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S UTC", &tm);
         if (!a->json)
-            printf("slot %llu, made %s\n", (unsigned long long)s->at[i].number, when);
+            printf("slot %llu, created %s\n", (unsigned long long)s->at[i].number,
+                   cli_date((int64_t)s->at[i].made_s, when));
         vs_json_set_u64(one, "slot", s->at[i].number);
         vs_json_set_u64(one, "made_s", s->at[i].made_s);
         vs_json_add(all, one);
@@ -64,7 +59,7 @@ static int add(const struct cli_args *a, struct key_slots *s)
     if (r == 0) {
         r = key_source_open(&now, s, key);
         snprintf(why, sizeof(why), "%s%s",
-                 r == -EACCES ? "the present key does not open the store; nothing was changed"
+                 r == -EACCES ? "the current key does not open the library; nothing was changed"
                               : vs_err_text(r),
                  key_source_hint(&now));
     }
@@ -74,8 +69,8 @@ static int add(const struct cli_args *a, struct key_slots *s)
         r = key_slots_add(s, &fresh.secret, key,
                           (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_S));
         snprintf(why, sizeof(why), "%s",
-                 r == -EEXIST    ? "the new key opens the store already; nothing was changed"
-                 : r == -ENOBUFS ? "there are as many keys as a store may have; remove one first"
+                 r == -EEXIST    ? "the new key already opens the library; nothing was changed"
+                 : r == -ENOBUFS ? "all key slots are in use; remove a key first"
                                  : vs_err_text(r));
     }
     key_source_wipe(&now);
@@ -114,8 +109,7 @@ static int change(const struct cli_args *a, const char *mount, const char *was, 
     if (r == 0 && a->rest_count == 0)
         printf("slot %llu was added\n", (unsigned long long)s->at[s->count - 1].number);
     else if (r == 0)
-        printf("slot %s was removed; its key opens nothing any more, but backups of before\n",
-               a->rest[0]);
+        printf("slot %s was removed; its key now opens only earlier backups\n", a->rest[0]);
     return r;
 }
 
@@ -129,7 +123,8 @@ int cli_key(struct cli_args *a)
     if (r != 0)
         return r;
     if (text == NULL || text[0] == '\0')
-        return cli_fail("%s is not encrypted; vstackfs --encrypt makes a new store that is", mount);
+        return cli_fail("%s is not encrypted; vstackfs --encrypt creates an encrypted library",
+                        mount);
     r = key_slots_parse(text, strlen(text), &slots);
     if (r < 0)
         return cli_fail("the keys of %s cannot be used: %s", mount, vs_err_text(r));

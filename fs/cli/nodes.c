@@ -55,16 +55,21 @@ static const char *time_cell(const struct vs_json *j, const char *key, char cell
 static void speed_print(const struct vs_json *n)
 {
     char score[CELL_BYTES], latency[CELL_BYTES], p95[CELL_BYTES], load[CELL_BYTES];
+    const char *breaker = cli_text(n, "breaker"); /* the state of its circuit breaker */
+    const char *use = strcmp(breaker, "closed") == 0      ? "active"
+                      : strcmp(breaker, "open") == 0      ? "avoided"
+                      : strcmp(breaker, "half-open") == 0 ? "probing"
+                                                          : "-";
 
     printf("%6s %9s %9s %5s %-9s ", count_cell(n, "score", score),
            time_cell(n, "latency_us", latency), time_cell(n, "p95_us", p95),
-           count_cell(n, "in_flight", load), cli_text(n, "breaker"));
+           count_cell(n, "in_flight", load), use);
 }
 
 static void nodes_print(const struct vs_json *nodes, const char *advice)
 {
     printf("%-8s %-9s %-12s %12s %12s %10s %14s %6s %9s %9s %5s %-9s %s\n", "id", "state", "domain",
-           "free", "total", "fragments", "heard", "score", "latency", "p95", "load", "breaker",
+           "free", "total", "fragments", "last seen", "score", "latency", "p95", "load", "reads",
            "address");
     for (const struct vs_json *n = vs_json_first(nodes); n != NULL; n = vs_json_next(n)) {
         char free_cell[CELL_BYTES], total[CELL_BYTES], fragments[CELL_BYTES], heard[CELL_BYTES];

@@ -6,26 +6,11 @@
 #include "fs/cli/cli.h"
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
-
-static void restore_print(const char *into, const struct meta_restored *r)
-{
-    time_t made = (time_t)(r->made_ns / 1000000000);
-    char when[64] = "";
-    struct tm tm;
-
-    if (gmtime_r(&made, &tm) != NULL)
-        strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S UTC", &tm);
-    printf("%s is ready, as of %s: mount it as before. Films that are newer than the backup are on "
-           "the stores, but have no names (vstackfs salvage finds them); nothing is removed from "
-           "the stores until you say vstackfs gc --yes\n",
-           into, when);
-}
 
 static int restore_into(const struct cli_args *a, const char *into)
 {
-    char why[META_RESTORE_WHY_BYTES], kept[CLI_PATH_BYTES] = "";
+    char why[META_RESTORE_WHY_BYTES], kept[CLI_PATH_BYTES] = "", when[CLI_SIZE_BYTES];
     struct meta_restored restored;
     int r;
 
@@ -35,7 +20,10 @@ static int restore_into(const struct cli_args *a, const char *into)
     cli_aside_settle(into, kept, r == 0);
     if (r < 0)
         return cli_fail("%s", why);
-    restore_print(into, &restored);
+    printf("%s is ready, as of %s: mount it as before. Videos newer than the backup are on the "
+           "nodes but have no names (vstackfs salvage recovers them); nothing is deleted until you "
+           "run vstackfs gc --yes\n",
+           into, cli_date(restored.made_ns / 1000000000, when));
     return 0;
 }
 

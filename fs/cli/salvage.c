@@ -4,7 +4,6 @@
 #include "fs/cli/cli.h"
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 struct salvage_args {
@@ -63,24 +62,21 @@ static void salvage_print_json(struct salvage_args *a, const struct salvage_resu
 
 static void salvage_print(const struct salvage_args *a, const struct salvage_result *r)
 {
-    time_t made = (time_t)(r->as_of_ns / 1000000000);
-    char when[64] = "";
-    struct tm tm;
+    char when[CLI_SIZE_BYTES];
 
-    if (r->has_copy && gmtime_r(&made, &tm) != NULL)
-        strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S UTC", &tm);
-    printf("%llu files with chunks (%llu of them newer than the copy), %llu small files, %llu "
-           "folders",
+    printf("%llu files with chunks (%llu of them newer than the metadata snapshot), %llu small "
+           "files, %llu directories",
            (unsigned long long)r->files, (unsigned long long)r->newer,
            (unsigned long long)r->small_files, (unsigned long long)r->directories);
     if (r->has_copy)
-        printf("; names, small files and folders as of %s", when);
-    printf("\n%llu chunks, %llu of them with fewer fragments than they should have\n",
-           (unsigned long long)r->chunks, (unsigned long long)r->chunks_degraded);
+        printf("; names, small files and directories as of %s",
+               cli_date(r->as_of_ns / 1000000000, when));
+    printf("\n%llu chunks, %llu of them degraded\n", (unsigned long long)r->chunks,
+           (unsigned long long)r->chunks_degraded);
     if (a->cli->dry_run)
-        printf("nothing was made (--dry-run)\n");
+        printf("nothing was written (--dry-run)\n");
     else
-        printf("%s is ready: mount it as before; nothing is removed from the stores until you say "
+        printf("%s is ready: mount it as before; nothing is deleted from the nodes until you run "
                "vstackfs gc --yes\n",
                a->cli->into);
 }

@@ -64,7 +64,7 @@ int cli_redundancy_get(struct cli_args *a)
         cli_print_json(j);
         vs_json_free(j);
     } else if (from == NULL) {
-        puts("auto: erasure-coded; whole copies while it is watched much");
+        puts("auto: erasure-coded; replicated while it is popular");
     } else {
         printf("%s, set for ", text);
         cli_print_escaped(from);
@@ -82,8 +82,8 @@ static int explain(const char *path, const char *form, int err)
 
     if (redundancy_set_parse(form, strlen(form), &set) < 0)
         return cli_fail(
-            "%s: no form; there are auto, replicate:3 (whole copies, up to 5) and "
-            "rs:3+2 (data + parity, up to 12+4), both also with @disk or @bucket behind",
+            "%s: not a redundancy scheme; use auto, replicate:N (up to 5 copies) or rs:K+M (data + "
+            "parity, up to 12+4), optionally followed by @disk or @bucket",
             form);
     is_bucket = set.place == VS_PLACE_BUCKET;
     if (set.red.k > FORMAT_1_K_MAX)
@@ -96,9 +96,9 @@ static int explain(const char *path, const char *form, int err)
                         form, set.red.k + set.red.m, is_bucket ? "buckets" : "disks or machines",
                         is_bucket ? "s3://BUCKET --endpoint URL" : "DIR", or_version);
     if (err == EPERM)
-        return cli_fail("%s: would survive the loss of fewer disks than files do without it; "
-                        "nothing was changed",
-                        form);
+        return cli_fail(
+            "%s: would tolerate fewer disk failures than the default scheme; nothing was changed",
+            form);
     return cli_fail("%s: %s", path, strerror(err));
 }
 
@@ -112,8 +112,8 @@ int cli_redundancy_set(struct cli_args *a)
     if (setxattr(path, SETTING, form, strlen(form), 0) < 0)
         return explain(path, form, errno);
     if (!a->json)
-        puts("set; what is stored already is changed in the background: vstackfs status --json "
-             "says how much is left, as .repair.chunks_to_recode");
+        puts("set; existing files are converted in the background; vstackfs status --json shows "
+             "what is left as .repair.chunks_to_recode");
     return 0;
 }
 
@@ -154,10 +154,10 @@ static const struct {
 } rules[] = {
     { "hot_above", "a file whose heat exceeds this is hot" },
     { "cold_at", "a file whose heat is at most this is cold ..." },
-    { "cold_days", "... after so many days" },
+    { "cold_days", "... after this many days" },
     { "hot", "how hot files are stored" },
     { "cold", "how cold files are stored" },
-    { "day_bytes", "bytes written at most in a day to change how files are stored" },
+    { "day_bytes", "daily limit on bytes written to convert files" },
 };
 
 static void config_print(const struct vs_json *config)
@@ -184,10 +184,10 @@ int cli_redundancy_config(struct cli_args *a)
 static const struct {
     const char *key, *meaning;
 } prices[] = {
-    { "write_1000", "for 1,000 writes" },
-    { "read_1000", "for 1,000 reads" },
-    { "out_gb", "for a GB that the stores send" },
-    { "month_gb", "for a GB that is stored for a month" },
+    { "write_1000", "per 1,000 writes" },
+    { "read_1000", "per 1,000 reads" },
+    { "out_gb", "per GB of egress" },
+    { "month_gb", "per GB stored for a month" },
 };
 
 static void prices_print(const struct vs_json *j)

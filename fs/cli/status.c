@@ -26,7 +26,7 @@ static void status_print_metas(const struct vs_json *j)
     const struct vs_json *n = vs_json_first(vs_json_get(j, "metas"));
 
     if (vs_json_get_text(j, "brake") != NULL)
-        printf("  nothing is removed from the stores: %s; `vstackfs gc` says what would go\n",
+        printf("  deletion hold: %s; `vstackfs gc` shows what would be deleted\n",
                cli_text(j, "brake"));
     for (; n != NULL; n = vs_json_next(n)) {
         const char *why = vs_json_get_text(n, "why");
@@ -43,10 +43,13 @@ static void status_print_metas(const struct vs_json *j)
 
 static void status_print_counts(const struct vs_json *j)
 {
+    char size[CLI_SIZE_BYTES], raw[CLI_SIZE_BYTES];
+
     if (vs_json_get(j, "files") == NULL) /* No metadata replica can be reached. */
         return;
-    printf("  files %llu, bytes %llu, on disk %llu\n", cli_number(j, "files"),
-           cli_number(j, "logical_bytes"), cli_number(j, "fragment_bytes"));
+    printf("  files %llu, size %s, on disk %s\n", cli_number(j, "files"),
+           cli_size(cli_number(j, "logical_bytes"), size),
+           cli_size(cli_number(j, "fragment_bytes"), raw));
     if (vs_json_get(j, "chunks") != NULL)
         printf("  chunks %llu, degraded %llu, lost %llu", cli_number(j, "chunks"),
                cli_number(j, "chunks_degraded"), cli_number(j, "chunks_lost"));
@@ -89,7 +92,7 @@ static void status_print_lost(const struct vs_json *j)
         putchar('\n');
     }
     if (more > 0 || !complete)
-        printf("  and %s%llu more; vstackfs fsck names them all, and which parts\n",
+        printf("  and %s%llu more; vstackfs fsck lists them all, with the affected parts\n",
                complete ? "" : "at least ", more);
 }
 
@@ -99,9 +102,8 @@ static void status_print_disk_cache(const struct vs_json *cache)
 
     if (cache == NULL)
         return;
-    printf("  read cache %s: %s, %s of %s; %llu reads and %s came from there\n",
-           cli_text(cache, "path"), cli_text(cache, "state"),
-           cli_size(cli_number(cache, "bytes"), bytes),
+    printf("  read cache %s: %s, %s of %s; %llu hits, %s served\n", cli_text(cache, "path"),
+           cli_text(cache, "state"), cli_size(cli_number(cache, "bytes"), bytes),
            cli_size(cli_number(cache, "bytes_max"), max), cli_number(cache, "hits"),
            cli_size(cli_number(cache, "bytes_saved"), saved));
 }
@@ -119,9 +121,9 @@ static void status_print(const struct vs_json *j)
     status_print_counts(j);
     status_print_tolerance(vs_json_get(j, "tolerates"));
     if (vs_json_get(j, "metas") != NULL)
-        printf("  cluster %s; the metadata is with its replicas\n", cli_text(j, "cluster"));
+        printf("  cluster %s; the metadata is on its replicas\n", cli_text(j, "cluster"));
     else if (vs_json_get_text(j, "cluster") != NULL)
-        printf("  cluster %s; the metadata is with %s, in %s/meta: keep a copy of it\n",
+        printf("  cluster %s; the metadata is held by %s, in %s/meta: back it up\n",
                cli_text(j, "cluster"), cli_text(j, "metadata"), cli_text(j, "data"));
     status_print_disk_cache(vs_json_get(j, "disk_cache"));
     status_print_version(j, "\n");
@@ -132,8 +134,8 @@ static void status_print(const struct vs_json *j)
         printf("  %-6s %-8s %s", cli_text(n, "id"), cli_text(n, "state"),
                cli_text(n, mountpoint != NULL ? "path" : "address"));
         status_print_version(n, "");
-        printf("%s%s%s\n", vs_json_get(n, "full") != NULL ? "  its disk is full" : "",
-               why != NULL ? "  " : "", why != NULL ? why : "");
+        printf("%s%s%s\n", vs_json_get(n, "full") != NULL ? "  full" : "", why != NULL ? "  " : "",
+               why != NULL ? why : "");
     }
 }
 
@@ -164,11 +166,11 @@ static int cost_print(const struct vs_json *cost, bool as_json)
     const char *currency;
 
     if (cost == NULL)
-        return cli_fail("nobody says what the stores cost: ask a mount, not a cluster, while its "
-                        "metadata can be reached");
+        return cli_fail("costs are not available: query a mount, not a cluster, while its metadata "
+                        "is reachable");
     if (as_json)
         return cli_print_json(cost);
-    printf("%-8s %10s %10s %12s %12s %12s %12s\n", "store", "writes", "reads", "sent", "stored",
+    printf("%-8s %10s %10s %12s %12s %12s %12s\n", "node", "writes", "reads", "sent", "stored",
            "cost", "a month");
     for (const struct vs_json *n = vs_json_first(vs_json_get(cost, "stores")); n != NULL;
          n = vs_json_next(n))
@@ -180,8 +182,8 @@ static int cost_print(const struct vs_json *cost, bool as_json)
         "adds storage\n",
         currency[0] != '\0' ? " in " : "", currency, minutes / 60, minutes % 60);
     if (cost_of(cost, "cost") == 0 && cost_of(cost, "cost_per_month") == 0)
-        puts("All is 0 without prices: vstackfs prices read_1000=0.0004 out_gb=0.09 month_gb=0.023 "
-             "currency=EUR");
+        puts("No prices are set. For example: vstackfs prices read_1000=0.0004 out_gb=0.09 "
+             "month_gb=0.023 currency=EUR");
     return 0;
 }
 

@@ -38,7 +38,7 @@ static void top_draw(const struct past *p, int64_t since_ns)
 
     terminal_size(&l.width, &rows);
     if (silent_ns > TOP_SILENT_NS)
-        lines_add(&l, "The mount has not answered for %lld s. q: end",
+        lines_add(&l, "The mount has not responded for %lld s. q: quit",
                   (long long)(silent_ns / VS_NS_PER_S));
     if (p->count > 0)
         top_view(&l, p, rows - l.count);
@@ -59,7 +59,7 @@ int cli_top(struct cli_args *a)
         return top_once(a->mount, a->json);
     snprintf(path, sizeof(path), "%s/.vstack/live", a->mount);
     if (terminal_open(&t) < 0)
-        return cli_fail("this is no terminal; vstackfs top --once prints it once");
+        return cli_fail("not a terminal; use vstackfs top --once");
     r = report_poll_start(&f, path, VS_NS_PER_S);
     while (r == 0) {
         enum terminal_news news;

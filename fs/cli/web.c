@@ -36,7 +36,7 @@ int cli_web(struct cli_args *a)
     uint16_t port;
 
     if (a->cluster != NULL && a->mount != NULL)
-        return cli_fail("give one of them: a mount, or --cluster CLUSTER.json");
+        return cli_fail("a mount and --cluster are mutually exclusive");
     if (a->cluster == NULL && a->key_file != NULL)
         return cli_fail("--key-file needs --cluster; %s is mounted already", a->mount);
     if (a->cluster != NULL && web_mount_start(a->cluster, a->key_file, mount) != 0)
@@ -98,7 +98,7 @@ static char *read_password(void)
         password = r == 0 ? strdup(typed) : NULL;
         explicit_bzero(typed, sizeof(typed));
         if (r == -EINVAL)
-            cli_fail("these were two different passwords; try again");
+            cli_fail("the passwords do not match");
         else if (r < 0)
             cli_fail("no password was read: %s", vs_err_text(r));
         return password;
@@ -118,7 +118,7 @@ static bool parse_role(const char *word, enum user_role *ret)
 {
     *ret = user_role_parse(word);
     if (*ret == 0)
-        cli_fail("a role is watch, upload or administer; '%.60s' is not", word);
+        cli_fail("the role must be watch, upload or administer, not '%.60s'", word);
     return *ret != 0;
 }
 
@@ -203,18 +203,19 @@ static int print_link(const struct cli_args *a, const char *file, int64_t second
     if (film == NULL || stat(film, &st) < 0)
         return cli_fail("%s: %s", a->rest[0], strerror(errno));
     if (!S_ISREG(st.st_mode) || !cli_mount_of(film, mount))
-        return cli_fail("%s: not a film in a V-Stack mount", a->rest[0]);
+        return cli_fail("%s: not a file in a V-Stack mount", a->rest[0]);
     r = users_load(file, &u, why);
     if (r == 0) {
         r = film_link_make(u.link_key, film + strlen(mount) + 1, until_s, link);
         if (r < 0)
-            snprintf(why, sizeof(why), "no link can be made: %s", vs_err_text(r));
+            snprintf(why, sizeof(why), "cannot create the link: %s", vs_err_text(r));
     }
     users_close(&u);
     if (r < 0)
         return cli_fail("%s", why);
     if (at_len == 0)
-        fputs("Put this behind the address of the page, or give that with --at:\n", stderr);
+        fputs("Append this to the address of the web interface, or give that address with --at:\n",
+              stderr);
     printf("%.*s%s\n", (int)(at_len - (at_len > 0 && at[at_len - 1] == '/')), at, link);
     return 0;
 }
@@ -228,9 +229,9 @@ int cli_web_link(struct cli_args *a)
     if (a->end_all && a->rest_count == 0)
         return users_change(file, why, new_key, NULL) < 0 ? cli_fail("%s", why) : 0;
     if (a->end_all || a->rest_count != 1)
-        return cli_fail("which film? vstackfs web-link FILM; --end-all ends all links");
+        return cli_fail("give either a VIDEO or --end-all; see vstackfs web-link --help");
     if (seconds < 0)
-        return cli_fail("--valid is a time such as 12h or 7d, up to 366d; '%.60s' is not",
+        return cli_fail("--valid must be a time such as 12h or 7d, up to 366d, not '%.60s'",
                         a->valid);
     return print_link(a, file, seconds);
 }

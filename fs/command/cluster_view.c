@@ -106,11 +106,9 @@ int cluster_view(const char *cluster_file, const struct vs_json *metas, struct v
         return vs_explain(r, why, CLUSTER_VIEW_WHY_BYTES, "%.900s",
                           said[0] != '\0' ? said : vs_err_text(r));
     if (file->metas_count == 0) {
-        snprintf(
-            why, CLUSTER_VIEW_WHY_BYTES,
-            "%.600s: the metadata of this cluster is with its only mount; while that runs, ask "
-            "it: --mount MNT",
-            cluster_file);
+        snprintf(why, CLUSTER_VIEW_WHY_BYTES,
+                 "%.600s: the metadata of this cluster is held by its only mount; use --mount MNT",
+                 cluster_file);
         return -EINVAL;
     }
     for (unsigned i = 0; i < file->metas_count; i++)
@@ -119,17 +117,17 @@ int cluster_view(const char *cluster_file, const struct vs_json *metas, struct v
     r = view_ask(file, cluster_file, metas, ret);
     if (r == -VS_EDOWN)
         snprintf(why, CLUSTER_VIEW_WHY_BYTES,
-                 "no metadata replica of %.600s answers; start them (vstackfs up --dir DIR, or "
-                 "vstack-meta on its machine)",
+                 "no metadata replica of %.600s responds; start them (vstackfs up --dir DIR, or "
+                 "vstack-meta on each machine)",
                  cluster_file);
     else if (r == -EBADMSG || r == -EMSGSIZE)
         snprintf(why, CLUSTER_VIEW_WHY_BYTES,
-                 "%.600s: this program does not understand the list of nodes of the metadata "
-                 "replicas; are they of another version of V-Stack?",
+                 "%.600s: unexpected list of nodes from the metadata replicas; do they run another "
+                 "version of V-Stack?",
                  cluster_file);
     else if (r < 0)
         snprintf(why, CLUSTER_VIEW_WHY_BYTES,
-                 "%.600s: the metadata replicas do not list the nodes: %s; ask again in a second",
+                 "%.600s: the metadata replicas did not list the nodes: %s; try again",
                  cluster_file, vs_err_text(r));
     return r;
 }

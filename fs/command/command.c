@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/xattr.h>
+#include <time.h>
 
 #define CLI_ATTR_BYTES_MAX 65536
 
@@ -30,8 +31,8 @@ int cli_fail(const char *fmt, ...)
 
 int cli_fail_answer(const char *subject)
 {
-    return cli_fail("%s: this program does not understand the answer; is the mount of another "
-                    "version of V-Stack? Unmount it, and mount it again",
+    return cli_fail("%s: unexpected response; if the mount runs another version of V-Stack, "
+                    "unmount it and mount it again",
                     subject);
 }
 
@@ -82,6 +83,16 @@ const char *cli_size(uint64_t bytes, char text[CLI_SIZE_BYTES])
     return lines_size(bytes, text);
 }
 
+const char *cli_date(int64_t seconds, char text[CLI_SIZE_BYTES])
+{
+    struct tm tm;
+
+    if (gmtime_r(&(time_t){ seconds }, &tm) == NULL ||
+        strftime(text, CLI_SIZE_BYTES, "%F %T UTC", &tm) == 0)
+        text[0] = '\0';
+    return text;
+}
+
 int cli_print_json(const struct vs_json *report)
 {
     VS_AUTO_FREE char *text = vs_json_print(report, true);
@@ -111,8 +122,8 @@ int cli_state_code(const struct vs_json *report)
     for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++)
         if (cli_state_is(report, codes[i].state))
             return codes[i].code;
-    return cli_fail("the report has no state that this program knows; is the mount of another "
-                    "version of V-Stack? Unmount it, and mount it again");
+    return cli_fail("unknown state in the report; if the mount runs another version of V-Stack, "
+                    "unmount it and mount it again");
 }
 
 bool web_mount_is(const char *mountpoint)
@@ -174,7 +185,7 @@ bool cli_mount(const struct cli_args *a, char path[CLI_PATH_BYTES])
     if (list.count == 0)
         cli_fail("nothing is mounted; mount first: vstackfs MOUNTPOINT");
     else
-        cli_fail("which mount? add --mount with one of:%s", list.all);
+        cli_fail("several libraries are mounted; add --mount with one of:%s", list.all);
     return false;
 }
 
@@ -232,7 +243,7 @@ int cli_read_state(const struct cli_args *a, struct vs_json **ret)
     char why[CLUSTER_VIEW_WHY_BYTES];
 
     if (a->cluster != NULL && a->mount != NULL)
-        return cli_fail("give one of them: --mount MNT, or --cluster CLUSTER.json");
+        return cli_fail("--mount and --cluster are mutually exclusive");
     if (a->cluster != NULL)
         return cluster_view(a->cluster, NULL, ret, why) < 0 ? cli_fail("%s", why) : 0;
     *ret = cli_read_status(a->mount);

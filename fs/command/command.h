@@ -97,6 +97,8 @@ unsigned long long cli_number(const struct vs_json *report, const char *key);
 /* Write a number of bytes for people, such as "1.5 GiB". Returns `text`. */
 #define CLI_SIZE_BYTES 32
 const char *cli_size(uint64_t bytes, char text[CLI_SIZE_BYTES]);
+/* Write a time in seconds since 1970, such as "2024-05-01 12:00:00 UTC". Returns `text`. */
+const char *cli_date(int64_t seconds, char text[CLI_SIZE_BYTES]);
 /* Print a report as JSON. Returns the exit code. */
 int cli_print_json(const struct vs_json *report);
 

@@ -39,6 +39,7 @@ static const struct conf_option options[] = {
 
     { "-v", conf_switch, AT(verbose), "Also show each node and each redundancy scheme." },
     { "--cost", conf_switch, AT(cost), "Show the cost of requests, traffic and storage instead." },
+    { "--chunks", conf_switch, AT(chunks), "Also list the nodes of each chunk (not with --json)." },
     { "--once", conf_switch, AT(once), "Print the report once and exit." },
     { "--verify", conf_switch, AT(verify), "Have the nodes read and checksum every fragment." },
     { "--yes", conf_switch, AT(yes), "Delete them permanently, and release the deletion hold." },

@@ -46,7 +46,7 @@ void cli_fail_control(const char *mount, const char *name, int error)
     if (silent != NULL)
         cli_fail("%s", cli_text(silent, "advice"));
     else if (error == -ENOTCONN)
-        cli_fail("%s: the process of this mount has ended; mount it again as before, or remove it "
+        cli_fail("%s: the process of this mount has exited; mount it again as before, or remove it "
                  "with `vstackfs umount %s`",
                  mount, mount);
     else

@@ -22,16 +22,16 @@ static void size_text(const struct vs_json *e, char ret[TEXT_BYTES])
     ret[0] = '\0';
     if (vs_json_get_u64(e, "publish_in_s", &left_s) == 0)
         snprintf(ret, TEXT_BYTES,
-                 "; copy it again, or it is published as it is in %llu minutes, or now by: "
-                 "vstackfs inbox publish NAME",
+                 "; copy it again, or it will be published as it is in %llu minutes; to publish it "
+                 "now: vstackfs inbox publish NAME",
                  (unsigned long long)(left_s + 59) / 60);
     if (vs_json_get_u64(e, "whole_size", &whole) < 0 || vs_json_get_u64(e, "size", &size) < 0 ||
         whole == 0)
         return;
     if (vs_json_get_u64(e, "publish_in_s", &left_s) == 0)
         snprintf(ret, TEXT_BYTES,
-                 " (%llu of %llu bytes or more); copy the rest, or it is published as it is in "
-                 "%llu minutes, or now by: vstackfs inbox publish NAME",
+                 " (%llu of %llu bytes or more); resume the copy, or it will be published as it is "
+                 "in %llu minutes; to publish it now: vstackfs inbox publish NAME",
                  (unsigned long long)size, (unsigned long long)whole,
                  (unsigned long long)(left_s + 59) / 60);
     else

@@ -21,26 +21,27 @@ static void head(struct lines *l, const struct past *p, const struct vs_json *no
 {
     const struct vs_json *r = vs_json_get(now, "reads"), *repair = vs_json_get(now, "repair");
     char a[LINES_CELL_BYTES], b[LINES_CELL_BYTES], c[LINES_CELL_BYTES], d[LINES_CELL_BYTES];
-    char e[LINES_CELL_BYTES], f[LINES_CELL_BYTES];
+    char e[LINES_CELL_BYTES], f[LINES_CELL_BYTES], blocked[64] = "";
 
     lines_add(l, "%s: %s: %s", past_text(now, "mountpoint"), past_text(now, "state"),
               past_text(now, "advice"));
-    lines_add(l, "read %s, from stores %s, written %s; cache %s of %s; room for %s of film",
+    lines_add(l, "read %s, from nodes %s, written %s; cache %s of %s; free space %s",
               rate_of(p, "reads", "bytes_delivered", a),
               rate_of(p, "reads", "bytes_from_stores", b), rate_of(p, NULL, "written_bytes", c),
               lines_size(past_number(r, "cache_bytes"), d),
               lines_size(past_number(r, "cache_bytes_max"), e),
               lines_size(past_number(vs_json_get(now, "space"), "room_bytes"), f));
+    if (past_number(repair, "chunks_waiting") > 0)
+        snprintf(blocked, sizeof(blocked), "; %llu cannot be repaired: no spare disk",
+                 (unsigned long long)past_number(repair, "chunks_waiting"));
     if (repair != NULL)
-        lines_add(
-            l, "repair %s: %llu chunks to repair, %llu without a store for them, %llu to move%s%s",
-            past_text(repair, "state"), (unsigned long long)past_number(repair, "chunks_due"),
-            (unsigned long long)past_number(repair, "chunks_waiting"),
-            (unsigned long long)past_number(repair, "chunks_to_move"),
-            vs_json_get(repair, "seconds_left") != NULL ? "; time left " : "",
-            vs_json_get(repair, "seconds_left") != NULL
-                ? lines_time(past_number(repair, "seconds_left"), a)
-                : "");
+        lines_add(l, "repair %s: %llu chunks to repair, %llu to move%s%s%s",
+                  past_text(repair, "state"), (unsigned long long)past_number(repair, "chunks_due"),
+                  (unsigned long long)past_number(repair, "chunks_to_move"), blocked,
+                  vs_json_get(repair, "seconds_left") != NULL ? "; time left " : "",
+                  vs_json_get(repair, "seconds_left") != NULL
+                      ? lines_time(past_number(repair, "seconds_left"), a)
+                      : "");
 }
 
 static void film_row(struct lines *l, const struct past *p, const struct vs_json *e)
@@ -123,11 +124,11 @@ static void table(struct lines *l, const struct past *p, const struct table *t, 
 void top_view(struct lines *l, const struct past *p, unsigned rows)
 {
     static const struct table tables[] = {
-        { "streams", "USE        POSITION / LENGTH             RATE  AHEAD STALLS  FILM",
-          "No film is being played or copied.", film_row },
+        { "streams", "USE        POSITION / LENGTH             RATE  AHEAD STALLS  FILE",
+          "No video is being played or copied.", film_row },
         { "uploads", inbox_view_title, "Nothing is being written.", upload_row },
-        { "nodes", "STORE    STATE      SCORE   LATENCY  LOAD        READS        FREE  PLACE",
-          "There are no stores.", store_row },
+        { "nodes", "NODE     STATE      SCORE   LATENCY  LOAD        READS        FREE  LOCATION",
+          "There are no nodes.", store_row },
     };
     unsigned want[3], have[3];
 

@@ -59,7 +59,7 @@ done
 before=$(fragments)
 rm "$MNT/kept/goes.ts"
 vs gc --mount "$MNT" >"$WORK/gc"
-grep -q "of .* fragments belong to nothing" "$WORK/gc" || fail "gc: $(cat "$WORK/gc")"
+grep -q "of .* fragments are orphaned" "$WORK/gc" || fail "gc: $(cat "$WORK/gc")"
 vs_remount
 at_least "fragments under the brake" "$(fragments)" "$before"
 vs_umount

@@ -23,7 +23,7 @@ cp "$(make_video mkv)" "$WORK/wedding.mkv"
 cp "$WORK/wedding.mkv" "$FILM"
 cl_stored_as "$FILM" rs:3+2
 await "$PATIENCE_S" vs_info "$FILM" .time_map # made in the background; without it fsck reports bytes, not times
-await "$PATIENCE_S" fsck_is 0 '^1 file checked: all is well$'
+await "$PATIENCE_S" fsck_is 0 '^1 file checked: no problems found$'
 
 # The newest chunk of the film with large fragments; their names differ by their number.
 for name in $(curl -sS "$(url_of n1)/list" | tac); do
@@ -45,7 +45,7 @@ fsck_says 4 "^$FILM 00:00:[0-9]{2}-00:00:[0-9]{2}  is lost$"
 cp "$WORK/wedding.mkv" "$MNT/inbox/"
 await 20 absent_in "$MNT/inbox" wedding.mkv
 same "$WORK/wedding.mkv" "$FILM"
-await "$PATIENCE_S" fsck_is 0 'all is well$'
+await "$PATIENCE_S" fsck_is 0 'no problems found$'
 
 cl_kill9 n2
 await "$PATIENCE_S" node_is n2 down
@@ -56,7 +56,7 @@ await "$PATIENCE_S" node_is n2 down
     >"$CASE_DIR/n2.log" 2>&1 </dev/null &
 await "$PATIENCE_S" cl_states_are "up up up up up"
 fsck_says 3 "^$FILM (has [0-9]+ damaged fragments|00:[0-9:-]+  at risk$)" --verify
-await 60 fsck_is 0 'all is well$' --verify
+await 60 fsck_is 0 'no problems found$' --verify
 
 # Without metadata nothing can be said of any file, and that is said at once.
 for i in $(seq 20); do echo "$i" >"$MNT/note-$i.nfo"; done

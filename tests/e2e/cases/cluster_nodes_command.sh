@@ -62,7 +62,7 @@ cl_kill9_metas "$third"
 for command in nodes status; do
     refute vs "$command" --cluster "$FILE" >"$CASE_DIR/listed"
     equal "$command listed" "$(cat "$CASE_DIR/listed")" ""
-    tail -n 1 "$CASE_DIR/vstackfs.err" | finds 'no metadata replica of .* answers; start them' ||
+    tail -n 1 "$CASE_DIR/vstackfs.err" | finds 'no metadata replica of .* responds; start them' ||
         fail "$command said $(tail -n 1 "$CASE_DIR/vstackfs.err")"
 done
 

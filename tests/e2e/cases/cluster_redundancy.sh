@@ -22,7 +22,7 @@ dd if="$film" iflag=direct bs=1M status=none | cmp - "$WORK/film.bin"
 eventually_equal "state" "ok 0" vs_status '"\(.state) \(.chunks_degraded)"'
 
 # A drill that is real, with what is named and with what is drawn.
-vs_refused 'films need 2; leave out 1=dead' drill --real 1=dead 2=frozen --mount "$MNT"
+vs_refused 'playback needs 2; leave out 1=dead' drill --real 1=dead 2=frozen --mount "$MNT"
 old=$(meta_pid 2)
 cl_drill n1=frozen 2=dead "$film" --seconds 4 --streams 1 --json
 jq -e '.faults == ["n1=frozen"] and .replicas == ["2=dead"]' "$CASE_DIR/drill"
@@ -30,5 +30,5 @@ timely jq -e .passed "$CASE_DIR/drill"
 process_gone "$old" || fail "replica 2 was not killed"
 await "$PATIENCE_S" status_is '[.metas[].state, .nodes[].state] | unique | join(" ")' up
 cl_drill "$film" --seconds 4 --streams 1 --seed 5
-finds -Ex 'replicas of the metadata: [123]=(dead|frozen)' "$CASE_DIR/drill"
+finds -Ex 'metadata replicas: [123]=(dead|frozen)' "$CASE_DIR/drill"
 await "$PATIENCE_S" status_is '[.metas[].state] | unique | join(" ")' up

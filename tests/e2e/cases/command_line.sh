@@ -114,6 +114,6 @@ same "$WORK/f" "$MNT/f"
 
 # A mount that was killed: the command says so, and what to do.
 vs_kill9
-vs_refused 'has ended; mount it again' status --mount "$MNT"
+vs_refused 'has exited; mount it again' status --mount "$MNT"
 vs_mount "${disks[@]}"
 same "$WORK/f" "$MNT/f"

@@ -8,7 +8,7 @@ vs_mount
 equal "prices at first" "$(vs prices --json --mount "$MNT" | command jq -c .)" \
     '{"write_1000":0,"read_1000":0,"out_gb":0,"month_gb":0,"currency":""}'
 vs status --cost --mount "$MNT" | finds '^Costs since'
-vs status --cost --mount "$MNT" | finds 'All is 0 without prices'
+vs status --cost --mount "$MNT" | finds 'No prices are set'
 vs prices write_1000=1000 out_gb=0.09 month_gb=1000 currency=EUR --mount "$MNT" >"$CASE_DIR/said"
 refute vs prices out_gb=cheap --mount "$MNT"
 make_bytes "$WORK/film" $((5 * CHUNK))

@@ -34,17 +34,27 @@ mount -t tmpfs vstack-test /sys/class/bdi
 vs_mount --disk "$CASE_DIR/a" --disk "$CASE_DIR/b" --disk "$CASE_DIR/c" --disk "$CASE_DIR/d" --disk "$CASE_DIR/disk/e"
 await "$PATIENCE_S" grep -q 'read-ahead stays' "$DATA/vstackfs.log"
 umount /sys/class/bdi
-mount --make-private "$MNT"
+parent=$(findmnt -no TARGET -T "$CASE_DIR" | tail -n 1)
+mount --make-private "$parent"
 look
+equal "propagation without containers" "$(finding propagation)" true
+unshare --mount --propagation slave sleep 900 &
+container=$!
+await "$PATIENCE_S" grep -qx sleep "/proc/$container/comm"
+look
+equal "remedy for propagation" "$(jq -r '.findings[] | select(.check == "propagation") | .mend' "$WORK/said")" \
+    "sudo mount --make-shared $parent"
 equal read-ahead "$(finding read-ahead)" false
 equal propagation "$(finding propagation)" false
 rc=0
 "$VSTACKFS" doctor "$MNT" >"$WORK/text" || rc=$?
 equal "exit code while something is wrong" $rc 3
 # Its remedies are run as they are written.
-sed -n 's/^ *mend it: *\(sudo \)\?//p' "$WORK/text" | sed 's/| sudo tee/| tee/' >"$WORK/mend.sh"
+sed -n 's/^ *fix: *\(sudo \)\?//p' "$WORK/text" | sed 's/| sudo tee/| tee/' >"$WORK/mend.sh"
 equal remedies "$(wc -l <"$WORK/mend.sh")" 2
 bash -e "$WORK/mend.sh" >/dev/null
 "$VSTACKFS" doctor "$MNT" >"$WORK/text" || fail "exit code $? after its remedies: $(cat "$WORK/text")"
+kill "$container"
+wait "$container" || :
 vs_umount
 umount "$CASE_DIR/disk"

@@ -51,7 +51,7 @@ vs wait "$FILM"
 is_stored_and_described() { vs_info "$FILM" '.state == "stored" and .duration_ms > 0'; }
 await "$PATIENCE_S" is_stored_and_described
 fsck_says 0 "$MNT"
-has '^2 files checked: all is well$'
+has '^2 files checked: no problems found$'
 
 # is_whole: the film is the file that it was, and has its bytes.
 is_whole() {
@@ -67,7 +67,7 @@ for way in "$MNT/inbox/Series/" "$FILM"; do
     fsck_says 4 "$MNT"
     has "^$FILM 00:00:[0-9]{2}-00:00:[0-9]{2}  is lost$"
     has '^2 files checked, 1 cannot be read whole$'
-    has 'copy these files in again'
+    has 'copy them in again'
     fsck_says 4 "$FILM" --json
     equal "as JSON" "$(jq -c '[.checked, .lost, .away, .at_risk, .unchecked, .files[0].path,
         (.files[0].ranges | length), (.files[0].ranges[0] | .to_ms > .from_ms and .offset > 0)]' "$CASE_DIR/said")" \
@@ -88,8 +88,8 @@ vs_umount
 mv "$DATA/nodes/n3" "$WORK"
 vs_mount --repair-after 3600
 fsck_says 4 "$MNT"
-has "^$FILM 00:00:00-00:00:3[0-9]  cannot be read until missing stores are back$"
-has '^bring the missing stores back'
+has "^$FILM 00:00:00-00:00:3[0-9]  cannot be read until the missing nodes are back$"
+has '^bring the missing nodes back'
 vs_umount
 mv "$WORK"/n{1,2,3} "$DATA/nodes"
 

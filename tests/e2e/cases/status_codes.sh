@@ -34,9 +34,9 @@ status_becomes 3 "1 of 5 nodes is down (n2): every video still plays"
 code_is 3 status --json --mount "$MNT"
 code_is 0 nodes --mount "$MNT"
 code_is 0 gc --mount "$MNT"
-says "n2     cannot be asked now"
+says "n2     is unreachable"
 code_is 0 info "$MNT/Series/1.ts"
-says "all of it can be read"
+says "the file is readable"
 code_is 1 safe "$MNT/Series/1.ts" # the original had better stay for now
 
 rm -r "$DATA/nodes/n3" "$DATA/nodes/n5"
@@ -47,6 +47,6 @@ equal "files named" "$(jq -c '[(.lost_files | sort), .lost_files_count, .lost_fi
     '[["Series/1.ts","Series/2.ts","Series/3.ts"],3,true]'
 code_is 0 nodes --mount "$MNT"
 code_is 0 info "$MNT/Series/1.ts"
-says "a part of it cannot be read"
+says "part of the file is unreadable"
 code_is 1 safe "$MNT/Series/1.ts"
 code_is 1 status --mount "$WORK"

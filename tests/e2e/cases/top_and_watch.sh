@@ -52,7 +52,7 @@ refute "$VSTACKFS" top --mount "$MNT" </dev/null >/dev/null
 # A mount that hangs is no reason to hang.
 pid=$(vs_pid)
 kill -STOP "$pid"
-terminal 'see=has not answered for' key=q -- "$VSTACKFS" top --mount "$MNT" >"$WORK/said" || fail "top of a mount that hangs: exit code $?"
+terminal 'see=has not responded for' key=q -- "$VSTACKFS" top --mount "$MNT" >"$WORK/said" || fail "top of a mount that hangs: exit code $?"
 kill -CONT "$pid"
 
 # Both kinds of `inbox watch` and `wait` see the end of the upload.

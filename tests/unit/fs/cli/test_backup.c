@@ -21,7 +21,7 @@ static void a_place_that_cannot_take_it_is_named(void **state)
     struct cli_rig *r = *state;
 
     cli_rig_write(r, "taken", "a backup");
-    refuse(r, cli_rig_path(r, "taken"), "taken exists already, and a backup never replaces a file");
+    refuse(r, cli_rig_path(r, "taken"), "taken already exists, and a backup never replaces a file");
     refuse(r, cli_rig_path(r, "none/backup"), "give a directory that exists");
     refuse(r, cli_rig_path(r, "backup"), "is on the mount itself, and would be lost with it");
     assert_int_equal(RUN(r, "backup", "--mount", r->mount), 1);

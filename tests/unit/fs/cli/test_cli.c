@@ -217,7 +217,7 @@ static void only_a_clear_yes_is_success(void **state)
     assert_int_equal(send(r, "x", "{}"), 1);
     assert_int_equal(send(r, "x", "{\"ok\":\"true\"}"), 1);
     assert_int_equal(send(r, "x", ""), 1);
-    assert_non_null(strstr(r->err, "does not understand the answer"));
+    assert_non_null(strstr(r->err, "unexpected response"));
     assert_int_equal(send(r, "x", "garbage"), 1);
 }
 

@@ -23,9 +23,9 @@ static void the_sums_are_for_everybody_and_details_for_who_asks(void **state)
 
     cli_rig_write(r, ".vstack/status", status);
     assert_int_equal(RUN(r, "df", r->mount), 0);
-    assert_non_null(strstr(r->out, "/mnt/videos: 1.0 GiB stored, room for 2.0 GiB more\n"));
+    assert_non_null(strstr(r->out, "/mnt/videos: 1.0 GiB stored, space for 2.0 GiB more\n"));
     assert_non_null(strstr(r->out, "\nall                     8.8 KiB    1.7 GiB    6.8 KiB\n"));
-    assert_non_null(strstr(r->out, "2 chunks of removed files are still stored"));
+    assert_non_null(strstr(r->out, "2 chunks of deleted files are awaiting"));
     assert_null(strstr(r->out, "n1"));
     assert_null(strstr(r->out, "rs:3+2"));
     assert_int_equal(RUN(r, "df", "-v", r->mount), 0);

@@ -26,19 +26,21 @@ static void what_is_wrong_with_a_mount_is_said_with_its_remedy(void **state)
     cli_rig_write(r, ".vstack/status",
                   "{\"state\":\"ok\",\"data\":\"/\",\"one_file_system\":true,"
                   "\"nodes\":[{\"id\":\"n1\",\"state\":\"up\",\"full\":true},"
+                  "{\"id\":\"n3\",\"state\":\"up\",\"full\":true,\"bucket\":true},"
                   "{\"id\":\"n\\u001b2\",\"state\":\"down\"}]}");
     assert_int_equal(RUN(r, "doctor", r->mount), CLI_DEGRADED);
-    has(r->out, "WRONG  mount        the mount runs another version");
-    has(r->out, "WRONG  stores       the disk of store n1 is full\n"
-                "       mend it:     vstackfs node add DIR\n");
-    has(r->out, "store n\\x1b2 is down");
-    has(r->out, "WRONG  disks        all stores are on one disk");
+    has(r->out, "PROBLEM mount        the mount runs a version other");
+    has(r->out, "PROBLEM stores       the disk of node n1 is full\n"
+                "        fix:         vstackfs node add DIR\n");
+    has(r->out, "the bucket of node n3 has reached its quota");
+    has(r->out, "node n\\x1b2 is down");
+    has(r->out, "PROBLEM disks        all nodes are on one disk");
     assert_int_equal(RUN(r, "doctor", "--json", "--mount", r->mount), CLI_DEGRADED);
     has(r->out, "\"ok\":\tfalse");
     cli_rig_write(r, ".vstack/metrics",
                   "vstack_mount_info{version=\"" VS_VERSION "+unknown\"} 1\n");
     RUN(r, "doctor", r->mount);
-    has(r->out, "ok     mount        the mount runs version " VS_VERSION "+unknown\n");
+    has(r->out, "ok      mount        the mount runs version " VS_VERSION "+unknown\n");
 }
 
 static void a_place_that_is_not_there_is_an_error(void **state)
@@ -70,8 +72,8 @@ static void a_clock_that_is_wrong_is_said(void **state)
     cli_rig_write(r, ".vstack/metrics", "");
     cli_rig_write(r, ".vstack/status", status);
     assert_int_equal(RUN(r, "doctor", r->mount), CLI_DEGRADED);
-    has(r->out, "WRONG  clocks       the clock of 1 (http://127.0.0.1:");
-    has(r->out, "mend it:     sudo timedatectl set-ntp true");
+    has(r->out, "PROBLEM clocks       the clock of 1 (http://127.0.0.1:");
+    has(r->out, "fix:         sudo timedatectl set-ntp true");
     http_script_stop(s);
 }
 

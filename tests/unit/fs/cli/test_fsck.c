@@ -33,7 +33,7 @@ static void the_worst_file_decides_the_exit_code(void **state)
 
     put_file(r, "whole.mkv", "{\"state\":\"stored\",\"ranges\":[]}");
     assert_int_equal(RUN(r, "fsck", r->mount), 0);
-    assert_non_null(strstr(r->out, "1 file checked: all is well\n"));
+    assert_non_null(strstr(r->out, "1 file checked: no problems found\n"));
     put_file(r, "risk.iso", RANGE("degraded", ""));
     assert_int_equal(RUN(r, "fsck", r->mount), CLI_DEGRADED);
     assert_non_null(strstr(r->out, "/risk.iso bytes 4096-5095  at risk\n"));
@@ -43,10 +43,11 @@ static void the_worst_file_decides_the_exit_code(void **state)
     put_file(r, "away.mkv", RANGE("away", ",\"from_ms\":0,\"to_ms\":360000001"));
     assert_int_equal(RUN(r, "fsck", r->mount), CLI_LOST);
     assert_non_null(strstr(r->out, "/Series/film.mkv 00:41:10-00:41:20  is lost\n"));
-    assert_non_null(strstr(r->out, "/away.mkv 00:00:00-100:00:01  cannot be read until missing"));
+    assert_non_null(
+        strstr(r->out, "/away.mkv 00:00:00-100:00:01  cannot be read until the missing"));
     assert_non_null(strstr(r->out, "4 files checked, 2 cannot be read whole, 1 is at risk\n"));
-    assert_non_null(strstr(r->out, "copy these files in again"));
-    assert_non_null(strstr(r->out, "bring the missing stores back"));
+    assert_non_null(strstr(r->out, "copy them in again"));
+    assert_non_null(strstr(r->out, "bring the missing nodes back"));
 }
 
 static void json_is_one_document(void **state)

@@ -17,11 +17,10 @@ static void a_store_that_does_not_answer_is_told(void **state)
                    "{\"id\":\"n1\",\"fragments\":9,\"would_go\":4},"
                    "{\"id\":\"n2\",\"fragments\":0,\"would_go\":0,\"why\":\"Host is down\"}]}");
     assert_int_equal(RUN(r, "gc", "--mount", r->mount), 0);
-    assert_non_null(strstr(r->out, "2 chunks of removed files are still stored"));
-    assert_non_null(
-        strstr(r->out, "n1     4 of 9 fragments belong to nothing that the metadata knows\n"));
-    assert_non_null(strstr(r->out, "n2     cannot be asked now: Host is down; it is cleaned up"));
-    assert_non_null(strstr(r->out, "vstackfs gc --yes removes them for ever"));
+    assert_non_null(strstr(r->out, "2 chunks of deleted files are awaiting"));
+    assert_non_null(strstr(r->out, "n1     4 of 9 fragments are orphaned"));
+    assert_non_null(strstr(r->out, "n2     is unreachable: Host is down; it is cleaned up"));
+    assert_non_null(strstr(r->out, "vstackfs gc --yes deletes them permanently"));
 }
 
 static void nothing_to_remove_is_said(void **state)
@@ -31,7 +30,7 @@ static void nothing_to_remove_is_said(void **state)
     cli_rig_answer(r, "{\"command\":\"gc\"}",
                    "{\"ok\":true,\"waiting\":0,\"nodes\":[{\"id\":\"n1\",\"fragments\":9}]}");
     assert_int_equal(RUN(r, "gc", r->mount), 0); /* the mount, named without --mount */
-    assert_non_null(strstr(r->out, "there is nothing else to remove"));
+    assert_non_null(strstr(r->out, "there is nothing else to delete"));
     assert_int_equal(RUN(r, "gc", r->mount, "b"), 1);
     assert_non_null(strstr(r->err, "unexpected argument"));
 }

@@ -44,9 +44,22 @@ static void people_get_a_line_for_each_thing_known(void **state)
     assert_non_null(strstr(r->out, "film.mkv\n"));
     assert_non_null(strstr(r->out, "  state            stored\n"));
     assert_non_null(strstr(r->out, "  stored as        rs:3+2\n"));
-    assert_non_null(strstr(r->out, "  bytes on disk    1700\n"));
+    assert_non_null(strstr(r->out, "  on disk          1.7 KiB\n"));
     assert_non_null(strstr(r->out, "  sha256           abcd\n"));
     assert_null(strstr(r->out, "container")); /* not known */
+}
+
+static void durations_and_the_nodes_of_chunks_are_shown(void **state)
+{
+    static const char placement[] = "0: n1 n2 n3\n1: n2 n3 n4\n";
+    struct cli_rig *r = *state;
+    const char *path =
+        put_info(r, "{\"chunks\":5,\"duration_ms\":3725000,\"bitrate_bps\":8500000}");
+
+    assert_int_equal(setxattr(path, "user.vstack.placement", placement, strlen(placement), 0), 0);
+    assert_int_equal(RUN(r, "info", path, "--chunks"), 0);
+    assert_non_null(strstr(r->out, "  duration         1:02:05\n  bit rate         8.50 Mbit/s\n"));
+    assert_non_null(strstr(r->out, "  chunk 1: n2 n3 n4\n  and 3 more chunks\n"));
 }
 
 static void what_is_no_film_of_ours_is_an_error(void **state)
@@ -62,7 +75,7 @@ static void what_is_no_film_of_ours_is_an_error(void **state)
     assert_non_null(strstr(r->err, "missing FILE"));
     assert_int_equal(RUN(r, "info", "a", "b"), 1);
     assert_int_equal(RUN(r, "info", put_info(r, "nonsense")), 1);
-    assert_non_null(strstr(r->err, "does not understand the answer"));
+    assert_non_null(strstr(r->err, "unexpected response"));
 }
 
 int main(void)
@@ -70,6 +83,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CLI_TEST(json_is_passed_on_as_it_is),
         CLI_TEST(people_get_a_line_for_each_thing_known),
+        CLI_TEST(durations_and_the_nodes_of_chunks_are_shown),
         CLI_TEST(what_is_no_film_of_ours_is_an_error),
     };
 

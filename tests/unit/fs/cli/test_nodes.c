@@ -125,7 +125,7 @@ static void a_mount_lists_its_stores(void **state)
     assert_int_equal(RUN(r, "nodes", "--mount", r->mount), 1);
     cli_rig_write(r, ".vstack/status", "{\"nodes\":7}");
     assert_int_equal(RUN(r, "nodes", "--mount", r->mount), 1);
-    assert_non_null(strstr(r->err, "does not understand the answer"));
+    assert_non_null(strstr(r->err, "unexpected response"));
 }
 
 static void a_replica_lists_the_nodes_in_pages(void **state)
@@ -183,17 +183,17 @@ static void a_hostile_answer_is_an_error(void **state)
     memcpy(big + 20000 - sizeof(end), end, sizeof(end));
     replica_start(&x, r);
     x.page[0] = big;
-    nothing_is_listed(r, &x, "does not understand the list of nodes");
+    nothing_is_listed(r, &x, "unexpected list of nodes");
     x.page[0] = nul;
     x.page_bytes = sizeof(nul) - 1;
-    nothing_is_listed(r, &x, "does not understand the list of nodes");
+    nothing_is_listed(r, &x, "unexpected list of nodes");
     x.page_bytes = 0;
     x.page[0] = "{\"nodes\":[" NODE("n1", "up", "-1") "],\"next_offset\":null}";
-    nothing_is_listed(r, &x, "does not understand the list of nodes");
+    nothing_is_listed(r, &x, "unexpected list of nodes");
     x.page[0] = "{\"nodes\":[" NODE("n\\u0000", "up", "1") "],\"next_offset\":null}";
-    nothing_is_listed(r, &x, "does not understand the list of nodes");
+    nothing_is_listed(r, &x, "unexpected list of nodes");
     x.page[0] = x.page[1] = "{\"nodes\":[" NODE("n1", "up", "1") "],\"next_offset\":1}";
-    nothing_is_listed(r, &x, "does not understand the list of nodes"); /* it never ends */
+    nothing_is_listed(r, &x, "unexpected list of nodes"); /* it never ends */
     x.health = "{\"cluster\":\"" CLUSTER "\",\"id\":-1}";
     nothing_is_listed(r, &x, "no metadata replica of");
     x.health = "{\"cluster\":\"02000000000000000000000000000000\",\"id\":1}";

@@ -26,7 +26,7 @@ static void the_table_has_a_row_for_each_store_and_the_sum(void **state)
     assert_non_null(strstr(r->out, "\nall              12       3400"));
     assert_non_null(strstr(r->out, "0.2500        17.50\n"));
     assert_non_null(strstr(r->out, "in EUR since the mount started 2 h 1 min ago"));
-    assert_null(strstr(r->out, "without prices"));
+    assert_null(strstr(r->out, "No prices"));
     assert_int_equal(RUN(r, "status", "--cost", "--json", "--mount", r->mount), 0);
     assert_non_null(strstr(r->out, "\"cost_per_month\":\t17.5"));
     assert_null(strstr(r->out, "\"state\""));
@@ -41,7 +41,7 @@ static void without_prices_it_says_how_to_set_them(void **state)
     assert_non_null(strstr(r->out, "vstackfs prices read_1000="));
     cli_rig_write(r, ".vstack/status", "{\"state\":\"down\"}");
     assert_int_equal(RUN(r, "status", "--cost", "--mount", r->mount), 1);
-    assert_non_null(strstr(r->err, "nobody says what the stores cost"));
+    assert_non_null(strstr(r->err, "costs are not available"));
 }
 
 static void prices_are_read_and_changed(void **state)

@@ -39,7 +39,7 @@ static void people_get_a_sentence_and_a_line_per_store(void **state)
     cli_rig_write(r, ".vstack/status", status);
     assert_int_equal(RUN(r, "status", "--mount", r->mount), CLI_DEGRADED);
     assert_non_null(strstr(r->out, "/mnt/videos: degraded: bring the disk back\n"));
-    assert_non_null(strstr(r->out, "files 3, bytes 1000, on disk 1700"));
+    assert_non_null(strstr(r->out, "files 3, size 1000 B, on disk 1.7 KiB"));
     assert_non_null(strstr(r->out, "chunks 40, degraded 7, lost 2"));
     assert_non_null(strstr(r->out, "stored as rs:2+2"));
     assert_non_null(strstr(r->out, "n1     up       /disk/1\n"));
@@ -52,10 +52,10 @@ static void what_makes_no_sense_is_an_error(void **state)
 
     cli_rig_write(r, ".vstack/status", "{");
     assert_int_equal(RUN(r, "status", "--mount", r->mount), 1);
-    assert_non_null(strstr(r->err, "does not understand the answer"));
+    assert_non_null(strstr(r->err, "unexpected response"));
     cli_rig_write(r, ".vstack/status", "{}"); /* nothing known is not well, and no crash */
     assert_int_equal(RUN(r, "status", "--mount", r->mount), 1);
-    assert_non_null(strstr(r->err, "has no state that this program knows"));
+    assert_non_null(strstr(r->err, "unknown state"));
     cli_rig_write(r, ".vstack/status", "{\"nodes\":7,\"files\":\"x\",\"state\":[]}");
     assert_int_equal(RUN(r, "status", "--mount", r->mount), 1);
 }
@@ -89,7 +89,7 @@ static void lost_files_are_named_and_counted(void **state)
         "{\"state\":\"lost\",\"lost_files\":[\"a/film.mkv\",\"b\"],\"lost_files_count\":7}");
     assert_int_equal(RUN(r, "status", "--mount", r->mount), CLI_LOST);
     assert_non_null(strstr(r->out, "  cannot be read whole: a/film.mkv\n"));
-    assert_non_null(strstr(r->out, "  and 5 more; vstackfs fsck names them all"));
+    assert_non_null(strstr(r->out, "  and 5 more; vstackfs fsck lists them all"));
 }
 
 int main(void)

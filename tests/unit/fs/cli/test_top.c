@@ -31,7 +31,7 @@ static void what_cannot_be_shown_is_said(void **state)
     assert_int_equal(RUN(r, "top", "--once", "--mount", r->mount), 1);
     cli_rig_write(r, ".vstack/live", live);
     assert_int_equal(RUN(r, "top", "--mount", r->mount), 1); /* the output is a file here */
-    assert_non_null(strstr(r->err, "no terminal; vstackfs top --once"));
+    assert_non_null(strstr(r->err, "not a terminal; use vstackfs top --once"));
 }
 
 int main(void)

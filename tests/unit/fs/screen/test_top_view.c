@@ -66,9 +66,9 @@ static void films_uploads_and_stores_have_their_lines(void **state)
     add(&p, 2, second);
     text = view(&p, 0, 0, &count);
     has(text, "/mnt/videos: degraded: 1 store is down\n");
-    has(text, "read 2.0 MiB/s, from stores -, written 1.0 MiB/s; cache 1.0 KiB of 4.0 KiB; "
-              "room for 1.0 GiB of film\n");
-    has(text, "repair healing: 7 chunks to repair, 0 without a store for them, 0 to move; "
+    has(text, "read 2.0 MiB/s, from nodes -, written 1.0 MiB/s; cache 1.0 KiB of 4.0 KiB; "
+              "free space 1.0 GiB\n");
+    has(text, "repair healing: 7 chunks to repair, 0 to move; "
               "time left 1:05\n");
     has(text, "playback    1:00:00 / 2:00:00       1.0 KiB/s   29 s      2  a\\x1b[2J.mkv\n");
     has(text, "copy        1.0 KiB / 2.0 KiB               -      -      0  b.iso\n");
@@ -106,7 +106,7 @@ static void a_report_without_anything_is_shown(void **state)
     (void)state;
     add(&p, 1, "{\"streams\":1,\"nodes\":[1,{}]}");
     text = view(&p, 80, 24, &count);
-    has(text, "No film is being played or copied.\n");
+    has(text, "No video is being played or copied.\n");
     has(text, "Nothing is being written.\n");
     free(text);
     past_close(&p);
