@@ -50,7 +50,7 @@ const struct cli_command *cli_parse(struct cli_args *a, int argc, char **argv);
 int cli_run(int argc, char **argv);
 
 /* Print the help of a command, or the overview if it is NULL. Returns 0. */
-int cli_print_help(const struct cli_command *c);
+int cli_print_help(const struct cli_command *parent);
 /* For shell completion, print the subcommands and options that can follow these words. */
 int cli_complete(int argc, char **argv);
 

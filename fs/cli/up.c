@@ -67,7 +67,7 @@ static int up_check(const struct cluster_run *c, const struct cli_args *a)
 
 static int up_run(struct cluster_run *c, const struct cli_args *a)
 {
-    char why[CLUSTER_RUN_WHY_BYTES], lost[8];
+    char why[CLUSTER_RUN_WHY_BYTES], lost[12];
 
     if (up_check(c, a) != 0)
         return 1;

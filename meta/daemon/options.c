@@ -99,8 +99,8 @@ static int peers_parse(struct meta_options *o, char *why)
 
         if (peer_parse(p, len, o->tls != NULL, &peer) < 0) {
             snprintf(why, CONF_WHY_BYTES,
-                     "--peers is ID=URL,... with addresses like 1=http%s://127.0.0.1:7101; '%.60s' "
-                     "is not",
+                     "--peers must be ID=URL,... with addresses like 1=http%s://127.0.0.1:7101, "
+                     "not '%.60s'",
                      o->tls != NULL ? "s" : "", o->peers);
             return -EINVAL;
         }

@@ -93,14 +93,14 @@ static int metas_check(struct node_options *o, char *why)
     if (o->url[0] != '\0' &&
         (cluster_url_port(o->url) == 0 || strlen(o->url) >= NODE_METAS_URL_BYTES ||
          http_origin_is_tls(o->url) != (o->tls != NULL))) {
-        snprintf(why, CONF_WHY_BYTES, "--url is http%s://HOST:PORT; '%.60s' is not",
+        snprintf(why, CONF_WHY_BYTES, "--url must be http%s://HOST:PORT, not '%.60s'",
                  o->tls != NULL ? "s" : "", o->url);
         return -EINVAL;
     }
     if (count > 0 && o->url[0] == '\0' && node_metas_own_url(o->listen, 1, url) < 0) {
         snprintf(why, CONF_WHY_BYTES,
-                 "--listen %.60s is every address of this machine; say with --url "
-                 "http://HOST:PORT at which one others reach this node",
+                 "--listen %.60s is a wildcard address; give the address to advertise with --url "
+                 "http://HOST:PORT",
                  o->listen);
         return -EINVAL;
     }
@@ -120,15 +120,16 @@ int node_options_parse(struct node_options *o, int argc, char **argv, char why[C
         return -EINVAL;
     if (!cluster_word_ok(o->id, NODE_NAME_BYTES_MAX, CLUSTER_ID_LETTERS)) {
         snprintf(why, CONF_WHY_BYTES,
-                 "--id is a name of 1 to %d letters, digits and '.', '_', '-'; '%.60s' is not",
+                 "--id must be 1 to %d letters, digits, '.', '_' or '-', not '%.60s'",
                  NODE_NAME_BYTES_MAX, o->id);
         return -EINVAL;
     }
     if (o->domain[0] != '\0' &&
         !cluster_word_ok(o->domain, NODE_DOMAIN_BYTES_MAX, CLUSTER_ID_LETTERS "/")) {
-        snprintf(why, CONF_WHY_BYTES,
-                 "--domain is HOST/RACK in letters, digits and '.', '_', '-', '/'; '%.60s' is not",
-                 o->domain);
+        snprintf(
+            why, CONF_WHY_BYTES,
+            "--domain must be HOST/RACK in letters, digits, '.', '_', '-' and '/', not '%.60s'",
+            o->domain);
         return -EINVAL;
     }
     return metas_check(o, why);

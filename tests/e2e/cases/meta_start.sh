@@ -17,7 +17,7 @@ meta_refused 'are 2 replicas; a cluster has 1, 3 or 5' "${ARGS[@]}" 127.0.0.1:0 
     --cluster $UUID
 meta_refused 'give --cluster UUID' "${ARGS[@]}" 127.0.0.1:0 --peers "$PEERS"
 meta_refused "does not belong to replica 1 of cluster $UUID" "${ARGS[@]}" 127.0.0.1:0 --peers "$PEERS" --cluster $UUID
-meta_refused '--peers is ID=URL' "${ARGS[@]}" 127.0.0.1:0 --peers nonsense
+meta_refused '--peers must be ID=URL' "${ARGS[@]}" 127.0.0.1:0 --peers nonsense
 meta_refused '--cluster UUID must be 32 hex' "${ARGS[@]}" 127.0.0.1:0 --cluster nonsense
 meta_refused 'has no metadata, but should hold replica 1' --id 1 --listen 127.0.0.1:0 \
     --data "$CASE_DIR/empty" --existing

@@ -85,9 +85,9 @@ static void what_is_wrong_is_named(void **state)
         { NEEDED " --reserve 51", "must be 0 to 50" },
         { NEEDED " --reserve -1", "not '-1'" },
         { NEEDED " --frobnicate", "unknown option '--frobnicate'" },
-        { "--id a/b --listen 127.0.0.1:0 --data /d", "--id is a name" },
-        { "--id= --listen 127.0.0.1:0 --data /d", "--id is a name" },
-        { NEEDED " --domain a\"b", "--domain is HOST/RACK" },
+        { "--id a/b --listen 127.0.0.1:0 --data /d", "--id must be" },
+        { "--id= --listen 127.0.0.1:0 --data /d", "--id must be" },
+        { NEEDED " --domain a\"b", "--domain must be HOST/RACK" },
         { NEEDED " --cluster x", "--cluster UUID must be" },
         { NEEDED " --cluster 00000000000000000000000000000000", "--cluster UUID must be" },
     };
