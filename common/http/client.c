@@ -51,14 +51,19 @@ struct http_client {
     bool stopping;
 };
 
+/* As http_slot_begin() takes it. */
+struct host_address {
+    char origin[HTTP_ORIGIN_BYTES_MAX], connect_to[HTTP_ORIGIN_BYTES_MAX];
+};
+
 struct http_host {
     struct http_client *client;
     struct vs_list link;
-    char origin[HTTP_ORIGIN_BYTES_MAX];     /* as http_slot_begin() takes it */
-    char connect_to[HTTP_ORIGIN_BYTES_MAX]; /* likewise */
+    char member[HTTP_MEMBER_HOST_BYTES]; /* with TLS: the name in the server's certificate, or "" */
     /* copy of the configuration, without its texts */
     struct http_host_config config;
     /* client->lock guards the fields from here on. */
+    struct host_address address;
     struct vs_list waiting, active; /* struct http_request, linked by `link` */
     /* number of submitted requests whose callback has not returned */
     unsigned in_flight;
@@ -256,8 +261,13 @@ static void client_send_waiting(struct http_client *c)
 
     while ((r = client_next_to_send(c)) != NULL) {
         const struct http_host *h = r->host;
-        int e = http_slot_begin(r->slot, r, h->origin, h->connect_to, h->config.connect_timeout_ms);
+        struct host_address to;
+        int e;
 
+        pthread_mutex_lock(&c->lock);
+        to = h->address;
+        pthread_mutex_unlock(&c->lock);
+        e = http_slot_begin(r->slot, r, to.origin, to.connect_to, h->config.connect_timeout_ms);
         if (e < 0) {
             r->status = e;
             client_settle(c, r);
@@ -380,22 +390,30 @@ static bool origin_ok(const char *origin, bool is_foreign)
 
 /* With TLS the URL names the member, so that the certificate is compared with that and not with an
  * address. */
-static void host_set_origin(struct http_host *h, const struct http_host_config *config)
+static void host_set_origin(struct http_host *h, const char *origin)
 {
-    const char *port = strrchr(config->origin, ':');
-    char name[HTTP_MEMBER_HOST_BYTES];
+    struct host_address *to = &h->address;
+    const char *port = strrchr(origin, ':');
 
-    h->config.origin = h->config.member = NULL;
-    if (config->foreign || !http_origin_is_tls(config->origin)) {
-        snprintf(h->origin, sizeof(h->origin), "%s", config->origin);
+    if (h->member[0] == '\0') {
+        snprintf(to->origin, sizeof(to->origin), "%s", origin);
         return;
     }
-    http_member_host(config->member != NULL ? config->member : "member", config->quick, name);
     /* Without the port, libcurl would keep the connections to all members of one machine in one
      * list, and check each of them for each request. */
-    snprintf(h->origin, sizeof(h->origin), "https://%s%.6s", name,
+    snprintf(to->origin, sizeof(to->origin), "https://%s%.6s", h->member,
              strpbrk(port, "/]") == NULL ? port : "");
-    snprintf(h->connect_to, sizeof(h->connect_to), "::%s", http_origin_host(config->origin));
+    snprintf(to->connect_to, sizeof(to->connect_to), "::%s", http_origin_host(origin));
+}
+
+int http_host_move(struct http_host *h, const char *origin)
+{
+    VS_LOCK_SCOPE(&h->client->lock);
+
+    if (h->config.foreign || !origin_ok(origin, false))
+        return -EINVAL;
+    host_set_origin(h, origin);
+    return 0;
 }
 
 static int client_add_host(struct http_client *c, struct http_host *h)
@@ -430,7 +448,11 @@ int http_host_open(struct http_host **ret, struct http_client *c,
     }
     h->client = c;
     h->config = *config;
-    host_set_origin(h, config);
+    h->config.origin = h->config.member = NULL;
+    if (!config->foreign && http_origin_is_tls(config->origin))
+        http_member_host(config->member != NULL ? config->member : "member", config->quick,
+                         h->member);
+    host_set_origin(h, config->origin);
     vs_list_init(&h->waiting);
     vs_list_init(&h->active);
     e = client_add_host(c, h);

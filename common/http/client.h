@@ -148,6 +148,10 @@ int http_host_open(struct http_host **ret, struct http_client *c,
  * call this. */
 void http_host_close(struct http_host *h);
 
+/* Send later requests of the host to another address. -EINVAL: the origin is invalid. Any thread.
+ */
+int http_host_move(struct http_host *h, const char *origin);
+
 /* End the requests that the host has now, as if their time were over. Any thread. */
 void http_host_expire(struct http_host *h);
 

@@ -43,6 +43,9 @@
 /* libcurl's time for a connection includes the TLS handshake, which takes processor time on both
  * sides: seconds where many begin at once on a busy machine. */
 #define HANDSHAKE_MS           5000
+/* Time for which new connections reuse a member's resolved name. libcurl's default is a minute,
+ * after which the fragments of a node that has moved would be rebuilt. */
+#define MEMBER_NAME_CACHE_S    2L
 #define SILENCE_S              10L
 #define UNSENT_BYTES_MAX       (128 << 10)
 #define URL_BYTES              (HTTP_ORIGIN_BYTES_MAX + HTTP_PATH_BYTES_MAX)
@@ -205,6 +208,7 @@ static bool slot_set_up(struct http_slot *s, const struct http_host_config *host
         SET(CURLOPT_SOCKOPTFUNCTION, on_foreign_socket);
         return ok;
     }
+    SET(CURLOPT_DNS_CACHE_TIMEOUT, MEMBER_NAME_CACHE_S);
     return ok && (http_identity() == NULL || http_slot_set_identity(s, http_identity()));
 }
 

@@ -60,7 +60,7 @@ static int run_with(struct node_admin *admin, const struct cluster_json *file, c
                     const struct node_change *c, struct ns_node *ret, char *why)
 {
     struct meta_connection replicas;
-    int r = meta_connection_open(&replicas, file);
+    int r = meta_connection_open(&replicas, file, path);
 
     admin->meta = replicas.meta;
     admin->clock = &vs_clock_system;

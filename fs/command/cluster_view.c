@@ -7,15 +7,14 @@
 #include "common/cluster/file.h"
 #include "common/cluster/identity_update.h"
 #include "common/os/exec.h"
-#include "meta/client/metas_ask.h"
+#include "meta/client/connection.h"
 #include "meta/client/verdict.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* Return the list of replicas: as a mount listed them in its status (`said`), or, if that is NULL,
- * as in cluster.json. */
-static unsigned view_metas(const struct cluster_json *file, const struct vs_json *said,
+/* Read the list of replicas from the status of a mount. */
+static unsigned view_metas(const struct vs_json *said,
                            struct meta_replica_status metas[CLUSTER_METAS_MAX])
 {
     const struct vs_json *n = vs_json_first(said);
@@ -30,12 +29,6 @@ static unsigned view_metas(const struct cluster_json *file, const struct vs_json
         snprintf(m->url, sizeof(m->url), "%s", url != NULL ? url : "");
         snprintf(m->role, sizeof(m->role), "%s", role != NULL ? role : "");
         m->reachable = state != NULL && strcmp(state, "up") == 0;
-    }
-    for (unsigned i = 0; said == NULL && i < file->metas_count; i++) {
-        struct meta_replica_status *m = &metas[count++];
-
-        snprintf(m->id, sizeof(m->id), "%s", file->metas[i].id);
-        snprintf(m->url, sizeof(m->url), "%s", file->metas[i].url);
     }
     return count;
 }
@@ -73,7 +66,7 @@ static int view_ask(const struct cluster_json *file, const char *cluster_file,
                     const struct vs_json *said, struct vs_json **ret)
 {
     struct meta_replica_status metas[CLUSTER_METAS_MAX] = { 0 };
-    unsigned count = view_metas(file, said, metas);
+    unsigned count = view_metas(said, metas);
     const struct meta_replica_status *by = NULL;
     struct http_client *client = NULL;
     struct vs_json *nodes = NULL;
@@ -84,7 +77,7 @@ static int view_ask(const struct cluster_json *file, const char *cluster_file,
         r = http_client_start(&client, exec);
     if (r == 0) {
         if (said == NULL) /* A second wait for a hung replica would exceed the time of a command. */
-            metas_ask(client, &file->cluster, metas, count);
+            count = meta_connection_ask(client, file, cluster_file, metas);
         r = metas_ask_nodes(client, metas, count, &nodes, &by);
     }
     if (r == 0)

@@ -100,7 +100,7 @@ int backup_cluster(const char *cluster_file, const char *path, struct meta_backu
             "%.600s: this cluster's metadata is held by its only mount; while it is mounted, run: "
             "vstackfs backup FILE --mount MNT",
             cluster_file);
-    r = meta_connection_open(&replicas, file);
+    r = meta_connection_open(&replicas, file, cluster_file);
     if (r == 0)
         r = backup_file(replicas.meta, path, ret);
     meta_connection_close(&replicas);

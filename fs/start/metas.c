@@ -213,8 +213,9 @@ static unsigned metas_now(struct vsfs *fs, struct meta_replica_status metas[CLUS
 unsigned data_metas_ask(struct vsfs *fs, struct meta_replica_status metas[CLUSTER_METAS_MAX])
 {
     unsigned count = fs->metas != NULL ? metas_now(fs, metas) : 0;
+    struct member_set list;
 
-    if (count > 0)
-        metas_ask(fs->metas->client, &data_cluster_file(fs)->cluster, metas, count);
-    return count;
+    return count > 0 ? metas_ask_current(fs->metas->client, &data_cluster_file(fs)->cluster, metas,
+                                         count, &list)
+                     : 0;
 }

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/cluster/member_file.h"
 #include "common/os/min_timeout.h"
 #include "meta/client/http_ask.h"
 #include "meta/client/nodes_report.h"
@@ -21,7 +22,7 @@ void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
     const char *machine = vs_json_get_text(j, "machine");
     struct vs_id whose;
     bool has_majority = true;
-    uint64_t id;
+    uint64_t id, moves = 0;
 
     of = vs_json_get_text(j, "cluster");
     if (of == NULL || vs_id_from_text(of, &whose) < 0 || vs_json_get_u64(j, "id", &id) < 0) {
@@ -45,6 +46,10 @@ void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
         m->is_emptied = vs_json_get(j, "emptied") != NULL;
         m->repair = repair_report_read(vs_json_get(j, "repair"));
         ending_from_json(j, &m->ending);
+        if (member_set_from_json(j, &m->members) < 0)
+            m->members = (struct member_set){ .count = 0 };
+        (void)vs_json_get_u64(j, "address_changes", &moves);
+        m->members.epoch += moves;
         m->reachable = true;
     }
 }
@@ -100,21 +105,69 @@ static bool mark_in_step(struct meta_replica_status *metas, unsigned count)
     return in_step == up || up <= count / 2;
 }
 
-void metas_ask(struct http_client *client, const struct vs_id *cluster,
-               struct meta_replica_status *metas, unsigned count)
+/* Ask those again that are not in step, until they are or the time is over. */
+static void settle(struct http_client *client, const struct vs_id *cluster,
+                   struct meta_replica_status *metas, unsigned count, int64_t began_ns)
 {
-    const int64_t latest_ns =
-        vs_now_ns(&vs_clock_system) + vs_timeout_ms(2 * METAS_SETTLE_MS) * VS_NS_PER_MS;
-    int64_t until_ns;
+    const int64_t latest_ns = began_ns + vs_timeout_ms(2 * METAS_SETTLE_MS) * VS_NS_PER_MS;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + METAS_SETTLE_MS * VS_NS_PER_MS;
 
-    ask_round(client, cluster, metas, count, false);
-    until_ns = vs_now_ns(&vs_clock_system) + METAS_SETTLE_MS * VS_NS_PER_MS;
     until_ns = until_ns < latest_ns ? until_ns : latest_ns;
     for (unsigned n = 0; !mark_in_step(metas, count) && vs_now_ns(&vs_clock_system) < until_ns;
          n++) {
         usleep(n == 0 ? SETTLE_PAUSE_US / 10 : SETTLE_PAUSE_US);
         ask_round(client, cluster, metas, count, true);
     }
+}
+
+/* Make `metas` the newest list that a replica has reported. Returns whether that has changed it.
+ * As in meta/client/http_follow.c, the list of epoch 1 is not used. */
+static bool follow(struct meta_replica_status *metas, unsigned *count, struct member_set *list)
+{
+    unsigned known = 0;
+
+    *list = (struct member_set){ .epoch = 1 };
+    for (unsigned i = 0; i < *count; i++)
+        if (metas[i].reachable && metas[i].members.epoch > list->epoch)
+            *list = metas[i].members;
+    for (unsigned i = 0; i < *count; i++) {
+        int at = member_set_find(list, (uint32_t)strtoul(metas[i].id, NULL, 10));
+
+        if (at >= 0 && list->member[at].url[0] == '\0')
+            memcpy(list->member[at].url, metas[i].url, sizeof(list->member[at].url));
+        known += at >= 0 && strcmp(list->member[at].url, metas[i].url) == 0;
+    }
+    if (list->count == 0 || (known == *count && known == list->count))
+        return false;
+    *count = list->count;
+    for (unsigned i = 0; i < list->count; i++) {
+        metas[i] = (struct meta_replica_status){ .reachable = false };
+        snprintf(metas[i].id, sizeof(metas[i].id), "%u", list->member[i].pid);
+        memcpy(metas[i].url, list->member[i].url, sizeof(metas[i].url));
+    }
+    return true;
+}
+
+unsigned metas_ask_current(struct http_client *client, const struct vs_id *cluster,
+                           struct meta_replica_status metas[CLUSTER_METAS_MAX], unsigned count,
+                           struct member_set *ret_list)
+{
+    int64_t began_ns = vs_now_ns(&vs_clock_system);
+
+    ask_round(client, cluster, metas, count, false);
+    if (follow(metas, &count, ret_list))
+        ask_round(client, cluster, metas, count, false);
+    settle(client, cluster, metas, count, began_ns);
+    return count;
+}
+
+void metas_ask(struct http_client *client, const struct vs_id *cluster,
+               struct meta_replica_status *metas, unsigned count)
+{
+    int64_t began_ns = vs_now_ns(&vs_clock_system);
+
+    ask_round(client, cluster, metas, count, false);
+    settle(client, cluster, metas, count, began_ns);
 }
 
 void metas_ask_to_json(const struct meta_replica_status *metas, unsigned count,

@@ -14,6 +14,7 @@
 #include "common/base/json.h"
 #include "common/base/version.h"
 #include "common/cluster/json.h"
+#include "common/cluster/member_set.h"
 #include "common/http/client.h"
 #include "meta/client/ending.h"
 #include "meta/client/repair_report.h"
@@ -43,12 +44,21 @@ struct meta_replica_status {
     uint64_t applied;            /* last slot of the journal that it has applied */
     struct repair_report repair; /* progress of the repair; only the leader reports it */
     struct ending ending;        /* certificates that end soon */
+    /* The replicas that it lists; none if it does not vote. The epoch includes address changes. */
+    struct member_set members;
 };
 
 /* Ask `count` replicas, at most CLUSTER_METAS_MAX. A follower is always a moment behind, and an
  * election takes a moment, so those that are not in step are asked again for METAS_SETTLE_MS. */
 void metas_ask(struct http_client *client, const struct vs_id *cluster,
                struct meta_replica_status *metas, unsigned count);
+
+/* The same for a list that may be outdated: if a replica reports that members were added, replaced
+ * or moved, `metas` becomes its list. Returns the number of replicas. *ret_list is that list, or
+ * has none. */
+unsigned metas_ask_current(struct http_client *client, const struct vs_id *cluster,
+                           struct meta_replica_status metas[CLUSTER_METAS_MAX], unsigned count,
+                           struct member_set *ret_list);
 
 /* Take the state of a replica, except `is_in_step`, from its report of GET /health. */
 void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,

@@ -166,7 +166,7 @@ static void add_members(struct meta_server *m, struct vs_json *out)
 {
     struct member_set set;
 
-    if (meta_peers_members(&m->peers, &set))
+    if (meta_peers_publish(&m->peers, &set))
         member_set_to_json(&set, out);
 }
 

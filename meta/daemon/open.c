@@ -9,6 +9,7 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "common/os/free_space.h"
+#include "meta/daemon/addresses.h"
 #include "meta/replica/join.h"
 #include "meta/replica/rejoin.h"
 #include "meta/replica/replica.h"
@@ -331,6 +332,8 @@ static int open_or_make(struct meta_server *m, const struct meta_options *o, int
 
 void meta_close(struct meta_server *m)
 {
+    addresses_close(m->peers.addresses);
+    m->peers.addresses = NULL;
     meta_client_stop(m->meta);
     m->meta = NULL;
     meta_peers_end(&m->peers);
@@ -348,6 +351,8 @@ int meta_open(struct meta_server *m, const struct meta_options *o, char why[META
         r = -ENOENT;
     if (r >= 0)
         r = meta_peers_begin(&m->peers, o);
+    if (r == 0)
+        r = addresses_open(&m->peers.addresses, o, m->dir.path, m->peers.http);
     if (r == 0 && (o->replace != 0 || o->join)) {
         r = join(m, o, meta_join);
         if (r < 0) {
@@ -379,6 +384,8 @@ int meta_open(struct meta_server *m, const struct meta_options *o, char why[META
                  "cannot create the directory %.200s; create its parent, or give another --data",
                  o->data);
     else
+        why_open(r, o, why);
+    if (r == 0 && (r = addresses_start(m->peers.addresses, &m->peers, &m->meta->cluster)) < 0)
         why_open(r, o, why);
     if (r < 0)
         meta_close(m);

@@ -9,11 +9,13 @@
 #include "common/base/json.h"
 #include "common/base/version.h"
 #include "common/cluster/member_file.h"
+#include "meta/daemon/addresses.h"
 #include "meta/daemon/format_watch.h"
 #include "meta/daemon/server.h"
 #include "meta/model/format.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 int meta_peers_begin(struct meta_peers *p, const struct meta_options *o)
@@ -64,13 +66,21 @@ static void set_url(struct member *m, const char *url)
         snprintf(m->url, sizeof(m->url), "%s", url);
 }
 
-bool meta_peers_members(struct meta_peers *p, struct member_set *ret)
+static int member_cmp(const void *a, const void *b)
+{
+    return (int)((const struct member *)a)->pid - (int)((const struct member *)b)->pid;
+}
+
+/* Fill in *ret, also if this replica does not vote. */
+static bool members_now(struct meta_peers *p, struct member_set *ret, uint64_t *ret_moves)
 {
     struct replica_http_peer_state state[REPLICA_HTTP_PEERS_MAX];
     unsigned count;
+    bool votes;
 
-    if (p->replica == NULL || !meta_replica_members(p->replica, ret))
+    if (p->replica == NULL)
         return false;
+    votes = meta_replica_members(p->replica, ret);
     count = replica_http_peers(p->http, state);
     for (unsigned i = 0; i < ret->count; i++) {
         if (ret->member[i].pid == p->id)
@@ -79,6 +89,26 @@ bool meta_peers_members(struct meta_peers *p, struct member_set *ret)
             if (state[k].pid == ret->member[i].pid)
                 set_url(&ret->member[i], state[k].origin);
     }
+    if (ret->epoch == 1) /* Each replica has stored itself first. */
+        qsort(ret->member, ret->count, sizeof(ret->member[0]), member_cmp);
+    *ret_moves = addresses_update(p->addresses, ret);
+    return votes;
+}
+
+bool meta_peers_members(struct meta_peers *p, struct member_set *ret)
+{
+    uint64_t moves;
+
+    return members_now(p, ret, &moves);
+}
+
+bool meta_peers_publish(struct meta_peers *p, struct member_set *ret)
+{
+    uint64_t moves;
+
+    if (!members_now(p, ret, &moves))
+        return false;
+    ret->epoch += moves;
     return true;
 }
 
@@ -148,6 +178,7 @@ bool meta_peers_report(struct meta_peers *p, struct vs_json *j)
     struct member_set set, told;
     struct vs_json *peers;
     unsigned reachable;
+    uint64_t moves;
     bool majority;
 
     vs_json_set_text(j, "version", vs_version());
@@ -166,8 +197,10 @@ bool meta_peers_report(struct meta_peers *p, struct vs_json *j)
     meta_api_set_known(j, "leader", state.leader != 0, state.leader);
     vs_json_set_bool(j, "majority", majority);
     vs_json_set_u64(j, "epoch", state.epoch);
-    if (meta_peers_members(p, &told))
+    if (members_now(p, &told, &moves)) {
         member_set_to_json(&told, j);
+        vs_json_set_u64(j, "address_changes", moves);
+    }
     vs_json_set_u64(j, "applied_slot", state.applied_slot);
     vs_json_set_u64(j, "commit_slot", state.commit_slot);
     vs_json_set(j, "peers", peers);
@@ -193,6 +226,13 @@ void meta_peers_metrics(struct meta_peers *p, struct vs_metrics_text *t)
 }
 
 /* ---- routes of the HTTP server ---- */
+
+void meta_addresses_run(struct http_req *q)
+{
+    struct meta_server *m = http_req_arg(q);
+
+    addresses_serve(m->peers.addresses, q);
+}
 
 void meta_px_run(struct http_req *q)
 {

@@ -16,6 +16,7 @@
 #include "meta/replica/replica.h"
 #include "meta/replica/replica_http.h"
 
+struct addresses;
 struct vs_json;
 struct vs_metrics_text;
 
@@ -27,6 +28,7 @@ struct meta_peers {
     unsigned max_format;                /* newest cluster format that this replica announces */
     struct replica_http *http;          /* NULL for a single replica */
     struct frame_server serve;          /* valid after meta_peers_ready() */
+    struct addresses *addresses;        /* replicas that have moved */
     struct message_counts count;
     struct meta_replica *replica; /* NULL for a single replica */
 };
@@ -47,6 +49,9 @@ bool meta_peers_leads(const struct meta_peers *p);
  * is unknown, and clients then keep the one that they have. False: this is a single replica, or it
  * does not vote now. */
 bool meta_peers_members(struct meta_peers *p, struct member_set *ret);
+/* The same for nodes and mounts, which use a list only if its epoch is newer. So each change of an
+ * address counts as an epoch here. */
+bool meta_peers_publish(struct meta_peers *p, struct member_set *ret);
 /* Return the number of replicas in the current configuration. */
 unsigned meta_peers_count(const struct meta_peers *p);
 /* Return the cluster format (meta/model/format.h) that this replica knows to be in use. */
@@ -60,6 +65,7 @@ void meta_peers_metrics(struct meta_peers *p, struct vs_metrics_text *t);
 
 /* ---- routes of the HTTP server; http_req_arg() is a struct meta_server ---- */
 
+void meta_addresses_run(struct http_req *q);
 void meta_px_run(struct http_req *q);
 void meta_px_tell_run(struct http_req *q);
 

@@ -5,6 +5,7 @@
 #include "common/cluster/x509.h"
 #include "common/http/revoked.h"
 #include "meta/client/wire.h"
+#include "meta/daemon/addresses.h"
 
 /* The routes whose requests wait for the metadata, each on its own thread. */
 #define WAITS(name)                                                                                \
@@ -147,6 +148,11 @@ const struct http_route meta_routes[] = {
       .methods = HTTP_POST,
       .body_bytes_max = VS_ID_TEXT_BYTES,
       .run = meta_members_authority_run },
+    { .path = ADDRESSES_PATH,
+      .callers = HTTP_ROLE_META,
+      .methods = HTTP_POST,
+      .body_bytes_max = ADDRESSES_BYTES_MAX,
+      .run = meta_addresses_run },
     { .path = "/changes",
       .callers = READERS,
       .methods = HTTP_GET,

@@ -73,7 +73,7 @@ static void reply_hello(struct serve *s)
                                  .cluster = meta->cluster,
                                  .leads = meta_peers_leads(&s->m->peers) };
 
-    if (!meta_peers_members(&s->m->peers, &h.members))
+    if (!meta_peers_publish(&s->m->peers, &h.members))
         h.members.count = 0;
     reply_frame(s, meta_wire_answer_hello(&h, &s->out));
 }

@@ -91,7 +91,9 @@ unsigned replica_http_peers(struct replica_http *h,
         ret[i].answered_ns = atomic_load(&p->answered_ns);
         ret[i].reachable = ret[i].answered_ns > 0 &&
                            now_ns - ret[i].answered_ns < 3 * VS_NS_PER_MS * REPLICA_HTTP_PING_MS;
+        pthread_mutex_lock(&p->lock);
         memcpy(ret[i].origin, p->origin, sizeof(ret[i].origin));
+        pthread_mutex_unlock(&p->lock);
     }
     return h->peer_count;
 }
@@ -163,7 +165,24 @@ bool replica_http_knows(struct replica_http *h, uint32_t pid)
     return replica_http_peer_of(h, pid) != NULL;
 }
 
-/* Add a member that has joined later. The address of a known member does not change. */
+int replica_http_move(struct replica_http *h, uint32_t pid, const char *origin)
+{
+    struct replica_peer *p = replica_http_peer_of(h, pid);
+
+    if (p == NULL)
+        return -ENOENT;
+    VS_LOCK_SCOPE(&p->lock);
+    struct http_host *hosts[] = { p->brief.host, p->bulk.host, p->asks, p->requests };
+
+    for (unsigned i = 0; i < sizeof(hosts) / sizeof(hosts[0]); i++)
+        if (http_host_move(hosts[i], origin) < 0)
+            return -EINVAL;
+    snprintf(p->origin, sizeof(p->origin), "%s", origin);
+    return 0;
+}
+
+/* Add a member that has joined later. The address of a known member stays, because the one in a
+ * configuration may be older. */
 static void replica_http_learn(struct replica_link *l, uint32_t pid, const char *url)
 {
     struct replica_http *h = vs_container_of(l, struct replica_http, link);

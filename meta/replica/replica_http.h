@@ -64,6 +64,9 @@ void replica_http_stop(struct replica_http *h);
 /* Say whether this replica was named at the open or later (replica_link_learn). */
 bool replica_http_knows(struct replica_http *h, uint32_t pid);
 
+/* Reach a known replica at another address from now on. -ENOENT: it is unknown; -EINVAL. */
+int replica_http_move(struct replica_http *h, uint32_t pid, const char *origin);
+
 struct replica_link *replica_http_link(struct replica_http *h);
 
 /* The last contact with another replica. Any thread may read it. */

@@ -44,7 +44,7 @@ struct frame_queue {
 struct replica_peer {
     struct replica_http *http;
     uint32_t pid;
-    char origin[REPLICA_HTTP_ORIGIN_MAX];
+    char origin[REPLICA_HTTP_ORIGIN_MAX]; /* under `lock` */
     struct http_host *asks, *requests;
     pthread_mutex_t lock;
     struct frame_queue brief, bulk;
