@@ -1,6 +1,7 @@
 /* commands: the table from which the commands of vstackfs are parsed, run and documented. The
  * options that a row lists are defined in fs/command/options.c. */
 #include "fs/cli/cli.h"
+#include "fs/cluster/admin_commands.h"
 #include "fs/cluster/cluster_tls.h"
 #include "fs/daemon/mount_options.h"
 
@@ -107,6 +108,13 @@ const struct cli_command cli_commands[] = {
       "For demos and tests; the node must run with --allow-faults. The profiles are listed in "
       "docs/NODE_API.md.",
       "vstackfs node fault n2 high-latency" },
+    { "maintenance", "NAME", cli_maintenance, "--for --end --dry-run --force --cluster",
+      "announce that a machine will reboot",
+      "Says whether all videos and the metadata stay available without machine NAME. If so, its "
+      "data is not rebuilt while it is down. The maintenance ends when its nodes have restarted. "
+      "In a cluster that setup did not create, NAME is a host, or a node on it. The exit code is 3 "
+      "if it is not safe.",
+      "vstackfs maintenance beta", .is_strict = true },
     { "redundancy", "", NULL, "", "show or set redundancy schemes",
       "By default, videos are erasure-coded, and replicated while they are popular.",
       "vstackfs redundancy get /mnt/videos/family" },

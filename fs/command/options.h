@@ -20,6 +20,8 @@ struct cli_args {
     const char *cluster, *key_file, *new_key_file;
     bool json, force, yes, verbose, verify, once, until_empty, progress, cost, chunks;
     const char *domain;
+    bool end;
+    unsigned maintenance_s;
     struct s3_place_options bucket;
     const char *data, *into;
     uint16_t id;

@@ -50,6 +50,7 @@ void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
             m->members = (struct member_set){ .count = 0 };
         (void)vs_json_get_u64(j, "address_changes", &moves);
         m->members.epoch += moves;
+        maintenance_from_json(vs_json_get(j, "maintenance"), &m->maintenance);
         m->reachable = true;
     }
 }
@@ -174,6 +175,7 @@ void metas_ask_to_json(const struct meta_replica_status *metas, unsigned count,
                        struct vs_json *report)
 {
     const struct ending ending = metas_ask_ending(metas, count);
+    const struct maintenance *maintenance = metas_ask_maintenance(metas, count);
     struct vs_json *arr = vs_json_array();
 
     for (unsigned i = 0; i < count; i++) {
@@ -199,6 +201,8 @@ void metas_ask_to_json(const struct meta_replica_status *metas, unsigned count,
         vs_json_add(arr, j);
     }
     vs_json_set(report, "metas", arr);
+    if (maintenance != NULL)
+        vs_json_set(report, "maintenance", maintenance_to_json(maintenance));
     if (ending.count > 0)
         ending_to_json(&ending, report);
 }
@@ -210,6 +214,17 @@ struct ending metas_ask_ending(const struct meta_replica_status *metas, unsigned
     for (unsigned i = 0; i < count; i++)
         ending_add(&all, &metas[i].ending);
     return all;
+}
+
+const struct maintenance *metas_ask_maintenance(const struct meta_replica_status *metas,
+                                                unsigned count)
+{
+    const struct meta_replica_status *by = NULL;
+
+    for (unsigned i = 0; i < count; i++)
+        if (metas[i].reachable && (by == NULL || metas[i].leads))
+            by = &metas[i];
+    return by != NULL && by->maintenance.name[0] != '\0' ? &by->maintenance : NULL;
 }
 
 struct repair_report metas_ask_repair(const struct meta_replica_status *metas, unsigned count)

@@ -17,6 +17,7 @@
 #include "common/cluster/member_set.h"
 #include "common/http/client.h"
 #include "meta/client/ending.h"
+#include "meta/client/maintenance.h"
 #include "meta/client/repair_report.h"
 #include <stdbool.h>
 
@@ -46,6 +47,7 @@ struct meta_replica_status {
     struct ending ending;        /* certificates that end soon */
     /* The replicas that it lists; none if it does not vote. The epoch includes address changes. */
     struct member_set members;
+    struct maintenance maintenance; /* has no name if it knows of none */
 };
 
 /* Ask `count` replicas, at most CLUSTER_METAS_MAX. A follower is always a moment behind, and an
@@ -71,6 +73,10 @@ void metas_ask_to_json(const struct meta_replica_status *metas, unsigned count,
 
 /* Return the certificates that expire soon, by the reports of all replicas. */
 struct ending metas_ask_ending(const struct meta_replica_status *metas, unsigned count);
+
+/* Return the maintenance that the leader reports, or else another replica; or NULL. */
+const struct maintenance *metas_ask_maintenance(const struct meta_replica_status *metas,
+                                                unsigned count);
 
 /* Return the leader's report on the repair; `is_known` is false if there is none. */
 struct repair_report metas_ask_repair(const struct meta_replica_status *metas, unsigned count);

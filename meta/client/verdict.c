@@ -328,9 +328,13 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
     *ret = (struct verdict){ .state = VERDICT_OK, .cause = "none" };
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]) && ret->state == VERDICT_OK; i++)
         rules[i](f, ret);
+    if (ret->state != VERDICT_OK)
+        verdict_add_maintenance(f, ret);
     add_certificates(f, ret);
-    if (ret->state == VERDICT_OK)
+    if (ret->state == VERDICT_OK) {
         add_remark(f, ret);
+        verdict_add_maintenance(f, ret);
+    }
 }
 
 bool verdict_is_local_cluster(const struct cluster_json *file)

@@ -53,4 +53,9 @@ verdict_rule_fn verdict_rule_machines, verdict_remark_two_machines;
 /* Say whether there are two machines, and neither may fail. */
 bool verdict_has_two_machines(const struct verdict_facts *f);
 
+/* ---- meta/client/verdict_maintenance.c ---- */
+
+/* Change the finished verdict if a maintenance is announced. */
+verdict_rule_fn verdict_add_maintenance;
+
 #endif

@@ -196,11 +196,15 @@ void meta_node_register(struct meta_server *m, struct http_req *q)
         http_reply_error(q, 400, "invalid",
                          "cluster must be the uuid of the node's cluster: 32 hex digits.");
     } else if (read_heartbeat(q, j, &b) && read_node(q, j, &said) && is_that_node(q, said.name)) {
+        uint64_t uptime_ms = UINT64_MAX;
+
+        (void)vs_json_get_u64(j, "uptime_ms", &uptime_ms);
         said.uuid = b.uuid;
         err = meta_nodes_register(m->nodes, &said, &b, &row, &boot);
         if (err < 0) {
             refuse_node(q, err, &said, &row);
         } else {
+            meta_nodes_note_uptime(m->nodes, row.node.node, uptime_ms);
             out = vs_json_object();
             vs_json_set_u64(out, "node", row.node.node);
             vs_json_set_text(out, "state", health_state_text(row.now.state));

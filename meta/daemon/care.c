@@ -27,7 +27,25 @@ struct meta_care {
     struct vs_periodic turn;
     pthread_mutex_t lock;
     struct leader_work *work; /* NULL while this replica is not the leader; guarded by `lock` */
+    pthread_mutex_t maintenance_lock; /* the repair takes it, so it is never held in a call */
+    struct maintenance maintenance;
 };
+
+void meta_care_set_maintenance(struct meta_care *c, const struct maintenance *m)
+{
+    if (c == NULL)
+        return;
+    VS_LOCK_SCOPE(&c->maintenance_lock);
+    c->maintenance = *m;
+}
+
+static bool is_expected_back(void *arg, const char *node)
+{
+    struct meta_care *c = arg;
+    VS_LOCK_SCOPE(&c->maintenance_lock);
+
+    return maintenance_covers(&c->maintenance, node);
+}
 
 static int open_node(void *arg, const struct ns_node *node, char path[256],
                      struct chunk_store **ret, char why[256])
@@ -60,7 +78,7 @@ static void leader_work_end(struct leader_work *w)
     free(w);
 }
 
-static struct leader_work *leader_work_begin(const struct meta_care *c)
+static struct leader_work *leader_work_begin(struct meta_care *c)
 {
     struct leader_work *w = calloc(1, sizeof(*w));
     int r = w != NULL ? 0 : -ENOMEM;
@@ -82,6 +100,8 @@ static struct leader_work *leader_work_begin(const struct meta_care *c)
                                           .exec = w->ops,
                                           .compute = w->http_exec,
                                           .clock = &vs_clock_system,
+                                          .is_expected_back = is_expected_back,
+                                          .arg = c,
                                           .counts_tolerance = true,
                                           .repair_after_ns = c->config.repair_after_ns };
 
@@ -133,6 +153,7 @@ int meta_care_start(struct meta_care **ret, const struct meta_care_config *confi
         return r;
     }
     pthread_mutex_init(&c->lock, NULL);
+    pthread_mutex_init(&c->maintenance_lock, NULL);
     *ret = c;
     vs_periodic_start(&c->turn, c->exec, META_CARE_LOOK_MS * VS_NS_PER_MS,
                       META_CARE_LOOK_MS * VS_NS_PER_MS, care_turn);
@@ -156,6 +177,7 @@ void meta_care_stop(struct meta_care *c)
     vs_periodic_stop(&c->turn);
     vs_exec_stop(c->exec);
     leader_work_end(c->work);
+    pthread_mutex_destroy(&c->maintenance_lock);
     pthread_mutex_destroy(&c->lock);
     free(c);
 }

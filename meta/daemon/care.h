@@ -9,6 +9,7 @@
 #define VS_META_DAEMON_CARE_H
 
 #include "meta/client/client.h"
+#include "meta/client/maintenance.h"
 #include "meta/repair/heal.h"
 
 #define META_CARE_LOOK_MS 1000 /* pause between two checks whether this replica leads */
@@ -27,6 +28,8 @@ int meta_care_start(struct meta_care **ret, const struct meta_care_config *confi
 /* Return the progress of the repair. ret->is_known is false if this replica is not the leader, or
  * `c` is NULL. */
 void meta_care_report(struct meta_care *c, struct repair_report *ret);
+/* Do not rebuild the fragments of these nodes while they are down. `c` may be NULL. */
+void meta_care_set_maintenance(struct meta_care *c, const struct maintenance *m);
 void meta_care_stop(struct meta_care *c); /* NULL is allowed. */
 
 #endif

@@ -16,6 +16,7 @@
 #include "meta/daemon/care.h"
 #include "meta/daemon/end.h"
 #include "meta/daemon/format_watch.h"
+#include "meta/daemon/maintenance_watch.h"
 #include "meta/daemon/nodes.h"
 #include "meta/daemon/open.h"
 #include "meta/daemon/options.h"
@@ -123,7 +124,8 @@ static int serve(struct meta_server *m, const struct meta_options *o, const sigs
 
     if (vs_exec_start(&m->api, "vs-meta-api", META_SERVER_API_THREADS) < 0 ||
         (http_identity() != NULL && vs_exec_start(&m->signer, "vs-meta-sign", 1) < 0) ||
-        self_check_start(&m->check, m, o) < 0 || meta_nodes_start(&m->nodes, m->meta, NULL) < 0) {
+        self_check_start(&m->check, m, o) < 0 || meta_nodes_start(&m->nodes, m->meta, NULL) < 0 ||
+        maintenance_watch_start(&m->maintenance, m) < 0) {
         fprintf(stderr, "vstack-meta: out of memory for threads\n");
         return 1;
     }
@@ -201,6 +203,7 @@ int main(int argc, char **argv)
     code = serve(&m, &o, &waited, &again);
     format_watch_stop(formats);
     meta_reaper_stop(reaper);
+    maintenance_watch_stop(m.maintenance);
     meta_care_stop(m.care);
     vs_exec_stop(m.api);
     vs_exec_stop(m.signer);

@@ -30,6 +30,7 @@ struct meta_nodes {
     struct ns_node *list;  /* the list from the last answer of the metadata */
     struct ns_node *moved; /* for each node of `list` its record with the former address, or zero */
     unsigned count;
+    uint64_t started_ms[NS_NODE_NUMBER_MAX + 1]; /* by node number */
     /* The fields from here on belong to the request that reads the list. */
     struct meta_req req;
     struct ns_node *room;
@@ -61,6 +62,7 @@ static struct meta_nodes_row row_locked(struct meta_nodes *n, const struct ns_no
         row.now.total_bytes = h->last.total_bytes;
         row.now.fragments = h->last.fragments;
         row.errors = h->last.errors;
+        row.started_ms = node->node <= NS_NODE_NUMBER_MAX ? n->started_ms[node->node] : 0;
         vs_version_copy(row.version, h->last.version);
         memcpy(row.error_code, h->last.error_code, sizeof(row.error_code));
         row.silent_ms = (uint64_t)((n->health.now_ns - h->last_message_ns) / VS_NS_PER_MS);
@@ -392,6 +394,15 @@ int meta_nodes_register(struct meta_nodes *n, const struct ns_node *said,
     if (recorded != NULL && recorded->node == node.node)
         node.state = recorded->state;
     return restart_health_locked(n, &node, b, ret, ret_boot);
+}
+
+void meta_nodes_note_uptime(struct meta_nodes *n, uint32_t number, uint64_t uptime_ms)
+{
+    uint64_t now_ms = (uint64_t)(vs_real_ns(n->clock) / VS_NS_PER_MS);
+    VS_LOCK_SCOPE(&n->lock);
+
+    if (number <= NS_NODE_NUMBER_MAX)
+        n->started_ms[number] = uptime_ms < now_ms ? now_ms - uptime_ms : 0;
 }
 
 int meta_nodes_heartbeat(struct meta_nodes *n, const char *name, const struct health_heartbeat *b,

@@ -33,7 +33,8 @@ struct meta_nodes_row {
     uint64_t errors;
     char version[VS_VERSION_BYTES]; /* "" if unknown */
     char error_code[HEALTH_ERROR_CODE_BYTES];
-    uint64_t silent_ms; /* time since its last message, without pauses of this replica */
+    uint64_t started_ms; /* when its process started, since 1970; 0 if unknown */
+    uint64_t silent_ms;  /* time since its last message, without pauses of this replica */
 };
 
 /* A node has started. `said` has its name, uuid, domain, path (its URL) and capacity_bytes. *ret is
@@ -44,6 +45,9 @@ struct meta_nodes_row {
 int meta_nodes_register(struct meta_nodes *n, const struct ns_node *said,
                         const struct health_heartbeat *b, struct meta_nodes_row *ret,
                         uint32_t *ret_boot);
+
+/* Note how long the registered node `number` has been running. */
+void meta_nodes_note_uptime(struct meta_nodes *n, uint32_t number, uint64_t uptime_ms);
 
 /* Take a heartbeat of the node `name`. `b->boot` is from the answer to its registration, and
  * b->node is not used. -ENOENT: the node, or this start of it, is unknown, so it must register;

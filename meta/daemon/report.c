@@ -10,6 +10,7 @@
 #include "meta/client/ending.h"
 #include "meta/client/wire.h"
 #include "meta/daemon/care.h"
+#include "meta/daemon/maintenance_watch.h"
 #include "meta/daemon/self_check.h"
 
 #include <stdio.h>
@@ -24,6 +25,7 @@ struct vs_json *meta_health_json(struct meta_server *m)
     struct vs_json *j = vs_json_object();
     struct http_server_stats http;
     struct repair_report repair;
+    struct maintenance maintenance;
     struct ending ending;
     char cluster[VS_ID_TEXT_BYTES], machine[17];
 
@@ -51,6 +53,8 @@ struct vs_json *meta_health_json(struct meta_server *m)
         m->http, vs_real_ns(&vs_clock_system) / VS_NS_PER_S + ENDING_S, ending.member, ENDING_MAX);
     if (ending.count > 0)
         ending_to_json(&ending, j);
+    if (maintenance_watch_get(m->maintenance, &maintenance))
+        vs_json_set(j, "maintenance", maintenance_to_json(&maintenance));
     self_check_report(m->check, j);
     return j;
 }

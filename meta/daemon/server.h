@@ -24,9 +24,10 @@ struct meta_server {
     struct pinned_dir dir;             /* the same directory, for all access */
     char own_name[META_URL_BYTES_MAX]; /* host by which others know this replica */
     struct meta_client *meta;
-    struct meta_peers peers;  /* the other replicas */
-    struct meta_nodes *nodes; /* the storage nodes and their health */
-    struct meta_care *care;   /* repairs lost fragments while this replica leads */
+    struct meta_peers peers;               /* the other replicas */
+    struct meta_nodes *nodes;              /* the storage nodes and their health */
+    struct meta_care *care;                /* repairs lost fragments while this replica leads */
+    struct maintenance_watch *maintenance; /* set before the first request is answered */
     struct self_check *check; /* its own disk; set before the first request is answered */
     atomic_uint web_port;     /* port of the web page of the cluster; 0 while there is none */
     struct http_server *http; /* set before the first request is answered */

@@ -431,11 +431,22 @@ static void report_update(struct heal *h)
     }
 }
 
+static bool stores_look(struct heal *h, int64_t now_ns)
+{
+    const struct heal_config *c = &h->config;
+
+    h->now.expected_back = 0;
+    for (unsigned i = 0; c->is_expected_back != NULL && i < c->stores->count; i++)
+        h->now.expected_back |= (uint64_t)c->is_expected_back(c->arg, c->stores->entries[i].name)
+                                << i;
+    return heal_stores_look(&h->now, c->stores, c->repair_after_ns, now_ns);
+}
+
 /* Do one step. Returns the pause before the next one. */
 static int64_t heal_step(struct heal *h)
 {
     int64_t now_ns = vs_now_ns(h->config.clock), pause_ns = 0;
-    bool is_new = heal_stores_look(&h->now, h->config.stores, h->config.repair_after_ns, now_ns);
+    bool is_new = stores_look(h, now_ns);
     const struct heal_due *next;
     struct heal_work suspect = { .due.kind = HEAL_REPAIR };
     struct bad_frag bad;

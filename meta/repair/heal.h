@@ -47,6 +47,8 @@ struct heal_config {
     /* Called when these entries of the store set (one bit each) need an audit, because nothing
      * refers to some fragment there any more. May be NULL. */
     void (*leftover)(void *arg, uint64_t entries);
+    /* Says whether a node is in maintenance: `repair_after_ns` does not apply. May be NULL. */
+    bool (*is_expected_back)(void *arg, const char *node);
     void *arg;
 };
 

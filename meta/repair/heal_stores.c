@@ -86,7 +86,8 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
             n->down_since_ns = 0;
         else if (n->down_since_ns == 0)
             n->down_since_ns = now_ns;
-        n->state = state_of(e, &h, now_ns - n->down_since_ns, repair_after_ns);
+        n->state = state_of(e, &h, now_ns - n->down_since_ns,
+                            (s->expected_back >> i & 1) != 0 ? INT64_MAX : repair_after_ns);
         n->takes_data =
             n->state == HEAL_STORE_UP && h.state == STORE_UP && atomic_load(&e->takes) == 0;
         if (n->state != HEAL_STORE_AWAY && n->state != HEAL_STORE_GONE &&

@@ -56,6 +56,7 @@ struct node_metas {
     struct node *node; /* owned by the caller */
     char own_url[NODE_METAS_URL_BYTES];
     struct node_metas_times times;
+    int64_t started_ns;
     struct http_client *client;
     pthread_t thread;
     bool threaded;
@@ -162,6 +163,9 @@ static char *next_message(const struct replica *w)
         vs_json_set_id(j, "cluster", &node->cluster);
         vs_json_set_text(j, "id", node->name);
         vs_json_set_text(j, "url", w->n->own_url);
+        vs_json_set_u64(
+            j, "uptime_ms",
+            (uint64_t)((vs_now_ns(&vs_clock_system) - w->n->started_ns) / VS_NS_PER_MS));
         vs_json_set_text(j, "domain", node->domain[0] != '\0' ? node->domain : node->name);
     }
     text = vs_json_print(j, false);
@@ -491,6 +495,7 @@ int node_metas_start(struct node_metas **ret, struct node *node,
         return -ENOMEM;
     n->node = node;
     n->times = *times;
+    n->started_ns = vs_now_ns(&vs_clock_system);
     n->beyond_loopback = http_identity() != NULL;
     snprintf(n->own_url, sizeof(n->own_url), "%s", own_url);
     vs_rand_system(&seed, sizeof(seed));

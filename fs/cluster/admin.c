@@ -1,0 +1,172 @@
+/* admin: asks the metadata and its replicas on behalf of a command. */
+#include "fs/cluster/admin.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include "common/cluster/file.h"
+#include "meta/model/place_value.h"
+#include <stdio.h>
+#include <string.h>
+
+#define PAGE META_REGISTER_BATCH_MAX
+
+static int explain(const struct admin *a, int err, char *why)
+{
+    return vs_explain(err, why, ADMIN_WHY_BYTES, "cannot read the metadata of %.600s: %s", a->path,
+                      err == -VS_EDOWN ? "no majority of its replicas responds; start them"
+                                       : vs_err_text(err));
+}
+
+int admin_new(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES])
+{
+    struct admin *a = *ret = calloc(1, sizeof(*a));
+    int r;
+
+    if (a == NULL)
+        return vs_explain(-ENOMEM, why, ADMIN_WHY_BYTES, "out of memory");
+    vs_log_set_level(VS_LOG_WARN);
+    if (path != NULL)
+        snprintf(a->path, sizeof(a->path), "%s", path);
+    else if (access(machine_config_path(a->path, "cluster.json"), F_OK) < 0 && errno == ENOENT)
+        return vs_explain(-ENOENT, why, ADMIN_WHY_BYTES,
+                          "there is no %.600s; name the cluster with --cluster FILE", a->path);
+    r = cluster_file_load(a->path, &a->file, why);
+    if (r < 0)
+        return r;
+    if (a->file.metas_count == 0)
+        return vs_explain(-EINVAL, why, ADMIN_WHY_BYTES,
+                          "the metadata of %.600s is kept by its mount, so its members are fixed; "
+                          "copy the videos into a cluster with replicas (vstackfs up --metas 3)",
+                          a->path);
+    r = meta_connection_open(&a->connection, &a->file, a->path);
+    if (r < 0)
+        return explain(a, r, why);
+    a->registry = (struct registry){ .meta = a->connection.meta };
+    r = admin_read_nodes(a, why);
+    return r < 0 ? r : registry_read(&a->registry, &a->list, why);
+}
+
+void admin_free(struct admin *a)
+{
+    if (a != NULL)
+        meta_connection_close(&a->connection);
+    free(a);
+}
+
+int admin_read_nodes(struct admin *a, char why[ADMIN_WHY_BYTES])
+{
+    struct meta_req q = {
+        .op = META_NODES, .nodes = a->nodes, .nodes_now = a->health, .nodes_max = NS_NODE_NUMBER_MAX
+    };
+    int r = meta_call(a->connection.meta, &q);
+
+    a->node_count = r == 0 ? q.nodes_count : 0;
+    return r < 0 ? explain(a, r, why) : 0;
+}
+
+void admin_ask_replicas(struct admin *a)
+{
+    a->replica_count = meta_connection_ask(a->connection.client, &a->file, a->path, a->replicas);
+}
+
+int admin_find_node(const struct admin *a, const char *name)
+{
+    for (unsigned i = 0; i < a->node_count; i++)
+        if (strcmp(a->nodes[i].name, name) == 0 && a->nodes[i].state != NS_NODE_GONE)
+            return (int)i;
+    return -1;
+}
+
+bool admin_node_is_up(const struct admin *a, int i)
+{
+    return i >= 0 && a->health[i].has_reported &&
+           (a->health[i].state == HEALTH_UP || a->health[i].state == HEALTH_DRAINING);
+}
+
+const struct meta_replica_status *admin_replica(const struct admin *a, unsigned id)
+{
+    for (unsigned i = 0; i < a->replica_count; i++)
+        if (strtoul(a->replicas[i].id, NULL, 10) == id)
+            return &a->replicas[i];
+    return NULL;
+}
+
+const struct machine *admin_machine(const struct admin *a, const char *name,
+                                    char why[ADMIN_WHY_BYTES])
+{
+    const struct machine *m = machine_list_find(&a->list, name);
+
+    if (a->list.revision == 0)
+        snprintf(why, ADMIN_WHY_BYTES,
+                 "this cluster has no list of machines, because vstackfs setup did not create it; "
+                 "nothing was changed");
+    else if (m == NULL)
+        snprintf(why, ADMIN_WHY_BYTES,
+                 "there is no machine %.100s; `vstackfs machine list` lists them", name);
+    return m;
+}
+
+unsigned admin_healthy_replicas(const struct admin *a, unsigned without)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < a->replica_count; i++) {
+        const struct meta_replica_status *m = &a->replicas[i];
+
+        count += m != admin_replica(a, without) && m->reachable && m->is_in_step && !m->is_full &&
+                 m->disk_error == 0;
+    }
+    return count;
+}
+
+/* ---- chunks that depend on some nodes ---- */
+
+enum presence { ABSENT, PRESENT, IN_QUESTION };
+
+static bool is_dependent(const struct meta_reg *reg, const uint8_t *presence)
+{
+    unsigned count[3] = { 0 };
+    struct place_value v;
+
+    if (reg->status < 0 || place_value_decode(reg->current.data, reg->current.len, &v) < 0 ||
+        v.state != PLACE_LIVE)
+        return false;
+    for (unsigned f = 0; f < (unsigned)v.red.k + v.red.m; f++)
+        count[v.frag[f].node <= NS_NODE_NUMBER_MAX ? presence[v.frag[f].node] : ABSENT]++;
+    return count[PRESENT] < v.red.k && count[PRESENT] + count[IN_QUESTION] >= v.red.k;
+}
+
+int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX], uint64_t *ret,
+                          char why[ADMIN_WHY_BYTES])
+{
+    VS_AUTO_FREE struct meta_reg *regs = calloc(PAGE, sizeof(*regs));
+    uint8_t presence[NS_NODE_NUMBER_MAX + 1] = { ABSENT };
+    struct vs_id ids[PAGE], after = { { 0 } };
+    int n = PAGE, r = regs != NULL ? 0 : -ENOMEM;
+
+    for (unsigned i = 0; i < a->node_count; i++)
+        if (a->nodes[i].node <= NS_NODE_NUMBER_MAX)
+            presence[a->nodes[i].node] = nodes[i]                      ? IN_QUESTION
+                                         : admin_node_is_up(a, (int)i) ? PRESENT
+                                                                       : ABSENT;
+    *ret = 0;
+    while (r == 0 && n == PAGE) {
+        uint32_t chunks = 0;
+
+        n = meta_scan_ids(a->connection.meta, META_SCAN_REGISTERS, &after, ids, PAGE);
+        r = n < 0 ? n : 0;
+        for (int i = 0; i < n; i++) {
+            after = ids[i];
+            if (vs_id_type(&after) == VS_ID_CHUNK)
+                ids[chunks++] = after;
+        }
+        if (chunks > 0)
+            r = meta_regs_read(a->connection.meta, ids, chunks, regs);
+        for (uint32_t i = 0; r == 0 && i < chunks; i++) {
+            r = regs[i].status != -ENOENT ? regs[i].status : 0;
+            *ret += is_dependent(&regs[i], presence);
+        }
+        meta_regs_close(regs, chunks);
+    }
+    return r < 0 ? explain(a, r, why) : 0;
+}

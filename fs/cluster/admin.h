@@ -1,0 +1,56 @@
+/* admin: what an administrator's command knows of a cluster, from any machine that has a
+ * cluster.json with a client certificate: its nodes, replicas and machines, and what the absence of
+ * some of them would mean.
+ *
+ * Threads: one; every call blocks. On failure `why` is a sentence for the user. */
+#ifndef VS_FS_CLUSTER_ADMIN_H
+#define VS_FS_CLUSTER_ADMIN_H
+
+#include "fs/machine/local.h"
+#include "fs/machine/registry.h"
+#include "meta/client/connection.h"
+
+#define ADMIN_WHY_BYTES MACHINE_WHY_BYTES
+#define ADMIN_POLL_US   200000
+
+struct admin {
+    char path[4096]; /* of cluster.json */
+    struct cluster_json file;
+    struct meta_connection connection;
+    struct registry registry;
+    struct machine_list list; /* revision 0: the cluster was not created by `vstackfs setup` */
+    /* set by admin_read_nodes(); including removed nodes */
+    struct ns_node nodes[NS_NODE_NUMBER_MAX];
+    struct health_now health[NS_NODE_NUMBER_MAX];
+    unsigned node_count;
+    /* set by admin_ask_replicas() */
+    struct meta_replica_status replicas[CLUSTER_METAS_MAX];
+    unsigned replica_count;
+};
+
+/* Connect, and read the machines and nodes. `path` NULL means this machine's cluster.json. Call
+ * admin_free() also after an error. */
+int admin_new(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES]);
+void admin_free(struct admin *a); /* NULL is allowed. */
+
+int admin_read_nodes(struct admin *a, char why[ADMIN_WHY_BYTES]);
+void admin_ask_replicas(struct admin *a);
+
+/* Return the index of a node, or -1 if it is unknown or removed. */
+int admin_find_node(const struct admin *a, const char *name);
+/* Say whether the node with this index sends heartbeats. -1 is allowed. */
+bool admin_node_is_up(const struct admin *a, int i);
+/* Return the replica with this id, or NULL. */
+const struct meta_replica_status *admin_replica(const struct admin *a, unsigned id);
+/* Return a listed machine. NULL: there is none of that name. */
+const struct machine *admin_machine(const struct admin *a, const char *name,
+                                    char why[ADMIN_WHY_BYTES]);
+
+/* Count the replicas besides `without` that follow the leader and can write. */
+unsigned admin_healthy_replicas(const struct admin *a, unsigned without);
+/* Count the chunks that can be read only with one of these nodes, by index, given those that are
+ * up. This reads all placements. */
+int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX], uint64_t *ret,
+                          char why[ADMIN_WHY_BYTES]);
+
+#endif

@@ -1,0 +1,10 @@
+/* admin_commands: `vstackfs machine ...` and `vstackfs maintenance`. They work from any machine of
+ * the cluster, and check everything before they change anything. Threads: that of the command. */
+#ifndef VS_FS_CLUSTER_ADMIN_COMMANDS_H
+#define VS_FS_CLUSTER_ADMIN_COMMANDS_H
+
+#include "fs/command/command.h"
+
+cli_fn cli_maintenance;
+
+#endif
