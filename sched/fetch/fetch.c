@@ -111,6 +111,7 @@ static int assemble(struct chunk_fetch *f)
 /* The placement may be outdated: read it again, once. */
 static bool begin_again(struct chunk_fetch *f)
 {
+    struct place_value newer;
     int r;
 
     if (f->status != -VS_ELOST || f->place_checked)
@@ -123,9 +124,15 @@ static bool begin_again(struct chunk_fetch *f)
         f->in_flight = 1;
         groups_free(f);
     }
-    f->place_checked = true;
     pool_buf_put(f->mem);
     f->mem = NULL;
+    if (place_cache_get(f->env->places, &f->chunk.id, &newer) &&
+        newer.generation > f->place.generation) {
+        f->place = newer;
+        fetch_placed(f, 0);
+        return true;
+    }
+    f->place_checked = true;
     place_cache_forget(f->env->places, &f->chunk.id);
     r = fetch_place_read(f, false);
     if (r < 0)

@@ -6,8 +6,8 @@
  * that it touches, verified and put together. Failure: a fragment that cannot be read, or whose
  * store is late, is rebuilt from the same range of any k others; which ones are read, and when, is
  * decided by sched/plan/fetch_plan.h. With fewer than k left the fetch ends with -VS_ELOST. If
- * fragments are not where the placement says, the placement is read again, once. Wrong and missing
- * fragments are listed in the store set, for repair.
+ * fragments are not where the placement says, or the stores are slow, the placement is read again,
+ * once. Wrong and missing fragments are listed in the store set, for repair.
  *
  * Threads: start and cancel from any; `done` runs exactly once, on a store's, the metadata's or the
  * disk cache's thread, or on env->exec. */
@@ -21,6 +21,9 @@
 #include "sched/fetch/reader.h"
 #include "sched/plan/fetch_plan.h"
 #include <pthread.h>
+
+/* A fetch that waits so long for a store checks whether its fragments have moved. */
+#define FETCH_RECHECK_NS (500 * VS_NS_PER_MS)
 
 struct chunk_fetch_stats {
     _Atomic uint64_t rebuilt, corrupt, lost, hedged, probes;
@@ -87,6 +90,7 @@ struct chunk_fetch {
     pthread_mutex_t lock;
     /* under lock */
     bool is_started, is_cancelled;
+    bool is_rechecked;  /* fetch_place_recheck_locked() was called */
     bool is_decided;    /* `status` is known; the fetch ends when nothing is in flight */
     bool mem_is_lent;   /* a request that was left behind may still write to `mem` */
     unsigned in_flight; /* requests and the timer */

@@ -70,6 +70,8 @@ void fetch_disk_keep(const struct chunk_fetch *f);
  * one replica may answer, without a majority. `f` may be gone when this returns 0. After -ENOMEM or
  * -ECANCELED nobody will call fetch_placed(). */
 int fetch_place_read(struct chunk_fetch *f, bool allow_stale);
+/* Read the placement again while the fetch goes on. If it has changed, the fetch begins again. */
+void fetch_place_recheck_locked(struct chunk_fetch *f);
 /* Do not wait for the placement any more. */
 void fetch_place_stop_locked(struct chunk_fetch *f);
 

@@ -3,7 +3,11 @@
  * Happy path: any one replica is asked, without a majority. That is enough at first: the journal
  * links only chunks whose placement was decided, and bytes of a chunk never change. Failure: this
  * replica lacks the value, or has one that was never decided: a majority is asked. The metadata
- * client ends each request in time. */
+ * client ends each request in time.
+ *
+ * A fetch that misses a fragment or is slow also reads the register again while it goes on: repair
+ * may have moved fragments, and the remaining old ones may be on a machine that does not respond.
+ */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "sched/fetch/impl.h"
@@ -15,23 +19,25 @@ struct fetch_place {
     struct fetch_claim claim;
     struct meta_req req;
     struct meta_reg reg;
+    uint32_t chunk_bytes;
+    uint32_t generation; /* of the placement that a recheck compares with */
 };
 
-static int take_value(struct chunk_fetch *f, const struct fetch_place *p)
+static int take_value(const struct fetch_place *p, struct place_value *ret)
 {
     int r = p->req.status < 0 ? p->req.status : p->reg.status;
 
     if (r == -ENOENT)
         return -ESTALE;
     if (r == 0)
-        r = place_value_decode(p->reg.current.data, p->reg.current.len, &f->place);
+        r = place_value_decode(p->reg.current.data, p->reg.current.len, ret);
     if (r < 0)
         return r;
-    if (f->place.state != PLACE_LIVE)
+    if (ret->state != PLACE_LIVE)
         return -ESTALE; /* deleted, or replaced by a newer version of the file */
-    if (vs_redundancy_check(&f->place.red) < 0 || f->place.chunk_bytes != f->chunk.bytes)
+    if (vs_redundancy_check(&ret->red) < 0 || ret->chunk_bytes != p->chunk_bytes)
         return -VS_ECORRUPT;
-    place_cache_put(f->env->places, &f->chunk.id, &f->place);
+    place_cache_put(p->env->places, &p->reg.id, ret);
     return 0;
 }
 
@@ -54,7 +60,7 @@ static void place_done(struct meta_req *req)
         fetch_loose_end(env);
         return;
     }
-    r = take_value(f, p);
+    r = take_value(p, &f->place);
     {
         VS_LOCK_SCOPE(&f->lock);
         f->asking = NULL;
@@ -68,23 +74,34 @@ static void place_done(struct meta_req *req)
     fetch_placed(f, r);
 }
 
-int fetch_place_read(struct chunk_fetch *f, bool allow_stale)
+static struct fetch_place *place_new(struct chunk_fetch *f, bool allow_stale,
+                                     void (*done)(struct meta_req *req))
 {
-    struct chunk_fetch_env *env = f->env;
     struct fetch_place *p = calloc(1, sizeof(*p));
 
     if (p == NULL)
-        return -ENOMEM;
+        return NULL;
     p->fetch = f;
-    p->env = env;
+    p->env = f->env;
+    p->chunk_bytes = f->chunk.bytes;
     p->reg.id = f->chunk.id;
     p->req = (struct meta_req){
         .op = META_REG_READ,
-        .done = place_done,
+        .done = done,
         .allow_stale = allow_stale,
         .regs = &p->reg,
         .reg_count = 1,
     };
+    return p;
+}
+
+int fetch_place_read(struct chunk_fetch *f, bool allow_stale)
+{
+    struct chunk_fetch_env *env = f->env;
+    struct fetch_place *p = place_new(f, allow_stale, place_done);
+
+    if (p == NULL)
+        return -ENOMEM;
     {
         VS_LOCK_SCOPE(&f->lock);
         if (f->is_cancelled) {
@@ -95,6 +112,41 @@ int fetch_place_read(struct chunk_fetch *f, bool allow_stale)
     }
     meta_submit(env->meta, &p->req); /* from here on a cancel may end the fetch */
     return 0;
+}
+
+/* The cache gets the value even if the fetch has ended meanwhile. */
+static void recheck_done(struct meta_req *req)
+{
+    struct fetch_place *p = vs_container_of(req, struct fetch_place, req);
+    struct chunk_fetch_env *env = p->env;
+    struct chunk_fetch *f = p->fetch;
+    struct place_value v;
+    bool has_moved = take_value(p, &v) == 0 && v.generation > p->generation;
+
+    if (!fetch_claim_take(&p->claim)) {
+        place_free(p);
+        fetch_loose_end(env);
+        return;
+    }
+    pthread_mutex_lock(&f->lock);
+    f->asking = NULL;
+    place_free(p);
+    if (has_moved)
+        fetch_decide_locked(f, -VS_ELOST); /* It begins again. */
+    fetch_event_end_locked(f);
+}
+
+void fetch_place_recheck_locked(struct chunk_fetch *f)
+{
+    struct fetch_place *p = place_new(f, false, recheck_done);
+
+    f->is_rechecked = true;
+    if (p == NULL)
+        return;
+    p->generation = f->place.generation;
+    f->asking = p;
+    f->in_flight++;
+    meta_submit(f->env->meta, &p->req);
 }
 
 void fetch_place_stop_locked(struct chunk_fetch *f)

@@ -201,9 +201,30 @@ static int64_t steer_group_locked(struct chunk_fetch *f, struct fetch_group *g, 
     return plan.decide_at_ns;
 }
 
+/* Return when the placement is to be checked: if the stores are slow, and for the sake of later
+ * fetches if this one is complete although a store lacks its fragment. */
+static int64_t recheck_ns_locked(const struct chunk_fetch *f, bool is_complete, int64_t now_ns)
+{
+    int64_t at_ns = INT64_MAX;
+
+    for (unsigned n = 0; n < f->group_count && !f->place_checked && !f->is_rechecked; n++) {
+        for (unsigned i = 0; i < VS_EC_N_MAX; i++) {
+            const struct fetch_part *p = f->group[n].part[i];
+
+            if (p == NULL || p->store == NULL)
+                continue;
+            if (is_complete && p->state == FETCH_FAILED && p->get.status == -ENOENT)
+                return now_ns;
+            if (!is_complete && p->call.began_ns + FETCH_RECHECK_NS < at_ns)
+                at_ns = p->call.began_ns + FETCH_RECHECK_NS;
+        }
+    }
+    return at_ns;
+}
+
 void fetch_steer_locked(struct chunk_fetch *f)
 {
-    int64_t now_ns = store_set_now_ns(f->env->stores), next_ns = INT64_MAX;
+    int64_t now_ns = store_set_now_ns(f->env->stores), next_ns = INT64_MAX, recheck_ns;
     bool is_complete = true;
 
     for (unsigned n = 0; n < f->group_count && !f->is_decided; n++) {
@@ -218,6 +239,11 @@ void fetch_steer_locked(struct chunk_fetch *f)
     }
     if (f->is_decided)
         return;
+    recheck_ns = recheck_ns_locked(f, is_complete, now_ns);
+    if (recheck_ns <= now_ns)
+        fetch_place_recheck_locked(f);
+    else if (recheck_ns < next_ns)
+        next_ns = recheck_ns;
     if (f->group_count > 0 && is_complete)
         fetch_decide_locked(f, 0);
     else

@@ -192,6 +192,50 @@ static void three_late_stores_are_waited_for(void **state)
     store_late_hold(holder(rig, c, 2), false);
 }
 
+/* Remember a placement from before a repair, which had fragment 2 where it no longer is. */
+static void remember_outdated(struct steer_rig *rig, unsigned c)
+{
+    struct place_value old;
+
+    chunk_rig_rewrite(rig->f, c, rs32, 2);
+    old = chunk_rig_place(rig->f, c);
+    old.generation = 1;
+    old.frag[2].node = old.frag[3].node;
+    place_cache_put(&rig->places, &rig->f->at[c].chunk.id, &old);
+}
+
+static void a_moved_fragment_is_found_while_two_stores_are_silent(void **state)
+{
+    struct steer_rig *rig = *state;
+    unsigned c = chunk_rig_write(rig->f, BYTES, rs32);
+    int64_t until_ns = rig->f->clock.now_ns + 2 * FETCH_RECHECK_NS;
+    struct fetching w;
+
+    remember_outdated(rig, c);
+    for (unsigned n = 0; n < 2; n++)
+        store_late_hold(holder(rig, c, n), true);
+    begin(rig, &w, c, 0, BYTES);
+    while (!w.is_done && rig->f->clock.now_ns < until_ns)
+        step(rig, &w);
+    for (unsigned n = 0; n < 2; n++)
+        store_late_hold(holder(rig, c, n), false);
+    assert_int_equal(end(rig, &w, c), 0);
+    assert_true(rig->f->clock.now_ns < until_ns);
+}
+
+static void a_missing_fragment_renews_the_remembered_placement(void **state)
+{
+    struct steer_rig *rig = *state;
+    unsigned c = chunk_rig_write(rig->f, BYTES, rs32);
+    struct place_value v;
+
+    remember_outdated(rig, c);
+    assert_int_equal(fetch(rig, c, 0, BYTES), 0);
+    chunk_fetch_env_close(&rig->env); /* It waits for the metadata. */
+    assert_true(place_cache_get(&rig->places, &rig->f->at[c].chunk.id, &v));
+    assert_int_equal(v.generation, 2);
+}
+
 /* What is asked in the place of a late one may be late itself. */
 static void a_late_substitute_is_done_without(void **state)
 {
@@ -449,6 +493,8 @@ int main(void)
         RULE(a_late_store_is_done_without_and_its_get_cancelled),
         RULE(reads_that_follow_do_not_ask_a_late_store),
         RULE(three_late_stores_are_waited_for),
+        RULE(a_moved_fragment_is_found_while_two_stores_are_silent),
+        RULE(a_missing_fragment_renews_the_remembered_placement),
         RULE(a_late_substitute_is_done_without),
         RULE(a_substitute_that_fails_is_replaced_while_a_store_is_late),
         RULE(a_late_extra_that_nobody_needs_is_cancelled),
