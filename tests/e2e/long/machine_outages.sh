@@ -26,7 +26,7 @@ await_ok() { # WHAT
 # The name of an upload ends with the number of its content.
 upload() {
     local count=0 name
-    until [ -e "$WORK/end" ]; do
+    until [ -e "$WORK/end" ] || process_gone $$; do
         name=upload-$count.$((count % ${#SIZES[@]}))
         if dd if="$WORK/pool.${name##*.}" of="$MNT/$name" bs=1M conv=fsync status=none 2>>"$WORK/errors"; then
             echo "$name" >>"$WORK/acknowledged"
