@@ -129,6 +129,20 @@ void mount_shape_end(struct mount_shape *s)
     running = NULL;
 }
 
+static bool is_worker(const char *pid)
+{
+    char path[64], name[32] = "";
+    FILE *f;
+
+    snprintf(path, sizeof(path), "/proc/%.20s/comm", pid);
+    f = fopen(path, "re");
+    if (f != NULL && fgets(name, sizeof(name), f) == NULL)
+        name[0] = '\0';
+    if (f != NULL)
+        fclose(f);
+    return strcmp(name, "vstackfs-worker\n") == 0;
+}
+
 /* The one with that mount point on its command line. */
 int mount_shape_pid(const struct mount_shape *s)
 {
@@ -149,7 +163,7 @@ int mount_shape_pid(const struct mount_shape *s)
         n = fread(line, 1, sizeof(line) - 1, f);
         fclose(f);
         line[n] = '\0';
-        if (memmem(line, n, s->mnt[0], strlen(s->mnt[0]) + 1) != NULL &&
+        if (is_worker(e->d_name) && memmem(line, n, s->mnt[0], strlen(s->mnt[0]) + 1) != NULL &&
             memmem(line, n, "--cutter", 8) == NULL)
             pid = (int)strtol(e->d_name, NULL, 10);
     }

@@ -88,14 +88,25 @@ static bool process_serves(const char *pid, int connection, const char *dir)
     return serves;
 }
 
+/* A V-Stack mount has two such processes, of which the worker serves. */
+static bool is_worker(const char *pid)
+{
+    VS_AUTO_FREE char *name = NULL;
+    char path[64];
+    size_t len;
+
+    snprintf(path, sizeof(path), "/proc/%.16s/comm", pid);
+    return text_file_load(path, 64, &name, &len) == 0 && strcmp(name, "vstackfs-worker\n") == 0;
+}
+
 static pid_t find_process(int connection, const char *dir)
 {
     DIR *proc = opendir("/proc");
     const struct dirent *e;
     pid_t pid = 0;
 
-    while (proc != NULL && pid == 0 && (e = readdir(proc)) != NULL)
-        if (e->d_name[0] >= '1' && e->d_name[0] <= '9' &&
+    while (proc != NULL && (e = readdir(proc)) != NULL)
+        if (e->d_name[0] >= '1' && e->d_name[0] <= '9' && (pid == 0 || is_worker(e->d_name)) &&
             process_serves(e->d_name, connection, dir))
             pid = (pid_t)strtol(e->d_name, NULL, 10);
     if (proc != NULL)

@@ -21,6 +21,10 @@ const struct cli_command cli_commands[] = {
     { "umount", "MOUNT", cli_umount, "--force", "unmount a library",
       "Unmounts, and waits until all data is on the disks.",
       "vstackfs umount /mnt/videos" },
+    { "restart", "[MOUNT]", cli_restart, "--mount", "switch a mount to the installed program",
+      "Replaces the worker process of a mount without unmounting. Readers and writers see a short "
+      "pause, and no error. If the installed program cannot start, the previous one continues.",
+      "vstackfs restart /mnt/videos", .operand_is_mount = true },
 
     { "inbox", "", NULL, "", "watch and control uploads",
       "Completed files move from inbox/ into the library. An interrupted copy stays there and "

@@ -7,14 +7,17 @@
  *   vstackfs --cutter          child that runs libavformat (ingest/cut/cutter.h)
  *   vstackfs --page MNT ...    child that serves the web page (fs/daemon/web.h)
  *   vstackfs --watchdog MNT    child that asks whether the mount answers (fs/daemon/watchdog.h)
+ *   vstackfs --worker FD ...   child that serves a mount (fs/daemon/supervisor.h)
  *
- * The last four are started by a mount, not by people. */
+ * The last five are started by a mount, not by people. */
 #include "common/os/usage.h"
 #include "fs/cli/cli.h"
+#include "fs/daemon/link.h"
 #include "fs/daemon/mount.h"
 #include "fs/daemon/mount_options.h"
 #include "fs/daemon/watchdog.h"
 #include "fs/daemon/web.h"
+#include "fs/daemon/worker.h"
 #include "fs/inode/announce_child.h"
 #include "ingest/cut/cutter.h"
 #include <string.h>
@@ -27,6 +30,8 @@ int main(int argc, char **argv)
         return cli_print_help(NULL) != 0 || argc < 2;
     if (strcmp(argv[1], "--complete") == 0)
         return cli_complete(argc - 2, argv + 2);
+    if (strcmp(argv[1], LINK_WORKER_WORD) == 0)
+        return worker_main(argc - 2, argv + 2);
     if (strcmp(argv[1], "--announcer") == 0)
         return announce_child_main(argc - 1, argv + 1);
     if (strcmp(argv[1], "--cutter") == 0)

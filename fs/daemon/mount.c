@@ -1,5 +1,5 @@
-/* mount: parses the command line, goes to the background, starts the file system, mounts it,
- * serves, and stops.
+/* mount: parses the command line, goes to the background, locks the data directory, and becomes the
+ * supervisor (fs/daemon/supervisor.h), whose first worker starts the file system and mounts it.
  *
  * The process forks before it starts threads. The parent waits on a pipe for the result: "+" and a
  * greeting once the mount serves, or the reason why there is no mount. */
@@ -9,31 +9,23 @@
 #include "common/base/log.h"
 #include "common/os/log_file.h"
 #include "common/os/log_queue.h"
-#include "common/os/memory_size.h"
-#include "common/os/sd_notify.h"
 #include "common/os/thread.h"
 #include "fs/command/command.h"
 #include "fs/daemon/mount_greet.h"
 #include "fs/daemon/mount_options.h"
-#include "fs/daemon/watchdog.h"
-#include "fs/daemon/web.h"
-#include "fs/fuse/loop.h"
+#include "fs/daemon/supervisor.h"
+#include "fs/daemon/worker.h"
 #include "fs/fuse/ops.h"
 #include "fs/inbox/inbox.h"
 #include "fs/mounts/mount_point.h"
-#include "fs/report/status.h"
 #include "fs/start/claim.h"
 #include "fs/start/key.h"
 #include "fs/start/path.h"
 #include "fs/start/vsfs_start.h"
 #include <fcntl.h>
-#include <malloc.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 
 #define MOUNT_LOG_NAME           "vstackfs.log"
@@ -42,10 +34,6 @@
 #define MOUNT_READ_AHEAD_MS      10000
 #define MOUNT_READ_AHEAD_STEP_MS 50
 #define MOUNT_REASON_BYTES       512
-#define MOUNT_FILES_MAX          65536
-#define MOUNT_MALLOC_MMAP_TIGHT  (128 << 10) /* M_MMAP_THRESHOLD if memory is tight */
-#define MOUNT_MALLOC_ARENAS      8
-#define MOUNT_MALLOC_TOP         (64u << 20)
 
 struct mounting {
     struct mount_options options;
@@ -54,8 +42,6 @@ struct mounting {
     int tell_fd;                    /* pipe to the waiting parent; -1 in the foreground */
     char log[DATA_PATH_BYTES + 16]; /* path of the log file; "" if the log goes to the terminal */
     char why[DATA_DIR_WHY_BYTES];
-    struct vs_child page; /* serves the web page; zeroed when there is none */
-    struct mount_watchdog watchdog;
     struct alerts *alerts;
 };
 
@@ -314,87 +300,17 @@ static int mount_session(struct mounting *m)
     return r;
 }
 
-static void mount_limits(void)
-{
-    struct rlimit files;
-
-    if (getrlimit(RLIMIT_NOFILE, &files) == 0) {
-        files.rlim_cur = files.rlim_max < MOUNT_FILES_MAX ? files.rlim_max : MOUNT_FILES_MAX;
-        setrlimit(RLIMIT_NOFILE, &files);
-    }
-    signal(SIGPIPE, SIG_IGN);
-    /* Reuse the memory of chunk buffers instead of mapping new pages each time. */
-    mallopt(M_MMAP_THRESHOLD, memory_is_tight() ? MOUNT_MALLOC_MMAP_TIGHT : 32 << 20);
-    if (!memory_is_ample()) /* Each arena keeps the memory that its threads have freed. */
-        mallopt(M_ARENA_MAX, (int)memory_scale(MOUNT_MALLOC_ARENAS, 1));
-    mallopt(M_TRIM_THRESHOLD, (int)memory_scale(MOUNT_MALLOC_TOP, 0));
-    umask(0077);
-}
-
-/* Start the web page if the options ask for it, and set *ret_line to a line that says where it is.
- */
-static int mount_page(struct mounting *m, char **ret_line)
-{
-    const struct mount_options *o = &m->options;
-    const char *listen = o->web;
-    char usual[USERS_PATH_BYTES];
-    struct web_config config = { .mountpoint = m->fs.opt.mountpoint,
-                                 .listen = listen,
-                                 .beyond_loopback = o->insecure_lan,
-                                 .users_file = o->web_users != NULL ? o->web_users : usual,
-                                 .always_sign_in = o->web_users != NULL,
-                                 .tls = o->web_tls };
-    uint16_t port;
-    int r;
-
-    *ret_line = NULL;
-    if (listen == NULL || listen[0] == '\0')
-        return 0;
-    users_default_path(usual);
-    r = web_child_start(&m->page, &config, &port, m->why, sizeof(m->why));
-    if (r == 0 && m->why[0] != '\0')
-        vs_warn("mount %s: %s", config.mountpoint, m->why);
-    if (r == 0 && asprintf(ret_line, "V-Stack: the web page is at http%s://%.*s:%u/\n%s%s",
-                           config.tls != NULL ? "s" : "", (int)(strrchr(listen, ':') - listen),
-                           listen, port, m->why, m->why[0] != '\0' ? "\n" : "") < 0)
-        *ret_line = NULL;
-    return r;
-}
-
-static bool mount_check_for_alerts(void *arg, struct alert_status *ret)
-{
-    struct vsfs *fs = arg;
-
-    status_verdict(fs, &ret->verdict);
-    for (unsigned i = 0; ret->verdict.state != VERDICT_OK && i < fs->stores.count; i++) {
-        size_t len = strlen(ret->nodes);
-        struct store_health h;
-
-        store_set_health(&fs->stores, i, &h);
-        if ((h.state != STORE_UP || h.is_failing) && !store_set_is_removed(&fs->stores, i))
-            snprintf(ret->nodes + len, sizeof(ret->nodes) - len, "%s%s", len > 0 ? " " : "",
-                     fs->stores.entries[i].name);
-    }
-    return strcmp(ret->verdict.cause, "not_counted") != 0;
-}
-
-static int mount_serve(struct mounting *m)
+static int mount_serve(struct mounting *m, int link)
 {
     VS_AUTO_FREE char *greeting = NULL;
-    VS_AUTO_FREE char *page = NULL;
-    VS_AUTO_FREE char *text = NULL;
     pthread_t helper;
     int r = mount_session(m);
 
     if (r < 0)
         return mount_refuse(m);
-    /* Leave the terminal only now: autofs lets its own process group alone reach a mount point that
-     * waits for its mount. */
-    if (m->tell_fd >= 0)
+    if (m->tell_fd >= 0) { /* Only now; see on_mounted() in fs/daemon/supervisor.c. */
         setsid();
-    if (mount_page(m, &page) < 0) {
-        fuse_ops_unmount(&m->fs);
-        return mount_refuse(m);
+        close(m->tell_fd);
     }
     r = m->fs.is_viewer ? 0 : inbox_recover(&m->fs); /* before any request is answered */
     if (r < 0)
@@ -404,48 +320,62 @@ static int mount_serve(struct mounting *m)
     if (vs_thread_start(&helper, mount_read_ahead_thread, (void *)m->fs.opt.mountpoint) == 0)
         pthread_detach(helper);
     greeting = mount_greet(&m->fs, &m->data);
-    if (page != NULL && asprintf(&text, "%s%s", greeting != NULL ? greeting : "", page) < 0)
-        text = NULL;
-    mount_tell(m, "+", text != NULL ? text : greeting != NULL ? greeting : "");
-    if (m->options.fs.foreground)
-        (void)vs_sd_notify("READY=1");
-    if (mount_watchdog_start(&m->watchdog, m->fs.opt.mountpoint) < 0)
-        vs_warn("mount %s: no thread for its watchdog -> systemd may restart it",
-                m->fs.opt.mountpoint);
-    if (alerts_start(m->fs.alerts, mount_check_for_alerts, &m->fs) < 0)
-        vs_error("mount %s: cannot start the threads for alerts -> none will be sent",
-                 m->fs.opt.mountpoint);
-    r = fuse_loop_run(&m->fs);
-    (void)vs_sd_notify("STOPPING=1");
-    mount_watchdog_stop(&m->watchdog);
-    vs_child_end(&m->page); /* before the end of this process, so that the port is free by then */
-    fuse_ops_unmount(&m->fs);
-    alerts_stop(m->fs.alerts);
-    return r < 0 ? 1 : 0;
+    return worker_serve(&m->fs, link, greeting != NULL ? greeting : "");
 }
 
-static int mount_child(struct mounting *m)
+static int mount_first_worker(struct mounting *m, int link)
 {
     int r;
 
-    m->fs.opt = m->options.fs;
-    m->fs.clock = &vs_clock_system;
-    mount_limits();
-    mount_log_to_file(m);
-    log_file_on_hangup();
-    if (alerts_new(&m->alerts, &m->options.alerts, m->why) < 0)
-        return mount_refuse(m);
-    m->fs.alerts = m->alerts;
-    if (vsfs_start(&m->fs, &m->data, m->why) < 0)
+    if (vsfs_start_locked(&m->fs, &m->data, m->why) < 0)
         return mount_refuse(m);
     mount_log_rotate(m);
     (void)log_queue_start(); /* Without it lines are written directly. */
     vs_info("mount %s: serving %s%s", m->fs.opt.mountpoint, m->fs.opt.data_dir,
             m->fs.is_viewer ? ", read-only" : "");
-    r = mount_serve(m);
+    r = mount_serve(m, link);
     vsfs_stop(&m->fs, &m->data);
     vs_info("mount %s: stopped", m->fs.opt.mountpoint);
     return r;
+}
+
+static void mount_tell_mounted(void *arg, const char *greeting)
+{
+    mount_tell(arg, "+", greeting);
+}
+
+/* Returns the exit code, in the supervisor and in its first worker. */
+static int mount_supervise(struct mounting *m, int argc, char **argv)
+{
+    const struct supervisor_config config = { .options = &m->options,
+                                              .argc = argc,
+                                              .argv = argv,
+                                              .data = &m->data,
+                                              .mounted = mount_tell_mounted,
+                                              .arg = m };
+    struct supervisor *supervisor;
+    int r;
+
+    m->fs.opt = m->options.fs;
+    m->fs.clock = &vs_clock_system;
+    worker_set_limits();
+    mount_log_to_file(m);
+    log_file_on_hangup();
+    if (alerts_new(&m->alerts, &m->options.alerts, m->why) < 0 ||
+        data_dir_lock(&m->data, &m->fs, m->why) < 0)
+        return mount_refuse(m);
+    m->fs.alerts = m->alerts;
+    r = supervisor_fork(&supervisor, &config);
+    if (r < 0) {
+        snprintf(m->why, sizeof(m->why), "cannot start a process: %s", vs_err_text(r));
+        return mount_refuse(m);
+    }
+    if (supervisor == NULL)
+        return mount_first_worker(m, r);
+    key_source_wipe(&m->options.key);
+    r = supervisor_run(supervisor, m->why);
+    data_dir_close(&m->data, &m->fs);
+    return m->why[0] != '\0' ? mount_refuse(m) : r;
 }
 
 /* Serve `mount -o remount`: change the flags of a running mount. Everything else needs a new
@@ -492,7 +422,7 @@ int mount_main(int argc, char **argv)
              data_claim_check(&m->options.fs, m->why) < 0 || mount_read_key(m) < 0)
         cli_fail("%s", m->why);
     else if (mount_background(m, &code) == 0)
-        code = mount_child(m);
+        code = mount_supervise(m, argc, argv);
     alerts_free(m->alerts);
     key_source_wipe(&m->options.key);
     free(m);

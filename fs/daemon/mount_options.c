@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/cluster/file.h"
 #include "fs/cluster/cluster_mounts.h"
+#include "fs/daemon/path_memo.h"
 #include "fs/mounts/mount_point.h"
 #include "fs/peers/mount_lease.h"
 #include "node/disk/store.h"
@@ -31,6 +32,8 @@ static int mount_absolute(struct mount_options *o, const char *path, const char 
 {
     char whole[2 * MOUNT_POINT_PATH_BYTES] = "", real[MOUNT_POINT_PATH_BYTES];
 
+    if (path_memo_find(path) != NULL)
+        return mount_keep(o, path_memo_find(path), ret, why);
     if (path[0] != '/' && getcwd(whole, MOUNT_POINT_PATH_BYTES) == NULL)
         return refuse(why, "the current directory cannot be read (%s); use absolute paths",
                       strerror(errno));
@@ -39,6 +42,8 @@ static int mount_absolute(struct mount_options *o, const char *path, const char 
     snprintf(whole + strlen(whole), MOUNT_POINT_PATH_BYTES, "%s%s", path[0] != '/' ? "/" : "",
              path);
     mount_point_resolve(whole, real);
+    if (path_memo_add(path, real) < 0)
+        return refuse(why, "the command line is too long");
     return mount_keep(o, real, ret, why);
 }
 
@@ -290,9 +295,14 @@ static int mount_cluster_data(struct mount_options *o, char *why)
 static int mount_source(struct mount_options *o, const char *source, char *why)
 {
     struct stat st;
-    bool is_file = stat(source, &st) == 0 && S_ISREG(st.st_mode);
+    const char *path = "";
+    int r = mount_absolute(o, source, &path, why);
 
-    return mount_absolute(o, source, is_file ? &o->fs.cluster_file : &o->fs.data_dir, why);
+    if (r == 0 && stat(path, &st) == 0 && S_ISREG(st.st_mode))
+        o->fs.cluster_file = path;
+    else if (r == 0)
+        o->fs.data_dir = path;
+    return r;
 }
 
 static bool path_is_below(const char *path, const char *dir)
@@ -330,6 +340,7 @@ int mount_options_parse(struct mount_options *o, int argc, char **argv, char why
     int r;
 
     *o = (struct mount_options){ .flags = MOUNT_FLAGS_DEFAULT };
+    path_memo_clear();
     o->key.may_ask = isatty(STDIN_FILENO) == 1;
     o->fs.key_source = &o->key;
     o->fs.allow_other = getuid() == 0 || mount_conf_allows_other(MOUNT_FUSE_CONF);

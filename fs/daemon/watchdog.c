@@ -1,13 +1,13 @@
 /* watchdog: a child process that uses the mount, and one byte each way per question. */
 #include "fs/daemon/watchdog.h"
 
+#include "common/base/clock.h"
 #include <signal.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
-static bool ask(void *arg)
+static bool probe(struct mount_watchdog *w)
 {
-    struct mount_watchdog *w = arg;
     char *argv[] = { "vstackfs", WATCHDOG_CHILD_WORD, (char *)w->mountpoint, NULL };
     char byte = 0;
 
@@ -19,6 +19,17 @@ static bool ask(void *arg)
         return true;
     vs_child_end(&w->child);
     return false;
+}
+
+static bool ask(void *arg)
+{
+    struct mount_watchdog *w = arg;
+    bool has_answered;
+
+    w->asked_ns = vs_now_ns(&vs_clock_system);
+    has_answered = probe(w);
+    w->asked_ns = 0;
+    return has_answered;
 }
 
 int mount_watchdog_start(struct mount_watchdog *w, const char *mountpoint)

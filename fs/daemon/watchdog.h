@@ -19,6 +19,7 @@ struct mount_watchdog {
     const char *mountpoint;
     struct vs_child child;
     _Atomic bool is_stopping;
+    _Atomic int64_t asked_ns; /* may be read: start of the probe that has no answer yet, or 0 */
 };
 
 /* Start to ask, if systemd watches this process. -ENOMEM, -EAGAIN: no thread. */

@@ -40,8 +40,8 @@ int web_child_main(int argc, char **argv)
     return 0;
 }
 
-int web_child_start(struct vs_child *ret, const struct web_config *config, uint16_t *ret_port,
-                    char *why, size_t why_bytes)
+int web_child_start(struct vs_child *ret, const char *program, const struct web_config *config,
+                    uint16_t *ret_port, char *why, size_t why_bytes)
 {
     char *argv[] = { "vstackfs",
                      WEB_CHILD_WORD,
@@ -54,7 +54,7 @@ int web_child_start(struct vs_child *ret, const struct web_config *config, uint1
                      NULL };
     char said[WEB_WHY_BYTES + 16], *note;
     ssize_t n = 0, got = 1;
-    int r = vs_child_start(ret, "/proc/self/exe", argv, STDIN_FILENO);
+    int r = vs_child_start(ret, program, argv, STDIN_FILENO);
 
     while (r == 0 && got > 0 && (n == 0 || said[n - 1] != '\n') && n < (ssize_t)sizeof(said)) {
         got = read(ret->from_fd, said + n, sizeof(said) - (size_t)n);

@@ -15,11 +15,11 @@
 
 #define WEB_CHILD_WORD "--page"
 
-/* Start the page of a mount that the kernel knows already, and wait until it listens. *ret_port is
- * its port. End it with vs_child_end(). On error `why` is a sentence, and there is no child; on
- * success it is one if nobody can sign in yet, or "". */
-int web_child_start(struct vs_child *ret, const struct web_config *config, uint16_t *ret_port,
-                    char *why, size_t why_bytes);
+/* Execute `program` as the page of a mount that the kernel knows, and wait until it listens.
+ * *ret_port is its port. End it with vs_child_end(). On error `why` is a sentence, and there is no
+ * child; on success it is one if nobody can sign in yet, or "". */
+int web_child_start(struct vs_child *ret, const char *program, const struct web_config *config,
+                    uint16_t *ret_port, char *why, size_t why_bytes);
 
 /* The main function of the child. argv[0] is WEB_CHILD_WORD. */
 int web_child_main(int argc, char **argv);

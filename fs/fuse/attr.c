@@ -189,6 +189,8 @@ static int work_setattr(struct fuse_call *c)
         return c->has_size || c->ino == CONTROL_INO_IGNORE ? getattr_control(c) : -EPERM;
     r = inbox_setattr(c->fs, &c->who, c->ino, c->file, c->set, &attr, c->has_size ? &c->size : NULL,
                       &c->attr);
+    if (c->file != NULL)
+        fuse_handle_save(c->file);
     if (r == 0 && c->kills_privs)
         r = setattr_drop_privs(c);
     return c->file == NULL ? files_found_gone(r) : r;
@@ -216,11 +218,12 @@ static struct ns_time setattr_time(struct vsfs *fs, bool now, const struct times
 void fuse_call_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to_set,
                        struct fuse_file_info *fi)
 {
-    struct fuse_call *c = fuse_call_new(req, ino);
+    struct file *f = fi != NULL ? fuse_file(req, fi) : NULL;
+    struct fuse_call *c = fi == NULL || f != NULL ? fuse_call_new(req, ino) : NULL;
 
     if (c == NULL)
         return;
-    c->file = fi != NULL ? fuse_file(fi) : NULL;
+    c->file = f;
     if (to_set & FUSE_SET_ATTR_MODE)
         c->set |= NS_SET_MODE;
     if (to_set & FUSE_SET_ATTR_UID)

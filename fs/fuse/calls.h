@@ -3,7 +3,7 @@
 #ifndef VS_FS_FUSE_CALLS_H
 #define VS_FS_FUSE_CALLS_H
 
-#include "fs/fuse/reply.h"
+#include "fs/fuse/handles.h"
 
 /* functions of fs/fuse/lookup.c */
 void fuse_call_lookup(fuse_req_t req, fuse_ino_t parent, const char *name);
@@ -59,16 +59,13 @@ void fuse_call_readdirplus(fuse_req_t req, fuse_ino_t ino, size_t size, off_t of
 void fuse_call_releasedir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
 void fuse_call_fsyncdir(fuse_req_t req, fuse_ino_t ino, int datasync, struct fuse_file_info *fi);
 
-/* Free the handles that the kernel has not released when the session ends. Nothing is committed
- * here, because flush has already done what a close() promises. */
-void fuse_dir_drop_all(void);
-void fuse_file_drop_all(void);
+/* Return a directory for a handle; NULL when out of memory. fuse_dir_free() allows NULL. */
+struct dir *fuse_dir_new(uint64_t ino, bool may_be_in_inbox);
+void fuse_dir_free(struct dir *d);
 
 /* functions of fs/fuse/file.c */
-/* fuse_file_track() notes that the kernel gets this handle, fuse_file_release() that it has
- * released it. */
-void fuse_file_track(struct file *f);
-void fuse_file_release(struct vsfs *fs, struct file *f);
+/* Close a file that has no handle any more. */
+void fuse_file_close(struct vsfs *fs, struct file *f);
 /* Finish the open of c->file: O_TRUNC changes its times, and may have to clear suid and sgid. On an
  * error the file is closed again. This blocks. */
 int fuse_file_opened(struct fuse_call *c);
@@ -93,10 +90,5 @@ void fuse_call_setxattr(fuse_req_t req, fuse_ino_t ino, const char *name, const 
 void fuse_call_getxattr(fuse_req_t req, fuse_ino_t ino, const char *name, size_t size);
 void fuse_call_listxattr(fuse_req_t req, fuse_ino_t ino, size_t size);
 void fuse_call_removexattr(fuse_req_t req, fuse_ino_t ino, const char *name);
-
-static inline struct file *fuse_file(const struct fuse_file_info *fi)
-{
-    return (struct file *)(uintptr_t)fi->fh;
-}
 
 #endif

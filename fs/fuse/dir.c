@@ -21,7 +21,6 @@
 #define DIR_PROVISIONAL    (UINT64_C(1) << 62)
 
 struct dir {
-    struct vs_list of_session;
     uint64_t ino;
     bool in_inbox;
     pthread_mutex_t lock; /* The kernel sends one request at a time, but does not promise it. */
@@ -43,33 +42,30 @@ struct listing {
     size_t used, size;
 };
 
-static struct dir *fuse_dir(const struct fuse_file_info *fi)
+struct dir *fuse_dir_new(uint64_t ino, bool may_be_in_inbox)
 {
-    return (struct dir *)(uintptr_t)fi->fh;
+    struct dir *d = calloc(1, sizeof(*d));
+
+    if (d != NULL)
+        d->batch = malloc(DIR_BATCH * sizeof(*d->batch));
+    if (d == NULL || d->batch == NULL) {
+        free(d);
+        return NULL;
+    }
+    pthread_mutex_init(&d->lock, NULL);
+    d->ino = ino;
+    d->in_inbox = may_be_in_inbox;
+    return d;
 }
 
-static struct fuse_handles dirs_open_now = FUSE_HANDLES_INIT(dirs_open_now);
-
-static void dir_free(struct dir *d)
+void fuse_dir_free(struct dir *d)
 {
+    if (d == NULL)
+        return;
     pthread_mutex_destroy(&d->lock);
     free(d->provisional);
     free(d->batch);
     free(d);
-}
-
-static void dir_release(struct dir *d)
-{
-    fuse_handles_del(&dirs_open_now, &d->of_session);
-    dir_free(d);
-}
-
-void fuse_dir_drop_all(void)
-{
-    struct vs_list *h;
-
-    while ((h = fuse_handles_take(&dirs_open_now)) != NULL)
-        dir_free(vs_container_of(h, struct dir, of_session));
 }
 
 /* ---- adding entries to the answer ---- */
@@ -273,7 +269,7 @@ static int list_fill(struct listing *l, uint64_t position)
 
 static int work_readdir(struct fuse_call *c)
 {
-    struct listing l = { .c = c, .d = fuse_dir(&c->fi), .plus = c->flags != 0, .size = c->len };
+    struct listing l = { .c = c, .d = c->dir, .plus = c->flags != 0, .size = c->len };
     int r;
 
     l.buf = malloc(l.size);
@@ -309,11 +305,12 @@ static void answer_readdir(struct fuse_call *c)
 static void readdir_start(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,
                           struct fuse_file_info *fi, bool plus)
 {
-    struct fuse_call *c = fuse_call_new(req, ino);
+    struct dir *d = fuse_dir(req, fi);
+    struct fuse_call *c = d != NULL ? fuse_call_new(req, ino) : NULL;
 
     if (c == NULL)
         return;
-    c->fi = *fi;
+    c->dir = d;
     c->len = size < FUSE_DIR_BYTES_MAX ? size : FUSE_DIR_BYTES_MAX;
     c->offset = (uint64_t)off;
     c->flags = plus;
@@ -335,29 +332,21 @@ void fuse_call_readdirplus(fuse_req_t req, fuse_ino_t ino, size_t size, off_t of
 
 void fuse_call_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-    struct dir *d = calloc(1, sizeof(*d));
+    struct vsfs *fs = fuse_fs(req);
+    struct dir *d = fuse_dir_new(ino, inbox_has_dir(fs->inbox, ino));
 
-    if (d != NULL)
-        d->batch = malloc(DIR_BATCH * sizeof(*d->batch));
-    if (d == NULL || d->batch == NULL) {
-        free(d);
+    if (d == NULL || fuse_handle_add_dir(d, ino, fi) < 0) {
+        fuse_dir_free(d);
         fuse_reply_err(req, ENOMEM);
-        return;
+    } else if (fuse_reply_open(req, fi) == -ENOENT) {
+        fuse_handle_release(fs, fi->fh); /* The call was interrupted: no releasedir follows. */
     }
-    pthread_mutex_init(&d->lock, NULL);
-    d->ino = ino;
-    d->in_inbox = inbox_has_dir(fuse_fs(req)->inbox, ino);
-    fi->fh = (uintptr_t)d;
-    fuse_handles_add(&dirs_open_now, &d->of_session);
-    /* The call was interrupted, so the kernel sends no releasedir. */
-    if (fuse_reply_open(req, fi) == -ENOENT)
-        dir_release(d);
 }
 
 void fuse_call_releasedir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     (void)ino;
-    dir_release(fuse_dir(fi));
+    fuse_handle_release(fuse_fs(req), fi->fh);
     fuse_reply_err(req, 0);
 }
 

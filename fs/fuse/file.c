@@ -17,34 +17,14 @@
 
 /* ---- handles ---- */
 
-static struct fuse_handles files_open_now = FUSE_HANDLES_INIT(files_open_now);
-
-void fuse_file_track(struct file *f)
+void fuse_file_close(struct vsfs *fs, struct file *f)
 {
-    fuse_handles_add(&files_open_now, &f->of_session);
-}
-
-void fuse_file_release(struct vsfs *fs, struct file *f)
-{
-    fuse_handles_del(&files_open_now, &f->of_session);
     if (f->control == NULL) {
         inbox_release(fs, f);
         return;
     }
     control_close(f->control);
     free(f);
-}
-
-void fuse_file_drop_all(void)
-{
-    struct vs_list *h;
-
-    while ((h = fuse_handles_take(&files_open_now)) != NULL) {
-        struct file *f = vs_container_of(h, struct file, of_session);
-
-        control_close(f->control);
-        free(f);
-    }
 }
 
 int fuse_file_opened(struct fuse_call *c)
@@ -91,13 +71,16 @@ static int work_open(struct fuse_call *c)
 
 static void answer_open(struct fuse_call *c)
 {
-    c->fi.fh = (uintptr_t)c->file;
+    int r = fuse_handle_add_file(c, c->ino, false);
+
     c->fi.keep_cache = c->keep_pages;
     c->fi.direct_io = c->file->control != NULL && control_is_direct(c->file->control);
-    fuse_file_track(c->file);
-    /* The call was interrupted, so the kernel sends no release. */
-    if (fuse_reply_open(c->req, &c->fi) == -ENOENT)
-        fuse_file_release(c->fs, c->file);
+    if (r < 0) {
+        fuse_file_close(c->fs, c->file);
+        fuse_reply_error(c->req, r);
+    } else if (fuse_reply_open(c->req, &c->fi) == -ENOENT) {
+        fuse_handle_release(c->fs, c->fi.fh); /* The call was interrupted: no release follows. */
+    }
 }
 
 void fuse_call_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
@@ -179,13 +162,18 @@ static bool inode_has_wfile(struct inode *i)
 void fuse_call_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,
                     struct fuse_file_info *fi)
 {
-    struct file *f = fuse_file(fi);
-    struct inode *i = f->inode;
+    struct file *f = fuse_file(req, fi);
     struct fuse_call *c;
     struct reading *r;
+    struct inode *i;
     int now;
 
+    if (f == NULL)
+        return;
+    i = f->inode;
     if (f->control != NULL) {
+        /* The next worker could not continue this text. */
+        handover_set_flags(f->record, HANDOVER_LOST, HANDOVER_LOST);
         c = fuse_call_new(req, ino);
         if (c == NULL)
             return;
@@ -231,6 +219,8 @@ static void write_reply(fuse_req_t req, struct file *f, int r, size_t len)
 {
     struct vsfs *fs = fuse_fs(req);
 
+    if (f->control == NULL)
+        fuse_handle_save(f);
     if (r >= 0 && f->node != NULL) {
         inbox_dir_active(fs->inbox, inode_state(f->node).parent);
         /* The kernel has updated the inbox node, but not the library node. */
@@ -287,13 +277,19 @@ static void write_wait(fuse_req_t req, uint64_t ino, struct file *f, const char 
 void fuse_call_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t size, off_t off,
                      struct fuse_file_info *fi)
 {
-    struct file *f = fuse_file(fi);
-    struct inode *i = f->inode;
+    struct file *f = fuse_file(req, fi);
     struct writing *w;
+    struct inode *i;
     uint64_t offset;
     int r;
 
+    if (f == NULL)
+        return;
+    i = f->inode;
     if (f->control != NULL) {
+        /* The next worker must not repeat the command, and would not have its answer. */
+        handover_set_flags(f->record, HANDOVER_LOST | HANDOVER_WROTE,
+                           HANDOVER_LOST | HANDOVER_WROTE);
         write_wait(req, ino, f, buf, size, (uint64_t)off);
         return;
     }
@@ -305,6 +301,11 @@ void fuse_call_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t siz
     /* The current value of O_APPEND is used, because fcntl(2) may have changed it since the open. A
      * page of a mapping has a fixed offset and ignores it. */
     offset = (fi->flags & O_APPEND) && !fi->writepage ? WFILE_AT_END : (uint64_t)off;
+    if (offset == WFILE_AT_END && (fuse_wire_unique() & FUSE_WIRE_RESENT) != 0) {
+        wfile_refuse_append(i); /* An earlier worker may have committed these bytes. */
+        fuse_reply_err(req, EIO);
+        return;
+    }
     if ((f->node != NULL && !f->changed) || (fuse_wire_kills_privs() && files_may_have_privs(i))) {
         write_wait(req, ino, f, buf, size, offset);
         return;
@@ -342,9 +343,11 @@ static int work_flush(struct fuse_call *c)
 
 void fuse_call_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-    struct file *f = fuse_file(fi);
+    struct file *f = fuse_file(req, fi);
     struct fuse_call *c;
 
+    if (f == NULL)
+        return;
     if (!files_flush_due(f)) {
         fuse_reply_err(req, 0);
         return;
@@ -363,35 +366,36 @@ static int work_fsync(struct fuse_call *c)
 
 void fuse_call_fsync(fuse_req_t req, fuse_ino_t ino, int datasync, struct fuse_file_info *fi)
 {
-    struct fuse_call *c = fuse_call_new(req, ino);
+    struct file *f = fuse_file(req, fi);
+    struct fuse_call *c = f != NULL ? fuse_call_new(req, ino) : NULL;
 
     (void)datasync;
     if (c == NULL)
         return;
-    c->file = fuse_file(fi);
+    c->file = f;
     fuse_call_start(c, FUSE_POOL_FILES, work_fsync, fuse_answer_done);
 }
 
 static int work_release(struct fuse_call *c)
 {
-    fuse_file_release(c->fs, c->file);
+    fuse_handle_release(c->fs, c->fi.fh);
     return 0;
 }
 
 void fuse_call_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-    struct file *f = fuse_file(fi);
+    struct file *f = fuse_handle_peek(fi->fh);
     struct fuse_call *c;
 
-    if (f->control == NULL && !files_release_waits(f)) {
-        fuse_file_release(fuse_fs(req), f);
+    if (f == NULL || (f->control == NULL && !files_release_waits(f))) {
+        fuse_handle_release(fuse_fs(req), fi->fh);
         fuse_reply_err(req, 0);
         return;
     }
     c = fuse_call_new(req, ino);
     if (c == NULL)
         return; /* There is no memory to close the file, so it stays open until the mount ends. */
-    c->file = f;
+    c->fi = *fi;
     fuse_call_start(c, f->control != NULL ? FUSE_POOL_STATUS : FUSE_POOL_FILES, work_release,
                     fuse_answer_done);
 }
@@ -405,17 +409,21 @@ static int work_fallocate(struct fuse_call *c)
     struct inode *i = c->file->inode;
     int r = i != NULL && c->who.uid != 0 ? files_drop_privs(c->fs, i) : 0;
 
-    return r < 0 ? r : inbox_fallocate(c->fs, c->file, (int)c->mode, c->offset, c->len);
+    if (r == 0)
+        r = inbox_fallocate(c->fs, c->file, (int)c->mode, c->offset, c->len);
+    fuse_handle_save(c->file);
+    return r;
 }
 
 void fuse_call_fallocate(fuse_req_t req, fuse_ino_t ino, int mode, off_t offset, off_t length,
                          struct fuse_file_info *fi)
 {
-    struct fuse_call *c = fuse_call_new(req, ino);
+    struct file *f = fuse_file(req, fi);
+    struct fuse_call *c = f != NULL ? fuse_call_new(req, ino) : NULL;
 
     if (c == NULL)
         return;
-    c->file = fuse_file(fi);
+    c->file = f;
     c->mode = (uint32_t)mode;
     c->offset = (uint64_t)offset;
     c->len = (uint64_t)length;
@@ -436,10 +444,13 @@ static void answer_seek(struct fuse_call *c)
 void fuse_call_lseek(fuse_req_t req, fuse_ino_t ino, off_t off, int whence,
                      struct fuse_file_info *fi)
 {
-    struct inode *i = fuse_file(fi)->inode;
+    struct file *f = fuse_file(req, fi);
+    struct inode *i = f != NULL ? f->inode : NULL;
     bool is_written = i != NULL && inode_has_wfile(i);
     struct fuse_call *c;
 
+    if (f == NULL)
+        return;
     if (whence != SEEK_DATA && whence != SEEK_HOLE) {
         fuse_reply_err(req, EINVAL);
         return;
@@ -447,7 +458,7 @@ void fuse_call_lseek(fuse_req_t req, fuse_ino_t ino, off_t off, int whence,
     c = fuse_call_new(req, ino);
     if (c == NULL)
         return;
-    c->file = fuse_file(fi);
+    c->file = f;
     c->offset = (uint64_t)off;
     c->data = whence == SEEK_DATA;
     fuse_call_start(c, is_written ? FUSE_POOL_FILES : FUSE_POOL_READS, work_seek, answer_seek);

@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/os/min_timeout.h"
 #include "fs/fuse/reply.h"
+#include "fs/fuse/resent.h"
 #include "fs/fuse/wire.h"
 #include "fs/inode/caller.h"
 #include "fs/inode/notify.h"
@@ -78,6 +79,7 @@ static void request_unlink(struct request *r)
 
 static void request_free(struct request *r)
 {
+    fuse_resent_count(r->in.unique, -1);
     inode_put(table.fs->inodes, r->node);
     free(r->copy);
     free(r);
@@ -417,6 +419,7 @@ static int request_add(const struct fuse_in_header *in, const void *request)
         fuse_begin();
         vs_list_add_tail(&table.deferred, &r->by_state);
     }
+    fuse_resent_count(in->unique, 1);
     vs_list_add_tail(bucket_of(in->unique), &r->by_unique);
     vs_list_add_tail(&table.by_age, &r->by_age);
     r = NULL;
@@ -439,8 +442,11 @@ void fuse_inflight_process(void *request, size_t len)
         note_interrupt(&in, request);
         return;
     }
-    if (fuse_wire_has_reply(in.opcode) && in.opcode != FUSE_INIT)
-        r = request_add(&in, request);
+    if (fuse_wire_has_reply(in.opcode) && in.opcode != FUSE_INIT) {
+        r = fuse_resent_admit(table.fs, in.opcode, in.unique, in.pid);
+        if (r == 0)
+            r = request_add(&in, request);
+    }
     if (r < 0)
         fuse_wire_reply(table.fs->se, in.unique, r, NULL, 0);
     else if (r == 1)

@@ -11,6 +11,7 @@
 #include "fs/fuse/reply.h"
 #include "fs/fuse/wire.h"
 #include "fs/inode/announce.h"
+#include "fs/inode/handover.h"
 #include "fs/inode/notify.h"
 #include "fs/start/stop_limit.h"
 #include <errno.h>
@@ -39,6 +40,17 @@ struct fuse_loop {
 };
 
 static _Thread_local struct fuse_loop *loop_here; /* the loop of this thread, or NULL */
+
+#define LOOP_PAUSE_STEP_US 500
+
+/* Lock order: pausing.lock, then that of the loop. */
+static struct {
+    _Atomic bool is_wanted;
+    pthread_mutex_t lock; /* guards the fields below */
+    pthread_cond_t resumed;
+    struct fuse_loop *loop; /* NULL unless it runs */
+    unsigned parked;        /* number of threads that wait for `resumed` */
+} pausing = { .lock = PTHREAD_MUTEX_INITIALIZER, .resumed = PTHREAD_COND_INITIALIZER };
 
 static const int loop_signals[] = { SIGINT, SIGTERM, LOOP_WAKE_SIGNAL };
 #define LOOP_SIGNALS     (sizeof(loop_signals) / sizeof(loop_signals[0]))
@@ -70,7 +82,8 @@ void fuse_loop_catch_signals(void)
 
 static void release_signals(unsigned count)
 {
-    for (unsigned n = 0; loop_signals_caught && n < count; n++)
+    for (unsigned n = handover_header() != NULL ? LOOP_END_SIGNALS : 0;
+         loop_signals_caught && n < count; n++)
         sigaction(loop_signals[n], &loop_signals_before[n], NULL);
 }
 
@@ -142,6 +155,65 @@ static void loop_thread_end(struct fuse_loop *l, int error)
     pthread_cond_signal(&l->ended);
 }
 
+/* ---- pausing ---- */
+
+static void loop_park(void)
+{
+    VS_LOCK_SCOPE(&pausing.lock);
+    pausing.parked++;
+    while (pausing.is_wanted)
+        pthread_cond_wait(&pausing.resumed, &pausing.lock);
+    pausing.parked--;
+}
+
+/* Interrupt the threads that wait for a request. The caller holds l->lock. */
+static void loop_wake(struct fuse_loop *l)
+{
+    for (unsigned n = 0; n < l->started; n++)
+        if (!l->threads[n].is_busy) /* The thread was not joined yet, so its id is valid. */
+            pthread_kill(l->threads[n].thread, LOOP_WAKE_SIGNAL);
+}
+
+static bool loop_is_parked(void)
+{
+    VS_LOCK_SCOPE(&pausing.lock);
+    if (pausing.loop == NULL)
+        return true;
+    VS_LOCK_SCOPE(&pausing.loop->lock);
+    if (pausing.parked == pausing.loop->running)
+        return true;
+    loop_wake(pausing.loop);
+    return false;
+}
+
+bool fuse_loop_pause(unsigned timeout_ms)
+{
+    int64_t deadline_ns = vs_now_ns(&vs_clock_system) + timeout_ms * VS_NS_PER_MS;
+
+    pausing.is_wanted = true;
+    while (!loop_is_parked() || !fuse_is_idle()) {
+        if (vs_now_ns(&vs_clock_system) > deadline_ns)
+            return false;
+        usleep(LOOP_PAUSE_STEP_US);
+    }
+    return true;
+}
+
+void fuse_loop_resume(void)
+{
+    VS_LOCK_SCOPE(&pausing.lock);
+    pausing.is_wanted = false;
+    pthread_cond_broadcast(&pausing.resumed);
+}
+
+static void loop_set_pausable(struct fuse_loop *l)
+{
+    VS_LOCK_SCOPE(&pausing.lock);
+    pausing.loop = l;
+}
+
+/* ---- running ---- */
+
 static void *loop_thread(void *arg)
 {
     struct loop_member *t = arg;
@@ -155,6 +227,10 @@ static void *loop_thread(void *arg)
     sigaddset(&wake, LOOP_WAKE_SIGNAL);
     pthread_sigmask(SIG_UNBLOCK, &wake, NULL);
     while (!l->ending && (n > 0 || n == -EINTR || n == -EAGAIN)) {
+        if (pausing.is_wanted) {
+            loop_park();
+            continue;
+        }
         n = fuse_session_receive_buf(l->se, &buf);
         if (n <= 0)
             continue;
@@ -177,13 +253,11 @@ static void loop_join(struct fuse_loop *l)
     pthread_mutex_lock(&l->lock);
     l->ending = true; /* This is set under the lock, so that no thread is started later. */
     while (l->running > 0) {
-        for (unsigned n = 0; n < l->started; n++)
-            /* The thread was not joined yet, so its id is valid. */
-            if (!l->threads[n].is_busy)
-                pthread_kill(l->threads[n].thread, LOOP_WAKE_SIGNAL);
+        loop_wake(l);
         vs_cond_wait_until(&l->ended, &l->lock, vs_now_ns(&vs_clock_system) + LOOP_WAKE_NS);
     }
     pthread_mutex_unlock(&l->lock);
+    loop_set_pausable(NULL);
     for (unsigned n = 0; n < l->started; n++)
         pthread_join(l->threads[n].thread, NULL);
 }
@@ -194,6 +268,7 @@ int fuse_loop_run(struct vsfs *fs)
     int r;
 
     vs_cond_init(&l.ended);
+    loop_set_pausable(&l);
     pthread_mutex_lock(&l.lock);
     r = loop_start_thread(&l);
     pthread_mutex_unlock(&l.lock);

@@ -20,13 +20,19 @@
 struct vsfs;
 
 /* From now on a signal ends the loop, even one that arrives before the loop runs. When the loop
- * ends, the signals are released, so that a second one ends the process at once. */
+ * ends, the signals are released, so that a second one ends the process at once. A worker leaves
+ * that to its supervisor, because it may get one signal twice: directly, and forwarded. */
 void fuse_loop_catch_signals(void);
 void fuse_loop_release_signals(void); /* Allowed also if the signals were not caught. */
 
 /* Returns when the loop has ended, fs->notify is closed and no callback runs. After a signal the
  * time limit of fs/start/stop_limit.h is running. */
 int fuse_loop_run(struct vsfs *fs);
+
+/* Read no more requests, and wait until those that were read are answered. False: that takes longer
+ * than `timeout_ms`. fuse_loop_resume() undoes it in both cases. */
+bool fuse_loop_pause(unsigned timeout_ms);
+void fuse_loop_resume(void);
 
 /* Ask whether the calling thread may do work that blocks. This saves two changes of thread for a
  * request. True: it is a thread of the loop, others read the next requests, and

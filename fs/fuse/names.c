@@ -2,6 +2,7 @@
  * file also waits for its first commit. */
 #include "common/base/err.h"
 #include "fs/fuse/calls.h"
+#include "fs/fuse/resent.h"
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,6 +28,10 @@ static struct fuse_call *call_new(fuse_req_t req, uint64_t ino, uint64_t parent,
 
 static int work_make(struct fuse_call *c)
 {
+    int r = fuse_resent_create(c, c->new_ino);
+
+    if (r != 0)
+        return r;
     return inbox_make(c->fs, &c->who, c->new_ino, c->name, c->name_len, c->mode, c->rdev, c->text,
                       &c->attr);
 }
@@ -66,9 +71,9 @@ void fuse_call_symlink(fuse_req_t req, const char *link, fuse_ino_t parent, cons
 static int work_link(struct fuse_call *c)
 {
     struct inode *i = inode_resolve(c->fs->inodes, c->ino);
-    int r = -ENOMEM;
+    int r = i != NULL ? fuse_resent_link(c, c->new_ino, i->ino) : -ENOMEM;
 
-    if (i != NULL)
+    if (r == 0)
         r = inbox_link(c->fs, i->ino, c->new_ino, c->name, c->name_len, &c->attr);
     inode_put(c->fs->inodes, i);
     return r;
@@ -93,7 +98,9 @@ void fuse_call_link(fuse_req_t req, fuse_ino_t ino, fuse_ino_t newparent, const 
 
 static int work_unlink(struct fuse_call *c)
 {
-    return inbox_unlink(c->fs, c->ino, c->name, c->name_len);
+    int r = fuse_resent_remove(c, c->ino);
+
+    return r != 0 ? r : inbox_unlink(c->fs, c->ino, c->name, c->name_len);
 }
 
 void fuse_call_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
@@ -107,7 +114,9 @@ void fuse_call_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 
 static int work_rmdir(struct fuse_call *c)
 {
-    return inbox_rmdir(c->fs, c->ino, c->name, c->name_len);
+    int r = fuse_resent_remove(c, c->ino);
+
+    return r != 0 ? r : inbox_rmdir(c->fs, c->ino, c->name, c->name_len);
 }
 
 void fuse_call_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
@@ -120,8 +129,10 @@ void fuse_call_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
 
 static int work_rename(struct fuse_call *c)
 {
-    int r = fuse_ignore_rename(c);
+    int r = fuse_resent_rename(c, c->ino);
 
+    if (r == 0)
+        r = fuse_ignore_rename(c);
     if (r != 0)
         return r;
     r = control_check_name(c->new_ino, c->new_name, c->new_name_len, true);
@@ -226,8 +237,12 @@ static int create(struct fuse_call *c)
 
 static int work_create(struct fuse_call *c)
 {
-    int r = create(c);
+    int r = fuse_resent_create(c, c->new_ino);
 
+    if (r == 1) /* This request has made the file. */
+        c->fi.flags &= ~O_EXCL;
+    if (r >= 0)
+        r = create(c);
     if (r == 0)
         r = fuse_entry(c->fs, c->since, c->new_ino, c->name, c->name_len, c->node->ino, &c->attr,
                        &c->entry);

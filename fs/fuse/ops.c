@@ -9,9 +9,11 @@
 #include "fs/fuse/ops.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/waiter.h"
 #include "fs/fuse/calls.h"
 #include "fs/fuse/inflight.h"
 #include "fs/fuse/loop.h"
+#include "fs/fuse/takeover.h"
 #include "fs/fuse/wire.h"
 #include "fs/inbox/inbox.h"
 #include "fs/inode/announce.h"
@@ -89,22 +91,85 @@ static const struct fuse_lowlevel_ops ops_table = {
 
 /* ---- messages to the kernel ---- */
 
+/* An invalidation of pages or of a name waits, uninterruptibly, for locks that unanswered requests
+ * hold. A killed worker would then keep its descriptors, and with them the locks of the metadata
+ * and the nodes, while only the next worker could answer those requests. So these messages are sent
+ * by a thread that has its own descriptor table, with nothing but /dev/fuse in it. */
+static _Atomic(struct vs_exec *) sender; /* NULL without a supervisor */
+
+struct message {
+    struct vs_job job;
+    struct waiter sent;
+    struct vsfs *fs;
+    uint64_t ino;
+    int64_t offset;
+    const char *name; /* NULL: the message concerns the inode */
+    size_t len;
+    int result;
+};
+
+static void sender_isolate(struct vs_job *job)
+{
+    struct message *m = vs_container_of(job, struct message, job);
+    unsigned fd = (unsigned)fuse_session_fd(m->fs->se);
+
+    if (close_range(fd + 1, ~0U, CLOSE_RANGE_UNSHARE) == 0 && fd > 0)
+        close_range(0, fd - 1, 0);
+    waiter_wake(&m->sent);
+}
+
+static int sender_start(struct vsfs *fs)
+{
+    struct message m = { .sent = WAITER_INIT, .fs = fs };
+    struct vs_exec *exec;
+    int r = vs_exec_start(&exec, "invalidate", 1);
+
+    if (r < 0)
+        return r;
+    vs_exec_run(exec, &m.job, sender_isolate);
+    waiter_wait(&m.sent);
+    sender = exec;
+    return 0;
+}
+
+static void message_send(struct vs_job *job)
+{
+    struct message *m = vs_container_of(job, struct message, job);
+
+    m->result = m->name != NULL
+                    ? fuse_lowlevel_notify_inval_entry(m->fs->se, m->ino, m->name, m->len)
+                    : fuse_lowlevel_notify_inval_inode(m->fs->se, m->ino, m->offset, 0);
+    waiter_wake(&m->sent);
+}
+
+static int kernel_send(struct vsfs *fs, uint64_t ino, int64_t offset, const char *name, size_t len)
+{
+    struct message m = {
+        .sent = WAITER_INIT, .fs = fs, .ino = ino, .offset = offset, .name = name, .len = len
+    };
+
+    if (sender != NULL && offset >= 0)
+        vs_exec_run(sender, &m.job, message_send);
+    else
+        message_send(&m.job);
+    waiter_wait(&m.sent);
+    return m.result;
+}
+
 /* The kernel may know a file as two nodes, that of the library and that of the inbox. */
 static int kernel_inode(void *arg, uint64_t ino, int64_t offset)
 {
     struct vsfs *fs = arg;
-    int r = fuse_lowlevel_notify_inval_inode(fs->se, ino, offset, 0);
+    int r = kernel_send(fs, ino, offset, NULL, 0);
 
     if (inode_is_known(fs->inodes, INODE_INBOX_FIRST + ino))
-        fuse_lowlevel_notify_inval_inode(fs->se, INODE_INBOX_FIRST + ino, offset, 0);
+        kernel_send(fs, INODE_INBOX_FIRST + ino, offset, NULL, 0);
     return r;
 }
 
 static void kernel_entry(void *arg, uint64_t parent, const char *name, size_t len)
 {
-    const struct vsfs *fs = arg;
-
-    fuse_lowlevel_notify_inval_entry(fs->se, parent, name, len);
+    kernel_send(arg, parent, 0, name, len);
 }
 
 static int kernel_names(void *arg)
@@ -150,6 +215,8 @@ static void ops_unmount_if_ours(struct vsfs *fs)
 {
     int fds[2];
 
+    if (handover_is_takeover()) /* libfuse has not mounted, so the supervisor unmounts. */
+        return;
     if (own_device != 0 && device_at_mount_point(fs) != own_device && pipe2(fds, O_CLOEXEC) == 0) {
         (void)dup3(fds[1], fuse_session_fd(fs->se), O_CLOEXEC);
         close(fds[0]);
@@ -158,7 +225,7 @@ static void ops_unmount_if_ours(struct vsfs *fs)
     fuse_session_unmount(fs->se);
 }
 
-int fuse_ops_mount(struct vsfs *fs, const char *opts)
+static int ops_begin(struct vsfs *fs, const char *opts)
 {
     int r = ops_session(fs, opts);
 
@@ -167,20 +234,60 @@ int fuse_ops_mount(struct vsfs *fs, const char *opts)
         r = fuse_pools_start();
     if (r == 0)
         r = fuse_inflight_start(fs);
+    return r;
+}
+
+static int ops_start_followers(struct vsfs *fs)
+{
+    int r = fs->shared ? feed_follow_start(&fs->follow, fs) : 0;
+
+    if (r == 0)
+        announce_start(fs->announce);
+    return r;
+}
+
+int fuse_ops_mount(struct vsfs *fs, const char *opts)
+{
+    int r = ops_begin(fs, opts);
+
     if (r == 0)
         r = notify_start(&fs->notify, &kernel_messages, fs);
     if (r == 0 && fuse_session_mount(fs->se, fs->opt.mountpoint) < 0)
         r = -EIO;
     own_device = r == 0 ? device_at_mount_point(fs) : 0;
     if (r == 0)
-        r = fuse_wire_attach(fs->se);
-    if (r == 0 && fs->shared)
-        r = feed_follow_start(&fs->follow, fs);
+        r = fuse_wire_attach(fs->se, fuse_session_fd(fs->se));
+    if (r == 0 && handover_header() != NULL)
+        r = sender_start(fs);
+    if (r == 0 && handover_header() != NULL)
+        r = fuse_wire_init(fs->se);
     if (r == 0)
-        announce_start(fs->announce);
+        r = ops_start_followers(fs);
     if (r < 0)
         fuse_ops_unmount(fs);
     return r;
+}
+
+int fuse_ops_take_over(struct vsfs *fs, int fd)
+{
+    int r = ops_begin(fs, "subtype=vstackfs");
+
+    if (r == 0)
+        r = fuse_wire_attach(fs->se, fd);
+    if (r == 0)
+        r = sender_start(fs);
+    if (r < 0)
+        return r;
+    fuse_wire_replay_init(fs->se);
+    r = notify_start(&fs->notify, &kernel_messages, fs);
+    if (r == 0)
+        r = fuse_takeover_restore(fs);
+    return r < 0 ? r : ops_start_followers(fs);
+}
+
+int fuse_ops_fd(const struct vsfs *fs)
+{
+    return fuse_session_fd(fs->se);
 }
 
 void fuse_ops_unmount(struct vsfs *fs)
@@ -200,11 +307,12 @@ void fuse_ops_unmount(struct vsfs *fs)
     orphan_wait();
     fs->notify = NULL;
     notify_stop(notify);
+    vs_exec_stop(sender);
+    sender = NULL;
     ops_unmount_if_ours(fs);
     stop_limit_unmounted();
     fuse_session_destroy(fs->se);
     fs->se = NULL;
     fuse_pools_stop();
-    fuse_file_drop_all();
-    fuse_dir_drop_all();
+    fuse_handles_drop_all();
 }

@@ -13,6 +13,10 @@
  * fs->se and fs->notify. -EIO: fusermount or the kernel has refused, and reported the reason on
  * stderr. */
 int fuse_ops_mount(struct vsfs *fs, const char *opts);
+/* Instead of mounting, continue the session of an earlier worker on its descriptor of /dev/fuse.
+ * After an error the process must exit (fs/fuse/takeover.h). */
+int fuse_ops_take_over(struct vsfs *fs, int fd);
+int fuse_ops_fd(const struct vsfs *fs); /* the descriptor of /dev/fuse */
 /* Unmount after the last requests are answered. Allowed also if nothing is mounted. */
 void fuse_ops_unmount(struct vsfs *fs);
 

@@ -72,28 +72,10 @@ void fuse_wait_all(void)
         pthread_cond_wait(&fuse_open_calls.none, &fuse_open_calls.lock);
 }
 
-void fuse_handles_add(struct fuse_handles *h, struct vs_list *handle)
+bool fuse_is_idle(void)
 {
-    VS_LOCK_SCOPE(&h->lock);
-    vs_list_add_tail(&h->list, handle);
-}
-
-void fuse_handles_del(struct fuse_handles *h, struct vs_list *handle)
-{
-    VS_LOCK_SCOPE(&h->lock);
-    vs_list_del(handle);
-}
-
-struct vs_list *fuse_handles_take(struct fuse_handles *h)
-{
-    struct vs_list *handle;
-
-    VS_LOCK_SCOPE(&h->lock);
-    handle = h->list.next;
-    if (handle == &h->list)
-        return NULL;
-    vs_list_del(handle);
-    return handle;
+    VS_LOCK_SCOPE(&fuse_open_calls.lock);
+    return fuse_open_calls.count == 0;
 }
 
 struct vsfs *fuse_fs(fuse_req_t req)
@@ -118,6 +100,7 @@ struct fuse_call *fuse_call_new(fuse_req_t req, uint64_t ino)
         return NULL;
     }
     c->req = req;
+    c->unique = fuse_wire_unique();
     c->fs = fuse_fs(req);
     c->ino = ino;
     c->who = (struct names_caller){ .uid = ctx->uid, .gid = ctx->gid };
@@ -129,6 +112,7 @@ struct fuse_call *fuse_call_new(fuse_req_t req, uint64_t ino)
 
 static void fuse_call_free(struct fuse_call *c)
 {
+    handover_free(c->change);
     inode_put(c->fs->inodes, c->node);
     vs_buf_close(&c->bytes);
     free(c->text);
@@ -178,6 +162,7 @@ static void fuse_call_run(struct vs_job *job)
     struct fuse_call *c = vs_container_of(job, struct fuse_call, job);
     int r = c->work(c);
 
+    handover_change_begin(NULL);
     if (r < 0)
         fuse_reply_error(c->req, r);
     else
@@ -228,13 +213,18 @@ void fuse_answer_entry(struct fuse_call *c)
 
 void fuse_answer_created(struct fuse_call *c)
 {
-    c->fi.fh = (uintptr_t)c->file;
+    int r = fuse_handle_add_file(c, c->entry.ino, true);
+
     c->fi.keep_cache = c->keep_pages;
-    fuse_file_track(c->file);
-    if (fuse_reply_create(c->req, &c->entry, &c->fi) == -ENOENT) { /* the call was interrupted */
-        fuse_file_release(c->fs, c->file);
-        inode_forget(c->fs->inodes, c->entry.ino, 1);
+    if (r < 0) {
+        fuse_file_close(c->fs, c->file);
+        fuse_reply_error(c->req, r);
+    } else if (fuse_reply_create(c->req, &c->entry, &c->fi) == -ENOENT) {
+        fuse_handle_release(c->fs, c->fi.fh); /* The call was interrupted. */
+    } else {
+        return;
     }
+    inode_forget(c->fs->inodes, c->entry.ino, 1);
 }
 
 /* ---- attributes of inodes for the kernel ---- */

@@ -23,6 +23,7 @@
 
 /* ---- calls on threads that may block ---- */
 
+struct dir;
 struct fuse_call;
 /* Does the work of a call. A negative result is sent as the reply. */
 typedef int fuse_work_fn(struct fuse_call *c);
@@ -31,6 +32,8 @@ typedef void fuse_answer_fn(struct fuse_call *c);
 
 struct fuse_call {
     fuse_req_t req;
+    uint64_t unique;                /* value of fuse_wire_unique() */
+    struct handover_record *change; /* see fs/fuse/resent.h; freed with the call */
     struct vsfs *fs;
     fuse_work_fn *work;
     fuse_answer_fn *answer;
@@ -47,6 +50,7 @@ struct fuse_call {
     /* target of a symlink, written bytes, or value of an attribute; freed with the call */
     char *text;
     struct file *file;
+    struct dir *dir;
     struct fuse_file_info fi;
     bool kills_privs; /* value of fuse_wire_kills_privs() */
     bool has_size;
@@ -102,24 +106,7 @@ void fuse_begin(void);
 void fuse_end(void);
 /* Wait until every request is answered. */
 void fuse_wait_all(void);
-
-/* ---- handles that the kernel has ---- */
-
-/* Handles that the kernel has and has not released yet. A release that is in flight when the
- * session ends never arrives. fuse_handles_take() then returns the remaining handles, one at a
- * time. */
-struct fuse_handles {
-    pthread_mutex_t lock;
-    struct vs_list list;
-};
-#define FUSE_HANDLES_INIT(name)                                                                    \
-    {                                                                                              \
-        PTHREAD_MUTEX_INITIALIZER, VS_LIST_INIT(name.list)                                         \
-    }
-void fuse_handles_add(struct fuse_handles *h, struct vs_list *handle);
-void fuse_handles_del(struct fuse_handles *h, struct vs_list *handle);
-/* Returns NULL when no handle is left. */
-struct vs_list *fuse_handles_take(struct fuse_handles *h);
+bool fuse_is_idle(void); /* whether every request is answered */
 
 /* ---- replies ---- */
 

@@ -2,8 +2,10 @@
  *
  * The flags of a request are kept by the thread that runs its callback. */
 #include "fs/fuse/wire.h"
+#include "common/base/cleanup.h"
 #include "fs/fuse/inflight.h"
 #include "fs/fuse/reply.h"
+#include "fs/inode/handover.h"
 #include <errno.h>
 #include <linux/fuse.h>
 #include <stdatomic.h>
@@ -20,10 +22,12 @@
  * second although it was requested. */
 #define WIRE_FLAGS (FUSE_HANDLE_KILLPRIV_V2 | FUSE_PARALLEL_DIROPS)
 
-/* An older <linux/fuse.h> does not define this. */
+/* An older <linux/fuse.h> does not define these. */
+#define WIRE_NOTIFY_RESEND    7
 #define WIRE_NOTIFY_INC_EPOCH 8
 
-static _Thread_local bool wire_kills;
+static _Thread_local bool wire_kills, wire_is_replaying;
+static _Thread_local uint64_t wire_unique;
 /* number of the INIT request whose answer must be completed; 0 when there is none */
 static _Atomic uint64_t wire_init;
 /* those of WIRE_FLAGS that the kernel offers; set before `wire_init` */
@@ -32,6 +36,11 @@ static _Atomic uint32_t wire_flags;
 bool fuse_wire_kills_privs(void)
 {
     return wire_kills;
+}
+
+uint64_t fuse_wire_unique(void)
+{
+    return wire_unique;
 }
 
 void fuse_wire_arg(const void *request, size_t len, void *ret, size_t bytes)
@@ -77,7 +86,8 @@ static void wire_look(const uint8_t *request, size_t len)
 
     memcpy(&h, request, sizeof(h));
     wire_kills = wire_request_kills(h.opcode, request, len);
-    if (h.opcode != FUSE_INIT)
+    wire_unique = h.unique;
+    if (h.opcode != FUSE_INIT || wire_is_replaying)
         return;
     fuse_wire_arg(request, len, &init, sizeof(init));
     atomic_store(&wire_flags, init.flags & WIRE_FLAGS);
@@ -127,6 +137,8 @@ static ssize_t wire_writev(int fd, struct iovec *iov, int count, void *userdata)
 
     (void)userdata;
     memcpy(&h, iov[0].iov_base, sizeof(h)); /* Notifications have the number 0. */
+    if (wire_is_replaying)
+        return h.len;
     if (h.unique != 0 && !fuse_inflight_finish(h.unique)) {
         errno = ENOENT; /* as from the kernel, for a request that it does not know any more */
         return -1;
@@ -143,12 +155,48 @@ static ssize_t wire_writev(int fd, struct iovec *iov, int count, void *userdata)
     return writev(fd, parts, count);
 }
 
-int fuse_wire_attach(struct fuse_session *se)
+int fuse_wire_attach(struct fuse_session *se, int fd)
 {
     static const struct fuse_custom_io io = { .read = wire_read, .writev = wire_writev };
-    int r = fuse_session_custom_io(se, &io, fuse_session_fd(se));
+    int r = fuse_session_custom_io(se, &io, fd);
 
     return r < 0 ? -ENOMEM : 0;
+}
+
+int fuse_wire_init(struct fuse_session *se)
+{
+    struct handover_header *header = handover_header();
+    VS_AUTO_FREE uint8_t *request = malloc(FUSE_OPS_BYTES_MAX);
+    ssize_t n;
+
+    if (request == NULL)
+        return -ENOMEM;
+    do /* INIT is always the first request. */
+        n = read(fuse_session_fd(se), request, FUSE_OPS_BYTES_MAX);
+    while (n < 0 && errno == EINTR);
+    if (n < (ssize_t)sizeof(struct fuse_in_header) || n > HANDOVER_INIT_BYTES)
+        return -EIO;
+    memcpy(header->init, request, (size_t)n);
+    header->init_len = (uint32_t)n;
+    fuse_wire_process(se, request, (size_t)n);
+    return 0;
+}
+
+void fuse_wire_replay_init(struct fuse_session *se)
+{
+    uint64_t request[HANDOVER_INIT_BYTES / sizeof(uint64_t)];
+
+    memcpy(request, handover_header()->init, sizeof(request));
+    wire_is_replaying = true;
+    fuse_wire_process(se, request, handover_header()->init_len);
+    wire_is_replaying = false;
+}
+
+int fuse_wire_resend(int fd)
+{
+    struct fuse_out_header h = { .len = sizeof(h), .error = WIRE_NOTIFY_RESEND };
+
+    return write(fd, &h, sizeof(h)) == (ssize_t)sizeof(h) ? 0 : -errno;
 }
 
 int fuse_wire_forget_names(void *session)

@@ -19,10 +19,21 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* FUSE_UNIQUE_RESEND: set in the number of a request that an earlier worker has read. */
+#define FUSE_WIRE_RESENT (UINT64_C(1) << 63)
+
 struct fuse_session;
 
-/* Call this between fuse_session_mount() and the loop. The only error is -ENOMEM. */
-int fuse_wire_attach(struct fuse_session *se);
+/* Serve the session on the descriptor `fd`. Call this before the loop. The only error is
+ * -ENOMEM. */
+int fuse_wire_attach(struct fuse_session *se, int fd);
+/* Answer the INIT request of a new mount, and keep it for later workers. -EIO: there is none. */
+int fuse_wire_init(struct fuse_session *se);
+/* Repeat that request to libfuse, in a later worker. The kernel gets no reply. */
+void fuse_wire_replay_init(struct fuse_session *se);
+/* Make the kernel deliver all unanswered requests again (FUSE_NOTIFY_RESEND, since Linux 6.9).
+ * -EINVAL: the kernel does not support that. */
+int fuse_wire_resend(int fd);
 
 /* Make the kernel look up every name again before it is used (FUSE_NOTIFY_INC_EPOCH, since Linux
  * 6.16). -EINVAL: the kernel does not support that. */
@@ -45,5 +56,7 @@ void fuse_wire_refuse(struct fuse_session *se, const void *request, size_t len);
 /* Say whether this write, truncate or chown must clear suid and sgid, because the caller may not
  * keep them. This is valid only within a callback, on its thread. */
 bool fuse_wire_kills_privs(void);
+/* Return the number of this request. This is valid only within a callback, on its thread. */
+uint64_t fuse_wire_unique(void);
 
 #endif

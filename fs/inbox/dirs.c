@@ -163,6 +163,12 @@ static int sweep_when_idle(struct vsfs *fs, const struct inbox_settle *unused)
                   : inbox_dirs_sweep(fs, NS_INO_INBOX, 0);
 }
 
+void inbox_dirs_sweep_later(struct vsfs *fs)
+{
+    (void)inbox_task_start(fs->inbox, &(struct inbox_task){ .fn = sweep_when_idle },
+                           INBOX_DIR_WAIT_S * VS_NS_PER_S);
+}
+
 void inbox_dir_left(struct vsfs *fs, uint64_t dir)
 {
     for (unsigned n = 0; n < INBOX_DEPTH_MAX && dir != 0 && dir != NS_INO_INBOX; n++) {
@@ -172,8 +178,7 @@ void inbox_dir_left(struct vsfs *fs, uint64_t dir)
             vsfs_each_name(fs, dir, false, name_is_content, NULL) != 0 ||
             !dir_mark(fs->inbox, dir, before.uses))
             return;
-        (void)inbox_task_start(fs->inbox, &(struct inbox_task){ .fn = sweep_when_idle },
-                               INBOX_DIR_WAIT_S * VS_NS_PER_S);
+        inbox_dirs_sweep_later(fs);
         dir = before.at.dir;
     }
 }

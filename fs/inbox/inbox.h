@@ -48,6 +48,9 @@ int inbox_start(struct inbox **ret, struct vsfs *fs);
  * mounts whose leases have ended. Also remove emptied directories. Call this before the first reply
  * to the kernel. (waits) */
 int inbox_recover(struct vsfs *fs);
+/* The same in a worker that follows another one: aliases are restored from its records, which are
+ * then set to NULL, and empty directories stay, because a copy may have just made them. (waits) */
+int inbox_resume(struct vsfs *fs, struct handover_record **records, size_t count);
 /* Another mount has ended: publish its flushed files soon. Mounts with a valid lease publish their
  * own files. */
 void inbox_recover_soon(struct vsfs *fs);

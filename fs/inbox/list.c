@@ -70,6 +70,15 @@ int inbox_recover(struct vsfs *fs)
     return r < 0 ? r : inbox_dirs_sweep(fs, NS_INO_INBOX, 0);
 }
 
+int inbox_resume(struct vsfs *fs, struct handover_record **records, size_t count)
+{
+    inbox_aliases_restore(fs->inbox, records, count);
+    if (fs->is_viewer)
+        return 0;
+    inbox_dirs_sweep_later(fs);
+    return recover_all(fs);
+}
+
 static int recover_run(struct vsfs *fs, const struct inbox_settle *unused)
 {
     int r = recover_all(fs);

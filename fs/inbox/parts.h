@@ -60,6 +60,7 @@ void inbox_dir_set_mirror(struct inbox *b, uint64_t dir, uint64_t mirror);
 struct inbox_name inbox_target(struct inbox *b, struct inbox_name at);
 /* Remove all directories without files below `dir`. (waits) */
 int inbox_dirs_sweep(struct vsfs *fs, uint64_t dir, unsigned depth);
+void inbox_dirs_sweep_later(struct vsfs *fs); /* once the inbox is idle */
 
 /* ---- functions of fs/inbox/alias.c ---- */
 /* Add the alias of a file that is about to be published. -ENOBUFS: there are too many. */
@@ -69,6 +70,8 @@ void inbox_alias_set(struct inbox *b, struct inbox_name at, uint64_t ino, struct
 /* Return the place of the file of an alias; waits for a publish in progress. -ENOENT: the file was
  * renamed or removed. (waits) */
 int inbox_alias_place(struct vsfs *fs, struct inbox_name at, struct inbox_name *ret);
+/* Restore the aliases of the previous worker, and set their records to NULL. */
+void inbox_aliases_restore(struct inbox *b, struct handover_record **records, size_t count);
 /* Free the oldest aliases, as far as they have expired. The caller holds b->lock. */
 void inbox_aliases_expire(struct inbox *b, int64_t now_ns);
 

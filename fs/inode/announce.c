@@ -6,6 +6,8 @@
 #include "common/base/mix.h"
 #include "common/os/child.h"
 #include "common/os/exec.h"
+#include "common/os/text_file.h"
+#include "fs/inode/handover.h"
 #include "fs/inode/inode_table.h"
 #include "fs/inode/notify.h"
 #include "fs/inode/read_report.h"
@@ -52,8 +54,33 @@ struct event {
 static int child_start(struct announce *a)
 {
     char *argv[] = { "vstackfs", "--announcer", (char *)a->fs->opt.mountpoint, NULL };
+    struct handover_header *header = handover_header();
+    int r;
 
-    return a->child.pid != 0 ? 0 : vs_child_start(&a->child, a->program, argv, ANNOUNCE_FD_IN);
+    if (a->child.pid != 0)
+        return 0;
+    r = vs_child_start(&a->child, a->program, argv, ANNOUNCE_FD_IN);
+    if (r == 0 && header != NULL)
+        header->announcers[header->announcer_count++ % HANDOVER_ANNOUNCERS] = a->child.pid;
+    return r;
+}
+
+bool announce_is_former_child(struct announce *a, pid_t pid)
+{
+    static const char command[] = "vstackfs\0--announcer";
+    VS_AUTO_FREE char *words = NULL;
+    bool is_listed = false;
+    char path[32];
+    size_t len;
+
+    for (unsigned n = 0; handover_is_takeover() && pid != 0 && n < HANDOVER_ANNOUNCERS; n++)
+        is_listed = is_listed || handover_header()->announcers[n] == pid;
+    if (!is_listed || announce_is_child(a, pid))
+        return false;
+    /* The process id may have been reused. */
+    snprintf(path, sizeof(path), "/proc/%d/cmdline", (int)pid);
+    return text_file_load(path, (size_t)2 * ANNOUNCE_PATH_BYTES, &words, &len) == 0 &&
+           len >= sizeof(command) && memcmp(words, command, sizeof(command)) == 0;
 }
 
 static void set_current(struct announce *a, unsigned kind, uint64_t dir, const char *name)

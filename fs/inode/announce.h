@@ -49,6 +49,8 @@ void announce_dir_made(struct announce *a, uint64_t dir, const char *name, size_
 
 /* Say whether the child has made this request. */
 bool announce_is_child(struct announce *a, pid_t pid);
+/* Say whether the child of an earlier worker has made this request. */
+bool announce_is_former_child(struct announce *a, pid_t pid);
 /* Return the change of this name that the child is announcing now, as enum announce_kind; 0 when
  * there is none. */
 unsigned announce_kind_of(struct announce *a, uint64_t dir, const char *name, size_t len);

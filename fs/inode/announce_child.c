@@ -21,6 +21,11 @@
 
 #define GUARD_SIGNAL      SIGUSR1
 #define GUARD_PATIENCE_MS 500
+#define GUARD_STEP_MS     20
+
+/* fields of /proc/PID/stat */
+#define STAT_FIELD_PARENT  4
+#define STAT_FIELD_THREADS 20
 
 #define FUSE_MAGIC 0x65735546 /* value of FUSE_SUPER_MAGIC */
 
@@ -100,11 +105,16 @@ static void carry_out(const char *mountpoint, const struct announce_order *o)
 
 /* ---- watching for the death of the mount ---- */
 
-/* Return the state of a process as in proc(5), which is 'Z' once its first thread has ended; 0 when
- * there is no such process. */
-static char state_of(pid_t pid)
+struct process {
+    char state; /* as in proc(5): 'Z' once its first thread has ended; 0 if it does not exist */
+    pid_t parent;
+    long threads;
+};
+
+static struct process process_of(pid_t pid)
 {
-    char path[32], text[512], *end;
+    char path[32], text[512], *at;
+    struct process p = { 0 };
     VS_AUTO_FD int fd = -1;
     ssize_t n;
 
@@ -112,18 +122,40 @@ static char state_of(pid_t pid)
     fd = open(path, O_RDONLY | O_CLOEXEC);
     n = fd >= 0 ? read(fd, text, sizeof(text) - 1) : 0;
     text[n > 0 ? n : 0] = '\0';
-    end = strrchr(text, ')'); /* The state follows the name of the process. */
-    return (char)(end != NULL && end[1] == ' ' ? end[2] : '\0');
+    at = strrchr(text, ')'); /* The state follows the name of the process. */
+    if (at == NULL || strlen(at) < 3)
+        return p;
+    p.state = at[2];
+    p.parent = (pid_t)strtol(at + 3, &at, 10);
+    for (unsigned field = STAT_FIELD_PARENT; field < STAT_FIELD_THREADS; field++)
+        p.threads = strtol(at, &at, 10);
+    return p;
 }
 
 struct guard {
     const char *mountpoint;
-    pid_t mount;
+    pid_t mount, supervisor;
 };
 
 /* Abort the FUSE connection of a killed mount, which may otherwise hang for ever: its thread that
  * invalidates a directory entry in the kernel waits for the directory's lock, and the owner of that
- * lock waits for an answer of the mount. */
+ * lock waits for an answer of the mount. While the supervisor lives, the next worker answers. */
+static void guard_dying_worker(const struct guard *g)
+{
+    unsigned orphaned_ms = 0;
+    struct process p;
+
+    while ((p = process_of(g->mount)).threads > 1) {
+        if (orphaned_ms >= GUARD_PATIENCE_MS) { /* Most workers have ended by then. */
+            if (p.state == 'Z')
+                connection_cut(g->mountpoint, false);
+            return;
+        }
+        usleep(GUARD_STEP_MS * 1000);
+        orphaned_ms += p.parent != g->supervisor ? GUARD_STEP_MS : 0;
+    }
+}
+
 static void *guard_main(void *arg)
 {
     const struct guard *g = arg;
@@ -132,11 +164,8 @@ static void *guard_main(void *arg)
 
     sigemptyset(&death);
     sigaddset(&death, GUARD_SIGNAL);
-    while (sigwait(&death, &signal) == 0) {
-        usleep(GUARD_PATIENCE_MS * 1000); /* Most mounts have ended by then. */
-        if (state_of(g->mount) == 'Z')
-            connection_cut(g->mountpoint, false);
-    }
+    while (sigwait(&death, &signal) == 0)
+        guard_dying_worker(g);
     return NULL;
 }
 
@@ -163,6 +192,7 @@ int announce_child_main(int argc, char **argv)
     if (argc != 2)
         return 1;
     guard.mountpoint = argv[1];
+    guard.supervisor = process_of(guard.mount).parent;
     /* Ctrl-C in the terminal reaches this process, too, but the mount decides when it ends. */
     signal(SIGINT, SIG_IGN);
     signal(SIGPIPE, SIG_IGN);
@@ -172,5 +202,7 @@ int announce_child_main(int argc, char **argv)
         if (write(ANNOUNCE_FD_OUT, "", 1) != 1)
             break;
     }
+    if (process_of(guard.mount).state == 'Z')
+        guard_dying_worker(&guard);
     return 0;
 }

@@ -10,6 +10,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "fs/inode/handover.h"
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -47,6 +48,7 @@ static void inode_free(struct inode_table *t, struct inode *i)
 {
     inode_put(t, i->target);
     t->drop(i);
+    handover_free(i->record);
     pthread_mutex_destroy(&i->names);
     pthread_mutex_destroy(&i->lock);
     free(i);
@@ -89,7 +91,9 @@ static struct inode *inode_add_locked(struct inode_table *t, uint64_t ino)
         return NULL;
     i->ino = ino;
     i->refs = 1;
-    if (!vs_table_add(t->by_ino, ino, sizeof(i->ino), i)) {
+    if (handover_new(&i->record, HANDOVER_INODE, ino) < 0 ||
+        !vs_table_add(t->by_ino, ino, sizeof(i->ino), i)) {
+        handover_free(i->record);
         free(i);
         return NULL;
     }
@@ -150,10 +154,20 @@ void inode_put(struct inode_table *t, struct inode *i)
         inode_free(t, i);
 }
 
+/* Copy the fields that t->lock guards to the record. The caller holds that lock. */
+static void inode_save_locked(struct inode *i)
+{
+    if (i->record == NULL)
+        return;
+    i->record->count = i->nlookup;
+    i->record->target = i->target != NULL ? i->target->ino : 0;
+}
+
 void inode_looked_up(struct inode_table *t, struct inode *i)
 {
     VS_LOCK_SCOPE(&t->lock);
     i->nlookup++;
+    inode_save_locked(i);
 }
 
 void inode_forget(struct inode_table *t, uint64_t ino, uint64_t n)
@@ -165,6 +179,7 @@ void inode_forget(struct inode_table *t, uint64_t ino, uint64_t n)
     HASH_FIND(hh, t->by_ino, &ino, sizeof(ino), i);
     if (i != NULL) {
         i->nlookup -= n < i->nlookup ? n : i->nlookup;
+        inode_save_locked(i);
         unused = inode_unused_locked(t, i);
     }
     pthread_mutex_unlock(&t->lock);
@@ -266,6 +281,7 @@ struct inode *inode_inbox_node(struct inode_table *t, uint64_t ino)
         if (node != NULL && node->target == NULL) {
             node->target = file;
             file->refs++;
+            inode_save_locked(node);
         }
         if (node == NULL || node->target == file)
             break;
@@ -285,6 +301,7 @@ void inode_redirect(struct inode_table *t, struct inode *node, struct inode *tar
     old = node->target;
     node->target = target;
     target->refs++;
+    inode_save_locked(node);
     pthread_mutex_unlock(&t->lock);
     inode_put(t, old);
 }
@@ -298,4 +315,49 @@ void inode_set_name(struct inode *i, uint64_t parent, const char *name, size_t l
     i->parent = parent;
     memmove(i->name, name, len);
     i->name_len = (uint8_t)len;
+    inode_save(i);
+}
+
+/* ---- records for the next worker ---- */
+
+void inode_save(struct inode *i)
+{
+    handover_set_name(i->record, i->parent, i->name, i->name_len);
+    handover_set_flags(i->record, HANDOVER_WRITE_FAILED | HANDOVER_DISPLACED | HANDOVER_RELINKED,
+                       (i->write_failed ? HANDOVER_WRITE_FAILED : 0) |
+                           (i->displaced ? HANDOVER_DISPLACED : 0) |
+                           (i->relinked ? HANDOVER_RELINKED : 0));
+}
+
+/* An inode has two records if a worker has died in this function, so they are merged. */
+int inode_restore(struct inode_table *t, struct handover_record *old, struct inode **ret)
+{
+    struct inode *i = inode_get(t, old->id);
+    struct inode *target = old->target != 0 ? inode_get(t, old->target) : NULL;
+
+    if (i == NULL || (old->target != 0 && target == NULL))
+        return -ENOMEM;
+    if (target != NULL)
+        inode_redirect(t, i, target);
+    inode_put(t, target);
+    pthread_mutex_lock(&i->lock);
+    if (old->parent != 0) {
+        i->parent = old->parent;
+        i->name_len = old->name_len;
+        memcpy(i->name, old->name, old->name_len);
+    }
+    i->name_cached = true;
+    i->write_failed |= handover_has(old, HANDOVER_WRITE_FAILED | HANDOVER_UNCOMMITTED);
+    i->displaced |= handover_has(old, HANDOVER_DISPLACED);
+    i->relinked |= handover_has(old, HANDOVER_RELINKED);
+    i->record->flags |= old->flags & HANDOVER_UNCOMMITTED;
+    inode_save(i);
+    pthread_mutex_unlock(&i->lock);
+    pthread_mutex_lock(&t->lock);
+    i->nlookup += old->count;
+    inode_save_locked(i);
+    pthread_mutex_unlock(&t->lock);
+    handover_free(old);
+    *ret = i;
+    return 0;
 }

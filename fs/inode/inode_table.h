@@ -21,6 +21,7 @@
 struct content;
 struct wfile;
 struct file_xattrs;
+struct handover_record;
 
 /* Ids of inbox nodes are INODE_INBOX_FIRST + n * INODE_INBOX_STEP + inode number: above all inodes
  * of the metadata, below those of `.vstack` (fs/report/control.h). n is 0 unless that node has been
@@ -34,7 +35,8 @@ static inline bool inode_is_inbox_node(uint64_t ino)
 }
 
 struct inode {
-    uint64_t ino; /* never changes */
+    uint64_t ino;                   /* never changes */
+    struct handover_record *record; /* for the next worker; never changes; may be NULL */
     /* Held while a name of the file changes, and during its commit. Only ops threads may take
      * it. */
     pthread_mutex_t names;
@@ -137,5 +139,10 @@ struct inode *inode_resolve(struct inode_table *t, uint64_t ino);
 struct inode *inode_inbox_node(struct inode_table *t, uint64_t ino);
 /* Make an inbox node forward to another file. */
 void inode_redirect(struct inode_table *t, struct inode *node, struct inode *target);
+
+/* Copy the name and flags of an inode to its record (fs/inode/handover.h). Under i->lock. */
+void inode_save(struct inode *i);
+/* Restore an inode from a record of the previous worker, and free that. *ret has a reference. */
+int inode_restore(struct inode_table *t, struct handover_record *old, struct inode **ret);
 
 #endif

@@ -7,6 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/inode/dir_view.h"
+#include "fs/inode/handover.h"
 #include "fs/inode/inode_table.h"
 
 #define NAMES_PAGE 128 /* number of names of a directory that are requested at a time */
@@ -43,6 +44,8 @@ int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret
 
     if (entry.now.s == 0 && entry.now.ns == 0)
         entry.now = vsfs_now(fs);
+    if (entry.kind == NS_E_CREATE)
+        handover_change_creates(entry.now.s * VS_NS_PER_S + entry.now.ns);
     what = dir_view_begin(fs->dirs, &entry, fs->dirs != NULL && is_file(fs, entry.ino));
     r = meta_call(fs->meta, &req);
     req.answer.status = r;

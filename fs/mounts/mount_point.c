@@ -183,7 +183,7 @@ int mount_point_prepare(const char *path, char why[512])
 
         /* Call statvfs(), which asks the process. stat() may be answered from the kernel's
          * cache. */
-        if (statvfs(real, &st) == 0 || errno != ENOTCONN) {
+        if (statvfs(real, &st) == 0 || (errno != ENOTCONN && errno != ECONNABORTED)) {
             snprintf(why, 512,
                      "%.300s is mounted already; unmount it first: vstackfs umount %.100s", real,
                      real);

@@ -15,8 +15,6 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
-#define PAGE 256
-
 /* The last known state of another mount. */
 struct lease_seen {
     uint64_t mount, keepalives;
@@ -30,7 +28,7 @@ struct mount_lease {
     /* These fields need no lock: the start uses them, and then one job at a time. */
     struct lease_seen seen[NS_MOUNTS_MAX];
     unsigned seen_count;
-    uint64_t resets; /* value of fs->feed_resets at the last lease_forget_orphans() */
+    uint64_t resets; /* value of fs->feed_resets at the last orphan_forget_unopened() */
     /* slot of the change feed in the last keep-alive, and the inodes in it */
     uint64_t caught_up_slot;
     struct vs_buf pins;
@@ -39,21 +37,6 @@ struct mount_lease {
 static int64_t lease_ns(const struct vsfs *fs)
 {
     return (fs->opt.lease_s > 0 ? fs->opt.lease_s : LEASE_LAPSE_S) * VS_NS_PER_S;
-}
-
-/* Report the unlinked files that this mount does not have open, if it has missed their unlink. */
-static void lease_forget_orphans(struct mount_lease *l)
-{
-    uint64_t inos[PAGE], after = 0;
-    int count;
-
-    do {
-        count = meta_scan_u64(l->fs->meta, META_SCAN_ORPHANS, after, inos, PAGE);
-        for (int n = 0; n < count; n++) {
-            after = inos[n];
-            orphan_unlinked(l->fs, after);
-        }
-    } while (count == PAGE); /* After an error the remaining ones are reported the next time. */
 }
 
 /* ---- other mounts ---- */
@@ -192,7 +175,7 @@ void mount_lease_turn(struct mount_lease *l)
         due = due || keepalives == 1;
         resets = atomic_load(&l->fs->feed_resets);
         if (due || resets != l->resets)
-            lease_forget_orphans(l);
+            orphan_forget_unopened(l->fs);
         l->resets = resets;
         lease_drop_pins(l);
         lease_collect(l);
@@ -234,7 +217,7 @@ int mount_lease_start(struct mount_lease **ret, struct vsfs *fs)
         free(l);
         return r;
     }
-    lease_forget_orphans(l); /* After a restart no file is open. */
+    orphan_forget_unopened(fs);
     *ret = l;
     vs_periodic_start(&l->turn, fs->ops, lease_ns(fs) / LEASE_RENEWALS,
                       lease_ns(fs) / LEASE_RENEWALS, lease_turn);

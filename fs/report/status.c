@@ -9,6 +9,7 @@
 #include "node/s3/place.h"
 #include "sched/disk/disk_cache.h"
 #include <errno.h>
+#include <unistd.h>
 
 static bool store_is_full(const struct store_health *h)
 {
@@ -244,6 +245,7 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
     vs_json_set_text(j, "mountpoint", fs->opt.mountpoint);
     vs_json_set_text(j, "data", fs->opt.data_dir);
     vs_json_set_text(j, "version", vs_version());
+    vs_json_set_u64(j, "worker_pid", (uint64_t)getpid());
     vs_json_set_text(j, "metadata",
                      fs->metas != NULL   ? "replicas"
                      : fs->nodes != NULL ? "this mount alone"

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/free_space.h"
+#include "fs/inode/handover.h"
 #include "fs/mounts/mount_point.h"
 #include "fs/start/cluster.h"
 #include "fs/start/disk.h"
@@ -300,7 +301,9 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
     else
         store_set_refresh(&fs->stores, STORES_WAIT_NS); /* Buckets have not answered yet. */
     if (up > 0)
-        return fs->is_viewer ? 0 : data_add_disks(d, fs, nodes, req.nodes_count, why);
+        return fs->is_viewer || handover_is_takeover()
+                   ? 0
+                   : data_add_disks(d, fs, nodes, req.nodes_count, why);
     if (fs->stores.count > 0)
         store_set_health(&fs->stores, 0, &first);
     snprintf(why, DATA_DIR_WHY_BYTES,
@@ -460,7 +463,7 @@ static int data_open_shadow(struct data_dir *d, struct vsfs *fs, char *why)
     return 0;
 }
 
-int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int data_dir_lock(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
 {
     int r = data_dir_check_path(fs->opt.data_dir, why);
 
@@ -474,8 +477,46 @@ int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYT
     r = data_pin(d, fs, why);
     if (r == 0)
         r = data_lock(d, fs, why);
-    if (r == 0 && fs->is_viewer)
-        r = data_open_shadow(d, fs, why);
+    if (r < 0)
+        data_dir_close(d, fs);
+    return r;
+}
+
+int data_dir_inherit(struct data_dir *d, struct vsfs *fs, int dir_fd, int lock_fd,
+                     char why[DATA_DIR_WHY_BYTES])
+{
+    char path[32];
+    int r;
+
+    *d = (struct data_dir){ .opened = true, .lock_fd = -1 };
+    fs->staging_fd = -1;
+    snprintf(path, sizeof(path), "/proc/self/fd/%d", dir_fd);
+    r = pinned_dir_open(&d->data, path);
+    close(dir_fd);
+    if (r == 0)
+        r = data_open_lock(d, fs); /* This finds out whether the directory is read-only. */
+    if (r < 0) {
+        data_dir_explain(fs->opt.data_dir, r, why);
+        return r;
+    }
+    if (d->lock_fd >= 0)
+        close(d->lock_fd);
+    d->lock_fd = lock_fd;
+    fs->data_pinned = d->data.path;
+    return 0;
+}
+
+int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+{
+    int r = data_dir_lock(d, fs, why);
+
+    return r < 0 ? r : data_dir_open_locked(d, fs, why);
+}
+
+int data_dir_open_locked(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+{
+    int r = fs->is_viewer ? data_open_shadow(d, fs, why) : 0;
+
     /* A directory that was used before starts from the reserve of its metadata. */
     if (r == 0 && free_space_check(fs->data_pinned) < 0 && !data_path_exists(fs, STAGING_NAME)) {
         r = -ENOSPC;

@@ -40,6 +40,12 @@ struct data_dir {
  * fs->stores, fs->cluster, fs->key, fs->staging_fd and fs->single_device. After an error `why` is a
  * sentence for the user, and everything is closed again. */
 int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+/* Its two steps. The supervisor takes the first, and its workers share the lock. */
+int data_dir_lock(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+int data_dir_open_locked(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+/* Instead of data_dir_lock(), take over the supervisor's descriptors. `lock_fd` may be -1. */
+int data_dir_inherit(struct data_dir *d, struct vsfs *fs, int dir_fd, int lock_fd,
+                     char why[DATA_DIR_WHY_BYTES]);
 
 /* Write the sentence that explains why a data directory cannot be used after this error. */
 void data_dir_explain(const char *dir, int err, char why[DATA_DIR_WHY_BYTES]);

@@ -104,9 +104,15 @@ int data_key_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     struct key_source none = { .file = NULL };
     struct key_source *source = fs->opt.key_source != NULL ? fs->opt.key_source : &none;
     struct vs_buf text = { 0 };
-    int r = root_attr_read(fs->meta, NS_KEYS_XATTR, &text);
-    bool has_keys = text.len > 0;
+    bool has_keys;
+    int r;
 
+    if (fs->key != NULL) {
+        fs->meta->encrypts = true;
+        return 0;
+    }
+    r = root_attr_read(fs->meta, NS_KEYS_XATTR, &text);
+    has_keys = text.len > 0;
     if (r < 0)
         r = vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot read the metadata: %s", vs_err_text(r));
     else if (!has_keys && !fs->opt.encrypt && source->file != NULL)

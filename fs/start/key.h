@@ -9,7 +9,8 @@
 
 #include "fs/start/dir.h"
 
-/* Set fs->key; it stays NULL if the store is not encrypted. Needs fs->meta. */
+/* Set fs->key, unless the supervisor has passed it on; it stays NULL if the store is not encrypted.
+ * Needs fs->meta. */
 int data_key_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
 
 /* Say whether a store of this data directory was encrypted when it was last mounted. Then its

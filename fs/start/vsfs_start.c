@@ -7,6 +7,7 @@
 #include "fs/inode/announce.h"
 #include "fs/inode/cache_guard.h"
 #include "fs/inode/dir_view.h"
+#include "fs/inode/handover.h"
 #include "fs/inode/inode_table.h"
 #include "fs/inode/provisional.h"
 #include "fs/jobs/media_worker.h"
@@ -193,7 +194,10 @@ static int vsfs_start_collect(struct vsfs *fs, const struct clean_mark *mark)
     int r = collect_start(&fs->collect, fs->meta, &fs->stores, fs->ops);
 
     if (r == 0)
-        r = collect_abort_old_sessions(fs->collect, fs->mount);
+        r = handover_is_takeover() ? collect_sessions_of(fs->collect, fs->mount)
+                                   : collect_abort_old_sessions(fs->collect, fs->mount);
+    if (r == 0 && handover_is_takeover())
+        collect_wake(fs->collect);
     if (r == 0)
         vsfs_audit(fs, mark);
     return r;
@@ -217,8 +221,15 @@ static void vsfs_mark(struct vsfs *fs, struct clean_mark *ret)
 
 int vsfs_start(struct vsfs *fs, struct data_dir *d, char why[DATA_DIR_WHY_BYTES])
 {
+    int r = data_dir_lock(d, fs, why);
+
+    return r < 0 ? r : vsfs_start_locked(fs, d, why);
+}
+
+int vsfs_start_locked(struct vsfs *fs, struct data_dir *d, char why[DATA_DIR_WHY_BYTES])
+{
     struct clean_mark mark;
-    int r = data_dir_open(d, fs, why);
+    int r = data_dir_open_locked(d, fs, why);
 
     if (r < 0)
         return r;
@@ -241,7 +252,8 @@ int vsfs_start(struct vsfs *fs, struct data_dir *d, char why[DATA_DIR_WHY_BYTES]
     if (r < 0) {
         if (why[0] == '\0')
             snprintf(why, DATA_DIR_WHY_BYTES, "cannot start: %s", vs_err_text(r));
-        vsfs_stop(fs, d);
+        if (!handover_is_takeover()) /* A stop would end the lease that protects open files. */
+            vsfs_stop(fs, d);
         return r;
     }
     return 0;

@@ -18,7 +18,7 @@
 
 struct control_file;
 
-/* An open handle, which is fuse_file_info.fh. */
+/* An open handle. */
 struct file {
     /* The file that it reads and writes: a reference that counts in inode->opens. */
     _Atomic(struct inode *) inode;
@@ -32,12 +32,11 @@ struct file {
     /* position in the file at which the answer of the last command begins */
     uint64_t control_answer;
     struct read_cursor cursor;
-    struct view_track track; /* for the report of views */
-    /* link in the list of handles that the kernel has (fs/fuse/reply.h) */
-    struct vs_list of_session;
-    bool writer;          /* result of files_open_writes() */
-    _Atomic bool changed; /* whether it has changed bytes or the size through `node` */
-    _Atomic bool wrote;   /* whether it has written bytes that a flush must make durable */
+    struct view_track track;        /* for the report of views */
+    struct handover_record *record; /* of its handle (fs/fuse/handles.h); may be NULL */
+    bool writer;                    /* result of files_open_writes() */
+    _Atomic bool changed;           /* whether it has changed bytes or the size through `node` */
+    _Atomic bool wrote; /* whether it has written bytes that a flush must make durable */
 };
 
 /* Translate the result `r` of the metadata for an inode that was found by its path. -ENOENT becomes

@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/inode/dir_view.h"
+#include "fs/inode/handover.h"
 #include "fs/inode/lost_name.h"
 #include "fs/inode/notify.h"
 #include "fs/inode/provisional.h"
@@ -27,6 +28,7 @@ int names_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
     }
     r = meta_call(fs->meta, &req);
     if (r == 0) {
+        handover_change_found(parent, name, len, req.attr.ino);
         f.kind = NAMES_STORED;
         f.attr = req.attr;
         f.inode = inode_find(fs->inodes, req.attr.ino);

@@ -479,6 +479,7 @@ int wfile_commit(struct vsfs *fs, struct inode *i, struct wfile *w, enum wfile_f
         else if (w->marked_complete)
             i->write_failed = false;
     }
+    wfile_save_owned(i, w);
     wfile_end(w);
     return commit_errno(r);
 }

@@ -82,6 +82,9 @@ int commit_run_all(struct commit *c);
 /* Note that the metadata has a file that was provisional. The caller holds inode->names. */
 void commit_created(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
 
+/* ---- functions of fs/write/restart.c ---- */
+void wfile_save_owned(struct inode *i, struct wfile *w); /* wfile_save() for the owner */
+
 /* ---- functions of fs/write/partial.c ---- */
 /* Make the committed version the base of a tail that continues. Takes the reference to `base`. */
 void commit_continue_tail(struct commit *c, struct content *base);

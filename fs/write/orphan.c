@@ -9,11 +9,14 @@
 #include "common/base/err.h"
 #include "common/base/list.h"
 #include "common/base/log.h"
+#include "fs/inode/handover.h"
 #include "fs/inode/inode_table.h"
 #include "fs/read/held.h"
 #include "fs/write/wfile.h"
 #include <stdlib.h>
 #include <sys/stat.h>
+
+#define ORPHANS_PAGE 256
 
 /* There is one for the whole process, which has one mount. Only orphan_wait() waits for the
  * answers. */
@@ -211,10 +214,27 @@ void orphan_unlinked(struct vsfs *fs, uint64_t ino)
         VS_LOCK_SCOPE(&i->lock);
         i->unlinked = true;
         is_open = i->opens > 0;
+        inode_save(i);
     }
     inode_put(fs->inodes, i);
     if (!is_open)
         orphan_forget(fs, ino);
+}
+
+void orphan_forget_unopened(struct vsfs *fs)
+{
+    uint64_t inos[ORPHANS_PAGE], after = 0;
+    int count;
+
+    if (handover_is_pending())
+        return;
+    do {
+        count = meta_scan_u64(fs->meta, META_SCAN_ORPHANS, after, inos, ORPHANS_PAGE);
+        for (int n = 0; n < count; n++) {
+            after = inos[n];
+            orphan_unlinked(fs, after);
+        }
+    } while (count == ORPHANS_PAGE); /* After an error the rest is reported the next time. */
 }
 
 void orphan_lost_name(struct vsfs *fs, const struct ns_attr *lost)

@@ -33,6 +33,9 @@ void orphan_forget(struct vsfs *fs, uint64_t ino);
 /* The last name of an inode was removed, by this mount or another one. Call orphan_forget() now, or
  * when its last handle on this mount is closed. */
 void orphan_unlinked(struct vsfs *fs, uint64_t ino);
+/* orphan_unlinked() for every inode without a name, whose unlink this process may have missed. Does
+ * nothing until the open files of an earlier worker are known. */
+void orphan_forget_unopened(struct vsfs *fs);
 /* orphan_keep() and orphan_unlinked(), for an inode that lost a name by a journal entry, if that
  * was its last one. `lost` is from the answer of the journal; its `ino` is 0 if there is no such
  * inode. */

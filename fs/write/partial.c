@@ -32,6 +32,7 @@ static void schedule_retry(struct vsfs *fs, struct wfile *w)
 
 void partial_note_change(struct vsfs *fs, struct wfile *w)
 {
+    handover_set_flags(w->record, HANDOVER_UNCOMMITTED, HANDOVER_UNCOMMITTED);
     if (w->partial.is_due && w->size > 0) /* The first byte of a file starts a new interval. */
         return;
     w->partial.is_due = true;
@@ -44,6 +45,7 @@ void partial_note_write(struct wfile *w, uint64_t offset, size_t len, int result
     struct wfile_partial *p = &w->partial;
 
     if (result < 0 && !p->has_refused) {
+        handover_set_flags(w->record, HANDOVER_UNCOMMITTED, HANDOVER_UNCOMMITTED);
         p->has_refused = true;
         p->refused_offset = offset;
     } else if (result == 0 && offset <= p->refused_offset && p->refused_offset - offset < len) {

@@ -27,6 +27,7 @@
 #define VS_FS_WRITE_STATE_H
 
 #include "common/os/waiter.h"
+#include "fs/inode/handover.h"
 #include "fs/write/extent_set.h"
 #include "fs/write/partial.h"
 #include "fs/write/staging.h"
@@ -45,6 +46,7 @@
 
 struct wfile {
     _Atomic unsigned refs;
+    struct handover_record *record; /* of the inode; may be NULL */
     unsigned handles; /* handles that have not called WFILE_RELEASE; under inode->lock */
     /* The file's name when the state was made; it only helps to describe records and to choose a
      * cutter. */

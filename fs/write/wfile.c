@@ -76,6 +76,7 @@ static struct wfile *wfile_new(struct vsfs *fs, const struct inode *i)
         return NULL;
     atomic_store(&w->refs, 1);
     w->handles = 1;
+    w->record = i->record;
     checkpoint_timer_init(&w->partial.timer, fs->checkpoints, i->ino);
     pthread_mutex_init(&w->lock, NULL);
     pthread_cond_init(&w->idle, NULL);
@@ -105,6 +106,7 @@ static void wfile_attach(struct inode *i, struct wfile *w)
     w->name_len = i->name_len;
     memcpy(w->name, i->name, i->name_len);
     i->wfile = w;
+    inode_save(i);
 }
 
 int wfile_create(struct vsfs *fs, struct inode *i)
@@ -150,6 +152,7 @@ static int wfile_load(struct vsfs *fs, struct inode *i)
     w->marked_complete = attr.flags & NS_F_FLUSHED;
     {
         VS_LOCK_SCOPE(&i->lock);
+        handover_set_flags(w->record, HANDOVER_UNCOMMITTED, 0); /* of an earlier, failed state */
         wfile_attach(i, w);
         old = read_op_take_content(i, w->base);
     }

@@ -102,4 +102,15 @@ uint64_t wfile_whole_bytes(struct vsfs *fs, struct inode *i);
 /* Say whether the file was written or truncated since the last flush or fsync. */
 bool wfile_dirty(struct inode *i);
 
+/* Note for the next worker whether a crash would lose anything. Commits do this, too. This
+ * blocks. */
+void wfile_save(struct inode *i);
+/* The handle that was just added wrote the file under an earlier worker, so its close() marks the
+ * file as complete. */
+void wfile_continue(struct inode *i);
+/* An append has failed before it reached the write state, so the file is incomplete. */
+void wfile_refuse_append(struct inode *i);
+/* Say whether a file with a write state is marked as complete. */
+bool wfile_is_complete(struct inode *i);
+
 #endif

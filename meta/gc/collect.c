@@ -397,7 +397,7 @@ static int collect_orphans(struct collect *c)
 
 /* Abort the sessions of one mount, or for 0 all sessions. Those that keep journal entries on the
  * stores stay; the next copy of the metadata ends them. */
-static int collect_sessions_of(struct collect *c, uint64_t mount)
+int collect_sessions_of(struct collect *c, uint64_t mount)
 {
     struct vs_id pairs[COLLECT_PAGE], after = meta_pair(0, 0);
     int n;

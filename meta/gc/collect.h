@@ -28,6 +28,8 @@ void collect_wake(struct collect *c);
  * (meta/model/tail_record.h) stay; the next copy of the metadata ends them. This blocks; call it
  * before the first upload of a start. */
 int collect_abort_old_sessions(struct collect *c, uint64_t mount);
+/* The same, but orphaned inodes stay, because files may still be open. */
+int collect_sessions_of(struct collect *c, uint64_t mount);
 /* Check every fragment on entry `i` of the store set, and remove those that no register names. This
  * runs in the background. */
 void collect_audit(struct collect *c, unsigned i);

@@ -261,9 +261,11 @@ def process_of(mount):
         try:
             with open(f"/proc/{pid}/cmdline", encoding="utf-8") as f:
                 words = f.read().split("\0")[:-1]
+            with open(f"/proc/{pid}/comm", encoding="utf-8") as f:
+                is_worker = f.read() == "vstackfs-worker\n"
         except OSError:  # it has ended
             continue
-        if len(words) > 2 and words[0] == vstackfs and words[-1] == mount:
+        if len(words) > 2 and words[0] == vstackfs and words[-1] == mount and not is_worker:
             return int(pid)
     sys.exit(f"no process serves {mount}")
 

@@ -5,7 +5,7 @@
 #   cl_up [ARGUMENT...]          starts or restarts the cluster of $DATA, mounted on $MNT
 #   cl_daemons [ARGUMENT...]     the same without a mount
 #   cl_mount DIR [ARGUMENT...]   one more mount of it; what that keeps is in DIR.data
-#   cl_mount_pid DIR             the process that serves it
+#   cl_mount_pid DIR             its supervisor
 #   cl_down                      ends it; fails when a process of it is left
 #   cl_signal STOP n2 n4         a signal to these nodes;  cl_kill9 n1 n3  waits until they are gone
 #   cl_empty n2                  removes everything that its store holds
@@ -80,7 +80,7 @@ cl_mount() {
 cl_mount_pid() {
     local pid
     for pid in $(our_pids); do
-        [ "$(tr '\0' '\n' <"/proc/$pid/cmdline" | tail -n 1)" = "$1" ] && echo "$pid" && return
+        [ "$(tr '\0' '\n' <"/proc/$pid/cmdline" | tail -n 1)" = "$1" ] && ! is_worker "$pid" && echo "$pid" && return
     done
     return 1
 }
@@ -161,10 +161,11 @@ cl_stored_as() {
 
 # stat_without_mount PID PATH: the kernel answers while the mount's process is stopped.
 stat_without_mount() {
-    local rc=0
-    send_signal STOP "$1"
+    local rc=0 worker
+    worker=$(vs_worker_pid "$1")
+    send_signal STOP "$worker"
     timeout --foreground -s KILL 0.5 stat "$2" >/dev/null || rc=$?
-    send_signal CONT "$1"
+    send_signal CONT "$worker"
     return $rc
 }
 

@@ -4,6 +4,7 @@
 #   . "$(dirname "$0")/../lib.sh"
 #   vs_mount                     mounts $DATA on $MNT, returns when serving
 #   vs_umount  vs_kill9          ends it politely, or not; both wait until the process is gone
+#   vs_pid  vs_worker_pid        its supervisor, and the process that answers the requests
 #   vs_remount [ARGUMENT...]     vs_umount and vs_mount
 #
 # A case ends at the first command that fails. A trap unmounts, ends what is left by its process
@@ -143,6 +144,12 @@ on_exit() {
         head -n 100 "$report"
         rc=1
     done
+    # The supervisor hides a crash from the case. One that causes crashes sets EXPECTS_CRASHES.
+    if [ -z "${EXPECTS_CRASHES:-}" ] && grep -sE ': the worker (crashed|exited)' "$CASE_DIR/vstackfs.err" \
+        "$DATA/vstackfs.log" "$DATA"/mounts/*/vstackfs.log "$CASE_DIR"/*.data/vstackfs.log | finds .; then
+        echo "FAILED: a worker of the mount has crashed" >&2
+        rc=1
+    fi
     if [ $rc -ne 0 ] && [ $rc -ne 77 ]; then
         for report in "$CASE_DIR/vstackfs.err" "$DATA/vstackfs.log"; do
             [ -s "$report" ] || continue
@@ -220,20 +227,33 @@ gone_within() {
 
 # ---- the mount -----------------------------------------------------------------------------------
 
-serves_mnt() {
-    local words
-    mapfile -d '' words 2>/dev/null <"/proc/$1/cmdline" && has_word "$MNT" "${words[@]}"
+is_worker() {
+    local name
+    { read -r name <"/proc/$1/comm"; } 2>/dev/null && [ "$name" = vstackfs-worker ]
 }
 
-# The process that serves $MNT. A mount that is not one of a cluster has written its id down.
+supervises_mnt() {
+    local words
+    mapfile -d '' words 2>/dev/null <"/proc/$1/cmdline" && has_word "$MNT" "${words[@]}" && ! is_worker "$1"
+}
+
+# The supervisor of $MNT: signals for the mount go to it, and SIGKILL leaves a dead mount. A mount that is not one of a
+# cluster has written its id down.
 vs_pid() {
     local pid=''
     [ ! -s "$DATA/lock" ] || read -r pid <"$DATA/lock" || : # no new line at its end
-    ! serves_mnt "$pid" || { echo "$pid"; return; }
+    ! supervises_mnt "$pid" || { echo "$pid"; return; }
     for pid in $(our_pids); do
-        ! serves_mnt "$pid" || { echo "$pid"; return; }
+        ! supervises_mnt "$pid" || { echo "$pid"; return; }
     done
     return 1
+}
+
+# vs_worker_pid [SUPERVISOR]: the process that answers the requests. It has the memory, threads and connections of the
+# mount, and SIGSTOP makes the mount hang. A release without a supervisor is its own worker.
+vs_worker_pid() {
+    local supervisor=${1:-$(vs_pid)}
+    pgrep -n -x -P "$supervisor" vstackfs-worker || echo "$supervisor"
 }
 
 # vs_mount [ARGUMENT...]: extra arguments go before --data.
@@ -272,10 +292,12 @@ vs_umount() {
 }
 
 vs_kill9() {
-    local pid
+    local pid worker
     pid=$(vs_pid)
+    worker=$(vs_worker_pid "$pid")
     kill -KILL "$pid"
     await "$PATIENCE_S" process_gone "$pid"
+    await "$PATIENCE_S" process_gone "$worker"
 }
 
 vs_remount() {

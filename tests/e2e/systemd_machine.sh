@@ -140,12 +140,32 @@ check_late_boot() {
     systemctl disable --now embedded first
 }
 
+worker_pid() {
+    pgrep -n -x -P "$(shows MainPID vstackfs)" vstackfs-worker
+}
+runs_installed_program() {
+    [ "/proc/$(worker_pid)/exe" -ef /usr/bin/vstackfs ]
+}
+
 part_mount() {
+    local main
     say "install, start: the store is mounted when systemctl returns"
     install_package
     systemctl enable --now vstackfs
     cp "$film" /mnt/videos/inbox/
     cmp "$film" /mnt/videos/film.mkv
+
+    say "an open file survives a crash of the worker, a reload and an upgrade"
+    main=$(shows MainPID vstackfs)
+    exec 3</mnt/videos/film.mkv
+    kill -KILL "$(worker_pid)"
+    stat -f /mnt/videos
+    systemctl reload vstackfs
+    install_package
+    runs_installed_program
+    cmp "$film" - <&3
+    exec 3<&-
+    [ "$(shows MainPID vstackfs)" = "$main" ]
 
     say "a mount that is frozen is started again"
     frozen vstackfs.service

@@ -39,6 +39,15 @@ as anna "$VSTACKFS" status || [ $? -eq 3 ]
 says "Permission denied" as ben ls videos
 says "Permission denied" ls videos # not even root
 says "mounted by another user" as ben "$VSTACKFS" umount /home/anna/videos
+
+echo "she and root can restart it, and her mount outlives its worker"
+says "mounted by another user" as ben "$VSTACKFS" restart /home/anna/videos
+"$VSTACKFS" restart /home/anna/videos
+as anna "$VSTACKFS" restart
+if printf '6.9\n%s\n' "$(uname -r)" | sort -C -V; then
+    kill -KILL "$(pgrep -n -x -P "$(<films/lock)" vstackfs-worker)"
+fi
+as anna cmp "$WORK/film.mkv" videos/film.mkv
 as anna "$VSTACKFS" umount videos
 
 echo "others may look only if /etc/fuse.conf allows it"

@@ -42,13 +42,13 @@ check_all "$PLAIN"
 # The process of an earlier mount has not ended yet, and the new mount gets the number of its connection.
 DATA=$CASE_DIR/earlier vs_mount
 earlier=$(DATA=$CASE_DIR/earlier vs_pid)
-kill -STOP "$earlier"
+kill -STOP "$earlier" "$(vs_worker_pid "$earlier")"
 fusermount3 -uz "$MNT"
 vs_mount
 check_all "$MNT"
 kill -KILL "$earlier"
 await "$PATIENCE_S" process_gone "$earlier"
-equal "process of the mount" "$(jq .mount_pid "$WORK/figures")" "$(vs_pid)"
+equal "process of the mount" "$(jq .mount_pid "$WORK/figures")" "$(vs_worker_pid)"
 equal "file system" "$(jq -r .file_system "$WORK/figures")" fuse.vstackfs
 
 # bench_begin ARGUMENT...: it runs as $bench_pid, and has begun to upload.
@@ -68,7 +68,7 @@ check_playback_stall() {
     local pid end
     bench_begin "$MNT" --streams 1 --minutes 0.25
     await "$PATIENCE_S" is_playing
-    pid=$(vs_pid)
+    pid=$(vs_worker_pid)
     kill -STOP "$pid"
     end=$((SECONDS + 9))
     while [ $SECONDS -lt $end ]; do moment 50; done

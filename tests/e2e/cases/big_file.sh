@@ -8,7 +8,7 @@ free=$(df --output=avail -B1 "$CASE_DIR" | tail -n 1)
 [ "$free" -gt $((MIBS * MIB * 3)) ] || skip "needs $((MIBS * 3)) MiB of free disk"
 
 vs_mount
-pid=$(vs_pid)
+pid=$(vs_worker_pid)
 result=$("$ROOT/tests/e2e/stream.py" write "$MNT/inbox/big.bin" "$MIBS" "$DATA" 1.72 $((6 * 64 * MIB)))
 read -r close_s rate <<<"$result"
 echo "written at $rate MB/s, close took $close_s s"
@@ -21,7 +21,7 @@ if [ "${VARIANT:-release}" != asan ] && [ "${VARIANT:-release}" != tsan ]; then
 fi
 "$ROOT/tests/e2e/stream.py" check "$MNT/big.bin" "$MIBS" || fail "read back, warm"
 vs_remount
-pid=$(vs_pid)
+pid=$(vs_worker_pid)
 "$ROOT/tests/e2e/stream.py" check "$MNT/big.bin" "$MIBS" || fail "read back, cold"
 echo "peak memory after reading: $(($(peak) / MIB)) MiB"
 if [ "${VARIANT:-release}" != asan ] && [ "${VARIANT:-release}" != tsan ]; then

@@ -44,7 +44,7 @@ for ((i = 0; i < 100; i++)); do
 done
 for pid in "${readers[@]}"; do wait "$pid"; done
 for url in $(jq -r '.nodes[].url' "$DATA/cluster.json"); do
-    at_most "connections of the mount to a node" "$(ss -Htnp state established dst "${url#https://}" | grep -c "pid=$(vs_pid),")" $CONNECTIONS
+    at_most "connections of the mount to a node" "$(ss -Htnp state established dst "${url#https://}" | grep -c "pid=$(vs_worker_pid),")" $CONNECTIONS
 done
 # A node also counts the handshakes of a new leader of the replicas, and those that follow 2 s of its own silence.
 while read -r before after; do

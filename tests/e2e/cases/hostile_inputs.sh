@@ -8,7 +8,7 @@ echo 'the secret of another file' >"$WORK/secret"
 "$ROOT/tests/e2e/hostile.py" "$WORK/lies" "$(make_video mp4 small)" "$(make_video mkv small)" \
     "$(make_video avi small)" "$(make_video ts small)" "$(make_video ogv small)" "$WORK/secret"
 vs_mount
-pid=$(vs_pid)
+pid=$(vs_worker_pid)
 cp "$WORK/lies"/* "$MNT/inbox/"
 # Some say that more bytes belong to them: they wait for the rest, until they are told that none comes.
 only_unfinished_are_left() {
@@ -31,7 +31,7 @@ described() {
     vs_info "$MNT/good.mkv" .duration_ms
 }
 await 60 described
-equal "the process" "$(vs_pid)" "$pid"
+equal "the process" "$(vs_worker_pid)" "$pid"
 refute grep -rl 'the secret' "$MNT/.vstack"
 vs_remount
 for f in "$WORK/lies"/*; do same "$f" "$MNT/$(basename "$f")"; done
@@ -86,4 +86,4 @@ touch -d '1901-12-14' "$WORK/closed.bin"
 cp -p "$WORK/closed.bin" "$MNT/inbox/"
 settled() { [ "$(stat -c '%a %Y' "$MNT/closed.bin")" = "$(stat -c '%a %Y' "$WORK/closed.bin")" ]; }
 await 5 settled
-equal "the process" "$(vs_pid)" "$(vs_pid)"
+equal "the process" "$(vs_worker_pid)" "$(vs_worker_pid)"

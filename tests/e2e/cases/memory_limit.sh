@@ -33,7 +33,7 @@ mount_in_group() {
 check_memory() { # WHEN
     local peak
     equal "processes killed $1" "$(awk '$1 == "oom_kill" { print $2 }' "$GROUP/$events_file")" 0
-    peak=$(awk '$1 == "VmHWM:" { print int($2 / 1024) }' "/proc/$(vs_pid)/status")
+    peak=$(awk '$1 == "VmHWM:" { print int($2 / 1024) }' "/proc/$(vs_worker_pid)/status")
     echo "peak $1: $peak MiB"
     at_most "MiB of the mount $1" "$peak" $((LIMIT_MIB - 1))
 }

@@ -52,6 +52,14 @@ check noauto,_netdev,nofail,users,exec,strictatime nosuid nodev '!noexec' '!rela
 check auto,user,owner,group,iversion,mand,silent,lazytime,nosymfollow rw noexec nosuid nodev
 check nouser,noiversion,nomand,loud,context=system_u:object_r:removable_t:s0,alias=5 rw '!noexec'
 
+# A mount from fstab can be restarted, and keeps its options.
+printf '%s %s fuse.vstackfs noexec,alias=5 0 0\n' "$DATA" "$MNT" >"$WORK/fstab"
+timeout "$PATIENCE_S" mount -T "$WORK/fstab" "$MNT" >"$WORK/out"
+vs restart "$MNT"
+ls "$MNT" >"$WORK/out"
+in_force rw noexec
+vs_umount
+
 # What mount(8) keeps to itself today, other programs pass on.
 timeout "$PATIENCE_S" "$VSTACKFS" "$DATA" "$MNT" -o "defaults,auto,noauto,user,nouser,users,owner,group,\
 _netdev,nofail,iversion,noiversion,mand,nomand,silent,loud,comment=films,x-gvfs-show,X-mount.mkdir,\

@@ -34,6 +34,7 @@ server=$!
 smb() { # SHARE USER%PASSWORD COMMAND
     (cd "$WORK" && timeout "$PATIENCE_S" smbclient -s "$WORK/smb.conf" "//127.0.0.1/$1" -U "$2" -c "$3" >"$WORK/said" 2>&1)
 }
+is_open_in_smbd() { { find /proc/[0-9]*/fd -lname "$MNT/film.mkv" || :; } | finds .; } # processes come and go
 listens() { (: </dev/tcp/127.0.0.1/445) }
 
 await "$PATIENCE_S" listens
@@ -43,6 +44,14 @@ vs_mount
 cp "$film" "$MNT/film.mkv"
 smb videos guest% "get film.mkv got.mkv" || fail "a guest gets no film: $(cat "$WORK/said")"
 same "$film" "$WORK/got.mkv"
+# The session and its open file survive a restart of the worker.
+{
+    echo 'open film.mkv'
+    await "$PATIENCE_S" is_open_in_smbd
+    vs restart "$MNT" >&2
+    echo "get film.mkv $WORK/again.mkv"
+} | timeout "$PATIENCE_S" smbclient -s "$WORK/smb.conf" //127.0.0.1/videos -U guest% >"$WORK/said"
+same "$film" "$WORK/again.mkv"
 smb videos guest% "del film.mkv" || :
 exists "$MNT/film.mkv"
 refute smb inbox guest% ls

@@ -15,7 +15,7 @@ inject() {
     local files=() threads=() task f
     mv "$DATA/nodes/$1" "$CASE_DIR/" # so that it stays down until the case moves it back
     while IFS= read -r f; do files+=(-P "$f"); done < <(find "$CASE_DIR/$1" -name 'sb-*.dat')
-    for task in "/proc/$(vs_pid)/task"/*; do
+    for task in "/proc/$(vs_worker_pid)/task"/*; do
         case $(cat "$task/comm") in sb-io | sb-commit) threads+=("${task##*/}") ;; esac
     done
     store_threads=${#threads[@]}
@@ -45,7 +45,7 @@ equal "failed syncs asked again" "$(grep -c INJECTED "$CASE_DIR/strace.log")" 1
 await "$PATIENCE_S" node_is n2 down
 equal "stored_as" "$(vattr "$MNT/sync.mkv" stored_as)" rs:2+2
 four_stores_are_open() {
-    [ "$(cat "/proc/$(vs_pid)/task"/*/comm | grep -cx 'sb-io\|sb-commit')" -eq $((store_threads * 4 / 5)) ]
+    [ "$(cat "/proc/$(vs_worker_pid)/task"/*/comm | grep -cx 'sb-io\|sb-commit')" -eq $((store_threads * 4 / 5)) ]
 }
 await "$PATIENCE_S" four_stores_are_open # strace cannot attach to the threads of n2 while they exit
 inject n4 pwritev

@@ -87,8 +87,8 @@ recover_lost_disk() {
     await "$PATIENCE_S" vs node replace n3 "$NODE_DISK/6" --mount "$MNT"
 }
 
-inject_stopped_mount() { send_signal STOP "$(vs_pid)"; }
-recover_stopped_mount() { send_signal CONT "$(vs_pid)"; }
+inject_stopped_mount() { send_signal STOP "$(vs_worker_pid)"; }
+recover_stopped_mount() { send_signal CONT "$(vs_worker_pid)"; }
 
 # The command then checks the disk itself. A change that hangs in the root has the same effect as the signal.
 inject_silent_mount_on_hung_disk() {

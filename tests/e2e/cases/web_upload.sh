@@ -153,12 +153,12 @@ for n in 0 42 99; do
     same <(printf %s "$n"; head -c "$MIB" "$film") "$MNT/many/$n.ts"
 done
 peak() { awk '/^VmHWM/ { printf "%.0f", $2 / 1024 }' "/proc/$1/status"; }
-echo "memory with 100 uploads: server $(peak "$server") MiB, mount $(peak "$(vs_pid)") MiB"
+echo "memory with 100 uploads: server $(peak "$server") MiB, mount $(peak "$(vs_worker_pid)") MiB"
 case ${VARIANT:-release} in
 asan | tsan) ;;
 *)
     at_most "memory of the server in MiB" "$(peak "$server")" 128
-    at_most "memory of the mount in MiB" "$(peak "$(vs_pid)")" 200
+    at_most "memory of the mount in MiB" "$(peak "$(vs_worker_pid)")" 200
     ;;
 esac
 

@@ -44,7 +44,8 @@ static void a_child_that_ends_at_once_is_no_page(void **state)
     uint16_t port;
 
     (void)state;
-    assert_int_equal(web_child_start(&child, &config, &port, why, sizeof(why)), -ECANCELED);
+    assert_int_equal(web_child_start(&child, "/proc/self/exe", &config, &port, why, sizeof(why)),
+                     -ECANCELED);
     assert_non_null(strstr(why, "exited during startup"));
     assert_int_equal(child.pid, 0);
 }

@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# The mount outlives its worker: readers see no error after kill -9 or `vstackfs restart`; a writer continues correctly
+# or gets EIO; a resent change of a name is applied once. tests/e2e/restart.py has the checks.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../restart_lib.sh"
+need_resend
+
+with_faults vs_mount -o commit=3600,alias=3600
+supervisor=$(vs_pid)
+equal "worker_pid" "$(vs_status .worker_pid)" "$(vs_worker_pid)"
+restart_checks readers_survive_crash readers_survive_restart committed_writers_continue lost_bytes_are_errors \
+    restart_keeps_writers aliases_stay watchers_get_events changes_apply_once kills_under_load=5 restarts_under_load=3
+equal "the supervisor" "$(vs_pid)" "$supervisor"
+grep -q 'the worker was killed -> restarting it' "$DATA/vstackfs.log"
+vs fsck "$MNT"
+vs_umount
