@@ -274,7 +274,7 @@ test-unit: $(TEST_PROGRAMS) ## unit and contract tests (FOLDER=node: of that fol
 	@$(RUN_TESTS) $^
 
 screenshots: $(BUILT_PROGRAMS) ## those of the web page in docs/, made by its test
-	@for page in web_page web_meta; do SHOTS=$(CURDIR)/docs bash tests/e2e/cases/$$page.sh || exit 1; done
+	@for page in web_page web_playback web_meta; do SHOTS=$(CURDIR)/docs bash tests/e2e/cases/$$page.sh || exit 1; done
 
 test-e2e: $(BUILT_PROGRAMS) ## the cases on a real mount (CASE=word: those with it in their name)
 	@$(RUN_TESTS) $(chosen_cases)

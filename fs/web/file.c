@@ -170,6 +170,7 @@ static void end_run(struct http_req *q)
 
 const struct http_route web_file_routes[] = {
     { .path = "/file", .methods = HTTP_GET, .begin = people_with_film, .run = file_run },
+    { .path = "/stream/", .methods = HTTP_GET, .begin = people_with_stream_link, .run = file_run },
     { .path = "/file/end", .methods = HTTP_POST, .begin = people_with_film, .run = end_run },
 };
 const unsigned web_file_routes_count = sizeof(web_file_routes) / sizeof(web_file_routes[0]);

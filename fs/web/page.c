@@ -5,6 +5,12 @@
 #define APP_FILES(FILE)                                                                            \
     FILE(index_html, "fs/web/page/", "index.html")                                                 \
     FILE(sign_in_html, "fs/web/page/", "sign-in.html")                                             \
+    FILE(external_js, "fs/web/page/", "external.js")                                               \
+    FILE(next_js, "fs/web/page/", "next.js")                                                       \
+    FILE(playback_js, "fs/web/page/", "playback.js")                                               \
+    FILE(position_js, "fs/web/page/", "position.js")                                               \
+    FILE(subtitles_js, "fs/web/page/", "subtitles.js")                                             \
+    FILE(tracks_js, "fs/web/page/", "tracks.js")                                                   \
     FILE(library_js, "fs/web/page/", "library.js")                                                 \
     FILE(live_js, "fs/web/page/", "live.js")                                                       \
     FILE(main_js, "fs/web/page/", "main.js")                                                       \

@@ -168,6 +168,14 @@ bool people_may_upload(struct http_req *q)
     return may(q, USER_UPLOAD);
 }
 
+bool people_is_user(struct http_req *q)
+{
+    struct person who;
+
+    people_find(q, &who);
+    return who.role >= USER_WATCH;
+}
+
 void people_who_watch(struct http_req *q)
 {
     (void)may(q, USER_WATCH);

@@ -7,6 +7,7 @@
  *   POST /sign-in                     {"name": ..., "password": ...}; the answer has a cookie
  *   POST /sign-out                    ends this session
  *   POST /api/link?path=&valid=7d     a link that plays this film without sign-in
+ *   POST /api/stream-link?path=       a link to the file for another player
  *
  * Happy path: a cookie names a session (fs/web/sessions.h). Failure modes: 401 who is not signed
  * in; 403 whose role is too low; 429 who guesses passwords; 503 when too many sign in at once.
@@ -36,10 +37,14 @@ http_req_fn people_who_upload;     /* users with the role upload or administer *
 http_req_fn people_who_administer; /* users with the role administer */
 /* Every user; and who has a link to a film, if the path is that of this film, or there is none. */
 http_req_fn people_with_film;
+/* Every user; and who has a stream link to the path (fs/web/stream_link.c). */
+http_req_fn people_with_stream_link;
 http_req_fn people_everybody;
 /* The same as people_who_upload(), for a route with a `begin` of its own. False: the request was
  * answered. */
 bool people_may_upload(struct http_req *q);
+/* Whether the caller may see the whole library, unlike the holder of a link. Sends no reply. */
+bool people_is_user(struct http_req *q);
 
 extern const struct http_route web_people_routes[];
 extern const unsigned web_people_routes_count;

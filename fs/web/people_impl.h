@@ -45,4 +45,7 @@ void people_cookie_name(const struct http_req *q, char ret[PEOPLE_COOKIE_BYTES])
 /* Read the key of the session from the cookie. False: there is none. */
 bool people_session_key(const struct http_req *q, uint8_t ret[SESSION_KEY_BYTES]);
 
+/* POST /api/stream-link */
+http_req_fn people_stream_link_run;
+
 #endif

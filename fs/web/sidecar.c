@@ -69,3 +69,19 @@ bool sidecar_matches_strictly(const char *video, const char *path)
     }
     return true;
 }
+
+void sidecar_language(const char *path, char ret[SIDECAR_LANGUAGE_BYTES])
+{
+    const char *end = path + sidecar_stem_bytes(path), *dot;
+
+    ret[0] = '\0';
+    for (; (dot = memrchr(path, '.', (size_t)(end - path))) != NULL; end = dot) {
+        size_t len = (size_t)(end - dot - 1);
+
+        if (is_flag(dot + 1, len))
+            continue;
+        if (is_language(dot + 1, len))
+            snprintf(ret, SIDECAR_LANGUAGE_BYTES, "%.*s", (int)len, dot + 1);
+        return;
+    }
+}

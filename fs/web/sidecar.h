@@ -24,4 +24,7 @@ bool sidecar_matches(const char *video, const char *path);
  * part of another video's name, as in Video.Extended.srt. */
 bool sidecar_matches_strictly(const char *video, const char *path);
 
+/* Copy the language code among the last tags of a subtitle file's name, or "". */
+void sidecar_language(const char *path, char ret[SIDECAR_LANGUAGE_BYTES]);
+
 #endif

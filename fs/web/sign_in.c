@@ -289,5 +289,9 @@ const struct http_route web_people_routes[] = {
       .run = sign_in_run },
     { .path = "/sign-out", .methods = HTTP_POST, .begin = people_everybody, .run = sign_out_run },
     { .path = "/api/link", .methods = HTTP_POST, .begin = people_who_administer, .run = link_run },
+    { .path = "/api/stream-link",
+      .methods = HTTP_POST,
+      .begin = people_with_film,
+      .run = people_stream_link_run },
 };
 const unsigned web_people_routes_count = sizeof(web_people_routes) / sizeof(web_people_routes[0]);

@@ -5,12 +5,12 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
+#include "common/base/log.h"
 #include "common/base/rand.h"
 #include "common/os/thread.h"
 #include <stdio.h>
 #include <string.h>
 
-#define VIEW_FROM_S_MAX  (UINT32_MAX / 1000)
 #define VIEWS_LISTED_MAX (4 * VIEWS_MAX) /* with those that are ending */
 /* A view without requests for this time ends when all places are taken. */
 #define VIEW_SPARE_NS    (10 * VS_NS_PER_S)
@@ -44,6 +44,49 @@ static int64_t view_now_ns(void)
     return vs_now_ns(&vs_clock_system);
 }
 
+/* ---- failures ---- */
+
+/* Why the child process has failed; NULL for other errors. */
+static const char *child_failure(int err, const char *cause)
+{
+    switch (err) {
+    case -EMEDIUMTYPE:
+        return cause;
+    case -EPIPE:
+        return "the parser process has crashed, or libavformat is not installed";
+    case -ETIMEDOUT:
+        return "the parser process has timed out";
+    case -VS_ECORRUPT:
+        return "the parser process has sent an invalid message";
+    default:
+        return NULL;
+    }
+}
+
+void view_log_failure(int err, const char *path, const char *cause)
+{
+    const char *why = child_failure(err, cause);
+
+    if (why != NULL || err == -EIO || err == -ENOMEM)
+        vs_warn("%s: %s -> not converted for the browser", path,
+                why != NULL ? why : vs_err_text(err));
+}
+
+void view_reply_failure(struct http_req *q, int err, const char *path, const char *cause)
+{
+    const char *why = child_failure(err, cause);
+
+    if (err == -ENODATA)
+        http_reply_error(q, 409, "audio-gap",
+                         "The audio of '%.300s' has a gap; continue with audio_mode=convert.",
+                         path);
+    else if (why != NULL)
+        http_reply_error(q, 500, "parser", "'%.200s' cannot be converted for browsers: %s.", path,
+                         why);
+    else
+        web_reply_error(q, err, path);
+}
+
 /* ---- answers ---- */
 
 /* An answer that is ready, taken from a view under the lock and sent without it. */
@@ -51,6 +94,7 @@ struct view_answer {
     struct http_req *q; /* NULL: there is nothing to answer */
     struct vs_buf bytes;
     int status;
+    char cause[CUTTER_CAUSE_BYTES];
 };
 
 /* Take the answer to the request that waits, if there is enough for one. At the beginning anything
@@ -64,6 +108,8 @@ static struct view_answer view_take(struct view *v)
     if (v->asking == NULL || (v->bytes.len < enough && !v->is_over && !v->is_closed))
         return a;
     a = (struct view_answer){ .q = v->asking, .status = v->status };
+    if (v->is_over)
+        memcpy(a.cause, v->cause, sizeof(a.cause));
     if (begins && v->bytes.len > VIEW_ANSWER_BYTES &&
         vs_buf_append(&a.bytes, v->bytes.data, VIEW_ANSWER_BYTES, VIEW_ANSWER_BYTES) == 0) {
         v->bytes.len -= VIEW_ANSWER_BYTES;
@@ -91,14 +137,8 @@ static void view_send(struct view_answer *a, const char *path)
         http_reply_lent(a->q, 200, "video/mp4", a->bytes.data, a->bytes.len);
     } else if (a->status == 0 || a->status == -ECANCELED) {
         http_reply(a->q, 204, NULL, "", 0);
-    } else if (a->status == -EPIPE || a->status == -VS_ECORRUPT || a->status == -ETIMEDOUT) {
-        http_reply_error(a->q, 500, "parser",
-                         "'%.300s' cannot be prepared for browsers, because libavformat %s; open "
-                         "it in a player such as mpv.",
-                         path,
-                         a->status == -ETIMEDOUT ? "takes too long" : "is missing or has failed");
     } else {
-        web_reply_error(a->q, a->status, path);
+        view_reply_failure(a->q, a->status, path, a->cause);
     }
 }
 
@@ -120,6 +160,9 @@ int view_told(struct view *v, const struct cutter_film *film)
     struct vs_json *j = view_json(v, film, goes_on ? v->id : NULL);
     struct http_req *q;
 
+    /* Audio files are expected to fail: the child opens only video containers. */
+    if (film->cause[0] != '\0' && strncmp(web_file_type(v->path), "audio/", 6) != 0)
+        view_log_failure(-EMEDIUMTYPE, v->path, film->cause);
     {
         VS_LOCK_SCOPE(&views.lock);
         q = v->asking;
@@ -141,8 +184,9 @@ int view_put(struct view *v, const void *bytes, size_t len)
         VS_LOCK_SCOPE(&views.lock);
         while (r == 0 && !v->is_closed && v->bytes.len + len > VIEW_BUFFER_BYTES)
             r = view_wait(v);
-        if (r == 0)
-            r = v->is_closed ? -ECANCELED : vs_buf_append(&v->bytes, bytes, len, VIEW_BUFFER_BYTES);
+        if (r < 0) /* An idle view is no failure. */
+            v->is_closed = true;
+        r = v->is_closed ? -ECANCELED : vs_buf_append(&v->bytes, bytes, len, VIEW_BUFFER_BYTES);
         if (r < 0)
             return r;
         a = view_take(v);
@@ -164,6 +208,7 @@ static void view_run(struct vs_job *job)
     struct view_answer a;
     int r = view_make(v, views.cutter);
 
+    view_log_failure(r, v->path, v->cause);
     {
         VS_LOCK_SCOPE(&views.lock);
         v->is_over = true;
@@ -220,12 +265,28 @@ static bool view_add(struct view *v)
     return true;
 }
 
-/* Read an argument of the query, a number. False: it is there, and is no number up to `max`. */
-static bool number_arg(const struct http_req *q, const char *name, uint64_t max, uint64_t *ret)
+bool view_number_arg(const struct http_req *q, const char *name, uint64_t max, uint64_t *ret)
 {
     const char *text = http_req_query(q, name);
 
     return text == NULL || (vs_decimal(&text, max, ret) == 0 && *text == '\0');
+}
+
+/* False: the argument is there, and is not the name of a mode. */
+static bool audio_mode_arg(const struct http_req *q, enum cutter_audio_mode *ret)
+{
+    static const char *const names[] = { [CUTTER_AUDIO_COPY] = "copy",
+                                         [CUTTER_AUDIO_STRICT] = "strict",
+                                         [CUTTER_AUDIO_CONVERT] = "convert" };
+    const char *text = http_req_query(q, "audio_mode");
+
+    for (unsigned i = 0; text != NULL && i < sizeof(names) / sizeof(names[0]); i++) {
+        if (strcmp(text, names[i]) == 0) {
+            *ret = i;
+            return true;
+        }
+    }
+    return text == NULL;
 }
 
 static void view_begin(struct http_req *q, bool describes_only)
@@ -234,7 +295,7 @@ static void view_begin(struct http_req *q, bool describes_only)
     struct view *v;
     uint8_t id[VIEW_ID_BYTES / 2];
     const char *sound = http_req_query(q, "audio"), *player = http_req_query(q, "player");
-    bool is_added = false;
+    bool is_added = false, is_silent = sound != NULL && strcmp(sound, "none") == 0;
 
     pthread_once(&views.once, views_start);
     v = views.started == 0 ? calloc(1, sizeof(*v)) : NULL;
@@ -242,12 +303,14 @@ static void view_begin(struct http_req *q, bool describes_only)
         http_reply_error(q, 503, "busy", "The server is out of memory; try again later.");
         return;
     }
-    if (sound != NULL && strcmp(sound, "none") == 0)
+    if (is_silent)
         audio = CUTTER_NO_STREAM;
-    else if (!number_arg(q, "audio", MF_STREAMS_MAX, &audio) ||
-             !number_arg(q, "from", VIEW_FROM_S_MAX, &from_s)) {
+    if ((!is_silent && !view_number_arg(q, "audio", MF_STREAMS_MAX, &audio)) ||
+        !view_number_arg(q, "from", VIEW_FROM_S_MAX, &from_s) ||
+        !audio_mode_arg(q, &v->audio_mode)) {
         http_reply_error(q, 400, "invalid",
-                         "'from' must be a number of seconds, and 'audio' a track number or none.");
+                         "'from' must be a number of seconds, 'audio' a track number or none, and "
+                         "'audio_mode' copy, strict or convert.");
         free(v);
         return;
     }
@@ -363,6 +426,14 @@ const struct http_route web_view_routes[] = {
       .begin = people_with_film,
       .run = next_run,
       .end = next_end },
+    { .path = "/view/subtitles",
+      .methods = HTTP_GET,
+      .begin = people_with_film,
+      .run = view_subtitles_run },
+    { .path = "/view/related",
+      .methods = HTTP_GET,
+      .begin = people_with_film,
+      .run = view_related_run },
     { .path = "/view", .methods = HTTP_DELETE, .begin = people_with_film, .run = close_run },
 };
 const unsigned web_view_routes_count = sizeof(web_view_routes) / sizeof(web_view_routes[0]);

@@ -1,11 +1,13 @@
 /* view: a film that browsers cannot open, as a stream that they can play (ingest/cut/view.h). For
  * the files fs/web/view*.c.
  *
- *   GET /view/ready                           makes the first view begin sooner
- *   GET /view/info?path=                      what the film is, and whether browsers can play it
- *   GET /view/open?path=&from=SECONDS&audio=N the same, and the id of a new view; `player` is the
- * ID for fs/web/handles.h GET /view/next?id=                        the next bytes of its stream;
- * 204: the film has ended DELETE /view?id=                          ends it
+ *   GET /view/ready                     makes the first view begin sooner
+ *   GET /view/info?path=                the video's tracks, and whether it can be remuxed
+ *   GET /view/open?path=&from=SECONDS   the same, and the id of a new view; it also takes `audio`,
+ *                                       `audio_mode`, and `player`, the ID for fs/web/handles.h
+ *   GET /view/next?id=                  the next bytes of its stream; 204 at the end
+ *   DELETE /view?id=                    closes it
+ *   GET /view/subtitles, /view/related  see view_subtitles.c and view_related.c
  *
  * Happy path: each view has a job, which reads the film and fills a buffer; a request takes what is
  * there, or waits without a thread. While the buffer is full the film is closed, so the mount can
@@ -26,6 +28,7 @@
 #define VIEW_BUFFER_BYTES (4u << 20)   /* limit of the bytes that wait for the page */
 #define VIEW_ANSWER_BYTES (256u << 10) /* an answer has as many, unless the film ends */
 #define VIEW_BEGIN_BYTES  (1u << 20)   /* so many are sent as soon as they are there */
+#define VIEW_FROM_S_MAX   (UINT32_MAX / 1000)
 #define VIEW_ID_BYTES     33
 
 struct view {
@@ -35,8 +38,10 @@ struct view {
     struct web *web;
     char path[WEB_PATH_BYTES], player[HANDLES_VIEW_BYTES];
     uint32_t from_ms, audio;
-    bool describes_only;  /* GET /view/info */
-    pthread_cond_t moved; /* locked: signalled when the fields below change */
+    enum cutter_audio_mode audio_mode;
+    char cause[CUTTER_CAUSE_BYTES]; /* of a failure; the job writes it before `is_over` */
+    bool describes_only;            /* GET /view/info */
+    pthread_cond_t moved;           /* locked: signalled when the fields below change */
     /* locked: the request that waits for an answer, or NULL. The first one is that which made the
      * view. */
     struct http_req *asking;
@@ -54,8 +59,8 @@ struct cutter *view_cutter(void);
 /* The job of a view: make the stream. Returns 0 at the end of the film, or a negative code. */
 int view_make(struct view *v, struct cutter *cutter);
 
-/* Functions of fs/web/view.c for the job. They fail with -ECANCELED when the view is closed, and
- * with -ETIMEDOUT when nobody asks for its bytes. */
+/* Functions of fs/web/view.c for the job. They fail with -ECANCELED when the view is closed, or
+ * when nobody asks for its bytes. */
 
 /* Answer the request that made the view. */
 int view_told(struct view *v, const struct cutter_film *film);
@@ -64,5 +69,14 @@ int view_put(struct view *v, const void *bytes, size_t len);
 
 /* Describe a film for the page. `id` is NULL if it is not sent. */
 struct vs_json *view_json(const struct view *v, const struct cutter_film *film, const char *id);
+
+/* Log and report an error of cutter_view(), with the `cause` that it gave. */
+void view_log_failure(int err, const char *path, const char *cause);
+void view_reply_failure(struct http_req *q, int err, const char *path, const char *cause);
+
+/* Read a number of the query. False: it is there, and is not a number up to `max`. */
+bool view_number_arg(const struct http_req *q, const char *name, uint64_t max, uint64_t *ret);
+
+http_req_fn view_subtitles_run, view_related_run;
 
 #endif

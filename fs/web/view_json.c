@@ -23,6 +23,14 @@ static const char *codec_for_people(const char *codec)
         { "eac3", "Dolby Digital Plus" },
         { "dts", "DTS" },
         { "truehd", "Dolby TrueHD" },
+        { "theora", "Theora" },
+        { "vp8", "VP8" },
+        { "vp9", "VP9" },
+        { "av1", "AV1" },
+        { "prores", "ProRes" },
+        { "opus", "Opus" },
+        { "vorbis", "Vorbis" },
+        { "flac", "FLAC" },
         { "aac", "AAC" },
         { "mp2", "MP2" },
         { "mp3", "MP3" },
@@ -41,6 +49,7 @@ static struct vs_json *tracks_json(const struct cutter_film *film)
     for (uint32_t i = 0; i < film->media.stream_count; i++) {
         const struct mf_stream *s = &film->media.streams[i];
         struct vs_json *t = vs_json_object();
+        uint8_t flags = film->tracks[i].flags;
 
         vs_json_set_u64(t, "number", i);
         vs_json_set_text(t, "type",
@@ -51,6 +60,13 @@ static struct vs_json *tracks_json(const struct cutter_film *film)
         vs_json_set_text(t, "codec", codec_for_people(s->codec));
         vs_json_set_text(t, "mime_codec", film->codecs[i]);
         vs_json_set_text(t, "language", s->language);
+        vs_json_set_text(t, "codec_id", s->codec);
+        vs_json_set_text(t, "title", film->tracks[i].title);
+        vs_json_set_u64(t, "channels", s->channels);
+        vs_json_set_bool(t, "default", (flags & CUTTER_TRACK_DEFAULT) != 0);
+        vs_json_set_bool(t, "forced", (flags & CUTTER_TRACK_FORCED) != 0);
+        vs_json_set_bool(t, "convertible", (flags & CUTTER_TRACK_CONVERTIBLE) != 0);
+        vs_json_set_bool(t, "unused", (flags & CUTTER_TRACK_UNUSED) != 0);
         vs_json_add(tracks, t);
     }
     return tracks;
@@ -61,7 +77,10 @@ static void mime_text(const struct cutter_film *film, char *ret, size_t bytes)
     bool sound = film->audio != CUTTER_NO_STREAM;
 
     snprintf(ret, bytes, "video/mp4; codecs=\"%s%s%s\"", film->codecs[film->video],
-             sound ? "," : "", sound ? film->codecs[film->audio] : "");
+             sound ? "," : "",
+             !sound                 ? ""
+             : film->converts_audio ? CUTTER_CONVERTED_CODEC
+                                    : film->codecs[film->audio]);
 }
 
 /* Say why there is no stream. */
@@ -70,12 +89,15 @@ static void trouble_text(const struct cutter_film *film, char *ret, size_t bytes
     const char *video = NULL;
 
     for (uint32_t i = 0; video == NULL && i < film->media.stream_count; i++)
-        if (film->media.streams[i].type == 'v')
+        if (film->media.streams[i].type == 'v' &&
+            (film->tracks[i].flags & CUTTER_TRACK_UNUSED) == 0)
             video = film->media.streams[i].codec;
     if (film->media.container[0] == '\0')
         snprintf(ret, bytes, "This file is not a video.");
     else if (video == NULL)
         snprintf(ret, bytes, "This file has no video track.");
+    else if (strcmp(video, "h264") == 0 && strcmp(film->media.container, "avi") != 0)
+        snprintf(ret, bytes, "The H.264 track of this file has no valid header.");
     else if (strcmp(video, "h264") == 0)
         snprintf(ret, bytes, "This file has no video timestamps.");
     else if (strcmp(video, "vp8") == 0)
@@ -104,6 +126,7 @@ struct vs_json *view_json(const struct view *v, const struct cutter_film *film, 
     vs_json_set_u64(j, "video", film->video);
     if (film->audio != CUTTER_NO_STREAM)
         vs_json_set_u64(j, "audio", film->audio);
+    vs_json_set_bool(j, "converts_audio", film->converts_audio);
     if (id != NULL)
         vs_json_set_text(j, "id", id);
     return j;

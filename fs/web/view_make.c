@@ -39,6 +39,8 @@ int view_make(struct view *v, struct cutter *cutter)
     struct making m = { .view = v };
     struct cutter_view c = { .from_ms = v->from_ms,
                              .audio = v->audio,
+                             .audio_mode = v->audio_mode,
+                             .cause = v->cause,
                              .arg = &m,
                              .read = film_read,
                              .film = film_told,

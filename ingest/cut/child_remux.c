@@ -7,6 +7,7 @@
 /* In a transport stream, larger steps are a new time base. The values are those of ffmpeg. */
 #define REMUX_STEP_FORWARD_US INT64_C(10000000)
 #define REMUX_STEP_BACK_US    INT64_C(100000)
+#define REMUX_AUDIO_GAP_US    INT64_C(300000) /* between two packets; longer than any packet */
 /* Audio that is this far behind the video has a gap. Muxers interleave within 10 s. */
 #define REMUX_AUDIO_LAG_US    INT64_C(12000000)
 #define REMUX_REJECTED_MAX    100 /* packets of one track in a row */
@@ -122,12 +123,15 @@ static int put_video(struct remux *m, AVPacket *p)
 
 static int put_audio(struct remux *m, AVPacket *p)
 {
-    int64_t time_us = place_packet(m, &m->audio, p);
+    int64_t expected_us = m->audio.next_us, time_us = place_packet(m, &m->audio, p);
 
     if (time_us == AV_NOPTS_VALUE)
         return 0;
     if (m->converter != NULL)
         return child_audio_put(m->converter, p, m->first_us, time_us);
+    if (m->stops_at_gap && expected_us != AV_NOPTS_VALUE &&
+        time_us - expected_us > REMUX_AUDIO_GAP_US)
+        m->has_gap = true;
     /* The filter returns one packet for each, or rejects a damaged one. */
     if (m->adts != NULL &&
         (av.av_bsf_send_packet(m->adts, p) < 0 || av.av_bsf_receive_packet(m->adts, p) < 0))

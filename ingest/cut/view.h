@@ -24,7 +24,8 @@
 
 enum cutter_audio_mode {
     CUTTER_AUDIO_COPY, /* convert only a codec that no browser knows in MP4 */
-    /* The same, but fail with -ENODATA where copied audio has a long gap. Browsers stall there. */
+    /* The same, but fail with -ENODATA where copied audio has a gap, at which browsers stall or
+     * lose sync. */
     CUTTER_AUDIO_STRICT,
     CUTTER_AUDIO_CONVERT, /* to stereo AAC, with silence in the gaps */
 };

@@ -119,7 +119,7 @@ def people(b):
     tiles(b, 1)
     check("Live for anna", "", b.run("return document.querySelector('#go-live').checkVisibility()"))
     b.click(".tile")
-    b.click("#share")
+    b.run("document.querySelector('#share').click()")  # It moves while the player's controls arrive.
     link = b.wait("return document.querySelector('#shared input')?.value")
     b.click("#close")
     b.click("#sign-out")

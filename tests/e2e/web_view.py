@@ -115,17 +115,3 @@ with Browser() as b:
     print(f"first picture in a browser that has played before, after {b.wait('return window.picture'):.0f} ms")
     b.click("#close")
     b.wait("return !document.querySelector('#player p[role=status]')")
-
-    play(b, "cinema")
-    b.wait("return window.picture")
-    said = b.run(STATE)["said"]
-    assert said.startswith("This browser cannot play the audio track (Dolby Digital). Open it in"), said
-    b.click("#close")
-    b.wait("return !document.querySelector('#player p[role=status]')")
-
-    play(b, "old")
-    said = b.wait("return document.querySelector('#player p[role=status]').textContent")
-    assert said.startswith("Browsers cannot show MPEG-2 video. Open it in a player such as mpv or VLC: /"), said
-    b.wait("return document.getElementById('video').networkState === HTMLMediaElement.NETWORK_EMPTY")  # nothing is awaited
-    b.click("#close")
-    b.wait("return !document.querySelector('#player p[role=status]')")

@@ -26,7 +26,8 @@ LINES_MAX_H, LINES_MAX_C, LINES_MAX_MAIN, LINES_MAX_FUNCTION, COLUMNS_MAX = 200,
 LIBRARIES = {
     "rocksdb/": "rocksdb", "curl/": "curl", "microhttpd": "microhttpd", "cJSON": "cjson",
     "cjson/": "cjson", "isa-l": "isa-l", "openssl/": "openssl", "libavformat/": "libav",
-    "libavcodec/": "libav", "libavutil/": "libav", "seccomp": "seccomp", "linux/landlock": "seccomp",
+    "libavcodec/": "libav", "libavutil/": "libav", "libswresample/": "libav",
+    "seccomp": "seccomp", "linux/landlock": "seccomp",
     "fuse": "fuse", "gnutls/": "gnutls", "uthash": "uthash",
 }
 # What a pure file may include from the system: no sockets, files, threads, clock.

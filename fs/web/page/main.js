@@ -3,7 +3,8 @@
 import { showFilm, showFolder, showSearch, currentFolder } from "./library.js";
 import { showLive, hideLive, watchHealth } from "./live.js";
 import { decodePath, folderLink, folderOf, videoInAddress } from "./path.js";
-import { currentPath, followAddress, setViewer } from "./player.js";
+import { currentPath, followAddress } from "./player.js";
+import { setViewer } from "./position.js";
 import { mountShare } from "./share.js";
 import { ask } from "./text.js";
 import { mountUploads } from "./upload.js";

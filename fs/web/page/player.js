@@ -1,21 +1,18 @@
-// Plays a film in a dialog: directly if the browser knows its format, else through view.js.
+// The player's dialog and its URL. playback.js plays the video in it.
 import { encodePath, folderLink, folderOf, nameOf, readable, videoInAddress, videoLink, withExactPath } from "./path.js";
+import { Playback } from "./playback.js";
 import { address, ask, bytes, count, duration, make, redundancyMeaning } from "./text.js";
-import { openView } from "./view.js";
 
 const dialog = document.getElementById("player");
 const video = document.getElementById("video");
 const download = document.getElementById("download");
-const trouble = document.getElementById("trouble");
-const direct = /\.(mp4|m4v|mov|webm|ogv|mp3|m4a|ogg|oga|opus|flac|wav)$/i;
-const other = /\.(mkv|avi|ts|m2ts|mts|mpg|mpeg|vob|flv|3gp|wmv|asf|divx|ogm|rm|rmvb)$/i;
+const playable = /\.(mp4|m4v|mov|webm|ogv|mp3|m4a|ogg|oga|opus|flac|wav|mkv|avi|ts|m2ts|mts|mpg|mpeg|vob|flv|3gp|wmv|asf|divx|ogm|rm|rmvb)$/i;
 const KEEP_MS = 30000; // The server closes a film after a few minutes without a request.
 const PAUSE_MS = 600000; // After so long a pause it may.
-let view = null;
+let playback = null;
 let session = ""; // names this viewing to the server, which keeps the film open for it, and counts one view
 let film = null;
 let pausedSince = Infinity;
-let viewer = "";
 let leaving = null; // while history.back() is under way: resolves when it is done
 
 // The first sound makes a browser start another process, which the first film would wait for. So it plays in silence
@@ -27,20 +24,10 @@ silence.src = URL.createObjectURL(new Blob([Uint8Array.from(
   atob("UklGRiwAAABXQVZFZm10IBAAAAABAAEAQB8AAEAfAAABAAgAZGF0YQgAAACAgICAgICAgA=="), (c) => c.charCodeAt(0))]));
 
 /** Whether a file is a film or sound by its name. A film that has just come has no other description yet. */
-export const isPlayable = (name) => direct.test(name) || other.test(name);
+export const isPlayable = (name) => playable.test(name);
 
 /** The path of the film that is shown. */
 export const currentPath = () => film?.path ?? "";
-
-/** Name the user who is signed in. */
-export function setViewer(name) {
-  viewer = name;
-}
-
-function showView() {
-  video.removeAttribute("src");
-  view = openView(video, film.path, session);
-}
 
 function showFacts(entry) {
   const facts = {
@@ -95,32 +82,21 @@ function show(entry) {
   stop(); // The close event of the film before this one may still be on its way.
   film = entry;
   document.getElementById("film").textContent = entry.name;
-  trouble.hidden = true;
   document.getElementById("shared").replaceChildren();
   showFacts(entry);
   download.href = address(`/file?path=${encodePath(entry.path)}`);
   download.download = entry.name;
   if (!dialog.open) dialog.showModal();
-  video.focus(); // so that the space bar pauses
   session = Math.random().toString(36).slice(2);
-  if (!direct.test(entry.name)) {
-    showView();
-    return;
-  }
-  video.src = address(`/file?path=${encodePath(entry.path)}&view=${session}`);
-  video.play().catch(() => {}); // a browser may want a click first; its controls are there
+  playback = new Playback(video, document.getElementById("playback"), entry, session, playNext);
+  video.focus(); // so that the space bar pauses
 }
 
-// A known name with an unknown format inside. Only the first attempt is repeated, and only through view.js.
-video.addEventListener("error", () => {
-  if (!film || !video.getAttribute("src")) return;
-  if (view === null) {
-    showView();
-    return;
-  }
-  trouble.textContent = `This browser cannot play the video: ${video.error?.message || "unknown format"}.`;
-  trouble.hidden = false;
-});
+async function playNext(path) {
+  const before = film;
+  const entry = await entryOf(path);
+  if (film === before) play(entry);
+}
 
 function endSession() {
   if (session) navigator.sendBeacon(address(`/file/end?view=${session}`));
@@ -138,11 +114,8 @@ setInterval(() => {
 
 function stop() {
   if (!film) return;
-  view?.close();
-  view = film = null;
-  video.pause();
-  video.removeAttribute("src");
-  video.load(); // ends the download
+  playback.close();
+  playback = film = null;
   endSession();
 }
 dialog.addEventListener("close", () => {

@@ -4,8 +4,8 @@
 // A view is one stream, from a time in the film on. It ends when the viewer jumps elsewhere, when nobody asks for it
 // for a minute, and after an error: then the next one begins where the buffer ends.
 
-import { encodePath } from "./path.js";
-import { address, make } from "./text.js";
+import { address } from "./text.js";
+import { Source } from "./tracks.js";
 
 const AHEAD_S = 30; // the buffer is filled so far ahead
 const START_S = 2; // With so much the browser can begin. It does so sooner if no more comes for a moment.
@@ -19,42 +19,19 @@ fetch(address("/view/ready")).catch(() => {}); // the first film begins sooner t
 /** An error that another attempt would not mend. */
 class Final extends Error {}
 
-const supported = (codecs) => MediaSource.isTypeSupported(`video/mp4; codecs="${codecs}"`);
-
-const elsewhere = (film) => `Open it in a player such as mpv or VLC: ${film.file}`;
-
-function languageName(code) {
-  try {
-    return code ? new Intl.DisplayNames("en", { type: "language" }).of(code) : "";
-  } catch {
-    return code; // It comes from the film, and may be anything.
-  }
-}
-
-/** Show the film at `path` in `video`. `player` names the viewing to the server. close() ends it. */
-export function openView(video, path, player) {
-  const media = new MediaSource();
+/** Show a video in `video`. `query` names the file and its audio track to the server. onWaiting(text) is called while
+ * the server does not respond, and with "" afterwards; onFailure(reason) when nothing more can be played. close() ends it. */
+export function openView(video, query, { audioMode, onWaiting, onFailure }) {
+  const media = new Source();
   const url = URL.createObjectURL(media);
-  const note = document.createElement("p");
-  const sound = make("label");
   let buffer = null; // made for the codecs of the first view
-  let audio = ""; // the track that this browser can play
-  let view = null; // { id, end }: `end` is where its last piece ended in the film, if that is known
+  let view = null; // { id, from, end }: the time that it was opened for, and where its last piece ended, if that is known
+  const gaps = []; // { start, end }: parts of the file without pictures or without sound
   let filmEnd = Infinity;
   let abort = new AbortController();
   let wake = () => {};
-  let isOutdated = false; // the buffer has another sound than the viewer wants
+  let isWaiting = false;
   let closed = false;
-
-  note.setAttribute("role", "status");
-  note.className = "trouble";
-  note.hidden = true;
-  video.after(note, sound);
-
-  function say(text) {
-    note.textContent = text;
-    note.hidden = !text;
-  }
 
   const isPlayable = () => video.readyState >= HTMLMediaElement.HAVE_FUTURE_DATA;
 
@@ -80,61 +57,22 @@ export function openView(video, path, player) {
     view = null;
   }
 
-  async function begin(request) {
+  async function open(from) {
     const mine = abort;
-    const film = await (await ask(request + audio, { signal: null })).json();
-    if (film.trouble) throw new Final(`${film.trouble} ${elsewhere(film)}`);
+    const film = await (await ask(`/view/open?${query}&from=${Math.floor(from)}&audio_mode=${audioMode}`, { signal: null })).json();
+    if (film.trouble) throw new Final(film.trouble);
     if (mine !== abort) {
       end(film.id);
       throw new DOMException("The viewer is elsewhere now.", "AbortError");
     }
-    view = { id: film.id, end: null };
-    return film;
-  }
-
-  /** The tracks whose sound this browser can play beside the film's pictures. */
-  function playableSounds(film) {
-    const pictures = film.tracks[film.video].mime_codec;
-    return film.tracks.filter((t) => t.type === "audio" && t.mime_codec && supported(`${pictures},${t.mime_codec}`));
-  }
-
-  /** Let the viewer choose the sound, if there are several. */
-  function offerSounds(film) {
-    const sounds = playableSounds(film);
-    if (sounds.length < 2) return;
-    const choice = make("select", {}, ...sounds.map((t, i) =>
-      make("option", { value: t.number, textContent: `${i + 1}: ${languageName(t.language)} ${t.codec}`, selected: t.number === film.audio })));
-    choice.addEventListener("change", () => {
-      audio = `&audio=${choice.value}`;
-      isOutdated = true;
-      leave();
-      wake();
-    });
-    sound.replaceChildren("Sound ", choice);
-  }
-
-  function makeBuffer(film) {
-    const silent = film.audio === undefined && film.tracks.find((t) => t.type === "audio");
-    if (!MediaSource.isTypeSupported(film.mime)) {
-      throw new Final(`This browser cannot show ${film.tracks[film.video].codec} video. ${elsewhere(film)}`);
+    view = { id: film.id, from, end: null };
+    if (buffer) {
+      if (media.readyState === "open") buffer.abort(); // forgets a piece whose rest will not come
+      buffer.changeType(film.mime);
+      return;
     }
-    if (silent) say(`This browser cannot play the audio track (${silent.codec}). ${elsewhere(film)}`);
     buffer = media.addSourceBuffer(film.mime);
     if (film.duration_ms) media.duration = film.duration_ms / 1000;
-    audio = `&audio=${film.audio ?? "none"}`;
-    offerSounds(film);
-  }
-
-  async function open(from) {
-    const request = `/view/open?path=${encodePath(path)}&from=${Math.floor(from)}&player=${player}`;
-    let film = await begin(request);
-    if (!buffer && !MediaSource.isTypeSupported(film.mime)) {
-      audio = `&audio=${playableSounds(film)[0]?.number ?? "none"}`;
-      leave();
-      film = await begin(request);
-    }
-    if (buffer) buffer.changeType(film.mime); // This also forgets a piece whose rest will not come.
-    else makeBuffer(film);
   }
 
   // ---- the buffer ----
@@ -175,7 +113,12 @@ export function openView(video, path, player) {
       }
     }
     const grown = ranges().find((r) => !before.some((b) => b.end === r.end));
-    if (view && grown) view.end = grown.end;
+    if (!view || !grown) return;
+    for (const { start } of ranges()) {
+      const reached = Math.max(view.from, view.end ?? 0, ...ranges().map((r) => r.end).filter((time) => time < start));
+      if (start > reached && start <= grown.start && !before.some((b) => b.start === start)) gaps.push({ start: reached, end: start });
+    }
+    view.end = grown.end;
   }
 
   // ---- playing ----
@@ -189,18 +132,19 @@ export function openView(video, path, player) {
 
   /** Fetch the next piece, if the buffer needs one. */
   async function step() {
-    if (isOutdated) {
-      isOutdated = false;
-      await change(() => buffer.remove(0, Infinity));
-    }
     const now = video.currentTime;
     const range = rangeAt(now);
-    const next = ranges().find((r) => r.start > now && r.start - now <= GAP_S);
-    if (!range && next) {
+    const isCovered = (time) => view && time >= view.from - GAP_S && time <= Math.max(view.from, view.end ?? 0) + GAP_S;
+    // At a gap the browser would wait for ever.
+    const next = ranges().find((r) => r.start > now && r.start !== range?.start);
+    const isGap = next && (range ? !isPlayable() && !video.seeking && range.end - now < GAP_S : true)
+      && (next.start - now <= GAP_S || gaps.some((gap) => gap.end === next.start && gap.start - GAP_S <= now));
+    if (isGap) {
       video.currentTime = next.start + 0.001;
       return;
     }
-    const from = range ? range.end : now;
+    let from = range ? range.end : now;
+    for (const gap of gaps) if (gap.start - GAP_S <= from && from <= gap.end) from = rangeAt(gap.end)?.end ?? from;
     if ((range && from - now >= AHEAD_S) || from >= filmEnd) {
       // An append since then has opened the stream again, and at its end the browser would wait for more.
       if (from >= filmEnd && media.readyState === "open") media.endOfStream();
@@ -208,7 +152,7 @@ export function openView(video, path, player) {
       return;
     }
     if (range && from - now >= START_S && !isPlayable()) await somethingMoved(START_MS);
-    if (view && view.end !== null && Math.abs(view.end - from) > GAP_S) leave();
+    if (view && !isCovered(from)) leave();
     if (!view) await open(from);
     const answer = await ask(`/view/next?id=${view.id}`);
     if (answer.status !== 204) {
@@ -223,25 +167,28 @@ export function openView(video, path, player) {
     while (!closed) {
       try {
         await step();
-        if (buffer && note.dataset.waiting) {
-          delete note.dataset.waiting;
-          say("");
-        }
+        if (isWaiting) onWaiting("");
+        isWaiting = false;
       } catch (error) {
         if (closed || error.name === "AbortError") continue;
         leave();
-        if (error instanceof Final || video.error) {
-          say(error.message);
-          if (!buffer) { // The browser would go on to show that it waits.
-            video.removeAttribute("src");
-            video.load();
-          }
+        if (error.code === "audio-gap") { // Conversion fills it with silence.
+          audioMode = "convert";
+          continue;
+        }
+        if (video.error) return; // The element's error event reports it.
+        if (error instanceof Final || error.name === "NotSupportedError") {
+          const time = video.currentTime;
+          // What is buffered is played first. After a seek, another part of the file may be readable.
+          while (!closed && rangeAt(time) && rangeAt(video.currentTime)?.end - video.currentTime > GAP_S) await somethingMoved();
+          if (closed || (rangeAt(time) && !rangeAt(video.currentTime))) continue;
+          onFailure(error.message);
           return;
         }
         if (error.code === "ended") continue;
         if (!isPlayable()) {
-          note.dataset.waiting = "yes";
-          say(`Waiting for the video: ${error.message}`);
+          isWaiting = true;
+          onWaiting(`Waiting for the video: ${error.message}`);
         }
         await somethingMoved(RETRY_MS);
       }
@@ -265,18 +212,18 @@ export function openView(video, path, player) {
     video.removeEventListener("seeking", seeking);
     video.removeEventListener("timeupdate", moved);
     video.removeEventListener("canplay", moved);
+    video.removeEventListener("waiting", moved);
     removeEventListener("pagehide", close);
     URL.revokeObjectURL(url);
-    note.remove();
-    sound.remove();
   }
 
   video.addEventListener("seeking", seeking);
   video.addEventListener("timeupdate", moved);
   video.addEventListener("canplay", moved);
+  video.addEventListener("waiting", moved);
   addEventListener("pagehide", close);
   media.addEventListener("sourceopen", run, { once: true });
+  video.disableRemotePlayback = !window.MediaSource; // ManagedMediaSource requires it.
   video.src = url;
-  video.play().catch(() => {}); // a browser may want a click first
   return { close };
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # An MKV plays in a real Chromium, which cannot open it: it begins at once, seeks, goes on without a storage directory
-# and after a pause of the server. A film that no browser can show says so.
+# and after a pause of the server.
 . "$(dirname "$0")/../lib.sh"
 
 for program in chromium chromedriver; do
@@ -20,8 +20,6 @@ vs_mount
 make_film "$WORK/film.mkv" ffmpeg -nostdin -v error -f lavfi -i testsrc2=size=320x180:rate=15:duration=160 -f lavfi -i sine=duration=160 \
     -map 0 -map 1 -map 1 -metadata:s:a:1 language=fra -vf noise=alls=30:allf=t -c:v libx264 -preset veryfast -b:v 1500k -g 30 -c:a aac
 cp "$WORK/film.mkv" "$MNT/"
-cp "$(make_video mpg small)" "$MNT/old.mpg"
-ffmpeg -nostdin -v error -i "$(make_video mkv small)" -c:v copy -c:a ac3 "$MNT/cinema.mkv"
 serve
 
 mkfifo "$WORK/commands" "$WORK/commands.done"

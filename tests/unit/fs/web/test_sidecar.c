@@ -27,12 +27,15 @@ static void only_known_tags_match_strictly(void **state)
         { "a.b/Video.en.txt", false, false, "en" },
         { "a.b/Vid", false, false, "" },
     };
+    char language[SIDECAR_LANGUAGE_BYTES];
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         assert_int_equal(sidecar_matches("a.b/Video.mkv", cases[i].path), cases[i].matches);
         assert_int_equal(sidecar_matches_strictly("a.b/Video.mkv", cases[i].path),
                          cases[i].strictly);
+        sidecar_language(cases[i].path, language);
+        assert_string_equal(language, cases[i].language);
     }
 }
 

@@ -92,7 +92,7 @@ static void a_child_that_dies_is_said_after_its_last_byte(void **state)
     assert_int_equal(a.body_bytes, PIECE_BYTES);
     raw_answer_close(&a);
     assert_int_equal(next(id, &a), 500);
-    assert_non_null(strstr(a.body, "open it in a player"));
+    assert_non_null(strstr(a.body, "the parser process has crashed"));
     raw_answer_close(&a);
 }
 

@@ -56,8 +56,8 @@ static void a_film_without_a_stream_says_why(void **state)
     static const char *const cases[][2] = {
         { "mpeg4", "Browsers cannot show MPEG-4 (DivX, Xvid) video." },
         { "wmv3", "Browsers cannot show Windows Media video." },
-        { "theora", "Browsers cannot show theora video." },
-        { "h264", "This file has no video timestamps." },
+        { "theora", "Browsers cannot show Theora video." },
+        { "h264", "The H.264 track of this file has no valid header." },
     };
 
     (void)state;

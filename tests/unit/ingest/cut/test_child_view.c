@@ -6,6 +6,7 @@
 #include "ingest/cut/view.h"
 #include "tests/support/cutter_rig.h"
 #include "tests/support/made_file.h"
+#include <errno.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -23,6 +24,7 @@ struct watched {
     FILE *film, *stream;
     char video[MP4_CODEC_BYTES], audio[MP4_CODEC_BYTES];
     uint64_t duration_ms;
+    int status;
 };
 
 static int64_t on_read(void *arg, uint64_t offset, void *dst, size_t len)
@@ -80,11 +82,13 @@ static void make_film(char film[MADE_FILE_BYTES], const char *name, const char *
     made_file(film, name, command);
 }
 
-static struct watched watch(const struct cutter_rig *f, const char *film, uint32_t from_ms)
+static struct watched watch_with(const struct cutter_rig *f, const char *film, uint32_t from_ms,
+                                 enum cutter_audio_mode mode)
 {
     struct watched w = { .duration_ms = 0 };
     struct cutter_view v = { .from_ms = from_ms,
                              .audio = CUTTER_BEST_STREAM,
+                             .audio_mode = mode,
                              .arg = &w,
                              .read = on_read,
                              .film = on_film,
@@ -97,16 +101,24 @@ static struct watched watch(const struct cutter_rig *f, const char *film, uint32
     assert_true(w.film != NULL && w.stream != NULL);
     fseek(w.film, 0, SEEK_END);
     v.file_bytes = (uint64_t)ftell(w.film);
-    assert_int_equal(cutter_view(f->cutter, &v), 0);
+    w.status = cutter_view(f->cutter, &v);
     fclose(w.film);
     fclose(w.stream);
+    return w;
+}
+
+static struct watched watch(const struct cutter_rig *f, const char *film, uint32_t from_ms)
+{
+    struct watched w = watch_with(f, film, from_ms, CUTTER_AUDIO_COPY);
+
+    assert_int_equal(w.status, 0);
     return w;
 }
 
 /* The number of pictures in the stream, and the time of the first one. */
 static unsigned pictures(const struct cutter_rig *f, double *ret_first)
 {
-    char said[PICTURES * 16];
+    char said[3 * PICTURES * 16];
     unsigned n = 0;
 
     run(f,
@@ -180,12 +192,101 @@ static void a_film_that_no_browser_knows_gives_no_stream(void **state)
     }
 }
 
+#define SMALL_SOURCE "ffmpeg -nostdin -v error -f lavfi -i testsrc2=size=64x48:rate=25:duration=6 "
+#define SMALL_CODECS "-c:v libx264 -preset ultrafast -g 25 "
+
+static void assert_stream(const struct cutter_rig *f, const char *command, const char *expected)
+{
+    char said[512];
+
+    run(f, command, said, sizeof(said));
+    if (strstr(said, expected) == NULL)
+        fail_msg("'%s' is not in: %s", expected, said);
+}
+
+static void what_affects_the_display_is_kept(void **state)
+{
+    static const char *const probe =
+        "ffprobe -v error -select_streams v -of compact -show_entries "
+        "stream=sample_aspect_ratio,color_transfer:stream_side_data=rotation %s/stream.mp4";
+    const struct cutter_rig *f = *state;
+    char film[MADE_FILE_BYTES];
+
+    /* Copying sets these in the container alone. FFmpeg 7 has another option for the rotation. */
+    made_file(film, "wide.mkv",
+              SMALL_SOURCE SMALL_CODECS
+              "-f matroska - | ffmpeg -v error -i - -c copy -aspect 8:3 "
+              "-color_primaries bt2020 -color_trc smpte2084 -colorspace bt2020nc \"$1\"");
+    watch(f, film, 0);
+    assert_stream(f, probe, "sample_aspect_ratio=2:1");
+    assert_stream(f, "grep -ac colrnclx %s/stream.mp4", "1");
+    made_file(
+        film, "upright.mp4",
+        "o='-i - -metadata:s:v rotate=90'; ! ffmpeg -v error -h full | grep -q display_rotation || "
+        "o='-display_rotation 90 -i -'; " SMALL_SOURCE SMALL_CODECS
+        "-f matroska - | ffmpeg -v error $o -c copy \"$1\"");
+    watch(f, film, 0);
+    assert_stream(f, probe, "rotation=90");
+}
+
+static void joined_recordings_play_one_after_the_other(void **state)
+{
+    const struct cutter_rig *f = *state;
+    char film[MADE_FILE_BYTES], last[32];
+    double first;
+
+    made_file(film, "joined.ts",
+              "for i in 1 2; do " SMALL_SOURCE "-f lavfi -i sine=duration=6 " SMALL_CODECS
+              "-c:a aac -f mpegts -; done >\"$1\"");
+    watch(f, film, 0);
+    assert_int_equal(pictures(f, &first), 2 * PICTURES);
+    run(f,
+        "ffprobe -v error -select_streams v -show_entries packet=pts_time -of default=nw=1:nk=1 "
+        "%s/stream.mp4 | tail -n 1",
+        last, sizeof(last));
+    assert_in_range((unsigned)(1000 * strtod(last, NULL)), 11900, 12100);
+}
+
+/* The tone is missing from second 2 to 4, and must be so in the output too, wherever it begins. */
+static void converted_audio_keeps_its_times(void **state)
+{
+    static const char *const codecs[] = { "ac3 -ac 6", "dca -strict -2", "pcm_s16le -ar 22050",
+                                          "aac" };
+    const struct cutter_rig *f = *state;
+    char film[MADE_FILE_BYTES], command[512], said[64], *end;
+
+    for (size_t i = 0; i < sizeof(codecs) / sizeof(codecs[0]); i++) {
+        snprintf(command, sizeof(command),
+                 SMALL_SOURCE
+                 "-f lavfi -i sine=duration=6 -af \"aselect='not(between(t,2,4))'\" " SMALL_CODECS
+                 "-c:a %s \"$1\"",
+                 codecs[i]);
+        made_file(film, "gap.mkv", command);
+        assert_int_equal(watch_with(f, film, 1000 * (i % 2), CUTTER_AUDIO_CONVERT).status, 0);
+        assert_stream(f,
+                      "ffprobe -v error -select_streams a -of csv=p=0 -show_entries "
+                      "stream=codec_name,channels %s/stream.mp4",
+                      "aac,2");
+        run(f,
+            "ffmpeg -nostdin -copyts -i %s/stream.mp4 -vn -af silencedetect=d=1 -f null - 2>&1 | "
+            "sed -n 's/.*silence_\\(start\\|end\\): \\([0-9.]*\\).*/\\2/p'",
+            said, sizeof(said));
+        assert_in_range((unsigned)(1000 * strtod(said, &end)), 1900, 2120);
+        assert_in_range((unsigned)(1000 * strtod(end, NULL)), 3900, 4120);
+    }
+    assert_int_equal(watch_with(f, film, 0, CUTTER_AUDIO_STRICT).status, -ENODATA);
+    watch(f, film, 0);
+}
+
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_view_begins_at_the_keyframe_before),
         cmocka_unit_test(sound_that_browsers_know_is_preferred),
         cmocka_unit_test(a_film_that_no_browser_knows_gives_no_stream),
+        cmocka_unit_test(what_affects_the_display_is_kept),
+        cmocka_unit_test(joined_recordings_play_one_after_the_other),
+        cmocka_unit_test(converted_audio_keeps_its_times),
     };
 
     if (argc > 1 && strcmp(argv[1], "--cutter") == 0)

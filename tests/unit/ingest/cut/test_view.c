@@ -28,6 +28,9 @@ enum behaviour {
     ASKS_FOR_TOO_MUCH,
     NAMES_A_CODEC_WITH_QUOTES,
     NAMES_A_MISSING_STREAM,
+    SENDS_A_CUE,
+    FAILS,
+    FAILS_AT_LENGTH,
     ENDS_WELL,
     SENDS_NO_VIDEO,
     READS_BEYOND_THE_END,
@@ -70,7 +73,9 @@ static int on_piece(void *arg, const void *bytes, size_t len)
 
 static int view(struct cutter *c, enum behaviour b, struct seen *s)
 {
+    char cause[CUTTER_CAUSE_BYTES];
     const struct cutter_view v = { .file_bytes = 1000,
+                                   .cause = cause,
                                    .from_ms = b,
                                    .audio = CUTTER_BEST_STREAM,
                                    .arg = s,
@@ -97,6 +102,9 @@ static void a_bad_child_ends_its_view(void **state)
         { ASKS_FOR_TOO_MUCH, -VS_ECORRUPT, 1, 0 },
         { NAMES_A_CODEC_WITH_QUOTES, -VS_ECORRUPT, 0, 0 },
         { NAMES_A_MISSING_STREAM, -VS_ECORRUPT, 0, 0 },
+        { SENDS_A_CUE, -VS_ECORRUPT, 1, 0 },
+        { FAILS, -EMEDIUMTYPE, 1, 0 },
+        { FAILS_AT_LENGTH, -VS_ECORRUPT, 1, 0 },
         { ENDS_WELL, 0, 1, 1 },
         { SENDS_NO_VIDEO, 0, 1, 0 },
         { READS_BEYOND_THE_END, 0, 1, 0 },
@@ -169,6 +177,10 @@ static int behave(const char *format)
         send_film("avc1.640028", 0);
     else if (b == SENDS_A_KEYFRAME)
         child_send(CUTTER_KEYFRAME, bytes, 20);
+    else if (b == SENDS_A_CUE)
+        child_send(CUTTER_CUE, bytes, 20);
+    else if (b == FAILS || b == FAILS_AT_LENGTH)
+        child_send(CUTTER_FAILED, bytes, b == FAILS ? CUTTER_CAUSE_BYTES : CUTTER_CAUSE_BYTES + 1);
     else if (b == ASKS_FOR_TOO_MUCH)
         send_read(0, CUTTER_READ_BYTES_MAX + 1);
     else if (b == READS_BEYOND_THE_END)

@@ -1,0 +1,120 @@
+/* Stream links: URLs for players such as VLC and mpv, which have no session cookie.
+ *
+ *   POST /api/stream-link?path=                             makes one
+ *   GET  /stream/NAME?path=&link=UNTIL-SIGNATURE&user=NAME  the file (fs/web/file.c)
+ *
+ * A user's link is signed like a share link (fs/web/film_link.h), but with a key derived from the
+ * user's name and password hash. So it is valid for nothing else, and ends with the user's access.
+ * The holder of a share link gets that same link, without `user`. Failure mode: 401.
+ *
+ * Threads: any. */
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
+#include "fs/web/film_link.h"
+#include "fs/web/people_impl.h"
+#include "fs/web/web.h"
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#define STREAM_LINK_VALID_S INT64_C(86400)
+
+static int64_t now_s(void)
+{
+    return vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
+}
+
+/* The key of a user's stream links; that of share links if `name` is NULL. */
+static int signing_key(struct people *p, const char *name, uint8_t ret[SECRET_BYTES])
+{
+    /* The text that a share link signs begins with a digit, so none can equal this. */
+    struct {
+        char purpose[8], name[USER_NAME_BYTES];
+        uint8_t hash[SECRET_BYTES];
+    } input = { .purpose = "stream" };
+    const struct user *user;
+    VS_LOCK_SCOPE(&p->lock);
+
+    people_refresh_locked(p);
+    if (p->users.count == 0)
+        return -EACCES;
+    if (name == NULL) {
+        memcpy(ret, p->users.link_key, SECRET_BYTES);
+        return 0;
+    }
+    user = users_find(&p->users, name);
+    if (user == NULL)
+        return -EACCES;
+    snprintf(input.name, sizeof(input.name), "%s", user->name);
+    memcpy(input.hash, user->hash, sizeof(input.hash));
+    return secret_sign(p->users.link_key, &input, sizeof(input), ret);
+}
+
+void people_with_stream_link(struct http_req *q)
+{
+    struct people *p = ((struct web *)http_req_arg(q))->people;
+    const char *path = http_req_query(q, "path"), *link = http_req_query(q, "link");
+    uint8_t key[SECRET_BYTES];
+    int64_t until_s;
+
+    if (p == NULL || path == NULL || link == NULL ||
+        signing_key(p, http_req_query(q, "user"), key) < 0 ||
+        !film_link_is_valid(key, path, link, now_s(), &until_s))
+        people_who_watch(q);
+}
+
+/* Write the arguments that prove the caller's access to `path`. */
+static int make_proof(struct people *p, const struct person *who, const char *path, int64_t until_s,
+                      char ret[FILM_LINK_BYTES])
+{
+    char link[FILM_LINK_BYTES], name[WEB_PATH_ENCODED_BYTES];
+    uint8_t key[SECRET_BYTES];
+    int r = who->role != 0 || (who->film != NULL && strcmp(who->film, path) == 0) ? 0 : -EACCES;
+
+    if (r == 0)
+        r = signing_key(p, who->role != 0 ? who->name : NULL, key);
+    if (r == 0)
+        r = film_link_make(key, path, until_s, link);
+    if (r < 0)
+        return r;
+    web_path_encode(who->name, name);
+    snprintf(ret, FILM_LINK_BYTES, "%.128s%s%.256s", strrchr(link, '&'),
+             who->role != 0 ? "&user=" : "", name);
+    return 0;
+}
+
+void people_stream_link_run(struct http_req *q)
+{
+    struct people *p = ((struct web *)http_req_arg(q))->people;
+    char path[WEB_PATH_BYTES], encoded[WEB_PATH_ENCODED_BYTES], proof[FILM_LINK_BYTES] = "";
+    VS_AUTO_FREE char *link = NULL;
+    const char *slash;
+    struct person who;
+    struct vs_json *j;
+    int64_t until_s;
+    int r;
+
+    if (!web_get_path(q, path))
+        return;
+    people_find(q, &who);
+    until_s = who.role != 0 ? now_s() + STREAM_LINK_VALID_S : who.link_until_s;
+    r = p != NULL ? make_proof(p, &who, path, until_s, proof) : 0;
+    web_path_encode(path, encoded);
+    slash = strrchr(encoded, '/'); /* Players show the last part of the URL as the title. */
+    if (r == 0 && asprintf(&link, "/stream/%s?path=%s%s", slash != NULL ? slash + 1 : encoded,
+                           encoded, proof) < 0) {
+        link = NULL;
+        r = -ENOMEM;
+    }
+    if (r < 0) {
+        web_reply_error(q, r, path);
+        return;
+    }
+    j = vs_json_object();
+    vs_json_set_text(j, "link", link);
+    if (p != NULL)
+        vs_json_set_u64(j, "until_s", (uint64_t)until_s);
+    http_reply_header(q, "Cache-Control", "no-store");
+    http_reply_json(q, 200, j);
+}
