@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/base/utf8.h"
 #include "common/cluster/identity_update.h"
 #include "fs/machine/apply.h"
 #include "fs/machine/registry.h"
@@ -11,7 +12,7 @@
 #include <string.h>
 #include <time.h>
 
-/* The list is also applied this often, which replaces expired certificates. */
+/* The list is also applied this often, which renews expired certificates. */
 #define REAPPLY_NS (3600 * VS_NS_PER_S)
 
 struct agent {
@@ -24,14 +25,21 @@ struct agent {
     char logged[MACHINE_WHY_BYTES];
 };
 
-/* Copy as much of a sentence as the list accepts. */
+/* The list accepts only printable UTF-8, and a path may have any bytes. */
 static void set_error(struct machine_disk *disk, const char *sentence)
 {
-    size_t len = strnlen(sentence, sizeof(disk->error) - 1);
+    size_t len = (size_t)snprintf(disk->error, sizeof(disk->error), "%.*s",
+                                  (int)sizeof(disk->error) - 1, sentence);
 
-    while (((unsigned char)sentence[len] & 0xc0) == 0x80) /* inside a UTF-8 character */
-        len--;
-    snprintf(disk->error, sizeof(disk->error), "%.*s", (int)len, sentence);
+    for (size_t at = 0, n; at < len; at += n) {
+        uint32_t code;
+
+        n = vs_utf8_char((const uint8_t *)disk->error + at, len - at, &code);
+        if (n == 0 || code < ' ' || code == 0x7f) {
+            disk->error[at] = '?';
+            n = 1;
+        }
+    }
 }
 
 static int check_disks(void *arg, struct machine_list *list, char why[MACHINE_WHY_BYTES])

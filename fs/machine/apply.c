@@ -5,6 +5,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/cluster/ca.h"
+#include "common/cluster/x509.h"
 #include "fs/machine/directory.h"
 #include "fs/machine/units.h"
 #include "node/s3/place.h"
@@ -12,6 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#define EXPIRING_S 86400
 /* MANAGED tells these files from those that were written by hand. */
 #define CONF_HEADER                                                                                \
     "# vstack-agent maintains this file. Add options with a line EXTRA_OPTIONS=...\n"              \
@@ -56,8 +58,34 @@ int machine_certify_client(const struct machine_local *local, char why[MACHINE_W
                              dir, why);
 }
 
-/* A daemon renews its own certificate, unless the machine was off until that had expired. The
- * directory is then replaced: root must not write in one that belongs to the daemon's user. */
+/* Sign the daemon's key again. The certificate is renamed into place, because root must not write
+ * in a directory that belongs to the daemon's user. */
+static int renew_daemon(const char *name, const char *dir, char *why)
+{
+    char ca[MACHINE_PATH_BYTES], staged[MACHINE_PATH_BYTES], target[MACHINE_PATH_BYTES + 16];
+    VS_AUTO_FREE char *request = NULL, *cert = NULL;
+    char *key = NULL;
+    int r = cluster_ca_text(dir, "own.key", &key);
+
+    if (r == 0)
+        r = x509_request(key, &request);
+    x509_key_free(key);
+    if (r < 0)
+        return vs_explain(r, why, MACHINE_WHY_BYTES,
+                          "cannot use %.300s/own.key: %s; delete that directory", dir,
+                          vs_err_text(r));
+    r = cluster_ca_sign(machine_config_path(ca, "tls"), name, request, "", now_s(),
+                        CLUSTER_CA_MEMBER_S, &cert, why);
+    if (r == 0)
+        r = machine_save_text(machine_config_path(staged, "tls/renewed.crt"), cert, 0644, why);
+    snprintf(target, sizeof(target), "%s/own.crt", dir);
+    if (r == 0 && rename(staged, target) < 0)
+        r = vs_explain(-errno, why, MACHINE_WHY_BYTES, "cannot replace %.300s: %s", target,
+                       strerror(errno));
+    return r;
+}
+
+/* A daemon renews its own certificate, but cannot if the machine was off until that had expired. */
 static int certify_daemon(const struct daemon *d, const char *dir, char *why)
 {
     char ca[MACHINE_PATH_BYTES], name[HTTP_MEMBER_BYTES], created[CLUSTER_CA_PATH_BYTES];
@@ -65,14 +93,13 @@ static int certify_daemon(const struct daemon *d, const char *dir, char *why)
     struct http_member member;
     int r = 0;
 
-    if (cluster_ca_text(dir, "own.crt", &cert) < 0 || http_member_read(cert, &member) < 0 ||
-        member.ends_s <= now_s()) {
-        snprintf(name, sizeof(name), "%s/%s", d->role, d->id);
-        r = directory_remove(dir, why);
-        if (r == 0)
-            r = cluster_ca_member(machine_config_path(ca, "tls"), name, now_s(),
-                                  CLUSTER_CA_MEMBER_S, created, why);
-    }
+    snprintf(name, sizeof(name), "%s/%s", d->role, d->id);
+    if (access(dir, F_OK) < 0)
+        r = cluster_ca_member(machine_config_path(ca, "tls"), name, now_s(), CLUSTER_CA_MEMBER_S,
+                              created, why);
+    else if (cluster_ca_text(dir, "own.crt", &cert) < 0 || http_member_read(cert, &member) < 0 ||
+             member.ends_s <= now_s() + EXPIRING_S)
+        r = renew_daemon(name, dir, why);
     return r < 0 || directory_is_given(dir) ? r : directory_give(dir, why);
 }
 
@@ -110,9 +137,9 @@ static int start_daemon(const struct apply *a, const struct daemon *d, char *why
              strchr(a->self->address, ':') != NULL ? "[::]" : "0.0.0.0", d->port);
     vs_id_to_text(&a->file.cluster, cluster);
     snprintf(options, sizeof(options), "--cluster %s --tls %s %s", cluster, tls, d->options);
-    r = certify_daemon(d, tls, why);
-    if (r == 0 && !is_managed(d->role, d->id))
-        r = prepare_daemon(d, unit, conf, why);
+    r = is_managed(d->role, d->id) ? 0 : prepare_daemon(d, unit, conf, why);
+    if (r == 0)
+        r = certify_daemon(d, tls, why);
     if (r == 0)
         r = unit_set(conf, settings, why);
     return r < 0 ? r : unit_activate(unit, conf, d->state, why);

@@ -165,8 +165,11 @@ int unit_start(const char *unit, char why[MACHINE_WHY_BYTES])
     char match[UNIT_NAME_BYTES + 32], output[OUTPUT_BYTES];
     const char *const argv[] = { "journalctl",   "--quiet", "--lines=1", "--priority=err",
                                  "--output=cat", match,     NULL };
-    int r = unit_control("start", NULL, unit, why);
+    int r = unit_control("enable", NULL, unit, why); /* Removing the package disables it. */
 
+    if (r < 0)
+        return r;
+    r = unit_control("start", NULL, unit, why);
     snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s.service", unit);
     if (r < 0 && run(argv, output) == 0 && output[0] != '\0')
         snprintf(why, MACHINE_WHY_BYTES, "%s did not start: %.700s (journalctl -u %s)", unit,
@@ -224,12 +227,16 @@ int unit_activate(const char *unit, const char *conf, const char *state,
     return r < 0 ? r : unit_set(conf, (const char *const[]){ STATE_KEY, state, NULL }, why);
 }
 
-/* ---- directories in homes ---- */
+/* ---- directories that ProtectHome= and PrivateTmp= hide ---- */
 
 bool unit_hides(const char *path)
 {
-    return strncmp(path, "/home/", strlen("/home/")) == 0 ||
-           strncmp(path, "/root/", strlen("/root/")) == 0;
+    static const char *const hidden[] = { "/home/", "/root/", "/tmp/", "/var/tmp/" };
+
+    for (unsigned i = 0; i < sizeof(hidden) / sizeof(hidden[0]); i++)
+        if (strncmp(path, hidden[i], strlen(hidden[i])) == 0)
+            return true;
+    return false;
 }
 
 int unit_expose(const char *unit, const char *path, char why[MACHINE_WHY_BYTES])

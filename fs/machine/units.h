@@ -22,7 +22,7 @@ int unit_set(const char *conf, const char *const pairs[], char why[MACHINE_WHY_B
 
 /* Run `systemctl VERB [FLAG] UNIT`. `flag` may be NULL. */
 int unit_control(const char *verb, const char *flag, const char *unit, char why[MACHINE_WHY_BYTES]);
-/* Start a unit and wait until it is ready. On failure `why` quotes its log. */
+/* Enable and start a unit, and wait until it is ready. On failure `why` quotes its log. */
 int unit_start(const char *unit, char why[MACHINE_WHY_BYTES]);
 /* Return whether the definition of the unit, with its drop-ins, contains `text`. */
 bool unit_mentions(const char *unit, const char *text);
@@ -34,7 +34,7 @@ bool unit_was_started(const char *unit, const char *data);
 int unit_activate(const char *unit, const char *conf, const char *state,
                   char why[MACHINE_WHY_BYTES]);
 
-/* Return whether `path` is in a home directory, which the units of nodes and replicas hide. */
+/* Return whether `path` is in a home or temporary directory, which the daemons' units hide. */
 bool unit_hides(const char *path);
 /* Write a drop-in that shows `path` to the unit, or remove that drop-in if `path` is NULL. */
 int unit_expose(const char *unit, const char *path, char why[MACHINE_WHY_BYTES]);
