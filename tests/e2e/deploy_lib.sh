@@ -85,6 +85,7 @@ dp_join() {
 
 dp_cluster() {
     local name
+    [ ! -d "$WORK/load" ] || touch "$WORK/load/stop" # deploy_load_lib.sh
     for name in alpha beta gamma; do dp_machine $name; done
     dp_setup alpha
     dp_join beta --no-mount
@@ -126,6 +127,19 @@ dp_power_on() {
     dp_on "$1" systemctl boot
 }
 
+# dp_interrupt NAME N ARGUMENT...: run vstackfs there, and cut the power at its Nth rename. Fails if it finishes first.
+# Its output is in $WORK/out.
+dp_interrupt() {
+    local calls=rename,renameat,renameat2 status=0
+    command -v strace >/dev/null || skip "strace is missing"
+    { dp_on "$1" strace -o /dev/null -e trace=$calls -e "inject=$calls:signal=KILL:when=$2" \
+        vstackfs "${@:3}" >"$WORK/out" 2>&1; } 2>/dev/null || status=$?
+    [ $status -ne 0 ] || return 1
+    [ $status -eq 137 ] || fail "$3, to be interrupted at rename $2: $(cat "$WORK/out")"
+    dp_power_off "$1"
+    dp_power_on "$1"
+}
+
 # dp_await_mount NAME: after dp_power_on.
 dp_await_mount() {
     await "$PATIENCE_S" test -d "$CASE_DIR/$1/mnt/inbox"
@@ -133,6 +147,7 @@ dp_await_mount() {
 
 at_exit() {
     local name
+    [ ! -d "$WORK/load" ] || touch "$WORK/load/stop" # deploy_load_lib.sh
     for name in "${DP_MACHINES[@]}"; do
         dp_power_off "$name"
         # shellcheck disable=SC2154  # on_exit has set it

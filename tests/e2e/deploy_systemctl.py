@@ -5,6 +5,7 @@ It runs the commands of the package's units with the settings in $VSTACK_CONFIG_
 Beside that directory, units/ has for each unit: UNIT.log, UNIT.enabled, and while it runs UNIT.pid and UNIT.ready.
 `boot` starts the enabled units, and `kill-all` kills all processes."""
 
+import contextlib
 import fcntl
 import os
 import select
@@ -67,7 +68,7 @@ def command(unit):
 def run_once(unit, notify, stopping):
     """Returns the exit status."""
     arguments, conf = command(unit)
-    child = subprocess.Popen(arguments, env={**os.environ, **conf, "NOTIFY_SOCKET": "@" + unit})
+    child = subprocess.Popen(arguments, close_fds=False, env={**os.environ, **conf, "NOTIFY_SOCKET": "@" + unit})
     ended = os.pidfd_open(child.pid)
     sources = [notify, ended, stopping]
     if unit == "vstack-agent":
@@ -99,31 +100,34 @@ def supervise(unit):
 
 
 def leader(unit):
-    """The pid of the unit's supervisor, which holds a lock on UNIT.running, or None."""
+    """The pid of the unit's supervisor, or None. All processes of the unit hold a lock on UNIT.running."""
     with open(path(unit, "running"), "a") as f:
-        try:
-            fcntl.flock(f, fcntl.LOCK_SH | fcntl.LOCK_NB)
-            return None
-        except BlockingIOError:
-            with open(path(unit, "pid")) as pid:
-                return int(pid.read())
+        while True:
+            try:
+                fcntl.flock(f, fcntl.LOCK_SH | fcntl.LOCK_NB)
+                return None
+            except BlockingIOError:
+                with contextlib.suppress(FileNotFoundError), open(path(unit, "pid")) as pid:
+                    return int(pid.read())
+            time.sleep(0.02)
 
 
 def start(unit):
     if leader(unit):
         return
-    remove(unit, "ready", "failed")
+    remove(unit, "ready", "failed", "pid")
     with open(path(unit, "running"), "a") as running, open(path(unit, "log"), "a") as log:
         fcntl.flock(running, fcntl.LOCK_EX)
         signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
-        child = subprocess.Popen([sys.executable, "-S", __file__, "supervise", unit], stdin=subprocess.DEVNULL,
-                                 stdout=log, stderr=log, pass_fds=[running.fileno()], start_new_session=True, cwd="/")
-        write(unit, "pid", str(child.pid))
+        subprocess.Popen([sys.executable, "-S", __file__, "supervise", unit], stdin=subprocess.DEVNULL, stdout=log,
+                         stderr=log, pass_fds=[running.fileno()], start_new_session=True, cwd="/",
+                         preexec_fn=lambda: write(unit, "pid", str(os.getpid())))
 
 
 def stop(unit, send=os.kill, number=signal.SIGTERM):
     if pid := leader(unit):
-        send(pid, number)
+        with contextlib.suppress(ProcessLookupError):
+            send(pid, number)
     while leader(unit):
         time.sleep(0.02)
 
@@ -164,7 +168,8 @@ def main(verb, *arguments):
         for unit in units_with("enabled"):
             control("start", unit, ["--no-block"])
     elif verb == "kill-all":
-        for unit in sorted(units_with("pid"), key=lambda name: name != "vstack-agent"):
+        stop("vstack-agent", os.killpg, signal.SIGKILL)  # first, because it starts units
+        for unit in units_with("running"):
             stop(unit, os.killpg, signal.SIGKILL)
     else:
         control(verb, arguments[-1], arguments[:-1])

@@ -16,6 +16,7 @@ dp_typed delta "## Add a client"
 dp_typed delta "## Check the cluster"
 at_most "commands of the setup" "$(sed '/^## Check the cluster/,$d' "$WORK/DEPLOYMENT.md" | grep '^\$ ' | grep -o vstackfs | wc -l)" 8
 dp_on delta cmp /case/video /mnt/videos/video
+await "$PATIENCE_S" dp_status_is delta .tolerates.machines 1
 
 # ---- privileges and ports ----
 for unit in vstack-meta@2 vstack-node@n3; do

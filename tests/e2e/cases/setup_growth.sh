@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# An encrypted, embedded library becomes a cluster in place, and grows to three machines with three replicas.
+# An encrypted, embedded library becomes a cluster in place, and grows to three machines with three replicas. Its video is
+# then readable without the first machine, and another machine can invite a client.
 . "$(dirname "$0")/../deploy_lib.sh"
 
 A=$CASE_DIR/alpha
@@ -7,7 +8,7 @@ convert() {
     dp_on alpha vstackfs setup --name alpha --address alpha "$@"
 }
 
-for name in alpha beta gamma; do dp_machine $name; done
+for name in alpha beta gamma delta; do dp_machine $name; done
 (umask 077 && echo "the right key" >"$WORK/key" && echo "another key" >"$WORK/wrong")
 make_bytes "$WORK/video" $((CHUNK + 1000))
 DATA=$A/data MNT=$A/mnt
@@ -38,4 +39,13 @@ dp_refused "give --key-file" dp_join beta
 dp_join beta --key-file "$WORK/key" | finds "2 machines, 4 disks and 1 metadata replica"
 dp_join gamma --no-mount | finds "3 machines, 6 disks and 3 metadata replicas"
 await "$PATIENCE_S" dp_status_is gamma '[.metas[] | select(.state == "up")] | length' 3
+await "$PATIENCE_S" status_is '.metas | length' 3
 same "$WORK/video" "$MNT/video"
+await "$PATIENCE_S" dp_status_is gamma '.tolerates.machines' 1
+
+# ---- without the first ----
+dp_on alpha systemctl kill-all
+dp_on gamma vstackfs invite client/delta >"$WORK/delta.invitation"
+dp_on delta vstackfs join "$WORK/delta.invitation" --key-file "$WORK/key" | finds "as a client"
+same "$WORK/video" "$CASE_DIR/delta/mnt/video"
+absent "$CASE_DIR/delta/etc/tls/ca.key"

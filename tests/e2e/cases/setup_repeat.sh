@@ -1,26 +1,19 @@
 #!/usr/bin/env bash
-# setup and join check their arguments before they change anything, and can be repeated after a power cut at each file
-# that they write. Repeating a finished command restarts nothing. An invitation works once, and only for its role.
+# setup and join check their arguments before they change anything, and can be repeated after a power cut
+# (long/setup_interrupted.sh tries every step). Repeating a finished command restarts nothing. An invitation works once, and only for its role.
 . "$(dirname "$0")/../deploy_lib.sh"
 
 A=$CASE_DIR/alpha B=$CASE_DIR/beta
 # interrupted NAME ARGUMENT...: kill the command at its first rename, then at its second, and so on, until it finishes.
 interrupted() {
-    local count=1 calls=rename,renameat,renameat2
-    until dp_on "$1" strace -o /dev/null -e trace=$calls -e inject=$calls:signal=KILL:when=$count \
-        vstackfs "${@:2}" >"$WORK/out" 2>&1; do
-        [ $? -eq 137 ] || fail "attempt $count of $2: $(cat "$WORK/out")"
-        dp_power_off "$1"
-        dp_power_on "$1"
-        count=$((count + 1))
-    done 2>/dev/null
+    local count=1
+    while dp_interrupt "$1" $count "${@:2}"; do count=$((count + 1)); done
     at_least "interruptions of $2" $count 3
 }
 processes() {
     cat "$CASE_DIR/$1"/units/*.pid
 }
 
-command -v strace >/dev/null || skip "strace is missing"
 for name in alpha beta gamma; do dp_machine $name; done
 
 # ---- refusals ----
@@ -71,3 +64,16 @@ same "$WORK/video" "$CASE_DIR/gamma/mnt/video"
 dp_refused "Read-only" touch "$CASE_DIR/gamma/mnt/new"
 dp_refused "storage machine can invite" dp_on gamma vstackfs invite delta
 refute grep -r "PRIVATE KEY" "$CASE_DIR"/*/units
+
+# ---- a machine that was off until its certificates had expired ----
+dp_power_off beta
+for member in node/n3 client/beta; do
+    rm -r "$B/etc/tls/${member/\//-}"
+    vs cluster member "$B/etc/tls" $member --valid 1s >/dev/null
+done
+await "$PATIENCE_S" refute openssl x509 -checkend 0 -in "$B/etc/tls/client-beta/own.crt"
+dp_power_on beta
+dp_await_mount beta
+await "$PATIENCE_S" openssl x509 -checkend 86400 -in "$B/etc/tls/node-n3/own.crt"
+await "$PATIENCE_S" dp_on beta curl -fsS --cacert "$B/etc/tls/ca.crt" --cert "$B/etc/tls/client-beta/own.crt" \
+    --key "$B/etc/tls/client-beta/own.key" --connect-to ::beta:7001 https://n3.node.vstack/health
