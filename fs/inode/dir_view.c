@@ -190,6 +190,7 @@ static enum dir_view_change change_kind(const struct ns_entry *e, bool is_file)
     case NS_E_RMDIR:
     case NS_E_RENAME:
     case NS_E_PUBLISH:
+    case NS_E_TRASH:
         return DIR_VIEW_ANY;
     default:
         return DIR_VIEW_NOTHING;

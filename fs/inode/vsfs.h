@@ -53,6 +53,7 @@ struct cache_guard;
 struct dir_view;
 struct feed_follow;
 struct mount_lease;
+struct trash_keeper;
 
 struct vsfs_options {
     const char *mountpoint; /* absolute path */
@@ -115,6 +116,7 @@ struct vsfs {
     struct media_worker *media;
     struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */
     struct store_watch *watch;
+    struct trash_keeper *trash; /* expires the trash, and makes it yield; may be NULL */
     /* used if the replicas of the metadata are in other processes */
     struct node_follow *node_follow;
     struct view_report *view_report;

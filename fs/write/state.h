@@ -68,6 +68,8 @@ struct wfile {
     /* whether utimens() came after the last write, so that the commit keeps `mtime` */
     bool mtime_set;
     struct ns_time mtime;
+    /* version that a commit has made since the file was last opened, or 0; the trash does not keep it */
+    uint64_t own_version;
     uint64_t epoch; /* counts the replacements of the base */
 
     uint64_t size;

@@ -19,6 +19,8 @@ struct up_chunk {
     size_t index;             /* position of the chunk in upload->chunks */
     uint64_t offset;
     uint32_t bytes;
+    uint64_t space_ticket; /* see upload_env_config.awaits_space; only the coding job uses both */
+    unsigned space_waits;
     uint64_t turn;       /* decides which store gets fragment 0 */
     struct vs_form form; /* requested form; kind VS_RED_NONE: the usual one */
     enum up_state state;

@@ -48,6 +48,11 @@ struct upload_env_config {
     _Atomic bool *missed; /* set when a replaced fragment could not be deleted; may be NULL */
     /* encrypts all that is stored; owned by the caller. NULL: the store is not encrypted */
     const struct crypt_key *key;
+    /* Called before a chunk is placed; may be NULL, and must not block. True: space is being freed,
+     * so the chunk asks again soon. `is_refused`: a node has refused the chunk for lack of space.
+     * *ticket is the function's own; it is 0 unless the chunk waits. */
+    bool (*awaits_space)(void *arg, bool is_refused, uint64_t *ticket);
+    void *awaits_space_arg;
 };
 
 int upload_env_new(struct upload_env **ret, const struct upload_env_config *config);

@@ -16,6 +16,8 @@
 #define NS_INO_TAIL  4u
 /* number that marks probe chunks (meta/model/manifest.h) on the stores; no inode has it */
 #define NS_INO_PROBE 5u
+/* number under which the trash is read (meta/model/trash.h); no inode has it */
+#define NS_INO_TRASH 6u
 #define NS_INO_FIRST 16u /* lowest inode number that is not reserved */
 
 /* extended attribute of the root directory that has the key slots of an encrypted store

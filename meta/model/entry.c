@@ -14,6 +14,7 @@
 
 #define ENTRY_FORMAT      1
 #define ENTRY_FORMAT_2    2 /* format of entries that have the fields of entry_group_2() */
+#define ENTRY_FORMAT_3    3 /* format of a SWAP that has the fields of G_SWAP_3 */
 /* The first byte has the format in its lower four bits and the rules above them. */
 #define ENTRY_RULES_SHIFT 4
 
@@ -41,6 +42,8 @@ enum entry_group {
     G_KEEPALIVES = 1 << 19,
     G_CAUGHT_UP = 1 << 20, /* caught_up_slot and value, which format 2 adds */
 };
+
+#define G_SWAP_3 (G_PARENT | G_FLAGS | G_MOUNT)
 
 /* This bit is set for every known kind, so that 0 means an unknown one. */
 #define G_KNOWN (1u << 31)
@@ -74,6 +77,8 @@ static uint32_t entry_groups(unsigned kind)
         [NS_E_MEMBERS] = G_KNOWN | G_FLAGS | G_VALUE,
         [NS_E_VIEWS] = G_KNOWN | G_VALUE,
         [NS_E_BRAKE] = G_KNOWN | G_VALUE,
+        [NS_E_TRASH] = G_KNOWN | G_PARENT | G_INO | G_NEW_NAME | G_FLAGS | G_ATTR | G_BASE |
+                       G_COUNT | G_IDS | G_RELEASED,
     };
 
     return kind < sizeof(groups) / sizeof(groups[0]) ? groups[kind] : 0;
@@ -255,6 +260,13 @@ static bool entry_says_more(const struct ns_entry *e)
            ((more & G_SESSION) != 0 && e->session != 0) || ((more & G_INO) != 0 && e->ino != 0);
 }
 
+static uint8_t entry_format(const struct ns_entry *e)
+{
+    if (e->kind == NS_E_SWAP && (e->parent != 0 || e->flags != 0))
+        return ENTRY_FORMAT_3;
+    return entry_says_more(e) ? ENTRY_FORMAT_2 : ENTRY_FORMAT;
+}
+
 int ns_entry_encode(const struct ns_entry *e, struct vs_buf *ret)
 {
     uint32_t has = entry_groups(e->kind);
@@ -264,10 +276,9 @@ int ns_entry_encode(const struct ns_entry *e, struct vs_buf *ret)
 
     if (has == 0 || e->rules > NS_RULES)
         return -EINVAL;
-    if (entry_says_more(e))
-        has |= entry_group_2(e->kind);
-    vs_wr_u8(&w, (uint8_t)((entry_says_more(e) ? ENTRY_FORMAT_2 : ENTRY_FORMAT) |
-                           e->rules << ENTRY_RULES_SHIFT));
+    if (entry_format(e) != ENTRY_FORMAT)
+        has |= entry_format(e) == ENTRY_FORMAT_3 ? G_SWAP_3 : entry_group_2(e->kind);
+    vs_wr_u8(&w, (uint8_t)(entry_format(e) | e->rules << ENTRY_RULES_SHIFT));
     vs_wr_u8(&w, (uint8_t)e->kind);
     /* The cast drops const: writing does not change the entry. */
     entry_fields(&f, (struct ns_entry *)e, has);
@@ -297,11 +308,13 @@ int ns_entry_decode(const void *bytes, size_t len, struct ns_entry *ret, void **
         return -VS_ENEWER;
     if (format == ENTRY_FORMAT_2 && entry_group_2((enum ns_entry_kind)kind) != 0)
         has |= entry_group_2((enum ns_entry_kind)kind);
+    else if (format == ENTRY_FORMAT_3 && kind == NS_E_SWAP)
+        has |= G_SWAP_3;
     else if (format > ENTRY_FORMAT)
         return -VS_ENEWER;
     e.kind = (enum ns_entry_kind)kind;
     entry_fields(&f, &e, has);
-    if (vs_rd_done(&r) < 0 || entry_says_more(&e) != (format == ENTRY_FORMAT_2))
+    if (vs_rd_done(&r) < 0 || entry_format(&e) != format)
         return -VS_ECORRUPT;
     *ret = e;
     *ret_ids = NULL; /* Nothing had to be copied, so there is nothing to free. */

@@ -55,6 +55,18 @@ static void avoid_format_2(struct ns_entry *e)
     e->ino = e->base_version = e->count = 0;
 }
 
+static bool needs_format_3(const struct ns_entry *e)
+{
+    return e->kind == NS_E_TRASH || (e->kind == NS_E_SWAP && (e->parent != 0 || e->flags != 0));
+}
+
+/* Only the trash uses these fields, and an older format has none. */
+static void avoid_format_3(struct ns_entry *e)
+{
+    if (e->kind == NS_E_SWAP)
+        e->parent = e->name_len = e->flags = 0;
+}
+
 static const struct format_row {
     const char *version;
     /* Say whether the entry uses something that this format has added. */
@@ -64,6 +76,7 @@ static const struct format_row {
 } formats[] = {
     [1] = { "0.1.0+84c7961", NULL, NULL },
     [2] = { "0.1.0+2f141ed", needs_format_2, avoid_format_2 },
+    [3] = { "0.1.0+FORMAT3", needs_format_3, avoid_format_3 },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

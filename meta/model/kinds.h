@@ -39,6 +39,7 @@ enum ns_entry_kind {
     /* keep-alive of a mount; an orphan is deleted only after a FORGET of every live mount */
     NS_E_MOUNT = 24,
     NS_E_MOUNT_END = 25, /* ends a mount; with `keepalives`, only if no keep-alive came since */
+    NS_E_TRASH = 26,     /* `flags` is an enum trash_op (meta/model/trash.h) */
 };
 
 #endif

@@ -27,6 +27,11 @@ enum ns_create_flags {
     NS_CREATE_REPLACE = 1, /* the same entry unlinks an existing file of that name */
 };
 
+enum ns_swap_flags {
+    /* the replaced version is an intermediate state, which the same writer has committed */
+    NS_SWAP_CONTINUES = 1,
+};
+
 /* What a PUBLISH does when the library has a file of that name already. */
 enum ns_taken { NS_TAKEN_KEEP_BOTH = 0, NS_TAKEN_REPLACE = 1, NS_TAKEN_REFUSE = 2 };
 /* Flags that are added to enum ns_taken. LOST: the existing file cannot be read any more, so the
@@ -53,8 +58,9 @@ struct ns_new_content {
 };
 
 /* Version of the rules by which all replicas apply an entry; the proposer's version counts. 0 is
- * the first release. With 1, publishing obeys permissions, owners and set-group-id bits. */
-#define NS_RULES 1
+ * the first release. With 1, publishing obeys permissions, owners and set-group-id bits. 2
+ * adds the trash. */
+#define NS_RULES 2
 
 /* Pointers are owned by whoever made the entry. A field without a comment that names kinds of entry
  * means the same in all of them. */
@@ -64,7 +70,9 @@ struct ns_entry {
     struct ns_time now; /* time at the proposer */
     /* A request that is repeated with the same pair is applied once. `client` is 0 without this. */
     uint64_t client, request;
-    uint64_t parent;  /* CREATE, LINK, UNLINK, RMDIR, RENAME, PUBLISH: directory of `name` */
+    /* CREATE, LINK, UNLINK, RMDIR, RENAME, PUBLISH: directory of `name`; SWAP: that of the last
+     * name of the file that the writer knows, or 0 */
+    uint64_t parent;
     const char *name; /* the name there; SETXATTR: name of the attribute; not NUL-terminated */
     size_t name_len;
     /* CREATE: the new inode, from a reserved range; other kinds: the inode to change. PUBLISH: the
@@ -75,7 +83,7 @@ struct ns_entry {
     const char *new_name;
     size_t new_name_len;
     /* CREATE, RENAME: enum ns_create_flags, ns_rename_flags; SETXATTR: XATTR_CREATE or
-     * XATTR_REPLACE; MEMBERS: NS_MEMBERS_OPEN */
+     * XATTR_REPLACE; MEMBERS: NS_MEMBERS_OPEN; SWAP: enum ns_swap_flags; TRASH: enum trash_op */
     uint32_t flags;
     uint32_t set; /* set of enum ns_set */
     /* CREATE: mode, uid, gid, rdev, and the times that `set` names; SETATTR, CLUSTER: new values */

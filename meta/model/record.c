@@ -7,6 +7,7 @@
 #include "common/base/assert.h"
 #include "common/base/codec.h"
 #include "common/base/err.h"
+#include "meta/model/trash.h"
 #include "meta/model/views.h"
 
 #include <string.h>
@@ -292,6 +293,11 @@ static const struct record_kind {
     [NS_T_SESSION_IDS] = { number_fields, sizeof(uint64_t) },
     [NS_T_ABORTED_IDS] = { number_fields, sizeof(uint64_t) },
     [NS_T_WRITER] = { number_fields, sizeof(uint64_t) },
+    [NS_T_TRASH] = { trash_state_fields, sizeof(struct trash_state) },
+    [NS_T_TRASH_LOG] = { trash_record_fields, sizeof(struct trash_record) },
+    [NS_T_TRASH_INODE] = { trash_inode_fields, sizeof(struct trash_inode) },
+    [NS_T_TRASH_RETIRED] = { number_fields, sizeof(uint64_t) },
+    [NS_T_TRASH_PENDING] = { trash_watch_fields, sizeof(struct trash_watch) },
 };
 
 static const struct record_kind *kind_of(unsigned table)

@@ -56,6 +56,14 @@ struct ns_key ns_key_id(enum ns_table table, const struct vs_id *id)
     return k;
 }
 
+struct ns_key ns_key_retired(uint64_t ino, const struct vs_id *id)
+{
+    struct ns_key k = ns_key_u64(NS_T_TRASH_RETIRED, ino);
+
+    key_bytes(&k, id->b, VS_ID_BYTES);
+    return k;
+}
+
 struct ns_key ns_key_aborted(uint8_t type, uint16_t pid, uint32_t inc)
 {
     struct ns_key k = ns_key(NS_T_ABORTED_IDS);

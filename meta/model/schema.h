@@ -70,6 +70,13 @@ enum ns_table {
     NS_T_XATTR = 'X',
     NS_T_RELEASED_WHOLE = 'Y',
     NS_T_RELEASED = 'Z',
+    /* the trash; meta/model/trash.h describes these tables */
+    NS_T_TRASH = 'a',
+    NS_T_TRASH_LOG = 'b',
+    NS_T_TRASH_INODE = 'c',
+    NS_T_TRASH_VERSION = 'd',
+    NS_T_TRASH_RETIRED = 'e',
+    NS_T_TRASH_PENDING = 'f',
 };
 
 #define NS_KEY_BYTES_MAX (1 + 8 + 255)
@@ -89,6 +96,8 @@ struct ns_key ns_key_u64x2(enum ns_table table, uint64_t n, uint64_t m);
 struct ns_key ns_key_named(enum ns_table table, uint64_t n, const char *name, size_t len);
 /* Make a key of the tables RELEASED and RELEASED_WHOLE. */
 struct ns_key ns_key_id(enum ns_table table, const struct vs_id *id);
+/* Make a key of the table TRASH_RETIRED. */
+struct ns_key ns_key_retired(uint64_t ino, const struct vs_id *id);
 /* Make a key of the table ABORTED_IDS without its last number. */
 struct ns_key ns_key_aborted(uint8_t type, uint16_t pid, uint32_t inc);
 

@@ -118,6 +118,7 @@ static ns_rule_fn *apply_rule(unsigned kind)
         [NS_E_BRAKE] = ns_rule_brake,
         [NS_E_MEMBERS] = ns_rule_members,
         [NS_E_VIEWS] = ns_rule_views,
+        [NS_E_TRASH] = ns_rule_trash,
     };
 
     return kind < sizeof(rules) / sizeof(rules[0]) ? rules[kind] : NULL;

@@ -8,6 +8,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/names/trash.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -267,6 +268,8 @@ static int mirror_move(struct ns_tx *tx, const struct ns_entry *e, struct ns_ino
     struct ns_link link = { .ino = mirror->attr.ino, .cookie = mirror->cookie };
     int r;
 
+    ns_trash_renamed(tx, (struct ns_name){ old_parent, e->name, e->name_len },
+                     (struct ns_name){ new_parent, e->new_name, e->new_name_len }, mirror);
     ns_tx_del_name(tx, old_parent, e->name, e->name_len, link.cookie);
     if (old_parent != new_parent)
         link.cookie = tx->state.next_cookie++;

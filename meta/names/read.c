@@ -10,6 +10,7 @@
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
 #include "meta/names/scan.h"
+#include "meta/names/trash.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -239,6 +240,8 @@ static int read_xattr(struct kv *kv, struct meta_req *r, struct vs_buf *scratch)
 
     if (r->name_len == 0 || r->name_len > NS_XATTR_NAME_BYTES_MAX)
         return -ERANGE;
+    if (r->ino == NS_INO_TRASH)
+        return ns_trash_read(kv, r);
     key = ns_key_named(NS_T_XATTR, r->ino, r->name, r->name_len);
     err = kv_get(kv, key.b, key.len, &r->bytes);
     if (err != -ENOENT)

@@ -6,6 +6,7 @@
 #include "meta/names/rules.h"
 
 #include "common/base/err.h"
+#include "meta/names/trash.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -33,6 +34,7 @@ static void setattr_one(struct ns_tx *tx, const struct ns_entry *e, struct ns_in
 {
     struct ns_attr *a = &i->attr;
 
+    ns_trash_attr(tx, i, e->set);
     if ((e->set & NS_SET_MODE) != 0)
         a->mode = (a->mode & S_IFMT) | (e->attr.mode & 07777);
     if ((e->set & NS_SET_UID) != 0)
@@ -129,6 +131,7 @@ static int xattr_set(struct ns_tx *tx, const struct ns_entry *e, struct ns_inode
     i->xattr_bytes += (uint32_t)e->value_len;
     if (i->xattr_list_bytes > NS_XATTR_LIST_BYTES_MAX || i->xattr_bytes > NS_XATTR_TOTAL_BYTES_MAX)
         return -ENOSPC;
+    ns_trash_xattr(tx, e, i);
     ns_tx_put(tx, &key, e->value, e->value_len);
     i->attr.ctime = tx->now;
     ns_tx_put_inode(tx, i);
@@ -174,6 +177,7 @@ static int xattr_remove(struct ns_tx *tx, const struct ns_entry *e, struct ns_in
         return (int)old;
     i->xattr_list_bytes -= (uint32_t)e->name_len + 1;
     i->xattr_bytes -= (uint32_t)old;
+    ns_trash_xattr(tx, e, i);
     ns_tx_del(tx, &key);
     i->attr.ctime = tx->now;
     ns_tx_put_inode(tx, i);

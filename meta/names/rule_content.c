@@ -8,6 +8,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/manifest.h"
+#include "meta/names/trash.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -130,7 +131,7 @@ int ns_content_put(struct ns_tx *tx, struct ns_inode *i, const struct ns_new_con
     if (c->session != 0)
         r = ns_session_commit(tx, c->session);
     if (r == 0)
-        r = ns_release(tx, NS_T_RELEASED, c->released, c->released_count, i->attr.ino);
+        r = ns_trash_retire(tx, i->attr.ino, c->released, c->released_count);
     if (r < 0)
         return r;
     content_write(tx, i, c);
@@ -149,8 +150,7 @@ int ns_content_put(struct ns_tx *tx, struct ns_inode *i, const struct ns_new_con
 
 /* ---- comparing and exchanging content ---- */
 
-/* Copy the content record of an inode, without the version at its end. */
-static int content_load(struct ns_tx *tx, uint64_t ino, struct vs_buf *ret)
+int ns_content_load(struct ns_tx *tx, uint64_t ino, struct vs_buf *ret)
 {
     struct ns_key key = ns_key_u64(NS_T_CONTENT, ino);
     const uint8_t *value;
@@ -199,9 +199,9 @@ int ns_content_same(struct ns_tx *tx, const struct ns_inode *a, const struct ns_
         return 0;
     if (a->attr.content == NS_CONTENT_NONE)
         return 1;
-    r = content_load(tx, a->attr.ino, &ca);
+    r = ns_content_load(tx, a->attr.ino, &ca);
     if (r == 0)
-        r = content_load(tx, b->attr.ino, &cb);
+        r = ns_content_load(tx, b->attr.ino, &cb);
     if (r == 0 && a->attr.content == NS_CONTENT_CHUNKS)
         r = content_same_heads(tx, &ca, &cb);
     else if (r == 0)
@@ -231,10 +231,10 @@ int ns_content_exchange(struct ns_tx *tx, struct ns_inode *a, struct ns_inode *b
 {
     const struct ns_inode was = *a;
     struct vs_buf ca = { 0 }, cb = { 0 };
-    int r = content_load(tx, a->attr.ino, &ca);
+    int r = ns_content_load(tx, a->attr.ino, &ca);
 
     if (r == 0)
-        r = content_load(tx, b->attr.ino, &cb);
+        r = ns_content_load(tx, b->attr.ino, &cb);
     if (r == 0) {
         content_give(tx, a, &cb, b);
         content_give(tx, b, &ca, &was);
@@ -278,6 +278,7 @@ int ns_rule_swap(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a
     r = ns_content_check(tx, &e->content, i.attr.mode, &chunks);
     if (r < 0)
         return r;
+    ns_trash_rewritten(tx, e, &i);
     ns_tx_count(tx, &i, -1);
     r = ns_content_put(tx, &i, &e->content, chunks);
     if (r < 0)
@@ -312,6 +313,7 @@ int ns_rule_media(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
     if (r < 0)
         return r == -ENOMEM ? ns_tx_keep_error(tx, r) : -EINVAL;
     r = (checked.probe_chunk.range_count > 0) == (e->session != 0) ? 0 : -EINVAL;
+    ns_trash_judge(tx, e->ino, &checked);
     mf_media_close(&checked);
     if (r == 0 && e->session != 0)
         r = ns_session_commit(tx, e->session);
@@ -339,7 +341,7 @@ static int forget_release(struct ns_tx *tx, uint64_t ino)
     struct vs_id *ids = NULL;
     int r;
 
-    r = content_load(tx, ino, &content);
+    r = ns_content_load(tx, ino, &content);
     if (r == 0)
         r = ns_tx_keep_error(tx, mf_head_decode(content.data, content.len, &head));
     if (r == 0 && head.segment_count > 0) {
@@ -358,11 +360,32 @@ static int forget_release(struct ns_tx *tx, uint64_t ino)
     return r;
 }
 
+int ns_inode_delete(struct ns_tx *tx, uint64_t ino, bool releases)
+{
+    const enum ns_table tables[] = { NS_T_INODE,  NS_T_CONTENT,     NS_T_ORPHAN,       NS_T_VIEWS,
+                                     NS_T_WRITER, NS_T_TRASH_INODE, NS_T_TRASH_PENDING };
+    int r = releases ? forget_release(tx, ino) : 0;
+
+    if (r == 0)
+        r = ns_xattr_drop(tx, ino);
+    if (r < 0)
+        return r;
+    media_drop(tx, ino);
+    for (size_t t = 0; t < sizeof(tables) / sizeof(tables[0]); t++) {
+        struct ns_key key = ns_key_u64(tables[t], ino);
+
+        ns_tx_del(tx, &key);
+    }
+    return 0;
+}
+
 int ns_rule_forget(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
-    const enum ns_table tables[] = { NS_T_INODE, NS_T_CONTENT, NS_T_ORPHAN, NS_T_VIEWS,
-                                     NS_T_WRITER };
+    struct ns_key orphan = ns_key_u64(NS_T_ORPHAN, e->ino);
+    struct trash_inode kept;
+    const uint8_t *value;
     struct ns_inode i;
+    size_t len;
     int r;
 
     r = ns_tx_inode(tx, e->ino, &i);
@@ -370,22 +393,16 @@ int ns_rule_forget(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer 
         return r;
     if (i.attr.nlink > 0)
         return -EBUSY;
-    r = ns_holders_left(tx, e->ino, e->mount);
+    r = ns_tx_get(tx, &orphan, &value, &len); /* -ENOENT: only the trash has the inode. */
+    if (r == 0)
+        r = ns_holders_left(tx, e->ino, e->mount);
     if (r != 0)
         /* Another mount may have the inode open; the FORGET of the last one deletes it. */
         return r < 0 ? r : 0;
-    if (i.attr.content == NS_CONTENT_CHUNKS)
-        r = forget_release(tx, e->ino);
-    if (r == 0)
-        r = ns_xattr_drop(tx, e->ino);
-    if (r < 0)
-        return r;
-    media_drop(tx, e->ino);
-    for (size_t t = 0; t < sizeof(tables) / sizeof(tables[0]); t++) {
-        struct ns_key key = ns_key_u64(tables[t], e->ino);
-
-        ns_tx_del(tx, &key);
-    }
     a->attr = i.attr;
+    kept = ns_trash_inode(tx, e->ino);
+    if (kept.removed_seq == 0 && kept.versions == 0)
+        return ns_inode_delete(tx, e->ino, i.attr.content == NS_CONTENT_CHUNKS);
+    ns_tx_del(tx, &orphan);
     return 0;
 }

@@ -121,6 +121,22 @@ void ns_holders_put(struct ns_tx *tx, uint64_t ino)
     ns_tx_keep_error(tx, ns_tx_scan(tx, &all, holder_put, &s));
 }
 
+static int holder_drop(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                       size_t value_len)
+{
+    (void)value;
+    (void)value_len;
+    kv_batch_del(arg, key, key_len);
+    return 0;
+}
+
+void ns_holders_drop(struct ns_tx *tx, uint64_t ino)
+{
+    struct ns_key all = ns_key_u64(NS_T_HOLDER, ino);
+
+    ns_tx_keep_error(tx, ns_tx_scan(tx, &all, holder_drop, tx->batch));
+}
+
 /* Remove a holder of the inode that is `mount` itself or not a live mount any more. */
 static int holder_look(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
                        size_t value_len)

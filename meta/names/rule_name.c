@@ -7,6 +7,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/names/trash.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -122,11 +123,14 @@ static int create_check(struct ns_tx *tx, const struct ns_entry *e, const struct
 static int create_name(struct ns_tx *tx, const struct ns_entry *e, struct ns_link *there,
                        struct ns_inode *i, struct ns_answer *a)
 {
+    const struct ns_name at = { e->parent, e->name, e->name_len };
     int r;
 
     ns_tx_count(tx, i, 1);
     if (there->ino == 0)
         return ns_tx_add_name(tx, e->parent, e->name, e->name_len, i);
+    ns_trash_removed(tx, at, there->ino, i);
+    ns_trash_added(tx, at, i);
     r = ns_tx_unlink_inode(tx, there->ino, &a->replaced);
     if (r < 0)
         return r;
@@ -223,6 +227,7 @@ int ns_rule_unlink(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer 
         return r;
     if (ns_is_dir(&i))
         return -EISDIR;
+    ns_trash_removed(tx, (struct ns_name){ e->parent, e->name, e->name_len }, link.ino, NULL);
     ns_tx_del_name(tx, e->parent, e->name, e->name_len, link.cookie);
     r = ns_tx_touch_dir(tx, e->parent, -1, 0);
     if (r < 0)
@@ -312,6 +317,7 @@ int ns_rule_rmdir(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         if (r < 0)
             return r;
     }
+    ns_trash_removed(tx, (struct ns_name){ e->parent, e->name, e->name_len }, link.ino, NULL);
     ns_tx_del_name(tx, e->parent, e->name, e->name_len, link.cookie);
     r = ns_tx_touch_dir(tx, e->parent, -1, -1);
     if (r < 0)

@@ -9,6 +9,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/names/trash.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -90,6 +91,15 @@ static bool publish_is_lost(const struct publish *p)
            p->file.attr.ino != p->old.attr.ino;
 }
 
+/* Say whether the existing file may be damaged, but cannot give up its chunks, because a version in
+ * the trash may share them. */
+static bool publish_cannot_heal(struct ns_tx *tx, const struct publish *p)
+{
+    return (p->e->taken & NS_TAKEN_HEAL) != 0 && p->file.attr.ino != p->old.attr.ino &&
+           (ns_trash_inode(tx, p->old.attr.ino).versions > 0 ||
+            ns_trash_inode(tx, p->file.attr.ino).versions > 0);
+}
+
 /* Say whether the existing file holds the beginning of this one: the two were compared byte for
  * byte, and neither was written since. Only the owner of the existing file, or root, may replace it
  * for that reason. Otherwise a user could find out the content of a file by guessing it. */
@@ -119,7 +129,7 @@ static int publish_try(struct ns_tx *tx, struct publish *p, const struct ns_answ
         p->how = NS_PUBLISHED_REPLACED;
         return 1;
     }
-    r = n == 1 && publish_is_lost(p) ? 0 : publish_is_same(tx, p);
+    r = (n == 1 && publish_is_lost(p)) || publish_cannot_heal(tx, p) ? 0 : publish_is_same(tx, p);
     if (r != 0) {
         p->how = NS_PUBLISHED_SAME;
         return r;
@@ -179,12 +189,23 @@ static void publish_group(const struct ns_tx *tx, struct publish *p)
         file->mode &= ~(uint32_t)S_ISGID; /* chown(2) does the same. */
 }
 
+static void publish_log(struct ns_tx *tx, const struct publish *p, const struct ns_answer *a)
+{
+    const struct ns_name to = { p->dir, a->name, a->name_len };
+
+    if (p->how == NS_PUBLISHED_REPLACED)
+        ns_trash_removed(tx, to, p->there.ino, &p->file);
+    ns_trash_renamed(tx, (struct ns_name){ p->e->parent, p->e->name, p->e->name_len }, to,
+                     &p->file);
+}
+
 static int publish_arrive(struct ns_tx *tx, struct publish *p, struct ns_answer *a)
 {
     bool replaces = p->how == NS_PUBLISHED_REPLACED;
     struct ns_link link = { .ino = p->file.attr.ino, .cookie = p->there.cookie };
     int r = 0;
 
+    publish_log(tx, p, a);
     if (replaces)
         r = ns_tx_unlink_inode(tx, p->there.ino, &a->replaced);
     else

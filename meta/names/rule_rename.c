@@ -9,6 +9,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/names/trash.h"
 
 #include <sys/stat.h>
 
@@ -155,6 +156,19 @@ static int rename_exchange(struct ns_tx *tx, struct rename *rn)
     return r < 0 ? r : ns_tx_touch_dir(tx, e->new_parent, 0, -more);
 }
 
+static void rename_log(struct ns_tx *tx, const struct rename *rn)
+{
+    const struct ns_entry *e = rn->e;
+    const struct ns_name from = { e->parent, e->name, e->name_len };
+    const struct ns_name to = { e->new_parent, e->new_name, e->new_name_len };
+
+    if ((e->flags & NS_RENAME_EXCHANGE) != 0)
+        ns_trash_renamed(tx, to, from, &rn->at);
+    else if (rn->to.ino != 0)
+        ns_trash_removed(tx, to, rn->to.ino, &rn->moved);
+    ns_trash_renamed(tx, from, to, &rn->moved);
+}
+
 int ns_rule_rename(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     const uint32_t known = NS_RENAME_NOREPLACE | NS_RENAME_EXCHANGE;
@@ -171,6 +185,7 @@ int ns_rule_rename(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer 
     a->attr = rn.moved.attr;
     if (r > 0)
         return 0;
+    rename_log(tx, &rn);
     if ((e->flags & NS_RENAME_EXCHANGE) != 0) {
         r = rename_exchange(tx, &rn);
         a->attr = rn.moved.attr;

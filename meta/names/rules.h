@@ -30,6 +30,8 @@ ns_rule_fn ns_rule_collected;
 ns_rule_fn ns_rule_mount, ns_rule_mount_end;
 /* The inode lost its last name: note that every live mount may have it open. */
 void ns_holders_put(struct ns_tx *tx, uint64_t ino);
+/* The inode has a name again. */
+void ns_holders_drop(struct ns_tx *tx, uint64_t ino);
 /* Note that `mount` does not have the inode open; with 0 nothing is noted. Returns 1 if another
  * live mount may have it open, otherwise 0. */
 int ns_holders_left(struct ns_tx *tx, uint64_t ino, uint64_t mount);
@@ -37,6 +39,8 @@ int ns_holders_left(struct ns_tx *tx, uint64_t ino, uint64_t mount);
 void ns_writer_put(struct ns_tx *tx, uint64_t ino, uint64_t mount);
 /* Returns 1 if there is a live mount, otherwise 0. */
 int ns_mounts_live(struct ns_tx *tx);
+/* function of meta/names/rule_trash.c */
+ns_rule_fn ns_rule_trash;
 /* function of meta/names/rule_views.c */
 ns_rule_fn ns_rule_views;
 /* functions of meta/names/rule_cluster.c */
@@ -68,6 +72,10 @@ int ns_content_check(struct ns_tx *tx, const struct ns_new_content *c, uint32_t 
  * `i` and updates the statistics. */
 int ns_content_put(struct ns_tx *tx, struct ns_inode *i, const struct ns_new_content *c,
                    uint64_t chunks);
+/* Append the content record of an inode that has one, without the version at its end. */
+int ns_content_load(struct ns_tx *tx, uint64_t ino, struct vs_buf *ret);
+/* Delete a nameless inode. With `releases` its segments and their chunks are released. */
+int ns_inode_delete(struct ns_tx *tx, uint64_t ino, bool releases);
 /* Returns 1 if both inodes certainly have the same bytes, without reading any chunks; otherwise
  * 0. */
 int ns_content_same(struct ns_tx *tx, const struct ns_inode *a, const struct ns_inode *b);

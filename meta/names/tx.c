@@ -9,6 +9,7 @@
 #include "common/base/err.h"
 #include "meta/names/read.h"
 #include "meta/names/rules.h"
+#include "meta/names/trash.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -228,6 +229,7 @@ int ns_tx_add_name(struct ns_tx *tx, uint64_t dir, const char *name, size_t len,
 {
     struct ns_link link = { .ino = i->attr.ino, .cookie = tx->state.next_cookie++ };
 
+    ns_trash_added(tx, (struct ns_name){ dir, name, len }, i);
     ns_tx_set_name(tx, dir, name, len, &link, i->attr.mode);
     if (ns_is_dir(i)) {
         i->attr.parent = dir;

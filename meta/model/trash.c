@@ -1,0 +1,264 @@
+/* trash: encodes the records of the trash, and decides what looks like damage. Pure. */
+#include "meta/model/trash.h"
+
+#include "meta/model/record.h"
+
+#include <string.h>
+#include <sys/stat.h>
+
+#define HOUR_S 3600
+/* A replacement is much shorter if it has less than this share of the duration. */
+#define SHORTER_PERCENT 75
+/* A mass change affects at least so many older files, and this share of the library's bytes. */
+#define MASS_FILES_MIN 20
+#define MASS_PERCENT   20
+/* Up to this share of the files that were made in the day before is turnover. */
+#define TURNOVER_PERCENT 150
+
+/* ---- encoding ---- */
+
+static void text_fields(struct vs_fields *f, const char **text, size_t *len, size_t max)
+{
+    const void *bytes = *text;
+
+    field_blob(f, &bytes, len, max);
+    *text = bytes != NULL ? bytes : "";
+}
+
+static void place_fields(struct vs_fields *f, struct trash_place *place)
+{
+    struct trash_place p = *place; /* A record that is written may be constant. */
+
+    vs_field_u64(f, &p.dir);
+    text_fields(f, &p.name, &p.name_len, NS_NAME_BYTES_MAX);
+    text_fields(f, &p.path, &p.path_len, TRASH_PATH_BYTES_MAX);
+    ns_time_fields(f, &p.dir_mtime);
+    if (f->w == NULL)
+        *place = p;
+}
+
+void trash_record_fields(struct vs_fields *f, void *record)
+{
+    struct trash_record *t = record;
+
+    vs_field_u64(f, &t->seq);
+    ns_time_fields(f, &t->time);
+    vs_field_u8(f, &t->kind);
+    vs_field_u8(f, &t->flags);
+    vs_field_u8(f, &t->hold);
+    if (t->kind < TRASH_ADDED || t->kind > TRASH_XATTR || t->hold >= TRASH_HOLD_MASS)
+        field_fail(f, -VS_ECORRUPT);
+    vs_field_u64(f, &t->ino);
+    vs_field_u32(f, &t->mode);
+    vs_field_u32(f, &t->uid);
+    vs_field_u32(f, &t->gid);
+    ns_time_fields(f, &t->atime);
+    ns_time_fields(f, &t->mtime);
+    vs_field_u64(f, &t->size);
+    vs_field_u64(f, &t->bytes);
+    vs_field_u64(f, &t->duration_ms);
+    place_fields(f, &t->place);
+    if (t->kind == TRASH_RENAMED)
+        place_fields(f, &t->new_place);
+    if (t->kind == TRASH_XATTR)
+        field_blob(f, &t->value, &t->value_len, NS_XATTR_VALUE_BYTES_MAX);
+    if (t->kind != TRASH_REWRITTEN)
+        return;
+    vs_field_u64(f, &t->version_ino);
+    vs_field_u64(f, &t->id_limit);
+    vs_field_u64(f, &t->retired);
+}
+
+void trash_inode_fields(struct vs_fields *f, void *record)
+{
+    struct trash_inode *i = record;
+
+    vs_field_u64(f, &i->removed_seq);
+    vs_field_u64(f, &i->versions);
+    field_bool(f, &i->was_ordinary);
+}
+
+void trash_watch_fields(struct vs_fields *f, void *record)
+{
+    struct trash_watch *w = record;
+
+    vs_field_u64(f, &w->seq);
+    field_bool(f, &w->is_judged);
+}
+
+void trash_state_fields(struct vs_fields *f, void *record)
+{
+    struct trash_state *s = record;
+
+    vs_field_u32(f, &s->days);
+    vs_field_u64(f, &s->next_seq);
+    ns_time_fields(f, &s->complete_since);
+    vs_field_u64(f, &s->files);
+    vs_field_u64(f, &s->bytes);
+    vs_field_u64(f, &s->held_files);
+    vs_field_u64(f, &s->held_bytes);
+    vs_field_u64(f, &s->hold_from);
+    ns_time_fields(f, &s->hold_time);
+    vs_field_u64(f, &s->expire_from);
+    vs_field_u64(f, &s->yield_from);
+    for (unsigned n = 0; n < TRASH_LOSS_SLOTS; n++) {
+        vs_field_u64(f, &s->losses[n].period);
+        vs_field_u64(f, &s->losses[n].first_seq);
+        vs_field_u64(f, &s->losses[n].files);
+        vs_field_u64(f, &s->losses[n].bytes);
+        vs_field_u64(f, &s->losses[n].library_bytes);
+    }
+    vs_field_u64(f, &s->made_hour);
+    for (unsigned n = 0; n < TRASH_MADE_SLOTS; n++)
+        vs_field_u32(f, &s->made[n]);
+}
+
+/* ---- items and counters ---- */
+
+bool trash_is_item(const struct trash_record *t)
+{
+    return (t->flags & (TRASH_F_KEPT | TRASH_F_RESTORED)) == TRASH_F_KEPT && !S_ISDIR(t->mode) &&
+           (t->kind == TRASH_REMOVED || t->size > 0);
+}
+
+uint8_t trash_hold_of(const struct trash_state *s, const struct trash_record *t)
+{
+    if (!trash_is_item(t))
+        return TRASH_HOLD_NONE;
+    if (t->hold == TRASH_HOLD_NONE && s->hold_from != 0 && t->seq >= s->hold_from)
+        return TRASH_HOLD_MASS;
+    return t->hold;
+}
+
+const char *trash_hold_text(uint8_t hold)
+{
+    static const char *const words[] = { "none", "unreadable", "no_video", "shorter",
+                                         "mass_change" };
+
+    return words[hold <= TRASH_HOLD_MASS ? hold : 0];
+}
+
+void trash_count(struct trash_state *s, const struct trash_record *t, int sign)
+{
+    const uint64_t one = (uint64_t)(int64_t)sign;
+
+    if (!trash_is_item(t))
+        return;
+    s->files += one;
+    s->bytes += one * t->bytes;
+    if (trash_hold_of(s, t) == TRASH_HOLD_NONE)
+        return;
+    if (sign > 0 && (s->held_files == 0 || ns_time_before(t->time, s->hold_time)))
+        s->hold_time = t->time;
+    s->held_files += one;
+    s->held_bytes += one * t->bytes;
+}
+
+/* ---- temporary names ---- */
+
+static bool has_prefix(const char *name, size_t len, const char *prefix)
+{
+    return len >= strlen(prefix) && memcmp(name, prefix, strlen(prefix)) == 0;
+}
+
+bool trash_is_temporary(const char *name, size_t len)
+{
+    static const char *const prefixes[] = { ".~", ".goutputstream-", ".fuse_hidden", ".nfs" };
+    static const char *const suffixes[] = { ".part", ".partial", ".crdownload",
+                                            ".tmp",  "~",        ".!qB" };
+
+    for (size_t n = 0; n < sizeof(prefixes) / sizeof(prefixes[0]); n++)
+        if (has_prefix(name, len, prefixes[n]))
+            return true;
+    for (size_t n = 0; n < sizeof(suffixes) / sizeof(suffixes[0]); n++) {
+        size_t tail = strlen(suffixes[n]);
+
+        if (len >= tail && has_prefix(name + len - tail, tail, suffixes[n]))
+            return true;
+    }
+    return len >= 8 && name[0] == '.' && name[len - 7] == '.'; /* rsync: .NAME.XXXXXX */
+}
+
+/* ---- damaged replacements ---- */
+
+uint64_t trash_video_ms(const struct mf_media *m)
+{
+    for (uint32_t n = 0; m->container[0] != '\0' && n < m->stream_count; n++)
+        if (m->streams[n].type == 'v')
+            return m->duration_ms > 0 ? m->duration_ms : 1;
+    return 0;
+}
+
+uint8_t trash_judge(uint64_t old_ms, const struct mf_media *m)
+{
+    if (m == NULL || m->container[0] == '\0')
+        return TRASH_HOLD_UNREADABLE;
+    if (trash_video_ms(m) == 0)
+        return TRASH_HOLD_NO_VIDEO;
+    return trash_video_ms(m) < old_ms / 100 * SHORTER_PERCENT ? TRASH_HOLD_SHORTER
+                                                              : TRASH_HOLD_NONE;
+}
+
+/* ---- mass changes ---- */
+
+static bool is_older(struct ns_time now, const struct ns_attr *file)
+{
+    return now.s > TRASH_DAY_S &&
+           (file->mtime.s < now.s - TRASH_DAY_S || file->btime.s < now.s - TRASH_DAY_S);
+}
+
+void trash_note_made(struct trash_state *s, struct ns_time now, const struct ns_attr *file)
+{
+    const uint64_t hour = (uint64_t)now.s / HOUR_S;
+
+    if (!S_ISREG(file->mode) || is_older(now, file) || hour + TRASH_MADE_SLOTS <= s->made_hour)
+        return;
+    for (unsigned n = 0; n < TRASH_MADE_SLOTS && s->made_hour + n < hour; n++)
+        s->made[(s->made_hour + n + 1) % TRASH_MADE_SLOTS] = 0;
+    s->made_hour = hour > s->made_hour ? hour : s->made_hour;
+    s->made[hour % TRASH_MADE_SLOTS]++;
+}
+
+/* Count the new files of the day before the last hour. Those of the last hour may be the work of
+ * ransomware. */
+static uint64_t made_before(const struct trash_state *s, struct ns_time now)
+{
+    const uint64_t hour = (uint64_t)now.s / HOUR_S;
+    uint64_t sum = 0;
+
+    for (uint64_t back = 2; back < TRASH_MADE_SLOTS && back <= hour; back++)
+        if (hour - back <= s->made_hour && hour - back + TRASH_MADE_SLOTS > s->made_hour)
+            sum += s->made[(hour - back) % TRASH_MADE_SLOTS];
+    return sum;
+}
+
+uint64_t trash_note_loss(struct trash_state *s, struct ns_time now, const struct ns_attr *file,
+                         uint64_t seq, uint64_t library_bytes)
+{
+    const uint64_t period = (uint64_t)now.s / TRASH_LOSS_SLOT_S;
+    struct trash_loss *slot = &s->losses[period % TRASH_LOSS_SLOTS], sum = { .first_seq = 0 };
+
+    if (!S_ISREG(file->mode) || !is_older(now, file))
+        return 0;
+    if (slot->period != period)
+        *slot = (struct trash_loss){ period, seq, 0, 0, library_bytes };
+    slot->files++;
+    slot->bytes += file->data_bytes;
+    for (unsigned n = 0; n < TRASH_LOSS_SLOTS; n++) {
+        const struct trash_loss *l = &s->losses[n];
+
+        if (l->files == 0 || l->period + TRASH_LOSS_SLOTS <= period ||
+            l->period >= period + TRASH_LOSS_SLOTS)
+            continue;
+        sum.files += l->files;
+        sum.bytes += l->bytes;
+        if (sum.first_seq == 0 || l->first_seq < sum.first_seq) {
+            sum.first_seq = l->first_seq;
+            sum.library_bytes = l->library_bytes;
+        }
+    }
+    if (sum.files < MASS_FILES_MIN || sum.bytes < sum.library_bytes / (100 / MASS_PERCENT) ||
+        sum.files * 100 <= made_before(s, now) * TURNOVER_PERCENT)
+        return 0;
+    return sum.first_seq;
+}

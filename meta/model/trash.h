@@ -1,0 +1,188 @@
+/* trash: the records of the trash, and its decisions (docs/TRASH.md; docs/FORMAT.md has the bytes).
+ *
+ * The trash is a log of changes to the library. A record of a deletion keeps the inode, without a
+ * name. A record of a rewrite keeps the old content in a nameless inode of its own, the "version".
+ *
+ *   a            struct trash_state
+ *   b seq        struct trash_record: the log
+ *   c ino        struct trash_inode: what the log keeps of this inode
+ *   d ino seq    the rewrite `seq` keeps a version of this inode
+ *   e ino id     retired id: the file has dropped it, and a version may have it -> seq
+ *   f ino        this file has replaced a video, and is not judged yet or was found damaged
+ *
+ * Versions share chunks with each other and with the file. A retired id belongs to the newest
+ * version that may have it. When that is purged, the id passes to the next older one, or is
+ * released if it was reserved after that one was made.
+ *
+ * Clients read the trash as extended attributes of NS_INO_TRASH, for which an older replica returns
+ * -ENOENT, as for a library without a trash.
+ *
+ * Pure. */
+#ifndef VS_META_MODEL_TRASH_H
+#define VS_META_MODEL_TRASH_H
+
+#include "meta/model/fields.h"
+#include "meta/model/manifest.h"
+#include "meta/model/types.h"
+
+#define TRASH_DAYS_DEFAULT   7
+#define TRASH_DAYS_MAX       3650
+#define TRASH_DAY_S          86400
+#define TRASH_PATH_BYTES_MAX 4095
+#define TRASH_PURGE_MAX      128 /* records that one entry purges */
+#define TRASH_PAGE_BYTES     (256u << 10)
+
+/* Names of the attributes. The two lists take a decimal number, after which the page begins. */
+#define TRASH_READ_STATE   "state"    /* the encoded record */
+#define TRASH_READ_LOG     "log."     /* encoded records, each as a blob */
+#define TRASH_READ_PENDING "pending." /* inodes (u64) of the table `f` that are not judged yet */
+
+/* Operations of NS_E_TRASH, and the fields of the entry that they use. */
+enum trash_op {
+    TRASH_OP_INIT = 1,   /* count: days; -EEXIST unless the library has never been used */
+    TRASH_OP_CONFIG = 2, /* count: days; 0 turns the trash off */
+    /* The next three never purge what is held. `first` of the answer is 1 if there may be more,
+     * and `session` is the number of bytes that were freed. */
+    TRASH_OP_EXPIRE = 3,
+    TRASH_OP_YIELD = 4,   /* count: bytes to free, the oldest first */
+    TRASH_OP_EMPTY = 5,   /* count: purge the records below this seq */
+    TRASH_OP_RELEASE = 6, /* count: seq of a held record; 0: the hold after a mass change */
+    TRASH_OP_JUDGE = 7,   /* ino: a replacement that has no chunks, and so gets no description */
+    TRASH_OP_LINK = 8,    /* ino, parent, name; the inode may be in the trash */
+    TRASH_OP_UNLINK = 9,  /* ino, parent, name; -ESTALE: the name is another inode's */
+    TRASH_OP_MOVE = 10,   /* the same, with new_parent and new_name; never replaces */
+    /* ino, base_version, count: give the file the content of the version `count`. `collected` has
+     * all ids of that version, `released` those that only the current content has. parent, name:
+     * as in a SWAP. */
+    TRASH_OP_REVERT = 11,
+    /* The same fields but `released`: make the version a file of its own, with attr.mtime. It must
+     * share no id with the file or its other versions. */
+    TRASH_OP_EXTRACT = 12,
+};
+
+enum trash_kind {
+    TRASH_ADDED = 1,     /* a name was made */
+    TRASH_REMOVED = 2,   /* a name was removed or replaced */
+    TRASH_RENAMED = 3,   /* `place` became `new_place` */
+    TRASH_REWRITTEN = 4, /* `place` may be unknown */
+    TRASH_ATTR = 5,      /* mode, owner or times were set; no `place` */
+    TRASH_XATTR = 6,     /* an extended attribute, named by place.name, was set or removed */
+};
+
+enum trash_flags {
+    TRASH_F_KEPT = 1,     /* the record keeps an inode or a version */
+    TRASH_F_RESTORED = 2, /* it was restored, and is not counted as trash any more */
+    TRASH_F_PURGED = 4,   /* its content has yielded to new data */
+    TRASH_F_PENDING = 8,  /* a video whose replacement is not judged yet; it does not yield */
+    /* REWRITTEN: an ATTR record before it has the old mtime; ATTR: mtime was set */
+    TRASH_F_MTIME_SET = 16,
+    TRASH_F_ABSENT = 32, /* XATTR: there was no such attribute */
+};
+
+/* Why a record is held. */
+enum trash_hold {
+    TRASH_HOLD_NONE = 0,
+    TRASH_HOLD_UNREADABLE = 1,
+    TRASH_HOLD_NO_VIDEO = 2,
+    TRASH_HOLD_SHORTER = 3,
+    TRASH_HOLD_MASS = 4, /* never stored in a record; see trash_state.hold_from */
+};
+
+/* The texts have no NUL at their end. After decoding they point into the input. */
+struct trash_place {
+    uint64_t dir; /* 0: unknown */
+    const char *name;
+    /* the path at that time, from the root and without a leading slash; "": unknown or too long */
+    const char *path;
+    size_t name_len, path_len;
+    struct ns_time dir_mtime; /* before the change */
+};
+
+struct trash_record {
+    uint64_t seq;
+    struct ns_time time;
+    uint8_t kind, flags, hold;
+    uint64_t ino;
+    uint32_t mode, uid, gid; /* these and the next line: before the change */
+    struct ns_time atime, mtime;
+    uint64_t size;
+    uint64_t bytes;       /* of data in chunks that purging frees; for a version an estimate */
+    uint64_t duration_ms; /* of a video that was replaced */
+    /* REWRITTEN: the inode of the version; next_seq of ids when it was made; its retired chunks */
+    uint64_t version_ino, id_limit, retired;
+    struct trash_place place, new_place;
+    const void *value; /* XATTR: the old one */
+    size_t value_len;
+};
+
+struct trash_inode {
+    uint64_t removed_seq; /* the record that keeps the deleted inode, or 0 */
+    uint64_t versions;    /* their number */
+    /* it has been renamed from an ordinary name to a temporary one, or into the inbox */
+    bool was_ordinary;
+};
+
+/* Table `f`: the record of the video that a file has replaced. */
+struct trash_watch {
+    uint64_t seq;
+    bool is_judged;
+};
+
+#define TRASH_LOSS_SLOT_S 600
+#define TRASH_LOSS_SLOTS  7  /* they cover the last 60 to 70 minutes */
+#define TRASH_MADE_SLOTS  28 /* hours */
+
+/* Older files that were deleted or rewritten in one period of TRASH_LOSS_SLOT_S. */
+struct trash_loss {
+    uint64_t period, first_seq, files, bytes;
+    uint64_t library_bytes; /* before the first of them */
+};
+
+struct trash_state {
+    uint32_t days; /* 0: off */
+    uint64_t next_seq;
+    struct ns_time complete_since; /* the log has all changes from this time on */
+    uint64_t files, bytes;         /* of the records for which trash_is_item() is true */
+    uint64_t held_files, held_bytes;
+    /* After a mass change all records from this one on are held; 0: there is no such hold. */
+    uint64_t hold_from;
+    struct ns_time hold_time; /* of the earliest change that is held */
+    /* Records below these are held or cannot be purged that way, so no scan passes them twice. */
+    uint64_t expire_from, yield_from;
+    struct trash_loss losses[TRASH_LOSS_SLOTS];
+    uint64_t made_hour; /* the newest hour in `made` */
+    uint32_t made[TRASH_MADE_SLOTS]; /* new files, by hour modulo TRASH_MADE_SLOTS */
+};
+
+vs_fields_fn trash_record_fields, trash_inode_fields, trash_watch_fields, trash_state_fields;
+
+/* Say whether the record keeps a file or a version that users see in the trash. */
+bool trash_is_item(const struct trash_record *t);
+/* Return why an item is held, as enum trash_hold. */
+uint8_t trash_hold_of(const struct trash_state *s, const struct trash_record *t);
+const char *trash_hold_text(uint8_t hold);
+/* Add the record to the counters (+1), or take it out (-1). */
+void trash_count(struct trash_state *s, const struct trash_record *t, int sign);
+
+/* Say whether programs use this name for a file that they are writing. The list is part of the
+ * cluster format. */
+bool trash_is_temporary(const char *name, size_t len);
+
+/* Return the duration of a video, at least 1; 0 if the description is of something else. */
+uint64_t trash_video_ms(const struct mf_media *m);
+/* Judge the replacement of a video. `m` is NULL if it has no description. */
+uint8_t trash_judge(uint64_t old_ms, const struct mf_media *m);
+
+/* Count a new file as turnover. */
+void trash_note_made(struct trash_state *s, struct ns_time now, const struct ns_attr *file);
+/* Count a file that the record `seq` deletes or rewrites, in a library that had `library_bytes`.
+ * Returns the first seq to hold if the last hour looks like damage, otherwise 0. */
+uint64_t trash_note_loss(struct trash_state *s, struct ns_time now, const struct ns_attr *file,
+                         uint64_t seq, uint64_t library_bytes);
+
+static inline bool ns_time_before(struct ns_time a, struct ns_time b)
+{
+    return a.s < b.s || (a.s == b.s && a.ns < b.ns);
+}
+
+#endif

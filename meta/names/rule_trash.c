@@ -1,0 +1,376 @@
+/* TRASH: configures the trash, purges it, and restores from it (enum trash_op).
+ *
+ * Happy path: purging scans the log from its oldest record that is not held. Restoring uses the
+ * rules of LINK, UNLINK, RENAME and SWAP, so it is logged like any change and can be undone.
+ * Failure modes: -EEXIST: a name is taken, which is never overwritten; -ESTALE: the file has changed
+ * since the client has looked; -ENOENT: the content has left the trash. */
+#include "meta/names/rules.h"
+
+#include "common/base/err.h"
+#include "meta/model/name.h"
+#include "meta/names/trash.h"
+
+#include <string.h>
+#include <sys/stat.h>
+
+#define PURGE_SCAN_MAX 4096 /* records that one entry examines */
+
+/* ---- configuration and holds ---- */
+
+static bool is_unused(struct ns_tx *tx, uint64_t dir)
+{
+    struct ns_inode i;
+
+    return ns_tx_inode(tx, dir, &i) == 0 && i.attr.mtime.s == i.attr.btime.s &&
+           i.attr.mtime.ns == i.attr.btime.ns;
+}
+
+static int op_config(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct trash_state s;
+    bool exists = ns_trash_load(tx, &s);
+
+    (void)a;
+    if (e->count > TRASH_DAYS_MAX)
+        return -EINVAL;
+    if (e->flags == TRASH_OP_INIT &&
+        (exists || tx->state.files > 0 || tx->state.directories > 2 || tx->state.symlinks > 0 ||
+         !is_unused(tx, NS_INO_INBOX)))
+        return -EEXIST;
+    if (!exists)
+        s.next_seq = 1;
+    if (e->flags == TRASH_OP_CONFIG && s.days == 0)
+        s.complete_since = tx->now;
+    s.days = (uint32_t)e->count;
+    ns_trash_store(tx, &s);
+    return 0;
+}
+
+static int op_release(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct vs_buf texts = { 0 };
+    struct trash_record was, t;
+    struct trash_state s;
+    int r = 0;
+
+    (void)a;
+    if (!ns_trash_load(tx, &s))
+        return -ENOENT;
+    if (e->count == 0 && s.hold_from != 0) {
+        ns_trash_hold_from(tx, &s, 0);
+        memset(s.losses, 0, sizeof(s.losses));
+        s.expire_from = s.yield_from = 0;
+    } else if (e->count != 0 && (r = ns_trash_get(tx, e->count, &texts, &was)) == 0) {
+        t = was;
+        t.hold = TRASH_HOLD_NONE;
+        t.flags &= (uint8_t)~TRASH_F_PENDING;
+        ns_trash_put(tx, &s, &was, &t);
+    }
+    ns_trash_store(tx, &s);
+    vs_buf_close(&texts);
+    return r;
+}
+
+static int op_judge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct ns_inode i;
+
+    (void)a;
+    if (ns_tx_inode(tx, e->ino, &i) == 0 && i.attr.nlink > 0 && i.attr.content == NS_CONTENT_CHUNKS)
+        return -ESTALE;
+    ns_trash_judge(tx, e->ino, NULL);
+    return 0;
+}
+
+/* ---- purging ---- */
+
+struct purge {
+    struct ns_tx *tx;
+    const struct ns_entry *e;
+    struct trash_state s;
+    uint64_t *cursor;
+    bool is_cursor_fixed; /* a record was passed that must be examined again */
+    bool has_more;
+    unsigned seen, purged;
+    uint64_t bytes, ids;
+};
+
+/* While anything is held, the records that lead back to its old path are kept as well. */
+static bool purge_skips(const struct purge *p, const struct trash_record *t)
+{
+    if (trash_hold_of(&p->s, t) != TRASH_HOLD_NONE)
+        return true;
+    if (p->e->flags == TRASH_OP_YIELD)
+        return (t->flags & TRASH_F_KEPT) == 0 || (t->kind == TRASH_REMOVED && t->bytes == 0) ||
+               (t->kind == TRASH_REWRITTEN && t->size <= NS_INLINE_BYTES_MAX);
+    return p->s.held_files > 0 && !trash_is_item(t) && !ns_time_before(t->time, p->s.hold_time);
+}
+
+static bool purge_is_done(const struct purge *p, const struct trash_record *t)
+{
+    if (p->e->flags == TRASH_OP_YIELD)
+        return p->bytes >= p->e->count;
+    if (p->e->flags == TRASH_OP_EMPTY)
+        return t->seq >= p->e->count;
+    return p->s.days > 0 && t->time.s > p->tx->now.s - (int64_t)p->s.days * TRASH_DAY_S;
+}
+
+/* A record that yields stays without its content, and so does one that expires during a hold, so
+ * that an undo can report what is missing. */
+static void purge_record(struct purge *p, const struct trash_record *was)
+{
+    struct ns_key key = ns_key_u64(NS_T_TRASH_LOG, was->seq);
+    struct trash_record t = *was;
+
+    p->purged++;
+    p->bytes += trash_is_item(was) ? was->bytes : 0;
+    p->ids += ns_trash_unkeep(p->tx, &p->s, &t, true);
+    ns_trash_put(p->tx, &p->s, was, &t);
+    if (p->e->flags == TRASH_OP_YIELD || purge_skips(p, &t))
+        return;
+    ns_tx_del(p->tx, &key);
+    if (ns_time_before(p->s.complete_since, t.time))
+        p->s.complete_since = t.time;
+}
+
+static int purge_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                      size_t value_len)
+{
+    struct purge *p = arg;
+    struct trash_record t;
+    /* Purging changes only older records, which the scan has passed. */
+    int r = key_len == 1 + 8 ? ns_record_decode(key[0], value, value_len, &t) : -VS_ECORRUPT;
+
+    if (r < 0 || purge_is_done(p, &t))
+        return r < 0 ? r : 1;
+    p->has_more = p->purged == TRASH_PURGE_MAX || p->ids > NS_RELEASED_MAX ||
+                  (!p->is_cursor_fixed && ++p->seen > PURGE_SCAN_MAX);
+    if (p->has_more)
+        return 1;
+    if (p->e->flags == TRASH_OP_YIELD && (t.flags & TRASH_F_PENDING) != 0)
+        p->is_cursor_fixed = true;
+    else if (!purge_skips(p, &t))
+        purge_record(p, &t);
+    if (!p->is_cursor_fixed)
+        *p->cursor = t.seq + 1;
+    return p->tx->fail;
+}
+
+static int op_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct ns_key all = ns_key(NS_T_TRASH_LOG), to = ns_key_end(&all), from;
+    struct purge p = { .tx = tx, .e = e };
+    int r;
+
+    if (!ns_trash_load(tx, &p.s))
+        return 0;
+    p.cursor = e->flags == TRASH_OP_YIELD ? &p.s.yield_from : &p.s.expire_from;
+    from = ns_key_u64(NS_T_TRASH_LOG, *p.cursor);
+    r = ns_tx_keep_error(tx, kv_scan(tx->kv, from.b, from.len, to.b, to.len, purge_item, &p));
+    ns_trash_store(tx, &p.s);
+    a->first = p.has_more;
+    a->session = p.bytes;
+    return r < 0 ? r : 0;
+}
+
+/* ---- restoring names ---- */
+
+/* Give a nameless inode the name of the entry. */
+static int relink(struct ns_tx *tx, const struct ns_entry *e, struct ns_inode *i)
+{
+    struct ns_key media = ns_key_u64(NS_T_MEDIA, i->attr.ino);
+    struct ns_key due = ns_key_u64(NS_T_MEDIA_DUE, i->attr.ino);
+    struct ns_inode dir;
+    struct ns_link there;
+    const uint8_t *value;
+    size_t len;
+    int r = ns_name_check(e->name, e->name_len);
+
+    if (r == 0)
+        r = ns_tx_dir(tx, e->parent, &dir);
+    if (r == 0)
+        r = ns_name_reserved(e->parent, e->name, e->name_len);
+    if (r < 0)
+        return r;
+    r = ns_tx_find(tx, e->parent, e->name, e->name_len, &there);
+    if (r != -ENOENT)
+        return r < 0 ? r : -EEXIST;
+    i->attr.nlink = ns_is_dir(i) ? 2 : 1;
+    /* The kernel never revives a directory that it has seen removed. */
+    i->attr.generation += ns_is_dir(i);
+    i->attr.ctime = tx->now;
+    if (i->attr.content == NS_CONTENT_CHUNKS && ns_tx_get(tx, &media, &value, &len) == -ENOENT) {
+        i->attr.flags |= NS_F_MEDIA_DUE;
+        ns_tx_put(tx, &due, NULL, 0);
+    }
+    ns_tx_count(tx, i, 1);
+    return ns_tx_add_name(tx, e->parent, e->name, e->name_len, i);
+}
+
+/* The content of the record has a name again. */
+static int record_restored(struct ns_tx *tx, uint64_t seq)
+{
+    struct vs_buf texts = { 0 };
+    struct trash_record was, t;
+    struct trash_state s;
+    int r = ns_trash_load(tx, &s) ? ns_trash_get(tx, seq, &texts, &was) : -ENOENT;
+
+    if (r == 0) {
+        t = was;
+        (void)ns_trash_unkeep(tx, &s, &t, false);
+        ns_trash_put(tx, &s, &was, &t);
+        ns_trash_store(tx, &s);
+    }
+    vs_buf_close(&texts);
+    return r;
+}
+
+static int op_link(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct ns_key orphan = ns_key_u64(NS_T_ORPHAN, e->ino);
+    struct ns_inode i;
+    int r = ns_tx_inode(tx, e->ino, &i);
+
+    if (r < 0 || i.attr.nlink > 0)
+        return r < 0 ? r : ns_rule_link(tx, e, a);
+    r = record_restored(tx, ns_trash_inode(tx, e->ino).removed_seq);
+    if (r < 0)
+        return r;
+    ns_tx_del(tx, &orphan);
+    ns_holders_drop(tx, e->ino);
+    r = relink(tx, e, &i);
+    a->attr = i.attr;
+    return r;
+}
+
+static int op_unlink_or_move(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct ns_entry rename = *e;
+    struct ns_link link;
+    struct ns_inode i;
+    int r = ns_tx_find(tx, e->parent, e->name, e->name_len, &link);
+
+    if (r == 0)
+        r = link.ino == e->ino ? ns_tx_inode(tx, e->ino, &i) : -ESTALE;
+    if (r < 0)
+        return r == -ENOENT ? -ESTALE : r;
+    rename.flags = NS_RENAME_NOREPLACE;
+    if (e->flags == TRASH_OP_MOVE)
+        return ns_rule_rename(tx, &rename, a);
+    return ns_is_dir(&i) ? ns_rule_rmdir(tx, e, a) : ns_rule_unlink(tx, e, a);
+}
+
+/* ---- restoring versions ---- */
+
+/* Read the version that the entry names, and take its ids out of the retired ones. */
+static int version_adopt(struct ns_tx *tx, const struct ns_entry *e, struct vs_buf *texts,
+                         struct trash_record *t, struct ns_inode *ret)
+{
+    int r = ns_trash_get(tx, e->count, texts, t);
+
+    if (r == 0 && (t->kind != TRASH_REWRITTEN || t->ino != e->ino || !(t->flags & TRASH_F_KEPT)))
+        r = -ENOENT;
+    if (r == 0)
+        r = ns_tx_inode(tx, e->ino, ret);
+    if (r == 0)
+        r = ret->attr.version == e->base_version ? ns_tx_inode(tx, t->version_ino, ret) : -ESTALE;
+    for (size_t n = 0; r == 0 && n < e->collected_count; n++) {
+        struct ns_key key = ns_key_retired(e->ino, &e->collected[n]);
+
+        ns_tx_del(tx, &key);
+    }
+    return r;
+}
+
+static int op_extract(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct vs_buf texts = { 0 };
+    struct trash_record t;
+    struct ns_inode version;
+    int r = version_adopt(tx, e, &texts, &t, &version);
+
+    vs_buf_close(&texts);
+    if (r == 0)
+        r = record_restored(tx, e->count);
+    if (r < 0)
+        return r;
+    version.attr.mtime = e->attr.mtime;
+    r = relink(tx, e, &version);
+    a->attr = version.attr;
+    return r;
+}
+
+/* The version stays, so that an undo to an earlier time finds it again. */
+static int revert_content(struct ns_tx *tx, const struct ns_entry *e,
+                          const struct ns_inode *version, struct ns_answer *a)
+{
+    struct ns_entry swap = *e;
+    struct vs_buf bytes = { 0 };
+    struct ns_inode i;
+    int r = version->attr.content != NS_CONTENT_NONE
+                ? ns_content_load(tx, version->attr.ino, &bytes)
+                : 0;
+
+    swap.flags = 0;
+    swap.content = (struct ns_new_content){ .kind = version->attr.content,
+                                            .bytes = bytes.data,
+                                            .bytes_len = bytes.len,
+                                            .size = version->attr.size,
+                                            .data_bytes = version->attr.data_bytes,
+                                            .stored_bytes = version->attr.stored_bytes,
+                                            .released = e->content.released,
+                                            .released_count = e->content.released_count };
+    if (r == 0)
+        r = ns_rule_swap(tx, &swap, a);
+    if (r == 0)
+        r = ns_tx_inode(tx, e->ino, &i);
+    vs_buf_close(&bytes);
+    if (r < 0)
+        return r;
+    i.attr.mtime = e->attr.mtime;
+    ns_tx_put_inode(tx, &i);
+    a->attr = i.attr;
+    return 0;
+}
+
+static int op_revert(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct vs_buf texts = { 0 };
+    struct trash_record was, t;
+    struct ns_inode version;
+    struct trash_state s;
+    int r = version_adopt(tx, e, &texts, &was, &version);
+
+    if (r == 0 && ns_trash_load(tx, &s)) {
+        t = was;
+        t.flags = (uint8_t)((t.flags | TRASH_F_RESTORED) & ~TRASH_F_PENDING);
+        t.hold = TRASH_HOLD_NONE;
+        ns_trash_put(tx, &s, &was, &t);
+        ns_trash_store(tx, &s);
+    }
+    vs_buf_close(&texts);
+    return r < 0 ? r : revert_content(tx, e, &version, a);
+}
+
+int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    static ns_rule_fn *const ops[] = {
+        [TRASH_OP_INIT] = op_config,           [TRASH_OP_CONFIG] = op_config,
+        [TRASH_OP_EXPIRE] = op_purge,          [TRASH_OP_YIELD] = op_purge,
+        [TRASH_OP_EMPTY] = op_purge,           [TRASH_OP_RELEASE] = op_release,
+        [TRASH_OP_JUDGE] = op_judge,           [TRASH_OP_LINK] = op_link,
+        [TRASH_OP_UNLINK] = op_unlink_or_move, [TRASH_OP_MOVE] = op_unlink_or_move,
+        [TRASH_OP_REVERT] = op_revert,         [TRASH_OP_EXTRACT] = op_extract,
+    };
+    struct trash_state s;
+
+    if (e->flags >= sizeof(ops) / sizeof(ops[0]) || ops[e->flags] == NULL ||
+        e->now.s < INT64_MIN / 2)
+        return -EINVAL;
+    /* Without the trash, what these two remove could not be restored. */
+    if ((e->flags == TRASH_OP_UNLINK || e->flags == TRASH_OP_REVERT) &&
+        (!ns_trash_load(tx, &s) || s.days == 0))
+        return -EOPNOTSUPP;
+    tx->is_restoring = true;
+    return ops[e->flags](tx, e, a);
+}

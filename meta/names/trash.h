@@ -1,0 +1,72 @@
+/* trash: how the rules of the journal keep the trash (meta/model/trash.h).
+ *
+ * A rule reports each change of the library before it makes the change. While the trash is off that
+ * does nothing. The functions depend on the namespace and not on the format of the entry: only an
+ * entry of cluster format 3 can turn the trash on. Functions without a result keep errors in `tx`.
+ */
+#ifndef VS_META_NAMES_TRASH_H
+#define VS_META_NAMES_TRASH_H
+
+#include "meta/client/req.h"
+#include "meta/model/trash.h"
+#include "meta/names/tx.h"
+
+struct ns_name {
+    uint64_t dir;
+    const char *text;
+    size_t len;
+};
+
+/* ---- reports of changes: meta/names/trash_log.c ---- */
+
+void ns_trash_added(struct ns_tx *tx, struct ns_name at, const struct ns_inode *i);
+/* `successor` is the inode that takes the name, or NULL. */
+void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
+                      const struct ns_inode *successor);
+void ns_trash_renamed(struct ns_tx *tx, struct ns_name from, struct ns_name to,
+                      const struct ns_inode *i);
+/* `e` is the SWAP that gives `i` new content. */
+void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i);
+/* `set` is a set of enum ns_set. */
+void ns_trash_attr(struct ns_tx *tx, const struct ns_inode *i, uint32_t set);
+/* `e` is the SETXATTR or REMOVEXATTR. */
+void ns_trash_xattr(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i);
+
+/* ---- holds: meta/names/trash_hold.c ---- */
+
+/* The content of `old` is replaced by that of the inode `successor`, and `t` is about to be logged
+ * for that; `t` may be NULL. With `successor` 0 it is deleted. `continues`: the writer of `old` is
+ * still at work. */
+void ns_trash_replaced(struct ns_tx *tx, struct trash_state *s, const struct ns_inode *old,
+                       uint64_t successor, bool continues, struct trash_record *t);
+/* Judge the inode if it has replaced a video. `media` is NULL if it gets no description. */
+void ns_trash_judge(struct ns_tx *tx, uint64_t ino, const struct mf_media *media);
+/* Hold all records from `seq` on, or end that hold with 0. */
+void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq);
+
+/* ---- records and content: meta/names/trash_keep.c ---- */
+
+/* False: the library has never had a trash, and *ret is zeroed. */
+bool ns_trash_load(struct ns_tx *tx, struct trash_state *ret);
+void ns_trash_store(struct ns_tx *tx, struct trash_state *s);
+/* Read a record, whose texts are copied to `texts`. -ENOENT. */
+int ns_trash_get(struct ns_tx *tx, uint64_t seq, struct vs_buf *texts, struct trash_record *ret);
+/* Store a record and update the counters. `was` is the record before the change, or NULL. */
+void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was,
+                  const struct trash_record *t);
+/* The result is zeroed if the trash keeps nothing of the inode. */
+struct trash_inode ns_trash_inode(struct ns_tx *tx, uint64_t ino);
+void ns_trash_put_inode(struct ns_tx *tx, uint64_t ino, const struct trash_inode *kept);
+/* Copy the content and attributes of `i` to a version for the record `t`. */
+void ns_trash_keep_version(struct ns_tx *tx, const struct ns_inode *i, struct trash_record *t);
+/* The inode does not use these ids any more: release them, or retire them if a version may. */
+int ns_trash_retire(struct ns_tx *tx, uint64_t ino, const struct vs_id *ids, size_t count);
+/* Give up what the record keeps, and change `t`, which the caller stores. With `deletes` false the
+ * inode or version stays, because it gets a name. Returns the number of ids that were handled. */
+size_t ns_trash_unkeep(struct ns_tx *tx, struct trash_state *s, struct trash_record *t,
+                       bool deletes);
+
+/* Answer a META_GETXATTR of NS_INO_TRASH. Threads: any. */
+int ns_trash_read(struct kv *kv, struct meta_req *r);
+
+#endif
