@@ -10,6 +10,7 @@ ROOMS += fs/bench
 ROOMS += fs/web
 ROOMS += fs/fuse
 ROOMS += fs/report
+ROOMS += fs/trash
 ROOMS += fs/start
 ROOMS += fs/peers
 ROOMS += fs/inbox

@@ -157,7 +157,7 @@ int cli_run(int argc, char **argv)
     c = cli_parse(&a, argc, argv);
     if (c == NULL)
         return 1;
-    if (strstr(c->options, "--mount") != NULL && a.cluster == NULL) {
+    if (strstr(c->options, "--mount") != NULL && a.cluster == NULL && !c->finds_mount) {
         if (!cli_mount(&a, mount))
             return 1;
         a.mount = mount;

@@ -20,6 +20,7 @@ struct cli_command {
     const char *notes;
     const char *task;      /* starts a group of commands in the overview */
     bool operand_is_mount; /* its one operand is the same as --mount */
+    bool finds_mount;      /* it finds its mount by a path, so --mount may stay NULL */
     /* Refuse repeated options, and --json, --force and --mount unless they are listed. */
     bool is_strict;
     const struct conf_command *own; /* it has its own options and help, and main() runs it */
@@ -62,6 +63,10 @@ cli_fn cli_alert_test, cli_backup, cli_bench, cli_df, cli_doctor, cli_down, cli_
     cli_wait, cli_web, cli_web_cert, cli_web_link, cli_web_user_add, cli_web_user_change,
     cli_web_user_list;
 cli_fn cli_agent, cli_invite, cli_join, cli_setup;
+cli_fn cli_trash, cli_trash_config, cli_undo;
+
+/* Print the member `trash` of a report in one line. */
+void cli_trash_print_state(const struct vs_json *trash, const char *indent);
 
 /* Rename the old metadata directory `dir` and write its new name to `kept`, or "" if there was
  * none. Returns the exit code; if it is not 0, nothing was renamed. Afterwards call

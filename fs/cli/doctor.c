@@ -398,6 +398,19 @@ static void check_verdict(struct doctor *d, const char *mount, const struct vs_j
           cli_text(status, "state"), cli_text(status, "advice"));
 }
 
+/* This is a suggestion and no fault, because a library may do without a trash on purpose. */
+static void check_trash(struct doctor *d, const char *mount, const struct vs_json *trash)
+{
+    char quoted[CLI_QUOTED_BYTES];
+
+    if (cli_number(trash, "days") > 0)
+        found(d, "trash", NULL, "deleted files are kept for %llu days", cli_number(trash, "days"));
+    else if (trash != NULL)
+        found(d, "trash", NULL,
+              "off, so deletions are final; to turn it on: vstackfs trash config days=7 --mount %s",
+              cli_quote(mount, quoted));
+}
+
 static int check_mount(struct doctor *d, const char *mount)
 {
     const int64_t late_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ns(STATUS_LATE_NS);
@@ -416,6 +429,7 @@ static int check_mount(struct doctor *d, const char *mount)
     }
     check_space(d, vs_json_get_text(status, "data"));
     check_stores(d, status);
+    check_trash(d, mount, vs_json_get(status, "trash"));
     if (!is_late)
         check_clocks(d, status);
     else

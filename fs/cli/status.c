@@ -127,6 +127,9 @@ static void status_print(const struct vs_json *j)
                cli_text(j, "cluster"), cli_text(j, "metadata"), cli_text(j, "data"));
     status_print_disk_cache(vs_json_get(j, "disk_cache"));
     status_print_version(j, "\n");
+    if (cli_number(vs_json_get(j, "trash"), "days") + cli_number(vs_json_get(j, "trash"), "files") >
+        0)
+        cli_trash_print_state(vs_json_get(j, "trash"), "  ");
     status_print_metas(j);
     for (; n != NULL; n = vs_json_next(n)) {
         const char *why = vs_json_get_text(n, "why");

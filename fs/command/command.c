@@ -315,13 +315,19 @@ struct vs_json *cli_request(const char *command, ...)
 int cli_control_ask(int fd, const char *mount, const struct vs_json *command, struct vs_json **ret)
 {
     VS_AUTO_FREE char *text = vs_json_print(command, false);
+
+    if (text == NULL || write(fd, text, strlen(text)) < 0)
+        return cli_fail("%s: %s", mount, strerror(errno));
+    return cli_control_read(fd, mount, ret);
+}
+
+int cli_control_read(int fd, const char *mount, struct vs_json **ret)
+{
     VS_AUTO_FREE char *answer = NULL;
     CLI_AUTO_JSON struct vs_json *j = NULL;
     const char *error;
     bool ok = false;
 
-    if (text == NULL || write(fd, text, strlen(text)) < 0)
-        return cli_fail("%s: %s", mount, strerror(errno));
     answer = cli_read_all(dup(fd));
     if (answer == NULL || vs_json_parse_report(answer, strlen(answer), &j) < 0)
         return cli_fail_answer(mount);

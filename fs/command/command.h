@@ -74,6 +74,8 @@ int cli_command_ask(const char *mount, const struct vs_json *command, struct vs_
  * descriptor, or -1 with the reason on stderr; then send any number of commands. */
 int cli_open_control(const char *mount, const char *name, int flags);
 int cli_control_ask(int fd, const char *mount, const struct vs_json *command, struct vs_json **ret);
+/* Read the response to a command that was sent through `fd`. */
+int cli_control_read(int fd, const char *mount, struct vs_json **ret);
 
 /* Lock a data directory, so that nothing mounts it meanwhile. Returns a descriptor for the caller
  * to close. CLI_LOCK_NONE means that there is no lock file, so no mount has used this directory;

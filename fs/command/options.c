@@ -93,6 +93,9 @@ static const struct conf_option options[] = {
     { "--set-aside", conf_switch, AT(set_aside),
       "First rename existing metadata to DIR.aside-TIME." },
     { "--dry-run", conf_switch, AT(dry_run), "Report what can be recovered, and write nothing." },
+    { "--since TIME", conf_text, AT(since),
+      "An age such as 90s, 5m, 2h or 3d, or a date such as '2026-03-01 14:30' in local time.",
+      .required = true },
 
     { "--address HOST", conf_text, AT(address),
       "Host name or IP address at which the other machines reach this one." },

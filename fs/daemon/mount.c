@@ -17,6 +17,7 @@
 #include "fs/daemon/worker.h"
 #include "fs/fuse/ops.h"
 #include "fs/inbox/inbox.h"
+#include "fs/jobs/trash_keeper.h"
 #include "fs/mounts/mount_point.h"
 #include "fs/start/claim.h"
 #include "fs/start/key.h"
@@ -329,6 +330,7 @@ static int mount_first_worker(struct mounting *m, int link)
 
     if (vsfs_start_locked(&m->fs, &m->data, m->why) < 0)
         return mount_refuse(m);
+    trash_keeper_init_library(&m->fs);
     mount_log_rotate(m);
     (void)log_queue_start(); /* Without it lines are written directly. */
     vs_info("mount %s: serving %s%s", m->fs.opt.mountpoint, m->fs.opt.data_dir,

@@ -50,6 +50,11 @@ void fuse_call_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to
                        struct fuse_file_info *fi);
 void fuse_call_statfs(fuse_req_t req, fuse_ino_t ino);
 
+/* function of fs/fuse/ioctl.c */
+void fuse_call_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned cmd, void *arg,
+                     struct fuse_file_info *fi, unsigned flags, const void *in, size_t in_len,
+                     size_t out_len);
+
 /* functions of fs/fuse/dir.c */
 void fuse_call_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
 void fuse_call_readdir(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,

@@ -77,6 +77,7 @@ static const struct fuse_lowlevel_ops ops_table = {
     .fsync = fuse_call_fsync,
     .fallocate = fuse_call_fallocate,
     .lseek = fuse_call_lseek,
+    .ioctl = fuse_call_ioctl,
     .opendir = fuse_call_opendir,
     .readdir = fuse_call_readdir,
     .readdirplus = fuse_call_readdirplus,

@@ -332,6 +332,8 @@ int fuse_entry(struct vsfs *fs, uint64_t since, uint64_t parent, const char *nam
     struct ns_attr now = *attr;
 
     *ret = (struct fuse_entry_param){ .ino = nodeid, .generation = 1 };
+    if (attr->generation > 1) /* a directory that was restored from the trash */
+        ret->generation = attr->generation;
     if (control_owns(nodeid)) {
         fuse_stat(attr, &ret->attr);
         return 0;

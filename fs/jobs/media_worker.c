@@ -7,6 +7,7 @@
 #include "fs/inode/inode_table.h"
 #include "fs/jobs/media_map.h"
 #include "fs/jobs/probe_chunk.h"
+#include "fs/jobs/trash_keeper.h"
 #include "fs/read/held.h"
 #include "meta/names/read_section.h"
 #include <string.h>
@@ -182,6 +183,7 @@ static void media_work(struct vsfs *fs, const struct media_item *item)
         ((attr.flags & NS_F_MEDIA_DUE) || item->version == MEDIA_WORKER_AGAIN))
         r = media_describe(fs, c, item);
     content_put(c);
+    trash_keeper_note_replaced(fs->trash);
     if (item->version == MEDIA_WORKER_AGAIN && fs->collect != NULL)
         collect_wake(fs->collect); /* The former probe chunk was released. */
     /* -ESTALE means that the file was replaced, and the newer version is in the queue. */

@@ -154,6 +154,8 @@ static void invalidate_all(struct feed_follow *w, bool contents)
         content_replaced(fs->meta, 0, UINT64_MAX);
     count = inode_list(fs->inodes, &inos);
     for (int64_t n = 0; n < count; n++) {
+        if (contents)
+            orphan_relinked(fs, inos[n]);
         drop_inode(w, inos[n], contents ? FEED_CONTENT : 0, 0);
         (void)notify_attr(fs->notify, inos[n]);
         if (contents)
@@ -184,6 +186,8 @@ static int apply_changes(struct feed_follow *w)
     while ((r = feed_walk_next(&walk, &c)) == 1) {
         bool is_new = !is_own(w, &c);
 
+        if (c.what == FEED_NAME && c.ino != 0)
+            orphan_relinked(w->fs, c.ino);
         if (is_new && c.what == FEED_NAME)
             apply_name_change(w, &c);
         else if (is_new)

@@ -161,6 +161,7 @@ static bool is_same(const struct alert_status *a, const struct alert_status *b)
     if (b->verdict.cause == NULL) /* A mount that starts healthy is no news. */
         return a->verdict.state == VERDICT_OK;
     return a->verdict.state == b->verdict.state &&
+           a->verdict.has_trash_hold == b->verdict.has_trash_hold &&
            strcmp(a->verdict.cause, b->verdict.cause) == 0 && strcmp(a->nodes, b->nodes) == 0;
 }
 

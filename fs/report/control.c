@@ -4,6 +4,7 @@
  * .vstack/inbox    JSON, made when its name is looked up
  * .vstack/live     JSON for those who ask every second, see fs/report/live.h
  * .vstack/metrics  the figures of `live` as Prometheus text, see fs/report/metrics.h
+ * .vstack/trash    takes commands for the trash from any user, see fs/trash/request.h
  * .vstack/control  write one JSON command, then read the JSON answer on the same descriptor:
  *                  {"command":"node-replace","id":"n1","path":"/disk"}
  *                  {"command":"node-add","path":"/disk","domain":"room2"}: the answer has its "id"
@@ -44,8 +45,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define IGNORE_TIME_S          946684800 /* 2000-01-01 */
-#define CONTROL_TEXT_BYTES_MAX (16u << 20)
+#define IGNORE_TIME_S          946684800  /* 2000-01-01 */
+#define CONTROL_TEXT_BYTES_MAX (1u << 30) /* a listing of the trash can be long */
 #define CONTROL_MEDIA_WAIT_NS  (60 * VS_NS_PER_S)
 
 enum control_file_index {
@@ -54,6 +55,7 @@ enum control_file_index {
     CONTROL_COMMAND = 2,
     CONTROL_LIVE = 3,
     CONTROL_METRICS = 4,
+    CONTROL_TRASH = 5,
 };
 
 static control_text_fn control_status, control_inbox, control_live, control_metrics;
@@ -68,6 +70,7 @@ static const struct {
     [CONTROL_COMMAND] = { "control", S_IFREG | 0600, NULL },
     [CONTROL_LIVE] = { "live", S_IFREG | 0444, control_live },
     [CONTROL_METRICS] = { "metrics", S_IFREG | 0444, control_metrics },
+    [CONTROL_TRASH] = { TRASH_FILE_NAME, S_IFREG | 0444, NULL },
 };
 
 #define CONTROL_FILES (sizeof(control_files) / sizeof(control_files[0]))
@@ -529,6 +532,24 @@ int64_t control_write(struct vsfs *fs, struct control_file *f, const void *bytes
         vs_json_set_text(answer, "error", why);
     r = control_say(f, answer);
     return r < 0 ? r : (int64_t)len;
+}
+
+bool control_is_trash(uint64_t ino)
+{
+    return control_number(ino) == CONTROL_INO_FIRST + CONTROL_TRASH;
+}
+
+int control_trash(struct vsfs *fs, struct control_file *f, const struct trash_caller *who,
+                  const struct trash_request *q)
+{
+    struct vs_json *response = vs_json_object();
+    char why[TRASH_WHY_BYTES];
+    int r = trash_run(fs, who, q, response, why);
+
+    vs_json_set_bool(response, "ok", r >= 0);
+    if (r < 0)
+        vs_json_set_text(response, "error", why);
+    return control_say(f, response);
 }
 
 void control_close(struct control_file *f)

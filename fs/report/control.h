@@ -12,6 +12,7 @@
 #include "common/base/buf.h"
 #include "fs/inode/vsfs.h"
 #include "fs/report/control_text.h"
+#include "fs/trash/trash.h"
 #include "meta/model/types.h"
 #include <pthread.h>
 
@@ -70,6 +71,10 @@ bool control_is_direct(const struct control_file *f);
 int control_read(struct control_file *f, uint64_t offset, size_t len, struct vs_buf *ret);
 /* Run a command, whose answer becomes the text of the file. Returns `len` or a negative errno. */
 int64_t control_write(struct vsfs *fs, struct control_file *f, const void *bytes, size_t len);
+bool control_is_trash(uint64_t ino);
+/* Run a command on `.vstack/trash`, whose response becomes the text of the file. */
+int control_trash(struct vsfs *fs, struct control_file *f, const struct trash_caller *who,
+                  const struct trash_request *q);
 void control_close(struct control_file *f); /* NULL is allowed. */
 
 #endif

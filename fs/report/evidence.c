@@ -8,6 +8,7 @@
 #include "fs/report/lost_files.h"
 #include "fs/report/space.h"
 #include "fs/start/metas.h"
+#include "fs/trash/trash.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/tiering/redundancy_config.h"
 #include <stdio.h>
@@ -29,6 +30,7 @@ struct task {
     int status;
     bool is_full, is_recent_enough;
     struct meta_stats stats;
+    struct trash_state trash;
     struct census census;
     struct vs_buf lost; /* ids of lost chunks */
     int64_t lost_files;
@@ -117,6 +119,8 @@ static void run_stats(struct timed_call *c)
     store_set_refresh(&t->fs->stores, REFRESH_NS);
     t->status = meta_call(t->fs->meta, &req);
     t->stats = req.stats;
+    if (t->status == 0)
+        t->status = trash_state_read(t->fs->meta, &t->trash);
 }
 
 static void run_census(struct timed_call *c)
@@ -146,6 +150,7 @@ static void run_details(struct timed_call *c)
     vs_json_set_u64(j, "waiting_to_be_collected", t->stats.released_waiting);
     if (t->stats.brake[0] != '\0')
         vs_json_set_text(j, "brake", t->stats.brake);
+    vs_json_set(j, "trash", trash_state_json(&t->trash));
     cost_add(fs, j);
     if (t->lost.len > 0)
         t->lost_files =
@@ -170,6 +175,8 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
                     t) < 0)
         return false;
     e->report = t->report;
+    f->trash_held_files = t->trash.held_files;
+    f->is_mass_change = t->trash.hold_from != 0;
     memcpy(e->setting, t->setting, sizeof(e->setting));
     if (!is_counted)
         return true;

@@ -10,6 +10,7 @@
  * takes at most m * S bytes in all its domains together. */
 #include "fs/report/statfs.h"
 #include "common/base/err.h"
+#include "meta/client/trash_read.h"
 #include "meta/inventory/store_domains.h"
 #include <string.h>
 
@@ -189,11 +190,18 @@ int statfs_fill(struct vsfs *fs, struct statvfs *ret)
 {
     struct meta_req req = { .op = META_STATS };
     int r = meta_call(fs->meta, &req);
+    const struct store_domains domains = store_domains(&fs->stores);
+    struct trash_state trash;
     uint64_t avail;
 
+    if (r == 0)
+        r = trash_state_read(fs->meta, &trash);
     if (r < 0)
         return r;
     avail = statfs_free_bytes(&fs->stores) / STATFS_BLOCK;
+    /* The trash yields to new data, unless it is held or garbage collection is stopped. */
+    if (store_domains_form(&domains).kind != VS_RED_NONE && req.stats.brake[0] == '\0')
+        avail += (trash.bytes - trash.held_bytes) / STATFS_BLOCK;
     if (meta_client_is_full(fs->meta))
         avail = 0;
     *ret = (struct statvfs){ .f_bsize = STATFS_BLOCK,
@@ -201,7 +209,8 @@ int statfs_fill(struct vsfs *fs, struct statvfs *ret)
                              .f_bfree = avail,
                              .f_bavail = avail,
                              .f_namemax = NS_NAME_BYTES_MAX };
-    ret->f_blocks = avail + (req.stats.logical_bytes + STATFS_BLOCK - 1) / STATFS_BLOCK;
+    ret->f_blocks =
+        avail + (req.stats.logical_bytes + trash.held_bytes + STATFS_BLOCK - 1) / STATFS_BLOCK;
     ret->f_files = req.stats.files + req.stats.directories + req.stats.symlinks + UINT32_MAX;
     ret->f_ffree = ret->f_favail = UINT32_MAX;
     return 0;

@@ -13,6 +13,7 @@
 #include "fs/jobs/media_worker.h"
 #include "fs/jobs/meta_copy.h"
 #include "fs/jobs/store_watch.h"
+#include "fs/jobs/trash_keeper.h"
 #include "fs/jobs/view_report.h"
 #include "fs/peers/mount_id.h"
 #include "fs/peers/mount_lease.h"
@@ -65,6 +66,8 @@ static int vsfs_start_paths(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
                                     .mount = fs->mount,
                                     .missed = &fs->missed,
                                     .key = fs->key,
+                                    .awaits_space = trash_keeper_awaits_space,
+                                    .awaits_space_arg = fs,
                                     .clock = fs->clock };
     int r = vs_exec_start(&fs->exec, "cpu", VSFS_CPU_THREADS);
 
@@ -155,6 +158,8 @@ static int vsfs_start_names(struct vsfs *fs)
         r = dir_view_new(&fs->dirs, fs->guard, &vs_clock_system);
     if (r == 0)
         r = provisional_new(&fs->provisional, fs->inodes);
+    if (r == 0 && !fs->is_viewer)
+        r = trash_keeper_start(&fs->trash, fs);
     if (r == 0)
         r = inbox_start(&fs->inbox, fs);
     if (r == 0 && !fs->is_viewer)
@@ -269,6 +274,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     timed_calls_end(&fs->checks);
     timed_calls_end(&fs->disk_checks);
     timed_calls_end(&fs->change_checks);
+    trash_keeper_stop(fs->trash);
     read_ahead_stop(fs->ahead);
     mount_lease_stop(fs->lease);
     view_report_stop(fs->view_report);
@@ -289,6 +295,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     inode_table_free(fs->inodes);
     checkpoints_free(fs->checkpoints);
     upload_env_free(fs->uploads);
+    trash_keeper_free(fs->trash);
     cutter_stop(fs->cutter);
     disk_cache_stop(fs->disk);    /* what it cannot answer any more goes to the stores */
     store_set_close(&fs->stores); /* All requests to the stores have ended by now. */

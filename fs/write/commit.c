@@ -13,6 +13,7 @@
 #include "fs/inode/inbox_state.h"
 #include "fs/inode/provisional.h"
 #include "fs/jobs/media_worker.h"
+#include "fs/jobs/trash_keeper.h"
 #include "fs/read/held.h"
 #include "fs/write/orphan.h"
 #include "ingest/put/wait.h"
@@ -221,9 +222,16 @@ static void commit_entry_create(struct commit *c, struct ns_entry *e, char *name
         e->now = c->w->mtime;
 }
 
-static void commit_entry_swap(struct commit *c, struct ns_entry *e)
+static void commit_entry_swap(struct commit *c, struct ns_entry *e, char *name)
 {
+    const struct inode *i = c->inode;
+
     e->kind = NS_E_SWAP;
+    memcpy(name, i->name, i->name_len);
+    e->parent = i->name_len > 0 ? i->parent : 0;
+    e->name = name;
+    e->name_len = i->name_len;
+    e->flags = c->w->own_version == c->w->base->version ? NS_SWAP_CONTINUES : 0;
     e->base_version = c->w->base->version;
     e->keep_times = c->w->mtime_set;
     if (!c->w->mtime_set)
@@ -260,7 +268,7 @@ static int commit_enter(struct commit *c)
         if (created)
             commit_entry_create(c, &e, name);
         else
-            commit_entry_swap(c, &e);
+            commit_entry_swap(c, &e, name);
     }
     if (c->unlinked)
         return 0;
@@ -339,6 +347,11 @@ static int commit_applied(struct commit *c)
             c->inode->version = c->answer.attr.version;
     }
     commit_release_rest(c);
+    {
+        VS_LOCK_SCOPE(&c->w->lock);
+        c->w->own_version = c->answer.attr.version;
+    }
+    trash_keeper_note_replaced(c->fs->trash);
     content_replaced(c->fs->meta, c->inode->ino, c->answer.attr.version);
     r = commit_rebase(c);
     orphan_lost_name(c->fs, &c->answer.replaced);

@@ -11,6 +11,7 @@
 #include "common/base/log.h"
 #include "fs/inode/handover.h"
 #include "fs/inode/inode_table.h"
+#include "fs/jobs/trash_keeper.h"
 #include "fs/read/held.h"
 #include "fs/write/wfile.h"
 #include <stdlib.h>
@@ -55,7 +56,7 @@ static void forget_done(struct meta_req *req)
 {
     struct forget *f = vs_container_of(req, struct forget, req);
 
-    if (req->status < 0 && req->status != -ENOENT)
+    if (req->status < 0 && req->status != -ENOENT && req->status != -EBUSY) /* EBUSY: restored */
         vs_warn("inode %llu: %s -> its space is freed at the next start",
                 (unsigned long long)f->entry.ino, vs_err_text(req->status));
     else if (f->fs->collect != NULL)
@@ -243,9 +244,32 @@ void orphan_lost_name(struct vsfs *fs, const struct ns_attr *lost)
 
     if (lost->ino == 0 || lost->nlink > 0)
         return;
+    trash_keeper_note_replaced(fs->trash);
     i = inode_find(fs->inodes, lost->ino);
     orphan_keep(fs, i);
     orphan_unlinked(fs, lost->ino);
+    inode_put(fs->inodes, i);
+}
+
+static bool is_unlinked(struct inode *i)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    return i->unlinked && !i->provisional;
+}
+
+void orphan_relinked(struct vsfs *fs, uint64_t ino)
+{
+    struct meta_req req = { .op = META_GETATTR, .ino = ino };
+    struct inode *i = inode_find(fs->inodes, ino);
+
+    if (i != NULL && is_unlinked(i)) {
+        VS_LOCK_SCOPE(&i->names); /* It may be losing its name again. */
+        /* Without a response it counts as restored: a commit of an unlinked file is dropped. */
+        if (meta_call(fs->meta, &req) != -ENOENT && (req.status < 0 || req.attr.nlink > 0)) {
+            VS_LOCK_SCOPE(&i->lock);
+            i->unlinked = false;
+        }
+    }
     inode_put(fs->inodes, i);
 }
 

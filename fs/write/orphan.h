@@ -40,6 +40,8 @@ void orphan_forget_unopened(struct vsfs *fs);
  * was its last one. `lost` is from the answer of the journal; its `ino` is 0 if there is no such
  * inode. */
 void orphan_lost_name(struct vsfs *fs, const struct ns_attr *lost);
+/* The inode got a name, so it may have been restored from the trash. This may block. */
+void orphan_relinked(struct vsfs *fs, uint64_t ino);
 /* Wait until the journal has answered all entries. Call this before the garbage collector and
  * fs->ops stop, when orphan_forget() is not called any more. */
 void orphan_wait(void);

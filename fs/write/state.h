@@ -68,9 +68,8 @@ struct wfile {
     /* whether utimens() came after the last write, so that the commit keeps `mtime` */
     bool mtime_set;
     struct ns_time mtime;
-    /* version that a commit has made since the file was last opened, or 0; the trash does not keep it */
-    uint64_t own_version;
-    uint64_t epoch; /* counts the replacements of the base */
+    uint64_t own_version; /* committed since the last open, so not kept by the trash; or 0 */
+    uint64_t epoch;       /* counts the replacements of the base */
 
     uint64_t size;
     /* size of the complete file by its container (fs/write/whole.c), or 0; it is looked for when

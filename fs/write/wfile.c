@@ -185,14 +185,24 @@ int wfile_add_handle(struct vsfs *fs, struct inode *i)
     return wfile_join(i) ? 1 : wfile_load(fs, i);
 }
 
+/* What the new writer replaces is not its own, although the last one may not be released yet. */
+static void wfile_note_reopen(struct inode *i)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    VS_LOCK_SCOPE(&i->wfile->lock);
+    i->wfile->own_version = 0;
+}
+
 int wfile_open(struct vsfs *fs, struct inode *i, bool truncate)
 {
     int r = wfile_add_handle(fs, i);
 
     if (r < 0)
         return r;
-    if (r == 1)
+    if (r == 1) {
+        wfile_note_reopen(i);
         r = wfile_refresh(fs, i);
+    }
     if (r == 0 && truncate)
         r = wfile_truncate(fs, i, 0);
     if (r < 0)

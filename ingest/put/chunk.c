@@ -72,6 +72,31 @@ static void chunk_coded(struct up_chunk *c, struct up_attempt *a)
         up_attempt_put(a);
 }
 
+#define SPACE_WAITS_MAX 8
+#define SPACE_POLL_NS   (5 * VS_NS_PER_MS)
+
+/* Say whether the chunk waits until space is freed. Afterwards full nodes get another try. */
+static bool chunk_awaits_space(struct up_chunk *c)
+{
+    struct upload_env *env = c->env;
+    const bool has_waited = c->space_ticket != 0;
+    bool is_refused;
+
+    if (env->awaits_space == NULL || c->space_waits == SPACE_WAITS_MAX)
+        return false;
+    pthread_mutex_lock(&env->lock);
+    is_refused = c->full != 0;
+    pthread_mutex_unlock(&env->lock);
+    if (env->awaits_space(env->awaits_space_arg, is_refused, &c->space_ticket))
+        return true;
+    VS_LOCK_SCOPE(&env->lock);
+    c->space_waits += has_waited;
+    c->full = has_waited ? 0 : c->full;
+    for (unsigned i = 0; has_waited && i < env->stores->count; i++)
+        env->store[i].full_ns = 0;
+    return false;
+}
+
 static void code_job(struct vs_job *job)
 {
     struct up_chunk *c = vs_container_of(job, struct up_chunk, job);
@@ -82,6 +107,10 @@ static void code_job(struct vs_job *job)
     unsigned count;
     int r;
 
+    if (chunk_awaits_space(c)) {
+        vs_exec_after(env->exec, job, SPACE_POLL_NS);
+        return;
+    }
     count = up_stores_get_health(env, stores);
     pthread_mutex_lock(&env->lock);
     up_stores_add_history_locked(c, stores, count);

@@ -48,6 +48,8 @@ struct upload_env {
     const struct vs_clock *clock;
     _Atomic bool *missed;
     const struct crypt_key *key; /* owned by the caller; NULL: nothing is encrypted */
+    bool (*awaits_space)(void *arg, bool is_refused, uint64_t *ticket);
+    void *awaits_space_arg;
     uint64_t budget, mount;
     struct buf_pool pool;
     pthread_mutex_t lock;

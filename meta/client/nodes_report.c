@@ -11,15 +11,18 @@
 #define FULL_BYTES_MIN (UINT64_C(128) << 20)
 #define FULL_BYTES_MAX (UINT64_C(1) << 30)
 
+uint64_t nodes_report_full_bytes(uint64_t total_bytes)
+{
+    const uint64_t limit = total_bytes / 100;
+
+    return limit < FULL_BYTES_MIN   ? FULL_BYTES_MIN
+           : limit > FULL_BYTES_MAX ? FULL_BYTES_MAX
+                                    : limit;
+}
+
 bool nodes_report_is_full(uint64_t free_bytes, uint64_t total_bytes)
 {
-    uint64_t limit = total_bytes / 100;
-
-    if (limit < FULL_BYTES_MIN)
-        limit = FULL_BYTES_MIN;
-    if (limit > FULL_BYTES_MAX)
-        limit = FULL_BYTES_MAX;
-    return total_bytes > 0 && free_bytes < limit;
+    return total_bytes > 0 && free_bytes < nodes_report_full_bytes(total_bytes);
 }
 
 /* ---- the list of the metadata ---- */

@@ -36,5 +36,7 @@ void nodes_report_add_speeds(struct vs_json *report, const struct vs_json *statu
 /* Say whether there is too little room for a film: less than a hundredth of the disk or less than
  * 128 MiB. With 1 GiB there is enough on any disk. */
 bool nodes_report_is_full(uint64_t free_bytes, uint64_t total_bytes);
+/* Return the free space below which it is. */
+uint64_t nodes_report_full_bytes(uint64_t total_bytes);
 
 #endif

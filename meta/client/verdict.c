@@ -302,6 +302,24 @@ static void add_certificates(const struct verdict_facts *f, struct verdict *v)
            (long long)((first->ends_s - f->now_s) / 86400), first->name);
 }
 
+/* A hold is added to any other cause, because the damage may be going on. */
+static void add_trash_hold(const struct verdict_facts *f, struct verdict *v)
+{
+    if (f->trash_held_files == 0)
+        return;
+    if (v->state == VERDICT_OK)
+        verdict_decide(v, VERDICT_DEGRADED, "trash_hold");
+    else
+        advise(v, "; ");
+    v->has_trash_hold = true;
+    advise(v,
+           "%s, so the trash holds %llu file%s; see `vstackfs trash ls`, then run `vstackfs undo "
+           "--since TIME` or `vstackfs trash release`",
+           f->is_mass_change ? "an unusual share of the library was deleted or rewritten"
+                             : "a video was replaced by one that looks damaged",
+           (unsigned long long)f->trash_held_files, plural(f->trash_held_files));
+}
+
 void verdict_make(const struct verdict_facts *f, struct verdict *ret)
 {
     static verdict_rule_fn *const rules[] = {
@@ -330,6 +348,7 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
         rules[i](f, ret);
     if (ret->state != VERDICT_OK)
         verdict_add_maintenance(f, ret);
+    add_trash_hold(f, ret);
     add_certificates(f, ret);
     if (ret->state == VERDICT_OK) {
         add_remark(f, ret);

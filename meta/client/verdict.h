@@ -23,6 +23,7 @@ enum verdict_state {
 struct verdict {
     enum verdict_state state;
     const char *cause; /* a static word for programs, such as "node_down"; "none" if all is well */
+    bool has_trash_hold;               /* whatever the cause is */
     char advice[VERDICT_ADVICE_BYTES]; /* may contain paths, and text from other processes */
 };
 
@@ -65,6 +66,10 @@ struct verdict_facts {
     bool is_single_device;    /* all nodes are on one disk */
     bool is_one_object_store; /* all nodes are buckets of one provider */
     const char *setting;      /* why a scheme of `vstackfs redundancy config` is impossible */
+
+    /* ---- the trash; only a mount reads it ---- */
+    uint64_t trash_held_files;
+    bool is_mass_change;
 
     /* ---- the chunks ---- */
     enum verdict_count count;

@@ -6,12 +6,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define HOUR_S 3600
+#define HOUR_S           3600
 /* A replacement is much shorter if it has less than this share of the duration. */
-#define SHORTER_PERCENT 75
+#define SHORTER_PERCENT  75
 /* A mass change affects at least so many older files, and this share of the library's bytes. */
-#define MASS_FILES_MIN 20
-#define MASS_PERCENT   20
+#define MASS_FILES_MIN   20
+#define MASS_PERCENT     20
 /* Up to this share of the files that were made in the day before is turnover. */
 #define TURNOVER_PERCENT 150
 
@@ -164,8 +164,9 @@ static bool has_prefix(const char *name, size_t len, const char *prefix)
 bool trash_is_temporary(const char *name, size_t len)
 {
     static const char *const prefixes[] = { ".~", ".goutputstream-", ".fuse_hidden", ".nfs" };
-    static const char *const suffixes[] = { ".part", ".partial", ".crdownload",
-                                            ".tmp",  "~",        ".!qB" };
+    static const char *const suffixes[] = {
+        ".part", ".partial", ".crdownload", ".tmp", "~", ".!qB"
+    };
 
     for (size_t n = 0; n < sizeof(prefixes) / sizeof(prefixes[0]); n++)
         if (has_prefix(name, len, prefixes[n]))

@@ -47,10 +47,11 @@ enum trash_op {
     TRASH_OP_YIELD = 4,   /* count: bytes to free, the oldest first */
     TRASH_OP_EMPTY = 5,   /* count: purge the records below this seq */
     TRASH_OP_RELEASE = 6, /* count: seq of a held record; 0: the hold after a mass change */
-    TRASH_OP_JUDGE = 7,   /* ino: a replacement that has no chunks, and so gets no description */
-    TRASH_OP_LINK = 8,    /* ino, parent, name; the inode may be in the trash */
-    TRASH_OP_UNLINK = 9,  /* ino, parent, name; -ESTALE: the name is another inode's */
-    TRASH_OP_MOVE = 10,   /* the same, with new_parent and new_name; never replaces */
+    /* ino, base_version: the replacement of a video; count: its size by its container, or 0 */
+    TRASH_OP_JUDGE = 7,
+    TRASH_OP_LINK = 8,   /* ino, parent, name; the inode may be in the trash */
+    TRASH_OP_UNLINK = 9, /* ino, parent, name; -ESTALE: the name is another inode's */
+    TRASH_OP_MOVE = 10,  /* the same, with new_parent and new_name; never replaces */
     /* ino, base_version, count: give the file the content of the version `count`. `collected` has
      * all ids of that version, `released` those that only the current content has. parent, name:
      * as in a SWAP. */
@@ -150,7 +151,7 @@ struct trash_state {
     /* Records below these are held or cannot be purged that way, so no scan passes them twice. */
     uint64_t expire_from, yield_from;
     struct trash_loss losses[TRASH_LOSS_SLOTS];
-    uint64_t made_hour; /* the newest hour in `made` */
+    uint64_t made_hour;              /* the newest hour in `made` */
     uint32_t made[TRASH_MADE_SLOTS]; /* new files, by hour modulo TRASH_MADE_SLOTS */
 };
 

@@ -313,7 +313,6 @@ int ns_rule_media(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
     if (r < 0)
         return r == -ENOMEM ? ns_tx_keep_error(tx, r) : -EINVAL;
     r = (checked.probe_chunk.range_count > 0) == (e->session != 0) ? 0 : -EINVAL;
-    ns_trash_judge(tx, e->ino, &checked);
     mf_media_close(&checked);
     if (r == 0 && e->session != 0)
         r = ns_session_commit(tx, e->session);

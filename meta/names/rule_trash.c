@@ -2,8 +2,8 @@
  *
  * Happy path: purging scans the log from its oldest record that is not held. Restoring uses the
  * rules of LINK, UNLINK, RENAME and SWAP, so it is logged like any change and can be undone.
- * Failure modes: -EEXIST: a name is taken, which is never overwritten; -ESTALE: the file has changed
- * since the client has looked; -ENOENT: the content has left the trash. */
+ * Failure modes: -EEXIST: a name is taken, which is never overwritten; -ESTALE: the file has
+ * changed since the client has looked; -ENOENT: the content has left the trash. */
 #include "meta/names/rules.h"
 
 #include "common/base/err.h"
@@ -33,9 +33,8 @@ static int op_config(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
     (void)a;
     if (e->count > TRASH_DAYS_MAX)
         return -EINVAL;
-    if (e->flags == TRASH_OP_INIT &&
-        (exists || tx->state.files > 0 || tx->state.directories > 2 || tx->state.symlinks > 0 ||
-         !is_unused(tx, NS_INO_INBOX)))
+    if (e->flags == TRASH_OP_INIT && (exists || tx->state.files > 0 || tx->state.directories > 2 ||
+                                      tx->state.symlinks > 0 || !is_unused(tx, NS_INO_INBOX)))
         return -EEXIST;
     if (!exists)
         s.next_seq = 1;
@@ -74,11 +73,12 @@ static int op_release(struct ns_tx *tx, const struct ns_entry *e, struct ns_answ
 static int op_judge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     struct ns_inode i;
+    int r = ns_tx_inode(tx, e->ino, &i);
 
     (void)a;
-    if (ns_tx_inode(tx, e->ino, &i) == 0 && i.attr.nlink > 0 && i.attr.content == NS_CONTENT_CHUNKS)
-        return -ESTALE;
-    ns_trash_judge(tx, e->ino, NULL);
+    if (r < 0 || i.attr.version != e->base_version || (i.attr.flags & NS_F_MEDIA_DUE) != 0)
+        return r < 0 ? r : -ESTALE;
+    ns_trash_judge(tx, &i, e->count);
     return 0;
 }
 

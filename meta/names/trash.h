@@ -39,8 +39,8 @@ void ns_trash_xattr(struct ns_tx *tx, const struct ns_entry *e, const struct ns_
  * still at work. */
 void ns_trash_replaced(struct ns_tx *tx, struct trash_state *s, const struct ns_inode *old,
                        uint64_t successor, bool continues, struct trash_record *t);
-/* Judge the inode if it has replaced a video. `media` is NULL if it gets no description. */
-void ns_trash_judge(struct ns_tx *tx, uint64_t ino, const struct mf_media *media);
+/* Judge the inode if it has replaced a video. By its container it has `whole_bytes`; 0: unknown. */
+void ns_trash_judge(struct ns_tx *tx, const struct ns_inode *i, uint64_t whole_bytes);
 /* Hold all records from `seq` on, or end that hold with 0. */
 void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq);
 

@@ -1,32 +1,28 @@
 /* Holds on the trash.
  *
- * Happy path: when a video is replaced, its record is pending, and the replacement is watched. The
- * description of the replacement decides: the record becomes ordinary trash, or is held. A damaged
- * replacement stays watched, because its writer may not have finished. */
+ * Happy path: when a video is replaced, its record is pending, and the replacement is watched. Once
+ * that is closed and described, a mount has it judged: the record becomes ordinary trash, or is
+ * held. A damaged replacement stays watched, because its writer may not have finished. */
 #include "meta/names/trash.h"
 
 #include "common/base/err.h"
 
-/* Return the duration of the inode if it is described as a video, otherwise 0. */
-static uint64_t video_ms(struct ns_tx *tx, const struct ns_inode *i)
+/* Read the description of the inode, which the caller closes. It is zeroed if there is none. */
+static struct mf_media media_of(struct ns_tx *tx, const struct ns_inode *i)
 {
     struct ns_key key = ns_key_u64(NS_T_MEDIA, i->attr.ino);
-    struct mf_media media;
+    struct mf_media media = { .duration_ms = 0 };
     const uint8_t *value;
-    uint64_t version, ms;
+    uint64_t version;
     int64_t bytes;
     size_t len;
-    int r;
 
     if (i->attr.content != NS_CONTENT_CHUNKS || ns_tx_get(tx, &key, &value, &len) < 0)
-        return 0;
+        return media;
     bytes = ns_versioned_decode(value, len, &version);
-    r = bytes < 0 ? (int)bytes : mf_media_decode(value, (size_t)bytes, &media);
-    if (ns_tx_keep_error(tx, r) < 0)
-        return 0;
-    ms = trash_video_ms(&media);
-    mf_media_close(&media);
-    return ms;
+    (void)ns_tx_keep_error(tx,
+                           bytes < 0 ? (int)bytes : mf_media_decode(value, (size_t)bytes, &media));
+    return media;
 }
 
 /* Change the state of a watched record. False: it has left the trash, or was released. */
@@ -62,14 +58,18 @@ void ns_trash_replaced(struct ns_tx *tx, struct trash_state *s, const struct ns_
         /* Deleted before it was judged: nothing shows that the old video may go. */
         if (successor == 0 && !watch.is_judged && !tx->is_restoring)
             (void)watched_set(tx, s, watch.seq, false, NULL);
-        if (successor == 0 || (watch.is_judged && !continues) || !watched_set(tx, s, watch.seq, true, NULL))
+        if (successor == 0 || (watch.is_judged && !continues) ||
+            !watched_set(tx, s, watch.seq, true, NULL))
             watch.seq = 0;
     }
     if (successor == 0)
         return;
     /* If `old` is not judged yet, its successor is compared with the video before it. */
     if (watch.seq == 0 && t != NULL && trash_is_item(t) && !tx->is_restoring) {
-        t->duration_ms = video_ms(tx, old);
+        struct mf_media media = media_of(tx, old);
+
+        t->duration_ms = trash_video_ms(&media);
+        mf_media_close(&media);
         t->flags |= t->duration_ms > 0 ? TRASH_F_PENDING : 0;
         watch.seq = t->duration_ms > 0 ? t->seq : 0;
     }
@@ -78,20 +78,25 @@ void ns_trash_replaced(struct ns_tx *tx, struct trash_state *s, const struct ns_
         ns_tx_store(tx, &to, &watch);
 }
 
-void ns_trash_judge(struct ns_tx *tx, uint64_t ino, const struct mf_media *media)
+void ns_trash_judge(struct ns_tx *tx, const struct ns_inode *i, uint64_t whole_bytes)
 {
-    struct ns_key key = ns_key_u64(NS_T_TRASH_PENDING, ino);
+    struct ns_key key = ns_key_u64(NS_T_TRASH_PENDING, i->attr.ino);
+    struct mf_media media;
     struct trash_watch watch;
     struct trash_state s;
 
     if (ns_tx_load(tx, &key, &watch) < 0 || !ns_trash_load(tx, &s))
         return;
+    media = media_of(tx, i);
+    if (whole_bytes / 100 > i->attr.size / 100) /* Only this share of the duration is there. */
+        media.duration_ms = media.duration_ms / 100 * (i->attr.size / (whole_bytes / 100));
     watch.is_judged = true;
-    if (watched_set(tx, &s, watch.seq, false, media))
+    if (watched_set(tx, &s, watch.seq, false, &media))
         ns_tx_store(tx, &key, &watch);
     else
         ns_tx_del(tx, &key);
     ns_trash_store(tx, &s);
+    mf_media_close(&media);
 }
 
 struct hold_change {

@@ -282,8 +282,8 @@ size_t ns_trash_unkeep(struct ns_tx *tx, struct trash_state *s, struct trash_rec
     if ((deletes || t->kind == TRASH_REWRITTEN) && kept.removed_seq == 0 && kept.versions == 0 &&
         ns_tx_inode(tx, t->ino, &i) == 0 && i.attr.nlink == 0 &&
         ns_tx_get(tx, &orphan, &value, &len) == -ENOENT)
-        (void)ns_tx_keep_error(
-            tx, ns_inode_delete(tx, t->ino, i.attr.content == NS_CONTENT_CHUNKS));
+        (void)ns_tx_keep_error(tx,
+                               ns_inode_delete(tx, t->ino, i.attr.content == NS_CONTENT_CHUNKS));
     return ids;
 }
 

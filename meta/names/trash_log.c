@@ -111,26 +111,6 @@ void ns_trash_added(struct ns_tx *tx, struct ns_name at, const struct ns_inode *
     append(tx, &s, &t);
 }
 
-/* Judge a replacement that has its description already. */
-static void judge_described(struct ns_tx *tx, uint64_t ino)
-{
-    struct ns_key key = ns_key_u64(NS_T_MEDIA, ino);
-    struct mf_media media;
-    const uint8_t *value;
-    uint64_t version;
-    int64_t bytes;
-    size_t len;
-
-    if (ns_tx_get(tx, &key, &value, &len) < 0)
-        return;
-    bytes = ns_versioned_decode(value, len, &version);
-    if (ns_tx_keep_error(tx, bytes < 0 ? (int)bytes
-                                       : mf_media_decode(value, (size_t)bytes, &media)) < 0)
-        return;
-    ns_trash_judge(tx, ino, &media);
-    mf_media_close(&media);
-}
-
 void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
                       const struct ns_inode *successor)
 {
@@ -158,8 +138,6 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
             ns_trash_replaced(tx, &s, &i, successor != NULL ? successor->attr.ino : 0, false, &t);
     }
     append(tx, &s, &t);
-    if (successor != NULL)
-        judge_described(tx, successor->attr.ino);
 }
 
 void ns_trash_renamed(struct ns_tx *tx, struct ns_name from, struct ns_name to,
@@ -212,6 +190,14 @@ static bool is_append(const struct ns_entry *e, const struct ns_inode *i)
     return e->content.size > i->attr.size && (dropped == 0 || dropped < i->chunks);
 }
 
+/* A file that is written again and again, such as a download, counts as one loss. */
+static bool was_just_rewritten(struct ns_tx *tx, const struct ns_inode *i)
+{
+    return (uint64_t)tx->now.s - (uint64_t)i->attr.mtime.s <
+               (uint64_t)TRASH_LOSS_SLOTS * TRASH_LOSS_SLOT_S &&
+           ns_trash_inode(tx, i->attr.ino).versions > 0;
+}
+
 void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i)
 {
     struct place p = { .is_ordinary = true };
@@ -234,9 +220,9 @@ void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct
     t = record_of(tx, &s, TRASH_REWRITTEN, i);
     t.place = p.at;
     t.flags = e->keep_times ? TRASH_F_MTIME_SET : 0;
-    ns_trash_keep_version(tx, i, &t);
-    if (i->attr.size > 0)
+    if (i->attr.size > 0 && !was_just_rewritten(tx, i))
         note_loss(tx, &s, i);
+    ns_trash_keep_version(tx, i, &t);
     ns_trash_replaced(tx, &s, i, i->attr.ino, is_append(e, i), &t);
     append(tx, &s, &t);
 }

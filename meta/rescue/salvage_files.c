@@ -81,6 +81,26 @@ static bool is_released(struct salvage *s, const struct file_about *about)
     return released;
 }
 
+static int content_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                        size_t value_len)
+{
+    const struct file_about *about = arg;
+
+    (void)key;
+    (void)key_len;
+    return value_len == about->head_len + sizeof(uint64_t) &&
+           memcmp(value, about->head, about->head_len) == 0;
+}
+
+/* Say whether another inode has this content, such as a version that was restored from the trash.
+ * A second file with the same chunks would take them along when it is deleted. */
+static bool is_in_use(struct salvage *s, const struct file_about *about)
+{
+    struct ns_key contents = ns_key(NS_T_CONTENT);
+
+    return ns_read_prefix(s->rebuild.ns, &contents, content_item, (void *)about) != 0;
+}
+
 /* ---- content of a file ---- */
 
 static void merge_close(struct merge *m)
@@ -284,6 +304,8 @@ static int merge_one(struct salvage *s, const struct file_about *about)
         return 0;
     }
     r = merge_open(&m);
+    if (r == 0 && !newer && is_in_use(s, about))
+        r = -EEXIST;
     if (r == 0 && open)
         m.content.session = about->session;
     if (r == 0 && (known == 0 || about->ino == NS_INO_COPY))

@@ -6,6 +6,7 @@
 #include "meta/acceptor/codec.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
+#include "meta/model/trash.h"
 #include "meta/model/views.h"
 #include "node/disk/format_state.h"
 
@@ -31,6 +32,8 @@ static union {
     struct ns_members ns_members;
     struct ns_released released;
     struct views views;
+    struct trash_state trash;
+    struct trash_record change;
     uint64_t number;
 } record;
 
@@ -53,10 +56,12 @@ static void acceptor(uint8_t which, const uint8_t *data, size_t size)
 
 static void names(uint8_t which, const uint8_t *data, size_t size)
 {
-    static const uint8_t tables[] = { NS_T_STATE,   NS_T_INODE, NS_T_NAME,     NS_T_COOKIE,
-                                      NS_T_SESSION, NS_T_MOUNT, NS_T_NODE,     NS_T_RETRY,
-                                      NS_T_MEMBERS, NS_T_VIEWS, NS_T_RELEASED, NS_T_RELEASED_WHOLE,
-                                      NS_T_BASE };
+    static const uint8_t tables[] = { NS_T_STATE,       NS_T_INODE,        NS_T_NAME,
+                                      NS_T_COOKIE,      NS_T_SESSION,      NS_T_MOUNT,
+                                      NS_T_NODE,        NS_T_RETRY,        NS_T_MEMBERS,
+                                      NS_T_VIEWS,       NS_T_RELEASED,     NS_T_RELEASED_WHOLE,
+                                      NS_T_BASE,        NS_T_TRASH,        NS_T_TRASH_LOG,
+                                      NS_T_TRASH_INODE, NS_T_TRASH_PENDING };
     uint8_t table = tables[which % sizeof(tables)];
     struct vs_buf again = { 0 };
     uint64_t version;

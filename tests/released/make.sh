@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -10,7 +10,8 @@
 # encrypted.tar.xz (a data directory with few files, and ENCRYPTED_KEY) and bucket.tar.xz (a data directory, and the
 # folder of the object store that has its films), and beside each the manifest of its
 # tree: path, type, mode, owner, size, time, target of a link, then sha256 sums. All were killed with kill -9,
-# the first two while uploads ran, and lost the disk of n4 then. Run it as root.
+# the first two while uploads ran, and lost the disk of n4 then. trash.tar.xz is a data directory whose
+# manifest is the tree before the changes in its trash. Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
@@ -145,8 +146,27 @@ make_bucket() {
     tar -C "$CASE_DIR" --sort=name --sparse -cf - bucket s3 | xz -9 >"$OUT/bucket.tar.xz"
 }
 
+make_trash() {
+    VSTACK_TRASH_DAYS=3650 vs_mount
+    mkdir "$MNT/Series"
+    lines 1 80000 >"$MNT/Series/patched.ts"
+    lines 1 2000 >"$MNT/Series/deleted.ts"
+    echo "a sentence" >"$MNT/tvshow.nfo"
+    setfattr -n user.mine -v kept "$MNT/tvshow.nfo"
+    describe trash
+    echo "@$EPOCHREALTIME" >"$OUT/trash.since"
+    printf 'patched' | dd of="$MNT/Series/patched.ts" bs=1 seek=5 conv=notrunc status=none
+    mv "$MNT/Series/patched.ts" "$MNT/moved.ts"
+    rm -r "$MNT/Series"
+    chmod 600 "$MNT/tvshow.nfo"
+    setfattr -x user.mine "$MNT/tvshow.nfo"
+    await "$PATIENCE_S" stores_have_all
+    vs_kill9
+    pack trash
+}
+
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

@@ -9,6 +9,7 @@
 #include "common/base/codec.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
+#include "meta/model/trash.h"
 #include "tests/support/ns_fixture.h"
 
 #include <stdlib.h>
@@ -25,14 +26,16 @@ struct seen {
     uint64_t entries; /* names in it */
     uint32_t xattr_list_bytes, xattr_bytes;
     bool orphan, due, content;
-    uint64_t in; /* a directory that names it */
+    bool trashed; /* a record of the trash keeps it */
+    uint64_t in;  /* a directory that names it */
 };
 
 struct recount {
     struct nsf *f;
     struct seen *seen;
     size_t count, cap;
-    struct ns_state state; /* as recounted */
+    struct ns_state state;    /* as recounted */
+    struct trash_state trash; /* its counters go down to 0 as the records are counted */
     uint64_t names, cookies;
 };
 
@@ -111,6 +114,22 @@ static void recount_name(struct recount *c, const uint8_t *key, size_t key_len,
     vs_buf_close(&buf);
 }
 
+static void recount_trash(struct recount *c, const uint8_t *value, size_t value_len)
+{
+    struct trash_record t;
+
+    assert_int_equal(ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t), 0);
+    trash_count(&c->trash, &t, -1);
+    if ((t.flags & TRASH_F_KEPT) == 0)
+        return;
+    for (unsigned n = 0; n < (t.kind == TRASH_REWRITTEN ? 2 : 1); n++) {
+        struct seen *s = recount_find(c, n == 0 ? t.ino : t.version_ino);
+
+        assert_non_null(s);
+        s->trashed = true;
+    }
+}
+
 static int recount_key(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
                        size_t value_len)
 {
@@ -121,6 +140,12 @@ static int recount_key(void *arg, const uint8_t *key, size_t key_len, const uint
     switch (key[0]) {
     case NS_T_COOKIE:
         recount_item(c, key, value, value_len);
+        break;
+    case NS_T_TRASH:
+        assert_int_equal(ns_record_decode(NS_T_TRASH, value, value_len, &c->trash), 0);
+        break;
+    case NS_T_TRASH_LOG:
+        recount_trash(c, value, value_len);
         break;
     case NS_T_ORPHAN:
         assert_non_null(s);
@@ -191,7 +216,7 @@ static void recount_check(struct recount *c, const struct seen *s)
     const struct ns_attr *a = &s->i.attr;
     bool is_dir = S_ISDIR(a->mode);
 
-    assert_int_equal(s->orphan, a->nlink == 0);
+    assert_int_equal(s->orphan || (s->trashed && a->nlink == 0), a->nlink == 0);
     assert_int_equal(s->due, (a->flags & NS_F_MEDIA_DUE) != 0);
     assert_int_equal(s->content, a->content != NS_CONTENT_NONE);
     assert_int_equal(s->i.xattr_list_bytes, s->xattr_list_bytes);
@@ -234,6 +259,7 @@ void nsf_check(struct nsf *f)
     assert_int_equal(s.stored_bytes, c.state.stored_bytes);
     assert_int_equal(s.chunks, c.state.chunks);
     assert_int_equal(s.released_waiting, c.state.released);
+    assert_int_equal(c.trash.files | c.trash.bytes | c.trash.held_files | c.trash.held_bytes, 0);
     assert_int_equal(s.applied_slot, f->slot);
     free(c.seen);
 }

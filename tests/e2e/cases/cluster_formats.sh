@@ -30,6 +30,8 @@ vs_refused 'run V-Stack 0\.1\.0\+2f141ed or later' --cluster "$DATA/cluster.json
     --encrypt --key-file <(echo "a passphrase for this test") "$MNT"
 cl_mount "$MNT"
 publish on-old-replicas
+vs_refused 'all replicas must be up and run V-Stack' trash config days=7 --mount "$MNT"
+echo rewritten >"$MNT/on-old-replicas"
 
 # status shows the version of the mount, of 3 replicas and of 5 nodes.
 shows_versions() { # COUNT ARGUMENT...
@@ -57,6 +59,7 @@ formats_are 1 1 2 || fail "the format rose while a replica was down"
 cl_daemons
 await "$PATIENCE_S" formats_are "$newest" 1 2 3
 publish on-new-replicas
+await "$PATIENCE_S" vs trash config days=7 --mount "$MNT"
 all_replicas_apply
 
 # The journal records the format: a replica knows it after a restart, without asking and whatever its limit is.

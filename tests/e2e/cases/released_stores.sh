@@ -133,6 +133,19 @@ for released in "$ROOT"/tests/released/*/encrypted.tar.xz; do
     rm -rf "$DATA"
 done
 
+# The changes in a trash can be undone. They are of the day of the release, and expire after ten years.
+for released in "$ROOT"/tests/released/*/trash.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/trash
+    vs_mount
+    vs undo --since "$(cat "${released%.tar.xz}.since")" "$MNT" >"$CASE_DIR/said"
+    tree | diff "${released%.tar.xz}.manifest" -
+    equal "user.mine after an undo" "$(getfattr --absolute-names --only-values -n user.mine "$MNT/tvshow.nfo")" kept
+    vs_umount
+    rm -rf "$DATA"
+done
+
 # A bucket opens with its data directory, and without. Its film has a probe chunk.
 export AWS_ACCESS_KEY_ID=testkey AWS_SECRET_ACCESS_KEY=testsecret
 bucket_is_whole() { # MANIFEST

@@ -102,6 +102,20 @@ static void only_changes_that_format_1_cannot_express_are_refused(void **state)
     }
 }
 
+static void format_2_has_no_trash(void **state)
+{
+    struct ns_entry trash = { .kind = NS_E_TRASH };
+    struct ns_entry swap = {
+        .kind = NS_E_SWAP, .parent = 1, .name = "a", .name_len = 1, .flags = NS_SWAP_CONTINUES
+    };
+
+    (void)state;
+    assert_int_equal(format_fit(&trash, 2), -EOPNOTSUPP);
+    assert_int_equal(format_needed(&swap), 3);
+    assert_int_equal(format_fit(&swap, 2), 0);
+    assert_int_equal(format_needed(&swap), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -109,6 +123,7 @@ int main(void)
         cmocka_unit_test(publishing_in_format_1_keeps_a_copy_that_would_repair_a_file),
         cmocka_unit_test(a_new_file_in_format_1_does_not_choose_its_group),
         cmocka_unit_test(only_changes_that_format_1_cannot_express_are_refused),
+        cmocka_unit_test(format_2_has_no_trash),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

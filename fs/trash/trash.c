@@ -1,0 +1,287 @@
+/* trash: runs a command, and reports its results as JSON. */
+#include "fs/trash/trash.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include "fs/jobs/trash_keeper.h"
+#include "fs/trash/plan.h"
+#include "meta/model/format.h"
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define TRASH_FORMAT 3 /* the cluster format that has added the trash */
+
+struct vs_json *trash_state_json(const struct trash_state *s)
+{
+    struct vs_json *j = vs_json_object();
+
+    vs_json_set_u64(j, "days", s->days);
+    vs_json_set_u64(j, "files", s->files);
+    vs_json_set_u64(j, "bytes", s->bytes);
+    vs_json_set_u64(j, "held_files", s->held_files);
+    vs_json_set_u64(j, "held_bytes", s->held_bytes);
+    if (s->held_files == 0)
+        return j;
+    vs_json_set_text(j, "hold", s->hold_from != 0 ? "mass_change" : "damaged_replacement");
+    vs_json_set_u64(j, "held_since_s", (uint64_t)s->hold_time.s);
+    return j;
+}
+
+/* ---- listing ---- */
+
+static void path_json(struct vs_json *j, const char *key, const struct trash_place *at)
+{
+    if (at->path_len > 0 || at->name_len > 0)
+        vs_json_set_bytes(j, key, at->path_len > 0 ? at->path : at->name,
+                          at->path_len > 0 ? at->path_len : at->name_len);
+    else
+        vs_json_set_text(j, key, "(unknown name)");
+}
+
+static bool is_shown(struct plan *p, const struct trash_record *t)
+{
+    return (trash_is_item(t) || (S_ISDIR(t->mode) && (t->flags & TRASH_F_KEPT) != 0)) &&
+           plan_covers(p, &t->place) && plan_may_list(p, t->place.dir);
+}
+
+static void run_list(struct plan *p, struct vs_json *response)
+{
+    struct vs_json *list = vs_json_array();
+
+    for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
+        const uint8_t hold = trash_hold_of(&p->state, t);
+        struct vs_json *j;
+
+        if (!is_shown(p, t))
+            continue;
+        j = vs_json_object();
+        path_json(j, "path", &t->place);
+        vs_json_set_text(j, "type", S_ISDIR(t->mode) ? "directory" : "file");
+        vs_json_set_text(j, "change", t->kind == TRASH_REMOVED ? "deleted" : "overwritten");
+        vs_json_set_u64(j, "time_s", (uint64_t)t->time.s);
+        vs_json_set_u64(j, "size", t->size);
+        vs_json_set_u64(j, "uid", t->uid);
+        if (hold != TRASH_HOLD_NONE)
+            vs_json_set_text(j, "hold", trash_hold_text(hold));
+        vs_json_add(list, j);
+    }
+    vs_json_set(response, "entries", list);
+}
+
+/* ---- restoring ---- */
+
+static const char *action_error(const struct action *a)
+{
+    switch (a->status) {
+    case -ENODATA:
+        return "its content is no longer in the trash";
+    case -ECANCELED:
+        return "kept, because the file that it replaced is no longer in the trash";
+    case -EMLINK:
+        return "this version shares data with another one; restore it in place with vstackfs undo";
+    case -EEXIST:
+        return "another file has this name";
+    case -ENOENT:
+        return "the file or its directory is no longer in the trash";
+    case -ESTALE:
+        return "it was changed meanwhile; run the command again";
+    case -ETXTBSY:
+        return "it is being written";
+    default:
+        return vs_err_text(a->status);
+    }
+}
+
+static void actions_json(const struct plan *p, struct vs_json *response)
+{
+    static const char *const words[] = { "restore", "remove", "rename",    "restore",
+                                         "revert",  "xattr",  "attributes" };
+    struct vs_json *list = vs_json_array();
+    uint64_t changed = 0, failed = 0;
+
+    for (const struct action *a = p->actions; a < p->actions + p->action_count; a++) {
+        struct vs_json *j;
+
+        if (a->kind == ACTION_DIR_TIME)
+            continue;
+        j = vs_json_object();
+        vs_json_set_text(j, "action", words[a->kind]);
+        path_json(j, "path", a->kind == ACTION_UNLINK ? &a->from : &a->to);
+        if (a->kind == ACTION_MOVE)
+            path_json(j, "from", &a->from);
+        if (a->status < 0)
+            vs_json_set_text(j, "error", action_error(a));
+        failed += a->status < 0;
+        changed += a->status >= 0;
+        vs_json_add(list, j);
+    }
+    vs_json_set(response, "changes", list);
+    vs_json_set_u64(response, "changed", changed);
+    vs_json_set_u64(response, "failed", failed);
+    vs_json_set_bool(response, "dry_run", p->q->is_dry_run != 0);
+    if (!p->q->is_dry_run && changed > 0)
+        vs_info("trash: user %u restored /%s: %llu changes, %llu failed", p->who->uid, p->q->path,
+                (unsigned long long)changed, (unsigned long long)failed);
+}
+
+static int run_restore(struct plan *p, struct vs_json *response, char *why)
+{
+    plan_restore(p);
+    if (p->error == 0 && p->action_count == 0)
+        return vs_explain(-ENOENT, why, TRASH_WHY_BYTES,
+                          "%.600s: no deleted file here is in the trash; see `vstackfs trash ls`. "
+                          "`vstackfs undo` restores the overwritten files of a folder",
+                          p->path_len > 0 ? p->q->path : ".");
+    plan_apply(p);
+    actions_json(p, response);
+    return 0;
+}
+
+static int run_undo(struct plan *p, struct vs_json *response, char *why)
+{
+    const struct ns_time since = { p->q->since_s, p->q->since_ns }, now = vsfs_now(p->fs);
+    char began[48];
+
+    if (p->state.days == 0)
+        return vs_explain(-EOPNOTSUPP, why, TRASH_WHY_BYTES,
+                          "the trash is off, so changes were not recorded; `vstackfs trash config "
+                          "days=7` turns it on");
+    plan_undo(p);
+    plan_apply(p);
+    actions_json(p, response);
+    snprintf(began, sizeof(began), "@%lld.%09u", (long long)now.s, now.ns);
+    vs_json_set_text(response, "began", began);
+    if (p->state.complete_since.s != 0 && ns_time_before(since, p->state.complete_since))
+        vs_json_set_u64(response, "history_begins_s", (uint64_t)p->state.complete_since.s + 1);
+    return 0;
+}
+
+/* ---- administration ---- */
+
+static int change(struct vsfs *fs, enum trash_op op, uint64_t count, struct ns_answer *ret)
+{
+    const struct ns_entry e = { .kind = NS_E_TRASH, .flags = op, .count = count };
+
+    return vsfs_change(fs, &e, ret);
+}
+
+static int run_release(struct plan *p, struct vs_json *response, char *why)
+{
+    uint64_t released = 0;
+    int r = 0;
+
+    if (p->state.hold_from != 0 && p->path_len > 0)
+        return vs_explain(
+            -EINVAL, why, TRASH_WHY_BYTES,
+            "a hold after a mass change covers the whole library; run `vstackfs trash "
+            "release` without a path");
+    for (size_t n = 0; r == 0 && n < p->record_count; n++) {
+        const struct trash_record *t = &p->records[n];
+
+        if (trash_hold_of(&p->state, t) == TRASH_HOLD_NONE || !plan_covers(p, &t->place))
+            continue;
+        released++;
+        if (t->hold != TRASH_HOLD_NONE)
+            r = change(p->fs, TRASH_OP_RELEASE, t->seq, NULL);
+    }
+    if (r == 0 && p->state.hold_from != 0)
+        r = change(p->fs, TRASH_OP_RELEASE, 0, NULL);
+    vs_json_set_u64(response, "released", released);
+    vs_info("trash: user %u released %llu held files", p->who->uid, (unsigned long long)released);
+    return r;
+}
+
+static int run_empty(struct plan *p)
+{
+    struct ns_answer answer = { .first = p->state.next_seq > 0 };
+    int r = 0;
+
+    while (r == 0 && answer.first != 0)
+        r = change(p->fs, TRASH_OP_EMPTY, p->state.next_seq, &answer);
+    collect_wake(p->fs->collect);
+    vs_info("trash: emptied by user %u", p->who->uid);
+    return r;
+}
+
+static int run_config(struct plan *p, char *why)
+{
+    int r;
+
+    if (p->q->days > TRASH_DAYS_MAX)
+        return vs_explain(-EINVAL, why, TRASH_WHY_BYTES, "days must be from 0 to %u",
+                          TRASH_DAYS_MAX);
+    if (p->q->days < 0)
+        return 0;
+    r = change(p->fs, TRASH_OP_CONFIG, (uint64_t)p->q->days, NULL);
+    if (r == -EOPNOTSUPP || r == -VS_ENEWER)
+        return vs_explain(r, why, TRASH_WHY_BYTES,
+                          "for the trash, all replicas must be up and run V-Stack %s or later",
+                          format_version(TRASH_FORMAT));
+    if (r == 0)
+        vs_info("trash: user %u set the retention to %d days", p->who->uid, p->q->days);
+    return r;
+}
+
+/* ---- any command ---- */
+
+static int request_check(const struct plan *p, char *why)
+{
+    const struct trash_request *q = p->q;
+    const bool is_read = q->verb == TRASH_LIST || (q->verb == TRASH_CONFIG && q->days < 0) ||
+                         (q->verb <= TRASH_UNDO && q->is_dry_run);
+
+    if (q->verb < TRASH_LIST || q->verb > TRASH_CONFIG || q->since_ns >= VS_NS_PER_S ||
+        memchr(q->path, '\0', sizeof(q->path)) == NULL)
+        return vs_explain(-EINVAL, why, TRASH_WHY_BYTES, "not a command for the trash");
+    if (!is_read && q->verb >= TRASH_RELEASE && !p->who->is_admin)
+        return vs_explain(-EPERM, why, TRASH_WHY_BYTES,
+                          "only root and the owner of the mount may empty or configure the trash, "
+                          "or release a hold");
+    if (!is_read && (p->fs->is_viewer || p->fs->opt.read_only))
+        return vs_explain(-EROFS, why, TRASH_WHY_BYTES, "this mount is read-only");
+    return 0;
+}
+
+static int run_verb(struct plan *p, struct vs_json *response, char *why)
+{
+    switch (p->q->verb) {
+    case TRASH_LIST:
+        run_list(p, response);
+        return 0;
+    case TRASH_RESTORE:
+        return run_restore(p, response, why);
+    case TRASH_UNDO:
+        return run_undo(p, response, why);
+    case TRASH_RELEASE:
+        return run_release(p, response, why);
+    case TRASH_EMPTY:
+        return run_empty(p);
+    default:
+        return run_config(p, why);
+    }
+}
+
+int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct trash_request *q,
+              struct vs_json *response, char why[TRASH_WHY_BYTES])
+{
+    struct plan p = { .fs = fs, .who = who, .q = q };
+    int r;
+
+    why[0] = '\0';
+    r = request_check(&p, why);
+    if (r == 0)
+        r = q->verb >= TRASH_EMPTY ? trash_state_read(fs->meta, &p.state) : plan_open(&p);
+    if (r == 0)
+        r = run_verb(&p, response, why);
+    if (r == 0)
+        r = p.error < 0 ? p.error : trash_state_read(fs->meta, &p.state);
+    if (r == 0)
+        vs_json_set(response, "trash", trash_state_json(&p.state));
+    if (r == 0 && q->verb >= TRASH_RELEASE)
+        trash_keeper_wake(fs->trash);
+    if (r < 0 && why[0] == '\0')
+        snprintf(why, TRASH_WHY_BYTES, "%s; see `vstackfs status`, then run the command again",
+                 vs_err_text(r));
+    plan_close(&p);
+    return r;
+}

@@ -1,0 +1,38 @@
+/* trash_read: reads the attributes of NS_INO_TRASH. */
+#include "meta/client/trash_read.h"
+#include "meta/model/record.h"
+#include <stdio.h>
+#include <string.h>
+
+static int trash_read(struct meta_client *meta, const char *name, struct vs_buf *ret)
+{
+    struct meta_req q = {
+        .op = META_GETXATTR, .ino = NS_INO_TRASH, .name = name, .name_len = strlen(name)
+    };
+    int r = meta_call(meta, &q);
+
+    *ret = q.bytes;
+    if (r == -ENOENT)
+        ret->len = 0;
+    return r == -ENOENT ? 0 : r;
+}
+
+int trash_state_read(struct meta_client *meta, struct trash_state *ret)
+{
+    struct vs_buf bytes;
+    int r = trash_read(meta, TRASH_READ_STATE, &bytes);
+
+    *ret = (struct trash_state){ .days = 0 };
+    if (r == 0 && bytes.len > 0)
+        r = ns_record_decode(NS_T_TRASH, bytes.data, bytes.len, ret);
+    vs_buf_close(&bytes);
+    return r;
+}
+
+int trash_page_read(struct meta_client *meta, const char *list, uint64_t after, struct vs_buf *ret)
+{
+    char name[64];
+
+    snprintf(name, sizeof(name), "%s%llu", list, (unsigned long long)after);
+    return trash_read(meta, name, ret);
+}

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# The trash of a cluster: one mount does the damage, another one undoes it, also under a new leader.
+. "$(dirname "$0")/../cluster_lib.sh"
+. "$(dirname "$0")/../trash_lib.sh"
+
+cl_up
+other=$CASE_DIR/other
+cl_mount "$other"
+equal "the retention of a new cluster" "$(vs_status .trash.days)" 7
+fill_library "$MNT"
+tree_of "$MNT" >"$WORK/before"
+await "$PATIENCE_S" same_tree "on the other mount" "$other" "$WORK/before"
+
+since=$(now)
+wreck_library "$other"
+cl_kill9_metas "$(cl_leader)"
+await "$PATIENCE_S" vs undo --since "$since" "$MNT"
+await "$PATIENCE_S" same_tree "after an undo" "$MNT" "$WORK/before"
+await "$PATIENCE_S" same_tree "after an undo, on the other mount" "$other" "$WORK/before"
+
+# A file that the other mount has open takes writes again after it was restored.
+exec 3>>"$other/show/a"
+rm "$other/show/a"
+trash restore "$MNT/show/a" >/dev/null
+await "$PATIENCE_S" test "$(stat -c %i "$MNT/show/a")" = "$(stat -L -c %i /dev/fd/3)"
+echo marker >"$MNT/show/b"
+await "$PATIENCE_S" grep -q marker "$other/show/b"
+echo more >&3
+exec 3>&-
+await "$PATIENCE_S" grep -q more "$MNT/show/a"
+
+ransom_and_undo 3
+rm -r "$MNT/show" "$MNT/videos"
+trash empty >/dev/null
+await_stored 0

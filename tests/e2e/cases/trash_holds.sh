@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# What looks like damage is held, with an alert: broken replacements of videos, ransomware, and mass deletions.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../trash_lib.sh"
+
+printf '#!/bin/sh\ncat >>"%s"\n' "$WORK/alerts" >"$WORK/command"
+chmod 700 "$WORK/command"
+vs_mount --alert-command "$WORK/command" -o alert-interval=1
+
+sample=$(make_video mkv small)
+ffmpeg -nostdin -v error -i "$sample" -t 1.5 -c copy "$WORK/short.mkv"
+ffmpeg -nostdin -v error -i "$sample" -vn -c:a pcm_s16le "$WORK/sound.mkv"
+ffmpeg -nostdin -v error -i "$sample" -c copy "$WORK/good.mp4"
+make_bytes "$WORK/noise" 100000
+for name in good shorter truncated sound noise emptied; do cp "$sample" "$MNT/$name.mkv"; done
+truncate -s 70000 "$WORK/short.mkv" # Smaller files are not examined.
+described
+
+cat "$WORK/good.mp4" >"$MNT/good.mkv"
+cp "$WORK/short.mkv" "$MNT/shorter.mkv.part"
+described
+mv "$MNT/shorter.mkv.part" "$MNT/shorter.mkv"
+truncate -s 70000 "$MNT/truncated.mkv"
+cp "$WORK/sound.mkv" "$MNT/sound.mkv"
+cp "$WORK/noise" "$MNT/noise.mkv"
+: >"$MNT/emptied.mkv"
+HOLDS='[.entries[] | "\(.path) \(.hold)"] | sort | join(", ")'
+held="emptied.mkv unreadable, noise.mkv unreadable, shorter.mkv shorter, sound.mkv no_video, truncated.mkv shorter"
+await "$PATIENCE_S" trash_is "$HOLDS" "\"${held/unreadable, /unreadable, good.mkv null, }\""
+await "$PATIENCE_S" status_is .cause trash_hold
+reported vs status "$MNT" | finds '5 held'
+await "$PATIENCE_S" grep -q 'looks damaged' "$WORK/alerts"
+
+# Neither emptying nor turning the trash off ends a hold.
+trash empty >/dev/null
+trash config days=0 >/dev/null
+vs_remount
+trash config days=7 >/dev/null
+trash_is "$HOLDS" "\"$held\""
+trash restore "$MNT/shorter.mkv" >/dev/null
+same "$sample" "$MNT/shorter (2).mkv"
+equal "released by path" "$(trash release "$MNT/noise.mkv" --json | jq -c '[.released, .trash.held_files]')" '[1,3]'
+trash release >/dev/null
+await "$PATIENCE_S" status_is .state ok
+
+# ---- ransomware ----------------------------------------------------------------------------------
+
+ransom_and_undo 12
+await "$PATIENCE_S" status_is .trash.held_files 0
+
+# ---- a mass deletion of older files --------------------------------------------------------------
+
+rm -r "${MNT:?}"/{videos,*.mkv}
+trash empty >/dev/null
+mkdir "$MNT/archive"
+for n in $(seq 30); do echo "$n" >"$MNT/archive/$n"; done
+touch -d '1 year ago' "$MNT/archive"/*
+rm "$MNT"/archive/{1..5}
+status_is .trash.held_files 0
+rm -r "$MNT/archive"
+equal "the hold" "$(vs_status '"\(.trash.hold) \(.trash.held_files)"')" "mass_change 30"
+equal "files that emptying leaves" "$(trash empty --json | jq .trash.files)" 30
+trash restore "$MNT/archive" >/dev/null
+equal "restored files" "$(cat "$MNT"/archive/{1..30})" "$(seq 30)"
+status_is .trash.held_files 0
