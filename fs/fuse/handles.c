@@ -168,6 +168,17 @@ void fuse_handle_release_unanswered(struct vsfs *fs, uint64_t unique)
     fuse_handle_release(fs, fh);
 }
 
+void fuse_handles_redirect(uint64_t from, uint64_t to)
+{
+    struct handle *h, *next;
+
+    VS_LOCK_SCOPE(&table.lock);
+    HASH_ITER (hh, table.by_fh, h, next) {
+        if (h->record != NULL && h->record->target == from)
+            h->record->target = to;
+    }
+}
+
 bool fuse_handles_have_command(void)
 {
     struct handle *h, *next;

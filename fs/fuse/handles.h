@@ -33,6 +33,8 @@ void fuse_handle_save(const struct file *f);
 void fuse_handle_release(struct vsfs *fs, uint64_t fh);
 /* Close the handle that an earlier worker opened for this request, whose reply was lost. */
 void fuse_handle_release_unanswered(struct vsfs *fs, uint64_t unique);
+/* Make the next worker open the file `to` for the handles of the file `from`. */
+void fuse_handles_redirect(uint64_t from, uint64_t to);
 /* Say whether a command is using .vstack/control. Its state cannot be handed over. */
 bool fuse_handles_have_command(void);
 /* Free the handles that the kernel has not released when the session ends. Nothing is committed

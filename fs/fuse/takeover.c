@@ -5,6 +5,7 @@
 #include "common/base/log.h"
 #include "common/os/min_timeout.h"
 #include "fs/fuse/calls.h"
+#include "fs/fuse/deleted.h"
 #include "fs/fuse/loop.h"
 #include "fs/fuse/resent.h"
 #include "fs/inode/notify.h"
@@ -145,37 +146,31 @@ int fuse_takeover_restore(struct vsfs *fs)
 
 /* ---- the previous worker ---- */
 
-/* Commit each file that has uncommitted changes, or with `commits` false only look at them. False:
- * one of them is deleted, and cannot be committed. */
-static bool commit_all(struct vsfs *fs, bool commits, enum wfile_flush how)
+/* Commit each file that has uncommitted changes. False: out of memory. */
+static bool commit_all(struct vsfs *fs, enum wfile_flush how)
 {
     VS_AUTO_FREE uint64_t *inos = NULL;
     int64_t count = inode_list(fs->inodes, &inos);
-    bool is_possible = count >= 0;
 
-    for (int64_t n = 0; is_possible && n < count; n++) {
+    for (int64_t n = 0; n < count; n++) {
         struct inode *i = inode_find(fs->inodes, inos[n]);
 
-        if (i != NULL && handover_has(i->record, HANDOVER_UNCOMMITTED) &&
-            inode_state(i).has_wfile) {
-            is_possible = !inode_state(i).unlinked;
-            if (is_possible && commits) {
-                (void)files_commit(fs, i, how); /* The writer gets the error. */
-                wfile_save(i);
-            }
+        if (i != NULL && handover_has(i->record, HANDOVER_UNCOMMITTED)) {
+            (void)files_commit(fs, i, how); /* The writer gets the error. */
+            wfile_save(i);
         }
         inode_put(fs->inodes, i);
     }
-    return is_possible;
+    return count >= 0;
 }
 
 static const char *find_obstacle(struct vsfs *fs)
 {
     if (fuse_handles_have_command())
         return "another vstackfs command is using the mount; try again when it has finished";
-    if (!commit_all(fs, false, WFILE_FSYNC))
-        return "a program has written to a deleted file that it still has open (lsof +L1 shows "
-               "it); try again when that file is closed";
+    if (!fuse_deleted_can_carry(fs))
+        return "a program is writing a large deleted file (lsof +L1 shows it); try again when that "
+               "file is closed";
     return NULL;
 }
 
@@ -192,13 +187,13 @@ const char *fuse_takeover_prepare(struct vsfs *fs)
     if (meta_call(fs->meta, &root) < 0)
         return "the metadata does not respond, so a new worker could not start; see vstackfs "
                "status";
-    (void)commit_all(fs, true, WFILE_CHECKPOINT); /* This shortens the pause. */
+    (void)commit_all(fs, WFILE_CHECKPOINT); /* This shortens the pause. */
     if (!fuse_loop_pause(vs_timeout_ms(PAUSE_WAIT_MS)))
         obstacle = "requests are waiting for a slow disk or node; see vstackfs status";
     if (obstacle == NULL)
         obstacle = find_obstacle(fs);
-    if (obstacle == NULL && !commit_all(fs, true, WFILE_FSYNC))
-        obstacle = "a file that is being written was deleted just now; try again";
+    if (obstacle == NULL && (!commit_all(fs, WFILE_FSYNC) || fuse_deleted_carry(fs) < 0))
+        obstacle = "the files that are being written cannot be stored; see vstackfs status";
     if (obstacle != NULL)
         fuse_loop_resume();
     return obstacle;

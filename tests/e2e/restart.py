@@ -204,13 +204,32 @@ def restart_keeps_writers(_):
     assert os.getxattr("new", "user.kept") == b"yes"
 
 
+def restart_keeps_deleted_files(_):
+    data = os.urandom(100_000)
+    save("was stored", b"")
+    paths = ("never stored", "was stored", f"{MOUNT}/inbox/cancelled")
+    fds = [create(path) for path in paths]
+    for path in paths:
+        os.unlink(path)
+    for _ in range(2):
+        for fd in fds:
+            os.write(fd, data)
+        restart()
+    for fd in fds:
+        os.write(fd, data)
+        assert os.fstat(fd).st_size == 3 * len(data) and read_uncached(fd, MIB) == data * 3
+        os.close(fd)
+    assert not os.listdir(".") and not any(name.endswith(".tmp") or name == "cancelled" for name in os.listdir(MOUNT))
+
+
 def deleted_writer_postpones_restart(_):
     fd = create("temporary")
     os.unlink("temporary")
     os.write(fd, b"only in memory")
+    os.ftruncate(fd, 65 * MIB)
     code, text = vstackfs("restart", MOUNT)
     assert code == 1 and "deleted file" in text, text
-    assert read_uncached(fd, 100) == b"only in memory"
+    assert read_uncached(fd, 13) == b"only in memory"
     os.close(fd)
     restart()
 

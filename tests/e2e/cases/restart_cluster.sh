@@ -27,7 +27,8 @@ vs gc --yes --mount "$OTHER"
 cmp "$WORK/video" - <&$deleted
 exec {deleted}<&-
 
-restart_checks committed_writers_continue lost_bytes_are_errors restart_keeps_writers changes_apply_once kills_under_load=3
+restart_checks committed_writers_continue lost_bytes_are_errors restart_keeps_writers restart_keeps_deleted_files \
+    changes_apply_once kills_under_load=3
 for pid in $(our_pids); do
     refute grep -qaF 'correct horse' "/proc/$pid/cmdline" "/proc/$pid/environ"
 done

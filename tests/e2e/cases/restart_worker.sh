@@ -9,7 +9,8 @@ with_faults vs_mount -o commit=3600,alias=3600
 supervisor=$(vs_pid)
 equal "worker_pid" "$(vs_status .worker_pid)" "$(vs_worker_pid)"
 restart_checks readers_survive_crash readers_survive_restart committed_writers_continue lost_bytes_are_errors \
-    restart_keeps_writers aliases_stay watchers_get_events changes_apply_once kills_under_load=5 restarts_under_load=3
+    restart_keeps_writers restart_keeps_deleted_files aliases_stay watchers_get_events changes_apply_once \
+    kills_under_load=5 restarts_under_load=3
 equal "the supervisor" "$(vs_pid)" "$supervisor"
 grep -q 'the worker was killed -> restarting it' "$DATA/vstackfs.log"
 vs fsck "$MNT"
