@@ -287,9 +287,7 @@ void fuse_call_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t siz
         return;
     i = f->inode;
     if (f->control != NULL) {
-        /* The next worker must not repeat the command, and would not have its answer. */
-        handover_set_flags(f->record, HANDOVER_LOST | HANDOVER_WROTE,
-                           HANDOVER_LOST | HANDOVER_WROTE);
+        fuse_handle_note_command(f);
         write_wait(req, ino, f, buf, size, (uint64_t)off);
         return;
     }

@@ -66,6 +66,11 @@ void fuse_handle_save(const struct file *f)
                            (f->changed ? HANDOVER_CHANGED : 0));
 }
 
+void fuse_handle_note_command(const struct file *f)
+{
+    handover_set_flags(f->record, HANDOVER_LOST | HANDOVER_WROTE, HANDOVER_LOST | HANDOVER_WROTE);
+}
+
 int fuse_handle_add_file(struct fuse_call *c, uint64_t node, bool is_created)
 {
     struct file *f = c->file;

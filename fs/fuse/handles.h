@@ -29,6 +29,9 @@ struct file *fuse_handle_peek(uint64_t fh);
 
 /* Update the record of a handle. Call this before the reply to a request that may change it. */
 void fuse_handle_save(const struct file *f);
+/* A command is sent to this control file. The next worker must not repeat it, and would not have
+ * its response. */
+void fuse_handle_note_command(const struct file *f);
 /* Close a handle. An unknown one is allowed. This blocks if files_release_waits(). */
 void fuse_handle_release(struct vsfs *fs, uint64_t fh);
 /* Close the handle that an earlier worker opened for this request, whose reply was lost. */

@@ -49,5 +49,6 @@ void fuse_call_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned cmd, void *arg,
     if (c == NULL || !fuse_call_text(c, in, in_len))
         return;
     c->file = f;
+    fuse_handle_note_command(f);
     fuse_call_start(c, FUSE_POOL_COMMANDS, work_trash, answer_trash);
 }

@@ -234,6 +234,17 @@ def deleted_writer_postpones_restart(_):
     restart()
 
 
+def command_postpones_restart(_):
+    """After a crash it fails, and is not repeated."""
+    fd = os.open(f"{MOUNT}/.vstack/control", os.O_RDWR)
+    os.write(fd, b'{"command":"gc"}')
+    code, text = vstackfs("restart", MOUNT)
+    assert code == 1 and "another vstackfs command" in text, text
+    crash()
+    fails(errno.EIO, os.read, fd, 100)
+    fails(errno.EIO, os.close, fd)
+
+
 def aliases_stay(_):
     """Needs a long -o alias."""
     save(f"{MOUNT}/inbox/aliased", b"video")

@@ -51,7 +51,7 @@ refute runs_installed_program "$(worker_pid)"
 rm "$CASE_DIR/fail_start"
 cmp "$WORK/video" - <&$video
 exec {video}<&-
-restart_checks deleted_writer_postpones_restart fatal_request_gets_an_error
+restart_checks deleted_writer_postpones_restart command_postpones_restart fatal_request_gets_an_error
 
 echo "-- a worker that cannot start"
 echo 0 >"$CASE_DIR/fail_start"
