@@ -176,6 +176,7 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
         return false;
     e->report = t->report;
     f->trash_held_files = t->trash.held_files;
+    f->has_trash = t->trash.bytes > 0;
     f->is_mass_change = t->trash.hold_from != 0;
     memcpy(e->setting, t->setting, sizeof(e->setting));
     if (!is_counted)

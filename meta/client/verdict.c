@@ -80,6 +80,8 @@ static void rule_lost(const struct verdict_facts *f, struct verdict *v)
            f->lost_files > 0 ? "file" : "chunk", plural(count));
     if (f->chunks_gone == f->chunks_lost) {
         advise(v, "the missing data is on no node any more; copy these files in again");
+        if (f->has_trash)
+            advise(v, "; deleted and replaced ones count until `vstackfs trash empty`");
         return;
     }
     advise(v, "bring the missing nodes back");

@@ -69,7 +69,7 @@ struct verdict_facts {
 
     /* ---- the trash; only a mount reads it ---- */
     uint64_t trash_held_files;
-    bool is_mass_change;
+    bool has_trash, is_mass_change;
 
     /* ---- the chunks ---- */
     enum verdict_count count;

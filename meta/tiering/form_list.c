@@ -2,6 +2,7 @@
 #include "meta/tiering/form_list.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "meta/client/trash_read.h"
 #include "meta/model/manifest.h"
 #include "meta/model/record.h"
 #include <stdlib.h>
@@ -170,6 +171,91 @@ static int add_set(struct reading *r, const struct setting *s)
     return err;
 }
 
+/* ---- the trash ---- */
+
+#define TRASH_DEPTH_MAX 2048
+
+/* A file, version or directory in the trash, and the directory that it was in. */
+struct trashed {
+    uint64_t ino, dir;
+    uint64_t content_ino; /* 0 for a directory */
+};
+
+static int trashed_cmp(const void *a, const void *b)
+{
+    const struct trashed *x = a, *y = b;
+
+    return (x->ino > y->ino) - (x->ino < y->ino);
+}
+
+static int trashed_read(struct reading *r, struct vs_buf *ret)
+{
+    bool has_more = true;
+    int err = 0;
+
+    for (uint64_t after = 0; err == 0 && has_more;) {
+        struct vs_buf page;
+        struct vs_rd rd;
+
+        err = trash_page_read(r->meta, TRASH_READ_LOG, after, &page);
+        has_more = page.len > 0;
+        for (rd = vs_rd_init(page.data, page.len); err == 0 && vs_rd_left(&rd) > 0;) {
+            struct trash_record t;
+            struct trashed item;
+            size_t len;
+            const uint8_t *bytes = vs_rd_blob(&rd, page.len, &len);
+
+            err = rd.err < 0 ? rd.err : ns_record_decode(NS_T_TRASH_LOG, bytes, len, &t);
+            if (err < 0)
+                break;
+            after = t.seq;
+            item =
+                (struct trashed){ t.ino, t.place.dir, t.version_ino != 0 ? t.version_ino : t.ino };
+            item.content_ino = S_ISDIR(t.mode) ? 0 : item.content_ino;
+            if ((t.flags & TRASH_F_KEPT) != 0 && (S_ISDIR(t.mode) || t.bytes > 0))
+                err = vs_buf_append(ret, &item, sizeof(item), FORM_LIST_CHUNKS_MAX * sizeof(item));
+        }
+        vs_buf_close(&page);
+    }
+    return err;
+}
+
+static int add_trashed(struct reading *r, const struct trashed *all, size_t count,
+                       const struct trashed *file)
+{
+    const struct setting *s = setting_of(r, file->ino);
+    struct trashed at = { .ino = file->dir };
+
+    for (unsigned depth = 0; s == NULL && at.ino != 0 && depth < TRASH_DEPTH_MAX; depth++) {
+        const struct trashed *removed = bsearch(&at, all, count, sizeof(at), trashed_cmp);
+        struct meta_req q = { .op = META_GETATTR, .ino = at.ino };
+
+        s = setting_of(r, at.ino);
+        if (s == NULL && removed == NULL && meta_call(r->meta, &q) < 0)
+            return pass_over(r, q.status);
+        at.ino = removed != NULL ? removed->dir : q.attr.parent;
+    }
+    return s != NULL ? add_file(r, file->content_ino, &(struct redundancy_wish){ .set = s->form })
+                     : 0;
+}
+
+/* The trash keeps the setting of the folder that it came from, so that a deletion converts
+ * nothing, and fetches nothing from a bucket. */
+static int add_trash(struct reading *r)
+{
+    struct vs_buf list = { 0 };
+    int err = pass_over(r, trashed_read(r, &list));
+    struct trashed *all = (struct trashed *)(void *)list.data;
+    const size_t count = list.len / sizeof(*all);
+
+    if (count > 0)
+        qsort(all, count, sizeof(*all), trashed_cmp);
+    for (size_t n = 0; err == 0 && n < count; n++)
+        err = all[n].content_ino != 0 ? add_trashed(r, all, count, &all[n]) : 0;
+    vs_buf_close(&list);
+    return err;
+}
+
 /* ---- what is watched ---- */
 
 static int add_watched(struct reading *r, uint64_t ino, const struct redundancy_rules *rules,
@@ -247,6 +333,8 @@ int form_list_read(struct form_list *ret, struct meta_client *meta,
         memcpy(&s, r.settings.data + at, sizeof(s));
         err = add_set(&r, &s);
     }
+    if (err == 0 && r.settings.len > 0)
+        err = add_trash(&r);
     if (err == 0)
         err = each_inode(&r, META_SCAN_WATCHED, rules, now_s);
     if (err == 0)

@@ -39,7 +39,7 @@ PATIENCE_S=$((120 * ${LIMIT_FACTOR:-1}))
 # A slow machine is no failure of a node, a replica or the video parser (docs/TIMEOUTS.md).
 export VSTACK_MIN_TIMEOUT=$PATIENCE_S
 # New libraries get no trash, so that cases see what becomes of deleted data. The trash_* cases unset this.
-export VSTACK_TRASH_DAYS=0
+export VSTACK_TRASH_DAYS=${VSTACK_TRASH_DAYS:-0}
 
 # default_timeouts COMMAND...: for the processes that must notice a frozen node or an outage of the metadata.
 # Without a command it applies to the rest of the case. Such processes can also time out on a slow machine.

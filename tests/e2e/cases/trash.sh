@@ -129,5 +129,13 @@ vs_refused "the trash is off" undo --since 1h "$MNT"
 trash config days=3 | finds 'keeps 3 days'
 rm "$MNT/two"
 equal "the trash after it was turned on" "$(trashed)" deleted:two
+
+# The trash follows the redundancy scheme of the folder that it came from.
+mkdir -p "$MNT/copies/below"
+cp "$WORK/old" "$MNT/copies/below/old"
+rm -r "$MNT/copies/below"
+vs redundancy set "$MNT/copies" replicate:3 >/dev/null
+await "$PATIENCE_S" status_is '.space.forms[] | select(.redundancy == "replicate:3") | .bytes' 200000
+
 trash config days=0 >/dev/null
 await "$PATIENCE_S" status_is .trash.files 0
