@@ -1,8 +1,10 @@
 /* cli: finds a command in the table, parses its arguments and runs it. */
 #include "fs/cli/cli.h"
 #include "common/base/assert.h"
+#include "fs/machine/local.h"
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 const char *cli_word_below(const struct cli_command *parent, const struct cli_command *c)
 {
@@ -141,10 +143,18 @@ const struct cli_command *cli_parse(struct cli_args *a, int argc, char **argv)
     return check_operands(c, a) ? c : NULL;
 }
 
+/* On a machine of a cluster that does not mount it, return its cluster.json; otherwise NULL. */
+static const char *unmounted_cluster(char path[MACHINE_PATH_BYTES])
+{
+    return access(machine_config_path(path, "machine.json"), F_OK) == 0 && !cli_has_mount()
+               ? machine_config_path(path, "cluster.json")
+               : NULL;
+}
+
 int cli_run(int argc, char **argv)
 {
     const struct cli_command *top = cli_find(NULL, argv[0]), *c = NULL;
-    char mount[CLI_PATH_BYTES];
+    char mount[CLI_PATH_BYTES], cluster[MACHINE_PATH_BYTES];
     bool wants_help = false;
     struct cli_args a;
 
@@ -157,6 +167,8 @@ int cli_run(int argc, char **argv)
     c = cli_parse(&a, argc, argv);
     if (c == NULL)
         return 1;
+    if (a.mount == NULL && a.cluster == NULL && strstr(c->options, "--mount --cluster") != NULL)
+        a.cluster = unmounted_cluster(cluster);
     if (strstr(c->options, "--mount") != NULL && a.cluster == NULL && !c->finds_mount) {
         if (!cli_mount(&a, mount))
             return 1;

@@ -90,13 +90,15 @@ const struct cli_command cli_commands[] = {
       "--domain --endpoint --credentials --region --size --mount --cluster",
       "add a disk or bucket",
       "Creates a node in DIR, an empty directory or s3://BUCKET/PREFIX. New videos use it at "
-      "once.",
-      "vstackfs node add /srv/disk6" },
+      "once. In a cluster that setup created, MACHINE:DIR names a directory on another machine.",
+      "vstackfs node add /srv/disk6\n"
+      "vstackfs node add beta:/srv/disk3" },
     { "node replace", "ID DIR", cli_node_replace,
       "--domain --endpoint --credentials --region --size --mount --cluster",
       "replace a failed disk",
       "Replaces node ID with a new node in DIR, an empty directory or s3://BUCKET/PREFIX. Its "
-      "fragments are rebuilt in the background; vstackfs status shows the progress.",
+      "fragments are rebuilt in the background; vstackfs status shows the progress. In a cluster "
+      "that setup created, DIR may be MACHINE:DIR.",
       "vstackfs node replace n3 /srv/new-disk" },
     { "node drain", "ID", cli_node_drain, "--mount --cluster", "move all data off a node",
       "Stops writes to the node, and moves its fragments to the others.",
@@ -112,6 +114,37 @@ const struct cli_command cli_commands[] = {
       "For demos and tests; the node must run with --allow-faults. The profiles are listed in "
       "docs/NODE_API.md.",
       "vstackfs node fault n2 high-latency" },
+    { "machine", "", NULL, "", "list, drain, replace, remove or move a machine",
+      "For a cluster that vstackfs setup created; run it on any of its machines. To add a machine, "
+      "see vstackfs invite.",
+      "vstackfs machine list" },
+    { "machine list", "", cli_machine, "--cluster", "list the machines",
+      "Prints each machine with its metadata replica and its nodes.",
+      "vstackfs machine list", .is_strict = true },
+    { "machine drain", "NAME", cli_machine, "--force --cluster", "move all data off a machine",
+      "Drains all its nodes, after checking that enough others remain.",
+      "vstackfs machine drain beta", .is_strict = true },
+    { "machine use", "NAME", cli_machine, "--cluster", "cancel a drain",
+      "Lets the nodes of the machine accept new data again.",
+      "vstackfs machine use beta", .is_strict = true },
+    { "machine remove", "NAME", cli_machine, "--force --cluster",
+      "remove a drained or failed machine",
+      "Moves its metadata replica to a machine that has none, and removes its nodes for ever, after "
+      "checking that no video depends on them.",
+      "vstackfs machine remove beta", .is_strict = true },
+    { "machine replace", "OLD NEW", cli_machine, "--force --cluster", "replace a machine",
+      "Moves the metadata replica of OLD to NEW, which has joined before. Then OLD is removed if it "
+      "is down, or else drained, with the checks of these commands.",
+      "vstackfs machine replace beta epsilon", .is_strict = true },
+    { "machine move-replica", "FROM TO", cli_machine, "--cluster", "move a metadata replica",
+      "Replaces the replica of FROM with a new one on TO. If a machine has lost only its replica, "
+      "name it twice.",
+      "vstackfs machine move-replica beta epsilon", .is_strict = true },
+    { "machine address", "NAME HOST [NAME HOST]...", cli_machine_address, "--force --cluster",
+      "change the address of a machine",
+      "Checks that the machine responds at HOST, and tells all members. With --force and without a "
+      "metadata quorum, it changes only the settings of this machine.",
+      "vstackfs machine address beta 192.168.1.20", .is_strict = true },
     { "maintenance", "NAME", cli_maintenance, "--for --end --dry-run --force --cluster",
       "announce that a machine will reboot",
       "Says whether all videos and the metadata stay available without machine NAME. If so, its "

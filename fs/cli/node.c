@@ -86,26 +86,61 @@ static char *new_place(const struct cli_args *a, const char *path)
     return dir;
 }
 
+/* Return the cluster.json of --cluster, or that of the mount if its metadata is with replicas; or
+ * NULL. The caller frees it. */
+static char *cluster_of(const struct cli_args *a)
+{
+    CLI_AUTO_JSON struct vs_json *status = NULL;
+    char path[CLI_PATH_BYTES + 32];
+    const char *file;
+
+    if (a->cluster != NULL)
+        return strdup(a->cluster);
+    snprintf(path, sizeof(path), "%s/.vstack/status", a->mount);
+    status = access(path, R_OK) == 0 ? cli_read_status(a->mount) : NULL;
+    file = vs_json_get(status, "metas") != NULL ? vs_json_get_text(status, "cluster") : NULL;
+    return file != NULL && access(file, R_OK) == 0 ? strdup(file) : NULL;
+}
+
+/* Split "MACHINE:/DIR" or "MACHINE:s3://...". Returns the place; `machine` is "" if none is named.
+ */
+static const char *split_machine(const char *operand, char machine[CLUSTER_ID_BYTES])
+{
+    size_t len = strspn(operand, CLUSTER_ID_LETTERS);
+    bool is_named = !s3_place_is(operand) && len > 0 && len < CLUSTER_ID_BYTES &&
+                    operand[len] == ':' &&
+                    (operand[len + 1] == '/' || s3_place_is(operand + len + 1));
+
+    snprintf(machine, CLUSTER_ID_BYTES, "%.*s", is_named ? (int)len : 0, operand);
+    return is_named ? operand + len + 1 : operand;
+}
+
 /* Run the change of node `name`, or add one if that is NULL. `path` is NULL for a new state. */
 static int node_change(const struct cli_args *a, const char *name, const char *path,
                        enum ns_node_state state)
 {
-    VS_AUTO_FREE char *dir = path != NULL ? new_place(a, path) : NULL;
-    const struct node_change c = { name, dir, a->domain, state };
+    VS_AUTO_FREE char *file = cluster_of(a), *dir = NULL;
+    struct node_change c = { .name = name, .domain = a->domain, .state = state };
+    char machine[CLUSTER_ID_BYTES];
     struct vs_id cluster, uuid;
     struct ns_node node;
-    bool has_data =
-        dir != NULL && !s3_place_is(dir) && data_store_identify(dir, &cluster, &uuid) == 0;
+    bool has_data = false;
 
-    if (path != NULL && dir == NULL)
-        return 1;
-    if (a->cluster != NULL && has_data)
+    if (path != NULL) {
+        path = file != NULL ? split_machine(path, machine) : path;
+        c.machine = file != NULL && machine[0] != '\0' ? machine : NULL;
+        c.place = dir = c.machine != NULL && path[0] == '/' ? strdup(path) : new_place(a, path);
+        if (dir == NULL)
+            return 1;
+        has_data = c.machine == NULL && !s3_place_is(dir) &&
+                   data_store_identify(dir, &cluster, &uuid) == 0;
+    }
+    if (file != NULL && has_data)
         return cli_fail("%s holds a V-Stack node; nothing was changed: keep its files. If it "
                         "belongs to this cluster, mount it at that node's directory and start that "
                         "node; for a new node use another disk",
                         dir);
-    if ((a->cluster != NULL ? node_cluster_change(a->cluster, &c, &node)
-                            : ask_mount(a, &c, &node)) != 0)
+    if ((file != NULL ? node_cluster_change(file, &c, &node) : ask_mount(a, &c, &node)) != 0)
         return 1;
     if (has_data)
         printf("%s is back in %s, with its data\n", node.name, dir);

@@ -4,11 +4,13 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/cluster/file.h"
+#include "common/os/min_timeout.h"
 #include "meta/model/place_value.h"
 #include <stdio.h>
 #include <string.h>
 
-#define PAGE META_REGISTER_BATCH_MAX
+#define PAGE    META_REGISTER_BATCH_MAX
+#define POLL_US 200000
 
 static int explain(const struct admin *a, int err, char *why)
 {
@@ -17,7 +19,7 @@ static int explain(const struct admin *a, int err, char *why)
                                        : vs_err_text(err));
 }
 
-int admin_new(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES])
+int admin_load(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES])
 {
     struct admin *a = *ret = calloc(1, sizeof(*a));
     int r;
@@ -38,12 +40,25 @@ int admin_new(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES])
                           "the metadata of %.600s is kept by its mount, so its members are fixed; "
                           "copy the videos into a cluster with replicas (vstackfs up --metas 3)",
                           a->path);
-    r = meta_connection_open(&a->connection, &a->file, a->path);
+    return 0;
+}
+
+int admin_connect(struct admin *a, char why[ADMIN_WHY_BYTES])
+{
+    int r = meta_connection_open(&a->connection, &a->file, a->path);
+
     if (r < 0)
         return explain(a, r, why);
     a->registry = (struct registry){ .meta = a->connection.meta };
     r = admin_read_nodes(a, why);
     return r < 0 ? r : registry_read(&a->registry, &a->list, why);
+}
+
+int admin_new(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES])
+{
+    int r = admin_load(ret, path, why);
+
+    return r < 0 ? r : admin_connect(*ret, why);
 }
 
 void admin_free(struct admin *a)
@@ -67,6 +82,19 @@ int admin_read_nodes(struct admin *a, char why[ADMIN_WHY_BYTES])
 void admin_ask_replicas(struct admin *a)
 {
     a->replica_count = meta_connection_ask(a->connection.client, &a->file, a->path, a->replicas);
+}
+
+int admin_await(struct admin *a, unsigned ms, int (*is_done)(struct admin *a, void *arg), void *arg)
+{
+    int64_t end_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ms(ms) * VS_NS_PER_MS;
+    int r;
+
+    while ((r = is_done(a, arg)) == 0) {
+        if (vs_now_ns(&vs_clock_system) >= end_ns)
+            return -ETIMEDOUT;
+        usleep(POLL_US);
+    }
+    return r;
 }
 
 int admin_find_node(const struct admin *a, const char *name)
@@ -119,37 +147,17 @@ unsigned admin_healthy_replicas(const struct admin *a, unsigned without)
     return count;
 }
 
-/* ---- chunks that depend on some nodes ---- */
+/* ---- the placements of all chunks ---- */
 
-enum presence { ABSENT, PRESENT, IN_QUESTION };
+typedef void placement_fn(void *arg, const struct place_value *v);
 
-static bool is_dependent(const struct meta_reg *reg, const uint8_t *presence)
-{
-    unsigned count[3] = { 0 };
-    struct place_value v;
-
-    if (reg->status < 0 || place_value_decode(reg->current.data, reg->current.len, &v) < 0 ||
-        v.state != PLACE_LIVE)
-        return false;
-    for (unsigned f = 0; f < (unsigned)v.red.k + v.red.m; f++)
-        count[v.frag[f].node <= NS_NODE_NUMBER_MAX ? presence[v.frag[f].node] : ABSENT]++;
-    return count[PRESENT] < v.red.k && count[PRESENT] + count[IN_QUESTION] >= v.red.k;
-}
-
-int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX], uint64_t *ret,
-                          char why[ADMIN_WHY_BYTES])
+static int walk_placements(struct admin *a, placement_fn *fn, void *arg, char *why)
 {
     VS_AUTO_FREE struct meta_reg *regs = calloc(PAGE, sizeof(*regs));
-    uint8_t presence[NS_NODE_NUMBER_MAX + 1] = { ABSENT };
     struct vs_id ids[PAGE], after = { { 0 } };
     int n = PAGE, r = regs != NULL ? 0 : -ENOMEM;
+    struct place_value v;
 
-    for (unsigned i = 0; i < a->node_count; i++)
-        if (a->nodes[i].node <= NS_NODE_NUMBER_MAX)
-            presence[a->nodes[i].node] = nodes[i]                      ? IN_QUESTION
-                                         : admin_node_is_up(a, (int)i) ? PRESENT
-                                                                       : ABSENT;
-    *ret = 0;
     while (r == 0 && n == PAGE) {
         uint32_t chunks = 0;
 
@@ -164,9 +172,58 @@ int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX],
             r = meta_regs_read(a->connection.meta, ids, chunks, regs);
         for (uint32_t i = 0; r == 0 && i < chunks; i++) {
             r = regs[i].status != -ENOENT ? regs[i].status : 0;
-            *ret += is_dependent(&regs[i], presence);
+            if (regs[i].status == 0 &&
+                place_value_decode(regs[i].current.data, regs[i].current.len, &v) == 0 &&
+                v.state == PLACE_LIVE)
+                fn(arg, &v);
         }
         meta_regs_close(regs, chunks);
     }
     return r < 0 ? explain(a, r, why) : 0;
+}
+
+enum presence { ABSENT, PRESENT, IN_QUESTION };
+
+struct dependence {
+    uint8_t presence[NS_NODE_NUMBER_MAX + 1]; /* by node number */
+    uint64_t chunks;
+};
+
+static void count_dependent(void *arg, const struct place_value *v)
+{
+    struct dependence *d = arg;
+    unsigned count[3] = { 0 };
+
+    for (unsigned f = 0; f < (unsigned)v->red.k + v->red.m; f++)
+        count[v->frag[f].node <= NS_NODE_NUMBER_MAX ? d->presence[v->frag[f].node] : ABSENT]++;
+    d->chunks += count[PRESENT] < v->red.k && count[PRESENT] + count[IN_QUESTION] >= v->red.k;
+}
+
+int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX], uint64_t *ret,
+                          char why[ADMIN_WHY_BYTES])
+{
+    struct dependence d = { .chunks = 0 };
+    int r;
+
+    for (unsigned i = 0; i < a->node_count; i++)
+        if (a->nodes[i].node <= NS_NODE_NUMBER_MAX)
+            d.presence[a->nodes[i].node] = nodes[i]                      ? IN_QUESTION
+                                           : admin_node_is_up(a, (int)i) ? PRESENT
+                                                                         : ABSENT;
+    r = walk_placements(a, count_dependent, &d, why);
+    *ret = d.chunks;
+    return r;
+}
+
+static void note_width(void *arg, const struct place_value *v)
+{
+    unsigned *widest = arg, width = (unsigned)v->red.k + v->red.m;
+
+    *widest = width > *widest ? width : *widest;
+}
+
+int admin_widest_chunk(struct admin *a, unsigned *ret, char why[ADMIN_WHY_BYTES])
+{
+    *ret = 0;
+    return walk_placements(a, note_width, ret, why);
 }

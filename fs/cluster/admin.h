@@ -11,7 +11,6 @@
 #include "meta/client/connection.h"
 
 #define ADMIN_WHY_BYTES MACHINE_WHY_BYTES
-#define ADMIN_POLL_US   200000
 
 struct admin {
     char path[4096]; /* of cluster.json */
@@ -28,13 +27,21 @@ struct admin {
     unsigned replica_count;
 };
 
-/* Connect, and read the machines and nodes. `path` NULL means this machine's cluster.json. Call
- * admin_free() also after an error. */
+/* Load cluster.json; with `path` NULL that of this machine. Call admin_free() also after an error.
+ */
+int admin_load(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES]);
+/* Connect, and read the machines and nodes. */
+int admin_connect(struct admin *a, char why[ADMIN_WHY_BYTES]);
+/* Both of these. */
 int admin_new(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES]);
 void admin_free(struct admin *a); /* NULL is allowed. */
 
 int admin_read_nodes(struct admin *a, char why[ADMIN_WHY_BYTES]);
 void admin_ask_replicas(struct admin *a);
+
+/* Call `is_done` at intervals until it returns other than 0, and return that; or -ETIMEDOUT. */
+int admin_await(struct admin *a, unsigned ms, int (*is_done)(struct admin *a, void *arg),
+                void *arg);
 
 /* Return the index of a node, or -1 if it is unknown or removed. */
 int admin_find_node(const struct admin *a, const char *name);
@@ -52,5 +59,7 @@ unsigned admin_healthy_replicas(const struct admin *a, unsigned without);
  * up. This reads all placements. */
 int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX], uint64_t *ret,
                           char why[ADMIN_WHY_BYTES]);
+/* Find the largest number of fragments that a chunk has. This reads all placements. */
+int admin_widest_chunk(struct admin *a, unsigned *ret, char why[ADMIN_WHY_BYTES]);
 
 #endif

@@ -5,6 +5,6 @@
 
 #include "fs/command/command.h"
 
-cli_fn cli_maintenance;
+cli_fn cli_machine, cli_machine_address, cli_maintenance;
 
 #endif

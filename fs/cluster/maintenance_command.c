@@ -2,14 +2,12 @@
  * (meta/client/maintenance.h). Exit code 3: it is not safe, and nothing was announced. */
 #include "common/base/err.h"
 #include "common/http/identity.h"
-#include "common/os/min_timeout.h"
 #include "fs/cluster/admin.h"
 #include "fs/cluster/admin_commands.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/xattr.h>
-#include <unistd.h>
 
 #define KNOWN_MS 5000 /* for the leader to learn of the change */
 
@@ -122,24 +120,19 @@ static bool print_metadata(const struct admin *a, const struct plan *p)
 
 /* ---- the announcement ---- */
 
-/* Wait until the leader acts on the change, so that the machine may go down at once. */
-static void await_leader(struct admin *a, const struct maintenance *m)
+/* Say whether the leader acts on the change, so that the machine may go down at once. */
+static int is_known(struct admin *a, void *arg)
 {
-    int64_t end_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ms(KNOWN_MS) * VS_NS_PER_MS;
+    const struct maintenance *m = arg, *known;
 
-    do {
-        const struct maintenance *known;
-
-        admin_ask_replicas(a);
-        known = metas_ask_maintenance(a->replicas, a->replica_count);
-        if (m == NULL ? known == NULL : known != NULL && known->since_ms == m->since_ms)
-            return;
-        usleep(ADMIN_POLL_US);
-    } while (vs_now_ns(&vs_clock_system) < end_ns &&
-             (m == NULL || vs_real_ns(&vs_clock_system) / VS_NS_PER_S < (int64_t)m->until_s));
+    admin_ask_replicas(a);
+    known = metas_ask_maintenance(a->replicas, a->replica_count);
+    if (m == NULL || maintenance_minutes_left(m, vs_real_ns(&vs_clock_system) / VS_NS_PER_S) == 0)
+        return known == NULL;
+    return known != NULL && known->since_ms == m->since_ms;
 }
 
-static int store(struct admin *a, const struct maintenance *m, uint32_t flags)
+static int store(struct admin *a, struct maintenance *m, uint32_t flags)
 {
     int r = maintenance_write(a->connection.meta, m, flags);
 
@@ -147,7 +140,9 @@ static int store(struct admin *a, const struct maintenance *m, uint32_t flags)
         return cli_fail("another maintenance has just been announced; nothing was changed");
     if (r < 0)
         return cli_fail("cannot change the maintenance: %s", vs_err_text(r));
-    await_leader(a, m);
+    if (admin_await(a, KNOWN_MS, is_known, m) < 0)
+        return cli_fail(
+            "the leading replica has not confirmed the change; is it of an older version?");
     return 0;
 }
 

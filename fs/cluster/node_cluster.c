@@ -2,10 +2,9 @@
 #include "fs/cluster/node_cluster.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/base/log.h"
 #include "fs/cluster/cluster_run.h"
+#include "fs/cluster/node_machine.h"
 #include "fs/command/command.h"
-#include "meta/client/connection.h"
 #include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
@@ -56,33 +55,20 @@ static int explain_start(void *host, const struct node_change *c, const struct n
 
 /* ---- choosing the host ---- */
 
-static int run_with(struct node_admin *admin, const struct cluster_json *file, const char *path,
-                    const struct node_change *c, struct ns_node *ret, char *why)
-{
-    struct meta_connection replicas;
-    int r = meta_connection_open(&replicas, file, path);
-
-    admin->meta = replicas.meta;
-    admin->clock = &vs_clock_system;
-    if (r < 0)
-        snprintf(why, NODE_ADMIN_WHY_BYTES, "no metadata replica of %.900s responds; start them",
-                 path);
-    else
-        r = node_admin_run(admin, c, ret, why);
-    meta_connection_close(&replicas);
-    return r;
-}
-
-static int change_local(const char *dir, const struct node_change *c, struct ns_node *ret,
-                        char *why)
+static int change_local(const struct admin *a, const char *dir, const struct node_change *c,
+                        struct ns_node *ret, char *why)
 {
     VS_AUTO_FREE struct cluster_run *run = calloc(1, sizeof(*run));
-    struct node_admin admin = { .host = run, .create = create, .apply = apply };
+    const struct node_admin admin = { .meta = a->connection.meta,
+                                      .clock = &vs_clock_system,
+                                      .host = run,
+                                      .create = create,
+                                      .apply = apply };
     int r = run != NULL ? cluster_run_open(run, dir, NULL, why) : -ENOMEM;
 
     if (r < 0)
         return r;
-    r = run_with(&admin, &run->file, run->path, c, ret, why);
+    r = node_admin_run(&admin, c, ret, why);
     if (r == -ENOENT && c->state == NS_NODE_GONE && cluster_json_node(&run->file, c->name) != NULL)
         r = cluster_run_drop_node(run, c->name, why); /* It has never registered. */
     cluster_run_close(run);
@@ -103,23 +89,30 @@ static bool is_local(const char *path, const char *dir, const struct cluster_jso
            access(metas, F_OK) == 0;
 }
 
+static int change(struct admin *a, const struct node_change *c, struct ns_node *ret, char *why)
+{
+    const struct node_admin by_hand = { .meta = a->connection.meta,
+                                        .clock = &vs_clock_system,
+                                        .host = &a->file,
+                                        .create = explain_start };
+    char copy[sizeof(a->path)];
+    const char *dir = dirname(memcpy(copy, a->path, sizeof(copy)));
+
+    if (a->list.revision > 0)
+        return node_machine_change(a, c, ret, why);
+    if (c->machine == NULL && is_local(a->path, dir, &a->file))
+        return change_local(a, dir, c, ret, why);
+    return node_admin_run(&by_hand, c, ret, why);
+}
+
 int node_cluster_change(const char *cluster_file, const struct node_change *c, struct ns_node *ret)
 {
-    VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
-    VS_AUTO_FREE char *copy = strdup(cluster_file);
-    struct node_admin by_hand = { .host = file, .create = explain_start };
-    char why[NODE_ADMIN_WHY_BYTES] = "out of memory";
-    int r = file != NULL && copy != NULL ? cluster_file_load(cluster_file, file, why) : -ENOMEM;
-    const char *dir = dirname(copy);
+    char why[NODE_ADMIN_WHY_BYTES];
+    struct admin *a;
+    int r = admin_new(&a, cluster_file, why);
 
-    vs_log_set_level(VS_LOG_WARN);
-    if (r == 0 && file->metas_count == 0)
-        return cli_fail(
-            "the metadata of %s is kept by its mount, so the number of its nodes is "
-            "fixed; copy the videos into a cluster with replicas (vstackfs up --metas 3)",
-            cluster_file);
     if (r == 0)
-        r = is_local(cluster_file, dir, file) ? change_local(dir, c, ret, why)
-                                              : run_with(&by_hand, file, cluster_file, c, ret, why);
+        r = change(a, c, ret, why);
+    admin_free(a);
     return r < 0 ? cli_fail("%s", why) : 0;
 }

@@ -1,5 +1,6 @@
 /* node_cluster: changes the nodes of a cluster from a command (meta/client/node_admin.h). The nodes
- * of `vstackfs up` are also started or stopped, and recorded in cluster.json.
+ * of `vstackfs setup` are started and stopped by their machines (fs/cluster/node_machine.h). Those
+ * of `vstackfs up` are started or stopped, and recorded in cluster.json.
  *
  * Threads: one. */
 #ifndef VS_FS_CLUSTER_NODE_CLUSTER_H

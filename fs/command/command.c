@@ -169,6 +169,14 @@ bool cli_bucket(const struct cli_args *a, const char *text, char ret[S3_PLACE_BY
     return false;
 }
 
+bool cli_has_mount(void)
+{
+    struct mount_list list = { 0 };
+
+    mount_point_each(cli_mount_add, &list);
+    return list.count > 0;
+}
+
 bool cli_mount(const struct cli_args *a, char path[CLI_PATH_BYTES])
 {
     struct mount_list list = { 0 };

@@ -36,6 +36,9 @@ bool cli_bucket(const struct cli_args *a, const char *text, char ret[S3_PLACE_BY
  * more than one, this returns false, and the error on stderr lists them. */
 bool cli_mount(const struct cli_args *a, char path[CLI_PATH_BYTES]);
 
+/* Say whether any library is mounted on this machine. */
+bool cli_has_mount(void);
+
 /* Find the mount that holds `path`. False: it is in none. */
 bool cli_mount_of(const char *path, char ret[CLI_PATH_BYTES]);
 

@@ -38,7 +38,7 @@ static const struct conf_option options[] = {
       "Accept an address that this machine does not have, or no disks.", .command = "join" },
     { "--force", conf_switch, AT(force), "Announce it even if it is not safe.",
       .command = "maintenance" },
-    { "--force", conf_switch, AT(force), "Continue even if videos become unreadable for ever.",
+    { "--force", conf_switch, AT(force), "Skip the check that this command describes.",
       .command = "machine" },
     { "--force", conf_switch, AT(force), "Unmount even if files are open." },
     { "--key-file FILE", conf_text, AT(key_file),

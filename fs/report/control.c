@@ -359,9 +359,10 @@ static int control_gc(struct vsfs *fs, bool yes, struct vs_json *answer, char *w
 static int control_node(struct vsfs *fs, const struct control_command *c, const struct vs_json *cmd,
                         struct vs_json *answer, char *why)
 {
-    const struct node_change change = { c->verb != CONTROL_NODE_ADD ? c->id : NULL,
-                                        c->verb != CONTROL_NODE_STATE ? c->path : NULL,
-                                        vs_json_get_text(cmd, "domain"), c->state };
+    const struct node_change change = { .name = c->verb != CONTROL_NODE_ADD ? c->id : NULL,
+                                        .place = c->verb != CONTROL_NODE_STATE ? c->path : NULL,
+                                        .domain = vs_json_get_text(cmd, "domain"),
+                                        .state = c->state };
     struct ns_node node;
     int r = data_member_change(fs, &change, &node, why);
 

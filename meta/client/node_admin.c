@@ -25,11 +25,11 @@ static int check_dispensable(const struct node_admin *a, struct nodes *all, unsi
 
     if (is_read_only || now->state == HEALTH_DOWN)
         return 0;
+    if (!now->has_reported) /* The replica that responded has only just started. */
+        return refuse(-EBUSY, "the state of %s is not known yet; retry in a few seconds", node->name);
     if (node->state != NS_NODE_DRAINING && !is_replaced)
         return refuse(-EBUSY, "%s is in use; drain it first: vstackfs node drain %s", node->name,
                       node->name);
-    if (!now->has_reported)
-        return refuse(-EBUSY, "%s has not reported its state yet; retry in a moment", node->name);
     if (now->fragments == 0)
         return 0;
     return refuse(-EBUSY,
@@ -127,7 +127,7 @@ static int change(const struct node_admin *a, const struct node_change *c, struc
         return create(a, c, all, i, ret, why);
     *ret = all->node[i];
     r = removes && ret->state != NS_NODE_GONE ? check_dispensable(a, all, i, false, why) : 0;
-    return r < 0 ? r : set_state(a, ret, c->state, why);
+    return r < 0 || c->is_dry_run ? r : set_state(a, ret, c->state, why);
 }
 
 int node_admin_run(const struct node_admin *a, const struct node_change *c, struct ns_node *ret,

@@ -20,6 +20,8 @@ struct node_change {
     const char *place;  /* an existing, empty directory, or a bucket */
     const char *domain; /* failure domain of a new node; NULL: the default */
     enum ns_node_state state;
+    const char *machine; /* that has `place`, for a host with several; otherwise NULL */
+    bool is_dry_run;     /* for a new state: only check */
 };
 
 /* A view of the metadata, and the host that runs the nodes. A NULL operation is not needed. */
