@@ -354,7 +354,9 @@ int http_slot_begin(struct http_slot *s, struct http_request *r, const char *ori
         ok = ok && s->connect_to != NULL;
         SET(CURLOPT_CONNECT_TO, s->connect_to);
     }
-    SET(CURLOPT_BUFFERSIZE, receive_bytes(r));
+    /* After a name has failed to resolve, libcurl 7.88 keeps that exchange's buffer, and refuses
+     * another size until an exchange has used it. Any size works. */
+    (void)curl.easy_setopt(s->easy, CURLOPT_BUFFERSIZE, receive_bytes(r));
     SET(CURLOPT_CONNECTTIMEOUT_MS, (long)connect_timeout_ms);
     SET(CURLOPT_FRESH_CONNECT, r->own_connection ? 1L : 0L);
     SET(CURLOPT_FORBID_REUSE, r->own_connection ? 1L : 0L);

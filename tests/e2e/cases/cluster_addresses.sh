@@ -2,9 +2,10 @@
 # A daemon is restarted at another address, and nothing else is edited or restarted. Replicas, nodes, the mount and
 # commands follow, agree on the verdict, and still find the cluster after all have restarted with outdated settings.
 # With TLS. A node that is known by its host name is found again when that name changes its address.
-[ -n "${OWN_HOSTS:-}" ] || [ "$(id -u)" -ne 0 ] || OWN_HOSTS=1 exec unshare --mount "$BASH" "$0"
+[ -n "${OWN_HOSTS:-}" ] || [ "$(id -u)" -ne 0 ] || OWN_HOSTS=1 exec unshare --mount --net "$BASH" "$0"
 . "$(dirname "$0")/../handmade_lib.sh"
-need_root "it mounts its own /etc/hosts"
+need_root "it has its own network and /etc/hosts"
+ip link set lo up
 
 resolve() { # ADDRESS: of the name nas
     printf '127.0.0.1 localhost\n%s nas\n' "$1" >"$WORK/hosts"
@@ -14,6 +15,9 @@ members() { # --mount MNT | --cluster FILE
 }
 node_address() { # ID
     vs nodes --json --cluster "$FILE" | jq -er ".nodes[] | select(.id == \"$1\") | .address"
+}
+node_is_down() {
+    [ "$(vs nodes --json --cluster "$FILE" | jq -r ".nodes[] | select(.id == \"$1\") | .state")" = down ]
 }
 all_agree() {
     eventually_equal "status of the mount" "ok $(hm_peers 1 2 3)" members --mount "$MNT"
@@ -50,8 +54,11 @@ hm_node n4
 hm_ready n4
 eventually_equal "address of n4" "${URL[n4]}" node_address n4
 
-# The name now has another address.
+# The name does not resolve for a while, and then has another address.
+echo '127.0.0.1 localhost' >"$WORK/hosts"
 hm_stop n5 meta-3
+await "$PATIENCE_S" node_is_down n5
+refute grep -h 'local libcurl error' "$LOG"/*.log
 resolve 127.0.0.6
 hm_node n5
 hm_meta 3 --peers "$FIRST_PEERS"
