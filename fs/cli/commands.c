@@ -140,9 +140,10 @@ const struct cli_command cli_commands[] = {
       "Replaces the replica of FROM with a new one on TO. If a machine has lost only its replica, "
       "name it twice.",
       "vstackfs machine move-replica beta epsilon", .is_strict = true },
-    { "machine address", "NAME HOST [NAME HOST]...", cli_machine_address, "--force --cluster",
+    { "machine address", "NAME HOST...", cli_machine_address, "--force --cluster",
       "change the address of a machine",
-      "Checks that the machine responds at HOST, and tells all members. With --force and without a "
+      "Checks that the machine responds at HOST, and tells all members. Further pairs of NAME "
+      "and HOST may follow. With --force and without a "
       "metadata quorum, it changes only the settings of this machine.",
       "vstackfs machine address beta 192.168.1.20", .is_strict = true },
     { "maintenance", "NAME", cli_maintenance, "--for --end --dry-run --force --cluster",

@@ -1,5 +1,5 @@
-/* vstackfs machine address NAME HOST...: changes addresses in the list of machines. The agent of each
- * machine restarts its daemons, and they tell all others (meta/daemon/addresses.h).
+/* vstackfs machine address NAME HOST...: changes addresses in the list of machines. The agent of
+ * each machine restarts its daemons, and they tell all others (meta/daemon/addresses.h).
  *
  * The daemons listen on all interfaces, so the machine responds at its new address beforehand. That
  * is checked, and also reaches a single replica that has moved. */
@@ -25,7 +25,8 @@ static int set_addresses(void *arg, struct machine_list *list, char *why)
         struct machine *m = machine_list_find(list, args->rest[i]);
 
         if (m == NULL)
-            return vs_explain(-ENOENT, why, MACHINE_WHY_BYTES, "there is no machine %.100s", args->rest[i]);
+            return vs_explain(-ENOENT, why, MACHINE_WHY_BYTES, "there is no machine %.100s",
+                              args->rest[i]);
         if (machine_check_address(args->rest[i + 1], why) < 0)
             return -EINVAL;
         snprintf(m->address, sizeof(m->address), "%s", args->rest[i + 1]);
@@ -33,7 +34,9 @@ static int set_addresses(void *arg, struct machine_list *list, char *why)
     for (unsigned i = 0; i < list->machine_count; i++)
         for (unsigned k = 0; k < i; k++)
             if (strcmp(list->machines[i].address, list->machines[k].address) == 0)
-                return vs_explain(-EEXIST, why, MACHINE_WHY_BYTES, "%s and %s would have the same address", list->machines[k].name, list->machines[i].name);
+                return vs_explain(-EEXIST, why, MACHINE_WHY_BYTES,
+                                  "%s and %s would have the same address", list->machines[k].name,
+                                  list->machines[i].name);
     return 0;
 }
 
@@ -102,12 +105,15 @@ static int apply_here(const struct machine_list *list, char *why)
 static int change_online(struct admin *a, struct cli_args *args, bool is_local, char *why)
 {
     bool is_single = machine_list_replica_count(&a->list) == 1;
-    int r = admin_machine(a, args->rest[0], why) != NULL ? set_addresses(args, &a->list, why) : -ENOENT;
+    int r =
+        admin_machine(a, args->rest[0], why) != NULL ? set_addresses(args, &a->list, why) : -ENOENT;
 
     for (int i = 0; r == 0 && !args->force && i < args->rest_count; i += 2)
         if (!is_there(&a->list, machine_list_find(&a->list, args->rest[i])))
             return vs_explain(-VS_EDOWN, why, ADMIN_WHY_BYTES,
-                              "%s does not respond at %s; nothing was changed. Give the machine that address first, or add --force", args->rest[i], args->rest[i + 1]);
+                              "%s does not respond at %s; nothing was changed. Give the machine "
+                              "that address first, or add --force",
+                              args->rest[i], args->rest[i + 1]);
     r = r < 0 ? r : registry_update(&a->registry, set_addresses, args, &a->list, why);
     if (r == 0 && is_local && (is_single || args->force))
         r = apply_here(&a->list, why);
@@ -115,11 +121,15 @@ static int change_online(struct admin *a, struct cli_args *args, bool is_local, 
         struct machine *m = machine_list_find(&a->list, args->rest[i]);
 
         if (!args->force && admin_await(a, RESTART_MS, has_spread, m->name) < 0)
-            return vs_explain(-ETIMEDOUT, why, ADMIN_WHY_BYTES, "the address is recorded, but the daemons of %s have not restarted; run this command there too", m->name);
+            return vs_explain(-ETIMEDOUT, why, ADMIN_WHY_BYTES,
+                              "the address is recorded, but the daemons of %s have not restarted; "
+                              "run this command there too",
+                              m->name);
         printf("%s is now at %s\n", m->name, m->address);
         if (is_single && m->replica != 0)
-            puts("It has the only metadata replica, so run this command on every other machine too, "
-                 "and restart each mount: systemctl restart vstackfs");
+            puts(
+                "It has the only metadata replica, so run this command on every other machine too, "
+                "and restart each mount: systemctl restart vstackfs");
     }
     return r;
 }
@@ -127,7 +137,8 @@ static int change_online(struct admin *a, struct cli_args *args, bool is_local, 
 /* `saved` is the list that this machine has seen last, if any. */
 static int change(struct admin *a, struct cli_args *args, struct machine_list *saved, char *why)
 {
-    bool is_local = saved->revision > 0, is_known = is_local && set_addresses(args, saved, why) == 0;
+    bool is_local = saved->revision > 0,
+         is_known = is_local && set_addresses(args, saved, why) == 0;
     int r;
 
     if (is_known && (args->force || machine_list_replica_count(saved) == 1))

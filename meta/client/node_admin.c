@@ -26,7 +26,8 @@ static int check_dispensable(const struct node_admin *a, struct nodes *all, unsi
     if (is_read_only || now->state == HEALTH_DOWN)
         return 0;
     if (!now->has_reported) /* The replica that responded has only just started. */
-        return refuse(-EBUSY, "the state of %s is not known yet; retry in a few seconds", node->name);
+        return refuse(-EBUSY, "the state of %s is not known yet; retry in a few seconds",
+                      node->name);
     if (node->state != NS_NODE_DRAINING && !is_replaced)
         return refuse(-EBUSY, "%s is in use; drain it first: vstackfs node drain %s", node->name,
                       node->name);
