@@ -129,12 +129,12 @@ const struct cli_command cli_commands[] = {
       "vstackfs machine use beta", .is_strict = true },
     { "machine remove", "NAME", cli_machine, "--force --cluster",
       "remove a drained or failed machine",
-      "Moves its metadata replica to a machine that has none, and removes its nodes for ever, after "
-      "checking that no video depends on them.",
+      "Moves its metadata replica to a machine that has none, and removes its nodes for ever, "
+      "after checking that no video depends on them.",
       "vstackfs machine remove beta", .is_strict = true },
     { "machine replace", "OLD NEW", cli_machine, "--force --cluster", "replace a machine",
-      "Moves the metadata replica of OLD to NEW, which has joined before. Then OLD is removed if it "
-      "is down, or else drained, with the checks of these commands.",
+      "Moves the metadata replica of OLD to NEW, which has joined before. Then OLD is removed if "
+      "it is down, or else drained, with the checks of these commands.",
       "vstackfs machine replace beta epsilon", .is_strict = true },
     { "machine move-replica", "FROM TO", cli_machine, "--cluster", "move a metadata replica",
       "Replaces the replica of FROM with a new one on TO. If a machine has lost only its replica, "

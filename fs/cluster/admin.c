@@ -97,6 +97,31 @@ int admin_await(struct admin *a, unsigned ms, int (*is_done)(struct admin *a, vo
     return r;
 }
 
+static int is_settled(struct admin *a, void *why)
+{
+    int r = admin_read_nodes(a, why);
+
+    if (r < 0)
+        return r;
+    for (unsigned i = 0; i < a->node_count; i++)
+        if (a->health[i].state < HEALTH_DOWN && !admin_node_is_up(a, (int)i))
+            return 0;
+    admin_ask_replicas(a);
+    for (unsigned i = 0; i < a->replica_count; i++)
+        if (a->replicas[i].reachable && !a->replicas[i].is_in_step && !a->replicas[i].is_full)
+            return 0;
+    return 1;
+}
+
+int admin_settle(struct admin *a, char why[ADMIN_WHY_BYTES])
+{
+    int r = admin_await(a, HEALTH_DOWN_MS, is_settled, why);
+
+    if (r == -ETIMEDOUT)
+        admin_ask_replicas(a);
+    return r < 0 && r != -ETIMEDOUT ? r : 0;
+}
+
 int admin_find_node(const struct admin *a, const char *name)
 {
     for (unsigned i = 0; i < a->node_count; i++)

@@ -39,6 +39,10 @@ void admin_free(struct admin *a); /* NULL is allowed. */
 int admin_read_nodes(struct admin *a, char why[ADMIN_WHY_BYTES]);
 void admin_ask_replicas(struct admin *a);
 
+/* Read the nodes and ask the replicas, waiting a few seconds if the state of one is in flux: a node
+ * that is neither up nor down, or a replica that responds and lags behind. */
+int admin_settle(struct admin *a, char why[ADMIN_WHY_BYTES]);
+
 /* Call `is_done` at intervals until it returns other than 0, and return that; or -ETIMEDOUT. */
 int admin_await(struct admin *a, unsigned ms, int (*is_done)(struct admin *a, void *arg),
                 void *arg);

@@ -337,10 +337,8 @@ int cli_machine(struct cli_args *args)
     struct job job = { .args = args };
     int r = admin_new(&job.a, args->cluster, job.why);
 
-    if (r == 0) {
-        admin_ask_replicas(job.a);
-        r = find_machines(&job);
-    }
+    r = r < 0 ? r : admin_settle(job.a, job.why);
+    r = r < 0 ? r : find_machines(&job);
     for (size_t i = 0; r == 0 && i < sizeof(commands) / sizeof(commands[0]); i++)
         if (strcmp(commands[i].word, args->subcommand) == 0)
             r = commands[i].run(&job);

@@ -183,7 +183,8 @@ static int run(struct admin *a, const struct cli_args *args)
         return cli_fail("--end and --dry-run exclude each other");
     if (r < 0)
         return cli_fail("cannot read the metadata: %s", vs_err_text(r));
-    admin_ask_replicas(a);
+    if (admin_settle(a, why) < 0)
+        return cli_fail("%s", why);
     if (find_members(a, args->rest[0], &p, why) < 0 &&
         !(args->end && strcmp(was.name, args->rest[0]) == 0))
         return cli_fail("%s", why);

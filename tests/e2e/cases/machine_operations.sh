@@ -44,7 +44,7 @@ typed beta "## Operate the cluster"
 refused 'not empty' node add gamma:/srv/full
 refused 'no machine named' node add omega:/srv/disk3
 refused 'is the directory of node n5' node add "gamma:$CASE_DIR/gamma/disk1"
-refused 'which would be lost' node replace n5 gamma:/srv/disk3
+refused 'drain it first' node remove n5
 refused 'no other running machine can take it' machine remove gamma
 refused 'add a machine or disks first' machine drain gamma
 refused 'does not respond at' machine address gamma 127.0.0.1
@@ -78,7 +78,7 @@ crash gamma
 dp_machine epsilon
 default_timeouts dp_join epsilon --no-mount
 for id in n5 n6 n8; do await "$PATIENCE_S" node_is_down $id; done
-await "$PATIENCE_S" dp_status_is alpha '[.metas[] | select(.in_step)] | length' 2
+await "$PATIENCE_S" dp_status_is alpha '[.nodes[] | select(.state == "up")] | length' 6
 typed beta "### Replace a machine"
 await "$PATIENCE_S" members_are "ok 1,2,4 n1,n10,n2,n4,n7,n9"
 await "$PATIENCE_S" is_rebuilt
