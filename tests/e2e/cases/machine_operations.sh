@@ -94,3 +94,7 @@ typed epsilon "### Change an address"
 await "$PATIENCE_S" members_are "ok 1,2,4 n1,n10,n2,n4,n7,n9"
 await "$PATIENCE_S" is_rebuilt
 load_verify
+
+# Where nothing is mounted, commands use the machine's cluster.json.
+dp_on alpha systemctl stop vstackfs
+dp_on beta vstackfs nodes | finds beta.lan:7002
