@@ -109,6 +109,10 @@ static int put_video(struct remux *m, AVPacket *p)
 
     if (m->first_us == AV_NOPTS_VALUE && (p->flags & AV_PKT_FLAG_KEY) == 0)
         return 0; /* A recording can begin between two keyframes. */
+    /* A frame that is cut short is fatal for browsers. In transport streams the flag only means a
+     * skipped continuity counter, often on an intact frame. */
+    if ((p->flags & AV_PKT_FLAG_CORRUPT) != 0 && (m->in->iformat->flags & AVFMT_TS_DISCONT) == 0)
+        return 0;
     time_us = place_packet(m, &m->video, p);
     if (time_us == AV_NOPTS_VALUE)
         return 0;

@@ -217,11 +217,11 @@ def codecs(b):
 
 
 def damaged(b):
-    for name in ("mute.ts", "looped.mkv"):
+    for name, seconds in (("mute.ts", 2.5), ("looped.mkv", 12), ("dropout.ts", 5.5)):
         play(b, f"Damaged/{name}")
         b.run(V + "v.playbackRate = 4")
         b.wait(V + "return v.ended || document.getElementById('stream-link')")
-        reaches(b, 2.5 if name == "mute.ts" else 8.5)
+        reaches(b, seconds)
     play(b, "Damaged/short-audio.mkv")
     b.wait(V + "return v.buffered.length > 0 && v.buffered.end(0) > 25")
     seek(b, 70)

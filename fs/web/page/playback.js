@@ -14,6 +14,7 @@ import { openView } from "./view.js";
 /** @typedef {import("./tracks.js").Method} Method */
 
 const SAVE_MS = 2000;
+const SKIPS_MAX = 5; // in a row, of 1, 2, 4, ... seconds
 const AUDIO_FILE = /\.(mp3|m4a|ogg|oga|opus|flac|wav)$/i;
 
 export class Playback {
@@ -29,6 +30,8 @@ export class Playback {
   #hasPicture = false;
   #reason = ""; // to show if no method is left
   #time; // the position, which outlasts a change of method
+  #hasDecoded = false;
+  #skips = 0;
   #note = make("p", { className: "trouble", hidden: true, attributes: { role: "status" } });
   #menus = make("div", { className: "menus" });
   #external;
@@ -156,12 +159,13 @@ export class Playback {
   }
 
   /** Continue at the current position with the next method.
-   * @param {boolean} plays */
-  #tryNext(plays) {
+   * @param {boolean} plays @param {number} skipS */
+  #tryNext(plays, skipS = 0) {
     const video = this.#video;
     const method = this.#methods.shift();
     const rate = video.playbackRate;
     this.#stopAttempt();
+    this.#time += skipS;
     this.#say("");
     video.hidden = !method;
     if (!method) {
@@ -172,17 +176,27 @@ export class Playback {
     const { signal } = this.#attempt = new AbortController();
     const fail = (/** @type {string} */ reason) => {
       if (signal.aborted) return;
+      // Browsers stop for good at a damaged frame. If no other method can help, continue behind it.
+      const isDamage = video.error && this.#hasDecoded && !this.#methods.some((m) => m === "copy" || m === "convert");
+      if (isDamage && this.#skips < SKIPS_MAX) {
+        this.#methods.unshift(method);
+        this.#tryNext(plays, 2 ** this.#skips++);
+        return;
+      }
       this.#reason ||= reason;
       this.#tryNext(plays);
     };
+    const startS = this.#time;
     let savedMs = 0;
 
+    video.addEventListener("loadeddata", () => { this.#hasDecoded = true; }, { signal });
     video.addEventListener("play", () => { plays = true; }, { signal });
     video.addEventListener("pause", () => {
       if (!video.error) plays = false;
       this.#save();
     }, { signal });
     video.addEventListener("timeupdate", ({ timeStamp }) => {
+      if (video.currentTime > startS + 1 && !video.seeking) this.#skips = 0;
       if (timeStamp - savedMs < SAVE_MS) return;
       savedMs = timeStamp;
       this.#save();

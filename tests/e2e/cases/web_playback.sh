@@ -48,7 +48,14 @@ ff -i "$short" -c copy "$WORK/whole.ts"
 python3 -c 'import sys; d = sys.stdin.buffer.read()  # without the packets of the audio track
 sys.stdout.buffer.write(b"".join(d[i:i + 188] for i in range(0, len(d), 188) if (d[i + 1] & 31, d[i + 2]) != (1, 1)))' \
     <"$WORK/whole.ts" >Damaged/mute.ts
-ff -stream_loop 2 -i "$short" -c copy Damaged/looped.mkv
+# With B-frames, each loop repeats an audio timestamp.
+make_film "$WORK/b-frames.mp4" ff -f lavfi -i testsrc=size=160x90:rate=30:duration=6 -f lavfi -i sine=d=6.3:r=48000 \
+    "${H264[@]}" -preset veryfast -threads 1 -c:a aac
+ff -stream_loop 1 -i "$WORK/b-frames.mp4" -c copy Damaged/looped.mkv
+# A loss of signal: the stream breaks off inside a keyframe, which the browser rejects.
+ff -i "$WORK/b-frames.mp4" -c copy "$WORK/signal.ts"
+mapfile -t keyframes < <(ffprobe -v error -select_streams v -show_entries packet=pos,flags -of csv=p=0 "$WORK/signal.ts" | sed -n 's/,K.*//p')
+{ head -c $((keyframes[2] + 188)) "$WORK/signal.ts" && tail -c "+$((keyframes[4] + 1))" "$WORK/signal.ts"; } >Damaged/dropout.ts
 ff -i "$long" -t 5 -i "$long" -map 0:v -map 1:a:1 -c copy Damaged/short-audio.mkv
 ff -i "$long" -ss 1 -map 0:v -map 0:a:1 -c copy -copyinkf Damaged/late-keyframe.ts
 ff -i "$short" -c copy "$WORK/short.mp4"

@@ -247,6 +247,19 @@ static void joined_recordings_play_one_after_the_other(void **state)
     assert_in_range((unsigned)(1000 * strtod(last, NULL)), 11900, 12100);
 }
 
+static void audio_timestamps_need_not_increase(void **state)
+{
+    const struct cutter_rig *f = *state;
+    char film[MADE_FILE_BYTES];
+    double first;
+
+    made_file(film, "repeated.mkv",
+              SMALL_SOURCE "-f lavfi -i sine=duration=6 " SMALL_CODECS
+                           "-c:a aac -bsf:a 'setts=ts=if(eq(N\\,50)\\,PREV_OUTDTS\\,TS)' \"$1\"");
+    watch(f, film, 0);
+    assert_int_equal(pictures(f, &first), PICTURES);
+}
+
 /* The tone is missing from second 2 to 4, and must be so in the output too, wherever it begins. */
 static void converted_audio_keeps_its_times(void **state)
 {
@@ -286,6 +299,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(a_film_that_no_browser_knows_gives_no_stream),
         cmocka_unit_test(what_affects_the_display_is_kept),
         cmocka_unit_test(joined_recordings_play_one_after_the_other),
+        cmocka_unit_test(audio_timestamps_need_not_increase),
         cmocka_unit_test(converted_audio_keeps_its_times),
     };
 
