@@ -85,6 +85,7 @@ systemctl() {
     local pid
     case $1 in
     list-units) printf '%s loaded active running V-Stack\n' "${units[@]}" ;;
+    -q) return 1 ;; # the mount is no unit
     restart)
         case $2 in *meta@*) pid=$(meta_pid "${2#*@}") ;; *) pid=$(node_pid "${2#*@}") ;; esac
         kill -TERM "$pid"
@@ -96,11 +97,12 @@ systemctl() {
     esac
 }
 systemd-sysusers() { :; }
+findmnt() { :; } # postinst would restart every mount of this machine with the installed program
 sed 's|/run/systemd/system|/|' "$ROOT/packaging/postinst" >"$WORK/postinst"
 # shellcheck source=packaging/postinst
 (. "$WORK/postinst" configure 0.1) >"$WORK/said"
 equal "restarted units" "$(tr '\n' ' ' <"$WORK/restarted")" "${units[*]} "
-grep -q 'systemctl restart vstackfs' "$WORK/said" || fail "nobody is told to restart the mount: $(cat "$WORK/said")"
+unset -f findmnt
 cl_reads_on "$film" "$WORK/film"
 exec {film}<&-
 cl_down
