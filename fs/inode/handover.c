@@ -65,7 +65,8 @@ int handover_attach(int fd)
     memory.header = map(0, HEADER_BYTES);
     if (memory.header == NULL)
         return -ENOMEM;
-    memory.is_takeover = memory.is_pending = true;
+    memory.is_takeover = true;
+    memory.is_pending = true;
     return memory.header->version == HANDOVER_VERSION ? 0 : -EPROTO;
 }
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """restart.py VSTACKFS MOUNT CHECK[=COUNT]...: what programs see when the worker of a mount is replaced."""
+import contextlib
 import ctypes
 import errno
 import json
@@ -317,20 +318,25 @@ def fatal_request_gets_an_error(_):
 def block_invalidation(name):
     """Needs worker_faults.c and a long -o alias. Make a thread of the worker wait in the kernel for a lock that an
     unanswered request holds. Return the worker, and the process of that request."""
-    def is_blocked(task):
-        return b"invalidate) D " in load(f"/proc/{pid}/task/{task}/stat")
+    def has_thread(text):
+        for task in os.listdir(f"/proc/{pid}/task"):
+            with contextlib.suppress(OSError):  # The thread has ended.
+                if text in load(f"/proc/{pid}/task/{task}/stat"):
+                    return True
+        return False
 
     def rename_alias():  # The worker then invalidates the name in the root.
         os.rename(names[0], names[1], src_dir_fd=inbox, dst_dir_fd=inbox)
         names.reverse()
         time.sleep(0.1)
-        return any(is_blocked(task) for task in os.listdir(f"/proc/{pid}/task"))
+        return has_thread(b"(invalidate) D ")
 
     names, pid = [f"{name}-1", f"{name}-2"], worker()
     save(f"{MOUNT}/inbox/{names[0]}", b"video")
     wait_for(lambda: os.path.exists(f"{MOUNT}/{names[0]}"))
     inbox = os.open(f"{MOUNT}/inbox", os.O_RDONLY)
     holder = subprocess.Popen(["mkdir", f"{MOUNT}/held-{name}"])
+    wait_for(lambda: has_thread(b"(held)"))
     wait_for(rename_alias)
     os.close(inbox)
     return pid, holder

@@ -18,6 +18,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -74,7 +75,7 @@ ssize_t writev(int fd, const struct iovec *iovec, int count)
 
     if (unique != 0 && unique == fatal_reply)
         raise(SIGKILL);
-    while (unique != 0 && unique == held_reply)
+    while (unique != 0 && unique == held_reply && prctl(PR_SET_NAME, "held") == 0)
         pause();
     return syscall(SYS_writev, fd, iovec, count);
 }

@@ -11,6 +11,7 @@ cl_up --metas 1 --nodes 3 --encrypt --key-file "$WORK/key"
 with_faults cl_remount -o commit=3600,alias=3600 --key-file "$WORK/key"
 cl_mount "$OTHER" --key-file "$WORK/key"
 rm "$WORK/key"
+vs trash config days=0 --mount "$MNT" # Only an open descriptor keeps a deleted file.
 
 make_bytes "$WORK/video" 300000
 cp "$WORK/video" "$MNT/deleted"

@@ -6,6 +6,7 @@
 need_resend
 
 with_faults vs_mount -o commit=3600,alias=3600
+vs trash config days=0 --mount "$MNT" # Only an open descriptor keeps a deleted file.
 supervisor=$(vs_pid)
 equal "worker_pid" "$(vs_status .worker_pid)" "$(vs_worker_pid)"
 restart_checks readers_survive_crash readers_survive_restart committed_writers_continue lost_bytes_are_errors \

@@ -12,12 +12,12 @@ at_exit() {
     [ -z "$player" ] || kill "$player"
 }
 
-video=$(make_video mkv "${VIDEO_SIZE:-large}")
+sample=$(make_video mkv "${VIDEO_SIZE:-large}")
 install_program
 (umask 077 && echo 'correct horse battery' >"$WORK/key")
 vs_mount --encrypt --key-file "$WORK/key"
 rm "$WORK/key"
-cp "$video" "$MNT/video.mkv"
+cp "$sample" "$MNT/video.mkv"
 mkdir "$WORK/media"
 
 # The player loops until it is stopped. It has no cache, and the kernel's is dropped.
@@ -53,5 +53,5 @@ wait "$player" || :
 player=''
 
 restart_checks "kills_under_load=$WRITER_KILLS"
-same "$video" "$MNT/video.mkv"
+same "$sample" "$MNT/video.mkv"
 vs fsck "$MNT"
