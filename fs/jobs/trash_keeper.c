@@ -31,10 +31,12 @@ struct trash_keeper {
     pthread_t thread;
     _Atomic bool is_unused; /* the trash is off and empty, as of the last round */
     _Atomic bool is_stopping;
+    bool is_settling;     /* space of purged files may still arrive; only the thread uses this */
     pthread_mutex_t lock; /* guards the rest */
     pthread_cond_t changed;
     int64_t due_ns;
     uint64_t begun, ended; /* numbers of rounds */
+    bool has_freed;        /* the last round has freed space, so another one may, too */
     bool is_refused;       /* a node has refused a chunk since the last round began */
 };
 
@@ -142,8 +144,8 @@ static struct space space_refresh(struct vsfs *fs)
 }
 
 /* Wait until the space of purged files has arrived, so that no more is purged than necessary. Only
- * increases count, because uploads use the space meanwhile. */
-static void space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t expected)
+ * increases count, because uploads use the space meanwhile. False: it has not. */
+static bool space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t expected)
 {
     int64_t began_ns = vs_now_ns(&vs_clock_system), now_ns = began_ns, busy_ns = began_ns;
     uint64_t gained = 0;
@@ -161,35 +163,42 @@ static void space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t ex
         free_bytes = space_refresh(k->fs).free_bytes;
         gained += free_bytes > before ? free_bytes - before : 0;
         if (gained >= expected || meta_call(k->fs->meta, &req) < 0)
-            return;
+            break;
         now_ns = vs_now_ns(&vs_clock_system);
         busy_ns = req.stats.released_waiting > 0 ? now_ns : busy_ns;
     }
+    return gained >= expected;
 }
 
-static void keeper_yield(struct trash_keeper *k, const struct trash_state *s, bool is_refused)
+/* Returns whether space was freed. */
+static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bool is_refused)
 {
     struct meta_req req = { .op = META_STATS };
-    struct ns_answer answer = { .first = 1 };
+    struct ns_answer answer = { .first = s->bytes > s->held_bytes };
     struct space space = space_find(&k->fs->stores);
     uint64_t wanted, freed = 0;
 
-    if (s->bytes == s->held_bytes || (space.free_bytes >= space.wanted_bytes && !is_refused))
-        return;
+    if ((answer.first == 0 && !k->is_settling) ||
+        (space.free_bytes >= space.wanted_bytes && !is_refused))
+        return false;
     space = space_refresh(k->fs);
     /* While garbage collection is stopped, purging frees nothing. */
     if (space.free_bytes >= space.wanted_bytes || meta_call(k->fs->meta, &req) < 0 ||
         req.stats.brake[0] != '\0')
-        return;
+        return false;
     wanted = (space.wanted_bytes - space.free_bytes) * space.file_bytes_per_100 / 100 + 1;
     while (!k->is_stopping && freed < wanted && answer.first != 0 &&
            change(k->fs, TRASH_OP_YIELD, wanted - freed, &answer) == 0)
         freed += answer.session;
-    if (freed == 0)
-        return;
+    if (freed == 0) { /* Nothing is left, but the last of what has yielded may be on its way. */
+        k->is_settling = k->is_settling && space_await(k, space.free_bytes, 1);
+        return k->is_settling;
+    }
     vs_debug("trash: %llu bytes have yielded to new data", (unsigned long long)freed);
     freed = (freed < wanted ? freed : wanted) * 100 / (space.file_bytes_per_100 + 1);
-    space_await(k, space.free_bytes, freed / 2);
+    (void)space_await(k, space.free_bytes, freed / 2);
+    k->is_settling = true;
+    return true;
 }
 
 bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket)
@@ -207,6 +216,10 @@ bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket)
     if (*ticket == 0 && (waits || space.free_bytes < space.wanted_bytes))
         schedule(k, waits ? 0 : POLL_NS);
     VS_LOCK_SCOPE(&k->lock);
+    /* Other uploads may have taken what the round has freed. */
+    if (*ticket != 0 && k->ended >= *ticket && k->has_freed &&
+        space.free_bytes < space.wanted_bytes / 2)
+        *ticket = 0;
     if (waits && *ticket == 0) {
         *ticket = k->begun + 1;
         k->is_refused = k->is_refused || is_refused;
@@ -332,7 +345,7 @@ static void *keeper_run(void *arg)
     pthread_mutex_lock(&k->lock);
     while (!k->is_stopping) {
         const int64_t now_ns = vs_now_ns(&vs_clock_system);
-        bool is_refused = k->is_refused, is_used;
+        bool is_refused = k->is_refused, is_used, has_freed;
         struct trash_state s;
 
         if (now_ns < k->due_ns) {
@@ -347,9 +360,9 @@ static void *keeper_run(void *arg)
         if (is_used)
             k->is_unused = s.days == 0 && s.files == 0;
         is_used = is_used && s.next_seq > 1;
-        if (is_used)
-            keeper_yield(k, &s, is_refused);
+        has_freed = is_used && keeper_yield(k, &s, is_refused);
         pthread_mutex_lock(&k->lock);
+        k->has_freed = has_freed;
         k->ended = k->begun;
         pthread_mutex_unlock(&k->lock);
         if (is_used)

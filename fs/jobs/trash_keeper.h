@@ -3,7 +3,7 @@
  *
  * Happy path: when the nodes get low on space, the oldest trash is purged in the background. An
  * upload waits only if it has outrun that. Failure: what fails is tried again in the next round,
- * and an upload waits for one round at a time.
+ * and an upload waits only as long as the rounds free space.
  *
  * Threads: its own; any may call the functions, all of which allow NULL. */
 #ifndef VS_FS_JOBS_TRASH_KEEPER_H

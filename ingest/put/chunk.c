@@ -76,16 +76,18 @@ static void chunk_coded(struct up_chunk *c, struct up_attempt *a)
 #define SPACE_POLL_NS   (5 * VS_NS_PER_MS)
 
 /* Say whether the chunk waits until space is freed. Afterwards full nodes get another try. */
-static bool chunk_awaits_space(struct up_chunk *c)
+static bool chunk_awaits_space(struct up_chunk *c, bool is_refused)
 {
     struct upload_env *env = c->env;
     const bool has_waited = c->space_ticket != 0;
-    bool is_refused;
+    const int64_t full_after_ns = upload_now_ns(env) - UPLOAD_FULL_MS * VS_NS_PER_MS;
 
     if (env->awaits_space == NULL || c->space_waits == SPACE_WAITS_MAX)
         return false;
     pthread_mutex_lock(&env->lock);
-    is_refused = c->full != 0;
+    is_refused = is_refused || c->full != 0;
+    for (unsigned i = 0; i < env->stores->count; i++)
+        is_refused |= env->store[i].full_ns != 0 && env->store[i].full_ns > full_after_ns;
     pthread_mutex_unlock(&env->lock);
     if (env->awaits_space(env->awaits_space_arg, is_refused, &c->space_ticket))
         return true;
@@ -107,7 +109,7 @@ static void code_job(struct vs_job *job)
     unsigned count;
     int r;
 
-    if (chunk_awaits_space(c)) {
+    if (chunk_awaits_space(c, false)) {
         vs_exec_after(env->exec, job, SPACE_POLL_NS);
         return;
     }
@@ -119,6 +121,10 @@ static void code_job(struct vs_job *job)
 
     if (r == 0)
         r = up_choose_stores(stores, count, c->turn, c->stored_bytes, &c->form, true, &place);
+    if (r == -ENOSPC && chunk_awaits_space(c, true)) {
+        vs_exec_after(env->exec, job, SPACE_POLL_NS);
+        return;
+    }
     if (r == 0)
         r = up_gather(c);
     if (r == 0)

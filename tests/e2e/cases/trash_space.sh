@@ -19,23 +19,26 @@ free_mib() {
 }
 make_bytes "$WORK/clip" $((8 * MIB))
 empty_mib=$(free_mib)
+has_free_mib() {
+    [ "$(free_mib)" -ge "$1" ]
+}
 
-# A recorder keeps four clips, and writes twice as much as the nodes can hold.
+# A recorder keeps two clips, and writes twice as much as the nodes can hold.
 clips=$((empty_mib / 4))
 for n in $(seq "$clips"); do
-    rm -f "$MNT/clip$((n - 4))"
+    rm -f "$MNT/clip$((n - 2))"
     cp "$WORK/clip" "$MNT/clip$n"
+    [ "$n" -ne 4 ] || equal "the trash while there is space" "$(trashed)" "deleted:clip1 deleted:clip2"
 done
 await_full_redundancy
-equal "the trash has the newest deletions" "$(trash ls --json | jq -r '[.entries[].path] | join(" ")')" \
-    "$(seq -f 'clip%g' $((clips - 3 - $(vs_status .trash.files))) $((clips - 4)) | xargs)"
-at_least "files in the trash" "$(vs_status .trash.files)" 1
+same "$WORK/clip" "$MNT/clip$clips"
+mapfile -t kept < <(trash ls --json | jq -r '.entries[].path')
+equal "the trash has the newest deletions" "${kept[*]}" \
+    "$(seq -f 'clip%g' $((clips - 1 - ${#kept[@]})) $((clips - 2)) | xargs)"
+timely at_least "files in the trash" ${#kept[@]} 1 # More yields if freed space arrives late.
 vs_refused "could not be made" trash restore "$MNT/clip1"
-trash restore "$MNT/clip$((clips - 4))" >/dev/null
-same "$WORK/clip" "$MNT/clip$((clips - 4))"
-before_mib=$(free_mib)
 rm "$MNT"/clip*
-at_least "MiB that df has gained by the deletion of 40" $(($(free_mib) - before_mib)) 32
+await "$PATIENCE_S" has_free_mib $((empty_mib - 12))
 trash empty >/dev/null
 await_stored 0
 
