@@ -32,7 +32,7 @@ load_report() {
     local reads
     reads=$(wc -l <"$WORK/load/reads")
     LONGEST_MS=$(awk -v from="$LOAD_READS" -v to="$reads" 'NR > from && NR <= to && $1 > max { max = $1 } END { print max + 0 }' "$WORK/load/reads")
-    echo "$1: $((reads - LOAD_READS)) reads, the longest $LONGEST_MS ms; $(wc -l <"$WORK/load/uploaded") uploads so far"
+    echo "$1: $((reads - LOAD_READS)) reads, the longest $LONGEST_MS ms; $(wc -l <"$WORK/load/uploaded") uploads so far, $(wc -l <"$WORK/load/failed") failed"
     LOAD_READS=$reads
     equal "$1: failed reads" "$(head -n 5 "$WORK/load/errors")" ""
 }

@@ -48,6 +48,7 @@ dp_power_on() {
     dp_reconnect "$1"
     mkdir "$CGROUPS/$1"
     rm -f "$WORK/$1.ssh"
+    printf '[Manager]\nDefaultEnvironment=VSTACK_MIN_TIMEOUT=%s\n' "$VSTACK_MIN_TIMEOUT" >"$CASE_DIR/$1/root/etc/systemd/system.conf.d/case.conf"
     # shellcheck disable=SC2016  # for the shell inside
     SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 setsid --fork sh -c 'echo $$ >"$0/cgroup.procs" && exec "$@"' "$CGROUPS/$1" \
         systemd-nspawn --quiet --register=no --keep-unit --network-namespace-path="/run/netns/$1" --resolv-conf=off \
@@ -72,7 +73,6 @@ make_machine_root() {
     for generator in /usr/lib/systemd/system-generators/*; do # each change of units would run them all
         ln -s /dev/null "$units-generators/${generator##*/}"
     done
-    printf '[Manager]\nDefaultEnvironment=VSTACK_MIN_TIMEOUT=%s\n' "$VSTACK_MIN_TIMEOUT" >etc/systemd/system.conf.d/case.conf
     printf '[Socket]\nListenStream=/case/%s.ssh\nAccept=yes\n' "$1" >$units/shell.socket
     printf '[Service]\nExecStart=-/bin/sh\nStandardInput=socket\nStandardError=journal\n' >$units/shell@.service
     ln -s ../shell.socket $units/sockets.target.wants

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A cluster from setup and join returns to "ok" after all machines have lost power. Streams and uploads then continue while
 # the first machine is off, and no acknowledged byte is lost.
+# long/deployment_faults.sh is the full version.
 # timely: the longest read while a machine is away
 . "$(dirname "$0")/../deploy_lib.sh"
 . "$ROOT/tests/e2e/deploy_load_lib.sh"

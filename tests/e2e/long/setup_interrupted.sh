@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # The conversion of a library, and the join that brings three replicas, lose power at each file that they write, each time
 # on new machines. Repeating the command gives a complete cluster with the video.
+# FIRST_STEP skips the earlier files.
 # limit: 3600
 . "$(dirname "$0")/../deploy_lib.sh"
 
 make_bytes "$WORK/video" $((2 * INLINE))
-step=0 is_unfinished=yes
+step=$((${FIRST_STEP:-1} - 1)) is_unfinished=yes
 while [ -n "$is_unfinished" ]; do
     step=$((step + 1)) is_unfinished=''
     a=a$step b=b$step c=c$step
