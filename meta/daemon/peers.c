@@ -44,7 +44,7 @@ void meta_peers_ready(struct meta_peers *p, struct meta_replica *replica,
     for (unsigned i = 1; i < p->members; i++)
         others[i - 1] = p->member[i];
     frame_server_init(&p->serve, cluster, others, p->members - 1, &p->count);
-    p->serve.receive = meta_replica_receive;
+    p->serve.receive = replica != NULL ? meta_replica_receive : NULL;
     p->serve.replica = replica;
     p->serve.http = p->http;
     p->replica = replica;

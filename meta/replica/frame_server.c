@@ -176,6 +176,8 @@ static int serve_new(struct frame_server *s, struct http_req *q, bool tells, str
 
     if (r > 0)
         r = is_sender(q, &post) ? judge(s, &post, tells) : -EPERM;
+    if (r == 0 && s->receive == NULL) /* A newcomer asks a replica that still runs alone. */
+        r = -EPERM;
     if (r < 0)
         return r;
     v = calloc(1, sizeof(*v) + post.count * sizeof(v->frame[0]));

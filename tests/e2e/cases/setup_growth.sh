@@ -37,7 +37,13 @@ vs_refused "directory of a cluster" --key-file "$WORK/key" --data "$DATA" "$CASE
 # ---- three machines ----
 dp_refused "give --key-file" dp_join beta
 dp_join beta --key-file "$WORK/key" | finds "2 machines, 4 disks and 1 metadata replica"
-dp_join gamma --no-mount | finds "3 machines, 6 disks and 3 metadata replicas"
+dp_on alpha systemctl stop vstack-agent # so that the new replicas first meet one that is still alone
+dp_join gamma --no-mount >"$WORK/joined" &
+await "$PATIENCE_S" grep -q "does not vote yet" "$CASE_DIR/gamma/units/vstack-meta@3.log"
+absent "$A/units/vstack-meta@1.failed"
+dp_on alpha systemctl start vstack-agent
+wait $!
+finds "3 machines, 6 disks and 3 metadata replicas" <"$WORK/joined"
 await "$PATIENCE_S" dp_status_is gamma '[.metas[] | select(.state == "up")] | length' 3
 await "$PATIENCE_S" status_is '.metas | length' 3
 same "$WORK/video" "$MNT/video"
