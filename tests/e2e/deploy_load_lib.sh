@@ -13,7 +13,8 @@ load_prepare() {
 }
 
 load_start() { # STREAMS
-    dp_on "$LOAD_MACHINE" python3 "$LOAD_WORK/deploy_load.py" "$LOAD_MOUNT" "$LOAD_WORK/video" "$1" "$LOAD_WORK/load" &
+    dp_on "$LOAD_MACHINE" python3 "$LOAD_WORK/deploy_load.py" "$LOAD_MOUNT" "$LOAD_WORK/video" "$1" "$LOAD_WORK/load" \
+        2>>"$CASE_DIR/load.err" &
     LOAD_PID=$!
 }
 
