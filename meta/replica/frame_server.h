@@ -23,7 +23,7 @@
 #define FRAME_SERVER_TELL_BYTES_MAX   (64u << 10) /* limit of a body with short frames */
 
 struct frame_server {
-    /* Has the meaning of meta_replica_receive(). */
+    /* Has the meaning of meta_replica_receive(). NULL: every frame is refused. */
     void (*receive)(struct meta_replica *m, struct meta_replica_frame *f);
     struct meta_replica *replica;
     struct message_counts *count; /* not owned */
