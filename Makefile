@@ -46,7 +46,7 @@ PKG_LIBS   = $(eval PKG_LIBS := $$(shell $(PKG_CONFIG) --libs $(PACKAGES)))$(PKG
 
 ALL_CFLAGS  = -std=gnu11 -D_GNU_SOURCE -I. -g -pthread $(WARNINGS) $(FLAGS_$(VARIANT)) $(PKG_CFLAGS) $(CPPFLAGS) $(CFLAGS)
 ALL_LDFLAGS = -pthread $(FLAGS_$(VARIANT)) -Wl,--as-needed $(LDFLAGS)
-ALL_LIBS    = $(filter-out -lssl,$(PKG_LIBS)) -lgnutls -lm
+ALL_LIBS    = $(filter-out -lssl,$(PKG_LIBS)) -lgnutls -lutf8proc -lm
 
 # ---- sources -----------------------------------------------------------------------------------
 
@@ -101,7 +101,7 @@ all: $(addprefix $(BUILD)/,$(PROGRAMS)) ## build the programs (VARIANT=release|d
 # Objects are built again when the command line changes, not whenever a makefile does.
 $(BUILD)/flags: FORCE | $(DEPS_FIRST)
 	@mkdir -p $(@D)
-	@$(PKG_CONFIG) --exists $(PACKAGES) || { echo "Libraries are missing. Install them with: make deps" >&2; exit 1; }
+	@$(PKG_CONFIG) --exists $(PACKAGES) libutf8proc || { echo "Libraries are missing. Install them with: make deps" >&2; exit 1; }
 	@echo '$(CC) $(ALL_CFLAGS)' | cmp -s - $@ || echo '$(CC) $(ALL_CFLAGS)' >$@
 FORCE:
 
@@ -274,7 +274,7 @@ test-unit: $(TEST_PROGRAMS) ## unit and contract tests (FOLDER=node: of that fol
 	@$(RUN_TESTS) $^
 
 screenshots: $(BUILT_PROGRAMS) ## those of the web page in docs/, made by its test
-	@for page in web_page web_playback web_meta; do SHOTS=$(CURDIR)/docs bash tests/e2e/cases/$$page.sh || exit 1; done
+	@for page in web_page web_library web_dashboard web_playback web_meta; do CASE_DIR=$$(mktemp -d /tmp/vstack-XXX) SHOTS=$(CURDIR)/docs bash tests/e2e/cases/$$page.sh || exit 1; done
 
 test-e2e: $(BUILT_PROGRAMS) ## the cases on a real mount (CASE=word: those with it in their name)
 	@$(RUN_TESTS) $(chosen_cases)

@@ -28,7 +28,7 @@ LIBRARIES = {
     "cjson/": "cjson", "isa-l": "isa-l", "openssl/": "openssl", "libavformat/": "libav",
     "libavcodec/": "libav", "libavutil/": "libav", "libswresample/": "libav",
     "seccomp": "seccomp", "linux/landlock": "seccomp",
-    "fuse": "fuse", "gnutls/": "gnutls", "uthash": "uthash",
+    "fuse": "fuse", "gnutls/": "gnutls", "uthash": "uthash", "utf8proc": "utf8proc",
 }
 # What a pure file may include from the system: no sockets, files, threads, clock.
 PURE_SYSTEM = {

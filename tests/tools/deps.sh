@@ -15,7 +15,7 @@ packages() {
     cat <<'LIST'
 build gcc libc6-dev make pkg-config
 build libfuse3-dev fuse3 libcurl4-openssl-dev libmicrohttpd-dev libcjson-dev libisal-dev
-build librocksdb-dev libssl-dev libseccomp-dev uthash-dev
+build librocksdb-dev libssl-dev libseccomp-dev libutf8proc-dev uthash-dev
 build libavformat-dev libavcodec-dev libavutil-dev
 demo  ffmpeg
 test  libcmocka-dev git man-db dpkg-dev curl ca-certificates e2fsprogs xfsprogs btrfs-progs
