@@ -20,6 +20,7 @@
 #include "fs/fuse/ops.h"
 #include "fs/fuse/takeover.h"
 #include "fs/inode/handover.h"
+#include "fs/report/history.h"
 #include "fs/report/status.h"
 #include "fs/start/vsfs_start.h"
 #include <fcntl.h>
@@ -115,11 +116,15 @@ int worker_serve(struct vsfs *fs, int link, const char *greeting)
     if (alerts_start(fs->alerts, mount_check_for_alerts, fs) < 0)
         vs_error("mount %s: cannot start the threads for alerts -> none will be sent",
                  fs->opt.mountpoint);
+    if (history_start(fs) < 0)
+        vs_warn("mount %s: no thread for the history of metrics -> charts stay empty",
+                fs->opt.mountpoint);
     r = fuse_loop_run(fs);
     (void)link_send_text(link, LINK_STOPPING, "");
     shutdown(link, SHUT_RD);
     pthread_join(thread, NULL);
     fuse_ops_unmount(fs);
+    history_stop();
     alerts_stop(fs->alerts);
     return r < 0 ? 1 : 0;
 }

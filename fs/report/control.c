@@ -5,6 +5,7 @@
  * .vstack/live     JSON for those who ask every second, see fs/report/live.h
  * .vstack/metrics  the figures of `live` as Prometheus text, see fs/report/metrics.h
  * .vstack/trash    takes commands for the trash from any user, see fs/trash/request.h
+ * .vstack/history  JSON: the metrics of the last hour, see fs/report/history.h
  * .vstack/control  write one JSON command, then read the JSON answer on the same descriptor:
  *                  {"command":"node-replace","id":"n1","path":"/disk"}
  *                  {"command":"node-add","path":"/disk","domain":"room2"}: the answer has its "id"
@@ -16,6 +17,7 @@
  *                  the drill ends with {"command":"drill-end"}, or when the file is closed
  *                  {"command":"verify","inode":N,"from":OFFSET}: have the stores check the bytes
  *                  of a file for a moment; the answer has "next" until all are checked
+ *                  {"command":"scrub","id":"n1"}: start a scrub; without "id", on all disks
  *                  {"command":"keys"}: the key slots of an encrypted store, as text, or ""; with
  *                  "was" and "keys" the second text replaces the first one
  *                  {"command":"alert-test"}, {"command":"alert-result"}: see fs/report/alert.h
@@ -32,6 +34,7 @@
 #include "fs/report/backup.h"
 #include "fs/report/control_command.h"
 #include "fs/report/drill.h"
+#include "fs/report/history.h"
 #include "fs/report/live.h"
 #include "fs/report/metrics.h"
 #include "fs/report/status.h"
@@ -56,9 +59,11 @@ enum control_file_index {
     CONTROL_LIVE = 3,
     CONTROL_METRICS = 4,
     CONTROL_TRASH = 5,
+    CONTROL_HISTORY = 6,
 };
 
-static control_text_fn control_status, control_inbox, control_live, control_metrics;
+static control_text_fn control_status, control_inbox, control_live, control_metrics,
+    control_history;
 
 static const struct {
     const char *name;
@@ -71,6 +76,7 @@ static const struct {
     [CONTROL_LIVE] = { "live", S_IFREG | 0444, control_live },
     [CONTROL_METRICS] = { "metrics", S_IFREG | 0444, control_metrics },
     [CONTROL_TRASH] = { TRASH_FILE_NAME, S_IFREG | 0444, NULL },
+    [CONTROL_HISTORY] = { "history", S_IFREG | 0444, control_history },
 };
 
 #define CONTROL_FILES (sizeof(control_files) / sizeof(control_files[0]))
@@ -106,6 +112,11 @@ static int control_live(struct vsfs *fs, struct vs_buf *ret)
     struct vs_json *j = live_json(fs, &r);
 
     return r < 0 ? r : control_text_add(ret, j);
+}
+
+static int control_history(struct vsfs *fs, struct vs_buf *ret)
+{
+    return control_text_add(ret, history_json(fs));
 }
 
 static int control_metrics(struct vsfs *fs, struct vs_buf *ret)
@@ -481,6 +492,8 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
         return control_drill(fs, f, c->verb == CONTROL_DRILL_END, cmd, answer, why);
     case CONTROL_VERIFY:
         return control_verify(fs, c, answer);
+    case CONTROL_SCRUB:
+        return verify_start_scrub(fs, c->id, answer, why);
     case CONTROL_REDUNDANCY:
         return control_redundancy(fs, cmd, answer, why);
     case CONTROL_PRICES:

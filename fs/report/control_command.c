@@ -21,6 +21,7 @@ static const struct {
     [CONTROL_DRILL] = { "drill", 0 },
     [CONTROL_DRILL_END] = { "drill-end", 0 },
     [CONTROL_VERIFY] = { "verify", INODE },
+    [CONTROL_SCRUB] = { "scrub", 0 },
     [CONTROL_REDUNDANCY] = { "redundancy-config", 0 },
     [CONTROL_PRICES] = { "prices", 0 },
     [CONTROL_KEYS] = { "keys", 0 },

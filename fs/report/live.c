@@ -5,6 +5,7 @@
 #include "fs/read/read_ahead.h"
 #include "fs/report/status.h"
 #include "fs/write/wfile.h"
+#include "sched/fetch/sources.h"
 
 /* Set the path of a file that somebody has open. */
 static void live_path(struct vs_json *j, struct vsfs *fs, struct inode *i)
@@ -13,6 +14,18 @@ static void live_path(struct vs_json *j, struct vsfs *fs, struct inode *i)
 
     read_report_path(fs, i, path);
     vs_json_set_text(j, "path", path);
+}
+
+static struct vs_json *live_sources(struct vsfs *fs, uint64_t ino)
+{
+    struct vs_json *j = vs_json_object();
+    uint64_t bytes[STORE_SET_MAX];
+
+    fetch_sources_sum(ino, store_set_now_ns(&fs->stores), bytes);
+    for (unsigned i = 0; i < fs->stores.count; i++)
+        if (bytes[i] > 0)
+            vs_json_set_u64(j, fs->stores.entries[i].name, bytes[i]);
+    return j;
 }
 
 static struct vs_json *live_stream(struct vsfs *fs, const struct read_ahead_stream *s)
@@ -28,6 +41,7 @@ static struct vs_json *live_stream(struct vsfs *fs, const struct read_ahead_stre
     vs_json_set_u64(j, "position", s->position);
     vs_json_set_u64(j, "bytes_per_second", s->pace_bps);
     vs_json_set_u64(j, "stalls", s->stalls);
+    vs_json_set(j, "node_bytes", live_sources(fs, s->ino));
     if (s->film_bps > 0) {
         double bytes_per_ms = (double)s->film_bps / 1000;
 

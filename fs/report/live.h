@@ -4,6 +4,7 @@
  * It has the members of the status (fs/report/status.h), and
  *   streams  open files that play or are copied: path, kind ("playback" or "copy"), size, position,
  *            bytes_per_second, stalls, and if they are known: film_ms, position_ms, buffered_ms
+ *            and node_bytes: what each node has served of the file in the last minute
  *   uploads  files that are being written: inode, path, size, and if its container says it:
  *            whole_size, the least size of the complete file
  *   streams_count, uploads_count  numbers of them; the lists end after LIVE_LIST_MAX

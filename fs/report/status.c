@@ -70,6 +70,10 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
     vs_json_set_u64(j, "corrupt_records", h->corrupt_records);
     if (h->verified_s > 0)
         vs_json_set_u64(j, "verified_s", h->verified_s);
+    if (h->is_scrubbing)
+        vs_json_set_u64(j, "scrub_percent", h->scrub_percent);
+    if (h->dir[0] != '\0')
+        vs_json_set_text(j, "data", h->dir);
     if (h->is_hung)
         vs_json_set_bool(j, "hung", true);
     if (h->is_failing && h->state == STORE_UP)

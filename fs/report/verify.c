@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/os/waiter.h"
 #include "fs/tree/file_info.h"
+#include <string.h>
 
 struct verify_frag {
     struct store_stat stat;
@@ -78,4 +79,44 @@ int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_resu
     }
     file_info_close(&info);
     return 0;
+}
+
+static int scrub_node(struct vsfs *fs, unsigned i)
+{
+    struct store_health h;
+
+    store_set_health(&fs->stores, i, &h);
+    return h.state == STORE_DOWN ? -VS_EDOWN
+                                 : chunk_store_scrub(atomic_load(&fs->stores.entries[i].store));
+}
+
+int verify_start_scrub(struct vsfs *fs, const char *name, struct vs_json *answer,
+                       char why[DATA_DIR_WHY_BYTES])
+{
+    struct vs_json *nodes = vs_json_array();
+    int result = vs_explain(-ENOENT, why, DATA_DIR_WHY_BYTES,
+                            "there is no node %.64s; `vstackfs status` lists them",
+                            name != NULL ? name : "");
+
+    for (unsigned i = 0; i < fs->stores.count; i++) {
+        const char *id = fs->stores.entries[i].name, *reason;
+        struct vs_json *node;
+        int r;
+
+        if (store_set_is_removed(&fs->stores, i) || (name != NULL && strcmp(name, id) != 0))
+            continue;
+        r = scrub_node(fs, i);
+        reason = r == -EOPNOTSUPP ? "it is a bucket, its scrub is turned off, or it is too old"
+                 : r == -VS_EDOWN ? "it is down"
+                                  : vs_err_text(r);
+        node = vs_json_object();
+        vs_json_set_text(node, "id", id);
+        if (r < 0)
+            vs_json_set_text(node, "why", reason);
+        vs_json_add(nodes, node);
+        if (result < 0)
+            result = vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot scrub %s: %s", id, reason);
+    }
+    vs_json_set(answer, "nodes", nodes);
+    return result;
 }

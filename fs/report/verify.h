@@ -9,7 +9,9 @@
 #ifndef VS_FS_REPORT_VERIFY_H
 #define VS_FS_REPORT_VERIFY_H
 
+#include "common/base/json.h"
 #include "fs/inode/vsfs.h"
+#include "fs/start/dir.h"
 
 #define VERIFY_MS 1000 /* time after which a call returns, so that a user can stop between two */
 
@@ -22,5 +24,10 @@ struct verify_result {
 /* Verify the chunks from the file offset `from` on, for about VERIFY_MS. Returns the errors of
  * file_info_load(). */
 int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_result *ret);
+
+/* Start a background scrub of the node `name`, or of all nodes if it is NULL. `answer` gets
+ * "nodes", each with its "id", and "why" if it has not started. It is an error if none has. */
+int verify_start_scrub(struct vsfs *fs, const char *name, struct vs_json *answer,
+                       char why[DATA_DIR_WHY_BYTES]);
 
 #endif

@@ -133,6 +133,15 @@ static int xattr_views(struct vsfs *fs, const struct file_info *i, struct vs_buf
     return r < 0 ? r : xattr_u64(ret, v.views);
 }
 
+static int xattr_created(struct vsfs *fs, const struct file_info *i, struct vs_buf *ret)
+{
+    char text[40];
+
+    (void)fs;
+    snprintf(text, sizeof(text), "%" PRId64 ".%09" PRIu32, i->attr.btime.s, i->attr.btime.ns);
+    return xattr_text(ret, text);
+}
+
 static int xattr_info(struct vsfs *fs, const struct file_info *i, struct vs_buf *ret)
 {
     struct vs_json *j = file_info_json(fs, i);
@@ -168,6 +177,7 @@ static const struct {
     { "placement", FILE_INFO_PLACES, NULL, xattr_placement },
     { "safe", FILE_INFO_READ, NULL, xattr_safe },
     { "info", FILE_INFO_PLACES, NULL, xattr_info },
+    { "created", 0, NULL, xattr_created },
     { "views", 0, NULL, xattr_views },
     { "damage", FILE_INFO_CHECKED, NULL, xattr_damage },
 };

@@ -116,6 +116,8 @@ void node_health_run(struct http_req *q)
     vs_json_set_id(j, "cluster", &node->cluster);
     vs_json_set_id(j, "uuid", &node->uuid);
     vs_json_set_text(j, "domain", node->domain);
+    if (node->superblocks)
+        vs_json_set_text(j, "data", node->data);
     vs_json_set_u64(j, "fragments", h.fragments);
     vs_json_set_u64(j, "payload_bytes", h.payload_bytes);
     vs_json_set_u64(j, "total_bytes", h.total_bytes);

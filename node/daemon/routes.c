@@ -16,6 +16,7 @@
 
 static void ping_run(struct http_req *q);
 static void health_run(struct http_req *q);
+static void scrub_run(struct http_req *q);
 
 const struct http_route node_routes[] = {
     { .path = NODE_PING_PATH,
@@ -62,6 +63,10 @@ const struct http_route node_routes[] = {
       .methods = HTTP_DELETE,
       .run = node_delete_run,
       .end = node_req_end },
+    { .path = NODE_SCRUB_PATH,
+      .callers = HTTP_ROLE_CLIENT,
+      .methods = HTTP_POST,
+      .run = scrub_run },
     { .path = NODE_LIST_PATH,
       .callers = HTTP_ROLE_ANY,
       .methods = HTTP_GET,
@@ -150,6 +155,24 @@ static void ping_run(struct http_req *q)
 static void health_run(struct http_req *q)
 {
     report_go(q, node_health_run);
+}
+
+static void scrub_run(struct http_req *q)
+{
+    struct node *node = http_req_arg(q);
+    int r;
+
+    if (!is_for_this_node(q, node))
+        return;
+    r = chunk_store_scrub(node->store);
+    if (r == -EOPNOTSUPP)
+        http_reply_error(q, 409, "no-scrub",
+                         "Node %s does not scrub: it is a bucket, or its --scrub-rate is 0.",
+                         node->name);
+    else if (r < 0)
+        node_reply_error(q, r, "Node %s is down; see its log.", node->name);
+    else
+        http_reply(q, 204, NULL, "", 0);
 }
 
 void node_req_end(struct http_req *q)

@@ -22,6 +22,7 @@ struct sb_scrubber {
     bool runs; /* whether the thread runs */
     /* The store's lock guards the fields from here on. */
     pthread_cond_t wake;
+    bool is_requested; /* the next pass starts at once */
     struct sb_scrub_pos pos;
     /* id of the file that is being read (0: none), and how many of its bytes were read */
     uint64_t at, at_bytes;
@@ -36,6 +37,9 @@ struct sb_scrubber {
 void sb_scrubber_open(struct sb_store *s, uint64_t walked_from);
 int sb_scrubber_start(struct sb_store *s);
 void sb_scrubber_stop(struct sb_store *s);
+int sb_scrubber_request(struct chunk_store *base); /* see chunk_store_scrub() */
+/* Set the scrub's fields of a health report. The caller holds the store's lock. */
+void sb_scrubber_health(struct sb_store *s, struct store_health *ret);
 /* Count `bytes` that were read, and wait as long as the allowed rate demands. -VS_EDOWN;
  * -ECANCELED: the store stops. The caller holds no lock. */
 int sb_scrubber_pace(struct sb_store *s, uint64_t bytes);

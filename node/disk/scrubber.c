@@ -75,7 +75,8 @@ static bool pass_due(const struct sb_store *s, uint64_t now_ns)
     const struct sb_scrub_pos *pos = &s->scrubber.pos;
     uint64_t period_ns = s->config.scrub_period_s * (uint64_t)VS_NS_PER_S;
 
-    return pos->pass == 0 || now_ns < pos->began_ns || now_ns - pos->began_ns >= period_ns;
+    return s->scrubber.is_requested || pos->pass == 0 || now_ns < pos->began_ns ||
+           now_ns - pos->began_ns >= period_ns;
 }
 
 /* Begin a pass if it is time and there is a file to read. The caller holds s->lock. */
@@ -84,8 +85,10 @@ static void pass_begin(struct sb_store *s)
     struct sb_scrub_pos *pos = &s->scrubber.pos;
     uint64_t now_ns = (uint64_t)vs_real_ns(s->config.clock);
     uint64_t newest = sb_files_id_below(&s->files, SB_ID_MAX);
+    bool is_due = pass_due(s, now_ns);
 
-    if (newest == 0 || !pass_due(s, now_ns))
+    s->scrubber.is_requested = false;
+    if (newest == 0 || !is_due)
         return;
     pos->pass++;
     pos->began_ns = now_ns;
@@ -134,10 +137,12 @@ static void file_done(struct sb_store *s, uint64_t id, uint64_t bytes, int found
 
 /* ---- one step: reading one file ---- */
 
-/* Wait until `due_ns`. False: the store stops. The caller holds s->lock. */
-static bool wait_until(struct sb_store *s, int64_t due_ns)
+/* Wait until `due_ns`, or, if `is_idle`, until a pass is requested. False: the store stops. The
+ * caller holds s->lock. */
+static bool wait_until(struct sb_store *s, int64_t due_ns, bool is_idle)
 {
-    while (!s->stopping && s->state != STORE_DOWN && vs_now_ns(&vs_clock_system) < due_ns)
+    while (!s->stopping && s->state != STORE_DOWN && vs_now_ns(&vs_clock_system) < due_ns &&
+           !(is_idle && s->scrubber.is_requested))
         vs_cond_wait_until(&s->scrubber.wake, &s->lock, due_ns);
     return !s->stopping && s->state != STORE_DOWN;
 }
@@ -161,7 +166,7 @@ int sb_scrubber_pace(struct sb_store *s, uint64_t bytes)
         (int64_t)((double)bytes * (double)VS_NS_PER_S / (double)s->config.scrub_bytes_s);
     if (sc->rate_paid_until_ns - now_ns < SCRUB_NAP_NS && !s->stopping)
         return 0; /* The wait would be short. It is postponed and joined with later ones. */
-    return wait_until(s, sc->rate_paid_until_ns) ? 0 : -ECANCELED;
+    return wait_until(s, sc->rate_paid_until_ns, false) ? 0 : -ECANCELED;
 }
 
 /* Finish a pass and write the position. */
@@ -242,8 +247,8 @@ static void *scrubber_main(void *arg)
 
         go_on = !s->stopping && s->state != STORE_DOWN;
         if (go_on && r <= 0)
-            go_on =
-                wait_until(s, vs_now_ns(&vs_clock_system) + (r == 0 ? idle_ns(s) : SCRUB_LATER_NS));
+            go_on = wait_until(
+                s, vs_now_ns(&vs_clock_system) + (r == 0 ? idle_ns(s) : SCRUB_LATER_NS), r == 0);
     }
     return NULL;
 }
@@ -266,17 +271,29 @@ void sb_scrubber_stop(struct sb_store *s)
     s->scrubber.runs = false;
 }
 
-/* ---- progress for reports ---- */
-
-void sb_store_scrub_progress(struct chunk_store *base, struct sb_scrub_progress *ret)
+int sb_scrubber_request(struct chunk_store *base)
 {
     struct sb_store *s = sb_store_of(base);
-    const struct sb_scrubber *sc = &s->scrubber;
     VS_LOCK_SCOPE(&s->lock);
+
+    if (s->state == STORE_DOWN)
+        return -VS_EDOWN;
+    if (!s->scrubber.runs)
+        return -EOPNOTSUPP;
+    s->scrubber.is_requested = !pass_running(&s->scrubber.pos);
+    pthread_cond_broadcast(&s->scrubber.wake);
+    return 0;
+}
+
+/* ---- progress for reports ---- */
+
+static void progress_locked(struct sb_store *s, struct sb_scrub_progress *ret)
+{
+    const struct sb_scrubber *sc = &s->scrubber;
 
     *ret = (struct sb_scrub_progress){
         .pass = sc->pos.pass,
-        .running = pass_running(&sc->pos) || sc->pos.unclean_next != 0,
+        .running = sc->is_requested || pass_running(&sc->pos) || sc->pos.unclean_next != 0,
         .done_bytes = sc->pos.done_bytes + sc->at_bytes,
         .total_bytes = sc->pos.done_bytes,
         .began_ns = sc->pos.began_ns,
@@ -290,4 +307,23 @@ void sb_store_scrub_progress(struct chunk_store *base, struct sb_scrub_progress 
         ret->total_bytes += sb_files_bytes(&s->files, sc->pos.unclean_low, sc->pos.unclean_next);
     if (ret->total_bytes < ret->done_bytes)
         ret->total_bytes = ret->done_bytes;
+}
+
+void sb_store_scrub_progress(struct chunk_store *base, struct sb_scrub_progress *ret)
+{
+    struct sb_store *s = sb_store_of(base);
+    VS_LOCK_SCOPE(&s->lock);
+
+    progress_locked(s, ret);
+}
+
+void sb_scrubber_health(struct sb_store *s, struct store_health *ret)
+{
+    const struct sb_scrubber *sc = &s->scrubber;
+
+    ret->verified_s = sc->pos.ended_ns / (uint64_t)VS_NS_PER_S;
+    ret->is_scrubbing = sc->runs && (sc->is_requested || pass_running(&sc->pos));
+    /* An estimate, because health is read often and the exact total needs a pass over the files. */
+    if (ret->is_scrubbing && !sc->is_requested)
+        ret->scrub_percent = store_scrub_percent(sc->pos.done_bytes + sc->at_bytes, s->live_bytes);
 }

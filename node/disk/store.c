@@ -150,7 +150,7 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     ret->disks = s->space.disks;
     ret->machine = device_machine();
     ret->corrupt_records = s->corrupt_records;
-    ret->verified_s = s->scrubber.pos.ended_ns / (uint64_t)VS_NS_PER_S;
+    sb_scrubber_health(s, ret);
 }
 
 /* Make the commit thread check the directory now and not at its next tick. */
@@ -550,5 +550,6 @@ static const struct chunk_store_ops sb_store_ops = {
     .health = sb_store_health,
     .health_ask = sb_store_health_ask,
     .health_wait = sb_store_health_wait,
+    .scrub = sb_scrubber_request,
     .stop = sb_store_stop,
 };

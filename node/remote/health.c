@@ -89,6 +89,19 @@ static void report_hardware(const struct vs_json *j, struct store_health *h)
         disk_set_add(&h->disks, hardware_id(d));
 }
 
+/* Not every node reports a scrub. */
+static void report_scrub(const struct vs_json *scrub, struct store_health *h)
+{
+    uint64_t done = 0, total = 0;
+
+    (void)vs_json_get_u64(scrub, "ended_s", &h->verified_s);
+    (void)vs_json_get_bool(scrub, "running", &h->is_scrubbing);
+    (void)vs_json_get_u64(scrub, "done_bytes", &done);
+    (void)vs_json_get_u64(scrub, "total_bytes", &total);
+    if (h->is_scrubbing)
+        h->scrub_percent = store_scrub_percent(done, total);
+}
+
 /* Take the health from the report `j`. An invalid report means that the node is down. */
 static void report_take(const struct store_http *s, const struct vs_json *j,
                         struct store_health *ret)
@@ -119,8 +132,9 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
     if (h.state != STORE_UP || h.is_failing)
         snprintf(h.why, sizeof(h.why), "%s",
                  why != NULL && why[0] != '\0' ? why : "The storage node reports no reason.");
-    (void)vs_json_get_u64(vs_json_get(j, "scrub"), "ended_s",
-                          &h.verified_s); /* Not every node reports this. */
+    report_scrub(vs_json_get(j, "scrub"), &h);
+    if (vs_json_get_text(j, "data") != NULL)
+        snprintf(h.dir, sizeof(h.dir), "%s", vs_json_get_text(j, "data"));
     vs_version_copy(h.version, vs_json_get_text(j, "version"));
     (void)vs_json_get_bool(j, "unlisted", &h.is_unlisted);
     (void)vs_json_get_bool(j, "may_return", &h.may_return);
@@ -169,8 +183,11 @@ static void poll_end_locked(struct store_http *s)
 static void health_set_locked(struct store_http *s, const struct store_health *h)
 {
     int64_t now_ns = vs_now_ns(&vs_clock_system);
+    char dir[sizeof(h->dir)]; /* The last known one identifies the disk of a node that is down. */
 
+    memcpy(dir, h->dir[0] != '\0' ? h->dir : s->health.dir, sizeof(dir));
     s->health = *h;
+    memcpy(s->health.dir, dir, sizeof(dir));
     if (h->place != VS_PLACE_ANY) { /* It is a report of the node. */
         s->has_bucket = h->place == VS_PLACE_BUCKET;
         s->reported_ns = now_ns;

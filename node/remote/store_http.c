@@ -233,6 +233,46 @@ static void store_http_del(struct chunk_store *base, struct store_del *d)
     http_op_send(&o->op);
 }
 
+/* ---- scrub ---- */
+
+struct scrub_op {
+    struct http_op op;
+    bool is_done; /* under the store's lock */
+};
+
+static void scrub_done(struct http_request *r)
+{
+    struct scrub_op *o = vs_container_of(r, struct scrub_op, op.req);
+    struct store_http *s = o->op.store;
+    VS_LOCK_SCOPE(&s->lock);
+
+    o->is_done = true;
+    pthread_cond_broadcast(&s->reported);
+}
+
+static int store_http_scrub(struct chunk_store *base)
+{
+    struct store_http *s = store_http_of(base);
+    struct scrub_op *o = http_op_new(s, sizeof(*o), HTTP_POST, scrub_done);
+    int r;
+
+    if (o == NULL)
+        return -ENOMEM;
+    o->is_done = false;
+    snprintf(o->op.path, sizeof(o->op.path), NODE_SCRUB_PATH);
+    http_op_send(&o->op);
+    pthread_mutex_lock(&s->lock);
+    while (!o->is_done)
+        pthread_cond_wait(&s->reported, &s->lock);
+    pthread_mutex_unlock(&s->lock);
+    r = http_op_status(&o->op);
+    if (o->op.req.status == 0 && (o->op.req.http_status == 404 || o->op.req.http_status == 409))
+        r = -EOPNOTSUPP; /* 404: an older node */
+    free(o);
+    store_http_check_health_now(s);
+    return r;
+}
+
 /* ---- start and stop ---- */
 
 static void store_http_free(struct store_http *s)
@@ -273,6 +313,7 @@ static const struct chunk_store_ops store_http_ops = {
     .health_wait = store_http_health_await,
     .cancel = store_http_cancel,
     .hurry = store_http_hurry,
+    .scrub = store_http_scrub,
     .stop = store_http_stop,
 };
 

@@ -90,6 +90,11 @@ void chunk_store_hurry(struct chunk_store *s)
         s->ops->hurry(s);
 }
 
+int chunk_store_scrub(struct chunk_store *s)
+{
+    return s->ops->scrub != NULL ? s->ops->scrub(s) : -EOPNOTSUPP;
+}
+
 bool chunk_store_costs(struct chunk_store *s, struct store_costs *ret)
 {
     *ret = (struct store_costs){ .repeated = 0 };

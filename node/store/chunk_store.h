@@ -143,6 +143,7 @@ struct chunk_store_ops {
     /* See store_cost.h. NULL if requests cost nothing. */
     void (*costs)(struct chunk_store *s, struct store_costs *ret);
     void (*hurry)(struct chunk_store *s); /* NULL if no request waits for a bucket */
+    int (*scrub)(struct chunk_store *s);  /* NULL if the store has no scrub */
     /* Finish or cancel the queued requests, stop the threads, and free the store. */
     void (*stop)(struct chunk_store *s);
 };
@@ -169,6 +170,8 @@ void chunk_store_health_wait(struct chunk_store *s, uint64_t asked, int64_t unti
 void chunk_store_cancel(struct chunk_store *s, struct store_get *g);
 /* The process is about to end: from now on no request waits for a bucket that is down. */
 void chunk_store_hurry(struct chunk_store *s);
+/* Start a scrub pass, unless one is running. May wait for the network. -EOPNOTSUPP; -VS_EDOWN. */
+int chunk_store_scrub(struct chunk_store *s);
 void chunk_store_stop(struct chunk_store *s); /* NULL is allowed. */
 
 /* For implementations: check the parts of a request that need no data. Returns 0 or -EINVAL. */

@@ -96,6 +96,17 @@ static void retry_health_wait(struct chunk_store *base, uint64_t asked, int64_t 
     pthread_rwlock_unlock(&s->lock);
 }
 
+static int retry_scrub(struct chunk_store *base)
+{
+    struct retry_store *s = retry_of(base);
+    int r;
+
+    pthread_rwlock_rdlock(&s->lock);
+    r = s->inner != NULL ? chunk_store_scrub(s->inner) : -VS_EDOWN;
+    pthread_rwlock_unlock(&s->lock);
+    return r;
+}
+
 /* ---- closing and reopening ---- */
 
 /* Use `next`, which may be NULL, and stop the previous store. No other check may run. */
@@ -205,5 +216,6 @@ static const struct chunk_store_ops retry_ops = {
     .health_ask = retry_health_ask,
     .health_wait = retry_health_wait,
     .hurry = retry_hurry,
+    .scrub = retry_scrub,
     .stop = retry_stop,
 };

@@ -42,8 +42,16 @@ struct store_health {
     uint64_t machine;      /* device_machine() of the node; 0: unknown, or a bucket of this mount */
     uint64_t corrupt_records; /* damaged records found since the start of the store */
     uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */
+    bool is_scrubbing;        /* a scrub pass is running */
+    uint8_t scrub_percent;    /* of that pass */
+    char dir[256];            /* of a vstack-node, on its own machine; "" if unknown or none */
     char version[VS_VERSION_BYTES]; /* of the vstack-node that serves it; "" if unknown or none */
 };
+
+static inline uint8_t store_scrub_percent(uint64_t done_bytes, uint64_t total_bytes)
+{
+    return done_bytes < total_bytes ? (uint8_t)(done_bytes * 100 / total_bytes) : 99;
+}
 
 /* Return the physical disks of a store. If they are unknown, its file system or bucket is one. */
 static inline struct disk_set store_health_disks(const struct store_health *h)

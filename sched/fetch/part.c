@@ -8,6 +8,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "sched/fetch/impl.h"
+#include "sched/fetch/sources.h"
 
 unsigned fetch_entry(const struct chunk_fetch *f, unsigned fragment)
 {
@@ -46,6 +47,8 @@ static void part_report(struct fetch_part *p, int status)
     store_set_end(p->env->stores, p->entry, &p->call, status);
     if (p->get.status == 0)
         atomic_fetch_add(&p->env->stats.bytes, p->get.got_bytes);
+    if (status == 0)
+        fetch_sources_note(p->ino, p->entry, p->get.got_bytes, store_set_now_ns(p->env->stores));
     if (status == -VS_ECORRUPT)
         atomic_fetch_add(&p->env->stats.corrupt, 1);
     if (status < 0 && status != -VS_EDOWN && status != -ECANCELED)

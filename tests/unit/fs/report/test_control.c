@@ -155,7 +155,7 @@ static void the_folder_lists_what_can_be_found(void **state)
     struct ns_dirent e[CONTROL_ENTRIES_MAX];
     int n = control_readdir(r->fs, CONTROL_INO_DIR, e, CONTROL_ENTRIES_MAX);
 
-    assert_int_equal(n, 6);
+    assert_int_equal(n, 7);
     for (int i = 0; i < n; i++) {
         struct ns_attr a;
 
@@ -178,9 +178,9 @@ static void other_numbers_are_nothing(void **state)
 
     for (uint64_t ino = CONTROL_INO_BASE + 2; ino < CONTROL_INO_FIRST; ino++)
         assert_int_equal(control_getattr(r->fs, ino, &a), -ENOENT);
-    assert_int_equal(control_getattr(r->fs, CONTROL_INO_FIRST + 6, &a), -ENOENT);
+    assert_int_equal(control_getattr(r->fs, CONTROL_INO_FIRST + 7, &a), -ENOENT);
     assert_int_equal(control_getattr(r->fs, UINT64_MAX, &a), -ENOENT);
-    assert_int_equal(control_open(r->fs, CONTROL_INO_FIRST + 6, &f), -ENOENT);
+    assert_int_equal(control_open(r->fs, CONTROL_INO_FIRST + 7, &f), -ENOENT);
     assert_null(f);
     control_close(NULL);
 }
