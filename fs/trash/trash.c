@@ -1,6 +1,7 @@
 /* trash: runs a command, and reports its results as JSON. */
 #include "fs/trash/trash.h"
 #include "common/base/err.h"
+#include "common/base/hex.h"
 #include "common/base/log.h"
 #include "fs/jobs/trash_keeper.h"
 #include "fs/trash/plan.h"
@@ -29,13 +30,24 @@ struct vs_json *trash_state_json(const struct trash_state *s)
 
 /* ---- listing ---- */
 
+/* JSON cannot hold bytes that are not UTF-8, so a "path" that is not ASCII also gets "path_hex". */
 static void path_json(struct vs_json *j, const char *key, const struct trash_place *at)
 {
-    if (at->path_len > 0 || at->name_len > 0)
-        vs_json_set_bytes(j, key, at->path_len > 0 ? at->path : at->name,
-                          at->path_len > 0 ? at->path_len : at->name_len);
-    else
+    const uint8_t *text = (const uint8_t *)(at->path_len > 0 ? at->path : at->name);
+    size_t len = at->path_len > 0 ? at->path_len : at->name_len, ascii = 0;
+    char hex[2 * TRASH_PATH_BYTES_MAX + 1];
+
+    if (len == 0) {
         vs_json_set_text(j, key, "(unknown name)");
+        return;
+    }
+    vs_json_set_bytes(j, key, text, len);
+    while (ascii < len && text[ascii] < 0x80)
+        ascii++;
+    if (ascii < len && len <= TRASH_PATH_BYTES_MAX && strcmp(key, "path") == 0) {
+        vs_hex(text, len, hex);
+        vs_json_set_text(j, "path_hex", hex);
+    }
 }
 
 static bool is_shown(struct plan *p, const struct trash_record *t)
