@@ -220,6 +220,10 @@ const struct cli_command cli_commands[] = {
       "Each DIR is a node, a data directory or s3://BUCKET/PREFIX. The exit status is 0 only if "
       "everything was recovered.",
       "vstackfs salvage --from /var/lib/vstack --into /var/lib/vstack/meta" },
+    { "scrub", "[ID]", cli_scrub, "--json --mount", "verify all data on the disks now",
+      "Starts a background scrub of node ID, or of all nodes, unless one is running. Damaged "
+      "fragments are repaired. vstackfs status --json shows the progress.",
+      "vstackfs scrub n2" },
     { "gc", "[MOUNT]", cli_gc, "--yes --json --mount", "list or delete orphaned fragments",
       "Counts the fragments that the metadata does not refer to. Garbage collection is "
       "automatic, except during a deletion hold, as after a restore.",
@@ -293,7 +297,7 @@ const struct cli_command cli_commands[] = {
       "vstackfs cluster revoke client/laptop" },
 
     { "web", "[MOUNT]", cli_web,
-      "--listen --web-users --web-tls --insecure-lan --mount --cluster --key-file",
+      "--listen --web-users --web-manage --web-tls --insecure-lan --mount --cluster --key-file",
       "serve the web interface",
       "Serves a mount until it is unmounted. With --cluster, it uses a private mount.",
       "vstackfs web /mnt/videos --listen 127.0.0.1:8080", .task = "Web interface",

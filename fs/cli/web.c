@@ -44,6 +44,7 @@ int cli_web(struct cli_args *a)
     mount_point_resolve(a->cluster != NULL ? mount : a->mount, whole);
     config.listen = a->listen;
     config.beyond_loopback = a->insecure_lan;
+    config.manages = a->web_manage;
     config.always_sign_in = a->web_users != NULL;
     config.users_file = users_file(a, users);
     config.tls = a->web_tls;

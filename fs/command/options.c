@@ -127,6 +127,8 @@ static const struct conf_option options[] = {
     { "--web-users FILE", conf_text, AT(web_users),
       "The file of users. Default: web-users in /etc/vstack for root, otherwise in "
       "$XDG_CONFIG_HOME/vstack." },
+    { "--web-manage", conf_switch, AT(web_manage),
+      "Allow renaming, deleting and maintenance in the web interface without sign-in." },
     { "--web-tls DIR", conf_text, AT(web_tls), "Serve HTTPS with the certificate in DIR." },
     { "--insecure-lan", conf_switch, AT(insecure_lan),
       "Allow addresses other than loopback without encryption." },

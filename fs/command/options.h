@@ -36,7 +36,7 @@ struct cli_args {
     unsigned disk_count;
     bool no_mount;
     const char *listen, *web_users, *web_tls, *role, *at;
-    bool insecure_lan, end_all;
+    bool insecure_lan, web_manage, end_all;
     struct bench_options bench;
     uint64_t seed; /* or CLI_NOT_GIVEN */
     unsigned seconds;

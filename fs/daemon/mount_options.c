@@ -166,6 +166,8 @@ static const struct conf_option options[] = {
     { "--web HOST:PORT", conf_text, AT(web), "Serve the web interface at this address." },
     { "--web-users FILE", set_path, AT(web_users),
       "Require sign-in, even on loopback, as one of the users in FILE (see vstackfs web-user)." },
+    { "--web-manage", conf_switch, AT(web_manage),
+      "Allow renaming, deleting and maintenance in the web interface without sign-in." },
     { "--web-tls DIR", set_path, AT(web_tls),
       "Serve HTTPS, on any address, with the certificate in DIR (see vstackfs web-cert)." },
     { "--insecure-lan", conf_switch, AT(insecure_lan),

@@ -18,7 +18,7 @@ struct mount_options {
     unsigned long flags;                 /* bits of enum mount_flag */
     char contexts[MOUNT_CONTEXTS_BYTES]; /* see mount_flags_add_context() */
     const char *web, *web_users, *web_tls;
-    bool insecure_lan;
+    bool insecure_lan, web_manage;
     struct key_source key;
     struct alert_config alerts;
     unsigned alert_interval_s;

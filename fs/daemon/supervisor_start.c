@@ -205,6 +205,7 @@ int supervisor_start_page(struct supervisor *s, char **ret_lines)
                                  .beyond_loopback = o->insecure_lan,
                                  .users_file = o->web_users != NULL ? o->web_users : usual,
                                  .always_sign_in = o->web_users != NULL,
+                                 .manages = o->web_manage,
                                  .tls = o->web_tls };
     int r, host_len;
 

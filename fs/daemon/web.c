@@ -12,6 +12,7 @@
 /* What the child is told besides its paths. */
 #define WEB_CHILD_LAN    "lan"
 #define WEB_CHILD_ALWAYS "always"
+#define WEB_CHILD_MANAGE "manage"
 
 int web_child_main(int argc, char **argv)
 {
@@ -19,13 +20,14 @@ int web_child_main(int argc, char **argv)
     char why[WEB_WHY_BYTES];
     uint16_t port;
 
-    if (argc != 7)
+    if (argc != 8)
         return 1;
     config = (struct web_config){ .mountpoint = argv[1],
                                   .listen = argv[2],
                                   .beyond_loopback = strcmp(argv[3], WEB_CHILD_LAN) == 0,
                                   .users_file = argv[4],
                                   .always_sign_in = strcmp(argv[5], WEB_CHILD_ALWAYS) == 0,
+                                  .manages = strcmp(argv[7], WEB_CHILD_MANAGE) == 0,
                                   .tls = argv[6][0] != '\0' ? argv[6] : NULL };
     signal(SIGPIPE, SIG_IGN);
     signal(SIGHUP, SIG_IGN); /* It asks the mount to open its log again. */
@@ -51,6 +53,7 @@ int web_child_start(struct vs_child *ret, const char *program, const struct web_
                      (char *)config->users_file,
                      config->always_sign_in ? WEB_CHILD_ALWAYS : "beyond-loopback",
                      config->tls != NULL ? (char *)config->tls : "",
+                     config->manages ? WEB_CHILD_MANAGE : "",
                      NULL };
     char said[WEB_WHY_BYTES + 16], *note;
     ssize_t n = 0, got = 1;

@@ -1,41 +1,45 @@
-/* GET /api/list?path=: the films and folders in a folder, with the facts about each, a page at a
- * time. GET /api/search?q=: the same for all films and folders of the library whose path matches.
- * GET /api/film?path=: the same for one film.
+/* Listings, a page at a time, with the facts about each entry:
  *
- * Happy path: names come from readdir(3), facts from the attribute user.vstack.info, but only for
- * the rows of the page that is asked for. Failure modes: a file that is removed meanwhile has no
- * facts; a search that finds too much ends early, and says so. */
+ *   GET /api/list?path=&sort=&order=   the videos and folders in a folder
+ *   GET /api/search?q=                 those of the whole library whose name has these words
+ *   GET /api/recent                    the files that were added last
+ *   GET /api/film?path=                one video
+ *
+ * Happy path: names come from fs/web/catalog.h, facts from the attribute user.vstack.info, but only
+ * for the rows of the requested page. Failure modes: a file that is removed meanwhile has no
+ * facts. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/os/conf.h"
+#include "fs/web/name_fold.h"
 #include "fs/web/name_order.h"
-#include "fs/web/sidecar.h"
 #include "fs/web/web.h"
-#include <dirent.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
-#define LIST_PAGE_ROWS 200    /* rows of an answer, unless `limit` says otherwise */
-#define LIST_ROWS_MAX  1000   /* rows of one answer */
-#define LIST_NAMES_MAX 200000 /* names that one request collects or searches */
-#define INFO_BYTES     65536  /* longest value of an attribute */
+#define LIST_PAGE_ROWS 200  /* rows of an answer, unless `limit` says otherwise */
+#define LIST_ROWS_MAX  1000 /* rows of one answer */
+#define RECENT_ROWS    48
+#define INFO_BYTES     65536 /* longest value of an attribute */
 
 struct found {
     char *path;
     bool is_dir;
+    int64_t value; /* to sort by, the highest first */
+    size_t rank;   /* position by name, for equal values */
 };
 
 struct listing {
     struct found *v; /* owns its paths */
     size_t count, cap;
-    size_t seen;      /* number of names that were read */
-    bool incomplete;  /* whether there are more names than LIST_NAMES_MAX */
-    const char *want; /* words that a name must have, or NULL for all names */
+    uint64_t offset, limit; /* the requested page */
+    size_t skipped, total;  /* rows before `v`, and all rows, if `v` does not hold all */
+    bool incomplete;        /* whether there are more names than CATALOG_NAMES_MAX */
 };
 
 static void listing_close(struct listing *l)
@@ -52,70 +56,20 @@ static int listing_add(struct listing *l, const char *dir, const char *name, boo
     if (vs_array_room(l->v, l->count, l->cap) < 0 ||
         asprintf(&path, "%s%s%s", dir, dir[0] != '\0' ? "/" : "", name) < 0)
         return -ENOMEM;
-    l->v[l->count++] = (struct found){ .path = path, .is_dir = is_dir };
+    l->v[l->count] = (struct found){ .path = path, .is_dir = is_dir, .rank = l->count };
+    l->count++;
     return 0;
 }
 
-/* Leave out what is no film: hidden files, and the pictures, subtitles and descriptions that media
- * servers keep beside films. What is in the inbox has no place in the library yet. */
-static bool is_shown(const char *dir, const char *name)
+static int list_dir(int folder, const char *path, struct listing *l)
 {
-    static const char *const beside[] = { ".jpg", ".jpeg", ".png", ".webp", ".nfo" };
-    const char *dot = strrchr(name, '.');
+    struct catalog_dir d;
+    int r = catalog_dir_read(folder, path, &d);
 
-    for (size_t i = 0; dot != NULL && i < sizeof(beside) / sizeof(beside[0]); i++)
-        if (strcasecmp(dot, beside[i]) == 0)
-            return false;
-    return name[0] != '.' && !sidecar_is_subtitles(name) &&
-           (dir[0] != '\0' || strcmp(name, "inbox") != 0);
-}
-
-/* Collect the names in one folder. Its sub-folders are also added to `dirs` if that is given. */
-static int list_dir(int folder, const char *path, struct listing *l, struct listing *dirs)
-{
-    int fd = web_open_below(folder, path, O_RDONLY | O_DIRECTORY), r = 0;
-    const struct dirent *e;
-    DIR *dir;
-
-    if (fd < 0)
-        return fd;
-    dir = fdopendir(fd);
-    if (dir == NULL) {
-        close(fd);
-        return -ENOMEM;
-    }
-    /* Only this thread uses `dir`. NOLINTNEXTLINE(concurrency-mt-unsafe) */
-    while (r == 0 && (e = readdir(dir)) != NULL) {
-        bool is_dir = e->d_type == DT_DIR;
-
-        if (!is_shown(path, e->d_name))
-            continue;
-        if (l->seen++ == LIST_NAMES_MAX) {
-            l->incomplete = true;
-            break;
-        }
-        if (l->want == NULL || name_has_words(e->d_name, l->want))
-            r = listing_add(l, path, e->d_name, is_dir);
-        if (r == 0 && is_dir && dirs != NULL)
-            r = listing_add(dirs, path, e->d_name, true);
-    }
-    closedir(dir);
-    return r;
-}
-
-static int list_tree(int folder, struct listing *l)
-{
-    struct listing dirs = { 0 };
-    int r = list_dir(folder, "", l, &dirs);
-
-    for (size_t i = 0; r == 0 && i < dirs.count && !l->incomplete; i++) {
-        char *path = dirs.v[i].path; /* The array may move while it grows. */
-
-        r = list_dir(folder, path, l, &dirs);
-        if (r == -ENOENT || r == -EACCES) /* It was removed, or is not for this page's user. */
-            r = 0;
-    }
-    listing_close(&dirs);
+    for (size_t i = 0; r == 0 && i < d.count; i++)
+        r = listing_add(l, path, d.v[i].name, d.v[i].dir != NULL);
+    l->incomplete = d.count == CATALOG_NAMES_MAX;
+    catalog_dir_close(&d);
     return r;
 }
 
@@ -123,7 +77,17 @@ static int found_order(const void *a, const void *b)
 {
     const struct found *x = a, *y = b;
 
-    return x->is_dir != y->is_dir ? (x->is_dir ? -1 : 1) : name_order(x->path, y->path);
+    if (x->is_dir != y->is_dir)
+        return x->is_dir ? -1 : 1;
+    if (x->value != y->value)
+        return x->value > y->value ? -1 : 1;
+    return (x->rank > y->rank) - (x->rank < y->rank);
+}
+
+static void listing_sort(struct listing *l)
+{
+    if (l->count > 0)
+        qsort(l->v, l->count, sizeof(l->v[0]), found_order);
 }
 
 /* ---- the facts about a file ---- */
@@ -208,6 +172,138 @@ static struct vs_json *row_json(int folder, const struct found *f)
     return row;
 }
 
+/* ---- sorting ---- */
+
+enum sort { SORT_NAME, SORT_DATE, SORT_SIZE, SORT_LENGTH, SORT_CHANGED, SORT_CREATED };
+
+/* Read an attribute that is a decimal number, times `scale`. False: the file has none. */
+static bool attr_number(int fd, const char *name, int64_t scale, int64_t *ret)
+{
+    char link[32], text[48] = "";
+
+    snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+    if (getxattr(link, name, text, sizeof(text) - 1) <= 0 || strspn(text, "0123456789") > 10)
+        return false;
+    *ret = (int64_t)(strtod(text, NULL) * (double)scale);
+    return true;
+}
+
+/* Times are in microseconds. A value that is unknown is 0. */
+static int64_t sort_value(int folder, const struct found *f, enum sort by)
+{
+    VS_AUTO_FD int fd = by != SORT_NAME ? web_open_below(folder, f->path, O_PATH) : -1;
+    int64_t value = 0;
+    struct stat st;
+
+    if (by == SORT_NAME)
+        return (int64_t)f->rank;
+    if (fd < 0 || fstat(fd, &st) < 0)
+        return 0;
+    if (by == SORT_SIZE)
+        return f->is_dir ? 0 : st.st_size;
+    if (by == SORT_LENGTH)
+        return attr_number(fd, "user.vstack.duration", 1, &value) ? value : 0;
+    if (by == SORT_CREATED && attr_number(fd, "user.vstack.created", 1000000, &value))
+        return value;
+    return web_time_ns(by == SORT_DATE ? &st.st_mtim : &st.st_ctim) / 1000;
+}
+
+static void listing_sort_by(int folder, struct listing *l, enum sort by, bool is_descending)
+{
+    for (size_t i = 0; i < l->count; i++)
+        l->v[i].value = (is_descending ? 1 : -1) * sort_value(folder, &l->v[i], by);
+    listing_sort(l);
+}
+
+/* ---- search ---- */
+
+struct search {
+    char words[NAME_FOLD_BYTES];
+    bool wants_dirs;
+    struct listing *l;
+};
+
+/* Count a match, and keep it only if it is on the requested page. */
+static int search_entry(void *arg, const char *parent, const struct catalog_entry *e)
+{
+    struct search *s = arg;
+    struct listing *l = s->l;
+
+    if ((e->dir != NULL) != s->wants_dirs || !name_has_words(e->key, s->words))
+        return 0;
+    if (l->total++ < l->offset || l->count == l->limit)
+        return 0;
+    return listing_add(l, parent, e->name, s->wants_dirs);
+}
+
+static int list_matches(struct catalog *c, const char *words, struct listing *l)
+{
+    struct search s = { .wants_dirs = true, .l = l };
+    int r;
+
+    name_fold(words, s.words);
+    l->skipped = l->offset;
+    l->incomplete = c->is_incomplete;
+    r = catalog_each(c, &s, search_entry);
+    s.wants_dirs = false;
+    return r < 0 ? r : catalog_each(c, &s, search_entry);
+}
+
+/* ---- recently added ---- */
+
+/* No file is newer than its own ctime or that of its directory. So both are visited in descending
+ * order of ctime, until they are too old to matter. */
+
+static bool is_too_old(const struct listing *recent, int64_t changed_us)
+{
+    return recent->count == RECENT_ROWS && changed_us <= recent->v[RECENT_ROWS - 1].value;
+}
+
+static int collect_dir(void *arg, const char *parent, const struct catalog_entry *e)
+{
+    struct listing *dirs = arg;
+    int r = e->dir != NULL ? listing_add(dirs, parent, e->name, true) : 0;
+
+    if (r == 0 && e->dir != NULL)
+        dirs->v[dirs->count - 1].value = e->dir->changed_ns / 1000;
+    return r;
+}
+
+static int recent_in_dir(int folder, const char *path, struct listing *recent)
+{
+    struct listing l = { 0 };
+    int r = list_dir(folder, path, &l);
+
+    listing_sort_by(folder, &l, SORT_CHANGED, true);
+    for (size_t i = 0; r == 0 && i < l.count; i++) {
+        if (l.v[i].is_dir || is_too_old(recent, l.v[i].value))
+            continue;
+        r = listing_add(recent, "", l.v[i].path, false);
+        if (r < 0)
+            break;
+        recent->v[recent->count - 1].value = sort_value(folder, &l.v[i], SORT_CREATED);
+        listing_sort(recent);
+        if (recent->count > RECENT_ROWS)
+            free(recent->v[--recent->count].path);
+    }
+    listing_close(&l);
+    return r == -ENOENT || r == -EACCES ? 0 : r;
+}
+
+static int list_recent(struct catalog *c, int folder, struct listing *recent)
+{
+    struct listing dirs = { 0 };
+    int r = catalog_each(c, &dirs, collect_dir);
+
+    listing_sort(&dirs);
+    if (r == 0)
+        r = recent_in_dir(folder, "", recent);
+    for (size_t i = 0; r == 0 && i < dirs.count && !is_too_old(recent, dirs.v[i].value); i++)
+        r = recent_in_dir(folder, dirs.v[i].path, recent);
+    listing_close(&dirs);
+    return r;
+}
+
 /* ---- answers ---- */
 
 /* Read a number of the query, at most `max`. If it is missing, *ret is unchanged. False: the
@@ -223,29 +319,54 @@ static bool get_number(struct http_req *q, const char *name, uint64_t max, uint6
     return false;
 }
 
-static void listing_reply(int folder, struct http_req *q, struct listing *l)
+static bool get_page(struct http_req *q, struct listing *l)
 {
-    uint64_t offset = 0, limit = LIST_PAGE_ROWS, end;
+    l->limit = LIST_PAGE_ROWS;
+    return get_number(q, "offset", CATALOG_NAMES_MAX, &l->offset) &&
+           get_number(q, "limit", LIST_ROWS_MAX, &l->limit);
+}
+
+static bool get_sort(struct http_req *q, enum sort *ret, bool *ret_is_descending)
+{
+    static const char *const words[] = { "name", "date", "size", "length" };
+    const char *sort = http_req_query(q, "sort"), *order = http_req_query(q, "order");
+
+    *ret_is_descending = order != NULL && strcmp(order, "desc") == 0;
+    for (*ret = SORT_NAME; *ret <= SORT_LENGTH; (*ret)++)
+        if ((sort == NULL || strcmp(sort, words[*ret]) == 0) &&
+            (order == NULL || *ret_is_descending || strcmp(order, "asc") == 0))
+            return true;
+    http_reply_error(q, 400, "invalid",
+                     "sort must be name, date, size or length, and order asc or desc.");
+    return false;
+}
+
+/* Reply with the requested page, or with the error `err` about `path`. Closes the listing. */
+static void listing_reply(int folder, struct http_req *q, struct listing *l, int err,
+                          const char *path)
+{
+    size_t total = l->total > 0 ? l->total : l->count;
+    uint64_t end = l->offset + l->limit < total ? l->offset + l->limit : total;
     struct vs_json *j, *rows;
 
-    if (!get_number(q, "offset", LIST_NAMES_MAX, &offset) ||
-        !get_number(q, "limit", LIST_ROWS_MAX, &limit))
+    if (err < 0) {
+        web_reply_error(q, err, path);
+        listing_close(l);
         return;
-    if (l->count > 0)
-        qsort(l->v, l->count, sizeof(l->v[0]), found_order);
-    end = offset + limit < l->count ? offset + limit : l->count;
+    }
     j = vs_json_object();
     rows = vs_json_array();
-    for (uint64_t i = offset; i < end; i++)
-        vs_json_add(rows, row_json(folder, &l->v[i]));
+    for (uint64_t i = l->offset; i < end && i - l->skipped < l->count; i++)
+        vs_json_add(rows, row_json(folder, &l->v[i - l->skipped]));
     vs_json_set(j, "entries", rows);
-    vs_json_set_u64(j, "total", l->count);
-    if (end < l->count)
+    vs_json_set_u64(j, "total", total);
+    if (end < total)
         vs_json_set_u64(j, "next_offset", end);
     if (l->incomplete)
         vs_json_set_bool(j, "incomplete", true);
     http_reply_header(q, "Cache-Control", "no-store");
     http_reply_json(q, 200, j);
+    listing_close(l);
 }
 
 static void list_answer(struct web *w, struct http_req *q)
@@ -253,34 +374,49 @@ static void list_answer(struct web *w, struct http_req *q)
     VS_AUTO_FD int folder = web_open_folder(w);
     char path[WEB_PATH_BYTES];
     struct listing l = { 0 };
+    bool is_descending;
+    enum sort by;
     int r;
 
-    if (!web_get_path(q, path))
+    if (!web_get_path(q, path) || !get_page(q, &l) || !get_sort(q, &by, &is_descending))
         return;
-    r = folder < 0 ? folder : list_dir(folder, path, &l, NULL);
-    if (r < 0)
-        web_reply_error(q, r, path);
-    else
-        listing_reply(folder, q, &l);
-    listing_close(&l);
+    r = folder < 0 ? folder : list_dir(folder, path, &l);
+    listing_sort_by(folder, &l, by, is_descending);
+    listing_reply(folder, q, &l, r, path);
 }
 
 static void search_answer(struct web *w, struct http_req *q)
 {
     VS_AUTO_FD int folder = web_open_folder(w);
-    struct listing l = { .want = http_req_query(q, "q") };
-    int r;
+    const char *words = http_req_query(q, "q");
+    struct listing l = { 0 };
+    int r = folder < 0 ? folder : 0;
 
-    if (l.want == NULL || l.want[strspn(l.want, " ")] == '\0') {
+    if (words == NULL || words[strspn(words, " ")] == '\0') {
         http_reply_error(q, 400, "invalid", "The search term is missing: /api/search?q=words.");
         return;
     }
-    r = folder < 0 ? folder : list_tree(folder, &l);
-    if (r < 0)
-        web_reply_error(q, r, "");
-    else
-        listing_reply(folder, q, &l);
-    listing_close(&l);
+    if (!get_page(q, &l))
+        return;
+    if (r == 0 && !web_get_flag(q, "cached"))
+        r = catalog_refresh(&w->catalog, folder);
+    if (r == 0)
+        r = list_matches(&w->catalog, words, &l);
+    listing_reply(folder, q, &l, r, "");
+}
+
+static void recent_answer(struct web *w, struct http_req *q)
+{
+    VS_AUTO_FD int folder = web_open_folder(w);
+    struct listing l = { 0 };
+    int r;
+
+    if (!get_page(q, &l))
+        return;
+    r = folder < 0 ? folder : catalog_refresh(&w->catalog, folder);
+    if (r == 0)
+        r = list_recent(&w->catalog, folder, &l);
+    listing_reply(folder, q, &l, r, "");
 }
 
 static void film_answer(struct web *w, struct http_req *q)
@@ -289,37 +425,22 @@ static void film_answer(struct web *w, struct http_req *q)
     VS_AUTO_FD int fd = -1;
     char path[WEB_PATH_BYTES];
     struct listing l = { 0 };
-    int r;
 
-    if (!web_get_path(q, path))
+    if (!web_get_path(q, path) || !get_page(q, &l))
         return;
     fd = folder < 0 ? folder : web_open_below(folder, path, O_PATH);
-    r = fd < 0 ? fd : listing_add(&l, "", path, false);
-    if (r < 0)
-        web_reply_error(q, r, path);
-    else
-        listing_reply(folder, q, &l);
-    listing_close(&l);
+    listing_reply(folder, q, &l, fd < 0 ? fd : listing_add(&l, "", path, false), path);
 }
 
-static void list_run(struct http_req *q)
-{
-    web_start(q, list_answer);
-}
-
-static void search_run(struct http_req *q)
-{
-    web_start(q, search_answer);
-}
-
-static void film_run(struct http_req *q)
-{
-    web_start(q, film_answer);
-}
+WEB_RUN(list)
+WEB_RUN(search)
+WEB_RUN(recent)
+WEB_RUN(film)
 
 const struct http_route web_list_routes[] = {
     { .path = "/api/list", .methods = HTTP_GET, .begin = people_who_watch, .run = list_run },
     { .path = "/api/search", .methods = HTTP_GET, .begin = people_who_watch, .run = search_run },
+    { .path = "/api/recent", .methods = HTTP_GET, .begin = people_who_watch, .run = recent_run },
     { .path = "/api/film", .methods = HTTP_GET, .begin = people_with_film, .run = film_run },
 };
 const unsigned web_list_routes_count = sizeof(web_list_routes) / sizeof(web_list_routes[0]);

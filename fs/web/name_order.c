@@ -1,7 +1,6 @@
 /* Compares names. Only the letters a to z have a case here; others match as they are. */
 #include "fs/web/name_order.h"
 #include <string.h>
-#include <strings.h>
 
 static int lower(char c)
 {
@@ -36,20 +35,14 @@ int name_order(const char *a, const char *b)
     return *a != *b ? (unsigned char)*a - (unsigned char)*b : strcmp(whole_a, whole_b);
 }
 
-static bool has_word(const char *name, const char *word, size_t len)
-{
-    for (; strlen(name) >= len; name++)
-        if (strncasecmp(name, word, len) == 0)
-            return true;
-    return false;
-}
-
 bool name_has_words(const char *name, const char *words)
 {
+    size_t name_len = strlen(name);
+
     while (*words != '\0') {
         size_t len = strcspn(words, " ");
 
-        if (len > 0 && !has_word(name, words, len))
+        if (len > 0 && memmem(name, name_len, words, len) == NULL)
             return false;
         words += len + strspn(words + len, " ");
     }

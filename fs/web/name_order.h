@@ -8,8 +8,8 @@
  * comes before "Part 10". */
 int name_order(const char *a, const char *b);
 
-/* Say whether `name` has each word of `words` in it, in any order, whatever the case of its
- * letters. */
+/* Say whether `name` has each word of `words` in it, in any order. Fold both first
+ * (fs/web/name_fold.h). */
 bool name_has_words(const char *name, const char *words);
 
 #endif

@@ -12,13 +12,20 @@
     FILE(subtitles_js, "fs/web/page/", "subtitles.js")                                             \
     FILE(tracks_js, "fs/web/page/", "tracks.js")                                                   \
     FILE(library_js, "fs/web/page/", "library.js")                                                 \
-    FILE(live_js, "fs/web/page/", "live.js")                                                       \
+    FILE(library_css, "fs/web/page/", "library.css")                                               \
+    FILE(actions_js, "fs/web/page/", "actions.js")                                                 \
+    FILE(charts_js, "fs/web/page/", "charts.js")                                                   \
+    FILE(dashboard_js, "fs/web/page/", "dashboard.js")                                             \
+    FILE(disks_js, "fs/web/page/", "disks.js")                                                     \
+    FILE(forms_js, "fs/web/page/", "forms.js")                                                     \
+    FILE(selection_js, "fs/web/page/", "selection.js")                                             \
     FILE(main_js, "fs/web/page/", "main.js")                                                       \
     FILE(path_js, "fs/web/page/", "path.js")                                                       \
     FILE(player_css, "fs/web/page/", "player.css")                                                 \
     FILE(player_js, "fs/web/page/", "player.js")                                                   \
     FILE(share_js, "fs/web/page/", "share.js")                                                     \
     FILE(sign_in_js, "fs/web/page/", "sign-in.js")                                                 \
+    FILE(trash_js, "fs/web/page/", "trash.js")                                                     \
     FILE(upload_js, "fs/web/page/", "upload.js")                                                   \
     FILE(view_js, "fs/web/page/", "view.js")
 PAGE_DEFINE(files, APP_FILES);

@@ -117,11 +117,12 @@ static bool has_link(const struct people *p, const struct http_req *q, int64_t *
 
 void people_find(struct http_req *q, struct person *ret)
 {
-    struct people *p = ((struct web *)http_req_arg(q))->people;
+    const struct web *w = http_req_arg(q);
+    struct people *p = w->people;
     uint8_t key[SESSION_KEY_BYTES];
     const struct user *user = NULL;
 
-    *ret = (struct person){ .role = USER_ADMINISTER };
+    *ret = (struct person){ .role = USER_ADMINISTER, .manages = p == NULL && w->manages };
     if (p == NULL)
         return;
     ret->role = 0;
@@ -131,6 +132,7 @@ void people_find(struct http_req *q, struct person *ret)
         user = sessions_find(&p->sessions, &p->users, key, vs_now_ns(&vs_clock_system));
     if (user != NULL) {
         ret->role = user->role;
+        ret->manages = user->role == USER_ADMINISTER;
         memcpy(ret->name, user->name, sizeof(ret->name));
     }
     if (has_link(p, q, &ret->link_until_s))
@@ -189,6 +191,19 @@ void people_who_upload(struct http_req *q)
 void people_who_administer(struct http_req *q)
 {
     (void)may(q, USER_ADMINISTER);
+}
+
+void people_who_manage(struct http_req *q)
+{
+    struct person who;
+
+    people_find(q, &who);
+    if (who.role < USER_ADMINISTER)
+        refuse(q, &who, USER_ADMINISTER);
+    else if (!who.manages)
+        http_reply_error(q, 403, "disabled",
+                         "This action is disabled without sign-in. Start the web interface with "
+                         "--web-users FILE, or with --web-manage.");
 }
 
 void people_with_film(struct http_req *q)

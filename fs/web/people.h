@@ -1,7 +1,7 @@
 /* people: who may do what on the web page.
  *
  * Each route has one of the functions below as its `begin`, or calls it there; it refuses who may
- * not use that route. Without struct people (struct web) everybody may do everything.
+ * not use that route. Without struct people (struct web) everybody is an administrator.
  *
  *   GET  /api/me                      who asks, and what they may do
  *   POST /sign-in                     {"name": ..., "password": ...}; the answer has a cookie
@@ -35,6 +35,8 @@ void people_stop(struct people *p);
 http_req_fn people_who_watch;      /* every user */
 http_req_fn people_who_upload;     /* users with the role upload or administer */
 http_req_fn people_who_administer; /* users with the role administer */
+/* For destructive actions: administrators. Without sign-in, nobody, unless web.manages is set. */
+http_req_fn people_who_manage;
 /* Every user; and who has a link to a film, if the path is that of this film, or there is none. */
 http_req_fn people_with_film;
 /* Every user; and who has a stream link to the path (fs/web/stream_link.c). */

@@ -29,6 +29,7 @@ struct people {
 struct person {
     enum user_role role;        /* 0: not signed in */
     char name[USER_NAME_BYTES]; /* "" if not signed in */
+    bool manages;               /* may use destructive actions */
     const char *film;           /* the film that the request has a valid link to, or NULL */
     int64_t link_until_s;
 };

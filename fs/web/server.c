@@ -107,6 +107,8 @@ int web_server_start(const struct web_config *config, uint16_t *ret_port, char w
     int r;
 
     web.mountpoint = config->mountpoint;
+    web.manages = config->manages;
+    catalog_init(&web.catalog);
     web.device = device_of(config->mountpoint);
     if (web.device == 0)
         return vs_explain(-ENOENT, why, WEB_WHY_BYTES, "%.100s is not a V-Stack mount",
@@ -116,6 +118,8 @@ int web_server_start(const struct web_config *config, uint16_t *ret_port, char w
     routes_add(web_file_routes, web_file_routes_count);
     routes_add(web_frame_routes, web_frame_routes_count);
     routes_add(web_list_routes, web_list_routes_count);
+    routes_add(web_manage_routes, web_manage_routes_count);
+    routes_add(web_admin_routes, web_admin_routes_count);
     routes_add(web_status_routes, web_status_routes_count);
     routes_add(web_upload_routes, web_upload_routes_count);
     routes_add(web_view_routes, web_view_routes_count);

@@ -46,6 +46,23 @@ bool sidecar_is_subtitles(const char *name)
                      (const char *const[]){ ".srt", ".ass", ".ssa", ".vtt", NULL });
 }
 
+bool sidecar_is_artwork(const char *name)
+{
+    const char *extension = name + sidecar_stem_bytes(name);
+
+    return is_one_of(extension, strlen(extension),
+                     (const char *const[]){ ".jpg", ".jpeg", ".png", ".webp", ".nfo", NULL });
+}
+
+bool sidecar_is_artwork_of(const char *video, const char *name)
+{
+    size_t stem = sidecar_stem_bytes(video), end = sidecar_stem_bytes(name);
+
+    return end >= stem && strncmp(video, name, stem) == 0 && sidecar_is_artwork(name) &&
+           is_one_of(name + stem, end - stem,
+                     (const char *const[]){ "", "-poster", "-thumb", "-fanart", NULL });
+}
+
 bool sidecar_matches(const char *video, const char *path)
 {
     size_t stem = sidecar_stem_bytes(video);

@@ -13,6 +13,11 @@
 /* Whether the name has the extension of a text subtitle format. */
 bool sidecar_is_subtitles(const char *name);
 
+/* Whether the name has the extension of an image or a description (.nfo). */
+bool sidecar_is_artwork(const char *name);
+/* Whether `name` is such a file of `video`: Video.jpg, Video-poster.jpg or Video.nfo. */
+bool sidecar_is_artwork_of(const char *video, const char *name);
+
 /* The length of a name or path without its extension. */
 size_t sidecar_stem_bytes(const char *path);
 

@@ -74,6 +74,8 @@ static void reply_me(struct http_req *q, const struct person *who)
     vs_json_set_text(j, "role", who->role != 0 ? user_role_word(who->role) : "link");
     if (who->name[0] != '\0')
         vs_json_set_text(j, "name", who->name);
+    if (who->manages)
+        vs_json_set_bool(j, "manages", true);
     if (who->film != NULL)
         vs_json_set_u64(j, "until_s", (uint64_t)who->link_until_s);
     http_reply_header(q, "Cache-Control", "no-store");

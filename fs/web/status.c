@@ -1,5 +1,5 @@
-/* The reports of the mount, passed on as they are: GET /api/status, /api/live, /api/inbox, GET
- * /metrics.
+/* The reports of the mount, passed on as they are: GET /api/status, /api/live, /api/inbox,
+ * /api/history, GET /metrics.
  *
  * Failure modes: 404 if this mount has no such report; 503 if the mount has ended. */
 #include "common/base/buf.h"
@@ -9,28 +9,11 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#define REPORT_BYTES_MAX   (64u << 20)
-#define REPORT_BLOCK_BYTES 65536u
-
-/* Read a file whose size is not known before. */
-static int report_read(int fd, struct vs_buf *ret)
-{
-    ssize_t n = 1;
-    int r = 0;
-
-    while (r == 0 && n > 0) {
-        r = vs_buf_reserve(ret, REPORT_BLOCK_BYTES, REPORT_BYTES_MAX);
-        n = r == 0 ? read(fd, ret->data + ret->len, REPORT_BLOCK_BYTES) : 0;
-        ret->len += n > 0 ? (size_t)n : 0;
-    }
-    return n < 0 ? -errno : r;
-}
-
 static void report_reply(struct web *w, struct http_req *q, const char *path, const char *type)
 {
     VS_AUTO_FD int fd = web_open(w, path, O_RDONLY);
     struct vs_buf text = { 0 };
-    int r = fd < 0 ? fd : report_read(fd, &text);
+    int r = fd < 0 ? fd : web_read_all(fd, &text);
 
     if (r < 0) {
         web_reply_error(q, r, path);
@@ -61,25 +44,16 @@ static void metrics_answer(struct web *w, struct http_req *q)
     report_reply(w, q, ".vstack/metrics", "text/plain; version=0.0.4; charset=utf-8");
 }
 
-static void status_run(struct http_req *q)
+static void history_answer(struct web *w, struct http_req *q)
 {
-    web_start(q, status_answer);
+    report_reply(w, q, ".vstack/history", "application/json");
 }
 
-static void live_run(struct http_req *q)
-{
-    web_start(q, live_answer);
-}
-
-static void inbox_run(struct http_req *q)
-{
-    web_start(q, inbox_answer);
-}
-
-static void metrics_run(struct http_req *q)
-{
-    web_start(q, metrics_answer);
-}
+WEB_RUN(status)
+WEB_RUN(live)
+WEB_RUN(inbox)
+WEB_RUN(metrics)
+WEB_RUN(history)
 
 const struct http_route web_status_routes[] = {
     { .path = "/api/status",
@@ -88,6 +62,10 @@ const struct http_route web_status_routes[] = {
       .run = status_run },
     { .path = "/api/live", .methods = HTTP_GET, .begin = people_who_administer, .run = live_run },
     { .path = "/api/inbox", .methods = HTTP_GET, .begin = people_who_administer, .run = inbox_run },
+    { .path = "/api/history",
+      .methods = HTTP_GET,
+      .begin = people_who_administer,
+      .run = history_run },
     { .path = "/metrics", .methods = HTTP_GET, .begin = people_who_administer, .run = metrics_run },
 };
 const unsigned web_status_routes_count = sizeof(web_status_routes) / sizeof(web_status_routes[0]);

@@ -3,15 +3,21 @@
  * Failure modes: 503 when too many requests wait; each error of a system call has its status and
  * its sentence here. */
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/err.h"
+#include "fs/report/control.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
 #include <linux/openat2.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+#define READ_ALL_BYTES_MAX   (64u << 20)
+#define READ_ALL_BLOCK_BYTES 65536u
 
 struct web_task {
     struct vs_job job;
@@ -62,14 +68,61 @@ int web_open_folder(const struct web *w)
     return r;
 }
 
-int web_open_below(int folder, const char *path, int flags)
+static int open_beneath(int folder, const char *path, int flags, uint64_t links)
 {
     struct open_how how = { .flags = (uint64_t)(flags | O_CLOEXEC),
                             .mode = (flags & O_CREAT) != 0 ? 0666 : 0,
-                            .resolve = RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS | RESOLVE_NO_XDEV };
+                            .resolve = RESOLVE_BENEATH | links | RESOLVE_NO_XDEV };
     int fd = (int)syscall(SYS_openat2, folder, path[0] != '\0' ? path : ".", &how, sizeof(how));
 
     return fd < 0 ? -errno : fd;
+}
+
+int web_open_no_links(int folder, const char *path, int flags)
+{
+    return open_beneath(folder, path, flags, RESOLVE_NO_SYMLINKS);
+}
+
+int web_open_below(int folder, const char *path, int flags)
+{
+    int fd = web_open_no_links(folder, path, flags);
+    struct stat st;
+
+    if (fd != -ELOOP)
+        return fd;
+    fd = open_beneath(folder, path, flags, RESOLVE_NO_MAGICLINKS);
+    if (fd >= 0 && (fstat(fd, &st) < 0 || control_owns(st.st_ino))) {
+        close(fd);
+        return -EXDEV;
+    }
+    return fd;
+}
+
+int web_read_all(int fd, struct vs_buf *ret)
+{
+    ssize_t n = 1;
+    int r = 0;
+
+    while (r == 0 && n > 0) {
+        r = vs_buf_reserve(ret, READ_ALL_BLOCK_BYTES, READ_ALL_BYTES_MAX);
+        n = r == 0 ? read(fd, ret->data + ret->len, READ_ALL_BLOCK_BYTES) : 0;
+        ret->len += n > 0 ? (size_t)n : 0;
+    }
+    return n < 0 ? -errno : r;
+}
+
+int64_t web_time_ns(const struct timespec *t)
+{
+    const int64_t max_s = INT64_MAX / VS_NS_PER_S - 1;
+
+    return t->tv_sec < 0 ? 0 : (t->tv_sec < max_s ? t->tv_sec : max_s) * VS_NS_PER_S + t->tv_nsec;
+}
+
+bool web_get_flag(struct http_req *q, const char *name)
+{
+    const char *text = http_req_query(q, name);
+
+    return text != NULL && strcmp(text, "1") == 0;
 }
 
 int web_open_unwatched(int folder, const char *path)

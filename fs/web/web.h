@@ -11,8 +11,10 @@
 #ifndef VS_FS_WEB_WEB_H
 #define VS_FS_WEB_WEB_H
 
+#include "common/base/buf.h"
 #include "common/http/server.h"
 #include "common/os/exec.h"
+#include "fs/web/catalog.h"
 #include "fs/web/handles.h"
 #include "fs/web/people.h"
 #include "fs/web/web_path.h"
@@ -28,10 +30,12 @@ struct web {
     const char *mountpoint; /* absolute path without symbolic links */
     dev_t device;           /* st_dev of the mount, so that no other folder is served */
     const char *own_name;   /* name of this server, as people gave it with --listen */
-    struct people *people;  /* NULL: everybody may do everything, without sign-in */
+    struct people *people;  /* NULL: there is no sign-in */
+    bool manages;           /* whether destructive actions are allowed without sign-in */
     bool tls;               /* whether browsers reach it by https:// */
     struct vs_exec *exec;
     atomic_uint tasks;
+    struct catalog catalog;
     struct handles handles; /* films that players read */
 };
 
@@ -41,17 +45,32 @@ struct web {
 typedef void web_fn(struct web *w, struct http_req *q);
 /* Run `fn` on the executor. With too many requests `q` is answered with 503. */
 void web_start(struct http_req *q, web_fn *fn);
+/* Define NAME_run(), a route's `run` that starts NAME_answer(). */
+#define WEB_RUN(name)                                                                              \
+    static void name##_run(struct http_req *q)                                                     \
+    {                                                                                              \
+        web_start(q, name##_answer);                                                               \
+    }
+/* Whether the query has `name`=1. */
+bool web_get_flag(struct http_req *q, const char *name);
 
 /* ---- the folder ---- */
 
 /* Open a path of web_path_check() below the folder, which is "" itself, with flags of open(2).
- * Links that lead out of the folder, and other file systems in it, are refused. Returns a
- * descriptor that the caller closes, or a negative errno; -ENOTCONN: the mount has ended. */
+ * Links that lead out of the folder or into .vstack, and other file systems in it, are refused.
+ * Returns a descriptor that the caller closes, or a negative errno; -ENOTCONN: the mount has ended.
+ */
 int web_open(const struct web *w, const char *path, int flags);
 /* The two steps of web_open(), for requests that open many paths: open the folder, then paths below
  * that descriptor, which the caller closes. */
 int web_open_folder(const struct web *w);
 int web_open_below(int folder, const char *path, int flags);
+/* The same, but any symbolic link in the path gives -ELOOP. */
+int web_open_no_links(int folder, const char *path, int flags);
+/* Read the rest of a file whose size is not known in advance. */
+int web_read_all(int fd, struct vs_buf *ret);
+/* A time in nanoseconds since 1970, limited to the years that fit. */
+int64_t web_time_ns(const struct timespec *t);
 /* Open a film that nobody watches now, so that its reads are no view: with O_NOATIME, which only
  * the owner of a file and root may use. */
 int web_open_unwatched(int folder, const char *path);
@@ -74,6 +93,8 @@ extern const unsigned web_file_routes_count, web_frame_routes_count, web_list_ro
     web_status_routes_count;
 extern const struct http_route web_upload_routes[], web_view_routes[];
 extern const unsigned web_upload_routes_count, web_view_routes_count;
+extern const struct http_route web_manage_routes[], web_admin_routes[];
+extern const unsigned web_manage_routes_count, web_admin_routes_count;
 
 /* Needs no sign-in. It matches every path, so it comes last in a table. */
 extern const struct http_route web_page_route;

@@ -67,7 +67,7 @@ def keyboard(b):
     tiles(b, 1)
     b.keys(TAB)
     check("first stop", "", b.run("return document.activeElement.className === 'skip'"))
-    for _ in range(20):
+    for _ in range(30):
         b.keys(TAB)
         if b.run("return document.activeElement.classList.contains('tile')"):
             break
@@ -86,7 +86,7 @@ def live(b):
     b.open(URL + "/#live")
     b.wait("return document.querySelectorAll('#live tbody tr').length === 5")
     text = b.run("return document.querySelector('#live').innerText")
-    check("live", text, all(word in text for word in ("Streams", "Uploads", "Repair", "Nodes", "n5")))
+    check("live", text, all(word in text for word in ("Streams", "Uploads", "Repair", "Disks", "n5")))
 
 
 def sign_in(b, name, password):
@@ -111,7 +111,7 @@ def people(b):
     b.wait("return document.querySelector('#trouble').textContent.includes('Wrong user name or password')")
     b.keys("battery staple" + ENTER)
     tiles(b, 1)  # the folder that was asked for
-    shown = b.run("return ['go-library', 'go-live', 'upload', 'sign-out']"
+    shown = b.run("return ['go-library', 'go-live', 'new-folder', 'sign-out']"
                   ".filter((id) => document.getElementById(id).offsetHeight > 0)")
     check("what bob sees", shown, shown == ["go-library", "sign-out"])
     b.click("#sign-out")
@@ -147,14 +147,12 @@ with Browser(1280, 800) as browser:
     shot(browser, "player")
     live(browser)
     check_readable(browser, "live")
-    shot(browser, "live")
 
     # a phone at night
     screen(browser, 390)
     browser.cdp("Emulation.setEmulatedMedia",
                 features=[{"name": "prefers-color-scheme", "value": "dark"}])
     check_readable(browser, "live on a phone")
-    shot(browser, "live-390")
     library(browser)
     check_readable(browser, "library on a phone")
     shot(browser, "library-390")

@@ -30,6 +30,7 @@ void web_rig_start(struct web_rig *r, const struct http_route *routes, unsigned 
     r->web.mountpoint = r->dir;
     r->web.device = st.st_dev;
     must(vs_exec_start(&r->web.exec, "web", 2) == 0, "threads");
+    catalog_init(&r->web.catalog);
     handles_start(&r->web.handles, r->web.exec);
     must(http_server_start(&r->server, &config, why) == 0, why);
     r->port = http_server_port(r->server);
@@ -47,6 +48,7 @@ void web_rig_stop(struct web_rig *r)
     web_rig_wait(r);
     handles_stop(&r->web.handles);
     vs_exec_stop(r->web.exec);
+    catalog_close(&r->web.catalog);
     temp_dir_remove(r->dir);
 }
 

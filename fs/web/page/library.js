@@ -1,113 +1,215 @@
-// The library: films and folders with their pictures and facts, a page at a time.
-import { address, ask, bytes, count, duration, make, redundancy, redundancyMeaning } from "./text.js";
-import { encodePath, folderLink, nameOf, readable, withExactPath } from "./path.js";
+// The library: videos and folders as tiles or as a list, a page at a time.
+import { newFolder } from "./actions.js";
+import { announce, byId, messageOf } from "./forms.js";
+import { encodePath, folderLink, folderOf, nameOf, readable, withExactPath } from "./path.js";
 import { isPlayable, play } from "./player.js";
+import { checkbox, selected, updateSelection } from "./selection.js";
+import { address, ask, bytes, count, duration, make, redundancy, redundancyMeaning } from "./text.js";
 
-const entries = document.getElementById("entries");
-const crumbs = document.getElementById("crumbs");
-const counter = document.getElementById("count");
-const more = document.getElementById("more");
+/** @typedef {{name: string, path: string, url_path: string, kind: string, modified_s?: number, size?: number,
+ *   duration_ms?: number, redundancy?: string, views?: number, state?: string}} Entry */
+/** @typedef {{entries: Entry[], total: number, next_offset?: number, incomplete?: boolean}} Page */
+/** @typedef {{kind: "folder" | "search" | "recent" | "link", url: string, noun: string, empty: string}} View */
+
+const SEARCH_ROWS = 24;
+const SEARCH_PAUSE_MS = 150; // after the last key, before the server checks its index for changes
+/** @type {Record<string, string>} */
+const TROUBLES = { degraded: "reduced redundancy", lost: "a part cannot be read", uploading: "still being written" };
+
+const entries = byId("entries");
+const counter = byId("count");
+const more = byId("more");
+const sort = /** @type {HTMLSelectElement} */ (byId("sort"));
+const layout = byId("layout");
 let folder = "";
-let asking = null; // stops the request of a view that is left
+let rights = { createsFolders: false, manages: false };
+/** @type {View | null} */
+let view = null;
+let request = new AbortController();
 
-export function currentFolder() {
-  return folder;
+export const currentFolder = () => folder;
+
+/** @param {typeof rights} value */
+export function setRights(value) {
+  rights = value;
 }
 
-function showCrumbs(path) {
+/** @param {string} path
+ * @param {string} [title] of a view that is not a folder */
+function showCrumbs(path, title) {
   const parts = path ? path.split("/") : [];
   const links = parts.map((name, i) => make("a", { href: folderLink(parts.slice(0, i + 1).join("/")), textContent: readable(name) }));
   links.unshift(make("a", { href: "#/", textContent: "Library" }));
+  if (title) links.push(make("a", { href: location.hash, textContent: title }));
   links.at(-1).setAttribute("aria-current", "page");
-  crumbs.replaceChildren(...links);
+  byId("crumbs").replaceChildren(...links);
 }
 
-/** The words for a file's state that need attention. */
-const troubles = {
-  degraded: "reduced redundancy",
-  lost: "a part cannot be read",
-  uploading: "still being written",
-};
-
-function fact(text, title) {
-  return make("span", { textContent: text, title });
+/** @param {Entry} entry
+ * @param {string} type */
+function picture(entry, type) {
+  const element = make("span", { className: "picture", dataset: { kind: entry.kind } }, make("span", { className: "type", textContent: type }));
+  if (entry.kind !== "file") {
+    const image = make("img", { alt: "", loading: "lazy", decoding: "async" });
+    image.addEventListener("error", () => image.remove()); // It has no thumbnail.
+    image.src = address(`/frame?path=${encodePath(entry.path)}&at=${entry.modified_s}`); // cacheable until it changes
+    element.append(image);
+  }
+  if (entry.duration_ms) element.append(make("span", { className: "time", textContent: duration(entry.duration_ms) }));
+  return element;
 }
 
+/** @param {Entry} entry */
+function facts(entry) {
+  const date = entry.modified_s && new Date(entry.modified_s * 1000).toLocaleDateString("en", { dateStyle: "medium" });
+  const scheme = entry.redundancy !== "metadata" && entry.redundancy;
+  const all = [
+    ["size", entry.size !== undefined && bytes(entry.size), "size"],
+    ["scheme", scheme && redundancy(scheme), scheme && redundancyMeaning(scheme)],
+    ["views", entry.views && count(entry.views, "view"), "how often it was played"],
+    ["length", entry.duration_ms && duration(entry.duration_ms), "length"],
+    ["date", date, "modified"],
+  ];
+  return make("span", { className: "facts" },
+    ...all.filter(([, text]) => text).map(([className, textContent, title]) => make("span", { className, textContent, title })));
+}
+
+/** @param {Entry} entry */
 function tile(entry) {
   const isFolder = entry.kind === "folder";
   const dot = entry.name.lastIndexOf(".");
   const [title, type] = isFolder || dot < 1 ? [entry.name, ""] : [entry.name.slice(0, dot), entry.name.slice(dot + 1)];
-  const picture = make("span", { className: "picture", dataset: { kind: entry.kind } },
-    make("span", { className: "type", textContent: isFolder ? "Folder" : type.toUpperCase().slice(0, 5) }));
-  if (entry.kind !== "file") {
-    const image = make("img", { alt: "", loading: "lazy", decoding: "async" });
-    image.addEventListener("error", () => image.remove()); // there is no picture of it
-    // With another time of change it is another picture, so browsers may keep it.
-    image.src = address(`/frame?path=${encodePath(entry.path)}&at=${entry.modified_s}`);
-    picture.append(image);
-  }
-  if (entry.duration_ms) picture.append(make("span", { className: "time", textContent: duration(entry.duration_ms) }));
-  const facts = make("span", { className: "facts" });
-  if (entry.size !== undefined) facts.append(fact(bytes(entry.size), "size"));
-  if (entry.redundancy && entry.redundancy !== "metadata") facts.append(fact(redundancy(entry.redundancy), redundancyMeaning(entry.redundancy)));
-  if (entry.views) facts.append(fact(count(entry.views, "view"), "how often it was played"));
-  const name = make("span", { className: "name", textContent: title });
-  const parts = [picture, name, facts];
-  if (troubles[entry.state])
-    parts.push(make("span", { className: "trouble", dataset: { state: entry.state }, textContent: troubles[entry.state] }));
-  if (isFolder) return make("li", {}, make("a", { className: "tile", href: folderLink(entry.path) }, ...parts));
-  if (entry.kind === "file" && !isPlayable(entry.name)) {
-    const href = address(`/file?path=${encodePath(entry.path)}`);
-    return make("li", {}, make("a", { className: "tile", title: readable(entry.path), download: entry.name, href }, ...parts));
-  }
-  const button = make("button", { className: "tile", type: "button", title: readable(entry.path) }, ...parts);
-  button.addEventListener("click", () => play(entry));
-  return make("li", {}, button);
+  const parent = view?.kind === "search" || view?.kind === "recent" ? readable(folderOf(entry.path)) : "";
+  const trouble = TROUBLES[entry.state ?? ""];
+  const parts = [
+    picture(entry, isFolder ? "Folder" : type.toUpperCase().slice(0, 5)),
+    make("span", { className: "label" },
+      make("span", { className: "name", textContent: title }),
+      parent ? make("span", { className: "parent", textContent: `in ${parent}` }) : null,
+      trouble ? make("span", { className: "trouble", dataset: { state: entry.state }, textContent: trouble }) : null),
+    facts(entry),
+  ];
+  if (isFolder) return make("a", { className: "tile", href: folderLink(entry.path) }, ...parts);
+  const props = { className: "tile", title: readable(entry.path) };
+  if (entry.kind === "file" && !isPlayable(entry.name))
+    return make("a", { ...props, download: entry.name, href: address(`/file?path=${encodePath(entry.path)}`) }, ...parts);
+  return make("button", { ...props, type: "button", onclick: () => play(entry) }, ...parts);
 }
 
-async function load(query, offset, noun) {
-  asking?.abort();
-  const mine = asking = new AbortController();
+/** @param {View} of
+ * @param {Page} page
+ * @param {number} offset */
+function render(of, page, offset) {
+  const checked = new Set(selected().map((entry) => entry.path));
+  const hadFocus = offset === 0 && (entries.contains(document.activeElement) || byId("selection").contains(document.activeElement));
+  const rows = page.entries.filter((entry) => of.kind === "folder" || entry.kind !== "missing").map(withExactPath)
+    .map((entry) => make("li", {}, tile(entry), rights.manages && of.kind !== "link" ? checkbox(entry, checked.has(entry.path)) : null));
+  if (offset === 0) entries.replaceChildren(...rows);
+  else entries.append(...rows);
+  counter.textContent = page.total === 0 ? of.empty : `${page.incomplete ? "more than " : ""}${count(page.total, of.noun)}`;
+  more.hidden = !page.next_offset;
+  more.onclick = () => load(of, page.next_offset);
+  updateSelection();
+  if (hadFocus && !document.activeElement?.checkVisibility()) byId("content").focus();
+  else if (hadFocus && document.activeElement === document.body) byId("content").focus();
+}
+
+/** A search first shows what the server's index has, and then any correction.
+ * @param {View} of */
+async function load(of, offset = 0) {
+  request.abort();
+  const { signal } = request = new AbortController();
+  const url = `${of.url}&offset=${offset}`;
   more.hidden = true;
-  if (offset === 0) {
+  try {
+    const cached = of.kind === "search" ? await ask(`${url}&cached=1`, signal) : null;
+    if (signal.aborted) return;
+    if (cached?.total || (cached && offset > 0)) render(of, cached, offset);
+    if (cached && offset > 0) return;
+    if (cached) await new Promise((resolve) => setTimeout(resolve, cached.total ? SEARCH_PAUSE_MS : 0));
+    const page = await ask(url, signal);
+    if (!signal.aborted && (!cached?.total || JSON.stringify(page) !== JSON.stringify(cached))) render(of, page, offset);
+  } catch (error) {
+    if (!signal.aborted) counter.textContent = messageOf(error);
+  }
+}
+
+/** @param {View} next */
+function show(next) {
+  const isSame = next.url === view?.url;
+  if (!isSame) announce("");
+  if (!isSame && (next.kind !== "search" || view?.kind !== "search")) {
     entries.replaceChildren();
     counter.textContent = "";
+    updateSelection();
   }
-  try {
-    const page = await ask(`${query}&offset=${offset}`, mine.signal);
-    entries.append(...page.entries.map(withExactPath).map(tile));
-    counter.textContent = page.incomplete ? `more than ${count(page.total, noun)}` : count(page.total, noun);
-    if (page.total === 0)
-      counter.textContent = noun !== "item" ? "No name has all of these words."
-        : `No videos here yet.${document.getElementById("upload").hasChildNodes() ? " Drop some on this page." : ""}`;
-    if (page.next_offset) {
-      more.hidden = false;
-      more.onclick = () => load(query, page.next_offset, noun);
-    }
-  } catch (error) {
-    if (error.name !== "AbortError") counter.textContent = error.message;
-  }
+  view = next;
+  byId("sorting").hidden = next.kind !== "folder";
+  byId("new-folder").hidden = next.kind !== "folder" || !rights.createsFolders;
+  return load(next);
 }
 
-// Who scrolls to the end wants more.
-new IntersectionObserver(([end]) => end.isIntersecting && more.click(), { rootMargin: "600px" }).observe(more);
-
+/** @param {string} path */
 export function showFolder(path) {
+  const [key, order] = sort.value.split(" ");
   folder = path;
   document.title = path ? `${nameOf(path)} – V-Stack` : "V-Stack";
   showCrumbs(path);
-  return load(`/api/list?path=${encodePath(path)}`, 0, "item");
+  return show({ kind: "folder", url: `/api/list?path=${encodePath(path)}&sort=${key}&order=${order}`, noun: "item",
+    empty: `No videos here yet.${rights.createsFolders ? " Drop some on this page." : ""}` });
 }
 
+/** @param {string} text */
 export function showSearch(text) {
   folder = "";
   document.title = `${text} – V-Stack`;
-  showCrumbs("");
-  return load(`/api/search?q=${encodeURIComponent(text)}`, 0, "result");
+  showCrumbs("", "Search");
+  return show({ kind: "search", url: `/api/search?q=${encodeURIComponent(text)}&limit=${SEARCH_ROWS}`, noun: "result",
+    empty: "No name has all of these words." });
 }
 
-/** Show the one film of a link. */
+export function showRecent() {
+  folder = "";
+  document.title = "Recently added – V-Stack";
+  showCrumbs("", "Recently added");
+  return show({ kind: "recent", url: "/api/recent?limit=100", noun: "item", empty: "No videos yet." });
+}
+
+/** Show the one video of a share link.
+ * @param {string} path
+ * @param {number} [untilS] */
 export async function showFilm(path, untilS) {
-  await load(`/api/film?path=${encodePath(path)}`, 0, "film");
+  await show({ kind: "link", url: `/api/film?path=${encodePath(path)}`, noun: "video", empty: "" });
   if (untilS) counter.textContent = `This link works until ${new Date(untilS * 1000).toLocaleString("en", { dateStyle: "long", timeStyle: "short" })}.`;
 }
+
+/** Return a preference of this browser, after storing `value` if it is given.
+ * @param {string} key
+ * @param {string} [value] */
+function preference(key, value) {
+  try {
+    if (value) localStorage.setItem(key, value);
+    return localStorage.getItem(key);
+  } catch {
+    return value; // Storage is disabled.
+  }
+}
+
+/** @param {boolean} isList */
+function setLayout(isList) {
+  entries.className = isList ? "rows" : "grid";
+  layout.ariaPressed = String(isList);
+}
+
+sort.value = preference("sort") ?? "";
+if (!sort.value) sort.selectedIndex = 0;
+sort.addEventListener("change", () => {
+  preference("sort", sort.value);
+  showFolder(folder);
+});
+setLayout(preference("layout") === "list");
+layout.addEventListener("click", () => setLayout(preference("layout", entries.className === "grid" ? "list" : "grid") === "list"));
+byId("new-folder").addEventListener("click", () => newFolder(folder));
+// Build the server's index while the user starts to type.
+byId("words").addEventListener("focus", () => ask("/api/search?q=/&limit=0").catch(() => {}));
+new IntersectionObserver(([end]) => end.isIntersecting && more.click(), { rootMargin: "600px" }).observe(more);

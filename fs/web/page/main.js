@@ -1,12 +1,13 @@
-// Chooses the view by the address: #/FOLDER, #search=WORDS, #live or #play=PATH.
+// Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #live or #play=PATH.
 // So links, bookmarks and the back button work. What the viewer may not do is not shown.
-import { showFilm, showFolder, showSearch, currentFolder } from "./library.js";
-import { showLive, hideLive, watchHealth } from "./live.js";
+import { showFilm, showFolder, showRecent, showSearch, currentFolder, setRights } from "./library.js";
+import { showLive, hideLive, watchHealth } from "./dashboard.js";
 import { decodePath, folderLink, folderOf, videoInAddress } from "./path.js";
 import { currentPath, followAddress } from "./player.js";
 import { setViewer } from "./position.js";
 import { mountShare } from "./share.js";
 import { ask } from "./text.js";
+import { showTrash } from "./trash.js";
 import { mountUploads } from "./upload.js";
 
 const words = document.getElementById("words");
@@ -29,13 +30,14 @@ function route() {
 function show(hash) {
   const isLive = hash === "live";
   shown = hash;
-  document.getElementById("library").hidden = isLive;
+  document.getElementById("library").hidden = isLive || hash === "trash";
+  document.getElementById("trash").hidden = hash !== "trash";
   document.getElementById("live").hidden = !isLive;
-  document.getElementById("go-library").toggleAttribute("aria-current", !isLive);
-  document.getElementById("go-live").toggleAttribute("aria-current", isLive);
+  for (const name of ["library", "recent", "trash", "live"])
+    document.getElementById(`go-${name}`).ariaCurrent = name === (["recent", "trash", "live"].includes(hash) ? hash : "library") ? "page" : null;
   if (!hash.startsWith("search=")) words.value = "";
   if (isLive) {
-    showLive();
+    showLive(Boolean(me.manages));
     return;
   }
   hideLive();
@@ -44,22 +46,39 @@ function show(hash) {
     return;
   }
   if (hash.startsWith("search=")) {
-    words.value = decodePath(hash.slice(7));
-    showSearch(words.value);
+    const text = decodePath(hash.slice(7));
+    if (text !== words.value.trim()) words.value = text;
+    showSearch(text);
+  } else if (hash === "trash") {
+    showTrash();
+  } else if (hash === "recent") {
+    showRecent();
   } else {
     showFolder(hash.split("/").filter(Boolean).map(decodePath).join("/"));
   }
 }
 
+// A search takes one step in the history, however much is typed. Clearing it returns to the view before.
+let beforeSearch = "/";
+function search() {
+  const text = words.value.trim();
+  const isSearching = shown?.startsWith("search=");
+  if (!text && !isSearching) return;
+  if (!isSearching) beforeSearch = shown || "/";
+  history[isSearching ? "replaceState" : "pushState"](null, "", `#${text ? `search=${encodeURIComponent(text)}` : beforeSearch}`);
+  route();
+}
+words.addEventListener("input", search);
 document.getElementById("search").addEventListener("submit", (event) => {
   event.preventDefault();
-  const text = words.value.trim();
-  location.hash = text ? `search=${encodeURIComponent(text)}` : "/";
+  document.getElementById("content").focus(); // closes the keyboard of a phone
 });
 addEventListener("hashchange", route);
 addEventListener("library-changed", () => show(shown)); // for example after an upload
 
 for (const element of document.querySelectorAll("[data-needs]")) element.hidden = !may(element.dataset.needs);
+document.getElementById("go-trash").hidden = !me.manages;
+setRights({ createsFolders: may("upload"), manages: Boolean(me.manages) });
 if (may("upload")) mountUploads(document.getElementById("upload"), currentFolder);
 if (may("administer")) watchHealth(document.getElementById("health"));
 if (me.name) {

@@ -132,7 +132,7 @@ async function filesOf(entry, folder = "") {
 // ---- the page ----
 
 function button(text, about, onclick) {
-  return make("button", { type: "button", textContent: text, onclick, attributes: { "aria-label": `${text}: ${about}` } });
+  return make("button", { type: "button", className: "button", textContent: text, onclick, attributes: { "aria-label": `${text}: ${about}` } });
 }
 
 /** One film on its way, with its row in the list. */
@@ -151,7 +151,7 @@ class Upload {
     this.bar = make("progress", { max: Math.max(1, file.size), value: 0, attributes: { "aria-label": path } });
     this.text = make("span", { className: "facts" });
     this.buttons = make("span", { className: "buttons" });
-    this.row = make("li", {}, make("span", { className: "name", textContent: path }), this.bar, this.text, this.buttons);
+    this.row = make("li", {}, make("span", { className: "name", textContent: path, title: path }), this.bar, this.text, this.buttons);
   }
 
   say(text) {
@@ -184,13 +184,19 @@ export function mountUploads(element, currentFolder) {
   const waiting = [];
   let running = 0;
   const list = make("ul", { className: "uploads" });
-  const state = make("p", { attributes: { role: "status" } });
-  const rest = make("button", { type: "button", textContent: "Cancel queued uploads", hidden: true });
+  const state = make("span", { attributes: { role: "status" } });
+  const rest = make("button", { type: "button", className: "button", textContent: "Cancel queued uploads", hidden: true });
+  const clear = make("button", { type: "button", className: "button", id: "upload-clear", textContent: "Clear finished", hidden: true });
+  const panel = make("details", { id: "upload-panel", hidden: true },
+    make("summary", {}, state), list, make("div", { className: "buttons" }, rest, clear));
+  let stored = 0; // since the list was last cleared
   const films = make("input", { type: "file", multiple: true, hidden: true, id: "upload-films" });
   const folder = make("input", { type: "file", webkitdirectory: true, hidden: true, id: "upload-folder" });
   const announce = (text) => {
     const left = running + waiting.length;
-    state.textContent = left > 0 ? `${text} ${count(left, "file")} to go.` : text;
+    state.textContent = left > 0 ? `${count(left, "file")} to go. ${text}` : text;
+    clear.hidden = stored === 0;
+    panel.hidden = left === 0 && !list.hasChildNodes();
     rest.hidden = waiting.length === 0;
   };
 
@@ -199,10 +205,16 @@ export function mountUploads(element, currentFolder) {
     upload.bar.value = upload.bar.max;
     upload.row.dataset.state = answer.state;
     upload.say(answer.note ? `${answer.path}: ${answer.note}` : `Stored as ${answer.path}`);
-    upload.buttons.replaceChildren(button("Hide", upload.path, () => upload.row.remove()));
+    upload.buttons.replaceChildren(answer.state === "stored" ? "" : button("Hide", upload.path, () => {
+      upload.row.remove();
+      announce("Uploads");
+    }));
+    if (answer.state === "stored") stored++;
+    if (answer.note) upload.row.dataset.note = "";
     const done = list.querySelectorAll('[data-state="stored"]');
     if (done.length > ROWS_DONE_MAX) done[0].remove();
-    announce(answer.state === "stored" ? `${upload.path} is uploaded.` : `${upload.path}: ${answer.note}`);
+    announce(answer.state === "stored" ? `${count(stored, "file")} uploaded.` : `${upload.path}: ${answer.note}`);
+    if (waiting.length === 0 && !list.querySelector('li:not([data-state="stored"]), [data-note]')) panel.open = false;
     if (running === 0 && waiting.length === 0) dispatchEvent(new Event("library-changed"));
   }
 
@@ -243,6 +255,7 @@ export function mountUploads(element, currentFolder) {
         upload.row.dataset.state = "refused";
         offer(upload, error.message, "Try again");
         announce(`${upload.path}: ${error.message}`);
+        panel.open = true;
       }
     }
     next();
@@ -262,7 +275,9 @@ export function mountUploads(element, currentFolder) {
     const wanted = files.filter(({ path }) => !JUNK.test(path.split("/").at(-1)));
     waiting.push(...wanted.map(({ path, file }) => ({ path: into ? `${into}/${path}` : path, file })));
     next();
-    if (wanted.length > 0) announce("Uploading.");
+    if (wanted.length === 0) return;
+    announce("");
+    panel.open = true;
   }
 
   async function drop(event) {
@@ -272,6 +287,7 @@ export function mountUploads(element, currentFolder) {
         add(await filesOf(entry));
       } catch {
         announce(`${entry.name} cannot be read. Is it still there?`);
+        panel.hidden = false;
       }
     }
   }
@@ -285,6 +301,12 @@ export function mountUploads(element, currentFolder) {
   rest.addEventListener("click", () => {
     waiting.length = 0;
     announce("Queued uploads were cancelled; running ones continue.");
+  });
+  clear.addEventListener("click", () => {
+    for (const row of list.querySelectorAll('[data-state="stored"]')) row.remove();
+    stored = 0;
+    announce("Uploads");
+    (panel.hidden ? element.querySelector("button") : panel.firstChild).focus();
   });
   // The whole page takes drops: beside a small area the browser would open the film instead.
   const hasFiles = (event) => event.dataTransfer?.types.includes("Files");
@@ -307,8 +329,9 @@ export function mountUploads(element, currentFolder) {
   });
   forgetOld();
   element.replaceChildren(
-    make("p", { className: "drop" }, "Drop videos or folders here, or ",
-      make("button", { type: "button", textContent: "Choose videos", onclick: () => films.click() }), " ",
-      make("button", { type: "button", textContent: "Choose a folder", onclick: () => folder.click() })),
-    films, folder, state, rest, list);
+    make("p", { className: "drop" },
+      make("button", { type: "button", className: "button", textContent: "Upload videos", onclick: () => films.click() }),
+      make("button", { type: "button", className: "button", textContent: "Upload a folder", onclick: () => folder.click() }),
+      make("span", { textContent: "or drop them on this page" })),
+    films, folder, panel);
 }

@@ -6,7 +6,7 @@
 for program in chromium chromedriver; do
     command -v $program >/dev/null || skip "$program is missing: apt-get install chromium chromium-driver"
 done
-vs_mount --web 127.0.0.1:0
+vs_mount --web 127.0.0.1:0 --web-manage
 url=$(grep -o 'http://[^ ]*' "$CASE_DIR/vstackfs.out")
 
 small=$(make_video mp4 small)

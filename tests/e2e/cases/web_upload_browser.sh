@@ -7,7 +7,7 @@ export PYTHONPATH=$ROOT/tests/e2e VSTACKFS MNT WORK
 missing=$(python3 -c 'import browser; print(browser.missing() or "")')
 [ -z "$missing" ] || skip "there is no $missing"
 
-name="a <b>film</b> & \"it's\" 📼.ts" # it does not say how long it is, so a half would be published
+name="a <b>film</b> & \"it's\" 📼 $(printf 'long%.0s' {1..40}).ts" # it does not say how long it is, so a half would be published
 name=${name//\//}
 make_bytes "$WORK/$name" $((128 * MIB + 5)) # At 1 MiB/s only a hang lets it complete early.
 mkdir -p "$WORK/Series/Season 1"
@@ -40,13 +40,17 @@ def says(b, text):
     b.wait("return document.querySelector('.uploads').textContent.includes(arguments[0])", text)
 
 server = serve()
-with Browser() as b:
+with Browser(390, 800) as b:
     b.open(f"http://127.0.0.1:{port}/")
     b.wait("return document.querySelector('#upload-films')")
     b.cdp("Network.enable")
     limit_upload(b, 1 << 20)  # so slow that it is not over before the reload
+    top = b.run("return document.querySelector('#entries').offsetTop")
     b.type("#upload-films", f"{work}/{name}")
     at = sent(b, 1 << 20)
+
+    assert b.run("const bar = document.querySelector('.uploads progress').getBoundingClientRect();"
+                 "return bar.width > 200 && bar.right <= innerWidth && bar.bottom <= innerHeight"), "the bar is hidden"
 
     # By keyboard: the button that takes the place of the pressed one has the focus.
     b.run("document.querySelector('.uploads button').focus()")
@@ -79,6 +83,11 @@ with Browser() as b:
           data={"items": [], "files": [f"{work}/Series"], "dragOperationsMask": 1})
     b.wait("return document.querySelectorAll('.uploads [data-state=stored]').length === 6")
     b.wait("return document.querySelector('#entries').textContent.includes('Series')")  # the library shows it
+    assert b.run("return document.querySelector('#entries').offsetTop") <= top, "uploads push the library down"
+    assert b.run("return document.querySelector('#upload-panel').offsetHeight") < 60, "finished uploads take space"
+    b.click("#upload-panel summary")
+    b.click("#upload-clear")
+    assert b.run("return document.querySelector('#upload-panel').hidden")
 server.kill()
 server.wait()
 END

@@ -85,6 +85,56 @@ static void a_search_finds_names_in_all_folders(void **state)
     assert_int_equal(web_rig_get(*state, NULL, "/api/search?q=+", ""), 400);
 }
 
+static void a_search_ignores_case_accents_and_normalization(void **state)
+{
+    static const char *const cases[][2] = {
+        { "L\xc3\xa9on", "LEON" },
+        { "Bru\xcc\x88"
+          "cke",
+          "br%C3%BCcke" },
+        { "\xd0\x91\xd1\x80", "%D0%B1" },
+        { "Stra\xc3\x9f"
+          "e",
+          "strasse" },
+        { "\xc5\x81\xc3\xb3"
+          "d\xc5\xba",
+          "lodz" },
+        { "Amy\xe2\x80\x99s", "amy's" },
+    };
+    char target[64];
+
+    for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        web_rig_write(*state, cases[i][0], "1", 1);
+        snprintf(target, sizeof(target), "/api/search?q=%s", cases[i][1]);
+        lists(*state, target, PATHS(cases[i][0]), 1, 0);
+    }
+    web_rig_write(*state, "Caf\xe9s", "1", 1);
+    lists(*state, "/api/search?q=cafes&limit=0", PATHS(NULL), 1, 0);
+}
+
+static void a_search_sees_changes_unless_it_is_cached(void **state)
+{
+    struct web_rig *r = *state;
+    char from[512], to[512];
+
+    lists(r, "/api/search?q=part&offset=1&limit=1", PATHS("Part 10.mkv"), 3, 2);
+    snprintf(from, sizeof(from), "%s/Series/b", r->dir);
+    snprintf(to, sizeof(to), "%s/Parts", r->dir);
+    assert_int_equal(rename(from, to), 0);
+    lists(r, "/api/search?q=t+1.&cached=1", PATHS("Series/b/Part 1.mkv"), 1, 0);
+    lists(r, "/api/search?q=part", PATHS("Parts", "part 9.mkv", "Part 10.mkv", "Parts/Part 1.mkv"),
+          4, 0);
+}
+
+static void a_folder_is_sorted_as_requested_with_folders_first(void **state)
+{
+    web_rig_write(*state, "part 9.mkv", "123456", 6);
+    lists(*state, "/api/list?order=desc", PATHS("Series", "Part 10.mkv", "part 9.mkv"), 3, 0);
+    lists(*state, "/api/list?sort=size", PATHS("Series", "Part 10.mkv", "part 9.mkv"), 3, 0);
+    assert_int_equal(web_rig_get(*state, NULL, "/api/list?sort=color", ""), 400);
+    assert_int_equal(web_rig_get(*state, NULL, "/api/list?order=up", ""), 400);
+}
+
 static void what_is_no_folder_is_refused(void **state)
 {
     assert_int_equal(web_rig_get(*state, NULL, "/api/list?path=none", ""), 404);
@@ -100,6 +150,9 @@ int main(void)
         LIST_TEST(a_folder_lists_folders_first_and_only_films),
         LIST_TEST(a_long_folder_comes_in_pages),
         LIST_TEST(a_search_finds_names_in_all_folders),
+        LIST_TEST(a_search_ignores_case_accents_and_normalization),
+        LIST_TEST(a_search_sees_changes_unless_it_is_cached),
+        LIST_TEST(a_folder_is_sorted_as_requested_with_folders_first),
         LIST_TEST(what_is_no_folder_is_refused),
     };
 

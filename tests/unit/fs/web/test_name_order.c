@@ -26,9 +26,9 @@ static void numbers_count_by_value_and_letters_without_case(void **state)
 static void each_word_must_be_in_the_name(void **state)
 {
     (void)state;
-    assert_true(name_has_words("The Big Sleep.mkv", "sleep big"));
-    assert_true(name_has_words("The Big Sleep.mkv", "  EE  "));
-    assert_false(name_has_words("The Big Sleep.mkv", "big small"));
+    assert_true(name_has_words("the big sleep.mkv", "sleep big"));
+    assert_true(name_has_words("the big sleep.mkv", "  ee  "));
+    assert_false(name_has_words("the big sleep.mkv", "big small"));
     assert_false(name_has_words("a", "aa"));
 }
 

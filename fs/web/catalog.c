@@ -1,0 +1,234 @@
+/* catalog: a tree of directories. Recursion is bounded by WEB_PATH_BYTES. */
+#include "fs/web/catalog.h"
+#include "common/base/array.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "fs/web/name_fold.h"
+#include "fs/web/name_order.h"
+#include "fs/web/sidecar.h"
+#include "fs/web/web.h"
+#include <dirent.h>
+#include <fcntl.h>
+#include <string.h>
+
+/* Two changes within one tick of a clock have the same ctime. */
+#define CATALOG_SETTLE_NS VS_NS_PER_S
+
+/* NOLINTBEGIN(misc-no-recursion) */
+
+/* ---- one directory ---- */
+
+void catalog_dir_close(struct catalog_dir *d)
+{
+    for (size_t i = 0; i < d->count; i++) {
+        if (d->v[i].dir != NULL)
+            catalog_dir_close(d->v[i].dir);
+        free(d->v[i].dir);
+        free(d->v[i].name);
+    }
+    free(d->v);
+    *d = (struct catalog_dir){ 0 };
+}
+
+bool catalog_shows(const char *name)
+{
+    return name[0] != '.' && !sidecar_is_artwork(name) && !sidecar_is_subtitles(name);
+}
+
+static int dir_add(struct catalog_dir *d, const char *name, bool is_dir)
+{
+    size_t name_bytes = strlen(name) + 1, key_bytes;
+    char key[NAME_FOLD_BYTES];
+    struct catalog_entry *e;
+
+    if (vs_array_room(d->v, d->count, d->cap) < 0)
+        return -ENOMEM;
+    name_fold(name, key);
+    key_bytes = strlen(key) + 1;
+    e = &d->v[d->count++];
+    *e = (struct catalog_entry){ .name = malloc(name_bytes + key_bytes),
+                                 .dir = is_dir ? calloc(1, sizeof(*e->dir)) : NULL };
+    if (e->name == NULL || (is_dir && e->dir == NULL))
+        return -ENOMEM;
+    memcpy(e->name, name, name_bytes);
+    e->key = memcpy(e->name + name_bytes, key, key_bytes);
+    return 0;
+}
+
+static int entry_order(const void *a, const void *b)
+{
+    const struct catalog_entry *x = a, *y = b;
+    int r = name_order(x->key, y->key);
+
+    return r != 0 ? r : strcmp(x->name, y->name);
+}
+
+int catalog_dir_read(int folder, const char *path, struct catalog_dir *ret)
+{
+    int fd = web_open_below(folder, path, O_RDONLY | O_DIRECTORY), r = 0;
+    DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
+
+    *ret = (struct catalog_dir){ 0 };
+    if (fd < 0)
+        return fd;
+    if (dir == NULL) {
+        close(fd);
+        return -ENOMEM;
+    }
+    while (r == 0 && ret->count < CATALOG_NAMES_MAX) {
+        const struct dirent *e;
+
+        errno = 0;
+        e = readdir(dir); /* Only this thread uses `dir`. NOLINT(concurrency-mt-unsafe) */
+        if (e == NULL) {
+            r = -errno;
+            break;
+        }
+        if (catalog_shows(e->d_name) && (path[0] != '\0' || strcmp(e->d_name, "inbox") != 0))
+            r = dir_add(ret, e->d_name, e->d_type == DT_DIR);
+    }
+    closedir(dir);
+    if (r == 0 && ret->count > 0)
+        qsort(ret->v, ret->count, sizeof(ret->v[0]), entry_order);
+    return r;
+}
+
+/* ---- the tree ---- */
+
+struct walk {
+    struct catalog *c;
+    int folder;
+    size_t names;
+    char path[WEB_PATH_BYTES];
+    void *arg;
+    catalog_fn *fn;
+};
+
+void catalog_init(struct catalog *c)
+{
+    *c = (struct catalog){ .refreshed_ns = INT64_MIN };
+    pthread_mutex_init(&c->refresh_lock, NULL);
+    pthread_rwlock_init(&c->lock, NULL);
+}
+
+void catalog_close(struct catalog *c)
+{
+    catalog_dir_close(&c->root);
+}
+
+/* Append a name to the first `len` bytes of the path. False: it does not fit. */
+static bool walk_enter(struct walk *w, size_t len, const char *name)
+{
+    size_t name_bytes = strlen(name) + 1;
+
+    if (len + 1 + name_bytes > sizeof(w->path))
+        return false;
+    if (len > 0)
+        w->path[len++] = '/';
+    memcpy(w->path + len, name, name_bytes);
+    return true;
+}
+
+/* Exchange the contents of `d` and `fresh`. Subdirectories that remain keep theirs. */
+static void dir_exchange(struct catalog *c, struct catalog_dir *d, struct catalog_dir *fresh)
+{
+    struct catalog_dir old = *d;
+
+    pthread_rwlock_wrlock(&c->lock);
+    for (size_t i = 0; i < fresh->count && old.count > 0; i++) {
+        struct catalog_entry *e = &fresh->v[i], *was;
+        struct catalog_dir *empty = e->dir;
+
+        was = empty != NULL ? bsearch(e, old.v, old.count, sizeof(*e), entry_order) : NULL;
+        if (was != NULL && was->dir != NULL) {
+            e->dir = was->dir;
+            was->dir = empty;
+        }
+    }
+    *d = *fresh;
+    *fresh = old;
+    pthread_rwlock_unlock(&c->lock);
+}
+
+static int dir_refresh(struct walk *w, struct catalog_dir *d)
+{
+    int64_t now_ns = vs_real_ns(&vs_clock_system), changed_ns;
+    struct catalog_dir fresh = { 0 };
+    struct stat st = { 0 };
+    int r = fstatat(w->folder, w->path, &st, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
+
+    changed_ns = web_time_ns(&st.st_ctim);
+    if (r == 0 && d->is_settled && d->ino == st.st_ino && d->changed_ns == changed_ns)
+        return 0;
+    if (r == 0)
+        r = catalog_dir_read(w->folder, w->path, &fresh);
+    if (r == 0) {
+        fresh.ino = st.st_ino;
+        fresh.changed_ns = changed_ns;
+        fresh.is_settled = llabs(now_ns - changed_ns) > CATALOG_SETTLE_NS;
+    } else if (r == -ENOENT || r == -ENOTDIR || r == -EACCES || r == -EXDEV) {
+        catalog_dir_close(&fresh);
+        r = 0;
+    }
+    if (r == 0)
+        dir_exchange(w->c, d, &fresh);
+    catalog_dir_close(&fresh);
+    return r;
+}
+
+static int tree_refresh(struct walk *w, struct catalog_dir *d)
+{
+    size_t len = strlen(w->path);
+    int r = dir_refresh(w, d);
+
+    w->names += d->count;
+    for (size_t i = 0; r == 0 && i < d->count && w->names < CATALOG_NAMES_MAX; i++)
+        if (d->v[i].dir != NULL && walk_enter(w, len, d->v[i].name))
+            r = tree_refresh(w, d->v[i].dir);
+    return r;
+}
+
+int catalog_refresh(struct catalog *c, int folder)
+{
+    struct walk w = { .c = c, .folder = folder };
+    int64_t asked_ns = vs_now_ns(&vs_clock_system), started_ns;
+    int r;
+    VS_LOCK_SCOPE(&c->refresh_lock);
+
+    if (c->refreshed_ns > asked_ns) /* Callers that have waited share one refresh. */
+        return 0;
+    started_ns = vs_now_ns(&vs_clock_system);
+    r = tree_refresh(&w, &c->root);
+    if (r == 0) {
+        c->refreshed_ns = started_ns;
+        c->is_incomplete = w.names >= CATALOG_NAMES_MAX;
+    }
+    return r;
+}
+
+static int tree_each(struct walk *w, const struct catalog_dir *d)
+{
+    size_t len = strlen(w->path);
+    int r = 0;
+
+    for (size_t i = 0; r >= 0 && i < d->count; i++) {
+        r = w->fn(w->arg, w->path, &d->v[i]);
+        if (r >= 0 && d->v[i].dir != NULL && walk_enter(w, len, d->v[i].name))
+            r = tree_each(w, d->v[i].dir);
+        w->path[len] = '\0';
+    }
+    return r;
+}
+
+int catalog_each(struct catalog *c, void *arg, catalog_fn *fn)
+{
+    struct walk w = { .arg = arg, .fn = fn };
+    int r;
+
+    pthread_rwlock_rdlock(&c->lock);
+    r = tree_each(&w, &c->root);
+    pthread_rwlock_unlock(&c->lock);
+    return r;
+}
+
+/* NOLINTEND(misc-no-recursion) */

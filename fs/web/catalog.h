@@ -1,0 +1,60 @@
+/* catalog: the names of the library in memory, sorted and folded, for searches.
+ *
+ * Happy path: catalog_refresh() compares the change time of each directory, and reads only those
+ * that have changed. Searches use the previous state meanwhile, and never wait for the mount.
+ * Failure modes: a directory that is gone or unreadable counts as empty; after CATALOG_NAMES_MAX
+ * names the catalog is incomplete.
+ *
+ * Threads: any. */
+#ifndef VS_FS_WEB_CATALOG_H
+#define VS_FS_WEB_CATALOG_H
+
+#include <pthread.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define CATALOG_NAMES_MAX 1000000
+
+struct catalog_entry {
+    char *name;
+    const char *key;         /* name_fold() of the name, in the same allocation */
+    struct catalog_dir *dir; /* NULL for a file */
+};
+
+/* The names that the web interface shows in one directory, in the order of name_order(). */
+struct catalog_dir {
+    struct catalog_entry *v;
+    size_t count, cap;
+    uint64_t ino;
+    int64_t changed_ns; /* its ctime */
+    bool is_settled;    /* any further change will alter the ctime */
+};
+
+/* False for hidden files and sidecars. The inbox is left out as well. */
+bool catalog_shows(const char *name);
+
+/* Read one directory below `folder` (fs/web/web.h). Subdirectories stay empty. Close *ret also
+ * after an error. */
+int catalog_dir_read(int folder, const char *path, struct catalog_dir *ret);
+void catalog_dir_close(struct catalog_dir *d);
+
+struct catalog {
+    pthread_mutex_t refresh_lock; /* held for a whole refresh; taken before `lock` */
+    int64_t refreshed_ns;         /* start of the last successful refresh; under refresh_lock */
+    pthread_rwlock_t lock;        /* changing `root` needs both locks, reading it either */
+    struct catalog_dir root;
+    _Atomic bool is_incomplete;
+};
+
+void catalog_init(struct catalog *c);
+void catalog_close(struct catalog *c);
+
+/* Include every change that was made before this call. */
+int catalog_refresh(struct catalog *c, int folder);
+
+/* Call `fn` for each entry, in the order of their paths. `parent` is the path of its directory.
+ * `fn` must not block; a negative result ends the walk, and is returned. */
+typedef int catalog_fn(void *arg, const char *parent, const struct catalog_entry *e);
+int catalog_each(struct catalog *c, void *arg, catalog_fn *fn);
+
+#endif

@@ -1,0 +1,315 @@
+/* Changes to the library:
+ *
+ *   POST /api/folder?path=              create a folder
+ *   POST /api/move?path=&to=            rename or move; a video's sidecars follow it
+ *   POST /api/delete?path=              delete a file, or a folder and its contents
+ *   GET, POST /api/redundancy?path=     the redundancy setting; POST takes `scheme`
+ *
+ * Nothing is ever replaced. Symbolic links are not followed, so a change cannot reach .vstack or
+ * the inbox. Failure modes: a recursive delete stops at its first error. */
+#include "common/base/array.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/base/json.h"
+#include "fs/web/sidecar.h"
+#include "fs/web/web.h"
+#include <dirent.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/xattr.h>
+
+#define DELETE_DEPTH_MAX 64
+#define SCHEME_BYTES     64
+#define XATTR_REDUNDANCY "user.vstack.redundancy"
+#define AUTO_CLOSE(fn)   __attribute__((cleanup(fn)))
+
+/* A name in an open directory. */
+struct target {
+    char path[WEB_PATH_BYTES];
+    const char *name; /* in `path` */
+    int dir;
+};
+
+static void target_close(struct target *t)
+{
+    if (t->dir >= 0)
+        close(t->dir);
+}
+
+static void reply_failure(struct http_req *q, int err, const char *path)
+{
+    if (err == -EEXIST || err == -ENOTEMPTY)
+        http_reply_error(q, 409, "exists", "'%.300s' already exists; choose another name.", path);
+    else if (err == -ELOOP)
+        http_reply_error(q, 403, "link", "'%.300s' is reached through a symbolic link.", path);
+    else if (err == -ENAMETOOLONG)
+        http_reply_error(q, 400, "path", "The name is too long; the limit is %d bytes.", NAME_MAX);
+    else if (err == -EACCES || err == -EPERM || err == -EROFS)
+        http_reply_error(q, 403, "denied", "The web server's user cannot change '%.300s': %s.",
+                         path, vs_err_text(err));
+    else if (err == -ENOENT || err == -ENOTDIR || err == -ENOTCONN)
+        web_reply_error(q, err, path);
+    else
+        http_reply_error(q, 500, "change", "Cannot change '%.300s': %s; see vstackfs status.", path,
+                         vs_err_text(err));
+}
+
+static void reply_result(struct http_req *q, int err, const char *path)
+{
+    if (err < 0)
+        reply_failure(q, err, path);
+    else
+        http_reply_json(q, 200, vs_json_object());
+}
+
+/* Open the parent of the path in the query argument `key`. False: the request was answered. */
+static bool target_open(struct target *t, int folder, struct http_req *q, const char *key)
+{
+    const char *text = http_req_query(q, key);
+    char *slash;
+
+    if (text == NULL || text[0] == '\0' || web_path_check(text, t->path) < 0) {
+        http_reply_error(q, 400, "path", "'%.200s' is not a valid path in the library.",
+                         text != NULL ? text : "");
+        return false;
+    }
+    if (strcmp(text, "inbox") == 0 || strncmp(text, "inbox/", 6) == 0) {
+        http_reply_error(q, 403, "path", "The name 'inbox' is reserved for uploads.");
+        return false;
+    }
+    slash = strrchr(t->path, '/');
+    t->name = slash != NULL ? slash + 1 : t->path;
+    if (slash != NULL)
+        *slash = '\0';
+    t->dir = folder < 0
+                 ? folder
+                 : web_open_no_links(folder, slash != NULL ? t->path : "", O_PATH | O_DIRECTORY);
+    if (t->dir < 0)
+        reply_failure(q, t->dir, t->path);
+    if (slash != NULL)
+        *slash = '/';
+    return t->dir >= 0;
+}
+
+/* Refuse a new name that would disappear from the page. False: the request was answered. */
+static bool check_visible(struct http_req *q, const struct target *t)
+{
+    if (catalog_shows(t->name))
+        return true;
+    http_reply_error(q, 400, "hidden",
+                     "'%.255s' would be hidden, like all names that start with a dot or end like "
+                     "an image or a subtitle file; choose another name.",
+                     t->name);
+    return false;
+}
+
+/* ---- all names of a directory ---- */
+
+struct names {
+    char **v;
+    size_t count, cap;
+};
+
+static void names_close(struct names *n)
+{
+    for (size_t i = 0; i < n->count; i++)
+        free(n->v[i]);
+    free(n->v);
+}
+
+static int names_read(int parent, struct names *ret)
+{
+    int fd = web_open_no_links(parent, "", O_RDONLY | O_DIRECTORY), r = 0;
+    DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
+    const struct dirent *e;
+
+    if (fd < 0)
+        return fd;
+    if (dir == NULL) {
+        close(fd);
+        return -ENOMEM;
+    }
+    /* Only this thread uses `dir`. NOLINTNEXTLINE(concurrency-mt-unsafe) */
+    while (r == 0 && ret->count < CATALOG_NAMES_MAX && (e = readdir(dir)) != NULL) {
+        if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0)
+            continue;
+        r = vs_array_room(ret->v, ret->count, ret->cap);
+        if (r == 0)
+            ret->v[ret->count] = strdup(e->d_name);
+        if (r == 0 && ret->v[ret->count++] == NULL)
+            r = -ENOMEM;
+    }
+    closedir(dir);
+    return r;
+}
+
+/* ---- new folder ---- */
+
+static void folder_answer(struct web *w, struct http_req *q)
+{
+    VS_AUTO_FD int folder = web_open_folder(w);
+    AUTO_CLOSE(target_close) struct target t = { .dir = -1 };
+
+    if (target_open(&t, folder, q, "path") && check_visible(q, &t))
+        reply_result(q, mkdirat(t.dir, t.name, 0777) < 0 ? -errno : 0, t.path);
+}
+
+/* ---- rename and move ---- */
+
+/* Whether another video differs from `name` only in its extension, and so has the same sidecars. */
+static bool shares_sidecars(const struct names *all, const char *name)
+{
+    size_t stem = sidecar_stem_bytes(name);
+
+    for (size_t i = 0; i < all->count; i++)
+        if (strncmp(all->v[i], name, stem + 1) == 0 && sidecar_stem_bytes(all->v[i]) == stem &&
+            catalog_shows(all->v[i]))
+            return true;
+    return false;
+}
+
+/* Move the sidecars of a video that was just moved. Returns how many had to stay. */
+static unsigned move_sidecars(const struct target *from, const struct target *to)
+{
+    AUTO_CLOSE(names_close) struct names all = { 0 };
+    size_t stem = sidecar_stem_bytes(from->name);
+    unsigned left = 0;
+
+    if (names_read(from->dir, &all) < 0 || shares_sidecars(&all, from->name))
+        return 0;
+    for (size_t i = 0; i < all.count; i++) {
+        char name[2 * NAME_MAX + 1];
+
+        if (!sidecar_matches_strictly(from->name, all.v[i]) &&
+            !sidecar_is_artwork_of(from->name, all.v[i]))
+            continue;
+        snprintf(name, sizeof(name), "%.*s%s", (int)sidecar_stem_bytes(to->name), to->name,
+                 all.v[i] + stem);
+        left += renameat2(from->dir, all.v[i], to->dir, name, RENAME_NOREPLACE) < 0;
+    }
+    return left;
+}
+
+static void move_answer(struct web *w, struct http_req *q)
+{
+    VS_AUTO_FD int folder = web_open_folder(w);
+    AUTO_CLOSE(target_close) struct target from = { .dir = -1 };
+    AUTO_CLOSE(target_close) struct target to = { .dir = -1 };
+    struct vs_json *j;
+    struct stat st;
+
+    if (!target_open(&from, folder, q, "path") || !target_open(&to, folder, q, "to") ||
+        !check_visible(q, &to))
+        return;
+    if (fstatat(from.dir, from.name, &st, AT_SYMLINK_NOFOLLOW) < 0) {
+        reply_failure(q, -errno, from.path);
+        return;
+    }
+    if (renameat2(from.dir, from.name, to.dir, to.name, RENAME_NOREPLACE) < 0) {
+        if (errno == EINVAL)
+            http_reply_error(q, 400, "invalid", "'%.300s' cannot move into itself.", from.path);
+        else
+            reply_failure(q, -errno, errno == EEXIST ? to.path : from.path);
+        return;
+    }
+    j = vs_json_object();
+    vs_json_set_u64(j, "sidecars_left", S_ISDIR(st.st_mode) ? 0 : move_sidecars(&from, &to));
+    http_reply_json(q, 200, j);
+}
+
+/* ---- delete ---- */
+
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by DELETE_DEPTH_MAX */
+static int delete_tree(int parent, const char *name, unsigned depth)
+{
+    AUTO_CLOSE(names_close) struct names all = { 0 };
+    VS_AUTO_FD int dir = -1;
+    int r = unlinkat(parent, name, 0) < 0 ? -errno : 0;
+
+    if (r != -EISDIR)
+        return r;
+    if (depth == DELETE_DEPTH_MAX)
+        return -EMLINK;
+    dir = web_open_no_links(parent, name, O_PATH | O_DIRECTORY);
+    r = dir < 0 ? dir : names_read(dir, &all);
+    for (size_t i = 0; (r == 0 || r == -ENOENT) && i < all.count; i++)
+        r = delete_tree(dir, all.v[i], depth + 1);
+    if (r == 0 || r == -ENOENT)
+        r = unlinkat(parent, name, AT_REMOVEDIR) < 0 ? -errno : 0;
+    return r == -ENOTEMPTY ? -EBUSY : r;
+}
+
+static void delete_answer(struct web *w, struct http_req *q)
+{
+    VS_AUTO_FD int folder = web_open_folder(w);
+    AUTO_CLOSE(target_close) struct target t = { .dir = -1 };
+
+    if (target_open(&t, folder, q, "path"))
+        reply_result(q, delete_tree(t.dir, t.name, 0), t.path);
+}
+
+/* ---- redundancy ---- */
+
+static void reply_scheme_failure(struct http_req *q, int err, const char *scheme, const char *path)
+{
+    const char *why = err == -EINVAL       ? "is not a redundancy scheme; example: rs:3+2"
+                      : err == -EOPNOTSUPP ? "needs more disks than the library has"
+                      : err == -EPERM      ? "would survive fewer failures than the default"
+                                           : NULL;
+
+    if (why != NULL)
+        http_reply_error(q, 400, "scheme", "'%.64s' %s.", scheme, why);
+    else
+        reply_failure(q, err, path);
+}
+
+static void redundancy_answer(struct web *w, struct http_req *q)
+{
+    VS_AUTO_FD int folder = web_open_folder(w);
+    AUTO_CLOSE(target_close) struct target t = { .dir = -1 };
+    VS_AUTO_FD int fd = -1;
+    const char *scheme = http_req_query(q, "scheme");
+    char link[32], now[SCHEME_BYTES] = "";
+    struct vs_json *j;
+
+    if (!target_open(&t, folder, q, "path"))
+        return;
+    fd = web_open_no_links(t.dir, t.name, O_PATH);
+    if (fd < 0) {
+        reply_failure(q, fd, t.path);
+        return;
+    }
+    snprintf(link, sizeof(link), "/proc/self/fd/%d", fd); /* fsetxattr(2) refuses O_PATH. */
+    scheme = scheme != NULL ? scheme : "";
+    if (http_req_method(q) == HTTP_POST &&
+        setxattr(link, XATTR_REDUNDANCY, scheme, strlen(scheme), 0) < 0) {
+        reply_scheme_failure(q, -errno, scheme, t.path);
+        return;
+    }
+    if (getxattr(link, XATTR_REDUNDANCY, now, sizeof(now) - 1) < 0) {
+        web_reply_error(q, -errno, t.path);
+        return;
+    }
+    j = vs_json_object();
+    vs_json_set_text(j, "scheme", now);
+    http_reply_header(q, "Cache-Control", "no-store");
+    http_reply_json(q, 200, j);
+}
+
+WEB_RUN(folder)
+WEB_RUN(move)
+WEB_RUN(delete)
+WEB_RUN(redundancy)
+
+const struct http_route web_manage_routes[] = {
+    { .path = "/api/folder", .methods = HTTP_POST, .begin = people_who_upload, .run = folder_run },
+    { .path = "/api/move", .methods = HTTP_POST, .begin = people_who_manage, .run = move_run },
+    { .path = "/api/delete", .methods = HTTP_POST, .begin = people_who_manage, .run = delete_run },
+    { .path = "/api/redundancy",
+      .methods = HTTP_GET | HTTP_POST,
+      .begin = people_who_manage,
+      .run = redundancy_run },
+};
+const unsigned web_manage_routes_count = sizeof(web_manage_routes) / sizeof(web_manage_routes[0]);

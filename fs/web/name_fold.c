@@ -1,0 +1,52 @@
+/* name_fold: folds one character at a time. Marks are removed, so their order does not matter. */
+#include "fs/web/name_fold.h"
+#include <string.h>
+#include <utf8proc.h>
+
+#define DECOMPOSED_MAX 18 /* code points that one character can become (U+FDFA) */
+#define FOLD_OPTIONS                                                                               \
+    (UTF8PROC_DECOMPOSE | UTF8PROC_COMPAT | UTF8PROC_CASEFOLD | UTF8PROC_STRIPMARK |               \
+     UTF8PROC_IGNORE | UTF8PROC_LUMP)
+
+/* Letters that Unicode does not decompose, and what people type for them. */
+static const struct {
+    int32_t letter;
+    char plain[3];
+} spellings[] = { { 0xe6, "ae" }, { 0xf0, "d" },  { 0xf8, "o" },  { 0xfe, "th" }, { 0x111, "d" },
+                  { 0x127, "h" }, { 0x131, "i" }, { 0x142, "l" }, { 0x153, "oe" } };
+
+/* Write up to 4 bytes, and return their number. */
+static size_t encode(int32_t c, char *to)
+{
+    for (size_t i = 0; i < sizeof(spellings) / sizeof(spellings[0]); i++)
+        if (spellings[i].letter == c) {
+            memcpy(to, spellings[i].plain, sizeof(spellings[i].plain));
+            return strlen(to);
+        }
+    return (size_t)utf8proc_encode_char(c, (uint8_t *)to);
+}
+
+void name_fold(const char *text, char ret[NAME_FOLD_BYTES])
+{
+    const uint8_t *at = (const uint8_t *)text, *end = at + strlen(text);
+    size_t len = 0;
+
+    while (at < end && len + (size_t)4 * DECOMPOSED_MAX < NAME_FOLD_BYTES) {
+        int32_t c = *at, parts[DECOMPOSED_MAX];
+        int boundary = 0;
+        utf8proc_ssize_t n;
+
+        if (c < 0x80) {
+            ret[len++] = (char)(c >= 'A' && c <= 'Z' ? c + 32 : c);
+            at++;
+            continue;
+        }
+        n = utf8proc_iterate(at, end - at, &c);
+        c = n > 0 ? c : *at;
+        at += n > 0 ? n : 1;
+        n = utf8proc_decompose_char(c, parts, DECOMPOSED_MAX, FOLD_OPTIONS, &boundary);
+        for (utf8proc_ssize_t i = 0; i < n && i < DECOMPOSED_MAX; i++)
+            len += encode(parts[i], ret + len);
+    }
+    ret[len] = '\0';
+}

@@ -1,0 +1,13 @@
+/* name_fold: the form in which names are searched and sorted; the wrapper of utf8proc.
+ *
+ * Threads: any. */
+#ifndef VS_FS_WEB_NAME_FOLD_H
+#define VS_FS_WEB_NAME_FOLD_H
+
+#define NAME_FOLD_BYTES 1024 /* a longer result is truncated */
+
+/* Fold case and compatibility forms (NFKD), and remove accents. Bytes that are not UTF-8 are read
+ * as Latin-1. */
+void name_fold(const char *text, char ret[NAME_FOLD_BYTES]);
+
+#endif

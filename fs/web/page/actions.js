@@ -1,0 +1,134 @@
+// The actions on files and folders. Each asks in a dialog, and resolves when that has closed.
+import { announce, button, messageOf, post, showForm } from "./forms.js";
+import { encodePath, folderOf, readable, withExactPath } from "./path.js";
+import { ask, count, make, redundancy, redundancyMeaning } from "./text.js";
+
+/** @typedef {import("./library.js").Entry} Entry */
+
+const SCHEMES = ["auto", "rs:3+2", "rs:4+2", "rs:6+3", "replicate:3", "replicate:4", "replicate:5"];
+
+const join = (/** @type {string} */ folder, /** @type {string} */ name) => (folder ? `${folder}/${name}` : name);
+const describe = (/** @type {Entry[]} */ entries) => (entries.length === 1 ? `“${entries[0].name}”` : count(entries.length, "item"));
+const changed = () => dispatchEvent(new Event("library-changed"));
+
+/** Return a function that runs `action` for all entries. After a failure, the next call retries only the rest.
+ * @param {Entry[]} entries
+ * @param {(entry: Entry) => Promise<unknown>} action
+ * @param {() => string} success */
+function forAll(entries, action, success) {
+  const left = new Set(entries);
+  return async () => {
+    /** @type {string[]} */
+    const errors = [];
+    for (const entry of left) await action(entry).then(() => left.delete(entry), (error) => errors.push(messageOf(error)));
+    if (left.size < entries.length) changed();
+    if (errors.length) throw new Error(entries.length > 1 ? `${errors.length} of ${entries.length} failed. ${errors[0]}` : errors[0]);
+    announce(success());
+  };
+}
+
+/** @param {string} value */
+function nameField(value) {
+  /** @type {HTMLInputElement} */
+  const input = make("input", { value, required: true, autocomplete: "off" });
+  const read = () => {
+    const name = input.value.trim();
+    if (!name || name.includes("/")) throw new Error("A name cannot be empty or contain a slash.");
+    return name;
+  };
+  return { input, read, label: make("label", {}, "Name", input) };
+}
+
+/** Returns a remark if sidecars had to stay behind, or "".
+ * @param {Entry} entry
+ * @param {string} to */
+async function moveTo(entry, to) {
+  if (to === entry.path) return "";
+  const { sidecars_left: left } = await post(`/api/move?path=${encodePath(entry.path)}&to=${encodePath(to)}`);
+  return left ? ` ${count(left, "subtitle or image file")} of “${entry.name}” could not be moved.` : "";
+}
+
+/** @param {string} parent */
+export function newFolder(parent) {
+  const field = nameField("");
+  return showForm({ title: "New folder", verb: "Create", content: [field.label], async submit() {
+    await post(`/api/folder?path=${encodePath(join(parent, field.read()))}`);
+    announce(`Created “${field.read()}”.`);
+    changed();
+  } });
+}
+
+/** @param {Entry[]} entries */
+export function rename([entry]) {
+  const field = nameField(entry.name);
+  const dot = entry.kind === "folder" ? -1 : entry.name.lastIndexOf(".");
+  let remark = "";
+  const closed = showForm({ title: `Rename ${describe([entry])}`, verb: "Rename", content: [field.label],
+    submit: forAll([entry], async () => { remark = await moveTo(entry, join(folderOf(entry.path), field.read())); },
+      () => `Renamed to “${field.read()}”.${remark}`) });
+  field.input.setSelectionRange(0, dot > 0 ? dot : entry.name.length);
+  return closed;
+}
+
+/** @param {string} path
+ * @returns {Promise<Entry[]>} */
+async function foldersIn(path) {
+  const folders = [];
+  for (let offset = 0; offset !== undefined;) {
+    const page = await ask(`/api/list?path=${encodePath(path)}&limit=50&offset=${offset}`);
+    const found = page.entries.filter((/** @type {Entry} */ entry) => entry.kind === "folder");
+    folders.push(...found.map(withExactPath));
+    offset = found.length === page.entries.length ? page.next_offset : undefined; // Folders are listed first.
+  }
+  return folders;
+}
+
+/** @param {Entry[]} entries */
+export function move(entries) {
+  const where = make("p", { className: "destination", tabIndex: -1 });
+  const list = make("ul", { className: "folders" });
+  let destination = "";
+  let remarks = "";
+  const link = (/** @type {string} */ text, /** @type {string} */ path) => make("li", {}, button(text, () => open(path)));
+  /** @param {string} path */
+  async function open(path) {
+    destination = path;
+    where.textContent = `To: ${readable(path ? `Library/${path}` : "Library")}`;
+    if (list.contains(document.activeElement)) where.focus();
+    list.replaceChildren();
+    const rows = await foldersIn(path).then(
+      (folders) => folders.filter((folder) => !entries.some((entry) => entry.path === folder.path))
+        .map((folder) => link(folder.name, folder.path)),
+      (error) => [make("li", { textContent: messageOf(error) })]);
+    if (destination === path) list.replaceChildren(...(path ? [link("↑ Parent folder", folderOf(path))] : []), ...rows);
+  }
+  open(folderOf(entries[0].path));
+  return showForm({ title: `Move ${describe(entries)}`, verb: "Move here", content: [where, list],
+    submit: forAll(entries, async (entry) => {
+      remarks += await moveTo(entry, join(destination, entry.path.slice(entry.path.lastIndexOf("/") + 1)));
+    }, () => `Moved ${describe(entries)} to ${readable(destination) || "the top folder"}.${remarks}`) });
+}
+
+/** @param {Entry[]} entries */
+export async function remove(entries) {
+  const days = await ask("/api/trash?settings=1").then((answer) => answer.trash.days, () => 0);
+  const content = [days ? `You can restore files from the trash for up to ${count(days, "day")}.` : "This cannot be undone."];
+  if (entries.some((entry) => entry.kind === "folder")) content.unshift("Folders are deleted with all their contents.");
+  return showForm({ title: `Delete ${describe(entries)}?`, verb: "Delete", isDangerous: true, content,
+    submit: forAll(entries, (entry) => post(`/api/delete?path=${encodePath(entry.path)}`), () => `Deleted ${describe(entries)}.`) });
+}
+
+/** @param {Entry[]} entries */
+export async function setRedundancy(entries) {
+  const url = (/** @type {Entry} */ entry) => `/api/redundancy?path=${encodePath(entry.path)}`;
+  /** @type {string} */
+  const current = await ask(url(entries[0])).then((answer) => answer.scheme, () => "auto");
+  const label = (/** @type {string} */ scheme) =>
+    (scheme === "auto" ? "Automatic" : scheme.includes("@") ? scheme : `${redundancy(scheme)}: ${redundancyMeaning(scheme)}`);
+  const select = make("select", {}, ...[...new Set([...SCHEMES, current])]
+    .map((value) => make("option", { value, textContent: label(value), selected: value === current })));
+  return showForm({ title: `Redundancy of ${describe(entries)}`, verb: "Set",
+    content: [make("label", {}, "Scheme", select), "A folder's setting applies to everything in it. Stored data is converted in the background."],
+    submit: forAll(entries, (entry) => post(`${url(entry)}&scheme=${encodeURIComponent(select.value)}`),
+      () => `Set the redundancy of ${describe(entries)} to ${select.value}.`) });
+}

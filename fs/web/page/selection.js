@@ -1,0 +1,76 @@
+// The selected entries of the library, and the bar with the actions on them.
+import { move, remove, rename, setRedundancy } from "./actions.js";
+import { button, byId } from "./forms.js";
+import { make } from "./text.js";
+
+/** @typedef {import("./library.js").Entry} Entry */
+
+const bar = byId("selection");
+const list = byId("entries");
+/** @type {WeakMap<HTMLInputElement, Entry>} */
+const entryOf = new WeakMap();
+/** @type {HTMLInputElement | null} */
+let anchor = null; // where a range starts
+let isRunning = false;
+
+const boxes = () => [...list.querySelectorAll("input")];
+export const selected = () => boxes().filter((box) => box.checked).flatMap((box) => entryOf.get(box) ?? []);
+
+/** @param {(entries: Entry[]) => Promise<void>} action */
+async function run(action) {
+  const entries = selected();
+  if (isRunning || entries.length === 0 || (action === rename && entries.length > 1)) return;
+  isRunning = true;
+  await action(entries).finally(() => { isRunning = false; });
+  if (document.activeElement === document.body) byId("content").focus();
+}
+
+/** @param {boolean} isChecked */
+function selectAll(isChecked) {
+  for (const box of boxes()) box.checked = isChecked;
+  if (!isChecked && bar.contains(document.activeElement)) anchor?.focus();
+  updateSelection();
+}
+
+const summary = make("strong", { attributes: { role: "status" } });
+const renameButton = button("Rename", () => run(rename), { id: "rename", title: "F2" });
+bar.append(summary, renameButton,
+  button("Move", () => run(move), { id: "move" }),
+  button("Redundancy", () => run(setRedundancy), { id: "redundancy" }),
+  button("Delete", () => run(remove), { id: "delete", title: "Delete" }),
+  button("Select all", () => selectAll(true), { id: "select-all" }),
+  button("Clear", () => selectAll(false), { id: "select-none", title: "Escape" }));
+
+/** Call this when the entries have changed. */
+export function updateSelection() {
+  const n = selected().length;
+  bar.hidden = n === 0;
+  summary.textContent = `${n} selected`;
+  renameButton.disabled = n !== 1;
+}
+
+/** @param {Entry} entry
+ * @param {boolean} checked */
+export function checkbox(entry, checked) {
+  /** @type {HTMLInputElement} */
+  const box = make("input", { type: "checkbox", checked, attributes: { "aria-label": `Select ${entry.name}` } });
+  entryOf.set(box, entry);
+  box.addEventListener("click", (event) => {
+    const all = event.shiftKey && anchor?.isConnected ? boxes() : [];
+    const ends = [all.indexOf(box), all.indexOf(anchor ?? box)];
+    for (const other of all.slice(Math.min(...ends), Math.max(...ends) + 1)) other.checked = box.checked;
+    anchor = box;
+    updateSelection();
+  });
+  return make("label", { className: "pick" }, box);
+}
+
+addEventListener("keydown", (event) => {
+  if (!bar.checkVisibility() || document.querySelector("dialog[open]") || event.target === byId("words")) return;
+  if (event.key === "F2") run(rename);
+  else if (event.key === "Delete") run(remove);
+  else if (event.key === "Escape") selectAll(false);
+  else if (event.key === "F10" && event.shiftKey) /** @type {HTMLElement} */ (bar.querySelector("button:enabled")).focus();
+  else return;
+  event.preventDefault();
+});

@@ -1,0 +1,192 @@
+#!/usr/bin/env python3
+"""Managing the library in a real Chromium; tests/e2e/cases/web_library.sh starts it.
+
+    web_library.py URL_WITH_SIGN_IN URL_WITHOUT
+"""
+
+import os
+import sys
+
+from browser import Browser
+from web_check import check, check_readable
+from web_forms import (BACKSPACE, DELETE, ENTER, ESCAPE, F2, TAB, confirm, form_closes, form_opens, inspect, press,
+                       screen, shows, tab_to)
+
+PRIVATE, OPEN = sys.argv[1:]
+MNT = os.environ["MNT"]
+BY_NAME = ["Series", "Ärger im Hafen", "Café", "Léon", "Zoo"]
+
+
+def lists(b, *names):
+    b.wait("return [...document.querySelectorAll('.tile .name')].map((e) => e.textContent).join('/') === arguments[0]",
+           "/".join(names))
+
+
+def box(name):
+    return f'input[aria-label="Select {name}"]'
+
+
+def has(*paths):
+    check("missing", paths, all(os.path.lexists(f"{MNT}/{path}") for path in paths))
+
+
+def sign_in(b, name):
+    b.wait("return document.activeElement.id === 'name'")
+    b.keys(name + TAB + "correct horse" + ENTER)
+    lists(b, *BY_NAME)
+
+
+def offers(b):
+    return b.run("return ['#new-folder', '.pick'].filter((s) => document.querySelector(s)?.checkVisibility())")
+
+
+def roles(b):
+    b.open(OPEN)
+    lists(b, *BY_NAME)
+    check("without sign-in", offers(b), offers(b) == ["#new-folder"])
+    b.open(PRIVATE)
+    for name, expected in (("bob", []), ("uma", ["#new-folder"])):
+        sign_in(b, name)
+        check(name, offers(b), offers(b) == expected)
+        b.click("#sign-out")
+    sign_in(b, "anna")
+
+
+def sorting(b):
+    for value, names in (("date desc", ["Léon", "Café", "Zoo", "Ärger im Hafen"]),
+                         ("size desc", ["Café", "Zoo", "Léon", "Ärger im Hafen"]),
+                         ("length asc", ["Café", "Ärger im Hafen", "Léon", "Zoo"]),
+                         ("name desc", BY_NAME[:0:-1]), ("name asc", BY_NAME[1:])):
+        b.click(f'#sort [value="{value}"]')
+        lists(b, "Series", *names)
+    b.click("#layout")
+    b.ask("POST", "/refresh", {})
+    lists(b, *BY_NAME)
+    shows(b, "#entries.rows", "Mar 1, 2021")
+    b.click("#go-recent")
+    lists(b, "Pilot", "Ärger im Hafen", "Léon", "Zoo", "Café")
+    b.click("#go-library")
+    lists(b, *BY_NAME)
+
+
+def search(b):
+    b.type("#words", "LEO")
+    lists(b, "Léon")
+    b.keys(3 * BACKSPACE + "hafen arg")
+    lists(b, "Ärger im Hafen")
+    b.keys(9 * BACKSPACE + "pil")
+    lists(b, "Pilot")
+    shows(b, "#entries", "in Series")
+    b.keys(3 * BACKSPACE)
+    lists(b, *BY_NAME)
+
+
+def select_range(b):
+    b.click(box("Café.mkv"))
+    b.run("document.querySelector(arguments[0]).dispatchEvent(new MouseEvent('click', {shiftKey: true}))",
+          box("Zoo.mp4"))
+    shows(b, "#selection", "3 selected")
+    b.wait("return [...document.images].every((image) => image.complete)")
+    inspect(b, "list")
+    b.click("#select-all")
+    shows(b, "#selection", "5 selected")
+    b.keys(ESCAPE)
+    b.wait("return document.querySelector('#selection').hidden")
+
+
+def select(b, *names):
+    for name in names:
+        b.run("document.querySelector(arguments[0]).focus()", box(name))
+        b.keys(" ")
+
+
+def new_folder(b):
+    tab_to(b, "#new-folder")
+    b.keys(ENTER)
+    form_opens(b, "New folder")
+    b.keys("Series" + ENTER)
+    shows(b, "dialog.form .error", "already exists")
+    b.keys(6 * BACKSPACE + "Best & #1" + ENTER)
+    form_closes(b)
+    lists(b, "Best & #1", *BY_NAME)
+
+
+def rename(b):
+    tab_to(b, box("Léon.mp4"))
+    b.keys(" " + F2)
+    form_opens(b, "Rename “Léon.mp4”")
+    b.keys("Zoo" + ENTER)
+    shows(b, "dialog.form .error", "'Zoo.mp4' already exists")
+    b.keys(3 * BACKSPACE + "Nikita" + ENTER)
+    form_closes(b)
+    lists(b, "Best & #1", "Series", "Ärger im Hafen", "Café", "Nikita", "Zoo")
+    has("Nikita.mp4", "Nikita.en.srt", "Nikita-poster.jpg", "Léon.Extended.srt")
+
+
+def move(b):
+    select(b, "Café.mkv", "Nikita.mp4")
+    press(b, "#move")
+    form_opens(b, "Move 2 items")
+    shows(b, ".folders", "Series")
+    inspect(b, "move-390")
+    press(b, ".folders button")
+    shows(b, ".destination", "Library/Best & #1")
+    confirm(b)
+    lists(b, "Best & #1", "Series", "Ärger im Hafen", "Zoo")
+    has("Best & #1/Caf\udce9.mkv", "Best & #1/Nikita.mp4", "Best & #1/Nikita.en.srt")
+
+
+def redundancy(b):
+    select(b, "Series", "Zoo.mp4")
+    inspect(b, "list-390")
+    press(b, "#redundancy")
+    form_opens(b, "Redundancy of 2 items")
+    b.click('dialog.form [value="rs:6+3"]')
+    press(b, "dialog.form [type=submit]")
+    shows(b, "dialog.form .error", "needs more disks")
+    b.click('dialog.form [value="replicate:3"]')
+    confirm(b)
+    for name in ("Series", "Zoo.mp4"):
+        scheme = os.getxattr(f"{MNT}/{name}", "user.vstack.redundancy")
+        check(name, scheme, scheme == b"replicate:3")
+
+
+def delete(b):
+    """The selection of the previous step is still there."""
+    shows(b, "#selection", "2 selected")
+    b.keys(DELETE)
+    form_opens(b, "Delete 2 items?")
+    shows(b, "dialog.form", "from the trash for up to 7 days")
+    check_readable(b, "delete")
+    b.keys(ENTER)  # The focus starts on "Cancel".
+    form_closes(b)
+    has("Series/Pilot.mp4", "Zoo.mp4")
+    b.keys(DELETE)
+    form_opens(b, "Delete 2 items?")
+    confirm(b)
+    lists(b, "Best & #1", "Ärger im Hafen")
+    check("deleted", os.listdir(MNT), not {"Series", "Zoo.mp4"} & set(os.listdir(MNT)))
+
+
+def restore(b):
+    os.unlink(f"{MNT}/Best & #1/Caf\udce9.mkv")
+    press(b, "#go-trash")
+    shows(b, "#trash", "Zoo.mp4")
+    inspect(b, "trash-390")
+    for name, result in (("Series", "2 items"), ("Best & #1/Café.mkv", "“Best & #1/Café.mkv”")):
+        press(b, f'[aria-label="Restore {name}"]')
+        shows(b, "#notice", f"Restored {result}.")
+        b.wait("return !document.querySelector(arguments[0])", f'[aria-label="Restore {name}"]')
+    has("Series/Pilot.mp4", "Best & #1/Caf\udce9.mkv")
+    press(b, "#go-library")
+    lists(b, "Best & #1", "Series", "Ärger im Hafen")
+
+
+with Browser(1280, 800) as browser:
+    for step in (roles, sorting, search, select_range):
+        step(browser)
+    screen(browser, 390)
+    for step in (new_folder, rename, move, redundancy, delete, restore):
+        step(browser)
+    errors = [line for line in browser.console() if "Failed to load resource" not in line]
+    check("the console has errors", errors, not errors)
