@@ -63,7 +63,8 @@ vs_umount
 
 # systemd: the units are understood (the programs they name are not installed here).
 if command -v systemd-analyze >/dev/null; then
-    for unit in vstackfs vstack-node vstack-meta; do
+    for unit in "$examples"/*.service; do
+        unit=$(basename "$unit" .service)
         sed -e "s|/usr/local/bin/|$BUILD/|" "$examples/$unit.service" >"$WORK/$unit.service"
         systemd-analyze verify "$WORK/$unit.service" >"$WORK/systemd.log" 2>&1 ||
             fail "systemd-analyze verify $unit.service: $(cat "$WORK/systemd.log")"
