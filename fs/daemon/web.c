@@ -20,14 +20,14 @@ int web_child_main(int argc, char **argv)
     char why[WEB_WHY_BYTES];
     uint16_t port;
 
-    if (argc != 8)
+    if (argc < 7) /* After an upgrade, a supervisor of an older release passes fewer arguments. */
         return 1;
     config = (struct web_config){ .mountpoint = argv[1],
                                   .listen = argv[2],
                                   .beyond_loopback = strcmp(argv[3], WEB_CHILD_LAN) == 0,
                                   .users_file = argv[4],
                                   .always_sign_in = strcmp(argv[5], WEB_CHILD_ALWAYS) == 0,
-                                  .manages = strcmp(argv[7], WEB_CHILD_MANAGE) == 0,
+                                  .manages = argc > 7 && strcmp(argv[7], WEB_CHILD_MANAGE) == 0,
                                   .tls = argv[6][0] != '\0' ? argv[6] : NULL };
     signal(SIGPIPE, SIG_IGN);
     signal(SIGHUP, SIG_IGN); /* It asks the mount to open its log again. */
