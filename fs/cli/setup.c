@@ -70,7 +70,8 @@ int cli_invite(struct cli_args *a)
     int r;
 
     if (a->valid != NULL && vs_conf_seconds(a->valid, VALID_S_MAX, &valid_s) < 0)
-        return cli_fail("--valid %s: expected a duration such as 30m or 12h, at most 30d", a->valid);
+        return cli_fail("--valid %s: expected a duration such as 30m or 12h, at most 30d",
+                        a->valid);
     if (i == NULL || name_invitation(i, a->rest[0], why) < 0 || machine_local_load(&local, why) < 0)
         return cli_fail("%s", why);
     if (access(machine_config_path(ca, "tls/ca.key"), R_OK) < 0)

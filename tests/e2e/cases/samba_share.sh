@@ -24,6 +24,7 @@ chmod 755 "$CASE_DIR" "$WORK"
     echo "map to guest = bad user" # as in Debian's smb.conf
     for dir in private\ dir ncalrpc\ dir {lock,state,cache,pid}\ directory; do echo "$dir = $WORK/samba"; done
     sed "s|/mnt/videos|$MNT|; s|@media|root|; s|= media|= root|" "$ROOT/mount-examples/smb.conf"
+    printf '[everything]\npath = %s\nread only = no\nadmin users = root\n' "$MNT"
 } >"$WORK/smb.conf"
 testparm -s "$WORK/smb.conf" >"$WORK/parsed" 2>"$WORK/said" || fail "testparm: $(cat "$WORK/said")"
 refute grep -i 'unknown\|error' "$WORK/said"
@@ -40,15 +41,16 @@ listens() { (: </dev/tcp/127.0.0.1/445) }
 await "$PATIENCE_S" listens
 refute smb videos guest% ls
 film=$(make_video mkv small)
-vs_mount
+VSTACK_TRASH_DAYS=7 vs_mount
 cp "$film" "$MNT/film.mkv"
 smb videos guest% "get film.mkv got.mkv" || fail "a guest gets no film: $(cat "$WORK/said")"
 same "$film" "$WORK/got.mkv"
-# The session and its open file survive a restart of the worker.
+# The session and its open file survive a restart and a crash of the worker.
 {
     echo 'open film.mkv'
     await "$PATIENCE_S" is_open_in_smbd
     vs restart "$MNT" >&2
+    if printf '6.9\n%s\n' "$(uname -r)" | sort -C -V; then kill -KILL "$(vs_worker_pid)"; fi
     echo "get film.mkv $WORK/again.mkv"
 } | timeout "$PATIENCE_S" smbclient -s "$WORK/smb.conf" //127.0.0.1/videos -U guest% >"$WORK/said"
 same "$film" "$WORK/again.mkv"
@@ -57,4 +59,14 @@ exists "$MNT/film.mkv"
 refute smb inbox guest% ls
 smb inbox root%secret "put got.mkv new.mkv" || fail "a member cannot copy in: $(cat "$WORK/said")"
 await "$PATIENCE_S" test -e "$MNT/new.mkv"
+same "$film" "$MNT/new.mkv"
+
+# A client for which smbd acts as root deletes a video, and cannot remove it from the trash.
+smb everything root%secret "del new.mkv" || fail "the administrator cannot delete: $(cat "$WORK/said")"
+refute test -e "$MNT/new.mkv"
+echo '{"command":"trash-empty"}' >"$WORK/request"
+for attempt in 'put request .vstack/trash' 'put request .vstack/control' 'del .vstack/trash' 'deltree .vstack'; do
+    smb everything root%secret "$attempt" || :
+done
+vs trash restore "$MNT/new.mkv" >/dev/null
 same "$film" "$MNT/new.mkv"
