@@ -136,6 +136,13 @@ void http_client_submit(struct http_host *h, struct http_request *r)
     vs_list_add_tail(&asked, &r->link);
 }
 
+int http_host_move(struct http_host *h, const char *origin)
+{
+    (void)h;
+    (void)origin;
+    return 0;
+}
+
 void http_host_expire(struct http_host *h)
 {
     (void)h;
