@@ -9,6 +9,7 @@
 #include "meta/client/root_attr.h"
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define DATA_DEFAULT       "/var/lib/vstack"
 #define MOUNTPOINT_DEFAULT "/mnt/videos"
@@ -104,6 +105,7 @@ int setup_read_mount(struct setup *s)
 {
     const struct setup_request *q = s->request;
     char value[UNIT_VALUE_BYTES], data[CLUSTER_DATA_BYTES], own[MACHINE_PATH_BYTES];
+    struct stat st;
     int r;
 
     machine_config_path(s->mount_conf, "mount.conf");
@@ -125,10 +127,11 @@ int setup_read_mount(struct setup *s)
     if (r == 0 && q->key_file != NULL)
         r = absolute(s, q->key_file, true, s->key_file);
     if (r == 0 && q->key_file != NULL &&
-        (strcmp(q->key_file, "-") == 0 || strpbrk(s->key_file, " '") != NULL))
-        return setup_fail(s, -EINVAL,
-                          "--key-file must be a file that the mount can read at every boot, with "
-                          "no space or quote in its path");
+        (stat(s->key_file, &st) < 0 || !S_ISREG(st.st_mode) || strpbrk(s->key_file, " '") != NULL))
+        return setup_fail(
+            s, -EINVAL,
+            "--key-file must be an existing file that the mount can read at every boot, with "
+            "no space or quote in its path");
     s->encrypt = s->encrypt || q->encrypt;
     return r;
 }

@@ -21,6 +21,7 @@ sed -i "s|^OPTIONS=.*|OPTIONS=--disk $A/disk1 -o taken=replace --disk=$A/disk2|"
 dp_refused "unmount it first" convert --key-file "$WORK/key"
 vs_umount
 dp_refused "give --key-file" convert
+dp_refused "read at every boot" convert --key-file <(cat "$WORK/key")
 dp_refused "does not unlock the library" convert --key-file "$WORK/wrong"
 mv "$A/disk2" "$A/away"
 dp_refused "node n2 is not at" convert --key-file "$WORK/key"
