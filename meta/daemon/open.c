@@ -9,6 +9,7 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "common/os/free_space.h"
+#include "common/os/sd_notify.h"
 #include "meta/daemon/addresses.h"
 #include "meta/replica/join.h"
 #include "meta/replica/rejoin.h"
@@ -230,6 +231,14 @@ static int check_owner(const struct meta_client *meta, const struct meta_options
     return -ESTALE;
 }
 
+/* Copying a large library takes longer than systemd waits for a start. */
+static void extend_start_timeout(void *arg, const char *step)
+{
+    (void)arg;
+    if (strncmp(step, "copying", strlen("copying")) == 0)
+        (void)vs_sd_notify("EXTEND_TIMEOUT_USEC=86400000000"); /* one day */
+}
+
 /* Do what must be done before the directory is opened: replace a lost replica (meta_join), or copy
  * the state of an epoch that was opened without this replica (meta_rejoin). */
 static int join(struct meta_server *m, const struct meta_options *o,
@@ -244,6 +253,7 @@ static int join(struct meta_server *m, const struct meta_options *o,
                                        .peer_count = o->peer_count,
                                        .link = replica_http_link(m->peers.http),
                                        .clock = &vs_clock_system,
+                                       .step = extend_start_timeout,
                                        .is_stopping = &go_on };
     sigset_t ends, before;
     int r;

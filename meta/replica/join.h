@@ -52,7 +52,7 @@ struct meta_join_config {
     unsigned fence_ms, known_ms;
     /* for tests: number of registers that were copied after the fence */
     uint64_t *rest;
-    void (*step)(void *arg, const char *what); /* for tests: called at each step; may be NULL */
+    void (*step)(void *arg, const char *what); /* called at each step; may be NULL */
     void *arg;
 };
 
