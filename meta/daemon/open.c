@@ -235,7 +235,7 @@ static int check_owner(const struct meta_client *meta, const struct meta_options
 static void extend_start_timeout(void *arg, const char *step)
 {
     (void)arg;
-    if (strncmp(step, "copying", strlen("copying")) == 0)
+    if (strstr(step, "registers") != NULL) /* the first step of either kind of copy */
         (void)vs_sd_notify("EXTEND_TIMEOUT_USEC=86400000000"); /* one day */
 }
 
