@@ -312,7 +312,7 @@ static void the_control_folder_is_listed(void **state)
     for (unsigned plus = 0; plus < 2; plus++) {
         struct listed *l = list(k, dir, 4096, plus);
 
-        assert_int_equal(l->count, 7);
+        assert_int_equal(l->count, 9);
         assert_int_equal(times(l, "status"), 1);
         assert_int_equal(times(l, "control"), 1);
     }
