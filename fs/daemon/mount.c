@@ -328,6 +328,10 @@ static int mount_first_worker(struct mounting *m, int link)
 {
     int r;
 
+    /* This starts a thread, so it must follow the fork. */
+    if (alerts_new(&m->alerts, &m->options.alerts, m->why) < 0)
+        return mount_refuse(m);
+    m->fs.alerts = m->alerts;
     if (vsfs_start_locked(&m->fs, &m->data, m->why) < 0)
         return mount_refuse(m);
     trash_keeper_init_library(&m->fs);
@@ -363,10 +367,8 @@ static int mount_supervise(struct mounting *m, int argc, char **argv)
     worker_set_limits();
     mount_log_to_file(m);
     log_file_on_hangup();
-    if (alerts_new(&m->alerts, &m->options.alerts, m->why) < 0 ||
-        data_dir_lock(&m->data, &m->fs, m->why) < 0)
+    if (data_dir_lock(&m->data, &m->fs, m->why) < 0)
         return mount_refuse(m);
-    m->fs.alerts = m->alerts;
     r = supervisor_fork(&supervisor, &config);
     if (r < 0) {
         snprintf(m->why, sizeof(m->why), "cannot start a process: %s", vs_err_text(r));

@@ -40,6 +40,8 @@ equal "a test" "$(vs alert test --mount "$MNT")" $'alert command: delivered\nale
 received posts '.event == "test" and .path == "/hook?token=hunter2" and .types == ["application/json"]'
 equal "the mount point" "$(jq -rs '.[0].mountpoint' "$WORK/runs")" "$MNT"
 finds -xF "VSTACK_MOUNTPOINT=$MNT" "$WORK/env"
+vs restart "$MNT" >/dev/null
+equal "a test in the next worker" "$(vs alert test --mount "$MNT")" $'alert command: delivered\nalert url: delivered'
 touch "$WORK/fail"
 vs_refused "exited with status 7" alert test --mount "$MNT"
 vs_refused "HTTP status 503" alert test --mount "$MNT"
