@@ -82,12 +82,12 @@ static bool query_take(struct list_req *r)
     if (after != NULL && after[0] != '\0' && frag_key_from_text(after, &r->list.after) < 0) {
         node_reply_error(
             r->req.q, -EINVAL,
-            "after='%.64s' is not a fragment name; give the last line of the previous page.",
+            "'%.64s' is not a fragment name; set after to the last line of the previous page.",
             after);
         return false;
     }
     if (max != NULL && vs_conf_number(max, 1, NODE_LIST_MAX, &n) < 0) {
-        node_reply_error(r->req.q, -EINVAL, "max must be 1 to %u lines, not '%.32s'.",
+        node_reply_error(r->req.q, -EINVAL, "The limit max must be 1 to %u lines, not '%.32s'.",
                          NODE_LIST_MAX, max);
         return false;
     }
