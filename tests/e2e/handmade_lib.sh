@@ -79,14 +79,14 @@ hm_metas() {
 }
 
 hm_write_file() {
-    local name metas='' nodes='' tls=''
+    local name metas='' nodes='' tls_member=''
     for name in $1; do metas+=",{\"id\": \"$name\", \"url\": \"${URL[meta-$name]}\"}"; done
     for name in $2; do nodes+=",{\"id\": \"$name\", \"url\": \"${URL[$name]}\"}"; done
     if [ -n "$CA" ]; then
         [ -d "$CA/client-home" ] || vs cluster member "$CA" client/home >>"$LOG/certificates"
-        tls="\"tls\": \"$CA/client-home\","
+        tls_member="\"tls\": \"$CA/client-home\","
     fi
-    echo "{\"version\": 1, \"cluster\": \"$CLUSTER\", $tls \"metas\": [${metas#,}], \"nodes\": [${nodes#,}], \"mounts\": []}" >"$FILE"
+    echo "{\"version\": 1, \"cluster\": \"$CLUSTER\", $tls_member \"metas\": [${metas#,}], \"nodes\": [${nodes#,}], \"mounts\": []}" >"$FILE"
 }
 
 hm_mount() {

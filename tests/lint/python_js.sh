@@ -38,7 +38,7 @@ json.dump({"files": files, "compilerOptions": {"rootDirs": roots}}, sys.stdout)'
         --target es2022 --module es2022 --moduleResolution bundler --lib es2022,dom,dom.iterable)
     status=$?
     rm -f "$config"
-    [ $status -ne 0 ] || return 0
+    [ "$status" -ne 0 ] || return 0
     [[ $output == *"error TS"* ]] || { echo "tsc failed: $output"; return 1; }
     awk -F '(' 'NR == FNR { exempt[$0]; next } /^[^ ]/ && !($1 in exempt) { print; found = 1 } END { exit found }' \
         "$EXEMPT" - <<<"$output"
