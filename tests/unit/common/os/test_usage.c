@@ -50,7 +50,7 @@ static void help_has_every_part_of_the_table(void **state)
                                 "                          "
                                 "A text that is too long for the rest of one line of\n"
                                 "                          eighty columns. Default: 5.\n"
-                        "  --help                  Print this help.\n\n"
+                                "  --help                  Print this help.\n\n"
                                 "Examples:\n  prog run a\n  prog run b\n\n"
                                 "Exit status:\n  0  Success.\n"
                                 "  1  Failure; the reason is on standard error.\n\n"
