@@ -92,7 +92,7 @@ static const struct conf_option options[] = {
     { "--id N", conf_number, AT(id), "Number of the replica that will use it.", .min = 1, 255 },
     { "--set-aside", conf_switch, AT(set_aside),
       "First rename existing metadata to DIR.aside-TIME." },
-    { "--dry-run", conf_switch, AT(dry_run), "Report what can be recovered, and write nothing." },
+    { "--dry-run", conf_switch, AT(dry_run), "Report what would be done, and change nothing." },
     { "--since TIME", conf_text, AT(since),
       "An age such as 90s, 5m, 2h or 3d, or a date such as '2026-03-01 14:30' in local time.",
       .required = true },

@@ -35,7 +35,7 @@ static int choose_name(struct setup *s, const char *name)
         return -EINVAL;
     if (s->local.is_member && !s->local.is_client && strcmp(name, s->local.name) != 0)
         return setup_fail(s, -EEXIST, "this machine is already in a cluster, as %s", s->local.name);
-    snprintf(s->local.name, sizeof(s->local.name), "%s", name);
+    snprintf(s->local.name, sizeof(s->local.name), "%.*s", (int)sizeof(s->local.name) - 1, name);
     return 0;
 }
 
