@@ -71,7 +71,7 @@ int invitation_parse(struct invitation *ret, const char *text, size_t len,
     int r = -EINVAL;
 
     memset(ret, 0, sizeof(*ret));
-    snprintf(why, CLUSTER_WHY_BYTES, "not an invitation; see vstackfs help invite");
+    snprintf(why, CLUSTER_WHY_BYTES, "not an invitation; create one with vstackfs cluster invite");
     if (vs_json_parse(text, len, &j) == 0 && vs_json_get_u64(j, "version", &version) == 0) {
         if (version != VERSION)
             snprintf(why, CLUSTER_WHY_BYTES,
