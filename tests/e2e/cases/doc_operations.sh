@@ -49,12 +49,17 @@ typed docs/RECOVERY.md "## One or two disks are lost"
 typed docs/OPERATIONS.md "## Replace a failed disk"
 is_intact
 
-# A drill is kept short. Its exit code 3 reports a stall, which a slow machine can cause.
+# A drill is kept short. Its exit code 3 reports a stall, which a slow machine can cause. It is inconclusive if the
+# chosen nodes hold only parity fragments of this short video.
 make_bytes "$MNT/drill.mkv" $((2 * MIB))
 await_full_redundancy
 (
     # shellcheck disable=SC2317  # called by the page's commands
-    vstackfs() { reported command vstackfs "$@" --seconds 3 --streams 1; }
+    vstackfs() {
+        local output
+        output=$(reported command vstackfs "$@" --seconds 3 --streams 1 2>&1) || [[ $output == *inconclusive:* ]] ||
+            { echo "$output" && false; }
+    }
     export -f vstackfs reported
     typed docs/OPERATIONS.md "## Run a failure drill"
 )
