@@ -249,6 +249,24 @@ void commit_created(struct vsfs *fs, struct inode *i, const struct ns_attr *attr
         provisional_drop(fs->provisional, i);
 }
 
+/* A change of another inode can take the last name of this one, without holding its `names`, and
+ * marks it as unlinked only afterwards. A SWAP in between is refused. That stays an error for
+ * uploads, and with other mounts, which may have deleted the file. */
+static bool commit_finds_unlinked(struct commit *c)
+{
+    struct meta_req req = { .op = META_GETATTR, .ino = c->inode->ino };
+    const struct inode_state state = inode_state(c->inode);
+
+    if (c->fs->shared || state.displaced || state.inbox_writers > 0)
+        return false;
+    if (meta_call(c->fs->meta, &req) < 0 || req.attr.nlink > 0)
+        return false;
+    VS_LOCK_SCOPE(&c->inode->lock);
+    c->inode->unlinked = c->unlinked = true;
+    c->entry_sent = false;
+    return true;
+}
+
 static int commit_enter(struct commit *c)
 {
     struct ns_entry e = { .ino = c->inode->ino, .content = c->content };
@@ -279,6 +297,8 @@ static int commit_enter(struct commit *c)
         return r;
     c->entry_sent = true;
     r = vsfs_change(c->fs, &e, &c->answer);
+    if (r == -ESTALE && !created && commit_finds_unlinked(c))
+        return 0;
     c->applied = r == 0;
     if (r == 0 && created)
         commit_created(c->fs, i, &c->answer.attr);

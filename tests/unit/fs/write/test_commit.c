@@ -301,6 +301,23 @@ static void another_version_in_between_is_stale_and_changes_nothing(void **state
     rig_put(r, i);
 }
 
+static void a_file_that_has_just_lost_its_name_is_closed_without_an_error(void **state)
+{
+    struct rig *r = *state;
+    const struct ns_entry e = {
+        .kind = NS_E_UNLINK, .parent = NS_INO_ROOT, .name = NAME, .name_len = sizeof(NAME) - 1
+    };
+    struct inode *i;
+
+    rig_store(r, NS_INO_ROOT, NAME, r->bytes, 100);
+    i = rig_open_file(r, NS_INO_ROOT, NAME, false);
+    rig_write_all(r, i, 0, r->other, 100);
+    assert_int_equal(vsfs_change(&r->fs, &e, NULL), 0); /* The inode is not marked yet. */
+    assert_int_equal(wfile_flush(&r->fs, i, WFILE_FLUSH), 0);
+    rig_check(r, i, r->other, 100);
+    assert_int_equal(rig_release(r, i), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -317,6 +334,7 @@ int main(void)
         RIG_TEST(what_cannot_be_stored_is_said_once_with_its_name),
         RIG_TEST(a_full_staging_says_which_one_and_that_it_can_be_larger),
         RIG_TEST(another_version_in_between_is_stale_and_changes_nothing),
+        RIG_TEST(a_file_that_has_just_lost_its_name_is_closed_without_an_error),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
