@@ -61,6 +61,9 @@ phase "a disk replaced"
 dp_power_off gamma
 dp_machine epsilon
 dp_join epsilon --no-mount
+# A machine that still counts as up would only be drained.
+is_gamma_down() { dp_on alpha vstackfs machine list | finds '^gamma .* down'; }
+await "$PATIENCE_S" is_gamma_down
 dp_on alpha vstackfs machine replace gamma epsilon
 phase "a machine replaced"
 

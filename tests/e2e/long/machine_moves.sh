@@ -50,9 +50,9 @@ remount
 default_timeouts join epsilon 4
 dp_refused 'has not been emptied' dp_on alpha vstackfs machine remove gamma
 await "$PATIENCE_S" on beta machine drain gamma
-equal "nodes of a drained machine" "$(dp_on beta vstackfs machine list | grep -c draining)" 2
+await "$PATIENCE_S" dp_status_is alpha '[.nodes[] | select(.state == "draining")] | length' 2
 on beta machine use gamma
-equal "nodes still draining" "$(dp_on beta vstackfs machine list | grep -c draining || :)" 0
+await "$PATIENCE_S" dp_status_is alpha '[.nodes[] | select(.state == "draining")] | length' 0
 await "$PATIENCE_S" on beta machine replace gamma epsilon
 await "$PATIENCE_S" on beta machine remove gamma
 await "$PATIENCE_S" replicas_are alpha "ok 1=$LAN.21 2=$LAN.22 4=$LAN.4"
