@@ -29,7 +29,8 @@ def overview(b):
     b.open(REPLICA + "/")
     b.wait("return document.querySelectorAll('#names li').length === 2"
            " && document.querySelectorAll('#state tbody').length === 2"
-           " && document.querySelector('.advice').dataset.state === 'degraded'")
+           " && document.querySelector('.advice').dataset.state === 'degraded'"
+           " && document.querySelector('#state').innerText.includes('no response')")
     text = b.run("return document.querySelector('main').innerText")
     check("overview", text, all(word in text for word in ("no response", "n5", "<script>alert(1)")))
     check("a name became HTML", "", b.run("return !document.querySelector('main script, main img')"))
