@@ -20,19 +20,20 @@
 #define VS_COMMON_CLUSTER_JSON_H
 
 #include "common/base/id.h"
+#include "common/base/node_set.h"
 #include <stddef.h>
 #include <stdint.h>
 
 #define CLUSTER_JSON_VERSION   1
 #define CLUSTER_METAS_MAX      7
-#define CLUSTER_NODES_MAX      64
+#define CLUSTER_NODES_MAX      NODES_MAX
 #define CLUSTER_MOUNTS_MAX     16
 #define CLUSTER_ID_BYTES       64
 #define CLUSTER_URL_BYTES      256
 #define CLUSTER_DATA_BYTES     256
 #define CLUSTER_PATH_BYTES     4096
 #define CLUSTER_PID_MAX        4194304 /* PID_MAX_LIMIT of Linux */
-#define CLUSTER_JSON_BYTES_MAX (1u << 20)
+#define CLUSTER_JSON_BYTES_MAX (2u << 20)
 #define CLUSTER_WHY_BYTES      512
 
 struct cluster_member {

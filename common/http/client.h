@@ -35,12 +35,14 @@
 #define VS_COMMON_HTTP_CLIENT_H
 
 #include "common/base/buf.h"
+#include "common/base/node_set.h"
 #include "common/http/identity.h"
 #include "common/http/method.h"
 #include "common/os/exec.h"
 #include <stdbool.h>
 
-#define HTTP_CLIENT_HOSTS_MAX       256
+/* nodes, their former addresses, and replicas */
+#define HTTP_CLIENT_HOSTS_MAX       (2 * NODES_MAX + 64)
 #define HTTP_CLIENT_CONNECTIONS_MAX 1024 /* connections to one host */
 #define HTTP_CLIENT_QUEUE_MAX       8192 /* requests to one host, those in flight included */
 #define HTTP_CLIENT_TIMEOUT_MS_MAX  3600000u

@@ -3,11 +3,12 @@
 #ifndef VS_FS_COMMAND_OPTIONS_H
 #define VS_FS_COMMAND_OPTIONS_H
 
+#include "common/base/node_set.h"
 #include "fs/bench/options.h"
 #include "node/s3/place.h"
 
 #define CLI_ARGS_MAX  1024
-#define CLI_DISKS_MAX 64
+#define CLI_DISKS_MAX NODES_MAX
 #define CLI_NOT_GIVEN UINT64_MAX
 
 /* What was not given is 0 or NULL, unless its row has a default. */

@@ -31,7 +31,7 @@ static void greet_survives(struct vsfs *fs, FILE *out)
 {
     struct store_domains domains = store_domains(&fs->stores);
     struct vs_redundancy form = store_domains_form(&domains);
-    struct tolerance_map map;
+    static struct tolerance_map map; /* It is too large for the stack, and is used once. */
 
     tolerance_map_init(&map, &fs->stores);
     if (greet_is_bucket(fs))

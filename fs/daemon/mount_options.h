@@ -25,7 +25,7 @@ struct mount_options {
     struct s3_place_options bucket; /* for each --disk s3://BUCKET/PREFIX */
     const char *operands[2];        /* [SOURCE] MOUNTPOINT, as given */
     size_t texts_used;
-    char texts[(STORE_SET_MAX + 32) * MOUNT_POINT_PATH_BYTES];
+    char texts[96 * MOUNT_POINT_PATH_BYTES];
 };
 
 /* The options and the help. */

@@ -24,8 +24,8 @@ struct store_watch {
      * so many */
     uint64_t left[STORE_SET_MAX];
     unsigned stuck[STORE_SET_MAX];
-    /* bits of the stores whose audit was started and has not succeeded yet */
-    uint64_t audits_started;
+    /* the stores whose audit was started and has not succeeded yet */
+    struct node_set audits_started;
     bool is_data_hidden; /* at the last check */
 };
 
@@ -51,13 +51,13 @@ static void watch_log(const struct store_set *set, unsigned i, const struct stor
  * stores meanwhile. Remove them now. If that fails, the next try is when the store is up again. */
 static void watch_audit(struct store_watch *w, unsigned i, bool is_back)
 {
-    uint64_t bit = UINT64_C(1) << i;
+    const struct node_set unaudited = collect_unaudited(w->fs->collect);
     bool was_long_away = is_back && w->away[i] >= AWAY_LONG_S / STORE_WATCH_S;
 
-    if (!was_long_away && ((collect_unaudited(w->fs->collect) & bit) == 0 ||
-                           ((w->audits_started & bit) != 0 && !is_back)))
+    if (!was_long_away &&
+        (!node_set_has(&unaudited, i) || (node_set_has(&w->audits_started, i) && !is_back)))
         return;
-    w->audits_started |= bit;
+    node_set_add(&w->audits_started, i);
     collect_audit(w->fs->collect, i);
 }
 
@@ -76,13 +76,16 @@ static void watch_emptying(struct store_watch *w, unsigned i, const struct store
 
 static void watch_check(struct store_watch *w, bool say)
 {
-    uint64_t unaudited = w->fs->collect != NULL ? collect_unaudited(w->fs->collect) : 0;
+    const struct node_set unaudited =
+        w->fs->collect != NULL ? collect_unaudited(w->fs->collect) : (struct node_set){ 0 };
 
-    /* The start of the mount has begun the audits that were due before. */
-    w->audits_started = say ? w->audits_started & unaudited : unaudited;
+    if (!say) /* The start of the mount has begun the audits that were due before. */
+        w->audits_started = unaudited;
     for (unsigned i = 0; i < w->fs->stores.count; i++) {
         struct store_health h;
 
+        if (!node_set_has(&unaudited, i))
+            node_set_remove(&w->audits_started, i);
         store_set_health(&w->fs->stores, i, &h);
         if (say && h.state != w->state[i])
             watch_log(&w->fs->stores, i, &h);

@@ -12,10 +12,11 @@
 #ifndef VS_FS_MACHINE_LIST_H
 #define VS_FS_MACHINE_LIST_H
 
+#include "common/base/node_set.h"
 #include "common/cluster/json.h"
 #include <stdbool.h>
 
-#define MACHINES_MAX            64
+#define MACHINES_MAX            NODES_MAX
 #define MACHINE_NAME_BYTES      41
 #define MACHINE_ADDRESS_BYTES   200
 #define MACHINE_ERROR_BYTES     400

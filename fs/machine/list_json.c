@@ -217,7 +217,9 @@ int machine_list_print(const struct machine_list *l, char **ret, char why[MACHIN
         return vs_explain(-ENOMEM, why, MACHINE_WHY_BYTES, "out of memory");
     if (strlen(text) > MACHINE_LIST_BYTES_MAX) {
         free(text);
-        return invalid("its size", why);
+        return vs_explain(-EINVAL, why, MACHINE_WHY_BYTES,
+                          "the list of machines is full: its names and paths are limited to %d KiB",
+                          MACHINE_LIST_BYTES_MAX / 1024);
     }
     *ret = text;
     return 0;

@@ -17,7 +17,7 @@ struct census_taking {
     struct census *census;
     struct vs_buf *lost; /* may be NULL */
     struct chunk_walk *walk;
-    struct tolerance_map map;
+    struct tolerance_map *map;
 };
 
 static void census_add(void *arg, const struct vs_id *id, const struct place_value *v,
@@ -30,7 +30,7 @@ static void census_add(void *arg, const struct vs_id *id, const struct place_val
         form_sums_add(&c->forms, v);
     if (left == CHUNK_LOST && t->lost != NULL) /* After an error one id is missing. */
         (void)vs_buf_append(t->lost, id, sizeof(*id), CENSUS_LOST_MAX * sizeof(*id));
-    tolerance_map_add(&t->map, v,
+    tolerance_map_add(t->map, v,
                       left <= CHUNK_WEAK ? UINT64_MAX : frag_lists_present(&t->walk->lists, id, v));
     c->chunks++;
     c->lost += left == CHUNK_LOST;
@@ -42,18 +42,21 @@ static void census_add(void *arg, const struct vs_id *id, const struct place_val
 int census_take(struct vsfs *fs, struct census *ret, struct vs_buf *ret_lost)
 {
     struct chunk_walk w = { .meta = fs->meta, .found = census_add, .from_memory = true };
-    struct census_taking t = { .census = ret, .lost = ret_lost, .walk = &w };
+    VS_AUTO_FREE struct tolerance_map *map = malloc(sizeof(*map));
+    struct census_taking t = { .census = ret, .lost = ret_lost, .walk = &w, .map = map };
     int r;
 
-    w.arg = &t;
-    tolerance_map_init(&t.map, &fs->stores);
-    r = chunk_walk_open(&w, &fs->stores);
     *ret = (struct census){ 0 };
+    if (map == NULL)
+        return -ENOMEM;
+    w.arg = &t;
+    tolerance_map_init(map, &fs->stores);
+    r = chunk_walk_open(&w, &fs->stores);
     if (r < 0)
         return r;
     while ((r = chunk_walk_page(&w)) > 0 && !fs->counts.is_ending)
         ;
-    ret->tolerates = t.map.worst;
+    ret->tolerates = map->worst;
     chunk_walk_close(&w);
     return r > 0 ? -ECANCELED : r;
 }

@@ -196,6 +196,7 @@ static void copy_stores(struct drill *d)
 {
     struct store_set *from = &d->fs->stores;
     unsigned count = from->count;
+    char path[STORE_SET_PATH_BYTES];
 
     for (unsigned i = 0; i < count; i++) {
         struct store_set_entry *a = &from->entries[i], *b = &d->stores.entries[i];
@@ -204,7 +205,7 @@ static void copy_stores(struct drill *d)
         b->node = a->node;
         atomic_store(&b->takes, atomic_load(&a->takes));
         memcpy(b->name, a->name, sizeof(b->name));
-        store_set_path(from, i, b->path);
+        store_set_put_path(&d->stores, i, store_set_path(from, i, path));
         atomic_store(&b->store, is_there ? atomic_load(&a->store) : NULL);
     }
     d->stores.count = count;
@@ -212,7 +213,7 @@ static void copy_stores(struct drill *d)
 
 static void add_faults(struct drill *d)
 {
-    char path[STORE_SET_PATH_BYTES];
+    char path[STORE_SET_PATH_BYTES], text[STORE_SET_PATH_BYTES];
 
     for (unsigned i = 0; i < d->stores.count; i++) {
         struct chunk_store *real = atomic_load(&d->fs->stores.entries[i].store);
@@ -221,8 +222,9 @@ static void add_faults(struct drill *d)
             continue;
         drill_store_init(&d->faulty[i], real, d->fs->exec, d->fault[i] - 1, d->until_ns);
         atomic_store(&d->stores.entries[i].store, &d->faulty[i].store);
-        snprintf(d->stores.entries[i].path, STORE_SET_PATH_BYTES, "%.4000s (%s in a drill)",
+        snprintf(text, sizeof(text), "%.4000s (%s in a drill)",
                  store_set_path(&d->fs->stores, i, path), drill_fault_names[d->fault[i] - 1]);
+        store_set_put_path(&d->stores, i, text);
         vs_info("drill: reads on this mount treat node %s as %s -> the node itself is not changed",
                 d->stores.entries[i].name, drill_fault_names[d->fault[i] - 1]);
     }
@@ -242,17 +244,21 @@ int drill_begin(struct vsfs *fs, const struct vs_json *cmd, struct drill **ret,
         return r;
     copy_stores(d);
     r = check_lost(d, why);
-    if (r < 0)
+    if (r < 0) {
+        store_set_free_paths(&d->stores);
         return r;
+    }
     d->rebuilt_before = rebuilt_bytes(fs);
     if (!d->is_real) {
         add_faults(d);
         r = chunk_reader_drill(fs->reader, &d->stores);
     }
     chunk_reader_forget(fs->reader);
-    if (r < 0)
+    if (r < 0) {
+        store_set_free_paths(&d->stores);
         return vs_explain(r, why, DATA_DIR_WHY_BYTES,
                           "a drill is already running on this mount; wait until it finishes");
+    }
     *ret = vs_take(&d);
     return 0;
 }
@@ -284,5 +290,6 @@ void drill_end(struct drill *d, struct vs_json *answer)
         vs_json_set_u64(answer, "reads_failed", failed);
     }
     vs_json_set_u64(answer, "rebuilt_bytes", rebuilt_bytes(d->fs) - d->rebuilt_before);
+    store_set_free_paths(&d->stores);
     free(d);
 }

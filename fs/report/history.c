@@ -12,7 +12,8 @@ struct sample {
     uint64_t read_bytes, written_bytes, stalls;
     bool has_repair;
     uint64_t to_repair, repaired;
-    uint32_t latency_us[STORE_SET_MAX]; /* by entry of the store set; 0: unknown */
+    unsigned nodes;
+    uint32_t *latency_us; /* owned; for so many entries of the store set; 0: unknown */
 };
 
 static struct {
@@ -46,8 +47,12 @@ static void sample_take(struct vsfs *fs, struct sample *s)
     *s = (struct sample){ .at_ms = vs_real_ns(fs->clock) / VS_NS_PER_MS,
                           .read_bytes = reader.bytes_delivered,
                           .written_bytes = atomic_load(&fs->written_bytes),
-                          .stalls = ahead.stalls };
-    for (unsigned i = 0; i < fs->stores.count; i++) {
+                          .stalls = ahead.stalls,
+                          .nodes = fs->stores.count };
+    s->latency_us = calloc(s->nodes + 1, sizeof(*s->latency_us));
+    if (s->latency_us == NULL)
+        s->nodes = 0;
+    for (unsigned i = 0; i < s->nodes; i++) {
         struct store_health h;
         struct node_view v;
 
@@ -68,6 +73,7 @@ void history_record(struct vsfs *fs)
 
     sample_take(fs, &s);
     VS_LOCK_SCOPE(&history.lock);
+    free(history.ring[history.count % HISTORY_SAMPLES].latency_us);
     history.ring[history.count++ % HISTORY_SAMPLES] = s;
 }
 
@@ -108,7 +114,7 @@ static struct vs_json *sample_json(struct vsfs *fs, const struct sample *s)
         vs_json_set_u64(j, "chunks_to_repair", s->to_repair);
         vs_json_set_u64(j, "chunks_repaired", s->repaired);
     }
-    for (unsigned i = 0; i < fs->stores.count; i++)
+    for (unsigned i = 0; i < s->nodes; i++)
         if (s->latency_us[i] > 0)
             vs_json_set_u64(latency, fs->stores.entries[i].name, s->latency_us[i]);
     vs_json_set(j, "latency_us", latency);
@@ -126,6 +132,7 @@ struct vs_json *history_json(struct vsfs *fs)
          n < history.count; n++)
         vs_json_add(samples, sample_json(fs, &history.ring[n % HISTORY_SAMPLES]));
     vs_json_add(samples, sample_json(fs, &now));
+    free(now.latency_us);
     vs_json_set(j, "samples", samples);
     return j;
 }

@@ -1,5 +1,6 @@
 /* space: adds up the room of the stores. */
 #include "fs/report/space.h"
+#include "common/base/cleanup.h"
 #include "fs/report/statfs.h"
 
 struct room {
@@ -31,10 +32,12 @@ static struct vs_json *space_stores(struct vsfs *fs, struct room *all)
     static const char *const states[] = {
         [STORE_UP] = "up", [STORE_READONLY] = "readonly", [STORE_DOWN] = "down"
     };
-    struct store_health health[STORE_SET_MAX];
-    struct vs_json *list = vs_json_array();
     unsigned count = fs->stores.count;
+    VS_AUTO_FREE struct store_health *health = calloc(count + 1, sizeof(*health));
+    struct vs_json *list = health != NULL ? vs_json_array() : NULL;
 
+    if (list == NULL)
+        return NULL;
     for (unsigned i = 0; i < count; i++) {
         struct store_health *h = &health[i];
         struct vs_json *store;

@@ -17,15 +17,19 @@
 #define STATFS_BLOCK           4096u
 #define STATFS_STORE_BYTES_MAX (UINT64_C(1) << 50) /* more than any device has */
 
-/* The flow network: domains and devices, each with its index, and the flow between them. */
+/* The flow network: domains, devices and machines, each with its index, and an edge from a domain
+ * to a device for each store. */
 struct statfs_flow {
-    unsigned domains, devices;
+    unsigned domains, devices, machines, edges;
     uint64_t domain[STORE_SET_MAX], device[STORE_SET_MAX], free[STORE_SET_MAX];
-    bool on[STORE_SET_MAX][STORE_SET_MAX]; /* whether the domain has a store on the device */
-    uint64_t flow[STORE_SET_MAX][STORE_SET_MAX];
-    /* sums of `flow` for each domain and each device */
-    uint64_t from[STORE_SET_MAX], to[STORE_SET_MAX];
-    uint64_t machine[STORE_SET_MAX]; /* of each domain; 0 if it has no limit */
+    uint64_t machine[STORE_SET_MAX];    /* 0 has no limit */
+    unsigned machine_of[STORE_SET_MAX]; /* of each domain */
+    struct statfs_edge {
+        unsigned domain, device;
+        uint64_t flow;
+    } edge[STORE_SET_MAX];
+    /* sums of `flow` for each domain, each device and each machine */
+    uint64_t from[STORE_SET_MAX], to[STORE_SET_MAX], sent[STORE_SET_MAX];
     unsigned m;
 };
 
@@ -43,13 +47,15 @@ static unsigned statfs_index(uint64_t *list, unsigned *count, uint64_t what)
 static void statfs_flow_init(struct statfs_flow *f, const struct statfs_store *stores,
                              unsigned count)
 {
-    memset(f, 0, sizeof(*f));
+    f->domains = f->devices = f->machines = 0;
+    f->edges = count;
+    memset(f->free, 0, count * sizeof(f->free[0]));
     for (unsigned i = 0; i < count; i++) {
         unsigned domain = statfs_index(f->domain, &f->domains, stores[i].domain);
         unsigned device = statfs_index(f->device, &f->devices, stores[i].device);
 
-        f->on[domain][device] = true;
-        f->machine[domain] = stores[i].machine;
+        f->edge[i] = (struct statfs_edge){ domain, device, 0 };
+        f->machine_of[domain] = statfs_index(f->machine, &f->machines, stores[i].machine);
         if (stores[i].free_bytes > f->free[device])
             /* Each store adds its own preallocated space. */
             f->free[device] = stores[i].free_bytes;
@@ -59,67 +65,80 @@ static void statfs_flow_init(struct statfs_flow *f, const struct statfs_store *s
 /* Return how much more domain i may send, by its own limit `s` and that of its machine. */
 static uint64_t statfs_flow_left(const struct statfs_flow *f, uint64_t s, unsigned i)
 {
-    uint64_t left = f->m * s;
+    uint64_t left = f->m * s - f->sent[f->machine_of[i]];
 
-    if (f->machine[i] == 0)
-        return s - f->from[i];
-    for (unsigned other = 0; other < f->domains; other++)
-        left -= f->machine[other] == f->machine[i] ? f->from[other] : 0;
-    return left < s - f->from[i] ? left : s - f->from[i];
+    return f->machine[f->machine_of[i]] != 0 && left < s - f->from[i] ? left : s - f->from[i];
 }
 
 /* Find the shortest augmenting path, from a domain that sends less than `s` to a device with room
- * (Edmonds and Karp, 1972). Returns the device, or -1. via_* has the previous step on that path. */
+ * (Edmonds and Karp, 1972). Returns the device, or -1. via_* has the edge by which the path reaches
+ * a domain or device; it is -1 for the domain where it starts. */
 static int statfs_flow_way(const struct statfs_flow *f, uint64_t s, int *via_domain,
                            int *via_device)
 {
-    unsigned queue[STORE_SET_MAX], head = 0, tail = 0;
+    bool has_grown = true;
 
     for (unsigned d = 0; d < f->devices; d++)
         via_device[d] = -1;
-    for (unsigned i = 0; i < f->domains; i++) {
+    for (unsigned i = 0; i < f->domains; i++)
         via_domain[i] = statfs_flow_left(f, s, i) > 0 ? -1 : -2;
-        if (via_domain[i] == -1)
-            queue[tail++] = i;
-    }
-    while (head < tail) {
-        unsigned i = queue[head++];
+    while (has_grown) {
+        for (unsigned n = 0; n < f->edges; n++) {
+            const struct statfs_edge *e = &f->edge[n];
 
-        for (unsigned d = 0; d < f->devices; d++) {
-            if (!f->on[i][d] || via_device[d] >= 0)
+            if (via_domain[e->domain] == -2 || via_device[e->device] >= 0)
                 continue;
-            via_device[d] = (int)i;
-            if (f->to[d] < f->free[d])
-                return (int)d;
-            for (unsigned other = 0; other < f->domains; other++)
-                if (via_domain[other] == -2 && f->flow[other][d] > 0) {
-                    via_domain[other] = (int)d;
-                    queue[tail++] = other;
-                }
+            via_device[e->device] = (int)n;
+            if (f->to[e->device] < f->free[e->device])
+                return (int)e->device;
+        }
+        has_grown = false;
+        for (unsigned n = 0; n < f->edges; n++) {
+            const struct statfs_edge *e = &f->edge[n];
+
+            if (via_domain[e->domain] != -2 || via_device[e->device] < 0 || e->flow == 0)
+                continue;
+            via_domain[e->domain] = (int)n;
+            has_grown = true;
         }
     }
     return -1;
+}
+
+/* Count up to `most` bytes from domain i to device d, as far as their limits allow. Returns them.
+ */
+static uint64_t statfs_flow_count(struct statfs_flow *f, uint64_t s, unsigned i, unsigned d,
+                                  uint64_t most)
+{
+    if (f->free[d] - f->to[d] < most)
+        most = f->free[d] - f->to[d];
+    if (statfs_flow_left(f, s, i) < most)
+        most = statfs_flow_left(f, s, i);
+    f->from[i] += most;
+    f->sent[f->machine_of[i]] += most;
+    f->to[d] += most;
+    return most;
 }
 
 /* Increase the flow along this path as far as possible. */
 static void statfs_flow_send(struct statfs_flow *f, uint64_t s, int last, const int *via_domain,
                              const int *via_device)
 {
-    uint64_t most = f->free[last] - f->to[last];
-    int d = last, i = via_device[d];
+    struct statfs_edge *e, *back;
+    uint64_t most = UINT64_MAX;
 
-    for (; via_domain[i] >= 0; d = via_domain[i], i = via_device[d])
-        if (f->flow[i][via_domain[i]] < most)
-            most = f->flow[i][via_domain[i]];
-    if (statfs_flow_left(f, s, (unsigned)i) < most)
-        most = statfs_flow_left(f, s, (unsigned)i);
-    f->from[i] += most;
-    f->to[last] += most;
-    for (d = last, i = via_device[d];; d = via_domain[i], i = via_device[d]) {
-        f->flow[i][d] += most;
-        if (via_domain[i] < 0)
+    for (e = &f->edge[via_device[last]]; via_domain[e->domain] >= 0;
+         e = &f->edge[via_device[back->device]]) {
+        back = &f->edge[via_domain[e->domain]];
+        most = back->flow < most ? back->flow : most;
+    }
+    most = statfs_flow_count(f, s, e->domain, (unsigned)last, most);
+    for (e = &f->edge[via_device[last]];; e = &f->edge[via_device[back->device]]) {
+        e->flow += most;
+        if (via_domain[e->domain] < 0)
             return;
-        f->flow[i][via_domain[i]] -= most;
+        back = &f->edge[via_domain[e->domain]];
+        back->flow -= most;
     }
 }
 
@@ -128,9 +147,12 @@ static bool statfs_fits(struct statfs_flow *f, unsigned n, uint64_t s)
     int via_domain[STORE_SET_MAX], via_device[STORE_SET_MAX], last;
     uint64_t sum = 0;
 
-    memset(f->flow, 0, sizeof(f->flow));
-    memset(f->from, 0, sizeof(f->from));
-    memset(f->to, 0, sizeof(f->to));
+    memset(f->from, 0, f->domains * sizeof(f->from[0]));
+    memset(f->to, 0, f->devices * sizeof(f->to[0]));
+    memset(f->sent, 0, f->machines * sizeof(f->sent[0]));
+    /* Paths of one edge need no search, and usually no others exist. */
+    for (struct statfs_edge *e = f->edge; e < f->edge + f->edges; e++)
+        e->flow = statfs_flow_count(f, s, e->domain, e->device, UINT64_MAX);
     while ((last = statfs_flow_way(f, s, via_domain, via_device)) >= 0)
         statfs_flow_send(f, s, last, via_domain, via_device);
     for (unsigned i = 0; i < f->domains; i++)

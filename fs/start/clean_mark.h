@@ -16,7 +16,7 @@
 
 #define CLEAN_MARK_NAME       "clean"
 #define CLEAN_MARK_DAYS       7
-#define CLEAN_MARK_TEXT_BYTES 4096
+#define CLEAN_MARK_TEXT_BYTES (64 + 16 * STORE_SET_MAX)
 
 struct clean_mark {
     int64_t audited_s; /* begin of the last check of all stores, in seconds since 1970 */

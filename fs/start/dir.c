@@ -211,6 +211,7 @@ static void data_note_moved(struct vsfs *fs, struct ns_node *node, const char *p
 /* Open the store of one node and fill in its entry. False: it is down. */
 static bool data_open_store(struct vsfs *fs, struct ns_node *node, struct store_set_entry *e)
 {
+    char path[STORE_SET_PATH_BYTES] = "";
     struct chunk_store *store = NULL;
     int r;
 
@@ -221,15 +222,16 @@ static bool data_open_store(struct vsfs *fs, struct ns_node *node, struct store_
     snprintf(e->name, sizeof(e->name), "%.63s", node->name);
     if (fs->nodes != NULL) {
         data_cluster_locate(fs, node);
-        r = data_cluster_store(fs, node, e->path, &store, e->why);
+        r = data_cluster_store(fs, node, path, &store, e->why);
     } else {
-        data_store_locate(fs, node, e->path);
-        r = data_disk_open(fs, node, e->path, &store, e->why);
+        data_store_locate(fs, node, path);
+        r = data_disk_open(fs, node, path, &store, e->why);
     }
     if (r < 0)
         vs_error("node %s", e->why);
     else if (fs->nodes == NULL && !fs->is_viewer)
-        data_note_moved(fs, node, e->path);
+        data_note_moved(fs, node, path);
+    store_set_put_path(&fs->stores, (unsigned)(e - fs->stores.entries), path);
     atomic_store(&e->store, store);
     return r == 0;
 }

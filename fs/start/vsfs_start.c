@@ -92,12 +92,12 @@ static int vsfs_start_paths(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     return r;
 }
 
-static void audit_leftover(void *arg, uint64_t entries)
+static void audit_leftover(void *arg, const struct node_set *entries)
 {
     const struct vsfs *fs = arg;
 
     for (unsigned i = 0; i < fs->stores.count; i++)
-        if ((entries >> i & 1) != 0)
+        if (node_set_has(entries, i))
             collect_audit(fs->collect, i);
 }
 
@@ -212,14 +212,14 @@ static int vsfs_start_collect(struct vsfs *fs, const struct clean_mark *mark)
  * removal fails until the end (fs->missed). */
 static void vsfs_mark(struct vsfs *fs, struct clean_mark *ret)
 {
-    uint64_t unaudited = collect_unaudited(fs->collect);
+    const struct node_set unaudited = collect_unaudited(fs->collect);
 
     *ret = (struct clean_mark){ .audited_s = fs->audited_s };
     for (unsigned i = 0; i < fs->stores.count; i++) {
         struct store_health h;
 
         store_set_health(&fs->stores, i, &h);
-        if (h.state == STORE_UP && (unaudited & UINT64_C(1) << i) == 0)
+        if (h.state == STORE_UP && !node_set_has(&unaudited, i))
             ret->nodes[ret->count++] = fs->stores.entries[i].node;
     }
 }

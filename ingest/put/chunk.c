@@ -85,7 +85,7 @@ static bool chunk_awaits_space(struct up_chunk *c, bool is_refused)
     if (env->awaits_space == NULL || c->space_waits == SPACE_WAITS_MAX)
         return false;
     pthread_mutex_lock(&env->lock);
-    is_refused = is_refused || c->full != 0;
+    is_refused = is_refused || !node_set_is_empty(&c->full);
     for (unsigned i = 0; i < env->stores->count; i++)
         is_refused |= env->store[i].full_ns != 0 && env->store[i].full_ns > full_after_ns;
     pthread_mutex_unlock(&env->lock);
@@ -93,7 +93,8 @@ static bool chunk_awaits_space(struct up_chunk *c, bool is_refused)
         return true;
     VS_LOCK_SCOPE(&env->lock);
     c->space_waits += has_waited;
-    c->full = has_waited ? 0 : c->full;
+    if (has_waited)
+        node_set_clear(&c->full);
     for (unsigned i = 0; has_waited && i < env->stores->count; i++)
         env->store[i].full_ns = 0;
     return false;

@@ -51,7 +51,7 @@ struct up_chunk {
     uint32_t generation;
     /* Bit i stands for entry i of the store set: it failed this chunk, or refused it because it is
      * full. */
-    uint64_t left_out, full;
+    struct node_set left_out, full;
     struct up_attempt *attempt;
     struct vs_list old; /* attempts of lower generations, which were given up */
     struct vs_job job;

@@ -43,34 +43,34 @@ static uint64_t domain_of(const struct up_candidate *stores, unsigned i)
     return stores[i].domain != 0 ? stores[i].domain : i + 1;
 }
 
-/* Make a map of the stores whose bit is set in `usable`, weighted by their free space. */
+/* Make a map of the stores, weighted by their free space. Only those in `usable` take data. */
 static void map_of(struct placement_map *map, const struct up_candidate *stores, unsigned count,
-                   uint64_t usable)
+                   const struct node_set *usable)
 {
     placement_clear(map);
     for (unsigned i = 0; i < count; i++)
         VS_ASSERT(stores[i].is_leaving ||
                   placement_add_on(map, stores[i].machine, i + 1, domain_of(stores, i),
                                    stores[i].place, stores[i].free_bytes + 1,
-                                   (usable >> i & 1) != 0) == 0);
+                                   node_set_has(usable, i)) == 0);
 }
 
 /* Order the chosen stores by their entries, but begin with a different one each turn, so that reads
  * are spread evenly. */
 static void order_by_turn(const struct placement *p, uint64_t turn, struct up_placement *ret)
 {
-    uint64_t chosen = 0;
-    unsigned n = 0, sorted[VS_EC_N_MAX];
+    unsigned n = p->count, sorted[VS_EC_N_MAX];
 
-    for (unsigned i = 0; i < p->count; i++)
-        chosen |= UINT64_C(1) << (p->node[i] - 1);
-    for (unsigned i = 0; i < UP_STORES_MAX; i++)
-        if ((chosen >> i & 1) != 0)
-            sorted[n++] = i;
-    VS_ASSERT(n == p->count);
+    for (unsigned i = 0; i < n; i++) {
+        unsigned at = i;
+
+        for (; at > 0 && sorted[at - 1] > p->node[i] - 1; at--)
+            sorted[at] = sorted[at - 1];
+        sorted[at] = p->node[i] - 1;
+    }
     ret->count = n;
     for (unsigned i = 0; i < n; i++)
-        ret->entry[i] = (uint8_t)sorted[(turn + i) % n];
+        ret->entry[i] = (uint16_t)sorted[(turn + i) % n];
 }
 
 /* Only the usual form gets narrower for the sake of machines. Another one was chosen by the owner.
@@ -86,7 +86,7 @@ static int place_on(const struct up_candidate *stores, unsigned count, uint64_t 
                     uint32_t chunk_bytes, struct look look, struct up_placement *ret)
 {
     const struct vs_id id = vs_id_make(0, 0, turn, VS_ID_CHUNK);
-    uint64_t reachable = 0, usable = 0;
+    struct node_set reachable = { 0 }, usable = { 0 };
     struct vs_redundancy whole, red;
     struct placement_map map;
     unsigned domains;
@@ -96,10 +96,11 @@ static int place_on(const struct up_candidate *stores, unsigned count, uint64_t 
     for (unsigned i = 0; i < count; i++) {
         if (!is_reachable(&stores[i], &look))
             continue;
-        reachable |= UINT64_C(1) << i;
-        usable |= stores[i].full ? 0 : UINT64_C(1) << i;
+        node_set_add(&reachable, i);
+        if (!stores[i].full)
+            node_set_add(&usable, i);
     }
-    map_of(&map, stores, count, reachable);
+    map_of(&map, stores, count, &reachable);
     domains = map.domains_usable;
     whole = form_on(&map, &look);
     must_spread =
@@ -107,18 +108,22 @@ static int place_on(const struct up_candidate *stores, unsigned count, uint64_t 
     /* Fewer domains mean longer fragments, which fit on fewer stores: repeat until nothing
      * changes. */
     for (;;) {
-        uint64_t kept = 0, needed;
+        bool has_changed = false;
+        uint64_t needed;
 
-        map_of(&map, stores, count, usable);
+        map_of(&map, stores, count, &usable);
         red = form_on(&map, &look);
         if (red.kind == VS_RED_NONE)
             break;
         needed = vs_ec_fragment_bytes(chunk_bytes, red.k) + UP_RECORD_EXTRA_BYTES;
-        for (unsigned i = 0; i < count; i++)
-            kept |= (usable >> i & 1) != 0 && stores[i].free_bytes >= needed ? UINT64_C(1) << i : 0;
-        if (kept == usable)
+        for (unsigned i = 0; i < count; i++) {
+            if (!node_set_has(&usable, i) || stores[i].free_bytes >= needed)
+                continue;
+            node_set_remove(&usable, i);
+            has_changed = true;
+        }
+        if (!has_changed)
             break;
-        usable = kept;
     }
     /* Full stores may weaken the form by one step, but must not turn coding into copies, which take
      * more space. */
@@ -169,7 +174,7 @@ static struct vs_redundancy best_form(const struct up_candidate *stores, unsigne
 {
     struct placement_map map;
 
-    map_of(&map, stores, count, 0);
+    map_of(&map, stores, count, &(struct node_set){ 0 });
     if (map.unknown == 0 && map.domains_known > PLACEMENT_NARROW_WIDTH &&
         placement_is_narrow(&map, map.slots_known))
         return placement_form(&usual_form, PLACEMENT_NARROW_WIDTH, map.domains_known);
@@ -209,9 +214,11 @@ int up_choose_stores(const struct up_candidate *stores, unsigned count, uint64_t
     return r;
 }
 
-unsigned up_choose_copies(const struct up_candidate *stores, unsigned count, uint64_t usable,
-                          unsigned turn, unsigned want, uint8_t ret[])
+unsigned up_choose_copies(const struct up_candidate *stores, unsigned count,
+                          const struct node_set *usable, unsigned turn, unsigned want,
+                          uint16_t ret[])
 {
+    struct node_set left = *usable;
     unsigned chosen = 0;
     struct placement_map map;
 
@@ -219,14 +226,14 @@ unsigned up_choose_copies(const struct up_candidate *stores, unsigned count, uin
     /* The first round takes one store of each machine, and the second one any. */
     for (unsigned n = map.machines > 1 ? 0 : count; n < 2 * count && chosen < want; n++) {
         unsigned i = (turn + n) % count;
-        bool takes = (usable >> i & 1) != 0;
+        bool takes = node_set_has(&left, i);
 
         for (unsigned c = 0; n < count && c < chosen; c++)
             takes = takes && stores[ret[c]].machine != stores[i].machine;
         if (!takes)
             continue;
-        ret[chosen++] = (uint8_t)i;
-        usable &= ~(UINT64_C(1) << i);
+        ret[chosen++] = (uint16_t)i;
+        node_set_remove(&left, i);
     }
     return chosen;
 }

@@ -11,9 +11,10 @@
 #define VS_INGEST_PUT_DECIDE_H
 
 #include "common/base/form.h"
+#include "common/base/node_set.h"
 #include <stdint.h>
 
-#define UP_STORES_MAX 64
+#define UP_STORES_MAX NODES_MAX
 
 /* A store is silent if it owes an answer and has answered nobody for this time ... */
 #define UP_SILENT_MS 2000
@@ -58,9 +59,9 @@ struct up_candidate {
 
 struct up_placement {
     struct vs_redundancy red;
-    bool is_weak;               /* neither the requested nor the usual form was possible */
-    unsigned count;             /* k+m */
-    uint8_t entry[VS_EC_N_MAX]; /* index of the store of each fragment */
+    bool is_weak;                /* neither the requested nor the usual form was possible */
+    unsigned count;              /* k+m */
+    uint16_t entry[VS_EC_N_MAX]; /* index of the store of each fragment */
 };
 
 /* Choose form and stores, with at most one fragment in each failure domain and, if the machines
@@ -81,10 +82,11 @@ int up_choose_stores(const struct up_candidate *stores, unsigned count, uint64_t
                      uint32_t chunk_bytes, const struct vs_form *form, bool may_wait,
                      struct up_placement *ret);
 
-/* Choose up to `want` stores for whole copies among those with a bit in `usable`, beginning at
+/* Choose up to `want` stores for whole copies among those in `usable`, beginning at
  * entry `turn`, and on different machines as far as possible. Returns their number. */
-unsigned up_choose_copies(const struct up_candidate *stores, unsigned count, uint64_t usable,
-                          unsigned turn, unsigned want, uint8_t ret[]);
+unsigned up_choose_copies(const struct up_candidate *stores, unsigned count,
+                          const struct node_set *usable, unsigned turn, unsigned want,
+                          uint16_t ret[]);
 
 enum up_put_state { UP_PUT_WAITING, UP_PUT_DURABLE, UP_PUT_FAILED };
 

@@ -16,7 +16,7 @@
 #include "ingest/put/decide.h"
 #include "ingest/put/upload.h"
 
-_Static_assert(UP_STORES_MAX >= STORE_SET_MAX, "a mask holds a set");
+_Static_assert(UP_STORES_MAX >= STORE_SET_MAX, "each store can be a candidate");
 _Static_assert(UP_SILENT_MS == UPLOAD_PUT_TIMEOUT_MS, "one time-out");
 
 _Static_assert(POOL_BUF_SLACK_BYTES >= VS_EC_K_MAX, "padding fits");

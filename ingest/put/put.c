@@ -65,9 +65,9 @@ void up_stores_add_history_locked(struct up_chunk *c, struct up_candidate stores
         const struct up_store *known = up_store_record_locked(env, i);
 
         stores[i].silent = stores[i].silent || known->silent;
-        stores[i].left_out = (c->left_out >> i & 1) != 0;
+        stores[i].left_out = node_set_has(&c->left_out, i);
         stores[i].full =
-            (c->full >> i & 1) != 0 ||
+            node_set_has(&c->full, i) ||
             (known->full_ns != 0 && now_ns - known->full_ns < UPLOAD_FULL_MS * VS_NS_PER_MS);
     }
 }
@@ -226,9 +226,9 @@ static void put_answered_locked(struct up_put *p, int status, bool by_store)
     a->state[i] = status == 0 ? UP_PUT_DURABLE : UP_PUT_FAILED;
     if (c != NULL && c->attempt == a) {
         if (status == -ENOSPC)
-            c->full |= UINT64_C(1) << entry;
+            node_set_add(&c->full, entry);
         else if (status < 0)
-            c->left_out |= UINT64_C(1) << entry;
+            node_set_add(&c->left_out, entry);
         chunk_answered_locked(c);
     } else if (a->superseded) {
         sweep_locked(a);

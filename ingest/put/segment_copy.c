@@ -31,7 +31,7 @@ struct segment_copy {
     struct frag_note note;
     unsigned count, cap;
     unsigned asked; /* number of stores that each item is sent to */
-    uint8_t entry[SEGMENT_COPY_STORES];
+    uint16_t entry[SEGMENT_COPY_STORES];
     /* `env->lock` guards the fields from here on. */
     unsigned lacking;    /* items without enough durable copies */
     unsigned unanswered; /* puts without an answer */
@@ -155,18 +155,18 @@ static void copy_choose(struct segment_copy *c)
     struct upload_env *env = c->env;
     unsigned count = up_stores_get_health(env, looked);
     unsigned turn = c->count > 0 ? (unsigned)(vs_id_seq(&c->item[0].id) % (count + 1)) : 0;
-    uint64_t usable = 0;
+    struct node_set usable = { 0 };
 
     VS_LOCK_SCOPE(&env->lock);
     for (unsigned e = 0; e < count; e++)
         if (looked[e].up && !looked[e].closed && !looked[e].silent &&
             !up_store_record_locked(env, e)->silent)
-            usable |= UINT64_C(1) << e;
-    c->asked = up_choose_copies(looked, count, usable, turn, SEGMENT_COPY_STORES, c->entry);
+            node_set_add(&usable, e);
+    c->asked = up_choose_copies(looked, count, &usable, turn, SEGMENT_COPY_STORES, c->entry);
     /* Without a copy no salvage finds the file, so a bucket that is slow or away is waited for. */
     for (unsigned e = 0; e < count && c->asked == 0; e++)
         if (looked[e].up && !looked[e].closed && looked[e].place == VS_PLACE_BUCKET)
-            c->entry[c->asked++] = (uint8_t)e;
+            c->entry[c->asked++] = (uint16_t)e;
     for (unsigned n = 0; n < c->count && c->asked > 0; n++) {
         c->item[n].note.red =
             (struct vs_redundancy){ VS_RED_REPLICATE, 1, (uint8_t)(c->asked - 1) };

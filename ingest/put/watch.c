@@ -12,21 +12,21 @@
 
 #include <string.h>
 
-/* Mark the stores that have owed this chunk an answer for too long. Returns them as a bit mask. */
-static uint64_t overdue_locked(struct up_chunk *c, int64_t now_ns)
+/* Mark the stores that have owed this chunk an answer for too long. Returns them. */
+static struct node_set overdue_locked(struct up_chunk *c, int64_t now_ns)
 {
     struct up_attempt *a = c->attempt;
-    uint64_t overdue = 0;
+    struct node_set overdue = { 0 };
 
     if (now_ns - a->asked_ns < vs_timeout_ns(0))
-        return 0;
+        return overdue;
     for (unsigned i = 0; i < a->place.count; i++) {
         struct up_store *known = up_store_record_locked(c->env, a->place.entry[i]);
 
         if (a->state[i] != UP_PUT_WAITING ||
             !up_store_is_silent(a->asked_ns, known->answered_ns, now_ns))
             continue;
-        overdue |= UINT64_C(1) << a->place.entry[i];
+        node_set_add(&overdue, a->place.entry[i]);
         if (known->who == a->put[i].who)
             known->silent = true;
     }
@@ -37,23 +37,23 @@ static void check_chunk_locked(struct up_chunk *c, const struct up_candidate loo
                                unsigned count)
 {
     int64_t now_ns = upload_now_ns(c->env);
-    uint64_t overdue = overdue_locked(c, now_ns), left_out = c->left_out;
+    struct node_set overdue = overdue_locked(c, now_ns), left_out = c->left_out;
     struct up_candidate stores[UP_STORES_MAX];
     struct up_placement place;
     bool replaceable, only_buckets = true;
 
-    if (overdue == 0)
+    if (node_set_is_empty(&overdue))
         return;
     if (!up_chunk_is_wanted(c)) {
         up_chunk_end_locked(c);
         return;
     }
     memcpy(stores, looked, count * sizeof(stores[0]));
-    c->left_out |= overdue;
+    node_set_add_all(&c->left_out, &overdue);
     up_stores_add_history_locked(c, stores, count);
     replaceable = up_choose_stores(stores, count, c->turn, c->bytes, &c->form, false, &place) == 0;
     for (unsigned i = 0; i < count; i++)
-        if ((overdue >> i & 1) != 0 && !(stores[i].up && stores[i].place == VS_PLACE_BUCKET))
+        if (node_set_has(&overdue, i) && !(stores[i].up && stores[i].place == VS_PLACE_BUCKET))
             only_buckets = false;
     switch (up_step_after_silence(replaceable, only_buckets, c->attempt->asked_ns, now_ns)) {
     case UP_RECODE:

@@ -81,7 +81,7 @@ static int attach(const struct node_admin *a, const struct node_change *c, struc
 static int create(const struct node_admin *a, const struct node_change *c, struct nodes *all,
                   unsigned old, struct ns_node *ret, char *why)
 {
-    unsigned long last = 0, in_use = 0;
+    unsigned long last = 0;
     int r;
 
     for (unsigned i = 0; i < all->count; i++) {
@@ -92,15 +92,14 @@ static int create(const struct node_admin *a, const struct node_change *c, struc
             *ret = *n;
             return attach(a, c, ret, why);
         }
-        in_use += n->state != NS_NODE_GONE;
         last = named > last ? named : last;
         ret->node = n->node > ret->node ? n->node : ret->node;
     }
     ret->node++;
     snprintf(ret->name, sizeof(ret->name), "n%lu", (last < ret->node ? ret->node : last + 1));
     snprintf(ret->domain, sizeof(ret->domain), "%s", c->domain != NULL ? c->domain : ret->name);
-    if (old == all->count && (in_use >= NS_NODES_MAX || ret->node > NS_NODE_NUMBER_MAX))
-        return refuse(-ENOBUFS, "a library has at most %d nodes; replace a small one",
+    if (old == all->count && ret->node > NS_NODE_NUMBER_MAX)
+        return refuse(-ENOBUFS, "a library has at most %d nodes, including removed ones",
                       NS_NODES_MAX);
     r = old < all->count ? check_dispensable(a, all, old, true, why) : 0;
     if (r == 0)

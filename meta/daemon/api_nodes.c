@@ -11,6 +11,7 @@
 #include "common/cluster/member_file.h"
 #include "meta/daemon/nodes.h"
 
+#include "meta/model/format.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -154,9 +155,14 @@ static void refuse_node(struct http_req *q, int err, const struct ns_node *said,
                          said->name);
     else if (err == -ENOBUFS)
         http_reply_error(q, 409, "full",
-                         "This cluster has reached its limit of %d storage nodes, or of %u since "
-                         "it was created.",
-                         NS_NODES_MAX, NS_NODE_NUMBER_MAX);
+                         "This cluster has reached its limit of %d storage nodes, including "
+                         "removed ones.",
+                         NS_NODES_MAX);
+    else if (err == -EOPNOTSUPP)
+        http_reply_error(q, 409, "full",
+                         "For more than %d storage nodes, all replicas must be up, and all "
+                         "replicas and mounts must run V-Stack %s or later.",
+                         NS_NODES_FORMAT_3_MAX, format_version(FORMAT_MANY_NODES));
     else
         meta_api_error(q, err, "the list of nodes");
 }

@@ -33,7 +33,7 @@ enum collect_pass {
 
 struct collect {
     struct collect_env env;
-    _Atomic uint64_t missed;
+    struct shared_node_set missed;
     struct vs_exec *exec;
     struct vs_job job;
 
@@ -44,10 +44,10 @@ struct collect {
     int pass_err; /* error of the last pass, or 0 */
     /* ids that the last pass could not remove, because their registers could not be read */
     uint64_t pass_left;
-    uint64_t audits; /* bit i: an audit of entry i of the store set is waiting */
-    /* bit i: an audit of entry i was requested, and none has succeeded since */
-    uint64_t unaudited;
-    uint64_t forced;        /* bit i: a user has allowed all removals on entry i */
+    struct node_set audits; /* entries of the store set whose audit is waiting */
+    /* entries whose audit was requested, and none has succeeded since */
+    struct node_set unaudited;
+    struct node_set forced; /* entries on which a user has allowed all removals */
     enum collect_pass pass; /* only the job changes it */
 
     /* Only the job uses the fields from here on. */
@@ -224,23 +224,22 @@ static void collect_audit_end(struct collect *c, int r)
     collect_audit_close(&c->audit);
     c->is_auditing = false;
     VS_LOCK_SCOPE(&c->lock);
-    c->forced &= ~(UINT64_C(1) << c->auditing);
+    node_set_remove(&c->forced, c->auditing);
     if (well)
-        c->unaudited &= ~(UINT64_C(1) << c->auditing);
+        node_set_remove(&c->unaudited, c->auditing);
 }
 
 static void collect_audit_next(struct collect *c)
 {
-    unsigned i = 0;
+    unsigned i;
     bool forced;
     int r;
 
     if (!c->is_auditing) {
         pthread_mutex_lock(&c->lock);
-        while ((c->audits & UINT64_C(1) << i) == 0)
-            i++;
-        c->audits &= ~(UINT64_C(1) << i);
-        forced = (c->forced >> i & 1) != 0;
+        i = node_set_first(&c->audits);
+        node_set_remove(&c->audits, i);
+        forced = node_set_has(&c->forced, i);
         pthread_mutex_unlock(&c->lock);
         c->is_auditing = true;
         c->auditing = i;
@@ -259,8 +258,8 @@ static void collect_audit_next(struct collect *c)
 /* Say whether the job has work. The caller holds c->lock. */
 static bool collect_has_work(const struct collect *c)
 {
-    return !c->is_stopping &&
-           (c->is_woken || c->pass != PASS_NONE || c->is_auditing || c->audits != 0);
+    return !c->is_stopping && (c->is_woken || c->pass != PASS_NONE || c->is_auditing ||
+                               !node_set_is_empty(&c->audits));
 }
 
 static void collect_job(struct vs_job *job)
@@ -327,10 +326,10 @@ void collect_audit(struct collect *c, unsigned i)
     VS_LOCK_SCOPE(&c->lock);
 
     VS_ASSERT(i < STORE_SET_MAX);
-    c->audits |= UINT64_C(1) << i;
-    c->unaudited |= UINT64_C(1) << i;
-    /* Failures that happen later set the bit again. */
-    atomic_fetch_and(&c->missed, ~(UINT64_C(1) << i));
+    node_set_add(&c->audits, i);
+    node_set_add(&c->unaudited, i);
+    /* Failures that happen later add it again. */
+    shared_node_set_remove(&c->missed, i);
     collect_schedule(c);
 }
 
@@ -343,7 +342,7 @@ int collect_allow_removals(struct collect *c)
     {
         VS_LOCK_SCOPE(&c->lock);
         for (unsigned i = 0; i < c->env.stores->count; i++)
-            c->forced |= UINT64_C(1) << i;
+            node_set_add(&c->forced, i);
     }
     for (unsigned i = 0; i < c->env.stores->count; i++)
         collect_audit(c, i);
@@ -367,11 +366,13 @@ int collect_count_doomed(struct collect *c, unsigned i, uint64_t *ret_seen, uint
     return r;
 }
 
-uint64_t collect_unaudited(struct collect *c)
+struct node_set collect_unaudited(struct collect *c)
 {
     VS_LOCK_SCOPE(&c->lock);
+    struct node_set ret = shared_node_set_load(&c->missed);
 
-    return c->unaudited | atomic_load(&c->missed);
+    node_set_add_all(&ret, &c->unaudited);
+    return ret;
 }
 
 /* Delete all orphaned inodes. Call this only while no mount has a file open. */

@@ -39,9 +39,9 @@ int collect_allow_removals(struct collect *c);
 /* Count the fragments on entry `i`, and those that collect_allow_removals() would remove. This
  * blocks. */
 int collect_count_doomed(struct collect *c, unsigned i, uint64_t *ret_seen, uint64_t *ret_doomed);
-/* Bit i is set while entry `i` may have fragments that should have been removed: no audit of it has
+/* Return the entries that may have fragments that should have been removed: no audit of them has
  * succeeded yet, or a delete failed there. Threads: any. */
-uint64_t collect_unaudited(struct collect *c);
+struct node_set collect_unaudited(struct collect *c);
 /* Wait until all released ids are removed that no other mount may still be reading. For tests and
  * clean stops. -ETIMEDOUT; -EBUSY: the brake is on; or the error of the last pass. */
 int collect_drain(struct collect *c, int64_t timeout_ns);

@@ -17,6 +17,11 @@ int frag_lists_open(struct frag_lists *l, struct store_set *stores, uint32_t pag
     *l = (struct frag_lists){ .count = stores->count, .page = page };
     l->losses = l->count >= WEAK_STORES_MIN ? WEAK_LOSSES : redundancy_usual(&domains).m;
     VS_ASSERT(page >= FRAG_LISTS_PAGE_MIN && page <= FRAG_LISTS_PAGE_MAX);
+    l->list = calloc(l->count + 1, sizeof(*l->list));
+    if (l->list == NULL) {
+        l->count = 0;
+        return -ENOMEM;
+    }
     for (unsigned i = 0; i < l->count; i++) {
         struct frag_list *s = &l->list[i];
         struct store_health h;
@@ -41,6 +46,8 @@ void frag_lists_close(struct frag_lists *l)
 {
     for (unsigned i = 0; i < l->count; i++)
         free(l->list[i].keys);
+    free(l->list);
+    l->list = NULL;
     l->count = 0;
 }
 
@@ -94,14 +101,14 @@ static bool list_has(const struct frag_lists *l, struct frag_list *s, const stru
     return s->store != NULL && bsearch(key, s->keys, s->count, sizeof(*key), key_cmp) != NULL;
 }
 
-uint64_t frag_lists_with(struct frag_lists *l, const struct vs_id *id, unsigned numbers)
+struct node_set frag_lists_with(struct frag_lists *l, const struct vs_id *id, unsigned numbers)
 {
-    uint64_t with = 0;
+    struct node_set with = { 0 };
 
     for (unsigned i = 0; i < l->count; i++)
-        for (unsigned f = 0; f < numbers && (with >> i & 1) == 0; f++)
+        for (unsigned f = 0; f < numbers && !node_set_has(&with, i); f++)
             if (list_has(l, &l->list[i], &(struct frag_key){ *id, (uint8_t)f, 1 }))
-                with |= UINT64_C(1) << i;
+                node_set_add(&with, i);
     return with;
 }
 

@@ -40,7 +40,7 @@ struct frag_lists {
     unsigned count;
     unsigned losses; /* number of lost stores that a chunk on disks should survive */
     uint32_t page;
-    struct frag_list list[STORE_SET_MAX];
+    struct frag_list *list; /* one for each entry of the store set */
 };
 
 /* Open the lists. `page` is the number of keys per page, within the limits above. -ENOMEM: there is
@@ -58,9 +58,8 @@ enum chunk_left {
     CHUNK_LOST,     /* There are fewer than k fragments, or the register is a TOMB. */
 };
 
-/* Which stores list a fragment of this id with one of the numbers 0 .. numbers-1, generation 1: a
- * bit for each list. */
-uint64_t frag_lists_with(struct frag_lists *l, const struct vs_id *id, unsigned numbers);
+/* Which stores list a fragment of this id with one of the numbers 0 .. numbers-1, generation 1. */
+struct node_set frag_lists_with(struct frag_lists *l, const struct vs_id *id, unsigned numbers);
 /* How many fragments of a chunk are listed where its placement says. */
 unsigned frag_lists_count(struct frag_lists *l, const struct vs_id *chunk,
                           const struct place_value *v);

@@ -334,7 +334,7 @@ int collect_remove(const struct collect_env *env, const struct vs_id *ids, uint3
         if (missed < 0 &&
             /* collect_unaudited() reports this store until an audit succeeds. */
             env->missed != NULL)
-            atomic_fetch_or(env->missed, UINT64_C(1) << i);
+            shared_node_set_add(env->missed, i);
     }
     meta_regs_close(regs, n);
     return r;

@@ -15,7 +15,7 @@ struct collect_env {
     struct meta_client *meta;
     struct store_set *stores;
     /* bit i is set when a delete on entry i was not possible or failed; may be NULL */
-    _Atomic uint64_t *missed;
+    struct shared_node_set *missed;
 };
 
 /* collect_is_braked() says whether garbage collection is stopped: 0, 1, or a negative code.

@@ -1,19 +1,23 @@
 /* tolerance: lets the disks or machines with the most fragments fail first. That is exact if each
  * node has one disk. Otherwise a fragment may be counted twice, which errs on the safe side. */
 #include "meta/inventory/tolerance.h"
+#include "common/base/cleanup.h"
 #include "meta/inventory/store_domains.h"
 #include <string.h>
 
-_Static_assert(VS_EC_N_MAX <= 64 && STORE_SET_MAX <= 64, "fragments are bits of a uint64_t");
+_Static_assert(VS_EC_N_MAX <= 64, "fragments are bits of a uint64_t");
 
-/* Disks or machines, and the fragments of one chunk on each. */
+/* Disks or machines, and the number of fragments of one chunk on each. */
 struct units {
     unsigned count;
-    struct {
-        uint64_t id, fragments;
-    } at[STORE_SET_MAX * DISK_SET_MAX];
+    struct unit {
+        uint64_t id;
+        int fragments;
+        unsigned last; /* the fragment that was counted last */
+    } * at;
 };
 
+/* All calls for one fragment must be consecutive. */
 static void units_add(struct units *u, const struct disk_set *ids, unsigned fragment)
 {
     for (unsigned n = 0; n < ids->count; n++) {
@@ -21,11 +25,10 @@ static void units_add(struct units *u, const struct disk_set *ids, unsigned frag
 
         while (i < u->count && u->at[i].id != ids->id[n])
             i++;
-        if (i == u->count) {
-            u->at[u->count].id = ids->id[n];
-            u->at[u->count++].fragments = 0;
-        }
-        u->at[i].fragments |= UINT64_C(1) << fragment;
+        if (i == u->count)
+            u->at[u->count++] = (struct unit){ ids->id[n], 1, fragment };
+        u->at[i].fragments += u->at[i].last != fragment;
+        u->at[i].last = fragment;
     }
 }
 
@@ -38,10 +41,9 @@ static unsigned units_tolerate(struct units *u, int spare)
         unsigned most = 0;
 
         for (unsigned i = 1; i < u->count; i++)
-            if (__builtin_popcountll(u->at[i].fragments) >
-                __builtin_popcountll(u->at[most].fragments))
+            if (u->at[i].fragments > u->at[most].fragments)
                 most = i;
-        spare -= __builtin_popcountll(u->at[most].fragments);
+        spare -= u->at[most].fragments;
         if (spare < 0)
             break;
         u->at[most].fragments = 0;
@@ -52,16 +54,24 @@ static unsigned units_tolerate(struct units *u, int spare)
 /* A failure domain gets at most one fragment of a new chunk, so each stands for one. */
 static void assume_new_chunk(struct tolerance_map *m, int spare)
 {
-    struct units disks, machines;
+    VS_AUTO_FREE struct unit *room =
+        calloc((size_t)(m->count + 1) * (DISK_SET_MAX + 1), sizeof(*room));
+    struct units disks = { 0, room }, machines = { 0, room };
+    struct node_set counted = { 0 };
 
-    disks.count = machines.count = 0;
-    for (unsigned i = 0; i < m->count; i++) {
-        unsigned first = 0;
-
-        while (m->nodes[first].domain != m->nodes[i].domain)
-            first++;
-        units_add(&disks, &m->nodes[i].disks, first);
-        units_add(&machines, &m->nodes[i].machine, first);
+    if (room == NULL) {
+        m->worst.is_known = false;
+        return;
+    }
+    disks.at += m->count;
+    for (unsigned first = 0; first < m->count; first++) {
+        for (unsigned i = first; i < m->count; i++) {
+            if (m->nodes[i].domain != m->nodes[first].domain || node_set_has(&counted, i))
+                continue;
+            node_set_add(&counted, i);
+            units_add(&disks, &m->nodes[i].disks, first);
+            units_add(&machines, &m->nodes[i].machine, first);
+        }
     }
     m->worst.of_disks = disks.count;
     m->worst.of_machines = machines.count;
@@ -151,11 +161,11 @@ static void count_remedy(struct tolerance_map *m, const struct place_value *v)
 
 void tolerance_map_add(struct tolerance_map *m, const struct place_value *v, uint64_t present)
 {
-    struct units disks, machines;
+    struct unit disk_room[VS_EC_N_MAX * DISK_SET_MAX], machine_room[VS_EC_N_MAX];
+    struct units disks = { 0, disk_room }, machines = { 0, machine_room };
     unsigned disk_losses, machine_losses;
     int spare = -(int)v->red.k;
 
-    disks.count = machines.count = 0;
     for (unsigned f = 0; f < (unsigned)v->red.k + v->red.m; f++) {
         for (unsigned i = 0; i < m->count && (present >> f & 1) != 0; i++) {
             if (m->nodes[i].node != v->frag[f].node)

@@ -67,6 +67,13 @@ static void avoid_format_3(struct ns_entry *e)
         e->parent = e->name_len = e->flags = 0;
 }
 
+/* No entry needs format 4: its rules accept more nodes from the same entries. */
+static bool needs_format_4(const struct ns_entry *e)
+{
+    (void)e;
+    return false;
+}
+
 static const struct format_row {
     const char *version;
     /* Say whether the entry uses something that this format has added. */
@@ -77,6 +84,7 @@ static const struct format_row {
     [1] = { "0.1.0+84c7961", NULL, NULL },
     [2] = { "0.1.0+2f141ed", needs_format_2, avoid_format_2 },
     [3] = { "0.1.0+d6f9c5a", needs_format_3, avoid_format_3 },
+    [4] = { "0.1.0+b940f2d", needs_format_4, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

@@ -17,7 +17,8 @@
 #define FORMAT_OLDEST 1u
 #define FORMAT_NEWEST (NS_RULES + 1u)
 
-#define FORMAT_1_K_MAX 8 /* data fragments of a chunk in format 1 */
+#define FORMAT_1_K_MAX    8  /* data fragments of a chunk in format 1 */
+#define FORMAT_MANY_NODES 4u /* the first with more than NS_NODES_FORMAT_3_MAX nodes */
 
 /* Return the first version of V-Stack that supports a format, for messages. */
 const char *format_version(unsigned format);

@@ -6,11 +6,14 @@
 #define VS_META_MODEL_NODE_H
 
 #include "common/base/id.h"
+#include "common/base/node_set.h"
 #include <stdint.h>
 
-#define NS_NODES_MAX       64 /* number of storage nodes, removed ones not counted */
+#define NS_NODES_MAX          NODES_MAX
+/* Limit before cluster format 4. Removed nodes are not counted. */
+#define NS_NODES_FORMAT_3_MAX 64
 /* highest number of a node; a number is never used for another node */
-#define NS_NODE_NUMBER_MAX 1024u
+#define NS_NODE_NUMBER_MAX    ((unsigned)NODES_MAX)
 
 enum ns_node_state {
     NS_NODE_IN = 0,

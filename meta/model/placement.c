@@ -29,33 +29,62 @@ void placement_clear(struct placement_map *map)
     memset(map, 0, offsetof(struct placement_map, places));
 }
 
-/* Number the machine of a new node, and count the slots that it adds. */
-static void machine_add(struct placement_map *map, struct placement_place *p)
+static uint64_t key_of(const struct placement_place *p, enum placement_key by)
 {
-    unsigned known = 0, usable = 0; /* slots that its machine has already */
+    return by == PLACEMENT_BY_NODE ? p->node : by == PLACEMENT_BY_DOMAIN ? p->named : p->machine_id;
+}
+
+static unsigned bucket_of(uint64_t key)
+{
+    return (unsigned)(vs_mix64(key) % PLACEMENT_BUCKETS);
+}
+
+/* Return the link to the first place with this key, or 0. */
+static unsigned index_find(const struct placement_map *map, enum placement_key by, uint64_t key)
+{
+    unsigned link = map->bucket[by][bucket_of(key)];
+
+    while (link != 0 && key_of(&map->places[link - 1], by) != key)
+        link = map->places[link - 1].next[by];
+    return link;
+}
+
+/* Return the first place with the same key as the new place `p`, which may be `p` itself. */
+static struct placement_place *index_add(struct placement_map *map, enum placement_key by,
+                                         struct placement_place *p)
+{
+    uint16_t *bucket = &map->bucket[by][bucket_of(key_of(p, by))];
+    unsigned link = index_find(map, by, key_of(p, by));
+
+    if (link != 0)
+        return &map->places[link - 1];
+    p->next[by] = *bucket;
+    *bucket = (uint16_t)(p - map->places + 1);
+    return p;
+}
+
+/* Number the machine of a new node, and count the slots that it adds. `domain` is the first place
+ * of its domain. */
+static void machine_add(struct placement_map *map, struct placement_place *p,
+                        struct placement_place *domain)
+{
+    bool is_known_slot = !domain->has_known_slot;
+    bool is_usable_slot = !domain->has_usable_slot && p->weight > 0;
+    struct placement_place *machine;
 
     map->unknown += p->machine_id == 0 && p->place != VS_PLACE_BUCKET;
     if (p->machine_id == 0)
         return;
-    p->is_known_slot = true;
-    p->is_usable_slot = p->weight > 0;
-    for (const struct placement_place *other = map->places; other < p; other++) {
-        if (other->domain == p->domain) {
-            p->is_known_slot = p->is_known_slot && !other->is_known_slot;
-            p->is_usable_slot = p->is_usable_slot && !other->is_usable_slot;
-        }
-        if (other->machine_id != p->machine_id)
-            continue;
-        p->machine = other->machine;
-        known += other->is_known_slot;
-        usable += other->is_usable_slot;
-    }
-    if (p->machine == 0)
-        p->machine = (uint16_t)++map->machines;
+    machine = index_add(map, PLACEMENT_BY_MACHINE, p);
+    p->machine = machine == p ? (uint16_t)++map->machines : machine->machine;
     for (unsigned m = 1; m <= VS_EC_M_MAX; m++) {
-        map->slots_known[m] += p->is_known_slot && known < m;
-        map->slots_usable[m] += p->is_usable_slot && usable < m;
+        map->slots_known[m] += is_known_slot && machine->machine_known < m;
+        map->slots_usable[m] += is_usable_slot && machine->machine_usable < m;
     }
+    machine->machine_known += is_known_slot;
+    machine->machine_usable += is_usable_slot;
+    domain->has_known_slot = true;
+    domain->has_usable_slot = domain->has_usable_slot || is_usable_slot;
 }
 
 int placement_add(struct placement_map *map, uint32_t node, uint64_t domain, enum vs_place place,
@@ -67,11 +96,10 @@ int placement_add(struct placement_map *map, uint32_t node, uint64_t domain, enu
 int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node, uint64_t domain,
                      enum vs_place place, uint64_t weight, bool usable)
 {
-    struct placement_place *p = &map->places[map->count];
-    /* whether the domain was added before, and has a node that takes data */
-    bool known = false, served = false;
+    struct placement_place *p = &map->places[map->count], *first;
 
-    if (map->count == PLACEMENT_NODES_MAX || node == 0 || domain == 0)
+    if (map->count == PLACEMENT_NODES_MAX || node == 0 || domain == 0 ||
+        index_find(map, PLACEMENT_BY_NODE, node) != 0)
         return -EINVAL;
     *p = (struct placement_place){ .node = node,
                                    .machine_id = machine,
@@ -79,18 +107,13 @@ int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node,
                                    .place = (uint8_t)place,
                                    .weight = usable ? (double)weight : 0,
                                    .named = domain };
-    for (unsigned i = 0; i < map->count; i++) {
-        if (map->places[i].node == node)
-            return -EINVAL;
-        if (map->places[i].named != domain)
-            continue;
-        known = true;
-        served = served || map->places[i].weight > 0;
-        p->domain = map->places[i].domain;
-    }
-    map->domains_known += !known;
-    map->domains_usable += p->weight > 0 && !served;
-    machine_add(map, p);
+    (void)index_add(map, PLACEMENT_BY_NODE, p);
+    first = index_add(map, PLACEMENT_BY_DOMAIN, p);
+    p->domain = first->domain;
+    map->domains_known += first == p;
+    map->domains_usable += p->weight > 0 && !first->is_served;
+    first->is_served = first->is_served || p->weight > 0;
+    machine_add(map, p, first);
     map->count++;
     return 0;
 }
@@ -146,11 +169,9 @@ unsigned placement_width(const struct placement_map *map)
 
 static const struct placement_place *place_of(const struct placement_map *map, uint32_t node)
 {
-    for (unsigned i = 0; i < map->count; i++) {
-        if (map->places[i].node == node)
-            return &map->places[i];
-    }
-    return NULL;
+    unsigned link = index_find(map, PLACEMENT_BY_NODE, node);
+
+    return link != 0 ? &map->places[link - 1] : NULL;
 }
 
 /* Hash an id. The ids of one owner differ only in a few low bits, so they are mixed well. */
@@ -191,8 +212,8 @@ static void race_init(struct race *r, const struct placement_map *map, const str
 
     r->map = map;
     r->cap = placement_spreads(map->slots_known, red) ? red->m : 0;
-    memset(r->taken, 0, sizeof(r->taken));
-    memset(r->held, 0, sizeof(r->held));
+    memset(r->taken, 0, map->domains_known * sizeof(r->taken[0]));
+    memset(r->held, 0, (map->machines + 1) * sizeof(r->held[0]));
     for (unsigned i = 0; i < map->count; i++)
         if (map->places[i].place != VS_PLACE_BUCKET)
             largest = fmax(largest, map->places[i].weight);

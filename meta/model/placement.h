@@ -19,9 +19,14 @@
 
 #include "common/base/form.h"
 #include "common/base/id.h"
+#include "common/base/node_set.h"
 #include <stdbool.h>
 
-#define PLACEMENT_NODES_MAX 256
+#define PLACEMENT_NODES_MAX NODES_MAX
+
+#define PLACEMENT_BUCKETS 128
+
+enum placement_key { PLACEMENT_BY_NODE, PLACEMENT_BY_DOMAIN, PLACEMENT_BY_MACHINE, PLACEMENT_KEYS };
 
 /* The storage nodes, and their failure domains as numbers. placement_add() fills the struct, which
  * contains no pointers. */
@@ -37,11 +42,18 @@ struct placement_map {
     /* A node with less weight is almost full, and never chosen for the sake of its machine. The
      * owner may set this. */
     double weight_min;
+    /* Hash tables of the first place with each key, so that a map is built in linear time. A link
+     * is the index of a place plus 1; 0 ends a chain. */
+    uint16_t bucket[PLACEMENT_KEYS][PLACEMENT_BUCKETS];
     struct placement_place {
         uint32_t node;
         uint16_t machine; /* number of the machine, 1 .. machines; 0 if it is not known */
-        /* whether it stands for its domain in slots_known, and in slots_usable */
-        bool is_known_slot, is_usable_slot;
+        /* In the first place of a machine: its share of slots_known, and of slots_usable. */
+        uint16_t machine_known, machine_usable;
+        /* In the first place of a domain: whether one of its nodes takes data, and whether it
+         * counts in slots_known and in slots_usable. */
+        bool is_served, has_known_slot, has_usable_slot;
+        uint16_t next[PLACEMENT_KEYS];
         uint64_t machine_id;
         uint16_t domain; /* number of the domain, 0 .. domains_known - 1 */
         uint8_t place;   /* enum vs_place */
@@ -86,7 +98,7 @@ int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node,
 void placement_limit(const struct placement_map *map, enum vs_place place,
                      struct placement_map *ret);
 /* Return a number for the name of a failure domain, which takes less room. It is a hash and never
- * 0. The probability that two of 64 domains get the same one is 10^-16. */
+ * 0. The probability that two of 1,024 domains get the same one is below 10^-13. */
 uint64_t placement_domain(const char *name);
 
 /* Return the redundancy for `usable` failure domains out of `known` ones. It is `asked` if that

@@ -9,6 +9,7 @@
 #include "common/base/err.h"
 #include "meta/consensus/fence.h"
 
+#include "meta/model/format.h"
 #include <string.h>
 #include <sys/stat.h>
 
@@ -107,7 +108,11 @@ int ns_node_judge(const struct ns_node_search *s)
     if (vs_id_is_zero(&new->uuid) || new->domain[0] == '\0' || new->path[0] == '\0' ||
         new->state != NS_NODE_IN)
         return -EINVAL;
-    return !s->found && (s->count >= NS_NODES_MAX || s->last >= NS_NODE_NUMBER_MAX) ? -ENOBUFS : 0;
+    if (s->found)
+        return 0;
+    if (s->format < FORMAT_MANY_NODES && s->count >= NS_NODES_FORMAT_3_MAX)
+        return -ENOBUFS;
+    return s->last >= NS_NODE_NUMBER_MAX ? -ENOBUFS : 0;
 }
 
 static int node_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
@@ -134,7 +139,7 @@ int ns_rule_node_put(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
 {
     struct ns_key nodes = ns_key(NS_T_NODE), key;
     struct ns_node n = e->node;
-    struct ns_node_search s = { .new = &e->node };
+    struct ns_node_search s = { .new = &e->node, .format = format_of(e) };
     int r;
 
     if (!node_ok(&n))

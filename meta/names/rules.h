@@ -49,6 +49,7 @@ ns_rule_fn ns_rule_cluster, ns_rule_node_put, ns_rule_members, ns_rule_brake;
  * call ns_node_judge(). So a proposer can check this before it makes an entry. */
 struct ns_node_search {
     const struct ns_node *new;
+    unsigned format; /* cluster format whose limit applies */
     /* result: the record with the same number, or with the same uuid if `new` has no number */
     struct ns_node same;
     /* results: whether `same` is set; whether another node has the name or the store of `new` */

@@ -64,7 +64,7 @@ struct heal {
     uint64_t waiting;    /* number of chunks that this pass could not heal yet */
     uint64_t elsewhere;  /* number of chunks that this pass could not bring where they belong */
     uint64_t read_bytes; /* value of fetch.stats.bytes after the last chunk */
-    _Atomic uint64_t missed;
+    struct shared_node_set missed;
 
     pthread_mutex_t lock;
     pthread_cond_t ended;
@@ -133,8 +133,9 @@ static void walk_found(void *arg, const struct vs_id *id, const struct place_val
 static void walk_segment(void *arg, const struct vs_id *id)
 {
     struct heal *h = arg;
+    const struct node_set has = frag_lists_with(&h->walk.lists, id, HEAL_SEGMENT_COPIES);
 
-    if (heal_segment_is_due(&h->now, frag_lists_with(&h->walk.lists, id, HEAL_SEGMENT_COPIES)))
+    if (heal_segment_is_due(&h->now, &has))
         heal_queue_add(&h->queue, &(struct heal_due){ .id = *id, .spare = UINT8_MAX });
 }
 
@@ -159,9 +160,9 @@ static void damaged_add(struct heal *h, unsigned i)
 static void damaged_take(struct heal *h)
 {
     for (unsigned i = 0; i < h->now.count; i++)
-        if ((h->now.damaged >> i & 1) != 0)
+        if (node_set_has(&h->now.damaged, i))
             damaged_add(h, i);
-    h->now.damaged = 0;
+    node_set_clear(&h->now.damaged);
 }
 
 static void walk_begin(struct heal *h)
@@ -342,7 +343,8 @@ static int64_t heal_together(struct heal *h, struct heal_work *work, unsigned co
     int64_t began_ns = vs_now_ns(h->config.clock), pause_ns;
     enum heal_kind kind = (enum heal_kind)work[0].due.kind;
     unsigned spare = UINT8_MAX;
-    uint64_t missed, written = 0, read = 0;
+    uint64_t written = 0, read = 0;
+    struct node_set missed;
 
     heal_batch_run(h->workers, &h->env, work, count);
     for (unsigned i = 0; i < count; i++) {
@@ -352,9 +354,9 @@ static int64_t heal_together(struct heal *h, struct heal_work *work, unsigned co
         if (kind == HEAL_REPAIR && work[i].due.spare < spare)
             spare = work[i].due.spare;
     }
-    missed = atomic_exchange(&h->missed, 0);
-    if (missed != 0 && h->config.leftover != NULL)
-        h->config.leftover(h->config.arg, missed);
+    missed = shared_node_set_take(&h->missed);
+    if (!node_set_is_empty(&missed) && h->config.leftover != NULL)
+        h->config.leftover(h->config.arg, &missed);
     pause_ns = heal_pace_pause(&h->pace[kind][count > 1], read + written,
                                vs_now_ns(h->config.clock) - began_ns, spare);
     if (written > 0)
@@ -415,7 +417,7 @@ static void report_update(struct heal *h)
         corrupt += h->now.at[i].corrupt_records;
     VS_LOCK_SCOPE(&h->lock);
 
-    if (h->now.damaged == 0)
+    if (node_set_is_empty(&h->now.damaged))
         h->corrupt_taken = corrupt;
     h->report.is_known = true;
     h->report.is_looking = h->is_walking || h->is_due;
@@ -435,10 +437,10 @@ static bool stores_look(struct heal *h, int64_t now_ns)
 {
     const struct heal_config *c = &h->config;
 
-    h->now.expected_back = 0;
+    node_set_clear(&h->now.expected_back);
     for (unsigned i = 0; c->is_expected_back != NULL && i < c->stores->count; i++)
-        h->now.expected_back |= (uint64_t)c->is_expected_back(c->arg, c->stores->entries[i].name)
-                                << i;
+        if (c->is_expected_back(c->arg, c->stores->entries[i].name))
+            node_set_add(&h->now.expected_back, i);
     return heal_stores_look(&h->now, c->stores, c->repair_after_ns, now_ns);
 }
 
@@ -473,7 +475,7 @@ static int64_t heal_step(struct heal *h)
         pause_ns = heal_together(h, &suspect, 1);
     } else if (h->is_walking) {
         walk_step(h);
-    } else if (h->now.damaged != 0) {
+    } else if (!node_set_is_empty(&h->now.damaged)) {
         damaged_take(h);
     } else if (heal_forms_has_changed(&h->forms) &&
                heal_queue_waiting(&h->queue) + HEAL_FORMS_PAGE <= HEAL_QUEUE_MAX / 2) {

@@ -44,9 +44,9 @@ struct heal_config {
      * BALANCE_BYTES_MIN */
     uint64_t balance_bytes;
     bool counts_tolerance; /* for the report; a mount counts it itself */
-    /* Called when these entries of the store set (one bit each) need an audit, because nothing
+    /* Called when these entries of the store set need an audit, because nothing
      * refers to some fragment there any more. May be NULL. */
-    void (*leftover)(void *arg, uint64_t entries);
+    void (*leftover)(void *arg, const struct node_set *entries);
     /* Says whether a node is in maintenance: `repair_after_ns` does not apply. May be NULL. */
     bool (*is_expected_back)(void *arg, const char *node);
     void *arg;

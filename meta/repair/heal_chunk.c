@@ -258,7 +258,7 @@ static void audit_later(const struct healing *h, uint32_t node)
 {
     for (unsigned i = 0; i < h->env->now->count; i++)
         if (h->env->now->at[i].node == node && h->env->missed != NULL)
-            atomic_fetch_or(h->env->missed, UINT64_C(1) << i);
+            shared_node_set_add(h->env->missed, i);
 }
 
 /* Remember that the stores of this plan need an audit. Its fragments may be left over, because a

@@ -27,7 +27,7 @@ struct heal_env {
     struct chunk_fetch_env *fetch;
     const struct heal_stores *now;
     /* Bit i is set when entry i may have a fragment that nothing refers to; or NULL. */
-    _Atomic uint64_t *missed;
+    struct shared_node_set *missed;
 };
 
 struct heal_result {

@@ -197,8 +197,11 @@ void heal_plan_make(const struct vs_id *id, const struct place_value *v,
 {
     unsigned count = (unsigned)v->red.k + v->red.m, readable = 0;
     const struct vs_form has = heal_plan_form(v, map), goal = want != NULL ? *want : has;
-    struct stores s = { .map = map, .place = (enum vs_place)goal.place };
+    struct stores s; /* not cleared, because `there` is large */
 
+    s.map = map;
+    s.place = (enum vs_place)goal.place;
+    placement_clear(&s.there);
     VS_ASSERT(v->state == PLACE_LIVE && count <= VS_EC_N_MAX);
     for (unsigned i = 0; i < count; i++)
         readable += is_readable(state[i]);

@@ -9,8 +9,8 @@
 /* Where the copies are: the store that has number f, or STORE_SET_MAX. */
 struct copies {
     unsigned at[HEAL_SEGMENT_COPIES];
-    uint64_t has;    /* the same, as bits of stores */
-    uint64_t leaves; /* those of them whose copy is to move */
+    struct node_set has;    /* the same, as a set */
+    struct node_set leaves; /* those of them whose copy is to move */
 };
 
 static bool stays(const struct heal_store_now *n)
@@ -27,54 +27,65 @@ static unsigned copies_wanted(const struct heal_stores *now)
     return takes < HEAL_SEGMENT_COPIES ? takes : HEAL_SEGMENT_COPIES;
 }
 
-static unsigned copies_staying(const struct heal_stores *now, uint64_t has)
+static unsigned copies_staying(const struct heal_stores *now, const struct node_set *has)
 {
     unsigned count = 0;
 
     for (unsigned i = 0; i < now->count; i++)
-        count += (has >> i & 1) != 0 && stays(&now->at[i]);
+        count += node_set_has(has, i) && stays(&now->at[i]);
     return count;
 }
 
-/* Say whether store i is on a known machine where none of the stores in `has` is. */
-static bool is_on_new_machine(const struct heal_stores *now, uint64_t has, unsigned i)
+/* Say whether store i is on a known machine where no copy stays. */
+static bool is_on_new_machine(const struct heal_stores *now, const struct copies *c, unsigned i)
 {
-    for (unsigned other = 0; other < now->count; other++)
-        if ((has >> other & 1) != 0 && now->at[other].machine == now->at[i].machine)
+    struct node_set rest = c->has;
+    unsigned other;
+
+    node_set_remove_all(&rest, &c->leaves);
+    while ((other = node_set_first(&rest)) < NODES_MAX) {
+        if (now->at[other].machine == now->at[i].machine)
             return false;
+        node_set_remove(&rest, other);
+    }
     return now->at[i].machine != 0;
 }
 
 /* Return the stores whose copies are to move: those that are being emptied, or else one of them if
  * all are on one machine, and another machine has free space. */
-static uint64_t copies_leaving(const struct heal_stores *now, uint64_t has)
+static struct node_set copies_leaving(const struct heal_stores *now, const struct node_set *has)
 {
-    const uint64_t first = has & (~has + 1);
-    uint64_t leaving = 0;
+    const unsigned first = node_set_first(has);
+    struct node_set leaving = { 0 };
     bool is_spread = false, can_spread = false;
 
+    if (first >= now->count)
+        return leaving;
     for (unsigned i = 0; i < now->count; i++) {
         const struct heal_store_now *n = &now->at[i];
-        bool is_elsewhere = is_on_new_machine(now, first, i);
+        bool is_elsewhere = n->machine != 0 && n->machine != now->at[first].machine;
 
-        if ((has >> i & 1) == 0) {
+        if (!node_set_has(has, i)) {
             can_spread = can_spread || (is_elsewhere && now->roomy.places[i].weight > 0);
             continue;
         }
-        leaving |= (uint64_t)(n->state == HEAL_STORE_LEAVING) << i;
+        if (n->state == HEAL_STORE_LEAVING)
+            node_set_add(&leaving, i);
         is_spread = is_spread || is_elsewhere || n->machine == 0;
     }
-    return leaving == 0 && !is_spread && can_spread &&
-                   copies_staying(now, has) >= copies_wanted(now)
-               ? first
-               : leaving;
+    if (node_set_is_empty(&leaving) && !is_spread && can_spread &&
+        copies_staying(now, has) >= copies_wanted(now))
+        node_set_add(&leaving, first);
+    return leaving;
 }
 
-bool heal_segment_is_due(const struct heal_stores *now, uint64_t has)
+bool heal_segment_is_due(const struct heal_stores *now, const struct node_set *has)
 {
-    if (has == 0)
+    const struct node_set leaving = copies_leaving(now, has);
+
+    if (node_set_is_empty(has))
         return false;
-    if (copies_leaving(now, has) != 0)
+    if (!node_set_is_empty(&leaving))
         return copies_wanted(now) > 0;
     return copies_staying(now, has) < copies_wanted(now);
 }
@@ -108,7 +119,7 @@ static void put_done(struct store_put *p)
 /* Find the copies: each store is asked for the keys that it lists of this segment. */
 static void copies_find(const struct heal_env *env, const struct vs_id *id, struct copies *ret)
 {
-    ret->has = 0;
+    node_set_clear(&ret->has);
     for (unsigned f = 0; f < HEAL_SEGMENT_COPIES; f++)
         ret->at[f] = STORE_SET_MAX;
     for (unsigned i = 0; i < env->now->count; i++) {
@@ -123,10 +134,10 @@ static void copies_find(const struct heal_env *env, const struct vs_id *id, stru
                 break;
             if (ret->at[keys[k].fragment] == STORE_SET_MAX || stays(n))
                 ret->at[keys[k].fragment] = i;
-            ret->has |= UINT64_C(1) << i;
+            node_set_add(&ret->has, i);
         }
     }
-    ret->leaves = copies_leaving(env->now, ret->has);
+    ret->leaves = copies_leaving(env->now, &ret->has);
 }
 
 /* One copy in memory. */
@@ -215,19 +226,22 @@ static int copies_add(const struct heal_env *env, const struct vs_id *id, struct
                       const struct segment_bytes *bytes)
 {
     const struct heal_stores *now = env->now;
-    unsigned have = copies_staying(now, c->has & ~c->leaves), want = copies_wanted(now), f = 0;
+    unsigned have, want = copies_wanted(now), f = 0;
+    struct node_set kept = c->has;
     int made = 0;
 
+    node_set_remove_all(&kept, &c->leaves);
+    have = copies_staying(now, &kept);
     for (unsigned turn = 0; turn < 2 * now->count && have < want; turn++) {
         unsigned i = turn % now->count;
         const struct heal_store_now *n = &now->at[i];
         struct frag_key key = { .chunk = *id, .generation = 1 };
 
-        if (!n->takes_data || n->store == NULL || (c->has >> i & 1) != 0 ||
-            (turn < now->count && !is_on_new_machine(now, c->has & ~c->leaves, i)))
+        if (!n->takes_data || n->store == NULL || node_set_has(&c->has, i) ||
+            (turn < now->count && !is_on_new_machine(now, c, i)))
             continue;
         while (f < HEAL_SEGMENT_COPIES && c->at[f] != STORE_SET_MAX &&
-               (c->leaves >> c->at[f] & 1) == 0)
+               !node_set_has(&c->leaves, c->at[f]))
             f++;
         if (f == HEAL_SEGMENT_COPIES)
             break;
@@ -235,7 +249,7 @@ static int copies_add(const struct heal_env *env, const struct vs_id *id, struct
         if (copy_write(n->store, &key, bytes) < 0)
             continue;
         c->at[f] = i;
-        c->has |= UINT64_C(1) << i;
+        node_set_add(&c->has, i);
         have++;
         made++;
     }
@@ -250,7 +264,7 @@ static int copies_drop(const struct heal_env *env, const struct vs_id *id, const
     for (unsigned i = 0; i < env->now->count; i++) {
         const struct heal_store_now *n = &env->now->at[i];
 
-        if ((c->leaves >> i & 1) == 0)
+        if (!node_set_has(&c->leaves, i))
             continue;
         for (unsigned f = 0; f < HEAL_SEGMENT_COPIES; f++) {
             struct frag_key key = { *id, (uint8_t)f, 1 };
@@ -276,7 +290,7 @@ int heal_segment(const struct heal_env *env, const struct vs_id *id)
     if (r < 0)
         return r == -ENOENT ? -ESTALE : r;
     copies_find(env, id, &c);
-    if (!heal_segment_is_due(env->now, c.has))
+    if (!heal_segment_is_due(env->now, &c.has))
         return 0;
     r = copies_read(env, id, &c, &bytes);
     if (r < 0)

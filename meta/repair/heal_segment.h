@@ -14,9 +14,9 @@
 #define HEAL_SEGMENT_COPIES 5
 
 /* Are there too few copies, is one on a store that is to be emptied, or are all on one machine
- * although there is another? Bit i of `has`: entry i of
- * the set has one. A segment without any copy is left alone: there is nothing to copy. */
-bool heal_segment_is_due(const struct heal_stores *now, uint64_t has);
+ * although there is another? `has`: the entries of the store set that have one. A segment without
+ * any copy is left alone: there is nothing to copy. */
+bool heal_segment_is_due(const struct heal_stores *now, const struct node_set *has);
 
 /* Returns how many copies were written or removed; -ESTALE the segment was deleted. */
 int heal_segment(const struct heal_env *env, const struct vs_id *id);

@@ -87,13 +87,13 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
         else if (n->down_since_ns == 0)
             n->down_since_ns = now_ns;
         n->state = state_of(e, &h, now_ns - n->down_since_ns,
-                            (s->expected_back >> i & 1) != 0 ? INT64_MAX : repair_after_ns);
+                            node_set_has(&s->expected_back, i) ? INT64_MAX : repair_after_ns);
         n->takes_data =
             n->state == HEAL_STORE_UP && h.state == STORE_UP && atomic_load(&e->takes) == 0;
         if (n->state != HEAL_STORE_AWAY && n->state != HEAL_STORE_GONE &&
             (i >= s->count || n->state != was.state || n->store != was.store ||
              n->corrupt_records != was.corrupt_records))
-            s->damaged |= UINT64_C(1) << i;
+            node_set_add(&s->damaged, i);
         is_new = has_left_over(n, &was, h.fragments, now_ns) || is_new || n->state != was.state ||
                  n->store != was.store || n->takes_data != was.takes_data ||
                  n->machine != was.machine || n->domain != was.domain;

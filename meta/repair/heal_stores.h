@@ -34,9 +34,9 @@ struct heal_stores {
         int64_t left_since_ns;    /* time since which it has been the same; 0: it was reported */
         uint64_t corrupt_records; /* number of damaged records that the store reports */
     } at[STORE_SET_MAX];
-    uint64_t damaged; /* bit i: entry i may have new damaged fragments; the owner clears it */
-    uint64_t
-        expected_back; /* bit i: entry i stays AWAY however long it is down; set by the owner */
+    struct node_set damaged; /* entries that may have new damaged fragments; the owner clears it */
+    /* entries that stay AWAY however long they are down; set by the owner */
+    struct node_set expected_back;
     struct placement_map map; /* the nodes, with their free space as weight */
     /* The same for whole copies, which are for many readers at once: a node that serves reads twice
      * as well has four times the weight. */

@@ -12,6 +12,7 @@
 
 #include <pthread.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* Guards the paths of all sets. Messages use the paths, which change when a store is replaced. */
@@ -21,7 +22,36 @@ const char *store_set_path(const struct store_set *set, unsigned i, char path[ST
 {
     VS_LOCK_SCOPE(&paths);
     VS_ASSERT(i < set->count);
-    return memcpy(path, set->entries[i].path, strlen(set->entries[i].path) + 1);
+    snprintf(path, STORE_SET_PATH_BYTES, "%s",
+             set->entries[i].path != NULL ? set->entries[i].path : "");
+    return path;
+}
+
+/* The caller holds `paths`. */
+static void entry_put_path(struct store_set_entry *entry, const char *path)
+{
+    char *copy = strdup(path);
+
+    free(entry->path);
+    entry->path = copy;
+}
+
+void store_set_put_path(struct store_set *set, unsigned i, const char *path)
+{
+    VS_LOCK_SCOPE(&paths);
+    entry_put_path(&set->entries[i], path);
+}
+
+void store_set_free_paths(struct store_set *set)
+{
+    VS_LOCK_SCOPE(&paths);
+
+    for (struct store_set_entry *e = set->entries; e < set->entries + STORE_SET_MAX; e++) {
+        if (e->path == NULL) /* Unused entries are not written, so they take no memory. */
+            continue;
+        free(e->path);
+        e->path = NULL;
+    }
 }
 
 struct chunk_store *store_set_get(struct store_set *set, uint32_t node)
@@ -191,7 +221,7 @@ int store_set_add(struct store_set *set, uint32_t node, const char *name, const 
     atomic_store(&e->takes, STORE_TAKES_ALL);
     atomic_store(&e->domain, domain);
     snprintf(e->name, sizeof(e->name), "%s", name);
-    snprintf(e->path, sizeof(e->path), "%s", path);
+    store_set_put_path(set, count, path);
     snprintf(e->why, sizeof(e->why), "%s", store == NULL ? why : "");
     atomic_store(&e->store, store);
     set->count = count + 1; /* From here on other threads see the new entry. */
@@ -204,9 +234,7 @@ static void entry_renew(struct store_set_entry *entry, const char *path)
     pthread_mutex_lock(&entry->stats_lock);
     node_stats_reset(&entry->stats);
     pthread_mutex_unlock(&entry->stats_lock);
-    /* A plain write, because ThreadSanitizer does not see writes of the C library. */
-    entry->path[0] = '\0';
-    snprintf(entry->path, sizeof(entry->path), "%s", path);
+    entry_put_path(entry, path);
 }
 
 void store_set_reopened(struct store_set *set, unsigned i, const char *path)
@@ -241,5 +269,6 @@ void store_set_close(struct store_set *set)
         chunk_store_stop(set->retired[i]);
     memset(set->retired, 0, sizeof(set->retired));
     set->retired_count = 0;
+    store_set_free_paths(set);
     set->count = 0;
 }

@@ -10,13 +10,14 @@
 #define VS_NODE_STORE_STORE_SET_H
 
 #include "common/base/clock.h"
+#include "common/base/node_set.h"
 #include "node/store/bad_frags.h"
 #include "node/store/chunk_store.h"
 #include "sched/plan/node_stats.h"
 #include <stdatomic.h>
 
-#define STORE_SET_MAX         64
-#define STORE_SET_RETIRED_MAX 64
+#define STORE_SET_MAX         NODES_MAX
+#define STORE_SET_RETIRED_MAX NODES_MAX
 #define STORE_SET_PATH_BYTES  4096 /* room for the longest path of Linux (PATH_MAX), or a URL */
 
 /* Whether new fragments may go to a store. The store's own health decides as well. */
@@ -39,9 +40,9 @@ struct store_set_entry {
     _Atomic uint8_t takes; /* enum store_takes */
     /* number of the failure domain; 0 when the store is alone in its domain */
     _Atomic uint64_t domain;
-    _Atomic uint8_t place;           /* as it was last reported; see store_set_health() */
-    char name[64];                   /* name of the node, such as "n1" */
-    char path[STORE_SET_PATH_BYTES]; /* directory or URL; read it with store_set_path() only */
+    _Atomic uint8_t place; /* as it was last reported; see store_set_health() */
+    char name[64];         /* name of the node, such as "n1" */
+    char *path; /* directory or URL, owned, or NULL; read it with store_set_path() only */
     /* NULL when the store could not be opened, which counts as down */
     _Atomic(struct chunk_store *) store;
     /* reason why the store could not be opened, as a sentence; otherwise "" */
@@ -89,6 +90,11 @@ struct chunk_store *store_set_get(struct store_set *set, uint32_t node);
  * `path`. */
 const char *store_set_path(const struct store_set *set, unsigned i,
                            char path[STORE_SET_PATH_BYTES]);
+
+/* Set the path of entry `i`, which need not be counted yet. Without memory it becomes unknown. */
+void store_set_put_path(struct store_set *set, unsigned i, const char *path);
+/* Free the paths of a set that only borrows its stores, and is therefore not closed. */
+void store_set_free_paths(struct store_set *set);
 
 /* Return the health of entry `i`. An entry without a store is STORE_DOWN with the entry's `why`. A
  * store that is down has the place that it has reported before. */

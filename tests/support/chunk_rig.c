@@ -412,10 +412,13 @@ int chunk_rig_setup(void **state)
     f->meta.ops = &rig_ops;
     f->stores.count = CHUNK_RIG_STORES;
     for (unsigned i = 0; i < CHUNK_RIG_STORES; i++) {
+        char path[32];
+
         assert_int_equal(store_mem_new(&f->mem[i], f->exec), 0);
         f->twist[i] = store_twist_new(f->mem[i]);
         f->stores.entries[i].node = i + 1;
-        snprintf(f->stores.entries[i].path, sizeof(f->stores.entries[i].path), "/mem/%u", i + 1);
+        snprintf(path, sizeof(path), "/mem/%u", i + 1);
+        store_set_put_path(&f->stores, i, path);
         atomic_store(&f->stores.entries[i].store, f->twist[i]);
     }
     *state = f;

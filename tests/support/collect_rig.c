@@ -273,7 +273,7 @@ bool crig_is_whole(struct collect_rig *f, const struct vs_id *id)
 {
     struct place_value v = crig_place(f, id);
     bool whole = true;
-    uint64_t nodes = 0;
+    struct node_set nodes = { 0 };
 
     for (unsigned i = 0; i < (unsigned)v.red.k + v.red.m; i++) {
         struct sync_store store = store_of(f, v.frag[i].node);
@@ -282,8 +282,8 @@ bool crig_is_whole(struct collect_rig *f, const struct vs_id *id)
         size_t len;
 
         whole = whole && sync_get_all(&store, &key, &v.frag[i].table_crc, &bytes, &len) == 0 &&
-                (nodes >> v.frag[i].node & 1) == 0;
-        nodes |= UINT64_C(1) << v.frag[i].node;
+                !node_set_has(&nodes, v.frag[i].node - 1);
+        node_set_add(&nodes, v.frag[i].node - 1);
         free(bytes);
     }
     return whole;
@@ -294,7 +294,7 @@ bool crig_is_whole(struct collect_rig *f, const struct vs_id *id)
 void crig_add_node(struct collect_rig *f)
 {
     unsigned i = f->set.count;
-    char name[8];
+    char name[16];
 
     assert_true(i < CRIG_NODES_MAX);
     snprintf(name, sizeof(name), "n%u", i + 1);

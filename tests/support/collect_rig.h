@@ -7,7 +7,7 @@
 #include "meta/model/place_value.h"
 
 #define CRIG_NODES       3 /* at the start */
-#define CRIG_NODES_MAX   8
+#define CRIG_NODES_MAX   NODES_MAX
 #define CRIG_CHUNK_BYTES 3000
 
 struct collect_rig {

@@ -262,7 +262,7 @@ static unsigned fragments_get(struct upload_rig *rig, const struct vs_id *id,
                               const struct place_value *v, uint8_t *fragment[VS_EC_N_MAX])
 {
     size_t bytes = vs_ec_fragment_bytes(v->chunk_bytes, v->red.k);
-    uint64_t used = 0;
+    struct node_set used = { 0 };
     unsigned got = 0;
 
     for (unsigned i = 0; i < v->red.k + v->red.m; i++) {
@@ -272,8 +272,8 @@ static unsigned fragments_get(struct upload_rig *rig, const struct vs_id *id,
         size_t len;
 
         assert_in_range(v->frag[i].node, 1, rig->stores.count);
-        assert_false(used >> v->frag[i].node & 1); /* never two on one store */
-        used |= UINT64_C(1) << v->frag[i].node;
+        assert_false(node_set_has(&used, v->frag[i].node - 1)); /* never two on one store */
+        node_set_add(&used, v->frag[i].node - 1);
         fragment[i] = NULL;
         if (sync_get_all(&ss, &key, &v->frag[i].table_crc, &fragment[i], &len) == -VS_EDOWN)
             continue;

@@ -9,7 +9,7 @@
 #include "tests/support/manual_clock.h"
 #include "tests/support/store_stall.h"
 
-#define UPLOAD_RIG_STORES_MAX 8
+#define UPLOAD_RIG_STORES_MAX NODES_MAX
 
 /* A clock that stands still until upload_rig_run_clock(), and that tests can put forward. */
 struct upload_rig_clock {

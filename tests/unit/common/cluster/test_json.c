@@ -78,7 +78,7 @@ static void what_cannot_be_is_refused_by_its_place(void **state)
         { "{\"version\":1,\"cluster\":\"12\"}", -EINVAL, "cluster is not a uuid" },
         { "{\"version\":1,\"cluster\":\"" UUID "\",\"nodes\":[" NODE "],\"mounts\":[]}", -EINVAL,
           "metas is missing" },
-        { TEXT("", ""), -EINVAL, "1 to 64 nodes" },
+        { TEXT("", ""), -EINVAL, "1 to 1024 nodes" },
         { TEXT("7", ""), -EINVAL, "nodes[0].id is missing" },
         { TEXT("{\"id\":\"n1\"}", ""), -EINVAL, "nodes[0].url is missing" },
         { TEXT("{\"id\":\"n 1\",\"url\":\"\"}", ""), -EINVAL, "nodes[0].id is 'n 1'" },
@@ -121,7 +121,7 @@ static void too_many_or_too_long_is_refused_not_cut(void **state)
                               i);
     snprintf(text + n, 16, "%s", "]}");
     assert_int_equal(cluster_json_parse(c, text, strlen(text), why), -EINVAL);
-    assert_non_null(strstr(why, "nodes has 65 members"));
+    assert_non_null(strstr(why, "nodes has 1025 members"));
     n = (size_t)snprintf(text, 4096,
                          "{\"version\":1,\"cluster\":\"" UUID
                          "\",\"metas\":[],\"mounts\":[],\"nodes\":[{\"id\":\"n1\",\"url\":"

@@ -18,7 +18,7 @@ static void a_directory_is_needed_and_no_more_than_one_mount_point(void **state)
     assert_non_null(strstr(r->err, "--dir"));
     assert_int_equal(RUN(r, "up", "--dir", dir, "/a", "/b"), 1);
     assert_non_null(strstr(r->err, "unexpected argument"));
-    assert_int_equal(RUN(r, "up", "--dir", dir, "--nodes", "65"), 1);
+    assert_int_equal(RUN(r, "up", "--dir", dir, "--nodes", "1025"), 1);
     assert_non_null(strstr(r->err, "--nodes"));
     assert_int_equal(RUN(r, "up", "--dir", dir, "--nodes", "0"), 1);
     assert_int_equal(RUN(r, "up", "--dir", dir, "--metas", "6"), 1);

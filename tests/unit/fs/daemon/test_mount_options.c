@@ -148,7 +148,7 @@ static void a_clusters_metadata_is_beside_its_file_unless_told(void **state)
 static void a_path_may_be_given_any_number_of_times_and_the_last_one_counts(void **state)
 {
     static char *const repeated[] = { "--cluster=/none/a.json", "--data=/none/a" };
-    char *argv[400], disks[STORE_SET_MAX][32], why[MOUNT_WHY_BYTES];
+    char *argv[STORE_SET_MAX + 200], disks[STORE_SET_MAX][32], why[MOUNT_WHY_BYTES];
     struct mount_options o;
     int argc;
 
@@ -176,7 +176,7 @@ static void a_path_may_be_given_any_number_of_times_and_the_last_one_counts(void
     assert_int_equal(mount_options_parse(&o, argc, argv, why), 0);
     assert_string_equal(o.fs.data_dir, "/other/b");
     assert_string_equal(o.fs.disks[0], "/none/d0");
-    assert_string_equal(o.fs.disks[STORE_SET_MAX - 1], "/none/d63");
+    assert_string_equal(o.fs.disks[STORE_SET_MAX - 1], "/none/d1023");
 }
 
 static void what_is_not_understood_is_named(void **state)

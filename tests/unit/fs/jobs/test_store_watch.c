@@ -42,7 +42,7 @@ static int set_up(void **state)
     rig_open(&x->rig);
     x->state = STORE_UP;
     store_twist_set(store_twist_entry(&x->rig.fs.stores, 0), &twist);
-    snprintf(x->rig.fs.stores.entries[0].path, 16, "/disk/1");
+    store_set_put_path(&x->rig.fs.stores, 0, "/disk/1");
     x->threads = x->rig.fs.ops;
     assert_int_equal(vs_exec_serial_new(&x->rig.fs.ops), 0);
     x->log = tmpfile();

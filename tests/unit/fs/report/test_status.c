@@ -244,7 +244,7 @@ static void a_store_that_takes_no_puts_is_said_with_its_reason(void **state)
     struct vs_json *j;
 
     store_twist_set(store_twist_entry(&r->fs.stores, 0), &twist);
-    snprintf(r->fs.stores.entries[0].path, sizeof(r->fs.stores.entries[0].path), "/disk");
+    store_set_put_path(&r->fs.stores, 0, "/disk");
     j = status(r);
     assert_string_equal(vs_json_get_text(j, "state"), "degraded");
     assert_string_equal(vs_json_get_text(j, "new_files_stored_as"), "rs:2+2");

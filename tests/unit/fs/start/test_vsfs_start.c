@@ -196,7 +196,7 @@ static void fail_list(void *arg, struct store_list *l)
 
 static uint64_t unaudited(struct fixture *x)
 {
-    return collect_unaudited(x->rig.fs.collect);
+    return collect_unaudited(x->rig.fs.collect).word[0];
 }
 
 /* Until all stores have been asked about their fragments. */

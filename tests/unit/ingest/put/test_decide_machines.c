@@ -73,13 +73,13 @@ static void buckets_are_no_machines(void **state)
 static void copies_go_to_every_machine_first(void **state)
 {
     struct up_candidate s[8];
-    uint8_t entry[5];
+    uint16_t entry[5];
 
     (void)state;
     stores_on(s, "11111123");
-    assert_int_equal(up_choose_copies(s, 8, 0xfe, 0, 5, entry), 5);
-    assert_memory_equal(entry, ((uint8_t[]){ 1, 6, 7, 2, 3 }), 5);
-    assert_int_equal(up_choose_copies(s, 8, 0x03, 1, 5, entry), 2);
+    assert_int_equal(up_choose_copies(s, 8, &(struct node_set){ { 0xfe } }, 0, 5, entry), 5);
+    assert_memory_equal(entry, ((uint16_t[]){ 1, 6, 7, 2, 3 }), sizeof(entry));
+    assert_int_equal(up_choose_copies(s, 8, &(struct node_set){ { 0x03 } }, 1, 5, entry), 2);
 }
 
 int main(void)

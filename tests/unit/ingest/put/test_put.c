@@ -466,6 +466,24 @@ static void a_node_that_joins_is_used_and_one_that_is_emptied_gets_nothing_new(v
     upload_rig_close(&rig);
 }
 
+static void a_chunk_goes_to_the_last_of_1024_stores(void **state)
+{
+    static struct upload_rig rig;
+    struct upload_flush f = { 0 };
+    struct upload *u;
+
+    (void)state;
+    upload_rig_open(&rig, NODES_MAX, 0, NULL);
+    for (unsigned i = 0; i < NODES_MAX - 5; i++)
+        store_mem_set_down(rig.mem[i], true);
+    u = upload_of(&rig, 1, MIB);
+    assert_int_equal(upload_rig_flush(u, &f), 0);
+    upload_rig_check(&rig, f.chunks, 1, 1, 0);
+    assert_int_equal(upload_rig_fragments(&rig), 5);
+    upload_free(u);
+    upload_rig_close(&rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -473,6 +491,7 @@ int main(void)
         cmocka_unit_test(fragments_of_a_superseded_generation_are_deleted),
         cmocka_unit_test(stores_are_shown_the_tickets_that_the_metadata_gave),
         cmocka_unit_test(a_fragment_that_could_not_be_deleted_is_told),
+        cmocka_unit_test(a_chunk_goes_to_the_last_of_1024_stores),
         cmocka_unit_test(a_wrong_receipt_is_a_failed_put),
         cmocka_unit_test(silence_of_all_is_waited_for),
         cmocka_unit_test(silence_of_all_is_eio_after_a_minute),

@@ -237,6 +237,29 @@ static void audits_run_in_the_background_and_stop_when_told(void **state)
     collect_audit(f->collect, 1); /* teardown stops it, wherever it is */
 }
 
+static unsigned first_unaudited(struct collect_rig *f)
+{
+    const struct node_set unaudited = collect_unaudited(f->collect);
+
+    return node_set_first(&unaudited);
+}
+
+static void the_last_of_1024_stores_is_audited(void **state)
+{
+    struct collect_rig *f = *state;
+
+    while (f->set.count < NODES_MAX)
+        crig_add_node(f);
+    store_mem_set_down(f->stores[NODES_MAX - 1], true);
+    collect_audit(f->collect, NODES_MAX - 1);
+    assert_int_equal(first_unaudited(f), NODES_MAX - 1);
+    store_mem_set_down(f->stores[NODES_MAX - 1], false);
+    collect_audit(f->collect, NODES_MAX - 1);
+    for (unsigned n = 0; n < HANG_MS && first_unaudited(f) != NODES_MAX; n++)
+        usleep(1000);
+    assert_int_equal(first_unaudited(f), NODES_MAX);
+}
+
 /* One that could not be asked is still to be asked; who knows which: the next start. */
 static void an_audit_counts_when_it_has_ended_well(void **state)
 {
@@ -244,18 +267,18 @@ static void an_audit_counts_when_it_has_ended_well(void **state)
 
     crig_open_session(f, 8);
     crig_put_chunk(f, 1);
-    assert_int_equal(collect_unaudited(f->collect), 0);
+    assert_int_equal(collect_unaudited(f->collect).word[0], 0);
     store_mem_set_down(f->stores[0], true);
     collect_audit(f->collect, 0); /* the lower one is asked first */
     collect_audit(f->collect, 1);
-    for (unsigned n = 0; n < HANG_MS && (collect_unaudited(f->collect) & 2) != 0; n++)
+    for (unsigned n = 0; n < HANG_MS && (collect_unaudited(f->collect).word[0] & 2) != 0; n++)
         usleep(1000);
-    assert_int_equal(collect_unaudited(f->collect), 1);
+    assert_int_equal(collect_unaudited(f->collect).word[0], 1);
     store_mem_set_down(f->stores[0], false);
     collect_audit(f->collect, 0);
-    for (unsigned n = 0; n < HANG_MS && collect_unaudited(f->collect) != 0; n++)
+    for (unsigned n = 0; n < HANG_MS && collect_unaudited(f->collect).word[0] != 0; n++)
         usleep(1000);
-    assert_int_equal(collect_unaudited(f->collect), 0);
+    assert_int_equal(collect_unaudited(f->collect).word[0], 0);
 }
 
 static void brake(struct collect_rig *f, const char *why)
@@ -294,7 +317,7 @@ static void the_brake_keeps_everything_until_a_person_lets_go(void **state)
 
     assert_int_equal(collect_allow_removals(f->collect), 0);
     crig_drain(f);
-    for (unsigned n = 0; n < HANG_MS && collect_unaudited(f->collect) != 0; n++)
+    for (unsigned n = 0; n < HANG_MS && collect_unaudited(f->collect).word[0] != 0; n++)
         usleep(1000);
     assert_false(crig_has_chunk(f, &id, 1));
     assert_false(crig_has_frag(f, 3, &old, 0, 1));
@@ -340,6 +363,7 @@ int main(void)
         TEST(a_start_beside_other_mounts_leaves_what_is_theirs),
         TEST(audits_run_in_the_background_and_stop_when_told),
         TEST(an_audit_counts_when_it_has_ended_well),
+        TEST(the_last_of_1024_stores_is_audited),
         TEST(the_brake_keeps_everything_until_a_person_lets_go),
         TEST(too_many_unknown_fragments_put_the_brake_on),
     };

@@ -164,7 +164,7 @@ static void a_node_that_cannot_be_used_is_logged_once(void **state)
     store_mem_set_down(atomic_load(&f->stores.entries[0].store), true);
     assert_int_equal(warnings_of(f, f->nodes, NODES), 1); /* it moved, and has no store there */
     for (unsigned i = NODES; i < STORE_SET_MAX; i++)
-        assert_int_equal(store_set_add(&f->stores, i + 1, "n", "", 0, NULL, "down"), 0);
+        assert_int_equal(store_set_add(&f->stores, 2000 + i, "n", "", 0, NULL, "down"), 0);
     assert_int_equal(warnings_of(f, late, 2), 2); /* one for each */
     assert_int_equal(f->stores.count, STORE_SET_MAX);
 }

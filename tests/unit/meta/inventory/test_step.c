@@ -128,7 +128,7 @@ static void ids_far_apart_lose_exactly_their_own_fragments(void **state)
 static void a_store_that_is_down_does_not_hold_up_the_others(void **state)
 {
     struct collect_rig *f = *state;
-    _Atomic uint64_t missed = 0;
+    struct shared_node_set missed = { 0 };
     struct collect_env env = { .meta = f->meta, .stores = &f->set, .missed = &missed };
     struct vs_id id;
     bool gone = false;
@@ -139,7 +139,7 @@ static void a_store_that_is_down_does_not_hold_up_the_others(void **state)
     store_mem_set_down(f->stores[0], true);
     assert_int_equal(collect_remove(&env, &id, 1, &gone), 0);
     assert_true(gone);
-    assert_int_equal(missed, 1u << 0 | 1u << 2); /* they are asked about it one day */
+    assert_int_equal(missed.word[0], 1u << 0 | 1u << 2); /* they are asked about it one day */
     store_mem_set_down(f->stores[0], false);
     assert_true(crig_has_frag(f, 1, &id, 0, 1));
     assert_false(crig_has_frag(f, 2, &id, 1, 1));

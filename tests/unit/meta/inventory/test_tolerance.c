@@ -1,5 +1,6 @@
 /* tolerance: how many disks and machines may fail, by where the fragments are. */
 #include "meta/inventory/tolerance.h"
+#include "tests/support/collect_rig.h"
 #include "tests/support/store_twist.h"
 #include "tests/support/wfile_rig.h"
 #include <setjmp.h>
@@ -93,11 +94,46 @@ static void the_worst_chunk_counts(void **state)
     assert_int_equal(m.worst.disks, 0);
 }
 
+/* Each node has a disk of its own, and two share a machine. */
+static void report_numbered(void *arg, struct store_health *h)
+{
+    const struct store_set_entry *e = arg;
+
+    h->machine = (e->node + 1) / 2;
+    h->disks = (struct disk_set){ 1, { e->node } };
+}
+
+static void all_of_1024_nodes_count(void **state)
+{
+    static struct tolerance_map m;
+    struct collect_rig *f = crig_new();
+    struct place_value v = on_first_nodes(3, 2);
+
+    (void)state;
+    while (f->set.count < NODES_MAX)
+        crig_add_node(f);
+    for (unsigned i = 0; i < NODES_MAX; i++) {
+        const struct store_twist twist = { .arg = &f->set.entries[i], .healthy = report_numbered };
+
+        store_twist_set(store_twist_entry(&f->set, i), &twist);
+    }
+    tolerance_map_init(&m, &f->set);
+    assert_int_equal(m.worst.of_disks, NODES_MAX);
+    assert_int_equal(m.worst.of_machines, NODES_MAX / 2);
+    assert_true(m.worst.disks == 2 && m.worst.machines == 1);
+    for (unsigned i = 0; i < 5; i++)
+        v.frag[i].node = NODES_MAX - 64 * i;
+    tolerance_map_add(&m, &v, UINT64_MAX);
+    assert_true(m.worst.disks == 2 && m.worst.machines == 2);
+    crig_free(f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         RIG_TEST(the_units_with_the_most_fragments_fail_first),
         RIG_TEST(the_worst_chunk_counts),
+        cmocka_unit_test(all_of_1024_nodes_count),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

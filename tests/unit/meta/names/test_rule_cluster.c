@@ -52,11 +52,12 @@ static void a_cluster_is_made_once_and_has_a_uuid(void **state)
     nsf_close(&f);
 }
 
-static int put(struct nsf *f, uint32_t node, const char *name, uint8_t uuid, const char *path)
+static int put(struct nsf *f, uint32_t node, const char *name, unsigned uuid, const char *path)
 {
     struct ns_entry e = { .kind = NS_E_NODE_PUT, .node = { .node = node } };
 
-    memset(e.node.uuid.b, uuid, VS_ID_BYTES);
+    memset(e.node.uuid.b, (uint8_t)uuid, VS_ID_BYTES);
+    e.node.uuid.b[0] ^= (uint8_t)(uuid >> 8);
     snprintf(e.node.name, sizeof(e.node.name), "%s", name);
     snprintf(e.node.domain, sizeof(e.node.domain), "domain of %s", name);
     snprintf(e.node.path, sizeof(e.node.path), "%s", path);
@@ -169,19 +170,31 @@ static void a_node_that_is_gone_never_comes_back(void **state)
     assert_int_equal(f->answer.first, 2);
 }
 
+static void register_nodes(struct nsf *f, unsigned first, unsigned last)
+{
+    char name[16];
+
+    for (unsigned i = first; i <= last; i++) {
+        snprintf(name, sizeof(name), "n%u", i);
+        assert_int_equal(put(f, 0, name, i, "http://h:1"), 0);
+    }
+}
+
 static void so_many_nodes_and_no_more_may_register(void **state)
 {
     struct nsf *f = *state;
-    char name[16];
 
-    for (unsigned i = 1; i <= NS_NODES_MAX; i++) {
-        snprintf(name, sizeof(name), "n%u", i);
-        assert_int_equal(put(f, 0, name, (uint8_t)i, "http://h:1"), 0);
-    }
+    f->first_rules = true;
+    register_nodes(f, 1, NS_NODES_FORMAT_3_MAX);
     assert_int_equal(put(f, 0, "more", 200, "http://h:1"), -ENOBUFS);
     assert_int_equal(put(f, 0, "n1", 1, "http://h:2"), 0);
     assert_int_equal(set_state(f, 1, NS_NODE_GONE), 0);
     assert_int_equal(put(f, 0, "more", 200, "http://h:1"), 0);
+    f->first_rules = false;
+    register_nodes(f, 1001, 1000 + NS_NODES_MAX - NS_NODES_FORMAT_3_MAX - 1);
+    assert_int_equal(f->answer.first, NS_NODES_MAX);
+    assert_int_equal(put(f, 0, "last", 201, "http://h:1"), -ENOBUFS);
+    assert_int_equal(put(f, 0, "n2", 2, "http://h:2"), 0);
 }
 
 static int members(struct nsf *f, uint64_t epoch, uint32_t newcomer, unsigned count, uint32_t flags)

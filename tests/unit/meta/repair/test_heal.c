@@ -30,14 +30,16 @@ struct heal_rig {
     struct heal *heal;
     struct vs_id chunk[CHUNKS];
     struct heal_config config;
-    _Atomic uint64_t leftover;
+    struct shared_node_set leftover;
 };
 
-static void leftover(void *arg, uint64_t entries)
+static void leftover(void *arg, const struct node_set *entries)
 {
     struct heal_rig *r = arg;
 
-    atomic_fetch_or(&r->leftover, entries);
+    for (unsigned i = 0; i < NODES_MAX; i++)
+        if (node_set_has(entries, i))
+            shared_node_set_add(&r->leftover, i);
 }
 
 static int setup(void **state)
@@ -117,7 +119,24 @@ static void a_lost_store_waits_for_a_new_one_which_is_then_filled(void **state)
     crig_add_node(r->f);
     await(r, CHUNKS, 0);
     assert_int_equal(whole(r), CHUNKS);
-    assert_int_equal(r->leftover, 1 << 2);
+    assert_int_equal(r->leftover.word[0], 1 << 2);
+}
+
+static void the_last_of_1024_stores_is_repaired_from_the_others(void **state)
+{
+    struct heal_rig *r = *state;
+    struct node_set leftovers;
+
+    while (r->f->set.count < NODES_MAX)
+        crig_add_node(r->f);
+    crig_open_session(r->f, 1);
+    r->chunk[0] = crig_write_chunk(r->f, rs32, 0, 1000, NODES_MAX - 4);
+    store_mem_set_down(r->f->stores[NODES_MAX - 1], true);
+    start(r);
+    await(r, 1, 0);
+    assert_int_equal(whole(r), CHUNKS);
+    leftovers = shared_node_set_load(&r->leftover);
+    assert_true(node_set_has(&leftovers, NODES_MAX - 1) && !node_set_has(&leftovers, 63));
 }
 
 static void an_emptied_store_is_filled_again(void **state)
@@ -518,6 +537,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         HEAL_TEST(a_lost_store_waits_for_a_new_one_which_is_then_filled),
+        HEAL_TEST(the_last_of_1024_stores_is_repaired_from_the_others),
         HEAL_TEST(an_emptied_store_is_filled_again),
         HEAL_TEST(a_reader_s_report_is_followed_at_once),
         HEAL_TEST(what_a_scrub_finds_is_healed),

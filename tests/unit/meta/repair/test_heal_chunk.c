@@ -28,7 +28,7 @@ struct heal_rig {
     struct chunk_fetch_env fetch;
     struct heal_stores now;
     struct heal_env env;
-    _Atomic uint64_t missed;
+    struct shared_node_set missed;
     int64_t time_ns;
     struct heal_result result;
 };
@@ -140,7 +140,7 @@ static void a_lost_store_is_replaced_after_a_while(void **state)
     assert_int_equal(v.generation, 2);
     assert_int_equal(v.frag[1].node, 6);
     assert_true(crig_is_whole(r->f, &id));
-    assert_int_equal(r->missed, 1 << 1); /* its store is checked when it is back */
+    assert_int_equal(r->missed.word[0], 1 << 1); /* its store is checked when it is back */
 
     store_mem_set_down(r->f->stores[1], false);
     assert_int_equal(crig_audit(r->f, 2), 1); /* the old fragment */

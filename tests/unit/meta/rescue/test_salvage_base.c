@@ -118,10 +118,10 @@ static void more_nodes_than_a_cluster_has_at_a_time_may_have_gone(void **state)
 {
     struct fixture *f = *state;
 
-    put_nodes(f, 1, 2 * NS_NODES_MAX, NS_NODE_GONE);
-    give_store(f, 2 * NS_NODES_MAX + 9); /* the copy does not know it */
+    put_nodes(f, 1, 2 * NS_NODES_FORMAT_3_MAX, NS_NODE_GONE);
+    give_store(f, 2 * NS_NODES_FORMAT_3_MAX + 9); /* the copy does not know it */
     salvage_film(f);
-    assert_int_equal(f->s->stores[0].node, 2 * NS_NODES_MAX + 1);
+    assert_int_equal(f->s->stores[0].node, 2 * NS_NODES_FORMAT_3_MAX + 1);
     assert_int_equal(f->result.deleted, 1);
 }
 

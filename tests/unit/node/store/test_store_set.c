@@ -135,7 +135,7 @@ static void one_more_store_is_seen_whole_and_a_node_comes_once(void **state)
     assert_int_equal(f->set.count, 5);
     while (f->set.count < STORE_SET_MAX)
         assert_int_equal(store_set_add(&f->set, 100 + f->set.count, "n", "", 0, NULL, "none"), 0);
-    assert_int_equal(store_set_add(&f->set, 999, "n", "", 0, NULL, "none"), -ENOBUFS);
+    assert_int_equal(store_set_add(&f->set, 9999, "n", "", 0, NULL, "none"), -ENOBUFS);
 }
 
 #define TEST(fn) cmocka_unit_test_setup_teardown(fn, setup, teardown)
