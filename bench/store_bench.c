@@ -3,14 +3,21 @@
  *     store_bench [DIR]      DIR: an existing directory with room, default $BENCH_DIR or /tmp
  *
  * STORE_BENCH_RECORDS (default 1000000; 4 KiB of disk each) and STORE_BENCH_MIB (default 1024)
- * change the sizes. Each phase is a process of its own, so that its memory is its own; a run that
+ * change the sizes. STORE_BENCH_BUILT (default 1000000) is the number of fragments in a store that
+ * is built without their records, for the lines `store_large_*`; STORE_BENCH_ONLY_LARGE=1 measures
+ * only these. `_hdd` is the time that a hard disk would take for the reads and writes (see
+ * tests/support/io_tally.h).
+ *
+ * Each phase is a process of its own, so that its memory is its own; a run that
  * is to be recovered from ends without a stop, like a kill -9. What was read before a start is
  * dropped from the page cache. Everything is removed at the end.
  *
  * Failure modes: any error of the store is said on stderr, and the exit code is 1. */
 #include "common/base/err.h"
 #include "common/base/rand.h"
+#include "tests/support/io_tally.h"
 #include "tests/support/rand_bytes.h"
+#include "tests/support/sb_build.h"
 #include "tests/support/sb_by_hand.h"
 
 #include <fcntl.h>
@@ -18,6 +25,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -28,13 +36,14 @@
 #define STREAMS         8u       /* uploads at the same time: keys ascend in each */
 #define WINDOW          512u     /* requests in flight, small ones */
 #define WINDOW_BIG      32u
+#define LARGE_TAIL      90u   /* large fragments after the checkpoint: nearly enough for the next */
 #define TAIL            1000u /* records behind the checkpoint */
 
 static const struct vs_id cluster = { { 1 } }, node = { { 2 } };
 
 struct bench {
     char dir[128];
-    unsigned long records, mib;
+    unsigned long records, mib, built;
 };
 
 static int64_t now_ns(void)
@@ -85,7 +94,7 @@ static struct vs_io *open_dir(const struct bench *b)
 static struct chunk_store *open_store(const struct bench *b, struct sb_recovery *ret)
 {
     struct sb_store_config config = {
-        .io = open_dir(b), .cluster = cluster, .node = node, .gather_us = 500
+        .io = io_tally_attach(open_dir(b)), .cluster = cluster, .node = node, .gather_us = 500
     };
     struct chunk_store *s;
     int r = sb_store_open(&s, &config, ret);
@@ -125,6 +134,16 @@ static void each_file(const struct bench *b, vs_io_list_fn *fn)
     struct vs_io *io = open_dir(b);
 
     (void)vs_io_list(io, fn, io);
+    vs_io_free(io);
+}
+
+static void format_store(const struct bench *b)
+{
+    struct vs_io *io = open_dir(b);
+
+    each_file(b, unlink_one);
+    if (sb_store_format(io, &cluster, &node) < 0)
+        exit(1);
     vs_io_free(io);
 }
 
@@ -295,14 +314,7 @@ static void phase_put(const struct bench *b)
     struct chunk_store *s;
     int64_t began_ns;
 
-    each_file(b, unlink_one);
-    {
-        struct vs_io *io = open_dir(b);
-
-        if (sb_store_format(io, &cluster, &node) < 0)
-            exit(1);
-        vs_io_free(io);
-    }
+    format_store(b);
     s = open_store(b, &rec);
     put_many(s, first, first + WINDOW_BIG, FRAG_BYTES, WINDOW_BIG); /* warm */
     began_ns = now_ns();
@@ -312,6 +324,88 @@ static void phase_put(const struct bench *b)
     line("raw_write_sync_per_mib", raw, "MiB/s");
     line("store_put", put, "MiB/s");
     line("store_put_of_raw", put / raw, "x");
+}
+
+/* ---- a large store, built without its records ---- */
+
+static double cpu_seconds(void)
+{
+    struct rusage used;
+
+    getrusage(RUSAGE_SELF, &used);
+    return (double)(used.ru_utime.tv_sec + used.ru_stime.tv_sec) +
+           (double)(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e6;
+}
+
+static void phase_build(const struct bench *b)
+{
+    struct chunk_store *s;
+    int r;
+
+    format_store(b);
+    r = sb_build_begin(&s, open_dir(b));
+    for (uint64_t i = 0; r == 0 && i < b->built; i++) {
+        struct frag_key key = { vs_id_make(1, 0, i, VS_ID_CHUNK), (uint8_t)(i % 5), 1 };
+
+        r = sb_build_add(s, &key, FRAG_BYTES);
+    }
+    if (r == 0)
+        r = sb_build_finish(s);
+    if (r < 0) {
+        fprintf(stderr, "store_bench: cannot build a store: %s\n", vs_err_text(r));
+        exit(1);
+    }
+    line("store_large_fragments", (double)b->built, "fragments");
+    line("store_large_build_cpu", cpu_seconds(), "s");
+}
+
+static void large_line(const char *phase, const char *name, double value, const char *unit)
+{
+    char full[64];
+
+    snprintf(full, sizeof(full), "store_large_%.20s_%.20s", phase, name);
+    line(full, value, unit);
+}
+
+static struct chunk_store *large_start(const struct bench *b, const char *phase, uint64_t fragments)
+{
+    double cpu_s, before = resident_bytes();
+    struct sb_recovery rec;
+    struct chunk_store *s;
+    struct io_tally t;
+
+    each_file(b, drop_one);
+    cpu_s = cpu_seconds();
+    s = open_store(b, &rec);
+    t = io_tally_take();
+    if (rec.fragments != fragments || rec.corrupt > 0) {
+        fprintf(stderr, "store_bench: %lu fragments, %lu corrupt\n", (unsigned long)rec.fragments,
+                (unsigned long)rec.corrupt);
+        exit(1);
+    }
+    large_line(phase, "cpu", cpu_seconds() - cpu_s, "s");
+    large_line(phase, "hdd", io_tally_seconds(&t), "s");
+    large_line(phase, "read", (double)t.read_bytes / 1e6, "MB");
+    large_line(phase, "written", (double)t.written_bytes / 1e6, "MB");
+    large_line(phase, "seeks", (double)t.seeks, "seeks");
+    large_line(phase, "opens", (double)t.opens, "files");
+    large_line(phase, "memory", (resident_bytes() - before) / (double)fragments, "bytes/fragment");
+    return s;
+}
+
+static void phase_large_clean(const struct bench *b)
+{
+    put_many(large_start(b, "start", b->built), 0, LARGE_TAIL, FRAG_BYTES, WINDOW_BIG);
+    _exit(0); /* The next start has to recover. */
+}
+
+static void phase_large_crashed(const struct bench *b)
+{
+    struct chunk_store *s = large_start(b, "recovery", b->built + LARGE_TAIL);
+
+    put_many(s, LARGE_TAIL, LARGE_TAIL + 2, 200, 1);
+    chunk_store_stop(s);
+    line("store_large_two_puts_and_stop", (double)io_tally_take().written_bytes / 1e6, "MB");
 }
 
 /* ---- all --------------------------------------------------------------------------------------
@@ -344,13 +438,15 @@ static unsigned long size_of(const char *name, unsigned long otherwise)
 
 int main(int argc, char **argv)
 {
-    void (*const phases[])(const struct bench *b) = { phase_fill, phase_start_recovery,
+    void (*const phases[])(const struct bench *b) = { phase_fill,        phase_start_recovery,
                                                       phase_start_clean, phase_start_walk,
-                                                      phase_put };
+                                                      phase_put,         phase_build,
+                                                      phase_large_clean, phase_large_crashed };
+    const unsigned large_first = 5, first = size_of("STORE_BENCH_ONLY_LARGE", 0) ? large_first : 0;
     const char *where = argc > 1 ? argv[1] : getenv("BENCH_DIR");
     struct bench b = { .records = size_of("STORE_BENCH_RECORDS", RECORDS_DEFAULT),
-                       .mib = size_of("STORE_BENCH_MIB", MIB_DEFAULT) };
-    struct vs_io *io;
+                       .mib = size_of("STORE_BENCH_MIB", MIB_DEFAULT),
+                       .built = size_of("STORE_BENCH_BUILT", RECORDS_DEFAULT) };
     int r = 0;
 
     snprintf(b.dir, sizeof(b.dir), "%.100s/vs-store-bench-XXXXXX", where != NULL ? where : "/tmp");
@@ -358,11 +454,10 @@ int main(int argc, char **argv)
         fprintf(stderr, "store_bench: %s: cannot be made\n", b.dir);
         return 1;
     }
-    io = open_dir(&b);
-    r = sb_store_format(io, &cluster, &node) < 0;
-    vs_io_free(io);
-    line("store_records", (double)b.records, "records");
-    for (unsigned i = 0; r == 0 && i < sizeof(phases) / sizeof(phases[0]); i++)
+    format_store(&b);
+    if (first == 0)
+        line("store_records", (double)b.records, "records");
+    for (unsigned i = first; r == 0 && i < sizeof(phases) / sizeof(phases[0]); i++)
         r = run(&b, phases[i]);
     each_file(&b, unlink_one);
     (void)rmdir(b.dir);

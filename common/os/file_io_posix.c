@@ -46,6 +46,15 @@ static int file_fd(const struct vs_file *f)
     return vs_container_of(f, struct posix_file, file)->fd;
 }
 
+/* Open a file so that reads do not update its access time, which would wake a sleeping disk. Only
+ * the owner of a file may ask for that. */
+static int open_noatime(int dir_fd, const char *name, int flags)
+{
+    int fd = openat(dir_fd, name, flags | O_NOATIME, FILE_MODE);
+
+    return fd < 0 && errno == EPERM ? openat(dir_fd, name, flags, FILE_MODE) : fd;
+}
+
 static int posix_open(struct vs_io *io, const char *name, unsigned how, struct vs_file **ret)
 {
     int flags = O_CLOEXEC | O_NOFOLLOW;
@@ -60,7 +69,7 @@ static int posix_open(struct vs_io *io, const char *name, unsigned how, struct v
     if (f == NULL)
         return -ENOMEM;
     do
-        fd = openat(io_dir_fd(io), name, flags, FILE_MODE);
+        fd = open_noatime(io_dir_fd(io), name, flags);
     while (fd < 0 && errno == EINTR);
     if (fd < 0) {
         int r = -errno;

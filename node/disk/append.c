@@ -297,7 +297,15 @@ void sb_append_write(struct sb_store *s, struct sb_append *a, struct sb_record *
     rec->synced_seq = a->synced_seq;
     rec->sb = a->file->id;
     rec->offset = a->offset;
-    sb_record_encode(rec, a->file->salt, header);
+    a->written_as = (struct sb_seal_entry){
+        .key = rec->key,
+        .type = rec->type,
+        .offset_block = (uint32_t)(rec->offset / SB_BLOCK_BYTES),
+        .payload_bytes = rec->payload_bytes,
+        .hdr_crc = sb_record_encode(rec, a->file->salt, header),
+        .seq = a->seq,
+        .birth = a->seq,
+    };
     r = sb_store_is_down(s) ? -VS_EDOWN : vs_file_pwritev(a->file->fd, iov, 3, a->offset);
     if (r < 0) {
         sb_store_fail(s, r, "Writing to superblock file %" PRIu64 " failed", a->file->id);

@@ -1,7 +1,8 @@
 /* Writes a checkpoint of the index.
  *
  * Happy path: note how far each file is covered, then copy the entries slice by slice while the
- * store serves, to a new file that gets its name when it is whole and synced.
+ * store serves, to a new file that gets its name when it is whole and synced. If the changes fit
+ * into the journal of the last such file, only they are written.
  * Failure modes: without room there is no new checkpoint, and the next start walks more records.
  * Any other error of a write or a sync takes the store down. */
 #include "node/disk/checkpoint.h"
@@ -26,7 +27,8 @@ struct ckpt_out {
     struct vs_buf unit; /* bytes that are not written yet, less than two units */
     struct vs_buf crcs;
     struct vs_sha *sha;
-    int err; /* first error; nothing is written after it */
+    uint8_t digest[VS_SHA256_BYTES]; /* set at the end */
+    int err;                         /* first error; nothing is written after it */
 };
 
 /* Write one unit, or the rest at the end of the file, and keep its checksum. */
@@ -58,7 +60,6 @@ static void out_put(struct ckpt_out *o, vs_fields_fn *fields, const void *item)
 static void out_end(struct ckpt_out *o, uint64_t entry_count)
 {
     struct vs_wr w = vs_wr_init(&o->crcs, CKPT_CRCS_BYTES);
-    uint8_t digest[FRAG_SHA256_BYTES];
 
     out_unit(o);
     vs_wr_u64(&w, entry_count);
@@ -67,8 +68,8 @@ static void out_end(struct ckpt_out *o, uint64_t entry_count)
     if (o->err < 0)
         return;
     vs_sha_update(o->sha, o->crcs.data, o->crcs.len);
-    vs_sha_final(o->sha, digest);
-    vs_wr_bytes(&w, digest, sizeof(digest));
+    vs_sha_final(o->sha, o->digest);
+    vs_wr_bytes(&w, o->digest, sizeof(o->digest));
     o->err = w.err < 0 ? w.err : vs_file_pwrite(o->f, o->crcs.data, o->crcs.len, o->offset);
     o->offset += o->crcs.len;
 }
@@ -82,13 +83,6 @@ static void out_close(struct ckpt_out *o)
 }
 
 /* ---- the state that a checkpoint describes ---- */
-
-struct ckpt_state {
-    struct sb_ckpt_head head;
-    struct sb_ckpt_file *files;
-    struct sb_dead *dead;
-    uint64_t changes;
-};
 
 /* Return how much of the file `f` the checkpoint covers. It covers the store up to the first record
  * that is not yet durable, and nothing of later files: a start walks the records from there on, and
@@ -120,7 +114,7 @@ static struct sb_ckpt_file file_state(const struct sb_store *s, const struct sb_
 /* Fill in the state. -VS_EDOWN: after a failed sync no record is outstanding any more, so the
  * checkpoint would cover records that are not durable. The caller holds s->append_lock and
  * s->lock. */
-static int state_fill(struct sb_store *s, struct ckpt_state *st)
+static int state_fill(struct sb_store *s, struct sb_ckpt_state *st)
 {
     struct sb_file *f;
     uint32_t n = 0;
@@ -144,13 +138,14 @@ static int state_fill(struct sb_store *s, struct ckpt_state *st)
     st->head.next_seq = s->next_seq;
     st->head.next_sb = s->next_sb;
     st->changes = s->changes;
+    s->changes = (struct sb_changes){ 0 };
     return 0;
 }
 
 /* Take the state, if all TOMBs for replaced records are durable; otherwise -EAGAIN. A start does
  * not read the records that the checkpoint covers, so it could not find out again which of them
  * were replaced. */
-static int state_try(struct sb_store *s, struct ckpt_state *st)
+static int state_try(struct sb_store *s, struct sb_ckpt_state *st)
 {
     VS_LOCK_SCOPE(&s->append_lock);
     VS_LOCK_SCOPE(&s->lock);
@@ -159,14 +154,14 @@ static int state_try(struct sb_store *s, struct ckpt_state *st)
 }
 
 /* Write the waiting TOMBs and take the state. -ENOSPC: there is no room for the TOMBs. */
-static int state_take(struct sb_store *s, struct ckpt_state *st, bool clean)
+static int state_take(struct sb_store *s, struct sb_ckpt_state *st, bool clean)
 {
     int r;
 
-    *st = (struct ckpt_state){
+    *st = (struct sb_ckpt_state){
         .head = {
             .flags = clean ? SB_CKPT_CLEAN : 0,
-            .number = s->ckpt_number + 1,
+            .number = s->journal.number + 1,
             .cluster = s->config.cluster,
             .node = s->config.node,
             .created_ns = (uint64_t)vs_real_ns(s->config.clock),
@@ -182,7 +177,7 @@ static int state_take(struct sb_store *s, struct ckpt_state *st, bool clean)
     return r;
 }
 
-static void put_state(struct ckpt_out *o, const struct ckpt_state *st)
+static void put_state(struct ckpt_out *o, const struct sb_ckpt_state *st)
 {
     uint8_t block[SB_BLOCK_BYTES];
 
@@ -215,7 +210,7 @@ static uint64_t put_entries(struct sb_store *s, struct ckpt_out *o)
 
 /* ---- the checkpoint file ---- */
 
-static int out_open(struct sb_store *s, struct ckpt_out *o, const struct ckpt_state *st)
+static int out_open(struct sb_store *s, struct ckpt_out *o, const struct sb_ckpt_state *st)
 {
     uint64_t entries;
     int r;
@@ -235,22 +230,22 @@ static int out_open(struct sb_store *s, struct ckpt_out *o, const struct ckpt_st
     return vs_file_allocate(o->f, 0, sb_ckpt_total_bytes(&st->head, entries));
 }
 
-static int write_tmp(struct sb_store *s, const struct ckpt_state *st)
+/* Write the file. `o` is closed afterwards, and has its size and digest. */
+static int write_tmp(struct sb_store *s, const struct sb_ckpt_state *st, struct ckpt_out *o)
 {
-    struct ckpt_out o;
     int r;
 
-    r = out_open(s, &o, st);
+    r = out_open(s, o, st);
     if (r == 0) {
-        put_state(&o, st);
-        out_end(&o, put_entries(s, &o));
-        r = o.err;
+        put_state(o, st);
+        out_end(o, put_entries(s, o));
+        r = o->err;
     }
     if (r == 0)
-        r = vs_file_truncate(o.f, o.offset);
+        r = vs_file_truncate(o->f, o->offset);
     if (r == 0)
-        r = vs_file_fdatasync(o.f);
-    out_close(&o);
+        r = vs_file_fdatasync(o->f);
+    out_close(o);
     return r;
 }
 
@@ -265,14 +260,16 @@ static int remove_old(void *arg, const char *name, uint64_t file_bytes)
     uint64_t number = sb_ckpt_name_parse(name);
 
     (void)file_bytes;
+    if (number == 0)
+        number = sb_journal_name_parse(name);
     if (number != 0 && number != keep->newest && number != keep->before)
         (void)vs_io_unlink(keep->io, name);
     return 0;
 }
 
-static int publish_checkpoint(struct sb_store *s, uint64_t number)
+static int publish_checkpoint(struct sb_store *s, uint64_t number, const struct ckpt_out *o)
 {
-    struct ckpt_keep keep = { s->io, number, s->ckpt_good };
+    struct ckpt_keep keep = { s->io, number, s->journal.base };
     char name[SB_CKPT_NAME_BYTES];
     int r;
 
@@ -282,39 +279,75 @@ static int publish_checkpoint(struct sb_store *s, uint64_t number)
         r = vs_io_sync_dir(s->io);
     if (r < 0)
         return r;
-    s->ckpt_number = s->ckpt_good = number;
+    s->journal.number = number;
+    sb_journal_reset(&s->journal, number, o->offset, o->digest);
     (void)vs_io_list(s->io, remove_old, &keep);
     return 0;
 }
 
-static int write_state(struct sb_store *s, const struct ckpt_state *st)
+static int write_full(struct sb_store *s, const struct sb_ckpt_state *st)
 {
+    struct ckpt_out o;
     int r;
 
-    r = write_tmp(s, st);
+    r = write_tmp(s, st, &o);
     if (r == -ENOSPC && sb_ballast_release(s))
-        r = write_tmp(s, st);
+        r = write_tmp(s, st, &o);
     if (r == 0)
-        return publish_checkpoint(s, st->head.number);
+        return publish_checkpoint(s, st->head.number, &o);
     (void)vs_io_unlink(s->io, CKPT_TMP_NAME);
     return r;
 }
 
-int sb_checkpoint_write(struct sb_store *s, bool clean)
+static int write_state(struct sb_store *s, const struct sb_ckpt_state *st, bool is_urgent)
 {
-    struct ckpt_state st;
+    int r = -ENOSPC;
+
+    if (sb_journal_takes(s, st, is_urgent))
+        r = sb_journal_append(s, st);
+    if (r == -ENOSPC || r == -ENOENT) /* The journal is full, got no space, or was removed. */
+        r = write_full(s, st);
+    for (uint32_t i = 0; r == 0 && i < st->head.file_count; i++)
+        sb_files_find(&s->files, st->files[i].sb)->saved = st->files[i];
+    return r;
+}
+
+int sb_checkpoint_write(struct sb_store *s, enum sb_ckpt_when when)
+{
+    struct sb_ckpt_state st;
+    bool is_taken;
     int r;
 
-    r = state_take(s, &st, clean);
-    if (r == 0)
-        r = write_state(s, &st);
+    r = state_take(s, &st, when == SB_CKPT_AT_STOP);
+    is_taken = r == 0;
+    if (is_taken)
+        r = write_state(s, &st, when != SB_CKPT_SERVING);
     free(st.files);
     free(st.dead);
+    free(st.changes.keys);
     if (r < 0 && r != -ENOSPC && r != -ENOMEM)
-        sb_store_fail(s, r, "Writing checkpoint %" PRIu64 " failed", s->ckpt_number + 1);
+        sb_store_fail(s, r, "Writing checkpoint %" PRIu64 " failed", s->journal.number + 1);
     VS_LOCK_SCOPE(&s->lock);
-    s->checkpoint_ns = vs_now_ns(s->config.clock);
-    if (r == 0)
-        s->changes -= st.changes;
+    if (r < 0) {
+        s->changes.needs_full |= is_taken;
+        s->changes.replay_bytes = 0; /* The next attempt waits for more log, not for a timer. */
+    }
     return r;
+}
+
+bool sb_checkpoint_is_due(const struct sb_store *s)
+{
+    return s->state != STORE_DOWN && s->changes.replay_bytes >= s->config.checkpoint_bytes;
+}
+
+int sb_checkpoint_if_due(struct sb_store *s)
+{
+    bool is_due;
+
+    pthread_mutex_lock(&s->lock);
+    is_due = sb_checkpoint_is_due(s);
+    pthread_mutex_unlock(&s->lock);
+    if (is_due)
+        (void)sb_checkpoint_write(s, SB_CKPT_SERVING);
+    return sb_store_is_down(s) ? -VS_EDOWN : 0;
 }

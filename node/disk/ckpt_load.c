@@ -1,6 +1,7 @@
 /* Loads a checkpoint of the index.
  *
- * Happy path: the newest file is read twice: all its checksums first, then its contents.
+ * Happy path: the newest file is read once, in sequence, and verified while it is loaded. Then
+ * its journal is applied.
  * Failure modes: a damaged file is skipped for the one before it; without any, everything is read
  * from the superblock files. */
 #include "node/disk/checkpoint.h"
@@ -13,7 +14,7 @@
 
 #define CANDIDATES_MAX 8u
 #define CKPT_BYTES_MAX (UINT64_C(1) << 37)
-#define READ_BYTES     SB_CKPT_CRC_UNIT_BYTES
+#define UNIT_BYTES     SB_CKPT_CRC_UNIT_BYTES
 #define CRC_BYTES      4u
 
 struct ckpt_in {
@@ -22,6 +23,13 @@ struct ckpt_in {
     uint64_t bytes, body_bytes;
     uint64_t entry_count;
     struct sb_ckpt_head head;
+    /* in_begin() sets the fields from here on. */
+    uint8_t *tail; /* what follows the body: the checksum of each unit, count and SHA-256 */
+    struct vs_sha *sha;
+    uint64_t at;  /* offset of the next unit */
+    uint8_t *buf; /* two units; the bytes from `pos` to `have` are verified and not used yet */
+    size_t pos, have;
+    uint8_t digest[VS_SHA256_BYTES]; /* set by in_end() */
 };
 
 /* ---- verifying a checkpoint file ---- */
@@ -55,57 +63,73 @@ static int in_measure(struct ckpt_in *in)
     return 0;
 }
 
-/* Compare one unit of the body with its checksum in the table. */
-static int check_unit(struct ckpt_in *in, uint64_t at, uint8_t *unit, size_t len)
+/* Read the next unit of the body after the unused bytes, and compare it with its checksum. */
+static int in_unit(struct ckpt_in *in)
 {
-    uint64_t entry = in->body_bytes + at / SB_CKPT_CRC_UNIT_BYTES * CRC_BYTES;
-    uint8_t le[CRC_BYTES];
-    struct vs_rd rd = vs_rd_init(le, sizeof(le));
+    uint64_t left = in->body_bytes - in->at;
+    size_t len = left < UNIT_BYTES ? left : UNIT_BYTES;
+    struct vs_rd crc = vs_rd_init(in->tail + in->at / UNIT_BYTES * CRC_BYTES, CRC_BYTES);
+    uint8_t *unit;
     int r;
 
-    r = vs_file_pread_full(in->f, unit, len, at);
-    if (r == 0)
-        r = vs_file_pread_full(in->f, le, sizeof(le), entry);
+    VS_ASSERT(len > 0 && in->have - in->pos < UNIT_BYTES);
+    in->have -= in->pos;
+    memmove(in->buf, in->buf + in->pos, in->have);
+    in->pos = 0;
+    unit = in->buf + in->have;
+    r = vs_file_pread_full(in->f, unit, len, in->at);
     if (r < 0)
         return r;
-    return vs_rd_u32(&rd) == vs_crc32c(0, unit, len) ? 0 : -VS_ECORRUPT;
+    if (vs_rd_u32(&crc) != vs_crc32c(0, unit, len))
+        return -VS_ECORRUPT;
+    vs_sha_update(in->sha, unit, len);
+    in->at += len;
+    in->have += len;
+    return 0;
 }
 
-static int check_all(struct ckpt_in *in, uint8_t *unit, struct vs_sha *sha)
+/* Read the checksums and the first unit. */
+static int in_begin(struct ckpt_in *in)
 {
-    uint64_t hashed = in->bytes - FRAG_SHA256_BYTES;
-    uint8_t digest[FRAG_SHA256_BYTES], told[FRAG_SHA256_BYTES];
-    size_t len;
-    int r;
+    int r = in_measure(in);
 
-    for (uint64_t at = 0; at < hashed; at += len) {
-        bool body = at < in->body_bytes; /* The checksums of the units follow the body. */
-        uint64_t left = (body ? in->body_bytes : hashed) - at;
+    if (r < 0)
+        return r;
+    in->tail = malloc(in->bytes - in->body_bytes);
+    in->buf = malloc((size_t)2 * UNIT_BYTES);
+    if (in->tail == NULL || in->buf == NULL || vs_sha_new(&in->sha) < 0)
+        return -ENOMEM;
+    r = vs_file_pread_full(in->f, in->tail, in->bytes - in->body_bytes, in->body_bytes);
+    if (r == 0)
+        r = in_unit(in);
+    in->pos = SB_BLOCK_BYTES;
+    return r;
+}
 
-        len = left < READ_BYTES ? left : READ_BYTES;
-        r = body ? check_unit(in, at, unit, len) : vs_file_pread_full(in->f, unit, len, at);
+/* Verify the units that were not read yet, and the SHA-256 of the file. */
+static int in_end(struct ckpt_in *in)
+{
+    size_t hashed = in->bytes - in->body_bytes - VS_SHA256_BYTES;
+
+    while (in->at < in->body_bytes) {
+        int r;
+
+        in->pos = in->have;
+        r = in_unit(in);
         if (r < 0)
             return r;
-        vs_sha_update(sha, unit, len);
     }
-    vs_sha_final(sha, digest);
-    r = vs_file_pread_full(in->f, told, sizeof(told), hashed);
-    if (r < 0)
-        return r;
-    return memcmp(told, digest, sizeof(digest)) == 0 ? 0 : -VS_ECORRUPT;
+    vs_sha_update(in->sha, in->tail, hashed);
+    vs_sha_final(in->sha, in->digest);
+    return memcmp(in->tail + hashed, in->digest, sizeof(in->digest)) == 0 ? 0 : -VS_ECORRUPT;
 }
 
-static int in_check(struct ckpt_in *in)
+static void in_close(struct ckpt_in *in)
 {
-    uint8_t *unit = malloc(READ_BYTES);
-    struct vs_sha *sha = NULL;
-    int r = -ENOMEM;
-
-    if (unit != NULL && vs_sha_new(&sha) == 0)
-        r = check_all(in, unit, sha);
-    vs_sha_free(sha);
-    free(unit);
-    return r;
+    vs_file_close(in->f);
+    vs_sha_free(in->sha);
+    free(in->tail);
+    free(in->buf);
 }
 
 /* ---- loading the entries ---- */
@@ -130,13 +154,13 @@ static int load_entry(struct sb_store *s, struct vs_rd *rd)
 /* Load item `i`. The items are the files, then the dead ranges, then the entries. */
 static int load_item(struct ckpt_in *in, struct sb_ckpt_files *files, uint64_t i, struct vs_rd *rd)
 {
+    struct sb_ckpt_file file;
     struct sb_dead dead;
     int r;
 
     if (i < in->head.file_count) {
-        r = sb_ckpt_get_file(rd, &files->v[i]);
-        files->count = (uint32_t)(i + 1);
-        return r;
+        r = sb_ckpt_get_file(rd, &file);
+        return r < 0 ? r : sb_ckpt_files_set(files, &file);
     }
     if (i < (uint64_t)in->head.file_count + in->head.dead_count) {
         r = sb_ckpt_get_dead(rd, &dead);
@@ -155,47 +179,24 @@ static size_t item_bytes(const struct ckpt_in *in, uint64_t i)
                                                                    : SB_CKPT_ENTRY_BYTES;
 }
 
-static int load_items(struct ckpt_in *in, struct sb_ckpt_files *files, uint8_t *buf)
+static int load_items(struct ckpt_in *in, struct sb_ckpt_files *files)
 {
-    uint64_t items = in->head.file_count + in->head.dead_count + in->entry_count, at;
-    size_t have = 0, pos = 0;
-    int r;
+    uint64_t items = (uint64_t)in->head.file_count + in->head.dead_count + in->entry_count;
 
-    at = SB_BLOCK_BYTES;
     for (uint64_t i = 0; i < items; i++) {
         size_t len = item_bytes(in, i);
         struct vs_rd rd;
+        int r = in->have - in->pos < len ? in_unit(in) : 0;
 
-        if (have - pos < len) {
-            size_t want = READ_BYTES - (have - pos);
-
-            memmove(buf, buf + pos, have - pos);
-            have -= pos;
-            pos = 0;
-            want = want < in->body_bytes - at ? want : in->body_bytes - at;
-            r = vs_file_pread_full(in->f, buf + have, want, at);
-            if (r < 0)
-                return r;
-            at += want;
-            have += want;
-        }
-        rd = vs_rd_init(buf + pos, len);
+        if (r < 0)
+            return r;
+        rd = vs_rd_init(in->buf + in->pos, len);
         r = load_item(in, files, i, &rd);
         if (r < 0)
             return r;
-        pos += len;
+        in->pos += len;
     }
     return 0;
-}
-
-static int in_load(struct ckpt_in *in, struct sb_ckpt_files *files)
-{
-    VS_AUTO_FREE uint8_t *buf = malloc(READ_BYTES);
-
-    files->v = malloc((in->head.file_count + 1) * sizeof(files->v[0]));
-    if (buf == NULL || files->v == NULL)
-        return -ENOMEM;
-    return load_items(in, files, buf);
 }
 
 static int in_open(struct ckpt_in *in, uint64_t number)
@@ -216,13 +217,18 @@ static int load_one(struct sb_store *s, uint64_t number, struct sb_ckpt_head *re
     r = in_open(&in, number);
     if (r < 0)
         return r;
-    r = in_measure(&in);
+    r = in_begin(&in);
     if (r == 0)
-        r = in_check(&in);
+        r = load_items(&in, files);
     if (r == 0)
-        r = in_load(&in, files);
-    vs_file_close(in.f);
+        r = in_end(&in);
+    in_close(&in);
+    if (r == 0) {
+        sb_journal_reset(&s->journal, number, in.bytes, in.digest);
+        r = sb_journal_load(s, &in.head, files);
+    }
     if (r < 0) {
+        s->journal.base = s->journal.end = 0;
         sb_index_close(&s->index);
         s->dead_count = 0;
         free(files->v);
@@ -261,7 +267,7 @@ static int candidate_add(void *arg, const char *name, uint64_t file_bytes)
 }
 
 int sb_checkpoint_load(struct sb_store *s, struct sb_ckpt_head *ret_head,
-                       struct sb_ckpt_files *ret_files, uint64_t *ret_number)
+                       struct sb_ckpt_files *ret_files)
 {
     struct candidates c = { 0 };
     int r;
@@ -269,13 +275,11 @@ int sb_checkpoint_load(struct sb_store *s, struct sb_ckpt_head *ret_head,
     r = vs_io_list(s->io, candidate_add, &c);
     if (r < 0)
         return r;
-    *ret_number = c.count > 0 ? c.numbers[0] : 0;
+    s->journal.number = c.count > 0 ? c.numbers[0] : 0;
     for (unsigned i = 0; i < c.count; i++) {
         r = load_one(s, c.numbers[i], ret_head, ret_files);
-        if (r == 0) {
-            s->ckpt_good = c.numbers[i];
+        if (r == 0)
             return 1;
-        }
         if (r == -ENOMEM || r == -VS_ENEWER)
             return r;
     }
@@ -295,11 +299,28 @@ static int check_one(struct sb_store *s, uint64_t number)
     if (r == 0)
         vs_file_drop_cache(in.f, 0, in.bytes);
     if (r == 0)
-        r = in_measure(&in);
+        r = in_begin(&in);
     if (r == 0)
-        r = in_check(&in);
-    vs_file_close(in.f);
+        r = in_end(&in);
+    in_close(&in);
     return r;
+}
+
+static int check_journal(struct sb_store *s)
+{
+    VS_LOCK_SCOPE(&s->maint_lock);
+
+    return sb_journal_verify(s);
+}
+
+static int rewrite_checkpoint(struct sb_store *s)
+{
+    VS_LOCK_SCOPE(&s->maint_lock);
+
+    pthread_mutex_lock(&s->lock);
+    s->changes.needs_full = true;
+    pthread_mutex_unlock(&s->lock);
+    return sb_checkpoint_write(s, SB_CKPT_SERVING);
 }
 
 int sb_checkpoint_repair(struct sb_store *s, unsigned *bad)
@@ -321,26 +342,55 @@ int sb_checkpoint_repair(struct sb_store *s, unsigned *bad)
         }
         r = 0;
     }
-    for (; r == 0 && writes > 0; writes--) {
-        VS_LOCK_SCOPE(&s->maint_lock);
-        r = sb_checkpoint_write(s, false);
+    if (r == 0)
+        r = check_journal(s);
+    if (r == -VS_ECORRUPT) {
+        (*bad)++;
+        writes = 2;
+        r = 0;
     }
+    for (; r == 0 && writes > 0; writes--)
+        r = rewrite_checkpoint(s);
     if (sb_store_is_down(s))
         return -VS_EDOWN;
     return r == -ENOMEM ? r : 0;
 }
 
-const struct sb_ckpt_file *sb_ckpt_files_find(const struct sb_ckpt_files *files, uint64_t sb)
+/* ---- the table of files ---- */
+
+/* Return the position of the first file whose id is at least `sb`. */
+static uint32_t files_lower(const struct sb_ckpt_files *files, uint64_t sb)
 {
-    for (uint32_t low = 0, high = files->count; low < high;) {
+    uint32_t low = 0, high = files->count;
+
+    while (low < high) {
         uint32_t mid = low + (high - low) / 2;
 
-        if (files->v[mid].sb == sb)
-            return &files->v[mid];
         if (files->v[mid].sb < sb)
             low = mid + 1;
         else
             high = mid;
     }
-    return NULL;
+    return low;
+}
+
+const struct sb_ckpt_file *sb_ckpt_files_find(const struct sb_ckpt_files *files, uint64_t sb)
+{
+    uint32_t at = files_lower(files, sb);
+
+    return at < files->count && files->v[at].sb == sb ? &files->v[at] : NULL;
+}
+
+int sb_ckpt_files_set(struct sb_ckpt_files *files, const struct sb_ckpt_file *file)
+{
+    uint32_t at = files_lower(files, file->sb);
+
+    if (at == files->count || files->v[at].sb != file->sb) {
+        if (vs_array_room(files->v, files->count, files->cap) < 0)
+            return -ENOMEM;
+        memmove(&files->v[at + 1], &files->v[at], (files->count - at) * sizeof(files->v[0]));
+        files->count++;
+    }
+    files->v[at] = *file;
+    return 0;
 }

@@ -109,6 +109,7 @@ static void put_apply(struct sb_store *s, const struct sb_append *a)
     e->payload_bytes = (uint32_t)p->bytes;
     e->flags = SB_LIVE;
     sb_entry_set_birth(e, a->seq);
+    sb_changes_add(&s->changes, &p->key);
     a->file->live++;
     a->file->live_bytes += e->payload_bytes;
     s->live++;
@@ -143,6 +144,19 @@ void sb_commit_retry_blocked(struct sb_store *s)
     }
 }
 
+/* Note a durable record for the SEAL of its file and for the next checkpoint. Without memory the
+ * SEAL is made from the file. The caller holds s->lock. */
+static void record_note(struct sb_store *s, const struct sb_append *a)
+{
+    struct sb_file *f = a->file;
+
+    if (vs_array_room(f->listed, f->listed_count, f->listed_cap) == 0)
+        f->listed[f->listed_count++] = a->written_as;
+    s->changes.replay_bytes += SB_BLOCK_BYTES + sb_padded(a->written_as.payload_bytes);
+    if (a->tombs != NULL)
+        s->changes.replay_bytes += SB_SEEK_BYTES + (uint64_t)a->tombs->count * SB_TOMB_REPLAY_BYTES;
+}
+
 static void group_apply(struct sb_store *s, unsigned n, int status)
 {
     VS_LOCK_SCOPE(&s->lock);
@@ -157,6 +171,8 @@ static void group_apply(struct sb_store *s, unsigned n, int status)
         a->file->pending--;
         if (a->file->to_seal && a->file->pending == 0)
             s->maint_wanted = true;
+        if (a->status == 0)
+            record_note(s, a);
         if (a->put != NULL)
             put_apply(s, a);
         else
@@ -166,7 +182,6 @@ static void group_apply(struct sb_store *s, unsigned n, int status)
         const struct sb_append *first = vs_list_first(&s->outstanding, struct sb_append, link);
 
         s->synced_seq = first != NULL ? first->seq - 1 : s->next_seq - 1;
-        s->changes += n;
     }
     sb_commit_retry_blocked(s);
     pthread_cond_broadcast(&s->changed);

@@ -254,6 +254,7 @@ static void del_apply(struct sb_store *s, struct store_del *d, int status)
     s->live--;
     s->live_bytes -= e->payload_bytes;
     sb_index_remove(&s->index, &d->key);
+    sb_changes_add(&s->changes, &d->key);
 }
 
 void sb_delete_apply(struct sb_store *s, struct sb_append *a)

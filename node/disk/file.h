@@ -33,6 +33,11 @@ struct sb_file {
     uint32_t pending;    /* number of reserved records that are not committed yet */
     uint32_t live;       /* number of DATA records that the index points to */
     uint64_t live_bytes; /* sum of the payloads of these records */
+    /* Entries for the SEAL, of the records that this process has committed, in any order. They
+     * belong to the holder of maint_lock once the file is to be sealed and `pending` is 0. */
+    struct sb_seal_entry *listed;
+    uint32_t listed_count, listed_cap;
+    struct sb_ckpt_file saved; /* state of the file in the last checkpoint; under maint_lock */
     /* Only the commit thread uses this field. */
     uint64_t dropped_to; /* offset up to which the file was dropped from the page cache */
     /* The lock of struct sb_files guards the fields from here on. */

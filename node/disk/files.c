@@ -23,6 +23,7 @@ void sb_files_close(struct sb_files *t)
     for (uint32_t i = 0; i < t->count; i++) {
         VS_ASSERT(t->v[i]->pins == 0);
         vs_file_close(t->v[i]->fd);
+        free(t->v[i]->listed);
         free(t->v[i]);
     }
     free(t->v);
@@ -87,6 +88,7 @@ bool sb_files_remove(struct sb_files *t, uint64_t id)
         return false;
     lru_take(t, f);
     vs_file_close(f->fd);
+    free(f->listed);
     free(f);
     t->count--;
     memmove(&t->v[at], &t->v[at + 1], (t->count - at) * sizeof(t->v[0]));

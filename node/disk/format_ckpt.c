@@ -1,4 +1,4 @@
-/* Checkpoint files: encode and decode.
+/* Checkpoint files and their journals: encode and decode.
  *
  * Happy path: a header block says how many files and dead ranges follow, the end of the file how
  * many entries; each item has a fixed size, which gives the length of the whole file. Failure
@@ -8,6 +8,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "node/disk/block.h"
+#include "node/disk/format_journal.h"
 #include "node/disk/index.h"
 
 #include <inttypes.h>
@@ -18,6 +19,7 @@
 #define CRC_BYTES 4
 
 static const char ckpt_magic[4] = { 'V', 'S', 'C', 'K' };
+static const char increment_magic[4] = { 'V', 'S', 'J', 'N' };
 
 void sb_ckpt_name(uint64_t number, char name[SB_CKPT_NAME_BYTES])
 {
@@ -69,6 +71,13 @@ void sb_ckpt_encode_head(const struct sb_ckpt_head *h, uint8_t block[SB_BLOCK_BY
     sb_block_encode(block, ckpt_magic, h->flags, 0, head_fields, h);
 }
 
+static bool head_is_valid(const struct sb_ckpt_head *h)
+{
+    return (h->flags & ~SB_CKPT_CLEAN) == 0 && h->file_count <= SB_CKPT_FILES_MAX &&
+           h->dead_count <= SB_CKPT_DEAD_MAX && h->next_sb != 0 && h->next_seq != 0 &&
+           h->next_seq <= 2 * SB_SEQ_MAX;
+}
+
 int sb_ckpt_decode_head(const uint8_t block[SB_BLOCK_BYTES], struct sb_ckpt_head *ret)
 {
     struct sb_ckpt_head h;
@@ -76,9 +85,7 @@ int sb_ckpt_decode_head(const uint8_t block[SB_BLOCK_BYTES], struct sb_ckpt_head
 
     if (r < 0)
         return r;
-    if ((h.flags & ~SB_CKPT_CLEAN) != 0 || h.file_count > SB_CKPT_FILES_MAX ||
-        h.dead_count > SB_CKPT_DEAD_MAX || h.next_sb == 0 || h.next_seq == 0 ||
-        h.next_seq > 2 * SB_SEQ_MAX)
+    if (!head_is_valid(&h))
         return -VS_ECORRUPT;
     *ret = h;
     return 0;
@@ -160,4 +167,55 @@ int sb_ckpt_get_dead(struct vs_rd *r, struct sb_dead *ret)
         return -VS_ECORRUPT;
     *ret = d;
     return 0;
+}
+
+/* ---- the journal of a checkpoint ---- */
+
+void sb_journal_name(uint64_t number, char name[SB_CKPT_NAME_BYTES])
+{
+    snprintf(name, SB_CKPT_NAME_BYTES, "idx-%016" PRIx64 ".jnl", number);
+}
+
+uint64_t sb_journal_name_parse(const char *name)
+{
+    uint64_t number = strncmp(name, "idx-", 4) == 0 ? strtoull(name + 4, NULL, 16) : 0;
+    char same[SB_CKPT_NAME_BYTES];
+
+    sb_journal_name(number, same);
+    return strcmp(name, same) == 0 ? number : 0;
+}
+
+static void increment_fields(struct vs_fields *f, void *s)
+{
+    struct sb_increment *inc = s;
+
+    head_fields(f, &inc->head);
+    vs_field_u32(f, &inc->entry_count);
+    vs_field_bytes(f, inc->previous, sizeof(inc->previous));
+    vs_field_bytes(f, inc->sha256, sizeof(inc->sha256));
+}
+
+void sb_increment_encode(const struct sb_increment *inc, uint8_t block[SB_BLOCK_BYTES])
+{
+    sb_block_encode(block, increment_magic, inc->head.flags, 0, increment_fields, inc);
+}
+
+int sb_increment_decode(const uint8_t block[SB_BLOCK_BYTES], struct sb_increment *ret)
+{
+    struct sb_increment inc;
+    int r = sb_block_decode(block, increment_magic, &inc.head.flags, 0, increment_fields, &inc);
+
+    if (r < 0)
+        return r;
+    if (!head_is_valid(&inc.head))
+        return -VS_ECORRUPT;
+    *ret = inc;
+    return 0;
+}
+
+uint64_t sb_increment_bytes(const struct sb_increment *inc)
+{
+    uint64_t body = sb_ckpt_body_bytes(&inc->head, inc->entry_count);
+
+    return (body + SB_BLOCK_BYTES - 1) / SB_BLOCK_BYTES * SB_BLOCK_BYTES;
 }

@@ -15,6 +15,7 @@
 
 #include "node/disk/files.h"
 #include "node/disk/index.h"
+#include "node/disk/journal.h"
 #include "node/disk/scrub.h"
 #include "node/disk/tombs.h"
 #include "node/store/store_hold.h"
@@ -37,10 +38,11 @@ struct sb_append {
     uint64_t seq, synced_seq, offset;
     bool written; /* whether the write has ended, even if it failed; under s->lock */
     int status;
-    struct store_put *put;     /* the put that this record stores; NULL for other records */
-    struct sb_tombs *tombs;    /* the entries of a TOMB; NULL for other records */
-    struct sb_tomb replaced;   /* damaged record that this put replaces, or `sb` is 0 */
-    uint32_t replaced_payload; /* length of its payload in bytes */
+    struct sb_seal_entry written_as; /* its entry in the SEAL; set when it is written */
+    struct store_put *put;           /* the put that this record stores; NULL for other records */
+    struct sb_tombs *tombs;          /* the entries of a TOMB; NULL for other records */
+    struct sb_tomb replaced;         /* damaged record that this put replaces, or `sb` is 0 */
+    uint32_t replaced_payload;       /* length of its payload in bytes */
 };
 
 struct sb_store {
@@ -82,24 +84,22 @@ struct sb_store {
     bool tombs_postponed;        /* whether a TOMB found no room; the next tick or delete retries */
     struct sb_dead *dead;        /* deleted payloads to punch; at most SB_DEAD_MAX */
     uint32_t dead_count, dead_cap;
-    bool punch_postponed;     /* whether no payload could be punched; the next tick retries */
-    struct store_hold *holds; /* records that are being sent from their file, by place */
-    unsigned in_flight;       /* requests that were accepted and not answered yet */
-    unsigned puts_waiting;    /* puts that were accepted and are not written yet */
-    uint64_t changes;         /* records committed since the last checkpoint */
+    bool punch_postponed;      /* whether no payload could be punched; the next tick retries */
+    struct store_hold *holds;  /* records that are being sent from their file, by place */
+    unsigned in_flight;        /* requests that were accepted and not answered yet */
+    unsigned puts_waiting;     /* puts that were accepted and are not written yet */
+    struct sb_changes changes; /* since the last checkpoint */
     bool maint_running;
     bool maint_wanted; /* whether there is a file to seal or to remove */
     struct vs_io_space space;
     uint64_t unused_bytes; /* preallocated bytes without records, reported as free space */
-    int64_t tick_ns, checkpoint_ns;
+    int64_t tick_ns;
     int64_t round_ns, put_progress_ns;  /* last signs of life of the commit thread, and of puts */
     uint64_t checks_begun, checks_done; /* of the directory, by the commit thread */
     struct vs_job maint_job;
     bool ballast, should_reopen; /* the ballast file exists; the immutable disk is writable now */
     struct sb_scrubber scrubber;
-    /* maint_lock guards the fields from here on. */
-    uint64_t ckpt_number; /* highest number of a checkpoint file */
-    uint64_t ckpt_good;   /* newest checkpoint that is known to be valid; 0 when there is none */
+    struct sb_journal journal; /* maint_lock guards it */
 };
 
 static inline struct sb_store *sb_store_of(struct chunk_store *s)
@@ -186,8 +186,7 @@ bool sb_mark_bad(struct sb_store *s, const struct frag_key *key, uint64_t birth)
 /* Say whether any maintenance or a checkpoint is due. Needs s->lock. */
 bool sb_maint_due(struct sb_store *s);
 void sb_maint_job(struct vs_job *job);
-/* Do all maintenance that is due. */
-void sb_maint_run(struct sb_store *s);
+void sb_maint_run(struct sb_store *s); /* Do all maintenance that is due. */
 /* sb_maint_punch() punches up to `max` deleted payloads, sb_maint_seal() seals full files, and
  * sb_maint_remove() removes files without live records. Needs s->maint_lock. */
 void sb_maint_punch(struct sb_store *s, unsigned max);

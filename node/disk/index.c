@@ -50,6 +50,8 @@ static uint32_t slot_of(const struct sb_index *x, const struct frag_key *key)
 {
     uint32_t low = 0, high = x->slots_count; /* The result is in [low, high). */
 
+    if (frag_key_cmp(&x->slots[high - 1].first, key) <= 0)
+        return high - 1; /* A checkpoint is loaded in ascending order. */
     while (high - low > 1) {
         uint32_t mid = low + (high - low) / 2;
 
@@ -66,6 +68,8 @@ static uint32_t leaf_lower(const struct sb_leaf *leaf, const struct frag_key *ke
 {
     uint32_t low = 0, high = leaf->count;
 
+    if (high > 0 && entry_cmp(&leaf->entries[high - 1], key) < 0)
+        return high;
     while (low < high) {
         uint32_t mid = low + (high - low) / 2;
 

@@ -12,20 +12,14 @@
 #include "node/disk/impl.h"
 
 #include <inttypes.h>
-#include <limits.h>
 
-/* Say whether it is time for a checkpoint. The caller holds s->lock. */
-static bool checkpoint_due(const struct sb_store *s)
-{
-    int64_t period_ns = (int64_t)s->config.checkpoint_s * VS_NS_PER_S;
-
-    return s->changes > 0 && vs_now_ns(s->config.clock) - s->checkpoint_ns >= period_ns;
-}
+#define PUNCH_STEP 256u /* payloads that are punched between two checks for a checkpoint */
 
 bool sb_maint_due(struct sb_store *s)
 {
     return s->state != STORE_DOWN && !s->is_immutable &&
-           ((s->dead_count > 0 && !s->punch_postponed) || s->maint_wanted || checkpoint_due(s));
+           ((s->dead_count > 0 && !s->punch_postponed) || s->maint_wanted ||
+            sb_checkpoint_is_due(s));
 }
 
 /* ---- punching deleted payloads ---- */
@@ -97,6 +91,18 @@ void sb_maint_punch(struct sb_store *s, unsigned max)
     }
 }
 
+static void punch_all(struct sb_store *s)
+{
+    bool has_more;
+
+    do {
+        sb_maint_punch(s, PUNCH_STEP);
+        pthread_mutex_lock(&s->lock);
+        has_more = s->dead_count > 0 && !s->punch_postponed;
+        pthread_mutex_unlock(&s->lock);
+    } while (has_more && sb_checkpoint_if_due(s) == 0);
+}
+
 /* ---- the ballast file, whose space deletes can use on a full disk ---- */
 
 bool sb_ballast_release(struct sb_store *s)
@@ -146,19 +152,14 @@ void sb_maint_run(struct sb_store *s)
     wanted = s->maint_wanted;
     s->maint_wanted = false;
     pthread_mutex_unlock(&s->lock);
-    sb_maint_punch(s, UINT_MAX);
+    punch_all(s);
     /* Both functions look at every file, so they run only when there is something to seal or to
      * remove. */
     if (wanted) {
         sb_maint_seal(s);
         sb_maint_remove(s);
     }
-    pthread_mutex_lock(&s->lock);
-    wanted = s->state != STORE_DOWN && checkpoint_due(s);
-    pthread_mutex_unlock(&s->lock);
-    if (wanted)
-        (void)sb_checkpoint_write(s, false);
-    if (!sb_store_is_down(s))
+    if (sb_checkpoint_if_due(s) == 0)
         sb_maint_ballast(s);
 }
 

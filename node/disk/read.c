@@ -42,6 +42,9 @@ bool sb_mark_bad(struct sb_store *s, const struct frag_key *key, uint64_t birth)
     if ((e->flags & SB_BAD) == 0) {
         e->flags |= SB_BAD;
         s->corrupt_records++;
+        /* Only a checkpoint has this flag, so one is due now. */
+        sb_changes_add(&s->changes, key);
+        s->changes.replay_bytes += s->config.checkpoint_bytes;
     }
     return true;
 }

@@ -94,6 +94,7 @@ static int recount(struct sb_store *s, struct sb_ckpt_file *known)
 
     if (known->records <= most)
         return 0;
+    s->changes.needs_full = true;
     known->records = (uint32_t)most;
     sb_name(known->sb, name);
     if (sb_open_direct(s->io, name, &direct) < 0)
@@ -246,6 +247,8 @@ static int file_open(struct sb_replay *rp, const struct found_file *found,
     f = file_new(found);
     if (f == NULL)
         return -ENOMEM;
+    if (known != NULL)
+        f->saved = *known;
     if (file_covered(found, known)) {
         file_from_ckpt(f, known);
         r = sb_files_add(&s->files, f);
@@ -298,6 +301,12 @@ static int open_files(struct sb_replay *rp, struct found_files *found, struct sb
         if (found->v[i].sb >= s->next_sb)
             s->next_sb = found->v[i].sb + 1;
     }
+    /* An increment cannot drop a missing file. If the file came back, it would be taken as covered
+     * although its entries are gone. */
+    for (uint32_t i = 0; i < known->count; i++)
+        if (known->v[i].state != SB_STATE_DOOMED &&
+            sb_files_find(&s->files, known->v[i].sb) == NULL)
+            s->changes.needs_full = true;
     return s->is_immutable ? 0 : vs_io_sync_dir(s->io);
 }
 
@@ -355,10 +364,11 @@ static int recover_state(struct sb_replay *rp, struct found_files *found,
     struct sb_ckpt_head head = { 0 };
     int r;
 
-    r = sb_checkpoint_load(s, &head, known, &s->ckpt_number);
+    r = sb_checkpoint_load(s, &head, known);
     if (r < 0)
         return r;
     rp->result.from_checkpoint = r == 1;
+    s->changes.needs_full = r == 0;
     rp->result.clean = r == 1 && (head.flags & SB_CKPT_CLEAN) != 0;
     if (r == 1) {
         s->next_seq = head.next_seq;
@@ -393,7 +403,6 @@ int sb_recover(struct sb_store *s, struct sb_recovery *ret)
         find_last_file(s);
         sb_scrubber_open(s, rp.walked_from);
         s->maint_wanted = true; /* The last run may have left files to remove. */
-        s->checkpoint_ns = vs_now_ns(s->config.clock);
         s->corrupt_records = rp.result.corrupt;
         rp.result.files = s->files.count;
         rp.result.fragments = s->live;
@@ -402,7 +411,7 @@ int sb_recover(struct sb_store *s, struct sb_recovery *ret)
     if (s->is_immutable) {
         s->tombs.count = 0; /* The next writable open finds these replaced records again. */
     } else if (r == 0 && !rp.result.clean && s->files.count > 0) {
-        r = sb_checkpoint_write(s, false);
+        r = sb_checkpoint_write(s, SB_CKPT_AT_START);
         if (r == -VS_EDOWN && s->fault_err != 0)
             r = -s->fault_err; /* the error that took the store down */
         r = r == -ENOSPC ? 0 : r;

@@ -72,6 +72,8 @@ static int on_record(void *arg, const struct sb_walk_record *wr)
     struct removal *rm = arg;
     int count;
 
+    if (sb_checkpoint_if_due(rm->s) < 0)
+        return -VS_EDOWN;
     if (!wr->good)
         rm->broken = true;
     rm->records += wr->rec->type != SB_SEAL;
@@ -230,7 +232,7 @@ void sb_maint_remove(struct sb_store *s)
     if (r < 0 || rm.count == 0)
         return;
     set_state(&rm, true);
-    r = sb_checkpoint_write(s, false);
+    r = sb_checkpoint_write(s, SB_CKPT_SERVING);
     if (r < 0)
         set_state(&rm, false);
     for (unsigned i = 0; r == 0 && i < rm.count; i++)

@@ -107,6 +107,7 @@ int sb_replay_data(struct sb_replay *rp, const struct sb_replay_data *d)
     e->payload_bytes = d->payload_bytes;
     e->flags = SB_LIVE;
     sb_entry_set_birth(e, d->birth);
+    sb_changes_add(&s->changes, &d->key);
     return 0;
 }
 
@@ -133,6 +134,10 @@ static int apply_tomb(struct sb_replay *rp, const struct sb_tomb *t)
     int r;
 
     raise_next_seq(s, t->birth);
+    /* If the index knows the deleted record, its header need not be read before it is punched. */
+    if (e != NULL && (e->flags & SB_LIVE) != 0 && sb_entry_birth(e) < t->birth && e->sb == t->sb &&
+        (uint64_t)e->offset_block * SB_BLOCK_BYTES == t->offset)
+        named.payload_bytes = e->payload_bytes;
     r = sb_tombs_add(&rp->named, &named);
     if (r == 0 && e == NULL)
         r = sb_index_insert(&s->index, &t->key, &e);
@@ -142,6 +147,7 @@ static int apply_tomb(struct sb_replay *rp, const struct sb_tomb *t)
         return 0;
     e->flags = SB_DEAD;
     sb_entry_set_birth(e, t->birth);
+    sb_changes_add(&s->changes, &t->key);
     return 0;
 }
 

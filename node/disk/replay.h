@@ -42,7 +42,7 @@ struct sb_replay {
     uint64_t last_seq;    /* sequence number of the last record found in `file` */
     /* whether the last record is a SEAL; whether a part of the file is broken */
     bool sealed, gaps;
-    struct sb_tombs named; /* TOMB entries that were found */
+    struct sb_tombs named; /* TOMB entries that were found; `payload_bytes` is 0 if unknown */
     struct sb_broken *broken;
     uint32_t broken_count, broken_cap;
     /* damaged records that are newer than another record of their key */

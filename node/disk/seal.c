@@ -1,23 +1,33 @@
 /* Seals a full file: a last record, the SEAL, lists all others, so that a start need not walk the
  * file.
  *
- * Happy path: when nothing in the file is pending any more, its headers are walked, the SEAL is
- * written, the unused rest of the file is truncated, and the file is synced.
+ * Happy path: when nothing in the file is pending any more, the SEAL is written from the list of
+ * records in memory, the unused rest of the file is truncated, and the file is synced. If an
+ * earlier process began the file, its headers are walked instead, which takes a seek per record.
  * Failure modes: without room, or with a damaged header, the file gets no SEAL, and a start walks
  * it unless a checkpoint covers it. An error of a write or a sync takes the store down. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "node/disk/impl.h"
+#include "node/disk/checkpoint.h"
 #include "node/disk/walk.h"
 
 #include <inttypes.h>
 
 struct seal {
+    struct sb_store *s;
     struct sb_seal_head head;
     struct vs_buf entries;
     struct vs_buf payload;
     bool broken;
 };
+
+static int seal_add(struct seal *seal, const struct sb_seal_entry *e)
+{
+    if (e->type == SB_DATA)
+        seal->head.data_bytes += e->payload_bytes;
+    seal->head.count++;
+    return sb_seal_append(&seal->entries, e);
+}
 
 static int on_record(void *arg, const struct sb_walk_record *wr)
 {
@@ -35,10 +45,9 @@ static int on_record(void *arg, const struct sb_walk_record *wr)
 
     if (!wr->good || rec->type == SB_SEAL)
         seal->broken = true;
-    if (rec->type == SB_DATA)
-        seal->head.data_bytes += rec->payload_bytes;
-    seal->head.count++;
-    return sb_seal_append(&seal->entries, &e);
+    if (sb_checkpoint_if_due(seal->s) < 0)
+        return -VS_EDOWN;
+    return seal_add(seal, &e);
 }
 
 static int on_gap(void *arg, uint64_t from, uint64_t to, uint64_t seq)
@@ -52,8 +61,8 @@ static int on_gap(void *arg, uint64_t from, uint64_t to, uint64_t seq)
     return 0;
 }
 
-/* Build the payload of the SEAL. -VS_ECORRUPT: a record of the file is missing. */
-static int seal_build(struct seal *seal, const struct sb_file *f)
+/* Collect the entries from the file. -VS_ECORRUPT: a record is missing. */
+static int entries_from_disk(struct seal *seal, const struct sb_file *f)
 {
     struct sb_walk w = {
         .f = f->fd,
@@ -72,6 +81,35 @@ static int seal_build(struct seal *seal, const struct sb_file *f)
     r = sb_walk_run(&w);
     if (r == 0 && (seal->broken || seal->head.count != f->records || w.end != f->append))
         r = -VS_ECORRUPT;
+    return r;
+}
+
+static int entry_by_offset(const void *a, const void *b)
+{
+    const struct sb_seal_entry *x = a, *y = b;
+
+    return x->offset_block < y->offset_block ? -1 : x->offset_block > y->offset_block;
+}
+
+static int entries_from_memory(struct seal *seal, struct sb_file *f)
+{
+    int r = 0;
+
+    qsort(f->listed, f->listed_count, sizeof(f->listed[0]), entry_by_offset);
+    for (uint32_t i = 0; r == 0 && i < f->listed_count; i++)
+        r = seal_add(seal, &f->listed[i]);
+    return r;
+}
+
+/* Build the payload of the SEAL. -VS_ECORRUPT: a record of the file is missing. */
+static int seal_build(struct seal *seal, struct sb_file *f)
+{
+    bool is_listed = f->listed_count > 0 && f->listed_count == f->records;
+    int r = is_listed ? entries_from_memory(seal, f) : entries_from_disk(seal, f);
+
+    free(f->listed);
+    f->listed = NULL;
+    f->listed_count = f->listed_cap = 0;
     if (r == 0)
         r = sb_seal_begin(&seal->payload, &seal->head);
     if (r == 0)
@@ -114,7 +152,7 @@ static int seal_write(const struct sb_file *f, const struct seal *seal, uint64_t
  * store is down. */
 static int seal_file(struct sb_store *s, struct sb_file *f, uint64_t synced_seq)
 {
-    struct seal seal = { 0 };
+    struct seal seal = { .s = s };
     uint64_t end = f->append;
     bool sealed;
     int r;
@@ -139,7 +177,6 @@ static int seal_file(struct sb_store *s, struct sb_file *f, uint64_t synced_seq)
     f->to_seal = false;
     f->state = sealed ? SB_STATE_SEALED : SB_STATE_CLOSED;
     f->append = f->allocated_to = end;
-    s->changes++;
     if (f->live == 0)
         s->maint_wanted = true;
     return 0;

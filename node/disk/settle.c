@@ -126,7 +126,8 @@ static bool entry_in_file(const struct sb_entry *e, const struct sb_file *f)
     return f != NULL && end * SB_BLOCK_BYTES <= f->allocated_to;
 }
 
-static void settle_entry(struct sb_replay *rp, const struct sb_entry *e)
+/* `*last` is the file of the entry before, or NULL. Neighbouring keys mostly share their file. */
+static void settle_entry(struct sb_replay *rp, const struct sb_entry *e, struct sb_file **last)
 {
     struct sb_store *s = rp->store;
     struct frag_key key = sb_entry_key(e);
@@ -136,10 +137,11 @@ static void settle_entry(struct sb_replay *rp, const struct sb_entry *e)
         sb_index_remove(&s->index, &key);
         return;
     }
-    f = sb_files_find(&s->files, e->sb);
+    f = *last = *last != NULL && (*last)->id == e->sb ? *last : sb_files_find(&s->files, e->sb);
     if (!entry_in_file(e, f)) {
         rp->result.corrupt++;
         rp->result.clean = false;
+        sb_changes_add(&s->changes, &key);
         sb_index_remove(&s->index, &key);
         return;
     }
@@ -152,10 +154,11 @@ static void settle_entry(struct sb_replay *rp, const struct sb_entry *e)
 static void settle_entries(struct sb_replay *rp)
 {
     struct sb_slice slice = { 0 };
+    struct sb_file *last = NULL;
 
     while (sb_slice_next(rp->store, &slice))
         for (uint32_t i = 0; i < slice.count; i++)
-            settle_entry(rp, &slice.v[i]);
+            settle_entry(rp, &slice.v[i], &last);
 }
 
 /* ---- counting broken records ---- */
@@ -186,6 +189,7 @@ static void settle_broken(struct sb_replay *rp, const struct sb_broken *b)
             /* The fragment was deleted or replaced later, so its payload may have been punched. */
             return;
         e->flags |= SB_BAD;
+        sb_changes_add(&s->changes, &b->key);
     } else if (b->seq > last_reserved(rp, b->sb)) {
         return; /* This is after all records of the file: a SEAL whose write was interrupted. */
     } else if (f != NULL && was_durable) {
@@ -229,12 +233,17 @@ static void settle_tails(struct sb_replay *rp)
 /* ---- punching again what TOMBs delete ---- */
 
 /* Queue the record that a TOMB names for punching, if it is still there and older than the TOMB. */
-static int settle_named(struct sb_store *s, const struct sb_tomb *t)
+static int settle_named(struct sb_store *s, const struct sb_tomb_work *w)
 {
+    const struct sb_tomb *t = &w->tomb;
     struct sb_record rec;
     struct sb_file *f;
     int r;
 
+    if (w->payload_bytes > 0) {
+        sb_dead_add(s, t->sb, t->offset, w->payload_bytes);
+        return 0;
+    }
     if (sb_files_pin(&s->files, t->sb, &f) < 0)
         return 0;
     r = sb_file_read_record(f->fd, f->id, f->salt, t->offset, &rec);
@@ -254,7 +263,7 @@ int sb_replay_settle(struct sb_replay *rp)
     if (r == 0)
         settle_entries(rp);
     for (uint32_t i = 0; r == 0 && i < rp->named.count; i++)
-        r = settle_named(rp->store, &rp->named.v[i].tomb);
+        r = settle_named(rp->store, &rp->named.v[i]);
     if (r < 0)
         return r;
     for (uint32_t i = 0; i < rp->broken_count; i++)

@@ -20,12 +20,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#define IO_THREADS_MAX         16
-#define RESERVE_PERCENT_MAX    50
-#define CHECKPOINT_S_DEFAULT   60
-#define SCRUB_PERIOD_S_DEFAULT (14u * 24 * 3600)
+#define IO_THREADS_MAX           16
+#define RESERVE_PERCENT_MAX      50
+#define CHECKPOINT_BYTES_DEFAULT (128u << 20) /* under a second of a hard disk */
+#define SCRUB_PERIOD_S_DEFAULT   (14u * 24 * 3600)
 /* by default a superblock file has this fraction of the file system's size */
-#define FILE_BYTES_DIVISOR     256
+#define FILE_BYTES_DIVISOR       256
 
 #define HUNG_NS (5 * VS_NS_PER_S) /* without progress of the writes */
 
@@ -347,7 +347,7 @@ static void store_close_clean(struct sb_store *s)
     if (r < 0)
         return; /* Without a checkpoint the next start treats this as an unclean stop. */
     VS_LOCK_SCOPE(&s->maint_lock);
-    (void)sb_checkpoint_write(s, true);
+    (void)sb_checkpoint_write(s, SB_CKPT_AT_STOP);
 }
 
 /* Free a store. It may have been opened only in part. */
@@ -360,6 +360,7 @@ static void store_free(struct sb_store *s)
     vs_exec_stop(s->exec);
     sb_tombs_close(&s->tombs);
     free(s->dead);
+    free(s->changes.keys);
     sb_index_close(&s->index);
     sb_files_close(&s->files);
     vs_file_close(s->ident);
@@ -416,8 +417,8 @@ static int store_options(struct sb_store *s)
         c->clock = &vs_clock_system;
     if (c->io_threads == 0)
         c->io_threads = SB_IO_THREADS_DEFAULT;
-    if (c->checkpoint_s == 0)
-        c->checkpoint_s = CHECKPOINT_S_DEFAULT;
+    if (c->checkpoint_bytes == 0)
+        c->checkpoint_bytes = CHECKPOINT_BYTES_DEFAULT;
     if (c->scrub_period_s == 0)
         c->scrub_period_s = SCRUB_PERIOD_S_DEFAULT;
     if (c->file_bytes == 0) {

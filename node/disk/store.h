@@ -44,7 +44,10 @@ struct sb_store_config {
     unsigned io_threads;      /* threads for reads, and for writes; 0: SB_IO_THREADS_DEFAULT */
     /* how long a group commit waits for more puts, in microseconds; 0 does not wait */
     unsigned gather_us;
-    unsigned checkpoint_s; /* seconds between checkpoints; 0 means 60 */
+    /* A checkpoint is written when a start would replay so much of the log; 0 means 128 MiB. */
+    uint64_t checkpoint_bytes;
+    /* size of a checkpoint's journal, at most 64 MiB; 0 derives it from that of the checkpoint */
+    uint32_t journal_bytes;
     /* bytes per second that the background scrub may read; 0 disables it */
     uint64_t scrub_bytes_s;
     unsigned scrub_period_s; /* seconds from one scrub pass to the next; 0 means 14 days */

@@ -21,26 +21,33 @@
  * is beyond the end of the file; I/O errors. */
 static int walk_bytes(struct sb_walk *w, uint64_t offset, size_t len, const uint8_t **ret)
 {
-    size_t want = w->check == SB_WALK_HEADERS ? len : WINDOW_BYTES;
+    size_t want = w->check == SB_WALK_HEADERS ? len : WINDOW_BYTES, kept;
+    uint64_t window_end = w->window_at + w->window_bytes;
     int64_t n;
 
     if (offset >= w->to)
         return -VS_ECORRUPT;
-    if (offset < w->window_at || offset + len > w->window_at + w->window_bytes) {
+    if (offset < w->window_at || offset + len > window_end) {
         if (want > w->to - offset)
             want = w->to - offset;
         if (want < len)
             return -VS_ECORRUPT;
+        /* Bytes that were read already are kept, so that the disk never has to go back. */
+        kept = offset >= w->window_at && offset < window_end ? window_end - offset : 0;
+        if (kept % SB_BLOCK_BYTES != 0)
+            kept = 0;
+        if (kept > 0)
+            memmove(w->window, w->window + (offset - w->window_at), kept);
         w->window_bytes = 0;
-        n = vs_file_pread(w->f, w->window, want, offset);
+        n = vs_file_pread(w->f, w->window + kept, want - kept, offset + kept);
         /* A sector cannot be read. Another try reads only the bytes that are needed. */
         if (n < 0 && want > len)
-            n = vs_file_pread(w->f, w->window, len, offset);
+            n = vs_file_pread(w->f, w->window + kept, len - kept, offset + kept);
         if (n < 0)
             return (int)n;
         w->window_at = offset;
-        w->window_bytes = (size_t)n;
-        if ((size_t)n < len)
+        w->window_bytes = kept + (size_t)n;
+        if (w->window_bytes < len)
             return -VS_ECORRUPT;
     }
     *ret = w->window + (offset - w->window_at);

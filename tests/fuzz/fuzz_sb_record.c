@@ -6,6 +6,7 @@
 #include "common/base/assert.h"
 #include "common/base/crc.h"
 #include "common/base/err.h"
+#include "node/disk/format_journal.h"
 #include "node/disk/index.h"
 #include "node/disk/walk.h"
 
@@ -54,6 +55,7 @@ static void block_again(unsigned which, uint8_t block[SB_BLOCK_BYTES])
     struct sb_super super;
     struct sb_ident id;
     struct sb_ckpt_head head;
+    struct sb_increment increment;
 
     if (which == 0)
         sign_table(block);
@@ -66,6 +68,8 @@ static void block_again(unsigned which, uint8_t block[SB_BLOCK_BYTES])
         sb_ident_encode(&id, again);
     else if (which == 3 && sb_ckpt_decode_head(block, &head) == 0)
         sb_ckpt_encode_head(&head, again);
+    else if (which == 3 && sb_increment_decode(block, &increment) == 0)
+        sb_increment_encode(&increment, again);
     else
         return;
     VS_ASSERT(memcmp(again, block, SB_BLOCK_BYTES) == 0);

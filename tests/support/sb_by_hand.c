@@ -43,7 +43,7 @@ int sb_store_checkpoint(struct chunk_store *base)
     struct sb_store *s = sb_store_of(base);
     VS_LOCK_SCOPE(&s->maint_lock);
 
-    return sb_checkpoint_write(s, false);
+    return sb_checkpoint_write(s, SB_CKPT_SERVING);
 }
 
 void sb_store_overcount(struct chunk_store *base, uint64_t sb, uint32_t extra)

@@ -15,7 +15,7 @@
 #include <cmocka.h>
 
 #define MODEL_FILE_BYTES (160u << 10)
-#define STEP_NS          (10 * VS_NS_PER_S) /* a checkpoint by time every six steps, at least */
+#define STEP_NS          (10 * VS_NS_PER_S)
 
 static const struct vs_id cluster = { { 0xc1 } }, node = { { 0x0d } };
 static const struct frag_note note = { .red = { VS_RED_RS, 3, 2 }, .name_bytes = 1, .name = "n" };
@@ -49,6 +49,8 @@ int sb_model_open(struct sb_model *m, struct fault_io *sim)
         .cluster = cluster,
         .node = node,
         .file_bytes = m->file_bytes,
+        .checkpoint_bytes = 6u << 20, /* every third TOMB */
+        .journal_bytes = 40u << 10,   /* three increments, and two at a start or stop */
         .reserve_percent = 2,
         .scrub_period_s = 200,
         .serial = &sb_by_hand,

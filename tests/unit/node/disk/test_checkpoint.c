@@ -399,8 +399,7 @@ static void records_that_were_counted_twice_are_not_missed(void **state)
     }
 }
 
-/* ---- by time ----------------------------------------------------------------------------------
- */
+/* ---- when one is due ---- */
 
 static int64_t hand_ns;
 
@@ -410,24 +409,20 @@ static int64_t hand_now(const struct vs_clock *c)
     return hand_ns;
 }
 
-static void it_is_taken_every_checkpoint_s_seconds_when_something_changed(void **state)
+static void it_is_taken_when_enough_log_has_accumulated_and_not_by_time(void **state)
 {
     static const struct vs_clock hand = { hand_now, hand_now };
     struct sb_rig *rig = *state;
 
     rig->config.clock = &hand;
-    rig->config.checkpoint_s = 60;
+    rig->config.checkpoint_bytes = 3 * FRAG;
     assert_int_equal(sb_rig_open(rig), 0);
-    assert_int_equal(sb_rig_put(rig, 1, FRAG), 0);
-    hand_ns += 59 * VS_NS_PER_S;
-    sb_store_run(rig->ss.s);
-    assert_int_equal(sb_rig_files(rig, "idx-", NULL), 0);
-    hand_ns += VS_NS_PER_S;
-    sb_store_run(rig->ss.s);
-    assert_int_equal(sb_rig_files(rig, "idx-", NULL), 1);
-    hand_ns += 600 * VS_NS_PER_S;
-    sb_store_run(rig->ss.s);
-    assert_int_equal(sb_rig_files(rig, "idx-", NULL), 1);
+    for (uint64_t n = 1; n <= 5; n++) {
+        assert_int_equal(sb_rig_put(rig, n, FRAG), 0);
+        hand_ns += 86400 * VS_NS_PER_S;
+        sb_store_run(rig->ss.s);
+        assert_int_equal(sb_rig_files(rig, "idx-", NULL), n >= 3);
+    }
 }
 
 #define ON_SIM(test) cmocka_unit_test_setup_teardown(test, sb_rig_setup_sim, sb_rig_teardown)
@@ -446,7 +441,7 @@ int main(void)
         ON_SIM(none_is_written_after_a_failed_sync),
         ON_SIM(no_room_for_a_checkpoint_is_no_harm),
         ON_SIM(records_that_were_counted_twice_are_not_missed),
-        ON_SIM(it_is_taken_every_checkpoint_s_seconds_when_something_changed),
+        ON_SIM(it_is_taken_when_enough_log_has_accumulated_and_not_by_time),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -122,6 +122,7 @@ static void acknowledgements_hold_through_power_cuts_under_threads(void **state)
         rig->config.gather_us = round % 3 * 300;
         rig->config.io_threads = 3;
         rig->config.file_bytes = 700000;
+        rig->config.journal_bytes = round % 5 * 65536;
         rig->config.scrub_bytes_s = round % 2 == 0 ? 0 : UINT64_C(1) << 40;
         assert_int_equal(sb_rig_open(rig), 0);
         fault_io_cut_after(rig->sim, 20 + round * 30);
@@ -424,7 +425,6 @@ static void an_open_without_memory_fails_and_the_next_one_does_not(void **state)
     }
     assert_true(nth > 10);
 }
-
 #endif
 
 /* ---- kill -9 ------------------------------------------------------------------------------ */
@@ -511,7 +511,7 @@ static void acknowledgements_hold_through_kill_9(void **state)
     vs_rand_init(&r, 99);
     rig->config.file_bytes = 16u << 20; /* roll over, seal and remove under the kills, too */
     rig->config.gather_us = 200;
-    rig->config.checkpoint_s = 1;
+    rig->config.checkpoint_bytes = rig->config.journal_bytes = 1u << 20;
     for (unsigned cycle = 0; cycle < CYCLES; cycle++) {
         uint64_t n, last = first;
         int fd[2], status;

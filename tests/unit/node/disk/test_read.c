@@ -104,6 +104,7 @@ static void a_misdirected_record_is_not_served(void **state)
 {
     struct sb_rig *rig = *state;
     uint8_t *record = malloc(RECORD_BYTES);
+    struct vs_io *io;
     uint32_t crc[4];
 
     fill(rig, crc);
@@ -114,6 +115,9 @@ static void a_misdirected_record_is_not_served(void **state)
         assert_int_equal(read_checked(rig, n, crc[n]), n == 2 ? -VS_ECORRUPT : 0);
     assert_int_equal(sb_store_scrub(rig->ss.s, NULL, NULL), 1);
     sb_rig_crash(rig); /* and a start that walks does not believe it either */
+    io = sb_rig_io(rig);
+    assert_int_equal(vs_io_unlink(io, "idx-0000000000000001.ckpt"), 0); /* it noted the damage */
+    vs_io_free(io);
     assert_int_equal(sb_rig_open(rig), 0);
     assert_int_equal(rig->recovery.corrupt + rig->recovery.unknown, 1);
     assert_int_equal(read_checked(rig, 2, crc[2]), -ENOENT);

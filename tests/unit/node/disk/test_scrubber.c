@@ -37,7 +37,6 @@ static int setup(void **state)
     hand_ns = 5000 * VS_NS_PER_S;
     rig->config.clock = &hand;
     rig->config.scrub_period_s = PERIOD_S;
-    rig->config.checkpoint_s = 1000000;
     return r;
 }
 
