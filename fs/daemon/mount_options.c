@@ -43,7 +43,8 @@ static int mount_absolute(struct mount_options *o, const char *path, const char 
              path);
     mount_point_resolve(whole, real);
     if (path_memo_add(path, real) < 0)
-        return refuse(why, "the command line is too long");
+        return refuse(why,
+                      "the command line is too long; add further disks with `vstackfs node add`");
     return mount_keep(o, real, ret, why);
 }
 
