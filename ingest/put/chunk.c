@@ -117,6 +117,7 @@ static void code_job(struct vs_job *job)
     count = up_stores_get_health(env, stores);
     pthread_mutex_lock(&env->lock);
     up_stores_add_history_locked(c, stores, count);
+    up_burst_note_stores_locked(env, stores, count);
     r = up_chunk_is_wanted(c) ? 0 : -ECANCELED;
     pthread_mutex_unlock(&env->lock);
 
@@ -258,9 +259,8 @@ int up_chunk_new_locked(struct upload *u, size_t index, uint32_t bytes)
     env->chunks++;
     upload_object_locked(env);
     upload_session_user_locked(c->session);
-    vs_list_add_tail(&env->queued, &c->queue);
+    up_burst_add_locked(c);
     upload_session_request_id_locked(c->session, &c->id_request);
-    up_chunk_slots_locked(env);
     return 0;
 }
 

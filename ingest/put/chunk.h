@@ -15,7 +15,7 @@ struct up_chunk {
     struct upload *upload; /* NULL when the upload was freed; then the chunk is no longer needed */
     struct upload_session *session;
     struct vs_list of_upload; /* link in upload->live */
-    struct vs_list queue;     /* link in env->queued, env->putting or env->durable, by `state` */
+    struct vs_list queue;     /* link in upload->burst, env->queued, ->putting or ->durable */
     size_t index;             /* position of the chunk in upload->chunks */
     uint64_t offset;
     uint32_t bytes;
@@ -111,6 +111,16 @@ void up_chunk_placed_locked(struct up_chunk *c);
 /* Free the chunk if it is placed and hashed. */
 void up_chunk_release_if_done_locked(struct up_chunk *c);
 void up_chunk_slots_locked(struct upload_env *env);
+
+/* ---- ingest/put/burst.c ---- */
+/* Queue a new chunk for a slot, now or later together with others of its upload. */
+void up_burst_add_locked(struct up_chunk *c);
+void up_burst_note_stores_locked(struct upload_env *env, const struct up_candidate *stores,
+                                 unsigned count);
+/* Send the longest burst, unless enough chunks are in flight. */
+void up_burst_free_memory_locked(struct upload_env *env);
+/* Send the bursts of uploads that have stopped. Returns whether chunks are still held back. */
+bool up_burst_watch_locked(struct upload_env *env);
 
 /* ---- ingest/put/hash.c ---- */
 /* Return the chunk with this index, or NULL if it is a hole, or placed and hashed already. */

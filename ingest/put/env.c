@@ -33,6 +33,7 @@ int upload_env_new(struct upload_env **ret, const struct upload_env_config *conf
     env->awaits_space_arg = config->awaits_space_arg;
     env->key = config->key;
     env->mount = config->mount;
+    env->has_disks = true;
     env->clock = config->clock != NULL ? config->clock : &vs_clock_system;
     env->budget = config->budget_bytes != 0 ? config->budget_bytes : UPLOAD_BUDGET_BYTES_DEFAULT;
     pthread_mutex_init(&env->lock, NULL);
@@ -140,6 +141,8 @@ void upload_rooms_locked(struct upload_env *env)
             expected += UPLOAD_APPEND_BYTES;
         upload_room_end_locked(u, 0);
     }
+    if (waiting)
+        up_burst_free_memory_locked(env);
     if (!waiting || !idle || cut_fullest_locked(env) || !has_paused_upload_locked(env))
         return;
     /* Paused uploads hold the memory until their commits end, and these may wait for it. */

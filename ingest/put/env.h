@@ -66,6 +66,7 @@ struct upload_env {
     struct vs_list putting; /* chunks that are being put, which the watch checks */
     struct vs_job watch_job;
     bool watching;
+    bool has_disks; /* whether a node on a disk was up for the last chunk; buckets need no bursts */
     struct up_store store[STORE_SET_MAX];
     struct vs_list durable; /* chunks that wait for their register */
     struct vs_job reg_job;

@@ -106,5 +106,6 @@ void upload_flush(struct upload *u, struct upload_flush *f)
     VS_ASSERT(u->flush == NULL && !u->freed && !u->paused);
     *f = (struct upload_flush){ .done = done };
     u->flush = f;
+    upload_burst_send_locked(u);
     upload_finish_if_done_locked(u);
 }

@@ -56,7 +56,9 @@ struct upload {
     struct mf_chunk *chunks;
     uint32_t *start_ms;
     size_t chunk_count, chunk_cap, start_cap;
-    struct vs_list live; /* chunks not yet placed and hashed, in file order */
+    struct vs_list live;  /* chunks not yet placed and hashed, in file order */
+    struct vs_list burst; /* chunks that are held back (ingest/put/burst.c) */
+    int64_t last_cut_ns;
     unsigned unplaced;
     uint64_t stored_bytes;
     unsigned degraded;
@@ -130,6 +132,10 @@ void upload_cut_due_locked(struct upload *u, bool must, bool final);
 void upload_cut_here_locked(struct upload *u);
 /* Cut the whole window, without waiting for more keyframes. */
 void upload_cut_rest_locked(struct upload *u);
+
+/* ---- ingest/put/burst.c ---- */
+/* Queue the chunks that are held back. */
+void upload_burst_send_locked(struct upload *u);
 
 /* ---- ingest/put/hash.c ---- */
 /* Hash the next chunk, if it is ready. */

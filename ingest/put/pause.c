@@ -28,6 +28,7 @@ void upload_pause(struct upload *u, struct upload_flush *f)
     *f = (struct upload_flush){ .done = done };
     u->paused = true;
     u->pause = f;
+    upload_burst_send_locked(u);
     upload_room_end_locked(u, 0);
     upload_pause_finish_locked(u);
 }

@@ -43,6 +43,7 @@ int upload_new(struct upload **ret, struct upload_env *env, const struct upload_
     u->hash.known = true;
     vs_list_init(&u->window);
     vs_list_init(&u->live);
+    vs_list_init(&u->burst);
     vs_list_init(&u->room_link);
 
     pthread_mutex_lock(&env->lock);

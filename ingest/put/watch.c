@@ -86,7 +86,7 @@ static void watch_job(struct vs_job *job)
     vs_list_each (c, &env->putting, queue)
         check_chunk_locked(c, looked, count);
     env->watching = false;
-    if (!vs_list_empty(&env->putting))
+    if (up_burst_watch_locked(env) || !vs_list_empty(&env->putting))
         up_watch_locked(env);
     upload_object_end_locked(env);
 }
