@@ -208,32 +208,53 @@ static void data_note_moved(struct vsfs *fs, struct ns_node *node, const char *p
         vs_info("node %s: moved from %s -> its new path is recorded", path, recorded);
 }
 
-/* Open the store of one node and fill in its entry. False: it is down. */
-static bool data_open_store(struct vsfs *fs, struct ns_node *node, struct store_set_entry *e)
+/* Fill in the entry of one node. `o` has its store, or gets it here if the node is remote. False:
+ * it is down. */
+static bool data_open_store(struct vsfs *fs, struct ns_node *node, struct disk_opening *o,
+                            struct store_set_entry *e)
 {
-    char path[STORE_SET_PATH_BYTES] = "";
-    struct chunk_store *store = NULL;
-    int r;
-
-    e->node = node->node;
     atomic_store(&e->takes,
                  node->state == NS_NODE_DRAINING ? STORE_TAKES_NOTHING : STORE_TAKES_ALL);
     atomic_store(&e->domain, node->domain[0] != '\0' ? placement_domain(node->domain) : 0);
     snprintf(e->name, sizeof(e->name), "%.63s", node->name);
     if (fs->nodes != NULL) {
         data_cluster_locate(fs, node);
-        r = data_cluster_store(fs, node, path, &store, e->why);
-    } else {
-        data_store_locate(fs, node, path);
-        r = data_disk_open(fs, node, path, &store, e->why);
+        o->status = data_cluster_store(fs, node, o->path, &o->store, o->why);
     }
-    if (r < 0)
+    snprintf(e->why, sizeof(e->why), "%s", o->why);
+    if (o->status < 0)
         vs_error("node %s", e->why);
     else if (fs->nodes == NULL && !fs->is_viewer)
-        data_note_moved(fs, node, path);
-    store_set_put_path(&fs->stores, (unsigned)(e - fs->stores.entries), path);
-    atomic_store(&e->store, store);
-    return r == 0;
+        data_note_moved(fs, node, o->path);
+    store_set_put_path(&fs->stores, (unsigned)(e - fs->stores.entries), o->path);
+    atomic_store(&e->store, o->store);
+    return o->status == 0;
+}
+
+/* Open the nodes that were not removed, and return how many of them are up, or -ENOMEM. */
+static int data_open_members(struct vsfs *fs, const struct ns_node all[], unsigned all_count)
+{
+    VS_AUTO_FREE struct ns_node *nodes = calloc(all_count + 1, sizeof(*nodes));
+    VS_AUTO_FREE struct disk_opening *opened = NULL;
+    unsigned count = 0;
+    int up = 0;
+
+    for (unsigned i = 0; nodes != NULL && i < all_count && count < STORE_SET_MAX; i++)
+        if (all[i].state != NS_NODE_GONE)
+            nodes[count++] = all[i];
+    opened = calloc(count + 1, sizeof(*opened));
+    if (nodes == NULL || opened == NULL)
+        return -ENOMEM;
+    if (fs->nodes == NULL)
+        data_disks_open(fs, nodes, count, opened);
+    for (unsigned i = 0; i < count; i++) {
+        struct store_set_entry *e = &fs->stores.entries[fs->stores.count];
+
+        e->node = nodes[i].node; /* first, because a disk that is down looks for its entry */
+        fs->stores.count++;
+        up += data_open_store(fs, &nodes[i], &opened[i], e);
+    }
+    return up;
 }
 
 /* Say whether this directory has the store of one of these nodes, or had it when the store was last
@@ -287,7 +308,7 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
     VS_AUTO_FREE struct ns_node *nodes = calloc(NS_NODE_NUMBER_MAX, sizeof(*nodes));
     struct meta_req req = { .op = META_NODES, .nodes = nodes, .nodes_max = NS_NODE_NUMBER_MAX };
     struct store_health first = { .state = STORE_DOWN };
-    unsigned up = 0;
+    unsigned up;
     int r = nodes != NULL ? meta_call(fs->meta, &req) : -ENOMEM;
 
     if (r < 0) {
@@ -295,9 +316,10 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
         return r;
     }
     qsort(nodes, req.nodes_count, sizeof(nodes[0]), node_cmp);
-    for (unsigned i = 0; i < req.nodes_count; i++)
-        if (nodes[i].state != NS_NODE_GONE && fs->stores.count < STORE_SET_MAX)
-            up += data_open_store(fs, &nodes[i], &fs->stores.entries[fs->stores.count++]);
+    r = data_open_members(fs, nodes, req.nodes_count);
+    if (r < 0)
+        return vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot open the nodes: out of memory");
+    up = (unsigned)r;
     if (fs->nodes != NULL)
         up = data_cluster_wait(fs);
     else

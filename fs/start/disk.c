@@ -111,3 +111,30 @@ int data_disk_open(struct vsfs *fs, const struct ns_node *node, const char *path
     r = retry_store_new(ret, &config, store, why);
     return r < 0 ? vs_explain(r, why, 256, "%.150s: %s -> down", path, vs_err_text(r)) : opened;
 }
+
+static void open_job(struct vs_job *job)
+{
+    struct disk_opening *o = vs_container_of(job, struct disk_opening, job);
+
+    o->status = data_disk_open(o->fs, o->node, o->path, &o->store, o->why);
+}
+
+void data_disks_open(struct vsfs *fs, const struct ns_node nodes[], unsigned count,
+                     struct disk_opening ret[])
+{
+    struct vs_exec *exec = NULL;
+
+    /* Without threads they are opened one after the other. */
+    if (count > 1 &&
+        vs_exec_start(&exec, "open", count < VS_EXEC_THREADS_MAX ? count : VS_EXEC_THREADS_MAX) < 0)
+        exec = NULL;
+    for (unsigned i = 0; i < count; i++) {
+        ret[i] = (struct disk_opening){ .fs = fs, .node = &nodes[i] };
+        data_store_locate(fs, &nodes[i], ret[i].path);
+        if (exec != NULL && !s3_place_is(ret[i].path))
+            vs_exec_run(exec, &ret[i].job, open_job);
+        else
+            open_job(&ret[i].job);
+    }
+    vs_exec_stop(exec);
+}

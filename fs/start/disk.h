@@ -14,4 +14,21 @@
 int data_disk_open(struct vsfs *fs, const struct ns_node *node, const char *path,
                    struct chunk_store **ret, char why[256]);
 
+/* The result of data_store_locate() and data_disk_open() for one node. */
+struct disk_opening {
+    char path[DATA_PATH_BYTES];
+    struct chunk_store *store;
+    char why[256];
+    int status;
+    /* private from here on */
+    struct vsfs *fs;
+    const struct ns_node *node;
+    struct vs_job job;
+};
+
+/* Locate and open the nodes, the disks in parallel, because each takes seconds to load its index.
+ * `ret` has `count` elements. */
+void data_disks_open(struct vsfs *fs, const struct ns_node nodes[], unsigned count,
+                     struct disk_opening ret[]);
+
 #endif
