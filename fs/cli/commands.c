@@ -175,7 +175,8 @@ const struct cli_command cli_commands[] = {
       "month_gb and currency.",
       "vstackfs prices month_gb=0.023 out_gb=0.09 currency=EUR" },
 
-    { "fsck", "[PATH]", cli_fsck, "--verify --json --mount", "list damaged files",
+    { "fsck", "[PATH]", cli_fsck, "--verify --resume --progress --json --mount",
+      "list damaged files",
       "Lists the files below PATH that are unreadable or at risk, with the affected times or "
       "byte ranges. It runs on a mounted library.",
       "vstackfs fsck /mnt/videos --verify", .task = "Backup and recovery",

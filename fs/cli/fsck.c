@@ -1,33 +1,70 @@
-/* vstackfs fsck [PATH] [--verify] [--json]: names the files that cannot be read whole or are at
- * risk, the parts of them, and what to do.
+/* vstackfs fsck [PATH] [--verify] [--resume] [--progress] [--json]: names the files that cannot be
+ * read whole or are at risk, the parts of them, and what to do.
  *
- * Happy path: the folders are read through the mount, one after the other, and each file is asked
- * for its damage (fs/report/damage.h). Only the names of folders that are still to be read are
- * kept, and the mount keeps nothing, so an interrupt ends it at once. Failure: what cannot be
- * checked is counted, and the exit code is not 0. */
+ * Happy path: the files are listed through the mount, and then each is asked for its damage
+ * (fs/report/damage.h). The mount keeps nothing, so an interrupt ends the run at once, and
+ * fs/cli/fsck_resume.h lets the next one continue. Failure: what cannot be checked is counted, and
+ * the exit code is not 0. */
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "fs/cli/cli.h"
+#include "fs/cli/fsck_resume.h"
 #include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
-struct folder {
-    struct folder *next;
-    char path[];
+#define PROGRESS_TERMINAL_NS VS_NS_PER_S
+#define PROGRESS_LOG_NS      (10 * VS_NS_PER_S)
+
+struct paths {
+    char **at;
+    size_t count, cap;
 };
 
 struct fsck {
     bool json, verify;
     bool is_down;               /* The metadata cannot be reached, so no file can be checked. */
     char mount[CLI_PATH_BYTES]; /* only with `verify` */
-    struct folder *folders;     /* folders that were not read yet, the newest first */
+    struct paths folders;       /* not read yet */
+    struct paths todo;          /* all files */
+    struct fsck_resume resume;
+    unsigned long long resumed; /* files that an earlier run has found intact */
+    bool is_terminal, shows_progress, has_progress_line;
+    int64_t progress_ns; /* time of the last progress line */
     /* numbers of files; each damaged file counts once, by its worst part */
     unsigned long long files, lost, away, degraded, unchecked;
     unsigned long long healing; /* files of which damaged fragments were found just now */
 };
+
+/* ---- progress, on standard error ---- */
+
+static void progress_clear(struct fsck *f)
+{
+    if (f->has_progress_line)
+        fputs("\r\033[K", stderr);
+    f->has_progress_line = false;
+}
+
+static void progress_show(struct fsck *f, size_t done)
+{
+    int64_t now_ns = vs_now_ns(&vs_clock_system);
+
+    if (!f->shows_progress ||
+        now_ns - f->progress_ns < (f->is_terminal ? PROGRESS_TERMINAL_NS : PROGRESS_LOG_NS))
+        return;
+    f->progress_ns = now_ns;
+    progress_clear(f);
+    fprintf(stderr, "%zu of %zu files (%zu %%)%s%s", done, f->todo.count,
+            100 * done / f->todo.count,
+            f->resume.fd >= 0 ? "; after an interrupt, --resume continues" : "",
+            f->is_terminal ? "" : "\n");
+    f->has_progress_line = f->is_terminal;
+}
 
 /* ---- one file ---- */
 
@@ -136,6 +173,8 @@ static int read_damage(struct fsck *f, const char *path, struct vs_json **ret)
     if (r == -ENOENT || r == -ENODATA)
         return 0;
     f->is_down = r == -EHOSTDOWN;
+    if (r < 0)
+        progress_clear(f);
     if (r == -EIO) {
         cli_fail("%s: the whole file is lost: the metadata of its chunks cannot be read", path);
         return vs_json_parse(no_chunks, strlen(no_chunks), ret) < 0;
@@ -147,66 +186,77 @@ static int read_damage(struct fsck *f, const char *path, struct vs_json **ret)
     return 0;
 }
 
-static void check_file(struct fsck *f, const char *path, uint64_t inode)
+static void check_file(struct fsck *f, const char *path)
 {
     struct vs_json *damage = NULL;
     unsigned long long found = 0;
-    int r = read_damage(f, path, &damage);
+    struct stat st;
+    const int stat_error = stat(path, &st) < 0 ? errno : 0;
+    int r;
 
+    if (stat_error == 0 && fsck_resume_has(&f->resume, &st)) {
+        f->files++;
+        f->resumed++;
+        return;
+    }
+    r = read_damage(f, path, &damage);
     if (r == 0 && damage == NULL)
         return;
+    if (r == 0 && stat_error != 0)
+        r = cli_fail("%s: %s", path, strerror(stat_error));
     if (r == 0 && f->verify)
-        r = verify(f, inode, &found);
+        r = verify(f, st.st_ino, &found);
     if (found > 0)
         r = read_damage(f, path, &damage);
     f->files++;
     f->unchecked += r != 0;
     if (damage != NULL && (!cli_state_is(damage, "stored") || found > 0)) {
         count_state(f, damage, found > 0);
+        progress_clear(f);
         print_file(f, path, damage, found);
+        fflush(stdout);
+    } else if (r == 0) {
+        fsck_resume_add(&f->resume, &st);
     }
     vs_json_free(damage);
 }
 
 /* ---- all files ---- */
 
-static void push(struct fsck *f, const char *path)
+static void push(struct fsck *f, struct paths *p, const char *path)
 {
-    size_t bytes = strlen(path) + 1;
-    struct folder *d = malloc(sizeof(*d) + bytes);
+    char *copy = strdup(path);
 
-    if (d == NULL) {
+    if (copy == NULL || vs_array_room(p->at, p->count, p->cap) < 0) {
+        free(copy);
         f->unchecked++;
         return;
     }
-    memcpy(d->path, path, bytes);
-    d->next = f->folders;
-    f->folders = d;
+    p->at[p->count++] = copy;
 }
 
-static void check_folder(struct fsck *f, const char *folder)
+static void list_folder(struct fsck *f, const char *folder)
 {
     const struct dirent *e;
     DIR *dir = opendir(folder);
 
     if (dir == NULL) {
+        f->is_down = errno == EHOSTDOWN;
         if (errno != ENOENT) {
             cli_fail("%s: %s", folder, strerror(errno));
             f->unchecked++;
         }
         return;
     }
-    for (errno = 0; !f->is_down && (e = readdir(dir)) != NULL; errno = 0) {
+    for (errno = 0; (e = readdir(dir)) != NULL; errno = 0) {
         VS_AUTO_FREE char *path = NULL;
 
         if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0)
             continue;
         if (asprintf(&path, "%s/%s", folder, e->d_name) < 0)
             f->unchecked++;
-        else if (e->d_type == DT_DIR)
-            push(f, path);
-        else if (e->d_type == DT_REG)
-            check_file(f, path, e->d_ino);
+        else if (e->d_type == DT_DIR || e->d_type == DT_REG)
+            push(f, e->d_type == DT_DIR ? &f->folders : &f->todo, path);
     }
     if (errno != 0) {
         cli_fail("%s: %s", folder, strerror(errno));
@@ -217,18 +267,23 @@ static void check_folder(struct fsck *f, const char *folder)
 
 static void check_all(struct fsck *f, const char *path, const struct stat *st)
 {
-    if (S_ISDIR(st->st_mode))
-        push(f, path);
-    else
-        check_file(f, path, st->st_ino);
-    while (f->folders != NULL) {
-        struct folder *d = f->folders;
+    push(f, S_ISDIR(st->st_mode) ? &f->folders : &f->todo, path);
+    while (f->folders.count > 0) {
+        VS_AUTO_FREE char *folder = f->folders.at[--f->folders.count];
 
-        f->folders = d->next;
         if (!f->is_down)
-            check_folder(f, d->path);
-        free(d);
+            list_folder(f, folder);
     }
+    for (size_t i = 0; i < f->todo.count; i++) {
+        if (!f->is_down) {
+            progress_show(f, i);
+            check_file(f, f->todo.at[i]);
+        }
+        free(f->todo.at[i]);
+    }
+    progress_clear(f);
+    free(f->folders.at);
+    free(f->todo.at);
 }
 
 /* ---- the end ---- */
@@ -253,6 +308,8 @@ static void print_sum(const struct fsck *f)
     unsigned long long unread = f->lost + f->away, risk = f->degraded + f->healing;
 
     printf("%llu file%s checked", f->files, f->files == 1 ? "" : "s");
+    if (f->resumed > 0)
+        printf(" (%llu before the interruption)", f->resumed);
     print_count(unread, "cannot be read whole", "cannot be read whole");
     print_count(risk, "is at risk", "are at risk");
     print_count(f->unchecked, "could not be checked", "could not be checked");
@@ -289,7 +346,13 @@ int cli_fsck(struct cli_args *a)
         return cli_fail("%s: not in a V-Stack mount", path);
     if (f.json)
         fputs("{\"files\":[", stdout);
+    f.is_terminal = isatty(STDERR_FILENO);
+    f.shows_progress = f.is_terminal || a->progress;
+    /* In a terminal, a short run shows no progress. */
+    f.progress_ns = vs_now_ns(&vs_clock_system) - (f.is_terminal ? 0 : PROGRESS_LOG_NS);
+    fsck_resume_open(&f.resume, path, f.verify, a->resume);
     check_all(&f, path, &st);
+    fsck_resume_close(&f.resume, f.unchecked == 0);
     if (f.json)
         print_sum_json(&f);
     else

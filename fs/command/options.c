@@ -52,6 +52,8 @@ static const struct conf_option options[] = {
     { "--verify", conf_switch, AT(verify), "Have the nodes read and checksum every fragment." },
     { "--yes", conf_switch, AT(yes), "Delete them permanently, and release the deletion hold." },
     { "--until-empty", conf_switch, AT(until_empty), "Exit when the inbox is empty." },
+    { "--resume", conf_switch, AT(resume),
+      "Skip the files that an interrupted run has found intact." },
     { "--progress", conf_switch, AT(progress), "Show the progress on standard error." },
 
     { "--keep", conf_switch, AT(bench.keep), "Keep the files that the tests wrote." },

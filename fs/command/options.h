@@ -19,7 +19,7 @@ struct cli_args {
     /* If the command lists --mount and --cluster was not given, this is never NULL. */
     const char *mount;
     const char *cluster, *key_file, *new_key_file;
-    bool json, force, yes, verbose, verify, once, until_empty, progress, cost, chunks;
+    bool json, force, yes, verbose, verify, once, until_empty, progress, resume, cost, chunks;
     const char *domain;
     bool end;
     unsigned maintenance_s;

@@ -1,12 +1,14 @@
 /* vstackfs fsck: damaged files are named with their times, and the exit code tells the worst. The
  * attributes stand on plain files here. */
 #include "tests/support/cli_rig.h"
+#include "tests/support/temp_dir.h"
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
@@ -95,12 +97,42 @@ static void what_cannot_be_checked_is_a_failure(void **state)
     assert_int_equal(RUN(r, "fsck", cli_rig_path(r, "missing")), 1);
 }
 
+static void a_resumed_run_skips_only_unchanged_intact_files(void **state)
+{
+    static const char intact[] = "{\"state\":\"stored\",\"ranges\":[]}";
+    struct cli_rig *r = *state;
+    char dir[TEMP_DIR_BYTES];
+
+    temp_dir_make(dir);
+    assert_int_equal(setenv("XDG_STATE_HOME", dir, 1), 0);
+    put_file(r, "kept", intact);
+    put_file(r, "replaced", intact);
+    put_file(r, "risk", RANGE("degraded", ""));
+    put_file(r, "unchecked", "{");
+    assert_int_equal(RUN(r, "fsck", r->mount), 1);
+
+    put_file(r, "new", RANGE("lost", ""));
+    assert_int_equal(rename(cli_rig_path(r, "new"), cli_rig_path(r, "replaced")), 0);
+    put_file(r, "unchecked", intact);
+    assert_int_equal(RUN(r, "fsck", "--resume", r->mount), CLI_LOST);
+    assert_non_null(strstr(r->out, "4 files checked (1 before the interruption), 1 cannot be read "
+                                   "whole, 1 is at risk\n"));
+
+    /* That run was complete, so nothing is left to resume. */
+    assert_int_equal(RUN(r, "fsck", "--resume", "--progress", r->mount), CLI_LOST);
+    assert_non_null(strstr(r->err, "0 of 4 files (0 %)"));
+    assert_non_null(strstr(r->out, "4 files checked, 1 cannot"));
+    assert_int_equal(unsetenv("XDG_STATE_HOME"), 0);
+    temp_dir_remove(dir);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         CLI_TEST(the_worst_file_decides_the_exit_code),
         CLI_TEST(json_is_one_document),
         CLI_TEST(the_stores_are_asked_to_verify_each_file),
+        CLI_TEST(a_resumed_run_skips_only_unchanged_intact_files),
         CLI_TEST(what_cannot_be_checked_is_a_failure),
     };
 
