@@ -15,6 +15,8 @@
 struct salvage_store {
     struct sb_scan scan;
     char path[256];
+    char *given;   /* the path as the user gave it */
+    int status;    /* of the scan */
     uint32_t node; /* number of the node; 0 while it is unknown */
 };
 
@@ -41,6 +43,8 @@ struct salvage {
     char *why;
     struct salvage_store stores[STORE_SET_MAX];
     unsigned store_count;
+    _Atomic unsigned store_next;         /* to be scanned */
+    char scratch[META_REBUILD_PATH_MAX]; /* directory for temporary files */
     struct vs_id cluster;
     struct crypt_key *key; /* of an encrypted store; NULL: it is not, or that is not known yet */
     struct vs_buf keys;    /* text of its key slots */

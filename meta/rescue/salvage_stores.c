@@ -3,16 +3,22 @@
  * Happy path: a directory is a store, or has stores in nodes/ or right below it. Failure: a
  * directory without a store, or a store of another cluster, ends the salvage before anything is
  * made. */
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/os/thread.h"
 #include "meta/rescue/salvage_impl.h"
 #include "node/s3/s3_store.h"
 #include <dirent.h>
+#include <libgen.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define SCAN_THREADS_MAX 63
 
 /* ---- finding and scanning stores ---- */
 
@@ -38,7 +44,7 @@ static bool has_store(const char *path)
 }
 
 /* Scan the store in a bucket. Its health is not waited for: the scan says whether it answers. */
-static int bucket_scan(struct sb_scan *ret, const char *place)
+static int bucket_scan(struct sb_scan *ret, const char *place, const char *scratch)
 {
     struct s3_store_config config = { .place = place };
     struct chunk_store *store;
@@ -49,57 +55,119 @@ static int bucket_scan(struct sb_scan *ret, const char *place)
         r = s3_store_open(&store, &config, why);
     if (r < 0)
         return r;
-    *ret = (struct sb_scan){ .cluster = config.cluster, .node = config.store };
+    *ret = (struct sb_scan){ .cluster = config.cluster, .node = config.store, .scratch = scratch };
     return sb_scan_store(ret, store);
 }
 
-static int store_scan(struct sb_scan *ret, const char *path)
+static int store_scan(struct sb_scan *ret, const char *path, const char *scratch)
 {
     struct vs_io *io;
     int r;
 
     if (s3_place_is(path))
-        return bucket_scan(ret, path);
+        return bucket_scan(ret, path, scratch);
     r = vs_io_posix_new(&io, path);
-    return r < 0 ? r : sb_scan_open(ret, io);
+    return r < 0 ? r : sb_scan_open(ret, io, scratch);
 }
 
-static int store_open(struct salvage *s, const char *path)
+static void *stores_scan_thread(void *arg)
 {
-    struct salvage_store *st = &s->stores[s->store_count];
-    VS_AUTO_FREE char *real = NULL;
-    int r;
+    struct salvage *s = arg;
 
-    if (s->store_count == STORE_SET_MAX)
-        return salvage_fail(s, -EINVAL, "more than %u nodes were given", STORE_SET_MAX);
-    r = store_scan(&st->scan, path);
-    if (r < 0)
-        return salvage_fail(s, r,
+    for (unsigned i; (i = atomic_fetch_add(&s->store_next, 1)) < s->store_count;)
+        s->stores[i].status = store_scan(&s->stores[i].scan, s->stores[i].given, s->scratch);
+    return NULL;
+}
+
+/* A scan takes one seek per fragment, so the disks are scanned at the same time. */
+static void stores_scan(struct salvage *s)
+{
+    pthread_t threads[SCAN_THREADS_MAX];
+    unsigned count = 0;
+
+    while (count + 1 < s->store_count && count < SCAN_THREADS_MAX &&
+           vs_thread_start(&threads[count], stores_scan_thread, s) == 0)
+        count++;
+    stores_scan_thread(s);
+    while (count > 0)
+        pthread_join(threads[--count], NULL);
+}
+
+/* Check the scan of store `n`. 1: it is used; 0: it was given twice; or a negative code. */
+static int store_check(struct salvage *s, unsigned n)
+{
+    struct salvage_store *st = &s->stores[n];
+    VS_AUTO_FREE char *real = NULL;
+
+    if (st->status == -ENOSPC || st->status == -EDQUOT)
+        return salvage_fail(s, st->status,
+                            "%.500s is full: the salvage needs %zu bytes there for each fragment",
+                            s->scratch, sizeof(struct sb_scan_frag));
+    if (st->status < 0)
+        return salvage_fail(s, st->status,
                             "%s: the node cannot be read: %s; leave it out, any three of five are "
                             "enough",
-                            path, vs_err_text(r));
-    if (s->store_count == 0)
+                            st->given, vs_err_text(st->status));
+    if (n == 0)
         s->cluster = st->scan.cluster;
-    if (vs_id_cmp(&s->cluster, &st->scan.cluster) != 0) {
-        sb_scan_close(&st->scan);
+    if (vs_id_cmp(&s->cluster, &st->scan.cluster) != 0)
         return salvage_fail(s, -ESTALE,
                             "%s: this node belongs to another cluster than %s; give the nodes of "
                             "one cluster",
-                            path, s->stores[0].path);
-    }
-    for (unsigned i = 0; i < s->store_count; i++)
-        if (vs_id_cmp(&s->stores[i].scan.node, &st->scan.node) == 0) {
-            sb_scan_close(&st->scan); /* The same store was given twice. */
+                            st->given, s->stores[0].path);
+    for (unsigned i = 0; i < n; i++)
+        if (vs_id_cmp(&s->stores[i].scan.node, &st->scan.node) == 0)
             return 0;
-        }
-    real = realpath(path, NULL);
-    snprintf(st->path, sizeof(st->path), "%.255s", real != NULL ? real : path);
-    s->store_count++;
+    real = realpath(st->given, NULL);
+    snprintf(st->path, sizeof(st->path), "%.255s", real != NULL ? real : st->given);
     s->result->fragments += st->scan.count;
     s->result->damaged += st->scan.damaged;
-    salvage_say(s, SALVAGE_INFO, "%s: %llu fragments, %llu damaged records", path,
+    salvage_say(s, SALVAGE_INFO, "%s: %llu fragments, %llu damaged records", st->given,
                 (unsigned long long)st->scan.count, (unsigned long long)st->scan.damaged);
+    return 1;
+}
+
+static void store_close(struct salvage_store *st)
+{
+    sb_scan_close(&st->scan);
+    free(st->given);
+}
+
+static int stores_check(struct salvage *s)
+{
+    for (unsigned n = 0; n < s->store_count;) {
+        int r = store_check(s, n);
+
+        if (r < 0)
+            return r;
+        if (r > 0) {
+            n++;
+            continue;
+        }
+        store_close(&s->stores[n]);
+        memmove(&s->stores[n], &s->stores[n + 1], (--s->store_count - n) * sizeof(s->stores[0]));
+    }
     return 0;
+}
+
+static int store_add(struct salvage *s, const char *path)
+{
+    if (s->store_count == STORE_SET_MAX)
+        return salvage_fail(s, -EINVAL, "more than %u nodes were given", STORE_SET_MAX);
+    s->stores[s->store_count].given = strdup(path);
+    return s->stores[s->store_count++].given != NULL ? 0 : -ENOMEM;
+}
+
+/* Temporary files go to the file system of the new metadata, whose parents may not exist yet. */
+static void scratch_find(struct salvage *s)
+{
+    char path[META_REBUILD_PATH_MAX], *dir = path;
+
+    snprintf(path, sizeof(path), "%s", s->config->into);
+    do
+        dir = dirname(dir);
+    while (strcmp(dir, ".") != 0 && access(dir, F_OK) < 0);
+    snprintf(s->scratch, sizeof(s->scratch), "%s", dir);
 }
 
 static int name_cmp(const struct dirent **a, const struct dirent **b)
@@ -120,7 +188,7 @@ static int stores_below(struct salvage *s, const char *path)
 
         if (found >= 0 && list[i]->d_name[0] != '.' &&
             asprintf(&child, "%s/%s", path, list[i]->d_name) >= 0 && has_store(child)) {
-            int r = store_open(s, child);
+            int r = store_add(s, child);
 
             found = r < 0 ? r : found + 1;
         }
@@ -136,7 +204,7 @@ static int dir_open(struct salvage *s, const char *path)
     int r;
 
     if (s3_place_is(path) || has_store(path))
-        return store_open(s, path);
+        return store_add(s, path);
     if (asprintf(&nodes, "%s/nodes", path) < 0)
         return -ENOMEM;
     r = stores_below(s, nodes);
@@ -225,15 +293,25 @@ static int notes_gather(struct salvage *s, const struct vs_id *ids, size_t count
     return 0;
 }
 
-/* List the inodes that have chunks. In an encrypted store the numbers are made readable first. */
-static int inodes_gather(struct salvage *s)
+/* Sort the inodes and remove duplicates. */
+static void inodes_settle(struct salvage *s)
 {
     size_t kept = 0;
 
-    s->inodes = calloc(s->result->fragments + 1, sizeof(*s->inodes));
-    if (s->inodes == NULL)
-        return -ENOMEM;
-    for (unsigned i = 0; i < s->store_count; i++)
+    if (s->inode_count > 0)
+        qsort(s->inodes, s->inode_count, sizeof(*s->inodes), u64_cmp);
+    for (size_t i = 0; i < s->inode_count; i++)
+        if (i == 0 || s->inodes[i] != s->inodes[i - 1])
+            s->inodes[kept++] = s->inodes[i];
+    s->inode_count = kept;
+}
+
+/* List the inodes that have chunks. In an encrypted store the numbers are made readable first. */
+static int inodes_gather(struct salvage *s)
+{
+    size_t cap = 0;
+
+    for (unsigned i = 0; i < s->store_count; i++) {
         for (uint64_t k = 0; k < s->stores[i].scan.count; k++) {
             struct sb_scan_frag *f = &s->stores[i].scan.frags[k];
 
@@ -242,31 +320,32 @@ static int inodes_gather(struct salvage *s)
             if (s->key != NULL && f->inode != 0 &&
                 crypt_number(s->key, &f->key.chunk, &f->inode) < 0)
                 return -ENOMEM;
+            if (s->inode_count > 0 && s->inodes[s->inode_count - 1] == f->inode)
+                continue;
+            if (vs_array_room(s->inodes, s->inode_count, cap) < 0)
+                return -ENOMEM;
             s->inodes[s->inode_count++] = f->inode;
         }
-    if (s->inode_count > 0)
-        qsort(s->inodes, s->inode_count, sizeof(*s->inodes), u64_cmp);
-    for (size_t i = 0; i < s->inode_count; i++)
-        if (i == 0 || s->inodes[i] != s->inodes[i - 1])
-            s->inodes[kept++] = s->inodes[i];
-    s->inode_count = kept;
+        inodes_settle(s);
+    }
     return 0;
 }
 
 static int records_gather(struct salvage *s)
 {
-    VS_AUTO_FREE struct vs_id *ids = calloc(s->result->fragments + 1, sizeof(*ids));
-    size_t count = 0;
+    VS_AUTO_FREE struct vs_id *ids = NULL;
+    size_t count = 0, cap = 0;
     int r;
 
-    if (ids == NULL)
-        return -ENOMEM;
     for (unsigned i = 0; i < s->store_count; i++)
         for (uint64_t k = 0; k < s->stores[i].scan.count; k++) {
             const struct vs_id *id = &s->stores[i].scan.frags[k].key.chunk;
 
-            if (vs_id_type(id) == VS_ID_SEGMENT)
-                ids[count++] = *id;
+            if (vs_id_type(id) != VS_ID_SEGMENT)
+                continue;
+            if (vs_array_room(ids, count, cap) < 0)
+                return -ENOMEM;
+            ids[count++] = *id;
         }
     if (count > 0)
         qsort(ids, count, sizeof(*ids), id_cmp);
@@ -282,16 +361,21 @@ int salvage_stores_open(struct salvage *s)
 
     for (unsigned i = 0; r == 0 && i < s->config->dir_count; i++)
         r = dir_open(s, s->config->dirs[i]);
-    s->result->stores = s->store_count;
     if (r == 0 && s->store_count == 0)
         r = salvage_fail(s, -EINVAL, "no node was given");
+    if (r < 0)
+        return r;
+    scratch_find(s);
+    stores_scan(s);
+    r = stores_check(s);
+    s->result->stores = s->store_count;
     return r < 0 ? r : records_gather(s);
 }
 
 void salvage_stores_close(struct salvage *s)
 {
     for (unsigned i = 0; i < s->store_count; i++)
-        sb_scan_close(&s->stores[i].scan);
+        store_close(&s->stores[i]);
     for (size_t i = 0; i < s->note_count; i++)
         vs_buf_close(&s->notes[i].bytes);
     free(s->notes);

@@ -10,6 +10,7 @@
 #include "node/disk/scan_store.h"
 #include "node/disk/walk.h"
 
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -23,9 +24,10 @@ struct scan_tomb {
 /* The records found in all files. */
 struct scan_work {
     struct sb_scan *s;
-    uint64_t frag_cap;
-    struct scan_tomb *tombs;
-    uint64_t tomb_count, tomb_cap;
+    struct disk_array tomb_list;
+    struct scan_tomb *tombs; /* in tomb_list */
+    uint64_t tomb_count;
+    int list_error; /* A list could not grow. */
     uint64_t *files;
     uint64_t file_count, file_cap;
     uint64_t salt; /* salt of the file that is being walked */
@@ -33,13 +35,24 @@ struct scan_work {
 
 /* ---- collecting records ---- */
 
+int sb_scan_reserve(struct sb_scan *s, uint64_t more)
+{
+    int r = s->count + more > SCAN_RECORDS_MAX
+                ? -ENOMEM
+                : disk_array_reserve(&s->list, s->scratch, (s->count + more) * sizeof(*s->frags));
+
+    s->frags = s->list.items;
+    return r;
+}
+
 static int scan_data(struct scan_work *w, const struct sb_record *rec)
 {
     struct sb_scan *s = w->s;
     struct sb_scan_frag *f;
 
-    if (s->count == SCAN_RECORDS_MAX || vs_array_room(s->frags, s->count, w->frag_cap) < 0)
-        return -ENOMEM;
+    w->list_error = sb_scan_reserve(s, 1);
+    if (w->list_error < 0)
+        return w->list_error;
     f = &s->frags[s->count++];
     *f = (struct sb_scan_frag){ .key = rec->key,
                                 .red = rec->note.red,
@@ -63,9 +76,11 @@ static int scan_tombs(struct scan_work *w, const struct sb_walk_record *wr)
     for (int i = 0; i < count; i++) {
         struct sb_tomb t;
 
-        if (w->tomb_count == SCAN_RECORDS_MAX ||
-            vs_array_room(w->tombs, w->tomb_count, w->tomb_cap) < 0)
-            return -ENOMEM;
+        w->list_error = disk_array_reserve(&w->tomb_list, w->s->scratch,
+                                           (w->tomb_count + 1) * sizeof(*w->tombs));
+        if (w->list_error < 0)
+            return w->list_error;
+        w->tombs = w->tomb_list.items;
         if (sb_tomb_decode(wr->payload, (unsigned)i, &t) == 0)
             w->tombs[w->tomb_count++] = (struct scan_tomb){ t.key, t.birth };
     }
@@ -143,6 +158,8 @@ static int scan_file(struct scan_work *w, uint64_t sb)
         r = sb_walk_run(&walk);
     }
     vs_file_close(walk.f);
+    if (w->list_error < 0)
+        return w->list_error;
     if (r == 0 || r == -ENOMEM || r == -VS_ENEWER)
         return r;
     s->damaged++;
@@ -174,8 +191,10 @@ static int tomb_by_key(const void *a, const void *b)
 
 static void scan_settle(struct scan_work *w)
 {
+    static pthread_mutex_t sorting = PTHREAD_MUTEX_INITIALIZER;
     struct sb_scan *s = w->s;
     uint64_t tomb = 0, kept = 0;
+    VS_LOCK_SCOPE(&sorting);
 
     if (s->count > 0)
         qsort(s->frags, s->count, sizeof(*s->frags), frag_by_key);
@@ -201,14 +220,14 @@ static void scan_settle(struct scan_work *w)
 
 /* ---- open and close ---- */
 
-int sb_scan_open(struct sb_scan *ret, struct vs_io *io)
+int sb_scan_open(struct sb_scan *ret, struct vs_io *io, const char *scratch)
 {
     struct scan_work w = { .s = ret };
     struct sb_ident id;
     bool damaged;
     int r;
 
-    *ret = (struct sb_scan){ .io = io };
+    *ret = (struct sb_scan){ .io = io, .scratch = scratch };
     r = sb_ident_find(io, &id, &damaged);
     if (r == 0) {
         ret->cluster = id.cluster;
@@ -220,7 +239,8 @@ int sb_scan_open(struct sb_scan *ret, struct vs_io *io)
         r = scan_file(&w, w.files[i]);
     if (r == 0)
         scan_settle(&w);
-    free(w.tombs);
+    disk_array_finish(&ret->list);
+    disk_array_close(&w.tomb_list);
     free(w.files);
     if (r < 0)
         sb_scan_close(ret);
@@ -229,7 +249,7 @@ int sb_scan_open(struct sb_scan *ret, struct vs_io *io)
 
 void sb_scan_close(struct sb_scan *s)
 {
-    free(s->frags);
+    disk_array_close(&s->list);
     vs_io_free(s->io);
     chunk_store_stop(s->store);
     *s = (struct sb_scan){ 0 };

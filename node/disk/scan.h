@@ -4,13 +4,15 @@
  * Every superblock file is walked from header to header. As at a start of the store, of each key
  * the record with the highest birth counts, and a TOMB deletes lower ones. Payloads are read and
  * checked only by sb_scan_read(). A store that is in use must not be scanned, because records that
- * it writes meanwhile are missed. About 100 bytes of memory per fragment.
+ * it writes meanwhile are missed. The list of fragments is kept in a temporary file, 128 bytes
+ * each; sorting it takes 16 bytes of memory for each, and one scan sorts at a time.
  *
  * Threads: one at a time per object. */
 #ifndef VS_NODE_DISK_SCAN_H
 #define VS_NODE_DISK_SCAN_H
 
 #include "common/base/sha.h"
+#include "common/os/disk_array.h"
 #include "common/os/file_io.h"
 #include "node/store/chunk_store.h"
 
@@ -33,15 +35,19 @@ struct sb_scan {
     struct vs_id cluster, node;
     struct sb_scan_frag *frags; /* live fragments, ascending by key */
     uint64_t count;
-    uint64_t damaged; /* number of records and files that could not be read */
-    uint64_t bytes;   /* sum of the payloads of the live fragments */
+    struct disk_array list; /* holds `frags` */
+    const char *scratch;    /* directory for temporary files; not owned */
+    uint64_t damaged;       /* number of records and files that could not be read */
+    uint64_t bytes;         /* sum of the payloads of the live fragments */
 };
 
 /* Scan the directory `io`, which the scan owns from now on, also on failure. -ENOENT: there is no
- * store; -VS_ENEWER; -VS_ECORRUPT; -ENOMEM; I/O errors of the directory. */
-int sb_scan_open(struct sb_scan *ret, struct vs_io *io);
+ * store; -VS_ENEWER; -VS_ECORRUPT; -ENOMEM; -ENOSPC: `scratch` is full; I/O errors of the
+ * directories. */
+int sb_scan_open(struct sb_scan *ret, struct vs_io *io, const char *scratch);
 /* The same for a store without files here, such as a bucket: its fragments are listed, and their
- * descriptions read, SB_SCAN_ASKED at a time. `ret` has the cluster and the node already. */
+ * descriptions read, SB_SCAN_ASKED at a time. `ret` has the cluster, the node and `scratch`
+ * already. */
 #define SB_SCAN_ASKED 32
 int sb_scan_store(struct sb_scan *ret, struct chunk_store *store);
 void sb_scan_close(struct sb_scan *s); /* A zeroed or closed struct is allowed. */

@@ -8,7 +8,6 @@
 #include "common/base/err.h"
 #include "common/os/waiter.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define PAGE_KEYS 1000u
@@ -90,12 +89,8 @@ static int scan_some(struct sb_scan *s, const struct frag_key *keys, uint32_t co
 
 static int scan_page(struct sb_scan *s, const struct frag_key *keys, uint32_t count)
 {
-    struct sb_scan_frag *more = realloc(s->frags, (s->count + count + 1) * sizeof(*more));
-    int r = 0;
+    int r = sb_scan_reserve(s, count);
 
-    if (more == NULL)
-        return -ENOMEM;
-    s->frags = more;
     for (uint32_t i = 0; r == 0 && i < count; i += SB_SCAN_ASKED)
         r = scan_some(s, keys + i, count - i < SB_SCAN_ASKED ? count - i : SB_SCAN_ASKED);
     return r;
@@ -118,6 +113,7 @@ int sb_scan_store(struct sb_scan *ret, struct chunk_store *store)
             page.list.after = keys[page.list.keys_count - 1];
         }
     } while (r == 0 && page.list.keys_count == PAGE_KEYS);
+    disk_array_finish(&ret->list);
     if (r < 0)
         sb_scan_close(ret);
     return r;
