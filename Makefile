@@ -89,7 +89,7 @@ REPLAY_PROGRAMS   := $(call test_program,$(call chosen,$(FUZZ_TARGETS)))
 
 # ---- rules -------------------------------------------------------------------------------------
 
-.PHONY: all deps demo demo-stop test test-extended test-timing test-unit screenshots test-e2e test-long fuzz bench unit lint format help clean
+.PHONY: all deps demo demo-stop test test-extended test-timing test-unit screenshots test-e2e test-long fuzz bench bench-scale unit lint format help clean
 .DELETE_ON_ERROR:
 
 # These goals install what is missing before anything is compiled; the others only say so.
@@ -217,7 +217,7 @@ $(BUILD)/$(1:.c=): $(call objects,$1 $($(notdir $(1:.c=))_SRCS)) $(BUILD)/libsup
 	@echo "  LD    $$@"
 	@$(CC) $$(ALL_LDFLAGS) -o $$@ $$^ $$(ALL_LIBS)
 endef
-$(foreach b,$(BENCHES),$(eval $(call bench_rule,$b)))
+$(foreach b,$(BENCHES) bench/scale_library.c,$(eval $(call bench_rule,$b)))
 
 # libFuzzer comes with clang: everything once more, with its eyes in it.
 FUZZ_CC     ?= clang-14
@@ -261,7 +261,7 @@ CORE_CASES    := $(patsubst %,tests/e2e/cases/%.sh,$(shell grep '^[a-z]' tests/e
 test: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(CORE_CASES) ## install, build, run the unit tests and the core end-to-end cases (UNIT_ONLY=1: no cases)
 	@$(RUN_TESTS) $(TEST_PROGRAMS) $(if $(UNIT_ONLY),,$(filter $(CORE_CASES),$(chosen_cases)))
 
-test-extended: $(BUILT_PROGRAMS) ## the end-to-end cases that `make test` leaves out
+test-extended: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the end-to-end cases that `make test` leaves out
 	@$(RUN_TESTS) $(filter-out $(CORE_CASES),$(chosen_cases))
 
 # The tests with checks that only VS_TIMING=1 enables (tests/support/timing.h).
@@ -276,7 +276,7 @@ test-unit: $(TEST_PROGRAMS) ## unit and contract tests (FOLDER=node: of that fol
 screenshots: $(BUILT_PROGRAMS) ## those of the web page in docs/, made by its test
 	@for page in web_page web_library web_dashboard web_playback web_meta; do CASE_DIR=$$(mktemp -d /tmp/vstack-XXX) SHOTS=$(CURDIR)/docs bash tests/e2e/cases/$$page.sh || exit 1; done
 
-test-e2e: $(BUILT_PROGRAMS) ## the cases on a real mount (CASE=word: those with it in their name)
+test-e2e: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the cases on a real mount (CASE=word: those with it in their name)
 	@$(RUN_TESTS) $(chosen_cases)
 
 # The same cases, longer: figures that take hours are reached here, not in CI.
@@ -302,6 +302,9 @@ unit: $(TEST_PROGRAMS) ## run test programs with their own output: make unit T=t
 BENCH_PROGRAMS := $(patsubst %.c,$(BUILD)/%,$(foreach b,$(BENCHES),$(if $(or $(if $(T),,y),$(filter $(basename $(notdir $b)),$(T))),$b)))
 bench: $(BENCH_PROGRAMS) ## measurements as lines "name value unit" (T=store_bench: only that one)
 	@set -e; for b in $^; do echo "== $$(basename $$b)"; $$b; done
+
+bench-scale: $(BUILD)/bench/scale_library ## libraries of up to 10^7 chunks below BENCH_DIR; see docs/SCALING.md
+	VSTACKFS=$(BUILD)/vstackfs SCALE_LIBRARY=$< bench/scale.py $(or $(BENCH_DIR),/tmp)
 
 # clang-tidy reads the files of a folder whose objects are new since it found nothing there. One process for many files
 # costs a third of one for each. Two sources are left out, which only compile with the list of tests they run.
