@@ -23,17 +23,35 @@ static void count(struct store_set *set, enum vs_place place, struct placement_m
     }
 }
 
+/* Count the domains with a store that is not known to be almost full. */
+static unsigned count_roomy(struct store_set *set, struct placement_map *map)
+{
+    placement_clear(map);
+    for (unsigned i = 0; i < set->count; i++) {
+        struct store_health h;
+
+        store_set_health(set, i, &h);
+        if (store_set_counts(set, i, h.place) &&
+            (h.state != STORE_UP || h.total_bytes == 0 || h.free_bytes >= PLACEMENT_ROOM_BYTES))
+            VS_ASSERT(placement_add(map, i + 1, store_domain(&set->entries[i], i), h.place, 1,
+                                    true) == 0);
+    }
+    return map->domains_known;
+}
+
 struct store_domains store_domains(struct store_set *set)
 {
     struct store_domains ret = { .usable = 0 };
     struct placement_map map;
     struct vs_redundancy red;
+    const unsigned roomy = count_roomy(set, &map);
 
     for (unsigned place = VS_PLACE_ANY; place < VS_PLACES; place++) {
         count(set, (enum vs_place)place, &map);
         ret.known.of[place] = map.domains_known;
         if (place != VS_PLACE_ANY)
             continue;
+        ret.known.full = map.domains_known > roomy ? map.domains_known - roomy : 0;
         ret.usable = map.domains_usable;
         ret.width = placement_width(&map);
         ret.known.is_narrow = placement_is_narrow(&map, map.slots_known);

@@ -118,8 +118,8 @@ int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node,
     return 0;
 }
 
-void placement_limit(const struct placement_map *map, enum vs_place place,
-                     struct placement_map *ret)
+static void map_limit(const struct placement_map *map, enum vs_place place, double weight_min,
+                      struct placement_map *ret)
 {
     placement_clear(ret);
     ret->weight_min = map->weight_min;
@@ -128,8 +128,21 @@ void placement_limit(const struct placement_map *map, enum vs_place place,
 
         VS_ASSERT(placement_add_on(ret, p->machine_id, p->node, p->named, (enum vs_place)p->place,
                                    (uint64_t)p->weight,
-                                   place == VS_PLACE_ANY || p->place == place) == 0);
+                                   (place == VS_PLACE_ANY || p->place == place) &&
+                                       p->weight >= weight_min) == 0);
     }
+}
+
+void placement_limit(const struct placement_map *map, enum vs_place place,
+                     struct placement_map *ret)
+{
+    map_limit(map, place, 0, ret);
+}
+
+void placement_limit_roomy(const struct placement_map *map, enum vs_place place,
+                           struct placement_map *ret)
+{
+    map_limit(map, place, map->weight_min, ret);
 }
 
 struct vs_redundancy placement_form(const struct vs_redundancy *asked, unsigned usable,
@@ -167,11 +180,18 @@ unsigned placement_width(const struct placement_map *map)
                : map->domains_usable;
 }
 
-static const struct placement_place *place_of(const struct placement_map *map, uint32_t node)
+const struct placement_place *placement_find(const struct placement_map *map, uint32_t node)
 {
     unsigned link = index_find(map, PLACEMENT_BY_NODE, node);
 
     return link != 0 ? &map->places[link - 1] : NULL;
+}
+
+bool placement_has_room(const struct placement_map *map, uint32_t node)
+{
+    const struct placement_place *p = placement_find(map, node);
+
+    return p != NULL && p->weight > 0 && p->weight >= map->weight_min;
 }
 
 /* Hash an id. The ids of one owner differ only in a few low bits, so they are mixed well. */
@@ -302,7 +322,7 @@ int placement_refill(const struct placement_map *map, const struct vs_id *id,
         return -EINVAL;
     race_init(&race, map, id, red);
     for (unsigned i = 0; i < count; i++) {
-        const struct placement_place *p = place_of(map, nodes[i]);
+        const struct placement_place *p = placement_find(map, nodes[i]);
 
         if (nodes[i] != 0 && p == NULL)
             return -EINVAL;
@@ -317,11 +337,39 @@ int placement_refill(const struct placement_map *map, const struct vs_id *id,
     return missing;
 }
 
+bool placement_allows(const struct placement_map *map, const struct vs_redundancy *red,
+                      const uint32_t nodes[], unsigned i, uint32_t node)
+{
+    const struct placement_place *p = placement_find(map, node);
+    unsigned held = 0;
+
+    if (p == NULL)
+        return false;
+    for (unsigned f = 0; f < (unsigned)red->k + red->m; f++) {
+        const struct placement_place *other = f != i ? placement_find(map, nodes[f]) : NULL;
+
+        if (other != NULL && other->domain == p->domain)
+            return false;
+        held += other != NULL && p->machine != 0 && other->machine == p->machine;
+    }
+    return held < red->m || !placement_spreads(map->slots_usable, red);
+}
+
+void placement_prefer(const struct placement_map *map, const struct vs_redundancy *red,
+                      const uint32_t wish[], unsigned count, bool is_any, uint32_t nodes[])
+{
+    for (unsigned i = 0; i < (unsigned)red->k + red->m; i++)
+        for (unsigned w = 0; w < count && nodes[i] == 0; w++)
+            if ((is_any || w == i) && placement_has_room(map, wish[w]) &&
+                placement_allows(map, red, nodes, i, wish[w]))
+                nodes[i] = wish[w];
+}
+
 /* ---- machines ---- */
 
 static unsigned machine_of(const struct placement_map *map, uint32_t node)
 {
-    const struct placement_place *p = place_of(map, node);
+    const struct placement_place *p = placement_find(map, node);
 
     return p != NULL ? p->machine : 0;
 }
@@ -357,7 +405,7 @@ uint32_t placement_spread(const struct placement_map *map, const struct vs_id *i
         return 0;
     race_init(&race, map, id, red);
     for (unsigned f = 0; f < (unsigned)red->k + red->m; f++) {
-        const struct placement_place *p = place_of(map, nodes[f]);
+        const struct placement_place *p = placement_find(map, nodes[f]);
 
         if (f != i && p != NULL)
             race_take(&race, p);

@@ -2,9 +2,10 @@
  * are too few nodes.
  *
  * Weighted rendezvous hashing (Thaler & Ravishankar, 1998; weights: Schindelhauer & Schomaker,
- * 2005): every node draws a time from its weight and the hash of (chunk, node), and the earliest
+ * 2005): every node draws a time from its weight and the hash of (key, node), and the earliest
  * ones win, one of each failure domain. So the choice needs no table, load follows the weights, and
- * when a node comes or goes, at most one of a chunk's nodes changes.
+ * when a node comes or goes, at most one of a chunk's nodes changes. The chunks of a file share one
+ * choice (meta/model/file_set.h).
  *
  * Machines are a second level. If they have enough failure domains for it, a machine gets at most m
  * of the k+m fragments of a chunk, so that the chunk survives its loss. Otherwise, and if no other
@@ -25,6 +26,9 @@
 #define PLACEMENT_NODES_MAX NODES_MAX
 
 #define PLACEMENT_BUCKETS 128
+
+/* A node with less free space is almost full, and gets no fragments that could stay elsewhere. */
+#define PLACEMENT_ROOM_BYTES (UINT64_C(32) << 20)
 
 enum placement_key { PLACEMENT_BY_NODE, PLACEMENT_BY_DOMAIN, PLACEMENT_BY_MACHINE, PLACEMENT_KEYS };
 
@@ -97,6 +101,13 @@ int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node,
 /* Copy a map, so that only the nodes of one place take new fragments. */
 void placement_limit(const struct placement_map *map, enum vs_place place,
                      struct placement_map *ret);
+/* The same, and nodes that are almost full take none. */
+void placement_limit_roomy(const struct placement_map *map, enum vs_place place,
+                           struct placement_map *ret);
+/* Return the entry of a node, or NULL. */
+const struct placement_place *placement_find(const struct placement_map *map, uint32_t node);
+/* Say whether the node takes new fragments, and is not almost full. */
+bool placement_has_room(const struct placement_map *map, uint32_t node);
 /* Return a number for the name of a failure domain, which takes less room. It is a hash and never
  * 0. The probability that two of 1,024 domains get the same one is below 10^-13. */
 uint64_t placement_domain(const char *name);
@@ -137,6 +148,15 @@ int placement_choose(const struct placement_map *map, const struct vs_id *id,
  * Errors   -EINVAL: the map does not have a node, or there are too many fragments */
 int placement_refill(const struct placement_map *map, const struct vs_id *id,
                      const struct vs_redundancy *red, uint32_t nodes[]);
+
+/* Say whether fragment i may be on this node, whatever its weight: no other fragment is in its
+ * domain, and fewer than m are on its machine, if the usable nodes allow that. */
+bool placement_allows(const struct placement_map *map, const struct vs_redundancy *red,
+                      const uint32_t nodes[], unsigned i, uint32_t node);
+/* Give fragments whose entry is 0 a node of wish[], which has `count` entries, if it has room and
+ * is allowed. With `is_any` false, fragment i can only get wish[i]. */
+void placement_prefer(const struct placement_map *map, const struct vs_redundancy *red,
+                      const uint32_t wish[], unsigned count, bool is_any, uint32_t nodes[]);
 
 /* Say whether a machine has more than m fragments, although the machines allow better. */
 bool placement_is_crowded(const struct placement_map *map, const struct vs_redundancy *red,

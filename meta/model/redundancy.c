@@ -43,8 +43,18 @@ static struct vs_form default_form(const struct vs_form *has,
         has->red.kind == VS_RED_RS && has->red.m == 2 && has->red.k >= 2 && has->red.k <= 3;
     bool stays =
         is_either && domains->may_be_narrow && domains->of[VS_PLACE_ANY] > PLACEMENT_NARROW_WIDTH;
+    const struct vs_redundancy usual = redundancy_usual(domains);
+    const unsigned known = domains->of[VS_PLACE_ANY];
+    const struct vs_redundancy fitting = placement_form(&usual, known - domains->full, known);
 
-    return (struct vs_form){ .red = stays ? has->red : redundancy_usual(domains) };
+    if (stays)
+        return (struct vs_form){ .red = has->red };
+    if (domains->full == 0 || vs_redundancy_same(&fitting, &usual))
+        return (struct vs_form){ .red = usual };
+    if (fitting.m < usual.m)
+        return (struct vs_form){ .red = has->red.m >= usual.m ? has->red : usual };
+    return (struct vs_form){ .red = has->red.m == usual.m && has->red.k >= fitting.k ? has->red
+                                                                                     : fitting };
 }
 
 struct vs_form redundancy_form(const struct redundancy_rules *rules,

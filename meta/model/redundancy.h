@@ -52,6 +52,7 @@ struct redundancy_wish {
  * any store, the others with a store in that place. */
 struct redundancy_domains {
     unsigned of[VS_PLACES];
+    unsigned full;  /* domains whose stores are all almost full */
     bool is_narrow; /* Only 2+2 survives the loss of a machine; see placement_is_narrow(). */
     /* That is so, or may turn out so when the nodes that are down report their machines. */
     bool may_be_narrow;
@@ -68,7 +69,8 @@ static inline bool redundancy_is_safe(const struct vs_form *has, const struct vs
 
 /* Return the form that a chunk should have, which is now stored as `has`. If the failure domains do
  * not allow the wanted form, it is the usual one. But the machines alone never make a chunk change
- * from 3+2 to 2+2: that takes more space, so the owner has to set it. */
+ * from 3+2 to 2+2: that takes more space, so the owner has to set it. While too many
+ * domains are full for the usual form, a narrower one with the same fault tolerance stays. */
 struct vs_form redundancy_form(const struct redundancy_rules *rules,
                                const struct redundancy_wish *wish, const struct vs_form *has,
                                const struct redundancy_domains *domains);

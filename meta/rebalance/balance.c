@@ -70,9 +70,16 @@ static double fill(const struct balance_store *s, double more)
     return s->target > 0 ? (s->used + more) / s->target : INFINITY;
 }
 
+/* Targets assume the usual scheme. Narrower chunks make a large store exceed its target although it
+ * has more free space than the others. */
+static bool may_relieve(const struct balance_store *s, const struct balance_store *than)
+{
+    return s->used < s->size / 2 || s->used * than->size < than->used * s->size;
+}
+
 bool balance_begin(struct balance *b, unsigned width, uint64_t bytes_min)
 {
-    double used = 0, most = 0, least = INFINITY;
+    double used = 0, gap = 0;
     unsigned count = 0;
 
     for (unsigned i = 0; i < b->count; i++) {
@@ -87,11 +94,11 @@ bool balance_begin(struct balance *b, unsigned width, uint64_t bytes_min)
 
         if (!s->takes || s->target <= 0)
             continue;
-        most = fmax(most, fill(s, 0));
-        least = fmin(least, fill(s, 0));
+        for (const struct balance_store *to = b->at; to < b->at + b->count; to++)
+            if (to->takes && to->target > 0 && may_relieve(to, s))
+                gap = fmax(gap, fill(s, 0) - fill(to, 0));
     }
-    return most - least > BALANCE_BEGIN_PERCENT / 100.0 &&
-           (most - least) * used / count > (double)bytes_min;
+    return gap > BALANCE_BEGIN_PERCENT / 100.0 && gap * used / count > (double)bytes_min;
 }
 
 /* ---- moves ---- */
@@ -109,7 +116,8 @@ static struct balance_store *store_of(struct balance *b, uint32_t node)
 static double gain_of(const struct balance_store *from, const struct balance_store *to,
                       double bytes)
 {
-    if (!from->takes || !to->takes || fill(from, -bytes / 2) <= fill(to, bytes / 2))
+    if (!from->takes || !to->takes || !may_relieve(to, from) ||
+        fill(from, -bytes / 2) <= fill(to, bytes / 2))
         return 0;
     return fill(from, 0) - fill(to, 0);
 }
@@ -124,29 +132,30 @@ static bool may_take(const struct balance_store *to, struct balance_store *const
     return true;
 }
 
-bool balance_choose(struct balance *b, const struct place_value *v, struct balance_move *ret)
+bool balance_choose_file(struct balance *b, struct file_set *set, uint64_t file_bytes,
+                         struct balance_move *ret)
 {
-    unsigned count = (unsigned)v->red.k + v->red.m;
-    double bytes = (double)vs_ec_fragment_bytes(v->chunk_bytes, v->red.k);
+    unsigned count = (unsigned)set->red.k + set->red.m, moved = 0;
+    const double bytes = (double)file_bytes;
+    const double needed = bytes + (b->machines != NULL ? b->machines->weight_min : 0);
     double best = BALANCE_END_PERCENT / 100.0;
     struct balance_store *holders[VS_EC_N_MAX], *from = NULL, *to = NULL;
-    uint32_t nodes[VS_EC_N_MAX];
 
     for (unsigned i = 0; i < count; i++) {
-        nodes[i] = v->frag[i].node;
-        holders[i] = store_of(b, nodes[i]);
+        holders[i] = store_of(b, set->node[i]);
         if (holders[i] == NULL)
             return false;
     }
-    for (unsigned n = 0; n < b->count; n++) {
-        for (unsigned i = 0; i < count; i++) {
+    for (unsigned n = 0; n < b->count && file_bytes > 0; n++) {
+        for (unsigned i = 0; i < count && b->at[n].size - b->at[n].used >= needed; i++) {
             double gain = gain_of(holders[i], &b->at[n], bytes);
 
             if (gain <= best || !may_take(&b->at[n], holders, count, i) ||
                 (b->machines != NULL &&
-                 !placement_machine_takes(b->machines, &v->red, nodes, i, b->at[n].node)))
+                 !placement_machine_takes(b->machines, &set->red, set->node, i, b->at[n].node)))
                 continue;
             best = gain;
+            moved = i;
             from = holders[i];
             to = &b->at[n];
         }
@@ -155,13 +164,23 @@ bool balance_choose(struct balance *b, const struct place_value *v, struct balan
         return false;
     from->used -= bytes;
     to->used += bytes;
-    *ret = (struct balance_move){ from->node, to->node, (uint32_t)bytes, (float)best };
+    set->node[moved] = to->node;
+    *ret = (struct balance_move){ from->node, to->node, file_bytes, (float)best };
     return true;
+}
+
+bool balance_choose(struct balance *b, const struct place_value *v, struct balance_move *ret)
+{
+    struct file_set set = { .red = v->red };
+
+    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
+        set.node[i] = v->frag[i].node;
+    return balance_choose_file(b, &set, vs_ec_fragment_bytes(v->chunk_bytes, v->red.k), ret);
 }
 
 bool balance_is_useful(struct balance *b, const struct balance_move *move)
 {
     const struct balance_store *from = store_of(b, move->from), *to = store_of(b, move->to);
 
-    return from != NULL && to != NULL && gain_of(from, to, move->bytes) > 0;
+    return from != NULL && to != NULL && gain_of(from, to, (double)move->bytes) > 0;
 }

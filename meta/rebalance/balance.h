@@ -2,17 +2,17 @@
  *
  * Happy path: balance_begin() gives each store a target, its share of all bytes by its size. Since
  * a failure domain holds at most one fragment of a chunk, no domain's target exceeds the bytes that
- * it could hold so. Then balance_choose() is called for each chunk, and chooses the move between
- * the two stores that differ most, if they differ less after it. So no fragment moves back.
+ * it could hold so. Then balance_choose_file() is called for each file, and chooses the move
+ * between the two stores that differ most, if they differ less after it. So no fragment moves back.
  *
- * Failure: a store that takes no new fragments is left as it is.
+ * Failure: a store that takes no new fragments is left as it is. Nothing moves to a store that is
+ * more than half full and fuller than the source, as the small ones among unequal disks are.
  *
  * Pure. */
 #ifndef VS_META_REBALANCE_BALANCE_H
 #define VS_META_REBALANCE_BALANCE_H
 
-#include "meta/model/place_value.h"
-#include "meta/model/placement.h"
+#include "meta/model/file_set.h"
 
 /* Moves begin when the fullest and the emptiest store differ by more than this share of their
  * targets, and go on until no two stores differ by more than the second one. The gap between them
@@ -24,7 +24,7 @@
 
 struct balance_move {
     uint32_t from, to; /* nodes */
-    uint32_t bytes;    /* length of the fragment */
+    uint64_t bytes;    /* of the fragments that move */
     float gain;        /* difference between the two stores, as a share of their targets */
 };
 
@@ -55,6 +55,11 @@ bool balance_begin(struct balance *b, unsigned width, uint64_t bytes_min);
 /* Choose a move for one fragment of a chunk that is whole, and count it as done. Returns false if
  * no move of this chunk is useful. */
 bool balance_choose(struct balance *b, const struct place_value *v, struct balance_move *ret);
+
+/* The same for all chunks of a file, which has `bytes` on each node of its set. The move replaces
+ * one node of `set`. */
+bool balance_choose_file(struct balance *b, struct file_set *set, uint64_t bytes,
+                         struct balance_move *ret);
 
 /* Say whether a move that was chosen earlier is still useful. `b` has the stores as they are now.
  */

@@ -1,6 +1,7 @@
 /* heal_plan: decides where the missing fragments of a chunk are written. */
 #include "meta/repair/heal_plan.h"
 #include "common/base/assert.h"
+#include "common/base/mix.h"
 #include "common/base/mutant.h"
 
 static bool is_readable(enum heal_frag state)
@@ -8,18 +9,10 @@ static bool is_readable(enum heal_frag state)
     return state == HEAL_FRAG_THERE || state == HEAL_FRAG_LEAVING;
 }
 
-static const struct placement_place *place_of(const struct placement_map *map, uint32_t node)
-{
-    for (unsigned i = 0; i < map->count; i++)
-        if (map->places[i].node == node)
-            return &map->places[i];
-    return NULL;
-}
-
 /* Say whether the fragment may be written again where it was. */
 static bool may_return(const struct placement_map *map, uint32_t node, enum heal_frag state)
 {
-    const struct placement_place *p = place_of(map, node);
+    const struct placement_place *p = placement_find(map, node);
 
     return state == HEAL_FRAG_MISSING && p != NULL && p->weight > 0;
 }
@@ -27,7 +20,7 @@ static bool may_return(const struct placement_map *map, uint32_t node, enum heal
 /* Say whether a fragment can have its present node, at least for now. */
 static bool may_stay(const struct placement_map *map, uint32_t node, enum heal_frag state)
 {
-    return place_of(map, node) != NULL &&
+    return placement_find(map, node) != NULL &&
            (is_readable(state) || state == HEAL_FRAG_AWAY || may_return(map, node, state));
 }
 
@@ -37,7 +30,7 @@ struct vs_form heal_plan_form(const struct place_value *v, const struct placemen
     struct vs_form form = { .red = v->red, .place = VS_PLACE_ANY };
 
     for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++) {
-        const struct placement_place *p = place_of(map, v->frag[i].node);
+        const struct placement_place *p = placement_find(map, v->frag[i].node);
 
         is_in[p != NULL ? p->place : VS_PLACE_ANY] = true;
     }
@@ -46,35 +39,13 @@ struct vs_form heal_plan_form(const struct place_value *v, const struct placemen
     return form;
 }
 
-/* Plan to code the chunk anew with the redundancy `want`. `there` has the stores where it belongs.
- * Returns false if there are too few domains, or if a machine would be crowded and the chunk gains
- * no parity by it. */
-static bool plan_form(const struct vs_id *id, const struct placement_map *there,
-                      const struct vs_form *want, struct heal_plan *plan)
-{
-    struct placement p;
-
-    if (placement_choose(there, id, &want->red, &p) < 0 ||
-        (p.verdict != PLACEMENT_AS_ASKED && PX_MUTANT != 35))
-        return false;
-    if (p.is_crowded && want->red.m <= plan->red.m && want->place != VS_PLACE_BUCKET)
-        return false;
-    plan->verdict = HEAL_WORK;
-    plan->red = want->red;
-    for (unsigned i = 0; i < p.count; i++) {
-        plan->frag[i].step = HEAL_MOVE;
-        plan->frag[i].to = p.node[i];
-    }
-    return true;
-}
-
 /* Say whether a fragment before this one is in the same failure domain. */
 static bool is_crowded(const struct placement_map *map, const uint32_t nodes[], unsigned i)
 {
-    const struct placement_place *p = place_of(map, nodes[i]), *other;
+    const struct placement_place *p = placement_find(map, nodes[i]), *other;
 
     for (unsigned j = 0; p != NULL && j < i && PX_MUTANT != 34; j++) {
-        other = place_of(map, nodes[j]);
+        other = placement_find(map, nodes[j]);
         if (other != NULL && other->domain == p->domain)
             return true;
     }
@@ -109,25 +80,63 @@ bool heal_plan_can_part(const struct place_value *v, const struct placement_map 
     return false;
 }
 
-/* Choose a node for each fragment whose entry is 0, as far as there are places. */
-static void refill(const struct placement_map *map, const struct vs_id *id,
-                   const struct vs_redundancy *red, uint32_t nodes[])
-{
-    /* The map knows all nodes that are not 0, so this cannot fail. */
-    VS_ASSERT(placement_refill(map, id, red, nodes) >= 0);
-}
-
-/* The stores of a chunk that keeps its redundancy. */
+/* The stores that the fragments of a chunk may go to. */
 struct stores {
     const struct placement_map *map;
+    struct file_set set;        /* nodes that come first */
+    struct vs_id key;           /* decides between the others */
     enum vs_place place;        /* where the chunk belongs */
     struct placement_map there; /* `map`, with new fragments in that place only */
 };
 
+/* Chunks on the same nodes get the same key, so a file stays on one set even if that is unknown. */
+static struct vs_id key_of(const struct place_value *v)
+{
+    uint64_t hash = 0;
+
+    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
+        hash = vs_mix64(hash + v->frag[i].node);
+    return vs_id_make(0, 0, hash >> 32, VS_ID_CHUNK);
+}
+
+/* Choose a node of `map` for each fragment whose entry is 0, as far as there are places. */
+static void refill(const struct placement_map *map, const struct stores *s,
+                   const struct vs_redundancy *red, uint32_t nodes[])
+{
+    const unsigned count = (unsigned)s->set.red.k + s->set.red.m;
+
+    placement_prefer(map, red, s->set.node, count, false, nodes);
+    placement_prefer(map, red, s->set.node, count, true, nodes);
+    /* The map knows all nodes that are not 0, so this cannot fail. */
+    VS_ASSERT(placement_refill(map, &s->key, red, nodes) >= 0);
+}
+
+/* Plan to code the chunk anew with the redundancy `want`, on s->there. Returns false if there are
+ * too few domains, or if a machine would be crowded and the chunk gains no parity by it. */
+static bool plan_form(const struct stores *s, const struct vs_form *want, struct heal_plan *plan)
+{
+    const unsigned count = (unsigned)want->red.k + want->red.m;
+    uint32_t nodes[VS_EC_N_MAX] = { 0 };
+
+    if (vs_redundancy_check(&want->red) < 0 || (s->there.domains_usable < count && PX_MUTANT != 35))
+        return false;
+    refill(&s->there, s, &want->red, nodes);
+    if (placement_is_crowded(&s->there, &want->red, nodes) && want->red.m <= plan->red.m &&
+        want->place != VS_PLACE_BUCKET)
+        return false;
+    plan->verdict = HEAL_WORK;
+    plan->red = want->red;
+    for (unsigned i = 0; i < count && nodes[i] != 0; i++) {
+        plan->frag[i].step = HEAL_MOVE;
+        plan->frag[i].to = nodes[i];
+    }
+    return true;
+}
+
 /* Say whether the node is in another place than the one where the chunk belongs. */
 static bool is_elsewhere(const struct stores *s, uint32_t node)
 {
-    const struct placement_place *p = place_of(s->map, node);
+    const struct placement_place *p = placement_find(s->map, node);
 
     return s->place != VS_PLACE_ANY && p != NULL && p->place != VS_PLACE_ANY &&
            p->place != s->place && PX_MUTANT != 39;
@@ -137,16 +146,16 @@ static bool is_elsewhere(const struct stores *s, uint32_t node)
  * Then those that can still be read leave a store that is being emptied, or a domain that has
  * another fragment, or a place where the chunk does not belong, if there is a node for them.
  * Last, fragments leave a crowded machine. */
-static void choose_nodes(const struct vs_id *id, const struct place_value *v,
-                         const enum heal_frag state[], const struct stores *s, uint32_t nodes[])
+static void choose_nodes(const struct place_value *v, const enum heal_frag state[],
+                         const struct stores *s, uint32_t nodes[])
 {
     unsigned count = (unsigned)v->red.k + v->red.m;
 
     for (unsigned i = 0; i < count; i++)
         nodes[i] = may_stay(s->map, v->frag[i].node, state[i]) ? v->frag[i].node : 0;
-    refill(&s->there, id, &v->red, nodes);
+    refill(&s->there, s, &v->red, nodes);
     if (PX_MUTANT != 40)
-        refill(s->map, id, &v->red, nodes);
+        refill(s->map, s, &v->red, nodes);
     for (unsigned i = 0; i < count; i++) {
         bool must_leave = state[i] == HEAL_FRAG_LEAVING ||
                           (state[i] == HEAL_FRAG_THERE && is_crowded(s->map, nodes, i));
@@ -154,30 +163,30 @@ static void choose_nodes(const struct vs_id *id, const struct place_value *v,
         if (!must_leave && (state[i] != HEAL_FRAG_THERE || !is_elsewhere(s, nodes[i])))
             continue;
         nodes[i] = 0;
-        refill(&s->there, id, &v->red, nodes);
+        refill(&s->there, s, &v->red, nodes);
         if (must_leave)
-            refill(s->map, id, &v->red, nodes);
+            refill(s->map, s, &v->red, nodes);
         if (nodes[i] == 0)
             nodes[i] = v->frag[i].node;
     }
     for (unsigned i = count; i-- > 0 && PX_MUTANT != 41;) {
-        uint32_t to =
-            state[i] == HEAL_FRAG_THERE ? placement_spread(&s->there, id, &v->red, nodes, i) : 0;
+        uint32_t to = state[i] == HEAL_FRAG_THERE
+                          ? placement_spread(&s->there, &s->key, &v->red, nodes, i)
+                          : 0;
 
         nodes[i] = to != 0 ? to : nodes[i];
     }
 }
 
 /* Plan the steps that bring each fragment to its place. Returns their number. */
-static unsigned plan_fragments(const struct vs_id *id, const struct place_value *v,
-                               const enum heal_frag state[], const struct stores *s,
-                               struct heal_plan *plan)
+static unsigned plan_fragments(const struct place_value *v, const enum heal_frag state[],
+                               const struct stores *s, struct heal_plan *plan)
 {
     unsigned count = (unsigned)v->red.k + v->red.m, steps = 0;
     const struct placement_map *map = s->map;
     uint32_t nodes[VS_EC_N_MAX];
 
-    choose_nodes(id, v, state, s, nodes);
+    choose_nodes(v, state, s, nodes);
     for (unsigned i = 0; i < count; i++) {
         bool moves = nodes[i] != v->frag[i].node || !may_stay(map, nodes[i], state[i]);
 
@@ -191,15 +200,49 @@ static unsigned plan_fragments(const struct vs_id *id, const struct place_value 
     return steps;
 }
 
+/* Plan the moves of a whole chunk to the set of its file. */
+static void plan_gather(const struct place_value *v, const struct stores *s, struct heal_plan *plan)
+{
+    uint32_t nodes[VS_EC_N_MAX];
+
+    if (!file_set_gathers(&s->set, s->map, v, nodes))
+        return;
+    plan->verdict = HEAL_WORK;
+    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++) {
+        if (nodes[i] == v->frag[i].node)
+            continue;
+        plan->frag[i].step = HEAL_MOVE;
+        plan->frag[i].to = nodes[i];
+    }
+}
+
 void heal_plan_make(const struct vs_id *id, const struct place_value *v,
                     const enum heal_frag state[], const struct placement_map *map,
                     const struct vs_form *want, struct heal_plan *ret)
+{
+    heal_plan_make_on(id, v, state, map, want, NULL, ret);
+}
+
+void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
+                       const enum heal_frag state[], const struct placement_map *map,
+                       const struct vs_form *want, const struct file_set *set,
+                       struct heal_plan *ret)
 {
     unsigned count = (unsigned)v->red.k + v->red.m, readable = 0;
     const struct vs_form has = heal_plan_form(v, map), goal = want != NULL ? *want : has;
     struct stores s; /* not cleared, because `there` is large */
 
     s.map = map;
+    s.key = *id;
+    s.set = (struct file_set){ .red.kind = VS_RED_NONE };
+    /* The chunk keeps its nodes, unless it becomes whole copies, which go to the fastest ones. */
+    if (goal.red.kind == VS_RED_RS || vs_redundancy_same(&goal.red, &v->red)) {
+        s.key = key_of(v);
+        s.set.red = v->red;
+        nodes_of(v, s.set.node);
+    }
+    if (set != NULL)
+        s.set = *set;
     s.place = (enum vs_place)goal.place;
     placement_clear(&s.there);
     VS_ASSERT(v->state == PLACE_LIVE && count <= VS_EC_N_MAX);
@@ -209,31 +252,39 @@ void heal_plan_make(const struct vs_id *id, const struct place_value *v,
     if (readable < v->red.k)
         return;
     ret->spare = readable - v->red.k;
+    if (!vs_redundancy_same(&goal.red, &v->red)) {
+        placement_limit_roomy(map, s.place, &s.there);
+        if (plan_form(&s, &goal, ret))
+            return;
+    }
     placement_limit(map, s.place, &s.there);
     if (!vs_redundancy_same(&goal.red, &v->red)) {
-        if (plan_form(id, &s.there, &goal, ret))
+        /* Only more parity is worth the last free space of a node. */
+        if (goal.red.m > v->red.m && plan_form(&s, &goal, ret))
             return;
         s.place = VS_PLACE_ANY; /* It moves when it can be coded anew. */
     }
-    if (plan_fragments(id, v, state, &s, ret) > 0)
+    if (plan_fragments(v, state, &s, ret) > 0)
         ret->verdict = HEAL_WORK;
     else
         ret->verdict = readable < count || ret->no_place > 0 ? HEAL_WAIT : HEAL_WHOLE;
     ret->is_elsewhere =
         ret->verdict != HEAL_WORK && goal.place != VS_PLACE_ANY && !vs_form_is_met(&goal, &has);
+    if (ret->verdict == HEAL_WHOLE)
+        plan_gather(v, &s, ret);
 }
 
 void heal_plan_balance(const struct place_value *v, const struct placement_map *map,
                        const struct balance_move *move, struct heal_plan *plan)
 {
-    const struct placement_place *to = place_of(map, move->to);
+    const struct placement_place *to = placement_find(map, move->to);
     unsigned count = (unsigned)v->red.k + v->red.m, moved = count;
     uint32_t nodes[VS_EC_N_MAX];
 
     if (plan->verdict != HEAL_WHOLE || to == NULL || to->weight <= 0)
         return;
     for (unsigned i = 0; i < count; i++) {
-        const struct placement_place *has = place_of(map, v->frag[i].node);
+        const struct placement_place *has = placement_find(map, v->frag[i].node);
 
         if (v->frag[i].node == move->from)
             moved = i;

@@ -61,6 +61,12 @@ struct vs_form heal_plan_form(const struct place_value *v, const struct placemen
 void heal_plan_make(const struct vs_id *id, const struct place_value *v,
                     const enum heal_frag state[], const struct placement_map *map,
                     const struct vs_form *want, struct heal_plan *ret);
+/* The same for a chunk whose file should be on `set`, which may be NULL. New fragments go there if
+ * it has room, and so do those of a chunk that is whole. */
+void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
+                       const enum heal_frag state[], const struct placement_map *map,
+                       const struct vs_form *want, const struct file_set *set,
+                       struct heal_plan *ret);
 /* placement_is_crowded() for the nodes of `v`. */
 bool heal_plan_is_crowded(const struct place_value *v, const struct placement_map *map);
 /* Say whether two fragments share a failure domain although there are enough domains for all, or a

@@ -8,7 +8,7 @@
 #define COPY_READ_BYTES (1u << 20) /* size of a typical read of a film that many people watch */
 #define SPEED_MAX       10.0       /* Larger differences count as this one. */
 /* A store with less room is almost full: it gets no whole copies, however fast it is. */
-#define ROOM_BYTES      (2 * (uint64_t)FRAG_BYTES_MAX)
+#define ROOM_BYTES      PLACEMENT_ROOM_BYTES
 
 static enum heal_store state_of(const struct store_set_entry *e, const struct store_health *h,
                                 int64_t down_ns, int64_t repair_after_ns)
