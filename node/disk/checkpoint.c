@@ -105,6 +105,7 @@ static struct sb_ckpt_file file_state(const struct sb_store *s, const struct sb_
     if (first != NULL && first->file->id < f->id)
         return c;
     c.scanned_to = sb_committed_to(s, f, &c.last_seq);
+    c.scanned_to -= c.scanned_to % SB_BLOCK_BYTES; /* A torn or damaged file may end anywhere. */
     /* The next start counts the records that it walks, so they are subtracted here. Sequence
      * numbers have no gaps within a file of this run. */
     c.records = f->records - (uint32_t)(f->last_seq - c.last_seq);

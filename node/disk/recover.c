@@ -179,7 +179,11 @@ static struct sb_file *file_new(const struct found_file *found)
 /* Say whether the checkpoint covers the file to its end, so that the file need not be read. */
 static bool file_covered(const struct found_file *found, const struct sb_ckpt_file *known)
 {
-    return known != NULL && known->scanned_to == found->bytes;
+    /* A part of a block holds no record, but nothing may be appended after it. */
+    uint64_t partial = found->bytes % SB_BLOCK_BYTES;
+
+    return known != NULL && known->scanned_to == found->bytes - partial &&
+           (partial == 0 || known->state != SB_STATE_OPEN);
 }
 
 static void file_from_ckpt(struct sb_file *f, const struct sb_ckpt_file *known)

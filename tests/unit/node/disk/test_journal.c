@@ -241,9 +241,11 @@ static void the_checkpoint_is_enough_without_its_journal(void **state)
     rename_file(rig, JOURNAL, "away");
     rig->config.journal_bytes = 0;
     check_fragments(rig);
+    assert_int_equal(sb_rig_del(rig, 12), 0);
     sb_rig_close(rig);
     rename_file(rig, "away", "idx-0000000000000003.jnl"); /* It belongs to another checkpoint. */
-    check_fragments(rig);
+    assert_int_equal(sb_rig_open(rig), 0);
+    assert_int_equal(sb_rig_check(rig, 12, FRAG), -ENOENT);
     assert_true(rig->recovery.clean);
     assert_int_equal(rig->recovery.corrupt, 0);
 }
@@ -265,6 +267,30 @@ static void a_file_that_was_missing_is_read_when_it_returns(void **state)
     assert_int_equal(sb_rig_open(rig), 0);
     for (uint64_t n = 0; n < 12; n++)
         assert_int_equal(sb_rig_check(rig, n, FRAG), 0);
+}
+
+static void a_file_that_ends_inside_a_block_does_not_spoil_the_checkpoint(void **state)
+{
+    struct sb_rig *rig = *state;
+    struct vs_file *f;
+    struct vs_io *io;
+
+    assert_int_equal(sb_rig_open(rig), 0);
+    assert_int_equal(sb_rig_put(rig, 0, FRAG), 0);
+    assert_int_equal(sb_rig_put(rig, 1, FRAG), 0);
+    sb_rig_close(rig);
+    io = sb_rig_io(rig);
+    assert_int_equal(vs_io_open(io, "sb-0000000000000001.dat", VS_IO_WRITE, &f), 0);
+    assert_int_equal(vs_file_truncate(f, 150000), 0);
+    vs_file_close(f);
+    vs_io_free(io);
+    assert_int_equal(sb_rig_open(rig), 0);
+    sb_rig_close(rig);
+    assert_int_equal(sb_rig_open(rig), 0);
+    assert_true(rig->recovery.clean);
+    assert_int_equal(sb_rig_put(rig, 2, FRAG), 0);
+    for (uint64_t n = 0; n < 3; n++)
+        assert_int_equal(sb_rig_check(rig, n, FRAG), n == 1 ? -ENOENT : 0);
 }
 
 static void known_damage_survives_a_crash(void **state)
@@ -353,6 +379,7 @@ int main(void)
         ON_SIM(a_damaged_increment_loses_nothing_and_is_found_by_scrub),
         ON_SIM(the_checkpoint_is_enough_without_its_journal),
         ON_SIM(a_file_that_was_missing_is_read_when_it_returns),
+        ON_SIM(a_file_that_ends_inside_a_block_does_not_spoil_the_checkpoint),
         ON_SIM(known_damage_survives_a_crash),
         ON_SIM(an_idle_store_neither_reads_nor_writes),
         ON_DISK(a_read_does_not_update_the_access_time),
