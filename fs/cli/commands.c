@@ -160,7 +160,7 @@ const struct cli_command cli_commands[] = {
       "show the scheme of a file or directory",
       "Prints the scheme that applies to PATH, and where it is set.",
       "vstackfs redundancy get /mnt/videos/family" },
-    { "redundancy set", "PATH SCHEME", cli_redundancy_set, "--json",
+    { "redundancy set", "PATH SCHEME", cli_redundancy_set, "--yes --json",
       "set the scheme of a file or directory",
       "SCHEME is auto, replicate:N or rs:K+M (data and parity fragments), optionally followed "
       "by @disk or @bucket. Existing files are converted in the background.",

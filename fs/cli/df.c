@@ -1,7 +1,8 @@
 /* vstackfs df [-v] [--json]: how much film is stored, how much still fits, and how much room the
- * stores have; with -v also each store and each redundancy. The mount reckons it
- * (fs/report/space.h). */
+ * stores have; with -v also each node, each scheme, and what a wider scheme would change. The mount
+ * reckons it (fs/report/space.h). */
 #include "fs/cli/cli.h"
+#include "meta/model/redundancy.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -49,6 +50,44 @@ static void print_forms(const struct vs_json *space)
     print_form(space, "all");
 }
 
+static void print_share(const struct vs_json *row, const char *key)
+{
+    double share = 0;
+
+    (void)vs_json_get_double(row, key, &share);
+    printf(share > 0 && share < 0.0005 ? "   < 0.1 %%" : " %7.1f %%", 100 * share);
+}
+
+/* Print nothing unless a wider scheme would hold more. */
+static void print_schemes(const struct vs_json *status, const struct vs_json *space)
+{
+    static const char *const keys[] = { "capacity_bytes", "saved_bytes" };
+    const struct vs_json *first = vs_json_first(vs_json_get(space, "schemes"));
+    char mount[CLI_QUOTED_BYTES];
+    struct vs_redundancy red = { VS_RED_NONE, 0, 0 };
+    const char *widest = NULL;
+
+    if (first == NULL || vs_json_next(first) == NULL)
+        return;
+    printf("\n%-33s %12s %19s\n", "", "disks awake", "files lost if");
+    printf("%-11s %10s %10s %12s %9s %9s\n", "scheme", "capacity", "saves", "per playback",
+           "2 fail", "3 fail");
+    for (const struct vs_json *row = first; row != NULL; row = vs_json_next(row)) {
+        widest = cli_text(row, "redundancy");
+        printf("%-11s", widest);
+        print_sizes(row, keys, 2);
+        printf(" %12llu", cli_number(row, "disks_per_playback"));
+        print_share(row, "lost_share_2");
+        print_share(row, "lost_share_3");
+        puts(row == first ? "  (now)" : "");
+    }
+    (void)vs_redundancy_from_text(widest, &red);
+    printf("to convert: vstackfs redundancy config cold=%s%s --mount ", widest,
+           redundancy_is_single_parity(&red) ? " single_parity=yes" : "");
+    cli_print_escaped(cli_quote(cli_text(status, "mountpoint"), mount));
+    putchar('\n');
+}
+
 static void df_print(const struct vs_json *status, const struct vs_json *space, bool verbose)
 {
     char stored[CLI_SIZE_BYTES], room[CLI_SIZE_BYTES];
@@ -58,8 +97,10 @@ static void df_print(const struct vs_json *status, const struct vs_json *space, 
     printf(": %s stored, space for %s more\n", cli_size(cli_number(space, "file_bytes"), stored),
            cli_size(cli_number(space, "room_bytes"), room));
     print_stores(space, verbose);
-    if (verbose)
+    if (verbose) {
         print_forms(space);
+        print_schemes(status, space);
+    }
     if (vs_json_get_text(space, "brake") != NULL)
         printf("deletion hold: %s; `vstackfs gc` shows what would be deleted\n",
                cli_text(space, "brake"));

@@ -83,14 +83,22 @@ static int take_args(struct drill_run *d, const struct cli_args *a)
 
 /* ---- what the seed decides ---- */
 
-/* Draw as many stores as films can miss: LOSSES_MAX, less those that are down, but at least one. A
- * node that was started without --allow-faults can only be killed and frozen. */
+/* Draw as many stores as films can miss: LOSSES_MAX, or one with single parity, less those that are
+ * down, but at least one. A node that was started without --allow-faults can only be killed and
+ * frozen. */
 static int draw_faults(struct drill_run *d, const struct vs_json *j)
 {
     static const char *const faults[] = { "dead", "frozen", "slow", "wrong" };
     const char *up[FAULTS_MAX];
-    unsigned count = 0, down = 0;
+    unsigned count = 0, down = 0, losses = LOSSES_MAX;
 
+    for (const struct vs_json *n = vs_json_first(vs_json_get(vs_json_get(j, "space"), "forms"));
+         n != NULL; n = vs_json_next(n)) {
+        struct vs_redundancy red;
+
+        if (vs_redundancy_from_text(cli_text(n, "redundancy"), &red) == 0 && red.m == 1)
+            losses = 1;
+    }
     for (const struct vs_json *n = vs_json_first(vs_json_get(j, "nodes")); n != NULL;
          n = vs_json_next(n)) {
         if (cli_state_is(n, "down"))
@@ -98,7 +106,7 @@ static int draw_faults(struct drill_run *d, const struct vs_json *j)
         else if (count < FAULTS_MAX)
             up[count++] = cli_text(n, "id");
     }
-    while (count > 0 && (d->fault_count == 0 || d->fault_count + down < LOSSES_MAX)) {
+    while (count > 0 && (d->fault_count == 0 || d->fault_count + down < losses)) {
         unsigned i = (unsigned)vs_rand_below(&d->rand, count);
 
         snprintf(d->faults[d->fault_count++], FAULT_BYTES, "%.60s=%s", up[i],

@@ -95,6 +95,11 @@ static int explain(const char *path, const char *form, int err)
                         "changed; vstackfs node add %s adds one%s",
                         form, set.red.k + set.red.m, is_bucket ? "buckets" : "disks or machines",
                         is_bucket ? "s3://BUCKET --endpoint URL" : "DIR", or_version);
+    if (err == EPERM && redundancy_is_single_parity(&set.red))
+        return cli_fail(
+            "%s: survives the loss of only one disk; nothing was changed; to accept this, "
+            "add --yes, which sets single_parity=yes for the library",
+            form);
     if (err == EPERM)
         return cli_fail(
             "%s: would tolerate fewer disk failures than the default scheme; nothing was changed",
@@ -102,15 +107,49 @@ static int explain(const char *path, const char *form, int err)
     return cli_fail("%s: %s", path, strerror(err));
 }
 
+static bool is_single_parity(const char *form)
+{
+    struct vs_form set;
+
+    return redundancy_set_parse(form, strlen(form), &set) == 0 &&
+           redundancy_is_single_parity(&set.red);
+}
+
+/* Record the consent to single parity in the library of `path`. Returns the exit code. */
+static int allow_single_parity(const char *path)
+{
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request("redundancy-config", NULL);
+    struct vs_json *set = vs_json_object();
+    char mount[CLI_PATH_BYTES];
+
+    vs_json_set_text(set, "single_parity", "yes");
+    vs_json_set(cmd, "set", set);
+    if (!cli_mount_of(path, mount))
+        return cli_fail("%s: not in a V-Stack mount", path);
+    return cli_command_ask(mount, cmd, NULL);
+}
+
+static int set_scheme(const char *path, const char *form)
+{
+    return setxattr(path, SETTING, form, strlen(form), 0) < 0 ? errno : 0;
+}
+
 int cli_redundancy_set(struct cli_args *a)
 {
     const char *path = a->rest[0], *form = a->rest[1];
     char text[24];
+    int err;
 
     if (!setting_of(path, text))
         return cli_fail("%s: not in a V-Stack mount", path);
-    if (setxattr(path, SETTING, form, strlen(form), 0) < 0)
-        return explain(path, form, errno);
+    err = set_scheme(path, form);
+    if (err == EPERM && a->yes && is_single_parity(form)) {
+        if (allow_single_parity(path) != 0)
+            return 1;
+        err = set_scheme(path, form);
+    }
+    if (err != 0)
+        return explain(path, form, err);
     if (!a->json)
         puts("set; existing files are converted in the background; vstackfs status --json shows "
              "what is left as .repair.chunks_to_recode");
@@ -158,6 +197,7 @@ static const struct {
     { "hot", "how hot files are stored" },
     { "cold", "how cold files are stored" },
     { "day_bytes", "daily limit on bytes written to convert files" },
+    { "single_parity", "allow rs:K+1, which survives only one failed disk" },
 };
 
 static void config_print(const struct vs_json *config)
@@ -166,6 +206,8 @@ static void config_print(const struct vs_json *config)
         const char *text = vs_json_get_text(config, rules[i].key);
         char line[64];
 
+        if (vs_json_get(config, rules[i].key) == NULL) /* The mount is of an older version. */
+            continue;
         if (text != NULL)
             snprintf(line, sizeof(line), "%s=%s", rules[i].key, text);
         else

@@ -229,10 +229,9 @@ void fuse_call_listxattr(fuse_req_t req, fuse_ino_t ino, size_t size)
 
 /* ---- setting and removing attributes ---- */
 
-/* Say whether this attribute may be changed. 0: it is user.vstack.redundancy, and its value is to
- * be removed. */
-static int xattr_check(struct vsfs *fs, uint64_t ino, const char *name, const void *value,
-                       size_t len)
+/* Say whether this attribute may be changed. 0: it is user.vstack.redundancy, whose value remains
+ * to be checked. */
+static int xattr_check(uint64_t ino, const char *name)
 {
     int r = name_check(name);
 
@@ -240,9 +239,7 @@ static int xattr_check(struct vsfs *fs, uint64_t ino, const char *name, const vo
         return -EPERM;
     if (r < 0 || !name_begins(name, XATTRS_PREFIX))
         return r < 0 ? r : 1;
-    if (strcmp(name, XATTRS_REDUNDANCY) != 0)
-        return -EPERM;
-    return value != NULL ? xattrs_check_redundancy(fs, value, len) : 0;
+    return strcmp(name, XATTRS_REDUNDANCY) == 0 ? 0 : -EPERM;
 }
 
 /* Change an attribute of an uncommitted file. 1: it is committed, so the metadata must change the
@@ -326,24 +323,37 @@ static int work_remove_setting(struct fuse_call *c)
     return r == -ENODATA ? 0 : r;
 }
 
+/* The check may ask the metadata, so it runs here and not in the request's callback. */
+static int work_set_setting(struct fuse_call *c)
+{
+    int r = xattrs_check_redundancy(c->fs, c->text, c->len);
+
+    if (r != 0)
+        return r < 0 ? r : work_set(c);
+    c->flags = 0;
+    return work_remove_setting(c);
+}
+
 static void xattr_start(fuse_req_t req, fuse_ino_t ino, const char *name, const char *value,
                         size_t size, int flags)
 {
-    int r = xattr_check(fuse_fs(req), ino, name, value, size);
-    fuse_work_fn *work = r == 0 ? work_remove_setting : value != NULL ? work_set : work_remove;
+    int r = xattr_check(ino, name);
+    fuse_work_fn *work = value != NULL ? work_set : work_remove;
     struct fuse_call *c;
 
     if (r < 0) {
         fuse_reply_error(req, r);
         return;
     }
-    if (strcmp(name, XATTRS_REDUNDANCY) == 0)
+    if (r == 0) {
         name = REDUNDANCY_XATTR;
+        work = value != NULL ? work_set_setting : work_remove_setting;
+    }
     c = fuse_call_new(req, ino);
     if (c == NULL || !fuse_call_name(c, name) ||
         !fuse_call_text(c, value != NULL ? value : "", size))
         return;
-    c->flags = r == 0 ? 0 : (unsigned)flags;
+    c->flags = (unsigned)flags;
     fuse_call_start(c, FUSE_POOL_NAMES, work, fuse_answer_done);
 }
 

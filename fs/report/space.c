@@ -1,6 +1,7 @@
 /* space: adds up the room of the stores. */
 #include "fs/report/space.h"
 #include "common/base/cleanup.h"
+#include "fs/report/schemes.h"
 #include "fs/report/statfs.h"
 
 struct room {
@@ -80,6 +81,7 @@ struct vs_json *space_json(struct vsfs *fs, const struct meta_stats *stats,
     room_json(&all, j);
     form_sum_json(&forms->all, j);
     vs_json_set(j, "forms", form_sums_json(forms));
+    schemes_add(fs, forms, j);
     vs_json_set(j, "stores", stores);
     vs_json_set_u64(j, "removed_chunks", stats->released_waiting);
     if (stats->brake[0] != '\0')

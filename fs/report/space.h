@@ -17,6 +17,7 @@
  *   stores          the same three of each store, with its id and state
  *   forms           chunks, bytes, stored_bytes, and overhead of each redundancy; `overhead` is
  *                   that of all chunks
+ *   schemes, configured_scheme  see fs/report/schemes.h
  *   removed_chunks  chunks of removed and replaced files that are still stored
  *   brake           why they are not being deleted; missing if they are */
 struct vs_json *space_json(struct vsfs *fs, const struct meta_stats *stats,

@@ -12,6 +12,8 @@
 #include "common/base/err.h"
 #include "meta/client/trash_read.h"
 #include "meta/inventory/store_domains.h"
+#include "meta/model/placement.h"
+#include "meta/tiering/redundancy_config.h"
 #include <string.h>
 
 #define STATFS_BLOCK           4096u
@@ -160,16 +162,13 @@ static bool statfs_fits(struct statfs_flow *f, unsigned n, uint64_t s)
     return sum >= n * s;
 }
 
-uint64_t statfs_film_bytes(const struct statfs_store *stores, unsigned count, unsigned up,
-                           unsigned total)
+uint64_t statfs_room(const struct statfs_store *stores, unsigned count,
+                     const struct vs_redundancy *red)
 {
     struct statfs_flow f;
-    unsigned k = up >= 5 ? 3 : up == 4 ? 2 : 1, n = up >= 5 ? 5 : up;
+    const unsigned k = red->k, n = k + red->m;
     uint64_t low = 0, high = STATFS_STORE_BYTES_MAX;
 
-    /* A single copy is stored only if there is only one store. */
-    if (up == 0 || (up == 1 && total > 1))
-        return 0;
     statfs_flow_init(&f, stores, count);
     f.m = n - k;
     while (low < high) { /* This searches for the largest `s` that fits. */
@@ -181,6 +180,15 @@ uint64_t statfs_film_bytes(const struct statfs_store *stores, unsigned count, un
             high = mid - 1;
     }
     return k * low;
+}
+
+uint64_t statfs_film_bytes(const struct statfs_store *stores, unsigned count, unsigned up,
+                           unsigned total)
+{
+    const struct vs_redundancy red =
+        placement_form(&(struct vs_redundancy){ VS_RED_RS, 3, 2 }, up, total);
+
+    return red.kind != VS_RED_NONE ? statfs_room(stores, count, &red) : 0;
 }
 
 static unsigned statfs_stores(struct store_set *set, bool has_limit, struct statfs_store *ret)
@@ -208,19 +216,32 @@ uint64_t statfs_free_bytes(struct store_set *set)
     return statfs_film_bytes(stores, count, domains.width, domains.known.of[VS_PLACE_ANY]);
 }
 
+uint64_t statfs_scheme_bytes(struct store_set *set, const struct vs_redundancy *red)
+{
+    const struct store_domains domains = store_domains(set);
+    struct statfs_store stores[STORE_SET_MAX];
+    unsigned count = statfs_stores(set, store_domains_spread(&domains, red), stores);
+
+    return statfs_room(stores, count, red);
+}
+
 int statfs_fill(struct vsfs *fs, struct statvfs *ret)
 {
     struct meta_req req = { .op = META_STATS };
     int r = meta_call(fs->meta, &req);
     const struct store_domains domains = store_domains(&fs->stores);
     struct trash_state trash;
+    struct vs_redundancy red;
     uint64_t avail;
 
     if (r == 0)
         r = trash_state_read(fs->meta, &trash);
     if (r < 0)
         return r;
-    avail = statfs_free_bytes(&fs->stores) / STATFS_BLOCK;
+    red = redundancy_of_new_files(fs->meta, &domains.known);
+    avail = red.kind != VS_RED_NONE ? statfs_scheme_bytes(&fs->stores, &red) / STATFS_BLOCK : 0;
+    if (avail == 0) /* Uploads then fall back to the default scheme. */
+        avail = statfs_free_bytes(&fs->stores) / STATFS_BLOCK;
     /* The trash yields to new data, unless it is held or garbage collection is stopped. */
     if (store_domains_form(&domains).kind != VS_RED_NONE && req.stats.brake[0] == '\0')
         avail += (trash.bytes - trash.held_bytes) / STATFS_BLOCK;

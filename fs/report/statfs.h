@@ -23,6 +23,11 @@ uint64_t statfs_film_bytes(const struct statfs_store *stores, unsigned count, un
 /* The same for these stores, as they are now. */
 uint64_t statfs_free_bytes(struct store_set *set);
 
+/* The same two for exactly the scheme `red`. */
+uint64_t statfs_room(const struct statfs_store *stores, unsigned count,
+                     const struct vs_redundancy *red);
+uint64_t statfs_scheme_bytes(struct store_set *set, const struct vs_redundancy *red);
+
 /* Set all fields, f_bsize and f_namemax included. */
 int statfs_fill(struct vsfs *fs, struct statvfs *ret);
 

@@ -3,6 +3,7 @@
 #include "fs/jobs/meta_copy.h"
 #include "fs/read/read_ahead.h"
 #include "fs/report/evidence.h"
+#include "fs/report/schemes.h"
 #include "fs/start/cluster.h"
 #include "meta/client/nodes_report.h"
 #include "meta/inventory/store_domains.h"
@@ -93,9 +94,11 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
 static void status_form(struct vs_json *j, struct vsfs *fs)
 {
     struct store_domains d = store_domains(&fs->stores);
-    struct vs_redundancy red = store_domains_form(&d);
+    struct vs_redundancy red = schemes_configured(vs_json_get(j, "space"));
     char text[24];
 
+    if (red.kind == VS_RED_NONE || (unsigned)red.k + red.m > d.usable)
+        red = store_domains_form(&d);
     vs_redundancy_to_text(&red, text);
     if (red.kind == VS_RED_NONE)
         vs_json_set_text(j, "new_files_stored_as",
@@ -106,10 +109,11 @@ static void status_form(struct vs_json *j, struct vsfs *fs)
 }
 
 /* Say whether the stores that are up have enough failure domains for all fragments of a film. */
-static bool others_take_all(struct vsfs *fs)
+static bool others_take_all(struct vsfs *fs, const struct vs_redundancy *configured)
 {
     struct store_domains now = store_domains(&fs->stores);
-    struct vs_redundancy form = redundancy_usual(&now.known);
+    struct vs_redundancy form =
+        configured->kind != VS_RED_NONE ? *configured : redundancy_usual(&now.known);
 
     return now.usable >= (unsigned)form.k + form.m;
 }
@@ -146,8 +150,9 @@ static struct vs_json *status_nodes(struct vsfs *fs, uint64_t *ret_bytes)
 }
 
 /* Add the facts that the mount has in memory. */
-static void status_facts(struct vsfs *fs, struct verdict_facts *f)
+static void status_facts(struct vsfs *fs, const struct vs_json *report, struct verdict_facts *f)
 {
+    const struct vs_redundancy configured = schemes_configured(vs_json_get(report, "space"));
     const struct store_domains domains = store_domains(&fs->stores);
 
     f->mountpoint = fs->opt.mountpoint;
@@ -157,7 +162,10 @@ static void status_facts(struct vsfs *fs, struct verdict_facts *f)
     f->is_local_cluster = f->is_cluster && verdict_is_local_cluster(data_cluster_file(fs));
     f->now_s = vsfs_now(fs).s;
     f->uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE;
-    f->others_take_all = others_take_all(fs);
+    f->others_take_all = others_take_all(fs, &configured);
+    /* The next file gets this scheme, even if no chunk has it yet. */
+    if (redundancy_is_single_parity(&configured) && f->tolerates.disks > 1)
+        f->tolerates.disks = 1;
     f->is_single_device = fs->single_device;
     f->is_one_object_store = is_one_object_store(&fs->stores);
     f->repair = metas_ask_repair(f->replicas, f->replica_count);
@@ -240,7 +248,7 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
 
     evidence_collect(fs, is_recent_enough, &e, &f);
     j = e.report;
-    status_facts(fs, &f);
+    status_facts(fs, j, &f);
     f.nodes = nodes = status_nodes(fs, &fragment_bytes);
     verdict_make(&f, verdict);
     verdict_to_json(verdict, j);

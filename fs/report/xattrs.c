@@ -9,8 +9,8 @@
 #include "fs/tree/file_xattrs.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/model/record.h"
-#include "meta/model/redundancy.h"
 #include "meta/model/views.h"
+#include "meta/tiering/redundancy_config.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -214,7 +214,7 @@ int xattrs_check_redundancy(struct vsfs *fs, const void *value, size_t len)
     int r = redundancy_set_parse(value, len, &set);
 
     if (r == 0)
-        r = redundancy_set_check(&set, &domains);
+        r = redundancy_config_allows(fs->meta, &set, &domains);
     if (r < 0)
         return r == -ENOSPC ? -EOPNOTSUPP : r;
     return set.red.kind != VS_RED_NONE;

@@ -18,7 +18,8 @@ int xattrs_get(struct vsfs *fs, uint64_t ino, const char *name, struct vs_buf *r
 
 /* Say whether user.vstack.redundancy may be set to this value. 1: yes; 0: yes, and it is "auto", so
  * the attribute is removed. -EINVAL: the value names no redundancy; -EOPNOTSUPP: there are too few
- * failure domains for it; -EPERM: it would survive fewer losses than that of new files. */
+ * failure domains for it; -EPERM: it would survive fewer losses than the default scheme, and is
+ * not single parity that the library allows. Other errors are those of the metadata. */
 int xattrs_check_redundancy(struct vsfs *fs, const void *value, size_t len);
 
 #endif

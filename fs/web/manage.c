@@ -256,8 +256,10 @@ static void reply_scheme_failure(struct http_req *q, int err, const char *scheme
 {
     const char *why = err == -EINVAL       ? "is not a redundancy scheme; example: rs:3+2"
                       : err == -EOPNOTSUPP ? "needs more disks than the library has"
-                      : err == -EPERM      ? "would survive fewer failures than the default"
-                                           : NULL;
+                      : err == -EPERM
+                          ? "would survive fewer failures than the default; an administrator can "
+                            "allow rs:K+1 with vstackfs redundancy config single_parity=yes"
+                          : NULL;
 
     if (why != NULL)
         http_reply_error(q, 400, "scheme", "'%.64s' %s.", scheme, why);

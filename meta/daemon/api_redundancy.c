@@ -171,12 +171,17 @@ void meta_override(struct meta_server *m, struct http_req *q)
     }
     err = domains_of(m, &domains);
     if (err == 0)
-        err = redundancy_set_check(&set, &domains);
+        err = redundancy_config_allows(m->meta, &set, &domains);
     if (err == -ENOSPC)
         http_reply_error(
             q, 409, "domains",
             "That scheme needs %d failure domains, and there are %u; add storage nodes.",
             set.red.k + set.red.m, domains.of[set.place]);
+    else if (err == -EPERM && redundancy_is_single_parity(&set.red))
+        http_reply_error(
+            q, 409, "weak",
+            "That scheme survives the loss of only one node; to accept this, first set "
+            "single_parity to yes in /redundancy/config.");
     else if (err == -EPERM)
         http_reply_error(q, 409, "weak",
                          "That scheme survives the loss of %u nodes, the default scheme of %u; "

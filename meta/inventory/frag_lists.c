@@ -169,5 +169,7 @@ enum chunk_left frag_lists_judge(struct frag_lists *l, const struct vs_id *chunk
         return CHUNK_LOST;
     if (there < (unsigned)v->red.k + v->red.m)
         return CHUNK_DEGRADED;
-    return v->red.m < l->losses && !is_in_buckets(l, v) ? CHUNK_WEAK : CHUNK_WHOLE;
+    return v->red.m < l->losses && !redundancy_is_single_parity(&v->red) && !is_in_buckets(l, v)
+               ? CHUNK_WEAK
+               : CHUNK_WHOLE;
 }

@@ -2,6 +2,7 @@
 #include "meta/inventory/store_domains.h"
 #include "common/base/assert.h"
 #include "meta/model/placement.h"
+#include <string.h>
 
 static const struct vs_redundancy widest = { VS_RED_RS, 3, 2 };
 
@@ -53,6 +54,7 @@ struct store_domains store_domains(struct store_set *set)
             continue;
         ret.known.full = map.domains_known > roomy ? map.domains_known - roomy : 0;
         ret.usable = map.domains_usable;
+        memcpy(ret.slots, map.slots_usable, sizeof(ret.slots));
         ret.width = placement_width(&map);
         ret.known.is_narrow = placement_is_narrow(&map, map.slots_known);
         ret.known.may_be_narrow = map.machines > 0 &&
@@ -67,4 +69,9 @@ struct store_domains store_domains(struct store_set *set)
 struct vs_redundancy store_domains_form(const struct store_domains *d)
 {
     return placement_form(&widest, d->width, d->known.of[VS_PLACE_ANY]);
+}
+
+bool store_domains_spread(const struct store_domains *d, const struct vs_redundancy *red)
+{
+    return placement_spreads(d->slots, red);
 }

@@ -7,9 +7,10 @@
 #include "node/store/store_set.h"
 
 struct store_domains {
-    unsigned usable; /* domains that have a store which accepts data now */
-    unsigned width;  /* how many of them decide the scheme; see placement_width() */
-    bool spreads;    /* A new chunk has at most m fragments on each machine. */
+    unsigned usable;                 /* domains that have a store which accepts data now */
+    unsigned width;                  /* how many of them decide the scheme; see placement_width() */
+    bool spreads;                    /* A new chunk has at most m fragments on each machine. */
+    unsigned slots[VS_EC_M_MAX + 1]; /* slots_usable of struct placement_map */
     struct redundancy_domains known;
 };
 
@@ -26,5 +27,8 @@ static inline uint64_t store_domain(const struct store_set_entry *e, unsigned i)
 /* Return the redundancy of new files now. The kind VS_RED_NONE means that there are too few
  * domains, so uploads fail. */
 struct vs_redundancy store_domains_form(const struct store_domains *d);
+
+/* Say whether a new chunk with this scheme would have at most m fragments on each machine. */
+bool store_domains_spread(const struct store_domains *d, const struct vs_redundancy *red);
 
 #endif

@@ -63,15 +63,23 @@ struct vs_form redundancy_form(const struct redundancy_rules *rules,
 {
     const struct vs_form usual = default_form(has, domains);
     const struct vs_form *want = &rules->cold;
+    struct vs_form fitted;
 
     if (wish->set.red.kind != VS_RED_NONE)
         want = &wish->set;
     else if ((wish->heat == REDUNDANCY_HOT ||
               (wish->heat == REDUNDANCY_BETWEEN && vs_form_is_met(&rules->hot, has))) &&
-             redundancy_set_check(&rules->hot, domains) == 0)
+             redundancy_allows(rules, &rules->hot, domains) == 0)
         want = &rules->hot;
-    return want->red.kind != VS_RED_NONE && redundancy_set_check(want, domains) == 0 ? *want
-                                                                                     : usual;
+    fitted = *want;
+    /* The usual form takes up to twice the space, which a library that lost a disk does not have.
+     */
+    while (redundancy_is_single_parity(&fitted.red) && fitted.red.k > 2 &&
+           fitted.place != VS_PLACE_BUCKET && fitted.red.k >= domains->of[fitted.place])
+        fitted.red.k--;
+    return fitted.red.kind != VS_RED_NONE && redundancy_allows(rules, &fitted, domains) == 0
+               ? fitted
+               : usual;
 }
 
 int redundancy_set_parse(const char *text, size_t len, struct vs_form *ret)
@@ -95,7 +103,15 @@ int redundancy_set_check(const struct vs_form *set, const struct redundancy_doma
         return 0;
     if ((unsigned)set->red.k + set->red.m > domains->of[set->place])
         return -ENOSPC;
-    return redundancy_is_safe(set, &usual) ? 0 : -EPERM;
+    return set->red.m >= usual.m || set->place == VS_PLACE_BUCKET ? 0 : -EPERM;
+}
+
+int redundancy_allows(const struct redundancy_rules *rules, const struct vs_form *set,
+                      const struct redundancy_domains *domains)
+{
+    int r = redundancy_set_check(set, domains);
+
+    return r == -EPERM && rules->single_parity && redundancy_is_single_parity(&set->red) ? 0 : r;
 }
 
 bool redundancy_day_allows(struct redundancy_day *d, const struct redundancy_rules *rules,

@@ -31,6 +31,7 @@ struct redundancy_rules {
     struct vs_form cold;
     /* limit of the bytes that are written per day to change the form of chunks */
     uint64_t day_bytes;
+    bool single_parity; /* The owner has accepted schemes rs:K+1, which survive one failure. */
 };
 
 extern const struct redundancy_rules redundancy_rules_default;
@@ -61,16 +62,24 @@ struct redundancy_domains {
 /* Return the redundancy of files for which nothing else is wanted. Kind VS_RED_NONE: there are no
  * stores. */
 struct vs_redundancy redundancy_usual(const struct redundancy_domains *domains);
-/* Say whether a chunk survives as much as files usually do. A bucket keeps copies itself. */
+/* Uploads never fall back to rs:K+1, so a chunk has such a scheme only by the owner's choice. */
+static inline bool redundancy_is_single_parity(const struct vs_redundancy *red)
+{
+    return red->kind == VS_RED_RS && red->k >= 2 && red->m == 1;
+}
+/* Say whether a chunk survives as much as files usually do, or as its owner chose. A bucket keeps
+ * copies itself. */
 static inline bool redundancy_is_safe(const struct vs_form *has, const struct vs_redundancy *usual)
 {
-    return has->red.m >= usual->m || has->place == VS_PLACE_BUCKET;
+    return has->red.m >= usual->m || has->place == VS_PLACE_BUCKET ||
+           redundancy_is_single_parity(&has->red);
 }
 
 /* Return the form that a chunk should have, which is now stored as `has`. If the failure domains do
- * not allow the wanted form, it is the usual one. But the machines alone never make a chunk change
- * from 3+2 to 2+2: that takes more space, so the owner has to set it. While too many
- * domains are full for the usual form, a narrower one with the same fault tolerance stays. */
+ * not allow the wanted form, it is the usual one; only rs:K+1 gets narrower instead. But the
+ * machines alone never make a chunk change from 3+2 to 2+2: that takes more space, so the owner has
+ * to set it. While too many domains are full for the usual form, a narrower one with the same fault
+ * tolerance stays. */
 struct vs_form redundancy_form(const struct redundancy_rules *rules,
                                const struct redundancy_wish *wish, const struct vs_form *has,
                                const struct redundancy_domains *domains);
@@ -81,6 +90,9 @@ int redundancy_set_parse(const char *text, size_t len, struct vs_form *ret);
 /* Check whether files can get this form. -ENOSPC: it needs more failure domains. -EPERM: it
  * survives the loss of fewer stores than the usual form. */
 int redundancy_set_check(const struct vs_form *set, const struct redundancy_domains *domains);
+/* The same, but single parity is accepted if the rules allow it. */
+int redundancy_allows(const struct redundancy_rules *rules, const struct vs_form *set,
+                      const struct redundancy_domains *domains);
 
 /* ---- the daily limit ---- */
 

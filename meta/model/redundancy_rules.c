@@ -12,15 +12,16 @@
 #define DAYS_MAX       3650
 
 const char *const redundancy_rules_names[REDUNDANCY_RULES] = {
-    "hot_above", "cold_at", "cold_days", "hot", "cold", "day_bytes"
+    "hot_above", "cold_at", "cold_days", "hot", "cold", "day_bytes", "single_parity"
 };
 
-/* The field of a setting: one of the three is not NULL. */
+/* The field of a setting: one of the pointers is not NULL. */
 struct field {
     uint32_t *number;
     uint64_t max; /* of the number */
     struct vs_form *form;
     uint64_t *size;
+    bool *flag;
 };
 
 static bool field_of(struct redundancy_rules *r, const char *name, struct field *ret)
@@ -32,6 +33,7 @@ static bool field_of(struct redundancy_rules *r, const char *name, struct field 
         { .form = &r->hot },
         { .form = &r->cold },
         { .size = &r->day_bytes },
+        { .flag = &r->single_parity },
     };
 
     for (unsigned i = 0; i < REDUNDANCY_RULES; i++) {
@@ -54,6 +56,8 @@ void redundancy_rules_get(const struct redundancy_rules *r, const char *name,
         snprintf(value, REDUNDANCY_VALUE_BYTES, "auto");
     else if (f.form != NULL)
         vs_form_to_text(f.form, value);
+    else if (f.flag != NULL)
+        snprintf(value, REDUNDANCY_VALUE_BYTES, "%s", *f.flag ? "yes" : "no");
     else
         snprintf(value, REDUNDANCY_VALUE_BYTES, "%" PRIu64,
                  f.size != NULL ? *f.size : (uint64_t)*f.number);
@@ -67,8 +71,8 @@ int redundancy_rules_set(struct redundancy_rules *r, const char *name, const cha
 
     if (!field_of(r, name, &f)) {
         snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%.40s is not a setting; use hot_above, cold_at, cold_days, hot, cold or "
-                 "day_bytes",
+                 "%.40s is not a setting; use hot_above, cold_at, cold_days, hot, cold, "
+                 "day_bytes or single_parity",
                  name);
         return -EINVAL;
     }
@@ -87,6 +91,12 @@ int redundancy_rules_set(struct redundancy_rules *r, const char *name, const cha
                  name, value);
         return -EINVAL;
     }
+    if (f.flag != NULL && strcmp(value, "yes") != 0 && strcmp(value, "no") != 0) {
+        snprintf(why, REDUNDANCY_RULES_WHY_BYTES, "%s=%.40s: must be yes or no", name, value);
+        return -EINVAL;
+    }
+    if (f.flag != NULL)
+        *f.flag = strcmp(value, "yes") == 0;
     if (f.number == NULL)
         return 0;
     if (vs_conf_number(value, 0, f.max, &n) < 0) {
@@ -98,13 +108,13 @@ int redundancy_rules_set(struct redundancy_rules *r, const char *name, const cha
     return 0;
 }
 
-static int check_form(const char *name, const struct vs_form *form,
-                      const struct redundancy_domains *domains,
+static int check_form(const struct redundancy_rules *rules, const char *name,
+                      const struct vs_form *form, const struct redundancy_domains *domains,
                       char why[REDUNDANCY_RULES_WHY_BYTES])
 {
     bool is_bucket = form->place == VS_PLACE_BUCKET;
     const char *add = is_bucket ? "s3://BUCKET --endpoint URL" : "DIR";
-    int r = redundancy_set_check(form, domains);
+    int r = redundancy_allows(rules, form, domains);
     char text[VS_FORM_BYTES];
 
     if (r == 0)
@@ -120,6 +130,11 @@ static int check_form(const char *name, const struct vs_form *form,
                  "%s adds one",
                  name, text, form->red.k + form->red.m, is_bucket ? "buckets" : "disks or machines",
                  domains->of[form->place], add);
+    else if (redundancy_is_single_parity(&form->red))
+        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
+                 "%s=%s: survives the loss of only one disk, and the default scheme that of %u; "
+                 "to accept this, set single_parity=yes with it",
+                 name, text, redundancy_usual(domains).m);
     else
         snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
                  "%s=%s: would survive the loss of %u disks, and files survive that of %u now",
@@ -131,6 +146,7 @@ int redundancy_rules_check(const struct redundancy_rules *r, const struct redund
                            const struct redundancy_domains *domains,
                            char why[REDUNDANCY_RULES_WHY_BYTES])
 {
+    const bool is_revoked = old->single_parity && !r->single_parity;
     int e = 0;
 
     if (r->cold_at > r->hot_above) {
@@ -147,10 +163,12 @@ int redundancy_rules_check(const struct redundancy_rules *r, const struct redund
                  "them like all others, give hot the scheme of cold");
         return -EINVAL;
     }
-    if (!vs_form_same(&r->hot, &old->hot))
-        e = check_form("hot", &r->hot, domains, why);
-    if (e == 0 && !vs_form_same(&r->cold, &old->cold))
-        e = check_form("cold", &r->cold, domains, why);
+    if (!vs_form_same(&r->hot, &old->hot) ||
+        (is_revoked && redundancy_is_single_parity(&r->hot.red)))
+        e = check_form(r, "hot", &r->hot, domains, why);
+    if (e == 0 && (!vs_form_same(&r->cold, &old->cold) ||
+                   (is_revoked && redundancy_is_single_parity(&r->cold.red))))
+        e = check_form(r, "cold", &r->cold, domains, why);
     return e;
 }
 
@@ -158,7 +176,8 @@ bool redundancy_rules_same(const struct redundancy_rules *a, const struct redund
 {
     return a->hot_above == b->hot_above && a->cold_at == b->cold_at &&
            a->cold_days == b->cold_days && a->day_bytes == b->day_bytes &&
-           vs_form_same(&a->hot, &b->hot) && vs_form_same(&a->cold, &b->cold);
+           a->single_parity == b->single_parity && vs_form_same(&a->hot, &b->hot) &&
+           vs_form_same(&a->cold, &b->cold);
 }
 
 int redundancy_rules_print(const struct redundancy_rules *r, struct vs_buf *ret)

@@ -15,7 +15,7 @@
 /* The extended attribute of the root folder that has the text. */
 #define REDUNDANCY_RULES_XATTR "user.vstack.rules"
 
-#define REDUNDANCY_RULES           6
+#define REDUNDANCY_RULES           7
 #define REDUNDANCY_VALUE_BYTES     24
 #define REDUNDANCY_RULES_WHY_BYTES 256
 

@@ -75,7 +75,8 @@ struct vs_redundancy heal_forms_of_uploads(const struct heal_forms *f,
 static inline bool heal_is_weak(const struct vs_redundancy *has, const struct vs_redundancy *usual,
                                 const struct vs_form *want)
 {
-    return has->m < usual->m && has->m < want->red.m;
+    return has->m < usual->m &&
+           (has->m < want->red.m || (has->k == 1 && redundancy_is_single_parity(&want->red)));
 }
 
 /* Take some of the chunks that have to be checked, and read their registers. Returns the number of

@@ -98,6 +98,34 @@ int redundancy_setting_above(struct meta_client *meta, uint64_t dir, struct vs_f
     return r;
 }
 
+int redundancy_config_allows(struct meta_client *meta, const struct vs_form *set,
+                             const struct redundancy_domains *domains)
+{
+    struct redundancy_rules rules = redundancy_rules_default;
+    int r = redundancy_is_single_parity(&set->red) ? redundancy_config_read(meta, &rules) : 0;
+
+    return r < 0 ? r : redundancy_allows(&rules, set, domains);
+}
+
+struct vs_redundancy redundancy_of_new_files(struct meta_client *meta,
+                                             const struct redundancy_domains *domains)
+{
+    const struct vs_form usual = { .red = redundancy_usual(domains) };
+    const struct vs_redundancy none = { VS_RED_NONE, 0, 0 };
+    struct redundancy_wish wish = { 0 };
+    struct redundancy_rules rules;
+    struct vs_form form;
+
+    if (redundancy_config_read(meta, &rules) < 0 ||
+        redundancy_setting_read(meta, NS_INO_ROOT, &wish.set) < 0)
+        return none;
+    form = redundancy_form(&rules, &wish, &usual, domains);
+    if (form.place == VS_PLACE_BUCKET ||
+        (form.place == VS_PLACE_DISK && domains->of[VS_PLACE_BUCKET] > 0))
+        return none;
+    return vs_redundancy_same(&form.red, &usual.red) ? none : form.red;
+}
+
 /* Apply one member of the changes. A setting that is no member stays. */
 static int rule_change(struct redundancy_rules *rules, const struct vs_json *changes,
                        const char *name, char why[REDUNDANCY_RULES_WHY_BYTES])
@@ -167,5 +195,6 @@ struct vs_json *redundancy_config_json(const struct redundancy_rules *rules,
     vs_json_set_text(j, "cold", text);
     vs_json_set_u64(j, "domains", domains->of[VS_PLACE_ANY]);
     vs_json_set_u64(j, "day_bytes", rules->day_bytes);
+    vs_json_set_text(j, "single_parity", rules->single_parity ? "yes" : "no");
     return j;
 }

@@ -36,6 +36,14 @@ int redundancy_setting_read(struct meta_client *meta, uint64_t ino, struct vs_fo
 /* Read the form that was set for this folder, or the nearest one above it that has a setting. */
 int redundancy_setting_above(struct meta_client *meta, uint64_t dir, struct vs_form *ret);
 
+/* redundancy_allows() with the stored settings. It can also return an error of the metadata. */
+int redundancy_config_allows(struct meta_client *meta, const struct vs_form *set,
+                             const struct redundancy_domains *domains);
+/* Return the scheme that is set for new files in the root folder. Kind VS_RED_NONE: it is the
+ * default one, it is limited to a tier, or the metadata does not respond. */
+struct vs_redundancy redundancy_of_new_files(struct meta_client *meta,
+                                             const struct redundancy_domains *domains);
+
 /* The settings, the number of failure domains, and for `cold` the form that it stands for. */
 struct vs_json *redundancy_config_json(const struct redundancy_rules *rules,
                                        const struct redundancy_domains *domains);

@@ -4,6 +4,7 @@
 #   small_disk DIR SIZE [TYPE]   mounts a new file system there; the case unmounts it
 #   fill_disk DIR                takes every free block, also those that were freed a moment ago
 #   free_disk DIR                gives them back
+#   unmount_small_disks DIR...   for at_exit: the library, then these disks
 #   no_space COMMAND...          it must fail with ENOSPC
 
 small_disk() {
@@ -33,4 +34,10 @@ free_disk() {
 no_space() {
     ! "$@" 2>"$WORK/error" || fail "a full disk accepted: $*"
     grep -q 'No space left' "$WORK/error" || fail "$*: $(cat "$WORK/error")"
+}
+
+unmount_small_disks() {
+    local disk
+    ! is_mounted || "$VSTACKFS" umount "$MNT"
+    for disk; do ! mountpoint -q "$disk" || umount -l "$disk"; done
 }

@@ -14,7 +14,7 @@ static const struct redundancy_domains domains = { .of = { 5, 5, 0 } };
 static void settings_read_back_as_they_were_written(void **state)
 {
     static const char *const values[REDUNDANCY_RULES] = {
-        "200", "50", "3", "replicate:4@disk", "rs:4+2@bucket", "1099511627777"
+        "200", "50", "3", "replicate:4@disk", "rs:4+2@bucket", "1099511627777", "yes"
     };
     struct redundancy_rules r = redundancy_rules_default, back;
     char why[REDUNDANCY_RULES_WHY_BYTES], value[REDUNDANCY_VALUE_BYTES];
@@ -90,7 +90,34 @@ static void settings_must_fit_each_other_and_the_stores(void **state)
     assert_int_equal(check("hot", "auto", "need a redundancy scheme"), -EINVAL);
     assert_int_equal(check("cold", "rs:8+4", "needs 12 disks"), -EINVAL);
     assert_int_equal(check("cold", "replicate:1@bucket", "there is no bucket"), -EINVAL);
-    assert_int_equal(check("cold", "rs:4+1", "survive the loss of 1 disks"), -EINVAL);
+    assert_int_equal(check("cold", "replicate:2", "survive the loss of 1 disks"), -EINVAL);
+}
+
+static void single_parity_needs_consent_for_as_long_as_it_is_used(void **state)
+{
+    const struct redundancy_domains three = { .of = { 3, 3 } }, two = { .of = { 2, 2 } };
+    const struct redundancy_wish none = { 0 }, set = { .set.red = { VS_RED_RS, 3, 1 } };
+    struct redundancy_rules allowed = redundancy_rules_default, revoked;
+    char why[REDUNDANCY_RULES_WHY_BYTES];
+
+    (void)state;
+    assert_int_equal(check("cold", "rs:4+1", "single_parity=yes"), -EINVAL);
+    assert_int_equal(check("hot", "rs:2+1", "single_parity=yes"), -EINVAL);
+    assert_int_equal(redundancy_rules_set(&allowed, "single_parity", "1", why), -EINVAL);
+    assert_int_equal(redundancy_rules_set(&allowed, "single_parity", "yes", why), 0);
+    assert_int_equal(redundancy_rules_set(&allowed, "cold", "rs:3+1", why), 0);
+    assert_int_equal(redundancy_rules_check(&allowed, &redundancy_rules_default, &domains, why), 0);
+    revoked = allowed;
+    revoked.single_parity = false;
+    assert_int_equal(redundancy_rules_check(&revoked, &allowed, &domains, why), -EINVAL);
+    /* A setting that was stored without consent has no effect. */
+    assert_int_equal(redundancy_form(&revoked, &set, &set.set, &domains).red.m, 2);
+    assert_int_equal(redundancy_form(&allowed, &set, &set.set, &domains).red.m, 1);
+    /* With fewer disks it gets narrower, as long as that is possible. */
+    assert_int_equal(redundancy_form(&allowed, &none, &set.set, &three).red.k, 2);
+    assert_int_equal(redundancy_form(&allowed, &none, &set.set, &two).red.kind, VS_RED_REPLICATE);
+    assert_int_equal(redundancy_rules_set(&allowed, "cold", "replicate:2", why), 0);
+    assert_int_equal(redundancy_allows(&allowed, &allowed.cold, &domains), -EPERM);
 }
 
 int main(void)
@@ -100,6 +127,7 @@ int main(void)
         cmocka_unit_test(settings_of_a_later_version_are_passed_over),
         cmocka_unit_test(a_bad_value_is_refused_with_a_reason),
         cmocka_unit_test(settings_must_fit_each_other_and_the_stores),
+        cmocka_unit_test(single_parity_needs_consent_for_as_long_as_it_is_used),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
