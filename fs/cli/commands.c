@@ -222,8 +222,9 @@ const struct cli_command cli_commands[] = {
       "everything was recovered.",
       "vstackfs salvage --from /var/lib/vstack --into /var/lib/vstack/meta" },
     { "scrub", "[ID]", cli_scrub, "--json --mount", "verify all data on the disks now",
-      "Starts a background scrub of node ID, or of all nodes, unless one is running. Damaged "
-      "fragments are repaired. vstackfs status --json shows the progress.",
+      "Starts a background scrub of node ID, or of all nodes, at once, even outside "
+      "--scrub-window. An unfinished pass is continued. Damaged fragments are repaired. "
+      "vstackfs status --json shows the progress.",
       "vstackfs scrub n2" },
     { "gc", "[MOUNT]", cli_gc, "--yes --json --mount", "list or delete orphaned fragments",
       "Counts the fragments that the metadata does not refer to. Garbage collection is "
@@ -267,7 +268,7 @@ const struct cli_command cli_commands[] = {
       "vstackfs agent", .is_strict = true },
     { "up", "[MOUNTPOINT]", cli_up,
       "--dir --metas --nodes --replace-meta --repair-after --degraded --allow-faults --tls "
-      "--encrypt --key-file", "start a cluster on this machine",
+      "--scrub-window --scrub-period --encrypt --key-file", "start a cluster on this machine",
       "Starts the metadata replicas and nodes in DIR as daemons, and mounts the cluster on "
       "MOUNTPOINT. An empty DIR gets a new cluster.",
       "vstackfs up --dir /srv/cluster /mnt/videos", .is_strict = true,

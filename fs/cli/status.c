@@ -108,6 +108,19 @@ static void status_print_disk_cache(const struct vs_json *cache)
            cli_size(cli_number(cache, "bytes_saved"), saved));
 }
 
+static void status_print_scrub(const struct vs_json *node)
+{
+    unsigned long long needs_s = cli_number(node, "scrub_needs_s");
+    unsigned long long period_s = cli_number(node, "scrub_period_s");
+    bool in_days = needs_s >= 2 * 86400ull;
+    double unit_s = in_days ? 86400 : 3600;
+
+    if (needs_s > 0)
+        printf("         scrub window too short: a pass takes %.1f %s, the period is %.1f; "
+               "increase --scrub-window, --scrub-period or --scrub-rate\n",
+               (double)needs_s / unit_s, in_days ? "days" : "hours", (double)period_s / unit_s);
+}
+
 static void status_print(const struct vs_json *j)
 {
     const struct vs_json *n = vs_json_first(vs_json_get(j, "nodes"));
@@ -139,6 +152,7 @@ static void status_print(const struct vs_json *j)
         status_print_version(n, "");
         printf("%s%s%s\n", vs_json_get(n, "full") != NULL ? "  full" : "", why != NULL ? "  " : "",
                why != NULL ? why : "");
+        status_print_scrub(n);
     }
 }
 

@@ -109,6 +109,8 @@ int cli_up(struct cli_args *a)
         return cli_fail("%s", why);
     c->allow_faults = a->allow_faults;
     c->repair_after_s = a->repair_after_s;
+    c->scrub_window = a->scrub_window;
+    c->scrub_period = a->scrub_period;
     r = up_run(c, a);
     cluster_run_close(c);
     return r;

@@ -299,7 +299,18 @@ static int node_start(struct cluster_run *c, struct cluster_proc *p, char *why)
                                                 metas,
                                                 c->allow_faults ? "--allow-faults" : existing,
                                                 c->allow_faults ? existing : NULL };
+    unsigned argc = 1;
 
+    while (argv[argc] != NULL)
+        argc++;
+    if (c->scrub_window != NULL) {
+        argv[argc++] = "--scrub-window";
+        argv[argc++] = c->scrub_window;
+    }
+    if (c->scrub_period != NULL) {
+        argv[argc++] = "--scrub-period";
+        argv[argc++] = c->scrub_period;
+    }
     vs_id_to_text(&c->file.cluster, cluster);
     list_metas(c, false, metas);
     return start_member(c, p, argv, why);

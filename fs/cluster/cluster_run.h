@@ -41,6 +41,7 @@ struct cluster_run {
     bool allow_faults;       /* nodes that are started may make faults on purpose */
     unsigned nodes_made;     /* number of nodes, from the first on, that have a store already */
     unsigned repair_after_s; /* option for the replicas that are started; 0 for their default */
+    const char *scrub_window, *scrub_period; /* the same for the nodes; NULL for their default */
     /* the metadata replicas, then the storage nodes */
     struct cluster_proc procs[CLUSTER_METAS_MAX + CLUSTER_NODES_MAX];
     unsigned count;

@@ -4,10 +4,23 @@
 #include "fs/command/options.h"
 #include "common/base/err.h"
 #include "common/cluster/json.h"
+#include "node/disk/scrub_schedule.h"
 #include <string.h>
 
 #define AT(field) CONF_FIELD(struct cli_args, field)
 #define DATA_HELP "Directory for the metadata. Default: DATA in /etc/vstack/mount.conf."
+
+/* Check the value as vstack-node will, and keep its text. */
+static int set_scrub_option(const struct conf_value *v)
+{
+    struct conf_value checked = *v;
+    struct scrub_schedule scrub;
+    bool is_window = vs_conf_is(v->option, "scrub-window");
+
+    checked.field = is_window ? (void *)&scrub.window : &scrub.period_s;
+    return (is_window ? conf_scrub_window : conf_scrub_period)(&checked) < 0 ? -EINVAL
+                                                                             : conf_text(v);
+}
 
 static int add_disk(const struct conf_value *v)
 {
@@ -119,6 +132,10 @@ static const struct conf_option options[] = {
     { "--repair-after SECONDS", conf_number, AT(repair_after_s),
       "How long a node must be down before its fragments are rebuilt. Default: 60.",
       .min = 1, UINT32_MAX },
+    { "--scrub-window FROM-TO", set_scrub_option, AT(scrub_window),
+      "Local time of day in which the nodes scrub, or \"always\". Default: 01:00-06:00." },
+    { "--scrub-period TIME", set_scrub_option, AT(scrub_period),
+      "Time from the start of one scrub pass to the next. Default: 14d." },
     { "--degraded", conf_switch, AT(degraded), "Continue without the daemons that fail to start." },
     { "--allow-faults", conf_switch, AT(allow_faults), "Allow vstackfs node fault." },
     { "--tls", conf_switch, AT(tls), "Use mutual TLS in a new cluster." },

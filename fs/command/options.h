@@ -28,6 +28,7 @@ struct cli_args {
     uint16_t id;
     bool set_aside, dry_run;
     const char *since;
+    const char *scrub_window, *scrub_period;
     const char *dir;
     uint64_t metas; /* or CLI_NOT_GIVEN */
     unsigned nodes, replace_meta, repair_after_s;

@@ -157,6 +157,7 @@ static const struct conf_option options[] = {
     { "--repair-after SECONDS", conf_number, AT(fs.repair_after_s),
       "How long a node must be down before its fragments are rebuilt. Default: 60.",
       .min = 1, UINT64_C(100) * 365 * 86400 },
+    SCRUB_OPTIONS(struct mount_options, fs.scrub),
     { "--encrypt", conf_switch, AT(fs.encrypt),
       "Encrypt a new library. Without --key-file, each mount prompts for the passphrase." },
     { "--key-file FILE", set_path_or_stdin, AT(key.file),

@@ -22,6 +22,7 @@
 #include "meta/client/client.h"
 #include "meta/gc/collect.h"
 #include "meta/repair/heal.h"
+#include "node/disk/scrub_schedule.h"
 #include "node/store/store_set.h"
 #include "sched/fetch/reader.h"
 
@@ -78,11 +79,12 @@ struct vsfs_options {
     uint64_t staging_bytes_max;
     uint64_t superblock_bytes; /* option --superblock-size; 0 means the default */
     unsigned reserve_percent;  /* option --reserve, default 5 */
-    unsigned repair_after_s;   /* option --repair-after in seconds; 0 means the default */
-    size_t cache_bytes;        /* option -o cache=SIZE; 0 means by the memory limit */
-    const char *cache_dir;     /* absolute path from --cache-dir; NULL: there is no disk cache */
-    uint64_t cache_dir_bytes;  /* option --cache-size; 0 means the default */
-    size_t write_bytes;        /* option -o write-buffer=SIZE; 0 means the same */
+    struct scrub_schedule scrub;
+    unsigned repair_after_s;  /* option --repair-after in seconds; 0 means the default */
+    size_t cache_bytes;       /* option -o cache=SIZE; 0 means by the memory limit */
+    const char *cache_dir;    /* absolute path from --cache-dir; NULL: there is no disk cache */
+    uint64_t cache_dir_bytes; /* option --cache-size; 0 means the default */
+    size_t write_bytes;       /* option -o write-buffer=SIZE; 0 means the same */
     /* option -o lease=S, which must be the same for all mounts; 0 means the default */
     unsigned lease_s;
 };

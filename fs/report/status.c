@@ -73,6 +73,12 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
         vs_json_set_u64(j, "verified_s", h->verified_s);
     if (h->is_scrubbing)
         vs_json_set_u64(j, "scrub_percent", h->scrub_percent);
+    if (h->is_scrub_paused)
+        vs_json_set_bool(j, "scrub_paused", true);
+    if (h->scrub_needs_s > 0) {
+        vs_json_set_u64(j, "scrub_needs_s", h->scrub_needs_s);
+        vs_json_set_u64(j, "scrub_period_s", h->scrub_period_s);
+    }
     if (h->dir[0] != '\0')
         vs_json_set_text(j, "data", h->dir);
     if (h->is_hung)

@@ -9,13 +9,9 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
-#define LINKS_NAME     "disks"
-#define SCRUB_PASS_S   (UINT64_C(7) * 86400)
-#define SCRUB_RATE_MIN (UINT64_C(4) << 20) /* bytes per second */
-#define SCRUB_RATE_MAX (UINT64_C(100) << 20)
+#define LINKS_NAME "disks"
 
 void data_store_path(const struct vsfs *fs, const struct ns_node *node, char path[DATA_PATH_BYTES])
 {
@@ -129,17 +125,6 @@ int data_store_record(struct vsfs *fs, const struct ns_node *node)
     return vsfs_change(fs, &e, NULL);
 }
 
-/* Return the rate at which this disk is read within SCRUB_PASS_S. So a pass has ended before the
- * next one is due (node/disk/scrubber.c). */
-static uint64_t scrub_rate(const char *path)
-{
-    struct statvfs st;
-    uint64_t rate =
-        statvfs(path, &st) == 0 ? (uint64_t)st.f_blocks * st.f_frsize / SCRUB_PASS_S : 0;
-
-    return rate < SCRUB_RATE_MIN ? SCRUB_RATE_MIN : rate > SCRUB_RATE_MAX ? SCRUB_RATE_MAX : rate;
-}
-
 static int open_bucket(const struct vsfs *fs, const struct ns_node *node, const char *path,
                        struct chunk_store **ret, char why[256])
 {
@@ -163,7 +148,9 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
                                       .file_bytes = fs->opt.superblock_bytes,
                                       .reserve_percent = fs->opt.reserve_percent,
                                       .gather_us = 500,
-                                      .scrub_bytes_s = scrub_rate(dir),
+                                      .scrub_bytes_s = fs->opt.scrub.bytes_s,
+                                      .scrub_period_s = fs->opt.scrub.period_s,
+                                      .scrub_window = fs->opt.scrub.window,
                                       .clock = fs->clock };
     struct sb_recovery rec;
     int r;

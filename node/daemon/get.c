@@ -293,6 +293,7 @@ static void start_with_hold(struct get_req *r)
     gh->hold.first = (uint32_t)first;
     gh->hold.bytes = (uint32_t)bytes;
     gh->hold.key = r->req.key;
+    gh->hold.priority = STORE_READ_NOW;
     gh->hold.done = hold_done;
     gh->store = r->req.node->store;
     gh->r = r;

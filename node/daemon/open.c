@@ -178,7 +178,9 @@ static int store_open(struct node *node, const struct node_options *o, struct vs
         .reserve_percent = node->reserve_percent,
         .io_threads = IO_THREADS,
         .gather_us = GATHER_US,
-        .scrub_bytes_s = o->scrub_bytes_s,
+        .scrub_bytes_s = o->scrub.bytes_s,
+        .scrub_period_s = o->scrub.period_s,
+        .scrub_window = o->scrub.window,
     };
     struct sb_recovery rec;
     int r = sb_store_open(&node->store, &config, &rec);

@@ -4,6 +4,7 @@
 
 #include "common/os/conf.h"
 #include "node/daemon/metas.h"
+#include "node/disk/scrub_schedule.h"
 
 struct node_options {
     const char *id, *listen, *data, *domain; /* point into argv; `domain` is "" if not given */
@@ -18,8 +19,8 @@ struct node_options {
     uint64_t drain_s; /* at the end, how long to wait for requests that are still being sent */
     uint64_t connections_max;
     uint64_t body_memory_bytes;
-    uint64_t scrub_bytes_s; /* speed of the scrub in the background; 0 for none */
-    const char *tls;        /* folder of its certificates; NULL: plain HTTP */
+    struct scrub_schedule scrub;
+    const char *tls; /* folder of its certificates; NULL: plain HTTP */
     bool insecure_lan, existing, allow_faults;
     unsigned metas_count; /* number of replicas that --metas names */
     char meta_urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES];

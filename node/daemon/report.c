@@ -30,7 +30,7 @@ void node_ping_run(struct http_req *q)
 
 /* ---- the health report ---- */
 
-static struct vs_json *scrub_json(const struct node *node)
+static struct vs_json *scrub_json(const struct node *node, const struct store_health *h)
 {
     struct sb_scrub_progress p;
     struct vs_json *j = vs_json_object();
@@ -43,6 +43,12 @@ static struct vs_json *scrub_json(const struct node *node)
     vs_json_set_u64(j, "began_s", p.began_ns / VS_NS_PER_S);
     vs_json_set_u64(j, "ended_s", p.ended_ns / VS_NS_PER_S);
     vs_json_set_u64(j, "found", p.found);
+    if (p.paused)
+        vs_json_set_bool(j, "paused", true);
+    if (h->scrub_needs_s > 0) {
+        vs_json_set_u64(j, "needs_s", h->scrub_needs_s);
+        vs_json_set_u64(j, "period_s", h->scrub_period_s);
+    }
     return j;
 }
 
@@ -131,7 +137,7 @@ void node_health_run(struct http_req *q)
     vs_json_set_u64(j, "connections", http.connections);
     vs_json_set_u64(j, "requests_in_flight", http.in_flight);
     if (node->superblocks)
-        vs_json_set(j, "scrub", scrub_json(node));
+        vs_json_set(j, "scrub", scrub_json(node, &h));
     if (node->inject != NULL)
         vs_json_set_text(j, "faults", inject_profile(node->inject));
     http_reply_json(q, 200, j);

@@ -23,6 +23,8 @@ struct sb_scrubber {
     /* The store's lock guards the fields from here on. */
     pthread_cond_t wake;
     bool is_requested; /* the next pass starts at once */
+    bool is_forced;    /* the running pass was requested, and ignores the window */
+    bool is_open;      /* the window, at the last step */
     struct sb_scrub_pos pos;
     /* id of the file that is being read (0: none), and how many of its bytes were read */
     uint64_t at, at_bytes;
@@ -30,6 +32,10 @@ struct sb_scrubber {
     uint64_t found;      /* number of damages found since the store was opened */
     /* monotonic time from which on the bytes read until now are within the allowed rate */
     int64_t rate_paid_until_ns;
+    uint64_t turn_bytes; /* may still be read before requests get the disk again */
+    /* recent reading, by which the duration of a pass is estimated */
+    uint64_t timed_bytes;
+    int64_t timed_ns;
 };
 
 /* Read the position from the disk. `walked_from` is the lowest file that this start had to walk; 0
@@ -40,7 +46,7 @@ void sb_scrubber_stop(struct sb_store *s);
 int sb_scrubber_request(struct chunk_store *base); /* see chunk_store_scrub() */
 /* Set the scrub's fields of a health report. The caller holds the store's lock. */
 void sb_scrubber_health(struct sb_store *s, struct store_health *ret);
-/* Count `bytes` that were read, and wait as long as the allowed rate demands. -VS_EDOWN;
+/* Count `bytes` that were read, and wait for requests and for the allowed rate. -VS_EDOWN;
  * -ECANCELED: the store stops. The caller holds no lock. */
 int sb_scrubber_pace(struct sb_store *s, uint64_t bytes);
 /* Read the next file of this pass, or begin a pass when it is time. 1: a file was read; 0: there is

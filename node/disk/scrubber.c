@@ -1,8 +1,10 @@
 /* Scrubs all files in the background, pass after pass.
  *
- * Happy path: the thread reads one file after the other, beginning with the newest, within the
- * allowed rate, notes its position in the file `scrub`, and sleeps from the end of a pass until the
- * next one is due.
+ * Happy path: while the window is open, the thread reads one file after the other, beginning with
+ * the newest, notes its position in the file `scrub`, and sleeps from the end of a pass until the
+ * next one is due. When the window closes, it finishes its file and leaves the disk alone. Requests
+ * to the store come first. A requested pass, the check after a crash and the first pass of a small
+ * store do not wait for the window.
  * Failure modes: the position is written without a sync; if it is lost or damaged, the pass begins
  * again. A file that cannot be read is damage, reported by sb_scrub_file(); without memory the file
  * is tried again later. */
@@ -14,9 +16,19 @@
 #include <sched.h>
 
 /* longest time between two checks whether a pass is due */
-#define SCRUB_IDLE_NS  (10 * VS_NS_PER_S)
-#define SCRUB_NAP_NS   (50 * VS_NS_PER_MS)
-#define SCRUB_LATER_NS VS_NS_PER_S /* pause after a lack of memory */
+#define SCRUB_IDLE_NS         (10 * VS_NS_PER_S)
+#define SCRUB_NAP_NS          (50 * VS_NS_PER_MS)
+#define SCRUB_LATER_NS        VS_NS_PER_S /* pause after a lack of memory */
+/* A store that is always busy is scrubbed in turns, which take about 5 % of a hard disk's time. */
+#define SCRUB_YIELD_NS        VS_NS_PER_S
+#define SCRUB_TURN_BYTES      (8u << 20)
+/* Below this size, the checks that nobody scheduled or requested have time to run slowly. */
+#define SCRUB_SMALL_BYTES     (UINT64_C(4) << 30)
+#define SCRUB_SLOW_BYTES_S    (UINT64_C(4) << 20)
+/* The speed of the disk is a guess until SCRUB_TIMED_BYTES_MIN were read. */
+#define SCRUB_GUESS_BYTES_S   UINT64_C(150000000)
+#define SCRUB_TIMED_BYTES_MIN (UINT64_C(16) << 30)
+#define SCRUB_TIMED_BYTES_MAX (UINT64_C(4) << 40) /* then older reads lose half their weight */
 
 /* ---- the position on the disk ---- */
 
@@ -68,6 +80,25 @@ static bool pass_running(const struct sb_scrub_pos *pos)
     return pos->ended < pos->pass;
 }
 
+/* Say whether a small store is in its first pass or in the check after a crash. The caller holds
+ * s->lock. */
+static bool is_small_check(const struct sb_store *s)
+{
+    const struct sb_scrubber *sc = &s->scrubber;
+
+    return s->live_bytes < SCRUB_SMALL_BYTES && !sc->is_forced && !sc->is_requested &&
+           (sc->pos.ended == 0 || sc->pos.unclean_next != 0);
+}
+
+/* Say whether a pass may use the disk now. The caller holds s->lock. */
+static bool pass_may_read(const struct sb_store *s)
+{
+    const struct sb_scrubber *sc = &s->scrubber;
+
+    return sc->is_open || sc->is_requested || sc->is_forced ||
+           (sc->pos.ended == 0 && is_small_check(s));
+}
+
 /* Say whether it is time for another pass. A clock that was set back does not prevent passes. The
  * caller holds s->lock. */
 static bool pass_due(const struct sb_store *s, uint64_t now_ns)
@@ -87,6 +118,7 @@ static void pass_begin(struct sb_store *s)
     uint64_t newest = sb_files_id_below(&s->files, SB_ID_MAX);
     bool is_due = pass_due(s, now_ns);
 
+    s->scrubber.is_forced = s->scrubber.is_requested && newest != 0;
     s->scrubber.is_requested = false;
     if (newest == 0 || !is_due)
         return;
@@ -102,7 +134,8 @@ static uint64_t next_file(struct sb_store *s)
     struct sb_scrub_pos *pos = &s->scrubber.pos;
     uint64_t id;
 
-    if (pos->unclean_next != 0 && pass_running(pos) && pos->next + 1 >= pos->unclean_low) {
+    if (pos->unclean_next != 0 && pass_running(pos) && pass_may_read(s) &&
+        pos->next + 1 >= pos->unclean_low) {
         /* These files are next to the rest of the pass, so they are read with it. */
         pos->next = pos->unclean_next;
         pos->unclean_next = pos->unclean_low = 0;
@@ -113,6 +146,8 @@ static uint64_t next_file(struct sb_store *s)
             return id;
         pos->unclean_next = pos->unclean_low = 0;
     }
+    if (!pass_may_read(s))
+        return 0;
     if (!pass_running(pos))
         pass_begin(s);
     return pass_running(pos) ? sb_files_id_below(&s->files, pos->next) : 0;
@@ -142,14 +177,28 @@ static void file_done(struct sb_store *s, uint64_t id, uint64_t bytes, int found
 static bool wait_until(struct sb_store *s, int64_t due_ns, bool is_idle)
 {
     while (!s->stopping && s->state != STORE_DOWN && vs_now_ns(&vs_clock_system) < due_ns &&
-           !(is_idle && s->scrubber.is_requested))
+           !(is_idle && (s->scrubber.is_requested || s->scrubber.is_forced)))
         vs_cond_wait_until(&s->scrubber.wake, &s->lock, due_ns);
     return !s->stopping && s->state != STORE_DOWN;
+}
+
+/* Leave the disk to the requests in flight: two readers would make a hard disk seek between them.
+ * The caller holds s->lock. */
+static void yield_to_requests(struct sb_store *s, uint64_t bytes)
+{
+    struct sb_scrubber *sc = &s->scrubber;
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + SCRUB_YIELD_NS;
+
+    sc->turn_bytes -= bytes < sc->turn_bytes ? bytes : sc->turn_bytes;
+    while (sc->turn_bytes == 0 && s->in_flight > 0 && !s->stopping && s->state != STORE_DOWN)
+        if (!vs_cond_wait_until(&s->changed, &s->lock, until_ns))
+            sc->turn_bytes = SCRUB_TURN_BYTES;
 }
 
 int sb_scrubber_pace(struct sb_store *s, uint64_t bytes)
 {
     struct sb_scrubber *sc = &s->scrubber;
+    uint64_t bytes_s = s->config.scrub_bytes_s;
     int64_t now_ns;
 
     sched_yield();
@@ -158,12 +207,14 @@ int sb_scrubber_pace(struct sb_store *s, uint64_t bytes)
         return -VS_EDOWN;
     sc->at_bytes += bytes;
     sc->read_bytes += bytes;
-    if (s->config.serial != NULL || s->config.scrub_bytes_s == 0)
+    if (s->config.serial != NULL || bytes_s == 0)
         return 0;
+    yield_to_requests(s, bytes);
+    if (is_small_check(s) && bytes_s == SCRUB_RATE_UNLIMITED)
+        bytes_s = SCRUB_SLOW_BYTES_S;
     now_ns = vs_now_ns(&vs_clock_system);
     sc->rate_paid_until_ns = sc->rate_paid_until_ns < now_ns ? now_ns : sc->rate_paid_until_ns;
-    sc->rate_paid_until_ns +=
-        (int64_t)((double)bytes * (double)VS_NS_PER_S / (double)s->config.scrub_bytes_s);
+    sc->rate_paid_until_ns += (int64_t)((double)bytes * (double)VS_NS_PER_S / (double)bytes_s);
     if (sc->rate_paid_until_ns - now_ns < SCRUB_NAP_NS && !s->stopping)
         return 0; /* The wait would be short. It is postponed and joined with later ones. */
     return wait_until(s, sc->rate_paid_until_ns, false) ? 0 : -ECANCELED;
@@ -179,6 +230,7 @@ static int pass_end(struct sb_store *s)
     if (found < 0)
         return found;
     pthread_mutex_lock(&s->lock);
+    s->scrubber.is_forced = false;
     s->scrubber.pos.ended = s->scrubber.pos.pass;
     s->scrubber.pos.ended_ns = (uint64_t)vs_real_ns(s->config.clock);
     s->scrubber.pos.found += (uint64_t)found;
@@ -189,16 +241,35 @@ static int pass_end(struct sb_store *s)
     return 0;
 }
 
+/* Note how long the current file took. The caller holds s->lock. */
+static void file_timed(struct sb_store *s, int64_t took_ns)
+{
+    struct sb_scrubber *sc = &s->scrubber;
+
+    if (is_small_check(s))
+        return;
+    sc->timed_bytes += sc->at_bytes;
+    sc->timed_ns += took_ns;
+    if (sc->timed_bytes > SCRUB_TIMED_BYTES_MAX) {
+        sc->timed_bytes /= 2;
+        sc->timed_ns /= 2;
+    }
+}
+
 int sb_scrubber_step(struct sb_store *s)
 {
+    bool is_open =
+        scrub_window_is_open(s->config.scrub_window, vs_real_ns(s->config.clock) / VS_NS_PER_S);
+    int64_t began_ns = vs_now_ns(s->config.clock);
     struct sb_scrub_pos pos;
     bool running;
     uint64_t id;
     int found;
 
     pthread_mutex_lock(&s->lock);
+    s->scrubber.is_open = is_open;
     id = next_file(s);
-    running = pass_running(&s->scrubber.pos);
+    running = pass_running(&s->scrubber.pos) && pass_may_read(s);
     s->scrubber.at = id;
     s->scrubber.at_bytes = 0;
     pthread_mutex_unlock(&s->lock);
@@ -210,8 +281,10 @@ int sb_scrubber_step(struct sb_store *s)
          * next file. */
         found = 1;
     pthread_mutex_lock(&s->lock);
-    if (found >= 0)
+    if (found >= 0) {
+        file_timed(s, vs_now_ns(s->config.clock) - began_ns);
         file_done(s, id, s->scrubber.at_bytes, found);
+    }
     s->scrubber.at = s->scrubber.at_bytes = 0;
     pos = s->scrubber.pos;
     pthread_mutex_unlock(&s->lock);
@@ -230,7 +303,7 @@ static int64_t idle_ns(const struct sb_store *s)
     int64_t left_ns = (int64_t)pos->began_ns + s->config.scrub_period_s * VS_NS_PER_S -
                       vs_real_ns(s->config.clock);
 
-    if (pos->pass == 0 || left_ns > SCRUB_IDLE_NS)
+    if (pos->pass == 0 || !s->scrubber.is_open || left_ns > SCRUB_IDLE_NS)
         return SCRUB_IDLE_NS;
     return left_ns > SCRUB_LATER_NS / 10 ? left_ns : SCRUB_LATER_NS / 10;
 }
@@ -280,12 +353,31 @@ int sb_scrubber_request(struct chunk_store *base)
         return -VS_EDOWN;
     if (!s->scrubber.runs)
         return -EOPNOTSUPP;
-    s->scrubber.is_requested = !pass_running(&s->scrubber.pos);
+    s->scrubber.is_forced = pass_running(&s->scrubber.pos);
+    s->scrubber.is_requested = !s->scrubber.is_forced;
     pthread_cond_broadcast(&s->scrubber.wake);
     return 0;
 }
 
 /* ---- progress for reports ---- */
+
+static bool is_paused(const struct sb_store *s)
+{
+    return pass_running(&s->scrubber.pos) && !pass_may_read(s) && s->scrubber.at == 0;
+}
+
+/* Estimate the seconds from the start of a pass to its end. */
+static uint64_t pass_duration_s(const struct sb_store *s)
+{
+    const struct sb_scrubber *sc = &s->scrubber;
+    uint64_t bytes_s = SCRUB_GUESS_BYTES_S;
+
+    if (sc->timed_bytes >= SCRUB_TIMED_BYTES_MIN)
+        bytes_s = sc->timed_bytes / (uint64_t)(sc->timed_ns / VS_NS_PER_S + 1) + 1;
+    if (bytes_s > s->config.scrub_bytes_s)
+        bytes_s = s->config.scrub_bytes_s;
+    return scrub_window_pass_s(s->config.scrub_window, s->live_bytes, bytes_s);
+}
 
 static void progress_locked(struct sb_store *s, struct sb_scrub_progress *ret)
 {
@@ -294,6 +386,7 @@ static void progress_locked(struct sb_store *s, struct sb_scrub_progress *ret)
     *ret = (struct sb_scrub_progress){
         .pass = sc->pos.pass,
         .running = sc->is_requested || pass_running(&sc->pos) || sc->pos.unclean_next != 0,
+        .paused = is_paused(s),
         .done_bytes = sc->pos.done_bytes + sc->at_bytes,
         .total_bytes = sc->pos.done_bytes,
         .began_ns = sc->pos.began_ns,
@@ -323,6 +416,11 @@ void sb_scrubber_health(struct sb_store *s, struct store_health *ret)
 
     ret->verified_s = sc->pos.ended_ns / (uint64_t)VS_NS_PER_S;
     ret->is_scrubbing = sc->runs && (sc->is_requested || pass_running(&sc->pos));
+    ret->is_scrub_paused = sc->runs && is_paused(s);
+    if (sc->runs && pass_duration_s(s) > s->config.scrub_period_s) {
+        ret->scrub_needs_s = pass_duration_s(s);
+        ret->scrub_period_s = s->config.scrub_period_s;
+    }
     /* An estimate, because health is read often and the exact total needs a pass over the files. */
     if (ret->is_scrubbing && !sc->is_requested)
         ret->scrub_percent = store_scrub_percent(sc->pos.done_bytes + sc->at_bytes, s->live_bytes);

@@ -20,6 +20,7 @@
 
 #include "common/base/clock.h"
 #include "common/os/file_io.h"
+#include "node/disk/scrub_schedule.h"
 #include "node/store/chunk_store.h"
 
 #define SB_FILE_BYTES_MIN     (64ull << 20)
@@ -51,6 +52,7 @@ struct sb_store_config {
     /* bytes per second that the background scrub may read; 0 disables it */
     uint64_t scrub_bytes_s;
     unsigned scrub_period_s; /* seconds from one scrub pass to the next; 0 means 14 days */
+    struct scrub_window scrub_window;
     /* whether to check the SHA-256 of a put before it is stored, because its bytes came over a
      * network */
     bool check_sha;
@@ -90,6 +92,7 @@ int sb_store_open(struct chunk_store **ret, const struct sb_store_config *config
 struct sb_scrub_progress {
     uint64_t pass;        /* number of the pass; the first is 1 */
     bool running;         /* whether this pass is not completed yet */
+    bool paused;          /* whether it waits for the window */
     uint64_t done_bytes;  /* bytes that this pass has read */
     uint64_t total_bytes; /* bytes that this pass has read or will read */
     uint64_t began_ns;    /* begin of this pass in nanoseconds since 1970 */

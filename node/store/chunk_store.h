@@ -61,6 +61,14 @@ struct store_put {
     void *store;
 };
 
+/* A hard disk queues the reads that are not needed now, and serves them in order of place
+ * (node/disk/read_queue.h). Other stores ignore the priority. */
+enum store_priority {
+    STORE_READ_NOW,
+    STORE_READ_SOON,  /* prefetch for a player */
+    STORE_READ_LATER, /* prefetch for a copy */
+};
+
 /* Read a range. `offset` is a multiple of FRAG_BLOCK_BYTES; the range ends at a block boundary or
  * at the end of the payload. If it goes beyond the payload, `got_bytes` is less than `bytes`. */
 struct store_get {
@@ -68,6 +76,7 @@ struct store_get {
     uint32_t offset;
     uint32_t bytes;
     void *dst; /* memory of `bytes` bytes, owned by the caller until `done` has run */
+    enum store_priority priority;
     store_get_fn *done;
     int status;                    /* result: 0 or a negative code */
     uint32_t got_bytes;            /* result: number of bytes in `dst` */

@@ -44,7 +44,10 @@ struct store_health {
     uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */
     bool is_scrubbing;        /* a scrub pass is running */
     uint8_t scrub_percent;    /* of that pass */
-    char dir[256];            /* of a vstack-node, on its own machine; "" if unknown or none */
+    bool is_scrub_paused;     /* that pass waits for its time window */
+    /* If a pass takes longer than its period: both in seconds. Otherwise 0. */
+    uint64_t scrub_needs_s, scrub_period_s;
+    char dir[256]; /* of a vstack-node, on its own machine; "" if unknown or none */
     char version[VS_VERSION_BYTES]; /* of the vstack-node that serves it; "" if unknown or none */
 };
 

@@ -21,6 +21,7 @@ struct store_hold {
     /* Range that will be read. It is in the page cache when `done` runs, if there is room for it.
      * It may go beyond the end of the payload. */
     uint32_t first, bytes;
+    enum store_priority priority;
     store_hold_fn *done;
     int status; /* result: 0 or a negative code */
     /* result: descriptor of the file, valid until the end of the hold, only for reading */

@@ -295,6 +295,7 @@ def flip_bits(rand):
         os.unlink(os.path.join(store, "scrub"))
     since = int(time.time())
     up()
+    run("scrub", "--mount", mounts[0], name)  # at full speed; the pass starts by itself, too
     wait_for(
         f"{name} has checked all its bytes",
         lambda: any(n["id"] == name and n.get("verified_s", 0) >= since for n in status().get("nodes", [])),

@@ -4,7 +4,7 @@ import { bytes, card, count, make } from "./text.js";
 
 /** @typedef {{id: string, state: string, path: string, data?: string, why?: string, bucket?: boolean, full?: boolean,
  *   hung?: boolean, fragments: number, free_bytes: number, total_bytes: number, corrupt_records: number,
- *   scrub_percent?: number, verified_s?: number, latency_us?: number, score?: number, in_flight?: number}} Disk */
+ *   scrub_percent?: number, scrub_paused?: boolean, verified_s?: number, latency_us?: number, score?: number, in_flight?: number}} Disk */
 /** @typedef {{state: string, error?: string, report?: {passed: boolean, faults: string[], reads_failed: number,
  *   rebuilt_bytes: number}}} Drill */
 
@@ -49,7 +49,7 @@ const actionButton = (text, action, node = "") => make("button",
 function row(disk, manages) {
   const isDown = disk.state === "down";
   const used = disk.total_bytes - disk.free_bytes;
-  const scrub = disk.scrub_percent !== undefined ? `scrubbing: ${disk.scrub_percent} %`
+  const scrub = disk.scrub_percent !== undefined ? `${disk.scrub_paused ? "scrub paused" : "scrubbing"}: ${disk.scrub_percent} %`
     : disk.verified_s ? `scrubbed ${new Date(disk.verified_s * 1000).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" })}` : "";
   const errors = [disk.why, disk.corrupt_records > 0 && count(disk.corrupt_records, "corrupt record")].filter(Boolean).join(" ");
   const cells = [

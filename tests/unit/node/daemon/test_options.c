@@ -70,7 +70,7 @@ static void every_flag_is_taken(void **state)
     assert_int_equal(o.drain_s, 0);
     assert_int_equal(o.connections_max, 16);
     assert_int_equal(o.body_memory_bytes, 16 << 20);
-    assert_int_equal(o.scrub_bytes_s, 0);
+    assert_int_equal(o.scrub.bytes_s, 0);
     assert_true(o.insecure_lan);
 }
 

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "node/disk/format_state.h"
+#include "node/disk/impl.h"
 #include "tests/support/await.h"
 #include "tests/support/sb_rig.h"
 
@@ -167,6 +168,70 @@ static void after_a_crash_what_is_new_comes_first_and_then_the_rest(void **state
     assert_int_equal(sb_store_scrub_step(rig->ss.s), 0);
 }
 
+static void set_hour(int64_t day, int64_t hour)
+{
+    hand_ns = (day * 24 + hour) * 3600 * VS_NS_PER_S;
+}
+
+/* A store with a window from 23:00 to 02:00 whose first pass ended at noon of day 0. Returns the
+ * number of its files. */
+static unsigned open_with_window(struct sb_rig *rig)
+{
+    assert_int_equal(setenv("TZ", "UTC", 1), 0);
+    assert_int_equal(scrub_window_parse("23:00-02:00", &rig->config.scrub_window), 0);
+    set_hour(0, 12);
+    assert_int_equal(sb_rig_open(rig), 0);
+    put_all(rig, 0, 45);
+    return run_pass(rig);
+}
+
+static void a_pass_pauses_outside_the_window_and_resumes_in_the_next(void **state)
+{
+    struct sb_rig *rig = *state;
+    unsigned files = open_with_window(rig);
+    uint64_t read_bytes;
+
+    assert_true(files > 3);
+    set_hour(0, 22); /* the pass is due */
+    assert_int_equal(sb_store_scrub_step(rig->ss.s), 0);
+    assert_int_equal(progress(rig).pass, 1);
+    set_hour(0, 23);
+    assert_int_equal(sb_store_scrub_step(rig->ss.s), 1);
+    set_hour(1, 1);
+    assert_int_equal(sb_store_scrub_step(rig->ss.s), 1);
+    read_bytes = progress(rig).read_bytes;
+    set_hour(1, 2);
+    assert_int_equal(sb_store_scrub_step(rig->ss.s), 0);
+    assert_true(progress(rig).running && progress(rig).paused);
+    assert_int_equal(progress(rig).read_bytes, read_bytes);
+    sb_rig_close(rig);
+    assert_int_equal(sb_rig_open(rig), 0);
+    assert_int_equal(sb_store_scrub_step(rig->ss.s), 0);
+    set_hour(1, 23);
+    assert_int_equal(run_pass(rig), files - 2);
+    assert_int_equal(progress(rig).pass, 2);
+}
+
+static void the_check_after_a_crash_does_not_wait_for_the_window(void **state)
+{
+    struct sb_rig *rig = *state;
+    unsigned files = open_with_window(rig);
+
+    assert_int_equal(sb_store_checkpoint(rig->ss.s), 0);
+    set_hour(0, 23);
+    assert_int_equal(sb_store_scrub_step(rig->ss.s), 1); /* the rest is next to the new files */
+    set_hour(1, 12);
+    put_all(rig, 45, 65);
+    sb_rig_crash(rig);
+    assert_int_equal(sb_rig_open(rig), 0);
+    rot(rig, files + 1);
+    rot(rig, 1);
+    while (sb_store_scrub_step(rig->ss.s) == 1)
+        continue;
+    assert_int_equal(progress(rig).found, 1);
+    assert_true(progress(rig).paused);
+}
+
 static void a_position_that_does_not_check_begins_a_pass_anew(void **state)
 {
     struct sb_rig *rig = *state;
@@ -271,6 +336,60 @@ static void it_reads_no_faster_than_it_may_and_a_stop_does_not_wait_for_it(void 
     assert_true(rig->recovery.clean);
 }
 
+/* With the clock at noon, and a window in the night. */
+static void a_request_does_not_wait_for_the_window(void **state)
+{
+    struct sb_rig *rig = *state;
+    struct store_health h;
+
+    assert_int_equal(setenv("TZ", "UTC", 1), 0);
+    assert_int_equal(scrub_window_parse("01:00-01:01", &rig->config.scrub_window), 0);
+    set_hour(0, 12);
+    rig->config.clock = &hand;
+    rig->config.file_bytes = 1u << 20;
+    rig->config.scrub_bytes_s = SCRUB_RATE_UNLIMITED;
+    assert_int_equal(sb_rig_open(rig), 0);
+    put_all(rig, 0, 20);
+    for (unsigned round = 0; round < 2; round++) {
+        struct sb_scrub_progress before = progress(rig);
+        uint64_t ended = before.pass - before.running;
+
+        assert_int_equal(chunk_store_scrub(rig->ss.s), 0);
+        await_true(progress(rig).pass > ended && !progress(rig).running);
+    }
+    chunk_store_health(rig->ss.s, &h);
+    assert_int_equal(h.scrub_needs_s, 0);
+    sb_rig_close(rig);
+
+    rig->config.scrub_bytes_s = 1000; /* 2000 s, in 34 windows */
+    assert_int_equal(sb_rig_open(rig), 0);
+    chunk_store_health(rig->ss.s, &h);
+    assert_int_equal(h.scrub_needs_s / 86400, 33);
+    assert_int_equal(h.scrub_period_s, 14 * 86400);
+}
+
+/* The store never becomes idle, so the scrub gets one turn per second. */
+static void it_yields_to_requests_and_still_makes_progress(void **state)
+{
+    struct sb_rig *rig = *state;
+    struct sb_store *s;
+    int64_t began_ns;
+
+    rig->config.clock = &vs_clock_system;
+    rig->config.scrub_bytes_s = SCRUB_RATE_UNLIMITED;
+    assert_int_equal(sb_rig_open(rig), 0);
+    s = sb_store_of(rig->ss.s);
+    began_ns = vs_now_ns(&vs_clock_system);
+    pthread_mutex_lock(&s->lock);
+    s->in_flight++;
+    pthread_mutex_unlock(&s->lock);
+    put_all(rig, 0, 2);
+    assert_int_equal(chunk_store_scrub(rig->ss.s), 0);
+    await_true(progress(rig).ended_ns != 0);
+    sb_store_leave(s, 1);
+    assert_true(vs_now_ns(&vs_clock_system) - began_ns >= VS_NS_PER_S);
+}
+
 /* Puts, deletes, removal of files, checkpoints beside it: nothing is called rotten. */
 static void it_disturbs_nothing_that_goes_on_beside_it(void **state)
 {
@@ -313,10 +432,14 @@ int main(void)
         ON_SIM(what_rots_is_found_by_a_pass),
         ON_SIM(a_pass_goes_on_after_a_restart_where_it_was),
         ON_SIM(after_a_crash_what_is_new_comes_first_and_then_the_rest),
+        ON_SIM(a_pass_pauses_outside_the_window_and_resumes_in_the_next),
+        ON_SIM(the_check_after_a_crash_does_not_wait_for_the_window),
         ON_SIM(a_position_that_does_not_check_begins_a_pass_anew),
         ON_SIM(no_room_for_the_position_is_no_harm),
         ON_SIM(rotten_checkpoints_and_identities_are_found_and_written_again),
         ON_DISK(it_reads_no_faster_than_it_may_and_a_stop_does_not_wait_for_it),
+        ON_DISK(a_request_does_not_wait_for_the_window),
+        ON_DISK(it_yields_to_requests_and_still_makes_progress),
         ON_DISK(it_disturbs_nothing_that_goes_on_beside_it),
     };
 
