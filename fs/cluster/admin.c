@@ -5,11 +5,10 @@
 #include "common/base/log.h"
 #include "common/cluster/file.h"
 #include "common/os/min_timeout.h"
-#include "meta/model/place_value.h"
+#include "meta/client/sums_read.h"
 #include <stdio.h>
 #include <string.h>
 
-#define PAGE    META_REGISTER_BATCH_MAX
 #define POLL_US 200000
 
 static int explain(const struct admin *a, int err, char *why)
@@ -174,36 +173,17 @@ unsigned admin_healthy_replicas(const struct admin *a, unsigned without)
 
 /* ---- the placements of all chunks ---- */
 
-typedef void placement_fn(void *arg, const struct place_value *v);
-
-static int walk_placements(struct admin *a, placement_fn *fn, void *arg, char *why)
+static bool names_all_nodes(const struct chunk_sums *s)
 {
-    VS_AUTO_FREE struct meta_reg *regs = calloc(PAGE, sizeof(*regs));
-    struct vs_id ids[PAGE], after = { { 0 } };
-    int n = PAGE, r = regs != NULL ? 0 : -ENOMEM;
-    struct place_value v;
+    return !chunk_sums_has_remainder(s);
+}
 
-    while (r == 0 && n == PAGE) {
-        uint32_t chunks = 0;
+/* The leader's sums are used only after it has checked them against the nodes. */
+static int each_set(struct admin *a, chunk_set_fn *fn, void *arg, char *why)
+{
+    const bool is_checked = metas_ask_repair(a->replicas, a->replica_count).tolerates.is_known;
+    int r = meta_sets_each(a->connection.meta, is_checked ? names_all_nodes : NULL, fn, arg);
 
-        n = meta_scan_ids(a->connection.meta, META_SCAN_REGISTERS, &after, ids, PAGE);
-        r = n < 0 ? n : 0;
-        for (int i = 0; i < n; i++) {
-            after = ids[i];
-            if (vs_id_type(&after) == VS_ID_CHUNK)
-                ids[chunks++] = after;
-        }
-        if (chunks > 0)
-            r = meta_regs_read(a->connection.meta, ids, chunks, regs);
-        for (uint32_t i = 0; r == 0 && i < chunks; i++) {
-            r = regs[i].status != -ENOENT ? regs[i].status : 0;
-            if (regs[i].status == 0 &&
-                place_value_decode(regs[i].current.data, regs[i].current.len, &v) == 0 &&
-                v.state == PLACE_LIVE)
-                fn(arg, &v);
-        }
-        meta_regs_close(regs, chunks);
-    }
     return r < 0 ? explain(a, r, why) : 0;
 }
 
@@ -214,14 +194,16 @@ struct dependence {
     uint64_t chunks;
 };
 
-static void count_dependent(void *arg, const struct place_value *v)
+static void count_dependent(void *arg, const struct chunk_set *set)
 {
+    const unsigned k = set->key.red.k;
     struct dependence *d = arg;
     unsigned count[3] = { 0 };
 
-    for (unsigned f = 0; f < (unsigned)v->red.k + v->red.m; f++)
-        count[v->frag[f].node <= NS_NODE_NUMBER_MAX ? d->presence[v->frag[f].node] : ABSENT]++;
-    d->chunks += count[PRESENT] < v->red.k && count[PRESENT] + count[IN_QUESTION] >= v->red.k;
+    for (unsigned f = 0; f < set->key.node_count; f++)
+        count[d->presence[set->key.node[f]]]++;
+    if (count[PRESENT] < k && count[PRESENT] + count[IN_QUESTION] >= k)
+        d->chunks += set->chunks;
 }
 
 int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX], uint64_t *ret,
@@ -235,14 +217,14 @@ int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX],
             d.presence[a->nodes[i].node] = nodes[i]                      ? IN_QUESTION
                                            : admin_node_is_up(a, (int)i) ? PRESENT
                                                                          : ABSENT;
-    r = walk_placements(a, count_dependent, &d, why);
+    r = each_set(a, count_dependent, &d, why);
     *ret = d.chunks;
     return r;
 }
 
-static void note_width(void *arg, const struct place_value *v)
+static void note_width(void *arg, const struct chunk_set *set)
 {
-    unsigned *widest = arg, width = (unsigned)v->red.k + v->red.m;
+    unsigned *widest = arg, width = set->chunks > 0 ? set->key.node_count : 0;
 
     *widest = width > *widest ? width : *widest;
 }
@@ -250,5 +232,5 @@ static void note_width(void *arg, const struct place_value *v)
 int admin_widest_chunk(struct admin *a, unsigned *ret, char why[ADMIN_WHY_BYTES])
 {
     *ret = 0;
-    return walk_placements(a, note_width, ret, why);
+    return each_set(a, note_width, ret, why);
 }

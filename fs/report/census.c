@@ -25,9 +25,9 @@ static void census_add(void *arg, const struct vs_id *id, const struct place_val
 {
     struct census_taking *t = arg;
     struct census *c = t->census;
+    const struct chunk_set one = chunk_set_of(v->state == PLACE_LIVE ? v : NULL);
 
-    if (v->state == PLACE_LIVE)
-        form_sums_add(&c->forms, v);
+    form_sums_add(&c->forms, &one);
     if (left == CHUNK_LOST && t->lost != NULL) /* After an error one id is missing. */
         (void)vs_buf_append(t->lost, id, sizeof(*id), CENSUS_LOST_MAX * sizeof(*id));
     tolerance_map_add(t->map, v,

@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "meta/acceptor/changes.h"
+#include "meta/acceptor/sums.h"
 #include "meta/consensus/fence.h"
 #include "meta/kv/synced_count.h"
 #include <stdatomic.h>
@@ -28,7 +29,8 @@ struct acceptor_store {
     bool has_recorded;
     _Atomic uint64_t synced;
     struct acceptor_changes changes;
-    _Atomic uint64_t first; /* copy of journal.first for other threads */
+    struct acceptor_sums *sums; /* NULL while the store is being created */
+    _Atomic uint64_t first;     /* copy of journal.first for other threads */
 };
 
 /* End the process. The state in memory is newer than what is known to be on the disk, so no request
@@ -78,6 +80,8 @@ static int batch_write(struct acceptor_store *s)
     uint64_t count = s->synced + 1;
     int r = put_single(s, ACCEPTOR_KEY_COUNT, acceptor_count_fields, &count);
 
+    if (r == 0 && s->sums != NULL)
+        r = acceptor_sums_put(s->sums, s->batch, count);
     if (r == 0)
         r = kv_write(s->kv, s->batch, true);
     if (r < 0)
@@ -111,6 +115,7 @@ static int acceptor_store_new(struct acceptor_store **ret, struct kv *kv)
 static void acceptor_store_free(struct acceptor_store *s)
 {
     synced_count_close(&s->recorded);
+    acceptor_sums_free(s->sums);
     kv_batch_free(s->batch);
     vs_buf_close(&s->scratch);
     acceptor_changes_close(&s->changes);
@@ -225,6 +230,8 @@ int acceptor_store_open(struct acceptor_store **ret, struct kv *kv, struct vs_io
     if (r == 0 && io != NULL)
         r = acceptor_check_count(s, io);
     if (r == 0)
+        r = acceptor_sums_open(&s->sums, kv, s->batch, s->synced);
+    if (r == 0)
         r = acceptor_raise(s);
     if (r < 0) {
         acceptor_store_free(s);
@@ -256,6 +263,11 @@ uint64_t acceptor_first_slot(const struct acceptor_store *s)
 uint64_t acceptor_synced(const struct acceptor_store *s)
 {
     return s->synced;
+}
+
+struct acceptor_sums *acceptor_sums(const struct acceptor_store *s)
+{
+    return s->sums;
 }
 
 static int reg_decode(struct paxos_reg *ret, const struct vs_buf *storage)
@@ -381,10 +393,14 @@ int acceptor_reg_store(struct acceptor_store *s, const struct vs_id *id,
     /* invariant I3 of docs/CHUNKPAXOS.md */
     VS_ASSERT(paxos_ballot_cmp(&reg->ballot, &reg->promised) <= 0);
     acceptor_reg_key(id, key);
-    r = put_record(s, key, sizeof(key), acceptor_reg_fields, reg);
-    if (r == 0)
-        acceptor_changes_put(&s->changes, id);
-    return r;
+    r = acceptor_encode(acceptor_reg_fields, reg, &s->scratch);
+    if (r < 0)
+        return r;
+    acceptor_sums_change(s->sums, s->batch, id, reg);
+    kv_batch_put(s->batch, key, sizeof(key), s->scratch.data, s->scratch.len);
+    s->batch_bytes += sizeof(key) + s->scratch.len;
+    acceptor_changes_put(&s->changes, id);
+    return 0;
 }
 
 int acceptor_slot_put(struct acceptor_store *s, uint64_t slot, const struct paxos_ballot *ballot,

@@ -45,6 +45,8 @@ const struct acceptor_identity *acceptor_identity(const struct acceptor_store *s
 uint64_t acceptor_first_slot(const struct acceptor_store *s);
 /* Return the number of synced batches since the store was made. */
 uint64_t acceptor_synced(const struct acceptor_store *s);
+/* Return the totals over the registers (meta/acceptor/sums.h). */
+struct acceptor_sums *acceptor_sums(const struct acceptor_store *s);
 
 /* Read a register as the writer sees it, including changes that are not committed. A register that
  * does not exist is all zero. Its value points into `storage`, which the caller closes. */

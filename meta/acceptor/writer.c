@@ -4,10 +4,12 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "common/os/thread.h"
+#include "meta/acceptor/sums.h"
 #include <pthread.h>
 #include <stdlib.h>
 
-#define COUNT_RECORD_NS VS_NS_PER_S
+#define COUNT_RECORD_NS    VS_NS_PER_S
+#define BUILD_COMMIT_PAGES 64 /* A build of the sums loses at most so many pages in a restart. */
 
 struct acceptor_writer {
     struct acceptor_store *store;
@@ -19,6 +21,8 @@ struct acceptor_writer {
     /* `last` and the weights of the jobs that waited when it was durable, which is the number of
      * jobs to expect */
     unsigned expected;
+    bool is_building; /* the sums are incomplete; only the thread uses this */
+    unsigned built_pages;
     pthread_t thread;
     pthread_mutex_t lock;
     pthread_cond_t wake;
@@ -46,7 +50,7 @@ static void writer_record(struct acceptor_writer *w, bool now)
  * holds w->lock. */
 static void writer_sleep(struct acceptor_writer *w)
 {
-    while (w->is_busy || (vs_list_empty(&w->queue) && !w->is_stopping)) {
+    while (w->is_busy || (vs_list_empty(&w->queue) && !w->is_stopping && !w->is_building)) {
         /* The condition uses the same clock. */
         int64_t until_ns =
             w->is_recorded ? INT64_MAX : vs_now_ns(&vs_clock_system) + COUNT_RECORD_NS;
@@ -78,7 +82,8 @@ static void writer_gather(struct acceptor_writer *w)
             break;
 }
 
-/* Move waiting jobs to `taken`. False: the writer was stopped, and no job is left. */
+/* Move waiting jobs to `taken`; during a build of the sums there may be none. False: the writer was
+ * stopped, and no job is left. */
 static bool writer_take(struct acceptor_writer *w, struct vs_list *taken)
 {
     pthread_mutex_lock(&w->lock);
@@ -97,8 +102,9 @@ static bool writer_take(struct acceptor_writer *w, struct vs_list *taken)
         vs_list_add_tail(taken, link);
     }
     w->queued -= w->last;
+    w->is_building = w->is_building && !w->is_stopping;
     pthread_mutex_unlock(&w->lock);
-    return !vs_list_empty(taken);
+    return !vs_list_empty(taken) || w->is_building;
 }
 
 /* Write one batch with jobs of `taken`. Jobs that do not fit stay in the list. */
@@ -130,6 +136,14 @@ static void writer_write(struct acceptor_writer *w, struct vs_list *taken)
     }
 }
 
+/* Count one page of registers between two batches. */
+static void writer_build(struct acceptor_writer *w)
+{
+    w->is_building = acceptor_sums_build(acceptor_sums(w->store));
+    if (!w->is_building || ++w->built_pages % BUILD_COMMIT_PAGES == 0)
+        acceptor_commit(w->store);
+}
+
 static void *writer_main(void *arg)
 {
     struct acceptor_writer *w = arg;
@@ -139,6 +153,9 @@ static void *writer_main(void *arg)
     while (writer_take(w, &taken)) {
         while (!vs_list_empty(&taken))
             writer_write(w, &taken);
+        w->is_building = acceptor_sums_are_due(acceptor_sums(w->store));
+        if (w->is_building)
+            writer_build(w);
         writer_record(w, false);
     }
     return NULL;
@@ -154,6 +171,7 @@ int acceptor_writer_new(struct acceptor_writer **ret, struct acceptor_store *sto
         return -ENOMEM;
     w->store = store;
     w->clock = clock;
+    w->is_building = acceptor_sums_are_due(acceptor_sums(store));
     w->recorded_ns = vs_now_ns(clock);
     vs_list_init(&w->queue);
     pthread_mutex_init(&w->lock, NULL); /* These calls cannot fail on Linux. */

@@ -3,14 +3,14 @@
  *
  * Happy path: a setting is an extended attribute of the file or folder, which the repair obeys
  * (meta/tiering/heal_forms.h). Failure modes, each answered with a sentence: there is no such file;
- * the redundancy is invalid, or the storage nodes do not allow it. The sums read the register of
- * every chunk, so their time grows with the number of chunks. */
+ * the redundancy is invalid, or the storage nodes do not allow it. */
 #include "meta/daemon/server.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/os/conf.h"
+#include "meta/client/sums_read.h"
 #include "meta/model/form_sums.h"
 #include "meta/model/placement.h"
 #include "meta/model/record.h"
@@ -240,37 +240,21 @@ void meta_redundancy_config_set(struct meta_server *m, struct http_req *q)
         http_reply_json(q, 200, redundancy_config_json(&rules, &domains));
 }
 
-/* Add up the chunks of all registers. */
-static int sums_read(struct meta_server *m, struct form_sums *s)
+static bool any_sums(const struct chunk_sums *s)
 {
-    VS_AUTO_FREE struct vs_id *ids = calloc(META_LIST_MAX, sizeof(*ids));
-    VS_AUTO_FREE struct meta_reg *regs = calloc(META_LIST_MAX, sizeof(*regs));
-    struct vs_id after = { { 0 } };
-    int n = ids != NULL && regs != NULL ? 1 : -ENOMEM, r = 0;
+    (void)s;
+    return true;
+}
 
-    while (n > 0 && r == 0) {
-        n = meta_scan_ids(m->meta, META_SCAN_REGISTERS, &after, ids, META_LIST_MAX);
-        if (n <= 0)
-            break;
-        r = meta_regs_read(m->meta, ids, (uint32_t)n, regs);
-        for (int i = 0; r == 0 && i < n; i++) {
-            struct place_value v;
-
-            if (vs_id_type(&ids[i]) == VS_ID_CHUNK && regs[i].status == 0 &&
-                place_value_decode(regs[i].current.data, regs[i].current.len, &v) == 0 &&
-                v.state == PLACE_LIVE)
-                form_sums_add(s, &v);
-        }
-        meta_regs_close(regs, (uint32_t)n);
-        after = ids[n - 1];
-    }
-    return n < 0 ? n : r;
+static void add_set(void *arg, const struct chunk_set *set)
+{
+    form_sums_add(arg, set);
 }
 
 static void reply_sums(struct meta_server *m, struct http_req *q, bool by_form)
 {
     struct form_sums s = { .count = 0 };
-    int err = sums_read(m, &s);
+    int err = meta_sets_each(m->meta, any_sums, add_set, &s);
     struct vs_json *j;
 
     if (err < 0) {

@@ -2,20 +2,20 @@
 #include "meta/model/form_sums.h"
 #include "meta/model/redundancy.h"
 
-void form_sums_add(struct form_sums *s, const struct place_value *v)
+void form_sums_add(struct form_sums *s, const struct chunk_set *set)
 {
-    uint64_t stored =
-        (uint64_t)vs_ec_fragment_bytes(v->chunk_bytes, v->red.k) * (v->red.k + v->red.m);
     struct form_sum *to[2] = { &s->all, s->of };
 
-    while (to[1] < s->of + s->count && !vs_redundancy_same(&to[1]->red, &v->red))
+    if (set->key.red.kind == VS_RED_NONE || (set->chunks == 0 && set->bytes == 0))
+        return;
+    while (to[1] < s->of + s->count && !vs_redundancy_same(&to[1]->red, &set->key.red))
         to[1]++;
     if (to[1] == s->of + s->count)
-        s->of[s->count++] = (struct form_sum){ .red = v->red };
+        s->of[s->count++] = (struct form_sum){ .red = set->key.red };
     for (unsigned i = 0; i < 2; i++) {
-        to[i]->chunks++;
-        to[i]->bytes += v->chunk_bytes;
-        to[i]->stored_bytes += stored;
+        to[i]->chunks += set->chunks;
+        to[i]->bytes += set->bytes;
+        to[i]->stored_bytes += set->stored_bytes;
     }
 }
 

@@ -6,7 +6,7 @@
 #define VS_META_MODEL_FORM_SUMS_H
 
 #include "common/base/json.h"
-#include "meta/model/place_value.h"
+#include "meta/model/chunk_sums.h"
 
 struct form_sum {
     struct vs_redundancy red;
@@ -20,8 +20,8 @@ struct form_sums {
     struct form_sum all;
 };
 
-/* Add a chunk, whose placement is LIVE. */
-void form_sums_add(struct form_sums *s, const struct place_value *v);
+/* Add these chunks, unless their scheme is unknown. */
+void form_sums_add(struct form_sums *s, const struct chunk_set *set);
 
 /* Set chunks, bytes, stored_bytes, and overhead, which is stored bytes per byte. */
 void form_sum_json(const struct form_sum *sum, struct vs_json *to);

@@ -7,6 +7,7 @@
 #include "common/base/err.h"
 #include "common/os/memory_size.h"
 #include "common/os/waiter.h"
+#include "meta/acceptor/sums.h"
 #include "meta/consensus/frame.h"
 #include "meta/names/read.h"
 #include "meta/replica/replica_impl.h"
@@ -75,6 +76,8 @@ int replica_read_locally(struct meta_replica *m, struct meta_req *r)
         return read_registers(m, r);
     if (r->op == META_SCAN && r->scan == META_SCAN_REGISTERS)
         return list_registers(m, r);
+    if (r->op == META_GETXATTR && r->ino == CHUNK_SUMS_INO)
+        return acceptor_sums_answer(m->dir.store, r->name, r->name_len, &r->bytes);
     if (r->op == META_SNAPSHOT)
         return read_dump(m, r);
     if (meta_op_feed(r->op)) {

@@ -80,6 +80,25 @@ static uint64_t node_device_here(uint64_t device)
     return node_device(host_text, device);
 }
 
+static void set_hex(struct vs_json *j, const char *key, uint64_t value)
+{
+    char text[17];
+
+    snprintf(text, sizeof(text), "%016" PRIx64, value);
+    vs_json_set_text(j, key, text);
+}
+
+static struct vs_json *held_json(const struct store_held *held)
+{
+    struct vs_json *j = vs_json_object();
+
+    set_hex(j, "run", held->run);
+    vs_json_set_u64(j, "fragments", held->sum.count);
+    set_hex(j, "digest", held->sum.digest);
+    vs_json_set_u64(j, "damaged", held->damaged);
+    return j;
+}
+
 static void hardware_to_json(const struct store_health *h, struct vs_json *j)
 {
     const struct disk_set disks = store_health_disks(h);
@@ -91,8 +110,7 @@ static void hardware_to_json(const struct store_health *h, struct vs_json *j)
         vs_json_add_text(list, text);
     }
     vs_json_set(j, "disks", list);
-    snprintf(text, sizeof(text), "%016" PRIx64, device_machine());
-    vs_json_set_text(j, "machine", text);
+    set_hex(j, "machine", device_machine());
 }
 
 void node_health_run(struct http_req *q)
@@ -131,6 +149,7 @@ void node_health_run(struct http_req *q)
     vs_json_set_u64(j, "reserve_percent", node->reserve_percent);
     vs_json_set_u64(j, "device", node_device_here(h.device));
     hardware_to_json(&h, j);
+    vs_json_set(j, "held", held_json(&h.held));
     vs_json_set_u64(j, "corrupt_records", h.corrupt_records);
     vs_json_set_u64(j, "uptime_s",
                     (uint64_t)((vs_now_ns(&vs_clock_system) - node->started_ns) / VS_NS_PER_S));

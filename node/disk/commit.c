@@ -100,6 +100,7 @@ static void put_apply(struct sb_store *s, const struct sb_append *a)
         old->live--;
         old->live_bytes -= e->payload_bytes;
         s->live--;
+        store_held_change(&s->held, &p->key, (e->flags & SB_BAD) != 0, -1);
         s->live_bytes -= e->payload_bytes;
         w.tomb.birth = a->seq;
         sb_tombs_add_reserved(&s->tombs, &w);
@@ -113,6 +114,7 @@ static void put_apply(struct sb_store *s, const struct sb_append *a)
     a->file->live++;
     a->file->live_bytes += e->payload_bytes;
     s->live++;
+    store_held_change(&s->held, &p->key, (e->flags & SB_BAD) != 0, 1);
     s->live_bytes += e->payload_bytes;
 }
 

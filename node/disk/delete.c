@@ -252,6 +252,7 @@ static void del_apply(struct sb_store *s, struct store_del *d, int status)
     if (f->live == 0)
         s->maint_wanted = true;
     s->live--;
+    store_held_change(&s->held, &d->key, (e->flags & SB_BAD) != 0, -1);
     s->live_bytes -= e->payload_bytes;
     sb_index_remove(&s->index, &d->key);
     sb_changes_add(&s->changes, &d->key);

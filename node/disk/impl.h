@@ -74,6 +74,7 @@ struct sb_store {
     struct sb_index index;
     uint64_t run_seq, synced_seq;
     uint64_t live, live_bytes, corrupt_records;
+    struct store_held held;
     struct vs_list outstanding;  /* struct sb_append, linked by `link` */
     struct vs_list dels;         /* struct store_del, linked by `job.link` */
     struct vs_list blocked_dels; /* deletes whose key was busy; retried after the next group */

@@ -41,6 +41,7 @@ bool sb_mark_bad(struct sb_store *s, const struct frag_key *key, uint64_t birth)
         return false;
     if ((e->flags & SB_BAD) == 0) {
         e->flags |= SB_BAD;
+        s->held.damaged += frag_sum_counts(key);
         s->corrupt_records++;
         /* Only a checkpoint has this flag, so one is due now. */
         sb_changes_add(&s->changes, key);

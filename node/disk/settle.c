@@ -148,6 +148,7 @@ static void settle_entry(struct sb_replay *rp, const struct sb_entry *e, struct 
     f->live++;
     f->live_bytes += e->payload_bytes;
     s->live++;
+    store_held_change(&s->held, &key, (e->flags & SB_BAD) != 0, 1);
     s->live_bytes += e->payload_bytes;
 }
 
@@ -188,6 +189,7 @@ static void settle_broken(struct sb_replay *rp, const struct sb_broken *b)
         if (e == NULL || e->sb != b->sb || e->offset_block != b->offset_block)
             /* The fragment was deleted or replaced later, so its payload may have been punched. */
             return;
+        s->held.damaged += (e->flags & SB_BAD) == 0 && frag_sum_counts(&b->key);
         e->flags |= SB_BAD;
         sb_changes_add(&s->changes, &b->key);
     } else if (b->seq > last_reserved(rp, b->sb)) {

@@ -8,6 +8,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/base/rand.h"
 #include "common/os/device.h"
 #include "common/os/min_timeout.h"
 #include "common/os/thread.h"
@@ -141,6 +142,7 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     ret->should_reopen = s->should_reopen;
     memcpy(ret->why, s->why, sizeof(ret->why));
     ret->fragments = s->live;
+    ret->held = s->held;
     ret->payload_bytes = s->live_bytes;
     ret->total_bytes = s->space.total_bytes;
     ret->free_bytes = s->unused_bytes;
@@ -518,6 +520,8 @@ int sb_store_open(struct chunk_store **ret, const struct sb_store_config *config
         return -ENOMEM;
     }
     store_init(s, config);
+    vs_rand_system(&s->held.run, sizeof(s->held.run));
+    s->held.run |= 1;
     r = vs_io_space(s->io, &s->space);
     if (r == 0)
         r = store_options(s);

@@ -89,6 +89,16 @@ static void report_hardware(const struct vs_json *j, struct store_health *h)
         disk_set_add(&h->disks, hardware_id(d));
 }
 
+/* Older nodes do not report what they hold. */
+static void report_held(const struct vs_json *j, struct store_held *held)
+{
+    if (vs_json_get_u64(j, "fragments", &held->sum.count) < 0 ||
+        vs_json_get_u64(j, "damaged", &held->damaged) < 0)
+        return;
+    held->sum.digest = hardware_id(vs_json_get(j, "digest"));
+    held->run = hardware_id(vs_json_get(j, "run"));
+}
+
 /* Not every node reports a scrub. */
 static void report_scrub(const struct vs_json *scrub, struct store_health *h)
 {
@@ -128,6 +138,7 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
         return;
     }
     report_hardware(j, &h);
+    report_held(vs_json_get(j, "held"), &h.held);
     if (h.place == VS_PLACE_ANY) /* Older nodes, which do not say it, have disks. */
         h.place = VS_PLACE_DISK;
     (void)vs_json_get_bool(j, "failing", &h.is_failing);

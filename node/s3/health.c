@@ -197,6 +197,7 @@ void s3_store_health(struct chunk_store *base, struct store_health *ret)
         ret->free_bytes = room - ret->payload_bytes;
     ret->device = device_of(&s->place);
     ret->corrupt_records = s->damaged_count;
+    ret->held = (struct store_held){ .run = 1, .sum = s->known.sum, .damaged = s->damaged_count };
     s3_failures_health_locked(s, ret);
 }
 

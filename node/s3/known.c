@@ -23,6 +23,7 @@ static void learn(struct s3_known *k, const struct frag_key *key, bool there, ui
     }
     if ((int64_t)sb_entry_birth(e) > at_ms)
         return;
+    frag_sum_change(&k->sum, key, there - is_there(e));
     k->objects = k->objects - is_there(e) + there;
     k->bytes = k->bytes - e->payload_bytes + bytes;
     e->flags = there ? SB_LIVE : 0;

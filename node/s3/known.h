@@ -10,6 +10,7 @@
 #define VS_NODE_S3_KNOWN_H
 
 #include "node/disk/index.h"
+#include "node/store/frag_sum.h"
 
 /* That an object is gone is remembered for this time, which is longer than any answer takes. */
 #define S3_KNOWN_GONE_MS 3600000
@@ -17,6 +18,7 @@
 struct s3_known {
     struct sb_index index;   /* `birth` is the time of the fact */
     uint64_t objects, bytes; /* without those that are gone */
+    struct frag_sum sum;     /* likewise */
     bool is_incomplete;      /* Memory was lacking for some object. The owner may clear this. */
 };
 

@@ -5,6 +5,7 @@
 #include "common/base/disk_set.h"
 #include "common/base/form.h"
 #include "common/base/version.h"
+#include "node/store/frag_sum.h"
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -13,6 +14,24 @@ enum store_state {
     STORE_READONLY, /* serves reads and deletes, refuses puts */
     STORE_DOWN,
 };
+
+/* The chunk fragments of a store, for a comparison with the metadata. */
+struct store_held {
+    /* Changes whenever the store may have lost fragments without noticing, which is when it is
+     * opened. 0: the store does not report what it holds. */
+    uint64_t run;
+    struct frag_sum sum;
+    uint64_t damaged; /* those of `sum` that are known to be damaged */
+};
+
+/* Add a fragment if `sign` is 1, or remove it if it is -1. */
+static inline void store_held_change(struct store_held *h, const struct frag_key *key,
+                                     bool is_damaged, int sign)
+{
+    frag_sum_change(&h->sum, key, sign);
+    if (is_damaged && frag_sum_counts(key))
+        h->damaged += (uint64_t)sign;
+}
 
 struct store_health {
     enum store_state state;
@@ -40,6 +59,7 @@ struct store_health {
     uint64_t device;       /* stores with the same number share a file system and its free space */
     struct disk_set disks; /* read it with store_health_disks() */
     uint64_t machine;      /* device_machine() of the node; 0: unknown, or a bucket of this mount */
+    struct store_held held;
     uint64_t corrupt_records; /* damaged records found since the start of the store */
     uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */
     bool is_scrubbing;        /* a scrub pass is running */

@@ -359,6 +359,12 @@ static int failing_get(struct kv *kv, const void *key, size_t key_len, struct vs
     return kv_get(((struct failing *)kv)->below, key, key_len, ret);
 }
 
+static int failing_scan(struct kv *kv, const void *from, size_t from_len, const void *to,
+                        size_t to_len, kv_scan_fn *fn, void *arg)
+{
+    return kv_scan(((struct failing *)kv)->below, from, from_len, to, to_len, fn, arg);
+}
+
 static int failing_write(struct kv *kv, struct kv_batch *b, bool sync)
 {
     static unsigned writes;
@@ -371,7 +377,9 @@ static int failing_write(struct kv *kv, struct kv_batch *b, bool sync)
 static void a_failed_write_ends_the_process(void **state)
 {
     struct fixture *f = *state;
-    static const struct kv_ops ops = { .get = failing_get, .write = failing_write };
+    static const struct kv_ops ops = { .get = failing_get,
+                                       .scan = failing_scan,
+                                       .write = failing_write };
     struct failing failing = { { &ops }, f->kv };
     int status;
     pid_t child;

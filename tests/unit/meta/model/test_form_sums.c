@@ -8,6 +8,13 @@
 
 #include <cmocka.h>
 
+static void add(struct form_sums *s, const struct place_value *v)
+{
+    const struct chunk_set one = chunk_set_of(v);
+
+    form_sums_add(s, &one);
+}
+
 static void each_redundancy_has_its_sums(void **state)
 {
     const struct place_value rs = { .red = { VS_RED_RS, 3, 2 }, .chunk_bytes = 3000 };
@@ -16,9 +23,9 @@ static void each_redundancy_has_its_sums(void **state)
     struct vs_json *j;
 
     (void)state;
-    form_sums_add(&s, &rs);
-    form_sums_add(&s, &copies);
-    form_sums_add(&s, &rs);
+    add(&s, &rs);
+    add(&s, &copies);
+    add(&s, &rs);
     assert_true(s.all.chunks == 3 && s.all.bytes == 6100 && s.all.stored_bytes == 10300);
     j = form_sums_json(&s);
     {
