@@ -20,6 +20,11 @@ struct vs_json *repair_report_json(const struct repair_report *r)
     vs_json_set_u64(j, "chunks_moved", r->moved);
     vs_json_set_u64(j, "moved_bytes", r->moved_bytes);
     vs_json_set_u64(j, "chunks_elsewhere", r->elsewhere);
+    vs_json_set_u64(j, "chunks_to_gather", r->gather_due);
+    vs_json_set_u64(j, "chunks_gathered", r->gathered);
+    vs_json_set_u64(j, "gathered_bytes", r->gathered_bytes);
+    if (r->is_auditing)
+        vs_json_set_bool(j, "auditing", true);
     if (r->left_s > 0)
         vs_json_set_u64(j, "seconds_left", r->left_s);
     if (r->tolerates.is_known)
@@ -50,6 +55,10 @@ struct repair_report repair_report_read(const struct vs_json *j)
     (void)vs_json_get_u64(j, "chunks_moved", &r.moved);
     (void)vs_json_get_u64(j, "moved_bytes", &r.moved_bytes);
     (void)vs_json_get_u64(j, "chunks_elsewhere", &r.elsewhere);
+    (void)vs_json_get_u64(j, "chunks_to_gather", &r.gather_due);
+    (void)vs_json_get_u64(j, "chunks_gathered", &r.gathered);
+    (void)vs_json_get_u64(j, "gathered_bytes", &r.gathered_bytes);
+    (void)vs_json_get_bool(j, "auditing", &r.is_auditing);
     (void)vs_json_get_u64(j, "seconds_left", &r.left_s);
     r.tolerates = tolerance_read(vs_json_get(j, "tolerates"));
     (void)vs_json_get_bool(j, "counting", &r.is_counting);

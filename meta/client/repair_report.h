@@ -28,6 +28,11 @@ struct repair_report {
     uint64_t move_due;
     uint64_t moved;       /* number of such chunks since the start */
     uint64_t moved_bytes; /* bytes written for that */
+    /* number of chunks that will move to the disk set of their file (meta/model/file_set.h) */
+    uint64_t gather_due;
+    uint64_t gathered;       /* number of such chunks since the start */
+    uint64_t gathered_bytes; /* bytes written for that */
+    bool is_auditing;        /* whether the slow daily check of all chunks is running */
     /* estimated seconds until all damaged chunks are repaired; 0 when unknown */
     uint64_t left_s;
     struct tolerance tolerates; /* of the chunks; only a metadata replica counts it */
@@ -37,6 +42,7 @@ struct repair_report {
 /* {"state":"idle"|"looking"|"healing","chunks_due":..,"chunks_waiting":..,"chunks_healed":..,
  * "written_bytes":..,"read_bytes":..,"chunks_to_recode":..,"chunks_recoded":..,"recoded_bytes":..,
  * "chunks_to_move":..,"chunks_moved":..,"moved_bytes":..,"chunks_elsewhere":..,
+ * "chunks_to_gather":..,"chunks_gathered":..,"gathered_bytes":..,"auditing":true,
  * "seconds_left":..,"tolerates":{..},"counting":true} */
 struct vs_json *repair_report_json(const struct repair_report *r);
 /* Read a report. Missing members are 0; if `j` is NULL, `is_known` is false. */

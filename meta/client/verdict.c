@@ -275,6 +275,13 @@ static void add_remark(const struct verdict_facts *f, struct verdict *v)
                   "of its own");
     } else if (verdict_has_two_machines(f)) {
         verdict_remark_two_machines(f, v);
+    } else if (r->recode_due > 0 || r->gather_due > 0) {
+        const uint64_t due = r->recode_due > 0 ? r->recode_due : r->gather_due;
+
+        advise(v, "%s, within the daily budget (day_bytes): %llu chunk%s left; no action is needed",
+               r->recode_due > 0 ? "files are being converted to another scheme"
+                                 : "each file is being moved to one set of disks",
+               (unsigned long long)due, plural(due));
     } else {
         advise(v, "all is well");
     }

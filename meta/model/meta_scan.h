@@ -23,12 +23,13 @@ enum meta_scan {
     META_SCAN_SESSION_MOUNTS, /* pairs of an open upload session and the mount that opened it */
     /* pairs of an open upload session and the number of its keep-alives */
     META_SCAN_SESSION_KEEPALIVES,
-    META_SCAN_MOUNTS,  /* pairs of a live mount and the number of its keep-alives */
-    META_SCAN_WRITERS, /* pairs of a file in the inbox and the mount that is to publish it */
-    META_SCAN_WATCHED, /* inodes (u64) that were watched */
-    META_SCAN_FORMS,   /* inodes (u64) for which a redundancy is set (REDUNDANCY_XATTR) */
+    META_SCAN_MOUNTS,   /* pairs of a live mount and the number of its keep-alives */
+    META_SCAN_WRITERS,  /* pairs of a file in the inbox and the mount that is to publish it */
+    META_SCAN_WATCHED,  /* inodes (u64) that were watched */
+    META_SCAN_FORMS,    /* inodes (u64) for which a redundancy is set (REDUNDANCY_XATTR) */
+    META_SCAN_CONTENTS, /* inodes (u64) that have content, also those without a name */
 };
-#define META_SCANS (META_SCAN_FORMS + 1)
+#define META_SCANS (META_SCAN_CONTENTS + 1)
 
 /* Make an item of an id list from two numbers. Items are ordered by the first one. */
 static inline struct vs_id meta_pair(uint64_t a, uint64_t b)

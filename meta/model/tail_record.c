@@ -43,15 +43,19 @@ int tail_entry_next(struct vs_rd *rd, struct tail_entry *ret)
     return 1;
 }
 
-/* Say whether the entry only concerns the copy of the metadata on the stores. */
-static bool is_of_copy(const struct tail_entry *t)
+/* Say whether the entry only concerns the copy of the metadata on the stores, or the progress of
+ * the repair. */
+static bool is_internal(const struct tail_entry *t)
 {
     struct ns_entry e;
     void *ids = NULL;
-    bool of_copy = ns_entry_decode(t->bytes, t->len, &e, &ids) == 0 && e.ino == NS_INO_COPY;
+    bool internal =
+        ns_entry_decode(t->bytes, t->len, &e, &ids) == 0 &&
+        (e.ino == NS_INO_COPY || (e.ino == NS_INO_ROOT && e.name_len == strlen(NS_REPAIR_XATTR) &&
+                                  memcmp(e.name, NS_REPAIR_XATTR, e.name_len) == 0));
 
     free(ids);
-    return of_copy;
+    return internal;
 }
 
 bool tail_is_dispensable(const struct tail_entry *t)
@@ -72,7 +76,7 @@ bool tail_is_dispensable(const struct tail_entry *t)
         return true;
     case NS_E_SWAP:
     case NS_E_SETXATTR:
-        return is_of_copy(t);
+        return is_internal(t);
     default:
         return false;
     }

@@ -235,6 +235,8 @@ static int scan_list(struct kv *kv, struct meta_req *r)
         return scan_numbers(kv, r, NS_T_MEDIA_DUE, r->scan_after, scan_u64_item);
     case META_SCAN_WATCHED:
         return scan_numbers(kv, r, NS_T_VIEWS, r->scan_after, scan_u64_item);
+    case META_SCAN_CONTENTS:
+        return scan_numbers(kv, r, NS_T_CONTENT, r->scan_after, scan_u64_item);
     case META_SCAN_FORMS:
         return scan_numbers(kv, r, NS_T_XATTR, r->scan_after, scan_form_item);
     case META_SCAN_SESSION_MOUNTS:

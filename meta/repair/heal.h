@@ -2,19 +2,23 @@
  * equally full, without being asked.
  *
  * Happy path: every HEAL_LOOK_NS the health of the stores is compared with that of the last time.
- * When a store is lost, comes back, is replaced, is to be emptied, or joins, all chunks are checked
- * (meta/inventory/chunk_walk.h), and those that are not as they should be are healed, the most
+ * When a store is lost, is replaced, is to be emptied, or joins, all chunks are checked
+ * (meta/repair/heal_pass.h), and those that are not as they should be are healed, the most
  * endangered first (meta/repair/heal_chunk.h). A chunk of which a reader got wrong bytes is healed
  * at once, and so is a new one that got too few fragments (meta/repair/heal_weak.h). When nothing
- * is left to repair, fragments move from fuller stores to emptier ones (meta/rebalance/balance.h),
- * such as a new one. Nothing is read or written while nothing changes.
+ * is left to repair, files get their scheme, and move to emptier disks or to one disk set
+ * (meta/repair/heal_files.h). The metadata keep the progress (meta/repair/heal_state.h).
+ *
+ * A start, or a store that was down for a moment, causes no such check unless fragments are
+ * missing or the library is small. Once a day an audit checks everything slowly; the work that is
+ * not urgent is done then, so disks sleep for the rest of the day.
  *
  * Failure: a chunk that cannot be healed now (a store is down or full, too few failure domains)
- * waits for the next change of the stores; after other errors all chunks are checked again later.
+ * waits for the next change of the stores; after other errors it is tried again later.
  *
- * Users go first: while they read or write, healing pauses after each chunk for several times as
- * long as the chunk took, unless that chunk would not survive another loss
- * (meta/repair/heal_pace.h).
+ * Users go first: while they read or write, healing pauses for several times as long as it has
+ * worked, unless the chunks would not survive another loss, or the repair would take longer than
+ * two days (meta/repair/heal_pace.h).
  *
  * One job at a time on `exec`, whose jobs block. Threads: any may call. */
 #ifndef VS_META_REPAIR_HEAL_H
@@ -26,7 +30,8 @@
 #include "meta/client/repair_report.h"
 #include "meta/repair/heal_stores.h"
 
-#define HEAL_LOOK_NS (2 * VS_NS_PER_S)
+#define HEAL_LOOK_NS         (2 * VS_NS_PER_S)
+#define HEAL_SMALL_REGISTERS 4096 /* Checking so many is cheap enough for any change. */
 
 struct heal;
 
@@ -43,7 +48,9 @@ struct heal_config {
     /* how many bytes two stores must differ by before fragments move to emptier ones; 0 means
      * BALANCE_BYTES_MIN */
     uint64_t balance_bytes;
-    bool counts_tolerance; /* for the report; a mount counts it itself */
+    uint32_t queue_max;       /* 0 means HEAL_QUEUE_MAX, or less if memory is short */
+    uint32_t small_registers; /* 0 means HEAL_SMALL_REGISTERS */
+    bool counts_tolerance;    /* for the report; a mount counts it itself */
     /* Called when these entries of the store set need an audit, because nothing
      * refers to some fragment there any more. May be NULL. */
     void (*leftover)(void *arg, const struct node_set *entries);
@@ -54,7 +61,7 @@ struct heal_config {
 
 int heal_start(struct heal **ret, const struct heal_config *config);
 void heal_get_report(struct heal *h, struct repair_report *ret);
-/* Stop. Waits for the chunk that is being healed. NULL is allowed. */
+/* Stop. Waits for the chunks that are being healed. NULL is allowed. */
 void heal_stop(struct heal *h);
 
 #endif

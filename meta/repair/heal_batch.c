@@ -1,50 +1,93 @@
 /* heal_batch: see the header. */
 #include "meta/repair/heal_batch.h"
-#include "common/base/assert.h"
 #include "common/base/err.h"
+#include "common/os/waiter.h"
 #include "meta/repair/heal_segment.h"
 
 #define TRIES_MAX 4 /* of a chunk whose register changes meanwhile */
 
-static void heal(struct heal_work *w)
-{
-    const struct vs_form *want = w->due.want.red.kind != VS_RED_NONE ? &w->due.want : NULL;
-    const struct balance_move *move = w->due.kind == HEAL_BALANCE ? &w->due.move : NULL;
+struct worker {
+    struct heal_batch *batch;
+    unsigned run;
+    struct vs_job job;
+    struct waiter waiter;
+};
 
-    w->status = -ESTALE;
-    if (vs_id_type(&w->due.id) == VS_ID_SEGMENT) {
-        w->result = (struct heal_result){ .verdict = HEAL_WHOLE };
-        w->status = heal_segment(w->env, &w->due.id);
-        if (w->status == -ENOSPC || w->status > 0) /* a change of the stores is waited for */
-            w->status = 0;
+void heal_batch_one(const struct heal_env *env, const struct heal_due *due, bool is_suspect,
+                    struct heal_work *ret)
+{
+    const struct vs_form *want = due->want.red.kind != VS_RED_NONE ? &due->want : NULL;
+    const struct file_set *set = due->set.red.kind != VS_RED_NONE ? &due->set : NULL;
+
+    *ret = (struct heal_work){ .is_begun = true, .status = -ESTALE, .result.verdict = HEAL_WHOLE };
+    if (vs_id_type(&due->id) == VS_ID_SEGMENT) {
+        ret->status = heal_segment(env, &due->id);
+        if (ret->status == -ENOSPC || ret->status > 0) /* a change of the stores is waited for */
+            ret->status = 0;
         return;
     }
     /* An audit that removes leftovers of a crash raises the generation of the register, so that
      * nothing names them: then the chunk is looked at again. */
-    for (unsigned tries = 0; w->status == -ESTALE && tries < TRIES_MAX; tries++)
-        w->status = heal_chunk(w->env, &w->due.id, w->is_suspect, want, move, &w->result);
+    for (unsigned tries = 0; ret->status == -ESTALE && tries < TRIES_MAX; tries++)
+        ret->status = heal_chunk(env, &due->id, is_suspect, want, set, &ret->result);
 }
 
-static void heal_job(struct vs_job *job)
+static void run_work(struct heal_batch *b, unsigned r)
 {
-    struct heal_work *w = vs_container_of(job, struct heal_work, job);
+    const struct heal_run *run = &b->runs.run[r];
 
-    heal(w);
+    do {
+        const unsigned i = atomic_fetch_add(&b->next[r], 1);
+        struct heal_work *w;
+
+        if (i >= run->count)
+            return;
+        w = &b->work[r][i];
+        heal_batch_one(b->env, &b->queue->due[run->at[i]], false, w);
+        if (w->status < 0 && w->status != -ESTALE)
+            atomic_fetch_add(&b->next[r], run->count);
+    } while (!b->is_stopping && vs_now_ns(b->clock) < b->until_ns);
+}
+
+static void worker_job(struct vs_job *job)
+{
+    struct worker *w = vs_container_of(job, struct worker, job);
+
+    run_work(w->batch, w->run);
     waiter_wake(&w->waiter);
 }
 
-void heal_batch_run(struct vs_exec *exec, const struct heal_env *env, struct heal_work *work,
-                    unsigned count)
+void heal_batch_run(struct heal_batch *b, const struct heal_queue *queue)
 {
-    VS_ASSERT(count <= HEAL_AT_ONCE);
-    for (unsigned i = 0; i < count; i++) {
-        work[i].env = env;
-        work[i].waiter = (struct waiter)WAITER_INIT;
-        if (count > 1)
-            vs_exec_run(exec, &work[i].job, heal_job);
-        else
-            heal(&work[i]);
+    struct worker workers[HEAL_THREADS_MAX];
+    const bool is_single = b->runs.count == 1 && b->runs.run[0].count == 1;
+    unsigned count = 0;
+
+    b->queue = queue;
+    b->until_ns = vs_now_ns(b->clock) + HEAL_BATCH_NS;
+    for (unsigned r = 0; r < b->runs.count; r++) {
+        b->next[r] = 0;
+        for (unsigned i = 0; i < b->runs.run[r].count; i++)
+            b->work[r][i].is_begun = false;
     }
-    for (unsigned i = 0; i < count && count > 1; i++)
-        waiter_wait(&work[i].waiter);
+    if (is_single || (b->exec == NULL && vs_exec_start(&b->exec, "heal", b->threads) < 0)) {
+        run_work(b, 0);
+        return;
+    }
+    for (unsigned r = 0; r < b->runs.count; r++) {
+        const unsigned depth = heal_batch_depth(b->threads, b->runs.count);
+
+        for (unsigned i = 0; i < depth && i < b->runs.run[r].count; i++, count++) {
+            workers[count] = (struct worker){ .batch = b, .run = r, .waiter = WAITER_INIT };
+            vs_exec_run(b->exec, &workers[count].job, worker_job);
+        }
+    }
+    for (unsigned i = 0; i < count; i++)
+        waiter_wait(&workers[i].waiter);
+}
+
+void heal_batch_close(struct heal_batch *b)
+{
+    vs_exec_stop(b->exec);
+    b->exec = NULL;
 }

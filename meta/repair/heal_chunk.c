@@ -347,19 +347,67 @@ static int heal_carry_out(struct healing *h, struct heal_result *ret)
 
 /* Choose where new fragments may go. A chunk that only moves to another place can wait for room
  * there: a full disk must not refuse again and again what was read from a bucket. */
-static const struct placement_map *map_for(const struct healing *h, const struct vs_form *want)
+static const struct placement_map *map_for(const struct heal_stores *now, const struct vs_form *has,
+                                           const struct vs_form *want)
 {
-    const struct heal_stores *now = h->env->now;
-    const struct vs_form has = heal_plan_form(&h->old, &now->map);
-
     if (want != NULL && want->red.kind == VS_RED_REPLICATE)
         return &now->copies;
-    return want != NULL && want->place != VS_PLACE_ANY && !vs_form_is_met(want, &has) ? &now->roomy
-                                                                                      : &now->map;
+    return want != NULL && want->place != VS_PLACE_ANY && !vs_form_is_met(want, has) ? &now->roomy
+                                                                                     : &now->map;
+}
+
+static void plan_make(const struct heal_stores *now, const struct vs_id *id,
+                      const struct place_value *v, const enum heal_frag state[],
+                      const struct vs_form *want, const struct file_set *set, struct heal_plan *ret)
+{
+    const struct vs_form has = heal_plan_form(v, &now->map);
+    bool is_done = want != NULL && vs_form_is_met(want, &has);
+
+    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
+        is_done = is_done && state[i] == HEAL_FRAG_THERE;
+    /* A chunk that was queued twice must not move again, to the set of the second entry. */
+    heal_plan_make_on(id, v, state, map_for(now, &has, want), want, is_done ? NULL : set, ret);
+}
+
+static enum heal_frag state_from_memory(const struct heal_store_now *n, bool is_present)
+{
+    if (n == NULL || n->state == HEAL_STORE_GONE)
+        return HEAL_FRAG_GONE;
+    if (n->state == HEAL_STORE_AWAY)
+        return HEAL_FRAG_AWAY;
+    if (!is_present)
+        return HEAL_FRAG_MISSING;
+    return n->state == HEAL_STORE_LEAVING ? HEAL_FRAG_LEAVING : HEAL_FRAG_THERE;
+}
+
+void heal_chunk_predict(const struct heal_stores *now, const struct place_value *v,
+                        uint64_t present, struct heal_due *due, struct heal_plan *ret)
+{
+    enum heal_frag state[VS_EC_N_MAX];
+
+    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
+        state[i] = state_from_memory(heal_stores_find(now, v->frag[i].node), present >> i & 1);
+    plan_make(now, &due->id, v, state, due->want.red.kind != VS_RED_NONE ? &due->want : NULL,
+              due->set.red.kind != VS_RED_NONE ? &due->set : NULL, ret);
+    if (ret->verdict != HEAL_WORK)
+        return;
+    due->spare = (uint8_t)ret->spare;
+    due->set.red = ret->red;
+    for (unsigned i = 0; i < (unsigned)ret->red.k + ret->red.m; i++) {
+        const bool stays = ret->frag[i].step == HEAL_STAY;
+        const bool is_old = i < (unsigned)v->red.k + v->red.m;
+        const bool is_readable =
+            is_old && (state[i] == HEAL_FRAG_THERE || state[i] == HEAL_FRAG_LEAVING);
+
+        due->set.node[i] = !stays ? ret->frag[i].to : is_readable ? v->frag[i].node : 0;
+        if (!stays && is_readable && due->source == 0)
+            due->source = v->frag[i].node;
+        due->bytes += stays ? 0 : (uint32_t)vs_ec_fragment_bytes(v->chunk_bytes, ret->red.k);
+    }
 }
 
 int heal_chunk(const struct heal_env *env, const struct vs_id *id, bool is_suspect,
-               const struct vs_form *want, const struct balance_move *move, struct heal_result *ret)
+               const struct vs_form *want, const struct file_set *set, struct heal_result *ret)
 {
     VS_AUTO_FREE struct healing *h = calloc(1, sizeof(*h));
     /* The read section keeps the chunk from being deleted while it is read. */
@@ -375,9 +423,7 @@ int heal_chunk(const struct heal_env *env, const struct vs_id *id, bool is_suspe
     if (r == 0)
         r = heal_chunk_look(env, id, &h->old, is_suspect, h->state, &h->note);
     if (r == 0) {
-        heal_plan_make(id, &h->old, h->state, map_for(h, want), want, &h->plan);
-        if (move != NULL)
-            heal_plan_balance(&h->old, &env->now->map, move, &h->plan);
+        plan_make(env->now, id, &h->old, h->state, want, set, &h->plan);
         ret->verdict = h->plan.verdict;
         ret->no_place = h->plan.no_place;
         ret->is_elsewhere = h->plan.is_elsewhere;

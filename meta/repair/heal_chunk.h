@@ -18,6 +18,7 @@
 
 #include "meta/client/client.h"
 #include "meta/repair/heal_plan.h"
+#include "meta/repair/heal_queue.h"
 #include "meta/repair/heal_stores.h"
 #include "sched/fetch/fetch.h"
 
@@ -39,15 +40,20 @@ struct heal_result {
 
 /* Repair a chunk. `is_suspect` says that a reader got wrong bytes, so every fragment is read and
  * verified first. `want` is the form that the chunk is to have, or NULL for the one it has.
- * `move` is the move of one fragment if there is nothing else to do, or NULL.
+ * `set` is where new fragments should go, or NULL. Without `want`, a whole chunk moves there.
  * Returns  0, and what was found and done in *ret
  * Errors   -ESTALE       the chunk was deleted or changed meanwhile: check it again
  *          -VS_EDOWN     the metadata or a store cannot be reached
  *          -VS_ECORRUPT  the bytes differ from those that were stored: nothing was written
  *          -ENOSPC, -ENOMEM */
 int heal_chunk(const struct heal_env *env, const struct vs_id *id, bool is_suspect,
-               const struct vs_form *want, const struct balance_move *move,
-               struct heal_result *ret);
+               const struct vs_form *want, const struct file_set *set, struct heal_result *ret);
+
+/* Make the plan that heal_chunk() would make for due->id, due->want and due->set, without asking a
+ * store. `present` has a bit for each fragment that its store has. If there is work, fill in the
+ * rest of `due`. */
+void heal_chunk_predict(const struct heal_stores *now, const struct place_value *v,
+                        uint64_t present, struct heal_due *due, struct heal_plan *ret);
 
 /* Find the state of each fragment of a LIVE placement. state[] has room for all of them. The only
  * error is -ENOMEM. */

@@ -24,6 +24,18 @@ int64_t heal_pace_pause(struct heal_pace *p, uint64_t bytes, int64_t took_ns, un
                                                             : HEAL_PACE_PAUSE_MAX;
 }
 
+int64_t heal_pace_limit(int64_t pause_ns, unsigned count, int64_t took_ns, uint64_t total)
+{
+    int64_t most_ns =
+        HEAL_DEADLINE_NS / (int64_t)(total > count ? total : count + 1) * count - took_ns;
+
+    if (most_ns > count * HEAL_CHUNK_PAUSE_MAX)
+        most_ns = count * HEAL_CHUNK_PAUSE_MAX;
+    if (most_ns > HEAL_PACE_PAUSE_MAX)
+        most_ns = HEAL_PACE_PAUSE_MAX;
+    return most_ns < 0 ? 0 : pause_ns < most_ns ? pause_ns : most_ns;
+}
+
 uint64_t heal_estimate_seconds(struct heal_estimate *e, uint64_t due, uint64_t done, int64_t now_ns)
 {
     if (due == 0)

@@ -5,19 +5,26 @@
  * twice that, users are reading or writing: the pause is a multiple of the chunk's time. A single
  * slow chunk says nothing, since a disk takes longer now and then. (Background transfers that watch
  * delay do the same: LEDBAT, RFC 6817.) A chunk that would not survive another loss is never made
- * to wait.
+ * to wait. Pauses never make a repair take longer than HEAL_DEADLINE_NS, whatever its size.
  *
  * Pure. */
 #ifndef VS_META_REPAIR_HEAL_PACE_H
 #define VS_META_REPAIR_HEAL_PACE_H
 
 #include "common/base/clock.h"
+#include <stdbool.h>
 #include <stdint.h>
 
 #define HEAL_PACE_FACTOR    4       /* pause, in times of the duration, while users are busy */
 #define HEAL_PACE_BYTES_MIN 1000000 /* smaller chunks say nothing about the speed of the disks */
 #define HEAL_PACE_LAST      3
 #define HEAL_PACE_PAUSE_MAX (10 * VS_NS_PER_S)
+
+/* Two days, less a margin for noticing the loss, for the survey and for restarts. */
+#define HEAL_DEADLINE_NS     (40 * 3600 * VS_NS_PER_S)
+/* Longest pause after each repaired chunk: so the 2,100 chunks that a node in six has lost of 10
+ * GiB are whole again within ten minutes. */
+#define HEAL_CHUNK_PAUSE_MAX (150 * VS_NS_PER_MS)
 
 struct heal_pace {
     double best_ns; /* per byte; 0: not known yet */
@@ -28,6 +35,15 @@ struct heal_pace {
 /* A chunk for which `bytes` bytes were read and written took took_ns; `spare`: fragments that could
  * still be lost before the chunk is. Returns the pause in ns. */
 int64_t heal_pace_pause(struct heal_pace *p, uint64_t bytes, int64_t took_ns, unsigned spare);
+
+/* Shorten the pause after `count` repaired chunks, which took took_ns, so that a repair of `total`
+ * chunks meets the deadline. */
+int64_t heal_pace_limit(int64_t pause_ns, unsigned count, int64_t took_ns, uint64_t total);
+/* Say whether a repair of `total` chunks meets the deadline with one chunk at a time. */
+static inline bool heal_pace_has_time(uint64_t total)
+{
+    return total <= (uint64_t)(HEAL_DEADLINE_NS / VS_NS_PER_S);
+}
 
 /* Zeroed before the first use. */
 struct heal_estimate {

@@ -2,6 +2,7 @@
 #include "meta/repair/heal_stores.h"
 #include "common/base/assert.h"
 #include "common/base/clock.h"
+#include "common/base/mix.h"
 #include "meta/inventory/store_domains.h"
 #include <math.h>
 
@@ -59,12 +60,47 @@ static void map_add(struct heal_stores *s, const struct heal_store_now *n, doubl
                                has_room) == 0);
 }
 
+/* Return how long entry i may be down before it counts as GONE. */
+static int64_t gone_after_ns(struct heal_stores *s, unsigned i, bool is_down,
+                             int64_t repair_after_ns)
+{
+    const unsigned bit = (s->at[i].node - 1) % NODES_MAX;
+
+    if (!is_down)
+        node_set_remove(&s->was_gone, bit);
+    if (node_set_has(&s->expected_back, i))
+        return INT64_MAX;
+    return node_set_has(&s->was_gone, bit) && repair_after_ns > HEAL_SETTLE_NS ? HEAL_SETTLE_NS
+                                                                               : repair_after_ns;
+}
+
+/* Compare entry i with what it was. Returns whether anything has changed. */
+static bool entry_compare(struct heal_stores *s, unsigned i, const struct heal_store_now *was)
+{
+    struct heal_store_now *n = &s->at[i];
+    const bool responds = n->state != HEAL_STORE_AWAY && n->state != HEAL_STORE_GONE;
+    const bool is_other = i >= s->count || n->state != was->state || n->store != was->store;
+    const uint64_t role = (uint64_t)n->node << 8 | (uint64_t)n->state << 1 | n->takes_data;
+
+    if (responds && is_other)
+        node_set_add(&s->returned, i);
+    if (responds && (is_other || n->corrupt_records != was->corrupt_records))
+        node_set_add(&s->damaged, i);
+    s->has_away = s->has_away || n->state == HEAL_STORE_AWAY;
+    n->mark = n->state == HEAL_STORE_AWAY
+                  ? was->mark
+                  : vs_mix64(vs_mix64(vs_mix64(role) + n->domain) + (responds ? n->machine : 0));
+    return is_other || n->takes_data != was->takes_data || n->machine != was->machine ||
+           n->domain != was->domain;
+}
+
 bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repair_after_ns,
                       int64_t now_ns)
 {
     unsigned count = set->count;
     bool is_new = count != s->count;
 
+    s->has_away = false;
     placement_clear(&s->map);
     s->map.weight_min = (double)ROOM_BYTES;
     placement_clear(&s->copies);
@@ -87,20 +123,25 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
         else if (n->down_since_ns == 0)
             n->down_since_ns = now_ns;
         n->state = state_of(e, &h, now_ns - n->down_since_ns,
-                            node_set_has(&s->expected_back, i) ? INT64_MAX : repair_after_ns);
+                            gone_after_ns(s, i, h.state == STORE_DOWN, repair_after_ns));
         n->takes_data =
             n->state == HEAL_STORE_UP && h.state == STORE_UP && atomic_load(&e->takes) == 0;
-        if (n->state != HEAL_STORE_AWAY && n->state != HEAL_STORE_GONE &&
-            (i >= s->count || n->state != was.state || n->store != was.store ||
-             n->corrupt_records != was.corrupt_records))
-            node_set_add(&s->damaged, i);
-        is_new = has_left_over(n, &was, h.fragments, now_ns) || is_new || n->state != was.state ||
-                 n->store != was.store || n->takes_data != was.takes_data ||
-                 n->machine != was.machine || n->domain != was.domain;
+        if (has_left_over(n, &was, h.fragments, now_ns))
+            is_new = s->has_left_over = true;
+        is_new = entry_compare(s, i, &was) || is_new;
         map_add(s, n, speed_of(set, i), &h);
     }
     s->count = count;
     return is_new;
+}
+
+uint64_t heal_stores_layout(const struct heal_stores *s)
+{
+    uint64_t sum = 0;
+
+    for (unsigned i = 0; i < s->count; i++)
+        sum += s->at[i].mark;
+    return (sum >> 16) | 1;
 }
 
 bool heal_stores_unsettled(const struct heal_stores *s, int64_t now_ns)
@@ -113,8 +154,7 @@ bool heal_stores_unsettled(const struct heal_stores *s, int64_t now_ns)
 
 const struct heal_store_now *heal_stores_find(const struct heal_stores *s, uint32_t node)
 {
-    for (unsigned i = 0; i < s->count; i++)
-        if (s->at[i].node == node)
-            return &s->at[i];
-    return NULL;
+    const struct placement_place *p = placement_find(&s->map, node);
+
+    return p != NULL ? &s->at[p - s->map.places] : NULL;
 }

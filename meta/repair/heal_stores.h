@@ -28,15 +28,23 @@ struct heal_stores {
         struct chunk_store *store; /* not owned; NULL if it could not be opened */
         bool takes_data;
         uint64_t domain;
-        uint64_t machine;         /* 0 if it is not known */
-        int64_t down_since_ns;    /* time since which the store is down, while it is AWAY or GONE */
-        uint64_t left;            /* number of fragments, while it is LEAVING */
-        int64_t left_since_ns;    /* time since which it has been the same; 0: it was reported */
+        uint64_t machine;      /* 0 if it is not known */
+        int64_t down_since_ns; /* time since which the store is down, while it is AWAY or GONE */
+        uint64_t left;         /* number of fragments, while it is LEAVING */
+        int64_t left_since_ns; /* time since which it has been the same; 0: it was reported */
+        uint64_t mark; /* digest of what decides the place of fragments; kept while it is AWAY */
         uint64_t corrupt_records; /* number of damaged records that the store reports */
     } at[STORE_SET_MAX];
     struct node_set damaged; /* entries that may have new damaged fragments; the owner clears it */
+    /* entries that are new, back, or have another store; the owner clears it */
+    struct node_set returned;
+    bool has_away;      /* Some store is AWAY. */
+    bool has_left_over; /* A store that is being emptied needs another pass; the owner clears it. */
     /* entries that stay AWAY however long they are down; set by the owner */
     struct node_set expected_back;
+    /* nodes (number - 1) that were GONE before a restart, and are so again without the wait; set by
+     * the owner */
+    struct node_set was_gone;
     struct placement_map map; /* the nodes, with their free space as weight */
     /* The same for whole copies, which are for many readers at once: a node that serves reads twice
      * as well has four times the weight. */
@@ -49,6 +57,10 @@ struct heal_stores {
  * changed that may give a repair new work, or a new place for fragments. */
 bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repair_after_ns,
                       int64_t now_ns);
+
+/* Return a digest of the nodes, their states, domains and machines. It is not 0, fits into a JSON
+ * number, and stays the same when a store is AWAY for a while. */
+uint64_t heal_stores_layout(const struct heal_stores *s);
 
 /* Say whether a store went down less than HEAL_SETTLE_NS ago. It may be back at once, so a check of
  * all chunks can wait. */

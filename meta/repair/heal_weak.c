@@ -25,7 +25,8 @@ static void place_stored(void *arg, const struct vs_id *id, const void *value, s
     if (!is_live)
         return;
     VS_LOCK_SCOPE(&w->lock);
-    if (fragments_of(&c.value.red) >= w->fragments && !heal_plan_is_crowded(&c.value, &w->map))
+    if ((c.value.red.m >= w->parity || redundancy_is_single_parity(&c.value.red)) &&
+        !heal_plan_is_crowded(&c.value, &w->map))
         return;
     if (vs_buf_append(&w->found, &c, sizeof(c), HEAL_WEAK_MAX * sizeof(c)) < 0)
         w->has_overflowed = true;
@@ -65,33 +66,40 @@ void heal_weak_clear(struct heal_weak *w)
     vs_buf_close(&found);
 }
 
-bool heal_weak_take(struct heal_weak *w, const struct heal_stores *stores,
-                    const struct redundancy_domains *domains, struct heal_forms *forms,
-                    struct heal_queue *queue)
+bool heal_weak_is_waiting(struct heal_weak *w)
 {
-    const struct vs_redundancy usual = redundancy_usual(domains);
-    const struct vs_redundancy of_new = heal_forms_of_uploads(forms, domains);
+    VS_LOCK_SCOPE(&w->lock);
+
+    return w->found.len > 0;
+}
+
+bool heal_weak_take(struct heal_weak *w, struct heal_context *ctx)
+{
+    const struct heal_stores *stores = ctx->env->now;
+    const struct vs_redundancy usual = redundancy_usual(&ctx->domains);
     const struct weak_chunk *chunks;
     struct vs_buf found;
     bool has_overflowed;
 
-    w->fragments = fragments_of(&of_new);
+    w->parity = usual.m;
     pthread_mutex_lock(&w->lock);
     w->map = stores->map;
     pthread_mutex_unlock(&w->lock);
-    if (stores->roomy.domains_usable < fragments_of(&usual))
+    if (stores->roomy.domains_usable < fragments_of(&usual) ||
+        ctx->queue[HEAL_REPAIR].count >= 2 * ctx->queue_max)
         return false;
     has_overflowed = found_move(w, &found);
     chunks = (const void *)found.data;
-    for (size_t i = 0; !has_overflowed && i < found.len / sizeof(*chunks); i++) {
+    for (size_t i = 0; i < found.len / sizeof(*chunks); i++) {
         const struct weak_chunk *c = &chunks[i];
         const struct vs_form has = heal_plan_form(&c->value, &stores->map);
         struct heal_due due = { .id = c->id, .kind = HEAL_REPAIR, .spare = has.red.m };
 
-        due.want = heal_forms_want_new(forms, &c->id, c->value.session, &has, domains);
-        if (heal_is_weak(&has.red, &usual, &due.want) ||
-            heal_plan_can_part(&c->value, &stores->map))
-            heal_queue_add(queue, &due);
+        due.want = heal_forms_want(ctx->forms, NULL, &has, &ctx->domains);
+        if ((heal_is_weak(&has.red, &usual, &due.want) ||
+             heal_plan_can_part(&c->value, &stores->map)) &&
+            heal_queue_add(&ctx->queue[HEAL_REPAIR], &due) < 0)
+            has_overflowed = true;
     }
     vs_buf_close(&found);
     return has_overflowed;

@@ -4,9 +4,9 @@
  * chunks.
  *
  * Happy path: this process's acceptor reports each placement that it stores (meta_watch_places()),
- * so nothing depends on the writer's survival. Short placements are kept. Those that survive fewer
- * losses than usual are queued for repair at once; the others get their full scheme when their
- * upload has finished (meta/tiering/heal_forms.h).
+ * so nothing depends on the writer's survival. Placements that survive fewer losses than usual
+ * are queued for repair at once. Other short ones get their full scheme when their file is
+ * committed (meta/repair/heal_files.h).
  *
  * Failure: while too few nodes can take fragments, the chunks wait here. If there are more than
  * HEAL_WEAK_MAX, all chunks must be checked. A placement that a majority decided without this
@@ -17,17 +17,15 @@
 #define VS_META_REPAIR_HEAL_WEAK_H
 
 #include "meta/repair/heal_count.h"
-#include "meta/repair/heal_queue.h"
-#include "meta/repair/heal_stores.h"
-#include "meta/tiering/heal_forms.h"
+#include "meta/repair/heal_pass.h"
 #include <pthread.h>
 
 #define HEAL_WEAK_MAX 4096
 
 struct heal_weak {
     struct meta_client *meta;
-    struct heal_count *count;   /* is told of each placement; may be NULL */
-    _Atomic unsigned fragments; /* number that a new chunk should have; 0 while it is unknown */
+    struct heal_count *count; /* is told of each placement; may be NULL */
+    _Atomic unsigned parity;  /* losses that a new chunk should survive; 0 while that is unknown */
     pthread_mutex_t lock;
     /* `lock` guards the fields from here on. */
     struct placement_map map; /* a copy of that of the stores */
@@ -42,10 +40,10 @@ void heal_weak_stop(struct heal_weak *w);
 /* Forget what was found, because a check of all chunks begins. */
 void heal_weak_clear(struct heal_weak *w);
 
-/* Pass the chunks that were found to `queue` and `forms`. Returns true if all chunks have to be
- * checked, because some were dropped. */
-bool heal_weak_take(struct heal_weak *w, const struct heal_stores *stores,
-                    const struct redundancy_domains *domains, struct heal_forms *forms,
-                    struct heal_queue *queue);
+/* Queue the chunks that were found. Returns true if all chunks have to be checked, because some
+ * were dropped. */
+bool heal_weak_take(struct heal_weak *w, struct heal_context *ctx);
+/* Say whether chunks wait for more nodes. */
+bool heal_weak_is_waiting(struct heal_weak *w);
 
 #endif

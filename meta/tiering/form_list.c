@@ -2,178 +2,192 @@
 #include "meta/tiering/form_list.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/base/log.h"
 #include "meta/client/trash_read.h"
-#include "meta/model/manifest.h"
 #include "meta/model/record.h"
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#define SETTINGS_MAX 65536      /* files and folders with a setting; more make the list partial */
-#define FOLDERS_MAX  (1u << 20) /* that wait to be read */
-#define NAMES_PAGE   64
-
-/* What is set for an inode. */
-struct setting {
-    uint64_t ino;
-    struct vs_form form;
-};
+#define NAMES_PAGE 64
 
 struct reading {
     struct meta_client *meta;
-    struct vs_buf settings; /* of struct setting, ascending */
-    struct vs_buf folders;  /* of struct setting: folders to be read, and what is set for them */
-    struct vs_buf items;    /* of struct form_item */
+    const struct vs_buf *settings;
+    struct vs_buf folders; /* of struct form_item: folders to be read */
+    struct vs_buf items;   /* of struct form_item */
     bool is_partial;
+    bool finds_links, has_links; /* whether to look for files with several names; the result */
 };
 
-/* Go on without a file that was removed or cannot be read; not without the metadata. */
-static int pass_over(struct reading *r, int err)
+/* ---- sorted items ---- */
+
+static struct form_item *items_of(const struct vs_buf *b)
 {
-    if (err >= 0 || err == -VS_EDOWN || err == -ENOMEM)
-        return err < 0 ? err : 0;
-    r->is_partial = r->is_partial || err != -ENOENT;
-    return 0;
+    return (struct form_item *)(void *)b->data;
 }
 
-/* ---- one file ---- */
-
-static int add_chunk(struct reading *r, const struct vs_id *id, const struct redundancy_wish *wish)
+static size_t count_of(const struct vs_buf *b)
 {
-    struct form_item item = { .id = *id, .wish = *wish };
-
-    return vs_buf_append(&r->items, &item, sizeof(item), FORM_LIST_CHUNKS_MAX * sizeof(item));
+    return b->len / sizeof(struct form_item);
 }
 
-static int add_segment(struct reading *r, const struct vs_id *id,
-                       const struct redundancy_wish *wish)
+static int by_inode(const void *a, const void *b)
 {
-    VS_AUTO_FREE struct mf_chunk *chunks = calloc(MF_SEGMENT_CHUNKS, sizeof(*chunks));
-    struct meta_reg reg = { .id = *id };
-    int n = chunks != NULL ? meta_regs_read(r->meta, id, 1, &reg) : -ENOMEM;
-
-    if (n == 0)
-        n = reg.status;
-    if (n == 0)
-        n = mf_segment_decode(reg.current.data, reg.current.len, chunks);
-    meta_regs_close(&reg, 1);
-    for (int i = 0; i < n; i++) {
-        int err = vs_id_is_zero(&chunks[i].id) ? 0 : add_chunk(r, &chunks[i].id, wish);
-
-        if (err < 0)
-            return err;
-    }
-    return n < 0 ? n : 0;
-}
-
-static int add_file(struct reading *r, uint64_t ino, const struct redundancy_wish *wish)
-{
-    struct meta_req q = { .op = META_CONTENT, .ino = ino };
-    struct mf_head head = { 0 };
-    struct vs_id probe;
-    int err = meta_call(r->meta, &q);
-
-    if (err == 0 && S_ISREG(q.attr.mode) && q.attr.content == NS_CONTENT_CHUNKS)
-        err = mf_head_decode(q.bytes.data, q.bytes.len, &head);
-    for (uint32_t i = 0; err == 0 && i < head.segment_count; i++)
-        err = add_segment(r, &head.segments[i].id, wish);
-    if (err == 0 && head.segment_count > 0)
-        err = meta_probe_chunk(r->meta, ino, &probe);
-    if (err > 0)
-        err = add_chunk(r, &probe, wish);
-    mf_head_close(&head);
-    vs_buf_close(&q.bytes);
-    return pass_over(r, err);
-}
-
-/* ---- what owners set ---- */
-
-static int setting_cmp(const void *a, const void *b)
-{
-    const struct setting *x = a, *y = b;
+    const struct form_item *x = a, *y = b;
 
     return (x->ino > y->ino) - (x->ino < y->ino);
 }
 
-static const struct setting *setting_of(const struct reading *r, uint64_t ino)
+/* The item that counts for an inode comes first: published, and with the most parity. */
+static int by_inode_and_parity(const void *a, const void *b)
 {
-    struct setting key = { .ino = ino };
+    const struct form_item *x = a, *y = b;
+    int r = by_inode(x, y);
 
-    return r->settings.len == 0 ? NULL
-                                : bsearch(&key, r->settings.data, r->settings.len / sizeof(key),
-                                          sizeof(key), setting_cmp);
+    if (r == 0)
+        r = x->is_in_inbox - y->is_in_inbox;
+    if (r == 0)
+        r = y->set.red.m - x->set.red.m;
+    return r != 0 ? r : memcmp(&y->set, &x->set, sizeof(x->set));
 }
 
-static int read_setting(struct reading *r, uint64_t ino)
+static struct form_item *item_of(const struct vs_buf *b, uint64_t ino)
+{
+    const struct form_item key = { .ino = ino };
+
+    return b->len == 0 ? NULL : bsearch(&key, b->data, count_of(b), sizeof(key), by_inode);
+}
+
+static int item_append(struct vs_buf *b, const struct form_item *item)
+{
+    return vs_buf_append(b, item, sizeof(*item), SIZE_MAX);
+}
+
+static void items_sort(struct vs_buf *b)
+{
+    struct form_item *items = items_of(b);
+    size_t count = count_of(b), kept = 0;
+
+    if (count > 0)
+        qsort(items, count, sizeof(*items), by_inode_and_parity);
+    for (size_t i = 0; i < count; i++)
+        if (kept == 0 || items[kept - 1].ino != items[i].ino)
+            items[kept++] = items[i];
+    b->len = kept * sizeof(*items);
+}
+
+/* Insert ascending items that `b` lacks. This merges from the end, where new inodes belong. */
+static int items_merge(struct vs_buf *b, const struct form_item *added, size_t count)
+{
+    size_t old = count_of(b);
+    int r = vs_buf_append(b, added, count * sizeof(*added), SIZE_MAX);
+    struct form_item *items = items_of(b);
+
+    while (r == 0 && count > 0) {
+        struct form_item *to = &items[old + count - 1];
+
+        *to = old > 0 && items[old - 1].ino > added[count - 1].ino ? items[--old] : added[--count];
+    }
+    return r;
+}
+
+/* ---- reading settings and names ---- */
+
+/* Go on without an inode that was removed or cannot be read; not without the metadata. */
+static int pass_over(struct reading *r, int err)
+{
+    if (err >= 0 || err == -VS_EDOWN || err == -ENOMEM)
+        return err < 0 ? err : 0;
+    if (err != -ENOENT && !r->is_partial)
+        vs_warn("redundancy: a folder or setting cannot be read: %s -> files without a known "
+                "setting keep their scheme; run `vstackfs fsck`",
+                vs_err_text(err));
+    r->is_partial = r->is_partial || err != -ENOENT;
+    return 0;
+}
+
+static int setting_read(struct reading *r, uint64_t ino, struct vs_form *ret)
 {
     struct meta_req q = { .op = META_GETXATTR,
                           .ino = ino,
                           .name = REDUNDANCY_XATTR,
                           .name_len = strlen(REDUNDANCY_XATTR) };
-    struct setting s;
     int err = meta_call(r->meta, &q);
 
-    memset(&s, 0, sizeof(s));
-    s.ino = ino;
+    *ret = (struct vs_form){ .place = VS_PLACE_ANY };
     if (err == 0)
-        err = redundancy_set_parse((const char *)q.bytes.data, q.bytes.len, &s.form);
+        err = redundancy_set_parse((const char *)q.bytes.data, q.bytes.len, ret);
     vs_buf_close(&q.bytes);
-    if (err == 0 && s.form.red.kind != VS_RED_NONE) /* "auto" is the same as no setting */
-        err = vs_buf_append(&r->settings, &s, sizeof(s), SETTINGS_MAX * sizeof(s));
     return err == -ENODATA ? 0 : pass_over(r, err);
 }
 
-/* Add the files of a folder, and remember the folders in it. Those with a setting of their own are
- * left out, since that one counts for them. */
-static int read_folder(struct reading *r, const struct setting *folder)
+static int settings_read(struct reading *r, struct vs_buf *ret)
+{
+    VS_AUTO_FREE uint64_t *inos = calloc(META_LIST_MAX, sizeof(*inos));
+    int n = inos != NULL ? META_LIST_MAX : -ENOMEM, err = 0;
+
+    for (uint64_t after = 0; n > 0 && err == 0; after = n > 0 ? inos[n - 1] : 0) {
+        n = meta_scan_u64(r->meta, META_SCAN_FORMS, after, inos, META_LIST_MAX);
+        for (int i = 0; err == 0 && i < n; i++) {
+            struct form_item s = { .ino = inos[i] };
+
+            err = setting_read(r, s.ino, &s.set);
+            if (err == 0 && s.set.red.kind != VS_RED_NONE) /* "auto" is the same as no setting */
+                err = item_append(ret, &s);
+        }
+    }
+    return err < 0 ? err : n;
+}
+
+/* Add the names in a folder, and remember the folders among them. Those with a setting of their own
+ * are left out, since that one counts for them. */
+static int folder_read(struct reading *r, const struct form_item *folder)
 {
     VS_AUTO_FREE struct ns_dirent *names = calloc(NAMES_PAGE, sizeof(*names));
-    const struct redundancy_wish wish = { .set = folder->form };
-    struct meta_req q = {
-        .op = META_READDIR, .ino = folder->ino, .dirents = names, .dirents_max = NAMES_PAGE
-    };
+    struct meta_req q = { .op = META_READDIR,
+                          .ino = folder->ino,
+                          .with_attr = r->finds_links,
+                          .dirents = names,
+                          .dirents_max = NAMES_PAGE };
     int err = names != NULL ? 0 : -ENOMEM;
 
     while (err == 0) {
         err = meta_call(r->meta, &q);
         for (uint32_t i = 0; err == 0 && i < q.dirents_count; i++) {
-            struct setting s = { .ino = names[i].attr.ino, .form = folder->form };
+            const struct ns_attr *a = &names[i].attr;
+            struct form_item item = *folder;
 
             q.cookie = names[i].cookie;
-            if (setting_of(r, s.ino) != NULL)
+            item.ino = a->ino;
+            if (a->ino == NS_INO_INBOX || item_of(r->settings, a->ino) != NULL)
                 continue;
-            if (S_ISDIR(names[i].attr.mode))
-                err = vs_buf_append(&r->folders, &s, sizeof(s), FOLDERS_MAX * sizeof(s));
-            else if (S_ISREG(names[i].attr.mode))
-                err = add_file(r, s.ino, &wish);
+            r->has_links = r->has_links || (S_ISREG(a->mode) && a->nlink > 1);
+            err = item_append(S_ISDIR(a->mode) ? &r->folders : &r->items, &item);
         }
         if (q.dirents_count == 0)
             break;
     }
-    return err == -ENOTDIR ? err : pass_over(r, err);
+    return err == -ENOTDIR ? 0 : pass_over(r, err);
 }
 
-static int add_set(struct reading *r, const struct setting *s)
+/* Add an inode and all that inherits from it. */
+static int tree_read(struct reading *r, const struct form_item *top)
 {
-    const struct redundancy_wish wish = { .set = s->form };
-    struct setting folder = *s;
-    int err;
+    int err = item_append(&r->folders, top);
 
-    err = read_folder(r, &folder);
-    if (err == -ENOTDIR)
-        return add_file(r, s->ino, &wish);
     while (err == 0 && r->folders.len > 0) {
+        const struct form_item folder = items_of(&r->folders)[count_of(&r->folders) - 1];
+
         r->folders.len -= sizeof(folder);
-        memcpy(&folder, r->folders.data + r->folders.len, sizeof(folder));
-        err = read_folder(r, &folder);
-        err = err == -ENOTDIR ? 0 : err;
+        err = item_append(&r->items, &folder);
+        if (err == 0)
+            err = folder_read(r, &folder);
     }
     return err;
 }
 
 /* ---- the trash ---- */
-
-#define TRASH_DEPTH_MAX 2048
 
 /* A file, version or directory in the trash, and the directory that it was in. */
 struct trashed {
@@ -213,7 +227,7 @@ static int trashed_read(struct reading *r, struct vs_buf *ret)
                 (struct trashed){ t.ino, t.place.dir, t.version_ino != 0 ? t.version_ino : t.ino };
             item.content_ino = S_ISDIR(t.mode) ? 0 : item.content_ino;
             if ((t.flags & TRASH_F_KEPT) != 0 && (S_ISDIR(t.mode) || t.bytes > 0))
-                err = vs_buf_append(ret, &item, sizeof(item), FORM_LIST_CHUNKS_MAX * sizeof(item));
+                err = vs_buf_append(ret, &item, sizeof(item), SIZE_MAX);
         }
         vs_buf_close(&page);
     }
@@ -223,20 +237,23 @@ static int trashed_read(struct reading *r, struct vs_buf *ret)
 static int add_trashed(struct reading *r, const struct trashed *all, size_t count,
                        const struct trashed *file)
 {
-    const struct setting *s = setting_of(r, file->ino);
+    const struct form_item *s = item_of(r->settings, file->ino);
     struct trashed at = { .ino = file->dir };
 
-    for (unsigned depth = 0; s == NULL && at.ino != 0 && depth < TRASH_DEPTH_MAX; depth++) {
+    /* The records are from different times, so they may form a cycle. */
+    for (size_t removed_left = count + 1; s == NULL && at.ino != 0 && removed_left > 0;) {
         const struct trashed *removed = bsearch(&at, all, count, sizeof(at), trashed_cmp);
         struct meta_req q = { .op = META_GETATTR, .ino = at.ino };
 
-        s = setting_of(r, at.ino);
+        s = item_of(r->settings, at.ino);
+        removed_left -= removed != NULL;
         if (s == NULL && removed == NULL && meta_call(r->meta, &q) < 0)
             return pass_over(r, q.status);
         at.ino = removed != NULL ? removed->dir : q.attr.parent;
     }
-    return s != NULL ? add_file(r, file->content_ino, &(struct redundancy_wish){ .set = s->form })
-                     : 0;
+    if (s == NULL)
+        return 0;
+    return item_append(&r->items, &(struct form_item){ .ino = file->content_ino, .set = s->set });
 }
 
 /* The trash keeps the setting of the folder that it came from, so that a deletion converts
@@ -256,134 +273,140 @@ static int add_trash(struct reading *r)
     return err;
 }
 
-/* ---- what is watched ---- */
-
-static int add_watched(struct reading *r, uint64_t ino, const struct redundancy_rules *rules,
-                       int64_t now_s)
-{
-    struct meta_req q = { .op = META_VIEWS, .ino = ino };
-    struct redundancy_wish wish = { .heat = REDUNDANCY_COLD };
-    struct views v = { 0 };
-    int err = meta_call(r->meta, &q);
-
-    if (err == 0 && q.bytes.len > 0)
-        err = ns_record_decode(NS_T_VIEWS, q.bytes.data, q.bytes.len, &v);
-    vs_buf_close(&q.bytes);
-    if (err == 0)
-        wish.heat = (uint8_t)redundancy_heat(rules, &v, now_s);
-    return err < 0 || wish.heat == REDUNDANCY_COLD ? pass_over(r, err) : add_file(r, ino, &wish);
-}
-
-/* Call read_setting() or add_watched() for each item of a list. */
-static int each_inode(struct reading *r, enum meta_scan scan, const struct redundancy_rules *rules,
-                      int64_t now_s)
-{
-    VS_AUTO_FREE uint64_t *inos = calloc(META_LIST_MAX, sizeof(*inos));
-    uint64_t after = 0;
-    int n = inos != NULL ? 1 : -ENOMEM, err = 0;
-
-    while (n > 0) {
-        n = meta_scan_u64(r->meta, scan, after, inos, META_LIST_MAX);
-        for (int i = 0; err == 0 && i < n; i++)
-            err = scan == META_SCAN_FORMS ? read_setting(r, inos[i])
-                                          : add_watched(r, inos[i], rules, now_s);
-        if (err < 0)
-            return err;
-        after = n > 0 ? inos[n - 1] : after;
-    }
-    return n;
-}
-
 /* ---- the list ---- */
 
-/* By chunk; what is set comes before the heat, and more fragments before fewer. */
-static int item_cmp(const void *a, const void *b)
+int form_list_read(struct form_list *ret, struct meta_client *meta)
 {
-    const struct form_item *x = a, *y = b;
-    int r = vs_id_cmp(&x->id, &y->id);
+    struct form_list l = { .is_partial = false };
+    struct reading r = { .meta = meta, .settings = &l.settings };
+    struct form_item inbox = { .ino = NS_INO_INBOX, .is_in_inbox = true };
+    int err = settings_read(&r, &l.settings);
+    const struct form_item *above = item_of(&l.settings, NS_INO_INBOX);
 
-    if (r == 0)
-        r = y->wish.set.red.m - x->wish.set.red.m;
-    return r != 0 ? r : memcmp(&y->wish, &x->wish, sizeof(x->wish));
-}
-
-static void list_make(struct form_list *ret, struct reading *r)
-{
-    struct form_item *items = (struct form_item *)(void *)r->items.data;
-    size_t count = r->items.len / sizeof(*items), kept = 0;
-
-    if (count > 0)
-        qsort(items, count, sizeof(*items), item_cmp);
-    for (size_t i = 0; i < count; i++)
-        if (kept == 0 || vs_id_cmp(&items[kept - 1].id, &items[i].id) != 0)
-            items[kept++] = items[i];
-    *ret = (struct form_list){ .is_partial = r->is_partial, .count = kept, .items = items };
-    r->items = (struct vs_buf){ 0 };
-}
-
-int form_list_read(struct form_list *ret, struct meta_client *meta,
-                   const struct redundancy_rules *rules, int64_t now_s)
-{
-    struct reading r = { .meta = meta };
-    int err = each_inode(&r, META_SCAN_FORMS, rules, now_s);
-
-    for (size_t at = 0; err == 0 && at < r.settings.len; at += sizeof(struct setting)) {
-        struct setting s;
-
-        memcpy(&s, r.settings.data + at, sizeof(s));
-        err = add_set(&r, &s);
-    }
-    if (err == 0 && r.settings.len > 0)
+    if (above == NULL)
+        above = item_of(&l.settings, NS_INO_ROOT);
+    if (above != NULL)
+        inbox.set = above->set;
+    for (size_t i = 0; err == 0 && i < count_of(&l.settings); i++)
+        if (items_of(&l.settings)[i].ino != NS_INO_INBOX)
+            err = tree_read(&r, &items_of(&l.settings)[i]);
+    if (err == 0)
+        err = tree_read(&r, &inbox);
+    if (err == 0 && l.settings.len > 0)
         err = add_trash(&r);
-    if (err == 0)
-        err = each_inode(&r, META_SCAN_WATCHED, rules, now_s);
-    if (err == 0)
-        list_make(ret, &r);
-    vs_buf_close(&r.settings);
     vs_buf_close(&r.folders);
-    vs_buf_close(&r.items);
+    items_sort(&r.items);
+    l.items = r.items;
+    l.is_partial = r.is_partial;
+    if (err == 0)
+        *ret = l;
+    else
+        form_list_close(&l);
     return err;
 }
 
 void form_list_close(struct form_list *l)
 {
-    free(l->items);
-    *l = (struct form_list){ .count = 0 };
+    vs_buf_close(&l->settings);
+    vs_buf_close(&l->items);
 }
 
-const struct redundancy_wish *form_list_find(const struct form_list *l, const struct vs_id *id)
+struct form_item form_list_find(const struct form_list *l, uint64_t ino)
 {
-    size_t low = 0, high = l->count;
+    const struct form_item *item = item_of(&l->items, ino);
 
-    while (low < high) {
-        size_t middle = (low + high) / 2;
-        int r = vs_id_cmp(&l->items[middle].id, id);
-
-        if (r == 0)
-            return &l->items[middle].wish;
-        if (r < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return NULL;
+    return item != NULL ? *item : (struct form_item){ .ino = ino, .is_unknown = l->is_partial };
 }
 
 int form_list_compare(const struct form_list *a, const struct form_list *b, struct vs_buf *ret)
 {
-    size_t i = 0, j = 0;
+    const struct form_list *both[] = { a, b };
     int err = 0;
 
-    while (err == 0 && (i < a->count || j < b->count)) {
-        int r = i == a->count   ? 1
-                : j == b->count ? -1
-                                : vs_id_cmp(&a->items[i].id, &b->items[j].id);
-        const struct vs_id *id = r <= 0 ? &a->items[i].id : &b->items[j].id;
+    for (unsigned side = 0; side < 2; side++) {
+        for (size_t i = 0; err == 0 && i < count_of(&both[side]->items); i++) {
+            const struct form_item *item = &items_of(&both[side]->items)[i];
+            const struct form_item *other = item_of(&both[!side]->items, item->ino);
 
-        if (r != 0 || memcmp(&a->items[i].wish, &b->items[j].wish, sizeof(a->items[i].wish)) != 0)
-            err = vs_buf_append(ret, id, sizeof(*id), SIZE_MAX);
-        i += r <= 0;
-        j += r >= 0;
+            if (other == NULL ? item->set.red.kind != VS_RED_NONE
+                              : side == 0 && !vs_form_same(&item->set, &other->set))
+                err = vs_buf_append(ret, &item->ino, sizeof(item->ino), SIZE_MAX);
+        }
     }
     return err;
+}
+
+/* ---- following changes ---- */
+
+/* Put the items of a tree that was moved into the list. */
+static int tree_merge(struct form_list *l, struct vs_buf *tree, struct vs_buf *changed,
+                      struct vs_buf *published)
+{
+    size_t added = 0;
+    int err = 0;
+
+    items_sort(tree);
+    for (size_t i = 0; err == 0 && i < count_of(tree); i++) {
+        const struct form_item item = items_of(tree)[i], old = form_list_find(l, item.ino);
+        struct form_item *listed = item_of(&l->items, item.ino);
+
+        if (!vs_form_same(&old.set, &item.set))
+            err = vs_buf_append(changed, &item.ino, sizeof(item.ino), SIZE_MAX);
+        else if (old.is_in_inbox && !item.is_in_inbox)
+            err = vs_buf_append(published, &item.ino, sizeof(item.ino), SIZE_MAX);
+        if (listed == NULL)
+            items_of(tree)[added++] = item;
+        else if (err == 0)
+            *listed = item;
+    }
+    return err < 0 || added == 0 ? err : items_merge(&l->items, items_of(tree), added);
+}
+
+int form_list_named(struct form_list *l, struct meta_client *meta, uint64_t dir, uint64_t ino,
+                    struct vs_buf *changed, struct vs_buf *published)
+{
+    const struct form_item *own = item_of(&l->settings, ino), old = form_list_find(l, ino);
+    struct reading r = { .meta = meta, .settings = &l->settings, .finds_links = true };
+    struct meta_req q = { .op = META_GETATTR, .ino = ino };
+    struct form_item item = form_list_find(l, dir);
+    int err;
+
+    item.ino = ino;
+    if (own != NULL)
+        item = *own;
+    if (vs_form_same(&old.set, &item.set) && old.is_in_inbox == item.is_in_inbox)
+        return 0;
+    err = meta_call(meta, &q);
+    if (err == 0) {
+        r.has_links = !S_ISDIR(q.attr.mode) && q.attr.nlink > 1;
+        err = S_ISDIR(q.attr.mode) ? tree_read(&r, &item) : item_append(&r.items, &item);
+    }
+    err = pass_over(&r, err);
+    /* Another name of a file may be below a setting with more parity. */
+    if (err == 0 && (r.is_partial || (r.has_links && l->settings.len > 0)))
+        err = 1;
+    if (err == 0)
+        err = tree_merge(l, &r.items, changed, published);
+    vs_buf_close(&r.folders);
+    vs_buf_close(&r.items);
+    return err;
+}
+
+int form_list_attributed(const struct form_list *l, struct meta_client *meta, uint64_t ino)
+{
+    const struct form_item *own = item_of(&l->settings, ino);
+    struct reading r = { .meta = meta };
+    struct vs_form set;
+    int err = setting_read(&r, ino, &set);
+
+    if (err < 0)
+        return err;
+    return own != NULL ? !vs_form_same(&own->set, &set) : set.red.kind != VS_RED_NONE;
+}
+
+int form_list_versioned(struct form_list *l, uint64_t ino)
+{
+    if (l->settings.len == 0 || item_of(&l->items, ino) != NULL)
+        return 0;
+    return items_merge(&l->items, &(struct form_item){ .ino = ino, .is_unknown = true }, 1);
 }

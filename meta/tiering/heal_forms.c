@@ -1,231 +1,316 @@
-/* heal_forms: reads which files need another form than the usual one, when that may have changed.
- */
+/* heal_forms: follows the changes of the metadata that affect the redundancy schemes of files. */
 #include "meta/tiering/heal_forms.h"
-#include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/base/mix.h"
+#include "meta/model/entry.h"
+#include "meta/model/feed_change.h"
+#include "meta/model/record.h"
+#include "meta/model/tail_record.h"
 #include <stdlib.h>
 #include <string.h>
 
 /* The bytes of a day are stored so often, each time before they are written. */
-#define DAY_PARTS    64
-#define READ_SHARE   50 /* Reading the list takes at most 1/50 of the time. */
-/* Read the list again after this time even if the metadata has not changed, because heat fades. */
-#define READ_ANEW_NS (3600 * VS_NS_PER_S)
-
-struct uploading_chunk {
-    uint64_t session;
-    struct vs_id id;
-};
+#define DAY_PARTS  64
+#define READ_SHARE 50 /* Reading the list takes at most 1/50 of the time. */
+#define INBOX_WAIT_S                                                                               \
+    3600               /* A file that stays in the inbox for longer is treated like any other.     \
+                        */
+#define DIGEST_BITS 48 /* JSON numbers hold no more. */
 
 static int64_t real_s(const struct heal_forms *f)
 {
     return vs_real_ns(f->clock) / VS_NS_PER_S;
 }
 
-/* The list is as new as all chunks that were found before it was read: check those it lacks. */
-static void check_unlisted(struct heal_forms *f)
+/* ---- the rules and the list ---- */
+
+static uint64_t digest_add(uint64_t digest, uint64_t number, const struct vs_form *form)
 {
-    if (vs_buf_append(&f->changed, f->unlisted.data, f->unlisted.len, SIZE_MAX) == 0)
-        vs_buf_close(&f->unlisted);
+    const uint8_t bytes[] = { form->red.kind, form->red.k, form->red.m, form->place };
+
+    digest = vs_mix64(digest + number);
+    for (unsigned i = 0; i < sizeof(bytes); i++)
+        digest = vs_mix64(digest + bytes[i] + 1);
+    return digest;
 }
 
-/* Say whether the upload of a chunk has ended, so that its file, if there is one, is visible. */
-static bool is_uploaded(struct heal_forms *f, const struct vs_id *id, uint64_t session)
+static void digest_update(struct heal_forms *f)
 {
-    struct meta_req q = { .op = META_RESERVED, .ino = session, .scan_after_id = *id };
-    int r = session == 0 || session == f->closed_session ? -ESTALE : meta_call(f->meta, &q);
+    const struct form_item *settings = (const void *)f->list.settings.data;
+    const struct redundancy_rules *r = &f->rules;
+    uint64_t d = digest_add(r->day_bytes, (uint64_t)r->hot_above << 32 | r->cold_at, &r->hot);
 
-    if (r != -ESTALE && r != -ENOENT)
-        return false;
-    f->closed_session = session;
-    return true;
+    d = digest_add(d, (uint64_t)r->single_parity << 32 | r->cold_days, &r->cold);
+    for (size_t i = 0; i < f->list.settings.len / sizeof(*settings); i++)
+        d = digest_add(d, settings[i].ino, &settings[i].set);
+    f->digest = d >> (64 - DIGEST_BITS);
 }
 
-static int by_session(const void *a, const void *b)
+static int rules_read(struct heal_forms *f)
 {
-    const struct uploading_chunk *x = a, *y = b;
-
-    return (x->session > y->session) - (x->session < y->session);
-}
-
-/* Move the chunks of finished uploads to `unlisted`. This takes one request for each upload. */
-static void check_uploading(struct heal_forms *f)
-{
-    struct uploading_chunk *chunks = (void *)f->uploading.data;
-    size_t count = f->uploading.len / sizeof(*chunks), kept = 0;
-
-    if (count > 0)
-        qsort(chunks, count, sizeof(*chunks), by_session);
-    for (size_t i = 0; i < count; i++) {
-        const struct uploading_chunk c = chunks[i];
-
-        if ((kept > 0 && chunks[kept - 1].session == c.session) ||
-            !is_uploaded(f, &c.id, c.session) ||
-            vs_buf_append(&f->unlisted, &c.id, sizeof(c.id), SIZE_MAX) < 0)
-            chunks[kept++] = c;
-    }
-    f->uploading.len = kept * sizeof(*chunks);
-}
-
-bool heal_forms_look(struct heal_forms *f)
-{
-    int64_t now_ns = vs_now_ns(f->clock), took_ns;
-    struct meta_req stats = { .op = META_STATS };
     struct redundancy_rules rules;
-    struct form_list list;
-    bool is_first = !f->is_known, is_new;
+    int r = redundancy_config_read(f->meta, &rules);
 
-    /* Unlisted chunks do not wait for the interval: a new leader would begin it again. Only a walk
-     * finds them, so this adds at most one read of the list to each walk. */
-    if (now_ns < f->next_ns && f->unlisted.len == 0)
-        return false;
-    f->next_ns = now_ns + f->look_ns;
-    check_uploading(f); /* before the slot is read, so that the list includes their files */
-    if (meta_call(f->meta, &stats) < 0)
-        return false;
-    if (!is_first && stats.stats.applied_slot == f->slot && now_ns - f->read_ns < READ_ANEW_NS) {
-        check_unlisted(f);
-        return false;
-    }
-    if (redundancy_config_read(f->meta, &rules) < 0 ||
-        form_list_read(&list, f->meta, &rules, real_s(f)) < 0)
-        return false;
-    if (!is_first && form_list_compare(&f->list, &list, &f->changed) < 0) {
-        form_list_close(&list); /* The next call compares again. */
-        return false;
-    }
-    is_new = is_first || !redundancy_rules_same(&rules, &f->rules);
+    if (r < 0 || (f->is_known && redundancy_rules_same(&rules, &f->rules)))
+        return r;
+    f->has_new_rules = f->is_known;
     f->rules = rules;
+    digest_update(f);
+    return 0;
+}
+
+static int list_read(struct heal_forms *f)
+{
+    const int64_t began_ns = vs_now_ns(f->clock);
+    struct form_list list;
+    int r = rules_read(f);
+
+    if (r == 0)
+        r = form_list_read(&list, f->meta);
+    if (r < 0)
+        return r;
+    r = f->is_known ? form_list_compare(&f->list, &list, &f->changed) : 0;
+    if (r < 0) {
+        form_list_close(&list);
+        return r;
+    }
     form_list_close(&f->list);
     f->list = list;
-    f->slot = stats.stats.applied_slot;
-    f->read_ns = now_ns;
     f->is_known = true;
-    check_unlisted(f);
-    took_ns = vs_now_ns(f->clock) - now_ns;
-    if (took_ns * READ_SHARE > f->look_ns)
-        f->next_ns = now_ns + took_ns * READ_SHARE;
-    return is_new;
+    f->is_stale = false;
+    digest_update(f);
+    f->read_after_ns = began_ns + READ_SHARE * (vs_now_ns(f->clock) - began_ns);
+    return 0;
 }
 
-/* Return the form of a chunk of which nothing is wanted: the present one, if that is safe and there
- * are enough failure domains for it. */
-static struct vs_form keep(const struct vs_form *has, const struct redundancy_domains *domains)
+/* ---- the feeds ---- */
+
+static int written_add(struct heal_forms *f, uint64_t ino)
 {
-    const struct vs_redundancy usual = redundancy_usual(domains);
-    bool fits = (unsigned)has->red.k + has->red.m <= domains->of[VS_PLACE_ANY];
-
-    return fits && redundancy_is_safe(has, &usual) ? *has : (struct vs_form){ .red = usual };
+    return vs_buf_append(&f->written, &ino, sizeof(ino), SIZE_MAX);
 }
 
-struct vs_form heal_forms_want(const struct heal_forms *f, const struct vs_id *id,
-                               const struct vs_form *has, const struct redundancy_domains *domains)
+/* Returns 1 if the list must be read again. */
+static int change_follow(struct heal_forms *f, const struct feed_change *c)
 {
-    const struct redundancy_wish none = { 0 }, *wish = form_list_find(&f->list, id);
+    int r = 0;
 
-    if (domains->of[VS_PLACE_ANY] == 0)
-        return *has;
-    if (wish == NULL && (!f->is_known || f->list.is_partial))
-        return keep(has, domains);
-    return redundancy_form(&f->rules, wish != NULL ? wish : &none, has, domains);
+    if (c->what == FEED_NAME)
+        return c->ino == 0
+                   ? 0
+                   : form_list_named(&f->list, f->meta, c->dir, c->ino, &f->changed, &f->written);
+    if ((c->what & FEED_GONE) != 0 && c->ino >= NS_INO_FIRST)
+        return (c->what & FEED_CONTENT) != 0 ? form_list_versioned(&f->list, c->ino) : 0;
+    if ((c->what & FEED_CONTENT) != 0)
+        r = written_add(f, c->ino);
+    if (r < 0 || (c->what & FEED_XATTR) == 0)
+        return r;
+    r = c->ino == NS_INO_ROOT ? rules_read(f) : 0;
+    return r < 0 ? r : form_list_attributed(&f->list, f->meta, c->ino);
 }
 
-struct vs_form heal_forms_want_new(struct heal_forms *f, const struct vs_id *id, uint64_t session,
-                                   const struct vs_form *has,
-                                   const struct redundancy_domains *domains)
+static int changes_follow(struct heal_forms *f)
 {
-    const struct vs_form want = heal_forms_want(f, id, has, domains);
-    const struct uploading_chunk c = { session, *id };
+    struct meta_req q = { .op = META_CHANGES, .after = f->slot };
+    int r = meta_call(f->meta, &q);
+    struct feed_walk walk = feed_walk_init(q.bytes.data, q.bytes.len);
+    struct feed_change c;
 
-    if (vs_form_is_met(&want, has) || form_list_find(&f->list, id) != NULL)
-        return want;
-    (void)vs_buf_append(&f->uploading, &c, sizeof(c), HEAL_FORMS_UPLOADING_MAX * sizeof(c));
-    return keep(has, domains);
+    while (r >= 0 && !q.reset && (r = feed_walk_next(&walk, &c)) > 0) {
+        r = change_follow(f, &c);
+        f->is_stale = f->is_stale || r > 0;
+    }
+    vs_buf_close(&q.bytes);
+    if (r < 0)
+        return r;
+    if (q.reset)
+        f->is_stale = f->has_lost_changes = true;
+    r = q.slot > f->slot ? 0 : -EAGAIN;
+    f->slot = r == 0 ? q.slot : f->slot;
+    return r;
 }
 
-struct vs_form heal_forms_want_found(struct heal_forms *f, const struct vs_id *id, uint64_t session,
-                                     const struct vs_form *has,
-                                     const struct redundancy_domains *domains)
+static int heat_read(struct heal_forms *f, uint64_t ino)
 {
-    struct vs_form want = heal_forms_want(f, id, has, domains);
+    struct meta_req q = { .op = META_VIEWS, .ino = ino };
+    struct views v = { 0 };
+    int r = meta_call(f->meta, &q);
 
-    if (vs_form_is_met(&want, has) || form_list_find(&f->list, id) != NULL)
-        return want;
-    if (!is_uploaded(f, id, session))
-        return heal_forms_want_new(f, id, session, has, domains);
-    /* Without memory the next walk finds the chunk again. */
-    (void)vs_buf_append(&f->unlisted, id, sizeof(*id), SIZE_MAX);
-    return keep(has, domains);
+    if (r == 0 && q.bytes.len > 0)
+        r = ns_record_decode(NS_T_VIEWS, q.bytes.data, q.bytes.len, &v);
+    vs_buf_close(&q.bytes);
+    return r < 0 ? r : (int)redundancy_heat(&f->rules, &v, real_s(f));
 }
 
-struct vs_redundancy heal_forms_of_uploads(const struct heal_forms *f,
-                                           const struct redundancy_domains *domains)
+static int views_entry_follow(struct heal_forms *f, const struct tail_entry *t)
+{
+    struct ns_entry e;
+    void *ids = NULL;
+    int count = 0, r = 0;
+
+    if (t->len > 0 && ns_entry_decode(t->bytes, t->len, &e, &ids) == 0 && e.kind == NS_E_VIEWS)
+        count = views_report_count(e.value, e.value_len);
+    for (int i = 0; r == 0 && i < count; i++) {
+        const uint64_t ino = views_report_item(e.value, (unsigned)i).ino;
+        int heat = heat_read(f, ino);
+
+        r = heat == REDUNDANCY_HOT ? written_add(f, ino) : heat == -VS_EDOWN ? heat : 0;
+    }
+    free(ids);
+    return r;
+}
+
+/* The change feed does not report views, so they are taken from the journal entries. A file whose
+ * report is lost is checked at its next view. */
+static int views_follow(struct heal_forms *f)
+{
+    struct meta_req q = { .op = META_ENTRIES, .after = f->views_slot };
+    int r = meta_call(f->meta, &q);
+    struct vs_rd rd = vs_rd_init(q.bytes.data, q.bytes.len);
+    struct tail_entry t;
+
+    while (r == 0 && (r = tail_entry_next(&rd, &t)) > 0)
+        r = views_entry_follow(f, &t);
+    vs_buf_close(&q.bytes);
+    if (r == 0 && q.slot <= f->views_slot)
+        return -EAGAIN;
+    if (r == 0)
+        f->views_slot = q.slot;
+    return r;
+}
+
+bool heal_forms_update(struct heal_forms *f)
+{
+    struct meta_req q = { .op = META_STATS };
+    const int64_t now_ns = vs_now_ns(f->clock);
+    int r = meta_call(f->meta, &q);
+
+    f->next_ns = now_ns + f->look_ns;
+    if (r == 0 && !f->is_known)
+        f->slot = f->views_slot = q.stats.applied_slot;
+    while (r == 0 && f->slot < q.stats.applied_slot)
+        r = changes_follow(f);
+    while (r == 0 && f->views_slot < q.stats.applied_slot)
+        r = views_follow(f);
+    if (r == -EAGAIN) /* The feed is told of an entry a moment after it was applied. */
+        r = 0;
+    if (r == 0 && (!f->is_known || f->is_stale) && now_ns >= f->read_after_ns)
+        r = list_read(f);
+    return r == 0 && !f->is_stale;
+}
+
+void heal_forms_look(struct heal_forms *f)
+{
+    const int64_t now_ns = vs_now_ns(f->clock);
+
+    if (now_ns >= f->next_ns || ((!f->is_known || f->is_stale) && now_ns >= f->read_after_ns))
+        (void)heal_forms_update(f);
+}
+
+/* ---- the scheme of a chunk ---- */
+
+int heal_forms_wish(struct heal_forms *f, const struct ns_attr *file, bool is_new,
+                    struct file_wish *ret)
+{
+    const struct form_item item = form_list_find(&f->list, file->ino);
+    /* A version in the trash shares chunks with its file, which may be hot. */
+    const bool may_be_version = file->nlink == 0 && file->ino >= NS_INO_FIRST;
+    int heat = may_be_version ? REDUNDANCY_BETWEEN : heat_read(f, file->ino);
+
+    if (heat < 0)
+        return heat;
+    *ret = (struct file_wish){
+        .wish = { .heat = (uint8_t)heat, .set = item.set },
+        .is_unknown =
+            item.is_unknown || (item.is_in_inbox && real_s(f) - file->ctime.s < INBOX_WAIT_S),
+        .is_new = is_new && item.set.red.kind == VS_RED_NONE,
+    };
+    return 0;
+}
+
+/* Return the scheme that uploads use for a file without a setting while all nodes are up. */
+static struct vs_form form_of_uploads(const struct heal_forms *f,
+                                      const struct redundancy_domains *domains)
 {
     const struct redundancy_wish none = { 0 };
     const struct vs_form usual = { .red = redundancy_usual(domains) };
     const struct vs_form cold = redundancy_form(&f->rules, &none, &usual, domains);
 
-    return cold.place == VS_PLACE_BUCKET ? usual.red : cold.red; /* It is written to disks first. */
+    return cold.place == VS_PLACE_BUCKET ? usual : cold; /* It is written to disks first. */
 }
 
-int heal_forms_check(struct heal_forms *f, const struct vs_id *id)
+static struct vs_form keep(const struct heal_forms *f, const struct vs_form *has,
+                           const struct redundancy_domains *domains)
 {
-    return vs_buf_append(&f->changed, id, sizeof(*id), SIZE_MAX);
+    const struct vs_redundancy usual = redundancy_usual(domains);
+    const unsigned count = (unsigned)has->red.k + has->red.m;
+    struct vs_form kept = *has;
+
+    /* What is safe in a bucket may not be so on the disks that take it when the bucket leaves. */
+    if (count > domains->of[kept.place])
+        kept.place = VS_PLACE_ANY;
+    if (count <= domains->of[VS_PLACE_ANY] && redundancy_is_safe(&kept, &usual))
+        return kept;
+    return form_of_uploads(f, domains);
 }
 
-int heal_forms_changed(struct heal_forms *f, struct vs_id *ids, struct place_value *values)
+struct vs_form heal_forms_want(const struct heal_forms *f, const struct file_wish *wish,
+                               const struct vs_form *has, const struct redundancy_domains *domains)
 {
-    VS_AUTO_FREE struct meta_reg *regs = calloc(HEAL_FORMS_PAGE, sizeof(*regs));
-    size_t left = f->changed.len / sizeof(*ids);
-    uint32_t n = left < HEAL_FORMS_PAGE ? (uint32_t)left : HEAL_FORMS_PAGE;
-    int r, count = 0;
+    struct vs_form want;
 
-    if (regs == NULL)
-        return -ENOMEM;
-    if (n == 0)
-        return 0;
-    memcpy(ids, f->changed.data + (left - n) * sizeof(*ids), n * sizeof(*ids));
-    r = meta_regs_read(f->meta, ids, n, regs);
-    for (uint32_t i = 0; r == 0 && i < n; i++) {
-        if (regs[i].status < 0 ||
-            place_value_decode(regs[i].current.data, regs[i].current.len, &values[count]) < 0 ||
-            values[count].state != PLACE_LIVE)
-            continue; /* The chunk was deleted. */
-        ids[count++] = ids[i];
-    }
-    meta_regs_close(regs, n);
-    if (r < 0)
-        return r;
-    f->changed.len = (left - n) * sizeof(*ids);
-    return count;
+    if (domains->of[VS_PLACE_ANY] == 0)
+        return *has;
+    if (wish == NULL || wish->is_unknown)
+        return keep(f, has, domains);
+    want = redundancy_form(&f->rules, &wish->wish, has, domains);
+    if (wish->is_new && want.place == VS_PLACE_BUCKET && wish->wish.heat != REDUNDANCY_HOT)
+        return keep(f, has, domains);
+    return want;
 }
 
-bool heal_forms_may_recode(struct heal_forms *f)
-{
-    struct redundancy_day next;
+/* ---- the daily budget ---- */
 
-    if (!f->is_day_read) {
-        if (redundancy_day_read(f->meta, &f->day) < 0)
-            return false;
-        f->is_day_read = true;
+static int day_read(struct heal_forms *f)
+{
+    int r = f->is_day_read ? 0 : redundancy_day_read(f->meta, &f->day);
+
+    if (r == 0 && !f->is_day_read)
         f->stored = f->day;
+    f->is_day_read = r == 0;
+    return r;
+}
+
+uint64_t heal_forms_budget(struct heal_forms *f)
+{
+    (void)day_read(f);
+    return redundancy_day_allows(&f->day, &f->rules, real_s(f)) ? f->rules.day_bytes - f->day.bytes
+                                                                : 0;
+}
+
+int heal_forms_reserve(struct heal_forms *f, uint64_t *ret_bytes)
+{
+    int r = day_read(f);
+    const uint64_t budget = heal_forms_budget(f);
+
+    if (r == 0 && budget > 0 && (f->stored.day != f->day.day || f->day.bytes >= f->stored.bytes)) {
+        struct redundancy_day next = f->day;
+
+        next.bytes += f->rules.day_bytes / DAY_PARTS + 1;
+        r = redundancy_day_write(f->meta, f->clock, &next);
+        if (r == 0)
+            f->stored = next;
     }
-    if (!redundancy_day_allows(&f->day, &f->rules, real_s(f)))
-        return false;
-    if (f->stored.day == f->day.day && f->day.bytes < f->stored.bytes)
-        return true;
-    next = f->day;
-    next.bytes += f->rules.day_bytes / DAY_PARTS + 1;
-    if (redundancy_day_write(f->meta, f->clock, &next) < 0)
-        return false;
-    f->stored = next;
-    return true;
+    if (r == 0)
+        *ret_bytes = budget == 0 || budget < f->stored.bytes - f->day.bytes
+                         ? budget
+                         : f->stored.bytes - f->day.bytes;
+    return r;
 }
 
 void heal_forms_close(struct heal_forms *f)
 {
-    vs_buf_close(&f->uploading);
-    vs_buf_close(&f->unlisted);
     form_list_close(&f->list);
     vs_buf_close(&f->changed);
+    vs_buf_close(&f->written);
 }

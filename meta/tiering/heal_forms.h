@@ -1,75 +1,63 @@
-/* heal_forms: keeps a list of the form that each chunk should have, for a healer
- * (meta/repair/heal.h).
+/* heal_forms: knows which redundancy scheme each file should have, and which files must be checked
+ * for it (meta/repair/heal_files.h).
  *
- * Happy path: the list is read again when the metadata has changed, and each hour, because heat
- * fades (meta/tiering/form_list.h). The healer then checks the chunks that should have another form
- * than before, or all chunks if the settings of the store have changed. Reading takes at most a
- * fiftieth of the time. A chunk that is not in the list may be newer than the list, so it keeps its
- * form until its upload has finished and the list was read once more.
+ * Happy path: the settings are read once (meta/tiering/form_list.h). From then on the change feed
+ * names the files that were written, moved, viewed or given a setting, so an idle library costs one
+ * request per look. A change of a setting, or of a hard link below one, makes the list be read
+ * again; that takes at most a fiftieth of the time. Heat that fades is noticed by the daily audit.
  *
- * Failure: until the list was read once, each chunk keeps its form.
+ * Failure: if the feed has lost changes, all files must be checked. While the list is not up to
+ * date, no file is.
  *
- * Threads: one at a time; heal_forms_look() and heal_forms_changed() wait for the metadata. */
+ * Threads: one at a time; the functions wait for the metadata. */
 #ifndef VS_META_TIERING_HEAL_FORMS_H
 #define VS_META_TIERING_HEAL_FORMS_H
 
 #include "common/base/clock.h"
-#include "meta/model/place_value.h"
 #include "meta/tiering/form_list.h"
 #include "meta/tiering/redundancy_config.h"
-
-#define HEAL_FORMS_PAGE          256
-/* Further chunks of open uploads are left to the next check of all chunks. */
-#define HEAL_FORMS_UPLOADING_MAX (1u << 18)
 
 struct heal_forms {
     struct meta_client *meta;
     const struct vs_clock *clock;
     int64_t look_ns; /* time between two checks whether the metadata has changed */
+    /* The owner empties or clears these: */
+    struct vs_buf changed; /* inodes (uint64_t) that have another setting than before */
+    struct vs_buf written; /* inodes that are new, have new content, or are hot and were viewed */
+    bool has_new_rules;    /* All files must be checked. */
+    bool has_lost_changes; /* Unknown files were written. */
+    /* The owner may read these: */
+    bool is_known;   /* The list was read. */
+    bool is_stale;   /* It must be read again; the owner may set this. */
+    uint64_t digest; /* of the rules and all settings */
+    struct redundancy_rules rules;
+    struct redundancy_day day; /* The owner adds the bytes that it writes. */
     /* The fields from here on are private. */
-    struct redundancy_rules rules; /* settings of the store when the list was read */
-    bool is_known;                 /* The list was read. */
     struct form_list list;
-    uint64_t slot; /* last slot of the journal when the list was read */
-    int64_t next_ns, read_ns;
-    struct vs_buf changed; /* ids of the chunks that have to be checked */
-    /* ids of chunks that the list lacks, to be checked when it was read again */
-    struct vs_buf unlisted;
-    /* chunks that become `unlisted` when their upload has finished */
-    struct vs_buf uploading;
-    uint64_t closed_session; /* the last upload session that was found closed */
-    struct redundancy_day day;
+    uint64_t slot, views_slot; /* The changes and views up to these slots are known. */
+    int64_t next_ns, read_after_ns;
     bool is_day_read;             /* `day` and `stored` are known. */
     struct redundancy_day stored; /* what the metadata have, which is never less than `day` */
 };
 
-/* Read the list again if that is due. Returns true if all chunks have to be checked, because the
- * list was read for the first time, or the settings have changed. */
-bool heal_forms_look(struct heal_forms *f);
+/* Follow the changes of the metadata, if `look_ns` has passed. */
+void heal_forms_look(struct heal_forms *f);
+/* Follow them now. Returns whether the list is up to date. */
+bool heal_forms_update(struct heal_forms *f);
 
-/* Return the form that a chunk should have. `has` is its form now. */
-struct vs_form heal_forms_want(const struct heal_forms *f, const struct vs_id *id,
+/* What decides the scheme of a file's chunks. */
+struct file_wish {
+    struct redundancy_wish wish;
+    bool is_unknown; /* The chunks keep their scheme. */
+    bool is_new;     /* They move to a bucket only if that is set for the file. */
+};
+
+int heal_forms_wish(struct heal_forms *f, const struct ns_attr *file, bool is_new,
+                    struct file_wish *ret);
+/* Return the scheme that a chunk should have. `has` is its scheme now. `wish` is NULL if its file
+ * is unknown: then it keeps its scheme, if that is safe and the failure domains allow it. */
+struct vs_form heal_forms_want(const struct heal_forms *f, const struct file_wish *wish,
                                const struct vs_form *has, const struct redundancy_domains *domains);
-
-/* The same for a chunk that was found by its register, and whose file may be newer than the list.
- * `session` is that of its upload. */
-struct vs_form heal_forms_want_found(struct heal_forms *f, const struct vs_id *id, uint64_t session,
-                                     const struct vs_form *has,
-                                     const struct redundancy_domains *domains);
-
-/* The same for a chunk that was stored a moment ago. It does not make the list be read sooner. */
-struct vs_form heal_forms_want_new(struct heal_forms *f, const struct vs_id *id, uint64_t session,
-                                   const struct vs_form *has,
-                                   const struct redundancy_domains *domains);
-/* Forget the chunks of open uploads, because a check of all chunks begins and finds them again. */
-static inline void heal_forms_forget_uploads(struct heal_forms *f)
-{
-    vs_buf_close(&f->uploading);
-}
-
-/* Return the redundancy that uploads use for a file without a setting while all nodes are up. */
-struct vs_redundancy heal_forms_of_uploads(const struct heal_forms *f,
-                                           const struct redundancy_domains *domains);
 
 /* Say whether a chunk survives fewer losses than it can and should. Changing that is a repair. */
 static inline bool heal_is_weak(const struct vs_redundancy *has, const struct vs_redundancy *usual,
@@ -79,25 +67,12 @@ static inline bool heal_is_weak(const struct vs_redundancy *has, const struct vs
            (has->m < want->red.m || (has->k == 1 && redundancy_is_single_parity(&want->red)));
 }
 
-/* Take some of the chunks that have to be checked, and read their registers. Returns the number of
- * ids and values, at most HEAL_FORMS_PAGE, or a negative code. */
-int heal_forms_changed(struct heal_forms *f, struct vs_id *ids, struct place_value *values);
-static inline bool heal_forms_has_changed(const struct heal_forms *f)
-{
-    return f->changed.len > 0;
-}
-/* Return how many chunks still have to be checked. */
-static inline uint64_t heal_forms_waiting(const struct heal_forms *f)
-{
-    return (f->changed.len + f->unlisted.len) / VS_ID_BYTES;
-}
-/* Add a chunk to those that have to be checked. -ENOMEM. */
-int heal_forms_check(struct heal_forms *f, const struct vs_id *id);
-
-/* Say whether the daily limit allows that another chunk gets another form. The owner adds the bytes
- * that it writes to day.bytes. The metadata know of them first, in parts of the limit, so that
- * restarts do not lift it. */
-bool heal_forms_may_recode(struct heal_forms *f);
+/* Return how many bytes of the daily budget may be written now; 0 if it is used up. The metadata
+ * know of them first, in parts of the budget, so that restarts do not lift it. Errors are those of
+ * the metadata. */
+int heal_forms_reserve(struct heal_forms *f, uint64_t *ret_bytes);
+/* Return what is left of today's budget, as far as that is known. This reserves nothing. */
+uint64_t heal_forms_budget(struct heal_forms *f);
 void heal_forms_close(struct heal_forms *f);
 
 #endif

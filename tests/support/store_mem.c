@@ -35,6 +35,7 @@ struct store_mem {
     /* under lock */
     struct mem_frag *frags;
     uint64_t payload_bytes;
+    struct store_held held;
     uint64_t corrupt_records;
     unsigned in_flight;
     bool down;
@@ -134,6 +135,7 @@ static int mem_put(struct store_mem *m, struct store_put *p)
     if (f != NULL && f->is_damaged) {
         HASH_DEL(m->frags, f);
         m->payload_bytes -= f->bytes;
+        store_held_change(&m->held, &p->key, true, -1);
         mem_frag_free(f);
         f = NULL;
     }
@@ -143,6 +145,7 @@ static int mem_put(struct store_mem *m, struct store_put *p)
             return -ENOMEM;
         }
         m->payload_bytes += fresh->bytes;
+        store_held_change(&m->held, &p->key, false, 1);
         return 0;
     }
     r = f->bytes == fresh->bytes && memcmp(f->sha256, fresh->sha256, sizeof(f->sha256)) == 0
@@ -210,6 +213,7 @@ static void mem_del_job(struct vs_job *job)
         if (f != NULL) {
             HASH_DEL(m->frags, f);
             m->payload_bytes -= f->bytes;
+            store_held_change(&m->held, &d->key, f->is_damaged, -1);
         }
     }
     mem_frag_free(f);
@@ -235,6 +239,7 @@ static int mem_stat(struct store_mem *m, struct store_stat *st)
         return -ENOENT;
     if (st->verify && !mem_is_intact(f)) {
         m->corrupt_records += !f->is_damaged;
+        m->held.damaged += !f->is_damaged && frag_sum_counts(&st->key);
         f->is_damaged = true;
         return -VS_ECORRUPT;
     }
@@ -348,6 +353,8 @@ static void store_mem_health(struct chunk_store *s, struct store_health *ret)
         snprintf(ret->why, sizeof(ret->why), "The store in memory was set down by a test.");
     ret->fragments = HASH_COUNT(m->frags);
     ret->payload_bytes = m->payload_bytes;
+    ret->held = m->held;
+    ret->held.run = (uintptr_t)m;
     ret->total_bytes = MEM_TOTAL_BYTES;
     ret->free_bytes = MEM_TOTAL_BYTES - m->payload_bytes;
     ret->device = (uint64_t)(uintptr_t)m; /* each is a disk of its own */
@@ -416,6 +423,7 @@ int store_mem_damage(struct chunk_store *s, const struct frag_key *key)
     f = r == 0 ? mem_find(m, key) : NULL;
     if (f == NULL)
         return r < 0 ? r : -ENOENT;
+    m->held.damaged += !f->is_damaged && frag_sum_counts(key);
     f->is_damaged = true;
     m->corrupt_records++;
     return 0;

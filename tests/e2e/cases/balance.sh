@@ -3,10 +3,11 @@
 # the way. Films stay byte-exact, and then nothing moves any more.
 . "$(dirname "$0")/../lib.sh"
 
-make_bytes "$WORK/film.bin" $((40 * CHUNK + 4321))
+# Whole files move, so each must be small against 5 % of a disk.
+for i in $(seq 80); do make_bytes "$WORK/video$i.bin" $((CHUNK / 2 + i)); done
 
 vs_mount
-cp "$WORK/film.bin" "$MNT/"
+cp "$WORK"/* "$MNT/"
 mkdir "$CASE_DIR/disk6"
 vs node add "$CASE_DIR/disk6" --mount "$MNT"
 await 60 status_is '.repair.chunks_moved > 0' true

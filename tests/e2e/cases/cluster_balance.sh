@@ -3,10 +3,11 @@
 # on the way.
 . "$(dirname "$0")/../cluster_lib.sh"
 
-make_bytes "$WORK/film.bin" $((40 * CHUNK + 4321))
+# Whole files move, so each must be small against 5 % of a disk.
+for i in $(seq 80); do make_bytes "$WORK/video$i.bin" $((CHUNK / 2 + i)); done
 
 cl_up
-cp "$WORK/film.bin" "$MNT/"
+cp "$WORK"/* "$MNT/"
 mkdir "$CASE_DIR/more"
 vs node add "$CASE_DIR/more" --cluster "$DATA/cluster.json"
 await 60 status_is '.repair.chunks_moved > 0' true

@@ -174,6 +174,8 @@ static void remarks_leave_the_state_ok(void **state)
 
     x->f.repair = (struct repair_report){ .elsewhere = 3, .is_looking = true };
     check(x, "ok", "none", "all is well");
+    x->f.repair = (struct repair_report){ .gather_due = 7 };
+    check(x, "ok", "none", "to one set of disks, within the daily budget (day_bytes): 7 chunks");
     x->f.is_one_object_store = true;
     check(x, "ok", "none", "all videos are in one object store");
     node_set(x, 5, "state", "draining");

@@ -210,52 +210,6 @@ static unsigned held_by(struct heal_rig *r, unsigned entry)
     return (unsigned)h.fragments;
 }
 
-/* Wait until nothing is due, and a fragment was moved since the start. */
-static uint64_t await_moves(struct heal_rig *r)
-{
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
-    struct repair_report s;
-
-    for (;;) {
-        heal_get_report(r->heal, &s);
-        if (s.moved > 0 && s.move_due == 0 && s.due == 0 && !s.is_looking)
-            return s.moved;
-        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
-        nanosleep(&(struct timespec){ .tv_nsec = LOOK_NS }, NULL);
-    }
-}
-
-static void a_new_store_fills_up_after_the_repairs(void **state)
-{
-    struct heal_rig *r = *state;
-
-    r->config.balance_bytes = 1;
-    start(r);
-    await(r, 0, 0); /* five domains: nothing can move */
-    store_mem_set_down(r->f->stores[0], true);
-    await(r, 0, CHUNKS);
-    crig_add_node(r->f);
-    crig_add_node(r->f);
-    await_moves(r);
-    assert_int_equal(whole(r), CHUNKS);
-    for (unsigned i = 1; i < 7; i++) /* 200 fragments on six stores */
-        assert_in_range(held_by(r, i), CHUNKS * 5 / 6 - 2, CHUNKS * 5 / 6 + 2);
-}
-
-static void a_new_store_fills_up_although_no_repair_writes_anything(void **state)
-{
-    struct heal_rig *r = *state;
-
-    for (uint8_t i = 0; i < 3; i++) /* too many to repair it */
-        assert_int_equal(store_mem_damage(r->f->stores[i], &(struct frag_key){ r->chunk[3], i, 1 }),
-                         0);
-    r->config.balance_bytes = 1;
-    crig_add_node(r->f);
-    start(r);
-    await_moves(r);
-    assert_in_range(held_by(r, 5), CHUNKS * 5 / 6 - 2, CHUNKS * 5 / 6 + 2);
-}
-
 static void fragments_that_came_into_one_domain_are_parted(void **state)
 {
     struct heal_rig *r = *state;
@@ -270,38 +224,15 @@ static void fragments_that_came_into_one_domain_are_parted(void **state)
     assert_int_equal(held_by(r, 5), CHUNKS);
 }
 
-static void a_healer_that_is_killed_is_continued_by_the_next(void **state)
-{
-    struct heal_rig *r = *state;
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
-    struct repair_report s;
-
-    r->config.balance_bytes = 1;
-    crig_add_node(r->f);
-    start(r);
-    do
-        heal_get_report(r->heal, &s);
-    while (s.moved == 0);
-    heal_stop(r->heal);
-    start(r);
-    while (held_by(r, 5) < CHUNKS * 5 / 6 - 2) {
-        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
-        nanosleep(&(struct timespec){ .tv_nsec = LOOK_NS }, NULL);
-    }
-    await(r, 0, 0);
-    assert_int_equal(whole(r), CHUNKS);
-    assert_in_range(held_by(r, 5), CHUNKS * 5 / 6 - 2, CHUNKS * 5 / 6 + 2);
-}
-
-/* Wait until so many chunks were recoded since the start, and no others are to be. */
-static void await_recoded(struct heal_rig *r, uint64_t recoded)
+/* Wait until so many chunks were recoded since the start, and `due` others wait for the budget. */
+static void await_recodes(struct heal_rig *r, uint64_t recoded, uint64_t due)
 {
     int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
     struct repair_report s;
 
     for (;;) {
         heal_get_report(r->heal, &s);
-        if (s.recoded == recoded && s.recode_due == 0 && !s.is_looking)
+        if (s.recoded == recoded && s.recode_due == due && !s.is_looking)
             return;
         assert_true(vs_now_ns(&vs_clock_system) < until_ns);
         nanosleep(&(struct timespec){ .tv_nsec = LOOK_NS }, NULL);
@@ -319,7 +250,7 @@ static void set_form(struct heal_rig *r, uint64_t ino, const char *form, uint64_
                           .value_len = strlen(form) };
 
     assert_int_equal(crig_change(r->f, &e, NULL), 0);
-    await_recoded(r, recoded);
+    await_recodes(r, recoded, 0);
 }
 
 static void assert_film(struct heal_rig *r, const struct rig_file *film, const char *form)
@@ -361,7 +292,7 @@ static void a_file_that_is_watched_much_gets_copies(void **state)
     e.value_len = report.len;
     assert_int_equal(crig_change(r->f, &e, NULL), 0);
     vs_buf_close(&report);
-    await_recoded(r, 4);
+    await_recodes(r, 4, 0);
     assert_film(r, &film, "replicate:3");
     assert_int_equal(whole(r), CHUNKS);
 }
@@ -386,7 +317,8 @@ static void a_file_gets_the_form_set_for_it_or_for_its_folder(void **state)
 }
 
 /* Change a setting of the store, and wait until so many chunks were recoded since the start. */
-static void set_rule(struct heal_rig *r, const char *name, const char *value, uint64_t recoded)
+static void set_rule(struct heal_rig *r, const char *name, const char *value, uint64_t recoded,
+                     uint64_t due)
 {
     struct vs_json *changes = vs_json_object();
     const struct redundancy_domains domains = { .of = { 5, 5, 0 } };
@@ -397,7 +329,7 @@ static void set_rule(struct heal_rig *r, const char *name, const char *value, ui
     assert_int_equal(
         redundancy_config_change(r->f->meta, &vs_clock_system, changes, &domains, &rules, why), 0);
     vs_json_free(changes);
-    await_recoded(r, recoded);
+    await_recodes(r, recoded, due);
 }
 
 static void the_settings_of_the_store_decide(void **state)
@@ -407,14 +339,14 @@ static void the_settings_of_the_store_decide(void **state)
 
     start(r);
     await(r, 0, 0);
-    set_rule(r, "cold", "rs:2+2", 4);
+    set_rule(r, "cold", "rs:2+2", 4, 0);
     assert_film(r, &film, "rs:2+2");
     /* Chunks of an upload that goes on are in no file yet, so nobody knows their form. */
     assert_int_equal(crig_place(r->f, &r->chunk[0]).generation, 1);
-    set_rule(r, "day_bytes", "1", 4);
-    set_rule(r, "cold", "auto", 4); /* the day's limit is reached */
+    set_rule(r, "day_bytes", "1", 4, 0);
+    set_rule(r, "cold", "auto", 4, 4); /* the day's limit is reached */
     assert_film(r, &film, "rs:2+2");
-    set_rule(r, "day_bytes", "1T", 8);
+    set_rule(r, "day_bytes", "1T", 8, 0);
     assert_film(r, &film, "rs:3+2");
     assert_int_equal(whole(r), CHUNKS);
 }
@@ -441,7 +373,7 @@ static void short_chunks_get_all_fragments_when_their_upload_has_finished(void *
     const struct vs_redundancy rs22 = { VS_RED_RS, 2, 2 };
     struct rig_file film;
 
-    /* The first check of all chunks finds two of them, and the acceptor reports the others. */
+    /* The first check of all chunks sees two of them, which are in no file yet. */
     crig_open_session(r->f, 16);
     for (unsigned i = 0; i < 4; i++) {
         if (i == 2) {
@@ -451,27 +383,8 @@ static void short_chunks_get_all_fragments_when_their_upload_has_finished(void *
         film.chunks[i] = crig_write_chunk(r->f, rs22, i, CRIG_CHUNK_BYTES, 1);
     }
     crig_link_file(r->f, &film, 4, rs22);
-    await_recoded(r, 4);
+    await_recodes(r, 4, 0);
     assert_film(r, &film, "rs:3+2");
-}
-
-/* A leader that changes more often than the interval would otherwise never recode such a chunk. */
-static void an_unlisted_chunk_is_checked_without_waiting_for_the_next_look(void **state)
-{
-    struct heal_rig *r = *state;
-    struct heal_forms f = { .meta = r->f->meta,
-                            .clock = &vs_clock_system,
-                            .look_ns = 3600 * VS_NS_PER_S };
-    const struct vs_form copies = { .red = { .kind = VS_RED_REPLICATE, .k = 1, .m = 2 } };
-    const struct redundancy_domains domains = { .of = { [VS_PLACE_ANY] = 5, [VS_PLACE_DISK] = 5 } };
-    const struct vs_id id = vs_id_make(1, 1, 1, VS_ID_CHUNK);
-
-    assert_true(heal_forms_look(&f));
-    (void)heal_forms_want_found(&f, &id, 0, &copies, &domains);
-    assert_false(heal_forms_has_changed(&f));
-    assert_false(heal_forms_look(&f));
-    assert_true(heal_forms_has_changed(&f));
-    heal_forms_close(&f);
 }
 
 /* A process that is killed again and again while it recodes. */
@@ -483,9 +396,11 @@ static void restarts_do_not_lift_the_limit_of_a_day(void **state)
 
     while (may_recode && starts < 100) {
         struct heal_forms f = { .meta = r->f->meta, .clock = &vs_clock_system, .look_ns = 1 };
+        uint64_t bytes;
 
-        assert_true(heal_forms_look(&f));
-        may_recode = heal_forms_may_recode(&f);
+        assert_true(heal_forms_update(&f));
+        assert_int_equal(heal_forms_reserve(&f, &bytes), 0);
+        may_recode = bytes > 0;
         heal_forms_close(&f);
         starts += may_recode;
     }
@@ -542,13 +457,9 @@ int main(void)
         HEAL_TEST(a_reader_s_report_is_followed_at_once),
         HEAL_TEST(what_a_scrub_finds_is_healed),
         HEAL_TEST(a_store_is_emptied),
-        HEAL_TEST(a_new_store_fills_up_after_the_repairs),
-        HEAL_TEST(a_new_store_fills_up_although_no_repair_writes_anything),
         HEAL_TEST(fragments_that_came_into_one_domain_are_parted),
-        HEAL_TEST(a_healer_that_is_killed_is_continued_by_the_next),
         HEAL_TEST(a_file_that_is_watched_much_gets_copies),
         HEAL_TEST(the_settings_of_the_store_decide),
-        HEAL_TEST(an_unlisted_chunk_is_checked_without_waiting_for_the_next_look),
         HEAL_TEST(a_weak_chunk_is_repaired_while_its_upload_is_open),
         HEAL_TEST(short_chunks_get_all_fragments_when_their_upload_has_finished),
         HEAL_TEST(restarts_do_not_lift_the_limit_of_a_day),

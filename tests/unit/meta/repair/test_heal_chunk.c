@@ -193,13 +193,14 @@ static void a_chunk_changes_its_form_and_back(void **state)
 
 static void a_fragment_moves_to_an_emptier_store(void **state)
 {
-    const struct balance_move move = { .from = 2, .to = 6 }, back = { .from = 2, .to = 3 };
+    const struct file_set move = { rs32, { 1, 6, 3, 4, 5 } };
     struct heal_rig *r = *state;
     struct vs_id id = crig_write_chunk(r->f, rs32, 1, CHUNK_BYTES, 1);
 
     heal_stores_look(&r->now, &r->f->set, AFTER_NS, r->time_ns);
-    assert_int_equal(heal_chunk(&r->env, &id, false, NULL, &back, &r->result), 0);
-    assert_int_equal(r->result.verdict, HEAL_WHOLE); /* node 3 has a fragment already */
+    assert_int_equal(
+        heal_chunk(&r->env, &id, false, &(struct vs_form){ .red = rs32 }, &move, &r->result), 0);
+    assert_int_equal(r->result.verdict, HEAL_WHOLE); /* The set was for a scheme that it has. */
     assert_int_equal(heal_chunk(&r->env, &id, false, NULL, &move, &r->result), 0);
     assert_int_equal(r->result.made, 1);
     assert_int_equal(crig_place(r->f, &id).frag[1].node, 6);
@@ -212,7 +213,7 @@ static void a_fragment_moves_to_an_emptier_store(void **state)
 /* A fragment with wrong bytes is never copied: the others give the right ones. */
 static void a_damaged_fragment_is_made_anew_when_it_moves(void **state)
 {
-    const struct balance_move move = { .from = 2, .to = 6 };
+    const struct file_set move = { rs32, { 1, 6, 3, 4, 5 } };
     struct heal_rig *r = *state;
     struct vs_id id = crig_write_chunk(r->f, rs32, 1, CHUNK_BYTES, 1);
 

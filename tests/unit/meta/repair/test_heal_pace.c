@@ -69,10 +69,23 @@ static void disks_that_became_slower_are_not_taken_for_busy_for_ever(void **stat
     assert_true(pauses > 10 && pauses < 100);
 }
 
+static void pauses_leave_time_for_the_deadline(void **state)
+{
+    const uint64_t total = 14400000; /* 20 TB, so 10 ms for each chunk */
+
+    (void)state;
+    assert_int_equal(heal_pace_limit(4 * VS_NS_PER_S, 150, VS_NS_PER_S, total), VS_NS_PER_S / 2);
+    assert_int_equal(heal_pace_limit(4 * VS_NS_PER_S, 90, VS_NS_PER_S, total), 0);
+    assert_int_equal(heal_pace_limit(4 * VS_NS_PER_S, 1, VS_NS_PER_S, 2100), HEAL_CHUNK_PAUSE_MAX);
+    assert_int_equal(heal_pace_limit(QUICK, 1, QUICK, 0), QUICK);
+    assert_true(heal_pace_has_time(2100) && !heal_pace_has_time(total));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(nobody_is_waited_for_while_the_disks_are_free),
+        cmocka_unit_test(pauses_leave_time_for_the_deadline),
         cmocka_unit_test(a_single_slow_chunk_is_no_user),
         cmocka_unit_test(slow_chunks_are_followed_by_pauses),
         cmocka_unit_test(an_endangered_chunk_does_not_wait),

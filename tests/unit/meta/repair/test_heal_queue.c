@@ -1,4 +1,4 @@
-/* heal_queue: the most urgent work comes first, also when there is too much of it. */
+/* heal_queue: the most endangered chunks come first, in runs that use different disks. */
 #include "meta/repair/heal_queue.h"
 
 #include <setjmp.h>
@@ -7,12 +7,27 @@
 
 #include <cmocka.h>
 
-static struct heal_due due(enum heal_kind kind, uint8_t spare, float gain, uint32_t number)
+static const struct heal_limits wide = { HEAL_RUNS_MAX, 16, UINT64_MAX };
+
+/* Add chunks that write 100 bytes to node `to`, and read node `also` unless that is 0. */
+static void add(struct heal_queue *q, unsigned count, uint8_t spare, uint32_t to, uint32_t also)
 {
-    return (struct heal_due){ .id = vs_id_make(1, 1, number, VS_ID_CHUNK),
-                              .kind = (uint8_t)kind,
-                              .spare = spare,
-                              .move = { .gain = gain } };
+    for (unsigned i = 0; i < count; i++) {
+        const struct heal_due due = { .id = vs_id_make(1, 1, q->count, VS_ID_CHUNK),
+                                      .spare = spare,
+                                      .bytes = 100,
+                                      .source = also,
+                                      .set = { { VS_RED_REPLICATE, 1, 0 }, { to } } };
+
+        assert_int_equal(heal_queue_add(q, &due), 0);
+    }
+}
+
+static void assert_run(const struct heal_run *run, uint32_t first, unsigned count)
+{
+    assert_int_equal(run->count, count);
+    for (unsigned i = 0; i < count; i++)
+        assert_int_equal(run->at[i], first + i);
 }
 
 static int setup(void **state)
@@ -20,7 +35,7 @@ static int setup(void **state)
     static struct heal_queue q;
 
     *state = &q;
-    return heal_queue_init(&q);
+    return 0;
 }
 
 static int teardown(void **state)
@@ -29,67 +44,49 @@ static int teardown(void **state)
     return 0;
 }
 
-static void repairs_come_first_and_moves_last(void **state)
+static void each_disk_gets_one_run_of_consecutive_chunks(void **state)
 {
-    static const uint32_t order[] = { 5, 2, 4, 3, 1, 6 };
-    const struct heal_due all[] = {
-        due(HEAL_BALANCE, 2, 0.5F, 1), due(HEAL_REPAIR, 1, 0, 2), due(HEAL_BALANCE, 2, 0.75F, 3),
-        due(HEAL_RECODE, 2, 0, 4),     due(HEAL_REPAIR, 0, 0, 5), due(HEAL_BALANCE, 0, 0.25F, 6)
-    };
     struct heal_queue *q = *state;
+    struct heal_runs runs;
 
-    for (unsigned i = 0; i < 6; i++)
-        heal_queue_add(q, &all[i]);
-    heal_queue_sort(q);
-    for (unsigned i = 0; i < 6; i++) {
-        const struct vs_id id = vs_id_make(1, 1, order[i], VS_ID_CHUNK);
-
-        assert_int_equal(heal_queue_waiting(q), 6 - i);
-        assert_int_equal(vs_id_cmp(&heal_queue_next(q, true)->id, &id), 0);
-    }
-    assert_null(heal_queue_next(q, true));
+    add(q, 40, 1, 7, 0);
+    add(q, 40, 1, 7, 0); /* another file for the same disk */
+    add(q, 40, 1, 8, 0);
+    add(q, 40, 1, 8, 7); /* It would disturb both runs. */
+    add(q, 5, 1, 9, 10);
+    heal_queue_pick(q, &wide, &runs);
+    assert_int_equal(runs.count, 3);
+    assert_run(&runs.run[0], 0, 16);
+    assert_run(&runs.run[1], 80, 16);
+    assert_run(&runs.run[2], 160, 5);
 }
 
-static void recodes_that_must_wait_hold_up_nothing_else(void **state)
+static void endangered_chunks_share_the_disks_with_no_others(void **state)
 {
-    const struct heal_due recode = due(HEAL_RECODE, 2, 0, 1), balance = due(HEAL_BALANCE, 2, 1, 2),
-                          repair = due(HEAL_REPAIR, 2, 0, 3);
     struct heal_queue *q = *state;
-    struct vs_buf ids = { 0 };
+    struct heal_runs runs;
 
-    heal_queue_add(q, &recode);
-    heal_queue_add(q, &balance);
-    heal_queue_add(q, &repair);
-    assert_int_equal(heal_queue_next(q, false)->kind, HEAL_REPAIR);
-    assert_int_equal(heal_queue_next(q, false)->kind, HEAL_BALANCE);
-    assert_null(heal_queue_next(q, false));
-    heal_queue_forget(q, HEAL_RECODE, &ids);
-    assert_int_equal(ids.len, VS_ID_BYTES);
-    assert_int_equal(heal_queue_waiting(q), 0);
-    vs_buf_close(&ids);
+    add(q, 10, 1, 7, 0);
+    add(q, 2, 0, 8, 0);
+    heal_queue_pick(q, &wide, &runs);
+    assert_int_equal(runs.count, 1);
+    assert_run(&runs.run[0], 10, 2);
+    q->due[10].is_done = q->due[11].is_done = true;
+    heal_queue_remove_done(q);
+    heal_queue_pick(q, &wide, &runs);
+    assert_run(&runs.run[0], 0, 10);
 }
 
-static void a_full_queue_drops_what_is_least_urgent(void **state)
+static void a_chunk_is_picked_once_and_the_bytes_are_limited(void **state)
 {
     struct heal_queue *q = *state;
+    struct heal_runs runs;
 
-    for (uint32_t i = 0; i < HEAL_QUEUE_MAX; i++) {
-        const struct heal_due balance = due(HEAL_BALANCE, 2, 1, i);
-
-        heal_queue_add(q, &balance);
-    }
-    assert_false(q->is_partial);
-    for (uint32_t i = 0; i < HEAL_QUEUE_MAX; i++) {
-        const struct heal_due repair = due(HEAL_REPAIR, 1, 0, i);
-
-        heal_queue_add(q, &repair);
-    }
-    assert_true(q->is_partial);
-    assert_int_equal(q->waiting[HEAL_BALANCE], 0);
-    assert_in_range(q->waiting[HEAL_REPAIR], HEAL_QUEUE_MAX / 2, HEAL_QUEUE_MAX);
-    heal_queue_clear(q);
-    assert_int_equal(heal_queue_waiting(q), 0);
-    assert_false(q->is_partial);
+    add(q, 10, 1, 7, 0);
+    q->due[1].id = q->due[0].id;
+    heal_queue_pick(q, &(struct heal_limits){ 1, 16, 250 }, &runs);
+    assert_int_equal(runs.run[0].count, 3);
+    assert_int_equal(runs.run[0].at[1], 2);
 }
 
 #define QUEUE_TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -97,9 +94,9 @@ static void a_full_queue_drops_what_is_least_urgent(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        QUEUE_TEST(repairs_come_first_and_moves_last),
-        QUEUE_TEST(recodes_that_must_wait_hold_up_nothing_else),
-        QUEUE_TEST(a_full_queue_drops_what_is_least_urgent),
+        QUEUE_TEST(each_disk_gets_one_run_of_consecutive_chunks),
+        QUEUE_TEST(endangered_chunks_share_the_disks_with_no_others),
+        QUEUE_TEST(a_chunk_is_picked_once_and_the_bytes_are_limited),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,6 +15,7 @@ static void tell_health(struct chunk_store *s, struct store_health *ret)
 {
     (void)s;
     *ret = health;
+    ret->why[0] = health.state == STORE_UP ? 0 : '?';
 }
 
 static void stop(struct chunk_store *s)
@@ -81,12 +82,48 @@ static void another_machine_or_domain_is_a_change(void **state)
     assert_false(look(4));
 }
 
+static void a_short_outage_keeps_the_layout(void **state)
+{
+    uint64_t layout;
+
+    (void)state;
+    health.machine = 7;
+    look(1);
+    layout = heal_stores_layout(&stores);
+    health.state = STORE_DOWN;
+    health.machine = 0;
+    assert_true(look(2));
+    assert_int_equal(heal_stores_layout(&stores), layout);
+    assert_true(look(62));
+    assert_int_not_equal(heal_stores_layout(&stores), layout);
+}
+
+static void a_store_that_was_gone_before_a_restart_is_not_waited_for_again(void **state)
+{
+    (void)state;
+    node_set_add(&stores.was_gone, 0);
+    health.state = STORE_DOWN;
+    look(1);
+    assert_int_equal(stores.at[0].state, HEAL_STORE_AWAY); /* It may still be starting. */
+    look(6);
+    assert_int_equal(stores.at[0].state, HEAL_STORE_GONE);
+    health.state = STORE_UP;
+    look(7);
+    health.state = STORE_DOWN;
+    look(8);
+    look(20);
+    assert_int_equal(stores.at[0].state, HEAL_STORE_AWAY);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(what_is_left_on_a_leaving_store_is_looked_for_once, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(another_machine_or_domain_is_a_change, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_short_outage_keeps_the_layout, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_store_that_was_gone_before_a_restart_is_not_waited_for_again, set_up, tear_down),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
