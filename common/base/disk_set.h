@@ -4,8 +4,29 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <string.h>
 
 #define DISK_SET_MAX 16
+
+enum disk_type {
+    DISK_UNKNOWN, /* such as a virtual disk, a ZFS pool or a file server */
+    DISK_HDD,
+    DISK_SSD,
+};
+
+/* Return "hdd" or "ssd"; "" for DISK_UNKNOWN. */
+static inline const char *disk_type_name(enum disk_type type)
+{
+    return type == DISK_HDD ? "hdd" : type == DISK_SSD ? "ssd" : "";
+}
+
+/* Return DISK_UNKNOWN for NULL and for any other name. */
+static inline enum disk_type disk_type_from_name(const char *name)
+{
+    if (name != NULL && strcmp(name, "hdd") == 0)
+        return DISK_HDD;
+    return name != NULL && strcmp(name, "ssd") == 0 ? DISK_SSD : DISK_UNKNOWN;
+}
 
 struct disk_set {
     unsigned count; /* 0: unknown */

@@ -3,10 +3,14 @@
 #include "common/os/device.h"
 
 #include "common/base/cleanup.h"
+#include "common/base/decimal.h"
+#include "common/base/log.h"
 #include "common/base/mix.h"
 #include "common/os/text_file.h"
 
 #include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <linux/btrfs.h>
 #include <linux/magic.h>
@@ -17,6 +21,7 @@
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/sysmacros.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #define STACK_DEPTH_MAX 8 /* of block devices on top of each other */
@@ -88,11 +93,47 @@ static bool resolve(const char *dir, const char *name, char ret[PATH_MAX])
            realpath(path, ret) != NULL;
 }
 
+/* Read a short file of sysfs. `ret` is "" on failure. */
+static void read_attribute(const char *path, char *ret, size_t cap)
+{
+    VS_AUTO_FD int fd = open(path, O_RDONLY | O_CLOEXEC);
+    ssize_t len = fd < 0 ? 0 : read(fd, ret, cap - 1);
+
+    ret[len > 0 ? len : 0] = '\0';
+}
+
+/* Virtio and Xen disks claim to rotate, whatever is behind them. */
+static enum disk_type type_of_disk(const char *disk)
+{
+    const char *name = strrchr(disk, '/') + 1;
+    char path[PATH_MAX], text[4] = "";
+
+    if (resolve(disk, "queue/rotational", path))
+        read_attribute(path, text, sizeof(text));
+    if (text[0] == '0')
+        return DISK_SSD;
+    if (text[0] != '1' || strncmp(name, "vd", 2) == 0 || strncmp(name, "xvd", 3) == 0)
+        return DISK_UNKNOWN;
+    return DISK_HDD;
+}
+
+static void add_disk(const char *disk, struct device_identity *found)
+{
+    enum disk_type type = type_of_disk(disk);
+    char drive[PATH_MAX];
+
+    if (found->disks.count == 0 || type == DISK_HDD || found->type == DISK_SSD)
+        found->type = type;
+    /* The namespaces of an NVMe drive are block devices with the same `device`. */
+    disk_set_add(&found->disks, local_id(resolve(disk, "device", drive) ? drive : disk));
+}
+
 static void add_block_device(const char *dir, const char *name, unsigned depth,
-                             struct disk_set *disks);
+                             struct device_identity *found);
 
 /* Add the disks of all block devices that DIR/NAME links to. False: there are none. */
-static bool add_members(const char *dir, const char *name, unsigned depth, struct disk_set *disks)
+static bool add_members(const char *dir, const char *name, unsigned depth,
+                        struct device_identity *found)
 {
     char path[PATH_MAX];
     const struct dirent *e;
@@ -104,7 +145,7 @@ static bool add_members(const char *dir, const char *name, unsigned depth, struc
     while ((e = readdir(list)) != NULL) {
         if (e->d_name[0] == '.')
             continue;
-        add_block_device(path, e->d_name, depth + 1, disks);
+        add_block_device(path, e->d_name, depth + 1, found);
         has_members = true;
     }
     closedir(list);
@@ -112,7 +153,7 @@ static bool add_members(const char *dir, const char *name, unsigned depth, struc
 }
 
 static void add_block_device(const char *dir, const char *name, unsigned depth,
-                             struct disk_set *disks)
+                             struct device_identity *found)
 {
     char disk[PATH_MAX], other[PATH_MAX];
 
@@ -120,9 +161,8 @@ static void add_block_device(const char *dir, const char *name, unsigned depth,
         return;
     if (resolve(disk, "partition", other))
         *strrchr(disk, '/') = '\0';
-    if (!add_members(disk, "slaves", depth, disks))
-        /* The namespaces of an NVMe drive are block devices with the same `device`. */
-        disk_set_add(disks, local_id(resolve(disk, "device", other) ? other : disk));
+    if (!add_members(disk, "slaves", depth, found))
+        add_disk(disk, found);
 }
 
 /* Identify a ZFS pool or a file server by the source of its mount. */
@@ -173,11 +213,13 @@ void device_identify_in(const char *root, dev_t dev, const char *btrfs_uuid,
         snprintf(name, sizeof(name), "sys/fs/btrfs/%s/devices", btrfs_uuid);
     else
         snprintf(name, sizeof(name), "sys/dev/block/%u:%u", major(dev), minor(dev));
-    *ret = (struct device_identity){ .pool = btrfs_uuid != NULL ? local_id(name) : dev };
+    *ret = (struct device_identity){ .pool = btrfs_uuid != NULL ? local_id(name) : dev,
+                                     .standby_s = DEVICE_STANDBY_S_DEFAULT,
+                                     .dev = dev };
     if (btrfs_uuid != NULL)
-        (void)add_members(root, name, 0, &ret->disks);
+        (void)add_members(root, name, 0, ret);
     else if (major(dev) != 0)
-        add_block_device(root, name, 0, &ret->disks);
+        add_block_device(root, name, 0, ret);
     else
         add_mount(root, dev, ret);
     if (ret->disks.count == 0)
@@ -200,6 +242,35 @@ static bool btrfs_uuid_of(int fd, char ret[UUID_TEXT_BYTES])
     return true;
 }
 
+/* False: the directory does not have this attribute. A value that is too long reads as "". */
+static bool read_override(int dir_fd, const char *name, char ret[ID_FILE_BYTES])
+{
+    ssize_t len = fgetxattr(dir_fd, name, ret, ID_FILE_BYTES - 1);
+
+    ret[len > 0 ? len : 0] = '\0';
+    return len >= 0 || errno == ERANGE;
+}
+
+static void apply_overrides(int dir_fd, struct device_identity *found)
+{
+    char text[ID_FILE_BYTES];
+    const char *pos = text;
+    uint64_t seconds;
+
+    if (read_override(dir_fd, DEVICE_TYPE_XATTR, text)) {
+        if (disk_type_from_name(text) != DISK_UNKNOWN)
+            found->type = disk_type_from_name(text);
+        else
+            vs_warn(DEVICE_TYPE_XATTR " of a node's directory is neither hdd nor ssd -> ignored");
+    }
+    if (!read_override(dir_fd, DEVICE_STANDBY_XATTR, text))
+        return;
+    if (vs_decimal(&pos, UINT_MAX, &seconds) >= 0 && *pos == '\0')
+        found->standby_s = (unsigned)seconds;
+    else
+        vs_warn(DEVICE_STANDBY_XATTR " of a node's directory is no number of seconds -> ignored");
+}
+
 void device_identify(int dir_fd, struct device_identity *ret)
 {
     char uuid[UUID_TEXT_BYTES];
@@ -208,4 +279,21 @@ void device_identify(int dir_fd, struct device_identity *ret)
     if (fstat(dir_fd, &st) < 0)
         st.st_dev = 0;
     device_identify_in("", st.st_dev, btrfs_uuid_of(dir_fd, uuid) ? uuid : NULL, ret);
+    apply_overrides(dir_fd, ret);
+}
+
+/* Fields 1 and 5 of `stat` (Documentation/block/stat.rst of the kernel). */
+uint64_t device_io_count(dev_t dev)
+{
+    char path[64], text[256], *pos = text;
+    uint64_t count = 0;
+
+    snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/stat", major(dev), minor(dev));
+    read_attribute(path, text, sizeof(text));
+    for (unsigned field = 1; field <= 5; field++) {
+        uint64_t value = strtoull(pos, &pos, 10);
+
+        count += field == 1 || field == 5 ? value : 0;
+    }
+    return count;
 }

@@ -5,7 +5,7 @@
  * each count as one disk. Failure: what cannot be resolved counts as a disk of its own.
  *
  * Identities of disks are hashes. They differ between machines, and are valid until the next boot.
- * Threads: any. Only sysfs and procfs are read. */
+ * Threads: any. Only sysfs, procfs and attributes of the directory are read. */
 #ifndef VS_COMMON_OS_DEVICE_H
 #define VS_COMMON_OS_DEVICE_H
 
@@ -15,10 +15,20 @@
 struct device_identity {
     uint64_t pool; /* equal for directories of this machine that share their free space */
     struct disk_set disks;
+    enum disk_type type; /* DISK_HDD if any of the disks is one; DISK_SSD if all are */
+    unsigned standby_s;  /* a hard disk may spin down after this time without I/O; 0: never */
+    dev_t dev;
 };
+
+/* Attributes of a directory by which users override `type` ("hdd", "ssd") and `standby_s`. */
+#define DEVICE_TYPE_XATTR        "user.vstack.disk"
+#define DEVICE_STANDBY_XATTR     "user.vstack.standby"
+#define DEVICE_STANDBY_S_DEFAULT 5 /* the shortest timeout of hdparm -S */
 
 /* Identify the file system of an open directory. */
 void device_identify(int dir_fd, struct device_identity *ret);
+/* Return the number of reads and writes that a block device has completed; 0 if it is unknown. */
+uint64_t device_io_count(dev_t dev);
 
 /* The same from the directory's st_dev, with sys/ and proc/ below `root`, which is "" except in
  * tests. `btrfs_uuid` is NULL for other file systems. */

@@ -42,6 +42,9 @@ struct vs_io_space {
     /* stores with the same value share the free space (common/os/device.h) */
     uint64_t device;
     struct disk_set disks;
+    enum disk_type disk_type;
+    unsigned standby_s; /* the disk may spin down after this time without I/O; 0: never */
+    uint64_t io_count;  /* device_io_count(), if it may spin down */
     /* whether a punched hole frees space only if it covers a whole allocation, as on btrfs */
     bool frees_whole_extents;
 };

@@ -310,7 +310,11 @@ static int posix_space(struct vs_io *io, struct vs_io_space *ret)
         .device = p->device.pool,
         .disks = p->device.disks,
         .frees_whole_extents = (uint32_t)vfs.f_type == BTRFS_SUPER_MAGIC,
+        .disk_type = p->device.type,
+        .standby_s = p->device.type == DISK_HDD ? p->device.standby_s : 0,
     };
+    if (ret->standby_s > 0)
+        ret->io_count = device_io_count(p->device.dev);
     return 0;
 }
 

@@ -60,6 +60,8 @@ static int copy_upload(struct copying *c, struct meta_backup_result *ret)
 
     config.session = c->session;
     if (r == 0)
+        upload_session_set_metadata(c->session);
+    if (r == 0)
         r = upload_new(&c->upload, c->fs->uploads, &config);
     if (r == 0)
         r = meta_backup(c->fs->meta, true, vs_real_ns(c->fs->clock), copy_append, c, ret);
@@ -229,6 +231,16 @@ static void copy_now(struct meta_copy *m)
     m->next_ns = now_ns + (int64_t)(made.bytes / META_COPY_BYTES_S) * VS_NS_PER_S;
 }
 
+/* Return the size of the newest copy, which an earlier mount may have made; 0 if it is unknown. */
+static uint64_t copy_bytes(struct meta_copy *m)
+{
+    struct meta_req r = { .op = META_GETATTR, .ino = NS_INO_COPY };
+
+    if (m->bytes == 0 && meta_call(m->fs->meta, &r) == 0)
+        m->bytes = r.attr.size;
+    return m->bytes;
+}
+
 static bool copy_is_due(struct meta_copy *m)
 {
     int64_t now_ns = vs_now_ns(&vs_clock_system);
@@ -244,7 +256,7 @@ static bool copy_is_due(struct meta_copy *m)
         return true;
     if (!t.is_complete)
         return t.is_missed || now_ns - t.since_ns >= META_COPY_REST_S * VS_NS_PER_S;
-    return t.stored > META_COPY_TAIL_BYTES && t.stored > 2 * m->bytes;
+    return t.stored > META_COPY_TAIL_BYTES && t.stored > 2 * copy_bytes(m);
 }
 
 static void copy_turn(struct vs_periodic *p)

@@ -3,11 +3,12 @@
  * to the tail of the copy (fs/jobs/meta_tail.h) a moment after they are made. The chunk list of
  * each film is also stored at its commit (ingest/put/segment_copy.h).
  *
- * The copy is the content of inode NS_INO_COPY, a file without a name: it is coded, placed,
- * replaced, repaired and deleted like any other file. One is made soon after a start, and again
- * when the tail is larger than META_COPY_TAIL_BYTES and than twice the copy, or the keys of an
- * encrypted store have changed, which are kept beside the copy. So the size of all
- * copies is proportional to the changes, and on average at most META_COPY_BYTES_S are written.
+ * The copy is the content of inode NS_INO_COPY, a file without a name on the home nodes of the
+ * metadata (ingest/put/home.h): it is coded, replaced, repaired and deleted like any other file.
+ * One is made when the tail is larger than META_COPY_TAIL_BYTES and than twice the copy, when the
+ * tail cannot be continued (fs/jobs/tail_resume.h), or when the keys of an encrypted store have
+ * changed, which are kept beside the copy. So the size of all copies is proportional to the
+ * changes, and on average at most META_COPY_BYTES_S are written.
  *
  * Happy path: a job on fs->ops waits until a copy is due, begins a new tail, uploads the output of
  * meta_backup(), and makes it the content of the inode. Failure: it is logged once, and the copy is
@@ -19,7 +20,7 @@
 
 #include "fs/inode/vsfs.h"
 
-#define META_COPY_REST_S      5 /* delay of the first copy after a start, if nothing changes */
+#define META_COPY_REST_S      5 /* delay of a copy that no change calls for */
 #define META_COPY_BYTES_S     (256u << 10)
 #define META_COPY_TAIL_BYTES  (16u << 20)
 /* first delay after a failure; the time for the bytes by META_COPY_BYTES_S is added */

@@ -1,11 +1,11 @@
 /* meta_tail: writes journal entries to the stores. */
-#include "fs/jobs/meta_tail.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/memory_size.h"
 #include "common/os/thread.h"
+#include "fs/jobs/meta_tail_impl.h"
 #include "fs/jobs/tail_owner.h"
+#include "fs/jobs/tail_resume.h"
 #include "ingest/put/wait.h"
 #include "meta/model/tail_record.h"
 #include <stdlib.h>
@@ -18,31 +18,6 @@
 #define PROGRESS_NS VS_NS_PER_S
 
 #define FAILURES_MAX 4
-
-struct meta_tail {
-    struct vsfs *fs;
-    uint64_t owner; /* number of this mount in upload sessions */
-    pthread_t thread;
-    pthread_mutex_t writing; /* held while a record is written or a session begins */
-    pthread_mutex_t lock;
-    pthread_cond_t woken;
-    bool stop; /* `lock` guards this field and the ones below, except where it is said otherwise */
-    struct meta_tail_state state;
-    uint64_t seen;         /* slot of the journal up to which entries were read */
-    struct vs_buf pending; /* entries after `durable`, up to `seen` */
-    unsigned failures;     /* number of failed writes in a row */
-    /* `writing` guards the fields from here on. */
-    struct upload_session *session; /* NULL if this mount does not keep the tail */
-    uint64_t number;                /* number of `session`; 0 while it has no record */
-    /* whether `session` was begun for a copy that is not complete yet */
-    bool awaits_copy;
-    uint64_t continues;
-    /* Only the thread uses the fields from here on. */
-    int64_t owner_ns;       /* time of the last request by owner_check() */
-    int64_t progress_ns;    /* time at which the progress was last reported */
-    bool has_new_progress;  /* whether there was progress since that report */
-    uint64_t progress_slot; /* the slot that this report had at least */
-};
 
 /* ---- writing one record ---- */
 
@@ -189,6 +164,7 @@ static int session_begin(struct meta_tail *t)
     if (r < 0)
         return r;
     upload_session_set_mount(next, t->owner);
+    upload_session_set_metadata(next);
     t->continues = t->number;
     session_leave(t);
     t->session = next;
@@ -214,8 +190,69 @@ int meta_tail_begin_session(struct meta_tail *t, uint64_t *ret_slot)
     int r = t->awaits_copy ? 0 : session_begin(t);
 
     VS_LOCK_SCOPE(&t->lock);
-    *ret_slot = t->state.durable;
+    *ret_slot = t->begun_slot = t->state.durable;
     return r;
+}
+
+/* Begin a session that continues the one that was resumed. The caller holds t->writing. */
+static int session_continue(struct meta_tail *t)
+{
+    uint64_t resumed = t->number, before = 0;
+    int r = session_begin(t);
+
+    t->awaits_copy = false;
+    if (r == 0)
+        r = tail_owner_session_before(t->fs, t->number, &before);
+    if (r == 0 && before == resumed)
+        return 0;
+    /* Another mount may have made a copy meanwhile, to which this session does not belong. */
+    VS_LOCK_SCOPE(&t->lock);
+    tail_break(t);
+    t->state.is_missed = true;
+    return r;
+}
+
+/* Store a resume point if the session is new, or the log has advanced by more than `slots`. */
+static void point_store(struct meta_tail *t, uint64_t slots)
+{
+    VS_LOCK_SCOPE(&t->writing);
+    const struct meta_tail_state s = meta_tail_state(t);
+    const struct tail_resume point = { t->number, s.durable, s.stored, t->nodes };
+
+    /* Keys that are newer than the copy call for a new one, which the next start must notice. */
+    if (!s.is_complete || t->awaits_copy || s.keys_slot > t->copy_slot ||
+        (point.session == t->point.session && point.slot <= t->point.slot + slots))
+        return;
+    if (tail_resume_store(t->fs, &point) == 0)
+        t->point = point;
+}
+
+/* Continue the tail of an earlier mount if possible. Nothing is written before the next change. */
+static void tail_resume(struct meta_tail *t)
+{
+    struct meta_req kept = { .op = META_ENTRIES };
+    struct tail_resume point;
+    int r;
+    VS_LOCK_SCOPE(&t->writing);
+
+    if (t->number != 0 || tail_resume_load(t->fs, &point) < 0)
+        return;
+    kept.after = point.slot;
+    r = meta_call(t->fs->meta, &kept);
+    vs_buf_close(&kept.bytes);
+    if (r < 0 || kept.reset || kept.slot <= point.slot)
+        return;
+    t->point = point;
+    t->number = point.session;
+    t->nodes = point.nodes;
+    t->copy_slot = point.slot;
+    VS_LOCK_SCOPE(&t->lock);
+    t->pending.len = 0;
+    t->seen = point.slot;
+    t->state = (struct meta_tail_state){ .is_complete = true,
+                                         .since_ns = vs_now_ns(&vs_clock_system),
+                                         .stored = point.stored,
+                                         .durable = point.slot };
 }
 
 static void copy_in_place(struct meta_tail *t)
@@ -226,6 +263,8 @@ static void copy_in_place(struct meta_tail *t)
         return; /* The session was ended meanwhile. */
     tail_owner_abort_older(t->fs, t->number);
     t->awaits_copy = false;
+    t->copy_slot = t->begun_slot;
+    t->nodes = tail_resume_nodes(t->fs);
     VS_LOCK_SCOPE(&t->lock);
     if (!t->state.is_complete)
         t->state.since_ns = vs_now_ns(&vs_clock_system);
@@ -249,8 +288,10 @@ static void owner_check(struct meta_tail *t)
     if (r < 0)
         return;
     t->owner_ns = now_ns;
+    was = meta_tail_state(t).is_ours;
+    if (r == 1 && !was)
+        tail_resume(t);
     pthread_mutex_lock(&t->lock);
-    was = t->state.is_ours;
     t->state.is_ours = r == 1;
     pthread_mutex_unlock(&t->lock);
     if (r == 0 ? was : replaced)
@@ -287,6 +328,7 @@ static void progress_store(struct meta_tail *t)
 void meta_tail_copied(struct meta_tail *t)
 {
     copy_in_place(t);
+    point_store(t, 0);
     progress_store(t);
 }
 
@@ -345,8 +387,8 @@ static void sleep_until(struct meta_tail *t, int64_t until_ns)
         ;
 }
 
-/* Write pending entries if a user would miss one of them, or there are many. With `all` write them
- * in any case. */
+/* Write pending entries if a user would miss one of them, or there are many. With `all` the mount
+ * stops: write until none is due, and leave no more than the next start can read again. */
 static int write_due(struct meta_tail *t, bool all)
 {
     bool due, more = true;
@@ -355,16 +397,18 @@ static int write_due(struct meta_tail *t, bool all)
     VS_LOCK_SCOPE(&t->writing);
     for (int n = 0; r == 0 && more; n++) {
         pthread_mutex_lock(&t->lock);
-        due = t->state.needed_ns != 0 || t->pending.len > META_TAIL_DISPENSABLE_BYTES;
+        due = t->state.needed_ns != 0 || t->pending.len > META_TAIL_DISPENSABLE_BYTES ||
+              (all && t->seen - t->state.durable > TAIL_RESUME_SLOTS);
         /* Another mount keeps the tail, and this one only reads the journal. */
-        if (t->session == NULL) {
+        if (t->number == 0) {
             t->state.durable = t->seen;
             t->pending.len = 0;
             t->state.needed_ns = 0;
             due = false;
         }
         pthread_mutex_unlock(&t->lock);
-        r = due ? record_put(t) : 0;
+        if (due)
+            r = t->session != NULL ? record_put(t) : session_continue(t);
         more = due && all;
     }
     return r;
@@ -425,6 +469,7 @@ static void tail_step(struct meta_tail *t)
     write_failed(t, r);
     t->has_new_progress = t->has_new_progress || (r == 0 && s.needed_ns != 0);
     progress_store_due(t);
+    point_store(t, TAIL_RESUME_SLOTS);
 }
 
 static void *tail_main(void *arg)
@@ -439,64 +484,6 @@ static void *tail_main(void *arg)
         pthread_mutex_unlock(&t->lock);
     } while (!stop);
     return NULL;
-}
-
-/* ---- state for reports ---- */
-
-struct meta_tail_state meta_tail_state(struct meta_tail *t)
-{
-    struct meta_tail_state s;
-
-    VS_LOCK_SCOPE(&t->lock);
-    s = t->state;
-    s.is_full = t->pending.len > memory_scale(META_TAIL_PENDING_BYTES, TAIL_RECORD_BYTES_MAX / 2);
-    return s;
-}
-
-/* Return the time of the first entry after `slot` that a user would miss, in ns since 1970. 0:
- * there is none; -ESTALE: the journal does not have these entries any more. */
-static int64_t first_needed_ns(struct vsfs *fs, uint64_t slot)
-{
-    struct meta_req r = { .op = META_ENTRIES, .after = slot };
-    int64_t found_ns = 0;
-    int err;
-
-    do {
-        struct tail_entry t;
-        struct vs_rd rd;
-
-        r.after = slot;
-        err = meta_call(fs->meta, &r);
-        if (err == 0 && r.reset)
-            err = -ESTALE;
-        rd = vs_rd_init(r.bytes.data, err == 0 ? r.bytes.len : 0);
-        while (found_ns == 0 && tail_entry_next(&rd, &t) > 0)
-            if (!tail_is_dispensable(&t)) {
-                found_ns = tail_entry_ns(&t);
-                found_ns = found_ns > 0 ? found_ns : 1;
-            }
-        slot = r.slot;
-    } while (err == 0 && found_ns == 0 && slot > r.after);
-    vs_buf_close(&r.bytes);
-    return err < 0 ? err : found_ns;
-}
-
-int64_t meta_tail_lag_ms(struct meta_tail *t)
-{
-    int64_t now_ns = vs_now_ns(&vs_clock_system), needed_ns = -ESTALE;
-    struct meta_tail_state s = meta_tail_state(t);
-
-    if (!s.is_ours)
-        s.is_complete = tail_owner_load_progress(t->fs, &s.durable) == 0;
-    if (s.is_complete)
-        needed_ns = first_needed_ns(t->fs, s.durable);
-    if (needed_ns == 0)
-        return 0;
-    if (needed_ns > 0) {
-        now_ns = vs_real_ns(t->fs->clock);
-        s.since_ns = needed_ns;
-    }
-    return now_ns - s.since_ns > VS_NS_PER_MS ? (now_ns - s.since_ns) / VS_NS_PER_MS : 1;
 }
 
 /* ---- start and stop ---- */
@@ -546,6 +533,7 @@ void meta_tail_stop(struct meta_tail *t)
         ;
     write_due(t, true);
     progress_store(t);
+    point_store(t, 0);
     session_leave(t);
     vs_buf_close(&t->pending);
     pthread_cond_destroy(&t->woken);

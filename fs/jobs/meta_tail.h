@@ -1,7 +1,7 @@
 /* meta_tail: stores the changes since the last copy of the metadata (fs/jobs/meta_copy.h). This
  * "tail" of the copy consists of the later journal entries, which are written in batches. Each
- * batch is a chunk, coded and placed like any other (meta/model/tail_record.h). So only the changes
- * of the last META_TAIL_GATHER_MS, and of one write, are missing on the stores.
+ * batch is a chunk (meta/model/tail_record.h) on the home nodes (ingest/put/home.h). So only the
+ * changes of the last META_TAIL_GATHER_MS, and of one write, are missing on the stores.
  *
  * The chunks belong to no file, but to an upload session that stays open. When there is a newer
  * copy, the session is aborted, which deletes them. They need no journal entries, except one for
@@ -13,6 +13,8 @@
  * session. When the copy is complete, it calls meta_tail_copied(). Failure: a failed write is
  * retried. If entries were lost meanwhile, the tail ends there, and a new copy is due
  * (meta_tail_state.is_missed).
+ *
+ * A mount that starts continues the tail of the previous one (fs/jobs/tail_resume.h).
  *
  * Of several mounts one keeps the tail: the one with the newest session, as long as that mount has
  * its lease (fs/peers/mount_lease.h). It stores its progress in the metadata for the other mounts.

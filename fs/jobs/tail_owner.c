@@ -47,6 +47,18 @@ int tail_owner_is_us(struct vsfs *fs, uint64_t owner, uint64_t session, bool *re
     return r < 0 ? r : !r; /* The list does not have mounts without a valid lease. */
 }
 
+int tail_owner_session_before(struct vsfs *fs, uint64_t session, uint64_t *ret)
+{
+    struct vsfs_pairs p = { .fs = fs, .scan = META_SCAN_SESSION_MOUNTS };
+    int r;
+
+    *ret = 0;
+    while ((r = vsfs_next_pair(&p)) == 1)
+        if ((p.second & NS_MOUNT_TAIL) != 0 && p.first < session)
+            *ret = p.first;
+    return r;
+}
+
 void tail_owner_abort_older(struct vsfs *fs, uint64_t session)
 {
     struct vsfs_pairs p = { .fs = fs, .scan = META_SCAN_SESSION_MOUNTS };

@@ -17,6 +17,8 @@
  * 0: another mount keeps the tail. *ret_replaced: `session` was aborted, or there is a newer one.
  */
 int tail_owner_is_us(struct vsfs *fs, uint64_t owner, uint64_t session, bool *ret_replaced);
+/* Find the newest open session of a tail that is older than this one; 0 when there is none. */
+int tail_owner_session_before(struct vsfs *fs, uint64_t session, uint64_t *ret);
 /* Abort the sessions of tails that are older than this one. A newer one stays, because its mount
  * keeps the tail from now on. */
 void tail_owner_abort_older(struct vsfs *fs, uint64_t session);

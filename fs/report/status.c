@@ -83,6 +83,12 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
         vs_json_set_text(j, "data", h->dir);
     if (h->is_hung)
         vs_json_set_bool(j, "hung", true);
+    if (h->disk_type != DISK_UNKNOWN)
+        vs_json_set_text(j, "disk_type", disk_type_name(h->disk_type));
+    if (h->is_idle)
+        vs_json_set_bool(j, "idle", true);
+    if (h->is_waking)
+        vs_json_set_bool(j, "waking", true);
     if (h->is_failing && h->state == STORE_UP)
         vs_json_set_text(j, "error", h->why);
     if (h->keeps_versions)

@@ -9,6 +9,7 @@
 
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "ingest/put/home.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -127,6 +128,8 @@ static void code_job(struct vs_job *job)
         vs_exec_after(env->exec, job, SPACE_POLL_NS);
         return;
     }
+    if (r == 0 && c->session->is_metadata)
+        up_move_home(stores, count, c->turn, c->stored_bytes, &place);
     if (r == 0)
         r = up_gather(c);
     if (r == 0)

@@ -10,6 +10,7 @@
 #ifndef VS_INGEST_PUT_DECIDE_H
 #define VS_INGEST_PUT_DECIDE_H
 
+#include "common/base/disk_set.h"
 #include "common/base/form.h"
 #include "common/base/node_set.h"
 #include <stdint.h>
@@ -50,6 +51,8 @@ struct up_candidate {
     /* It was removed, or is a bucket that is being emptied: the form does not depend on it. */
     bool is_leaving;
     enum vs_place place;
+    enum disk_type disk_type;
+    bool is_idle; /* Its disk may be spinning up, so it is not silent. */
     /* Its disk is almost full: it gets nothing that belongs elsewhere and would soon move. */
     bool is_filling;
     uint64_t domain;  /* number of its failure domain, or 0 if it is alone in one */

@@ -36,6 +36,7 @@ struct up_store {
     const struct chunk_store *who;
     int64_t answered_ns; /* when it last answered a put; 0: never */
     int64_t full_ns;     /* when it last refused a put because it was full; 0: never */
+    int64_t idle_ns;     /* when the watch last saw that its disk may be spinning up */
     bool silent;
 };
 
@@ -98,7 +99,8 @@ struct upload_session {
     /* With `inc`: the replica that was asked when the session was opened; part of all its ids. */
     uint16_t pid;
     uint32_t inc;
-    uint64_t mount; /* the mount that the session belongs to */
+    uint64_t mount;   /* the mount that the session belongs to */
+    bool is_metadata; /* see upload_session_set_metadata(); constant while the session is used */
     struct {
         uint64_t next;
         unsigned left;

@@ -36,6 +36,8 @@ unsigned up_stores_get_health(struct upload_env *env, struct up_candidate stores
                                    .closed = atomic_load(&e->takes) >= STORE_TAKES_NOTHING,
                                    .is_leaving = !store_set_counts(env->stores, i, health.place),
                                    .place = health.place,
+                                   .disk_type = health.disk_type,
+                                   .is_idle = health.is_idle,
                                    .is_filling = health.free_bytes < health.total_bytes / 20,
                                    .domain = atomic_load(&e->domain),
                                    .machine = health.machine,

@@ -3,6 +3,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "ingest/put/chunk.h"
+#include "ingest/put/home.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -163,6 +164,8 @@ static void copy_choose(struct segment_copy *c)
             !up_store_record_locked(env, e)->silent)
             node_set_add(&usable, e);
     c->asked = up_choose_copies(looked, count, &usable, turn, SEGMENT_COPY_STORES, c->entry);
+    if (c->session->is_metadata)
+        up_move_copies_home(looked, count, &usable, c->asked, c->entry);
     /* Without a copy no salvage finds the file, so a bucket that is slow or away is waited for. */
     for (unsigned e = 0; e < count && c->asked == 0; e++)
         if (looked[e].up && !looked[e].closed && looked[e].place == VS_PLACE_BUCKET)

@@ -37,6 +37,13 @@ void upload_session_set_mount(struct upload_session *s, uint64_t mount)
     s->mount = mount;
 }
 
+void upload_session_set_metadata(struct upload_session *s)
+{
+    VS_LOCK_SCOPE(&s->env->lock);
+
+    s->is_metadata = true;
+}
+
 uint64_t upload_session_number(const struct upload_session *s)
 {
     VS_LOCK_SCOPE(&s->env->lock);

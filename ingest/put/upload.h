@@ -69,6 +69,8 @@ int upload_session_new(struct upload_session **ret, struct upload_env *env);
 /* Make another mount than the env's the owner of the session. Call this before the first id is
  * needed. */
 void upload_session_set_mount(struct upload_session *s, uint64_t mount);
+/* Before its first upload: use the home nodes of the metadata (ingest/put/home.h). */
+void upload_session_set_metadata(struct upload_session *s);
 /* Return the number of the session for the CREATE or SWAP entry in the journal; 0 when no id was
  * ever needed. */
 uint64_t upload_session_number(const struct upload_session *s);

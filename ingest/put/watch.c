@@ -2,9 +2,9 @@
  *
  * Happy path: while chunks are being put, a timer checks which stores owe answers, and none does
  * for long. Failure modes: a store that owes one for too long is left out of the chunks that wait
- * for it, and of later ones, until it answers something. If the chunk cannot be stored without it
- * (for instance when one disk below all stores is spinning up), the chunks wait, and fail after
- * UP_STALL_MS, unless they wait for buckets that take puts. */
+ * for it, and of later ones, until it answers something. The time in which it reports that
+ * its disk may be spinning up does not count. If the chunk cannot be stored without it, the chunks
+ * wait, and fail after UP_STALL_MS, unless they wait for buckets that take puts. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "common/os/min_timeout.h"
@@ -22,9 +22,10 @@ static struct node_set overdue_locked(struct up_chunk *c, int64_t now_ns)
         return overdue;
     for (unsigned i = 0; i < a->place.count; i++) {
         struct up_store *known = up_store_record_locked(c->env, a->place.entry[i]);
+        int64_t asked_ns = known->idle_ns > a->asked_ns ? known->idle_ns : a->asked_ns;
 
         if (a->state[i] != UP_PUT_WAITING ||
-            !up_store_is_silent(a->asked_ns, known->answered_ns, now_ns))
+            !up_store_is_silent(asked_ns, known->answered_ns, now_ns))
             continue;
         node_set_add(&overdue, a->place.entry[i]);
         if (known->who == a->put[i].who)
@@ -83,6 +84,9 @@ static void watch_job(struct vs_job *job)
     unsigned count = up_stores_get_health(env, looked);
 
     VS_LOCK_SCOPE(&env->lock);
+    for (unsigned i = 0; i < count; i++)
+        if (looked[i].is_idle)
+            up_store_record_locked(env, i)->idle_ns = upload_now_ns(env);
     vs_list_each (c, &env->putting, queue)
         check_chunk_locked(c, looked, count);
     env->watching = false;

@@ -7,6 +7,7 @@
 #include "common/os/thread.h"
 #include "meta/model/entry.h"
 #include "meta/model/format.h"
+#include "meta/names/feed.h"
 #include "meta/replica/clock_wait.h"
 #include "meta/replica/journal_member_impl.h"
 #include <stdlib.h>
@@ -385,6 +386,8 @@ bool journal_member_change_here(struct journal_member *m, struct meta_req *r)
 
 /* ---- start and stop ---- */
 
+#define REFILL_SLOTS_MAX 4096
+
 static int member_load_slot(void *arg, uint64_t slot, const struct paxos_ballot *ballot,
                             const uint8_t *entry, size_t entry_len)
 {
@@ -403,6 +406,31 @@ static int member_load_slot(void *arg, uint64_t slot, const struct paxos_ballot 
     r = journal_restore(&m->journal, slot, ballot, e);
     journal_entry_put(e);
     return r;
+}
+
+/* Put the last applied entries back into their feed, so that the metadata log on the nodes can
+ * continue where it was before this start. */
+static void member_refill_entries(struct journal_member *m, uint64_t applied)
+{
+    /* The slot of an installed snapshot holds a placeholder, not the entry that was chosen. */
+    uint64_t after = m->config.installed;
+
+    if (m->config.entries == NULL || after > applied)
+        return;
+    if (after + 1 < m->journal.first)
+        after = m->journal.first - 1;
+    if (applied - after > REFILL_SLOTS_MAX)
+        after = applied - REFILL_SLOTS_MAX;
+    feed_begin(m->config.entries, after);
+    for (uint64_t slot = after + 1; slot <= applied; slot++) {
+        const struct journal_slot *s = journal_at(&m->journal, slot);
+
+        if (paxos_ballot_is_none(&s->ballot))
+            feed_begin(m->config.entries, slot);
+        else
+            feed_note_entry(m->config.entries, slot, s->entry != NULL ? s->entry->bytes : NULL,
+                            s->entry != NULL ? s->entry->len : 0);
+    }
 }
 
 static int member_load(struct journal_member *m)
@@ -432,6 +460,8 @@ static int member_load(struct journal_member *m)
          slot++)
         if (paxos_ballot_is_none(&journal_at(&m->journal, slot)->ballot))
             r = -VS_ECORRUPT;
+    if (r == 0)
+        member_refill_entries(m, flushed);
     m->put_to = m->applied = m->flushed = flushed;
     m->applied_seen = flushed;
     return r;

@@ -137,6 +137,12 @@ void node_health_run(struct http_req *q)
         vs_json_set_bool(j, "unlisted", true);
     if (h.is_hung)
         vs_json_set_bool(j, "hung", true);
+    if (h.disk_type != DISK_UNKNOWN)
+        vs_json_set_text(j, "disk_type", disk_type_name(h.disk_type));
+    if (h.is_idle)
+        vs_json_set_bool(j, "idle", true);
+    if (h.is_waking)
+        vs_json_set_bool(j, "waking", true);
     vs_json_set_id(j, "cluster", &node->cluster);
     vs_json_set_id(j, "uuid", &node->uuid);
     vs_json_set_text(j, "domain", node->domain);

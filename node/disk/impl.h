@@ -1,5 +1,4 @@
-/* The struct of a superblock store, with its queues and the records that are being written. For
- * this folder only.
+/* A superblock store, its queues and the records that are being written. For this folder only.
  *
  *   put -> I/O thread: place, header, write -> outstanding -> commit thread: sync, index, answer
  *   delete -> commit thread: one TOMB record for all waiting deletes; then holes are punched
@@ -17,6 +16,7 @@
 #include "node/disk/index.h"
 #include "node/disk/journal.h"
 #include "node/disk/scrub.h"
+#include "node/disk/standby.h"
 #include "node/disk/tombs.h"
 #include "node/store/store_hold.h"
 
@@ -95,7 +95,8 @@ struct sb_store {
     struct vs_io_space space;
     uint64_t unused_bytes; /* preallocated bytes without records, reported as free space */
     int64_t tick_ns;
-    int64_t round_ns, put_progress_ns;  /* last signs of life of the commit thread, and of puts */
+    int64_t round_ns, put_progress_ns; /* last signs of life of the commit thread, and of puts */
+    struct sb_standby standby;
     uint64_t checks_begun, checks_done; /* of the directory, by the commit thread */
     struct vs_job maint_job;
     bool ballast, should_reopen; /* the ballast file exists; the immutable disk is writable now */
@@ -172,7 +173,6 @@ void sb_dead_range(struct sb_store *s, uint64_t sb, uint64_t offset, uint64_t by
 
 /* Copy the next entries of the index to `slice`. False: there are no more. */
 bool sb_slice_next(struct sb_store *s, struct sb_slice *slice);
-
 void sb_get_job(struct vs_job *job);
 void sb_stat_job(struct vs_job *job);
 void sb_list_job(struct vs_job *job);

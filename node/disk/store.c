@@ -28,7 +28,8 @@
 /* by default a superblock file has this fraction of the file system's size */
 #define FILE_BYTES_DIVISOR       256
 
-#define HUNG_NS (5 * VS_NS_PER_S) /* without progress of the writes */
+#define HUNG_NS   (5 * VS_NS_PER_S) /* without progress of the writes */
+#define WAKING_NS VS_NS_PER_S       /* An awake disk answers within this time. */
 
 static const struct chunk_store_ops sb_store_ops;
 
@@ -110,6 +111,7 @@ void sb_store_check_directory(struct sb_store *s)
     sb_faults_check_cleared(s);
     VS_LOCK_SCOPE(&s->lock);
     s->space = space;
+    sb_standby_note(&s->standby, space.standby_s, space.io_count, vs_now_ns(&vs_clock_system));
 }
 
 void sb_puts_waiting_add(struct sb_store *s, int change)
@@ -119,13 +121,28 @@ void sb_puts_waiting_add(struct sb_store *s, int change)
     s->puts_waiting += (unsigned)change;
 }
 
-/* The caller holds s->lock. */
-static bool store_is_hung(const struct sb_store *s)
+/* Say whether the disk is idle, spins up or hangs. The caller holds s->lock. */
+static void store_disk_health(const struct sb_store *s, struct store_health *ret)
 {
-    int64_t since_ns = vs_now_ns(&vs_clock_system) - vs_timeout_ns(HUNG_NS);
+    int64_t now_ns = vs_now_ns(&vs_clock_system), since_ns = now_ns - vs_timeout_ns(HUNG_NS);
+    int64_t busy_ns = s->standby.busy_ns != 0 ? s->standby.busy_ns : now_ns;
+    int64_t waited_ns = now_ns - (busy_ns < s->round_ns ? busy_ns : s->round_ns);
+    /* The check of the directory needs no disk, so it waits only if the file system is frozen. */
+    bool is_frozen =
+        s->checks_begun != s->checks_done && now_ns - s->round_ns > vs_timeout_ns(WAKING_NS);
 
-    return s->round_ns != 0 && s->state != STORE_DOWN &&
-           (s->round_ns < since_ns || (s->puts_waiting > 0 && s->put_progress_ns < since_ns));
+    ret->disk_type = s->space.disk_type;
+    if (s->round_ns == 0 || s->state == STORE_DOWN)
+        return;
+    if (s->standby.is_idle && !is_frozen) {
+        ret->is_hung = waited_ns > vs_timeout_ms(STORE_SPIN_UP_MS) * VS_NS_PER_MS;
+        ret->is_idle = !ret->is_hung;
+        ret->is_waking = ret->is_idle && now_ns - busy_ns > WAKING_NS;
+        return;
+    }
+    ret->is_hung =
+        s->round_ns < since_ns ||
+        (s->puts_waiting > 0 && s->put_progress_ns < since_ns && s->standby.woke_ns < since_ns);
 }
 
 static void sb_store_health(struct chunk_store *base, struct store_health *ret)
@@ -138,7 +155,7 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     ret->state = s->state;
     ret->place = VS_PLACE_DISK;
     ret->is_immutable = s->is_immutable;
-    ret->is_hung = store_is_hung(s);
+    store_disk_health(s, ret);
     ret->should_reopen = s->should_reopen;
     memcpy(ret->why, s->why, sizeof(ret->why));
     ret->fragments = s->live;
@@ -186,7 +203,8 @@ static int store_enter(struct sb_store *s, bool put)
     VS_LOCK_SCOPE(&s->lock);
 
     VS_ASSERT(!s->stopping);
-    s->in_flight++;
+    if (s->in_flight++ == 0)
+        s->standby.busy_ns = vs_now_ns(&vs_clock_system);
     if (put)
         sb_puts_waiting_add(s, 1);
     if (s->state == STORE_DOWN)
@@ -200,8 +218,11 @@ void sb_store_leave(struct sb_store *s, unsigned count)
 
     VS_ASSERT(s->in_flight >= count);
     s->in_flight -= count;
-    if (s->in_flight == 0)
-        pthread_cond_broadcast(&s->changed);
+    s->standby.answered += count;
+    if (s->in_flight > 0)
+        return;
+    s->standby.busy_ns = 0;
+    pthread_cond_broadcast(&s->changed);
 }
 
 static void sb_store_put(struct chunk_store *base, struct store_put *p)

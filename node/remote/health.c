@@ -19,6 +19,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* A node that waits for its disk still reports its health within this time. */
+#define IDLE_REPORT_NS (250 * VS_NS_PER_MS)
+
 static const char *node_or_origin(const struct store_http *s)
 {
     return s->name[0] != '\0' ? s->name : s->origin;
@@ -153,6 +156,9 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
     (void)vs_json_get_bool(j, "unlisted", &h.is_unlisted);
     (void)vs_json_get_bool(j, "may_return", &h.may_return);
     (void)vs_json_get_bool(j, "hung", &h.is_hung);
+    h.disk_type = disk_type_from_name(vs_json_get_text(j, "disk_type"));
+    (void)vs_json_get_bool(j, "idle", &h.is_idle);
+    (void)vs_json_get_bool(j, "waking", &h.is_waking);
     *ret = h;
 }
 
@@ -198,6 +204,7 @@ static void health_set_locked(struct store_http *s, const struct store_health *h
 {
     int64_t now_ns = vs_now_ns(&vs_clock_system);
     char dir[sizeof(h->dir)]; /* The last known one identifies the disk of a node that is down. */
+    bool was_idle = s->health.is_idle;
 
     memcpy(dir, h->dir[0] != '\0' ? h->dir : s->health.dir, sizeof(dir));
     s->health = *h;
@@ -210,6 +217,8 @@ static void health_set_locked(struct store_http *s, const struct store_health *h
     if (s->has_bucket && !s->stopping && h->state == STORE_DOWN &&
         (s->is_hurried || now_ns - s->reported_ns >= s->config.put_timeout_ms * VS_NS_PER_MS))
         http_host_expire(s->host);
+    if (was_idle && !s->stopping && h->state == STORE_DOWN)
+        http_host_expire(s->host); /* Its requests were given time for a spin-up. */
 }
 
 static void poll_done(struct http_request *r)
@@ -240,6 +249,7 @@ static void poll_send_locked(struct store_http *s)
     s->poll_sent = true;
     s->poll_again = false;
     s->polls_sent++;
+    s->poll_ns = vs_now_ns(&vs_clock_system);
     s->poll = (struct http_request){
         .method = HTTP_GET,
         .path = NODE_HEALTH_PATH,
@@ -306,6 +316,22 @@ void store_http_health(struct chunk_store *base, struct store_health *ret)
     VS_LOCK_SCOPE(&s->lock);
 
     *ret = s->health;
+    if (ret->is_idle && s->poll_sent &&
+        vs_now_ns(&vs_clock_system) - s->poll_ns > vs_timeout_ns(IDLE_REPORT_NS))
+        ret->is_idle = ret->is_waking = false;
+}
+
+unsigned store_http_timeout_ms(struct store_http *s, unsigned usual_ms)
+{
+    bool is_idle;
+
+    pthread_mutex_lock(&s->lock);
+    is_idle = s->health.is_idle;
+    pthread_mutex_unlock(&s->lock);
+    if (!is_idle || usual_ms > HTTP_CLIENT_TIMEOUT_MS_MAX - STORE_SPIN_UP_MS)
+        return vs_timeout_ms(usual_ms);
+    store_http_check_health_now(s);
+    return vs_timeout_ms(usual_ms + STORE_SPIN_UP_MS);
 }
 
 /* The next health report ends the requests, if the bucket is down. */

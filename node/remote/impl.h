@@ -37,6 +37,7 @@ struct store_http {
     bool poll_sent; /* whether a health request is in flight */
     /* whether another health request must follow as soon as this one is answered */
     bool poll_again;
+    int64_t poll_ns; /* when the last health request was sent */
     uint64_t polls_sent, polls_done;
     pthread_cond_t reported; /* signalled when polls_done has increased, or polling has ended */
     /* number of operations that are being answered without an HTTP request */
@@ -105,6 +106,9 @@ uint64_t store_http_health_ask(struct chunk_store *base);
 void store_http_health_await(struct chunk_store *base, uint64_t asked, int64_t until_ns);
 /* Ask for the node's health now, because a request could not reach it. */
 void store_http_hurry(struct chunk_store *base);
+/* Return the timeout of a new request. It is longer if the disk may be in standby. In that case the
+ * node's health is requested, too, which shows whether the disk or the node is silent. */
+unsigned store_http_timeout_ms(struct store_http *s, unsigned usual_ms);
 bool store_http_has_bucket(struct store_http *s);
 void store_http_check_health_now(struct store_http *s);
 

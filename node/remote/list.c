@@ -8,7 +8,6 @@
 #include "node/remote/impl.h"
 
 #include "common/base/err.h"
-#include "common/os/min_timeout.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -148,6 +147,6 @@ void store_http_list(struct chunk_store *base, struct store_list *l)
     o->after = l->after;
     /* The node answers from its memory, as it does for a health report, or it asks its bucket. */
     if (l->from_memory || !store_http_has_bucket(s))
-        o->op.req.timeout_ms = vs_timeout_ms(s->config.health_timeout_ms);
+        o->op.req.timeout_ms = store_http_timeout_ms(s, s->config.health_timeout_ms);
     page_send(o);
 }

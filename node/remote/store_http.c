@@ -41,9 +41,9 @@ void *http_op_new(struct store_http *s, size_t bytes, enum http_method method, h
     op->req.headers = op->headers;
     op->req.picks = op->picks;
     op->req.done = done;
-    op->req.timeout_ms =
-        vs_timeout_ms(method == HTTP_PUT || method == HTTP_DELETE ? s->config.put_timeout_ms
-                                                                  : s->config.get_timeout_ms);
+    op->req.timeout_ms = store_http_timeout_ms(s, method == HTTP_PUT || method == HTTP_DELETE
+                                                      ? s->config.put_timeout_ms
+                                                      : s->config.get_timeout_ms);
     if (store_http_has_bucket(s)) /* The node itself ends a request that its bucket leaves open. */
         op->req.timeout_ms = HTTP_CLIENT_TIMEOUT_MS_MAX;
     http_op_pick(op, NODE_HEADER_ERROR, op->error_word, sizeof(op->error_word));

@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define STORE_SPIN_UP_MS 30000 /* A disk that takes longer to leave standby hangs. */
+
 enum store_state {
     STORE_UP,
     STORE_READONLY, /* serves reads and deletes, refuses puts */
@@ -52,7 +54,12 @@ struct store_health {
     bool may_return;
     bool is_immutable; /* It was opened on a read-only file system, and refuses deletes, too. */
     bool is_hung;      /* Its disk has not completed a write, or a write check, for some seconds. */
-    bool should_reopen;                /* That file system is writable now. */
+    bool should_reopen; /* That file system is writable now. */
+    enum disk_type disk_type;
+    /* Its hard disk may be in standby, so a request may take STORE_SPIN_UP_MS longer. This is false
+     * for a node that does not respond, and after a request has waited for that time. */
+    bool is_idle;
+    bool is_waking; /* It is idle, and a request has been waiting for the disk. */
     uint64_t fragments, payload_bytes; /* number of live fragments, and the sum of their payloads */
     uint64_t total_bytes;              /* size of the file system that holds the store */
     uint64_t free_bytes;   /* that puts may use: without the reserve, with preallocated space */

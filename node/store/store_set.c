@@ -9,6 +9,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
 
 #include <pthread.h>
 #include <stdio.h>
@@ -62,6 +63,19 @@ struct chunk_store *store_set_get(struct store_set *set, uint32_t node)
     return NULL;
 }
 
+static void entry_set_disk(struct store_set *set, unsigned i, const struct store_health *h)
+{
+    const struct node_disk disk = { .silent_ns = h->disk_type == DISK_HDD
+                                                     ? vs_timeout_ns(NODE_HDD_SILENT_NS)
+                                                     : 0,
+                                    .is_idle = h->is_idle };
+    VS_LOCK_SCOPE(&set->entries[i].stats_lock);
+
+    /* Other disks never change their state, and their clock is not read. */
+    if (disk.silent_ns > 0 || set->entries[i].stats.disk.silent_ns > 0)
+        node_stats_set_disk(&set->entries[i].stats, &disk, store_set_now_ns(set));
+}
+
 void store_set_health(struct store_set *set, unsigned i, struct store_health *ret)
 {
     struct store_set_entry *entry = &set->entries[i];
@@ -71,6 +85,7 @@ void store_set_health(struct store_set *set, unsigned i, struct store_health *re
     store = atomic_load(&entry->store);
     if (store != NULL) {
         chunk_store_health(store, ret);
+        entry_set_disk(set, i, ret);
         if (ret->place == VS_PLACE_ANY)
             ret->place = (enum vs_place)atomic_load(&entry->place);
         else

@@ -97,7 +97,8 @@ void store_set_put_path(struct store_set *set, unsigned i, const char *path);
 void store_set_free_paths(struct store_set *set);
 
 /* Return the health of entry `i`. An entry without a store is STORE_DOWN with the entry's `why`. A
- * store that is down has the place that it has reported before. */
+ * store that is down has the place that it has reported before. This also updates what
+ * store_set_look() says of the disk. */
 void store_set_health(struct store_set *set, unsigned i, struct store_health *ret);
 
 /* Ask all stores for their health and wait for the answers. Afterwards store_set_health() is no

@@ -104,8 +104,7 @@ void fetch_decide_locked(struct chunk_fetch *f, int status)
     timer_stop_locked(f);
 }
 
-/* Add what health says of the store. Only remote stores are asked: a local one that is down fails
- * at once. */
+/* Add what health says of the store. A local one that is down is tried: it fails at once. */
 static void describe_health(const struct chunk_fetch *f, unsigned entry, struct fetch_plan_part *p)
 {
     const struct chunk_store *store =
@@ -113,9 +112,11 @@ static void describe_health(const struct chunk_fetch *f, unsigned entry, struct 
     struct store_health h;
 
     p->is_down = store == NULL;
-    if (store == NULL || store->ops->cancel == NULL)
+    if (store == NULL)
         return;
     store_set_health(f->env->stores, entry, &h);
+    if (store->ops->cancel == NULL)
+        return;
     p->is_down = h.state == STORE_DOWN;
     p->is_bucket = h.place == VS_PLACE_BUCKET;
 }
@@ -147,7 +148,7 @@ static void describe_locked(const struct chunk_fetch *f, const struct fetch_grou
 }
 
 /* Learn about stores that this fetch does not use: one block, or all of a fragment if the store was
- * passed over for its bandwidth. */
+ * passed over for its bandwidth. The same read wakes a disk. */
 static void probe_locked(struct chunk_fetch *f, const struct fetch_plan_input *in,
                          const struct fetch_plan *plan)
 {
@@ -160,7 +161,8 @@ static void probe_locked(struct chunk_fetch *f, const struct fetch_plan_input *i
         /* Without a probe a suspected store stays unused, which costs more. */
         bool is_affordable = node->breaker != NODE_CLOSED || (int64_t)bytes <= extra_left(f->env);
 
-        if ((plan->ask >> i & 1) != 0 || (!node->probe_due && !measure) || !is_affordable)
+        if ((plan->wake >> i & 1) == 0 &&
+            ((plan->ask >> i & 1) != 0 || (!node->probe_due && !measure) || !is_affordable))
             continue;
         extra_spend(f->env, bytes);
         fetch_probe_locked(f, i, bytes);

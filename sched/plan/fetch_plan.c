@@ -53,7 +53,9 @@ struct state {
     int64_t now_ns;
     uint32_t wanted, unread, reading, read;
     uint32_t suspected, down;
-    int64_t common_ns; /* what k nodes usually need at most */
+    uint32_t hdd, idle;    /* on hard disks; on those that may be in standby */
+    int64_t hdd_silent_ns; /* the longest node_disk.silent_ns */
+    int64_t common_ns;     /* what k nodes usually need at most */
 };
 
 /* Its node could not be reached, and may be back. */
@@ -93,6 +95,9 @@ static struct state state_of(const struct fetch_plan_input *in, int64_t now_ns)
         s.read |= p->state == FETCH_READ ? bit : 0;
         s.suspected |= p->node.breaker != NODE_CLOSED ? bit : 0;
         s.down |= p->is_down ? bit : 0;
+        s.hdd |= p->node.disk.silent_ns > 0 ? bit : 0;
+        s.idle |= p->node.disk.is_idle ? bit : 0;
+        s.hdd_silent_ns = later(s.hdd_silent_ns, p->node.disk.silent_ns);
     }
     return s;
 }
@@ -119,10 +124,22 @@ static int64_t hedge_at_ns(const struct state *s, const struct fetch_plan_part *
     return later(p->asked_ns + wait_ns, hurry_at_ns(s));
 }
 
+/* When others must be asked in the place of a disk that may be spinning up. */
+static int64_t spin_up_at_ns(const struct state *s, const struct fetch_plan_part *p)
+{
+    uint32_t awake = s->read | ((s->unread | s->reading) & ~(s->idle | s->suspected | s->down));
+    int64_t last_ns = p->asked_ns + later(FETCH_SPIN_UP_NS, s->hdd_silent_ns);
+
+    if (size_of(awake) < s->in->k)
+        return last_ns;
+    return sooner(last_ns, later(sooner(p->asked_ns + s->hdd_silent_ns, p->node.silent_at_ns),
+                                 hurry_at_ns(s)));
+}
+
 /* When others must be asked, whatever it costs. A read that playback needs is late after the same
  * time on every node, however slow the node usually is. Other reads are patient with a node that
  * answers. */
-static int64_t must_at_ns(const struct state *s, const struct fetch_plan_part *p)
+static int64_t overdue_at_ns(const struct state *s, const struct fetch_plan_part *p)
 {
     int64_t others_ns = 2 * s->common_ns;
     int64_t must_ns = p->asked_ns + later(others_ns, FETCH_PATIENCE_NS);
@@ -141,6 +158,16 @@ static int64_t must_at_ns(const struct state *s, const struct fetch_plan_part *p
                                s->in->deadline_ns - FETCH_HEDGE_NS_MAX));
     }
     return sooner(must_ns, p->node.silent_at_ns);
+}
+
+/* The same with regard to hard disks. */
+static int64_t must_at_ns(const struct state *s, const struct fetch_plan_part *p)
+{
+    if (s->hdd == 0 || p->node.breaker != NODE_CLOSED)
+        return overdue_at_ns(s, p);
+    if (p->node.disk.is_idle)
+        return spin_up_at_ns(s, p);
+    return later(overdue_at_ns(s, p), later(p->asked_ns, p->node.woke_ns) + s->hdd_silent_ns);
 }
 
 /* The reads that are late by one of these times. */
@@ -165,6 +192,18 @@ static unsigned tier_of(const struct state *s, unsigned i)
     return (s->down >> i & 1) != 0 ? 2 : s->suspected >> i & 1;
 }
 
+/* Is fragment i better than `best`, which comes before it and is of the same tier? */
+static bool is_better(const struct state *s, unsigned i, unsigned best)
+{
+    bool decodes = (s->wanted >> i & 1) == 0 && (s->wanted >> best & 1) != 0;
+
+    if (!decodes && (s->idle >> i & 1) != (s->idle >> best & 1))
+        return (s->idle >> best & 1) != 0;
+    return (s->hdd >> i & 1) == 0 &&
+           node_view_gain(&s->in->part[i].node, &s->in->part[best].node) >=
+               (decodes ? DECODE_GAIN : BETTER_GAIN);
+}
+
 /* The best fragment of a set that is not empty. Wanted ones come first, then those in front. */
 static unsigned best_of(const struct state *s, uint32_t set)
 {
@@ -172,18 +211,12 @@ static unsigned best_of(const struct state *s, uint32_t set)
 
     for (unsigned turn = 0; turn < 2 * s->in->count; turn++) {
         unsigned i = turn % s->in->count;
-        bool is_wanted = (s->wanted >> i & 1) != 0, decodes;
+        bool is_wanted = (s->wanted >> i & 1) != 0;
 
         if ((set >> i & 1) == 0 || is_wanted != (turn < s->in->count))
             continue;
-        if (best == UINT_MAX || tier_of(s, i) < tier_of(s, best)) {
-            best = i;
-            continue;
-        }
-        decodes = !is_wanted && (s->wanted >> best & 1) != 0;
-        if (tier_of(s, i) == tier_of(s, best) &&
-            node_view_gain(&s->in->part[i].node, &s->in->part[best].node) >=
-                (decodes ? DECODE_GAIN : BETTER_GAIN))
+        if (best == UINT_MAX || tier_of(s, i) < tier_of(s, best) ||
+            (tier_of(s, i) == tier_of(s, best) && is_better(s, i, best)))
             best = i;
     }
     return best;
@@ -218,7 +251,8 @@ static bool is_worth_more(const struct state *s, uint32_t lacking, uint32_t othe
 {
     double gain = DECODE_GAIN * size_of(others);
 
-    if (others == 0 || s->now_ns < hurry_at_ns(s) || extra_bytes(s, others) > s->in->extra_bytes)
+    if (others == 0 || (others & s->hdd) != 0 || s->now_ns < hurry_at_ns(s) ||
+        extra_bytes(s, others) > s->in->extra_bytes)
         return false;
     for (unsigned i = 0; i < s->in->count; i++) {
         bool beats_all = (lacking >> i & 1) != 0;
@@ -302,7 +336,7 @@ static int64_t next_decision_ns(const struct state *s, uint32_t reading)
         return next_ns;
     for (unsigned i = 0; i < s->in->count; i++) {
         struct fetch_plan_part p = s->in->part[i];
-        int64_t at_ns[3];
+        int64_t at_ns[4];
 
         if (p.state == FETCH_FAILED && p.retry_ns > s->now_ns)
             next_ns = sooner(next_ns, p.retry_ns);
@@ -313,11 +347,25 @@ static int64_t next_decision_ns(const struct state *s, uint32_t reading)
         at_ns[0] = hedge_at_ns(s, &p);
         at_ns[1] = must_at_ns(s, &p);
         at_ns[2] = p.asked_ns + FETCH_GIVE_UP_NS;
-        for (unsigned n = 0; n < 3; n++)
+        /* Health says whether it is still the disk that keeps the node from answering. */
+        at_ns[3] = p.node.disk.is_idle ? s->now_ns + FETCH_HEDGE_NS_MAX : INT64_MAX;
+        for (unsigned n = 0; n < 4; n++)
             if (at_ns[n] > s->now_ns)
                 next_ns = sooner(next_ns, at_ns[n]);
     }
     return next_ns;
+}
+
+/* The idle disks of data fragments that have no request, so that they spin up side by side. */
+static uint32_t to_wake(const struct state *s, uint32_t ask)
+{
+    uint32_t wake = 0;
+
+    if (s->wanted == 0 || s->in->policy != FETCH_SMART)
+        return 0;
+    for (unsigned i = 0; i < s->in->k; i++)
+        wake |= s->in->part[i].node.in_flight == 0 ? 1u << i : 0;
+    return wake & s->idle & s->unread & ~(ask | s->suspected | s->down);
 }
 
 void fetch_plan(const struct fetch_plan_input *in, int64_t now_ns, struct fetch_plan *ret)
@@ -349,9 +397,11 @@ void fetch_plan(const struct fetch_plan_input *in, int64_t now_ns, struct fetch_
         have = s.read | (s.reading & ~late);
         if (!is_enough(&s, have))
             ret->ask = choose(&s, have);
-        if (extra_bytes(&s, ret->ask) > in->extra_bytes && PX_MUTANT != 28)
+        if ((extra_bytes(&s, ret->ask) > in->extra_bytes && PX_MUTANT != 28) ||
+            (ret->ask & s.hdd) != 0)
             ret->ask = 0;
     }
+    ret->wake = to_wake(&s, ret->ask);
     ret->is_hedge = late != 0 && ret->ask != 0;
     ret->extra_bytes = extra_bytes(&s, ret->ask);
     ret->decide_at_ns = next_decision_ns(&s, s.reading | ret->ask);

@@ -19,6 +19,11 @@
  *     after a while again those that refused;
  *   - too few are left: the range is lost.
  *
+ * Hard disks may be in standby, and each one that is read costs a seek or a spin-up. So they get no
+ * hedges, and do not take the place of a node for its speed or load. A read of a disk that may be
+ * spinning up is replaced early only by disks that are awake, otherwise after FETCH_SPIN_UP_NS.
+ * The disks of all data fragments are woken together, because the next reads will need them.
+ *
  * Other policies than FETCH_SMART exist for comparison only. They choose fragments without looking
  * at the nodes, ask no others because of a late answer, and wait FETCH_GIVE_UP_NS for each node.
  *
@@ -35,6 +40,7 @@
 #define FETCH_RETRY_NS      INT64_C(1000000000)  /* ... and a refused one is tried again */
 #define FETCH_GIVE_UP_NS    INT64_C(30000000000) /* a read without an answer has failed */
 #define FETCH_PATIENCE_NS   INT64_C(2000000000)  /* how long a read that is no playback may take */
+#define FETCH_SPIN_UP_NS    INT64_C(15000000000) /* how long a read waits for a spin-up */
 #define FETCH_NO_DEADLINE   INT64_MAX            /* as deadline_ns: nobody waits */
 #define FETCH_EXTRA_BYTES   (8 << 20)            /* allowance at the start, and at most */
 #define FETCH_EXTRA_DIVISOR 20                   /* it grows by 5 % of the bytes delivered */
@@ -87,6 +93,7 @@ struct fetch_plan {
     bool is_hedge; /* a read is late, and others are asked for in its place */
     uint32_t ask;
     uint32_t cancel;     /* no longer needed, or given up as failed */
+    uint32_t wake;       /* not needed yet: send a small read, so that their disks spin up */
     uint32_t slow;       /* wanted ones whose nodes are left alone because others are much faster */
     int64_t extra_bytes; /* what `ask` costs beyond the wanted bytes: subtract it */
     int64_t decide_at_ns; /* decide again then, or after the next answer; INT64_MAX: only then */

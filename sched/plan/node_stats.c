@@ -103,7 +103,9 @@ static int64_t get_silence_max_ns(const struct node_stats *s)
         min_ns = min_ns * s->get.in_flight / 4;
     if (slowest_ns < min_ns)
         slowest_ns = min_ns;
-    return slowest_ns < NODE_SILENT_NS_MAX ? slowest_ns : NODE_SILENT_NS_MAX;
+    if (slowest_ns > NODE_SILENT_NS_MAX)
+        slowest_ns = NODE_SILENT_NS_MAX;
+    return slowest_ns > s->disk.silent_ns ? slowest_ns : s->disk.silent_ns;
 }
 
 /* When the node counts as silent if no request is answered until then. */
@@ -123,10 +125,13 @@ static void breaker_open(struct node_stats *s, int64_t now_ns)
 
 static void notice_silence(struct node_stats *s, int64_t now_ns)
 {
-    if (PX_MUTANT == 26)
+    int64_t put_ns =
+        s->disk.silent_ns > NODE_SILENT_NS_MAX ? s->disk.silent_ns : NODE_SILENT_NS_MAX;
+
+    if (PX_MUTANT == 26 || s->disk.is_idle)
         return;
     if (s->breaker == NODE_CLOSED && (now_ns >= silent_at_ns(&s->get, get_silence_max_ns(s)) ||
-                                      now_ns >= silent_at_ns(&s->put, NODE_SILENT_NS_MAX)))
+                                      now_ns >= silent_at_ns(&s->put, put_ns)))
         breaker_open(s, now_ns);
 }
 
@@ -146,6 +151,15 @@ static void answered(struct node_stats *s, int64_t now_ns)
 void node_stats_reset(struct node_stats *s)
 {
     *s = (struct node_stats){ .epoch = s->epoch + 1 };
+}
+
+void node_stats_set_disk(struct node_stats *s, const struct node_disk *disk, int64_t now_ns)
+{
+    if (s->disk.is_idle && !disk->is_idle) {
+        s->woke_ns = s->get.since_ns = s->put.since_ns = now_ns;
+        s->get.cancelled_ns = s->put.cancelled_ns = 0;
+    }
+    s->disk = *disk;
 }
 
 void node_stats_begin(struct node_stats *s, struct node_call *call, int64_t now_ns)
@@ -171,7 +185,8 @@ static int64_t time_that_counts(const struct node_stats *s, const struct node_ca
                                 int64_t took_ns)
 {
     int64_t max_ns = SLOW_ANSWER * usual_ns(s, class_of(call->bytes, call->is_put));
-    bool has_waited = s->breaker != NODE_CLOSED || call->began_ns < s->closed_ns;
+    bool has_waited = s->breaker != NODE_CLOSED || call->began_ns < s->closed_ns ||
+                      s->disk.is_idle || call->began_ns < s->woke_ns;
 
     return has_waited && took_ns > max_ns ? max_ns : took_ns;
 }
@@ -268,8 +283,11 @@ void node_stats_look(struct node_stats *s, uint32_t bytes, bool is_put, int64_t 
         .in_flight = in_flight,
         .read_bytes = s->read_bytes,
         .breaker = s->breaker,
+        .disk = s->disk,
+        .woke_ns = s->woke_ns,
     };
-    if (s->probing)
+    /* A probe would wake a hard disk, so only a suspected one gets probes. */
+    if (s->probing || (s->disk.silent_ns > 0 && s->breaker == NODE_CLOSED))
         return;
     ret->probe_due = s->breaker == NODE_CLOSED ? now_ns - s->used_ns >= NODE_UNUSED_PROBE_NS
                                                : now_ns >= s->retry_ns;

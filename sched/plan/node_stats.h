@@ -8,6 +8,9 @@
  * next answer. Meanwhile one probe at a time finds out whether it answers again. A node that is
  * slow but answers is never suspected; its score is low.
  *
+ * A hard disk is suspected only after a longer silence, and not at all while its node reports that
+ * it may be spinning up. A request that waited for that counts as one slow answer.
+ *
  *   score = MB/s x reliability / (1 + 0.1 x latency in ms) / (1 + requests in flight / 4)
  *
  * Pure; times are arguments, in ns of one monotonic clock. Threads: none; the owner serialises
@@ -31,6 +34,8 @@
 #define NODE_USUAL_NS_GUESS INT64_C(50000000)   /* of a node that has answered nothing yet */
 #define NODE_SILENT_NS_MIN  INT64_C(40000000)   /* no shorter silence counts */
 #define NODE_SILENT_NS_MAX  INT64_C(2000000000) /* ... and of puts always this */
+
+#define NODE_HDD_SILENT_NS INT64_C(1000000000) /* no shorter silence of a hard disk counts */
 
 enum node_outcome {
     NODE_OK,
@@ -57,8 +62,16 @@ enum node_breaker {
     NODE_HALF_OPEN, /* avoid it; a probe is on its way */
 };
 
+/* What a node reports of its disk. */
+struct node_disk {
+    int64_t silent_ns; /* for a hard disk NODE_HDD_SILENT_NS or more; otherwise 0 */
+    bool is_idle;      /* it may be in standby */
+};
+
 struct node_stats {
-    uint32_t epoch; /* grows with each reset: later reports of earlier requests are ignored */
+    struct node_disk disk;
+    int64_t woke_ns; /* when the disk last stopped being idle */
+    uint32_t epoch;  /* grows with each reset: later reports of earlier requests are ignored */
     enum node_breaker breaker;
     bool probing;
     int64_t pause_ns, retry_ns; /* while open: the next probe is due at retry_ns */
@@ -91,12 +104,15 @@ struct node_view {
     unsigned in_flight;
     uint64_t read_bytes; /* of gets that it has answered */
     enum node_breaker breaker;
+    struct node_disk disk;
+    int64_t woke_ns;
     bool probe_due;        /* send it a small get now, which nobody waits for */
     bool bandwidth_is_old; /* who avoids it for its bandwidth may send it a large one */
 };
 
 /* Another store takes the node's place: forget everything. */
 void node_stats_reset(struct node_stats *s);
+void node_stats_set_disk(struct node_stats *s, const struct node_disk *disk, int64_t now_ns);
 void node_stats_begin(struct node_stats *s, struct node_call *call, int64_t now_ns);
 /* Each request that began ends once. */
 void node_stats_end(struct node_stats *s, const struct node_call *call, enum node_outcome outcome,

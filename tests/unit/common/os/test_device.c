@@ -25,6 +25,8 @@ static const char tree[] =
     "disk nvme0n1 259:0; disk nvme0n2 259:1; mkdir $D/nvme0\n"
     "ln -s $D/nvme0 $D/nvme0n1/device; ln -s $D/nvme0 $D/nvme0n2/device\n"
     "ln -s $D/dm-0 $D/sdb sys/fs/btrfs/u1/devices/\n"
+    "spins() { mkdir $D/$1/queue; echo $2 >$D/$1/queue/rotational; }\n"
+    "disk vda 254:0; spins vda 1; spins sda 0; spins sdb 1; spins dm-0 1; spins md0 0\n"
     "ids() { mkdir -p $1/proc/sys/kernel/random $1/etc; echo $3 >$1/etc/machine-id\n"
     "echo $2 >$1/proc/sys/kernel/random/boot_id; }\n"
     "ids host b1 m1; ids same b1 m1; ids container b1 m2; ids clone b2 m1\n"
@@ -108,6 +110,18 @@ static void what_cannot_be_resolved_is_a_disk_of_its_own(void **state)
     assert_int_not_equal(only_disk(253, 2), only_disk(8, 0));
 }
 
+static void the_type_is_that_of_the_disks_below(void **state)
+{
+    (void)state;
+    assert_int_equal(identify(8, 1, NULL).type, DISK_SSD);
+    assert_int_equal(identify(8, 17, NULL).type, DISK_HDD);
+    assert_int_equal(identify(253, 1, NULL).type, DISK_SSD);
+    assert_int_equal(identify(259, 9, NULL).type, DISK_HDD); /* a mirror of both kinds */
+    assert_int_equal(identify(0, 40, "u1").type, DISK_HDD);
+    assert_int_equal(identify(254, 0, NULL).type, DISK_UNKNOWN);
+    assert_int_equal(identify(0, 50, NULL).type, DISK_UNKNOWN);
+}
+
 static uint64_t machine_of(const char *system, const char *name)
 {
     char path[TEMP_DIR_BYTES + 16];
@@ -129,6 +143,7 @@ static void a_machine_is_its_name_or_else_its_boot_id_and_machine_id(void **stat
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_type_is_that_of_the_disks_below),
         cmocka_unit_test(partitions_and_volumes_share_their_disk_but_not_their_space),
         cmocka_unit_test(subvolumes_and_datasets_share_both),
         cmocka_unit_test(a_file_server_is_one_disk),

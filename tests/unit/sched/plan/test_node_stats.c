@@ -408,9 +408,35 @@ static void five_rare_reads_bring_back_a_node_that_was_slow(void **state)
 
 #define RULE(name) cmocka_unit_test_setup(name, begin_now)
 
+static void a_hard_disk_is_not_probed_and_not_suspected_while_it_spins_up(void **state)
+{
+    struct node_disk disk = { .silent_ns = NODE_HDD_SILENT_NS, .is_idle = true };
+    struct node_call get = { .bytes = SMALL }, put = { .bytes = LARGE, .is_put = true };
+    struct node_stats s = { 0 };
+
+    begin_now(state);
+    node_stats_set_disk(&s, &disk, now);
+    (void)look(&s, SMALL);
+    now += 60 * S;
+    assert_false(look(&s, SMALL).probe_due);
+    node_stats_begin(&s, &get, now);
+    node_stats_begin(&s, &put, now);
+    now += 10 * S;
+    assert_int_equal(look(&s, SMALL).breaker, NODE_CLOSED);
+    disk.is_idle = false;
+    node_stats_set_disk(&s, &disk, now);
+    now += NODE_HDD_SILENT_NS - 1;
+    assert_int_equal(look(&s, SMALL).breaker, NODE_CLOSED);
+    now += 1;
+    assert_int_equal(look(&s, SMALL).breaker, NODE_OPEN);
+    now += NODE_PAUSE_NS_MIN;
+    assert_true(look(&s, SMALL).probe_due);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_hard_disk_is_not_probed_and_not_suspected_while_it_spins_up),
         RULE(a_node_that_is_faster_or_more_reliable_has_the_better_score),
         RULE(requests_in_flight_lower_the_score),
         RULE(an_unknown_bandwidth_does_not_make_a_node_better_or_worse),

@@ -1,0 +1,74 @@
+#!/usr/bin/env bash
+# A start continues the metadata log on the nodes, also after a crash: it writes no snapshot, two renames cost less than
+# 1 MB, and salvage finds the changes of all runs. FILES=10000: with more files.
+. "$(dirname "$0")/../cluster_lib.sh"
+
+log_is_written() { status_is .metadata_copy_lag_ms 0; }
+# The bytes that were ever appended on the nodes.
+written_bytes() { python3 -c '
+import pathlib, sys
+print(sum(len(p.read_bytes().rstrip(b"\0")) for p in pathlib.Path(sys.argv[1]).rglob("sb-*.dat")))' "$DATA/nodes"; }
+
+rename_twice() { # FROM TO
+    mv "$MNT/$1" "$MNT/between"
+    mv "$MNT/between" "$MNT/$2"
+    await "$PATIENCE_S" log_is_written
+}
+
+# check_restarts START STOP CRASH
+check_restarts() {
+    local before
+    mkdir "$MNT/files"
+    split -a 6 -b $((2000000 / ${FILES:-40})) "$WORK/bytes" "$MNT/files/"
+    echo video >"$MNT/0"
+    await "$PATIENCE_S" log_is_written
+    $2
+    before=$(written_bytes)
+    $1
+    rename_twice 0 1
+    $2
+    $1 # Nothing changes in this run.
+    await "$PATIENCE_S" log_is_written
+    $2
+    $1
+    rename_twice 1 2
+    mv "$MNT/2" "$MNT/3" # The log may not get this before the crash.
+    $3
+    $1
+    rename_twice 3 4
+    $2
+    at_most "bytes for four starts and seven renames" $(($(written_bytes) - before)) 1000000
+}
+
+crash() {
+    vs_kill9
+    umount -l "$MNT"
+}
+
+salvage() {
+    rm -r "$DATA/meta"
+    vs salvage --from "$DATA" --into "$DATA/meta" >>"$CASE_DIR/said"
+}
+
+make_bytes "$WORK/bytes" 2000000
+vs_mount
+check_restarts vs_mount vs_umount crash
+mv "$DATA"/nodes/n[25] "$WORK/"
+salvage
+mv "$WORK"/n[25] "$DATA/nodes/"
+vs_mount
+equal "the renamed file" "$(cat "$MNT/4")" video
+cat "$MNT"/files/* | cmp - "$WORK/bytes"
+
+# ---- after a salvage the slots are used again, so the old log must not continue ----
+rename_twice 4 5
+vs_umount
+salvage
+vs_mount
+exists "$MNT/5"
+vs_umount
+
+# ---- a cluster ----
+DATA=$CASE_DIR/cluster
+cl_up --metas 1
+check_restarts cl_up cl_down cl_kill9_all
