@@ -24,9 +24,10 @@ static bool is_bucket(struct store_set *set, uint32_t node)
     return false;
 }
 
-/* Find the form that a chunk of the film has now. The probe chunk gets the same, so that no byte of
- * a film that belongs onto disks goes into a bucket. */
-static int form_of(struct vsfs *fs, const struct vs_id *chunk, struct vs_form *ret)
+/* Find the form and nodes that a chunk of the film has now. The probe chunk gets the same, so that
+ * no byte of a film that belongs onto disks goes into a bucket. */
+static int form_of(struct vsfs *fs, const struct vs_id *chunk, struct vs_form *ret,
+                   struct upload_disks *ret_disks)
 {
     struct meta_reg reg = { .id = *chunk };
     struct place_value v;
@@ -38,9 +39,11 @@ static int form_of(struct vsfs *fs, const struct vs_id *chunk, struct vs_form *r
     if (r < 0 || v.state != PLACE_LIVE)
         return r < 0 ? r : -ESTALE;
     *ret = (struct vs_form){ .red = v.red, .place = VS_PLACE_DISK };
-    for (unsigned i = 0; i < (unsigned)v.red.k + v.red.m; i++)
+    for (unsigned i = 0; i < (unsigned)v.red.k + v.red.m; i++) {
+        ret_disks->home[i] = v.frag[i].node;
         if (is_bucket(&fs->stores, v.frag[i].node))
             ret->place = VS_PLACE_ANY;
+    }
     return 0;
 }
 
@@ -76,7 +79,10 @@ static int pack_read(struct vsfs *fs, struct content *c, const struct probe_pack
 int probe_chunk_store(struct vsfs *fs, struct content *c, struct upload_session *session,
                       struct mf_media *media)
 {
-    const struct upload_config config = { .session = session, .ino = NS_INO_PROBE };
+    struct upload_disks disks = { 0 };
+    const struct upload_config config = { .disks = &disks,
+                                          .session = session,
+                                          .ino = NS_INO_PROBE };
     VS_AUTO_FREE struct probe_pack *pack = probe_pack_new(media, c->size, (uint32_t)getpagesize());
     uint64_t share = c->size / PROBE_CHUNK_SHARE, index, stored;
     struct mf_probe_chunk made = { .range_count = 0 };
@@ -92,7 +98,7 @@ int probe_chunk_store(struct vsfs *fs, struct content *c, struct upload_session 
         return 0;
     bytes.data = malloc(bytes.len);
     made.ranges = calloc(pack->count, sizeof(*made.ranges));
-    r = bytes.data != NULL && made.ranges != NULL ? form_of(fs, &first.id, &form) : -ENOMEM;
+    r = bytes.data != NULL && made.ranges != NULL ? form_of(fs, &first.id, &form, &disks) : -ENOMEM;
     if (r == 0)
         r = pack_read(fs, c, pack, bytes.data);
     if (r == 0)

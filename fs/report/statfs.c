@@ -4,10 +4,13 @@
  * + m fragments. A failure domain takes one fragment of a chunk, so at most S bytes in all its
  * stores together. A device takes as many bytes as are free on it, even if several domains share
  * it. So the chunks fit if there is a flow of (k + m) * S from domains to devices: any such flow
- * can be divided into single chunks (McNaughton's wrap-around rule, 1959). With the largest such S,
- * k * S more bytes of film fit. If each domain is on one device, the condition is that the sum of
- * min(free, domains on it * S) over all devices is at least (k + m) * S. A machine with a limit
- * takes at most m * S bytes in all its domains together. */
+ * can be divided into single chunks (McNaughton's wrap-around rule, 1959). A machine with a limit
+ * takes at most m * S bytes in all its domains together.
+ *
+ * When small disks are full, chunks get narrower and keep their m parity fragments. So S chunks
+ * hold the maximum flow, but at most (k + m) * S, less m * S. This is concave in S, and its maximum
+ * is what fits. With three domains or fewer no narrower scheme exists, and it is the largest S that
+ * fits. */
 #include "fs/report/statfs.h"
 #include "common/base/err.h"
 #include "meta/client/trash_read.h"
@@ -144,7 +147,9 @@ static void statfs_flow_send(struct statfs_flow *f, uint64_t s, int last, const 
     }
 }
 
-static bool statfs_fits(struct statfs_flow *f, unsigned n, uint64_t s)
+/* Return the data bytes of `s` chunks with up to `n` fragments; negative if not even their parity
+ * fits. */
+static int64_t statfs_data_bytes(struct statfs_flow *f, unsigned n, uint64_t s)
 {
     int via_domain[STORE_SET_MAX], via_device[STORE_SET_MAX], last;
     uint64_t sum = 0;
@@ -159,7 +164,7 @@ static bool statfs_fits(struct statfs_flow *f, unsigned n, uint64_t s)
         statfs_flow_send(f, s, last, via_domain, via_device);
     for (unsigned i = 0; i < f->domains; i++)
         sum += f->from[i];
-    return sum >= n * s;
+    return (int64_t)(sum < n * s ? sum : n * s) - (int64_t)(f->m * s);
 }
 
 uint64_t statfs_room(const struct statfs_store *stores, unsigned count,
@@ -171,15 +176,15 @@ uint64_t statfs_room(const struct statfs_store *stores, unsigned count,
 
     statfs_flow_init(&f, stores, count);
     f.m = n - k;
-    while (low < high) { /* This searches for the largest `s` that fits. */
+    while (low < high) { /* This searches for the last `s` that adds data. */
         uint64_t mid = low + (high - low + 1) / 2;
 
-        if (statfs_fits(&f, n, mid))
+        if (statfs_data_bytes(&f, n, mid) > statfs_data_bytes(&f, n, mid - 1))
             low = mid;
         else
             high = mid - 1;
     }
-    return k * low;
+    return (uint64_t)statfs_data_bytes(&f, n, low);
 }
 
 uint64_t statfs_film_bytes(const struct statfs_store *stores, unsigned count, unsigned up,

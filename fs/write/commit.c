@@ -119,7 +119,9 @@ static int commit_manifest(struct commit *c)
     struct file_about about;
 
     commit_about(c, &about, name);
+    wfile_disks_find(c->fs, c->w);
     c->manifest = (struct manifest_write){ .session = c->w->session,
+                                           .disks = &c->w->disks,
                                            .chunks = c->chunks,
                                            .chunk_count = c->chunk_count,
                                            .sha = c->sha,

@@ -11,6 +11,7 @@
 #include "meta/tiering/redundancy_config.h"
 
 #define FORM_DEPTH_MAX 16 /* Files deeper in the inbox get the form of a folder above. */
+#define DISKS_SAMPLES  7  /* chunks whose registers give the disk set of a file */
 
 /* Find the folder `name` in `dir`. Returns `dir` itself if there is none. */
 static uint64_t folder_in(struct vsfs *fs, uint64_t dir, uint64_t inbox_dir)
@@ -59,6 +60,41 @@ static uint64_t library_folder(struct vsfs *fs, uint64_t dir)
     return dir;
 }
 
+/* Without an answer the new chunks get other disks, and the repair gathers the file later. */
+void wfile_disks_find(struct vsfs *fs, struct wfile *w)
+{
+    struct meta_reg regs[DISKS_SAMPLES] = { 0 };
+    struct vs_id ids[DISKS_SAMPLES];
+    struct file_tally tally;
+    struct file_set set;
+    uint32_t count = 0;
+    size_t next = 0;
+
+    if (w->base == NULL || w->base->kind != NS_CONTENT_CHUNKS)
+        return;
+    if (upload_disks_are_known(fs->uploads, &w->disks) || wfile_load_chunks(w) < 0)
+        return;
+    for (size_t n = 0; n < w->base_chunk_count && count < DISKS_SAMPLES; n++) {
+        if (n < next || vs_id_is_zero(&w->base_chunks[n].id))
+            continue;
+        ids[count++] = w->base_chunks[n].id;
+        next = n + w->base_chunk_count / DISKS_SAMPLES;
+    }
+    file_tally_init(&tally, NULL);
+    if (count > 0 && meta_regs_read(fs->meta, ids, count, regs) == 0) {
+        for (const struct meta_reg *reg = regs; reg < regs + count; reg++) {
+            struct place_value v;
+
+            if (reg->status == 0 &&
+                place_value_decode(reg->current.data, reg->current.len, &v) == 0)
+                file_tally_add(&tally, &v);
+        }
+    }
+    meta_regs_close(regs, count);
+    file_tally_set(&tally, &set);
+    upload_disks_adopt(fs->uploads, &w->disks, &set);
+}
+
 void wfile_form_find(struct vsfs *fs, struct inode *i, struct wfile *w)
 {
     const struct redundancy_domains domains = store_domains(&fs->stores).known;
@@ -72,6 +108,7 @@ void wfile_form_find(struct vsfs *fs, struct inode *i, struct wfile *w)
 
     if (w->has_form)
         return;
+    wfile_disks_find(fs, w);
     if (s.is_stored)
         r = redundancy_setting_read(fs->meta, i->ino, &wish.set);
     if (dir != 0 && fs->inbox != NULL && inbox_has_dir(fs->inbox, dir))

@@ -33,9 +33,8 @@
 #include "fs/write/staging.h"
 #include "fs/write/wfile.h"
 
-#define WFILE_BYTES_MAX ((uint64_t)INT64_MAX)
-#define WFILE_HOLE_BYTES_MIN                                                                       \
-    (64u << 10) /* A shorter gap is stored as zeros, because a hole would cost more. */
+#define WFILE_BYTES_MAX         ((uint64_t)INT64_MAX)
+#define WFILE_HOLE_BYTES_MIN    (64u << 10) /* A shorter gap costs less as zeros than as a hole. */
 /* If the last chunk is shorter than this, an append continues in it. */
 #define WFILE_MERGE_BYTES       (1u << 20)
 /* A write up to this distance after the tail's end is staged until the gap is filled. */
@@ -55,8 +54,7 @@ struct wfile {
     pthread_mutex_t lock;
     pthread_cond_t idle; /* signalled when `busy` becomes false */
     bool busy;
-    /* error after which written bytes are lost; every later call returns it */
-    int error;
+    int error;         /* after which written bytes are lost; every later call returns it */
     bool error_logged; /* whether `error` was logged; only the owner uses this */
     /* whether the file was changed since the last flush or fsync; a checkpoint leaves it set */
     bool dirty;
@@ -85,6 +83,7 @@ struct wfile {
     /* form of the chunks; kind VS_RED_NONE: the usual one. `has_form`: it was looked for. */
     struct vs_form form;
     bool has_form;
+    struct upload_disks disks;
     struct upload *tail;
     /* whether a commit without a name has flushed the tail, so that new bytes can only be staged */
     bool tail_closed;
@@ -184,8 +183,9 @@ int wfile_drain(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t to);
 int wfile_tail_restart(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t end);
 
 /* ---- functions of fs/write/form.c ---- */
-/* Find the form of the file's chunks, unless that is known. Call this before the first chunk. Only
- * the owner may call this, and it blocks. */
+/* Find the form and disks of the file, or only the disks, unless they are known. Call this before
+ * the first chunk. Only the owner may call this, and it blocks. */
+void wfile_disks_find(struct vsfs *fs, struct wfile *w);
 void wfile_form_find(struct vsfs *fs, struct inode *i, struct wfile *w);
 
 /* ---- functions of fs/write/write.c ---- */

@@ -22,7 +22,8 @@ static int wfile_upload_failed(struct wfile *w, const struct upload *u, int erro
 int wfile_upload_new(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t start,
                      enum wfile_upload kind, struct upload **ret)
 {
-    struct upload_config config = { .ino = i->ino,
+    struct upload_config config = { .disks = &w->disks,
+                                    .ino = i->ino,
                                     .name = w->name,
                                     .name_len = w->name_len,
                                     .offset = start,

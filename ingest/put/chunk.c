@@ -119,11 +119,9 @@ static void code_job(struct vs_job *job)
     pthread_mutex_lock(&env->lock);
     up_stores_add_history_locked(c, stores, count);
     up_burst_note_stores_locked(env, stores, count);
-    r = up_chunk_is_wanted(c) ? 0 : -ECANCELED;
+    r = up_chunk_is_wanted(c) ? up_disks_choose_locked(c, stores, count, &place) : -ECANCELED;
     pthread_mutex_unlock(&env->lock);
 
-    if (r == 0)
-        r = up_choose_stores(stores, count, c->turn, c->stored_bytes, &c->form, true, &place);
     if (r == -ENOSPC && chunk_awaits_space(c, true)) {
         vs_exec_after(env->exec, job, SPACE_POLL_NS);
         return;

@@ -21,7 +21,7 @@ struct up_chunk {
     uint32_t bytes;
     uint64_t space_ticket; /* see upload_env_config.awaits_space; only the coding job uses both */
     unsigned space_waits;
-    uint64_t turn;       /* decides which store gets fragment 0 */
+    uint64_t turn;       /* decides between stores if the file has none yet */
     struct vs_form form; /* requested form; kind VS_RED_NONE: the usual one */
     enum up_state state;
     bool has_id;
@@ -158,6 +158,14 @@ void up_attempt_put(struct up_attempt *a);
 /* Call this when the chunk no longer needs the attempt. `superseded` says that a newer generation
  * is placed. */
 void up_attempt_leave_locked(struct up_attempt *a, bool superseded);
+
+/* ---- ingest/put/disks.c ---- */
+/* Mark the stores of this disk set, which may be NULL. */
+void up_disks_mark_locked(struct upload_env *env, const struct upload_disks *d,
+                          struct up_candidate stores[UP_STORES_MAX], unsigned count);
+/* up_choose_stores() for a chunk that is wanted. The stores join the disk set of its file. */
+int up_disks_choose_locked(struct up_chunk *c, struct up_candidate stores[UP_STORES_MAX],
+                           unsigned count, struct up_placement *ret);
 
 /* ---- ingest/put/watch.c ---- */
 /* Check for silent stores from time to time while chunks are being put. */

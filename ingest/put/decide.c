@@ -7,6 +7,8 @@
 #include "common/base/err.h"
 #include "meta/model/placement.h"
 
+#include <math.h>
+
 bool up_state_may_follow(enum up_state from, enum up_state to)
 {
     static const uint8_t moves[UP_ENDED + 1] = {
@@ -73,6 +75,65 @@ static void order_by_turn(const struct placement *p, uint64_t turn, struct up_pl
         ret->entry[i] = (uint16_t)sorted[(turn + i) % n];
 }
 
+/* A disk that is this much fuller than another, relative to their contents, has 1/e of its weight.
+ * That keeps the disks even, and leaves enough chance for files to get different sets. */
+#define FILL_STEP      0.01
+#define FILL_STEPS_MAX 200.0 /* keeps weights within the range of a double */
+
+static double fill_of(const struct up_candidate *s)
+{
+    return (double)s->used_bytes / ((double)s->used_bytes + (double)s->free_bytes + 1);
+}
+
+/* Give emptier disks more weight. Chance alone would fill them unevenly, because files are large.
+ * A bucket has no fill level to compare with. */
+static void map_favour_empty(struct placement_map *map, const struct up_candidate *stores)
+{
+    double mean = 0;
+    unsigned usable = 0;
+
+    for (const struct placement_place *p = map->places; p < map->places + map->count; p++) {
+        if (p->weight > 0 && p->place == VS_PLACE_BUCKET)
+            return;
+        mean += p->weight > 0 ? fill_of(&stores[p->node - 1]) : 0;
+        usable += p->weight > 0;
+    }
+    for (unsigned i = 0; i < map->count && mean > 0; i++) {
+        double steps = (1 - fill_of(&stores[map->places[i].node - 1]) * usable / mean) / FILL_STEP;
+
+        map->places[i].weight *= exp(fmax(steps, -FILL_STEPS_MAX));
+    }
+}
+
+/* Choose the stores for ret->red, for which `map` has enough domains: those of the file first. */
+static void choose_entries(struct placement_map *map, const struct up_candidate *stores,
+                           unsigned count, uint64_t turn, struct up_placement *ret)
+{
+    const struct vs_id id = vs_id_make(0, 0, turn, VS_ID_CHUNK);
+    uint32_t home[VS_EC_N_MAX] = { 0 }, spare[VS_EC_N_MAX] = { 0 };
+    struct placement p = { .count = (unsigned)ret->red.k + ret->red.m };
+    bool is_new = true;
+
+    for (unsigned i = 0; i < count; i++) {
+        if (stores[i].home != 0)
+            home[stores[i].home - 1] = i + 1;
+        if (stores[i].spare != 0)
+            spare[stores[i].spare - 1] = i + 1;
+        is_new = is_new && stores[i].home == 0;
+    }
+    for (int is_any = 0; is_any < 2; is_any++) {
+        placement_prefer(map, &ret->red, home, VS_EC_N_MAX, is_any, p.node);
+        placement_prefer(map, &ret->red, spare, VS_EC_N_MAX, is_any, p.node);
+    }
+    map_favour_empty(map, stores);
+    VS_ASSERT(placement_refill(map, &id, &ret->red, p.node) == 0);
+    ret->count = p.count;
+    for (unsigned i = 0; i < p.count; i++)
+        ret->entry[i] = (uint16_t)(p.node[i] - 1);
+    if (is_new)
+        order_by_turn(&p, turn, ret);
+}
+
 /* Only the usual form gets narrower for the sake of machines. Another one was chosen by the owner.
  */
 static struct vs_redundancy form_on(const struct placement_map *map, const struct look *look)
@@ -85,13 +146,11 @@ static struct vs_redundancy form_on(const struct placement_map *map, const struc
 static int place_on(const struct up_candidate *stores, unsigned count, uint64_t turn,
                     uint32_t chunk_bytes, struct look look, struct up_placement *ret)
 {
-    const struct vs_id id = vs_id_make(0, 0, turn, VS_ID_CHUNK);
     struct node_set reachable = { 0 }, usable = { 0 };
     struct vs_redundancy whole, red;
     struct placement_map map;
     unsigned domains;
     bool must_spread;
-    struct placement p;
 
     for (unsigned i = 0; i < count; i++) {
         if (!is_reachable(&stores[i], &look))
@@ -125,18 +184,18 @@ static int place_on(const struct up_candidate *stores, unsigned count, uint64_t 
         if (!has_changed)
             break;
     }
-    /* Full stores may weaken the form by one step, but must not turn coding into copies, which take
-     * more space. */
-    if (map.domains_usable < domains && (whole.k > 1 ? red.k < 2 : whole.k > red.k))
+    /* Full stores may make a code narrower, but not weaker. */
+    if (map.domains_usable < domains &&
+        (red.kind == VS_RED_NONE ? whole.kind != VS_RED_NONE : whole.k > 1 && red.m < whole.m))
         return -ENOSPC;
     if (red.kind == VS_RED_NONE)
         return -EIO;
     /* A machine that is away returns, but a full one would leave the chunk exposed for good. */
     if (must_spread && !placement_spreads(map.slots_usable, &red))
         return -ENOSPC;
-    VS_ASSERT(placement_choose(&map, &id, &red, &p) == 0 && p.verdict == PLACEMENT_AS_ASKED);
     ret->red = red;
-    order_by_turn(&p, turn, ret);
+    ret->reachable = whole;
+    choose_entries(&map, stores, count, turn, ret);
     return 0;
 }
 
@@ -210,7 +269,8 @@ int up_choose_stores(const struct up_candidate *stores, unsigned count, uint64_t
     look.silent_too = true;
     if (r == -EIO && may_wait)
         r = place_on(stores, count, turn, chunk_bytes, look, ret);
-    ret->is_weak = !is_form(r, ret, &best);
+    ret->is_weak = r < 0 || (!is_form(r, ret, &best) &&
+                             (!vs_redundancy_same(&ret->reachable, &best) || ret->red.m < best.m));
     return r;
 }
 
@@ -218,17 +278,27 @@ unsigned up_choose_copies(const struct up_candidate *stores, unsigned count,
                           const struct node_set *usable, unsigned turn, unsigned want,
                           uint16_t ret[])
 {
+    /* The stores of the file suffice, unless they are all on one machine. */
+    static const struct {
+        bool is_of_file, is_on_new_machine;
+        unsigned most;
+    } rounds[] = { { true, true, UP_STORES_MAX },
+                   { false, true, 2 },
+                   { true, false, UP_STORES_MAX },
+                   { false, true, UP_STORES_MAX },
+                   { false, false, UP_STORES_MAX } };
     struct node_set left = *usable;
     unsigned chosen = 0;
     struct placement_map map;
 
     map_of(&map, stores, count, usable);
-    /* The first round takes one store of each machine, and the second one any. */
-    for (unsigned n = map.machines > 1 ? 0 : count; n < 2 * count && chosen < want; n++) {
-        unsigned i = (turn + n) % count;
-        bool takes = node_set_has(&left, i);
+    for (unsigned n = 0; n < count * sizeof(rounds) / sizeof(rounds[0]) && chosen < want; n++) {
+        const unsigned i = (turn + n) % count, round = n / count;
+        bool takes = node_set_has(&left, i) && chosen < rounds[round].most &&
+                     (!rounds[round].is_of_file || stores[i].home != 0 || stores[i].spare != 0) &&
+                     (!rounds[round].is_on_new_machine || map.machines > 1);
 
-        for (unsigned c = 0; n < count && c < chosen; c++)
+        for (unsigned c = 0; rounds[round].is_on_new_machine && c < chosen; c++)
             takes = takes && stores[ret[c]].machine != stores[i].machine;
         if (!takes)
             continue;

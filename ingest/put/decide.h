@@ -57,12 +57,17 @@ struct up_candidate {
     bool is_filling;
     uint64_t domain;  /* number of its failure domain, or 0 if it is alone in one */
     uint64_t machine; /* 0 if it is not known */
-    uint64_t free_bytes;
+    uint64_t free_bytes, used_bytes;
+    /* The fragment of the file that it has, or takes as a spare, plus 1; 0: none. */
+    uint8_t home, spare;
 };
 
 struct up_placement {
     struct vs_redundancy red;
-    bool is_weak;                /* neither the requested nor the usual form was possible */
+    struct vs_redundancy reachable; /* what `red` would be if no store were full */
+    /* Neither the requested nor the usual form was possible. A form that is only narrower because
+     * stores are full is not weak. */
+    bool is_weak;
     unsigned count;              /* k+m */
     uint16_t entry[VS_EC_N_MAX]; /* index of the store of each fragment */
 };
@@ -72,21 +77,23 @@ struct up_placement {
  * domains allow exactly that. What belongs into a bucket is written to disks first, if these have
  * room and alone survive as many losses as usual: whoever copies a film does not wait for the
  * network, and the healer (meta/repair/heal.h) moves it. Otherwise, or if its kind is VS_RED_NONE,
- * it is the usual one: 3+2, or the strongest form that the domains and machines allow. If there are
- * more than five, weighted rendezvous hashing on free space chooses five (meta/model/placement.h).
- * `turn`, a number of the chunk, is its key, and decides which of them gets fragment 0. Suspect
+ * it is the usual one: 3+2, or the strongest form that the domains and machines allow. If stores
+ * are full, it is a narrower one with the same fault tolerance. Each fragment goes to its home or
+ * spare; for a new file, weighted rendezvous hashing chooses among the emptiest stores
+ * (meta/model/placement.h). `turn` is its key, and decides which of them gets fragment 0. Suspect
  * stores are used if 3+2 is impossible without them; silent ones only if no form is possible
  * without them, and not at all if `may_wait` is false.
  *
- *   Errors  -ENOSPC  too few have space: no form, or only copies where coding was possible (copies
- *                    take more space than what was refused), or a crowded machine
+ *   Errors  -ENOSPC  too few have space: no form, less fault tolerance where coding was
+ *                    possible, or a crowded machine
  *           -EIO     too few are up */
 int up_choose_stores(const struct up_candidate *stores, unsigned count, uint64_t turn,
                      uint32_t chunk_bytes, const struct vs_form *form, bool may_wait,
                      struct up_placement *ret);
 
 /* Choose up to `want` stores for whole copies among those in `usable`, beginning at
- * entry `turn`, and on different machines as far as possible. Returns their number. */
+ * entry `turn`, and on different machines as far as possible. The stores of the file come first.
+ * Returns their number. */
 unsigned up_choose_copies(const struct up_candidate *stores, unsigned count,
                           const struct node_set *usable, unsigned turn, unsigned want,
                           uint16_t ret[]);

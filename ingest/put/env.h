@@ -38,6 +38,8 @@ struct up_store {
     int64_t full_ns;     /* when it last refused a put because it was full; 0: never */
     int64_t idle_ns;     /* when the watch last saw that its disk may be spinning up */
     bool silent;
+    /* Bytes that were assigned to it since it first reported `reported_bytes`. */
+    uint64_t reported_bytes, assigned_bytes;
 };
 
 struct upload_env {

@@ -31,6 +31,7 @@ struct up_piece {
 struct upload {
     struct upload_env *env;
     struct upload_session *session;
+    struct upload_disks *disks, own_disks; /* `disks` is invalid once the upload is freed */
     uint64_t ino, start;
     uint32_t chunk_seq;
     bool live_cut, allow_inline, is_one_chunk;

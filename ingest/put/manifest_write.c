@@ -278,7 +278,7 @@ static void write_batch_job(struct vs_job *job)
     };
     meta_submit(m->env->meta, &m->req);
     if (copies != NULL)
-        segment_copy_put(copies, batch_part_done, m);
+        segment_copy_put(copies, m->w->disks, batch_part_done, m);
 }
 
 /* ---- reserving ids ---- */

@@ -41,7 +41,8 @@ unsigned up_stores_get_health(struct upload_env *env, struct up_candidate stores
                                    .is_filling = health.free_bytes < health.total_bytes / 20,
                                    .domain = atomic_load(&e->domain),
                                    .machine = health.machine,
-                                   .free_bytes = health.free_bytes };
+                                   .free_bytes = health.free_bytes,
+                                   .used_bytes = health.payload_bytes };
     }
     return count;
 }

@@ -150,7 +150,7 @@ static void copy_put_done(struct store_put *req)
 /* ---- sending the copies ---- */
 
 /* Choose stores that are up, beginning with a different one each time. */
-static void copy_choose(struct segment_copy *c)
+static void copy_choose(struct segment_copy *c, const struct upload_disks *disks)
 {
     struct up_candidate looked[UP_STORES_MAX];
     struct upload_env *env = c->env;
@@ -163,6 +163,7 @@ static void copy_choose(struct segment_copy *c)
         if (looked[e].up && !looked[e].closed && !looked[e].silent &&
             !up_store_record_locked(env, e)->silent)
             node_set_add(&usable, e);
+    up_disks_mark_locked(env, disks, looked, count);
     c->asked = up_choose_copies(looked, count, &usable, turn, SEGMENT_COPY_STORES, c->entry);
     if (c->session->is_metadata)
         up_move_copies_home(looked, count, &usable, c->asked, c->entry);
@@ -209,13 +210,14 @@ static void copy_put_one(struct segment_copy *c, struct copy_item *item, unsigne
     copy_put_done(&p->req);
 }
 
-void segment_copy_put(struct segment_copy *c, segment_copy_fn *done, void *arg)
+void segment_copy_put(struct segment_copy *c, const struct upload_disks *disks,
+                      segment_copy_fn *done, void *arg)
 {
     unsigned count = c->count;
 
     c->done = done;
     c->arg = arg;
-    copy_choose(c);
+    copy_choose(c, disks);
     for (unsigned n = 0; n < count; n++)
         for (unsigned i = 0; i < c->asked; i++)
             copy_put_one(c, &c->item[n], i);

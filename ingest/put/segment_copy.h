@@ -28,8 +28,10 @@ int segment_copy_new(struct segment_copy **ret, struct upload_env *env,
 /* Add a segment. `payload` belongs to `c` afterwards. */
 void segment_copy_add(struct segment_copy *c, const struct vs_id *id, uint64_t offset,
                       struct vs_buf *payload);
-/* Send all copies. `c` frees itself after the last answer. */
-void segment_copy_put(struct segment_copy *c, segment_copy_fn *done, void *arg);
+/* Send all copies, to `disks` if possible, which may be NULL. `c` frees itself after the last
+ * answer. */
+void segment_copy_put(struct segment_copy *c, const struct upload_disks *disks,
+                      segment_copy_fn *done, void *arg);
 /* Free copies that were never sent. NULL is allowed. */
 void segment_copy_free(struct segment_copy *c);
 

@@ -23,6 +23,7 @@ int upload_new(struct upload **ret, struct upload_env *env, const struct upload_
     }
     u->env = env;
     u->session = config->session;
+    u->disks = config->disks != NULL ? config->disks : &u->own_disks;
     u->ino = config->ino;
     u->start = u->end = u->window_from = config->offset;
     u->chunk_seq = config->chunk_seq;

@@ -23,6 +23,7 @@
 #include "common/base/clock.h"
 #include "common/crypt/blocks.h"
 #include "common/os/exec.h"
+#include "ingest/put/disks.h"
 #include "meta/client/client.h"
 #include "meta/model/manifest.h"
 #include "meta/model/segment_note.h"
@@ -85,6 +86,8 @@ void upload_session_committed(struct upload_session *s);
 void upload_session_free(struct upload_session *s);
 
 struct upload_config {
+    /* owned by the caller, and valid until upload_free(); NULL: the upload has a set of its own */
+    struct upload_disks *disks;
     struct upload_session *session; /* owned by the caller */
     /* inode number, for the notes that are stored with the fragments */
     uint64_t ino;
@@ -169,7 +172,8 @@ struct manifest_write;
 typedef void manifest_write_fn(struct manifest_write *w);
 struct manifest_write {
     struct upload_session *session;
-    const struct mf_chunk *chunks; /* owned by the caller */
+    const struct upload_disks *disks; /* get the copies of the segments; may be NULL */
+    const struct mf_chunk *chunks;    /* owned by the caller */
     size_t chunk_count;
     const struct mf_head *base;         /* the previous head, owned by the caller; may be NULL */
     const struct mf_chunk *base_chunks; /* all chunks of `base`, owned by the caller */

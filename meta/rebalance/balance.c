@@ -103,6 +103,9 @@ bool balance_begin(struct balance *b, unsigned width, uint64_t bytes_min)
 
 /* ---- moves ---- */
 
+/* With 0.5, a whole file would move for a gain of one byte. */
+#define MOVE_SHARE 0.55
+
 static struct balance_store *store_of(struct balance *b, uint32_t node)
 {
     for (unsigned i = 0; i < b->count; i++)
@@ -111,13 +114,13 @@ static struct balance_store *store_of(struct balance *b, uint32_t node)
     return NULL;
 }
 
-/* Return how much the two stores differ, or 0 if the move would not make them differ less. Half the
- * bytes decide: after the move the stores may have changed their order, but are closer. */
+/* Return how much the two stores differ, or 0 if the move would not make them differ less. After
+ * the move the stores may have changed their order, but are closer. */
 static double gain_of(const struct balance_store *from, const struct balance_store *to,
                       double bytes)
 {
     if (!from->takes || !to->takes || !may_relieve(to, from) ||
-        fill(from, -bytes / 2) <= fill(to, bytes / 2))
+        fill(from, -bytes * MOVE_SHARE) <= fill(to, bytes * MOVE_SHARE))
         return 0;
     return fill(from, 0) - fill(to, 0);
 }

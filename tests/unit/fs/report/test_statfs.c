@@ -41,27 +41,28 @@ static struct form form_of(unsigned up)
     return up >= 5 ? (struct form){ 3, 5 } : forms[up];
 }
 
-/* The definition: the largest S with  sum of min(free, n_d * S) >= n * S;  k * S more fit. */
+/* The definition: the maximum over S of  min(n * S, sum of min(free, n_d * S)) - m * S. */
 static uint64_t by_definition(const struct device *d, unsigned count, struct form f)
 {
-    uint64_t s = 0;
+    uint64_t most = 0;
 
-    for (;;) {
-        uint64_t sum = 0, next = s + 1;
+    for (uint64_t s = 1;; s++) {
+        uint64_t sum = 0;
 
         for (unsigned i = 0; i < count; i++)
-            sum += d[i].free_bytes < d[i].stores * next ? d[i].free_bytes : d[i].stores * next;
-        if (sum < f.n * next)
-            return f.k * s;
-        s = next;
+            sum += d[i].free_bytes < d[i].stores * s ? d[i].free_bytes : d[i].stores * s;
+        sum = sum < f.n * s ? sum : f.n * s;
+        if (sum <= most + (f.n - f.k) * s)
+            return most;
+        most = sum - (f.n - f.k) * s;
     }
 }
 
 /* Place chunks of one byte per fragment while they fit, each on stores of its own, where there is
- * the most room per store that is left to use. */
+ * the most room per store that is left to use. They get narrower when stores are full. */
 static uint64_t by_placing(const struct device *d, unsigned count, struct form f)
 {
-    uint64_t room[STORE_SET_MAX], chunks = 0;
+    uint64_t room[STORE_SET_MAX], bytes = 0;
 
     for (unsigned i = 0; i < count; i++)
         room[i] = d[i].free_bytes;
@@ -80,9 +81,9 @@ static uint64_t by_placing(const struct device *d, unsigned count, struct form f
             used[best]++;
             room[best]--;
         }
-        if (placed < f.n)
-            return f.k * chunks;
-        chunks++;
+        if (placed <= f.n - f.k)
+            return bytes;
+        bytes += placed - (f.n - f.k);
     }
 }
 
@@ -136,15 +137,17 @@ static void equal_disks_give_three_fifths_of_all(void **state)
     assert_int_equal(film_bytes(d, 2, 2, 5), UINT64_C(1000000000));
 }
 
-/* What one disk has more than the others is of no use to 3+2 on five. */
-static void the_smallest_of_five_disks_is_the_limit(void **state)
+static void narrower_schemes_fill_the_larger_disks(void **state)
 {
     struct device d[5];
 
     (void)state;
     for (unsigned i = 0; i < 5; i++)
         d[i] = (struct device){ i, 1000 * (i + 1), 1 };
-    assert_int_equal(film_bytes(d, 5, 5, 5), 3000);
+    assert_int_equal(film_bytes(d, 5, 5, 5), 3000 + 2000 + 1000); /* 3+2, 2+2, three copies */
+    for (unsigned i = 0; i < 5; i++)
+        d[i].free_bytes = i < 3 ? 20 : 4;
+    assert_int_equal(film_bytes(d, 5, 5, 5), 28);
 }
 
 static void nothing_fits_when_uploads_would_fail(void **state)
@@ -177,7 +180,7 @@ static void the_disks_of_one_domain_take_one_fragment_of_a_chunk(void **state)
         machines[i] = (struct statfs_store){ 1 + i / 3, i, 1000, 0 };
     assert_int_equal(statfs_film_bytes(machines, 9, 3, 3), 3000); /* three copies */
     assert_int_equal(statfs_film_bytes(uneven, 6, 5, 5), 3000);
-    assert_int_equal(statfs_film_bytes(small, 6, 5, 5), 1500);
+    assert_int_equal(statfs_film_bytes(small, 6, 5, 5), 1500 + 1000);
 }
 
 static void a_disk_that_domains_share_is_counted_once(void **state)
@@ -243,7 +246,7 @@ static void df_shows_what_is_stored_and_what_fits(void **state)
     for (unsigned i = 0; i < RIG_STORES; i++)
         disks[i].device = i;
     assert_int_equal(statfs_fill(&r->fs, &st), 0);
-    assert_int_equal(st.f_bavail, 14700); /* the smallest of them is the limit */
+    assert_int_equal(st.f_bavail, 3 * 4900 + 2 * 25 + 25); /* 3+2, 2+2, three copies */
 }
 
 static void df_counts_stores_that_take_puts(void **state)
@@ -270,7 +273,7 @@ int main(void)
         cmocka_unit_test(it_is_what_can_be_placed),
         cmocka_unit_test(one_disk_gives_three_fifths_of_what_is_free),
         cmocka_unit_test(equal_disks_give_three_fifths_of_all),
-        cmocka_unit_test(the_smallest_of_five_disks_is_the_limit),
+        cmocka_unit_test(narrower_schemes_fill_the_larger_disks),
         cmocka_unit_test(nothing_fits_when_uploads_would_fail),
         cmocka_unit_test(the_disks_of_one_domain_take_one_fragment_of_a_chunk),
         cmocka_unit_test(a_disk_that_domains_share_is_counted_once),

@@ -239,7 +239,7 @@ static void load_over_seven_equal_stores_differs_by_less_than_5_percent(void **s
     assert_true((high - low) * 100 < 5 * (50000 / 7));
 }
 
-static void want_of_space_ends_in_enospc_before_it_ends_in_copies(void **state)
+static void full_stores_make_a_code_narrower_but_not_weaker(void **state)
 {
     struct up_candidate s[5];
     struct up_placement p;
@@ -248,10 +248,16 @@ static void want_of_space_ends_in_enospc_before_it_ends_in_copies(void **state)
     stores_up(s, 5);
     s[0].full = true;
     assert_int_equal(place(s, 5, 0).count, 4); /* 2+2 */
+    assert_false(place(s, 5, 0).is_weak);
     s[1].free_bytes = MIB;
+    assert_int_equal(place(s, 5, 0).count, 3); /* three copies */
+    assert_false(place(s, 5, 0).is_weak);
+    s[2].full = true;
     assert_int_equal(up_choose_stores(s, 5, 0, 4 * MIB, &usual, true, &p), -ENOSPC);
-    s[1].up = false; /* four are up, one of them full: three copies would take more */
+    s[1].up = false; /* four are up, two of them full */
     assert_int_equal(up_choose_stores(s, 5, 0, 4 * MIB, &usual, true, &p), -ENOSPC);
+    s[2].full = false;
+    assert_true(place(s, 5, 0).is_weak);
     s[2].up = false; /* three are up: copies are what they can do, for want of stores */
     assert_int_equal(place(s, 5, 0).count, 2);
     s[3].full = true;
@@ -524,7 +530,7 @@ int main(void)
         cmocka_unit_test(a_closed_store_gets_nothing_even_when_too_few_are_left),
         cmocka_unit_test(no_two_fragments_share_a_failure_domain),
         cmocka_unit_test(load_over_seven_equal_stores_differs_by_less_than_5_percent),
-        cmocka_unit_test(want_of_space_ends_in_enospc_before_it_ends_in_copies),
+        cmocka_unit_test(full_stores_make_a_code_narrower_but_not_weaker),
         cmocka_unit_test(a_fragment_must_fit_in_the_form_it_gets),
         cmocka_unit_test(random_sets_never_break_the_rules_of_placement),
         cmocka_unit_test(a_chunk_is_durable_when_all_puts_are),

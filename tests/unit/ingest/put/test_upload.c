@@ -320,10 +320,12 @@ static void a_full_store_is_left_out_and_full_stores_are_enospc(void **state)
     assert_int_equal(upload_rig_append(u, 1, 9 * MIB, MIB), 0);
     assert_int_equal(upload_rig_flush(u, &f), 0);
     upload_rig_check(&rig, f.chunks, f.chunk_count, 1, 0);
-    assert_int_equal(f.degraded, f.chunk_count);
+    assert_int_equal(f.chunks[0].red.k, 2);
+    assert_int_equal(f.degraded, 0);
     upload_free(u);
 
-    store_stall_health(rig.stall[1], STORE_UP, 100); /* nearly full by its own word */
+    store_stall_health(rig.stall[1], STORE_UP, 100); /* nearly full by their own reports */
+    store_stall_health(rig.stall[2], STORE_UP, 100);
     u = upload_rig_upload(&rig, "x", false, false);
     upload_rig_append(u, 1, 5 * MIB, MIB);
     assert_int_equal(upload_rig_flush(u, &f), -ENOSPC);
