@@ -1,0 +1,60 @@
+#!/usr/bin/env bash
+# Disks of 20, 20, 20, 4 and 4 units hold at least 25 units, as df predicts. When the small disks are full, new chunks get a
+# narrower scheme that still survives the loss of two disks, and that is neither degraded nor a task for repair.
+. "$(dirname "$0")/../lib.sh"
+need_root "it mounts small file systems"
+
+UNIT=$((${UNIT_MIB:-10} * MIB))
+at_exit() {
+    local n
+    for n in 1 2 3 4 5; do ! mountpoint -q "$CASE_DIR/d$n" || umount -l "$CASE_DIR/d$n"; done
+}
+disks=()
+n=0
+for units in 4 20 20 4 20; do
+    n=$((n + 1))
+    mkdir "$CASE_DIR/d$n"
+    mount -t tmpfs -o size=$((units * UNIT * 100 / 95)) tmpfs "$CASE_DIR/d$n" # a node keeps 5 % free
+    disks+=(--disk "$CASE_DIR/d$n")
+done
+available() {
+    echo $(($(stat -f -c '%a * %S' "$MNT")))
+}
+is_full() {
+    [ "$(available)" -le $((2 * UNIT)) ]
+}
+
+vs_mount "${disks[@]}"
+predicted=$(available)
+in_percent() {
+    echo $(($1 * 100 / predicted))
+}
+reported=$(in_percent "$(vs df --json --mount "$MNT" | jq -e .room_bytes)")
+at_least "vstackfs df, in % of df" "$reported" 99
+at_most "vstackfs df, in % of df" "$reported" 101
+
+make_bytes "$WORK/video" "$UNIT"
+kept=0
+while cp "$WORK/video" "$MNT/video-$kept" 2>"$CASE_DIR/error"; do kept=$((kept + 1)); done
+finds 'No space left' <"$CASE_DIR/error" || fail "$(cat "$CASE_DIR/error")"
+echo "predicted: $((predicted * 10 / UNIT)) tenths of a unit; stored: $kept units"
+at_least "units that fit" "$kept" 25
+at_least "what fits, in % of the prediction" "$(in_percent $((kept * UNIT)))" 92
+at_most "what fits, in % of the prediction" "$(in_percent $((kept * UNIT)))" 100
+await "$PATIENCE_S" is_full
+equal "scheme of the first file" "$(vattr "$MNT/video-0" stored_as)" rs:3+2
+equal "scheme of a late file" "$(vattr "$MNT/video-20" stored_as)" replicate:3
+
+# Free space on the large disks alone is no reason to convert or move anything.
+rm -f "$MNT/video-$kept" "$MNT"/video-2[1-9]
+vs_remount
+await "$PATIENCE_S" status_is '"\(.repair.state) \(.chunks_degraded) \(.tolerates.disks)"' "idle 0 2"
+equal "chunks converted or moved" "$(vs_status '.repair | .chunks_recoded + .chunks_moved')" 0
+equal "state of a late file" "$(vs_info "$MNT/video-20" .state)" "$(vs_info "$MNT/video-0" .state)"
+refute grep -E 'need another scheme|unevenly' "$DATA/vstackfs.log"
+
+vs_umount
+umount "$CASE_DIR"/d{2,3}
+vs_mount --repair-after 3600
+for n in 0 10 15 20; do same "$WORK/video" "$MNT/video-$n"; done
+vs_umount
