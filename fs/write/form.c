@@ -78,7 +78,7 @@ void wfile_disks_find(struct vsfs *fs, struct wfile *w)
         if (n < next || vs_id_is_zero(&w->base_chunks[n].id))
             continue;
         ids[count++] = w->base_chunks[n].id;
-        next = n + w->base_chunk_count / DISKS_SAMPLES;
+        next = n + (w->base_chunk_count + DISKS_SAMPLES - 1) / DISKS_SAMPLES;
     }
     file_tally_init(&tally, NULL);
     if (count > 0 && meta_regs_read(fs->meta, ids, count, regs) == 0) {
