@@ -145,8 +145,8 @@ struct vsfs {
     int staging_fd;                 /* directory for staging files, DATA/staging */
     uint64_t staging_used;          /* in bytes; changed atomically */
     _Atomic uint64_t written_bytes; /* taken from writers since the start */
-    /* the newest count of all chunks (fs/report/census.h), on the heap; NULL: there is none */
-    struct census_memo *census;
+    /* counts the chunks for reports (fs/report/evidence.h); NULL before the first one */
+    struct census_keeper *census;
     struct timed_calls checks, disk_checks, change_checks, counts; /* fs/report/evidence.h */
     _Atomic int change_error; /* of the last change, if the metadata could not carry it out */
     /* whether it was logged that the staging space is full; reset when half of it is free again */

@@ -1,6 +1,7 @@
 /* evidence: the timed calls of a status. The checks and the first read of the metadata run while
  * the replicas are asked. The count follows, and then the details, which need the count. */
 #include "fs/report/evidence.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/min_timeout.h"
 #include "common/os/write_check.h"
@@ -9,6 +10,7 @@
 #include "fs/report/space.h"
 #include "fs/start/metas.h"
 #include "fs/trash/trash.h"
+#include "meta/inventory/census_keeper.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/tiering/redundancy_config.h"
 #include <stdio.h>
@@ -31,8 +33,7 @@ struct task {
     bool is_full, is_recent_enough;
     struct meta_stats stats;
     struct trash_state trash;
-    struct census census;
-    struct vs_buf lost; /* ids of lost chunks */
+    struct census_report count;
     int64_t lost_files;
     char setting[REDUNDANCY_RULES_WHY_BYTES];
     struct vs_json *report;
@@ -47,12 +48,12 @@ static void task_free(struct timed_call *c)
 {
     struct task *t = task_of(c);
 
-    vs_buf_close(&t->lost);
+    census_report_close(&t->count);
     vs_json_free(t->report);
     free(t);
 }
 
-/* Start a task with the arguments in `t`, whose buffer it takes over. NULL: out of memory. */
+/* Start a task with the arguments in `t`, whose buffers it takes over. NULL: out of memory. */
 static struct task *task_start(struct timed_calls *group, unsigned abandoned_max,
                                void (*run)(struct timed_call *c), struct task *t)
 {
@@ -61,7 +62,8 @@ static struct task *task_start(struct timed_calls *group, unsigned abandoned_max
     if (copy == NULL)
         return NULL;
     *copy = *t;
-    t->lost = (struct vs_buf){ 0 };
+    t->count.lost = (struct vs_buf){ 0 };
+    t->count.lost_text = NULL;
     copy->started_ns = vs_now_ns(&vs_clock_system);
     copy->call = (struct timed_call){ .run = run, .discard = task_free };
     timed_call_start(group, &copy->call, abandoned_max);
@@ -123,12 +125,31 @@ static void run_stats(struct timed_call *c)
         t->status = trash_state_read(t->fs->meta, &t->trash);
 }
 
+static char *describe_lost(void *arg, const struct vs_id *ids, size_t count)
+{
+    return lost_files_describe(arg, ids, count);
+}
+
+/* Return the keeper of a mount, which the first report creates. NULL: out of memory. */
+static struct census_keeper *keeper_of(struct vsfs *fs)
+{
+    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    const struct census_keeper_config config = {
+        .meta = fs->meta, .stores = &fs->stores, .describe_lost = describe_lost, .arg = fs
+    };
+    VS_LOCK_SCOPE(&lock);
+
+    if (fs->census == NULL)
+        (void)census_keeper_new(&fs->census, &config);
+    return fs->census;
+}
+
 static void run_census(struct timed_call *c)
 {
     struct task *t = task_of(c);
+    struct census_keeper *k = keeper_of(t->fs);
 
-    t->status = t->is_recent_enough ? census_recent(t->fs, &t->census)
-                                    : census_renew(t->fs, &t->census, &t->lost);
+    t->status = k != NULL ? census_keeper_get(k, t->is_recent_enough, &t->count) : -ENOMEM;
 }
 
 static void run_details(struct timed_call *c)
@@ -145,16 +166,18 @@ static void run_details(struct timed_call *c)
     vs_json_set_u64(j, "files", t->stats.files);
     vs_json_set_u64(j, "directories", t->stats.directories);
     vs_json_set_u64(j, "logical_bytes", t->stats.logical_bytes);
-    vs_json_set(j, "space", space_json(fs, &t->stats, &t->census.forms));
+    vs_json_set(j, "space", space_json(fs, &t->stats, &t->count.census.forms));
     vs_json_set_u64(j, "synced_batches", t->stats.synced_batches);
     vs_json_set_u64(j, "waiting_to_be_collected", t->stats.released_waiting);
     if (t->stats.brake[0] != '\0')
         vs_json_set_text(j, "brake", t->stats.brake);
     vs_json_set(j, "trash", trash_state_json(&t->trash));
     cost_add(fs, j);
-    if (t->lost.len > 0)
-        t->lost_files =
-            lost_files_add(fs, (const void *)t->lost.data, t->lost.len / sizeof(struct vs_id), j);
+    if (t->count.lost.len > 0)
+        t->lost_files = lost_files_add(fs, (const void *)t->count.lost.data,
+                                       t->count.lost.len / sizeof(struct vs_id), j);
+    else if (t->count.lost_text != NULL)
+        t->lost_files = lost_files_add_described(t->count.lost_text, j);
 }
 
 /* ---- collecting ---- */
@@ -165,12 +188,13 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
                             struct verdict_facts *f)
 {
     struct vsfs *fs = t->fs;
-    int64_t age_ns = -1;
+    const struct census *c = &t->count.census;
     int r = task_finish(task_start(&fs->counts, 1, run_census, t), began_ns, EVIDENCE_CENSUS_MS, t);
-    bool is_counted = r == 0 || (r == -ETIMEDOUT && census_last(fs, &t->census, &age_ns));
 
     if (r < 0 && r != -ETIMEDOUT)
         return false;
+    if (r == -ETIMEDOUT && keeper_of(fs) != NULL)
+        (void)census_keeper_last(keeper_of(fs), &t->count);
     if (task_finish(task_start(&fs->checks, ABANDONED_MAX, run_details, t), began_ns, EVIDENCE_MS,
                     t) < 0)
         return false;
@@ -179,19 +203,20 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
     f->has_trash = t->trash.bytes > 0;
     f->is_mass_change = t->trash.hold_from != 0;
     memcpy(e->setting, t->setting, sizeof(e->setting));
-    if (!is_counted)
+    if (!t->count.is_counted)
         return true;
     f->count = VERDICT_COUNT_DONE;
-    f->chunks_degraded = t->census.degraded;
-    f->chunks_lost = t->census.lost;
-    f->chunks_gone = t->census.gone;
+    f->chunks_degraded = c->degraded;
+    f->chunks_lost = c->lost;
+    f->chunks_gone = c->gone;
     f->lost_files = t->lost_files;
-    f->tolerates = t->census.tolerates;
-    vs_json_set_u64(e->report, "chunks", t->census.chunks);
-    vs_json_set_u64(e->report, "chunks_degraded", t->census.degraded);
-    vs_json_set_u64(e->report, "chunks_lost", t->census.lost);
-    if (age_ns >= 0)
-        vs_json_set_u64(e->report, "chunks_counted_s_ago", (uint64_t)(age_ns / VS_NS_PER_S));
+    f->tolerates = c->tolerates;
+    vs_json_set_u64(e->report, "chunks", c->chunks);
+    vs_json_set_u64(e->report, "chunks_degraded", c->degraded);
+    vs_json_set_u64(e->report, "chunks_lost", c->lost);
+    if (t->count.age_ns >= 0)
+        vs_json_set_u64(e->report, "chunks_counted_s_ago",
+                        (uint64_t)(t->count.age_ns / VS_NS_PER_S));
     return true;
 }
 
@@ -212,7 +237,7 @@ void evidence_collect(struct vsfs *fs, bool is_recent_enough, struct evidence *e
     f->replica_count = data_metas_ask(fs, e->replicas);
     f->metadata_answers = task_finish(stats, began_ns, EVIDENCE_METADATA_MS, &t) == 0 &&
                           collect_details(&t, began_ns, e, f);
-    vs_buf_close(&t.lost);
+    census_report_close(&t.count);
     if (e->report == NULL)
         e->report = vs_json_object();
     f->data_disk_error = task_finish(disk, began_ns, EVIDENCE_METADATA_MS, &checked);

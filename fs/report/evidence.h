@@ -9,7 +9,7 @@
 #ifndef VS_FS_REPORT_EVIDENCE_H
 #define VS_FS_REPORT_EVIDENCE_H
 
-#include "fs/report/census.h"
+#include "fs/inode/vsfs.h"
 #include "meta/client/verdict.h"
 #include "meta/model/redundancy_rules.h"
 
@@ -26,8 +26,7 @@ struct evidence {
 };
 
 /* Fill in `e`, and the facts about the metadata, its replicas and the chunks, which point into `e`.
- * With `is_recent_enough` the count may be older (census_recent()), and lost files are not named.
- */
+ * For `is_recent_enough` see census_keeper_get(). */
 void evidence_collect(struct vsfs *fs, bool is_recent_enough, struct evidence *e,
                       struct verdict_facts *f);
 

@@ -9,6 +9,7 @@
 #include "common/os/min_timeout.h"
 #include "fs/jobs/media_worker.h"
 #include "fs/read/content.h"
+#include "meta/inventory/census.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -104,7 +105,7 @@ static int walk_entry(struct walk *w, const char *path, const struct ns_dirent *
 
 static bool walk_has_time(const struct walk *w)
 {
-    return vs_now_ns(w->fs->clock) < w->until_ns;
+    return vs_now_ns(w->fs->clock) < w->until_ns && !w->fs->counts.is_ending;
 }
 
 static int walk_dir(struct walk *w, const struct walk_dir *d, struct ns_dirent *page)
@@ -144,19 +145,58 @@ static bool walk_all(struct walk *w)
     return !w->has_skipped && walk_has_time(w);
 }
 
+static int64_t members_set(struct vs_json *j, struct vs_json *named, uint64_t count,
+                           bool is_complete)
+{
+    vs_json_set(j, "lost_files", named);
+    vs_json_set_u64(j, "lost_files_count", count);
+    vs_json_set_bool(j, "lost_files_complete", is_complete);
+    return (int64_t)count;
+}
+
+static int64_t add_until(struct vsfs *fs, const struct vs_id *lost, size_t count, int64_t until_ns,
+                         struct vs_json *j)
+{
+    struct walk w = {
+        .fs = fs, .lost = lost, .lost_count = count, .named = vs_json_array(), .until_ns = until_ns
+    };
+    bool is_complete = walk_all(&w) && count < CENSUS_LOST_MAX;
+
+    return members_set(j, w.named, w.found, is_complete);
+}
+
 int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
                        struct vs_json *status)
 {
-    struct walk w = { .fs = fs,
-                      .lost = lost,
-                      .lost_count = count,
-                      .named = vs_json_array(),
-                      .until_ns =
-                          vs_now_ns(fs->clock) + vs_timeout_ns(LOST_FILES_MS * VS_NS_PER_MS) };
-    bool is_complete = walk_all(&w);
+    return add_until(fs, lost, count,
+                     vs_now_ns(fs->clock) + vs_timeout_ns(LOST_FILES_MS * VS_NS_PER_MS), status);
+}
 
-    vs_json_set(status, "lost_files", w.named);
-    vs_json_set_u64(status, "lost_files_count", w.found);
-    vs_json_set_bool(status, "lost_files_complete", is_complete);
-    return (int64_t)w.found;
+char *lost_files_describe(struct vsfs *fs, const struct vs_id *lost, size_t count)
+{
+    struct vs_json *j = vs_json_object();
+    char *text;
+
+    (void)add_until(fs, lost, count, INT64_MAX, j);
+    text = vs_json_print(j, false);
+    vs_json_free(j);
+    return text;
+}
+
+int64_t lost_files_add_described(const char *text, struct vs_json *status)
+{
+    struct vs_json *j, *named;
+    bool is_complete = false;
+    uint64_t count = 0;
+
+    if (vs_json_parse(text, strlen(text), &j) < 0)
+        return 0;
+    named = vs_json_array();
+    for (const struct vs_json *n = vs_json_first(vs_json_get(j, "lost_files")); n != NULL;
+         n = vs_json_next(n))
+        vs_json_add_text(named, vs_json_text(n));
+    (void)vs_json_get_u64(j, "lost_files_count", &count);
+    (void)vs_json_get_bool(j, "lost_files_complete", &is_complete);
+    vs_json_free(j);
+    return members_set(status, named, count, is_complete);
 }

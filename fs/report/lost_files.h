@@ -21,4 +21,9 @@
 int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
                        struct vs_json *status);
 
+/* The same without a time limit, for a background thread. Returns the members as a text on the
+ * heap, or NULL. lost_files_add_described() adds them to a status. */
+char *lost_files_describe(struct vsfs *fs, const struct vs_id *lost, size_t count);
+int64_t lost_files_add_described(const char *text, struct vs_json *status);
+
 #endif

@@ -11,7 +11,7 @@
 /* Make the report. NULL and a negative *ret_status: out of memory. */
 struct vs_json *status_json(struct vsfs *fs, int *ret_status);
 /* The same for those who ask every few seconds: the numbers of chunks may be older
- * (census_recent()), and lost files are not named. */
+ * (census_keeper_get()), and lost files need not be named. */
 struct vs_json *status_json_recent(struct vsfs *fs, int *ret_status);
 /* Return only the verdict of status_json_recent(), for background threads. It must return before
  * vsfs_stop() begins. The cause "not_counted" is no fault: a large library is still being counted.

@@ -2,11 +2,11 @@
  * stores that need no check for fragments that should have been removed.
  *
  * After a crash every fragment of each store is checked against its register (meta/gc/collect.h):
- * that may be millions of reads. After a clean stop only stores that missed a removal need it.
- * Happy path: a stop writes DATA/clean; the next start removes it durably before it changes
- * anything, and skips the stores that it names. Failure: if the mark is missing, incomplete, from
- * the future or older than CLEAN_MARK_DAYS, all stores are checked. The age limit is there to find
- * a store that was restored from an old copy.
+ * that may be millions of reads, unless its digest shows that nothing is left over. After a clean
+ * stop only stores that missed a removal need it. Happy path: a stop writes DATA/clean; the next
+ * start removes it durably before it changes anything, and skips the stores that it names. Failure:
+ * if the mark is missing, incomplete, from the future or older than CLEAN_MARK_DAYS, all stores are
+ * checked. The age limit is there to find a store that was restored from an old copy.
  *
  * Threads: only the one that starts and stops the mount. */
 #ifndef VS_FS_START_CLEAN_MARK_H

@@ -1,5 +1,6 @@
 /* vsfs_start: starts and stops the parts of a mount. */
 #include "fs/start/vsfs_start.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/memory_size.h"
@@ -25,6 +26,8 @@
 #include "fs/tree/files.h"
 #include "fs/write/checkpoints.h"
 #include "fs/write/staging.h"
+#include "meta/client/sums_read.h"
+#include "meta/inventory/census_keeper.h"
 #include "meta/inventory/node_follow.h"
 #include "sched/disk/disk_cache.h"
 #include "sched/fetch/fetch.h"
@@ -181,14 +184,30 @@ static int vsfs_start_names(struct vsfs *fs)
     return r;
 }
 
-/* Check the fragments of each store, except stores that the last clean stop has marked. */
+/* Say whether a large store holds exactly the chunk fragments that the registers name. A small one
+ * is not exempted, because an audit also finds left-over copies of manifest segments. */
+static bool needs_no_audit(struct vsfs *fs, unsigned i, const struct chunk_sums *sums)
+{
+    const uint32_t node = fs->stores.entries[i].node;
+    struct store_health h;
+
+    store_set_health(&fs->stores, i, &h);
+    return sums != NULL && sums->is_complete && node <= NODES_MAX && h.state != STORE_DOWN &&
+           !h.is_unlisted && h.held.sum.count > SUMS_SMALL_CHUNKS &&
+           frag_sum_same(&h.held.sum, &sums->node[node].named);
+}
+
+/* Check the fragments of each store that may have some to remove. */
 static void vsfs_audit(struct vsfs *fs, const struct clean_mark *mark)
 {
+    VS_AUTO_FREE struct chunk_sums *sums = NULL;
+
+    (void)meta_sums_read(fs->meta, 0, &sums);
     fs->audited_s = vsfs_now(fs).s;
     for (unsigned i = 0; i < fs->stores.count; i++) {
         if (clean_mark_has(mark, fs->stores.entries[i].node))
             fs->audited_s = mark->audited_s;
-        else
+        else if (!needs_no_audit(fs, i, sums))
             collect_audit(fs->collect, i);
     }
 }
@@ -272,6 +291,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     store_set_hurry(&fs->stores);
     timed_calls_end(&fs->counts);
     timed_calls_end(&fs->checks);
+    census_keeper_free(fs->census);
     timed_calls_end(&fs->disk_checks);
     timed_calls_end(&fs->change_checks);
     trash_keeper_stop(fs->trash);
@@ -308,7 +328,6 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     if (mark.count > 0 && !fs->missed)
         clean_mark_put(fs, &mark);
     data_dir_close(d, fs);
-    free(fs->census);
     *fs = (struct vsfs){ .opt = fs->opt, .clock = fs->clock, .staging_fd = -1 };
     stop_limit_end();
 }

@@ -79,6 +79,7 @@ int chunk_walk_page(struct chunk_walk *w)
 {
     int r, n = meta_scan_ids(w->meta, META_SCAN_REGISTERS, &w->after, w->ids, CHUNK_WALK_PAGE);
 
+    w->id_count = n > 0 ? (uint32_t)n : 0;
     if (n <= 0)
         return n;
     w->count = 0;

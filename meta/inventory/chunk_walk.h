@@ -23,11 +23,13 @@ struct chunk_walk {
     void (*segment)(void *arg, const struct vs_id *id);
     void *arg;
     bool from_memory; /* see struct frag_lists */
+    /* result: the ids of all registers of the last page */
+    struct vs_id *ids;
+    uint32_t id_count;
     /* private to the walk from here on */
     struct frag_lists lists;
-    struct vs_id after; /* all registers up to this id were checked */
-    struct vs_id *ids;  /* The arrays have CHUNK_WALK_PAGE entries each. */
-    struct meta_reg *regs;
+    struct vs_id after;    /* all registers up to this id were checked */
+    struct meta_reg *regs; /* The arrays have CHUNK_WALK_PAGE entries each. */
     struct place_value *values;
     uint32_t count;
 };

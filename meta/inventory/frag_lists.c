@@ -10,12 +10,22 @@
 #define WEAK_STORES_MIN 5
 #define WEAK_LOSSES     2
 
-int frag_lists_open(struct frag_lists *l, struct store_set *stores, uint32_t page)
+unsigned chunk_losses_wanted(struct store_set *stores)
 {
     const struct redundancy_domains domains = store_domains(stores).known;
 
+    return stores->count >= WEAK_STORES_MIN ? WEAK_LOSSES : redundancy_usual(&domains).m;
+}
+
+bool chunk_scheme_is_weak(const struct vs_redundancy *red, unsigned losses)
+{
+    return red->m < losses && !redundancy_is_single_parity(red);
+}
+
+int frag_lists_open(struct frag_lists *l, struct store_set *stores, uint32_t page)
+{
     *l = (struct frag_lists){ .count = stores->count, .page = page };
-    l->losses = l->count >= WEAK_STORES_MIN ? WEAK_LOSSES : redundancy_usual(&domains).m;
+    l->losses = chunk_losses_wanted(stores);
     VS_ASSERT(page >= FRAG_LISTS_PAGE_MIN && page <= FRAG_LISTS_PAGE_MAX);
     l->list = calloc(l->count + 1, sizeof(*l->list));
     if (l->list == NULL) {
@@ -169,7 +179,6 @@ enum chunk_left frag_lists_judge(struct frag_lists *l, const struct vs_id *chunk
         return CHUNK_LOST;
     if (there < (unsigned)v->red.k + v->red.m)
         return CHUNK_DEGRADED;
-    return v->red.m < l->losses && !redundancy_is_single_parity(&v->red) && !is_in_buckets(l, v)
-               ? CHUNK_WEAK
-               : CHUNK_WHOLE;
+    return chunk_scheme_is_weak(&v->red, l->losses) && !is_in_buckets(l, v) ? CHUNK_WEAK
+                                                                            : CHUNK_WHOLE;
 }

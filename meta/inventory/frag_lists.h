@@ -58,6 +58,11 @@ enum chunk_left {
     CHUNK_LOST,     /* There are fewer than k fragments, or the register is a TOMB. */
 };
 
+/* Return the number of lost stores that a chunk on disks should survive. */
+unsigned chunk_losses_wanted(struct store_set *stores);
+/* Say whether a complete chunk on disks is CHUNK_WEAK. */
+bool chunk_scheme_is_weak(const struct vs_redundancy *red, unsigned losses);
+
 /* Which stores list a fragment of this id with one of the numbers 0 .. numbers-1, generation 1. */
 struct node_set frag_lists_with(struct frag_lists *l, const struct vs_id *id, unsigned numbers);
 /* How many fragments of a chunk are listed where its placement says. */

@@ -109,6 +109,7 @@ void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
 
     m->count = 0;
     m->has_chunks = false;
+    memset(m->index, 0, sizeof(m->index));
     m->worst = (struct tolerance){ .is_known = true, .has_machines = true };
     placement_clear(&map);
     for (unsigned i = 0; i < stores->count; i++) {
@@ -128,6 +129,8 @@ void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
                                       .machine = { 1, { h.machine } } };
         m->worst.has_machines = m->worst.has_machines && h.machine != 0;
         m->count++;
+        if (n->node <= NODES_MAX)
+            m->index[n->node] = (uint16_t)m->count;
     }
     memcpy(m->slots, map.slots_known, sizeof(m->slots));
     assume_new_chunk(m, store_domains_form(&domains).m);
@@ -137,51 +140,79 @@ void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
     m->of_new = m->worst;
 }
 
-static uint64_t stored_bytes(const struct vs_redundancy *red, uint32_t chunk_bytes)
+/* Count what chunks need in order to survive the loss of a machine. */
+static void count_remedy(struct tolerance_map *m, const struct chunk_set *set)
 {
-    return (uint64_t)vs_ec_fragment_bytes(chunk_bytes, red->k) * ((unsigned)red->k + red->m);
-}
+    const struct vs_redundancy *to = &m->worst.scheme;
+    uint64_t then;
 
-/* Count what a chunk needs in order to survive the loss of a machine. */
-static void count_remedy(struct tolerance_map *m, const struct place_value *v)
-{
-    uint64_t now, then;
-
-    if (v->state != PLACE_LIVE || m->worst.scheme.kind == VS_RED_NONE)
+    if (set->key.red.kind == VS_RED_NONE || to->kind == VS_RED_NONE)
         return;
-    if (placement_spreads(m->slots, &v->red)) {
-        m->worst.to_spread++;
+    if (placement_spreads(m->slots, &set->key.red)) {
+        m->worst.to_spread += set->chunks;
         return;
     }
-    now = stored_bytes(&v->red, v->chunk_bytes);
-    then = stored_bytes(&m->worst.scheme, v->chunk_bytes);
-    m->worst.to_recode++;
-    m->worst.extra_bytes += then > now ? then - now : 0;
+    then = (set->bytes + to->k - 1) / to->k * ((unsigned)to->k + to->m);
+    m->worst.to_recode += set->chunks;
+    m->worst.extra_bytes += then > set->stored_bytes ? then - set->stored_bytes : 0;
 }
 
-void tolerance_map_add(struct tolerance_map *m, const struct place_value *v, uint64_t present)
+/* Count chunks that have their fragments on these units, and may lose `spare` of them. */
+static void count_chunks(struct tolerance_map *m, const struct chunk_set *set, struct units *disks,
+                         struct units *machines, int spare)
 {
-    struct unit disk_room[VS_EC_N_MAX * DISK_SET_MAX], machine_room[VS_EC_N_MAX];
-    struct units disks = { 0, disk_room }, machines = { 0, machine_room };
-    unsigned disk_losses, machine_losses;
-    int spare = -(int)v->red.k;
+    const unsigned disk_losses = units_tolerate(disks, spare);
+    const unsigned machine_losses = units_tolerate(machines, spare);
 
-    for (unsigned f = 0; f < (unsigned)v->red.k + v->red.m; f++) {
-        for (unsigned i = 0; i < m->count && (present >> f & 1) != 0; i++) {
-            if (m->nodes[i].node != v->frag[f].node)
-                continue;
-            units_add(&disks, &m->nodes[i].disks, f);
-            units_add(&machines, &m->nodes[i].machine, f);
-            spare++;
-        }
-    }
-    disk_losses = units_tolerate(&disks, spare);
-    machine_losses = units_tolerate(&machines, spare);
     if (!m->has_chunks || disk_losses < m->worst.disks)
         m->worst.disks = disk_losses;
     if (!m->has_chunks || machine_losses < m->worst.machines)
         m->worst.machines = machine_losses;
     if (machine_losses == 0)
-        count_remedy(m, v);
+        count_remedy(m, set);
     m->has_chunks = true;
+}
+
+void tolerance_map_add_set(struct tolerance_map *m, const struct chunk_set *set, uint64_t present)
+{
+    struct unit disk_room[VS_EC_N_MAX * DISK_SET_MAX], machine_room[VS_EC_N_MAX];
+    struct units disks = { 0, disk_room }, machines = { 0, machine_room };
+    int spare = -(int)set->key.red.k;
+
+    for (unsigned f = 0; f < set->key.node_count; f++) {
+        const unsigned i = m->index[set->key.node[f]];
+
+        if (i == 0 || (present >> f & 1) == 0)
+            continue;
+        units_add(&disks, &m->nodes[i - 1].disks, f);
+        units_add(&machines, &m->nodes[i - 1].machine, f);
+        spare++;
+    }
+    count_chunks(m, set, &disks, &machines, spare);
+}
+
+void tolerance_map_add(struct tolerance_map *m, const struct place_value *v, uint64_t present)
+{
+    struct chunk_set one = chunk_set_of(v->state == PLACE_LIVE ? v : NULL);
+
+    for (unsigned f = 0; f < one.key.node_count; f++) /* in the order of `present` */
+        one.key.node[f] = v->frag[f].node <= NODES_MAX ? (uint16_t)v->frag[f].node : 0;
+    tolerance_map_add_set(m, &one, present);
+}
+
+void tolerance_map_add_anywhere(struct tolerance_map *m, const struct chunk_set *set,
+                                const bool is_candidate[NODES_MAX + 1], unsigned missing)
+{
+    VS_AUTO_FREE struct unit *room =
+        calloc((size_t)(m->count + 1) * (DISK_SET_MAX + 1), sizeof(*room));
+    struct units disks = { 0, room }, machines = { 0, room };
+
+    for (unsigned i = 0; room != NULL && i < m->count; i++) { /* Without memory the result is 0. */
+        if (m->nodes[i].node > NODES_MAX || !is_candidate[m->nodes[i].node])
+            continue;
+        disks.at = room + m->count;
+        units_add(&disks, &m->nodes[i].disks, i);
+        units_add(&machines, &m->nodes[i].machine, i);
+    }
+    count_chunks(m, set, &disks, &machines, (int)set->key.red.m - (int)missing);
 }

@@ -9,7 +9,7 @@
 #define VS_META_INVENTORY_TOLERANCE_H
 
 #include "meta/client/tolerance_report.h"
-#include "meta/model/place_value.h"
+#include "meta/model/chunk_sums.h"
 #include "meta/model/placement.h"
 #include "node/store/store_set.h"
 
@@ -21,6 +21,7 @@ struct tolerance_map {
         uint64_t domain;
         struct disk_set disks, machine;
     } nodes[STORE_SET_MAX];
+    uint16_t index[NODES_MAX + 1];   /* by node number: 1 + its place in `nodes`, or 0 */
     unsigned slots[VS_EC_M_MAX + 1]; /* slots_known of their placement_map */
     struct tolerance of_new;         /* of the worst placement of a new chunk */
     struct tolerance worst;          /* of the chunks; `of_new` before the first one */
@@ -30,5 +31,11 @@ struct tolerance_map {
 void tolerance_map_init(struct tolerance_map *m, struct store_set *stores);
 /* Count a chunk in m->worst. Bit f of `present` is set if fragment f can be read. */
 void tolerance_map_add(struct tolerance_map *m, const struct place_value *v, uint64_t present);
+/* The same for a set of chunks; bit f stands for its node f. */
+void tolerance_map_add_set(struct tolerance_map *m, const struct chunk_set *set, uint64_t present);
+/* The same for chunks of which it is only known that each lacks at most `missing` fragments, and
+ * has the others on different candidate nodes. The worst such placement is assumed. */
+void tolerance_map_add_anywhere(struct tolerance_map *m, const struct chunk_set *set,
+                                const bool is_candidate[NODES_MAX + 1], unsigned missing);
 
 #endif

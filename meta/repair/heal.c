@@ -54,7 +54,6 @@ static void pass_begin(struct heal *h)
     node_set_clear(&h->now.returned);
     h->layout = heal_stores_layout(&h->now);
     h->is_due = h->has_more_failed = h->now.has_left_over = false;
-    h->count.is_due = true;
     if (h->is_small) /* It does all that an audit does. */
         h->audit_day = today(h);
 }
@@ -338,7 +337,6 @@ static int64_t heal_step(struct heal *h)
 {
     const int64_t now_ns = vs_now_ns(h->config.clock);
     int64_t pause_ns;
-    bool is_counting;
 
     heal_forms_look(&h->forms);
     if (!h->is_restored)
@@ -354,14 +352,15 @@ static int64_t heal_step(struct heal *h)
     (void)heal_files_follow(&h->files); /* Without memory, the next step tries again. */
     if (h->is_restored && h->pass.phase != HEAL_SURVEY && heal_weak_take(&h->weak, &h->ctx))
         h->is_due = true;
-    is_counting = h->config.counts_tolerance && heal_count_step(&h->count);
+    if (h->config.counts_tolerance)
+        heal_count_step(&h->count);
     pause_ns = repairs_step(h);
     if (pause_ns < 0 && !h->is_changed)
         pause_ns = audit_step(h, now_ns);
     if (pause_ns < 0 && !h->is_changed)
         pause_ns = files_step(h, now_ns);
     if (pause_ns < 0)
-        pause_ns = is_counting ? 0 : idle_step(h);
+        pause_ns = idle_step(h);
     if (h->forms.changed.len == 0 && !h->forms.has_new_rules)
         state_store(h, now_ns);
     report_update(h);
@@ -426,8 +425,8 @@ int heal_start(struct heal **ret, const struct heal_config *config)
     h->batch.clock = config->clock;
     /* Each thread holds about three times the size of a chunk. */
     h->batch.threads = (unsigned)memory_scale(HEAL_THREADS_MAX, HEAL_RUN_THREADS_MIN);
-    heal_count_init(&h->count, config->meta, config->stores, config->clock);
-    heal_weak_start(&h->weak, config->meta, config->counts_tolerance ? &h->count : NULL);
+    heal_count_init(&h->count, config->meta, config->stores);
+    heal_weak_start(&h->weak, config->meta);
     pthread_mutex_init(&h->lock, NULL);
     pthread_cond_init(&h->ended, NULL);
     h->is_changed = h->is_running = true;

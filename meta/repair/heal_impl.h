@@ -5,6 +5,7 @@
 
 #include "meta/repair/heal.h"
 #include "meta/repair/heal_batch.h"
+#include "meta/repair/heal_count.h"
 #include "meta/repair/heal_files.h"
 #include "meta/repair/heal_pace.h"
 #include "meta/repair/heal_weak.h"

@@ -20,8 +20,6 @@ static void place_stored(void *arg, const struct vs_id *id, const void *value, s
     struct weak_chunk c = { .id = *id };
     bool is_live = place_value_decode(value, len, &c.value) == 0 && c.value.state == PLACE_LIVE;
 
-    if (w->count != NULL)
-        heal_count_changed(w->count, is_live ? &c.value : NULL);
     if (!is_live)
         return;
     VS_LOCK_SCOPE(&w->lock);
@@ -32,9 +30,9 @@ static void place_stored(void *arg, const struct vs_id *id, const void *value, s
         w->has_overflowed = true;
 }
 
-void heal_weak_start(struct heal_weak *w, struct meta_client *meta, struct heal_count *count)
+void heal_weak_start(struct heal_weak *w, struct meta_client *meta)
 {
-    *w = (struct heal_weak){ .meta = meta, .count = count };
+    *w = (struct heal_weak){ .meta = meta };
     pthread_mutex_init(&w->lock, NULL);
     meta_watch_places(meta, place_stored, w);
 }

@@ -16,7 +16,6 @@
 #ifndef VS_META_REPAIR_HEAL_WEAK_H
 #define VS_META_REPAIR_HEAL_WEAK_H
 
-#include "meta/repair/heal_count.h"
 #include "meta/repair/heal_pass.h"
 #include <pthread.h>
 
@@ -24,8 +23,7 @@
 
 struct heal_weak {
     struct meta_client *meta;
-    struct heal_count *count; /* is told of each placement; may be NULL */
-    _Atomic unsigned parity;  /* losses that a new chunk should survive; 0 while that is unknown */
+    _Atomic unsigned parity; /* losses that a new chunk should survive; 0 while that is unknown */
     pthread_mutex_t lock;
     /* `lock` guards the fields from here on. */
     struct placement_map map; /* a copy of that of the stores */
@@ -34,7 +32,7 @@ struct heal_weak {
 };
 
 /* `w` must not move until heal_weak_stop(). */
-void heal_weak_start(struct heal_weak *w, struct meta_client *meta, struct heal_count *count);
+void heal_weak_start(struct heal_weak *w, struct meta_client *meta);
 void heal_weak_stop(struct heal_weak *w);
 
 /* Forget what was found, because a check of all chunks begins. */

@@ -108,7 +108,6 @@ static void result_take(struct heal *h, const struct heal_due *due, const struct
     h->files.has_moved = h->files.has_moved || kind == HEAL_BALANCE || kind == HEAL_RECODE;
     if (kind == HEAL_RECODE || kind == HEAL_GATHER)
         h->forms.day.bytes += w->result.written_bytes;
-    heal_count_changed(&h->count, NULL);
     written_count(h, kind, w->result.written_bytes);
 }
 

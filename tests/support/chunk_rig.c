@@ -78,6 +78,9 @@ static void answer(struct chunk_rig *f, struct meta_req *r)
     case META_SCAN:
         answer_scan(f, r);
         break;
+    case META_GETXATTR: /* There are no sums. */
+        r->status = -ENOENT;
+        break;
     case META_READDIR: /* files have no names here */
         r->dirents_count = 0;
         break;

@@ -6,6 +6,7 @@
 #include "fs/inode/inode_table.h"
 #include "fs/tree/files.h"
 #include "ingest/put/chunk.h"
+#include "meta/inventory/census_keeper.h"
 #include "meta/model/place_value.h"
 #include "meta/replica/replica.h"
 #include "tests/support/rand_bytes.h"
@@ -118,7 +119,7 @@ int rig_teardown(void **state)
 
     rig_close(r);
     assert_int_equal(r->fs.staging_used, 0);
-    free(r->fs.census);
+    census_keeper_free(r->fs.census);
     free(r->bytes);
     free(r->other);
     free(r);

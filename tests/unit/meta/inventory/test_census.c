@@ -1,6 +1,6 @@
 /* Chunks counted by what is left of them, also while others are written and deleted. */
 #include "common/base/err.h"
-#include "fs/report/census.h"
+#include "meta/inventory/census.h"
 #include "tests/support/chunk_rig.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -12,11 +12,11 @@
 
 static struct census take(struct chunk_rig *f)
 {
-    struct vsfs fs = { .meta = &f->meta, .stores = f->stores };
-    struct census c;
+    static struct census_audit a;
 
-    assert_int_equal(census_take(&fs, &c, NULL), 0);
-    return c;
+    assert_int_equal(census_audit(&f->meta, &f->stores, &a, NULL, NULL), 0);
+    vs_buf_close(&a.lost);
+    return a.census;
 }
 
 static void check(struct census c, uint64_t chunks, uint64_t degraded, uint64_t lost, uint64_t weak)
@@ -78,35 +78,6 @@ static void what_is_deleted_is_not_counted_and_what_makes_no_sense_is_lost(void 
     check(take(f), 4, 0, 1, 0);
     chunk_rig_set_value(f, 3, "\x01\x77newer", 7);
     check(take(f), 4, 0, 2, 0);
-}
-
-static int64_t now_s;
-
-/* Each look at the clock takes a second, so a count takes two. */
-static int64_t clock_now(const struct vs_clock *c)
-{
-    (void)c;
-    return now_s++ * VS_NS_PER_S;
-}
-
-static void a_recent_count_is_used_again_while_it_is_young(void **state)
-{
-    struct chunk_rig *f = *state;
-    const struct vs_clock slow = { .now_ns = clock_now };
-    struct vsfs fs = { .meta = &f->meta, .stores = f->stores, .clock = &slow };
-    struct census c;
-
-    now_s = 1;
-    chunk_rig_write(f, 100, rs32);
-    assert_int_equal(census_recent(&fs, &c), 0);
-    check(c, 1, 0, 0, 0);
-    chunk_rig_write(f, 100, rs32);
-    assert_int_equal(census_recent(&fs, &c), 0);
-    check(c, 1, 0, 0, 0);
-    now_s += 2L * CENSUS_REST;
-    assert_int_equal(census_recent(&fs, &c), 0);
-    check(c, 2, 0, 0, 0);
-    free(fs.census);
 }
 
 static void more_than_one_page_is_counted(void **state)
@@ -211,16 +182,15 @@ static void answer_down(void *arg, struct meta_req *r)
 static void metadata_out_of_reach_is_an_error_not_a_count(void **state)
 {
     struct chunk_rig *f = *state;
-    struct vsfs fs = { .meta = &f->meta, .stores = f->stores };
     enum meta_op op = META_SCAN;
-    struct census c;
+    static struct census_audit a;
 
     chunk_rig_write(f, 10, rs32);
     f->answering = answer_down;
     f->arg = &op;
-    assert_int_equal(census_take(&fs, &c, NULL), -VS_EDOWN);
+    assert_int_equal(census_audit(&f->meta, &f->stores, &a, NULL, NULL), -VS_EDOWN);
     op = META_REG_READ;
-    assert_int_equal(census_take(&fs, &c, NULL), -VS_EDOWN);
+    assert_int_equal(census_audit(&f->meta, &f->stores, &a, NULL, NULL), -VS_EDOWN);
 }
 
 int main(void)
@@ -230,7 +200,6 @@ int main(void)
         CHUNK_TEST(chunks_are_counted_and_segments_are_not),
         CHUNK_TEST(stores_that_are_down_count_for_each_form),
         CHUNK_TEST(what_is_deleted_is_not_counted_and_what_makes_no_sense_is_lost),
-        CHUNK_TEST(a_recent_count_is_used_again_while_it_is_young),
         CHUNK_TEST(more_than_one_page_is_counted),
         CHUNK_TEST(what_is_written_meanwhile_is_not_lost),
         CHUNK_TEST(what_is_deleted_meanwhile_is_not_lost),

@@ -1,0 +1,38 @@
+#!/usr/bin/env bash
+# The reports of a library that is too large to be audited for each of them: they come from the sums, after a start
+# and with a disk missing. Only lost chunks cause an audit, which names the files.
+. "$(dirname "$0")/../lib.sh"
+
+CHUNKS=17000
+DISKS=()
+for n in 1 2 3 4 5 6 7; do
+    mkdir "$WORK/disk$n"
+    DISKS+=(--disk "$WORK/disk$n")
+done
+vs_mount "${DISKS[@]}"
+vs_umount
+"$BUILD/bench/scale_library" "$DATA" $CHUNKS 100
+
+# The fragments have no payload, so nothing may be read, scrubbed or repaired.
+start() { vs_mount_foreground --scrub-rate 0 --repair-after 1000000; }
+holds() { [ "$(vs_status "$1")" = true ]; }
+audits() { grep -c 'chunks were checked' "$CASE_DIR/vstackfs.err" || true; }
+
+start
+await "$PATIENCE_S" holds ".chunks >= $CHUNKS and .chunks_degraded == 0 and .space.bytes >= $CHUNKS * $CHUNK"
+equal "audits of an intact library" "$(audits)" 0
+vs_umount
+
+mv "$WORK/disk1" "$WORK/away1"
+start
+await "$PATIENCE_S" holds ".cause == \"node_down\" and .chunks_lost == 0 and .chunks_degraded > $CHUNKS / 2"
+equal "audits with one disk missing" "$(audits)" 0
+vs_umount
+
+mv "$WORK/disk2" "$WORK/away2"
+mv "$WORK/disk3" "$WORK/away3"
+start
+await "$PATIENCE_S" holds '.state == "lost" and .lost_files_complete'
+holds '.lost_files_count == (.chunks_lost / 100 | floor) and (.lost_files[0] | test("^folder.*mkv$"))' ||
+    fail "lost files: $(vs_status .)"
+vs_umount
