@@ -171,19 +171,3 @@ bool balance_choose_file(struct balance *b, struct file_set *set, uint64_t file_
     *ret = (struct balance_move){ from->node, to->node, file_bytes, (float)best };
     return true;
 }
-
-bool balance_choose(struct balance *b, const struct place_value *v, struct balance_move *ret)
-{
-    struct file_set set = { .red = v->red };
-
-    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
-        set.node[i] = v->frag[i].node;
-    return balance_choose_file(b, &set, vs_ec_fragment_bytes(v->chunk_bytes, v->red.k), ret);
-}
-
-bool balance_is_useful(struct balance *b, const struct balance_move *move)
-{
-    const struct balance_store *from = store_of(b, move->from), *to = store_of(b, move->to);
-
-    return from != NULL && to != NULL && gain_of(from, to, (double)move->bytes) > 0;
-}

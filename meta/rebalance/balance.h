@@ -52,17 +52,9 @@ void balance_add(struct balance *b, uint32_t node, uint64_t domain, uint64_t use
  * `width` is the number of fragments of a chunk. */
 bool balance_begin(struct balance *b, unsigned width, uint64_t bytes_min);
 
-/* Choose a move for one fragment of a chunk that is whole, and count it as done. Returns false if
- * no move of this chunk is useful. */
-bool balance_choose(struct balance *b, const struct place_value *v, struct balance_move *ret);
-
-/* The same for all chunks of a file, which has `bytes` on each node of its set. The move replaces
- * one node of `set`. */
+/* Choose a move for a file, which has `bytes` on each node of its set, and count it as done. The
+ * move replaces one node of `set`. Returns false if no move of this file is useful. */
 bool balance_choose_file(struct balance *b, struct file_set *set, uint64_t bytes,
                          struct balance_move *ret);
-
-/* Say whether a move that was chosen earlier is still useful. `b` has the stores as they are now.
- */
-bool balance_is_useful(struct balance *b, const struct balance_move *move);
 
 #endif

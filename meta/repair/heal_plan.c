@@ -216,13 +216,6 @@ static void plan_gather(const struct place_value *v, const struct stores *s, str
     }
 }
 
-void heal_plan_make(const struct vs_id *id, const struct place_value *v,
-                    const enum heal_frag state[], const struct placement_map *map,
-                    const struct vs_form *want, struct heal_plan *ret)
-{
-    heal_plan_make_on(id, v, state, map, want, NULL, ret);
-}
-
 void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
                        const enum heal_frag state[], const struct placement_map *map,
                        const struct vs_form *want, const struct file_set *set,
@@ -272,31 +265,6 @@ void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
         ret->verdict != HEAL_WORK && goal.place != VS_PLACE_ANY && !vs_form_is_met(&goal, &has);
     if (ret->verdict == HEAL_WHOLE)
         plan_gather(v, &s, ret);
-}
-
-void heal_plan_balance(const struct place_value *v, const struct placement_map *map,
-                       const struct balance_move *move, struct heal_plan *plan)
-{
-    const struct placement_place *to = placement_find(map, move->to);
-    unsigned count = (unsigned)v->red.k + v->red.m, moved = count;
-    uint32_t nodes[VS_EC_N_MAX];
-
-    if (plan->verdict != HEAL_WHOLE || to == NULL || to->weight <= 0)
-        return;
-    for (unsigned i = 0; i < count; i++) {
-        const struct placement_place *has = placement_find(map, v->frag[i].node);
-
-        if (v->frag[i].node == move->from)
-            moved = i;
-        else if (has == NULL || has->domain == to->domain)
-            return;
-    }
-    nodes_of(v, nodes);
-    if (moved == count || !placement_machine_takes(map, &v->red, nodes, moved, move->to))
-        return;
-    plan->frag[moved].step = HEAL_MOVE;
-    plan->frag[moved].to = move->to;
-    plan->verdict = HEAL_WORK;
 }
 
 bool heal_plan_value(const struct heal_plan *plan, const struct place_value *v,

@@ -12,7 +12,7 @@
 #ifndef VS_META_REPAIR_HEAL_PLAN_H
 #define VS_META_REPAIR_HEAL_PLAN_H
 
-#include "meta/rebalance/balance.h"
+#include "meta/model/file_set.h"
 
 /* What is known about a fragment that the register names. */
 enum heal_frag {
@@ -57,12 +57,8 @@ struct vs_form heal_plan_form(const struct place_value *v, const struct placemen
 /* Make the plan for a chunk. `v` is LIVE, and state[] has one entry for each of its fragments.
  * `map` has the nodes as they are now; a node of `v` that it does not know counts as gone. `want`
  * is the form that the chunk is to have if there are enough domains for it, or NULL for the one it
- * has. A lost fragment gets any place rather than none. */
-void heal_plan_make(const struct vs_id *id, const struct place_value *v,
-                    const enum heal_frag state[], const struct placement_map *map,
-                    const struct vs_form *want, struct heal_plan *ret);
-/* The same for a chunk whose file should be on `set`, which may be NULL. New fragments go there if
- * it has room, and so do those of a chunk that is whole. */
+ * has. A lost fragment gets any place rather than none. `set` is the disk set of its file, or NULL.
+ * New fragments go there if it has room, and so do those of a chunk that is whole. */
 void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
                        const enum heal_frag state[], const struct placement_map *map,
                        const struct vs_form *want, const struct file_set *set,
@@ -70,12 +66,8 @@ void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
 /* placement_is_crowded() for the nodes of `v`. */
 bool heal_plan_is_crowded(const struct place_value *v, const struct placement_map *map);
 /* Say whether two fragments share a failure domain although there are enough domains for all, or a
- * fragment can leave a crowded machine. Then heal_plan_make() parts them. */
+ * fragment can leave a crowded machine. Then the plan parts them. */
 bool heal_plan_can_part(const struct place_value *v, const struct placement_map *map);
-/* Add a move to an emptier store to the plan of a chunk that is whole. The plan stays as it is if
- * the chunk or its stores have changed, so that the move is no longer possible. */
-void heal_plan_balance(const struct place_value *v, const struct placement_map *map,
-                       const struct balance_move *move, struct heal_plan *plan);
 /* Make the value that the register `v` gets by this plan, without the hashes of new fragments.
  * Returns false if it stays as it is: then fragments are only written again where they were. */
 bool heal_plan_value(const struct heal_plan *plan, const struct place_value *v,

@@ -65,11 +65,25 @@ static enum heal_frag state_of(struct repair_sim *s, unsigned chunk, const struc
     return store->is_leaving ? HEAL_FRAG_LEAVING : HEAL_FRAG_THERE;
 }
 
+/* Return a disk set that differs from the nodes of a chunk by one move, or by one swap. */
+static struct file_set set_draw(struct repair_sim *s, const struct place_value *v)
+{
+    const unsigned count = repair_count(&v->red), moved = (unsigned)world_below(s->w, count);
+    const uint32_t to = s->store[world_below(s->w, s->stores)].node;
+    struct file_set set = { .red = v->red };
+
+    for (unsigned i = 0; i < count; i++)
+        set.node[i] = v->frag[i].node == to ? v->frag[moved].node : v->frag[i].node;
+    set.node[moved] = to;
+    return set;
+}
+
 static void chunk_check(struct repair_sim *s, unsigned healer)
 {
     struct repair_healer *h = &s->healer[healer];
     const struct repair_chunk *c;
     enum heal_frag state[VS_EC_N_MAX];
+    struct file_set set = { .red.kind = VS_RED_NONE };
     struct placement_map map;
 
     h->chunk = s->chunks > 0 ? (h->chunk + 1) % s->chunks : 0;
@@ -84,14 +98,10 @@ static void chunk_check(struct repair_sim *s, unsigned healer)
     h->lost = c->lost;
     for (unsigned i = 0; i < repair_count(&h->old.red); i++)
         state[i] = state_of(s, h->chunk, &h->old, i);
-    heal_plan_make(&c->id, &h->old, state, &map, &c->want, &h->plan);
     if (!world_healed(s->w) && world_chance(s->w, 10))
-        heal_plan_balance(
-            &h->old, &map,
-            &(struct balance_move){
-                .from = h->old.frag[world_below(s->w, repair_count(&h->old.red))].node,
-                .to = s->store[world_below(s->w, s->stores)].node },
-            &h->plan);
+        set = set_draw(s, &h->old);
+    heal_plan_make_on(&c->id, &h->old, state, &map, &c->want,
+                      set.red.kind != VS_RED_NONE ? &set : NULL, &h->plan);
     if (h->plan.verdict != HEAL_WORK) {
         finish(s, healer);
         return;

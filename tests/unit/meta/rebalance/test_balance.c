@@ -93,6 +93,16 @@ static void move(struct world *w, struct place_value *v, const struct balance_mo
     assert_true(unevenness(w) <= before);
 }
 
+/* Choose a move for a file of one chunk. */
+static bool chunk_choose(struct balance *b, const struct place_value *v, struct balance_move *ret)
+{
+    struct file_set set = { .red = v->red };
+
+    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
+        set.node[i] = v->frag[i].node;
+    return balance_choose_file(b, &set, vs_ec_fragment_bytes(v->chunk_bytes, v->red.k), ret);
+}
+
 /* Move until nothing is to be moved. Returns the number of moves. */
 static unsigned settle(struct world *w)
 {
@@ -107,7 +117,7 @@ static unsigned settle(struct world *w)
         for (unsigned c = 0; c < w->chunks; c++) {
             struct balance_move m;
 
-            if (!balance_choose(&w->b, &w->chunk[c], &m))
+            if (!chunk_choose(&w->b, &w->chunk[c], &m))
                 continue;
             move(w, &w->chunk[c], &m);
             last++;
@@ -220,25 +230,9 @@ static void a_store_that_takes_nothing_is_left_as_it_is(void **state)
     for (unsigned i = 0; i < 5; i++)
         v.frag[i].node = i + 1;
     assert_true(balance_begin(&b, 5, 1));
-    assert_true(balance_choose(&b, &v, &m));
+    assert_true(chunk_choose(&b, &v, &m));
     assert_int_not_equal(m.from, 1);
     assert_int_equal(m.to, 7);
-}
-
-static void a_move_is_given_up_when_it_would_help_no_more(void **state)
-{
-    const struct balance_move m = { .from = 1, .to = 6, .bytes = 100 };
-    struct balance b;
-
-    (void)state;
-    for (unsigned used = 0; used <= 1000; used += 100) {
-        balance_clear(&b);
-        for (unsigned i = 0; i < 6; i++)
-            balance_add(&b, i + 1, i + 1, i < 5 ? 1000 : used, 100000 - (i < 5 ? 1000 : used),
-                        true);
-        (void)balance_begin(&b, 5, 1);
-        assert_int_equal(balance_is_useful(&b, &m), used <= 800);
-    }
 }
 
 static void an_empty_store_gets_no_third_fragment_for_its_machine(void **state)
@@ -259,7 +253,7 @@ static void an_empty_store_gets_no_third_fragment_for_its_machine(void **state)
     }
     b.machines = &map;
     assert_true(balance_begin(&b, 5, 1));
-    assert_true(balance_choose(&b, &v, &move));
+    assert_true(chunk_choose(&b, &v, &move));
     assert_int_equal(move.to, 6);
     assert_in_range(move.from, 1, 2);
 }
@@ -273,7 +267,6 @@ int main(void)
                                         teardown),
         cmocka_unit_test(small_differences_are_left_alone),
         cmocka_unit_test(a_store_that_takes_nothing_is_left_as_it_is),
-        cmocka_unit_test(a_move_is_given_up_when_it_would_help_no_more),
         cmocka_unit_test(an_empty_store_gets_no_third_fragment_for_its_machine),
     };
 

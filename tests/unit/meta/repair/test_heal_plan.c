@@ -36,7 +36,7 @@ static struct plan_rig rig(unsigned nodes, uint64_t unusable)
 
 static enum heal_verdict make(struct plan_rig *r, const struct vs_form *want)
 {
-    heal_plan_make(&chunk, &r->v, r->state, &r->map, want, &r->plan);
+    heal_plan_make_on(&chunk, &r->v, r->state, &r->map, want, NULL, &r->plan);
     return r->plan.verdict;
 }
 
@@ -359,9 +359,11 @@ static void neither_rebalancing_nor_recoding_crowds_a_machine(void **state)
 
     (void)state;
     assert_int_equal(make(&r, NULL), HEAL_WHOLE);
-    heal_plan_balance(&r.v, &r.map, &(struct balance_move){ .from = 5, .to = 6 }, &r.plan);
+    heal_plan_make_on(&chunk, &r.v, r.state, &r.map, NULL,
+                      &(struct file_set){ r.v.red, { 1, 2, 3, 4, 6 } }, &r.plan);
     assert_int_equal(r.plan.verdict, HEAL_WHOLE);
-    heal_plan_balance(&r.v, &r.map, &(struct balance_move){ .from = 1, .to = 6 }, &r.plan);
+    heal_plan_make_on(&chunk, &r.v, r.state, &r.map, NULL,
+                      &(struct file_set){ r.v.red, { 6, 2, 3, 4, 5 } }, &r.plan);
     assert_int_equal(r.plan.verdict, HEAL_WORK);
 
     r = rig_on("112231", 1u << 5);
