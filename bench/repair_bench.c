@@ -73,8 +73,7 @@ static void disks_draw(struct model *m, uint32_t ret[], unsigned count)
 static void viewers_play(struct model *m, double until_s)
 {
     for (unsigned v = 0; v < VIEWERS; v++) {
-        for (; m->viewer_s[v] <= until_s;
-             m->viewer_s[v] += VIEWER_BURST * 3.0 * FRAG_BYTES * 8 / VIEWER_BITS) {
+        while (m->viewer_s[v] <= until_s) {
             uint32_t disks[3];
 
             disks_draw(m, disks, 3);
@@ -85,6 +84,7 @@ static void viewers_play(struct model *m, double until_s)
 
                 m->longest_burst_s = took_s > m->longest_burst_s ? took_s : m->longest_burst_s;
             }
+            m->viewer_s[v] += VIEWER_BURST * 3.0 * FRAG_BYTES * 8 / VIEWER_BITS;
         }
     }
 }

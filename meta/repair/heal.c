@@ -455,7 +455,8 @@ void heal_stop(struct heal *h)
     if (h == NULL)
         return;
     pthread_mutex_lock(&h->lock);
-    h->is_stopping = h->batch.is_stopping = true;
+    h->is_stopping = true;
+    h->batch.is_stopping = true;
     if (h->is_running && vs_exec_cancel_after(h->config.exec, &h->job) == 1)
         h->is_running = false;
     while (h->is_running)

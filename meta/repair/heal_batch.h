@@ -16,7 +16,7 @@
 #define HEAL_BATCH_NS        VS_NS_PER_S
 #define HEAL_RUN_THREADS_MIN 4
 #define HEAL_RUN_THREADS_MAX 8
-#define HEAL_THREADS_MAX     (HEAL_RUNS_MAX * HEAL_RUN_THREADS_MIN)
+#define HEAL_THREADS_MAX     32 /* HEAL_RUNS_MAX runs with the fewest threads */
 
 /* One chunk or segment. */
 struct heal_work {

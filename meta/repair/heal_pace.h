@@ -21,7 +21,7 @@
 #define HEAL_PACE_PAUSE_MAX (10 * VS_NS_PER_S)
 
 /* Two days, less a margin for noticing the loss, for the survey and for restarts. */
-#define HEAL_DEADLINE_NS     (40 * 3600 * VS_NS_PER_S)
+#define HEAL_DEADLINE_NS     (VS_NS_PER_S * 40 * 3600)
 /* Longest pause after each repaired chunk: so the 2,100 chunks that a node in six has lost of 10
  * GiB are whole again within ten minutes. */
 #define HEAL_CHUNK_PAUSE_MAX (150 * VS_NS_PER_MS)
