@@ -29,15 +29,24 @@ int heal_visit_begin(struct heal_files *f, uint64_t ino, bool is_of_pass, bool i
     return r == -EISDIR ? 0 : r;
 }
 
+static unsigned width_of(const struct vs_redundancy *red)
+{
+    return (unsigned)red->k + red->m;
+}
+
 static struct vs_form want_of(const struct heal_files *f, const struct vs_form *has)
 {
     const struct heal_visit *v = &f->visit;
     const struct vs_form want = heal_forms_want(f->ctx->forms, &v->wish, has, &f->ctx->domains);
+    const struct vs_redundancy usual = redundancy_usual(&f->ctx->domains);
 
-    /* A new metadata snapshot is replaced soon, so it is only completed, and not converted. */
-    if (v->is_new && v->ino < NS_INO_FIRST && want.red.k + want.red.m <= has->red.k + has->red.m)
-        return *has;
-    return want;
+    if (v->ino >= NS_INO_FIRST)
+        return want;
+    /* A metadata snapshot is replaced soon, so a new one is only completed. It never spreads over
+     * more disks than usual, because they may be asleep. */
+    if (width_of(&want.red) <= width_of(&has->red))
+        return v->is_new ? *has : want;
+    return width_of(&has->red) >= width_of(&usual) ? *has : want;
 }
 
 /* ---- the first round ---- */
