@@ -132,7 +132,8 @@ void heal_files_postpone(struct heal_files *f, enum heal_kind kind)
 int heal_files_add(struct heal_files *f, const struct heal_due *due)
 {
     if (heal_files_budget(f, (enum heal_kind)due->kind) == 0) {
-        unfunded_add(f, (enum heal_kind)due->kind, 1);
+        /* The metadata snapshot is none of the files that a user waits for. */
+        unfunded_add(f, (enum heal_kind)due->kind, due->ino >= NS_INO_FIRST);
         return 0;
     }
     f->unfunded[due->kind] -= f->unfunded[due->kind] > f->found_unfunded[due->kind];
