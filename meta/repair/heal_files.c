@@ -393,6 +393,7 @@ void heal_files_restore(struct heal_files *f, const struct heal_state *state)
 {
     f->mode = state->files < HEAL_FILES_PASS ? (enum heal_files_mode)state->files : HEAL_FILES_PASS;
     f->after = state->files_after;
+    f->has_moved = f->after != 0; /* It may have, so the stores are compared again at the end. */
     f->unfunded[HEAL_RECODE] = state->to_recode;
     f->unfunded[HEAL_GATHER] = state->to_gather;
     f->found_unfunded[HEAL_RECODE] = state->found_to_recode;

@@ -10,8 +10,10 @@
 #include <string.h>
 
 /* The bytes of a day are stored so often, each time before they are written. */
-#define DAY_PARTS  64
-#define READ_SHARE 50 /* Reading the list takes at most 1/50 of the time. */
+#define DAY_PARTS     64
+/* Pause before the list is read again, for each inode in it: about fifty times what reading takes.
+ */
+#define ITEM_PAUSE_NS 100000
 #define INBOX_WAIT_S                                                                               \
     3600               /* A file that stays in the inbox for longer is treated like any other.     \
                         */
@@ -61,7 +63,6 @@ static int rules_read(struct heal_forms *f)
 
 static int list_read(struct heal_forms *f)
 {
-    const int64_t began_ns = vs_now_ns(f->clock);
     struct form_list list;
     int r = rules_read(f);
 
@@ -79,7 +80,8 @@ static int list_read(struct heal_forms *f)
     f->is_known = true;
     f->is_stale = false;
     digest_update(f);
-    f->read_after_ns = began_ns + READ_SHARE * (vs_now_ns(f->clock) - began_ns);
+    f->read_after_ns =
+        vs_now_ns(f->clock) + (int64_t)(list.items.len / sizeof(struct form_item)) * ITEM_PAUSE_NS;
     return 0;
 }
 

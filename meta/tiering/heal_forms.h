@@ -4,7 +4,7 @@
  * Happy path: the settings are read once (meta/tiering/form_list.h). From then on the change feed
  * names the files that were written, moved, viewed or given a setting, so an idle library costs one
  * request per look. A change of a setting, or of a hard link below one, makes the list be read
- * again; that takes at most a fiftieth of the time. Heat that fades is noticed by the daily audit.
+ * again; that takes about a fiftieth of the time. Heat that fades is noticed by the daily audit.
  *
  * Failure: if the feed has lost changes, all files must be checked. While the list is not up to
  * date, no file is.
