@@ -103,9 +103,10 @@ struct vsfs {
     struct data_metas *metas;
     struct vs_exec *exec, *ops;
     struct chunk_reader *reader;
-    struct read_ahead *ahead; /* NULL disables read-ahead */
-    struct disk_cache *disk;  /* chunks on the disk of --cache-dir; may be NULL */
-    int disk_lock_fd;         /* of its directory; valid with `disk` */
+    struct read_ahead *ahead;  /* NULL disables read-ahead */
+    struct disk_cache *disk;   /* chunks on the disk of --cache-dir; may be NULL */
+    struct disk_cache *probes; /* the probe cache there (fs/jobs/probe_cache.h); may be NULL */
+    int disk_lock_fd;          /* of its directory; valid with `disk` */
     struct cutter *cutter;
     struct upload_env *uploads;
     struct collect *collect;

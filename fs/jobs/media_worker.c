@@ -6,6 +6,7 @@
 #include "common/os/thread.h"
 #include "fs/inode/inode_table.h"
 #include "fs/jobs/media_map.h"
+#include "fs/jobs/probe_cache.h"
 #include "fs/jobs/probe_chunk.h"
 #include "fs/jobs/trash_keeper.h"
 #include "fs/read/held.h"
@@ -21,6 +22,7 @@ struct media_item {
 
 struct media_worker {
     struct vsfs *fs;
+    struct probe_cache *probes; /* adds the videos that are described already; may be NULL */
     struct vs_job job;
     pthread_mutex_t lock; /* guards the fields below */
     pthread_cond_t idle;  /* signalled when `working` becomes false */
@@ -167,6 +169,8 @@ static int media_describe(struct vsfs *fs, struct content *c, const struct media
     is_video = result.media.container[0] != '\0';
     if (is_video)
         r = media_times(c, item, &result);
+    if (r == 0 && is_video)
+        (void)probe_cache_add(fs, c, &result.media); /* The next start tries again. */
     if (r == 0 && !(is_video && media_store_with_chunk(fs, c, &result.media)))
         r = media_store(fs, c, &result.media, 0);
     cutter_probe_result_close(&result);
@@ -303,9 +307,12 @@ static void media_run(struct vs_job *job)
 int media_worker_start(struct media_worker **ret, struct vsfs *fs)
 {
     struct media_worker *m = calloc(1, sizeof(*m));
+    int r = m != NULL ? probe_cache_start(&m->probes, fs) : -ENOMEM;
 
-    if (m == NULL)
-        return -ENOMEM;
+    if (r < 0) {
+        free(m);
+        return r;
+    }
     m->fs = fs;
     m->must_scan = true;
     vs_list_init(&m->queue);
@@ -337,6 +344,7 @@ void media_worker_stop(struct media_worker *m)
 
     if (m == NULL)
         return;
+    probe_cache_stop(m->probes);
     pthread_mutex_lock(&m->lock);
     m->stop = true;
     while (m->working)

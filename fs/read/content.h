@@ -97,5 +97,7 @@ int chunk_read_wait(struct chunk_reader *cr, const struct mf_chunk *chunk, uint6
 /* Read [offset, offset+len) of a content; short at its end. Holes are zeros. */
 int64_t content_read_wait(struct content *c, struct chunk_reader *cr, uint64_t offset, void *dst,
                           size_t len);
+/* Find the chunk or hole that has this offset. This blocks. */
+int content_find_wait(struct content *c, uint64_t offset, struct mf_chunk *ret);
 
 #endif

@@ -1,7 +1,7 @@
 /* probe_pack: computes which ranges the kernel requests for a probe, and starts their fetches. */
 #include "fs/read/probe_pack.h"
 #include "fs/read/content.h"
-#include "sched/fetch/fetch.h"
+#include "sched/fetch/piece.h"
 #include <stdlib.h>
 
 /* The kernel's read-ahead for a program that reads 32 KiB at a time, as libavformat does: the first
@@ -87,6 +87,7 @@ void probe_pack_fetch(const struct probe_pack *pack, const struct content *c,
         at = at > from ? at : from;
         while (at < end && content_peek(c, at, &chunk, &index) == 1) {
             uint64_t chunk_end = chunk.offset + chunk.bytes, to = end < chunk_end ? end : chunk_end;
+            struct mf_chunk piece;
             struct chunk_prefetch p = { .chunk = chunk,
                                         .offset = (uint32_t)(at - chunk.offset),
                                         .bytes = (uint32_t)(to - at),
@@ -94,6 +95,10 @@ void probe_pack_fetch(const struct probe_pack *pack, const struct content *c,
                                         .ino = c->ino,
                                         .use = CHUNK_COPIED };
 
+            if (piece_find(chunk_reader_env(reader), &chunk, at, &piece)) {
+                at = piece.offset + piece.bytes; /* The disks of the nodes may sleep on. */
+                continue;
+            }
             if (!vs_id_is_zero(&chunk.id))
                 chunk_reader_prefetch(reader, &p);
             at = fetched_chunk_end = chunk_end;
@@ -106,11 +111,13 @@ static bool head_is_cached(const struct content *c, struct chunk_reader *reader)
 {
     struct disk_cache *disk = chunk_reader_env(reader)->disk;
     struct prefetch_chunk head = { .offset = 0 };
-    struct mf_chunk chunk;
+    struct mf_chunk chunk, piece;
     uint64_t index;
 
     if (content_peek(c, 0, &chunk, &index) != 1)
         return false;
+    if (piece_find(chunk_reader_env(reader), &chunk, 0, &piece))
+        return true;
     head.id = chunk.id;
     chunk_reader_look(reader, &head, 1, 0, CHUNK_COPIED, 0);
     return head.state == PREFETCH_CACHED || (disk != NULL && disk_cache_has(disk, &chunk.id));

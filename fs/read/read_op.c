@@ -7,6 +7,7 @@
 #include "fs/inode/inode_table.h"
 #include "fs/inode/vsfs.h"
 #include "meta/names/read_section.h"
+#include "sched/fetch/piece.h"
 #include <string.h>
 
 #define READ_OP_RETRIES_MAX 8 /* restarts of one read because its content was replaced */
@@ -246,16 +247,22 @@ int read_op_fetch(struct vsfs *fs, struct inode *i, struct read_op *op)
 
 /* ---- resolving a stored content into parts ---- */
 
-/* Add the piece at the current end of the parts; its bytes are in f->chunk. */
+/* Add the piece at the current end of the parts; its bytes are in f->chunk, and perhaps in the
+ * probe cache. */
 static int read_op_add_found(struct read_op *op, const struct content_find *f)
 {
-    uint64_t in = f->offset - f->chunk.offset;
-    uint64_t left = op->offset + op->bytes - f->offset, bytes = f->chunk.bytes - in;
+    struct mf_chunk piece;
+    bool is_cached = !op->content->probe_chunk_failed &&
+                     piece_find(chunk_reader_env(op->fs->reader), &f->chunk, f->offset, &piece);
+    const struct mf_chunk *from = is_cached ? &piece : &f->chunk;
+    uint64_t in = f->offset - from->offset;
+    uint64_t left = op->offset + op->bytes - f->offset, bytes = from->bytes - in;
 
     if (bytes > left)
         bytes = left;
-    if (read_op_add(op, vs_id_is_zero(&f->chunk.id) ? NULL : &f->chunk, (uint32_t)in,
-                    (uint32_t)bytes) == NULL)
+    op->uses_probe_chunk = op->uses_probe_chunk || is_cached;
+    if (read_op_add(op, vs_id_is_zero(&from->id) ? NULL : from, (uint32_t)in, (uint32_t)bytes) ==
+        NULL)
         return op->part_count == READ_OP_PARTS_MAX ? -EIO : -ENOMEM;
     return 0;
 }

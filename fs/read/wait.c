@@ -42,7 +42,7 @@ static void find_wait_done(struct content_find *f)
     waiter_wake(&vs_container_of(f, struct find_wait, find)->waiter);
 }
 
-static int content_find_wait(struct content *c, uint64_t offset, struct mf_chunk *ret)
+int content_find_wait(struct content *c, uint64_t offset, struct mf_chunk *ret)
 {
     struct find_wait fw = { .find = { .offset = offset, .done = find_wait_done },
                             .waiter = WAITER_INIT };

@@ -7,12 +7,14 @@
 #include "sched/fetch/fetch.h"
 #include <dirent.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
 #define LOCK_NAME    "lock"
+#define PROBES_NAME  "probes"
 #define LOCK_WAIT_MS 2000 /* a mount that was killed may still be ending */
 #define LOCK_POLL_MS 20
 
@@ -84,6 +86,43 @@ static int dir_open(struct pinned_dir *dir, const char *path, char *why)
     return dir_lock(dir->fd, path, why);
 }
 
+static bool has_hard_disk(struct store_set *set)
+{
+    for (unsigned i = 0; i < set->count; i++) {
+        struct store_health health;
+
+        store_set_health(set, i, &health);
+        if (health.disk_type == DISK_HDD)
+            return true;
+    }
+    return false;
+}
+
+/* A library that has had a hard disk gets a probe cache, which takes half of `config->bytes_max`.
+ */
+static void probes_open(struct vsfs *fs, const struct pinned_dir *dir,
+                        struct disk_cache_config *config)
+{
+    struct disk_cache_config half = *config;
+    char path[PATH_MAX];
+    int r;
+
+    if (has_hard_disk(&fs->stores))
+        (void)mkdirat(dir->fd, PROBES_NAME, 0700);
+    if (snprintf(path, sizeof(path), "%s/" PROBES_NAME, dir->path) >= (int)sizeof(path))
+        return;
+    half.bytes_max /= 2;
+    r = vs_io_posix_new(&half.io, path);
+    if (r == 0)
+        r = disk_cache_new(&fs->probes, &half);
+    if (r == 0)
+        config->bytes_max -= half.bytes_max;
+    else if (has_hard_disk(&fs->stores))
+        vs_warn("read cache %s/" PROBES_NAME ": %s -> media scans read from the nodes",
+                config->path, vs_err_text(r));
+    chunk_reader_env(fs->reader)->probes = fs->probes;
+}
+
 int disk_cache_dir_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
 {
     struct disk_cache_config config = { .path = fs->opt.cache_dir,
@@ -97,16 +136,21 @@ int disk_cache_dir_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     why[0] = '\0';
     lock = dir_open(&dir, fs->opt.cache_dir, why);
     r = lock < 0 ? lock : vs_io_posix_new(&config.io, dir.path);
+    if (config.bytes_max == 0)
+        config.bytes_max = DISK_CACHE_BYTES_DEFAULT;
+    if (r == 0)
+        probes_open(fs, &dir, &config);
     pinned_dir_close(&dir);
     if (why[0] != '\0')
         return lock;
-    if (config.bytes_max == 0)
-        config.bytes_max = DISK_CACHE_BYTES_DEFAULT;
     if (r == 0)
         r = disk_cache_new(&fs->disk, &config);
     if (r < 0) {
         vs_warn("read cache %s: %s -> the mount continues without it", fs->opt.cache_dir,
                 vs_err_text(r));
+        disk_cache_stop(fs->probes);
+        disk_cache_free(fs->probes);
+        chunk_reader_env(fs->reader)->probes = fs->probes = NULL;
         if (lock >= 0)
             close(lock);
         return 0;
@@ -120,7 +164,8 @@ void disk_cache_dir_close(struct vsfs *fs)
 {
     if (fs->disk == NULL)
         return;
+    disk_cache_free(fs->probes);
     disk_cache_free(fs->disk);
-    fs->disk = NULL;
+    fs->probes = fs->disk = NULL;
     close(fs->disk_lock_fd);
 }

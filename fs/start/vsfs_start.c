@@ -317,6 +317,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     upload_env_free(fs->uploads);
     trash_keeper_free(fs->trash);
     cutter_stop(fs->cutter);
+    disk_cache_stop(fs->probes);
     disk_cache_stop(fs->disk);    /* what it cannot answer any more goes to the stores */
     store_set_close(&fs->stores); /* All requests to the stores have ended by now. */
     vs_exec_stop(fs->exec);

@@ -4,7 +4,13 @@
  * cannot read, or not in time, comes from the stores. If they fail, too, a slow disk is waited
  * for. */
 #include "sched/fetch/impl.h"
+#include "sched/fetch/piece.h"
 #include <errno.h>
+
+static struct disk_cache *cache_of(const struct chunk_fetch *f)
+{
+    return f->env->probes != NULL && piece_is(&f->chunk.id) ? f->env->probes : f->env->disk;
+}
 
 static void disk_done(struct disk_get *g)
 {
@@ -26,15 +32,15 @@ bool fetch_disk_start(struct chunk_fetch *f)
                                  .bytes = f->bytes,
                                  .pool = f->env->mem,
                                  .done = disk_done };
-    return f->env->disk != NULL && disk_cache_get(f->env->disk, &f->disk);
+    return cache_of(f) != NULL && disk_cache_get(cache_of(f), &f->disk);
 }
 
 bool fetch_disk_again(struct chunk_fetch *f)
 {
-    if (f->env->disk == NULL || f->disk.is_patient || f->status == -ECANCELED)
+    if (cache_of(f) == NULL || f->disk.is_patient || f->status == -ECANCELED)
         return false;
     f->disk.is_patient = true;
-    return disk_cache_get(f->env->disk, &f->disk);
+    return disk_cache_get(cache_of(f), &f->disk);
 }
 
 void fetch_disk_keep(const struct chunk_fetch *f)

@@ -7,6 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "sched/fetch/impl.h"
+#include "sched/fetch/piece.h"
 #include <string.h>
 
 /* ---- the end ---- */
@@ -266,7 +267,9 @@ void fetch_stores_start(struct chunk_fetch *f)
     pthread_mutex_lock(&f->lock); /* valid as zeroes, so that a cancel may come before the start */
     f->is_started = true;
     f->in_flight = 1;
-    if (!is_placed) {
+    if (f->env->probes != NULL && piece_is(&f->chunk.id)) {
+        r = -ENOENT; /* No store has it. */
+    } else if (!is_placed) {
         pthread_mutex_unlock(&f->lock);
         r = fetch_place_read(f, true);
         if (r == 0)

@@ -39,7 +39,8 @@ struct chunk_fetch_env {
     struct vs_exec *exec;
     struct place_cache *places;
     struct buf_pool *mem;
-    struct disk_cache *disk; /* NULL: there is none */
+    struct disk_cache *disk;   /* NULL: there is none */
+    struct disk_cache *probes; /* pieces of chunks (sched/fetch/piece.h); NULL: there is none */
     enum fetch_policy policy;
     const struct crypt_key *key; /* for sched/fetch/plain.h; NULL: the store is not encrypted */
     struct chunk_fetch_stats stats;
