@@ -157,6 +157,7 @@ check_spin_up() {
     fall_asleep 6
     cmp "$WORK/video" "$MNT/video" &
     watch_nodes $!
+    await "$PATIENCE_S" log_is_written
     equal "disks that spun up side by side for a read" "$most_waking" 3
     equal "disks that still sleep" "$(disks_that_are asleep)" 4
     DATA_DISK=$(find "$DISKS" -name '*.woken' -print -quit)

@@ -22,5 +22,10 @@ check_home_nodes "$(vs_status '[.nodes[:5][].id] | sort | join(" ")')"
 check_spin_up
 
 await "$PATIENCE_S" disks_are_idle
-cl_signal STOP n1
-await "$PATIENCE_S" status_is '.nodes[] | select(.id == "n1") | "\(.state) \(.idle)"' "down null"
+cl_signal STOP "$(vs_status '.nodes[0].id')"
+began=$SECONDS
+rename_twice
+await "$PATIENCE_S" log_is_written
+timely at_most "seconds until the log did without that home node" $((SECONDS - began)) 10
+echo "the log did without a silent node after $((SECONDS - began)) s"
+await "$PATIENCE_S" status_is '.nodes[0] | "\(.state) \(.idle)"' "down null"

@@ -179,7 +179,7 @@ static void what_somebody_would_miss_is_not_quiet(void **state)
                                         NS_E_SETXATTR, NS_E_PUBLISH };
     const enum ns_entry_kind quiet[] = { NS_E_NOP,           NS_E_RESERVE,        NS_E_SESSION_OPEN,
                                          NS_E_SESSION_ABORT, NS_E_SESSION_EXTEND, NS_E_COLLECTED,
-                                         NS_E_SESSION_TOUCH, NS_E_MOUNT };
+                                         NS_E_SESSION_TOUCH, NS_E_MOUNT,          NS_E_VIEWS };
     struct tail_entry nothing = { .slot = 1 };
 
     (void)state;
