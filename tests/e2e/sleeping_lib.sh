@@ -58,10 +58,11 @@ sync_disks() {
 
 drop_disk_caches() {
     sync_disks
-    find "$DATA/nodes" -type f -print0 | python3 -c '
-import os, sys
-for path in sys.stdin.buffer.read().split(b"\0")[:-1]:
-    os.posix_fadvise(os.open(path, os.O_RDONLY), 0, 0, os.POSIX_FADV_DONTNEED)'
+    python3 -c '
+import contextlib, glob, os, sys
+for path in glob.glob(glob.escape(sys.argv[1]) + "/*/*"):
+    with contextlib.suppress(FileNotFoundError):  # an old checkpoint
+        os.posix_fadvise(os.open(path, os.O_RDONLY), 0, 0, os.POSIX_FADV_DONTNEED)' "$DATA/nodes"
 }
 
 log_is_written() {
