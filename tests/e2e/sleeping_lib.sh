@@ -104,7 +104,7 @@ uses_disks() {
 
 browse() {
     ls -lR "$MNT/" && getfattr -d -m - "$MNT/video" && df "$MNT" && reported vs status --mount "$MNT" &&
-        vs df --mount "$MNT" && cat "$MNT/.vstack/metrics" && moment 120 # Nodes are probed once a second.
+        vs df --mount "$MNT" && cat "$MNT/.vstack/metrics" && sleep 1.2 # Nodes are probed once a second.
 }
 
 check_browsing() {
@@ -125,7 +125,7 @@ fall_asleep() {
     local node
     rm -f "$DISKS"/*.woken "$DISKS"/*.asleep
     drop_disk_caches
-    moment 400 # The nodes must have noticed that I/O, so that their reports are not those from before it.
+    sleep 4 # The nodes must have noticed that I/O, so that their reports are not those from before it.
     await "$PATIENCE_S" disks_are_idle
     for node in "${NODES[@]}"; do
         echo "$1" >"$DISKS/seconds"
@@ -171,5 +171,6 @@ check_spin_up() {
     equal "status has reported the spin-up" "$was_reported" true
     equal "scheme" "$(vattr "$MNT/second" stored_as)" rs:3+2
     rm -f "$DISKS"/*.asleep
+    await "$PATIENCE_S" log_is_written
     same "$WORK/video" "$MNT/second"
 }
