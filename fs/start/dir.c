@@ -162,6 +162,7 @@ static int data_open_meta(struct data_dir *d, struct vsfs *fs, char *why)
     r = pinned_dir_open(&d->meta, meta);
     data_path(fs, "meta", meta);
     config.dir = d->meta.path;
+    config.reclaim_ms = fs->is_viewer ? 0 : META_REPLICA_RECLAIM_MS;
     if (r == 0)
         r = meta_replica_alone(&fs->meta, &config);
     if (r == 0 && fs->is_viewer)

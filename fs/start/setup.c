@@ -206,6 +206,7 @@ int data_setup_create(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY
         return r;
     config.dir = d->meta.path;
     config.cluster = fs->cluster;
+    config.reclaim_ms = META_REPLICA_RECLAIM_MS;
     r = meta_replica_alone(&fs->meta, &config);
     for (unsigned n = 0; r == 0 && n < data_setup_count(fs); n++)
         r = data_store_record(fs, &nodes[n]);

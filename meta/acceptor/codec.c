@@ -11,10 +11,15 @@
 
 int acceptor_encode(vs_fields_fn *fields, const void *record, struct vs_buf *ret)
 {
+    return acceptor_encode_as(ACCEPTOR_FORMAT, fields, record, ret);
+}
+
+int acceptor_encode_as(uint8_t format, vs_fields_fn *fields, const void *record, struct vs_buf *ret)
+{
     struct vs_wr w = vs_wr_init(ret, ACCEPTOR_RECORD_BYTES_MAX);
 
     ret->len = 0;
-    vs_wr_u8(&w, ACCEPTOR_FORMAT);
+    vs_wr_u8(&w, format);
     if (vs_fields_write(&w, fields, record) == 0)
         vs_wr_u32(&w, vs_crc32c(0, ret->data, ret->len));
     return w.err;
@@ -30,7 +35,8 @@ int acceptor_decode(const void *bytes, size_t len, vs_fields_fn *fields, void *r
     if (vs_rd_u32(&crc) != vs_crc32c(0, bytes, len - CRC_BYTES))
         return -VS_ECORRUPT;
     r = vs_rd_init(bytes, len - CRC_BYTES);
-    if (vs_rd_u8(&r) > ACCEPTOR_FORMAT)
+    if (vs_rd_u8(&r) >
+        (fields == acceptor_identity_fields ? ACCEPTOR_FORMAT_RANGES : ACCEPTOR_FORMAT))
         return -VS_ENEWER;
     (void)vs_fields_read(&r, fields, ret);
     return vs_rd_done(&r);
@@ -119,6 +125,29 @@ void acceptor_slot_fields(struct vs_fields *f, void *s)
 
     frame_field_ballot(f, &slot->ballot);
     frame_field_blob(f, &slot->entry, &slot->entry_len, ACCEPTOR_RECORD_BYTES_MAX);
+}
+
+void acceptor_range_fields(struct vs_fields *f, void *s)
+{
+    struct reclaim_range *r = s;
+
+    vs_field_bytes(f, r->first.b, VS_ID_BYTES);
+    vs_field_bytes(f, r->last.b, VS_ID_BYTES);
+    frame_field_be64(f, &r->seq_limit);
+    frame_field_check(f, vs_id_cmp(&r->first, &r->last) <= 0);
+}
+
+void acceptor_sweep_fields(struct vs_fields *f, void *s)
+{
+    struct acceptor_sweep *sweep = s;
+    uint8_t is_running = f->w != NULL && sweep->is_running;
+
+    vs_field_u8(f, &is_running);
+    vs_field_bytes(f, sweep->after.b, VS_ID_BYTES);
+    frame_field_be64(f, &sweep->base);
+    frame_field_check(f, is_running <= 1);
+    if (f->r != NULL)
+        sweep->is_running = is_running == 1;
 }
 
 /* The set of replicas fills the rest of the record. */

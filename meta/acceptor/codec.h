@@ -13,15 +13,24 @@
 #include "common/base/codec.h"
 #include "common/cluster/member_set.h"
 #include "meta/consensus/paxos.h"
+#include "meta/consensus/reclaim.h"
 
 #define ACCEPTOR_FORMAT           1
+/* The identity of an acceptor with ranges of final ids has this format. Older versions refuse it,
+ * because they would take those registers for unused. */
+#define ACCEPTOR_FORMAT_RANGES    2
 #define ACCEPTOR_RECORD_BYTES_MAX (8u << 20)
 
 #define ACCEPTOR_KEY_IDENTITY "i"
 #define ACCEPTOR_KEY_COUNT    "n"
 #define ACCEPTOR_KEY_JOURNAL  "j"
 #define ACCEPTOR_KEY_MEMBERS  "c"
-#define ACCEPTOR_KEY_BYTES    1 /* length of each of the four keys above */
+#define ACCEPTOR_KEY_SWEEP    "p"
+#define ACCEPTOR_KEY_BYTES    1 /* length of each of the five keys above */
+
+/* first bytes of the keys of meta/acceptor/reclaimed.h */
+#define ACCEPTOR_TABLE_RANGES 'd'
+#define ACCEPTOR_TABLE_QUEUE  'q'
 
 #define ACCEPTOR_REG_KEY_BYTES  (1 + VS_ID_BYTES)
 #define ACCEPTOR_SLOT_KEY_BYTES (1 + 8)
@@ -63,6 +72,13 @@ struct acceptor_members {
     struct member_set set;
 };
 
+/* The position of the sweep, which queues the deleted registers that the acceptor has. */
+struct acceptor_sweep {
+    bool is_running;
+    struct vs_id after; /* last register that was read */
+    uint64_t base;      /* ns_store_base() of the namespace when the sweep began */
+};
+
 /* Keys of registers are 'r' and the id, keys of slots 's' and the slot. Numbers are big-endian, so
  * that keys sort like ids and slots. */
 void acceptor_reg_key(const struct vs_id *id, uint8_t key[ACCEPTOR_REG_KEY_BYTES]);
@@ -78,8 +94,12 @@ vs_fields_fn acceptor_journal_fields;  /* for struct acceptor_journal */
 vs_fields_fn acceptor_members_fields;  /* for struct acceptor_members */
 vs_fields_fn acceptor_reg_fields;      /* for struct paxos_reg */
 vs_fields_fn acceptor_slot_fields;     /* for struct acceptor_slot */
+vs_fields_fn acceptor_range_fields;    /* for struct reclaim_range */
+vs_fields_fn acceptor_sweep_fields;    /* for struct acceptor_sweep */
 
 int acceptor_encode(vs_fields_fn *fields, const void *record, struct vs_buf *ret);
+int acceptor_encode_as(uint8_t format, vs_fields_fn *fields, const void *record,
+                       struct vs_buf *ret);
 /* Decode a record. After an error `ret` must not be used. */
 int acceptor_decode(const void *bytes, size_t len, vs_fields_fn *fields, void *ret);
 

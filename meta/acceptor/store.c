@@ -7,31 +7,12 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "meta/acceptor/changes.h"
+#include "meta/acceptor/store_impl.h"
 #include "meta/acceptor/sums.h"
 #include "meta/consensus/fence.h"
-#include "meta/kv/synced_count.h"
-#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-struct acceptor_store {
-    struct kv *kv;
-    struct acceptor_identity id;
-    struct acceptor_journal journal;
-    bool has_members;
-    struct acceptor_members members;
-    struct kv_batch *batch;
-    size_t batch_bytes;
-    struct vs_buf scratch; /* the record that is being encoded */
-    struct synced_count recorded;
-    bool has_recorded;
-    _Atomic uint64_t synced;
-    struct acceptor_changes changes;
-    struct acceptor_sums *sums; /* NULL while the store is being created */
-    _Atomic uint64_t first;     /* copy of journal.first for other threads */
-};
 
 /* End the process. The state in memory is newer than what is known to be on the disk, so no request
  * may be answered any more. */
@@ -48,8 +29,8 @@ static void acceptor_halt(const char *what, int err)
     abort();
 }
 
-static int put_record(struct acceptor_store *s, const void *key, size_t key_len,
-                      vs_fields_fn *fields, const void *record)
+int acceptor_put_record(struct acceptor_store *s, const void *key, size_t key_len,
+                        vs_fields_fn *fields, const void *record)
 {
     int r = acceptor_encode(fields, record, &s->scratch);
 
@@ -64,7 +45,18 @@ static int put_record(struct acceptor_store *s, const void *key, size_t key_len,
 static int put_single(struct acceptor_store *s, const char *key, vs_fields_fn *fields,
                       const void *record)
 {
-    return put_record(s, key, ACCEPTOR_KEY_BYTES, fields, record);
+    return acceptor_put_record(s, key, ACCEPTOR_KEY_BYTES, fields, record);
+}
+
+int acceptor_put_identity(struct acceptor_store *s)
+{
+    int r = acceptor_encode_as(s->ranges_batch != 0 ? ACCEPTOR_FORMAT_RANGES : ACCEPTOR_FORMAT,
+                               acceptor_identity_fields, &s->id, &s->scratch);
+
+    if (r == 0)
+        kv_batch_put(s->batch, ACCEPTOR_KEY_IDENTITY, ACCEPTOR_KEY_BYTES, s->scratch.data,
+                     s->scratch.len);
+    return r;
 }
 
 static int load_single(struct acceptor_store *s, const char *key, vs_fields_fn *fields, void *ret)
@@ -74,7 +66,20 @@ static int load_single(struct acceptor_store *s, const char *key, vs_fields_fn *
     return r < 0 ? r : acceptor_decode(s->scratch.data, s->scratch.len, fields, ret);
 }
 
-/* Write the batch with a sync, and begin an empty one. On an error the batch is kept. */
+/* Write the batch, and begin an empty one. On an error the batch is kept. */
+static int batch_apply(struct acceptor_store *s, bool sync)
+{
+    int r = kv_write(s->kv, s->batch, sync);
+
+    if (r < 0)
+        return r;
+    kv_batch_clear(s->batch);
+    s->batch_bytes = 0;
+    s->is_unsynced = !sync;
+    return 0;
+}
+
+/* Write the batch with a sync, and count it. */
 static int batch_write(struct acceptor_store *s)
 {
     uint64_t count = s->synced + 1;
@@ -83,13 +88,12 @@ static int batch_write(struct acceptor_store *s)
     if (r == 0 && s->sums != NULL)
         r = acceptor_sums_put(s->sums, s->batch, count);
     if (r == 0)
-        r = kv_write(s->kv, s->batch, true);
+        r = batch_apply(s, true);
     if (r < 0)
         return r;
     s->synced++;
     acceptor_changes_durable(&s->changes);
-    kv_batch_clear(s->batch);
-    s->batch_bytes = 0;
+    acceptor_reclaimed_synced(s);
     return 0;
 }
 
@@ -108,6 +112,7 @@ static int acceptor_store_new(struct acceptor_store **ret, struct kv *kv)
         free(s);
         return r;
     }
+    pthread_mutex_init(&s->queued_lock, NULL); /* This cannot fail on Linux. */
     *ret = s;
     return 0;
 }
@@ -118,6 +123,7 @@ static void acceptor_store_free(struct acceptor_store *s)
     acceptor_sums_free(s->sums);
     kv_batch_free(s->batch);
     vs_buf_close(&s->scratch);
+    pthread_mutex_destroy(&s->queued_lock);
     acceptor_changes_close(&s->changes);
     free(s);
 }
@@ -144,7 +150,7 @@ static int acceptor_create(struct kv *kv, const struct vs_id *cluster, uint32_t 
 static int acceptor_create_end(struct acceptor_store *s, int r)
 {
     if (r == 0)
-        r = put_single(s, ACCEPTOR_KEY_IDENTITY, acceptor_identity_fields, &s->id);
+        r = acceptor_put_identity(s);
     if (r == 0)
         r = put_single(s, ACCEPTOR_KEY_JOURNAL, acceptor_journal_fields, &s->journal);
     if (r == 0)
@@ -215,7 +221,7 @@ static int acceptor_raise(struct acceptor_store *s)
     if (s->id.inc == UINT32_MAX)
         return -EOVERFLOW;
     s->id.inc++;
-    r = put_single(s, ACCEPTOR_KEY_IDENTITY, acceptor_identity_fields, &s->id);
+    r = acceptor_put_identity(s);
     return r < 0 ? r : batch_write(s);
 }
 
@@ -227,6 +233,8 @@ int acceptor_store_open(struct acceptor_store **ret, struct kv *kv, struct vs_io
     if (r < 0)
         return r;
     r = acceptor_load(s);
+    if (r == 0)
+        r = acceptor_reclaimed_load(s);
     if (r == 0 && io != NULL)
         r = acceptor_check_count(s, io);
     if (r == 0)
@@ -300,10 +308,8 @@ int acceptor_reg_read(struct acceptor_store *s, const struct vs_id *id, struct p
 
     acceptor_reg_key(id, key);
     r = kv_get(s->kv, key, sizeof(key), storage);
-    if (r == -ENOENT) {
-        *ret = (struct paxos_reg){ 0 };
-        return 0;
-    }
+    if (r == -ENOENT)
+        return acceptor_reg_absent(s, id, ret);
     return r < 0 ? r : reg_decode(ret, storage);
 }
 
@@ -400,7 +406,17 @@ int acceptor_reg_store(struct acceptor_store *s, const struct vs_id *id,
     kv_batch_put(s->batch, key, sizeof(key), s->scratch.data, s->scratch.len);
     s->batch_bytes += sizeof(key) + s->scratch.len;
     acceptor_changes_put(&s->changes, id);
+    acceptor_reclaimed_stored(s, id, reg);
     return 0;
+}
+
+void acceptor_reg_delete(struct acceptor_store *s, const struct vs_id *id)
+{
+    uint8_t key[ACCEPTOR_REG_KEY_BYTES];
+
+    acceptor_reg_key(id, key);
+    acceptor_sums_change(s->sums, s->batch, id, NULL);
+    kv_batch_del(s->batch, key, sizeof(key));
 }
 
 int acceptor_slot_put(struct acceptor_store *s, uint64_t slot, const struct paxos_ballot *ballot,
@@ -410,7 +426,7 @@ int acceptor_slot_put(struct acceptor_store *s, uint64_t slot, const struct paxo
     uint8_t key[ACCEPTOR_SLOT_KEY_BYTES];
 
     acceptor_slot_key(slot, key);
-    return put_record(s, key, sizeof(key), acceptor_slot_fields, &record);
+    return acceptor_put_record(s, key, sizeof(key), acceptor_slot_fields, &record);
 }
 
 /* Delete the slots below `first`. The caller has made sure that they are applied and durable in the
@@ -463,7 +479,7 @@ size_t acceptor_batch_bytes(const struct acceptor_store *s)
 
 bool acceptor_batch_empty(const struct acceptor_store *s)
 {
-    return kv_batch_is_empty(s->batch);
+    return kv_batch_is_empty(s->batch) && !s->is_unsynced;
 }
 
 void acceptor_commit(struct acceptor_store *s)
@@ -472,6 +488,16 @@ void acceptor_commit(struct acceptor_store *s)
 
     if (r < 0)
         acceptor_halt("a synced write", r);
+}
+
+void acceptor_write_unsynced(struct acceptor_store *s)
+{
+    int r = acceptor_sums_put(s->sums, s->batch, s->synced);
+
+    if (r == 0)
+        r = batch_apply(s, false);
+    if (r < 0)
+        acceptor_halt("a write", r);
 }
 
 struct records_scan {

@@ -49,7 +49,8 @@ uint64_t acceptor_synced(const struct acceptor_store *s);
 struct acceptor_sums *acceptor_sums(const struct acceptor_store *s);
 
 /* Read a register as the writer sees it, including changes that are not committed. A register that
- * does not exist is all zero. Its value points into `storage`, which the caller closes. */
+ * does not exist is all zero, and a reclaimed one is final (meta/acceptor/reclaimed.h). Its value
+ * points into `storage`, which the caller closes. */
 int acceptor_reg_load(struct acceptor_store *s, const struct vs_id *id, struct paxos_reg *ret,
                       struct vs_buf *storage);
 /* Read a register in its durable state. */

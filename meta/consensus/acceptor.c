@@ -33,6 +33,19 @@ static bool ballot_is_senders(const struct paxos_head *head, const struct paxos_
     return b->pid == head->pid && (b->inc == head->inc || PX_MUTANT == 9);
 }
 
+/* A final register grants every PREPARE, because it will accept no other value anyway. A proposer
+ * that writes the final value back makes the register final, whatever it has promised. */
+static enum paxos_verdict final_step(struct paxos_reg *reg, const struct paxos_ask *ask)
+{
+    if (!paxos_is_final(&reg->accepted)) {
+        *reg = paxos_final(ask->value.value, ask->value.value_len);
+        return PAXOS_STORE;
+    }
+    return ask->phase == PAXOS_PREPARE || paxos_is_final(&ask->value) || PX_MUTANT == 61
+               ? PAXOS_OK
+               : PAXOS_NACK;
+}
+
 static enum paxos_verdict reg_step(const struct paxos_head *head, struct paxos_reg *reg,
                                    const struct paxos_ask *ask)
 {
@@ -40,6 +53,9 @@ static enum paxos_verdict reg_step(const struct paxos_head *head, struct paxos_r
         return PAXOS_OK;
     if (!ballot_is_senders(head, &ask->ballot))
         return PAXOS_NACK;
+    if (paxos_is_final(&reg->accepted) ||
+        (ask->phase == PAXOS_ACCEPT && paxos_is_final(&ask->value)))
+        return final_step(reg, ask);
     switch ((enum paxos_phase)ask->phase) {
     case PAXOS_ACCEPT0:
         return paxos_accept0(reg, &ask->id, &ask->ballot, &ask->value);
@@ -70,7 +86,8 @@ enum paxos_verdict paxos_answer(const struct paxos_acceptor *a, const struct pax
     VS_ASSERT(a->votes);
     verdict = reg_step(head, reg, ask);
     ret->word = verdict == PAXOS_NACK ? PAXOS_SAYS_NO : PAXOS_SAYS_OK;
-    ret->promised = reg->promised;
+    if (!paxos_is_final(&reg->accepted)) /* A proposer would try to exceed that ballot. */
+        ret->promised = reg->promised;
     ret->accepted_at = reg->ballot;
     if (verdict != PAXOS_NACK && (ask->phase == PAXOS_PREPARE || ask->phase == PAXOS_READ))
         ret->accepted = reg->accepted;

@@ -139,5 +139,6 @@ void paxos_fence_merge(struct paxos_reg *own, const struct paxos_reg *theirs)
 
 void paxos_fence_forget(struct paxos_reg *own)
 {
-    *own = (struct paxos_reg){ .promised = own->promised };
+    if (!paxos_is_final(&own->accepted))
+        *own = (struct paxos_reg){ .promised = own->promised };
 }

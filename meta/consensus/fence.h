@@ -102,7 +102,7 @@ bool paxos_fence_rejoin(struct paxos_fence *f, unsigned acceptors, uint32_t vote
 void paxos_fence_merge(struct paxos_reg *own, const struct paxos_reg *theirs);
 
 /* Prepare the record of a late member for a merge: remove the value that it has accepted, and keep
- * its promise. */
+ * its promise. A final register stays. */
 void paxos_fence_forget(struct paxos_reg *own);
 
 #endif

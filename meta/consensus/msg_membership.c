@@ -6,6 +6,8 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 
+#include <string.h>
+
 /* If this fails, the struct has a new field, which must be encoded below. */
 _Static_assert(sizeof(struct membership_msg) == 72, "membership_msg");
 _Static_assert(sizeof(struct paxos_reg) == 152, "paxos_reg");
@@ -15,7 +17,8 @@ enum move_bits {
     MOVE_REST = 2,
     MOVE_WHOLE = 4,
     MOVE_MORE = 8,
-    MOVE_BITS = 15,
+    MOVE_RANGES = 16,
+    MOVE_BITS = 31,
 };
 
 enum register_bits {
@@ -26,7 +29,7 @@ enum register_bits {
 
 static bool is_known(uint8_t kind)
 {
-    return kind >= MEMBERSHIP_MSG_COPY && kind <= MEMBERSHIP_MSG_TAIL;
+    return kind >= MEMBERSHIP_MSG_COPY && kind <= MEMBERSHIP_MSG_RANGES_PAGE;
 }
 
 static void move_fields(struct vs_fields *f, void *s)
@@ -34,7 +37,7 @@ static void move_fields(struct vs_fields *f, void *s)
     struct membership_msg *m = s;
     uint8_t bits = (uint8_t)((m->records ? MOVE_RECORDS : 0) | (m->rest ? MOVE_REST : 0) |
                              /* membership_msg_end() sets the bit MOVE_MORE. */
-                             (m->whole ? MOVE_WHOLE : 0));
+                             (m->whole ? MOVE_WHOLE : 0) | (m->ranges ? MOVE_RANGES : 0));
 
     vs_field_u8(f, &m->kind);
     vs_field_u8(f, &bits);
@@ -50,6 +53,7 @@ static void move_fields(struct vs_fields *f, void *s)
     m->records = (bits & MOVE_RECORDS) != 0;
     m->rest = (bits & MOVE_REST) != 0;
     m->whole = (bits & MOVE_WHOLE) != 0;
+    m->ranges = (bits & MOVE_RANGES) != 0;
     m->more = (bits & MOVE_MORE) != 0;
 }
 
@@ -108,6 +112,21 @@ int membership_msg_add(struct membership_msg_out *o, const struct vs_id *id,
     return w.err;
 }
 
+/* A range is sent as a register with its first id, whose value is the last id and whose version is
+ * the limit. */
+int membership_msg_add_range(struct membership_msg_out *o, const struct reclaim_range *range)
+{
+    struct paxos_reg reg = paxos_final(range->last.b, VS_ID_BYTES);
+
+    reg.accepted.version = range->seq_limit;
+    return membership_msg_add(o, &range->first, &reg);
+}
+
+void membership_msg_set_ranges(struct membership_msg_out *o)
+{
+    o->frame.buf->data[o->bits_at] |= MOVE_RANGES;
+}
+
 int membership_msg_end(struct membership_msg_out *o, bool more)
 {
     VS_ASSERT(o->bits_at < o->frame.buf->len);
@@ -156,4 +175,17 @@ bool membership_msg_next(struct membership_msg_in *in, struct vs_id *ret_id, str
     in->left--;
     rd_register(&in->rest, ret_id, ret);
     return true;
+}
+
+int membership_msg_next_range(struct membership_msg_in *in, struct reclaim_range *ret)
+{
+    struct paxos_reg reg;
+
+    if (!membership_msg_next(in, &ret->first, &reg))
+        return 0;
+    if (reg.accepted.value_len != VS_ID_BYTES)
+        return -VS_ECORRUPT;
+    memcpy(ret->last.b, reg.accepted.value, VS_ID_BYTES);
+    ret->seq_limit = reg.accepted.version;
+    return vs_id_cmp(&ret->first, &ret->last) <= 0 ? 1 : -VS_ECORRUPT;
 }

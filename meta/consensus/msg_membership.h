@@ -12,6 +12,7 @@
 #define VS_META_CONSENSUS_MSG_MEMBERSHIP_H
 
 #include "meta/consensus/frame.h"
+#include "meta/consensus/reclaim.h"
 
 #define MEMBERSHIP_MSG_CONFIG_BYTES_MAX 4096
 
@@ -39,6 +40,10 @@ enum membership_msg_kind {
      * F, or with `whole` of a late member to one that votes. The answer is a frame of the journal,
      * JOURNAL_MSG_PROMISE or JOURNAL_MSG_NACK. */
     MEMBERSHIP_MSG_TAIL = 11,
+    /* Request for the ranges of final ids that begin at or below `after`. */
+    MEMBERSHIP_MSG_RANGES = 12,
+    MEMBERSHIP_MSG_RANGES_PAGE =
+        13, /* Answer to RANGES. Uses `more`, and has ranges, descending. */
 };
 
 /* A message. Its kind decides which fields are used; the others are 0. */
@@ -51,7 +56,10 @@ struct membership_msg {
     /* for FENCED: whether the acceptor voted in the epoch that it left; for STATE and TAIL see
      * above */
     bool whole;
-    bool more;             /* whether there are registers after the last one of this frame */
+    bool more; /* whether there are registers after the last one of this frame */
+    /* for COPIED and GATHERED: the copy is complete only with the sender's ranges of final ids,
+     * which must be requested after the last page */
+    bool ranges;
     uint64_t epoch;        /* the epoch that is being entered */
     uint64_t above;        /* only registers that were changed after this batch; 0: all */
     uint64_t mark;         /* number of durable batches at the sender of the registers */
@@ -75,6 +83,10 @@ int membership_msg_begin(struct membership_msg_out *o, struct vs_buf *buf,
  * -ENOMEM. On an error the frame is unchanged. */
 int membership_msg_add(struct membership_msg_out *o, const struct vs_id *id,
                        const struct paxos_reg *reg);
+/* Add a range instead of a register, with the same errors. */
+int membership_msg_add_range(struct membership_msg_out *o, const struct reclaim_range *range);
+/* Set `ranges` in the message, which is known only after its registers were read. */
+void membership_msg_set_ranges(struct membership_msg_out *o);
 /* End the frame. -ENOMEM: the whole frame is removed from the buffer. */
 int membership_msg_end(struct membership_msg_out *o, bool more);
 
@@ -90,5 +102,7 @@ struct membership_msg_in {
 int membership_msg_open(const void *bytes, size_t len, struct membership_msg_in *ret);
 /* Return the next register, whose value points into the frame. False: there are no more. */
 bool membership_msg_next(struct membership_msg_in *in, struct vs_id *ret_id, struct paxos_reg *ret);
+/* Return the next range. 1: done; 0: there are no more; -VS_ECORRUPT. */
+int membership_msg_next_range(struct membership_msg_in *in, struct reclaim_range *ret);
 
 #endif

@@ -37,6 +37,20 @@ bool paxos_same_value(const struct paxos_accepted *a, const struct paxos_accepte
            (a->value_len == 0 || memcmp(a->value, b->value, a->value_len) == 0);
 }
 
+struct paxos_reg paxos_final(const uint8_t *value, size_t value_len)
+{
+    const struct paxos_ballot top = { UINT64_MAX, UINT32_MAX, UINT32_MAX };
+
+    return (struct paxos_reg){ top,
+                               top,
+                               { .version = UINT64_MAX, .value = value, .value_len = value_len } };
+}
+
+bool paxos_is_final(const struct paxos_accepted *a)
+{
+    return a->version == UINT64_MAX;
+}
+
 /* Accept a value. Invariant I3: `promised` never decreases, and the accepted ballot is never above
  * it. */
 static enum paxos_verdict paxos_take(struct paxos_reg *reg, const struct paxos_ballot *b,

@@ -70,6 +70,11 @@ struct paxos_accepted paxos_follow(const struct paxos_accepted *cur, const struc
  * 0. */
 uint64_t paxos_op_version(const struct paxos_accepted *a, const struct paxos_op *op);
 
+/* Return a final register: it has accepted `value`, a TOMB, with a ballot and a version above all
+ * others, and never changes again. A reclaimed id reads as one (meta/consensus/reclaim.h). */
+struct paxos_reg paxos_final(const uint8_t *value, size_t value_len);
+bool paxos_is_final(const struct paxos_accepted *a);
+
 /* The first proposal for a new id, by the owner of the id and without phase 1. It is refused if the
  * register has promised or accepted anything other than this same proposal. */
 enum paxos_verdict paxos_accept0(struct paxos_reg *reg, const struct vs_id *id,

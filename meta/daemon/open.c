@@ -151,6 +151,7 @@ static int open_member(struct meta_server *m, const struct meta_options *o, bool
         .member_count = m->peers.members,
         .may_grow = !o->is_new,
         .read_threads = READ_THREADS,
+        .reclaim_ms = META_REPLICA_RECLAIM_MS,
         .clock = &vs_clock_system,
         .link = replica_http_link(m->peers.http),
         .count = &m->peers.count,
@@ -183,6 +184,7 @@ static int open_alone(struct meta_server *m, const struct meta_options *o, bool 
         .root_uid = getuid(),
         .root_gid = getgid(),
         .read_threads = READ_THREADS,
+        .reclaim_ms = META_REPLICA_RECLAIM_MS,
         .clock = &vs_clock_system,
     };
     int r;

@@ -2,7 +2,6 @@
  * because records from a member that turns out not to belong to F must not be mixed with the
  * records that F has accepted. */
 #include "meta/replica/join.h"
-#include "common/base/assert.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "meta/acceptor/store.h"
@@ -18,11 +17,6 @@
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
-
-#define POLL_NS    (50 * VS_NS_PER_MS)
-/* Tries for one page. Without them one slow answer would delay the whole copy until after the
- * fence, when writes wait for it. */
-#define PAGE_TRIES 4
 
 void join_step(const struct join *j, const char *what)
 {
@@ -52,109 +46,6 @@ void join_commit(struct join *j, size_t bytes_min)
     if (acceptor_batch_empty(j->store) || acceptor_batch_bytes(j->store) < bytes_min)
         return;
     acceptor_commit(j->store);
-}
-
-/* ---- copying registers ---- */
-
-/* Keep the record with the higher accepted ballot: the stored one or the other member's. */
-static int take_register(struct join *j, const struct vs_id *id, const struct paxos_reg *theirs)
-{
-    struct paxos_ballot was;
-    struct paxos_reg reg;
-    int r = acceptor_reg_load(j->store, id, &reg, &j->storage);
-
-    if (r < 0)
-        return r;
-    was = reg.ballot;
-    paxos_fence_merge(&reg, theirs);
-    if (paxos_ballot_cmp(&was, &reg.ballot) == 0)
-        return 0;
-    return acceptor_reg_store(j->store, id, &reg);
-}
-
-/* Copy one page of registers. *after becomes its last id. 1: there are more pages. */
-static int take_page(struct join *j, unsigned i, const struct membership_msg *ask,
-                     struct vs_id *after)
-{
-    uint32_t pid = j->from.member[i].pid;
-    struct membership_msg_in in;
-    struct paxos_reg reg;
-    struct vs_id id;
-    int r = join_ask(j, pid, ask, REPLICA_FRAME_BYTES_MAX);
-
-    if (r == 0)
-        r = membership_msg_answer(
-            &j->answer, pid, j->is_rejoin ? MEMBERSHIP_MSG_GATHERED : MEMBERSHIP_MSG_COPIED, &in);
-    if (r == 0 && (in.move.epoch != ask->epoch || in.move.rest != ask->rest))
-        r = -VS_ECORRUPT;
-    if (r < 0)
-        return r;
-    paxos_fence_page(&j->fence, i, in.move.mark);
-    while (r == 0 && membership_msg_next(&in, &id, &reg)) {
-        r = vs_id_cmp(&id, after) > 0 ? take_register(j, &id, &reg) : -VS_ECORRUPT;
-        *after = id;
-        j->rest += ask->rest;
-    }
-    if (r < 0)
-        return r;
-    join_commit(j, 0);
-    return in.move.more;
-}
-
-static bool is_silence(int r)
-{
-    return r == -ETIMEDOUT || r == -ECONNREFUSED || r == -ECONNRESET;
-}
-
-static int take_page_patiently(struct join *j, unsigned i, const struct membership_msg *ask,
-                               struct vs_id *after)
-{
-    int r = take_page(j, i, ask, after);
-
-    for (unsigned tries = 1; is_silence(r) && tries < PAGE_TRIES; tries++) {
-        r = join_pause(j, POLL_NS);
-        r = r < 0 ? r : take_page(j, i, ask, after);
-    }
-    return r;
-}
-
-/* Copy all registers of member `i` that were changed after the batch `above`. `rest` is true if the
- * member has left the epoch, or votes in the next one already (is_rejoin); otherwise this is the
- * background copy. */
-static int take_registers(struct join *j, unsigned i, bool rest, uint64_t above)
-{
-    struct membership_msg ask = { .kind =
-                                      j->is_rejoin ? MEMBERSHIP_MSG_GATHER : MEMBERSHIP_MSG_COPY,
-                                  .records = true,
-                                  .rest = rest && !j->is_rejoin,
-                                  .epoch = j->to.epoch,
-                                  .above = above };
-    int more = 1;
-
-    for (unsigned page = 0; more == 1; page++) {
-        if (page == META_JOIN_PAGES_MAX)
-            return -EMSGSIZE;
-        more = take_page_patiently(j, i, &ask, &ask.after);
-    }
-    if (more == 0)
-        paxos_fence_copied(&j->fence, i);
-    return more;
-}
-
-static int copy_background(struct join *j)
-{
-    int r = 0;
-
-    for (unsigned i = 0; i < j->from.count && r == 0; i++) {
-        if ((j->left & 1u << i) != 0 || !paxos_fence_wants_copy(&j->fence, i))
-            continue;
-        r = take_registers(j, i, false, 0);
-        /* The member has left the epoch or does not answer, so all its registers are copied after
-         * the fence. */
-        if (r == -EAGAIN || is_silence(r))
-            r = 0;
-    }
-    return r;
 }
 
 /* ---- copying the namespace ---- */
@@ -221,21 +112,9 @@ static int fence_all(struct join *j)
         r = paxos_fence_close(&j->fence, vs_now_ns(j->config->clock) < end);
         is_closed = r == 0;
         if (r == -EAGAIN)
-            r = join_pause(j, POLL_NS);
+            r = join_pause(j, JOIN_POLL_NS);
     }
     vs_buf_close(&config);
-    return r;
-}
-
-int join_take_rest(struct join *j)
-{
-    uint64_t above;
-    int r = 0;
-
-    for (unsigned i = 0; i < j->from.count && r == 0; i++)
-        if (paxos_fence_wants_rest(&j->fence, i, &above))
-            r = take_registers(j, i, true, above);
-    VS_ASSERT(r < 0 || paxos_fence_may_open(&j->fence));
     return r;
 }
 
@@ -448,7 +327,7 @@ static int join_copy(struct join *j)
 
     paxos_fence_begin(&j->fence, j->from.count, j->stay);
     join_step(j, "copying registers");
-    r = copy_background(j);
+    r = join_copy_background(j);
     if (r == 0) {
         join_step(j, "copying the namespace");
         r = copy_namespace(j);

@@ -1,4 +1,5 @@
-/* The state of one attempt to become a voting member, for join.c, join_ask.c and rejoin.c. */
+/* The state of one attempt to become a voting member, for join.c, join_ask.c, join_regs.c and
+ * rejoin.c. */
 #ifndef VS_META_REPLICA_JOIN_IMPL_H
 #define VS_META_REPLICA_JOIN_IMPL_H
 
@@ -10,6 +11,7 @@
 #include "meta/replica/join.h"
 
 #define JOIN_BATCH_BYTES (4u << 20) /* A batch of this size is committed. */
+#define JOIN_POLL_NS     (50 * VS_NS_PER_MS)
 
 struct join {
     const struct meta_join_config *config;
@@ -29,9 +31,10 @@ struct join {
     uint64_t rest;     /* number of registers copied after the fence, while writes wait */
     /* set by meta_rejoin(): fence.members are then those members of `to` that vote already */
     bool is_rejoin;
-    bool is_late;     /* this is the second of two new members, which does not fence */
-    bool is_proposed; /* a member has applied a configuration for the next epoch */
-    bool is_open;     /* for a late member: the epoch is open */
+    bool is_late;      /* this is the second of two new members, which does not fence */
+    bool is_proposed;  /* a member has applied a configuration for the next epoch */
+    bool is_open;      /* for a late member: the epoch is open */
+    bool needs_ranges; /* the last page of registers said that their sender has ranges */
     struct vs_buf answer, storage;
 };
 
@@ -45,13 +48,16 @@ int join_survey(struct join *j);
  * j->left. */
 int join_decide(struct join *j);
 
+/* Copy the registers while the epoch is open. In meta/replica/join_regs.c, like the next one. */
+int join_copy_background(struct join *j);
+/* Merge the registers of all fence.members that are still needed into the local ones. */
+int join_take_rest(struct join *j);
+
 /* Functions of meta/replica/join.c from here on. */
 int join_path(const struct join *j, const char *name, char path[NS_STORE_PATH_MAX]);
 void join_close(struct join *j);
 /* Commit the batch if it has at least that many bytes and is not empty. */
 void join_commit(struct join *j, size_t bytes_min);
-/* Merge the registers of all fence.members that are still needed into the local ones. */
-int join_take_rest(struct join *j);
 /* Merge the journal records of all fence.members after the local namespace into j->base. If a
  * member has deleted some of them, its newer namespace is copied. */
 int join_take_journal(struct join *j);

@@ -395,7 +395,7 @@ static int member_load_slot(void *arg, uint64_t slot, const struct paxos_ballot 
     struct journal_entry *e = NULL;
     int r;
 
-    journal_member_raise_format(m, ns_entry_format(entry, entry_len));
+    member_note_entry(m, entry, entry_len);
     if (slot < m->journal.first)
         return 0; /* This slot is older than the snapshot of the namespace. */
     if (entry_len > 0) {

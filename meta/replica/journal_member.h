@@ -112,6 +112,9 @@ void journal_member_configure(struct journal_member *m, const struct member_set 
 /* Return the cluster format (meta/model/format.h), in which changes are proposed: the newest one of
  * any entry that this replica has loaded or applied, or that it was raised to. */
 unsigned journal_member_format(struct journal_member *m);
+/* Return the newest format of any entry that this replica has loaded or applied. Unlike a format
+ * that was only raised, it rules out a downgrade. */
+unsigned journal_member_entry_format(struct journal_member *m);
 /* Raise the cluster format, which every member must support. A lower one is ignored. */
 void journal_member_raise_format(struct journal_member *m, unsigned format);
 

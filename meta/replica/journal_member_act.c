@@ -126,7 +126,7 @@ static void act_apply(struct journal_member *m, const struct journal_apply *a)
     struct meta_req *r = (struct meta_req *)(uintptr_t)a->token;
 
     if (a->entry != NULL)
-        journal_member_raise_format(m, ns_entry_format(a->entry->bytes, a->entry->len));
+        member_note_entry(m, a->entry->bytes, a->entry->len);
     m->applying[a->slot % JOURNAL_APPLIES_MAX] = journal_entry_get(a->entry);
     if (!m->applies_here || !journal_applier_run(m->applier, a->slot, a->entry, r))
         journal_applier_add(m->applier, a->slot, a->entry, r);

@@ -11,12 +11,28 @@ unsigned journal_member_format(struct journal_member *m)
     return m->format;
 }
 
+unsigned journal_member_entry_format(struct journal_member *m)
+{
+    return m->entry_format;
+}
+
+static void raise_to(_Atomic unsigned *value, unsigned format)
+{
+    unsigned current = *value;
+
+    while (current < format && !atomic_compare_exchange_weak(value, &current, format))
+        continue;
+}
+
 void journal_member_raise_format(struct journal_member *m, unsigned format)
 {
-    unsigned current = m->format;
+    raise_to(&m->format, format);
+}
 
-    while (current < format && !atomic_compare_exchange_weak(&m->format, &current, format))
-        continue;
+void member_note_entry(struct journal_member *m, const uint8_t *entry, size_t len)
+{
+    raise_to(&m->format, ns_entry_format(entry, len));
+    raise_to(&m->entry_format, ns_entry_format(entry, len));
 }
 
 /* Encode the entry in the cluster format. The ids of a session belong to the replica that proposes

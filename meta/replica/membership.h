@@ -61,6 +61,8 @@ void membership_quit(struct membership *m);
 void membership_free(struct membership *m);
 
 bool membership_votes(struct membership *m);
+/* Return the stored membership. */
+struct acceptor_members membership_now(struct membership *m);
 
 /* Take a frame of the kind REPLICA_FRAME_MOVE. */
 void membership_receive(struct membership *m, struct meta_replica_frame *f);

@@ -34,7 +34,6 @@ static inline struct paxos_head membership_head(const struct membership *m, uint
     };
 }
 
-struct acceptor_members membership_now(struct membership *m);
 /* Leave the epoch for that of `set`. Returns 0 when this is durable, or was before. */
 int membership_leave(struct membership *m, const struct member_set *set);
 

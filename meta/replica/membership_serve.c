@@ -3,7 +3,9 @@
  *
  * Failure: a request that cannot be answered gets an error status and will be repeated. */
 #include "common/base/assert.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "meta/acceptor/reclaimed.h"
 #include "meta/consensus/fence.h"
 #include "meta/consensus/msg.h"
 #include "meta/names/read.h"
@@ -78,6 +80,8 @@ static int serve_fence(struct membership *m, const struct membership_msg *ask, s
 
 /* ---- pages of registers ---- */
 
+#define RANGES_PAGE 512 /* few enough for one frame */
+
 struct copy_page {
     struct membership_msg_out out;
     struct vs_buf storage;
@@ -134,6 +138,8 @@ static int serve_page(struct membership *m, const struct membership_msg *ask,
     r = membership_msg_begin(&p->out, ret, &head, answer);
     if (r == 0 && answer->records)
         r = copy_fill(m, p, ask->above);
+    if (r == 0 && acceptor_ranges_changed(m->config.store, ask->above))
+        membership_msg_set_ranges(&p->out);
     if (r == 0)
         r = membership_msg_end(&p->out, p->is_full);
     vs_buf_close(&p->storage);
@@ -172,6 +178,23 @@ static int serve_gather(struct membership *m, const struct membership_msg *ask, 
     if (!may_give(m, PAXOS_COPY_VOTER, ask->epoch))
         return -EAGAIN;
     return serve_page(m, ask, &gathered, ret);
+}
+
+/* An id that is final anywhere may be final everywhere, so ranges are sent in any epoch. */
+static int serve_ranges(struct membership *m, const struct membership_msg *ask, struct vs_buf *ret)
+{
+    const struct membership_msg page = { .kind = MEMBERSHIP_MSG_RANGES_PAGE, .epoch = ask->epoch };
+    VS_AUTO_FREE struct reclaim_range *ranges = calloc(RANGES_PAGE, sizeof(*ranges));
+    struct paxos_head head = membership_head(m, ask->epoch);
+    struct membership_msg_out out;
+    int r, n = -ENOMEM;
+
+    if (ranges != NULL)
+        n = acceptor_ranges_below(m->config.store, &ask->after, ranges, RANGES_PAGE);
+    r = n < 0 ? n : membership_msg_begin(&out, ret, &head, &page);
+    for (int i = 0; r == 0 && i < n; i++)
+        r = membership_msg_add_range(&out, &ranges[i]);
+    return r < 0 ? r : membership_msg_end(&out, n == RANGES_PAGE);
 }
 
 /* ---- pages of journal records ---- */
@@ -266,6 +289,8 @@ static int serve_ask(struct membership *m, const struct membership_msg *ask, str
         return serve_copy(m, ask, ret);
     case MEMBERSHIP_MSG_GATHER:
         return serve_gather(m, ask, ret);
+    case MEMBERSHIP_MSG_RANGES:
+        return serve_ranges(m, ask, ret);
     case MEMBERSHIP_MSG_TAIL:
         return serve_tail(m, ask, ret);
     default:

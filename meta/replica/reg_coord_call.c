@@ -66,7 +66,7 @@ static uint64_t known_round(struct reg_coord *c, const struct vs_id *id)
     int r = acceptor_reg_read(c->config.store, id, &reg, &storage);
 
     vs_buf_close(&storage);
-    return r < 0 ? 0 : reg.promised.round;
+    return r < 0 || paxos_is_final(&reg.accepted) ? 0 : reg.promised.round;
 }
 
 static struct paxos_wish op_wish(struct reg_coord *c, struct reg_op *op)

@@ -7,6 +7,7 @@
 #include "meta/replica/rejoin.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "meta/acceptor/reclaimed.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
 #include "meta/replica/join_impl.h"
@@ -145,10 +146,21 @@ static int forget_register(struct rejoin *l, const struct vs_id *id)
     return r;
 }
 
+/* A register that the others have reclaimed may leave a promise here, which only a sweep finds. */
+static int restart_sweep(struct rejoin *l)
+{
+    struct acceptor_sweep sweep;
+
+    if (acceptor_sweep_read(l->j.store, &sweep) < 0)
+        return 0;
+    sweep = (struct acceptor_sweep){ .is_running = true, .base = sweep.base };
+    return acceptor_sweep_put(l->j.store, &sweep);
+}
+
 static int replace_registers(struct rejoin *l)
 {
     struct vs_id ids[OWN_IDS], after = { { 0 } };
-    int n = OWN_IDS, r = 0;
+    int n = OWN_IDS, r = restart_sweep(l);
 
     while (r == 0 && n == OWN_IDS) {
         n = acceptor_reg_list(l->j.store, &after, ids, OWN_IDS);

@@ -43,14 +43,6 @@ static int read_registers(struct meta_replica *m, struct meta_req *r)
     return 0;
 }
 
-static int list_registers(struct meta_replica *m, struct meta_req *r)
-{
-    int n = acceptor_reg_list(m->dir.store, &r->scan_after_id, r->scan_ids, r->scan_max);
-
-    r->scan_count = n < 0 ? 0 : (uint32_t)n;
-    return n < 0 ? n : 0;
-}
-
 static int read_dump(struct meta_replica *m, struct meta_req *r)
 {
     struct snapshot_msg piece = { .id = r->dump, .offset = META_SNAPSHOT_NEXT };
@@ -75,7 +67,7 @@ int replica_read_locally(struct meta_replica *m, struct meta_req *r)
     if (r->op == META_REG_READ)
         return read_registers(m, r);
     if (r->op == META_SCAN && r->scan == META_SCAN_REGISTERS)
-        return list_registers(m, r);
+        return replica_list_own(m, r);
     if (r->op == META_GETXATTR && r->ino == CHUNK_SUMS_INO)
         return acceptor_sums_answer(m->dir.store, r->name, r->name_len, &r->bytes);
     if (r->op == META_SNAPSHOT)
@@ -541,6 +533,8 @@ int meta_replica_open(struct meta_replica **ret, const struct meta_replica_confi
         r = replica_open_membership(m);
     if (r == 0)
         r = open_lead(m);
+    if (r == 0 && config->reclaim_ms > 0)
+        r = reclaimer_start(&m->reclaimer, m, config->reclaim_ms);
     if (r < 0) {
         replica_close(m, false);
         return r;
@@ -591,6 +585,7 @@ void meta_replica_stop(struct meta_replica *m)
         return;
     replica_end(m);
     disk_space_quit(m->space);
+    reclaimer_stop(m->reclaimer);
     pthread_mutex_lock(&m->lock);
     while (m->asks > 0)
         pthread_cond_wait(&m->idle, &m->lock);

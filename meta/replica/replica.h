@@ -20,6 +20,7 @@
 #include "meta/replica/replica_link.h"
 
 #define META_REPLICA_PATIENCE_MS 5000
+#define META_REPLICA_RECLAIM_MS  500
 
 struct meta_replica;
 struct message_counts;
@@ -41,6 +42,7 @@ struct meta_replica_config {
     bool may_grow;         /* `members` may name two that have not joined yet */
     unsigned read_threads; /* 0 means 2 */
     unsigned patience_ms;  /* 0 means META_REPLICA_PATIENCE_MS */
+    unsigned reclaim_ms;   /* pause of meta/replica/reclaimer.h; 0: nothing is reclaimed */
     bool in_memory;        /* for tests */
     uint32_t ring, kept;   /* for tests, see journal_member_config */
     const struct vs_clock *clock;
@@ -63,8 +65,8 @@ struct meta_replica_config {
  * -EDOM: its cluster has another number of members. */
 int meta_replica_open(struct meta_replica **ret, const struct meta_replica_config *config);
 /* Open or make a single replica. Only these fields of `config` are used: dir, create with cluster,
- * root_uid, root_gid and pid (0 means 1), read_threads, in_memory, and the time of day of its
- * clock. meta_client_stop() ends it. */
+ * root_uid, root_gid and pid (0 means 1), read_threads, reclaim_ms, in_memory, and the time of
+ * day of its clock. meta_client_stop() ends it. */
 int meta_replica_alone(struct meta_client **ret, const struct meta_replica_config *config);
 /* Prepare a stop. This replica gives up leadership, so that the others can elect a leader
  * meanwhile. A request that needs the leader gets -VS_EDOWN at once, so that its client asks

@@ -12,6 +12,7 @@
 #include "meta/replica/disk_space.h"
 #include "meta/replica/journal_member.h"
 #include "meta/replica/membership.h"
+#include "meta/replica/reclaimer.h"
 #include "meta/replica/reg_coord.h"
 #include "meta/replica/replica.h"
 #include "meta/replica/snapshots.h"
@@ -42,6 +43,7 @@ struct meta_replica {
     struct meta_snapshots dumps;
     struct feed *feed;
     struct feed *entries;
+    struct reclaimer *reclaimer; /* may be NULL */
 
     pthread_mutex_t lock;
     pthread_cond_t idle;
@@ -84,10 +86,12 @@ void replica_leave(struct meta_replica *m);
 int replica_open_members(struct meta_replica *m, const struct meta_replica_config *c);
 int replica_open_membership(struct meta_replica *m);
 void replica_heard(struct journal_link *l, uint64_t epoch, uint32_t from);
-/* Return the number of current members, and their pids. */
-unsigned replica_members(struct meta_replica *m, uint16_t pid[JOURNAL_REPLICAS_MAX]);
+/* Say whether this replica votes in that epoch. */
+bool replica_votes_in(struct meta_replica *m, uint64_t epoch);
 
-/* Answer META_SCAN_REGISTERS from a majority; in meta/replica/replica_list.c. */
+/* Answer META_SCAN_REGISTERS from a majority, or from this acceptor alone; in
+ * meta/replica/replica_list.c. */
 void replica_list(struct meta_replica *m, struct meta_req *r);
+int replica_list_own(struct meta_replica *m, struct meta_req *r);
 
 #endif

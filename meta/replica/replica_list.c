@@ -3,7 +3,10 @@
  *
  * Happy path: all acceptors are asked for the same page. When a majority has answered, the pages
  * are merged into one list, which ends where the first full page ends. Failure: -VS_EDOWN without a
- * majority. The requests have `answer_locally`, so that each acceptor sends its own list. */
+ * majority. The requests have `answer_locally`, so that each acceptor sends its own list.
+ *
+ * If `scan_after` is not 0, only acceptors that vote in that epoch count. The list is then complete
+ * even during a change of membership. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "meta/client/wire.h"
@@ -33,6 +36,16 @@ struct replica_list {
     uint16_t pid[JOURNAL_REPLICAS_MAX];
     struct list_page page[JOURNAL_REPLICAS_MAX];
 };
+
+int replica_list_own(struct meta_replica *m, struct meta_req *r)
+{
+    int n = -EAGAIN;
+
+    if (r->scan_after == 0 || replica_votes_in(m, r->scan_after))
+        n = acceptor_reg_list(m->dir.store, &r->scan_after_id, r->scan_ids, r->scan_max);
+    r->scan_count = n < 0 ? 0 : (uint32_t)n;
+    return n < 0 ? n : 0;
+}
 
 static int ids_order(const void *a, const void *b)
 {
@@ -142,7 +155,7 @@ static void list_own(struct vs_job *job)
         if (l->pid[i] != l->m->client.pid)
             continue;
         r.scan_ids = p->ids;
-        p->is_there = replica_read_locally(l->m, &r) == 0;
+        p->is_there = replica_list_own(l->m, &r) == 0;
         p->count = r.scan_count;
     }
     list_came(l);
@@ -162,6 +175,7 @@ static int list_begin(struct replica_list *l)
 void replica_list(struct meta_replica *m, struct meta_req *r)
 {
     struct replica_list *l = calloc(1, sizeof(*l));
+    struct member_set set;
 
     replica_enter(m);
     if (l == NULL) {
@@ -172,9 +186,12 @@ void replica_list(struct meta_replica *m, struct meta_req *r)
     l->r = r;
     l->request = *r;
     l->request.answer_locally = true;
-    l->left = l->members = replica_members(m, l->pid);
+    (void)meta_replica_members(m, &set);
+    l->left = l->members = set.count;
+    for (unsigned i = 0; i < set.count; i++)
+        l->pid[i] = (uint16_t)set.member[i].pid;
     pthread_mutex_init(&l->lock, NULL);
-    if (list_begin(l) < 0) {
+    if ((r->scan_after != 0 && r->scan_after != set.epoch) || list_begin(l) < 0) {
         l->job.fn = list_end; /* Without a page this ends with -VS_EDOWN. */
         vs_exec_submit(m->readers, &l->job);
         return;

@@ -21,16 +21,12 @@ bool meta_replica_members(struct meta_replica *m, struct member_set *ret)
     return m->membership == NULL || membership_votes(m->membership);
 }
 
-unsigned replica_members(struct meta_replica *m, uint16_t pid[JOURNAL_REPLICAS_MAX])
+bool replica_votes_in(struct meta_replica *m, uint64_t epoch)
 {
-    unsigned n;
+    struct acceptor_members now =
+        m->membership != NULL ? membership_now(m->membership) : m->members_at_open;
 
-    pthread_mutex_lock(&m->lock);
-    n = m->members.count;
-    for (unsigned i = 0; i < n; i++)
-        pid[i] = (uint16_t)m->members.member[i].pid;
-    pthread_mutex_unlock(&m->lock);
-    return n;
+    return now.state == ACCEPTOR_VOTES && now.set.epoch == epoch;
 }
 
 /* Store the members given at the creation as epoch 1, before any request is answered, so that

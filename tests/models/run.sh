@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Searches the models of the protocol with spin, exhaustively, and prints a table.
 #
-#   tests/models/run.sh OUT [MODEL]      OUT: folder for what is built; MODEL: only registers, fence, journal or session
+#   tests/models/run.sh OUT [MODEL]      OUT: folder for what is built; MODEL: only registers, fence, journal, session or reclaim
 #
 # What runs, and what must come out: runs.txt. FULL=1: the large bounds, too. One search at a time; each is bounded in memory (an
 # unfinished search is a failure, not a pass). Exit code 0: every model is without an error, every deliberate error was caught.

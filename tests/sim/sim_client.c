@@ -158,7 +158,7 @@ static void client_step(struct reg_sim *s, struct reg_client *c)
     static void (*const steps[])(struct reg_sim *, struct reg_client *) = {
         [ROLE_RANDOM] = random_step,     [ROLE_UPLOAD] = reg_upload_step,
         [ROLE_REAPER] = reg_reaper_step, [ROLE_MOVER] = reg_mover_step,
-        [ROLE_NODE] = reg_node_step,
+        [ROLE_NODE] = reg_node_step,     [ROLE_RECLAIMER] = reg_reclaimer_step,
     };
 
     steps[c->role](s, c);
@@ -175,7 +175,7 @@ static void client_done(struct reg_sim *s, struct reg_client *c, bool answered)
     static void (*const dones[])(struct reg_sim *, struct reg_client *, bool) = {
         [ROLE_RANDOM] = random_done,     [ROLE_UPLOAD] = reg_upload_done,
         [ROLE_REAPER] = reg_reaper_done, [ROLE_MOVER] = reg_mover_done,
-        [ROLE_NODE] = reg_node_done,
+        [ROLE_NODE] = reg_node_done,     [ROLE_RECLAIMER] = reg_reclaimer_done,
     };
 
     c->call = CALL_NONE;

@@ -42,8 +42,8 @@ bool reg_may_issue(const struct reg_sim *s, unsigned r)
 int reg_issue(struct reg_sim *s, unsigned r)
 {
     struct reg_replica *rep = &s->replica[r];
-    struct vs_id id =
-        vs_id_make((uint16_t)rep->disk.pid, rep->disk.inc, ++rep->id_seq, VS_ID_CHUNK);
+    uint64_t seq = s->reclaims ? s->keys + 1 : ++rep->id_seq; /* The journal has one sequence. */
+    struct vs_id id = vs_id_make((uint16_t)rep->disk.pid, rep->disk.inc, seq, VS_ID_CHUNK);
 
     if (s->keys == REG_KEYS_MAX)
         return -1;
@@ -107,7 +107,9 @@ static void op_end(struct reg_sim *s, unsigned r, struct reg_op *op)
                                .status = status };
 
     op->used = false;
-    if (status != -ETIMEDOUT) {
+    if (status != -ETIMEDOUT && paxos_is_final(&p->cur)) {
+        s->history.key[op->key].frontier = paxos_final(NULL, 0).ballot;
+    } else if (status != -ETIMEDOUT) {
         history_decided(&s->history, op->key, &p->at, &op->floor);
         if (status < 0)
             history_refused(&s->history, op->key, &p->wish.op, &p->at, p->cur.version);
@@ -151,7 +153,8 @@ static void op_start(struct reg_sim *s, unsigned r, unsigned from, uint32_t clie
 
     if (op == NULL)
         return;
-    if (world_chance(s->w, 30)) /* some callers have read before */
+    /* some callers have read before */
+    if (world_chance(s->w, 30) && s->history.key[item->key].frontier.round != UINT64_MAX)
         wish.round = s->history.key[item->key].frontier.round;
     op->key = item->key;
     op->what = item->what;
@@ -192,7 +195,8 @@ static void frame_send(struct reg_sim *s, unsigned r, unsigned to, const struct 
         f.ask[i].ask = asks[i];
         if (asks[i].value.value == NULL)
             continue;
-        if (op != NULL) /* NULL: decided, and recorded when the first of its asks left */
+        /* NULL: decided, and recorded when the first of its asks left */
+        if (op != NULL && !paxos_is_final(&asks[i].value))
             history_proposed(&s->history, (unsigned)key, &asks[i].ballot,
                              asks[i].phase == PAXOS_ACCEPT ? &op->propose.at
                                                            : &(struct paxos_ballot){ 0 },

@@ -6,6 +6,7 @@
  * begins again; a member that comes late takes what a majority of the new epoch has before it
  * votes. The configuration itself is a journal entry: whoever looks it up gets the newest. */
 #include "common/base/err.h"
+#include "common/base/mutant.h"
 #include "meta/consensus/fence.h"
 #include "tests/sim/sim_reg.h"
 #include <stddef.h>
@@ -76,6 +77,8 @@ static void add_records(struct reg_sim *s, unsigned r, const struct reg_records 
         out.record[out.n].reg = cells[k].reg;
         out.record[out.n++].value = cells[k].value;
     }
+    if (!out.more)
+        out.ranges = s->replica[r].disk.ranges;
 }
 
 /* What another replica has accepted, as a page told it: the highest stays. */
@@ -210,8 +213,9 @@ static void join_store(struct reg_sim *s, unsigned r)
     for (unsigned k = 0; k < s->keys; k++) {
         struct reg_cell *start = &s->join[r].start[k];
 
-        cell_put(s, r, &s->replica[r].disk.cell[k], &start->reg,
-                 (const struct reg_value *)start->reg.accepted.value);
+        if (!reg_is_reclaimed(s, r, k))
+            cell_put(s, r, &s->replica[r].disk.cell[k], &start->reg,
+                     (const struct reg_value *)start->reg.accepted.value);
         history_replaced(&s->history, k, r);
     }
 }
@@ -379,6 +383,10 @@ static void on_copied(struct reg_sim *s, unsigned r, unsigned from, const struct
         return; /* came twice, or too late */
     paxos_fence_page(&j->fence, i, m->mark);
     take_records(j, m);
+    for (unsigned n = 0; n < m->ranges.count && PX_MUTANT != 64; n++)
+        reg_reclaim_put(s, r, &m->ranges.range[n]);
+    if (m->ranges.count > 0)
+        batch_end(s, r);
     j->next[i] = page_next(m);
     if (m->more)
         join_ask(s, r, i);

@@ -202,6 +202,7 @@ static void check_link(struct reg_sim *s, const struct reg_session *session)
     for (unsigned k = session->first; k < (unsigned)session->first + session->keys; k++) {
         const struct history_ballot *b = history_find(&s->history, k, &s->history.key[k].frontier);
 
+        reg_reclaim_check(s, k);
         if (b != NULL && b->value.state != REG_LIVE)
             world_violation(s->w, "I10 key %u is linked, and not LIVE", k);
     }

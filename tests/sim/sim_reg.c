@@ -42,6 +42,10 @@ static void setup_uploads(struct reg_sim *s)
                                       WORLD_MAY_CUT | WORLD_MAY_PAUSE),
                        role);
     }
+    if (!s->reclaims)
+        return;
+    reg_client_add(s, world_proc_add(s->w, "reclaim", WORLD_MAY_PAUSE), ROLE_RECLAIMER);
+    world_rates(s->w)->events *= 3; /* for the whole life of a register */
 }
 
 static void setup_shape(struct reg_sim *s)
@@ -58,6 +62,8 @@ static void setup_shape(struct reg_sim *s)
         s->keys_wanted = 1;
     s->batching = world_chance(w, 40);
     s->uploads = world_chance(w, 40);
+    s->reclaims = s->uploads && world_chance(w, 40);
+    s->reclaimer.found = s->reclaimer.op = 0;
     s->config = (struct reg_config){ .epoch = 1, .n = (uint8_t)s->voters };
     for (unsigned r = 0; r < s->voters; r++)
         s->config.member[r] = (uint8_t)r;
@@ -85,7 +91,8 @@ static void reg_setup(void *sys, struct sim_world *w)
         reg_replica_setup(s, r, r < s->voters);
     s->journal = world_proc_add(w, "journal", 0);
     if (s->replicas > s->voters)
-        world_timer(w, s->journal, WORLD_MS << world_below(w, 8), TIMER_OPERATOR, 0);
+        world_timer(w, s->journal, WORLD_MS << world_below(w, s->reclaims ? 11 : 8), TIMER_OPERATOR,
+                    0);
     if (s->uploads) {
         setup_uploads(s);
         return;
@@ -121,6 +128,11 @@ static void reg_message(void *sys, unsigned to, unsigned from, const void *msg, 
     case MSG_ENTRY_DONE:
     case MSG_FRAG_DONE:
         reg_client_answer(s, to, msg);
+        break;
+    case MSG_LIST:
+    case MSG_LISTED:
+    case MSG_RECLAIM:
+        reg_reclaim_message(s, to, from, msg);
         break;
     case MSG_COPY:
     case MSG_COPIED:
@@ -211,8 +223,10 @@ static void reg_check(void *sys, bool quiet)
 {
     struct reg_sim *s = sys;
 
-    for (unsigned k = 0; k < s->keys; k++)
+    for (unsigned k = 0; k < s->keys; k++) {
         reg_decided(s, k);
+        reg_reclaim_check(s, k);
+    }
     if (!quiet)
         world_violation(s->w, "healed, and still not done");
 }
@@ -261,6 +275,8 @@ static void reg_describe(const void *msg, size_t len, char text[WORLD_TEXT_MAX])
     else if (f->kind == MSG_ENTRY || f->kind == MSG_ENTRY_DONE)
         snprintf(text, WORLD_TEXT_MAX, "entry %u session %u: state %u", e->what, e->session,
                  e->state);
+    else if (f->kind >= MSG_LIST && f->kind <= MSG_RECLAIM)
+        snprintf(text, WORLD_TEXT_MAX, "%s", f->kind == MSG_RECLAIM ? "reclaim" : "list");
     else if (f->kind >= MSG_COPY)
         snprintf(text, WORLD_TEXT_MAX, "%s epoch %u, %u records", steps[f->kind - MSG_COPY],
                  (unsigned)m->epoch, m->n);

@@ -11,7 +11,7 @@
 
 #define REG_REPLICAS_MAX   7
 #define REG_NODES          4
-#define REG_CLIENTS_MAX    12
+#define REG_CLIENTS_MAX    13
 #define REG_SESSIONS_MAX   8
 #define REG_GENERATION_MAX 30
 #define REG_TRIES_MAX      8 /* of a client, at one coordinator after the other */
@@ -39,7 +39,7 @@ struct reg_node {
     uint32_t held[REG_KEYS_MAX][REG_FRAGS]; /* disk: bit g: a fragment of generation g */
 };
 
-enum reg_role { ROLE_RANDOM, ROLE_UPLOAD, ROLE_REAPER, ROLE_MOVER, ROLE_NODE };
+enum reg_role { ROLE_RANDOM, ROLE_UPLOAD, ROLE_REAPER, ROLE_MOVER, ROLE_NODE, ROLE_RECLAIMER };
 enum reg_call { CALL_NONE, CALL_REQUEST, CALL_ENTRY, CALL_FRAGS };
 
 struct reg_client {
@@ -60,6 +60,18 @@ struct reg_client {
     } put[REG_BATCH_MAX * REG_FRAGS];
     uint8_t session, key, index, node, generation, asked; /* what the role is working on */
     struct reg_value known[REG_KEYS_MAX];
+};
+
+/* What the reclaimer knows about the range that it is looking for. */
+struct reg_reclaimer {
+    struct reclaim_range open[REG_KEYS_MAX];
+    struct reclaim_horizon horizon;
+    struct reg_config config;
+    uint32_t op, listed_by;
+    uint64_t keys;
+    struct vs_id ids[REG_KEYS_MAX];
+    struct reclaim_page page;
+    unsigned found; /* ranges in this schedule */
 };
 
 struct reg_sim {
@@ -87,6 +99,8 @@ struct reg_sim {
     unsigned clients;
     struct reg_client client[REG_CLIENTS_MAX];
     struct reg_replica replica[REG_REPLICAS_MAX];
+    bool reclaims; /* with uploads: deleted registers are reclaimed */
+    struct reg_reclaimer reclaimer;
     unsigned decided, looked, linked;
 };
 
@@ -149,6 +163,19 @@ void reg_reaper_step(struct reg_sim *s, struct reg_client *c);
 void reg_reaper_done(struct reg_sim *s, struct reg_client *c, bool answered);
 void reg_mover_step(struct reg_sim *s, struct reg_client *c);
 void reg_mover_done(struct reg_sim *s, struct reg_client *c, bool answered);
+
+/* sim_reclaim.c: the reclaimer, and the ranges of an acceptor */
+void reg_reclaimer_step(struct reg_sim *s, struct reg_client *c);
+void reg_reclaimer_done(struct reg_sim *s, struct reg_client *c, bool answered);
+void reg_reclaim_message(struct reg_sim *s, unsigned to, unsigned from,
+                         const struct reg_reclaim *m);
+/* Add a range to the open batch of a replica. */
+void reg_reclaim_put(struct reg_sim *s, unsigned r, const struct reclaim_range *range);
+bool reg_is_reclaimed(const struct reg_sim *s, unsigned r, unsigned key);
+/* The register as the acceptor reads it. */
+struct paxos_reg reg_load(const struct reg_sim *s, unsigned r, unsigned key);
+/* I13: no acceptor has reclaimed a register that a file has or may get. */
+void reg_reclaim_check(struct reg_sim *s, unsigned key);
 
 /* sim_node.c: storage nodes, and the journal as one place */
 void reg_node_step(struct reg_sim *s, struct reg_client *c);

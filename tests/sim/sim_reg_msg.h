@@ -3,9 +3,11 @@
 #define VS_TESTS_SIM_SIM_REG_MSG_H
 
 #include "meta/consensus/acceptor.h"
+#include "meta/consensus/reclaim.h"
 #include "tests/sim/sim_history.h"
 
-#define REG_BATCH_MAX 64 /* entries of a frame */
+#define REG_BATCH_MAX    64 /* entries of a frame */
+#define REG_RECLAIMS_MAX 12 /* ranges that are found in one schedule */
 
 enum reg_msg_kind {
     MSG_ASK = 1, /* coordinator -> acceptor, and back */
@@ -16,7 +18,10 @@ enum reg_msg_kind {
     MSG_ENTRY_DONE,
     MSG_FRAG, /* client -> storage node, and back */
     MSG_FRAG_DONE,
-    MSG_COPY, /* newcomer or late member -> acceptor, and back */
+    MSG_LIST, /* reclaimer -> acceptor, and back */
+    MSG_LISTED,
+    MSG_RECLAIM, /* reclaimer -> acceptor */
+    MSG_COPY,    /* newcomer or late member -> acceptor, and back */
     MSG_COPIED,
     MSG_FENCE,
     MSG_FENCED,
@@ -89,6 +94,20 @@ struct reg_frag {
     uint32_t op;
 };
 
+struct reg_reclaim {
+    uint8_t kind;
+    uint32_t op;
+    uint64_t epoch;
+    uint64_t keys; /* MSG_LISTED: registers that have a record, as bits */
+    struct reclaim_range range;
+};
+
+/* Ranges of final ids, descending. */
+struct reg_ranges {
+    unsigned count;
+    struct reclaim_range range[2 * REG_RECLAIMS_MAX];
+};
+
 /* A change of membership: a page of registers on their way from one replica to another. */
 struct reg_records {
     uint8_t kind;
@@ -99,6 +118,7 @@ struct reg_records {
     bool more, whole;
     uint8_t begin; /* replicas that vote with the records they had */
     uint64_t epoch, above, mark;
+    struct reg_ranges ranges; /* with the last page */
     struct {
         uint8_t key;
         struct paxos_reg reg;

@@ -37,7 +37,7 @@ void reg_replica_setup(struct reg_sim *s, unsigned r, bool member)
     d->newcomer = false;
     d->pid = r + 1;
     d->inc = 1;
-    d->batches = 0;
+    d->batches = d->ranges.count = 0;
     d->config = s->config;
     rep->id_seq = rep->sync_at = rep->awake_at = 0;
     rep->asking = false;
@@ -54,7 +54,7 @@ void reg_replica_wiped(struct reg_sim *s, unsigned r)
     memset(d->cell, 0, s->keys * sizeof(d->cell[0]));
     d->identity = d->votes = d->whole = d->newcomer = false;
     d->inc = 0;
-    d->batches = 0;
+    d->batches = d->ranges.count = 0;
     reg_member_forget(s, r);
     if (reg_is_member(&s->config, r))
         s->wiped++;
@@ -76,8 +76,11 @@ void reg_replica_restart(struct reg_sim *s, unsigned r)
         inc = 1000 + d->inc;                      /* of ids and ballots at least it thinks */
         d->config = s->config;
     } else {
-        for (unsigned k = 0; k < s->keys; k++)
-            history_restarted(&s->history, k, r, &d->cell[k].reg);
+        for (unsigned k = 0; k < s->keys; k++) {
+            struct paxos_reg reg = reg_load(s, r, k);
+
+            history_restarted(&s->history, k, r, &reg);
+        }
     }
     world_put(s->w, r, 0, &d->inc, &inc, sizeof(inc));
     rep->awake_at = rep->sync_at = world_batch_end(s->w, r, 0, true);
@@ -111,7 +114,7 @@ static bool replica_step(struct reg_sim *s, unsigned r, const struct reg_frame *
 
     VS_ASSERT(key >= 0);
     ask.value.value = (const uint8_t *)&item->value;
-    reg = rep->disk.cell[key].reg;
+    reg = reg_load(s, r, (unsigned)key);
     accepted = !paxos_ballot_is_none(&reg.ballot);
     if (paxos_answer(&rep->acceptor, &f->head, &reg, &ask, &ret->answer) == PAXOS_STORE) {
         if (ask.create && accepted)
@@ -120,7 +123,8 @@ static bool replica_step(struct reg_sim *s, unsigned r, const struct reg_frame *
         memcpy(&ret->value, &rep->disk.cell[key].value, sizeof(ret->value));
         return true;
     }
-    memcpy(&ret->value, &rep->disk.cell[key].value, sizeof(ret->value));
+    memcpy(&ret->value, accepted ? (const void *)reg.accepted.value : &rep->disk.cell[key].value,
+           sizeof(ret->value));
     return false;
 }
 

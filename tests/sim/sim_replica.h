@@ -31,6 +31,7 @@ struct reg_disk {
     uint64_t batches;
     struct reg_config config;
     struct reg_cell cell[REG_KEYS_MAX];
+    struct reg_ranges ranges;
 };
 
 /* What a newcomer (active) or a late member has collected; in memory. */

@@ -145,7 +145,7 @@ void reg_upload_done(struct reg_sim *s, struct reg_client *c, bool answered)
         break;
     case UPLOAD_LINK:
         s->linked += c->entry.state == SESSION_COMMITTED;
-        if (c->entry.state != SESSION_COMMITTED || world_chance(s->w, 60)) {
+        if (c->entry.state != SESSION_COMMITTED || world_chance(s->w, s->reclaims ? 30 : 60)) {
             upload_again(s, c);
             break;
         }

@@ -51,5 +51,10 @@ const struct sim_mutant sim_mutants[] = {
     { 39, "repair", "a fragment stays where its chunk does not belong", 1 },
     { 40, "repair", "a lost fragment waits for a store where its chunk belongs", 1 },
     { 41, "repair", "fragments stay on a crowded machine", 1 },
+    { 60, "registers", "a TOMB is deleted, and no range remembers it", 1 },
+    { 61, "registers", "a final register acknowledges another value", 1 },
+    { 62, "registers", "a range includes the ids of an open session", 1 },
+    { 63, "registers", "a range includes ids that are reserved later", 1 },
+    { 64, "registers", "a new member does not copy the ranges", 6394 },
 };
 const unsigned sim_mutants_count = sizeof(sim_mutants) / sizeof(sim_mutants[0]);

@@ -15,6 +15,15 @@ static void trio_late(void *arg)
     *(_Atomic int *)arg = 1;
 }
 
+/* A read that loses its majority would wait for HANG_MS. */
+static void stop_reclaimer(struct meta_replica *m)
+{
+    if (m == NULL)
+        return;
+    reclaimer_stop(m->reclaimer);
+    m->reclaimer = NULL;
+}
+
 static void trio_open(struct trio *t, uint32_t pid, bool create)
 {
     char dir[TEMP_DIR_BYTES + 16];
@@ -28,6 +37,8 @@ static void trio_open(struct trio *t, uint32_t pid, bool create)
                                           .in_memory = !t->on_disk,
                                           .ring = t->ring,
                                           .kept = t->kept,
+                                          .reclaim_ms = t->reclaim_ms,
+                                          .format = t->format,
                                           .clock = &t->clock[pid - 1].clock,
                                           .link = link_mem_of(t->link, pid),
                                           .must_reopen = trio_late,
@@ -73,6 +84,17 @@ struct trio *trio_new(unsigned members, bool on_disk)
     return trio_open_all(trio_make(members, on_disk), 0);
 }
 
+struct trio *trio_new_reclaiming(unsigned members, uint32_t ring, uint32_t kept, unsigned format)
+{
+    struct trio *t = trio_make(members, true);
+
+    t->ring = ring;
+    t->kept = kept;
+    t->format = format;
+    t->reclaim_ms = 10;
+    return trio_open_all(t, 0);
+}
+
 struct trio *trio_new_pinned(unsigned members)
 {
     return trio_open_all(trio_make(members, false), 1);
@@ -102,6 +124,7 @@ void trio_start(struct trio *t, uint32_t pid)
 
 void trio_stop(struct trio *t, uint32_t pid)
 {
+    stop_reclaimer(t->replica[pid - 1]);
     link_mem_down(t->link, pid);
     meta_replica_stop(t->replica[pid - 1]);
     t->replica[pid - 1] = NULL;
@@ -163,6 +186,8 @@ void trio_wipe(struct trio *t, uint32_t pid)
 
 void trio_free(struct trio *t)
 {
+    for (unsigned i = 0; i < LINK_MEM_REPLICAS; i++)
+        stop_reclaimer(t->replica[i]);
     for (uint32_t pid = 1; pid <= LINK_MEM_REPLICAS; pid++)
         link_mem_down(t->link, pid);
     for (uint32_t pid = 1; pid <= LINK_MEM_REPLICAS; pid++)

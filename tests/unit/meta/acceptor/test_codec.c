@@ -119,7 +119,7 @@ static void a_newer_format_is_refused_as_newer(void **state)
 
     (void)state;
     assert_int_equal(acceptor_encode(acceptor_identity_fields, &id, &b), 0);
-    b.data[0]++;
+    b.data[0] = ACCEPTOR_FORMAT_RANGES + 1;
     seal(&b);
     assert_int_equal(acceptor_decode(b.data, b.len, acceptor_identity_fields, &got_id), -VS_ENEWER);
     assert_int_equal(acceptor_encode(acceptor_journal_fields, &j, &b), 0);

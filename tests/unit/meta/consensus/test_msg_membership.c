@@ -182,7 +182,7 @@ static void what_is_no_message_or_register_is_not_sent(void **state)
     (void)state;
     make_regs(ids, regs);
     assert_int_equal(membership_msg_begin(&out, &buf, &head, &m), -EINVAL);
-    m.kind = MEMBERSHIP_MSG_TAIL + 1;
+    m.kind = MEMBERSHIP_MSG_RANGES_PAGE + 1;
     assert_int_equal(membership_msg_begin(&out, &buf, &head, &m), -EINVAL);
     m.kind = MEMBERSHIP_MSG_FENCE;
     m.config_len = MEMBERSHIP_MSG_CONFIG_BYTES_MAX + 1;
