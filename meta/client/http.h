@@ -22,8 +22,8 @@
  * that ends with -VS_EDOWN may have been applied, or may still be applied until another change of
  * its lane is answered.
  *
- * Each start of a client adds META_HTTP_LANES records to the retry table, which are never removed:
- * some 300 bytes each, in the namespace of every replica.
+ * Each start of a client adds up to META_HTTP_LANES records to the retry table, some 300 bytes
+ * each. They are removed when they have long been unused (meta/names/prune.h).
  *
  * Requests go to the leader: if another replica had to forward a request, the client finds the
  * leader in the background. Each of them also tells its incarnation; meta_client_owner() returns

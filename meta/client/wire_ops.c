@@ -222,7 +222,8 @@ static void answer_change(struct meta_wire *x, struct meta_req *q)
     }
     len = vs_rd_left(x->f.r);
     err = ns_record_decode(NS_T_RETRY, vs_rd_view(x->f.r, len), len, &answer);
-    if (err == 0 && (answer.request != 0 || answer.answer.status != 0))
+    if (err == 0 && (answer.request != 0 || answer.slot != 0 || answer.time_s != 0 ||
+                     answer.answer.status != 0))
         err = -VS_ECORRUPT;
     field_fail(&x->f, err);
     if (err == 0)

@@ -245,6 +245,14 @@ static void retry_fields(struct vs_fields *f, void *record)
     name_fields(f, a->name, &a->name_len);
 }
 
+static void retry_more_fields(struct vs_fields *f, void *record)
+{
+    struct ns_retry *retry = record;
+
+    vs_field_u64(f, &retry->slot);
+    vs_field_u64(f, &retry->time_s);
+}
+
 /* ---- single numbers, and the set of metadata replicas ---- */
 
 static void number_fields(struct vs_fields *f, void *record)
@@ -283,7 +291,7 @@ static const struct record_kind {
     [NS_T_SESSION] = { session_fields, sizeof(struct ns_session), session_more_fields },
     [NS_T_MOUNT] = { mount_fields, sizeof(struct ns_mount), mount_more_fields },
     [NS_T_NODE] = { ns_node_fields, sizeof(struct ns_node), node_more_fields },
-    [NS_T_RETRY] = { retry_fields, sizeof(struct ns_retry) },
+    [NS_T_RETRY] = { retry_fields, sizeof(struct ns_retry), retry_more_fields },
     [NS_T_MEMBERS] = { members_fields, sizeof(struct ns_members) },
     [NS_T_VIEWS] = { views_fields, sizeof(struct views) },
     [NS_T_RELEASED] = { released_fields, sizeof(struct ns_released) },
@@ -314,9 +322,11 @@ static uint8_t format_of(unsigned table, const void *record)
     const struct ns_session *s = record;
     const struct ns_mount *m = record;
     const struct ns_node *n = record;
+    const struct ns_retry *retry = record;
     bool says_more = table == NS_T_STATE     ? state->encrypted
                      : table == NS_T_SESSION ? s->mount != 0 || s->keepalives != 0
                      : table == NS_T_MOUNT   ? m->caught_up_slot != 0 || m->pins_len != 0
+                     : table == NS_T_RETRY   ? retry->slot != 0 || retry->time_s != 0
                      : table == NS_T_NODE    ? n->state != NS_NODE_IN || n->capacity_bytes != 0
                                              : false;
 

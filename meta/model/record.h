@@ -82,6 +82,8 @@ struct ns_released {
 struct ns_retry {
     uint64_t request;
     struct ns_answer answer;
+    /* slot of that request and its time in seconds since 1970; both 0 before cluster format 4 */
+    uint64_t slot, time_s;
 };
 
 /* Table MEMBERS: a set of metadata replicas, and whether its epoch is open. */

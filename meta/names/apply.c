@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "meta/consensus/journal_retry.h"
 #include "meta/names/feed.h"
+#include "meta/names/prune.h"
 #include "meta/names/read.h"
 #include "meta/names/rules.h"
 
@@ -155,8 +156,14 @@ static void apply_keep_answer(struct ns_tx *tx, const struct ns_entry *e,
     struct ns_key key = ns_key_u64(NS_T_RETRY, e->client);
     struct ns_retry retry = { .request = e->request, .answer = *answer };
 
-    if (e->client != 0)
-        ns_tx_store(tx, &key, &retry);
+    if (e->client == 0)
+        return;
+    if (tx->rules >= NS_RULES_PRUNE) {
+        ns_retry_stamp(tx, &retry);
+        if (e->request == 1)
+            ns_retries_prune(tx, e->client);
+    }
+    ns_tx_store(tx, &key, &retry);
 }
 
 /* Fill the batch and the answer. For a refused entry only the status is kept, for a client that may

@@ -7,6 +7,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/names/prune.h"
 #include "meta/names/trash.h"
 
 #include <stdlib.h>
@@ -68,6 +69,7 @@ static bool mode_ok(uint32_t mode)
 static int create_number(struct ns_tx *tx, uint64_t wanted, uint64_t *ret)
 {
     struct ns_key numbers = ns_key(NS_T_NUMBERS);
+    struct ns_inode existing;
     int r;
 
     *ret = wanted;
@@ -75,6 +77,9 @@ static int create_number(struct ns_tx *tx, uint64_t wanted, uint64_t *ret)
         *ret = tx->state.next_ino++;
         return 0;
     }
+    /* A merged range includes numbers that were used. */
+    if (tx->rules >= NS_RULES_PRUNE && ns_tx_inode(tx, wanted, &existing) == 0)
+        return -EINVAL;
     r = ns_range_take(tx, &numbers, wanted);
     return r == -ENOENT ? -EINVAL : r;
 }

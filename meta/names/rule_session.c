@@ -11,6 +11,7 @@
 
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "meta/names/prune.h"
 
 #include <string.h>
 
@@ -70,6 +71,8 @@ int ns_rule_reserve(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
 
     if (e->count < 1 || e->count > NS_RESERVE_MAX)
         return -EINVAL;
+    if (tx->rules >= NS_RULES_PRUNE)
+        ns_numbers_prune(tx);
     a->first = tx->state.next_ino;
     tx->state.next_ino += e->count;
     key = ns_key_u64(NS_T_NUMBERS, tx->state.next_ino - 1);

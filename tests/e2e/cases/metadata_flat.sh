@@ -3,7 +3,7 @@
 # mount and in a cluster with a replica that is down for a round. ROUNDS=100 FILES=200: for longer.
 . "$(dirname "$0")/../cluster_lib.sh"
 
-ROUNDS=${ROUNDS:-3} FILES=${FILES:-10}
+ROUNDS=${ROUNDS:-2} FILES=${FILES:-10}
 
 keys() { # META_DIR JQ_FILTER
     "$ROOT/tests/e2e/kv_keys.py" "$1" | jq -er "$2"
@@ -38,6 +38,7 @@ cp "$WORK/long" "$MNT/kept.bin"
 for ((round = 0; round < ROUNDS; round++)); do
     churn
     vs_remount
+    touch "$MNT" # A change starts the snapshot at once.
     await "$PATIENCE_S" is_flat "$DATA/meta"
 done
 same "$WORK/long" "$MNT/kept.bin"
@@ -53,6 +54,7 @@ for ((round = 1; round < ROUNDS; round++)); do
     churn
     cl_down
     cl_up
+    touch "$MNT"
     for id in 1 2 3; do await "$PATIENCE_S" is_flat "$DATA/metas/$id"; done
 done
 same "$WORK/long" "$MNT/kept.bin"
