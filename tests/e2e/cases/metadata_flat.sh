@@ -3,18 +3,16 @@
 # mount and in a cluster with a replica that is down for a round. ROUNDS=100 FILES=200: for longer.
 . "$(dirname "$0")/../cluster_lib.sh"
 
-ROUNDS=${ROUNDS:-2} FILES=${FILES:-10}
+ROUNDS=${ROUNDS:-1} FILES=${FILES:-15}
 
-keys() { # META_DIR JQ_FILTER
-    "$ROOT/tests/e2e/kv_keys.py" "$1" | jq -er "$2"
-}
-
-# Journal slots (s) are a ring, and the records of the metadata log on the nodes (registers, r) end with the
-# next snapshot. So this restarts the mount, which makes one, and then allows for that snapshot and its log.
+# Left out are the journal's slots, which are a ring, the tables that grow with starts until they are pruned (T, P),
+# and the open sessions (S, Q) of the metadata log on the nodes, which end with its next snapshot.
 is_flat() { # META_DIR
-    at_most "registers in $1" "$(keys "$1" '.acceptor | (.r // 0) + (.q // 0)')" $((kept_registers + 12))
-    at_most "ranges in $1" "$(keys "$1" '.acceptor.d')" 12
-    at_most "names in $1" "$(keys "$1" '.namespace | del(.T, .P, .L) | add')" 30
+    "$ROOT/tests/e2e/kv_keys.py" "$1" >"$WORK/keys"
+    # kept.bin has two chunks and a segment, and a snapshot has one of each.
+    at_most "registers" "$(jq '.acceptor | (.r // 0) + (.q // 0)' "$WORK/keys")" 8
+    at_most "ranges" "$(jq '.acceptor.d - (.namespace.Q // 0)' "$WORK/keys")" 12
+    at_most "keys of the namespace" "$(jq '.namespace | del(.T, .P, .S, .Q) | add' "$WORK/keys")" 30
 }
 
 churn() {
@@ -31,16 +29,16 @@ churn() {
 
 make_bytes "$WORK/video" $((INLINE + 1000))
 make_bytes "$WORK/long" $((CHUNK + 1000))
-kept_registers=3 # two chunks and a segment
 
 vs_mount
 cp "$WORK/long" "$MNT/kept.bin"
 for ((round = 0; round < ROUNDS; round++)); do
     churn
-    vs_remount
-    touch "$MNT" # A change starts the snapshot at once.
     await "$PATIENCE_S" is_flat "$DATA/meta"
 done
+vs_remount
+churn
+await "$PATIENCE_S" is_flat "$DATA/meta"
 same "$WORK/long" "$MNT/kept.bin"
 vs fsck "$MNT" >"$CASE_DIR/said"
 vs_umount
@@ -48,13 +46,12 @@ vs_umount
 DATA=$CASE_DIR/cluster
 cl_up
 cp "$WORK/long" "$MNT/kept.bin"
-for ((round = 1; round < ROUNDS; round++)); do
+for ((round = 0; round < ROUNDS; round++)); do
     cp "$WORK/long" "$MNT/video-old.bin"
     cl_kill9_metas $((round % 3 + 1))
     churn
     cl_down
     cl_up
-    touch "$MNT"
     for id in 1 2 3; do await "$PATIENCE_S" is_flat "$DATA/metas/$id"; done
 done
 same "$WORK/long" "$MNT/kept.bin"
