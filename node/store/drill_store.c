@@ -71,7 +71,12 @@ static void drill_get(struct chunk_store *s, struct store_get *g)
     vs_exec_after(d->exec, &w->job, delay_ms[d->fault] * VS_NS_PER_MS);
 }
 
-static const struct chunk_store_ops drill_ops = { .get = drill_get };
+static void drill_health(struct chunk_store *s, struct store_health *ret)
+{
+    chunk_store_health(vs_container_of(s, struct drill_store, store)->inner, ret);
+}
+
+static const struct chunk_store_ops drill_ops = { .get = drill_get, .health = drill_health };
 
 void drill_store_init(struct drill_store *d, struct chunk_store *inner, struct vs_exec *exec,
                       enum drill_fault fault, int64_t until_ns)

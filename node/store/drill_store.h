@@ -1,8 +1,8 @@
 /* drill_store: a store as a drill shows it to readers: dead, frozen, slow, or with wrong bytes in
  * its answers.
  *
- * It serves gets alone, so a drill can neither store nor remove anything. Nothing is changed on the
- * real store, which is lent. When the time of the drill is over, gets are passed on as they are.
+ * It serves only gets and the health of the real store, which is lent. So a drill can neither store
+ * nor remove anything. When the time of the drill is over, gets are passed on as they are.
  *
  * Threads: any. */
 #ifndef VS_NODE_STORE_DRILL_STORE_H
