@@ -19,11 +19,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#define DRAIN_RETRY_NS (10 * VS_NS_PER_MS)
+#define DRAIN_RETRY_NS          (10 * VS_NS_PER_MS)
 /* pause between two pages of an audit, for the requests of users */
-#define AUDIT_PAUSE_NS VS_NS_PER_MS
+#define AUDIT_PAUSE_NS          VS_NS_PER_MS
+/* Beyond so many fragments an audit works only a quarter of the time. */
+#define AUDIT_UNPACED_FRAGMENTS 16384
+#define AUDIT_PAUSE_MAX_NS      (100 * VS_NS_PER_MS) /* Deletes and a stop wait for the pause. */
 /* limit of a single wait for readers, so that a stop is noticed in time */
-#define READERS_NS     VS_NS_PER_S
+#define READERS_NS              VS_NS_PER_S
 
 enum collect_pass {
     PASS_NONE,
@@ -262,8 +265,17 @@ static bool collect_has_work(const struct collect *c)
                                !node_set_is_empty(&c->audits));
 }
 
+static int64_t audit_pause_ns(const struct collect *c, int64_t step_ns)
+{
+    const bool is_paced = c->is_auditing && c->audit.seen > AUDIT_UNPACED_FRAGMENTS;
+    const int64_t ns = AUDIT_PAUSE_NS + (is_paced ? 3 * step_ns : 0);
+
+    return ns < AUDIT_PAUSE_MAX_NS ? ns : AUDIT_PAUSE_MAX_NS;
+}
+
 static void collect_job(struct vs_job *job)
 {
+    const int64_t began_ns = vs_now_ns(&vs_clock_system);
     struct collect *c = vs_container_of(job, struct collect, job);
     bool released, work;
 
@@ -281,7 +293,7 @@ static void collect_job(struct vs_job *job)
     else if (released)
         vs_exec_submit(c->exec, &c->job);
     else
-        vs_exec_after(c->exec, &c->job, AUDIT_PAUSE_NS);
+        vs_exec_after(c->exec, &c->job, audit_pause_ns(c, vs_now_ns(&vs_clock_system) - began_ns));
     pthread_cond_broadcast(&c->idle);
     pthread_mutex_unlock(&c->lock);
 }
