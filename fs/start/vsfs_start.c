@@ -38,6 +38,8 @@
  * removes the remaining fragments */
 #define VSFS_STOP_COLLECT_NS (1 * VS_NS_PER_S)
 
+#define VSFS_AUDIT_REFRESH_NS (500 * VS_NS_PER_MS) /* longest wait for the digests of the nodes */
+
 #define VSFS_FIXED_BYTES     (UINT64_C(128) << 20) /* code, threads, metadata and video parsers */
 /* lower limits of the defaults */
 #define VSFS_CACHE_BYTES_MIN (UINT64_C(32) << 20)
@@ -202,7 +204,8 @@ static void vsfs_audit(struct vsfs *fs, const struct clean_mark *mark)
 {
     VS_AUTO_FREE struct chunk_sums *sums = NULL;
 
-    (void)meta_sums_read(fs->meta, 0, &sums);
+    if (meta_sums_read(fs->meta, 0, &sums) == 0 && sums->chunks > SUMS_SMALL_CHUNKS)
+        store_set_refresh(&fs->stores, VSFS_AUDIT_REFRESH_NS);
     fs->audited_s = vsfs_now(fs).s;
     for (unsigned i = 0; i < fs->stores.count; i++) {
         if (clean_mark_has(mark, fs->stores.entries[i].node))

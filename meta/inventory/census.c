@@ -2,6 +2,7 @@
 #include "meta/inventory/census.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "meta/inventory/catch_up.h"
 #include <stdlib.h>
 
 /* ---- from the sums ---- */
@@ -176,6 +177,7 @@ static void audit_chunk(void *arg, const struct vs_id *id, const struct place_va
             a->result->missing[v->frag[f].node]++;
     if (left == CHUNK_LOST) /* After an error one id is missing. */
         (void)vs_buf_append(&a->result->lost, id, sizeof(*id), CENSUS_LOST_MAX * sizeof(*id));
+    a->result->page_digest += v->state == PLACE_LIVE ? catch_up_hash(id, v) : 0;
     c->chunks++;
     c->lost += left == CHUNK_LOST;
     c->gone += left == CHUNK_LOST && !frag_lists_returns(&a->walk.lists, id, v);
@@ -207,6 +209,7 @@ int census_audit(struct meta_client *meta, struct store_set *stores, struct cens
     tolerance_map_init(&a->map, stores);
     r = chunk_walk_open(&a->walk, stores);
     while (r == 0 && more > 0) {
+        ret->page_digest = 0;
         more = chunk_walk_page(&a->walk);
         r = more < 0 ? more : fn != NULL ? fn(arg, &a->walk, more == 0) : 0;
     }

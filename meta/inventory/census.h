@@ -46,6 +46,7 @@ struct census_audit {
     struct census census;
     uint64_t missing[NODES_MAX + 1]; /* fragments that were not listed, by node number */
     struct vs_buf lost;              /* ids of the first CENSUS_LOST_MAX lost chunks, ascending */
+    uint64_t page_digest;            /* of the last page, see meta/inventory/catch_up.h */
     unsigned stores_away;            /* that were down, or stopped responding during the audit */
 };
 

@@ -15,7 +15,6 @@
 #define DOUBT_CHUNKS_MAX 16384
 #define DOUBT_PAGES_MAX  48
 #define SMALL_PAGES_MAX  8
-#define PAUSE_PER_WORK   3 /* The thread works a quarter of the time. */
 #define RETRY_NS         (5 * VS_NS_PER_S)
 #define REFRESH_NS       (500 * VS_NS_PER_MS)
 
@@ -112,7 +111,7 @@ struct audit_run {
     struct census_audit result;
 };
 
-/* Pause the thread. -ECANCELED: its result is not needed any more. */
+/* Pause the thread for as long as it has worked. -ECANCELED: its result is not needed any more. */
 static int audit_pause(struct census_keeper *k, int64_t pause_ns)
 {
     const int64_t until_ns = now_ns() + pause_ns;
@@ -127,9 +126,10 @@ static int audit_page(void *arg, const struct chunk_walk *walk, bool is_last)
 {
     struct audit_run *a = arg;
     struct census_keeper *k = a->keeper;
-    int r = a->gives_proofs && k->config.is_leader
-                ? catch_up_registers(k->config.meta, walk->ids, walk->id_count)
-                : 0;
+    int r =
+        a->gives_proofs && k->config.is_leader
+            ? catch_up_registers(k->config.meta, walk->ids, walk->id_count, a->result.page_digest)
+            : 0;
     const int64_t took_ns = now_ns() - a->page_began_ns;
 
     a->work_ns += took_ns;
@@ -137,7 +137,7 @@ static int audit_page(void *arg, const struct chunk_walk *walk, bool is_last)
     if (r == 0 && !is_last && a->pages == a->pages_max)
         r = -EFBIG;
     if (r == 0 && !is_last && a->pages_max == 0)
-        r = audit_pause(k, PAUSE_PER_WORK * took_ns);
+        r = audit_pause(k, took_ns);
     a->page_began_ns = now_ns();
     return r;
 }
@@ -181,6 +181,7 @@ static void *audit_main(void *arg)
     int r;
 
     pthread_setname_np(pthread_self(), "vs-census");
+    vs_info("audit: the chunk sums leave a doubt -> checking all chunks");
     r = audit_run(&a);
     r = r == 0 && !audit_fits_view(&a) ? -VS_EDOWN : r;
     if (r == 0)
@@ -188,6 +189,8 @@ static void *audit_main(void *arg)
                 (unsigned long long)a.result.census.chunks,
                 (unsigned long long)a.result.census.degraded,
                 (unsigned long long)a.result.census.lost);
+    else if (r != -ECANCELED)
+        vs_warn("audit: %s -> it will be repeated", vs_err_text(r));
     if (r == 0 && lost->len > 0 && k->config.describe_lost != NULL)
         text = k->config.describe_lost(k->config.arg, (const void *)lost->data,
                                        lost->len / sizeof(struct vs_id));

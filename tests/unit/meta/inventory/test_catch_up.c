@@ -38,7 +38,7 @@ static void missed_registers_are_fetched_and_no_value_changes(void **state)
     assert_int_equal(reg_raise(trio_client(t, 1), &ids[0], 2), 0);
     trio_start(t, 3);
     /* On a slow machine the own acceptor can lose every round. */
-    while (catch_up_registers(trio_client(t, 3), ids, IDS) == -EAGAIN)
+    while (catch_up_registers(trio_client(t, 3), ids, IDS, 1) == -EAGAIN)
         ;
     assert_int_equal(chunks_of(trio_client(t, 3)), IDS);
     for (unsigned i = 0; i < IDS; i++)
