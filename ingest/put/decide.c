@@ -59,18 +59,17 @@ static void map_of(struct placement_map *map, const struct up_candidate *stores,
 
 /* Order the chosen stores by their entries, but begin with a different one each turn, so that reads
  * are spread evenly. */
-static void order_by_turn(const struct placement *p, uint64_t turn, struct up_placement *ret)
+static void order_by_turn(const uint32_t nodes[], uint64_t turn, struct up_placement *ret)
 {
-    unsigned n = p->count, sorted[VS_EC_N_MAX];
+    unsigned n = ret->count, sorted[VS_EC_N_MAX];
 
     for (unsigned i = 0; i < n; i++) {
         unsigned at = i;
 
-        for (; at > 0 && sorted[at - 1] > p->node[i] - 1; at--)
+        for (; at > 0 && sorted[at - 1] > nodes[i] - 1; at--)
             sorted[at] = sorted[at - 1];
-        sorted[at] = p->node[i] - 1;
+        sorted[at] = nodes[i] - 1;
     }
-    ret->count = n;
     for (unsigned i = 0; i < n; i++)
         ret->entry[i] = (uint16_t)sorted[(turn + i) % n];
 }
@@ -111,7 +110,7 @@ static void choose_entries(struct placement_map *map, const struct up_candidate 
 {
     const struct vs_id id = vs_id_make(0, 0, turn, VS_ID_CHUNK);
     uint32_t home[VS_EC_N_MAX] = { 0 }, spare[VS_EC_N_MAX] = { 0 };
-    struct placement p = { .count = (unsigned)ret->red.k + ret->red.m };
+    uint32_t nodes[VS_EC_N_MAX] = { 0 };
     bool is_new = true;
 
     for (unsigned i = 0; i < count; i++) {
@@ -122,16 +121,16 @@ static void choose_entries(struct placement_map *map, const struct up_candidate 
         is_new = is_new && stores[i].home == 0;
     }
     for (int is_any = 0; is_any < 2; is_any++) {
-        placement_prefer(map, &ret->red, home, VS_EC_N_MAX, is_any, p.node);
-        placement_prefer(map, &ret->red, spare, VS_EC_N_MAX, is_any, p.node);
+        placement_prefer(map, &ret->red, home, VS_EC_N_MAX, is_any, nodes);
+        placement_prefer(map, &ret->red, spare, VS_EC_N_MAX, is_any, nodes);
     }
     map_favour_empty(map, stores);
-    VS_ASSERT(placement_refill(map, &id, &ret->red, p.node) == 0);
-    ret->count = p.count;
-    for (unsigned i = 0; i < p.count; i++)
-        ret->entry[i] = (uint16_t)(p.node[i] - 1);
+    VS_ASSERT(placement_refill(map, &id, &ret->red, nodes) == 0);
+    ret->count = (unsigned)ret->red.k + ret->red.m;
+    for (unsigned i = 0; i < ret->count; i++)
+        ret->entry[i] = (uint16_t)(nodes[i] - 1);
     if (is_new)
-        order_by_turn(&p, turn, ret);
+        order_by_turn(nodes, turn, ret);
 }
 
 /* Only the usual form gets narrower for the sake of machines. Another one was chosen by the owner.

@@ -282,35 +282,6 @@ static uint32_t race_next(struct race *r)
     return node != 0 ? node : race_pick(r, false);
 }
 
-int placement_choose(const struct placement_map *map, const struct vs_id *id,
-                     const struct vs_redundancy *asked, struct placement *ret)
-{
-    struct race race;
-
-    if (vs_redundancy_check(asked) < 0)
-        return -EINVAL;
-    *ret = (struct placement){
-        .asked = *asked,
-        .red = placement_form(asked, map->domains_usable, map->domains_known),
-        .domains_usable = map->domains_usable,
-        .domains_known = map->domains_known,
-    };
-    if (ret->red.kind == VS_RED_NONE)
-        return 0; /* The verdict is PLACEMENT_REFUSED. */
-    ret->verdict = ret->red.kind == asked->kind && ret->red.k == asked->k && ret->red.m == asked->m
-                       ? PLACEMENT_AS_ASKED
-                       : PLACEMENT_DOWNGRADED;
-    race_init(&race, map, id, &ret->red);
-    ret->count = (unsigned)ret->red.k + ret->red.m;
-    for (unsigned i = 0; i < ret->count; i++) {
-        ret->node[i] = race_next(&race);
-        /* This cannot fail: placement_form() chooses no more fragments than there are domains. */
-        VS_ASSERT(ret->node[i] != 0);
-    }
-    ret->is_crowded = placement_is_crowded(map, &ret->red, ret->node);
-    return 0;
-}
-
 int placement_refill(const struct placement_map *map, const struct vs_id *id,
                      const struct vs_redundancy *red, uint32_t nodes[])
 {

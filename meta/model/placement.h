@@ -66,25 +66,6 @@ struct placement_map {
     } places[PLACEMENT_NODES_MAX];
 };
 
-enum placement_verdict {
-    /* There are too few domains for any redundancy: the chunk must not be stored. */
-    PLACEMENT_REFUSED,
-    PLACEMENT_AS_ASKED, /* The chunk gets the requested redundancy. */
-    /* The chunk gets less redundancy than requested, as much as the domains allow. Tell the
-     * user. */
-    PLACEMENT_DOWNGRADED,
-};
-
-struct placement {
-    enum placement_verdict verdict;
-    struct vs_redundancy asked;
-    struct vs_redundancy red; /* VS_RED_NONE when the chunk is refused */
-    unsigned domains_usable, domains_known;
-    bool is_crowded;            /* see placement_is_crowded() */
-    unsigned count;             /* red.k + red.m; 0 when the chunk is refused */
-    uint32_t node[VS_EC_N_MAX]; /* node of each fragment */
-};
-
 /* placement_clear() empties the map; placement_add() adds a node. `node` is its number in the
  * metadata. `domain` is the placement_domain() of its domain's name. `weight` is its share of the
  * load, such as its size in any unit; 0 takes no fragments. A bucket, which has no end, never gets
@@ -132,17 +113,12 @@ unsigned placement_width(const struct placement_map *map);
  * machine. */
 bool placement_spreads(const unsigned slots[], const struct vs_redundancy *red);
 
-/* Choose the redundancy and the nodes of a chunk. The caller must report a ret->verdict other than
- * PLACEMENT_AS_ASKED. -EINVAL: `asked` is no valid redundancy. */
-int placement_choose(const struct placement_map *map, const struct vs_id *id,
-                     const struct vs_redundancy *asked, struct placement *ret);
-
 /* In the functions below, nodes[] has the node of each fragment of a chunk with the scheme `red`.
  */
 
-/* Choose new nodes for lost fragments, whose entry is 0. Each gets the best usable node of a domain
- * that has no other fragment of the chunk, if possible on a machine with fewer than m. If there is
- * none, it stays 0.
+/* Choose nodes for new or lost fragments, whose entry is 0. Each gets the best usable node of a
+ * domain that has no other fragment of the chunk, if possible on a machine with fewer than m. If
+ * there is none, it stays 0.
  *
  * Returns  the number of fragments that are still 0
  * Errors   -EINVAL: the map does not have a node, or there are too many fragments */

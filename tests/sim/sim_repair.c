@@ -1,6 +1,7 @@
 /* sim_repair: one schedule of repairs (tests/sim/sim_repair.h): its events, its end, and what must
  * hold then. */
 #include "tests/sim/sim_repair.h"
+#include "tests/support/placement_choose.h"
 #include <stdlib.h>
 #include <string.h>
 

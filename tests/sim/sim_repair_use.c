@@ -1,6 +1,7 @@
 /* sim_repair_use: what users do while the simulated chunks are repaired: they store new ones,
  * delete some, and want others in another form. */
 #include "tests/sim/sim_repair.h"
+#include "tests/support/placement_choose.h"
 
 static const struct vs_redundancy coded = { VS_RED_RS, 3, 2 };
 static const struct vs_redundancy copies = { VS_RED_REPLICATE, 1, 2 };

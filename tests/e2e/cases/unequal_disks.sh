@@ -7,7 +7,9 @@ need_root "it mounts small file systems"
 UNIT=$((${UNIT_MIB:-10} * MIB))
 at_exit() {
     local n
-    for n in 1 2 3 4 5; do ! mountpoint -q "$CASE_DIR/d$n" || umount -l "$CASE_DIR/d$n"; done
+    for n in 1 2 3 4 5; do
+        while mountpoint -q "$CASE_DIR/d$n"; do umount -l "$CASE_DIR/d$n" || break; done
+    done
 }
 disks=()
 n=0
@@ -54,7 +56,18 @@ equal "state of a late file" "$(vs_info "$MNT/video-20" .state)" "$(vs_info "$MN
 refute grep -E 'need another scheme|unevenly' "$DATA/vstackfs.log"
 
 vs_umount
-umount "$CASE_DIR"/d{2,3}
+for n in 2 3; do mount -t tmpfs tmpfs "$CASE_DIR/d$n"; done # hides two large disks
 vs_mount --repair-after 3600
 for n in 0 10 15 20; do same "$WORK/video" "$MNT/video-$n"; done
+vs_umount
+umount "$CASE_DIR"/d{2,3}
+
+# With two more disks the copies are converted.
+mkdir "$CASE_DIR"/d{6,7}
+vs_mount --disk "$CASE_DIR/d6" --disk "$CASE_DIR/d7"
+is_converted() {
+    [ "$(vattr "$MNT/video-20" stored_as)" = rs:3+2 ]
+}
+await "$PATIENCE_S" is_converted
+same "$WORK/video" "$MNT/video-20"
 vs_umount

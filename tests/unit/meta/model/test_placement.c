@@ -3,6 +3,7 @@
 #include "meta/model/placement.h"
 
 #include "common/base/err.h"
+#include "tests/support/placement_choose.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -197,9 +197,30 @@ static void the_machines_alone_recode_no_chunk_to_a_costlier_scheme(void **state
     assert_form(redundancy_form(rules, &none, &narrow, &d).red, wide.red);
 }
 
+static void a_narrow_chunk_is_converted_only_as_far_as_there_is_free_space(void **state)
+{
+    static const struct {
+        unsigned full, has_k, has_m, k, m;
+    } rows[] = { { 0, 1, 2, 3, 2 }, { 1, 1, 2, 2, 2 }, { 1, 3, 2, 3, 2 }, { 2, 1, 2, 1, 2 },
+                 { 2, 2, 2, 2, 2 }, { 2, 1, 1, 1, 2 }, { 5, 1, 2, 1, 2 }, { 5, 1, 1, 3, 2 } };
+    const struct redundancy_wish none = { 0 };
+
+    (void)state;
+    for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        const struct redundancy_domains d = { .of = { 5 }, .full = rows[i].full };
+        const struct vs_form has = { .red = { rows[i].has_k > 1 ? VS_RED_RS : VS_RED_REPLICATE,
+                                              (uint8_t)rows[i].has_k, (uint8_t)rows[i].has_m } };
+        const struct vs_form want = redundancy_form(&redundancy_rules_default, &none, &has, &d);
+
+        assert_int_equal(want.red.k, rows[i].k);
+        assert_int_equal(want.red.m, rows[i].m);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_narrow_chunk_is_converted_only_as_far_as_there_is_free_space),
         cmocka_unit_test(a_file_is_hot_above_1000_and_not_at_1000),
         cmocka_unit_test(a_file_is_cold_seven_days_after_its_heat_fell_to_500),
         cmocka_unit_test(a_chunk_keeps_its_form_between_the_limits),

@@ -2,6 +2,7 @@
 #include "common/base/rand.h"
 #include "meta/model/file_set.h"
 #include "meta/repair/heal_plan.h"
+#include "tests/support/placement_choose.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
