@@ -21,7 +21,7 @@ struct up_chunk {
     uint32_t bytes;
     uint64_t space_ticket; /* see upload_env_config.awaits_space; only the coding job uses both */
     unsigned space_waits;
-    uint64_t turn;       /* decides between stores if the file has none yet */
+    uint64_t turn;       /* decides which home node gets fragment 0 of metadata */
     struct vs_form form; /* requested form; kind VS_RED_NONE: the usual one */
     enum up_state state;
     bool has_id;

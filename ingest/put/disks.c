@@ -60,7 +60,7 @@ int up_disks_choose_locked(struct up_chunk *c, struct up_candidate stores[UP_STO
 
     up_disks_mark_locked(env, d, stores, count);
     add_assigned_locked(env, stores, count);
-    r = up_choose_stores(stores, count, c->turn, c->stored_bytes, &c->form, true, ret);
+    r = up_choose_stores(stores, count, c->upload->ino, c->stored_bytes, &c->form, true, ret);
     for (unsigned f = 0; r == 0 && f < ret->count; f++) {
         const unsigned i = ret->entry[f];
 
