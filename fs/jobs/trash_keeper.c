@@ -65,6 +65,7 @@ struct space {
     uint64_t free_bytes, machine;
     uint64_t wanted_bytes;       /* below this the trash yields; below half of it uploads wait */
     uint64_t file_bytes_per_100; /* so much must be deleted to free 100 bytes there */
+    uint64_t total_bytes;
 };
 
 static int space_cmp(const void *a, const void *b)
@@ -110,7 +111,7 @@ static struct space space_find(struct store_set *set)
 {
     const struct store_domains domains = store_domains(set);
     const struct vs_redundancy red = store_domains_form(&domains);
-    struct space best[STORE_SET_MAX] = { { 0 } }, last;
+    struct space best[STORE_SET_MAX] = { { 0 } }, last, narrow;
     uint64_t domain[STORE_SET_MAX], device[STORE_SET_MAX];
     unsigned domain_count = 0, device_count = 0, needed = (unsigned)red.k + red.m;
 
@@ -125,8 +126,8 @@ static struct space space_find(struct store_set *set)
         s = &best[index_of(domain, &domain_count, store_domain(&set->entries[i], i))];
         if (h.free_bytes < s->free_bytes)
             continue;
-        *s = (struct space){ h.free_bytes, h.machine, 2 * nodes_report_full_bytes(h.total_bytes),
-                             0 };
+        *s = (struct space){ h.free_bytes, h.machine, 2 * nodes_report_full_bytes(h.total_bytes), 0,
+                             h.total_bytes };
         s->wanted_bytes = s->wanted_bytes < h.total_bytes / 4 ? s->wanted_bytes : h.total_bytes / 4;
     }
     if (red.kind == VS_RED_NONE || needed == 0 || domain_count == 0)
@@ -134,7 +135,10 @@ static struct space space_find(struct store_set *set)
     qsort(best, domain_count, sizeof(*best), space_cmp);
     last = space_last(best, domain_count, needed, domains.spreads ? red.m : needed);
     last.file_bytes_per_100 = 100 * red.k * device_count / needed;
-    return last;
+    /* Small disks fill first, and then whole copies go to the large ones. */
+    narrow = space_last(best, domain_count, red.m + 1u, domains.spreads ? red.m : needed);
+    narrow.file_bytes_per_100 = 100;
+    return nodes_report_is_smaller(last.total_bytes, narrow.total_bytes) ? narrow : last;
 }
 
 static struct space space_refresh(struct vsfs *fs)

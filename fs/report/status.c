@@ -111,6 +111,8 @@ static void status_form(struct vs_json *j, struct vsfs *fs)
 
     if (red.kind == VS_RED_NONE || (unsigned)red.k + red.m > d.usable)
         red = store_domains_form(&d);
+    if (d.known.full > 0 && d.usable > d.known.full + red.m)
+        red = placement_form(&red, d.usable - d.known.full, d.usable);
     vs_redundancy_to_text(&red, text);
     if (red.kind == VS_RED_NONE)
         vs_json_set_text(j, "new_files_stored_as",
@@ -166,6 +168,7 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
 {
     const struct vs_redundancy configured = schemes_configured(vs_json_get(report, "space"));
     const struct store_domains domains = store_domains(&fs->stores);
+    uint64_t room_bytes;
 
     f->mountpoint = fs->opt.mountpoint;
     f->data_dir = fs->opt.data_dir;
@@ -174,6 +177,9 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->is_local_cluster = f->is_cluster && verdict_is_local_cluster(data_cluster_file(fs));
     f->now_s = vsfs_now(fs).s;
     f->uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE;
+    f->is_out_of_space =
+        vs_json_get_u64(vs_json_get(report, "space"), "room_bytes", &room_bytes) == 0 &&
+        room_bytes < nodes_report_full_bytes(0);
     f->others_take_all = others_take_all(fs, &configured);
     /* The next file gets this scheme, even if no chunk has it yet. */
     if (redundancy_is_single_parity(&configured) && f->tolerates.disks > 1)

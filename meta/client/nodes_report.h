@@ -38,5 +38,10 @@ void nodes_report_add_speeds(struct vs_json *report, const struct vs_json *statu
 bool nodes_report_is_full(uint64_t free_bytes, uint64_t total_bytes);
 /* Return the free space below which it is. */
 uint64_t nodes_report_full_bytes(uint64_t total_bytes);
+/* Say whether a disk is expected to be full before another one, by their sizes. */
+static inline bool nodes_report_is_smaller(uint64_t total_bytes, uint64_t than_bytes)
+{
+    return total_bytes < than_bytes - than_bytes / 20;
+}
 
 #endif

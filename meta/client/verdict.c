@@ -1,5 +1,6 @@
 /* verdict: a list of rules, the most urgent first. The first one that applies gives the verdict.
  * Those about the metadata are in meta/client/verdict_meta.c. */
+#include "meta/client/nodes_report.h"
 #include "meta/client/verdict_impl.h"
 #include <string.h>
 
@@ -178,11 +179,44 @@ static void rule_node_silent(const struct verdict_facts *f, struct verdict *v)
     advise(v, ": check again in a few seconds");
 }
 
+static uint64_t size_of(const struct vs_json *node)
+{
+    uint64_t bytes = 0;
+
+    (void)vs_json_get_u64(node, "total_bytes", &bytes);
+    return bytes;
+}
+
+/* Say whether only small disks are full, and larger ones take new data in a narrower scheme with
+ * the same fault tolerance. */
+static bool larger_nodes_take_over(const struct verdict_facts *f)
+{
+    const char *domains[LOSSES_SURVIVED + 1];
+    uint64_t full_bytes = 0;
+    unsigned count = 0;
+
+    for (const struct vs_json *n = vs_json_first(f->nodes); n != NULL; n = vs_json_next(n))
+        if (vs_json_get(n, "full") != NULL && size_of(n) > full_bytes)
+            full_bytes = size_of(n);
+    for (const struct vs_json *n = vs_json_first(f->nodes); n != NULL && count <= LOSSES_SURVIVED;
+         n = vs_json_next(n)) {
+        const char *domain = text_of(n, "domain");
+        bool takes = strcmp(text_of(n, "state"), "up") == 0 &&
+                     nodes_report_is_smaller(full_bytes, size_of(n));
+
+        for (unsigned d = 0; d < count; d++)
+            takes = takes && (domain[0] == '\0' || strcmp(domain, domains[d]) != 0);
+        if (takes)
+            domains[count++] = domain;
+    }
+    return count > LOSSES_SURVIVED && !f->is_out_of_space;
+}
+
 static void rule_node_full(const struct verdict_facts *f, struct verdict *v)
 {
     const struct verdict_group full = nodes_that(f, "full");
 
-    if (full.count == 0)
+    if (full.count == 0 || larger_nodes_take_over(f))
         return;
     verdict_decide(v, VERDICT_DEGRADED, "node_full");
     add_nodes(v, f, &full, "full");

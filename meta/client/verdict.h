@@ -61,9 +61,10 @@ struct verdict_facts {
      * address, why, error (of a request, unresolved), and the flags bucket, full, hung, unwritable
      * and unheard. */
     const struct vs_json *nodes;
-    bool uploads_fail;        /* too few failure domains accept new data */
-    bool others_take_all;     /* the nodes that are up can hold what the others held */
-    bool is_single_device;    /* all nodes are on one disk */
+    bool uploads_fail;     /* too few failure domains accept new data */
+    bool is_out_of_space;  /* Failure domains or machines leave little of the free space usable. */
+    bool others_take_all;  /* the nodes that are up can hold what the others held */
+    bool is_single_device; /* all nodes are on one disk */
     bool is_one_object_store; /* all nodes are buckets of one provider */
     const char *setting;      /* why a scheme of `vstackfs redundancy config` is impossible */
 

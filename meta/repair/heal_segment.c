@@ -6,6 +6,8 @@
 #include "meta/inventory/step.h"
 #include <string.h>
 
+#define COPIES_SAFE 3
+
 /* Where the copies are: the store that has number f, or STORE_SET_MAX. */
 struct copies {
     unsigned at[HEAL_SEGMENT_COPIES];
@@ -20,10 +22,15 @@ static bool stays(const struct heal_store_now *n)
 
 static unsigned copies_wanted(const struct heal_stores *now)
 {
-    unsigned takes = 0;
+    unsigned takes = 0, roomy = 0;
 
-    for (unsigned i = 0; i < now->count; i++)
+    for (unsigned i = 0; i < now->count; i++) {
         takes += now->at[i].takes_data;
+        roomy += now->roomy.places[i].weight > 0;
+    }
+    /* Full nodes are only needed for the three copies that survive two failures. */
+    if (takes > COPIES_SAFE)
+        takes = roomy > COPIES_SAFE ? roomy : COPIES_SAFE;
     return takes < HEAL_SEGMENT_COPIES ? takes : HEAL_SEGMENT_COPIES;
 }
 
