@@ -118,8 +118,8 @@ int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node,
     return 0;
 }
 
-static void map_limit(const struct placement_map *map, enum vs_place place, double weight_min,
-                      struct placement_map *ret)
+void placement_limit_roomy(const struct placement_map *map, enum vs_place place, double weight_min,
+                           struct placement_map *ret)
 {
     placement_clear(ret);
     ret->weight_min = map->weight_min;
@@ -136,13 +136,7 @@ static void map_limit(const struct placement_map *map, enum vs_place place, doub
 void placement_limit(const struct placement_map *map, enum vs_place place,
                      struct placement_map *ret)
 {
-    map_limit(map, place, 0, ret);
-}
-
-void placement_limit_roomy(const struct placement_map *map, enum vs_place place,
-                           struct placement_map *ret)
-{
-    map_limit(map, place, map->weight_min, ret);
+    placement_limit_roomy(map, place, 0, ret);
 }
 
 struct vs_redundancy placement_form(const struct vs_redundancy *asked, unsigned usable,

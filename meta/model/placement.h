@@ -82,8 +82,8 @@ int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node,
 /* Copy a map, so that only the nodes of one place take new fragments. */
 void placement_limit(const struct placement_map *map, enum vs_place place,
                      struct placement_map *ret);
-/* The same, and nodes that are almost full take none. */
-void placement_limit_roomy(const struct placement_map *map, enum vs_place place,
+/* The same, and nodes with less than `weight_min` take none. */
+void placement_limit_roomy(const struct placement_map *map, enum vs_place place, double weight_min,
                            struct placement_map *ret);
 /* Return the entry of a node, or NULL. */
 const struct placement_place *placement_find(const struct placement_map *map, uint32_t node);

@@ -216,6 +216,20 @@ static void plan_gather(const struct place_value *v, const struct stores *s, str
     }
 }
 
+/* Return the free space that a node needs for a fragment of the new scheme. A wider scheme is how a
+ * full library regains space, and a narrower one may be the only way off a draining node, so these
+ * may use almost full nodes. */
+static double free_bytes_needed(const struct place_value *v, const enum heal_frag state[],
+                                const struct placement_map *map, const struct vs_redundancy *goal)
+{
+    const double two_fragments = 2.0 * vs_ec_fragment_bytes(v->chunk_bytes, goal->k);
+    bool is_urgent = goal->k > v->red.k;
+
+    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
+        is_urgent = is_urgent || state[i] == HEAL_FRAG_LEAVING;
+    return is_urgent && two_fragments < map->weight_min ? two_fragments : map->weight_min;
+}
+
 void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
                        const enum heal_frag state[], const struct placement_map *map,
                        const struct vs_form *want, const struct file_set *set,
@@ -246,7 +260,7 @@ void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
         return;
     ret->spare = readable - v->red.k;
     if (!vs_redundancy_same(&goal.red, &v->red)) {
-        placement_limit_roomy(map, s.place, &s.there);
+        placement_limit_roomy(map, s.place, free_bytes_needed(v, state, map, &goal.red), &s.there);
         if (plan_form(&s, &goal, ret))
             return;
     }

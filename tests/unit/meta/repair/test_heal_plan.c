@@ -40,6 +40,22 @@ static enum heal_verdict make(struct plan_rig *r, const struct vs_form *want)
     return r->plan.verdict;
 }
 
+static void almost_full_nodes_take_a_wider_scheme_and_a_drain(void **state)
+{
+    const struct vs_form wider = { .red = { VS_RED_RS, 4, 2 } },
+                         narrower = { .red = { VS_RED_RS, 2, 2 } };
+    struct plan_rig r = rig(6, 0), drained = rig(5, 1u << 5);
+
+    (void)state;
+    r.map.weight_min = drained.map.weight_min = 1000;
+    assert_int_equal(make(&r, &wider), HEAL_WHOLE); /* Its fragments do not fit. */
+    r.v.chunk_bytes = drained.v.chunk_bytes = 60;
+    assert_int_equal(make(&r, &wider), HEAL_WORK);
+    assert_int_equal(make(&r, &narrower), HEAL_WHOLE);
+    drained.state[4] = HEAL_FRAG_LEAVING;
+    assert_int_equal(make(&drained, &narrower), HEAL_WORK);
+}
+
 static void a_whole_chunk_is_left_alone(void **state)
 {
     struct plan_rig r = rig(6, 0);
@@ -387,6 +403,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_whole_chunk_is_left_alone),
+        cmocka_unit_test(almost_full_nodes_take_a_wider_scheme_and_a_drain),
         cmocka_unit_test(a_missing_fragment_returns_to_its_store),
         cmocka_unit_test(a_fragment_of_a_lost_store_moves_to_a_spare_domain),
         cmocka_unit_test(a_missing_fragment_moves_when_its_store_is_full),
