@@ -8,7 +8,9 @@
 #include "fs/read/content.h"
 #include "ingest/put/wait.h"
 #include "meta/client/root_attr.h"
+#include "meta/inventory/store_domains.h"
 #include "meta/rescue/backup.h"
+#include "meta/tiering/redundancy_config.h"
 #include <string.h>
 #include <sys/stat.h>
 
@@ -25,6 +27,7 @@ struct meta_copy {
     uint64_t slot;     /* last slot of the journal that it has */
     unsigned failures; /* number of failures since the newest copy; only the first one is logged */
     unsigned up_count; /* number of stores that were up at the last failure */
+    struct node_set draining; /* entries that have been draining since before the newest copy */
 };
 
 /* A copy that is being made. */
@@ -207,8 +210,45 @@ static int64_t retry_ns(const struct meta_copy *m)
     return (s + (int64_t)(m->bytes / META_COPY_BYTES_S)) * VS_NS_PER_S;
 }
 
+static struct node_set draining_now(const struct store_set *stores)
+{
+    struct node_set draining = { 0 };
+
+    for (unsigned i = 0; i < stores->count; i++)
+        if (atomic_load(&stores->entries[i].takes) == STORE_TAKES_NOTHING)
+            node_set_add(&draining, i);
+    return draining;
+}
+
+/* Say whether the library shrinks to fewer nodes than the tail has fragments. Repair converts only
+ * files to the narrower scheme, so the drain would never finish without a new tail. */
+static bool tail_blocks_drain(struct meta_copy *m)
+{
+    const struct node_set draining = draining_now(&m->fs->stores);
+    struct vs_redundancy usual, configured;
+    struct store_domains domains;
+    bool has_new = false;
+
+    for (unsigned i = 0; i < m->fs->stores.count; i++) {
+        if (!node_set_has(&draining, i))
+            node_set_remove(&m->draining, i);
+        else if (!node_set_has(&m->draining, i))
+            has_new = true;
+    }
+    if (!has_new)
+        return false;
+    domains = store_domains(&m->fs->stores);
+    usual = redundancy_usual(&domains.known);
+    if (domains.usable >= (unsigned)usual.k + usual.m)
+        return false;
+    configured = redundancy_of_new_files(m->fs->meta, &domains.known);
+    return configured.kind != VS_RED_NONE &&
+           (unsigned)configured.k + configured.m <= domains.usable;
+}
+
 static void copy_now(struct meta_copy *m)
 {
+    const struct node_set draining = draining_now(&m->fs->stores);
     struct meta_backup_result made;
     int r = copy_with_tail(m->fs, m->tail, &made);
     int64_t now_ns = vs_now_ns(&vs_clock_system);
@@ -226,6 +266,7 @@ static void copy_now(struct meta_copy *m)
         return;
     }
     m->failures = 0;
+    m->draining = draining;
     m->bytes = made.bytes;
     m->slot = made.slot;
     m->next_ns = now_ns + (int64_t)(made.bytes / META_COPY_BYTES_S) * VS_NS_PER_S;
@@ -252,7 +293,7 @@ static bool copy_is_due(struct meta_copy *m)
     if (now_ns < m->next_ns &&
         (m->failures == 0 ? !has_old_keys : store_set_up_count(&m->fs->stores) <= m->up_count))
         return false;
-    if (has_old_keys)
+    if (has_old_keys || tail_blocks_drain(m))
         return true;
     if (!t.is_complete)
         return t.is_missed || now_ns - t.since_ns >= META_COPY_REST_S * VS_NS_PER_S;
