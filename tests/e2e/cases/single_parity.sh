@@ -109,5 +109,6 @@ lose_disk 3
 rm "$MNT/large" "$WORK/large"
 make_bytes "$WORK/small" $MIB
 vs node remove n3 --mount "$MNT"
+await "$PATIENCE_S" status_is "[.space.stores[].free_bytes] | min > 8 * $MIB" true
 cp "$WORK/small" "$MNT/"
 stored_as small rs:2+1
