@@ -167,8 +167,9 @@ static int64_t statfs_data_bytes(struct statfs_flow *f, unsigned n, uint64_t s)
     return (int64_t)(sum < n * s ? sum : n * s) - (int64_t)(f->m * s);
 }
 
-uint64_t statfs_room(const struct statfs_store *stores, unsigned count,
-                     const struct vs_redundancy *red)
+/* Only the default scheme gets narrower step by step. */
+static uint64_t statfs_search(const struct statfs_store *stores, unsigned count,
+                              const struct vs_redundancy *red, bool may_narrow)
 {
     struct statfs_flow f;
     const unsigned k = red->k, n = k + red->m;
@@ -178,13 +179,20 @@ uint64_t statfs_room(const struct statfs_store *stores, unsigned count,
     f.m = n - k;
     while (low < high) { /* This searches for the last `s` that adds data. */
         uint64_t mid = low + (high - low + 1) / 2;
+        const int64_t bytes = statfs_data_bytes(&f, n, mid);
 
-        if (statfs_data_bytes(&f, n, mid) > statfs_data_bytes(&f, n, mid - 1))
+        if (may_narrow ? bytes > statfs_data_bytes(&f, n, mid - 1) : bytes == (int64_t)(k * mid))
             low = mid;
         else
             high = mid - 1;
     }
     return (uint64_t)statfs_data_bytes(&f, n, low);
+}
+
+uint64_t statfs_room(const struct statfs_store *stores, unsigned count,
+                     const struct vs_redundancy *red)
+{
+    return statfs_search(stores, count, red, false);
 }
 
 uint64_t statfs_film_bytes(const struct statfs_store *stores, unsigned count, unsigned up,
@@ -193,7 +201,7 @@ uint64_t statfs_film_bytes(const struct statfs_store *stores, unsigned count, un
     const struct vs_redundancy red =
         placement_form(&(struct vs_redundancy){ VS_RED_RS, 3, 2 }, up, total);
 
-    return red.kind != VS_RED_NONE ? statfs_room(stores, count, &red) : 0;
+    return red.kind != VS_RED_NONE ? statfs_search(stores, count, &red, true) : 0;
 }
 
 static unsigned statfs_stores(struct store_set *set, bool has_limit, struct statfs_store *ret)
@@ -245,8 +253,12 @@ int statfs_fill(struct vsfs *fs, struct statvfs *ret)
         return r;
     red = redundancy_of_new_files(fs->meta, &domains.known);
     avail = red.kind != VS_RED_NONE ? statfs_scheme_bytes(&fs->stores, &red) / STATFS_BLOCK : 0;
-    if (avail == 0) /* Uploads then fall back to the default scheme. */
-        avail = statfs_free_bytes(&fs->stores) / STATFS_BLOCK;
+    if (avail <= red.k * PLACEMENT_ROOM_BYTES / STATFS_BLOCK) {
+        /* When a disk of that scheme is full, uploads fall back to the default one. */
+        const uint64_t by_default = statfs_free_bytes(&fs->stores) / STATFS_BLOCK;
+
+        avail = by_default > avail ? by_default : avail;
+    }
     /* The trash yields to new data, unless it is held or garbage collection is stopped. */
     if (store_domains_form(&domains).kind != VS_RED_NONE && req.stats.brake[0] == '\0')
         avail += (trash.bytes - trash.held_bytes) / STATFS_BLOCK;

@@ -19,8 +19,8 @@ web_set() {
 }
 # is_healthy SCHEME DISKS
 is_healthy() {
-    status_is '"\(.advice), \(.new_files_stored_as), \(.tolerates.disks) of \(.tolerates.of_disks), \(.chunks_degraded)"' \
-        "all is well, $1, 1 of $2, 0"
+    status_is '"\(.state), \(.new_files_stored_as), \(.tolerates.disks) of \(.tolerates.of_disks), \(.chunks_degraded)"' \
+        "ok, $1, 1 of $2, 0"
 }
 # lose_disk NUMBER: while unmounted, so that the cache does not hide the loss.
 lose_disk() {
@@ -74,6 +74,7 @@ refute redundancy config single_parity=no --mount "$MNT"
 vs_remount
 await "$PATIENCE_S" stored_as old rs:2+1
 await "$PATIENCE_S" is_healthy rs:2+1 3
+await "$PATIENCE_S" advice_matches "^all is well$"
 vs fsck "$MNT"
 lose_disk 2
 

@@ -1,5 +1,6 @@
 /* The share of files that failed disks destroy, compared with a count of all cases. */
 #include "fs/report/schemes.h"
+#include "fs/report/statfs.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -37,10 +38,24 @@ static void the_loss_share_is_that_of_all_sets_of_failed_disks(void **state)
     }
 }
 
+/* Uploads do not narrow a configured scheme, so the rest of the large disks must not be promised.
+ */
+static void the_smallest_disk_limits_a_scheme_that_uses_all(void **state)
+{
+    const struct statfs_store stores[] = {
+        { 1, 1, 20, 0 }, { 2, 2, 20, 0 }, { 3, 3, 20, 0 }, { 4, 4, 4, 0 }
+    };
+
+    (void)state;
+    assert_int_equal(statfs_room(stores, 4, &(struct vs_redundancy){ VS_RED_RS, 3, 1 }), 12);
+    assert_int_equal(statfs_room(stores, 4, &(struct vs_redundancy){ VS_RED_RS, 2, 1 }), 42);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_loss_share_is_that_of_all_sets_of_failed_disks),
+        cmocka_unit_test(the_smallest_disk_limits_a_scheme_that_uses_all),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
