@@ -105,7 +105,7 @@ for i in $(seq "$DISKS" -1 1); do
     else
         # Whole copies need 32 MiB of free space on each node, which is most of a disk of this size.
         mkdir -p aside/Shows/1
-        mv "$MNT"/Shows/1/"episode "{[3-9],??*}.ts aside/Shows/1/
+        mv "$MNT/Shows/1/episode "{[3-9],??*}.ts aside/Shows/1/
         await "$PATIENCE_S" has_free_mib 38
         step "### Free the last disk"
     fi
