@@ -5,7 +5,7 @@
 . "$ROOT/tests/e2e/small_disk_lib.sh"
 unset VSTACK_TRASH_DAYS
 
-DISKS=${DISKS:-2} DISK_MIB=${DISK_MIB:-64}
+DISKS=${DISKS:-2} DISK_MIB=${DISK_MIB:-64} VIDEO_MIB=${VIDEO_MIB:-1}
 export disk node scheme directory
 
 at_exit() {
@@ -50,7 +50,7 @@ fill_source() {
     local dir=/mnt/disk$1/Shows/$1 bytes n
     bytes=$(($(stat -f -c '%a * %S' "/mnt/disk$1") * 75 / 100))
     mkdir -p "$dir"
-    for n in $(seq $((bytes / MIB))); do make_bytes "$dir/episode $n.ts" $((MIB - 4096)); done
+    for n in $(seq $((bytes / MIB / VIDEO_MIB))); do make_bytes "$dir/episode $n.ts" $((VIDEO_MIB * MIB - 4096)); done
     echo "show $1" >"$dir/tvshow.nfo"
     ln "$dir/episode 1.ts" "$dir/seeding.ts"
     ln -s "episode 2.ts" "$dir/next"
