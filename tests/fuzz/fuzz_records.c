@@ -29,6 +29,8 @@ static union {
     struct ns_mount mount;
     struct ns_node node;
     struct ns_retry retry;
+    struct reclaim_range range;
+    struct acceptor_sweep sweep;
     struct ns_members ns_members;
     struct ns_released released;
     struct views views;
@@ -41,7 +43,8 @@ static void acceptor(uint8_t which, const uint8_t *data, size_t size)
 {
     vs_fields_fn *const kinds[] = { acceptor_identity_fields, acceptor_count_fields,
                                     acceptor_journal_fields,  acceptor_members_fields,
-                                    acceptor_reg_fields,      acceptor_slot_fields };
+                                    acceptor_reg_fields,      acceptor_slot_fields,
+                                    acceptor_range_fields,    acceptor_sweep_fields };
     vs_fields_fn *fields = kinds[which % (sizeof(kinds) / sizeof(kinds[0]))];
     struct vs_buf whole = { 0 }, again = { 0 };
     struct vs_wr w = vs_wr_init(&whole, ACCEPTOR_RECORD_BYTES_MAX);

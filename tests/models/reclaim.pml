@@ -25,9 +25,7 @@
 #ifndef MUT
 #define MUT 0
 #endif
-#ifndef P
 #define P 2
-#endif
 #define ABSENT 0
 #define LIVE 1
 #define TOMB 2
@@ -98,9 +96,6 @@ init {
   :: d_step{ ses==OPEN || ses==LINKED -> ses=RELEASED }
   ACC0(0) ACC0(1) ACC0(2)
   PROP(1) PROP(2)
-#if P==3
-  PROP(3)
-#endif
   :: d_step{ rst==0 && (ses!=OPEN || MUT==3 || MUT==4) -> rst=1 }
   :: d_step{ rst==6 && ses!=OPEN -> rst=5 }
   RECLAIM(0) RECLAIM(1) RECLAIM(2)

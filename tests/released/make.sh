@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -11,7 +11,8 @@
 # folder of the object store that has its films), and beside each the manifest of its
 # tree: path, type, mode, owner, size, time, target of a link, then sha256 sums. All were killed with kill -9,
 # the first two while uploads ran, and lost the disk of n4 then. trash.tar.xz is a data directory whose
-# manifest is the tree before the changes in its trash. Run it as root.
+# manifest is the tree before the changes in its trash. reclaimed.tar.xz is a data directory with ranges of
+# reclaimed registers between its files. Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
@@ -165,8 +166,23 @@ make_trash() {
     pack trash
 }
 
+has_ranges() {
+    "$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq -e '.acceptor | .d >= 2 and .q == null'
+}
+
+make_reclaimed() {
+    local n
+    vs_mount
+    for n in 1 2 3 4 5; do lines "$n" 2000 >"$MNT/$n.ts"; done
+    rm "$MNT/2.ts" "$MNT/4.ts"
+    await "$PATIENCE_S" has_ranges
+    describe reclaimed
+    vs_kill9
+    pack reclaimed
+}
+
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

@@ -146,6 +146,22 @@ for released in "$ROOT"/tests/released/*/trash.tar.xz; do
     rm -rf "$DATA"
 done
 
+# Ranges of reclaimed registers hide no file, and grow when the files between them are deleted.
+has_at_most_registers() { # COUNT
+    at_most "registers" "$("$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq '.acceptor.r // 0')" "$1"
+}
+for released in "$ROOT"/tests/released/*/reclaimed.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/reclaimed
+    vs_mount
+    tree | diff "${released%.tar.xz}.manifest" -
+    rm "$MNT"/*.ts
+    await "$PATIENCE_S" has_at_most_registers 2 # those of the metadata snapshot
+    vs_umount
+    rm -rf "$DATA"
+done
+
 # A bucket opens with its data directory, and without. Its film has a probe chunk.
 export AWS_ACCESS_KEY_ID=testkey AWS_SECRET_ACCESS_KEY=testsecret
 bucket_is_whole() { # MANIFEST
