@@ -149,6 +149,17 @@ static void request_check(const struct http_request *r)
         VS_ASSERT(r->picks[i].text != NULL && r->picks[i].cap > 0);
 }
 
+static void waiting_add_locked(struct http_host *h, struct http_request *r)
+{
+    struct vs_list *after = h->waiting.prev;
+
+    r->turn_ns = vs_now_ns(&vs_clock_system) + (int64_t)r->defer_ms * VS_NS_PER_MS;
+    while (after != &h->waiting &&
+           vs_container_of(after, struct http_request, link)->turn_ns > r->turn_ns)
+        after = after->prev;
+    vs_list_add_tail(after->next, &r->link);
+}
+
 void http_client_submit(struct http_host *h, struct http_request *r)
 {
     struct http_client *c = h->client;
@@ -165,7 +176,7 @@ void http_client_submit(struct http_host *h, struct http_request *r)
     r->deadline_ns = vs_now_ns(&vs_clock_system) + (int64_t)r->timeout_ms * VS_NS_PER_MS;
     VS_LOCK_SCOPE(&c->lock);
     r->state = WAITING;
-    vs_list_add_tail(&h->waiting, &r->link);
+    waiting_add_locked(h, r);
     deadline_add_locked(c, r);
     h->in_flight++;
     if (h->closing)

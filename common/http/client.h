@@ -101,6 +101,8 @@ struct http_request {
     bool own_connection;
     /* time from the submit to the end of the answer, waiting included; at least 1 */
     unsigned timeout_ms;
+    /* While it waits for a connection, it counts as submitted so much later. */
+    unsigned defer_ms;
     http_done_fn *done;
     int status; /* result: 0 or a negative code, see the top of this file */
     /* result: status code of the server; 0 when no answer began */
@@ -110,6 +112,7 @@ struct http_request {
     char error[HTTP_ERROR_BODY_BYTES];
     struct vs_job job; /* private to the client from here on */
     struct http_host *host;
+    int64_t turn_ns; /* orders the requests that wait */
     struct vs_list link;
     struct vs_list by_deadline;
     int64_t deadline_ns;

@@ -105,13 +105,13 @@ static void to_disk_done(struct chunk_fetch *f)
 
 bool disk_ahead_next(struct read_ahead *a)
 {
+    const struct prefetch_limits limits = chunk_reader_limits(a->reader);
     struct read_stream *s, *best = NULL;
     struct mf_chunk chunk, next = { .bytes = 0 };
     double best_s = PREFETCH_DISK_S;
     uint64_t most;
 
-    if (disk_of(a) == NULL || a->is_filling || a->is_stopping ||
-        chunk_reader_limits(a->reader).fetches < CHUNK_READER_PREFETCH_MAX)
+    if (disk_of(a) == NULL || a->is_filling || a->is_stopping || !chunk_reader_is_idle(&limits))
         return false;
     most = bytes_for_each(a);
     vs_list_each (s, &a->streams, link) {

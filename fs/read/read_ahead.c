@@ -107,7 +107,7 @@ static unsigned stream_window(struct read_ahead *a, struct read_stream *s,
     const struct content_times *times = atomic_load(&s->content->times);
     uint64_t at = s->pattern.next, index;
     struct mf_chunk chunk;
-    unsigned n = 0;
+    unsigned n = 0, beyond = 0;
 
     while (n < PREFETCH_WINDOW_MAX) {
         int r = content_peek(s->content, at, &chunk, &index);
@@ -123,7 +123,10 @@ static unsigned stream_window(struct read_ahead *a, struct read_stream *s,
         if (times != NULL && index < times->count)
             chunks[n].start_ms = times->start_ms[index];
         at = chunk.offset + chunk.bytes;
-        if (window_ends(s, chunks, n++))
+        if (n == 0)
+            burst_ahead_locate(a, s, &chunk.id);
+        beyond += window_ends(s, chunks, n++);
+        if (beyond > (s->is_on_hard_disk ? PREFETCH_BURST_CHUNKS : 0))
             break;
     }
     return n;
@@ -131,14 +134,14 @@ static unsigned stream_window(struct read_ahead *a, struct read_stream *s,
 
 /* Give up the chunks before `end`, which the reader has left behind. Under a->lock. */
 static void stream_pass(struct read_ahead *a, struct read_stream *s, uint64_t end,
-                        enum chunk_use use)
+                        enum chunk_use use, bool releases)
 {
     struct mf_chunk chunk;
     uint64_t index;
 
     while (s->passed < end && content_peek(s->content, s->passed, &chunk, &index) == 1 &&
            chunk.offset + chunk.bytes <= end) {
-        chunk_reader_passed(a->reader, &chunk.id, use);
+        chunk_reader_passed(a->reader, &chunk.id, use, releases);
         s->passed = chunk.offset + chunk.bytes;
     }
 }
@@ -179,6 +182,7 @@ static void ahead_describe(struct read_ahead *a, struct read_stream *s, struct p
         chunk_reader_look(a->reader, chunks, ret->count, ret->position,
                           s->planned == READ_PLAYBACK ? CHUNK_PLAYED : CHUNK_COPIED,
                           stream_needed_ns(s, ret, now_ns));
+    burst_ahead_size(a, s, ret);
 }
 
 /* Choose the streams of the next plan, and take the memory of all others off the limits. Those that
@@ -223,8 +227,10 @@ static void stream_move(struct read_ahead *a, struct read_stream *s,
         s->run = s->pattern.first;
         s->passed = s->from;
     }
-    if (s->from > behind)
-        stream_pass(a, s, s->from - behind, plays ? CHUNK_PASSED : CHUNK_COPIED);
+    if (p->burst_bytes > 0) /* the next burst needs the memory */
+        stream_pass(a, s, s->from, plays ? CHUNK_PASSED : CHUNK_COPIED, true);
+    else if (s->from > behind)
+        stream_pass(a, s, s->from - behind, plays ? CHUNK_PASSED : CHUNK_COPIED, !plays);
 }
 
 /* Carry out what the plan says of stream i, but for fetches: they are added to the orders, whose
@@ -247,13 +253,15 @@ static unsigned ahead_apply(struct read_ahead *a, unsigned i, unsigned orders, i
             chunk_reader_cancel(a->reader, &c->id);
         if (!c->fetch || content_peek(s->content, c->offset, &o->chunk, &index) != 1)
             continue;
-        VS_ASSERT(orders < CHUNK_READER_PREFETCH_MAX);
+        VS_ASSERT(orders < AHEAD_ORDERS_MAX);
         o->ino = s->content->ino;
         o->deadline_ns = now_ns + c->due_ms * VS_NS_PER_MS;
         if (p->kind != READ_PLAYBACK) /* a read that comes earlier hurries the fetch */
             o->deadline_ns += AHEAD_COPY_NS;
         o->needed_ns = o->deadline_ns + AHEAD_KEEP_NS;
         o->use = p->kind == READ_PLAYBACK ? CHUNK_PLAYED : CHUNK_COPIED;
+        o->priority = burst_ahead_priority(s, p);
+        o->is_burst = p->burst_bytes > 0;
         disk_ahead_expect(a, s, &o->chunk.id);
         orders++;
     }
@@ -267,7 +275,7 @@ static void stream_end(struct read_ahead *a, struct read_stream *s, const struct
     disk_ahead_end(a, s->content->ino);
     if (p->count > 0)
         stream_pass(a, s, p->chunks[p->count - 1].offset + p->chunks[p->count - 1].bytes,
-                    CHUNK_PASSED);
+                    CHUNK_PASSED, false);
     if (s->is_asking) {
         s->is_due = true; /* its answer ends it */
         return;
@@ -282,8 +290,10 @@ static unsigned ahead_plan(struct read_ahead *a, struct vs_list *gone, bool *ret
 {
     struct prefetch_limits limits = chunk_reader_limits(a->reader);
     int64_t now_ns = vs_now_ns(a->clock);
-    unsigned count = ahead_gather(a, &limits, now_ns, ret_more), orders = 0;
+    unsigned count, orders = 0;
 
+    burst_ahead_measure(a, &limits, now_ns);
+    count = ahead_gather(a, &limits, now_ns, ret_more);
     prefetch_plan(a->set, count, &limits, now_ns);
     for (unsigned i = 0; i < count; i++) {
         orders = ahead_apply(a, i, orders, now_ns);
@@ -292,6 +302,7 @@ static unsigned ahead_plan(struct read_ahead *a, struct vs_list *gone, bool *ret
         else if (a->set[i].kind == READ_PLAYBACK)
             stream_ask_times(a, a->of[i]);
     }
+    a->rate.was_busy = a->rate.was_busy || orders > 0;
     return orders;
 }
 

@@ -1,5 +1,5 @@
 /* read_stream: what one open handle reads, and what is asked of the metadata for it. Shared by
- * read_ahead.c and read_stream.c; for no other file.
+ * the files of read_ahead; for no other file.
  *
  * Happy path: the first read of a film asks for its description (struct content_times), and the
  * second one gets its probe pack. Segments of the manifest are loaded before they are needed.
@@ -12,7 +12,8 @@
 #include "fs/read/read_ahead.h"
 #include "sched/fetch/fetch.h"
 
-#define AHEAD_SET_MAX 32 /* streams in one plan; more wait for the next one */
+#define AHEAD_SET_MAX    32 /* streams in one plan; more wait for the next one */
+#define AHEAD_ORDERS_MAX (CHUNK_READER_PREFETCH_MAX + CHUNK_READER_BURSTS_MAX)
 
 struct read_stream {
     struct vs_list link;
@@ -28,6 +29,8 @@ struct read_stream {
     uint64_t disk_run;       /* pattern.first, when disk_next was set */
     uint64_t disk_next;      /* the disk cache has the run up to here, or does not want it */
     bool disk_has_index;     /* the same for the index of the film */
+    struct vs_id located;    /* the chunk whose nodes the next two fields describe */
+    bool is_on_hard_disk, is_remote;
     uint32_t stalls;
     bool has_asked; /* for the media description */
     bool is_opened; /* the probe pack was fetched, or is not needed */
@@ -35,6 +38,15 @@ struct read_stream {
     struct read_ahead *owner;
     struct content_find find;
     struct meta_req media;
+};
+
+/* How many bytes the nodes have delivered in how much time, while prefetches were on their way. */
+struct ahead_rate {
+    uint64_t bytes;
+    int64_t ns;
+    uint64_t total_bytes; /* this and what follows: at the last plan */
+    int64_t at_ns;
+    bool was_busy;
 };
 
 struct read_ahead {
@@ -56,11 +68,14 @@ struct read_ahead {
     struct chunk_fetch to_disk; /* one chunk that goes to the disk cache, while is_filling */
     unsigned to_disk_section;
     bool is_filling; /* counts as `asking` */
+    struct ahead_rate rate;
+    unsigned active;       /* open streams that play or copy, at the last plan */
+    uint64_t memory_bytes; /* for all of them */
     /* The plan; of these streams. */
     struct read_stream *of[AHEAD_SET_MAX];
     struct prefetch_stream set[AHEAD_SET_MAX];
     struct prefetch_chunk chunks[AHEAD_SET_MAX][PREFETCH_WINDOW_MAX];
-    struct chunk_prefetch orders[CHUNK_READER_PREFETCH_MAX];
+    struct chunk_prefetch orders[AHEAD_ORDERS_MAX];
 };
 
 /* Bytes per second at which the stream plays or is read; 0: not known. */
@@ -81,6 +96,18 @@ const struct probe_pack *stream_open(struct read_ahead *a, struct read_stream *s
 /* Get the description for the first read. Metadata on the local disk answers on this thread: so the
  * second read finds the probe pack, however busy the machine is. Not under a->lock. */
 void stream_get_times(struct read_ahead *a, struct read_stream *s);
+
+/* ---- fs/read/burst_ahead.c; all under a->lock ---- */
+
+/* Take the measurements for the next plan. */
+void burst_ahead_measure(struct read_ahead *a, const struct prefetch_limits *limits,
+                         int64_t now_ns);
+/* Find out whether the stream, whose position is in this chunk, reads from hard disks. */
+void burst_ahead_locate(struct read_ahead *a, struct read_stream *s, const struct vs_id *chunk);
+/* Set burst_bytes and share_bytes of `p`, by the states of its chunks. */
+void burst_ahead_size(struct read_ahead *a, const struct read_stream *s, struct prefetch_stream *p);
+enum store_priority burst_ahead_priority(const struct read_stream *s,
+                                         const struct prefetch_stream *p);
 
 /* ---- fs/read/disk_ahead.c ---- */
 

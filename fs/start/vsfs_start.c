@@ -56,10 +56,22 @@ static size_t vsfs_cache_bytes(const struct vsfs *fs)
     return quarter > VSFS_CACHE_BYTES_MIN ? quarter : VSFS_CACHE_BYTES_MIN;
 }
 
-static size_t vsfs_write_bytes(const struct vsfs *fs)
+static bool vsfs_has_hard_disks(struct vsfs *fs)
+{
+    struct store_health h = { .disk_type = DISK_UNKNOWN };
+
+    for (unsigned i = 0; i < fs->stores.count && h.disk_type != DISK_HDD; i++)
+        store_set_health(&fs->stores, i, &h);
+    return h.disk_type == DISK_HDD;
+}
+
+static size_t vsfs_write_bytes(struct vsfs *fs)
 {
     if (fs->opt.write_bytes > 0)
         return fs->opt.write_bytes;
+    /* The runs of concurrent uploads are as long as the buffer allows (ingest/put/burst.c). */
+    if (memory_size("") >= MEMORY_AMPLE_BYTES / 2 * 3 && vsfs_has_hard_disks(fs))
+        return (size_t)2 * UPLOAD_BUDGET_BYTES_DEFAULT;
     return memory_scale(UPLOAD_BUDGET_BYTES_DEFAULT, VSFS_WRITE_BYTES_MIN);
 }
 

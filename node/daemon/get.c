@@ -275,6 +275,16 @@ static void hold_done(struct store_hold *h)
         node_reply_err(&r->req, status);
 }
 
+static enum store_priority priority_of(struct http_req *q)
+{
+    const char *text = http_req_header(q, NODE_HEADER_PRIORITY);
+
+    if (text != NULL && strcmp(text, NODE_PRIORITY_SOON) == 0)
+        return STORE_READ_SOON;
+    return text != NULL && strcmp(text, NODE_PRIORITY_LATER) == 0 ? STORE_READ_LATER
+                                                                  : STORE_READ_NOW;
+}
+
 /* Hold the fragment. The range to be read is a guess: the payload's length is not known yet. */
 static void start_with_hold(struct get_req *r)
 {
@@ -293,7 +303,7 @@ static void start_with_hold(struct get_req *r)
     gh->hold.first = (uint32_t)first;
     gh->hold.bytes = (uint32_t)bytes;
     gh->hold.key = r->req.key;
-    gh->hold.priority = STORE_READ_NOW;
+    gh->hold.priority = priority_of(r->req.q);
     gh->hold.done = hold_done;
     gh->store = r->req.node->store;
     gh->r = r;

@@ -15,6 +15,7 @@
 #include "node/disk/files.h"
 #include "node/disk/index.h"
 #include "node/disk/journal.h"
+#include "node/disk/read.h"
 #include "node/disk/scrub.h"
 #include "node/disk/standby.h"
 #include "node/disk/tombs.h"
@@ -100,6 +101,8 @@ struct sb_store {
     uint64_t checks_begun, checks_done; /* of the directory, by the commit thread */
     struct vs_job maint_job;
     bool ballast, should_reopen; /* the ballast file exists; the immutable disk is writable now */
+    struct read_queue reads;
+    struct vs_job *reading; /* the read from `reads` that has the disk, or NULL */
     struct sb_scrubber scrubber;
     struct sb_journal journal; /* maint_lock guards it */
 };
@@ -168,19 +171,6 @@ unsigned sb_delete_answer(struct sb_append *a);
 void sb_dead_add(struct sb_store *s, uint64_t sb, uint64_t offset, uint32_t payload_bytes);
 /* Queue these blocks for punching. Needs s->lock. */
 void sb_dead_range(struct sb_store *s, uint64_t sb, uint64_t offset, uint64_t bytes);
-
-/* ---- functions of node/disk/read.c ---- */
-
-/* Copy the next entries of the index to `slice`. False: there are no more. */
-bool sb_slice_next(struct sb_store *s, struct sb_slice *slice);
-void sb_get_job(struct vs_job *job);
-void sb_stat_job(struct vs_job *job);
-void sb_list_job(struct vs_job *job);
-void sb_hold_job(struct vs_job *job);
-int sb_hold_now(struct sb_store *s, struct store_hold *h);
-void sb_hold_end(struct sb_store *s, struct store_hold *h);
-/* Mark a fragment as damaged. False: this record is no longer in the index. Needs s->lock. */
-bool sb_mark_bad(struct sb_store *s, const struct frag_key *key, uint64_t birth);
 
 /* ---- functions of node/disk/maint.c ---- */
 

@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "node/disk/impl.h"
 
+#include <fcntl.h>
 #include <string.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -93,6 +94,69 @@ static int read_header(struct sb_file *f, const struct frag_key *key, const stru
     return header_is(rec, key, e) ? 0 : -VS_ECORRUPT;
 }
 
+/* ---- the queue of a hard disk ---- */
+
+struct queued_job {
+    struct queued_read read;
+    struct vs_job *job;
+};
+
+/* The caller holds s->lock. */
+static bool is_queued(const struct sb_store *s, enum store_priority priority)
+{
+    return priority != STORE_READ_NOW && s->space.disk_type == DISK_HDD;
+}
+
+/* Give the disk to the next queued read. The caller holds s->lock. */
+static void queue_advance(struct sb_store *s)
+{
+    struct queued_read *next = read_queue_take(&s->reads);
+    VS_AUTO_FREE struct queued_job *q =
+        next != NULL ? vs_container_of(next, struct queued_job, read) : NULL;
+
+    s->reading = q != NULL ? q->job : NULL;
+    if (s->reading != NULL)
+        vs_exec_submit(s->read_exec, s->reading);
+}
+
+/* False: the job is not for the queue, or there is no memory. */
+static bool queue_add(struct sb_store *s, struct vs_job *job, const struct frag_key *key,
+                      enum store_priority priority)
+{
+    VS_LOCK_SCOPE(&s->lock);
+    const struct sb_entry *e = is_queued(s, priority) ? sb_index_find(&s->index, key) : NULL;
+    struct queued_job *q = e != NULL && (e->flags & SB_LIVE) != 0 ? calloc(1, sizeof(*q)) : NULL;
+
+    if (q == NULL)
+        return false;
+    q->job = job;
+    q->read.from = sb_place(e->sb, e->offset_block);
+    q->read.to = q->read.from + 1 + sb_padded(e->payload_bytes) / SB_BLOCK_BYTES;
+    q->read.is_for_player = priority == STORE_READ_SOON;
+    read_queue_add(&s->reads, &q->read);
+    if (s->reading == NULL)
+        queue_advance(s);
+    return true;
+}
+
+/* The queue occupies one thread at most, so an urgent read does not wait for it. */
+void sb_read_submit(struct sb_store *s, struct vs_job *job, const struct frag_key *key,
+                    enum store_priority priority)
+{
+    if (priority == STORE_READ_NOW || !queue_add(s, job, key, priority))
+        vs_exec_submit(s->read_exec, job);
+}
+
+/* The job no longer needs the disk. Call this before its callback, which takes time. */
+static void queue_leave(struct sb_store *s, const struct vs_job *job, enum store_priority priority)
+{
+    if (priority == STORE_READ_NOW)
+        return;
+    VS_LOCK_SCOPE(&s->lock);
+    if (s->reading == job)
+        queue_advance(s);
+}
+
 /* ---- get: reading a payload ---- */
 
 static int get_read(struct sb_file *f, struct store_get *g, const struct sb_entry *e)
@@ -142,6 +206,7 @@ void sb_get_job(struct vs_job *job)
 
     if (g->status == 0)
         g->status = get_run(s, g);
+    queue_leave(s, job, g->priority);
     if (g->status < 0)
         g->got_bytes = g->payload_bytes = 0;
     g->done(g);
@@ -214,6 +279,7 @@ void sb_stat_job(struct vs_job *job)
 static int hold_warm(int fd, uint64_t offset, uint64_t bytes, bool wait)
 {
     char block[FRAG_BLOCK_BYTES];
+    bool is_requested = false;
 
     for (uint64_t at = 0; at < bytes; at += sizeof(block)) {
         struct iovec one = { block, 1 };
@@ -227,6 +293,9 @@ static int hold_warm(int fd, uint64_t offset, uint64_t bytes, bool wait)
             /* This file system does not support RWF_NOWAIT, so the bytes are sent without this
              * step. */
             return 0;
+        if (!is_requested) /* in one piece, so that a disk does not seek to other reads meanwhile */
+            (void)readahead(fd, (off_t)(offset + at), bytes - at);
+        is_requested = true;
         if (pread(fd, block, sizeof(block), (off_t)(offset + at)) < 0)
             return -errno;
     }
@@ -308,13 +377,20 @@ void sb_hold_job(struct vs_job *job)
 
     if (h->status == 0)
         h->status = hold_run(s, h, true);
+    queue_leave(s, job, h->priority);
     h->done(h);
     sb_store_leave(s, 1);
 }
 
 int sb_hold_now(struct sb_store *s, struct store_hold *h)
 {
-    return hold_run(s, h, false);
+    bool must_queue;
+
+    pthread_mutex_lock(&s->lock);
+    must_queue = is_queued(s, h->priority);
+    pthread_mutex_unlock(&s->lock);
+    /* Even with RWF_NOWAIT, a miss makes the kernel read from the disk, out of turn. */
+    return must_queue ? -EAGAIN : hold_run(s, h, false);
 }
 
 /* ---- list: reading keys ---- */

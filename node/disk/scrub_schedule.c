@@ -68,7 +68,7 @@ uint64_t scrub_window_pass_s(struct scrub_window w, uint64_t bytes, uint64_t byt
     uint64_t reading_s = bytes / bytes_s, window_s = window_minutes(w) * UINT64_C(60);
     uint64_t pauses = reading_s > 0 ? (reading_s - 1) / window_s : 0;
 
-    return reading_s + pauses * (DAY_MIN * UINT64_C(60) - window_s);
+    return reading_s + pauses * (UINT64_C(86400) - window_s);
 }
 
 int conf_scrub_window(const struct conf_value *v)

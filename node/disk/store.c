@@ -244,7 +244,7 @@ static void sb_store_get(struct chunk_store *base, struct store_get *g)
     g->got_bytes = g->payload_bytes = 0;
     g->status = store_enter(s, false);
     g->job.fn = sb_get_job;
-    vs_exec_submit(s->read_exec, &g->job);
+    sb_read_submit(s, &g->job, &g->key, g->priority);
 }
 
 static void refused_del_job(struct vs_job *job)
@@ -302,7 +302,7 @@ static void sb_store_hold(struct chunk_store *base, struct store_hold *h)
     h->store = s;
     h->status = store_enter(s, false);
     h->job.fn = sb_hold_job;
-    vs_exec_submit(s->read_exec, &h->job);
+    sb_read_submit(s, &h->job, &h->key, h->priority);
 }
 
 static int sb_store_hold_now(struct chunk_store *base, struct store_hold *h)
@@ -422,6 +422,7 @@ static void store_init(struct sb_store *s, const struct sb_store_config *config)
     vs_cond_init(&s->wake);
     vs_cond_init(&s->changed);
     vs_cond_init(&s->scrubber.wake);
+    read_queue_init(&s->reads);
     vs_list_init(&s->outstanding);
     vs_list_init(&s->dels);
     vs_list_init(&s->blocked_dels);

@@ -18,6 +18,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* For how long later requests may overtake a prefetch that waits for a connection. */
+#define SOON_DEFER_MS  200
+#define LATER_DEFER_MS 2000
+
 struct get_op {
     struct http_op op; /* It must be the first member, see struct http_op. */
     struct store_get *get;
@@ -192,6 +196,13 @@ void store_http_get(struct chunk_store *base, struct store_get *g)
     o->is_beyond_end = o->cancelled = false;
     http_op_path(&o->op, &g->key);
     http_op_header(&o->op, "Range", o->range);
+    if (g->priority != STORE_READ_NOW) {
+        bool is_soon = g->priority == STORE_READ_SOON;
+
+        http_op_header(&o->op, NODE_HEADER_PRIORITY,
+                       is_soon ? NODE_PRIORITY_SOON : NODE_PRIORITY_LATER);
+        o->op.req.defer_ms = is_soon ? SOON_DEFER_MS : LATER_DEFER_MS;
+    }
     http_op_pick(&o->op, "Content-Range", o->content_range, sizeof(o->content_range));
     http_op_pick(&o->op, NODE_HEADER_TABLE, o->table, sizeof(o->table));
     get_send(o, g->offset, g->bytes);

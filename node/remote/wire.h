@@ -26,13 +26,17 @@
 #define NODE_HEADER_DAMAGED                                                                        \
     "X-Vstack-Damaged" /* "1" if the store knows that the payload is damaged */
 /* error word that accompanies an error status */
-#define NODE_HEADER_ERROR  "X-Vstack-Error"
+#define NODE_HEADER_ERROR    "X-Vstack-Error"
 /* id of the node that the request is meant for */
-#define NODE_HEADER_NODE   "X-Vstack-Node"
+#define NODE_HEADER_NODE     "X-Vstack-Node"
 /* uuid, in hex digits, of the store that the request is meant for */
-#define NODE_HEADER_STORE  "X-Vstack-Store"
+#define NODE_HEADER_STORE    "X-Vstack-Store"
 /* signed permission to store or delete the fragment (meta/consensus/ticket.h) */
-#define NODE_HEADER_TICKET "X-Vstack-Ticket"
+#define NODE_HEADER_TICKET   "X-Vstack-Ticket"
+/* RFC 9218: the urgency of a prefetch for a player, and for a copy */
+#define NODE_HEADER_PRIORITY "Priority"
+#define NODE_PRIORITY_SOON   "u=5"
+#define NODE_PRIORITY_LATER  "u=7"
 
 /* Return the HTTP status and the error word for a result of the chunk store. For 0 or a positive
  * result they are 200 and "". */

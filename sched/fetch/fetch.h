@@ -73,10 +73,11 @@ typedef void chunk_fetch_fn(struct chunk_fetch *f);
 struct chunk_fetch {
     struct chunk_fetch_env *env;
     struct mf_chunk chunk;
-    uint32_t offset, bytes; /* inside the chunk; whole chunk: 0 and its length */
-    uint64_t ino;           /* for messages */
-    int64_t deadline_ns;    /* when playback needs the bytes, by store_set_now_ns(); 0: now;
-                               FETCH_NO_DEADLINE: nobody waits */
+    uint32_t offset, bytes;       /* inside the chunk; whole chunk: 0 and its length */
+    uint64_t ino;                 /* for messages */
+    int64_t deadline_ns;          /* when playback needs the bytes, by store_set_now_ns(); 0: now;
+                                     FETCH_NO_DEADLINE: nobody waits */
+    enum store_priority priority; /* of its reads */
     chunk_fetch_fn *done;
     int status;           /* result: 0 or a negative code */
     struct pool_buf *mem; /* result: a reference to the memory of the bytes */

@@ -99,6 +99,7 @@ static struct fetch_part *part_new(struct chunk_fetch *f, unsigned fragment, uin
                                           .generation = frag->generation },
                                  .offset = a,
                                  .bytes = b - a,
+                                 .priority = f->priority,
                                  .done = part_done };
     return p;
 }

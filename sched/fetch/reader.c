@@ -21,14 +21,14 @@ struct chunk_reader {
     void (*ended)(void *arg); /* a prefetch; fixed */
     void *ended_arg;
     _Atomic uint64_t delivered;
-    pthread_mutex_t lock;       /* guards the fields below */
-    struct chunk_cache cache;   /* of cached_range.entry */
-    struct shared_fetch *by_id; /* running fetches whose result will be kept */
-    unsigned in_flight, prefetches;
-    uint64_t parts_bytes; /* of prefetches of parts of chunks that are on their way */
-    uint64_t answers;     /* fetches that reads have waited for, and that have ended */
-    uint64_t round_trips; /* see struct chunk_reader_stats */
-    uint64_t next_trip;   /* what began before so many answers belongs to a counted round trip */
+    pthread_mutex_t lock;              /* guards the fields below */
+    struct chunk_cache cache;          /* of cached_range.entry */
+    struct shared_fetch *by_id;        /* running fetches whose result will be kept */
+    unsigned in_flight, prefetches[2]; /* by shared_fetch.is_burst */
+    uint64_t parts_bytes;              /* of prefetches of parts of chunks that are on their way */
+    uint64_t answers;                  /* fetches that reads have waited for, and that have ended */
+    uint64_t round_trips;              /* see struct chunk_reader_stats */
+    uint64_t next_trip; /* what began before so many answers belongs to a counted round trip */
     uint64_t never_read, cancelled;
     bool is_drilled;         /* new fetches use `drill` */
     unsigned drilled;        /* fetches that use it */
@@ -51,10 +51,10 @@ struct shared_fetch {
     struct plain_fetch fetch;
     struct vs_id id; /* of the chunk, or chunk_part_id() */
     struct chunk_reader *reader;
-    uint64_t began;   /* chunk_reader.answers at its start */
-    bool is_kept;     /* in by_id, and its bytes are reserved in the cache */
-    bool is_prefetch; /* of a whole chunk */
-    bool is_part;     /* a prefetch of a part */
+    uint64_t began;             /* chunk_reader.answers at its start */
+    bool is_kept;               /* in by_id, and its bytes are reserved in the cache */
+    bool is_prefetch, is_burst; /* of a whole chunk; that is part of a burst */
+    bool is_part;               /* a prefetch of a part */
     enum chunk_use use;
     int64_t needed_ns;
     unsigned section;       /* read section of a prefetch; 0 for others: their readers have one */
@@ -214,9 +214,8 @@ static void shared_fetch_done(struct plain_fetch *f)
             HASH_DEL(cr->by_id, sf);
             shared_fetch_keep(sf, &evicted);
         }
-        if (!again && sf->is_prefetch)
-            cr->prefetches--;
         if (!again) {
+            cr->prefetches[sf->is_burst] -= sf->is_prefetch;
             cr->parts_bytes -= sf->is_part ? f->bytes : 0;
             cr->answers += vs_list_empty(&sf->waiters) ? 0 : 1;
             vs_list_splice_tail(&waiters, &sf->waiters);
@@ -425,11 +424,11 @@ static bool chunk_is_there(struct chunk_reader *cr, const struct vs_id *id, uint
 }
 
 /* May a prefetch of so many bytes start? Under cr->lock. */
-static bool prefetch_may_start(const struct chunk_reader *cr, bool is_part, uint32_t bytes)
+static bool prefetch_may_start(const struct chunk_reader *cr, const struct chunk_prefetch *p)
 {
-    if (!is_part)
-        return cr->prefetches < CHUNK_READER_PREFETCH_MAX;
-    return cr->parts_bytes + bytes <= cr->cache.cap_bytes / PREFETCH_COPY_SHARE;
+    if (p->bytes > 0)
+        return cr->parts_bytes + p->bytes <= cr->cache.cap_bytes / PREFETCH_COPY_SHARE;
+    return p->is_burst || cr->prefetches[0] < CHUNK_READER_PREFETCH_MAX;
 }
 
 bool chunk_reader_prefetch(struct chunk_reader *cr, const struct chunk_prefetch *p)
@@ -442,19 +441,20 @@ bool chunk_reader_prefetch(struct chunk_reader *cr, const struct chunk_prefetch 
 
     {
         VS_LOCK_SCOPE(&cr->lock);
-        if (prefetch_may_start(cr, is_part, bytes) &&
-            !chunk_is_there(cr, &id, p->offset, p->offset + bytes))
+        if (prefetch_may_start(cr, p) && !chunk_is_there(cr, &id, p->offset, p->offset + bytes))
             sf = shared_fetch_new(cr, &p->chunk, p->ino, p->offset, 0);
         if (sf != NULL)
             sf->id = id;
         starts = sf != NULL && shared_fetch_extend(sf, bytes, p->use, &evicted);
         if (starts) {
             sf->fetch.stored.deadline_ns = p->deadline_ns;
+            sf->fetch.stored.priority = p->priority;
+            sf->is_burst = p->is_burst;
             sf->needed_ns = p->needed_ns;
             sf->is_prefetch = !is_part;
             sf->is_part = is_part;
             sf->section = read_section_enter();
-            cr->prefetches += is_part ? 0 : 1;
+            cr->prefetches[sf->is_burst] += is_part ? 0 : 1;
             cr->parts_bytes += is_part ? bytes : 0;
         } else if (sf != NULL) {
             cr->in_flight--;
@@ -519,10 +519,12 @@ struct prefetch_limits chunk_reader_limits(struct chunk_reader *cr)
 {
     VS_LOCK_SCOPE(&cr->lock);
     return (struct prefetch_limits){ .memory_bytes = cr->cache.cap_bytes,
-                                     .fetches = CHUNK_READER_PREFETCH_MAX - cr->prefetches };
+                                     .fetches = CHUNK_READER_PREFETCH_MAX - cr->prefetches[0],
+                                     .burst_fetches = CHUNK_READER_BURSTS_MAX - cr->prefetches[1] };
 }
 
-void chunk_reader_passed(struct chunk_reader *cr, const struct vs_id *id, enum chunk_use use)
+void chunk_reader_passed(struct chunk_reader *cr, const struct vs_id *id, enum chunk_use use,
+                         bool releases)
 {
     struct vs_list evicted = VS_LIST_INIT(evicted);
 
@@ -531,7 +533,7 @@ void chunk_reader_passed(struct chunk_reader *cr, const struct vs_id *id, enum c
         struct chunk_cache_entry *e = chunk_cache_find(&cr->cache, id);
 
         if (e != NULL && (use == CHUNK_PASSED || e->use == use)) {
-            if (use == CHUNK_COPIED)
+            if (releases)
                 e->needed_ns = 0;
             chunk_cache_set_use(&cr->cache, e, use, reader_now_ns(cr), &evicted);
         }

@@ -22,7 +22,8 @@
 #include "sched/plan/fetch_plan.h"
 #include "sched/plan/prefetch_plan.h"
 
-#define CHUNK_READER_PREFETCH_MAX 16 /* at the same time */
+#define CHUNK_READER_PREFETCH_MAX 16  /* at the same time */
+#define CHUNK_READER_BURSTS_MAX   256 /* the same for the chunks of bursts, in addition */
 
 struct chunk_reader;
 struct chunk_fetch_env;
@@ -71,6 +72,8 @@ struct chunk_prefetch {
     int64_t deadline_ns; /* when it will be read */
     int64_t needed_ns;   /* it stays in the cache until then */
     enum chunk_use use;
+    enum store_priority priority;
+    bool is_burst; /* part of a burst; the caller keeps to chunk_reader_limits() */
 };
 /* Load a chunk, or a part of one, into the cache; no answer. False: it is there or on its way, or
  * there is no room. Call it inside a read section (meta/names/read_section.h). */
@@ -86,9 +89,16 @@ void chunk_reader_on_prefetched(struct chunk_reader *cr, void *arg, void (*ended
 void chunk_reader_look(struct chunk_reader *cr, struct prefetch_chunk *chunks, unsigned count,
                        uint64_t offset, enum chunk_use use, int64_t needed_ns);
 struct prefetch_limits chunk_reader_limits(struct chunk_reader *cr);
+/* Say whether no whole chunk is being prefetched. */
+static inline bool chunk_reader_is_idle(const struct prefetch_limits *limits)
+{
+    return limits->fetches == CHUNK_READER_PREFETCH_MAX &&
+           limits->burst_fetches == CHUNK_READER_BURSTS_MAX;
+}
 /* A reader has read this chunk to its end and needs it no longer. What players use stays where a
- * copy has passed. */
-void chunk_reader_passed(struct chunk_reader *cr, const struct vs_id *id, enum chunk_use use);
+ * copy has passed. With `releases`, the chunk may be evicted before its needed_ns. */
+void chunk_reader_passed(struct chunk_reader *cr, const struct vs_id *id, enum chunk_use use,
+                         bool releases);
 
 struct chunk_reader_stats {
     uint64_t cache_bytes, cache_bytes_max; /* also what is on its way */

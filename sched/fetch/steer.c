@@ -129,6 +129,7 @@ static void describe_locked(const struct chunk_fetch *f, const struct fetch_grou
                                      .bytes = g->b - g->a,
                                      .deadline_ns = f->deadline_ns,
                                      .extra_bytes = extra_left(f->env),
+                                     .may_queue = f->priority == STORE_READ_LATER,
                                      .policy = f->env->policy,
                                      .turn = f->turn };
     for (unsigned i = 0; i < in->count; i++) {

@@ -167,6 +167,9 @@ static int64_t must_at_ns(const struct state *s, const struct fetch_plan_part *p
         return overdue_at_ns(s, p);
     if (p->node.disk.is_idle)
         return spin_up_at_ns(s, p);
+    if (s->in->may_queue && p->node.disk.silent_ns > 0) /* others would be as busy */
+        return sooner(p->node.silent_at_ns, later(p->asked_ns, p->node.woke_ns) +
+                                                later(FETCH_QUEUE_NS, s->hdd_silent_ns));
     return later(overdue_at_ns(s, p), later(p->asked_ns, p->node.woke_ns) + s->hdd_silent_ns);
 }
 

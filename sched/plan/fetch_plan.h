@@ -41,6 +41,7 @@
 #define FETCH_GIVE_UP_NS    INT64_C(30000000000) /* a read without an answer has failed */
 #define FETCH_PATIENCE_NS   INT64_C(2000000000)  /* how long a read that is no playback may take */
 #define FETCH_SPIN_UP_NS    INT64_C(15000000000) /* how long a read waits for a spin-up */
+#define FETCH_QUEUE_NS      INT64_C(5000000000)  /* ... and in the queue of a disk that answers */
 #define FETCH_NO_DEADLINE   INT64_MAX            /* as deadline_ns: nobody waits */
 #define FETCH_EXTRA_BYTES   (8 << 20)            /* allowance at the start, and at most */
 #define FETCH_EXTRA_DIVISOR 20                   /* it grows by 5 % of the bytes delivered */
@@ -81,6 +82,7 @@ struct fetch_plan_input {
     int64_t deadline_ns; /* when playback needs it; 0: it is no playback, and somebody waits; or
                             FETCH_NO_DEADLINE */
     int64_t extra_bytes; /* the allowance */
+    bool may_queue;      /* a hard disk serves other reads first */
     enum fetch_policy policy;
     uint32_t turn; /* number of the fetch, for the policies that need one */
     struct fetch_plan_part part[VS_EC_N_MAX];

@@ -66,22 +66,37 @@ static bool prefetch_wants(const struct prefetch_stream *s, unsigned n)
     return s->kind == READ_PLAYBACK && s->chunks[n].due_ms < PREFETCH_FULL_MS;
 }
 
-/* Must chunk n wait until another one of the stream has arrived? */
+/* Count the chunks before n that have not arrived. */
+static unsigned prefetch_pending(const struct prefetch_stream *s, unsigned n)
+{
+    unsigned pending = 0;
+
+    for (unsigned i = 1; i < n; i++)
+        pending += s->chunks[i].fetch || s->chunks[i].state == PREFETCH_ON_ITS_WAY;
+    return pending;
+}
+
+/* Will the stream soon need chunk n, the first that it lacks? */
+static bool prefetch_is_dry(const struct prefetch_stream *s, unsigned n)
+{
+    return n == 1 || (n == 2 && s->kind == READ_PLAYBACK);
+}
+
+/* Must chunk n wait until another one of the stream has arrived, or was read? */
 static bool prefetch_waits(const struct prefetch_stream *s, unsigned n)
 {
+    if (s->burst_bytes > 0)
+        return prefetch_pending(s, n) >= PREFETCH_COPY_CHUNKS ||
+               (s->held_bytes + s->burst_bytes > s->share_bytes && !prefetch_is_dry(s, n));
     if (s->kind != READ_PLAYBACK || s->chunks[n].due_ms < PREFETCH_LOW_MS)
         return false;
-    if (PX_MUTANT == 36)
-        return true;
-    for (unsigned i = 1; i < n; i++)
-        if (s->chunks[i].fetch || s->chunks[i].state == PREFETCH_ON_ITS_WAY)
-            return true;
-    return false;
+    return PX_MUTANT == 36 || prefetch_pending(s, n) > 0;
 }
 
 /* The stream that gets the next chunk: of those that play the one with the least time left, then
  * the copy with the fewest chunks. `with_playback` false: copies only. NULL: none wants any. */
 static struct prefetch_stream *prefetch_neediest(struct prefetch_stream *streams, unsigned count,
+                                                 const struct prefetch_limits *left,
                                                  bool with_playback, unsigned *ret_chunk)
 {
     struct prefetch_stream *best = NULL;
@@ -93,6 +108,8 @@ static struct prefetch_stream *prefetch_neediest(struct prefetch_stream *streams
         unsigned n = prefetch_next(s);
         uint64_t need;
 
+        if ((s->burst_bytes > 0 ? left->burst_fetches : left->fetches) == 0)
+            continue;
         if ((plays && !with_playback) || !prefetch_wants(s, n) || prefetch_waits(s, n))
             continue;
         need = plays ? s->chunks[n].due_ms : UINT64_C(1) << 32 | n;
@@ -133,11 +150,35 @@ static void prefetch_end(struct prefetch_stream *streams, unsigned count)
 
 /* ---- the plan ---- */
 
+/* Order chunk n, or the burst that begins with it, from `free_bytes` of memory. Returns the bytes
+ * that were ordered; 0: they do not fit. */
+static uint64_t prefetch_order(struct prefetch_stream *s, unsigned n, uint64_t free_bytes,
+                               struct prefetch_limits *left)
+{
+    unsigned *fetches = s->burst_bytes > 0 ? &left->burst_fetches : &left->fetches, end = n + 1;
+    uint64_t most =
+        prefetch_is_dry(s, n) && free_bytes < s->burst_bytes ? free_bytes : s->burst_bytes;
+    uint64_t bytes = s->chunks[n].bytes;
+
+    while (end < s->count && end - n < PREFETCH_BURST_CHUNKS && end - n < *fetches &&
+           s->chunks[end].state == PREFETCH_ABSENT && !vs_id_is_zero(&s->chunks[end].id) &&
+           bytes + s->chunks[end].bytes <= most)
+        bytes += s->chunks[end++].bytes;
+    if (bytes > free_bytes)
+        return 0;
+    *fetches -= end - n;
+    while (n < end)
+        s->chunks[n++].fetch = true;
+    s->held_bytes += bytes;
+    return bytes;
+}
+
 void prefetch_plan(struct prefetch_stream *streams, unsigned count,
                    const struct prefetch_limits *limits, int64_t now_ns)
 {
     uint64_t held = 0, for_playback = limits->memory_bytes;
-    unsigned fetches = limits->fetches, n = 0;
+    struct prefetch_limits left = *limits;
+    unsigned n = 0;
     bool with_playback = true;
     struct prefetch_stream *s;
 
@@ -149,20 +190,16 @@ void prefetch_plan(struct prefetch_stream *streams, unsigned count,
     }
     prefetch_end(streams, count);
     for_playback -= for_playback / PREFETCH_COPY_SHARE;
-    while (fetches > 0 && (s = prefetch_neediest(streams, count, with_playback, &n)) != NULL) {
-        struct prefetch_chunk *c = &s->chunks[n];
+    while ((s = prefetch_neediest(streams, count, &left, with_playback, &n)) != NULL) {
         bool plays = s->kind == READ_PLAYBACK;
+        uint64_t most = plays ? for_playback : limits->memory_bytes;
+        uint64_t bytes = prefetch_order(s, n, most > held ? most - held : 0, &left);
 
-        if (held + c->bytes > (plays ? for_playback : limits->memory_bytes)) {
-            if (!plays)
-                break;
+        if (bytes == 0 && !plays)
+            break;
+        if (bytes == 0)
             with_playback = false; /* a stream that has more must not get more before this one */
-            continue;
-        }
-        c->fetch = true;
-        s->held_bytes += c->bytes;
-        held += c->bytes;
-        fetches--;
+        held += bytes;
     }
     for (unsigned i = 0; i < count; i++)
         streams[i].wants_more = prefetch_wants(&streams[i], prefetch_next(&streams[i]));

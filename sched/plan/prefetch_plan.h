@@ -7,6 +7,10 @@
  * fetches are short, all streams have the same. A copy gets PREFETCH_COPY_CHUNKS, from what
  * playback leaves over, and a share that playback never takes. Random reads and scans get nothing.
  *
+ * A stream on hard disks gets a burst instead whenever it wants a chunk: that one and those that
+ * follow. It then asks for nothing until it has consumed as much again. A burst waits until all of
+ * it fits into the memory and the stream's share of it, unless the stream is about to run dry.
+ *
  * After a jump the window lies elsewhere; what is on its way to the old one still arrives. A closed
  * stream asks for nothing; PREFETCH_LINGER_NS later, when it was not opened again, its fetches are
  * cancelled and its chunks may go.
@@ -19,15 +23,16 @@
 #include "sched/plan/read_pattern.h"
 #include <stdbool.h>
 
-#define PREFETCH_FULL_MS     30000
-#define PREFETCH_LOW_MS      15000
-#define PREFETCH_DISK_S      300 /* on the disk cache, while nothing else is to be fetched */
-#define PREFETCH_COPY_CHUNKS 6
-#define PREFETCH_FAR_CHUNKS  14 /* in their place, for a copy from distant stores */
-#define PREFETCH_COPY_SHARE  8  /* playback leaves 1/8 of the memory to copies */
-#define PREFETCH_LINGER_NS   (5 * VS_NS_PER_S)
-#define PREFETCH_TIME_NONE   UINT32_MAX
-#define PREFETCH_WINDOW_MAX  128 /* chunks of one stream that are looked at */
+#define PREFETCH_FULL_MS      30000
+#define PREFETCH_LOW_MS       15000
+#define PREFETCH_DISK_S       300 /* on the disk cache, while nothing else is to be fetched */
+#define PREFETCH_COPY_CHUNKS  6
+#define PREFETCH_FAR_CHUNKS   14 /* in their place, for a copy from distant stores */
+#define PREFETCH_COPY_SHARE   8  /* playback leaves 1/8 of the memory to copies */
+#define PREFETCH_BURST_CHUNKS 24
+#define PREFETCH_LINGER_NS    (5 * VS_NS_PER_S)
+#define PREFETCH_TIME_NONE    UINT32_MAX
+#define PREFETCH_WINDOW_MAX   128 /* chunks of one stream that are looked at */
 
 enum prefetch_state { PREFETCH_ABSENT, PREFETCH_ON_ITS_WAY, PREFETCH_CACHED };
 
@@ -49,6 +54,8 @@ struct prefetch_stream {
     uint64_t position;             /* file offset, inside chunks[0] */
     uint64_t bps;                  /* bytes per second, for chunks without times; 0: not known */
     int64_t closed_ns;             /* 0: it is open */
+    uint64_t burst_bytes;          /* the most that one burst may have; 0: no bursts */
+    uint64_t share_bytes;          /* with bursts: the most that it may hold */
     struct prefetch_chunk *chunks; /* from the position on, in file order */
     unsigned count;
     /* set by the plan */
@@ -59,8 +66,9 @@ struct prefetch_stream {
 };
 
 struct prefetch_limits {
-    uint64_t memory_bytes; /* for all chunks of these streams */
-    unsigned fetches;      /* that may be started now */
+    uint64_t memory_bytes;  /* for all chunks of these streams */
+    unsigned fetches;       /* that may be started now */
+    unsigned burst_fetches; /* the same for the chunks of bursts */
 };
 
 /* Set all outputs. */

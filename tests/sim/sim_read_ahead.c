@@ -148,7 +148,8 @@ static void fetch_ahead(struct read_sim *s, unsigned stream, const struct prefet
 
 static void plan(struct read_sim *s)
 {
-    struct prefetch_limits limits = { s->cache.cap_bytes, FETCHES_MAX - s->ahead };
+    struct prefetch_limits limits = { .memory_bytes = s->cache.cap_bytes,
+                                      .fetches = FETCHES_MAX - s->ahead };
     struct prefetch_chunk chunks[READ_STREAMS_MAX][WINDOW];
     struct prefetch_stream set[READ_STREAMS_MAX];
     unsigned of[READ_STREAMS_MAX], count = 0;

@@ -318,9 +318,25 @@ static void bad_hosts_are_refused(void **state)
 
 #define RULE(name) cmocka_unit_test_setup_teardown(name, http_rig_setup, http_rig_teardown)
 
+static void a_deferred_request_waits_behind_later_ones(void **state)
+{
+    struct http_rig *f = *state;
+    struct http_call *c[3] = { http_call_new(), http_call_new(), http_call_new() };
+
+    http_rig_serve_with(f, http_answer_nothing, NULL, 1, 10);
+    c[1]->r.defer_ms = HTTP_CLIENT_TIMEOUT_MS_MAX;
+    for (unsigned i = 0; i < 3; i++)
+        http_client_submit(f->host, &c[i]->r);
+    assert_ptr_equal(c[1]->r.link.prev, &c[2]->r.link);
+    http_host_close(f->host);
+    for (unsigned i = 0; i < 3; i++)
+        http_call_free(c[i]);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        RULE(a_deferred_request_waits_behind_later_ones),
         RULE(a_deadline_ends_what_stalls_and_what_drips),
         RULE(a_deadline_counts_while_a_request_waits_for_a_connection),
         RULE(nobody_there_is_refused_at_once),

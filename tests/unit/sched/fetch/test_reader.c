@@ -443,7 +443,7 @@ static void what_a_player_uses_stays_where_a_copy_has_passed(void **state)
 
     prefetch(f, film);
     await_in_cache(f, film);
-    chunk_reader_passed(f->reader, &f->at[film].chunk.id, CHUNK_COPIED);
+    chunk_reader_passed(f->reader, &f->at[film].chunk.id, CHUNK_COPIED, true);
     for (unsigned n = 0; n < 8; n++) {
         c = chunk_rig_write(f, 1000000, rs32);
         assert_int_equal(read_more(f, c, 0, UINT32_MAX), 0);

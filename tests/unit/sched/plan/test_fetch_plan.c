@@ -520,9 +520,26 @@ static void every_policy_reads_a_small_range_from_one_fragment(void **state)
     }
 }
 
+static void a_queued_read_is_late_only_when_its_disk_is_silent(void **state)
+{
+    struct fetch_plan_input in = coded(7);
+
+    (void)state;
+    for (unsigned i = 0; i < in.count; i++)
+        in.part[i].node.disk.silent_ns = NODE_HDD_SILENT_NS;
+    reading(&in, 7);
+    assert_int_not_equal(plan_at(&in, NOW + 3 * S).ask, 0);
+    in.may_queue = true;
+    assert_int_equal(plan_at(&in, NOW + 3 * S).ask, 0);
+    assert_int_not_equal(plan_at(&in, NOW + FETCH_QUEUE_NS).ask, 0);
+    in.part[0].node.silent_at_ns = NOW + S;
+    assert_int_equal(plan_at(&in, NOW + S).ask, 8);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_queued_read_is_late_only_when_its_disk_is_silent),
         cmocka_unit_test(naive_reads_the_data_fragments_whatever_is_known_of_their_nodes),
         cmocka_unit_test(round_robin_begins_with_another_fragment_each_time),
         cmocka_unit_test(random_gives_equal_nodes_about_equal_loads),

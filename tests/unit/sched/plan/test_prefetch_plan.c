@@ -274,6 +274,71 @@ static void playback_leaves_a_share_of_the_memory_to_copies(void **state)
     expect(&x, 1, 1, 1);
 }
 
+/* ---- on hard disks ---- */
+
+static void a_player_alternates_between_a_burst_and_silence(void **state)
+{
+    struct set x;
+    unsigned first;
+
+    (void)state;
+    set_make(&x, 1, READ_PLAYBACK, 8);
+    x.limits = (struct prefetch_limits){ .memory_bytes = 1u << 30, .burst_fetches = 100 };
+    x.at[0].burst_bytes = 10 * CHUNK;
+    x.at[0].share_bytes = 1u << 30;
+    for (unsigned passed = 0; passed < 22; passed++) {
+        x.at[0].chunks = &x.chunks[0][passed];
+        x.at[0].count = CHUNKS - passed;
+        x.at[0].position = (uint64_t)passed * CHUNK;
+        plan(&x, 1);
+        assert_true(x.at[0].buffered_ms >= 28000);
+        assert_int_equal(fetched(&x, 0, &first), passed % 10 == 1 ? 10 : 0);
+        for (unsigned n = 0; n < CHUNKS; n++)
+            if (x.chunks[0][n].fetch)
+                x.chunks[0][n].state = PREFETCH_CACHED;
+    }
+}
+
+static void a_burst_waits_for_memory_unless_the_stream_runs_dry(void **state)
+{
+    struct set x;
+
+    (void)state;
+    set_make(&x, 1, READ_COPY, 3);
+    x.limits = (struct prefetch_limits){ .memory_bytes = 12 * CHUNK, .burst_fetches = 100 };
+    x.at[0].burst_bytes = 12 * CHUNK;
+    x.at[0].share_bytes = 1u << 30;
+    plan(&x, 1);
+    expect(&x, 0, 0, 0);
+    x.limits.memory_bytes = 1u << 30;
+    x.at[0].share_bytes = 14 * CHUNK;
+    plan(&x, 1);
+    expect(&x, 0, 0, 0);
+    x.limits.memory_bytes = 12 * CHUNK;
+    assert_true(x.at[0].wants_more);
+    x.chunks[0][1].state = x.chunks[0][2].state = PREFETCH_ABSENT;
+    plan(&x, 1);
+    expect(&x, 0, 1, 11);
+}
+
+static void bursts_and_other_fetches_have_separate_limits(void **state)
+{
+    struct set x;
+
+    (void)state;
+    set_make(&x, 2, READ_COPY, 1);
+    x.at[0].burst_bytes = 100 * CHUNK;
+    x.at[0].share_bytes = 1u << 30;
+    plan(&x, 2);
+    expect(&x, 0, 0, 0);
+    expect(&x, 1, 1, PREFETCH_COPY_CHUNKS);
+    x.limits.fetches = 0;
+    x.limits.burst_fetches = 100;
+    plan(&x, 2);
+    expect(&x, 0, 1, PREFETCH_BURST_CHUNKS);
+    expect(&x, 1, 0, 0);
+}
+
 static void random_reads_and_scans_get_nothing(void **state)
 {
     struct set x;
@@ -351,6 +416,9 @@ int main(void)
         cmocka_unit_test(a_copy_gets_a_few_chunks_ahead),
         cmocka_unit_test(playback_comes_before_a_copy),
         cmocka_unit_test(playback_leaves_a_share_of_the_memory_to_copies),
+        cmocka_unit_test(a_player_alternates_between_a_burst_and_silence),
+        cmocka_unit_test(a_burst_waits_for_memory_unless_the_stream_runs_dry),
+        cmocka_unit_test(bursts_and_other_fetches_have_separate_limits),
         cmocka_unit_test(random_reads_and_scans_get_nothing),
         cmocka_unit_test(a_seek_cancels_nothing),
         cmocka_unit_test(a_closed_stream_lingers_and_then_its_fetches_end),
