@@ -3,6 +3,7 @@
 #include "common/base/assert.h"
 #include "common/base/mix.h"
 #include "common/base/mutant.h"
+#include <string.h>
 
 static bool is_readable(enum heal_frag state)
 {
@@ -84,6 +85,7 @@ bool heal_plan_can_part(const struct place_value *v, const struct placement_map 
 struct stores {
     const struct placement_map *map;
     struct file_set set;        /* nodes that come first */
+    struct vs_id id;            /* of the chunk */
     struct vs_id key;           /* decides between the others */
     enum vs_place place;        /* where the chunk belongs */
     struct placement_map there; /* `map`, with new fragments in that place only */
@@ -121,6 +123,14 @@ static bool plan_form(const struct stores *s, const struct vs_form *want, struct
     if (vs_redundancy_check(&want->red) < 0 || (s->there.domains_usable < count && PX_MUTANT != 35))
         return false;
     refill(&s->there, s, &want->red, nodes);
+    /* If a domain spans machines, other nodes than those of the file may avoid that. */
+    if (placement_is_crowded(&s->there, &want->red, nodes)) {
+        uint32_t others[VS_EC_N_MAX] = { 0 };
+
+        if (placement_refill(&s->there, &s->id, &want->red, others) == 0 &&
+            !placement_is_crowded(&s->there, &want->red, others))
+            memcpy(nodes, others, sizeof(nodes));
+    }
     if (placement_is_crowded(&s->there, &want->red, nodes) && want->red.m <= plan->red.m &&
         want->place != VS_PLACE_BUCKET)
         return false;
@@ -240,7 +250,7 @@ void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
     struct stores s; /* not cleared, because `there` is large */
 
     s.map = map;
-    s.key = *id;
+    s.key = s.id = *id;
     s.set = (struct file_set){ .red.kind = VS_RED_NONE };
     /* The chunk keeps its nodes, unless it becomes whole copies, which go to the fastest ones. */
     if (goal.red.kind == VS_RED_RS || vs_redundancy_same(&goal.red, &v->red)) {
