@@ -232,7 +232,7 @@ static void plan_gather(const struct place_value *v, const struct stores *s, str
 static double free_bytes_needed(const struct place_value *v, const enum heal_frag state[],
                                 const struct placement_map *map, const struct vs_redundancy *goal)
 {
-    const double two_fragments = 2.0 * vs_ec_fragment_bytes(v->chunk_bytes, goal->k);
+    const double two_fragments = (double)(2 * vs_ec_fragment_bytes(v->chunk_bytes, goal->k));
     bool is_urgent = goal->k > v->red.k;
 
     for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
