@@ -336,7 +336,9 @@ int main(int argc, char **argv)
     vs_rand_init(&l.rand, 1);
     snprintf(dir, sizeof(dir), "%s/meta", argv[argc - 3]);
     check(meta_replica_alone(
-              &l.meta, &(struct meta_replica_config){ .dir = dir, .clock = &vs_clock_system }),
+              &l.meta, &(struct meta_replica_config){ .dir = dir,
+                                                      .clock = &vs_clock_system,
+                                                      .reclaim_ms = META_REPLICA_RECLAIM_MS }),
           dir);
     disks_open(&l);
     for (unsigned n = 0; chunks > 0; n++) {
