@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 #define CLOSING_MS      10000u
 #define LISTEN_STEP_MS  100u
@@ -82,9 +83,16 @@ static bool listens(const struct cluster_member *m)
            (connect(fd, (struct sockaddr *)&at, sizeof(at)) == 0 || errno != ECONNREFUSED);
 }
 
+static bool is_same_file(const char *a, const char *b)
+{
+    struct stat x, y;
+
+    return stat(a, &x) == 0 && stat(b, &y) == 0 && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
+}
+
 /* Find a running process that cluster.json does not know, because the `up` that started it was
- * interrupted. It is recognised by its standard error, which is the log file of `p`. Returns 0 if
- * there is none. */
+ * interrupted. It is recognised by its standard error, which is the log file of `p`; in a
+ * container, another file may have the same path. Returns 0 if there is none. */
 static pid_t find_unrecorded(const struct cluster_proc *p)
 {
     DIR *proc = opendir("/proc");
@@ -97,7 +105,8 @@ static pid_t find_unrecorded(const struct cluster_proc *p)
 
         snprintf(path, sizeof(path), "/proc/%s/fd/2", e->d_name);
         if (e->d_name[0] >= '1' && e->d_name[0] <= '9' &&
-            readlink(path, log, sizeof(log)) == (ssize_t)len && memcmp(log, p->log, len) == 0)
+            readlink(path, log, sizeof(log)) == (ssize_t)len && memcmp(log, p->log, len) == 0 &&
+            is_same_file(path, p->log))
             found = (pid_t)strtol(e->d_name, NULL, 10);
     }
     if (proc != NULL)
