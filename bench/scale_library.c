@@ -121,7 +121,8 @@ static int by_load(const void *a, const void *b)
 static void disks_choose(struct library *l)
 {
     for (unsigned i = 0; i < l->disk_count; i++)
-        l->disks[i].load = (unsigned)l->disks[i].load + vs_rand_u64(&l->rand) % 1000 / 1000.0;
+        l->disks[i].load =
+            (unsigned)l->disks[i].load + (double)(vs_rand_u64(&l->rand) % 1000) / 1000;
     qsort(l->disks, l->disk_count, sizeof(l->disks[0]), by_load);
     for (unsigned i = 0; i < WIDTH; i++)
         l->disks[i].load++;

@@ -12,11 +12,11 @@ SEEK_S, BYTES_PER_S = 0.012, 200e6  # as in tests/e2e/simulated_disk.c
 FILLER = random.Random(1).randbytes(MIB - 8)
 
 
-def piece(video, index):
+def piece(video: int, index: int) -> bytes:
     return struct.pack("<II", video + 1, index) + FILLER
 
 
-def upload(mount, streams, mib, at_once):
+def upload(mount: str, streams: int, mib: int, at_once: int) -> None:
     """Write the pieces in turn, so that the uploads overlap on any machine."""
     for first in range(0, streams, at_once):
         files = {v: open(f"{mount}/{v}.bin", "wb") for v in range(first, min(first + at_once, streams))}
@@ -27,14 +27,14 @@ def upload(mount, streams, mib, at_once):
             file.close()
 
 
-def first_mib(video, streams, mib):
+def first_mib(video: int, streams: int, mib: int) -> int:
     """Streams begin at different places. In step, they would find each other's runs side by side, as written."""
     return video * 3 % streams * mib // (3 * streams)
 
 
-def stream(mount, video, first, mib, mbit):
+def stream(mount: str, video: int, first: int, mib: int, mbit: int) -> float:
     """Read and verify a video from MiB `first` on. Returns the longest wait in seconds."""
-    began, longest = time.monotonic(), 0
+    began, longest = time.monotonic(), 0.0
     with open(f"{mount}/{video}.bin", "rb") as file:
         file.seek(first * MIB)
         for index in range(first, mib):
@@ -47,7 +47,7 @@ def stream(mount, video, first, mib, mbit):
     return longest
 
 
-def counters():
+def counters() -> list[int]:
     """Return the first four fields of struct disk, summed over all disks."""
     rows = []
     for path in glob.glob(os.environ["SIMULATED_DISKS"] + "/*"):
@@ -56,7 +56,7 @@ def counters():
     return [sum(row[field] for row in rows) for field in range(4)]
 
 
-def read(mount, streams, mib, mbit):
+def read(mount: str, streams: int, mib: int, mbit: int) -> None:
     firsts = [first_mib(video, streams, mib) for video in range(streams)]
     before, began = counters(), time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(streams) as pool:
@@ -77,4 +77,4 @@ def read(mount, streams, mib, mbit):
 
 
 if __name__ == "__main__":
-    {"upload": upload, "read": read}[sys.argv[1]](sys.argv[2], *map(int, sys.argv[3:]))
+    (upload if sys.argv[1] == "upload" else read)(sys.argv[2], *map(int, sys.argv[3:]))

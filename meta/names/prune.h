@@ -16,9 +16,10 @@
 #define NS_RETRY_KEPT_SLOTS 1024
 #define NS_RETRY_PRUNED     16 /* records that a new client looks at */
 
-#define NS_NUMBERS_KEPT   32   /* newest ranges of inode numbers that are never merged */
-#define NS_NUMBERS_MERGED 8192 /* ranges that one entry merges; one reservation splits into fewer  \
-                                */
+/* newest ranges of inode numbers that are never merged */
+#define NS_NUMBERS_KEPT   32
+/* ranges that one entry merges; one reservation splits into fewer */
+#define NS_NUMBERS_MERGED 8192
 
 /* Note the slot and time of the current entry in a retry record. */
 void ns_retry_stamp(const struct ns_tx *tx, struct ns_retry *retry);
