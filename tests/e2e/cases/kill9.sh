@@ -98,9 +98,9 @@ at_least "acknowledged uploads of the last 10 cycles" "$(wc -l <"$WORK/acknowled
 find "$MNT/inbox" -type f ! -name .ignore -delete
 vs_remount
 live=$(find "$MNT" -type f -printf '%s\n' | awk '{ s += $1 } END { printf "%.0f", s }')
-space_is_theirs() {
-    [ "$(du -s -B1 "$DATA/nodes" | cut -f 1)" -le $((live * 172 / 100 + 5 * 64 * MIB)) ]
+fragments_are_theirs() { # The metadata snapshot and log are on the nodes, too.
+    [ "$(vs_status '[.nodes[].fragment_bytes] | add')" -le $((live * 168 / 100 + 32 * MIB)) ]
 }
-await 30 space_is_theirs
-vs_umount
-space_is_theirs || fail "$(du -s -B1 "$DATA/nodes") for $live bytes"
+await 30 fragments_are_theirs
+vs_umount # It frees the space that the nodes have preallocated.
+at_most "disk space for $live bytes" "$(du -s -B1 "$DATA/nodes" | cut -f 1)" $((live * 172 / 100 + 5 * 32 * MIB))

@@ -328,7 +328,7 @@ static int make_newer(void *arg, const uint8_t *key, size_t key_len, const uint8
         acceptor_decode(value, value_len, acceptor_identity_fields, &id) < 0)
         return 0;
     memcpy(copy, value, value_len);
-    copy[0]++;
+    copy[0] = UINT8_MAX;
     crc = vs_crc32c(0, copy, value_len - 4);
     memcpy(copy + value_len - 4, &crc, 4);
     kv_batch_put(n->batch, key, key_len, copy, value_len);
