@@ -97,7 +97,7 @@ void fsck_resume_add(const struct fsck_resume *r, const struct stat *st)
 
 void fsck_resume_close(struct fsck_resume *r, bool is_complete)
 {
-    if (r->fd >= 0 && is_complete)
+    if (r->fd >= 0 && (is_complete || lseek(r->fd, 0, SEEK_END) == 0))
         (void)unlink(r->path);
     if (r->fd >= 0)
         close(r->fd);
