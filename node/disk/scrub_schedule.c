@@ -2,12 +2,10 @@
  * If the local time cannot be determined, the window counts as open. */
 #include "node/disk/scrub_schedule.h"
 
-#include "common/base/cleanup.h"
 #include "common/base/decimal.h"
 #include "common/base/err.h"
 
 #include <errno.h>
-#include <pthread.h>
 #include <string.h>
 #include <time.h>
 
@@ -48,15 +46,11 @@ static unsigned window_minutes(struct scrub_window w)
 
 bool scrub_window_is_open(struct scrub_window w, int64_t unix_s)
 {
-    /* ThreadSanitizer does not see the lock that libc holds in tzset(). */
-    static pthread_mutex_t zone_lock = PTHREAD_MUTEX_INITIALIZER;
     time_t t = (time_t)unix_s;
     struct tm tm;
 
     if (window_minutes(w) == DAY_MIN)
         return true;
-    VS_LOCK_SCOPE(&zone_lock);
-    tzset(); /* localtime_r() alone does not notice a new time zone */
     if (localtime_r(&t, &tm) == NULL)
         return true;
     return ((unsigned)(tm.tm_hour * 60 + tm.tm_min) + DAY_MIN - w.from_min) % DAY_MIN <

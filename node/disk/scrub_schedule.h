@@ -2,7 +2,7 @@
  * and vstack-node share them.
  *
  * The window is a range of the local time of day, so it follows daylight saving time and changes of
- * the clock or the time zone. Threads: any. */
+ * the clock. Threads: any. */
 #ifndef VS_NODE_DISK_SCRUB_SCHEDULE_H
 #define VS_NODE_DISK_SCRUB_SCHEDULE_H
 

@@ -5,6 +5,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include <cmocka.h>
 
@@ -45,6 +46,7 @@ static void a_window_may_span_midnight_or_the_whole_day(void **state)
 {
     (void)state;
     assert_int_equal(setenv("TZ", "UTC", 1), 0);
+    tzset();
     assert_int_equal(open_minutes("22:30-1:00", 0), 150);
     assert_int_equal(open_minutes("23:00-24:00", 0), 60);
     assert_int_equal(open_minutes("00:00-24:00", 0), 1440);
@@ -59,6 +61,7 @@ static void the_window_follows_the_time_zone_and_daylight_saving_time(void **sta
 
     (void)state;
     assert_int_equal(setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1), 0);
+    tzset();
     assert_true(scrub_window_is_open(window("13:00-13:01"), spring_s));
     assert_true(scrub_window_is_open(window("14:00-14:01"), autumn_s));
     assert_int_equal(open_minutes("01:00-06:00", spring_s), 4 * 60);

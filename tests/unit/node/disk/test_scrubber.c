@@ -178,6 +178,7 @@ static void set_hour(int64_t day, int64_t hour)
 static unsigned open_with_window(struct sb_rig *rig)
 {
     assert_int_equal(setenv("TZ", "UTC", 1), 0);
+    tzset();
     assert_int_equal(scrub_window_parse("23:00-02:00", &rig->config.scrub_window), 0);
     set_hour(0, 12);
     assert_int_equal(sb_rig_open(rig), 0);
@@ -343,6 +344,7 @@ static void a_request_does_not_wait_for_the_window(void **state)
     struct store_health h;
 
     assert_int_equal(setenv("TZ", "UTC", 1), 0);
+    tzset();
     assert_int_equal(scrub_window_parse("01:00-01:01", &rig->config.scrub_window), 0);
     set_hour(0, 12);
     rig->config.clock = &hand;
