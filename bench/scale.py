@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What routine work costs in a large library on 12 disks; see docs/SCALING.md.
 
-    bench/scale.py DIR [--chunks 1e5 1e6 1e7] [--records 2e4 2e5] [--file-chunks 1024] [--wait 70] [--json]
+    bench/scale.py DIR [--chunks 1e5 1e6 1e7] [--records 2e4 1e5] [--file-chunks 1024] [--wait 70] [--json]
 
 Each library is built below DIR by scale_library, measured through a real mount, and removed. DIR needs about 1 KB for
 each of --chunks and 45 KB for each of --records. VSTACKFS names the program to measure, and SCALE_LIBRARY the builder.
@@ -233,7 +233,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("dir")
     parser.add_argument("--chunks", nargs="*", type=float, default=[1e5, 1e6, 1e7], help="libraries without payloads")
-    parser.add_argument("--records", nargs="*", type=float, default=[2e4, 2e5], help="libraries with tiny payloads")
+    parser.add_argument("--records", nargs="*", type=float, default=[2e4, 1e5], help="libraries with tiny payloads")
     parser.add_argument("--file-chunks", type=int, default=1024, help="chunks in each file, at most 1,024")
     parser.add_argument("--wait", type=float, default=70, help="seconds for which writes are counted after the renames")
     parser.add_argument("--json", action="store_true")
