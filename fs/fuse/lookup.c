@@ -22,6 +22,7 @@ struct lookup {
     struct inode *node; /* the inbox node of an alias, with a reference; or NULL */
     struct meta_req meta;
     struct inbox_wait wait;
+    struct vs_job job;
     /* whether an upload was about to get the name when the request to the metadata began */
     bool expected;
     bool waited;
@@ -53,19 +54,26 @@ static void lookup_waited(struct inbox_wait *w)
 
 static void lookup_missing(struct lookup *l);
 
+static void lookup_alias_gone(struct vs_job *job)
+{
+    struct lookup *l = vs_container_of(job, struct lookup, job);
+
+    if (inbox_alias_drop_gone(l->fs, l->parent, l->name, l->len, l->meta.ino))
+        lookup_answer(l, -ENOENT, 0, NULL);
+    else
+        lookup_missing(l); /* The upload was a duplicate, and the alias leads to the original. */
+}
+
 static void lookup_alias_done(struct meta_req *m)
 {
     struct lookup *l = vs_container_of(m, struct lookup, meta);
-    bool is_gone = m->status == -ENOENT || (m->status == 0 && m->attr.nlink == 0);
 
-    if (is_gone && inbox_alias_find(l->fs, l->parent, l->name, l->len) != m->ino) {
-        lookup_missing(l); /* The upload was a duplicate, and the alias leads to the original. */
+    if (m->status == -ENOENT || (m->status == 0 && m->attr.nlink == 0)) {
+        vs_exec_run(l->fs->ops, &l->job, lookup_alias_gone);
         return;
     }
-    if (is_gone)
-        inbox_alias_drop(l->fs, l->parent, l->name, l->len);
-    if (is_gone || m->status < 0) {
-        lookup_answer(l, is_gone ? -ENOENT : m->status, 0, NULL);
+    if (m->status < 0) {
+        lookup_answer(l, m->status, 0, NULL);
         return;
     }
     l->node = inbox_node(l->fs, l->parent, l->name, l->len, m->ino);

@@ -111,6 +111,29 @@ uint64_t inbox_alias_find(struct vsfs *fs, uint64_t parent, const char *name, si
     return a != NULL ? a->ino : 0;
 }
 
+/* alias_find() after a publish in progress has ended. The caller holds b->lock. */
+static struct inbox_alias *alias_await(struct inbox *b, struct inbox_name at)
+{
+    struct inbox_alias *a;
+
+    while ((a = alias_find(b, at)) != NULL && a->until_ns == PUBLISHING)
+        pthread_cond_wait(&b->changed, &b->lock);
+    return a;
+}
+
+bool inbox_alias_drop_gone(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
+                           uint64_t ino)
+{
+    struct inbox_alias *a;
+
+    VS_LOCK_SCOPE(&fs->inbox->lock);
+    a = alias_await(fs->inbox, inbox_name(parent, name, len));
+    if (a == NULL || a->ino != ino)
+        return false;
+    alias_delete(fs->inbox, a);
+    return true;
+}
+
 int inbox_alias_drop(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
 {
     struct inbox_alias *a;
@@ -132,8 +155,7 @@ int inbox_alias_place(struct vsfs *fs, struct inbox_name at, struct inbox_name *
     int r;
 
     pthread_mutex_lock(&b->lock);
-    while ((a = alias_find(b, at)) != NULL && a->until_ns == PUBLISHING)
-        pthread_cond_wait(&b->changed, &b->lock);
+    a = alias_await(b, at);
     if (a != NULL) {
         ino = a->ino;
         *ret = a->place;

@@ -147,6 +147,10 @@ bool inbox_wait(struct vsfs *fs, struct inbox_wait *w);
 
 /* Return the inode number of the file that has this alias; 0 if there is none. */
 uint64_t inbox_alias_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
+/* The inode `ino` of that alias has no name any more. Wait for a publish in progress, which may
+ * point the alias to another file. If it still leads to `ino`, drop it and return true. */
+bool inbox_alias_drop_gone(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
+                           uint64_t ino);
 /* Remove an alias. 1: done; 0: there was none. */
 int inbox_alias_drop(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
 

@@ -1,13 +1,15 @@
 /* Rules of aliases (fs/inbox/inbox.h): what reaches the film, what begins a new upload, what only
  * drops the name; and for how long. */
-#include "fs/inbox/inbox.h"
+#include "fs/inbox/parts.h"
 #include "tests/support/names_rig.h"
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -33,6 +35,34 @@ static void an_alias_has_a_number_of_its_own(void **state)
 
     assert_true(inode_is_inbox_node(alias));
     assert_true(names_rig_ino(r, ROOT, "film") != alias);
+}
+
+enum { DUPLICATE_INO = 1000, ORIGINAL_INO };
+
+static void *finish_publish(void *arg)
+{
+    struct vsfs *fs = arg;
+
+    usleep(50000); /* The lookup usually comes first; the result must be the same either way. */
+    inbox_alias_set(fs->inbox, inbox_name(INBOX, "same", 4), ORIGINAL_INO,
+                    inbox_name(ROOT, "same", 4));
+    return NULL;
+}
+
+static void the_alias_of_a_duplicate_survives_a_lookup_during_its_publish(void **state)
+{
+    struct names_rig *r = *state;
+    pthread_t publisher;
+    bool was_dropped;
+
+    assert_int_equal(inbox_alias_add(r->fs->inbox, inbox_name(INBOX, "same", 4), DUPLICATE_INO), 0);
+    assert_int_equal(pthread_create(&publisher, NULL, finish_publish, r->fs), 0);
+    was_dropped = inbox_alias_drop_gone(r->fs, INBOX, "same", 4, DUPLICATE_INO);
+    assert_int_equal(pthread_join(publisher, NULL), 0);
+    assert_false(was_dropped);
+    assert_int_equal(inbox_alias_find(r->fs, INBOX, "same", 4), ORIGINAL_INO);
+    assert_true(inbox_alias_drop_gone(r->fs, INBOX, "same", 4, ORIGINAL_INO));
+    assert_int_equal(inbox_alias_find(r->fs, INBOX, "same", 4), 0);
 }
 
 static void attributes_and_appended_bytes_reach_the_film(void **state)
@@ -316,6 +346,7 @@ int main(void)
         ALIAS_TEST(renaming_onto_what_is_about_to_be_published_leaves_it_alone),
         ALIAS_TEST(truncating_an_open_alias_turns_the_handle_to_a_new_upload),
         ALIAS_TEST(truncating_by_name_leaves_an_empty_upload),
+        ALIAS_TEST(the_alias_of_a_duplicate_survives_a_lookup_during_its_publish),
         ALIAS_TEST(an_expired_alias_never_cuts_the_film),
         ALIAS_TEST(renaming_onto_the_alias_leaves_the_film_alone),
         ALIAS_TEST(renaming_onto_an_unfinished_upload_takes_its_name),
