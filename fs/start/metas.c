@@ -215,7 +215,11 @@ unsigned data_metas_ask(struct vsfs *fs, struct meta_replica_status metas[CLUSTE
     unsigned count = fs->metas != NULL ? metas_now(fs, metas) : 0;
     struct member_set list;
 
-    return count > 0 ? metas_ask_current(fs->metas->client, &data_cluster_file(fs)->cluster, metas,
-                                         count, &list)
-                     : 0;
+    if (count == 0)
+        return 0;
+    count =
+        metas_ask_current(fs->metas->client, &data_cluster_file(fs)->cluster, metas, count, &list);
+    /* Once a report has shown a new replica, the user may stop the old ones. */
+    meta_http_learn(fs->meta, &list);
+    return count;
 }

@@ -72,5 +72,8 @@ struct meta_http_config {
  * -VS_EDOWN: no replica answers; -ESTALE: the replicas belong to another cluster; -VS_ENEWER;
  * -ENOMEM. */
 int meta_http_open(struct meta_client **ret, const struct meta_http_config *config);
+/* Use this list of replicas, which the caller has from one of them, if it is newer than the one in
+ * use. `c` is from meta_http_open(). */
+void meta_http_learn(struct meta_client *c, const struct member_set *set);
 
 #endif

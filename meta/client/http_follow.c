@@ -69,6 +69,11 @@ void meta_http_use_list(struct meta_http *m, const struct member_set *set)
         m->config.moved(m->config.arg, set);
 }
 
+void meta_http_learn(struct meta_client *c, const struct member_set *set)
+{
+    meta_http_use_list(vs_container_of(c, struct meta_http, base), set);
+}
+
 static void refresh_done(struct http_request *req)
 {
     struct meta_http_list_refresh *f =
