@@ -2,10 +2,12 @@
  *
  * Happy path: threads sleep on one condition variable; a submit wakes one of them. Of the sleeping
  * threads at most one, the timekeeper, sleeps with a deadline (the earliest timer), so that a timer
- * wakes one thread and not all. A thread that takes a job wakes another one if more jobs, or a
- * timer without a timekeeper, are left. So at most one thread is being woken at a time, and a burst
- * of submits wakes one. The signal is sent after the lock is released: otherwise the woken thread
- * would block on the lock and sleep again, which costs more than most jobs.
+ * wakes one thread and not all. A new timer wakes nobody if the timekeeper wakes before it anyway,
+ * so a timeout that each request sets and cancels costs no context switch.
+ * A thread that takes a job wakes another one if more jobs, or a timer without a timekeeper, are
+ * left. So at most one thread is being woken at a time, and a burst of submits wakes one. The
+ * signal is sent after the lock is released: otherwise the woken thread would block on the lock and
+ * sleep again, which costs more than most jobs.
  * Failure modes: only the start can fail, and then nothing is left behind. */
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
@@ -28,9 +30,10 @@ struct threads_exec {
     pthread_cond_t wake;  /* measured by CLOCK_MONOTONIC */
     /* `lock` guards the fields up to `stopping`. */
     struct vs_exec_queue queue;
-    unsigned idle;   /* number of threads that sleep */
-    bool waking;     /* whether a thread was signalled that does not run yet */
-    bool timekeeper; /* whether one of the threads sleeps until the earliest timer is due */
+    unsigned idle;         /* number of threads that sleep */
+    bool waking;           /* whether a thread was signalled that does not run yet */
+    bool timekeeper;       /* whether one of the threads sleeps until the earliest timer is due */
+    int64_t timekeeper_ns; /* when it wakes; its timer may have been cancelled since */
     bool stopping;
     /* The fields from here on are not guarded by `lock`. */
     /* number of calls inside threads_wake(); while it is not 0, `wake` must not be destroyed */
@@ -89,6 +92,8 @@ static void threads_after(struct vs_exec *e, struct vs_job *job, int64_t delay_n
 
     if (!vs_exec_queue_add_timer(&t->queue, job, due_ns) || t->idle == 0)
         return;
+    if (t->timekeeper && t->timekeeper_ns <= due_ns)
+        return;
     /* The earliest deadline changed. Only a broadcast is sure to reach the timekeeper; when there
      * is none, any thread can become it. */
     if (t->timekeeper)
@@ -113,6 +118,7 @@ static void threads_sleep(struct threads_exec *t)
     t->idle++;
     if (due_ns < INT64_MAX && !t->timekeeper) {
         t->timekeeper = true;
+        t->timekeeper_ns = due_ns;
         vs_cond_wait_until(&t->wake, &t->lock, due_ns);
         t->timekeeper = false;
     } else {

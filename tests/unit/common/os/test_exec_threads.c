@@ -179,6 +179,41 @@ static void a_nearer_deadline_wakes_the_timekeeper(void **state)
     }
 }
 
+/* Count how often the other threads have gone to sleep. */
+static long others_sleeps(void)
+{
+    struct rusage all, own;
+
+    getrusage(RUSAGE_SELF, &all);
+    getrusage(RUSAGE_THREAD, &own);
+    return all.ru_nvcsw - own.ru_nvcsw;
+}
+
+static void set_and_cancel_timeout(struct vs_exec *e)
+{
+    struct timer timeout = { .job.fn = timer_fn };
+
+    vs_exec_after(e, &timeout.job, 3600 * VS_NS_PER_S);
+    wait_until_others_are_asleep();
+    assert_int_equal(vs_exec_cancel_after(e, &timeout.job), 1);
+}
+
+static void the_timeouts_of_successive_requests_wake_no_thread(void **state)
+{
+    const unsigned requests = 200;
+    struct vs_exec *e;
+    long before;
+
+    (void)state;
+    assert_int_equal(vs_exec_start(&e, "timeouts", 4), 0);
+    set_and_cancel_timeout(e);
+    before = others_sleeps();
+    for (unsigned n = 0; n < requests; n++)
+        set_and_cancel_timeout(e);
+    assert_true(others_sleeps() - before < (long)requests); /* A sanitizer has a thread, too. */
+    vs_exec_stop(e);
+}
+
 static void a_first_job_wakes_a_sleeper(void **state)
 {
     (void)state;
@@ -400,6 +435,7 @@ int main(void)
         cmocka_unit_test(threads_run_at_the_same_time_with_their_name_and_without_signals),
         cmocka_unit_test(every_timer_runs_once_and_not_early),
         cmocka_unit_test(a_nearer_deadline_wakes_the_timekeeper),
+        cmocka_unit_test(the_timeouts_of_successive_requests_wake_no_thread),
         cmocka_unit_test(a_first_job_wakes_a_sleeper),
         cmocka_unit_test(waiting_for_a_deadline_costs_no_cpu),
         cmocka_unit_test(a_busy_timekeeper_is_replaced),
