@@ -41,7 +41,8 @@ struct feed_follow {
     struct meta_req req;
     bool asking;
     int64_t asked_ns, strict_ns, again_ns;
-    int64_t known_ns; /* the kernel is being told of all changes before this time */
+    uint64_t start_slot; /* later changes cause inotify events */
+    int64_t known_ns;    /* the kernel is being told of all changes before this time */
     struct vs_job fence;
     bool fencing;
     struct late late[LATE_MAX];
@@ -103,13 +104,6 @@ static void drop_inode(struct feed_follow *w, uint64_t ino, uint8_t what, uint64
     inode_put(w->fs->inodes, i);
 }
 
-/* Say whether this is not the first answer, which has changes from before the start of this mount:
- * nobody watches for these. */
-static bool is_after_start(const struct feed_follow *w)
-{
-    return w->known_ns != 0;
-}
-
 static void apply_inode_change(struct feed_follow *w, const struct feed_change *c)
 {
     struct vsfs *fs = w->fs;
@@ -121,7 +115,7 @@ static void apply_inode_change(struct feed_follow *w, const struct feed_change *
         orphan_unlinked(fs, c->ino); /* The inode is unlinked, and no FORGET was sent yet. */
     if ((c->what & FEED_CONTENT) != 0 && inode_is_reachable(fs->inodes, c->ino))
         notify_pages(fs->notify, c->ino);
-    if (is_after_start(w) && (c->what & (FEED_CONTENT | FEED_ATTR)) != 0 &&
+    if (c->slot > w->start_slot && (c->what & (FEED_CONTENT | FEED_ATTR)) != 0 &&
         (c->what & FEED_GONE) == 0)
         announce_inode(fs->announce, c->ino, (c->what & FEED_CONTENT) != 0);
 }
@@ -134,7 +128,7 @@ static void apply_name_change(struct feed_follow *w, const struct feed_change *c
     if (!inode_is_known(fs->inodes, c->dir) && c->dir != NS_INO_ROOT)
         return;
     notify_entry(fs->notify, c->dir, c->name, c->name_len);
-    if (is_after_start(w))
+    if (c->slot > w->start_slot)
         announce_name(fs->announce, c->dir, c->name, c->name_len, c->ino != 0);
 }
 
@@ -237,7 +231,11 @@ static void take_answer(struct feed_follow *w)
         w->again_ns = vs_now_ns(&vs_clock_system) + FEED_FOLLOW_AGAIN_NS;
     else if (!r->allow_stale)
         fence_start(w);
-    if (r->status == 0 && (is_reset || r->slot > w->slot))
+    if (r->status == 0 && !r->allow_stale && r->slot < w->start_slot)
+        w->start_slot = r->slot; /* The start was unknown, or a backup was restored. */
+    if (is_reset && w->slot == 0 && w->start_slot != 0 && w->start_slot < r->slot)
+        w->slot = w->start_slot; /* The changes since the start still need their events. */
+    else if (r->status == 0 && (is_reset || r->slot > w->slot))
         w->slot = r->slot;
     atomic_store(&w->fs->feed_slot, w->slot);
 }
@@ -354,11 +352,13 @@ static void follow_free(struct feed_follow *w)
 int feed_follow_start(struct feed_follow **ret, struct vsfs *fs)
 {
     struct feed_follow *w = calloc(1, sizeof(*w));
+    struct meta_req now = { .op = META_STATS };
     int r;
 
     if (w == NULL)
         return -ENOMEM;
     w->fs = fs;
+    w->start_slot = meta_call(fs->meta, &now) == 0 ? now.stats.applied_slot : UINT64_MAX;
     w->strict_ns = -FEED_FOLLOW_STRICT_MS * VS_NS_PER_MS;
     pthread_mutex_init(&w->lock, NULL); /* These calls cannot fail on Linux. */
     vs_cond_init(&w->wake);

@@ -29,7 +29,8 @@
 
 struct feed_follow;
 
-/* This needs fs->guard and fs->notify. -ENOMEM, -EAGAIN. */
+/* This needs fs->guard and fs->notify. It waits for one request to the metadata, so that every
+ * later change causes an inotify event. -ENOMEM, -EAGAIN. */
 int feed_follow_start(struct feed_follow **ret, struct vsfs *fs);
 /* Call this before the client of the metadata and fs->notify are stopped. NULL is allowed. */
 void feed_follow_stop(struct feed_follow *w);

@@ -344,29 +344,36 @@ static void make_dir(struct fuse_rig *k, const char *name)
 /* How often two names were looked up: each name is, before it is announced. */
 struct lookups {
     _Atomic unsigned before, after;
+    _Atomic bool feed_down, feed_reset;
 };
 
 static void count_lookups(void *arg, struct meta_req *r)
 {
     struct lookups *l = arg;
 
+    if (r->op == META_CHANGES && l->feed_down) {
+        r->status = -EIO;
+    } else if (r->op == META_CHANGES && r->after == 0 && l->feed_reset) {
+        r->reset = true;
+        r->bytes.len = 0;
+    }
     if (r->op != META_LOOKUP)
         return;
     l->before += r->name_len == 6 && memcmp(r->name, "before", 6) == 0;
     l->after += r->name_len == 5 && memcmp(r->name, "after", 5) == 0;
 }
 
-static void a_new_mount_announces_no_names_from_before_its_start(void **state)
+/* The first answer of the feed comes after the second change. */
+static void check_announced_since_start(struct fuse_rig *k, bool is_reset)
 {
-    struct fuse_rig *k = *state;
-    struct lookups l = { 0 };
+    struct lookups l = { .feed_down = true, .feed_reset = is_reset };
 
     feed_follow_stop(k->fs->follow);
     make_dir(k, "before");
     meta_twist_set(k->fs->meta, count_lookups, &l);
     assert_int_equal(feed_follow_start(&k->fs->follow, k->fs), 0);
-    await_heard(k);
     make_dir(k, "after");
+    l.feed_down = false;
     for (unsigned n = 0; l.after == 0;
          n++) { /* names are announced in the order of their changes */
         assert_true(n < HANG_MS);
@@ -379,6 +386,16 @@ static void a_new_mount_announces_no_names_from_before_its_start(void **state)
     announce_free(k->fs->announce);
     k->fs->announce = NULL;
     meta_twist_set(k->fs->meta, NULL, NULL);
+}
+
+static void a_new_mount_announces_exactly_the_names_since_its_start(void **state)
+{
+    check_announced_since_start(*state, false);
+}
+
+static void a_new_mount_announces_them_if_older_changes_are_unknown(void **state)
+{
+    check_announced_since_start(*state, true);
 }
 
 static int setup(void **state)
@@ -407,7 +424,9 @@ int main(void)
         FOLLOW_TEST(a_name_that_a_change_overtook_is_for_once_only),
         FOLLOW_TEST(while_nothing_is_heard_nothing_is_kept),
         FOLLOW_TEST(other_content_drops_pages_and_is_read),
-        cmocka_unit_test_setup_teardown(a_new_mount_announces_no_names_from_before_its_start,
+        cmocka_unit_test_setup_teardown(a_new_mount_announces_exactly_the_names_since_its_start,
+                                        setup_announcing, teardown),
+        cmocka_unit_test_setup_teardown(a_new_mount_announces_them_if_older_changes_are_unknown,
                                         setup_announcing, teardown),
     };
 
