@@ -8,6 +8,7 @@ EVENTS=$WORK/events
 
 # watch FOLDER...: their events go to $EVENTS, until unwatch.
 watch() {
+    : >"$EVENTS" # The background job may truncate it only after the previous "ready" was found.
     "$ROOT/tests/e2e/watch.py" "$@" >"$EVENTS" &
     watcher=$!
     await "$PATIENCE_S" grep -qx ready "$EVENTS"
