@@ -159,13 +159,17 @@ cl_stored_as() {
     eventually_equal "stored_as of $1" "$2" vattr "$1" stored_as
 }
 
-# stat_without_mount PID PATH: the kernel answers while the mount's process is stopped.
+# stat_without_mount PID PATH: the kernel answers while the mount's process is stopped. Not even SIGKILL ends a stat that
+# waits for a directory's lock, or whose request the worker has read, so the worker continues before stat is awaited.
 stat_without_mount() {
-    local rc=0 worker
+    local rc=0 worker answer
     worker=$(vs_worker_pid "$1")
     send_signal STOP "$worker"
-    timeout --foreground -s KILL 0.5 stat "$2" >/dev/null || rc=$?
+    exec {answer}< <(stat -c %s "$2")
+    read -r -t 0.5 -u "$answer" || rc=$?
     send_signal CONT "$worker"
+    cat <&"$answer" >/dev/null
+    exec {answer}<&-
     return $rc
 }
 
