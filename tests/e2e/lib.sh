@@ -128,6 +128,10 @@ on_exit() {
     trap - EXIT ERR
     set +e
     cd /
+    if [ $rc -ne 0 ] && [ $rc -ne 77 ]; then # a stopped mount or a background job would block the cleanup
+        for pid in $(our_pids); do kill -CONT "$pid"; done
+        for pid in $(jobs -p); do kill "$pid"; done
+    fi
     at_exit
     for target in $(our_mounts); do
         if ! timeout "$PATIENCE_S" "$VSTACKFS" umount "$target" >/dev/null 2>>"$CASE_DIR/vstackfs.err"; then
@@ -170,7 +174,7 @@ on_exit() {
 rm -rf --one-file-system "$CASE_DIR"
 mkdir -p "$CASE_DIR" "$MNT" "$WORK"
 trap on_exit EXIT
-trap 'exit 143' TERM INT
+trap 'echo "FAILED: terminated in ${BASH_SOURCE[0]}: $BASH_COMMAND" >&2; exit 143' TERM INT
 export ASAN_OPTIONS="${ASAN_OPTIONS:-}:log_path=$CASE_DIR/sanitizer"
 export UBSAN_OPTIONS="${UBSAN_OPTIONS:-}:log_path=$CASE_DIR/sanitizer"
 export TSAN_OPTIONS="${TSAN_OPTIONS:-}:log_path=$CASE_DIR/sanitizer"
