@@ -26,6 +26,10 @@ static int down_unmount(struct cluster_run *c, bool force)
         const char *path = c->file.mounts[i].path;
         int r = cluster_mounts_is_on(c->dir, path) ? mount_point_detach(path, force) : 0;
 
+        for (int n = 0; r == -EBUSY && n < MOUNT_POINT_BUSY_TRIES; n++) {
+            usleep(MOUNT_POINT_BUSY_PAUSE_US);
+            r = mount_point_detach(path, force);
+        }
         if (r == -EBUSY)
             return cli_fail("%s is in use; close what is open there (fuser -vm %s), or add --force",
                             path, path);

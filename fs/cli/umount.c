@@ -16,8 +16,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define UMOUNT_WAIT_S     120
-#define UMOUNT_BUSY_TRIES 10 /* within half a second */
+#define UMOUNT_WAIT_S 120
 
 _Static_assert(CLI_PATH_BYTES == MOUNT_POINT_PATH_BYTES, "a mount point is a path");
 
@@ -129,10 +128,9 @@ static int umount_detach(const struct mount_identity *id, const char *mount, boo
     pid_t user = 0;
     int r = -EBUSY;
 
-    /* The web page and programs that look around have files open for a moment. */
-    for (int i = 0; r == -EBUSY && i <= UMOUNT_BUSY_TRIES; i++) {
+    for (int i = 0; r == -EBUSY && i <= MOUNT_POINT_BUSY_TRIES; i++) {
         if (i > 0)
-            usleep(50 * 1000);
+            usleep(MOUNT_POINT_BUSY_PAUSE_US);
         /* The kernel does not count files that were opened through a bind mount. */
         user = force ? 0 : mount_copy_open_in_container(id);
         r = user > 0 ? -EBUSY : mount_point_detach(mount, force);

@@ -11,6 +11,11 @@
 #define MOUNT_POINT_FSTYPE     "fuse.vstackfs"
 #define MOUNT_POINT_PATH_BYTES 4096
 
+/* The web page, the announcer and programs that look around use a mount for a moment. So commands
+ * repeat an unmount that fails with -EBUSY. */
+#define MOUNT_POINT_BUSY_TRIES    10
+#define MOUNT_POINT_BUSY_PAUSE_US 50000
+
 /* Prepare `path` for a mount. If a dead V-Stack mount is on it, whose process has ended, it is
  * detached. Then `path` must be an existing, empty directory. If the result is negative, `why` (512
  * bytes) is a sentence. */

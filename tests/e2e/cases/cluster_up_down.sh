@@ -46,6 +46,12 @@ cl_up
 equal "addresses" "$(jq -r '.nodes[].url' "$DATA/cluster.json")" "$ports"
 same "$film" "$MNT/$(basename "$film")"
 same "$WORK/noise.bin" "$MNT/noise.bin"
+# A mount that is busy for a moment is unmounted all the same. Without root, fusermount3 makes the call.
+if [ "$(id -u)" -eq 0 ]; then
+    ASAN_OPTIONS=$ASAN_OPTIONS:detect_leaks=0 strace -o "$WORK/calls" -e trace=umount2 -e inject=umount2:error=EBUSY:when=1 \
+        "$VSTACKFS" down --dir "$DATA"
+    finds INJECTED <"$WORK/calls"
+fi
 cl_down
 
 # What is deleted while a node is down is deleted there when it is back.
