@@ -22,10 +22,13 @@ rm "$theirs/cluster.json"
 equal "their folder" "$(find "$theirs" | sort)" "$before"
 
 # Killed while it starts its processes: the next one finds them, and so does down.
+has_reached() { # PID FILE: an up that has finished has removed metas/setup again
+    [ -e "$2" ] || process_gone "$1"
+}
 killed_up() { # WHEN_THIS_IS_THERE
     "$VSTACKFS" up --dir "$DATA" >/dev/null 2>&1 &
     local up=$!
-    await "$PATIENCE_S" test -e "$DATA/$1"
+    await "$PATIENCE_S" has_reached "$up" "$DATA/$1"
     kill -KILL "$up" 2>>"$CASE_DIR/said" || process_gone "$up"
     local rc=0
     wait "$up" || rc=$?

@@ -56,8 +56,10 @@ equal "faults of n4 after the drill" "$(curl -sS -m "$PATIENCE_S" "$(url n4)/fau
 drill=$!
 state_of() { [ "$(awk '/^State:/ { print $2 }' "/proc/$(node_pid "$1")/status")" = "$2" ]; }
 await 20 state_of n3 T
+helper=$(pgrep -P $drill) # It ends the faults, and keeps the mount busy until it exits.
 kill -KILL $drill
 await 20 state_of n3 S
+for pid in $drill "$helper"; do await "$PATIENCE_S" process_gone "$pid"; done
 grep -q -- '--allow-faults' "$DATA/log/n2.log" || fail "the log of n2 does not say that it may make faults"
 cl_down
 

@@ -31,6 +31,7 @@ cl_kill9_all
 force_umount "$MNT"
 fill_disk "$SMALL"
 cl_up
+await "$PATIENCE_S" status_is .waiting_to_be_collected 0 # The removed file must not free space later.
 fill_disk "$SMALL"
 check_full second
 free_disk "$SMALL"

@@ -16,6 +16,8 @@ for name in film.mkv noise.bin; do published "$MNT/$name"; done
 lost() {
     local r
     default_timeouts cl_remount
+    # The first response of the change feed drops what the open video and status need during the outage.
+    await "$PATIENCE_S" cl_kernel_caches "$(vs_pid)" "$MNT/noise.bin"
     exec {r}<"$MNT/film.mkv"
     head -c $((2 * CHUNK)) <&"$r" >"$CASE_DIR/read"
     "$@"

@@ -31,7 +31,7 @@ head -c 1000 "$bytes" >"$WORK/small"
 record "$OTHER/inbox/outage.log" "$bytes" 1000
 cl_kill9_metas 1
 end_recorders
-grep -q 'outage.log: cannot be stored' "$OTHER.data/vstackfs.log"
+await "$PATIENCE_S" grep -q 'outage.log: cannot be stored' "$OTHER.data/vstackfs.log"
 cl_daemons
 committed "$MNT/inbox/outage.log" 1000
 same "$WORK/small" "$MNT/inbox/outage.log"

@@ -28,6 +28,6 @@ set_faults '{"profile":"normal"}'
 
 cl_mount "$MNT"
 await "$PATIENCE_S" status_is '"\(.state) \(.chunks_degraded)"' "ok 0"
-equal "redundancy scheme" "$(vattr "$MNT/video" stored_as)" rs:3+2
+cl_stored_as "$MNT/video" rs:3+2 # A repair between the returns of the nodes gives a narrower scheme first.
 cl_kill9 n4 n5 # the nodes that held the only two copies
 same "$WORK/video" "$MNT/video"

@@ -39,4 +39,5 @@ cp "$WORK/film.bin" "$MNT/inbox/"
 published "$MNT/film.bin"
 same "$WORK/film.bin" "$MNT/film.bin"
 await "$PATIENCE_S" is_complete
-equal "stored as" "$(vattr "$MNT/film.bin" stored_as)" rs:3+2
+has_usual_scheme() { [ "$(vattr "$MNT/film.bin" stored_as)" = rs:3+2 ]; }
+await "$PATIENCE_S" has_usual_scheme # An upload leaves out a node whose first heartbeat is late.

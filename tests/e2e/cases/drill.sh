@@ -43,4 +43,5 @@ await 10 is_playing
 grep -q 'treat node n5 as frozen' "$DATA/vstackfs.log"
 vs_refused 'a drill is already running' drill n1=dead --mount "$MNT"
 kill -KILL $drill
+refute wait $drill
 await 10 logged 'drill: finished' $((drills + 1))

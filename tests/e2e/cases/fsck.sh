@@ -95,7 +95,7 @@ mv "$WORK"/n{1,2,3} "$DATA/nodes"
 
 # Wrong bytes that nobody has read yet are found by --verify, and made again.
 "$ROOT/tests/e2e/damage.py" flip "$DATA/nodes/n3" $((4 * MIB)) >"$CASE_DIR/damage.log"
-vs_mount
+vs_mount --scrub-rate 0 # The scrub could have the damage repaired before fsck sees it.
 fsck_says 3 "$MNT" --verify
 has "^$FILM has [0-9]+ damaged fragments"
 verified() { "$VSTACKFS" fsck "$MNT" --verify; }

@@ -94,11 +94,13 @@ for card in 1 2 3; do
     echo "video $card" >"$WORK/card$card/DCIM/CAM_0001.MP4"
     [ $card = 1 ] || echo "text $card" >"$WORK/card$card/DCIM/CAM_0001.SRT"
     cp -r "$WORK/card$card/DCIM" "$MNT/inbox/"
-    [ $card = 1 ] || await "$PATIENCE_S" exists "$MNT/DCIM/CAM_0001 ($card).SRT"
-    [ $card != 1 ] || published "$MNT/DCIM/.plexignore"
+    if [ $card = 1 ]; then
+        for name in .plexignore CAM_0001.MP4; do published "$MNT/DCIM/$name"; done
+    else
+        for type in MP4 SRT; do await "$PATIENCE_S" exists "$MNT/DCIM/CAM_0001 ($card).$type"; done
+    fi
     [ $card = 3 ] || sleep 3 # The next card is another batch.
 done
-await "$PATIENCE_S" exists "$MNT/DCIM/CAM_0001 (3).MP4"
 equal "the cards" "$(cd "$MNT/DCIM" && cat CAM*)" $'video 2\ntext 2\nvideo 3\ntext 3\nvideo 1'
 vs_umount
 
@@ -107,5 +109,5 @@ vs_umount
 unshare --pid --fork --kill-child "$VSTACKFS" -f -o alias=3600 --data "$DATA" "$MNT" >>"$CASE_DIR/vstackfs.out" 2>>"$CASE_DIR/vstackfs.err" &
 await "$PATIENCE_S" stat "$MNT/inbox"
 overwrite_in_every_way
-umount "$MNT"
+vs umount "$MNT"
 wait $!
