@@ -3,11 +3,15 @@
  *
  * A lookup searches the control files, the provisional names, the metadata and the aliases of the
  * inbox, in this order. If an upload is about to be published with the name, the lookup waits for
- * that once. Only control files need a thread of a pool, so lookups never wait behind commits. */
+ * that once. Only control files need a thread of a pool, so lookups never wait behind commits.
+ * On a cluster, a prefetched entry (fs/inode/stat_ahead.h) may replace the metadata request. */
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/fuse/calls.h"
 #include "fs/inode/dir_view.h"
 #include "fs/inode/provisional.h"
+#include "fs/inode/stat_ahead.h"
+#include "meta/client/stale.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -41,6 +45,93 @@ static void lookup_answer(struct lookup *l, int r, uint64_t nodeid, const struct
     free(l);
     fuse_end();
 }
+
+/* ---- prefetched entries ---- */
+
+struct prefetch {
+    struct vsfs *fs;
+    struct stat_ahead_page page;
+    struct meta_req meta;
+    struct ns_dirent entries[STAT_AHEAD_PAGE];
+};
+
+static bool inode_allows_prefetched(const struct vsfs *fs, struct inode *i,
+                                    const struct ns_attr *attr)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    /* The kernel looks up a name that it has cached only if it needs the current state: for O_EXCL,
+     * or to retry after ESTALE. */
+    if (vs_now_ns(fs->clock) < i->name_until_ns || i->wfile != NULL)
+        return false;
+    /* Another request may have shown a change that the change feed has not reported yet. */
+    return i->version <= attr->version && i->told.version == attr->version &&
+           i->told.ctime.s == attr->ctime.s && i->told.ctime.ns == attr->ctime.ns;
+}
+
+/* Say whether a prefetched entry with these attributes may answer the lookup. */
+static bool lookup_allows_prefetched(const struct lookup *l, const struct ns_attr *attr)
+{
+    struct vsfs *fs = l->fs;
+    struct inode *i = inode_find(fs->inodes, attr->ino);
+    bool allows = i == NULL || inode_allows_prefetched(fs, i, attr);
+
+    inode_put(fs->inodes, i);
+    return allows && !inbox_has_dir(fs->inbox, l->parent) && !inbox_has_dir(fs->inbox, attr->ino);
+}
+
+static bool lookup_take_prefetched(struct lookup *l, struct ns_attr *ret)
+{
+    struct stat_ahead *ahead = dir_view_stat_ahead(l->fs->dirs);
+    uint64_t since;
+
+    if (ahead == NULL || !stat_ahead_take(ahead, l->parent, l->name, l->len, ret, &since) ||
+        !lookup_allows_prefetched(l, ret))
+        return false;
+    l->since = since;
+    return true;
+}
+
+static void prefetch_done(struct meta_req *m)
+{
+    struct prefetch *p = vs_container_of(m, struct prefetch, meta);
+
+    stat_ahead_add(dir_view_stat_ahead(p->fs->dirs), &p->page, p->entries,
+                   m->status == 0 ? m->dirents_count : 0);
+    free(p);
+    fuse_end();
+}
+
+/* Count a lookup that found `attr` with a request, and prefetch a page of its directory if that is
+ * due. No lookup waits for the page. */
+static void lookup_prefetch(const struct lookup *l, const struct ns_attr *attr)
+{
+    struct stat_ahead *ahead = dir_view_stat_ahead(l->fs->dirs);
+    struct stat_ahead_page page;
+    struct prefetch *p;
+
+    if (ahead == NULL || !lookup_allows_prefetched(l, attr) ||
+        !stat_ahead_count_miss(ahead, l->parent, attr->ino, &page))
+        return;
+    p = malloc(sizeof(*p));
+    if (p == NULL) {
+        stat_ahead_add(ahead, &page, NULL, 0);
+        return;
+    }
+    p->fs = l->fs;
+    p->page = page;
+    p->meta = (struct meta_req){ .op = META_READDIR,
+                                 .done = prefetch_done,
+                                 .ino = page.dir,
+                                 .name = META_STALE_AS_LOOKUPS,
+                                 .cookie = page.cookie,
+                                 .with_attr = true,
+                                 .dirents = p->entries,
+                                 .dirents_max = STAT_AHEAD_PAGE };
+    fuse_begin();
+    meta_submit(l->fs->meta, &p->meta);
+}
+
+/* ---- stored names and aliases ---- */
 
 static void lookup_ask(struct lookup *l);
 
@@ -108,6 +199,8 @@ static void lookup_done(struct meta_req *m)
 {
     struct lookup *l = vs_container_of(m, struct lookup, meta);
 
+    if (m->status == 0)
+        lookup_prefetch(l, &m->attr);
     if (m->status == -ENOENT)
         lookup_missing(l);
     else
@@ -130,6 +223,10 @@ static void lookup_ask(struct lookup *l)
     }
     l->moment = dir_view_moment(fs->dirs, l->parent);
     l->expected = inbox_expects(fs, l->parent, l->name, l->len);
+    if (!l->expected && lookup_take_prefetched(l, &attr)) {
+        lookup_answer(l, 0, attr.ino, &attr);
+        return;
+    }
     l->meta = (struct meta_req){ .op = META_LOOKUP,
                                  .done = lookup_done,
                                  .stale_if_down = true,

@@ -315,6 +315,8 @@ static double fuse_attr_timeout(struct vsfs *fs, uint64_t since, uint64_t parent
 static double fuse_entry_timeout(struct vsfs *fs, uint64_t since, uint64_t parent, const char *name,
                                  size_t len, struct inode *i)
 {
+    double timeout = feed_follow_names_long(fs->follow) ? FUSE_TREE_TIMEOUT_S : FEED_FOLLOW_NAMES_S;
+
     if (inbox_has_dir(fs->inbox, parent) || !cache_guard_name(fs->guard, parent, name, len, since))
         return 0;
     VS_LOCK_SCOPE(&i->lock);
@@ -322,7 +324,8 @@ static double fuse_entry_timeout(struct vsfs *fs, uint64_t since, uint64_t paren
     if (i->provisional || i->name_uncached)
         return 0;
     i->name_cached = true;
-    return feed_follow_names_long(fs->follow) ? FUSE_TREE_TIMEOUT_S : FEED_FOLLOW_NAMES_S;
+    i->name_until_ns = vs_now_ns(fs->clock) + (int64_t)(timeout * VS_NS_PER_S);
+    return timeout;
 }
 
 int fuse_entry(struct vsfs *fs, uint64_t since, uint64_t parent, const char *name, size_t len,

@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/mix.h"
+#include "fs/inode/stat_ahead.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,6 +34,7 @@ struct missing_slot {
 struct dir_view {
     const struct cache_guard *guard;
     const struct vs_clock *clock;
+    struct stat_ahead *ahead;
     pthread_mutex_t lock;
     /* `lock` guards the fields from here on. */
     uint64_t changes;
@@ -46,8 +48,10 @@ int dir_view_new(struct dir_view **ret, const struct cache_guard *guard,
 {
     struct dir_view *v = calloc(1, sizeof(*v));
 
-    if (v == NULL)
+    if (v == NULL || stat_ahead_new(&v->ahead, guard) < 0) {
+        free(v);
         return -ENOMEM;
+    }
     v->guard = guard;
     v->clock = clock;
     pthread_mutex_init(&v->lock, NULL); /* This cannot fail on Linux. */
@@ -59,8 +63,14 @@ void dir_view_free(struct dir_view *v)
 {
     if (v == NULL)
         return;
+    stat_ahead_free(v->ahead);
     pthread_mutex_destroy(&v->lock);
     free(v);
+}
+
+struct stat_ahead *dir_view_stat_ahead(struct dir_view *v)
+{
+    return v != NULL ? v->ahead : NULL;
 }
 
 static struct dir_slot *slot_of(struct dir_view *v, uint64_t dir)
@@ -238,9 +248,24 @@ static void slot_made(struct dir_slot *s, const struct ns_entry *e, const struct
     s->attr.mtime = s->attr.ctime = e->now;
 }
 
+static void invalidate_prefetched(struct stat_ahead *s, enum dir_view_change what,
+                                  const struct ns_entry *e, const struct ns_answer *a)
+{
+    /* Without an answer it is unknown which file a create has replaced. */
+    if (what == DIR_VIEW_ANY || (what == DIR_VIEW_MAKES && a->status == -VS_EDOWN)) {
+        stat_ahead_note_all(s);
+        return;
+    }
+    stat_ahead_note_inode(s, e->ino);
+    stat_ahead_note_inode(s, e->parent);
+    stat_ahead_note_inode(s, a->replaced.ino);
+}
+
 void dir_view_end(struct dir_view *v, enum dir_view_change what, const struct ns_entry *e,
                   const struct ns_answer *a)
 {
+    if (v != NULL)
+        invalidate_prefetched(v->ahead, what, e, a);
     if (what == DIR_VIEW_NOTHING)
         return;
     VS_LOCK_SCOPE(&v->lock);

@@ -26,11 +26,16 @@
 #define DIR_VIEW_ABSENT_NS (100 * VS_NS_PER_MS)
 
 struct dir_view;
+struct stat_ahead;
 
 /* `guard` and `clock` must stay valid until dir_view_free(). The only error is -ENOMEM. */
 int dir_view_new(struct dir_view **ret, const struct cache_guard *guard,
                  const struct vs_clock *clock);
 void dir_view_free(struct dir_view *v); /* NULL is allowed. */
+
+/* Return the prefetched entries (fs/inode/stat_ahead.h), or NULL. dir_view_end() invalidates those
+ * that this mount changes. */
+struct stat_ahead *dir_view_stat_ahead(struct dir_view *v);
 
 /* The state before a request to the metadata. It shows later whether something has changed
  * meanwhile. */

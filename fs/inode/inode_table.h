@@ -57,8 +57,9 @@ struct inode {
     bool displaced;
     /* A user has moved or linked this upload while it was open for writing. */
     bool relinked;
-    bool name_cached;   /* The kernel was allowed to cache a name of this file. */
-    bool name_uncached; /* It may not do so again, because the file is moving into the inbox. */
+    bool name_cached;      /* The kernel was allowed to cache a name of this file. */
+    bool name_uncached;    /* It may not do so again, because the file is moving into the inbox. */
+    int64_t name_until_ns; /* by fs->clock: the kernel's cached names have expired after this */
     bool unlinked; /* The last name was removed, and the content is deleted when `opens` is 0. */
     bool write_failed; /* whether its last writer got an error, so that it is incomplete */
     /* whether the file has no security.capability, for which the kernel asks before each write */

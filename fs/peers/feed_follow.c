@@ -132,6 +132,20 @@ static void apply_name_change(struct feed_follow *w, const struct feed_change *c
         announce_name(fs->announce, c->dir, c->name, c->name_len, c->ino != 0);
 }
 
+/* Note that the kernel has dropped its names of an inode, so that the next lookup is no
+ * revalidation, and may use a prefetched entry. */
+static void note_names_dropped(struct feed_follow *w, uint64_t ino)
+{
+    struct inode *i = inode_find(w->fs->inodes, ino);
+
+    if (i == NULL)
+        return;
+    pthread_mutex_lock(&i->lock);
+    i->name_until_ns = 0;
+    pthread_mutex_unlock(&i->lock);
+    inode_put(w->fs->inodes, i);
+}
+
 /* Drop all cached names and attributes, in this mount and in the kernel, because any change may
  * have been missed. With `contents` drop all contents, too, because it is unknown which of them
  * were replaced. */
@@ -150,6 +164,8 @@ static void invalidate_all(struct feed_follow *w, bool contents)
     for (int64_t n = 0; n < count; n++) {
         if (contents)
             orphan_relinked(fs, inos[n]);
+        if (!w->names_short)
+            note_names_dropped(w, inos[n]);
         drop_inode(w, inos[n], contents ? FEED_CONTENT : 0, 0);
         (void)notify_attr(fs->notify, inos[n]);
         if (contents)

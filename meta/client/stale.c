@@ -156,15 +156,25 @@ static const struct ns_attr *find_attr(const struct meta_stale *s, uint64_t ino)
     return a->attr.ino == ino && !has_changed(s, slot, a->since) ? &a->attr : NULL;
 }
 
-static void keep_name(struct meta_stale *s, const struct meta_req *r, uint64_t since)
+static void keep_name(struct meta_stale *s, uint64_t dir, const char *name, size_t len,
+                      const struct ns_attr *attr, uint64_t since)
 {
-    struct stale_name *n = &s->names[slot_of_name(r->ino, r->name, r->name_len)];
+    struct stale_name *n = &s->names[slot_of_name(dir, name, len)];
 
-    if (r->name_len > sizeof(n->name))
+    if (len > sizeof(n->name))
         return;
-    *n = (struct stale_name){ r->ino, since, r->attr.ino, (uint8_t)r->name_len, "" };
-    memcpy(n->name, r->name, r->name_len);
-    keep_attr(s, &r->attr, since);
+    *n = (struct stale_name){ dir, since, attr->ino, (uint8_t)len, "" };
+    memcpy(n->name, name, len);
+    keep_attr(s, attr, since);
+}
+
+static void keep_names(struct meta_stale *s, const struct meta_req *r, uint64_t since)
+{
+    for (uint32_t n = 0; n < r->dirents_count; n++) {
+        const struct ns_dirent *e = &r->dirents[n];
+
+        keep_name(s, r->ino, e->name, e->name_len, &e->attr, since);
+    }
 }
 
 static void listing_drop(struct meta_stale *s, struct stale_listing *l)
@@ -268,9 +278,11 @@ void meta_stale_answered(struct meta_stale *s, const struct meta_req *r, uint64_
     else if (r->status < 0)
         return;
     else if (r->op == META_LOOKUP)
-        keep_name(s, r, since);
+        keep_name(s, r->ino, r->name, r->name_len, &r->attr, since);
     else if (r->op == META_GETATTR)
         keep_attr(s, &r->attr, since);
+    else if (r->op == META_READDIR && r->with_attr && r->name != NULL)
+        keep_names(s, r, since);
     /* Other callers may ask for a part of the listing only. */
     else if (r->op == META_READDIR && r->stale_if_down)
         keep_page(s, r, since);

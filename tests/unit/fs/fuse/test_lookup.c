@@ -1,6 +1,9 @@
 /* fuse_lookup: what a name stands for, from whichever of the four places knows it, and counting
  * what the kernel knows. */
 #include "common/base/err.h"
+#include "fs/fuse/reply.h"
+#include "fs/inode/dir_view.h"
+#include "fs/inode/stat_ahead.h"
 #include "fs/report/control.h"
 #include "fs/write/orphan.h"
 #include "tests/support/fuse_rig.h"
@@ -10,8 +13,10 @@
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -232,6 +237,182 @@ static void metadata_out_of_reach_is_not_a_missing_name(void **state)
     assert_int_equal(found(k, ROOT, "film").attr.size, 5);
 }
 
+/* ---- prefetched entries, on a mount whose change feed is always live and reports nothing ---- */
+
+#define SCAN_FILES 40
+
+static struct {
+    uint64_t dir, inos[SCAN_FILES];
+    _Atomic unsigned lookups, pages; /* requests to the metadata */
+} scan;
+
+static int64_t time_zero(const struct vs_clock *c)
+{
+    (void)c;
+    return 0;
+}
+
+static void count_requests(void *arg, struct meta_req *r)
+{
+    (void)arg;
+    scan.lookups += r->op == META_LOOKUP && r->ino == scan.dir;
+    scan.pages += r->op == META_READDIR && r->ino == scan.dir;
+}
+
+/* A change by another mount. Returns the inode. */
+static uint64_t foreign_change(struct fuse_rig *k, struct ns_entry e)
+{
+    struct ns_answer a;
+
+    assert_int_equal(meta_change(k->fs->meta, &vs_clock_system, &e, &a), 0);
+    return a.attr.ino;
+}
+
+static uint64_t foreign_create(struct fuse_rig *k, uint64_t dir, const char *name, uint32_t mode)
+{
+    return foreign_change(k, (struct ns_entry){ .kind = NS_E_CREATE,
+                                                .parent = dir,
+                                                .name = name,
+                                                .name_len = strlen(name),
+                                                .attr = { .mode = mode } });
+}
+
+static void foreign_chmod(struct fuse_rig *k, unsigned file, uint32_t mode)
+{
+    (void)foreign_change(k, (struct ns_entry){ .kind = NS_E_SETATTR,
+                                               .ino = scan.inos[file],
+                                               .set = NS_SET_MODE,
+                                               .attr = { .mode = mode } });
+}
+
+static int scan_setup(void **state)
+{
+    static const struct vs_clock stopped = { time_zero, time_zero };
+    int r = fuse_rig_setup(state);
+    struct fuse_rig *k = *state;
+    char name[16];
+
+    assert_int_equal(r, 0);
+    assert_int_equal(cache_guard_new(&k->fs->guard, &stopped), 0);
+    cache_guard_renew(k->fs->guard, 1);
+    assert_int_equal(dir_view_new(&k->fs->dirs, k->fs->guard, &stopped), 0);
+    scan.dir = foreign_create(k, ROOT, "dir", S_IFDIR | 0755);
+    for (unsigned n = 0; n < SCAN_FILES; n++) {
+        snprintf(name, sizeof(name), "%u", n);
+        scan.inos[n] = foreign_create(k, scan.dir, name, S_IFREG | 0644);
+    }
+    scan.lookups = scan.pages = 0;
+    k->fs->meta = meta_twist_new(k->fs->meta);
+    meta_twist_set(k->fs->meta, count_requests, NULL);
+    return 0;
+}
+
+static int scan_teardown(void **state)
+{
+    struct fuse_rig *k = *state;
+    struct cache_guard *guard = k->fs->guard;
+    struct dir_view *dirs = k->fs->dirs;
+    int r = fuse_rig_teardown(state);
+
+    dir_view_free(dirs);
+    cache_guard_free(guard);
+    return r;
+}
+
+/* Look up a file, and wait for the page that this may prefetch. */
+static struct fuse_entry_out scan_file(struct fuse_rig *k, unsigned n)
+{
+    struct fuse_entry_out e;
+    char name[16];
+
+    snprintf(name, sizeof(name), "%u", n);
+    e = found(k, scan.dir, name);
+    assert_int_equal(e.nodeid, scan.inos[n]);
+    fuse_wait_all();
+    return e;
+}
+
+static void scan_first(struct fuse_rig *k, unsigned count)
+{
+    for (unsigned n = 0; n < count; n++)
+        assert_true(scan_file(k, n).attr_valid >= 60);
+}
+
+/* The second pass is what a kernel sends whose cached names have expired. */
+static void each_scan_of_a_directory_takes_few_requests(void **state)
+{
+    struct fuse_rig *k = *state;
+
+    for (unsigned pass = 1; pass <= 2; pass++) {
+        for (unsigned n = 0; n < SCAN_FILES; n++)
+            assert_true(scan_file(k, n).entry_valid >= 60);
+        assert_in_range(scan.lookups, STAT_AHEAD_MISSES, pass * STAT_AHEAD_MISSES);
+        assert_in_range(scan.pages, 1, pass);
+        names_rig_advance(&k->names, (int64_t)FUSE_TREE_TIMEOUT_S + 1);
+    }
+}
+
+static void a_revalidation_of_a_cached_name_asks_the_metadata(void **state)
+{
+    struct fuse_rig *k = *state;
+    struct ns_entry unlink = {
+        .kind = NS_E_UNLINK, .parent = scan.dir, .name = "0", .name_len = 1
+    };
+
+    scan_first(k, STAT_AHEAD_MISSES);
+    (void)foreign_change(k, unlink);
+    assert_int_equal(missing(k, scan.dir, "0"), -ENOENT);
+}
+
+static void a_name_created_after_the_prefetch_is_found(void **state)
+{
+    struct fuse_rig *k = *state;
+    uint64_t ino;
+
+    scan_first(k, STAT_AHEAD_MISSES);
+    ino = foreign_create(k, scan.dir, "new", S_IFREG | 0644);
+    assert_int_equal(found(k, scan.dir, "new").nodeid, ino);
+}
+
+static void attributes_never_go_back_to_prefetched_ones(void **state)
+{
+    struct fuse_rig *k = *state;
+
+    scan_first(k, STAT_AHEAD_MISSES);
+    foreign_chmod(k, 20, 0600);
+    assert_int_equal(found(k, scan.inos[20], ".").attr.mode, S_IFREG | 0600);
+    names_rig_advance(&k->names, (int64_t)FUSE_TREE_TIMEOUT_S + 1);
+    assert_int_equal(scan_file(k, 20).attr.mode, S_IFREG | 0600);
+}
+
+static void a_name_that_this_mount_has_removed_is_missing(void **state)
+{
+    struct fuse_rig *k = *state;
+
+    scan_first(k, STAT_AHEAD_MISSES);
+    assert_int_equal(fuse_rig_ask(k, FUSE_UNLINK, scan.dir, "20", 3, NULL, 0), 0);
+    assert_int_equal(missing(k, scan.dir, "20"), -ENOENT);
+}
+
+static void fail_pages(void *arg, struct meta_req *r)
+{
+    count_requests(arg, r);
+    if (r->op == META_READDIR)
+        r->status = -VS_EDOWN;
+}
+
+static void a_failed_prefetch_fails_no_lookup(void **state)
+{
+    struct fuse_rig *k = *state;
+
+    meta_twist_set(k->fs->meta, fail_pages, NULL);
+    scan_first(k, SCAN_FILES);
+    assert_int_equal(scan.lookups, SCAN_FILES);
+    assert_int_equal(scan.pages, SCAN_FILES / STAT_AHEAD_MISSES);
+}
+
+#define SCAN_TEST(f) cmocka_unit_test_setup_teardown(f, scan_setup, scan_teardown)
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -245,6 +426,12 @@ int main(void)
         FUSE_TEST(an_inode_is_found_by_its_number),
         FUSE_TEST(an_inbox_node_is_found_by_its_number_until_the_publish),
         FUSE_TEST(metadata_out_of_reach_is_not_a_missing_name),
+        SCAN_TEST(each_scan_of_a_directory_takes_few_requests),
+        SCAN_TEST(a_revalidation_of_a_cached_name_asks_the_metadata),
+        SCAN_TEST(a_name_created_after_the_prefetch_is_found),
+        SCAN_TEST(attributes_never_go_back_to_prefetched_ones),
+        SCAN_TEST(a_name_that_this_mount_has_removed_is_missing),
+        SCAN_TEST(a_failed_prefetch_fails_no_lookup),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -166,6 +166,24 @@ static void what_anybody_looked_up_is_kept(void **state)
     assert_true(meta_stale_answer(f->s, &attr));
 }
 
+static void entries_prefetched_for_lookups_are_kept_beside_the_listing(void **state)
+{
+    struct fixture *f = *state;
+    struct meta_req page = page_req(f, 0, PAGE), r = lookup_req("0.mkv");
+
+    page.stale_if_down = false;
+    f->page[page.dirents_count++] = entry(0);
+    meta_stale_answered(f->s, &page, meta_stale_moment(f->s));
+    assert_false(meta_stale_has(f->s, &r)); /* A background scan evicts nothing. */
+    page.name = META_STALE_AS_LOOKUPS;
+    meta_stale_answered(f->s, &page, meta_stale_moment(f->s));
+    assert_true(meta_stale_answer(f->s, &r));
+    assert_int_equal(r.attr.ino, DIR_INO + 1);
+    list_whole(f);
+    meta_stale_answered(f->s, &page, meta_stale_moment(f->s));
+    assert_true(is_listed(f));
+}
+
 static void extended_attributes_are_known_where_there_are_none(void **state)
 {
     struct fixture *f = *state;
@@ -262,6 +280,7 @@ int main(void)
         T(a_listing_that_was_not_seen_to_its_end_is_none),
         T(whoever_was_listed_is_found_by_name_and_number),
         T(what_anybody_looked_up_is_kept),
+        T(entries_prefetched_for_lookups_are_kept_beside_the_listing),
         T(extended_attributes_are_known_where_there_are_none),
         T(an_own_change_makes_useless_what_it_is_about),
         T(a_change_during_a_question_makes_its_answer_useless),
