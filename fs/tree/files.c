@@ -145,8 +145,10 @@ void files_drop_pages(struct vsfs *fs, struct inode *i)
 
 int files_commit(struct vsfs *fs, struct inode *i, enum wfile_flush how)
 {
-    int r = wfile_flush(fs, i, how), x;
+    int r, x;
 
+    orphan_check_restored(fs, i);
+    r = wfile_flush(fs, i, how);
     if (r < 0)
         /* The pages have bytes that were written and could not be stored. */
         files_drop_pages(fs, i);

@@ -257,20 +257,33 @@ static bool is_unlinked(struct inode *i)
     return i->unlinked && !i->provisional;
 }
 
+/* Clear the mark if the metadata has a name for the inode. `is_likely` decides if it does not
+ * respond. */
+static void relink_if_named(struct vsfs *fs, struct inode *i, bool is_likely)
+{
+    struct meta_req req = { .op = META_GETATTR, .ino = i->ino };
+    VS_LOCK_SCOPE(&i->names); /* It may be losing its name again. */
+    int r = meta_call(fs->meta, &req);
+
+    if (r == 0 ? req.attr.nlink > 0 : r != -ENOENT && is_likely) {
+        VS_LOCK_SCOPE(&i->lock);
+        i->unlinked = false;
+    }
+}
+
 void orphan_relinked(struct vsfs *fs, uint64_t ino)
 {
-    struct meta_req req = { .op = META_GETATTR, .ino = ino };
     struct inode *i = inode_find(fs->inodes, ino);
 
-    if (i != NULL && is_unlinked(i)) {
-        VS_LOCK_SCOPE(&i->names); /* It may be losing its name again. */
-        /* Without a response it counts as restored: a commit of an unlinked file is dropped. */
-        if (meta_call(fs->meta, &req) != -ENOENT && (req.status < 0 || req.attr.nlink > 0)) {
-            VS_LOCK_SCOPE(&i->lock);
-            i->unlinked = false;
-        }
-    }
+    if (i != NULL && is_unlinked(i))
+        relink_if_named(fs, i, true);
     inode_put(fs->inodes, i);
+}
+
+void orphan_check_restored(struct vsfs *fs, struct inode *i)
+{
+    if (fs->shared && is_unlinked(i) && wfile_dirty(i))
+        relink_if_named(fs, i, false);
 }
 
 void orphan_wait(void)

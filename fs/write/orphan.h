@@ -42,6 +42,9 @@ void orphan_forget_unopened(struct vsfs *fs);
 void orphan_lost_name(struct vsfs *fs, const struct ns_attr *lost);
 /* The inode got a name, so it may have been restored from the trash. This may block. */
 void orphan_relinked(struct vsfs *fs, uint64_t ino);
+/* Call this before a commit, which is dropped if the file is unlinked. Another mount may have
+ * restored the file, and the change feed reports that later. This may block. */
+void orphan_check_restored(struct vsfs *fs, struct inode *i);
 /* Wait until the journal has answered all entries. Call this before the garbage collector and
  * fs->ops stop, when orphan_forget() is not called any more. */
 void orphan_wait(void);

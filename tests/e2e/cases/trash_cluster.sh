@@ -22,9 +22,8 @@ await "$PATIENCE_S" same_tree "after an undo, on the other mount" "$other" "$WOR
 exec 3>>"$other/show/a"
 rm "$other/show/a"
 trash restore "$MNT/show/a" >/dev/null
-await "$PATIENCE_S" test "$(stat -c %i "$MNT/show/a")" = "$(stat -L -c %i /dev/fd/3)"
-echo marker >"$MNT/show/b"
-await "$PATIENCE_S" grep -q marker "$other/show/b"
+has_inode() { [ "$(stat -c %i "$1")" = "$2" ]; }
+await "$PATIENCE_S" has_inode "$MNT/show/a" "$(stat -L -c %i /dev/fd/3)"
 echo more >&3
 exec 3>&-
 await "$PATIENCE_S" grep -q more "$MNT/show/a"

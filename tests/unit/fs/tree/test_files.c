@@ -3,6 +3,7 @@
 #include "fs/inbox/inbox.h"
 #include "fs/inode/notify.h"
 #include "fs/tree/files.h"
+#include "meta/model/trash.h"
 #include "tests/support/names_rig.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -263,6 +264,32 @@ static void opening_with_truncation_empties_the_file_at_its_commit(void **state)
     names_rig_check(r, ROOT, "film", "");
 }
 
+/* The rig has no change feed, so the mount is never told of the restore. */
+static void a_close_commits_a_file_that_another_mount_has_just_restored(void **state)
+{
+    struct names_rig *r = *state;
+    struct ns_entry on = { .kind = NS_E_TRASH, .flags = TRASH_OP_CONFIG, .count = 7 };
+    struct ns_entry restore = {
+        .kind = NS_E_TRASH, .flags = TRASH_OP_LINK, .parent = ROOT, .name = "log", .name_len = 3
+    };
+    struct file *f;
+
+    assert_int_equal(meta_change(r->fs->meta, r->fs->clock, &on, NULL), 0);
+    names_rig_put(r, ROOT, "log", "first");
+    restore.ino = names_rig_ino(r, ROOT, "log");
+    f = names_rig_open_file(r, ROOT, "log", O_WRONLY);
+    assert_int_equal(names_rig_unlink(r, ROOT, "log"), 0);
+    r->fs->shared = true;
+    names_rig_write(r, f, 5, " second");
+    assert_int_equal(files_fsync(r->fs, f), 0);
+    assert_true(inode_state(f->inode).unlinked);
+    assert_int_equal(meta_change(r->fs->meta, r->fs->clock, &restore, NULL), 0);
+    names_rig_write(r, f, 12, " third");
+    assert_int_equal(names_rig_close_file(r, f), 0);
+    r->fs->shared = false;
+    names_rig_check(r, ROOT, "log", "first second third");
+}
+
 static void directories_and_what_is_not_there_cannot_be_opened(void **state)
 {
     struct names_rig *r = *state;
@@ -290,6 +317,7 @@ int main(void)
         NAMES_TEST(a_new_file_that_cannot_be_stored_is_refused_and_leaves_no_name),
         NAMES_TEST(a_file_created_read_only_is_stored_too),
         NAMES_TEST(opening_with_truncation_empties_the_file_at_its_commit),
+        NAMES_TEST(a_close_commits_a_file_that_another_mount_has_just_restored),
         NAMES_TEST(directories_and_what_is_not_there_cannot_be_opened),
     };
 
