@@ -75,7 +75,7 @@ class Library:
 
     def start(self, *options: str) -> float:
         """Mount with none of the library in the page cache. Returns the seconds until a listing."""
-        os.sync()
+        run("sync", "--file-system", self.folder)  # not the others, whose disks may sleep
         for path in self.folder.rglob("*"):
             if path.is_file():
                 fd = os.open(path, os.O_RDONLY)
@@ -200,6 +200,7 @@ def measure_recovery(lib: Library, chunks: int, _wait_s: float) -> Figures:
     began = time.monotonic()
     wait_for("the repair to begin", lambda: lib.status().get("repair.chunks_healed", 0) > 0, 0.2)
     wait_for("the repair", lambda: lib.status().get("chunks_degraded") == 0, 0.2)
+    wait_for("the count of its last batch", lambda: lib.status().get("repair.chunks_due") == 0, 0.01)
     healed = lib.status()["repair.chunks_healed"]
     figures["chunks repaired after the loss of one disk"] = healed
     figures["repair, chunks/s"] = healed / (time.monotonic() - began)

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # vstackfs bench: measures a mount, a plain folder and a cluster, counts a picture that stands still, and leaves
 # nothing behind.
-# shellcheck source=tests/e2e/cluster_lib.sh
-. "$(dirname "$0")/../cluster_lib.sh"
+# shellcheck source=tests/e2e/bench_lib.sh
+. "$(dirname "$0")/../bench_lib.sh"
 
 PLAIN=$WORK/plain
 mkdir "$PLAIN"
