@@ -153,6 +153,7 @@ part_mount() {
     install_package
     systemctl enable --now vstackfs
     cp "$film" /mnt/videos/inbox/
+    await test -e /mnt/videos/film.mkv
     cmp "$film" /mnt/videos/film.mkv
 
     say "an open file survives a crash of the worker, a reload and an upgrade"

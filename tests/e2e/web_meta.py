@@ -46,14 +46,14 @@ def open_chunk(b):
 
 
 def consensus(b):
-    """Two replicas have accepted the same, and the third is away."""
-    b.wait("return document.querySelectorAll('.replica').length === 3 && document.querySelectorAll('.node').length === 5")
-    state = b.run("return [...document.querySelectorAll('.replica')].map((r) => r.classList[1]).join(' ')")
-    check("replicas", state, state == "live live unreachable")
-    text = b.run("return document.querySelector('svg').textContent")
+    """Two replicas have accepted the same, and the third is away. One that takes a second to respond is away, too,
+    until the next refresh."""
+    text, is_agreed = b.wait("""const all = (selector) => [...document.querySelectorAll(selector)];
+        return all('.replica').map((r) => r.classList[1]).join(' ') === 'live live unreachable'
+          && all('.node').length === 5
+          && [all('svg')[0].textContent, all('.value').length === 1 && all('.value.agreed').length === 1]""")
     check("picture", text, "accepted by 2 of 3" in text and "no response" in text)
-    check("agreement", "", b.run("return document.querySelectorAll('.value').length === 1"
-                                 " && document.querySelector('.value.agreed') !== null"))
+    check("agreement", "", is_agreed)
 
 
 with Browser(1280, 800) as browser:

@@ -45,6 +45,7 @@ vs_mount
 cp "$film" "$MNT/inbox/film.mkv"
 vs_remount
 same "$film" "$MNT/film.mkv"
+await "$PATIENCE_S" vattr "$MNT/film.mkv" duration # It is described in the background.
 equal "what the film is" "$(vs_info "$MNT/film.mkv" .container)" matroska
 vs_umount
 

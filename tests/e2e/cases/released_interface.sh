@@ -15,7 +15,14 @@ http() {
 has() {
     "$ROOT/tests/e2e/has.py" "$@"
 }
-export -f code http has
+eventually() {
+    local deadline=$((SECONDS + PATIENCE_S))
+    until "$@" >/dev/null 2>&1; do
+        [ $SECONDS -lt $deadline ] || { echo "waited in vain for: $*"; return 1; }
+        sleep 0.05
+    done
+}
+export -f code http has eventually process_gone
 export ROOT MNT WORK PATIENCE_S DATA
 PATH=$BUILD:$PATH
 

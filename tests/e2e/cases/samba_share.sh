@@ -12,8 +12,12 @@ done
 
 server= # it makes a session of its own, and ends all of it
 at_exit() {
-    [ -z "$server" ] || kill "$server"
+    local pid
+    [ -n "$server" ] || return 0
+    kill "$server"
     wait
+    # A child that has served a client keeps the mount busy until it has exited.
+    for pid in $(pgrep -s "$server"); do gone_within "$PATIENCE_S" "$pid"; done
 }
 
 ip link set lo up

@@ -32,12 +32,22 @@ page_is_gone() {
     process_gone "$page" && process_gone "$keeper" && ! page_is_mounted
 }
 
+# An upload needs only a majority, and the picture must show that replicas 1 and 2 agree.
+chunks_reached_replica_1() {
+    local video chunk
+    for video in "$MNT"/*.mp4; do
+        chunk=$(curl -sf "$url/manifest/$(stat -c %i "$video")" | jq -r '.chunks[0].id')
+        curl -sf "$url/consensus/$chunk" | jq -e '.replicas[:2] | .[0].state == "live" and .[0].accepted == .[1].accepted' || return
+    done
+}
+
 cl_up --metas 3
 cp "$(make_video mp4 small)" "$MNT/Night Train.mp4"
 cp "$(make_video mp4 small)" "$MNT/<script>alert(1)<img src=x onerror=alert(1)>.mp4"
 url=$(jq -r '.metas[0].url' "$DATA/cluster.json")
 mapfile -d '' replica <"/proc/$(meta_pid 1)/cmdline"
 replica[0]=$VSTACK_META
+await "$PATIENCE_S" chunks_reached_replica_1
 cl_kill9_metas 1
 default_timeouts meta_start
 
