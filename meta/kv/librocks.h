@@ -73,6 +73,7 @@
     F(write)                                                                                       \
     F(writebatch_clear)                                                                            \
     F(writebatch_create)                                                                           \
+    F(writebatch_data)                                                                             \
     F(writebatch_delete)                                                                           \
     F(writebatch_destroy)                                                                          \
     F(writebatch_put)                                                                              \
