@@ -69,7 +69,7 @@ int journal_member_receive(struct journal_member *m, uint32_t from, const void *
     }
     m->message_count++;
     vs_list_add_tail(&m->messages, &msg->link);
-    member_wake(m);
+    member_run_here(m);
     return 0;
 }
 
@@ -99,7 +99,7 @@ static void member_applied(void *arg, uint64_t slot)
     m->applied_seen = slot;
     pthread_mutex_lock(&m->lock);
     m->applied = slot;
-    member_wake(m);
+    member_run_here(m);
 }
 
 static void member_flushed(void *arg, uint64_t slot)
@@ -190,8 +190,8 @@ static void member_sleep(struct journal_member *m)
     m->is_idle = true;
     while (m->is_lent || (!is_due && !member_has_work(m))) {
         m->is_wanted = m->is_lent;
-        is_due = !clock_wait_until(&m->wake, &m->lock, m->config.clock,
-                                   m->is_lent ? INT64_MAX : journal_wake_ns(&m->journal));
+        m->sleep_until_ns = m->is_lent ? INT64_MAX : journal_wake_ns(&m->journal);
+        is_due = !clock_wait_until(&m->wake, &m->lock, m->config.clock, m->sleep_until_ns);
     }
     m->is_idle = m->is_wanted = false;
 }
@@ -354,7 +354,29 @@ static void *member_main(void *arg)
     return NULL;
 }
 
-/* ---- changes on the thread of their caller ---- */
+/* ---- work on the thread that brings it ---- */
+
+/* End the loan of the core. This releases m->lock. */
+static void member_give_back(struct journal_member *m)
+{
+    m->is_lent = false;
+    if (m->is_wanted || member_has_work(m) || journal_wake_ns(&m->journal) < m->sleep_until_ns)
+        pthread_cond_signal(&m->wake);
+    pthread_mutex_unlock(&m->lock);
+}
+
+void member_run_here(struct journal_member *m)
+{
+    struct member_work w = MEMBER_WORK_INIT(w);
+
+    if (!m->is_idle || m->is_lent || m->is_stopping || m->is_configured) {
+        member_wake(m);
+        return;
+    }
+    m->is_lent = true;
+    member_work(m, &w);
+    member_give_back(m);
+}
 
 /* A change is proposed and written, then applied, then its slot is noted as applied. */
 #define MEMBER_ROUNDS_HERE 3
@@ -376,11 +398,7 @@ bool journal_member_change_here(struct journal_member *m, struct meta_req *r)
     for (unsigned n = 0; n < MEMBER_ROUNDS_HERE && member_has_work(m) && !m->is_stopping; n++)
         member_work(m, &w);
     m->writes_here = m->applies_here = false;
-    m->is_lent = false;
-    if (m->is_wanted || member_has_work(m) ||
-        vs_now_ns(m->config.clock) >= journal_wake_ns(&m->journal))
-        pthread_cond_signal(&m->wake);
-    pthread_mutex_unlock(&m->lock);
+    member_give_back(m);
     return true;
 }
 

@@ -10,7 +10,8 @@
  *
  * Threads: any thread may call every function, but `stop` only once. `done` of a change runs on the
  * thread of the applier, of the member or of another caller; it must be short and never wait for
- * another request. */
+ * another request. While the member's thread is idle, a thread that delivers a frame, a finished
+ * write or an applied entry takes its place for that event. */
 #ifndef VS_META_REPLICA_JOURNAL_MEMBER_H
 #define VS_META_REPLICA_JOURNAL_MEMBER_H
 

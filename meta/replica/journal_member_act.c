@@ -79,7 +79,7 @@ void member_batch_written(struct acceptor_job *job, int err)
     VS_ASSERT(err == 0);
     pthread_mutex_lock(&m->lock);
     vs_list_add_tail(&m->written, &b->job.link);
-    member_wake(m);
+    member_run_here(m);
 }
 
 void member_batch_free(struct member_batch *b)

@@ -66,10 +66,11 @@ struct journal_member {
     unsigned message_count, change_count, batches;
     uint64_t applied, flushed;
     bool has_no_snapshot, is_failed, is_resigned, is_stopping, wants_pause;
-    bool is_idle;       /* whether the thread waits for work */
-    bool is_lent;       /* whether a caller's thread uses the core */
-    bool is_wanted;     /* whether the thread waits for the core to be given back */
-    bool is_configured; /* whether the thread must use the configuration `next` */
+    int64_t sleep_until_ns; /* time at which the idle thread wakes by itself */
+    bool is_idle;           /* whether the thread waits for work */
+    bool is_lent;           /* whether a caller's thread uses the core */
+    bool is_wanted;         /* whether the thread waits for the core to be given back */
+    bool is_configured;     /* whether the thread must use the configuration `next` */
     struct member_set next;
     bool is_next_open;
     pthread_cond_t in_effect;
@@ -77,6 +78,9 @@ struct journal_member {
 
 /* Wake the thread after a change of its queues, and release m->lock. */
 void member_wake(struct journal_member *m);
+/* The same, but if the thread is idle, the caller does its work, which saves a context switch. That
+ * work never waits for a disk. It runs callbacks, so the caller must hold no other lock. */
+void member_run_here(struct journal_member *m);
 
 /* Carry out the actions in m->out. */
 void member_act(struct journal_member *m);
