@@ -140,12 +140,25 @@ static void code_job(struct vs_job *job)
     up_chunk_fail_locked(c, r);
 }
 
+static void code_start_job(struct vs_job *job)
+{
+    struct upload_env *env = vs_container_of(job, struct up_chunk, job)->env;
+
+    pthread_mutex_lock(&env->lock);
+    env->code_queue--;
+    up_chunk_slots_locked(env);
+    pthread_mutex_unlock(&env->lock);
+    job->fn = code_job; /* It is submitted again while it waits for free space. */
+    code_job(job);
+}
+
 void up_chunk_code_locked(struct up_chunk *c)
 {
     up_chunk_move_locked(c, UP_CODING);
     c->coded = false;
     c->generation++;
-    vs_exec_run(c->env->exec, &c->job, code_job);
+    c->env->code_queue++;
+    vs_exec_run(c->env->exec, &c->job, code_start_job);
 }
 
 /* Return the next chunk that can be coded. To be encrypted it needs its id. */
@@ -163,7 +176,8 @@ void up_chunk_slots_locked(struct upload_env *env)
 {
     struct up_chunk *c;
 
-    while (env->slots < UPLOAD_SLOTS_MAX && (c = next_queued_locked(env)) != NULL)
+    while (env->slots < UPLOAD_SLOTS_MAX && env->code_queue < UPLOAD_CODE_QUEUE_MAX &&
+           (c = next_queued_locked(env)) != NULL)
         up_chunk_code_locked(c);
 }
 

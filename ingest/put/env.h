@@ -23,6 +23,9 @@ _Static_assert(POOL_BUF_SLACK_BYTES >= VS_EC_K_MAX, "padding fits");
 
 #define UPLOAD_SMALL_BYTES     65536u /* the first buffer of an upload: most files are small */
 #define UPLOAD_SLOTS_MAX       24     /* chunks that are coded or put at the same time */
+/* Coding jobs that wait for a thread. The executor is FIFO, and also runs the hash of each upload
+ * and the completion of reads, which must not queue behind a job for every slot. */
+#define UPLOAD_CODE_QUEUE_MAX  2
 /* Expected size of one append, when waiting writers are let go. */
 #define UPLOAD_APPEND_BYTES    (1u << 20)
 #define UPLOAD_REG_BATCHES_MAX 4    /* register requests in flight */
@@ -65,6 +68,7 @@ struct upload_env {
     struct vs_list rooms;   /* uploads whose writer waits for the budget, longest first */
     struct vs_list queued;  /* chunks that wait for a slot */
     unsigned slots;         /* slots in use */
+    unsigned code_queue;    /* coding jobs that were submitted and have not started */
     unsigned chunks;        /* chunks that hold memory */
     struct vs_list putting; /* chunks that are being put, which the watch checks */
     struct vs_job watch_job;

@@ -139,7 +139,7 @@ void upload_cut_rest_locked(struct upload *u);
 void upload_burst_send_locked(struct upload *u);
 
 /* ---- ingest/put/hash.c ---- */
-/* Hash the next chunk, if it is ready. */
+/* Hash the next chunks, if they are ready. */
 void upload_hash_locked(struct upload *u);
 void upload_hash_give_up_locked(struct upload *u);
 
