@@ -15,16 +15,21 @@ tree() {
     fingerprint "$MNT" sha256sum | sed 's/[[:space:]]*$//' | grep -Ev '\./(new\.|flushed in|copied into)' || :
 }
 
+# A new mount publishes in the background, so the inbox is searched first: one walk could miss the file, or find it twice.
+path_of() { # NAME
+    find "$MNT/inbox" -name "$1" | grep . || find "$MNT" -name "$1"
+}
+
 # What a program had flushed is there, byte-exact, in the tree or still in the inbox; of a copy that ran
 # nothing but bytes that were written.
 cut_off_as_documented() {
     local name found
     for name in "flushed in the inbox.ts" "flushed in the tree.ts"; do
-        found=$(find "$MNT" -name "$name")
+        found=$(path_of "$name")
         cmp "$WORK/written" "$found" || fail "'$found' is not what was flushed"
     done
     for name in "copied into the inbox.ts" "copied into the tree.ts"; do
-        found=$(find "$MNT" -name "$name")
+        found=$(path_of "$name")
         [ -z "$found" ] || cmp -n "$(stat -c %s "$found")" "$WORK/written" "$found" || fail "'$found' has bytes that nobody wrote"
     done
 }
