@@ -92,6 +92,17 @@ static int written_add(struct heal_forms *f, uint64_t ino)
     return vs_buf_append(&f->written, &ino, sizeof(ino), SIZE_MAX);
 }
 
+/* Say whether a replica in this process knows that the new content has no chunks. That saves a
+ * strict read, and so a round of heartbeats, for every small file. */
+static bool is_without_chunks(struct heal_forms *f, const struct feed_change *c)
+{
+    struct meta_req q = { .op = META_CONTENT, .allow_stale = true, .ino = c->ino };
+    bool is_answered = meta_answer(f->meta, &q) && q.status == 0;
+
+    vs_buf_close(&q.bytes);
+    return is_answered && q.attr.version >= c->version && q.attr.content != NS_CONTENT_CHUNKS;
+}
+
 /* Returns 1 if the list must be read again. */
 static int change_follow(struct heal_forms *f, const struct feed_change *c)
 {
@@ -103,7 +114,7 @@ static int change_follow(struct heal_forms *f, const struct feed_change *c)
                    : form_list_named(&f->list, f->meta, c->dir, c->ino, &f->changed, &f->written);
     if ((c->what & FEED_GONE) != 0 && c->ino >= NS_INO_FIRST)
         return (c->what & FEED_CONTENT) != 0 ? form_list_versioned(&f->list, c->ino) : 0;
-    if ((c->what & FEED_CONTENT) != 0)
+    if ((c->what & FEED_CONTENT) != 0 && !is_without_chunks(f, c))
         r = written_add(f, c->ino);
     if (r < 0 || (c->what & FEED_XATTR) == 0)
         return r;
