@@ -9,6 +9,7 @@
 #include "fs/fuse/ops.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/memory_size.h"
 #include "common/os/waiter.h"
 #include "fs/fuse/calls.h"
 #include "fs/fuse/inflight.h"
@@ -28,8 +29,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#define FUSE_BACKGROUND_MAX 64
-#define FUSE_CONGESTION     48
+/* A sequential reader has two requests in flight. Beyond this limit readers wait in the kernel,
+ * which does not serve them in order. Each asynchronous write may take 1 MiB of memory. */
+#define FUSE_BACKGROUND_MAX 256
+#define FUSE_BACKGROUND_MIN 64
 
 static void ops_want(struct fuse_conn_info *conn, unsigned flag)
 {
@@ -40,8 +43,7 @@ static void ops_init(void *userdata, struct fuse_conn_info *conn)
 {
     (void)userdata;
     conn->max_write = FUSE_OPS_BYTES_MAX;
-    conn->max_background = FUSE_BACKGROUND_MAX;
-    conn->congestion_threshold = FUSE_CONGESTION;
+    conn->max_background = (unsigned)memory_scale(FUSE_BACKGROUND_MAX, FUSE_BACKGROUND_MIN);
     conn->time_gran = 1;
     ops_want(conn, FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS | FUSE_CAP_ATOMIC_O_TRUNC |
                        FUSE_CAP_READDIRPLUS | FUSE_CAP_READDIRPLUS_AUTO | FUSE_CAP_CACHE_SYMLINKS |

@@ -150,6 +150,7 @@ static ssize_t wire_writev(int fd, struct iovec *iov, int count, void *userdata)
     if (parts[1].iov_len <= sizeof(out)) {
         memcpy(&out, parts[1].iov_base, parts[1].iov_len);
         out.flags |= atomic_load(&wire_flags);
+        out.congestion_threshold = UINT16_MAX;
         parts[1].iov_base = &out;
     }
     return writev(fd, parts, count);

@@ -7,6 +7,9 @@
  * requests on. So this module stands between the two, reads the requests, and completes the answer
  * to INIT.
  *
+ * That answer also disables the congestion threshold, which libfuse keeps within max_background.
+ * Above it the kernel drops read-ahead, and requests the pages one at a time.
+ *
  * Happy path: the kernel's INIT offers the flags, the answer accepts them, and from then on
  * fuse_wire_kills_privs() is true in callbacks of requests with that flag. Failure: a kernel that
  * does not offer a flag works without it.

@@ -61,6 +61,13 @@ static void the_kernel_is_told_that_we_see_to_it(void **state)
     assert_false(k->init.flags & FUSE_HANDLE_KILLPRIV);
 }
 
+static void the_kernel_never_drops_read_ahead_for_congestion(void **state)
+{
+    struct fuse_rig *k = *state;
+
+    assert_true(k->init.congestion_threshold > 2 * k->init.max_background);
+}
+
 static void a_kernel_that_does_not_offer_it_is_not_told(void **state)
 {
     struct fuse_rig *k = calloc(1, sizeof(*k));
@@ -241,6 +248,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         FUSE_TEST(the_kernel_is_told_that_we_see_to_it),
+        FUSE_TEST(the_kernel_never_drops_read_ahead_for_congestion),
         cmocka_unit_test(a_kernel_that_does_not_offer_it_is_not_told),
         FUSE_TEST(a_write_clears_suid_and_sgid_when_it_is_said),
         FUSE_TEST(sgid_without_the_right_of_the_group_to_execute_stays),
