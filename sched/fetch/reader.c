@@ -7,34 +7,12 @@
 #include "common/os/memory_size.h"
 #include "meta/names/read_section.h"
 #include "sched/fetch/plain.h"
+#include "sched/fetch/reader_impl.h"
 #include <string.h>
 
 #define CHUNK_READER_UNUSED_BYTES   (64u << 20) /* memory kept for the next chunks */
 /* The kernel asks for what follows before it asks for so many bytes in front of it. */
 #define CHUNK_READER_DISORDER_BYTES (1u << 20)
-
-struct chunk_reader {
-    struct chunk_fetch_env env;
-    struct chunk_fetch_env drill; /* as `env`, with the stores of a drill */
-    struct place_cache places;
-    struct buf_pool mem;
-    void (*ended)(void *arg); /* a prefetch; fixed */
-    void *ended_arg;
-    _Atomic uint64_t delivered;
-    pthread_mutex_t lock;              /* guards the fields below */
-    struct chunk_cache cache;          /* of cached_range.entry */
-    struct shared_fetch *by_id;        /* running fetches whose result will be kept */
-    unsigned in_flight, prefetches[2]; /* by shared_fetch.is_burst */
-    uint64_t parts_bytes;              /* of prefetches of parts of chunks that are on their way */
-    uint64_t answers;                  /* fetches that reads have waited for, and that have ended */
-    uint64_t round_trips;              /* see struct chunk_reader_stats */
-    uint64_t next_trip; /* what began before so many answers belongs to a counted round trip */
-    uint64_t never_read, cancelled;
-    bool is_drilled;         /* new fetches use `drill` */
-    unsigned drilled;        /* fetches that use it */
-    uint64_t drill_failures; /* of them; all were done again with `env` */
-    pthread_cond_t idle;     /* in_flight or drilled fell to 0 */
-};
 
 /* Bytes [from, to) of a chunk. */
 struct cached_range {
@@ -57,7 +35,8 @@ struct shared_fetch {
     bool is_part;               /* a prefetch of a part */
     enum chunk_use use;
     int64_t needed_ns;
-    unsigned section;       /* read section of a prefetch; 0 for others: their readers have one */
+    unsigned section; /* read section of a prefetch; 0 for others: their readers have one */
+    struct admission_entry admission;
     struct vs_list waiters; /* of chunk_read.link; under reader->lock */
     UT_hash_handle hh;
 };
@@ -85,6 +64,7 @@ int chunk_reader_new(struct chunk_reader **ret, struct store_set *stores, struct
     place_cache_init(&cr->places);
     buf_pool_init(&cr->mem, memory_scale(CHUNK_READER_UNUSED_BYTES, 0));
     chunk_cache_init(&cr->cache, cache_bytes);
+    admission_init(&cr->admission);
     cr->cache.is_pinned = cached_is_pinned;
     cr->env.stores = stores;
     cr->env.meta = meta;
@@ -204,6 +184,8 @@ static void shared_fetch_done(struct plain_fetch *f)
     struct shared_fetch *sf = vs_container_of(f, struct shared_fetch, fetch);
     struct chunk_reader *cr = sf->reader;
     struct vs_list waiters = VS_LIST_INIT(waiters), evicted = VS_LIST_INIT(evicted);
+    struct vs_list admitted = VS_LIST_INIT(admitted);
+    struct shared_fetch *next;
     struct chunk_read *r;
     bool again;
 
@@ -219,6 +201,7 @@ static void shared_fetch_done(struct plain_fetch *f)
             cr->parts_bytes -= sf->is_part ? f->bytes : 0;
             cr->answers += vs_list_empty(&sf->waiters) ? 0 : 1;
             vs_list_splice_tail(&waiters, &sf->waiters);
+            admission_leave(&cr->admission, &sf->admission, &admitted);
         }
     }
     if (again) {
@@ -234,6 +217,8 @@ static void shared_fetch_done(struct plain_fetch *f)
     }
     chunk_reader_drop(cr, &evicted);
     pool_buf_put(f->mem);
+    vs_list_each (next, &admitted, admission.link)
+        plain_fetch_start(&next->fetch);
     read_section_leave(sf->section);
     if (sf->is_prefetch && cr->ended != NULL && (f->status == 0 || f->status == -ECANCELED))
         cr->ended(cr->ended_arg);
@@ -355,7 +340,7 @@ int chunk_read_start(struct chunk_reader *cr, struct chunk_read *r)
 {
     struct vs_list evicted = VS_LIST_INIT(evicted);
     struct shared_fetch *sf = NULL;
-    bool alone = false;
+    bool alone = false, starts = false;
     int joined;
 
     VS_ASSERT(r->bytes > 0 && r->offset + (uint64_t)r->bytes <= r->chunk.bytes);
@@ -377,6 +362,7 @@ int chunk_read_start(struct chunk_reader *cr, struct chunk_read *r)
             chunk_read_wait_for(r, sf);
             if (!alone && bytes >= r->bytes)
                 (void)shared_fetch_extend(sf, bytes, CHUNK_COPIED, &evicted);
+            starts = admission_enter(&cr->admission, &sf->admission, r->bytes);
         }
     }
     chunk_reader_drop(cr, &evicted);
@@ -384,7 +370,8 @@ int chunk_read_start(struct chunk_reader *cr, struct chunk_read *r)
         r->status = -ENOMEM;
         return 1;
     }
-    plain_fetch_start(&sf->fetch);
+    if (starts)
+        plain_fetch_start(&sf->fetch);
     return 0;
 }
 
@@ -550,37 +537,6 @@ void chunk_reader_forget(struct chunk_reader *cr)
         chunk_cache_clear(&cr->cache, &evicted);
     }
     chunk_reader_drop(cr, &evicted);
-}
-
-int chunk_reader_drill(struct chunk_reader *cr, struct store_set *stores)
-{
-    VS_LOCK_SCOPE(&cr->lock);
-
-    if (cr->drill.stores != cr->env.stores)
-        return -EBUSY;
-    cr->drill.stores = stores;
-    cr->drill.policy = cr->env.policy;
-    cr->drill.key = cr->env.key;
-    cr->is_drilled = true;
-    cr->drill_failures = 0;
-    return 0;
-}
-
-uint64_t chunk_reader_drill_end(struct chunk_reader *cr)
-{
-    uint64_t failures;
-
-    pthread_mutex_lock(&cr->lock);
-    cr->is_drilled = false;
-    while (cr->drilled > 0)
-        pthread_cond_wait(&cr->idle, &cr->lock);
-    pthread_mutex_unlock(&cr->lock);
-    chunk_fetch_env_close(&cr->drill);
-
-    VS_LOCK_SCOPE(&cr->lock);
-    failures = cr->drill_failures;
-    cr->drill.stores = cr->env.stores;
-    return failures;
 }
 
 void chunk_reader_get_stats(struct chunk_reader *cr, struct chunk_reader_stats *ret)

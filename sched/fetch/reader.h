@@ -6,7 +6,7 @@
  * prefetched, is kept in the cache (sched/plan/chunk_cache.h). Failure: a fragment whose store is
  * down, does not have it, or whose bytes do not match their checksums is replaced by any others;
  * fewer than k left: -VS_ELOST, logged with the path. If the cache has no room, a read gets only
- * what it asks for.
+ * what it asks for. Many concurrent reads are served in order (sched/plan/admission.h).
  *
  * Threads: any. `done` runs exactly once, on another thread or a store's, never inside the call,
  * unless the start returned 1: then the answer, from the cache or an error, is there already, and

@@ -4,6 +4,7 @@
 #include "common/base/rand.h"
 #include "common/os/waiter.h"
 #include "sched/fetch/fetch.h"
+#include "sched/plan/admission.h"
 #include "tests/support/chunk_rig.h"
 #include "tests/support/store_mem.h"
 #include <setjmp.h>
@@ -484,6 +485,36 @@ static void readers_of_one_chunk_share_its_fetch(void **state)
     free(w);
 }
 
+/* The metadata is held up, so that no fetch finishes. */
+static void reads_beyond_the_limit_wait_for_earlier_ones(void **state)
+{
+    enum { BYTES = 1 << 20, ADMITTED = ADMISSION_BYTES / BYTES, READS = ADMITTED + 8 };
+    struct chunk_rig *f = *state;
+    unsigned c = chunk_rig_write(f, BYTES, rs32), waiting = 0, started;
+    struct read_wait *w = calloc(READS, sizeof(*w));
+
+    assert_non_null(w);
+    pthread_mutex_lock(&f->lock);
+    for (unsigned n = 0; n < READS; n++) {
+        w[n] = (struct read_wait){
+            .read = { .chunk = f->at[c].chunk, .bytes = BYTES, .done = read_done },
+            .waiter = WAITER_INIT
+        };
+        waiting += chunk_read_start(f->reader, &w[n].read) == 0;
+    }
+    started = chunk_reader_env(f->reader)->turns;
+    pthread_mutex_unlock(&f->lock);
+    assert_int_equal(waiting, READS);
+    for (unsigned n = 0; n < READS; n++) {
+        waiter_wait(&w[n].waiter);
+        assert_int_equal(w[n].read.status, 0);
+        assert_int_equal(memcmp(w[n].read.data, f->at[c].bytes, BYTES), 0);
+        chunk_read_put(&w[n].read);
+    }
+    free(w);
+    assert_int_equal(started, ADMITTED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -506,6 +537,7 @@ int main(void)
         CHUNK_TEST(only_a_prefetch_that_nobody_waits_for_is_cancelled),
         CHUNK_TEST(what_a_player_uses_stays_where_a_copy_has_passed),
         CHUNK_TEST(readers_of_one_chunk_share_its_fetch),
+        CHUNK_TEST(reads_beyond_the_limit_wait_for_earlier_ones),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
