@@ -44,7 +44,7 @@ void burst_ahead_locate(struct read_ahead *a, struct read_stream *s, const struc
     if (vs_id_cmp(chunk, &s->located) == 0 || !place_cache_get(env->places, chunk, &place))
         return;
     s->located = *chunk;
-    s->is_on_hard_disk = false;
+    s->is_on_hard_disk = s->is_in_bucket = false;
     for (unsigned i = 0; i < place.red.k && !s->is_on_hard_disk; i++) {
         struct chunk_store *store = store_set_get(env->stores, place.frag[i].node);
         struct store_health h;
@@ -53,6 +53,7 @@ void burst_ahead_locate(struct read_ahead *a, struct read_stream *s, const struc
             continue;
         chunk_store_health(store, &h);
         s->is_on_hard_disk = h.disk_type == DISK_HDD;
+        s->is_in_bucket = s->is_in_bucket || h.place == VS_PLACE_BUCKET;
         s->is_remote = store->ops->cancel != NULL;
     }
 }

@@ -172,6 +172,7 @@ static void ahead_describe(struct read_ahead *a, struct read_stream *s, struct p
     s->planned = read_pattern_kind(&s->pattern);
     *ret = (struct prefetch_stream){ .kind = s->planned,
                                      .is_far = read_pattern_is_far(&s->pattern),
+                                     .is_crowded = s->pattern.is_crowded,
                                      .position = s->pattern.next,
                                      .bps = stream_bps(s),
                                      .closed_ns = s->closed_ns,
@@ -413,6 +414,11 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
     from = s->pattern.first == 0 ? s->pattern.next : 0;
     pack = stream_open(a, s, c, offset, &asks);
     read_pattern_note(&s->pattern, offset, bytes, vs_now_ns(a->clock));
+    if (stream_moved(s)) {
+        s->pattern.is_crowded = stream_is_crowded(a, s);
+        s->is_due = true;
+        atomic_store(&a->is_due, true);
+    }
     fetch = read_pattern_fetch_bytes(&s->pattern);
     if (pack != NULL) { /* under the lock, so that no other read of the handle comes first */
         uint64_t end = probe_chunk_fetch(c, a->reader);
@@ -421,10 +427,6 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
         from = end > from ? end : from;
     } else if (read_pattern_kind(&s->pattern) >= READ_COPY) {
         cursor->reads_probe_chunk = false;
-    }
-    if (stream_moved(s)) {
-        s->is_due = true;
-        atomic_store(&a->is_due, true);
     }
     pthread_mutex_unlock(&a->lock);
     content_put(old);

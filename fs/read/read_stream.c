@@ -111,3 +111,22 @@ const struct probe_pack *stream_open(struct read_ahead *a, struct read_stream *s
     s->pattern.probe_end = times->pack->head_end;
     return times->pack;
 }
+
+bool stream_is_crowded(struct read_ahead *a, struct read_stream *s)
+{
+    const struct read_stream *other;
+    unsigned readers = 0;
+    struct mf_chunk chunk;
+    uint64_t index;
+
+    vs_list_each (other, &a->streams, link)
+        readers += other->closed_ns == 0 && other->planned != READ_PLAYBACK &&
+                   s->pattern.last_ns - other->pattern.last_ns < PREFETCH_CROWD_NS;
+    if (readers <= PREFETCH_CROWD)
+        return false;
+    /* The placement of the chunk at the position may not be known yet. */
+    if (vs_id_is_zero(&s->located) &&
+        content_peek(s->content, s->pattern.first, &chunk, &index) == 1)
+        burst_ahead_locate(a, s, &chunk.id);
+    return !s->is_on_hard_disk && !s->is_in_bucket;
+}

@@ -29,8 +29,8 @@ struct read_stream {
     uint64_t disk_run;       /* pattern.first, when disk_next was set */
     uint64_t disk_next;      /* the disk cache has the run up to here, or does not want it */
     bool disk_has_index;     /* the same for the index of the film */
-    struct vs_id located;    /* the chunk whose nodes the next two fields describe */
-    bool is_on_hard_disk, is_remote;
+    struct vs_id located;    /* the chunk whose nodes the next three fields describe */
+    bool is_on_hard_disk, is_in_bucket, is_remote;
     uint32_t stalls;
     bool has_asked; /* for the media description */
     bool is_opened; /* the probe pack was fetched, or is not needed */
@@ -81,6 +81,10 @@ struct read_ahead {
 /* Bytes per second at which the stream plays or is read; 0: not known. */
 uint64_t stream_bps(const struct read_stream *s);
 
+/* Say whether so many other handles are being read that a copy should get no prefetch. That is
+ * never so on hard disks and in buckets, where each request is expensive. Under a->lock. */
+bool stream_is_crowded(struct read_ahead *a, struct read_stream *s);
+
 /* Load the segment of the manifest at this offset. Under a->lock. */
 void stream_find(struct read_ahead *a, struct read_stream *s, uint64_t offset);
 
@@ -102,7 +106,8 @@ void stream_get_times(struct read_ahead *a, struct read_stream *s);
 /* Take the measurements for the next plan. */
 void burst_ahead_measure(struct read_ahead *a, const struct prefetch_limits *limits,
                          int64_t now_ns);
-/* Find out whether the stream, whose position is in this chunk, reads from hard disks. */
+/* Find out whether the stream, whose position is in this chunk, reads from hard disks or buckets.
+ */
 void burst_ahead_locate(struct read_ahead *a, struct read_stream *s, const struct vs_id *chunk);
 /* Set burst_bytes and share_bytes of `p`, by the states of its chunks. */
 void burst_ahead_size(struct read_ahead *a, const struct read_stream *s, struct prefetch_stream *p);

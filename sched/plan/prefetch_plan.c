@@ -62,7 +62,7 @@ static bool prefetch_wants(const struct prefetch_stream *s, unsigned n)
     if (s->closed_ns != 0 || n >= s->count)
         return false;
     if (s->kind == READ_COPY)
-        return n <= (s->is_far ? PREFETCH_FAR_CHUNKS : PREFETCH_COPY_CHUNKS);
+        return !s->is_crowded && n <= (s->is_far ? PREFETCH_FAR_CHUNKS : PREFETCH_COPY_CHUNKS);
     return s->kind == READ_PLAYBACK && s->chunks[n].due_ms < PREFETCH_FULL_MS;
 }
 

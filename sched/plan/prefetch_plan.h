@@ -6,6 +6,8 @@
  * they are not asked at all. The stream with the least seconds gets the next chunk: if memory or
  * fetches are short, all streams have the same. A copy gets PREFETCH_COPY_CHUNKS, from what
  * playback leaves over, and a share that playback never takes. Random reads and scans get nothing.
+ * Nor does a copy among more than PREFETCH_CROWD readers: their own requests keep the nodes busy,
+ * so prefetches would only delay those, and take memory.
  *
  * A stream on hard disks gets a burst instead whenever it wants a chunk: that one and those that
  * follow. It then asks for nothing until it has consumed as much again. A burst waits until all of
@@ -29,6 +31,8 @@
 #define PREFETCH_COPY_CHUNKS  6
 #define PREFETCH_FAR_CHUNKS   14 /* in their place, for a copy from distant stores */
 #define PREFETCH_COPY_SHARE   8  /* playback leaves 1/8 of the memory to copies */
+#define PREFETCH_CROWD        16 /* handles other than players that have read within PREFETCH_CROWD_NS */
+#define PREFETCH_CROWD_NS     VS_NS_PER_S
 #define PREFETCH_BURST_CHUNKS 24
 #define PREFETCH_LINGER_NS    (5 * VS_NS_PER_S)
 #define PREFETCH_TIME_NONE    UINT32_MAX
@@ -51,6 +55,7 @@ struct prefetch_chunk {
 struct prefetch_stream {
     enum read_kind kind;
     bool is_far;                   /* read_pattern_is_far() */
+    bool is_crowded;               /* as in struct read_pattern */
     uint64_t position;             /* file offset, inside chunks[0] */
     uint64_t bps;                  /* bytes per second, for chunks without times; 0: not known */
     int64_t closed_ns;             /* 0: it is open */

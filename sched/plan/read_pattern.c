@@ -11,14 +11,16 @@ static uint64_t read_distance(uint64_t a, uint64_t b)
 static void read_pattern_pace(struct read_pattern *p, uint32_t bytes, int64_t now_ns)
 {
     int64_t ns = now_ns - p->paced_ns;
+    bool begins = p->paced_ns == 0 || (now_ns - p->last_ns >= READ_PAUSE_NS && p->pace_bps > 0);
+    bool is_held_up =
+        p->is_crowded && p->pace_bps == 0 && p->film_bps == 0 && p->paced_wait_ns >= ns / 2;
 
-    if (p->paced_ns == 0 || (now_ns - p->last_ns >= READ_PAUSE_NS && p->pace_bps > 0)) {
-        p->paced_ns = now_ns; /* the first read, or the first one after a pause */
-        p->paced_bytes = 0;
-    } else if (ns >= READ_PACE_NS) {
+    if (!begins && ns >= READ_PACE_NS && !is_held_up)
         p->pace_bps = (uint64_t)((double)p->paced_bytes * VS_NS_PER_S / (double)ns) + 1;
+    if (begins || ns >= READ_PACE_NS) {
         p->paced_ns = now_ns;
         p->paced_bytes = 0;
+        p->paced_wait_ns = 0;
     }
     p->paced_bytes += bytes;
     p->last_ns = now_ns;
@@ -37,6 +39,7 @@ void read_pattern_note(struct read_pattern *p, uint64_t offset, uint32_t bytes, 
     if (offset + bytes > p->next)
         p->next = offset + bytes;
     p->read_bytes += bytes;
+    p->last_bytes = bytes;
     p->reads++;
 }
 
@@ -59,11 +62,14 @@ enum read_kind read_pattern_kind(const struct read_pattern *p)
         return READ_RANDOM;
     if (bytes < READ_SCAN_BYTES || p->next <= p->probe_end + READ_AHEAD_BYTES)
         return READ_SCAN;
-    return p->pace_bps > 0 && p->pace_bps <= most && PX_MUTANT != 38 ? READ_PLAYBACK : READ_COPY;
+    if (p->pace_bps > 0 && p->pace_bps <= most && PX_MUTANT != 38)
+        return READ_PLAYBACK;
+    return p->reads < READ_COPY_READS ? READ_SCAN : READ_COPY;
 }
 
 void read_pattern_waited(struct read_pattern *p, int64_t waited_ns)
 {
+    p->paced_wait_ns += waited_ns;
     if (waited_ns > p->longest_wait_ns)
         p->longest_wait_ns = waited_ns;
 }
@@ -76,13 +82,11 @@ bool read_pattern_is_far(const struct read_pattern *p)
 
 uint32_t read_pattern_fetch_bytes(const struct read_pattern *p)
 {
-    switch (read_pattern_kind(p)) {
-    case READ_SCAN:
-        return READ_SCAN_STEP_BYTES;
-    case READ_COPY:
-    case READ_PLAYBACK:
+    enum read_kind kind = read_pattern_kind(p);
+
+    if (kind == READ_PLAYBACK || (kind == READ_COPY && !p->is_crowded))
         return UINT32_MAX;
-    default:
-        return 0;
-    }
+    /* A step that does not hold the next read as well would be fetched again for it. */
+    return kind != READ_RANDOM && p->last_bytes <= READ_SCAN_STEP_BYTES / 2 ? READ_SCAN_STEP_BYTES
+                                                                            : 0;
 }

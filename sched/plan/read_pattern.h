@@ -9,6 +9,8 @@
  * The kernel asks for 128 KiB (up to 1 MiB) at a time, several at once and slightly out of order,
  * so reads near the expected offset count as in order. The pace is measured over two seconds at
  * least; a pause does not change it, and neither does a jump: a player goes on playing after it.
+ * A copy that is slow because it waits among many other readers does not become a player by that,
+ * unless the file is known to be a video.
  *
  * Pure. Threads: none; the owner serialises calls. */
 #ifndef VS_SCHED_PLAN_READ_PATTERN_H
@@ -18,8 +20,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define READ_NEAR_BYTES      (4u << 20)        /* between reads in order */
-#define READ_SCAN_BYTES      (3u << 19)        /* less than that in order is a scan */
+#define READ_NEAR_BYTES (4u << 20) /* between reads in order */
+#define READ_SCAN_BYTES (3u << 19) /* less than that in order is a scan */
+#define READ_COPY_READS                                                                            \
+    4 /* Fewer may be large random reads that are near each other by chance.                       \
+       */
 #define READ_AHEAD_BYTES     (1u << 20)        /* the kernel may read so much more than a program */
 #define READ_SCAN_STEP_BYTES (1u << 19)        /* fetched at once for a scan */
 #define READ_PACE_NS         (2 * VS_NS_PER_S) /* the pace is measured for so long */
@@ -41,15 +46,18 @@ struct read_pattern {
         film_bps; /* bytes per second at which the film plays; 0: not known. Set by the owner */
     uint64_t probe_end; /* Opening the film takes reads in order from 0 up to here. Set by the
                            owner; 0: not known */
+    bool is_crowded;    /* A copy gets no prefetch, because many others read. Set by the owner */
     uint64_t pace_bps;  /* bytes per second at which it is read; 0: not known yet */
     uint64_t first;     /* where reading in order began, after the last jump */
     uint64_t next;      /* where it goes on */
+    int64_t last_ns;    /* the last read */
     /* private from here */
     uint64_t read_bytes; /* since then */
     unsigned reads;      /* since then */
-    int64_t last_ns;     /* the last read */
+    uint32_t last_bytes; /* of the last read */
     int64_t paced_ns;    /* the pace is measured from here; 0: no read yet */
     uint64_t paced_bytes;
+    int64_t paced_wait_ns; /* sum of the waits since paced_ns */
     int64_t longest_wait_ns;
 };
 

@@ -189,6 +189,56 @@ static void a_long_copy_that_waits_is_far_unless_its_line_is_slow(void **state)
     assert_false(read_pattern_is_far(&far));
 }
 
+static void two_large_reads_that_are_near_by_chance_are_no_copy(void **state)
+{
+    struct read_pattern p = { 0 };
+
+    (void)state;
+    read_pattern_note(&p, 50 * MIB, MIB, 1);
+    read_pattern_note(&p, 52 * MIB, MIB, 2);
+    assert_int_equal(read_pattern_kind(&p), READ_SCAN);
+    assert_int_equal(read_pattern_fetch_bytes(&p), 0);
+    read_run(&p, 53 * MIB, 2 * MIB, MIB, 500 * MIB, 2);
+    assert_int_equal(read_pattern_kind(&p), READ_COPY);
+}
+
+static void a_copy_in_a_crowd_fetches_at_most_a_step(void **state)
+{
+    struct read_pattern p = { .is_crowded = true };
+    int64_t now = read_run(&p, 0, 8 * MIB, MIB, 500 * MIB, 0);
+
+    (void)state;
+    assert_int_equal(read_pattern_fetch_bytes(&p), 0);
+    read_run(&p, 8 * MIB, MIB, 128 * KIB, 500 * MIB, now);
+    assert_int_equal(read_pattern_fetch_bytes(&p), READ_SCAN_STEP_BYTES);
+}
+
+/* Read 4 MiB/s, and wait for each read all the time until the next one. */
+static int64_t read_held_up(struct read_pattern *p, int64_t now_ns)
+{
+    for (unsigned n = 0; n < 40; n++) {
+        now_ns = read_run(p, p->next, MIB, MIB, 4 * MIB, now_ns);
+        read_pattern_waited(p, VS_NS_PER_S / 4);
+    }
+    return now_ns;
+}
+
+static void waiting_in_a_crowd_does_not_make_a_player(void **state)
+{
+    struct read_pattern p = { .is_crowded = true },
+                        video = { .is_crowded = true, .film_bps = 4 * MIB };
+    int64_t now = read_held_up(&p, 0);
+
+    (void)state;
+    assert_int_equal(read_pattern_kind(&p), READ_COPY);
+    now = read_run(&p, p.next, 20 * MIB, MIB, 4 * MIB, now);
+    assert_int_equal(read_pattern_kind(&p), READ_PLAYBACK);
+    read_held_up(&p, now);
+    assert_int_equal(read_pattern_kind(&p), READ_PLAYBACK);
+    read_held_up(&video, 0);
+    assert_int_equal(read_pattern_kind(&video), READ_PLAYBACK);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -205,6 +255,9 @@ int main(void)
         cmocka_unit_test(a_player_goes_on_playing_after_a_seek),
         cmocka_unit_test(a_pause_changes_nothing),
         cmocka_unit_test(a_long_copy_that_waits_is_far_unless_its_line_is_slow),
+        cmocka_unit_test(two_large_reads_that_are_near_by_chance_are_no_copy),
+        cmocka_unit_test(a_copy_in_a_crowd_fetches_at_most_a_step),
+        cmocka_unit_test(waiting_in_a_crowd_does_not_make_a_player),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
