@@ -395,7 +395,7 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
     struct read_stream *s;
     uint64_t from;
     uint32_t fetch;
-    bool asks;
+    bool asks, seeks;
 
     if (a == NULL || cursor == NULL)
         return 0;
@@ -414,6 +414,7 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
     from = s->pattern.first == 0 ? s->pattern.next : 0;
     pack = stream_open(a, s, c, offset, &asks);
     read_pattern_note(&s->pattern, offset, bytes, vs_now_ns(a->clock));
+    seeks = s->pattern.reads == 1 && ++s->jumps >= STREAM_SEEKING_JUMPS;
     if (stream_moved(s)) {
         s->pattern.is_crowded = stream_is_crowded(a, s);
         s->is_due = true;
@@ -434,6 +435,8 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
         stream_get_times(a, s);
     if (pack != NULL) /* it belongs to `c`, which the caller holds */
         probe_pack_fetch(pack, c, a->reader, from);
+    if (seeks)
+        stream_locate_around(a, c, offset);
     return fetch;
 }
 

@@ -130,3 +130,24 @@ bool stream_is_crowded(struct read_ahead *a, struct read_stream *s)
         burst_ahead_locate(a, s, &chunk.id);
     return !s->is_on_hard_disk && !s->is_in_bucket;
 }
+
+void stream_locate_around(struct read_ahead *a, const struct content *c, uint64_t offset)
+{
+    struct chunk_fetch_env *env = chunk_reader_env(a->reader);
+    struct mf_chunk chunks[FETCH_LOCATE_MAX], here;
+    struct place_value place;
+    unsigned count = 0;
+    uint64_t index;
+
+    if (content_peek(c, offset, &here, &index) != 1 || vs_id_is_zero(&here.id) ||
+        place_cache_get(env->places, &here.id, &place))
+        return;
+    /* Fixed groups of chunks do not overlap, so a file takes few requests. */
+    while (index % FETCH_LOCATE_MAX != 0 && content_peek(c, here.offset - 1, &here, &index) == 1)
+        continue;
+    for (offset = here.offset;
+         count < FETCH_LOCATE_MAX && content_peek(c, offset, &here, &index) == 1;
+         offset += here.bytes)
+        chunks[count++] = here;
+    chunk_fetch_locate(env, chunks, count);
+}

@@ -48,6 +48,7 @@ struct chunk_fetch_env {
     _Atomic int64_t extra_used;            /* of the allowance of fetch_plan.h */
     _Atomic int64_t log_ns[STORE_SET_MAX]; /* last warning about each store */
     _Atomic int64_t lost_log_ns;
+    _Atomic bool is_locating; /* a request of chunk_fetch_locate() is in flight */
     pthread_mutex_t loose_lock;
     pthread_cond_t loose_none;
     unsigned loose; /* under loose_lock: requests in flight that no fetch waits for */
@@ -56,6 +57,11 @@ struct chunk_fetch_env {
 /* Wait for requests that were left behind by fetches. No fetch may run any more; call it before
  * the stores, the metadata client and the executor end. */
 void chunk_fetch_env_close(struct chunk_fetch_env *env);
+
+/* Load the placements of these chunks in the background, with one request, so that fetches need not
+ * wait for them. Holes are skipped. The call does nothing while an earlier one is in progress. */
+#define FETCH_LOCATE_MAX 64
+void chunk_fetch_locate(struct chunk_fetch_env *env, const struct mf_chunk *chunks, unsigned count);
 
 /* Fragments of which the same bytes [a, b) are needed. */
 struct fetch_group {
@@ -114,5 +120,10 @@ void chunk_fetch_start(struct chunk_fetch *f);
 void chunk_fetch_cancel(struct chunk_fetch *f);
 /* The bytes are needed now, whatever the deadline was. Called as chunk_fetch_cancel(). */
 void chunk_fetch_hurry(struct chunk_fetch *f);
+
+/* Offer one replica's value of a chunk's register, which saves later fetches that request. It is
+ * ignored if it is invalid, or a placement is cached already. */
+void chunk_fetch_hint_place(struct chunk_fetch_env *env, const struct mf_chunk *chunk,
+                            const void *value, size_t len);
 
 #endif

@@ -23,6 +23,19 @@ struct fetch_place {
     uint32_t generation; /* of the placement that a recheck compares with */
 };
 
+static int decode_live(const void *value, size_t len, uint64_t chunk_bytes, struct place_value *ret)
+{
+    int r = place_value_decode(value, len, ret);
+
+    if (r < 0)
+        return r;
+    if (ret->state != PLACE_LIVE)
+        return -ESTALE; /* deleted, or replaced by a newer version of the file */
+    if (vs_redundancy_check(&ret->red) < 0 || ret->chunk_bytes != chunk_bytes)
+        return -VS_ECORRUPT;
+    return 0;
+}
+
 static int take_value(const struct fetch_place *p, struct place_value *ret)
 {
     int r = p->req.status < 0 ? p->req.status : p->reg.status;
@@ -30,15 +43,20 @@ static int take_value(const struct fetch_place *p, struct place_value *ret)
     if (r == -ENOENT)
         return -ESTALE;
     if (r == 0)
-        r = place_value_decode(p->reg.current.data, p->reg.current.len, ret);
-    if (r < 0)
-        return r;
-    if (ret->state != PLACE_LIVE)
-        return -ESTALE; /* deleted, or replaced by a newer version of the file */
-    if (vs_redundancy_check(&ret->red) < 0 || ret->chunk_bytes != p->chunk_bytes)
-        return -VS_ECORRUPT;
-    place_cache_put(p->env->places, &p->reg.id, ret);
-    return 0;
+        r = decode_live(p->reg.current.data, p->reg.current.len, p->chunk_bytes, ret);
+    if (r == 0)
+        place_cache_put(p->env->places, &p->reg.id, ret);
+    return r;
+}
+
+void chunk_fetch_hint_place(struct chunk_fetch_env *env, const struct mf_chunk *chunk,
+                            const void *value, size_t len)
+{
+    struct place_value v;
+
+    if (!place_cache_get(env->places, &chunk->id, &v) &&
+        decode_live(value, len, chunk->bytes, &v) == 0)
+        place_cache_put(env->places, &chunk->id, &v);
 }
 
 static void place_free(struct fetch_place *p)
