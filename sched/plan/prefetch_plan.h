@@ -31,7 +31,7 @@
 #define PREFETCH_COPY_CHUNKS  6
 #define PREFETCH_FAR_CHUNKS   14 /* in their place, for a copy from distant stores */
 #define PREFETCH_COPY_SHARE   8  /* playback leaves 1/8 of the memory to copies */
-#define PREFETCH_CROWD        16 /* handles other than players that have read within PREFETCH_CROWD_NS */
+#define PREFETCH_CROWD        16 /* handles, other than players, that have read within this time: */
 #define PREFETCH_CROWD_NS     VS_NS_PER_S
 #define PREFETCH_BURST_CHUNKS 24
 #define PREFETCH_LINGER_NS    (5 * VS_NS_PER_S)

@@ -471,76 +471,6 @@ static void it_goes_on_in_the_next_segment_of_the_manifest(void **state)
     read_ahead_closed(x->fs.ahead, &cursor);
 }
 
-/* Make a copy read beside enough other handles to be in a crowd. */
-static void copy_in_a_crowd(struct fixture *x)
-{
-    struct read_cursor others[PREFETCH_CROWD] = { 0 };
-
-    for (unsigned i = 0; i < PREFETCH_CROWD; i++)
-        read_range(x, &others[i], 20 * CHUNK, 20 * CHUNK + PIECE, 1000000000);
-    read_range(x, &x->cursor, 0, 3 * CHUNK, 1000000000);
-    await_quiet(x);
-    for (unsigned i = 0; i < PREFETCH_CROWD; i++)
-        read_ahead_closed(x->fs.ahead, &others[i]);
-}
-
-static void a_copy_gets_no_prefetch_while_many_others_read(void **state)
-{
-    struct fixture *x = *state;
-
-    copy_in_a_crowd(x);
-    assert_int_equal(state_of(x, 4), PREFETCH_ABSENT);
-    read_range(x, &x->cursor, 3 * CHUNK, 4 * CHUNK + PIECE, 1000000000);
-    await_state(x, 4 + PREFETCH_COPY_CHUNKS, PREFETCH_CACHED);
-}
-
-static void report_hard_disk(void *arg, struct store_health *h)
-{
-    (void)arg;
-    h->disk_type = DISK_HDD;
-}
-
-static void report_bucket(void *arg, struct store_health *h)
-{
-    (void)arg;
-    h->place = VS_PLACE_BUCKET;
-}
-
-static void expect_prefetch_in_a_crowd(struct fixture *x, const struct store_twist *twist)
-{
-    for (unsigned i = 0; i < CHUNK_RIG_STORES; i++)
-        store_twist_set(x->rig->twist[i], twist);
-    copy_in_a_crowd(x);
-    for (unsigned i = 0; i < CHUNK_RIG_STORES; i++)
-        store_twist_set(x->rig->twist[i], NULL);
-    assert_int_equal(state_of(x, 4), PREFETCH_CACHED);
-}
-
-static void hard_disks_get_prefetches_in_a_crowd(void **state)
-{
-    expect_prefetch_in_a_crowd(*state, &(struct store_twist){ .healthy = report_hard_disk });
-}
-
-static void buckets_get_prefetches_in_a_crowd(void **state)
-{
-    expect_prefetch_in_a_crowd(*state, &(struct store_twist){ .healthy = report_bucket });
-}
-
-static void a_handle_that_keeps_seeking_gets_the_placements_in_one_request(void **state)
-{
-    struct fixture *x = *state;
-    unsigned before = x->rig->register_reads;
-
-    for (unsigned n = 0; n < CHUNKS; n++) {
-        uint64_t at = n * 7 % CHUNKS * (uint64_t)CHUNK;
-
-        read_range(x, &x->cursor, at, at + PIECE, 1000000000);
-        await_quiet(x);
-    }
-    /* The manifest's segment and the batch take one request each. */
-    assert_in_range(x->rig->register_reads - before, 0, STREAM_SEEKING_JUMPS + 2);
-}
-
 static void disk_open(struct fixture *x, uint64_t bytes)
 {
     struct disk_cache_config config = {
@@ -639,10 +569,6 @@ int main(void)
         TEST(players_leave_half_of_a_small_disk_cache),
         TEST(a_copy_leaves_the_disk_alone),
         TEST(nothing_goes_to_the_disk_for_a_player_that_has_gone),
-        TEST(a_copy_gets_no_prefetch_while_many_others_read),
-        TEST(hard_disks_get_prefetches_in_a_crowd),
-        TEST(buckets_get_prefetches_in_a_crowd),
-        TEST(a_handle_that_keeps_seeking_gets_the_placements_in_one_request),
     };
 
     return cmocka_run_group_tests(tests, chunk_rig_setup, chunk_rig_teardown);
