@@ -33,6 +33,9 @@ static void ask_start(struct http_client *client, struct http_ask *a)
         .path = a->path,
         .body = a->body,
         .body_cap = sizeof(a->body),
+        /* A server hands the connection to its quick threads, where other requests are slow. With
+         * TLS it chooses by the host name, and the connection is an ordinary one. */
+        .own_connection = !http_origin_is_tls(a->origin),
         .timeout_ms = vs_timeout_ms(a->timeout_ms),
         .done = ask_done,
     };

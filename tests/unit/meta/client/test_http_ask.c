@@ -1,6 +1,7 @@
 /* Reports of several processes, asked for at once: each is what it is. */
 #include "common/base/err.h"
 #include "meta/client/http_ask.h"
+#include "tests/support/await.h"
 #include "tests/support/server_rig.h"
 #include "tests/support/timing.h"
 #include <setjmp.h>
@@ -44,6 +45,26 @@ static void each_answer_is_its_own(void **state)
     free(asks);
 }
 
+/* The server gives the connection to a quick thread, so no later request may use it. */
+static void the_connection_of_a_report_is_not_used_again(void **state)
+{
+    struct server_rig *x = *state;
+    struct http_client *client;
+    struct http_ask *ask = calloc(1, sizeof(*ask));
+    char origin[64];
+
+    assert_non_null(ask);
+    snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", (unsigned)x->port);
+    assert_int_equal(http_client_start(&client, NULL), 0);
+    *ask = (struct http_ask){ .origin = origin, .path = "/hello?name=1", .timeout_ms = HANG_MS };
+    http_ask_all(client, ask, 1);
+    assert_int_equal(ask->status, 0);
+    await_true(server_rig_stats(x).connections == 0);
+    http_client_stop(client);
+    vs_json_free(ask->json);
+    free(ask);
+}
+
 static int teardown(void **state)
 {
     return *state != NULL ? server_rig_teardown(state) : 0;
@@ -53,6 +74,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(each_answer_is_its_own, server_rig_setup, teardown),
+        cmocka_unit_test_setup_teardown(the_connection_of_a_report_is_not_used_again,
+                                        server_rig_setup, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
