@@ -9,11 +9,12 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "node/disk/impl.h"
+#include "node/disk/page_cache.h"
 
-#include <fcntl.h>
 #include <string.h>
 #include <sys/uio.h>
-#include <unistd.h>
+
+#define STREAMED_BYTES_MIN (512u << 10)
 
 /* Copy the live entry of `key`. With `h`, its payload is not punched until the hold ends. */
 static int find_live(struct sb_store *s, const struct frag_key *key, struct store_hold *h,
@@ -94,6 +95,35 @@ static int read_header(struct sb_file *f, const struct frag_key *key, const stru
     return header_is(rec, key, e) ? 0 : -VS_ECORRUPT;
 }
 
+/* Return where a range of the payload lies in the file. It is cut at the end of the payload. */
+static struct file_range payload_range(const struct sb_entry *e, uint32_t first, uint32_t bytes)
+{
+    uint32_t left = first < e->payload_bytes ? e->payload_bytes - first : 0;
+
+    return (struct file_range){ ((uint64_t)e->offset_block + 1) * SB_BLOCK_BYTES + first,
+                                bytes < left ? bytes : left };
+}
+
+/* Whoever reads a large fragment in full will probably read the next one, so the kernel's
+ * read-ahead pays. For other reads it would double the bytes that are read from the disk. */
+static bool is_streamed(const struct sb_entry *e, struct file_range range)
+{
+    return range.bytes == e->payload_bytes && range.bytes >= STREAMED_BYTES_MIN;
+}
+
+/* Request the header together with the range, so that the read waits for the disk only once. */
+static void request_record(int fd, const struct sb_entry *e, struct file_range range)
+{
+    struct file_range header = { (uint64_t)e->offset_block * SB_BLOCK_BYTES, SB_BLOCK_BYTES };
+    bool is_adjacent = range.offset == header.offset + header.bytes;
+
+    if (is_adjacent)
+        header.bytes += range.bytes;
+    page_cache_request(fd, header);
+    if (!is_adjacent)
+        page_cache_request(fd, range);
+}
+
 /* ---- the queue of a hard disk ---- */
 
 struct queued_job {
@@ -161,10 +191,14 @@ static void queue_leave(struct sb_store *s, const struct vs_job *job, enum store
 
 static int get_read(struct sb_file *f, struct store_get *g, const struct sb_entry *e)
 {
+    struct file_range range = payload_range(e, g->offset, g->bytes);
+    int fd = vs_file_fd(f->fd);
     struct sb_record rec;
     int64_t bytes;
     int r;
 
+    if (fd >= 0 && !is_streamed(e, range))
+        request_record(fd, e, range);
     r = read_header(f, &g->key, e, &rec);
     if (r < 0)
         return r;
@@ -273,35 +307,6 @@ void sb_stat_job(struct vs_job *job)
 
 /* ---- hold: keeping a payload in place while it is sent ---- */
 
-/* Read the range into the page cache on this thread, because a sendfile(2) that waits for a disk
- * would block the other connections of its thread. For a cached block a read of one byte is
- * enough. */
-static int hold_warm(int fd, uint64_t offset, uint64_t bytes, bool wait)
-{
-    char block[FRAG_BLOCK_BYTES];
-    bool is_requested = false;
-
-    for (uint64_t at = 0; at < bytes; at += sizeof(block)) {
-        struct iovec one = { block, 1 };
-        ssize_t n = preadv2(fd, &one, 1, (off_t)(offset + at), RWF_NOWAIT);
-
-        if (n == 1)
-            continue;
-        if (!wait)
-            return -EAGAIN;
-        if (n < 0 && errno != EAGAIN)
-            /* This file system does not support RWF_NOWAIT, so the bytes are sent without this
-             * step. */
-            return 0;
-        if (!is_requested) /* in one piece, so that a disk does not seek to other reads meanwhile */
-            (void)readahead(fd, (off_t)(offset + at), bytes - at);
-        is_requested = true;
-        if (pread(fd, block, sizeof(block), (off_t)(offset + at)) < 0)
-            return -errno;
-    }
-    return 0;
-}
-
 /* Read the record's header if it is in the page cache. */
 static int hold_header_now(struct sb_file *f, const struct sb_entry *e, struct sb_record *rec)
 {
@@ -316,28 +321,46 @@ static int hold_header_now(struct sb_file *f, const struct sb_entry *e, struct s
     return sb_record_check_at(block, f->id, f->salt, offset, rec) < 0 ? -EAGAIN : 0;
 }
 
+static bool is_hard_disk(struct sb_store *s)
+{
+    VS_LOCK_SCOPE(&s->lock);
+
+    return s->space.disk_type == DISK_HDD;
+}
+
+/* The range must be in the page cache, because a sendfile(2) that waits for a disk would block the
+ * other connections of its thread. */
 static int hold_read(struct sb_file *f, struct store_hold *h, const struct sb_entry *e, bool wait)
 {
+    struct file_range range = payload_range(e, h->first, h->bytes);
+    /* A hard disk gets each range in one piece, so that it does not seek to others meanwhile. */
+    bool is_exact = !is_streamed(e, range) || is_hard_disk(h->store);
+    int fd = vs_file_fd(f->fd);
     struct sb_record rec;
-    uint32_t left;
     int r;
 
+    if (!wait && !is_exact)
+        return -EAGAIN; /* A probe that misses would shrink the kernel's read-ahead window. */
+    if (wait && is_exact && fd >= 0)
+        request_record(fd, e, range);
     r = wait ? read_header(f, &h->key, e, &rec) : hold_header_now(f, e, &rec);
     if (r == 0 && !header_is(&rec, &h->key, e))
         r = wait ? -VS_ECORRUPT : -EAGAIN;
     if (r < 0)
         return r;
-    h->fd = vs_file_fd(f->fd);
-    if (h->fd < 0)
-        return h->fd;
+    if (fd < 0)
+        return fd;
+    h->fd = fd;
     h->offset = rec.offset + SB_BLOCK_BYTES;
     h->payload_bytes = rec.payload_bytes;
     h->table_crc = rec.table_crc;
     memcpy(h->sha256, rec.sha256, sizeof(h->sha256));
     memcpy(h->crc, rec.crc, sizeof(h->crc));
     h->note = rec.note;
-    left = h->first < rec.payload_bytes ? rec.payload_bytes - h->first : 0;
-    return hold_warm(h->fd, h->offset + h->first, h->bytes < left ? h->bytes : left, wait);
+    if (wait)
+        return page_cache_wait(fd, range);
+    page_cache_request(fd, range); /* The disk works while a thread of the store wakes up. */
+    return page_cache_probe(fd, range);
 }
 
 static int hold_run(struct sb_store *s, struct store_hold *h, bool wait)

@@ -159,10 +159,23 @@ static void wait_for_disk(int fd, uint64_t from, uint64_t to)
         continue;
 }
 
+static void read_unless_cached(int fd, uint64_t from, size_t bytes)
+{
+    struct disk *d = disk_of(fd);
+
+    if (d != NULL && !(bytes == BLOCK_BYTES && header_is_cached(d, fds[fd].file, from)) &&
+        !(fds[fd].file == ahead.file && from >= ahead.from && from < ahead.to))
+        wait_for_disk(fd, from, from + bytes);
+}
+
 ssize_t readahead(int fd, off_t offset, size_t bytes)
 {
     if (disk_of(fd) == NULL)
         return 0;
+    if (bytes == BLOCK_BYTES) {
+        read_unless_cached(fd, (uint64_t)offset, bytes);
+        return 0;
+    }
     ahead.file = fds[fd].file;
     ahead.from = (uint64_t)offset;
     ahead.to = ahead.from + bytes;
@@ -172,13 +185,17 @@ ssize_t readahead(int fd, off_t offset, size_t bytes)
 
 ssize_t pread(int fd, void *dst, size_t bytes, off_t offset)
 {
-    struct disk *d = disk_of(fd);
-    uint64_t from = (uint64_t)offset;
-
-    if (d != NULL && !(fds[fd].file == ahead.file && from >= ahead.from && from < ahead.to) &&
-        !(bytes == BLOCK_BYTES && header_is_cached(d, fds[fd].file, from)))
-        wait_for_disk(fd, from, from + bytes);
+    read_unless_cached(fd, (uint64_t)offset, bytes);
     return syscall(SYS_pread64, fd, dst, bytes, offset);
+}
+
+ssize_t splice(int fd, off64_t *offset, int to_fd, off64_t *to_offset, size_t bytes, unsigned flags)
+{
+    ssize_t n = syscall(SYS_splice, fd, offset, to_fd, to_offset, bytes, flags);
+
+    if (n > 0 && offset != NULL)
+        read_unless_cached(fd, (uint64_t)(*offset - n), (size_t)n);
+    return n;
 }
 
 /* A node asks with RWF_NOWAIT whether bytes are in the page cache. None are. */

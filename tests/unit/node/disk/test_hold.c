@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -28,13 +29,20 @@ static void on_done(struct store_hold *h)
     sem_post(&vs_container_of(h, struct held, h)->done);
 }
 
-static int hold(struct sb_rig *rig, struct held *x, uint64_t n)
+static int hold_range(struct sb_rig *rig, struct held *x, uint64_t n, uint32_t first,
+                      uint32_t bytes)
 {
-    *x = (struct held){ .h.key = sync_key(n), .h.bytes = UINT32_MAX, .h.done = on_done };
+    *x = (struct held){ .h = { .key = sync_key(n), .first = first, .bytes = bytes } };
+    x->h.done = on_done;
     sem_init(&x->done, 0, 0);
     chunk_store_hold(rig->ss.s, &x->h);
     sem_wait(&x->done);
     return x->h.status;
+}
+
+static int hold(struct sb_rig *rig, struct held *x, uint64_t n)
+{
+    return hold_range(rig, x, n, 0, UINT32_MAX);
 }
 
 static bool bytes_are(const struct held *x, uint64_t n)
@@ -96,7 +104,7 @@ static void what_is_not_there_cannot_be_held(void **state)
 static void a_hold_at_once_is_given_for_what_is_in_memory(void **state)
 {
     struct sb_rig *rig = *state;
-    struct held x = { .h.key = sync_key(1), .h.bytes = UINT32_MAX };
+    struct held x = { .h.key = sync_key(1), .h.bytes = BYTES / 2 };
 
     assert_int_equal(sb_rig_open(rig), 0);
     assert_int_equal(chunk_store_hold_now(rig->ss.s, &x.h), -ENOENT);
@@ -111,10 +119,78 @@ static void a_hold_at_once_is_given_for_what_is_in_memory(void **state)
     } else {
         assert_int_equal(hold(rig, &x, 1), 0); /* reads it */
         chunk_store_unhold(rig->ss.s, &x.h);
-        x.h = (struct store_hold){ .key = sync_key(1), .bytes = UINT32_MAX };
+        x.h = (struct store_hold){ .key = sync_key(1), .bytes = BYTES / 2 };
         assert_int_equal(chunk_store_hold_now(rig->ss.s, &x.h), 0);
         chunk_store_unhold(rig->ss.s, &x.h);
     }
+    sb_rig_close(rig);
+}
+
+/* Count the pages of a range of the payload that are in the page cache. */
+static unsigned cached_pages(const struct held *x, size_t first, size_t bytes)
+{
+    size_t page = (size_t)sysconf(_SC_PAGESIZE), from = (x->h.offset + first) / page * page;
+    uint8_t *map = mmap(NULL, bytes, PROT_READ, MAP_SHARED, x->h.fd, (off_t)from);
+    unsigned char is_cached[BYTES / 4096];
+    unsigned count = 0;
+
+    assert_true(map != MAP_FAILED);
+    assert_int_equal(mincore(map, bytes, is_cached), 0);
+    for (size_t i = 0; i < bytes / page; i++)
+        count += is_cached[i] & 1;
+    munmap(map, bytes);
+    return count;
+}
+
+/* Store a fragment, hold it as `x`, and drop it from the page cache. */
+static void hold_uncached(struct sb_rig *rig, struct held *x)
+{
+    assert_int_equal(sb_rig_open(rig), 0);
+    assert_int_equal(sb_rig_put(rig, 1, BYTES), 0);
+    assert_int_equal(hold_range(rig, x, 1, 0, 0), 0);
+    assert_int_equal(fdatasync(x->h.fd), 0);
+    assert_int_equal(posix_fadvise(x->h.fd, 0, 0, POSIX_FADV_DONTNEED), 0);
+}
+
+/* Consecutive ranges would start the kernel's read-ahead. */
+static void a_read_of_a_part_reads_nothing_behind_it(void **state)
+{
+    static uint8_t block[FRAG_BLOCK_BYTES];
+    const size_t behind = 4 * sizeof(block), rest = BYTES - behind - sizeof(block);
+    struct sb_rig *rig = *state;
+    struct held x, part;
+    unsigned before;
+
+    hold_uncached(rig, &x);
+    before = cached_pages(&x, behind + sizeof(block), rest); /* not 0 on tmpfs */
+    for (uint32_t first = 0; first < behind; first += sizeof(block)) {
+        struct store_get g = {
+            .key = sync_key(1), .offset = first, .bytes = sizeof(block), .dst = block
+        };
+
+        assert_int_equal(sync_get(&rig->ss, &g), 0);
+    }
+    assert_true(cached_pages(&x, behind + sizeof(block), rest) <= before);
+    assert_int_equal(posix_fadvise(x.h.fd, 0, 0, POSIX_FADV_DONTNEED), 0);
+    for (uint32_t first = 0; first < behind; first += sizeof(block)) {
+        assert_int_equal(hold_range(rig, &part, 1, first, sizeof(block)), 0);
+        chunk_store_unhold(rig->ss.s, &part.h);
+    }
+    assert_true(cached_pages(&x, behind + sizeof(block), rest) <= before);
+    chunk_store_unhold(rig->ss.s, &x.h);
+    sb_rig_close(rig);
+}
+
+static void every_page_of_a_held_range_is_cached(void **state)
+{
+    struct sb_rig *rig = *state;
+    struct held x, whole;
+
+    hold_uncached(rig, &x);
+    assert_int_equal(hold(rig, &whole, 1), 0);
+    assert_true(cached_pages(&x, 0, BYTES) >= BYTES / (size_t)sysconf(_SC_PAGESIZE));
+    chunk_store_unhold(rig->ss.s, &whole.h);
+    chunk_store_unhold(rig->ss.s, &x.h);
     sb_rig_close(rig);
 }
 
@@ -153,6 +229,8 @@ int main(void)
         T(a_hold_says_where_the_bytes_are_and_what_they_are),
         T(what_is_not_there_cannot_be_held),
         T(a_hold_at_once_is_given_for_what_is_in_memory),
+        T(a_read_of_a_part_reads_nothing_behind_it),
+        T(every_page_of_a_held_range_is_cached),
         T(a_deleted_fragment_keeps_its_bytes_until_the_last_hold_ends),
     };
 
