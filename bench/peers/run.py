@@ -1,0 +1,131 @@
+#!/usr/bin/env python3
+"""Compares V-Stack with other file systems in interleaved rounds, and prints the tables of docs/PERFORMANCE.md.
+
+Run it as root on an idle machine. In each round, every file system is set up in an empty directory below DIRECTORY,
+in its own mount, network and PID namespaces. `tests/tools/deps.sh bench peers` installs all of them except SeaweedFS.
+VSTACKFS and WEED name the programs of V-Stack (default: build/release/vstackfs) and SeaweedFS (default: weed)."""
+
+import argparse
+import json
+import os
+import statistics
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import NamedTuple
+
+import workloads as w
+
+HERE = Path(__file__).resolve().parent
+TITLES = {"cluster": "V-Stack", "gluster": "GlusterFS", "moosefs": "MooseFS", "seaweedfs": "SeaweedFS",
+          "embedded": "V-Stack", "mergerfs": "mergerfs"}
+
+
+class Row(NamedTuple):
+    figure: str
+    title: str
+    target: float  # V-Stack's median divided by that of the best peer
+    is_lower_better: bool = False
+
+
+# V-Stack is the first column of each table.
+TABLES = {
+    ("cluster", "gluster", "moosefs", "seaweedfs"): [
+        Row("read", "cold sequential read, MB/s", 1.5),
+        Row("read_cpu", "CPU for it, s/GiB", 0.65, True),
+        Row("write", "durable write, MB/s", 1.75),
+        Row("random", "random 128 KiB reads per second", 1.1),
+        Row("seek_p99", "1 MiB seek, p99, ms", 1, True),
+        Row("readers", "100 readers: MB/s", 1.5),
+        Row("readers_fairness", "100 readers: slowest / fastest", 1),
+        Row("readers_longest", "100 readers: longest read, ms", 0.5, True),
+        Row("small", "small files per second", 1),
+        Row("stat_first", "first `stat`, µs", 1, True),
+        Row("stat_again", "repeated `stat`, µs", 2, True),
+    ],
+    ("embedded", "mergerfs"): [
+        Row("read", "cold sequential read, MB/s", 1.5),
+        Row("random", "random 128 KiB reads per second", 1.1),
+        Row("uploads", "ten uploads at once, MB/s", 0.75),
+        Row("small", "small files per second", 0.7),
+    ],
+}
+
+
+def measure(name: str, directory: Path, sources: Path, size_mib: int) -> w.Figures:
+    """Runs inside the namespaces, whose end stops the daemons and removes the mount."""
+
+    def peer(*actions: str) -> None:
+        with open(directory / "peer.log", "a") as log:
+            for action in actions:
+                if subprocess.run([HERE / "peer.sh", name, action, directory], stdout=log, stderr=log).returncode != 0:
+                    sys.exit(f"{name}: {action} failed:\n{(directory / 'peer.log').read_text()[-2000:]}")
+
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    peer("start", "mount")
+    subject = w.Subject(directory / "mnt", sources, size_mib, lambda: peer("umount", "mount"))
+    middle = [w.uploads] if name in ("embedded", "mergerfs") else [w.seek, w.readers]
+    figures: w.Figures = {}
+    for workload in [w.write, w.read, w.random, *middle, w.small]:
+        figures.update(workload(subject))
+    return figures
+
+
+def measure_isolated(name: str, parent: Path, sources: str, size_mib: int) -> w.Figures:
+    with tempfile.TemporaryDirectory(prefix=f"{name}.", dir=parent) as directory:
+        output = subprocess.check_output(
+            ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
+             "sh", "-c", '"$@"; exit', "-",  # The shell is process 1, and reaps the daemons.
+             sys.executable, __file__, directory, "--size", str(size_mib), "--inside", name, sources],
+            stdin=subprocess.DEVNULL)
+    return dict(json.loads(output))
+
+
+def short(value: float) -> str:
+    return f"{value:.0f}" if value >= 100 else f"{value:.2g}" if value < 10 else f"{value:.3g}"
+
+
+def print_table(names: list[str], rows: list[Row], rounds: dict[str, list[w.Figures]]) -> None:
+    print(f"\n| {names[0]} | {' | '.join(TITLES[name] for name in names)} | ratio | target |")
+    print("|---" * (len(names) + 3) + "|")
+    for row in rows:
+        columns = [[figures[row.figure] for figures in rounds[name]] for name in names]
+        ours, *theirs = [statistics.median(column) for column in columns]
+        ratio = ours / (min(theirs) if row.is_lower_better else max(theirs))
+        is_met = ratio <= row.target if row.is_lower_better else ratio >= row.target
+        cells = [f"{short(statistics.median(c))} ({short(min(c))}-{short(max(c))})" for c in columns]
+        cells.append(f"{ratio:.2f}" if is_met else f"**{ratio:.2f}**")
+        cells.append(f"{'≤' if row.is_lower_better else '≥'} {row.target}")
+        print(f"| {row.title} | {' | '.join(cells)} |")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("directory", type=Path, help="on the disk to measure; needs four times --size")
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--size", type=int, default=1024, help="of the large file, in MiB (100 to 2047)")
+    parser.add_argument("--without", nargs="+", default=[], choices=list(TITLES), help="file systems to leave out")
+    parser.add_argument("--inside", nargs=2, help=argparse.SUPPRESS)
+    args = parser.parse_args()
+    directory = args.directory.resolve()
+    if os.geteuid() != 0 or not directory.is_dir() or args.rounds < 1 or not w.READERS <= args.size < 2048:
+        parser.error("needs root, an existing directory, at least one round, and a size within its range")
+    if args.inside:
+        print(json.dumps(measure(args.inside[0], directory, Path(args.inside[1]), args.size)))
+        return
+    os.environ.setdefault("VSTACKFS", str(HERE.parent.parent / "build/release/vstackfs"))
+    rounds: dict[str, list[w.Figures]] = {name: [] for name in TITLES if name not in args.without}
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as sources:
+        w.make_sources(Path(sources), args.size)
+        for n in range(args.rounds):
+            for name, results in rounds.items():
+                results.append(measure_isolated(name, directory, sources, args.size))
+                print(f"round {n + 1}: {name}: {json.dumps(results[-1])}", file=sys.stderr)
+    for names, rows in TABLES.items():
+        if names[0] in rounds and any(name in rounds for name in names[1:]):
+            print_table([name for name in names if name in rounds], rows, rounds)
+
+
+if __name__ == "__main__":
+    main()
