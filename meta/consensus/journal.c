@@ -378,8 +378,6 @@ int64_t journal_wake_ns(const struct journal *j)
         break;
     case JOURNAL_LEADING:
         wake = j->heartbeat_ns; /* Messages are sent again at this time, too. */
-        if (j->is_paced)
-            wake = journal_sooner(wake, j->pace_ns);
         break;
     }
     return wake;

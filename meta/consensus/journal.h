@@ -34,11 +34,6 @@
 #define JOURNAL_HEARTBEAT_NS    (50 * JOURNAL_MS)
 /* the same time if there is only one replica */
 #define JOURNAL_ALONE_NS        (10000 * JOURNAL_MS)
-/* Pacing (journal_leader.c): the interval of messages that no caller waits for, the number that may
- * come sooner, and the number of unsent slots that are sent at once anyway. */
-#define JOURNAL_PACE_NS         (10 * JOURNAL_MS)
-#define JOURNAL_PACE_BURST      32
-#define JOURNAL_PACE_SLOTS      16
 #define JOURNAL_RESEND_NS       (100 * JOURNAL_MS)
 /* time after which a leader without a majority steps down */
 #define JOURNAL_LONELY_NS       (400 * JOURNAL_MS)
@@ -57,9 +52,8 @@ struct journal_config {
     uint32_t ring;     /* limit of the slots to keep, 8 .. JOURNAL_RING_MAX */
     /* limit of the proposed slots, 1 .. JOURNAL_WINDOW_MAX and at most ring / 2 */
     uint32_t window;
-    uint32_t kept;       /* slots to keep below the durable ones, for replicas that were down */
-    size_t ring_bytes;   /* limit of the kept entries in bytes; further proposals are refused */
-    uint32_t pace_burst; /* usually JOURNAL_PACE_BURST; 0 turns pacing off */
+    uint32_t kept;     /* slots to keep below the durable ones, for replicas that were down */
+    size_t ring_bytes; /* limit of the kept entries in bytes; further proposals are refused */
     struct journal_slot *slots, *found; /* memory for `ring` slots each, valid until the close */
 };
 

@@ -37,7 +37,7 @@ void journal_lead(struct journal *j)
     for (unsigned i = 0; i < j->members; i++) {
         struct journal_peer *p = &j->peer[i];
 
-        p->have = p->flushed = p->round = p->asked = 0;
+        p->have = p->flushed = p->round = 0;
         p->sent = 0;
         p->answered_ns = p->resend_ns = j->now_ns;
     }
@@ -129,59 +129,6 @@ void journal_propose(struct journal *j, const struct journal_event *ev)
     }
 }
 
-/* ---- pacing ---- */
-
-/* A caller waits only for the fastest majority. Under sustained load the other members get their
- * entries and heartbeats in batches, every JOURNAL_PACE_NS, and so do all members their commit
- * notices. If one of the majority fails or slows down, another one overtakes it with the next
- * batch. Pacing only delays messages, as the network may. */
-
-static bool leader_is_paced(const struct journal *j)
-{
-    /* From half of the limit on, slots are truncated without a margin, and a member that is behind
-     * would need a snapshot. */
-    return j->now_ns < j->pace_ns && j->bytes < j->config.ring_bytes / 16 * 7;
-}
-
-/* Count a step that has sent messages without pacing; a token bucket. */
-static void leader_pace(struct journal *j)
-{
-    int64_t full_ns = j->now_ns - (int64_t)j->config.pace_burst * JOURNAL_PACE_NS;
-
-    if (j->config.pace_burst > 0 && j->pace_ns <= j->now_ns)
-        j->pace_ns = (j->pace_ns > full_ns ? j->pace_ns : full_ns) + JOURNAL_PACE_NS;
-}
-
-static bool peer_is_faster(const struct journal_peer *a, const struct journal_peer *b)
-{
-    if (a->have != b->have)
-        return a->have > b->have;
-    if (a->round != b->round)
-        return a->round > b->round;
-    return a->have_ns != b->have_ns ? a->have_ns < b->have_ns : a < b;
-}
-
-/* Say whether messages to this member wait for the next batch. */
-static bool leader_defers(const struct journal *j, const struct journal_peer *p)
-{
-    unsigned faster = 0;
-
-    if (!j->is_paced || p->pid == j->config.pid)
-        return false;
-    for (unsigned i = 0; i < j->members; i++)
-        faster += j->peer[i].pid != j->config.pid && peer_is_faster(&j->peer[i], p);
-    return faster >= j->members / 2;
-}
-
-/* Say whether a commit notice or a heartbeat was not sent to every member yet. */
-static bool leader_owes_notice(const struct journal *j)
-{
-    for (unsigned i = 0; i < j->members; i++)
-        if (j->peer[i].asked < j->round)
-            return true;
-    return j->commit > j->told;
-}
-
 /* ---- sending entries to members ---- */
 
 static uint64_t leader_lowest(const struct journal *j)
@@ -227,8 +174,6 @@ static void leader_send(struct journal *j, struct journal_peer *p)
         p->sent = p->at + 1;
     if (p->sent >= j->next || p->sent > p->at + j->config.window)
         return;
-    if (j->next - p->sent < JOURNAL_PACE_SLOTS && leader_defers(j, p))
-        return;
     leader_notice(j, &msg);
     msg.items = &j->out->item[j->out->items];
     for (slot = p->sent; slot < j->next && slot <= p->at + j->config.window; slot++)
@@ -252,14 +197,11 @@ void journal_heartbeat(struct journal *j, bool notice)
         j->heartbeat_ns = j->now_ns + (j->members == 1 ? JOURNAL_ALONE_NS : JOURNAL_HEARTBEAT_NS);
     }
     leader_notice(j, &msg);
+    msg.round = notice ? 0 : j->round;
     j->told = j->commit;
     for (unsigned i = 0; i < j->members && j->role == JOURNAL_LEADING; i++) {
         struct journal_peer *p = &j->peer[i];
 
-        if (leader_defers(j, p))
-            continue;
-        msg.round = p->asked < j->round ? j->round : 0;
-        p->asked = j->round;
         if (PX_MUTANT == 24 && p->pid == j->config.pid) {
             p->round = j->round;
             p->answered_ns = j->now_ns;
@@ -284,10 +226,8 @@ static struct journal_peer *leader_met(struct journal *j, uint32_t from,
     p->is_met = true;
     /* This may be lower than before, because the member was restarted or the message is old. */
     p->at = msg->have;
-    if (msg->have > p->have) {
+    if (msg->have > p->have)
         p->have = msg->have;
-        p->have_ns = j->now_ns;
-    }
     p->flushed = msg->flushed;
     return p;
 }
@@ -347,15 +287,12 @@ static bool leader_is_slow(const struct journal *j)
 
 void journal_leader_pump(struct journal *j)
 {
-    unsigned sends = j->out->sends;
-
     if (j->role != JOURNAL_LEADING || !j->is_open)
         return;
     if (leader_is_lonely(j) || leader_is_slow(j)) {
         journal_step_down(j, JOURNAL_ELECTION_MIN_NS, JOURNAL_ELECTION_MAX_NS);
         return;
     }
-    j->is_paced = leader_is_paced(j);
     leader_choose(j);
     leader_complete(j);
     /* Messages contain the records of the own acceptor. Once it has promised a higher ballot, it
@@ -365,10 +302,8 @@ void journal_leader_pump(struct journal *j)
             leader_send(j, &j->peer[i]);
     if (j->role == JOURNAL_LEADING && j->now_ns >= j->heartbeat_ns)
         journal_heartbeat(j, false);
-    else if (j->role == JOURNAL_LEADING && !j->is_paced && leader_owes_notice(j))
+    else if (j->role == JOURNAL_LEADING && j->commit > j->told)
         journal_heartbeat(j, true);
     if (j->role == JOURNAL_LEADING)
         journal_read_pump(j);
-    if (j->out->sends > sends)
-        leader_pace(j);
 }

@@ -23,8 +23,6 @@ struct journal_peer {
     uint64_t flushed; /* last slot that is durable in its namespace, by its last message */
     uint64_t sent;    /* slots below this one are in flight to it */
     uint64_t round;   /* number of the last heartbeat that it has confirmed */
-    uint64_t asked;   /* number of the last heartbeat that was sent to it */
-    int64_t have_ns;  /* time at which `have` last grew */
     int64_t answered_ns, resend_ns;
 };
 
@@ -90,8 +88,6 @@ struct journal {
     uint64_t told;     /* value of `commit` that was sent to the others last */
     uint64_t round;    /* number of the last heartbeat */
     int64_t heartbeat_ns;
-    int64_t pace_ns; /* the leader is paced until this time */
-    bool is_paced;   /* whether it was paced in the last step */
     unsigned reads, reads_head;
     struct journal_read read[JOURNAL_READS_MAX];
 

@@ -456,8 +456,6 @@ static int member_load(struct journal_member *m)
     struct paxos_ballot promised = acceptor_promised(m->config.store);
     uint64_t ring_bytes = memory_scale(JOURNAL_MEMBER_RING_BYTES, UINT64_C(2) * NS_ENTRY_BYTES_MAX);
     uint32_t window = m->config.ring / 2;
-    /* With few kept slots a member that is a batch behind could need a snapshot. */
-    bool paces = m->config.kept >= JOURNAL_WINDOW_MAX;
     struct journal_config config = { .pid = m->head.pid,
                                      .inc = m->head.inc,
                                      .ring = m->config.ring,
@@ -465,7 +463,6 @@ static int member_load(struct journal_member *m)
                                          window < JOURNAL_WINDOW_MAX ? window : JOURNAL_WINDOW_MAX,
                                      .kept = m->config.kept,
                                      .ring_bytes = ring_bytes,
-                                     .pace_burst = paces ? JOURNAL_PACE_BURST : 0,
                                      .slots = m->slots,
                                      .found = m->found };
     uint64_t flushed = journal_applier_slot(m->applier);

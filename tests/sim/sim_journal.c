@@ -82,8 +82,7 @@ static void sj_setup(void *sys, struct sim_world *w)
     s->floor = s->installs = 0;
     s->members = (1u << members) - 1;
     world_rates(w)->events = 150 + (unsigned)world_below(w, 500);
-    s->pace_burst = world_rates(w)->events % 3 == 1; /* paced from the second message on */
-    if (world_chance(w, 5))                          /* disks that hang */
+    if (world_chance(w, 5)) /* disks that hang */
         world_rates(w)->sync_us = (100 + world_below(w, 2000)) * WORLD_MS;
     sj_setup_ops(s);
     frail = members > 1 ? (unsigned)world_below(w, members) : SJ_REPLICAS;

@@ -126,7 +126,7 @@ struct sim_journal {
     struct sim_world *w;
     unsigned replicas, clients; /* spares included */
     unsigned members;           /* bits: of the newest configuration */
-    unsigned window, kept, ring, ring_bytes, entry_bytes, pace_burst;
+    unsigned window, kept, ring, ring_bytes, entry_bytes;
     uint64_t gather_us, think_us; /* proposals are gathered so long; clients rest so long */
     bool has_foe;
     uint64_t no_nack_us[SJ_REPLICAS];          /* refusals to it are lost until then */

@@ -412,7 +412,6 @@ void sj_replica_run(struct sim_journal *s, unsigned i)
                                      .window = s->window,
                                      .kept = s->kept,
                                      .ring_bytes = s->ring_bytes,
-                                     .pace_burst = s->pace_burst,
                                      .slots = r->slots,
                                      .found = r->found };
 

@@ -249,83 +249,6 @@ static void slots_that_others_forgot_make_it_take_a_snapshot(void **state)
     replica_close(&rig);
 }
 
-/* ---- pacing ---- */
-
-#define PACE_MS (JOURNAL_PACE_NS / JOURNAL_MS)
-
-/* Slot 2 was sent to both and is applied, member 3 has answered first, and pacing has begun. */
-static void lead_paced(void)
-{
-    replica_init(&rig, 3);
-    replica_settle(&rig);
-    replica_rig_heard(&rig, 3, 1);
-    rig.j.config.pace_burst = 1;
-    replica_propose(&rig, 10, 77);
-    assert_non_null(replica_sent(&rig, 2, JOURNAL_MSG_ACCEPT));
-    assert_non_null(replica_sent(&rig, 3, JOURNAL_MSG_ACCEPT));
-    replica_persisted(&rig);
-    replica_rig_heard(&rig, 3, 2);
-    replica_applied(&rig, 2);
-    replica_wait(&rig, 1);
-    replica_rig_heard(&rig, 2, 2);
-}
-
-static void under_load_a_read_and_a_change_cost_one_message_each(void **state)
-{
-    (void)state;
-    lead_paced();
-    for (unsigned slot = 3; slot <= 6; slot++) {
-        replica_read(&rig, 78);
-        assert_int_equal(rig.out.sends, 1);
-        assert_non_null(replica_sent(&rig, 3, JOURNAL_MSG_HEARTBEAT));
-        assert_int_equal(replica_answered(&rig, 78), -1);
-        replica_rig_heard(&rig, 3, slot - 1);
-        assert_int_equal(replica_answered(&rig, 78), JOURNAL_READ_NOW);
-        replica_propose(&rig, 10 + slot, 79);
-        assert_int_equal(rig.out.sends, 1);
-        replica_persisted(&rig);
-        assert_int_equal(rig.out.applies, 0);
-        replica_rig_heard(&rig, 3, slot);
-        assert_int_equal(rig.out.applies, 1);
-        assert_int_equal(rig.out.sends, 0);
-        replica_applied(&rig, slot);
-    }
-    /* The other member gets all of it in one batch, and both learn what is chosen. */
-    assert_true(journal_wake_ns(&rig.j) <= rig.now_ns + JOURNAL_PACE_NS);
-    replica_wait(&rig, PACE_MS);
-    assert_int_equal(rig.out.sends, 3);
-    assert_int_equal(replica_sent(&rig, 2, JOURNAL_MSG_ACCEPT)->item_count, 4);
-    assert_int_equal(replica_sent(&rig, 2, JOURNAL_MSG_HEARTBEAT)->commit, 6);
-    assert_int_equal(replica_sent(&rig, 3, JOURNAL_MSG_HEARTBEAT)->commit, 6);
-    replica_close(&rig);
-}
-
-static void a_silent_member_delays_a_read_once_and_is_replaced(void **state)
-{
-    (void)state;
-    lead_paced();
-    replica_read(&rig, 78);
-    assert_null(replica_sent(&rig, 2, JOURNAL_MSG_HEARTBEAT));
-    replica_wait(&rig, PACE_MS - 1);
-    assert_int_equal(replica_sent(&rig, 2, JOURNAL_MSG_HEARTBEAT)->round, rig.j.round);
-    replica_rig_heard(&rig, 2, 2);
-    assert_int_equal(replica_answered(&rig, 78), JOURNAL_READ_NOW);
-    replica_propose(&rig, 11, 79);
-    assert_non_null(replica_sent(&rig, 2, JOURNAL_MSG_ACCEPT));
-    assert_null(replica_sent(&rig, 3, JOURNAL_MSG_ACCEPT));
-    replica_close(&rig);
-}
-
-static void no_member_is_left_behind_before_a_truncation(void **state)
-{
-    (void)state;
-    lead_paced();
-    rig.j.config.ring_bytes = 4;
-    replica_propose(&rig, 11, 79);
-    assert_non_null(replica_sent(&rig, 2, JOURNAL_MSG_ACCEPT));
-    replica_close(&rig);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -343,9 +266,6 @@ int main(void)
         cmocka_unit_test(a_member_that_was_away_gets_what_it_lacks_under_this_ballot),
         cmocka_unit_test(a_member_below_what_is_kept_is_told_so),
         cmocka_unit_test(slots_that_others_forgot_make_it_take_a_snapshot),
-        cmocka_unit_test(under_load_a_read_and_a_change_cost_one_message_each),
-        cmocka_unit_test(a_silent_member_delays_a_read_once_and_is_replaced),
-        cmocka_unit_test(no_member_is_left_behind_before_a_truncation),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
