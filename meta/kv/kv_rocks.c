@@ -165,17 +165,10 @@ static int kv_rocks_add(void *arg, const uint8_t *key, size_t key_len, const uin
 static int kv_rocks_write(struct kv *kv, struct kv_batch *b, bool sync)
 {
     struct kv_rocks *k = vs_container_of(kv, struct kv_rocks, kv);
-    size_t bytes;
-    int r;
 
     rocks.writebatch_clear(k->batch);
     kv_batch_each(b, kv_rocks_add, k->batch);
-    r = kv_rocks_db_write(k, sync || k->wal.has_zeros ? k->write_sync : k->write);
-    if (r == 0 && k->kind == KV_ACCEPTOR) {
-        (void)rocks.writebatch_data(k->batch, &bytes);
-        wal_extend_after_batch(&k->wal, k->dir_fd, bytes, sync);
-    }
-    return r;
+    return kv_rocks_db_write(k, sync ? k->write_sync : k->write);
 }
 
 static int kv_rocks_flush(struct kv *kv)

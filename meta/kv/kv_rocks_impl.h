@@ -9,7 +9,6 @@
 #include "common/os/pinned_dir.h"
 #include "meta/kv/kv.h"
 #include "meta/kv/librocks.h"
-#include "meta/kv/wal_extend.h"
 #include <pthread.h>
 
 struct kv_rocks {
@@ -35,7 +34,6 @@ struct kv_rocks {
     rocksdb_writeoptions_t *write, *write_sync;
     rocksdb_flushoptions_t *flush;
     rocksdb_writebatch_t *batch; /* used by the only writer */
-    struct wal_extension wal;    /* the same */
 };
 
 /* A RocksDB iterator, which always shows the state at its creation. */

@@ -73,7 +73,6 @@
     F(write)                                                                                       \
     F(writebatch_clear)                                                                            \
     F(writebatch_create)                                                                           \
-    F(writebatch_data)                                                                             \
     F(writebatch_delete)                                                                           \
     F(writebatch_destroy)                                                                          \
     F(writebatch_put)                                                                              \

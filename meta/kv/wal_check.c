@@ -5,6 +5,7 @@
 #include "common/base/codec.h"
 #include "common/base/crc.h"
 #include "common/os/text_file.h"
+#include <dirent.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdbool.h>
@@ -16,7 +17,6 @@
 #define HEADER_BYTES   7u
 #define TYPE_FULL      1 /* a whole record */
 #define TYPE_FIRST     2 /* the first fragment of a record */
-#define TYPE_LAST      4 /* its last fragment */
 #define CRC_MASK_DELTA 0xa282ead8u
 #define SECTOR_BYTES   512u
 /* A batch of the acceptor ends with a CRC, so it never ends in this many zeros. */
@@ -27,7 +27,6 @@ struct fragment {
     size_t end;         /* by its header, but within its block; may be past the end of the log */
     bool is_valid;      /* whether it is complete and its CRC matches */
     bool begins_record; /* whether it is valid and the first of a record */
-    bool ends_record;   /* whether it is valid and the last of a record */
     uint64_t sequence;  /* of the batch that it begins; UINT64_MAX if that is in the next block */
 };
 
@@ -45,7 +44,6 @@ static struct fragment fragment_at(const uint8_t *log, size_t len, size_t at)
         crc = vs_crc32c(0, log + at + HEADER_BYTES - 1, bytes + 1);
         f.is_valid = masked == ((crc >> 15) | (crc << 17)) + CRC_MASK_DELTA;
         f.begins_record = f.is_valid && (type == TYPE_FULL || type == TYPE_FIRST);
-        f.ends_record = f.is_valid && (type == TYPE_FULL || type == TYPE_LAST);
         f.sequence = bytes >= sizeof(f.sequence) ? vs_rd_u64(&r) : UINT64_MAX;
     }
     return f;
@@ -91,7 +89,6 @@ static bool has_unwritten_part(const uint8_t *log, size_t len, size_t from, size
 enum wal_state wal_check(const uint8_t *log, size_t len)
 {
     uint64_t sequence = 0;
-    bool is_between_records = true;
 
     for (size_t at = 0; at + HEADER_BYTES <= len;) {
         size_t block_rest = BLOCK_BYTES - at % BLOCK_BYTES;
@@ -101,8 +98,6 @@ enum wal_state wal_check(const uint8_t *log, size_t len)
             at += block_rest;
             continue;
         }
-        if (is_between_records && is_zero(log + at, len - at))
-            break;
         f = fragment_at(log, len, at);
         if (!f.is_valid && has_later_record(log, len, at, sequence))
             return WAL_DAMAGED;
@@ -112,13 +107,12 @@ enum wal_state wal_check(const uint8_t *log, size_t len)
             return has_unwritten_part(log, len, at, f.end) ? WAL_TORN : WAL_DAMAGED;
         if (f.begins_record && f.sequence != UINT64_MAX)
             sequence = f.sequence;
-        is_between_records = f.ends_record;
         at = f.end;
     }
     return WAL_INTACT;
 }
 
-int wal_is_log(const struct dirent *e)
+static int is_log(const struct dirent *e)
 {
     size_t digits = strspn(e->d_name, "0123456789");
 
@@ -145,7 +139,7 @@ static int check_next(const char *dir, const char *name, int older)
 int wal_check_dir(const char *dir)
 {
     struct dirent **logs;
-    int count = scandir(dir, &logs, wal_is_log, versionsort), state = WAL_INTACT;
+    int count = scandir(dir, &logs, is_log, versionsort), state = WAL_INTACT;
 
     if (count < 0)
         return errno == ENOENT ? WAL_INTACT : -errno;

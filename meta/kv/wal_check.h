@@ -5,13 +5,12 @@
  * suits a database that syncs each batch before it writes the next: there a bad record was
  * acknowledged if another one follows it. So a bad record counts as torn only if it is the last
  * one and has such zeros. A record that is cut off by the end of the file is left to RocksDB,
- * which drops it. Zeros after the last complete record are unused space (meta/kv/wal_extend.h).
+ * which drops it.
  *
  * The format is that of db/log_format.h in RocksDB. Threads: any. */
 #ifndef VS_META_KV_WAL_CHECK_H
 #define VS_META_KV_WAL_CHECK_H
 
-#include <dirent.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -23,8 +22,5 @@ enum wal_state wal_check(const uint8_t *log, size_t len);
 /* Check all logs of the database in `dir`, and change nothing. WAL_TORN: only the newest one is
  * torn. Returns an enum wal_state, or the error of reading a log. */
 int wal_check_dir(const char *dir);
-
-/* A filter for scandir(3): whether this is the name of a log. */
-int wal_is_log(const struct dirent *e);
 
 #endif

@@ -171,8 +171,7 @@ static void any_sectors_of_the_last_record_may_be_unwritten(void **state)
     const struct fixture *f = *state;
 
     for (size_t at = f->start[LAST]; at < f->len; at = (at / 512 + 1) * 512) {
-        /* Without any of its bytes the record is only unused space. */
-        assert_int_equal(check_zeroed(f, at, f->len), at == f->start[LAST] ? WAL_INTACT : WAL_TORN);
+        assert_int_equal(check_zeroed(f, at, f->len), WAL_TORN);
         assert_int_equal(check_zeroed(f, at, (at / 512 + 1) * 512), WAL_TORN);
     }
 }
@@ -186,50 +185,6 @@ static void every_flipped_bit_before_the_last_record_is_damage(void **state)
         assert_int_equal(wal_check((uint8_t *)f->log, f->len), WAL_DAMAGED);
         f->log[at] ^= 0x40;
     }
-}
-
-/* As a crash leaves a log that meta/kv/wal_extend.h has extended. */
-static void append_zeros(struct fixture *f)
-{
-    f->log = realloc(f->log, f->len + LARGE_BYTES);
-    memset(f->log + f->len, 0, LARGE_BYTES);
-    f->len += LARGE_BYTES;
-}
-
-static void zeros_after_the_last_record_are_unused_space(void **state)
-{
-    struct fixture *f = *state;
-
-    append_zeros(f);
-    assert_int_equal(wal_check((uint8_t *)f->log, f->len), WAL_INTACT);
-    assert_int_equal(open_and_count(f), RECORDS);
-}
-
-static void a_record_whose_later_blocks_are_still_zeros_is_dropped(void **state)
-{
-    struct fixture *f = *state;
-
-    memset(f->log + 32768, 0, f->len - 32768);
-    append_zeros(f);
-    assert_int_equal(open_and_count(f), RECORDS - 1);
-}
-
-static void a_record_whose_first_sector_is_still_zeros_is_dropped(void **state)
-{
-    struct fixture *f = *state;
-
-    memset(f->log + f->start[LAST], 0, 512 - f->start[LAST] % 512);
-    append_zeros(f);
-    assert_int_equal(open_and_count(f), RECORDS - 1);
-}
-
-static void unused_space_does_not_hide_a_flipped_bit(void **state)
-{
-    struct fixture *f = *state;
-
-    f->log[f->len - 100] ^= 1;
-    append_zeros(f);
-    assert_int_equal(open_and_count(f), -VS_ECORRUPT);
 }
 
 #define SMALL(name) cmocka_unit_test_setup_teardown(name, setup_small, teardown)
@@ -248,12 +203,6 @@ int main(void)
         SMALL(any_sectors_of_the_last_record_may_be_unwritten),
         LARGE(any_sectors_of_the_last_record_may_be_unwritten),
         SMALL(every_flipped_bit_before_the_last_record_is_damage),
-        SMALL(zeros_after_the_last_record_are_unused_space),
-        LARGE(zeros_after_the_last_record_are_unused_space),
-        LARGE(a_record_whose_later_blocks_are_still_zeros_is_dropped),
-        SMALL(a_record_whose_first_sector_is_still_zeros_is_dropped),
-        LARGE(a_record_whose_first_sector_is_still_zeros_is_dropped),
-        SMALL(unused_space_does_not_hide_a_flipped_bit),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
