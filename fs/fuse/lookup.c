@@ -11,7 +11,6 @@
 #include "fs/inode/dir_view.h"
 #include "fs/inode/provisional.h"
 #include "fs/inode/stat_ahead.h"
-#include "meta/client/stale.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -122,7 +121,7 @@ static void lookup_prefetch(const struct lookup *l, const struct ns_attr *attr)
     p->meta = (struct meta_req){ .op = META_READDIR,
                                  .done = prefetch_done,
                                  .ino = page.dir,
-                                 .name = META_STALE_AS_LOOKUPS,
+                                 .for_lookups = true,
                                  .cookie = page.cookie,
                                  .with_attr = true,
                                  .dirents = p->entries,

@@ -127,6 +127,7 @@ struct meta_req {
 
     uint64_t cookie; /* READDIR: the page begins after this entry; 0: with the first one */
     bool with_attr;
+    bool for_lookups; /* READDIR: the entries will answer lookups, so they are kept like those */
     struct ns_dirent *dirents; /* memory for the result */
     uint32_t dirents_max, dirents_count;
 

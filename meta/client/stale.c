@@ -281,7 +281,7 @@ void meta_stale_answered(struct meta_stale *s, const struct meta_req *r, uint64_
         keep_name(s, r->ino, r->name, r->name_len, &r->attr, since);
     else if (r->op == META_GETATTR)
         keep_attr(s, &r->attr, since);
-    else if (r->op == META_READDIR && r->with_attr && r->name != NULL)
+    else if (r->op == META_READDIR && r->with_attr && r->for_lookups)
         keep_names(s, r, since);
     /* Other callers may ask for a part of the listing only. */
     else if (r->op == META_READDIR && r->stale_if_down)

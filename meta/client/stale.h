@@ -18,9 +18,6 @@
 #define META_STALE_SLOTS       8192
 #define META_STALE_LISTINGS    256
 #define META_STALE_ENTRIES_MAX 16384
-/* The `name` of a READDIR with attributes whose entries will answer lookups. They are kept like
- * answers of LOOKUP. */
-#define META_STALE_AS_LOOKUPS  ""
 
 struct meta_stale;
 

@@ -175,7 +175,7 @@ static void entries_prefetched_for_lookups_are_kept_beside_the_listing(void **st
     f->page[page.dirents_count++] = entry(0);
     meta_stale_answered(f->s, &page, meta_stale_moment(f->s));
     assert_false(meta_stale_has(f->s, &r)); /* A background scan evicts nothing. */
-    page.name = META_STALE_AS_LOOKUPS;
+    page.for_lookups = true;
     meta_stale_answered(f->s, &page, meta_stale_moment(f->s));
     assert_true(meta_stale_answer(f->s, &r));
     assert_int_equal(r.attr.ino, DIR_INO + 1);
