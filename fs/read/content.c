@@ -2,9 +2,11 @@
 #include "fs/read/content.h"
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
+#include "common/base/codec.h"
 #include "common/base/err.h"
 #include "fs/read/held.h"
 #include "meta/model/place_value.h"
+#include "sched/fetch/plain.h"
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -313,4 +315,106 @@ void content_take_media(struct content *c, const void *bytes, size_t len)
             content_times_free(t);
     }
     mf_media_close(&media);
+}
+
+/* ---- opening with hints ---- */
+
+static void content_hint_segment(struct content *c, const struct meta_reg *reg)
+{
+    for (int index = 0; index < (int)c->head.segment_count; index++) {
+        struct content_segment *seg;
+        int status;
+
+        if (vs_id_cmp(&c->head.segments[index].id, &reg->id) != 0)
+            continue;
+        seg = content_segment_decode(&c->head, index, reg, &status);
+        if (seg != NULL)
+            content_segment_keep(c, index, seg);
+    }
+}
+
+/* The probe chunk, or a chunk of a loaded segment. NULL: none has this id. */
+static const struct mf_chunk *content_chunk_by_id(const struct content *c, const struct vs_id *id)
+{
+    const struct content_times *times = atomic_load(&c->times);
+
+    if (times != NULL && vs_id_cmp(&times->probe_chunk.chunk.id, id) == 0)
+        return &times->probe_chunk.chunk;
+    for (uint32_t index = 0; index < c->head.segment_count; index++) {
+        const struct content_segment *seg = atomic_load(&c->segments->at[index]);
+
+        for (uint32_t n = 0; seg != NULL && n < seg->count; n++)
+            if (vs_id_cmp(&seg->chunks[n].id, id) == 0)
+                return &seg->chunks[n];
+    }
+    return NULL;
+}
+
+static void content_hint_place(const struct content *c, struct chunk_reader *reader,
+                               const struct meta_reg *reg)
+{
+    const struct mf_chunk *chunk = content_chunk_by_id(c, &reg->id);
+    struct mf_chunk stored;
+
+    if (chunk == NULL)
+        return;
+    stored = plain_stored(chunk);
+    chunk_fetch_hint_place(chunk_reader_env(reader), &stored, reg->current.data, reg->current.len);
+}
+
+static int read_blob_into(struct vs_rd *in, struct vs_buf *ret)
+{
+    size_t len;
+    const uint8_t *bytes = vs_rd_blob(in, vs_rd_left(in), &len);
+
+    ret->len = 0;
+    return in->err < 0 ? in->err : vs_buf_append(ret, bytes, len, len);
+}
+
+/* A hint that is invalid is ignored: the read that needs it requests it, and reports the error. */
+static void content_take_hints(struct content *c, struct chunk_reader *reader, struct vs_rd *in)
+{
+    struct meta_reg reg = { .status = 0 };
+    size_t len;
+    const uint8_t *media = vs_rd_blob(in, vs_rd_left(in), &len);
+
+    if (len > 0)
+        content_take_media(c, media, len);
+    while (vs_rd_left(in) > 0) {
+        vs_rd_bytes(in, reg.id.b, VS_ID_BYTES);
+        if (read_blob_into(in, &reg.current) < 0)
+            break;
+        if (vs_id_type(&reg.id) == VS_ID_SEGMENT)
+            content_hint_segment(c, &reg);
+        else if (vs_id_type(&reg.id) == VS_ID_CHUNK)
+            content_hint_place(c, reader, &reg);
+    }
+    vs_buf_close(&reg.current);
+}
+
+int content_open_wait(struct meta_client *meta, struct chunk_reader *reader, uint64_t ino,
+                      struct content **ret, struct ns_attr *ret_attr)
+{
+    struct content *c = content_new(meta, ino);
+    struct meta_req req = { .op = META_OPEN, .ino = ino };
+    int r = c != NULL ? meta_call(meta, &req) : -ENOMEM;
+    struct vs_buf response = req.bytes;
+    struct vs_rd in = vs_rd_init(response.data, response.len);
+
+    req.bytes = (struct vs_buf){ 0 };
+    if (r == 0)
+        r = read_blob_into(&in, &req.bytes);
+    if (r == 0)
+        r = content_fill(c, &req);
+    if (r == 0 && c->kind == NS_CONTENT_CHUNKS)
+        content_take_hints(c, reader, &in);
+    vs_buf_close(&req.bytes);
+    vs_buf_close(&response);
+    if (r < 0) {
+        content_put(c);
+        return r;
+    }
+    *ret = c;
+    *ret_attr = req.attr;
+    return 0;
 }

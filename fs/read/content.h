@@ -88,6 +88,11 @@ void content_take_media(struct content *c, const void *bytes, size_t len);
 /* Blocking helpers for the write path and workers (never on a metadata or store thread). */
 int content_load_wait(struct meta_client *meta, uint64_t ino, struct content **ret,
                       struct ns_attr *ret_attr);
+/* The same with META_OPEN, which also loads what the first reads of a video need: its media
+ * description, manifest segments, and chunk placements, which go to `reader`. -EOPNOTSUPP: the
+ * replicas are of an older version. */
+int content_open_wait(struct meta_client *meta, struct chunk_reader *reader, uint64_t ino,
+                      struct content **ret, struct ns_attr *ret_attr);
 /* All chunks of the file, on the heap. */
 int content_chunks_wait(struct content *c, struct mf_chunk **ret, size_t *ret_count);
 /* Read [offset, offset+len) of the file, which lies in this chunk. `whole`: fetch the rest of the

@@ -2,10 +2,11 @@
  * in one round trip.
  *
  * The ranges were recorded when the film was stored (struct mf_media): the head, the index, and the
- * first packet of every track. Happy path: a handle that began at the start of the film reads a
- * second time, and all ranges are fetched at once. So the next reads find their bytes in the cache
- * or on their way. Failure: what is not fetched here, because the cache has no room or a segment of
- * the manifest is not loaded, is fetched by the read that needs it.
+ * first packet of every track. Happy path: a handle reads PROBE_FIRST_READ_BYTES at the start of a
+ * video whose description is loaded, or began at the start and reads a second time. All ranges are
+ * then fetched at once, so the next reads find their bytes in the cache or on their way. Failure:
+ * what is not fetched here, because the cache has no room or a segment of the manifest is not
+ * loaded, is fetched by the read that needs it.
  *
  * Threads: any. */
 #ifndef VS_FS_READ_PROBE_PACK_H
@@ -15,6 +16,10 @@
 
 /* Limit of one pack. Ranges beyond it are left out. */
 #define PROBE_PACK_BYTES_MAX (16u << 20)
+
+/* The kernel's first request is at least this large for a program that reads 32 KiB, as libavformat
+ * does, and smaller for one that reads a few KiB to detect the file type. */
+#define PROBE_FIRST_READ_BYTES (64u << 10)
 
 struct chunk_reader;
 struct content;

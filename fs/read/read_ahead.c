@@ -411,8 +411,8 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
         old = s->content;
         s->content = content_ref(c);
     }
-    from = s->pattern.first == 0 ? s->pattern.next : 0;
-    pack = stream_open(a, s, c, offset, &asks);
+    from = s->pattern.reads == 0 ? bytes : s->pattern.first == 0 ? s->pattern.next : 0;
+    pack = stream_open(a, s, c, offset, bytes, &asks);
     read_pattern_note(&s->pattern, offset, bytes, vs_now_ns(a->clock));
     seeks = s->pattern.reads == 1 && ++s->jumps >= STREAM_SEEKING_JUMPS;
     if (stream_moved(s)) {

@@ -92,14 +92,15 @@ void stream_get_times(struct read_ahead *a, struct read_stream *s)
 }
 
 const struct probe_pack *stream_open(struct read_ahead *a, struct read_stream *s,
-                                     const struct content *c, uint64_t offset, bool *ret_asks)
+                                     const struct content *c, uint64_t offset, uint32_t bytes,
+                                     bool *ret_asks)
 {
     const struct content_times *times = atomic_load(&c->times);
 
     *ret_asks = false;
     if (s->is_opened)
         return NULL;
-    if (s->pattern.reads == 0) {
+    if (s->pattern.reads == 0 && (offset != 0 || bytes < PROBE_FIRST_READ_BYTES || times == NULL)) {
         s->is_opened = offset != 0; /* the reader knows the film already */
         *ret_asks = offset == 0 && stream_wants_times(a, s);
         s->has_asked = false; /* a new film may get its description soon */

@@ -2,7 +2,8 @@
  * the files of read_ahead; for no other file.
  *
  * Happy path: the first read of a film asks for its description (struct content_times), and the
- * second one gets its probe pack. Segments of the manifest are loaded before they are needed.
+ * second one gets its probe pack. If the description came with the open, a large first read gets
+ * the pack. Segments of the manifest are loaded before they are needed.
  * Failure: without an answer there is no pack, and chunks without times count by the pace.
  *
  * Threads: any, under the lock of struct read_ahead. */
@@ -102,7 +103,8 @@ void stream_ask_times(struct read_ahead *a, struct read_stream *s);
  * fetched now, else NULL. *ret_asks: call stream_get_times() after the release of the lock. Under
  * a->lock. */
 const struct probe_pack *stream_open(struct read_ahead *a, struct read_stream *s,
-                                     const struct content *c, uint64_t offset, bool *ret_asks);
+                                     const struct content *c, uint64_t offset, uint32_t bytes,
+                                     bool *ret_asks);
 
 /* Get the description for the first read. Metadata on the local disk answers on this thread: so the
  * second read finds the probe pack, however busy the machine is. Not under a->lock. */

@@ -10,6 +10,7 @@
 #include "fs/inode/cache_guard.h"
 #include "fs/inode/notify.h"
 #include "fs/inode/provisional.h"
+#include "fs/read/read_op.h"
 #include "fs/tree/file_xattrs.h"
 #include "fs/write/orphan.h"
 #include <fcntl.h>
@@ -64,12 +65,34 @@ static bool files_uncount_writer(struct inode *i)
     return --i->writers == 0;
 }
 
+/* Get the current attributes. From remote metadata the same request loads the content, if there is
+ * none yet, so that the first read goes straight to the nodes. */
+static int open_load(struct vsfs *fs, struct inode *i, bool has_content, struct meta_req *getattr)
+{
+    struct content *c;
+    int r;
+
+    if (has_content || fs->metas == NULL)
+        return meta_call(fs->meta, getattr);
+    r = content_open_wait(fs->meta, fs->reader, i->ino, &c, &getattr->attr);
+    if (r == -VS_EDOWN || r == -ENOENT)
+        return r;
+    if (r < 0) /* The replicas are older, or the manifest is damaged, which only reads report. */
+        return meta_call(fs->meta, getattr);
+    pthread_mutex_lock(&i->lock);
+    if (i->content == NULL && i->wfile == NULL)
+        (void)read_op_take_content(i, c);
+    pthread_mutex_unlock(&i->lock);
+    content_put(c);
+    return 0;
+}
+
 /* Prepare the content for a reader: drop the loaded version if it is outdated. */
 static int open_reader(struct vsfs *fs, struct inode *i, bool *ret_keep_pages)
 {
     struct meta_req req = { .op = META_GETATTR, .ino = i->ino };
     struct content *old = NULL;
-    bool grew_old;
+    bool grew_old, has_content;
     int r;
 
     pthread_mutex_lock(&i->lock);
@@ -79,8 +102,9 @@ static int open_reader(struct vsfs *fs, struct inode *i, bool *ret_keep_pages)
         *ret_keep_pages = false;
         return wfile_refresh(fs, i);
     }
+    has_content = i->content != NULL;
     pthread_mutex_unlock(&i->lock);
-    r = meta_call(fs->meta, &req);
+    r = open_load(fs, i, has_content, &req);
     if (r < 0)
         return r;
     if (S_ISDIR(req.attr.mode))

@@ -55,8 +55,11 @@ enum meta_op {
     /* like META_CHANGES, but `bytes` has the entry of every slot (meta/model/tail_record.h), and
      * the replica waits only with `allow_stale` */
     META_ENTRIES,
+    /* ino -> attr, bytes: the content as a blob, then hints for the first reads (docs/API.md).
+     * -EOPNOTSUPP: the replica is of an older version. */
+    META_OPEN,
 };
-#define META_OPS (META_ENTRIES + 1)
+#define META_OPS (META_OPEN + 1)
 
 struct meta_reg {
     struct vs_id id;

@@ -279,7 +279,7 @@ void meta_stale_answered(struct meta_stale *s, const struct meta_req *r, uint64_
         return;
     else if (r->op == META_LOOKUP)
         keep_name(s, r->ino, r->name, r->name_len, &r->attr, since);
-    else if (r->op == META_GETATTR)
+    else if (r->op == META_GETATTR || r->op == META_OPEN)
         keep_attr(s, &r->attr, since);
     else if (r->op == META_READDIR && r->with_attr && r->for_lookups)
         keep_names(s, r, since);

@@ -72,6 +72,8 @@ int replica_read_locally(struct meta_replica *m, struct meta_req *r)
         return acceptor_sums_answer(m->dir.store, r->name, r->name_len, &r->bytes);
     if (r->op == META_SNAPSHOT)
         return read_dump(m, r);
+    if (r->op == META_OPEN)
+        return replica_open_file(m, r);
     if (meta_op_feed(r->op)) {
         feed_answer(replica_feed(m, r), r);
         return r->status;

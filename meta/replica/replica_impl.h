@@ -94,4 +94,7 @@ bool replica_votes_in(struct meta_replica *m, uint64_t epoch);
 void replica_list(struct meta_replica *m, struct meta_req *r);
 int replica_list_own(struct meta_replica *m, struct meta_req *r);
 
+/* Answer META_OPEN from this replica's state; in meta/replica/replica_open_file.c. */
+int replica_open_file(struct meta_replica *m, struct meta_req *r);
+
 #endif

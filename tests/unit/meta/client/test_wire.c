@@ -245,9 +245,9 @@ static void assert_answered(const struct asker *a, const struct meta_req *want)
     const struct meta_req *r = &a->req;
     bool bytes = r->op == META_CONTENT || r->op == META_MEDIA || r->op == META_VIEWS ||
                  r->op == META_GETXATTR || r->op == META_LISTXATTR || r->op == META_SNAPSHOT ||
-                 meta_op_feed(r->op);
+                 r->op == META_OPEN || meta_op_feed(r->op);
     bool attr = r->op == META_LOOKUP || r->op == META_GETATTR || r->op == META_CONTENT ||
-                r->op == META_MEDIA || r->op == META_VIEWS;
+                r->op == META_MEDIA || r->op == META_VIEWS || r->op == META_OPEN;
 
     assert_int_equal(r->status, want->status);
     assert_ticket(r->ticket, want->ticket);
