@@ -14,7 +14,7 @@ Linux's initial TCP window, which adds slow start, and with one so large that on
 The first open of a mount also has to connect to the nodes. The others follow a read of 32 MiB of another file,
 which leaves idle connections.
 
-Needs root, ffmpeg, strace and 1.5 GB in DIR, and takes about 30 s. VSTACKFS is the program (build/release/vstackfs)."""
+Needs root, ffmpeg, strace and 1.5 GB in DIR, and takes about 35 s. VSTACKFS is the program (build/release/vstackfs)."""
 
 import argparse
 import collections
