@@ -20,11 +20,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define READ_NEAR_BYTES (4u << 20) /* between reads in order */
-#define READ_SCAN_BYTES (3u << 19) /* less than that in order is a scan */
-#define READ_COPY_READS                                                                            \
-    4 /* Fewer may be large random reads that are near each other by chance.                       \
-       */
+#define READ_NEAR_BYTES      (4u << 20) /* between reads in order */
+#define READ_SCAN_BYTES      (3u << 19) /* less than that in order is a scan */
+/* Fewer reads may be large random ones that are near each other by chance. */
+#define READ_COPY_READS      4
 #define READ_AHEAD_BYTES     (1u << 20)        /* the kernel may read so much more than a program */
 #define READ_SCAN_STEP_BYTES (1u << 19)        /* fetched at once for a scan */
 #define READ_PACE_NS         (2 * VS_NS_PER_S) /* the pace is measured for so long */
