@@ -91,7 +91,7 @@ def drill(b):
     b.run("document.querySelector('dialog.form input').select()")
     b.keys(BACKSPACE + "3" + ENTER)
     form_closes(b)
-    b.wait(r"return /The last drill ((passed|failed) \(n\d=|did not run: this proves nothing)/"
+    b.wait(r"return /The last drill ((passed|failed) \(n\d=|did not run: inconclusive)/"
            ".test(document.querySelector('#drill')?.textContent)")
 
 
