@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares V-Stack with other file systems in interleaved rounds, and prints the tables of docs/PERFORMANCE.md.
+"""Compares V-Stack with other file systems in interleaved rounds, and prints two tables of docs/PERFORMANCE.md.
 
 Run it as root on an idle machine. In each round, every file system is set up in an empty directory below DIRECTORY,
 in its own mount, network and PID namespaces. `tests/tools/deps.sh bench peers` installs all of them except SeaweedFS.
