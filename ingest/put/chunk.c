@@ -101,6 +101,18 @@ static bool chunk_awaits_space(struct up_chunk *c, bool is_refused)
     return false;
 }
 
+/* Choose again, with the nodes that have refused only other chunks: space may have been freed or
+ * added since. */
+static int choose_despite_refusals(struct up_chunk *c, struct up_candidate stores[UP_STORES_MAX],
+                                   unsigned count, struct up_placement *ret)
+{
+    VS_LOCK_SCOPE(&c->env->lock);
+
+    for (unsigned i = 0; i < count; i++)
+        stores[i].full = node_set_has(&c->full, i);
+    return up_chunk_is_wanted(c) ? up_disks_choose_locked(c, stores, count, ret) : -ECANCELED;
+}
+
 static void code_job(struct vs_job *job)
 {
     struct up_chunk *c = vs_container_of(job, struct up_chunk, job);
@@ -126,6 +138,8 @@ static void code_job(struct vs_job *job)
         vs_exec_after(env->exec, job, SPACE_POLL_NS);
         return;
     }
+    if (r == -ENOSPC)
+        r = choose_despite_refusals(c, stores, count, &place);
     if (r == 0 && c->session->is_metadata)
         up_move_home(stores, count, c->turn, c->stored_bytes, &place);
     if (r == 0)

@@ -31,7 +31,7 @@ _Static_assert(POOL_BUF_SLACK_BYTES >= VS_EC_K_MAX, "padding fits");
 #define UPLOAD_REG_BATCHES_MAX 4    /* register requests in flight */
 #define UPLOAD_REG_BATCH_MAX   256  /* most chunks in one register request */
 #define UPLOAD_WATCH_MS        250  /* time between two checks for silent stores */
-#define UPLOAD_FULL_MS         1000 /* a store that was full gets no puts for this time */
+#define UPLOAD_FULL_MS         1000 /* a store that was full is avoided for this time */
 
 /* What the env remembers about a store. */
 struct up_store {

@@ -341,10 +341,10 @@ static void a_full_store_is_left_out_and_full_stores_are_enospc(void **state)
     assert_int_equal(upload_rig_flush(u, &f), -ENOSPC);
     upload_free(u);
 
+    upload_rig_await_idle(&rig);
     for (unsigned i = 0; i < 5; i++)
         store_stall_fail(rig.stall[i], 0);
-    upload_rig_await_idle(&rig);
-    upload_rig_skip_ms(&rig, 10000); /* space was made: it is not held against them */
+    /* Space was made. Their recent refusals do not fail the next upload. */
     u = upload_rig_upload(&rig, "x", false, false);
     assert_int_equal(upload_rig_append(u, 1, 5 * MIB, MIB), 0);
     assert_int_equal(upload_rig_flush(u, &f), 0);
