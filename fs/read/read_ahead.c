@@ -184,6 +184,8 @@ static void ahead_describe(struct read_ahead *a, struct read_stream *s, struct p
                           s->planned == READ_PLAYBACK ? CHUNK_PLAYED : CHUNK_COPIED,
                           stream_needed_ns(s, ret, now_ns));
     burst_ahead_size(a, s, ret);
+    if (ret->burst_bytes > 0 && ret->kind >= READ_COPY && s->closed_ns == 0)
+        stream_locate_window(a, s, ret);
 }
 
 /* Choose the streams of the next plan, and take the memory of all others off the limits. Those that

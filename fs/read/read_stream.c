@@ -132,23 +132,45 @@ bool stream_is_crowded(struct read_ahead *a, struct read_stream *s)
     return !s->is_on_hard_disk && !s->is_in_bucket;
 }
 
-void stream_locate_around(struct read_ahead *a, const struct content *c, uint64_t offset)
+static bool lacks_place(struct read_ahead *a, const struct vs_id *chunk)
 {
-    struct chunk_fetch_env *env = chunk_reader_env(a->reader);
-    struct mf_chunk chunks[FETCH_LOCATE_MAX], here;
     struct place_value place;
+
+    return !vs_id_is_zero(chunk) &&
+           !place_cache_get(chunk_reader_env(a->reader)->places, chunk, &place);
+}
+
+static void locate_from(struct read_ahead *a, const struct content *c, uint64_t offset)
+{
+    struct mf_chunk chunks[FETCH_LOCATE_MAX];
     unsigned count = 0;
     uint64_t index;
 
-    if (content_peek(c, offset, &here, &index) != 1 || vs_id_is_zero(&here.id) ||
-        place_cache_get(env->places, &here.id, &place))
+    while (count < FETCH_LOCATE_MAX && content_peek(c, offset, &chunks[count], &index) == 1)
+        offset += chunks[count++].bytes;
+    chunk_fetch_locate(chunk_reader_env(a->reader), chunks, count);
+}
+
+void stream_locate_window(struct read_ahead *a, const struct read_stream *s,
+                          const struct prefetch_stream *p)
+{
+    for (unsigned n = 0; n < p->count; n++) {
+        if (p->chunks[n].state == PREFETCH_ABSENT && lacks_place(a, &p->chunks[n].id)) {
+            locate_from(a, s->content, p->chunks[n].offset);
+            return;
+        }
+    }
+}
+
+void stream_locate_around(struct read_ahead *a, const struct content *c, uint64_t offset)
+{
+    struct mf_chunk here;
+    uint64_t index;
+
+    if (content_peek(c, offset, &here, &index) != 1 || !lacks_place(a, &here.id))
         return;
     /* Fixed groups of chunks do not overlap, so a file takes few requests. */
     while (index % FETCH_LOCATE_MAX != 0 && content_peek(c, here.offset - 1, &here, &index) == 1)
         continue;
-    for (offset = here.offset;
-         count < FETCH_LOCATE_MAX && content_peek(c, offset, &here, &index) == 1;
-         offset += here.bytes)
-        chunks[count++] = here;
-    chunk_fetch_locate(env, chunks, count);
+    locate_from(a, c, here.offset);
 }

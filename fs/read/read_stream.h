@@ -93,6 +93,11 @@ bool stream_is_crowded(struct read_ahead *a, struct read_stream *s);
  * a->lock. */
 void stream_locate_around(struct read_ahead *a, const struct content *c, uint64_t offset);
 
+/* Load the placements that the next burst will need. Otherwise each of its chunks waits for its own
+ * answer, and the reads reach a hard disk in the order of those answers. Under a->lock. */
+void stream_locate_window(struct read_ahead *a, const struct read_stream *s,
+                          const struct prefetch_stream *p);
+
 /* Load the segment of the manifest at this offset. Under a->lock. */
 void stream_find(struct read_ahead *a, struct read_stream *s, uint64_t offset);
 

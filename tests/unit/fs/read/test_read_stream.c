@@ -16,7 +16,7 @@
 #include <cmocka.h>
 
 #define CHUNK  1000000u
-#define CHUNKS 30u
+#define CHUNKS 60u
 #define PIECE  100000u
 #define MEMORY (128u << 20)
 
@@ -140,13 +140,17 @@ static void report_bucket(void *arg, struct store_health *h)
     h->place = VS_PLACE_BUCKET;
 }
 
-static void expect_prefetch_in_a_crowd(struct fixture *x, const struct store_twist *twist)
+static void twist_stores(struct fixture *x, const struct store_twist *twist)
 {
     for (unsigned i = 0; i < CHUNK_RIG_STORES; i++)
         store_twist_set(x->rig->twist[i], twist);
+}
+
+static void expect_prefetch_in_a_crowd(struct fixture *x, const struct store_twist *twist)
+{
+    twist_stores(x, twist);
     copy_in_a_crowd(x);
-    for (unsigned i = 0; i < CHUNK_RIG_STORES; i++)
-        store_twist_set(x->rig->twist[i], NULL);
+    twist_stores(x, NULL);
     assert_int_equal(state_of(x, 4), PREFETCH_CACHED);
 }
 
@@ -174,6 +178,21 @@ static void a_handle_that_keeps_seeking_gets_the_placements_in_one_request(void 
     assert_in_range(x->rig->register_reads - before, 0, STREAM_SEEKING_JUMPS + 2);
 }
 
+static void bursts_after_the_first_do_not_wait_for_placements(void **state)
+{
+    struct fixture *x = *state;
+    unsigned before;
+
+    twist_stores(x, &(struct store_twist){ .healthy = report_hard_disk });
+    read_range(x, &x->cursor, 0, 3 * CHUNK);
+    assert_int_equal(state_of(x, 4), PREFETCH_CACHED);
+    assert_int_equal(state_of(x, CHUNKS / 2), PREFETCH_ABSENT);
+    before = x->rig->register_reads;
+    read_range(x, &x->cursor, 3 * CHUNK, CHUNKS * CHUNK);
+    twist_stores(x, NULL);
+    assert_int_equal(x->rig->register_reads, before);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -183,6 +202,7 @@ int main(void)
         TEST(hard_disks_get_prefetches_in_a_crowd),
         TEST(buckets_get_prefetches_in_a_crowd),
         TEST(a_handle_that_keeps_seeking_gets_the_placements_in_one_request),
+        TEST(bursts_after_the_first_do_not_wait_for_placements),
     };
 
     return cmocka_run_group_tests(tests, chunk_rig_setup, chunk_rig_teardown);
