@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -12,7 +12,7 @@
 # tree: path, type, mode, owner, size, time, target of a link, then sha256 sums. All were killed with kill -9,
 # the first two while uploads ran, and lost the disk of n4 then. trash.tar.xz is a data directory whose
 # manifest is the tree before the changes in its trash. reclaimed.tar.xz is a data directory with ranges of
-# reclaimed registers between its files. Run it as root.
+# reclaimed registers between its files. retries.tar.xz is a small cluster with retry records. Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
@@ -181,8 +181,22 @@ make_reclaimed() {
     pack reclaimed
 }
 
+has_retry_records() {
+    "$ROOT/tests/e2e/kv_keys.py" "$DATA/metas/1" | jq -e '.namespace.T >= 1'
+}
+
+make_retries() {
+    cl_up
+    lines 1 2000 >"$MNT/long.ts"
+    echo "a sentence" >"$MNT/tvshow.nfo"
+    describe retries
+    cl_down # Only a clean stop writes namespace/ to its files.
+    has_retry_records
+    tar -C "$CASE_DIR" --sort=name --sparse -cf - retries | xz -9 >"$OUT/retries.tar.xz"
+}
+
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

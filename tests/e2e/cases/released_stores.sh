@@ -161,9 +161,23 @@ for released in "$ROOT"/tests/released/*/reclaimed.tar.xz; do
     DATA=$CASE_DIR/reclaimed
     vs_mount
     tree | diff "${released%.tar.xz}.manifest" -
+    equal "videos by the chunk sums" "$(vs_status '.space.bytes >= .logical_bytes and .chunks >= .files')" true
     rm "$MNT"/*.ts
     await "$PATIENCE_S" has_at_most_registers 2 # those of the metadata snapshot
     vs_umount
+    rm -rf "$DATA"
+done
+
+# A new client's first change reads the retry records of the others.
+for released in "$ROOT"/tests/released/*/retries.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/retries
+    move_here
+    cl_up
+    write_to_it
+    tree | diff "${released%.tar.xz}.manifest" -
+    cl_down
     rm -rf "$DATA"
 done
 
