@@ -104,12 +104,17 @@ upgrade_mount() {
     works "the mount is new"
 }
 
-# The first release cannot follow a cluster that has left its format. status says so, and an upgrade cures it.
-downgrade_is_reported() {
-    restart_meta 3 "$OLD"
-    touch "$MNT/after-the-downgrade"
-    await "$PATIENCE_S" advice_matches "replica 3 does not follow .* does not run the leader's version"
-    restart_meta 3 "$NEW"
+has_reclaimed_registers() {
+    "$ROOT/tests/e2e/kv_keys.py" "$DATA/metas/3" | jq -e '.acceptor.d >= 1'
+}
+
+# An old release refuses a replica's directory once it has reclaimed registers, and leaves it intact.
+downgrade_is_refused() {
+    rm "$MNT/step-1" "$WORK/files/step-1"
+    await "$PATIENCE_S" has_reclaimed_registers
+    stop_process "$(meta_pid 3)"
+    VSTACKFS=$OLD/vstackfs vs_refused 'replica 3 did not start: .* newer version' up --dir "$DATA"
+    cl_daemons
     works "replica 3 is new again"
 }
 
@@ -127,7 +132,7 @@ for release in $RELEASES; do
         await "$PATIENCE_S" status_is .state ok
         vs fsck --mount "$MNT" >"$CASE_DIR/fsck" || fail "fsck: $(cat "$CASE_DIR/fsck")"
         refute grep -r 'applying a change failed' "$DATA/log"
-        [ "${FORMAT_OF[$release]}" != 1 ] || downgrade_is_reported
+        downgrade_is_refused
         timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT"
         cl_down
         rm -r "$DATA" "$MNT.data" "$WORK/files"
