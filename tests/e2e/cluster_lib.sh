@@ -102,16 +102,6 @@ kill9_each() { # PID_OF ID...
     done
 }
 
-is_stopped() { # PID
-    [[ $(<"/proc/$1/stat") == *") T "* ]]
-}
-
-# send_signal SIGNAL PID: after kill -STOP the other threads run on until one of them has taken the signal.
-send_signal() {
-    kill "-$1" "$2"
-    [ "$1" != STOP ] || await "$PATIENCE_S" is_stopped "$2"
-}
-
 signal_each() { # PID_OF SIGNAL ID...
     local pid_of=$1 signal=$2 id
     shift 2

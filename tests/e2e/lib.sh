@@ -214,6 +214,22 @@ is_mounted() {
     return 1
 }
 
+is_stopped() { # PID
+    [[ $(<"/proc/$1/stat") == *") T "* ]]
+}
+
+# send_signal SIGNAL PID: after kill -STOP the other threads run on until one of them has taken the signal.
+send_signal() {
+    kill "-$1" "$2"
+    [ "$1" != STOP ] || await "$PATIENCE_S" is_stopped "$2"
+}
+
+# lose_disks DIR...: deletes the directories of running nodes, which may create a file in them meanwhile.
+lose_disks() {
+    ls -d "$@" >/dev/null
+    await "$PATIENCE_S" rm -rf "$@"
+}
+
 # A process of which only the exit code is left counts as gone: init may take a second to fetch it.
 process_gone() {
     local stat tasks

@@ -83,7 +83,7 @@ NOTIFY_SOCKET=$WORK/notify WATCHDOG_USEC=4000000 default_timeouts "$VSTACKFS" -f
 await "$PATIENCE_S" grep -qx READY=1 "$CASE_DIR/told"
 job=$!
 supervisor=$(vs_pid)
-kill -STOP "$(vs_worker_pid)"
+send_signal STOP "$(vs_worker_pid)"
 await "$PATIENCE_S" grep -q 'the worker did not respond -> restarting it' "$CASE_DIR/log"
 stat -f "$MNT" >"$WORK/out"
 mv "$CASE_DIR/log" "$CASE_DIR/log.1"

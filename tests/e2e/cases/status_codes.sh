@@ -29,7 +29,7 @@ for i in 1 2 3; do cp "$WORK/film" "$MNT/Series/$i.ts"; done
 echo small >"$MNT/small.txt"
 for report in status nodes gc; do code_is 0 $report --mount "$MNT"; done
 
-rm -r "$DATA/nodes/n2"
+lose_disks "$DATA/nodes/n2"
 status_becomes 3 "1 of 5 nodes is down (n2): every video still plays"
 code_is 3 status --json --mount "$MNT"
 code_is 0 nodes --mount "$MNT"
@@ -39,7 +39,7 @@ code_is 0 info "$MNT/Series/1.ts"
 says "the file is readable"
 code_is 1 safe "$MNT/Series/1.ts" # the original had better stay for now
 
-rm -r "$DATA/nodes/n3" "$DATA/nodes/n5"
+lose_disks "$DATA/nodes/n3" "$DATA/nodes/n5"
 status_becomes 4 "3 files cannot be read whole: bring the missing nodes back (n2, n3, n5)"
 for i in 1 2 3; do says "cannot be read whole: Series/$i.ts"; done
 code_is 4 status --json --mount "$MNT"

@@ -19,7 +19,7 @@ restore() {
 }
 damage() { # damage HOW STORE
     case $1 in
-    removed) rm -rf "$DATA/nodes/$2" ;;
+    removed) lose_disks "$DATA/nodes/$2" ;;
     emptied) find "$DATA/nodes/$2" -mindepth 1 -delete ;;
     flipped) "$ROOT/tests/e2e/damage.py" flip "$DATA/nodes/$2" 65536 $RANDOM ;;
     scratched) "$ROOT/tests/e2e/damage.py" flip "$DATA/nodes/$2" 4194304 $RANDOM ;;

@@ -71,7 +71,7 @@ cp "$WORK/pipe" "$MNT/interrupted.mkv" &
 cp_pid=$!
 exec {feed}>"$WORK/pipe"
 head -c $((4 * CHUNK)) "$film" >&$feed
-rm -rf "$DATA/nodes/n3"
+lose_disks "$DATA/nodes/n3"
 tail -c +$((4 * CHUNK + 1)) "$film" >&$feed
 exec {feed}>&-
 wait $cp_pid || fail "cp failed because one store of five went away"

@@ -51,7 +51,7 @@ refute "$VSTACKFS" top --mount "$MNT" </dev/null >/dev/null
 
 # A mount that hangs is no reason to hang.
 pid=$(vs_worker_pid)
-kill -STOP "$pid"
+send_signal STOP "$pid"
 terminal 'see=has not responded for' key=q -- "$VSTACKFS" top --mount "$MNT" >"$WORK/said" || fail "top of a mount that hangs: exit code $?"
 kill -CONT "$pid"
 

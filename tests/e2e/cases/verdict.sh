@@ -81,7 +81,7 @@ recover_hung_node_disks() { fsfreeze -u "$NODE_DISK"; }
 inject_full_metadata_disk() { fill_disk "$META_DISK"; }
 recover_full_metadata_disk() { free_disk "$META_DISK"; }
 
-inject_lost_disk() { rm -r "$NODE_DISK/3"; }
+inject_lost_disk() { lose_disks "$NODE_DISK/3"; }
 recover_lost_disk() {
     mkdir "$NODE_DISK/6"
     await "$PATIENCE_S" vs node replace n3 "$NODE_DISK/6" --mount "$MNT"

@@ -28,7 +28,7 @@ browser=$!
 for _ in 1 2 3; do
     read -r command <"$WORK/commands"
     case $command in
-    'lose a store') rm -rf "$DATA/nodes/n2" ;;
+    'lose a store') lose_disks "$DATA/nodes/n2" ;;
     'stop the server') kill "$server" && await "$PATIENCE_S" process_gone "$server" ;;
     'start the server') serve ;;
     esac

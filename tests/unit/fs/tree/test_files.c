@@ -264,7 +264,7 @@ static void opening_with_truncation_empties_the_file_at_its_commit(void **state)
     names_rig_check(r, ROOT, "film", "");
 }
 
-/* The rig has no change feed, so the mount is never told of the restore. */
+/* The rig has no change feed, so the mount is not notified of the restore. */
 static void a_close_commits_a_file_that_another_mount_has_just_restored(void **state)
 {
     struct names_rig *r = *state;
