@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A mount with more than 64 nodes writes to, reads from, repairs and frees those with high numbers.
-# MANY_NODES sets their number.
+# MANY_NODES sets their number, from 70 to 1,024.
 . "$(dirname "$0")/../lib.sh"
 
 nodes=${MANY_NODES:-70}
@@ -23,7 +23,8 @@ all_read_back() {
     for file in "$MNT"/*.bin; do same "$WORK/file" "$file"; done
 }
 
-vs_mount "${disks[@]}"
+vs_mount "${disks[@]:0:2*69}" # A command line has no room for all disks of a large library.
+for n in $(seq 70 "$nodes"); do vs node add "$WORK/disks/$n" --mount "$MNT" >/dev/null; done
 equal "nodes" "$(vs_status '.nodes | length')" "$nodes"
 
 # The chance that 60 files avoid 6 of 70 nodes is below 10^-11.
