@@ -25,6 +25,7 @@ struct fetch_part {
     uint32_t table_crc;    /* what the placement says of the fragment */
     uint32_t frag_bytes;   /* the same */
     uint64_t ino;          /* for messages */
+    bool is_place_checked; /* a majority has confirmed the placement */
     enum fetch_read state; /* under fetch->lock */
     bool is_stopped;       /* the same */
     int64_t retry_ns;      /* the same; as in struct fetch_plan_part */
@@ -104,8 +105,11 @@ uint8_t *fetch_place_in_answer(const struct chunk_fetch *f, const struct fetch_g
 
 /* ---- sched/fetch/report.c ---- */
 
-/* A fragment could not be used: list it for repair, and log it, at most one line per store and
- * second. */
+/* Log a fragment that could not be used, at most one line per store and second. */
+void fetch_log_fragment(struct chunk_fetch_env *env, unsigned entry, const struct frag_key *key,
+                        uint64_t ino, int status);
+/* List such a fragment for repair, and log it. One that is missing may just have moved, so it is
+ * logged only once its placement is confirmed. */
 void fetch_report_part(const struct fetch_part *p, int status);
 /* Too few fragments are left: log the stores that should have the missing ones. */
 void fetch_report_lost(struct chunk_fetch *f);

@@ -88,6 +88,7 @@ static struct fetch_part *part_new(struct chunk_fetch *f, unsigned fragment, uin
     p->fetch = f;
     p->env = f->env;
     p->ino = f->ino;
+    p->is_place_checked = f->place_checked || f->is_rechecked;
     p->node = frag->node;
     p->table_crc = frag->table_crc;
     p->frag_bytes = f->frag_bytes;

@@ -21,6 +21,10 @@ struct fetch_place {
     struct meta_reg reg;
     uint32_t chunk_bytes;
     uint32_t generation; /* of the placement that a recheck compares with */
+    /* The fragments that were missing before a recheck, as a bit mask, and their stores. */
+    uint32_t missing;
+    unsigned entry[VS_EC_N_MAX];
+    uint64_t ino;
 };
 
 static int decode_live(const void *value, size_t len, uint64_t chunk_bytes, struct place_value *ret)
@@ -132,6 +136,30 @@ int fetch_place_read(struct chunk_fetch *f, bool allow_stale)
     return 0;
 }
 
+static void note_missing_locked(struct fetch_place *p, const struct chunk_fetch *f)
+{
+    p->ino = f->ino;
+    for (unsigned n = 0; n < f->group_count; n++) {
+        for (unsigned i = 0; i < VS_EC_N_MAX; i++) {
+            const struct fetch_part *part = f->group[n].part[i];
+
+            if (part != NULL && part->state == FETCH_FAILED && part->get.status == -ENOENT) {
+                p->missing |= 1u << i;
+                p->entry[i] = part->entry;
+            }
+        }
+    }
+}
+
+static void log_missing(const struct fetch_place *p)
+{
+    for (uint8_t i = 0; i < VS_EC_N_MAX; i++)
+        if ((p->missing >> i & 1) != 0)
+            fetch_log_fragment(p->env, p->entry[i],
+                               &(struct frag_key){ .chunk = p->reg.id, .fragment = i }, p->ino,
+                               -ENOENT);
+}
+
 /* The cache gets the value even if the fetch has ended meanwhile. */
 static void recheck_done(struct meta_req *req)
 {
@@ -139,8 +167,10 @@ static void recheck_done(struct meta_req *req)
     struct chunk_fetch_env *env = p->env;
     struct chunk_fetch *f = p->fetch;
     struct place_value v;
-    bool has_moved = take_value(p, &v) == 0 && v.generation > p->generation;
+    bool is_live = take_value(p, &v) == 0, has_moved = is_live && v.generation > p->generation;
 
+    if (is_live && !has_moved)
+        log_missing(p);
     if (!fetch_claim_take(&p->claim)) {
         place_free(p);
         fetch_loose_end(env);
@@ -162,6 +192,7 @@ void fetch_place_recheck_locked(struct chunk_fetch *f)
     if (p == NULL)
         return;
     p->generation = f->place.generation;
+    note_missing_locked(p, f);
     f->asking = p;
     f->in_flight++;
     meta_submit(f->env->meta, &p->req);

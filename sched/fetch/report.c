@@ -18,20 +18,27 @@ static bool may_log(_Atomic int64_t *last_ns)
            atomic_compare_exchange_strong(last_ns, &last, now);
 }
 
-void fetch_report_part(const struct fetch_part *p, int status)
+void fetch_log_fragment(struct chunk_fetch_env *env, unsigned entry, const struct frag_key *key,
+                        uint64_t ino, int status)
 {
-    struct store_set *set = p->env->stores;
-    const struct bad_frag bad = { .key = p->get.key, .node = p->node, .status = status };
     char chunk[VS_ID_TEXT_BYTES], path[STORE_SET_PATH_BYTES];
 
-    if (status == -VS_ECORRUPT || status == -ENOENT)
-        bad_frags_add(&set->bad_frags, &bad);
-    if (!may_log(&p->env->log_ns[p->entry]))
+    if (!may_log(&env->log_ns[entry]))
         return;
-    vs_id_to_text(&p->get.key.chunk, chunk);
+    vs_id_to_text(&key->chunk, chunk);
     vs_warn("node %s: fragment %u of chunk %s (inode %llu): %s -> rebuilt from the others",
-            store_set_path(set, p->entry, path), p->get.key.fragment, chunk,
-            (unsigned long long)p->ino, vs_err_text(status));
+            store_set_path(env->stores, entry, path), key->fragment, chunk, (unsigned long long)ino,
+            vs_err_text(status));
+}
+
+void fetch_report_part(const struct fetch_part *p, int status)
+{
+    const struct bad_frag bad = { .key = p->get.key, .node = p->node, .status = status };
+
+    if (status == -VS_ECORRUPT || status == -ENOENT)
+        bad_frags_add(&p->env->stores->bad_frags, &bad);
+    if (status != -ENOENT || p->is_place_checked)
+        fetch_log_fragment(p->env, p->entry, &p->get.key, p->ino, status);
 }
 
 /* Is one of the chunk's fragments on this store, and was it asked for in vain? */
