@@ -41,9 +41,13 @@ at_least "rounds played" "$(wc -l <"$WORK/rounds")" 1
 
 # Killed with some of the chunks recoded: the next mount goes on.
 redundancy set "$film" replicate:3
-await 60 refute stored_as "$film" rs:3+2
-timely stored_as "$film" mixed # a slow observer may see only the result
+# The conversion takes a fraction of a second, so this polls faster than `await`.
+seen=$(timeout "$PATIENCE_S" python3 -c 'import os, sys, time
+while (scheme := os.getxattr(sys.argv[1], "user.vstack.stored_as")) == b"rs:3+2":
+    time.sleep(0.002)
+print(scheme.decode())' "$film")
 vs_kill9
+timely equal "scheme before the kill" "$seen" mixed
 vs_mount
 plays
 await 90 stored_as "$film" replicate:3
