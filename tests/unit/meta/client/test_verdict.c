@@ -156,7 +156,7 @@ static void replicas_must_follow_a_leader(void **state)
     x->replicas[1].applied = 4;
     check(x, "degraded", "replica_behind",
           "replica 2 does not follow the leader (it has applied 4");
-    strcpy(x->replicas[0].version, "0.2.0");
+    snprintf(x->replicas[0].version, sizeof(x->replicas[0].version), "0.2.0");
     check(x, "degraded", "replica_behind", "it does not run the leader's version, 0.2.0");
     x->replicas[1].applied = 0;
     check(x, "degraded", "replica_empty", "`vstackfs up --dir '/srv/my videos' --replace-meta 2`");

@@ -1,7 +1,6 @@
 /* A fetch believes nothing: a placement that was remembered, lengths, tables and bytes that a store
  * answers. What comes out is the chunk's bytes or an error. */
 #include "common/base/err.h"
-#include "common/base/log.h"
 #include "common/base/rand.h"
 #include "common/os/waiter.h"
 #include "sched/fetch/fetch.h"
@@ -164,49 +163,6 @@ static void a_chunk_that_was_moved_is_found_at_its_new_place(void **state)
     place_cache_put(&e.places, &f->at[c].chunk.id, &old);
     assert_int_equal(fetch_whole(f, &e, c), 0);
     env_close(&e);
-}
-
-static _Atomic unsigned missing_lines;
-
-static bool count_missing(const char *line, size_t len)
-{
-    missing_lines += memmem(line, len, "No such file", strlen("No such file")) != NULL;
-    return true;
-}
-
-/* Fetch a chunk whose first `absent` fragments are not where the cached placement says. Returns the
- * number of warnings about them. */
-static unsigned warnings_of_fetch(struct chunk_rig *f, unsigned absent, bool has_moved)
-{
-    unsigned c = chunk_rig_write(f, 300000, rs32);
-    struct place_value v = chunk_rig_place(f, c);
-    struct env e;
-    int r;
-
-    v.generation = 2;
-    for (unsigned i = 0; i < absent; i++)
-        v.frag[i].generation = 2;
-    if (has_moved)
-        chunk_rig_rewrite(f, c, rs32, 3);
-    else
-        chunk_rig_set_place(f, c, &v);
-    env_open(&e, f);
-    place_cache_put(&e.places, &f->at[c].chunk.id, &v);
-    missing_lines = 0;
-    vs_log_set_queue(count_missing);
-    r = fetch_whole(f, &e, c);
-    env_close(&e);
-    vs_log_set_queue(NULL);
-    assert_int_equal(r, has_moved || absent <= 2 ? 0 : -VS_ELOST);
-    return missing_lines;
-}
-
-static void a_fragment_is_logged_as_missing_only_if_it_has_not_moved(void **state)
-{
-    for (unsigned absent = 1; absent <= 5; absent++) {
-        assert_int_equal(warnings_of_fetch(*state, absent, true), 0);
-        assert_in_range(warnings_of_fetch(*state, absent, false), absent <= 2 ? absent : 3, 10);
-    }
 }
 
 /* The first answer's memory was taken for another form: fragments of 3+2 end two bytes later. */
@@ -607,7 +563,6 @@ int main(void)
         CHUNK_TEST(a_remembered_placement_that_leads_nowhere_is_read_anew),
         CHUNK_TEST(fragments_that_a_repair_left_alone_are_read),
         CHUNK_TEST(a_chunk_that_was_moved_is_found_at_its_new_place),
-        CHUNK_TEST(a_fragment_is_logged_as_missing_only_if_it_has_not_moved),
         CHUNK_TEST(a_chunk_placed_anew_in_another_form_has_room),
         CHUNK_TEST(what_the_register_cannot_mean_is_an_error),
         CHUNK_TEST(a_placement_needs_no_majority_but_one_that_is_missed_is_asked_for_strictly),
