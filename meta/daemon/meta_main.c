@@ -13,6 +13,7 @@
 #include "common/os/sd_notify.h"
 #include "common/os/service.h"
 #include "common/os/usage.h"
+#include "meta/daemon/announce.h"
 #include "meta/daemon/care.h"
 #include "meta/daemon/end.h"
 #include "meta/daemon/format_watch.h"
@@ -166,6 +167,7 @@ int main(int argc, char **argv)
 {
     struct meta_options o;
     struct meta_reaper *reaper = NULL;
+    struct meta_announce *announce;
     struct format_watch *formats;
     struct meta_server m;
     char why[META_WHY_BYTES], name[32];
@@ -200,7 +202,10 @@ int main(int argc, char **argv)
         vs_warn("replica %u: out of memory -> repair is disabled", m.id);
     if (format_watch_start(&formats, &m.peers, &m.meta->cluster) < 0)
         vs_warn("replica %u: out of memory -> it does not raise the cluster format", m.id);
+    if (meta_announce_start(&announce, &m) < 0)
+        vs_warn("replica %u: out of memory -> it does not announce new addresses to nodes", m.id);
     code = serve(&m, &o, &waited, &again);
+    meta_announce_stop(announce);
     format_watch_stop(formats);
     meta_reaper_stop(reaper);
     maintenance_watch_stop(m.maintenance);

@@ -75,6 +75,10 @@ struct node_metas {
     struct replica replicas[NODE_METAS_REPLICAS_MAX];
 };
 
+/* Guards node->metas, because the server runs before the start and after the stop. It is taken
+ * before n->lock. */
+static pthread_mutex_t attach_lock = PTHREAD_MUTEX_INITIALIZER;
+
 /* ---- addresses of replicas ---- */
 
 static bool is_loopback(const char *url)
@@ -416,6 +420,27 @@ static void apply_newer_list(struct node_metas *n)
                 n->node->name, n->node->data, vs_err_text(r));
 }
 
+static bool offer(struct node_metas *n, const struct member_set *set)
+{
+    VS_LOCK_SCOPE(&n->lock);
+
+    for (unsigned i = 0; i < n->count; i++)
+        if (n->replicas[i].is_member && n->replicas[i].last_warning[0] == '\0')
+            return false;
+    if (set->epoch <= n->epoch)
+        return false;
+    n->newer_list = *set;
+    pthread_cond_signal(&n->wake);
+    return true;
+}
+
+bool node_metas_offer(struct node *node, const struct member_set *set)
+{
+    VS_LOCK_SCOPE(&attach_lock);
+
+    return node->metas != NULL && offer(node->metas, set);
+}
+
 static void *metas_thread(void *arg)
 {
     struct node_metas *n = arg;
@@ -456,6 +481,13 @@ static void *metas_thread(void *arg)
 }
 
 /* ---- start and stop ---- */
+
+static void attach(struct node *node, struct node_metas *n)
+{
+    VS_LOCK_SCOPE(&attach_lock);
+
+    node->metas = n;
+}
 
 /* Begin with the replicas that the command line and metas.json name, until one of them answers with
  * the current list. */
@@ -506,17 +538,20 @@ int node_metas_start(struct node_metas **ret, struct node *node,
     if (r == 0)
         r = vs_thread_start(&n->thread, metas_thread, n);
     n->threaded = r == 0;
-    if (r < 0)
+    if (r < 0) {
         node_metas_stop(n);
-    else
-        *ret = n;
-    return r;
+        return r;
+    }
+    attach(node, n);
+    *ret = n;
+    return 0;
 }
 
 void node_metas_stop(struct node_metas *n)
 {
     if (n == NULL)
         return;
+    attach(n->node, NULL);
     pthread_mutex_lock(&n->lock);
     n->stopping = true;
     pthread_cond_signal(&n->wake);

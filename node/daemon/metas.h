@@ -10,13 +10,15 @@
  *
  * Replicas answer with the current list of replicas. The node registers with those that are new,
  * and sends nothing more to those that were replaced. The list is kept in the node's directory
- * (metas.json): the next start begins with it and the command line, until a replica answers.
+ * (metas.json): the next start begins with it and the command line, until a replica answers. A
+ * node that reaches no replica also accepts the list that the leader announces.
  *
  * Threads: one thread calls start and stop; a thread of this module, and those of the HTTP client,
- * do the rest. */
+ * do the rest. Any thread may call node_metas_offer(), also before the start and after the stop. */
 #ifndef VS_NODE_DAEMON_METAS_H
 #define VS_NODE_DAEMON_METAS_H
 
+#include "common/cluster/member_set.h"
 #include "node/daemon/node.h"
 
 #define NODE_METAS_MAX              7 /* most replicas that the command line may name */
@@ -57,5 +59,10 @@ int node_metas_start(struct node_metas **ret, struct node *node,
                      const char *own_url, const struct node_metas_times *times);
 /* Stop. Waits until the requests in flight are cancelled. NULL is allowed. */
 void node_metas_stop(struct node_metas *n);
+
+/* Use an announced list if it is newer and the last request to every known replica has failed.
+ * Returns whether it is used. The second condition keeps replicas from before a restore, whose
+ * epoch may be higher, from taking over a node of the restored cluster. */
+bool node_metas_offer(struct node *node, const struct member_set *set);
 
 #endif

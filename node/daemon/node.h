@@ -15,6 +15,7 @@
 #define NODE_NAME_BYTES_MAX   63
 #define NODE_DOMAIN_BYTES_MAX 127
 #define NODE_FAULTS_BYTES_MAX 4096 /* longest body of a PUT /faults */
+#define NODE_METAS_BYTES_MAX  4096 /* longest body of a PUT /metas */
 
 enum node_op { NODE_OP_PUT, NODE_OP_GET, NODE_OP_HEAD, NODE_OP_DELETE, NODE_OP_LIST, NODE_OPS };
 
@@ -29,6 +30,7 @@ struct node_metrics {
     struct vs_counter tickets_refused;
 };
 
+struct node_metas;
 struct node_tickets;
 
 struct node {
@@ -44,6 +46,7 @@ struct node {
     struct http_server *http;     /* set before the first request is answered */
     struct inject *inject;        /* makes faults on purpose; NULL if that is not allowed */
     struct node_tickets *tickets; /* NULL: clients need no tickets (node/daemon/tickets.h) */
+    struct node_metas *metas;     /* private to node/daemon/metas.c */
     /* number of this node in the metadata; 0 before it has registered */
     _Atomic uint32_t number;
     int64_t started_ns; /* monotonic time of the start */
@@ -93,7 +96,7 @@ void node_reply_error(struct http_req *q, int err, const char *fmt, ...)
 void node_reply_table_crc(struct http_req *q, uint32_t table_crc);
 void node_reply_table(struct http_req *q, const uint32_t crc[], uint32_t payload_bytes);
 
-/* ---- node/daemon/put.c, get.c, list.c, report.c, faults.c ---- */
+/* ---- node/daemon/put.c, get.c, list.c, report.c, inject_route.c, metas_route.c ---- */
 
 void node_put_begin(struct http_req *q);
 void node_put_body(struct http_req *q, const void *bytes, size_t len);
@@ -110,5 +113,6 @@ uint64_t node_device(const char *host, uint64_t device);
 void node_health_run(struct http_req *q);
 void node_metrics_run(struct http_req *q);
 void node_faults_run(struct http_req *q);
+void node_metas_run(struct http_req *q);
 
 #endif

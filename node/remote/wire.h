@@ -15,6 +15,7 @@
 #define NODE_PING_PATH    "/ping"
 #define NODE_METRICS_PATH "/metrics"
 #define NODE_SCRUB_PATH   "/scrub"
+#define NODE_METAS_PATH   "/metas"
 #define NODE_FAULTS_PATH  "/faults"
 #define NODE_LIST_MAX     1024u /* most keys that one page may have */
 

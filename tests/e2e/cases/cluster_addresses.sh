@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A daemon is restarted at another address, and nothing else is edited or restarted. Replicas, nodes, the mount and
 # commands follow, agree on the verdict, and still find the cluster after all have restarted with outdated settings.
+# A node that has missed all moves is told by the leader.
 # With TLS. A node that is known by its host name is found again when that name changes its address.
 [ -n "${OWN_HOSTS:-}" ] || [ "$(id -u)" -ne 0 ] || OWN_HOSTS=1 exec unshare --mount --net "$BASH" "$0"
 . "$(dirname "$0")/../handmade_lib.sh"
@@ -75,6 +76,14 @@ for n in 1 2 3; do hm_meta $n --peers "$FIRST_PEERS"; done
 for name in n{1,2,3,4,5}; do hm_node "$name"; done
 hm_ready meta-{1,2,3} n{1,2,3,4,5}
 hm_mount
+all_agree
+
+# The state of a node that was off during all three moves.
+hm_stop n1
+rm "$CASE_DIR/n1/metas.json"
+hm_node n1
+hm_ready n1
+for n in 1 2 3; do await "$PATIENCE_S" has_saved "$CASE_DIR/n1/metas.json" $n; done
 all_agree
 for name in first second; do same "$WORK/video" "$MNT/$name"; done
 vs backup "$WORK/backup" --cluster "$FILE" >>"$WORK/said"

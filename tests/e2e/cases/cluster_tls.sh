@@ -119,6 +119,7 @@ vs cluster member "$WORK/other" client/eve >"$WORK/said"
 ask "$WORK/other/client-eve" node/n1 /list | finds 'from another cluster'
 await "$PATIENCE_S" is_logged n1 'its certificate is from another cluster; give it one from this cluster'
 ask "$client" meta/1 /px -d x | finds 'client/local may not access /px'
+ask "$client" node/n3 /metas -X PUT -d '{}' | finds 'client/local may not access /metas'
 ask "$DATA/tls/node-n1" node/n3 /chunk/x | finds 'node/n1 may not access /chunk/'
 await "$PATIENCE_S" is_logged n3 'node/n1 may not access /chunk/; its role does not permit it'
 

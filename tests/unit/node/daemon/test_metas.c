@@ -217,6 +217,34 @@ static void a_newcomer_is_told_and_who_was_replaced_is_not_also_after_a_start(vo
     await(&f->replicas[1].registered, 1);
 }
 
+static void an_announced_list_is_used_only_if_no_replica_responds(void **state)
+{
+    struct fixture *f = *state;
+    struct member_set set = { .epoch = 2, .count = 1, .member[0].pid = 2 };
+
+    snprintf(set.member[0].url, sizeof(set.member[0].url), "%s",
+             http_script_origin(f->replicas[1].script));
+    assert_false(node_metas_offer(&f->node, &set));
+    start_with(f, 1);
+    await(&f->replicas[0].beats, 1);
+    assert_false(node_metas_offer(&f->node, &set));
+
+    atomic_store(&f->replicas[0].refuses, true);
+    atomic_store(&f->replicas[0].forgets, true);
+    await(&f->replicas[0].registered, 3);
+    set.epoch = 1;
+    assert_false(node_metas_offer(&f->node, &set));
+    assert_int_equal(atomic_load(&f->replicas[1].registered), 0);
+    set.epoch = 2;
+    assert_true(node_metas_offer(&f->node, &set));
+    await(&f->replicas[1].beats, 1);
+
+    node_metas_stop(f->metas);
+    f->metas = NULL;
+    set.epoch = 3;
+    assert_false(node_metas_offer(&f->node, &set));
+}
+
 static void addresses_are_of_this_machine_unless_it_is_said(void **state)
 {
     char urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES], why[CONF_WHY_BYTES], url[NODE_METAS_URL_BYTES];
@@ -253,6 +281,7 @@ int main(void)
         T(a_frozen_replica_holds_up_nobody),
         T(a_replica_that_does_not_know_the_node_is_told_again),
         T(a_newcomer_is_told_and_who_was_replaced_is_not_also_after_a_start),
+        T(an_announced_list_is_used_only_if_no_replica_responds),
         T(who_is_refused_tries_again_and_elsewhere_meanwhile),
         cmocka_unit_test(addresses_are_of_this_machine_unless_it_is_said),
     };
