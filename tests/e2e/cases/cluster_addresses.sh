@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A daemon is restarted at another address, and nothing else is edited or restarted. Replicas, nodes, the mount and
 # commands follow, agree on the verdict, and still find the cluster after all have restarted with outdated settings.
-# A node that has missed all moves is told by the leader.
+# The leader notifies a node that has missed all moves.
 # With TLS. A node that is known by its host name is found again when that name changes its address.
 [ -n "${OWN_HOSTS:-}" ] || [ "$(id -u)" -ne 0 ] || OWN_HOSTS=1 exec unshare --mount --net "$BASH" "$0"
 . "$(dirname "$0")/../handmade_lib.sh"
