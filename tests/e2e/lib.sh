@@ -38,8 +38,13 @@ SYS=$ROOT/tests/e2e/sys.py
 PATIENCE_S=$((120 * ${LIMIT_FACTOR:-1}))
 # A slow machine is no failure of a node, a replica or the video parser (docs/TIMEOUTS.md).
 export VSTACK_MIN_TIMEOUT=$PATIENCE_S
-# New libraries get no trash, so that cases see what becomes of deleted data. The trash_* cases unset this.
-export VSTACK_TRASH_DAYS=${VSTACK_TRASH_DAYS:-0}
+
+# no_trash REASON: libraries that the case creates from here on have no trash. Only for cases that need deleted data
+# to be freed; all others run with the trash, as users do.
+no_trash() {
+    [ -n "${1:-}" ] || fail "no_trash needs a reason"
+    export VSTACK_TRASH_DAYS=0
+}
 
 # default_timeouts COMMAND...: for the processes that must notice a frozen node or an outage of the metadata.
 # Without a command it applies to the rest of the case. Such processes can also time out on a slow machine.

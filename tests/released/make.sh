@@ -17,6 +17,7 @@ export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
 . "$(dirname "$0")/../e2e/s3_lib.sh"
+no_trash "the samples contain freed space; make_trash turns the trash on"
 need_root "the tree has files of other owners"
 ENCRYPTED_KEY='correct horse battery' # released_stores.sh has it, too
 

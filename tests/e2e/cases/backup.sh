@@ -2,6 +2,7 @@
 # A backup made while files are written is of one moment and gives its files back; what the stores
 # hold beyond it stays until a person says that it may go.
 . "$(dirname "$0")/../lib.sh"
+no_trash "only the deletion hold may keep the fragments of a deleted file"
 
 fragments() {
     vs_status '[.nodes[].fragments] | add'

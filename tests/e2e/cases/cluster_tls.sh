@@ -3,6 +3,7 @@
 # refused: plain HTTP, no certificate, one of another cluster, one with another role, no ticket of the metadata. A node with certificates may
 # listen beyond loopback, and not with those of another node, or a key that others can read.
 . "$(dirname "$0")/../cluster_lib.sh"
+no_trash "a deletion must reach the nodes"
 
 # ask FOLDER MEMBER PATH [OPTION...]: as the member whose certificates are in that folder
 ask() {

@@ -2,6 +2,7 @@
 # A film that is open on one mount while the other one removes or rewrites it; the space of what was
 # removed is free once nobody has it open.
 . "$(dirname "$0")/../cluster_lib.sh"
+no_trash "only an open descriptor may keep a removed file, whose space is then freed"
 
 OTHER=$CASE_DIR/other
 mkdir -p "$OTHER"

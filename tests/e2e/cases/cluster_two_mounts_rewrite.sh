@@ -4,6 +4,7 @@
 # of the metadata; the leader is killed in between.
 # timely: the time for which the files of a killed mount are kept
 . "$(dirname "$0")/../cluster_lib.sh"
+no_trash "only a reader may keep a replaced version, whose space is then freed"
 
 OTHER=$CASE_DIR/other THIRD=$CASE_DIR/third
 LEASE_S=3

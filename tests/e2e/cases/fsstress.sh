@@ -3,6 +3,7 @@
 # a remount and after a kill; once it is removed, its space is free. SEED=S FSSTRESS_S=SECONDS: another run, or a longer one.
 # limit: 7200
 . "$(dirname "$0")/../lib.sh"
+no_trash "it checks that removing the tree frees all space"
 
 vs_mount -o cache=8M
 mkdir -p "$MNT/all/t" # what is written through a link to "../f2" stays below all/

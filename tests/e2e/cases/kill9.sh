@@ -2,6 +2,7 @@
 # kill -9 at any moment of uploads, again and again (KILL_CYCLES, default 20): what cp had acknowledged
 # is there, byte-exact; nothing half-written is visible; leftovers are collected.
 . "$(dirname "$0")/../lib.sh"
+no_trash "it compares the used space with the size of the remaining files"
 
 shopt -s nullglob
 CYCLES=${KILL_CYCLES:-20}

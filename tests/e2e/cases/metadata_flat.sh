@@ -2,6 +2,7 @@
 # Rounds of creating and deleting files leave the number of keys in both databases flat, in an embedded
 # mount and in a cluster with a replica that is down for a round. ROUNDS=100 FILES=200: for longer.
 . "$(dirname "$0")/../cluster_lib.sh"
+no_trash "it counts the keys that deletions free"
 
 ROUNDS=${ROUNDS:-1} FILES=${FILES:-15}
 

@@ -3,6 +3,7 @@
 # bucket is reached through a proxy.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
+no_trash "a deletion must reach the bucket"
 
 s3_start
 [ -n "$S3_PID" ] || skip "this injects faults; run it without S3_ENDPOINT"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # df, du and `vstackfs df` tell the truth; films cost at most 1.72 times their bytes on disk; deleting gives it back.
 . "$(dirname "$0")/../lib.sh"
+no_trash "it counts the space that deletions free"
 
 used() {
     du -s -B1 "$1" | cut -f 1

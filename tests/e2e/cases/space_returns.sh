@@ -2,6 +2,7 @@
 # Deleting every second file gives half of the space back, on ext4, XFS and btrfs.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../small_disk_lib.sh"
+no_trash "it counts the space that deletions free"
 
 FILES=10
 SMALL=$CASE_DIR/small

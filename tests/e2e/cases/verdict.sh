@@ -6,6 +6,7 @@
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../small_disk_lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
+no_trash "the row refused_deletes needs a deletion to reach the bucket"
 
 need_root "it freezes file systems on loop devices"
 default_timeouts

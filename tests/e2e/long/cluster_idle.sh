@@ -3,6 +3,7 @@
 # node's state is. What remains are the heartbeats of docs/CHUNKPAXOS.md, 11. IDLE_S=600: for longer.
 # limit: 1000
 . "$(dirname "$0")/../cluster_lib.sh"
+no_trash "deletions must wait for a node that is away"
 default_timeouts
 
 IDLE_S=${IDLE_S:-8}
