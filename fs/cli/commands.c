@@ -45,9 +45,13 @@ const struct cli_command cli_commands[] = {
     { "wait", "FILE", cli_wait, "--progress", "wait until a file is stored durably",
       "Succeeds when all of FILE is durable, and fails if it cannot be stored.",
       "vstackfs wait /mnt/videos/wedding.mkv --progress" },
-    { "safe", "FILE", cli_safe, "--json", "check whether the original of a video can be deleted",
-      "Prints yes or no, with the reason. The exit status is 0 only for yes.",
-      "vstackfs safe /mnt/videos/wedding.mkv" },
+    { "safe", "FILE|DIR", cli_safe, "--original --json",
+      "check whether the original of a video can be deleted",
+      "Prints yes or no, with the reason. The exit status is 0 only for yes. Yes means that the "
+      "file, or every file below DIR, has its full redundancy and shows no sign of an interrupted "
+      "copy. Only --original proves that a copy is complete.",
+      "vstackfs safe /mnt/videos/wedding.mkv\n"
+      "vstackfs safe /mnt/videos/Holiday --original /media/card/Holiday" },
     { "info", "FILE", cli_info, "--chunks --json", "show how a file is stored",
       "Prints the state, redundancy scheme, size, duration and checksum of FILE.",
       "vstackfs info /mnt/videos/wedding.mkv --chunks" },
@@ -94,7 +98,7 @@ const struct cli_command cli_commands[] = {
       "vstackfs node add /srv/disk6\n"
       "vstackfs node add beta:/srv/disk3" },
     { "node replace", "ID DIR", cli_node_replace,
-      "--domain --endpoint --credentials --region --size --mount --cluster",
+      "--domain --endpoint --credentials --region --size --give-up-files --mount --cluster",
       "replace a failed disk",
       "Replaces node ID with a new node in DIR, an empty directory or s3://BUCKET/PREFIX. Its "
       "fragments are rebuilt in the background; vstackfs status shows the progress. In a cluster "
@@ -106,8 +110,10 @@ const struct cli_command cli_commands[] = {
     { "node use", "ID", cli_node_use, "--mount --cluster", "cancel a drain",
       "Lets a draining node accept new data again.",
       "vstackfs node use n3" },
-    { "node remove", "ID", cli_node_remove, "--mount --cluster", "remove a drained node",
-      "Removes the node from the library. Its directory can then be deleted.",
+    { "node remove", "ID", cli_node_remove, "--give-up-files --mount --cluster",
+      "remove a drained or failed node",
+      "Removes the node from the library. Its directory can then be deleted. If a file cannot be "
+      "read without the node, the command refuses and names the file.",
       "vstackfs node remove n3" },
     { "node fault", "ID PROFILE|clear", cli_node_fault, "--mount --cluster",
       "inject faults into a node",
@@ -127,12 +133,13 @@ const struct cli_command cli_commands[] = {
     { "machine use", "NAME", cli_machine, "--cluster", "cancel a drain",
       "Lets the nodes of the machine accept new data again.",
       "vstackfs machine use beta", .is_strict = true },
-    { "machine remove", "NAME", cli_machine, "--force --cluster",
+    { "machine remove", "NAME", cli_machine, "--give-up-files --force --cluster",
       "remove a drained or failed machine",
       "Moves its metadata replica to a machine that has none, and removes its nodes for ever, "
       "after checking that no video depends on them.",
       "vstackfs machine remove beta", .is_strict = true },
-    { "machine replace", "OLD NEW", cli_machine, "--force --cluster", "replace a machine",
+    { "machine replace", "OLD NEW", cli_machine, "--give-up-files --force --cluster",
+      "replace a machine",
       "Moves the metadata replica of OLD to NEW, which has joined before. Then OLD is removed if "
       "it is down, or else drained, with the checks of these commands.",
       "vstackfs machine replace beta epsilon", .is_strict = true },

@@ -20,7 +20,8 @@ struct cli_args {
     const char *mount;
     const char *cluster, *key_file, *new_key_file;
     bool json, force, yes, verbose, verify, once, until_empty, progress, resume, cost, chunks;
-    const char *domain;
+    const char *domain, *original;
+    bool give_up_files;
     bool end;
     unsigned maintenance_s;
     struct s3_place_options bucket;
