@@ -1,0 +1,111 @@
+"""A real ext4 file system on a loop device, which can lose power, hang, fill up and go back in time."""
+import contextlib
+import fcntl
+import os
+import struct
+import subprocess
+import threading
+
+FIFREEZE, FITHAW, EXT4_IOC_SHUTDOWN = 0xC0045877, 0xC0045878, 0x8004587D
+SHUTDOWN_WITHOUT_FLUSH = 2
+
+
+def run(*command):
+    subprocess.run(command, check=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+
+
+def copy_image(source, target):
+    """The target gets a new inode, so that it is not attached to the loop device of a dead file system."""
+    run('cp', '--sparse=always', source, target + '.new')
+    os.rename(target + '.new', target)
+
+
+class Disk:
+    def __init__(self, directory, name, size):
+        self.name = name
+        self.path = f'{directory}/{name}'
+        self.image = self.path + '.img'
+        self.is_plugged = self.is_full = self.is_frozen = self.has_old_image = False
+        self.lock = threading.Lock()  # for the faults that a timer ends
+        os.mkdir(self.path)
+        with open(self.image, 'wb') as image:
+            image.truncate(size)
+        run('mkfs.ext4', '-q', '-m0', '-N4096', '-Jsize=4', '-Enodiscard,lazy_journal_init=1', self.image)
+        self.plug()
+
+    def ioctl(self, request, argument=0):
+        fd = os.open(self.path, os.O_RDONLY)
+        try:
+            fcntl.ioctl(fd, request, struct.pack('I', argument))
+        finally:
+            os.close(fd)
+
+    def plug(self):
+        run('mount', '-o', 'loop,noinit_itable', self.image, self.path)
+        self.is_plugged = True
+
+    def cut_power(self):
+        """Lose all that was not synced, and fail all further I/O."""
+        self.thaw()
+        self.ioctl(EXT4_IOC_SHUTDOWN, SHUTDOWN_WITHOUT_FLUSH)
+
+    def detach(self):
+        run('umount', '--lazy', self.path)
+        self.is_plugged = False
+
+    def unplug(self):
+        self.free()
+        self.cut_power()
+        self.detach()
+        self.renew_image()
+
+    def renew_image(self):
+        copy_image(self.image, self.image)
+
+    def erase(self):
+        if self.is_plugged:
+            self.unplug()
+        os.unlink(self.image)
+
+    def freeze(self):
+        with self.lock:
+            self.ioctl(FIFREEZE)
+            self.is_frozen = True
+
+    def thaw(self):
+        with self.lock:
+            if self.is_frozen:
+                self.ioctl(FITHAW)
+            self.is_frozen = False
+
+    def fill(self, spare_bytes=0):
+        """Act as another program that takes the free space."""
+        with self.lock, open(self.path + '/other-data', 'ab') as filler:
+            self.is_full = True
+            size, block = 0, 256 << 20
+            while block >= 4096:
+                try:
+                    os.posix_fallocate(filler.fileno(), size, block)
+                    size += block
+                except OSError:
+                    block //= 4
+            filler.truncate(max(size - spare_bytes, 0))
+
+    def free(self):
+        self.thaw()
+        with self.lock:
+            if self.is_full and self.is_plugged:
+                with contextlib.suppress(FileNotFoundError):  # lost in a power cut
+                    os.unlink(self.path + '/other-data')
+                run('sync', '--file-system', self.path)
+                self.is_full = False
+
+    def save_image(self, suffix):
+        if self.is_plugged:
+            self.freeze()
+        copy_image(self.image, self.image + suffix)
+        self.thaw()
+
+    def load_image(self, suffix):
+        """The disk must be unplugged."""
+        os.rename(self.image + suffix, self.image)

@@ -1,0 +1,146 @@
+"""What the library must contain, by the manual. Pure: it performs no I/O.
+
+Paths below TOPS are modelled exactly. Files that enter through the inbox get their names from the product, so only
+their content is followed. Every version has a size of its own, by which it is recognised in `trash ls`.
+"""
+from dataclasses import dataclass, field, replace
+
+TOPS = ('a', 'b')
+CARDS = 'cards'  # where the inbox publishes
+TRASH_DAYS = 7
+
+
+def is_within(path, directory):
+    return directory == '' or path == directory or path.startswith(directory + '/')
+
+
+def is_ordinary(path):
+    return not path.endswith('~')
+
+
+def is_modelled(path):
+    return path.split('/')[0] in TOPS
+
+
+@dataclass(eq=False)
+class File:
+    data: bytes = b''
+    durable: bytes = None  # as of the last fsync or close; None: it need not survive a crash
+    before_open: bytes = None  # the version that the current writers started from
+    writers: int = 0
+    ino: int = None
+
+    def is_dirty(self):
+        return self.data != self.durable
+
+    def may_survive_as(self, data):
+        """Say whether a crash may leave this content. None stands for no file."""
+        if data == self.durable or data is None:
+            return data == self.durable
+        is_appended = self.durable is not None and self.data.startswith(self.durable)
+        return self.data.startswith(data) and (not is_appended or len(data) >= len(self.durable))
+
+
+@dataclass
+class Version:
+    """Acknowledged content, which must be in the library or in the trash."""
+    path: str
+    last_day_in_library: int
+
+
+@dataclass
+class Moment:
+    """A state that `undo` or a backup must be able to bring back."""
+    time: float
+    day: int
+    contents: dict
+    is_exact: bool  # no file was being written
+    tops_are_separate: bool = True  # since then, no file has moved or been linked between the top directories
+    owed: dict = field(default_factory=dict)
+
+
+class Model:
+    def __init__(self):
+        self.files = {}  # path: File
+        self.owed = {}  # content: Version
+        self.deleted = {}  # path: the File that `trash restore` must bring back
+        self.known = set()  # all content that was ever written
+        self.cut_off = {}  # content of an interrupted copy: its original
+        self.sizes = set()
+        self.moments = []
+        self.backups = {}  # file name: Moment
+        self.before_restore = None  # the Moment that a restore has left, and that salvage can still reach
+        self.restored = None  # the contents that the restore gave
+
+    def unused_size(self, size):
+        while size in self.sizes:
+            size += 1
+        self.sizes.add(size)
+        return size
+
+    def contents(self):
+        return {path: file.data for path, file in self.files.items()}
+
+    def names_of(self, file):
+        return [path for path, other in self.files.items() if other is file]
+
+    def write(self, path, data):
+        """Set the content of a file, as by open, write and close."""
+        file = self.files.setdefault(path, File())
+        file.data = data
+        self.known.add(data)
+        return file
+
+    def remove(self, path):
+        file = self.files.pop(path)
+        if is_ordinary(path):
+            self.deleted[path] = file
+
+    def link(self, source, target):
+        self.files[target] = self.files[source]
+        if source.split('/')[0] != target.split('/')[0]:
+            for moment in self.moments:
+                moment.tops_are_separate = False
+
+    def links_join_tops(self):
+        return any(len({path.split('/')[0] for path in self.names_of(file)}) > 1 for file in self.files.values())
+
+    def adopt(self, seen, held_files):
+        """Take over the names and contents that were seen, {path: (inode, content)}, after they have been checked."""
+        by_ino = {file.ino: file for file in [*self.files.values(), *held_files]}
+        self.files = {}
+        for path, (ino, data) in seen.items():
+            file = self.files[path] = by_ino.setdefault(ino, File(ino=ino))
+            if data != file.data or not file.writers:
+                file.data = file.durable = data
+            self.known.add(data)
+
+    def moment(self, time, day, is_exact):
+        owed = {data: replace(version) for data, version in self.owed.items()}
+        return Moment(time, day, self.contents(), is_exact, not self.links_join_tops(), owed)
+
+    def note_step(self, time, day, has_writers):
+        for path, file in self.files.items():
+            self.deleted.pop(path, None)
+            if is_ordinary(path) and not file.writers and file.data:
+                self.owed[file.data] = Version(path, day)
+        self.moments = self.moments[-30:] + [self.moment(time, day, not has_writers)]
+
+    # ---- the documented ways in which versions leave the trash ----
+
+    def forget_history(self):
+        self.deleted, self.moments = {}, []
+
+    def purge(self, in_library):
+        """`trash empty`, or the trash has yielded to a write."""
+        self.owed = {data: version for data, version in self.owed.items() if data in in_library}
+        self.forget_history()
+        self.backups, self.before_restore = {}, None
+
+    def expire(self, day, in_library):
+        if day < TRASH_DAYS:
+            return
+        self.owed = {data: version for data, version in self.owed.items()
+                     if data in in_library or day - version.last_day_in_library < TRASH_DAYS}
+        self.moments = [moment for moment in self.moments if day - moment.day < TRASH_DAYS]
+        self.deleted, self.backups, self.before_restore = {}, {}, None

@@ -1,0 +1,90 @@
+"""The table of operations. To add one, write a function (world, dice) and give it a row.
+
+A function takes all its choices from `dice`, calls require() if it does not apply, and updates world.model. After each
+step, World.check() compares the library and the trash with the model.
+"""
+import random
+
+import disk_operations as disks
+import file_operations as files
+import process_operations as processes
+import recovery_operations as recovery
+import trash_operations as trash
+
+# function, group, weight
+TABLE = [
+    (files.write, 'basic', 10),
+    (files.overwrite, 'basic', 4),
+    (files.delete, 'basic', 6),
+    (files.append, 'edits', 3),
+    (files.patch, 'edits', 3),
+    (files.rsync_with_backup, 'edits', 4),
+    (files.rename, 'names', 4),
+    (files.link, 'names', 5),
+    (files.rename_folder, 'names', 2),
+    (files.delete_folder, 'names', 2),
+    (files.open_reader, 'descriptors', 2),
+    (files.open_writer, 'descriptors', 5),
+    (files.record, 'descriptors', 5),
+    (files.close, 'descriptors', 4),
+    (files.inbox_copy, 'inbox', 8),
+    (files.inbox_publish, 'inbox', 1),
+    (files.file_away, 'inbox', 2),
+    (files.write_cut_video, 'safe', 2),
+    (files.delete_original, 'safe', 4),
+    (files.compare_original, 'safe', 1),
+    (trash.restore_deleted, 'trash', 5),
+    (trash.restore_any, 'trash', 4),
+    (trash.undo, 'trash', 6),
+    (trash.empty_trash, 'days', 1),
+    (trash.pass_days, 'days', 3),
+    (processes.restart, 'processes', 3),
+    (processes.remount, 'processes', 1),
+    (processes.kill_worker, 'processes', 2),
+    (processes.kill_everything, 'processes', 1),
+    (processes.cut_power, 'processes', 2),
+    (processes.kill_node, 'processes', 1),
+    (processes.kill_replica, 'processes', 1),
+    (processes.replace_replica, 'processes', 2),
+    (disks.fill_disk, 'space', 3),
+    (disks.fill_metadata_disk, 'space', 1),
+    (disks.repair, 'space', 1),
+    (disks.unplug_disk, 'disks', 3),
+    (disks.plug_disks, 'disks', 1),
+    (disks.freeze_disk, 'disks', 1),
+    (disks.image_disk, 'disks', 2),
+    (disks.revert_disk, 'disks', 2),
+    (disks.add_node, 'disks', 2),
+    (disks.drain_node, 'disks', 2),
+    (disks.remove_node, 'disks', 2),
+    (disks.replace_node, 'disks', 4),
+    (disks.give_up_during_outage, 'disks', 1),
+    (disks.await_promised_repair, 'disks', 0.3),
+    (disks.repair, 'disks', 1),
+    (disks.set_scheme, 'schemes', 4),
+    (disks.set_library_scheme, 'schemes', 3),
+    (disks.test_tolerance, 'schemes', 2),
+    (recovery.backup, 'recovery', 3),
+    (recovery.restore, 'recovery', 3),
+    (recovery.salvage, 'recovery', 2),
+    (recovery.collect_garbage, 'recovery', 2),
+]
+BY_NAME = {function.__name__: function for function, _, _ in TABLE}
+GROUPS = sorted({group for _, group, _ in TABLE} - {'basic'})
+
+# Switches for faults of the product that are not fixed yet: world.avoids(NAME) steers around them.
+KNOWN_FAULTS = {
+}
+
+
+def sequence(seed, length, groups=(), without=()):
+    """Return the steps of a seed, as (name, seed of its choices).
+
+    Each seed mixes only some of the groups, because two features meet more often when few others are in between.
+    """
+    dice = random.Random(seed)
+    chosen = {'basic', *groups, *dice.sample(GROUPS, dice.choice((2, 3, 4, 6)))}
+    rows = [(function.__name__, weight) for function, group, weight in TABLE
+            if group in chosen and function.__name__ not in without]
+    names = dice.choices([name for name, _ in rows], [weight for _, weight in rows], k=length)
+    return [(name, dice.randrange(10_000)) for name in names]

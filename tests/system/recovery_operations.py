@@ -1,0 +1,83 @@
+"""Backup, restore, salvage and gc, in any order."""
+from dataclasses import replace
+
+from disk_operations import plug_disks, read_cold
+from machine import Violation
+from model import is_ordinary
+from world import describe, require
+
+
+def backup(world, dice):
+    """Without writers: the states of a file between its open and its close are not kept."""
+    machine, model = world.machine, world.model
+    for descriptor in list(world.writers):
+        world.close(descriptor)
+    world.check()
+    path = f'{machine.directory}/backup-{dice.getrandbits(32):x}'
+    machine.on_mount('backup', path)
+    model.backups[path] = model.moment(machine.now(), machine.day, True)
+
+
+def stop_for_recovery(world, dice):
+    world.close_all()
+    world.machine.system.free()
+    plug_disks(world)
+    world.check()
+    world.stop()
+    if dice.chance(0.5):
+        world.say('the metadata is lost')
+        world.machine.lose_metadata()
+
+
+def return_to(world, kind, moment):
+    world.model.files = {}  # The inode numbers are those of another history.
+    world.expect(kind, moment.contents)
+    world.model.owed = {data: replace(version) for data, version in moment.owed.items()}
+    world.model.forget_history()
+
+
+def restore(world, dice):
+    machine, model = world.machine, world.model
+    path = dice.pick(model.backups, key=lambda path: path.rsplit('-')[-1])
+    stop_for_recovery(world, dice)
+    if model.before_restore is None or model.contents() != model.restored:
+        model.before_restore = (model.before_restore or []) + [model.moment(machine.now(), machine.day, True)]
+    machine.restore(path)
+    world.start()
+    world.has_single_parity = True  # The backup has its own settings.
+    return_to(world, 'restore did not bring back the state of the backup', model.backups[path])
+    model.restored = model.contents()
+
+
+def salvage(world, dice):
+    """It brings back the newest state, also after a restore was tried."""
+    machine, model = world.machine, world.model
+    stop_for_recovery(world, dice)
+    states = model.before_restore or []
+    if not states or model.contents() != model.restored:
+        states = states + [model.moment(machine.now(), machine.day, True)]
+    loss = machine.salvage()
+    machine.start_salvaged()
+    model.before_restore = None
+    world.has_single_parity |= len(states) > 1 or model.restored is not None
+    if len(states) == 1:
+        if loss:
+            raise Violation('salvage reported a loss', loss)
+        return return_to(world, 'salvage did not bring back the newest state', states[0])
+    # The library was changed after a restore, so two histories exist. Only an exit status of 0 promises both.
+    model.files, model.owed, model.backups = {}, {}, {}
+    model.forget_history()
+    world.expect('salvage invented content', {}, lambda path, data: data in model.known)
+    present = {len(data) for data in world.in_library()} | {entry['size'] for entry in world.trash_entries()}
+    for path, data in (item for state in states for item in state.contents.items()):
+        if not loss and data and is_ordinary(path) and len(data) not in present:
+            raise Violation('salvage lost a file without reporting it', f'{path}: {describe(data)}')
+
+
+def collect_garbage(world, dice):
+    """Promise 3 for `gc --yes`."""
+    require(not world.was_metadata_full)
+    if world.model.before_restore is not None:  # The user gives up what is newer than the backup.
+        world.model.backups, world.model.before_restore = {}, None
+    world.say(world.machine.execute('gc', '--yes', world.machine.mount).stdout.strip())
+    read_cold(world)

@@ -1,0 +1,84 @@
+"""The trash, undo, and the passing of days."""
+import os
+
+from machine import Violation
+from model import TOPS, is_ordinary, is_within
+from world import describe, require
+
+
+def run_on_some_mount(world, dice, command, path):
+    mount = dice.choice(world.machine.mounts)
+    result = world.machine.execute(*command, world.path(path, mount))
+    world.say(f'{" ".join(command)} /{path} on {os.path.basename(mount)}: {result.stdout}{result.stderr}'.rstrip())
+    world.await_agreement(mount)
+    return result.returncode == 0 or not (world.was_metadata_full or 'Host is down' in result.stdout + result.stderr)
+
+
+def is_known(world, data):
+    """An open file can be committed at any length."""
+    return data in world.model.known or any(known.startswith(data) for known in world.model.known)
+
+
+def restore_deleted(world, dice):
+    path = dice.pick(world.model.deleted)
+    file, before = world.model.deleted.pop(path), world.model.contents()
+    is_binding = run_on_some_mount(world, dice, ('trash', 'restore'), path)
+    world.expect('trash restore did not bring back the deleted file', {**before, path: file.data},
+                 lambda other, data: other == path and (file.may_survive_as(data) or data is None and not is_binding))
+
+
+def restore_any(world, dice):
+    """Restore an earlier version or a whole folder. Nothing that exists may change."""
+    path = dice.pick({entry['path'] for entry in world.trash_entries() if entry['path'].startswith(TOPS)})
+    path, before = dice.choice((path, path, os.path.dirname(path))), world.model.contents()
+    run_on_some_mount(world, dice, ('trash', 'restore'), path)
+    world.expect('trash restore changed an existing file', before,
+                 lambda other, data: other not in before and is_known(world, data))
+    world.model.deleted = {}
+
+
+def undo(world, dice):
+    moments = world.model.moments
+    require(len(moments) > 1)
+    moment, scope = moments[max(-len(moments), -2 - int(dice.expovariate(0.25)))], dice.choice(('', '', *TOPS))
+    before, had_writers = world.model.contents(), bool(world.writers)
+    being_written = {path: file for path, file in world.model.files.items() if file.writers}
+    is_separate = scope == '' or moment.tops_are_separate
+    world.say(f'back by {len(moments) - 1 - moments.index(moment)} steps')
+    is_binding = run_on_some_mount(world, dice, ('undo', '--since', f'@{moment.time:.6f}'), scope)
+    expected = {path: data for path, data in before.items() if not is_within(path, scope)}
+    expected.update({path: data for path, data in moment.contents.items() if is_within(path, scope)})
+
+    def is_also_right(path, data):
+        is_exact = is_binding and moment.is_exact and not had_writers and is_ordinary(path)
+        if is_separate and (is_exact or not is_within(path, scope)):
+            return False
+        return data is None or is_known(world, data)
+    open_data = {file: file.data for file in being_written.values()}
+    world.expect('undo did not return to the earlier state', expected, is_also_right)
+    for path, file in being_written.items():
+        if not world.model.names_of(file) or file.data != open_data[file]:
+            raise Violation('undo touched a file that is being written', f'{path} has {describe(file.data)}')
+    world.model.deleted = {}
+    for other in moments:  # The undo has repeated the moves between the top directories in reverse.
+        other.tops_are_separate &= moment.tops_are_separate
+
+
+def empty_trash(world, dice):
+    world.model.purge(world.in_library())
+    world.machine.on_mount('trash', 'empty')
+
+
+def pass_days(world, dice):
+    """The machine runs meanwhile, or is off."""
+    days, is_off = dice.choice((1, 3, 8)), dice.chance(0.5)
+    world.say(f'{days}{", switched off" if is_off else ""}')
+    for descriptor in list(world.writers):  # An upload that is idle for an hour may expire.
+        world.close(descriptor)
+    world.check()
+    if is_off:
+        world.stop()
+    world.machine.pass_days(days)
+    world.model.expire(world.machine.day, world.in_library())
+    if is_off:
+        world.start()

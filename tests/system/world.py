@@ -1,0 +1,222 @@
+"""The machine, the model and the open descriptors of one run, and the comparison between them."""
+import contextlib
+import errno
+import json
+import os
+import random
+import stat
+import zlib
+
+from descriptor import read_uncached
+from machine import CommandFailed, Violation
+from model import CARDS, TOPS, Model, is_modelled
+
+
+class NotNow(Exception):
+    """The operation does not apply to the present state."""
+
+
+def require(condition):
+    if not condition:
+        raise NotNow
+
+
+class Dice(random.Random):
+    """The choices of one step."""
+
+    def pick(self, items, key=str):
+        """Unlike choice(), this keeps its result when other items disappear, so that sequences can be shortened."""
+        salt, items = self.random(), list(items)
+        require(items)
+        return min(items, key=lambda item: random.Random(zlib.crc32(f'{salt}{key(item)}'.encode())).random())
+
+    def chance(self, probability):
+        return self.random() < probability
+
+
+def describe(data):
+    return 'nothing' if data is None else f'{len(data)} bytes ({zlib.crc32(data):08x})'
+
+
+class World:
+    def __init__(self, machine, settings):
+        self.machine, self.settings = machine, settings
+        self.model = Model()
+        self.readers, self.writers = {}, {}  # Descriptor: File
+        self.loose = {}  # path: content, of the files in the inbox and of those that it has published
+        self.timers = []
+        self.has_single_parity = False
+        self.dead_replica = None
+        self.was_metadata_full = False  # since the library was last healthy; the product notices free space late
+
+    def say(self, text):
+        self.settings.trace(f'      {text}')
+
+    def avoids(self, fault):
+        return fault in self.settings.avoid
+
+    def path(self, path, mount=None):
+        return f'{mount or self.machine.mount}/{path}'.rstrip('/')
+
+    def held_files(self):
+        return [*self.readers.values(), *self.writers.values()]
+
+    # ---- descriptors ----
+
+    def close(self, descriptor):
+        if self.readers.pop(descriptor, None):
+            return descriptor.close()
+        file = self.writers.pop(descriptor)
+        file.writers -= 1
+        descriptor.close()
+        file.durable = file.data
+
+    def close_all(self):
+        for descriptor in [*self.readers, *self.writers]:
+            self.close(descriptor)
+
+    def abandon_all(self):
+        for descriptor in [*self.readers, *self.writers]:
+            descriptor.abandon()
+        for file in self.writers.values():
+            file.writers = 0
+        self.readers, self.writers = {}, {}
+
+    def stop(self):
+        self.close_all()
+        self.machine.system.free()
+        self.machine.stop()
+
+    def start(self):
+        self.machine.start()
+        self.dead_replica = None
+
+    # ---- reading the library ----
+
+    def scan(self, directories, mount=None):
+        """Return {path: (inode, content)}. Files in the inbox may leave it meanwhile."""
+        seen, pending = {}, list(directories)
+        while pending:
+            path = pending.pop(0)
+            try:
+                fd = os.open(self.path(path, mount), os.O_RDONLY)
+                try:
+                    if stat.S_ISDIR(os.fstat(fd).st_mode):
+                        pending[:0] = [f'{path}/{name}' for name in sorted(os.listdir(fd))]
+                    else:
+                        seen[path] = os.fstat(fd).st_ino, read_uncached(fd)
+                finally:
+                    os.close(fd)
+            except OSError as error:
+                is_absent = error.errno in (errno.ENOENT, errno.ESTALE)
+                if not is_absent or not (path in directories or path.startswith('inbox/')):
+                    raise OSError(error.errno, error.strerror, path) from None
+        return seen
+
+    def has_timed_out(self, error):
+        """With the default timeouts, a slow machine can take healthy daemons for dead (docs/TIMEOUTS.md)."""
+        if not self.machine.is_cluster:
+            return False
+        if isinstance(error, CommandFailed):
+            return any(text in str(error) for text in ('Host is down', 'majority', 'not respond', 'timed out'))
+        if error.errno != errno.EIO:
+            return error.errno == errno.EHOSTDOWN
+        return any(node['state'] == 'down' and self.machine.disk_of(node) in self.machine.plugged()
+                   for node in self.machine.status()['nodes'])
+
+    def despite_timeouts(self, read):
+        def attempt():
+            try:
+                return [read()]
+            except (OSError, CommandFailed) as error:
+                if not self.has_timed_out(error):
+                    raise Violation('acknowledged content cannot be read', error) from None
+                self.say(f'a read timed out: {error}')
+        return self.machine.wait_for('a read without a timeout', attempt)[0]
+
+    def look(self):
+        """Read everything. Return the modelled part."""
+        seen = self.despite_timeouts(lambda: self.scan((f'inbox/{CARDS}', CARDS, *TOPS)))
+        self.loose = {path: data for path, (_, data) in seen.items() if not is_modelled(path)}
+        return {path: found for path, found in seen.items() if is_modelled(path)}
+
+    def in_library(self):
+        return {*self.model.contents().values(), *self.loose.values()}
+
+    def trash_entries(self):
+        listing = self.despite_timeouts(lambda: self.machine.on_mount('trash', 'ls', '--json'))
+        return [entry for entry in json.loads(listing)['entries'] if entry['type'] == 'file']
+
+    def await_agreement(self, other_mount):
+        """Wait until the first mount has seen what another one has changed."""
+        being_written = {path for file in self.writers.values() for path in self.model.names_of(file)}
+
+        def view(mount):
+            return {path: found for path, found in self.scan((CARDS, *TOPS), mount).items()
+                    if path not in being_written}
+
+        def agree():
+            with contextlib.suppress(OSError):  # names disappear during the scan
+                return view(other_mount) == view(self.machine.mount)
+        if other_mount != self.machine.mount:
+            self.machine.wait_for('both mounts to agree', agree)
+
+    # ---- the promises ----
+
+    def expect(self, kind, expected, is_also_right=lambda path, data: False):
+        """Compare the library with {path: content}, and make the model follow the deviations that are allowed."""
+        seen = self.look()
+        for path in sorted({*expected, *seen}):
+            data = seen[path][1] if path in seen else None
+            if data != expected.get(path) and not is_also_right(path, data):
+                raise Violation(kind, f'{path} has {describe(data)}, not {describe(expected.get(path))}')
+        self.model.adopt(seen, self.held_files())
+
+    def expect_after_crash(self, is_also_right=lambda path, data: False):
+        files = self.model.files
+        self.expect('a crash lost acknowledged content', self.model.contents(),
+                    lambda path, data: path in files and files[path].may_survive_as(data) or is_also_right(path, data))
+
+    def check_content(self):
+        """Promise 1: acknowledged content reads back."""
+        self.expect('the library differs from what was acknowledged', self.model.contents())
+        for path, data in self.loose.items():
+            if data not in self.model.known and not any(known.startswith(data) for known in self.model.known):
+                raise Violation('the inbox changed a file', f'{path} has {describe(data)}')
+        for descriptor, file in self.readers.items():
+            data = self.despite_timeouts(lambda: descriptor.call('read'))
+            if data != file.data:
+                raise Violation('an open file reads wrong bytes', f'{describe(data)}, not {describe(file.data)}')
+
+    def check_versions(self):
+        """Promise 2: every acknowledged version is in the library or in the trash."""
+        present = self.in_library() | {file.before_open for file in self.writers.values()}
+        sizes = {entry['size'] for entry in self.trash_entries()}
+        for data, version in self.model.owed.items():
+            if data in present:
+                version.last_day_in_library = self.machine.day
+            elif len(data) not in sizes:
+                raise Violation('a version is neither in the library nor in the trash',
+                                f'{describe(data)} of {version.path}')
+
+    def check(self):
+        self.check_content()
+        self.check_versions()
+        if used := self.machine.used_mount_points():
+            raise Violation('a node was created on the mount point of a missing disk', used[0])
+        self.model.note_step(self.machine.now(), self.machine.day, bool(self.writers))
+
+    def recover_from(self, error, before):
+        """An operation has failed. If that is allowed, each path is as before, or on its way to the intended state."""
+        lacks_space = self.was_metadata_full and (isinstance(error, CommandFailed) or error.errno == errno.ENOSPC)
+        if not lacks_space and not self.has_timed_out(error):
+            raise Violation('an operation failed without a reason', error)
+        self.say(f'failed, as it may: {error}')
+        self.machine.system.free()
+        self.abandon_all()
+        self.machine.kill_all()  # so that the operation cannot finish later
+        self.start()
+        after = self.model.contents()
+        self.expect_after_crash(lambda path, data: data == before.get(path) or
+                                data is not None and after.get(path, b'').startswith(data))
+        self.model.forget_history()
