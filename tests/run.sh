@@ -13,6 +13,7 @@
 #
 # Environment:
 #   JOBS          tests at a time; default and maximum: one per core
+#   LIMIT_S       the time limit of a test that does not ask for more; default 900
 #   LIMIT_FACTOR  multiplies the time limits; sanitizers are slow
 #   LOG_LINES     lines printed of a failed test's log; default 150
 #   STALL_MS      freeze the tests for this long every few seconds, to find those that need a fast machine
@@ -29,7 +30,7 @@ JOBS=${JOBS:-$(nproc)}
 [ "$JOBS" -le "$(nproc)" ] || JOBS=$(nproc)
 LIMIT_FACTOR=${LIMIT_FACTOR:-1}
 LOG_LINES=${LOG_LINES:-150}
-LIMIT_S=900 # many times what any test needs: only a hang lasts so long
+LIMIT_S=${LIMIT_S:-900} # many times what any test needs: only a hang lasts so long
 
 LOGS=$BUILD/logs
 TIMES=${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/vstack-times/$(basename "$BUILD") # a new checkout knows them, too
@@ -99,11 +100,16 @@ seconds_since() {
     echo "$((us / 1000000)).$((us / 100000 % 10))"
 }
 
+# how_it_ended STATUS SECONDS LIMIT: `timeout` exits with 124 or 137, but so does a test whose own `timeout` expires,
+# or that the OOM killer ends. Only its duration tells them apart.
 how_it_ended() {
-    case $1 in
-    143) echo "interrupted" ;;
-    124) echo "over its time limit of $2 s" ;;
-    137) echo "over its time limit of $2 s, and had to be killed" ;;
+    local when=early
+    [ "${2%.*}" -lt "$3" ] || when=late
+    case $1-$when in
+    143-*) echo "interrupted" ;;
+    124-late) echo "over its time limit of $3 s" ;;
+    137-late) echo "over its time limit of $3 s, and had to be killed" ;;
+    137-early) echo "exit code 137: it or one of its commands got SIGKILL before the time limit" ;;
     *) echo "exit code $1" ;;
     esac
 }
@@ -123,7 +129,7 @@ case_limit() {
 }
 
 run_program() {
-    local program=$1 name limit start rc counts passed failed skipped lost remark dir
+    local program=$1 name limit start seconds rc counts passed failed skipped lost remark dir
     name=$(name_of "$program")
     limit=$((LIMIT_S * LIMIT_FACTOR))
     mkdir -p "$LOGS/${name%/*}"
@@ -131,6 +137,7 @@ run_program() {
     dir=$(mktemp -d "${TMPDIR:-/var/tmp}/vs-test-XXXXXX") # CMocka tears down nothing whose setup failed
     TMPDIR=$dir CMOCKA_MESSAGE_OUTPUT=TAP limited "$limit" "$LOGS/$name.log" "$program"
     rc=$?
+    seconds=$(seconds_since "$start")
     rm -rf --one-file-system "$dir"
     # TAP: "1..N" per group, then "ok"/"not ok" per test. A test announced but never heard of
     # (the program died) has failed.
@@ -151,8 +158,8 @@ run_program() {
         remark="ran no test"
     fi
     failed=$((failed + lost))
-    [ "$failed" -gt 0 ] && remark+=", $failed failed, $(how_it_ended $rc $limit)"
-    settle "$name" "$passed" "$failed" "$skipped" "$(seconds_since "$start")" "$remark"
+    [ "$failed" -gt 0 ] && remark+=", $failed failed, $(how_it_ended $rc "$seconds" $limit)"
+    settle "$name" "$passed" "$failed" "$skipped" "$seconds" "$remark"
 }
 
 # left_behind DIR: mounts below DIR, and processes that name it or were started by that case; both are
@@ -187,7 +194,7 @@ NAMESPACES=(unshare --net --mount sh -c 'ip link set lo up && exec "$@"' -)
 "${NAMESPACES[@]}" true 2>/dev/null && [ -z "${S3_ENDPOINT:-}" ] || NAMESPACES=()
 
 run_case() {
-    local case=$1 name limit start rc left remark='' namespaces=()
+    local case=$1 name limit start seconds rc left remark='' namespaces=()
     name=$(name_of "$case")
     limit=$(($(case_limit "$case") * LIMIT_FACTOR))
     mkdir -p "$LOGS/e2e"
@@ -197,6 +204,7 @@ run_case() {
     [[ $case == */long/* ]] || namespaces=("${NAMESPACES[@]}") # some of the long ones install packages
     limited "$limit" "$LOGS/$name.log" "${namespaces[@]}" bash "$case"
     rc=$?
+    seconds=$(seconds_since "$start")
     export -n CASE_DIR # else the search would find its own processes
     left=$(left_behind "$CASE_DIR" 2>&1)
     rm -rf --one-file-system "$CASE_DIR"
@@ -206,9 +214,9 @@ run_case() {
         remark="left mounts or processes behind, "
     fi
     case $rc in
-    0) settle "$name" 1 0 0 "$(seconds_since "$start")" "" ;;
-    77) settle "$name" 0 0 1 "$(seconds_since "$start")" "$(tail -n 1 "$LOGS/$name.log")" ;;
-    *) settle "$name" 0 1 0 "$(seconds_since "$start")" "$remark$(how_it_ended $rc $limit)" ;;
+    0) settle "$name" 1 0 0 "$seconds" "" ;;
+    77) settle "$name" 0 0 1 "$seconds" "$(tail -n 1 "$LOGS/$name.log")" ;;
+    *) settle "$name" 0 1 0 "$seconds" "$remark$(how_it_ended $rc "$seconds" $limit)" ;;
     esac
 }
 

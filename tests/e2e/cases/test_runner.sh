@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# tests/run.sh reports a timeout only for a test that has reached its time limit, whatever the exit status is.
+. "$(dirname "$0")/../lib.sh"
+
+# ends_with REMARK SCRIPT: the runner fails SCRIPT with that remark, as a case and as a test program.
+ends_with() {
+    mkdir -p "$WORK/tests/unit"
+    printf '#!/bin/bash\n%s\n' "$2" | tee "$WORK/case.sh" >"$WORK/tests/unit/program"
+    chmod +x "$WORK/tests/unit/program"
+    LIMIT_FACTOR=1 JOBS=1 STALL_MS='' XDG_CACHE_HOME=$WORK/cache \
+        refute "$ROOT/tests/run.sh" "$WORK/build" "$WORK/case.sh" "$WORK/tests/unit/program" >"$WORK/out"
+    [ "$(grep -cE "^FAIL .* $1\$" "$WORK/out")" -eq 2 ] || fail "$2: expected '$1': $(cat "$WORK/out")"
+}
+
+ends_with 'exit code 137: .* before the time limit' 'kill -KILL $$'
+ends_with 'exit code 124' 'timeout 0.01 sleep 900'
+LIMIT_S=1 ends_with 'over its time limit of 1 s' 'exec sleep 900'
+# It exits with 124 only if the limit expires before the shell has started.
+LIMIT_S=1 ends_with 'over its time limit of 1 s(, and had to be killed)?' 'trap "kill -KILL 0" TERM; sleep 900 & wait'
