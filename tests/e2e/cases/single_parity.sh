@@ -3,7 +3,6 @@
 # predicted by df, reported as ok with a tolerance of one disk, and repaired.
 . "$(dirname "$0")/../lib.sh"
 . "$ROOT/tests/e2e/small_disk_lib.sh"
-no_trash "it waits for the space that a deletion frees"
 
 at_exit() {
     unmount_small_disks "$CASE_DIR"/d[0-9]*
