@@ -16,18 +16,24 @@ endif
 # With ccache, if it is installed: a new checkout compiles only what no other has compiled.
 # With the ThreadSanitizer of clang, if it is installed: that of gcc 12 is slower. Warnings are left to gcc.
 CLANG_TSAN := $(and $(filter tsan,$(VARIANT)),$(shell command -v clang-14),$(wildcard /usr/lib/llvm-14/lib/clang/*/lib/linux/libclang_rt.tsan-*.a))
+CC_tsan     := $(if $(CLANG_TSAN),clang-14 -D__SANITIZE_THREAD__ -w)
+CC_coverage := clang-14 -w
 ifeq ($(origin CC),default)
-CC := $(if $(shell command -v ccache),ccache )$(if $(CLANG_TSAN),clang-14 -D__SANITIZE_THREAD__ -w,gcc)
+CC := $(if $(shell command -v ccache),ccache )$(or $(CC_$(VARIANT)),gcc)
 endif
 AR ?= ar
 
 # ---- flags -------------------------------------------------------------------------------------
 
-VARIANTS       := release debug asan tsan
+VARIANTS       := release debug asan tsan coverage
 FLAGS_release  := -O2
 FLAGS_debug    := -O0
 FLAGS_asan     := -O1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 FLAGS_tsan     := -O1 -fsanitize=thread -fno-omit-frame-pointer
+# %c maps the counters to a file, so they include processes that are killed, call _exit() or run in the sandbox.
+# gcov would lose those: it writes its counters at exit. %m: one file per program.
+FLAGS_coverage := -O1 -fprofile-instr-generate=$(abspath $(BUILD))/profiles/%c%m.profraw -fcoverage-mapping \
+                  -fprofile-update=atomic -mllvm -runtime-counter-relocation
 ifeq ($(filter $(VARIANT),$(VARIANTS)),)
 $(error VARIANT=$(VARIANT) is not known; use one of: $(VARIANTS))
 endif
@@ -89,14 +95,14 @@ REPLAY_PROGRAMS   := $(call test_program,$(call chosen,$(FUZZ_TARGETS)))
 
 # ---- rules -------------------------------------------------------------------------------------
 
-.PHONY: all deps demo demo-stop test test-extended test-timing test-unit screenshots test-e2e test-long fuzz bench bench-scale unit lint format help clean
+.PHONY: all deps demo demo-stop test test-programs test-extended test-sanitized coverage test-timing test-unit screenshots test-e2e test-long fuzz bench bench-scale unit lint format help clean
 .DELETE_ON_ERROR:
 
 # These goals install what is missing before anything is compiled; the others only say so.
 INSTALLING := deps test demo lint
 DEPS_FIRST := $(if $(filter $(INSTALLING),$(MAKECMDGOALS)),deps)
 
-all: $(addprefix $(BUILD)/,$(PROGRAMS)) ## build the programs (VARIANT=release|debug|asan|tsan)
+all: $(addprefix $(BUILD)/,$(PROGRAMS)) ## build the programs (VARIANT=release|debug|asan|tsan|coverage)
 
 # Objects are built again when the command line changes, not whenever a makefile does.
 $(BUILD)/flags: FORCE | $(DEPS_FIRST)
@@ -256,13 +262,30 @@ chosen_cases  = $(foreach c,$(CASES),$(if $(or $(if $(CASE),,y),$(findstring $(C
 BUILT_PROGRAMS = $(addprefix $(BUILD)/,$(PROGRAMS))
 
 TEST_PROGRAMS  = $(UNIT_PROGRAMS) $(CONTRACT_PROGRAMS) $(REPLAY_PROGRAMS)
-CORE_CASES    := $(patsubst %,tests/e2e/cases/%.sh,$(shell grep '^[a-z]' tests/e2e/core.txt))
+listed_cases   = $(patsubst %,tests/e2e/cases/%.sh,$(shell grep '^[a-z]' $1))
+CORE_CASES    := $(call listed_cases,tests/e2e/core.txt)
 
 test: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(CORE_CASES) ## install, build, run the unit tests and the core end-to-end cases (UNIT_ONLY=1: no cases)
 	@$(RUN_TESTS) $(TEST_PROGRAMS) $(if $(UNIT_ONLY),,$(filter $(CORE_CASES),$(chosen_cases)))
 
+test-programs: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) ## build the programs and the unit tests, and run nothing
+
 test-extended: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the end-to-end cases that `make test` leaves out
 	@$(RUN_TESTS) $(filter-out $(CORE_CASES),$(chosen_cases))
+
+SANITIZED_CASES := $(filter tests/e2e/cases/model_%,$(CASES)) $(if $(filter asan,$(VARIANT)),$(call listed_cases,tests/e2e/sanitized.txt))
+test-sanitized: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(SANITIZED_CASES) ## with VARIANT=asan or tsan: unit tests and model cases; asan adds tests/e2e/sanitized.txt
+	@$(RUN_TESTS) $(TEST_PROGRAMS) $(filter $(SANITIZED_CASES),$(chosen_cases))
+
+ifeq ($(VARIANT),coverage)
+coverage: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library $(TEST_PROGRAMS)
+	@rm -rf $(BUILD)/profiles
+	@$(RUN_TESTS) $(TEST_PROGRAMS) $(chosen_cases); status=$$?; tests/tools/coverage.sh $(BUILD) && exit $$status
+else
+coverage: ## run the unit tests and all cases, and print line coverage per directory (T, FOLDER and CASE select tests)
+	@tests/tools/deps.sh build demo test coverage
+	@$(MAKE) --no-print-directory VARIANT=coverage coverage
+endif
 
 # The tests with checks that only VS_TIMING=1 enables (tests/support/timing.h).
 TIMED := $(shell grep -lE 'timely|timing_is_checked|VS_TIMING|await [0-9]' $(UNIT_TESTS) $(CONTRACTS) $(CASES))
