@@ -246,9 +246,10 @@ const struct cli_command cli_commands[] = {
     { "key add", "", cli_key, "--key-file --new-key-file --mount", "add a key",
       "Needs an existing key. Prompts for each key that is not given as a file.",
       "vstackfs key add --key-file old.key --new-key-file new.key" },
-    { "key remove", "SLOT", cli_key, "--mount", "remove a key",
-      "The last key cannot be removed. Earlier backups still open with a removed key.",
-      "vstackfs key remove 1" },
+    { "key remove", "SLOT", cli_key, "--key-file --mount", "remove a key",
+      "With --key-file, or in a terminal, it first checks that you have a key that remains. The "
+      "last key cannot be removed. Earlier backups still open with a removed key.",
+      "vstackfs key remove 1 --key-file new.key" },
 
     { "setup", "[MOUNTPOINT]", cli_setup,
       "--address --disk --name --data --encrypt --key-file --no-mount --force",
