@@ -295,7 +295,8 @@ def file_away(world, dice):
 def delete_original(world, dice):
     """Promise 3 for `safe`: if it says yes, the library must have all of the original."""
     contents = world.model.contents() | {path: data for path, data in world.loose.items() if is_within(path, CARDS)}
-    path = dice.pick(contents)
+    doubtful = [path for path, data in contents.items() if data in world.model.cut_off]
+    path = dice.pick(doubtful if doubtful and dice.chance(0.5) else contents)
     asked = dice.pick((path, path, os.path.dirname(path)))
     world.say(asked)
     if world.machine.execute('safe', world.path(asked)).returncode != 0:

@@ -17,6 +17,7 @@ import time
 import operations
 from disk_operations import REPAIR_AFTER_S, read_cold, repair
 from machine import Cluster, CommandFailed, Embedded, Violation
+from model import TOPS
 from world import Dice, NotNow, World
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -66,6 +67,8 @@ def run(settings, mode, steps):
     world, done = World(machine, settings), []
     try:
         machine.create()
+        for top in TOPS:  # The nodes hold no metadata snapshot of an unused library.
+            os.mkdir(world.path(top))
         world.check()
         for name, seed in steps:
             settings.trace(f'  {name}:{seed}')

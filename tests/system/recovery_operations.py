@@ -34,6 +34,8 @@ def return_to(world, kind, moment):
     world.expect(kind, moment.contents)
     world.model.owed = {data: replace(version) for data, version in moment.owed.items()}
     world.model.forget_history()
+    if (status := world.machine.status())['state'] == 'lost':  # This includes the content of the trash.
+        raise Violation(kind, status['advice'])
 
 
 def restore(world, dice):
