@@ -57,7 +57,7 @@ static bool look_may_go_on(struct inbox *b)
 
 static bool is_video_with_holes(const struct ns_attr *attr, const char *name, size_t len)
 {
-    return attr->data_bytes < attr->size && inbox_video_stem(name, len) > 0;
+    return attr->data_bytes < attr->size && file_video_stem(name, len) > 0;
 }
 
 /* Say whether both have the same bytes in this range: 1 or 0. -ECANCELED: the mount ends. */
@@ -253,7 +253,7 @@ int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, u
     if (ret->whole_bytes > 0)
         ret->why = INBOX_FOR_BYTES;
     else if (l.content->kind == NS_CONTENT_CHUNKS && l.content->head.hole_count > 0 &&
-             inbox_video_stem(s->at.text, s->at.len) > 0)
+             file_video_stem(s->at.text, s->at.len) > 0)
         ret->why = INBOX_FOR_HOLES;
     else if (l.content->size > 0)
         ret->why = look_at_recording(fs, s, l.content);

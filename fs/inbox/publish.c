@@ -92,7 +92,7 @@ static void displace(struct vsfs *fs, const struct ns_answer *a)
 /* Return the number that the publish has added to the name; 1 if there is none. */
 static unsigned published_number(const struct inbox_settle *s, const struct ns_answer *a)
 {
-    size_t at = inbox_video_stem(s->at.text, s->at.len) + strlen(" (");
+    size_t at = file_video_stem(s->at.text, s->at.len) + strlen(" (");
     unsigned number = 0;
 
     while (a->name_len > s->at.len && at < a->name_len && isdigit((uint8_t)a->name[at]))

@@ -1,7 +1,6 @@
 /* rules: recognises temporary names, and decides when a file is settled. */
 #include "fs/inbox/rules.h"
 #include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 
 const char *const inbox_temporary_patterns[] = {
@@ -57,39 +56,6 @@ bool inbox_is_temporary(const char *name, size_t len)
 bool inbox_is_playlist(const char *name, size_t len)
 {
     return inbox_glob("*.m3u8", name, len);
-}
-
-/* Return the position of the last dot if one of these extensions follows it; else 0. The list has
- * a dot before and after each one. */
-static size_t extension_at(const char *list, const char *name, size_t len)
-{
-    size_t at = len;
-
-    while (at > 0 && name[--at] != '.')
-        ;
-    for (; at > 0 && list[1] != '\0'; list = strchr(list + 1, '.')) {
-        if (strncasecmp(list, name + at, len - at) == 0 && list[len - at] == '.')
-            return at;
-    }
-    return 0;
-}
-
-size_t inbox_video_stem(const char *name, size_t len)
-{
-    return extension_at(".3gp.asf.avi.braw.crm.dv.flv.insv.m2t.m2ts.m4v.mkv.mod.mov.mp4.mpeg.mpg"
-                        ".mts.mxf.ogv.r3d.tod.ts.vob.webm.wmv.",
-                        name, len);
-}
-
-bool inbox_is_sidecar(const char *name, size_t len, size_t stem)
-{
-    size_t dot = extension_at(".aae.ass.edl.gpx.idx.jpeg.jpg.json.lrf.lrv.moi.nfo.png.smi.srt.ssa"
-                              ".sub.sup.thm.vtt.wav.xml.xmp.",
-                              name, len);
-
-    /* a.srt, a.en.srt, a-poster.jpg, and Sony's C0001M01.XML */
-    return stem > 0 && stem <= dot &&
-           (name[stem] == '.' || name[stem] == '-' || inbox_glob("M0?", name + stem, dot - stem));
 }
 
 const char *inbox_why_text(enum inbox_why why)

@@ -4,6 +4,7 @@
 #ifndef VS_FS_INBOX_RULES_H
 #define VS_FS_INBOX_RULES_H
 
+#include "common/base/file_kind.h"
 #include "meta/model/types.h"
 
 /* Names that programs use while they write. '*' matches any bytes, '?' one byte, all other bytes
@@ -19,12 +20,6 @@ bool inbox_is_temporary(const char *name, size_t len);
 
 /* Say whether this is the name of an HLS playlist. */
 bool inbox_is_playlist(const char *name, size_t len);
-
-/* If the extension is that of a video, return the length of the name without it; else 0. */
-size_t inbox_video_stem(const char *name, size_t len);
-/* Say whether this is a sidecar file of a video whose name begins with the same `stem` bytes:
- * subtitles, metadata, thumbnails, proxies and sound tracks. */
-bool inbox_is_sidecar(const char *name, size_t len, size_t stem);
 
 /* What to do with a file of the inbox. It is settled if it is complete (a FLUSH or RELEASE followed
  * its last write), is not being written, and has no temporary name. */

@@ -62,7 +62,7 @@ void inbox_video_note(struct inbox *b, struct inbox_name at, unsigned number)
     struct inbox_video *v;
 
     VS_LOCK_SCOPE(&b->lock);
-    v = video_get(b, at, inbox_video_stem(at.text, at.len), number > 0);
+    v = video_get(b, at, file_video_stem(at.text, at.len), number > 0);
     if (v == NULL)
         return;
     v->is_followed = number == 0;
@@ -78,7 +78,7 @@ static const struct inbox_video *video_of(struct inbox *b, struct inbox_name at,
     const struct inbox_video *v = NULL;
 
     for (*ret_stem = at.len; v == NULL && --*ret_stem > 0;)
-        v = inbox_is_sidecar(at.text, at.len, *ret_stem) ? video_get(b, at, *ret_stem, false) : v;
+        v = file_is_sidecar(at.text, at.len, *ret_stem) ? video_get(b, at, *ret_stem, false) : v;
     return v;
 }
 
@@ -103,7 +103,7 @@ static int note_library_video(struct vsfs *fs, uint64_t dir, const struct ns_dir
 
     (void)dir;
     VS_LOCK_SCOPE(&fs->inbox->lock);
-    video_get(fs->inbox, at, inbox_video_stem(at.text, at.len), true);
+    video_get(fs->inbox, at, file_video_stem(at.text, at.len), true);
     return 0;
 }
 
@@ -134,7 +134,7 @@ bool inbox_sidecar_waits(struct vsfs *fs, struct inbox_name at)
     struct ns_attr attr;
     int r;
 
-    if (mirror == 0 || dot == NULL || !inbox_is_sidecar(at.text, at.len, (size_t)(dot - at.text)))
+    if (mirror == 0 || dot == NULL || !file_is_sidecar(at.text, at.len, (size_t)(dot - at.text)))
         return false;
     r = video_check(b, at, false);
     if (r == -EAGAIN && vsfs_each_name(fs, mirror, false, note_library_video, &at.dir) == 0)

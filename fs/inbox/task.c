@@ -119,7 +119,7 @@ struct inbox_name inbox_waiting_playlist(struct inbox *b, uint64_t dir)
 
 void inbox_waiting_release(struct inbox *b, struct inbox_name at)
 {
-    size_t stem = inbox_video_stem(at.text, at.len);
+    size_t stem = file_video_stem(at.text, at.len);
     bool is_playlist = inbox_is_playlist(at.text, at.len);
     struct inbox_task *t;
 
@@ -127,7 +127,7 @@ void inbox_waiting_release(struct inbox *b, struct inbox_name at)
     vs_list_each (t, &b->waiting, link) {
         if (t->s.at.dir == at.dir &&
             ((t->why == INBOX_FOR_PARTS && is_playlist) ||
-             (t->why == INBOX_FOR_VIDEO && inbox_is_sidecar(t->s.at.text, t->s.at.len, stem) &&
+             (t->why == INBOX_FOR_VIDEO && file_is_sidecar(t->s.at.text, t->s.at.len, stem) &&
               memcmp(t->s.at.text, at.text, stem) == 0)))
             inbox_task_end_wait(t, true);
     }

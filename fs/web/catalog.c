@@ -32,7 +32,7 @@ void catalog_dir_close(struct catalog_dir *d)
 
 bool catalog_shows(const char *name)
 {
-    return name[0] != '.' && !sidecar_is_artwork(name) && !sidecar_is_subtitles(name);
+    return name[0] != '.' && (sidecar_type(name)->traits & FILE_UNLISTED) == 0;
 }
 
 static int dir_add(struct catalog_dir *d, const char *name, bool is_dir)

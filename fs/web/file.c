@@ -7,31 +7,20 @@
  * range beyond the end; 503 without memory. */
 #include "common/base/cleanup.h"
 #include "common/http/range.h"
+#include "fs/web/sidecar.h"
 #include "fs/web/web.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 
 const char *web_file_type(const char *path)
 {
-    static const char *const types[][2] = {
-        { ".mp4", "video/mp4" },   { ".m4v", "video/mp4" },   { ".mov", "video/mp4" },
-        { ".webm", "video/webm" }, { ".ogv", "video/ogg" },   { ".mkv", "video/x-matroska" },
-        { ".mp3", "audio/mpeg" },  { ".m4a", "audio/mp4" },   { ".ogg", "audio/ogg" },
-        { ".opus", "audio/ogg" },  { ".flac", "audio/flac" }, { ".wav", "audio/wav" },
-        { ".jpg", "image/jpeg" },  { ".jpeg", "image/jpeg" }, { ".png", "image/png" },
-        { ".webp", "image/webp" }, { ".gif", "image/gif" },   { ".vtt", "text/vtt" },
-    };
-    const char *dot = strrchr(path, '.');
+    const char *type = sidecar_type(path)->media_type;
 
-    for (size_t i = 0; dot != NULL && i < sizeof(types) / sizeof(types[0]); i++)
-        if (strcasecmp(dot, types[i][0]) == 0)
-            return types[i][1];
-    return "application/octet-stream";
+    return type != NULL ? type : "application/octet-stream";
 }
 
 int web_check_file(int fd, struct stat *ret)

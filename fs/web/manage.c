@@ -158,36 +158,47 @@ static void folder_answer(struct web *w, struct http_req *q)
 
 /* ---- rename and move ---- */
 
-/* Whether another video differs from `name` only in its extension, and so has the same sidecars. */
-static bool shares_sidecars(const struct names *all, const char *name)
+/* Return the longest stem of a video other than `moved` that fits this sidecar file; 0 if none. */
+static size_t owner_stem_bytes(const struct names *all, const char *moved, const char *sidecar)
 {
-    size_t stem = sidecar_stem_bytes(name);
+    size_t longest = 0;
 
     for (size_t i = 0; i < all->count; i++)
-        if (strncmp(all->v[i], name, stem + 1) == 0 && sidecar_stem_bytes(all->v[i]) == stem &&
-            catalog_shows(all->v[i]))
-            return true;
-    return false;
+        if (sidecar_belongs_to(all->v[i], sidecar) && sidecar_stem_bytes(all->v[i]) > longest &&
+            sidecar_type(all->v[i])->kind == FILE_KIND_VIDEO && strcmp(all->v[i], moved) != 0)
+            longest = sidecar_stem_bytes(all->v[i]);
+    return longest;
 }
 
-/* Move the sidecars of a video that was just moved. Returns how many had to stay. */
-static unsigned move_sidecars(const struct target *from, const struct target *to)
+/* Move the sidecars of a file that was just moved; `all` was read before that. Returns how many had
+ * to stay, because their new name is taken or another video shares them. */
+static unsigned move_sidecars(const struct names *all, const struct target *from,
+                              const struct target *to)
 {
-    AUTO_CLOSE(names_close) struct names all = { 0 };
+    bool is_video = sidecar_type(from->name)->kind == FILE_KIND_VIDEO;
     size_t stem = sidecar_stem_bytes(from->name);
     unsigned left = 0;
 
-    if (names_read(from->dir, &all) < 0 || shares_sidecars(&all, from->name))
+    /* A new extension leaves the names of the sidecars valid. */
+    if (stem == sidecar_stem_bytes(to->name) && to->name - to->path == from->name - from->path &&
+        memcmp(from->path, to->path, sidecar_stem_bytes(from->path)) == 0)
         return 0;
-    for (size_t i = 0; i < all.count; i++) {
+    for (size_t i = 0; i < all->count; i++) {
         char name[2 * NAME_MAX + 1];
+        size_t owner;
+        struct stat st;
 
-        if (!sidecar_matches_strictly(from->name, all.v[i]) &&
-            !sidecar_is_artwork_of(from->name, all.v[i]))
+        /* A song or a disc image takes only the files that the page does not list. */
+        if (!sidecar_belongs_to(from->name, all->v[i]) || (!is_video && catalog_shows(all->v[i])) ||
+            fstatat(from->dir, all->v[i], &st, AT_SYMLINK_NOFOLLOW) < 0 || S_ISDIR(st.st_mode))
             continue;
+        owner = owner_stem_bytes(all, from->name, all->v[i]);
         snprintf(name, sizeof(name), "%.*s%s", (int)sidecar_stem_bytes(to->name), to->name,
-                 all.v[i] + stem);
-        left += renameat2(from->dir, all.v[i], to->dir, name, RENAME_NOREPLACE) < 0;
+                 all->v[i] + stem);
+        if (owner < stem)
+            left += renameat2(from->dir, all->v[i], to->dir, name, RENAME_NOREPLACE) < 0;
+        else if (owner == stem && is_video)
+            left++;
     }
     return left;
 }
@@ -197,14 +208,19 @@ static void move_answer(struct web *w, struct http_req *q)
     VS_AUTO_FD int folder = web_open_folder(w);
     AUTO_CLOSE(target_close) struct target from = { .dir = -1 };
     AUTO_CLOSE(target_close) struct target to = { .dir = -1 };
+    AUTO_CLOSE(names_close) struct names all = { 0 };
     struct vs_json *j;
     struct stat st;
+    int r;
 
     if (!target_open(&from, folder, q, "path") || !target_open(&to, folder, q, "to") ||
         !check_visible(q, &to))
         return;
-    if (fstatat(from.dir, from.name, &st, AT_SYMLINK_NOFOLLOW) < 0) {
-        reply_failure(q, -errno, from.path);
+    r = fstatat(from.dir, from.name, &st, AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
+    if (r == 0 && !S_ISDIR(st.st_mode))
+        r = names_read(from.dir, &all);
+    if (r < 0) {
+        reply_failure(q, r, from.path);
         return;
     }
     if (renameat2(from.dir, from.name, to.dir, to.name, RENAME_NOREPLACE) < 0) {
@@ -215,7 +231,7 @@ static void move_answer(struct web *w, struct http_req *q)
         return;
     }
     j = vs_json_object();
-    vs_json_set_u64(j, "sidecars_left", S_ISDIR(st.st_mode) ? 0 : move_sidecars(&from, &to));
+    vs_json_set_u64(j, "sidecars_left", move_sidecars(&all, &from, &to));
     http_reply_json(q, 200, j);
 }
 

@@ -1,4 +1,4 @@
-/* Matches the names of subtitle files with those of videos. */
+/* Applies common/base/file_kind.h to paths, and parses the tags of subtitle files. */
 #include "fs/web/sidecar.h"
 #include <stdio.h>
 #include <string.h>
@@ -16,7 +16,14 @@ static bool is_one_of(const char *text, size_t len, const char *const *words)
 
 static bool is_flag(const char *tag, size_t len)
 {
-    return is_one_of(tag, len, (const char *const[]){ "forced", "default", "sdh", "cc", NULL });
+    return is_one_of(tag, len,
+                     (const char *const[]){ "forced", "foreign", "default", "sdh", "cc", NULL });
+}
+
+/* "hi" is Hindi, but means "hearing impaired" beside another language. */
+static bool is_hi(const char *tag, size_t len)
+{
+    return len == 2 && strncasecmp(tag, "hi", len) == 0;
 }
 
 /* "en", "deu", "pt-BR", "zh-Hans". A dot follows the tag. */
@@ -30,45 +37,45 @@ static bool is_language(const char *tag, size_t len)
                               letters + 1 + strspn(tag + letters + 1, LETTERS) == len);
 }
 
+static const char *name_of(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+
+    return slash != NULL ? slash + 1 : path;
+}
+
+const struct file_type *sidecar_type(const char *path)
+{
+    const char *name = name_of(path);
+
+    return file_type_of(name, strlen(name));
+}
+
 size_t sidecar_stem_bytes(const char *path)
 {
-    const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
-    const char *dot = strrchr(name, '.');
+    const char *name = name_of(path);
 
-    return dot != NULL && dot > name ? (size_t)(dot - path) : strlen(path);
+    return (size_t)(name - path) + file_stem_bytes(name, strlen(name));
 }
 
-bool sidecar_is_subtitles(const char *name)
+bool sidecar_is_subtitles(const char *path)
 {
-    const char *extension = name + sidecar_stem_bytes(name);
+    const struct file_type *type = sidecar_type(path);
 
-    return is_one_of(extension, strlen(extension),
-                     (const char *const[]){ ".srt", ".ass", ".ssa", ".vtt", NULL });
+    return type->kind == FILE_KIND_SUBTITLES && (type->traits & FILE_PLAYABLE) != 0;
 }
 
-bool sidecar_is_artwork(const char *name)
+bool sidecar_belongs_to(const char *video, const char *path)
 {
-    const char *extension = name + sidecar_stem_bytes(name);
+    const char *video_name = name_of(video), *name = name_of(path);
 
-    return is_one_of(extension, strlen(extension),
-                     (const char *const[]){ ".jpg", ".jpeg", ".png", ".webp", ".nfo", NULL });
-}
-
-bool sidecar_is_artwork_of(const char *video, const char *name)
-{
-    size_t stem = sidecar_stem_bytes(video), end = sidecar_stem_bytes(name);
-
-    return end >= stem && strncmp(video, name, stem) == 0 && sidecar_is_artwork(name) &&
-           is_one_of(name + stem, end - stem,
-                     (const char *const[]){ "", "-poster", "-thumb", "-fanart", NULL });
+    return name - path == video_name - video && memcmp(video, path, (size_t)(name - path)) == 0 &&
+           file_is_sidecar_of(name, strlen(name), video_name, strlen(video_name));
 }
 
 bool sidecar_matches(const char *video, const char *path)
 {
-    size_t stem = sidecar_stem_bytes(video);
-
-    return strncmp(video, path, stem) == 0 && path[stem] == '.' &&
-           strchr(path + stem, '/') == NULL && sidecar_is_subtitles(path);
+    return sidecar_belongs_to(video, path) && sidecar_is_subtitles(path);
 }
 
 bool sidecar_matches_strictly(const char *video, const char *path)
@@ -81,7 +88,7 @@ bool sidecar_matches_strictly(const char *video, const char *path)
         const char *tag = path + dot + 1;
 
         len = strcspn(tag, ".");
-        if (!is_flag(tag, len) && (!is_language(tag, len) || ++languages > 1))
+        if (!is_flag(tag, len) && !is_hi(tag, len) && (!is_language(tag, len) || ++languages > 1))
             return false;
     }
     return true;
@@ -99,6 +106,7 @@ void sidecar_language(const char *path, char ret[SIDECAR_LANGUAGE_BYTES])
             continue;
         if (is_language(dot + 1, len))
             snprintf(ret, SIDECAR_LANGUAGE_BYTES, "%.*s", (int)len, dot + 1);
-        return;
+        if (!is_hi(dot + 1, len))
+            return;
     }
 }

@@ -5,24 +5,23 @@
 #ifndef VS_FS_WEB_SIDECAR_H
 #define VS_FS_WEB_SIDECAR_H
 
-#include <stdbool.h>
-#include <stddef.h>
+#include "common/base/file_kind.h"
 
 #define SIDECAR_LANGUAGE_BYTES 12
 
-/* Whether the name has the extension of a text subtitle format. */
-bool sidecar_is_subtitles(const char *name);
+/* file_type_of() for a name or a path. */
+const struct file_type *sidecar_type(const char *path);
 
-/* Whether the name has the extension of an image or a description (.nfo). */
-bool sidecar_is_artwork(const char *name);
-/* Whether `name` is such a file of `video`: Video.jpg, Video-poster.jpg or Video.nfo. */
-bool sidecar_is_artwork_of(const char *video, const char *name);
+/* Whether the name has the extension of a text subtitle format. */
+bool sidecar_is_subtitles(const char *path);
 
 /* The length of a name or path without its extension. */
 size_t sidecar_stem_bytes(const char *path);
 
-/* Whether `path` is a subtitle file whose name is that of `video`, with any tags before its
- * extension. Both are paths, or both are names. */
+/* file_is_sidecar_of() for two paths, or two names. */
+bool sidecar_belongs_to(const char *video, const char *path);
+
+/* The same, for text subtitles only. */
 bool sidecar_matches(const char *video, const char *path);
 
 /* The same, but each tag must be a language code or a word such as "forced". Other tags could be

@@ -34,19 +34,6 @@ struct search {
 
 typedef void visit_fn(struct search *s, const struct dirent *e);
 
-static bool is_video(const char *name)
-{
-    static const char *const extensions[] = { ".mp4", ".m4v", ".mov",  ".webm", ".ogv", ".mkv",
-                                              ".avi", ".ts",  ".m2ts", ".mts",  ".mpg", ".mpeg",
-                                              ".vob", ".flv", ".3gp",  ".wmv",  ".asf", ".divx",
-                                              ".ogm", ".rm",  ".rmvb" };
-
-    for (size_t i = 0; i < sizeof(extensions) / sizeof(extensions[0]); i++)
-        if (strcasecmp(name + sidecar_stem_bytes(name), extensions[i]) == 0)
-            return true;
-    return false;
-}
-
 static void names_add(struct names *n, const char *name)
 {
     if (n->count < RELATED_FILES_MAX)
@@ -61,15 +48,17 @@ static void consider_next(struct search *s, const char *name)
 
 static void visit_file(struct search *s, const struct dirent *e)
 {
+    const struct file_type *type = sidecar_type(e->d_name);
     size_t stem = sidecar_stem_bytes(s->name);
 
     if (e->d_type == DT_DIR)
         return;
     if (sidecar_matches(s->name, e->d_name))
         names_add(&s->subtitles, e->d_name);
-    if (!is_video(e->d_name))
+    if (type->kind != FILE_KIND_VIDEO)
         return;
-    consider_next(s, e->d_name);
+    if ((type->traits & FILE_PLAYABLE) != 0)
+        consider_next(s, e->d_name);
     if (sidecar_stem_bytes(e->d_name) > stem && strncmp(e->d_name, s->name, stem) == 0 &&
         e->d_name[stem] == '.')
         names_add(&s->longer, e->d_name);

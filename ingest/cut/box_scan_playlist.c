@@ -1,6 +1,7 @@
 /* box_scan_playlist: reads playlists of recordings. Only the part of a URI after its last slash is
  * compared, without decoding. */
 #include "ingest/cut/box_scan_playlist.h"
+#include "common/base/file_kind.h"
 #include <string.h>
 
 static bool is_digit(char c)
@@ -99,16 +100,9 @@ bool box_scan_playlist_names(const char *text, size_t len, const char *name, siz
 
 bool box_scan_playlist_may_name(const char *name, size_t len)
 {
-    static const char *const kinds[] = { ".ts", ".m4s", ".aac", ".vtt" };
     bool is_numbered = false;
 
     for (size_t i = 0; i < len; i++)
         is_numbered = is_numbered || is_digit(name[i]);
-    for (size_t k = 0; is_numbered && k < sizeof(kinds) / sizeof(kinds[0]); k++) {
-        size_t n = strlen(kinds[k]);
-
-        if (len > n && memcmp(name + len - n, kinds[k], n) == 0)
-            return true;
-    }
-    return false;
+    return is_numbered && (file_type_of(name, len)->traits & FILE_SEGMENT) != 0;
 }

@@ -120,7 +120,7 @@ def rename(b):
     b.keys(3 * BACKSPACE + "Nikita" + ENTER)
     form_closes(b)
     lists(b, "Best & #1", "Series", "Ärger im Hafen", "Café", "Nikita", "Zoo")
-    has("Nikita.mp4", "Nikita.en.srt", "Nikita-poster.jpg", "Léon.Extended.srt")
+    has("Nikita.mp4", "Nikita.en.srt", "Nikita-poster.jpg", "Nikita.Extended.srt")
 
 
 def move(b):

@@ -39,7 +39,7 @@ function sidecar(path, file) {
   return {
     label: name ? `${name} (${format} file)` : `${format} file`,
     language,
-    forced: tags.includes("forced"),
+    forced: tags.some((tag) => /^(forced|foreign)$/i.test(tag)),
     url: `/view/subtitles?path=${file.url_path}`,
     isEmbedded: false,
   };

@@ -169,25 +169,6 @@ static void an_empty_hidden_file_is_a_marker(void **state)
     assert_int_equal(inbox_decide(&f), INBOX_WAIT);
 }
 
-static void videos_and_sidecar_files_are_known_by_their_extension(void **state)
-{
-    static const char *const sidecars[] = { "C0001.srt", "C0001.en.SRT", "C0001-poster.jpg",
-                                            "C0001M01.XML" };
-    static const char *const others[] = { "C00012.srt", "C0001.mp4", "C0001.srtx", "C0001.sr",
-                                          "C0001",      "C0001.",    "a.srt" };
-
-    (void)state;
-    assert_int_equal(inbox_video_stem("a.b.MP4", 7), 3);
-    assert_int_equal(inbox_video_stem("a.wmv", 5), 1);
-    assert_int_equal(inbox_video_stem("a.mp", 4), 0);
-    assert_int_equal(inbox_video_stem(".mp4", 4), 0);
-    assert_int_equal(inbox_video_stem("mp4", 3), 0);
-    for (size_t n = 0; n < sizeof(sidecars) / sizeof(sidecars[0]); n++)
-        assert_true(inbox_is_sidecar(sidecars[n], strlen(sidecars[n]), 5));
-    for (size_t n = 0; n < sizeof(others) / sizeof(others[0]); n++)
-        assert_false(inbox_is_sidecar(others[n], strlen(others[n]), 5));
-}
-
 static void an_empty_file_waits(void **state)
 {
     struct ns_attr attr;
@@ -226,7 +207,6 @@ int main(void)
         cmocka_unit_test(a_temporary_name_is_never_settled),
         cmocka_unit_test(an_interrupted_file_is_not_settled),
         cmocka_unit_test(an_empty_hidden_file_is_a_marker),
-        cmocka_unit_test(videos_and_sidecar_files_are_known_by_their_extension),
         cmocka_unit_test(an_empty_file_waits),
         cmocka_unit_test(links_and_devices_are_settled_when_made_and_directories_never),
     };
