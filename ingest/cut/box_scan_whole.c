@@ -128,6 +128,24 @@ static uint64_t mov_whole_bytes(struct scan *s)
     return has_media != has_index ? s->size + 8 : 0;
 }
 
+bool box_scan_is_init_segment(uint64_t size, box_scan_read_fn *read, void *arg)
+{
+    struct scan s = { .size = size, .read = read, .arg = arg };
+    bool has_fragments = false;
+    struct mov_box box;
+    uint64_t at = 0;
+
+    while (mov_box_at(&s, at, &box) == 1 && box.bytes > 0 && box.bytes <= size - at) {
+        const uint8_t *type = (const uint8_t *)box.type;
+
+        if (is_one_of(type, "mdatmoof"))
+            return false;
+        has_fragments = has_fragments || is_one_of(type, "mvex");
+        at += is_one_of(type, "moov") ? 8 : box.bytes; /* Continue with its children. */
+    }
+    return has_fragments && at == size;
+}
+
 /* ---- Matroska and WebM ---- */
 
 /* Return the length, 1 .. 8, of the number that begins with this byte; 0 if no number begins so. */

@@ -8,6 +8,7 @@
 #ifndef VS_INGEST_CUT_BOX_SCAN_WHOLE_H
 #define VS_INGEST_CUT_BOX_SCAN_WHOLE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -21,5 +22,9 @@ typedef int64_t box_scan_read_fn(void *arg, uint64_t offset, void *bytes, size_t
 /* Return the least size that a file of `size` bytes must have to be complete, by its container. 0:
  * it is complete, or the container has no size, or the file cannot be read. */
 uint64_t box_scan_whole_bytes(uint64_t size, box_scan_read_fn *read, void *arg);
+
+/* Say whether the file is the initialization segment of a fragmented mp4 (RFC 8216, 3.3): it ends
+ * with a `moov` that announces fragments, and has no media. As a video it is incomplete. */
+bool box_scan_is_init_segment(uint64_t size, box_scan_read_fn *read, void *arg);
 
 #endif

@@ -40,6 +40,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     whole = box_scan_whole_bytes(f.size, fuzz_read, &f);
     VS_ASSERT(whole == 0 || whole > f.size);
     (void)box_scan_live_format(f.data, f.len < BOX_SCAN_BYTES ? f.len : BOX_SCAN_BYTES);
+    f.reads = 0;
+    (void)box_scan_is_init_segment(f.size, fuzz_read, &f);
+    (void)box_scan_playlist_is_master((const char *)f.data, f.len);
     (void)box_scan_playlist_goes_on((const char *)f.data, f.len);
     (void)box_scan_playlist_names((const char *)f.data, f.len, "a1.ts", 5);
     return 0;

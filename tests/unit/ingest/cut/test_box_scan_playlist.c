@@ -62,12 +62,33 @@ static void a_numbered_file_of_a_recorder_may_be_a_part(void **state)
         assert_false(box_scan_playlist_may_name(no[n], strlen(no[n])));
 }
 
+static void a_dynamic_manifest_names_the_files_of_its_templates(void **state)
+{
+    static const char live[] =
+        "<?xml version=\"1.0\"?>\n<MPD profiles=\"x\"\n\ttype=\"dynamic\">\n"
+        "<SegmentTemplate initialization='init-$RepresentationID$.mp4' "
+        "media=\"dir/$RepresentationID$-$Number%05d$.mp4\"/><SegmentURL media=\"part7.webm\"/>";
+    static const char ended[] = "<MPD type=\"static\"><Other type=\"dynamic\"/>";
+    static const char *const yes[] = { "init-audio.mp4", "video-00012.mp4", "part8.webm" };
+    static const char *const no[] = { "init-.mp4", "my-wedding.mp4", "0001.mp4", "a-1.mp4x" };
+
+    (void)state;
+    assert_true(box_scan_playlist_goes_on(live, strlen(live)));
+    assert_false(box_scan_playlist_goes_on(ended, strlen(ended)));
+    for (unsigned n = 0; n < sizeof(yes) / sizeof(yes[0]); n++)
+        assert_true(box_scan_playlist_names(live, strlen(live), yes[n], strlen(yes[n])));
+    for (size_t len = 0; len < sizeof(live); len++) /* also of a truncated manifest */
+        for (unsigned n = 0; n < sizeof(no) / sizeof(no[0]); n++)
+            assert_false(box_scan_playlist_names(live, len, no[n], strlen(no[n])));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_playlist_of_parts_without_an_end_goes_on),
         cmocka_unit_test(it_names_its_parts_whatever_their_numbers),
         cmocka_unit_test(a_numbered_file_of_a_recorder_may_be_a_part),
+        cmocka_unit_test(a_dynamic_manifest_names_the_files_of_its_templates),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -220,10 +220,25 @@ static void what_cannot_be_read_says_nothing(void **state)
     assert_int_equal(box_scan_whole_bytes(f.size, sparse_read, &f), 0);
 }
 
+static void an_init_segment_ends_with_a_moov_that_announces_fragments(void **state)
+{
+    static const struct piece pieces[] = { TEXT(0, "\0\0\0\x20"
+                                                   "ftypiso5"),
+                                           TEXT(32, "\0\0\0\x48moov"), TEXT(40, "\0\0\0\x20mvhd"),
+                                           TEXT(72, "\0\0\0\x20mvex"),
+                                           TEXT(104, "\0\0\0\x20moof") };
+    struct sparse f = { .pieces = pieces, .count = sizeof(pieces) / sizeof(pieces[0]) };
+
+    (void)state;
+    for (f.size = 0; f.size <= 136; f.size++)
+        assert_int_equal(box_scan_is_init_segment(f.size, sparse_read, &f), f.size == 104);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_mp4_is_as_long_as_its_boxes),
+        cmocka_unit_test(an_init_segment_ends_with_a_moov_that_announces_fragments),
         cmocka_unit_test(media_whose_index_never_came_wait_for_it),
         cmocka_unit_test(a_growing_fragmented_mp4_is_whole_at_the_end_of_each_fragment),
         cmocka_unit_test(a_text_is_no_film),
