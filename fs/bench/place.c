@@ -187,14 +187,16 @@ int place_put_smalls(struct place *p, unsigned count, size_t bytes, char why[BEN
 
 /* ---- the folder ---- */
 
-/* The file may be on its way from the inbox to the tree: look at both. */
+/* The file may be on its way from the inbox to the tree. An unlink in the inbox publishes it, so
+ * that comes first. */
 static bool remove_file(const struct place *p, const char *path)
 {
     char written[PLACE_PATH_BYTES];
-    bool is_gone = unlink(path) == 0 || errno == ENOENT;
+    bool has_left_inbox;
 
     write_path(p, path, written);
-    return (!p->has_inbox || unlink(written) == 0 || errno == ENOENT) && is_gone;
+    has_left_inbox = !p->has_inbox || unlink(written) == 0 || errno == ENOENT;
+    return (unlink(path) == 0 || errno == ENOENT) && has_left_inbox;
 }
 
 bool place_clear(struct place *p)

@@ -31,6 +31,8 @@
 #define INBOX_EMPTY_WAIT_S      60
 #define INBOX_UNFINISHED_WAIT_S 3600
 #define INBOX_START_WAIT_S      5
+#define INBOX_INIT_WAIT_S       30 /* for the first segment and the playlist */
+#define INBOX_REUSE_WAIT_S      10 /* see fs/inbox/remove.c */
 #define INBOX_REFUSED_WAIT_S    86400
 #define INBOX_DIR_WAIT_S        600
 #define INBOX_EXPECT_WAIT_MS    1000
@@ -79,7 +81,8 @@ int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
                size_t len, uint32_t mode, uint32_t rdev, const char *target, struct ns_attr *ret);
 int inbox_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name, size_t len,
                struct ns_attr *ret);
-/* Remove a name. Removing an alias does not delete the film. */
+/* Remove a name. This deletes neither the file of an alias nor a complete file of the inbox
+ * (fs/inbox/remove.c). */
 int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
 int inbox_rmdir(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
 /* Rename with the flags RENAME_NOREPLACE and RENAME_EXCHANGE of rename(2). A directory cannot be
@@ -162,7 +165,7 @@ int inbox_alias_drop(struct vsfs *fs, uint64_t parent, const char *name, size_t 
 struct vs_json *inbox_list(struct vsfs *fs);
 /* Publish a file now, whatever its name or state. `path` is relative to the inbox. (waits) */
 int inbox_publish(struct vsfs *fs, const char *path);
-/* Remove a file. (waits) */
+/* Delete a file, without the trash. (waits) */
 int inbox_cancel(struct vsfs *fs, const char *path);
 
 #endif

@@ -304,5 +304,5 @@ int inbox_cancel(struct vsfs *fs, const char *path)
     struct inbox_name at;
     int r = path_find(fs, path, &at);
 
-    return r < 0 ? r : inbox_unlink(fs, at.dir, at.text, at.len);
+    return r < 0 ? r : inbox_delete(fs, at);
 }

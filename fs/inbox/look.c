@@ -162,65 +162,44 @@ int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct c
     return whole == NULL ? 0 : look_at_part(fs, s, &there, whole, ret);
 }
 
-/* ---- recordings in progress ---- */
-
-/* Say whether this is a playlist without an end that names `part`, which may be NULL. */
-static bool playlist_goes_on(struct vsfs *fs, struct content *c, const struct inbox_name *part)
-{
-    VS_AUTO_FREE char *text =
-        c->size > 0 && c->size <= BOX_SCAN_PLAYLIST_BYTES ? malloc(c->size) : NULL;
-
-    return text != NULL && content_read_wait(c, fs->reader, 0, text, c->size) == (int64_t)c->size &&
-           box_scan_playlist_goes_on(text, c->size) &&
-           (part == NULL || box_scan_playlist_names(text, c->size, part->text, part->len));
-}
-
-/* The same for the file of this name; a recorder replaces its playlist again and again. */
-static bool playlist_goes_on_at(struct vsfs *fs, struct inbox_name at,
-                                const struct inbox_name *part)
-{
-    struct ns_attr attr;
-    struct content *c;
-    bool goes_on;
-
-    if (inbox_stat(fs, at, &attr) < 0 || content_load_wait(fs->meta, attr.ino, &c, &attr) < 0)
-        return false;
-    goes_on = playlist_goes_on(fs, c, part);
-    content_put(c);
-    return goes_on;
-}
-
-static enum inbox_why look_at_recording(struct vsfs *fs, const struct inbox_settle *s,
-                                        struct content *c)
-{
-    if (inbox_is_playlist(s->at.text, s->at.len))
-        return playlist_goes_on(fs, c, NULL) ? INBOX_FOR_PLAYLIST : INBOX_FOR_NOTHING;
-    if (playlist_goes_on_at(fs, inbox_waiting_playlist(fs->inbox, s->at.dir), &s->at))
-        return INBOX_FOR_PARTS;
-    if (inbox_sidecar_waits(fs, s->at))
-        return INBOX_FOR_VIDEO;
-    return box_scan_playlist_may_name(s->at.text, s->at.len) ? INBOX_FOR_START : INBOX_FOR_NOTHING;
-}
-
-bool inbox_is_recording(struct vsfs *fs, uint64_t ino, struct inbox_name at)
-{
-    struct inbox_task w;
-
-    return (inbox_waiting_find(fs->inbox, ino, &w) && w.why == INBOX_FOR_PARTS) ||
-           (inbox_is_playlist(at.text, at.len) && playlist_goes_on_at(fs, at, NULL));
-}
-
 /* ---- the whole examination ---- */
+
+/* Return why a file that lacks no bytes must wait for other files. */
+static enum inbox_why look_at_companions(struct vsfs *fs, struct inbox_name at, struct content *c,
+                                         bool is_init_segment)
+{
+    if (inbox_is_playlist(at.text, at.len))
+        return inbox_playlist_why(fs, at, c);
+    if (inbox_is_segment(fs, at))
+        return INBOX_FOR_PARTS;
+    if (inbox_is_intermediate(at.text, at.len))
+        return INBOX_FOR_MERGE;
+    if (inbox_sidecar_waits(fs, at))
+        return INBOX_FOR_VIDEO;
+    return is_init_segment || box_scan_playlist_may_name(at.text, at.len) ? INBOX_FOR_START
+                                                                          : INBOX_FOR_NOTHING;
+}
+
+/* Set ret->whole_bytes and ret->is_init_segment. */
+static void look_at_container(struct look_reader *l, struct inbox_look *ret)
+{
+    uint64_t whole_bytes = box_scan_whole_bytes(l->content->size, look_read, l);
+
+    ret->is_init_segment =
+        whole_bytes > 0 && box_scan_is_init_segment(l->content->size, look_read, l);
+    ret->whole_bytes = ret->is_init_segment ? 0 : whole_bytes;
+}
 
 bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr *attr)
 {
     struct look_reader l = { .fs = fs, .content = look_content(fs, i, attr->version) };
     struct inode_state at = inode_state(i);
-    bool is = is_video_with_holes(attr, at.name, at.len) ||
-              (l.content != NULL && box_scan_whole_bytes(l.content->size, look_read, &l) > 0);
+    struct inbox_look look = { 0 };
 
+    if (l.content != NULL)
+        look_at_container(&l, &look);
     content_put(l.content);
-    return is;
+    return look.whole_bytes > 0 || is_video_with_holes(attr, at.name, at.len);
 }
 
 const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr)
@@ -249,14 +228,14 @@ int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, u
     if (l.content == NULL)
         return 0;
     ret->version = l.content->version;
-    ret->whole_bytes = box_scan_whole_bytes(l.content->size, look_read, &l);
+    look_at_container(&l, ret);
     if (ret->whole_bytes > 0)
         ret->why = INBOX_FOR_BYTES;
     else if (l.content->kind == NS_CONTENT_CHUNKS && l.content->head.hole_count > 0 &&
              file_video_stem(s->at.text, s->at.len) > 0)
         ret->why = INBOX_FOR_HOLES;
     else if (l.content->size > 0)
-        ret->why = look_at_recording(fs, s, l.content);
+        ret->why = look_at_companions(fs, s->at, l.content, ret->is_init_segment);
     if (ret->why == INBOX_FOR_NOTHING || s->due_version == ret->version || s->at_once)
         r = inbox_look_at_target(fs, s, l.content, ret);
     content_put(l.content);

@@ -58,6 +58,7 @@ int inbox_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
         return r;
     /* A new upload gets the name. The film that was published with this name is unchanged. */
     inbox_alias_drop(fs, parent, name, len);
+    inbox_name_made(fs, inbox_name(parent, name, len));
     inbox_dir_used(fs->inbox, inbox_name(parent, name, len));
     return 0;
 }
@@ -71,6 +72,7 @@ int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
         r = names_make(fs, who, parent, name, len, mode, rdev, target, ret);
     if (r < 0)
         return r;
+    inbox_name_made(fs, inbox_name(parent, name, len));
     inbox_dir_used(fs->inbox, inbox_name(parent, name, len));
     if (S_ISDIR(mode))
         inbox_dir_seen(fs->inbox, parent, name, len, ret);
@@ -98,22 +100,61 @@ int inbox_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
     if (r < 0)
         return r;
     notify_attr(fs->notify, ino); /* The kernel may know the file as two nodes. */
+    inbox_name_made(fs, inbox_name(parent, name, len));
     inbox_dir_used(fs->inbox, inbox_name(parent, name, len));
     inbox_named(fs, ino, inbox_name(parent, name, len));
     return 0;
 }
 
-int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
+/* Finish an unlink with the result `r`. */
+static int unlinked(struct vsfs *fs, struct inbox_name at, int r)
 {
-    int r = names_unlink(fs, parent, name, len);
-
     if (r == 0)
-        inbox_unexpect_name(fs, inbox_name(parent, name, len));
-    else if (r == -ENOENT && inbox_alias_drop(fs, parent, name, len) == 1)
+        inbox_unexpect_name(fs, at);
+    else if (r == -ENOENT && inbox_alias_drop(fs, at.dir, at.text, at.len) == 1)
         r = 0; /* The file was published, perhaps a moment ago, so only its alias was removed. */
     if (r == 0)
-        inbox_dir_left(fs, parent);
+        inbox_dir_left(fs, at.dir);
     return r;
+}
+
+int inbox_delete(struct vsfs *fs, struct inbox_name at)
+{
+    return unlinked(fs, at, names_unlink(fs, at.dir, at.text, at.len));
+}
+
+static int unlink_stored(struct vsfs *fs, uint64_t ino, struct inbox_name at)
+{
+    struct inode *i = inode_get(fs->inodes, ino);
+    int r;
+
+    if (i == NULL)
+        return -ENOMEM;
+    pthread_mutex_lock(&i->names);
+    r = inbox_preserve(fs, i, at, true);
+    pthread_mutex_unlock(&i->names);
+    inode_put(fs->inodes, i);
+    if (r <= 0)
+        return r < 0 ? r : inbox_delete(fs, at);
+    inbox_alias_drop(fs, at.dir, at.text, at.len);
+    return 0;
+}
+
+int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
+{
+    struct inbox_name at = inbox_name(parent, name, len);
+    struct names_found found;
+    int r;
+
+    if (at.dir == 0 || !inbox_has_dir(fs->inbox, parent))
+        return unlinked(fs, at, names_unlink(fs, parent, name, len));
+    r = names_find(fs, parent, name, len, &found);
+    if (r < 0)
+        return r;
+    names_found_close(fs, &found);
+    if (found.kind == NAMES_STORED)
+        return unlink_stored(fs, found.attr.ino, at);
+    return found.kind == NAMES_NONE ? unlinked(fs, at, -ENOENT) : inbox_delete(fs, at);
 }
 
 int inbox_rmdir(struct vsfs *fs, uint64_t parent, const char *name, size_t len)

@@ -12,12 +12,25 @@ int inbox_protect(struct vsfs *fs, struct file *f, uint64_t keep_bytes);
 /* A user moves this file out of the inbox, or links it. Its present writers keep it. */
 void inbox_relinked(struct vsfs *fs, struct inode *i);
 
+/* ---- functions of fs/inbox/remove.c (they wait) ---- */
+/* The name of this stored file is about to be unlinked or replaced. Publish the file, or move it to
+ * the trash. The caller holds i->names. 1: the file has left the inbox; 0: it may be deleted. */
+int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool is_unlink);
+/* A new file gets this name, and is not published yet. The caller holds no lock. */
+void inbox_name_made(struct vsfs *fs, struct inbox_name at);
+/* A stored file is about to be renamed. If it is "NAME.temp.EXT", and was created while NAME.EXT
+ * was an alias, it is a new version of that file, which is moved to the trash. */
+void inbox_rewrite_ends(struct vsfs *fs, const struct ns_attr *attr, struct inbox_name from,
+                        struct inbox_name to);
+
 /* ---- functions of fs/inbox/files.c ---- */
 /* End the writing of `i` by this handle: commit the file, and with `settle` publish it. (waits) */
 int inbox_leave(struct vsfs *fs, const struct file *f, struct inode *i, bool settle);
 
 /* ---- functions of fs/inbox/names.c ---- */
 bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b);
+/* Like inbox_unlink(), but a stored file is deleted. (waits) */
+int inbox_delete(struct vsfs *fs, struct inbox_name at);
 
 /* ---- functions of fs/inbox/inbox.c ---- */
 /* close() of this file has stored it. From now on a lookup at its place in the tree waits until it
@@ -39,8 +52,8 @@ int inbox_task_start(struct inbox *b, const struct inbox_task *task, int64_t del
 void inbox_task_end_wait(struct inbox_task *t, bool run);
 /* Return a copy of the waiting task of a file. False: it has none. */
 bool inbox_waiting_find(struct inbox *b, uint64_t ino, struct inbox_task *ret);
-/* Return the name of the waiting playlist in this directory, or no name. */
-struct inbox_name inbox_waiting_playlist(struct inbox *b, uint64_t dir);
+/* Write the names of up to `max` waiting playlists in this directory, and return their number. */
+size_t inbox_waiting_playlists(struct inbox *b, uint64_t dir, struct inbox_name *ret, size_t max);
 /* End the waits of the files that wait for this playlist or video. */
 void inbox_waiting_release(struct inbox *b, struct inbox_name at);
 
@@ -76,8 +89,8 @@ void inbox_aliases_restore(struct inbox *b, struct handover_record **records, si
 void inbox_aliases_expire(struct inbox *b, int64_t now_ns);
 
 /* ---- functions of fs/inbox/sidecar.c ---- */
-/* A file with this name is arriving (`number` is 0), or was published with this number. Only videos
- * are noted. */
+/* A file with this name is arriving (`number` is 0), or was published with this number. Videos are
+ * noted, and the number of any file for its "._NAME". */
 void inbox_video_note(struct inbox *b, struct inbox_name at, unsigned number);
 void inbox_videos_clear(struct inbox *b);
 /* Return the name with which this file is published. */
@@ -96,6 +109,12 @@ int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, struct i
  * publish it first, because its close() has promised this. The caller holds inode->names. 1: the
  * file has left the inbox; 0: it may be replaced; or an error. (waits) */
 int inbox_publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at);
+/* The same, but the file never replaces one of the library. (waits) */
+int inbox_publish_beside(struct vsfs *fs, uint64_t ino, struct inbox_name at);
+/* Publish a file under a free name, without an alias or an event. ret_place->dir is 0 if it was
+ * dropped as a duplicate. The caller holds inode->names. (waits) */
+int inbox_publish_for_trash(struct vsfs *fs, uint64_t ino, struct inbox_name at,
+                            struct inbox_name *ret_place);
 /* Publish a file, leave it, or let it wait, by the result of inbox_decide(). (waits) */
 int inbox_settle(struct vsfs *fs, const struct inbox_settle *s);
 
@@ -110,15 +129,13 @@ struct inbox_look {
     uint64_t part, part_version;
     bool fills_holes;   /* `part` has the same size, and this file has data where it has holes */
     bool name_is_taken; /* in the tree */
+    bool is_init_segment;
 };
 /* Read this version of the file; 0 means the newest one that this mount knows. The caller holds no
  * lock. -EAGAIN: s->recover is set, and there is much to read; -ECANCELED: the mount ends.
  * (waits) */
 int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, uint64_t version,
                struct inbox_look *ret);
-/* Say whether this file is the playlist or a part of a recording in progress. Then a new file of
- * that name replaces it before it is published. (waits) */
-bool inbox_is_recording(struct vsfs *fs, uint64_t ino, struct inbox_name at);
 /* Say whether bytes are missing from this stored video. (waits) */
 bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
 /* Examine the file of the same name in the tree. Without `whole`, the content of the file in the
@@ -126,5 +143,14 @@ bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr 
 struct content;
 int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct content *whole,
                          struct inbox_look *ret);
+
+/* ---- functions of fs/inbox/recording.c (they wait) ---- */
+/* Return why this playlist must wait. */
+enum inbox_why inbox_playlist_why(struct vsfs *fs, struct inbox_name at, struct content *c);
+/* Say whether a playlist without an end in the same directory names this file. */
+bool inbox_is_segment(struct vsfs *fs, struct inbox_name at);
+/* Say whether this file is a playlist or a segment of a recording in progress. Then a new file of
+ * that name replaces it before it is published. */
+bool inbox_is_recording(struct vsfs *fs, uint64_t ino, struct inbox_name at);
 
 #endif

@@ -19,6 +19,12 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+enum publish_mode {
+    PUBLISH_NORMAL,
+    PUBLISH_BESIDE,    /* Replace nothing. */
+    PUBLISH_FOR_TRASH, /* Take any free name, and tell nobody. */
+};
+
 /* ---- results for `inbox ls` and the log ---- */
 
 /* Return the result of a PUBLISH as text for the log. */
@@ -92,7 +98,7 @@ static void displace(struct vsfs *fs, const struct ns_answer *a)
 /* Return the number that the publish has added to the name; 1 if there is none. */
 static unsigned published_number(const struct inbox_settle *s, const struct ns_answer *a)
 {
-    size_t at = file_video_stem(s->at.text, s->at.len) + strlen(" (");
+    size_t at = file_stem_bytes(s->at.text, s->at.len) + strlen(" (");
     unsigned number = 0;
 
     while (a->name_len > s->at.len && at < a->name_len && isdigit((uint8_t)a->name[at]))
@@ -111,7 +117,7 @@ static void published_same(struct vsfs *fs, const struct ns_attr *film)
 
 /* Do the work that follows a successful PUBLISH. */
 static void published(struct vsfs *fs, const struct inbox_settle *s, const struct ns_answer *a,
-                      const struct inbox_look *look)
+                      const struct inbox_look *look, enum publish_mode mode)
 {
     struct inode *i = inode_find(fs->inodes, s->ino);
 
@@ -124,6 +130,7 @@ static void published(struct vsfs *fs, const struct inbox_settle *s, const struc
     /* An empty file is dropped if its name is taken, and is no copy of that file. */
     if (a->published == NS_PUBLISHED_SAME && a->attr.size != a->replaced.size)
         inbox_alias_drop(fs, s->at.dir, s->at.text, s->at.len);
+    inbox_video_note(fs->inbox, s->at, published_number(s, a)); /* before the alias is complete */
     inbox_alias_set(fs->inbox, s->at, a->attr.ino, inbox_name(a->dir, a->name, a->name_len));
     inbox_dir_set_mirror(fs->inbox, s->at.dir, a->dir);
     displace(fs, a);
@@ -134,10 +141,10 @@ static void published(struct vsfs *fs, const struct inbox_settle *s, const struc
         notify_entry(fs->notify, a->dir, a->name, a->name_len);
     notify_attr(fs->notify, a->dir);
     notify_attr(fs->notify, s->ino);
-    if (a->published != NS_PUBLISHED_SAME)
+    if (a->published != NS_PUBLISHED_SAME && mode != PUBLISH_FOR_TRASH)
         announce_name(fs->announce, a->dir, a->name, a->name_len, true);
-    log_published(fs->inbox, s, a, look);
-    inbox_video_note(fs->inbox, s->at, published_number(s, a));
+    if (mode != PUBLISH_FOR_TRASH)
+        log_published(fs->inbox, s, a, look);
     inbox_waiting_release(fs->inbox, s->at);
     inbox_unexpect(fs, s->ino); /* Lookups that wait for the film find it now. */
     inbox_dir_left(fs, s->at.dir);
@@ -169,17 +176,26 @@ static struct inbox_name number_sidecar(struct vsfs *fs, struct inbox_name at)
     return to.len == at.len || vsfs_change(fs, &rename, NULL) < 0 ? at : to;
 }
 
+/* Return what to do if the name is taken, as enum ns_taken. */
+static uint8_t taken_policy(const struct vsfs *fs, struct inbox_name at, enum publish_mode mode)
+{
+    if (mode == PUBLISH_FOR_TRASH || (mode == PUBLISH_BESIDE && fs->opt.taken == NS_TAKEN_REPLACE))
+        return NS_TAKEN_KEEP_BOTH;
+    /* File managers rewrite these files all the time, and would never read a numbered one. */
+    return file_kind_of(at.text, at.len) == FILE_KIND_DESKTOP ? NS_TAKEN_REPLACE : fs->opt.taken;
+}
+
 /* Publish a file without further checks. The caller holds inode->names. */
-static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct inbox_look *look)
+static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct inbox_look *look,
+                   enum publish_mode mode, struct ns_answer *ret)
 {
     struct ns_entry e = { .kind = NS_E_PUBLISH,
                           .parent = s->at.dir,
-                          .taken = fs->opt.taken,
+                          .taken = taken_policy(fs, s->at, mode),
                           .ino = look->part,
                           .base_version = look->part_version,
                           .count = look->version };
     struct inbox_name name;
-    struct ns_answer answer;
     struct ns_attr there;
     bool alias = false;
     int r;
@@ -194,16 +210,16 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
     if (!s->at_once)
         e.taken |= NS_TAKEN_CHECKED;
     /* If there are too many aliases, the film is published without one. */
-    if (!s->recover && fs->opt.alias_s > 0)
+    if (!s->recover && fs->opt.alias_s > 0 && mode != PUBLISH_FOR_TRASH)
         alias = inbox_alias_add(fs->inbox, s->at, s->ino) == 0;
     name = number_sidecar(fs, s->at);
     e.name = name.text;
     e.name_len = name.len;
-    r = vsfs_change(fs, &e, &answer);
-    if (r == 0) {
-        published(fs, s, &answer, look);
-        return 0;
-    }
+    r = vsfs_change(fs, &e, ret);
+    if (r == 0)
+        published(fs, s, ret, look, mode);
+    if (r == 0 || mode == PUBLISH_FOR_TRASH)
+        return r;
     if (alias)
         inbox_alias_drop(fs, s->at.dir, s->at.text, s->at.len);
     if (r != -ENOENT) /* Otherwise another mount was faster. */
@@ -230,9 +246,10 @@ static int64_t waited_s(const struct vsfs *fs, const struct ns_attr *attr, int64
 static int settle_wait(struct vsfs *fs, const struct inbox_settle *s, const struct ns_attr *attr,
                        const struct inbox_look *look)
 {
-    int64_t wait_s = attr->size == 0                ? INBOX_EMPTY_WAIT_S
-                     : look->why == INBOX_FOR_START ? INBOX_START_WAIT_S
-                     : look->why == INBOX_FOR_VIDEO ? INBOX_SIDECAR_WAIT_S
+    int64_t wait_s = attr->size == 0                                         ? INBOX_EMPTY_WAIT_S
+                     : look->why == INBOX_FOR_START && look->is_init_segment ? INBOX_INIT_WAIT_S
+                     : look->why == INBOX_FOR_START                          ? INBOX_START_WAIT_S
+                     : look->why == INBOX_FOR_VIDEO                          ? INBOX_SIDECAR_WAIT_S
                                                     : INBOX_UNFINISHED_WAIT_S;
 
     if (s->recover && attr->size > 0 && look->why != INBOX_FOR_VIDEO)
@@ -251,6 +268,7 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
                                  .len = s->at.len,
                                  .name_is_taken = look->name_is_taken,
                                  .why = look->why };
+    struct ns_answer answer;
     enum inbox_verdict v;
     int r = inbox_stat(fs, s->at, &attr);
 
@@ -273,7 +291,7 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
     if (v == INBOX_WAIT && s->due_version == attr.version && look->why != INBOX_FOR_PARTS)
         v = INBOX_PUBLISH;
     if (v == INBOX_PUBLISH)
-        return publish(fs, s, look);
+        return publish(fs, s, look, PUBLISH_NORMAL, &answer);
     if (v == INBOX_WAIT && (look->why == INBOX_FOR_START || look->why == INBOX_FOR_VIDEO))
         /* A lookup in the tree can end this wait, so the file stays expected. */
         return settle_wait(fs, s, &attr, look);
@@ -321,10 +339,12 @@ int inbox_settle(struct vsfs *fs, const struct inbox_settle *s)
 
 /* ---- before a complete file is replaced ---- */
 
-int inbox_publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at)
+static int publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at,
+                         enum publish_mode mode)
 {
     struct inbox_settle s = { .ino = ino, .at = at };
     struct inbox_look look = { 0 };
+    struct ns_answer answer;
     struct ns_attr attr;
     int r;
 
@@ -334,13 +354,38 @@ int inbox_publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at)
     if (r < 0 || attr.ino != ino)
         return r == 0 || r == -ENOENT ? 1 : r;
     if (!S_ISREG(attr.mode) || attr.size == 0 || (attr.flags & NS_F_FLUSHED) == 0 ||
-        inbox_is_recording(fs, ino, at))
+        file_kind_of(at.text, at.len) == FILE_KIND_DESKTOP || inbox_is_recording(fs, ino, at))
         return 0;
     (void)inbox_look_at_target(fs, &s, NULL, &look);
-    r = publish(fs, &s, &look);
+    r = publish(fs, &s, &look, mode, &answer);
     if (r == -EEXIST || r == -EACCES)
         return 0; /* The library refuses it. */
     return r == 0 || r == -ENOENT ? 1 : r;
+}
+
+int inbox_publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at)
+{
+    return publish_first(fs, ino, at, PUBLISH_NORMAL);
+}
+
+int inbox_publish_beside(struct vsfs *fs, uint64_t ino, struct inbox_name at)
+{
+    return publish_first(fs, ino, at, PUBLISH_BESIDE);
+}
+
+int inbox_publish_for_trash(struct vsfs *fs, uint64_t ino, struct inbox_name at,
+                            struct inbox_name *ret_place)
+{
+    struct inbox_settle s = { .ino = ino, .at = at };
+    struct inbox_look look = { 0 };
+    struct ns_answer a;
+    int r;
+
+    (void)inbox_look_at_target(fs, &s, NULL, &look);
+    r = publish(fs, &s, &look, PUBLISH_FOR_TRASH, &a);
+    if (r == 0)
+        *ret_place = inbox_name(a.published == NS_PUBLISHED_SAME ? 0 : a.dir, a.name, a.name_len);
+    return r;
 }
 
 /* ---- new names ---- */

@@ -90,7 +90,7 @@ static int target_check(struct vsfs *fs, const struct rename_ends *e)
     if (e->dst.kind == NAMES_PROVISIONAL)
         return inode_state(e->dst.inode).provisional ? 0 : -ESTALE;
     if (e->dst.kind == NAMES_STORED && !found_dir(&e->dst) && (e->flags & RENAME_EXCHANGE) == 0)
-        r = inbox_publish_first(fs, e->dst.attr.ino, e->to);
+        r = inbox_preserve(fs, e->dst.inode, e->to, false);
     return r > 0 ? -ESTALE : r;
 }
 
@@ -232,6 +232,7 @@ static int rename_alias(struct vsfs *fs, struct rename_ends *e)
         return r;
     if (inside && (e->dst.kind == NAMES_PROVISIONAL || e->dst.kind == NAMES_STORED))
         inbox_unlink(fs, e->to.dir, e->to.text, e->to.len);
+    inbox_name_made(fs, e->to);
     ino = inbox_alias_find(fs, e->from.dir, e->from.text, e->from.len);
     if (inbox_alias_drop(fs, e->from.dir, e->from.text, e->from.len) == 1 && inside &&
         inbox_alias_add(fs->inbox, e->to, ino) == 0)
@@ -278,6 +279,27 @@ static int move_prepare(struct vsfs *fs, const struct names_found *f, struct inb
     return inbox_declare_complete(fs, &f->attr, to);
 }
 
+/* `mv --backup` renames a file to "NAME~" before it reuses the name. A complete file would never be
+ * published under that name, and the next backup would replace it. -ESTALE: it is published now. */
+static int backup_prepare(struct vsfs *fs, const struct rename_ends *e)
+{
+    struct inode *i;
+    int r;
+
+    if (!inbox_has_dir(fs->inbox, e->to.dir) || !inbox_has_dir(fs->inbox, e->from.dir) ||
+        !inbox_glob("*~", e->to.text, e->to.len) || found_dir(&e->src) ||
+        (e->flags & RENAME_EXCHANGE) != 0 || fs->opt.alias_s == 0)
+        return 0;
+    i = inode_get(fs->inodes, e->src.attr.ino);
+    if (i == NULL)
+        return -ENOMEM;
+    pthread_mutex_lock(&i->names);
+    r = inbox_publish_beside(fs, i->ino, e->from);
+    pthread_mutex_unlock(&i->names);
+    inode_put(fs->inodes, i);
+    return r > 0 ? -ESTALE : r;
+}
+
 /* 1: see uncache_name(). -ESTALE: one of the two files has changed its kind meanwhile (provisional,
  * stored, published). */
 static int rename_once(struct vsfs *fs, struct rename_ends *e)
@@ -292,12 +314,17 @@ static int rename_once(struct vsfs *fs, struct rename_ends *e)
         e->dst.inode = inode_get(fs->inodes, e->dst.attr.ino);
         r = e->dst.inode != NULL ? 0 : -ENOMEM;
     }
+    if (r == 0 && e->src.kind == NAMES_STORED)
+        r = backup_prepare(fs, e);
     if (r == 0)
         r = move_prepare(fs, &e->src, e->from, e->to);
     if (r == 0 && (e->flags & RENAME_EXCHANGE))
         r = move_prepare(fs, &e->dst, e->to, e->from);
     if (r != 0)
         return r;
+    if (e->src.kind == NAMES_STORED && (e->flags & RENAME_EXCHANGE) == 0)
+        inbox_rewrite_ends(fs, &e->src.attr, e->from, e->to);
+    inbox_name_made(fs, e->to);
     /* This comes first, because the file may be published before the rename returns. */
     inbox_dir_used(fs->inbox, e->to);
     if (e->src.kind == NAMES_PROVISIONAL)

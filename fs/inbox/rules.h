@@ -18,7 +18,13 @@ bool inbox_glob(const char *pattern, const char *name, size_t len);
 /* Say whether the name matches a temporary pattern. */
 bool inbox_is_temporary(const char *name, size_t len);
 
-/* Say whether this is the name of an HLS playlist. */
+/* Say whether this is the name of a file that yt-dlp deletes or renames when it has finished: a
+ * track, "NAME.fFORMAT.EXT", or the output of a postprocessor, "NAME.temp.EXT". */
+bool inbox_is_intermediate(const char *name, size_t len);
+/* If this is "NAME.temp.EXT", write "NAME.EXT" and return its length; else return 0. */
+size_t inbox_rewritten_name(const char *name, size_t len, char ret[NS_NAME_BYTES_MAX]);
+
+/* Say whether this is the name of an HLS playlist or a DASH manifest. */
 bool inbox_is_playlist(const char *name, size_t len);
 
 /* What to do with a file of the inbox. It is settled if it is complete (a FLUSH or RELEASE followed
@@ -39,6 +45,7 @@ enum inbox_why {
     INBOX_FOR_PLAYLIST,
     INBOX_FOR_PARTS,  /* A playlist without an end in the same directory names it. */
     INBOX_FOR_START,  /* It may be the first part of a recording, whose playlist follows. */
+    INBOX_FOR_MERGE,  /* See inbox_is_intermediate(). */
     INBOX_FOR_RIGHTS, /* The owner of its directory may not write to the target directory. */
 };
 /* Return the reason as text for users; NULL if there is none. */

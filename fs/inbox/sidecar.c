@@ -4,18 +4,20 @@
  * INBOX_BATCH_GAP_S between them. A sidecar file is published at once if its video was published in
  * this batch, or if the library has no video of that name, so that no number will be needed.
  * Otherwise it waits for its video while the directory is busy, and then takes the number of the
- * last video of that name. Failure: if a video is not noted, its sidecar files are numbered like
- * any other file. */
+ * last video of that name. "._NAME" of macOS likewise waits for NAME, of any kind, and takes its
+ * number. Failure: if a video is not noted, its sidecar files are numbered like any other file. */
 #include "common/base/cleanup.h"
 #include "fs/inbox/parts.h"
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #define VIDEOS_MAX    65536
 #define NUMBER_KEEP_S 3600
 
-/* The last video whose name had this stem in a directory. */
+/* The last video whose name had this stem in a directory; or, with the key "._NAME", the last file
+ * NAME. */
 struct inbox_video {
     UT_hash_handle hh;
     unsigned number; /* 0: it was only found in the library */
@@ -57,11 +59,29 @@ static struct inbox_video *video_get(struct inbox *b, struct inbox_name at, size
     return NULL;
 }
 
+/* The caller holds b->lock. */
+static void apple_double_note(struct inbox *b, struct inbox_name at, unsigned number)
+{
+    struct inbox_name key = { .dir = at.dir, .len = at.len + 2, .text = "._" };
+    struct inbox_video *v;
+
+    if (key.len > sizeof(key.text))
+        return;
+    memcpy(key.text + 2, at.text, at.len);
+    v = video_get(b, key, key.len, number > 1);
+    if (v != NULL) {
+        v->number = number;
+        v->published_ns = vs_now_ns(b->fs->clock);
+    }
+}
+
 void inbox_video_note(struct inbox *b, struct inbox_name at, unsigned number)
 {
     struct inbox_video *v;
 
     VS_LOCK_SCOPE(&b->lock);
+    if (number > 0)
+        apple_double_note(b, at, number);
     v = video_get(b, at, file_video_stem(at.text, at.len), number > 0);
     if (v == NULL)
         return;
@@ -85,15 +105,19 @@ static const struct inbox_video *video_of(struct inbox *b, struct inbox_name at,
 struct inbox_name inbox_sidecar_name(struct inbox *b, struct inbox_name at)
 {
     char numbered[NS_NAME_BYTES_MAX + 1];
+    bool is_apple_double = file_is_apple_double(at.text, at.len);
     const struct inbox_video *v;
-    size_t stem, n = SIZE_MAX;
+    size_t stem = at.len, n;
 
     VS_LOCK_SCOPE(&b->lock);
-    v = video_of(b, at, &stem);
-    if (v != NULL && v->number > 1 &&
-        vs_now_ns(b->fs->clock) - v->published_ns < NUMBER_KEEP_S * VS_NS_PER_S)
-        n = (size_t)snprintf(numbered, sizeof(numbered), "%.*s (%u)%.*s", (int)stem, at.text,
-                             v->number, (int)(at.len - stem), at.text + stem);
+    v = is_apple_double ? video_get(b, at, at.len, false) : video_of(b, at, &stem);
+    if (v == NULL || v->number <= 1 ||
+        vs_now_ns(b->fs->clock) - v->published_ns >= NUMBER_KEEP_S * VS_NS_PER_S)
+        return at;
+    if (is_apple_double)
+        stem = 2 + file_stem_bytes(at.text + 2, at.len - 2);
+    n = (size_t)snprintf(numbered, sizeof(numbered), "%.*s (%u)%.*s", (int)stem, at.text, v->number,
+                         (int)(at.len - stem), at.text + stem);
     return n < sizeof(numbered) ? inbox_name(at.dir, numbered, n) : at;
 }
 
@@ -126,6 +150,16 @@ static int video_check(struct inbox *b, struct inbox_name at, bool listed)
     return v->number == 0 || v->is_followed || v->published_ns < d->batch_ns;
 }
 
+/* Say whether the file that "._NAME" describes may still get a number. */
+static bool apple_double_waits(struct vsfs *fs, struct inbox_name at)
+{
+    struct inbox_name owner = inbox_name(at.dir, at.text + 2, at.len - 2), place;
+    struct ns_attr attr;
+
+    return inbox_stat(fs, inbox_target(fs->inbox, owner), &attr) == 0 && !S_ISDIR(attr.mode) &&
+           inbox_alias_place(fs, owner, &place) < 0;
+}
+
 bool inbox_sidecar_waits(struct vsfs *fs, struct inbox_name at)
 {
     struct inbox *b = fs->inbox;
@@ -134,6 +168,8 @@ bool inbox_sidecar_waits(struct vsfs *fs, struct inbox_name at)
     struct ns_attr attr;
     int r;
 
+    if (file_is_apple_double(at.text, at.len))
+        return apple_double_waits(fs, at);
     if (mirror == 0 || dot == NULL || !file_is_sidecar(at.text, at.len, (size_t)(dot - at.text)))
         return false;
     r = video_check(b, at, false);

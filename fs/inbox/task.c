@@ -41,8 +41,8 @@ static void task_run(struct vs_job *job)
 
     VS_LOCK_SCOPE(&b->lock);
     d = inbox_dir_find(b, t->s.at.dir);
-    if (t->why == INBOX_FOR_VIDEO && t->due_ns <= now_ns && now_ns < t->latest_ns && d != NULL &&
-        now_ns - d->active_ns < SIDECAR_WAIT_NS)
+    if ((t->why == INBOX_FOR_VIDEO || t->why == INBOX_FOR_MERGE) && t->due_ns <= now_ns &&
+        now_ns < t->latest_ns && d != NULL && now_ns - d->active_ns < SIDECAR_WAIT_NS)
         t->due_ns = now_ns + SIDECAR_WAIT_NS;
     if (!vs_list_empty(&t->link) && t->due_ns > now_ns) {
         vs_exec_after(b->fs->ops, job, t->due_ns - now_ns);
@@ -105,30 +105,38 @@ bool inbox_waiting_find(struct inbox *b, uint64_t ino, struct inbox_task *ret)
     return false;
 }
 
-struct inbox_name inbox_waiting_playlist(struct inbox *b, uint64_t dir)
+size_t inbox_waiting_playlists(struct inbox *b, uint64_t dir, struct inbox_name *ret, size_t max)
 {
     struct inbox_task *t;
+    size_t count = 0;
 
     VS_LOCK_SCOPE(&b->lock);
     vs_list_each (t, &b->waiting, link) {
-        if (t->why == INBOX_FOR_PLAYLIST && t->s.at.dir == dir)
-            return t->s.at;
+        if (t->why == INBOX_FOR_PLAYLIST && t->s.at.dir == dir && count < max)
+            ret[count++] = t->s.at;
     }
-    return (struct inbox_name){ 0 };
+    return count;
+}
+
+/* Say whether `name` is a sidecar file or the AppleDouble file of `owner`. */
+static bool belongs_to(const struct inbox_name *name, const struct inbox_name *owner)
+{
+    if (file_is_apple_double(name->text, name->len))
+        return name->len == owner->len + 2 && memcmp(name->text + 2, owner->text, owner->len) == 0;
+    return file_video_stem(owner->text, owner->len) > 0 &&
+           file_is_sidecar_of(name->text, name->len, owner->text, owner->len);
 }
 
 void inbox_waiting_release(struct inbox *b, struct inbox_name at)
 {
-    size_t stem = file_video_stem(at.text, at.len);
     bool is_playlist = inbox_is_playlist(at.text, at.len);
     struct inbox_task *t;
 
     VS_LOCK_SCOPE(&b->lock);
     vs_list_each (t, &b->waiting, link) {
         if (t->s.at.dir == at.dir &&
-            ((t->why == INBOX_FOR_PARTS && is_playlist) ||
-             (t->why == INBOX_FOR_VIDEO && file_is_sidecar(t->s.at.text, t->s.at.len, stem) &&
-              memcmp(t->s.at.text, at.text, stem) == 0)))
+            (((t->why == INBOX_FOR_PARTS || t->why == INBOX_FOR_START) && is_playlist) ||
+             (t->why == INBOX_FOR_VIDEO && belongs_to(&t->s.at, &at))))
             inbox_task_end_wait(t, true);
     }
 }

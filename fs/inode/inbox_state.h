@@ -15,7 +15,8 @@
 
 #define INBOX_DIRS_MAX    (1u << 20)
 #define INBOX_PATH_MAX    4096
-#define INBOX_RESULTS_MAX 64  /* number of results that `inbox ls` shows */
+#define INBOX_RESULTS_MAX 64 /* number of results that `inbox ls` shows */
+#define INBOX_RECENT_MAX  64
 #define INBOX_DEPTH_MAX   256 /* number of directories in a path below the inbox */
 
 /* A name in a directory, passed by value. `dir` and the used part of `text` are its hash key. */
@@ -59,6 +60,14 @@ struct inbox_result {
     int err;
 };
 
+/* A file that has left the inbox, and to which a later request may refer (fs/inbox/remove.c). */
+struct inbox_recent {
+    struct inbox_name at, place; /* in the inbox, and in the library */
+    uint64_t ino;
+    bool is_in_trash; /* otherwise a program is writing its successor */
+    int64_t until_ns;
+};
+
 struct inbox {
     struct vsfs *fs;
     pthread_mutex_t lock;
@@ -69,6 +78,7 @@ struct inbox {
     struct inbox_dir *dirs;
     struct inbox_alias *aliases;
     struct inbox_video *videos;
+    struct inbox_recent recent[INBOX_RECENT_MAX];
     struct vs_list expected, waits, waiting;
     unsigned expected_count, waiting_count;
     struct inbox_result results[INBOX_RESULTS_MAX]; /* a ring */

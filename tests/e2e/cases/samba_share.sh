@@ -65,6 +65,16 @@ smb inbox root%secret "put got.mkv new.mkv" || fail "a member cannot copy in: $(
 await "$PATIENCE_S" test -e "$MNT/new.mkv"
 same "$film" "$MNT/new.mkv"
 
+# A Mac writes its metadata files several times while it copies a video.
+for n in 1 2 3; do
+    echo "version $n" >"$WORK/metadata"
+    [ $n != 2 ] || smb inbox root%secret "put got.mkv mac.mkv"
+    smb inbox root%secret "put metadata ._mac.mkv; put metadata .DS_Store"
+    for name in ._mac.mkv .DS_Store; do await "$PATIENCE_S" same "$WORK/metadata" "$MNT/$name"; done
+done
+await "$PATIENCE_S" same "$film" "$MNT/mac.mkv"
+equal "numbered files" "$(find "$MNT" -maxdepth 1 -name '*(*')" ""
+
 # A client for which smbd acts as root deletes a video, and cannot remove it from the trash.
 smb everything root%secret "del new.mkv" || fail "the administrator cannot delete: $(cat "$WORK/said")"
 refute test -e "$MNT/new.mkv"

@@ -28,6 +28,8 @@ static void each_pattern_takes_its_names_and_spares_the_neighbours(void **state)
         { "*.tmp", { "a.tmp", ".tmp" }, { "tmp", "a.tmp2", "a.tmp.mkv" } },
         { "*~", { "film.mkv~", "~" }, { "~film.mkv", "fi~lm" } },
         { "*.!qB", { "film.mkv.!qB" }, { "film.mkv.qB", "film.!qB.mkv", "film.!qb" } },
+        { "*.part-Frag*", { "a.mp4.part-Frag12" }, { "a.part-1.mp4" } },
+        { "*.ytdl", { "a.mp4.ytdl" }, { "a.ytdl.mp4" } },
     };
 
     (void)state;

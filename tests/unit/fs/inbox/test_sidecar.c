@@ -1,6 +1,7 @@
 /* Rules of fs/inbox/sidecar.c: sidecar files take the number of their video. */
 #include "fs/inbox/inbox.h"
 #include "tests/support/names_rig.h"
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 
@@ -102,6 +103,37 @@ static void subtitles_that_come_alone_join_the_last_video(void **state)
     names_rig_check(r, ROOT, "new (2).srt", "new text");
 }
 
+static void metadata_of_a_file_manager_replaces_its_earlier_version(void **state)
+{
+    struct names_rig *r = *state;
+
+    put(r, ".DS_Store", "view 1");
+    put(r, ".DS_Store", "view 2");
+    put(r, "._a.pdf", "tags 1");
+    put(r, "a.pdf", "file 1");
+    put(r, "._a.pdf", "tags 2");
+    names_rig_check(r, ROOT, ".DS_Store", "view 2");
+    names_rig_check(r, ROOT, "._a.pdf", "tags 2");
+}
+
+static void an_apple_double_file_takes_the_number_of_its_file(void **state)
+{
+    struct names_rig *r = *state;
+    struct file *f;
+
+    names_rig_put(r, ROOT, "a.mov", "old");
+    names_rig_put(r, ROOT, "._a.mov", "old tags");
+    put(r, "._a.mov", "tags 1");
+    f = names_rig_open_file(r, INBOX, "._a.mov", O_WRONLY | O_TRUNC);
+    names_rig_write(r, f, 0, "tags 2");
+    assert_int_equal(names_rig_close_file(r, f), 0);
+    put(r, "a.mov", "new");
+    names_rig_check(r, ROOT, "._a (2).mov", "tags 2");
+    put(r, "._a.mov", "tags 3");
+    names_rig_check(r, ROOT, "._a (2).mov", "tags 3");
+    names_rig_check(r, ROOT, "._a.mov", "old tags");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -110,6 +142,8 @@ int main(void)
         NAMES_TEST(a_card_that_is_copied_twice_is_stored_once),
         NAMES_TEST(a_sidecar_waits_while_its_directory_is_busy),
         NAMES_TEST(subtitles_that_come_alone_join_the_last_video),
+        NAMES_TEST(metadata_of_a_file_manager_replaces_its_earlier_version),
+        NAMES_TEST(an_apple_double_file_takes_the_number_of_its_file),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
