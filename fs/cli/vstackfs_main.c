@@ -5,13 +5,15 @@
  *   vstackfs --complete ...    lists the words that can follow, for shell completion
  *   vstackfs --announcer MNT   child of a mount, makes inotify events (fs/inode/announce.h)
  *   vstackfs --cutter          child that runs libavformat (ingest/cut/cutter.h)
+ *   vstackfs --guard MNT       child that aborts the connection of a mount (fs/daemon/guard.h)
  *   vstackfs --page MNT ...    child that serves the web page (fs/daemon/web.h)
  *   vstackfs --watchdog MNT    child that asks whether the mount answers (fs/daemon/watchdog.h)
  *   vstackfs --worker FD ...   child that serves a mount (fs/daemon/supervisor.h)
  *
- * The last five are started by a mount, not by people. */
+ * The last six are started by a mount, not by people. */
 #include "common/os/usage.h"
 #include "fs/cli/cli.h"
+#include "fs/daemon/guard.h"
 #include "fs/daemon/link.h"
 #include "fs/daemon/mount.h"
 #include "fs/daemon/mount_options.h"
@@ -36,6 +38,8 @@ int main(int argc, char **argv)
         return announce_child_main(argc - 1, argv + 1);
     if (strcmp(argv[1], "--cutter") == 0)
         return cutter_main();
+    if (strcmp(argv[1], GUARD_CHILD_WORD) == 0)
+        return guard_child_main();
     if (strcmp(argv[1], WEB_CHILD_WORD) == 0)
         return web_child_main(argc - 1, argv + 1);
     if (strcmp(argv[1], WATCHDOG_CHILD_WORD) == 0)

@@ -296,6 +296,18 @@ static void on_worker_end(struct supervisor *s)
 
 /* ---- messages of the current worker ---- */
 
+static void start_guard(struct supervisor *s)
+{
+    int r = mount_copy_identify(mountpoint(s), &s->identity)
+                ? mount_guard_start(&s->guard, mountpoint(s), s->identity.device)
+                : -ENOENT;
+
+    if (r < 0)
+        vs_info("mount %s: cannot prepare to abort its connection in /sys/fs/fuse/connections: %s "
+                "-> after a crash, programs may hang until umount -f",
+                mountpoint(s), vs_err_text(r));
+}
+
 static void on_mounted(struct supervisor *s)
 {
     VS_AUTO_FREE char *page = NULL;
@@ -303,7 +315,7 @@ static void on_mounted(struct supervisor *s)
 
     log_file_reopen(); /* The worker may have rotated the log. */
     s->is_mounted = true;
-    (void)mount_copy_identify(mountpoint(s), &s->identity);
+    start_guard(s);
     if (s->is_stopping) {
         supervisor_close_fd(&s->message.fds[0]);
         return;
@@ -466,6 +478,7 @@ int supervisor_run(struct supervisor *s, char why[DATA_DIR_WHY_BYTES])
     supervisor_close_fd(&s->listener);
     restart_finish(s, "the mount has ended; see its log, and mount it again");
     supervisor_close_fd(&s->fuse_fd);
+    mount_guard_stop(&s->guard); /* first, because the other children may wait for the mount */
     mount_watchdog_stop(&s->watchdog);
     vs_child_end(&s->page); /* before the end of this process, so that the port is free by then */
     /* After a failure the dead mount stays, because media servers forget an empty library. */

@@ -10,7 +10,8 @@
  * program is executed first; once it runs, the old worker commits its files and exits. Failure: a
  * new program that cannot start is replaced by the old one. If workers keep crashing
  * (fs/daemon/crash_policy.h), or the kernel cannot resend, the supervisor exits, and callers get
- * ENOTCONN. A worker is killed when its supervisor dies.
+ * ENOTCONN. When a supervisor ends, its worker is killed and its connection is aborted
+ * (fs/daemon/guard.h).
  *
  * The supervisor never accesses the mount. Threads: the main thread. */
 #ifndef VS_FS_DAEMON_SUPERVISOR_H

@@ -3,6 +3,7 @@
 #define VS_FS_DAEMON_SUPERVISOR_STATE_H
 
 #include "fs/daemon/crash_policy.h"
+#include "fs/daemon/guard.h"
 #include "fs/daemon/link.h"
 #include "fs/daemon/restart_socket.h"
 #include "fs/daemon/supervisor.h"
@@ -45,6 +46,7 @@ struct supervisor {
     bool is_upgrading; /* whether program_fd is new, and has not served yet */
     bool is_mounted, is_stopping, was_signalled, is_done;
     int exit_code;
+    struct mount_guard guard;
     struct mount_watchdog watchdog;
     struct vs_child page;
     uint16_t page_port;

@@ -29,8 +29,7 @@ struct announce;
 
 /* `program` is the path of the program that is executed with --announcer (/proc/self/exe). */
 int announce_new(struct announce **ret, struct vsfs *fs, const char *program);
-/* Start the child once the file system is mounted. The child also aborts the FUSE connection if the
- * mount is killed. */
+/* Start the child once the file system is mounted. */
 void announce_start(struct announce *a);
 /* Announce nothing from now on, and wait until the current system call of the child has ended. FUSE
  * requests must be answered until this returns. */

@@ -1,5 +1,5 @@
 /* announce_child: the process that makes system calls on the mount that started it, to cause
- * inotify events. It also aborts the FUSE connection of a mount that was killed and cannot end.
+ * inotify events.
  *
  * It is executed as `vstackfs --announcer MOUNTPOINT` and has no descriptor of /dev/fuse: a process
  * that holds one and waits for its own mount cannot be killed. It reads orders from ANNOUNCE_FD_IN,

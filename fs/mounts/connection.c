@@ -1,52 +1,60 @@
-/* connection: aborts the FUSE connection of a mount. Root can force an unmount. Other users write
- * to the `abort` file of their connection, if /sys/fs/fuse/connections is mounted. */
+/* connection: writes to the `abort` file of a connection in the fusectl file system. */
 #include "fs/mounts/connection.h"
 #include "common/base/cleanup.h"
 #include "common/base/log.h"
-#include "fs/mounts/mount_point.h"
+#include "fs/mounts/mount_copy.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
-struct connection_wanted {
-    const char *mountpoint;
-    /* name of its directory in /sys/fs/fuse/connections, which is the minor device number; -1 if it
-     * was not found */
-    int number;
-};
+#define FUSECTL_PATH "/sys/fs/fuse/connections"
 
-static int connection_find(void *arg, const struct mount_line *mount)
+static int open_abort_file(int fusectl, dev_t device)
 {
-    struct connection_wanted *w = arg;
+    char path[32];
+    int fd;
 
-    if (strcmp(mount->path, w->mountpoint) == 0)
-        w->number = (int)mount->device[1]; /* The last match is the mount on top. */
-    return 0;
+    snprintf(path, sizeof(path), "%u/abort", minor(device));
+    fd = openat(fusectl, path, O_WRONLY | O_CLOEXEC);
+    return fd < 0 ? -errno : fd;
 }
 
-void connection_cut(const char *mountpoint, bool detach)
+int connection_open(dev_t device)
 {
-    struct connection_wanted w = { .mountpoint = mountpoint, .number = -1 };
-    char path[64];
-    VS_AUTO_FD int fd = -1;
-    /* While a descriptor on the mount point is open, umount2() cannot unmount it and only aborts
-     * the connection. */
-    VS_AUTO_FD int use = detach ? -1 : open(mountpoint, O_PATH | O_CLOEXEC);
+    VS_AUTO_FD int mounted = open(FUSECTL_PATH, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    VS_AUTO_FD int context = -1;
+    VS_AUTO_FD int detached = -1;
+    int fd = mounted >= 0 ? open_abort_file(mounted, device) : -errno;
 
-    if (umount2(mountpoint, MNT_FORCE | (detach ? MNT_DETACH : 0) | UMOUNT_NOFOLLOW) == 0 ||
-        errno == EBUSY)
-        return;
-    (void)mount_point_each(connection_find, &w);
-    snprintf(path, sizeof(path), "/sys/fs/fuse/connections/%d/abort", w.number);
-    fd = open(path, O_WRONLY | O_CLOEXEC);
-    if (fd < 0 || write(fd, "1", 1) < 0)
-        vs_warn("mount %s: cannot abort its FUSE connection -> if its process hangs, umount -f %s "
-                "frees it",
-                mountpoint, mountpoint);
-    if (detach)
-        /* If this fails, the next mount on that directory does it. */
-        (void)mount_point_detach(mountpoint, true);
+    if (fd >= 0)
+        return fd;
+    /* Containers and systems without systemd do not mount fusectl. Root needs no mount point. */
+    context = fsopen("fusectl", FSOPEN_CLOEXEC);
+    if (context >= 0 && fsconfig(context, FSCONFIG_CMD_CREATE, NULL, NULL, 0) == 0)
+        detached = fsmount(context, FSMOUNT_CLOEXEC, 0);
+    return detached >= 0 ? open_abort_file(detached, device) : fd;
+}
+
+int connection_abort(int fd)
+{
+    return write(fd, "1", 1) < 0 ? -errno : 0;
+}
+
+int connection_cut(const char *mountpoint)
+{
+    struct mount_identity id;
+    VS_AUTO_FD int fd = -1;
+
+    if (umount2(mountpoint, MNT_FORCE | MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
+        return 0;
+    if (mount_copy_identify(mountpoint, &id))
+        fd = connection_open(id.device);
+    if (fd < 0 || connection_abort(fd) < 0)
+        vs_warn("mount %s: cannot abort its FUSE connection -> if programs hang on it, root can "
+                "write 1 to its file `abort` in " FUSECTL_PATH,
+                mountpoint);
+    return mount_point_detach(mountpoint, true);
 }

@@ -3,27 +3,30 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mounts/connection.h"
+#include "fs/mounts/mount_probe.h"
 #include <dirent.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mount.h>
-#include <sys/statvfs.h>
 #include <sys/wait.h>
 
 #define MOUNT_STACK_MAX 16 /* number of dead mounts on the same directory that are removed */
 
 void mount_point_resolve(const char *path, char ret[MOUNT_POINT_PATH_BYTES])
 {
-    VS_AUTO_FREE char *real = realpath(path, NULL);
+    VS_AUTO_FREE char *real = NULL;
     VS_AUTO_FREE char *copy = NULL;
     size_t len = strlen(path);
     char *name;
 
-    snprintf(ret, MOUNT_POINT_PATH_BYTES, "%s", real != NULL ? real : path);
+    /* With a slash at the end, realpath() would send a request to a mount on that path. */
     while (len > 1 && path[len - 1] == '/')
         len--;
     copy = strndup(path, len);
+    real = realpath(copy != NULL ? copy : path, NULL);
+    snprintf(ret, MOUNT_POINT_PATH_BYTES, "%s", real != NULL ? real : path);
     if (real != NULL || copy == NULL)
         return;
     /* realpath() fails on a dead mount, but not on its parent directory. */
@@ -172,29 +175,40 @@ static int mount_point_check_empty(const char *path, char *why)
     return empty ? 0 : -ENOTEMPTY;
 }
 
+/* Detach the topmost mount on `path`, unless it may be alive. */
+static int remove_dead_mount(const char *path, const char *data, char why[512])
+{
+    int r = mount_probe(path, data);
+
+    if (r == MOUNT_PROBE_ALIVE || r == MOUNT_PROBE_SILENT) {
+        snprintf(why, 512,
+                 "%.300s is mounted already%s; unmount it first: vstackfs umount %s%.100s", path,
+                 r == MOUNT_PROBE_SILENT ? ", and does not respond" : "",
+                 r == MOUNT_PROBE_SILENT ? "--force " : "", path);
+        return -EBUSY;
+    }
+    if (r < 0) {
+        snprintf(why, 512, "cannot check the mount on %.300s: %s", path, vs_err_text(r));
+        return r;
+    }
+    r = r == MOUNT_PROBE_ABANDONED ? connection_cut(path) : mount_point_detach(path, true);
+    if (r < 0)
+        snprintf(why, 512, "a dead mount is on %.300s and cannot be unmounted: %s", path,
+                 vs_err_text(r));
+    return r;
+}
+
 int mount_point_prepare(const char *path, char why[512])
 {
-    char real[MOUNT_POINT_PATH_BYTES];
-    struct statvfs st;
+    char real[MOUNT_POINT_PATH_BYTES], data[MOUNT_POINT_PATH_BYTES];
+    long user;
 
     mount_point_resolve(path, real);
-    for (unsigned n = 0; n < MOUNT_STACK_MAX && mount_point_is_ours(real); n++) {
-        int r;
+    for (unsigned n = 0; n < MOUNT_STACK_MAX && mount_point_find(real, data, &user); n++) {
+        int r = remove_dead_mount(real, data, why);
 
-        /* Call statvfs(), which asks the process. stat() may be answered from the kernel's
-         * cache. */
-        if (statvfs(real, &st) == 0 || (errno != ENOTCONN && errno != ECONNABORTED)) {
-            snprintf(why, 512,
-                     "%.300s is mounted already; unmount it first: vstackfs umount %.100s", real,
-                     real);
-            return -EBUSY;
-        }
-        r = mount_point_detach(real, true);
-        if (r < 0) {
-            snprintf(why, 512, "a dead mount is on %.300s and cannot be unmounted: %s", real,
-                     vs_err_text(r));
+        if (r < 0)
             return r;
-        }
         vs_info("mount %s: its process had exited -> unmounted, mounting again", real);
     }
     return mount_point_check_empty(real, why);

@@ -32,7 +32,7 @@ static void *limit_main(void *arg)
             "data is kept",
             ms);
     if (limit.mountpoint != NULL)
-        connection_cut(limit.mountpoint, true);
+        (void)connection_cut(limit.mountpoint); /* After a failure the next mount detaches it. */
     _exit(1);
 }
 

@@ -20,6 +20,7 @@ from timing import HANG_S, assert_timely
 
 VSTACKFS, MOUNT = sys.argv[1:3]
 MIB = 1 << 20
+SYS_PIDFD_GETFD = 438
 LIBC = ctypes.CDLL(None, use_errno=True)
 # Commands run in this shell: a child of this process would close its descriptors, which commits the files.
 SHELL = subprocess.Popen(["sh"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
@@ -349,10 +350,24 @@ def blocked_worker_is_replaced(_):
     wait_for(lambda: not os.path.exists(f"/proc/{pid}"))
 
 
-def blocked_worker_ends_with_supervisor(supervisor):
-    _, holder = block_invalidation("ended")
-    os.kill(supervisor, signal.SIGKILL)
+def copy_fuse_descriptor(pid):
+    pidfd = os.pidfd_open(pid)
+    for fd in os.listdir(f"/proc/{pid}/fd"):
+        with contextlib.suppress(FileNotFoundError):
+            if os.readlink(f"/proc/{pid}/fd/{fd}") == "/dev/fuse":
+                copy = LIBC.syscall(SYS_PIDFD_GETFD, pidfd, int(fd), 0)
+                assert copy >= 0, os.strerror(ctypes.get_errno())
+                return copy
+    raise AssertionError(f"process {pid} has not opened /dev/fuse")
+
+
+def blocked_call_fails_after_kill(pid):
+    """Recent kernels let the blocked thread be killed. A copy of its descriptor has the same effect on all kernels."""
+    blocked_worker, holder = block_invalidation("ended")
+    copy = copy_fuse_descriptor(blocked_worker)
+    os.kill(pid, signal.SIGKILL)
     assert holder.wait(HANG_S) == 1
+    os.close(copy)
 
 
 class Load:

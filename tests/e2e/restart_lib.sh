@@ -38,6 +38,10 @@ restart_checks() {
 }
 
 # The kernel can resend requests since Linux 6.9.
+can_resend() {
+    printf '6.9\n%s\n' "$(uname -r)" | sort -C -V
+}
+
 need_resend() {
-    printf '6.9\n%s\n' "$(uname -r)" | sort -C -V || skip "needs Linux 6.9 or later"
+    can_resend || skip "needs Linux 6.9 or later"
 }

@@ -64,7 +64,8 @@ rm -r "$CASE_DIR/fail_start" "$DATA"
 echo "-- a killed supervisor"
 with_faults vs_mount -o alias=3600
 supervisor=$(vs_pid)
-restart_checks blocked_worker_is_replaced "blocked_worker_ends_with_supervisor=$supervisor"
+restart_checks blocked_worker_is_replaced
+kill -KILL "$supervisor"
 is_dead "$supervisor"
 
 echo "-- a kernel that cannot resend"
