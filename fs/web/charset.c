@@ -69,6 +69,27 @@ static int convert(const char *name, const uint8_t *text, size_t len, struct vs_
     return r;
 }
 
+/* iconv(3) would pass sequences beyond U+10FFFF, which are not UTF-8. */
+static int repair_utf8(const uint8_t *text, size_t len, struct vs_buf *out, size_t bytes_max)
+{
+    size_t copied = 0, at = 0;
+    uint32_t code;
+    int r = 0;
+
+    while (r == 0 && at < len) {
+        size_t n = vs_utf8_char(text + at, len - at, &code);
+
+        at += n;
+        if (n > 0 && at < len)
+            continue;
+        r = vs_buf_append(out, text + copied, at - copied, bytes_max);
+        if (r == 0 && n == 0)
+            r = vs_buf_append(out, REPLACEMENT, 3, bytes_max);
+        copied = ++at;
+    }
+    return r;
+}
+
 /* A few damaged bytes do not make a UTF-8 text a legacy one. */
 static bool is_utf8(const uint8_t *text, size_t len)
 {
@@ -146,15 +167,17 @@ static const char *guess_legacy(const uint8_t *text, size_t len, const char *lan
 int charset_to_utf8(const uint8_t *text, size_t len, const char *language, struct vs_buf *out,
                     size_t bytes_max)
 {
-    const char *name = "UTF-8";
+    const char *name;
 
     if (len >= 2 && (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0))
         name = "UTF-16";
     else if (len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0)
-        return convert(name, text + 3, len - 3, out, bytes_max);
+        return repair_utf8(text + 3, len - 3, out, bytes_max);
     else if (len >= 4 && (text[0] == 0) != (text[1] == 0)) /* The first character is ASCII. */
         name = text[0] == 0 ? "UTF-16BE" : "UTF-16LE";
-    else if (!is_utf8(text, len))
+    else if (is_utf8(text, len))
+        return repair_utf8(text, len, out, bytes_max);
+    else
         name = guess_legacy(text, len < SAMPLE_BYTES ? len : SAMPLE_BYTES, language);
     return convert(name, text, len, out, bytes_max);
 }
