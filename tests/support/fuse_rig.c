@@ -143,7 +143,10 @@ static uint64_t receive(struct fuse_rig *k, int *ret_status)
     struct pollfd p = { .fd = k->fd, .events = POLLIN };
     ssize_t n;
 
-    if (poll(&p, 1, HANG_MS) != 1)
+    do /* libFuzzer's timer interrupts the wait. */
+        n = poll(&p, 1, HANG_MS);
+    while (n < 0 && errno == EINTR);
+    if (n != 1)
         fail_msg("no answer");
     n = readv(k->fd, iov, 2);
     assert_true(n >= (ssize_t)sizeof(h) && h.len == (size_t)n);
