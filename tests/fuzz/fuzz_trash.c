@@ -93,6 +93,8 @@ static void remove_library(void)
 {
     void *state = rig;
 
+    if (rig == NULL)
+        return;
     free(first_listing);
     VS_ASSERT(fuse_rig_teardown(&state) == 0);
     rig = NULL;
@@ -114,6 +116,7 @@ static bool check_response(const char *text)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const uint32_t callers[] = { 0, OWNER, STRANGER };
+    static bool removes_at_exit;
     struct trash_request q = { 0 };
     VS_AUTO_FREE char *response = NULL;
     VS_AUTO_FREE char *listing = NULL;
@@ -127,6 +130,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     vs_log_set_level(VS_LOG_ERROR);
     if (rig == NULL)
         make_library();
+    if (!removes_at_exit) /* The rig has a temporary directory. */
+        removes_at_exit = atexit(remove_library) == 0;
     response = call(uid, &q);
     if (uid == STRANGER && memmem(data, size, PRIVATE_NAME, strlen(PRIVATE_NAME)) == NULL)
         VS_ASSERT(strstr(response, PRIVATE_NAME) == NULL);
