@@ -1,13 +1,15 @@
 /* The stores of a salvage: finds and scans them, and reads the copies of segments that they hold.
  *
- * Happy path: a directory is a store, or has stores in nodes/ or right below it. Failure: a
- * directory without a store, or a store of another cluster, ends the salvage before anything is
- * made. */
+ * Happy path: a directory is a store, or has stores in nodes/ or right below it; a bucket or the
+ * URL of a running node is one store. Failure: a directory without a store, or a store of another
+ * cluster, ends the salvage before anything is made. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/http/identity.h"
 #include "common/os/thread.h"
 #include "meta/rescue/salvage_impl.h"
+#include "node/remote/standalone.h"
 #include "node/s3/s3_store.h"
 #include <dirent.h>
 #include <libgen.h>
@@ -59,6 +61,16 @@ static int bucket_scan(struct sb_scan *ret, const char *place, const char *scrat
     return sb_scan_store(ret, store);
 }
 
+static int remote_scan(struct sb_scan *ret, const char *url, const char *scratch)
+{
+    struct chunk_store *store;
+    int r;
+
+    *ret = (struct sb_scan){ .scratch = scratch };
+    r = store_standalone_open(&store, url, &ret->cluster, &ret->node);
+    return r < 0 ? r : sb_scan_store(ret, store);
+}
+
 static int store_scan(struct sb_scan *ret, const char *path, const char *scratch)
 {
     struct vs_io *io;
@@ -66,6 +78,8 @@ static int store_scan(struct sb_scan *ret, const char *path, const char *scratch
 
     if (s3_place_is(path))
         return bucket_scan(ret, path, scratch);
+    if (http_origin_host(path) != NULL)
+        return remote_scan(ret, path, scratch);
     r = vs_io_posix_new(&io, path);
     return r < 0 ? r : sb_scan_open(ret, io, scratch);
 }
@@ -203,7 +217,7 @@ static int dir_open(struct salvage *s, const char *path)
     VS_AUTO_FREE char *nodes = NULL;
     int r;
 
-    if (s3_place_is(path) || has_store(path))
+    if (s3_place_is(path) || http_origin_host(path) != NULL || has_store(path))
         return store_add(s, path);
     if (asprintf(&nodes, "%s/nodes", path) < 0)
         return -ENOMEM;
