@@ -1,10 +1,61 @@
 /* file: loads and saves cluster.json as text; common/cluster/json.c knows its content. */
 #include "common/cluster/file.h"
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/cluster/ca.h"
 #include "common/http/identity.h"
 #include "common/os/text_file.h"
+#include <limits.h>
 #include <stdio.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+static bool has_file(const char *dir, const char *name)
+{
+    char path[PATH_MAX];
+
+    return snprintf(path, sizeof(path), "%s/%s", dir, name) < PATH_MAX && access(path, F_OK) == 0;
+}
+
+/* The command depends on where the CA is: beside `dir`, on the storage machines of a cluster from
+ * vstackfs setup, or elsewhere. */
+static void advise_renewal(const char *dir, const char *member, char *to, size_t cap)
+{
+    const char *slash = strrchr(dir, '/');
+
+    if (has_file(dir, "../ca.key") && slash != NULL)
+        snprintf(to, cap, "renew it: vstackfs cluster member %.*s %s", (int)(slash - dir), dir,
+                 member);
+    else if (has_file(dir, "../../machine.json"))
+        snprintf(to, cap, "renew it: ssh root@STORAGE_MACHINE vstackfs invite %s | vstackfs join -",
+                 member);
+    else
+        snprintf(to, cap,
+                 "to renew it, run `vstackfs cluster invite %s` where the CA is, move %.200s away, "
+                 "and run `vstackfs cluster join INVITATION` with that directory",
+                 member, dir);
+}
+
+/* Reads the file, because the identity in memory may have been renewed since it was loaded. */
+static int check_expiry(const char *dir, char *why)
+{
+    VS_AUTO_FREE char *cert = NULL;
+    struct http_member own;
+    char date[32] = "";
+    struct tm tm;
+    int len;
+
+    if (cluster_ca_text(dir, "own.crt", &cert) < 0 || http_member_read(cert, &own) < 0 ||
+        own.ends_s > vs_real_ns(&vs_clock_system) / VS_NS_PER_S)
+        return 0;
+    if (gmtime_r(&(time_t){ (time_t)own.ends_s }, &tm) != NULL)
+        strftime(date, sizeof(date), "%F %R UTC", &tm);
+    len = snprintf(why, CLUSTER_WHY_BYTES, "the certificate of %s expired on %s; ", own.name, date);
+    advise_renewal(dir, own.name, why + len, CLUSTER_WHY_BYTES - (size_t)len);
+    return -EKEYEXPIRED;
+}
 
 int cluster_file_load(const char *path, struct cluster_json *ret, char why[CLUSTER_WHY_BYTES])
 {
@@ -24,7 +75,7 @@ int cluster_file_load(const char *path, struct cluster_json *ret, char why[CLUST
         snprintf(why, CLUSTER_WHY_BYTES, "%.200s: %.280s", path, what);
     else if (ret->tls[0] != '\0')
         r = http_identity_load(ret->tls, NULL, why);
-    return r;
+    return r == 0 && ret->tls[0] != '\0' ? check_expiry(ret->tls, why) : r;
 }
 
 _Static_assert(CLUSTER_WHY_BYTES >= HTTP_IDENTITY_WHY_BYTES, "room for its sentences");

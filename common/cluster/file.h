@@ -10,7 +10,8 @@
 #include "common/cluster/json.h"
 
 /* Load the file, and the identity of this process if the cluster has certificates. -ENOENT: there
- * is none; the errors of cluster_json_parse() and http_identity_load(); I/O errors. */
+ * is none; the errors of cluster_json_parse() and http_identity_load(); I/O errors. -EKEYEXPIRED:
+ * all is loaded, but the certificate has expired, so no member will respond. */
 int cluster_file_load(const char *path, struct cluster_json *ret, char why[CLUSTER_WHY_BYTES]);
 
 /* Replace the file; the new content is durable when this returns 0. Errors are those of

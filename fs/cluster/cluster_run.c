@@ -124,6 +124,8 @@ static int run_load(struct cluster_run *c, bool may_make, char *why)
 {
     int r = cluster_file_load(c->path, &c->file, why);
 
+    if (r == -EKEYEXPIRED) /* `up` renews it, and `down` does not need it. */
+        return 0;
     if (r != -ENOENT)
         return r;
     if (may_make) {

@@ -271,8 +271,8 @@ int cli_load_cluster(const struct cli_args *a, const char *without, struct clust
         r = cli_fail("%s", vs_json_get(j, "nodes") == NULL && cli_state_is(j, "down")
                                ? cli_text(j, "advice")
                                : without);
-    else if (r == 0 && cluster_file_load(path, ret, why) < 0)
-        r = cli_fail("%s", why);
+    else if (r == 0 && (r = cluster_file_load(path, ret, why)) < 0)
+        r = r == -EKEYEXPIRED ? 0 : cli_fail("%s", why); /* Inviting needs only the CA. */
     vs_json_free(j);
     return r;
 }

@@ -277,8 +277,9 @@ static bool mount_has_metas(const char *cluster_file)
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
     char why[CLUSTER_WHY_BYTES];
+    int r = file != NULL ? cluster_file_load(cluster_file, file, why) : -ENOMEM;
 
-    return file != NULL && cluster_file_load(cluster_file, file, why) == 0 && file->metas_count > 0;
+    return (r == 0 || r == -EKEYEXPIRED) && file->metas_count > 0;
 }
 
 /* Set the data directory of a mount with --cluster and without --data: the directory of the cluster

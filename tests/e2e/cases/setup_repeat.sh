@@ -65,6 +65,21 @@ dp_refused "Read-only" touch "$CASE_DIR/gamma/mnt/new"
 dp_refused "storage machine can invite" dp_on gamma vstackfs invite delta
 refute grep -r "PRIVATE KEY" "$CASE_DIR"/*/units
 
+# ---- a client that was off until its certificate had expired is told how to renew it ----
+G=$CASE_DIR/gamma
+dp_power_off gamma
+viewer=$(basename "$G"/etc/tls/viewer-*)
+vs cluster member "$B/etc/tls" "${viewer/-//}" --valid 1s >/dev/null
+mv "$B/etc/tls/$viewer"/own.* "$G/etc/tls/$viewer"
+await "$PATIENCE_S" refute openssl x509 -checkend 0 -in "$G/etc/tls/$viewer/own.crt"
+dp_power_on gamma
+advice="vstackfs invite ${viewer/-//} | vstackfs join -"
+dp_refused "$advice" dp_on gamma vstackfs status --cluster "$G/etc/cluster.json"
+dp_refused "expired on" dp_on gamma vstackfs machine list
+await "$PATIENCE_S" grep -qF "$advice" "$G/units/vstackfs.log"
+dp_on alpha vstackfs invite "${viewer/-//}" | dp_on gamma vstackfs join - | finds "as a client"
+same "$WORK/video" "$G/mnt/video"
+
 # ---- a machine that was off until its certificates had expired ----
 dp_power_off beta
 for member in node/n3 client/beta; do
