@@ -1,7 +1,10 @@
 /* vstackfs salvage --from DIR [--from DIR ...] --into DIR: rebuilds the metadata from the stores
- * alone (meta/rescue/salvage.h). The exit code is 0 if nothing is lost. */
+ * alone (meta/rescue/salvage.h). vstackfs recover does that for a cluster from vstackfs setup, and
+ * restarts it (fs/machine/setup.h). The exit code is 0 if nothing is lost. */
 #include "meta/rescue/salvage.h"
 #include "fs/cli/cli.h"
+#include "fs/cli/salvage.h"
+#include "fs/machine/setup.h"
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -75,7 +78,7 @@ static void salvage_print(const struct salvage_args *a, const struct salvage_res
            (unsigned long long)r->chunks_degraded);
     if (a->cli->dry_run)
         printf("nothing was written (--dry-run)\n");
-    else
+    else if (a->cli->into != NULL)
         printf("%s is ready: mount it as before; nothing is deleted from the nodes until you run "
                "vstackfs gc --yes\n",
                a->cli->into);
@@ -142,4 +145,24 @@ int cli_salvage(struct cli_args *a)
     while (lock_count > 0)
         close(locks[--lock_count]);
     return r;
+}
+
+int cli_recover(struct cli_args *a)
+{
+    struct salvage_args args = { .cli = a };
+    const struct recover_request request = { .lost = a->rest,
+                                             .lost_count = (unsigned)a->rest_count,
+                                             .disks = a->disks,
+                                             .disk_count = a->disk_count,
+                                             .key_file = a->key_file,
+                                             .dry_run = a->dry_run,
+                                             .force = a->force,
+                                             .report = salvage_on_event,
+                                             .report_arg = &args };
+    char why[MACHINE_WHY_BYTES];
+    struct salvage_result result;
+
+    if (setup_recover(&request, &result, why) < 0)
+        return cli_fail("%s", why);
+    return salvage_report(&args, &result);
 }

@@ -7,6 +7,7 @@
 #include "common/base/utf8.h"
 #include "common/cluster/identity_update.h"
 #include "fs/machine/apply.h"
+#include "fs/machine/recovery_watch.h"
 #include "fs/machine/registry.h"
 #include <stdio.h>
 #include <string.h>
@@ -22,6 +23,9 @@ struct agent {
     struct machine_list saved, list;
     uint64_t applied; /* revision */
     int64_t applied_ns;
+    /* machine_list_first_replica() of the applied list, and of the one that `registry` is for */
+    unsigned first_replica, connected_first_replica;
+    bool is_watching;
     char logged[MACHINE_WHY_BYTES];
 };
 
@@ -42,10 +46,22 @@ static void set_error(struct machine_disk *disk, const char *sentence)
     }
 }
 
-static int check_disks(void *arg, struct machine_list *list, char why[MACHINE_WHY_BYTES])
+static void confirm_recovery(const struct agent *a, struct machine_list *list)
+{
+    struct machine *self = machine_list_find(list, a->local.name);
+
+    if (self == NULL || !self->is_pending || vs_id_cmp(&self->uuid, &a->local.uuid) != 0 ||
+        a->first_replica != machine_list_first_replica(list))
+        return;
+    self->is_pending = false;
+    (void)machine_list_grow(list);
+}
+
+static int report_state(void *arg, struct machine_list *list, char why[MACHINE_WHY_BYTES])
 {
     const struct agent *a = arg;
 
+    confirm_recovery(a, list);
     for (unsigned i = 0; i < list->disk_count; i++) {
         struct machine_disk *disk = &list->disks[i];
 
@@ -71,6 +87,7 @@ static int apply(struct agent *a, const struct machine_list *list, char *why)
         vs_info("list of machines: revision %llu -> applied", (unsigned long long)list->revision);
     a->applied = list->revision;
     a->applied_ns = now_ns;
+    a->first_replica = machine_list_first_replica(list);
     return 0;
 }
 
@@ -100,7 +117,7 @@ static int fetch(struct agent *a, char *why)
         return registry_read(&a->registry, &a->list, why);
     if (r == 0)
         r = registry_publish(&a->registry, &a->saved, why);
-    return r < 0 ? r : registry_update(&a->registry, check_disks, a, &a->list, why);
+    return r < 0 ? r : registry_update(&a->registry, report_state, a, &a->list, why);
 }
 
 static int poll_once(struct agent *a, char *why)
@@ -115,10 +132,18 @@ static int poll_once(struct agent *a, char *why)
         r = machine_saved_list(&a->saved, why);
     if (r < 0)
         return r;
+    if (!a->is_watching)
+        a->is_watching = recovery_watch_start(&a->file.cluster) == 0;
+    if (machine_list_first_replica(&a->saved) != a->connected_first_replica)
+        registry_close(&a->registry);
+    a->connected_first_replica = machine_list_first_replica(&a->saved);
     /* An interrupted change may be what keeps the metadata down, so finish it first. */
-    if (a->registry.meta == NULL)
+    if (a->registry.meta == NULL) {
         (void)apply(a, &a->saved, ignored);
-    r = fetch(a, why);
+        r = machine_load_cluster(&a->file, why);
+    }
+    if (r == 0)
+        r = fetch(a, why);
     if (r == 0)
         return apply(a, &a->list, why);
     registry_close(&a->registry); /* cluster.json may have other addresses next time. */

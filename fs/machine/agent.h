@@ -2,7 +2,8 @@
  *
  * Happy path: it reads the list every AGENT_POLL_MS, and applies a new revision. It reports a new
  * disk that it cannot use in that disk's `error`. If the metadata has an older list than this
- * machine, as after a restore from a backup, it stores this machine's.
+ * machine, as after a restore from a backup, it stores this machine's. It follows a
+ * recovery (fs/machine/recovery_watch.h), and then confirms that in the list.
  *
  * Failure: it logs each new error once, and tries again. It listens on no port. */
 #ifndef VS_FS_MACHINE_AGENT_H

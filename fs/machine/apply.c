@@ -7,6 +7,7 @@
 #include "common/cluster/ca.h"
 #include "common/cluster/x509.h"
 #include "fs/machine/directory.h"
+#include "fs/machine/fence.h"
 #include "fs/machine/units.h"
 #include "node/s3/place.h"
 #include <dirent.h>
@@ -58,11 +59,10 @@ int machine_certify_client(const struct machine_local *local, char why[MACHINE_W
                              dir, why);
 }
 
-/* Sign the daemon's key again. The certificate is renamed into place, because root must not write
- * in a directory that belongs to the daemon's user. */
+/* Sign the daemon's key again. */
 static int renew_daemon(const char *name, const char *dir, char *why)
 {
-    char ca[MACHINE_PATH_BYTES], staged[MACHINE_PATH_BYTES], target[MACHINE_PATH_BYTES + 16];
+    char ca[MACHINE_PATH_BYTES];
     VS_AUTO_FREE char *request = NULL, *cert = NULL;
     char *key = NULL;
     int r = cluster_ca_text(dir, "own.key", &key);
@@ -76,13 +76,7 @@ static int renew_daemon(const char *name, const char *dir, char *why)
                           vs_err_text(r));
     r = cluster_ca_sign(machine_config_path(ca, "tls"), name, request, "", now_s(),
                         CLUSTER_CA_MEMBER_S, &cert, why);
-    if (r == 0)
-        r = machine_save_text(machine_config_path(staged, "tls/renewed.crt"), cert, 0644, why);
-    snprintf(target, sizeof(target), "%s/own.crt", dir);
-    if (r == 0 && rename(staged, target) < 0)
-        r = vs_explain(-errno, why, MACHINE_WHY_BYTES, "cannot replace %.300s: %s", target,
-                       strerror(errno));
-    return r;
+    return r < 0 ? r : machine_save_member_file(dir, "own.crt", cert, why);
 }
 
 /* A daemon renews its own certificate, but cannot if the machine was off until that had expired. */
@@ -141,6 +135,8 @@ static int start_daemon(const struct apply *a, const struct daemon *d, char *why
     if (r == 0)
         r = certify_daemon(d, tls, why);
     if (r == 0)
+        r = fence_member(a->list, tls, why);
+    if (r == 0)
         r = unit_set(conf, settings, why);
     return r < 0 ? r : unit_activate(unit, conf, d->state, why);
 }
@@ -181,12 +177,11 @@ static void choose_data(struct daemon *d, const char *path)
 static int start_replica(const struct apply *a, char *why)
 {
     struct daemon d = { .role = "meta", .port = MACHINE_REPLICA_PORT };
-    bool is_first = a->self->replica == MACHINE_FIRST_REPLICA;
+    bool is_first = a->self->replica == machine_list_first_replica(a->list);
     char url[CLUSTER_URL_BYTES], path[MACHINE_PATH_BYTES];
 
     snprintf(d.id, sizeof(d.id), "%u", a->self->replica);
-    snprintf(path, sizeof(path), "%s/meta%s%s", a->local->data, is_first ? "" : "-",
-             is_first ? "" : d.id);
+    machine_replica_dir(a->local, a->self->replica, path);
     choose_data(&d, path);
     if (a->self->replaces != 0)
         snprintf(d.options, sizeof(d.options), "--replace %u ", a->self->replaces);
@@ -211,7 +206,7 @@ int machine_check_new_disk(const struct machine_local *local, const struct vs_id
 static int start_node(const struct apply *a, const struct machine_disk *disk, char *why)
 {
     struct daemon d = { .role = "node", .port = disk->port };
-    char url[CLUSTER_URL_BYTES];
+    char url[CLUSTER_URL_BYTES], recovery[32] = "";
     int r = machine_check_new_disk(a->local, &a->file.cluster, disk, why);
 
     if (r < 0)
@@ -223,8 +218,10 @@ static int start_node(const struct apply *a, const struct machine_disk *disk, ch
              disk->domain[0] != '\0' ? "--domain " : "", disk->domain,
              disk->domain[0] != '\0' ? " " : "");
     add_replicas(&d, &a->file, "--metas ", false);
-    snprintf(d.state, sizeof(d.state), "%s%s%s", url, disk->domain[0] != '\0' ? " " : "",
-             disk->domain);
+    if (machine_list_first_replica(a->list) != MACHINE_FIRST_REPLICA)
+        snprintf(recovery, sizeof(recovery), " recovery=%u", machine_list_first_replica(a->list));
+    snprintf(d.state, sizeof(d.state), "%s%s%s%s", url, disk->domain[0] != '\0' ? " " : "",
+             disk->domain, recovery);
     return start_daemon(a, &d, why);
 }
 
@@ -351,5 +348,9 @@ int machine_apply(const struct machine_local *local, const struct machine_list *
     machine_list_to_cluster(list, &a->file);
     if (a->file.nodes_count > 0)
         r = machine_save_cluster(local, &a->file, why);
+    if (r == 0)
+        r = fence_member(list, a->file.tls, why);
+    if (r == 0)
+        r = fence_mount(list, why);
     return r < 0 || local->is_client ? r : apply_daemons(a, why);
 }

@@ -4,7 +4,8 @@
  * enabled and started. A running one is restarted only if its own address has changed, or if the
  * only replica gets peers. One that has left the list is stopped, and its settings and certificate
  * are deleted; its data stays. Units that were configured by hand are left alone. A storage machine
- * that has left the list deletes the CA key and becomes a client.
+ * that has left the list deletes the CA key and becomes a client. After a recovery, nodes and mount
+ * are restarted without the superseded replicas (fs/machine/fence.h).
  *
  * Failure: the other daemons are still handled, and the next call continues. Every step can be
  * repeated. The units start at boot without any of this.

@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #define DEPTH_MAX 8
 
@@ -36,6 +37,28 @@ static bool may_pass(const struct stat *st, const struct passwd *user)
 
 /* ---- checks ---- */
 
+static int check_writable(const char *path, char *why)
+{
+    struct statvfs fs;
+
+    if (statvfs(path, &fs) < 0 || (fs.f_flag & ST_RDONLY) == 0)
+        return 0;
+    return vs_explain(-EROFS, why, MACHINE_WHY_BYTES,
+                      "%s is on a read-only file system; remount it read-write", path);
+}
+
+/* A node releases space by punching holes. The file has no name, so nothing is left behind. */
+static int check_hole_punching(const char *path, char *why)
+{
+    VS_AUTO_FD int fd = open(path, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
+
+    if (fd < 0 || fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, BUFSIZ) == 0 ||
+        errno != EOPNOTSUPP)
+        return 0;
+    return vs_explain(-EOPNOTSUPP, why, MACHINE_WHY_BYTES,
+                      "the file system of %.300s cannot punch holes; use ext4, XFS or Btrfs", path);
+}
+
 int directory_check_access(const struct machine_local *local, const char *path,
                            char why[MACHINE_WHY_BYTES])
 {
@@ -45,6 +68,7 @@ int directory_check_access(const struct machine_local *local, const char *path,
     const struct passwd *user = getpwnam(MACHINE_USER);
     char parent[CLUSTER_DATA_BYTES], *slash;
     struct stat st;
+    int r;
 
     if (machine_check_path(path, why) < 0)
         return -EINVAL;
@@ -61,7 +85,8 @@ int directory_check_access(const struct machine_local *local, const char *path,
                               "the user " MACHINE_USER " cannot reach %s; run: chmod o+x '%s'",
                               path, parent);
     }
-    return 0;
+    r = unit_check_mounted(path, why);
+    return r < 0 ? r : check_writable(path, why);
 }
 
 /* Returns 1 if the directory has nothing but lost+found, else 0 or a negative errno. */
@@ -130,7 +155,8 @@ int directory_check_disk(const struct machine_local *local, const char *path,
         return vs_explain(-ENOTEMPTY, why, MACHINE_WHY_BYTES,
                           "%.300s is not empty%s; give an empty directory", path,
                           data_store_exists(real) ? ": it holds another node" : "");
-    return directory_check_access(local, real, why);
+    r = directory_check_access(local, real, why);
+    return r < 0 ? r : check_hole_punching(real, why);
 }
 
 /* ---- changes ---- */

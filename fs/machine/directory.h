@@ -11,7 +11,7 @@
 
 #include "fs/machine/local.h"
 
-/* Check that a unit can reach `path`, which has no symbolic links. */
+/* Check that a unit can reach and write `path`, which has no symbolic links and need not exist. */
 int directory_check_access(const struct machine_local *local, const char *path,
                            char why[MACHINE_WHY_BYTES]);
 /* Check that `path` can be the disk of the node `id` in `cluster`. With `id` NULL it must be empty.

@@ -4,7 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define GROWN_REPLICAS 3
+#define GROWN_REPLICAS     3
+#define RECOVERY_REVISIONS UINT64_C(1000000)
 
 struct machine *machine_list_find(const struct machine_list *l, const char *name)
 {
@@ -40,6 +41,14 @@ unsigned machine_list_replica_count(const struct machine_list *l)
     return count;
 }
 
+unsigned machine_list_first_replica(const struct machine_list *l)
+{
+    uint64_t id = l->revision / RECOVERY_REVISIONS;
+
+    return id > MACHINE_FIRST_REPLICA && id <= l->last_replica ? (unsigned)id
+                                                               : MACHINE_FIRST_REPLICA;
+}
+
 int machine_list_add(struct machine_list *l, const struct machine *m, char why[MACHINE_WHY_BYTES])
 {
     const struct machine *listed = machine_list_find(l, m->name);
@@ -70,11 +79,20 @@ static bool port_is_taken(const struct machine_list *l, const char *machine, uns
     return false;
 }
 
+static unsigned free_port(const struct machine_list *l, const char *machine)
+{
+    unsigned port = MACHINE_NODE_PORT_FIRST;
+
+    while (port_is_taken(l, machine, port))
+        port++;
+    return port;
+}
+
 int machine_list_add_disk(struct machine_list *l, const char *machine, const char *path,
                           char why[MACHINE_WHY_BYTES])
 {
     const struct machine_disk *listed = machine_list_disk_at(l, machine, path);
-    struct machine_disk disk = { .port = MACHINE_NODE_PORT_FIRST };
+    struct machine_disk disk = { .port = free_port(l, machine) };
 
     if (listed != NULL)
         return (int)(listed - l->disks);
@@ -86,8 +104,6 @@ int machine_list_add_disk(struct machine_list *l, const char *machine, const cha
     if (l->disk_count == CLUSTER_NODES_MAX)
         return vs_explain(-ENOBUFS, why, MACHINE_WHY_BYTES, "a cluster has at most %d disks",
                           CLUSTER_NODES_MAX);
-    while (port_is_taken(l, machine, disk.port))
-        disk.port++;
     snprintf(disk.id, sizeof(disk.id), "n%u", ++l->last_disk);
     snprintf(disk.machine, sizeof(disk.machine), "%s", machine);
     snprintf(disk.path, sizeof(disk.path), "%s", path);
@@ -106,12 +122,35 @@ void machine_list_add_replica(struct machine_list *l, struct machine *m, unsigne
 
 bool machine_list_grow(struct machine_list *l)
 {
-    if (l->machine_count < GROWN_REPLICAS || machine_list_replica_count(l) != 1)
+    unsigned available = 0;
+
+    for (unsigned i = 0; i < l->machine_count; i++)
+        available += !l->machines[i].is_pending;
+    if (available < GROWN_REPLICAS || machine_list_replica_count(l) != 1)
         return false;
     for (unsigned i = 0; machine_list_replica_count(l) < GROWN_REPLICAS; i++)
-        if (l->machines[i].replica == 0)
+        if (l->machines[i].replica == 0 && !l->machines[i].is_pending)
             machine_list_add_replica(l, &l->machines[i], 0);
     return true;
+}
+
+void machine_list_recover(struct machine_list *l, struct machine *m, unsigned replica)
+{
+    for (unsigned i = 0; i < l->machine_count; i++) {
+        l->machines[i].replica = l->machines[i].replaces = 0;
+        l->machines[i].is_pending = &l->machines[i] != m;
+    }
+    m->replica = l->last_replica = replica;
+    l->revision = replica * RECOVERY_REVISIONS;
+}
+
+void machine_list_move_disk(struct machine_list *l, struct machine_disk *disk,
+                            const struct machine *to, const char *path)
+{
+    disk->port = free_port(l, to->name);
+    disk->error[0] = '\0';
+    memcpy(disk->machine, to->name, sizeof(disk->machine));
+    snprintf(disk->path, sizeof(disk->path), "%s", path);
 }
 
 static void remove_disk_at(struct machine_list *l, unsigned index)
@@ -149,6 +188,12 @@ void machine_url(const struct machine *m, unsigned port, char ret[CLUSTER_URL_BY
              is_ipv6 ? "]" : "", port);
 }
 
+void machine_disk_url(const struct machine_list *l, const struct machine_disk *disk,
+                      char ret[CLUSTER_URL_BYTES])
+{
+    machine_url(machine_list_find(l, disk->machine), disk->port, ret);
+}
+
 void machine_list_to_cluster(const struct machine_list *l, struct cluster_json *file)
 {
     file->metas_count = file->nodes_count = 0;
@@ -169,7 +214,7 @@ void machine_list_to_cluster(const struct machine_list *l, struct cluster_json *
             continue;
         snprintf(member.id, sizeof(member.id), "%s", disk->id);
         snprintf(member.domain, sizeof(member.domain), "%s", disk->domain);
-        machine_url(machine_list_find(l, disk->machine), disk->port, member.url);
+        machine_disk_url(l, disk, member.url);
         file->nodes[file->nodes_count++] = member;
     }
 }

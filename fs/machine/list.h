@@ -3,8 +3,11 @@
  * (fs/machine/apply.h). Client machines are not listed.
  *
  *   { "revision": 7, "last_replica": 3, "last_disk": 6,
- *     "machines": [{"name", "uuid", "address", "replica", "replaces"}],
+ *     "machines": [{"name", "uuid", "address", "replica", "replaces", "pending"}],
  *     "disks":    [{"id", "machine", "path", "port", "domain", "error"}] }
+ *
+ * A recovery that rebuilds the metadata as replica N continues at revision N * 1,000,000. So its
+ * list is newer than any that the superseded replicas have, or can make if they come back.
  *
  * Its values end up in the settings of units, so parsing and printing both validate every one.
  *
@@ -16,15 +19,16 @@
 #include "common/cluster/json.h"
 #include <stdbool.h>
 
-#define MACHINES_MAX            NODES_MAX
-#define MACHINE_NAME_BYTES      41
-#define MACHINE_ADDRESS_BYTES   200
-#define MACHINE_ERROR_BYTES     400
-#define MACHINE_WHY_BYTES       1024
-#define MACHINE_LIST_BYTES_MAX  65536
-#define MACHINE_REPLICA_PORT    7100
-#define MACHINE_NODE_PORT_FIRST 7001
-#define MACHINE_FIRST_REPLICA   1 /* the one that created the metadata; all others joined */
+#define MACHINES_MAX                NODES_MAX
+#define MACHINE_NAME_BYTES          41
+#define MACHINE_ADDRESS_BYTES       200
+#define MACHINE_ERROR_BYTES         400
+#define MACHINE_WHY_BYTES           1024
+#define MACHINE_LIST_BYTES_MAX      65536
+#define MACHINE_REPLICA_PORT        7100
+#define MACHINE_NODE_PORT_FIRST     7001
+#define MACHINE_FIRST_REPLICA       1   /* the one that `setup` creates */
+#define MACHINE_REBUILT_REPLICA_MAX 255 /* highest id that salvage can give */
 
 struct machine {
     char name[MACHINE_NAME_BYTES];
@@ -32,6 +36,7 @@ struct machine {
     char address[MACHINE_ADDRESS_BYTES]; /* host name, or IPv4 or IPv6 address without brackets */
     unsigned replica;                    /* id of its metadata replica; 0: it has none */
     unsigned replaces;                   /* the replica whose place that one took; 0: none */
+    bool is_pending; /* it has not followed the last recovery yet, and gets no replica */
 };
 
 struct machine_disk {
@@ -67,6 +72,9 @@ struct machine_disk *machine_list_disk(const struct machine_list *l, const char 
 struct machine_disk *machine_list_disk_at(const struct machine_list *l, const char *machine,
                                           const char *path);
 unsigned machine_list_replica_count(const struct machine_list *l);
+/* Return the replica that created the current metadata. Those with lower ids are superseded, and
+ * those with higher ids have joined it. */
+unsigned machine_list_first_replica(const struct machine_list *l);
 
 /* Add a machine, unless the one with that name and uuid is listed. -EEXIST: another machine has the
  * name or the address; -ENOBUFS. */
@@ -78,14 +86,22 @@ int machine_list_add_disk(struct machine_list *l, const char *machine, const cha
 /* Give `m` a replica with a new id, in the place of replica `replaces` unless that is 0. The
  * machine that had the replaced one has none afterwards. */
 void machine_list_add_replica(struct machine_list *l, struct machine *m, unsigned replaces);
-/* Go from one replica to three if there are three machines. Returns whether it did. */
+/* Go from one replica to three if three machines are not pending. Returns whether it did. */
 bool machine_list_grow(struct machine_list *l);
+/* Replace all replicas by one on `m`, with an id above `last_replica`. All other machines become
+ * pending. */
+void machine_list_recover(struct machine_list *l, struct machine *m, unsigned replica);
+/* Record that a disk is now at `path` on the machine `to`. Its node keeps its id. */
+void machine_list_move_disk(struct machine_list *l, struct machine_disk *disk,
+                            const struct machine *to, const char *path);
 /* Remove a disk, or a machine with its disks. One that is not listed is ignored. */
 void machine_list_remove_disk(struct machine_list *l, const char *id);
 void machine_list_remove(struct machine_list *l, const char *name);
 
 /* Write "https://ADDRESS:PORT". */
 void machine_url(const struct machine *m, unsigned port, char ret[CLUSTER_URL_BYTES]);
+void machine_disk_url(const struct machine_list *l, const struct machine_disk *disk,
+                      char ret[CLUSTER_URL_BYTES]);
 /* Replace the replicas and nodes of `file` by those of the list. */
 void machine_list_to_cluster(const struct machine_list *l, struct cluster_json *file);
 

@@ -122,7 +122,8 @@ static bool read_machine(const struct vs_json *j, struct machine *m)
     return read_text(j, "name", m->name, sizeof(m->name)) && uuid != NULL &&
            vs_id_from_text(uuid, &m->uuid) == 0 &&
            read_text(j, "address", m->address, sizeof(m->address)) &&
-           read_number(j, "replica", &m->replica) && read_number(j, "replaces", &m->replaces);
+           read_number(j, "replica", &m->replica) && read_number(j, "replaces", &m->replaces) &&
+           vs_json_get_bool(j, "pending", &m->is_pending) != -EINVAL;
 }
 
 static bool read_disk(const struct vs_json *j, struct machine_disk *d)
@@ -174,6 +175,8 @@ static struct vs_json *machine_json(const struct machine *m)
         vs_json_set_u64(j, "replica", m->replica);
     if (m->replaces != 0)
         vs_json_set_u64(j, "replaces", m->replaces);
+    if (m->is_pending)
+        vs_json_set_bool(j, "pending", true);
     return j;
 }
 

@@ -84,6 +84,19 @@ int machine_save_text(const char *path, const char *text, unsigned mode,
     return 0;
 }
 
+int machine_save_member_file(const char *dir, const char *name, const char *text,
+                             char why[MACHINE_WHY_BYTES])
+{
+    char staged[MACHINE_PATH_BYTES], target[MACHINE_PATH_BYTES + 16];
+    int r = machine_save_text(machine_config_path(staged, "tls/staged"), text, 0644, why);
+
+    snprintf(target, sizeof(target), "%s/%s", dir, name);
+    if (r == 0 && rename(staged, target) < 0)
+        r = vs_explain(-errno, why, MACHINE_WHY_BYTES, "cannot replace %.300s: %s", target,
+                       strerror(errno));
+    return r;
+}
+
 /* ---- machine.json ---- */
 
 static bool read_local(const struct vs_json *j, struct machine_local *ret, char *why)
@@ -147,6 +160,15 @@ int machine_local_save(const struct machine_local *local, char why[MACHINE_WHY_B
 void machine_local_member(const struct machine_local *local, char ret[CLUSTER_ID_BYTES])
 {
     snprintf(ret, CLUSTER_ID_BYTES, "%s/%s", local->is_viewer ? "viewer" : "client", local->name);
+}
+
+void machine_replica_dir(const struct machine_local *local, unsigned replica,
+                         char ret[MACHINE_PATH_BYTES])
+{
+    if (replica == MACHINE_FIRST_REPLICA) /* where an embedded library has its metadata */
+        snprintf(ret, MACHINE_PATH_BYTES, "%s/meta", local->data);
+    else
+        snprintf(ret, MACHINE_PATH_BYTES, "%s/meta-%u", local->data, replica);
 }
 
 /* ---- machines.json and cluster.json ---- */

@@ -41,6 +41,9 @@ int machine_local_load(struct machine_local *ret, char why[MACHINE_WHY_BYTES]);
 int machine_local_save(const struct machine_local *local, char why[MACHINE_WHY_BYTES]);
 /* Write "client/NAME" or "viewer/NAME", the identity of this machine's mount and commands. */
 void machine_local_member(const struct machine_local *local, char ret[CLUSTER_ID_BYTES]);
+/* Write the directory of one of this machine's replicas. */
+void machine_replica_dir(const struct machine_local *local, unsigned replica,
+                         char ret[MACHINE_PATH_BYTES]);
 
 /* Load machines.json. The revision is 0 if there is none. */
 int machine_saved_list(struct machine_list *ret, char why[MACHINE_WHY_BYTES]);
@@ -54,5 +57,9 @@ int machine_load_cluster(struct cluster_json *ret, char why[MACHINE_WHY_BYTES]);
 /* Replace a file atomically, unless it already has this text. */
 int machine_save_text(const char *path, const char *text, unsigned mode,
                       char why[MACHINE_WHY_BYTES]);
+/* Replace a public file in a member's certificate directory. It is renamed into place, because
+ * root must not write in a directory that belongs to a daemon's user. Needs machine_lock(). */
+int machine_save_member_file(const char *dir, const char *name, const char *text,
+                             char why[MACHINE_WHY_BYTES]);
 
 #endif

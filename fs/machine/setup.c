@@ -297,7 +297,7 @@ static int publish_list(struct setup *s)
     return r < 0 ? r : machine_apply(&s->local, &s->list, s->why);
 }
 
-static int start_daemons(struct setup *s)
+static int await_daemons(struct setup *s)
 {
     const struct machine *self = machine_list_find(&s->list, s->local.name);
     int r = self != NULL && self->replica != 0 ? start_replica(s, self) : 0;
@@ -311,7 +311,7 @@ static int start_daemons(struct setup *s)
     return r;
 }
 
-static void print_summary(const struct setup *s)
+void setup_print_summary(const struct setup *s)
 {
     unsigned machines = s->list.machine_count, replicas = machine_list_replica_count(&s->list);
 
@@ -324,12 +324,10 @@ static void print_summary(const struct setup *s)
             "It takes three machines to survive the loss of one. To add one: vstackfs invite NAME");
 }
 
-int setup_finish(struct setup *s)
+int setup_start_daemons(struct setup *s)
 {
-    int r = s->request->no_mount ? 0 : setup_save_mount(s);
+    int r = machine_save_list(&s->list, s->why);
 
-    if (r == 0)
-        r = machine_save_list(&s->list, s->why);
     s->local.is_member = true;
     if (r == 0)
         r = machine_local_save(&s->local, s->why);
@@ -339,11 +337,31 @@ int setup_finish(struct setup *s)
         r = unit_control("enable", "--now", AGENT_UNIT, s->why);
     if (r == 0)
         r = machine_apply(&s->local, &s->list, s->why);
-    if (r == 0 && !s->local.is_client)
-        r = start_daemons(s);
+    return r < 0 || s->local.is_client ? r : await_daemons(s);
+}
+
+/* A converted library was in use, and can be mounted without some of its nodes. */
+static void mount_despite_failure(struct setup *s)
+{
+    char ignored[MACHINE_WHY_BYTES], *why = s->why;
+
+    s->why = ignored; /* The first error matters. */
+    (void)setup_start_mount(s);
+    s->why = why;
+}
+
+int setup_finish(struct setup *s)
+{
+    int r = s->request->no_mount ? 0 : setup_save_mount(s);
+
+    if (r < 0)
+        return r;
+    r = setup_start_daemons(s);
     if (r == 0 && !s->request->no_mount)
         r = setup_start_mount(s);
+    else if (s->is_converted && !s->request->no_mount)
+        mount_despite_failure(s);
     if (r == 0)
-        print_summary(s);
+        setup_print_summary(s);
     return r;
 }

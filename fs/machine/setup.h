@@ -1,5 +1,5 @@
 /* setup: makes this machine the first of a cluster (setup_first.c), or a further one
- * (setup_join.c).
+ * (setup_join.c), or recovers its cluster after the loss of the metadata (setup_recover.c).
  *
  * Happy path: the request is checked; the machine gets its certificates and its place in the list;
  * machine.json then records that it is a member; its daemons, the agent and the mount are started.
@@ -14,6 +14,7 @@
 
 #include "common/cluster/invitation.h"
 #include "fs/machine/list.h"
+#include "meta/rescue/salvage.h"
 
 /* NULL means that the user gave none. */
 struct setup_request {
@@ -32,5 +33,23 @@ struct setup_request {
 int setup_first(const struct setup_request *request, char why[MACHINE_WHY_BYTES]);
 int setup_join(const struct setup_request *request, struct invitation *invitation,
                char why[MACHINE_WHY_BYTES]);
+
+struct recover_request {
+    const char *const *lost; /* the machines and nodes that may be silent */
+    unsigned lost_count;
+    const char *const *disks; /* directories of nodes that were moved here from a lost machine */
+    unsigned disk_count;
+    const char *key_file; /* default: that of the mount, or the terminal */
+    bool dry_run;
+    bool force; /* go ahead although the salvage reports losses */
+    salvage_say_fn *report;
+    void *report_arg;
+};
+
+/* Salvage one replica from the nodes, and make the cluster use it instead of all others. -EBUSY:
+ * they have a quorum; -VS_EDOWN: something is silent that `lost` does not name; -ENODATA:
+ * there are losses. After these errors nothing has changed. */
+int setup_recover(const struct recover_request *request, struct salvage_result *result,
+                  char why[MACHINE_WHY_BYTES]);
 
 #endif

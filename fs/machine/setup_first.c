@@ -145,6 +145,8 @@ static int create_cluster(struct setup *s)
 
     if (r == 0)
         r = setup_add_self(s, &s->list, s->why);
+    if (r == 0)
+        r = setup_check_first_daemons(s);
     if (r < 0)
         return r;
     s->local.is_founder = true;
@@ -190,6 +192,7 @@ static int convert_library(struct setup *s)
 
     if (r == 0)
         r = create_cluster(s);
+    s->is_converted = r == 0;
     if (r == 0)
         printf("Converted the library in %s to a cluster, in place\n", s->local.data);
     return r;

@@ -1,4 +1,4 @@
-/* setup_impl: the steps that setup_first() and setup_join() share. Private to fs/machine/setup*. */
+/* setup_impl: the steps that the functions of setup.h share. Private to fs/machine/setup*. */
 #ifndef VS_FS_MACHINE_SETUP_IMPL_H
 #define VS_FS_MACHINE_SETUP_IMPL_H
 
@@ -20,6 +20,7 @@ struct setup {
     char kept_options[UNIT_VALUE_BYTES / 2]; /* those of mount.conf that still apply */
     bool unit_has_library;                   /* mount.conf names this data directory */
     bool encrypt;
+    bool is_converted; /* this call has converted a library */
     char *why;
 };
 
@@ -41,8 +42,18 @@ int setup_check_disks(struct setup *s);
 int setup_add_self(void *arg, struct machine_list *list, char why[MACHINE_WHY_BYTES]);
 /* Create the data directory and the directory of the CA. */
 int setup_make_directories(struct setup *s);
-/* Record the membership, release the lock, and start everything. */
+/* Save the list and the membership, release the lock, and start the agent and the daemons. */
+int setup_start_daemons(struct setup *s);
+void setup_print_summary(const struct setup *s);
+/* Both, and the mount. */
 int setup_finish(struct setup *s);
+
+/* ---- setup_check.c ---- */
+
+/* Check the data directory, the mount point, and the ports of a replica and `disk_count` nodes. */
+int setup_check_start(struct setup *s, unsigned disk_count);
+/* The same for the first machine, whose daemons s->list names already, and their settings. */
+int setup_check_first_daemons(struct setup *s);
 
 /* ---- setup_mount.c ---- */
 
@@ -54,5 +65,31 @@ int setup_check_key(struct setup *s, struct meta_client *meta);
 int setup_check_new_key(struct setup *s);
 int setup_save_mount(struct setup *s);
 int setup_start_mount(struct setup *s);
+/* Return the key file that mount.conf names for this cluster, or NULL. */
+const char *setup_mount_key(struct setup *s);
+
+/* ---- setup_rebuild.c ---- */
+
+struct recovery_source {
+    char id[CLUSTER_ID_BYTES];
+    char place[CLUSTER_DATA_BYTES]; /* URL of the node, or its directory if it was moved here */
+    bool is_moved;
+};
+
+struct recovery {
+    const struct recover_request *request;
+    struct key_source key;
+    struct recovery_source sources[CLUSTER_NODES_MAX];
+    unsigned source_count;
+    unsigned replica;
+    char dir[MACHINE_PATH_BYTES];
+    bool has_directory; /* `dir` was created, and no list names its replica */
+    struct salvage_result *result;
+    struct machine_list salvaged_list; /* the one in the rebuilt metadata */
+};
+
+/* Salvage `dir` from the sources, and read `salvaged_list`. A dry run only sets `result`. */
+int setup_rebuild(struct setup *s, struct recovery *rec);
+void setup_rebuild_discard(struct recovery *rec);
 
 #endif

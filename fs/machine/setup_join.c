@@ -155,6 +155,8 @@ int setup_join(const struct setup_request *request, struct invitation *invitatio
     if (r == 0 && !s->local.is_client)
         r = check_storage(s);
     if (r == 0 && !s->local.is_member)
+        r = setup_check_start(s, request->disk_count);
+    if (r == 0 && !s->local.is_member)
         r = enroll(s, invitation);
     if (r == 0)
         r = enter_list(s);

@@ -138,6 +138,12 @@ int setup_read_mount(struct setup *s)
 
 /* ---- the key ---- */
 
+const char *setup_mount_key(struct setup *s)
+{
+    return unit_mounts_cluster() && read_options(s) == 0 && s->key_file[0] != '\0' ? s->key_file
+                                                                                   : NULL;
+}
+
 static int check_key_file(struct setup *s, const struct vs_buf *slots_text)
 {
     struct key_source source = { .file = s->key_file };

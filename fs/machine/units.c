@@ -15,6 +15,7 @@
 #define OUTPUT_BYTES   16384
 #define UNIT_DIR       "../systemd/system" /* relative to /etc/vstack */
 #define DROP_IN        "[Service]\nProtectHome=tmpfs\nBindPaths=\"-"
+#define PARENTS_MAX    32
 #define STATE_KEY      "STARTED_FOR"
 
 /* ---- settings ---- */
@@ -198,6 +199,47 @@ bool unit_was_started(const char *unit, const char *data)
         if (strcspn(line, "\n") == strlen(data) && strncmp(line, data, strlen(data)) == 0)
             return true;
     return false;
+}
+
+bool unit_mounts_cluster(void)
+{
+    char conf[MACHINE_PATH_BYTES], cluster[MACHINE_PATH_BYTES];
+
+    return unit_setting_has(machine_config_path(conf, "mount.conf"), "OPTIONS",
+                            machine_config_path(cluster, "cluster.json"));
+}
+
+int unit_check_mounted(const char *path, char why[MACHINE_WHY_BYTES])
+{
+    enum { FIXED_ARGS = 3 };
+    const char *argv[FIXED_ARGS + PARENTS_MAX + 1] = { "systemctl", "show",
+                                                       "--property=LoadState,ActiveState" };
+    char parents[PARENTS_MAX][CLUSTER_DATA_BYTES], output[OUTPUT_BYTES], *unit = output;
+    unsigned count = 0;
+    int r;
+
+    for (const char *end = path; *end != '\0' && count < PARENTS_MAX; count++) {
+        end = strchrnul(end + 1, '/');
+        snprintf(parents[count], sizeof(parents[count]), "%.*s", (int)(end - path), path);
+        argv[FIXED_ARGS + count] = parents[count];
+    }
+    r = run(argv, output);
+    if (r < 0)
+        return vs_explain(r, why, MACHINE_WHY_BYTES,
+                          "cannot ask systemd for the disk of %.300s: %.600s", path, output);
+    for (unsigned i = 0; i < count && unit != NULL; i++) {
+        char *next = strstr(unit, "\n\n"); /* An empty line separates the units. */
+
+        if (next != NULL)
+            *next++ = '\0';
+        if (strstr(unit, "LoadState=loaded") != NULL && strstr(unit, "ActiveState=active") == NULL)
+            return vs_explain(-ENODEV, why, MACHINE_WHY_BYTES,
+                              "cannot use %.300s: the disk that belongs on %.300s is not mounted; "
+                              "mount it, or remove it from /etc/fstab",
+                              path, parents[i]);
+        unit = next;
+    }
+    return 0;
 }
 
 /* systemctl does not sync the link that enables a unit. */

@@ -28,6 +28,11 @@ int unit_start(const char *unit, char why[MACHINE_WHY_BYTES]);
 bool unit_mentions(const char *unit, const char *text);
 /* Return whether packaging/unit-helper.sh has recorded a start of the unit with this directory. */
 bool unit_was_started(const char *unit, const char *data);
+/* Return whether mount.conf mounts the cluster of this machine. */
+bool unit_mounts_cluster(void);
+/* Check that systemd knows no disk at or above the absolute `path` that is not mounted. A unit does
+ * not start without such a disk (packaging/unit-helper.sh). -ENODEV. */
+int unit_check_mounted(const char *path, char why[MACHINE_WHY_BYTES]);
 
 /* Enable the unit and restart it in the background, unless its settings file records that this was
  * done for `state`, a summary of the settings that need a restart. */

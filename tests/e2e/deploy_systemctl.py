@@ -147,6 +147,10 @@ def control(verb, unit, flags):
         fcntl.flock(lock, fcntl.LOCK_EX)
         if verb == "is-active":
             sys.exit(0 if leader(unit) else 3)
+        if verb == "is-enabled":
+            sys.exit(0 if has(unit, "enabled") else 1)
+        if verb == "try-restart" and leader(unit):
+            verb = "restart"
         if verb == "enable":
             write(unit, "enabled")
         if verb == "disable":
@@ -164,6 +168,8 @@ def main(verb, *arguments):
         supervise(arguments[0])
     elif verb == "cat":
         print("[Service]")
+    elif verb == "show":  # of mount points; cases/deployment.sh has a disk that is not mounted
+        print("\n\n".join("LoadState=not-found\nActiveState=inactive" for _ in arguments[1:]))
     elif verb == "boot":
         for unit in units_with("enabled"):
             control("start", unit, ["--no-block"])

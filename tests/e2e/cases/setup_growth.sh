@@ -27,6 +27,31 @@ mv "$A/disk2" "$A/away"
 dp_refused "node n2 is not at" convert --key-file "$WORK/key"
 mv "$A/away" "$A/disk2"
 absent "$A/etc/machine.json"
+
+# ---- so does everything that would keep a unit from starting; the library is mounted again ----
+sed -i "s|^OPTIONS=|&--key-file $WORK/key |" "$A/etc/mount.conf"
+dp_on alpha systemctl start vstackfs
+refused_and_mounted() {
+    dp_refused "$1" convert "${@:2}"
+    absent "$DATA/cluster.json"
+    same "$WORK/video" "$MNT/video"
+}
+mount -t tmpfs -o ro none "$A/disk3"
+refused_and_mounted "read-only file system" --disk "$A/disk3"
+umount "$A/disk3"
+refused_and_mounted "mounting would hide its files" "$WORK"
+touch "$A/etc/node-n2.conf"
+refused_and_mounted "needs that name"
+rm "$A/etc/node-n2.conf"
+nsenter --net=/run/netns/alpha python3 -c 'import signal, socket; s = socket.create_server(("", 7002)); signal.pause()' &
+port_is_taken() {
+    dp_on alpha ss -Hltn | finds :7002
+}
+await "$PATIENCE_S" port_is_taken
+refused_and_mounted "TCP port 7002"
+kill $!
+wait $! || :
+absent "$A/etc/machine.json"
 absent "$DATA/cluster.json"
 
 # ---- one machine ----

@@ -105,6 +105,42 @@ static void values_that_would_change_a_unit_are_refused(void **state)
     free(text);
 }
 
+static void a_recovery_supersedes_all_replicas_and_all_later_lists_of_theirs(void **state)
+{
+    uint64_t old_revision = list.revision = 5000;
+    char *text;
+
+    (void)state;
+    add("beta", "10.0.0.2", 2);
+    add("gamma", "10.0.0.3", 3);
+    assert_true(machine_list_grow(&list));
+    assert_int_equal(machine_list_first_replica(&list), 1);
+    machine_list_recover(&list, &list.machines[1], 4);
+    assert_int_equal(machine_list_print(&list, &text, why), 0);
+    assert_int_equal(machine_list_parse(&parsed, text, strlen(text), why), 0);
+    free(text);
+    assert_true(parsed.revision > 100 * old_revision);
+    parsed.revision += old_revision;
+    assert_int_equal(machine_list_first_replica(&parsed), 4);
+    assert_int_equal(machine_list_replica_count(&parsed), 1);
+    assert_int_equal(parsed.machines[1].replica, 4);
+    assert_true(parsed.machines[0].is_pending && parsed.machines[2].is_pending);
+    assert_false(parsed.machines[1].is_pending);
+}
+
+static void a_machine_that_has_not_followed_a_recovery_gets_no_replica(void **state)
+{
+    (void)state;
+    add("beta", "10.0.0.2", 2);
+    machine_list_recover(&list, &list.machines[1], 2);
+    add("gamma", "10.0.0.3", 3);
+    assert_false(machine_list_grow(&list));
+    add("delta", "10.0.0.4", 4);
+    assert_true(machine_list_grow(&list));
+    assert_int_equal(list.machines[0].replica, 0);
+    assert_int_equal(list.machines[3].replica, 4);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -113,6 +149,10 @@ int main(void)
         cmocka_unit_test_setup(ports_are_reused_and_ids_are_not, one_machine),
         cmocka_unit_test_setup(the_third_machine_makes_three_replicas, one_machine),
         cmocka_unit_test_setup(values_that_would_change_a_unit_are_refused, one_machine),
+        cmocka_unit_test_setup(a_recovery_supersedes_all_replicas_and_all_later_lists_of_theirs,
+                               one_machine),
+        cmocka_unit_test_setup(a_machine_that_has_not_followed_a_recovery_gets_no_replica,
+                               one_machine),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,84 @@
+/* recovery_watch: the thread that surveys the replicas. */
+#include "fs/machine/recovery_watch.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include "common/os/thread.h"
+#include "fs/machine/local.h"
+#include "fs/machine/registry.h"
+#include "fs/machine/survey.h"
+#include <time.h>
+
+struct watch {
+    struct cluster_json file; /* the cluster, and the one replica to ask */
+    struct machine_list surveyed, found, saved;
+    struct surveyed_replica replicas[MACHINES_MAX];
+    char why[MACHINE_WHY_BYTES];
+};
+
+static int fetch_list(struct watch *w, const struct machine *from)
+{
+    struct registry registry;
+    int r;
+
+    w->file.metas_count = 1;
+    machine_url(from, MACHINE_REPLICA_PORT, w->file.metas[0].url);
+    r = registry_open(&registry, &w->file, w->why);
+    if (r == 0)
+        r = registry_read(&registry, &w->found, w->why);
+    registry_close(&registry);
+    return r;
+}
+
+static void save_if_later(struct watch *w, const struct machine *from)
+{
+    VS_AUTO_FD int lock = machine_lock(w->why);
+
+    if (lock >= 0 && machine_saved_list(&w->saved, w->why) == 0 &&
+        machine_list_first_replica(&w->found) > machine_list_first_replica(&w->saved) &&
+        machine_save_list(&w->found, w->why) == 0)
+        vs_info("machine %s: has recovered metadata -> following it", from->name);
+}
+
+static void look_once(struct watch *w)
+{
+    if (machine_saved_list(&w->surveyed, w->why) < 0 ||
+        survey_replicas(&w->surveyed, &w->file.cluster, w->replicas) < 0)
+        return;
+    for (unsigned i = 0; i < w->surveyed.machine_count; i++) {
+        const struct machine *m = &w->surveyed.machines[i];
+
+        if (w->replicas[i].has_quorum && w->replicas[i].id != m->replica && fetch_list(w, m) == 0)
+            save_if_later(w, m);
+    }
+}
+
+static void *watch_main(void *arg)
+{
+    const struct timespec pause = { RECOVERY_WATCH_MS / 1000,
+                                    RECOVERY_WATCH_MS % 1000 * VS_NS_PER_MS };
+
+    for (;;) {
+        look_once(arg);
+        nanosleep(&pause, NULL);
+    }
+    return NULL;
+}
+
+int recovery_watch_start(const struct vs_id *cluster)
+{
+    struct watch *w = calloc(1, sizeof(*w));
+    pthread_t thread;
+    int r;
+
+    if (w == NULL)
+        return -ENOMEM;
+    w->file.cluster = *cluster;
+    r = vs_thread_start(&thread, watch_main, w);
+    if (r < 0)
+        free(w);
+    else
+        pthread_detach(thread);
+    return r;
+}
