@@ -1,6 +1,7 @@
 /* commands: the table from which the commands of vstackfs are parsed, run and documented. The
  * options that a row lists are defined in fs/command/options.c. */
 #include "fs/cli/cli.h"
+#include "fs/cli/salvage.h"
 #include "fs/cluster/admin_commands.h"
 #include "fs/cluster/cluster_tls.h"
 #include "fs/daemon/mount_options.h"
@@ -228,6 +229,15 @@ const struct cli_command cli_commands[] = {
       "Each DIR is a node, a data directory or s3://BUCKET/PREFIX. The exit status is 0 only if "
       "everything was recovered.",
       "vstackfs salvage --from /var/lib/vstack --into /var/lib/vstack/meta" },
+    { "recover", "[NAME]...", cli_recover, "--disk --key-file --dry-run --force",
+      "rebuild the lost metadata of a cluster",
+      "For a cluster that vstackfs setup created; run it on one surviving storage machine. Reads "
+      "all nodes over the network, replaces all metadata replicas, and restarts the mounts. Each "
+      "NAME is a machine whose replica is lost, or a machine or node that is gone. It refuses "
+      "while the replicas have a quorum. The exit status is 0 only if everything was recovered. "
+      "See DEPLOYMENT.md.",
+      "vstackfs recover alpha\n"
+      "vstackfs recover alpha --disk /srv/old1 --disk /srv/old2" },
     { "scrub", "[ID]", cli_scrub, "--json --mount", "verify all data on the disks now",
       "Starts a background scrub of node ID, or of all nodes, at once, even outside "
       "--scrub-window. An unfinished pass is continued. Damaged fragments are repaired. "

@@ -53,6 +53,8 @@ static const struct conf_option options[] = {
       .command = "maintenance" },
     { "--force", conf_switch, AT(force), "Skip the check that this command describes.",
       .command = "machine" },
+    { "--force", conf_switch, AT(force), "Recover even if files or changes are lost.",
+      .command = "recover" },
     { "--force", conf_switch, AT(force), "Unmount even if files are open." },
     { "--key-file FILE", conf_text, AT(key_file),
       "Read the key of an encrypted library from FILE; - is standard input." },
@@ -120,6 +122,9 @@ static const struct conf_option options[] = {
 
     { "--address HOST", conf_text, AT(address),
       "Host name or IP address at which the other machines reach this one." },
+    { "--disk DIR", add_disk, AT(disk_count),
+      "A disk of a lost machine that is now mounted on this one; repeat it for each.",
+      .command = "recover" },
     { "--disk DIR", add_disk, AT(disk_count), "An empty directory on a disk; repeat it for each." },
     { "--name NAME", conf_text, AT(name), "Name of this machine. Default: its host name." },
     { "--no-mount", conf_switch, AT(no_mount), "Do not mount the library on this machine." },
