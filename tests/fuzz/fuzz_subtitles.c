@@ -75,7 +75,7 @@ static void check_name(const char *path)
     if (matches)
         VS_ASSERT(starts_with(path, "Series/Video.") && strchr(path, '/') == strrchr(path, '/'));
     (void)sidecar_matches_strictly(path, "Series/Video.en.srt");
-    VS_ASSERT(!sidecar_is_artwork_of(VIDEO_NAME, path) || !sidecar_is_subtitles(path));
+    VS_ASSERT(!matches || sidecar_belongs_to(VIDEO_NAME, path));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
