@@ -111,7 +111,8 @@ static void actions_json(const struct plan *p, struct vs_json *response)
     struct vs_json *list = vs_json_array();
     uint64_t changed = 0, failed = 0;
 
-    for (const struct action *a = p->actions; a < p->actions + p->action_count; a++) {
+    for (size_t n = 0; n < p->action_count; n++) {
+        const struct action *a = &p->actions[n];
         struct vs_json *j;
 
         if (a->kind == ACTION_DIR_TIME)
