@@ -218,7 +218,7 @@ const struct cli_command cli_commands[] = {
       "Writes the names, small files and chunk placements to the new file FILE. The videos "
       "themselves are not included.",
       "vstackfs backup /backup/videos.meta" },
-    { "restore", "FILE", cli_restore, "--data --into --id --set-aside",
+    { "restore", "FILE", cli_restore, "--data --into --id --disk --set-aside",
       "restore the metadata from a backup",
       "Restores an unmounted library with --data, or each replica of a stopped cluster with "
       "--into and --id.",
