@@ -126,6 +126,17 @@ int http_site_cert_open(struct http_site_cert **ret, const char *folder,
     return 0;
 }
 
+void http_site_cert_close(struct http_site_cert *c)
+{
+    gnutls_certificate_free_credentials(c->shown);
+    explicit_bzero(c->key, strlen(c->key));
+    free(c->key);
+    free(c->chain);
+    free(c->folder);
+    pthread_mutex_destroy(&c->lock);
+    free(c);
+}
+
 const char *http_site_cert_chain(const struct http_site_cert *c)
 {
     return c->chain;

@@ -21,10 +21,13 @@
 
 struct http_site_cert;
 
-/* Load the certificate in `folder`. On error `why` is a sentence. It is never freed, because
- * connections may use it until the process ends. */
+/* Load the certificate in `folder`. On error `why` is a sentence. */
 int http_site_cert_open(struct http_site_cert **ret, const char *folder,
                         char why[SITE_CERT_WHY_BYTES]);
+
+/* Free a certificate that no server was given. Connections may use that of a server until the
+ * process ends. */
+void http_site_cert_close(struct http_site_cert *c);
 
 /* Write the SHA-256 fingerprint, as browsers show it, of the certificate that was loaded first. */
 void http_site_cert_print(struct http_site_cert *c, char ret[SITE_CERT_PRINT_BYTES]);

@@ -253,6 +253,7 @@ int cli_web_cert(struct cli_args *a)
         http_site_cert_open(&cert, a->rest[0], why) < 0)
         return cli_fail("%s", why);
     http_site_cert_print(cert, print);
+    http_site_cert_close(cert);
     printf("%s has %s certificate. Its fingerprint (SHA-256), which browsers show, is\n%s\n",
            a->rest[0], is_new ? "a new" : "a", print);
     return 0;
