@@ -132,7 +132,8 @@ dp_power_on() {
 dp_interrupt() {
     local calls=rename,renameat,renameat2 status=0
     command -v strace >/dev/null || skip "strace is missing"
-    { dp_on "$1" strace -o /dev/null -e trace=$calls -e "inject=$calls:signal=KILL:when=$2" \
+    # LeakSanitizer does not work in a traced process.
+    { ASAN_OPTIONS=$ASAN_OPTIONS:detect_leaks=0 dp_on "$1" strace -o /dev/null -e trace=$calls -e "inject=$calls:signal=KILL:when=$2" \
         vstackfs "${@:3}" >"$WORK/out" 2>&1; } 2>/dev/null || status=$?
     [ $status -ne 0 ] || return 1
     [ $status -eq 137 ] || fail "$3, to be interrupted at rename $2: $(cat "$WORK/out")"
