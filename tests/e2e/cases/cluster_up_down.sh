@@ -62,6 +62,7 @@ rm "$MNT/noise.bin"
 cp "$WORK/noise.bin" "$MNT/noise.bin"
 cl_stored_as "$MNT/noise.bin" rs:2+2
 rm "$MNT/noise.bin" # else n2 gets its share when it is back
+vs trash empty --mount "$MNT"
 holds_film_alone() {
     local bytes
     bytes=$(vs_status ".nodes[] | select(.id == \"$1\") | .fragment_bytes")

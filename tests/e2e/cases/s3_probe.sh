@@ -3,6 +3,7 @@
 # deleted with its film, and no film needs it.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
+no_trash "it counts the objects that deletions free"
 
 new_reads() { curl -sSf "$ENDPOINT/-/reads"; }
 is_described() { [ "$(vs_info "$1" .probe_ranges)" -gt 0 ]; }

@@ -11,7 +11,6 @@ at_exit() {
         while mountpoint -q "$CASE_DIR/d$n"; do umount -l "$CASE_DIR/d$n" || break; done
     done
 }
-unset VSTACK_TRASH_DAYS
 disks=()
 n=0
 for units in 4 20 20 4 20; do

@@ -6,7 +6,7 @@ export PYTHONPATH=$ROOT/tests/e2e MNT WORK
 missing=$(python3 -c 'import browser; print(browser.missing() or "")')
 [ -z "$missing" ] || skip "there is no $missing"
 
-VSTACK_TRASH_DAYS=7 vs_mount --web 127.0.0.1:0
+vs_mount --web 127.0.0.1:0
 open=$(grep -o 'http://[^ ]*' "$CASE_DIR/vstackfs.out")
 open=${open%/}
 for user in anna:administer uma:upload bob:watch; do
