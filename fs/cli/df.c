@@ -101,6 +101,8 @@ static void df_print(const struct vs_json *status, const struct vs_json *space, 
         print_forms(space);
         print_schemes(status, space);
     }
+    if (cli_number(vs_json_get(status, "trash"), "held_files") > 0)
+        cli_trash_print_state(vs_json_get(status, "trash"), "");
     if (vs_json_get_text(space, "brake") != NULL)
         printf("deletion hold: %s; `vstackfs gc` shows what would be deleted\n",
                cli_text(space, "brake"));

@@ -259,9 +259,10 @@ int statfs_fill(struct vsfs *fs, struct statvfs *ret)
 
         avail = by_default > avail ? by_default : avail;
     }
-    /* The trash yields to new data, unless it is held or garbage collection is stopped. */
+    /* Held trash counts as free, too: a job that deletes until df is satisfied must stop. While
+     * garbage collection is stopped, nothing can be freed. */
     if (store_domains_form(&domains).kind != VS_RED_NONE && req.stats.brake[0] == '\0')
-        avail += (trash.bytes - trash.held_bytes) / STATFS_BLOCK;
+        avail += trash.bytes / STATFS_BLOCK;
     if (meta_client_is_full(fs->meta))
         avail = 0;
     *ret = (struct statvfs){ .f_bsize = STATFS_BLOCK,
@@ -269,8 +270,7 @@ int statfs_fill(struct vsfs *fs, struct statvfs *ret)
                              .f_bfree = avail,
                              .f_bavail = avail,
                              .f_namemax = NS_NAME_BYTES_MAX };
-    ret->f_blocks =
-        avail + (req.stats.logical_bytes + trash.held_bytes + STATFS_BLOCK - 1) / STATFS_BLOCK;
+    ret->f_blocks = avail + (req.stats.logical_bytes + STATFS_BLOCK - 1) / STATFS_BLOCK;
     ret->f_files = req.stats.files + req.stats.directories + req.stats.symlinks + UINT32_MAX;
     ret->f_ffree = ret->f_favail = UINT32_MAX;
     return 0;

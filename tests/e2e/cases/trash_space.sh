@@ -42,12 +42,15 @@ await "$PATIENCE_S" has_free_mib $((empty_mib - 12))
 trash empty >/dev/null
 await_stored 0
 
-# A mass deletion is held.
+# A mass deletion is held, and still counts as free space, so that a job that deletes by df stops.
 head -c $((2 * MIB)) "$WORK/clip" >"$WORK/old"
 touch -d '1 year ago' "$WORK/old"
 for n in $(seq 24); do cp -p "$WORK/old" "$MNT/old$n"; done
 rm "$MNT"/old*
 status_is .trash.held_files 24
+equal "used space with a hold" "$(df --output=used "$MNT" | tail -n 1 | xargs)" 0
+await "$PATIENCE_S" has_free_mib $((empty_mib - 12))
+vs df "$MNT" | finds '24 held'
 for _ in $(seq $(((empty_mib - 24) / 8))); do cat "$WORK/clip"; done >"$WORK/large"
 no_space cp "$WORK/large" "$MNT/large.part"
 rm "$MNT/large.part"
