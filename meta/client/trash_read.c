@@ -29,10 +29,30 @@ int trash_state_read(struct meta_client *meta, struct trash_state *ret)
     return r;
 }
 
+int trash_library_read(struct meta_client *meta, struct trash_library *ret)
+{
+    struct vs_buf bytes;
+    int r = trash_read(meta, TRASH_READ_LIBRARY, &bytes);
+
+    *ret = (struct trash_library){ .seen_s = 0 };
+    if (r == 0 && bytes.len > 0)
+        r = ns_record_decode(NS_T_TRASH_LIBRARY, bytes.data, bytes.len, ret);
+    vs_buf_close(&bytes);
+    return r == -ENODATA ? 0 : r;
+}
+
 int trash_page_read(struct meta_client *meta, const char *list, uint64_t after, struct vs_buf *ret)
 {
     char name[64];
 
     snprintf(name, sizeof(name), "%s%llu", list, (unsigned long long)after);
     return trash_read(meta, name, ret);
+}
+
+bool trash_page_next(struct vs_rd *rd, struct trash_record *ret)
+{
+    size_t len;
+    const uint8_t *bytes = vs_rd_blob(rd, vs_rd_left(rd), &len);
+
+    return rd->err == 0 && ns_record_decode(NS_T_TRASH_LOG, bytes, len, ret) == 0;
 }

@@ -5,12 +5,16 @@
 #define VS_META_CLIENT_TRASH_READ_H
 
 #include "meta/client/client.h"
-#include "meta/model/trash.h"
+#include "meta/model/trash_subtree.h"
 
 /* The state is zeroed if the library has never had a trash. */
 int trash_state_read(struct meta_client *meta, struct trash_state *ret);
+/* The result is zeroed before cluster format 5. */
+int trash_library_read(struct meta_client *meta, struct trash_library *ret);
 /* Read the page of a list (TRASH_READ_*) that begins after this number. It is empty at the end. The
  * caller closes `ret`, also after an error. */
 int trash_page_read(struct meta_client *meta, const char *list, uint64_t after, struct vs_buf *ret);
+/* Take the next record from a page of the log. False: there is none. */
+bool trash_page_next(struct vs_rd *rd, struct trash_record *ret);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "common/base/assert.h"
 #include "meta/model/redundancy_rules.h"
+#include "meta/model/trash_subtree.h"
 
 #include <errno.h>
 #include <string.h>
@@ -74,6 +75,12 @@ static bool needs_format_4(const struct ns_entry *e)
     return false;
 }
 
+static bool needs_format_5(const struct ns_entry *e)
+{
+    return (e->kind == NS_E_TRASH && e->flags >= TRASH_OP_YIELD_SMALL) ||
+           sets_xattr(e, TRASH_POLICY_XATTR);
+}
+
 static const struct format_row {
     const char *version;
     /* Say whether the entry uses something that this format has added. */
@@ -85,6 +92,7 @@ static const struct format_row {
     [2] = { "0.1.0+2f141ed", needs_format_2, avoid_format_2 },
     [3] = { "0.1.0+d6f9c5a", needs_format_3, avoid_format_3 },
     [4] = { "0.1.0+e5494c2", needs_format_4, NULL },
+    [5] = { "0.1.0+0000000", needs_format_5, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

@@ -59,8 +59,8 @@ struct ns_new_content {
 
 /* Version of the rules by which all replicas apply an entry; the proposer's version counts. 0 is
  * the first release. With 1, publishing obeys permissions, owners and set-group-id bits. 2
- * adds the trash. 3 allows more than 64 storage nodes. */
-#define NS_RULES 3
+ * adds the trash. 3 allows more than 64 storage nodes. 4 holds the trash by subtree. */
+#define NS_RULES 4
 
 /* Pointers are owned by whoever made the entry. A field without a comment that names kinds of entry
  * means the same in all of them. */

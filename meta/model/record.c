@@ -7,7 +7,7 @@
 #include "common/base/assert.h"
 #include "common/base/codec.h"
 #include "common/base/err.h"
-#include "meta/model/trash.h"
+#include "meta/model/trash_subtree.h"
 #include "meta/model/views.h"
 
 #include <string.h>
@@ -306,6 +306,11 @@ static const struct record_kind {
     [NS_T_TRASH_INODE] = { trash_inode_fields, sizeof(struct trash_inode) },
     [NS_T_TRASH_RETIRED] = { number_fields, sizeof(uint64_t) },
     [NS_T_TRASH_PENDING] = { trash_watch_fields, sizeof(struct trash_watch) },
+    [NS_T_TRASH_LIBRARY] = { trash_library_fields, sizeof(struct trash_library) },
+    [NS_T_TRASH_SUBTREE] = { trash_subtree_fields, sizeof(struct trash_subtree) },
+    [NS_T_TRASH_ORIGIN] = { trash_origin_fields, sizeof(struct trash_origin) },
+    [NS_T_TRASH_VACATED] = { number_fields, sizeof(uint64_t) },
+    [NS_T_TRASH_SUCCESSOR] = { trash_successor_fields, sizeof(struct trash_successor) },
 };
 
 static const struct record_kind *kind_of(unsigned table)

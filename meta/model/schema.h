@@ -77,6 +77,13 @@ enum ns_table {
     NS_T_TRASH_VERSION = 'd',
     NS_T_TRASH_RETIRED = 'e',
     NS_T_TRASH_PENDING = 'f',
+    /* meta/model/trash_subtree.h describes these */
+    NS_T_TRASH_LIBRARY = 'g',
+    NS_T_TRASH_SUBTREE = 'h',
+    NS_T_TRASH_ORIGIN = 'i',
+    NS_T_TRASH_VACATED = 'j',
+    NS_T_TRASH_SUCCESSOR = 'k',
+    NS_T_TRASH_REOPENED = 'l',
 };
 
 #define NS_KEY_BYTES_MAX (1 + 8 + 255)

@@ -86,6 +86,17 @@ void trash_watch_fields(struct vs_fields *f, void *record)
     field_bool(f, &w->is_judged);
 }
 
+void trash_losses_fields(struct vs_fields *f, struct trash_loss losses[TRASH_LOSS_SLOTS])
+{
+    for (unsigned n = 0; n < TRASH_LOSS_SLOTS; n++) {
+        vs_field_u64(f, &losses[n].period);
+        vs_field_u64(f, &losses[n].first_seq);
+        vs_field_u64(f, &losses[n].files);
+        vs_field_u64(f, &losses[n].bytes);
+        vs_field_u64(f, &losses[n].library_bytes);
+    }
+}
+
 void trash_state_fields(struct vs_fields *f, void *record)
 {
     struct trash_state *s = record;
@@ -101,13 +112,7 @@ void trash_state_fields(struct vs_fields *f, void *record)
     ns_time_fields(f, &s->hold_time);
     vs_field_u64(f, &s->expire_from);
     vs_field_u64(f, &s->yield_from);
-    for (unsigned n = 0; n < TRASH_LOSS_SLOTS; n++) {
-        vs_field_u64(f, &s->losses[n].period);
-        vs_field_u64(f, &s->losses[n].first_seq);
-        vs_field_u64(f, &s->losses[n].files);
-        vs_field_u64(f, &s->losses[n].bytes);
-        vs_field_u64(f, &s->losses[n].library_bytes);
-    }
+    trash_losses_fields(f, s->losses);
     vs_field_u64(f, &s->made_hour);
     for (unsigned n = 0; n < TRASH_MADE_SLOTS; n++)
         vs_field_u32(f, &s->made[n]);
@@ -125,17 +130,19 @@ uint8_t trash_hold_of(const struct trash_state *s, const struct trash_record *t)
 {
     if (!trash_is_item(t))
         return TRASH_HOLD_NONE;
-    if (t->hold == TRASH_HOLD_NONE && s->hold_from != 0 && t->seq >= s->hold_from)
+    if (t->hold != TRASH_HOLD_NONE)
+        return t->hold;
+    if ((t->flags & TRASH_F_MASS) != 0 || (s->hold_from != 0 && t->seq >= s->hold_from))
         return TRASH_HOLD_MASS;
-    return t->hold;
+    return (t->flags & TRASH_F_POLICY) != 0 ? TRASH_HOLD_POLICY : TRASH_HOLD_NONE;
 }
 
 const char *trash_hold_text(uint8_t hold)
 {
-    static const char *const words[] = { "none", "unreadable", "no_video", "shorter",
-                                         "mass_change" };
+    static const char *const words[] = { "none",    "unreadable",  "no_video",
+                                         "shorter", "mass_change", "policy" };
 
-    return words[hold <= TRASH_HOLD_MASS ? hold : 0];
+    return words[hold <= TRASH_HOLD_POLICY ? hold : 0];
 }
 
 void trash_count(struct trash_state *s, const struct trash_record *t, int sign)
@@ -202,7 +209,7 @@ uint8_t trash_judge(uint64_t old_ms, const struct mf_media *m)
 
 /* ---- mass changes ---- */
 
-static bool is_older(struct ns_time now, const struct ns_attr *file)
+bool trash_is_older(struct ns_time now, const struct ns_attr *file)
 {
     return now.s > TRASH_DAY_S &&
            (file->mtime.s < now.s - TRASH_DAY_S || file->btime.s < now.s - TRASH_DAY_S);
@@ -212,7 +219,8 @@ void trash_note_made(struct trash_state *s, struct ns_time now, const struct ns_
 {
     const uint64_t hour = (uint64_t)now.s / HOUR_S;
 
-    if (!S_ISREG(file->mode) || is_older(now, file) || hour + TRASH_MADE_SLOTS <= s->made_hour)
+    if (!S_ISREG(file->mode) || trash_is_older(now, file) ||
+        hour + TRASH_MADE_SLOTS <= s->made_hour)
         return;
     for (unsigned n = 0; n < TRASH_MADE_SLOTS && s->made_hour + n < hour; n++)
         s->made[(s->made_hour + n + 1) % TRASH_MADE_SLOTS] = 0;
@@ -239,7 +247,7 @@ uint64_t trash_note_loss(struct trash_state *s, struct ns_time now, const struct
     const uint64_t period = (uint64_t)now.s / TRASH_LOSS_SLOT_S;
     struct trash_loss *slot = &s->losses[period % TRASH_LOSS_SLOTS], sum = { .first_seq = 0 };
 
-    if (!S_ISREG(file->mode) || !is_older(now, file))
+    if (!S_ISREG(file->mode) || !trash_is_older(now, file))
         return 0;
     if (slot->period != period)
         *slot = (struct trash_loss){ period, seq, 0, 0, library_bytes };

@@ -16,7 +16,6 @@
  *
  * Clients read the trash as extended attributes of NS_INO_TRASH, for which an older replica returns
  * -ENOENT, as for a library without a trash.
- *
  * Pure. */
 #ifndef VS_META_MODEL_TRASH_H
 #define VS_META_MODEL_TRASH_H
@@ -34,6 +33,7 @@
 
 /* Names of the attributes. The two lists take a decimal number, after which the page begins. */
 #define TRASH_READ_STATE   "state"    /* the encoded record */
+#define TRASH_READ_LIBRARY "library"  /* the same (meta/model/trash_subtree.h) */
 #define TRASH_READ_LOG     "log."     /* encoded records, each as a blob */
 #define TRASH_READ_PENDING "pending." /* inodes (u64) of the table `f` that are not judged yet */
 
@@ -59,6 +59,10 @@ enum trash_op {
     /* The same fields but `released`: make the version a file of its own, with attr.mtime. It must
      * share no id with the file or its other versions. */
     TRASH_OP_EXTRACT = 12,
+    /* Format 5. Like YIELD for inline content, from the seq `base_version` on; `first` of the
+     * answer is where to go on, or 0. `ino`: only files with more than so many versions. */
+    TRASH_OP_YIELD_SMALL = 13,
+    TRASH_OP_REOPEN = 14, /* format 5; ino: let a deleted file accept one SWAP */
 };
 
 enum trash_kind {
@@ -77,7 +81,9 @@ enum trash_flags {
     TRASH_F_PENDING = 8,  /* a video whose replacement is not judged yet; it does not yield */
     /* REWRITTEN: an ATTR record before it has the old mtime; ATTR: mtime was set */
     TRASH_F_MTIME_SET = 16,
-    TRASH_F_ABSENT = 32, /* XATTR: there was no such attribute */
+    TRASH_F_ABSENT = 32,  /* XATTR: there was no such attribute */
+    TRASH_F_MASS = 64,    /* held after a mass change in its subtree */
+    TRASH_F_POLICY = 128, /* held by the policy of its directory */
 };
 
 /* Why a record is held. */
@@ -86,7 +92,8 @@ enum trash_hold {
     TRASH_HOLD_UNREADABLE = 1,
     TRASH_HOLD_NO_VIDEO = 2,
     TRASH_HOLD_SHORTER = 3,
-    TRASH_HOLD_MASS = 4, /* never stored in a record; see trash_state.hold_from */
+    TRASH_HOLD_MASS = 4, /* these two are never in the field `hold` of a record */
+    TRASH_HOLD_POLICY = 5,
 };
 
 /* The texts have no NUL at their end. After decoding they point into the input. */
@@ -129,6 +136,9 @@ struct trash_watch {
     bool is_judged;
 };
 
+/* Values of trash_state.hold_from above every seq: only records with a flag are held. */
+#define TRASH_FROM_MASS   UINT64_MAX
+#define TRASH_FROM_POLICY (UINT64_MAX - 1) /* none of them after a mass change */
 #define TRASH_LOSS_SLOT_S 600
 #define TRASH_LOSS_SLOTS  7  /* they cover the last 60 to 70 minutes */
 #define TRASH_MADE_SLOTS  28 /* hours */
@@ -150,17 +160,17 @@ struct trash_state {
     struct ns_time hold_time; /* of the earliest change that is held */
     /* Records below these are held or cannot be purged that way, so no scan passes them twice. */
     uint64_t expire_from, yield_from;
-    struct trash_loss losses[TRASH_LOSS_SLOTS];
-    uint64_t made_hour;              /* the newest hour in `made` */
-    uint32_t made[TRASH_MADE_SLOTS]; /* new files, by hour modulo TRASH_MADE_SLOTS */
+    struct trash_loss losses[TRASH_LOSS_SLOTS]; /* this and the next two: the rule of format 3 */
+    uint64_t made_hour;                         /* the newest hour in `made` */
+    uint32_t made[TRASH_MADE_SLOTS];            /* new files, by hour modulo TRASH_MADE_SLOTS */
 };
 
 vs_fields_fn trash_record_fields, trash_inode_fields, trash_watch_fields, trash_state_fields;
+void trash_losses_fields(struct vs_fields *f, struct trash_loss losses[TRASH_LOSS_SLOTS]);
 
 /* Say whether the record keeps a file or a version that users see in the trash. */
 bool trash_is_item(const struct trash_record *t);
-/* Return why an item is held, as enum trash_hold. */
-uint8_t trash_hold_of(const struct trash_state *s, const struct trash_record *t);
+uint8_t trash_hold_of(const struct trash_state *s, const struct trash_record *t); /* trash_hold */
 const char *trash_hold_text(uint8_t hold);
 /* Add the record to the counters (+1), or take it out (-1). */
 void trash_count(struct trash_state *s, const struct trash_record *t, int sign);
@@ -174,7 +184,8 @@ uint64_t trash_video_ms(const struct mf_media *m);
 /* Judge the replacement of a video. `m` is NULL if it has no description. */
 uint8_t trash_judge(uint64_t old_ms, const struct mf_media *m);
 
-/* Count a new file as turnover. */
+bool trash_is_older(struct ns_time now, const struct ns_attr *file); /* than a day */
+/* The rule of format 3, for the whole library. Count a new file as turnover. */
 void trash_note_made(struct trash_state *s, struct ns_time now, const struct ns_attr *file);
 /* Count a file that the record `seq` deletes or rewrites, in a library that had `library_bytes`.
  * Returns the first seq to hold if the last hour looks like damage, otherwise 0. */

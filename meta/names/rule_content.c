@@ -102,6 +102,11 @@ static void media_drop(struct ns_tx *tx, uint64_t ino)
     ns_tx_del(tx, &key);
 }
 
+static bool is_described(const struct ns_inode *i)
+{
+    return i->attr.ino != NS_INO_COPY && i->attr.nlink > 0;
+}
+
 static void content_write(struct ns_tx *tx, struct ns_inode *i, const struct ns_new_content *c)
 {
     struct ns_key content = ns_key_u64(NS_T_CONTENT, i->attr.ino);
@@ -116,7 +121,7 @@ static void content_write(struct ns_tx *tx, struct ns_inode *i, const struct ns_
         ns_tx_del(tx, &content);
     if (had)
         media_drop(tx, i->attr.ino);
-    if (c->kind == NS_CONTENT_CHUNKS && i->attr.ino != NS_INO_COPY)
+    if (c->kind == NS_CONTENT_CHUNKS && is_described(i))
         ns_tx_put(tx, &due, NULL, 0);
     else if ((i->attr.flags & NS_F_MEDIA_DUE) != 0)
         ns_tx_del(tx, &due);
@@ -143,7 +148,7 @@ int ns_content_put(struct ns_tx *tx, struct ns_inode *i, const struct ns_new_con
     i->attr.flags &= ~(uint32_t)(NS_F_FLUSHED | NS_F_MEDIA_DUE);
     if (c->flushed)
         i->attr.flags |= NS_F_FLUSHED;
-    if (kind == NS_CONTENT_CHUNKS && i->attr.ino != NS_INO_COPY)
+    if (kind == NS_CONTENT_CHUNKS && is_described(i))
         i->attr.flags |= NS_F_MEDIA_DUE;
     return 0;
 }
@@ -273,17 +278,20 @@ int ns_rule_swap(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a
         return r;
     if (!S_ISREG(i.attr.mode))
         return -EINVAL;
-    if (i.attr.nlink == 0 || i.attr.version != e->base_version)
+    if (i.attr.version != e->base_version ||
+        (i.attr.nlink == 0 && !ns_trash_rewrites_deleted(tx, e)))
         return -ESTALE;
     r = ns_content_check(tx, &e->content, i.attr.mode, &chunks);
     if (r < 0)
         return r;
     ns_trash_rewritten(tx, e, &i);
-    ns_tx_count(tx, &i, -1);
+    if (i.attr.nlink > 0)
+        ns_tx_count(tx, &i, -1);
     r = ns_content_put(tx, &i, &e->content, chunks);
     if (r < 0)
         return r;
-    ns_tx_count(tx, &i, 1);
+    if (i.attr.nlink > 0)
+        ns_tx_count(tx, &i, 1);
     i.attr.ctime = tx->now;
     if (!e->keep_times)
         i.attr.mtime = tx->now;
@@ -361,8 +369,10 @@ static int forget_release(struct ns_tx *tx, uint64_t ino)
 
 int ns_inode_delete(struct ns_tx *tx, uint64_t ino, bool releases)
 {
-    const enum ns_table tables[] = { NS_T_INODE,  NS_T_CONTENT,     NS_T_ORPHAN,       NS_T_VIEWS,
-                                     NS_T_WRITER, NS_T_TRASH_INODE, NS_T_TRASH_PENDING };
+    const enum ns_table tables[] = { NS_T_INODE,         NS_T_CONTENT,       NS_T_ORPHAN,
+                                     NS_T_VIEWS,         NS_T_WRITER,        NS_T_TRASH_INODE,
+                                     NS_T_TRASH_PENDING, NS_T_TRASH_SUBTREE, NS_T_TRASH_SUCCESSOR,
+                                     NS_T_TRASH_REOPENED };
     int r = releases ? forget_release(tx, ino) : 0;
 
     if (r == 0)

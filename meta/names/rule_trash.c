@@ -45,6 +45,49 @@ static int op_config(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
     return 0;
 }
 
+struct mass_release {
+    struct ns_tx *tx;
+    struct trash_state *s;
+    unsigned count;
+    bool has_policy_hold;
+};
+
+static int mass_release_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                             size_t value_len)
+{
+    struct mass_release *m = arg;
+    struct trash_record was, t;
+    int r = key_len == 1 + 8 ? ns_record_decode(key[0], value, value_len, &was) : -VS_ECORRUPT;
+
+    if (r < 0 || !trash_is_item(&was))
+        return r;
+    m->has_policy_hold = m->has_policy_hold || (was.flags & TRASH_F_POLICY) != 0;
+    if ((was.flags & TRASH_F_MASS) == 0)
+        return 0;
+    t = was;
+    t.flags &= (uint8_t)~TRASH_F_MASS;
+    ns_trash_put(m->tx, m->s, &was, &t);
+    ns_trash_release_subtree(m->tx, t.seq);
+    return ++m->count == PURGE_SCAN_MAX;
+}
+
+/* End the holds after mass changes. True: there may be more records to release. */
+static bool mass_release(struct ns_tx *tx, struct trash_state *s)
+{
+    struct ns_key all = ns_key(NS_T_TRASH_LOG);
+    struct mass_release m = { .tx = tx, .s = s };
+
+    if (ns_trash_has_subtrees(tx))
+        (void)ns_tx_keep_error(tx, ns_tx_scan(tx, &all, mass_release_item, &m));
+    if (m.count == PURGE_SCAN_MAX)
+        return true;
+    ns_trash_hold_from(tx, s, 0);
+    memset(s->losses, 0, sizeof(s->losses));
+    s->expire_from = s->yield_from = 0;
+    s->hold_from = m.has_policy_hold ? TRASH_FROM_POLICY : 0;
+    return false;
+}
+
 static int op_release(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     struct vs_buf texts = { 0 };
@@ -52,18 +95,17 @@ static int op_release(struct ns_tx *tx, const struct ns_entry *e, struct ns_answ
     struct trash_state s;
     int r = 0;
 
-    (void)a;
     if (!ns_trash_load(tx, &s))
         return -ENOENT;
     if (e->count == 0 && s.hold_from != 0) {
-        ns_trash_hold_from(tx, &s, 0);
-        memset(s.losses, 0, sizeof(s.losses));
-        s.expire_from = s.yield_from = 0;
+        a->first = mass_release(tx, &s);
     } else if (e->count != 0 && (r = ns_trash_get(tx, e->count, &texts, &was)) == 0) {
         t = was;
         t.hold = TRASH_HOLD_NONE;
-        t.flags &= (uint8_t)~TRASH_F_PENDING;
+        t.flags &= (uint8_t) ~(TRASH_F_PENDING | TRASH_F_MASS | TRASH_F_POLICY);
         ns_trash_put(tx, &s, &was, &t);
+        if ((was.flags & TRASH_F_MASS) != 0)
+            ns_trash_release_subtree(tx, t.seq);
     }
     ns_trash_store(tx, &s);
     vs_buf_close(&texts);
@@ -95,11 +137,20 @@ struct purge {
     uint64_t bytes, ids;
 };
 
+static bool is_yield(const struct ns_entry *e)
+{
+    return e->flags == TRASH_OP_YIELD || e->flags == TRASH_OP_YIELD_SMALL;
+}
+
 /* While anything is held, the records that lead back to its old path are kept as well. */
 static bool purge_skips(const struct purge *p, const struct trash_record *t)
 {
     if (trash_hold_of(&p->s, t) != TRASH_HOLD_NONE)
         return true;
+    if (p->e->flags == TRASH_OP_YIELD_SMALL)
+        return ns_trash_small_bytes(t) == 0 ||
+               (p->e->ino != 0 && (t->kind != TRASH_REWRITTEN ||
+                                   ns_trash_inode(p->tx, t->ino).versions <= p->e->ino));
     if (p->e->flags == TRASH_OP_YIELD)
         return (t->flags & TRASH_F_KEPT) == 0 || (t->kind == TRASH_REMOVED && t->bytes == 0) ||
                (t->kind == TRASH_REWRITTEN && t->size <= NS_INLINE_BYTES_MAX);
@@ -108,7 +159,7 @@ static bool purge_skips(const struct purge *p, const struct trash_record *t)
 
 static bool purge_is_done(const struct purge *p, const struct trash_record *t)
 {
-    if (p->e->flags == TRASH_OP_YIELD)
+    if (is_yield(p->e))
         return p->bytes >= p->e->count;
     if (p->e->flags == TRASH_OP_EMPTY)
         return t->seq >= p->e->count;
@@ -120,13 +171,21 @@ static bool purge_is_done(const struct purge *p, const struct trash_record *t)
 static void purge_record(struct purge *p, const struct trash_record *was)
 {
     struct ns_key key = ns_key_u64(NS_T_TRASH_LOG, was->seq);
+    struct ns_key origin = ns_key_u64(NS_T_TRASH_ORIGIN, was->seq);
     struct trash_record t = *was;
 
     p->purged++;
-    p->bytes += trash_is_item(was) ? was->bytes : 0;
+    if (p->e->flags == TRASH_OP_YIELD_SMALL)
+        p->bytes += ns_trash_small_bytes(was);
+    else if (trash_is_item(was))
+        p->bytes += was->bytes;
+    if (ns_trash_has_subtrees(p->tx)) {
+        ns_tx_del(p->tx, &origin);
+        ns_trash_forget_vacated(p->tx, was);
+    }
     p->ids += ns_trash_unkeep(p->tx, &p->s, &t, true);
     ns_trash_put(p->tx, &p->s, was, &t);
-    if (p->e->flags == TRASH_OP_YIELD || purge_skips(p, &t))
+    if (is_yield(p->e) || purge_skips(p, &t))
         return;
     ns_tx_del(p->tx, &key);
     if (ns_time_before(p->s.complete_since, t.time))
@@ -160,15 +219,20 @@ static int op_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
 {
     struct ns_key all = ns_key(NS_T_TRASH_LOG), to = ns_key_end(&all), from;
     struct purge p = { .tx = tx, .e = e };
+    uint64_t small_from = e->base_version;
     int r;
 
     if (!ns_trash_load(tx, &p.s))
         return 0;
     p.cursor = e->flags == TRASH_OP_YIELD ? &p.s.yield_from : &p.s.expire_from;
+    if (e->flags == TRASH_OP_YIELD_SMALL)
+        p.cursor = &small_from;
+    if (ns_trash_has_subtrees(tx))
+        (void)ns_trash_library(tx, &p.s);
     from = ns_key_u64(NS_T_TRASH_LOG, *p.cursor);
     r = ns_tx_keep_error(tx, kv_scan(tx->kv, from.b, from.len, to.b, to.len, purge_item, &p));
     ns_trash_store(tx, &p.s);
-    a->first = p.has_more;
+    a->first = p.has_more && e->flags == TRASH_OP_YIELD_SMALL ? small_from : p.has_more;
     a->session = p.bytes;
     return r < 0 ? r : 0;
 }
@@ -241,6 +305,17 @@ static int op_link(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer 
     r = relink(tx, e, &i);
     a->attr = i.attr;
     return r;
+}
+
+static int op_reopen(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct ns_key key = ns_key_u64(NS_T_TRASH_REOPENED, e->ino);
+
+    (void)a;
+    if (ns_trash_inode(tx, e->ino).removed_seq == 0)
+        return -ENOENT;
+    ns_tx_put(tx, &key, NULL, 0);
+    return 0;
 }
 
 static int op_unlink_or_move(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
@@ -361,11 +436,13 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         [TRASH_OP_JUDGE] = op_judge,           [TRASH_OP_LINK] = op_link,
         [TRASH_OP_UNLINK] = op_unlink_or_move, [TRASH_OP_MOVE] = op_unlink_or_move,
         [TRASH_OP_REVERT] = op_revert,         [TRASH_OP_EXTRACT] = op_extract,
+        [TRASH_OP_YIELD_SMALL] = op_purge,     [TRASH_OP_REOPEN] = op_reopen,
     };
     struct trash_state s;
 
     if (e->flags >= sizeof(ops) / sizeof(ops[0]) || ops[e->flags] == NULL ||
-        e->now.s < INT64_MIN / 2)
+        e->now.s < INT64_MIN / 2 ||
+        (e->flags >= TRASH_OP_YIELD_SMALL && !ns_trash_has_subtrees(tx)))
         return -EINVAL;
     /* Without the trash, what these two remove could not be restored. */
     if ((e->flags == TRASH_OP_UNLINK || e->flags == TRASH_OP_REVERT) &&

@@ -2,13 +2,14 @@
  *
  * A rule reports each change of the library before it makes the change. While the trash is off that
  * does nothing. The functions depend on the namespace and not on the format of the entry: only an
- * entry of cluster format 3 can turn the trash on. Functions without a result keep errors in `tx`.
+ * entry of cluster format 3 can turn the trash on. What format 5 adds does depend on it. Functions
+ * without a result keep errors in `tx`.
  */
 #ifndef VS_META_NAMES_TRASH_H
 #define VS_META_NAMES_TRASH_H
 
 #include "meta/client/req.h"
-#include "meta/model/trash.h"
+#include "meta/model/trash_subtree.h"
 #include "meta/names/tx.h"
 
 struct ns_name {
@@ -16,6 +17,20 @@ struct ns_name {
     const char *text;
     size_t len;
 };
+
+/* The directories whose history a change of a file belongs to, from the top of its subtree down,
+ * and the policy there. Without any such directory it is the root. */
+struct ns_subtrees {
+    uint64_t dirs[TRASH_SUBTREE_DEPTH];
+    unsigned count;
+    enum trash_policy policy;
+};
+
+/* Say whether the entry is of cluster format 5 or later. */
+static inline bool ns_trash_has_subtrees(const struct ns_tx *tx)
+{
+    return tx->rules >= TRASH_SUBTREE_RULES;
+}
 
 /* ---- reports of changes: meta/names/trash_log.c ---- */
 
@@ -32,6 +47,9 @@ void ns_trash_attr(struct ns_tx *tx, const struct ns_inode *i, uint32_t set);
 /* `e` is the SETXATTR or REMOVEXATTR. */
 void ns_trash_xattr(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i);
 
+/* `e` is a SWAP of a deleted inode. Say whether TRASH_OP_REOPEN has allowed it. */
+bool ns_trash_rewrites_deleted(struct ns_tx *tx, const struct ns_entry *e);
+
 /* ---- holds: meta/names/trash_hold.c ---- */
 
 /* The content of `old` is replaced by that of the inode `successor`, and `t` is about to be logged
@@ -44,6 +62,39 @@ void ns_trash_judge(struct ns_tx *tx, const struct ns_inode *i, uint64_t whole_b
 /* Hold all records from `seq` on, or end that hold with 0. */
 void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq);
 
+/* Return the duration of a video; 0 if the inode is not known to be one. */
+uint64_t ns_trash_video_ms(struct ns_tx *tx, const struct ns_inode *i);
+
+/* ---- replacements in two steps, in format 5: meta/names/trash_vacated.c ---- */
+
+/* `i` loses the name `t->place`, and `t` is about to be logged for that. `successor` takes the name
+ * at once, or is 0. */
+void ns_trash_vacate(struct ns_tx *tx, const struct trash_record *t, const struct ns_inode *i,
+                     uint64_t successor);
+/* `i` gets a name. */
+void ns_trash_occupy(struct ns_tx *tx, struct trash_state *s, struct ns_name at,
+                     const struct ns_inode *i);
+/* `i` loses its last name. If it was replaced under an earlier one, make `t` pending. */
+void ns_trash_check_successor(struct ns_tx *tx, const struct ns_inode *i, struct trash_record *t);
+/* The record leaves the log. */
+void ns_trash_forget_vacated(struct ns_tx *tx, const struct trash_record *t);
+
+/* ---- mass changes: meta/names/trash_mass.c ---- */
+
+/* Load the record of format 5, note that the library is in use, and store it. */
+struct trash_library ns_trash_library(struct ns_tx *tx, const struct trash_state *s);
+/* Count a new file for the rule of format 3. */
+void ns_trash_made(struct ns_tx *tx, struct trash_state *s, const struct ns_inode *i);
+/* Count new bytes in the subtrees of `to` that are not among those of `from`, which may be NULL. */
+void ns_trash_received(struct ns_tx *tx, const struct trash_state *s, const struct ns_subtrees *to,
+                       const struct ns_subtrees *from, uint64_t bytes);
+/* `t` is about to be logged for the loss of the content of `i`: begin a hold if the last hour is
+ * unusual, and mark `t` if it is held. Without `counts` it begins none. True: it is turnover. */
+bool ns_trash_lost(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
+                   const struct ns_inode *i, bool counts, struct trash_record *t);
+/* End the hold of the subtree that this record is from, for later changes. */
+void ns_trash_release_subtree(struct ns_tx *tx, uint64_t seq);
+
 /* ---- records and content: meta/names/trash_keep.c ---- */
 
 /* False: the library has never had a trash, and *ret is zeroed. */
@@ -54,6 +105,8 @@ int ns_trash_get(struct ns_tx *tx, uint64_t seq, struct vs_buf *texts, struct tr
 /* Store a record and update the counters. `was` is the record before the change, or NULL. */
 void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was,
                   const struct trash_record *t);
+/* Return the inline bytes that the record keeps. */
+uint64_t ns_trash_small_bytes(const struct trash_record *t);
 /* The result is zeroed if the trash keeps nothing of the inode. */
 struct trash_inode ns_trash_inode(struct ns_tx *tx, uint64_t ino);
 void ns_trash_put_inode(struct ns_tx *tx, uint64_t ino, const struct trash_inode *kept);

@@ -25,6 +25,15 @@ static struct mf_media media_of(struct ns_tx *tx, const struct ns_inode *i)
     return media;
 }
 
+uint64_t ns_trash_video_ms(struct ns_tx *tx, const struct ns_inode *i)
+{
+    struct mf_media media = media_of(tx, i);
+    const uint64_t duration_ms = trash_video_ms(&media);
+
+    mf_media_close(&media);
+    return duration_ms;
+}
+
 /* Change the state of a watched record. False: it has left the trash, or was released. */
 static bool watched_set(struct ns_tx *tx, struct trash_state *s, uint64_t seq, bool is_pending,
                         const struct mf_media *media)
@@ -66,10 +75,7 @@ void ns_trash_replaced(struct ns_tx *tx, struct trash_state *s, const struct ns_
         return;
     /* If `old` is not judged yet, its successor is compared with the video before it. */
     if (watch.seq == 0 && t != NULL && trash_is_item(t) && !tx->is_restoring) {
-        struct mf_media media = media_of(tx, old);
-
-        t->duration_ms = trash_video_ms(&media);
-        mf_media_close(&media);
+        t->duration_ms = ns_trash_video_ms(tx, old);
         t->flags |= t->duration_ms > 0 ? TRASH_F_PENDING : 0;
         watch.seq = t->duration_ms > 0 ? t->seq : 0;
     }

@@ -52,6 +52,24 @@ int ns_trash_get(struct ns_tx *tx, uint64_t seq, struct vs_buf *texts, struct tr
     return ns_tx_keep_error(tx, r);
 }
 
+uint64_t ns_trash_small_bytes(const struct trash_record *t)
+{
+    return t != NULL && trash_is_item(t) && t->size <= NS_INLINE_BYTES_MAX ? t->size : 0;
+}
+
+static void count_small(struct ns_tx *tx, const struct trash_record *was,
+                        const struct trash_record *t)
+{
+    const uint64_t more = ns_trash_small_bytes(t) - ns_trash_small_bytes(was);
+    struct ns_key key = ns_key(NS_T_TRASH_LIBRARY);
+    struct trash_library l;
+
+    if (more == 0 || ns_tx_load(tx, &key, &l) < 0 || t->seq < l.first_seq)
+        return;
+    l.small_bytes += more;
+    ns_tx_store(tx, &key, &l);
+}
+
 void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was,
                   const struct trash_record *t)
 {
@@ -61,6 +79,7 @@ void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_re
         trash_count(s, was, -1);
     trash_count(s, t, 1);
     ns_tx_store(tx, &key, t);
+    count_small(tx, was, t);
     if (was == NULL || trash_hold_of(s, was) == TRASH_HOLD_NONE ||
         trash_hold_of(s, t) != TRASH_HOLD_NONE)
         return;
@@ -335,17 +354,21 @@ static int read_list(struct kv *kv, struct meta_req *r, const char *list, enum n
     return err < 0 ? err : 0;
 }
 
+static bool is_named(const struct meta_req *r, const char *name)
+{
+    return r->name_len == strlen(name) && memcmp(r->name, name, r->name_len) == 0;
+}
+
 int ns_trash_read(struct kv *kv, struct meta_req *r)
 {
-    struct ns_key state = ns_key(NS_T_TRASH);
+    struct ns_key key = ns_key(is_named(r, TRASH_READ_STATE) ? NS_T_TRASH : NS_T_TRASH_LIBRARY);
     int err = read_list(kv, r, TRASH_READ_LOG, NS_T_TRASH_LOG, log_item);
 
     if (err == 1)
         err = read_list(kv, r, TRASH_READ_PENDING, NS_T_TRASH_PENDING, pending_item);
     if (err != 1)
         return err;
-    if (r->name_len != strlen(TRASH_READ_STATE) ||
-        memcmp(r->name, TRASH_READ_STATE, r->name_len) != 0)
+    if (!is_named(r, TRASH_READ_STATE) && !is_named(r, TRASH_READ_LIBRARY))
         return -ENODATA;
-    return kv_get(kv, state.b, state.len, &r->bytes);
+    return kv_get(kv, key.b, key.len, &r->bytes);
 }

@@ -16,6 +16,7 @@ struct nsf {
     struct ns_answer answer; /* of the last entry */
     struct vs_buf log;       /* encoded entries, each behind its length: u32 */
     bool first_rules;        /* as a program of the first release proposes entries */
+    unsigned format;         /* of the entries otherwise; 0: the newest */
 };
 
 /* Empty store; nsf_open() also makes the cluster. */

@@ -2,6 +2,7 @@
 #include "meta/model/entry.h"
 #include "meta/model/format.h"
 #include "meta/model/redundancy_rules.h"
+#include "meta/model/trash_subtree.h"
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -116,6 +117,23 @@ static void format_2_has_no_trash(void **state)
     assert_int_equal(format_needed(&swap), 1);
 }
 
+static void format_4_has_no_policy_and_no_new_operations_of_the_trash(void **state)
+{
+    struct ns_entry refused[] = { { .kind = NS_E_TRASH, .flags = TRASH_OP_YIELD_SMALL },
+                                  { .kind = NS_E_TRASH, .flags = TRASH_OP_REOPEN },
+                                  { .kind = NS_E_SETXATTR,
+                                    .name = TRASH_POLICY_XATTR,
+                                    .name_len = strlen(TRASH_POLICY_XATTR) } };
+
+    (void)state;
+    for (size_t n = 0; n < sizeof(refused) / sizeof(refused[0]); n++) {
+        assert_int_equal(format_needed(&refused[n]), 5);
+        assert_int_equal(format_fit(&refused[n], 4), -EOPNOTSUPP);
+    }
+    assert_int_equal(
+        format_needed(&(struct ns_entry){ .kind = NS_E_TRASH, .flags = TRASH_OP_EXTRACT }), 3);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -124,6 +142,7 @@ int main(void)
         cmocka_unit_test(a_new_file_in_format_1_does_not_choose_its_group),
         cmocka_unit_test(only_changes_that_format_1_cannot_express_are_refused),
         cmocka_unit_test(format_2_has_no_trash),
+        cmocka_unit_test(format_4_has_no_policy_and_no_new_operations_of_the_trash),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

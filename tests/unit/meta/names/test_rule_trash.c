@@ -116,6 +116,54 @@ static void the_oldest_yields_first_and_an_open_file_stays_readable(void **state
     assert_false(exists(f, open));
 }
 
+static void small_files_yield_from_the_most_rewritten_one_first(void **state)
+{
+    struct nsf *f = with_trash(state);
+    struct ns_entry yield = {
+        .kind = NS_E_TRASH, .flags = TRASH_OP_YIELD_SMALL, .ino = 2, .count = 100
+    };
+    const int64_t notes = nsf_file(f, NS_INO_ROOT, "notes", "notes");
+    struct ns_entry swap = { .kind = NS_E_SWAP,
+                             .ino = (uint64_t)nsf_file(f, NS_INO_ROOT, "a", "text"),
+                             .content = { NS_CONTENT_INLINE, "text", 4, 4, 4, 4 } };
+
+    assert_int_equal(nsf_unlink(f, NS_INO_ROOT, "notes"), 0);
+    assert_int_equal(nsf_forget(f, (uint64_t)notes), 0);
+    for (swap.base_version = 1; swap.base_version <= 5; swap.base_version++)
+        assert_int_equal(nsf_do(f, &swap), 0);
+    assert_int_equal(nsf_do(f, &yield), 0);
+    assert_int_equal(f->answer.session, 3 * 4);
+    assert_true(exists(f, notes));
+    yield.ino = 0;
+    yield.count = 1;
+    assert_int_equal(nsf_do(f, &yield), 0);
+    assert_false(exists(f, notes));
+    assert_int_equal(state_of(f).files, 2);
+}
+
+static void a_deleted_file_takes_content_once_after_it_was_reopened(void **state)
+{
+    struct nsf *f = with_trash(state);
+    const uint64_t ino = (uint64_t)nsf_big_file(f, NS_INO_ROOT, "a", 1, 0);
+    struct ns_entry reopen = { .kind = NS_E_TRASH, .flags = TRASH_OP_REOPEN, .ino = ino };
+    struct ns_entry swap = {
+        .kind = NS_E_SWAP, .ino = ino, .base_version = 1, .flags = NS_SWAP_CONTINUES
+    };
+    struct vs_buf head = { 0 };
+
+    assert_int_equal(nsf_do(f, &reopen), -ENOENT);
+    assert_int_equal(nsf_unlink(f, NS_INO_ROOT, "a"), 0);
+    nsf_manifest(&head, 2, 1, 0);
+    nsf_content(&swap, &head, 2, 0);
+    assert_int_equal(nsf_do(f, &swap), -ESTALE);
+    assert_int_equal(nsf_do(f, &reopen), 0);
+    assert_int_equal(nsf_do(f, &swap), 0);
+    assert_int_equal(state_of(f).bytes, 2 << 20);
+    swap.base_version++;
+    assert_int_equal(nsf_do(f, &swap), -ESTALE);
+    vs_buf_close(&head);
+}
+
 static void clips(struct nsf *f, unsigned day, bool makes)
 {
     for (unsigned n = 0; n < 24; n++) {
@@ -336,6 +384,8 @@ int main(void)
         NSF_TEST(only_an_unused_library_gets_a_trash_by_itself),
         NSF_TEST(a_file_expires_after_the_retention),
         NSF_TEST(the_oldest_yields_first_and_an_open_file_stays_readable),
+        NSF_TEST(small_files_yield_from_the_most_rewritten_one_first),
+        NSF_TEST(a_deleted_file_takes_content_once_after_it_was_reopened),
         NSF_TEST(a_recorder_that_deletes_a_day_at_once_is_not_unusual),
         NSF_TEST(an_old_file_that_is_rewritten_often_is_no_mass_change),
         NSF_TEST(ids_are_released_when_no_version_has_them_and_not_before),
