@@ -7,6 +7,8 @@
 #include "common/os/min_timeout.h"
 #include "common/os/thread.h"
 #include "fs/inode/inode_table.h"
+#include "fs/jobs/open_writers.h"
+#include "fs/jobs/trash_yield.h"
 #include "fs/read/content.h"
 #include "ingest/cut/box_scan_whole.h"
 #include "meta/client/nodes_report.h"
@@ -31,13 +33,20 @@ struct trash_keeper {
     pthread_t thread;
     _Atomic bool is_unused; /* the trash is off and empty, as of the last round */
     _Atomic bool is_stopping;
-    bool is_settling;     /* space of purged files may still arrive; only the thread uses this */
+    _Atomic bool is_space_wanted; /* an upload has found the nodes low on space */
+    /* Only the thread uses these. */
+    bool is_settling; /* space of purged files may still arrive */
+    uint64_t last_query, last_seq;
+    struct trash_yield yield;
+    unsigned uptime_reports; /* since the log had `last_seq` */
+    int64_t uptime_report_ns;
     pthread_mutex_t lock; /* guards the rest */
     pthread_cond_t changed;
     int64_t due_ns;
     uint64_t begun, ended; /* numbers of rounds */
     bool has_freed;        /* the last round has freed space, so another one may, too */
     bool is_refused;       /* a node has refused a chunk since the last round began */
+    bool has_query;
 };
 
 static void schedule(struct trash_keeper *k, int64_t delay_ns)
@@ -135,10 +144,19 @@ static struct space space_find(struct store_set *set)
     qsort(best, domain_count, sizeof(*best), space_cmp);
     last = space_last(best, domain_count, needed, domains.spreads ? red.m : needed);
     last.file_bytes_per_100 = 100 * red.k * device_count / needed;
-    /* Small disks fill first, and then whole copies go to the large ones. */
+    /* While some disks are full, chunks get narrower, and in the end whole copies go to the rest.
+     */
     narrow = space_last(best, domain_count, red.m + 1u, domains.spreads ? red.m : needed);
     narrow.file_bytes_per_100 = 100;
-    return nodes_report_is_smaller(last.total_bytes, narrow.total_bytes) ? narrow : last;
+    if (nodes_report_is_smaller(last.total_bytes, narrow.total_bytes))
+        return narrow;
+    narrow.file_bytes_per_100 = last.file_bytes_per_100;
+    /* Equal disks fill together, so the chunks keep their width. A disk that is far ahead of the
+     * others is filled by something else. */
+    return narrow.free_bytes < narrow.wanted_bytes + narrow.wanted_bytes / 2 &&
+                   last.free_bytes >= last.wanted_bytes / 2
+               ? last
+               : narrow;
 }
 
 static struct space space_refresh(struct vsfs *fs)
@@ -178,11 +196,12 @@ static bool space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t ex
 static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bool is_refused)
 {
     struct meta_req req = { .op = META_STATS };
-    struct ns_answer answer = { .first = s->bytes > s->held_bytes };
+    const bool can_yield = s->bytes > s->held_bytes;
+    const bool is_wanted = atomic_exchange(&k->is_space_wanted, false) || is_refused;
     struct space space = space_find(&k->fs->stores);
-    uint64_t wanted, freed = 0;
+    uint64_t wanted, freed;
 
-    if ((answer.first == 0 && !k->is_settling) ||
+    if (!is_wanted || (!can_yield && !k->is_settling) ||
         (space.free_bytes >= space.wanted_bytes && !is_refused))
         return false;
     space = space_refresh(k->fs);
@@ -191,14 +210,11 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
         req.stats.brake[0] != '\0')
         return false;
     wanted = (space.wanted_bytes - space.free_bytes) * space.file_bytes_per_100 / 100 + 1;
-    while (!k->is_stopping && freed < wanted && answer.first != 0 &&
-           change(k->fs, TRASH_OP_YIELD, wanted - freed, &answer) == 0)
-        freed += answer.session;
+    freed = can_yield ? trash_yield(&k->yield, s, wanted) : 0;
     if (freed == 0) { /* Nothing is left, but the last of what has yielded may be on its way. */
         k->is_settling = k->is_settling && space_await(k, space.free_bytes, 1);
         return k->is_settling;
     }
-    vs_debug("trash: %llu bytes have yielded to new data", (unsigned long long)freed);
     freed = (freed < wanted ? freed : wanted) * 100 / (space.file_bytes_per_100 + 1);
     (void)space_await(k, space.free_bytes, freed / 2);
     k->is_settling = true;
@@ -217,6 +233,8 @@ bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket)
     }
     space = space_find(&k->fs->stores);
     waits = is_refused || space.free_bytes < space.wanted_bytes / 2;
+    if (waits || space.free_bytes < space.wanted_bytes)
+        k->is_space_wanted = true;
     if (*ticket == 0 && (waits || space.free_bytes < space.wanted_bytes))
         schedule(k, waits ? 0 : POLL_NS);
     VS_LOCK_SCOPE(&k->lock);
@@ -244,20 +262,35 @@ static bool is_expiry_due(struct vsfs *fs, const struct trash_state *s)
     struct vs_buf page;
     int r = trash_page_read(fs->meta, TRASH_READ_LOG, s->expire_from - (s->expire_from > 0), &page);
     struct vs_rd rd = vs_rd_init(page.data, page.len);
-    size_t len;
-    const uint8_t *first = vs_rd_blob(&rd, page.len, &len);
-    bool is_due = r == 0 && rd.err == 0 && ns_record_decode(NS_T_TRASH_LOG, first, len, &t) == 0 &&
+    bool is_due = r == 0 && trash_page_next(&rd, &t) &&
                   (s->days == 0 || t.time.s <= vsfs_now(fs).s - (int64_t)s->days * TRASH_DAY_S);
 
     vs_buf_close(&page);
     return is_due;
 }
 
+/* An entry shows the rules that a day without changes was no outage. */
+static bool is_uptime_report_due(struct trash_keeper *k, const struct trash_state *s)
+{
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+
+    if (s->next_seq != k->last_seq) {
+        k->last_seq = s->next_seq;
+        k->uptime_reports = 0;
+    } else if (now_ns < k->uptime_report_ns || k->uptime_reports == TRASH_UPTIME_REPORTS) {
+        return false;
+    } else {
+        k->uptime_reports++;
+    }
+    k->uptime_report_ns = now_ns + (int64_t)TRASH_UPTIME_S * VS_NS_PER_S;
+    return k->uptime_reports > 0;
+}
+
 static void keeper_expire(struct trash_keeper *k, const struct trash_state *s)
 {
     struct ns_answer answer = { .first = 1 };
 
-    if (!is_expiry_due(k->fs, s))
+    if (!is_uptime_report_due(k, s) && !is_expiry_due(k->fs, s))
         return;
     while (!k->is_stopping && answer.first != 0 && change(k->fs, TRASH_OP_EXPIRE, 0, &answer) == 0)
         collect_wake(k->fs->collect);
@@ -331,7 +364,8 @@ static void keeper_judge(struct trash_keeper *k)
     while (vs_rd_left(&rd) >= sizeof(uint64_t) && !k->is_stopping) {
         is_done = judge_one(k->fs, vs_rd_u64(&rd)) && is_done;
         VS_LOCK_SCOPE(&k->lock);
-        if (k->due_ns == 0)
+        is_done = is_done && !k->has_query;
+        if (k->due_ns == 0 || k->has_query)
             break;
     }
     vs_buf_close(&page);
@@ -352,6 +386,13 @@ static void *keeper_run(void *arg)
         bool is_refused = k->is_refused, is_used, has_freed;
         struct trash_state s;
 
+        if (k->has_query) {
+            k->has_query = false;
+            pthread_mutex_unlock(&k->lock);
+            open_writers_respond(k->fs, &k->last_query);
+            pthread_mutex_lock(&k->lock);
+            continue;
+        }
         if (now_ns < k->due_ns) {
             (void)vs_cond_wait_until(&k->changed, &k->lock, k->due_ns);
             continue;
@@ -369,8 +410,10 @@ static void *keeper_run(void *arg)
         k->has_freed = has_freed;
         k->ended = k->begun;
         pthread_mutex_unlock(&k->lock);
-        if (is_used)
+        if (is_used) {
+            trash_yield_small(&k->yield, &s);
             keeper_judge(k);
+        }
         if (is_used && (now_ns >= expiry_ns || s.days == 0)) {
             keeper_expire(k, &s);
             expiry_ns = now_ns + TRASH_KEEPER_INTERVAL_S * VS_NS_PER_S / 2;
@@ -393,6 +436,15 @@ void trash_keeper_note_replaced(struct trash_keeper *k)
 {
     if (k != NULL && !k->is_unused)
         schedule(k, GATHER_NS);
+}
+
+void trash_keeper_note_query(struct trash_keeper *k)
+{
+    if (k == NULL)
+        return;
+    VS_LOCK_SCOPE(&k->lock);
+    k->has_query = true;
+    pthread_cond_signal(&k->changed);
 }
 
 void trash_keeper_init_library(struct vsfs *fs)
@@ -426,6 +478,7 @@ int trash_keeper_start(struct trash_keeper **ret, struct vsfs *fs)
     if (k == NULL)
         return -ENOMEM;
     k->fs = fs;
+    k->yield = (struct trash_yield){ .fs = fs, .is_stopping = &k->is_stopping };
     pthread_mutex_init(&k->lock, NULL);
     vs_cond_init(&k->changed);
     r = vs_thread_start(&k->thread, keeper_run, k);

@@ -28,6 +28,8 @@ void trash_keeper_init_library(struct vsfs *fs);
 void trash_keeper_wake(struct trash_keeper *k);
 /* A file was replaced or described. */
 void trash_keeper_note_replaced(struct trash_keeper *k);
+/* Another mount may have asked which files are being written (fs/jobs/open_writers.h). */
+void trash_keeper_note_query(struct trash_keeper *k);
 /* See upload_env_config.awaits_space; `fs` is the struct vsfs. */
 bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket);
 

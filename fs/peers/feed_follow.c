@@ -10,6 +10,7 @@
 #include "fs/inode/cache_guard.h"
 #include "fs/inode/inode_table.h"
 #include "fs/inode/notify.h"
+#include "fs/jobs/trash_keeper.h"
 #include "fs/read/held.h"
 #include "fs/write/orphan.h"
 #include "meta/model/feed_change.h"
@@ -111,6 +112,8 @@ static void apply_inode_change(struct feed_follow *w, const struct feed_change *
     cache_guard_note_inode(fs->guard, c->ino);
     drop_inode(w, c->ino, c->what, c->version);
     invalidate_attr(w, c->ino);
+    if (c->ino == NS_INO_ROOT && (c->what & FEED_XATTR) != 0)
+        trash_keeper_note_query(fs->trash);
     if ((c->what & FEED_GONE) != 0 && (c->what & FEED_ATTR) != 0 && fs->lease != NULL)
         orphan_unlinked(fs, c->ino); /* The inode is unlinked, and no FORGET was sent yet. */
     if ((c->what & FEED_CONTENT) != 0 && inode_is_reachable(fs->inodes, c->ino))

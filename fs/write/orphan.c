@@ -242,9 +242,9 @@ void orphan_lost_name(struct vsfs *fs, const struct ns_attr *lost)
 {
     struct inode *i;
 
+    trash_keeper_note_replaced(fs->trash); /* A rename may have taken a name that was just lost. */
     if (lost->ino == 0 || lost->nlink > 0)
         return;
-    trash_keeper_note_replaced(fs->trash);
     i = inode_find(fs->inodes, lost->ino);
     orphan_keep(fs, i);
     orphan_unlinked(fs, lost->ino);
