@@ -99,7 +99,7 @@ void cli_trash_print_state(const struct vs_json *trash, const char *indent)
         printf("%strash: keeps %llu day%s", indent, days, plural(days));
     if (days > 0 || files > 0)
         printf("; %llu file%s, %s", files, plural(files),
-               cli_size(cli_number(trash, "bytes"), size));
+               cli_size(cli_number(trash, "bytes") + cli_number(trash, "small_bytes"), size));
     if (cli_number(trash, "held_files") > 0)
         printf("; %llu held (%s) for changes since %s", cli_number(trash, "held_files"),
                cli_size(cli_number(trash, "held_bytes"), size),
@@ -147,6 +147,16 @@ static void print_changes(const struct vs_json *j, bool is_dry_run)
         puts("the trash still holds files; check the result, then run `vstackfs trash release`");
 }
 
+static void print_policy(const struct vs_json *j)
+{
+    printf("policy: %s", cli_text(j, "policy"));
+    if (vs_json_get_text(j, "policy_set_on") != NULL) {
+        fputs(", set on /", stdout);
+        cli_print_escaped(cli_text(j, "policy_set_on"));
+    }
+    putchar('\n');
+}
+
 /* A partial result is a failure. */
 static int exit_code(const struct vs_json *j)
 {
@@ -174,6 +184,8 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
         return cli_print_json(j) != 0 ? 1 : exit_code(j);
     if (q->verb == TRASH_RESTORE || q->verb == TRASH_UNDO) {
         print_changes(j, a->dry_run);
+    } else if (q->verb == TRASH_POLICY) {
+        print_policy(j);
     } else {
         print_entries(j);
         if (q->verb == TRASH_RELEASE)
@@ -187,6 +199,18 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
 
 /* ---- the commands ---- */
 
+static int run_policy(struct cli_args *a)
+{
+    struct trash_request q = { .verb = TRASH_POLICY, .days = -1 };
+
+    if (a->rest_count > 1) {
+        q.days = trash_policy_parse(a->rest[1], strlen(a->rest[1]));
+        if (q.days < 0)
+            return cli_fail("%s: expected auto, hold, no-hold, off or inherit", a->rest[1]);
+    }
+    return run(a, a->rest[0], &q);
+}
+
 int cli_trash(struct cli_args *a)
 {
     struct trash_request q = { .verb = strcmp(a->subcommand, "ls") == 0        ? TRASH_LIST
@@ -194,7 +218,7 @@ int cli_trash(struct cli_args *a)
                                        : strcmp(a->subcommand, "release") == 0 ? TRASH_RELEASE
                                                                                : TRASH_EMPTY };
 
-    return run(a, a->rest[0], &q);
+    return strcmp(a->subcommand, "policy") == 0 ? run_policy(a) : run(a, a->rest[0], &q);
 }
 
 int cli_trash_config(struct cli_args *a)

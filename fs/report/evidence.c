@@ -33,6 +33,7 @@ struct task {
     bool is_full, is_recent_enough;
     struct meta_stats stats;
     struct trash_state trash;
+    struct trash_library trash_library;
     struct census_report count;
     int64_t lost_files;
     char setting[REDUNDANCY_RULES_WHY_BYTES];
@@ -123,6 +124,8 @@ static void run_stats(struct timed_call *c)
     t->stats = req.stats;
     if (t->status == 0)
         t->status = trash_state_read(t->fs->meta, &t->trash);
+    if (t->status == 0 && t->trash.files > 0)
+        t->status = trash_library_read(t->fs->meta, &t->trash_library);
 }
 
 static char *describe_lost(void *arg, const struct vs_id *ids, size_t count)
@@ -171,7 +174,7 @@ static void run_details(struct timed_call *c)
     vs_json_set_u64(j, "waiting_to_be_collected", t->stats.released_waiting);
     if (t->stats.brake[0] != '\0')
         vs_json_set_text(j, "brake", t->stats.brake);
-    vs_json_set(j, "trash", trash_state_json(&t->trash));
+    vs_json_set(j, "trash", trash_state_json(&t->trash, t->trash_library.small_bytes));
     cost_add(fs, j);
     if (t->count.lost.len > 0)
         t->lost_files = lost_files_add(fs, (const void *)t->count.lost.data,
@@ -201,7 +204,8 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
     e->report = t->report;
     f->trash_held_files = t->trash.held_files;
     f->has_trash = t->trash.bytes > 0;
-    f->is_mass_change = t->trash.hold_from != 0;
+    f->is_policy_hold = t->trash.hold_from == TRASH_FROM_POLICY;
+    f->is_mass_change = t->trash.hold_from != 0 && !f->is_policy_hold;
     memcpy(e->setting, t->setting, sizeof(e->setting));
     if (!t->count.is_counted)
         return true;

@@ -53,7 +53,12 @@ static struct ns_entry entry_of(const struct action *a)
     const struct trash_record *t = a->record;
     struct ns_entry e = { .kind = NS_E_TRASH, .ino = a->ino, .attr.mtime = a->mtime };
 
-    if (a->kind <= ACTION_REVERT) {
+    if (a->kind == ACTION_MKDIR) {
+        e.kind = NS_E_CREATE;
+        e.set = NS_SET_GID;
+        e.attr = (struct ns_attr){ .mode = t->mode, .uid = t->uid, .gid = t->gid };
+        entry_name(&e, &a->to);
+    } else if (a->kind <= ACTION_REVERT) {
         e.flags = ops[a->kind];
         entry_name(&e, a->kind == ACTION_UNLINK || a->kind == ACTION_MOVE ? &a->from : &a->to);
         e.new_parent = a->to.dir;
@@ -74,13 +79,13 @@ static struct ns_entry entry_of(const struct action *a)
     return e;
 }
 
-/* Refuse what would take away the work of a writer on this mount, which the metadata cannot see. */
+/* Refuse what would take away the work of a writer that has begun on this mount since the plan. */
 static int check_writers(struct vsfs *fs, const struct action *a)
 {
     struct inode *i;
     bool is_written = false;
 
-    if (a->kind == ACTION_LINK || a->kind == ACTION_MOVE || a->kind == ACTION_EXTRACT) {
+    if (a->kind < ACTION_REVERT && a->kind != ACTION_UNLINK) {
         i = provisional_find(fs->provisional, a->to.dir, a->to.name, a->to.name_len);
         inode_put(fs->inodes, i);
         return i != NULL ? -EEXIST : 0;
@@ -90,7 +95,7 @@ static int check_writers(struct vsfs *fs, const struct action *a)
     if (S_ISDIR(a->record->mode))
         return provisional_any(fs->provisional, a->ino) ? -ENOTEMPTY : 0;
     i = inode_find(fs->inodes, a->ino);
-    is_written = i != NULL && wfile_dirty(i);
+    is_written = i != NULL && (inode_state(i).writers > 0 || wfile_dirty(i));
     inode_put(fs->inodes, i);
     return is_written ? -ETXTBSY : 0;
 }

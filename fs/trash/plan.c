@@ -60,6 +60,8 @@ int plan_open(struct plan *p)
         if (d != NULL)
             d->removed = t;
     }
+    if (r == 0)
+        plan_mark_removed(p);
     return r < 0 ? r : p->error;
 }
 
@@ -125,6 +127,23 @@ int plan_lookup(struct plan *p, uint64_t dir, const char *name, size_t len, stru
     struct meta_req q = { .op = META_LOOKUP, .ino = dir, .name = name, .name_len = len };
 
     return plan_ask(p, &q, ret);
+}
+
+int plan_resolve(struct plan *p, const char *path, size_t len, struct trash_place *ret_at,
+                 struct ns_attr *ret)
+{
+    int r = plan_getattr(p, NS_INO_ROOT, ret);
+
+    *ret_at = (struct trash_place){ .dir = NS_INO_ROOT, .name = "", .path = path, .path_len = len };
+    for (size_t at = 0; r == 0 && at < len; at += ret_at->name_len + 1) {
+        const char *slash = memchr(path + at, '/', len - at);
+
+        ret_at->dir = ret->ino;
+        ret_at->name = path + at;
+        ret_at->name_len = slash != NULL ? (size_t)(slash - ret_at->name) : len - at;
+        r = plan_lookup(p, ret_at->dir, ret_at->name, ret_at->name_len, ret);
+    }
+    return r;
 }
 
 bool path_is_within(const char *path, size_t len, const char *folder, size_t folder_len)

@@ -12,6 +12,7 @@ enum action_kind {
     ACTION_UNLINK,
     ACTION_MOVE,
     ACTION_EXTRACT,
+    ACTION_MKDIR, /* like one that has moved away; `record` has its attributes */
     /* These come after them, in this order. */
     ACTION_REVERT,
     ACTION_XATTR,
@@ -24,7 +25,8 @@ enum action_kind {
 struct action {
     enum action_kind kind;
     /* ACTION_DUE, 0 or an error. -ENODATA: the content has left the trash; -ECANCELED: kept,
-     * because what it has replaced is gone; -EMLINK: a version shares chunks with another one. */
+     * because what it has replaced is gone; -EMLINK: a version shares chunks with another one;
+     * -EHOSTUNREACH: a mount that does not respond may be writing the file. */
     int status;
     uint64_t ino;
     uint64_t order;                    /* among actions on names, higher ones come first */
@@ -42,8 +44,11 @@ struct plan_dir {
     bool is_loaded, is_reachable;       /* reachable: the caller may search all above it */
     int status;                         /* of loading */
     struct ns_attr attr;
-    uint64_t target; /* restore: the directory that takes its files; 0: not decided yet */
-    bool has_mtime;  /* whether `mtime` is known: that before the first change that is undone */
+    /* restore: the directory that takes its files from the path `target_of`; 0: not decided yet */
+    uint64_t target;
+    struct trash_place target_of;
+    bool is_restored;
+    bool has_mtime; /* whether `mtime` is known: that before the first change that is undone */
     struct ns_time mtime;
 };
 
@@ -75,6 +80,9 @@ void *plan_alloc(struct plan *p, size_t bytes);
 void plan_add(struct plan *p, struct action a);
 int plan_getattr(struct plan *p, uint64_t ino, struct ns_attr *ret);
 int plan_lookup(struct plan *p, uint64_t dir, const char *name, size_t len, struct ns_attr *ret);
+/* Find what has this path now. `ret_at` points into `path`. */
+int plan_resolve(struct plan *p, const char *path, size_t len, struct trash_place *ret_at,
+                 struct ns_attr *ret);
 /* Find a directory without loading it. NULL sets p->error. */
 struct plan_dir *plan_dir(struct plan *p, uint64_t ino);
 /* Remember the time that the directory of a place had, if the record is its first one. */
@@ -95,10 +103,19 @@ bool plan_may_list(struct plan *p, uint64_t dir);
 /* Say whether the caller may add and remove names of this record's inode in the directory. */
 bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t);
 
+/* ---- fs/trash/removed.c ---- */
+
+/* Set TRASH_F_RESTORED and TRASH_F_PURGED in the loaded removals for each name of a file. */
+void plan_mark_removed(struct plan *p);
+/* Order pointers to records by inode, then by seq. */
+int plan_record_cmp(const void *a, const void *b);
+
 /* ---- the commands ---- */
 
 void plan_restore(struct plan *p); /* fs/trash/restore.c */
 void plan_undo(struct plan *p);    /* fs/trash/undo.c */
+/* Refuse the actions on files that are open for writing: fs/trash/busy.c. */
+void plan_skip_busy(struct plan *p);
 /* Make the changes, and set the status of each: fs/trash/apply.c. */
 void plan_apply(struct plan *p);
 

@@ -13,9 +13,10 @@ enum trash_verb {
     TRASH_LIST = 1,
     TRASH_RESTORE = 2,
     TRASH_UNDO = 3,
-    TRASH_RELEASE = 4, /* these three changes are for root and the owner of the mount */
+    TRASH_RELEASE = 4, /* these four changes are for root and the owner of the mount */
     TRASH_EMPTY = 5,
     TRASH_CONFIG = 6,
+    TRASH_POLICY = 7,
 };
 
 struct trash_request {
@@ -23,7 +24,8 @@ struct trash_request {
     uint32_t is_dry_run; /* RESTORE, UNDO */
     int64_t since_s;     /* UNDO */
     uint32_t since_ns;
-    int32_t days;    /* CONFIG: the new retention; negative: only report it */
+    /* CONFIG: the new retention; POLICY: the new enum trash_policy; negative: only report it */
+    int32_t days;
     char path[4096]; /* from the root of the library, without "." and ".."; "": all of it */
 };
 

@@ -12,18 +12,22 @@
 
 #define TRASH_FORMAT 3 /* the cluster format that has added the trash */
 
-struct vs_json *trash_state_json(const struct trash_state *s)
+struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_bytes)
 {
     struct vs_json *j = vs_json_object();
 
     vs_json_set_u64(j, "days", s->days);
     vs_json_set_u64(j, "files", s->files);
     vs_json_set_u64(j, "bytes", s->bytes);
+    vs_json_set_u64(j, "small_bytes", small_bytes);
     vs_json_set_u64(j, "held_files", s->held_files);
     vs_json_set_u64(j, "held_bytes", s->held_bytes);
     if (s->held_files == 0)
         return j;
-    vs_json_set_text(j, "hold", s->hold_from != 0 ? "mass_change" : "damaged_replacement");
+    vs_json_set_text(j, "hold",
+                     s->hold_from == TRASH_FROM_POLICY ? "policy"
+                     : s->hold_from != 0               ? "mass_change"
+                                                       : "damaged_replacement");
     vs_json_set_u64(j, "held_since_s", (uint64_t)s->hold_time.s);
     return j;
 }
@@ -52,8 +56,13 @@ static void path_json(struct vs_json *j, const char *key, const struct trash_pla
 
 static bool is_shown(struct plan *p, const struct trash_record *t)
 {
-    return (trash_is_item(t) || (S_ISDIR(t->mode) && (t->flags & TRASH_F_KEPT) != 0)) &&
-           plan_covers(p, &t->place) && plan_may_list(p, t->place.dir);
+    const bool is_link = t->kind == TRASH_REMOVED && !S_ISDIR(t->mode) &&
+                         (t->flags & (TRASH_F_KEPT | TRASH_F_RESTORED | TRASH_F_PURGED)) == 0;
+    struct ns_attr attr;
+
+    return (is_link || trash_is_item(t) || (S_ISDIR(t->mode) && (t->flags & TRASH_F_KEPT) != 0)) &&
+           plan_covers(p, &t->place) && plan_may_list(p, t->place.dir) &&
+           (!is_link || plan_getattr(p, t->ino, &attr) == 0);
 }
 
 static void run_list(struct plan *p, struct vs_json *response)
@@ -99,6 +108,8 @@ static const char *action_error(const struct action *a)
         return "it was changed meanwhile; run the command again";
     case -ETXTBSY:
         return "it is being written";
+    case -EHOSTUNREACH:
+        return "it may be open for writing on a mount that does not respond; see vstackfs status";
     default:
         return vs_err_text(a->status);
     }
@@ -106,8 +117,8 @@ static const char *action_error(const struct action *a)
 
 static void actions_json(const struct plan *p, struct vs_json *response)
 {
-    static const char *const words[] = { "restore", "remove", "rename",    "restore",
-                                         "revert",  "xattr",  "attributes" };
+    static const char *const words[] = { "restore", "remove", "rename", "restore",
+                                         "restore", "revert", "xattr",  "attributes" };
     struct vs_json *list = vs_json_array();
     uint64_t changed = 0, failed = 0;
 
@@ -180,25 +191,29 @@ static int change(struct vsfs *fs, enum trash_op op, uint64_t count, struct ns_a
 
 static int run_release(struct plan *p, struct vs_json *response, char *why)
 {
+    struct ns_answer answer = { .first = p->state.hold_from != 0 };
     uint64_t released = 0;
     int r = 0;
 
-    if (p->state.hold_from != 0 && p->path_len > 0)
-        return vs_explain(
-            -EINVAL, why, TRASH_WHY_BYTES,
-            "a hold after a mass change covers the whole library; run `vstackfs trash "
-            "release` without a path");
+    if (p->state.hold_from != 0 && p->state.hold_from < TRASH_FROM_POLICY && p->path_len > 0)
+        return vs_explain(-EINVAL, why, TRASH_WHY_BYTES,
+                          "this hold covers the whole library; run `vstackfs trash release` "
+                          "without a path");
+    for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++)
+        if (trash_is_item(t) && (t->flags & TRASH_F_MASS) != 0 && !plan_covers(p, &t->place))
+            answer.first = 0; /* Another mass change stays held. */
     for (size_t n = 0; r == 0 && n < p->record_count; n++) {
         const struct trash_record *t = &p->records[n];
+        const uint8_t hold = trash_hold_of(&p->state, t);
 
-        if (trash_hold_of(&p->state, t) == TRASH_HOLD_NONE || !plan_covers(p, &t->place))
+        if (hold == TRASH_HOLD_NONE || !plan_covers(p, &t->place))
             continue;
         released++;
-        if (t->hold != TRASH_HOLD_NONE)
+        if (hold != TRASH_HOLD_MASS || answer.first == 0)
             r = change(p->fs, TRASH_OP_RELEASE, t->seq, NULL);
     }
-    if (r == 0 && p->state.hold_from != 0)
-        r = change(p->fs, TRASH_OP_RELEASE, 0, NULL);
+    while (r == 0 && answer.first != 0)
+        r = change(p->fs, TRASH_OP_RELEASE, 0, &answer);
     vs_json_set_u64(response, "released", released);
     vs_info("trash: user %u released %llu held files", p->who->uid, (unsigned long long)released);
     return r;
@@ -235,15 +250,78 @@ static int run_config(struct plan *p, char *why)
     return r;
 }
 
+/* Return the policy that is set on a directory, or an error. */
+static int policy_get(struct plan *p, uint64_t dir)
+{
+    struct meta_req q = { .op = META_GETXATTR, .ino = dir, .name = TRASH_POLICY_XATTR };
+    int r;
+
+    q.name_len = strlen(q.name);
+    r = meta_call(p->fs->meta, &q);
+    if (r == 0)
+        r = trash_policy_parse(q.bytes.data, q.bytes.len);
+    vs_buf_close(&q.bytes);
+    return r == -ENODATA ? TRASH_POLICY_INHERIT : r;
+}
+
+static int policy_set(struct plan *p, uint64_t dir, char *why)
+{
+    const char *text = trash_policy_text((enum trash_policy)p->q->days);
+    struct ns_entry e = { .kind = NS_E_SETXATTR, .ino = dir, .name = TRASH_POLICY_XATTR };
+    int r;
+
+    e.name_len = strlen(e.name);
+    e.value = text;
+    e.value_len = strlen(text);
+    if (p->q->days == TRASH_POLICY_INHERIT)
+        e.kind = NS_E_REMOVEXATTR;
+    r = vsfs_change(p->fs, &e, NULL);
+    if (r == -EOPNOTSUPP || r == -VS_ENEWER)
+        return vs_explain(r, why, TRASH_WHY_BYTES,
+                          "for a policy, all replicas must be up and run V-Stack %s or later",
+                          format_version(TRASH_SUBTREE_FORMAT));
+    if (r == 0)
+        vs_info("trash: user %u set the policy of /%s to %s", p->who->uid, p->q->path, text);
+    return r == -ENODATA ? 0 : r;
+}
+
+static int run_policy(struct plan *p, struct vs_json *response, char *why)
+{
+    struct trash_place at;
+    struct ns_attr dir;
+    int r = plan_resolve(p, p->q->path, p->path_len, &at, &dir);
+
+    if (p->q->days > TRASH_POLICY_HOLD)
+        return vs_explain(-EINVAL, why, TRASH_WHY_BYTES, "not a policy");
+    if (p->error == 0 && (r < 0 || !S_ISDIR(dir.mode) || !plan_may_list(p, dir.ino) ||
+                          path_is_within(at.path, at.path_len, "inbox", strlen("inbox"))))
+        return vs_explain(-ENOTDIR, why, TRASH_WHY_BYTES,
+                          "%.600s: not a directory of the library that you may list", p->q->path);
+    if (r == 0 && p->q->days >= 0)
+        r = policy_set(p, dir.ino, why);
+    while (r == 0 && (r = policy_get(p, dir.ino)) == TRASH_POLICY_INHERIT && at.path_len > 0) {
+        const size_t len = (size_t)(at.name - at.path);
+
+        r = plan_resolve(p, p->q->path, len - (len > 0), &at, &dir);
+    }
+    if (r < 0)
+        return r;
+    vs_json_set_text(response, "policy",
+                     trash_policy_text(r > 0 ? (enum trash_policy)r : TRASH_POLICY_AUTO));
+    if (r > 0)
+        vs_json_set_bytes(response, "policy_set_on", (const uint8_t *)at.path, at.path_len);
+    return 0;
+}
+
 /* ---- any command ---- */
 
 static int request_check(const struct plan *p, char *why)
 {
     const struct trash_request *q = p->q;
-    const bool is_read = q->verb == TRASH_LIST || (q->verb == TRASH_CONFIG && q->days < 0) ||
+    const bool is_read = q->verb == TRASH_LIST || (q->verb >= TRASH_CONFIG && q->days < 0) ||
                          (q->verb <= TRASH_UNDO && q->is_dry_run);
 
-    if (q->verb < TRASH_LIST || q->verb > TRASH_CONFIG || q->since_ns >= VS_NS_PER_S ||
+    if (q->verb < TRASH_LIST || q->verb > TRASH_POLICY || q->since_ns >= VS_NS_PER_S ||
         memchr(q->path, '\0', sizeof(q->path)) == NULL)
         return vs_explain(-EINVAL, why, TRASH_WHY_BYTES, "not a command for the trash");
     if (!is_read && q->verb >= TRASH_RELEASE && !p->who->is_admin)
@@ -269,6 +347,8 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
         return run_release(p, response, why);
     case TRASH_EMPTY:
         return run_empty(p);
+    case TRASH_POLICY:
+        return run_policy(p, response, why);
     default:
         return run_config(p, why);
     }
@@ -277,7 +357,8 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
 int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct trash_request *q,
               struct vs_json *response, char why[TRASH_WHY_BYTES])
 {
-    struct plan p = { .fs = fs, .who = who, .q = q };
+    struct plan p = { .fs = fs, .who = who, .q = q, .path_len = strnlen(q->path, sizeof(q->path)) };
+    struct trash_library library;
     int r;
 
     why[0] = '\0';
@@ -289,7 +370,9 @@ int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct tras
     if (r == 0)
         r = p.error < 0 ? p.error : trash_state_read(fs->meta, &p.state);
     if (r == 0)
-        vs_json_set(response, "trash", trash_state_json(&p.state));
+        r = trash_library_read(fs->meta, &library);
+    if (r == 0)
+        vs_json_set(response, "trash", trash_state_json(&p.state, library.small_bytes));
     if (r == 0 && q->verb >= TRASH_RELEASE)
         trash_keeper_wake(fs->trash);
     if (r < 0 && why[0] == '\0')

@@ -28,6 +28,6 @@ int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct tras
               struct vs_json *response, char why[TRASH_WHY_BYTES]);
 
 /* Make the member `trash` of the status. */
-struct vs_json *trash_state_json(const struct trash_state *s);
+struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_bytes);
 
 #endif

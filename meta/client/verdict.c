@@ -359,7 +359,9 @@ static void add_trash_hold(const struct verdict_facts *f, struct verdict *v)
            "%s, so the trash holds %llu file%s; see `vstackfs trash ls`, then run `vstackfs undo "
            "--since TIME` or `vstackfs trash release`",
            f->is_mass_change ? "an unusual share of the library was deleted or rewritten"
-                             : "a video was replaced by one that looks damaged",
+           : f->is_policy_hold
+               ? "files in a directory with the policy hold were deleted or rewritten"
+               : "a video was replaced by one that looks damaged",
            (unsigned long long)f->trash_held_files, plural(f->trash_held_files));
 }
 

@@ -70,7 +70,7 @@ struct verdict_facts {
 
     /* ---- the trash; only a mount reads it ---- */
     uint64_t trash_held_files;
-    bool has_trash, is_mass_change;
+    bool has_trash, is_mass_change, is_policy_hold;
 
     /* ---- the chunks ---- */
     enum verdict_count count;

@@ -43,6 +43,18 @@ equal "released by path" "$(trash release "$MNT/noise.mkv" --json | jq -c '[.rel
 trash release >/dev/null
 await "$PATIENCE_S" status_is .state ok
 
+# ---- a transcoder that deletes or moves the original first ---------------------------------------
+
+for name in deleted moved; do cp "$sample" "$MNT/$name.mkv"; done
+described
+rm "$MNT/deleted.mkv"
+cp "$WORK/short.mkv" "$MNT/deleted.mkv"
+mv "$MNT/moved.mkv" "$MNT/moved.old"
+cp "$WORK/sound.mkv" "$MNT/moved.mkv"
+rm "$MNT/moved.old"
+await "$PATIENCE_S" trash_is '[.entries[].hold | values] | join(" ")' '"shorter no_video"'
+trash release >/dev/null
+
 # ---- ransomware ----------------------------------------------------------------------------------
 
 ransom_and_undo 12
@@ -63,3 +75,19 @@ equal "files that emptying leaves" "$(trash empty --json | jq .trash.files)" 30
 trash restore "$MNT/archive" >/dev/null
 equal "restored files" "$(cat "$MNT"/archive/{1..30})" "$(seq 30)"
 status_is .trash.held_files 0
+
+# ---- policies ------------------------------------------------------------------------------------
+
+mkdir -p "$MNT/archive/below" "$MNT/scratch"
+trash policy "$MNT/archive" hold >/dev/null
+trash policy "$MNT/scratch" off >/dev/null
+equal "an inherited policy" "$(trash policy "$MNT/archive/below")" "policy: hold, set on /archive"
+vs_refused "expected auto, hold" trash policy "$MNT/archive" never
+vs_refused "not a directory" trash policy "$MNT/archive/1" off
+refute setfattr -n user.vstack.trash -v off "$MNT/archive"
+echo text | tee "$MNT/archive/below/a" >"$MNT/scratch/a"
+rm "$MNT/archive/below/a" "$MNT/archive/1" "$MNT/scratch/a"
+equal "holds by policy" "$(trash ls --json | jq -r "$HOLDS")" "archive/1 policy, archive/below/a policy"
+reported vs status "$MNT" | finds 'with the policy hold'
+equal "released by path" "$(trash release "$MNT/archive/below" --json | jq -c '[.released, .trash.hold]')" '[1,"policy"]'
+equal "a removed policy" "$(trash policy "$MNT/archive" inherit)" "policy: auto"

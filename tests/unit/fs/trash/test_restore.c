@@ -1,0 +1,92 @@
+/* Restore: content comes back by each path that it had, and at that path. */
+#include "tests/support/trash_rig.h"
+
+static unsigned listed(struct names_rig *r, const char *path)
+{
+    struct vs_json *j = trig_run(r, (struct trash_request){ .verb = TRASH_LIST }, path);
+    unsigned count = 0;
+
+    for (const struct vs_json *e = vs_json_first(vs_json_get(j, "entries")); e != NULL;
+         e = vs_json_next(e))
+        count++;
+    vs_json_free(j);
+    return count;
+}
+
+static void each_hard_link_is_listed_and_restored_in_any_order(void **state)
+{
+    static const char *const paths[] = { "dl/e", "tv/e" };
+    struct names_rig *r = trig_start(state);
+
+    names_rig_mkdir(r, AT(r, "dl"));
+    names_rig_mkdir(r, AT(r, "tv"));
+    names_rig_put(r, AT(r, "dl/e"), "episode");
+    trig_link(r, "dl/e", "tv/e");
+    for (unsigned order = 0; order < 4; order++) {
+        const char *first = paths[order / 2], *second = paths[1 - order / 2];
+
+        trig_remove(r, paths[order % 2]);
+        trig_remove(r, paths[1 - order % 2]);
+        assert_int_equal(listed(r, first), 1);
+        trig_restore(r, first);
+        assert_false(trig_exists(r, second));
+        assert_int_equal(listed(r, first), 0);
+        assert_int_equal(listed(r, second), 1);
+        trig_restore(r, second);
+        names_rig_check(r, AT(r, first), "episode");
+        assert_int_equal(names_rig_nlink(r, names_rig_ino(r, AT(r, second))), 2);
+        assert_int_equal(listed(r, ""), 0);
+    }
+}
+
+static void a_version_is_restored_by_a_link_that_its_writer_has_not_used(void **state)
+{
+    struct names_rig *r = trig_start(state);
+
+    names_rig_put(r, AT(r, "a"), "original");
+    trig_overwrite(r, "a", "bad");
+    trig_link(r, "a", "b");
+    trig_restore(r, "b");
+    names_rig_check(r, AT(r, "b (2)"), "original");
+}
+
+static void a_deleted_file_is_restored_by_an_earlier_name(void **state)
+{
+    struct names_rig *r = trig_start(state);
+
+    names_rig_put(r, AT(r, "a"), "original");
+    trig_move(r, "a", "a~");
+    trig_remove(r, "a~");
+    trig_restore(r, "a");
+    names_rig_check(r, AT(r, "a"), "original");
+    assert_int_equal(listed(r, ""), 0);
+}
+
+static void a_file_does_not_follow_its_directory_out_of_the_path(void **state)
+{
+    struct names_rig *r = trig_start(state);
+
+    names_rig_mkdir(r, AT(r, "show"));
+    names_rig_mkdir(r, AT(r, "show/1"));
+    names_rig_put(r, AT(r, "show/1/a"), "first");
+    names_rig_put(r, AT(r, "show/1/b"), "second");
+    trig_remove(r, "show/1/a");
+    trig_remove(r, "show/1/b");
+    trig_move(r, "show", "other");
+    trig_restore(r, "show");
+    names_rig_check(r, AT(r, "show/1/a"), "first");
+    names_rig_check(r, AT(r, "show/1/b"), "second");
+    assert_false(trig_exists(r, "other/1/a"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        NAMES_TEST(each_hard_link_is_listed_and_restored_in_any_order),
+        NAMES_TEST(a_version_is_restored_by_a_link_that_its_writer_has_not_used),
+        NAMES_TEST(a_deleted_file_is_restored_by_an_earlier_name),
+        NAMES_TEST(a_file_does_not_follow_its_directory_out_of_the_path),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
