@@ -2,6 +2,7 @@
 #include "fs/fuse/deleted.h"
 #include "common/base/cleanup.h"
 #include "fs/fuse/handles.h"
+#include "meta/model/trash.h"
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -122,11 +123,41 @@ static void redirect_nodes(struct vsfs *fs, const struct deleted *d)
     }
 }
 
-int fuse_deleted_carry(struct vsfs *fs)
+static void set_unlinked(struct inode *i, bool is_unlinked)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    i->unlinked = is_unlinked;
+}
+
+/* A file in the trash may get its name back, so its node must not lead to a copy. The journal
+ * accepts its content on request. */
+static int commit_trashed(struct vsfs *fs)
 {
     struct deleted d = { .count = 0 };
     int r = deleted_find(fs, &d);
 
+    for (unsigned n = 0; r == 0 && n < d.count; n++) {
+        struct inode *i = d.originals[n];
+        const struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_REOPEN, .ino = i->ino };
+
+        if (inode_state(i).provisional || vsfs_change(fs, &e, NULL) < 0)
+            continue;
+        set_unlinked(i, false);
+        (void)files_commit(fs, i, WFILE_FSYNC); /* The writer gets the error. */
+        wfile_save(i);
+        set_unlinked(i, true);
+    }
+    deleted_close(fs, &d);
+    return r;
+}
+
+int fuse_deleted_carry(struct vsfs *fs)
+{
+    struct deleted d = { .count = 0 };
+    int r = commit_trashed(fs);
+
+    if (r == 0)
+        r = deleted_find(fs, &d);
     for (unsigned n = 0; r == 0 && n < d.count; n++)
         r = make_copy(fs, d.originals[n], &d.copies[n]);
     if (r < 0) {

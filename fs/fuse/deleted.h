@@ -1,8 +1,8 @@
 /* deleted: carries deleted files with uncommitted bytes over a planned restart.
  *
- * The journal takes no new content for an inode without a name. So the bytes are copied to a new
- * file, which is committed under a temporary name and deleted. The next worker gives that file to
- * the handles and nodes of the original.
+ * The journal takes no new content for an inode without a name, unless it is in the trash. So the
+ * bytes are copied to a new file, which is committed under a temporary name and deleted. The next
+ * worker gives that file to the handles and nodes of the original.
  *
  * Threads: the one that has paused the loop; this blocks. */
 #ifndef VS_FS_FUSE_DELETED_H
