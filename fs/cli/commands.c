@@ -209,6 +209,11 @@ const struct cli_command cli_commands[] = {
     { "trash config", "[days=N]", cli_trash_config, "--json --mount", "show or set the retention",
       "Sets for how many days changes are kept. With 0 the trash is off.",
       "vstackfs trash config days=30" },
+    { "trash policy", "DIR [POLICY]", cli_trash, "--json --mount", "show or set a folder's policy",
+      "POLICY applies to DIR and everything below it. auto holds what looks like damage, hold "
+      "holds every deletion, no-hold holds nothing, off keeps nothing, and inherit removes the "
+      "setting.",
+      "vstackfs trash policy /mnt/videos/camera no-hold", .finds_mount = true },
     { "undo", "[PATH]", cli_undo, "--since --dry-run --json --mount",
       "return a folder to an earlier state",
       "Undoes the deletions, overwrites, renames and new files in PATH, or in the whole library, "
