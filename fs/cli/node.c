@@ -65,8 +65,11 @@ static int ask_mount(const struct cli_args *a, const struct node_change *c, stru
         cli_request(command, "id", c->name, "path", c->place, "state",
                     c->place == NULL ? states[c->state] : NULL, "domain", c->domain, NULL);
     CLI_AUTO_JSON struct vs_json *answer = NULL;
-    int r = cli_command_ask(a->mount, j, &answer);
+    int r;
 
+    if (c->gives_up_files)
+        vs_json_set_bool(j, "give_up_files", true);
+    r = cli_command_ask(a->mount, j, &answer);
     snprintf(ret->name, sizeof(ret->name), "%s",
              c->name != NULL ? c->name : cli_text(answer, "id"));
     return r;
@@ -120,7 +123,9 @@ static int node_change(const struct cli_args *a, const char *name, const char *p
                        enum ns_node_state state)
 {
     VS_AUTO_FREE char *file = cluster_of(a), *dir = NULL;
-    struct node_change c = { .name = name, .domain = a->domain, .state = state };
+    struct node_change c = {
+        .name = name, .domain = a->domain, .state = state, .gives_up_files = a->give_up_files
+    };
     char machine[CLUSTER_ID_BYTES];
     struct vs_id cluster, uuid;
     struct ns_node node;
@@ -153,6 +158,8 @@ static int node_change(const struct cli_args *a, const char *name, const char *p
         printf("%s is being drained; `vstackfs status` shows the progress; then run `vstackfs node "
                "remove %s`\n",
                name, name);
+    else if (a->give_up_files)
+        printf("%s was removed; `vstackfs fsck` lists the files that are lost\n", name);
     else
         printf("%s %s\n", name,
                state == NS_NODE_IN ? "accepts new videos again"

@@ -40,7 +40,8 @@ static bool is_up(const struct admin *a, const struct machine *m)
 
 /* ---- the nodes ---- */
 
-/* Give all nodes of the machine this state, or only check that they can get it. */
+/* Give all nodes of the machine this state, or only check that they can get it. Which files need
+ * them is checked once for all of them, by check_removal(). */
 static int set_nodes(struct job *job, enum ns_node_state state, bool is_dry_run)
 {
     char ids[CLUSTER_NODES_MAX][CLUSTER_ID_BYTES];
@@ -54,7 +55,9 @@ static int set_nodes(struct job *job, enum ns_node_state state, bool is_dry_run)
             (state == NS_NODE_GONE || admin_find_node(job->a, list->disks[i].id) >= 0))
             memcpy(ids[count++], list->disks[i].id, CLUSTER_ID_BYTES);
     for (unsigned i = 0; r == 0 && i < count; i++) {
-        const struct node_change c = { .name = ids[i], .state = state, .is_dry_run = is_dry_run };
+        const struct node_change c = {
+            .name = ids[i], .state = state, .is_dry_run = is_dry_run, .gives_up_files = true
+        };
 
         r = node_machine_change(job->a, &c, &node, job->why);
     }
@@ -86,9 +89,12 @@ static int check_drain(struct job *job)
 
 static int check_removal(struct job *job)
 {
-    bool nodes[NS_NODE_NUMBER_MAX] = { false };
     const struct admin *a = job->a;
-    uint64_t dependent = 0;
+    struct removal removal = { .meta = a->connection.meta,
+                               .nodes = a->nodes,
+                               .now = a->health,
+                               .count = a->node_count,
+                               .subject = job->machine.name };
     int r = set_nodes(job, NS_NODE_GONE, true);
 
     if (r == -EBUSY && is_up(a, &job->machine))
@@ -96,19 +102,15 @@ static int check_removal(struct job *job)
                       "%s is running and has not been emptied; run `vstackfs machine drain %s`, "
                       "and wait until `vstackfs machine list` shows no fragments there",
                       job->machine.name, job->machine.name);
+    if (r < 0 || job->args->force || job->args->give_up_files)
+        return r;
     for (unsigned i = 0; i < a->node_count; i++) {
         const struct machine_disk *disk = machine_list_disk(&a->list, a->nodes[i].name);
 
-        nodes[i] = disk != NULL && is_on(disk, &job->machine);
+        if (disk != NULL && is_on(disk, &job->machine))
+            node_set_add(&removal.leaving, i);
     }
-    if (r == 0 && !job->args->force)
-        r = admin_count_dependent(job->a, nodes, &dependent, job->why);
-    if (r == 0 && dependent > 0)
-        return refuse(-EBUSY,
-                      "%llu chunks cannot be read without %s; bring it or the other missing nodes "
-                      "back, or add --force if all of them are lost",
-                      (unsigned long long)dependent, job->machine.name);
-    return r;
+    return removal_check(&removal, job->why);
 }
 
 /* ---- the replica ---- */

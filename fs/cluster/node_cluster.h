@@ -1,12 +1,12 @@
-/* node_cluster: changes the nodes of a cluster from a command (meta/client/node_admin.h). The nodes
- * of `vstackfs setup` are started and stopped by their machines (fs/cluster/node_machine.h). Those
- * of `vstackfs up` are started or stopped, and recorded in cluster.json.
+/* node_cluster: changes the nodes of a cluster from a command (meta/inventory/node_admin.h). The
+ * nodes of `vstackfs setup` are started and stopped by their machines (fs/cluster/node_machine.h).
+ * Those of `vstackfs up` are started or stopped, and recorded in cluster.json.
  *
  * Threads: one. */
 #ifndef VS_FS_CLUSTER_NODE_CLUSTER_H
 #define VS_FS_CLUSTER_NODE_CLUSTER_H
 
-#include "meta/client/node_admin.h"
+#include "meta/inventory/node_admin.h"
 
 /* Returns the exit code; if it is not 0, the reason is on stderr. */
 int node_cluster_change(const char *cluster_file, const struct node_change *c, struct ns_node *ret);

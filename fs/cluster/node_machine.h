@@ -1,6 +1,6 @@
 /* node_machine: the host of the nodes of a cluster that `vstackfs setup` created
- * (meta/client/node_admin.h). It changes the list of machines, and the agent of the node's machine
- * starts or stops the node (fs/machine/agent.h).
+ * (meta/inventory/node_admin.h). It changes the list of machines, and the agent of the node's
+ * machine starts or stops the node (fs/machine/agent.h).
  *
  * Failure: if the agent refuses the directory or does not respond, the entry is removed again.
  * Threads: one. */
@@ -8,7 +8,7 @@
 #define VS_FS_CLUSTER_NODE_MACHINE_H
 
 #include "fs/cluster/admin.h"
-#include "meta/client/node_admin.h"
+#include "meta/inventory/node_admin.h"
 
 /* Run node_admin_run(). If c->machine is NULL, c->place is on this machine. */
 int node_machine_change(struct admin *a, const struct node_change *c, struct ns_node *ret,

@@ -9,7 +9,8 @@
  * .vstack/control  write one JSON command, then read the JSON answer on the same descriptor:
  *                  {"command":"node-replace","id":"n1","path":"/disk"}
  *                  {"command":"node-add","path":"/disk","domain":"room2"}: the answer has its "id"
- *                  {"command":"node-state","id":"n1","state":"in"|"draining"|"gone"}
+ *                  {"command":"node-state","id":"n1","state":"in"|"draining"|"gone"}; this and
+ *                  node-replace take "give_up_files":true
  *                  {"command":"inbox-publish","name":"film.mkv"}, {"command":"inbox-cancel",...}
  *                  {"command":"backup","path":"/elsewhere/FILE"}
  *                  {"command":"gc"}: list what collecting would remove; with "yes":true remove it
@@ -370,13 +371,15 @@ static int control_gc(struct vsfs *fs, bool yes, struct vs_json *answer, char *w
 static int control_node(struct vsfs *fs, const struct control_command *c, const struct vs_json *cmd,
                         struct vs_json *answer, char *why)
 {
-    const struct node_change change = { .name = c->verb != CONTROL_NODE_ADD ? c->id : NULL,
-                                        .place = c->verb != CONTROL_NODE_STATE ? c->path : NULL,
-                                        .domain = vs_json_get_text(cmd, "domain"),
-                                        .state = c->state };
+    struct node_change change = { .name = c->verb != CONTROL_NODE_ADD ? c->id : NULL,
+                                  .place = c->verb != CONTROL_NODE_STATE ? c->path : NULL,
+                                  .domain = vs_json_get_text(cmd, "domain"),
+                                  .state = c->state };
     struct ns_node node;
-    int r = data_member_change(fs, &change, &node, why);
+    int r;
 
+    (void)vs_json_get_bool(cmd, "give_up_files", &change.gives_up_files);
+    r = data_member_change(fs, &change, &node, why);
     if (r == 0)
         vs_json_set_text(answer, "id", node.name);
     return r;

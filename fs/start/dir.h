@@ -31,6 +31,7 @@ struct data_dir {
     bool opened;                    /* whether there is anything to close */
     bool created;                   /* whether this start has made the cluster */
     unsigned added;                 /* number of --disk options that became new stores */
+    unsigned skipped;               /* number of those that must not (fs/start/new_disk.h) */
     int lock_fd;                    /* -1 when the lock is not held */
     struct pinned_dir data, meta;   /* DATA and DATA/meta, either of which may be a mount point */
     char shadow[SHADOW_PATH_BYTES]; /* stands in for a read-only DATA; otherwise "" */

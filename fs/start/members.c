@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "fs/start/disk.h"
+#include "fs/start/new_disk.h"
 #include "fs/start/store.h"
 #include "meta/model/placement.h"
 #include "node/s3/place.h"
@@ -38,7 +39,6 @@ static bool observe(void *host, const struct ns_node *node, struct health_now *r
     struct vsfs *fs = host;
     unsigned i = entry_of(fs, node);
 
-    store_set_refresh(&fs->stores, VS_NS_PER_S);
     if (i < fs->stores.count) {
         store_set_health(&fs->stores, i, &h);
         store_set_path(&fs->stores, i, path);
@@ -53,8 +53,10 @@ static bool observe(void *host, const struct ns_node *node, struct health_now *r
 
 static int record(struct vsfs *fs, struct ns_node *node, const char *place)
 {
-    int r = data_store_place(fs, node, place);
+    int r = node->path[0] != '\0' ? new_disk_exclude(fs, node) : 0;
 
+    if (r == 0)
+        r = data_store_place(fs, node, place);
     return r < 0 ? r : data_store_record(fs, node);
 }
 
@@ -129,9 +131,15 @@ static int apply(void *host, const struct ns_node *node, char *why)
 int data_member_change(struct vsfs *fs, const struct node_change *c, struct ns_node *ret,
                        char why[DATA_DIR_WHY_BYTES])
 {
-    const struct node_admin admin = {
-        fs->meta, fs->clock, fs, observe, is_in, attach, create, apply
-    };
+    const struct node_admin admin = { .meta = fs->meta,
+                                      .clock = fs->clock,
+                                      .host = fs,
+                                      .observe = observe,
+                                      .is_in = is_in,
+                                      .attach = attach,
+                                      .create = create,
+                                      .apply = apply,
+                                      .stores = &fs->stores };
     int r = c->place != NULL ? data_dir_check_path(c->place, why) : 0;
     VS_LOCK_SCOPE(&one_at_a_time);
 
@@ -140,5 +148,6 @@ int data_member_change(struct vsfs *fs, const struct node_change *c, struct ns_n
                           "the nodes of a cluster are separate processes, which a mount cannot "
                           "start or stop; run this command with --cluster %.300s",
                           fs->opt.cluster_file);
+    store_set_refresh(&fs->stores, VS_NS_PER_S); /* for observe() */
     return r < 0 ? r : node_admin_run(&admin, c, ret, why);
 }

@@ -4,14 +4,13 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "common/os/mount_table.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-
-#define LINKS_NAME "disks"
 
 void data_store_path(const struct vsfs *fs, const struct ns_node *node, char path[DATA_PATH_BYTES])
 {
@@ -30,13 +29,13 @@ int data_store_place(const struct vsfs *fs, struct ns_node *node, const char *pa
         snprintf(node->path, sizeof(node->path), "%s", path);
         return 0;
     }
-    data_path_pinned(fs, LINKS_NAME, link);
+    data_path_pinned(fs, DATA_STORE_LINKS, link);
     r = data_path_make(link);
     if (r < 0)
         return r;
-    snprintf(node->path, sizeof(node->path), LINKS_NAME "/%s", node->name);
+    snprintf(node->path, sizeof(node->path), DATA_STORE_LINKS "/%s", node->name);
     data_path_pinned(fs, node->path, link);
-    data_path_pinned(fs, LINKS_NAME "/new", made);
+    data_path_pinned(fs, DATA_STORE_LINKS "/new", made);
     if ((unlink(made) < 0 && errno != ENOENT) || symlink(path, made) < 0 || rename(made, link) < 0)
         return -errno;
     return 0;
@@ -209,13 +208,18 @@ static void explain_not_empty(const struct vsfs *fs, const char *path, char why[
 
 int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path, char why[256])
 {
-    char pinned[DATA_PATH_BYTES];
+    char pinned[DATA_PATH_BYTES], mount_point[PATH_MAX];
     struct vs_io *io;
     int r;
 
     vs_rand_system(&node->uuid, sizeof(node->uuid));
     if (s3_place_is(path))
         return s3_store_format(path, &fs->cluster, &node->uuid, why);
+    if (mount_table_disk_is_missing(path, mount_point))
+        return vs_explain(-ENODEV, why, 256,
+                          "%.130s is in /etc/fstab, but is not mounted; no node was created: mount "
+                          "that disk",
+                          mount_point);
     r = vs_io_posix_new(&io, data_path_reach(fs, path, pinned));
     if (r == 0) {
         r = sb_store_format(io, &fs->cluster, &node->uuid);

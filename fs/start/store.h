@@ -5,6 +5,8 @@
 
 #include "fs/start/path.h"
 
+#define DATA_STORE_LINKS "disks" /* directory of symbolic links below DATA */
+
 /* Return the absolute path of a node: the recorded one if that is absolute, otherwise one below the
  * data directory. */
 void data_store_path(const struct vsfs *fs, const struct ns_node *node, char path[DATA_PATH_BYTES]);

@@ -278,7 +278,8 @@ static void state_answer(struct meta_server *m, struct http_req *q)
     };
     struct vs_json *j = meta_api_body(q), *out;
     const char *text = vs_json_get_text(j, "state");
-    char name[NODE_NAME_MAX + 1];
+    char name[NODE_NAME_MAX + 1], why[NODE_ADMIN_WHY_BYTES];
+    struct node_change change = { .name = name };
     struct meta_nodes_row row;
     unsigned to = 0;
     int err;
@@ -292,8 +293,12 @@ static void state_answer(struct meta_server *m, struct http_req *q)
         vs_json_free(j);
         return;
     }
-    err = meta_nodes_put(m->nodes, name, (enum ns_node_state)to, &row);
-    if (err == -EBUSY) {
+    change.state = (enum ns_node_state)to;
+    (void)vs_json_get_bool(j, "give_up_files", &change.gives_up_files);
+    err = meta_nodes_put(m->nodes, &change, &row, why);
+    if (err == -VS_ELOST) {
+        http_reply_error(q, 409, "needed", "Not removed without \"give_up_files\":true: %s.", why);
+    } else if (err == -EBUSY) {
         http_reply_error(q, 409, "busy",
                          "Node %s is %s, with %" PRIu64 " fragments; drain it and wait until it is "
                          "empty, or stop it permanently.",

@@ -10,7 +10,6 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/thread.h"
-#include "meta/client/node_admin.h"
 #include "meta/model/format.h"
 #include "meta/names/rules.h"
 
@@ -441,16 +440,14 @@ static bool observe(void *host, const struct ns_node *node, struct health_now *r
     return false;
 }
 
-int meta_nodes_put(struct meta_nodes *n, const char *name, enum ns_node_state state,
-                   struct meta_nodes_row *ret)
+int meta_nodes_put(struct meta_nodes *n, const struct node_change *c, struct meta_nodes_row *ret,
+                   char why[NODE_ADMIN_WHY_BYTES])
 {
     const struct node_admin admin = {
         .meta = n->meta, .clock = n->clock, .host = n, .observe = observe
     };
-    const struct node_change c = { .name = name, .state = state };
-    char why[NODE_ADMIN_WHY_BYTES];
     struct ns_node node;
-    int r = node_admin_run(&admin, &c, &node, why);
+    int r = node_admin_run(&admin, c, &node, why);
     VS_LOCK_SCOPE(&n->lock);
 
     if (r == 0)

@@ -15,6 +15,7 @@
 
 #include "common/base/clock.h"
 #include "meta/client/client.h"
+#include "meta/inventory/node_admin.h"
 
 #define META_NODES_REFRESH_MS 1000
 #define META_NODES_ROWS_MAX   NS_NODE_NUMBER_MAX
@@ -56,10 +57,10 @@ int meta_nodes_heartbeat(struct meta_nodes *n, const char *name, const struct he
                          struct meta_nodes_row *ret);
 
 /* Drain a node, end its draining, or remove it for ever. -ENOENT: it is unknown; -EBUSY: it cannot
- * be removed, because it is neither drained and empty nor down; -ESTALE: it was removed; errors of
- * the metadata. */
-int meta_nodes_put(struct meta_nodes *n, const char *name, enum ns_node_state state,
-                   struct meta_nodes_row *ret);
+ * be removed, because it is neither drained and empty nor down; -VS_ELOST: files need it;
+ * -ESTALE: it was removed; errors of the metadata. */
+int meta_nodes_put(struct meta_nodes *n, const struct node_change *c, struct meta_nodes_row *ret,
+                   char why[NODE_ADMIN_WHY_BYTES]);
 
 /* List up to `max` nodes, ordered by number, and return how many. */
 unsigned meta_nodes_list(struct meta_nodes *n, struct meta_nodes_row *rows, unsigned max);

@@ -35,6 +35,14 @@ struct fixture {
     uint32_t boot;
 };
 
+static int put(struct fixture *f, const char *name, enum ns_node_state state)
+{
+    char why[NODE_ADMIN_WHY_BYTES];
+
+    return meta_nodes_put(f->nodes, &(struct node_change){ .name = name, .state = state }, &f->row,
+                          why);
+}
+
 static int64_t hand_now(const struct vs_clock *c)
 {
     return atomic_load(&((const struct hand_clock *)c)->now_ns);
@@ -200,7 +208,7 @@ static void a_node_that_is_refused_costs_no_entry(void **state)
     assert_int_equal(register_in_journal(f, "n1", 1, "http://127.0.0.1:1"), 0);
     assert_int_equal(register_in_journal(f, "n2", 2, "http://127.0.0.1:2"), 0);
     pass(f, HEALTH_DOWN_MS);
-    assert_int_equal(meta_nodes_put(f->nodes, "n2", NS_NODE_GONE, &f->row), 0);
+    assert_int_equal(put(f, "n2", NS_NODE_GONE), 0);
     before = slot(f);
     assert_int_equal(register_in_journal(f, "n1", 3, "http://127.0.0.1:3"), -EEXIST);
     assert_int_equal(register_in_journal(f, "n3", 1, "http://127.0.0.1:3"), -EEXIST);
@@ -285,23 +293,23 @@ static void a_node_goes_when_it_is_drained_and_empty_or_down(void **state)
     assert_int_equal(register_in_journal(f, "n1", 1, "http://127.0.0.1:1"), 0);
     assert_int_equal(register_in_journal(f, "n2", 2, "http://127.0.0.1:2"), 0);
     assert_int_equal(register_in_journal(f, "n1", 1, "http://127.0.0.1:1"), 0);
-    assert_int_equal(meta_nodes_put(f->nodes, "n9", NS_NODE_DRAINING, &f->row), -ENOENT);
-    assert_int_equal(meta_nodes_put(f->nodes, "n1", NS_NODE_GONE, &f->row), -EBUSY);
-    assert_int_equal(meta_nodes_put(f->nodes, "n1", NS_NODE_DRAINING, &f->row), 0);
+    assert_int_equal(put(f, "n9", NS_NODE_DRAINING), -ENOENT);
+    assert_int_equal(put(f, "n1", NS_NODE_GONE), -EBUSY);
+    assert_int_equal(put(f, "n1", NS_NODE_DRAINING), 0);
     assert_int_equal(f->row.now.state, HEALTH_DRAINING);
-    assert_int_equal(meta_nodes_put(f->nodes, "n1", NS_NODE_GONE, &f->row), -EBUSY);
+    assert_int_equal(put(f, "n1", NS_NODE_GONE), -EBUSY);
     empty.boot = f->boot;
     empty.fragments = 0;
     assert_int_equal(meta_nodes_heartbeat(f->nodes, "n1", &empty, &f->row), 0);
-    assert_int_equal(meta_nodes_put(f->nodes, "n1", NS_NODE_GONE, &f->row), 0);
+    assert_int_equal(put(f, "n1", NS_NODE_GONE), 0);
     assert_int_equal(f->row.now.state, HEALTH_GONE);
     empty.seq++;
     assert_int_equal(meta_nodes_heartbeat(f->nodes, "n1", &empty, &f->row), -ESTALE);
     assert_int_equal(register_in_journal(f, "n1", 1, "http://127.0.0.1:1"), -ESTALE);
     pass(f, HEALTH_DOWN_MS);
-    assert_int_equal(meta_nodes_put(f->nodes, "n2", NS_NODE_GONE, &f->row), 0);
+    assert_int_equal(put(f, "n2", NS_NODE_GONE), 0);
     assert_int_equal(row_of(f, "n2").now.state, HEALTH_GONE);
-    assert_int_equal(meta_nodes_put(f->nodes, "n2", NS_NODE_IN, &f->row), -ESTALE);
+    assert_int_equal(put(f, "n2", NS_NODE_IN), -ESTALE);
 }
 
 static void a_removed_node_leaves_its_place_to_a_new_one(void **state)
@@ -316,8 +324,8 @@ static void a_removed_node_leaves_its_place_to_a_new_one(void **state)
         b.uuid = said.uuid;
         assert_int_equal(meta_nodes_register(f->nodes, &said, &b, &f->row, &f->boot), 0);
         assert_int_equal(f->row.now.state, HEALTH_UP);
-        assert_int_equal(meta_nodes_put(f->nodes, said.name, NS_NODE_DRAINING, &f->row), 0);
-        assert_int_equal(meta_nodes_put(f->nodes, said.name, NS_NODE_GONE, &f->row), 0);
+        assert_int_equal(put(f, said.name, NS_NODE_DRAINING), 0);
+        assert_int_equal(put(f, said.name, NS_NODE_GONE), 0);
     }
 }
 

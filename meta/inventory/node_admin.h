@@ -3,15 +3,16 @@
  * Happy path: the request is checked against the nodes in the metadata and their health. Then the
  * host of the node creates or releases it, and the metadata records the result. Fragments are
  * rebuilt and moved in the background (meta/repair/heal.h). Failure: `why` is a sentence, and
- * nothing has changed. A replaced node is removed only after its successor exists.
+ * nothing has changed. A replaced node is removed only after its successor exists. No node is
+ * removed or replaced while a file needs it (meta/inventory/removal.h).
  *
  * Threads: any that may block. */
-#ifndef VS_META_CLIENT_NODE_ADMIN_H
-#define VS_META_CLIENT_NODE_ADMIN_H
+#ifndef VS_META_INVENTORY_NODE_ADMIN_H
+#define VS_META_INVENTORY_NODE_ADMIN_H
 
-#include "meta/client/client.h"
+#include "meta/inventory/removal.h"
 
-#define NODE_ADMIN_WHY_BYTES 1024
+#define NODE_ADMIN_WHY_BYTES REMOVAL_WHY_BYTES
 
 /* With `place` alone a node is added, with `name` alone it gets `state`, and with both it is
  * replaced. If `place` holds the disk of a node that is down, that node is used again. */
@@ -22,6 +23,7 @@ struct node_change {
     enum ns_node_state state;
     const char *machine; /* that has `place`, for a host with several; otherwise NULL */
     bool is_dry_run;     /* for a new state: only check */
+    bool gives_up_files; /* remove or replace the node even if files need it */
 };
 
 /* A view of the metadata, and the host that runs the nodes. A NULL operation is not needed. */
@@ -41,11 +43,13 @@ struct node_admin {
                   struct ns_node *node, char *why);
     /* The metadata has recorded the state of this node. */
     int (*apply)(void *host, const struct ns_node *node, char *why);
+    struct store_set *stores; /* see struct removal */
 };
 
 /* Carry out a change; *ret is the new or changed node. -ENOENT: there is no such node; -ESTALE: it
  * was removed; -EBUSY: it is up and has fragments, or was not drained; -EEXIST: `place` holds
- * another node; -ENOBUFS: too many nodes; errors of the host and of the metadata. */
+ * another node; -ENOBUFS: too many nodes; -VS_ELOST: files need it; errors of the host and of the
+ * metadata. */
 int node_admin_run(const struct node_admin *a, const struct node_change *c, struct ns_node *ret,
                    char why[NODE_ADMIN_WHY_BYTES]);
 

@@ -1,5 +1,5 @@
 /* node_admin: the checks of each change of the nodes, and the order of its steps. */
-#include "meta/client/node_admin.h"
+#include "meta/inventory/node_admin.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
@@ -15,16 +15,41 @@ struct nodes {
     unsigned count;
 };
 
-/* Check that node `i` is lost or empty. Otherwise its name may be a typing error. */
-static int check_dispensable(const struct node_admin *a, struct nodes *all, unsigned i,
-                             bool is_replaced, char *why)
+/* Fill in the health of node `i`. True: its disk is read-only. */
+static bool observe(const struct node_admin *a, struct nodes *all, unsigned i)
 {
+    return !all->now[i].known && a->observe != NULL &&
+           a->observe(a->host, &all->node[i], &all->now[i]);
+}
+
+static int check_files(const struct node_admin *a, struct nodes *all, unsigned leaving, char *why)
+{
+    struct removal removal = { .meta = a->meta,
+                               .stores = a->stores,
+                               .nodes = all->node,
+                               .now = all->now,
+                               .count = all->count,
+                               .subject = all->node[leaving].name };
+
+    for (unsigned i = 0; i < all->count; i++)
+        if (i != leaving && all->node[i].state != NS_NODE_GONE)
+            (void)observe(a, all, i);
+    node_set_add(&removal.leaving, leaving);
+    return removal_check(&removal, why);
+}
+
+/* Check that node `i` is empty, or has failed and is not needed. Otherwise its name may be a typing
+ * error, or its disk only unplugged. */
+static int check_dispensable(const struct node_admin *a, const struct node_change *c,
+                             struct nodes *all, unsigned i, char *why)
+{
+    const bool is_replaced = c->place != NULL;
     const struct ns_node *node = &all->node[i];
     struct health_now *now = &all->now[i];
-    bool is_read_only = !now->known && a->observe != NULL && a->observe(a->host, node, now);
+    bool is_read_only = observe(a, all, i);
 
     if (is_read_only || now->state == HEALTH_DOWN)
-        return 0;
+        return c->gives_up_files ? 0 : check_files(a, all, i, why);
     if (!now->has_reported) /* The replica that responded has only just started. */
         return refuse(-EBUSY, "the state of %s is not known yet; retry in a few seconds",
                       node->name);
@@ -101,7 +126,7 @@ static int create(const struct node_admin *a, const struct node_change *c, struc
     if (old == all->count && ret->node > NS_NODE_NUMBER_MAX)
         return refuse(-ENOBUFS, "a library has at most %d nodes, including removed ones",
                       NS_NODES_MAX);
-    r = old < all->count ? check_dispensable(a, all, old, true, why) : 0;
+    r = old < all->count ? check_dispensable(a, c, all, old, why) : 0;
     if (r == 0)
         r = a->create(a->host, c, old < all->count ? &all->node[old] : NULL, ret, why);
     if (r == 0 && old < all->count && ret->node != all->node[old].node)
@@ -126,7 +151,7 @@ static int change(const struct node_admin *a, const struct node_change *c, struc
     if (c->place != NULL)
         return create(a, c, all, i, ret, why);
     *ret = all->node[i];
-    r = removes && ret->state != NS_NODE_GONE ? check_dispensable(a, all, i, false, why) : 0;
+    r = removes && ret->state != NS_NODE_GONE ? check_dispensable(a, c, all, i, why) : 0;
     return r < 0 || c->is_dry_run ? r : set_state(a, ret, c->state, why);
 }
 
