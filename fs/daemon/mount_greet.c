@@ -98,6 +98,9 @@ char *mount_greet(struct vsfs *fs, const struct data_dir *data)
     if (data->added > 0)
         fprintf(out, "V-Stack: %u new disk%s added to the library\n", data->added,
                 data->added == 1 ? " was" : "s were");
+    if (data->skipped > 0)
+        fprintf(out, "V-Stack: %u --disk option%s ignored; the log says why\n", data->skipped,
+                data->skipped == 1 ? " was" : "s were");
     if (!data->created && up < fs->stores.count)
         fprintf(out, "V-Stack: %u of %u nodes are down; see vstackfs status --mount %s\n",
                 fs->stores.count - up, fs->stores.count, cli_quote(fs->opt.mountpoint, mnt));

@@ -9,8 +9,8 @@
 #include "fs/start/cluster.h"
 #include "fs/start/disk.h"
 #include "fs/start/key.h"
-#include "fs/start/members.h"
 #include "fs/start/metas.h"
+#include "fs/start/new_disk.h"
 #include "fs/start/path.h"
 #include "fs/start/setup.h"
 #include "fs/start/store.h"
@@ -203,7 +203,8 @@ static void data_note_moved(struct vsfs *fs, struct ns_node *node, const char *p
     /* Of a bucket, the place of its keys may have changed. */
     if (data_path_same(recorded, path) && (!s3_place_is(path) || strcmp(recorded, path) == 0))
         return;
-    if (data_store_place(fs, node, path) < 0 || data_store_record(fs, node) < 0)
+    if (new_disk_exclude(fs, node) < 0 || data_store_place(fs, node, path) < 0 ||
+        data_store_record(fs, node) < 0)
         vs_warn("node %s: cannot record its new path -> mount with --disk again", path);
     else
         vs_info("node %s: moved from %s -> its new path is recorded", path, recorded);
@@ -258,44 +259,6 @@ static int data_open_members(struct vsfs *fs, const struct ns_node all[], unsign
     return up;
 }
 
-/* Say whether this directory has the store of one of these nodes, or had it when the store was last
- * opened. */
-static bool data_disk_is_known(const struct vsfs *fs, const char *disk,
-                               const struct ns_node nodes[], unsigned count)
-{
-    char recorded[DATA_PATH_BYTES];
-    struct vs_id cluster, uuid;
-
-    for (unsigned i = 0; i < count; i++) {
-        data_store_path(fs, &nodes[i], recorded);
-        if (data_path_same(recorded, disk))
-            return true;
-    }
-    /* This is a store of the cluster that was replaced since. An old --disk option for it is
-     * harmless. */
-    return data_store_identify(disk, &cluster, &uuid) == 0 &&
-           vs_id_cmp(&cluster, &fs->cluster) == 0;
-}
-
-/* Add a new store for each --disk that no store uses yet. */
-static int data_add_disks(struct data_dir *d, struct vsfs *fs, const struct ns_node nodes[],
-                          unsigned count, char *why)
-{
-    struct ns_node added;
-
-    for (unsigned i = 0; i < fs->opt.disk_count; i++) {
-        int r;
-
-        if (data_disk_is_known(fs, fs->opt.disks[i], nodes, count))
-            continue;
-        r = data_member_change(fs, &(struct node_change){ .place = fs->opt.disks[i] }, &added, why);
-        if (r < 0)
-            return r;
-        d->added++;
-    }
-    return 0;
-}
-
 /* Order nodes by name, n2 before n10, because they register in any order. */
 static int node_cmp(const void *a, const void *b)
 {
@@ -328,7 +291,7 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
     if (up > 0)
         return fs->is_viewer || handover_is_takeover()
                    ? 0
-                   : data_add_disks(d, fs, nodes, req.nodes_count, why);
+                   : new_disks_add(d, fs, nodes, req.nodes_count, why);
     if (fs->stores.count > 0)
         store_set_health(&fs->stores, 0, &first);
     snprintf(why, DATA_DIR_WHY_BYTES,

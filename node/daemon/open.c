@@ -10,7 +10,9 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "common/os/mount_table.h"
 #include "common/os/text_file.h"
+#include "node/daemon/known_id.h"
 #include "node/disk/format.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
@@ -33,6 +35,24 @@
 #define BUCKET_WAIT_NS      (10 * VS_NS_PER_S)
 
 /* ---- the directory ---- */
+
+/* Check that an empty directory is not the mount point of a missing disk. */
+static int check_new(const struct node_options *o, char *why)
+{
+    char mount_point[PATH_MAX];
+
+    if (!s3_place_is(o->data) && mount_table_disk_is_missing(o->data, mount_point))
+        return vs_explain(-ENODEV, why, NODE_WHY_BYTES,
+                          "%.200s is in /etc/fstab, but is not mounted; no node was created: mount "
+                          "that disk",
+                          mount_point);
+    if (node_id_is_known(o))
+        return vs_explain(-EEXIST, why, NODE_WHY_BYTES,
+                          "%.200s is empty, but %.63s is the id of another node; no node was "
+                          "created: mount its disk, or give a new disk an --id of its own",
+                          o->data, o->id);
+    return 0;
+}
 
 /* Open the directory. Unless it must exist, make it; its parent must exist. */
 static int dir_open(struct pinned_dir *dir, const char *path, bool existing, char *why)
@@ -228,6 +248,9 @@ static int store_find(struct node *node, const struct node_options *o, int dir, 
                  o->data);
         return -EINVAL;
     }
+    r = is_new ? check_new(o, why) : 0;
+    if (r < 0)
+        return r;
     r = vs_io_posix_new(&io, node->dir.path);
     if (r == 0) {
         r = is_new ? store_make(io, node, o) : sb_store_identify(io, &node->cluster, &node->uuid);
@@ -267,7 +290,9 @@ static int bucket_open(struct node *node, const struct node_options *o, char *wh
                           o->data, o->id);
     if (r == -ENOENT) {
         ids_make(node, o);
-        r = s3_store_format(o->data, &node->cluster, &node->uuid, why);
+        r = check_new(o, why);
+        if (r == 0)
+            r = s3_store_format(o->data, &node->cluster, &node->uuid, why);
     }
     if (r == 0)
         r = cluster_check(node, o, why);

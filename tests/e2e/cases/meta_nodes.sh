@@ -67,7 +67,17 @@ FOREIGN=$(printf '%032x' 77)
 "$VSTACK_NODE" --id n6 --listen 127.0.0.1:0 --data "$CASE_DIR/foreign" --cluster "$FOREIGN" --metas "$DAEMON_URL" \
     >"$CASE_DIR/foreign.out" 2>"$CASE_DIR/foreign.err" </dev/null &
 NODE_PID[6]=$!
-"$VSTACK_NODE" --id n1 --listen 127.0.0.1:0 --data "$CASE_DIR/rival" --cluster "$CLUSTER" --metas "$DAEMON_URL" \
+rival=("$VSTACK_NODE" --id n1 --listen 127.0.0.1:0 --data "$CASE_DIR/rival" --cluster "$CLUSTER")
+# An empty directory is the mount point of n1's disk, and stays empty. Without the replicas, a store is created.
+refute timeout "$PATIENCE_S" "${rival[@]}" --metas "$DAEMON_URL"
+finds 'is empty, but n1 is the id of another node' <"$CASE_DIR/said"
+equal "files of the refused node" "$(ls -A "$CASE_DIR/rival")" ""
+"${rival[@]}" >"$CASE_DIR/rival.out" </dev/null &
+NODE_PID[7]=$!
+await "$PATIENCE_S" grep -q ready "$CASE_DIR/rival.out"
+kill "${NODE_PID[7]}"
+wait "${NODE_PID[7]}"
+"${rival[@]}" --metas "$DAEMON_URL" \
     >"$CASE_DIR/rival.out" 2>"$CASE_DIR/rival.err" </dev/null &
 NODE_PID[7]=$!
 await "$PATIENCE_S" grep -q "belongs to cluster $FOREIGN" "$CASE_DIR/foreign.err"

@@ -67,6 +67,8 @@ cl_kill9 n5
 rm "$MNT/two.bin"
 is_idle "a node is down, and a film was removed meanwhile"
 
+METAS=$N5_URL n5_starts --data "$CASE_DIR/exchanged" # The replicas would prevent its creation.
+n5_ends
 n5_starts --data "$CASE_DIR/exchanged"
 await "$PATIENCE_S" grep -q 'is the id of another node' "$CASE_DIR/n5.err"
 is_idle "a node is refused: its disk was exchanged"
