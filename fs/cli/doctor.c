@@ -12,14 +12,17 @@
 #include "common/http/libcurl.h"
 #include "common/os/child.h"
 #include "common/os/min_timeout.h"
+#include "common/os/mount_table.h"
 #include "common/os/text_file.h"
 #include "common/os/waiter.h"
 #include "fs/cli/cli.h"
+#include "fs/machine/units.h"
 #include "fs/mounts/mount_copy.h"
 #include "ingest/cut/libav.h"
 #include "meta/kv/librocks.h"
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <libgen.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -169,6 +172,76 @@ static void check_programs(struct doctor *d)
     found(d, "versions", NULL, "all V-Stack programs are version %s", vs_version());
 }
 
+/* The usual cause is a disk that was not mounted when its node was created. */
+static void check_system_disk(struct doctor *d, const char *node, const char *path)
+{
+    char remedy[TEXT_BYTES];
+
+    if (!mount_table_is_on_system_disk(path))
+        return;
+    snprintf(remedy, sizeof(remedy),
+             "move its data to other disks: vstackfs node drain %s; do not mount a disk over it",
+             node);
+    found(d, "system-disk", remedy,
+          "node %s (%s) is on the system disk, which it can fill; was its disk not mounted?", node,
+          path);
+}
+
+/* ---- a machine of `vstackfs setup` ---- */
+
+/* Append the unit to `stopped` unless it is enabled and running. */
+static void check_unit(const char *unit, char stopped[TEXT_BYTES])
+{
+    char why[MACHINE_WHY_BYTES];
+
+    if (unit_control("is-enabled", NULL, unit, why) < 0 ||
+        unit_control("is-active", NULL, unit, why) < 0)
+        snprintf(stopped + strlen(stopped), TEXT_BYTES - strlen(stopped), " %s", unit);
+}
+
+/* Check the daemons whose settings files, ROLE-ID.conf, the agent has written. */
+static void check_daemons(struct doctor *d, const char *role, char stopped[TEXT_BYTES])
+{
+    char pattern[MACHINE_PATH_BYTES], value[UNIT_VALUE_BYTES], id[CLUSTER_ID_BYTES];
+    char unit[UNIT_NAME_BYTES];
+    glob_t files = { 0 };
+
+    (void)glob(machine_config_path(pattern, "%s-*.conf", role), 0, NULL, &files);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        const char *conf = files.gl_pathv[i], *name = strrchr(conf, '/') + strlen(role) + 2;
+
+        if (!unit_setting(conf, "MANAGED", value))
+            continue;
+        snprintf(id, sizeof(id), "%.*s", (int)(strlen(name) - strlen(".conf")), name);
+        snprintf(unit, sizeof(unit), "vstack-%s@%s", role, id);
+        check_unit(unit, stopped);
+        if (strcmp(role, "node") == 0 && unit_setting(conf, "DATA", value))
+            check_system_disk(d, id, value);
+    }
+    globfree(&files);
+}
+
+static void check_machine(struct doctor *d)
+{
+    char stopped[TEXT_BYTES] = "", remedy[TEXT_BYTES + 32], why[MACHINE_WHY_BYTES];
+    char conf[MACHINE_PATH_BYTES], value[UNIT_VALUE_BYTES];
+    struct machine_local local;
+
+    if (machine_local_load(&local, why) < 0 || !local.is_member)
+        return;
+    check_daemons(d, "meta", stopped);
+    check_daemons(d, "node", stopped);
+    check_unit(AGENT_UNIT, stopped);
+    if (unit_setting(machine_config_path(conf, "mount.conf"), "STARTED_FOR", value))
+        check_unit(MOUNT_UNIT, stopped);
+    snprintf(remedy, sizeof(remedy), "sudo systemctl enable --now%s", stopped);
+    if (stopped[0] != '\0')
+        found(d, "units", remedy, "units of machine %s are not enabled or not running:%s",
+              local.name, stopped);
+    else
+        found(d, "units", NULL, "all units of machine %s are enabled and running", local.name);
+}
+
 /* ---- a mount ---- */
 
 static void check_read_ahead(struct doctor *d, const struct mount_identity *id)
@@ -261,6 +334,7 @@ static void check_space(struct doctor *d, const char *data)
 static void check_stores(struct doctor *d, const struct vs_json *status)
 {
     bool is_one = false, is_full = false;
+    const bool knows_disks = vs_json_get_bool(status, "one_file_system", &is_one) == 0;
 
     for (const struct vs_json *n = vs_json_first(vs_json_get(status, "nodes")); n != NULL;
          n = vs_json_next(n)) {
@@ -279,8 +353,10 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
                   cli_text(n, "id"));
         else if (strcmp(cli_text(n, "state"), "down") == 0)
             found(d, "stores", "vstackfs status", "node %s is down", cli_text(n, "id"));
+        if (knows_disks && !is_one && !cli_state_is(n, "down"))
+            check_system_disk(d, cli_text(n, "id"), cli_text(n, "path"));
     }
-    if (vs_json_get_bool(status, "one_file_system", &is_one) < 0)
+    if (!knows_disks)
         return;
     if (is_one)
         found(d, "disks", "vstackfs node add DIR, with a directory on another disk",
@@ -502,6 +578,7 @@ int cli_doctor(struct cli_args *a)
     check_limit(&d);
     check_libraries(&d);
     check_programs(&d);
+    check_machine(&d);
     r = check_place(&d, a);
     if (r == 0 && !a->json)
         print(d.findings);

@@ -25,13 +25,13 @@ equal "remedy for a missing library" "$(jq -r '.findings[] | select(.check == "l
     "install the package that provides $soname"
 
 # Stores on two disks, and what else can be wrong with a mount.
-mkdir "$CASE_DIR/disk"
-mount -t tmpfs -o size=1g vstack-test "$CASE_DIR/disk"
-mkdir "$CASE_DIR"/{a,b,c,d,disk/e}
+mkdir "$CASE_DIR"/disk{1,2}
+for n in 1 2; do mount -t tmpfs -o size=1g vstack-test "$CASE_DIR/disk$n"; done
+mkdir "$CASE_DIR"/disk1/{a,b,c,d}
 DATA=$CASE_DIR/data2
 # A mount raises its read-ahead again and again for 10 s, unless it cannot do so the first time.
 mount -t tmpfs vstack-test /sys/class/bdi
-vs_mount --disk "$CASE_DIR/a" --disk "$CASE_DIR/b" --disk "$CASE_DIR/c" --disk "$CASE_DIR/d" --disk "$CASE_DIR/disk/e"
+vs_mount --disk="$CASE_DIR"/{disk1/{a,b,c,d},disk2}
 await "$PATIENCE_S" grep -q 'read-ahead stays' "$DATA/vstackfs.log"
 umount /sys/class/bdi
 parent=$(findmnt -no TARGET -T "$CASE_DIR" | tail -n 1)
@@ -57,4 +57,4 @@ bash -e "$WORK/mend.sh" >/dev/null
 kill "$container"
 wait "$container" || :
 vs_umount
-umount "$CASE_DIR/disk"
+umount "$CASE_DIR"/disk{1,2}
