@@ -1,4 +1,4 @@
-/* vstackfs info and vstackfs safe: print the extended attributes that say how a file is stored. */
+/* vstackfs info: prints the extended attributes that say how a file is stored. */
 #include "common/base/cleanup.h"
 #include "fs/cli/cli.h"
 #include "fs/screen/lines.h"
@@ -79,27 +79,4 @@ int cli_info(struct cli_args *a)
     else
         info_print(a->rest[0], j);
     return a->chunks && !a->json ? print_placement(a->rest[0], cli_number(j, "chunks")) : 0;
-}
-
-int cli_safe(struct cli_args *a)
-{
-    VS_AUTO_FREE char *text = cli_read_attr(a->rest[0], "safe");
-    struct vs_json *j;
-    bool safe;
-
-    if (text == NULL)
-        return 1;
-    safe = strncmp(text, "yes", 3) == 0 && (text[3] == '\0' || text[3] == ':');
-    if (a->json) {
-        j = vs_json_object();
-        vs_json_set_text(j, "file", a->rest[0]);
-        vs_json_set_bool(j, "safe", safe);
-        vs_json_set_text(j, "text", text);
-        cli_print_json(j);
-        vs_json_free(j);
-    } else {
-        cli_print_escaped(a->rest[0]);
-        printf(": %s\n", text);
-    }
-    return safe ? 0 : 1;
 }

@@ -2,9 +2,9 @@
 #include "fs/report/xattrs.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "fs/inbox/inbox.h"
 #include "fs/inode/inode_table.h"
 #include "fs/report/damage.h"
+#include "fs/report/safe.h"
 #include "fs/tree/file_info.h"
 #include "fs/tree/file_xattrs.h"
 #include "meta/inventory/store_domains.h"
@@ -14,6 +14,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+
+#define DIGEST_PREFIX     "digest."
+#define OFFSET_DIGITS_MAX 19
 
 typedef int xattr_text_fn(struct vsfs *fs, const struct file_info *i, struct vs_buf *ret);
 
@@ -94,30 +97,33 @@ static int xattr_placement(struct vsfs *fs, const struct file_info *i, struct vs
     return 0;
 }
 
-/* Say whether the original of the file may be deleted: "yes", or "yes: " or "no: " and the
- * reason. */
 static int xattr_safe(struct vsfs *fs, const struct file_info *i, struct vs_buf *ret)
 {
-    uint64_t chunks = i->lost > 0 ? i->lost : i->degraded;
-    const char *incomplete = i->uploading ? NULL : inbox_incomplete_text(fs, &i->attr);
-    char text[128];
+    char text[SAFE_TEXT_BYTES];
 
-    if (i->uploading)
-        return xattr_text(ret, "no: written data is not stored yet");
-    if (incomplete != NULL) {
-        snprintf(text, sizeof(text), "no: %s", incomplete);
-        return xattr_text(ret, text);
-    }
-    if (chunks > 0) {
-        snprintf(text, sizeof(text), "no: %" PRIu64 " of %" PRIu64 " chunk%s %s", chunks,
-                 (uint64_t)i->chunk_count, i->chunk_count == 1 ? "" : "s",
-                 i->lost > 0 ? "cannot be read" : "with reduced redundancy");
-        return xattr_text(ret, text);
-    }
-    if (fs->single_device)
-        return xattr_text(ret, "yes: all of it is stored; but all nodes are on one disk, "
-                               "which survives corruption, not the loss of that disk");
-    return xattr_text(ret, "yes");
+    safe_verdict(fs, i, text);
+    return xattr_text(ret, text);
+}
+
+static int xattr_durable(struct vsfs *fs, const struct file_info *i, struct vs_buf *ret)
+{
+    char text[SAFE_TEXT_BYTES];
+
+    safe_durable(fs, i, text);
+    return xattr_text(ret, text);
+}
+
+/* `number` is the OFFSET of user.vstack.digest.OFFSET. */
+static int xattr_digest(struct vsfs *fs, uint64_t ino, const char *number, struct vs_buf *ret)
+{
+    const size_t digits = strspn(number, "0123456789");
+    char text[SAFE_TEXT_BYTES];
+    int r;
+
+    if (digits == 0 || digits > OFFSET_DIGITS_MAX || number[digits] != '\0')
+        return -ENODATA;
+    r = safe_digest(fs, ino, strtoull(number, NULL, 10), text);
+    return r < 0 ? r : xattr_text(ret, text);
 }
 
 /* Return how often the file was watched. */
@@ -176,6 +182,7 @@ static const struct {
     { "stored_bytes", 0, "stored_bytes", NULL },
     { "placement", FILE_INFO_PLACES, NULL, xattr_placement },
     { "safe", FILE_INFO_READ, NULL, xattr_safe },
+    { "durable", FILE_INFO_READ, NULL, xattr_durable },
     { "info", FILE_INFO_PLACES, NULL, xattr_info },
     { "created", 0, NULL, xattr_created },
     { "views", 0, NULL, xattr_views },
@@ -188,6 +195,8 @@ int xattrs_get(struct vsfs *fs, uint64_t ino, const char *name, struct vs_buf *r
 
     if (strcmp(name, XATTRS_REDUNDANCY) == 0)
         return xattr_redundancy(fs, ino, ret);
+    if (strncmp(rest, DIGEST_PREFIX, strlen(DIGEST_PREFIX)) == 0)
+        return xattr_digest(fs, ino, rest + strlen(DIGEST_PREFIX), ret);
     for (size_t n = 0; n < sizeof(xattr_table) / sizeof(xattr_table[0]); n++) {
         struct file_info i;
         int r;

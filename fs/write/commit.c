@@ -369,6 +369,8 @@ static int commit_applied(struct commit *c)
             c->inode->version = c->answer.attr.version;
     }
     commit_release_rest(c);
+    if (c->content.flushed || c->is_partial || c->w->partial.has_refused)
+        partial_mark(c->fs, c->inode->ino, c->w, !c->content.flushed);
     {
         VS_LOCK_SCOPE(&c->w->lock);
         c->w->own_version = c->answer.attr.version;
@@ -416,6 +418,7 @@ static int commit_complete(struct vsfs *fs, struct inode *i, struct wfile *w)
         if (r < 0)
             return r;
     }
+    partial_mark(fs, i->ino, w, false);
     VS_LOCK_SCOPE(&w->lock);
     w->marked_complete = true;
     w->complete_due = false;

@@ -12,8 +12,41 @@
  * whose journal entry has, fails the write state. After that the durable chunks are committed,
  * which needs no space on the nodes. */
 #include "common/base/err.h"
+#include "common/base/log.h"
 #include "fs/write/commit.h"
 #include "ingest/put/pause.h"
+
+/* ---- the mark of a partial commit ---- */
+
+void partial_mark(struct vsfs *fs, uint64_t ino, struct wfile *w, bool is_partial)
+{
+    struct ns_entry e = { .kind = is_partial ? NS_E_SETXATTR : NS_E_REMOVEXATTR,
+                          .ino = ino,
+                          .name = PARTIAL_XATTR,
+                          .name_len = sizeof(PARTIAL_XATTR) - 1,
+                          .value = "1",
+                          .value_len = is_partial };
+    int r = is_partial != w->partial.is_marked ? vsfs_change(fs, &e, NULL) : 0;
+
+    if (r == 0 || r == -ENODATA)
+        w->partial.is_marked = is_partial;
+    else
+        vs_warn("inode %llu: cannot record that it is %s: %s -> check it with vstackfs safe "
+                "--original",
+                (unsigned long long)ino, is_partial ? "incomplete" : "complete", vs_err_text(r));
+}
+
+int partial_is_marked(struct vsfs *fs, uint64_t ino)
+{
+    struct meta_req q = { .op = META_GETXATTR,
+                          .ino = ino,
+                          .name = PARTIAL_XATTR,
+                          .name_len = sizeof(PARTIAL_XATTR) - 1 };
+    int r = meta_call(fs->meta, &q);
+
+    vs_buf_close(&q.bytes);
+    return r == 0 ? 1 : r == -ENODATA ? 0 : r;
+}
 
 /* ---- scheduling ---- */
 

@@ -1,12 +1,15 @@
 /* partial: commits a file that its writer has not finished: periodically (a checkpoint), and after
  * an error. A partial commit never marks the file as complete, so in the inbox it is interrupted
- * until a writer closes it without an error.
+ * until a writer closes it without an error. Until then it also has the hidden attribute
+ * PARTIAL_XATTR, because NS_F_FLUSHED has a meaning only in the inbox.
  *
  * Threads: see fs/write/state.h. */
 #ifndef VS_FS_WRITE_PARTIAL_H
 #define VS_FS_WRITE_PARTIAL_H
 
 #include "fs/write/checkpoints.h"
+
+#define PARTIAL_XATTR "user.vstack.partial"
 
 /* Default of -o commit. It leaves 10 s for the commit, so that a crash loses at most 30 s. */
 #define PARTIAL_INTERVAL_S      20
@@ -38,6 +41,7 @@ struct wfile_partial {
     bool keep_pending, keep_done;
     /* whether the last handle was closed and is held for `keep_pending`; under inode->lock */
     bool lingers;
+    bool is_marked; /* whether the file has PARTIAL_XATTR; only the owner uses this */
 };
 
 /* Call this before each change of the file, to schedule its checkpoint. The caller holds the lock.
@@ -57,5 +61,11 @@ int partial_checkpoint(struct vsfs *fs, struct inode *i, struct wfile *w);
  * metadata is unavailable, and this is scheduled again. Only the owner may call this, and it
  * blocks. */
 int partial_keep_stored(struct vsfs *fs, struct inode *i, struct wfile *w, int commit_error);
+
+/* Set or remove PARTIAL_XATTR after a commit. A failure is logged. Only the owner may call this,
+ * and it blocks. */
+void partial_mark(struct vsfs *fs, uint64_t ino, struct wfile *w, bool is_partial);
+/* 1: the file has PARTIAL_XATTR; 0: it has not; or an error of the metadata. This blocks. */
+int partial_is_marked(struct vsfs *fs, uint64_t ino);
 
 #endif

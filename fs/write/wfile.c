@@ -150,6 +150,7 @@ static int wfile_load(struct vsfs *fs, struct inode *i)
     w->base_data_bytes = attr.data_bytes;
     w->mtime = attr.mtime;
     w->marked_complete = attr.flags & NS_F_FLUSHED;
+    w->partial.is_marked = (attr.flags & NS_F_XATTRS) != 0 && partial_is_marked(fs, i->ino) == 1;
     {
         VS_LOCK_SCOPE(&i->lock);
         handover_set_flags(w->record, HANDOVER_UNCOMMITTED, 0); /* of an earlier, failed state */
