@@ -79,8 +79,34 @@ static int add(const struct cli_args *a, struct key_slots *s)
     return r < 0 ? cli_fail("%s", why) : 0;
 }
 
-static int drop(const char *slot, struct key_slots *s)
+/* Check that the user has a secret for one of the remaining slots. A script that names no key file
+ * is not asked. */
+static int check_remaining(const struct cli_args *a, const struct key_slots *s)
 {
+    struct key_source source = { .file = a->key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
+    char why[KEY_SOURCE_WHY_BYTES] = "out of memory";
+    struct crypt_key *key;
+    int r;
+
+    if (source.file == NULL && !source.may_ask)
+        return 0;
+    if (source.file == NULL)
+        fputs("Enter a passphrase that remains in use, or give --key-file.\n", stderr);
+    key = crypt_key_new(NULL);
+    r = key != NULL ? key_source_read(&source, false, why) : -ENOMEM;
+    if (r == 0) {
+        r = key_source_open(&source, s, key);
+        snprintf(why, sizeof(why), "%s; nothing was changed",
+                 r == -EACCES ? "this key opens none of the remaining slots" : vs_err_text(r));
+    }
+    key_source_wipe(&source);
+    crypt_key_free(key);
+    return r < 0 ? cli_fail("%s", why) : 0;
+}
+
+static int drop(const struct cli_args *a, struct key_slots *s)
+{
+    const char *slot = a->rest[0];
     char *end;
     int r = key_slots_remove(s, strtoull(slot, &end, 10));
 
@@ -91,13 +117,13 @@ static int drop(const char *slot, struct key_slots *s)
             slot);
     if (r < 0 || *end != '\0')
         return cli_fail("%s: there is no such slot; vstackfs key ls lists them", slot);
-    return 0;
+    return check_remaining(a, s);
 }
 
 static int change(const struct cli_args *a, const char *mount, const char *was, struct key_slots *s)
 {
     struct vs_buf text = { 0 };
-    int r = a->rest_count == 0 ? add(a, s) : drop(a->rest[0], s);
+    int r = a->rest_count == 0 ? add(a, s) : drop(a, s);
 
     if (r != 0)
         return r;

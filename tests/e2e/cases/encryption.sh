@@ -91,7 +91,8 @@ refute "$VSTACKFS" key add --mount "$MNT" --key-file "$CASE_DIR/second.key" --ne
 refute "$VSTACKFS" key remove 1 --mount "$MNT"
 vs key add --mount "$MNT" --key-file "$CASE_DIR/first.key" --new-key-file "$CASE_DIR/second.key" | finds 'slot 2 was added'
 await "$PATIENCE_S" slots_are 2
-vs key remove 1 --mount "$MNT" >>"$CASE_DIR/said"
+vs_refused 'opens none of the remaining slots' key remove 1 --key-file "$CASE_DIR/first.key" --mount "$MNT"
+vs key remove 1 --key-file "$CASE_DIR/second.key" --mount "$MNT" >>"$CASE_DIR/said"
 equal "slots" "$(vs key ls --json --mount "$MNT" | jq -c 'map(.slot)')" '[2]'
 await "$PATIENCE_S" slots_are 1
 fingerprint "$MNT" >"$WORK/before"
