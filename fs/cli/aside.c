@@ -79,7 +79,8 @@ void cli_aside_settle(const char *dir, const char *kept, bool made)
         return;
     if (made)
         fprintf(stderr,
-                "the old metadata is kept in %s; remove it once you have checked the library\n",
+                "the old metadata is kept in %s; keep it until `vstackfs fsck` passes and your "
+                "newest files are in the library\n",
                 kept);
     else if (rename(kept, dir) < 0)
         fprintf(stderr, "vstackfs: %s: %s; the old metadata is in %s\n", dir, strerror(errno),

@@ -140,8 +140,8 @@ int data_setup_undo(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     }
     if (r < 0 && why[0] == '\0')
         snprintf(why, DATA_DIR_WHY_BYTES,
-                 "a first start was interrupted, and its files in %s cannot be removed: %s; empty "
-                 "that directory and mount again",
+                 "a first start was interrupted, and its files in %s cannot be removed: %s; check "
+                 "that disk, and mount again",
                  path, vs_err_text(r));
     return r;
 }
