@@ -41,6 +41,7 @@ await "$PATIENCE_S" status_is 'has("brake") | tostring' false
 
 await "$PATIENCE_S" status_is .state ok
 typed docs/OPERATIONS.md "## Check the library"
+typed docs/OPERATIONS.md "## Delete an original"
 typed docs/OPERATIONS.md "## Estimate costs"
 typed docs/OPERATIONS.md "## Add a disk"
 typed docs/OPERATIONS.md "## Drain and remove a disk"
@@ -69,7 +70,7 @@ rm "$MNT/drill.mkv"
 
 lose_disks 1 4 5
 typed docs/RECOVERY.md "## Three or more disks are lost"
-for number in 1 4 5; do vs node replace "n$number" "/mnt/disk$number"; done
+for number in 1 4 5; do vs node replace "n$number" "/mnt/disk$number" --give-up-files; done
 refute cmp holiday.mkv "$MNT/holiday.mkv"
 typed docs/RECOVERY.md "## A video is damaged"
 is_intact
