@@ -422,7 +422,7 @@ static void write_during_entry(void *arg, struct meta_req *req)
     struct appender *a = arg;
     struct rig *r = a->rig;
 
-    if (req->op != META_CHANGE)
+    if (req->op != META_CHANGE || req->entry->kind != NS_E_CREATE)
         return;
     a->results[0] = wfile_write(&r->fs, a->inode, 3 * MIB, r->bytes + 3 * MIB, 2 * MIB, NULL);
     a->results[1] = wfile_write(&r->fs, a->inode, 0, r->other, 1, NULL);
