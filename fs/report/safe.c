@@ -82,7 +82,7 @@ static const char *name_fault(struct vsfs *fs, const struct ns_attr *attr)
     inode_put(fs->inodes, i);
     if (inbox_is_temporary(at.name, at.len))
         return "it has the temporary name of an unfinished copy";
-    return attr->size < VIDEO_BYTES_MIN && inbox_video_stem(at.name, at.len) > 0
+    return attr->size < VIDEO_BYTES_MIN && file_video_stem(at.name, at.len) > 0
                ? "the video is empty"
                : NULL;
 }
