@@ -100,7 +100,7 @@ at_exit() {
 # systemd-nspawn leaves files there when it is killed.
 mkdir -p /run/systemd/nspawn "$WORK/bin"
 mount -t tmpfs nspawn /run/systemd/nspawn
-cp "${VSTACK_DEB:-$("$ROOT/packaging/deb.sh" "$CASE_DIR")}" "$WORK/vstack.deb"
+make_package "$WORK/vstack.deb"
 cp "$ROOT/docs/DEPLOYMENT.md" "$ROOT/tests/e2e/"{doc_console,timing}.py "$WORK"
 cat >"$WORK/bin/ssh" <<'PYTHON'
 #!/usr/bin/env python3

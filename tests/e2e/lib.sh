@@ -521,6 +521,13 @@ make_bytes() {
     { [ "$2" -eq 0 ] || openssl rand "$2"; } | dd of="$1" bs=1M iflag=fullblock status=none
 }
 
+# make_package FILE: the Debian package of this tree. If VSTACK_DEB names one, it is copied instead of built.
+make_package() {
+    local package=${VSTACK_DEB:-}
+    [ -n "$package" ] || package=$("$ROOT/packaging/deb.sh" "$CASE_DIR/package")
+    cp "$package" "$1"
+}
+
 # make_film FILE COMMAND...: COMMAND FILE makes it, once on this machine; other checkouts and runs get a copy.
 make_film() {
     local file=$1 kept

@@ -6,7 +6,8 @@
 command -v dpkg-deb >/dev/null || skip "this is no Debian system"
 case ${VARIANT:-release} in asan | tsan) skip "the package has a build of its own" ;; esac
 
-package=$("$ROOT/packaging/deb.sh" "$CASE_DIR/out")
+package=$CASE_DIR/vstack.deb
+make_package "$package"
 tree=$CASE_DIR/tree
 dpkg-deb -x "$package" "$tree"
 lintian --fail-on error "$package" >"$WORK/lintian" 2>&1 || fail "lintian: $(cat "$WORK/lintian")"

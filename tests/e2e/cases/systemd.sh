@@ -28,7 +28,7 @@ at_exit() {
 
 tree=$CASE_DIR/tree
 mkdir "$tree" "$CASE_DIR/usr"
-mv "$("$ROOT/packaging/deb.sh" "$WORK")" "$WORK/vstack.deb"
+make_package "$WORK/vstack.deb"
 cp "$(make_video mkv small)" "$WORK/film.mkv"
 make_bytes "$WORK/long" $((64 * MIB))
 cp "$ROOT/tests/e2e/"{systemd_machine.sh,play.py} "$ROOT/docs/SECURITY.md" "$WORK"
