@@ -19,10 +19,9 @@
 
 /* ---- publishing the remaining files after a start ---- */
 
-/* Returns 1 if another mount with a valid lease will publish this file. The order of the two
- * questions matters: a mount that stores its number for the file before the first question has its
- * lease when the second one is asked. */
-static int recover_is_theirs(struct vsfs *fs, uint64_t ino)
+/* The order of the two questions matters: a mount that stores its number for the file before the
+ * first question has its lease when the second one is asked. */
+int inbox_is_theirs(struct vsfs *fs, uint64_t ino)
 {
     uint64_t mount, keepalives;
     int r;
@@ -44,7 +43,7 @@ static int recover_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e,
 
     if (S_ISDIR(e->attr.mode) || inbox_is_playlist(at.text, at.len) != *playlists)
         return 0;
-    r = recover_is_theirs(fs, s.ino);
+    r = inbox_is_theirs(fs, s.ino);
     if (r != 0)
         return r < 0 ? r : 0;
     r = inbox_settle(fs, &s);

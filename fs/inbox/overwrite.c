@@ -1,10 +1,11 @@
 /* overwrite: keeps writers that came through the inbox from changing published bytes.
  *
  * Such a writer changes a file in place only while it is an upload: its only name is in the inbox.
- * If another writer has completed the upload, it is published first. A published file can be
- * continued at its end. Any other change starts a new upload from a private copy, under the name of
- * the inbox node, and the node forwards to that upload from then on. A write that repeats the
- * stored bytes changes nothing; NFS clients and `rsync --inplace` make such writes.
+ * If another writer has completed the upload, it is published first; one that cannot be published
+ * goes to the trash before it is truncated. A published file can be continued at its end. Any other
+ * change starts a new upload from a private copy, under the name of the inbox node, and the node
+ * forwards to that upload from then on. A write that repeats the stored bytes changes nothing; NFS
+ * clients and `rsync --inplace` make such writes.
  *
  * Failure: -ESTALE if another writer has already started a new upload under the name, and from the
  * commit if the file was published after it had been changed in place. */
@@ -141,6 +142,11 @@ static int protect(struct vsfs *fs, struct file *f, uint64_t keep_bytes, enum ch
         VS_LOCK_SCOPE(&i->names);
         r = inbox_publish_first(fs, i->ino, inbox_name_of(i));
         r = r < 0 ? r : inbox_is_upload(fs, i, &attr);
+    }
+    if (r == 1 && !f->changed && keep_bytes == 0 && may_copy) {
+        VS_LOCK_SCOPE(&i->names);
+        r = inbox_preserve_overwritten(fs, i, &attr);
+        r = r < 0 ? r : r == 0; /* as from inbox_is_upload() */
     }
     if (r == 0 && (change != CHANGE_APPENDS || inode_state(i).displaced))
         r = may_copy ? copy_on_write(fs, f, keep_bytes) : -ESTALE;

@@ -16,6 +16,10 @@ void inbox_relinked(struct vsfs *fs, struct inode *i);
 /* The name of this stored file is about to be unlinked or replaced. Publish the file, or move it to
  * the trash. The caller holds i->names. 1: the file has left the inbox; 0: it may be deleted. */
 int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool is_unlink);
+/* A writer is about to overwrite this upload, which cannot be published. Move it to the trash if it
+ * is interrupted or was refused, and nobody else writes it. The caller holds i->names. 1: it has
+ * left the inbox. */
+int inbox_preserve_overwritten(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
 /* A new file gets this name, and is not published yet. The caller holds no lock. */
 void inbox_name_made(struct vsfs *fs, struct inbox_name at);
 /* A stored file is about to be renamed. If it is "NAME.temp.EXT", and was created while NAME.EXT
@@ -43,6 +47,10 @@ void inbox_expect(struct vsfs *fs, uint64_t ino, struct inbox_name at);
 void inbox_unexpect(struct vsfs *fs, uint64_t ino);
 /* The file with this name in the inbox was removed. Lookups stop waiting for it. */
 void inbox_unexpect_name(struct vsfs *fs, struct inbox_name at);
+
+/* ---- functions of fs/inbox/list.c ---- */
+/* Returns 1 if another mount with a valid lease has written this file last. (waits) */
+int inbox_is_theirs(struct vsfs *fs, uint64_t ino);
 
 /* ---- functions of fs/inbox/task.c ---- */
 /* Run a copy of `task` after the delay. A waiting task replaces those of the same file or name. If

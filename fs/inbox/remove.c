@@ -171,6 +171,22 @@ int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool 
     return r != 0 ? r : discard(fs, i->ino, at, false); /* The library has refused it. */
 }
 
+int inbox_preserve_overwritten(struct vsfs *fs, struct inode *i, const struct ns_attr *attr)
+{
+    struct inbox_name at = inbox_name_of(i);
+    struct ns_attr now;
+    int r;
+
+    if (attr->size == 0 || inode_state(i).writers > 1 || inbox_is_temporary(at.text, at.len) ||
+        file_kind_of(at.text, at.len) == FILE_KIND_DESKTOP || inbox_stat(fs, at, &now) < 0 ||
+        now.ino != i->ino || inbox_is_recording(fs, i->ino, at))
+        return 0;
+    r = (now.flags & NS_F_FLUSHED) == 0 ? inbox_is_theirs(fs, i->ino) : 0;
+    if (r != 0)
+        return r < 0 ? r : 0;
+    return discard(fs, i->ino, at, false);
+}
+
 /* ---- new names ---- */
 
 /* "NAME.temp.EXT" was created, so a program may be rewriting NAME.EXT. */

@@ -2,6 +2,7 @@
 #include "fs/inbox/inbox.h"
 #include "meta/client/trash_read.h"
 #include "tests/support/names_rig.h"
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 
@@ -44,6 +45,15 @@ static void remove_name(struct names_rig *r, const char *name)
 static void move(struct names_rig *r, const char *from, const char *to)
 {
     assert_int_equal(names_rig_rename(r, INBOX, from, INBOX, to, 0), 0);
+    names_rig_advance(r, 0);
+}
+
+static void overwrite(struct names_rig *r, const char *name, const char *text)
+{
+    struct file *f = names_rig_open_file(r, INBOX, name, O_WRONLY | O_TRUNC);
+
+    names_rig_write(r, f, 0, text);
+    assert_int_equal(names_rig_close_file(r, f), 0);
     names_rig_advance(r, 0);
 }
 
@@ -109,24 +119,35 @@ static void a_refused_file_goes_to_the_trash(void **state)
     move(r, "a.part", "a");
     remove_name(r, "a");
     put(r, "a", "card 4");
-    assert_int_equal(trashed(r), 2);
+    overwrite(r, "a", "card 5");
+    assert_int_equal(trashed(r), 3);
+    names_rig_check(r, INBOX, "a", "card 5");
     names_rig_check(r, ROOT, "a", "card 1");
     assert_int_equal(names_rig_kind(r, ROOT, "a (2)"), NAMES_NONE);
+}
+
+static void put_interrupted(struct names_rig *r, const char *name)
+{
+    struct ns_entry e = { .kind = NS_E_SETATTR, .set = NS_SET_FLAGS, .flags_clear = NS_F_FLUSHED };
+
+    put(r, name, HALF);
+    e.ino = names_rig_ino(r, INBOX, name);
+    assert_int_equal(vsfs_change(r->fs, &e, NULL), 0);
 }
 
 static void an_interrupted_file_goes_to_the_trash(void **state)
 {
     struct names_rig *r = *state;
-    struct ns_entry e = { .kind = NS_E_SETATTR, .set = NS_SET_FLAGS, .flags_clear = NS_F_FLUSHED };
 
     trash_on(r);
-    put(r, "a.avi", HALF);
-    e.ino = names_rig_ino(r, INBOX, "a.avi");
-    assert_int_equal(vsfs_change(r->fs, &e, NULL), 0);
+    put_interrupted(r, "a.avi");
     remove_name(r, "a.avi");
     put(r, "a.avi", "again");
+    put_interrupted(r, "b.avi");
+    overwrite(r, "b.avi", "again");
     names_rig_check(r, ROOT, "a.avi", "again");
-    assert_int_equal(trashed(r), 1);
+    names_rig_check(r, ROOT, "b.avi", "again");
+    assert_int_equal(trashed(r), 2);
 }
 
 static void a_renamed_alias_does_not_destroy_a_waiting_file(void **state)
