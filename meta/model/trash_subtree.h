@@ -21,7 +21,7 @@
 #define TRASH_SUBTREE_RULES  (TRASH_SUBTREE_FORMAT - 1)
 #define TRASH_SUBTREE_DEPTH  3 /* deeper directories have no history */
 /* A mount that is up shows it at this interval, for TRASH_UPTIME_REPORTS times after a change. */
-#define TRASH_UPTIME_S       (6 * 3600)
+#define TRASH_UPTIME_S       21600 /* 6 h */
 #define TRASH_UPTIME_REPORTS 6
 /* A mass change affects at least so many older files, and one in so many bytes of its subtree. */
 #define TRASH_MASS_FILES_MIN 20
