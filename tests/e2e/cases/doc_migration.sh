@@ -6,7 +6,7 @@
 unset VSTACK_TRASH_DAYS
 
 DISKS=${DISKS:-2} DISK_MIB=${DISK_MIB:-64} VIDEO_MIB=${VIDEO_MIB:-1}
-export disk node scheme directory
+export disk scheme directory
 
 at_exit() {
     unmount_small_disks /mnt/new[12] /mnt/disk[0-9]*
@@ -22,7 +22,15 @@ export PATIENCE_S
 
 # step HEADING: the variables are set here, and the machine's caches are left alone.
 step() {
-    typed docs/MIGRATION.md "$1" '^(disk|node|scheme|directory)=|drop_caches'
+    typed docs/MIGRATION.md "$1" '^(disk|scheme|directory)=|drop_caches'
+}
+
+# keeps_files DIR LINE: this line of the page must fail, and delete nothing in DIR.
+keeps_files() {
+    local before
+    before=$(find "$1" | sort)
+    refute bash -c "$2" >"$WORK/output"
+    equal "files in $1" "$(find "$1" | sort)" "$before"
 }
 
 # contents DIR...: what a union of the directories shows.
@@ -81,8 +89,10 @@ for i in $(seq "$DISKS"); do
     await "$PATIENCE_S" status_is ".space.room_bytes > $(du -sb "$disk" | cut -f 1) * 1.1" true
     step "### 1. Copy a disk"
     if [ "$i" -eq 2 ]; then
-        refute step "### 2. Verify the copy, and erase the disk"
-        equal "the differences" "$(cat differences)" Shows/1/tvshow.nfo
+        erase=$(grep 'rsync.*-delete' "$ROOT/docs/MIGRATION.md")
+        keeps_files "$disk" "$erase"
+        finds -x '/mnt/videos/Shows/1/tvshow.nfo: no: the content differs from the original' <"$WORK/output"
+        keeps_files "$disk" "exec >/dev/full; $erase" # as on a full system disk
         rm -r "$disk/Shows/1"
     fi
     step "### 2. Verify the copy, and erase the disk"
@@ -97,7 +107,7 @@ contents "$MNT" | diff "$CASE_DIR/before" -
 
 step "## Move everything out"
 for i in $(seq "$DISKS" -1 1); do
-    disk=/mnt/disk$i node=n$((i + 2)) scheme=rs:$i+1 directory=Shows/$i
+    disk=/mnt/disk$i scheme=rs:$i+1 directory=Shows/$i
     echo "round $((DISKS + 1 - i)), after $SECONDS s"
     if [ "$i" -gt 1 ]; then
         await "$PATIENCE_S" has_free_mib $((i < DISKS ? 6 : 3))
@@ -111,7 +121,9 @@ for i in $(seq "$DISKS" -1 1); do
     fi
     await "$PATIENCE_S" status_is '.tolerates.disks >= 1' true
     await "$PATIENCE_S" is_released "$disk"
+    keeps_files "$MNT/$directory" "exec >/dev/full; $(grep 'rm -r "/mnt/videos' "$ROOT/docs/MIGRATION.md")" # not copied yet
     step "### Fill it"
 done
 equal "files left in the library" "$(find "$MNT" -path "$MNT/inbox" -prune -o ! -type d -print)" ""
+await "$PATIENCE_S" status_is .files 0
 contents /mnt/disk[0-9]* aside | diff "$CASE_DIR/before" -
