@@ -23,8 +23,7 @@ struct agent {
     struct machine_list saved, list;
     uint64_t applied; /* revision */
     int64_t applied_ns;
-    /* machine_list_first_replica() of the applied list, and of the one that `registry` is for */
-    unsigned first_replica, connected_first_replica;
+    unsigned first_replica; /* of the applied list */
     bool is_watching;
     char logged[MACHINE_WHY_BYTES];
 };
@@ -133,10 +132,7 @@ static int poll_once(struct agent *a, char *why)
     if (r < 0)
         return r;
     if (!a->is_watching)
-        a->is_watching = recovery_watch_start(&a->file.cluster) == 0;
-    if (machine_list_first_replica(&a->saved) != a->connected_first_replica)
-        registry_close(&a->registry);
-    a->connected_first_replica = machine_list_first_replica(&a->saved);
+        a->is_watching = recovery_watch_start(&a->file.cluster, &a->saved) == 0;
     /* An interrupted change may be what keeps the metadata down, so finish it first. */
     if (a->registry.meta == NULL) {
         (void)apply(a, &a->saved, ignored);

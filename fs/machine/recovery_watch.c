@@ -12,6 +12,7 @@
 
 struct watch {
     struct cluster_json file; /* the cluster, and the one replica to ask */
+    unsigned first_replica;   /* of the list that this process started with */
     struct machine_list surveyed, found, saved;
     struct surveyed_replica replicas[MACHINES_MAX];
     char why[MACHINE_WHY_BYTES];
@@ -41,6 +42,22 @@ static void save_if_later(struct watch *w, const struct machine *from)
         vs_info("machine %s: has recovered metadata -> following it", from->name);
 }
 
+/* On the machine that recovers, the command has saved the list. */
+static void restart_if_recovered(struct watch *w)
+{
+    VS_AUTO_FREE char *program = NULL;
+    VS_AUTO_FD int lock = -1;
+
+    if (machine_saved_list(&w->saved, w->why) < 0 ||
+        machine_list_first_replica(&w->saved) == w->first_replica)
+        return;
+    lock = machine_lock(w->why); /* Let a change finish, though it could be repeated. */
+    program = realpath("/proc/self/exe", NULL);
+    if (lock >= 0 && program != NULL)
+        execl(program, program, "agent", (char *)NULL);
+    _exit(EXIT_FAILURE); /* systemd starts it again. */
+}
+
 static void look_once(struct watch *w)
 {
     if (machine_saved_list(&w->surveyed, w->why) < 0 ||
@@ -61,12 +78,13 @@ static void *watch_main(void *arg)
 
     for (;;) {
         look_once(arg);
+        restart_if_recovered(arg);
         nanosleep(&pause, NULL);
     }
     return NULL;
 }
 
-int recovery_watch_start(const struct vs_id *cluster)
+int recovery_watch_start(const struct vs_id *cluster, const struct machine_list *current)
 {
     struct watch *w = calloc(1, sizeof(*w));
     pthread_t thread;
@@ -75,6 +93,7 @@ int recovery_watch_start(const struct vs_id *cluster)
     if (w == NULL)
         return -ENOMEM;
     w->file.cluster = *cluster;
+    w->first_replica = machine_list_first_replica(current);
     r = vs_thread_start(&thread, watch_main, w);
     if (r < 0)
         free(w);
