@@ -54,6 +54,13 @@ wait $! || :
 absent "$A/etc/machine.json"
 absent "$DATA/cluster.json"
 
+# ---- if a node fails after the conversion, the library is still mounted ----
+DP_NODE_OPTIONS=--no-such-option dp_refused vstack-node@n1 convert
+exists "$DATA/cluster.json"
+exists "$MNT/video"
+dp_power_off alpha
+dp_power_on alpha
+
 # ---- one machine ----
 convert --key-file "$WORK/key" | finds "1 machine, 2 disks and 1 metadata replica"
 same "$WORK/video" "$MNT/video"
