@@ -148,7 +148,7 @@ runs_installed_program() {
 }
 
 part_mount() {
-    local main
+    local main processes process
     say "install, start: the store is mounted when systemctl returns"
     install_package
     systemctl enable --now vstackfs
@@ -167,6 +167,13 @@ part_mount() {
     cmp "$film" - <&3
     exec 3<&-
     [ "$(shows MainPID vstackfs)" = "$main" ]
+
+    say "a mount that is killed leaves no process behind, and is started again"
+    processes=$(<"/sys/fs/cgroup$(shows ControlGroup vstackfs)/cgroup.procs")
+    kill -KILL "$main"
+    for process in $processes; do await test ! -e "/proc/$process"; done
+    await cmp -s "$film" /mnt/videos/film.mkv
+    await systemctl -q is-active vstackfs
 
     say "a mount that is frozen is started again"
     frozen vstackfs.service
