@@ -2,7 +2,7 @@
 # A mount ends while its worker waits in the kernel for a lock that an unanswered request holds. The dead worker then
 # keeps /dev/fuse open, and calls hang until the connection is aborted. Source this after restart_lib.sh.
 #
-# Each function starts with no mount, and ends with none.
+# Each check makes a new library, whose mount replaces the dead one of the previous check.
 
 guard_of() { # SUPERVISOR
     pgrep -P "$1" -f -- --guard
@@ -13,13 +13,9 @@ mount_for_blocking() {
     NO_RESEND=1 with_faults vs_mount -o alias=3600
 }
 
-# The dead mount stays until the next one replaces it.
-replace_dead_mount() {
+dead_mount_stays() {
     is_mounted || fail "the dead mount was removed"
     refute stat -f "$MNT"
-    vs_mount
-    equal "a file of the dead mount" "$(cat "$MNT"/ended-?)" video
-    vs_umount
 }
 
 # The guard is killed first, as a service manager may do.
@@ -31,7 +27,7 @@ supervisor_aborts_connection() {
     restart_checks "blocked_call_fails_after_kill=$worker"
     await "$PATIENCE_S" process_gone "$supervisor"
     await "$PATIENCE_S" process_gone "$worker"
-    replace_dead_mount
+    dead_mount_stays
 }
 
 guard_aborts_connection() {
@@ -42,7 +38,7 @@ guard_aborts_connection() {
     restart_checks "blocked_call_fails_after_kill=$supervisor"
     await "$PATIENCE_S" process_gone "$worker"
     await "$PATIENCE_S" process_gone "$guard"
-    replace_dead_mount
+    dead_mount_stays
 }
 
 # No process of the mount is left to abort it. With the slash, realpath(3) would send a request.
@@ -56,6 +52,7 @@ next_mount_aborts_connection() {
     await "$PATIENCE_S" process_gone "$supervisor"
     timeout "$PATIENCE_S" "$VSTACKFS" --data "$DATA" "$MNT/" >>"$CASE_DIR/vstackfs.out"
     wait "$caller"
+    equal "a file of the dead mount" "$(cat "$MNT"/ended-?)" video
     await "$PATIENCE_S" process_gone "$worker"
     vs umount "$MNT"
 }
