@@ -29,6 +29,8 @@
 #include "meta/client/sums_read.h"
 #include "meta/inventory/census_keeper.h"
 #include "meta/inventory/node_follow.h"
+#include "meta/inventory/relocate.h"
+#include "meta/inventory/step.h"
 #include "sched/disk/disk_cache.h"
 #include "sched/fetch/fetch.h"
 #include <stdio.h>
@@ -39,6 +41,9 @@
 #define VSFS_STOP_COLLECT_NS (1 * VS_NS_PER_S)
 
 #define VSFS_AUDIT_REFRESH_NS (500 * VS_NS_PER_MS) /* longest wait for the digests of the nodes */
+
+/* longest delay of a start by the search for moved fragments; repair continues it */
+#define VSFS_RELOCATE_NS (20 * VS_NS_PER_S)
 
 #define VSFS_FIXED_BYTES     (UINT64_C(128) << 20) /* code, threads, metadata and video parsers */
 /* lower limits of the defaults */
@@ -227,6 +232,22 @@ static void vsfs_audit(struct vsfs *fs, const struct clean_mark *mark)
     }
 }
 
+/* A deletion hold means that the metadata may be older than the nodes. Find the fragments that have
+ * moved before the first read fails on them. */
+static void vsfs_relocate(struct vsfs *fs)
+{
+    int64_t found;
+
+    if (collect_is_braked(&(struct collect_env){ .meta = fs->meta }) <= 0)
+        return;
+    found = relocate_all(fs->meta, &fs->stores, vs_now_ns(&vs_clock_system) + VSFS_RELOCATE_NS);
+    if (found < 0)
+        vs_warn("search for moved fragments: %s -> left to repair", vs_err_text((int)found));
+    else if (found > 0)
+        vs_info("%lld chunks have moved since the metadata was saved -> locations updated",
+                (long long)found);
+}
+
 /* Start removing what is not needed, beginning with what an earlier run has left. */
 static int vsfs_start_collect(struct vsfs *fs, const struct clean_mark *mark)
 {
@@ -280,6 +301,8 @@ int vsfs_start_locked(struct vsfs *fs, struct data_dir *d, char why[DATA_DIR_WHY
     fs->mount = 0;
     if (r == 0 && fs->metas != NULL && !fs->is_viewer)
         r = mount_id_take(fs, &fs->mount);
+    if (r == 0 && !fs->is_viewer && !handover_is_takeover())
+        vsfs_relocate(fs);
     if (r == 0)
         r = vsfs_start_paths(fs, why);
     if (r == 0 && !fs->is_viewer)

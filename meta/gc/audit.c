@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "meta/consensus/frag_rule.h"
+#include "meta/inventory/frag_lists.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -30,6 +31,8 @@ struct audit_page {
     uint32_t reg_count;
     uint64_t *open; /* open upload sessions, ascending; owned by this struct */
     uint32_t open_count;
+    struct frag_lists lists; /* of all stores; opened when they are first needed */
+    uint32_t needed;         /* unnamed fragments that are kept for an incomplete chunk */
 };
 
 static int audit_open_sessions(struct audit_page *p, const struct collect_env *env)
@@ -120,9 +123,24 @@ static int audit_sessions(struct audit_page *p, const struct collect_audit *a,
     return r;
 }
 
+/* Say whether the chunk is safe without a fragment that its register does not name. If the fragment
+ * is newer than the register, the metadata may be an old copy, so all named fragments must exist.
+ * An older fragment was replaced, and may go if the chunk survives another loss. */
+static bool audit_is_dispensable(struct audit_page *p, const struct collect_env *env,
+                                 const struct frag_key *key, const struct place_value *v)
+{
+    const bool is_replaced = key->generation <= v->generation && v->red.m > 0;
+
+    if (p->lists.list == NULL && frag_lists_open(&p->lists, env->stores, COLLECT_PAGE) < 0)
+        return false;
+    return frag_lists_count(&p->lists, &key->chunk, v) >=
+           (unsigned)v->red.k + (is_replaced ? 1 : v->red.m);
+}
+
 /* Judge one fragment. If its register cannot be read, it counts as unknown, and the fragment is
  * kept. */
-static enum frag_verdict audit_fragment(struct audit_page *p, uint32_t i, uint32_t node)
+static enum frag_verdict audit_fragment(struct audit_page *p, const struct collect_env *env,
+                                        uint32_t i, uint32_t node)
 {
     const struct meta_reg *reg = &p->regs[p->reg_of[i]];
     struct place_value value;
@@ -132,6 +150,11 @@ static enum frag_verdict audit_fragment(struct audit_page *p, uint32_t i, uint32
         return FRAG_KEEP;
     facts = frag_facts_of(&p->keys[i], node, (enum frag_session)p->session[i],
                           reg->status == 0 ? &value : NULL);
+    if (facts.present && !facts.tomb && !facts.named &&
+        !audit_is_dispensable(p, env, &p->keys[i], &value)) {
+        p->needed++;
+        return FRAG_KEEP;
+    }
     p->is_replaced[i] = facts.present && !facts.tomb && frag_rule(&facts) == FRAG_REMOVE;
     return frag_rule(&facts);
 }
@@ -145,14 +168,16 @@ static int audit_judge(struct audit_page *p, const struct collect_audit *a,
         r = audit_registers(p, env);
     if (r == 0)
         r = audit_sessions(p, a, env);
+    frag_lists_forget(&p->lists);
     for (uint32_t i = 0; r == 0 && i < p->count; i++)
-        p->verdict[i] = (uint8_t)audit_fragment(p, i, a->node);
+        p->verdict[i] = (uint8_t)audit_fragment(p, env, i, a->node);
     return r;
 }
 
 static void audit_page_free(struct audit_page *p)
 {
     meta_regs_close(p->regs, p->reg_count);
+    frag_lists_close(&p->lists);
     free(p->open);
     free(p);
 }
@@ -220,6 +245,7 @@ static int audit_list(struct collect_audit *a, const struct collect_env *env)
         r = audit_remove_replaced(a, p, env);
     if (r == 0)
         r = audit_list_page(a, p);
+    a->needed += p->needed;
     audit_page_free(p);
     if (r == -EOVERFLOW) {
         a->is_above_limit = true;

@@ -4,6 +4,9 @@
  * frag_rule() does not keep. If that list is too long (the brake), nothing of it is removed. The
  * second walk takes it page by page, judges each fragment again, and removes it.
  *
+ * A fragment of a live chunk is removed only if the nodes list the fragments that its register
+ * names. Otherwise it may be needed to read the chunk (meta/inventory/relocate.h).
+ *
  * Threads: one at a time; each step blocks. */
 #ifndef VS_META_GC_AUDIT_H
 #define VS_META_GC_AUDIT_H
@@ -21,6 +24,7 @@ struct collect_audit {
     struct chunk_store *store; /* not owned */
     struct frag_key after;     /* last key that the first walk has read */
     uint64_t seen, removed;
+    uint64_t needed;         /* unnamed fragments that were kept for an incomplete chunk */
     struct frag_key *doomed; /* fragments to be removed; owned by this struct */
     uint32_t doomed_count, doomed_max, doomed_at;
     bool is_removing;

@@ -216,7 +216,7 @@ static void collect_audit_brake(struct collect *c)
 /* An audit has ended with the error `r`, or 0. */
 static void collect_audit_end(struct collect *c, int r)
 {
-    bool well = r == 0 && c->audit.is_removing;
+    bool well = r == 0 && c->audit.is_removing && c->audit.needed == 0;
 
     if (r < 0 && r != -VS_EDOWN)
         vs_warn("node %s: its fragments could not be checked: %s -> checked again at the next "

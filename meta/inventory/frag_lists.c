@@ -122,6 +122,32 @@ struct node_set frag_lists_with(struct frag_lists *l, const struct vs_id *id, un
     return with;
 }
 
+unsigned frag_lists_keys(struct frag_lists *l, unsigned i, const struct vs_id *chunk,
+                         struct frag_key keys[FRAG_LISTS_PAGE_MIN])
+{
+    const struct frag_key first = { *chunk, 0, 1 }, last = { *chunk, UINT8_MAX, UINT32_MAX };
+    struct frag_list *s = &l->list[i];
+    uint32_t low = 0;
+    unsigned count = 0;
+
+    if (s->store != NULL && !(list_covers(s, &first) && list_covers(s, &last)))
+        list_read(l, s, &first);
+    if (s->store == NULL)
+        return 0;
+    for (uint32_t high = s->count; low < high;) {
+        const uint32_t mid = low + (high - low) / 2;
+
+        if (frag_key_cmp(&s->keys[mid], &first) < 0)
+            low = mid + 1;
+        else
+            high = mid;
+    }
+    while (low < s->count && count < FRAG_LISTS_PAGE_MIN &&
+           vs_id_cmp(&s->keys[low].chunk, chunk) == 0)
+        keys[count++] = s->keys[low++];
+    return count;
+}
+
 /* Return a bit for each fragment that is there; with `with_away` also for those on stores that are
  * down. */
 static uint64_t lists_present(struct frag_lists *l, const struct vs_id *chunk,

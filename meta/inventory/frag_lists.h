@@ -65,6 +65,10 @@ bool chunk_scheme_is_weak(const struct vs_redundancy *red, unsigned losses);
 
 /* Which stores list a fragment of this id with one of the numbers 0 .. numbers-1, generation 1. */
 struct node_set frag_lists_with(struct frag_lists *l, const struct vs_id *id, unsigned numbers);
+/* Copy the keys that entry `i` lists for this chunk, of any number and generation. Returns how many
+ * were copied. */
+unsigned frag_lists_keys(struct frag_lists *l, unsigned i, const struct vs_id *chunk,
+                         struct frag_key keys[FRAG_LISTS_PAGE_MIN]);
 /* How many fragments of a chunk are listed where its placement says. */
 unsigned frag_lists_count(struct frag_lists *l, const struct vs_id *chunk,
                           const struct place_value *v);

@@ -7,6 +7,7 @@
 #include "common/base/log.h"
 #include "common/os/memory_size.h"
 #include "meta/client/sums_read.h"
+#include "meta/inventory/step.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/repair/heal_impl.h"
 #include <string.h>
@@ -101,6 +102,9 @@ static bool may_have_damage(struct heal *h, bool is_first)
 
     if (node_set_is_empty(&h->now.returned))
         return false;
+    /* Restored metadata may name as many fragments as a node has, but other ones. */
+    if (collect_is_braked(&(struct collect_env){ .meta = h->config.meta }) != 0)
+        return true;
     if (meta_sums_read(h->config.meta, is_first ? SUMS_WITH_SETS : 0, &sums) < 0 ||
         !sums->is_complete)
         return true;

@@ -11,6 +11,8 @@
 #include "common/os/waiter.h"
 #include "meta/consensus/frag_rule.h"
 #include "meta/inventory/step.h"
+#include "meta/inventory/store_domains.h"
+#include "meta/model/tail_record.h"
 #include "meta/names/read_section.h"
 #include <string.h>
 
@@ -161,6 +163,14 @@ static const uint8_t *fragment_bytes(const struct healing *h, unsigned i)
     return h->parity + (size_t)(i - h->now.red.k) * h->frag_bytes;
 }
 
+/* The checksums are unknown if the fragment was missing when the register was rebuilt. */
+static bool has_checksums(const struct place_frag *f)
+{
+    static const uint8_t none[VS_SHA256_BYTES];
+
+    return memcmp(f->sha256, none, sizeof(none)) != 0;
+}
+
 /* Compute the checksums of fragment i. Copies are the same bytes: `copy` is one whose checksums are
  * known, or NULL. If the redundancy of the chunk does not change, they must equal those in the
  * register; otherwise the bytes are not those that were stored. */
@@ -178,8 +188,9 @@ static int fragment_describe(struct healing *h, unsigned i, const struct place_f
         f->table_crc = frag_table_crc(table, frag_crc_table(bytes, h->frag_bytes, table));
         vs_sha256(bytes, h->frag_bytes, f->sha256);
     }
-    if (!keeps_form(h) || (f->table_crc == h->old.frag[i].table_crc &&
-                           memcmp(f->sha256, h->old.frag[i].sha256, sizeof(f->sha256)) == 0))
+    if (!keeps_form(h) || !has_checksums(&h->old.frag[i]) ||
+        (f->table_crc == h->old.frag[i].table_crc &&
+         memcmp(f->sha256, h->old.frag[i].sha256, sizeof(f->sha256)) == 0))
         return 0;
     vs_id_to_text(&h->id, chunk);
     vs_error("chunk %s: rebuilt fragment %u does not match its recorded hash -> not written", chunk,
@@ -292,6 +303,10 @@ static bool register_plan(struct healing *h)
 {
     bool moves = heal_plan_value(&h->plan, &h->old, &h->now);
 
+    for (unsigned i = 0; !moves && i < (unsigned)h->old.red.k + h->old.red.m; i++) {
+        moves = h->plan.frag[i].step != HEAL_STAY && !has_checksums(&h->old.frag[i]);
+        h->now.generation += moves;
+    }
     h->note.red = h->now.red;
     h->count = (unsigned)h->now.red.k + h->now.red.m;
     h->frag_bytes = (uint32_t)vs_ec_fragment_bytes(h->old.chunk_bytes, h->now.red.k);
@@ -406,6 +421,32 @@ void heal_chunk_predict(const struct heal_stores *now, const struct place_value 
     }
 }
 
+/* Say whether the chunk is a record of the metadata log: its session is an open one of the log. */
+static bool is_log_record(const struct healing *h)
+{
+    const struct vs_id after = meta_pair(h->old.session - 1, UINT64_MAX);
+    uint64_t session, mount;
+    struct vs_id pair;
+
+    if (meta_scan_ids(h->env->meta, META_SCAN_SESSION_MOUNTS, &after, &pair, 1) != 1)
+        return false;
+    meta_pair_get(&pair, &session, &mount);
+    return session == h->old.session && (mount & NS_MOUNT_TAIL) != 0;
+}
+
+/* A log record belongs to no file, so nothing would ever convert it back from single parity. */
+static const struct vs_form *want_limit(const struct healing *h, const struct vs_form *want,
+                                        struct vs_form *usual)
+{
+    struct redundancy_domains domains;
+
+    if (want == NULL || !redundancy_is_single_parity(&want->red) || !is_log_record(h))
+        return want;
+    domains = store_domains(h->env->stores).known;
+    *usual = (struct vs_form){ .red = redundancy_usual(&domains) };
+    return usual;
+}
+
 int heal_chunk(const struct heal_env *env, const struct vs_id *id, bool is_suspect,
                const struct vs_form *want, const struct file_set *set, struct heal_result *ret)
 {
@@ -423,7 +464,9 @@ int heal_chunk(const struct heal_env *env, const struct vs_id *id, bool is_suspe
     if (r == 0)
         r = heal_chunk_look(env, id, &h->old, is_suspect, h->state, &h->note);
     if (r == 0) {
-        plan_make(env->now, id, &h->old, h->state, want, set, &h->plan);
+        struct vs_form usual;
+
+        plan_make(env->now, id, &h->old, h->state, want_limit(h, want, &usual), set, &h->plan);
         ret->verdict = h->plan.verdict;
         ret->no_place = h->plan.no_place;
         ret->is_elsewhere = h->plan.is_elsewhere;

@@ -2,6 +2,7 @@
  * it sees the stores as they are now. */
 #include "meta/repair/heal_pass.h"
 #include "meta/inventory/chunk_walk.h"
+#include "meta/inventory/relocate.h"
 #include "meta/repair/heal_segment.h"
 #include <errno.h>
 
@@ -52,10 +53,9 @@ static bool must_move(const struct heal_stores *now, const struct place_value *v
     return heal_plan_can_part(v, &now->map);
 }
 
-static void chunk_found(void *arg, const struct vs_id *id, const struct place_value *v,
+static void chunk_check(struct page *g, const struct vs_id *id, const struct place_value *v,
                         enum chunk_left left)
 {
-    struct page *g = arg;
     struct heal_pass *p = g->pass;
     const struct heal_stores *now = p->ctx->env->now;
     const struct vs_redundancy usual = redundancy_usual(&p->ctx->domains);
@@ -65,8 +65,6 @@ static void chunk_found(void *arg, const struct vs_id *id, const struct place_va
     struct heal_plan plan;
     uint64_t present;
 
-    if (v->state != PLACE_LIVE)
-        return;
     present = left <= CHUNK_WEAK ? UINT64_MAX : frag_lists_present(&g->walk.lists, id, v);
     due.want = heal_forms_want(p->ctx->forms, NULL, &has, &p->ctx->domains);
     if (!must_move(now, v, present) && !heal_is_weak(&v->red, &usual, &due.want)) {
@@ -80,6 +78,23 @@ static void chunk_found(void *arg, const struct vs_id *id, const struct place_va
     due.spare = due.spare < SEGMENT_LEVEL ? due.spare : SEGMENT_LEVEL - 1;
     if (plan.verdict == HEAL_WORK)
         due_found(g, &due);
+}
+
+/* Fragments that exist elsewhere need no repair, and may be all that is left of the chunk. */
+static void chunk_found(void *arg, const struct vs_id *id, const struct place_value *v,
+                        enum chunk_left left)
+{
+    struct page *g = arg;
+    struct place_value value = *v;
+    int r = 0;
+
+    if (v->state != PLACE_LIVE)
+        return;
+    if (left >= CHUNK_DEGRADED)
+        r = relocate_chunk(g->walk.meta, &g->walk.lists, id, &value);
+    if (r < 0 && r != -ESTALE)
+        g->status = r;
+    chunk_check(g, id, &value, r > 0 ? frag_lists_judge(&g->walk.lists, id, &value) : left);
 }
 
 static void segment_found(void *arg, const struct vs_id *id)

@@ -53,6 +53,24 @@ static void an_audit_removes_what_a_register_does_not_name(void **state)
     assert_false(crig_has_frag(f, 1, &id, 2, 2));
 }
 
+/* The register is from a backup: one of its two fragments has moved to node 3 since. */
+static void an_audit_keeps_the_fragments_that_an_incomplete_chunk_may_need(void **state)
+{
+    struct collect_rig *f = *state;
+    struct frag_key moved = { .fragment = 0, .generation = 2 };
+
+    crig_open_session(f, 8);
+    moved.chunk = crig_put_chunk(f, 2);
+    assert_int_equal(collect_delete(f->stores[0], &moved, 1), 0);
+    crig_put_frag(f, 3, &moved.chunk, 0, 3);
+    crig_put_frag(f, 3, &moved.chunk, 0, 1);
+    assert_int_equal(crig_audit(f, 3), 0);
+    assert_int_equal(crig_place(f, &moved.chunk).generation, 2);
+
+    crig_put_frag(f, 1, &moved.chunk, 0, 2);
+    assert_int_equal(crig_audit(f, 3), 2);
+}
+
 static void replaced_fragments_do_not_count_for_the_brake(void **state)
 {
     struct collect_rig *f = *state;
@@ -223,6 +241,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(an_audit_keeps_what_a_register_names),
         TEST(an_audit_removes_what_a_register_does_not_name),
+        TEST(an_audit_keeps_the_fragments_that_an_incomplete_chunk_may_need),
         TEST(replaced_fragments_do_not_count_for_the_brake),
         TEST(a_fragment_of_a_lost_repair_goes_behind_a_raised_generation),
         TEST(an_audit_keeps_what_a_repair_left_alone),
