@@ -42,6 +42,9 @@ static struct vs_form want_of(const struct heal_files *f, const struct vs_form *
 
     if (v->ino >= NS_INO_FIRST)
         return want;
+    /* Salvage needs the metadata snapshot for all files, so it never gives up parity for space. */
+    if (want.place != VS_PLACE_BUCKET && (want.red.m < usual.m || has->red.m < usual.m))
+        return has->red.m >= usual.m ? *has : (struct vs_form){ usual, want.place };
     /* A metadata snapshot is replaced soon, so a new one is only completed. It never spreads over
      * more disks than usual, because they may be asleep. */
     if (width_of(&want.red) <= width_of(&has->red))
