@@ -180,6 +180,29 @@ int meta_rebuild_register(struct meta_rebuild *b, const struct vs_id *id, const 
     return rebuild_put(b, key, sizeof(key));
 }
 
+static int drop_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                     size_t value_len)
+{
+    (void)value;
+    (void)value_len;
+    kv_batch_del(arg, key, key_len);
+    return 0;
+}
+
+int meta_rebuild_drop(struct kv *ns, const struct ns_key *prefix)
+{
+    struct kv_batch *batch;
+    int r = kv_batch_new(&batch);
+
+    if (r < 0)
+        return r;
+    r = ns_read_prefix(ns, prefix, drop_item, batch);
+    if (r == 0)
+        r = kv_write(ns, batch, false);
+    kv_batch_free(batch);
+    return r;
+}
+
 /* ---- finishing the directory ---- */
 
 static int rebuild_brake(struct meta_rebuild *b, const struct ns_state *state, const char *why)

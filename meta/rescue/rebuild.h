@@ -14,6 +14,7 @@
 
 #include "common/base/id.h"
 #include "meta/kv/kv.h"
+#include "meta/model/schema.h"
 
 #define META_REBUILD_PATH_MAX 4096
 #define META_REBUILD_PIDS     65536
@@ -46,6 +47,8 @@ int meta_rebuild_check(const char *dir);
 int meta_rebuild_begin(struct meta_rebuild *b, const char *dir, uint16_t id, uint16_t fresh);
 int meta_rebuild_register(struct meta_rebuild *b, const struct vs_id *id, const void *value,
                           size_t len);
+/* Delete all keys of a namespace that begin with `prefix`. */
+int meta_rebuild_drop(struct kv *ns, const struct ns_key *prefix);
 /* The namespace must have its state record. `why` is the reason why garbage collection is
  * stopped. */
 int meta_rebuild_end(struct meta_rebuild *b, const char *why);

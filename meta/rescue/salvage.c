@@ -70,9 +70,8 @@ static int salvage_begin(struct salvage *s)
 static int salvage_all(struct salvage *s)
 {
     static int (*const steps[])(struct salvage * s) = {
-        salvage_check_target, salvage_stores_open, salvage_begin,
-        salvage_base_load,    salvage_tail_apply,  salvage_base_ready,
-        salvage_files_merge,  salvage_regs_make,   salvage_base_end,
+        salvage_check_target, salvage_stores_open, salvage_begin,          salvage_histories_load,
+        salvage_regs_make,    salvage_base_end,    salvage_histories_mark,
     };
     int r = 0;
 
@@ -98,6 +97,8 @@ int salvage_run(const struct salvage_config *config, struct salvage_result *resu
         r = salvage_all(s);
         ns_apply_free(s->apply);
         meta_rebuild_close(&s->rebuild);
+        free(s->histories);
+        free(s->snapshots);
         salvage_stores_close(s);
     }
     if (r < 0 && why[0] == '\0')

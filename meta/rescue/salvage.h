@@ -6,6 +6,9 @@
  * each commit of a file with chunks has stored its list of chunks (ingest/put/segment_copy.h), so
  * that every committed file is found, even if it is newer than those entries.
  *
+ * After a restore or an earlier salvage the stores have several such histories, which are merged
+ * (salvage_history.c).
+ *
  * Happy path: all stores are scanned. The namespace is read from the copy, the later entries are
  * applied, and files that were committed after them are added. The register of each chunk is made
  * from the records of its fragments. Failure: if a record of the journal is missing, this is

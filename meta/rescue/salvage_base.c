@@ -87,12 +87,11 @@ static const struct file_about *base_next(const struct salvage *s, uint64_t belo
 {
     const struct file_about *best = NULL;
 
-    for (size_t i = 0; i < s->note_count; i++) {
-        const struct segment_note *n = &s->notes[i].note;
+    for (size_t i = 0; s->history != NULL && i < s->history->snapshot_count; i++) {
+        const struct file_about *about = &s->history->snapshots[i]->note.about;
 
-        if (n->has_about && n->about.ino == NS_INO_COPY && n->about.session < below &&
-            (best == NULL || n->about.session > best->session))
-            best = &n->about;
+        if (about->session < below && (best == NULL || about->session > best->session))
+            best = about;
     }
     return best;
 }
@@ -134,22 +133,14 @@ int salvage_base_load(struct salvage *s)
                     "small files, folders, renames and removals since then may be missing; give "
                     "all available nodes");
     }
-    salvage_say(s, SALVAGE_LOST,
-                "no metadata snapshot is on these nodes: folders, small files, renames and "
-                "attributes are unknown; give all available nodes");
+    if (!s->is_temporary)
+        salvage_say(s, SALVAGE_LOST,
+                    "no metadata snapshot is on these nodes: folders, small files, renames and "
+                    "attributes are unknown; give all available nodes");
     return base_empty(s);
 }
 
 /* ---- preparing the namespace for further entries ---- */
-
-static int numbers_drop(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
-                        size_t value_len)
-{
-    (void)value;
-    (void)value_len;
-    kv_batch_del(arg, key, key_len);
-    return 0;
-}
 
 /* Remove the ranges of inode numbers that earlier mounts have reserved. If `last` is not 0, reserve
  * all numbers up to it, so that files can be created with their former numbers. */
@@ -157,18 +148,9 @@ static int numbers_set(struct salvage *s, uint64_t last)
 {
     struct ns_key ranges = ns_key(NS_T_NUMBERS), range = ns_key_u64(NS_T_NUMBERS, last);
     uint64_t first = NS_INO_FIRST;
-    struct kv_batch *b;
-    int r = kv_batch_new(&b);
+    int r = meta_rebuild_drop(s->rebuild.ns, &ranges);
 
-    if (r < 0)
-        return r;
-    r = ns_read_prefix(s->rebuild.ns, &ranges, numbers_drop, b);
-    if (r == 0)
-        r = kv_write(s->rebuild.ns, b, false);
-    if (r == 0 && last >= first)
-        r = ns_write_record(s->rebuild.ns, &range, &first);
-    kv_batch_free(b);
-    return r;
+    return r == 0 && last >= first ? ns_write_record(s->rebuild.ns, &range, &first) : r;
 }
 
 static uint64_t at_least(uint64_t a, uint64_t b)
@@ -196,6 +178,9 @@ static void state_raise(const struct salvage *s, struct ns_state *state)
             state->next_session = at_least(state->next_session, f->session + 1);
             state->next_seq = at_least(state->next_seq, vs_id_seq(&f->key.chunk) + 1);
         }
+    for (size_t i = 0; !s->is_temporary && i < s->history_count; i++)
+        state->next_ino = at_least(state->next_ino, s->histories[i].state.next_ino);
+    state->next_session += HISTORY_SESSIONS - state->next_session % HISTORY_SESSIONS + 1;
 }
 
 static int base_prepare(struct salvage *s)

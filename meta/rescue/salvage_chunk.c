@@ -115,10 +115,22 @@ int salvage_chunk_find(const struct salvage *s, const struct vs_id *id, struct s
         if (form_better(&forms[k], &forms[best]))
             best = k;
     *ret = forms[best];
-    if (count == 0 || ret->have < ret->value.red.k)
+    if (count == 0)
         return -ENOENT;
     value_fill(s, ret);
-    return 0;
+    return ret->have < ret->value.red.k ? -ENOENT : 0;
+}
+
+void salvage_chunk_guess(const struct salvage *s, const struct mf_chunk *chunk,
+                         struct salvage_chunk *ret)
+{
+    const uint64_t bytes = chunk->encrypted ? crypt_stored_bytes(chunk->bytes) : chunk->bytes;
+
+    *ret = (struct salvage_chunk){ .value = { .state = PLACE_LIVE,
+                                              .generation = 1,
+                                              .chunk_bytes = (uint32_t)bytes,
+                                              .red = chunk->red } };
+    value_fill(s, ret);
 }
 
 /* ---- reading the bytes of a chunk ---- */

@@ -267,6 +267,17 @@ static int merge_swap(struct merge *m, const struct meta_req *now)
     return r < 0 ? r : salvage_apply(m->s, &e, NULL);
 }
 
+/* Give the file the change time at which the log ends, by which histories are compared. */
+static int merge_stamp(struct merge *m)
+{
+    struct ns_entry e = { .kind = NS_E_SETATTR,
+                          .ino = m->about->ino,
+                          .set = NS_SET_MTIME,
+                          .attr = { .mtime = m->about->mtime } };
+
+    return salvage_apply(m->s, &e, NULL);
+}
+
 /* Report an incomplete commit, unless there is no fragment of the file at all: then it was
  * removed. */
 static void say_broken(struct salvage *s, const struct file_about *about, bool known)
@@ -277,6 +288,7 @@ static void say_broken(struct salvage *s, const struct file_about *about, bool k
 
     if (about->ino == NS_INO_COPY || !salvage_inode_seen(s, about->ino))
         return;
+    s->has_incomplete_commit = true;
     if (known)
         salvage_say(s, SALVAGE_CHANGED,
                     "%.*s: a newer version is incomplete on these nodes; the previous one is kept",
@@ -312,6 +324,8 @@ static int merge_one(struct salvage *s, const struct file_about *about)
         r = known == 0 && now.attr.nlink == 0 ? -ESTALE : merge_swap(&m, &now);
     else if (r == 0)
         r = merge_create(&m);
+    if (r == 0 && s->result->has_copy)
+        r = merge_stamp(&m);
     merge_close(&m);
     vs_buf_close(&now.bytes);
     if (newer && (r == -ENOENT || r == -VS_ECORRUPT))
@@ -336,7 +350,7 @@ int salvage_files_merge(struct salvage *s)
     if (all == NULL)
         return -ENOMEM;
     for (size_t i = 0; i < s->note_count; i++)
-        if (s->notes[i].note.has_about)
+        if (s->notes[i].note.has_about && salvage_history_takes(s, &s->notes[i]))
             all[count++] = &s->notes[i].note.about;
     if (count > 0)
         qsort(all, count, sizeof(*all), about_cmp);

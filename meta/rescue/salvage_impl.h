@@ -8,6 +8,7 @@
 #include "meta/model/record.h"
 #include "meta/model/segment_note.h"
 #include "meta/names/apply.h"
+#include "meta/rescue/history_mark.h"
 #include "meta/rescue/rebuild.h"
 #include "meta/rescue/salvage.h"
 #include "node/disk/scan.h"
@@ -37,6 +38,23 @@ struct salvage_chunk {
     } at[VS_EC_N_MAX]; /* `frag` is NULL for a fragment that was not found */
 };
 
+/* The snapshots and the log from one restore or salvage, or from the creation of the library. */
+struct salvage_history {
+    uint64_t block; /* its session numbers, divided by HISTORY_SESSIONS */
+    const struct salvage_note **snapshots;
+    size_t snapshot_count;
+    int64_t from_ns, until_ns; /* limits set by other histories with the same block */
+    int64_t last_ns;           /* time of its newest snapshot */
+    bool is_given_up;          /* a later history has released the deletion hold */
+    /* The fields from here on are known once it has been loaded. */
+    bool has_snapshot, has_hold, has_losses;
+    bool has_commits;   /* some are newer than its log */
+    int64_t as_of_ns;   /* end of its log */
+    int64_t changed_ns; /* latest change of a file or directory */
+    struct history_mark mark;
+    struct ns_state state;
+};
+
 struct salvage {
     const struct salvage_config *config;
     struct salvage_result *result;
@@ -52,6 +70,12 @@ struct salvage {
     size_t note_count;
     uint64_t *inodes; /* inodes to which any fragment of a chunk belongs, ascending */
     size_t inode_count;
+    const struct salvage_note **snapshots; /* holds those of `histories` */
+    struct salvage_history *histories;     /* the newest comes first */
+    size_t history_count;
+    struct salvage_history *history; /* the one in `rebuild`; NULL if there is none */
+    bool is_temporary;               /* `rebuild` is not the result */
+    bool has_incomplete_commit;
     struct meta_rebuild rebuild;
     struct ns_apply *apply;
     struct ns_state base; /* state record of the copy; `slot` is 0 when there is none */
@@ -78,12 +102,17 @@ bool salvage_inode_seen(const struct salvage *s, uint64_t ino);
 int salvage_key_open(struct salvage *s, const struct vs_id *ids, size_t count);
 /* Decrypt the payload of a segment, if it is encrypted. -VS_ECORRUPT, -ENOMEM. */
 int salvage_key_note(const struct salvage *s, const struct vs_id *id, struct vs_buf *payload);
-/* Keep the key slots in the metadata that are made, if no copy has brought them along. */
+/* Keep the key slots in the metadata that are made, unless these have slots that the
+ * secret opens. */
 int salvage_key_keep(struct salvage *s);
 
 /* ---- functions of salvage_chunk.c ---- */
-/* Find the best set of the chunk's fragments. -ENOENT: there are too few. */
+/* Find the best set of the chunk's fragments. -ENOENT: there are too few; ret->value is LIVE if
+ * there is any. */
 int salvage_chunk_find(const struct salvage *s, const struct vs_id *id, struct salvage_chunk *ret);
+/* Make up the placement of a chunk without any fragment. */
+void salvage_chunk_guess(const struct salvage *s, const struct mf_chunk *chunk,
+                         struct salvage_chunk *ret);
 /* Read the whole chunk into `dst`, checked only by the records of its fragments, and decrypted if
  * the store is encrypted. Returns its length, -VS_ECORRUPT or -ENOMEM. */
 int64_t salvage_chunk_bytes(struct salvage *s, const struct vs_id *id,
@@ -97,6 +126,25 @@ int salvage_head_chunks(const struct salvage *s, const struct mf_head *head, str
                         size_t *ret_count);
 /* Returns 0 if every chunk can be rebuilt, otherwise -ENOENT. */
 int salvage_head_whole(const struct salvage *s, const struct mf_head *head);
+
+/* ---- functions of salvage_history.c ---- */
+/* Fill the namespace from all histories, and make the applier. */
+int salvage_histories_load(struct salvage *s);
+/* Record up to which time the result is complete. */
+int salvage_histories_mark(struct salvage *s);
+/* Say whether a chunk or segment was written by s->history. `time_ns` is 0 if unknown. */
+bool salvage_history_has(const struct salvage *s, uint64_t session, const struct vs_id *id,
+                         int64_t time_ns);
+/* The same for a commit. The result also takes those of histories without a snapshot. */
+bool salvage_history_takes(const struct salvage *s, const struct salvage_note *n);
+int64_t salvage_time_ns(struct ns_time t);
+
+/* ---- functions of salvage_merge.c ---- */
+/* Changes after these times are unknown to the other namespace. */
+struct salvage_since {
+    int64_t theirs_ns, ours_ns;
+};
+int salvage_merge(struct salvage *s, struct kv *theirs, struct salvage_since since);
 
 /* ---- functions of salvage_base.c ---- */
 /* Fill the namespace from the newest intact copy of the metadata; without one it is empty. */
@@ -120,6 +168,15 @@ int salvage_apply(struct salvage *s, struct ns_entry *e, struct ns_answer *ret);
 int salvage_files_merge(struct salvage *s);
 
 /* ---- functions of salvage_regs.c ---- */
+struct salvage_name {
+    uint64_t ino, parent;
+    char name[NS_NAME_BYTES_MAX + 1];
+    size_t len;
+};
+/* Find any name of the inode. 1: done; 0: it has none. This reads all names of the namespace. */
+int salvage_name_of(struct salvage *s, uint64_t ino, struct salvage_name *ret);
+/* Say whether so many nodes are missing that they may hold all of a file or of a log record. */
+bool salvage_may_be_elsewhere(const struct salvage *s);
 /* Make the registers of all files with chunks, and report what is lost. */
 int salvage_regs_make(struct salvage *s);
 

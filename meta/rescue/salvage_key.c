@@ -4,6 +4,7 @@
  * found beside a segment of the copy of the metadata, which is among the newest ones. Failure: a
  * wrong secret, or no copy on the given stores, ends the salvage with a sentence. */
 #include "common/base/err.h"
+#include "meta/names/read.h"
 #include "meta/rescue/salvage_impl.h"
 #include <string.h>
 
@@ -123,6 +124,27 @@ int salvage_key_note(const struct salvage *s, const struct vs_id *id, struct vs_
     return 0;
 }
 
+/* Say whether the user's secret opens the slots in the namespace. Those of another history may have
+ * opened the nodes. */
+static bool secret_fits(struct salvage *s)
+{
+    struct meta_req req = { .op = META_GETXATTR,
+                            .ino = NS_INO_ROOT,
+                            .name = NS_KEYS_XATTR,
+                            .name_len = strlen(NS_KEYS_XATTR) };
+    struct crypt_key *key = crypt_key_new(NULL);
+    struct key_slots slots;
+    const bool fits =
+        key != NULL && ns_read(s->rebuild.ns, &req) == 0 &&
+        ((req.bytes.len == s->keys.len && memcmp(req.bytes.data, s->keys.data, s->keys.len) == 0) ||
+         (key_slots_parse(req.bytes.data, req.bytes.len, &slots) == 0 &&
+          key_source_open(s->config->key_source, &slots, key) >= 0));
+
+    vs_buf_close(&req.bytes);
+    crypt_key_free(key);
+    return fits;
+}
+
 int salvage_key_keep(struct salvage *s)
 {
     struct ns_entry e = { .kind = NS_E_SETXATTR,
@@ -132,5 +154,8 @@ int salvage_key_keep(struct salvage *s)
                           .value = s->keys.data,
                           .value_len = s->keys.len };
 
-    return s->key != NULL && !s->result->has_copy ? salvage_apply(s, &e, NULL) : 0;
+    if (s->key == NULL || s->is_temporary ||
+        (s->result->has_copy && (s->history_count < 2 || secret_fits(s))))
+        return 0;
+    return salvage_apply(s, &e, NULL);
 }

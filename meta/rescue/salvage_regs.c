@@ -6,6 +6,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "meta/model/tail_record.h"
 #include "meta/names/read.h"
 #include "meta/rescue/salvage_impl.h"
 #include <stdio.h>
@@ -19,23 +20,17 @@
 #define STORES_LOST_MAX 2
 
 struct regs_list {
-    uint64_t *inos;
+    uint64_t *numbers; /* of inodes or sessions */
     size_t count, cap;
     struct salvage *s;
 };
 
 /* ---- paths for reports ---- */
 
-struct name_search {
-    uint64_t ino, parent;
-    char name[NS_NAME_BYTES_MAX + 1];
-    size_t len;
-};
-
 static int name_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
                      size_t value_len)
 {
-    struct name_search *n = arg;
+    struct salvage_name *n = arg;
     struct ns_link link;
 
     if (key_len < 10 || key_len > 9 + NS_NAME_BYTES_MAX ||
@@ -48,22 +43,21 @@ static int name_item(void *arg, const uint8_t *key, size_t key_len, const uint8_
     return 1;
 }
 
-/* Find any name of the inode. 1: done; 0: it has none. This reads all names of the namespace. */
-static int name_of(struct salvage *s, uint64_t ino, struct name_search *ret)
+int salvage_name_of(struct salvage *s, uint64_t ino, struct salvage_name *ret)
 {
     struct ns_key names = ns_key(NS_T_NAME);
 
-    *ret = (struct name_search){ .ino = ino };
+    *ret = (struct salvage_name){ .ino = ino };
     return ns_read_prefix(s->rebuild.ns, &names, name_item, ret);
 }
 
 static void path_of(struct salvage *s, uint64_t ino, char path[PATH_BYTES])
 {
     char rest[PATH_BYTES] = "";
-    struct name_search n;
+    struct salvage_name n;
 
     for (unsigned depth = 0; ino != NS_INO_ROOT && depth < PATH_DEPTH_MAX; depth++) {
-        if (name_of(s, ino, &n) <= 0)
+        if (salvage_name_of(s, ino, &n) <= 0)
             break;
         if (snprintf(path, PATH_BYTES, "%s%s%s", n.name, rest[0] != '\0' ? "/" : "", rest) >=
             PATH_BYTES)
@@ -78,6 +72,9 @@ static void path_of(struct salvage *s, uint64_t ino, char path[PATH_BYTES])
 
 struct regs_file {
     uint64_t segments_lost, chunks, chunks_lost;
+    /* Lost chunks get a register too. It protects their remaining fragments from garbage
+     * collection, and is corrected when the missing nodes return (meta/inventory/relocate.h). */
+    bool keeps_lost;
 };
 
 static int regs_chunk(struct salvage *s, const struct mf_chunk *chunk, struct regs_file *f)
@@ -89,16 +86,34 @@ static int regs_chunk(struct salvage *s, const struct mf_chunk *chunk, struct re
     f->chunks++;
     if (r == -ENOENT) {
         f->chunks_lost++;
-        return 0;
+        if (!f->keeps_lost)
+            return 0;
+        if (found.have == 0)
+            salvage_chunk_guess(s, chunk, &found);
+        r = 0;
+    } else {
+        s->result->chunks++;
+        s->result->chunks_degraded += found.have < (unsigned)found.value.red.k + found.value.red.m;
     }
     if (r == 0)
         r = place_value_encode(&found.value, &value);
     if (r == 0)
         r = meta_rebuild_register(&s->rebuild, &chunk->id, value.data, value.len);
     vs_buf_close(&value);
-    s->result->chunks++;
-    s->result->chunks_degraded += found.have < (unsigned)found.value.red.k + found.value.red.m;
     return r;
+}
+
+/* One history may have released what a file of another one needs. */
+static int release_undo(struct salvage *s, const struct vs_id *segment,
+                        const struct mf_chunk *chunks, int count)
+{
+    struct vs_id ids[MF_SEGMENT_CHUNKS + 1] = { *segment };
+    struct ns_entry e = { .kind = NS_E_COLLECTED, .collected = ids, .collected_count = 1 };
+
+    for (int i = 0; i < count; i++)
+        if (!vs_id_is_zero(&chunks[i].id))
+            ids[e.collected_count++] = chunks[i].id;
+    return salvage_apply(s, &e, NULL);
 }
 
 static int regs_segment(struct salvage *s, const struct vs_id *id, struct regs_file *f)
@@ -113,6 +128,8 @@ static int regs_segment(struct salvage *s, const struct vs_id *id, struct regs_f
         return 0;
     }
     r = meta_rebuild_register(&s->rebuild, id, n->note.segment, n->note.segment_len);
+    if (r == 0)
+        r = release_undo(s, id, chunks, count);
     for (int i = 0; r == 0 && i < count; i++)
         if (!vs_id_is_zero(&chunks[i].id))
             r = regs_chunk(s, &chunks[i], f);
@@ -123,10 +140,10 @@ static int regs_segment(struct salvage *s, const struct vs_id *id, struct regs_f
 static int file_remove(struct salvage *s, uint64_t ino)
 {
     struct ns_entry forget = { .kind = NS_E_FORGET, .ino = ino };
-    struct name_search n;
+    struct salvage_name n;
     int r;
 
-    while ((r = name_of(s, ino, &n)) > 0) {
+    while ((r = salvage_name_of(s, ino, &n)) > 0) {
         struct ns_entry e = {
             .kind = NS_E_UNLINK, .parent = n.parent, .name = n.name, .name_len = n.len
         };
@@ -138,10 +155,9 @@ static int file_remove(struct salvage *s, uint64_t ino)
     return r < 0 ? r : salvage_apply(s, &forget, NULL);
 }
 
-/* Say whether a file without any fragment on the given stores can still exist on the others. A node
- * that was removed while it was down may have had some of its fragments. They are lost, so they
- * matter only as long as the store of another node is missing, too. */
-static bool may_be_elsewhere(const struct salvage *s)
+/* A node that was removed while it was down may have had some of its fragments. They are lost, so
+ * they matter only as long as the store of another node is missing, too. */
+bool salvage_may_be_elsewhere(const struct salvage *s)
 {
     return s->absent_count > 0 && s->missing_count > STORES_LOST_MAX;
 }
@@ -155,7 +171,7 @@ static int file_judge(struct salvage *s, uint64_t ino, const struct mf_head *hea
         return 0;
     path_of(s, ino, path);
     if (f->segments_lost == head->segment_count && !salvage_inode_seen(s, ino) &&
-        !may_be_elsewhere(s)) {
+        !salvage_may_be_elsewhere(s)) {
         s->result->deleted++;
         s->result->files--;
         salvage_say(s, SALVAGE_INFO, "%s: removed after the metadata snapshot; it stays removed",
@@ -192,7 +208,7 @@ static int regs_probe_chunk(struct salvage *s, uint64_t ino)
 static int regs_inode(struct salvage *s, uint64_t ino)
 {
     struct meta_req req = { .op = META_CONTENT, .ino = ino };
-    struct regs_file f = { 0 };
+    struct regs_file f = { .keeps_lost = ino != NS_INO_COPY };
     struct mf_head head;
     int r = ns_read(s->rebuild.ns, &req);
 
@@ -229,23 +245,58 @@ static int list_item(void *arg, const uint8_t *key, size_t key_len, const uint8_
     if (i.attr.content != NS_CONTENT_CHUNKS)
         return 0;
     l->s->result->files += i.attr.ino != NS_INO_COPY;
-    if (vs_array_room(l->inos, l->count, l->cap) < 0)
+    if (vs_array_room(l->numbers, l->count, l->cap) < 0)
         return -ENOMEM;
-    l->inos[l->count++] = i.attr.ino;
+    l->numbers[l->count++] = i.attr.ino;
     return 0;
+}
+
+static int session_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                        size_t value_len)
+{
+    struct regs_list *l = arg;
+    struct ns_session session;
+
+    if (key_len != 1 + 8 || ns_record_decode(NS_T_SESSION, value, value_len, &session) < 0)
+        return -VS_ECORRUPT;
+    if ((session.mount & NS_MOUNT_TAIL) != 0)
+        return 0;
+    if (vs_array_room(l->numbers, l->count, l->cap) < 0)
+        return -ENOMEM;
+    l->numbers[l->count++] = ns_key_get_u64(key, 0);
+    return 0;
+}
+
+/* Abort the open uploads now, so that release_undo() sees the ids that they release. Another
+ * history may have committed one of them. */
+static int uploads_abort(struct salvage *s)
+{
+    struct ns_key sessions = ns_key(NS_T_SESSION);
+    struct regs_list l = { .s = s };
+    int r = ns_read_prefix(s->rebuild.ns, &sessions, session_item, &l);
+
+    for (size_t i = 0; r == 0 && i < l.count; i++) {
+        struct ns_entry e = { .kind = NS_E_SESSION_ABORT, .session = l.numbers[i] };
+
+        r = salvage_apply(s, &e, NULL);
+    }
+    free(l.numbers);
+    return r;
 }
 
 int salvage_regs_make(struct salvage *s)
 {
     struct ns_key inodes = ns_key(NS_T_INODE);
     struct regs_list l = { .s = s };
-    int r = ns_read_prefix(s->rebuild.ns, &inodes, list_item, &l);
+    int r = uploads_abort(s);
 
+    if (r == 0)
+        r = ns_read_prefix(s->rebuild.ns, &inodes, list_item, &l);
     for (size_t i = 0; r == 0 && i < l.count; i++) {
-        r = regs_inode(s, l.inos[i]);
+        r = regs_inode(s, l.numbers[i]);
         if (i % 1000 == 999)
             salvage_say(s, SALVAGE_INFO, "%zu of %zu files", i + 1, l.count);
     }
-    free(l.inos);
+    free(l.numbers);
     return r;
 }

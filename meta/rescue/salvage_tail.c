@@ -4,8 +4,8 @@
  * Happy path: records count if their session is open in the copy, or continues such a session. They
  * are applied in the order of their slots, each slot once. Failure: if no record has the next slot,
  * this is reported, and no later entry is applied. An incomplete newest record is reported, too.
- * Records of other sessions are ignored: they are from before a restore of the metadata, or not
- * needed. */
+ * Records of other sessions are ignored: they belong to another history (salvage_history.c), or
+ * are not needed. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -20,6 +20,7 @@
 struct tail_item {
     struct vs_id id;
     uint64_t session, continues, after, upto;
+    int64_t time_ns; /* of its first entry that has one, or 0 */
     bool is_whole, is_trusted;
 };
 
@@ -76,7 +77,7 @@ static int items_find(struct tail *t)
         for (uint64_t k = 0; k < t->s->stores[i].scan.count; k++) {
             const struct sb_scan_frag *f = &t->s->stores[i].scan.frags[k];
 
-            if (!is_tail(f))
+            if (!is_tail(f) || !salvage_history_has(t->s, f->session, &f->key.chunk, 0))
                 continue;
             if (vs_array_room(t->items, t->count, room) < 0)
                 return -ENOMEM;
@@ -91,8 +92,21 @@ static int items_find(struct tail *t)
     return 0;
 }
 
+static int64_t record_time_ns(const struct tail_record *rec)
+{
+    struct vs_rd rd = vs_rd_init(rec->entries, rec->entries_len);
+    struct tail_entry e;
+    int64_t ns = 0;
+
+    while (ns == 0 && tail_entry_next(&rd, &e) > 0)
+        ns = tail_entry_ns(&e);
+    return ns;
+}
+
 static int items_read(struct tail *t)
 {
+    size_t kept = 0;
+
     for (size_t i = 0; i < t->count; i++) {
         struct tail_item *item = &t->items[i];
         struct tail_record rec;
@@ -106,7 +120,12 @@ static int items_read(struct tail *t)
         item->continues = rec.continues;
         item->after = rec.after;
         item->upto = rec.upto;
+        item->time_ns = record_time_ns(&rec);
     }
+    for (size_t i = 0; i < t->count; i++)
+        if (salvage_history_has(t->s, t->items[i].session, &t->items[i].id, t->items[i].time_ns))
+            t->items[kept++] = t->items[i];
+    t->count = kept;
     if (t->count > 0)
         qsort(t->items, t->count, sizeof(*t->items), item_slot_cmp);
     return 0;

@@ -105,6 +105,13 @@ static int teardown(void **state)
     return 0;
 }
 
+static int restore(struct fixture *f, uint16_t id, struct meta_restored *ret, char *why)
+{
+    const struct meta_restore_config config = { .path = f->file, .into = f->into, .id = id };
+
+    return meta_restore(&config, ret, why);
+}
+
 static void a_restored_directory_has_it_all_and_goes_on_where_nobody_was(void **state)
 {
     struct fixture *f = *state;
@@ -122,9 +129,9 @@ static void a_restored_directory_has_it_all_and_goes_on_where_nobody_was(void **
     struct meta_restored restored;
     struct meta_client *meta;
 
-    assert_int_equal(meta_restore(f->file, f->into, 0, &restored, why), 0);
+    assert_int_equal(restore(f, 0, &restored, why), 0);
     assert_int_equal(restored.made_ns, 5);
-    assert_int_equal(meta_restore(f->file, f->into, 0, &restored, why), -EEXIST);
+    assert_int_equal(restore(f, 0, &restored, why), -EEXIST);
     assert_int_equal(meta_replica_alone(&meta, &config), 0);
     assert_int_not_equal(meta->pid, f->meta->pid);
     assert_int_equal(meta_call(meta, &look), 0);
@@ -148,7 +155,7 @@ static void a_replica_keeps_its_number_and_comes_with_another_incarnation(void *
     struct meta_restored restored;
     struct meta_client *meta;
 
-    assert_int_equal(meta_restore(f->file, f->into, 3, &restored, why), 0);
+    assert_int_equal(restore(f, 3, &restored, why), 0);
     assert_int_equal(meta_replica_alone(&meta, &config), 0);
     assert_int_equal(meta->pid, 3);
     assert_true(meta->inc > 1u << 24);
@@ -168,14 +175,14 @@ static void less_than_a_whole_backup_gives_nothing(void **state)
         assert_int_equal(pread(fd, &byte, 1, at), 1);
         byte ^= 0x10;
         assert_int_equal(pwrite(fd, &byte, 1, at), 1);
-        assert_true(meta_restore(f->file, f->into, 0, &restored, why) < 0);
+        assert_true(restore(f, 0, &restored, why) < 0);
         assert_int_equal(access(f->into, F_OK), -1);
         byte ^= 0x10;
         assert_int_equal(pwrite(fd, &byte, 1, at), 1);
         close(fd);
     }
     assert_int_equal(truncate(f->file, f->bytes - 1), 0);
-    assert_int_equal(meta_restore(f->file, f->into, 0, &restored, why), -VS_ECORRUPT);
+    assert_int_equal(restore(f, 0, &restored, why), -VS_ECORRUPT);
     assert_non_null(strstr(why, "not a complete backup"));
     assert_int_equal(access(f->into, F_OK), -1);
 }

@@ -1,0 +1,53 @@
+/* history_mark: keeps the mark as an attribute of NS_INO_TAIL, which no client can reach. */
+#include "meta/rescue/history_mark.h"
+#include "common/base/codec.h"
+#include "meta/model/attr.h"
+#include "meta/model/schema.h"
+#include <endian.h>
+#include <errno.h>
+#include <string.h>
+
+#define MARK_NAME "user.vstack.history"
+
+static struct ns_key mark_key(void)
+{
+    return ns_key_named(NS_T_XATTR, NS_INO_TAIL, MARK_NAME, strlen(MARK_NAME));
+}
+
+int history_mark_read(struct kv *ns, struct history_mark *ret)
+{
+    const struct ns_key hold = ns_key(NS_T_BRAKE), key = mark_key();
+    struct vs_buf value = { 0 };
+    int r = kv_get(ns, hold.b, hold.len, &value);
+    const bool has_hold = r == 0;
+
+    *ret = (struct history_mark){ 0 };
+    if (has_hold)
+        r = kv_get(ns, key.b, key.len, &value);
+    if (r == 0 && value.len >= 3 * sizeof(uint64_t)) {
+        struct vs_rd rd = vs_rd_init(value.data, value.len);
+
+        ret->complete_ns = (int64_t)vs_rd_u64(&rd);
+        ret->reported_ns = (int64_t)vs_rd_u64(&rd);
+        ret->backup_ns = (int64_t)vs_rd_u64(&rd);
+    }
+    vs_buf_close(&value);
+    return r < 0 && r != -ENOENT ? r : has_hold;
+}
+
+int history_mark_write(struct kv *ns, const struct history_mark *mark)
+{
+    const uint64_t value[] = { htole64((uint64_t)mark->complete_ns),
+                               htole64((uint64_t)mark->reported_ns),
+                               htole64((uint64_t)mark->backup_ns) };
+    const struct ns_key key = mark_key();
+    struct kv_batch *batch;
+    int r = kv_batch_new(&batch);
+
+    if (r < 0)
+        return r;
+    kv_batch_put(batch, key.b, key.len, value, sizeof(value));
+    r = kv_write(ns, batch, false);
+    kv_batch_free(batch);
+    return r;
+}

@@ -1,0 +1,437 @@
+/* Merges the changes of another history ("theirs") into the salvaged namespace ("ours").
+ *
+ * Happy path: their tree is walked, and each inode that has changed since the histories parted is
+ * compared with ours of the same number and birth time. A new one is created. One that only they
+ * have changed gets their content, name and attributes. If both have changed the content, both
+ * files are kept, theirs under a numbered name. Their deletions are not repeated, so that nothing
+ * is lost; new items of their trash go to ours. Failure: what cannot be merged is reported as
+ * lost. */
+#include "meta/rescue/salvage_merge.h"
+#include "common/base/array.h"
+#include "common/base/err.h"
+#include "meta/model/name.h"
+#include "meta/model/trash.h"
+#include "meta/names/read.h"
+#include <string.h>
+#include <sys/stat.h>
+
+#define DEPTH_MAX 2048 /* a path of PATH_MAX bytes has no more names */
+
+/* One of their names. */
+struct item {
+    struct item *parent;
+    const char *name;
+    size_t name_len;
+    struct ns_attr attr;
+    uint64_t ours; /* our inode for it; 0 while there is none */
+    unsigned depth;
+    bool is_in_trash; /* it gets a name only for a moment */
+    struct history_merge *m;
+};
+
+static bool is_changed(const struct ns_attr *a, int64_t since_ns)
+{
+    return salvage_time_ns(a->ctime) > since_ns;
+}
+
+static bool is_fatal(int r)
+{
+    return r == -EIO || r == -ENOMEM;
+}
+
+static int attr_read(struct kv *ns, uint64_t ino, struct ns_attr *ret)
+{
+    const struct ns_key key = ns_key_u64(NS_T_INODE, ino);
+    struct ns_inode i;
+    const int r = ns_read_record(ns, &key, NULL, &i);
+
+    if (r == 0)
+        *ret = i.attr;
+    return r;
+}
+
+/* Find the inode in the other namespace. Two restores give the same numbers to different files. */
+static bool twin_find(struct kv *ns, const struct ns_attr *a, struct ns_attr *ret)
+{
+    return attr_read(ns, a->ino, ret) == 0 && (ret->mode & S_IFMT) == (a->mode & S_IFMT) &&
+           (a->ino < NS_INO_FIRST || salvage_time_ns(ret->btime) == salvage_time_ns(a->btime));
+}
+
+/* Find our inode with this name in our directory for it->parent. */
+static bool occupant_find(const struct item *it, const char *name, size_t len, struct ns_attr *ret)
+{
+    struct meta_req req = {
+        .op = META_LOOKUP, .ino = it->parent->ours, .name = name, .name_len = len
+    };
+    const bool is_found = ns_read(it->m->s->rebuild.ns, &req) == 0;
+
+    *ret = req.attr;
+    return is_found;
+}
+
+/* ---- attributes ---- */
+
+static int xattr_copy(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                      size_t value_len)
+{
+    const struct item *it = arg;
+    const size_t prefix = 1 + 8;
+    struct ns_entry e = { .kind = NS_E_SETXATTR,
+                          .ino = it->ours,
+                          .now = it->attr.ctime,
+                          .name = (const char *)key + prefix,
+                          .name_len = key_len - prefix,
+                          .value = value,
+                          .value_len = value_len };
+
+    return salvage_apply(it->m->s, &e, NULL);
+}
+
+static int attrs_copy(struct item *it)
+{
+    const struct ns_key xattrs = ns_key_u64(NS_T_XATTR, it->attr.ino);
+    struct ns_entry e = { .kind = NS_E_SETATTR,
+                          .ino = it->ours,
+                          .now = it->attr.ctime,
+                          .set =
+                              NS_SET_MODE | NS_SET_UID | NS_SET_GID | NS_SET_ATIME | NS_SET_MTIME,
+                          .attr = it->attr };
+    const int r = ns_read_prefix(it->m->theirs, &xattrs, xattr_copy, it);
+
+    return r < 0 ? r : salvage_apply(it->m->s, &e, NULL);
+}
+
+/* ---- names ---- */
+
+/* Remove our file under their name if they have replaced it, and we have not changed it. */
+static int name_clear(struct item *it)
+{
+    struct history_merge *m = it->m;
+    struct ns_entry e = {
+        .kind = NS_E_UNLINK, .parent = it->parent->ours, .name = it->name, .name_len = it->name_len
+    };
+    struct ns_attr ours, theirs;
+
+    if (!occupant_find(it, it->name, it->name_len, &ours) || S_ISDIR(ours.mode) ||
+        is_changed(&ours, m->since.ours_ns) ||
+        (twin_find(m->theirs, &ours, &theirs) && theirs.nlink > 0))
+        return 0;
+    return salvage_apply(m->s, &e, NULL);
+}
+
+/* Apply an entry that makes their name, which it has in *name and *len. A name that is taken gets a
+ * number. */
+static int name_make(struct item *it, struct ns_entry *e, const char **name, size_t *len)
+{
+    char numbered[NS_NAME_BYTES_MAX];
+    struct ns_answer answer;
+    int r = it->is_in_trash ? 0 : name_clear(it);
+
+    *name = it->name;
+    *len = it->name_len;
+    if (r == 0)
+        r = salvage_apply(it->m->s, e, &answer);
+    for (unsigned number = 2; r == -EEXIST && number < NS_NAME_NUMBER_MAX; number++) {
+        *len = ns_name_numbered(it->name, it->name_len, number, numbered);
+        *name = numbered;
+        r = salvage_apply(it->m->s, e, &answer);
+    }
+    if (r == 0 && e->kind == NS_E_CREATE)
+        it->ours = answer.attr.ino;
+    if (r == 0 && *name == numbered && !it->is_in_trash)
+        salvage_say(it->m->s, SALVAGE_CHANGED,
+                    "%.*s: it differs before and after a restore; the other version is %.*s",
+                    (int)it->name_len, it->name, (int)*len, numbered);
+    *name = NULL;
+    return r;
+}
+
+static int inode_create(struct item *it, const struct ns_new_content *content)
+{
+    struct ns_entry e = {
+        .kind = NS_E_CREATE, .parent = it->parent->ours, .now = it->attr.btime, .attr = it->attr
+    };
+    struct ns_attr taken;
+    int r;
+
+    if (attr_read(it->m->s->rebuild.ns, it->attr.ino, &taken) == -ENOENT)
+        e.ino = it->attr.ino;
+    if (content != NULL)
+        e.content = *content;
+    r = name_make(it, &e, &e.name, &e.name_len);
+    if (r == -EINVAL && e.ino != 0) { /* The number was used and given up during this salvage. */
+        e.ino = 0;
+        r = name_make(it, &e, &e.name, &e.name_len);
+    }
+    return r < 0 ? r : attrs_copy(it);
+}
+
+/* Make sure that we have their directory. */
+static int directory_ensure(struct item *it) /* NOLINT(misc-no-recursion): at most DEPTH_MAX */
+{
+    struct ns_attr ours;
+    int r;
+
+    if (it->ours != 0)
+        return 0;
+    r = directory_ensure(it->parent);
+    if (r < 0)
+        return r;
+    if (!occupant_find(it, it->name, it->name_len, &ours) || !S_ISDIR(ours.mode))
+        return inode_create(it, NULL);
+    it->ours = ours.ino;
+    return 0;
+}
+
+/* Give our inode their name. With `moves` it loses its own, if it has only one. */
+static int name_give(struct item *it, const struct ns_attr *ours, bool moves)
+{
+    struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_LINK, .ino = ours->ino };
+    struct salvage_name old;
+    struct ns_attr there;
+    int r = directory_ensure(it->parent);
+
+    if (r < 0 || (occupant_find(it, it->name, it->name_len, &there) && there.ino == ours->ino))
+        return r;
+    e.now = it->attr.ctime;
+    if (moves && (S_ISDIR(ours->mode) || (ours->nlink == 1 && it->attr.nlink == 1)) &&
+        salvage_name_of(it->m->s, ours->ino, &old) > 0) {
+        e = (struct ns_entry){ .kind = NS_E_RENAME,
+                               .flags = NS_RENAME_NOREPLACE,
+                               .now = it->attr.ctime,
+                               .parent = old.parent,
+                               .name = old.name,
+                               .name_len = old.len,
+                               .new_parent = it->parent->ours };
+        return name_make(it, &e, &e.new_name, &e.new_name_len);
+    }
+    e.parent = it->parent->ours;
+    return name_make(it, &e, &e.name, &e.name_len);
+}
+
+/* ---- files ---- */
+
+static bool has_content(struct item *it, uint64_t ino, const struct merge_content *theirs)
+{
+    struct merge_content ours;
+    const bool is_same = merge_content_read(it->m->s, it->m->s->rebuild.ns, ino, &ours) == 0 &&
+                         merge_content_is_same(&ours, theirs);
+
+    merge_content_close(&ours);
+    return is_same;
+}
+
+/* Add their content as a file of its own. -EBUSY: it shares chunks with one of ours. */
+static int file_add(struct item *it, const struct merge_content *theirs)
+{
+    struct history_merge *m = it->m;
+    struct ns_attr there;
+    int r = merge_content_sharing(m, theirs, NULL);
+
+    if (r != SHARES_NOTHING)
+        return r == SHARES_ALL ? 0 : r < 0 ? r : -EBUSY;
+    r = directory_ensure(it->parent);
+    if (r < 0 ||
+        (occupant_find(it, it->name, it->name_len, &there) && has_content(it, there.ino, theirs)))
+        return r;
+    r = inode_create(it, &theirs->content);
+    m->files += r == 0;
+    if (r == 0 && it->is_in_trash)
+        r = merge_content_add_used(m, theirs);
+    if (r < 0 || it->attr.nlink < 2 || it->ours == it->attr.ino)
+        return r;
+    if (vs_array_room(m->links, m->link_count, m->link_cap) < 0)
+        return -ENOMEM;
+    m->links[m->link_count++] = (struct merge_link){ it->attr.ino, it->ours };
+    return 0;
+}
+
+/* Apply their changes to our inode. */
+static int file_update(struct item *it, const struct ns_attr *inode, struct merge_content *ours,
+                       const struct merge_content *theirs)
+{
+    const bool is_same = merge_content_is_same(ours, theirs);
+    int r = is_same ? SHARES_NOTHING : merge_content_sharing(it->m, theirs, ours);
+
+    if (r != SHARES_NOTHING)
+        return r < 0 ? r : -EBUSY;
+    it->ours = inode->ino;
+    it->m->files++;
+    r = name_give(it, inode, true);
+    if (r == 0 && !is_same)
+        r = merge_content_replace(it->m, inode, ours, theirs);
+    return r < 0 ? r : attrs_copy(it);
+}
+
+static int file_compare(struct item *it, const struct ns_attr *inode,
+                        const struct merge_content *theirs)
+{
+    struct history_merge *m = it->m;
+    const int64_t ours_ns = salvage_time_ns(inode->ctime);
+    struct merge_content ours;
+    int r = merge_content_read(m->s, m->s->rebuild.ns, inode->ino, &ours);
+
+    if (r == 0 && merge_content_is_same(&ours, theirs)) {
+        if (is_changed(&it->attr, ours_ns))
+            r = file_update(it, inode, &ours, theirs);
+        else if (inode->nlink > 0 && inode->nlink < it->attr.nlink)
+            r = name_give(it, inode, false);
+    } else if (r == 0 && (ours_ns <= m->since.ours_ns || (!ours.is_whole && theirs->is_whole &&
+                                                          inode->version < it->attr.version))) {
+        r = file_update(it, inode, &ours, theirs);
+    } else if (r == 0 && (theirs->is_whole || it->attr.version >= inode->version)) {
+        r = file_add(it, theirs); /* Otherwise we have replaced and deleted their content. */
+    }
+    merge_content_close(&ours);
+    return r;
+}
+
+static int file_merge(struct item *it)
+{
+    struct merge_content theirs;
+    struct ns_attr ours;
+    int r;
+
+    for (size_t i = 0; it->attr.nlink > 1 && i < it->m->link_count; i++)
+        if (it->m->links[i].theirs == it->attr.ino) {
+            r = attr_read(it->m->s->rebuild.ns, it->m->links[i].ours, &ours);
+            return r < 0 ? r : name_give(it, &ours, false);
+        }
+    r = merge_content_read(it->m->s, it->m->theirs, it->attr.ino, &theirs);
+    if (r == 0 && twin_find(it->m->s->rebuild.ns, &it->attr, &ours))
+        r = file_compare(it, &ours, &theirs);
+    else if (r == 0)
+        r = file_add(it, &theirs);
+    merge_content_close(&theirs);
+    return r;
+}
+
+/* ---- the walk ---- */
+
+static int failure_report(const struct item *it, int r)
+{
+    if (r >= 0 || is_fatal(r))
+        return r;
+    salvage_say(
+        it->m->s, SALVAGE_LOST,
+        "%.*s: it differs before and after a restore, and only one version is recovered: %s",
+        (int)it->name_len, it->name, r == -EBUSY ? "the two share chunks" : vs_err_text(r));
+    return 0;
+}
+
+static int directory_walk(struct item *it);
+
+static int directory_merge(struct item *it) /* NOLINT(misc-no-recursion): at most DEPTH_MAX */
+{
+    struct history_merge *m = it->m;
+    struct ns_attr ours;
+    const bool is_known = twin_find(m->s->rebuild.ns, &it->attr, &ours) && ours.nlink > 0;
+    const bool takes = it->attr.ino >= NS_INO_FIRST && is_changed(&it->attr, m->since.theirs_ns) &&
+                       (!is_known || !is_changed(&ours, m->since.ours_ns));
+    int r = 0;
+
+    it->ours = is_known ? ours.ino : 0;
+    if (takes)
+        r = failure_report(it, is_known ? name_give(it, &ours, true) : directory_ensure(it));
+    if (r == 0)
+        r = it->depth < DEPTH_MAX ? directory_walk(it) : -ELOOP;
+    /* New names have changed the times of the directory. */
+    return r == 0 && takes && it->ours == it->attr.ino ? attrs_copy(it) : r;
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): at most DEPTH_MAX */
+static int name_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                     size_t value_len)
+{
+    struct item *dir = arg;
+    const size_t prefix = 1 + 8;
+    struct item it = { .parent = dir,
+                       .name = (const char *)key + prefix,
+                       .name_len = key_len - prefix,
+                       .depth = dir->depth + 1,
+                       .m = dir->m };
+    struct ns_link link;
+    int r = ns_record_decode(NS_T_NAME, value, value_len, &link);
+
+    if (r == 0)
+        r = attr_read(it.m->theirs, link.ino, &it.attr);
+    if (r == 0 && S_ISDIR(it.attr.mode))
+        r = directory_merge(&it);
+    else if (r == 0 && is_changed(&it.attr, it.m->since.theirs_ns))
+        r = file_merge(&it);
+    return failure_report(&it, r);
+}
+
+static int directory_walk(struct item *it) /* NOLINT(misc-no-recursion): at most DEPTH_MAX */
+{
+    const struct ns_key names = ns_key_u64(NS_T_NAME, it->attr.ino);
+
+    return ns_read_prefix(it->m->theirs, &names, name_item, it);
+}
+
+/* Say whether the record keeps a deleted file or an old version that we may lack. */
+static bool trash_has_news(struct history_merge *m, const struct trash_record *t,
+                           struct ns_attr *ret)
+{
+    const bool is_version = t->kind == TRASH_REWRITTEN;
+    struct ns_attr ours;
+
+    if (!trash_is_item(t) || salvage_time_ns(t->time) <= m->since.theirs_ns ||
+        attr_read(m->theirs, is_version ? t->version_ino : t->ino, ret) < 0 || S_ISDIR(ret->mode) ||
+        ret->nlink > 0)
+        return false;
+    return !twin_find(m->s->rebuild.ns, ret, &ours) &&
+           (is_version || salvage_time_ns(ret->btime) > m->since.theirs_ns);
+}
+
+/* Put an item of their trash into ours, as a deleted file. */
+static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                      size_t value_len)
+{
+    static const char nameless[] = "old version";
+    struct item dir = *(struct item *)arg, it = { .parent = &dir, .is_in_trash = true, .m = dir.m };
+    struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_UNLINK };
+    struct history_merge *m = dir.m;
+    struct ns_attr theirs, ours;
+    struct salvage_name name;
+    struct trash_record t;
+    int r = ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t);
+
+    (void)key;
+    (void)key_len;
+    if (r < 0 || !trash_has_news(m, &t, &it.attr))
+        return r;
+    if (attr_read(m->theirs, t.place.dir, &theirs) == 0 &&
+        twin_find(m->s->rebuild.ns, &theirs, &ours) && ours.nlink > 0)
+        dir.ours = ours.ino;
+    it.name = t.place.name_len > 0 ? t.place.name : nameless;
+    it.name_len = t.place.name_len > 0 ? t.place.name_len : sizeof(nameless) - 1;
+    r = file_merge(&it);
+    if (r < 0 || it.ours == 0 || salvage_name_of(m->s, it.ours, &name) <= 0)
+        return failure_report(&it, r);
+    e.ino = it.ours;
+    e.parent = name.parent;
+    e.name = name.name;
+    e.name_len = name.len;
+    r = salvage_apply(m->s, &e, NULL);
+    return is_fatal(r) ? r : 0; /* Without a trash the file keeps its name. */
+}
+
+int salvage_merge(struct salvage *s, struct kv *theirs, struct salvage_since since)
+{
+    const struct ns_key trash = ns_key(NS_T_TRASH_LOG);
+    struct history_merge m = { .s = s, .theirs = theirs, .since = since };
+    struct item root = { .attr = { .ino = NS_INO_ROOT }, .ours = NS_INO_ROOT, .m = &m };
+    int r = directory_walk(&root);
+
+    m.has_used = false; /* Old versions share chunks with the files that were merged. */
+    if (r == 0)
+        r = ns_read_prefix(theirs, &trash, trash_item, &root);
+    if (r == 0 && m.files > 0)
+        salvage_say(s, SALVAGE_INFO, "%llu files merged from another history of the metadata",
+                    (unsigned long long)m.files);
+    free(m.used.ids);
+    free(m.added.ids);
+    free(m.links);
+    return r;
+}

@@ -1,0 +1,170 @@
+/* Compares and replaces the content of files for a merge of two histories. */
+#include "common/base/array.h"
+#include "common/base/err.h"
+#include "meta/names/read.h"
+#include "meta/rescue/salvage_merge.h"
+#include <string.h>
+
+static int id_cmp(const void *a, const void *b)
+{
+    return vs_id_cmp(a, b);
+}
+
+static int ids_add(struct id_list *l, const struct vs_id *id)
+{
+    if (vs_array_room(l->ids, l->count, l->cap) < 0)
+        return -ENOMEM;
+    l->ids[l->count++] = *id;
+    return 0;
+}
+
+static void ids_sort(struct id_list *l)
+{
+    if (l->count > 0)
+        qsort(l->ids, l->count, sizeof(*l->ids), id_cmp);
+}
+
+static bool ids_have(const struct id_list *l, const struct vs_id *id)
+{
+    return l->count > 0 && bsearch(id, l->ids, l->count, sizeof(*id), id_cmp) != NULL;
+}
+
+static int ids_add_segment(const struct salvage *s, const struct vs_id *id, struct id_list *l)
+{
+    const struct salvage_note *n = salvage_note_find(s, id);
+    struct mf_chunk chunks[MF_SEGMENT_CHUNKS];
+    const int count =
+        n != NULL ? mf_segment_decode(n->note.segment, n->note.segment_len, chunks) : 0;
+    int r = ids_add(l, id);
+
+    for (int i = 0; r == 0 && i < count; i++)
+        if (!vs_id_is_zero(&chunks[i].id))
+            r = ids_add(l, &chunks[i].id);
+    return r;
+}
+
+/* `ret_is_whole` may be NULL. */
+static int ids_add_head(const struct salvage *s, const struct vs_buf *bytes, struct id_list *l,
+                        bool *ret_is_whole)
+{
+    struct mf_head head;
+    int r = mf_head_decode(bytes->data, bytes->len, &head);
+
+    if (r < 0)
+        return r;
+    for (uint32_t i = 0; r == 0 && i < head.segment_count; i++)
+        r = ids_add_segment(s, &head.segments[i].id, l);
+    if (ret_is_whole != NULL)
+        *ret_is_whole = salvage_head_whole(s, &head) == 0;
+    mf_head_close(&head);
+    return r;
+}
+
+int merge_content_read(const struct salvage *s, struct kv *ns, uint64_t ino,
+                       struct merge_content *ret)
+{
+    struct meta_req req = { .op = META_CONTENT, .ino = ino };
+    int r = ns_read(ns, &req);
+
+    *ret = (struct merge_content){ .bytes = req.bytes, .is_whole = true };
+    if (r < 0)
+        return r;
+    ret->content = (struct ns_new_content){ .kind = req.attr.content,
+                                            .bytes = req.bytes.data,
+                                            .bytes_len = req.bytes.len,
+                                            .size = req.attr.size,
+                                            .data_bytes = req.attr.data_bytes,
+                                            .stored_bytes = req.attr.stored_bytes,
+                                            .flushed = (req.attr.flags & NS_F_FLUSHED) != 0 };
+    if (req.attr.content == NS_CONTENT_CHUNKS)
+        r = ids_add_head(s, &ret->bytes, &ret->ids, &ret->is_whole);
+    ids_sort(&ret->ids);
+    return r;
+}
+
+void merge_content_close(struct merge_content *c)
+{
+    vs_buf_close(&c->bytes);
+    free(c->ids.ids);
+    *c = (struct merge_content){ .is_whole = false };
+}
+
+bool merge_content_is_same(const struct merge_content *a, const struct merge_content *b)
+{
+    return a->content.kind == b->content.kind && a->bytes.len == b->bytes.len &&
+           (a->bytes.len == 0 || memcmp(a->bytes.data, b->bytes.data, a->bytes.len) == 0);
+}
+
+static int used_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                     size_t value_len)
+{
+    struct history_merge *m = arg;
+    struct meta_req req = { .op = META_CONTENT };
+    struct ns_inode i;
+    int r = ns_record_decode(NS_T_INODE, value, value_len, &i);
+
+    (void)key;
+    (void)key_len;
+    if (r < 0 || i.attr.content != NS_CONTENT_CHUNKS)
+        return r;
+    req.ino = i.attr.ino;
+    r = ns_read(m->s->rebuild.ns, &req);
+    if (r == 0)
+        r = ids_add_head(m->s, &req.bytes, &m->used, NULL);
+    vs_buf_close(&req.bytes);
+    return r;
+}
+
+int merge_content_sharing(struct history_merge *m, const struct merge_content *theirs,
+                          const struct merge_content *replaced)
+{
+    const struct ns_key inodes = ns_key(NS_T_INODE);
+    size_t shared = 0;
+
+    if (theirs->ids.count > 0 && !m->has_used) {
+        int r;
+
+        m->used.count = 0;
+        r = ns_read_prefix(m->s->rebuild.ns, &inodes, used_item, m);
+        if (r < 0)
+            return r;
+        ids_sort(&m->used);
+        m->has_used = true;
+    }
+    for (size_t i = 0; i < theirs->ids.count; i++)
+        shared +=
+            (ids_have(&m->used, &theirs->ids.ids[i]) || ids_have(&m->added, &theirs->ids.ids[i])) &&
+            (replaced == NULL || !ids_have(&replaced->ids, &theirs->ids.ids[i]));
+    return shared == 0 ? SHARES_NOTHING : shared == theirs->ids.count ? SHARES_ALL : SHARES_SOME;
+}
+
+int merge_content_add_used(struct history_merge *m, const struct merge_content *theirs)
+{
+    int r = 0;
+
+    for (size_t i = 0; r == 0 && i < theirs->ids.count; i++)
+        r = ids_add(&m->added, &theirs->ids.ids[i]);
+    if (theirs->ids.count > 0)
+        ids_sort(&m->added);
+    return r;
+}
+
+int merge_content_replace(struct history_merge *m, const struct ns_attr *inode,
+                          struct merge_content *ours, const struct merge_content *theirs)
+{
+    struct ns_entry e = { .kind = NS_E_SWAP,
+                          .ino = inode->ino,
+                          .base_version = inode->version,
+                          .content = theirs->content };
+    size_t count = 0;
+
+    for (size_t i = 0; i < ours->ids.count && count < NS_RELEASED_MAX; i++)
+        if (!ids_have(&theirs->ids, &ours->ids.ids[i]))
+            ours->ids.ids[count++] = ours->ids.ids[i];
+    ours->ids.count = count;
+    e.content.released = ours->ids.ids;
+    e.content.released_count = count;
+    /* The trash cannot keep a version whose chunks are gone. */
+    e.flags = ours->is_whole ? 0 : NS_SWAP_CONTINUES;
+    return salvage_apply(m->s, &e, NULL);
+}
