@@ -17,6 +17,7 @@
 #include "fs/jobs/media_worker.h"
 #include "fs/write/orphan.h"
 #include "meta/client/trash_read.h"
+#include "meta/model/trash_subtree.h"
 #include <sys/stat.h>
 
 #define REWRITE_WAIT_S 86400 /* limit for one postprocessing step, which may transcode */
@@ -61,6 +62,38 @@ static bool recent_take(struct inbox *b, struct inbox_name at, bool is_in_trash,
 
 /* ---- the trash ---- */
 
+/* 1: the trash keeps the files that are deleted in this directory of the library. */
+static int has_trash(struct vsfs *fs, uint64_t dir)
+{
+    struct trash_state trash;
+    int r = trash_state_read(fs->meta, &trash);
+
+    if (r < 0 || trash.days == 0)
+        return r < 0 ? r : 0;
+    for (unsigned n = 0; dir != 0 && n <= INBOX_DEPTH_MAX; n++) {
+        struct meta_req policy = { .op = META_GETXATTR,
+                                   .ino = dir,
+                                   .name = TRASH_POLICY_XATTR,
+                                   .name_len = strlen(TRASH_POLICY_XATTR) };
+        struct meta_req own = { .op = META_GETATTR, .ino = dir };
+        int found = TRASH_POLICY_INHERIT;
+
+        r = meta_call(fs->meta, &policy);
+        if (r == 0)
+            found = trash_policy_parse(policy.bytes.data, policy.bytes.len);
+        vs_buf_close(&policy.bytes);
+        if (r < 0 && r != -ENODATA)
+            return r == -ENOENT ? 0 : r;
+        if (found > TRASH_POLICY_INHERIT || dir == NS_INO_ROOT)
+            return found != TRASH_POLICY_OFF;
+        r = meta_call(fs->meta, &own);
+        if (r < 0)
+            return r == -ENOENT ? 0 : r;
+        dir = own.attr.parent;
+    }
+    return 0;
+}
+
 /* Move a file of the library to the trash, or back. The journal refuses the first if the trash is
  * off, or if the name belongs to another file. */
 static int trash_change(struct vsfs *fs, enum trash_op op, const struct inbox_recent *file)
@@ -95,11 +128,10 @@ static int discard(struct vsfs *fs, uint64_t ino, struct inbox_name at, bool may
 {
     struct inbox_recent file = { .at = at, .ino = ino, .is_in_trash = true };
     char path[INBOX_PATH_MAX];
-    struct trash_state trash;
-    int r = trash_state_read(fs->meta, &trash);
+    int r = has_trash(fs, inbox_dir_mirror(fs->inbox, at.dir));
 
-    if (r < 0 || trash.days == 0)
-        return r < 0 ? r : 0;
+    if (r <= 0)
+        return r;
     r = inbox_publish_for_trash(fs, ino, at, &file.place);
     if (r < 0)
         return r == -EACCES ? 0 : r == -ENOENT ? 1 : r;
@@ -236,6 +268,6 @@ void inbox_rewrite_ends(struct vsfs *fs, const struct ns_attr *attr, struct inbo
 
     if (original.dir != 0 && inbox_name_equal(&original, &to) &&
         recent_take(fs->inbox, to, false, &file) && inbox_stat(fs, file.place, &old) == 0 &&
-        old.uid == attr->uid)
+        old.uid == attr->uid && has_trash(fs, file.place.dir) == 1)
         (void)trash_change(fs, TRASH_OP_UNLINK, &file); /* Otherwise both are kept. */
 }
