@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -12,7 +12,8 @@
 # tree: path, type, mode, owner, size, time, target of a link, then sha256 sums. All were killed with kill -9,
 # the first two while uploads ran, and lost the disk of n4 then. trash.tar.xz is a data directory whose
 # manifest is the tree before the changes in its trash. reclaimed.tar.xz is a data directory with ranges of
-# reclaimed registers between its files. retries.tar.xz is a small cluster with retry records. Run it as root.
+# reclaimed registers between its files. retries.tar.xz is a small cluster with retry records.
+# holds.tar.xz is a data directory with a policy and held files; its manifest is the tree before. Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
@@ -167,6 +168,21 @@ make_trash() {
     pack trash
 }
 
+make_holds() {
+    local n
+    VSTACK_TRASH_DAYS=3650 vs_mount
+    mkdir "$MNT/Archive" "$MNT/Series"
+    vs trash policy "$MNT/Archive" hold
+    lines 1 2000 >"$MNT/Archive/wedding.ts"
+    for n in $(seq 20); do echo "$n" >"$MNT/Series/$n.nfo"; done
+    touch -d 2020-02-02 "$MNT"/Series/*
+    describe holds
+    rm -r "$MNT/Archive" "$MNT/Series"
+    await "$PATIENCE_S" stores_have_all
+    vs_kill9
+    pack holds
+}
+
 has_ranges() {
     "$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq -e '.acceptor | .d >= 2 and .q == null'
 }
@@ -197,7 +213,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

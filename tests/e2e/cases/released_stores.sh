@@ -151,6 +151,20 @@ for released in "$ROOT"/tests/released/*/trash.tar.xz; do
     rm -rf "$DATA"
 done
 
+# Holds and policies stay in force.
+for released in "$ROOT"/tests/released/*/holds.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/holds
+    vs_mount
+    equal "files that emptying leaves" "$(vs trash empty --json --mount "$MNT" | jq .trash.held_files)" 21
+    vs trash restore "$MNT" >"$CASE_DIR/said"
+    tree | diff "${released%.tar.xz}.manifest" -
+    vs trash policy "$MNT/Archive" | finds 'policy: hold'
+    vs_umount
+    rm -rf "$DATA"
+done
+
 # Ranges of reclaimed registers hide no file, and grow when the files between them are deleted.
 has_at_most_registers() { # COUNT
     at_most "registers" "$("$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq '.acceptor.r // 0')" "$1"
