@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/periodic.h"
+#include "fs/inode/handover.h"
 #include "fs/jobs/meta_tail.h"
 #include "fs/read/content.h"
 #include "ingest/put/wait.h"
@@ -333,10 +334,10 @@ void meta_copy_stop(struct meta_copy *m)
     if (m == NULL)
         return;
     vs_periodic_stop(&m->turn);
-    t = meta_tail_state(m->tail);
-    meta_tail_stop(m->tail);
+    t = meta_tail_stop(m->tail);
+    t.is_missed |= handover_is_takeover(); /* The previous worker exited without this step. */
     if (t.is_ours && ((!t.is_complete && t.is_missed) || t.keys_slot > m->slot) &&
-        store_set_up_count(&m->fs->stores) == m->fs->stores.count)
+        (m->failures == 0 || store_set_up_count(&m->fs->stores) == m->fs->stores.count))
         copy_with_tail(m->fs, NULL, &made);
     free(m);
 }

@@ -515,13 +515,11 @@ int meta_tail_start(struct meta_tail **ret, struct vsfs *fs)
     return 0;
 }
 
-void meta_tail_stop(struct meta_tail *t)
+struct meta_tail_state meta_tail_stop(struct meta_tail *t)
 {
-    struct ns_entry e = { .kind = NS_E_SESSION_TOUCH };
+    struct ns_entry e = { .kind = NS_E_SESSION_TOUCH, .mount = t->owner };
+    struct meta_tail_state last;
 
-    if (t == NULL)
-        return;
-    e.mount = t->owner;
     pthread_mutex_lock(&t->lock);
     t->stop = true;
     pthread_cond_broadcast(&t->woken);
@@ -534,10 +532,12 @@ void meta_tail_stop(struct meta_tail *t)
     write_due(t, true);
     progress_store(t);
     point_store(t, 0);
+    last = meta_tail_state(t);
     session_leave(t);
     vs_buf_close(&t->pending);
     pthread_cond_destroy(&t->woken);
     pthread_mutex_destroy(&t->lock);
     pthread_mutex_destroy(&t->writing);
     free(t);
+    return last;
 }

@@ -37,8 +37,8 @@
 struct meta_tail;
 
 int meta_tail_start(struct meta_tail **ret, struct vsfs *fs);
-/* Write the remaining entries, and stop. The sessions stay open. NULL is allowed. */
-void meta_tail_stop(struct meta_tail *t);
+/* Write the remaining entries, and stop. The sessions stay open. Returns the final state. */
+struct meta_tail_state meta_tail_stop(struct meta_tail *t);
 
 struct meta_tail_state {
     bool is_ours; /* whether this mount keeps the tail */

@@ -22,7 +22,8 @@ static struct meta_tail *t;
 
 static int teardown(void **state)
 {
-    meta_tail_stop(t);
+    if (t != NULL)
+        meta_tail_stop(t);
     t = NULL;
     return rig_teardown(state);
 }
