@@ -7,6 +7,7 @@
 #define LOGGED_MAX              16 /* paths that one round logs */
 /* Small files may take a quarter of what is free on the disk of embedded metadata. */
 #define SMALL_SHARE             4
+#define SMALL_BYTES_MIN         (UINT64_C(8) << 20) /* deleting less would not help a full disk */
 #define SMALL_CLUSTER_BYTES_MAX (UINT64_C(1) << 30) /* the free space of replicas is not known */
 #define SMALL_VERSIONS          16 /* a file with more versions gives them up first */
 
@@ -72,10 +73,12 @@ uint64_t trash_yield(struct trash_yield *y, const struct trash_state *s, uint64_
 static uint64_t small_bytes_max(struct vsfs *fs)
 {
     struct statvfs st;
+    uint64_t share;
 
     if (fs->metas != NULL || fs->data_pinned == NULL || statvfs(fs->data_pinned, &st) < 0)
         return SMALL_CLUSTER_BYTES_MAX;
-    return (uint64_t)st.f_bavail * st.f_frsize / SMALL_SHARE;
+    share = (uint64_t)st.f_bavail * st.f_frsize / SMALL_SHARE;
+    return share > SMALL_BYTES_MIN ? share : SMALL_BYTES_MIN;
 }
 
 void trash_yield_small(struct trash_yield *y, const struct trash_state *s)

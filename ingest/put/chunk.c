@@ -90,6 +90,9 @@ static bool chunk_awaits_space(struct up_chunk *c, bool is_refused)
     for (unsigned i = 0; i < env->stores->count; i++)
         is_refused |= env->store[i].full_ns != 0 && env->store[i].full_ns > full_after_ns;
     pthread_mutex_unlock(&env->lock);
+    /* Otherwise the log records of a wipe would make its first files yield before they are held. */
+    if (c->session->is_metadata && !is_refused && !has_waited)
+        return false;
     if (env->awaits_space(env->awaits_space_arg, is_refused, &c->space_ticket))
         return true;
     VS_LOCK_SCOPE(&env->lock);
