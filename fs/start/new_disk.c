@@ -94,27 +94,8 @@ static bool is_known(const struct vsfs *fs, const char *disk, const struct ns_no
            vs_id_cmp(&cluster, &fs->cluster) == 0;
 }
 
-/* Nodes that are down do not count, because their empty mount points are on the system disk. */
-static bool avoids_system_disk(struct vsfs *fs)
-{
-    char path[STORE_SET_PATH_BYTES];
-    bool has_disk = false;
-
-    for (unsigned i = 0; i < fs->stores.count; i++) {
-        struct store_health h;
-
-        store_set_health(&fs->stores, i, &h);
-        if (h.state == STORE_DOWN || s3_place_is(store_set_path(&fs->stores, i, path)))
-            continue;
-        if (mount_table_is_on_system_disk(path))
-            return false;
-        has_disk = true;
-    }
-    return has_disk;
-}
-
 /* Return why no node is created in `disk`, or NULL. */
-static const char *reason_to_skip(struct vsfs *fs, const char *disk)
+static const char *reason_to_skip(const struct vsfs *fs, const char *disk)
 {
     char mount_point[PATH_MAX];
 
@@ -122,8 +103,6 @@ static const char *reason_to_skip(struct vsfs *fs, const char *disk)
         return "a node was moved away from there, or replaced";
     if (!s3_place_is(disk) && mount_table_disk_is_missing(disk, mount_point))
         return "its disk in /etc/fstab is not mounted";
-    if (mount_table_is_on_system_disk(disk) && avoids_system_disk(fs))
-        return "it is on the system disk";
     return NULL;
 }
 

@@ -1,9 +1,9 @@
 /* new_disk: decides which --disk options of an existing library become new nodes.
  *
  * Options outlive disks: after a replacement, the old option names an empty mount point. So a
- * directory is skipped, with a warning, if a node has been there before, if /etc/fstab expects a
- * disk there that is not mounted, or if it is on the system disk and all nodes are on other disks.
- * `vstackfs node add` is explicit, and is refused only for the second reason.
+ * directory is skipped, with a warning, if a node has been there before, or if /etc/fstab expects a
+ * disk there that is not mounted. `vstackfs node add` is explicit, and is refused only for the
+ * second reason.
  *
  * Threads: any that may block. */
 #ifndef VS_FS_START_NEW_DISK_H

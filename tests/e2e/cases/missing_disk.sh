@@ -61,7 +61,6 @@ mkdir "$WORK/mnt"
 vs_refused 'is in /etc/fstab' --data "$WORK/library" --disk "$D/late disk" "$WORK/mnt"
 refute timeout "$PATIENCE_S" "$BUILD/vstack-node" --id n1 --listen 127.0.0.1:0 --data "$D/late disk"
 finds 'is in /etc/fstab' <"$CASE_DIR/said"
-stays_empty "$SYSTEM" --disk "$SYSTEM"
 equal "files in the mount point" "$(ls -A "$D/late disk")" ""
 
 # ---- disks that are there ----
@@ -69,7 +68,7 @@ mount -t tmpfs -o size=1g disk "$D/late disk"
 vs_remount "${OPTIONS[@]}" --disk "$D/late disk" --disk "$D/7"
 equal "nodes" "$(vs_status '[.nodes[] | select(.state == "up")] | length')" 6
 equal "findings" "$(system_disk_findings)" ""
-vs node add "$SYSTEM" --mount "$MNT"
+vs_remount "${OPTIONS[@]}" --disk "$SYSTEM"
 system_disk_findings | finds "^false node n8 ($SYSTEM) is on the system disk"
 same "$WORK/video" "$MNT/video"
 vs_umount
