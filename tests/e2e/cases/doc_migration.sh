@@ -63,7 +63,7 @@ fill_source() {
     ln "$dir/episode 1.ts" "$dir/seeding.ts"
     ln -s "episode 2.ts" "$dir/next"
     chown "$NOBODY" "$dir/episode 2.ts"
-    touch -d 2020-01-01 "$dir"/*.ts
+    touch -h -d 2020-01-01 "$dir"/*.ts "$dir/next" # rsync ignores a difference of less than a second
 }
 
 new_disk new1
