@@ -67,11 +67,12 @@ def plug_disks(world, dice=None):
     disks = [disk for disk in world.machine.disks if not disk.is_plugged]
     for disk in disks:
         disk.plug()
-    world.machine.revive()
     world.dead_replica = None
-    for disk in disks:
-        world.machine.wait_for('a disk to be used again',
-                               lambda: (world.machine.node_of(disk) or {}).get('state') != 'down')
+
+    def are_used():
+        world.machine.revive()  # The daemon of a failed disk may only now have exited.
+        return all((world.machine.node_of(disk) or {}).get('state') != 'down' for disk in disks)
+    world.machine.wait_for('a disk to be used again', are_used)
 
 
 def fill_disk(world, dice):
@@ -146,8 +147,6 @@ def try_replace(world, node):
     is_replaced = machine.accepts('node', 'replace', node['id'], new.path)
     world.say(f'{node["id"]} by {new.name}: {"replaced" if is_replaced else "not replaced"}')
     if is_replaced and old:
-        if world.avoids('replaced-disk-returns'):
-            machine.unconfigure(old)
         machine.erase(old)
     elif not is_replaced and not machine.node_of(new):
         machine.erase(new)
@@ -221,7 +220,7 @@ def test_tolerance(world, dice):
     require(tolerance > 0 and model.before_restore is None)
     disks, contents = dice.sample(machine.plugged(), tolerance), model.contents()
     world.say(f'without {[disk.name for disk in disks]}')
-    world.stop()
+    world.stop_for_salvage()
     with machine.experiment():
         for disk in disks:
             disk.unplug()

@@ -36,6 +36,7 @@ TABLE = [
     (trash.restore_deleted, 'trash', 5),
     (trash.restore_any, 'trash', 4),
     (trash.undo, 'trash', 6),
+    (trash.set_policy, 'trash', 1),
     (trash.empty_trash, 'days', 1),
     (trash.pass_days, 'days', 3),
     (processes.restart, 'processes', 3),

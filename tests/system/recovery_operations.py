@@ -23,7 +23,7 @@ def stop_for_recovery(world, dice):
     world.machine.system.free()
     plug_disks(world)
     world.check()
-    world.stop()
+    world.stop_for_salvage()
     if dice.chance(0.5):
         world.say('the metadata is lost')
         world.machine.lose_metadata()

@@ -64,6 +64,14 @@ def undo(world, dice):
         other.tops_are_separate &= moment.tops_are_separate
 
 
+def set_policy(world, dice):
+    """None of these policies gives anything up."""
+    top, policy = dice.choice(TOPS), dice.choice(('hold', 'no-hold', 'auto', 'inherit'))
+    world.say(f'{top}: {policy}')
+    os.makedirs(world.path(top), exist_ok=True)
+    world.machine.command('trash', 'policy', world.path(top), policy)
+
+
 def empty_trash(world, dice):
     world.model.purge(world.in_library())
     world.machine.on_mount('trash', 'empty')

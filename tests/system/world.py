@@ -47,6 +47,7 @@ class World:
         self.timers = []
         self.has_single_parity = False
         self.dead_replica = None
+        self.has_crashed = False
         self.was_metadata_full = False  # since the library was last healthy; the product notices free space late
 
     def say(self, text):
@@ -86,6 +87,16 @@ class World:
         self.close_all()
         self.machine.system.free()
         self.machine.stop()
+
+    def stop_for_salvage(self):
+        """A clean stop leaves every change on the nodes, unless a fault has interrupted the log (docs/RECOVERY.md)."""
+        self.close_all()
+        self.machine.system.free()
+        if self.machine.is_cluster or self.has_crashed:
+            self.machine.thaw_all()
+            self.machine.wait_for('the nodes to have all changes',
+                                  lambda: self.machine.status().get('metadata_copy_lag_ms') == 0)
+        self.stop()
 
     def start(self):
         self.machine.start()
@@ -173,7 +184,7 @@ class World:
         self.model.adopt(seen, self.held_files())
 
     def expect_after_crash(self, is_also_right=lambda path, data: False):
-        files = self.model.files
+        files, self.has_crashed = self.model.files, True
         self.expect('a crash lost acknowledged content', self.model.contents(),
                     lambda path, data: path in files and files[path].may_survive_as(data) or is_also_right(path, data))
 
