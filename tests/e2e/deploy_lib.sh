@@ -12,6 +12,7 @@
 #
 # $CASE_DIR/NAME has etc/ (for /etc/vstack), data/, disk1/ to disk3/, mnt/, and the logs in units/. All machines see the
 # same files. DP_META_OPTIONS and DP_NODE_OPTIONS, if exported, are added to the daemons' command lines.
+# The daemon of the unit DP_BROKEN_UNIT fails to start.
 # deploy_systemctl.py stands in for systemd. The case has its own mounts and network.
 [ -n "${MACHINES:-}" ] || [ "$(id -u)" -ne 0 ] || MACHINES=1 exec unshare --mount --net "$BASH" "$0"
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

@@ -59,6 +59,7 @@ def command(unit):
     options = f"{conf['OPTIONS']} {conf.get('EXTRA_OPTIONS', '')}".split()
     if name:
         options += os.environ.get("DP_META_OPTIONS" if kind == "vstack-meta" else "DP_NODE_OPTIONS", "").split()
+        options += ["--no-such-option"] if unit == os.environ.get("DP_BROKEN_UNIT") else []
         options += ["--existing"] if has(unit, "started") else []
         return [program, "--id", name, "--listen", conf["LISTEN"], "--data", conf["DATA"], *options], conf
     subprocess.run(["mkdir", "-p", conf["MOUNTPOINT"]], stderr=subprocess.DEVNULL)

@@ -9,6 +9,7 @@ import signal
 import struct
 import subprocess
 import time
+import urllib.request
 
 from disk import Disk, run
 
@@ -306,6 +307,13 @@ class Cluster(Machine):
     def start(self):
         for path in self.mounts:
             self.command('up', '--dir', self.data, '--degraded', path)
+        self.wait_for('the newest cluster format', self.has_newest_format)
+
+    def has_newest_format(self):
+        """Rebuilt replicas begin with format 1 (docs/RECOVERY.md)."""
+        with contextlib.suppress(OSError):
+            healths = [json.load(urllib.request.urlopen(meta['url'] + '/health')) for meta in self.members()['metas']]
+            return all(health['format'] == health['max_format'] for health in healths)
 
     def stop(self):
         self.thaw_all()

@@ -1,7 +1,8 @@
 """Backup, restore, salvage and gc, in any order."""
+import json
 from dataclasses import replace
 
-from disk_operations import plug_disks, read_cold
+from disk_operations import plug_disks, read_cold, repair
 from machine import Violation
 from model import is_ordinary
 from world import describe, require
@@ -78,8 +79,15 @@ def salvage(world, dice):
 
 def collect_garbage(world, dice):
     """Promise 3 for `gc --yes`."""
+    machine, gives_up = world.machine, world.model.before_restore is not None
     require(not world.was_metadata_full)
-    if world.model.before_restore is not None:  # The user gives up what is newer than the backup.
+    if gives_up:  # The user gives up what is newer than the backup.
         world.model.backups, world.model.before_restore = {}, None
-    world.say(world.machine.execute('gc', '--yes', world.machine.mount).stdout.strip())
+        repair(world, dice)
+    world.say(machine.execute('gc', '--yes', machine.mount).stdout.strip())
+
+    def orphans():
+        return sum(node.get('would_go', 0) for node in json.loads(machine.on_mount('gc', '--json'))['nodes'])
+    if gives_up:  # Until they are deleted, a salvage can still find the other histories.
+        machine.wait_for('gc to finish', lambda: orphans() == 0, orphans)
     read_cold(world)

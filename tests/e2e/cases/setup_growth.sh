@@ -55,9 +55,9 @@ absent "$A/etc/machine.json"
 absent "$DATA/cluster.json"
 
 # ---- if a node fails after the conversion, the library is still mounted ----
-DP_NODE_OPTIONS=--no-such-option dp_refused vstack-node@n1 convert
+DP_BROKEN_UNIT=vstack-node@n1 dp_refused vstack-node@n1 convert
 exists "$DATA/cluster.json"
-exists "$MNT/video"
+same "$WORK/video" "$MNT/video"
 dp_power_off alpha
 dp_power_on alpha
 

@@ -108,6 +108,7 @@ lose_disk 3
 
 # With one disk fewer for good, the scheme gets narrower instead of turning into three copies.
 rm "$MNT/large" "$WORK/large"
+vs trash empty --mount "$MNT"
 make_bytes "$WORK/small" $MIB
 vs node remove n3 --mount "$MNT"
 await "$PATIENCE_S" status_is "[.space.stores[].free_bytes] | min > 8 * $MIB" true

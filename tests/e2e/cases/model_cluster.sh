@@ -1,0 +1,6 @@
+#!/usr/bin/env bash
+# Fixed seeds of the model test (docs/TESTING.md), in a local cluster with two mounts.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../model_lib.sh"
+
+model_test --modes cluster --shorten 0 --seeds 2001 2002

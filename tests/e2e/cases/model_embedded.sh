@@ -1,0 +1,6 @@
+#!/usr/bin/env bash
+# Fixed seeds of the model test (docs/TESTING.md), with an embedded mount.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../model_lib.sh"
+
+model_test --modes embedded --shorten 0 --seeds 1024 1029 1041 1053
