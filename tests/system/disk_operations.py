@@ -177,7 +177,8 @@ def give_up_during_outage(world, dice):
     world.start()
     for disk in disks:
         await_down(world, disk)
-        dice.choice((try_remove, try_replace))(world, machine.node_of(disk))
+        if node := machine.node_of(disk):  # Restored metadata may not know it.
+            dice.choice((try_remove, try_replace))(world, node)
     plug_disks(world)
     read_cold(world)
     repair(world, dice)

@@ -158,7 +158,6 @@ def parse_arguments():
     add('--length', type=int, default=60, help='steps per seed')
     add('--groups', type=words, default=[], help=f'mix these into each seed: {", ".join(operations.GROUPS)}')
     add('--without', type=words, default=[], help='leave out these operations')
-    add('--avoid', type=words, default=list(operations.KNOWN_FAULTS), help='the known faults to avoid; default: all')
     add('--patience', type=float, default=120, help='seconds after which waiting is a failure')
     add('--shorten', type=float, default=120, help='seconds to spend on shortening a failure')
     add('--keep-going', action='store_true', help='continue with the next seed after a failure')

@@ -131,11 +131,17 @@ class Model:
     def forget_history(self):
         self.deleted, self.moments = {}, []
 
+    def forget_backups(self):
+        """A salvage still merges the histories that the deletion hold keeps, but their files are no longer owed."""
+        self.backups = {}
+        if self.before_restore:
+            self.before_restore, self.restored = [replace(state, contents={}) for state in self.before_restore], None
+
     def purge(self, in_library):
         """`trash empty`, or the trash has yielded to a write."""
         self.owed = {data: version for data, version in self.owed.items() if data in in_library}
         self.forget_history()
-        self.backups, self.before_restore = {}, None
+        self.forget_backups()
 
     def expire(self, day, in_library):
         if day < TRASH_DAYS:
@@ -143,4 +149,5 @@ class Model:
         self.owed = {data: version for data, version in self.owed.items()
                      if data in in_library or day - version.last_day_in_library < TRASH_DAYS}
         self.moments = [moment for moment in self.moments if day - moment.day < TRASH_DAYS]
-        self.deleted, self.backups, self.before_restore = {}, {}, None
+        self.deleted = {}
+        self.forget_backups()

@@ -73,10 +73,6 @@ TABLE = [
 BY_NAME = {function.__name__: function for function, _, _ in TABLE}
 GROUPS = sorted({group for _, group, _ in TABLE} - {'basic'})
 
-# Switches for faults of the product that are not fixed yet: world.avoids(NAME) steers around them.
-KNOWN_FAULTS = {
-}
-
 
 def sequence(seed, length, groups=(), without=()):
     """Return the steps of a seed, as (name, seed of its choices).

@@ -53,9 +53,6 @@ class World:
     def say(self, text):
         self.settings.trace(f'      {text}')
 
-    def avoids(self, fault):
-        return fault in self.settings.avoid
-
     def path(self, path, mount=None):
         return f'{mount or self.machine.mount}/{path}'.rstrip('/')
 
