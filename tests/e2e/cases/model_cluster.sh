@@ -3,4 +3,4 @@
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../model_lib.sh"
 
-model_test --modes cluster --shorten 0 --seeds 2001 2002
+model_test --modes cluster --shorten 0 --seeds 2001,2002,2005

@@ -3,4 +3,4 @@
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../model_lib.sh"
 
-model_test --modes embedded --shorten 0 --seeds 1024 1029 1041 1053
+model_test --modes embedded --shorten 0 --seeds 1024,1029,1041,1053
