@@ -12,7 +12,7 @@
 #include "common/cluster/x509.h"
 #include "common/http/one_request.h"
 #include "common/http/revoked.h"
-#include "common/os/thread.h"
+#include "common/os/worker.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,11 +27,8 @@ enum place { FILES, REVOKED, RENEWAL };
 struct identity_update {
     struct identity_update_config config;
     struct one_request ask;
-    pthread_t thread;
-    pthread_mutex_t lock;
-    pthread_cond_t wake;
-    bool is_stopping; /* under `lock` */
-    /* Only the thread uses the fields from here on. */
+    struct vs_worker worker;
+    /* Only the worker uses the fields from here on. */
     unsigned next_meta; /* which replica to ask next; the same until one fails */
     int64_t sign_s;     /* not before this time, in seconds since 1970, is a signature asked for */
     struct {
@@ -175,32 +172,20 @@ static void renew(struct identity_update *u)
     report(u, RENEWAL, why, decision);
 }
 
-/* ---- the thread ---- */
+/* ---- the worker ---- */
 
-static void *update_main(void *arg)
+static void update_run(struct vs_worker *w)
 {
-    struct identity_update *u = arg;
+    struct identity_update *u = vs_container_of(w, struct identity_update, worker);
 
-    pthread_mutex_lock(&u->lock);
-    while (!u->is_stopping) {
-        pthread_mutex_unlock(&u->lock);
-        reload_files(u, "");
-        ask_revoked(u);
-        renew(u);
-        pthread_mutex_lock(&u->lock);
-        if (!u->is_stopping)
-            vs_cond_wait_until(&u->wake, &u->lock,
-                               vs_now_ns(&vs_clock_system) + IDENTITY_UPDATE_MS * VS_NS_PER_MS);
-    }
-    pthread_mutex_unlock(&u->lock);
-    return NULL;
+    reload_files(u, "");
+    ask_revoked(u);
+    renew(u);
 }
 
 static void update_free(struct identity_update *u)
 {
     one_request_close(&u->ask);
-    pthread_cond_destroy(&u->wake);
-    pthread_mutex_destroy(&u->lock);
     free(u);
 }
 
@@ -216,16 +201,14 @@ int identity_update_start(struct identity_update **ret, const struct identity_up
     if (u == NULL)
         return -ENOMEM;
     u->config = *config;
-    pthread_mutex_init(&u->lock, NULL);
-    vs_cond_init(&u->wake);
     r = one_request_open(&u->ask);
-    if (r == 0)
-        r = vs_thread_start(&u->thread, update_main, u);
-    if (r < 0)
+    if (r < 0) {
         update_free(u);
-    else
-        *ret = u;
-    return r;
+        return r;
+    }
+    vs_worker_start(&u->worker, "vs-identity", 0, IDENTITY_UPDATE_MS * VS_NS_PER_MS, update_run);
+    *ret = u;
+    return 0;
 }
 
 void identity_update_once(const struct identity_update_config *config)
@@ -239,8 +222,6 @@ void identity_update_once(const struct identity_update_config *config)
     if (u == NULL)
         return;
     u->config = *config;
-    pthread_mutex_init(&u->lock, NULL);
-    vs_cond_init(&u->wake);
     if (one_request_open(&u->ask) == 0)
         renew(u);
     update_free(u);
@@ -250,11 +231,7 @@ void identity_update_stop(struct identity_update *u)
 {
     if (u == NULL)
         return;
-    pthread_mutex_lock(&u->lock);
-    u->is_stopping = true;
-    pthread_cond_signal(&u->wake);
-    pthread_mutex_unlock(&u->lock);
     one_request_cancel(&u->ask);
-    pthread_join(u->thread, NULL);
+    vs_worker_stop(&u->worker);
     update_free(u);
 }

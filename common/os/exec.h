@@ -24,9 +24,10 @@ struct vs_job {
 struct vs_exec;
 
 #define VS_EXEC_THREADS_MAX 64
+#define VS_EXEC_IDLE_NS     INT64_C(5000000000) /* A thread exits after so long without a job. */
 
-/* Start `threads` threads; the first 15 characters of `name` become their name. -EINVAL, -ENOMEM,
- * -EAGAIN. */
+/* Make an executor that runs up to `threads` threads, as its jobs need them. The first 15
+ * characters of `name` become their name. -EINVAL, -ENOMEM. */
 int vs_exec_start(struct vs_exec **ret, const char *name, unsigned threads);
 
 /* Run job->fn as soon as a thread is free. */

@@ -30,6 +30,10 @@ static inline int64_t vs_exec_due_ns(int64_t now_ns, int64_t delay_ns)
     return delay_ns < INT64_MAX - now_ns ? now_ns + delay_ns : INT64_MAX;
 }
 
+/* Start the executor of common/os/worker.c. It is in static storage, so this cannot fail, and it
+ * must be stopped before it is started again. */
+struct vs_exec *vs_exec_start_static(const char *name);
+
 void vs_exec_queue_init(struct vs_exec_queue *q);
 void vs_exec_queue_add(struct vs_exec_queue *q, struct vs_job *job);
 /* Add a delayed job. True: it is now the earliest one. */

@@ -27,7 +27,7 @@ int64_t vs_watchdog_limit_ns(void)
     return (int64_t)us * NS_PER_US;
 }
 
-static void ask(struct vs_periodic *p)
+static void ask(struct vs_worker *p)
 {
     struct vs_watchdog *w = vs_container_of(p, struct vs_watchdog, asks);
 
@@ -50,7 +50,7 @@ int vs_watchdog_start(struct vs_watchdog *w, vs_watchdog_fn *fn, void *arg)
     /* vs_watchdog_stop() may have switched it off, before this process executed itself again. */
     snprintf(text, sizeof(text), "WATCHDOG_USEC=%" PRId64, limit_ns / NS_PER_US);
     (void)vs_sd_notify(text);
-    vs_periodic_start(&w->asks, w->exec, 0, limit_ns / ASKS_PER_LIMIT, ask);
+    vs_worker_start_on(&w->asks, w->exec, 0, limit_ns / ASKS_PER_LIMIT, ask);
     return 0;
 }
 
@@ -58,7 +58,7 @@ void vs_watchdog_stop(struct vs_watchdog *w)
 {
     if (w->exec == NULL)
         return;
-    vs_periodic_stop(&w->asks);
+    vs_worker_stop(&w->asks);
     vs_exec_stop(w->exec);
     w->exec = NULL;
     (void)vs_sd_notify("WATCHDOG_USEC=0");

@@ -9,14 +9,14 @@
 #ifndef VS_COMMON_OS_WATCHDOG_H
 #define VS_COMMON_OS_WATCHDOG_H
 
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 
 /* Ask the program for work and wait. True: it answered, with whatever result. */
 typedef bool vs_watchdog_fn(void *arg);
 
 struct vs_watchdog {
     struct vs_exec *exec; /* All fields are private to watchdog.c. */
-    struct vs_periodic asks;
+    struct vs_worker asks;
     vs_watchdog_fn *fn;
     void *arg;
 };

@@ -3,7 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "fs/inode/handover.h"
 #include "fs/jobs/meta_tail.h"
 #include "fs/read/content.h"
@@ -16,11 +16,11 @@
 #include <sys/stat.h>
 
 #define COPY_NAME    "metadata"
-#define COPY_POLL_NS (VS_NS_PER_S / 2)
+#define COPY_POLL_NS VS_NS_PER_S
 
 struct meta_copy {
     struct vsfs *fs;
-    struct vs_periodic turn;
+    struct vs_worker turn;
     struct meta_tail *tail;
     /* Only the periodic run uses the fields from here on. */
     int64_t next_ns;   /* monotonic time before which no copy is made */
@@ -301,7 +301,7 @@ static bool copy_is_due(struct meta_copy *m)
     return t.stored > META_COPY_TAIL_BYTES && t.stored > 2 * copy_bytes(m);
 }
 
-static void copy_turn(struct vs_periodic *p)
+static void copy_turn(struct vs_worker *p)
 {
     struct meta_copy *m = vs_container_of(p, struct meta_copy, turn);
 
@@ -322,7 +322,7 @@ int meta_copy_start(struct meta_copy **ret, struct vsfs *fs)
     }
     m->fs = fs;
     *ret = m;
-    vs_periodic_start(&m->turn, fs->ops, COPY_POLL_NS, COPY_POLL_NS, copy_turn);
+    vs_worker_start(&m->turn, "vs-snapshot", COPY_POLL_NS, COPY_POLL_NS, copy_turn);
     return 0;
 }
 
@@ -333,7 +333,7 @@ void meta_copy_stop(struct meta_copy *m)
 
     if (m == NULL)
         return;
-    vs_periodic_stop(&m->turn);
+    vs_worker_stop(&m->turn);
     t = meta_tail_stop(m->tail);
     t.is_missed |= handover_is_takeover(); /* The previous worker exited without this step. */
     if (t.is_ours && ((!t.is_complete && t.is_missed) || t.keys_slot > m->slot) &&

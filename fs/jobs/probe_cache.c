@@ -3,7 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/thread.h"
+#include "common/os/worker.h"
 #include "fs/read/held.h"
 #include "meta/names/read_section.h"
 #include "sched/disk/chunk_file.h"
@@ -17,11 +17,8 @@
 
 struct probe_cache {
     struct vsfs *fs;
-    pthread_t thread;
-    pthread_mutex_t lock;
-    pthread_cond_t stopped;
-    bool is_stopping; /* under `lock` */
-    /* Only the thread uses the fields from here on. */
+    struct vs_worker worker;
+    /* Only the worker uses the fields from here on. */
     struct vs_buf directories; /* a stack of inode numbers */
     uint64_t videos, skipped, bytes;
 };
@@ -79,12 +76,7 @@ int64_t probe_cache_add(struct vsfs *fs, struct content *c, const struct mf_medi
 /* -ECANCELED: the mount stops. */
 static int walk_pause(struct probe_cache *p)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + PAUSE_NS;
-    VS_LOCK_SCOPE(&p->lock);
-
-    while (!p->is_stopping && vs_cond_wait_until(&p->stopped, &p->lock, until_ns))
-        ;
-    return p->is_stopping ? -ECANCELED : 0;
+    return vs_worker_sleep(&p->worker, PAUSE_NS) ? 0 : -ECANCELED;
 }
 
 static struct disk_cache_stats walk_stats(const struct probe_cache *p)
@@ -161,9 +153,9 @@ static int walk(struct probe_cache *p)
     return r;
 }
 
-static void *walk_main(void *arg)
+static void walk_run(struct vs_worker *w)
 {
-    struct probe_cache *p = arg;
+    struct probe_cache *p = vs_container_of(w, struct probe_cache, worker);
     const char *path = p->fs->opt.cache_dir;
     int r = walk(p);
 
@@ -177,22 +169,13 @@ static void *walk_main(void *arg)
                 path, r == -ENOSPC ? "it is full" : vs_err_text(r), (unsigned long long)p->videos,
                 r == -ENOSPC ? "raise --cache-size, or free some space"
                              : "the next mount continues");
-    return NULL;
 }
 
 /* ---- start and stop ---- */
 
-static void probe_cache_free(struct probe_cache *p)
-{
-    pthread_cond_destroy(&p->stopped);
-    pthread_mutex_destroy(&p->lock);
-    free(p);
-}
-
 int probe_cache_start(struct probe_cache **ret, struct vsfs *fs)
 {
     struct probe_cache *p;
-    int r;
 
     *ret = NULL;
     if (fs->reader == NULL || chunk_reader_env(fs->reader)->probes == NULL)
@@ -201,13 +184,7 @@ int probe_cache_start(struct probe_cache **ret, struct vsfs *fs)
     if (p == NULL)
         return -ENOMEM;
     p->fs = fs;
-    pthread_mutex_init(&p->lock, NULL);
-    vs_cond_init(&p->stopped);
-    r = vs_thread_start(&p->thread, walk_main, p);
-    if (r < 0) {
-        probe_cache_free(p);
-        return r;
-    }
+    vs_worker_start(&p->worker, "vs-probes", 0, VS_WORKER_NEVER, walk_run);
     *ret = p;
     return 0;
 }
@@ -216,10 +193,6 @@ void probe_cache_stop(struct probe_cache *p)
 {
     if (p == NULL)
         return;
-    pthread_mutex_lock(&p->lock);
-    p->is_stopping = true;
-    pthread_cond_signal(&p->stopped);
-    pthread_mutex_unlock(&p->lock);
-    pthread_join(p->thread, NULL);
-    probe_cache_free(p);
+    vs_worker_stop(&p->worker);
+    free(p);
 }

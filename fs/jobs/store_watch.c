@@ -3,8 +3,8 @@
 #include "fs/jobs/store_watch.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/periodic.h"
 #include "common/os/waiter.h"
+#include "common/os/worker.h"
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -16,7 +16,7 @@
 
 struct store_watch {
     struct vsfs *fs;
-    struct vs_periodic turn;
+    struct vs_worker turn;
     uint8_t state[STORE_SET_MAX];    /* enum store_state of each store at the last check */
     bool was_failing[STORE_SET_MAX]; /* at the last check; deletes may have failed */
     unsigned away[STORE_SET_MAX];    /* number of checks in a row at which the store was down */
@@ -145,7 +145,7 @@ static void watch_data_dir(struct store_watch *w)
                  fs->opt.mountpoint, fs->opt.data_dir);
 }
 
-static void watch_turn(struct vs_periodic *p)
+static void watch_turn(struct vs_worker *p)
 {
     struct store_watch *w = vs_container_of(p, struct store_watch, turn);
 
@@ -163,8 +163,8 @@ int store_watch_start(struct store_watch **ret, struct vsfs *fs)
     w->fs = fs;
     watch_check(w, false);
     *ret = w;
-    vs_periodic_start(&w->turn, fs->ops, STORE_WATCH_S * VS_NS_PER_S, STORE_WATCH_S * VS_NS_PER_S,
-                      watch_turn);
+    vs_worker_start_on(&w->turn, fs->ops, STORE_WATCH_S * VS_NS_PER_S, STORE_WATCH_S * VS_NS_PER_S,
+                       watch_turn);
     return 0;
 }
 
@@ -172,6 +172,6 @@ void store_watch_stop(struct store_watch *w)
 {
     if (w == NULL)
         return;
-    vs_periodic_stop(&w->turn);
+    vs_worker_stop(&w->turn);
     free(w);
 }

@@ -5,7 +5,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/min_timeout.h"
-#include "common/os/thread.h"
+#include "common/os/worker.h"
 #include "fs/inode/inode_table.h"
 #include "fs/jobs/open_writers.h"
 #include "fs/jobs/trash_yield.h"
@@ -30,19 +30,19 @@
 
 struct trash_keeper {
     struct vsfs *fs;
-    pthread_t thread;
+    struct vs_worker worker;
     _Atomic bool is_unused; /* the trash is off and empty, as of the last round */
     _Atomic bool is_stopping;
     _Atomic bool is_space_wanted; /* an upload has found the nodes low on space */
-    /* Only the thread uses these. */
-    bool is_settling; /* space of purged files may still arrive */
+    /* Only the worker uses these. */
+    int64_t expiry_ns; /* of the next look for expired files */
+    bool is_settling;  /* space of purged files may still arrive */
     uint64_t last_query, last_seq;
     struct trash_yield yield;
     unsigned uptime_reports; /* since the log had `last_seq` */
     int64_t uptime_report_ns;
-    pthread_mutex_t lock; /* guards the rest */
-    pthread_cond_t changed;
-    int64_t due_ns;
+    pthread_mutex_t lock;  /* guards the rest */
+    int64_t due_ns;        /* of the next round */
     uint64_t begun, ended; /* numbers of rounds */
     bool has_freed;        /* the last round has freed space, so another one may, too */
     bool is_refused;       /* a node has refused a chunk since the last round began */
@@ -57,7 +57,7 @@ static void schedule(struct trash_keeper *k, int64_t delay_ns)
     if (due_ns >= k->due_ns)
         return;
     k->due_ns = due_ns;
-    pthread_cond_signal(&k->changed);
+    vs_worker_wake(&k->worker, delay_ns);
 }
 
 static int change(struct vsfs *fs, enum trash_op op, uint64_t count, struct ns_answer *ret)
@@ -178,10 +178,7 @@ static bool space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t ex
         const uint64_t before = free_bytes;
 
         collect_wake(k->fs->collect);
-        {
-            VS_LOCK_SCOPE(&k->lock);
-            (void)vs_cond_wait_until(&k->changed, &k->lock, now_ns + POLL_NS);
-        }
+        (void)vs_worker_sleep(&k->worker, POLL_NS);
         free_bytes = space_refresh(k->fs).free_bytes;
         gained += free_bytes > before ? free_bytes - before : 0;
         if (gained >= expected || meta_call(k->fs->meta, &req) < 0)
@@ -246,7 +243,7 @@ bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket)
         *ticket = k->begun + 1;
         k->is_refused = k->is_refused || is_refused;
         k->due_ns = 0;
-        pthread_cond_signal(&k->changed);
+        vs_worker_wake(&k->worker, 0);
     }
     if (!waits || k->ended >= *ticket)
         *ticket = 0;
@@ -375,53 +372,53 @@ static void keeper_judge(struct trash_keeper *k)
 
 /* ---- rounds ---- */
 
-static void *keeper_run(void *arg)
+static void keeper_round(struct trash_keeper *k, int64_t now_ns, bool is_refused)
 {
-    struct trash_keeper *k = arg;
-    int64_t expiry_ns = 0;
+    struct trash_state s;
+    bool is_used = trash_state_read(k->fs->meta, &s) == 0, has_freed;
+
+    if (is_used)
+        k->is_unused = s.days == 0 && s.files == 0;
+    is_used = is_used && s.next_seq > 1;
+    has_freed = is_used && keeper_yield(k, &s, is_refused);
+    pthread_mutex_lock(&k->lock);
+    k->has_freed = has_freed;
+    k->ended = k->begun;
+    pthread_mutex_unlock(&k->lock);
+    if (!is_used)
+        return;
+    trash_yield_small(&k->yield, &s);
+    keeper_judge(k);
+    if (now_ns >= k->expiry_ns || s.days == 0) {
+        keeper_expire(k, &s);
+        k->expiry_ns = now_ns + TRASH_KEEPER_INTERVAL_S * VS_NS_PER_S / 2;
+    }
+}
+
+/* Respond to a query, or else run a round if one is due. */
+static void keeper_run(struct vs_worker *w)
+{
+    struct trash_keeper *k = vs_container_of(w, struct trash_keeper, worker);
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+    bool has_query, is_refused, is_due;
 
     pthread_mutex_lock(&k->lock);
-    while (!k->is_stopping) {
-        const int64_t now_ns = vs_now_ns(&vs_clock_system);
-        bool is_refused = k->is_refused, is_used, has_freed;
-        struct trash_state s;
-
-        if (k->has_query) {
-            k->has_query = false;
-            pthread_mutex_unlock(&k->lock);
-            open_writers_respond(k->fs, &k->last_query);
-            pthread_mutex_lock(&k->lock);
-            continue;
-        }
-        if (now_ns < k->due_ns) {
-            (void)vs_cond_wait_until(&k->changed, &k->lock, k->due_ns);
-            continue;
-        }
+    has_query = k->has_query;
+    is_refused = k->is_refused;
+    is_due = !has_query && now_ns >= k->due_ns;
+    k->has_query = false;
+    if (is_due) {
         k->begun++;
         k->is_refused = false;
         k->due_ns = now_ns + TRASH_KEEPER_INTERVAL_S * VS_NS_PER_S;
-        pthread_mutex_unlock(&k->lock);
-        is_used = trash_state_read(k->fs->meta, &s) == 0;
-        if (is_used)
-            k->is_unused = s.days == 0 && s.files == 0;
-        is_used = is_used && s.next_seq > 1;
-        has_freed = is_used && keeper_yield(k, &s, is_refused);
-        pthread_mutex_lock(&k->lock);
-        k->has_freed = has_freed;
-        k->ended = k->begun;
-        pthread_mutex_unlock(&k->lock);
-        if (is_used) {
-            trash_yield_small(&k->yield, &s);
-            keeper_judge(k);
-        }
-        if (is_used && (now_ns >= expiry_ns || s.days == 0)) {
-            keeper_expire(k, &s);
-            expiry_ns = now_ns + TRASH_KEEPER_INTERVAL_S * VS_NS_PER_S / 2;
-        }
-        pthread_mutex_lock(&k->lock);
     }
     pthread_mutex_unlock(&k->lock);
-    return NULL;
+    if (has_query)
+        open_writers_respond(k->fs, &k->last_query);
+    if (is_due)
+        keeper_round(k, now_ns, is_refused);
+    VS_LOCK_SCOPE(&k->lock);
+    vs_worker_wake(w, k->due_ns - vs_now_ns(&vs_clock_system));
 }
 
 void trash_keeper_wake(struct trash_keeper *k)
@@ -444,7 +441,7 @@ void trash_keeper_note_query(struct trash_keeper *k)
         return;
     VS_LOCK_SCOPE(&k->lock);
     k->has_query = true;
-    pthread_cond_signal(&k->changed);
+    vs_worker_wake(&k->worker, 0);
 }
 
 void trash_keeper_init_library(struct vsfs *fs)
@@ -473,38 +470,29 @@ void trash_keeper_init_library(struct vsfs *fs)
 int trash_keeper_start(struct trash_keeper **ret, struct vsfs *fs)
 {
     struct trash_keeper *k = calloc(1, sizeof(*k));
-    int r;
 
     if (k == NULL)
         return -ENOMEM;
     k->fs = fs;
     k->yield = (struct trash_yield){ .fs = fs, .is_stopping = &k->is_stopping };
     pthread_mutex_init(&k->lock, NULL);
-    vs_cond_init(&k->changed);
-    r = vs_thread_start(&k->thread, keeper_run, k);
-    if (r < 0)
-        trash_keeper_free(k);
-    else
-        *ret = k;
-    return r;
+    *ret = k;
+    vs_worker_start(&k->worker, "vs-trash", 0, VS_WORKER_NEVER, keeper_run);
+    return 0;
 }
 
 void trash_keeper_stop(struct trash_keeper *k)
 {
     if (k == NULL)
         return;
-    pthread_mutex_lock(&k->lock);
     k->is_stopping = true;
-    pthread_cond_signal(&k->changed);
-    pthread_mutex_unlock(&k->lock);
-    pthread_join(k->thread, NULL);
+    vs_worker_stop(&k->worker);
 }
 
 void trash_keeper_free(struct trash_keeper *k)
 {
     if (k == NULL)
         return;
-    pthread_cond_destroy(&k->changed);
     pthread_mutex_destroy(&k->lock);
     free(k);
 }

@@ -3,7 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "fs/jobs/view_judge.h"
 #include "meta/model/manifest.h"
 #include "meta/model/views.h"
@@ -12,7 +12,7 @@
 
 struct view_report {
     struct vsfs *fs;
-    struct vs_periodic turn;
+    struct vs_worker turn;
     pthread_mutex_t lock;
     /* `lock` guards the fields from here on. */
     /* handles that were not counted yet; of a closed handle a copy on the heap */
@@ -183,7 +183,7 @@ int view_report_now(struct view_report *v)
 
 /* ---- the periodic run ---- */
 
-static void report_turn(struct vs_periodic *p)
+static void report_turn(struct vs_worker *p)
 {
     (void)view_report_now(vs_container_of(p, struct view_report, turn));
 }
@@ -198,8 +198,8 @@ int view_report_start(struct view_report **ret, struct vsfs *fs)
     pthread_mutex_init(&v->lock, NULL);
     vs_list_init(&v->tracks);
     *ret = v;
-    vs_periodic_start(&v->turn, fs->ops, VIEW_REPORT_S * VS_NS_PER_S, VIEW_REPORT_S * VS_NS_PER_S,
-                      report_turn);
+    vs_worker_start(&v->turn, "vs-views", VIEW_REPORT_S * VS_NS_PER_S, VIEW_REPORT_S * VS_NS_PER_S,
+                    report_turn);
     return 0;
 }
 
@@ -209,7 +209,7 @@ void view_report_stop(struct view_report *v)
 
     if (v == NULL)
         return;
-    vs_periodic_stop(&v->turn);
+    vs_worker_stop(&v->turn);
     (void)view_report_now(v);
     vs_list_each (t, &v->tracks, link) {
         if (t->closed_ns != 0)

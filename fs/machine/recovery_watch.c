@@ -4,13 +4,14 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/thread.h"
+#include "common/os/worker.h"
 #include "fs/machine/local.h"
 #include "fs/machine/registry.h"
 #include "fs/machine/survey.h"
 #include <time.h>
 
 struct watch {
+    struct vs_worker worker;
     struct cluster_json file; /* the cluster, and the one replica to ask */
     unsigned first_replica;   /* of the list that this process started with */
     struct machine_list surveyed, found, saved;
@@ -71,33 +72,22 @@ static void look_once(struct watch *w)
     }
 }
 
-static void *watch_main(void *arg)
+static void watch_run(struct vs_worker *worker)
 {
-    const struct timespec pause = { RECOVERY_WATCH_MS / 1000,
-                                    RECOVERY_WATCH_MS % 1000 * VS_NS_PER_MS };
+    struct watch *w = vs_container_of(worker, struct watch, worker);
 
-    for (;;) {
-        look_once(arg);
-        restart_if_recovered(arg);
-        nanosleep(&pause, NULL);
-    }
-    return NULL;
+    look_once(w);
+    restart_if_recovered(w);
 }
 
 int recovery_watch_start(const struct vs_id *cluster, const struct machine_list *current)
 {
     struct watch *w = calloc(1, sizeof(*w));
-    pthread_t thread;
-    int r;
 
     if (w == NULL)
         return -ENOMEM;
     w->file.cluster = *cluster;
     w->first_replica = machine_list_first_replica(current);
-    r = vs_thread_start(&thread, watch_main, w);
-    if (r < 0)
-        free(w);
-    else
-        pthread_detach(thread);
-    return r;
+    vs_worker_start(&w->worker, "vs-recovery", 0, RECOVERY_WATCH_MS * VS_NS_PER_MS, watch_run);
+    return 0;
 }

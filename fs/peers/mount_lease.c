@@ -5,7 +5,7 @@
 #include "common/base/codec.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "fs/inbox/inbox.h"
 #include "fs/inode/inode_table.h"
 #include "fs/read/held.h"
@@ -24,7 +24,7 @@ struct lease_seen {
 
 struct mount_lease {
     struct vsfs *fs;
-    struct vs_periodic turn, uploads;
+    struct vs_worker turn, uploads;
     /* These fields need no lock: the start uses them, and then one job at a time. */
     struct lease_seen seen[NS_MOUNTS_MAX];
     unsigned seen_count;
@@ -182,14 +182,14 @@ void mount_lease_turn(struct mount_lease *l)
     }
 }
 
-static void lease_turn(struct vs_periodic *p)
+static void lease_turn(struct vs_worker *p)
 {
     mount_lease_turn(vs_container_of(p, struct mount_lease, turn));
 }
 
 /* Keep the uploads of this mount alive, and wake the garbage collector for ids that other mounts
  * have released. */
-static void lease_uploads(struct vs_periodic *p)
+static void lease_uploads(struct vs_worker *p)
 {
     struct vsfs *fs = vs_container_of(p, struct mount_lease, uploads)->fs;
     struct ns_entry e = { .kind = NS_E_SESSION_TOUCH, .mount = fs->mount };
@@ -219,10 +219,10 @@ int mount_lease_start(struct mount_lease **ret, struct vsfs *fs)
     }
     orphan_forget_unopened(fs);
     *ret = l;
-    vs_periodic_start(&l->turn, fs->ops, lease_ns(fs) / LEASE_RENEWALS,
-                      lease_ns(fs) / LEASE_RENEWALS, lease_turn);
-    vs_periodic_start(&l->uploads, fs->ops, LEASE_UPLOADS_S * VS_NS_PER_S,
-                      LEASE_UPLOADS_S * VS_NS_PER_S, lease_uploads);
+    vs_worker_start_on(&l->turn, fs->ops, lease_ns(fs) / LEASE_RENEWALS,
+                       lease_ns(fs) / LEASE_RENEWALS, lease_turn);
+    vs_worker_start_on(&l->uploads, fs->ops, LEASE_UPLOADS_S * VS_NS_PER_S,
+                       LEASE_UPLOADS_S * VS_NS_PER_S, lease_uploads);
     return 0;
 }
 
@@ -232,8 +232,8 @@ void mount_lease_stop(struct mount_lease *l)
 
     if (l == NULL)
         return;
-    vs_periodic_stop(&l->uploads);
-    vs_periodic_stop(&l->turn);
+    vs_worker_stop(&l->uploads);
+    vs_worker_stop(&l->turn);
     e.mount = l->fs->mount;
     (void)vsfs_change(l->fs, &e, NULL); /* If this fails, another mount ends the lease. */
     vs_buf_close(&l->pins);

@@ -4,7 +4,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/thread.h"
+#include "common/os/worker.h"
 #include "fs/report/alert_send.h"
 #include <stdio.h>
 #include <string.h>
@@ -18,9 +18,11 @@
 
 struct receiver {
     struct alerts *alerts;
-    bool is_url, is_started;
-    pthread_t thread;
+    bool is_url;
+    struct vs_worker worker;
     /* alerts->lock guards the rest. */
+    char *current;                /* the alert that is being delivered, or NULL */
+    int64_t due_ns, pause_ms;     /* of its next attempt, and before that */
     char *queue[ALERT_QUEUE_MAX]; /* JSON texts, the oldest first */
     unsigned count;
     char *test; /* the test alert that waits */
@@ -35,11 +37,11 @@ struct alerts {
     unsigned receiver_count;
     alert_check_fn *check;
     void *check_arg;
-    pthread_t watcher;
-    bool is_watching, has_url;
+    struct vs_worker watcher;
+    bool is_confirming; /* The watcher has seen a change once. */
+    bool has_url;
     pthread_mutex_t lock; /* not held during a check or a delivery */
-    pthread_cond_t changed;
-    _Atomic bool is_stopping; /* set under `lock` */
+    _Atomic bool is_stopping;
     /* Under `lock`: the last confirmed status. Its cause is NULL before the first one. */
     struct alert_status reported;
 };
@@ -118,39 +120,43 @@ static void deliver_test_locked(struct receiver *r)
     r->is_testing = r->test != NULL;
 }
 
-static void *receiver_run(void *arg)
+static void deliver_current_locked(struct receiver *r)
 {
-    struct receiver *r = arg;
-    struct alerts *a = r->alerts;
-    char *json = NULL, why[ALERT_WHY_BYTES];
-    int64_t due_ns = 0, pause_ms = 0;
-    VS_LOCK_SCOPE(&a->lock);
+    char why[ALERT_WHY_BYTES];
 
-    while (!a->is_stopping) {
-        if (json == NULL && r->count > 0) {
-            json = queue_pop_locked(r);
-            due_ns = pause_ms = 0;
+    if (deliver_locked(r, r->current, why) == 0) {
+        vs_info("alert %s: delivered", name_of(r));
+        free(vs_take(&r->current));
+    } else if (!r->alerts->is_stopping) {
+        if (r->pause_ms == 0)
+            vs_warn("alert %s: %s -> retrying until it is delivered", name_of(r), why);
+        r->pause_ms = r->pause_ms == 0 ? r->alerts->config.retry_ms : 2 * r->pause_ms;
+        r->pause_ms = r->pause_ms < RETRY_MS_MAX ? r->pause_ms : RETRY_MS_MAX;
+        r->due_ns = vs_now_ns(&vs_clock_system) + r->pause_ms * VS_NS_PER_MS;
+    }
+}
+
+static void receiver_run(struct vs_worker *w)
+{
+    struct receiver *r = vs_container_of(w, struct receiver, worker);
+    VS_LOCK_SCOPE(&r->alerts->lock);
+
+    while (!r->alerts->is_stopping) {
+        const int64_t now_ns = vs_now_ns(&vs_clock_system);
+
+        if (r->current == NULL && r->count > 0) {
+            r->current = queue_pop_locked(r);
+            r->due_ns = r->pause_ms = 0;
         }
         if (r->test != NULL) {
             deliver_test_locked(r);
-        } else if (json == NULL || vs_now_ns(&vs_clock_system) < due_ns) {
-            (void)vs_cond_wait_until(&a->changed, &a->lock, json != NULL ? due_ns : INT64_MAX);
-        } else if (deliver_locked(r, json, why) == 0) {
-            vs_info("alert %s: delivered", name_of(r));
-            free(json);
-            json = NULL;
-        } else if (!a->is_stopping) {
-            if (pause_ms == 0)
-                vs_warn("alert %s: %s -> retrying until it is delivered", name_of(r), why);
-            pause_ms = pause_ms == 0 ? a->config.retry_ms : 2 * pause_ms;
-            pause_ms = pause_ms < RETRY_MS_MAX ? pause_ms : RETRY_MS_MAX;
-            due_ns = vs_now_ns(&vs_clock_system) + pause_ms * VS_NS_PER_MS;
+        } else if (r->current != NULL && now_ns >= r->due_ns) {
+            deliver_current_locked(r);
+        } else {
+            vs_worker_wake(w, r->current != NULL ? r->due_ns - now_ns : VS_WORKER_NEVER);
+            return;
         }
     }
-    if (json != NULL)
-        vs_warn("alert %s: the mount is stopping -> %u not delivered", name_of(r), r->count + 1);
-    free(json);
-    return NULL;
 }
 
 /* ---- the checks ---- */
@@ -183,35 +189,27 @@ static bool enqueue_locked(struct alerts *a, const struct alert_status *s)
         if (r->count == ALERT_QUEUE_MAX)
             free(queue_pop_locked(r));
         r->queue[r->count++] = json[i];
+        vs_worker_wake(&r->worker, 0);
     }
-    pthread_cond_broadcast(&a->changed);
     return true;
 }
 
-static void *watcher_run(void *arg)
+static void watcher_run(struct vs_worker *w)
 {
-    struct alerts *a = arg;
-    bool is_confirming = false;
+    struct alerts *a = vs_container_of(w, struct alerts, watcher);
+    struct alert_status now = { .nodes = "" };
+    const bool is_known = a->check(a->check_arg, &now);
+    VS_LOCK_SCOPE(&a->lock);
 
-    while (!a->is_stopping) {
-        struct alert_status now = { .nodes = "" };
-        bool is_known = a->check(a->check_arg, &now);
-        int64_t pause_ms = a->config.interval_ms, until_ns;
-        VS_LOCK_SCOPE(&a->lock);
-
-        if (is_known && !a->is_stopping &&
-            (is_same(&now, &a->reported) || (is_confirming && enqueue_locked(a, &now)))) {
-            a->reported = now;
-            is_confirming = false;
-        } else if (is_known) {
-            is_confirming = true;
-            pause_ms = pause_ms < CONFIRM_MS ? pause_ms : CONFIRM_MS;
-        }
-        until_ns = vs_now_ns(&vs_clock_system) + pause_ms * VS_NS_PER_MS;
-        while (!a->is_stopping && vs_cond_wait_until(&a->changed, &a->lock, until_ns))
-            ;
+    if (!is_known || a->is_stopping)
+        return;
+    if (is_same(&now, &a->reported) || (a->is_confirming && enqueue_locked(a, &now))) {
+        a->reported = now;
+        a->is_confirming = false;
+    } else {
+        a->is_confirming = true;
+        vs_worker_wake(w, CONFIRM_MS * VS_NS_PER_MS);
     }
-    return NULL;
 }
 
 void alerts_test(struct alerts *a, bool send, struct vs_json *answer)
@@ -228,7 +226,7 @@ void alerts_test(struct alerts *a, bool send, struct vs_json *answer)
             r->is_testing = r->test != NULL;
             snprintf(r->test_error, sizeof(r->test_error), "%s",
                      r->is_testing ? "" : "out of memory");
-            pthread_cond_broadcast(&a->changed);
+            vs_worker_wake(&r->worker, 0);
         }
         vs_json_set_text(j, "name", name_of(r));
         vs_json_set_bool(j, "pending", r->is_testing);
@@ -273,7 +271,6 @@ int alerts_new(struct alerts **ret, const struct alert_config *config, char why[
     a->config.interval_ms = config->interval_ms != 0 ? config->interval_ms : INTERVAL_MS_DEFAULT;
     a->config.retry_ms = config->retry_ms != 0 ? config->retry_ms : RETRY_MS_DEFAULT;
     pthread_mutex_init(&a->lock, NULL);
-    vs_cond_init(&a->changed);
     r = wants_url ? alert_url_open(&a->url, config, why) : 0;
     if (r < 0) {
         alerts_free(a);
@@ -290,40 +287,34 @@ int alerts_new(struct alerts **ret, const struct alert_config *config, char why[
 
 int alerts_start(struct alerts *a, alert_check_fn *check, void *arg)
 {
-    int r = 0;
-
     if (a == NULL)
         return 0;
     a->check = check;
     a->check_arg = arg;
-    for (unsigned i = 0; r == 0 && i < a->receiver_count; i++) {
-        r = vs_thread_start(&a->receivers[i].thread, receiver_run, &a->receivers[i]);
-        a->receivers[i].is_started = r == 0;
-    }
-    if (r == 0)
-        r = vs_thread_start(&a->watcher, watcher_run, a);
-    a->is_watching = r == 0;
-    return r;
+    for (unsigned i = 0; i < a->receiver_count; i++)
+        vs_worker_start(&a->receivers[i].worker, "vs-alert", 0, VS_WORKER_NEVER, receiver_run);
+    vs_worker_start(&a->watcher, "vs-alert-check", 0, a->config.interval_ms * VS_NS_PER_MS,
+                    watcher_run);
+    return 0;
 }
 
 void alerts_stop(struct alerts *a)
 {
     if (a == NULL)
         return;
-    pthread_mutex_lock(&a->lock);
     a->is_stopping = true;
-    pthread_cond_broadcast(&a->changed);
-    pthread_mutex_unlock(&a->lock);
     if (a->has_url)
         one_request_cancel(&a->url.request);
+    vs_worker_stop(&a->watcher);
     for (unsigned i = 0; i < a->receiver_count; i++) {
-        if (a->receivers[i].is_started)
-            pthread_join(a->receivers[i].thread, NULL);
-        a->receivers[i].is_started = false;
+        struct receiver *r = &a->receivers[i];
+
+        vs_worker_stop(&r->worker);
+        if (r->current != NULL)
+            vs_warn("alert %s: the mount is stopping -> %u not delivered", name_of(r),
+                    r->count + 1);
+        free(vs_take(&r->current));
     }
-    if (a->is_watching)
-        pthread_join(a->watcher, NULL);
-    a->is_watching = false;
 }
 
 void alerts_free(struct alerts *a)
@@ -338,7 +329,6 @@ void alerts_free(struct alerts *a)
     }
     if (a->has_url)
         alert_url_close(&a->url);
-    pthread_cond_destroy(&a->changed);
     pthread_mutex_destroy(&a->lock);
     free(a);
 }

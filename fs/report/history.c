@@ -1,7 +1,7 @@
 /* history: a ring of samples, filled by a thread of its own. */
 #include "fs/report/history.h"
 #include "common/base/cleanup.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "fs/read/read_ahead.h"
 #include "fs/start/metas.h"
 #include "meta/repair/heal.h"
@@ -18,8 +18,7 @@ struct sample {
 
 static struct {
     struct vsfs *fs;
-    struct vs_exec *exec;
-    struct vs_periodic timer;
+    struct vs_worker timer;
     pthread_mutex_t lock; /* guards the rest */
     uint64_t count;       /* samples since the start */
     struct sample ring[HISTORY_SAMPLES];
@@ -77,7 +76,7 @@ void history_record(struct vsfs *fs)
     history.ring[history.count++ % HISTORY_SAMPLES] = s;
 }
 
-static void history_tick(struct vs_periodic *timer)
+static void history_tick(struct vs_worker *timer)
 {
     (void)timer;
     history_record(history.fs);
@@ -85,21 +84,14 @@ static void history_tick(struct vs_periodic *timer)
 
 int history_start(struct vsfs *fs)
 {
-    int r = vs_exec_start(&history.exec, "vs-history", 1);
-
     history.fs = fs;
-    if (r == 0)
-        vs_periodic_start(&history.timer, history.exec, 0, HISTORY_PERIOD_S * VS_NS_PER_S,
-                          history_tick);
-    return r;
+    vs_worker_start(&history.timer, "vs-history", 0, HISTORY_PERIOD_S * VS_NS_PER_S, history_tick);
+    return 0;
 }
 
 void history_stop(void)
 {
-    vs_periodic_stop(&history.timer);
-    if (history.exec != NULL)
-        vs_exec_stop(history.exec);
-    history.exec = NULL;
+    vs_worker_stop(&history.timer);
 }
 
 static struct vs_json *sample_json(struct vsfs *fs, const struct sample *s)

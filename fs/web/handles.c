@@ -33,7 +33,7 @@ static void close_over(struct handles *h)
     }
 }
 
-static void close_idle(struct vs_periodic *p)
+static void close_idle(struct vs_worker *p)
 {
     struct handles *h = vs_container_of(p, struct handles, close_idle);
     int64_t until_ns = vs_now_ns(&vs_clock_system) - HANDLES_IDLE_S * VS_NS_PER_S;
@@ -52,8 +52,8 @@ void handles_start(struct handles *h, struct vs_exec *exec)
     pthread_mutex_init(&h->lock, NULL);
     vs_list_init(&h->all);
     h->count = 0;
-    vs_periodic_start(&h->close_idle, exec, HANDLES_LOOK_S * VS_NS_PER_S,
-                      HANDLES_LOOK_S * VS_NS_PER_S, close_idle);
+    vs_worker_start_on(&h->close_idle, exec, HANDLES_LOOK_S * VS_NS_PER_S,
+                       HANDLES_LOOK_S * VS_NS_PER_S, close_idle);
 }
 
 void handles_end(struct handles *h, const char *view)
@@ -70,7 +70,7 @@ void handles_end(struct handles *h, const char *view)
 
 void handles_stop(struct handles *h)
 {
-    vs_periodic_stop(&h->close_idle);
+    vs_worker_stop(&h->close_idle);
     handles_end(h, NULL);
     pthread_mutex_destroy(&h->lock);
 }

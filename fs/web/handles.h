@@ -13,7 +13,7 @@
 #ifndef VS_FS_WEB_HANDLES_H
 #define VS_FS_WEB_HANDLES_H
 
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "fs/web/web_path.h"
 #include <stdbool.h>
 
@@ -37,7 +37,7 @@ struct handles {
     pthread_mutex_t lock;
     struct vs_list all; /* of struct handle */
     unsigned count;
-    struct vs_periodic close_idle;
+    struct vs_worker close_idle;
 };
 
 void handles_start(struct handles *h, struct vs_exec *exec);

@@ -1,61 +1,62 @@
-/* checkpoints: a sorted list of timers, and the threads that wait for the first one.
+/* checkpoints: a sorted list of timers, and the workers that wait for the first one.
  *
- * These are not threads of fs->ops, because writers that wait for a commit may occupy all of
- * those. */
+ * They do not use fs->ops, because writers that wait for a commit may occupy all of its threads. */
 #include "fs/write/checkpoints.h"
 #include "common/base/cleanup.h"
-#include "common/os/thread.h"
+#include "common/os/worker.h"
 #include <errno.h>
 #include <stdlib.h>
 
 struct checkpoints {
     struct vsfs *fs;
     checkpoint_fn *commit;
-    pthread_t threads[CHECKPOINT_THREADS];
-    unsigned thread_count;
+    struct committer {
+        struct vs_worker worker;
+        struct checkpoints *owner;
+    } committers[CHECKPOINT_THREADS];
     pthread_mutex_t lock; /* guards the fields below, and the timers */
-    pthread_cond_t changed;
+    pthread_cond_t emptied;
     struct vs_list timers; /* ordered by `due_ns` */
-    /* The idle threads wake by this time, so that a later timer need not signal them. Most files
-     * are closed long before their timer expires. */
-    int64_t wake_ns;
     bool stopping;
 };
 
-/* Wait for an expired timer, and return its inode number. 0: the thread must end. */
-static uint64_t checkpoints_next(struct checkpoints *c)
+static void checkpoints_wake(struct checkpoints *c, int64_t delay_ns)
 {
-    VS_LOCK_SCOPE(&c->lock);
-    for (;;) {
-        struct checkpoint_timer *t = vs_list_first(&c->timers, struct checkpoint_timer, link);
-        int64_t now_ns = vs_now_ns(&vs_clock_system);
-
-        if (t != NULL && (c->stopping || t->due_ns <= now_ns)) {
-            vs_list_del(&t->link);
-            return t->ino;
-        }
-        if (c->stopping)
-            return 0;
-        if (t != NULL || c->wake_ns <= now_ns)
-            c->wake_ns = t != NULL ? t->due_ns : INT64_MAX;
-        (void)vs_cond_wait_until(&c->changed, &c->lock, c->wake_ns);
-    }
+    for (unsigned i = 0; i < CHECKPOINT_THREADS; i++)
+        vs_worker_wake(&c->committers[i].worker, delay_ns);
 }
 
-static void *checkpoints_main(void *arg)
+/* Take an expired timer, and return its inode number. 0: there is none, and the worker is woken for
+ * the next one. */
+static uint64_t checkpoints_next(struct checkpoints *c, struct vs_worker *w)
 {
-    struct checkpoints *c = arg;
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+    VS_LOCK_SCOPE(&c->lock);
+    struct checkpoint_timer *t = vs_list_first(&c->timers, struct checkpoint_timer, link);
+
+    if (t != NULL && (c->stopping || t->due_ns <= now_ns)) {
+        vs_list_del(&t->link);
+        return t->ino;
+    }
+    if (t != NULL)
+        vs_worker_wake(w, t->due_ns - now_ns);
+    else
+        pthread_cond_broadcast(&c->emptied);
+    return 0;
+}
+
+static void checkpoints_run(struct vs_worker *w)
+{
+    struct checkpoints *c = vs_container_of(w, struct committer, worker)->owner;
     uint64_t ino;
 
-    pthread_setname_np(pthread_self(), "vs-checkpoint");
-    while ((ino = checkpoints_next(c)) != 0) {
+    while ((ino = checkpoints_next(c, w)) != 0) {
         struct inode *i = inode_find(c->fs->inodes, ino);
 
         if (i != NULL)
             (void)c->commit(c->fs, i, WFILE_CHECKPOINT); /* The writer gets the error. */
         inode_put(c->fs->inodes, i);
     }
-    return NULL;
 }
 
 int checkpoints_start(struct checkpoints **ret, struct vsfs *fs, checkpoint_fn *commit)
@@ -66,18 +67,13 @@ int checkpoints_start(struct checkpoints **ret, struct vsfs *fs, checkpoint_fn *
         return -ENOMEM;
     c->fs = fs;
     c->commit = commit;
-    c->wake_ns = INT64_MAX;
     vs_list_init(&c->timers);
     pthread_mutex_init(&c->lock, NULL);
-    vs_cond_init(&c->changed);
-    for (; c->thread_count < CHECKPOINT_THREADS; c->thread_count++) {
-        int r = vs_thread_start(&c->threads[c->thread_count], checkpoints_main, c);
-
-        if (r < 0) {
-            checkpoints_stop(c);
-            checkpoints_free(c);
-            return r;
-        }
+    pthread_cond_init(&c->emptied, NULL);
+    for (unsigned i = 0; i < CHECKPOINT_THREADS; i++) {
+        c->committers[i].owner = c;
+        vs_worker_start(&c->committers[i].worker, "vs-checkpoint", VS_WORKER_NEVER, VS_WORKER_NEVER,
+                        checkpoints_run);
     }
     *ret = c;
     return 0;
@@ -89,17 +85,20 @@ void checkpoints_stop(struct checkpoints *c)
         return;
     pthread_mutex_lock(&c->lock);
     c->stopping = true;
-    pthread_cond_broadcast(&c->changed);
+    if (!vs_list_empty(&c->timers))
+        checkpoints_wake(c, 0);
+    while (!vs_list_empty(&c->timers))
+        pthread_cond_wait(&c->emptied, &c->lock);
     pthread_mutex_unlock(&c->lock);
-    while (c->thread_count > 0)
-        pthread_join(c->threads[--c->thread_count], NULL);
+    for (unsigned i = 0; i < CHECKPOINT_THREADS; i++)
+        vs_worker_stop(&c->committers[i].worker);
 }
 
 void checkpoints_free(struct checkpoints *c)
 {
     if (c == NULL)
         return;
-    pthread_cond_destroy(&c->changed);
+    pthread_cond_destroy(&c->emptied);
     pthread_mutex_destroy(&c->lock);
     free(c);
 }
@@ -127,10 +126,7 @@ void checkpoints_schedule(struct checkpoint_timer *t, int64_t delay_ns)
     while (at != &c->timers && vs_container_of(at, struct checkpoint_timer, link)->due_ns > due_ns)
         at = at->prev;
     vs_list_add(at, &t->link);
-    if (due_ns < c->wake_ns) {
-        c->wake_ns = due_ns;
-        pthread_cond_broadcast(&c->changed);
-    }
+    checkpoints_wake(c, delay_ns);
 }
 
 void checkpoints_cancel(struct checkpoint_timer *t)

@@ -1,4 +1,4 @@
-/* checkpoints: the threads that commit open files when their timers expire.
+/* checkpoints: the workers that commit open files when their timers expire.
  *
  * Each write state has a timer, which holds no reference: the file is found by its inode number.
  * fs/write/partial.c sets the timers and handles all errors.
@@ -25,9 +25,9 @@ struct checkpoint_timer {
  * fs/tree/files.h). */
 typedef int checkpoint_fn(struct vsfs *fs, struct inode *i, enum wfile_flush how);
 
-/* -ENOMEM, -EAGAIN. */
+/* -ENOMEM. */
 int checkpoints_start(struct checkpoints **ret, struct vsfs *fs, checkpoint_fn *commit);
-/* Let every timer expire at once, wait for these commits, and end the threads. Call this when no
+/* Let every timer expire at once, wait for these commits, and stop the workers. Call this when no
  * request runs any more. NULL and a second call are allowed. */
 void checkpoints_stop(struct checkpoints *c);
 /* Free a stopped object after the last write state. NULL is allowed. */

@@ -4,8 +4,8 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/http/one_request.h"
-#include "common/os/periodic.h"
 #include "common/os/text_file.h"
+#include "common/os/worker.h"
 #include "meta/daemon/server.h"
 #include <limits.h>
 #include <stdio.h>
@@ -21,8 +21,8 @@ struct addresses {
     char path[PATH_MAX];
     char cluster[VS_ID_TEXT_BYTES];
     struct meta_peers *peers;
-    struct vs_exec *exec;
-    struct vs_periodic turn;
+    bool is_started;
+    struct vs_worker turn;
     struct one_request ask;
     pthread_mutex_t lock;     /* taken before the locks of the link */
     struct address_book book; /* under `lock` */
@@ -131,7 +131,7 @@ static bool exchange(struct addresses *a, const struct member *with)
     return is_done;
 }
 
-static void turn(struct vs_periodic *p)
+static void turn(struct vs_worker *p)
 {
     struct addresses *a = vs_container_of(p, struct addresses, turn);
     bool is_saved, is_empty, is_done = true;
@@ -187,11 +187,10 @@ int addresses_start(struct addresses *a, struct meta_peers *peers, const struct 
     if (a->link == NULL)
         return 0; /* There is nobody to tell, and an embedded library may own the directory. */
     save(a);
-    r = vs_exec_start(&a->exec, "vs-addresses", 1);
+    a->is_started = true;
+    r = one_request_open(&a->ask);
     if (r == 0)
-        r = one_request_open(&a->ask);
-    if (r == 0)
-        vs_periodic_start(&a->turn, a->exec, 0, TURN_NS, turn);
+        vs_worker_start(&a->turn, "vs-addresses", 0, TURN_NS, turn);
     return r;
 }
 
@@ -199,10 +198,9 @@ void addresses_close(struct addresses *a)
 {
     if (a == NULL)
         return;
-    if (a->exec != NULL) {
+    if (a->is_started) {
         one_request_cancel(&a->ask);
-        vs_periodic_stop(&a->turn);
-        vs_exec_stop(a->exec);
+        vs_worker_stop(&a->turn);
         one_request_close(&a->ask);
         if (!a->is_saved)
             save(a);

@@ -6,7 +6,7 @@
 #include "common/base/json.h"
 #include "common/cluster/member_file.h"
 #include "common/http/one_request.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "meta/daemon/nodes.h"
 #include "meta/daemon/server.h"
 #include "node/remote/wire.h"
@@ -19,8 +19,7 @@
 
 struct meta_announce {
     struct meta_server *m;
-    struct vs_exec *exec;
-    struct vs_periodic turn;
+    struct vs_worker turn;
     struct one_request ask;
 };
 
@@ -46,7 +45,7 @@ static void send_to(struct meta_announce *a, const struct ns_node *node, const c
     (void)one_request_ask(&a->ask, &q, body, sizeof(body), why);
 }
 
-static void announce(struct vs_periodic *p)
+static void announce(struct vs_worker *p)
 {
     struct meta_announce *a = vs_container_of(p, struct meta_announce, turn);
     VS_AUTO_FREE struct meta_nodes_row *rows = NULL;
@@ -81,13 +80,11 @@ int meta_announce_start(struct meta_announce **ret, struct meta_server *m)
         return -ENOMEM;
     a->m = m;
     r = one_request_open(&a->ask);
-    if (r == 0)
-        r = vs_exec_start(&a->exec, "vs-announce", 1);
     if (r < 0) {
         meta_announce_stop(a);
         return r;
     }
-    vs_periodic_start(&a->turn, a->exec, PAUSE_NS, PAUSE_NS, announce);
+    vs_worker_start(&a->turn, "vs-announce", PAUSE_NS, PAUSE_NS, announce);
     *ret = a;
     return 0;
 }
@@ -97,8 +94,7 @@ void meta_announce_stop(struct meta_announce *a)
     if (a == NULL)
         return;
     one_request_cancel(&a->ask);
-    vs_periodic_stop(&a->turn);
-    vs_exec_stop(a->exec);
+    vs_worker_stop(&a->turn);
     one_request_close(&a->ask);
     free(a);
 }

@@ -4,7 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/http/client.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "meta/inventory/node_follow.h"
 #include "node/remote/store_http.h"
 #include <stdio.h>
@@ -23,8 +23,7 @@ struct leader_work {
 
 struct meta_care {
     struct meta_care_config config;
-    struct vs_exec *exec;
-    struct vs_periodic turn;
+    struct vs_worker turn;
     pthread_mutex_t lock;
     struct leader_work *work; /* NULL while this replica is not the leader; guarded by `lock` */
     pthread_mutex_t maintenance_lock; /* the repair takes it, so it is never held in a call */
@@ -117,7 +116,7 @@ static struct leader_work *leader_work_begin(struct meta_care *c)
 }
 
 /* Start the repair if this replica has become the leader; stop it if it is the leader no more. */
-static void care_turn(struct vs_periodic *p)
+static void care_turn(struct vs_worker *p)
 {
     struct meta_care *c = vs_container_of(p, struct meta_care, turn);
     bool leads = c->config.leads(c->config.arg);
@@ -142,21 +141,15 @@ static void care_turn(struct vs_periodic *p)
 int meta_care_start(struct meta_care **ret, const struct meta_care_config *config)
 {
     struct meta_care *c = calloc(1, sizeof(*c));
-    int r;
 
     if (c == NULL)
         return -ENOMEM;
     c->config = *config;
-    r = vs_exec_start(&c->exec, "care-lead", 1);
-    if (r < 0) {
-        free(c);
-        return r;
-    }
     pthread_mutex_init(&c->lock, NULL);
     pthread_mutex_init(&c->maintenance_lock, NULL);
     *ret = c;
-    vs_periodic_start(&c->turn, c->exec, META_CARE_LOOK_MS * VS_NS_PER_MS,
-                      META_CARE_LOOK_MS * VS_NS_PER_MS, care_turn);
+    vs_worker_start(&c->turn, "care-lead", META_CARE_LOOK_MS * VS_NS_PER_MS,
+                    META_CARE_LOOK_MS * VS_NS_PER_MS, care_turn);
     return 0;
 }
 
@@ -174,8 +167,7 @@ void meta_care_stop(struct meta_care *c)
 {
     if (c == NULL)
         return;
-    vs_periodic_stop(&c->turn);
-    vs_exec_stop(c->exec);
+    vs_worker_stop(&c->turn);
     leader_work_end(c->work);
     pthread_mutex_destroy(&c->maintenance_lock);
     pthread_mutex_destroy(&c->lock);

@@ -6,8 +6,8 @@
 #include "common/base/json.h"
 #include "common/base/log.h"
 #include "common/http/client.h"
-#include "common/os/periodic.h"
 #include "common/os/waiter.h"
+#include "common/os/worker.h"
 #include "meta/client/http_ask.h"
 #include "meta/client/wire.h"
 #include "meta/model/format.h"
@@ -30,9 +30,8 @@ struct peer_format {
 struct format_watch {
     struct meta_peers *peers;
     char cluster[VS_ID_TEXT_BYTES];
-    struct vs_exec *exec;
     struct http_client *client;
-    struct vs_periodic poll;
+    struct vs_worker poll;
     atomic_bool is_stopping;
     /* Only the polling thread uses the fields from here on. */
     struct peer_format known[MEMBER_SET_MAX];
@@ -148,7 +147,7 @@ static unsigned member_format(struct format_watch *w, const struct member *membe
     return now.format;
 }
 
-static void poll_members(struct vs_periodic *p)
+static void poll_members(struct vs_worker *p)
 {
     struct format_watch *w = vs_container_of(p, struct format_watch, poll);
     struct meta_peers *peers = w->peers;
@@ -185,14 +184,12 @@ int format_watch_start(struct format_watch **ret, struct meta_peers *peers,
         return -ENOMEM;
     w->peers = peers;
     vs_id_to_text(cluster, w->cluster);
-    r = vs_exec_start(&w->exec, "vs-format", 1);
-    if (r == 0)
-        r = http_client_start(&w->client, NULL);
+    r = http_client_start(&w->client, NULL);
     if (r < 0) {
         format_watch_stop(w);
         return r;
     }
-    vs_periodic_start(&w->poll, w->exec, 0, FORMAT_WATCH_POLL_MS * VS_NS_PER_MS, poll_members);
+    vs_worker_start(&w->poll, "vs-format", 0, FORMAT_WATCH_POLL_MS * VS_NS_PER_MS, poll_members);
     *ret = w;
     return 0;
 }
@@ -202,8 +199,7 @@ void format_watch_stop(struct format_watch *w)
     if (w == NULL)
         return;
     w->is_stopping = true;
-    vs_periodic_stop(&w->poll);
+    vs_worker_stop(&w->poll);
     http_client_stop(w->client);
-    vs_exec_stop(w->exec);
     free(w);
 }

@@ -3,7 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "meta/daemon/care.h"
 #include "meta/daemon/nodes.h"
 #include "meta/daemon/server.h"
@@ -13,8 +13,7 @@
 
 struct maintenance_watch {
     struct meta_server *m;
-    struct vs_exec *exec;
-    struct vs_periodic turn;
+    struct vs_worker turn;
     pthread_mutex_t lock;
     struct maintenance now; /* under `lock`; only the thread changes it */
 };
@@ -38,7 +37,7 @@ static bool is_back(struct maintenance_watch *w, const struct maintenance *m)
     return covered > 0 && back == covered;
 }
 
-static void turn(struct vs_periodic *p)
+static void turn(struct vs_worker *p)
 {
     struct maintenance_watch *w = vs_container_of(p, struct maintenance_watch, turn);
     int64_t now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
@@ -65,16 +64,13 @@ static void turn(struct vs_periodic *p)
 int maintenance_watch_start(struct maintenance_watch **ret, struct meta_server *m)
 {
     struct maintenance_watch *w = calloc(1, sizeof(*w));
-    int r = w != NULL ? vs_exec_start(&w->exec, "vs-maintenance", 1) : -ENOMEM;
 
-    if (r < 0) {
-        free(w);
-        return r;
-    }
+    if (w == NULL)
+        return -ENOMEM;
     w->m = m;
     pthread_mutex_init(&w->lock, NULL);
     *ret = w;
-    vs_periodic_start(&w->turn, w->exec, 0, TURN_NS, turn);
+    vs_worker_start(&w->turn, "vs-maintenance", 0, TURN_NS, turn);
     return 0;
 }
 
@@ -82,8 +78,7 @@ void maintenance_watch_stop(struct maintenance_watch *w)
 {
     if (w == NULL)
         return;
-    vs_periodic_stop(&w->turn);
-    vs_exec_stop(w->exec);
+    vs_worker_stop(&w->turn);
     pthread_mutex_destroy(&w->lock);
     free(w);
 }

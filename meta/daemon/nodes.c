@@ -1,6 +1,6 @@
 /* nodes: keeps the list of storage nodes and their health.
  *
- * Happy path: one thread updates the health of the nodes, and once a second asks the metadata for
+ * Happy path: a worker updates the health of the nodes, and once a second asks the metadata for
  * the registered nodes, without waiting for the answer. Failure modes: without an answer the list
  * stays as it is. If there are too many nodes to watch, the others are listed with the state that
  * the journal has. */
@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/thread.h"
+#include "common/os/worker.h"
 #include "meta/model/format.h"
 #include "meta/names/rules.h"
 
@@ -19,10 +20,9 @@
 struct meta_nodes {
     struct meta_client *meta; /* not owned */
     const struct vs_clock *clock;
-    pthread_t thread;
-    bool threaded;
+    struct vs_worker worker;
     pthread_mutex_t lock;
-    pthread_cond_t wake; /* signalled when `stopping` is set, and when the list was read */
+    pthread_cond_t wake; /* signalled when the list was read */
     /* `lock` guards the fields from here on. */
     bool stopping, reading;
     int64_t read_ns; /* time of the last request for the list; 0 when there was none */
@@ -150,7 +150,7 @@ static bool read_begin_locked(struct meta_nodes *n)
     return true;
 }
 
-/* ---- the thread that updates health and list ---- */
+/* ---- the worker that updates health and list ---- */
 
 static void tick_locked(struct meta_nodes *n)
 {
@@ -161,35 +161,24 @@ static void tick_locked(struct meta_nodes *n)
         log_change_locked(n, &changes[i]);
 }
 
-static void *nodes_thread(void *arg)
+static void nodes_run(struct vs_worker *w)
 {
-    struct meta_nodes *n = arg;
+    struct meta_nodes *n = vs_container_of(w, struct meta_nodes, worker);
+    bool reads;
 
     pthread_mutex_lock(&n->lock);
-    while (!n->stopping) {
-        tick_locked(n);
-        if ((n->read_ns == 0 || now_ns(n) - n->read_ns >= META_NODES_REFRESH_MS * VS_NS_PER_MS) &&
-            read_begin_locked(n)) {
-            pthread_mutex_unlock(&n->lock);
-            meta_submit(n->meta, &n->req);
-            pthread_mutex_lock(&n->lock);
-        }
-        if (n->stopping)
-            break;
-        vs_cond_wait_until(&n->wake, &n->lock,
-                           vs_now_ns(&vs_clock_system) + HEALTH_TICK_MS * VS_NS_PER_MS);
-    }
-    while (n->reading)
-        pthread_cond_wait(&n->wake, &n->lock);
+    tick_locked(n);
+    reads = (n->read_ns == 0 || now_ns(n) - n->read_ns >= META_NODES_REFRESH_MS * VS_NS_PER_MS) &&
+            read_begin_locked(n);
     pthread_mutex_unlock(&n->lock);
-    return NULL;
+    if (reads)
+        meta_submit(n->meta, &n->req);
 }
 
 int meta_nodes_start(struct meta_nodes **ret, struct meta_client *meta,
                      const struct vs_clock *clock)
 {
     struct meta_nodes *n = calloc(1, sizeof(*n));
-    int r;
 
     if (n == NULL)
         return -ENOMEM;
@@ -201,27 +190,25 @@ int meta_nodes_start(struct meta_nodes **ret, struct meta_client *meta,
     n->list = calloc(META_NODES_ROWS_MAX, sizeof(*n->list));
     n->moved = calloc(META_NODES_ROWS_MAX, sizeof(*n->moved));
     n->room = calloc(META_NODES_ROWS_MAX, sizeof(*n->room));
-    r = n->list == NULL || n->moved == NULL || n->room == NULL
-            ? -ENOMEM
-            : vs_thread_start(&n->thread, nodes_thread, n);
-    n->threaded = r == 0;
-    if (r < 0)
+    if (n->list == NULL || n->moved == NULL || n->room == NULL) {
         meta_nodes_stop(n);
-    else
-        *ret = n;
-    return r;
+        return -ENOMEM;
+    }
+    vs_worker_start(&n->worker, "vs-nodes", 0, HEALTH_TICK_MS * VS_NS_PER_MS, nodes_run);
+    *ret = n;
+    return 0;
 }
 
 void meta_nodes_stop(struct meta_nodes *n)
 {
     if (n == NULL)
         return;
+    vs_worker_stop(&n->worker);
     pthread_mutex_lock(&n->lock);
     n->stopping = true;
-    pthread_cond_broadcast(&n->wake);
+    while (n->reading)
+        pthread_cond_wait(&n->wake, &n->lock);
     pthread_mutex_unlock(&n->lock);
-    if (n->threaded)
-        pthread_join(n->thread, NULL);
     free(n->list);
     free(n->moved);
     free(n->room);

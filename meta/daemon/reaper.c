@@ -4,7 +4,7 @@
 
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 
 #include <stdlib.h>
 
@@ -18,8 +18,7 @@ struct meta_reaper {
     /* sessions of the last pass and of this one; room for META_REAPER_SESSIONS_MAX each */
     struct seen *seen, *next;
     size_t seen_count;
-    struct vs_exec *exec; /* NULL when the reaper was not started */
-    struct vs_periodic turn;
+    struct vs_worker turn;
 };
 
 /* ---- one pass ---- */
@@ -100,7 +99,7 @@ static int64_t pause_ns(const struct meta_reaper *r)
     return (int64_t)s * VS_NS_PER_S;
 }
 
-static void reaper_turn(struct vs_periodic *p)
+static void reaper_turn(struct vs_worker *p)
 {
     /* After an error, such as no majority, the next pass tries again. */
     (void)meta_reaper_pass(vs_container_of(p, struct meta_reaper, turn));
@@ -121,15 +120,13 @@ int meta_reaper_start(struct meta_reaper **ret, const struct meta_reaper_config 
     r->next = calloc(META_REAPER_SESSIONS_MAX, sizeof(*r->next));
     if (r->seen == NULL || r->next == NULL)
         err = -ENOMEM;
-    if (err == 0 && started)
-        err = vs_exec_start(&r->exec, "vs-reaper", 1);
     if (err < 0) {
         meta_reaper_stop(r);
         return err;
     }
     *ret = r;
     if (started)
-        vs_periodic_start(&r->turn, r->exec, pause_ns(r), pause_ns(r), reaper_turn);
+        vs_worker_start(&r->turn, "vs-reaper", pause_ns(r), pause_ns(r), reaper_turn);
     return 0;
 }
 
@@ -137,8 +134,7 @@ void meta_reaper_stop(struct meta_reaper *r)
 {
     if (r == NULL)
         return;
-    vs_periodic_stop(&r->turn);
-    vs_exec_stop(r->exec);
+    vs_worker_stop(&r->turn);
     free(r->seen);
     free(r->next);
     free(r);

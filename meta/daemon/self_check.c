@@ -5,7 +5,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/min_timeout.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "common/os/write_check.h"
 #include "meta/client/http_ask.h"
 #include "meta/client/metas_ask.h"
@@ -17,15 +17,14 @@
 struct self_check {
     const char *dir;
     bool is_emptied;
-    struct vs_exec *exec;
-    struct vs_periodic turn;
+    struct vs_worker turn;
     _Atomic int64_t began_ns; /* of the check that is running; 0 between two checks */
     _Atomic int error;        /* of the last check */
     /* A report was requested since the last check. Otherwise an idle disk gets no flush. */
     _Atomic bool is_watched;
 };
 
-static void check_disk(struct vs_periodic *p)
+static void check_disk(struct vs_worker *p)
 {
     struct self_check *c = vs_container_of(p, struct self_check, turn);
     /* Only a flush can show that an I/O error has ended. */
@@ -92,17 +91,16 @@ static bool check_emptied(const struct meta_server *m, const struct meta_options
 int self_check_start(struct self_check **ret, struct meta_server *m, const struct meta_options *o)
 {
     VS_AUTO_FREE struct self_check *c = calloc(1, sizeof(*c));
-    int r = c != NULL ? vs_exec_start(&c->exec, "vs-meta-check", 1) : -ENOMEM;
 
-    if (r < 0)
-        return r;
+    if (c == NULL)
+        return -ENOMEM;
     c->dir = m->dir.path;
     c->is_emptied = check_emptied(m, o);
     if (c->is_emptied)
         vs_error("replica %u: it was started with --new on an emptied directory, and has lost its "
                  "votes -> replace it; see vstackfs status",
                  m->id);
-    vs_periodic_start(&c->turn, c->exec, VS_NS_PER_S, VS_NS_PER_S, check_disk);
+    vs_worker_start(&c->turn, "vs-meta-check", VS_NS_PER_S, VS_NS_PER_S, check_disk);
     *ret = vs_take(&c);
     return 0;
 }
@@ -111,8 +109,7 @@ void self_check_stop(struct self_check *c)
 {
     if (c == NULL)
         return;
-    vs_periodic_stop(&c->turn);
-    vs_exec_stop(c->exec);
+    vs_worker_stop(&c->turn);
     free(c);
 }
 

@@ -7,7 +7,7 @@
 #include "common/cluster/file.h"
 #include "common/http/identity.h"
 #include "common/os/child.h"
-#include "common/os/thread.h"
+#include "common/os/worker.h"
 #include "meta/client/wire.h"
 #include "meta/daemon/server.h"
 
@@ -38,9 +38,8 @@ struct meta_web {
     char warned[WHY_BYTES]; /* the reason of the last warning */
     pid_t page;             /* the page's process, under `lock`; 0 when there is none */
     _Atomic uint16_t port;  /* 0 while the page is not served */
-    pthread_t thread;
+    struct vs_worker worker;
     pthread_mutex_t lock;
-    pthread_cond_t wake;
     bool is_stopping; /* under `lock` */
 };
 
@@ -179,39 +178,23 @@ static void run_page(struct meta_web *w, char why[WHY_BYTES])
     w->page = 0;
 }
 
-/* ---- its thread ---- */
+/* ---- its worker ---- */
 
-/* False: the replica stops. */
-static bool rest(struct meta_web *w, int64_t pause_ns)
+static void web_run(struct vs_worker *worker)
 {
-    int64_t until_ns = vs_now_ns(&vs_clock_system) + pause_ns;
+    struct meta_web *w = vs_container_of(worker, struct meta_web, worker);
+    const int64_t began_ns = vs_now_ns(&vs_clock_system);
+    char why[WHY_BYTES] = "";
 
+    if (write_cluster(w, why) == 0)
+        run_page(w, why);
+    if (vs_now_ns(&vs_clock_system) - began_ns > PAUSE_MAX_NS)
+        worker->pause_ns = PAUSE_MIN_NS; /* It has served for a while. */
+    worker->pause_ns = 2 * worker->pause_ns < PAUSE_MAX_NS ? 2 * worker->pause_ns : PAUSE_MAX_NS;
     VS_LOCK_SCOPE(&w->lock);
-    while (!w->is_stopping && vs_cond_wait_until(&w->wake, &w->lock, until_ns))
-        ;
-    return !w->is_stopping;
-}
-
-static void *web_thread(void *arg)
-{
-    struct meta_web *w = arg;
-    int64_t pause_ns = PAUSE_MIN_NS, began_ns;
-    char why[WHY_BYTES];
-
-    do {
-        began_ns = vs_now_ns(&vs_clock_system);
-        why[0] = '\0';
-        if (write_cluster(w, why) == 0)
-            run_page(w, why);
-        if (vs_now_ns(&vs_clock_system) - began_ns > PAUSE_MAX_NS)
-            pause_ns = PAUSE_MIN_NS; /* It has served for a while. */
-        pause_ns = 2 * pause_ns < PAUSE_MAX_NS ? 2 * pause_ns : PAUSE_MAX_NS;
-        VS_LOCK_SCOPE(&w->lock);
-        if (!w->is_stopping && strcmp(why, w->warned) != 0)
-            vs_warn("replica %u: no web page: %s -> retrying", w->m->id, why);
-        snprintf(w->warned, sizeof(w->warned), "%s", why);
-    } while (rest(w, pause_ns));
-    return NULL;
+    if (!w->is_stopping && strcmp(why, w->warned) != 0)
+        vs_warn("replica %u: no web page: %s -> retrying", w->m->id, why);
+    snprintf(w->warned, sizeof(w->warned), "%s", why);
 }
 
 /* Write the address where processes of this machine find the replica. */
@@ -259,15 +242,13 @@ int meta_web_start(struct meta_web **ret, struct meta_server *m, const struct me
     w->listen = o->web;
     w->insecure_lan = o->insecure_lan;
     pthread_mutex_init(&w->lock, NULL);
-    vs_cond_init(&w->wake);
     set_own_url(w, o->listen);
     r = set_paths(w);
-    if (r == 0)
-        r = vs_thread_start(&w->thread, web_thread, w);
     if (r < 0) {
         free(w);
         return r;
     }
+    vs_worker_start(&w->worker, "vs-web", 0, PAUSE_MIN_NS, web_run);
     *ret = w;
     return 0;
 }
@@ -280,10 +261,8 @@ void meta_web_stop(struct meta_web *w)
     w->is_stopping = true;
     if (w->page > 0)
         kill(w->page, SIGTERM);
-    pthread_cond_signal(&w->wake);
     pthread_mutex_unlock(&w->lock);
-    pthread_join(w->thread, NULL);
-    pthread_cond_destroy(&w->wake);
+    vs_worker_stop(&w->worker);
     pthread_mutex_destroy(&w->lock);
     free(w);
 }

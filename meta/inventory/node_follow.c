@@ -3,7 +3,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/http/identity.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "meta/model/placement.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 
 struct node_follow {
     struct node_follow_config config;
-    struct vs_periodic turn;
+    struct vs_worker turn;
     struct ns_node *nodes; /* buffers for read_list() */
     struct health_now *now;
     /* A bit for each node number: the log says that the node cannot be used, or not at its new
@@ -164,7 +164,7 @@ void node_follow_take(struct node_follow *w, const struct ns_node *nodes,
 
 /* ---- reading the list at intervals ---- */
 
-static void read_list(struct vs_periodic *p)
+static void read_list(struct vs_worker *p)
 {
     struct node_follow *w = vs_container_of(p, struct node_follow, turn);
     struct meta_req r = { .op = META_NODES,
@@ -193,7 +193,7 @@ int node_follow_start(struct node_follow **ret, const struct node_follow_config 
     }
     *ret = w;
     if (config->exec != NULL)
-        vs_periodic_start(&w->turn, config->exec, 0, NODE_FOLLOW_S * VS_NS_PER_S, read_list);
+        vs_worker_start_on(&w->turn, config->exec, 0, NODE_FOLLOW_S * VS_NS_PER_S, read_list);
     return 0;
 }
 
@@ -201,7 +201,7 @@ void node_follow_stop(struct node_follow *w)
 {
     if (w == NULL)
         return;
-    vs_periodic_stop(&w->turn);
+    vs_worker_stop(&w->turn);
     free(w->nodes);
     free(w->now);
     free(w);

@@ -22,8 +22,7 @@
 
 struct reclaimer {
     struct meta_replica *m;
-    struct vs_exec *exec;
-    struct vs_periodic turn;
+    struct vs_worker turn;
     int64_t pause_ns;
     _Atomic bool is_stopping;
 
@@ -400,7 +399,7 @@ static int reclaimer_pass(struct reclaimer *c)
     return r < 0 ? r : reclaim_queued(c);
 }
 
-static void reclaimer_turn(struct vs_periodic *p)
+static void reclaimer_turn(struct vs_worker *p)
 {
     struct reclaimer *c = vs_container_of(p, struct reclaimer, turn);
     int r = reclaimer_pass(c);
@@ -417,19 +416,16 @@ int reclaimer_start(struct reclaimer **ret, struct meta_replica *m, unsigned pau
 {
     struct reclaimer *c = calloc(1, sizeof(*c));
     struct feed_state feed;
-    int r = c != NULL ? vs_exec_start(&c->exec, "vs-reclaim", 1) : -ENOMEM;
 
-    if (r < 0) {
-        free(c);
-        return r;
-    }
+    if (c == NULL)
+        return -ENOMEM;
     feed_state(m->entries, &feed);
     c->m = m;
     c->pause_ns = pause_ms * VS_NS_PER_MS;
     c->slot = feed.oldest;
     c->has_work = true;
     *ret = c;
-    vs_periodic_start(&c->turn, c->exec, 0, c->pause_ns, reclaimer_turn);
+    vs_worker_start(&c->turn, "vs-reclaim", 0, c->pause_ns, reclaimer_turn);
     return 0;
 }
 
@@ -438,7 +434,6 @@ void reclaimer_stop(struct reclaimer *c)
     if (c == NULL)
         return;
     c->is_stopping = true;
-    vs_periodic_stop(&c->turn);
-    vs_exec_stop(c->exec);
+    vs_worker_stop(&c->turn);
     free(c);
 }

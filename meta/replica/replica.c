@@ -461,14 +461,14 @@ static void replica_blocked(void *arg, bool is_blocked)
 }
 
 /* A leader refills its reserve before each change. A follower gets no such calls. */
-static void replica_refill(struct vs_periodic *p)
+static void replica_refill(struct vs_worker *p)
 {
     (void)disk_space_is_full(vs_container_of(p, struct meta_replica, refill)->space);
 }
 
 static void replica_close(struct meta_replica *m, bool flush)
 {
-    vs_periodic_stop(&m->refill);
+    vs_worker_stop(&m->refill);
     membership_quit(m->membership);
     snapshots_quit(m->snapshots);
     journal_member_stop(m->journal);
@@ -543,7 +543,7 @@ int meta_replica_open(struct meta_replica **ret, const struct meta_replica_confi
     }
     disk_space_watch(m->space, &m->dir, replica_blocked, m);
     if (!m->is_alone)
-        vs_periodic_start(&m->refill, m->readers, REFILL_NS, REFILL_NS, replica_refill);
+        vs_worker_start(&m->refill, "vs-meta-refill", REFILL_NS, REFILL_NS, replica_refill);
     *ret = m;
     return 0;
 }

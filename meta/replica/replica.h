@@ -20,7 +20,7 @@
 #include "meta/replica/replica_link.h"
 
 #define META_REPLICA_PATIENCE_MS 5000
-#define META_REPLICA_RECLAIM_MS  500
+#define META_REPLICA_RECLAIM_MS  1000
 
 struct meta_replica;
 struct message_counts;

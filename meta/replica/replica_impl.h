@@ -5,7 +5,7 @@
 #define VS_META_REPLICA_REPLICA_IMPL_H
 
 #include "common/os/exec.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 #include "meta/names/feed.h"
 #include "meta/names/meta_snapshots.h"
 #include "meta/replica/dir.h"
@@ -23,7 +23,7 @@ struct meta_replica {
     struct journal_link journal_link;
     struct meta_dir dir;
     struct disk_space *space;
-    struct vs_periodic refill;
+    struct vs_worker refill;
     struct kv *ns;
     struct replica_link *link;
     struct message_counts *count;

@@ -3,6 +3,7 @@
 #ifndef VS_NODE_DISK_SCRUB_H
 #define VS_NODE_DISK_SCRUB_H
 
+#include "common/os/worker.h"
 #include "node/disk/format_state.h"
 #include "node/disk/store.h"
 #include <pthread.h>
@@ -18,8 +19,8 @@ int sb_scrub_small_files(struct sb_store *s);
 
 /* The thread that scrubs all files in the background, and its position. */
 struct sb_scrubber {
-    pthread_t thread;
-    bool runs; /* whether the thread runs */
+    struct vs_worker worker;
+    bool runs; /* whether the worker runs */
     /* The store's lock guards the fields from here on. */
     pthread_cond_t wake;
     bool is_requested; /* the next pass starts at once */

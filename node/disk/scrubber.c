@@ -1,6 +1,6 @@
 /* Scrubs all files in the background, pass after pass.
  *
- * Happy path: while the window is open, the thread reads one file after the other, beginning with
+ * Happy path: while the window is open, the worker reads one file after the other, beginning with
  * the newest, notes its position in the file `scrub`, and sleeps from the end of a pass until the
  * next one is due. When the window closes, it finishes its file and leaves the disk alone. Requests
  * to the store come first. A requested pass, the check after a crash and the first pass of a small
@@ -172,12 +172,10 @@ static void file_done(struct sb_store *s, uint64_t id, uint64_t bytes, int found
 
 /* ---- one step: reading one file ---- */
 
-/* Wait until `due_ns`, or, if `is_idle`, until a pass is requested. False: the store stops. The
- * caller holds s->lock. */
-static bool wait_until(struct sb_store *s, int64_t due_ns, bool is_idle)
+/* False: the store stops. The caller holds s->lock. */
+static bool wait_until(struct sb_store *s, int64_t due_ns)
 {
-    while (!s->stopping && s->state != STORE_DOWN && vs_now_ns(&vs_clock_system) < due_ns &&
-           !(is_idle && (s->scrubber.is_requested || s->scrubber.is_forced)))
+    while (!s->stopping && s->state != STORE_DOWN && vs_now_ns(&vs_clock_system) < due_ns)
         vs_cond_wait_until(&s->scrubber.wake, &s->lock, due_ns);
     return !s->stopping && s->state != STORE_DOWN;
 }
@@ -217,7 +215,7 @@ int sb_scrubber_pace(struct sb_store *s, uint64_t bytes)
     sc->rate_paid_until_ns += (int64_t)((double)bytes * (double)VS_NS_PER_S / (double)bytes_s);
     if (sc->rate_paid_until_ns - now_ns < SCRUB_NAP_NS && !s->stopping)
         return 0; /* The wait would be short. It is postponed and joined with later ones. */
-    return wait_until(s, sc->rate_paid_until_ns, false) ? 0 : -ECANCELED;
+    return wait_until(s, sc->rate_paid_until_ns) ? 0 : -ECANCELED;
 }
 
 /* Finish a pass and write the position. */
@@ -294,9 +292,9 @@ int sb_scrubber_step(struct sb_store *s)
     return 1;
 }
 
-/* ---- the thread ---- */
+/* ---- the worker ---- */
 
-/* Return how long the thread has nothing to do. The caller holds s->lock. */
+/* Return how long the worker has nothing to do. The caller holds s->lock. */
 static int64_t idle_ns(const struct sb_store *s)
 {
     const struct sb_scrub_pos *pos = &s->scrubber.pos;
@@ -308,39 +306,31 @@ static int64_t idle_ns(const struct sb_store *s)
     return left_ns > SCRUB_LATER_NS / 10 ? left_ns : SCRUB_LATER_NS / 10;
 }
 
-static void *scrubber_main(void *arg)
+static void scrubber_run(struct vs_worker *w)
 {
-    struct sb_store *s = arg;
-    bool go_on = true;
+    struct sb_store *s = vs_container_of(w, struct sb_store, scrubber.worker);
+    const int r = sb_scrubber_step(s);
+    VS_LOCK_SCOPE(&s->lock);
 
-    pthread_setname_np(pthread_self(), "sb-scrub");
-    while (go_on) {
-        int r = sb_scrubber_step(s);
-        VS_LOCK_SCOPE(&s->lock);
-
-        go_on = !s->stopping && s->state != STORE_DOWN;
-        if (go_on && r <= 0)
-            go_on = wait_until(
-                s, vs_now_ns(&vs_clock_system) + (r == 0 ? idle_ns(s) : SCRUB_LATER_NS), r == 0);
-    }
-    return NULL;
+    if (s->stopping || s->state == STORE_DOWN)
+        w->pause_ns = VS_WORKER_NEVER;
+    else if (r < 0)
+        w->pause_ns = SCRUB_LATER_NS;
+    else
+        w->pause_ns = r > 0 || s->scrubber.is_requested || s->scrubber.is_forced ? 0 : idle_ns(s);
 }
 
 int sb_scrubber_start(struct sb_store *s)
 {
-    int r;
-
-    if (s->config.scrub_bytes_s == 0)
-        return 0;
-    r = vs_thread_start(&s->scrubber.thread, scrubber_main, s);
-    s->scrubber.runs = r == 0;
-    return r;
+    s->scrubber.runs = s->config.scrub_bytes_s != 0;
+    if (s->scrubber.runs)
+        vs_worker_start(&s->scrubber.worker, "sb-scrub", 0, 0, scrubber_run);
+    return 0;
 }
 
 void sb_scrubber_stop(struct sb_store *s)
 {
-    if (s->scrubber.runs)
-        pthread_join(s->scrubber.thread, NULL);
+    vs_worker_stop(&s->scrubber.worker);
     s->scrubber.runs = false;
 }
 
@@ -355,7 +345,7 @@ int sb_scrubber_request(struct chunk_store *base)
         return -EOPNOTSUPP;
     s->scrubber.is_forced = pass_running(&s->scrubber.pos);
     s->scrubber.is_requested = !s->scrubber.is_forced;
-    pthread_cond_broadcast(&s->scrubber.wake);
+    vs_worker_wake(&s->scrubber.worker, 0);
     return 0;
 }
 

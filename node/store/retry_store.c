@@ -4,18 +4,16 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
-#include "common/os/periodic.h"
+#include "common/os/worker.h"
 
 #include <stdio.h>
 #include <string.h>
-
-#define THREADS 2 /* One answers requests while the other waits for the disk. */
 
 struct retry_store {
     struct chunk_store base;
     struct retry_store_config config;
     struct vs_exec *exec;
-    struct vs_periodic timer;
+    struct vs_worker timer;
     pthread_mutex_t check_lock; /* allows one check at a time; taken before `lock` */
     _Atomic bool is_retired;
     /* Held for reading during a call into `inner`. Changing the fields below needs both locks. */
@@ -147,7 +145,7 @@ static void check_store(struct retry_store *s, bool is_requested)
     }
 }
 
-static void check_on_timer(struct vs_periodic *timer)
+static void check_on_timer(struct vs_worker *timer)
 {
     check_store(vs_container_of(timer, struct retry_store, timer), false);
 }
@@ -166,14 +164,14 @@ void retry_store_retire(struct chunk_store *base)
 
 static void retry_hurry(struct chunk_store *base)
 {
-    vs_periodic_stop(&retry_of(base)->timer);
+    vs_worker_stop(&retry_of(base)->timer);
 }
 
 static void retry_stop(struct chunk_store *base)
 {
     struct retry_store *s = retry_of(base);
 
-    vs_periodic_stop(&s->timer);
+    vs_worker_stop(&s->timer);
     switch_store(s, NULL, "the node is closed");
     vs_exec_stop(s->exec);
     pthread_rwlock_destroy(&s->lock);
@@ -187,7 +185,7 @@ int retry_store_new(struct chunk_store **ret, const struct retry_store_config *c
 {
     int64_t period_ns = config->period_ns > 0 ? config->period_ns : VS_NS_PER_S;
     struct retry_store *s = calloc(1, sizeof(*s));
-    int r = s != NULL ? vs_exec_start(&s->exec, "disk-retry", THREADS) : -ENOMEM;
+    int r = s != NULL ? vs_exec_start(&s->exec, "disk-down", 1) : -ENOMEM;
 
     if (r < 0) {
         chunk_store_stop(first);
@@ -202,7 +200,7 @@ int retry_store_new(struct chunk_store **ret, const struct retry_store_config *c
     pthread_mutex_init(&s->check_lock, NULL);
     pthread_rwlock_init(&s->lock, NULL);
     *ret = &s->base;
-    vs_periodic_start(&s->timer, s->exec, period_ns, period_ns, check_on_timer);
+    vs_worker_start(&s->timer, "disk-retry", period_ns, period_ns, check_on_timer);
     return 0;
 }
 

@@ -9,21 +9,26 @@ make_bytes "$WORK/film" $((6 * CHUNK))
 vs_mount
 cp "$WORK/film" "$MNT/before.mkv"
 
-# inject STORE CALL: that call of that store's files fails with EIO from now on. Only the threads of
-# the stores are traced: a tracer that arrives while another thread starts a child can stop both.
+has_steady_children() {
+    local before
+    before=$(cat "/proc/$1/task"/*/children)
+    sleep 0.5
+    [ "$before" = "$(cat "/proc/$1/task"/*/children)" ]
+}
+is_traced() {
+    ! grep -qs '^TracerPid:[^0-9]*0$' "/proc/$1/task"/*/status
+}
+
+# inject STORE CALL: that call of that store's files fails with EIO from now on.
 inject() {
-    local files=() threads=() task f
+    local files=() worker f
+    worker=$(vs_worker_pid)
     mv "$DATA/nodes/$1" "$CASE_DIR/" # so that it stays down until the case moves it back
     while IFS= read -r f; do files+=(-P "$f"); done < <(find "$CASE_DIR/$1" -name 'sb-*.dat')
-    for task in "/proc/$(vs_worker_pid)/task"/*; do
-        case $(cat "$task/comm") in sb-io | sb-commit) threads+=("${task##*/}") ;; esac
-    done
-    store_threads=${#threads[@]}
-    strace -q -o "$CASE_DIR/strace.log" "${threads[@]/#/-p}" "${files[@]}" -e trace="$2" -e inject="$2":error=EIO &
+    await "$PATIENCE_S" has_steady_children "$worker" # A tracer that arrives while a child starts can stop both.
+    strace -qq -f -b execve -o "$CASE_DIR/strace.log" -p "$worker" "${files[@]}" -e trace="$2" -e inject="$2":error=EIO &
     tracer=$!
-    for f in "${threads[@]}"; do # attached when the thread says who traces it
-        await 20 grep -q "^TracerPid:[^0-9]*$tracer$" "/proc/$f/status"
-    done
+    await 20 is_traced "$worker"
 }
 release() {
     kill -TERM "$tracer"
@@ -44,10 +49,6 @@ grep -q 'EIO.*INJECTED' "$CASE_DIR/strace.log" || fail "nothing was injected: th
 equal "failed syncs asked again" "$(grep -c INJECTED "$CASE_DIR/strace.log")" 1
 await "$PATIENCE_S" node_is n2 down
 equal "stored_as" "$(vattr "$MNT/sync.mkv" stored_as)" rs:2+2
-four_stores_are_open() {
-    [ "$(cat "/proc/$(vs_worker_pid)/task"/*/comm | grep -cx 'sb-io\|sb-commit')" -eq $((store_threads * 4 / 5)) ]
-}
-await "$PATIENCE_S" four_stores_are_open # strace cannot attach to the threads of n2 while they exit
 inject n4 pwritev
 cp "$WORK/film" "$MNT/write.mkv"
 release

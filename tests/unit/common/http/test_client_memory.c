@@ -23,22 +23,36 @@ static __thread bool spared;
 void *__libc_malloc(size_t size);
 void *__libc_calloc(size_t count, size_t size);
 
+static void *refuse(void)
+{
+    errno = ENOMEM;
+    return NULL;
+}
+
 void *malloc(size_t size)
 {
-    return atomic_load(&empty) && !spared ? NULL : __libc_malloc(size);
+    return atomic_load(&empty) && !spared ? refuse() : __libc_malloc(size);
 }
 
 void *calloc(size_t count, size_t size)
 {
-    return atomic_load(&empty) && !spared ? NULL : __libc_calloc(count, size);
+    return atomic_load(&empty) && !spared ? refuse() : __libc_calloc(count, size);
+}
+
+static void do_nothing(struct vs_job *job)
+{
+    (void)job;
 }
 
 static void without_memory_for_a_connection_the_answer_comes_at_once(void **state)
 {
+    static struct vs_job timer = { .fn = do_nothing };
     enum { CALLS = 10 }; /* the thread may be awake by chance for one of them */
     struct http_rig *f = *state;
 
     http_rig_serve(f, http_answer_ok, NULL);
+    /* The timer keeps a thread of the executor alive; none could start without memory. */
+    vs_exec_after(f->exec, &timer, HANG_NS);
     spared = true;
     for (unsigned i = 0; i <= CALLS; i++) {
         int64_t began_ns = vs_now_ns(&vs_clock_system);

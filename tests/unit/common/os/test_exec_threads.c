@@ -8,6 +8,7 @@
 #include "tests/support/timing.h"
 #include <dirent.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <semaphore.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -350,6 +351,52 @@ static void a_timer_that_races_its_cancel_runs_or_is_taken_back(void **state)
     assert_timely(taken_back > 0);
 }
 
+static unsigned threads_named(const char *name)
+{
+    glob_t found;
+    unsigned count = 0;
+
+    assert_int_equal(glob("/proc/self/task/*/comm", 0, NULL, &found), 0);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        char line[32] = "";
+        const int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC);
+
+        if (fd < 0)
+            continue; /* It has exited. */
+        count += read(fd, line, sizeof(line) - 1) > 0 && strncmp(line, name, strlen(name)) == 0;
+        close(fd);
+    }
+    globfree(&found);
+    return count;
+}
+
+static void threads_start_on_demand_and_exit_when_idle(void **state)
+{
+    struct vs_job busy[3];
+    struct vs_exec *e;
+
+    (void)state;
+    assert_int_equal(vs_exec_start(&e, "on-demand", 8), 0);
+    assert_int_equal(threads_named("on-demand"), 0);
+    gate_open = false;
+    for (unsigned i = 0; i < 3; i++)
+        vs_exec_run(e, &busy[i], wait_at_gate);
+    while (threads_named("on-demand") < 3)
+        sched_yield();
+    wait_until_others_are_asleep();
+    assert_int_equal(threads_named("on-demand"), 3);
+    pthread_mutex_lock(&lock);
+    gate_open = true;
+    pthread_cond_broadcast(&changed);
+    pthread_mutex_unlock(&lock);
+    while (threads_named("on-demand") > 1) { /* Occasional jobs keep only one of them. */
+        run_one(e);
+        usleep(50000);
+    }
+    run_one(e);
+    vs_exec_stop(e);
+}
+
 static void the_number_of_threads_has_limits(void **state)
 {
     struct vs_exec *e;
@@ -441,6 +488,7 @@ int main(void)
         cmocka_unit_test(a_busy_timekeeper_is_replaced),
         cmocka_unit_test(a_timer_that_races_its_cancel_runs_or_is_taken_back),
         cmocka_unit_test(a_stop_right_behind_the_last_job_waits_for_its_submit),
+        cmocka_unit_test(threads_start_on_demand_and_exit_when_idle),
         cmocka_unit_test(the_number_of_threads_has_limits),
     };
 

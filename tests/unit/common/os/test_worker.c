@@ -1,5 +1,5 @@
-/* A periodic call comes when it is due, never twice at the same time, and not after its stop. */
-#include "common/os/periodic.h"
+/* A worker's call comes when it is due, never twice at the same time, and not after its stop. */
+#include "common/os/worker.h"
 
 #include "common/base/clock.h"
 #include "common/os/thread.h"
@@ -21,11 +21,11 @@
 #define LATE_NS  (3600 * VS_NS_PER_S)
 
 struct counted {
-    struct vs_periodic turn;
+    struct vs_worker turn;
     unsigned calls; /* no lock: whoever stopped it sees them all */
 };
 
-static void count(struct vs_periodic *p)
+static void count(struct vs_worker *p)
 {
     vs_container_of(p, struct counted, turn)->calls++;
 }
@@ -37,7 +37,7 @@ static void a_call_comes_first_when_told_and_then_a_pause_after_each(void **stat
 
     (void)state;
     assert_int_equal(vs_exec_serial_new(&exec), 0);
-    vs_periodic_start(&c.turn, exec, FIRST_NS, PAUSE_NS, count);
+    vs_worker_start_on(&c.turn, exec, FIRST_NS, PAUSE_NS, count);
     vs_exec_advance(exec, FIRST_NS - 1);
     vs_exec_run_all(exec);
     assert_int_equal(c.calls, 0);
@@ -49,7 +49,7 @@ static void a_call_comes_first_when_told_and_then_a_pause_after_each(void **stat
         vs_exec_run_all(exec);
         assert_int_equal(c.calls, n);
     }
-    vs_periodic_stop(&c.turn);
+    vs_worker_stop(&c.turn);
     vs_exec_advance(exec, 2 * PAUSE_NS);
     assert_int_equal(vs_exec_run_all(exec), 0);
     assert_int_equal(c.calls, 5);
@@ -62,11 +62,11 @@ static void a_stop_before_the_first_call_or_without_a_start_calls_nothing(void *
     struct vs_exec *exec;
 
     (void)state;
-    vs_periodic_stop(&never.turn);
+    vs_worker_stop(&never.turn);
     assert_int_equal(vs_exec_serial_new(&exec), 0);
-    vs_periodic_start(&early.turn, exec, 0, PAUSE_NS, count);
-    vs_periodic_stop(&early.turn);
-    vs_periodic_stop(&early.turn); /* twice */
+    vs_worker_start_on(&early.turn, exec, 0, PAUSE_NS, count);
+    vs_worker_stop(&early.turn);
+    vs_worker_stop(&early.turn); /* twice */
     vs_exec_advance(exec, LATE_NS);
     assert_int_equal(vs_exec_run_all(exec), 0);
     assert_int_equal(early.calls, 0);
@@ -74,20 +74,20 @@ static void a_stop_before_the_first_call_or_without_a_start_calls_nothing(void *
 
     assert_int_equal(vs_exec_start(&exec, "turns", 1), 0);
     early = (struct counted){ 0 };
-    vs_periodic_start(&early.turn, exec, LATE_NS, PAUSE_NS, count);
-    vs_periodic_stop(&early.turn);
+    vs_worker_start_on(&early.turn, exec, LATE_NS, PAUSE_NS, count);
+    vs_worker_stop(&early.turn);
     assert_int_equal(early.calls, 0);
     vs_exec_stop(exec);
 }
 
 /* A call that waits in its middle until it is let go. */
 struct held {
-    struct vs_periodic turn;
+    struct vs_worker turn;
     sem_t entered, leave;
     atomic_uint begun, over;
 };
 
-static void hold(struct vs_periodic *p)
+static void hold(struct vs_worker *p)
 {
     struct held *h = vs_container_of(p, struct held, turn);
 
@@ -108,7 +108,7 @@ static void *stop_it(void *arg)
 {
     struct stopper *s = arg;
 
-    vs_periodic_stop(&s->held->turn);
+    vs_worker_stop(&s->held->turn);
     s->over = atomic_load(&s->held->over);
     return NULL;
 }
@@ -118,7 +118,7 @@ static void held_open(struct held *h, struct vs_exec *exec, int64_t pause_ns)
     *h = (struct held){ 0 };
     sem_init(&h->entered, 0, 0);
     sem_init(&h->leave, 0, 0);
-    vs_periodic_start(&h->turn, exec, 0, pause_ns, hold);
+    vs_worker_start_on(&h->turn, exec, 0, pause_ns, hold);
 }
 
 static void held_close(struct held *h)
@@ -170,15 +170,78 @@ static void a_stop_meets_calls_that_come_without_a_pause_wherever_they_are(void 
         struct counted c = { 0 };
         unsigned calls;
 
-        vs_periodic_start(&c.turn, exec, 0, 0, count);
+        vs_worker_start_on(&c.turn, exec, 0, 0, count);
         for (unsigned i = 0; i < round % 8; i++)
             sched_yield();
-        vs_periodic_stop(&c.turn);
+        vs_worker_stop(&c.turn);
         calls = c.calls;
         sched_yield();
         assert_int_equal(c.calls, calls);
     } /* whose stack it was is gone: a later call would show under a sanitizer */
     vs_exec_stop(exec);
+}
+
+static void a_wake_during_a_call_causes_one_more(void **state)
+{
+    struct vs_exec *exec;
+    struct held h;
+
+    (void)state;
+    assert_int_equal(vs_exec_start(&exec, "turns", 2), 0);
+    held_open(&h, exec, VS_WORKER_NEVER);
+    sem_wait(&h.entered);
+    vs_worker_wake(&h.turn, 0);
+    vs_worker_wake(&h.turn, 0);
+    sem_post(&h.leave);
+    sem_wait(&h.entered);
+    sem_post(&h.leave);
+    vs_worker_stop(&h.turn);
+    vs_worker_wake(&h.turn, 0);
+    vs_exec_stop(exec);
+    assert_int_equal(atomic_load(&h.over), 2);
+    held_close(&h);
+}
+
+static void a_wake_only_brings_a_call_forward(void **state)
+{
+    struct counted c = { 0 };
+    struct vs_exec *exec;
+
+    (void)state;
+    vs_worker_wake(&c.turn, 0); /* not started */
+    assert_int_equal(vs_exec_serial_new(&exec), 0);
+    vs_worker_start_on(&c.turn, exec, LATE_NS, VS_WORKER_NEVER, count);
+    vs_worker_wake(&c.turn, FIRST_NS);
+    vs_worker_wake(&c.turn, LATE_NS / 2);
+    vs_exec_advance(exec, FIRST_NS);
+    vs_exec_run_all(exec);
+    assert_int_equal(c.calls, 1);
+    vs_exec_advance(exec, 2 * LATE_NS);
+    assert_int_equal(vs_exec_run_all(exec), 0);
+    vs_worker_stop(&c.turn);
+    vs_exec_stop(exec);
+}
+
+static void sleep_until_stopped(struct vs_worker *w)
+{
+    sem_post(&vs_container_of(w, struct held, turn)->entered);
+    assert_false(vs_worker_sleep(w, LATE_NS));
+}
+
+static void workers_that_block_delay_no_other(void **state)
+{
+    static struct held all[2 * VS_EXEC_THREADS_MAX];
+
+    (void)state;
+    for (unsigned i = 0; i < 2 * VS_EXEC_THREADS_MAX; i++) {
+        sem_init(&all[i].entered, 0, 0);
+        vs_worker_start(&all[i].turn, "blocked", 0, 0, sleep_until_stopped);
+        sem_wait(&all[i].entered);
+    }
+    for (unsigned i = 0; i < 2 * VS_EXEC_THREADS_MAX; i++) {
+        vs_worker_stop(&all[i].turn);
+        sem_destroy(&all[i].entered);
+    }
 }
 
 int main(void)
@@ -188,6 +251,9 @@ int main(void)
         cmocka_unit_test(a_stop_before_the_first_call_or_without_a_start_calls_nothing),
         cmocka_unit_test(stops_from_several_threads_return_when_the_call_that_runs_has),
         cmocka_unit_test(a_stop_meets_calls_that_come_without_a_pause_wherever_they_are),
+        cmocka_unit_test(a_wake_during_a_call_causes_one_more),
+        cmocka_unit_test(a_wake_only_brings_a_call_forward),
+        cmocka_unit_test(workers_that_block_delay_no_other),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
