@@ -3,7 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "fs/report/lost_files.h"
+#include "fs/jobs/lost_files.h"
 #include "meta/inventory/chunk_walk.h"
 #include "node/store/drill_store.h"
 #include <stdio.h>

@@ -5,8 +5,8 @@
 #include "common/base/err.h"
 #include "common/os/min_timeout.h"
 #include "common/os/write_check.h"
+#include "fs/jobs/lost_files.h"
 #include "fs/report/cost.h"
-#include "fs/report/lost_files.h"
 #include "fs/report/space.h"
 #include "fs/start/metas.h"
 #include "fs/trash/trash.h"
@@ -128,31 +128,12 @@ static void run_stats(struct timed_call *c)
         t->status = trash_library_read(t->fs->meta, &t->trash_library);
 }
 
-static char *describe_lost(void *arg, const struct vs_id *ids, size_t count)
-{
-    return lost_files_describe(arg, ids, count);
-}
-
-/* Return the keeper of a mount, which the first report creates. NULL: out of memory. */
-static struct census_keeper *keeper_of(struct vsfs *fs)
-{
-    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-    const struct census_keeper_config config = {
-        .meta = fs->meta, .stores = &fs->stores, .describe_lost = describe_lost, .arg = fs
-    };
-    VS_LOCK_SCOPE(&lock);
-
-    if (fs->census == NULL)
-        (void)census_keeper_new(&fs->census, &config);
-    return fs->census;
-}
-
 static void run_census(struct timed_call *c)
 {
     struct task *t = task_of(c);
-    struct census_keeper *k = keeper_of(t->fs);
 
-    t->status = k != NULL ? census_keeper_get(k, t->is_recent_enough, &t->count) : -ENOMEM;
+    t->status = census_keeper_get(t->fs->census, t->is_recent_enough ? CENSUS_RECENT : CENSUS_FRESH,
+                                  &t->count);
 }
 
 static void run_details(struct timed_call *c)
@@ -196,8 +177,8 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
 
     if (r < 0 && r != -ETIMEDOUT)
         return false;
-    if (r == -ETIMEDOUT && keeper_of(fs) != NULL)
-        (void)census_keeper_last(keeper_of(fs), &t->count);
+    if (r == -ETIMEDOUT)
+        (void)census_keeper_last(fs->census, &t->count);
     if (task_finish(task_start(&fs->checks, ABANDONED_MAX, run_details, t), began_ns, EVIDENCE_MS,
                     t) < 0)
         return false;
@@ -207,7 +188,9 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
     f->is_policy_hold = t->trash.hold_from == TRASH_FROM_POLICY;
     f->is_mass_change = t->trash.hold_from != 0 && !f->is_policy_hold;
     memcpy(e->setting, t->setting, sizeof(e->setting));
-    if (!t->count.is_counted)
+    if (t->count.result == CENSUS_COUNTING)
+        f->count = VERDICT_COUNT_RUNNING;
+    if (t->count.result != CENSUS_COUNTED)
         return true;
     f->count = VERDICT_COUNT_DONE;
     f->chunks_degraded = c->degraded;

@@ -26,7 +26,7 @@ struct evidence {
 };
 
 /* Fill in `e`, and the facts about the metadata, its replicas and the chunks, which point into `e`.
- * For `is_recent_enough` see census_keeper_get(). */
+ * `is_recent_enough` selects CENSUS_RECENT (meta/inventory/census_keeper.h). */
 void evidence_collect(struct vsfs *fs, bool is_recent_enough, struct evidence *e,
                       struct verdict_facts *f);
 

@@ -122,16 +122,6 @@ static void status_form(struct vs_json *j, struct vsfs *fs)
         vs_json_set_text(j, "new_files_stored_as", text);
 }
 
-/* Say whether the stores that are up have enough failure domains for all fragments of a film. */
-static bool others_take_all(struct vsfs *fs, const struct vs_redundancy *configured)
-{
-    struct store_domains now = store_domains(&fs->stores);
-    struct vs_redundancy form =
-        configured->kind != VS_RED_NONE ? *configured : redundancy_usual(&now.known);
-
-    return now.usable >= (unsigned)form.k + form.m;
-}
-
 /* Say whether all stores are buckets of the same object store. */
 static bool is_one_object_store(struct store_set *set)
 {
@@ -180,7 +170,6 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->is_out_of_space =
         vs_json_get_u64(vs_json_get(report, "space"), "room_bytes", &room_bytes) == 0 &&
         room_bytes < nodes_report_full_bytes(0);
-    f->others_take_all = others_take_all(fs, &configured);
     /* The next file gets this scheme, even if no chunk has it yet. */
     if (redundancy_is_single_parity(&configured) && f->tolerates.disks > 1)
         f->tolerates.disks = 1;

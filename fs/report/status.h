@@ -14,7 +14,7 @@ struct vs_json *status_json(struct vsfs *fs, int *ret_status);
  * (census_keeper_get()), and lost files need not be named. */
 struct vs_json *status_json_recent(struct vsfs *fs, int *ret_status);
 /* Return only the verdict of status_json_recent(), for background threads. It must return before
- * vsfs_stop() begins. The cause "not_counted" is no fault: a large library is still being counted.
+ * vsfs_stop() begins. The cause "not_counted" is no fault: the chunks are still being counted.
  */
 void status_verdict(struct vsfs *fs, struct verdict *ret);
 

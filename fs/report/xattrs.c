@@ -179,7 +179,7 @@ static const struct {
     { "duration", 0, "duration_ms", NULL },
     { "bitrate", 0, "bitrate_bps", NULL },
     { "stored_as", FILE_INFO_PLACES, "stored_as", NULL },
-    { "stored_bytes", 0, "stored_bytes", NULL },
+    { "stored_bytes", FILE_INFO_PLACES, "stored_bytes", NULL },
     { "placement", FILE_INFO_PLACES, NULL, xattr_placement },
     { "safe", FILE_INFO_READ, NULL, xattr_safe },
     { "durable", FILE_INFO_READ, NULL, xattr_durable },

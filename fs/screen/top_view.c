@@ -1,6 +1,7 @@
 /* top_view: a head, and one table each for films, uploads and stores. */
 #include "fs/screen/top_view.h"
 #include "fs/screen/inbox_view.h"
+#include "meta/client/repair_report.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -21,7 +22,8 @@ static void head(struct lines *l, const struct past *p, const struct vs_json *no
 {
     const struct vs_json *r = vs_json_get(now, "reads"), *repair = vs_json_get(now, "repair");
     char a[LINES_CELL_BYTES], b[LINES_CELL_BYTES], c[LINES_CELL_BYTES], d[LINES_CELL_BYTES];
-    char e[LINES_CELL_BYTES], f[LINES_CELL_BYTES], blocked[64] = "";
+    char e[LINES_CELL_BYTES], f[LINES_CELL_BYTES], outlook[REPAIR_OUTLOOK_BYTES];
+    const struct repair_report report = repair_report_read(repair);
 
     lines_add(l, "%s: %s: %s", past_text(now, "mountpoint"), past_text(now, "state"),
               past_text(now, "advice"));
@@ -31,17 +33,11 @@ static void head(struct lines *l, const struct past *p, const struct vs_json *no
               lines_size(past_number(r, "cache_bytes"), d),
               lines_size(past_number(r, "cache_bytes_max"), e),
               lines_size(past_number(vs_json_get(now, "space"), "room_bytes"), f));
-    if (past_number(repair, "chunks_waiting") > 0)
-        snprintf(blocked, sizeof(blocked), "; %llu cannot be repaired: no spare disk",
-                 (unsigned long long)past_number(repair, "chunks_waiting"));
     if (repair != NULL)
-        lines_add(l, "repair %s: %llu chunks to repair, %llu to move%s%s%s",
+        lines_add(l, "repair %s: %llu chunks to repair, %llu to move%s%s",
                   past_text(repair, "state"), (unsigned long long)past_number(repair, "chunks_due"),
-                  (unsigned long long)past_number(repair, "chunks_to_move"), blocked,
-                  vs_json_get(repair, "seconds_left") != NULL ? "; time left " : "",
-                  vs_json_get(repair, "seconds_left") != NULL
-                      ? lines_time(past_number(repair, "seconds_left"), a)
-                      : "");
+                  (unsigned long long)past_number(repair, "chunks_to_move"),
+                  repair_report_outlook(&report, outlook)[0] != '\0' ? "; " : "", outlook);
 }
 
 static void film_row(struct lines *l, const struct past *p, const struct vs_json *e)

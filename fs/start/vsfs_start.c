@@ -11,6 +11,7 @@
 #include "fs/inode/handover.h"
 #include "fs/inode/inode_table.h"
 #include "fs/inode/provisional.h"
+#include "fs/jobs/lost_files.h"
 #include "fs/jobs/media_worker.h"
 #include "fs/jobs/meta_copy.h"
 #include "fs/jobs/store_watch.h"
@@ -129,7 +130,7 @@ static int vsfs_start_heal(struct vsfs *fs)
 {
     const struct heal_config config = { .meta = fs->meta,
                                         .stores = &fs->stores,
-                                        .exec = fs->ops,
+                                        .census = fs->census,
                                         .compute = fs->exec,
                                         .clock = &vs_clock_system,
                                         .repair_after_ns = fs->opt.repair_after_s * VS_NS_PER_S,
@@ -203,8 +204,7 @@ static int vsfs_start_names(struct vsfs *fs)
     return r;
 }
 
-/* Say whether a large store holds exactly the chunk fragments that the registers name. A small one
- * is not exempted, because an audit also finds left-over copies of manifest segments. */
+/* Say whether a node holds exactly the chunk fragments that the registers name. */
 static bool needs_no_audit(struct vsfs *fs, unsigned i, const struct chunk_sums *sums)
 {
     const uint32_t node = fs->stores.entries[i].node;
@@ -212,8 +212,7 @@ static bool needs_no_audit(struct vsfs *fs, unsigned i, const struct chunk_sums 
 
     store_set_health(&fs->stores, i, &h);
     return sums != NULL && sums->is_complete && node <= NODES_MAX && h.state != STORE_DOWN &&
-           !h.is_unlisted && h.held.sum.count > SUMS_SMALL_CHUNKS &&
-           frag_sum_same(&h.held.sum, &sums->node[node].named);
+           !h.is_unlisted && frag_sum_same(&h.held.sum, &sums->node[node].named);
 }
 
 /* Check the fragments of each store that may have some to remove. */
@@ -221,7 +220,7 @@ static void vsfs_audit(struct vsfs *fs, const struct clean_mark *mark)
 {
     VS_AUTO_FREE struct chunk_sums *sums = NULL;
 
-    if (meta_sums_read(fs->meta, 0, &sums) == 0 && sums->chunks > SUMS_SMALL_CHUNKS)
+    if (meta_sums_read(fs->meta, 0, &sums) == 0)
         store_set_refresh(&fs->stores, VSFS_AUDIT_REFRESH_NS);
     fs->audited_s = vsfs_now(fs).s;
     for (unsigned i = 0; i < fs->stores.count; i++) {
@@ -308,9 +307,11 @@ int vsfs_start_locked(struct vsfs *fs, struct data_dir *d, char why[DATA_DIR_WHY
     if (r == 0 && !fs->is_viewer)
         r = vsfs_start_collect(fs, &mark);
     if (r == 0)
-        r = vsfs_start_heal(fs);
+        r = lost_files_keeper_new(fs, &fs->census);
     if (r == 0)
         r = vsfs_start_names(fs);
+    if (r == 0) /* Its survey may look for the names of lost files. */
+        r = vsfs_start_heal(fs);
     if (r < 0) {
         if (why[0] == '\0')
             snprintf(why, DATA_DIR_WHY_BYTES, "cannot start: %s", vs_err_text(r));
@@ -328,8 +329,8 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     checkpoints_stop(fs->checkpoints);
     store_set_hurry(&fs->stores);
     timed_calls_end(&fs->counts);
+    census_keeper_stop(fs->census);
     timed_calls_end(&fs->checks);
-    census_keeper_free(fs->census);
     timed_calls_end(&fs->disk_checks);
     timed_calls_end(&fs->change_checks);
     trash_keeper_stop(fs->trash);
@@ -344,6 +345,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     announce_free(fs->announce);
     meta_copy_stop(fs->copy);
     heal_stop(fs->heal);
+    census_keeper_free(fs->census);
     if (fs->collect != NULL && collect_drain(fs->collect, VSFS_STOP_COLLECT_NS) == 0 &&
         fs->audited_s != 0)
         vsfs_mark(fs, &mark);

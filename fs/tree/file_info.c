@@ -7,6 +7,7 @@
 #include "fs/write/wfile.h"
 #include "meta/inventory/frag_lists.h"
 #include "meta/inventory/step.h"
+#include "meta/model/chunk_sums.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -178,6 +179,21 @@ static void file_info_stored_as(struct file_info *i)
         snprintf(i->stored_as, sizeof(i->stored_as), "metadata");
 }
 
+/* The inode has the size at the time of writing, which a change of scheme does not update. */
+static void file_info_stored_bytes(struct file_info *i)
+{
+    uint64_t sum = 0;
+
+    for (size_t n = 0; n < i->chunk_count; n++) {
+        if (i->places[n].state == PLACE_LIVE)
+            sum += chunk_set_of(&i->places[n]).stored_bytes;
+        else if (!vs_id_is_zero(&i->chunks[n].id))
+            return;
+    }
+    if (i->chunk_count > 0)
+        i->attr.stored_bytes = sum;
+}
+
 static int file_info_media(struct vsfs *fs, struct file_info *i)
 {
     struct meta_req req = { .op = META_MEDIA, .ino = i->attr.ino };
@@ -233,6 +249,8 @@ static int file_info_read(struct vsfs *fs, uint64_t ino, unsigned want, struct f
     content_put(c);
     if (r == 0 && (want & FILE_INFO_PLACES) != 0)
         r = file_info_places(fs, ret, want);
+    if (r == 0 && ret->places != NULL)
+        file_info_stored_bytes(ret);
     if (r == 0) {
         file_info_stored_as(ret);
         r = file_info_media(fs, ret);

@@ -15,6 +15,11 @@ struct repair_report {
     bool is_looking;  /* whether all chunks are being checked, or will be soon */
     uint64_t due;     /* number of damaged chunks that will be repaired next */
     uint64_t waiting; /* number of damaged chunks that no store can take fragments of now */
+    /* damaged chunks that will be rebuilt if their nodes stay down, and the bytes to write */
+    uint64_t planned, planned_bytes;
+    int64_t start_s;  /* seconds until that begins; -1 while a maintenance postpones it */
+    uint64_t blocked; /* damaged chunks that no node could take even then */
+    uint64_t failed;  /* chunks whose repair has failed, and will be retried */
     /* number of intact chunks that belong into another place, where no store can take them now */
     uint64_t elsewhere;
     uint64_t healed;        /* number of chunks repaired since the start */
@@ -43,14 +48,15 @@ struct repair_report {
  * "written_bytes":..,"read_bytes":..,"chunks_to_recode":..,"chunks_recoded":..,"recoded_bytes":..,
  * "chunks_to_move":..,"chunks_moved":..,"moved_bytes":..,"chunks_elsewhere":..,
  * "chunks_to_gather":..,"chunks_gathered":..,"gathered_bytes":..,"auditing":true,
- * "seconds_left":..,"tolerates":{..},"counting":true} */
+ * "seconds_left":..,"chunks_planned":..,"planned_bytes":..,"seconds_to_start":..,
+ * "chunks_blocked":..,"chunks_failed":..,"outlook":"..","tolerates":{..},"counting":true} */
 struct vs_json *repair_report_json(const struct repair_report *r);
 /* Read a report. Missing members are 0; if `j` is NULL, `is_known` is false. */
 struct repair_report repair_report_read(const struct vs_json *j);
 
-/* Write how fast the repair is, and how long it will take: ", at 85.0 MB/s, for about 12 more
- * minutes"; "" if that is unknown. Returns `text`. */
-#define REPAIR_PACE_BYTES 96
-const char *repair_report_pace(const struct repair_report *r, char text[REPAIR_PACE_BYTES]);
+/* Write what the repair will do about the damaged chunks, when it starts and how long it takes, as
+ * far as that is known; "" if it knows of none. Every report shows this text. Returns `text`. */
+#define REPAIR_OUTLOOK_BYTES 320
+const char *repair_report_outlook(const struct repair_report *r, char text[REPAIR_OUTLOOK_BYTES]);
 
 #endif

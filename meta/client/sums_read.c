@@ -72,7 +72,7 @@ int meta_sets_each(struct meta_client *meta, bool (*may_use)(const struct chunk_
 
     if (r < 0 && r != -EOPNOTSUPP)
         return r;
-    if (s == NULL || !s->is_complete || s->chunks <= SUMS_SMALL_CHUNKS || !may_use(s))
+    if (s == NULL || !s->is_complete || !may_use(s))
         return each_register(meta, fn, arg);
     for (uint32_t i = 0; i < s->set_count; i++)
         if (s->sets[i].key.red.kind != VS_RED_NONE)

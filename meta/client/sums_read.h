@@ -1,7 +1,7 @@
 /* sums_read: reads the totals over all chunks (meta/model/chunk_sums.h) from the metadata.
  *
  * They are those of the leader's acceptor. In a cluster it may have missed changes while it was
- * down; meta/inventory/census.h detects and corrects that.
+ * down; meta/inventory/census_keeper.h detects and corrects that.
  *
  * Threads: any that may wait for the metadata. */
 #ifndef VS_META_CLIENT_SUMS_READ_H
@@ -9,9 +9,6 @@
 
 #include "meta/client/client.h"
 #include "meta/model/chunk_sums.h"
-
-/* Reading the registers of so many chunks is cheap enough for any report. */
-#define SUMS_SMALL_CHUNKS 2048
 
 enum sums_flags {
     SUMS_WITH_SETS = 1,
@@ -23,7 +20,7 @@ int meta_sums_read(struct meta_client *meta, unsigned flags, struct chunk_sums *
 
 typedef void chunk_set_fn(void *arg, const struct chunk_set *set);
 /* Call `fn` for sets that together contain each chunk once. They come from the sums if `may_use`
- * accepts those, and the library is not small. Otherwise all registers are read. */
+ * accepts those. Otherwise all registers are read. */
 int meta_sets_each(struct meta_client *meta, bool (*may_use)(const struct chunk_sums *s),
                    chunk_set_fn *fn, void *arg);
 

@@ -108,7 +108,8 @@ static void rule_node_down(const struct verdict_facts *f, struct verdict *v)
 {
     const struct verdict_group down = nodes_that(f, "down"), replicas = verdict_replicas_down(f);
     const bool is_counted = f->count == VERDICT_COUNT_DONE;
-    char pace[REPAIR_PACE_BYTES];
+    const bool is_whole = is_counted && f->chunks_degraded == 0;
+    char outlook[REPAIR_OUTLOOK_BYTES];
 
     if (down.count == 0)
         return;
@@ -116,23 +117,19 @@ static void rule_node_down(const struct verdict_facts *f, struct verdict *v)
     add_nodes(v, f, &down, "down");
     if (replicas.count > 0)
         advise(v, ", and metadata replica%s %s", plural(replicas.count), replicas.names);
-    advise(v, ": %s", is_counted ? "every video still plays" : "");
-    if (is_counted && f->chunks_degraded == 0) {
-        advise(v, ", with full redundancy; ");
-    } else if (f->repair.due > 0) {
-        advise(v, "%sthe missing data is being rebuilt on the other nodes%s; afterwards ",
-               is_counted ? "; " : "", repair_report_pace(&f->repair, pace));
-    } else if (is_counted && f->others_take_all && nodes_that(f, "full").count == 0) {
-        advise(v, "; the missing data will be rebuilt on the other nodes unless it is back soon "
-                  "(--repair-after); ");
-        add_node_return(v, f, &down);
-        return;
-    } else {
-        advise(v, "%s", is_counted ? "; no spare node can take the missing data: " : "");
-        add_node_return(v, f, &down);
-        return;
-    }
+    advise(v, ": ");
+    if (is_whole)
+        advise(v, "every video still plays, with full redundancy; ");
+    else if (is_counted)
+        advise(v, "every video still plays; ");
+    if (!is_whole && repair_report_outlook(&f->repair, outlook)[0] != '\0')
+        advise(v, "%s%s", outlook,
+               f->repair.blocked > 0 ? ": "
+               : f->repair.due > 0   ? "; afterwards "
+                                     : "; ");
     add_node_return(v, f, &down);
+    if (!is_whole && (f->repair.due == 0 || f->repair.blocked > 0))
+        return;
     advise(v, ", or remove it: ");
     advise_node_command(v, f, "remove", down.first, "");
 }
@@ -246,17 +243,17 @@ static void rule_redundancy(const struct verdict_facts *f, struct verdict *v)
     const struct repair_report *r = &f->repair;
     const uint64_t count =
         f->count == VERDICT_COUNT_DONE ? f->chunks_degraded : r->due + r->waiting;
-    char pace[REPAIR_PACE_BYTES];
+    char outlook[REPAIR_OUTLOOK_BYTES];
 
     if (count == 0)
         return;
     verdict_decide(v, VERDICT_DEGRADED, "chunks_degraded");
     advise(v, "%llu chunk%s reduced redundancy: ", (unsigned long long)count,
            count == 1 ? " has" : "s have");
-    if (r->waiting > 0 && r->due == 0 && !r->is_looking)
-        advise(v, "no spare node can take the missing data; add or replace a node");
+    if (repair_report_outlook(r, outlook)[0] == '\0')
+        advise(v, "repair has not scheduled them yet; check again later");
     else
-        advise(v, "repair is in progress%s", repair_report_pace(r, pace));
+        advise(v, "%s%s", outlook, r->blocked > 0 ? "; add or replace a node" : "");
 }
 
 static void rule_not_counted(const struct verdict_facts *f, struct verdict *v)
@@ -264,8 +261,8 @@ static void rule_not_counted(const struct verdict_facts *f, struct verdict *v)
     if (f->count != VERDICT_COUNT_PENDING)
         return;
     verdict_decide(v, VERDICT_DEGRADED, "not_counted");
-    advise(v, "the chunks are still being counted, so their redundancy is unknown; no other fault "
-              "was found; check again later");
+    advise(v, "the chunks are still being counted, so their redundancy is unknown; check "
+              "again later");
 }
 
 /* Advice for an installation that is "ok". */
@@ -396,7 +393,13 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
     add_trash_hold(f, ret);
     add_certificates(f, ret);
     if (ret->state == VERDICT_OK) {
-        add_remark(f, ret);
+        if (f->count == VERDICT_COUNT_RUNNING || verdict_awaits_machine_count(f)) {
+            ret->cause = "not_counted";
+            advise(ret, "no fault was found; the fault tolerance is unknown until the chunks are "
+                        "counted");
+        } else {
+            add_remark(f, ret);
+        }
         verdict_add_maintenance(f, ret);
     }
 }

@@ -29,7 +29,8 @@ struct verdict {
 
 /* What the observer knows about the chunks. */
 enum verdict_count {
-    VERDICT_COUNT_PENDING, /* the count has not finished */
+    VERDICT_COUNT_PENDING, /* there is no count, and a fault is possible */
+    VERDICT_COUNT_RUNNING, /* it has not finished, and the sums show no fault */
     VERDICT_COUNT_DONE,
     VERDICT_COUNT_NEVER, /* only a mount counts; others judge by the nodes and the repair report */
 };
@@ -63,7 +64,6 @@ struct verdict_facts {
     const struct vs_json *nodes;
     bool uploads_fail;     /* too few failure domains accept new data */
     bool is_out_of_space;  /* Failure domains or machines leave little of the free space usable. */
-    bool others_take_all;  /* the nodes that are up can hold what the others held */
     bool is_single_device; /* all nodes are on one disk */
     bool is_one_object_store; /* all nodes are buckets of one provider */
     const char *setting;      /* why a scheme of `vstackfs redundancy config` is impossible */

@@ -51,6 +51,7 @@ struct verdict_group verdict_replicas_down(const struct verdict_facts *f);
 
 verdict_rule_fn verdict_rule_machines, verdict_remark_two_machines;
 /* Say whether there are two machines, and neither may fail. */
+bool verdict_awaits_machine_count(const struct verdict_facts *f);
 bool verdict_has_two_machines(const struct verdict_facts *f);
 
 /* ---- meta/client/verdict_maintenance.c ---- */

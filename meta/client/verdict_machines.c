@@ -117,18 +117,24 @@ static void add_metadata_remedy(struct verdict *v, const struct verdict_facts *f
     advise(v, "; run three replicas, each on a different machine");
 }
 
+/* The buckets of an embedded mount count as machines, but make no cluster. */
+static bool should_survive_a_machine(const struct verdict_facts *f)
+{
+    return f->is_cluster && of_both(f).of_machines >= MACHINES_SAFE;
+}
+
+bool verdict_awaits_machine_count(const struct verdict_facts *f)
+{
+    return should_survive_a_machine(f) && f->count == VERDICT_COUNT_NEVER && f->repair.is_counting;
+}
+
 void verdict_rule_machines(const struct verdict_facts *f, struct verdict *v)
 {
     const struct tolerance both = of_both(f);
 
-    /* The buckets of an embedded mount count as machines, but make no cluster. */
-    if (!f->is_cluster || both.of_machines < MACHINES_SAFE)
+    if (!should_survive_a_machine(f) || verdict_awaits_machine_count(f))
         return;
-    if (f->count == VERDICT_COUNT_NEVER && f->repair.is_counting) {
-        verdict_decide(v, VERDICT_DEGRADED, "not_counted");
-        advise(v, "the chunks are still being counted, so the fault tolerance is unknown; no other "
-                  "fault was found; check again later");
-    } else if (both.has_machines && of_chunks(f)->machines == 0) {
+    if (both.has_machines && of_chunks(f)->machines == 0) {
         verdict_decide(v, VERDICT_DEGRADED, "machine_data");
         advise(v, "the loss of one machine would make videos unreadable: ");
         add_chunk_remedy(v, f);

@@ -29,10 +29,11 @@ void verdict_add_maintenance(const struct verdict_facts *f, struct verdict *v)
     if ((strcmp(v->cause, "node_down") == 0 || strcmp(v->cause, "replica_down") == 0) &&
         explains_all(f, m)) {
         *v = (struct verdict){ .state = VERDICT_DEGRADED, .cause = "maintenance" };
-        advise(v,
-               "%s is down for maintenance: its data is rebuilt unless it is back within %llu "
-               "minute%s",
-               m->name, (unsigned long long)minutes, plural(minutes));
+        advise(v, "%s is down for maintenance: %s within %llu minute%s", m->name,
+               f->repair.planned > 0 && f->repair.blocked == 0
+                   ? "its data is rebuilt unless it is back"
+                   : "it is expected back",
+               (unsigned long long)minutes, plural(minutes));
     } else {
         advise(v, "; %s is in maintenance for at most %llu more minute%s", m->name,
                (unsigned long long)minutes, plural(minutes));

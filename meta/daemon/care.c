@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 #define HTTP_THREADS 2
-#define OPS_THREADS  2 /* for the list of nodes, and for the repair */
+#define OPS_THREADS  1 /* for the list of nodes */
 
 /* What only the leader needs: connections to all storage nodes, and the repair. */
 struct leader_work {
@@ -96,7 +96,6 @@ static struct leader_work *leader_work_begin(struct meta_care *c)
                                                    .arg = w };
         const struct heal_config heal = { .meta = c->config.meta,
                                           .stores = &w->stores,
-                                          .exec = w->ops,
                                           .compute = w->http_exec,
                                           .clock = &vs_clock_system,
                                           .is_expected_back = is_expected_back,

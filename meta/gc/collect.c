@@ -11,6 +11,7 @@
 #include "common/base/log.h"
 #include "common/os/thread.h"
 #include "meta/gc/audit.h"
+#include "meta/inventory/chunk_walk.h"
 #include "meta/inventory/step.h"
 #include "meta/model/manifest.h"
 #include "meta/model/place_value.h"
@@ -19,14 +20,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#define DRAIN_RETRY_NS          (10 * VS_NS_PER_MS)
+#define DRAIN_RETRY_NS     (10 * VS_NS_PER_MS)
 /* pause between two pages of an audit, for the requests of users */
-#define AUDIT_PAUSE_NS          VS_NS_PER_MS
-/* Beyond so many fragments an audit works only a quarter of the time. */
-#define AUDIT_UNPACED_FRAGMENTS 16384
-#define AUDIT_PAUSE_MAX_NS      (100 * VS_NS_PER_MS) /* Deletes and a stop wait for the pause. */
+#define AUDIT_PAUSE_NS     VS_NS_PER_MS
+#define AUDIT_PAUSE_MAX_NS (100 * VS_NS_PER_MS) /* Deletes and a stop wait for the pause. */
 /* limit of a single wait for readers, so that a stop is noticed in time */
-#define READERS_NS              VS_NS_PER_S
+#define READERS_NS         VS_NS_PER_S
 
 enum collect_pass {
     PASS_NONE,
@@ -58,6 +57,7 @@ struct collect {
     bool is_auditing;
     unsigned auditing; /* entry of the store set that is being audited */
     struct collect_audit audit;
+    int64_t audit_work_ns;
 };
 
 static int change(struct collect *c, struct ns_entry *e)
@@ -265,11 +265,13 @@ static bool collect_has_work(const struct collect *c)
                                !node_set_is_empty(&c->audits));
 }
 
-static int64_t audit_pause_ns(const struct collect *c, int64_t step_ns)
+/* After its first slice, an audit works only a quarter of the time. */
+static int64_t audit_pause_ns(struct collect *c, int64_t step_ns)
 {
-    const bool is_paced = c->is_auditing && c->audit.seen > AUDIT_UNPACED_FRAGMENTS;
-    const int64_t ns = AUDIT_PAUSE_NS + (is_paced ? 3 * step_ns : 0);
+    int64_t ns;
 
+    c->audit_work_ns = c->is_auditing ? c->audit_work_ns + step_ns : 0;
+    ns = AUDIT_PAUSE_NS + (c->audit_work_ns > WALK_SLICE_NS ? 3 * step_ns : 0);
     return ns < AUDIT_PAUSE_MAX_NS ? ns : AUDIT_PAUSE_MAX_NS;
 }
 

@@ -1,11 +1,9 @@
-/* census: classifies sets of chunks by the states of their nodes, or single chunks by the lists. */
+/* census: classifies sets of chunks by the states of their nodes. */
 #include "meta/inventory/census.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "meta/inventory/catch_up.h"
+#include "meta/inventory/frag_lists.h"
 #include <stdlib.h>
-
-/* ---- from the sums ---- */
 
 enum node_has {
     HAS_NOTHING, /* removed, unknown or empty */
@@ -151,70 +149,4 @@ int census_from_sums(const struct chunk_sums *sums, struct store_set *stores,
     ret_doubt->is_tolerance_low = ret->tolerates.disks < ret_doubt->of_sets.disks ||
                                   ret->tolerates.machines < ret_doubt->of_sets.machines;
     return 0;
-}
-
-/* ---- by an audit ---- */
-
-struct auditing {
-    struct census_audit *result;
-    struct chunk_walk walk;
-    struct tolerance_map map;
-};
-
-static void audit_chunk(void *arg, const struct vs_id *id, const struct place_value *v,
-                        enum chunk_left left)
-{
-    const struct chunk_set one = chunk_set_of(v->state == PLACE_LIVE ? v : NULL);
-    struct auditing *a = arg;
-    struct census *c = &a->result->census;
-    const uint64_t present =
-        left <= CHUNK_WEAK ? UINT64_MAX : frag_lists_present(&a->walk.lists, id, v);
-
-    form_sums_add(&c->forms, &one);
-    tolerance_map_add(&a->map, v, present);
-    for (unsigned f = 0; f < one.key.node_count; f++)
-        if ((present >> f & 1) == 0 && v->frag[f].node <= NODES_MAX)
-            a->result->missing[v->frag[f].node]++;
-    if (left == CHUNK_LOST) /* After an error one id is missing. */
-        (void)vs_buf_append(&a->result->lost, id, sizeof(*id), CENSUS_LOST_MAX * sizeof(*id));
-    a->result->page_digest += v->state == PLACE_LIVE ? catch_up_hash(id, v) : 0;
-    c->chunks++;
-    c->lost += left == CHUNK_LOST;
-    c->gone += left == CHUNK_LOST && !frag_lists_returns(&a->walk.lists, id, v);
-    c->degraded += left == CHUNK_DEGRADED || left == CHUNK_WEAK;
-    c->weak += left == CHUNK_WEAK;
-}
-
-static unsigned lists_away(const struct frag_lists *l)
-{
-    unsigned away = 0;
-
-    for (unsigned i = 0; i < l->count; i++)
-        away += l->list[i].is_away;
-    return away;
-}
-
-int census_audit(struct meta_client *meta, struct store_set *stores, struct census_audit *ret,
-                 census_page_fn *fn, void *arg)
-{
-    VS_AUTO_FREE struct auditing *a = malloc(sizeof(*a));
-    int r, more = 1;
-
-    *ret = (struct census_audit){ .stores_away = 0 };
-    if (a == NULL)
-        return -ENOMEM;
-    a->result = ret;
-    a->walk =
-        (struct chunk_walk){ .meta = meta, .found = audit_chunk, .arg = a, .from_memory = true };
-    tolerance_map_init(&a->map, stores);
-    r = chunk_walk_open(&a->walk, stores);
-    while (r == 0 && more > 0) {
-        ret->page_digest = 0;
-        more = chunk_walk_page(&a->walk);
-        r = more < 0 ? more : fn != NULL ? fn(arg, &a->walk, more == 0) : 0;
-    }
-    ret->census.tolerates = a->map.worst;
-    ret->stores_away = lists_away(&a->walk.lists);
-    chunk_walk_close(&a->walk);
-    return r;
 }

@@ -1,18 +1,12 @@
-/* census: counts the chunks by how many of their fragments are left, in either of two ways.
+/* census: counts the chunks by how many of their fragments are left, from the sums of the metadata
+ * and the states of the nodes. The time does not depend on the number of chunks.
  *
- * census_from_sums() derives the count from the totals of the metadata and the states of the nodes,
- * in a time that does not depend on the number of chunks. census_audit() compares each register
- * with the stores' lists. meta/inventory/census_keeper.h decides which is needed.
- *
- * Threads: any. An audit waits for the metadata and the stores, but touches no data disk. */
+ * Threads: any. Nothing blocks. */
 #ifndef VS_META_INVENTORY_CENSUS_H
 #define VS_META_INVENTORY_CENSUS_H
 
-#include "meta/inventory/chunk_walk.h"
 #include "meta/inventory/tolerance.h"
 #include "meta/model/form_sums.h"
-
-#define CENSUS_LOST_MAX (1u << 18)
 
 struct census {
     uint64_t chunks; /* registers that are LIVE or cannot be read */
@@ -41,20 +35,5 @@ struct census_doubt {
 int census_from_sums(const struct chunk_sums *sums, struct store_set *stores,
                      const uint64_t missing[NODES_MAX + 1], struct census *ret,
                      struct census_doubt *ret_doubt);
-
-struct census_audit {
-    struct census census;
-    uint64_t missing[NODES_MAX + 1]; /* fragments that were not listed, by node number */
-    struct vs_buf lost;              /* ids of the first CENSUS_LOST_MAX lost chunks, ascending */
-    uint64_t page_digest;            /* of the last page, see meta/inventory/catch_up.h */
-    unsigned stores_away;            /* that were down, or stopped responding during the audit */
-};
-
-/* Called after each page. A negative code ends the audit, which returns it. */
-typedef int census_page_fn(void *arg, const struct chunk_walk *walk, bool is_last);
-/* Chunks that are written or deleted meanwhile do not count as lost. `fn` may be NULL. The caller
- * closes ret->lost, even after an error. */
-int census_audit(struct meta_client *meta, struct store_set *stores, struct census_audit *ret,
-                 census_page_fn *fn, void *arg);
 
 #endif

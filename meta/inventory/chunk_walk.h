@@ -9,10 +9,13 @@
 #ifndef VS_META_INVENTORY_CHUNK_WALK_H
 #define VS_META_INVENTORY_CHUNK_WALK_H
 
+#include "common/base/clock.h"
 #include "meta/client/client.h"
 #include "meta/inventory/frag_lists.h"
 
 #define CHUNK_WALK_PAGE 1024
+/* A background walk works for this long at full speed, and is paced from then on. */
+#define WALK_SLICE_NS   (500 * VS_NS_PER_MS)
 
 struct chunk_walk {
     struct meta_client *meta;

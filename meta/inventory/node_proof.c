@@ -30,7 +30,7 @@ struct node_finding node_proof_check(struct node_proof *p, const struct store_he
         f.is_exact = held->damaged == 0;
         return f;
     }
-    /* When a deficit has been repaired, the last audit says nothing about what is left. */
+    /* When a deficit has been repaired, the last survey says nothing about what is left. */
     if (p->run != held->run || (deficit == 0 && p->deficit > p->disproved))
         *p = (struct node_proof){ .run = held->run, .deficit_min = deficit };
     p->deficit = deficit;
@@ -39,20 +39,20 @@ struct node_finding node_proof_check(struct node_proof *p, const struct store_he
     if (deficit < p->deficit_min || (is_short && p->is_proven))
         p->deficit_min = deficit;
     if (is_short && p->is_proven)
-        p->is_proven = p->is_audited = false;
-    f.missing += is_short ? deficit - p->disproved : p->audit_missing;
-    f.is_unknown = !is_short && !p->is_proven && !p->is_audited;
-    f.needs_audit = !p->is_proven && !p->is_audited;
-    f.needs_repeat = !is_short && p->audit_missing > 0;
+        p->is_proven = p->is_surveyed = false;
+    f.missing += is_short ? deficit - p->disproved : p->survey_missing;
+    f.is_unknown = !is_short && !p->is_proven && !p->is_surveyed;
+    f.needs_survey = !p->is_proven && !p->is_surveyed;
+    f.needs_repeat = !is_short && p->survey_missing > 0;
     return f;
 }
 
-void node_proof_audited(struct node_proof *p, const struct store_held *held, uint64_t missing)
+void node_proof_surveyed(struct node_proof *p, const struct store_held *held, uint64_t missing)
 {
     if (p->run != held->run)
         return;
-    p->is_audited = true;
-    p->audit_missing = excess(missing, held->damaged);
-    p->is_proven = p->audit_missing == 0;
+    p->is_surveyed = true;
+    p->survey_missing = excess(missing, held->damaged);
+    p->is_proven = p->survey_missing == 0;
     p->disproved = p->is_proven ? p->deficit_min : 0;
 }

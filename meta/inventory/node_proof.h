@@ -3,7 +3,7 @@
  * If the node's digest equals that of the registers, it holds exactly what they name. Usually it
  * holds more, such as uploads in progress and garbage, and that surplus could hide a loss. But an
  * open store loses nothing without noticing. So it is enough to prove once per run that nothing is
- * missing: by equal digests at any moment, or else by an audit (meta/inventory/census.h).
+ * missing: by equal digests at any moment, or else by a survey (meta/inventory/census_keeper.h).
  *
  * No I/O, no clock. A zeroed struct has no proof. */
 #ifndef VS_META_INVENTORY_NODE_PROOF_H
@@ -14,19 +14,19 @@
 
 struct node_proof {
     uint64_t run; /* of the store; the other fields apply to it */
-    bool is_proven, is_audited;
-    uint64_t audit_missing; /* fragments that the audit has not found, without damaged ones */
-    uint64_t deficit;       /* by how many fragments the node had too few at the last check */
-    uint64_t deficit_min;   /* the least since an audit became necessary */
-    uint64_t disproved;     /* the part of `deficit` that an audit has shown to be none */
+    bool is_proven, is_surveyed;
+    uint64_t survey_missing; /* fragments that the survey has not found, without damaged ones */
+    uint64_t deficit;        /* by how many fragments the node had too few at the last check */
+    uint64_t deficit_min;    /* the least since a survey became necessary */
+    uint64_t disproved;      /* the part of `deficit` that a survey has shown to be none */
 };
 
 struct node_finding {
     uint64_t missing;  /* damaged fragments included */
     bool is_exact;     /* The digests are equal, and nothing is damaged. */
     bool is_unknown;   /* Nothing is known to be missing, but there is no proof. */
-    bool needs_audit;  /* a first one */
-    bool needs_repeat; /* `missing` is from an audit, and only another one can lower it. */
+    bool needs_survey; /* a first one */
+    bool needs_repeat; /* `missing` is from a survey, and only another one can lower it. */
 };
 
 /* Return what a store holds, with a substitute if it does not report that. */
@@ -36,7 +36,7 @@ struct store_held node_proof_held(const struct store_health *h);
 struct node_finding node_proof_check(struct node_proof *p, const struct store_held *held,
                                      const struct chunk_node_sum *before,
                                      const struct chunk_node_sum *after);
-/* Record an audit that has not found `missing` fragments. `held` is from its beginning. */
-void node_proof_audited(struct node_proof *p, const struct store_held *held, uint64_t missing);
+/* Record a survey that has not found `missing` fragments. `held` is from its beginning. */
+void node_proof_surveyed(struct node_proof *p, const struct store_held *held, uint64_t missing);
 
 #endif

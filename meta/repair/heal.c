@@ -1,44 +1,24 @@
 /* heal: finds the chunks that are not stored as they should be, and changes that in the background.
  *
- * The job does one step and submits itself again. A step looks at the stores, and then checks a
+ * Each call of the worker is one step, which looks at the nodes, and then checks a
  * page of chunks or works on a batch of them. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/memory_size.h"
-#include "meta/client/sums_read.h"
-#include "meta/inventory/step.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/repair/heal_impl.h"
 #include <string.h>
+#include <sys/param.h>
 
 /* These are multiples of the time between two looks at the stores. */
 #define FORMS_LOOKS          5  /* between two looks at the changes of files */
 #define STORE_LOOKS          15 /* between two writes of the position */
 /* The audit checks so many pages of about 1,000 chunks per look: 24 million chunks in 7 hours. */
 #define AUDIT_PAGES_PER_LOOK 2
-#define FRESH_NS             VS_NS_PER_S /* longest wait for the stores to say what they hold */
 #define DAY_NS               (86400 * VS_NS_PER_S)
 
 /* ---- deciding what is checked ---- */
-
-/* Find out whether the library is small. This reads at most `small_registers` ids. */
-static int library_measure(struct heal *h)
-{
-    VS_AUTO_FREE struct vs_id *ids = calloc(META_LIST_MAX, sizeof(*ids));
-    struct vs_id after = { { 0 } };
-    uint32_t count = 0;
-    int n = ids != NULL ? META_LIST_MAX : -ENOMEM;
-
-    while (n == META_LIST_MAX && count <= h->config.small_registers) {
-        n = meta_scan_ids(h->config.meta, META_SCAN_REGISTERS, &after, ids, META_LIST_MAX);
-        count += n > 0 ? (uint32_t)n : 0;
-        after = n > 0 ? ids[n - 1] : after;
-    }
-    if (n >= 0)
-        h->is_small = count <= h->config.small_registers;
-    return n < 0 ? n : 0;
-}
 
 static uint64_t today(const struct heal *h)
 {
@@ -53,67 +33,10 @@ static void pass_begin(struct heal *h)
     /* Repairs change how full the stores are, so this pass waits for them. */
     heal_files_begin(&h->files, HEAL_FILES_PASS);
     node_set_clear(&h->now.returned);
+    h->walk_ns = 0;
     h->layout = heal_stores_layout(&h->now);
     h->is_due = h->has_more_failed = h->now.has_left_over = false;
-    if (h->is_small) /* It does all that an audit does. */
-        h->audit_day = today(h);
-}
-
-/* Say whether entry i holds fewer fragments than the registers name there, or cannot tell. Other
- * differences are uploads or garbage, or are found by the audit. So is what a bucket has lost. */
-static bool may_lack_fragments(const struct heal *h, const struct chunk_sums *sums, unsigned i)
-{
-    const uint32_t node = h->now.at[i].node;
-    struct store_health health;
-
-    store_set_health(h->config.stores, i, &health);
-    if (health.is_unlisted || health.state == STORE_DOWN)
-        return false;
-    return health.held.run == 0 || node > NODES_MAX ||
-           health.held.sum.count < sums->node[node].named.count;
-}
-
-static bool has_weak_chunks(const struct heal *h, const struct chunk_sums *sums)
-{
-    const struct vs_redundancy usual = redundancy_usual(&h->ctx.domains);
-
-    for (uint32_t i = 0; i < sums->set_count; i++) {
-        const struct chunk_set_key *key = &sums->sets[i].key;
-        struct place_value v = { .red = key->red };
-        struct vs_form has, want;
-
-        if (key->node_count == 0 || sums->sets[i].chunks == 0 || key->red.m >= usual.m)
-            continue;
-        for (unsigned f = 0; f < key->node_count; f++)
-            v.frag[f].node = key->node[f];
-        has = heal_plan_form(&v, &h->now.map);
-        want = heal_forms_want(&h->forms, NULL, &has, &h->ctx.domains);
-        if (heal_is_weak(&has.red, &usual, &want))
-            return true;
-    }
-    return false;
-}
-
-/* Compare the stores that have returned with the sums of the metadata. At the start, also look for
- * weak chunks, which may have been stored while no repair was running. */
-static bool may_have_damage(struct heal *h, bool is_first)
-{
-    VS_AUTO_FREE struct chunk_sums *sums = NULL;
-
-    if (node_set_is_empty(&h->now.returned))
-        return false;
-    /* Restored metadata may name as many fragments as a node has, but other ones. */
-    if (collect_is_braked(&(struct collect_env){ .meta = h->config.meta }) != 0)
-        return true;
-    if (meta_sums_read(h->config.meta, is_first ? SUMS_WITH_SETS : 0, &sums) < 0 ||
-        !sums->is_complete)
-        return true;
-    /* Fragments are stored before their register, so the stores must be asked second. */
-    store_set_refresh(h->config.stores, FRESH_NS);
-    for (unsigned i = 0; i < h->now.count; i++)
-        if (node_set_has(&h->now.returned, i) && may_lack_fragments(h, sums, i))
-            return true;
-    return has_weak_chunks(h, sums);
+    h->audit_day = today(h); /* It does all that an audit does. */
 }
 
 static bool is_every_store_up(const struct heal *h)
@@ -128,7 +51,7 @@ static bool is_every_store_up(const struct heal *h)
 /* The stores have changed, or were seen for the first time. */
 static void change_follow(struct heal *h)
 {
-    const bool is_first = !h->has_checked, is_resumed = is_first && h->pass.phase != HEAL_IDLE;
+    const bool is_resumed = !h->has_checked && h->pass.phase != HEAL_IDLE;
     const uint64_t layout = heal_stores_layout(&h->now);
     const bool has_returned = !node_set_is_empty(&h->now.returned);
 
@@ -136,8 +59,7 @@ static void change_follow(struct heal *h)
     h->has_checked = true;
     if (h->layout == 0 && is_every_store_up(h)) /* Without a stored state, the audit begins. */
         h->layout = layout;
-    /* A pass that is continued explains the fragments that are missing. */
-    if (h->is_small || layout != h->layout || (!is_resumed && may_have_damage(h, is_first))) {
+    if (layout != h->layout) {
         pass_begin(h);
         return;
     }
@@ -164,6 +86,7 @@ static void state_restore(struct heal *h)
     h->is_due = h->is_due || s.pass_due != 0;
     heal_pass_restore(&h->pass, &s);
     heal_files_restore(&h->files, &s);
+    h->keeps_state = s.layout != 0;
     h->is_restored = true;
 }
 
@@ -173,7 +96,7 @@ static void checks_begin(struct heal *h, int64_t now_ns)
     const bool is_pass_due = h->is_due && h->pass.phase == HEAL_IDLE;
 
     if ((!h->is_changed && !is_pass_due && h->audit_day == today(h)) || !h->is_restored ||
-        h->now.count == 0 || heal_stores_unsettled(&h->now, now_ns) || library_measure(h) < 0)
+        h->now.count == 0 || heal_stores_unsettled(&h->now, now_ns))
         return;
     h->ctx.domains = store_domains(h->config.stores).known;
     if (h->is_changed)
@@ -183,12 +106,13 @@ static void checks_begin(struct heal *h, int64_t now_ns)
     if (h->audit_day == today(h))
         return;
     h->audit_day = today(h);
+    h->walk_ns = 0;
     if (!h->pass.is_auditing)
         heal_audit_begin(&h->pass);
     heal_files_begin(&h->files, HEAL_FILES_AUDIT);
 }
 
-/* Store the progress, at once if a walk has begun or ended. A small library needs no state. */
+/* Store the progress, at once if a walk has begun or ended. */
 static void state_store(struct heal *h, int64_t now_ns)
 {
     const struct heal_state *old = &h->stored;
@@ -197,8 +121,8 @@ static void state_store(struct heal *h, int64_t now_ns)
                             (old->files == HEAL_FILES_PASS && h->files.mode == HEAL_FILES_IDLE &&
                              !h->has_worked && !heal_files_is_looking(&h->files));
 
-    if (h->is_changed || h->forms.is_stale ||
-        (now_ns < h->store_at_ns && (!has_turned || h->is_small)))
+    if (!h->keeps_state || h->is_changed || h->forms.is_stale ||
+        (now_ns < h->store_at_ns && !has_turned))
         return;
     h->store_at_ns = now_ns + STORE_LOOKS * h->config.look_ns;
     for (unsigned i = 0; i < h->now.count; i++)
@@ -208,13 +132,12 @@ static void state_store(struct heal *h, int64_t now_ns)
     heal_files_save(&h->files, &s);
     s.pass_due = s.pass_due || h->is_due || h->failed.count > 0 || h->now.has_left_over ||
                  heal_weak_is_waiting(&h->weak);
-    if (memcmp(&s, old, sizeof(s)) == 0 || (h->is_small && library_measure(h) < 0))
-        return;
-    if (h->is_small || heal_state_write(h->config.meta, h->config.clock, &s) == 0)
+    if (memcmp(&s, old, sizeof(s)) != 0 &&
+        heal_state_write(h->config.meta, h->config.clock, &s) == 0)
         h->stored = s;
 }
 
-/* ---- the job ---- */
+/* ---- the worker ---- */
 
 static void work_log(struct heal *h)
 {
@@ -228,37 +151,6 @@ static void work_log(struct heal *h)
             (unsigned long long)h->pass.waiting);
 }
 
-static void report_update(struct heal *h)
-{
-    const bool is_surveying = h->pass.phase == HEAL_SURVEY;
-    const uint64_t due = is_surveying ? 0 : h->ctx.queue[HEAL_REPAIR].count + h->pass.left;
-    const bool has_more =
-        h->is_due || h->pass.phase != HEAL_IDLE || heal_files_is_looking(&h->files);
-    const int64_t now_ns = vs_now_ns(h->config.clock);
-    struct repair_report *r = &h->report;
-    uint64_t corrupt = 0;
-
-    for (unsigned i = 0; i < h->now.count; i++)
-        corrupt += h->now.at[i].corrupt_records;
-    VS_LOCK_SCOPE(&h->lock);
-
-    if (node_set_is_empty(&h->now.damaged))
-        h->corrupt_taken = corrupt;
-    r->is_known = true;
-    r->is_looking = (h->is_changed && h->now.count > 0) || (due == 0 && has_more);
-    r->is_auditing = h->pass.is_auditing || h->files.mode == HEAL_FILES_AUDIT;
-    r->tolerates = h->count.result;
-    r->is_counting = h->config.counts_tolerance && !h->count.result.is_known;
-    r->due = due;
-    r->recode_due = heal_files_due(&h->files, HEAL_RECODE);
-    r->move_due = heal_files_due(&h->files, HEAL_BALANCE);
-    r->gather_due = heal_files_due(&h->files, HEAL_GATHER);
-    r->elsewhere = heal_files_elsewhere(&h->files);
-    r->left_s = heal_estimate_seconds(&h->estimate, due, r->healed, now_ns);
-    if (!is_surveying && due == 0)
-        r->waiting = h->pass.waiting + (h->now.has_away ? h->pass.waiting_away : 0);
-}
-
 static bool stores_look(struct heal *h, int64_t now_ns)
 {
     const struct heal_config *c = &h->config;
@@ -268,6 +160,48 @@ static bool stores_look(struct heal *h, int64_t now_ns)
         if (c->is_expected_back(c->arg, c->stores->entries[i].name))
             node_set_add(&h->now.expected_back, i);
     return heal_stores_look(&h->now, c->stores, c->repair_after_ns, now_ns);
+}
+
+static bool has_repair_work(const struct heal *h)
+{
+    return !h->is_restored || h->is_changed || h->is_due || h->pass.phase != HEAL_IDLE ||
+           h->ctx.queue[HEAL_REPAIR].count + h->failed.count > 0 ||
+           !node_set_is_empty(&h->now.damaged);
+}
+
+static bool has_draining_node(const struct heal *h)
+{
+    for (unsigned i = 0; i < h->now.count; i++)
+        if (h->now.at[i].state == HEAL_STORE_LEAVING)
+            return true;
+    return false;
+}
+
+static void count_check(struct heal *h)
+{
+    const uint64_t waiting = h->forecast.planned + MAX(h->forecast.blocked, h->pass.waiting);
+
+    if (has_repair_work(h)) {
+        if (h->config.counts_tolerance)
+            heal_count_update(&h->count);
+        return;
+    }
+    h->is_due = heal_count_finds_damage(&h->count, waiting);
+    if (!has_draining_node(h)) /* Waiting chunks may have been deleted since the survey. */
+        h->pass.waiting = MIN(h->pass.waiting, h->count.degraded);
+}
+
+/* Account for a step of a walk that began at `began_ns`. */
+static void walk_note(struct heal *h, int64_t began_ns)
+{
+    h->walk_ns += vs_now_ns(h->config.clock) - began_ns;
+    h->keeps_state = h->keeps_state || !heal_is_in_slice(h);
+}
+
+/* Say whether the audit of registers (0) or of files (1) may check a page now. */
+static bool audit_may_step(const struct heal *h, unsigned which, int64_t now_ns)
+{
+    return heal_is_in_slice(h) || now_ns >= h->audit_at_ns[which];
 }
 
 /* Each function from here on returns the pause before the next step, or -1 if it has no work. */
@@ -283,12 +217,15 @@ static int64_t repairs_step(struct heal *h)
         return 0;
     }
     if (!h->is_changed && heal_pass_is_ready(&h->pass)) {
-        if (heal_pass_step(&h->pass) < 0)
+        const int64_t began_ns = vs_now_ns(h->config.clock), pause_ns = heal_pass_step(&h->pass);
+
+        if (pause_ns < 0)
             return h->config.look_ns;
+        walk_note(h, began_ns);
         if (was_surveying && h->pass.phase != HEAL_SURVEY && h->pass.total > 0)
             vs_info("%llu chunks are degraded or have to move -> repairing",
                     (unsigned long long)h->pass.total);
-        return 0;
+        return pause_ns;
     }
     if (!was_surveying && h->ctx.queue[HEAL_REPAIR].count > 0)
         return heal_work_queued(h, HEAL_REPAIR);
@@ -297,12 +234,19 @@ static int64_t repairs_step(struct heal *h)
 
 static int64_t files_step(struct heal *h, int64_t now_ns)
 {
-    const bool may_audit = h->is_small || now_ns >= h->audit_at_ns[1];
+    const bool may_audit = audit_may_step(h, 1, now_ns);
 
     if (heal_files_is_ready(&h->files, may_audit)) {
+        const bool is_walking = h->files.mode != HEAL_FILES_IDLE;
+        const int64_t began_ns = vs_now_ns(h->config.clock);
+
         if (may_audit)
             h->audit_at_ns[1] = now_ns + h->config.look_ns / AUDIT_PAGES_PER_LOOK;
-        return heal_files_step(&h->files, may_audit) < 0 ? h->config.look_ns : 0;
+        if (heal_files_step(&h->files, may_audit) < 0)
+            return h->config.look_ns;
+        if (is_walking)
+            walk_note(h, began_ns);
+        return 0;
     }
     for (unsigned kind = HEAL_RECODE; kind < HEAL_KINDS; kind++)
         if (h->ctx.queue[kind].count > 0)
@@ -312,10 +256,15 @@ static int64_t files_step(struct heal *h, int64_t now_ns)
 
 static int64_t audit_step(struct heal *h, int64_t now_ns)
 {
-    if (!h->pass.is_auditing || now_ns < h->audit_at_ns[0])
+    const int64_t began_ns = vs_now_ns(h->config.clock);
+
+    if (!h->pass.is_auditing || h->pass.phase != HEAL_IDLE || !audit_may_step(h, 0, now_ns))
         return -1;
     h->audit_at_ns[0] = now_ns + h->config.look_ns / AUDIT_PAGES_PER_LOOK;
-    return heal_audit_step(&h->pass) < 0 ? h->config.look_ns : 0;
+    if (heal_audit_step(&h->pass) < 0)
+        return h->config.look_ns;
+    walk_note(h, began_ns);
+    return 0;
 }
 
 static int64_t idle_step(struct heal *h)
@@ -347,17 +296,19 @@ static int64_t heal_step(struct heal *h)
         state_restore(h);
     if (stores_look(h, now_ns)) {
         h->is_changed = true;
+        h->forecast_at_ns = 0;
         heal_count_forget(&h->count);
         if (!h->has_checked)
             h->ctx.domains = store_domains(h->config.stores).known;
     }
     heal_work_retry(h, now_ns);
     checks_begin(h, now_ns);
+    heal_report_forecast(h, now_ns);
     (void)heal_files_follow(&h->files); /* Without memory, the next step tries again. */
     if (h->is_restored && h->pass.phase != HEAL_SURVEY && heal_weak_take(&h->weak, &h->ctx))
         h->is_due = true;
-    if (h->config.counts_tolerance)
-        heal_count_step(&h->count);
+    count_check(h);
+    checks_begin(h, now_ns); /* for what was just found */
     pause_ns = repairs_step(h);
     if (pause_ns < 0 && !h->is_changed)
         pause_ns = audit_step(h, now_ns);
@@ -367,22 +318,13 @@ static int64_t heal_step(struct heal *h)
         pause_ns = idle_step(h);
     if (h->forms.changed.len == 0 && !h->forms.has_new_rules)
         state_store(h, now_ns);
-    report_update(h);
+    heal_report_update(h);
     return pause_ns;
 }
 
-static void heal_job(struct vs_job *job)
+static void heal_run(struct vs_worker *w)
 {
-    struct heal *h = vs_container_of(job, struct heal, job);
-    int64_t pause_ns = heal_step(h);
-    VS_LOCK_SCOPE(&h->lock);
-
-    if (h->is_stopping) {
-        h->is_running = false;
-        pthread_cond_broadcast(&h->ended);
-        return;
-    }
-    vs_exec_after(h->config.exec, &h->job, pause_ns);
+    w->pause_ns = heal_step(vs_container_of(w, struct heal, worker));
 }
 
 /* ---- start and stop ---- */
@@ -397,16 +339,23 @@ static void config_complete(struct heal_config *c)
         c->balance_bytes = BALANCE_BYTES_MIN;
     if (c->queue_max == 0)
         c->queue_max = (uint32_t)memory_scale(HEAL_QUEUE_MAX, HEAL_QUEUE_MAX / 8);
-    if (c->small_registers == 0)
-        c->small_registers = HEAL_SMALL_REGISTERS;
+    if (c->slice_ns == 0)
+        c->slice_ns = WALK_SLICE_NS;
 }
 
 int heal_start(struct heal **ret, const struct heal_config *config)
 {
+    const struct census_keeper_config own = { .meta = config->meta,
+                                              .stores = config->stores,
+                                              .is_leader = config->counts_tolerance,
+                                              .slice_ns = config->slice_ns };
+    struct census_keeper *census = config->census;
     struct heal *h = calloc(1, sizeof(*h));
 
-    if (h == NULL)
+    if (h == NULL || (census == NULL && census_keeper_new(&census, &own) < 0)) {
+        free(h);
         return -ENOMEM;
+    }
     h->config = *config;
     config_complete(&h->config);
     place_cache_init(&h->places);
@@ -420,61 +369,42 @@ int heal_start(struct heal **ret, const struct heal_config *config)
     h->forms = (struct heal_forms){ .meta = config->meta,
                                     .clock = config->clock,
                                     .look_ns = FORMS_LOOKS * h->config.look_ns };
-    h->ctx = (struct heal_context){ .env = &h->env,
-                                    .forms = &h->forms,
-                                    .queue_max = h->config.queue_max };
+    h->ctx = (struct heal_context){
+        .env = &h->env, .forms = &h->forms, .census = census, .queue_max = h->config.queue_max
+    };
     h->pass.ctx = h->files.ctx = &h->ctx;
     h->files.balance_bytes = h->config.balance_bytes;
     h->batch.env = &h->env;
     h->batch.clock = config->clock;
     /* Each thread holds about three times the size of a chunk. */
     h->batch.threads = (unsigned)memory_scale(HEAL_THREADS_MAX, HEAL_RUN_THREADS_MIN);
-    heal_count_init(&h->count, config->meta, config->stores);
+    h->count = (struct heal_count){ .keeper = census, .stores = config->stores };
     heal_weak_start(&h->weak, config->meta);
     pthread_mutex_init(&h->lock, NULL);
-    pthread_cond_init(&h->ended, NULL);
-    h->is_changed = h->is_running = true;
+    h->is_changed = true;
     *ret = h;
-    vs_exec_run(config->exec, &h->job, heal_job);
+    vs_worker_start(&h->worker, "vs-repair", 0, 0, heal_run);
     return 0;
-}
-
-void heal_get_report(struct heal *h, struct repair_report *ret)
-{
-    uint64_t corrupt = 0;
-
-    for (unsigned i = 0; i < h->config.stores->count; i++) {
-        struct store_health health;
-
-        store_set_health(h->config.stores, i, &health);
-        corrupt += health.corrupt_records;
-    }
-    VS_LOCK_SCOPE(&h->lock);
-    *ret = h->report;
-    ret->is_looking = ret->is_looking || corrupt != h->corrupt_taken;
 }
 
 void heal_stop(struct heal *h)
 {
     if (h == NULL)
         return;
-    pthread_mutex_lock(&h->lock);
-    h->is_stopping = true;
     h->batch.is_stopping = true;
-    if (h->is_running && vs_exec_cancel_after(h->config.exec, &h->job) == 1)
-        h->is_running = false;
-    while (h->is_running)
-        pthread_cond_wait(&h->ended, &h->lock);
-    pthread_mutex_unlock(&h->lock);
+    if (h->config.census == NULL)
+        census_keeper_stop(h->ctx.census);
+    vs_worker_stop(&h->worker);
+    heal_pass_close(&h->pass);
+    if (h->config.census == NULL)
+        census_keeper_free(h->ctx.census);
     heal_batch_close(&h->batch);
     heal_files_close(&h->files);
     heal_weak_stop(&h->weak);
-    heal_count_close(&h->count);
     heal_forms_close(&h->forms);
     chunk_fetch_env_close(&h->fetch);
     buf_pool_close(&h->mem);
     place_cache_close(&h->places);
-    pthread_cond_destroy(&h->ended);
     pthread_mutex_destroy(&h->lock);
     for (unsigned kind = 0; kind < HEAL_KINDS; kind++)
         heal_queue_close(&h->ctx.queue[kind]);

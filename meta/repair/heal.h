@@ -9,9 +9,9 @@
  * is left to repair, files get their scheme, and move to emptier disks or to one disk set
  * (meta/repair/heal_files.h). The metadata keep the progress (meta/repair/heal_state.h).
  *
- * A start, or a store that was down for a moment, causes no such check unless fragments are
- * missing or the library is small. Once a day an audit checks everything slowly; the work that is
- * not urgent is done then, so disks sleep for the rest of the day.
+ * A start, or a store that was down for a moment, causes no such check unless the count shows
+ * damage (meta/repair/heal_count.h). Once a day an audit checks everything, slowly after its first
+ * time slice; the work that is not urgent is done then, so disks sleep for the rest of the day.
  *
  * Failure: a chunk that cannot be healed now (a store is down or full, too few failure domains)
  * waits for the next change of the stores; after other errors it is tried again later.
@@ -20,7 +20,7 @@
  * worked, unless the chunks would not survive another loss, or the repair would take longer than
  * two days (meta/repair/heal_pace.h).
  *
- * One job at a time on `exec`, whose jobs block. Threads: any may call. */
+ * Threads: a worker (common/os/worker.h) does the work; any may call. */
 #ifndef VS_META_REPAIR_HEAL_H
 #define VS_META_REPAIR_HEAL_H
 
@@ -30,15 +30,16 @@
 #include "meta/client/repair_report.h"
 #include "meta/repair/heal_stores.h"
 
-#define HEAL_LOOK_NS         (2 * VS_NS_PER_S)
-#define HEAL_SMALL_REGISTERS 4096 /* Checking so many is cheap enough for any change. */
+#define HEAL_LOOK_NS (2 * VS_NS_PER_S)
 
+struct census_keeper;
 struct heal;
 
 struct heal_config {
     struct meta_client *meta;
     struct store_set *stores;
-    struct vs_exec *exec;    /* runs the jobs of the repair, which block */
+    /* that of a mount, which must outlive the repair; NULL: the repair has its own */
+    struct census_keeper *census;
     struct vs_exec *compute; /* runs the computations for reads of chunks */
     const struct vs_clock *clock;
     /* how long a store may be down before its fragments are made again elsewhere; 0 means
@@ -48,9 +49,9 @@ struct heal_config {
     /* how many bytes two stores must differ by before fragments move to emptier ones; 0 means
      * BALANCE_BYTES_MIN */
     uint64_t balance_bytes;
-    uint32_t queue_max;       /* 0 means HEAL_QUEUE_MAX, or less if memory is short */
-    uint32_t small_registers; /* 0 means HEAL_SMALL_REGISTERS */
-    bool counts_tolerance;    /* for the report; a mount counts it itself */
+    uint32_t queue_max;    /* 0 means HEAL_QUEUE_MAX, or less if memory is short */
+    int64_t slice_ns;      /* 0 means WALK_SLICE_NS */
+    bool counts_tolerance; /* for the report; a mount counts it itself */
     /* Called when these entries of the store set need an audit, because nothing
      * refers to some fragment there any more. May be NULL. */
     void (*leftover)(void *arg, const struct node_set *entries);

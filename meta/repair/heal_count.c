@@ -1,19 +1,9 @@
-/* heal_count: asks for the count of all chunks at intervals. */
+/* heal_count: asks for the count at intervals, and compares it with what the repair knows. */
 #include "meta/repair/heal_count.h"
 #include <sys/param.h>
 
 #define REST_MAX_NS (2 * VS_NS_PER_S)
-
-void heal_count_init(struct heal_count *c, struct meta_client *meta, struct store_set *stores)
-{
-    *c = (struct heal_count){ .config = { .meta = meta, .stores = stores, .is_leader = true } };
-}
-
-void heal_count_close(struct heal_count *c)
-{
-    census_keeper_free(c->keeper);
-    c->keeper = NULL;
-}
+#define FRESH_NS    VS_NS_PER_S /* longest wait for the nodes to report what they hold */
 
 void heal_count_forget(struct heal_count *c)
 {
@@ -21,19 +11,51 @@ void heal_count_forget(struct heal_count *c)
     c->rest_until_ns = 0;
 }
 
-void heal_count_step(struct heal_count *c)
+static bool is_resting(const struct heal_count *c)
+{
+    return vs_now_ns(&vs_clock_system) < c->rest_until_ns;
+}
+
+/* Return a measure of the damage beyond `waiting` chunks; c->unplanned if there is no count. */
+static uint64_t count(struct heal_count *c, enum census_mode mode, uint64_t waiting)
 {
     const int64_t began_ns = vs_now_ns(&vs_clock_system);
     struct census_report report;
-    int64_t ended_ns;
+    const int r = census_keeper_get(c->keeper, mode, &report);
+    const int64_t ended_ns = vs_now_ns(&vs_clock_system);
+    const bool is_counted = r == 0 && report.result == CENSUS_COUNTED;
 
-    if (began_ns < c->rest_until_ns ||
-        (c->keeper == NULL && census_keeper_new(&c->keeper, &c->config) < 0))
-        return;
-    if (census_keeper_get(c->keeper, true, &report) == 0)
-        c->result = report.is_counted ? report.census.tolerates : (struct tolerance){ 0 };
     census_report_close(&report);
-    ended_ns = vs_now_ns(&vs_clock_system);
     /* A slow count has waited rather than worked, so the rest has a limit. */
     c->rest_until_ns = ended_ns + MIN(CENSUS_REST * (ended_ns - began_ns), REST_MAX_NS);
+    c->degraded = is_counted ? report.census.degraded : UINT64_MAX;
+    if (r == 0)
+        c->result = is_counted ? report.census.tolerates : (struct tolerance){ 0 };
+    if (!is_counted && report.missing == 0)
+        return c->unplanned;
+    /* `missing` shows damage to chunks that are degraded anyway, because a node is down. */
+    return report.missing + report.census.degraded - MIN(report.census.degraded, waiting);
+}
+
+void heal_count_update(struct heal_count *c)
+{
+    if (!is_resting(c))
+        (void)count(c, CENSUS_NO_WAIT, 0);
+}
+
+bool heal_count_finds_damage(struct heal_count *c, uint64_t waiting)
+{
+    const uint64_t before = c->unplanned;
+    uint64_t unplanned;
+
+    c->degraded = UINT64_MAX;
+    if (is_resting(c))
+        return false;
+    unplanned = count(c, CENSUS_RECENT, waiting);
+    if (unplanned > before) { /* A node's last report may be older than a repair. */
+        store_set_refresh(c->stores, FRESH_NS);
+        unplanned = count(c, CENSUS_RECENT, waiting);
+    }
+    c->unplanned = unplanned;
+    return unplanned > before;
 }

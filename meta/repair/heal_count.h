@@ -1,6 +1,8 @@
-/* heal_count: keeps the fault tolerance of all chunks (meta/inventory/census_keeper.h) up to date
- * for observers without a mount, such as `vstackfs status --cluster`. It runs in the leading
- * replica.
+/* heal_count: the repair's view of the count that reports show (meta/inventory/census_keeper.h).
+ *
+ * It notices damage that no event has announced, such as a node that has returned with too few
+ * fragments, so that whatever a report finds degraded gets into the queue. It also keeps the fault
+ * tolerance for observers without a mount, such as `vstackfs status --cluster`.
  *
  * Failure: the last result stays until a count succeeds.
  *
@@ -11,18 +13,21 @@
 #include "meta/inventory/census_keeper.h"
 
 struct heal_count {
-    struct census_keeper_config config;
-    struct census_keeper *keeper; /* NULL before the first step */
-    int64_t rest_until_ns;
+    struct census_keeper *keeper;
+    struct store_set *stores;
     struct tolerance result;
+    uint64_t degraded; /* by the count of the last call; UINT64_MAX if it had none */
+    /* private from here on */
+    uint64_t unplanned; /* at the last check; a pass has seen these already */
+    int64_t rest_until_ns;
 };
 
-void heal_count_init(struct heal_count *c, struct meta_client *meta, struct store_set *stores);
-void heal_count_close(struct heal_count *c);
-
-/* The stores have changed: the result is unknown until the next step. */
+/* The nodes have changed: the result is unknown until the next count. */
 void heal_count_forget(struct heal_count *c);
-/* Update c->result. This may wait for the metadata and the stores. */
-void heal_count_step(struct heal_count *c);
+/* Update c->result while the repair is at work. This may wait for the metadata and the nodes. */
+void heal_count_update(struct heal_count *c);
+/* The same while the repair has nothing to do, and knows of `waiting` degraded chunks. Returns
+ * whether there is new damage, which calls for a pass. */
+bool heal_count_finds_damage(struct heal_count *c, uint64_t waiting);
 
 #endif

@@ -1,12 +1,14 @@
-/* heal_impl: the state of the repair (meta/repair/heal.h). heal.c decides what is checked, and
- * heal_work.c works on the queued chunks. */
+/* heal_impl: the state of the repair (meta/repair/heal.h). heal.c decides what is checked,
+ * heal_work.c works on the queued chunks, and heal_report.c reports. */
 #ifndef VS_META_REPAIR_HEAL_IMPL_H
 #define VS_META_REPAIR_HEAL_IMPL_H
 
+#include "common/os/worker.h"
 #include "meta/repair/heal.h"
 #include "meta/repair/heal_batch.h"
 #include "meta/repair/heal_count.h"
 #include "meta/repair/heal_files.h"
+#include "meta/repair/heal_forecast.h"
 #include "meta/repair/heal_pace.h"
 #include "meta/repair/heal_weak.h"
 
@@ -15,8 +17,8 @@ struct heal {
     struct chunk_fetch_env fetch;
     struct place_cache places;
     struct buf_pool mem;
-    struct vs_job job;
-    /* Only the job uses the fields from here on. */
+    struct vs_worker worker;
+    /* Only the worker uses the fields from here on. */
     struct heal_stores now;
     struct heal_env env;
     struct heal_forms forms;
@@ -25,6 +27,8 @@ struct heal {
     struct heal_files files;
     struct heal_weak weak;
     struct heal_count count;
+    struct heal_forecast forecast; /* zero while no node is down */
+    int64_t forecast_at_ns;        /* It is not made again before this time. */
     struct heal_batch batch;
     /* Each kind reads and writes in its own proportion. Several chunks at the same time have a pace
      * of their own, the second one. */
@@ -37,8 +41,11 @@ struct heal {
     bool has_checked; /* The first look at the stores was followed up. */
     bool is_changed;  /* The stores have changed, and it is not decided yet what follows. */
     bool is_due;      /* A pass is needed, after the one that is running. */
-    bool is_small;    /* result of the last library_measure() */
-    uint64_t layout;  /* heal_stores_layout() at the start of the last pass; 0: unknown */
+    /* A state is stored, or the walks have outlasted their first slice. Otherwise a restart just
+     * repeats them. */
+    bool keeps_state;
+    int64_t walk_ns; /* time spent on walks since the last pass or audit began */
+    uint64_t layout; /* heal_stores_layout() at the start of the last pass; 0: unknown */
     uint64_t audit_day;
     int64_t audit_at_ns[2]; /* end of the pause of the audit of registers, and of files */
     struct heal_state stored;
@@ -51,13 +58,23 @@ struct heal {
     struct shared_node_set missed;
 
     pthread_mutex_t lock;
-    pthread_cond_t ended;
     /* `lock` guards the fields from here on. */
-    bool is_running, is_stopping;
     struct repair_report report;
     uint64_t corrupt_taken; /* damaged records of all stores whose chunks were already listed */
     struct heal_estimate estimate;
 };
+
+/* Say whether the walks run at full speed. */
+static inline bool heal_is_in_slice(const struct heal *h)
+{
+    return h->walk_ns < h->config.slice_ns;
+}
+
+/* ---- meta/repair/heal_report.c ---- */
+
+/* Update h->forecast if it is due. This may wait for the metadata. */
+void heal_report_forecast(struct heal *h, int64_t now_ns);
+void heal_report_update(struct heal *h);
 
 /* ---- meta/repair/heal_work.c ---- */
 

@@ -1,43 +1,36 @@
-/* heal_pass: see the header. A walk is opened for each page, so that its only state is an id, and
- * it sees the stores as they are now. */
+/* heal_pass: decides for each chunk of a walk whether it is queued, and orders the walks. */
 #include "meta/repair/heal_pass.h"
-#include "meta/inventory/chunk_walk.h"
+#include "common/base/assert.h"
+#include "common/base/cleanup.h"
 #include "meta/inventory/relocate.h"
 #include "meta/repair/heal_segment.h"
 #include <errno.h>
 
 #define SEGMENT_LEVEL (HEAL_LEVELS - 1)
 
-struct page {
-    struct heal_pass *pass;
-    struct chunk_walk walk;
-    bool is_audit;
-    int status;
-};
-
 static unsigned lowest_level(unsigned levels)
 {
     return (unsigned)__builtin_ctz(levels | 1u << SEGMENT_LEVEL);
 }
 
-static void due_found(struct page *g, const struct heal_due *due)
+/* A walk in the phase HEAL_IDLE is the audit. */
+static int due_found(struct heal_pass *p, const struct heal_due *due)
 {
-    struct heal_pass *p = g->pass;
     struct heal_queue *queue = &p->ctx->queue[HEAL_REPAIR];
 
-    if (!g->is_audit && p->phase == HEAL_SURVEY) {
+    VS_ASSERT(due->spare < HEAL_LEVELS);
+    if (p->phase == HEAL_SURVEY) {
         p->total++;
         p->levels |= 1u << due->spare;
         p->has_overflowed = p->has_overflowed || queue->count >= p->ctx->queue_max;
         if (p->has_overflowed)
-            return;
-    } else if (!g->is_audit) {
+            return 0;
+    } else if (p->phase == HEAL_SWEEP) {
         if (due->spare > lowest_level(p->levels))
-            return;
+            return 0;
         p->left -= p->left > 0;
     }
-    if (heal_queue_add(queue, due) < 0)
-        g->status = -ENOMEM;
+    return heal_queue_add(queue, due);
 }
 
 /* Say whether a fragment is missing for good, or has to leave its node. */
@@ -53,86 +46,82 @@ static bool must_move(const struct heal_stores *now, const struct place_value *v
     return heal_plan_can_part(v, &now->map);
 }
 
-static void chunk_check(struct page *g, const struct vs_id *id, const struct place_value *v,
-                        enum chunk_left left)
+static int chunk_check(struct heal_pass *p, const struct vs_id *id, const struct place_value *v,
+                       enum chunk_left left, uint64_t present)
 {
-    struct heal_pass *p = g->pass;
     const struct heal_stores *now = p->ctx->env->now;
     const struct vs_redundancy usual = redundancy_usual(&p->ctx->domains);
     const struct vs_form has = heal_plan_form(v, &now->map);
-    const bool counts = !g->is_audit && p->phase == HEAL_SURVEY;
     struct heal_due due = { .id = *id, .kind = HEAL_REPAIR };
-    struct heal_plan plan;
-    uint64_t present;
+    struct heal_plan plan = { .verdict = HEAL_WHOLE };
 
-    present = left <= CHUNK_WEAK ? UINT64_MAX : frag_lists_present(&g->walk.lists, id, v);
     due.want = heal_forms_want(p->ctx->forms, NULL, &has, &p->ctx->domains);
-    if (!must_move(now, v, present) && !heal_is_weak(&v->red, &usual, &due.want)) {
-        p->waiting_away += counts && left == CHUNK_DEGRADED;
-        return;
+    if (must_move(now, v, present) || heal_is_weak(&v->red, &usual, &due.want)) {
+        heal_chunk_predict(now, v, present, &due, &plan);
+        if (plan.verdict != HEAL_WORK || plan.no_place > 0)
+            p->is_blocked = p->is_blocked || now->has_away;
     }
-    heal_chunk_predict(now, v, present, &due, &plan);
-    if (plan.verdict != HEAL_WORK || plan.no_place > 0)
-        p->is_blocked = p->is_blocked || now->has_away;
-    p->waiting += counts && plan.verdict == HEAL_WAIT;
+    if (plan.verdict != HEAL_WORK) {
+        p->waiting += p->phase == HEAL_SURVEY && (plan.verdict == HEAL_WAIT || left == CHUNK_WEAK);
+        return 0;
+    }
     due.spare = due.spare < SEGMENT_LEVEL ? due.spare : SEGMENT_LEVEL - 1;
-    if (plan.verdict == HEAL_WORK)
-        due_found(g, &due);
+    return due_found(p, &due);
 }
 
 /* Fragments that exist elsewhere need no repair, and may be all that is left of the chunk. */
-static void chunk_found(void *arg, const struct vs_id *id, const struct place_value *v,
-                        enum chunk_left left)
+static int chunk_found(void *arg, struct frag_lists *lists, const struct vs_id *id,
+                       struct place_value *v, enum chunk_left *left)
 {
-    struct page *g = arg;
-    struct place_value value = *v;
-    int r = 0;
+    struct heal_pass *p = arg;
+    const int r = *left >= CHUNK_DEGRADED ? relocate_chunk(p->ctx->env->meta, lists, id, v) : 0;
 
-    if (v->state != PLACE_LIVE)
-        return;
-    if (left >= CHUNK_DEGRADED)
-        r = relocate_chunk(g->walk.meta, &g->walk.lists, id, &value);
     if (r < 0 && r != -ESTALE)
-        g->status = r;
-    chunk_check(g, id, &value, r > 0 ? frag_lists_judge(&g->walk.lists, id, &value) : left);
+        return r;
+    if (r > 0)
+        *left = frag_lists_judge(lists, id, v);
+    return chunk_check(p, id, v, *left,
+                       *left <= CHUNK_WEAK ? UINT64_MAX : frag_lists_present(lists, id, v));
 }
 
-static void segment_found(void *arg, const struct vs_id *id)
+static int segment_found(void *arg, struct frag_lists *lists, const struct vs_id *id)
 {
-    struct page *g = arg;
-    const struct node_set has = frag_lists_with(&g->walk.lists, id, HEAL_SEGMENT_COPIES);
+    const struct heal_due due = { .id = *id, .kind = HEAL_REPAIR, .spare = SEGMENT_LEVEL };
+    const struct node_set has = frag_lists_with(lists, id, HEAL_SEGMENT_COPIES);
+    struct heal_pass *p = arg;
 
-    if (heal_segment_is_due(g->pass->ctx->env->now, &has))
-        due_found(g, &(struct heal_due){ .id = *id, .kind = HEAL_REPAIR, .spare = SEGMENT_LEVEL });
+    return heal_segment_is_due(p->ctx->env->now, &has) ? due_found(p, &due) : 0;
+}
+
+static const struct census_listener *listener_of(struct heal_pass *p)
+{
+    p->listener = (struct census_listener){ chunk_found, segment_found, p };
+    return &p->listener;
 }
 
 /* Check the page behind *after, and advance it. Returns 1 if there are more. */
-static int page_check(struct heal_pass *p, bool is_audit, struct vs_id *after)
+static int page_check(struct heal_pass *p, struct vs_id *after)
 {
-    struct page g = { .pass = p, .is_audit = is_audit };
-    int r;
+    struct census_walk walk = { .meta = p->ctx->env->meta,
+                                .stores = p->ctx->env->stores,
+                                .listener = listener_of(p),
+                                .after = *after };
+    const int r = census_walk_page(&walk);
 
-    g.walk = (struct chunk_walk){
-        .meta = p->ctx->env->meta, .found = chunk_found, .segment = segment_found, .arg = &g
-    };
-    r = chunk_walk_open(&g.walk, p->ctx->env->stores);
-    if (r < 0)
-        return r;
-    g.walk.after = *after;
-    r = chunk_walk_page(&g.walk);
-    if (r >= 0 && g.status == 0)
-        *after = g.walk.after;
-    chunk_walk_close(&g.walk);
-    return g.status < 0 ? g.status : r;
+    *after = walk.after;
+    return r;
 }
 
 void heal_pass_begin(struct heal_pass *p)
 {
+    heal_pass_close(p);
     heal_queue_close(&p->ctx->queue[HEAL_REPAIR]);
-    *p = (struct heal_pass){ .ctx = p->ctx,
-                             .phase = HEAL_SURVEY,
-                             .is_auditing = p->is_auditing,
-                             .audit_after = p->audit_after };
+    *p = (struct heal_pass){ .ctx = p->ctx, .phase = HEAL_SURVEY };
+}
+
+void heal_pass_close(struct heal_pass *p)
+{
+    census_survey_free(vs_take(&p->survey));
 }
 
 bool heal_pass_is_ready(const struct heal_pass *p)
@@ -144,30 +133,44 @@ bool heal_pass_is_ready(const struct heal_pass *p)
            (p->phase == HEAL_SWEEP && (p->is_at_end ? queued == 0 : queued < p->ctx->queue_max));
 }
 
-int heal_pass_step(struct heal_pass *p)
+static int64_t survey_step(struct heal_pass *p)
+{
+    int64_t pause_ns = 0;
+    int r = p->survey == NULL ? census_survey_begin(p->ctx->census, listener_of(p), &p->survey) : 0;
+
+    if (r == 0)
+        r = census_survey_step(p->survey, &pause_ns);
+    if (r != 0)
+        return r < 0 ? r : pause_ns;
+    heal_pass_close(p);
+    p->phase = HEAL_SWEEP;
+    p->is_at_end = !p->has_overflowed;
+    if (p->has_overflowed) {
+        heal_queue_close(&p->ctx->queue[HEAL_REPAIR]);
+        p->left = p->total;
+    }
+    return 0;
+}
+
+int64_t heal_pass_step(struct heal_pass *p)
 {
     int r;
 
-    if (p->is_at_end) {
-        p->levels = p->has_overflowed ? p->levels & (p->levels - 1) : 0;
-        p->after = (struct vs_id){ { 0 } };
-        p->is_at_end = false;
-        if (p->levels == 0) {
-            p->phase = HEAL_IDLE;
-            p->left = 0;
-        }
-        return 0;
-    }
-    r = page_check(p, false, &p->after);
-    if (r != 0)
-        return r < 0 ? r : 0;
-    p->is_at_end = p->phase == HEAL_SWEEP || !p->has_overflowed;
+    VS_ASSERT(heal_pass_is_ready(p));
+    if (p->phase == HEAL_SURVEY)
+        return survey_step(p);
     if (!p->is_at_end) {
-        heal_queue_close(&p->ctx->queue[HEAL_REPAIR]);
-        p->after = (struct vs_id){ { 0 } };
-        p->left = p->total;
+        r = page_check(p, &p->after);
+        p->is_at_end = r == 0;
+        return r < 0 ? r : 0;
     }
-    p->phase = HEAL_SWEEP;
+    p->levels = p->has_overflowed ? p->levels & (p->levels - 1) : 0;
+    p->after = (struct vs_id){ { 0 } };
+    p->is_at_end = false;
+    if (p->levels == 0) {
+        p->phase = HEAL_IDLE;
+        p->left = 0;
+    }
     return 0;
 }
 
@@ -179,8 +182,10 @@ void heal_audit_begin(struct heal_pass *p)
 
 int heal_audit_step(struct heal_pass *p)
 {
-    int r = page_check(p, true, &p->audit_after);
+    int r;
 
+    VS_ASSERT(p->is_auditing && p->phase == HEAL_IDLE);
+    r = page_check(p, &p->audit_after);
     p->is_auditing = r != 0;
     return r < 0 ? r : 0;
 }
@@ -212,10 +217,13 @@ void heal_pass_save(const struct heal_pass *p, struct heal_state *ret)
         return;
     }
     ret->levels = p->levels;
-    /* All chunks are in the queue, so the levels below its lowest one are done. */
-    if (!p->has_overflowed)
-        ret->levels &= queue->count > 0 ? ~0u << heal_queue_least_spare(queue) : 0;
     ret->after = p->after;
+    /* All chunks are in the queue, so the levels below its lowest one are done. */
+    if (!p->has_overflowed) {
+        ret->levels &= queue->count > 0 ? ~0u << heal_queue_least_spare(queue) : 0;
+        if (queue->count > 0)
+            ret->after = queue->due[0].id;
+    }
     rewind_to_queue(queue, lowest_level((unsigned)ret->levels), &ret->after);
     ret->total = p->total;
     ret->left = p->left + queue->count;

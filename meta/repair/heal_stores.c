@@ -110,6 +110,7 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
         struct heal_store_now *n = &s->at[i],
                               was = i < s->count ? *n : (struct heal_store_now){ 0 };
         struct store_health h;
+        int64_t wait_ns;
 
         store_set_health(set, i, &h);
         *n = (struct heal_store_now){ .node = e->node,
@@ -122,8 +123,9 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
             n->down_since_ns = 0;
         else if (n->down_since_ns == 0)
             n->down_since_ns = now_ns;
-        n->state = state_of(e, &h, now_ns - n->down_since_ns,
-                            gone_after_ns(s, i, h.state == STORE_DOWN, repair_after_ns));
+        wait_ns = gone_after_ns(s, i, h.state == STORE_DOWN, repair_after_ns);
+        n->state = state_of(e, &h, now_ns - n->down_since_ns, wait_ns);
+        n->gone_at_ns = wait_ns < INT64_MAX - now_ns ? n->down_since_ns + wait_ns : INT64_MAX;
         n->takes_data =
             n->state == HEAL_STORE_UP && h.state == STORE_UP && atomic_load(&e->takes) == 0;
         if (has_left_over(n, &was, h.fragments, now_ns))

@@ -30,6 +30,7 @@ struct heal_stores {
         uint64_t domain;
         uint64_t machine;      /* 0 if it is not known */
         int64_t down_since_ns; /* time since which the store is down, while it is AWAY or GONE */
+        int64_t gone_at_ns;    /* when it becomes GONE, while it is AWAY; INT64_MAX: never */
         uint64_t left;         /* number of fragments, while it is LEAVING */
         int64_t left_since_ns; /* time since which it has been the same; 0: it was reported */
         uint64_t mark; /* digest of what decides the place of fragments; kept while it is AWAY */

@@ -3,8 +3,8 @@
  * Happy path: while the window is open, the worker reads one file after the other, beginning with
  * the newest, notes its position in the file `scrub`, and sleeps from the end of a pass until the
  * next one is due. When the window closes, it finishes its file and leaves the disk alone. Requests
- * to the store come first. A requested pass, the check after a crash and the first pass of a small
- * store do not wait for the window.
+ * to the store come first. A requested pass, the check after a crash and the beginning of the
+ * first pass do not wait for the window.
  * Failure modes: the position is written without a sync; if it is lost or damaged, the pass begins
  * again. A file that cannot be read is damage, reported by sb_scrub_file(); without memory the file
  * is tried again later. */
@@ -22,8 +22,8 @@
 /* A store that is always busy is scrubbed in turns, which take about 5 % of a hard disk's time. */
 #define SCRUB_YIELD_NS        VS_NS_PER_S
 #define SCRUB_TURN_BYTES      (8u << 20)
-/* Below this size, the checks that nobody scheduled or requested have time to run slowly. */
-#define SCRUB_SMALL_BYTES     (UINT64_C(4) << 30)
+/* The first pass reads so much at once, but slowly, because the new node is being filled. */
+#define SCRUB_EARLY_BYTES     (UINT64_C(4) << 30)
 #define SCRUB_SLOW_BYTES_S    (UINT64_C(4) << 20)
 /* The speed of the disk is a guess until SCRUB_TIMED_BYTES_MIN were read. */
 #define SCRUB_GUESS_BYTES_S   UINT64_C(150000000)
@@ -80,14 +80,13 @@ static bool pass_running(const struct sb_scrub_pos *pos)
     return pos->ended < pos->pass;
 }
 
-/* Say whether a small store is in its first pass or in the check after a crash. The caller holds
- * s->lock. */
-static bool is_small_check(const struct sb_store *s)
+/* Say whether the first pass runs ahead of the window. The caller holds s->lock. */
+static bool is_early(const struct sb_store *s)
 {
     const struct sb_scrubber *sc = &s->scrubber;
 
-    return s->live_bytes < SCRUB_SMALL_BYTES && !sc->is_forced && !sc->is_requested &&
-           (sc->pos.ended == 0 || sc->pos.unclean_next != 0);
+    return sc->pos.ended == 0 && sc->pos.done_bytes < SCRUB_EARLY_BYTES && !sc->is_forced &&
+           !sc->is_requested;
 }
 
 /* Say whether a pass may use the disk now. The caller holds s->lock. */
@@ -95,8 +94,7 @@ static bool pass_may_read(const struct sb_store *s)
 {
     const struct sb_scrubber *sc = &s->scrubber;
 
-    return sc->is_open || sc->is_requested || sc->is_forced ||
-           (sc->pos.ended == 0 && is_small_check(s));
+    return sc->is_open || sc->is_requested || sc->is_forced || is_early(s);
 }
 
 /* Say whether it is time for another pass. A clock that was set back does not prevent passes. The
@@ -208,7 +206,7 @@ int sb_scrubber_pace(struct sb_store *s, uint64_t bytes)
     if (s->config.serial != NULL || bytes_s == 0)
         return 0;
     yield_to_requests(s, bytes);
-    if (is_small_check(s) && bytes_s == SCRUB_RATE_UNLIMITED)
+    if (is_early(s) && bytes_s == SCRUB_RATE_UNLIMITED)
         bytes_s = SCRUB_SLOW_BYTES_S;
     now_ns = vs_now_ns(&vs_clock_system);
     sc->rate_paid_until_ns = sc->rate_paid_until_ns < now_ns ? now_ns : sc->rate_paid_until_ns;
@@ -244,7 +242,7 @@ static void file_timed(struct sb_store *s, int64_t took_ns)
 {
     struct sb_scrubber *sc = &s->scrubber;
 
-    if (is_small_check(s))
+    if (is_early(s))
         return;
     sc->timed_bytes += sc->at_bytes;
     sc->timed_ns += took_ns;

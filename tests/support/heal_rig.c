@@ -35,23 +35,20 @@ struct heal_rig *hrig_new(unsigned nodes)
     while (r->f->set.count < nodes)
         crig_add_node(r->f);
     assert_int_equal(vs_exec_start(&r->compute, "compute", 1), 0);
-    assert_int_equal(vs_exec_start(&r->exec, "heal", 1), 0);
     r->config = (struct heal_config){ .meta = r->f->meta,
                                       .stores = &r->f->set,
-                                      .exec = r->exec,
                                       .compute = r->compute,
                                       .clock = &hrig_clock,
                                       .repair_after_ns = 1,
                                       .look_ns = HRIG_LOOK_NS,
                                       .queue_max = 16,
-                                      .small_registers = 1 };
+                                      .slice_ns = 1 };
     return r;
 }
 
 void hrig_free(struct heal_rig *r)
 {
     hrig_stop(r);
-    vs_exec_stop(r->exec);
     vs_exec_stop(r->compute);
     if (r->config.meta != r->f->meta) /* It owns the inner client. */
         r->f->meta = r->config.meta;

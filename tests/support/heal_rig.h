@@ -14,7 +14,7 @@
 
 struct heal_rig {
     struct collect_rig *f;
-    struct vs_exec *compute, *exec;
+    struct vs_exec *compute;
     struct heal_config config;
     struct heal *heal;
     struct repair_report report; /* the last one of HRIG_AWAIT() */
@@ -44,7 +44,8 @@ struct hrig_file {
 /* Its real time stands still, so that no audit begins because a test runs at midnight. */
 extern const struct vs_clock hrig_clock;
 
-/* The library never counts as small, and the queue is short. The repair is not started yet. */
+/* Walks are paced from their first page on, and the queue is short. The repair is not started yet.
+ */
 struct heal_rig *hrig_new(unsigned nodes);
 void hrig_free(struct heal_rig *r);
 /* Count requests from the next start on. The repair is not told of new placements then. */
@@ -54,7 +55,7 @@ void hrig_start(struct heal_rig *r);
 void hrig_stop(struct heal_rig *r);
 /* Say whether the last report has nothing queued, and no walk. */
 bool hrig_is_idle(const struct heal_rig *r);
-/* Wait until a large library has its first audit behind it, and has stored that. */
+/* Wait until the library has its first audit behind it, and has stored that. */
 void hrig_await_audited(struct heal_rig *r);
 
 uint64_t hrig_mkdir(struct heal_rig *r, uint64_t dir, const char *name);

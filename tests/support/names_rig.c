@@ -2,7 +2,6 @@
 #include "tests/support/names_rig.h"
 #include "fs/inbox/parts.h"
 #include "fs/write/orphan.h"
-#include "meta/inventory/census_keeper.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -29,7 +28,6 @@ void names_rig_close(struct names_rig *r)
     inbox_stop(r->fs->inbox);
     orphan_wait();
     provisional_free(r->fs->provisional);
-    census_keeper_free(r->fs->census);
     rig_close(&r->rig);
 }
 

@@ -4,6 +4,7 @@
 #include "common/base/rand.h"
 #include "common/os/waiter.h"
 #include "fs/inode/inode_table.h"
+#include "fs/jobs/lost_files.h"
 #include "fs/tree/files.h"
 #include "ingest/put/chunk.h"
 #include "meta/inventory/census_keeper.h"
@@ -78,6 +79,7 @@ void rig_open(struct rig *r)
     assert_int_equal(upload_env_new(&fs->uploads, &uploads), 0);
     assert_int_equal(collect_start(&fs->collect, fs->meta, &fs->stores, fs->ops), 0);
     assert_int_equal(inode_table_new(&fs->inodes, fs, files_drop_state), 0);
+    assert_int_equal(lost_files_keeper_new(fs, &fs->census), 0);
 }
 
 void rig_close(struct rig *r)
@@ -85,6 +87,7 @@ void rig_close(struct rig *r)
     struct vsfs *fs = &r->fs;
 
     rig_stores_down(r, RIG_STORES, false);
+    census_keeper_free(fs->census);
     collect_stop(fs->collect);
     vs_exec_stop(fs->ops);
     inode_table_free(fs->inodes);
@@ -119,7 +122,6 @@ int rig_teardown(void **state)
 
     rig_close(r);
     assert_int_equal(r->fs.staging_used, 0);
-    census_keeper_free(r->fs.census);
     free(r->bytes);
     free(r->other);
     free(r);

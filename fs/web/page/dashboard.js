@@ -78,7 +78,7 @@ function repair(status) {
     ["Waiting", r.chunks_waiting],
     ["Repaired", r.chunks_healed],
     ["Written", r.written_bytes ? bytes(r.written_bytes) : null],
-    ["Time left", r.seconds_left !== undefined ? duration(r.seconds_left * 1000) : null],
+    ["Outlook", r.outlook],
     ["Bad fragments found", status.bad_fragments],
   ]));
 }

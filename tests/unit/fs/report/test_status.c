@@ -2,8 +2,9 @@
  * and with a sentence that says what to do. */
 #include "common/base/err.h"
 #include "common/os/min_timeout.h"
-#include "fs/report/lost_files.h"
+#include "fs/jobs/lost_files.h"
 #include "fs/report/status.h"
+#include "meta/inventory/census_keeper.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/store_twist.h"
 #include "tests/support/timing.h"
@@ -268,7 +269,7 @@ static void less_redundancy_than_there_could_be_is_said(void **state)
     assert_string_equal(vs_json_get_text(j, "state"), "degraded");
     assert_int_equal(number(j, "chunks_degraded"), 1);
     check_text(j, "advice", "1 chunk has reduced redundancy");
-    check_text(j, "advice", "repair is in progress");
+    check_text(j, "advice", "repair has not scheduled them yet"); /* The rig has none. */
     vs_json_free(j);
 }
 
@@ -313,9 +314,11 @@ static void metadata_out_of_reach_is_down(void **state)
     enum meta_op op = META_STATS;
 
     r->fs.meta = meta_twist_new(r->fs.meta);
+    census_keeper_free(r->fs.census);
+    assert_int_equal(lost_files_keeper_new(&r->fs, &r->fs.census), 0);
     meta_twist_set(r->fs.meta, answer_down, &op);
     check_verdict(r, "down", "metadata_not_responding");
-    op = META_SCAN;
+    op = META_GETXATTR;
     check_verdict(r, "down", "metadata_not_responding");
     meta_twist_set(r->fs.meta, NULL, NULL);
 }

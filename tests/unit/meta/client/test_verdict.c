@@ -87,6 +87,8 @@ static void ok_needs_each_piece_of_evidence(void **state)
     struct fixture *x = *state;
 
     check(x, "ok", "none", "all is well");
+    x->f.count = VERDICT_COUNT_RUNNING;
+    check(x, "ok", "not_counted", "no fault was found");
     x->f.count = VERDICT_COUNT_PENDING;
     check(x, "degraded", "not_counted", "redundancy is unknown");
     x->f.uploads_fail = true;
@@ -114,13 +116,21 @@ static void a_node_that_is_down_is_named_with_the_state_of_its_repair(void **sta
           "with full redundancy; bring the disk back or run `vstackfs node replace n3 DIR`, or "
           "remove it: `vstackfs node remove n3`");
     x->f.chunks_degraded = 90;
+    check(x, "degraded", "node_down", "every video still plays; bring the disk");
+    x->f.repair.blocked = 90;
     check(x, "degraded", "node_down", "no spare node can take the missing data: bring the disk");
-    x->f.others_take_all = true;
-    check(x, "degraded", "node_down", "unless it is back soon");
+    x->f.repair = (struct repair_report){ .planned = 90, .start_s = 42 };
+    check(x, "degraded", "node_down", "on the other nodes unless it is back within 42 seconds");
+    x->f.repair = (struct repair_report){ .planned = 60, .blocked = 30 };
+    check(x, "degraded", "node_down",
+          "60 chunks will be rebuilt on the other nodes; no spare node can take the missing data "
+          "of 30 other chunks: bring the disk");
+    x->f.repair = (struct repair_report){ .failed = 1 };
+    check(x, "degraded", "node_down", "the repair of 1 chunk has failed, and will be retried");
     x->f.repair = (struct repair_report){
         .is_known = true, .due = 80, .healed = 10, .written_bytes = 20000000, .left_s = 240
     };
-    check(x, "degraded", "node_down", "other nodes, at 0.7 MB/s, for about 4 more minutes");
+    check(x, "degraded", "node_down", "in progress, at 0.7 MB/s, for about 4 more minutes");
     node_set(x, 3, "bucket", "");
     check(x, "degraded", "node_down", "restore access to the bucket of n3");
     cluster(x);
@@ -215,7 +225,7 @@ static void three_machines_must_survive_one_with_chunks_and_metadata(void **stat
     for (unsigned i = 0; i < 3; i++)
         x->replicas[i].machine = i + 1;
     x->f.repair.is_counting = true;
-    check(x, "degraded", "not_counted", "fault tolerance is unknown");
+    check(x, "ok", "not_counted", "fault tolerance is unknown");
     x->f.repair.is_counting = false;
     *t = (struct tolerance){ .is_known = true, .has_machines = true, .of_machines = 1 };
     check(x, "degraded", "machine_data", "add disks on the other machines");

@@ -1,6 +1,6 @@
 /* Chunks counted by what is left of them, also while others are written and deleted. */
 #include "common/base/err.h"
-#include "meta/inventory/census.h"
+#include "meta/inventory/census_walk.h"
 #include "tests/support/chunk_rig.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,13 +10,26 @@
 
 #include <cmocka.h>
 
+static struct census_tally tally;
+
+static int walk(struct chunk_rig *f)
+{
+    struct census_walk w = {
+        .meta = &f->meta, .stores = &f->stores, .tally = &tally, .from_memory = true
+    };
+    int r;
+
+    census_tally_init(&tally, &f->stores);
+    while ((r = census_walk_page(&w)) > 0)
+        ;
+    vs_buf_close(&tally.lost);
+    return r;
+}
+
 static struct census take(struct chunk_rig *f)
 {
-    static struct census_audit a;
-
-    assert_int_equal(census_audit(&f->meta, &f->stores, &a, NULL, NULL), 0);
-    vs_buf_close(&a.lost);
-    return a.census;
+    assert_int_equal(walk(f), 0);
+    return tally.census;
 }
 
 static void check(struct census c, uint64_t chunks, uint64_t degraded, uint64_t lost, uint64_t weak)
@@ -183,14 +196,15 @@ static void metadata_out_of_reach_is_an_error_not_a_count(void **state)
 {
     struct chunk_rig *f = *state;
     enum meta_op op = META_SCAN;
-    static struct census_audit a;
 
     chunk_rig_write(f, 10, rs32);
     f->answering = answer_down;
     f->arg = &op;
-    assert_int_equal(census_audit(&f->meta, &f->stores, &a, NULL, NULL), -VS_EDOWN);
+    assert_int_equal(walk(f), -VS_EDOWN);
+    assert_true(tally.is_void);
     op = META_REG_READ;
-    assert_int_equal(census_audit(&f->meta, &f->stores, &a, NULL, NULL), -VS_EDOWN);
+    assert_int_equal(walk(f), -VS_EDOWN);
+    assert_true(tally.is_void);
 }
 
 int main(void)

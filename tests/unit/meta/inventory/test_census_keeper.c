@@ -1,5 +1,6 @@
-/* The count of a large library: from the sums where they suffice, by an audit where they do not. */
+/* The count: from the sums where they suffice, by a survey where they do not. */
 #include "common/base/cleanup.h"
+#include "common/os/min_timeout.h"
 #include "meta/client/sums_read.h"
 #include "meta/inventory/census_keeper.h"
 #include "tests/support/collect_rig.h"
@@ -34,7 +35,7 @@ struct fixture {
     struct node node[NODES];
     struct vs_id id[CHUNKS]; /* chunk i is on the five nodes from 1 + i % 3 on */
     struct census_keeper *keeper;
-    struct census_audit audit;
+    struct census_tally tally;
 };
 
 static void report_held(void *arg, struct store_health *h)
@@ -67,7 +68,7 @@ static char *describe(void *arg, const struct vs_id *ids, size_t count)
 static int setup(void **state)
 {
     struct fixture *f = *state = calloc(1, sizeof(*f));
-    struct census_keeper_config config = { .describe_lost = describe, .at_once_chunks_max = 1 };
+    struct census_keeper_config config = { .describe_lost = describe };
 
     f->rig = crig_new();
     while (f->rig->set.count < NODES)
@@ -103,7 +104,7 @@ static struct census_report get(struct fixture *f)
 {
     struct census_report r;
 
-    assert_int_equal(census_keeper_get(f->keeper, false, &r), 0);
+    assert_int_equal(census_keeper_get(f->keeper, CENSUS_FRESH, &r), 0);
     census_report_close(&r);
     return r;
 }
@@ -113,17 +114,21 @@ static void await_count(struct fixture *f, uint64_t degraded, uint64_t lost)
     const int64_t until_ns = vs_now_ns(&vs_clock_system) + WAIT_NS;
 
     for (struct census_report r = get(f);
-         !r.is_counted || r.census.degraded != degraded || r.census.lost != lost; r = get(f)) {
+         r.result != CENSUS_COUNTED || r.census.degraded != degraded || r.census.lost != lost;
+         r = get(f)) {
         assert_true(vs_now_ns(&vs_clock_system) < until_ns);
         usleep(2000);
     }
 }
 
-static const struct census *audit(struct fixture *f)
+static const struct census *walk(struct fixture *f)
 {
-    assert_int_equal(census_audit(f->rig->meta, &f->rig->set, &f->audit, NULL, NULL), 0);
-    vs_buf_close(&f->audit.lost);
-    return &f->audit.census;
+    struct census_walk w = { .meta = f->rig->meta, .stores = &f->rig->set, .tally = &f->tally };
+
+    census_tally_init(&f->tally, &f->rig->set);
+    assert_int_equal(census_walk_page(&w), 0);
+    vs_buf_close(&f->tally.lost);
+    return &f->tally.census;
 }
 
 static void lose(struct fixture *f, unsigned chunk, uint8_t fragment)
@@ -140,7 +145,7 @@ static void leave_garbage(struct fixture *f, unsigned node)
     crig_put_frag(f->rig, node, &id, 0, 1);
 }
 
-static void the_sums_agree_with_an_audit_whichever_nodes_are_down(void **state)
+static void the_sums_agree_with_a_survey_whichever_nodes_are_down(void **state)
 {
     struct fixture *f = *state;
 
@@ -152,8 +157,8 @@ static void the_sums_agree_with_an_audit_whichever_nodes_are_down(void **state)
         for (unsigned i = 0; i < NODES; i++)
             store_mem_set_down(f->rig->stores[i], (down >> i & 1) != 0);
         r = get(f);
-        want = audit(f);
-        assert_true(r.is_counted);
+        want = walk(f);
+        assert_true(r.result == CENSUS_COUNTED);
         assert_memory_equal(&r.census, want, offsetof(struct census, tolerates));
         assert_int_equal(r.census.tolerates.disks, want->tolerates.disks);
         assert_int_equal(r.census.tolerates.machines, want->tolerates.machines);
@@ -162,13 +167,13 @@ static void the_sums_agree_with_an_audit_whichever_nodes_are_down(void **state)
     }
 }
 
-static void uploads_damage_and_a_node_that_is_down_need_no_audit(void **state)
+static void uploads_damage_and_a_node_that_is_down_need_no_survey(void **state)
 {
     struct fixture *f = *state;
 
     assert_int_equal(get(f).census.chunks, CHUNKS);
     leave_garbage(f, 3);
-    assert_true(get(f).is_counted);
+    assert_int_equal(get(f).result, CENSUS_COUNTED);
     assert_int_equal(store_mem_damage(f->rig->stores[2], &(struct frag_key){ f->id[0], 2, 1 }), 0);
     assert_int_equal(get(f).census.degraded, 1);
     assert_int_equal(get(f).census.tolerates.disks, 1);
@@ -193,18 +198,20 @@ static void a_node_with_too_few_fragments_is_reported_at_once(void **state)
 static void garbage_hides_no_loss_on_a_node_that_was_restarted(void **state)
 {
     struct fixture *f = *state;
+    struct census_report r;
 
-    assert_true(get(f).is_counted);
+    assert_int_equal(get(f).result, CENSUS_COUNTED);
     lose(f, 0, 0);
     leave_garbage(f, 1);
     f->node[0].run++;
-    assert_false(get(f).is_counted);
+    assert_int_equal(census_keeper_get(f->keeper, CENSUS_NO_WAIT, &r), 0);
+    assert_int_equal(r.result, CENSUS_COUNTING);
     await_count(f, 1, 0);
     crig_put_frag(f->rig, 1, &f->id[0], 0, 1);
     await_count(f, 0, 0);
 }
 
-static void an_audit_finds_and_describes_chunks_that_several_nodes_have_lost(void **state)
+static void a_survey_finds_and_describes_chunks_that_several_nodes_have_lost(void **state)
 {
     const int64_t until_ns = vs_now_ns(&vs_clock_system) + WAIT_NS;
     struct fixture *f = *state;
@@ -215,12 +222,58 @@ static void an_audit_finds_and_describes_chunks_that_several_nodes_have_lost(voi
     while (r.lost_text == NULL) {
         assert_true(vs_now_ns(&vs_clock_system) < until_ns);
         usleep(2000);
-        assert_int_equal(census_keeper_get(f->keeper, false, &r), 0);
+        census_report_close(&r);
+        assert_int_equal(census_keeper_get(f->keeper, CENSUS_FRESH, &r), 0);
         assert_true(r.census.degraded + r.census.lost > 0);
     }
-    assert_true(r.is_counted && r.census.lost == 1 && r.census.gone == 1);
+    assert_true(r.result == CENSUS_COUNTED && r.census.lost == 1 && r.census.gone == 1);
     assert_string_equal(r.lost_text, "1");
     census_report_close(&r);
+}
+
+static void a_report_gets_the_result_of_a_survey_that_fits_into_one_slice(void **state)
+{
+    struct fixture *f = *state;
+    struct census_report r;
+
+    vs_min_timeout_set_ms(WAIT_NS / VS_NS_PER_MS);
+    lose(f, 0, 0);
+    leave_garbage(f, 1);
+    r = get(f);
+    vs_min_timeout_set_ms(0);
+    assert_int_equal(r.result, CENSUS_COUNTED);
+    assert_int_equal(r.census.degraded, 1);
+}
+
+static int count_chunk(void *arg, struct frag_lists *lists, const struct vs_id *id,
+                       struct place_value *v, enum chunk_left *left)
+{
+    (void)lists, (void)id, (void)v;
+    *(unsigned *)arg += *left == CHUNK_DEGRADED;
+    return 0;
+}
+
+static void the_survey_of_the_repair_gives_the_count_too(void **state)
+{
+    struct fixture *f = *state;
+    unsigned degraded = 0, lists;
+    const struct census_listener listener = { .chunk = count_chunk, .arg = &degraded };
+    struct census_survey *survey;
+    struct census_report r;
+    int64_t pause_ns;
+
+    lose(f, 0, 0);
+    leave_garbage(f, 1);
+    assert_int_equal(census_survey_begin(f->keeper, &listener, &survey), 0);
+    assert_int_equal(census_keeper_get(f->keeper, CENSUS_NO_WAIT, &r), 0);
+    assert_int_equal(r.result, CENSUS_COUNTING);
+    assert_int_equal(census_survey_step(survey, &pause_ns), 0);
+    census_survey_free(survey);
+    lists = store_twist_lists(f->node[2].twist);
+    assert_int_equal(degraded, 1);
+    assert_int_equal(get(f).census.degraded, 1);
+    census_keeper_stop(f->keeper);
+    assert_int_equal(store_twist_lists(f->node[2].twist), lists);
 }
 
 static void chunks_without_a_set_are_judged_on_the_safe_side(void **state)
@@ -238,11 +291,11 @@ static void chunks_without_a_set_are_judged_on_the_safe_side(void **state)
         for (unsigned i = 0; i < NODES; i++)
             store_mem_set_down(f->rig->stores[i], (down >> i & 1) != 0);
         assert_int_equal(census_from_sums(s, &f->rig->set, none, &c, &doubt), 0);
-        (void)audit(f);
-        assert_true(c.degraded >= f->audit.census.degraded + f->audit.census.lost);
-        assert_true(doubt.lost_max >= f->audit.census.lost);
-        assert_true(c.tolerates.disks <= f->audit.census.tolerates.disks);
-        assert_true(c.tolerates.machines <= f->audit.census.tolerates.machines);
+        (void)walk(f);
+        assert_true(c.degraded >= f->tally.census.degraded + f->tally.census.lost);
+        assert_true(doubt.lost_max >= f->tally.census.lost);
+        assert_true(c.tolerates.disks <= f->tally.census.tolerates.disks);
+        assert_true(c.tolerates.machines <= f->tally.census.tolerates.machines);
         assert_true(down != 0 || (c.degraded == 0 && c.tolerates.disks == 2));
     }
 }
@@ -252,11 +305,13 @@ static void chunks_without_a_set_are_judged_on_the_safe_side(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(the_sums_agree_with_an_audit_whichever_nodes_are_down),
-        TEST(uploads_damage_and_a_node_that_is_down_need_no_audit),
+        TEST(the_sums_agree_with_a_survey_whichever_nodes_are_down),
+        TEST(uploads_damage_and_a_node_that_is_down_need_no_survey),
         TEST(a_node_with_too_few_fragments_is_reported_at_once),
         TEST(garbage_hides_no_loss_on_a_node_that_was_restarted),
-        TEST(an_audit_finds_and_describes_chunks_that_several_nodes_have_lost),
+        TEST(a_survey_finds_and_describes_chunks_that_several_nodes_have_lost),
+        TEST(a_report_gets_the_result_of_a_survey_that_fits_into_one_slice),
+        TEST(the_survey_of_the_repair_gives_the_count_too),
         TEST(chunks_without_a_set_are_judged_on_the_safe_side),
     };
 

@@ -15,9 +15,9 @@ static struct node_finding check(struct node_proof *p, uint64_t held, uint64_t n
     return node_proof_check(p, &(struct store_held){ .run = 1, .sum = { held, 2 } }, &sum, &sum);
 }
 
-static void audited(struct node_proof *p, uint64_t missing)
+static void surveyed(struct node_proof *p, uint64_t missing)
 {
-    node_proof_audited(p, &(struct store_held){ .run = 1 }, missing);
+    node_proof_surveyed(p, &(struct store_held){ .run = 1 }, missing);
 }
 
 static void deletes_and_uploads_around_the_report_are_no_deficit(void **state)
@@ -30,27 +30,27 @@ static void deletes_and_uploads_around_the_report_are_no_deficit(void **state)
     assert_int_equal(node_proof_check(&p, &held, &before, &after).missing, 0);
 }
 
-static void a_deficit_is_audited_once_and_again_when_it_is_repaired(void **state)
+static void a_deficit_is_surveyed_once_and_again_when_it_is_repaired(void **state)
 {
     struct node_proof p = { 0 };
 
     (void)state;
-    assert_true(check(&p, 50, 100).needs_audit);
-    audited(&p, 55);
-    assert_false(check(&p, 70, 100).needs_audit);
+    assert_true(check(&p, 50, 100).needs_survey);
+    surveyed(&p, 55);
+    assert_false(check(&p, 70, 100).needs_survey);
     assert_int_equal(check(&p, 70, 100).missing, 30);
     assert_true(check(&p, 100, 100).is_unknown);
-    audited(&p, 5);
+    surveyed(&p, 5);
     assert_int_equal(check(&p, 100, 100).missing, 5);
 }
 
-static void an_audit_overrules_wrong_sums_but_not_a_later_loss(void **state)
+static void an_survey_overrules_wrong_sums_but_not_a_later_loss(void **state)
 {
     struct node_proof p = { 0 };
 
     (void)state;
     assert_int_equal(check(&p, 90, 100).missing, 10);
-    audited(&p, 0);
+    surveyed(&p, 0);
     assert_int_equal(check(&p, 90, 100).missing, 0);
     assert_int_equal(check(&p, 90, 90).missing, 0);
     assert_int_equal(check(&p, 87, 90).missing, 3);
@@ -96,8 +96,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(deletes_and_uploads_around_the_report_are_no_deficit),
-        cmocka_unit_test(a_deficit_is_audited_once_and_again_when_it_is_repaired),
-        cmocka_unit_test(an_audit_overrules_wrong_sums_but_not_a_later_loss),
+        cmocka_unit_test(a_deficit_is_surveyed_once_and_again_when_it_is_repaired),
+        cmocka_unit_test(an_survey_overrules_wrong_sums_but_not_a_later_loss),
         cmocka_unit_test_setup_teardown(a_disk_reports_what_it_holds_and_a_new_run_after_a_crash,
                                         sb_rig_setup_sim, sb_rig_teardown),
     };

@@ -26,7 +26,7 @@ static const struct vs_redundancy rs32 = { VS_RED_RS, 3, 2 };
 
 struct heal_rig {
     struct collect_rig *f;
-    struct vs_exec *compute, *exec;
+    struct vs_exec *compute;
     struct heal *heal;
     struct vs_id chunk[CHUNKS];
     struct heal_config config;
@@ -50,13 +50,11 @@ static int setup(void **state)
     while (r->f->set.count < 5)
         crig_add_node(r->f);
     assert_int_equal(vs_exec_start(&r->compute, "compute", 1), 0);
-    assert_int_equal(vs_exec_start(&r->exec, "heal", 1), 0);
     crig_open_session(r->f, CHUNKS);
     for (unsigned i = 0; i < CHUNKS; i++)
         r->chunk[i] = crig_write_chunk(r->f, rs32, i, 1000 + i, 1);
     r->config = (struct heal_config){ .meta = r->f->meta,
                                       .stores = &r->f->set,
-                                      .exec = r->exec,
                                       .compute = r->compute,
                                       .clock = &vs_clock_system,
                                       .repair_after_ns = 1,
@@ -72,7 +70,6 @@ static int teardown(void **state)
     struct heal_rig *r = *state;
 
     heal_stop(r->heal);
-    vs_exec_stop(r->exec);
     vs_exec_stop(r->compute);
     crig_free(r->f);
     free(r);

@@ -204,6 +204,76 @@ static void a_start_finds_what_was_lost_or_stored_weakly_while_nothing_ran(void 
     hrig_free(r);
 }
 
+/* No node changes its state, and nothing reports the loss. */
+static void what_the_count_finds_degraded_is_repaired(void **state)
+{
+    struct heal_rig *r = hrig_new(5);
+    const struct hrig_file file = hrig_put(r, NS_INO_ROOT, "a", 10, 1, 1);
+
+    (void)state;
+    hrig_start(r);
+    hrig_await_audited(r);
+    for (uint8_t i = 1; i <= 2; i++) {
+        assert_int_equal(
+            collect_delete(r->f->stores[i], &(struct frag_key){ file.chunks[i], i, 1 }, 1), 0);
+        HRIG_AWAIT(r, r->report.healed == i && hrig_is_idle(r));
+        assert_true(crig_is_whole(r->f, &file.chunks[i]));
+    }
+    hrig_free(r);
+}
+
+static void limit_free_space(void *arg, struct store_health *h)
+{
+    h->free_bytes = *(const uint64_t *)arg;
+}
+
+/* Let the third node be down, and return the report of a repair that is still waiting for it. */
+static struct repair_report forecast(struct heal_rig *r)
+{
+    r->config.repair_after_ns = 3600 * VS_NS_PER_S;
+    store_mem_set_down(r->f->stores[2], true);
+    hrig_start(r);
+    HRIG_AWAIT(r, r->report.planned + r->report.blocked > 0);
+    return r->report;
+}
+
+static void the_forecast_is_what_the_repair_then_does(void **state)
+{
+    struct heal_rig *r = hrig_new(7);
+    struct repair_report before;
+
+    (void)state;
+    (void)hrig_put(r, NS_INO_ROOT, "a", 10, 1, 1);
+    crig_open_session(r->f, 3);
+    for (unsigned i = 0; i < 3; i++)
+        (void)crig_write_chunk(r->f, (struct vs_redundancy){ VS_RED_RS, 5, 2 }, i, 500, 1);
+    before = forecast(r);
+    assert_int_equal(before.planned, 10);
+    assert_int_equal(before.blocked, 3);
+    assert_in_range(before.start_s, 3600 - HANG_NS / VS_NS_PER_S, 3600);
+    r->config.repair_after_ns = 1;
+    hrig_start(r);
+    HRIG_AWAIT(r, r->report.healed >= 10 && hrig_is_idle(r));
+    assert_int_equal(r->report.blocked, 3);
+    assert_int_equal(r->report.planned, 0);
+    hrig_free(r);
+}
+
+static void no_repair_is_promised_beyond_the_free_space(void **state)
+{
+    struct heal_rig *r = hrig_new(7);
+    uint64_t free_bytes = 7 * vs_ec_fragment_bytes(HRIG_CHUNK_BYTES, 3) / 2;
+
+    (void)state;
+    (void)hrig_put(r, NS_INO_ROOT, "a", 10, 1, 1);
+    for (unsigned i = 5; i < 7; i++)
+        store_twist_set(store_twist_entry(&r->f->set, i),
+                        &(struct store_twist){ .arg = &free_bytes, .healthy = limit_free_space });
+    assert_int_equal(forecast(r).planned, 6);
+    assert_int_equal(r->report.blocked, 4);
+    hrig_free(r);
+}
+
 static int64_t tomorrow_ns(const struct vs_clock *c)
 {
     return hrig_clock.real_ns(c) + 86400 * VS_NS_PER_S;
@@ -246,6 +316,9 @@ int main(void)
         cmocka_unit_test(chunks_that_no_node_can_take_are_counted_without_reading_a_disk),
         cmocka_unit_test(neither_a_start_nor_a_short_outage_walks_a_healthy_library),
         cmocka_unit_test(a_start_finds_what_was_lost_or_stored_weakly_while_nothing_ran),
+        cmocka_unit_test(what_the_count_finds_degraded_is_repaired),
+        cmocka_unit_test(the_forecast_is_what_the_repair_then_does),
+        cmocka_unit_test(no_repair_is_promised_beyond_the_free_space),
         cmocka_unit_test(the_audit_continues_after_a_restart),
     };
 

@@ -3,13 +3,13 @@
  * Failure: a directory or file that is deleted during the walk is skipped. One that cannot be read,
  * because its manifest is damaged or was just replaced, is skipped too, and the list is then
  * reported as incomplete. */
-#include "fs/report/lost_files.h"
+#include "fs/jobs/lost_files.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/min_timeout.h"
 #include "fs/jobs/media_worker.h"
 #include "fs/read/content.h"
-#include "meta/inventory/census.h"
+#include "meta/inventory/census_keeper.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -172,15 +172,27 @@ int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
                      vs_now_ns(fs->clock) + vs_timeout_ns(LOST_FILES_MS * VS_NS_PER_MS), status);
 }
 
-char *lost_files_describe(struct vsfs *fs, const struct vs_id *lost, size_t count)
+static char *describe(void *arg, const struct vs_id *lost, size_t count)
 {
+    struct vsfs *fs = arg;
     struct vs_json *j = vs_json_object();
-    char *text;
+    const int64_t began_ns = vs_now_ns(fs->clock);
+    char *text = NULL;
 
     (void)add_until(fs, lost, count, INT64_MAX, j);
-    text = vs_json_print(j, false);
+    if (vs_now_ns(fs->clock) - began_ns > vs_timeout_ns(LOST_FILES_MS * VS_NS_PER_MS) / 2)
+        text = vs_json_print(j, false);
     vs_json_free(j);
     return text;
+}
+
+int lost_files_keeper_new(struct vsfs *fs, struct census_keeper **ret)
+{
+    const struct census_keeper_config config = {
+        .meta = fs->meta, .stores = &fs->stores, .describe_lost = describe, .arg = fs
+    };
+
+    return census_keeper_new(ret, &config);
 }
 
 int64_t lost_files_add_described(const char *text, struct vs_json *status)

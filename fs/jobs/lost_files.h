@@ -21,9 +21,10 @@
 int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
                        struct vs_json *status);
 
-/* The same without a time limit, for a background thread. Returns the members as a text on the
- * heap, or NULL. lost_files_add_described() adds them to a status. */
-char *lost_files_describe(struct vsfs *fs, const struct vs_id *lost, size_t count);
+/* Make the census keeper of a mount. After a survey it does the same without a time limit. Unless
+ * that is so quick that each status can do it, its reports have the members as a text, which
+ * lost_files_add_described() adds to a status. -ENOMEM. */
+int lost_files_keeper_new(struct vsfs *fs, struct census_keeper **ret);
 int64_t lost_files_add_described(const char *text, struct vs_json *status);
 
 #endif
