@@ -3,6 +3,7 @@
  * The mount's process normally exits when the kernel ends its session. A container that has the
  * mount bound keeps the session alive, so the process is then stopped with SIGTERM. */
 #include "common/base/cleanup.h"
+#include "common/os/dir.h"
 #include "fs/cli/cli.h"
 #include "fs/cluster/daemon.h"
 #include "fs/mounts/mount_copy.h"
@@ -35,11 +36,8 @@ static int umount_lock_fd(const struct mount_identity *id)
 /* Wait for the end of the mount's process. It releases its lock last. */
 static int umount_wait(int lock_fd, const char *mount)
 {
-    for (int i = 0; i < UMOUNT_WAIT_S * 20; i++) {
-        if (flock(lock_fd, LOCK_EX | LOCK_NB) == 0)
-            return 0;
-        usleep(50 * 1000);
-    }
+    if (vs_dir_lock(lock_fd, UMOUNT_WAIT_S * 1000) == 0)
+        return 0;
     return cli_fail("%s is unmounted, but after %d s its process is still writing to the disks; "
                     "keep the machine running until it exits",
                     mount, UMOUNT_WAIT_S);

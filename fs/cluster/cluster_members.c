@@ -1,9 +1,10 @@
 /* cluster_members: who belongs to a local cluster: a new replica in the place of a lost one, nodes
  * that come and go. See fs/cluster/cluster_run.h. */
 #include "common/base/err.h"
+#include "common/os/dir.h"
 #include "fs/cluster/cluster_run.h"
 #include "node/s3/place.h"
-#include <dirent.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,18 +75,12 @@ int cluster_run_replace(struct cluster_run *c, const char *lost, char why[CLUSTE
 
 static int check_empty(const char *path, char *why)
 {
-    const struct dirent *e;
-    DIR *d = opendir(path);
-    bool empty = true;
+    const int empty = vs_dir_is_empty(AT_FDCWD, path);
 
-    if (d == NULL)
-        return vs_explain(-errno, why, CLUSTER_RUN_WHY_BYTES,
+    if (empty < 0)
+        return vs_explain(empty, why, CLUSTER_RUN_WHY_BYTES,
                           "%.300s: %s; the new node needs an existing, empty directory (mkdir)",
-                          path, strerror(errno));
-    while (empty && (e = readdir(d)) != NULL)
-        empty = strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0 ||
-                strcmp(e->d_name, "lost+found") == 0;
-    closedir(d);
+                          path, vs_err_text(empty));
     return empty ? 0
                  : vs_explain(-ENOTEMPTY, why, CLUSTER_RUN_WHY_BYTES,
                               "%.300s is not empty; give an empty directory", path);

@@ -2,6 +2,7 @@
 #include "fs/cluster/cluster_new.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/os/dir.h"
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -24,28 +25,17 @@ static bool exists(const char *dir, const char *name)
  * have left there. `ret` is "" if there is none. */
 static int find_other(const char *dir, const char *folder, char ret[NAME_MAX + 1])
 {
-    static const char *const ours[] = { ".",     "..",  "lost+found", "up.lock", "cluster.json.new",
-                                        "nodes", "log", "metas",      "tls" };
-    unsigned count = folder[0] == '\0' ? sizeof(ours) / sizeof(ours[0]) : 2;
-    const struct dirent *e;
+    static const char *const ours[] = {
+        VS_LOST_AND_FOUND, "up.lock", "cluster.json.new", "nodes", "log", "metas", "tls", NULL
+    };
+    static const char *const none[] = { NULL };
     char path[PATH_BYTES];
-    DIR *d;
+    int r;
 
     snprintf(path, sizeof(path), "%s/%s", dir, folder);
-    d = opendir(path);
-    if (d == NULL)
-        return errno == ENOENT ? 0 : -errno;
     ret[0] = '\0';
-    while (ret[0] == '\0' && (e = readdir(d)) != NULL) {
-        unsigned i = 0;
-
-        while (i < count && strcmp(e->d_name, ours[i]) != 0)
-            i++;
-        if (i == count)
-            snprintf(ret, NAME_MAX + 1, "%s", e->d_name);
-    }
-    closedir(d);
-    return 0;
+    r = vs_dir_has_only(AT_FDCWD, path, folder[0] == '\0' ? ours : none, ret);
+    return r < 0 && r != -ENOENT ? r : 0;
 }
 
 int cluster_new_check(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])

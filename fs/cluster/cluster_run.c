@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
+#include "common/os/dir.h"
 #include "fs/cluster/cluster_mounts.h"
 #include "fs/cluster/cluster_new.h"
 #include "fs/cluster/cluster_tls.h"
@@ -13,7 +14,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 
 #define NODE_PROGRAM "vstack-node"
@@ -53,15 +53,10 @@ static int run_lock(struct cluster_run *c, char *why)
 
     below(c, "up.lock", path);
     c->lock_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    for (unsigned ms = 0; c->lock_fd >= 0 && flock(c->lock_fd, LOCK_EX | LOCK_NB) < 0;
-         ms += POLL_MS) {
-        if (ms >= LOCK_WAIT_MS)
-            return vs_explain(
-                -EBUSY, why, CLUSTER_RUN_WHY_BYTES,
-                "another vstackfs up or down is running in %s; try again when it has finished",
-                c->dir);
-        sleep_ms(POLL_MS);
-    }
+    if (c->lock_fd >= 0 && vs_dir_lock(c->lock_fd, LOCK_WAIT_MS) < 0)
+        return vs_explain(
+            -EBUSY, why, CLUSTER_RUN_WHY_BYTES,
+            "another vstackfs up or down is running in %s; try again when it has finished", c->dir);
     if (c->lock_fd >= 0)
         return 0;
     return vs_explain(-errno, why, CLUSTER_RUN_WHY_BYTES,

@@ -4,6 +4,7 @@
  * has the lock may unmount what an earlier page has left. */
 #include "common/base/cleanup.h"
 #include "common/cluster/file.h"
+#include "common/os/dir.h"
 #include "fs/cluster/cluster_mounts.h"
 #include "fs/daemon/web.h"
 #include "fs/mounts/mount_point.h"
@@ -97,17 +98,11 @@ static int keeper_start(const char *dir, const char *mountpoint)
 static int lock(const char *dir)
 {
     int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const int r = fd < 0 ? -errno : vs_dir_lock(fd, LOCK_WAIT_MS);
 
-    for (unsigned ms = 0; fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) < 0; ms += STEP_MS) {
-        int err = errno;
-
-        if (err != EWOULDBLOCK || ms >= LOCK_WAIT_MS) {
-            close(fd);
-            return -err;
-        }
-        usleep(STEP_MS * 1000);
-    }
-    return fd < 0 ? -errno : 0;
+    if (r < 0 && fd >= 0)
+        close(fd);
+    return r;
 }
 
 /* Check that replicas hold the metadata of the cluster, so that it can have several mounts. */

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/cluster/ca.h"
+#include "common/os/dir.h"
 #include "fs/machine/units.h"
 #include "fs/start/store.h"
 #include "node/s3/place.h"
@@ -89,21 +90,6 @@ int directory_check_access(const struct machine_local *local, const char *path,
     return r < 0 ? r : check_writable(path, why);
 }
 
-/* Returns 1 if the directory has nothing but lost+found, else 0 or a negative errno. */
-static int is_empty(const char *path)
-{
-    DIR *dir = opendir(path);
-    const struct dirent *e;
-    bool empty = true;
-
-    if (dir == NULL)
-        return -errno;
-    while (empty && (e = readdir(dir)) != NULL)
-        empty = is_dot(e->d_name) || strcmp(e->d_name, "lost+found") == 0;
-    closedir(dir);
-    return empty;
-}
-
 /* The disk of an embedded library has no name file. */
 static bool holds_node(const char *path, const struct vs_id *cluster, const char *id)
 {
@@ -146,7 +132,7 @@ int directory_check_disk(const struct machine_local *local, const char *path,
     if (s3_place_is(path))
         return check_bucket(path, why);
     real = realpath(path, NULL);
-    r = real != NULL ? is_empty(real) : -errno;
+    r = real != NULL ? vs_dir_is_empty(AT_FDCWD, real) : -errno;
     if (real == NULL || r < 0)
         return vs_explain(-ENOENT, why, MACHINE_WHY_BYTES,
                           "cannot use %.300s: %s; give an empty directory on a mounted disk", path,

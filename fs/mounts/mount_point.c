@@ -3,9 +3,10 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/dir.h"
 #include "fs/mounts/connection.h"
 #include "fs/mounts/mount_probe.h"
-#include <dirent.h>
+#include <fcntl.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <string.h>
@@ -152,12 +153,10 @@ int mount_point_detach(const char *path, bool lazy)
 
 static int mount_point_check_empty(const char *path, char *why)
 {
-    DIR *dir = opendir(path);
-    struct dirent *e;
-    bool empty = true;
+    const int empty = vs_dir_has_only(AT_FDCWD, path, (const char *const[]){ NULL }, NULL);
 
-    if (dir == NULL) {
-        int err = errno;
+    if (empty < 0) {
+        int err = -empty;
 
         snprintf(why, 512, "cannot mount on %.300s: %s%s", path, strerror(err),
                  err == ENOENT    ? "; create it with mkdir"
@@ -165,9 +164,6 @@ static int mount_point_check_empty(const char *path, char *why)
                                   : "");
         return -err;
     }
-    while (empty && (e = readdir(dir)) != NULL)
-        empty = strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0;
-    closedir(dir);
     if (!empty)
         snprintf(why, 512,
                  "%.300s is not empty: mounting would hide its files; choose an empty directory",

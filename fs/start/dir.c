@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/dir.h"
 #include "common/os/free_space.h"
 #include "fs/inode/handover.h"
 #include "fs/mounts/mount_point.h"
@@ -20,9 +21,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/file.h>
 
-#define LOCK_POLL_NS   (50 * VS_NS_PER_MS)
 #define STORES_WAIT_NS (10 * VS_NS_PER_S)
 #define STAGING_NAME   "staging"
 #define CLUSTER_NAME   "cluster.json"
@@ -62,7 +61,6 @@ static int data_open_lock(struct data_dir *d, struct vsfs *fs)
 static int data_lock(struct data_dir *d, struct vsfs *fs, char *why)
 {
     char path[DATA_PATH_BYTES], other[MOUNT_POINT_PATH_BYTES];
-    int64_t deadline = vs_now_ns(fs->clock) + DATA_DIR_LOCK_WAIT_S * VS_NS_PER_S;
     int r = data_open_lock(d, fs);
 
     data_path(fs, "lock", path);
@@ -70,24 +68,14 @@ static int data_lock(struct data_dir *d, struct vsfs *fs, char *why)
         data_dir_explain(fs->opt.data_dir, r, why);
     if (r < 0 || d->lock_fd < 0)
         return r;
-    /* The previous process may still be closing the directory. */
-    while (flock(d->lock_fd, LOCK_EX | LOCK_NB) < 0) {
-        if (errno == EINTR)
-            continue;
-        if (errno != EWOULDBLOCK) {
-            r = -errno;
-            snprintf(why, DATA_DIR_WHY_BYTES, "cannot lock %s: %s", path, vs_err_text(r));
-            return r;
-        }
-        if (vs_now_ns(fs->clock) > deadline) {
-            snprintf(why, DATA_DIR_WHY_BYTES,
-                     "%s is in use by another mount; unmount that one first (vstackfs umount %s)",
-                     fs->opt.data_dir,
-                     mount_point_of(fs->opt.data_dir, other) ? other : "MOUNTPOINT");
-            return -EBUSY;
-        }
-        nanosleep(&(struct timespec){ .tv_nsec = LOCK_POLL_NS }, NULL);
-    }
+    r = vs_dir_lock(d->lock_fd, DATA_DIR_LOCK_WAIT_S * 1000);
+    if (r == -EWOULDBLOCK)
+        return vs_explain(
+            -EBUSY, why, DATA_DIR_WHY_BYTES,
+            "%s is in use by another mount; unmount that one first (vstackfs umount %s)",
+            fs->opt.data_dir, mount_point_of(fs->opt.data_dir, other) ? other : "MOUNTPOINT");
+    if (r < 0)
+        return vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot lock %s: %s", path, vs_err_text(r));
     /* This text is only for `vstackfs down` and users. The lock protects the directory. */
     if (ftruncate(d->lock_fd, 0) < 0 || dprintf(d->lock_fd, "%d\n", (int)getpid()) < 0)
         vs_debug("%s: cannot write the process ID", path);

@@ -3,48 +3,26 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/dir.h"
 #include "sched/disk/disk_cache.h"
 #include "sched/fetch/fetch.h"
-#include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 
 #define LOCK_NAME    "lock"
 #define PROBES_NAME  "probes"
 #define LOCK_WAIT_MS 2000 /* a mount that was killed may still be ending */
-#define LOCK_POLL_MS 20
-
-/* Is there anything but what a new file system has? */
-static bool dir_is_empty(int dir_fd)
-{
-    int fd = openat(dir_fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
-    const struct dirent *e;
-    bool is_empty = true;
-
-    if (dir == NULL) {
-        if (fd >= 0)
-            close(fd);
-        return false;
-    }
-    while ((e = readdir(dir)) != NULL)
-        is_empty = is_empty && (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0 ||
-                                strcmp(e->d_name, "lost+found") == 0);
-    closedir(dir);
-    return is_empty;
-}
 
 /* Returns the descriptor of the lock. */
 static int dir_lock(int dir_fd, const char *path, char *why)
 {
     bool is_new = faccessat(dir_fd, LOCK_NAME, F_OK, 0) < 0 && errno == ENOENT;
-    int fd;
+    int fd, r;
 
-    if (is_new && !dir_is_empty(dir_fd))
+    if (is_new && vs_dir_is_empty(dir_fd, ".") != 1)
         return vs_explain(-ENOTEMPTY, why, DATA_DIR_WHY_BYTES,
                           "--cache-dir %s: the directory is not empty and is not a read cache; "
                           "give an empty one",
@@ -52,20 +30,15 @@ static int dir_lock(int dir_fd, const char *path, char *why)
     fd = openat(dir_fd, LOCK_NAME, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (fd < 0)
         return -errno;
-    for (int ms = 0; flock(fd, LOCK_EX | LOCK_NB) < 0; ms += LOCK_POLL_MS) {
-        if (errno != EWOULDBLOCK || ms >= LOCK_WAIT_MS) {
-            int r = errno == EWOULDBLOCK ? -EBUSY : -errno;
-
-            close(fd);
-            return r != -EBUSY ? r
-                               : vs_explain(r, why, DATA_DIR_WHY_BYTES,
-                                            "--cache-dir %s is in use by another mount; give each "
-                                            "mount a directory of its own",
-                                            path);
-        }
-        nanosleep(&(struct timespec){ .tv_nsec = LOCK_POLL_MS * VS_NS_PER_MS }, NULL);
-    }
-    return fd;
+    r = vs_dir_lock(fd, LOCK_WAIT_MS);
+    if (r < 0)
+        close(fd);
+    if (r == -EWOULDBLOCK)
+        return vs_explain(-EBUSY, why, DATA_DIR_WHY_BYTES,
+                          "--cache-dir %s is in use by another mount; give each mount a directory "
+                          "of its own",
+                          path);
+    return r < 0 ? r : fd;
 }
 
 /* Returns the descriptor of the lock. */

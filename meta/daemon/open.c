@@ -8,6 +8,7 @@
 
 #include "common/base/err.h"
 #include "common/base/rand.h"
+#include "common/os/dir.h"
 #include "common/os/free_space.h"
 #include "common/os/sd_notify.h"
 #include "meta/daemon/addresses.h"
@@ -15,7 +16,7 @@
 #include "meta/replica/rejoin.h"
 #include "meta/replica/replica.h"
 
-#include <dirent.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
@@ -37,21 +38,13 @@ enum dir_state {
 /* Return the state of the directory. A negative result means that it cannot be read. */
 static int dir_state(const char *path)
 {
-    DIR *dir = opendir(path);
-    enum dir_state state = DIR_EMPTY;
-    const struct dirent *e;
+    static const char *const begun[] = { VS_LOST_AND_FOUND, "acceptor", NULL };
+    int r = vs_dir_is_empty(AT_FDCWD, path);
 
-    if (dir == NULL)
-        return -errno;
-    while (state != DIR_OTHERS && (e = readdir(dir)) != NULL) {
-        if (strcmp(e->d_name, "acceptor") == 0)
-            state = DIR_BEGUN;
-        else if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0 &&
-                 strcmp(e->d_name, "lost+found") != 0)
-            state = DIR_OTHERS;
-    }
-    closedir(dir);
-    return state;
+    if (r != 0)
+        return r < 0 ? r : DIR_EMPTY;
+    r = vs_dir_has_only(AT_FDCWD, path, begun, NULL);
+    return r < 0 ? r : r > 0 ? DIR_BEGUN : DIR_OTHERS;
 }
 
 /* Existing metadata can start on a full disk, from its reserve. */

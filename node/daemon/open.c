@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "common/os/dir.h"
 #include "common/os/mount_table.h"
 #include "common/os/text_file.h"
 #include "node/daemon/known_id.h"
@@ -17,19 +18,16 @@
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 
 #define NAME_FILE           "node.name"
 #define NAME_FILE_BYTES_MAX 4096
 #define LOCK_WAIT_MS        10000
-#define LOCK_STEP_MS        50
 #define IO_THREADS          4u
 #define GATHER_US           500u
 #define BUCKET_WAIT_NS      (10 * VS_NS_PER_S)
@@ -80,39 +78,22 @@ static int dir_open(struct pinned_dir *dir, const char *path, bool existing, cha
  * so this waits. */
 static int dir_lock(int fd, const char *path, char *why)
 {
-    struct timespec step = { 0, LOCK_STEP_MS * VS_NS_PER_MS };
+    const int r = vs_dir_lock(fd, LOCK_WAIT_MS);
 
-    for (unsigned waited_ms = 0; flock(fd, LOCK_EX | LOCK_NB) < 0; waited_ms += LOCK_STEP_MS) {
-        if (errno != EWOULDBLOCK || waited_ms >= LOCK_WAIT_MS) {
-            int r = -errno;
-
-            snprintf(why, NODE_WHY_BYTES,
-                     "another process uses %.200s (%s); stop it first, or give another --data",
-                     path, vs_err_text(r));
-            return r;
-        }
-        nanosleep(&step, NULL);
-    }
-    return 0;
+    if (r < 0)
+        snprintf(why, NODE_WHY_BYTES,
+                 "another process uses %.200s (%s); stop it first, or give another --data", path,
+                 vs_err_text(r));
+    return r;
 }
 
 /* Say whether the directory is empty, apart from lost+found and the files that an interrupted
  * sb_store_format() leaves. */
 static bool dir_is_new(int fd)
 {
-    int again = openat(fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    DIR *dir = again >= 0 ? fdopendir(again) : NULL;
-    const struct dirent *e;
-    bool is_new = dir != NULL;
+    static const char *const ignored[] = { VS_LOST_AND_FOUND, SB_IDENT_TMP_NAME, NULL };
 
-    while (is_new && (e = readdir(dir)) != NULL)
-        is_new = strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0 ||
-                 strcmp(e->d_name, "lost+found") == 0 || strcmp(e->d_name, SB_IDENT_TMP_NAME) == 0;
-    if (dir != NULL)
-        closedir(dir);
-    else if (again >= 0)
-        close(again);
-    return is_new;
+    return vs_dir_has_only(fd, ".", ignored, NULL) == 1;
 }
 
 /* ---- the name of the node ---- */
