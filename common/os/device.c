@@ -6,6 +6,7 @@
 #include "common/base/decimal.h"
 #include "common/base/log.h"
 #include "common/base/mix.h"
+#include "common/os/mount_table.h"
 #include "common/os/text_file.h"
 
 #include <dirent.h>
@@ -180,28 +181,22 @@ static void add_mount_source(const char *type, const char *source, struct device
     }
 }
 
-static void add_mount(const char *root, dev_t dev, struct device_identity *ret)
+static int add_if_own_mount(void *arg, const struct mount_line *mount)
 {
-    VS_AUTO_FREE char *line = NULL;
-    char path[PATH_MAX], number[32], wanted[32], type[32], source[256];
-    size_t cap = 0;
-    FILE *mounts;
+    struct device_identity *ret = arg;
 
-    snprintf(wanted, sizeof(wanted), "%u:%u", major(dev), minor(dev));
-    snprintf(path, sizeof(path), "%s/proc/self/mountinfo", root);
-    mounts = fopen(path, "re");
-    if (mounts == NULL)
-        return;
-    while (getline(&line, &cap, mounts) > 0) {
-        const char *rest = strstr(line, " - ");
+    if (makedev(mount->device[0], mount->device[1]) != ret->dev)
+        return 0;
+    add_mount_source(mount->type, mount->source, ret);
+    return 1;
+}
 
-        if (rest != NULL && sscanf(line, "%*s %*s %31s", number) == 1 &&
-            strcmp(number, wanted) == 0 && sscanf(rest, " - %31s %255s", type, source) == 2) {
-            add_mount_source(type, source, ret);
-            break;
-        }
-    }
-    fclose(mounts);
+static void add_mount(const char *root, struct device_identity *ret)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof(path), "%s" MOUNT_TABLE_OWN, root);
+    (void)mount_table_each(path, NULL, add_if_own_mount, ret);
 }
 
 void device_identify_in(const char *root, dev_t dev, const char *btrfs_uuid,
@@ -221,7 +216,7 @@ void device_identify_in(const char *root, dev_t dev, const char *btrfs_uuid,
     else if (major(dev) != 0)
         add_block_device(root, name, 0, ret);
     else
-        add_mount(root, dev, ret);
+        add_mount(root, ret);
     if (ret->disks.count == 0)
         disk_set_add(&ret->disks, local_id(name));
 }

@@ -1,15 +1,31 @@
 /* mount_table: compares a path with the mount points of /etc/fstab and /proc/self/mountinfo. */
 #include "common/os/mount_table.h"
 #include "common/base/cleanup.h"
-#include "common/os/text_file.h"
+#include <errno.h>
 #include <libgen.h>
 #include <mntent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define MOUNTINFO_BYTES_MAX (16u << 20)
-#define DEVICE_BYTES        32 /* "MAJOR:MINOR" */
+int mount_table_each(const char *mountinfo, const char *fstype, mount_table_fn *fn, void *arg)
+{
+    FILE *f = fopen(mountinfo, "re");
+    VS_AUTO_FREE char *line = NULL;
+    size_t cap = 0;
+    int r = 0;
+
+    if (f == NULL)
+        return -errno;
+    while (r == 0 && getline(&line, &cap, f) > 0) {
+        struct mount_line mount;
+
+        if (mount_line_parse(line, fstype, &mount))
+            r = fn(arg, &mount);
+    }
+    fclose(f);
+    return r;
+}
 
 /* Return the length of `point` without trailing slashes if `path` is at or below it; else -1. */
 static int prefix_length(const char *point, const char *path)
@@ -24,48 +40,31 @@ static int prefix_length(const char *point, const char *path)
                : -1;
 }
 
-/* The kernel writes blanks and backslashes as \ooo. */
-static void unescape(char *text)
-{
-    char *to = text;
+/* The mount with the longest mount point above a path. */
+struct holder {
+    const char *path;
+    int length; /* of its mount point; -1 if there is none */
+    unsigned device[2];
+};
 
-    for (; *text != '\0'; text++) {
-        if (text[0] == '\\' && strspn(text + 1, "01234567") >= 3) {
-            *to++ = (char)((text[1] - '0') << 6 | (text[2] - '0') << 3 | (text[3] - '0'));
-            text += 3;
-        } else {
-            *to++ = *text;
-        }
+static int holder_update(void *arg, const struct mount_line *mount)
+{
+    struct holder *h = arg;
+    const int length = prefix_length(mount->path, h->path);
+
+    if (length >= 0 && length >= h->length) {
+        h->length = length;
+        memcpy(h->device, mount->device, sizeof(h->device));
     }
-    *to = '\0';
+    return 0;
 }
 
-/* Find the mount with the longest mount point above `path`, and return that length; or -1. */
-static int find_mount(const char *path, char device[DEVICE_BYTES])
+static struct holder holder_of(const char *path)
 {
-    VS_AUTO_FREE char *text = NULL;
-    char *line;
-    int best = -1;
-    size_t len;
+    struct holder h = { .path = path, .length = -1 };
 
-    if (text_file_load("/proc/self/mountinfo", MOUNTINFO_BYTES_MAX, &text, &len) < 0)
-        return -1;
-    for (char *rest = text; (line = strsep(&rest, "\n")) != NULL;) {
-        char *field[5]; /* id, parent, device, root, mount point */
-        int length;
-
-        for (unsigned i = 0; i < 5; i++)
-            field[i] = strsep(&line, " ");
-        if (field[4] == NULL)
-            continue;
-        unescape(field[4]);
-        length = prefix_length(field[4], path);
-        if (length < 0 || length < best)
-            continue;
-        best = length;
-        snprintf(device, DEVICE_BYTES, "%s", field[2]);
-    }
-    return best;
+    (void)mount_table_each(MOUNT_TABLE_OWN, NULL, holder_update, &h);
+    return h;
 }
 
 static bool resolve(const char *path, char ret[PATH_MAX])
@@ -86,8 +85,8 @@ static bool resolve(const char *path, char ret[PATH_MAX])
 
 bool mount_table_disk_is_missing(const char *path, char ret[PATH_MAX])
 {
-    char real[PATH_MAX], device[DEVICE_BYTES], buffer[3 * PATH_MAX];
-    const int mounted = resolve(path, real) ? find_mount(real, device) : -1;
+    char real[PATH_MAX], buffer[3 * PATH_MAX];
+    const int mounted = resolve(path, real) ? holder_of(real).length : -1;
     FILE *fstab = mounted >= 0 ? setmntent("/etc/fstab", "re") : NULL;
     bool is_missing = false;
     struct mntent entry;
@@ -104,9 +103,10 @@ bool mount_table_disk_is_missing(const char *path, char ret[PATH_MAX])
 
 static bool is_on_root_device(const char *path)
 {
-    char root[DEVICE_BYTES], own[DEVICE_BYTES];
+    const struct holder root = holder_of("/"), own = holder_of(path);
 
-    return find_mount("/", root) >= 0 && find_mount(path, own) >= 0 && strcmp(root, own) == 0;
+    return root.length >= 0 && own.length >= 0 &&
+           memcmp(root.device, own.device, sizeof(own.device)) == 0;
 }
 
 bool mount_table_is_on_system_disk(const char *path)

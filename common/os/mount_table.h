@@ -6,8 +6,17 @@
 #ifndef VS_COMMON_OS_MOUNT_TABLE_H
 #define VS_COMMON_OS_MOUNT_TABLE_H
 
+#include "common/os/mount_line.h"
 #include <limits.h>
 #include <stdbool.h>
+
+#define MOUNT_TABLE_OWN "/proc/self/mountinfo"
+
+/* `mount` is valid during the call. A result other than 0 ends the list, and is returned. */
+typedef int mount_table_fn(void *arg, const struct mount_line *mount);
+/* Call `fn` for each mount in a mountinfo file; with an `fstype`, only for those of that type. A
+ * negative errno if the file cannot be opened. */
+int mount_table_each(const char *mountinfo, const char *fstype, mount_table_fn *fn, void *arg);
 
 /* Return whether /etc/fstab expects a file system at or above `path` that is not mounted. Then
  * `ret` is its mount point. Only the parent of `path` needs to exist. */

@@ -1,6 +1,7 @@
 /* machine: reads /proc. Failure: what cannot be read counts as 0 or as not found. */
 #include "fs/bench/machine.h"
 #include "common/base/cleanup.h"
+#include "common/os/mount_table.h"
 #include "common/os/text_file.h"
 #include "fs/bench/stop.h"
 #include <dirent.h>
@@ -114,26 +115,29 @@ static pid_t find_process(int connection, const char *dir)
     return pid;
 }
 
+struct mount_search {
+    dev_t device;
+    struct machine_mount *found;
+};
+
+static int note_type(void *arg, const struct mount_line *mount)
+{
+    const struct mount_search *s = arg;
+
+    if (makedev(mount->device[0], mount->device[1]) == s->device)
+        snprintf(s->found->type, sizeof(s->found->type), "%s", mount->type);
+    return 0;
+}
+
 void machine_find_mount(struct machine_mount *m, const char *dir)
 {
-    FILE *f = fopen("/proc/self/mountinfo", "re");
-    VS_AUTO_FREE char *line = NULL;
-    size_t cap = 0;
     struct stat st;
-    unsigned dev_major, dev_minor;
 
     *m = (struct machine_mount){ .type = "unknown" };
-    if (f == NULL || stat(dir, &st) < 0)
-        st.st_dev = 0;
-    while (f != NULL && getline(&line, &cap, f) > 0) {
-        const char *type = strstr(line, " - ");
-
-        if (type != NULL && sscanf(line, "%*d %*d %u:%u", &dev_major, &dev_minor) == 2 &&
-            makedev(dev_major, dev_minor) == st.st_dev)
-            snprintf(m->type, sizeof(m->type), "%.*s", (int)strcspn(type + 3, " \n"), type + 3);
-    }
-    if (f != NULL)
-        fclose(f);
+    if (stat(dir, &st) < 0)
+        return;
+    (void)mount_table_each(MOUNT_TABLE_OWN, NULL, note_type,
+                           &(struct mount_search){ st.st_dev, m });
     if (strncmp(m->type, "fuse", 4) == 0)
         m->pid = find_process((int)minor(st.st_dev), dir);
 }

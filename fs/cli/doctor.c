@@ -261,14 +261,17 @@ static void check_read_ahead(struct doctor *d, const struct mount_identity *id)
           kb < READ_AHEAD_KB ? "; playback and copies are faster with 1024" : "");
 }
 
+static int is_private_mount(void *id, const struct mount_line *mount)
+{
+    return mount->id == *(const unsigned long long *)id && !mount->is_shared;
+}
+
 /* Find the mount that holds the directory above `mount`, and say whether its propagation is shared
  * ("shared:N" in mountinfo). True also if that cannot be found out. */
 static bool parent_is_shared(const char *mount, char parent[CLI_PATH_BYTES])
 {
-    VS_AUTO_FREE char *text = NULL;
-    char *pos, *line;
     struct statx st;
-    size_t len;
+    char *pos;
 
     snprintf(parent, CLI_PATH_BYTES, "%s", mount);
     do {
@@ -277,11 +280,7 @@ static bool parent_is_shared(const char *mount, char parent[CLI_PATH_BYTES])
         if (statx(AT_FDCWD, parent, 0, STATX_MNT_ID, &st) < 0 || !(st.stx_mask & STATX_MNT_ID))
             return true;
     } while (!(st.stx_attributes & STATX_ATTR_MOUNT_ROOT) && parent[1] != '\0');
-    (void)text_file_load("/proc/self/mountinfo", FILE_BYTES_MAX, &text, &len);
-    for (pos = text; (line = strsep(&pos, "\n")) != NULL;)
-        if (strtoull(line, NULL, 10) == st.stx_mnt_id)
-            return strstr(line, " shared:") != NULL;
-    return true;
+    return mount_table_each(MOUNT_TABLE_OWN, NULL, is_private_mount, &st.stx_mnt_id) != 1;
 }
 
 /* A running container sees a new mount only if the parent mount propagates it. */

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/dir.h"
+#include "common/os/mount_table.h"
 #include "fs/mounts/connection.h"
 #include "fs/mounts/mount_probe.h"
 #include <fcntl.h>
@@ -45,28 +46,9 @@ void mount_point_resolve(const char *path, char ret[MOUNT_POINT_PATH_BYTES])
         snprintf(ret, MOUNT_POINT_PATH_BYTES, "%s/%s", strcmp(real, "/") == 0 ? "" : real, name);
 }
 
-static int each_line(const char *mountinfo, mount_point_fn *fn, void *arg)
-{
-    FILE *f = fopen(mountinfo, "re");
-    VS_AUTO_FREE char *line = NULL;
-    size_t cap = 0;
-    int r = 0;
-
-    if (f == NULL)
-        return -errno;
-    while (r == 0 && getline(&line, &cap, f) > 0) {
-        struct mount_line mount;
-
-        if (mount_line_parse(line, MOUNT_POINT_FSTYPE, &mount))
-            r = fn(arg, &mount);
-    }
-    fclose(f);
-    return r;
-}
-
 int mount_point_each(mount_point_fn *fn, void *arg)
 {
-    return each_line("/proc/self/mountinfo", fn, arg);
+    return mount_table_each(MOUNT_TABLE_OWN, MOUNT_POINT_FSTYPE, fn, arg);
 }
 
 int mount_point_each_of(pid_t pid, mount_point_fn *fn, void *arg)
@@ -74,7 +56,7 @@ int mount_point_each_of(pid_t pid, mount_point_fn *fn, void *arg)
     char mountinfo[64];
 
     snprintf(mountinfo, sizeof(mountinfo), "/proc/%d/mountinfo", (int)pid);
-    return each_line(mountinfo, fn, arg);
+    return mount_table_each(mountinfo, MOUNT_POINT_FSTYPE, fn, arg);
 }
 
 struct mount_wanted {

@@ -3,7 +3,7 @@
 #ifndef VS_FS_MOUNTS_MOUNT_POINT_H
 #define VS_FS_MOUNTS_MOUNT_POINT_H
 
-#include "fs/mounts/mount_line.h"
+#include "common/os/mount_line.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>

@@ -6,7 +6,7 @@
 #include "common/base/ec.h"
 #include "common/base/err.h"
 #include "common/cluster/json.h"
-#include "fs/mounts/mount_line.h"
+#include "common/os/mount_line.h"
 #include "meta/daemon/options.h"
 #include "meta/model/redundancy.h"
 

@@ -1,6 +1,6 @@
 /* mount_line: parses a line of /proc/self/mountinfo. Failure: a line that does not match proc(5) is
  * refused. */
-#include "fs/mounts/mount_line.h"
+#include "common/os/mount_line.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -35,13 +35,19 @@ static void line_unescape(char *s)
 bool mount_line_parse(char *line, const char *fstype, struct mount_line *ret)
 {
     char *sep = strstr(line, " - "), *save = NULL, *field, *user;
-    size_t n = strlen(fstype);
+    size_t n = sep != NULL ? strcspn(sep + 3, " \n") : 0;
 
-    if (sep == NULL || strncmp(sep + 3, fstype, n) != 0 || sep[3 + n] != ' ')
+    if (sep == NULL || sep[3 + n] != ' ')
         return false;
+    ret->type = sep + 3;
+    ret->type[n] = '\0';
+    if (fstype != NULL && strcmp(ret->type, fstype) != 0)
+        return false;
+    ret->id = strtoull(line, NULL, 10);
     ret->device[0] = ret->device[1] = 0;
     sscanf(line, "%*d %*d %u:%u", &ret->device[0], &ret->device[1]);
     *sep = '\0';
+    ret->is_shared = strstr(line, " shared:") != NULL;
     field = strtok_r(line, " ", &save);
     for (int i = 0; field != NULL && i < LINE_FIELD_PATH; i++)
         field = strtok_r(NULL, " ", &save);
