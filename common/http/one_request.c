@@ -65,24 +65,44 @@ int one_request_ask(struct one_request *o, const struct one_question *question, 
                                              .connections_max = 1,
                                              .queue_max = 1,
                                              .connect_timeout_ms = question->timeout_ms };
+    const size_t text_bytes =
+        question->text_bytes != 0 ? question->text_bytes : strlen(question->text);
     struct http_host *host = NULL;
     int r = http_host_open(&host, o->client, &config);
 
     o->req = (struct http_request){ .method = question->method,
                                     .path = question->path,
-                                    .send = question->text[0] != '\0' ? question->text : NULL,
-                                    .send_bytes = strlen(question->text),
+                                    .headers = question->header,
+                                    .headers_count = question->header != NULL,
+                                    .picks = question->pick,
+                                    .picks_count = question->pick != NULL,
+                                    .send = text_bytes > 0 ? question->text : NULL,
+                                    .send_bytes = text_bytes,
                                     .body = body,
-                                    .body_cap = cap - 1,
+                                    .body_cap = body != NULL ? cap - 1 : 0,
                                     .timeout_ms = question->timeout_ms,
                                     .done = answered };
     if (r == 0)
         r = exchange(o, host);
     http_host_close(host);
-    if (r == 200)
-        body[o->req.body_bytes] = '\0';
-    else
+    if (r != 200)
         explain(&o->req, r, question->origin, why);
+    else if (body != NULL)
+        body[o->req.body_bytes] = '\0';
+    return r;
+}
+
+int one_request_once(const struct one_question *question, char *body, size_t cap,
+                     char why[ONE_REQUEST_WHY_BYTES])
+{
+    struct one_request o;
+    int r = one_request_open(&o);
+
+    if (r < 0)
+        snprintf(why, ONE_REQUEST_WHY_BYTES, "%.200s: %s", question->origin, vs_err_text(r));
+    else
+        r = one_request_ask(&o, question, body, cap, why);
+    one_request_close(&o);
     return r;
 }
 

@@ -26,13 +26,20 @@ struct one_question {
     const char *path;
     const char *text; /* body of a POST; else "" */
     unsigned timeout_ms;
+    /* These may be left 0. */
+    size_t text_bytes;                /* if `text` is binary */
+    const struct http_header *header; /* one more header to send */
+    struct http_pick *pick;           /* a header of the response to keep */
 };
 
 int one_request_open(struct one_request *o);
 /* Returns the HTTP status or a negative code. 200: the answer is in `body`, as text; it may have
- * `cap` - 1 bytes. Else `why` is a sentence. */
+ * `cap` - 1 bytes. With a NULL `body` it is discarded. Else `why` is a sentence. */
 int one_request_ask(struct one_request *o, const struct one_question *question, char *body,
                     size_t cap, char why[ONE_REQUEST_WHY_BYTES]);
+/* The same with a client of its own. */
+int one_request_once(const struct one_question *question, char *body, size_t cap,
+                     char why[ONE_REQUEST_WHY_BYTES]);
 /* POST the JSON `text` to a server outside the cluster, and discard the body of the response.
  * Returns the HTTP status or a negative code. */
 int one_request_post_foreign(struct one_request *o, const struct one_question *question);

@@ -7,14 +7,13 @@
 #include "common/base/clock.h"
 #include "common/base/version.h"
 #include "common/cluster/file.h"
-#include "common/http/client.h"
 #include "common/http/identity.h"
 #include "common/http/libcurl.h"
+#include "common/http/one_request.h"
 #include "common/os/child.h"
 #include "common/os/min_timeout.h"
 #include "common/os/mount_table.h"
 #include "common/os/text_file.h"
-#include "common/os/waiter.h"
 #include "fs/cli/cli.h"
 #include "fs/machine/units.h"
 #include "fs/mounts/mount_copy.h"
@@ -366,44 +365,21 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
 
 /* ---- clocks of a cluster ---- */
 
-struct clock_ask {
-    struct http_request req;
-    struct http_pick date;
-    char text[64];
-    struct waiter waiter;
-};
-
-static void clock_told(struct http_request *req)
-{
-    waiter_wake(&vs_container_of(req, struct clock_ask, req)->waiter);
-}
-
 /* Ask a process of the cluster what time it is. False: it does not say so. */
-static bool ask_clock(struct http_client *client, const char *origin, time_t *ret)
+static bool ask_clock(struct one_request *client, const char *origin, time_t *ret)
 {
-    const struct http_host_config config = { .origin = origin,
-                                             .connections_max = 1,
-                                             .queue_max = 1,
-                                             .connect_timeout_ms =
-                                                 vs_timeout_ms(CLOCK_TIMEOUT_MS) };
-    struct clock_ask a = { .waiter = WAITER_INIT };
-    struct http_host *host;
+    char text[64], why[ONE_REQUEST_WHY_BYTES];
+    struct http_pick date = { .name = "Date", .text = text, .cap = sizeof(text) };
+    const struct one_question question = { .origin = origin,
+                                           .method = HTTP_GET,
+                                           .path = "/ping",
+                                           .text = "",
+                                           .timeout_ms = vs_timeout_ms(CLOCK_TIMEOUT_MS),
+                                           .pick = &date };
     struct tm tm = { 0 };
 
-    if (http_host_open(&host, client, &config) < 0)
-        return false;
-    a.date = (struct http_pick){ .name = "Date", .text = a.text, .cap = sizeof(a.text) };
-    a.req = (struct http_request){ .method = HTTP_GET,
-                                   .path = "/ping",
-                                   .picks = &a.date,
-                                   .picks_count = 1,
-                                   .timeout_ms = vs_timeout_ms(CLOCK_TIMEOUT_MS),
-                                   .done = clock_told };
-    http_client_submit(host, &a.req);
-    waiter_wait(&a.waiter);
-    http_host_close(host);
-    if (a.req.status < 0 || !a.date.present ||
-        strptime(a.text, "%a, %d %b %Y %H:%M:%S GMT", &tm) == NULL)
+    if (one_request_ask(client, &question, NULL, 0, why) < 0 || !date.present ||
+        strptime(text, "%a, %d %b %Y %H:%M:%S GMT", &tm) == NULL)
         return false;
     *ret = timegm(&tm);
     return true;
@@ -411,7 +387,7 @@ static bool ask_clock(struct http_client *client, const char *origin, time_t *re
 
 /* Compare the clocks of the members of `list`, whose address is the member `key`. Returns how many
  * were asked. */
-static unsigned compare_clocks(struct doctor *d, struct http_client *client,
+static unsigned compare_clocks(struct doctor *d, struct one_request *client,
                                const struct vs_json *list, const char *key)
 {
     unsigned count = 0;
@@ -441,7 +417,7 @@ static void check_clocks(struct doctor *d, const struct vs_json *status)
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
     const char *path = vs_json_get_text(status, "cluster");
     char why[CLUSTER_WHY_BYTES];
-    struct http_client *client;
+    struct one_request client;
     bool was_wrong = d->is_wrong;
     unsigned count;
 
@@ -450,12 +426,12 @@ static void check_clocks(struct doctor *d, const struct vs_json *status)
     /* The file names the certificates that this process needs, if any. Without it those who speak
      * plain HTTP still answer. */
     (void)cluster_file_load(path, file, why);
-    if (http_client_start(&client, NULL) < 0)
+    if (one_request_open(&client) < 0)
         return;
     d->is_wrong = false;
-    count = compare_clocks(d, client, vs_json_get(status, "metas"), "url");
-    count += compare_clocks(d, client, vs_json_get(status, "nodes"), "path");
-    http_client_stop(client);
+    count = compare_clocks(d, &client, vs_json_get(status, "metas"), "url");
+    count += compare_clocks(d, &client, vs_json_get(status, "nodes"), "path");
+    one_request_close(&client);
     if (!d->is_wrong && count > 0)
         found(d, "clocks", NULL, "the clocks of %u nodes and replicas agree with this one", count);
     d->is_wrong = d->is_wrong || was_wrong;

@@ -4,8 +4,8 @@
 #include "common/base/err.h"
 #include "common/cluster/file.h"
 #include "fs/cli/cli.h"
-#include "fs/cluster/member_ask.h"
 #include "fs/cluster/node_cluster.h"
+#include "fs/cluster/node_faults.h"
 #include "fs/start/store.h"
 #include "node/remote/wire.h"
 #include <errno.h>
@@ -22,7 +22,7 @@ int cli_node_fault(struct cli_args *a)
     VS_AUTO_FREE char *text = NULL;
     const struct cluster_member *node;
     struct vs_json *j;
-    char why[MEMBER_ASK_WHY_BYTES];
+    char why[ONE_REQUEST_WHY_BYTES];
     int r;
 
     if (file == NULL)
@@ -41,9 +41,7 @@ int cli_node_fault(struct cli_args *a)
     vs_json_set_text(j, "profile", profile);
     text = vs_json_print(j, false);
     vs_json_free(j);
-    r = text != NULL ? member_ask(node->url, HTTP_PUT, NODE_FAULTS_PATH,
-                                  &(struct http_header){ NODE_HEADER_NODE, node->id }, text, why)
-                     : -ENOMEM;
+    r = text != NULL ? node_faults_request(node, text, why) : -ENOMEM;
     if (r < 0)
         return cli_fail("node %s (%s) is not responding: %s; `vstackfs nodes` shows its state", id,
                         node->url, vs_err_text(r));

@@ -4,7 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/cluster/cluster_run.h"
-#include "fs/cluster/member_ask.h"
+#include "fs/cluster/node_faults.h"
 #include "fs/command/command.h"
 #include "node/remote/wire.h"
 #include <poll.h>
@@ -47,22 +47,12 @@ static bool find_victim(struct cluster_run *c, const char *text, struct victim *
            (ret->fault->sig != 0 || ret->proc >= &c->procs[c->file.metas_count]);
 }
 
-/* Ask a node for its faults, or set them. Returns the HTTP status, or a negative code. */
-static int node_plan(const struct victim *v, const char *plan, char *why)
-{
-    const struct cluster_member *m = v->proc->member;
-
-    return member_ask(m->url, plan != NULL ? HTTP_PUT : HTTP_GET, NODE_FAULTS_PATH,
-                      &(struct http_header){ NODE_HEADER_NODE, m->id }, plan != NULL ? plan : "",
-                      why);
-}
-
 /* ---- the child ---- */
 
 /* Find the processes, and whether they can do what is asked. Nothing is changed. */
 static int check(const struct drill_real *d, struct cluster_run *c, struct victim *victims)
 {
-    char why[MEMBER_ASK_WHY_BYTES];
+    char why[ONE_REQUEST_WHY_BYTES];
 
     for (unsigned i = 0; i < d->count; i++) {
         int status;
@@ -70,7 +60,7 @@ static int check(const struct drill_real *d, struct cluster_run *c, struct victi
         if (!find_victim(c, d->faults[i], &victims[i]))
             return cli_fail("%s: not a node or replica of %s, or not a valid fault for it",
                             d->faults[i], d->cluster);
-        status = node_plan(&victims[i], NULL, why);
+        status = node_faults_request(victims[i].proc->member, NULL, why);
         if (status < 0)
             return cli_fail("%s is already unreachable: %s", victims[i].proc->member->id,
                             vs_err_text(status));
@@ -83,9 +73,9 @@ static int check(const struct drill_real *d, struct cluster_run *c, struct victi
 
 static void make_fault(const struct victim *v)
 {
-    char why[MEMBER_ASK_WHY_BYTES] = "no response";
+    char why[ONE_REQUEST_WHY_BYTES] = "no response";
     int r = v->fault->sig != 0 ? cluster_proc_signal(v->proc, v->fault->sig)
-                               : node_plan(v, v->fault->plan, why);
+                               : node_faults_request(v->proc->member, v->fault->plan, why);
 
     if (r < 0 || (v->fault->sig == 0 && r != 200))
         cli_fail("%s is not %s: %s", v->proc->member->id, v->fault->name,
@@ -99,7 +89,7 @@ static int undo(struct cluster_run *c, const struct victim *victims, unsigned co
     for (unsigned i = 0; i < count; i++) {
         (void)cluster_proc_signal(victims[i].proc, SIGCONT); /* it may be dead */
         if (victims[i].fault->sig == 0)
-            (void)node_plan(&victims[i], "{\"profile\":\"normal\"}", why);
+            (void)node_faults_request(victims[i].proc->member, "{\"profile\":\"normal\"}", why);
     }
     return cluster_run_start(c, true, why) < 0 ? cli_fail("%s", why) : 0;
 }

@@ -44,7 +44,12 @@ static int set_addresses(void *arg, struct machine_list *list, char *why)
 static bool responds(const struct machine *m, unsigned port, const char *member)
 {
     char url[CLUSTER_URL_BYTES], body[16384], why[ONE_REQUEST_WHY_BYTES];
-    const struct one_question q = { url, member, HTTP_GET, "/health", "", vs_timeout_ms(PROBE_MS) };
+    const struct one_question q = { .origin = url,
+                                    .member = member,
+                                    .method = HTTP_GET,
+                                    .path = "/health",
+                                    .text = "",
+                                    .timeout_ms = vs_timeout_ms(PROBE_MS) };
     struct one_request ask;
     int r = one_request_open(&ask);
 

@@ -118,7 +118,12 @@ static bool exchange(struct addresses *a, const struct member *with)
     char name[HTTP_MEMBER_BYTES], why[ONE_REQUEST_WHY_BYTES];
     struct vs_json *j = book_json(a);
     VS_AUTO_FREE char *text = vs_json_print(j, false);
-    const struct one_question q = { with->url, name, HTTP_POST, ADDRESSES_PATH, text, ASK_MS };
+    const struct one_question q = { .origin = with->url,
+                                    .member = name,
+                                    .method = HTTP_POST,
+                                    .path = ADDRESSES_PATH,
+                                    .text = text,
+                                    .timeout_ms = ASK_MS };
     bool is_done;
 
     vs_json_free(j);

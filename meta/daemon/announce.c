@@ -39,7 +39,12 @@ static char *announcement(const struct vs_id *cluster, const struct member_set *
 static void send_to(struct meta_announce *a, const struct ns_node *node, const char *text)
 {
     char name[HTTP_MEMBER_BYTES], why[ONE_REQUEST_WHY_BYTES], body[16];
-    const struct one_question q = { node->path, name, HTTP_PUT, NODE_METAS_PATH, text, REQUEST_MS };
+    const struct one_question q = { .origin = node->path,
+                                    .member = name,
+                                    .method = HTTP_PUT,
+                                    .path = NODE_METAS_PATH,
+                                    .text = text,
+                                    .timeout_ms = REQUEST_MS };
 
     snprintf(name, sizeof(name), "node/%s", node->name);
     (void)one_request_ask(&a->ask, &q, body, sizeof(body), why);

@@ -6,7 +6,7 @@
 #include "common/base/json.h"
 #include "common/base/log.h"
 #include "common/http/client.h"
-#include "common/os/waiter.h"
+#include "common/http/one_request.h"
 #include "common/os/worker.h"
 #include "meta/client/http_ask.h"
 #include "meta/client/wire.h"
@@ -30,13 +30,10 @@ struct peer_format {
 struct format_watch {
     struct meta_peers *peers;
     char cluster[VS_ID_TEXT_BYTES];
-    struct http_client *client;
+    struct one_request client;
     struct vs_worker poll;
-    atomic_bool is_stopping;
     /* Only the polling thread uses the fields from here on. */
     struct peer_format known[MEMBER_SET_MAX];
-    struct http_request req;
-    struct waiter responded;
     char body[HTTP_ASK_BODY_BYTES];
 };
 
@@ -52,57 +49,52 @@ int format_watch_limit(void)
     return (int)format;
 }
 
-static void request_done(struct http_request *req)
+/* Send a GET, or a POST if there is a body. Returns the HTTP status, or a negative code. */
+static int request(struct format_watch *w, const struct member *member, const char *path,
+                   const struct vs_buf *body)
 {
-    waiter_wake(&vs_container_of(req, struct format_watch, req)->responded);
-}
+    char name[HTTP_MEMBER_BYTES], why[ONE_REQUEST_WHY_BYTES];
+    const struct one_question question = { .origin = member->url,
+                                           .member = name,
+                                           .method = body != NULL ? HTTP_POST : HTTP_GET,
+                                           .path = path,
+                                           .text = body != NULL ? (const char *)body->data : "",
+                                           .timeout_ms = REQUEST_MS,
+                                           .text_bytes = body != NULL ? body->len : 0 };
 
-/* Send a GET, or a POST if there is a body. Returns the HTTP status, or 0 without a response. */
-static unsigned request(struct format_watch *w, struct http_host *host, const char *path,
-                        const struct vs_buf *body)
-{
-    w->responded = (struct waiter)WAITER_INIT;
-    w->req = (struct http_request){ .method = body != NULL ? HTTP_POST : HTTP_GET,
-                                    .path = path,
-                                    .send = body != NULL ? body->data : NULL,
-                                    .send_bytes = body != NULL ? body->len : 0,
-                                    .body = w->body,
-                                    .body_cap = sizeof(w->body),
-                                    .timeout_ms = REQUEST_MS,
-                                    .done = request_done };
-    http_client_submit(host, &w->req);
-    waiter_wait(&w->responded);
-    return w->req.status == 0 ? w->req.http_status : 0;
+    snprintf(name, sizeof(name), "meta/%u", (unsigned)member->pid);
+    return one_request_ask(&w->client, &question, w->body, sizeof(w->body), why);
 }
 
 /* Find the format of a version that does not announce it, which is 1 or 2; 0 if it does not
  * respond. The request uses the last addition to format 2 and names no cluster, so it is never
  * executed. A replica that can decode it objects to the cluster (421), any other to the request. */
-static unsigned probe_format(struct format_watch *w, struct http_host *host)
+static unsigned probe_format(struct format_watch *w, const struct member *member)
 {
     static const struct vs_id no_cluster;
     struct ns_entry entry = { .kind = NS_E_MEDIA, .session = 1 };
     const struct meta_req change = { .op = META_CHANGE, .entry = &entry };
     struct vs_buf frame = { 0 };
-    unsigned status = 0;
+    int status = 0;
 
     format_mark(&entry, 2);
     if (meta_wire_ask(&change, &no_cluster, &frame) == 0)
-        status = request(w, host, REPLICA_HTTP_META_PATH, &frame);
+        status = request(w, member, REPLICA_HTTP_META_PATH, &frame);
     vs_buf_close(&frame);
     return status == 421 ? 2 : status == 400 ? 1 : 0;
 }
 
 /* Read /health of the replica ret->pid. ret->format stays 0 if it announces none. */
-static bool read_health(struct format_watch *w, struct http_host *host, struct peer_format *ret)
+static bool read_health(struct format_watch *w, const struct member *member,
+                        struct peer_format *ret)
 {
     struct vs_json *health;
     const char *cluster;
     uint64_t id, format;
     bool is_expected;
 
-    if (request(w, host, "/health", NULL) != 200 ||
-        vs_json_parse(w->body, w->req.body_bytes, &health) < 0)
+    if (request(w, member, "/health", NULL) != 200 ||
+        vs_json_parse(w->body, strlen(w->body), &health) < 0)
         return false;
     cluster = vs_json_get_text(health, "cluster");
     is_expected = cluster != NULL && strcmp(cluster, w->cluster) == 0 &&
@@ -118,25 +110,14 @@ static bool read_health(struct format_watch *w, struct http_host *host, struct p
 static unsigned member_format(struct format_watch *w, const struct member *member,
                               struct peer_format *known)
 {
-    char name[HTTP_MEMBER_BYTES];
-    const struct http_host_config config = { .origin = member->url,
-                                             .member = name,
-                                             .connections_max = 1,
-                                             .queue_max = 2,
-                                             .connect_timeout_ms = REQUEST_MS };
     struct peer_format now = { .pid = member->pid };
-    struct http_host *host;
 
-    snprintf(name, sizeof(name), "meta/%u", (unsigned)member->pid);
-    if (w->is_stopping || http_host_open(&host, w->client, &config) < 0)
-        return 0;
-    if (!read_health(w, host, &now))
+    if (!read_health(w, member, &now))
         now.format = 0;
     else if (now.format == 0) /* The replica counts each probe as a refused request. */
         now.format = known->pid == now.pid && known->incarnation == now.incarnation
                          ? known->format
-                         : probe_format(w, host);
-    http_host_close(host);
+                         : probe_format(w, member);
     if (now.format == 0)
         return 0;
     if (now.format < w->peers->max_format && (known->pid != now.pid || known->format != now.format))
@@ -184,7 +165,7 @@ int format_watch_start(struct format_watch **ret, struct meta_peers *peers,
         return -ENOMEM;
     w->peers = peers;
     vs_id_to_text(cluster, w->cluster);
-    r = http_client_start(&w->client, NULL);
+    r = one_request_open(&w->client);
     if (r < 0) {
         format_watch_stop(w);
         return r;
@@ -198,8 +179,8 @@ void format_watch_stop(struct format_watch *w)
 {
     if (w == NULL)
         return;
-    w->is_stopping = true;
+    one_request_cancel(&w->client);
     vs_worker_stop(&w->poll);
-    http_client_stop(w->client);
+    one_request_close(&w->client);
     free(w);
 }
