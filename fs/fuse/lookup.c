@@ -4,13 +4,12 @@
  * A lookup searches the control files, the provisional names, the metadata and the aliases of the
  * inbox, in this order. If an upload is about to be published with the name, the lookup waits for
  * that once. Only control files need a thread of a pool, so lookups never wait behind commits.
- * On a cluster, a prefetched entry (fs/inode/stat_ahead.h) may replace the metadata request. */
+ * On a cluster, a prefetched entry (fs/inode/dir_view.h) may replace the metadata request. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/fuse/calls.h"
 #include "fs/inode/dir_view.h"
 #include "fs/inode/provisional.h"
-#include "fs/inode/stat_ahead.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -49,9 +48,9 @@ static void lookup_answer(struct lookup *l, int r, uint64_t nodeid, const struct
 
 struct prefetch {
     struct vsfs *fs;
-    struct stat_ahead_page page;
+    struct dir_view_page page;
     struct meta_req meta;
-    struct ns_dirent entries[STAT_AHEAD_PAGE];
+    struct ns_dirent entries[DIR_VIEW_PAGE];
 };
 
 static bool inode_allows_prefetched(const struct vsfs *fs, struct inode *i,
@@ -80,10 +79,9 @@ static bool lookup_allows_prefetched(const struct lookup *l, const struct ns_att
 
 static bool lookup_take_prefetched(struct lookup *l, struct ns_attr *ret)
 {
-    struct stat_ahead *ahead = dir_view_stat_ahead(l->fs->dirs);
     uint64_t since;
 
-    if (ahead == NULL || !stat_ahead_take(ahead, l->parent, l->name, l->len, ret, &since) ||
+    if (!dir_view_take_entry(l->fs->dirs, l->parent, l->name, l->len, ret, &since) ||
         !lookup_allows_prefetched(l, ret))
         return false;
     l->since = since;
@@ -94,8 +92,7 @@ static void prefetch_done(struct meta_req *m)
 {
     struct prefetch *p = vs_container_of(m, struct prefetch, meta);
 
-    stat_ahead_add(dir_view_stat_ahead(p->fs->dirs), &p->page, p->entries,
-                   m->status == 0 ? m->dirents_count : 0);
+    dir_view_add_page(p->fs->dirs, &p->page, p->entries, m->status == 0 ? m->dirents_count : 0);
     free(p);
     fuse_end();
 }
@@ -104,16 +101,15 @@ static void prefetch_done(struct meta_req *m)
  * due. No lookup waits for the page. */
 static void lookup_prefetch(const struct lookup *l, const struct ns_attr *attr)
 {
-    struct stat_ahead *ahead = dir_view_stat_ahead(l->fs->dirs);
-    struct stat_ahead_page page;
+    struct dir_view_page page;
     struct prefetch *p;
 
-    if (ahead == NULL || !lookup_allows_prefetched(l, attr) ||
-        !stat_ahead_count_miss(ahead, l->parent, attr->ino, &page))
+    if (l->fs->dirs == NULL || !lookup_allows_prefetched(l, attr) ||
+        !dir_view_count_miss(l->fs->dirs, l->parent, attr->ino, &page))
         return;
     p = malloc(sizeof(*p));
     if (p == NULL) {
-        stat_ahead_add(ahead, &page, NULL, 0);
+        dir_view_add_page(l->fs->dirs, &page, NULL, 0);
         return;
     }
     p->fs = l->fs;
@@ -125,7 +121,7 @@ static void lookup_prefetch(const struct lookup *l, const struct ns_attr *attr)
                                  .cookie = page.cookie,
                                  .with_attr = true,
                                  .dirents = p->entries,
-                                 .dirents_max = STAT_AHEAD_PAGE };
+                                 .dirents_max = DIR_VIEW_PAGE };
     fuse_begin();
     meta_submit(l->fs->meta, &p->meta);
 }

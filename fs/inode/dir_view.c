@@ -1,57 +1,20 @@
-/* dir_view: caches attributes of directories, and missing names. `changes` increases when this
- * mount begins to change any directory and when that change ends. An answer that was requested in
- * between is not cached, and older entries are invalid. */
-#include "fs/inode/dir_view.h"
-
+/* dir_view: the validity rule, attributes of directories, and missing names. */
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/base/mix.h"
-#include "fs/inode/stat_ahead.h"
+#include "fs/inode/dir_view_impl.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-
-struct dir_slot {
-    uint64_t ino;     /* 0 when the slot is unused */
-    bool known;       /* whether `attr` is valid */
-    bool unsure;      /* whether files were created at the same time, in unknown order */
-    unsigned making;  /* creates of this mount in this directory that have no answer yet */
-    uint64_t made;    /* number of answered creates and of changes of `ino` */
-    uint64_t changes; /* value of dir_view.changes when `attr` was requested */
-    uint64_t since;
-    struct ns_attr attr;
-};
-
-struct missing_slot {
-    uint64_t dir; /* 0 when the slot is unused */
-    uint64_t since, changes;
-    int64_t until_ns;
-    uint8_t len;
-    char name[NS_NAME_BYTES_MAX];
-};
-
-struct dir_view {
-    const struct cache_guard *guard;
-    const struct vs_clock *clock;
-    struct stat_ahead *ahead;
-    pthread_mutex_t lock;
-    /* `lock` guards the fields from here on. */
-    uint64_t changes;
-    unsigned changing; /* changes of any directory by this mount that have no answer yet */
-    struct dir_slot dirs[DIR_VIEW_SLOTS];
-    struct missing_slot missing[DIR_VIEW_SLOTS];
-};
 
 int dir_view_new(struct dir_view **ret, const struct cache_guard *guard,
                  const struct vs_clock *clock)
 {
     struct dir_view *v = calloc(1, sizeof(*v));
 
-    if (v == NULL || stat_ahead_new(&v->ahead, guard) < 0) {
-        free(v);
+    if (v == NULL)
         return -ENOMEM;
-    }
     v->guard = guard;
     v->clock = clock;
     pthread_mutex_init(&v->lock, NULL); /* This cannot fail on Linux. */
@@ -63,14 +26,9 @@ void dir_view_free(struct dir_view *v)
 {
     if (v == NULL)
         return;
-    stat_ahead_free(v->ahead);
+    dir_view_ahead_clear(v);
     pthread_mutex_destroy(&v->lock);
     free(v);
-}
-
-struct stat_ahead *dir_view_stat_ahead(struct dir_view *v)
-{
-    return v != NULL ? v->ahead : NULL;
 }
 
 static struct dir_slot *slot_of(struct dir_view *v, uint64_t dir)
@@ -88,17 +46,28 @@ static struct missing_slot *missing_of(struct dir_view *v, uint64_t dir, const c
     return &v->missing[h % DIR_VIEW_SLOTS];
 }
 
+struct dir_view_moment dir_view_moment_locked(struct dir_view *v, uint64_t dir)
+{
+    return (struct dir_view_moment){ .since = cache_guard_moment(v->guard),
+                                     .changes = v->changes,
+                                     .made = slot_of(v, dir)->made,
+                                     .notes = v->notes };
+}
+
 struct dir_view_moment dir_view_moment(struct dir_view *v, uint64_t dir)
 {
-    struct dir_view_moment m = { 0 };
-
     if (v == NULL)
-        return m;
+        return (struct dir_view_moment){ 0 };
     VS_LOCK_SCOPE(&v->lock);
-    m.since = cache_guard_moment(v->guard);
-    m.changes = v->changes;
-    m.made = slot_of(v, dir)->made;
-    return m;
+    return dir_view_moment_locked(v, dir);
+}
+
+bool dir_view_is_valid(const struct dir_view *v, const struct dir_view_moment *m, uint64_t dir,
+                       const char *name, size_t len, uint64_t ino)
+{
+    return v->changing == 0 && m->changes == v->changes &&
+           (name == NULL || cache_guard_name(v->guard, dir, name, len, m->since)) &&
+           (ino == 0 || cache_guard_inode(v->guard, ino, m->since));
 }
 
 /* ---- attributes of directories ---- */
@@ -124,14 +93,12 @@ void dir_view_cache_attr(struct dir_view *v, const struct dir_view_moment *m,
         return;
     VS_LOCK_SCOPE(&v->lock);
     s = slot_of(v, dir->ino);
-    if (v->changing > 0 || v->changes != m->changes || s->made != m->made ||
-        !slot_take(s, dir->ino))
+    if (!dir_view_is_valid(v, m, 0, NULL, 0, 0) || s->made != m->made || !slot_take(s, dir->ino))
         return;
     s->attr = *dir;
     s->known = true;
     s->unsure = s->making > 0; /* It is unknown whether `attr` includes the new file. */
-    s->since = m->since;
-    s->changes = m->changes;
+    s->moment = *m;
 }
 
 bool dir_view_attr(struct dir_view *v, uint64_t dir, struct ns_attr *ret, uint64_t *ret_since)
@@ -142,11 +109,11 @@ bool dir_view_attr(struct dir_view *v, uint64_t dir, struct ns_attr *ret, uint64
         return false;
     VS_LOCK_SCOPE(&v->lock);
     s = slot_of(v, dir);
-    if (s->ino != dir || !s->known || s->changes != v->changes || (s->unsure && s->making == 0) ||
-        !cache_guard_inode(v->guard, dir, s->since))
+    if (s->ino != dir || !s->known || (s->unsure && s->making == 0) ||
+        !dir_view_is_valid(v, &s->moment, 0, NULL, 0, dir))
         return false;
     *ret = s->attr;
-    *ret_since = s->since;
+    *ret_since = s->moment.since;
     return true;
 }
 
@@ -162,8 +129,7 @@ void dir_view_missing(struct dir_view *v, const struct dir_view_moment *m, uint6
     VS_LOCK_SCOPE(&v->lock);
     s = missing_of(v, dir, name, len);
     s->dir = dir;
-    s->since = m->since;
-    s->changes = m->changes;
+    s->moment = *m;
     s->until_ns = vs_now_ns(v->clock) + DIR_VIEW_ABSENT_NS;
     s->len = (uint8_t)len;
     memcpy(s->name, name, len);
@@ -180,8 +146,7 @@ bool dir_view_take_missing(struct dir_view *v, uint64_t dir, const char *name, s
     if (s->dir != dir || s->len != len || memcmp(s->name, name, len) != 0)
         return false;
     s->dir = 0;
-    return v->changing == 0 && s->changes == v->changes && vs_now_ns(v->clock) < s->until_ns &&
-           cache_guard_name(v->guard, dir, name, len, s->since);
+    return vs_now_ns(v->clock) < s->until_ns && dir_view_is_valid(v, &s->moment, dir, name, len, 0);
 }
 
 /* ---- changes by this mount ---- */
@@ -234,6 +199,7 @@ static bool is_later(struct ns_time a, struct ns_time b)
  * was carried out. */
 static void slot_made(struct dir_slot *s, const struct ns_entry *e, const struct ns_answer *a)
 {
+    VS_ASSERT(s->making > 0 && s->ino == e->parent);
     s->making--;
     s->made++;
     s->unsure = s->unsure || s->making > 0;
@@ -248,31 +214,29 @@ static void slot_made(struct dir_slot *s, const struct ns_entry *e, const struct
     s->attr.mtime = s->attr.ctime = e->now;
 }
 
-static void invalidate_prefetched(struct stat_ahead *s, enum dir_view_change what,
-                                  const struct ns_entry *e, const struct ns_answer *a)
+static void note_inode(struct dir_view *v, uint64_t ino)
 {
-    /* Without an answer it is unknown which file a create has replaced. */
-    if (what == DIR_VIEW_ANY || (what == DIR_VIEW_MAKES && a->status == -VS_EDOWN)) {
-        stat_ahead_note_all(s);
-        return;
-    }
-    stat_ahead_note_inode(s, e->ino);
-    stat_ahead_note_inode(s, e->parent);
-    stat_ahead_note_inode(s, a->replaced.ino);
+    if (ino != 0)
+        *dir_view_noted(v, ino) = ++v->notes;
 }
 
 void dir_view_end(struct dir_view *v, enum dir_view_change what, const struct ns_entry *e,
                   const struct ns_answer *a)
 {
-    if (v != NULL)
-        invalidate_prefetched(v->ahead, what, e, a);
-    if (what == DIR_VIEW_NOTHING)
+    if (v == NULL)
         return;
     VS_LOCK_SCOPE(&v->lock);
-    if (what == DIR_VIEW_ANY) {
+    VS_ASSERT(what != DIR_VIEW_ANY || v->changing > 0);
+    v->changing -= what == DIR_VIEW_ANY;
+    if (what == DIR_VIEW_MAKES)
+        slot_made(slot_of(v, e->parent), e, a);
+    /* Without an answer it is unknown which file a create has replaced. */
+    if (what == DIR_VIEW_ANY || (what == DIR_VIEW_MAKES && a->status == -VS_EDOWN)) {
         v->changes++;
-        v->changing--;
+        dir_view_ahead_clear(v); /* So `rm` or `mv` of many files prefetches nothing. */
         return;
     }
-    slot_made(slot_of(v, e->parent), e, a);
+    note_inode(v, e->ino);
+    note_inode(v, e->parent);
+    note_inode(v, a->replaced.ino);
 }

@@ -1,19 +1,18 @@
-/* dir_view: a cache of directory attributes and of missing names, for a mount whose cluster is
- * changed by other mounts, too. Creating a file needs both, while the kernel holds the lock of the
- * directory.
+/* dir_view: what a mount knows of directories while other mounts change the same cluster: their
+ * attributes, missing names, and prefetched entries. Each saves a request to the metadata.
  *
- * Happy path: the answer of a strict (linearizable) read is cached. Files that this mount creates
- * in the directory are added to the cached attributes. These are valid while the cache guard is
- * live (fs/inode/cache_guard.h) and no other mount has changed the directory. Failure: any other
- * change of directories by this mount, or a create without an answer, makes cached attributes
- * invalid. If files are created at the same time, their order is unknown, so after the last one the
- * attributes are read again.
+ * All come from strict (linearizable) reads, and share one rule: they are valid while the cache
+ * guard is live (fs/inode/cache_guard.h), and neither another mount nor this one has changed what
+ * they describe since they were requested. Without memory or a valid entry, the caller asks.
  *
- * A missing name is cached for the open(2) that follows: the kernel looks a name up before it
- * creates the file. The entry is used once, within DIR_VIEW_ABSENT_NS.
+ * - Attributes: files that this mount creates are added to them. If files are created at the same
+ *   time, their order is unknown, so after the last one the attributes are read again.
+ * - A missing name serves the open(2) that follows its lookup, within DIR_VIEW_ABSENT_NS.
+ * - After every DIR_VIEW_MISSES lookups in a directory that needed a request, the caller reads its
+ *   next page, so the extra work is bounded by that of the lookups. Each entry answers one lookup,
+ *   after which the kernel caches it. The least recently used directory is evicted.
  *
- * Both kinds are in hash tables of DIR_VIEW_SLOTS slots; a collision costs one more read. Every
- * function allows NULL, and then nothing is cached.
+ * Every function allows NULL, and then nothing is cached.
  *
  * Threads: any. Its lock is the innermost one. */
 #ifndef VS_FS_INODE_DIR_VIEW_H
@@ -22,26 +21,27 @@
 #include "fs/inode/cache_guard.h"
 #include "meta/model/types.h"
 
-#define DIR_VIEW_SLOTS     256
-#define DIR_VIEW_ABSENT_NS (100 * VS_NS_PER_MS)
+#define DIR_VIEW_SLOTS                                                                             \
+    256 /* for attributes, and for missing names; a collision costs a request                      \
+         */
+#define DIR_VIEW_MISSES      8
+#define DIR_VIEW_PAGE        512 /* entries per request */
+#define DIR_VIEW_AHEAD_DIRS  8
+#define DIR_VIEW_ENTRIES_MAX 16384
+#define DIR_VIEW_ABSENT_NS   (100 * VS_NS_PER_MS)
 
 struct dir_view;
-struct stat_ahead;
 
 /* `guard` and `clock` must stay valid until dir_view_free(). The only error is -ENOMEM. */
 int dir_view_new(struct dir_view **ret, const struct cache_guard *guard,
                  const struct vs_clock *clock);
 void dir_view_free(struct dir_view *v); /* NULL is allowed. */
 
-/* Return the prefetched entries (fs/inode/stat_ahead.h), or NULL. dir_view_end() invalidates those
- * that this mount changes. */
-struct stat_ahead *dir_view_stat_ahead(struct dir_view *v);
-
 /* The state before a request to the metadata. It shows later whether something has changed
  * meanwhile. */
 struct dir_view_moment {
     uint64_t since; /* value of cache_guard_moment() */
-    uint64_t changes, made;
+    uint64_t changes, made, notes;
 };
 struct dir_view_moment dir_view_moment(struct dir_view *v, uint64_t dir);
 
@@ -57,6 +57,22 @@ void dir_view_missing(struct dir_view *v, const struct dir_view_moment *m, uint6
                       const char *name, size_t len);
 /* Say whether the name was missing a moment ago. Each cache entry is used only once. */
 bool dir_view_take_missing(struct dir_view *v, uint64_t dir, const char *name, size_t len);
+
+/* Remove the prefetched entry of a name, and return its attributes and the moment from which the
+ * kernel may cache them. False: there is no valid one. */
+bool dir_view_take_entry(struct dir_view *v, uint64_t dir, const char *name, size_t len,
+                         struct ns_attr *ret, uint64_t *ret_since);
+
+/* A page that is being read: up to DIR_VIEW_PAGE entries of `dir` after `cookie`. */
+struct dir_view_page {
+    uint64_t dir, cookie;
+    struct dir_view_moment moment;
+};
+/* Count a lookup that found `ino` with a request. True: the caller must read the page `ret` with a
+ * strict read, and then call dir_view_add_page(), with a `count` of 0 after an error. */
+bool dir_view_count_miss(struct dir_view *v, uint64_t dir, uint64_t ino, struct dir_view_page *ret);
+void dir_view_add_page(struct dir_view *v, const struct dir_view_page *page,
+                       const struct ns_dirent *entries, uint32_t count);
 
 /* Call dir_view_begin() before a change by this mount is submitted, and dir_view_end() with its
  * answer. `is_file` says that e->ino is certainly no directory. */

@@ -15,7 +15,7 @@
  * changes are treated like those of others.
  *
  * Kernels before 6.16 cannot invalidate all names at once, so there names are cached for only
- * FEED_FOLLOW_NAMES_S, and a later scan of a directory is prefetched again (fs/inode/stat_ahead.h).
+ * FEED_FOLLOW_NAMES_S, and a later scan of a directory is prefetched again (fs/inode/dir_view.h).
  *
  * Threads: it has its own thread, which holds no lock while it sends messages to the kernel. */
 #ifndef VS_FS_PEERS_FEED_FOLLOW_H

@@ -3,7 +3,6 @@
 #include "common/base/err.h"
 #include "fs/fuse/reply.h"
 #include "fs/inode/dir_view.h"
-#include "fs/inode/stat_ahead.h"
 #include "fs/report/control.h"
 #include "fs/write/orphan.h"
 #include "tests/support/fuse_rig.h"
@@ -346,7 +345,7 @@ static void each_scan_of_a_directory_takes_few_requests(void **state)
     for (unsigned pass = 1; pass <= 2; pass++) {
         for (unsigned n = 0; n < SCAN_FILES; n++)
             assert_true(scan_file(k, n).entry_valid >= 60);
-        assert_in_range(scan.lookups, STAT_AHEAD_MISSES, pass * STAT_AHEAD_MISSES);
+        assert_in_range(scan.lookups, DIR_VIEW_MISSES, pass * DIR_VIEW_MISSES);
         assert_in_range(scan.pages, 1, pass);
         names_rig_advance(&k->names, (int64_t)FUSE_TREE_TIMEOUT_S + 1);
     }
@@ -359,7 +358,7 @@ static void a_revalidation_of_a_cached_name_asks_the_metadata(void **state)
         .kind = NS_E_UNLINK, .parent = scan.dir, .name = "0", .name_len = 1
     };
 
-    scan_first(k, STAT_AHEAD_MISSES);
+    scan_first(k, DIR_VIEW_MISSES);
     (void)foreign_change(k, unlink);
     assert_int_equal(missing(k, scan.dir, "0"), -ENOENT);
 }
@@ -369,7 +368,7 @@ static void a_name_created_after_the_prefetch_is_found(void **state)
     struct fuse_rig *k = *state;
     uint64_t ino;
 
-    scan_first(k, STAT_AHEAD_MISSES);
+    scan_first(k, DIR_VIEW_MISSES);
     ino = foreign_create(k, scan.dir, "new", S_IFREG | 0644);
     assert_int_equal(found(k, scan.dir, "new").nodeid, ino);
 }
@@ -378,7 +377,7 @@ static void attributes_never_go_back_to_prefetched_ones(void **state)
 {
     struct fuse_rig *k = *state;
 
-    scan_first(k, STAT_AHEAD_MISSES);
+    scan_first(k, DIR_VIEW_MISSES);
     foreign_chmod(k, 20, 0600);
     assert_int_equal(found(k, scan.inos[20], ".").attr.mode, S_IFREG | 0600);
     names_rig_advance(&k->names, (int64_t)FUSE_TREE_TIMEOUT_S + 1);
@@ -389,7 +388,7 @@ static void a_name_that_this_mount_has_removed_is_missing(void **state)
 {
     struct fuse_rig *k = *state;
 
-    scan_first(k, STAT_AHEAD_MISSES);
+    scan_first(k, DIR_VIEW_MISSES);
     assert_int_equal(fuse_rig_ask(k, FUSE_UNLINK, scan.dir, "20", 3, NULL, 0), 0);
     assert_int_equal(missing(k, scan.dir, "20"), -ENOENT);
 }
@@ -408,7 +407,7 @@ static void a_failed_prefetch_fails_no_lookup(void **state)
     meta_twist_set(k->fs->meta, fail_pages, NULL);
     scan_first(k, SCAN_FILES);
     assert_int_equal(scan.lookups, SCAN_FILES);
-    assert_int_equal(scan.pages, SCAN_FILES / STAT_AHEAD_MISSES);
+    assert_int_equal(scan.pages, SCAN_FILES / DIR_VIEW_MISSES);
 }
 
 #define SCAN_TEST(f) cmocka_unit_test_setup_teardown(f, scan_setup, scan_teardown)

@@ -1,4 +1,5 @@
-/* stat_ahead: when pages are prefetched, what invalidates their entries, and the memory bound. */
+/* dir_view_ahead: when pages are prefetched, what invalidates their entries, and the memory bound.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,7 +12,6 @@
 
 #include "common/base/err.h"
 #include "fs/inode/dir_view.h"
-#include "fs/inode/stat_ahead.h"
 
 #define DIR       77u
 #define FIRST_INO 1000u /* entry n is named "n", and has the inode FIRST_INO + n */
@@ -27,14 +27,12 @@ static int64_t clock_now(const struct vs_clock *c)
 static const struct vs_clock test_clock = { clock_now, clock_now };
 static struct cache_guard *guard;
 static struct dir_view *view;
-static struct stat_ahead *ahead;
 
 static int setup(void **state)
 {
     (void)state;
     if (cache_guard_new(&guard, &test_clock) < 0 || dir_view_new(&view, guard, &test_clock) < 0)
         return -1;
-    ahead = dir_view_stat_ahead(view);
     cache_guard_renew(guard, now);
     return 0;
 }
@@ -47,31 +45,31 @@ static int teardown(void **state)
     return 0;
 }
 
-/* Count STAT_AHEAD_MISSES misses. True: the last one asked for a page. */
-static bool request_page(uint64_t dir, struct stat_ahead_page *ret)
+/* Count DIR_VIEW_MISSES misses. True: the last one asked for a page. */
+static bool request_page(uint64_t dir, struct dir_view_page *ret)
 {
-    for (unsigned n = 1; n < STAT_AHEAD_MISSES; n++)
-        assert_false(stat_ahead_count_miss(ahead, dir, n, ret));
-    return stat_ahead_count_miss(ahead, dir, STAT_AHEAD_MISSES, ret);
+    for (unsigned n = 1; n < DIR_VIEW_MISSES; n++)
+        assert_false(dir_view_count_miss(view, dir, n, ret));
+    return dir_view_count_miss(view, dir, DIR_VIEW_MISSES, ret);
 }
 
-static void answer_page(const struct stat_ahead_page *page, unsigned dir_size)
+static void answer_page(const struct dir_view_page *page, unsigned dir_size)
 {
-    static struct ns_dirent entries[STAT_AHEAD_PAGE];
+    static struct ns_dirent entries[DIR_VIEW_PAGE];
     uint32_t count = 0;
 
-    for (unsigned n = (unsigned)page->cookie; n < dir_size && count < STAT_AHEAD_PAGE; n++) {
+    for (unsigned n = (unsigned)page->cookie; n < dir_size && count < DIR_VIEW_PAGE; n++) {
         struct ns_dirent *e = &entries[count++];
 
         *e = (struct ns_dirent){ .cookie = n + 1, .attr = { .ino = FIRST_INO + n } };
         e->name_len = (uint8_t)snprintf(e->name, sizeof(e->name), "%u", n);
     }
-    stat_ahead_add(ahead, page, entries, count);
+    dir_view_add_page(view, page, entries, count);
 }
 
 static bool prefetch(uint64_t dir, unsigned dir_size)
 {
-    struct stat_ahead_page page;
+    struct dir_view_page page;
 
     if (!request_page(dir, &page))
         return false;
@@ -86,7 +84,7 @@ static bool take(uint64_t dir, unsigned n)
     struct ns_attr attr;
     uint64_t since;
 
-    if (!stat_ahead_take(ahead, dir, name, len, &attr, &since))
+    if (!dir_view_take_entry(view, dir, name, len, &attr, &since))
         return false;
     assert_int_equal(attr.ino, FIRST_INO + n);
     return true;
@@ -111,30 +109,30 @@ static void pages_follow_each_other_and_restart_after_the_last(void **state)
 {
     (void)state;
     for (unsigned pass = 0; pass < 2; pass++) {
-        assert_true(prefetch(DIR, STAT_AHEAD_PAGE + 1));
+        assert_true(prefetch(DIR, DIR_VIEW_PAGE + 1));
         assert_true(take(DIR, 0));
-        assert_false(take(DIR, STAT_AHEAD_PAGE));
-        assert_true(prefetch(DIR, STAT_AHEAD_PAGE + 1));
-        assert_true(take(DIR, STAT_AHEAD_PAGE));
+        assert_false(take(DIR, DIR_VIEW_PAGE));
+        assert_true(prefetch(DIR, DIR_VIEW_PAGE + 1));
+        assert_true(take(DIR, DIR_VIEW_PAGE));
     }
 }
 
 static void polling_and_removing_files_prefetch_nothing(void **state)
 {
-    struct stat_ahead_page page;
+    struct dir_view_page page;
 
     (void)state;
-    for (unsigned n = 0; n < 2 * STAT_AHEAD_MISSES; n++)
-        assert_false(stat_ahead_count_miss(ahead, DIR, FIRST_INO, &page));
-    for (unsigned n = 0; n < 2 * STAT_AHEAD_MISSES; n++) {
-        assert_false(stat_ahead_count_miss(ahead, DIR, FIRST_INO + n, &page));
+    for (unsigned n = 0; n < 2 * DIR_VIEW_MISSES; n++)
+        assert_false(dir_view_count_miss(view, DIR, FIRST_INO, &page));
+    for (unsigned n = 0; n < 2 * DIR_VIEW_MISSES; n++) {
+        assert_false(dir_view_count_miss(view, DIR, FIRST_INO + n, &page));
         own_change((struct ns_entry){ .kind = NS_E_UNLINK }, (struct ns_answer){ 0 });
     }
 }
 
 static void changes_by_other_mounts_invalidate_entries(void **state)
 {
-    struct stat_ahead_page page;
+    struct dir_view_page page;
 
     (void)state;
     assert_true(request_page(DIR, &page));
@@ -162,7 +160,7 @@ static void own_changes_of_files_invalidate_their_entries(void **state)
     const struct ns_entry create = { .kind = NS_E_CREATE,
                                      .parent = FIRST_INO + 2,
                                      .attr = { .mode = S_IFREG } };
-    struct stat_ahead_page page;
+    struct dir_view_page page;
 
     (void)state;
     assert_true(request_page(DIR, &page));
@@ -181,7 +179,7 @@ static void own_changes_of_names_invalidate_all_entries(void **state)
 {
     static const enum ns_entry_kind kinds[] = { NS_E_LINK,   NS_E_UNLINK,  NS_E_RMDIR,
                                                 NS_E_RENAME, NS_E_PUBLISH, NS_E_TRASH };
-    struct stat_ahead_page page;
+    struct dir_view_page page;
 
     (void)state;
     for (unsigned n = 0; n < sizeof(kinds) / sizeof(kinds[0]); n++) {
@@ -196,33 +194,33 @@ static void own_changes_of_names_invalidate_all_entries(void **state)
 
 static void memory_is_bounded(void **state)
 {
-    const unsigned dir_size = 2 * STAT_AHEAD_ENTRIES_MAX;
+    const unsigned dir_size = 2 * DIR_VIEW_ENTRIES_MAX;
 
     (void)state;
-    for (unsigned n = 0; n < STAT_AHEAD_ENTRIES_MAX / STAT_AHEAD_PAGE; n++)
+    for (unsigned n = 0; n < DIR_VIEW_ENTRIES_MAX / DIR_VIEW_PAGE; n++)
         assert_true(prefetch(DIR, dir_size));
     assert_false(prefetch(DIR, dir_size));
-    for (unsigned n = 0; n < STAT_AHEAD_PAGE; n++)
+    for (unsigned n = 0; n < DIR_VIEW_PAGE; n++)
         assert_true(take(DIR, n));
     assert_true(prefetch(DIR, dir_size));
-    assert_true(take(DIR, STAT_AHEAD_ENTRIES_MAX));
+    assert_true(take(DIR, DIR_VIEW_ENTRIES_MAX));
     assert_true(prefetch(DIR + 1, 9)); /* This evicts the full directory. */
-    assert_false(take(DIR, STAT_AHEAD_PAGE));
+    assert_false(take(DIR, DIR_VIEW_PAGE));
     assert_true(take(DIR + 1, 0));
 }
 
 static void a_directory_with_a_page_in_flight_keeps_its_slot(void **state)
 {
-    struct stat_ahead_page pages[STAT_AHEAD_DIRS], none;
+    struct dir_view_page pages[DIR_VIEW_AHEAD_DIRS], none;
 
     (void)state;
-    for (unsigned n = 0; n < STAT_AHEAD_DIRS; n++)
+    for (unsigned n = 0; n < DIR_VIEW_AHEAD_DIRS; n++)
         assert_true(request_page(DIR + n, &pages[n]));
     assert_false(request_page(DIR, &none));
-    assert_false(request_page(DIR + STAT_AHEAD_DIRS, &none));
-    for (unsigned n = 0; n < STAT_AHEAD_DIRS; n++)
+    assert_false(request_page(DIR + DIR_VIEW_AHEAD_DIRS, &none));
+    for (unsigned n = 0; n < DIR_VIEW_AHEAD_DIRS; n++)
         answer_page(&pages[n], 9);
-    assert_true(prefetch(DIR + STAT_AHEAD_DIRS, 9));
+    assert_true(prefetch(DIR + DIR_VIEW_AHEAD_DIRS, 9));
     assert_false(take(DIR, 0)); /* the least recently used one */
     assert_true(take(DIR + 1, 0));
 }
@@ -242,5 +240,5 @@ int main(void)
         TEST(a_directory_with_a_page_in_flight_keeps_its_slot),
     };
 
-    return cmocka_run_group_tests_name("stat_ahead", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("dir_view_ahead", tests, NULL, NULL);
 }
