@@ -177,7 +177,7 @@ int mount_shape_pid(const struct mount_shape *s)
 static const struct cluster_json *cluster(const struct mount_shape *s)
 {
     static struct cluster_json c;
-    char path[MOUNT_SHAPE_PATH_BYTES + 32], why[CLUSTER_WHY_BYTES];
+    char path[MOUNT_SHAPE_PATH_BYTES + 32], why[VS_WHY_BYTES];
 
     snprintf(path, sizeof(path), "%s/cluster.json", s->dir);
     if (cluster_file_load(path, &c, why) < 0)

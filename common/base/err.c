@@ -47,12 +47,22 @@ const char *vs_err_text(int err)
     return text != NULL ? text : "Unknown error";
 }
 
-int vs_explain(int err, char *why, size_t why_bytes, const char *fmt, ...)
+int vs_why_printf(char why[VS_WHY_BYTES], const char *fmt, ...)
 {
     va_list ap;
 
     va_start(ap, fmt);
-    vsnprintf(why, why_bytes, fmt, ap);
+    vsnprintf(why, VS_WHY_BYTES, fmt, ap);
+    va_end(ap);
+    return (int)strlen(why);
+}
+
+int vs_explain(int err, char why[VS_WHY_BYTES], const char *fmt, ...)
+{
+    va_list ap;
+
+    va_start(ap, fmt);
+    vsnprintf(why, VS_WHY_BYTES, fmt, ap);
     va_end(ap);
     return err;
 }

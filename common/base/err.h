@@ -1,4 +1,4 @@
-/* Error codes.
+/* Error codes and messages.
  *
  * Every function returns 0 or a positive value on success and a negative code on failure. A code
  * is a negative errno, or one of the few codes below for conditions that no errno value describes.
@@ -26,9 +26,16 @@ enum {
 /* Text of a negative code, for people ("Input/output error"). Never NULL; static storage. */
 const char *vs_err_text(int err);
 
-/* Write a sentence for people to `why`, which has room for `why_bytes`, and return `err`. */
-int vs_explain(int err, char *why, size_t why_bytes, const char *fmt, ...)
-    __attribute__((format(printf, 4, 5)));
+/* A function that fails with more to say than its code writes a sentence for people to a parameter
+ * `char why[VS_WHY_BYTES]` (after err.h of cowsql/raft). Longer sentences are cut off. */
+#define VS_WHY_BYTES 2048
+
+/* Write the sentence, and return its length. No argument may point into `why`. */
+int vs_why_printf(char why[VS_WHY_BYTES], const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
+/* The same, but return `err`. */
+int vs_explain(int err, char why[VS_WHY_BYTES], const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
 
 /* The negative errno to return to the kernel for `err`: the codes above become -EIO or -EHOSTDOWN,
  * plain negative errno values pass through. */

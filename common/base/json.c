@@ -258,7 +258,7 @@ static unsigned line_of(const char *text, size_t at)
 }
 
 static int parse(const char *text, size_t len, size_t bytes_max, struct vs_json **ret,
-                 char why[VS_JSON_WHY_BYTES])
+                 char why[VS_WHY_BYTES])
 {
     struct vs_json_fault fault;
     const cJSON *twice = NULL;
@@ -266,22 +266,22 @@ static int parse(const char *text, size_t len, size_t bytes_max, struct vs_json 
     cJSON *root;
     int r;
 
-    snprintf(why, VS_JSON_WHY_BYTES, "it is longer than %zu bytes", bytes_max);
+    vs_why_printf(why, "it is longer than %zu bytes", bytes_max);
     if (len > bytes_max)
         return -EMSGSIZE;
     r = vs_json_check(text, len, VS_JSON_DEPTH_MAX, &fault);
     if (r < 0) {
-        snprintf(why, VS_JSON_WHY_BYTES, "line %u: %s", line_of(text, fault.at), fault.why);
+        vs_why_printf(why, "line %u: %s", line_of(text, fault.at), fault.why);
         return r;
     }
-    snprintf(why, VS_JSON_WHY_BYTES, "out of memory");
+    vs_why_printf(why, "out of memory");
     root = cJSON_ParseWithLength(text, len);
     if (root == NULL) /* the text is valid, so the only cause left is a failed allocation */
         return -ENOMEM;
     r = find_duplicate_key(root, &keys, &twice);
     if (r == 0 && twice != NULL) {
-        snprintf(why, VS_JSON_WHY_BYTES, "line %u: \"%.60s\" is given a second time; remove one",
-                 line_of(text, key_position(text, len, keys)), twice->string);
+        vs_why_printf(why, "line %u: \"%.60s\" is given a second time; remove one",
+                      line_of(text, key_position(text, len, keys)), twice->string);
         r = -VS_ECORRUPT;
     }
     if (r < 0) {
@@ -292,22 +292,21 @@ static int parse(const char *text, size_t len, size_t bytes_max, struct vs_json 
     return 0;
 }
 
-int vs_json_parse_why(const char *text, size_t len, struct vs_json **ret,
-                      char why[VS_JSON_WHY_BYTES])
+int vs_json_parse_why(const char *text, size_t len, struct vs_json **ret, char why[VS_WHY_BYTES])
 {
     return parse(text, len, VS_JSON_TEXT_BYTES_MAX, ret, why);
 }
 
 int vs_json_parse(const char *text, size_t len, struct vs_json **ret)
 {
-    char why[VS_JSON_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     return vs_json_parse_why(text, len, ret, why);
 }
 
 int vs_json_parse_report(const char *text, size_t len, struct vs_json **ret)
 {
-    char why[VS_JSON_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     return parse(text, len, SIZE_MAX, ret, why);
 }

@@ -6,6 +6,7 @@
 #ifndef VS_COMMON_BASE_JSON_H
 #define VS_COMMON_BASE_JSON_H
 
+#include "common/base/err.h"
 #include "common/base/id.h"
 #include <stdbool.h>
 #include <stddef.h>
@@ -13,7 +14,6 @@
 
 #define VS_JSON_TEXT_BYTES_MAX (1u << 20)
 #define VS_JSON_DEPTH_MAX      32
-#define VS_JSON_WHY_BYTES      160
 
 struct vs_json; /* a JSON value; children belong to their parent */
 
@@ -41,8 +41,7 @@ void vs_json_add_text(struct vs_json *arr, const char *text);
 int vs_json_parse(const char *text, size_t len, struct vs_json **ret);
 /* Parse a file that people edit, as vs_json_parse() does. On failure `why` holds the line and the
  * cause, such as "line 7: a colon ...". */
-int vs_json_parse_why(const char *text, size_t len, struct vs_json **ret,
-                      char why[VS_JSON_WHY_BYTES]);
+int vs_json_parse_why(const char *text, size_t len, struct vs_json **ret, char why[VS_WHY_BYTES]);
 /* Parse a report of a mount that runs as this user, as vs_json_parse() does, but without a limit of
  * the length, because the report grows with the library. */
 int vs_json_parse_report(const char *text, size_t len, struct vs_json **ret);

@@ -44,9 +44,7 @@ static int save(const char *dir, const char *name, const char *text, char *why)
 
     if (r == 0)
         r = text_file_save(path, text, strstr(name, ".key") != NULL ? 0600 : 0644);
-    return r == 0 ? 0
-                  : vs_explain(r, why, CLUSTER_CA_WHY_BYTES, "cannot write %.300s/%s: %s", dir,
-                               name, vs_err_text(r));
+    return r == 0 ? 0 : vs_explain(r, why, "cannot write %.300s/%s: %s", dir, name, vs_err_text(r));
 }
 
 static bool has_file(const char *dir, const char *name)
@@ -64,7 +62,7 @@ static int ca_load(const char *dir, struct ca *ret, char *why)
     int r = asprintf(&path, "%s/ca.key", dir) < 0 ? -ENOMEM : 0;
 
     if (r == 0 && stat(path, &st) == 0 && (st.st_mode & 077) != 0)
-        return vs_explain(-EACCES, why, CLUSTER_CA_WHY_BYTES,
+        return vs_explain(-EACCES, why,
                           "%.300s, the cluster's CA key, is readable by other users; run: chmod "
                           "600 %.100s",
                           path, path);
@@ -74,7 +72,7 @@ static int ca_load(const char *dir, struct ca *ret, char *why)
         r = text_file_load(path, X509_PEM_BYTES_MAX, &ret->cert, &len);
     }
     return r == 0 ? 0
-                  : vs_explain(r, why, CLUSTER_CA_WHY_BYTES,
+                  : vs_explain(r, why,
                                "%.300s has no certificate authority: %s; create one with vstackfs "
                                "cluster init, or give its directory",
                                dir, vs_err_text(r));
@@ -84,8 +82,7 @@ static int make_dir(const char *dir, char *why)
 {
     if (mkdir(dir, 0700) == 0 || errno == EEXIST)
         return 0;
-    return vs_explain(-errno, why, CLUSTER_CA_WHY_BYTES, "cannot create %.300s: %s", dir,
-                      strerror(errno));
+    return vs_explain(-errno, why, "cannot create %.300s: %s", dir, strerror(errno));
 }
 
 /* ---- signing ---- */
@@ -93,14 +90,13 @@ static int make_dir(const char *dir, char *why)
 static int explain(int r, const char *dir, char *why)
 {
     if (r == -EINVAL)
-        return vs_explain(r, why, CLUSTER_CA_WHY_BYTES,
-                          "the request is invalid, or %.300s/ca.crt or ca.key is damaged", dir);
-    return vs_explain(r, why, CLUSTER_CA_WHY_BYTES, "cannot create a certificate: %s",
-                      vs_err_text(r));
+        return vs_explain(r, why, "the request is invalid, or %.300s/ca.crt or ca.key is damaged",
+                          dir);
+    return vs_explain(r, why, "cannot create a certificate: %s", vs_err_text(r));
 }
 
 int cluster_ca_sign(const char *dir, const char *name, const char *request, const char *revoked,
-                    int64_t now_s, int64_t valid_s, char **ret_cert, char why[CLUSTER_CA_WHY_BYTES])
+                    int64_t now_s, int64_t valid_s, char **ret_cert, char why[VS_WHY_BYTES])
 {
     int64_t revoked_s = http_revoked_until(revoked, name);
     struct ca ca = { NULL, NULL };
@@ -124,7 +120,7 @@ int cluster_ca_sign(const char *dir, const char *name, const char *request, cons
     return r == 0 ? 0 : explain(r, dir, why);
 }
 
-int cluster_ca_make(const char *dir, int64_t now_s, char why[CLUSTER_CA_WHY_BYTES])
+int cluster_ca_make(const char *dir, int64_t now_s, char why[VS_WHY_BYTES])
 {
     const struct x509_grant grant = { .begins_s = now_s - CLOCKS_S, .ends_s = now_s + CA_VALID_S };
     VS_AUTO_FREE char *request = NULL;
@@ -215,8 +211,7 @@ static int folder_make(const char *dir, const char *folder, const struct http_me
     if (r == 0)
         r = save(fresh, "ca.crt", ca.cert, why);
     if (r == 0 && rename(fresh, folder) < 0)
-        r = vs_explain(-errno, why, CLUSTER_CA_WHY_BYTES, "cannot create %.300s: %s", folder,
-                       strerror(errno));
+        r = vs_explain(-errno, why, "cannot create %.300s: %s", folder, strerror(errno));
     x509_key_free(key);
     ca_close(&ca);
     return r;
@@ -265,14 +260,14 @@ static int member_parse(const char *name, struct http_member *ret, char *why)
 {
     if (cluster_ca_names_member(name, ret))
         return 0;
-    return vs_explain(-EINVAL, why, CLUSTER_CA_WHY_BYTES,
+    return vs_explain(-EINVAL, why,
                       "'%.100s' is not a valid member name; use meta/NUMBER, node/ID, client/NAME "
                       "or viewer/NAME, with letters, digits and '.', '_', '-'",
                       name);
 }
 
 int cluster_ca_member(const char *dir, const char *name, int64_t now_s, int64_t valid_s,
-                      char folder[CLUSTER_CA_PATH_BYTES], char why[CLUSTER_CA_WHY_BYTES])
+                      char folder[CLUSTER_CA_PATH_BYTES], char why[VS_WHY_BYTES])
 {
     struct http_member m;
     int r = member_parse(name, &m, why);
@@ -293,7 +288,7 @@ int cluster_ca_member(const char *dir, const char *name, int64_t now_s, int64_t 
 
 /* ---- revocation ---- */
 
-int cluster_ca_revoked(const char *dir, char **ret_list, char why[CLUSTER_CA_WHY_BYTES])
+int cluster_ca_revoked(const char *dir, char **ret_list, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *path = NULL;
     size_t len;
@@ -305,13 +300,11 @@ int cluster_ca_revoked(const char *dir, char **ret_list, char why[CLUSTER_CA_WHY
         *ret_list = strdup("");
         r = *ret_list != NULL ? 0 : -ENOMEM;
     }
-    return r == 0 ? 0
-                  : vs_explain(r, why, CLUSTER_CA_WHY_BYTES, "%.300s/" HTTP_REVOKED_FILE ": %s",
-                               dir, vs_err_text(r));
+    return r == 0 ? 0 : vs_explain(r, why, "%.300s/" HTTP_REVOKED_FILE ": %s", dir, vs_err_text(r));
 }
 
 int cluster_ca_revoke(const char *dir, const char *name, int64_t now_s, char **ret_list,
-                      char why[CLUSTER_CA_WHY_BYTES])
+                      char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *former = NULL, *line = NULL, *list = NULL;
     struct http_member m;
@@ -324,9 +317,9 @@ int cluster_ca_revoke(const char *dir, const char *name, int64_t now_s, char **r
     if (asprintf(&line, "%s %" PRId64 "\n", name, now_s + REVOKE_AHEAD_S - CLOCKS_S) >= 0)
         list = http_revoked_merge(former, line);
     if (list == NULL)
-        return vs_explain(-ENOMEM, why, CLUSTER_CA_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     if (strlen(list) > HTTP_REVOKED_BYTES_MAX)
-        return vs_explain(-ENOSPC, why, CLUSTER_CA_WHY_BYTES,
+        return vs_explain(-ENOSPC, why,
                           "the revocation list is full; create a new certificate authority and "
                           "issue new certificates to all members");
     r = save(dir, HTTP_REVOKED_FILE, list, why);

@@ -16,15 +16,15 @@
 #ifndef VS_COMMON_CLUSTER_CA_H
 #define VS_COMMON_CLUSTER_CA_H
 
+#include "common/base/err.h"
 #include "common/http/identity.h"
 
-#define CLUSTER_CA_WHY_BYTES  512
 #define CLUSTER_CA_PATH_BYTES 4096
 #define CLUSTER_CA_MEMBER_S   (INT64_C(90) * 86400) /* life of a certificate that can be renewed */
 
 /* Make DIR and a CA in it. A CA that is there already stays. `now_s` is the real time, in seconds
  * since 1970. */
-int cluster_ca_make(const char *dir, int64_t now_s, char why[CLUSTER_CA_WHY_BYTES]);
+int cluster_ca_make(const char *dir, int64_t now_s, char why[VS_WHY_BYTES]);
 
 /* Say whether `name` is "meta/NUMBER", "node/ID", "client/NAME" or "viewer/NAME", and
  * parse it. */
@@ -36,25 +36,24 @@ bool cluster_ca_names_member(const char *name, struct http_member *ret);
  * signs. The certificate is valid for `valid_s` seconds; 0: as long as usual.
  * -EINVAL: `name` names no member; -ENOENT: there is no CA in DIR. */
 int cluster_ca_member(const char *dir, const char *name, int64_t now_s, int64_t valid_s,
-                      char folder[CLUSTER_CA_PATH_BYTES], char why[CLUSTER_CA_WHY_BYTES]);
+                      char folder[CLUSTER_CA_PATH_BYTES], char why[VS_WHY_BYTES]);
 
 /* Sign a request (common/cluster/x509.h) with the CA in DIR, which may be the folder of a replica.
  * `name` is "ROLE/ID", also of a role that no member has. The certificate is valid after those that
  * `revoked` lists. The caller frees *ret_cert. -ENOENT: DIR has no key of a CA; -EINVAL: the
  * request is invalid. */
 int cluster_ca_sign(const char *dir, const char *name, const char *request, const char *revoked,
-                    int64_t now_s, int64_t valid_s, char **ret_cert,
-                    char why[CLUSTER_CA_WHY_BYTES]);
+                    int64_t now_s, int64_t valid_s, char **ret_cert, char why[VS_WHY_BYTES]);
 
 /* Revoke all certificates that the member `name` has now: add it to DIR/revoked. *ret_list is the
  * whole list, for the metadata replicas; the caller frees it. -EINVAL: `name` names no member. */
 int cluster_ca_revoke(const char *dir, const char *name, int64_t now_s, char **ret_list,
-                      char why[CLUSTER_CA_WHY_BYTES]);
+                      char why[VS_WHY_BYTES]);
 
 /* Load the key, certificate or request DIR/NAME. The caller frees it. */
 int cluster_ca_text(const char *dir, const char *name, char **ret);
 
 /* Load DIR/revoked, or "" if there is none. The caller frees it. */
-int cluster_ca_revoked(const char *dir, char **ret_list, char why[CLUSTER_CA_WHY_BYTES]);
+int cluster_ca_revoked(const char *dir, char **ret_list, char why[VS_WHY_BYTES]);
 
 #endif

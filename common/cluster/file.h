@@ -7,15 +7,16 @@
 #ifndef VS_COMMON_CLUSTER_FILE_H
 #define VS_COMMON_CLUSTER_FILE_H
 
+#include "common/base/err.h"
 #include "common/cluster/json.h"
 
 /* Load the file, and the identity of this process if the cluster has certificates. -ENOENT: there
  * is none; the errors of cluster_json_parse() and http_identity_load(); I/O errors. -EKEYEXPIRED:
  * all is loaded, but the certificate has expired, so no member will respond. */
-int cluster_file_load(const char *path, struct cluster_json *ret, char why[CLUSTER_WHY_BYTES]);
+int cluster_file_load(const char *path, struct cluster_json *ret, char why[VS_WHY_BYTES]);
 
 /* Replace the file; the new content is durable when this returns 0. Errors are those of
  * cluster_json_print() and text_file_save(). */
-int cluster_file_save(const char *path, const struct cluster_json *c, char why[CLUSTER_WHY_BYTES]);
+int cluster_file_save(const char *path, const struct cluster_json *c, char why[VS_WHY_BYTES]);
 
 #endif

@@ -32,13 +32,11 @@ struct identity_update {
     unsigned next_meta; /* which replica to ask next; the same until one fails */
     int64_t sign_s;     /* not before this time, in seconds since 1970, is a signature asked for */
     struct {
-        char why[ONE_REQUEST_WHY_BYTES]; /* at the last attempt; "" if it was successful */
+        char why[VS_WHY_BYTES]; /* at the last attempt; "" if it was successful */
         bool is_logged;
     } problem[PLACES];
     char answer[HTTP_REVOKED_BYTES_MAX + 1];
 };
-
-_Static_assert(ONE_REQUEST_WHY_BYTES >= HTTP_IDENTITY_WHY_BYTES, "room for its sentences");
 
 void identity_update_add(struct identity_update_config *c, const char *origin)
 {
@@ -53,7 +51,7 @@ void identity_update_add(struct identity_update_config *c, const char *origin)
 static void report(struct identity_update *u, enum place at, const char *why, const char *decision)
 {
     if (strcmp(why, u->problem[at].why) != 0) {
-        snprintf(u->problem[at].why, ONE_REQUEST_WHY_BYTES, "%s", why);
+        vs_why_printf(u->problem[at].why, "%s", why);
         u->problem[at].is_logged = false;
     } else if (why[0] != '\0' && !u->problem[at].is_logged) {
         vs_warn("certificates: %s -> %s", why, decision);
@@ -63,7 +61,7 @@ static void report(struct identity_update *u, enum place at, const char *why, co
 
 static void reload_files(struct identity_update *u, const char *revoked)
 {
-    char why[HTTP_IDENTITY_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
     uint64_t serial = http_identity()->member.serial;
 
     if (http_identity_reload(revoked, why) >= 0)
@@ -105,7 +103,7 @@ static void ask_revoked(struct identity_update *u)
                                     .text = "",
                                     .timeout_ms = ASK_MS };
     VS_AUTO_FREE char *list = NULL;
-    char why[ONE_REQUEST_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
 
     if (u->config.metas_count == 0 || ask_metas(u, &q, why) != 200)
         return; /* The log says elsewhere that there is no metadata. */
@@ -131,7 +129,7 @@ static int sign(struct identity_update *u, const struct one_question *q, int64_t
     int r = asprintf(&key, "%s/ca.key", me->folder) < 0 ? -ENOMEM : 0;
 
     if (r == 0 && access(me->folder, W_OK) < 0)
-        return vs_explain(-errno, why, ONE_REQUEST_WHY_BYTES,
+        return vs_explain(-errno, why,
                           "this process cannot write to %.300s: %s; chown it to its user",
                           me->folder, strerror(errno));
     if (r == 0 && access(key, R_OK) == 0) {
@@ -151,7 +149,7 @@ static void renew(struct identity_update *u)
                               .method = HTTP_POST,
                               .path = MEMBERS_CERTIFICATE_PATH,
                               .timeout_ms = SIGN_MS };
-    char why[ONE_REQUEST_WHY_BYTES] = "", decision[160];
+    char why[VS_WHY_BYTES] = "", decision[160];
     int r;
 
     if (u->config.metas_count == 0 || now_s < u->sign_s || !http_member_is_due(&me->member, now_s))
@@ -159,7 +157,7 @@ static void renew(struct identity_update *u)
     u->sign_s = now_s + SIGN_AGAIN_S;
     r = x509_request(me->key, &request);
     if (r < 0)
-        snprintf(why, sizeof(why), "%s", vs_err_text(r));
+        vs_why_printf(why, "%s", vs_err_text(r));
     q.text = request;
     if (r == 0)
         r = sign(u, &q, now_s, why);

@@ -30,7 +30,7 @@ void invitation_name(const struct invitation *i, char ret[HTTP_MEMBER_BYTES])
         memcpy(ret, i->member.name, HTTP_MEMBER_BYTES);
 }
 
-int invitation_print(const struct invitation *i, char **ret, char why[CLUSTER_WHY_BYTES])
+int invitation_print(const struct invitation *i, char **ret, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *cluster = NULL;
     struct vs_json *j, *inner = NULL;
@@ -51,7 +51,7 @@ int invitation_print(const struct invitation *i, char **ret, char why[CLUSTER_WH
     vs_json_set(j, "cluster", inner);
     *ret = vs_json_print(j, true);
     vs_json_free(j);
-    return *ret != NULL ? 0 : vs_explain(-ENOMEM, why, CLUSTER_WHY_BYTES, "out of memory");
+    return *ret != NULL ? 0 : vs_explain(-ENOMEM, why, "out of memory");
 }
 
 static char *copy_text(const struct vs_json *j, const char *key)
@@ -61,8 +61,7 @@ static char *copy_text(const struct vs_json *j, const char *key)
     return text != NULL && strlen(text) < X509_PEM_BYTES_MAX ? strdup(text) : NULL;
 }
 
-int invitation_parse(struct invitation *ret, const char *text, size_t len,
-                     char why[CLUSTER_WHY_BYTES])
+int invitation_parse(struct invitation *ret, const char *text, size_t len, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *cluster = NULL;
     struct vs_json *j = NULL;
@@ -71,11 +70,11 @@ int invitation_parse(struct invitation *ret, const char *text, size_t len,
     int r = -EINVAL;
 
     memset(ret, 0, sizeof(*ret));
-    snprintf(why, CLUSTER_WHY_BYTES, "not an invitation; create one with vstackfs cluster invite");
+    vs_why_printf(why, "not an invitation; create one with vstackfs cluster invite");
     if (vs_json_parse(text, len, &j) == 0 && vs_json_get_u64(j, "version", &version) == 0) {
         if (version != VERSION)
-            snprintf(why, CLUSTER_WHY_BYTES,
-                     "this invitation is from another version of V-Stack; use the same version");
+            vs_why_printf(
+                why, "this invitation is from another version of V-Stack; use the same version");
         member = vs_json_get_text(j, "member");
         cluster = vs_json_print(vs_json_get(j, "cluster"), false);
         ret->ca = copy_text(j, "ca");

@@ -14,6 +14,7 @@
 #ifndef VS_COMMON_CLUSTER_INVITATION_H
 #define VS_COMMON_CLUSTER_INVITATION_H
 
+#include "common/base/err.h"
 #include "common/cluster/json.h"
 #include "common/http/identity.h"
 
@@ -33,10 +34,9 @@ void invitation_name(const struct invitation *i, char ret[HTTP_MEMBER_BYTES]);
 
 /* Print an invitation as text, which the caller frees. -EINVAL: the cluster is invalid, and `why`
  * is a sentence; -ENOMEM. */
-int invitation_print(const struct invitation *i, char **ret, char why[CLUSTER_WHY_BYTES]);
+int invitation_print(const struct invitation *i, char **ret, char why[VS_WHY_BYTES]);
 /* Parse a text. On success the caller closes *ret. -EINVAL: it is no invitation. */
-int invitation_parse(struct invitation *ret, const char *text, size_t len,
-                     char why[CLUSTER_WHY_BYTES]);
+int invitation_parse(struct invitation *ret, const char *text, size_t len, char why[VS_WHY_BYTES]);
 void invitation_close(struct invitation *i);
 
 #endif

@@ -24,7 +24,7 @@ static int refuse(char *why, const char *fmt, ...)
     va_list ap;
 
     va_start(ap, fmt);
-    vsnprintf(why, CLUSTER_WHY_BYTES, fmt, ap);
+    vsnprintf(why, VS_WHY_BYTES, fmt, ap);
     va_end(ap);
     return -EINVAL;
 }
@@ -291,10 +291,10 @@ static int read_all(const struct vs_json *j, struct cluster_json *c, char *why)
 }
 
 int cluster_json_parse(struct cluster_json *ret, const char *text, size_t len,
-                       char why[CLUSTER_WHY_BYTES])
+                       char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE struct cluster_json *c = calloc(1, sizeof(*c));
-    char what[VS_JSON_WHY_BYTES] = "out of memory";
+    char what[VS_WHY_BYTES] = "out of memory";
     /* Editors on Windows put a byte order mark before the text; it is skipped. */
     size_t skip = len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
     struct vs_json *j = NULL;
@@ -336,7 +336,7 @@ static struct vs_json *members_to_json(const struct cluster_member *m, unsigned 
     return arr;
 }
 
-int cluster_json_print(const struct cluster_json *c, char **ret, char why[CLUSTER_WHY_BYTES])
+int cluster_json_print(const struct cluster_json *c, char **ret, char why[VS_WHY_BYTES])
 {
     struct vs_json *j, *mounts;
     int r = check_all(c, why);

@@ -19,6 +19,7 @@
 #ifndef VS_COMMON_CLUSTER_JSON_H
 #define VS_COMMON_CLUSTER_JSON_H
 
+#include "common/base/err.h"
 #include "common/base/id.h"
 #include "common/base/node_set.h"
 #include <stddef.h>
@@ -34,7 +35,6 @@
 #define CLUSTER_PATH_BYTES     4096
 #define CLUSTER_PID_MAX        4194304 /* PID_MAX_LIMIT of Linux */
 #define CLUSTER_JSON_BYTES_MAX (2u << 20)
-#define CLUSTER_WHY_BYTES      512
 
 struct cluster_member {
     char id[CLUSTER_ID_BYTES];     /* letters, digits, '.', '_', '-' */
@@ -65,11 +65,11 @@ struct cluster_json {
  * -EINVAL: invalid content; -VS_ENEWER: unknown format version; -VS_ECORRUPT: no JSON; -EMSGSIZE;
  * -ENOMEM. */
 int cluster_json_parse(struct cluster_json *ret, const char *text, size_t len,
-                       char why[CLUSTER_WHY_BYTES]);
+                       char why[VS_WHY_BYTES]);
 
 /* Check `c` and print it as text on the heap, which the caller frees. -EINVAL: `c` breaks a rule,
  * which the sentence `why` names; -ENOMEM. */
-int cluster_json_print(const struct cluster_json *c, char **ret, char why[CLUSTER_WHY_BYTES]);
+int cluster_json_print(const struct cluster_json *c, char **ret, char why[VS_WHY_BYTES]);
 
 /* Return the storage node with this id, or NULL. It still belongs to `c`. */
 struct cluster_member *cluster_json_node(struct cluster_json *c, const char *id);

@@ -53,14 +53,14 @@ static int take(struct key_source *s, const char *bytes, size_t len, bool is_new
     if (len > 0 && bytes[len - 1] == '\n')
         len--;
     if (len == 0)
-        return vs_explain(-EINVAL, why, KEY_SOURCE_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "the key is empty; give --key-file FILE, or type a passphrase");
     if (is_new && len < KEY_BYTES_MIN)
-        return vs_explain(-EINVAL, why, KEY_SOURCE_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "a key must have at least %d characters; choose a longer one",
                           KEY_BYTES_MIN);
     if (make_spellings(s, bytes, len) < 0)
-        return vs_explain(-ENOMEM, why, KEY_SOURCE_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     key_secret_make(&s->secret, bytes, len);
     s->hint = hint_of(bytes, len);
     s->is_read = true;
@@ -73,7 +73,7 @@ static int check_private(int fd, const char *path, char *why)
     struct stat st;
 
     if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && (st.st_mode & 077) != 0)
-        return vs_explain(-EACCES, why, KEY_SOURCE_WHY_BYTES,
+        return vs_explain(-EACCES, why,
                           "others can read the key file %.200s; run: chmod 600 %.200s", path, path);
     return 0;
 }
@@ -102,11 +102,10 @@ static int read_fd(struct key_source *s, int fd, const char *name, bool one_line
     int r;
 
     if (n < 0)
-        r = vs_explain((int)n, why, KEY_SOURCE_WHY_BYTES, "cannot read the key from %.200s: %s",
-                       name, vs_err_text((int)n));
+        r = vs_explain((int)n, why, "cannot read the key from %.200s: %s", name,
+                       vs_err_text((int)n));
     else if (n > KEY_FILE_BYTES_MAX)
-        r = vs_explain(-EMSGSIZE, why, KEY_SOURCE_WHY_BYTES,
-                       "%.200s is not a key file: it is longer than %d bytes", name,
+        r = vs_explain(-EMSGSIZE, why, "%.200s is not a key file: it is longer than %d bytes", name,
                        KEY_FILE_BYTES_MAX);
     else
         r = take(s, bytes, (size_t)n, is_new, why);
@@ -122,8 +121,8 @@ static int read_file(struct key_source *s, const char *path, bool is_credential,
     int fd = open(path, O_RDONLY | O_CLOEXEC), r;
 
     if (fd < 0)
-        return vs_explain(-errno, why, KEY_SOURCE_WHY_BYTES, "cannot read the key file %.200s: %s",
-                          path, strerror(errno));
+        return vs_explain(-errno, why, "cannot read the key file %.200s: %s", path,
+                          strerror(errno));
     /* systemd lets the service alone read it, by an access list that looks like rights of a group.
      */
     r = is_credential ? 0 : check_private(fd, path, why);
@@ -142,15 +141,15 @@ static int read_terminal(struct key_source *s, bool is_new, char *why)
     if (r == 0)
         r = take(s, typed, strlen(typed), is_new, why);
     else if (r == -EINVAL)
-        (void)vs_explain(r, why, KEY_SOURCE_WHY_BYTES, "the passphrases do not match; try again");
+        (void)vs_explain(r, why, "the passphrases do not match; try again");
     else
-        (void)vs_explain(r, why, KEY_SOURCE_WHY_BYTES,
-                         "no passphrase was read (%s); give --key-file FILE", vs_err_text(r));
+        (void)vs_explain(r, why, "no passphrase was read (%s); give --key-file FILE",
+                         vs_err_text(r));
     explicit_bzero(typed, sizeof(typed));
     return r;
 }
 
-int key_source_read(struct key_source *s, bool is_new, char why[KEY_SOURCE_WHY_BYTES])
+int key_source_read(struct key_source *s, bool is_new, char why[VS_WHY_BYTES])
 {
     const char *dir = getenv("CREDENTIALS_DIRECTORY");
     char path[4096];
@@ -167,7 +166,7 @@ int key_source_read(struct key_source *s, bool is_new, char why[KEY_SOURCE_WHY_B
         return read_file(s, path, true, is_new, why);
     if (s->may_ask)
         return read_terminal(s, is_new, why);
-    return vs_explain(-ENOKEY, why, KEY_SOURCE_WHY_BYTES,
+    return vs_explain(-ENOKEY, why,
                       "the library is encrypted, and no key was given; give --key-file FILE");
 }
 

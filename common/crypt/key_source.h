@@ -11,14 +11,14 @@
 #ifndef VS_COMMON_CRYPT_KEY_SOURCE_H
 #define VS_COMMON_CRYPT_KEY_SOURCE_H
 
+#include "common/base/err.h"
 #include "common/crypt/keys.h"
 #include <stdbool.h>
 
-#define KEY_SOURCE_WHY_BYTES 512
-#define KEY_CREDENTIAL       "vstack.key"
-#define KEY_FILE_BYTES_MAX   65536
-#define KEY_BYTES_MIN        8 /* of a new secret */
-#define KEY_SPELLINGS        4
+#define KEY_CREDENTIAL     "vstack.key"
+#define KEY_FILE_BYTES_MAX 65536
+#define KEY_BYTES_MIN      8 /* of a new secret */
+#define KEY_SPELLINGS      4
 
 struct key_source {
     const char *file; /* NULL: credential or terminal */
@@ -30,7 +30,7 @@ struct key_source {
 };
 
 /* Read the secret, unless that was done. `is_new`: it is asked twice, and must not be short. */
-int key_source_read(struct key_source *s, bool is_new, char why[KEY_SOURCE_WHY_BYTES]);
+int key_source_read(struct key_source *s, bool is_new, char why[VS_WHY_BYTES]);
 /* key_slots_open() with the secret that was read, and then with its other spellings. */
 int key_source_open(const struct key_source *s, const struct key_slots *slots,
                     struct crypt_key *ret);

@@ -6,6 +6,7 @@
  * 403 and a sentence, before a route sees it. */
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/http/certificate.h"
 #include "common/http/impl.h"
@@ -21,7 +22,7 @@
 
 void http_caller_log(struct http_server *s, int fd, const char *why)
 {
-    char host[INET6_ADDRSTRLEN] = "?", text[HTTP_IDENTITY_WHY_BYTES];
+    char host[INET6_ADDRSTRLEN] = "?", text[VS_WHY_BYTES];
     int64_t now_ns = vs_now_ns(&vs_clock_system);
     struct sockaddr_storage peer;
     socklen_t len = sizeof(peer);
@@ -40,19 +41,19 @@ void http_caller_log(struct http_server *s, int fd, const char *why)
 }
 
 /* Judge the certificate of a connection at its first request. */
-static bool caller_judge(struct http_req *q, char why[HTTP_IDENTITY_WHY_BYTES])
+static bool caller_judge(struct http_req *q, char why[VS_WHY_BYTES])
 {
     const union MHD_ConnectionInfo *info =
         MHD_get_connection_info(q->mhd, MHD_CONNECTION_INFO_GNUTLS_SESSION);
     struct http_member caller, *kept;
 
-    snprintf(why, HTTP_IDENTITY_WHY_BYTES, "unknown connection");
+    vs_why_printf(why, "unknown connection");
     if (q->conn == NULL || info == NULL ||
         http_certificate_judge(info->tls_session, &caller, why) < 0)
         return false;
     kept = malloc(sizeof(*kept));
     if (kept == NULL) {
-        snprintf(why, HTTP_IDENTITY_WHY_BYTES, "out of memory");
+        vs_why_printf(why, "out of memory");
         return false;
     }
     *kept = caller;
@@ -64,7 +65,7 @@ static bool caller_judge(struct http_req *q, char why[HTTP_IDENTITY_WHY_BYTES])
 }
 
 /* Check that the certificate of the caller was not revoked, also since its first request. */
-static bool caller_cleared(struct http_req *q, char why[HTTP_IDENTITY_WHY_BYTES])
+static bool caller_cleared(struct http_req *q, char why[VS_WHY_BYTES])
 {
     const struct http_identity *me = http_identity_newest(q->server->config.identity);
     const struct http_member *caller = http_req_caller(q);
@@ -72,8 +73,8 @@ static bool caller_cleared(struct http_req *q, char why[HTTP_IDENTITY_WHY_BYTES]
     if (q->conn->cleared_by == me)
         return true;
     if (http_identity_refuses(me, caller)) {
-        snprintf(
-            why, HTTP_IDENTITY_WHY_BYTES,
+        vs_why_printf(
+            why,
             "the certificate of %s was revoked; to readmit that member, invite it again (vstackfs "
             "cluster invite)",
             caller->name);
@@ -85,7 +86,7 @@ static bool caller_cleared(struct http_req *q, char why[HTTP_IDENTITY_WHY_BYTES]
 
 bool http_caller_known(struct http_req *q)
 {
-    char why[HTTP_IDENTITY_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (q->server->config.identity == NULL ||
         ((http_req_caller(q) != NULL || caller_judge(q, why)) && caller_cleared(q, why)))
@@ -99,12 +100,12 @@ bool http_caller_known(struct http_req *q)
 bool http_caller_allowed(struct http_req *q)
 {
     const struct http_member *caller = http_req_caller(q);
-    char why[HTTP_IDENTITY_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (caller == NULL || (q->route->callers & caller->role) != 0)
         return true;
-    snprintf(why, sizeof(why), "%s may not access %s; its role does not permit it", caller->name,
-             q->route->path);
+    vs_why_printf(why, "%s may not access %s; its role does not permit it", caller->name,
+                  q->route->path);
     http_caller_log(q->server, http_req_fd(q), why);
     http_reply_error(q, 403, "role", "%s.", why);
     return false;
@@ -112,9 +113,9 @@ bool http_caller_allowed(struct http_req *q)
 
 void http_req_note_refusal(struct http_req *q, const char *what)
 {
-    char why[HTTP_IDENTITY_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
-    snprintf(why, sizeof(why), "%s %s", http_req_caller(q)->name, what);
+    vs_why_printf(why, "%s %s", http_req_caller(q)->name, what);
     http_caller_log(q->server, http_req_fd(q), why);
 }
 

@@ -78,12 +78,11 @@ void http_certificate_show(void *session, const struct http_identity *me)
 
 static int refuse(char *why, const char *sentence)
 {
-    snprintf(why, HTTP_IDENTITY_WHY_BYTES, "%s", sentence);
+    vs_why_printf(why, "%s", sentence);
     return -EACCES;
 }
 
-int http_certificate_judge(void *session, struct http_member *ret,
-                           char why[HTTP_IDENTITY_WHY_BYTES])
+int http_certificate_judge(void *session, struct http_member *ret, char why[VS_WHY_BYTES])
 {
     unsigned count = 0, status = 0;
     const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &count);

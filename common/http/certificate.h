@@ -3,6 +3,7 @@
 #ifndef VS_COMMON_HTTP_CERTIFICATE_H
 #define VS_COMMON_HTTP_CERTIFICATE_H
 
+#include "common/base/err.h"
 #include "common/http/identity.h"
 
 /* Read the name in a certificate in PEM. -EINVAL: it is none, or names no member of a cluster. */
@@ -17,7 +18,6 @@ void http_certificate_show(void *session, const struct http_identity *me);
 
 /* Judge the certificate that the caller of a TLS session has shown. `session` is a
  * gnutls_session_t. -EACCES: the caller is no member; `why` is a sentence. */
-int http_certificate_judge(void *session, struct http_member *ret,
-                           char why[HTTP_IDENTITY_WHY_BYTES]);
+int http_certificate_judge(void *session, struct http_member *ret, char why[VS_WHY_BYTES]);
 
 #endif

@@ -98,9 +98,8 @@ static char *load(const char *folder, const char *name, char *why)
     if (r == 0)
         r = text_file_load(path, FILE_BYTES_MAX, &text, &len);
     if (r < 0)
-        snprintf(why, HTTP_IDENTITY_WHY_BYTES,
-                 "cannot read the certificates of this process: %.300s/%s: %s", folder, name,
-                 vs_err_text(r));
+        vs_why_printf(why, "cannot read the certificates of this process: %.300s/%s: %s", folder,
+                      name, vs_err_text(r));
     return text;
 }
 
@@ -114,10 +113,11 @@ static int check_key(const char *folder, char *why)
         return -ENOMEM;
     if (stat(path, &st) < 0 || (st.st_mode & 07777) == 0600)
         return 0; /* load() says why a file cannot be read. */
-    snprintf(why, HTTP_IDENTITY_WHY_BYTES,
-             "the private key %.300s has the mode %04o, so others may have read it; run chmod 600 "
-             "%.100s, or create a new one",
-             path, (unsigned)(st.st_mode & 07777), path);
+    vs_why_printf(
+        why,
+        "the private key %.300s has the mode %04o, so others may have read it; run chmod 600 "
+        "%.100s, or create a new one",
+        path, (unsigned)(st.st_mode & 07777), path);
     return -EACCES;
 }
 
@@ -152,18 +152,18 @@ static int identity_check(struct http_identity *me, const char *folder, const ch
 {
     if (http_certificate_member(me->cert, &me->member) < 0)
         return vs_explain(
-            -EINVAL, why, HTTP_IDENTITY_WHY_BYTES,
+            -EINVAL, why,
             "%.300s/own.crt is not a cluster member certificate; create one with vstackfs cluster "
             "member",
             folder);
     if (expected != NULL && strcmp(expected, me->member.name) != 0)
         return vs_explain(
-            -EINVAL, why, HTTP_IDENTITY_WHY_BYTES,
+            -EINVAL, why,
             "the certificate in %.250s belongs to %s, but this process is %.80s; give it its own "
             "certificate directory",
             folder, me->member.name, expected);
     if (http_certificate_prepare(me) < 0)
-        return vs_explain(-EINVAL, why, HTTP_IDENTITY_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "own.key, own.crt and ca.crt in %.300s do not match; copy all three "
                           "from the directory created for %s",
                           folder, me->member.name);
@@ -219,7 +219,7 @@ static int identity_read(const char *folder, const char *expected,
     struct http_identity *me;
     int r;
 
-    snprintf(why, HTTP_IDENTITY_WHY_BYTES, "out of memory");
+    vs_why_printf(why, "out of memory");
     if (check_key(folder, why) < 0)
         return -EACCES;
     me = calloc(1, sizeof(*me));
@@ -236,8 +236,7 @@ static int identity_read(const char *folder, const char *expected,
     if (r == 0) {
         r = read_revoked(me, former, revoked);
         if (r < 0)
-            snprintf(why, HTTP_IDENTITY_WHY_BYTES, "%.300s/" HTTP_REVOKED_FILE ": %s", folder,
-                     vs_err_text(r));
+            vs_why_printf(why, "%.300s/" HTTP_REVOKED_FILE ": %s", folder, vs_err_text(r));
     }
     if (r < 0)
         identity_free(me);
@@ -256,7 +255,7 @@ static void identity_use(struct http_identity *me, struct http_identity *former)
     atomic_store(&current, me);
 }
 
-int http_identity_load(const char *folder, const char *expected, char why[HTTP_IDENTITY_WHY_BYTES])
+int http_identity_load(const char *folder, const char *expected, char why[VS_WHY_BYTES])
 {
     struct http_identity *me, *former = atomic_load(&current);
     VS_AUTO_FREE char *real = realpath(folder, NULL);
@@ -270,7 +269,7 @@ int http_identity_load(const char *folder, const char *expected, char why[HTTP_I
     return r;
 }
 
-int http_identity_reload(const char *revoked, char why[HTTP_IDENTITY_WHY_BYTES])
+int http_identity_reload(const char *revoked, char why[VS_WHY_BYTES])
 {
     struct http_identity *me, *former = atomic_load(&current);
     struct text_file_stamp stamps[HTTP_IDENTITY_FILES];
@@ -298,7 +297,7 @@ static int identity_copy(const char *ca, const char *cert, const char *key, cons
     struct http_identity *me = calloc(1, sizeof(*me));
     int r = -ENOMEM;
 
-    snprintf(why, HTTP_IDENTITY_WHY_BYTES, "out of memory");
+    vs_why_printf(why, "out of memory");
     if (me == NULL)
         return r;
     me->folder = strdup("");
@@ -316,8 +315,7 @@ static int identity_copy(const char *ca, const char *cert, const char *key, cons
     return r;
 }
 
-int http_identity_adopt(const char *ca, const char *cert, const char *key,
-                        char why[HTTP_IDENTITY_WHY_BYTES])
+int http_identity_adopt(const char *ca, const char *cert, const char *key, char why[VS_WHY_BYTES])
 {
     struct http_identity *me;
     int r = identity_copy(ca, cert, key, NULL, &me, why);
@@ -341,11 +339,10 @@ static int save(const char *folder, const char *name, const char *text, char *wh
     if (r == 0 && rename(fresh, path) < 0)
         r = -errno;
     return r == 0 ? 0
-                  : vs_explain(r, why, HTTP_IDENTITY_WHY_BYTES, "cannot write %.300s/%s: %s",
-                               folder, name, vs_err_text(r));
+                  : vs_explain(r, why, "cannot write %.300s/%s: %s", folder, name, vs_err_text(r));
 }
 
-int http_identity_save_cert(const char *cert, char why[HTTP_IDENTITY_WHY_BYTES])
+int http_identity_save_cert(const char *cert, char why[VS_WHY_BYTES])
 {
     const struct http_identity *me = http_identity();
     struct http_identity *checked;
@@ -357,10 +354,10 @@ int http_identity_save_cert(const char *cert, char why[HTTP_IDENTITY_WHY_BYTES])
     return save(me->folder, "own.crt", cert, why);
 }
 
-int http_identity_save_revoked(const char *revoked, char why[HTTP_IDENTITY_WHY_BYTES])
+int http_identity_save_revoked(const char *revoked, char why[VS_WHY_BYTES])
 {
     if (strlen(revoked) > HTTP_REVOKED_BYTES_MAX) /* The next start could not read it. */
-        return vs_explain(-EMSGSIZE, why, HTTP_IDENTITY_WHY_BYTES,
+        return vs_explain(-EMSGSIZE, why,
                           "the list of revoked certificates is too long to be saved");
     return save(http_identity()->folder, HTTP_REVOKED_FILE, revoked, why);
 }

@@ -18,14 +18,14 @@
 #ifndef VS_COMMON_HTTP_IDENTITY_H
 #define VS_COMMON_HTTP_IDENTITY_H
 
+#include "common/base/err.h"
 #include "common/os/text_file.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#define HTTP_IDENTITY_WHY_BYTES 512
-#define HTTP_MEMBER_BYTES       80  /* room for "ROLE/ID" and a NUL */
-#define HTTP_MEMBER_HOST_BYTES  100 /* room for the result of http_member_host() */
+#define HTTP_MEMBER_BYTES      80  /* room for "ROLE/ID" and a NUL */
+#define HTTP_MEMBER_HOST_BYTES 100 /* room for the result of http_member_host() */
 
 /* Roles of the members of a cluster; the values can be combined to a set. */
 enum http_role {
@@ -71,7 +71,7 @@ struct http_identity {
 /* Load the identity of this process from `folder`; nothing is done if it is in use already.
  * `expected` is "ROLE/ID", or NULL for a process that may be any member. On error `why` is a
  * sentence: a file is missing or invalid, others may read the key, or it is another member's. */
-int http_identity_load(const char *folder, const char *expected, char why[HTTP_IDENTITY_WHY_BYTES]);
+int http_identity_load(const char *folder, const char *expected, char why[VS_WHY_BYTES]);
 
 /* Return the identity of this process; NULL when none was loaded. It is never freed. */
 const struct http_identity *http_identity(void);
@@ -81,17 +81,16 @@ const struct http_identity *http_identity(void);
  * which counts for connections that begin from now on; revocations count for all. On error the
  * former files stay in use, and `why` is a sentence; files that are just being replaced, one after
  * the other, are such an error. */
-int http_identity_reload(const char *revoked, char why[HTTP_IDENTITY_WHY_BYTES]);
+int http_identity_reload(const char *revoked, char why[VS_WHY_BYTES]);
 
 /* Be whom the three texts name, in the form of the files, without a folder. For commands. */
-int http_identity_adopt(const char *ca, const char *cert, const char *key,
-                        char why[HTTP_IDENTITY_WHY_BYTES]);
+int http_identity_adopt(const char *ca, const char *cert, const char *key, char why[VS_WHY_BYTES]);
 
 /* Replace own.crt in the folder of this process by `cert`, or the list of revoked certificates by
  * that of this process. Several processes may share a folder. -EINVAL: `cert` is not for this
  * member and its key, and nothing is changed. */
-int http_identity_save_cert(const char *cert, char why[HTTP_IDENTITY_WHY_BYTES]);
-int http_identity_save_revoked(const char *revoked, char why[HTTP_IDENTITY_WHY_BYTES]);
+int http_identity_save_cert(const char *cert, char why[VS_WHY_BYTES]);
+int http_identity_save_revoked(const char *revoked, char why[VS_WHY_BYTES]);
 
 /* Say whether `me` knows that the certificate of `member` was revoked. */
 bool http_identity_refuses(const struct http_identity *me, const struct http_member *member);

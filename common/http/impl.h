@@ -10,6 +10,7 @@
 #define VS_COMMON_HTTP_IMPL_H
 
 #include "common/base/buf.h"
+#include "common/base/err.h"
 #include "common/http/accept.h"
 #include "common/http/linger.h"
 #include "common/http/memory.h"
@@ -39,8 +40,8 @@ struct http_server {
     pthread_cond_t idle;
     _Atomic uint64_t handshakes, strangers; /* TLS connections accepted; requests refused */
     /* `lock` guards the fields from here on. */
-    char refusal[HTTP_IDENTITY_WHY_BYTES]; /* the last one in the log */
-    int64_t refusal_ns;                    /* monotonic time at which it was logged */
+    char refusal[VS_WHY_BYTES]; /* the last one in the log */
+    int64_t refusal_ns;         /* monotonic time at which it was logged */
     unsigned in_flight;
     uint64_t requests;
     _Atomic bool draining;

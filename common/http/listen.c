@@ -86,20 +86,19 @@ static int open_any(const struct addrinfo *list, bool beyond_loopback, uint16_t 
 }
 
 int http_listen(const char *address, bool beyond_loopback, int *ret_fd, uint16_t *ret_port,
-                char *why, size_t why_bytes)
+                char why[VS_WHY_BYTES])
 {
     struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE }, *list;
     char host[HOST_BYTES], port[6];
     int r;
 
     if (split(address, host, port) < 0) {
-        snprintf(why, why_bytes, "'%.100s' is not a valid listen address; give HOST:PORT", address);
+        vs_why_printf(why, "'%.100s' is not a valid listen address; give HOST:PORT", address);
         return -EINVAL;
     }
     r = getaddrinfo(host, port, &hints, &list);
     if (r != 0) {
-        snprintf(why, why_bytes, "'%.100s' is not an address of this machine: %s", host,
-                 gai_strerror(r));
+        vs_why_printf(why, "'%.100s' is not an address of this machine: %s", host, gai_strerror(r));
         return -EINVAL;
     }
     r = open_any(list, beyond_loopback, ret_port);
@@ -109,11 +108,12 @@ int http_listen(const char *address, bool beyond_loopback, int *ret_fd, uint16_t
         return 0;
     }
     if (r == -EACCES && !beyond_loopback)
-        snprintf(why, why_bytes,
-                 "%.100s can be reached by other machines, and this connection is not encrypted; "
-                 "listen on 127.0.0.1, or accept that with --insecure-lan",
-                 address);
+        vs_why_printf(
+            why,
+            "%.100s can be reached by other machines, and this connection is not encrypted; "
+            "listen on 127.0.0.1, or accept that with --insecure-lan",
+            address);
     else
-        snprintf(why, why_bytes, "cannot listen on %.100s: %s", address, vs_err_text(r));
+        vs_why_printf(why, "cannot listen on %.100s: %s", address, vs_err_text(r));
     return r;
 }

@@ -3,6 +3,7 @@
 #ifndef VS_COMMON_HTTP_LISTEN_H
 #define VS_COMMON_HTTP_LISTEN_H
 
+#include "common/base/err.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -14,6 +15,6 @@
  * could reach it and `beyond_loopback` is false; errors of bind(2). On error `why` is a
  * sentence. */
 int http_listen(const char *address, bool beyond_loopback, int *ret_fd, uint16_t *ret_port,
-                char *why, size_t why_bytes);
+                char why[VS_WHY_BYTES]);
 
 #endif

@@ -320,12 +320,11 @@ static void server_free(struct http_server *s)
     free(s);
 }
 
-static int server_start(struct http_server *s, char why[HTTP_WHY_BYTES])
+static int server_start(struct http_server *s, char why[VS_WHY_BYTES])
 {
     int fd, r, before;
 
-    r = http_listen(s->config.listen, s->config.beyond_loopback, &fd, &s->port, why,
-                    HTTP_WHY_BYTES);
+    r = http_listen(s->config.listen, s->config.beyond_loopback, &fd, &s->port, why);
     if (r < 0)
         return r;
     r = http_conns_init(&s->conns, s->config.connections_max, s->config.grace_ms * VS_NS_PER_MS,
@@ -351,7 +350,7 @@ static int server_start(struct http_server *s, char why[HTTP_WHY_BYTES])
 }
 
 int http_server_start(struct http_server **ret, const struct http_server_config *config,
-                      char why[HTTP_WHY_BYTES])
+                      char why[VS_WHY_BYTES])
 {
     struct http_server *s = calloc(1, sizeof(*s));
     int r;
@@ -369,7 +368,7 @@ int http_server_start(struct http_server **ret, const struct http_server_config 
     }
     if (r < 0) {
         if (why[0] == '\0')
-            snprintf(why, HTTP_WHY_BYTES, "cannot start the HTTP server: %s", vs_err_text(r));
+            vs_why_printf(why, "cannot start the HTTP server: %s", vs_err_text(r));
         *ret = NULL;
         server_free(s);
         return r;

@@ -50,15 +50,15 @@ static void explain(const struct http_request *r, int status, const char *origin
         said = vs_json_get_text(j, "error");
     if (status == -EINVAL && r->error[0] != '\0')
         said = r->error;
-    snprintf(why, ONE_REQUEST_WHY_BYTES, "%.200s: %.300s", origin,
-             said != NULL  ? said
-             : status >= 0 ? "the server does not support this request"
-                           : vs_err_text(status));
+    vs_why_printf(why, "%.200s: %.300s", origin,
+                  said != NULL  ? said
+                  : status >= 0 ? "the server does not support this request"
+                                : vs_err_text(status));
     vs_json_free(j);
 }
 
 int one_request_ask(struct one_request *o, const struct one_question *question, char *body,
-                    size_t cap, char why[ONE_REQUEST_WHY_BYTES])
+                    size_t cap, char why[VS_WHY_BYTES])
 {
     const struct http_host_config config = { .origin = question->origin,
                                              .member = question->member,
@@ -93,13 +93,13 @@ int one_request_ask(struct one_request *o, const struct one_question *question, 
 }
 
 int one_request_once(const struct one_question *question, char *body, size_t cap,
-                     char why[ONE_REQUEST_WHY_BYTES])
+                     char why[VS_WHY_BYTES])
 {
     struct one_request o;
     int r = one_request_open(&o);
 
     if (r < 0)
-        snprintf(why, ONE_REQUEST_WHY_BYTES, "%.200s: %s", question->origin, vs_err_text(r));
+        vs_why_printf(why, "%.200s: %s", question->origin, vs_err_text(r));
     else
         r = one_request_ask(&o, question, body, cap, why);
     one_request_close(&o);

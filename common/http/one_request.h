@@ -5,10 +5,9 @@
 #ifndef VS_COMMON_HTTP_ONE_REQUEST_H
 #define VS_COMMON_HTTP_ONE_REQUEST_H
 
+#include "common/base/err.h"
 #include "common/http/client.h"
 #include "common/os/waiter.h"
-
-#define ONE_REQUEST_WHY_BYTES 512
 
 struct one_request {
     struct http_client *client; /* private from here on */
@@ -36,10 +35,10 @@ int one_request_open(struct one_request *o);
 /* Returns the HTTP status or a negative code. 200: the answer is in `body`, as text; it may have
  * `cap` - 1 bytes. With a NULL `body` it is discarded. Else `why` is a sentence. */
 int one_request_ask(struct one_request *o, const struct one_question *question, char *body,
-                    size_t cap, char why[ONE_REQUEST_WHY_BYTES]);
+                    size_t cap, char why[VS_WHY_BYTES]);
 /* The same with a client of its own. */
 int one_request_once(const struct one_question *question, char *body, size_t cap,
-                     char why[ONE_REQUEST_WHY_BYTES]);
+                     char why[VS_WHY_BYTES]);
 /* POST the JSON `text` to a server outside the cluster, and discard the body of the response.
  * Returns the HTTP status or a negative code. */
 int one_request_post_foreign(struct one_request *o, const struct one_question *question);

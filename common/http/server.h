@@ -18,6 +18,7 @@
 #ifndef VS_COMMON_HTTP_SERVER_H
 #define VS_COMMON_HTTP_SERVER_H
 
+#include "common/base/err.h"
 #include "common/http/identity.h"
 #include "common/http/method.h"
 #include "common/http/site_cert.h"
@@ -30,7 +31,6 @@
 #define HTTP_THREADS_MAX         32
 /* limit of one request body, also for a route that allows more */
 #define HTTP_BODY_BYTES_MAX      (64u << 20)
-#define HTTP_WHY_BYTES           256
 #define HTTP_RETRY_AFTER_S       1
 
 struct http_server;
@@ -97,7 +97,7 @@ struct http_server_config {
  * the address or a limit is invalid; -EACCES: the address is beyond loopback; -EADDRINUSE and other
  * errors of bind(2). On error `why` is a sentence. */
 int http_server_start(struct http_server **ret, const struct http_server_config *config,
-                      char why[HTTP_WHY_BYTES]);
+                      char why[VS_WHY_BYTES]);
 
 /* Return the port that the server listens on. */
 uint16_t http_server_port(const struct http_server *s);

@@ -36,7 +36,7 @@ static int load(const char *folder, const char *name, char **ret, char *why)
     int r = asprintf(&path, "%s/%s", folder, name) < 0 ? -ENOMEM : 0;
 
     if (r == 0 && strcmp(name, SITE_CERT_KEY) == 0 && stat(path, &st) == 0 && (st.st_mode & 7) != 0)
-        return vs_explain(-EACCES, why, SITE_CERT_WHY_BYTES,
+        return vs_explain(-EACCES, why,
                           "all users may read the private key %.300s; run chmod 600 %.100s, or "
                           "create a new one",
                           path, path);
@@ -44,7 +44,7 @@ static int load(const char *folder, const char *name, char **ret, char *why)
         r = text_file_load(path, FILE_BYTES_MAX, ret, &len);
     return r == 0
                ? 0
-               : vs_explain(r, why, SITE_CERT_WHY_BYTES,
+               : vs_explain(r, why,
                             "cannot read the certificate of the web page: %.300s/%s: %s; vstackfs "
                             "web-cert %.100s creates one",
                             folder, name, vs_err_text(r), folder);
@@ -63,13 +63,13 @@ static int load_both(const char *folder, gnutls_certificate_credentials_t *ret, 
     if (r == 0)
         r = load(folder, SITE_CERT_KEY, &key, why);
     if (r == 0 && gnutls_certificate_allocate_credentials(&made) < 0)
-        r = vs_explain(-ENOMEM, why, SITE_CERT_WHY_BYTES, "out of memory");
+        r = vs_explain(-ENOMEM, why, "out of memory");
     if (r == 0) {
         c = datum(chain);
         k = datum(key);
         if (gnutls_certificate_set_x509_key_mem(made, &c, &k, GNUTLS_X509_FMT_PEM) < 0) {
             gnutls_certificate_free_credentials(made);
-            r = vs_explain(-EINVAL, why, SITE_CERT_WHY_BYTES,
+            r = vs_explain(-EINVAL, why,
                            "%.300s: " SITE_CERT_CHAIN " and " SITE_CERT_KEY
                            " are not a matching certificate and key",
                            folder);
@@ -100,13 +100,12 @@ static void read_stamps(const char *folder, struct text_file_stamp ret[2])
     }
 }
 
-int http_site_cert_open(struct http_site_cert **ret, const char *folder,
-                        char why[SITE_CERT_WHY_BYTES])
+int http_site_cert_open(struct http_site_cert **ret, const char *folder, char why[VS_WHY_BYTES])
 {
     struct http_site_cert *c = calloc(1, sizeof(*c));
     int r = -ENOMEM;
 
-    snprintf(why, SITE_CERT_WHY_BYTES, "out of memory");
+    vs_why_printf(why, "out of memory");
     if (c != NULL)
         c->folder = realpath(folder, NULL);
     if (c != NULL && c->folder == NULL)
@@ -150,7 +149,7 @@ const char *http_site_cert_key(const struct http_site_cert *c)
 void http_site_cert_show(struct http_site_cert *c, void *session)
 {
     struct text_file_stamp now[2];
-    char why[SITE_CERT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     read_stamps(c->folder, now);
     VS_LOCK_SCOPE(&c->lock);

@@ -13,17 +13,17 @@
 #ifndef VS_COMMON_HTTP_SITE_CERT_H
 #define VS_COMMON_HTTP_SITE_CERT_H
 
+#include "common/base/err.h"
+
 #define SITE_CERT_CHAIN       "fullchain.pem"
 #define SITE_CERT_KEY         "privkey.pem"
-#define SITE_CERT_WHY_BYTES   512
 /* room for a fingerprint: 32 bytes as "AB:CD:...", and a NUL */
 #define SITE_CERT_PRINT_BYTES 96
 
 struct http_site_cert;
 
 /* Load the certificate in `folder`. On error `why` is a sentence. */
-int http_site_cert_open(struct http_site_cert **ret, const char *folder,
-                        char why[SITE_CERT_WHY_BYTES]);
+int http_site_cert_open(struct http_site_cert **ret, const char *folder, char why[VS_WHY_BYTES]);
 
 /* Free a certificate that no server was given. Connections may use that of a server until the
  * process ends. */

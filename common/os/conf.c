@@ -13,7 +13,7 @@
 
 #define SIZE_MAX_BYTES   (UINT64_C(1) << 63)
 #define TYPO_WORD_MAX    32
-#define refuse(why, ...) vs_explain(-EINVAL, why, CONF_WHY_BYTES, __VA_ARGS__)
+#define refuse(why, ...) vs_explain(-EINVAL, why, __VA_ARGS__)
 
 int vs_conf_size(const char *text, uint64_t *ret)
 {
@@ -243,7 +243,7 @@ static int set_option(const struct conf_option *o, void *values, const char *tex
 }
 
 int vs_conf_parse_item(const struct conf_command *c, void *values, const char *item,
-                       char why[CONF_WHY_BYTES])
+                       char why[VS_WHY_BYTES])
 {
     const struct conf_option *o = find_option(c, item, why);
     const char *equals = strchr(item, '=');
@@ -269,7 +269,7 @@ static int take_option(const struct conf_option *o, void *values, int argc, char
 }
 
 int vs_conf_parse(const struct conf_command *c, void *values, int argc, char **argv,
-                  char why[CONF_WHY_BYTES])
+                  char why[VS_WHY_BYTES])
 {
     bool seen[CONF_OPTIONS_MAX] = { false }, takes_options = true;
     const struct conf_option *o;

@@ -12,11 +12,11 @@
 #ifndef VS_COMMON_OS_CONF_H
 #define VS_COMMON_OS_CONF_H
 
+#include "common/base/err.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#define CONF_WHY_BYTES   256
 #define CONF_OPTIONS_MAX 64
 
 /* Parse a size: bytes, or a number with K, M, G or T. -EINVAL: no size; -ERANGE: beyond 2^63. */
@@ -32,7 +32,7 @@ struct conf_value {
     const struct conf_option *option; /* NULL for an operand */
     const char *text;                 /* NULL for a switch */
     void *values, *field;             /* the struct, and the option's field in it */
-    char *why;                        /* CONF_WHY_BYTES, for the error message */
+    char *why;                        /* VS_WHY_BYTES, for the error message */
 };
 
 /* Check and store a value. Returns 0, or a negative errno with a message in v->why. */
@@ -74,12 +74,12 @@ struct conf_command {
 /* Set the defaults in `values`, then parse argv[0 .. argc), which is without the command's name.
  * Options may stand anywhere before a "--". On an error `why` is a message. */
 int vs_conf_parse(const struct conf_command *c, void *values, int argc, char **argv,
-                  char why[CONF_WHY_BYTES]);
+                  char why[VS_WHY_BYTES]);
 
 /* Parse one item of mount(8)'s list, NAME or NAME=VALUE. -ENOENT: there is no such option, and
  * `why` says so. */
 int vs_conf_parse_item(const struct conf_command *c, void *values, const char *item,
-                       char why[CONF_WHY_BYTES]);
+                       char why[VS_WHY_BYTES]);
 
 /* Say whether `word`, up to a '=' or a blank, names this option. Leading "--" may be left out. */
 bool vs_conf_is(const struct conf_option *o, const char *word);

@@ -14,7 +14,7 @@ const char *const bench_test_names[BENCH_TESTS] = {
     [BENCH_PLAY] = "play",
 };
 
-#define refuse(why, ...) vs_explain(-EINVAL, why, CONF_WHY_BYTES, __VA_ARGS__)
+#define refuse(why, ...) vs_explain(-EINVAL, why, __VA_ARGS__)
 
 int bench_set_bitrate(const struct conf_value *v)
 {
@@ -50,8 +50,7 @@ int bench_add_file(const struct conf_value *v)
     return 0;
 }
 
-int bench_options_finish(struct bench_options *o, const char *const *words,
-                         char why[BENCH_WHY_BYTES])
+int bench_options_finish(struct bench_options *o, const char *const *words, char why[VS_WHY_BYTES])
 {
     bool plays = o->streams > 0 || o->bitrate > 0 || o->minutes > 0 || o->file_count > 0;
     enum fetch_policy policy;

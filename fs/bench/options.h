@@ -5,9 +5,9 @@
 #ifndef VS_FS_BENCH_OPTIONS_H
 #define VS_FS_BENCH_OPTIONS_H
 
+#include "common/base/err.h"
 #include "common/os/conf.h"
 
-#define BENCH_WHY_BYTES   4608 /* a sentence with a path in it */
 #define BENCH_FILES_MAX   1024
 #define BENCH_STREAMS_MAX 1000
 
@@ -45,7 +45,6 @@ conf_set_fn bench_set_bitrate, bench_set_minutes, bench_add_file;
 
 /* Take the operands [DIR] [TEST]..., which end with NULL, and fill in the defaults. Without a TEST
  * all run, or only the playback if one of its options was given. -EINVAL: `why` is a message. */
-int bench_options_finish(struct bench_options *o, const char *const *words,
-                         char why[BENCH_WHY_BYTES]);
+int bench_options_finish(struct bench_options *o, const char *const *words, char why[VS_WHY_BYTES]);
 
 #endif

@@ -53,10 +53,9 @@ static int explain_write(int err, const char *path, char *why)
     if (err == -EINTR && bench_is_stopped())
         return err;
     if (err == -ENOSPC || err == -EDQUOT)
-        return vs_explain(err, why, BENCH_WHY_BYTES,
+        return vs_explain(err, why,
                           "%s: the disk is full; free some space, or give a smaller --size", path);
-    return vs_explain(err, why, BENCH_WHY_BYTES, "%s cannot be written: %s", path,
-                      vs_err_text(err));
+    return vs_explain(err, why, "%s cannot be written: %s", path, vs_err_text(err));
 }
 
 /* A mount may remove an empty folder of its inbox: make it again. */
@@ -98,7 +97,7 @@ static int wait_visible(const struct place *p, const char *path, uint64_t bytes,
         if (!bench_sleep_until(now_ns() + POLL_NS))
             return -EINTR;
         if (now_ns() > end_ns)
-            return vs_explain(-ETIMEDOUT, why, BENCH_WHY_BYTES,
+            return vs_explain(-ETIMEDOUT, why,
                               "%s was written to %s, and cannot be seen after %d s; does that "
                               "folder belong to this mount?",
                               path, p->write_dir, VISIBLE_WAIT_S);
@@ -107,7 +106,7 @@ static int wait_visible(const struct place *p, const char *path, uint64_t bytes,
 }
 
 int place_put_film(const struct place *p, unsigned number, uint64_t bytes, uint64_t *ret_bytes,
-                   char why[BENCH_WHY_BYTES])
+                   char why[VS_WHY_BYTES])
 {
     char path[PLACE_PATH_BYTES], to[PLACE_PATH_BYTES];
     struct film film;
@@ -126,7 +125,7 @@ int place_put_film(const struct place *p, unsigned number, uint64_t bytes, uint6
     return wait_visible(p, path, film.bytes, why);
 }
 
-int place_check_room(const struct place *p, uint64_t bytes, char why[BENCH_WHY_BYTES])
+int place_check_room(const struct place *p, uint64_t bytes, char why[VS_WHY_BYTES])
 {
     struct statvfs fs;
     uint64_t room;
@@ -136,14 +135,13 @@ int place_check_room(const struct place *p, uint64_t bytes, char why[BENCH_WHY_B
     room = (uint64_t)fs.f_bavail * fs.f_frsize;
     if (room >= bytes)
         return 0;
-    return vs_explain(-ENOSPC, why, BENCH_WHY_BYTES,
+    return vs_explain(-ENOSPC, why,
                       "%s has %.0f MB of free space, and %.0f MB are needed at a time; free some "
                       "space, or give a smaller --size, fewer --streams or --minutes",
                       p->write_dir, (double)room / 1e6, (double)bytes / 1e6);
 }
 
-int place_begin_films(struct place *p, unsigned count, uint64_t bytes_each,
-                      char why[BENCH_WHY_BYTES])
+int place_begin_films(struct place *p, unsigned count, uint64_t bytes_each, char why[VS_WHY_BYTES])
 {
     int r;
 
@@ -157,7 +155,7 @@ int place_begin_films(struct place *p, unsigned count, uint64_t bytes_each,
     return 0;
 }
 
-int place_put_smalls(struct place *p, unsigned count, size_t bytes, char why[BENCH_WHY_BYTES])
+int place_put_smalls(struct place *p, unsigned count, size_t bytes, char why[VS_WHY_BYTES])
 {
     char path[PLACE_PATH_BYTES], to[PLACE_PATH_BYTES];
     int r = 0;
@@ -221,18 +219,18 @@ static bool remove_folder(const char *dir)
 }
 
 int place_open(struct place *p, const char *dir, const char *write_dir, double bytes_per_s,
-               char why[BENCH_WHY_BYTES])
+               char why[VS_WHY_BYTES])
 {
     const char *parent = write_dir != NULL ? write_dir : dir;
 
     *p = (struct place){ .bytes_per_s = bytes_per_s, .has_inbox = write_dir != NULL };
     if (strlen(dir) + sizeof(FOLDER) > DIR_BYTES_MAX ||
         strlen(parent) + sizeof(FOLDER) > DIR_BYTES_MAX)
-        return vs_explain(-ENAMETOOLONG, why, BENCH_WHY_BYTES,
+        return vs_explain(-ENAMETOOLONG, why,
                           "the path %.200s... is too long; choose a shorter one", dir);
     p->noise = malloc(FILM_NOISE_BYTES);
     if (p->noise == NULL)
-        return vs_explain(-ENOMEM, why, BENCH_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     vs_rand_system(p->noise, FILM_NOISE_BYTES);
     snprintf(p->write_dir, sizeof(p->write_dir), "%s/" FOLDER, parent);
     if (mkdtemp(p->write_dir) == NULL) {
@@ -240,7 +238,7 @@ int place_open(struct place *p, const char *dir, const char *write_dir, double b
 
         free(p->noise);
         *p = (struct place){ .noise = NULL };
-        return vs_explain(err, why, BENCH_WHY_BYTES, "cannot create a directory in %s: %s", parent,
+        return vs_explain(err, why, "cannot create a directory in %s: %s", parent,
                           vs_err_text(err));
     }
     snprintf(p->read_dir, sizeof(p->read_dir), "%.*s%s", DIR_BYTES_MAX, dir,
@@ -248,7 +246,7 @@ int place_open(struct place *p, const char *dir, const char *write_dir, double b
     return 0;
 }
 
-int place_close(struct place *p, bool keep, char why[BENCH_WHY_BYTES])
+int place_close(struct place *p, bool keep, char why[VS_WHY_BYTES])
 {
     int64_t end_ns = now_ns() + REMOVE_WAIT_S * VS_NS_PER_S;
     int r = 0;
@@ -261,8 +259,7 @@ int place_close(struct place *p, bool keep, char why[BENCH_WHY_BYTES])
         if (place_clear(p) && remove_folder(p->read_dir) && remove_folder(p->write_dir))
             break;
         if (!p->has_inbox || now_ns() > end_ns) /* an inbox may still be publishing */
-            r = vs_explain(-EBUSY, why, BENCH_WHY_BYTES,
-                           "%s could not be removed; remove it by hand", p->read_dir);
+            r = vs_explain(-EBUSY, why, "%s could not be removed; remove it by hand", p->read_dir);
         nanosleep(&nap, NULL);
     }
     p->write_dir[0] = '\0';

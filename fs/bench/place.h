@@ -8,6 +8,7 @@
 #ifndef VS_FS_BENCH_PLACE_H
 #define VS_FS_BENCH_PLACE_H
 
+#include "common/base/err.h"
 #include "fs/bench/options.h"
 
 #define PLACE_PATH_BYTES 4096
@@ -25,27 +26,26 @@ struct place {
 
 /* Make the folder in `write_dir` (NULL: in `dir`). On failure nothing is left. */
 int place_open(struct place *p, const char *dir, const char *write_dir, double bytes_per_s,
-               char why[BENCH_WHY_BYTES]);
+               char why[VS_WHY_BYTES]);
 /* Remove the files that were made. Returns whether all are gone. */
 bool place_clear(struct place *p);
 /* Remove the files and the folder, or leave both (`keep`). -EBUSY: something is left; `why` is a
  * sentence. The struct may be zeroed. */
-int place_close(struct place *p, bool keep, char why[BENCH_WHY_BYTES]);
+int place_close(struct place *p, bool keep, char why[VS_WHY_BYTES]);
 
 /* Is there room for so many bytes? -ENOSPC: `why` is a sentence. */
-int place_check_room(const struct place *p, uint64_t bytes, char why[BENCH_WHY_BYTES]);
+int place_check_room(const struct place *p, uint64_t bytes, char why[VS_WHY_BYTES]);
 
 /* Prepare to make `count` films, numbers 0 .. count - 1; former ones are removed. */
-int place_begin_films(struct place *p, unsigned count, uint64_t bytes_each,
-                      char why[BENCH_WHY_BYTES]);
+int place_begin_films(struct place *p, unsigned count, uint64_t bytes_each, char why[VS_WHY_BYTES]);
 /* Write film `number`. 0: it is durable, and seen in DIR; *ret_bytes is its size. -EINTR: the
  * benchmark was stopped. */
 int place_put_film(const struct place *p, unsigned number, uint64_t bytes, uint64_t *ret_bytes,
-                   char why[BENCH_WHY_BYTES]);
+                   char why[VS_WHY_BYTES]);
 void place_film_path(const struct place *p, unsigned number, char ret[PLACE_PATH_BYTES]);
 
 /* Write `count` files of `bytes` each, one after the other, and wait until all are seen in DIR. */
-int place_put_smalls(struct place *p, unsigned count, size_t bytes, char why[BENCH_WHY_BYTES]);
+int place_put_smalls(struct place *p, unsigned count, size_t bytes, char why[VS_WHY_BYTES]);
 void place_small_path(const struct place *p, unsigned number, char ret[PLACE_PATH_BYTES]);
 
 #endif

@@ -16,7 +16,7 @@
 
 int bench_fail(struct bench *b, int err, const char *path)
 {
-    return vs_explain(err, b->why, sizeof(b->why), "%s: %s", path, vs_err_text(err));
+    return vs_explain(err, b->why, "%s: %s", path, vs_err_text(err));
 }
 
 /* ---- time and CPU ---- */
@@ -68,7 +68,7 @@ struct writers {
     struct {
         int result;
         uint64_t bytes;
-        char why[BENCH_WHY_BYTES];
+        char why[VS_WHY_BYTES];
     } of[WRITERS_MAX];
 };
 
@@ -180,7 +180,7 @@ static bool bench_writes(const struct bench_options *o)
     return false;
 }
 
-int bench_run(const struct bench_options *o, const char *dir, char why[BENCH_WHY_BYTES])
+int bench_run(const struct bench_options *o, const char *dir, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE struct bench *b = calloc(1, sizeof(*b));
     char real[MOUNT_POINT_PATH_BYTES], inbox[MOUNT_POINT_PATH_BYTES + 8];
@@ -188,7 +188,7 @@ int bench_run(const struct bench_options *o, const char *dir, char why[BENCH_WHY
     int r = 0;
 
     if (b == NULL)
-        return vs_explain(-ENOMEM, why, BENCH_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     mount_point_resolve(dir, real);
     snprintf(inbox, sizeof(inbox), "%s/inbox", real);
     if (write_dir == NULL && mount_point_is_ours(real))

@@ -7,6 +7,7 @@
 #ifndef VS_FS_BENCH_RUN_H
 #define VS_FS_BENCH_RUN_H
 
+#include "common/base/err.h"
 #include "fs/bench/machine.h"
 #include "fs/bench/options.h"
 #include "fs/bench/place.h"
@@ -24,12 +25,12 @@ struct bench {
     bool drops_caches;     /* else only the bytes of films are dropped */
     unsigned unread;       /* films that were written and not read yet, */
     uint64_t unread_bytes; /* each of this size */
-    char why[BENCH_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 };
 
 /* Run the tests on `dir`. Films go to its inbox, if it has one. -EINTR: stopped by a signal; `why`
  * is a sentence. */
-int bench_run(const struct bench_options *o, const char *dir, char why[BENCH_WHY_BYTES]);
+int bench_run(const struct bench_options *o, const char *dir, char why[VS_WHY_BYTES]);
 
 /* ---- what tests use ---- */
 

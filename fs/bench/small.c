@@ -100,10 +100,9 @@ int bench_test_small(struct bench *b)
     began_ns = now_ns();
     r = list_folder(b->place.read_dir, &listed);
     if (r < 0 || listed != count)
-        return r < 0
-                   ? bench_fail(b, r, b->place.read_dir)
-                   : vs_explain(-EIO, b->why, sizeof(b->why), "%s lists %u files; %u were written",
-                                b->place.read_dir, listed, count);
+        return r < 0 ? bench_fail(b, r, b->place.read_dir)
+                     : vs_explain(-EIO, b->why, "%s lists %u files; %u were written",
+                                  b->place.read_dir, listed, count);
     report_figure(&b->report, "ls_ms", (double)(now_ns() - began_ns) / (double)VS_NS_PER_MS);
     bench_cool(b, 0);
     r = stat_each(b, took);

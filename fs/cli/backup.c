@@ -43,7 +43,7 @@ static int of_mount(const char *mount, const char *path, struct vs_json **ret)
 static int of_cluster(const char *cluster, const char *path, struct vs_json **ret)
 {
     struct meta_backup_result result;
-    char why[BACKUP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (backup_cluster(cluster, path, &result, why) < 0)
         return cli_fail("%s", why);

@@ -17,7 +17,7 @@
 
 static int bench_folder(const struct bench_options *o, const char *dir)
 {
-    char why[BENCH_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     return bench_run(o, dir, why) < 0 ? cli_fail("%s", why) : 0;
 }
@@ -49,7 +49,7 @@ static int bench_cluster(const struct bench_options *o)
 int cli_bench(struct cli_args *a)
 {
     struct bench_options *o = &a->bench;
-    char why[BENCH_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     o->cluster = a->cluster;
     o->key_file = a->key_file;

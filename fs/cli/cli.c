@@ -88,7 +88,7 @@ void cli_describe(const struct cli_command *c, struct cli_syntax *ret)
 static bool parse_options(const struct cli_command *top, const struct cli_command *c,
                           struct cli_args *a, int argc, char **argv)
 {
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct cli_syntax s;
 
     cli_describe(c, &s);

@@ -191,7 +191,7 @@ static void check_system_disk(struct doctor *d, const char *node, const char *pa
 /* Append the unit to `stopped` unless it is enabled and running. */
 static void check_unit(const char *unit, char stopped[TEXT_BYTES])
 {
-    char why[MACHINE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (unit_control("is-enabled", NULL, unit, why) < 0 ||
         unit_control("is-active", NULL, unit, why) < 0)
@@ -222,7 +222,7 @@ static void check_daemons(struct doctor *d, const char *role, char stopped[TEXT_
 
 static void check_machine(struct doctor *d)
 {
-    char stopped[TEXT_BYTES] = "", remedy[TEXT_BYTES + 32], why[MACHINE_WHY_BYTES];
+    char stopped[TEXT_BYTES] = "", remedy[TEXT_BYTES + 32], why[VS_WHY_BYTES];
     char conf[MACHINE_PATH_BYTES], value[UNIT_VALUE_BYTES];
     struct machine_local local;
 
@@ -368,7 +368,7 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
 /* Ask a process of the cluster what time it is. False: it does not say so. */
 static bool ask_clock(struct one_request *client, const char *origin, time_t *ret)
 {
-    char text[64], why[ONE_REQUEST_WHY_BYTES];
+    char text[64], why[VS_WHY_BYTES];
     struct http_pick date = { .name = "Date", .text = text, .cap = sizeof(text) };
     const struct one_question question = { .origin = origin,
                                            .method = HTTP_GET,
@@ -416,7 +416,7 @@ static void check_clocks(struct doctor *d, const struct vs_json *status)
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
     const char *path = vs_json_get_text(status, "cluster");
-    char why[CLUSTER_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct one_request client;
     bool was_wrong = d->is_wrong;
     unsigned count;

@@ -78,7 +78,7 @@ static int down_end_mounts(struct cluster_run *c)
 
 static int down_run(struct cluster_run *c, bool force)
 {
-    char why[CLUSTER_RUN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     cluster_run_resume(c);
     if (down_unmount(c, force) != 0 || down_end_mounts(c) != 0)
@@ -90,7 +90,7 @@ static int down_run(struct cluster_run *c, bool force)
 int cli_down(struct cli_args *a)
 {
     VS_AUTO_FREE struct cluster_run *c = calloc(1, sizeof(*c));
-    char why[CLUSTER_RUN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     int r;
 
     if (c == NULL)

@@ -53,25 +53,26 @@ static int add(const struct cli_args *a, struct key_slots *s)
     struct key_source now = { .file = a->key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
     struct key_source fresh = { .file = a->new_key_file, .may_ask = now.may_ask };
     struct crypt_key *key = crypt_key_new(NULL);
-    char why[KEY_SOURCE_WHY_BYTES] = "out of memory";
+    char why[VS_WHY_BYTES] = "out of memory";
     int r = key != NULL ? key_source_read(&now, false, why) : -ENOMEM;
 
     if (r == 0) {
         r = key_source_open(&now, s, key);
-        snprintf(why, sizeof(why), "%s%s",
-                 r == -EACCES ? "the current key does not open the library; nothing was changed"
-                              : vs_err_text(r),
-                 key_source_hint(&now));
+        vs_why_printf(why, "%s%s",
+                      r == -EACCES
+                          ? "the current key does not open the library; nothing was changed"
+                          : vs_err_text(r),
+                      key_source_hint(&now));
     }
     if (r >= 0)
         r = key_source_read(&fresh, true, why);
     if (r == 0) {
         r = key_slots_add(s, &fresh.secret, key,
                           (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_S));
-        snprintf(why, sizeof(why), "%s",
-                 r == -EEXIST    ? "the new key already opens the library; nothing was changed"
-                 : r == -ENOBUFS ? "all key slots are in use; remove a key first"
-                                 : vs_err_text(r));
+        vs_why_printf(why, "%s",
+                      r == -EEXIST    ? "the new key already opens the library; nothing was changed"
+                      : r == -ENOBUFS ? "all key slots are in use; remove a key first"
+                                      : vs_err_text(r));
     }
     key_source_wipe(&now);
     key_source_wipe(&fresh);
@@ -84,7 +85,7 @@ static int add(const struct cli_args *a, struct key_slots *s)
 static int check_remaining(const struct cli_args *a, const struct key_slots *s)
 {
     struct key_source source = { .file = a->key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
-    char why[KEY_SOURCE_WHY_BYTES] = "out of memory";
+    char why[VS_WHY_BYTES] = "out of memory";
     struct crypt_key *key;
     int r;
 
@@ -96,8 +97,8 @@ static int check_remaining(const struct cli_args *a, const struct key_slots *s)
     r = key != NULL ? key_source_read(&source, false, why) : -ENOMEM;
     if (r == 0) {
         r = key_source_open(&source, s, key);
-        snprintf(why, sizeof(why), "%s; nothing was changed",
-                 r == -EACCES ? "this key opens none of the remaining slots" : vs_err_text(r));
+        vs_why_printf(why, "%s; nothing was changed",
+                      r == -EACCES ? "this key opens none of the remaining slots" : vs_err_text(r));
     }
     key_source_wipe(&source);
     crypt_key_free(key);

@@ -22,7 +22,7 @@ int cli_node_fault(struct cli_args *a)
     VS_AUTO_FREE char *text = NULL;
     const struct cluster_member *node;
     struct vs_json *j;
-    char why[ONE_REQUEST_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     int r;
 
     if (file == NULL)

@@ -111,7 +111,7 @@ static void copy_verdict(const struct vs_json *from, struct vs_json *to)
  * the exit code. */
 static int nodes_take(const struct cli_args *a, struct vs_json **ret)
 {
-    char why[CLUSTER_VIEW_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct vs_json *j = NULL;
     const char *cluster;
     int r = cli_read_state(a, &j);

@@ -10,7 +10,7 @@
 
 static int restore_into(const struct cli_args *a, const char *into)
 {
-    char why[META_RESTORE_WHY_BYTES], kept[CLI_PATH_BYTES] = "", when[CLI_SIZE_BYTES];
+    char why[VS_WHY_BYTES], kept[CLI_PATH_BYTES] = "", when[CLI_SIZE_BYTES];
     const struct meta_restore_config config = { a->rest[0], into, a->id, a->disks, a->disk_count };
     struct meta_restored restored;
     int r;

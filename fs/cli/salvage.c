@@ -107,7 +107,7 @@ static int salvage_make(struct salvage_args *a)
                                      .key_source = &source,
                                      .say = salvage_on_event,
                                      .arg = a };
-    char why[SALVAGE_WHY_BYTES], kept[CLI_PATH_BYTES] = "";
+    char why[VS_WHY_BYTES], kept[CLI_PATH_BYTES] = "";
     struct salvage_result result;
     int r;
 
@@ -159,7 +159,7 @@ int cli_recover(struct cli_args *a)
                                              .force = a->force,
                                              .report = salvage_on_event,
                                              .report_arg = &args };
-    char why[MACHINE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct salvage_result result;
 
     if (setup_recover(&request, &result, why) < 0)

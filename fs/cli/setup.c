@@ -30,7 +30,7 @@ static struct setup_request request_of(const struct cli_args *a, int mountpoint_
 int cli_setup(struct cli_args *a)
 {
     const struct setup_request request = request_of(a, 0);
-    char why[MACHINE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     return setup_first(&request, why) < 0 ? cli_fail("%s", why) : 0;
 }
@@ -39,7 +39,7 @@ int cli_join(struct cli_args *a)
 {
     const struct setup_request request = request_of(a, 1);
     VS_AUTO_FREE struct invitation *i = calloc(1, sizeof(*i));
-    char why[MACHINE_WHY_BYTES] = "out of memory";
+    char why[VS_WHY_BYTES] = "out of memory";
     int r;
 
     if (i == NULL || enroll_load(a->rest[0], i, why) < 0)
@@ -64,7 +64,7 @@ static int name_invitation(struct invitation *i, const char *given, char *why)
 int cli_invite(struct cli_args *a)
 {
     VS_AUTO_FREE struct invitation *i = calloc(1, sizeof(*i));
-    char why[MACHINE_WHY_BYTES] = "out of memory", ca[MACHINE_PATH_BYTES], *text = NULL;
+    char why[VS_WHY_BYTES] = "out of memory", ca[MACHINE_PATH_BYTES], *text = NULL;
     int64_t valid_s = ENROLL_VALID_S;
     struct machine_local local;
     int r;
@@ -95,7 +95,7 @@ int cli_invite(struct cli_args *a)
 
 int cli_agent(struct cli_args *a)
 {
-    char why[MACHINE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)a;
     (void)machine_agent_run(why); /* It returns only with an error. */

@@ -14,7 +14,7 @@
 
 static int up_mount(struct cluster_run *c, const struct cli_args *a)
 {
-    char real[MOUNT_POINT_PATH_BYTES], why[CLUSTER_RUN_WHY_BYTES];
+    char real[MOUNT_POINT_PATH_BYTES], why[VS_WHY_BYTES];
     struct cluster_json *f = &c->file;
     const char *mount = a->rest[0];
 
@@ -67,7 +67,7 @@ static int up_check(const struct cluster_run *c, const struct cli_args *a)
 
 static int up_run(struct cluster_run *c, const struct cli_args *a)
 {
-    char why[CLUSTER_RUN_WHY_BYTES], lost[12];
+    char why[VS_WHY_BYTES], lost[12];
 
     if (up_check(c, a) != 0)
         return 1;
@@ -90,7 +90,7 @@ static int up_run(struct cluster_run *c, const struct cli_args *a)
 int cli_up(struct cli_args *a)
 {
     VS_AUTO_FREE struct cluster_run *c = calloc(1, sizeof(*c));
-    char why[CLUSTER_RUN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     const struct cluster_run_new fresh = {
         .metas = a->metas != CLI_NOT_GIVEN ? (unsigned)a->metas : CLUSTER_RUN_METAS_DEFAULT,
         .nodes = a->nodes != 0 ? a->nodes : CLUSTER_RUN_NODES_DEFAULT,

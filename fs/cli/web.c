@@ -30,7 +30,7 @@ static const char *users_file(const struct cli_args *a, char usual[USERS_PATH_BY
 
 int cli_web(struct cli_args *a)
 {
-    char mount[CLI_PATH_BYTES], whole[MOUNT_POINT_PATH_BYTES], why[WEB_WHY_BYTES];
+    char mount[CLI_PATH_BYTES], whole[MOUNT_POINT_PATH_BYTES], why[VS_WHY_BYTES];
     char users[USERS_PATH_BYTES];
     struct web_config config = { .mountpoint = whole };
     uint16_t port;
@@ -66,21 +66,21 @@ struct change {
     const char *password;
 };
 
-static int set_user(struct users *u, void *arg, char why[USERS_WHY_BYTES])
+static int set_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
 {
     const struct change *c = arg;
 
     return users_set(u, c->name, c->role, c->password, why);
 }
 
-static int set_role(struct users *u, void *arg, char why[USERS_WHY_BYTES])
+static int set_role(struct users *u, void *arg, char why[VS_WHY_BYTES])
 {
     const struct change *c = arg;
 
     return users_set_role(u, c->name, c->role, why);
 }
 
-static int remove_user(struct users *u, void *arg, char why[USERS_WHY_BYTES])
+static int remove_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
 {
     return users_remove(u, ((const struct change *)arg)->name, why);
 }
@@ -125,7 +125,7 @@ static bool parse_role(const char *word, enum user_role *ret)
 
 int cli_web_user_add(struct cli_args *a)
 {
-    char usual[USERS_PATH_BYTES], why[USERS_WHY_BYTES];
+    char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
     const char *file = users_file(a, usual);
     struct change c = { .name = a->rest[0] };
     VS_AUTO_FREE char *password = NULL;
@@ -145,7 +145,7 @@ int cli_web_user_add(struct cli_args *a)
 int cli_web_user_list(struct cli_args *a)
 {
     struct vs_json *list = vs_json_array(), *one;
-    char usual[USERS_PATH_BYTES], why[USERS_WHY_BYTES];
+    char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
     struct users u;
     int r = users_load(users_file(a, usual), &u, why);
 
@@ -171,7 +171,7 @@ int cli_web_user_list(struct cli_args *a)
 int cli_web_user_change(struct cli_args *a)
 {
     users_change_fn *change = strcmp(a->subcommand, "role") == 0 ? set_role : remove_user;
-    char usual[USERS_PATH_BYTES], why[USERS_WHY_BYTES];
+    char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
     struct change c = { .name = a->rest[0] };
 
     if (change == set_role && !parse_role(a->rest[1], &c.role))
@@ -181,7 +181,7 @@ int cli_web_user_change(struct cli_args *a)
 
 /* ---- links ---- */
 
-static int new_key(struct users *u, void *arg, char why[USERS_WHY_BYTES])
+static int new_key(struct users *u, void *arg, char why[VS_WHY_BYTES])
 {
     (void)arg;
     (void)why;
@@ -193,7 +193,7 @@ static int new_key(struct users *u, void *arg, char why[USERS_WHY_BYTES])
 static int print_link(const struct cli_args *a, const char *file, int64_t seconds)
 {
     VS_AUTO_FREE char *film = realpath(a->rest[0], NULL);
-    char mount[CLI_PATH_BYTES], link[FILM_LINK_BYTES], why[USERS_WHY_BYTES];
+    char mount[CLI_PATH_BYTES], link[FILM_LINK_BYTES], why[VS_WHY_BYTES];
     int64_t until_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S + seconds;
     const char *at = a->at != NULL ? a->at : "";
     size_t at_len = strlen(at);
@@ -209,7 +209,7 @@ static int print_link(const struct cli_args *a, const char *file, int64_t second
     if (r == 0) {
         r = film_link_make(u.link_key, film + strlen(mount) + 1, until_s, link);
         if (r < 0)
-            snprintf(why, sizeof(why), "cannot create the link: %s", vs_err_text(r));
+            vs_why_printf(why, "cannot create the link: %s", vs_err_text(r));
     }
     users_close(&u);
     if (r < 0)
@@ -223,7 +223,7 @@ static int print_link(const struct cli_args *a, const char *file, int64_t second
 
 int cli_web_link(struct cli_args *a)
 {
-    char usual[USERS_PATH_BYTES], why[USERS_WHY_BYTES];
+    char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
     const char *file = users_file(a, usual);
     int64_t seconds = film_link_seconds(a->valid);
 
@@ -241,7 +241,7 @@ int cli_web_link(struct cli_args *a)
 
 int cli_web_cert(struct cli_args *a)
 {
-    char why[SITE_CERT_WHY_BYTES], print[SITE_CERT_PRINT_BYTES];
+    char why[VS_WHY_BYTES], print[SITE_CERT_PRINT_BYTES];
     VS_AUTO_FREE char *path = NULL;
     struct http_site_cert *cert;
     bool is_new;

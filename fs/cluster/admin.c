@@ -13,36 +13,36 @@
 
 static int explain(const struct admin *a, int err, char *why)
 {
-    return vs_explain(err, why, ADMIN_WHY_BYTES, "cannot read the metadata of %.600s: %s", a->path,
+    return vs_explain(err, why, "cannot read the metadata of %.600s: %s", a->path,
                       err == -VS_EDOWN ? "no majority of its replicas responds; start them"
                                        : vs_err_text(err));
 }
 
-int admin_load(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES])
+int admin_load(struct admin **ret, const char *path, char why[VS_WHY_BYTES])
 {
     struct admin *a = *ret = calloc(1, sizeof(*a));
     int r;
 
     if (a == NULL)
-        return vs_explain(-ENOMEM, why, ADMIN_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     vs_log_set_level(VS_LOG_WARN);
     if (path != NULL)
         snprintf(a->path, sizeof(a->path), "%s", path);
     else if (access(machine_config_path(a->path, "cluster.json"), F_OK) < 0 && errno == ENOENT)
-        return vs_explain(-ENOENT, why, ADMIN_WHY_BYTES,
-                          "there is no %.600s; name the cluster with --cluster FILE", a->path);
+        return vs_explain(-ENOENT, why, "there is no %.600s; name the cluster with --cluster FILE",
+                          a->path);
     r = cluster_file_load(a->path, &a->file, why);
     if (r < 0)
         return r;
     if (a->file.metas_count == 0)
-        return vs_explain(-EINVAL, why, ADMIN_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "the metadata of %.600s is kept by its mount, so its members are fixed; "
                           "copy the videos into a cluster with replicas (vstackfs up --metas 3)",
                           a->path);
     return 0;
 }
 
-int admin_connect(struct admin *a, char why[ADMIN_WHY_BYTES])
+int admin_connect(struct admin *a, char why[VS_WHY_BYTES])
 {
     int r = meta_connection_open(&a->connection, &a->file, a->path);
 
@@ -53,7 +53,7 @@ int admin_connect(struct admin *a, char why[ADMIN_WHY_BYTES])
     return r < 0 ? r : registry_read(&a->registry, &a->list, why);
 }
 
-int admin_new(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES])
+int admin_new(struct admin **ret, const char *path, char why[VS_WHY_BYTES])
 {
     int r = admin_load(ret, path, why);
 
@@ -67,7 +67,7 @@ void admin_free(struct admin *a)
     free(a);
 }
 
-int admin_read_nodes(struct admin *a, char why[ADMIN_WHY_BYTES])
+int admin_read_nodes(struct admin *a, char why[VS_WHY_BYTES])
 {
     struct meta_req q = {
         .op = META_NODES, .nodes = a->nodes, .nodes_now = a->health, .nodes_max = NS_NODE_NUMBER_MAX
@@ -112,7 +112,7 @@ static int is_settled(struct admin *a, void *why)
     return 1;
 }
 
-int admin_settle(struct admin *a, char why[ADMIN_WHY_BYTES])
+int admin_settle(struct admin *a, char why[VS_WHY_BYTES])
 {
     int r = admin_await(a, HEALTH_DOWN_MS, is_settled, why);
 
@@ -143,18 +143,16 @@ const struct meta_replica_status *admin_replica(const struct admin *a, unsigned 
     return NULL;
 }
 
-const struct machine *admin_machine(const struct admin *a, const char *name,
-                                    char why[ADMIN_WHY_BYTES])
+const struct machine *admin_machine(const struct admin *a, const char *name, char why[VS_WHY_BYTES])
 {
     const struct machine *m = machine_list_find(&a->list, name);
 
     if (a->list.revision == 0)
-        snprintf(why, ADMIN_WHY_BYTES,
-                 "this cluster has no list of machines, because vstackfs setup did not create it; "
+        vs_why_printf(
+            why, "this cluster has no list of machines, because vstackfs setup did not create it; "
                  "nothing was changed");
     else if (m == NULL)
-        snprintf(why, ADMIN_WHY_BYTES,
-                 "there is no machine %.100s; `vstackfs machine list` lists them", name);
+        vs_why_printf(why, "there is no machine %.100s; `vstackfs machine list` lists them", name);
     return m;
 }
 
@@ -207,7 +205,7 @@ static void count_dependent(void *arg, const struct chunk_set *set)
 }
 
 int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX], uint64_t *ret,
-                          char why[ADMIN_WHY_BYTES])
+                          char why[VS_WHY_BYTES])
 {
     struct dependence d = { .chunks = 0 };
     int r;
@@ -229,7 +227,7 @@ static void note_width(void *arg, const struct chunk_set *set)
     *widest = width > *widest ? width : *widest;
 }
 
-int admin_widest_chunk(struct admin *a, unsigned *ret, char why[ADMIN_WHY_BYTES])
+int admin_widest_chunk(struct admin *a, unsigned *ret, char why[VS_WHY_BYTES])
 {
     *ret = 0;
     return each_set(a, note_width, ret, why);

@@ -6,11 +6,10 @@
 #ifndef VS_FS_CLUSTER_ADMIN_H
 #define VS_FS_CLUSTER_ADMIN_H
 
+#include "common/base/err.h"
 #include "fs/machine/local.h"
 #include "fs/machine/registry.h"
 #include "meta/client/connection.h"
-
-#define ADMIN_WHY_BYTES MACHINE_WHY_BYTES
 
 struct admin {
     char path[4096]; /* of cluster.json */
@@ -29,19 +28,19 @@ struct admin {
 
 /* Load cluster.json; with `path` NULL that of this machine. Call admin_free() also after an error.
  */
-int admin_load(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES]);
+int admin_load(struct admin **ret, const char *path, char why[VS_WHY_BYTES]);
 /* Connect, and read the machines and nodes. */
-int admin_connect(struct admin *a, char why[ADMIN_WHY_BYTES]);
+int admin_connect(struct admin *a, char why[VS_WHY_BYTES]);
 /* Both of these. */
-int admin_new(struct admin **ret, const char *path, char why[ADMIN_WHY_BYTES]);
+int admin_new(struct admin **ret, const char *path, char why[VS_WHY_BYTES]);
 void admin_free(struct admin *a); /* NULL is allowed. */
 
-int admin_read_nodes(struct admin *a, char why[ADMIN_WHY_BYTES]);
+int admin_read_nodes(struct admin *a, char why[VS_WHY_BYTES]);
 void admin_ask_replicas(struct admin *a);
 
 /* Read the nodes and ask the replicas, waiting a few seconds if the state of one is in flux: a node
  * that is neither up nor down, or a replica that responds and lags behind. */
-int admin_settle(struct admin *a, char why[ADMIN_WHY_BYTES]);
+int admin_settle(struct admin *a, char why[VS_WHY_BYTES]);
 
 /* Call `is_done` at intervals until it returns other than 0, and return that; or -ETIMEDOUT. */
 int admin_await(struct admin *a, unsigned ms, int (*is_done)(struct admin *a, void *arg),
@@ -55,15 +54,15 @@ bool admin_node_is_up(const struct admin *a, int i);
 const struct meta_replica_status *admin_replica(const struct admin *a, unsigned id);
 /* Return a listed machine. NULL: there is none of that name. */
 const struct machine *admin_machine(const struct admin *a, const char *name,
-                                    char why[ADMIN_WHY_BYTES]);
+                                    char why[VS_WHY_BYTES]);
 
 /* Count the replicas besides `without` that follow the leader and can write. */
 unsigned admin_healthy_replicas(const struct admin *a, unsigned without);
 /* Count the chunks that can be read only with one of these nodes, by index, given those that are
  * up. This reads all placements. */
 int admin_count_dependent(struct admin *a, const bool nodes[NS_NODE_NUMBER_MAX], uint64_t *ret,
-                          char why[ADMIN_WHY_BYTES]);
+                          char why[VS_WHY_BYTES]);
 /* Find the largest number of fragments that a chunk has. This reads all placements. */
-int admin_widest_chunk(struct admin *a, unsigned *ret, char why[ADMIN_WHY_BYTES]);
+int admin_widest_chunk(struct admin *a, unsigned *ret, char why[VS_WHY_BYTES]);
 
 #endif

@@ -36,7 +36,7 @@ static unsigned meta_number_next(const struct cluster_run *c)
     return (unsigned)highest + 1;
 }
 
-int cluster_run_replace(struct cluster_run *c, const char *lost, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_run_replace(struct cluster_run *c, const char *lost, char why[VS_WHY_BYTES])
 {
     struct cluster_member *m;
     unsigned at = 0;
@@ -47,8 +47,8 @@ int cluster_run_replace(struct cluster_run *c, const char *lost, char why[CLUSTE
     while (at < c->file.metas_count && strcmp(c->file.metas[at].id, lost) != 0)
         at++;
     if (at == c->file.metas_count || c->file.metas_count < 3) {
-        snprintf(
-            why, CLUSTER_RUN_WHY_BYTES,
+        vs_why_printf(
+            why,
             at == c->file.metas_count
                 ? "there is no replica %s in %s; see its \"metas\""
                 : "replica %s is the only one of %s, so it cannot be replaced; recreate its "
@@ -59,9 +59,9 @@ int cluster_run_replace(struct cluster_run *c, const char *lost, char why[CLUSTE
     r = cluster_proc_runs(&c->procs[at], why);
     if (r != 0) {
         if (r == 1)
-            snprintf(why, CLUSTER_RUN_WHY_BYTES,
-                     "replica %s is running; to replace it permanently, stop it first: kill %d",
-                     lost, (int)c->file.metas[at].pid);
+            vs_why_printf(
+                why, "replica %s is running; to replace it permanently, stop it first: kill %d",
+                lost, (int)c->file.metas[at].pid);
         return r == 1 ? -EBUSY : r;
     }
     m = &c->file.metas[at];
@@ -78,30 +78,30 @@ static int check_empty(const char *path, char *why)
     const int empty = vs_dir_is_empty(AT_FDCWD, path);
 
     if (empty < 0)
-        return vs_explain(empty, why, CLUSTER_RUN_WHY_BYTES,
+        return vs_explain(empty, why,
                           "%.300s: %s; the new node needs an existing, empty directory (mkdir)",
                           path, vs_err_text(empty));
-    return empty ? 0
-                 : vs_explain(-ENOTEMPTY, why, CLUSTER_RUN_WHY_BYTES,
-                              "%.300s is not empty; give an empty directory", path);
+    return empty
+               ? 0
+               : vs_explain(-ENOTEMPTY, why, "%.300s is not empty; give an empty directory", path);
 }
 
 int cluster_run_add_node(struct cluster_run *c, const char *id, const char *data,
-                         const char *domain, const char *old, char why[CLUSTER_RUN_WHY_BYTES])
+                         const char *domain, const char *old, char why[VS_WHY_BYTES])
 {
     struct cluster_member m = { .pid = 0 };
-    char ignored[CLUSTER_RUN_WHY_BYTES];
+    char ignored[VS_WHY_BYTES];
     int r = s3_place_is(data) ? 0 : check_empty(data, why); /* The node itself looks there. */
 
     if (r == 0 && (c->file.nodes_count == CLUSTER_NODES_MAX || strlen(data) >= sizeof(m.data)))
-        r = vs_explain(-ENOBUFS, why, CLUSTER_RUN_WHY_BYTES,
+        r = vs_explain(-ENOBUFS, why,
                        "a cluster has at most %d nodes, with paths of at most %zu bytes",
                        CLUSTER_NODES_MAX, sizeof(m.data) - 1);
     for (unsigned i = 0; r == 0 && i < c->file.nodes_count; i++)
         if (strcmp(c->file.nodes[i].data, data) == 0)
             r = strcmp(c->file.nodes[i].id, old) == 0
                     ? cluster_run_drop_node(c, old, why)
-                    : vs_explain(-EEXIST, why, CLUSTER_RUN_WHY_BYTES,
+                    : vs_explain(-EEXIST, why,
                                  "%s is the directory of node %s; mount its disk, or replace it",
                                  data, c->file.nodes[i].id);
     if (r < 0)
@@ -117,7 +117,7 @@ int cluster_run_add_node(struct cluster_run *c, const char *id, const char *data
     return r;
 }
 
-int cluster_run_drop_node(struct cluster_run *c, const char *id, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_run_drop_node(struct cluster_run *c, const char *id, char why[VS_WHY_BYTES])
 {
     unsigned at = 0;
 
@@ -126,9 +126,8 @@ int cluster_run_drop_node(struct cluster_run *c, const char *id, char why[CLUSTE
     if (at == c->file.nodes_count)
         return 0;
     if (cluster_procs_end(&c->procs[c->file.metas_count + at], 1, false) > 0)
-        return vs_explain(-EBUSY, why, CLUSTER_RUN_WHY_BYTES,
-                          "the process of %s does not exit, because its disk is not responding",
-                          id);
+        return vs_explain(
+            -EBUSY, why, "the process of %s does not exit, because its disk is not responding", id);
     c->file.nodes_count--;
     memmove(&c->file.nodes[at], &c->file.nodes[at + 1],
             (c->file.nodes_count - at) * sizeof(c->file.nodes[0]));

@@ -38,7 +38,7 @@ static int find_other(const char *dir, const char *folder, char ret[NAME_MAX + 1
     return r < 0 && r != -ENOENT ? r : 0;
 }
 
-int cluster_new_check(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_new_check(const char *dir, char why[VS_WHY_BYTES])
 {
     static const char *const folders[] = { "", "nodes", "log", "metas" };
     unsigned i, count = exists(dir, CLUSTER_NEW_SETUP) ? 1 : 4;
@@ -48,20 +48,22 @@ int cluster_new_check(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
     for (i = 0; r == 0 && other[0] == '\0' && i < count; i++)
         r = find_other(dir, folders[i], other);
     if (r < 0)
-        return vs_explain(r, why, CLUSTER_RUN_WHY_BYTES, "cannot read %s: %s", dir, vs_err_text(r));
+        return vs_explain(r, why, "cannot read %s: %s", dir, vs_err_text(r));
     if (other[0] == '\0')
         return 0;
     if (exists(dir, "meta/namespace") || exists(dir, "nodes/n1") || exists(dir, "metas/1"))
-        snprintf(why, CLUSTER_RUN_WHY_BYTES,
-                 "%s holds videos but no cluster.json: it is the data directory of a single mount "
-                 "(vstackfs --data %s MOUNTPOINT), or cluster.json is lost; choose another --dir, "
-                 "or restore that file",
-                 dir, dir);
+        vs_why_printf(
+            why,
+            "%s holds videos but no cluster.json: it is the data directory of a single mount "
+            "(vstackfs --data %s MOUNTPOINT), or cluster.json is lost; choose another --dir, "
+            "or restore that file",
+            dir, dir);
     else
-        snprintf(why, CLUSTER_RUN_WHY_BYTES,
-                 "%s holds other files (%s%s%s) and no cluster; choose a new or an empty directory "
-                 "as --dir",
-                 dir, folders[i - 1], i > 1 ? "/" : "", other);
+        vs_why_printf(
+            why,
+            "%s holds other files (%s%s%s) and no cluster; choose a new or an empty directory "
+            "as --dir",
+            dir, folders[i - 1], i > 1 ? "/" : "", other);
     return -EEXIST;
 }
 
@@ -69,14 +71,13 @@ int cluster_new_check(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
 
 static int cannot(const char *what, const char *path, int err, char *why)
 {
-    return vs_explain(err, why, CLUSTER_RUN_WHY_BYTES, "cannot %s %s: %s; %s", what, path,
-                      vs_err_text(err),
+    return vs_explain(err, why, "cannot %s %s: %s; %s", what, path, vs_err_text(err),
                       err == -ENOSPC   ? "free space on its disk and try again"
                       : err == -EACCES ? "run this as a user with write access"
                                        : "check that its disk is mounted and working");
 }
 
-int cluster_new_folders(const char *dir, bool metas, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_new_folders(const char *dir, bool metas, char why[VS_WHY_BYTES])
 {
     static const char *const names[] = { "nodes", "log", "metas" };
     char path[PATH_BYTES];
@@ -99,7 +100,7 @@ static int sync_metas(const char *dir)
     return fd < 0 || fsync(fd) < 0 ? -errno : 0;
 }
 
-int cluster_new_begin(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_new_begin(const char *dir, char why[VS_WHY_BYTES])
 {
     char path[PATH_BYTES];
     VS_AUTO_FD int fd = -1;
@@ -111,7 +112,7 @@ int cluster_new_begin(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
     return r < 0 ? cannot("make", path, r, why) : 0;
 }
 
-int cluster_new_end(const char *dir, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_new_end(const char *dir, char why[VS_WHY_BYTES])
 {
     char path[PATH_BYTES];
     int r;

@@ -51,7 +51,7 @@ void cluster_proc_close(struct cluster_proc *p)
 /* ---- before the start: program, address and port ---- */
 
 int cluster_proc_program(const struct cluster_proc *p, char path[CLUSTER_PROC_PATH_BYTES],
-                         char why[CLUSTER_PROC_WHY_BYTES])
+                         char why[VS_WHY_BYTES])
 {
     size_t len = strlen(p->program) + 1;
     ssize_t n = readlink("/proc/self/exe", path, CLUSTER_PROC_PATH_BYTES - len - 1);
@@ -64,8 +64,8 @@ int cluster_proc_program(const struct cluster_proc *p, char path[CLUSTER_PROC_PA
     memcpy(slash + 1, p->program, len);
     if (access(path, X_OK) == 0)
         return 0;
-    return vs_explain(-ENOENT, why, CLUSTER_PROC_WHY_BYTES,
-                      "the program %.500s is missing; install it beside vstackfs", path);
+    return vs_explain(-ENOENT, why, "the program %.500s is missing; install it beside vstackfs",
+                      path);
 }
 
 /* Say whether a process listens at this address. Only a refused connection means no: a frozen
@@ -129,7 +129,7 @@ static int proc_open(const struct cluster_proc *p)
     return fd;
 }
 
-int cluster_proc_runs(struct cluster_proc *p, char why[CLUSTER_PROC_WHY_BYTES])
+int cluster_proc_runs(struct cluster_proc *p, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FD int fd = proc_open(p);
 
@@ -142,14 +142,14 @@ int cluster_proc_runs(struct cluster_proc *p, char why[CLUSTER_PROC_WHY_BYTES])
         if (daemon_wait(fd, LISTEN_STEP_MS) == 0)
             return 0;
     }
-    return vs_explain(-EBUSY, why, CLUSTER_PROC_WHY_BYTES,
+    return vs_explain(-EBUSY, why,
                       "%s %s: process %d neither listens at %s nor exits; kill it (kill -9 %d) and "
                       "try again (log: %s)",
                       p->kind, p->member->id, (int)p->member->pid, p->member->url,
                       (int)p->member->pid, p->log);
 }
 
-int cluster_proc_address(struct cluster_proc *p, bool may_move, char why[CLUSTER_PROC_WHY_BYTES])
+int cluster_proc_address(struct cluster_proc *p, bool may_move, char why[VS_WHY_BYTES])
 {
     struct cluster_member *m = p->member;
     uint16_t had = cluster_url_port(m->url), port;
@@ -158,15 +158,15 @@ int cluster_proc_address(struct cluster_proc *p, bool may_move, char why[CLUSTER
     if (fd == -EADDRINUSE && may_move)
         fd = cluster_port_hold(0, &port);
     if (fd < 0 && had != 0) {
-        snprintf(why, CLUSTER_PROC_WHY_BYTES,
-                 "%s %s cannot bind its address %s (%s), which the cluster relies on; stop the "
-                 "process that uses it, or run vstackfs down, then up",
-                 p->kind, m->id, m->url, vs_err_text(fd));
+        vs_why_printf(
+            why,
+            "%s %s cannot bind its address %s (%s), which the cluster relies on; stop the "
+            "process that uses it, or run vstackfs down, then up",
+            p->kind, m->id, m->url, vs_err_text(fd));
         return fd;
     }
     if (fd < 0)
-        return vs_explain(fd, why, CLUSTER_PROC_WHY_BYTES,
-                          "no port of 127.0.0.1 is free for %s %s (%s)", p->kind, m->id,
+        return vs_explain(fd, why, "no port of 127.0.0.1 is free for %s %s (%s)", p->kind, m->id,
                           vs_err_text(fd));
     close_fd(&p->port_fd);
     p->port_fd = fd;
@@ -183,7 +183,7 @@ const char *cluster_proc_listen(const struct cluster_proc *p)
 /* ---- starting a process and waiting until it is ready ---- */
 
 int cluster_proc_start(struct cluster_proc *p, const char *argv[CLUSTER_PROC_ARGS_MAX],
-                       char why[CLUSTER_PROC_WHY_BYTES])
+                       char why[VS_WHY_BYTES])
 {
     char program[CLUSTER_PROC_PATH_BYTES];
     int r = cluster_proc_program(p, program, why);
@@ -194,8 +194,8 @@ int cluster_proc_start(struct cluster_proc *p, const char *argv[CLUSTER_PROC_ARG
     r = daemon_start((char *const *)argv, p->log, &p->started, &p->out);
     argv[0] = NULL;
     if (r < 0)
-        snprintf(why, CLUSTER_PROC_WHY_BYTES, "cannot start %s %s (its log: %s): %s", p->kind,
-                 p->member->id, p->log, vs_err_text(r));
+        vs_why_printf(why, "cannot start %s %s (its log: %s): %s", p->kind, p->member->id, p->log,
+                      vs_err_text(r));
     else
         p->member->pid = p->started;
     return r;
@@ -241,8 +241,7 @@ static bool read_ready(int fd, int64_t deadline_ns)
     return strstr(line, " ready on ") != NULL;
 }
 
-int cluster_proc_await(struct cluster_proc *p, int64_t deadline_ns,
-                       char why[CLUSTER_PROC_WHY_BYTES])
+int cluster_proc_await(struct cluster_proc *p, int64_t deadline_ns, char why[VS_WHY_BYTES])
 {
     char tail[LOG_TAIL_BYTES] = "";
     bool ready = read_ready(p->out, deadline_ns);
@@ -251,7 +250,7 @@ int cluster_proc_await(struct cluster_proc *p, int64_t deadline_ns,
     if (ready)
         return 0;
     log_tail(p->log, tail);
-    return vs_explain(-VS_EDOWN, why, CLUSTER_PROC_WHY_BYTES,
+    return vs_explain(-VS_EDOWN, why,
                       "%s %s did not start: %s (%s); to continue without it, add --degraded",
                       p->kind, p->member->id, tail, p->log);
 }

@@ -9,11 +9,11 @@
 #ifndef VS_FS_CLUSTER_CLUSTER_PROC_H
 #define VS_FS_CLUSTER_CLUSTER_PROC_H
 
+#include "common/base/err.h"
 #include "common/cluster/json.h"
 #include <stdbool.h>
 #include <sys/types.h>
 
-#define CLUSTER_PROC_WHY_BYTES  1024
 #define CLUSTER_PROC_LOG_BYTES  320
 #define CLUSTER_PROC_PATH_BYTES 4096
 #define CLUSTER_PROC_ARGS_MAX   24
@@ -38,21 +38,20 @@ void cluster_proc_close(struct cluster_proc *p);
 /* Find the program file, which must be in the directory of this program, and write its name to
  * `path`. -ENOENT means that it is not there. */
 int cluster_proc_program(const struct cluster_proc *p, char path[CLUSTER_PROC_PATH_BYTES],
-                         char why[CLUSTER_PROC_WHY_BYTES]);
+                         char why[VS_WHY_BYTES]);
 /* Say whether the process runs: 1 yes, 0 no. If it runs but does not listen, it is starting or
  * closing, and this waits for either. -EBUSY means that neither happened. */
-int cluster_proc_runs(struct cluster_proc *p, char why[CLUSTER_PROC_WHY_BYTES]);
+int cluster_proc_runs(struct cluster_proc *p, char why[VS_WHY_BYTES]);
 /* Choose the address of the process and reserve the port. It keeps the port it had; if that is
  * taken, it gets a new one if `may_move`, else this returns -EADDRINUSE. */
-int cluster_proc_address(struct cluster_proc *p, bool may_move, char why[CLUSTER_PROC_WHY_BYTES]);
+int cluster_proc_address(struct cluster_proc *p, bool may_move, char why[VS_WHY_BYTES]);
 /* Return the address of the process as HOST:PORT. */
 const char *cluster_proc_listen(const struct cluster_proc *p);
 /* Start the process with these arguments, which end with NULL. argv[0] is filled in here. */
 int cluster_proc_start(struct cluster_proc *p, const char *argv[CLUSTER_PROC_ARGS_MAX],
-                       char why[CLUSTER_PROC_WHY_BYTES]);
+                       char why[VS_WHY_BYTES]);
 /* Wait until the process is ready. -VS_EDOWN means that it ended, or the deadline passed. */
-int cluster_proc_await(struct cluster_proc *p, int64_t deadline_ns,
-                       char why[CLUSTER_PROC_WHY_BYTES]);
+int cluster_proc_await(struct cluster_proc *p, int64_t deadline_ns, char why[VS_WHY_BYTES]);
 
 /* End all these processes at the same time, by SIGTERM and, if that does not help, SIGKILL. `ours`
  * restricts this to those that this run has started. Clears their process numbers. Returns how many

@@ -55,11 +55,11 @@ static int run_lock(struct cluster_run *c, char *why)
     c->lock_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (c->lock_fd >= 0 && vs_dir_lock(c->lock_fd, LOCK_WAIT_MS) < 0)
         return vs_explain(
-            -EBUSY, why, CLUSTER_RUN_WHY_BYTES,
+            -EBUSY, why,
             "another vstackfs up or down is running in %s; try again when it has finished", c->dir);
     if (c->lock_fd >= 0)
         return 0;
-    return vs_explain(-errno, why, CLUSTER_RUN_WHY_BYTES,
+    return vs_explain(-errno, why,
                       "cannot write to %s: %s; run this as the owner of that directory", path,
                       strerror(errno));
 }
@@ -127,7 +127,7 @@ static int run_load(struct cluster_run *c, bool may_make, char *why)
         r = cluster_new_check(c->dir, why);
         return r < 0 ? r : 1;
     }
-    return vs_explain(r, why, CLUSTER_RUN_WHY_BYTES,
+    return vs_explain(r, why,
                       "%s does not exist: no cluster was started in this --dir; use the directory "
                       "given to vstackfs up",
                       c->path);
@@ -146,10 +146,11 @@ static int check_moved(const struct cluster_run *c, char *why)
         access(m->data, F_OK) == 0 || access(here, F_OK) < 0)
         return 0;
     len -= n;
-    snprintf(why, CLUSTER_RUN_WHY_BYTES,
-             "%s was moved from %.*s, and cluster.json still refers to that path; move it back, or "
-             "run: sed -i 's|%.*s/|%s/|' %s",
-             c->dir, (int)len, m->data, (int)len, m->data, c->dir, c->path);
+    vs_why_printf(
+        why,
+        "%s was moved from %.*s, and cluster.json still refers to that path; move it back, or "
+        "run: sed -i 's|%.*s/|%s/|' %s",
+        c->dir, (int)len, m->data, (int)len, m->data, c->dir, c->path);
     return -ESTALE;
 }
 
@@ -184,7 +185,7 @@ static bool is_directory(const char *path)
 }
 
 int cluster_run_open(struct cluster_run *c, const char *dir, const struct cluster_run_new *fresh,
-                     char why[CLUSTER_RUN_WHY_BYTES])
+                     char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *real = NULL;
     int r = fresh != NULL ? data_path_make(dir) : 0;
@@ -193,15 +194,14 @@ int cluster_run_open(struct cluster_run *c, const char *dir, const struct cluste
     real = r == 0 ? realpath(dir, NULL) : NULL;
     if (real == NULL || !is_directory(real)) {
         r = r < 0 ? r : real == NULL ? -errno : -ENOTDIR;
-        return vs_explain(r, why, CLUSTER_RUN_WHY_BYTES, "--dir '%.300s' cannot be %s: %s; %s", dir,
+        return vs_explain(r, why, "--dir '%.300s' cannot be %s: %s; %s", dir,
                           fresh != NULL ? "made" : "opened", vs_err_text(r),
                           fresh != NULL ? "choose a writable directory"
                                         : "use the directory given to vstackfs up");
     }
     if (strlen(real) > CLUSTER_RUN_DIR_BYTES_MAX)
-        return vs_explain(-ENAMETOOLONG, why, CLUSTER_RUN_WHY_BYTES,
-                          "--dir %.300s... is %zu bytes long; the limit is %d", real, strlen(real),
-                          CLUSTER_RUN_DIR_BYTES_MAX);
+        return vs_explain(-ENAMETOOLONG, why, "--dir %.300s... is %zu bytes long; the limit is %d",
+                          real, strlen(real), CLUSTER_RUN_DIR_BYTES_MAX);
     snprintf(c->dir, sizeof(c->dir), "%s", real);
     snprintf(c->path, sizeof(c->path), "%s/cluster.json", real);
     r = run_open(c, fresh, why);
@@ -223,7 +223,7 @@ void cluster_run_close(struct cluster_run *c)
     c->dir[0] = '\0';
 }
 
-int cluster_run_save(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_run_save(struct cluster_run *c, char why[VS_WHY_BYTES])
 {
     return cluster_file_save(c->path, &c->file, why);
 }
@@ -412,17 +412,18 @@ static void explain_gone(const struct cluster_run *c, const struct cluster_membe
     for (unsigned i = 0; i < count; i++)
         gone += meta_is_gone(&c->file.metas[i]);
     if (gone * 2 < count)
-        snprintf(
-            why, CLUSTER_RUN_WHY_BYTES,
+        vs_why_printf(
+            why,
             "replica %s has no metadata in %s: is its disk mounted? If it is lost, replace it: "
             "vstackfs up --dir %s --replace-meta %s; to continue without it, add --degraded",
             m->id, m->data, c->dir, m->id);
     else
-        snprintf(why, CLUSTER_RUN_WHY_BYTES,
-                 "%u of %u replicas have no metadata (%s): are their disks mounted? If they are "
-                 "lost, recreate the metadata from a backup (vstackfs restore) or from the nodes "
-                 "(vstackfs salvage)",
-                 gone, count, m->data);
+        vs_why_printf(
+            why,
+            "%u of %u replicas have no metadata (%s): are their disks mounted? If they are "
+            "lost, recreate the metadata from a backup (vstackfs restore) or from the nodes "
+            "(vstackfs salvage)",
+            gone, count, m->data);
 }
 
 /* ---- starting all processes together ---- */
@@ -439,7 +440,7 @@ static int await_one(struct cluster_run *c, unsigned i, int64_t ms, char *why)
     return c->procs[i].out >= 0 ? cluster_proc_await(&c->procs[i], deadline_ns, why) : 0;
 }
 
-int cluster_run_start_last(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_run_start_last(struct cluster_run *c, char why[VS_WHY_BYTES])
 {
     struct cluster_proc *p = &c->procs[c->count - 1];
     int r = cluster_proc_address(p, true, why);
@@ -466,7 +467,7 @@ static int await_replacements(struct cluster_run *c, char *why)
     return r;
 }
 
-int cluster_run_start(struct cluster_run *c, bool degraded, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_run_start(struct cluster_run *c, bool degraded, char why[VS_WHY_BYTES])
 {
     int64_t end_ns = vs_now_ns(&vs_clock_system) + READY_MS * VS_NS_PER_MS;
     unsigned up[2] = { 0, 0 }; /* how many nodes and how many replicas are up */
@@ -509,17 +510,17 @@ void cluster_run_resume(struct cluster_run *c)
         (void)cluster_proc_signal(&c->procs[i], SIGCONT); /* it may have ended */
 }
 
-int cluster_run_stop(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_run_stop(struct cluster_run *c, char why[VS_WHY_BYTES])
 {
     unsigned metas = c->file.metas_count;
     unsigned left = cluster_procs_end(c->procs + metas, c->count - metas, false);
 
     left += cluster_procs_end(c->procs, metas, false);
     if (left > 0) {
-        snprintf(why, CLUSTER_RUN_WHY_BYTES,
-                 "%u processes of %s do not exit even after SIGKILL, because a disk is not "
-                 "responding; see dmesg",
-                 left, c->dir);
+        vs_why_printf(why,
+                      "%u processes of %s do not exit even after SIGKILL, because a disk is not "
+                      "responding; see dmesg",
+                      left, c->dir);
         return -EBUSY;
     }
     return cluster_run_save(c, why);
@@ -527,7 +528,7 @@ int cluster_run_stop(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES])
 
 void cluster_run_undo(struct cluster_run *c)
 {
-    char why[CLUSTER_RUN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     bool any = false;
 
     for (unsigned i = 0; i < c->count; i++)

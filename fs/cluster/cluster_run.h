@@ -24,12 +24,12 @@
 #ifndef VS_FS_CLUSTER_CLUSTER_RUN_H
 #define VS_FS_CLUSTER_CLUSTER_RUN_H
 
+#include "common/base/err.h"
 #include "common/cluster/file.h"
 #include "fs/cluster/cluster_proc.h"
 #include <stdbool.h>
 
 #define CLUSTER_RUN_DIR_BYTES_MAX 190
-#define CLUSTER_RUN_WHY_BYTES     CLUSTER_PROC_WHY_BYTES
 #define CLUSTER_RUN_NODES_DEFAULT 5
 #define CLUSTER_RUN_METAS_DEFAULT 3
 
@@ -57,9 +57,9 @@ struct cluster_run_new {
 /* Lock DIR and read its cluster.json. If there is none, make a cluster of the size `fresh`, or
  * return -ENOENT if `fresh` is NULL. */
 int cluster_run_open(struct cluster_run *c, const char *dir, const struct cluster_run_new *fresh,
-                     char why[CLUSTER_RUN_WHY_BYTES]);
+                     char why[VS_WHY_BYTES]);
 void cluster_run_close(struct cluster_run *c); /* Accepts a zeroed struct, and a second call. */
-int cluster_run_save(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES]);
+int cluster_run_save(struct cluster_run *c, char why[VS_WHY_BYTES]);
 
 /* For the files of cluster_run: describe member number `n`, below DIR/FOLDER; list the processes
  * anew after members have changed. */
@@ -71,25 +71,25 @@ void cluster_run_list(struct cluster_run *c);
  * used and a directory of its own, takes its place. The next cluster_run_start() starts it. Errors:
  * -ENOENT if there is no such replica, -EBUSY if it runs, -EINVAL if it is the only one. A repeated
  * call changes nothing. */
-int cluster_run_replace(struct cluster_run *c, const char *lost, char why[CLUSTER_RUN_WHY_BYTES]);
+int cluster_run_replace(struct cluster_run *c, const char *lost, char why[VS_WHY_BYTES]);
 
 /* Add and start a node in the empty directory or bucket `data`. `domain` may be NULL. Only node
  * `old` may have had the same `data`. Errors: -ENOBUFS, -ENOTEMPTY, -EEXIST, those of the start. */
 int cluster_run_add_node(struct cluster_run *c, const char *id, const char *data,
-                         const char *domain, const char *old, char why[CLUSTER_RUN_WHY_BYTES]);
+                         const char *domain, const char *old, char why[VS_WHY_BYTES]);
 /* Start the last node of the list, and wait until it serves. */
-int cluster_run_start_last(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES]);
+int cluster_run_start_last(struct cluster_run *c, char why[VS_WHY_BYTES]);
 /* End the process of a node, and remove it from cluster.json. Its directory stays. */
-int cluster_run_drop_node(struct cluster_run *c, const char *id, char why[CLUSTER_RUN_WHY_BYTES]);
+int cluster_run_drop_node(struct cluster_run *c, const char *id, char why[VS_WHY_BYTES]);
 
 /* Start the processes that do not run and wait until all serve. With `degraded`, go on without
  * those that do not start, as long as there is a node and a majority of the replicas. */
-int cluster_run_start(struct cluster_run *c, bool degraded, char why[CLUSTER_RUN_WHY_BYTES]);
+int cluster_run_start(struct cluster_run *c, bool degraded, char why[VS_WHY_BYTES]);
 /* End the processes that this run started. */
 void cluster_run_undo(struct cluster_run *c);
 /* End all processes, nodes before replicas, by SIGTERM and, if that does not help, SIGKILL. Clears
  * their numbers in cluster.json. */
-int cluster_run_stop(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES]);
+int cluster_run_stop(struct cluster_run *c, char why[VS_WHY_BYTES]);
 /* Continue processes that were stopped with SIGSTOP, because a mount cannot end without them. */
 void cluster_run_resume(struct cluster_run *c);
 

@@ -35,11 +35,8 @@ static int64_t now_s(void)
 
 /* ---- a local cluster ---- */
 
-_Static_assert(CLUSTER_RUN_WHY_BYTES >= CLUSTER_CA_WHY_BYTES, "room for its sentences");
-
 int cluster_tls_member(const struct cluster_run *c, const char *name,
-                       char folder[CLUSTER_RUN_DIR_BYTES_MAX + 128],
-                       char why[CLUSTER_RUN_WHY_BYTES])
+                       char folder[CLUSTER_RUN_DIR_BYTES_MAX + 128], char why[VS_WHY_BYTES])
 {
     char dir[CLUSTER_RUN_DIR_BYTES_MAX + 8], path[CLUSTER_CA_PATH_BYTES];
     int r;
@@ -52,7 +49,7 @@ int cluster_tls_member(const struct cluster_run *c, const char *name,
     return r;
 }
 
-int cluster_tls_make(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES])
+int cluster_tls_make(struct cluster_run *c, char why[VS_WHY_BYTES])
 {
     char folder[CLUSTER_RUN_DIR_BYTES_MAX + 128], name[CLUSTER_ID_BYTES + 8];
     int r;
@@ -128,7 +125,7 @@ static void member_folder(const struct http_member *m, char folder[HTTP_MEMBER_B
 
 static int write_invitation(struct invitation *i, const char *ca, const char *path, int64_t valid_s)
 {
-    char folder[HTTP_MEMBER_BYTES], named[HTTP_MEMBER_BYTES + 16], why[MACHINE_WHY_BYTES];
+    char folder[HTTP_MEMBER_BYTES], named[HTTP_MEMBER_BYTES + 16], why[VS_WHY_BYTES];
     char *text = NULL;
     int r;
 
@@ -207,7 +204,7 @@ static void say_joined(const struct invitation *i, const char *dir)
 static int join(struct invitation *i, const char *dir)
 {
     VS_AUTO_FREE char *former = NULL, *real = NULL;
-    char why[MACHINE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (i->is_machine)
         return cli_fail("this invitation is for a storage machine; use vstackfs join");
@@ -224,7 +221,7 @@ static int join(struct invitation *i, const char *dir)
 int cli_cluster_join(struct cli_args *a)
 {
     VS_AUTO_FREE struct invitation *i = calloc(1, sizeof(*i));
-    char folder[HTTP_MEMBER_BYTES], why[MACHINE_WHY_BYTES] = "out of memory";
+    char folder[HTTP_MEMBER_BYTES], why[VS_WHY_BYTES] = "out of memory";
     int r;
 
     if (i == NULL || enroll_load(a->rest[0], i, why) < 0)
@@ -240,7 +237,7 @@ int cli_cluster_join(struct cli_args *a)
 int cli_cluster_revoke(struct cli_args *a)
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
-    char ca[CLUSTER_CA_PATH_BYTES], why[MACHINE_WHY_BYTES], answer[16];
+    char ca[CLUSTER_CA_PATH_BYTES], why[VS_WHY_BYTES], answer[16];
     struct invitation owner = { .ca = NULL };
     VS_AUTO_FREE char *list = NULL;
     int r;
@@ -272,7 +269,7 @@ int cli_cluster_revoke(struct cli_args *a)
 
 int cli_cluster_init(struct cli_args *a)
 {
-    char why[CLUSTER_CA_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (cluster_ca_make(a->rest[0], now_s(), why) < 0)
         return cli_fail("%s", why);
@@ -284,7 +281,7 @@ int cli_cluster_init(struct cli_args *a)
 
 int cli_cluster_member(struct cli_args *a)
 {
-    char folder[CLUSTER_CA_PATH_BYTES], why[CLUSTER_CA_WHY_BYTES];
+    char folder[CLUSTER_CA_PATH_BYTES], why[VS_WHY_BYTES];
     int64_t valid_s = cluster_valid_s(a, 0);
 
     if (valid_s < 0)

@@ -4,19 +4,19 @@
 #ifndef VS_FS_CLUSTER_CLUSTER_TLS_H
 #define VS_FS_CLUSTER_CLUSTER_TLS_H
 
+#include "common/base/err.h"
 #include "fs/cluster/cluster_run.h"
 #include "fs/command/command.h"
 
 /* Make the CA of a cluster and the certificate of the mounts and commands of this machine, and use
  * that in this process. What is there already stays, but certificates that are due are renewed: the
  * cluster may have been off until they had ended. */
-int cluster_tls_make(struct cluster_run *c, char why[CLUSTER_RUN_WHY_BYTES]);
+int cluster_tls_make(struct cluster_run *c, char why[VS_WHY_BYTES]);
 
 /* Write the folder with the certificates of a member, such as "node/n3", to `folder`; make them if
  * there are none yet. */
 int cluster_tls_member(const struct cluster_run *c, const char *name,
-                       char folder[CLUSTER_RUN_DIR_BYTES_MAX + 128],
-                       char why[CLUSTER_RUN_WHY_BYTES]);
+                       char folder[CLUSTER_RUN_DIR_BYTES_MAX + 128], char why[VS_WHY_BYTES]);
 
 cli_fn cli_cluster_init, cli_cluster_member, cli_cluster_invite, cli_cluster_join,
     cli_cluster_revoke;

@@ -52,7 +52,7 @@ static bool find_victim(struct cluster_run *c, const char *text, struct victim *
 /* Find the processes, and whether they can do what is asked. Nothing is changed. */
 static int check(const struct drill_real *d, struct cluster_run *c, struct victim *victims)
 {
-    char why[ONE_REQUEST_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     for (unsigned i = 0; i < d->count; i++) {
         int status;
@@ -73,7 +73,7 @@ static int check(const struct drill_real *d, struct cluster_run *c, struct victi
 
 static void make_fault(const struct victim *v)
 {
-    char why[ONE_REQUEST_WHY_BYTES] = "no response";
+    char why[VS_WHY_BYTES] = "no response";
     int r = v->fault->sig != 0 ? cluster_proc_signal(v->proc, v->fault->sig)
                                : node_faults_request(v->proc->member, v->fault->plan, why);
 
@@ -84,7 +84,7 @@ static void make_fault(const struct victim *v)
 
 static int undo(struct cluster_run *c, const struct victim *victims, unsigned count)
 {
-    char why[CLUSTER_RUN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     for (unsigned i = 0; i < count; i++) {
         (void)cluster_proc_signal(victims[i].proc, SIGCONT); /* it may be dead */
@@ -107,7 +107,7 @@ static int child(const struct drill_real *d, int fd)
     VS_AUTO_FREE struct cluster_run *c = calloc(1, sizeof(*c));
     VS_AUTO_FREE char *dir = strdup(d->cluster);
     struct victim victims[sizeof(d->faults) / sizeof(d->faults[0])];
-    char why[CLUSTER_RUN_WHY_BYTES], *slash = dir != NULL ? strrchr(dir, '/') : NULL;
+    char why[VS_WHY_BYTES], *slash = dir != NULL ? strrchr(dir, '/') : NULL;
     int r;
 
     if (c == NULL || slash == NULL)

@@ -25,8 +25,7 @@ static int set_addresses(void *arg, struct machine_list *list, char *why)
         struct machine *m = machine_list_find(list, args->rest[i]);
 
         if (m == NULL)
-            return vs_explain(-ENOENT, why, MACHINE_WHY_BYTES, "there is no machine %.100s",
-                              args->rest[i]);
+            return vs_explain(-ENOENT, why, "there is no machine %.100s", args->rest[i]);
         if (machine_check_address(args->rest[i + 1], why) < 0)
             return -EINVAL;
         snprintf(m->address, sizeof(m->address), "%s", args->rest[i + 1]);
@@ -34,16 +33,15 @@ static int set_addresses(void *arg, struct machine_list *list, char *why)
     for (unsigned i = 0; i < list->machine_count; i++)
         for (unsigned k = 0; k < i; k++)
             if (strcmp(list->machines[i].address, list->machines[k].address) == 0)
-                return vs_explain(-EEXIST, why, MACHINE_WHY_BYTES,
-                                  "%s and %s would have the same address", list->machines[k].name,
-                                  list->machines[i].name);
+                return vs_explain(-EEXIST, why, "%s and %s would have the same address",
+                                  list->machines[k].name, list->machines[i].name);
     return 0;
 }
 
 /* Say whether the daemon with this certificate responds on that port of the machine. */
 static bool responds(const struct machine *m, unsigned port, const char *member)
 {
-    char url[CLUSTER_URL_BYTES], body[16384], why[ONE_REQUEST_WHY_BYTES];
+    char url[CLUSTER_URL_BYTES], body[16384], why[VS_WHY_BYTES];
     const struct one_question q = { .origin = url,
                                     .member = member,
                                     .method = HTTP_GET,
@@ -79,7 +77,7 @@ static bool is_there(const struct machine_list *list, const struct machine *m)
 static int has_spread(struct admin *a, void *arg)
 {
     const struct machine *m = machine_list_find(&a->list, arg);
-    char url[CLUSTER_URL_BYTES], why[ADMIN_WHY_BYTES];
+    char url[CLUSTER_URL_BYTES], why[VS_WHY_BYTES];
     const struct meta_replica_status *replica;
 
     if (admin_read_nodes(a, why) < 0)
@@ -115,7 +113,7 @@ static int change_online(struct admin *a, struct cli_args *args, bool is_local, 
 
     for (int i = 0; r == 0 && !args->force && i < args->rest_count; i += 2)
         if (!is_there(&a->list, machine_list_find(&a->list, args->rest[i])))
-            return vs_explain(-VS_EDOWN, why, ADMIN_WHY_BYTES,
+            return vs_explain(-VS_EDOWN, why,
                               "%s does not respond at %s; nothing was changed. Give the machine "
                               "that address first, or add --force",
                               args->rest[i], args->rest[i + 1]);
@@ -126,7 +124,7 @@ static int change_online(struct admin *a, struct cli_args *args, bool is_local, 
         struct machine *m = machine_list_find(&a->list, args->rest[i]);
 
         if (!args->force && admin_await(a, RESTART_MS, has_spread, m->name) < 0)
-            return vs_explain(-ETIMEDOUT, why, ADMIN_WHY_BYTES,
+            return vs_explain(-ETIMEDOUT, why,
                               "the address is recorded, but the daemons of %s have not restarted; "
                               "run this command there too",
                               m->name);
@@ -163,7 +161,7 @@ static int change(struct admin *a, struct cli_args *args, struct machine_list *s
 int cli_machine_address(struct cli_args *args)
 {
     VS_AUTO_FREE struct machine_list *saved = calloc(1, sizeof(*saved));
-    char why[ADMIN_WHY_BYTES] = "out of memory";
+    char why[VS_WHY_BYTES] = "out of memory";
     struct admin *a = NULL;
     int r;
 

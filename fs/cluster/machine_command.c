@@ -11,14 +11,14 @@
 
 #define JOIN_MS 600000 /* A new replica first copies all metadata. */
 
-#define refuse(err, ...) vs_explain(err, job->why, ADMIN_WHY_BYTES, __VA_ARGS__)
+#define refuse(err, ...) vs_explain(err, job->why, __VA_ARGS__)
 
 struct job {
     const struct cli_args *args;
     struct admin *a;
     struct machine machine, successor; /* copies, because the list is read again */
     unsigned lost;                     /* the replica that `successor` takes over; 0: none */
-    char why[ADMIN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 };
 
 static bool is_on(const struct machine_disk *disk, const struct machine *m)
@@ -161,7 +161,7 @@ static int list_replica(void *arg, struct machine_list *list, char *why)
 
     if (from == NULL || to == NULL || from->replica != job->machine.replica ||
         to->replica != job->successor.replica)
-        return vs_explain(-EAGAIN, why, MACHINE_WHY_BYTES,
+        return vs_explain(-EAGAIN, why,
                           "another command has changed these machines; check them, and retry");
     from->replica = from->replaces = 0;
     machine_list_add_replica(list, to, job->lost);
@@ -206,7 +206,7 @@ static int unlist_machine(void *arg, struct machine_list *list, char *why)
     const struct machine *m = machine_list_find(list, job->machine.name);
 
     if (m != NULL && m->replica != 0)
-        return vs_explain(-EAGAIN, why, MACHINE_WHY_BYTES,
+        return vs_explain(-EAGAIN, why,
                           "%s has just got a metadata replica; run this command again", m->name);
     machine_list_remove(list, job->machine.name);
     return 0;

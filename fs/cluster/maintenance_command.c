@@ -67,7 +67,7 @@ static int find_members(const struct admin *a, const char *name, struct plan *p,
     snprintf(p->m.name, sizeof(p->m.name), "%s", name);
     if (a->list.revision == 0 && !find_by_host(a, name, p))
         return vs_explain(
-            -ENOENT, why, ADMIN_WHY_BYTES,
+            -ENOENT, why,
             "%.100s is neither a node nor the host of a member; `vstackfs status` lists them",
             name);
     if (a->list.revision > 0 && machine == NULL)
@@ -88,7 +88,7 @@ static int find_members(const struct admin *a, const char *name, struct plan *p,
     for (unsigned i = 0; i < a->node_count; i++)
         if (p->nodes[i] && (!is_up || a->health[i].state != HEALTH_DOWN) &&
             maintenance_add_node(&p->m, a->nodes[i].name) < 0)
-            return vs_explain(-ENOBUFS, why, ADMIN_WHY_BYTES, "%.100s has too many nodes", name);
+            return vs_explain(-ENOBUFS, why, "%.100s has too many nodes", name);
     return 0;
 }
 
@@ -149,7 +149,7 @@ static int store(struct admin *a, struct maintenance *m, uint32_t flags)
 static int announce(struct admin *a, const struct cli_args *args, struct plan *p,
                     const struct maintenance *was)
 {
-    char why[ADMIN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     uint64_t dependent;
     bool is_safe;
 
@@ -175,7 +175,7 @@ static int run(struct admin *a, const struct cli_args *args)
 {
     int64_t now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
     struct plan p = { .replica_count = 0 };
-    char why[ADMIN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct maintenance was;
     int r = maintenance_read(a->connection.meta, false, &was);
 
@@ -204,7 +204,7 @@ static int run(struct admin *a, const struct cli_args *args)
 
 int cli_maintenance(struct cli_args *args)
 {
-    char why[ADMIN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct admin *a;
     int code = admin_new(&a, args->cluster, why) < 0 ? cli_fail("%s", why) : run(a, args);
 

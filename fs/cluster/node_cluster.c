@@ -44,7 +44,7 @@ static int explain_start(void *host, const struct node_change *c, const struct n
         snprintf(metas + strlen(metas), sizeof(metas) - strlen(metas), "%s%s", i > 0 ? "," : "",
                  file->metas[i].url);
     return vs_explain(
-        -EOPNOTSUPP, why, NODE_ADMIN_WHY_BYTES,
+        -EOPNOTSUPP, why,
         "the daemons of this cluster are started by hand; nothing was changed. On the "
         "machine with the disk, run: vstack-node --id %s --listen HOST:PORT --data "
         "%.200s --cluster %s --metas %s%s%s%s%s%s",
@@ -107,7 +107,7 @@ static int change(struct admin *a, const struct node_change *c, struct ns_node *
 
 int node_cluster_change(const char *cluster_file, const struct node_change *c, struct ns_node *ret)
 {
-    char why[NODE_ADMIN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct admin *a;
     int r = admin_new(&a, cluster_file, why);
 

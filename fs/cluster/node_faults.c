@@ -5,8 +5,7 @@
 
 #define TIMEOUT_MS 10000
 
-int node_faults_request(const struct cluster_member *node, const char *plan,
-                        char why[ONE_REQUEST_WHY_BYTES])
+int node_faults_request(const struct cluster_member *node, const char *plan, char why[VS_WHY_BYTES])
 {
     const struct http_header name = { NODE_HEADER_NODE, node->id };
     const struct one_question question = { .origin = node->url,

@@ -4,11 +4,12 @@
 #ifndef VS_FS_CLUSTER_NODE_FAULTS_H
 #define VS_FS_CLUSTER_NODE_FAULTS_H
 
+#include "common/base/err.h"
 #include "common/cluster/json.h"
 #include "common/http/one_request.h"
 
 /* `plan` is JSON, or NULL to read. Results as for one_request_ask(). */
 int node_faults_request(const struct cluster_member *node, const char *plan,
-                        char why[ONE_REQUEST_WHY_BYTES]);
+                        char why[VS_WHY_BYTES]);
 
 #endif

@@ -29,9 +29,8 @@ static int list_disk(void *arg, struct machine_list *list, char *why)
         add->displaced = *there;
         machine_list_remove_disk(list, add->displaced.id);
     } else if (there != NULL && admin_find_node(add->admin, there->id) >= 0) {
-        return vs_explain(-EEXIST, why, MACHINE_WHY_BYTES,
-                          "%s on %s is the directory of node %s; nothing was changed", there->path,
-                          there->machine, there->id);
+        return vs_explain(-EEXIST, why, "%s on %s is the directory of node %s; nothing was changed",
+                          there->path, there->machine, there->id);
     }
     list->last_disk = list->last_disk > add->last_number ? list->last_disk : add->last_number;
     at = machine_list_add_disk(list, add->machine, add->change->place, why);
@@ -70,8 +69,7 @@ static int has_started(struct admin *a, void *arg)
     disk = machine_list_disk(&a->list, add->id);
     if (disk != NULL && disk->error[0] == '\0')
         return 0;
-    return vs_explain(-EINVAL, add->why, NODE_ADMIN_WHY_BYTES, "%s: %s; nothing was changed",
-                      add->machine,
+    return vs_explain(-EINVAL, add->why, "%s: %s; nothing was changed", add->machine,
                       disk != NULL ? disk->error : "the new disk was removed meanwhile");
 }
 
@@ -83,7 +81,7 @@ static int create(void *host, const struct node_change *c, const struct ns_node 
     struct addition add = {
         .change = c, .machine = c->machine, .old = old, .admin = a, .why = why
     };
-    char ignored[MACHINE_WHY_BYTES];
+    char ignored[VS_WHY_BYTES];
     struct machine_local local;
     int r;
 
@@ -91,8 +89,7 @@ static int create(void *host, const struct node_change *c, const struct ns_node 
         (was == NULL || strcmp(was->machine, local.name) == 0))
         add.machine = local.name;
     if (add.machine == NULL)
-        return vs_explain(-EINVAL, why, NODE_ADMIN_WHY_BYTES,
-                          "name the machine that has the disk, as in %s:%.300s",
+        return vs_explain(-EINVAL, why, "name the machine that has the disk, as in %s:%.300s",
                           was != NULL ? was->machine : "MACHINE", c->place);
     add.last_number = (unsigned)strtoul(node->name + 1, NULL, 10) - 1;
     r = registry_update(&a->registry, list_disk, &add, &a->list, why);
@@ -100,8 +97,8 @@ static int create(void *host, const struct node_change *c, const struct ns_node 
         return r;
     r = admin_await(a, START_MS, has_started, &add);
     if (r == -ETIMEDOUT)
-        snprintf(
-            why, NODE_ADMIN_WHY_BYTES,
+        vs_why_printf(
+            why,
             "%s did not start the node; nothing was changed. Is it up? See there: journalctl -u "
             "vstack-agent -u vstack-node@%s",
             add.machine, add.id);
@@ -127,7 +124,7 @@ static int apply(void *host, const struct ns_node *node, char *why)
 }
 
 int node_machine_change(struct admin *a, const struct node_change *c, struct ns_node *ret,
-                        char why[NODE_ADMIN_WHY_BYTES])
+                        char why[VS_WHY_BYTES])
 {
     const struct node_admin admin = { .meta = a->connection.meta,
                                       .clock = &vs_clock_system,

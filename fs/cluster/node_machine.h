@@ -7,11 +7,12 @@
 #ifndef VS_FS_CLUSTER_NODE_MACHINE_H
 #define VS_FS_CLUSTER_NODE_MACHINE_H
 
+#include "common/base/err.h"
 #include "fs/cluster/admin.h"
 #include "meta/inventory/node_admin.h"
 
 /* Run node_admin_run(). If c->machine is NULL, c->place is on this machine. */
 int node_machine_change(struct admin *a, const struct node_change *c, struct ns_node *ret,
-                        char why[NODE_ADMIN_WHY_BYTES]);
+                        char why[VS_WHY_BYTES]);
 
 #endif

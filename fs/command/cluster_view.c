@@ -88,20 +88,19 @@ static int view_ask(const struct cluster_json *file, const char *cluster_file,
 }
 
 int cluster_view(const char *cluster_file, const struct vs_json *metas, struct vs_json **ret,
-                 char why[CLUSTER_VIEW_WHY_BYTES])
+                 char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
     struct identity_update_config update = { .dir = NULL };
-    char said[CLUSTER_WHY_BYTES] = "";
+    char said[VS_WHY_BYTES] = "";
     int r = file != NULL ? cluster_file_load(cluster_file, file, said) : -ENOMEM;
 
     if (r < 0)
-        return vs_explain(r, why, CLUSTER_VIEW_WHY_BYTES, "%.900s",
-                          said[0] != '\0' ? said : vs_err_text(r));
+        return vs_explain(r, why, "%.900s", said[0] != '\0' ? said : vs_err_text(r));
     if (file->metas_count == 0) {
-        snprintf(why, CLUSTER_VIEW_WHY_BYTES,
-                 "%.600s: the metadata of this cluster is held by its only mount; use --mount MNT",
-                 cluster_file);
+        vs_why_printf(
+            why, "%.600s: the metadata of this cluster is held by its only mount; use --mount MNT",
+            cluster_file);
         return -EINVAL;
     }
     for (unsigned i = 0; i < file->metas_count; i++)
@@ -109,18 +108,19 @@ int cluster_view(const char *cluster_file, const struct vs_json *metas, struct v
     identity_update_once(&update);
     r = view_ask(file, cluster_file, metas, ret);
     if (r == -VS_EDOWN)
-        snprintf(why, CLUSTER_VIEW_WHY_BYTES,
-                 "no metadata replica of %.600s responds; start them (vstackfs up --dir DIR, or "
-                 "vstack-meta on each machine)",
-                 cluster_file);
+        vs_why_printf(
+            why,
+            "no metadata replica of %.600s responds; start them (vstackfs up --dir DIR, or "
+            "vstack-meta on each machine)",
+            cluster_file);
     else if (r == -EBADMSG || r == -EMSGSIZE)
-        snprintf(why, CLUSTER_VIEW_WHY_BYTES,
-                 "%.600s: unexpected list of nodes from the metadata replicas; do they run another "
-                 "version of V-Stack?",
-                 cluster_file);
+        vs_why_printf(
+            why,
+            "%.600s: unexpected list of nodes from the metadata replicas; do they run another "
+            "version of V-Stack?",
+            cluster_file);
     else if (r < 0)
-        snprintf(why, CLUSTER_VIEW_WHY_BYTES,
-                 "%.600s: the metadata replicas did not list the nodes: %s; try again",
-                 cluster_file, vs_err_text(r));
+        vs_why_printf(why, "%.600s: the metadata replicas did not list the nodes: %s; try again",
+                      cluster_file, vs_err_text(r));
     return r;
 }

@@ -7,9 +7,8 @@
 #ifndef VS_FS_COMMAND_CLUSTER_VIEW_H
 #define VS_FS_COMMAND_CLUSTER_VIEW_H
 
+#include "common/base/err.h"
 #include "common/base/json.h"
-
-#define CLUSTER_VIEW_WHY_BYTES 1024
 
 /* Ask the replicas of `cluster_file`. With `metas`, the list from the status of a mount, only the
  * nodes are requested, and the rest of the result is incomplete. The caller frees *ret. It has the
@@ -17,6 +16,6 @@
  * replica) and nodes (meta/client/nodes_report.h). On failure `why` is a sentence; -VS_EDOWN means
  * that no replica answers. */
 int cluster_view(const char *cluster_file, const struct vs_json *metas, struct vs_json **ret,
-                 char why[CLUSTER_VIEW_WHY_BYTES]);
+                 char why[VS_WHY_BYTES]);
 
 #endif

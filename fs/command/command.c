@@ -158,7 +158,7 @@ bool cli_bucket(const struct cli_args *a, const char *text, char ret[S3_PLACE_BY
     VS_AUTO_FREE char *keys = a->bucket.keys != NULL ? realpath(a->bucket.keys, NULL) : NULL;
     const struct s3_place_options o = { a->bucket.endpoint, a->bucket.region, keys,
                                         a->bucket.size };
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (a->bucket.keys != NULL && keys == NULL)
         cli_fail("%s: %s", a->bucket.keys, strerror(errno));
@@ -248,7 +248,7 @@ int cli_open_control(const char *mount, const char *name, int flags)
 
 int cli_read_state(const struct cli_args *a, struct vs_json **ret)
 {
-    char why[CLUSTER_VIEW_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (a->cluster != NULL && a->mount != NULL)
         return cli_fail("--mount and --cluster are mutually exclusive");
@@ -260,7 +260,7 @@ int cli_read_state(const struct cli_args *a, struct vs_json **ret)
 
 int cli_load_cluster(const struct cli_args *a, const char *without, struct cluster_json *ret)
 {
-    char why[CLUSTER_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     const char *path = a->cluster;
     struct vs_json *j = NULL;
     int r = path == NULL ? cli_read_state(a, &j) : 0;

@@ -27,7 +27,7 @@ static int add_disk(const struct conf_value *v)
     struct cli_args *a = v->values;
 
     if (a->disk_count == CLI_DISKS_MAX)
-        return vs_explain(-EINVAL, v->why, CONF_WHY_BYTES, "at most %d disks", CLI_DISKS_MAX);
+        return vs_explain(-EINVAL, v->why, "at most %d disks", CLI_DISKS_MAX);
     a->disks[a->disk_count++] = v->text;
     return 0;
 }
@@ -185,7 +185,7 @@ int cli_add_operand(const struct conf_value *v)
     struct cli_args *a = v->values;
 
     if (a->rest_count == CLI_ARGS_MAX)
-        return vs_explain(-EINVAL, v->why, CONF_WHY_BYTES, "too many arguments");
+        return vs_explain(-EINVAL, v->why, "too many arguments");
     a->rest[a->rest_count++] = v->text;
     return 0;
 }

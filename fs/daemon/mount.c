@@ -42,7 +42,7 @@ struct mounting {
     struct data_dir data;
     int tell_fd;                    /* pipe to the waiting parent; -1 in the foreground */
     char log[DATA_PATH_BYTES + 16]; /* path of the log file; "" if the log goes to the terminal */
-    char why[DATA_DIR_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct alerts *alerts;
 };
 

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 
 #define MOUNT_SIZE_MAX   (UINT64_C(1) << 50) /* of a cache or of the staging area */
-#define refuse(why, ...) vs_explain(-EINVAL, why, MOUNT_WHY_BYTES, __VA_ARGS__)
+#define refuse(why, ...) vs_explain(-EINVAL, why, __VA_ARGS__)
 
 /* Copy a text into the options, and point *ret to the copy. */
 static int mount_keep(struct mount_options *o, const char *text, const char **ret, char *why)
@@ -228,7 +228,7 @@ const struct conf_command mount_command = {
 /* Write the address of each bucket in full, with the options that count for all of them. */
 static int mount_buckets(struct mount_options *o, char *why)
 {
-    char full[S3_PLACE_BYTES], said[S3_WHY_BYTES];
+    char full[S3_PLACE_BYTES], said[VS_WHY_BYTES];
     int r = 0;
 
     for (unsigned i = 0; r == 0 && i < o->fs.disk_count; i++)
@@ -276,7 +276,7 @@ static int mount_default_data(struct mount_options *o, char *why)
 static bool mount_has_metas(const char *cluster_file)
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
-    char why[CLUSTER_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     int r = file != NULL ? cluster_file_load(cluster_file, file, why) : -ENOMEM;
 
     return (r == 0 || r == -EKEYEXPIRED) && file->metas_count > 0;
@@ -334,13 +334,13 @@ static int mount_options_check(struct mount_options *o, char *why)
             if (strcmp(o->fs.disks[i], o->fs.disks[j]) == 0)
                 return refuse(why, "--disk %.200s is given twice", o->fs.disks[i]);
     if (o->fs.allow_other && getuid() != 0 && !mount_conf_allows_other(MOUNT_FUSE_CONF))
-        return vs_explain(-EPERM, why, MOUNT_WHY_BYTES,
+        return vs_explain(-EPERM, why,
                           "-o allow_other needs the line user_allow_other in " MOUNT_FUSE_CONF
                           "; without that option only you see the mount");
     return 0;
 }
 
-int mount_options_parse(struct mount_options *o, int argc, char **argv, char why[MOUNT_WHY_BYTES])
+int mount_options_parse(struct mount_options *o, int argc, char **argv, char why[VS_WHY_BYTES])
 {
     int r;
 

@@ -3,14 +3,13 @@
 #ifndef VS_FS_DAEMON_MOUNT_OPTIONS_H
 #define VS_FS_DAEMON_MOUNT_OPTIONS_H
 
+#include "common/base/err.h"
 #include "common/os/conf.h"
 #include "fs/daemon/mount_flags.h"
 #include "fs/inode/vsfs.h"
 #include "fs/mounts/mount_point.h"
 #include "fs/report/alert.h"
 #include "node/s3/place.h"
-
-#define MOUNT_WHY_BYTES 512
 
 /* Paths are absolute. A text that was not given is NULL; the others point into argv or `texts`. */
 struct mount_options {
@@ -32,7 +31,7 @@ struct mount_options {
 extern const struct conf_command mount_command;
 
 /* Parse `argv`, which is without the program's name. On -EINVAL and -EPERM, `why` is a sentence. */
-int mount_options_parse(struct mount_options *o, int argc, char **argv, char why[MOUNT_WHY_BYTES]);
+int mount_options_parse(struct mount_options *o, int argc, char **argv, char why[VS_WHY_BYTES]);
 
 /* Say whether this file (MOUNT_FUSE_CONF) allows users to mount with allow_other. A missing file
  * does not. */

@@ -467,7 +467,7 @@ static void step(struct supervisor *s)
         restart_begin(s);
 }
 
-int supervisor_run(struct supervisor *s, char why[DATA_DIR_WHY_BYTES])
+int supervisor_run(struct supervisor *s, char why[VS_WHY_BYTES])
 {
     int code;
 

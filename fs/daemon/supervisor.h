@@ -17,6 +17,7 @@
 #ifndef VS_FS_DAEMON_SUPERVISOR_H
 #define VS_FS_DAEMON_SUPERVISOR_H
 
+#include "common/base/err.h"
 #include "fs/daemon/mount_options.h"
 #include "fs/start/dir.h"
 
@@ -37,7 +38,7 @@ struct supervisor;
 int supervisor_fork(struct supervisor **ret, const struct supervisor_config *config);
 /* Supervise until the mount ends, free `s`, and return the exit code. `why` is "", or the reason
  * why there was no mount, if the worker has not reported that. */
-int supervisor_run(struct supervisor *s, char why[DATA_DIR_WHY_BYTES]);
+int supervisor_run(struct supervisor *s, char why[VS_WHY_BYTES]);
 
 /* In a new worker: die with the process at the other end of the link. */
 void supervisor_bind_worker(int link);

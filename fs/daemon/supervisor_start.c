@@ -217,7 +217,7 @@ int supervisor_start_page(struct supervisor *s, char **ret_lines)
         config.listen = listen; /* The option may name port 0. */
     users_default_path(usual);
     snprintf(program, sizeof(program), "/proc/self/fd/%d", s->program_fd);
-    r = web_child_start(&s->page, program, &config, &s->page_port, s->why, DATA_DIR_WHY_BYTES);
+    r = web_child_start(&s->page, program, &config, &s->page_port, s->why);
     if (r < 0)
         return r;
     if (s->why[0] != '\0')

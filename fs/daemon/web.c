@@ -17,7 +17,7 @@
 int web_child_main(int argc, char **argv)
 {
     struct web_config config;
-    char why[WEB_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     uint16_t port;
 
     if (argc < 7) /* After an upgrade, a supervisor of an older release passes fewer arguments. */
@@ -43,7 +43,7 @@ int web_child_main(int argc, char **argv)
 }
 
 int web_child_start(struct vs_child *ret, const char *program, const struct web_config *config,
-                    uint16_t *ret_port, char *why, size_t why_bytes)
+                    uint16_t *ret_port, char why[VS_WHY_BYTES])
 {
     char *argv[] = { "vstackfs",
                      WEB_CHILD_WORD,
@@ -55,7 +55,7 @@ int web_child_start(struct vs_child *ret, const char *program, const struct web_
                      config->tls != NULL ? (char *)config->tls : "",
                      config->manages ? WEB_CHILD_MANAGE : "",
                      NULL };
-    char said[WEB_WHY_BYTES + 16], *note;
+    char said[VS_WHY_BYTES + 16], *note;
     ssize_t n = 0, got = 1;
     int r = vs_child_start(ret, program, argv, STDIN_FILENO);
 
@@ -66,13 +66,13 @@ int web_child_start(struct vs_child *ret, const char *program, const struct web_
     said[n > 0 ? n - 1 : 0] = '\0';
     if (said[0] == '+') {
         *ret_port = (uint16_t)strtoul(said + 1, &note, 10);
-        snprintf(why, why_bytes, "%s", note + strspn(note, " "));
+        vs_why_printf(why, "%s", note + strspn(note, " "));
         return 0;
     }
-    snprintf(why, why_bytes, "--web: %s",
-             r < 0             ? strerror(-r)
-             : said[0] != '\0' ? said
-                               : "the web server exited during startup");
+    vs_why_printf(why, "--web: %s",
+                  r < 0             ? strerror(-r)
+                  : said[0] != '\0' ? said
+                                    : "the web server exited during startup");
     vs_child_end(ret);
     return -ECANCELED;
 }

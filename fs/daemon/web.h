@@ -6,6 +6,7 @@
 #ifndef VS_FS_DAEMON_WEB_H
 #define VS_FS_DAEMON_WEB_H
 
+#include "common/base/err.h"
 #include "common/os/child.h"
 #include "fs/command/command.h"
 #include "fs/web/server.h"
@@ -19,7 +20,7 @@
  * *ret_port is its port. End it with vs_child_end(). On error `why` is a sentence, and there is no
  * child; on success it is one if nobody can sign in yet, or "". */
 int web_child_start(struct vs_child *ret, const char *program, const struct web_config *config,
-                    uint16_t *ret_port, char *why, size_t why_bytes);
+                    uint16_t *ret_port, char why[VS_WHY_BYTES]);
 
 /* The main function of the child. argv[0] is WEB_CHILD_WORD. */
 int web_child_main(int argc, char **argv);

@@ -109,7 +109,7 @@ static int lock(const char *dir)
 static int check_cluster(const char *cluster_file)
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
-    char why[CLUSTER_WHY_BYTES], word[CLI_QUOTED_BYTES];
+    char why[VS_WHY_BYTES], word[CLI_QUOTED_BYTES];
 
     if (file == NULL)
         return cli_fail("out of memory");

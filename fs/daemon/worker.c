@@ -136,7 +136,7 @@ struct successor {
     struct mount_options options;
     struct vsfs fs;
     struct data_dir data;
-    char why[DATA_DIR_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct link_message message;
 };
 

@@ -25,7 +25,7 @@ struct agent {
     int64_t applied_ns;
     unsigned first_replica; /* of the applied list */
     bool is_watching;
-    char logged[MACHINE_WHY_BYTES];
+    char logged[VS_WHY_BYTES];
 };
 
 /* The list accepts only printable UTF-8, and a path may have any bytes. */
@@ -56,7 +56,7 @@ static void confirm_recovery(const struct agent *a, struct machine_list *list)
     (void)machine_list_grow(list);
 }
 
-static int report_state(void *arg, struct machine_list *list, char why[MACHINE_WHY_BYTES])
+static int report_state(void *arg, struct machine_list *list, char why[VS_WHY_BYTES])
 {
     const struct agent *a = arg;
 
@@ -121,7 +121,7 @@ static int fetch(struct agent *a, char *why)
 
 static int poll_once(struct agent *a, char *why)
 {
-    char ignored[MACHINE_WHY_BYTES];
+    char ignored[VS_WHY_BYTES];
     int r = machine_local_load(&a->local, why);
 
     if (r < 0 || !a->local.is_member)
@@ -146,12 +146,12 @@ static int poll_once(struct agent *a, char *why)
     return r;
 }
 
-int machine_agent_run(char why[MACHINE_WHY_BYTES])
+int machine_agent_run(char why[VS_WHY_BYTES])
 {
     const struct timespec pause = { AGENT_POLL_MS / 1000, AGENT_POLL_MS % 1000 * VS_NS_PER_MS };
     VS_AUTO_FREE struct agent *a = calloc(1, sizeof(*a));
-    int r = a != NULL ? machine_local_load(&a->local, why)
-                      : vs_explain(-ENOMEM, why, MACHINE_WHY_BYTES, "out of memory");
+    int r =
+        a != NULL ? machine_local_load(&a->local, why) : vs_explain(-ENOMEM, why, "out of memory");
 
     if (r < 0)
         return r;

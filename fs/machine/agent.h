@@ -9,11 +9,12 @@
 #ifndef VS_FS_MACHINE_AGENT_H
 #define VS_FS_MACHINE_AGENT_H
 
+#include "common/base/err.h"
 #include "fs/machine/list.h"
 
 #define AGENT_POLL_MS 1000
 
 /* Run until the process is killed, which is safe at any moment. Returns only if it cannot start. */
-int machine_agent_run(char why[MACHINE_WHY_BYTES]);
+int machine_agent_run(char why[VS_WHY_BYTES]);
 
 #endif

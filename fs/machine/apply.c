@@ -50,7 +50,7 @@ static bool is_managed(const char *role, const char *id)
 
 /* ---- certificates ---- */
 
-int machine_certify_client(const struct machine_local *local, char why[MACHINE_WHY_BYTES])
+int machine_certify_client(const struct machine_local *local, char why[VS_WHY_BYTES])
 {
     char ca[MACHINE_PATH_BYTES], member[CLUSTER_ID_BYTES], dir[CLUSTER_CA_PATH_BYTES];
 
@@ -71,8 +71,7 @@ static int renew_daemon(const char *name, const char *dir, char *why)
         r = x509_request(key, &request);
     x509_key_free(key);
     if (r < 0)
-        return vs_explain(r, why, MACHINE_WHY_BYTES,
-                          "cannot use %.300s/own.key: %s; delete that directory", dir,
+        return vs_explain(r, why, "cannot use %.300s/own.key: %s; delete that directory", dir,
                           vs_err_text(r));
     r = cluster_ca_sign(machine_config_path(ca, "tls"), name, request, "", now_s(),
                         CLUSTER_CA_MEMBER_S, &cert, why);
@@ -105,7 +104,7 @@ static int prepare_daemon(const struct daemon *d, const char *unit, const char *
     int r = 0;
 
     if (access(conf, F_OK) == 0)
-        return vs_explain(-EEXIST, why, MACHINE_WHY_BYTES,
+        return vs_explain(-EEXIST, why,
                           "%s was written by hand, but the cluster needs that name; move it away",
                           conf);
     if (access(d->data, F_OK) == 0)
@@ -157,7 +156,7 @@ static void add_replicas(struct daemon *d, const struct cluster_json *file, cons
 static void set_data(struct daemon *d, const char *path)
 {
     VS_AUTO_FREE char *real = realpath(path, NULL);
-    char why[MACHINE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     snprintf(d->data, sizeof(d->data), "%s",
              real != NULL && machine_check_path(real, why) == 0 ? real : path);
@@ -194,7 +193,7 @@ static int start_replica(const struct apply *a, char *why)
 }
 
 int machine_check_new_disk(const struct machine_local *local, const struct vs_id *cluster,
-                           const struct machine_disk *disk, char why[MACHINE_WHY_BYTES])
+                           const struct machine_disk *disk, char why[VS_WHY_BYTES])
 {
     char conf[MACHINE_PATH_BYTES], data[UNIT_VALUE_BYTES];
 
@@ -251,8 +250,7 @@ static int stop_daemon(const char *role, const char *id, char *why)
     if (r == 0)
         r = directory_remove(machine_config_path(path, "tls/%s-%s", role, id), why);
     if (r == 0 && unlink(machine_config_path(path, "%s-%s.conf", role, id)) < 0)
-        r = vs_explain(-errno, why, MACHINE_WHY_BYTES, "cannot remove %s: %s", path,
-                       strerror(errno));
+        r = vs_explain(-errno, why, "cannot remove %s: %s", path, strerror(errno));
     if (r == 0)
         vs_info("%s: no longer in the list of machines -> stopped", unit);
     return r;
@@ -266,8 +264,7 @@ static int stop_unlisted(const struct apply *a, const char *role, char *why)
     int r = 0;
 
     if (dir == NULL)
-        return vs_explain(-errno, why, MACHINE_WHY_BYTES, "cannot list %s: %s",
-                          machine_config_dir(), strerror(errno));
+        return vs_explain(-errno, why, "cannot list %s: %s", machine_config_dir(), strerror(errno));
     while (r == 0 && (e = readdir(dir)) != NULL) {
         size_t len = strlen(e->d_name);
         char id[CLUSTER_ID_BYTES];
@@ -289,8 +286,7 @@ static int become_client(const struct apply *a, char *why)
     char path[MACHINE_PATH_BYTES];
 
     if (unlink(machine_config_path(path, "tls/ca.key")) < 0 && errno != ENOENT)
-        return vs_explain(-errno, why, MACHINE_WHY_BYTES, "cannot remove %s: %s", path,
-                          strerror(errno));
+        return vs_explain(-errno, why, "cannot remove %s: %s", path, strerror(errno));
     client.is_client = true;
     client.is_founder = false;
     vs_info("machine %s: removed from the cluster -> continuing as a client", client.name);
@@ -301,7 +297,7 @@ static int become_client(const struct apply *a, char *why)
 
 static int apply_daemons(const struct apply *a, char *why)
 {
-    char ignored[MACHINE_WHY_BYTES];
+    char ignored[VS_WHY_BYTES];
     int r = stop_unlisted(a, "node", why); /* first, because a new daemon may get the same port */
 
     if (r == 0)
@@ -323,7 +319,7 @@ static int apply_daemons(const struct apply *a, char *why)
 }
 
 int machine_apply(const struct machine_local *local, const struct machine_list *list,
-                  char why[MACHINE_WHY_BYTES])
+                  char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE struct machine_list *saved = malloc(sizeof(*saved));
     VS_AUTO_FREE struct apply *a = calloc(1, sizeof(*a));
@@ -331,7 +327,7 @@ int machine_apply(const struct machine_local *local, const struct machine_list *
     int r;
 
     if (saved == NULL || a == NULL)
-        return vs_explain(-ENOMEM, why, MACHINE_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     r = lock < 0 ? lock : machine_saved_list(saved, why);
     if (r < 0 || list->revision == 0 || list->revision < saved->revision)
         return r;

@@ -14,17 +14,18 @@
 #ifndef VS_FS_MACHINE_APPLY_H
 #define VS_FS_MACHINE_APPLY_H
 
+#include "common/base/err.h"
 #include "fs/machine/local.h"
 
 /* Takes machine_lock(). A list that is older than machines.json is ignored. */
 int machine_apply(const struct machine_local *local, const struct machine_list *list,
-                  char why[MACHINE_WHY_BYTES]);
+                  char why[VS_WHY_BYTES]);
 
 /* Check the directory of one of this machine's disks, unless its node was started before. */
 int machine_check_new_disk(const struct machine_local *local, const struct vs_id *cluster,
-                           const struct machine_disk *disk, char why[MACHINE_WHY_BYTES]);
+                           const struct machine_disk *disk, char why[VS_WHY_BYTES]);
 
 /* Create the certificate of a storage machine's mount and commands, or renew it if it is due. */
-int machine_certify_client(const struct machine_local *local, char why[MACHINE_WHY_BYTES]);
+int machine_certify_client(const struct machine_local *local, char why[VS_WHY_BYTES]);
 
 #endif

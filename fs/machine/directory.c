@@ -44,8 +44,7 @@ static int check_writable(const char *path, char *why)
 
     if (statvfs(path, &fs) < 0 || (fs.f_flag & ST_RDONLY) == 0)
         return 0;
-    return vs_explain(-EROFS, why, MACHINE_WHY_BYTES,
-                      "%s is on a read-only file system; remount it read-write", path);
+    return vs_explain(-EROFS, why, "%s is on a read-only file system; remount it read-write", path);
 }
 
 /* A node releases space by punching holes. The file has no name, so nothing is left behind. */
@@ -56,12 +55,12 @@ static int check_hole_punching(const char *path, char *why)
     if (fd < 0 || fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, BUFSIZ) == 0 ||
         errno != EOPNOTSUPP)
         return 0;
-    return vs_explain(-EOPNOTSUPP, why, MACHINE_WHY_BYTES,
+    return vs_explain(-EOPNOTSUPP, why,
                       "the file system of %.300s cannot punch holes; use ext4, XFS or Btrfs", path);
 }
 
 int directory_check_access(const struct machine_local *local, const char *path,
-                           char why[MACHINE_WHY_BYTES])
+                           char why[VS_WHY_BYTES])
 {
     static const char *const system_dirs[] = { "/boot", "/dev",       "/etc",
                                                "/proc", "/run",       "/sys",
@@ -75,14 +74,14 @@ int directory_check_access(const struct machine_local *local, const char *path,
         return -EINVAL;
     for (unsigned i = 0; i < sizeof(system_dirs) / sizeof(system_dirs[0]); i++)
         if (is_within(path, system_dirs[i]))
-            return vs_explain(-EPERM, why, MACHINE_WHY_BYTES,
+            return vs_explain(-EPERM, why,
                               "%s is in the system directory %s; use one below /srv or /mnt", path,
                               system_dirs[i]);
     snprintf(parent, sizeof(parent), "%s", path);
     while (user != NULL && !unit_hides(path) && (slash = strrchr(parent, '/')) != NULL) {
         *slash = '\0';
         if (!is_within(parent, local->data) && stat(parent, &st) == 0 && !may_pass(&st, user))
-            return vs_explain(-EACCES, why, MACHINE_WHY_BYTES,
+            return vs_explain(-EACCES, why,
                               "the user " MACHINE_USER " cannot reach %s; run: chmod o+x '%s'",
                               path, parent);
     }
@@ -117,14 +116,14 @@ static int check_bucket(const char *path, char *why)
         (user == NULL || (st.st_uid == user->pw_uid && !unit_hides(place.keys))))
         return 0;
     return vs_explain(
-        -EACCES, why, MACHINE_WHY_BYTES,
+        -EACCES, why,
         "the bucket %s needs a credentials file that belongs to the user " MACHINE_USER
         ", outside the home directories",
         path);
 }
 
 int directory_check_disk(const struct machine_local *local, const char *path,
-                         const struct vs_id *cluster, const char *id, char why[MACHINE_WHY_BYTES])
+                         const struct vs_id *cluster, const char *id, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *real = NULL;
     int r;
@@ -134,12 +133,11 @@ int directory_check_disk(const struct machine_local *local, const char *path,
     real = realpath(path, NULL);
     r = real != NULL ? vs_dir_is_empty(AT_FDCWD, real) : -errno;
     if (real == NULL || r < 0)
-        return vs_explain(-ENOENT, why, MACHINE_WHY_BYTES,
+        return vs_explain(-ENOENT, why,
                           "cannot use %.300s: %s; give an empty directory on a mounted disk", path,
                           vs_err_text(r));
     if (r == 0 && (id == NULL || !holds_node(real, cluster, id)))
-        return vs_explain(-ENOTEMPTY, why, MACHINE_WHY_BYTES,
-                          "%.300s is not empty%s; give an empty directory", path,
+        return vs_explain(-ENOTEMPTY, why, "%.300s is not empty%s; give an empty directory", path,
                           data_store_exists(real) ? ": it holds another node" : "");
     r = directory_check_access(local, real, why);
     return r < 0 ? r : check_hole_punching(real, why);
@@ -176,12 +174,11 @@ static int give_tree(int fd, const struct passwd *user, unsigned depth)
 
 static int explain_change(int err, const char *path, char *why)
 {
-    return vs_explain(err, why, MACHINE_WHY_BYTES,
-                      "cannot give the user " MACHINE_USER " access to %.300s: %s", path,
+    return vs_explain(err, why, "cannot give the user " MACHINE_USER " access to %.300s: %s", path,
                       vs_err_text(err));
 }
 
-int directory_give(const char *path, char why[MACHINE_WHY_BYTES])
+int directory_give(const char *path, char why[VS_WHY_BYTES])
 {
     const struct passwd *user = getpwnam(MACHINE_USER);
     int r = user != NULL ? give_tree(open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), user, 0) : 0;
@@ -189,7 +186,7 @@ int directory_give(const char *path, char why[MACHINE_WHY_BYTES])
     return r < 0 ? explain_change(r, path, why) : 0;
 }
 
-int directory_allow_passage(const char *path, char why[MACHINE_WHY_BYTES])
+int directory_allow_passage(const char *path, char why[VS_WHY_BYTES])
 {
     const struct passwd *user = getpwnam(MACHINE_USER);
     struct stat st;
@@ -209,7 +206,7 @@ bool directory_is_given(const char *path)
     return user != NULL && stat(path, &st) == 0 && st.st_uid == user->pw_uid;
 }
 
-int directory_remove(const char *path, char why[MACHINE_WHY_BYTES])
+int directory_remove(const char *path, char why[VS_WHY_BYTES])
 {
     DIR *dir = opendir(path);
     const struct dirent *e;
@@ -221,6 +218,5 @@ int directory_remove(const char *path, char why[MACHINE_WHY_BYTES])
         closedir(dir);
     if (rmdir(path) == 0 || errno == ENOENT)
         return 0;
-    return vs_explain(-errno, why, MACHINE_WHY_BYTES, "cannot remove %.300s: %s", path,
-                      strerror(errno));
+    return vs_explain(-errno, why, "cannot remove %.300s: %s", path, strerror(errno));
 }

@@ -9,23 +9,24 @@
 #ifndef VS_FS_MACHINE_DIRECTORY_H
 #define VS_FS_MACHINE_DIRECTORY_H
 
+#include "common/base/err.h"
 #include "fs/machine/local.h"
 
 /* Check that a unit can reach and write `path`, which has no symbolic links and need not exist. */
 int directory_check_access(const struct machine_local *local, const char *path,
-                           char why[MACHINE_WHY_BYTES]);
+                           char why[VS_WHY_BYTES]);
 /* Check that `path` can be the disk of the node `id` in `cluster`. With `id` NULL it must be empty.
  */
 int directory_check_disk(const struct machine_local *local, const char *path,
-                         const struct vs_id *cluster, const char *id, char why[MACHINE_WHY_BYTES]);
+                         const struct vs_id *cluster, const char *id, char why[VS_WHY_BYTES]);
 
 /* Give a directory and its content to the user. Symbolic links in it are not followed. */
-int directory_give(const char *path, char why[MACHINE_WHY_BYTES]);
+int directory_give(const char *path, char why[VS_WHY_BYTES]);
 /* Let the user pass through a directory, if it exists, without listing it. */
-int directory_allow_passage(const char *path, char why[MACHINE_WHY_BYTES]);
+int directory_allow_passage(const char *path, char why[VS_WHY_BYTES]);
 /* Return whether `path` belongs to the user. */
 bool directory_is_given(const char *path);
 /* Remove a directory of files. A missing one is no error. */
-int directory_remove(const char *path, char why[MACHINE_WHY_BYTES]);
+int directory_remove(const char *path, char why[VS_WHY_BYTES]);
 
 #endif

@@ -19,7 +19,7 @@
 /* ---- the inviting machine ---- */
 
 int enroll_sign(const char *ca_dir, const char *name, int64_t valid_s, struct invitation *i,
-                char why[MACHINE_WHY_BYTES])
+                char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *request = NULL, *revoked = NULL;
     int64_t now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
@@ -28,20 +28,18 @@ int enroll_sign(const char *ca_dir, const char *name, int64_t valid_s, struct in
     if (r == 0)
         r = x509_request(i->key, &request);
     if (r < 0)
-        return vs_explain(r, why, MACHINE_WHY_BYTES, "cannot create a key: %s", vs_err_text(r));
+        return vs_explain(r, why, "cannot create a key: %s", vs_err_text(r));
     r = cluster_ca_revoked(ca_dir, &revoked, why);
     if (r == 0)
         r = cluster_ca_sign(ca_dir, name, request, revoked, now_s, valid_s, &i->cert, why);
     if (r < 0)
         return r;
     r = cluster_ca_text(ca_dir, "ca.crt", &i->ca);
-    return r < 0
-               ? vs_explain(r, why, MACHINE_WHY_BYTES, "%.300s/ca.crt: %s", ca_dir, vs_err_text(r))
-               : 0;
+    return r < 0 ? vs_explain(r, why, "%.300s/ca.crt: %s", ca_dir, vs_err_text(r)) : 0;
 }
 
 int enroll_invite(const char *ca_dir, int64_t valid_s, struct invitation *i, char **ret,
-                  char why[MACHINE_WHY_BYTES])
+                  char why[VS_WHY_BYTES])
 {
     char member[HTTP_MEMBER_BYTES], name[sizeof(HTTP_INVITED) + HTTP_MEMBER_BYTES];
     struct cluster_json *c = &i->cluster;
@@ -83,10 +81,10 @@ static int read_stdin(char **ret, size_t *ret_len)
     return 0;
 }
 
-int enroll_load(const char *path, struct invitation *ret, char why[MACHINE_WHY_BYTES])
+int enroll_load(const char *path, struct invitation *ret, char why[VS_WHY_BYTES])
 {
     bool is_stdin = strcmp(path, "-") == 0;
-    char reason[CLUSTER_WHY_BYTES], *text = NULL;
+    char reason[VS_WHY_BYTES], *text = NULL;
     size_t len;
     int r = is_stdin ? read_stdin(&text, &len)
                      : text_file_load(path, INVITATION_BYTES_MAX, &text, &len);
@@ -96,13 +94,11 @@ int enroll_load(const char *path, struct invitation *ret, char why[MACHINE_WHY_B
     else
         r = invitation_parse(ret, text, len, reason);
     x509_key_free(text);
-    return r < 0 ? vs_explain(r, why, MACHINE_WHY_BYTES, "%.300s: %s",
-                              is_stdin ? "standard input" : path, reason)
-                 : 0;
+    return r < 0 ? vs_explain(r, why, "%.300s: %s", is_stdin ? "standard input" : path, reason) : 0;
 }
 
 int enroll_post(const struct cluster_json *file, const char *path, const char *text, char *response,
-                size_t cap, char why[MACHINE_WHY_BYTES])
+                size_t cap, char why[VS_WHY_BYTES])
 {
     struct one_question q = { .member = "meta",
                               .method = HTTP_POST,
@@ -112,8 +108,7 @@ int enroll_post(const struct cluster_json *file, const char *path, const char *t
     struct one_request request;
     int status = 0, r = one_request_open(&request);
 
-    snprintf(why, MACHINE_WHY_BYTES, "%s",
-             r < 0 ? vs_err_text(r) : "no metadata replica was ever started");
+    vs_why_printf(why, "%s", r < 0 ? vs_err_text(r) : "no metadata replica was ever started");
     for (unsigned i = 0; r == 0 && status != 200 && status != 403 && i < file->metas_count; i++) {
         q.origin = file->metas[i].url;
         status = one_request_ask(&request, &q, response, cap, why);
@@ -127,9 +122,7 @@ static int save(const char *dir, const char *name, const char *text, mode_t mode
     VS_AUTO_FREE char *path = NULL;
     int r = asprintf(&path, "%s/%s", dir, name) < 0 ? -ENOMEM : text_file_save(path, text, mode);
 
-    return r < 0 ? vs_explain(r, why, MACHINE_WHY_BYTES, "cannot write %.300s/%s: %s", dir, name,
-                              vs_err_text(r))
-                 : 0;
+    return r < 0 ? vs_explain(r, why, "cannot write %.300s/%s: %s", dir, name, vs_err_text(r)) : 0;
 }
 
 /* Create a key and a request in `dir`, or load those of an interrupted attempt. */
@@ -138,8 +131,7 @@ static int prepare_request(const char *dir, char **ret_key, char **ret_request, 
     int r;
 
     if (mkdir(dir, 0700) < 0 && errno != EEXIST)
-        return vs_explain(-errno, why, MACHINE_WHY_BYTES, "cannot create %.300s: %s", dir,
-                          strerror(errno));
+        return vs_explain(-errno, why, "cannot create %.300s: %s", dir, strerror(errno));
     if (cluster_ca_text(dir, "own.key", ret_key) == 0 &&
         cluster_ca_text(dir, "own.request", ret_request) == 0)
         return 0;
@@ -148,7 +140,7 @@ static int prepare_request(const char *dir, char **ret_key, char **ret_request, 
     if (r == 0)
         r = x509_request(*ret_key, ret_request);
     if (r < 0)
-        return vs_explain(r, why, MACHINE_WHY_BYTES, "cannot create a key: %s", vs_err_text(r));
+        return vs_explain(r, why, "cannot create a key: %s", vs_err_text(r));
     r = save(dir, "own.key", *ret_key, 0600, why);
     return r == 0 ? save(dir, "own.request", *ret_request, 0644, why) : r;
 }
@@ -160,14 +152,14 @@ static int save_cluster(struct invitation *i, const char *dir, char *why)
     int r;
 
     if (real == NULL || strlen(real) >= sizeof(i->cluster.tls))
-        return vs_explain(-ENAMETOOLONG, why, MACHINE_WHY_BYTES,
-                          "%.300s: the path is too long; choose a shorter one", dir);
+        return vs_explain(-ENAMETOOLONG, why, "%.300s: the path is too long; choose a shorter one",
+                          dir);
     snprintf(i->cluster.tls, sizeof(i->cluster.tls), "%s", real);
     r = cluster_json_print(&i->cluster, &text, why);
     return r == 0 ? save(dir, "cluster.json", text, 0644, why) : r;
 }
 
-int enroll_member(struct invitation *i, const char *dir, char why[MACHINE_WHY_BYTES])
+int enroll_member(struct invitation *i, const char *dir, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *request = NULL, *request_path = NULL;
     char cert[X509_PEM_BYTES_MAX], *key = NULL;
@@ -192,7 +184,7 @@ int enroll_member(struct invitation *i, const char *dir, char why[MACHINE_WHY_BY
 }
 
 int enroll_machine(const struct invitation *i, const struct vs_id *uuid, const char *ca_dir,
-                   char why[MACHINE_WHY_BYTES])
+                   char why[VS_WHY_BYTES])
 {
     char key[X509_PEM_BYTES_MAX], request[VS_ID_TEXT_BYTES];
     int r = http_identity_adopt(i->ca, i->cert, i->key, why);

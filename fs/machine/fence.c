@@ -16,7 +16,7 @@
 #define LINE_BYTES   32
 #define RECOVERY_KEY "FIRST_REPLICA"
 
-int fence_member(const struct machine_list *list, const char *dir, char why[MACHINE_WHY_BYTES])
+int fence_member(const struct machine_list *list, const char *dir, char why[VS_WHY_BYTES])
 {
     unsigned first = machine_list_first_replica(list);
     VS_AUTO_FREE char *superseded = NULL, *current = NULL, *merged = NULL;
@@ -42,7 +42,7 @@ int fence_member(const struct machine_list *list, const char *dir, char why[MACH
  * refuses an empty one. */
 static void reset_mount_data(const char *conf)
 {
-    char data[UNIT_VALUE_BYTES], path[UNIT_VALUE_BYTES + 16], ignored[MACHINE_WHY_BYTES];
+    char data[UNIT_VALUE_BYTES], path[UNIT_VALUE_BYTES + 16], ignored[VS_WHY_BYTES];
 
     if (!unit_setting(conf, "DATA", data) || unit_check_mounted(data, ignored) < 0)
         return;
@@ -52,7 +52,7 @@ static void reset_mount_data(const char *conf)
     (void)unlink(path); /* It lists revoked replicas, which only cost time. */
 }
 
-int fence_mount(const struct machine_list *list, char why[MACHINE_WHY_BYTES])
+int fence_mount(const struct machine_list *list, char why[VS_WHY_BYTES])
 {
     char conf[MACHINE_PATH_BYTES], path[MACHINE_PATH_BYTES], recorded[UNIT_VALUE_BYTES], first[16];
     int r;

@@ -10,13 +10,14 @@
 #ifndef VS_FS_MACHINE_FENCE_H
 #define VS_FS_MACHINE_FENCE_H
 
+#include "common/base/err.h"
 #include "fs/machine/local.h"
 
 /* Add the superseded replicas to the revocation list in a member's certificate directory. */
-int fence_member(const struct machine_list *list, const char *dir, char why[MACHINE_WHY_BYTES]);
+int fence_member(const struct machine_list *list, const char *dir, char why[VS_WHY_BYTES]);
 
 /* Restart the mount in the background, once for each recovery: its caches, sessions and reserved
  * ids belong to the lost metadata. */
-int fence_mount(const struct machine_list *list, char why[MACHINE_WHY_BYTES]);
+int fence_mount(const struct machine_list *list, char why[VS_WHY_BYTES]);
 
 #endif

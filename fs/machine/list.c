@@ -49,24 +49,23 @@ unsigned machine_list_first_replica(const struct machine_list *l)
                                                                : MACHINE_FIRST_REPLICA;
 }
 
-int machine_list_add(struct machine_list *l, const struct machine *m, char why[MACHINE_WHY_BYTES])
+int machine_list_add(struct machine_list *l, const struct machine *m, char why[VS_WHY_BYTES])
 {
     const struct machine *listed = machine_list_find(l, m->name);
 
     if (listed != NULL && vs_id_cmp(&listed->uuid, &m->uuid) == 0)
         return 0;
     if (listed != NULL)
-        return vs_explain(-EEXIST, why, MACHINE_WHY_BYTES,
+        return vs_explain(-EEXIST, why,
                           "the cluster already has a machine named %s, at %s; choose another name",
                           listed->name, listed->address);
     for (unsigned i = 0; i < l->machine_count; i++)
         if (strcmp(l->machines[i].address, m->address) == 0)
-            return vs_explain(-EEXIST, why, MACHINE_WHY_BYTES,
+            return vs_explain(-EEXIST, why,
                               "%s is the address of machine %s; give the address of this machine",
                               m->address, l->machines[i].name);
     if (l->machine_count == MACHINES_MAX)
-        return vs_explain(-ENOBUFS, why, MACHINE_WHY_BYTES, "a cluster has at most %d machines",
-                          MACHINES_MAX);
+        return vs_explain(-ENOBUFS, why, "a cluster has at most %d machines", MACHINES_MAX);
     l->machines[l->machine_count++] = *m;
     return 0;
 }
@@ -89,7 +88,7 @@ static unsigned free_port(const struct machine_list *l, const char *machine)
 }
 
 int machine_list_add_disk(struct machine_list *l, const char *machine, const char *path,
-                          char why[MACHINE_WHY_BYTES])
+                          char why[VS_WHY_BYTES])
 {
     const struct machine_disk *listed = machine_list_disk_at(l, machine, path);
     struct machine_disk disk = { .port = free_port(l, machine) };
@@ -97,13 +96,11 @@ int machine_list_add_disk(struct machine_list *l, const char *machine, const cha
     if (listed != NULL)
         return (int)(listed - l->disks);
     if (machine_list_find(l, machine) == NULL)
-        return vs_explain(-ENOENT, why, MACHINE_WHY_BYTES,
-                          "the cluster has no machine named '%.60s'", machine);
+        return vs_explain(-ENOENT, why, "the cluster has no machine named '%.60s'", machine);
     if (machine_check_path(path, why) < 0)
         return -EINVAL;
     if (l->disk_count == CLUSTER_NODES_MAX)
-        return vs_explain(-ENOBUFS, why, MACHINE_WHY_BYTES, "a cluster has at most %d disks",
-                          CLUSTER_NODES_MAX);
+        return vs_explain(-ENOBUFS, why, "a cluster has at most %d disks", CLUSTER_NODES_MAX);
     snprintf(disk.id, sizeof(disk.id), "n%u", ++l->last_disk);
     snprintf(disk.machine, sizeof(disk.machine), "%s", machine);
     snprintf(disk.path, sizeof(disk.path), "%s", path);

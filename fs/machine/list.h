@@ -15,6 +15,7 @@
 #ifndef VS_FS_MACHINE_LIST_H
 #define VS_FS_MACHINE_LIST_H
 
+#include "common/base/err.h"
 #include "common/base/node_set.h"
 #include "common/cluster/json.h"
 #include <stdbool.h>
@@ -23,7 +24,6 @@
 #define MACHINE_NAME_BYTES          41
 #define MACHINE_ADDRESS_BYTES       200
 #define MACHINE_ERROR_BYTES         400
-#define MACHINE_WHY_BYTES           1024
 #define MACHINE_LIST_BYTES_MAX      65536
 #define MACHINE_REPLICA_PORT        7100
 #define MACHINE_NODE_PORT_FIRST     7001
@@ -58,13 +58,13 @@ struct machine_list {
 
 /* -EINVAL. The caller frees the printed text. */
 int machine_list_parse(struct machine_list *ret, const char *text, size_t len,
-                       char why[MACHINE_WHY_BYTES]);
-int machine_list_print(const struct machine_list *l, char **ret, char why[MACHINE_WHY_BYTES]);
+                       char why[VS_WHY_BYTES]);
+int machine_list_print(const struct machine_list *l, char **ret, char why[VS_WHY_BYTES]);
 
 /* -EINVAL: the value may not be in a list. */
-int machine_check_name(const char *name, char why[MACHINE_WHY_BYTES]);
-int machine_check_address(const char *address, char why[MACHINE_WHY_BYTES]);
-int machine_check_path(const char *path, char why[MACHINE_WHY_BYTES]);
+int machine_check_name(const char *name, char why[VS_WHY_BYTES]);
+int machine_check_address(const char *address, char why[VS_WHY_BYTES]);
+int machine_check_path(const char *path, char why[VS_WHY_BYTES]);
 
 /* Each returns NULL if there is none. As with strchr(), the result is as writable as the list. */
 struct machine *machine_list_find(const struct machine_list *l, const char *name);
@@ -78,11 +78,11 @@ unsigned machine_list_first_replica(const struct machine_list *l);
 
 /* Add a machine, unless the one with that name and uuid is listed. -EEXIST: another machine has the
  * name or the address; -ENOBUFS. */
-int machine_list_add(struct machine_list *l, const struct machine *m, char why[MACHINE_WHY_BYTES]);
+int machine_list_add(struct machine_list *l, const struct machine *m, char why[VS_WHY_BYTES]);
 /* Add a disk with a new id and a free port, unless that machine has one at `path`. Returns its
  * index. -ENOENT: no such machine; -EINVAL; -ENOBUFS. */
 int machine_list_add_disk(struct machine_list *l, const char *machine, const char *path,
-                          char why[MACHINE_WHY_BYTES]);
+                          char why[VS_WHY_BYTES]);
 /* Give `m` a replica with a new id, in the place of replica `replaces` unless that is 0. The
  * machine that had the replaced one has none afterwards. */
 void machine_list_add_replica(struct machine_list *l, struct machine *m, unsigned replaces);

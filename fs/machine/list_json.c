@@ -10,24 +10,24 @@
 
 /* ---- validation ---- */
 
-int machine_check_name(const char *name, char why[MACHINE_WHY_BYTES])
+int machine_check_name(const char *name, char why[VS_WHY_BYTES])
 {
     if (cluster_word_ok(name, MACHINE_NAME_BYTES - 1, CLUSTER_ID_LETTERS) && name[0] != '-')
         return 0;
-    return vs_explain(-EINVAL, why, MACHINE_WHY_BYTES,
+    return vs_explain(-EINVAL, why,
                       "'%.60s' is not a valid machine name; use 1 to %d letters, digits, '.', '_' "
                       "or '-'",
                       name, MACHINE_NAME_BYTES - 1);
 }
 
-int machine_check_address(const char *address, char why[MACHINE_WHY_BYTES])
+int machine_check_address(const char *address, char why[VS_WHY_BYTES])
 {
     bool is_ipv6 = strchr(address, ':') != strrchr(address, ':');
 
     if (cluster_word_ok(address, MACHINE_ADDRESS_BYTES - 1,
                         is_ipv6 ? "0123456789abcdefABCDEF:." : CLUSTER_ID_LETTERS))
         return 0;
-    return vs_explain(-EINVAL, why, MACHINE_WHY_BYTES,
+    return vs_explain(-EINVAL, why,
                       "'%.200s' is not a valid address; give a host name or an IP address, without "
                       "a port",
                       address);
@@ -46,12 +46,12 @@ static bool is_printable(const char *text)
     return true;
 }
 
-int machine_check_path(const char *path, char why[MACHINE_WHY_BYTES])
+int machine_check_path(const char *path, char why[VS_WHY_BYTES])
 {
     if ((path[0] == '/' || s3_place_is(path)) && strlen(path) < CLUSTER_DATA_BYTES &&
         strpbrk(path, "\"\\$`") == NULL && is_printable(path))
         return 0;
-    return vs_explain(-EINVAL, why, MACHINE_WHY_BYTES,
+    return vs_explain(-EINVAL, why,
                       "'%.300s' cannot be used in the settings of a unit; give an absolute path of "
                       "at most %d bytes, without control characters or any of \" \\ $ `",
                       path, CLUSTER_DATA_BYTES - 1);
@@ -59,8 +59,7 @@ int machine_check_path(const char *path, char why[MACHINE_WHY_BYTES])
 
 static int invalid(const char *subject, char *why)
 {
-    return vs_explain(-EINVAL, why, MACHINE_WHY_BYTES, "the list of machines is invalid at %.63s",
-                      subject);
+    return vs_explain(-EINVAL, why, "the list of machines is invalid at %.63s", subject);
 }
 
 static int check_machine(const struct machine_list *l, const struct machine *m, char *why)
@@ -151,7 +150,7 @@ static bool read_list(const struct vs_json *j, struct machine_list *l)
 }
 
 int machine_list_parse(struct machine_list *ret, const char *text, size_t len,
-                       char why[MACHINE_WHY_BYTES])
+                       char why[VS_WHY_BYTES])
 {
     struct vs_json *j = NULL;
     bool ok;
@@ -195,7 +194,7 @@ static struct vs_json *disk_json(const struct machine_disk *d)
     return j;
 }
 
-int machine_list_print(const struct machine_list *l, char **ret, char why[MACHINE_WHY_BYTES])
+int machine_list_print(const struct machine_list *l, char **ret, char why[VS_WHY_BYTES])
 {
     struct vs_json *j, *machines, *disks;
     char *text;
@@ -217,10 +216,10 @@ int machine_list_print(const struct machine_list *l, char **ret, char why[MACHIN
     text = vs_json_print(j, true);
     vs_json_free(j);
     if (text == NULL)
-        return vs_explain(-ENOMEM, why, MACHINE_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     if (strlen(text) > MACHINE_LIST_BYTES_MAX) {
         free(text);
-        return vs_explain(-EINVAL, why, MACHINE_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "the list of machines is full: its names and paths are limited to %d KiB",
                           MACHINE_LIST_BYTES_MAX / 1024);
     }

@@ -53,7 +53,7 @@ const char *machine_config_path(char ret[MACHINE_PATH_BYTES], const char *fmt, .
     return ret;
 }
 
-int machine_lock(char why[MACHINE_WHY_BYTES])
+int machine_lock(char why[VS_WHY_BYTES])
 {
     char path[MACHINE_PATH_BYTES];
     int r, fd = open(machine_config_path(path, "lock"), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
@@ -63,37 +63,35 @@ int machine_lock(char why[MACHINE_WHY_BYTES])
     r = -errno;
     if (fd >= 0)
         close(fd);
-    return vs_explain(r, why, MACHINE_WHY_BYTES, "cannot lock %s: %s%s", path, vs_err_text(r),
+    return vs_explain(r, why, "cannot lock %s: %s%s", path, vs_err_text(r),
                       r == -EACCES ? "; run this command as root" : "");
 }
 
-int machine_save_text(const char *path, const char *text, unsigned mode,
-                      char why[MACHINE_WHY_BYTES])
+int machine_save_text(const char *path, const char *text, unsigned mode, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *current = NULL;
     size_t len;
     int r;
 
     if (text == NULL)
-        return vs_explain(-ENOMEM, why, MACHINE_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     if (text_file_load(path, strlen(text), &current, &len) == 0 && strcmp(current, text) == 0)
         return 0;
     r = text_file_save(path, text, mode);
     if (r < 0)
-        return vs_explain(r, why, MACHINE_WHY_BYTES, "cannot write %s: %s", path, vs_err_text(r));
+        return vs_explain(r, why, "cannot write %s: %s", path, vs_err_text(r));
     return 0;
 }
 
 int machine_save_member_file(const char *dir, const char *name, const char *text,
-                             char why[MACHINE_WHY_BYTES])
+                             char why[VS_WHY_BYTES])
 {
     char staged[MACHINE_PATH_BYTES], target[MACHINE_PATH_BYTES + 16];
     int r = machine_save_text(machine_config_path(staged, "tls/staged"), text, 0644, why);
 
     snprintf(target, sizeof(target), "%s/%s", dir, name);
     if (r == 0 && rename(staged, target) < 0)
-        r = vs_explain(-errno, why, MACHINE_WHY_BYTES, "cannot replace %.300s: %s", target,
-                       strerror(errno));
+        r = vs_explain(-errno, why, "cannot replace %.300s: %s", target, strerror(errno));
     return r;
 }
 
@@ -115,7 +113,7 @@ static bool read_local(const struct vs_json *j, struct machine_local *ret, char 
            vs_json_get_bool(j, "member", &ret->is_member) == 0;
 }
 
-int machine_local_load(struct machine_local *ret, char why[MACHINE_WHY_BYTES])
+int machine_local_load(struct machine_local *ret, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *text = NULL;
     char path[MACHINE_PATH_BYTES];
@@ -125,7 +123,7 @@ int machine_local_load(struct machine_local *ret, char why[MACHINE_WHY_BYTES])
 
     *ret = (struct machine_local){ .is_member = false };
     if (r == -ENOENT)
-        return vs_explain(r, why, MACHINE_WHY_BYTES,
+        return vs_explain(r, why,
                           "this machine is not part of a cluster (%s does not exist); run vstackfs "
                           "setup or vstackfs join",
                           path);
@@ -135,11 +133,11 @@ int machine_local_load(struct machine_local *ret, char why[MACHINE_WHY_BYTES])
         r = -VS_ECORRUPT;
     vs_json_free(j);
     if (r < 0)
-        return vs_explain(r, why, MACHINE_WHY_BYTES, "cannot read %s: %s", path, vs_err_text(r));
+        return vs_explain(r, why, "cannot read %s: %s", path, vs_err_text(r));
     return 0;
 }
 
-int machine_local_save(const struct machine_local *local, char why[MACHINE_WHY_BYTES])
+int machine_local_save(const struct machine_local *local, char why[VS_WHY_BYTES])
 {
     struct vs_json *j = vs_json_object();
     VS_AUTO_FREE char *text = NULL;
@@ -173,7 +171,7 @@ void machine_replica_dir(const struct machine_local *local, unsigned replica,
 
 /* ---- machines.json and cluster.json ---- */
 
-int machine_saved_list(struct machine_list *ret, char why[MACHINE_WHY_BYTES])
+int machine_saved_list(struct machine_list *ret, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *text = NULL;
     char path[MACHINE_PATH_BYTES];
@@ -186,12 +184,11 @@ int machine_saved_list(struct machine_list *ret, char why[MACHINE_WHY_BYTES])
         r = machine_list_parse(ret, text, len, why);
     if (r == 0 || r == -ENOENT)
         return 0;
-    return vs_explain(r, why, MACHINE_WHY_BYTES,
-                      "cannot read %s: %s; delete it, and it is fetched again", path,
+    return vs_explain(r, why, "cannot read %s: %s; delete it, and it is fetched again", path,
                       vs_err_text(r));
 }
 
-int machine_save_list(const struct machine_list *list, char why[MACHINE_WHY_BYTES])
+int machine_save_list(const struct machine_list *list, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *text = NULL;
     char path[MACHINE_PATH_BYTES];
@@ -202,7 +199,7 @@ int machine_save_list(const struct machine_list *list, char why[MACHINE_WHY_BYTE
 }
 
 int machine_save_cluster(const struct machine_local *local, struct cluster_json *file,
-                         char why[MACHINE_WHY_BYTES])
+                         char why[VS_WHY_BYTES])
 {
     char path[MACHINE_PATH_BYTES], member[CLUSTER_ID_BYTES];
     VS_AUTO_FREE char *text = NULL;
@@ -212,13 +209,13 @@ int machine_save_cluster(const struct machine_local *local, struct cluster_json 
     *strchr(member, '/') = '-';
     if (snprintf(file->tls, sizeof(file->tls), "%s", machine_config_path(path, "tls/%s", member)) >=
         (int)sizeof(file->tls))
-        return vs_explain(-ENAMETOOLONG, why, MACHINE_WHY_BYTES, "the path %s is too long", path);
+        return vs_explain(-ENAMETOOLONG, why, "the path %s is too long", path);
     r = cluster_json_print(file, &text, why);
     return r < 0 ? r
                  : machine_save_text(machine_config_path(path, "cluster.json"), text, 0644, why);
 }
 
-int machine_load_cluster(struct cluster_json *ret, char why[MACHINE_WHY_BYTES])
+int machine_load_cluster(struct cluster_json *ret, char why[VS_WHY_BYTES])
 {
     char path[MACHINE_PATH_BYTES];
 

@@ -16,7 +16,7 @@ struct watch {
     unsigned first_replica;   /* of the list that this process started with */
     struct machine_list surveyed, found, saved;
     struct surveyed_replica replicas[MACHINES_MAX];
-    char why[MACHINE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 };
 
 static int fetch_list(struct watch *w, const struct machine *from)

@@ -19,18 +19,16 @@ static int explain(int err, char *why)
 {
     if (err == -VS_EDOWN)
         return vs_explain(
-            err, why, MACHINE_WHY_BYTES,
+            err, why,
             "no majority of the metadata replicas responds; check that their machines "
             "are up and that TCP port %d is open",
             MACHINE_REPLICA_PORT);
     if (err == -ESTALE)
-        return vs_explain(err, why, MACHINE_WHY_BYTES,
-                          "the metadata replicas belong to another cluster");
-    return vs_explain(err, why, MACHINE_WHY_BYTES, "cannot access the list of machines: %s",
-                      vs_err_text(err));
+        return vs_explain(err, why, "the metadata replicas belong to another cluster");
+    return vs_explain(err, why, "cannot access the list of machines: %s", vs_err_text(err));
 }
 
-int registry_open(struct registry *r, const struct cluster_json *file, char why[MACHINE_WHY_BYTES])
+int registry_open(struct registry *r, const struct cluster_json *file, char why[VS_WHY_BYTES])
 {
     const char *origins[CLUSTER_METAS_MAX];
     struct meta_http_config config = { .origins = origins, .cluster = file->cluster };
@@ -123,7 +121,7 @@ static int create_revision(struct registry *r, const struct machine_list *list, 
     return err < 0 ? explain(err, why) : 0;
 }
 
-int registry_read(struct registry *r, struct machine_list *ret, char why[MACHINE_WHY_BYTES])
+int registry_read(struct registry *r, struct machine_list *ret, char why[VS_WHY_BYTES])
 {
     struct vs_buf text = { 0 };
     struct revisions stored;
@@ -152,7 +150,7 @@ static int edit_newest(struct registry *r, registry_edit_fn *edit, void *arg,
     int err = registry_read(r, list, why);
 
     if (err == 0 && list->revision == 0)
-        return vs_explain(-ENOENT, why, MACHINE_WHY_BYTES,
+        return vs_explain(-ENOENT, why,
                           "this cluster has no list of machines: it was not created by vstackfs "
                           "setup, or that command has not finished");
     if (err == 0)
@@ -165,7 +163,7 @@ static int edit_newest(struct registry *r, registry_edit_fn *edit, void *arg,
 }
 
 int registry_update(struct registry *r, registry_edit_fn *edit, void *arg, struct machine_list *ret,
-                    char why[MACHINE_WHY_BYTES])
+                    char why[VS_WHY_BYTES])
 {
     for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         int err = edit_newest(r, edit, arg, ret, why);
@@ -180,8 +178,7 @@ int registry_update(struct registry *r, registry_edit_fn *edit, void *arg, struc
     return explain(-EBUSY, why);
 }
 
-int registry_publish(struct registry *r, const struct machine_list *list,
-                     char why[MACHINE_WHY_BYTES])
+int registry_publish(struct registry *r, const struct machine_list *list, char why[VS_WHY_BYTES])
 {
     struct revisions stored;
     int err = find_revisions(r, &stored);

@@ -85,7 +85,7 @@ int setup_new(struct setup **ret, const struct setup_request *request, const cha
 
     *ret = s;
     if (s == NULL)
-        return vs_explain(-ENOMEM, why, MACHINE_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     s->request = request;
     s->why = why;
     s->lock_fd = -1;
@@ -196,7 +196,7 @@ int setup_check_disks(struct setup *s)
 
 /* ---- becoming a member ---- */
 
-int setup_add_self(void *arg, struct machine_list *list, char why[MACHINE_WHY_BYTES])
+int setup_add_self(void *arg, struct machine_list *list, char why[VS_WHY_BYTES])
 {
     const struct setup *s = arg;
     struct machine self = { .uuid = s->local.uuid };
@@ -343,7 +343,7 @@ int setup_start_daemons(struct setup *s)
 /* A converted library was in use, and can be mounted without some of its nodes. */
 static void mount_despite_failure(struct setup *s)
 {
-    char ignored[MACHINE_WHY_BYTES], *why = s->why;
+    char ignored[VS_WHY_BYTES], *why = s->why;
 
     s->why = ignored; /* The first error matters. */
     (void)setup_start_mount(s);

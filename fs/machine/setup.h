@@ -12,6 +12,7 @@
 #ifndef VS_FS_MACHINE_SETUP_H
 #define VS_FS_MACHINE_SETUP_H
 
+#include "common/base/err.h"
 #include "common/cluster/invitation.h"
 #include "fs/machine/list.h"
 #include "meta/rescue/salvage.h"
@@ -30,9 +31,9 @@ struct setup_request {
 };
 
 /* An embedded library in the data directory becomes the cluster's library, in place. */
-int setup_first(const struct setup_request *request, char why[MACHINE_WHY_BYTES]);
+int setup_first(const struct setup_request *request, char why[VS_WHY_BYTES]);
 int setup_join(const struct setup_request *request, struct invitation *invitation,
-               char why[MACHINE_WHY_BYTES]);
+               char why[VS_WHY_BYTES]);
 
 struct recover_request {
     const char *const *lost; /* the machines and nodes that may be silent */
@@ -50,6 +51,6 @@ struct recover_request {
  * they have a quorum; -VS_EDOWN: something is silent that `lost` does not name; -ENODATA:
  * there are losses. After these errors nothing has changed. */
 int setup_recover(const struct recover_request *request, struct salvage_result *result,
-                  char why[MACHINE_WHY_BYTES]);
+                  char why[VS_WHY_BYTES]);
 
 #endif

@@ -201,7 +201,7 @@ static int convert_library(struct setup *s)
 /* Only a stopped library can be checked. If it is refused, it is mounted again. */
 static int stop_and_convert(struct setup *s)
 {
-    char ignored[MACHINE_WHY_BYTES];
+    char ignored[VS_WHY_BYTES];
     bool was_active =
         s->unit_has_library && unit_control("is-active", NULL, MOUNT_UNIT, ignored) == 0;
     int r = s->unit_has_library ? unit_control("stop", NULL, MOUNT_UNIT, s->why) : 0;
@@ -240,7 +240,7 @@ static int check_repetition(struct setup *s)
     return setup_check_disks(s);
 }
 
-int setup_first(const struct setup_request *request, char why[MACHINE_WHY_BYTES])
+int setup_first(const struct setup_request *request, char why[VS_WHY_BYTES])
 {
     struct setup *s;
     int r = setup_new(&s, request, request->name, why);

@@ -2,6 +2,7 @@
 #ifndef VS_FS_MACHINE_SETUP_IMPL_H
 #define VS_FS_MACHINE_SETUP_IMPL_H
 
+#include "common/base/err.h"
 #include "fs/machine/registry.h"
 #include "fs/machine/setup.h"
 #include "fs/machine/units.h"
@@ -24,7 +25,7 @@ struct setup {
     char *why;
 };
 
-#define setup_fail(s, err, ...) vs_explain(err, (s)->why, MACHINE_WHY_BYTES, __VA_ARGS__)
+#define setup_fail(s, err, ...) vs_explain(err, (s)->why, __VA_ARGS__)
 
 /* ---- setup.c ---- */
 
@@ -39,7 +40,7 @@ int setup_check_address(struct setup *s);
 /* Check the disks of the request that this machine does not have in s->list. */
 int setup_check_disks(struct setup *s);
 /* Add this machine and its disks to the list. A registry_edit_fn. */
-int setup_add_self(void *arg, struct machine_list *list, char why[MACHINE_WHY_BYTES]);
+int setup_add_self(void *arg, struct machine_list *list, char why[VS_WHY_BYTES]);
 /* Create the data directory and the directory of the CA. */
 int setup_make_directories(struct setup *s);
 /* Save the list and the membership, release the lock, and start the agent and the daemons. */

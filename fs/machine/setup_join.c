@@ -143,7 +143,7 @@ static int check_storage(struct setup *s)
 }
 
 int setup_join(const struct setup_request *request, struct invitation *invitation,
-               char why[MACHINE_WHY_BYTES])
+               char why[VS_WHY_BYTES])
 {
     struct setup *s;
     int r = setup_new(&s, request, strchr(invitation->member.name, '/') + 1, why);

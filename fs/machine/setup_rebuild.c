@@ -94,7 +94,6 @@ int setup_rebuild(struct setup *s, struct recovery *rec)
                                            .arg = q->report_arg };
     int r;
 
-    _Static_assert(MACHINE_WHY_BYTES >= SALVAGE_WHY_BYTES, "room for its sentences");
     for (unsigned i = 0; i < rec->source_count; i++)
         places[i] = rec->sources[i].place;
     r = salvage_run(&config, rec->result, s->why);
@@ -105,7 +104,7 @@ int setup_rebuild(struct setup *s, struct recovery *rec)
 void setup_rebuild_discard(struct recovery *rec)
 {
     static const char *const databases[] = { "namespace", "acceptor" };
-    char path[MACHINE_PATH_BYTES + 16], ignored[MACHINE_WHY_BYTES];
+    char path[MACHINE_PATH_BYTES + 16], ignored[VS_WHY_BYTES];
 
     if (!rec->has_directory)
         return;

@@ -349,7 +349,7 @@ static int recover(struct setup *s, struct recovery *rec)
 }
 
 int setup_recover(const struct recover_request *request, struct salvage_result *result,
-                  char why[MACHINE_WHY_BYTES])
+                  char why[VS_WHY_BYTES])
 {
     const struct setup_request as_setup = { .disks = request->disks,
                                             .disk_count = request->disk_count,
@@ -359,7 +359,7 @@ int setup_recover(const struct recover_request *request, struct salvage_result *
     int r;
 
     if (rec == NULL)
-        return vs_explain(-ENOMEM, why, MACHINE_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     rec->request = request;
     rec->result = result;
     r = setup_new(&s, &as_setup, NULL, why);

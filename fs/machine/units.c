@@ -89,7 +89,7 @@ static char *with_setting(const char *text, const char *key, const char *value)
     return NULL;
 }
 
-int unit_set(const char *conf, const char *const pairs[], char why[MACHINE_WHY_BYTES])
+int unit_set(const char *conf, const char *const pairs[], char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *text = NULL;
     struct stat st = { .st_mode = 0644 };
@@ -99,8 +99,7 @@ int unit_set(const char *conf, const char *const pairs[], char why[MACHINE_WHY_B
     if (r == -ENOENT)
         text = strdup("");
     else if (r < 0 || stat(conf, &st) < 0)
-        return vs_explain(-EIO, why, MACHINE_WHY_BYTES, "cannot read %s: %s", conf,
-                          vs_err_text(r < 0 ? r : -errno));
+        return vs_explain(-EIO, why, "cannot read %s: %s", conf, vs_err_text(r < 0 ? r : -errno));
     for (unsigned i = 0; text != NULL && pairs[i] != NULL; i += 2) {
         VS_AUTO_FREE char *before = text;
 
@@ -143,25 +142,23 @@ static int run(const char *const argv[], char output[OUTPUT_BYTES])
         close(fds[0]);
     }
     if (r < 0)
-        return vs_explain(r, output, OUTPUT_BYTES, "%s", vs_err_text(r));
+        return vs_explain(r, output, "%s", vs_err_text(r));
     while (len > 0 && output[len - 1] == '\n')
         len--;
     output[len > 0 ? len : 0] = '\0';
     return TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) == pid && status == 0 ? 0 : -ECHILD;
 }
 
-int unit_control(const char *verb, const char *flag, const char *unit, char why[MACHINE_WHY_BYTES])
+int unit_control(const char *verb, const char *flag, const char *unit, char why[VS_WHY_BYTES])
 {
     const char *const argv[] = { "systemctl", verb, flag != NULL ? flag : "--quiet", unit, NULL };
     char output[OUTPUT_BYTES];
     int r = run(argv, output);
 
-    return r < 0 ? vs_explain(r, why, MACHINE_WHY_BYTES, "systemctl %s %s failed: %.600s", verb,
-                              unit, output)
-                 : 0;
+    return r < 0 ? vs_explain(r, why, "systemctl %s %s failed: %.600s", verb, unit, output) : 0;
 }
 
-int unit_start(const char *unit, char why[MACHINE_WHY_BYTES])
+int unit_start(const char *unit, char why[VS_WHY_BYTES])
 {
     char match[UNIT_NAME_BYTES + 32], output[OUTPUT_BYTES];
     const char *const argv[] = { "journalctl",   "--quiet", "--lines=1", "--priority=err",
@@ -173,8 +170,7 @@ int unit_start(const char *unit, char why[MACHINE_WHY_BYTES])
     r = unit_control("start", NULL, unit, why);
     snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s.service", unit);
     if (r < 0 && run(argv, output) == 0 && output[0] != '\0')
-        snprintf(why, MACHINE_WHY_BYTES, "%s did not start: %.700s (journalctl -u %s)", unit,
-                 output, unit);
+        vs_why_printf(why, "%s did not start: %.700s (journalctl -u %s)", unit, output, unit);
     return r;
 }
 
@@ -209,7 +205,7 @@ bool unit_mounts_cluster(void)
                             machine_config_path(cluster, "cluster.json"));
 }
 
-int unit_check_mounted(const char *path, char why[MACHINE_WHY_BYTES])
+int unit_check_mounted(const char *path, char why[VS_WHY_BYTES])
 {
     enum { FIXED_ARGS = 3 };
     const char *argv[FIXED_ARGS + PARENTS_MAX + 1] = { "systemctl", "show",
@@ -225,15 +221,15 @@ int unit_check_mounted(const char *path, char why[MACHINE_WHY_BYTES])
     }
     r = run(argv, output);
     if (r < 0)
-        return vs_explain(r, why, MACHINE_WHY_BYTES,
-                          "cannot ask systemd for the disk of %.300s: %.600s", path, output);
+        return vs_explain(r, why, "cannot ask systemd for the disk of %.300s: %.600s", path,
+                          output);
     for (unsigned i = 0; i < count && unit != NULL; i++) {
         char *next = strstr(unit, "\n\n"); /* An empty line separates the units. */
 
         if (next != NULL)
             *next++ = '\0';
         if (strstr(unit, "LoadState=loaded") != NULL && strstr(unit, "ActiveState=active") == NULL)
-            return vs_explain(-ENODEV, why, MACHINE_WHY_BYTES,
+            return vs_explain(-ENODEV, why,
                               "cannot use %.300s: the disk that belongs on %.300s is not mounted; "
                               "mount it, or remove it from /etc/fstab",
                               path, parents[i]);
@@ -253,8 +249,7 @@ static void sync_enabled_units(void)
         (void)fsync(fd); /* Saving the settings reports a failed disk. */
 }
 
-int unit_activate(const char *unit, const char *conf, const char *state,
-                  char why[MACHINE_WHY_BYTES])
+int unit_activate(const char *unit, const char *conf, const char *state, char why[VS_WHY_BYTES])
 {
     char recorded[UNIT_VALUE_BYTES];
     int r;
@@ -281,7 +276,7 @@ bool unit_hides(const char *path)
     return false;
 }
 
-int unit_expose(const char *unit, const char *path, char why[MACHINE_WHY_BYTES])
+int unit_expose(const char *unit, const char *path, char why[VS_WHY_BYTES])
 {
     char file[MACHINE_PATH_BYTES], text[2 * CLUSTER_DATA_BYTES + 64] = DROP_IN;
     char *slash, *end = text + strlen(text);

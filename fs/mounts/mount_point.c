@@ -140,43 +140,43 @@ static int mount_point_check_empty(const char *path, char *why)
     if (empty < 0) {
         int err = -empty;
 
-        snprintf(why, 512, "cannot mount on %.300s: %s%s", path, strerror(err),
-                 err == ENOENT    ? "; create it with mkdir"
-                 : err == ENOTDIR ? "; choose an empty directory"
-                                  : "");
+        vs_why_printf(why, "cannot mount on %.300s: %s%s", path, strerror(err),
+                      err == ENOENT    ? "; create it with mkdir"
+                      : err == ENOTDIR ? "; choose an empty directory"
+                                       : "");
         return -err;
     }
     if (!empty)
-        snprintf(why, 512,
-                 "%.300s is not empty: mounting would hide its files; choose an empty directory",
-                 path);
+        vs_why_printf(
+            why, "%.300s is not empty: mounting would hide its files; choose an empty directory",
+            path);
     return empty ? 0 : -ENOTEMPTY;
 }
 
 /* Detach the topmost mount on `path`, unless it may be alive. */
-static int remove_dead_mount(const char *path, const char *data, char why[512])
+static int remove_dead_mount(const char *path, const char *data, char why[VS_WHY_BYTES])
 {
     int r = mount_probe(path, data);
 
     if (r == MOUNT_PROBE_ALIVE || r == MOUNT_PROBE_SILENT) {
-        snprintf(why, 512,
-                 "%.300s is mounted already%s; unmount it first: vstackfs umount %s%.100s", path,
-                 r == MOUNT_PROBE_SILENT ? ", and does not respond" : "",
-                 r == MOUNT_PROBE_SILENT ? "--force " : "", path);
+        vs_why_printf(why,
+                      "%.300s is mounted already%s; unmount it first: vstackfs umount %s%.100s",
+                      path, r == MOUNT_PROBE_SILENT ? ", and does not respond" : "",
+                      r == MOUNT_PROBE_SILENT ? "--force " : "", path);
         return -EBUSY;
     }
     if (r < 0) {
-        snprintf(why, 512, "cannot check the mount on %.300s: %s", path, vs_err_text(r));
+        vs_why_printf(why, "cannot check the mount on %.300s: %s", path, vs_err_text(r));
         return r;
     }
     r = r == MOUNT_PROBE_ABANDONED ? connection_cut(path) : mount_point_detach(path, true);
     if (r < 0)
-        snprintf(why, 512, "a dead mount is on %.300s and cannot be unmounted: %s", path,
-                 vs_err_text(r));
+        vs_why_printf(why, "a dead mount is on %.300s and cannot be unmounted: %s", path,
+                      vs_err_text(r));
     return r;
 }
 
-int mount_point_prepare(const char *path, char why[512])
+int mount_point_prepare(const char *path, char why[VS_WHY_BYTES])
 {
     char real[MOUNT_POINT_PATH_BYTES], data[MOUNT_POINT_PATH_BYTES];
     long user;

@@ -3,6 +3,7 @@
 #ifndef VS_FS_MOUNTS_MOUNT_POINT_H
 #define VS_FS_MOUNTS_MOUNT_POINT_H
 
+#include "common/base/err.h"
 #include "common/os/mount_line.h"
 #include <stdbool.h>
 #include <stddef.h>
@@ -19,7 +20,7 @@
 /* Prepare `path` for a mount. If a dead V-Stack mount is on it, whose process has ended, it is
  * detached. Then `path` must be an existing, empty directory. If the result is negative, `why` (512
  * bytes) is a sentence. */
-int mount_point_prepare(const char *path, char why[512]);
+int mount_point_prepare(const char *path, char why[VS_WHY_BYTES]);
 
 /* Called for each V-Stack mount, until it returns a value other than 0. The source of a mount is
  * its data directory. */

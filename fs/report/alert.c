@@ -27,7 +27,7 @@ struct receiver {
     unsigned count;
     char *test; /* the test alert that waits */
     bool is_testing;
-    char test_error[ALERT_WHY_BYTES];
+    char test_error[VS_WHY_BYTES];
 };
 
 struct alerts {
@@ -96,7 +96,7 @@ static char *queue_pop_locked(struct receiver *r)
 }
 
 /* The caller holds alerts->lock, which is released meanwhile. */
-static int deliver_locked(struct receiver *r, const char *json, char why[ALERT_WHY_BYTES])
+static int deliver_locked(struct receiver *r, const char *json, char why[VS_WHY_BYTES])
 {
     struct alerts *a = r->alerts;
     int e;
@@ -112,7 +112,7 @@ static int deliver_locked(struct receiver *r, const char *json, char why[ALERT_W
 static void deliver_test_locked(struct receiver *r)
 {
     VS_AUTO_FREE char *json = r->test;
-    char why[ALERT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     r->test = NULL;
     (void)deliver_locked(r, json, why);
@@ -122,7 +122,7 @@ static void deliver_test_locked(struct receiver *r)
 
 static void deliver_current_locked(struct receiver *r)
 {
-    char why[ALERT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (deliver_locked(r, r->current, why) == 0) {
         vs_info("alert %s: delivered", name_of(r));
@@ -244,18 +244,17 @@ static int config_check(const struct alert_config *c, char *why)
     struct stat st;
 
     if (c->url != NULL && c->url_file != NULL)
-        return vs_explain(-EINVAL, why, ALERT_WHY_BYTES,
-                          "give either --alert-url or --alert-url-file, not both");
+        return vs_explain(-EINVAL, why, "give either --alert-url or --alert-url-file, not both");
     if (c->command != NULL &&
         (stat(c->command, &st) < 0 || !S_ISREG(st.st_mode) || access(c->command, X_OK) < 0))
-        return vs_explain(-EINVAL, why, ALERT_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "--alert-command %.300s is not an executable file; give the path of a "
                           "program or script, without arguments",
                           c->command);
     return 0;
 }
 
-int alerts_new(struct alerts **ret, const struct alert_config *config, char why[ALERT_WHY_BYTES])
+int alerts_new(struct alerts **ret, const struct alert_config *config, char why[VS_WHY_BYTES])
 {
     bool wants_url = config->url != NULL || config->url_file != NULL;
     int r = config_check(config, why);
@@ -266,7 +265,7 @@ int alerts_new(struct alerts **ret, const struct alert_config *config, char why[
         return r;
     a = calloc(1, sizeof(*a));
     if (a == NULL)
-        return vs_explain(-ENOMEM, why, ALERT_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     a->config = *config;
     a->config.interval_ms = config->interval_ms != 0 ? config->interval_ms : INTERVAL_MS_DEFAULT;
     a->config.retry_ms = config->retry_ms != 0 ? config->retry_ms : RETRY_MS_DEFAULT;

@@ -9,10 +9,10 @@
 #ifndef VS_FS_REPORT_ALERT_H
 #define VS_FS_REPORT_ALERT_H
 
+#include "common/base/err.h"
 #include "common/base/json.h"
 #include "meta/client/verdict.h"
 
-#define ALERT_WHY_BYTES   512
 #define ALERT_NODES_BYTES 1024
 #define ALERT_QUEUE_MAX   16
 
@@ -37,7 +37,7 @@ struct alert_config {
 struct alerts;
 
 /* Check the configuration. *ret is NULL if it names no receiver. `why` never has the URL. */
-int alerts_new(struct alerts **ret, const struct alert_config *config, char why[ALERT_WHY_BYTES]);
+int alerts_new(struct alerts **ret, const struct alert_config *config, char why[VS_WHY_BYTES]);
 /* These three accept NULL. alerts_stop() waits for a running check, and abandons deliveries. */
 int alerts_start(struct alerts *a, alert_check_fn *check, void *arg);
 void alerts_stop(struct alerts *a);

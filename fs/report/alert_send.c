@@ -36,7 +36,7 @@ static int url_parse(struct alert_url *u, const char *url, char *why)
             (int)sizeof(u->origin) ||
         snprintf(u->path, sizeof(u->path), "%s%s", *path == '/' ? "" : "/", path) >=
             (int)sizeof(u->path))
-        return vs_explain(-EINVAL, why, ALERT_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "the alert URL must have the form http[s]://HOST[:PORT]/PATH, in ASCII, "
                           "without spaces or a user name");
     return 0;
@@ -50,13 +50,13 @@ static int url_load(struct alert_url *u, const char *file, char *why)
     int r;
 
     if (stat(file, &st) == 0 && S_ISREG(st.st_mode) && (st.st_mode & 077) != 0)
-        return vs_explain(-EACCES, why, ALERT_WHY_BYTES,
+        return vs_explain(-EACCES, why,
                           "other users can read the alert URL in %.200s; run: chmod 600 %.200s",
                           file, file);
     r = text_file_load(file, URL_BYTES, &text, &len);
     if (r < 0)
-        return vs_explain(r, why, ALERT_WHY_BYTES, "cannot read the alert URL from %.200s: %s",
-                          file, vs_err_text(r));
+        return vs_explain(r, why, "cannot read the alert URL from %.200s: %s", file,
+                          vs_err_text(r));
     while (len > 0 && strchr(" \t\r\n", text[len - 1]) != NULL)
         text[--len] = '\0';
     r = url_parse(u, text + (strncmp(text, UTF8_BOM, 3) == 0 ? 3 : 0), why);
@@ -64,8 +64,7 @@ static int url_load(struct alert_url *u, const char *file, char *why)
     return r;
 }
 
-int alert_url_open(struct alert_url *u, const struct alert_config *config,
-                   char why[ALERT_WHY_BYTES])
+int alert_url_open(struct alert_url *u, const struct alert_config *config, char why[VS_WHY_BYTES])
 {
     int r =
         config->url != NULL ? url_parse(u, config->url, why) : url_load(u, config->url_file, why);
@@ -76,8 +75,7 @@ int alert_url_open(struct alert_url *u, const struct alert_config *config,
     if (r == 0)
         return 0;
     alert_url_close(u);
-    return vs_explain(r, why, ALERT_WHY_BYTES, "cannot start the HTTP client for alerts: %s",
-                      vs_err_text(r));
+    return vs_explain(r, why, "cannot start the HTTP client for alerts: %s", vs_err_text(r));
 }
 
 void alert_url_close(struct alert_url *u)
@@ -86,7 +84,7 @@ void alert_url_close(struct alert_url *u)
     explicit_bzero(u->path, sizeof(u->path));
 }
 
-int alert_url_post(struct alert_url *u, const char *json, char why[ALERT_WHY_BYTES])
+int alert_url_post(struct alert_url *u, const char *json, char why[VS_WHY_BYTES])
 {
     const struct one_question post = { .origin = u->origin,
                                        .method = HTTP_POST,
@@ -98,8 +96,8 @@ int alert_url_post(struct alert_url *u, const char *json, char why[ALERT_WHY_BYT
     if (r >= 200 && r < 300)
         return 0;
     if (r >= 0)
-        return vs_explain(-EIO, why, ALERT_WHY_BYTES, "HTTP status %d", r);
-    return vs_explain(r, why, ALERT_WHY_BYTES, "%s",
+        return vs_explain(-EIO, why, "HTTP status %d", r);
+    return vs_explain(r, why, "%s",
                       r == -EKEYREJECTED ? "its certificate is not trusted; see SSL_CERT_FILE"
                                          : vs_err_text(r));
 }
@@ -208,25 +206,22 @@ static bool command_wait(pid_t pid, unsigned timeout_ms, const _Atomic bool *is_
 }
 
 int alert_command_run(const char *program, const char *json, const _Atomic bool *is_stopping,
-                      char why[ALERT_WHY_BYTES])
+                      char why[VS_WHY_BYTES])
 {
     pid_t pid = 0;
     int status = 0, r = command_start(program, json, &pid);
 
     if (r < 0)
-        return vs_explain(r, why, ALERT_WHY_BYTES, "cannot run %.300s: %s", program,
-                          vs_err_text(r));
+        return vs_explain(r, why, "cannot run %.300s: %s", program, vs_err_text(r));
     if (!command_wait(pid, vs_timeout_ms(ATTEMPT_MS), is_stopping, &status)) {
         kill(-pid, SIGKILL);
         (void)command_wait(pid, KILL_WAIT_MS, NULL, &status);
-        return vs_explain(-ETIMEDOUT, why, ALERT_WHY_BYTES, "%.300s did not exit and was killed",
-                          program);
+        return vs_explain(-ETIMEDOUT, why, "%.300s did not exit and was killed", program);
     }
     if (WIFSIGNALED(status))
-        return vs_explain(-EIO, why, ALERT_WHY_BYTES, "%.300s was terminated by signal %d", program,
+        return vs_explain(-EIO, why, "%.300s was terminated by signal %d", program,
                           WTERMSIG(status));
     if (WEXITSTATUS(status) != 0)
-        return vs_explain(-EIO, why, ALERT_WHY_BYTES, "%.300s exited with status %d", program,
-                          WEXITSTATUS(status));
+        return vs_explain(-EIO, why, "%.300s exited with status %d", program, WEXITSTATUS(status));
     return 0;
 }

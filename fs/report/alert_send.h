@@ -5,6 +5,7 @@
 #ifndef VS_FS_REPORT_ALERT_SEND_H
 #define VS_FS_REPORT_ALERT_SEND_H
 
+#include "common/base/err.h"
 #include "common/http/one_request.h"
 #include "fs/report/alert.h"
 
@@ -14,14 +15,13 @@ struct alert_url {
 };
 
 /* Open the URL of `config`. Pair with alert_url_close() only after a success. */
-int alert_url_open(struct alert_url *u, const struct alert_config *config,
-                   char why[ALERT_WHY_BYTES]);
+int alert_url_open(struct alert_url *u, const struct alert_config *config, char why[VS_WHY_BYTES]);
 void alert_url_close(struct alert_url *u);
-int alert_url_post(struct alert_url *u, const char *json, char why[ALERT_WHY_BYTES]);
+int alert_url_post(struct alert_url *u, const char *json, char why[VS_WHY_BYTES]);
 
 /* Run the program and wait for it. Its process group is killed when it takes too long, or soon
  * after *is_stopping is set. */
 int alert_command_run(const char *program, const char *json, const _Atomic bool *is_stopping,
-                      char why[ALERT_WHY_BYTES]);
+                      char why[VS_WHY_BYTES]);
 
 #endif

@@ -84,19 +84,18 @@ int backup_run(struct vsfs *fs, const char *path, struct vs_json *answer)
 /* ---- backup of a cluster ---- */
 
 int backup_cluster(const char *cluster_file, const char *path, struct meta_backup_result *ret,
-                   char why[BACKUP_WHY_BYTES])
+                   char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
-    char said[CLUSTER_WHY_BYTES] = "";
+    char said[VS_WHY_BYTES] = "";
     struct meta_connection replicas;
     int r = file != NULL ? cluster_file_load(cluster_file, file, said) : -ENOMEM;
 
     if (r < 0)
-        return vs_explain(r, why, BACKUP_WHY_BYTES, "%.900s",
-                          said[0] != '\0' ? said : vs_err_text(r));
+        return vs_explain(r, why, "%.900s", said[0] != '\0' ? said : vs_err_text(r));
     if (file->metas_count == 0)
         return vs_explain(
-            -EINVAL, why, BACKUP_WHY_BYTES,
+            -EINVAL, why,
             "%.600s: this cluster's metadata is held by its only mount; while it is mounted, run: "
             "vstackfs backup FILE --mount MNT",
             cluster_file);
@@ -105,14 +104,15 @@ int backup_cluster(const char *cluster_file, const char *path, struct meta_backu
         r = backup_file(replicas.meta, path, ret);
     meta_connection_close(&replicas);
     if (r == -VS_EDOWN)
-        snprintf(why, BACKUP_WHY_BYTES,
-                 "no majority of the metadata replicas in %.600s responds; see vstackfs status, "
-                 "and start them (vstackfs up --dir DIR)",
-                 cluster_file);
+        vs_why_printf(
+            why,
+            "no majority of the metadata replicas in %.600s responds; see vstackfs status, "
+            "and start them (vstackfs up --dir DIR)",
+            cluster_file);
     else if (r < 0) /* A failing disk may also refuse to remove the file. */
-        snprintf(why, BACKUP_WHY_BYTES, "%.600s: %s; %s", path, vs_err_text(r),
-                 r == -EEXIST || access(path, F_OK) < 0
-                     ? "nothing was written"
-                     : "the file may not survive a power cut: back up to another disk");
+        vs_why_printf(why, "%.600s: %s; %s", path, vs_err_text(r),
+                      r == -EEXIST || access(path, F_OK) < 0
+                          ? "nothing was written"
+                          : "the file may not survive a power cut: back up to another disk");
     return r;
 }

@@ -5,11 +5,10 @@
 #ifndef VS_FS_REPORT_BACKUP_H
 #define VS_FS_REPORT_BACKUP_H
 
+#include "common/base/err.h"
 #include "common/base/json.h"
 #include "fs/inode/vsfs.h"
 #include "meta/rescue/backup.h"
-
-#define BACKUP_WHY_BYTES 1024
 
 /* `path` is absolute and not below the mount. `answer` gets slot, bytes and registers. -EEXIST: a
  * file of that name exists. */
@@ -18,6 +17,6 @@ int backup_run(struct vsfs *fs, const char *path, struct vs_json *answer);
 /* Write a backup from the metadata replicas in a cluster.json. `path` may be any path. If the
  * result is negative, `why` is a sentence. */
 int backup_cluster(const char *cluster_file, const char *path, struct meta_backup_result *ret,
-                   char why[BACKUP_WHY_BYTES]);
+                   char why[VS_WHY_BYTES]);
 
 #endif

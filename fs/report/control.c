@@ -352,7 +352,7 @@ static int control_gc(struct vsfs *fs, bool yes, struct vs_json *answer, char *w
     int r;
 
     if (fs->collect == NULL)
-        return vs_explain(-EROFS, why, DATA_DIR_WHY_BYTES, "gc: this mount is read-only");
+        return vs_explain(-EROFS, why, "gc: this mount is read-only");
     r = meta_call(fs->meta, &req);
     if (req.stats.brake[0] != '\0')
         vs_json_set_text(answer, "brake", req.stats.brake);
@@ -392,7 +392,7 @@ static int control_drill(struct vsfs *fs, struct control_file *f, bool ends,
     VS_LOCK_SCOPE(&f->lock);
 
     if (ends != (f->drill != NULL))
-        return vs_explain(-EINVAL, why, DATA_DIR_WHY_BYTES, "drill: %s",
+        return vs_explain(-EINVAL, why, "drill: %s",
                           ends ? "no drill was started on this file descriptor"
                                : "a drill was already started on this file descriptor");
     if (!ends)
@@ -458,7 +458,7 @@ static int control_keys(struct vsfs *fs, const struct vs_json *cmd, struct vs_js
     if (r == 0 && keys != NULL) {
         if (text.len == 0 || was == NULL || strlen(was) != text.len ||
             memcmp(was, text.data, text.len) != 0)
-            r = vs_explain(-EBUSY, why, DATA_DIR_WHY_BYTES,
+            r = vs_explain(-EBUSY, why,
                            "the keys were changed concurrently; nothing was done: try again");
         else
             r = key_slots_parse(keys, strlen(keys), &slots);
@@ -474,8 +474,7 @@ static int control_keys(struct vsfs *fs, const struct vs_json *cmd, struct vs_js
 }
 
 static int control_do(struct vsfs *fs, struct control_file *f, const struct control_command *c,
-                      const struct vs_json *cmd, struct vs_json *answer,
-                      char why[DATA_DIR_WHY_BYTES])
+                      const struct vs_json *cmd, struct vs_json *answer, char why[VS_WHY_BYTES])
 {
     switch (c->verb) {
     case CONTROL_NODE_REPLACE:
@@ -514,7 +513,7 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
 }
 
 static int control_run(struct vsfs *fs, struct control_file *f, const struct vs_json *cmd,
-                       struct vs_json *answer, char why[DATA_DIR_WHY_BYTES])
+                       struct vs_json *answer, char why[VS_WHY_BYTES])
 {
     struct control_command c = { .word = "" };
     int r;
@@ -524,14 +523,13 @@ static int control_run(struct vsfs *fs, struct control_file *f, const struct vs_
     if (r == 0)
         r = control_do(fs, f, &c, cmd, answer, why);
     if (r < 0 && why[0] == '\0')
-        snprintf(why, DATA_DIR_WHY_BYTES, "%.300s: %s", c.name != NULL ? c.name : c.word,
-                 vs_err_text(r));
+        vs_why_printf(why, "%.300s: %s", c.name != NULL ? c.name : c.word, vs_err_text(r));
     return r;
 }
 
 int64_t control_write(struct vsfs *fs, struct control_file *f, const void *bytes, size_t len)
 {
-    char why[DATA_DIR_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct vs_json *cmd = NULL, *answer;
     int r;
 
@@ -540,7 +538,7 @@ int64_t control_write(struct vsfs *fs, struct control_file *f, const void *bytes
     answer = vs_json_object();
     r = vs_json_parse(bytes, len, &cmd);
     if (r < 0)
-        snprintf(why, sizeof(why), "not a JSON command");
+        vs_why_printf(why, "not a JSON command");
     else
         r = control_run(fs, f, cmd, answer, why);
     vs_json_free(cmd);
@@ -560,7 +558,7 @@ int control_trash(struct vsfs *fs, struct control_file *f, const struct trash_ca
                   const struct trash_request *q)
 {
     struct vs_json *response = vs_json_object();
-    char why[TRASH_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     int r = trash_run(fs, who, q, response, why);
 
     vs_json_set_bool(response, "ok", r >= 0);

@@ -50,19 +50,18 @@ static bool read_state(const struct vs_json *json, enum ns_node_state *ret)
 
 static int refuse(char *why, const char *word)
 {
-    return vs_explain(-EINVAL, why, CONTROL_WHY_BYTES,
-                      "%.100s: unknown command or missing argument", word);
+    return vs_explain(-EINVAL, why, "%.100s: unknown command or missing argument", word);
 }
 
 int control_command_read(const struct vs_json *json, struct control_command *ret,
-                         char why[CONTROL_WHY_BYTES])
+                         char why[VS_WHY_BYTES])
 {
     const char *word = vs_json_get_text(json, "command");
     unsigned v = 0, has = 0;
     int r;
 
     if (word == NULL)
-        return vs_explain(-EINVAL, why, CONTROL_WHY_BYTES, "no command given");
+        return vs_explain(-EINVAL, why, "no command given");
     while (v < sizeof(verbs) / sizeof(verbs[0]) && strcmp(verbs[v].word, word) != 0)
         v++;
     if (v == sizeof(verbs) / sizeof(verbs[0]))
@@ -81,15 +80,13 @@ int control_command_read(const struct vs_json *json, struct control_command *ret
     has |= vs_json_get_u64(json, "inode", &ret->inode) == 0 ? INODE : 0;
     has |= read_state(json, &ret->state) ? STATE : 0;
     if (v == CONTROL_NODE_STATE && (has & STATE) == 0)
-        return vs_explain(-EINVAL, why, CONTROL_WHY_BYTES,
-                          "node-state: \"state\" must be in, draining or gone");
+        return vs_explain(-EINVAL, why, "node-state: \"state\" must be in, draining or gone");
     if ((verbs[v].needs & ~has) != 0)
         return refuse(why, word);
     (void)vs_json_get_u64(json, "from", &ret->from);
     /* Removed fragments cannot be recovered, so a value other than true and false is refused. */
     r = vs_json_get_bool(json, "yes", &ret->yes);
     if (v == CONTROL_GC && r < 0 && r != -ENOENT)
-        return vs_explain(-EINVAL, why, CONTROL_WHY_BYTES,
-                          "gc: \"yes\" must be true or false; nothing was removed");
+        return vs_explain(-EINVAL, why, "gc: \"yes\" must be true or false; nothing was removed");
     return 0;
 }

@@ -5,10 +5,9 @@
 #ifndef VS_FS_REPORT_CONTROL_COMMAND_H
 #define VS_FS_REPORT_CONTROL_COMMAND_H
 
+#include "common/base/err.h"
 #include "common/base/json.h"
 #include "meta/model/node.h"
-
-#define CONTROL_WHY_BYTES 512
 
 enum control_verb {
     CONTROL_NODE_REPLACE,
@@ -42,6 +41,6 @@ struct control_command {
 
 /* Read a command, which needs all arguments of its verb. -EINVAL: `why` is a sentence. */
 int control_command_read(const struct vs_json *json, struct control_command *ret,
-                         char why[CONTROL_WHY_BYTES]);
+                         char why[VS_WHY_BYTES]);
 
 #endif

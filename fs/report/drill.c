@@ -52,15 +52,14 @@ static int take_fault(struct drill *d, const char *text, char *why)
     while (fault != NULL && f < DRILL_FAULTS && strcmp(fault + 1, drill_fault_names[f]) != 0)
         f++;
     if (fault == NULL || f == DRILL_FAULTS)
-        return vs_explain(-EINVAL, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "%.100s: give a node and its fault: ID=dead, ID=frozen, ID=slow or "
                           "ID=wrong",
                           text != NULL ? text : "a fault");
     while (i < count && !store_has_name(set, i, text, (size_t)(fault - text)))
         i++;
     if (i == count)
-        return vs_explain(-ENOENT, why, DATA_DIR_WHY_BYTES,
-                          "there is no node %.*s; `vstackfs status` lists them",
+        return vs_explain(-ENOENT, why, "there is no node %.*s; `vstackfs status` lists them",
                           (int)(fault - text), text);
     d->fault[i] = f + 1;
     return 0;
@@ -74,7 +73,7 @@ static int take_command(struct drill *d, const struct vs_json *cmd, char *why)
 
     if (r == -EINVAL || vs_json_get_u64(cmd, "seconds", &seconds) < 0 || seconds == 0 ||
         seconds > DRILL_SECONDS_MAX || vs_json_count(faults) == 0)
-        return vs_explain(-EINVAL, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "drill: give \"faults\", an array, and \"seconds\", from 1 to %d",
                           DRILL_SECONDS_MAX);
     d->until_ns = vs_now_ns(&vs_clock_system) + (int64_t)seconds * VS_NS_PER_S;
@@ -172,13 +171,12 @@ static int check_lost(struct drill *d, char *why)
         r = list_lost(d->fs, &d->fs->stores, &before);
     subtract(&lost, &before);
     if (r < 0) {
-        vs_explain(r, why, DATA_DIR_WHY_BYTES,
-                   "cannot determine what the nodes hold: %s; no fault was injected",
+        vs_explain(r, why, "cannot determine what the nodes hold: %s; no fault was injected",
                    vs_err_text(r));
     } else if (lost.len > 0) {
         name_missing(d, missing);
         name_lost(d->fs, &lost, what);
-        r = vs_explain(-VS_ELOST, why, DATA_DIR_WHY_BYTES,
+        r = vs_explain(-VS_ELOST, why,
                        "refused, because without %s %s could not be read; fail fewer nodes, or "
                        "bring back those that are down",
                        missing, what);
@@ -231,7 +229,7 @@ static void add_faults(struct drill *d)
 }
 
 int drill_begin(struct vsfs *fs, const struct vs_json *cmd, struct drill **ret,
-                char why[DATA_DIR_WHY_BYTES])
+                char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE struct drill *d = calloc(1, sizeof(*d));
     int r;
@@ -256,7 +254,7 @@ int drill_begin(struct vsfs *fs, const struct vs_json *cmd, struct drill **ret,
     chunk_reader_forget(fs->reader);
     if (r < 0) {
         store_set_free_paths(&d->stores);
-        return vs_explain(r, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(r, why,
                           "a drill is already running on this mount; wait until it finishes");
     }
     *ret = vs_take(&d);

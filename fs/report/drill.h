@@ -11,6 +11,7 @@
 #ifndef VS_FS_REPORT_DRILL_H
 #define VS_FS_REPORT_DRILL_H
 
+#include "common/base/err.h"
 #include "common/base/json.h"
 #include "fs/inode/vsfs.h"
 #include "fs/start/dir.h"
@@ -25,7 +26,7 @@ struct drill;
  * changed. -EINVAL; -ENOENT: no such store; -VS_ELOST: files could not be read without these
  * stores; -EBUSY: there is a drill already. */
 int drill_begin(struct vsfs *fs, const struct vs_json *cmd, struct drill **ret,
-                char why[DATA_DIR_WHY_BYTES]);
+                char why[VS_WHY_BYTES]);
 /* End the drill. `answer` may be NULL, or gets these members:
  *   reads_of_faulty_stores  requests that met a fault; not with "real"
  *   reads_failed            reads that needed the real stores after all; not with "real"

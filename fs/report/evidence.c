@@ -36,7 +36,7 @@ struct task {
     struct trash_library trash_library;
     struct census_report count;
     int64_t lost_files;
-    char setting[REDUNDANCY_RULES_WHY_BYTES];
+    char setting[VS_WHY_BYTES];
     struct vs_json *report;
 };
 

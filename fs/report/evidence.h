@@ -9,6 +9,7 @@
 #ifndef VS_FS_REPORT_EVIDENCE_H
 #define VS_FS_REPORT_EVIDENCE_H
 
+#include "common/base/err.h"
 #include "fs/inode/vsfs.h"
 #include "meta/client/verdict.h"
 #include "meta/model/redundancy_rules.h"
@@ -20,7 +21,7 @@
 
 struct evidence {
     struct meta_replica_status replicas[CLUSTER_METAS_MAX];
-    char setting[REDUNDANCY_RULES_WHY_BYTES];
+    char setting[VS_WHY_BYTES];
     /* The members of the status that come from the metadata and the count. The caller frees it. */
     struct vs_json *report;
 };

@@ -91,11 +91,10 @@ static int scrub_node(struct vsfs *fs, unsigned i)
 }
 
 int verify_start_scrub(struct vsfs *fs, const char *name, struct vs_json *answer,
-                       char why[DATA_DIR_WHY_BYTES])
+                       char why[VS_WHY_BYTES])
 {
     struct vs_json *nodes = vs_json_array();
-    int result = vs_explain(-ENOENT, why, DATA_DIR_WHY_BYTES,
-                            "there is no node %.64s; `vstackfs status` lists them",
+    int result = vs_explain(-ENOENT, why, "there is no node %.64s; `vstackfs status` lists them",
                             name != NULL ? name : "");
 
     for (unsigned i = 0; i < fs->stores.count; i++) {
@@ -115,7 +114,7 @@ int verify_start_scrub(struct vsfs *fs, const char *name, struct vs_json *answer
             vs_json_set_text(node, "why", reason);
         vs_json_add(nodes, node);
         if (result < 0)
-            result = vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot scrub %s: %s", id, reason);
+            result = vs_explain(r, why, "cannot scrub %s: %s", id, reason);
     }
     vs_json_set(answer, "nodes", nodes);
     return result;

@@ -9,6 +9,7 @@
 #ifndef VS_FS_REPORT_VERIFY_H
 #define VS_FS_REPORT_VERIFY_H
 
+#include "common/base/err.h"
 #include "common/base/json.h"
 #include "fs/inode/vsfs.h"
 #include "fs/start/dir.h"
@@ -28,6 +29,6 @@ int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_resu
 /* Start a background scrub of the node `name`, or of all nodes if it is NULL. `answer` gets
  * "nodes", each with its "id", and "why" if it has not started. It is an error if none has. */
 int verify_start_scrub(struct vsfs *fs, const char *name, struct vs_json *answer,
-                       char why[DATA_DIR_WHY_BYTES]);
+                       char why[VS_WHY_BYTES]);
 
 #endif

@@ -2,6 +2,7 @@
  * the start will fail on it and report the reason. */
 #include "fs/start/claim.h"
 #include "common/base/cleanup.h"
+#include "common/base/err.h"
 #include "common/cluster/file.h"
 #include <dirent.h>
 #include <errno.h>
@@ -55,7 +56,7 @@ static bool claim_lacks(const char *dir, const char *name)
     return access(path, F_OK) < 0 && errno == ENOENT;
 }
 
-int data_claim_check(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES])
+int data_claim_check(const struct vsfs_options *o, char why[VS_WHY_BYTES])
 {
     char other[256];
 
@@ -64,10 +65,11 @@ int data_claim_check(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES])
         int r = file != NULL ? cluster_file_load(o->cluster_file, file, why) : -ENOMEM;
 
         if (r == -ENOENT)
-            snprintf(why, DATA_DIR_WHY_BYTES,
-                     "there is no cluster file %s; vstackfs up --dir DIR creates a cluster and "
-                     "DIR/cluster.json",
-                     o->cluster_file);
+            vs_why_printf(
+                why,
+                "there is no cluster file %s; vstackfs up --dir DIR creates a cluster and "
+                "DIR/cluster.json",
+                o->cluster_file);
         if (r < 0)
             return r;
     }
@@ -76,9 +78,9 @@ int data_claim_check(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES])
         return data_dir_refuse_new(o, why);
     if (claim_judge(o->data_dir, o->cluster_file, other) == 0)
         return 0;
-    snprintf(why, DATA_DIR_WHY_BYTES,
-             "the data directory %s contains other files (%s) and no library; nothing was "
-             "written: give --data an empty or a new directory",
-             o->data_dir, other);
+    vs_why_printf(why,
+                  "the data directory %s contains other files (%s) and no library; nothing was "
+                  "written: give --data an empty or a new directory",
+                  o->data_dir, other);
     return -ENOTEMPTY;
 }

@@ -6,9 +6,10 @@
 #ifndef VS_FS_START_CLAIM_H
 #define VS_FS_START_CLAIM_H
 
+#include "common/base/err.h"
 #include "fs/start/dir.h"
 
 /* Returns 0, or a negative errno with a sentence in `why`. */
-int data_claim_check(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES]);
+int data_claim_check(const struct vsfs_options *o, char why[VS_WHY_BYTES]);
 
 #endif

@@ -22,9 +22,9 @@
 
 /* The answer of one node to the request for its identity. */
 struct node_ask {
-    bool answered;      /* whether the right node of the right cluster has answered */
-    char why[256];      /* reason if it has not */
-    struct vs_id store; /* uuid of its store */
+    bool answered;          /* whether the right node of the right cluster has answered */
+    char why[VS_WHY_BYTES]; /* reason if it has not */
+    struct vs_id store;     /* uuid of its store */
     uint64_t fragments;
 };
 
@@ -103,13 +103,13 @@ static int update_start(const struct vsfs *fs, struct data_cluster *dc)
     return identity_update_start(&dc->update, &config);
 }
 
-int data_cluster_start(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int data_cluster_start(struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     struct data_cluster *dc = calloc(1, sizeof(*dc));
     int r;
 
     if (dc == NULL) {
-        snprintf(why, DATA_DIR_WHY_BYTES, "out of memory");
+        vs_why_printf(why, "out of memory");
         return -ENOMEM;
     }
     fs->nodes = dc;
@@ -123,7 +123,7 @@ int data_cluster_start(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
         if (r == 0)
             r = ask_all(dc);
         if (r < 0)
-            snprintf(why, DATA_DIR_WHY_BYTES, "cannot start: %s", vs_err_text(r));
+            vs_why_printf(why, "cannot start: %s", vs_err_text(r));
     }
     if (r < 0)
         data_cluster_stop(fs);
@@ -164,16 +164,16 @@ bool data_cluster_used(const struct vsfs *fs, char path[256])
 }
 
 int data_cluster_node(const struct vsfs *fs, unsigned n, struct ns_node *node,
-                      char why[DATA_DIR_WHY_BYTES])
+                      char why[VS_WHY_BYTES])
 {
     const struct cluster_member *m = &fs->nodes->file.nodes[n - 1];
     const struct node_ask *a = &fs->nodes->ask[n - 1];
 
     if (!a->answered) {
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "storage node %s; the first mount of a cluster needs all of its nodes: start "
-                 "vstack-node there, and mount again",
-                 a->why);
+        vs_why_printf(why,
+                      "storage node %s; the first mount of a cluster needs all of its nodes: start "
+                      "vstack-node there, and mount again",
+                      a->why);
         return -VS_EDOWN;
     }
     *node = (struct ns_node){ .node = n, .uuid = a->store };
@@ -196,7 +196,7 @@ void data_cluster_locate(const struct vsfs *fs, struct ns_node *node)
 }
 
 int data_cluster_store(struct vsfs *fs, const struct ns_node *node, char path[256],
-                       struct chunk_store **ret, char why[256])
+                       struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
     const struct cluster_member *m = cluster_json_node(&fs->nodes->file, node->name);
     /* If there are metadata replicas, the node has registered its address there, which is newer
@@ -216,14 +216,14 @@ int data_cluster_store(struct vsfs *fs, const struct ns_node *node, char path[25
 
     snprintf(path, 256, "%.255s", url);
     if (url[0] == '\0') {
-        snprintf(why, 256, "node %.63s: %.150s has no address for it -> down", node->name,
-                 fs->opt.cluster_file);
+        vs_why_printf(why, "node %.63s: %.150s has no address for it -> down", node->name,
+                      fs->opt.cluster_file);
         return -ENOENT;
     }
     config.origin = url;
     r = store_http_new(ret, &config);
     if (r < 0)
-        snprintf(why, 256, "node %.63s (%.100s): %s -> down", node->name, url, vs_err_text(r));
+        vs_why_printf(why, "node %.63s (%.100s): %s -> down", node->name, url, vs_err_text(r));
     return r;
 }
 

@@ -12,6 +12,7 @@
 #ifndef VS_FS_START_CLUSTER_H
 #define VS_FS_START_CLUSTER_H
 
+#include "common/base/err.h"
 #include "common/cluster/json.h"
 #include "fs/start/dir.h"
 
@@ -22,7 +23,7 @@ struct data_cluster;
  * because handshakes take processor time, and all begin at once. */
 #define DATA_CLUSTER_ASK_MS     3000
 #define DATA_CLUSTER_ASK_TLS_MS 15000
-int data_cluster_start(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+int data_cluster_start(struct vsfs *fs, char why[VS_WHY_BYTES]);
 /* Call this after the stores were stopped. Allowed without a start, and twice. */
 void data_cluster_stop(struct vsfs *fs);
 
@@ -34,7 +35,7 @@ bool data_cluster_used(const struct vsfs *fs, char path[256]);
 /* Make the record of the node number `n`, from 1 on, for a new cluster. The node must have answered
  * with the right identity. If the result is negative, `why` is a sentence. */
 int data_cluster_node(const struct vsfs *fs, unsigned n, struct ns_node *node,
-                      char why[DATA_DIR_WHY_BYTES]);
+                      char why[VS_WHY_BYTES]);
 
 /* If the node has answered at its address in the file, use that: a node that has just been started
  * may not have told the metadata its new address yet. For the start of a mount. */
@@ -42,7 +43,7 @@ void data_cluster_locate(const struct vsfs *fs, struct ns_node *node);
 /* Make the store of a recorded node; `path` becomes its URL. If the result is negative, `why` has
  * the reason why it stays down. */
 int data_cluster_store(struct vsfs *fs, const struct ns_node *node, char path[256],
-                       struct chunk_store **ret, char why[256]);
+                       struct chunk_store **ret, char why[VS_WHY_BYTES]);
 /* Wait until the stores of all nodes that have answered are up, but no longer than that. Returns
  * the number of stores that serve reads. */
 unsigned data_cluster_wait(struct vsfs *fs);

@@ -26,7 +26,7 @@
 #define STAGING_NAME   "staging"
 #define CLUSTER_NAME   "cluster.json"
 
-void data_dir_explain(const char *dir, int err, char why[DATA_DIR_WHY_BYTES])
+void data_dir_explain(const char *dir, int err, char why[VS_WHY_BYTES])
 {
     const char *advice = "give another one with --data DIR";
 
@@ -37,8 +37,8 @@ void data_dir_explain(const char *dir, int err, char why[DATA_DIR_WHY_BYTES])
         advice = "free some space on its disk, or give another --data";
     else if (err == -EACCES || err == -EPERM)
         advice = "give --data a writable directory";
-    snprintf(why, DATA_DIR_WHY_BYTES, "the data directory %s cannot be used: %s; %s", dir,
-             vs_err_text(err), advice);
+    vs_why_printf(why, "the data directory %s cannot be used: %s; %s", dir, vs_err_text(err),
+                  advice);
 }
 
 /* ---- the lock of the directory ---- */
@@ -71,11 +71,11 @@ static int data_lock(struct data_dir *d, struct vsfs *fs, char *why)
     r = vs_dir_lock(d->lock_fd, DATA_DIR_LOCK_WAIT_S * 1000);
     if (r == -EWOULDBLOCK)
         return vs_explain(
-            -EBUSY, why, DATA_DIR_WHY_BYTES,
+            -EBUSY, why,
             "%s is in use by another mount; unmount that one first (vstackfs umount %s)",
             fs->opt.data_dir, mount_point_of(fs->opt.data_dir, other) ? other : "MOUNTPOINT");
     if (r < 0)
-        return vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot lock %s: %s", path, vs_err_text(r));
+        return vs_explain(r, why, "cannot lock %s: %s", path, vs_err_text(r));
     /* This text is only for `vstackfs down` and users. The lock protects the directory. */
     if (ftruncate(d->lock_fd, 0) < 0 || dprintf(d->lock_fd, "%d\n", (int)getpid()) < 0)
         vs_debug("%s: cannot write the process ID", path);
@@ -112,10 +112,11 @@ static int data_check_cluster(const struct vsfs *fs, char *why)
 {
     if (vs_id_cmp(&fs->cluster, &data_cluster_file(fs)->cluster) == 0)
         return 0;
-    snprintf(why, DATA_DIR_WHY_BYTES,
-             "the metadata in %.200s/meta belongs to another cluster than %.300s; give the right "
-             "--data",
-             fs->opt.data_dir, fs->opt.cluster_file);
+    vs_why_printf(
+        why,
+        "the metadata in %.200s/meta belongs to another cluster than %.300s; give the right "
+        "--data",
+        fs->opt.data_dir, fs->opt.cluster_file);
     return -ESTALE;
 }
 
@@ -125,7 +126,7 @@ static void add_recovery_advice(const struct vsfs *fs, const char *option, char 
     const char *data = fs->opt.data_dir;
     bool has_own_nodes = data_path_exists(fs, "nodes");
     size_t len = strlen(why);
-    FILE *f = fmemopen(why + len, DATA_DIR_WHY_BYTES - len, "w");
+    FILE *f = fmemopen(why + len, VS_WHY_BYTES - len, "w");
 
     if (f == NULL)
         return;
@@ -162,18 +163,18 @@ static int data_open_meta(struct data_dir *d, struct vsfs *fs, char *why)
         return r;
     }
     if (r == -VS_ENEWER)
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "%s was written by a newer version of V-Stack; use that version", meta);
+        vs_why_printf(why, "%s was written by a newer version of V-Stack; use that version", meta);
     else if (r == -ENOSPC)
         data_dir_explain(fs->opt.data_dir, r, why);
     else if (r == -VS_EFORGOT)
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "%s lacks changes that it has acknowledged (is it an old copy?); put the newest "
-                 "copy back",
-                 meta);
+        vs_why_printf(
+            why,
+            "%s lacks changes that it has acknowledged (is it an old copy?); put the newest "
+            "copy back",
+            meta);
     else {
-        snprintf(
-            why, DATA_DIR_WHY_BYTES,
+        vs_why_printf(
+            why,
             "cannot open the metadata in %s: %s; nothing was changed; if the error persists, run ",
             meta, vs_err_text(r));
         add_recovery_advice(fs, " --set-aside", why);
@@ -264,13 +265,13 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
     int r = nodes != NULL ? meta_call(fs->meta, &req) : -ENOMEM;
 
     if (r < 0) {
-        snprintf(why, DATA_DIR_WHY_BYTES, "cannot read the list of nodes: %s", vs_err_text(r));
+        vs_why_printf(why, "cannot read the list of nodes: %s", vs_err_text(r));
         return r;
     }
     qsort(nodes, req.nodes_count, sizeof(nodes[0]), node_cmp);
     r = data_open_members(fs, nodes, req.nodes_count);
     if (r < 0)
-        return vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot open the nodes: out of memory");
+        return vs_explain(r, why, "cannot open the nodes: out of memory");
     up = (unsigned)r;
     if (fs->nodes != NULL)
         up = data_cluster_wait(fs);
@@ -282,9 +283,8 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
                    : new_disks_add(d, fs, nodes, req.nodes_count, why);
     if (fs->stores.count > 0)
         store_set_health(&fs->stores, 0, &first);
-    snprintf(why, DATA_DIR_WHY_BYTES,
-             "none of the %u nodes can be used, so nothing is mounted (the first: %s)",
-             fs->stores.count, fs->stores.count > 0 ? first.why : "none recorded");
+    vs_why_printf(why, "none of the %u nodes can be used, so nothing is mounted (the first: %s)",
+                  fs->stores.count, fs->stores.count > 0 ? first.why : "none recorded");
     return -VS_EDOWN;
 }
 
@@ -323,15 +323,15 @@ static int data_open_staging(struct vsfs *fs, char *why)
     if (r == 0)
         r = data_path_open_dir(fs, STAGING_NAME);
     if (r < 0)
-        snprintf(why, DATA_DIR_WHY_BYTES, "cannot use %s: %s", path, vs_err_text(r));
+        vs_why_printf(why, "cannot use %s: %s", path, vs_err_text(r));
     else
         fs->staging_fd = r;
     return r < 0 ? r : 0;
 }
 
-int data_dir_refuse_new(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES])
+int data_dir_refuse_new(const struct vsfs_options *o, char why[VS_WHY_BYTES])
 {
-    return vs_explain(-ENOENT, why, DATA_DIR_WHY_BYTES,
+    return vs_explain(-ENOENT, why,
                       "%s holds no library; is its disk mounted? A new one is created only %s",
                       o->data_dir, o->existing ? "without --existing" : "in a writable directory");
 }
@@ -347,9 +347,9 @@ static int data_open_own_meta(struct data_dir *d, struct vsfs *fs, char *why)
     if (data_path_exists(fs, "meta/acceptor") || data_path_exists(fs, "meta/namespace"))
         return data_open_meta(d, fs, why);
     if (data_was_used(fs, path)) {
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "%s was in use, but its metadata is missing: %s/meta; put meta/ back, or run ",
-                 path, fs->opt.data_dir);
+        vs_why_printf(
+            why, "%s was in use, but its metadata is missing: %s/meta; put meta/ back, or run ",
+            path, fs->opt.data_dir);
         add_recovery_advice(fs, "", why);
         return -ENOENT;
     }
@@ -365,10 +365,11 @@ static int data_open_own_meta(struct data_dir *d, struct vsfs *fs, char *why)
 static int data_open_metas(struct data_dir *d, struct vsfs *fs, char *why)
 {
     if (data_path_exists(fs, "meta/acceptor")) {
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "%.190s/meta holds the metadata of a single mount, but in %.300s replicas hold "
-                 "it; give another --data",
-                 fs->opt.data_dir, fs->opt.cluster_file);
+        vs_why_printf(
+            why,
+            "%.190s/meta holds the metadata of a single mount, but in %.300s replicas hold "
+            "it; give another --data",
+            fs->opt.data_dir, fs->opt.cluster_file);
         return -EEXIST;
     }
     return data_metas_open(fs, &d->created, why);
@@ -381,8 +382,8 @@ static int data_open_locked(struct data_dir *d, struct vsfs *fs, char *why)
     if (fs->opt.cluster_file != NULL) {
         r = data_cluster_start(fs, why);
     } else if (data_path_exists(fs, CLUSTER_NAME)) {
-        snprintf(
-            why, DATA_DIR_WHY_BYTES,
+        vs_why_printf(
+            why,
             "%s is the directory of a cluster; mount it with vstackfs --cluster %s/" CLUSTER_NAME
             " MOUNTPOINT",
             fs->opt.data_dir, fs->opt.data_dir);
@@ -403,12 +404,12 @@ static int data_open_locked(struct data_dir *d, struct vsfs *fs, char *why)
     return r;
 }
 
-int data_dir_check_path(const char *path, char why[DATA_DIR_WHY_BYTES])
+int data_dir_check_path(const char *path, char why[VS_WHY_BYTES])
 {
     if (strlen(path) <= DATA_PATH_DIR_BYTES_MAX)
         return 0;
-    snprintf(why, DATA_DIR_WHY_BYTES, "the path %.300s is too long (%d bytes at most)", path,
-             DATA_PATH_DIR_BYTES_MAX);
+    vs_why_printf(why, "the path %.300s is too long (%d bytes at most)", path,
+                  DATA_PATH_DIR_BYTES_MAX);
     return -ENAMETOOLONG;
 }
 
@@ -431,7 +432,7 @@ static int data_open_shadow(struct data_dir *d, struct vsfs *fs, char *why)
     int r = shadow_create(d->data.path, d->shadow);
 
     if (r < 0)
-        return vs_explain(r, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(r, why,
                           "%s is read-only, and the logs of its metadata cannot be copied to a "
                           "temporary directory: %s; set TMPDIR to a writable one",
                           fs->opt.data_dir, vs_err_text(r));
@@ -439,7 +440,7 @@ static int data_open_shadow(struct data_dir *d, struct vsfs *fs, char *why)
     return 0;
 }
 
-int data_dir_lock(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int data_dir_lock(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     int r = data_dir_check_path(fs->opt.data_dir, why);
 
@@ -459,7 +460,7 @@ int data_dir_lock(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYT
 }
 
 int data_dir_inherit(struct data_dir *d, struct vsfs *fs, int dir_fd, int lock_fd,
-                     char why[DATA_DIR_WHY_BYTES])
+                     char why[VS_WHY_BYTES])
 {
     char path[32];
     int r;
@@ -482,14 +483,14 @@ int data_dir_inherit(struct data_dir *d, struct vsfs *fs, int dir_fd, int lock_f
     return 0;
 }
 
-int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     int r = data_dir_lock(d, fs, why);
 
     return r < 0 ? r : data_dir_open_locked(d, fs, why);
 }
 
-int data_dir_open_locked(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int data_dir_open_locked(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     int r = fs->is_viewer ? data_open_shadow(d, fs, why) : 0;
 

@@ -19,13 +19,13 @@
 #ifndef VS_FS_START_DIR_H
 #define VS_FS_START_DIR_H
 
+#include "common/base/err.h"
 #include "common/os/pinned_dir.h"
 #include "fs/start/path.h"
 #include "fs/start/read_only.h"
 
 #define DATA_DIR_NODES_DEFAULT 5
 #define DATA_DIR_LOCK_WAIT_S   10
-#define DATA_DIR_WHY_BYTES     (3 * (size_t)DATA_PATH_BYTES) /* a sentence may name two paths */
 
 struct data_dir {
     bool opened;                    /* whether there is anything to close */
@@ -40,19 +40,19 @@ struct data_dir {
 /* Lock the directory, and open or make its content. This sets fs->data_pinned, fs->meta,
  * fs->stores, fs->cluster, fs->key, fs->staging_fd and fs->single_device. After an error `why` is a
  * sentence for the user, and everything is closed again. */
-int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES]);
 /* Its two steps. The supervisor takes the first, and its workers share the lock. */
-int data_dir_lock(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
-int data_dir_open_locked(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+int data_dir_lock(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES]);
+int data_dir_open_locked(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES]);
 /* Instead of data_dir_lock(), take over the supervisor's descriptors. `lock_fd` may be -1. */
 int data_dir_inherit(struct data_dir *d, struct vsfs *fs, int dir_fd, int lock_fd,
-                     char why[DATA_DIR_WHY_BYTES]);
+                     char why[VS_WHY_BYTES]);
 
 /* Write the sentence that explains why a data directory cannot be used after this error. */
-void data_dir_explain(const char *dir, int err, char why[DATA_DIR_WHY_BYTES]);
+void data_dir_explain(const char *dir, int err, char why[VS_WHY_BYTES]);
 
 /* Write the sentence for a data directory that has no library and may not get one. -ENOENT. */
-int data_dir_refuse_new(const struct vsfs_options *o, char why[DATA_DIR_WHY_BYTES]);
+int data_dir_refuse_new(const struct vsfs_options *o, char why[VS_WHY_BYTES]);
 
 /* Close everything that the open has opened, in the right order, and release the lock. A partly
  * opened, zeroed or closed struct is allowed. */
@@ -60,7 +60,7 @@ void data_dir_close(struct data_dir *d, struct vsfs *fs);
 
 /* Refuse a path that is too long for records and buffers. If it was truncated, it would be another
  * place. */
-int data_dir_check_path(const char *path, char why[DATA_DIR_WHY_BYTES]);
+int data_dir_check_path(const char *path, char why[VS_WHY_BYTES]);
 /* Find out whether all stores depend on one physical disk, and set fs->single_device. */
 void data_dir_note_devices(struct vsfs *fs);
 

@@ -70,7 +70,8 @@ static bool has_settled(struct disk *d)
     return d->listing == previous;
 }
 
-static int disk_reopen(void *arg, bool is_requested, struct chunk_store **ret, char why[256])
+static int disk_reopen(void *arg, bool is_requested, struct chunk_store **ret,
+                       char why[VS_WHY_BYTES])
 {
     struct disk *d = arg;
 
@@ -92,7 +93,7 @@ static void disk_reopened(void *arg)
 }
 
 int data_disk_open(struct vsfs *fs, const struct ns_node *node, const char *path,
-                   struct chunk_store **ret, char why[256])
+                   struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
     struct retry_store_config config = { .open = disk_reopen, .opened = disk_reopened };
     struct chunk_store *store = NULL;
@@ -104,12 +105,12 @@ int data_disk_open(struct vsfs *fs, const struct ns_node *node, const char *path
         return data_store_open(fs, node, path, ret, why);
     config.arg = d = calloc(1, sizeof(*d));
     if (d == NULL)
-        return vs_explain(-ENOMEM, why, 256, "%.150s: out of memory -> down", path);
+        return vs_explain(-ENOMEM, why, "%.150s: out of memory -> down", path);
     d->fs = fs;
     d->node = *node;
     opened = data_store_open(fs, node, path, &store, why);
     r = retry_store_new(ret, &config, store, why);
-    return r < 0 ? vs_explain(r, why, 256, "%.150s: %s -> down", path, vs_err_text(r)) : opened;
+    return r < 0 ? vs_explain(r, why, "%.150s: %s -> down", path, vs_err_text(r)) : opened;
 }
 
 static void open_job(struct vs_job *job)

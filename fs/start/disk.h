@@ -7,18 +7,19 @@
 #ifndef VS_FS_START_DISK_H
 #define VS_FS_START_DISK_H
 
+#include "common/base/err.h"
 #include "fs/start/path.h"
 
 /* Like data_store_open(), but a directory gets a store in *ret even if the result is negative: one
  * that is down until the disk returns. Otherwise *ret is NULL after an error. */
 int data_disk_open(struct vsfs *fs, const struct ns_node *node, const char *path,
-                   struct chunk_store **ret, char why[256]);
+                   struct chunk_store **ret, char why[VS_WHY_BYTES]);
 
 /* The result of data_store_locate() and data_disk_open() for one node. */
 struct disk_opening {
     char path[DATA_PATH_BYTES];
     struct chunk_store *store;
-    char why[256];
+    char why[VS_WHY_BYTES];
     int status;
     /* private from here on */
     struct vsfs *fs;

@@ -23,7 +23,7 @@ static int dir_lock(int dir_fd, const char *path, char *why)
     int fd, r;
 
     if (is_new && vs_dir_is_empty(dir_fd, ".") != 1)
-        return vs_explain(-ENOTEMPTY, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(-ENOTEMPTY, why,
                           "--cache-dir %s: the directory is not empty and is not a read cache; "
                           "give an empty one",
                           path);
@@ -34,7 +34,7 @@ static int dir_lock(int dir_fd, const char *path, char *why)
     if (r < 0)
         close(fd);
     if (r == -EWOULDBLOCK)
-        return vs_explain(-EBUSY, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(-EBUSY, why,
                           "--cache-dir %s is in use by another mount; give each mount a directory "
                           "of its own",
                           path);
@@ -52,7 +52,7 @@ static int dir_open(struct pinned_dir *dir, const char *path, char *why)
     if (fstat(dir->fd, &st) < 0)
         return -errno;
     if (st.st_uid != geteuid() || (st.st_mode & (S_IWGRP | S_IWOTH)) != 0)
-        return vs_explain(-EPERM, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(-EPERM, why,
                           "--cache-dir %s is writable by other users, who could alter videos; "
                           "give a directory that only you can write to",
                           path);
@@ -96,7 +96,7 @@ static void probes_open(struct vsfs *fs, const struct pinned_dir *dir,
     chunk_reader_env(fs->reader)->probes = fs->probes;
 }
 
-int disk_cache_dir_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int disk_cache_dir_open(struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     struct disk_cache_config config = { .path = fs->opt.cache_dir,
                                         .bytes_max = fs->opt.cache_dir_bytes,

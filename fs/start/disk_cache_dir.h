@@ -9,12 +9,13 @@
 #ifndef VS_FS_START_DISK_CACHE_DIR_H
 #define VS_FS_START_DISK_CACHE_DIR_H
 
+#include "common/base/err.h"
 #include "fs/start/dir.h"
 
 /* Set fs->disk, after fs->reader was made. Without --cache-dir nothing happens. -EPERM: others may
  * write there, and so choose what is read; -ENOTEMPTY: it is no cache; -EBUSY: another mount uses
  * it. */
-int disk_cache_dir_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+int disk_cache_dir_open(struct vsfs *fs, char why[VS_WHY_BYTES]);
 /* After fs->reader was freed. */
 void disk_cache_dir_close(struct vsfs *fs);
 

@@ -18,11 +18,10 @@ static int check_new(struct vsfs *fs, char *why)
     int r = meta_call(fs->meta, &stats);
 
     if (r < 0)
-        return vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot read the metadata: %s",
-                          vs_err_text(r));
+        return vs_explain(r, why, "cannot read the metadata: %s", vs_err_text(r));
     if (stats.stats.files == 0)
         return 0;
-    return vs_explain(-ENOTEMPTY, why, DATA_DIR_WHY_BYTES,
+    return vs_explain(-ENOTEMPTY, why,
                       "this library was created without --encrypt and contains files; omit "
                       "--encrypt, or copy them into a new library");
 }
@@ -48,11 +47,10 @@ static int key_make(struct vsfs *fs, const struct key_source *source, char *why)
     crypt_key_free(fs->key);
     fs->key = NULL;
     if (r == -EOPNOTSUPP)
-        return vs_explain(r, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(r, why,
                           "cannot encrypt: all replicas must be up and run V-Stack %s or later",
                           format_version(2));
-    return vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot create a key for this library: %s%s",
-                      vs_err_text(r),
+    return vs_explain(r, why, "cannot create a key for this library: %s%s", vs_err_text(r),
                       r == -EEXIST ? "; another mount created one first, try again" : "");
 }
 
@@ -71,12 +69,11 @@ static int key_open(struct vsfs *fs, const struct key_source *source, const stru
     crypt_key_free(fs->key);
     fs->key = NULL;
     if (r == -EACCES)
-        return vs_explain(r, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(r, why,
                           "this key does not unlock the library; nothing was mounted: give the "
                           "right one (--key-file FILE, or the passphrase)%s",
                           key_source_hint(source));
-    return vs_explain(r, why, DATA_DIR_WHY_BYTES, "the keys of the library cannot be used: %s",
-                      vs_err_text(r));
+    return vs_explain(r, why, "the keys of the library cannot be used: %s", vs_err_text(r));
 }
 
 /* ---- the mark DATA/encrypted, which only helps to ask early ---- */
@@ -99,7 +96,7 @@ static void mark_put(const struct vsfs *fs)
         vs_debug("%s cannot be written", path);
 }
 
-int data_key_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int data_key_open(struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     struct key_source none = { .file = NULL };
     struct key_source *source = fs->opt.key_source != NULL ? fs->opt.key_source : &none;
@@ -114,9 +111,9 @@ int data_key_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
     r = root_attr_read(fs->meta, NS_KEYS_XATTR, &text);
     has_keys = text.len > 0;
     if (r < 0)
-        r = vs_explain(r, why, DATA_DIR_WHY_BYTES, "cannot read the metadata: %s", vs_err_text(r));
+        r = vs_explain(r, why, "cannot read the metadata: %s", vs_err_text(r));
     else if (!has_keys && !fs->opt.encrypt && source->file != NULL)
-        r = vs_explain(-EINVAL, why, DATA_DIR_WHY_BYTES,
+        r = vs_explain(-EINVAL, why,
                        "this library is not encrypted; omit the key file, or create a new library "
                        "with --encrypt");
     else if (!has_keys && fs->opt.encrypt)

@@ -7,11 +7,12 @@
 #ifndef VS_FS_START_KEY_H
 #define VS_FS_START_KEY_H
 
+#include "common/base/err.h"
 #include "fs/start/dir.h"
 
 /* Set fs->key, unless the supervisor has passed it on; it stays NULL if the store is not encrypted.
  * Needs fs->meta. */
-int data_key_open(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+int data_key_open(struct vsfs *fs, char why[VS_WHY_BYTES]);
 
 /* Say whether a store of this data directory was encrypted when it was last mounted. Then its
  * secret is better read before there are threads, so that Ctrl-C at the prompt leaves the terminal

@@ -73,7 +73,7 @@ static int attach(void *host, struct ns_node *node, const char *place, char *why
     retry_store_check(atomic_load(&fs->stores.entries[i].store));
     store_set_health(&fs->stores, i, &h);
     if (h.state == STORE_DOWN)
-        return vs_explain(-VS_EDOWN, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(-VS_EDOWN, why,
                           "%s holds node %s of this library, but cannot be opened (%s); keep its "
                           "files: it is retried every second",
                           place, node->name, h.why);
@@ -129,7 +129,7 @@ static int apply(void *host, const struct ns_node *node, char *why)
 }
 
 int data_member_change(struct vsfs *fs, const struct node_change *c, struct ns_node *ret,
-                       char why[DATA_DIR_WHY_BYTES])
+                       char why[VS_WHY_BYTES])
 {
     const struct node_admin admin = { .meta = fs->meta,
                                       .clock = fs->clock,
@@ -144,7 +144,7 @@ int data_member_change(struct vsfs *fs, const struct node_change *c, struct ns_n
     VS_LOCK_SCOPE(&one_at_a_time);
 
     if (c->place != NULL ? fs->nodes != NULL : fs->metas != NULL && c->state == NS_NODE_GONE)
-        return vs_explain(-EOPNOTSUPP, why, DATA_DIR_WHY_BYTES,
+        return vs_explain(-EOPNOTSUPP, why,
                           "the nodes of a cluster are separate processes, which a mount cannot "
                           "start or stop; run this command with --cluster %.300s",
                           fs->opt.cluster_file);

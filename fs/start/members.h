@@ -6,11 +6,12 @@
 #ifndef VS_FS_START_MEMBERS_H
 #define VS_FS_START_MEMBERS_H
 
+#include "common/base/err.h"
 #include "fs/start/dir.h"
 #include "meta/inventory/node_admin.h"
 
 /* Run node_admin_run() for this mount. -EOPNOTSUPP: the change needs the host of a cluster. */
 int data_member_change(struct vsfs *fs, const struct node_change *c, struct ns_node *ret,
-                       char why[DATA_DIR_WHY_BYTES]);
+                       char why[VS_WHY_BYTES]);
 
 #endif

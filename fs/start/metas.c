@@ -31,22 +31,21 @@ static void explain(const struct vsfs *fs, int r, char *why)
     const char *file = fs->opt.cluster_file;
 
     if (r == -VS_EDOWN)
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "no metadata replica of %.300s responds, or no majority does; start them "
-                 "(vstackfs up --dir DIR, or vstack-meta on its machine) and mount again",
-                 file);
+        vs_why_printf(why,
+                      "no metadata replica of %.300s responds, or no majority does; start them "
+                      "(vstackfs up --dir DIR, or vstack-meta on its machine) and mount again",
+                      file);
     else if (r == -ESTALE)
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "the metadata replicas in %.300s belong to another cluster; give the right file",
-                 file);
+        vs_why_printf(
+            why, "the metadata replicas in %.300s belong to another cluster; give the right file",
+            file);
     else if (r == -VS_ENEWER || r == -EOPNOTSUPP)
-        snprintf(
-            why, DATA_DIR_WHY_BYTES,
+        vs_why_printf(
+            why,
             "the metadata replicas of %.300s run another version of V-Stack; use the same version",
             file);
     else
-        snprintf(why, DATA_DIR_WHY_BYTES, "cannot use the metadata replicas of %.300s: %s", file,
-                 vs_err_text(r));
+        vs_why_printf(why, "cannot use the metadata replicas of %.300s: %s", file, vs_err_text(r));
 }
 
 /* The replicas have changed. Save the new set for the next mount, because cluster.json may be
@@ -116,7 +115,7 @@ static int record_nodes(struct vsfs *fs, bool *ret_created, char *why)
         explain(fs, r, why);
     if (fs->is_viewer)
         return r == 0 && *ret_created
-                   ? vs_explain(-EROFS, why, DATA_DIR_WHY_BYTES,
+                   ? vs_explain(-EROFS, why,
                                 "%.300s is a new cluster, and this certificate is read-only; "
                                 "mount it first with a client certificate",
                                 fs->opt.cluster_file)
@@ -147,13 +146,13 @@ static int record_nodes(struct vsfs *fs, bool *ret_created, char *why)
     return r;
 }
 
-int data_metas_open(struct vsfs *fs, bool *ret_created, char why[DATA_DIR_WHY_BYTES])
+int data_metas_open(struct vsfs *fs, bool *ret_created, char why[VS_WHY_BYTES])
 {
     int r;
 
     fs->metas = calloc(1, sizeof(*fs->metas));
     if (fs->metas == NULL) {
-        snprintf(why, DATA_DIR_WHY_BYTES, "out of memory");
+        vs_why_printf(why, "out of memory");
         return -ENOMEM;
     }
     fs->metas->dir = fs->opt.data_dir;

@@ -12,13 +12,14 @@
 #ifndef VS_FS_START_METAS_H
 #define VS_FS_START_METAS_H
 
+#include "common/base/err.h"
 #include "common/cluster/json.h"
 #include "fs/start/dir.h"
 #include "meta/client/metas_ask.h"
 
 /* This sets fs->metas, fs->meta and fs->cluster. *ret_created: no node was recorded before. Call it
  * after data_cluster_start(). */
-int data_metas_open(struct vsfs *fs, bool *ret_created, char why[DATA_DIR_WHY_BYTES]);
+int data_metas_open(struct vsfs *fs, bool *ret_created, char why[VS_WHY_BYTES]);
 /* Allowed without an open, and twice. */
 void data_metas_close(struct vsfs *fs);
 

@@ -107,7 +107,7 @@ static const char *reason_to_skip(const struct vsfs *fs, const char *disk)
 }
 
 int new_disks_add(struct data_dir *d, struct vsfs *fs, const struct ns_node nodes[], unsigned count,
-                  char why[DATA_DIR_WHY_BYTES])
+                  char why[VS_WHY_BYTES])
 {
     struct ns_node added;
 

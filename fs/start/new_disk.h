@@ -9,11 +9,12 @@
 #ifndef VS_FS_START_NEW_DISK_H
 #define VS_FS_START_NEW_DISK_H
 
+#include "common/base/err.h"
 #include "fs/start/dir.h"
 
 /* Create a node for each new --disk, and count it in d->added. `nodes` includes removed ones. */
 int new_disks_add(struct data_dir *d, struct vsfs *fs, const struct ns_node nodes[], unsigned count,
-                  char why[DATA_DIR_WHY_BYTES]);
+                  char why[VS_WHY_BYTES]);
 
 /* Durably record the present place of a node that is about to get another one. */
 int new_disk_exclude(const struct vsfs *fs, const struct ns_node *node);

@@ -101,10 +101,11 @@ static int setup_undo_stores(struct vsfs *fs, char path[DATA_PATH_BYTES], char *
     char pinned[DATA_PATH_BYTES];
 
     if (fs->nodes != NULL && data_cluster_used(fs, path)) {
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "%s/setup marks an interrupted first start, but %s holds fragments; nothing was "
-                 "changed: if all disks are in place, remove %s/setup and mount again",
-                 fs->opt.data_dir, path, fs->opt.data_dir);
+        vs_why_printf(
+            why,
+            "%s/setup marks an interrupted first start, but %s holds fragments; nothing was "
+            "changed: if all disks are in place, remove %s/setup and mount again",
+            fs->opt.data_dir, path, fs->opt.data_dir);
         return -ENOTEMPTY;
     }
     for (unsigned n = 1; fs->nodes == NULL && n <= data_setup_count(fs); n++) {
@@ -113,11 +114,12 @@ static int setup_undo_stores(struct vsfs *fs, char path[DATA_PATH_BYTES], char *
         data_setup_place(fs, n, path);
         r = data_store_unformat(data_path_reach(fs, path, pinned), &cluster);
         if (r == -ENOTEMPTY && data_store_exists(data_path_reach(fs, path, pinned)))
-            snprintf(why, DATA_DIR_WHY_BYTES,
-                     "%s/setup marks an interrupted first start, but the node in %s is in use; "
-                     "nothing was changed: if all disks are in place, remove %s/setup and mount "
-                     "again",
-                     fs->opt.data_dir, path, fs->opt.data_dir);
+            vs_why_printf(
+                why,
+                "%s/setup marks an interrupted first start, but the node in %s is in use; "
+                "nothing was changed: if all disks are in place, remove %s/setup and mount "
+                "again",
+                fs->opt.data_dir, path, fs->opt.data_dir);
         else if (r == -ENOTEMPTY || r == -ESTALE)
             r = 0; /* These are files or a store of others, which the start will report. */
         if (r < 0)
@@ -126,7 +128,7 @@ static int setup_undo_stores(struct vsfs *fs, char path[DATA_PATH_BYTES], char *
     return 0;
 }
 
-int data_setup_undo(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int data_setup_undo(struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     static const char *const dirs[] = { "meta/acceptor", "meta/namespace", "meta" };
     char path[DATA_PATH_BYTES] = "", pinned[DATA_PATH_BYTES];
@@ -139,10 +141,11 @@ int data_setup_undo(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
         r = setup_remove_files(data_path_reach(fs, path, pinned));
     }
     if (r < 0 && why[0] == '\0')
-        snprintf(why, DATA_DIR_WHY_BYTES,
-                 "a first start was interrupted, and its files in %s cannot be removed: %s; check "
-                 "that disk, and mount again",
-                 path, vs_err_text(r));
+        vs_why_printf(
+            why,
+            "a first start was interrupted, and its files in %s cannot be removed: %s; check "
+            "that disk, and mount again",
+            path, vs_err_text(r));
     return r;
 }
 
@@ -170,7 +173,7 @@ static int setup_stores(struct vsfs *fs, struct ns_node *nodes, char *why)
         r = fs->opt.disk_count > 0 ? data_store_place(fs, &nodes[n - 1], path)
                                    : data_path_make(data_path_reach(fs, path, pinned));
         if (r < 0) {
-            snprintf(why, DATA_DIR_WHY_BYTES, "cannot create %s: %s", path, vs_err_text(r));
+            vs_why_printf(why, "cannot create %s: %s", path, vs_err_text(r));
             return r;
         }
         r = data_store_format(fs, &nodes[n - 1], path, why);
@@ -180,7 +183,7 @@ static int setup_stores(struct vsfs *fs, struct ns_node *nodes, char *why)
     return 0;
 }
 
-int data_setup_create(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+int data_setup_create(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     struct ns_node nodes[STORE_SET_MAX];
     struct meta_replica_config config = {
@@ -213,7 +216,7 @@ int data_setup_create(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY
     if (r == 0)
         r = data_path_remove(fs, SETUP_NAME);
     if (r < 0)
-        snprintf(why, DATA_DIR_WHY_BYTES, "cannot create the metadata in %s/meta: %s",
-                 fs->opt.data_dir, vs_err_text(r));
+        vs_why_printf(why, "cannot create the metadata in %s/meta: %s", fs->opt.data_dir,
+                      vs_err_text(r));
     return r;
 }

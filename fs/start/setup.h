@@ -9,6 +9,7 @@
 #ifndef VS_FS_START_SETUP_H
 #define VS_FS_START_SETUP_H
 
+#include "common/base/err.h"
 #include "fs/start/dir.h"
 #include "fs/start/path.h"
 
@@ -21,8 +22,8 @@ void data_setup_place(const struct vsfs *fs, unsigned n, char path[DATA_PATH_BYT
 
 /* Say whether a first start was interrupted, so that data_setup_undo() must remove its files. */
 bool data_setup_pending(const struct vsfs *fs);
-int data_setup_undo(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+int data_setup_undo(struct vsfs *fs, char why[VS_WHY_BYTES]);
 /* Make stores and metadata, and set d->meta, fs->cluster and fs->meta. */
-int data_setup_create(struct data_dir *d, struct vsfs *fs, char why[DATA_DIR_WHY_BYTES]);
+int data_setup_create(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES]);
 
 #endif

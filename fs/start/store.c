@@ -43,7 +43,7 @@ int data_store_place(const struct vsfs *fs, struct ns_node *node, const char *pa
 
 int data_store_identify(const char *path, struct vs_id *ret_cluster, struct vs_id *ret_uuid)
 {
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct vs_io *io;
     int r;
 
@@ -98,7 +98,7 @@ bool data_store_exists(const char *path)
 
 int data_store_unformat(const char *path, const struct vs_id *cluster)
 {
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct vs_io *io;
     int r;
 
@@ -125,20 +125,20 @@ int data_store_record(struct vsfs *fs, const struct ns_node *node)
 }
 
 static int open_bucket(const struct vsfs *fs, const struct ns_node *node, const char *path,
-                       struct chunk_store **ret, char why[256])
+                       struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
     const struct s3_store_config config = { .place = path,
                                             .cluster = fs->cluster,
                                             .store = node->uuid };
-    char said[S3_WHY_BYTES];
+    char said[VS_WHY_BYTES];
     int r = s3_store_open(ret, &config, said);
 
-    snprintf(why, 256, "%.220s%s", said, r < 0 ? " -> down" : "");
+    vs_why_printf(why, "%.220s%s", said, r < 0 ? " -> down" : "");
     return r;
 }
 
 int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *path,
-                    struct chunk_store **ret, char why[256])
+                    struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
     char pinned[DATA_PATH_BYTES];
     const char *dir = data_path_reach(fs, path, pinned);
@@ -169,44 +169,46 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
         return 0;
     case -ENOENT:
     case -ENOTDIR:
-        snprintf(why, 256,
-                 "%.110s: no node data here -> down; mount its disk, which is then used at once; "
-                 "if it is lost: `vstackfs node replace %.20s DIR`",
-                 path, node->name);
+        vs_why_printf(
+            why,
+            "%.110s: no node data here -> down; mount its disk, which is then used at once; "
+            "if it is lost: `vstackfs node replace %.20s DIR`",
+            path, node->name);
         break;
     case -ESTALE:
-        snprintf(why, 256,
-                 "%.150s: holds the data of another node or cluster -> down; mount the right disk",
-                 path);
+        vs_why_printf(
+            why, "%.150s: holds the data of another node or cluster -> down; mount the right disk",
+            path);
         break;
     case -VS_ENEWER:
-        snprintf(why, 256,
-                 "%.150s was written by a newer version of V-Stack -> down; use that version",
-                 path);
+        vs_why_printf(why,
+                      "%.150s was written by a newer version of V-Stack -> down; use that version",
+                      path);
         break;
     default:
-        snprintf(why, 256, "%.150s: %s -> down", path, vs_err_text(r));
+        vs_why_printf(why, "%.150s: %s -> down", path, vs_err_text(r));
     }
     return r;
 }
 
 /* Explain why a directory with files is not formatted, without inviting anyone to empty it. */
-static void explain_not_empty(const struct vsfs *fs, const char *path, char why[256])
+static void explain_not_empty(const struct vsfs *fs, const char *path, char why[VS_WHY_BYTES])
 {
     struct vs_id cluster, uuid;
     int r = data_store_identify(path, &cluster, &uuid);
 
     if (r == -ENOENT)
-        snprintf(why, 256, "%.150s is not empty; give an empty directory", path);
+        vs_why_printf(why, "%.150s is not empty; give an empty directory", path);
     else
-        snprintf(why, 256,
-                 "%.130s holds %s; nothing was changed: keep its files, and use another disk", path,
-                 r < 0                                    ? "V-Stack data that cannot be read"
-                 : vs_id_cmp(&cluster, &fs->cluster) == 0 ? "a former node of this library"
-                                                          : "a node of another V-Stack library");
+        vs_why_printf(
+            why, "%.130s holds %s; nothing was changed: keep its files, and use another disk", path,
+            r < 0                                    ? "V-Stack data that cannot be read"
+            : vs_id_cmp(&cluster, &fs->cluster) == 0 ? "a former node of this library"
+                                                     : "a node of another V-Stack library");
 }
 
-int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path, char why[256])
+int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path,
+                      char why[VS_WHY_BYTES])
 {
     char pinned[DATA_PATH_BYTES], mount_point[PATH_MAX];
     struct vs_io *io;
@@ -216,7 +218,7 @@ int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path, c
     if (s3_place_is(path))
         return s3_store_format(path, &fs->cluster, &node->uuid, why);
     if (mount_table_disk_is_missing(path, mount_point))
-        return vs_explain(-ENODEV, why, 256,
+        return vs_explain(-ENODEV, why,
                           "%.130s is in /etc/fstab, but is not mounted; no node was created: mount "
                           "that disk",
                           mount_point);
@@ -228,14 +230,14 @@ int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path, c
     if (r == -ENOTEMPTY)
         explain_not_empty(fs, path, why);
     else if (r == -ENOENT)
-        snprintf(why, 256,
-                 "%.150s does not exist; is that disk mounted? create the directory first", path);
+        vs_why_printf(
+            why, "%.150s does not exist; is that disk mounted? create the directory first", path);
     else if (r == -EOPNOTSUPP)
-        snprintf(why, 256,
-                 "%.150s: this file system cannot release space (no hole punching); use ext4, "
-                 "xfs, btrfs or tmpfs",
-                 path);
+        vs_why_printf(why,
+                      "%.150s: this file system cannot release space (no hole punching); use ext4, "
+                      "xfs, btrfs or tmpfs",
+                      path);
     else if (r < 0)
-        snprintf(why, 256, "%.150s: %s", path, vs_err_text(r));
+        vs_why_printf(why, "%.150s: %s", path, vs_err_text(r));
     return r;
 }

@@ -3,6 +3,7 @@
 #ifndef VS_FS_START_STORE_H
 #define VS_FS_START_STORE_H
 
+#include "common/base/err.h"
 #include "fs/start/path.h"
 
 #define DATA_STORE_LINKS "disks" /* directory of symbolic links below DATA */
@@ -23,10 +24,11 @@ void data_store_locate(const struct vsfs *fs, const struct ns_node *node,
 /* Open the store of `node` at `path`. If the result is negative, `why` is a sentence. One in a
  * bucket is down until it has answered: store_set_refresh() waits for that. */
 int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *path,
-                    struct chunk_store **ret, char why[256]);
+                    struct chunk_store **ret, char why[VS_WHY_BYTES]);
 
 /* Make an empty store in `path`, with a new uuid that is written to node->uuid. */
-int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path, char why[256]);
+int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path,
+                      char why[VS_WHY_BYTES]);
 
 /* Read the cluster and the uuid of the store in this directory. Negative errno: there is no store,
  * or it cannot be read. */

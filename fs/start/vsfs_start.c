@@ -81,7 +81,7 @@ static size_t vsfs_write_bytes(struct vsfs *fs)
     return memory_scale(UPLOAD_BUDGET_BYTES_DEFAULT, VSFS_WRITE_BYTES_MIN);
 }
 
-static int vsfs_start_paths(struct vsfs *fs, char why[DATA_DIR_WHY_BYTES])
+static int vsfs_start_paths(struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     struct upload_env_config up = { .stores = &fs->stores,
                                     .meta = fs->meta,
@@ -141,7 +141,7 @@ static int vsfs_start_heal(struct vsfs *fs)
 }
 
 static int open_node(void *arg, const struct ns_node *node, char path[256],
-                     struct chunk_store **ret, char why[256])
+                     struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
     return data_cluster_store(arg, node, path, ret, why);
 }
@@ -278,14 +278,14 @@ static void vsfs_mark(struct vsfs *fs, struct clean_mark *ret)
     }
 }
 
-int vsfs_start(struct vsfs *fs, struct data_dir *d, char why[DATA_DIR_WHY_BYTES])
+int vsfs_start(struct vsfs *fs, struct data_dir *d, char why[VS_WHY_BYTES])
 {
     int r = data_dir_lock(d, fs, why);
 
     return r < 0 ? r : vsfs_start_locked(fs, d, why);
 }
 
-int vsfs_start_locked(struct vsfs *fs, struct data_dir *d, char why[DATA_DIR_WHY_BYTES])
+int vsfs_start_locked(struct vsfs *fs, struct data_dir *d, char why[VS_WHY_BYTES])
 {
     struct clean_mark mark;
     int r = data_dir_open_locked(d, fs, why);
@@ -314,7 +314,7 @@ int vsfs_start_locked(struct vsfs *fs, struct data_dir *d, char why[DATA_DIR_WHY
         r = vsfs_start_heal(fs);
     if (r < 0) {
         if (why[0] == '\0')
-            snprintf(why, DATA_DIR_WHY_BYTES, "cannot start: %s", vs_err_text(r));
+            vs_why_printf(why, "cannot start: %s", vs_err_text(r));
         if (!handover_is_takeover()) /* A stop would end the lease that protects open files. */
             vsfs_stop(fs, d);
         return r;

@@ -152,7 +152,7 @@ static int run_restore(struct plan *p, struct vs_json *response, char *why)
 {
     plan_restore(p);
     if (p->error == 0 && p->action_count == 0)
-        return vs_explain(-ENOENT, why, TRASH_WHY_BYTES,
+        return vs_explain(-ENOENT, why,
                           "%.600s: no deleted file here is in the trash; see `vstackfs trash ls`. "
                           "`vstackfs undo` restores the overwritten files of a folder",
                           p->path_len > 0 ? p->q->path : ".");
@@ -167,7 +167,7 @@ static int run_undo(struct plan *p, struct vs_json *response, char *why)
     char began[48];
 
     if (p->state.days == 0)
-        return vs_explain(-EOPNOTSUPP, why, TRASH_WHY_BYTES,
+        return vs_explain(-EOPNOTSUPP, why,
                           "the trash is off, so changes were not recorded; `vstackfs trash config "
                           "days=7` turns it on");
     plan_undo(p);
@@ -196,7 +196,7 @@ static int run_release(struct plan *p, struct vs_json *response, char *why)
     int r = 0;
 
     if (p->state.hold_from != 0 && p->state.hold_from < TRASH_FROM_POLICY && p->path_len > 0)
-        return vs_explain(-EINVAL, why, TRASH_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "this hold covers the whole library; run `vstackfs trash release` "
                           "without a path");
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++)
@@ -236,13 +236,12 @@ static int run_config(struct plan *p, char *why)
     int r;
 
     if (p->q->days > TRASH_DAYS_MAX)
-        return vs_explain(-EINVAL, why, TRASH_WHY_BYTES, "days must be from 0 to %u",
-                          TRASH_DAYS_MAX);
+        return vs_explain(-EINVAL, why, "days must be from 0 to %u", TRASH_DAYS_MAX);
     if (p->q->days < 0)
         return 0;
     r = change(p->fs, TRASH_OP_CONFIG, (uint64_t)p->q->days, NULL);
     if (r == -EOPNOTSUPP || r == -VS_ENEWER)
-        return vs_explain(r, why, TRASH_WHY_BYTES,
+        return vs_explain(r, why,
                           "for the trash, all replicas must be up and run V-Stack %s or later",
                           format_version(TRASH_FORMAT));
     if (r == 0)
@@ -277,7 +276,7 @@ static int policy_set(struct plan *p, uint64_t dir, char *why)
         e.kind = NS_E_REMOVEXATTR;
     r = vsfs_change(p->fs, &e, NULL);
     if (r == -EOPNOTSUPP || r == -VS_ENEWER)
-        return vs_explain(r, why, TRASH_WHY_BYTES,
+        return vs_explain(r, why,
                           "for a policy, all replicas must be up and run V-Stack %s or later",
                           format_version(TRASH_SUBTREE_FORMAT));
     if (r == 0)
@@ -292,11 +291,11 @@ static int run_policy(struct plan *p, struct vs_json *response, char *why)
     int r = plan_resolve(p, p->q->path, p->path_len, &at, &dir);
 
     if (p->q->days > TRASH_POLICY_HOLD)
-        return vs_explain(-EINVAL, why, TRASH_WHY_BYTES, "not a policy");
+        return vs_explain(-EINVAL, why, "not a policy");
     if (p->error == 0 && (r < 0 || !S_ISDIR(dir.mode) || !plan_may_list(p, dir.ino) ||
                           path_is_within(at.path, at.path_len, "inbox", strlen("inbox"))))
-        return vs_explain(-ENOTDIR, why, TRASH_WHY_BYTES,
-                          "%.600s: not a directory of the library that you may list", p->q->path);
+        return vs_explain(-ENOTDIR, why, "%.600s: not a directory of the library that you may list",
+                          p->q->path);
     if (r == 0 && p->q->days >= 0)
         r = policy_set(p, dir.ino, why);
     while (r == 0 && (r = policy_get(p, dir.ino)) == TRASH_POLICY_INHERIT && at.path_len > 0) {
@@ -323,13 +322,13 @@ static int request_check(const struct plan *p, char *why)
 
     if (q->verb < TRASH_LIST || q->verb > TRASH_POLICY || q->since_ns >= VS_NS_PER_S ||
         memchr(q->path, '\0', sizeof(q->path)) == NULL)
-        return vs_explain(-EINVAL, why, TRASH_WHY_BYTES, "not a command for the trash");
+        return vs_explain(-EINVAL, why, "not a command for the trash");
     if (!is_read && q->verb >= TRASH_RELEASE && !p->who->is_admin)
-        return vs_explain(-EPERM, why, TRASH_WHY_BYTES,
+        return vs_explain(-EPERM, why,
                           "only root and the owner of the mount may empty or configure the trash, "
                           "or release a hold");
     if (!is_read && (p->fs->is_viewer || p->fs->opt.read_only))
-        return vs_explain(-EROFS, why, TRASH_WHY_BYTES, "this mount is read-only");
+        return vs_explain(-EROFS, why, "this mount is read-only");
     return 0;
 }
 
@@ -355,7 +354,7 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
 }
 
 int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct trash_request *q,
-              struct vs_json *response, char why[TRASH_WHY_BYTES])
+              struct vs_json *response, char why[VS_WHY_BYTES])
 {
     struct plan p = { .fs = fs, .who = who, .q = q, .path_len = strnlen(q->path, sizeof(q->path)) };
     struct trash_library library;
@@ -376,8 +375,7 @@ int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct tras
     if (r == 0 && q->verb >= TRASH_RELEASE)
         trash_keeper_wake(fs->trash);
     if (r < 0 && why[0] == '\0')
-        snprintf(why, TRASH_WHY_BYTES, "%s; see `vstackfs status`, then run the command again",
-                 vs_err_text(r));
+        vs_why_printf(why, "%s; see `vstackfs status`, then run the command again", vs_err_text(r));
     plan_close(&p);
     return r;
 }

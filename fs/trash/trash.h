@@ -8,12 +8,11 @@
 #ifndef VS_FS_TRASH_TRASH_H
 #define VS_FS_TRASH_TRASH_H
 
+#include "common/base/err.h"
 #include "common/base/json.h"
 #include "fs/inode/vsfs.h"
 #include "fs/trash/request.h"
 #include "meta/client/trash_read.h"
-
-#define TRASH_WHY_BYTES 1024
 
 struct trash_caller {
     uint32_t uid, gid;
@@ -25,7 +24,7 @@ struct trash_caller {
 /* Run a command, and add its results to `response` (docs/TRASH.md, "JSON"). After an error `why` is
  * a sentence. */
 int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct trash_request *q,
-              struct vs_json *response, char why[TRASH_WHY_BYTES]);
+              struct vs_json *response, char why[VS_WHY_BYTES]);
 
 /* Make the member `trash` of the status. */
 struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_bytes);

@@ -25,7 +25,7 @@ static int list_names(const char *const names[], unsigned count, char **ret, cha
     char machine[HOST_NAME_MAX + 1] = "", address[sizeof(struct in6_addr)];
     size_t len;
     FILE *out = open_memstream(ret, &len);
-    int r = out != NULL ? 0 : vs_explain(-ENOMEM, why, SITE_CERT_WHY_BYTES, "out of memory");
+    int r = out != NULL ? 0 : vs_explain(-ENOMEM, why, "out of memory");
 
     (void)gethostname(machine, sizeof(machine) - 1);
     if (r == 0 && count == 0)
@@ -35,8 +35,8 @@ static int list_names(const char *const names[], unsigned count, char **ret, cha
                           inet_pton(AF_INET6, names[i], address) == 1;
 
         if (!is_address && !cluster_word_ok(names[i], NAME_BYTES, CLUSTER_ID_LETTERS))
-            r = vs_explain(-EINVAL, why, SITE_CERT_WHY_BYTES,
-                           "'%.100s' is neither a host name nor an IP address", names[i]);
+            r = vs_explain(-EINVAL, why, "'%.100s' is neither a host name nor an IP address",
+                           names[i]);
         fprintf(out, "%s%s:%s", i > 0 ? "," : "", is_address ? "IP" : "DNS", names[i]);
     }
     if (out != NULL)
@@ -50,12 +50,11 @@ static int save(const char *folder, const char *name, const char *text, mode_t m
     int r = asprintf(&path, "%s/%s", folder, name) < 0 ? -ENOMEM : text_file_save(path, text, mode);
 
     return r == 0 ? 0
-                  : vs_explain(r, why, SITE_CERT_WHY_BYTES, "cannot write %.300s/%s: %s", folder,
-                               name, vs_err_text(r));
+                  : vs_explain(r, why, "cannot write %.300s/%s: %s", folder, name, vs_err_text(r));
 }
 
 int web_cert_make(const char *folder, const char *const names[], unsigned count,
-                  char why[SITE_CERT_WHY_BYTES])
+                  char why[VS_WHY_BYTES])
 {
     int64_t now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
     struct x509_grant grant = { .begins_s = now_s - CLOCKS_S, .ends_s = now_s + VALID_S };
@@ -67,16 +66,14 @@ int web_cert_make(const char *folder, const char *const names[], unsigned count,
         return r;
     grant.site = site;
     if (mkdir(folder, 0700) < 0 && errno != EEXIST)
-        return vs_explain(-errno, why, SITE_CERT_WHY_BYTES, "cannot create %.300s: %s", folder,
-                          vs_err_text(-errno));
+        return vs_explain(-errno, why, "cannot create %.300s: %s", folder, vs_err_text(-errno));
     r = x509_key_new(&key);
     if (r == 0)
         r = x509_request(key, &request);
     if (r == 0)
         r = x509_certify(NULL, key, request, &grant, &cert);
     if (r < 0)
-        (void)vs_explain(r, why, SITE_CERT_WHY_BYTES, "cannot create a certificate: %s",
-                         vs_err_text(r));
+        (void)vs_explain(r, why, "cannot create a certificate: %s", vs_err_text(r));
     else
         r = save(folder, SITE_CERT_KEY, key, 0600, why);
     if (r == 0)

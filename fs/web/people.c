@@ -18,7 +18,7 @@
 void people_refresh_locked(struct people *p)
 {
     struct text_file_stamp now;
-    char why[USERS_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     int r;
 
     text_file_stamp(p->users_file, &now);
@@ -42,7 +42,7 @@ void people_refresh_locked(struct people *p)
     }
 }
 
-int people_start(struct people **ret, const char *users_file, char why[USERS_WHY_BYTES])
+int people_start(struct people **ret, const char *users_file, char why[VS_WHY_BYTES])
 {
     struct people *p = calloc(1, sizeof(*p));
     int r = -ENOMEM;
@@ -55,11 +55,11 @@ int people_start(struct people **ret, const char *users_file, char why[USERS_WHY
         if (p != NULL)
             free(p->users_file);
         free(p);
-        return vs_explain(r, why, USERS_WHY_BYTES, "users cannot sign in: %s", vs_err_text(r));
+        return vs_explain(r, why, "users cannot sign in: %s", vs_err_text(r));
     }
     pthread_mutex_init(&p->lock, NULL);
     people_refresh_locked(p);
-    snprintf(why, USERS_WHY_BYTES, "%s", p->trouble);
+    vs_why_printf(why, "%s", p->trouble);
     *ret = p;
     return 0;
 }

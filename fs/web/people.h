@@ -19,6 +19,7 @@
 #ifndef VS_FS_WEB_PEOPLE_H
 #define VS_FS_WEB_PEOPLE_H
 
+#include "common/base/err.h"
 #include "common/http/server.h"
 #include "fs/web/users.h"
 
@@ -26,7 +27,7 @@ struct people;
 
 /* Demand sign-in by the users of this file, which is read again when it has changed. On
  * error `why` is a sentence; on success it says what to do if nobody can sign in yet, or is "". */
-int people_start(struct people **ret, const char *users_file, char why[USERS_WHY_BYTES]);
+int people_start(struct people **ret, const char *users_file, char why[VS_WHY_BYTES]);
 /* Stop when no request runs any more. NULL is allowed. */
 void people_stop(struct people *p);
 

@@ -2,6 +2,7 @@
 #ifndef VS_FS_WEB_PEOPLE_IMPL_H
 #define VS_FS_WEB_PEOPLE_IMPL_H
 
+#include "common/base/err.h"
 #include "common/os/exec.h"
 #include "common/os/text_file.h"
 #include "fs/web/attempts.h"
@@ -21,7 +22,7 @@ struct people {
     bool is_loaded;
     struct text_file_stamp seen; /* of the file when it was loaded */
     struct users users;
-    char trouble[USERS_WHY_BYTES]; /* why nobody can sign in, for who starts the page; or "" */
+    char trouble[VS_WHY_BYTES]; /* why nobody can sign in, for who starts the page; or "" */
     struct sessions sessions;
     struct attempts attempts;
 };

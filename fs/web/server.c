@@ -66,7 +66,7 @@ static dev_t device_of(const char *mountpoint)
 
 /* Start the HTTP server, with sign-in if it is demanded: as an option, or because other machines
  * can reach the address. */
-static int serve(const struct web_config *config, uint16_t *ret_port, char why[WEB_WHY_BYTES])
+static int serve(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES])
 {
     struct http_server_config http = { .listen = config->listen,
                                        .serves_browsers = true,
@@ -76,7 +76,7 @@ static int serve(const struct web_config *config, uint16_t *ret_port, char why[W
                                        .admit = admit,
                                        .threads = WEB_HTTP_THREADS };
     struct http_server *server;
-    char note[WEB_WHY_BYTES] = "";
+    char note[VS_WHY_BYTES] = "";
     int r = 0;
 
     web.tls = config->tls != NULL;
@@ -101,7 +101,7 @@ static int serve(const struct web_config *config, uint16_t *ret_port, char why[W
     return r;
 }
 
-int web_server_start(const struct web_config *config, uint16_t *ret_port, char why[WEB_WHY_BYTES])
+int web_server_start(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES])
 {
     const char *colon = strrchr(config->listen, ':');
     int r;
@@ -111,8 +111,7 @@ int web_server_start(const struct web_config *config, uint16_t *ret_port, char w
     catalog_init(&web.catalog);
     web.device = device_of(config->mountpoint);
     if (web.device == 0)
-        return vs_explain(-ENOENT, why, WEB_WHY_BYTES, "%.100s is not a V-Stack mount",
-                          config->mountpoint);
+        return vs_explain(-ENOENT, why, "%.100s is not a V-Stack mount", config->mountpoint);
     if (colon != NULL)
         web.own_name = strndup(config->listen, (size_t)(colon - config->listen));
     routes_add(web_file_routes, web_file_routes_count);
@@ -127,7 +126,7 @@ int web_server_start(const struct web_config *config, uint16_t *ret_port, char w
     web_routes[web_routes_count++] = web_page_route;
     r = vs_exec_start(&web.exec, "vs-web", WEB_THREADS);
     if (r < 0)
-        return vs_explain(r, why, WEB_WHY_BYTES, "cannot start threads: %s", vs_err_text(r));
+        return vs_explain(r, why, "cannot start threads: %s", vs_err_text(r));
     handles_start(&web.handles, web.exec);
     return serve(config, ret_port, why);
 }

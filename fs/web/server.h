@@ -4,10 +4,9 @@
 #ifndef VS_FS_WEB_SERVER_H
 #define VS_FS_WEB_SERVER_H
 
+#include "common/base/err.h"
 #include "common/http/server.h"
 #include "fs/web/users.h"
-
-#define WEB_WHY_BYTES USERS_WHY_BYTES
 
 struct web_config {
     const char *mountpoint; /* absolute path without symbolic links */
@@ -25,7 +24,7 @@ struct web_config {
 /* Start the server. *ret_port is its port. It needs no answer of the mount, which may still be
  * starting. On error `why` is a sentence; on success it is one if nobody can sign in yet, or "".
  * There is no stop: the process ends. */
-int web_server_start(const struct web_config *config, uint16_t *ret_port, char why[WEB_WHY_BYTES]);
+int web_server_start(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES]);
 
 /* Return once the mount is unmounted, or its process has ended.
  *

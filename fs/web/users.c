@@ -166,7 +166,7 @@ static int line_take(struct users *u, const char *from, size_t len, bool *has_ke
     return add(u, &user);
 }
 
-int users_parse(const char *text, struct users *ret, char why[USERS_WHY_BYTES])
+int users_parse(const char *text, struct users *ret, char why[VS_WHY_BYTES])
 {
     bool has_key = false;
     int r = 0;
@@ -177,11 +177,10 @@ int users_parse(const char *text, struct users *ret, char why[USERS_WHY_BYTES])
 
         r = line_take(ret, text, len, &has_key);
         if (r < 0)
-            return vs_explain(r, why, USERS_WHY_BYTES, "line %u is not a valid user entry", number);
+            return vs_explain(r, why, "line %u is not a valid user entry", number);
         text += len + (text[len] == '\n');
     }
-    return has_key ? 0
-                   : vs_explain(-EINVAL, why, USERS_WHY_BYTES, "the line \"links KEY\" is missing");
+    return has_key ? 0 : vs_explain(-EINVAL, why, "the line \"links KEY\" is missing");
 }
 
 /* Returns text on the heap; NULL when out of memory. */
@@ -208,29 +207,28 @@ static char *print(const struct users *u)
 
 /* ---- the file ---- */
 
-int users_load(const char *path, struct users *ret, char why[USERS_WHY_BYTES])
+int users_load(const char *path, struct users *ret, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *text = NULL;
-    char fault[USERS_WHY_BYTES];
+    char fault[VS_WHY_BYTES];
     struct stat st;
     size_t len;
     int r;
 
     *ret = (struct users){ .count = 0 };
     if (stat(path, &st) < 0)
-        return vs_explain(-errno, why, USERS_WHY_BYTES, "%.300s: %s", path, strerror(errno));
+        return vs_explain(-errno, why, "%.300s: %s", path, strerror(errno));
     if (!S_ISREG(st.st_mode) || (st.st_mode & 077) != 0)
-        return vs_explain(-EACCES, why, USERS_WHY_BYTES,
+        return vs_explain(-EACCES, why,
                           "%.200s may be read by others, so nobody can sign in; run: chmod 600 "
                           "%.200s",
                           path, path);
     r = text_file_load(path, FILE_BYTES_MAX, &text, &len);
     if (r < 0)
-        return vs_explain(r, why, USERS_WHY_BYTES, "%.300s: %s", path, vs_err_text(r));
+        return vs_explain(r, why, "%.300s: %s", path, vs_err_text(r));
     r = users_parse(text, ret, fault);
     if (r < 0)
-        return vs_explain(r, why, USERS_WHY_BYTES, "%.300s: %.100s; correct it, or remove the file",
-                          path, fault);
+        return vs_explain(r, why, "%.300s: %.100s; correct it, or remove the file", path, fault);
     return 0;
 }
 
@@ -273,7 +271,7 @@ static int save(const char *path, const struct users *u, const struct stat *befo
     return r;
 }
 
-int users_change(const char *path, char why[USERS_WHY_BYTES], users_change_fn *change, void *arg)
+int users_change(const char *path, char why[VS_WHY_BYTES], users_change_fn *change, void *arg)
 {
     VS_AUTO_FD int folder = folder_lock(path);
     struct stat before = { .st_uid = geteuid() };
@@ -285,14 +283,13 @@ int users_change(const char *path, char why[USERS_WHY_BYTES], users_change_fn *c
     else if (r >= 0)
         vs_rand_system(u.link_key, sizeof(u.link_key));
     else
-        vs_explain(r, why, USERS_WHY_BYTES, "%.300s: %s", path, vs_err_text(r));
+        vs_explain(r, why, "%.300s: %s", path, vs_err_text(r));
     if (r >= 0)
         r = change(&u, arg, why);
     if (r >= 0) {
         r = save(path, &u, &before);
         if (r < 0)
-            vs_explain(r, why, USERS_WHY_BYTES, "%.300s cannot be written: %s", path,
-                       vs_err_text(r));
+            vs_explain(r, why, "%.300s cannot be written: %s", path, vs_err_text(r));
     }
     users_close(&u);
     return r;
@@ -309,18 +306,18 @@ struct user *users_find(const struct users *u, const char *name)
 }
 
 int users_set(struct users *u, const char *name, enum user_role role, const char *password,
-              char why[USERS_WHY_BYTES])
+              char why[VS_WHY_BYTES])
 {
     struct user *known = users_find(u, name), user = { .cost = NEW_COST };
     size_t len = strlen(password);
     int r;
 
     if (!name_is_valid(name))
-        return vs_explain(-EINVAL, why, USERS_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "a name must have 1 to %d bytes and no spaces; choose another one",
                           USER_NAME_BYTES - 1);
     if (len < PASSWORD_BYTES_MIN || len > PASSWORD_BYTES_MAX)
-        return vs_explain(-EINVAL, why, USERS_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "a password must have at least %d characters; choose a longer one",
                           PASSWORD_BYTES_MIN);
     snprintf(user.name, sizeof(user.name), "%s", name);
@@ -331,18 +328,16 @@ int users_set(struct users *u, const char *name, enum user_role role, const char
         *known = user;
     else if (r == 0)
         r = add(u, &user);
-    return r == 0 ? 0
-                  : vs_explain(r, why, USERS_WHY_BYTES, "cannot save the user: %s", vs_err_text(r));
+    return r == 0 ? 0 : vs_explain(r, why, "cannot save the user: %s", vs_err_text(r));
 }
 
-static int no_user(const char *name, char why[USERS_WHY_BYTES])
+static int no_user(const char *name, char why[VS_WHY_BYTES])
 {
-    return vs_explain(-ENOENT, why, USERS_WHY_BYTES,
-                      "there is no user %.64s; vstackfs web-user list shows all", name);
+    return vs_explain(-ENOENT, why, "there is no user %.64s; vstackfs web-user list shows all",
+                      name);
 }
 
-int users_set_role(struct users *u, const char *name, enum user_role role,
-                   char why[USERS_WHY_BYTES])
+int users_set_role(struct users *u, const char *name, enum user_role role, char why[VS_WHY_BYTES])
 {
     struct user *user = users_find(u, name);
 
@@ -352,7 +347,7 @@ int users_set_role(struct users *u, const char *name, enum user_role role,
     return 0;
 }
 
-int users_remove(struct users *u, const char *name, char why[USERS_WHY_BYTES])
+int users_remove(struct users *u, const char *name, char why[VS_WHY_BYTES])
 {
     struct user *user = users_find(u, name);
 

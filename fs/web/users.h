@@ -9,10 +9,10 @@
 #ifndef VS_FS_WEB_USERS_H
 #define VS_FS_WEB_USERS_H
 
+#include "common/base/err.h"
 #include "common/crypt/secret.h"
 
 #define USERS_MAX        1000
-#define USERS_WHY_BYTES  512
 #define USERS_PATH_BYTES 4096
 #define USER_NAME_BYTES  65
 
@@ -45,29 +45,28 @@ enum user_role user_role_parse(const char *word);
 void users_default_path(char ret[USERS_PATH_BYTES]);
 
 /* Read the text of a file. -EINVAL: `why` names the line. Close `ret` in every case. */
-int users_parse(const char *text, struct users *ret, char why[USERS_WHY_BYTES]);
+int users_parse(const char *text, struct users *ret, char why[VS_WHY_BYTES]);
 
 /* Load the file. -ENOENT: there is none, so nobody may sign in; -EACCES: others may read it. Close
  * `ret` in every case. */
-int users_load(const char *path, struct users *ret, char why[USERS_WHY_BYTES]);
+int users_load(const char *path, struct users *ret, char why[VS_WHY_BYTES]);
 void users_close(struct users *u);
 
 /* Change the file: `change` gets its content, and what it leaves there is saved unless it returns a
  * negative errno. Other changes of the same file wait meanwhile. A file that is missing is made,
  * with a new key. */
-typedef int users_change_fn(struct users *u, void *arg, char why[USERS_WHY_BYTES]);
-int users_change(const char *path, char why[USERS_WHY_BYTES], users_change_fn *change, void *arg);
+typedef int users_change_fn(struct users *u, void *arg, char why[VS_WHY_BYTES]);
+int users_change(const char *path, char why[VS_WHY_BYTES], users_change_fn *change, void *arg);
 
 /* Find a user; NULL: there is none of this name. */
 struct user *users_find(const struct users *u, const char *name);
 /* Give the user `name` a password, and `role` unless that is 0. A new one is added, who watches
  * unless `role` says more. */
 int users_set(struct users *u, const char *name, enum user_role role, const char *password,
-              char why[USERS_WHY_BYTES]);
+              char why[VS_WHY_BYTES]);
 /* Give a user another role. Sessions go on with it. */
-int users_set_role(struct users *u, const char *name, enum user_role role,
-                   char why[USERS_WHY_BYTES]);
-int users_remove(struct users *u, const char *name, char why[USERS_WHY_BYTES]);
+int users_set_role(struct users *u, const char *name, enum user_role role, char why[VS_WHY_BYTES]);
+int users_remove(struct users *u, const char *name, char why[VS_WHY_BYTES]);
 
 /* Say whether the password is that of `user`. NULL is nobody: it takes the same time, and is false.
  * It takes the memory and time that the user's cost says. */

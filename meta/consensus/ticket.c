@@ -71,7 +71,7 @@ static bool allows_put(const struct ticket *t, const struct frag_key *key, char 
 
     if (seq >= t->first && seq - t->first < t->count)
         return true;
-    snprintf(why, TICKET_WHY_BYTES, "is for other chunks");
+    vs_why_printf(why, "is for other chunks");
     return false;
 }
 
@@ -81,7 +81,7 @@ static bool allows_delete(const struct ticket *t, const struct frag_key *key, ui
     struct frag_facts facts;
 
     if (vs_id_cmp(&t->chunk, &key->chunk) != 0) {
-        snprintf(why, TICKET_WHY_BYTES, "is for another chunk");
+        vs_why_printf(why, "is for another chunk");
         return false;
     }
     if (node == 0 && key->fragment < (unsigned)t->place.red.k + t->place.red.m)
@@ -91,31 +91,30 @@ static bool allows_delete(const struct ticket *t, const struct frag_key *key, ui
     case FRAG_REMOVE:
         return true;
     case FRAG_RAISE_FIRST:
-        snprintf(why, TICKET_WHY_BYTES,
-                 "is for generations up to %" PRIu32 "; the fragment was stored later",
-                 t->place.generation);
+        vs_why_printf(why, "is for generations up to %" PRIu32 "; the fragment was stored later",
+                      t->place.generation);
         return false;
     default:
-        snprintf(why, TICKET_WHY_BYTES, "requires this node to keep the fragment");
+        vs_why_printf(why, "requires this node to keep the fragment");
         return false;
     }
 }
 
 bool ticket_allows(const struct ticket *t, enum ticket_op op, const struct frag_key *key,
-                   uint32_t node, int64_t now_s, char why[TICKET_WHY_BYTES])
+                   uint32_t node, int64_t now_s, char why[VS_WHY_BYTES])
 {
     if (t->op != op) {
-        snprintf(why, TICKET_WHY_BYTES, "is for %s, and not for %s",
-                 t->op == TICKET_PUT ? "storing" : "deleting",
-                 op == TICKET_PUT ? "storing" : "deleting");
+        vs_why_printf(why, "is for %s, and not for %s",
+                      t->op == TICKET_PUT ? "storing" : "deleting",
+                      op == TICKET_PUT ? "storing" : "deleting");
         return false;
     }
     if (now_s >= 0 && (uint64_t)now_s > t->end_s) {
-        snprintf(why, TICKET_WHY_BYTES,
-                 "expired %" PRIu64
-                 " s ago by the clock of this node; vstackfs doctor compares the "
-                 "clocks",
-                 (uint64_t)now_s - t->end_s);
+        vs_why_printf(why,
+                      "expired %" PRIu64
+                      " s ago by the clock of this node; vstackfs doctor compares the "
+                      "clocks",
+                      (uint64_t)now_s - t->end_s);
         return false;
     }
     return op == TICKET_PUT ? allows_put(t, key, why) : allows_delete(t, key, node, why);

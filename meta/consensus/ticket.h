@@ -12,6 +12,7 @@
 #ifndef VS_META_CONSENSUS_TICKET_H
 #define VS_META_CONSENSUS_TICKET_H
 
+#include "common/base/err.h"
 #include "meta/consensus/frag_rule.h"
 
 /* Uploads can take long, because a recorder may write for weeks. */
@@ -20,7 +21,6 @@
  * clock that is a day ahead makes every ticket for deleting an ended one. */
 #define TICKET_DELETE_S  (INT64_C(86400))
 #define TICKET_BYTES_MAX 256
-#define TICKET_WHY_BYTES 256
 
 enum ticket_op { TICKET_PUT = 1, TICKET_DELETE = 2 };
 
@@ -44,6 +44,6 @@ int ticket_decode(const void *bytes, size_t len, struct ticket *ret);
  * that has the fragment; 0: it is not known yet, and a fragment that could be named is kept. If
  * not, `why` is the reason: a text that follows "its ticket ". */
 bool ticket_allows(const struct ticket *t, enum ticket_op op, const struct frag_key *key,
-                   uint32_t node, int64_t now_s, char why[TICKET_WHY_BYTES]);
+                   uint32_t node, int64_t now_s, char why[VS_WHY_BYTES]);
 
 #endif

@@ -115,7 +115,7 @@ static void save(struct addresses *a)
 
 static bool exchange(struct addresses *a, const struct member *with)
 {
-    char name[HTTP_MEMBER_BYTES], why[ONE_REQUEST_WHY_BYTES];
+    char name[HTTP_MEMBER_BYTES], why[VS_WHY_BYTES];
     struct vs_json *j = book_json(a);
     VS_AUTO_FREE char *text = vs_json_print(j, false);
     const struct one_question q = { .origin = with->url,

@@ -38,7 +38,7 @@ static char *announcement(const struct vs_id *cluster, const struct member_set *
 /* The result is ignored: the node's registration is the acknowledgement. */
 static void send_to(struct meta_announce *a, const struct ns_node *node, const char *text)
 {
-    char name[HTTP_MEMBER_BYTES], why[ONE_REQUEST_WHY_BYTES], body[16];
+    char name[HTTP_MEMBER_BYTES], why[VS_WHY_BYTES], body[16];
     const struct one_question q = { .origin = node->path,
                                     .member = name,
                                     .method = HTTP_PUT,

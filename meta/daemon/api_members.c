@@ -209,7 +209,7 @@ void meta_members_certificate(struct meta_server *m, struct http_req *q)
 {
     const struct http_member *caller = http_req_caller(q);
     VS_AUTO_FREE char *request = NULL, *revoked = NULL, *cert = NULL, *key = NULL;
-    char why[CLUSTER_CA_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     const char *name;
     size_t len;
     const char *body = http_req_body(q, &len);

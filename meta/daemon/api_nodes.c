@@ -278,7 +278,7 @@ static void state_answer(struct meta_server *m, struct http_req *q)
     };
     struct vs_json *j = meta_api_body(q), *out;
     const char *text = vs_json_get_text(j, "state");
-    char name[NODE_NAME_MAX + 1], why[NODE_ADMIN_WHY_BYTES];
+    char name[NODE_NAME_MAX + 1], why[VS_WHY_BYTES];
     struct node_change change = { .name = name };
     struct meta_nodes_row row;
     unsigned to = 0;

@@ -221,7 +221,7 @@ void meta_redundancy_config(struct meta_server *m, struct http_req *q)
 void meta_redundancy_config_set(struct meta_server *m, struct http_req *q)
 {
     struct vs_json *changes = meta_api_body(q);
-    char why[REDUNDANCY_RULES_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
     struct redundancy_domains domains;
     struct redundancy_rules rules;
     int err;

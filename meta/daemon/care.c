@@ -47,7 +47,7 @@ static bool is_expected_back(void *arg, const char *node)
 }
 
 static int open_node(void *arg, const struct ns_node *node, char path[256],
-                     struct chunk_store **ret, char why[256])
+                     struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
     const struct leader_work *w = arg;
     struct store_http_config config = { .client = w->client,
@@ -59,7 +59,7 @@ static int open_node(void *arg, const struct ns_node *node, char path[256],
 
     snprintf(path, 256, "%.255s", node->path);
     if (r < 0)
-        snprintf(why, 256, "node %.63s (%.100s): %s -> down", node->name, path, vs_err_text(r));
+        vs_why_printf(why, "node %.63s (%.100s): %s -> down", node->name, path, vs_err_text(r));
     return r;
 }
 

@@ -53,7 +53,7 @@ int format_watch_limit(void)
 static int request(struct format_watch *w, const struct member *member, const char *path,
                    const struct vs_buf *body)
 {
-    char name[HTTP_MEMBER_BYTES], why[ONE_REQUEST_WHY_BYTES];
+    char name[HTTP_MEMBER_BYTES], why[VS_WHY_BYTES];
     const struct one_question question = { .origin = member->url,
                                            .member = name,
                                            .method = body != NULL ? HTTP_POST : HTTP_GET,

@@ -33,7 +33,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-static int http_start(struct meta_server *m, const struct meta_options *o, char why[HTTP_WHY_BYTES])
+static int http_start(struct meta_server *m, const struct meta_options *o, char why[VS_WHY_BYTES])
 {
     struct http_server_config config = {
         .serves_browsers = true,
@@ -119,7 +119,7 @@ static int serve(struct meta_server *m, const struct meta_options *o, const sigs
 {
     struct identity_update *update;
     struct http_watchdog *watchdog;
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct meta_web *web;
     int r;
 
@@ -170,7 +170,7 @@ int main(int argc, char **argv)
     struct meta_announce *announce;
     struct format_watch *formats;
     struct meta_server m;
-    char why[META_WHY_BYTES], name[32];
+    char why[VS_WHY_BYTES], name[32];
     sigset_t waited;
     bool again = false;
     int code;

@@ -428,7 +428,7 @@ static bool observe(void *host, const struct ns_node *node, struct health_now *r
 }
 
 int meta_nodes_put(struct meta_nodes *n, const struct node_change *c, struct meta_nodes_row *ret,
-                   char why[NODE_ADMIN_WHY_BYTES])
+                   char why[VS_WHY_BYTES])
 {
     const struct node_admin admin = {
         .meta = n->meta, .clock = n->clock, .host = n, .observe = observe

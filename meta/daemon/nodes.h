@@ -14,6 +14,7 @@
 #define VS_META_DAEMON_NODES_H
 
 #include "common/base/clock.h"
+#include "common/base/err.h"
 #include "meta/client/client.h"
 #include "meta/inventory/node_admin.h"
 
@@ -60,7 +61,7 @@ int meta_nodes_heartbeat(struct meta_nodes *n, const char *name, const struct he
  * be removed, because it is neither drained and empty nor down; -VS_ELOST: files need it;
  * -ESTALE: it was removed; errors of the metadata. */
 int meta_nodes_put(struct meta_nodes *n, const struct node_change *c, struct meta_nodes_row *ret,
-                   char why[NODE_ADMIN_WHY_BYTES]);
+                   char why[VS_WHY_BYTES]);
 
 /* List up to `max` nodes, ordered by number, and return how many. */
 unsigned meta_nodes_list(struct meta_nodes *n, struct meta_nodes_row *rows, unsigned max);

@@ -59,64 +59,67 @@ static bool has_metadata(const char *dir)
  * more. */
 static void why_forgot(const struct meta_options *o, char *why)
 {
-    snprintf(why, META_WHY_BYTES,
-             "%.200s is behind what it has acknowledged: an old copy, or a disk that lost writes. "
-             "It must not vote any more; put the right directory back%s",
-             o->data,
-             o->peer_count == 0 ? ""
-                                : ", or replace it: vstack-meta --id NEW --replace N --data "
-                                  "EMPTY_DIRECTORY --listen HOST:PORT --cluster UUID --peers "
-                                  "ID=URL,...");
+    vs_why_printf(
+        why,
+        "%.200s is behind what it has acknowledged: an old copy, or a disk that lost writes. "
+        "It must not vote any more; put the right directory back%s",
+        o->data,
+        o->peer_count == 0 ? ""
+                           : ", or replace it: vstack-meta --id NEW --replace N --data "
+                             "EMPTY_DIRECTORY --listen HOST:PORT --cluster UUID --peers "
+                             "ID=URL,...");
 }
 
 static void why_open(int err, const struct meta_options *o, char *why)
 {
     switch (err) {
     case -ENOSPC:
-        snprintf(
-            why, META_WHY_BYTES,
+        vs_why_printf(
+            why,
             "the disk of %.200s is full: metadata needs %d MiB to start; free some space there",
             o->data, FREE_SPACE_START_MIB);
         break;
     case -EROFS:
-        snprintf(
-            why, META_WHY_BYTES,
+        vs_why_printf(
+            why,
             "%.200s is on a read-only file system; remount it read-write, or give another --data",
             o->data);
         break;
     case -EAGAIN:
-        snprintf(why, META_WHY_BYTES,
-                 "another process uses %.200s; stop it first, or give another --data", o->data);
+        vs_why_printf(why, "another process uses %.200s; stop it first, or give another --data",
+                      o->data);
         break;
     case -ENOENT:
-        snprintf(why, META_WHY_BYTES,
-                 "%.200s is not empty and holds no metadata; give an empty directory, or mount "
-                 "the disk that belongs there",
-                 o->data);
+        vs_why_printf(
+            why,
+            "%.200s is not empty and holds no metadata; give an empty directory, or mount "
+            "the disk that belongs there",
+            o->data);
         break;
     case -ESTALE:
-        snprintf(why, META_WHY_BYTES,
-                 "the metadata in %.200s does not belong to replica %u of cluster %.32s; mount "
-                 "the right disk, or check --id and --cluster",
-                 o->data, (unsigned)o->id, o->cluster);
+        vs_why_printf(
+            why,
+            "the metadata in %.200s does not belong to replica %u of cluster %.32s; mount "
+            "the right disk, or check --id and --cluster",
+            o->data, (unsigned)o->id, o->cluster);
         break;
     case -EDOM:
-        snprintf(why, META_WHY_BYTES,
-                 "%.200s was created for another number of replicas than the %u on this command "
-                 "line; start it with its original --peers. To add two replicas, name them in "
-                 "--peers, omit --new, and start them with --join",
-                 o->data, o->peer_count + 1);
+        vs_why_printf(
+            why,
+            "%.200s was created for another number of replicas than the %u on this command "
+            "line; start it with its original --peers. To add two replicas, name them in "
+            "--peers, omit --new, and start them with --join",
+            o->data, o->peer_count + 1);
         break;
     case -VS_ENEWER:
-        snprintf(why, META_WHY_BYTES,
-                 "%.200s was written by a newer version of V-Stack; use that version", o->data);
+        vs_why_printf(why, "%.200s was written by a newer version of V-Stack; use that version",
+                      o->data);
         break;
     case -VS_EFORGOT:
         why_forgot(o, why);
         break;
     default:
-        snprintf(why, META_WHY_BYTES, "cannot open the metadata in %.200s: %s", o->data,
-                 vs_err_text(err));
+        vs_why_printf(why, "cannot open the metadata in %.200s: %s", o->data, vs_err_text(err));
     }
 }
 
@@ -211,18 +214,19 @@ static int check_owner(const struct meta_client *meta, const struct meta_options
     struct vs_id said;
 
     if (meta->pid != o->id) {
-        snprintf(why, META_WHY_BYTES,
-                 "%.200s is the directory of replica %u, not of %u; mount the right disk, or start "
-                 "it with --id %u",
-                 o->data, meta->pid, (unsigned)o->id, meta->pid);
+        vs_why_printf(
+            why,
+            "%.200s is the directory of replica %u, not of %u; mount the right disk, or start "
+            "it with --id %u",
+            o->data, meta->pid, (unsigned)o->id, meta->pid);
         return -ESTALE;
     }
     if (vs_id_from_text(o->cluster, &said) < 0 || vs_id_cmp(&said, &meta->cluster) == 0)
         return 0;
     vs_id_to_text(&meta->cluster, uuid);
-    snprintf(why, META_WHY_BYTES,
-             "the metadata in %.200s belongs to cluster %s, not to %.32s; mount the right disk",
-             o->data, uuid, o->cluster);
+    vs_why_printf(
+        why, "the metadata in %.200s belongs to cluster %s, not to %.32s; mount the right disk",
+        o->data, uuid, o->cluster);
     return -ESTALE;
 }
 
@@ -274,35 +278,36 @@ static void why_join(int err, const struct meta_options *o, char *why)
     unsigned lost = (unsigned)o->replace, id = (unsigned)o->id;
 
     if (o->join && err != -VS_EFORGOT) {
-        snprintf(why, META_WHY_BYTES, "replica %u cannot join in %.200s: %s", id, o->data,
-                 err == -EINVAL   ? "--peers must name all current replicas, and two new ones with "
-                                    "the highest ids; GET /health on a replica lists the members"
-                 : err == -EEXIST ? "it holds other metadata; give an empty directory"
-                                  : vs_err_text(err));
+        vs_why_printf(why, "replica %u cannot join in %.200s: %s", id, o->data,
+                      err == -EINVAL
+                          ? "--peers must name all current replicas, and two new ones with "
+                            "the highest ids; GET /health on a replica lists the members"
+                      : err == -EEXIST ? "it holds other metadata; give an empty directory"
+                                       : vs_err_text(err));
         return;
     }
     switch (err) {
     case -VS_EFORGOT:
-        snprintf(
-            why, META_WHY_BYTES,
+        vs_why_printf(
+            why,
             "replica %u was a member before, so its id cannot be used with an empty directory; "
             "give an id that was never used: --id NEW --replace %u",
             id, id);
         break;
     case -ENOENT:
-        snprintf(why, META_WHY_BYTES,
-                 "replica %u is not a member of this cluster; GET /health on another replica "
-                 "lists the members",
-                 lost);
+        vs_why_printf(why,
+                      "replica %u is not a member of this cluster; GET /health on another replica "
+                      "lists the members",
+                      lost);
         break;
     case -EEXIST:
-        snprintf(why, META_WHY_BYTES,
-                 "%.200s holds other metadata; give an empty directory to replace replica %u",
-                 o->data, lost);
+        vs_why_printf(why,
+                      "%.200s holds other metadata; give an empty directory to replace replica %u",
+                      o->data, lost);
         break;
     default:
-        snprintf(why, META_WHY_BYTES, "cannot replace replica %u in %.200s: %s", lost, o->data,
-                 vs_err_text(err));
+        vs_why_printf(why, "cannot replace replica %u in %.200s: %s", lost, o->data,
+                      vs_err_text(err));
     }
 }
 
@@ -345,7 +350,7 @@ void meta_close(struct meta_server *m)
     pinned_dir_close(&m->dir);
 }
 
-int meta_open(struct meta_server *m, const struct meta_options *o, char why[META_WHY_BYTES])
+int meta_open(struct meta_server *m, const struct meta_options *o, char why[VS_WHY_BYTES])
 {
     int state, r;
 
@@ -374,20 +379,21 @@ int meta_open(struct meta_server *m, const struct meta_options *o, char why[META
     if (r == 0)
         r = check_owner(m->meta, o, why);
     else if (r == -ENOENT && o->peer_count > 0 && state != DIR_OTHERS && !may_make(o))
-        snprintf(why, META_WHY_BYTES,
-                 "%.200s has no metadata, but should hold replica %u; is its disk mounted? If it "
-                 "is lost, replace it under an unused id: --id NEW --replace %u. Use --new only "
-                 "to create the cluster",
-                 o->data, m->id, m->id);
+        vs_why_printf(
+            why,
+            "%.200s has no metadata, but should hold replica %u; is its disk mounted? If it "
+            "is lost, replace it under an unused id: --id NEW --replace %u. Use --new only "
+            "to create the cluster",
+            o->data, m->id, m->id);
     else if (r == -ENOENT && o->existing)
-        snprintf(why, META_WHY_BYTES,
-                 "%.200s has no metadata, but should hold replica %u; is its disk mounted? To "
-                 "create new, empty metadata, omit --existing",
-                 o->data, m->id);
+        vs_why_printf(why,
+                      "%.200s has no metadata, but should hold replica %u; is its disk mounted? To "
+                      "create new, empty metadata, omit --existing",
+                      o->data, m->id);
     else if (r == -ENOENT && state != DIR_OTHERS)
-        snprintf(why, META_WHY_BYTES,
-                 "cannot create the directory %.200s; create its parent, or give another --data",
-                 o->data);
+        vs_why_printf(
+            why, "cannot create the directory %.200s; create its parent, or give another --data",
+            o->data);
     else
         why_open(r, o, why);
     if (r == 0 && (r = addresses_start(m->peers.addresses, &m->peers, &m->meta->cluster)) < 0)

@@ -98,15 +98,16 @@ static int peers_parse(struct meta_options *o, char *why)
         size_t len = strcspn(p, ",");
 
         if (peer_parse(p, len, o->tls != NULL, &peer) < 0) {
-            snprintf(why, CONF_WHY_BYTES,
-                     "--peers must be ID=URL,... with addresses like 1=http%s://127.0.0.1:7101, "
-                     "not '%.60s'",
-                     o->tls != NULL ? "s" : "", o->peers);
+            vs_why_printf(
+                why,
+                "--peers must be ID=URL,... with addresses like 1=http%s://127.0.0.1:7101, "
+                "not '%.60s'",
+                o->tls != NULL ? "s" : "", o->peers);
             return -EINVAL;
         }
         if ((peer.id == o->id && ours) || peer_is_there(o, peer.id)) {
-            snprintf(why, CONF_WHY_BYTES, "--peers '%.60s' names replica %u twice", o->peers,
-                     (unsigned)peer.id);
+            vs_why_printf(why, "--peers '%.60s' names replica %u twice", o->peers,
+                          (unsigned)peer.id);
             return -EINVAL;
         }
         ours = ours || peer.id == o->id;
@@ -117,33 +118,34 @@ static int peers_parse(struct meta_options *o, char *why)
         p += len + (p[len] == ',');
     }
     if (named > 0 && o->cluster[0] == '\0') {
-        snprintf(why, CONF_WHY_BYTES,
-                 "one of several replicas needs the uuid of its cluster: give --cluster UUID, the "
+        vs_why_printf(
+            why, "one of several replicas needs the uuid of its cluster: give --cluster UUID, the "
                  "same for all of them");
         return -EINVAL;
     }
     if (o->replace != 0 && (o->url[0] == '\0' || o->peer_count < 2 || o->replace == o->id ||
                             peer_is_there(o, (uint16_t)o->replace))) {
-        snprintf(why, CONF_WHY_BYTES,
-                 "--replace %u: --peers must name the replicas that stay and this one, %u, with "
-                 "their addresses, but not the lost one; give this one an id that was never used",
-                 (unsigned)o->replace, (unsigned)o->id);
+        vs_why_printf(
+            why,
+            "--replace %u: --peers must name the replicas that stay and this one, %u, with "
+            "their addresses, but not the lost one; give this one an id that was never used",
+            (unsigned)o->replace, (unsigned)o->id);
         return -EINVAL;
     }
     if (o->join && (o->url[0] == '\0' || named == 0 || o->replace != 0 || o->is_new))
-        return vs_explain(-EINVAL, why, CONF_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "--join needs --peers with all replicas, including this one, and "
                           "excludes --new and --replace");
     if (named == 0 || named == 2 || named == 4)
         return 0;
-    snprintf(why, CONF_WHY_BYTES,
-             "--peers and replica %u itself are %u replicas; a cluster has 1, 3 or 5 (an even "
-             "number survives no more failures than one less)",
-             (unsigned)o->id, named + 1);
+    vs_why_printf(why,
+                  "--peers and replica %u itself are %u replicas; a cluster has 1, 3 or 5 (an even "
+                  "number survives no more failures than one less)",
+                  (unsigned)o->id, named + 1);
     return -EINVAL;
 }
 
-int meta_options_parse(struct meta_options *o, int argc, char **argv, char why[CONF_WHY_BYTES])
+int meta_options_parse(struct meta_options *o, int argc, char **argv, char why[VS_WHY_BYTES])
 {
     *o = (struct meta_options){ .cluster = "", .peers = "" };
     if (vs_conf_parse(&meta_command, o, argc, argv, why) < 0)

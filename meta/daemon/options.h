@@ -2,6 +2,7 @@
 #ifndef VS_META_DAEMON_OPTIONS_H
 #define VS_META_DAEMON_OPTIONS_H
 
+#include "common/base/err.h"
 #include "common/os/conf.h"
 
 #define META_REPLICAS_MAX  5
@@ -28,7 +29,7 @@ struct meta_options {
 };
 
 /* Parse `argv`, which does not have the program's name. -EINVAL: `why` is a sentence. */
-int meta_options_parse(struct meta_options *o, int argc, char **argv, char why[CONF_WHY_BYTES]);
+int meta_options_parse(struct meta_options *o, int argc, char **argv, char why[VS_WHY_BYTES]);
 
 /* The options and the help. */
 extern const struct conf_command meta_command;

@@ -25,7 +25,6 @@
 #define PAUSE_MIN_NS (VS_NS_PER_S / 2)
 #define PAUSE_MAX_NS (60 * VS_NS_PER_S)
 #define PATH_BYTES   512
-#define WHY_BYTES    CLUSTER_WHY_BYTES
 /* in the line of the page's process once it serves (common/os/service.h) */
 #define READY        " ready on "
 
@@ -35,9 +34,9 @@ struct meta_web {
     bool insecure_lan;
     char own_url[META_URL_BYTES_MAX]; /* where the page's mount finds this replica */
     char program[PATH_BYTES], cluster_file[PATH_BYTES];
-    char warned[WHY_BYTES]; /* the reason of the last warning */
-    pid_t page;             /* the page's process, under `lock`; 0 when there is none */
-    _Atomic uint16_t port;  /* 0 while the page is not served */
+    char warned[VS_WHY_BYTES]; /* the reason of the last warning */
+    pid_t page;                /* the page's process, under `lock`; 0 when there is none */
+    _Atomic uint16_t port;     /* 0 while the page is not served */
     struct vs_worker worker;
     pthread_mutex_t lock;
     bool is_stopping; /* under `lock` */
@@ -79,21 +78,20 @@ static int set_nodes(struct meta_web *w, struct cluster_json *file)
     return r;
 }
 
-static int write_cluster(struct meta_web *w, char why[WHY_BYTES])
+static int write_cluster(struct meta_web *w, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
     int r = file != NULL ? set_nodes(w, file) : -ENOMEM;
 
     /* The page's process reaches its directory by name. */
     if (pinned_dir_is_hidden(&w->m->dir, w->m->data))
-        return vs_explain(-ESTALE, why, WHY_BYTES,
+        return vs_explain(-ESTALE, why,
                           "%s is no longer the directory of this replica; restart vstack-meta",
                           w->m->data);
     if (r < 0)
-        return vs_explain(r, why, WHY_BYTES, "no majority of the replicas responds (%s)",
-                          vs_err_text(r));
+        return vs_explain(r, why, "no majority of the replicas responds (%s)", vs_err_text(r));
     if (file->nodes_count == 0)
-        return vs_explain(-ENOENT, why, WHY_BYTES,
+        return vs_explain(-ENOENT, why,
                           "no storage node has registered yet; start vstack-node with --metas");
     file->cluster = w->m->meta->cluster;
     set_metas(w, file);
@@ -105,21 +103,21 @@ static int write_cluster(struct meta_web *w, char why[WHY_BYTES])
 /* ---- the process of the page ---- */
 
 /* Take one line of the page's process: that it serves, or why it cannot. */
-static void take_line(struct meta_web *w, char *line, char why[WHY_BYTES])
+static void take_line(struct meta_web *w, char *line, char why[VS_WHY_BYTES])
 {
     const char *ready = strstr(line, READY), *colon = strrchr(line, ':');
 
     line[strcspn(line, "\n")] = '\0';
     if (ready == NULL || colon == NULL) {
-        snprintf(why, WHY_BYTES, "%s",
-                 strncmp(line, PROGRAM ": ", strlen(PROGRAM ": ")) == 0
-                     ? line + strlen(PROGRAM ": ")
-                     : line);
+        vs_why_printf(why, "%s",
+                      strncmp(line, PROGRAM ": ", strlen(PROGRAM ": ")) == 0
+                          ? line + strlen(PROGRAM ": ")
+                          : line);
         return;
     }
     atomic_store(&w->m->web_port, (unsigned)strtoul(colon + 1, NULL, 10));
     w->warned[0] = '\0';
-    snprintf(why, WHY_BYTES, "the web server process exited");
+    vs_why_printf(why, "the web server process exited");
     vs_info("replica %u: the web page is at http://%s/", w->m->id, ready + strlen(READY));
 }
 
@@ -152,7 +150,7 @@ static int start_page(struct meta_web *w, FILE **ret)
 }
 
 /* Run the page's process until it has ended, and its mount is gone. */
-static void run_page(struct meta_web *w, char why[WHY_BYTES])
+static void run_page(struct meta_web *w, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *line = NULL;
     siginfo_t dead;
@@ -161,9 +159,9 @@ static void run_page(struct meta_web *w, char why[WHY_BYTES])
     int r = start_page(w, &said);
 
     if (r < 0) {
-        snprintf(why, WHY_BYTES,
-                 "%.300s cannot be started: %s; install it beside vstack-meta, or omit --web",
-                 w->program, vs_err_text(r));
+        vs_why_printf(why,
+                      "%.300s cannot be started: %s; install it beside vstack-meta, or omit --web",
+                      w->program, vs_err_text(r));
         return;
     }
     while (getline(&line, &cap, said) > 0)
@@ -184,7 +182,7 @@ static void web_run(struct vs_worker *worker)
 {
     struct meta_web *w = vs_container_of(worker, struct meta_web, worker);
     const int64_t began_ns = vs_now_ns(&vs_clock_system);
-    char why[WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
 
     if (write_cluster(w, why) == 0)
         run_page(w, why);

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define refuse(err, ...) vs_explain(err, why, NODE_ADMIN_WHY_BYTES, __VA_ARGS__)
+#define refuse(err, ...) vs_explain(err, why, __VA_ARGS__)
 
 /* All nodes of the metadata, including removed ones. */
 struct nodes {
@@ -156,7 +156,7 @@ static int change(const struct node_admin *a, const struct node_change *c, struc
 }
 
 int node_admin_run(const struct node_admin *a, const struct node_change *c, struct ns_node *ret,
-                   char why[NODE_ADMIN_WHY_BYTES])
+                   char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE struct nodes *all = calloc(1, sizeof(*all));
     struct meta_req req = { .op = META_NODES, .nodes_max = NS_NODE_NUMBER_MAX };

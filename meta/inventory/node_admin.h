@@ -10,9 +10,8 @@
 #ifndef VS_META_INVENTORY_NODE_ADMIN_H
 #define VS_META_INVENTORY_NODE_ADMIN_H
 
+#include "common/base/err.h"
 #include "meta/inventory/removal.h"
-
-#define NODE_ADMIN_WHY_BYTES REMOVAL_WHY_BYTES
 
 /* With `place` alone a node is added, with `name` alone it gets `state`, and with both it is
  * replaced. If `place` holds the disk of a node that is down, that node is used again. */
@@ -51,6 +50,6 @@ struct node_admin {
  * another node; -ENOBUFS: too many nodes; -VS_ELOST: files need it; errors of the host and of the
  * metadata. */
 int node_admin_run(const struct node_admin *a, const struct node_change *c, struct ns_node *ret,
-                   char why[NODE_ADMIN_WHY_BYTES]);
+                   char why[VS_WHY_BYTES]);
 
 #endif

@@ -70,7 +70,7 @@ static bool is_new_failure(struct node_follow *w, const struct ns_node *node, in
 static void join(struct node_follow *w, const struct ns_node *node, enum store_takes takes)
 {
     struct chunk_store *store = NULL;
-    char path[256], why[256] = "";
+    char path[256], why[VS_WHY_BYTES] = "";
     int r;
 
     if (w->config.stores->count ==
@@ -94,7 +94,7 @@ static void join(struct node_follow *w, const struct ns_node *node, enum store_t
 static void move(struct node_follow *w, const struct ns_node *node, unsigned i)
 {
     struct chunk_store *store = NULL;
-    char path[256], why[256] = "", old[STORE_SET_PATH_BYTES];
+    char path[256], why[VS_WHY_BYTES] = "", old[STORE_SET_PATH_BYTES];
     int r;
 
     store_set_path(w->config.stores, i, old);

@@ -14,6 +14,7 @@
 #ifndef VS_META_INVENTORY_NODE_FOLLOW_H
 #define VS_META_INVENTORY_NODE_FOLLOW_H
 
+#include "common/base/err.h"
 #include "meta/client/client.h"
 #include "node/store/store_set.h"
 
@@ -30,7 +31,7 @@ struct node_follow_config {
     /* Opens the store of a node and writes its address to `path`. If the result is negative, `why`
      * says why the store is down. */
     int (*open)(void *arg, const struct ns_node *node, char path[256], struct chunk_store **ret,
-                char why[256]);
+                char why[VS_WHY_BYTES]);
     void *arg;
 };
 

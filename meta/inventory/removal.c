@@ -254,7 +254,7 @@ static int refuse(struct check *c, char *why)
         snprintf(rest, sizeof(rest), "%s%zu %s", c->name_count > 0 ? " and " : "",
                  c->inode_count - c->name_count,
                  c->is_names_full ? "more (`vstackfs fsck` lists them)" : "in the trash");
-    return vs_explain(-VS_ELOST, why, REMOVAL_WHY_BYTES,
+    return vs_explain(-VS_ELOST, why,
                       "%s%zu file%s may be lost without %.63s: %s%s. Nothing was changed; keep the "
                       "disks, and bring the missing nodes back. If they are lost for good, add "
                       "--give-up-files",
@@ -298,7 +298,7 @@ static int check_run(struct check *c, const struct removal *removal, char *why)
     return r == 0 && (c->inode_count > 0 || c->has_more_chunks) ? refuse(c, why) : r;
 }
 
-int removal_check(const struct removal *r, char why[REMOVAL_WHY_BYTES])
+int removal_check(const struct removal *r, char why[VS_WHY_BYTES])
 {
     struct check *c = calloc(1, sizeof(*c));
     int result;
@@ -307,8 +307,7 @@ int removal_check(const struct removal *r, char why[REMOVAL_WHY_BYTES])
     result = c != NULL ? check_run(c, r, why) : -ENOMEM;
     check_free(c);
     if (result < 0 && why[0] == '\0')
-        snprintf(why, REMOVAL_WHY_BYTES,
-                 "cannot check which files need %.63s: %s; nothing was changed", r->subject,
-                 vs_err_text(result));
+        vs_why_printf(why, "cannot check which files need %.63s: %s; nothing was changed",
+                      r->subject, vs_err_text(result));
     return result;
 }

@@ -10,10 +10,9 @@
 #ifndef VS_META_INVENTORY_REMOVAL_H
 #define VS_META_INVENTORY_REMOVAL_H
 
+#include "common/base/err.h"
 #include "meta/client/client.h"
 #include "node/store/store_set.h"
-
-#define REMOVAL_WHY_BYTES 1024
 
 struct removal {
     struct meta_client *meta;
@@ -28,6 +27,6 @@ struct removal {
 
 /* 0: no file needs these nodes. -VS_ELOST: some do, and `why` names them. After other errors `why`
  * is a sentence, too. */
-int removal_check(const struct removal *r, char why[REMOVAL_WHY_BYTES]);
+int removal_check(const struct removal *r, char why[VS_WHY_BYTES]);
 
 #endif

@@ -1,6 +1,7 @@
 /* redundancy_rules: reads, checks and writes the settings of adaptive redundancy. */
 #include "meta/model/redundancy_rules.h"
 #include "common/base/assert.h"
+#include "common/base/err.h"
 #include "common/os/conf.h"
 #include <errno.h>
 #include <inttypes.h>
@@ -64,35 +65,37 @@ void redundancy_rules_get(const struct redundancy_rules *r, const char *name,
 }
 
 int redundancy_rules_set(struct redundancy_rules *r, const char *name, const char *value,
-                         char why[REDUNDANCY_RULES_WHY_BYTES])
+                         char why[VS_WHY_BYTES])
 {
     struct field f;
     uint64_t n;
 
     if (!field_of(r, name, &f)) {
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%.40s is not a setting; use hot_above, cold_at, cold_days, hot, cold, "
-                 "day_bytes or single_parity",
-                 name);
+        vs_why_printf(why,
+                      "%.40s is not a setting; use hot_above, cold_at, cold_days, hot, cold, "
+                      "day_bytes or single_parity",
+                      name);
         return -EINVAL;
     }
     if (f.form != NULL && redundancy_set_parse(value, strlen(value), f.form) < 0) {
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%s=%.40s: invalid redundancy scheme; use replicate:3 (full copies, up to 5) or "
-                 "rs:3+2 (data + parity, up to 12+4), optionally followed by @disk or @bucket; "
-                 "cold also accepts auto",
-                 name, value);
+        vs_why_printf(
+            why,
+            "%s=%.40s: invalid redundancy scheme; use replicate:3 (full copies, up to 5) or "
+            "rs:3+2 (data + parity, up to 12+4), optionally followed by @disk or @bucket; "
+            "cold also accepts auto",
+            name, value);
         return -EINVAL;
     }
     if (f.size != NULL && vs_conf_size(value, f.size) < 0) {
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%s=%.40s: invalid size; give a number of bytes, optionally with K, M, G or T, "
-                 "such as 500G",
-                 name, value);
+        vs_why_printf(
+            why,
+            "%s=%.40s: invalid size; give a number of bytes, optionally with K, M, G or T, "
+            "such as 500G",
+            name, value);
         return -EINVAL;
     }
     if (f.flag != NULL && strcmp(value, "yes") != 0 && strcmp(value, "no") != 0) {
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES, "%s=%.40s: must be yes or no", name, value);
+        vs_why_printf(why, "%s=%.40s: must be yes or no", name, value);
         return -EINVAL;
     }
     if (f.flag != NULL)
@@ -100,8 +103,7 @@ int redundancy_rules_set(struct redundancy_rules *r, const char *name, const cha
     if (f.number == NULL)
         return 0;
     if (vs_conf_number(value, 0, f.max, &n) < 0) {
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES, "%s=%.40s: must be a number from 0 to %" PRIu64,
-                 name, value, f.max);
+        vs_why_printf(why, "%s=%.40s: must be a number from 0 to %" PRIu64, name, value, f.max);
         return -EINVAL;
     }
     *f.number = (uint32_t)n;
@@ -110,7 +112,7 @@ int redundancy_rules_set(struct redundancy_rules *r, const char *name, const cha
 
 static int check_form(const struct redundancy_rules *rules, const char *name,
                       const struct vs_form *form, const struct redundancy_domains *domains,
-                      char why[REDUNDANCY_RULES_WHY_BYTES])
+                      char why[VS_WHY_BYTES])
 {
     bool is_bucket = form->place == VS_PLACE_BUCKET;
     const char *add = is_bucket ? "s3://BUCKET --endpoint URL" : "DIR";
@@ -121,45 +123,45 @@ static int check_form(const struct redundancy_rules *rules, const char *name,
         return 0;
     vs_form_to_text(form, text);
     if (r == -ENOSPC && domains->of[form->place] == 0)
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%s=%s: there is no %s; vstackfs node add %s adds one", name, text,
-                 vs_place_name((enum vs_place)form->place), add);
+        vs_why_printf(why, "%s=%s: there is no %s; vstackfs node add %s adds one", name, text,
+                      vs_place_name((enum vs_place)form->place), add);
     else if (r == -ENOSPC)
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%s=%s: needs %d %s that fail independently, and there are %u; vstackfs node add "
-                 "%s adds one",
-                 name, text, form->red.k + form->red.m, is_bucket ? "buckets" : "disks or machines",
-                 domains->of[form->place], add);
+        vs_why_printf(
+            why,
+            "%s=%s: needs %d %s that fail independently, and there are %u; vstackfs node add "
+            "%s adds one",
+            name, text, form->red.k + form->red.m, is_bucket ? "buckets" : "disks or machines",
+            domains->of[form->place], add);
     else if (redundancy_is_single_parity(&form->red))
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%s=%s: survives the loss of only one disk, and the default scheme that of %u; "
-                 "to accept this, set single_parity=yes with it",
-                 name, text, redundancy_usual(domains).m);
+        vs_why_printf(
+            why,
+            "%s=%s: survives the loss of only one disk, and the default scheme that of %u; "
+            "to accept this, set single_parity=yes with it",
+            name, text, redundancy_usual(domains).m);
     else
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "%s=%s: would survive the loss of %u disks, and files survive that of %u now",
-                 name, text, form->red.m, redundancy_usual(domains).m);
+        vs_why_printf(why,
+                      "%s=%s: would survive the loss of %u disks, and files survive that of %u now",
+                      name, text, form->red.m, redundancy_usual(domains).m);
     return -EINVAL;
 }
 
 int redundancy_rules_check(const struct redundancy_rules *r, const struct redundancy_rules *old,
-                           const struct redundancy_domains *domains,
-                           char why[REDUNDANCY_RULES_WHY_BYTES])
+                           const struct redundancy_domains *domains, char why[VS_WHY_BYTES])
 {
     const bool is_revoked = old->single_parity && !r->single_parity;
     int e = 0;
 
     if (r->cold_at > r->hot_above) {
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "cold_at is %" PRIu32 " and hot_above %" PRIu32
-                 "; cold_at must not be higher, or a "
-                 "video would be both hot and cold",
-                 r->cold_at, r->hot_above);
+        vs_why_printf(why,
+                      "cold_at is %" PRIu32 " and hot_above %" PRIu32
+                      "; cold_at must not be higher, or a "
+                      "video would be both hot and cold",
+                      r->cold_at, r->hot_above);
         return -EINVAL;
     }
     if (r->hot.red.kind == VS_RED_NONE) {
-        snprintf(why, REDUNDANCY_RULES_WHY_BYTES,
-                 "hot=auto: hot videos need a redundancy scheme, such as replicate:3; to treat "
+        vs_why_printf(
+            why, "hot=auto: hot videos need a redundancy scheme, such as replicate:3; to treat "
                  "them like all others, give hot the scheme of cold");
         return -EINVAL;
     }
@@ -201,7 +203,7 @@ int redundancy_rules_print(const struct redundancy_rules *r, struct vs_buf *ret)
 
 void redundancy_rules_parse(struct redundancy_rules *ret, const void *text, size_t len)
 {
-    char copy[TEXT_BYTES_MAX + 1], why[REDUNDANCY_RULES_WHY_BYTES], *word = copy;
+    char copy[TEXT_BYTES_MAX + 1], why[VS_WHY_BYTES], *word = copy;
 
     *ret = redundancy_rules_default;
     len = len < TEXT_BYTES_MAX ? len : TEXT_BYTES_MAX;

@@ -10,14 +10,14 @@
 #define VS_META_MODEL_REDUNDANCY_RULES_H
 
 #include "common/base/buf.h"
+#include "common/base/err.h"
 #include "meta/model/redundancy.h"
 
 /* The extended attribute of the root folder that has the text. */
 #define REDUNDANCY_RULES_XATTR "user.vstack.rules"
 
-#define REDUNDANCY_RULES           7
-#define REDUNDANCY_VALUE_BYTES     24
-#define REDUNDANCY_RULES_WHY_BYTES 256
+#define REDUNDANCY_RULES       7
+#define REDUNDANCY_VALUE_BYTES 24
 
 extern const char *const redundancy_rules_names[REDUNDANCY_RULES];
 
@@ -26,13 +26,12 @@ void redundancy_rules_get(const struct redundancy_rules *r, const char *name,
                           char value[REDUNDANCY_VALUE_BYTES]);
 /* Change a setting. -EINVAL: `why` is a sentence that says which values there are. */
 int redundancy_rules_set(struct redundancy_rules *r, const char *name, const char *value,
-                         char why[REDUNDANCY_RULES_WHY_BYTES]);
+                         char why[VS_WHY_BYTES]);
 
 /* Check whether the settings fit each other, and the forms that differ from `old` the stores.
  * -EINVAL: `why` is a sentence. */
 int redundancy_rules_check(const struct redundancy_rules *r, const struct redundancy_rules *old,
-                           const struct redundancy_domains *domains,
-                           char why[REDUNDANCY_RULES_WHY_BYTES]);
+                           const struct redundancy_domains *domains, char why[VS_WHY_BYTES]);
 
 bool redundancy_rules_same(const struct redundancy_rules *a, const struct redundancy_rules *b);
 

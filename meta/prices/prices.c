@@ -53,7 +53,7 @@ static int price_parse(const char *text, double *ret)
 
 /* Apply one member of the changes, if it is there. */
 static int price_change(struct prices *p, size_t i, const struct vs_json *changes,
-                        char why[PRICES_WHY_BYTES])
+                        char why[VS_WHY_BYTES])
 {
     const char *text = vs_json_get_text(changes, numbers[i].name);
     double v = 0;
@@ -66,15 +66,13 @@ static int price_change(struct prices *p, size_t i, const struct vs_json *change
     if (r == -ENOENT)
         return 0;
     if (r < 0 || v < 0 || v > PRICE_MAX)
-        return vs_explain(-EINVAL, why, PRICES_WHY_BYTES,
-                          "%s=%.40s: a price must be a number such as 0.005", numbers[i].name,
-                          text != NULL ? text : "?");
+        return vs_explain(-EINVAL, why, "%s=%.40s: a price must be a number such as 0.005",
+                          numbers[i].name, text != NULL ? text : "?");
     *number_of(p, i) = v;
     return 0;
 }
 
-static int currency_change(struct prices *p, const struct vs_json *changes,
-                           char why[PRICES_WHY_BYTES])
+static int currency_change(struct prices *p, const struct vs_json *changes, char why[VS_WHY_BYTES])
 {
     const char *text = vs_json_get_text(changes, "currency");
 
@@ -82,14 +80,14 @@ static int currency_change(struct prices *p, const struct vs_json *changes,
         return 0;
     for (const char *c = text; *c != '\0'; c++)
         if ((unsigned char)*c <= ' ' || *c == 0x7f || c - text >= PRICES_CURRENCY_BYTES - 1)
-            return vs_explain(-EINVAL, why, PRICES_WHY_BYTES,
+            return vs_explain(-EINVAL, why,
                               "currency=%.40s: must be one word of at most %d letters, such as EUR",
                               text, PRICES_CURRENCY_BYTES - 1);
     memcpy(p->currency, text, strlen(text) + 1);
     return 0;
 }
 
-static int prices_apply(struct prices *p, const struct vs_json *changes, char why[PRICES_WHY_BYTES])
+static int prices_apply(struct prices *p, const struct vs_json *changes, char why[VS_WHY_BYTES])
 {
     const char *known[NUMBERS + 1] = { [NUMBERS] = "currency" }, *unknown;
     int r = 0;
@@ -98,7 +96,7 @@ static int prices_apply(struct prices *p, const struct vs_json *changes, char wh
         known[i] = numbers[i].name;
     unknown = vs_json_unknown_key(changes, known, NUMBERS + 1);
     if (unknown != NULL)
-        return vs_explain(-EINVAL, why, PRICES_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "%.40s is not a price setting; use write_1000, read_1000, out_gb, "
                           "month_gb or currency",
                           unknown);
@@ -110,7 +108,7 @@ static int prices_apply(struct prices *p, const struct vs_json *changes, char wh
 int prices_read(struct meta_client *meta, struct prices *ret)
 {
     struct vs_buf text = { 0 };
-    char why[PRICES_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct vs_json *j = NULL;
     int r = root_attr_read(meta, PRICES_XATTR, &text);
 
@@ -125,7 +123,7 @@ int prices_read(struct meta_client *meta, struct prices *ret)
 }
 
 int prices_change(struct meta_client *meta, const struct vs_clock *clock,
-                  const struct vs_json *changes, struct prices *ret, char why[PRICES_WHY_BYTES])
+                  const struct vs_json *changes, struct prices *ret, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *text = NULL;
     struct prices p;

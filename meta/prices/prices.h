@@ -9,13 +9,13 @@
 #define VS_META_PRICES_PRICES_H
 
 #include "common/base/clock.h"
+#include "common/base/err.h"
 #include "common/base/json.h"
 #include "meta/client/client.h"
 
 /* The extended attribute of the root folder that has the settings. */
 #define PRICES_XATTR          "user.vstack.prices"
 #define PRICES_CURRENCY_BYTES 9
-#define PRICES_WHY_BYTES      256
 #define PRICES_GB             1e9     /* bytes, as providers count */
 #define PRICES_MONTH_S        2.592e6 /* 30 days */
 #define PRICES_HOUR_S         3600.0
@@ -31,7 +31,7 @@ int prices_read(struct meta_client *meta, struct prices *ret);
 /* Change the settings that are members of `changes`, texts or numbers. -EINVAL: see `why`; other
  * errors are those of the metadata, with `why` empty. */
 int prices_change(struct meta_client *meta, const struct vs_clock *clock,
-                  const struct vs_json *changes, struct prices *ret, char why[PRICES_WHY_BYTES]);
+                  const struct vs_json *changes, struct prices *ret, char why[VS_WHY_BYTES]);
 struct vs_json *prices_json(const struct prices *p);
 
 /* What a store was asked for, and what it holds. */

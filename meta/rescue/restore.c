@@ -278,7 +278,7 @@ static int restore_make(struct restoring *w, const struct meta_restore_config *c
 }
 
 int meta_restore(const struct meta_restore_config *config, struct meta_restored *ret,
-                 char why[META_RESTORE_WHY_BYTES])
+                 char why[VS_WHY_BYTES])
 {
     const char *path = config->path, *into = config->into;
     VS_AUTO_FREE struct restoring *w = calloc(1, sizeof(*w));
@@ -289,24 +289,25 @@ int meta_restore(const struct meta_restore_config *config, struct meta_restored 
     why[0] = '\0';
     if (w == NULL || fd < 0) {
         r = fd < 0 ? -errno : -ENOMEM;
-        snprintf(why, META_RESTORE_WHY_BYTES, "%s: %s", path, vs_err_text(r));
+        vs_why_printf(why, "%s: %s", path, vs_err_text(r));
         return r;
     }
     w->fd = fd;
     w->ret = ret;
     r = restore_read(w);
     if (r < 0) {
-        snprintf(why, META_RESTORE_WHY_BYTES, "%s: %s; nothing was created: use another backup",
-                 path, r == -VS_ECORRUPT ? "it is not a complete backup" : vs_err_text(r));
+        vs_why_printf(why, "%s: %s; nothing was created: use another backup", path,
+                      r == -VS_ECORRUPT ? "it is not a complete backup" : vs_err_text(r));
         return r;
     }
     r = restore_make(w, config, why);
     if (r == -EEXIST)
-        snprintf(why, META_RESTORE_WHY_BYTES,
-                 "%s holds metadata already, which is never overwritten; to keep it beside the new "
-                 "metadata, add --set-aside",
-                 into);
+        vs_why_printf(
+            why,
+            "%s holds metadata already, which is never overwritten; to keep it beside the new "
+            "metadata, add --set-aside",
+            into);
     else if (r < 0 && why[0] == '\0')
-        snprintf(why, META_RESTORE_WHY_BYTES, "%s: %s", into, vs_err_text(r));
+        vs_why_printf(why, "%s: %s", into, vs_err_text(r));
     return r;
 }

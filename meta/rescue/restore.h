@@ -11,9 +11,8 @@
 #ifndef VS_META_RESCUE_RESTORE_H
 #define VS_META_RESCUE_RESTORE_H
 
+#include "common/base/err.h"
 #include "common/base/id.h"
-
-#define META_RESTORE_WHY_BYTES 1024
 
 struct meta_restored {
     struct vs_id cluster;
@@ -32,6 +31,6 @@ struct meta_restore_config {
 
 /* If the result is negative, `why` is a sentence. */
 int meta_restore(const struct meta_restore_config *config, struct meta_restored *ret,
-                 char why[META_RESTORE_WHY_BYTES]);
+                 char why[VS_WHY_BYTES]);
 
 #endif

@@ -24,7 +24,7 @@ struct search {
 /* Say whether `path` holds a node of this library. */
 static bool identify(const struct search *s, const char *path, struct vs_id *ret_uuid)
 {
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct vs_id cluster;
     struct vs_io *io;
     int r;
@@ -145,7 +145,7 @@ static int given_use(struct search *s, const char *given, char *why)
     struct vs_id uuid;
 
     if (path == NULL || strlen(path) >= sizeof(node->path) || !identify(s, path, &uuid))
-        return vs_explain(-ENOENT, why, META_RESTORE_WHY_BYTES,
+        return vs_explain(-ENOENT, why,
                           "%.500s holds no node of this library, or its path is too long; nothing "
                           "was created: is its disk mounted?",
                           given);
@@ -159,7 +159,7 @@ static int given_use(struct search *s, const char *given, char *why)
 }
 
 int restore_nodes_find(struct kv *ns, const struct meta_restore_config *config,
-                       char why[META_RESTORE_WHY_BYTES])
+                       char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE struct search *s = calloc(1, sizeof(*s));
     VS_AUTO_FREE char *into = strdup(config->into);

@@ -10,12 +10,13 @@
 #ifndef VS_META_RESCUE_RESTORE_NODES_H
 #define VS_META_RESCUE_RESTORE_NODES_H
 
+#include "common/base/err.h"
 #include "meta/kv/kv.h"
 #include "meta/rescue/restore.h"
 
 /* Returns the number of node records that were added or changed, or a negative code; `why` is a
  * sentence if a given path is the cause. */
 int restore_nodes_find(struct kv *ns, const struct meta_restore_config *config,
-                       char why[META_RESTORE_WHY_BYTES]);
+                       char why[VS_WHY_BYTES]);
 
 #endif

@@ -28,7 +28,7 @@ int salvage_fail(struct salvage *s, int r, const char *fmt, ...)
     va_list ap;
 
     va_start(ap, fmt);
-    vsnprintf(s->why, SALVAGE_WHY_BYTES, fmt, ap);
+    vsnprintf(s->why, VS_WHY_BYTES, fmt, ap);
     va_end(ap);
     return r;
 }
@@ -83,7 +83,7 @@ static int salvage_all(struct salvage *s)
 }
 
 int salvage_run(const struct salvage_config *config, struct salvage_result *result,
-                char why[SALVAGE_WHY_BYTES])
+                char why[VS_WHY_BYTES])
 {
     struct salvage *s = calloc(1, sizeof(*s));
     int r = -ENOMEM;
@@ -102,8 +102,7 @@ int salvage_run(const struct salvage_config *config, struct salvage_result *resu
         salvage_stores_close(s);
     }
     if (r < 0 && why[0] == '\0')
-        snprintf(why, SALVAGE_WHY_BYTES, "%s: %s; the nodes were not changed", config->into,
-                 vs_err_text(r));
+        vs_why_printf(why, "%s: %s; the nodes were not changed", config->into, vs_err_text(r));
     free(s);
     return r;
 }

@@ -20,10 +20,9 @@
 #ifndef VS_META_RESCUE_SALVAGE_H
 #define VS_META_RESCUE_SALVAGE_H
 
+#include "common/base/err.h"
 #include "common/crypt/key_source.h"
 #include "node/store/store_set.h"
-
-#define SALVAGE_WHY_BYTES 1024
 
 enum salvage_word {
     SALVAGE_INFO,    /* progress */
@@ -66,6 +65,6 @@ struct salvage_result {
 /* Returns 0 if a directory was made; everything was recovered if result->lost is 0. If the result
  * is negative, there is no directory, and `why` has the reason. */
 int salvage_run(const struct salvage_config *config, struct salvage_result *result,
-                char why[SALVAGE_WHY_BYTES]);
+                char why[VS_WHY_BYTES]);
 
 #endif

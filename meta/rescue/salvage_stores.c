@@ -50,7 +50,7 @@ static int bucket_scan(struct sb_scan *ret, const char *place, const char *scrat
 {
     struct s3_store_config config = { .place = place };
     struct chunk_store *store;
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     int r = s3_store_identify(place, &config.cluster, &config.store, why);
 
     if (r == 0)

@@ -128,7 +128,7 @@ struct vs_redundancy redundancy_of_new_files(struct meta_client *meta,
 
 /* Apply one member of the changes. A setting that is no member stays. */
 static int rule_change(struct redundancy_rules *rules, const struct vs_json *changes,
-                       const char *name, char why[REDUNDANCY_RULES_WHY_BYTES])
+                       const char *name, char why[VS_WHY_BYTES])
 {
     const char *text = vs_json_get_text(changes, name);
     char digits[24];
@@ -140,8 +140,7 @@ static int rule_change(struct redundancy_rules *rules, const struct vs_json *cha
         if (r == -ENOENT)
             return 0;
         if (r < 0)
-            return vs_explain(r, why, REDUNDANCY_RULES_WHY_BYTES,
-                              "%s: the value must be a string or an integer", name);
+            return vs_explain(r, why, "%s: the value must be a string or an integer", name);
         snprintf(digits, sizeof(digits), "%" PRIu64, n);
         text = digits;
     }
@@ -151,7 +150,7 @@ static int rule_change(struct redundancy_rules *rules, const struct vs_json *cha
 int redundancy_config_change(struct meta_client *meta, const struct vs_clock *clock,
                              const struct vs_json *changes,
                              const struct redundancy_domains *domains, struct redundancy_rules *ret,
-                             char why[REDUNDANCY_RULES_WHY_BYTES])
+                             char why[VS_WHY_BYTES])
 {
     const char *unknown = vs_json_unknown_key(changes, redundancy_rules_names, REDUNDANCY_RULES);
     struct redundancy_rules rules, old;
@@ -170,7 +169,7 @@ int redundancy_config_change(struct meta_client *meta, const struct vs_clock *cl
     if (r == 0)
         r = rules_write(meta, clock, &rules);
     if (r == -EOPNOTSUPP)
-        return vs_explain(r, why, REDUNDANCY_RULES_WHY_BYTES,
+        return vs_explain(r, why,
                           "for this scheme all replicas must be up and run V-Stack %s or later",
                           format_version(FORMAT_NEWEST));
     if (r == 0)

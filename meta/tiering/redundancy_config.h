@@ -10,6 +10,7 @@
 #define VS_META_TIERING_REDUNDANCY_CONFIG_H
 
 #include "common/base/clock.h"
+#include "common/base/err.h"
 #include "common/base/json.h"
 #include "meta/client/client.h"
 #include "meta/model/redundancy_rules.h"
@@ -23,7 +24,7 @@ int redundancy_config_read(struct meta_client *meta, struct redundancy_rules *re
 int redundancy_config_change(struct meta_client *meta, const struct vs_clock *clock,
                              const struct vs_json *changes,
                              const struct redundancy_domains *domains, struct redundancy_rules *ret,
-                             char why[REDUNDANCY_RULES_WHY_BYTES]);
+                             char why[VS_WHY_BYTES]);
 
 /* Read how many bytes were written on which day to change forms, as redundancy_day_write() stored
  * it; all zero if it never did. */

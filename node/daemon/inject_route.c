@@ -14,8 +14,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define WHY_BYTES 256
-
 /* The numbers that a rule may have. */
 enum number { PERCENT, SECONDS, MS, JITTER_MS, BYTES_PER_S, NUMBERS };
 static const struct {
@@ -48,7 +46,7 @@ static const struct {
 
 /* Read a number of `j`, which error messages call `of`. If it is missing, *ret keeps its value. */
 static int number_take(const struct vs_json *j, const char *of, enum number n, uint64_t *ret,
-                       char why[WHY_BYTES])
+                       char why[VS_WHY_BYTES])
 {
     uint64_t v = 0;
     int r = vs_json_get_u64(j, numbers[n].name, &v);
@@ -56,7 +54,7 @@ static int number_take(const struct vs_json *j, const char *of, enum number n, u
     if (r == -ENOENT)
         return 0;
     if (r < 0 || v < numbers[n].min || v > numbers[n].max)
-        return vs_explain(-EINVAL, why, WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "\"%s\" of %s must be a number from %" PRIu64 " to %" PRIu64,
                           numbers[n].name, of, numbers[n].min, numbers[n].max);
     *ret = v;
@@ -64,23 +62,21 @@ static int number_take(const struct vs_json *j, const char *of, enum number n, u
 }
 
 static int rule_take(const struct vs_json *j, enum inject_kind k, uint64_t seconds, int64_t now_ns,
-                     struct inject_rule *ret, char why[WHY_BYTES])
+                     struct inject_rule *ret, char why[VS_WHY_BYTES])
 {
     uint64_t v[NUMBERS + 1] = { [PERCENT] = 100, [SECONDS] = seconds };
     const char *name = kinds[k].name, *unknown;
 
     if (!vs_json_is_object(j))
-        return vs_explain(-EINVAL, why, WHY_BYTES,
-                          "\"%s\" must be an object, such as {\"percent\":10}", name);
+        return vs_explain(-EINVAL, why, "\"%s\" must be an object, such as {\"percent\":10}", name);
     unknown = vs_json_unknown_key(j, kinds[k].known, kinds[k].known_count);
     if (unknown != NULL)
-        return vs_explain(-EINVAL, why, WHY_BYTES, "\"%s\" has no \"%.40s\"", name, unknown);
+        return vs_explain(-EINVAL, why, "\"%s\" has no \"%.40s\"", name, unknown);
     for (unsigned n = 0; n < NUMBERS; n++)
         if (number_take(j, name, n, &v[n], why) < 0)
             return -EINVAL;
     if (kinds[k].amount != NUMBERS && v[kinds[k].amount] == 0)
-        return vs_explain(-EINVAL, why, WHY_BYTES, "\"%s\" needs \"%s\"", name,
-                          numbers[kinds[k].amount].name);
+        return vs_explain(-EINVAL, why, "\"%s\" needs \"%s\"", name, numbers[kinds[k].amount].name);
     *ret = (struct inject_rule){
         .percent = (unsigned)v[PERCENT],
         .amount = v[kinds[k].amount],
@@ -93,7 +89,7 @@ static int rule_take(const struct vs_json *j, enum inject_kind k, uint64_t secon
 
 /* Make the plan that `j` describes: a profile, in which single rules are replaced. */
 static int plan_take(const struct vs_json *j, int64_t now_ns, struct inject_plan *ret,
-                     char why[WHY_BYTES])
+                     char why[VS_WHY_BYTES])
 {
     static const char *const known[] = { "profile", "seconds", "seed", "health", "refuse",
                                          "hang",    "delay",   "rate", "corrupt" };
@@ -103,18 +99,17 @@ static int plan_take(const struct vs_json *j, int64_t now_ns, struct inject_plan
 
     *ret = (struct inject_plan){ .seed = 1 };
     if (unknown != NULL)
-        return vs_explain(-EINVAL, why, WHY_BYTES, "unknown member \"%.40s\"", unknown);
+        return vs_explain(-EINVAL, why, "unknown member \"%.40s\"", unknown);
     if (number_take(j, "the faults", SECONDS, &seconds, why) < 0)
         return -EINVAL;
     if ((profile == NULL && vs_json_get(j, "profile") != NULL) ||
         inject_plan_profile(ret, profile != NULL ? profile : "normal", (unsigned)seconds, now_ns) <
             0)
-        return vs_explain(-EINVAL, why, WHY_BYTES,
-                          "\"profile\" must be one of " INJECT_PROFILE_NAMES);
+        return vs_explain(-EINVAL, why, "\"profile\" must be one of " INJECT_PROFILE_NAMES);
     if (vs_json_get_u64(j, "seed", &ret->seed) == -EINVAL)
-        return vs_explain(-EINVAL, why, WHY_BYTES, "\"seed\" must be a number from 0");
+        return vs_explain(-EINVAL, why, "\"seed\" must be a number from 0");
     if (vs_json_get_bool(j, "health", &ret->health) == -EINVAL)
-        return vs_explain(-EINVAL, why, WHY_BYTES, "\"health\" must be true or false");
+        return vs_explain(-EINVAL, why, "\"health\" must be true or false");
     for (unsigned k = 0; k < INJECT_KINDS; k++) {
         const struct vs_json *rule = vs_json_get(j, kinds[k].name);
 
@@ -169,7 +164,7 @@ void node_faults_run(struct http_req *q)
     struct node *node = http_req_arg(q);
     struct vs_json *j = NULL;
     struct inject_plan plan;
-    char why[WHY_BYTES];
+    char why[VS_WHY_BYTES];
     const void *text;
     size_t len;
     int r;
@@ -186,7 +181,7 @@ void node_faults_run(struct http_req *q)
         r = vs_json_parse_why(text, len, &j, why);
         if (r == 0)
             r = vs_json_is_object(j) ? plan_take(j, vs_now_ns(&vs_clock_system), &plan, why)
-                                     : vs_explain(-EINVAL, why, WHY_BYTES, "not a JSON object");
+                                     : vs_explain(-EINVAL, why, "not a JSON object");
         vs_json_free(j);
         if (r < 0) {
             http_reply_error(q, 400, "invalid",

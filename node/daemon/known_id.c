@@ -14,7 +14,7 @@ enum { STATUS_UNKNOWN = 404, STATUS_OTHER_STORE = 409, STATUS_REMOVED = 410 };
 bool node_id_is_known(const struct node_options *o)
 {
     char path[NODE_NAME_BYTES_MAX + 32], text[VS_ID_TEXT_BYTES + 16], uuid_text[VS_ID_TEXT_BYTES];
-    char body[1024], why[ONE_REQUEST_WHY_BYTES];
+    char body[1024], why[VS_WHY_BYTES];
     struct one_question question = { .member = "meta",
                                      .method = HTTP_POST,
                                      .path = path,

@@ -90,7 +90,7 @@ static bool is_loopback(const char *url)
 }
 
 int node_metas_parse(const char *text, bool beyond_loopback,
-                     char urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES], char *why, size_t why_bytes)
+                     char urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES], char why[VS_WHY_BYTES])
 {
     unsigned count = 0;
 
@@ -99,25 +99,27 @@ int node_metas_parse(const char *text, bool beyond_loopback,
         char *url = urls[count];
 
         if (count == NODE_METAS_MAX) {
-            snprintf(why, why_bytes, "--metas names more than %d replicas", NODE_METAS_MAX);
+            vs_why_printf(why, "--metas names more than %d replicas", NODE_METAS_MAX);
             return -EINVAL;
         }
         if (len >= NODE_METAS_URL_BYTES)
             len = 0;
         snprintf(url, NODE_METAS_URL_BYTES, "%.*s", (int)len, p);
         if (cluster_url_port(url) == 0) {
-            snprintf(why, why_bytes,
-                     "--metas is URL,URL,... with addresses like http://127.0.0.1:7101; '%.60s' is "
-                     "not",
-                     text);
+            vs_why_printf(
+                why,
+                "--metas is URL,URL,... with addresses like http://127.0.0.1:7101; '%.60s' is "
+                "not",
+                text);
             return -EINVAL;
         }
         if (!beyond_loopback && !is_loopback(url)) {
-            snprintf(why, why_bytes,
-                     "--metas %.100s is on another machine, and nothing is encrypted; give this "
-                     "node certificates (--tls DIR), or, if the network is yours alone, add "
-                     "--insecure-lan",
-                     url);
+            vs_why_printf(
+                why,
+                "--metas %.100s is on another machine, and nothing is encrypted; give this "
+                "node certificates (--tls DIR), or, if the network is yours alone, add "
+                "--insecure-lan",
+                url);
             return -EINVAL;
         }
         count++;

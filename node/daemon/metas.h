@@ -18,6 +18,7 @@
 #ifndef VS_NODE_DAEMON_METAS_H
 #define VS_NODE_DAEMON_METAS_H
 
+#include "common/base/err.h"
 #include "common/cluster/member_set.h"
 #include "node/daemon/node.h"
 
@@ -46,7 +47,7 @@ extern const struct node_metas_times node_metas_default_times;
  * are valid, unless `beyond_loopback` is set. Returns the number of URLs, or -EINVAL and a
  * sentence. */
 int node_metas_parse(const char *text, bool beyond_loopback,
-                     char urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES], char *why, size_t why_bytes);
+                     char urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES], char why[VS_WHY_BYTES]);
 
 /* Write the URL of a server that listens on `listen` at `port`. -EINVAL means that it listens on
  * all addresses, so that nobody knows which one to use. */

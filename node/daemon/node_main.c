@@ -52,7 +52,7 @@ static int tickets_start(struct node *node, const struct node_options *o)
     return r;
 }
 
-static int http_start(struct node *node, const struct node_options *o, char why[HTTP_WHY_BYTES])
+static int http_start(struct node *node, const struct node_options *o, char why[VS_WHY_BYTES])
 {
     struct http_server_config config = {
         .listen = o->listen,
@@ -146,7 +146,7 @@ static int serve(struct node *node, struct node_options *o, const sigset_t *wait
     struct identity_update *update = NULL;
     struct node_metas *metas = NULL;
     struct http_watchdog *watchdog = NULL;
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     int code;
 
     if (http_start(node, o, why) < 0) {
@@ -178,7 +178,7 @@ static int serve(struct node *node, struct node_options *o, const sigset_t *wait
 int main(int argc, char **argv)
 {
     struct node_options o;
-    char why[NODE_WHY_BYTES], name[HTTP_MEMBER_BYTES];
+    char why[VS_WHY_BYTES], name[HTTP_MEMBER_BYTES];
     struct node node;
     sigset_t waited;
     int lock_fd, code;

@@ -40,12 +40,12 @@ static int check_new(const struct node_options *o, char *why)
     char mount_point[PATH_MAX];
 
     if (!s3_place_is(o->data) && mount_table_disk_is_missing(o->data, mount_point))
-        return vs_explain(-ENODEV, why, NODE_WHY_BYTES,
+        return vs_explain(-ENODEV, why,
                           "%.200s is in /etc/fstab, but is not mounted; no node was created: mount "
                           "that disk",
                           mount_point);
     if (node_id_is_known(o))
-        return vs_explain(-EEXIST, why, NODE_WHY_BYTES,
+        return vs_explain(-EEXIST, why,
                           "%.200s is empty, but %.63s is the id of another node; no node was "
                           "created: mount its disk, or give a new disk an --id of its own",
                           o->data, o->id);
@@ -59,18 +59,18 @@ static int dir_open(struct pinned_dir *dir, const char *path, bool existing, cha
 
     if (!existing && mkdir(path, 0700) < 0 && errno != EEXIST) {
         r = -errno;
-        snprintf(why, NODE_WHY_BYTES,
-                 "cannot create the directory %.200s: %s; create it, or give another --data", path,
-                 vs_err_text(r));
+        vs_why_printf(why,
+                      "cannot create the directory %.200s: %s; create it, or give another --data",
+                      path, vs_err_text(r));
         return r;
     }
     r = pinned_dir_open(dir, path);
     if (r == 0)
         return dir->fd;
-    snprintf(why, NODE_WHY_BYTES, "cannot open the directory %.200s: %s; %s", path, vs_err_text(r),
-             r == -ENOENT    ? "is its disk mounted?"
-             : r == -ENOTDIR ? "give a directory as --data"
-                             : "run this as its owner");
+    vs_why_printf(why, "cannot open the directory %.200s: %s; %s", path, vs_err_text(r),
+                  r == -ENOENT    ? "is its disk mounted?"
+                  : r == -ENOTDIR ? "give a directory as --data"
+                                  : "run this as its owner");
     return r;
 }
 
@@ -81,9 +81,9 @@ static int dir_lock(int fd, const char *path, char *why)
     const int r = vs_dir_lock(fd, LOCK_WAIT_MS);
 
     if (r < 0)
-        snprintf(why, NODE_WHY_BYTES,
-                 "another process uses %.200s (%s); stop it first, or give another --data", path,
-                 vs_err_text(r));
+        vs_why_printf(why,
+                      "another process uses %.200s (%s); stop it first, or give another --data",
+                      path, vs_err_text(r));
     return r;
 }
 
@@ -117,12 +117,13 @@ static int name_check(const struct node *node, const struct node_options *o, cha
         if (r == -ENOSPC || r == -EROFS)
             r = 0;
         if (r < 0)
-            snprintf(why, NODE_WHY_BYTES, "cannot write in %.200s: %s", o->data, vs_err_text(r));
+            vs_why_printf(why, "cannot write in %.200s: %s", o->data, vs_err_text(r));
     } else if (strcmp(name, o->id) != 0) {
-        snprintf(why, NODE_WHY_BYTES,
-                 "%.200s is the directory of node %.63s, not of %.63s; mount the right disk, or "
-                 "start it with --id %.63s",
-                 o->data, name, o->id, name);
+        vs_why_printf(
+            why,
+            "%.200s is the directory of node %.63s, not of %.63s; mount the right disk, or "
+            "start it with --id %.63s",
+            o->data, name, o->id, name);
         r = -ESTALE;
     }
     return r;
@@ -134,23 +135,24 @@ static void why_store(int r, const char *path, char *why)
 {
     switch (r) {
     case -ENOENT:
-        snprintf(why, NODE_WHY_BYTES,
-                 "%.200s is not empty and holds no node data; give an empty directory, or mount "
-                 "the disk that belongs there",
-                 path);
+        vs_why_printf(
+            why,
+            "%.200s is not empty and holds no node data; give an empty directory, or mount "
+            "the disk that belongs there",
+            path);
         break;
     case -EOPNOTSUPP:
-        snprintf(why, NODE_WHY_BYTES,
-                 "%.200s: this file system cannot release space (no hole punching); use ext4, "
-                 "xfs, btrfs or tmpfs",
-                 path);
+        vs_why_printf(why,
+                      "%.200s: this file system cannot release space (no hole punching); use ext4, "
+                      "xfs, btrfs or tmpfs",
+                      path);
         break;
     case -VS_ENEWER:
-        snprintf(why, NODE_WHY_BYTES,
-                 "%.200s was written by a newer version of V-Stack; use that version", path);
+        vs_why_printf(why, "%.200s was written by a newer version of V-Stack; use that version",
+                      path);
         break;
     default:
-        snprintf(why, NODE_WHY_BYTES, "cannot open the node in %.200s: %s", path, vs_err_text(r));
+        vs_why_printf(why, "cannot open the node in %.200s: %s", path, vs_err_text(r));
     }
 }
 
@@ -202,9 +204,9 @@ static int cluster_check(const struct node *node, const struct node_options *o, 
     if (vs_id_from_text(o->cluster, &said) < 0 || vs_id_cmp(&said, &node->cluster) == 0)
         return 0;
     vs_id_to_text(&node->cluster, uuid);
-    snprintf(why, NODE_WHY_BYTES,
-             "the node in %.200s belongs to cluster %s, not to %.32s; mount the right disk",
-             o->data, uuid, o->cluster);
+    vs_why_printf(why,
+                  "the node in %.200s belongs to cluster %s, not to %.32s; mount the right disk",
+                  o->data, uuid, o->cluster);
     return -ESTALE;
 }
 
@@ -215,18 +217,18 @@ static int store_find(struct node *node, const struct node_options *o, int dir, 
     int r;
 
     if (is_new && o->existing) {
-        snprintf(
-            why, NODE_WHY_BYTES,
+        vs_why_printf(
+            why,
             "%.200s is empty, but should hold node %.63s; is its disk mounted? To create a new, "
             "empty node, omit --existing",
             o->data, o->id);
         return -ENOENT;
     }
     if (is_new && o->metas_count > 0 && o->cluster[0] == '\0') {
-        snprintf(why, NODE_WHY_BYTES,
-                 "a new node in %.200s needs the uuid of its cluster; add --cluster UUID (see "
-                 "cluster.json, or GET /health of a metadata replica)",
-                 o->data);
+        vs_why_printf(why,
+                      "a new node in %.200s needs the uuid of its cluster; add --cluster UUID (see "
+                      "cluster.json, or GET /health of a metadata replica)",
+                      o->data);
         return -EINVAL;
     }
     r = is_new ? check_new(o, why) : 0;
@@ -265,7 +267,7 @@ static int bucket_open(struct node *node, const struct node_options *o, char *wh
     int r = s3_store_identify(o->data, &node->cluster, &node->uuid, why);
 
     if (r == -ENOENT && o->existing)
-        return vs_explain(r, why, NODE_WHY_BYTES,
+        return vs_explain(r, why,
                           "%.200s has no node data, but should hold node %.63s; to create a new "
                           "node, omit --existing",
                           o->data, o->id);
@@ -289,7 +291,7 @@ static int bucket_open(struct node *node, const struct node_options *o, char *wh
 }
 
 int node_open(struct node *node, const struct node_options *o, int *ret_lock_fd,
-              char why[NODE_WHY_BYTES])
+              char why[VS_WHY_BYTES])
 {
     int fd, r;
 

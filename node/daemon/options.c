@@ -76,57 +76,57 @@ const struct conf_command node_command = {
 static int metas_check(struct node_options *o, char *why)
 {
     char url[NODE_METAS_URL_BYTES];
-    int count = node_metas_parse(o->metas, o->insecure_lan || o->tls != NULL, o->meta_urls, why,
-                                 CONF_WHY_BYTES);
+    int count = node_metas_parse(o->metas, o->insecure_lan || o->tls != NULL, o->meta_urls, why);
 
     if (count < 0)
         return count;
     o->metas_count = (unsigned)count;
     for (int i = 0; i < count; i++)
         if (http_origin_is_tls(o->meta_urls[i]) != (o->tls != NULL)) {
-            snprintf(why, CONF_WHY_BYTES, "--metas %.100s: %s", o->meta_urls[i],
-                     o->tls != NULL ? "with --tls all addresses begin with https://"
-                                    : "https:// needs the certificates of this node: --tls DIR");
+            vs_why_printf(why, "--metas %.100s: %s", o->meta_urls[i],
+                          o->tls != NULL
+                              ? "with --tls all addresses begin with https://"
+                              : "https:// needs the certificates of this node: --tls DIR");
             return -EINVAL;
         }
     if (o->url[0] != '\0' &&
         (cluster_url_port(o->url) == 0 || strlen(o->url) >= NODE_METAS_URL_BYTES ||
          http_origin_is_tls(o->url) != (o->tls != NULL))) {
-        snprintf(why, CONF_WHY_BYTES, "--url must be http%s://HOST:PORT, not '%.60s'",
-                 o->tls != NULL ? "s" : "", o->url);
+        vs_why_printf(why, "--url must be http%s://HOST:PORT, not '%.60s'",
+                      o->tls != NULL ? "s" : "", o->url);
         return -EINVAL;
     }
     if (count > 0 && o->url[0] == '\0' && node_metas_own_url(o->listen, 1, url) < 0) {
-        snprintf(why, CONF_WHY_BYTES,
-                 "--listen %.60s is a wildcard address; give the address to advertise with --url "
-                 "http://HOST:PORT",
-                 o->listen);
+        vs_why_printf(
+            why,
+            "--listen %.60s is a wildcard address; give the address to advertise with --url "
+            "http://HOST:PORT",
+            o->listen);
         return -EINVAL;
     }
     if (count > 0 && strlen(o->domain) > NODE_METAS_DOMAIN_BYTES_MAX) {
-        snprintf(why, CONF_WHY_BYTES, "--domain has at most %d bytes where --metas is given",
-                 NODE_METAS_DOMAIN_BYTES_MAX);
+        vs_why_printf(why, "--domain has at most %d bytes where --metas is given",
+                      NODE_METAS_DOMAIN_BYTES_MAX);
         return -EINVAL;
     }
     return 0;
 }
 
-int node_options_parse(struct node_options *o, int argc, char **argv, char why[CONF_WHY_BYTES])
+int node_options_parse(struct node_options *o, int argc, char **argv, char why[VS_WHY_BYTES])
 {
     *o = (struct node_options){ .domain = "", .cluster = "", .metas = "", .url = "" };
     o->body_memory_bytes = memory_scale(256 << 20, UINT64_C(2) * FRAG_BYTES_MAX);
     if (vs_conf_parse(&node_command, o, argc, argv, why) < 0)
         return -EINVAL;
     if (!cluster_word_ok(o->id, NODE_NAME_BYTES_MAX, CLUSTER_ID_LETTERS)) {
-        snprintf(why, CONF_WHY_BYTES,
-                 "--id must be 1 to %d letters, digits, '.', '_' or '-', not '%.60s'",
-                 NODE_NAME_BYTES_MAX, o->id);
+        vs_why_printf(why, "--id must be 1 to %d letters, digits, '.', '_' or '-', not '%.60s'",
+                      NODE_NAME_BYTES_MAX, o->id);
         return -EINVAL;
     }
     if (o->domain[0] != '\0' &&
         !cluster_word_ok(o->domain, NODE_DOMAIN_BYTES_MAX, CLUSTER_ID_LETTERS "/")) {
-        snprintf(
-            why, CONF_WHY_BYTES,
+        vs_why_printf(
+            why,
             "--domain must be HOST/RACK in letters, digits, '.', '_', '-' and '/', not '%.60s'",
             o->domain);
         return -EINVAL;

@@ -2,6 +2,7 @@
 #ifndef VS_NODE_DAEMON_OPTIONS_H
 #define VS_NODE_DAEMON_OPTIONS_H
 
+#include "common/base/err.h"
 #include "common/os/conf.h"
 #include "node/daemon/metas.h"
 #include "node/disk/scrub_schedule.h"
@@ -27,7 +28,7 @@ struct node_options {
 };
 
 /* Parse `argv`, which is without the program's name. On -EINVAL, `why` is a sentence. */
-int node_options_parse(struct node_options *o, int argc, char **argv, char why[CONF_WHY_BYTES]);
+int node_options_parse(struct node_options *o, int argc, char **argv, char why[VS_WHY_BYTES]);
 
 /* The options and the help. */
 extern const struct conf_command node_command;

@@ -100,16 +100,16 @@ static bool read_ticket(struct node_tickets *t, const char *text, struct ticket 
     return true;
 }
 
-static bool is_allowed(const struct node_req *r, enum ticket_op op, char why[TICKET_WHY_BYTES])
+static bool is_allowed(const struct node_req *r, enum ticket_op op, char why[VS_WHY_BYTES])
 {
     const char *text = http_req_header(r->q, NODE_HEADER_TICKET);
     int64_t now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
     struct ticket ticket;
 
     if (text == NULL)
-        snprintf(why, TICKET_WHY_BYTES, "is missing");
+        vs_why_printf(why, "is missing");
     else if (!read_ticket(r->node->tickets, text, &ticket))
-        snprintf(why, TICKET_WHY_BYTES, "was not signed by the metadata of this cluster");
+        vs_why_printf(why, "was not signed by the metadata of this cluster");
     else
         return ticket_allows(&ticket, op, &r->key, atomic_load(&r->node->number), now_s, why);
     return false;
@@ -131,7 +131,7 @@ static bool may_log(struct node_tickets *t)
 bool node_tickets_allow(struct node_req *r, enum ticket_op op)
 {
     const struct http_member *caller = http_req_caller(r->q);
-    char why[TICKET_WHY_BYTES], key[FRAG_KEY_TEXT_BYTES];
+    char why[VS_WHY_BYTES], key[FRAG_KEY_TEXT_BYTES];
     const char *what = op == TICKET_PUT ? "store" : "delete";
 
     if (r->node->tickets == NULL || caller == NULL || caller->role == HTTP_ROLE_META ||

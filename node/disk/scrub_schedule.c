@@ -69,7 +69,7 @@ int conf_scrub_window(const struct conf_value *v)
 {
     if (scrub_window_parse(v->text, v->field) == 0)
         return 0;
-    return vs_explain(-EINVAL, v->why, CONF_WHY_BYTES,
+    return vs_explain(-EINVAL, v->why,
                       "--scrub-window must be two different times such as 23:00-06:00, or "
                       "\"always\", not '%.60s'",
                       v->text);
@@ -80,7 +80,7 @@ int conf_scrub_period(const struct conf_value *v)
     int64_t s;
 
     if (vs_conf_seconds(v->text, PERIOD_S_MAX, &s) < 0)
-        return vs_explain(-EINVAL, v->why, CONF_WHY_BYTES,
+        return vs_explain(-EINVAL, v->why,
                           "--scrub-period must be 1s to 3650d, such as 30d, not '%.60s'", v->text);
     *(unsigned *)v->field = (unsigned)s;
     return 0;

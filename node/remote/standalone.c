@@ -75,7 +75,7 @@ static int identify(const char *origin, struct vs_id *ret_cluster, struct vs_id 
                                     .path = NODE_HEALTH_PATH,
                                     .text = "",
                                     .timeout_ms = vs_timeout_ms(HEALTH_MS) };
-    char body[HEALTH_BYTES], why[ONE_REQUEST_WHY_BYTES];
+    char body[HEALTH_BYTES], why[VS_WHY_BYTES];
     struct vs_json *j = NULL;
     struct one_request ask;
     int r = one_request_open(&ask);

@@ -357,7 +357,7 @@ static bool renew_keys(struct s3_call *c)
 {
     struct s3_store *s = c->store;
     struct s3_keys *k = NULL;
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     bool is_first = !c->were_keys_refused;
 
     if (c->verdict != S3_KEYS && c->verdict != S3_FORBIDDEN)

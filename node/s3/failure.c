@@ -42,7 +42,7 @@ void s3_failure_record(const struct s3_call *c, enum s3_failure_kind kind,
 {
     struct s3_store *s = c->store;
     struct s3_failure *f = &s->failures[kind];
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     bool is_new;
 
     if (c->status == -ECANCELED || c->status == -EAGAIN)
@@ -134,7 +134,7 @@ void s3_failures_health_locked(const struct s3_store *s, struct store_health *re
         ret->is_failing = s->failures[i].is_set;
         if (!ret->is_failing)
             continue;
-        memcpy(ret->why, s->failures[i].why, sizeof(ret->why));
+        snprintf(ret->why, sizeof(ret->why), "%.*s", (int)sizeof(ret->why) - 1, s->failures[i].why);
         snprintf(ret->error_code, sizeof(ret->error_code), "%s", s->failures[i].code);
     }
 }

@@ -4,6 +4,7 @@
 #ifndef VS_NODE_S3_FAILURE_H
 #define VS_NODE_S3_FAILURE_H
 
+#include "common/base/err.h"
 #include "node/s3/call.h"
 #include "node/s3/place.h"
 
@@ -24,7 +25,7 @@ struct s3_failure {
     size_t bytes;             /* size of the largest refused write */
     size_t about_bytes;       /* length of the description of the last refused write */
     int64_t pause_ns, due_ns; /* of the next repetition */
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     char code[S3_CODE_BYTES]; /* never empty */
 };
 

@@ -70,7 +70,7 @@ struct look_op {
 };
 
 /* Say what is wrong with the identity. False: nothing is. */
-static bool look_judge(struct look_op *o, char why[S3_WHY_BYTES])
+static bool look_judge(struct look_op *o, char why[VS_WHY_BYTES])
 {
     const struct s3_store *s = o->call.store;
     const struct s3_place *p = &s->place;
@@ -78,7 +78,7 @@ static bool look_judge(struct look_op *o, char why[S3_WHY_BYTES])
 
     if (o->call.verdict == S3_MISSING) {
         (void)vs_explain(
-            0, why, S3_WHY_BYTES,
+            0, why,
             "Bucket %s at %.60s has no node data under \"%s\" any more: it was deleted. `vstackfs "
             "node replace` creates a new node.",
             p->bucket, p->origin, p->prefix);
@@ -94,7 +94,7 @@ static bool look_judge(struct look_op *o, char why[S3_WHY_BYTES])
         vs_id_cmp(&id.store, &s->config.store) == 0)
         return false;
     (void)vs_explain(
-        0, why, S3_WHY_BYTES,
+        0, why,
         "Bucket %s at %.60s has the data of another cluster or node under \"%s\". Mount with the "
         "right bucket.",
         p->bucket, p->origin, p->prefix);
@@ -105,7 +105,7 @@ static void look_answered(struct s3_call *c)
 {
     struct look_op *o = vs_container_of(c, struct look_op, call);
     struct s3_store *s = c->store;
-    char why[S3_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
     bool is_known = c->status != -ECANCELED && c->status != -EAGAIN;
     bool is_bad = is_known && look_judge(o, why);
 
@@ -190,7 +190,7 @@ void s3_store_health(struct chunk_store *base, struct store_health *ret)
     ret->may_return = s->silent_since_ns != 0 && !s->is_hurried &&
                       now_ns - s->silent_since_ns < s->config.put_timeout_ms * VS_NS_PER_MS;
     ret->place = VS_PLACE_BUCKET;
-    memcpy(ret->why, s->why, sizeof(ret->why));
+    snprintf(ret->why, sizeof(ret->why), "%.*s", (int)sizeof(ret->why) - 1, s->why);
     s3_survey_health_locked(s, ret);
     ret->total_bytes = room;
     if (ret->payload_bytes < room)

@@ -135,7 +135,7 @@ static int open_ask(const char *place, struct s3_store **ret_store, struct ask *
         return 0;
     }
     s3_disconnect(*ret_store);
-    return vs_explain(-ENOMEM, why, S3_WHY_BYTES, "out of memory");
+    return vs_explain(-ENOMEM, why, "out of memory");
 }
 
 static void close_ask(struct s3_store *s, struct ask *a)
@@ -153,15 +153,15 @@ static int ask_identity(struct ask *a, struct s3_identity *ret, char *why)
     if (r == 0)
         r = s3_identity_from_text(a->text, ret);
     if (r == -VS_ENEWER || r == -VS_ECORRUPT)
-        (void)vs_explain(
-            0, why, S3_WHY_BYTES, "bucket %s, \"%s\": " S3_IDENTITY " %s", p->bucket, p->prefix,
-            r == -VS_ENEWER ? "was written by a newer version of V-Stack; use that version"
-                            : "was not written by V-Stack; use another prefix");
+        (void)vs_explain(0, why, "bucket %s, \"%s\": " S3_IDENTITY " %s", p->bucket, p->prefix,
+                         r == -VS_ENEWER
+                             ? "was written by a newer version of V-Stack; use that version"
+                             : "was not written by V-Stack; use another prefix");
     return r;
 }
 
 int s3_store_identify(const char *place, struct vs_id *ret_cluster, struct vs_id *ret_store,
-                      char why[S3_WHY_BYTES])
+                      char why[VS_WHY_BYTES])
 {
     struct s3_identity id;
     struct s3_store *s;
@@ -204,7 +204,7 @@ static int make_identity(struct s3_store *s, struct ask *a, const struct s3_iden
 }
 
 int s3_store_format(const char *place, const struct vs_id *cluster, const struct vs_id *store,
-                    char why[S3_WHY_BYTES])
+                    char why[VS_WHY_BYTES])
 {
     const struct s3_identity id = { *cluster, *store };
     struct s3_store *s;
@@ -216,14 +216,13 @@ int s3_store_format(const char *place, const struct vs_id *cluster, const struct
     r = make_identity(s, a, &id, why);
     if (r == -ENOTEMPTY)
         (void)vs_explain(
-            0, why, S3_WHY_BYTES,
-            "bucket %s has a node under \"%s\" already; use another prefix: s3://%s/NAME",
+            0, why, "bucket %s has a node under \"%s\" already; use another prefix: s3://%s/NAME",
             s->place.bucket, s->place.prefix, s->place.bucket);
     close_ask(s, a);
     return r;
 }
 
-int s3_store_unformat(const char *place, const struct vs_id *cluster, char why[S3_WHY_BYTES])
+int s3_store_unformat(const char *place, const struct vs_id *cluster, char why[VS_WHY_BYTES])
 {
     struct s3_identity id;
     struct s3_store *s;

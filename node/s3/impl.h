@@ -3,6 +3,7 @@
 #define VS_NODE_S3_IMPL_H
 
 #include "common/base/clock.h"
+#include "common/base/err.h"
 #include "common/base/rand.h"
 #include "node/s3/call.h"
 #include "node/s3/failure.h"
@@ -61,7 +62,7 @@ struct s3_store {
 
     /* health (node/s3/health.c) */
     enum store_state state; /* what the last look at the identity has found */
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     int64_t
         silent_since_ns; /* since when the looks get no answer, or only errors 5xx; 0: they do */
     struct s3_failure failures[S3_FAILURE_KINDS];
@@ -174,7 +175,7 @@ void s3_store_health(struct chunk_store *base, struct store_health *ret);
 uint64_t s3_store_health_ask(struct chunk_store *base);
 void s3_store_health_await(struct chunk_store *base, uint64_t asked, int64_t until_ns);
 /* Write what is wrong, and what to do, as a sentence. */
-void s3_explain(const struct s3_call *c, char why[S3_WHY_BYTES]);
+void s3_explain(const struct s3_call *c, char why[VS_WHY_BYTES]);
 
 /* ---- node/s3/identity.c ---- */
 

@@ -81,19 +81,18 @@ static int from_file(struct s3_keys *k, const char *path, const char *profile, c
     int r = stat(path, &st) < 0 ? -errno : 0;
 
     if (r == 0 && (st.st_mode & 077) != 0)
-        return vs_explain(-EACCES, why, S3_WHY_BYTES,
+        return vs_explain(-EACCES, why,
                           "%.90s holds keys, and others may read it; run: chmod 600 %.90s", path,
                           path);
     if (r == 0)
         r = text_file_load(path, KEYS_FILE_BYTES_MAX, &text, &len);
     if (r < 0)
-        return vs_explain(r, why, S3_WHY_BYTES, "the keys in %.150s cannot be read: %s", path,
-                          vs_err_text(r));
+        return vs_explain(r, why, "the keys in %.150s cannot be read: %s", path, vs_err_text(r));
     if (strncmp(text, "\xff\xfe", 2) == 0 || strncmp(text, "\xfe\xff", 2) == 0)
-        r = vs_explain(-EINVAL, why, S3_WHY_BYTES,
+        r = vs_explain(-EINVAL, why,
                        "%.150s begins with the byte order mark of UTF-16; save it as UTF-8", path);
     else if (!s3_keys_parse(text, profile, k))
-        r = vs_explain(-EINVAL, why, S3_WHY_BYTES,
+        r = vs_explain(-EINVAL, why,
                        "%.120s has no aws_access_key_id and aws_secret_access_key for [%.40s]",
                        path, profile);
     explicit_bzero(text, len);
@@ -120,34 +119,34 @@ static int from_usual_places(struct s3_keys *k, char *why)
             snprintf(k->token, sizeof(k->token), "%s", env_or("AWS_SESSION_TOKEN", "")) <
                 (int)sizeof(k->token))
             return 0;
-        return vs_explain(-EINVAL, why, S3_WHY_BYTES, "a key in the environment is too long");
+        return vs_explain(-EINVAL, why, "a key in the environment is too long");
     }
     if (file == NULL) {
         snprintf(home, sizeof(home), "%s/.aws/credentials", env_or("HOME", ""));
         file = home;
         if (access(file, F_OK) < 0)
             return vs_explain(
-                -ENOENT, why, S3_WHY_BYTES,
+                -ENOENT, why,
                 "there are no keys for the object store: give --credentials FILE, a file with the "
                 "lines aws_access_key_id=... and aws_secret_access_key=... and the mode 600");
     }
     return from_file(k, file, env_or("AWS_PROFILE", USUAL_PROFILE), why);
 }
 
-int s3_keys_load(struct s3_keys **ret, const struct s3_place *place, char why[S3_WHY_BYTES])
+int s3_keys_load(struct s3_keys **ret, const struct s3_place *place, char why[VS_WHY_BYTES])
 {
     struct s3_keys *k = calloc(1, sizeof(*k));
     int r;
 
     if (k == NULL)
-        return vs_explain(-ENOMEM, why, S3_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     k->http = (struct http_keys){ k->key, k->secret, k->region };
     snprintf(k->region, sizeof(k->region), "%s", place->region);
     r = place->keys[0] != '\0' ? from_file(k, place->keys, USUAL_PROFILE, why)
                                : from_usual_places(k, why);
     /* They become lines of a request. */
     if (r == 0 && (strpbrk(k->key, "\r\n:") != NULL || strpbrk(k->token, "\r\n") != NULL))
-        r = vs_explain(-EINVAL, why, S3_WHY_BYTES, "the key of the object store has a line break");
+        r = vs_explain(-EINVAL, why, "the key of the object store has a line break");
     if (r < 0) {
         s3_keys_free(k);
         return r;

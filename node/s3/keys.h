@@ -11,6 +11,7 @@
 #ifndef VS_NODE_S3_KEYS_H
 #define VS_NODE_S3_KEYS_H
 
+#include "common/base/err.h"
 #include "common/http/client.h"
 #include "node/s3/place.h"
 
@@ -27,7 +28,7 @@ struct s3_keys {
 
 /* Read the keys for a place. *ret is on the heap. If the result is negative, `why` is a sentence
  * without any part of a key. */
-int s3_keys_load(struct s3_keys **ret, const struct s3_place *place, char why[S3_WHY_BYTES]);
+int s3_keys_load(struct s3_keys **ret, const struct s3_place *place, char why[VS_WHY_BYTES]);
 bool s3_keys_same(const struct s3_keys *a, const struct s3_keys *b);
 /* Overwrite and free the keys and all older ones. NULL is allowed. */
 void s3_keys_free(struct s3_keys *k);

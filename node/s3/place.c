@@ -54,8 +54,7 @@ static int options_parse(const char *text, struct s3_place *p, char *why)
 
         if (strncmp(text, "region=", 7) == 0) {
             if (len == 7 || !take(p->region, sizeof(p->region), text + 7, len - 7, LETTERS "-_"))
-                return vs_explain(-EINVAL, why, S3_WHY_BYTES, "%.*s is not a valid region",
-                                  (int)len, text);
+                return vs_explain(-EINVAL, why, "%.*s is not a valid region", (int)len, text);
         } else if (strncmp(text, "keys=/", 6) == 0) {
             snprintf(p->keys, sizeof(p->keys), "%.*s", (int)(len - 5), text + 5);
         } else if (strncmp(text, "size=", 5) == 0) {
@@ -63,12 +62,12 @@ static int options_parse(const char *text, struct s3_place *p, char *why)
 
             if (!take(size, sizeof(size), text + 5, len - 5, LETTERS) ||
                 vs_conf_size(size, &p->size_bytes) < 0 || p->size_bytes == 0)
-                return vs_explain(-EINVAL, why, S3_WHY_BYTES,
+                return vs_explain(-EINVAL, why,
                                   "%.*s: the size of a bucket node must be a number of bytes, "
                                   "optionally with K, M, G or T, such as 500G",
                                   (int)(len < 40 ? len : 40), text);
         } else {
-            return vs_explain(-EINVAL, why, S3_WHY_BYTES,
+            return vs_explain(-EINVAL, why,
                               "%.*s: the parameters of a bucket are region=NAME, size=SIZE and "
                               "keys=/FILE",
                               (int)len, text);
@@ -78,7 +77,7 @@ static int options_parse(const char *text, struct s3_place *p, char *why)
     return 0;
 }
 
-int s3_place_parse(const char *text, struct s3_place *ret, char why[S3_WHY_BYTES])
+int s3_place_parse(const char *text, struct s3_place *ret, char why[VS_WHY_BYTES])
 {
     struct s3_place p = { .region = S3_REGION_USUAL };
     const char *host = strstr(text, "://"), *bucket, *prefix, *options;
@@ -86,8 +85,7 @@ int s3_place_parse(const char *text, struct s3_place *ret, char why[S3_WHY_BYTES
 
     if (!s3_place_is(text) || strncmp(text, SHORT, strlen(SHORT)) == 0 ||
         strlen(text) >= S3_PLACE_BYTES)
-        return vs_explain(-EINVAL, why, S3_WHY_BYTES, "%.150s is not a bucket URL with an endpoint",
-                          text);
+        return vs_explain(-EINVAL, why, "%.150s is not a bucket URL with an endpoint", text);
     host += 3;
     host_len = strcspn(host, "/?");
     snprintf(p.origin, sizeof(p.origin), "%.*s", (int)(host + host_len - text - 3), text + 3);
@@ -97,16 +95,16 @@ int s3_place_parse(const char *text, struct s3_place *ret, char why[S3_WHY_BYTES
     options = prefix + strcspn(prefix, "?");
     if (host_len == 0 || strcspn(host, "@") < host_len)
         return vs_explain(
-            -EINVAL, why, S3_WHY_BYTES,
+            -EINVAL, why,
             "%.150s: the endpoint must be http://HOST:PORT or https://HOST, without keys",
             p.origin);
     if (bucket_len < 3 || !take(p.bucket, sizeof(p.bucket), bucket, bucket_len, LETTERS "-._"))
         return vs_explain(
-            -EINVAL, why, S3_WHY_BYTES,
+            -EINVAL, why,
             "%.*s is not a valid bucket name: use 3 to 63 letters, digits, '-' and '.'",
             (int)(bucket_len < 80 ? bucket_len : 80), bucket);
     if (!take_prefix(p.prefix, prefix, (size_t)(options - prefix)))
-        return vs_explain(-EINVAL, why, S3_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "%.*s cannot be a prefix: use up to %d letters, digits and -._~ with "
                           "single '/' between",
                           (int)(options - prefix < 80 ? options - prefix : 80), prefix,
@@ -120,7 +118,7 @@ int s3_place_parse(const char *text, struct s3_place *ret, char why[S3_WHY_BYTES
 bool s3_place_same(const char *a, const char *b)
 {
     struct s3_place x, y;
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     return s3_place_parse(a, &x, why) == 0 && s3_place_parse(b, &y, why) == 0 &&
            strcmp(x.origin, y.origin) == 0 && strcmp(x.bucket, y.bucket) == 0 &&
@@ -128,7 +126,7 @@ bool s3_place_same(const char *a, const char *b)
 }
 
 int s3_place_complete(const char *text, const struct s3_place_options *o, char ret[S3_PLACE_BYTES],
-                      char why[S3_WHY_BYTES])
+                      char why[VS_WHY_BYTES])
 {
     const char *mark = strchr(text, '?') != NULL ? "&" : "?";
     char full[2 * S3_PLACE_BYTES];
@@ -139,7 +137,7 @@ int s3_place_complete(const char *text, const struct s3_place_options *o, char r
         n = snprintf(full, sizeof(full), "%s", text);
     } else if (o->endpoint == NULL || (strncmp(o->endpoint, "http://", 7) != 0 &&
                                        strncmp(o->endpoint, "https://", 8) != 0)) {
-        return vs_explain(-EINVAL, why, S3_WHY_BYTES,
+        return vs_explain(-EINVAL, why,
                           "%.100s needs the address of its object store: --endpoint https://HOST",
                           text);
     } else {
@@ -161,7 +159,7 @@ int s3_place_complete(const char *text, const struct s3_place_options *o, char r
         n += snprintf(full + n, sizeof(full) - (size_t)n, "%skeys=%s", mark, o->keys);
     if (n >= S3_PLACE_BYTES)
         return vs_explain(
-            -EINVAL, why, S3_WHY_BYTES,
+            -EINVAL, why,
             "%.100s: endpoint, bucket, prefix and the path of the keys are longer than %d "
             "characters in total; use a shorter prefix",
             text, S3_PLACE_BYTES - 1);

@@ -9,6 +9,7 @@
 #ifndef VS_NODE_S3_PLACE_H
 #define VS_NODE_S3_PLACE_H
 
+#include "common/base/err.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -18,7 +19,6 @@
 #define S3_PREFIX_BYTES 81 /* a listing names it twice in its path, each '/' as three letters */
 #define S3_REGION_BYTES 48
 #define S3_REGION_USUAL "us-east-1" /* what most servers call their only region */
-#define S3_WHY_BYTES    256
 
 struct s3_place {
     char origin[S3_PLACE_BYTES]; /* such as "https://HOST:PORT" */
@@ -42,10 +42,10 @@ bool s3_place_is(const char *text);
 /* Write the full form of `text`. -EINVAL: `why` is a sentence that says what is missing or wrong.
  */
 int s3_place_complete(const char *text, const struct s3_place_options *options,
-                      char ret[S3_PLACE_BYTES], char why[S3_WHY_BYTES]);
+                      char ret[S3_PLACE_BYTES], char why[VS_WHY_BYTES]);
 /* Say whether two full forms are the same place, whatever their options are. */
 bool s3_place_same(const char *a, const char *b);
 /* Parse the full form. -EINVAL, with a sentence. */
-int s3_place_parse(const char *text, struct s3_place *ret, char why[S3_WHY_BYTES]);
+int s3_place_parse(const char *text, struct s3_place *ret, char why[VS_WHY_BYTES]);
 
 #endif

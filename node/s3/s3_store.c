@@ -98,7 +98,7 @@ int s3_connect(struct s3_store **ret, const struct s3_store_config *config, char
     int r;
 
     if (s == NULL)
-        return vs_explain(-ENOMEM, why, S3_WHY_BYTES, "out of memory");
+        return vs_explain(-ENOMEM, why, "out of memory");
     s->base.ops = &s3_store_ops;
     pthread_mutex_init(&s->lock, NULL);
     vs_cond_init(&s->changed);
@@ -119,8 +119,8 @@ int s3_connect(struct s3_store **ret, const struct s3_store_config *config, char
                  s->place.prefix[0] != '\0' ? "/" : "");
         r = client_open(s);
         if (r < 0)
-            vs_explain(r, why, S3_WHY_BYTES, "the address %.150s cannot be used: %s",
-                       s->place.origin, vs_err_text(r));
+            vs_explain(r, why, "the address %.150s cannot be used: %s", s->place.origin,
+                       vs_err_text(r));
     }
     if (r < 0) {
         s3_disconnect(s);
@@ -154,7 +154,7 @@ void s3_disconnect(struct s3_store *s)
 }
 
 int s3_store_open(struct chunk_store **ret, const struct s3_store_config *config,
-                  char why[S3_WHY_BYTES])
+                  char why[VS_WHY_BYTES])
 {
     struct s3_store *s;
     int r;

@@ -18,6 +18,7 @@
 #define VS_NODE_S3_S3_STORE_H
 
 #include "common/base/clock.h"
+#include "common/base/err.h"
 #include "node/s3/place.h"
 #include "node/store/chunk_store.h"
 
@@ -38,16 +39,16 @@ struct s3_store_config {
 /* Open a store. It need not be reachable: then its health says why. If the result is negative,
  * `why` is a sentence: keys that cannot be read, a bad place, out of memory. */
 int s3_store_open(struct chunk_store **ret, const struct s3_store_config *config,
-                  char why[S3_WHY_BYTES]);
+                  char why[VS_WHY_BYTES]);
 
 /* Make the identity of an empty store. -ENOTEMPTY: there is a store already, or objects of one. */
 int s3_store_format(const char *place, const struct vs_id *cluster, const struct vs_id *store,
-                    char why[S3_WHY_BYTES]);
+                    char why[VS_WHY_BYTES]);
 /* Read the identity. -ENOENT: there is no store. */
 int s3_store_identify(const char *place, struct vs_id *ret_cluster, struct vs_id *ret_store,
-                      char why[S3_WHY_BYTES]);
+                      char why[VS_WHY_BYTES]);
 /* Remove the identity that s3_store_format() made. Returns 0 also if there is none. -ENOTEMPTY: the
  * store has objects; -ESTALE: it belongs to another cluster. */
-int s3_store_unformat(const char *place, const struct vs_id *cluster, char why[S3_WHY_BYTES]);
+int s3_store_unformat(const char *place, const struct vs_id *cluster, char why[VS_WHY_BYTES]);
 
 #endif

@@ -19,7 +19,7 @@ struct retry_store {
     /* Held for reading during a call into `inner`. Changing the fields below needs both locks. */
     pthread_rwlock_t lock;
     struct chunk_store *inner; /* NULL while the disk is down */
-    char why[RETRY_STORE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 };
 
 static const struct chunk_store_ops retry_ops;
@@ -67,7 +67,7 @@ static void retry_health(struct chunk_store *base, struct store_health *ret)
         chunk_store_health(s->inner, ret);
     } else {
         ret->state = STORE_DOWN;
-        snprintf(ret->why, sizeof(ret->why), "%s",
+        snprintf(ret->why, sizeof(ret->why), "%.*s", (int)sizeof(ret->why) - 1,
                  s->why[0] != '\0' ? s->why : "the node is not open");
     }
     pthread_rwlock_unlock(&s->lock);
@@ -123,6 +123,7 @@ static void check_store(struct retry_store *s, bool is_requested)
 {
     struct chunk_store *next = NULL;
     struct store_health h = { .state = STORE_UP };
+    char why[VS_WHY_BYTES];
     VS_LOCK_SCOPE(&s->check_lock);
 
     retry_health(&s->base, &h);
@@ -136,12 +137,13 @@ static void check_store(struct retry_store *s, bool is_requested)
         if (!is_requested)
             return;
     }
-    if (s->config.open(s->config.arg, is_requested, &next, h.why) == 0) {
+    vs_why_printf(why, "%s", h.why);
+    if (s->config.open(s->config.arg, is_requested, &next, why) == 0) {
         switch_store(s, next, "");
         if (!s->is_retired)
             s->config.opened(s->config.arg);
     } else if (s->inner == NULL) {
-        switch_store(s, NULL, h.why);
+        switch_store(s, NULL, why);
     }
 }
 

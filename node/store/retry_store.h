@@ -12,15 +12,13 @@
 #ifndef VS_NODE_STORE_RETRY_STORE_H
 #define VS_NODE_STORE_RETRY_STORE_H
 
+#include "common/base/err.h"
 #include "node/store/chunk_store.h"
-
-#define RETRY_STORE_WHY_BYTES 256
 
 struct retry_store_config {
     /* Open the store, or return a negative code. `why` has the reason why it is down, and may be
      * updated. `is_requested`: the caller is retry_store_check(). Calls never overlap. */
-    int (*open)(void *arg, bool is_requested, struct chunk_store **ret,
-                char why[RETRY_STORE_WHY_BYTES]);
+    int (*open)(void *arg, bool is_requested, struct chunk_store **ret, char why[VS_WHY_BYTES]);
     void (*opened)(void *arg); /* The store that `open` returned is in use now. */
     void *arg;                 /* on the heap; owned by the retry store, also on failure */
     int64_t period_ns;         /* time between two checks; 0 means one second */

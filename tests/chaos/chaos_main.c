@@ -33,7 +33,7 @@ static int parse(struct chaos_config *o, int argc, char **argv)
         { NULL },
     };
     const struct conf_command command = { .name = "chaos", .options = options };
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     *o = (struct chaos_config){ .dir = "",
                                 .metas = 3,

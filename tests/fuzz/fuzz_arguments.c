@@ -10,9 +10,6 @@
 #include <string.h>
 
 #define ARGUMENTS_MAX 64
-#define WHY_BYTES     BENCH_WHY_BYTES
-
-_Static_assert(CONF_WHY_BYTES <= WHY_BYTES && MOUNT_WHY_BYTES <= WHY_BYTES, "a sentence fits");
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -21,7 +18,7 @@ static void parse(unsigned which, int argc, char **argv)
     static struct mount_options mount;
     static struct cli_args cli;
     struct node_options node;
-    char why[WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
     int r;
 
     if (which == 2)

@@ -9,7 +9,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    char why[CONTROL_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
     struct control_command c;
     struct vs_json *json;
 

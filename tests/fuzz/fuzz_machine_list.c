@@ -36,7 +36,7 @@ static void check_values(const struct machine_list *l)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static struct machine_list list, again;
-    char why[MACHINE_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
     VS_AUTO_FREE char *text = NULL;
 
     if (machine_list_parse(&list, (const char *)data, size, why) < 0) {

@@ -20,7 +20,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static void cluster(const char *text, size_t len)
 {
     static struct cluster_json c, again;
-    char why[CLUSTER_WHY_BYTES] = "", *printed;
+    char why[VS_WHY_BYTES] = "", *printed;
 
     if (cluster_json_parse(&c, text, len, why) < 0) {
         VS_ASSERT(memchr(why, '\0', sizeof(why)) != NULL && why[0] != '\0');
@@ -33,7 +33,7 @@ static void cluster(const char *text, size_t len)
 
 static void daemon_options(char *text)
 {
-    char *argv[ARGUMENTS_MAX + 1] = { NULL }, why[CONF_WHY_BYTES] = "";
+    char *argv[ARGUMENTS_MAX + 1] = { NULL }, why[VS_WHY_BYTES] = "";
     struct meta_options meta;
     int argc = 0, r;
 

@@ -143,7 +143,7 @@ static void revoked(const uint8_t *data, size_t size)
 static void invitation(const uint8_t *data, size_t size)
 {
     static struct invitation i;
-    char why[CLUSTER_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
 
     if (invitation_parse(&i, (const char *)data, size, why) == 0)
         invitation_close(&i);

@@ -56,7 +56,7 @@ static struct http_server *serve(const struct http_route *routes, unsigned count
     struct http_server_config config = {
         .listen = "127.0.0.1:0", .routes = routes, .route_count = count, .arg = arg, .threads = 2
     };
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct http_server *ret;
 
     VS_ASSERT(http_server_start(&ret, &config, why) == 0);
@@ -94,7 +94,7 @@ static void start_replica(void)
 static void start_page(void)
 {
     unsigned n = routes_add(web_routes, 0, web_file_routes, web_file_routes_count);
-    char why[USERS_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     n = routes_add(web_routes, n, web_list_routes, web_list_routes_count);
     web_rig_start(&page, web_routes, n);

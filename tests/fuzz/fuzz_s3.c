@@ -47,7 +47,7 @@ static void one_name(const char *text)
 static void one_place(const char *text)
 {
     const struct s3_place_options none = { .endpoint = "http://h" };
-    char why[S3_WHY_BYTES], full[S3_PLACE_BYTES];
+    char why[VS_WHY_BYTES], full[S3_PLACE_BYTES];
     struct s3_place p;
 
     if (s3_place_parse(text, &p, why) == 0) {

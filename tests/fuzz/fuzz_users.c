@@ -11,7 +11,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const uint8_t key[SECRET_BYTES] = "a key that signs nothing here";
-    char *text = malloc(size + 1), why[USERS_WHY_BYTES];
+    char *text = malloc(size + 1), why[VS_WHY_BYTES];
     int64_t until_s, seconds;
     struct key_slots slots;
     struct users u;

@@ -3,6 +3,7 @@
 #ifndef VS_TESTS_DATA_RIG_H
 #define VS_TESTS_DATA_RIG_H
 
+#include "common/base/err.h"
 #include "fs/start/dir.h"
 #include "tests/support/temp_dir.h"
 
@@ -19,7 +20,7 @@ struct data_rig {
     struct vsfs fs;
     struct data_dir data;
     struct data_rig_clock clock;
-    char why[DATA_DIR_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     char dir[TEMP_DIR_BYTES];           /* holds data/ and disks */
     char data_dir[DATA_RIG_PATH_BYTES]; /* dir/data: not made yet */
     char disks[DATA_RIG_DISKS_MAX][DATA_RIG_PATH_BYTES];

@@ -186,7 +186,7 @@ void hrig_set_rule(struct heal_rig *r, const char *name, const char *value)
 {
     struct vs_json *changes = vs_json_object();
     const struct redundancy_domains domains = { .of = { 5, 5, 0 } };
-    char why[REDUNDANCY_RULES_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct redundancy_rules rules;
 
     vs_json_set_text(changes, name, value);

@@ -103,7 +103,7 @@ static int rig_serve(struct node_rig *rig)
         .arg = &rig->node,
         .clock = &rig->clock.clock,
     };
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     VS_ASSERT(http_server_start(&rig->node.http, &config, why) == 0);
     rig->port = http_server_port(rig->node.http);

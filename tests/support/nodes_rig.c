@@ -12,7 +12,7 @@
 
 void nodes_rig_save(struct nodes_rig *r)
 {
-    char why[CLUSTER_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     assert_int_equal(cluster_file_save(r->path, &r->file, why), 0);
 }

@@ -121,7 +121,7 @@ void replica_twin_start(struct replica_twin *t, uint32_t pid)
 {
     uint32_t others[3];
     unsigned n = 0;
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     const struct http_server_config config = { .listen = "127.0.0.1:0",
                                                .routes = routes,
                                                .route_count = sizeof(routes) / sizeof(routes[0]),

@@ -51,7 +51,7 @@ static inline void fixture_open_with(struct fixture *f, unsigned timeout_ms, uns
                                             .put_timeout_ms = timeout_ms,
                                             .look_ms = look_ms,
                                             .clock = clock };
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     chunk_store_stop(f->ss.s);
     VS_ASSERT(s3_store_open(&f->ss.s, &config, why) == 0);
@@ -79,7 +79,7 @@ static inline void await_settled(struct fixture *f)
 static inline int setup(void **state)
 {
     struct fixture *f = calloc(1, sizeof(*f));
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     VS_ASSERT(f != NULL);
     unsetenv("S3_ENDPOINT"); /* These rules need a server that fails when it is told to. */

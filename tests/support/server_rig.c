@@ -208,7 +208,7 @@ static const struct http_route routes[] = {
 
 void server_rig_start(struct server_rig *x)
 {
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     assert_int_equal(http_server_start(&x->s, &x->config, why), 0);
     x->port = http_server_port(x->s);

@@ -2,6 +2,7 @@
 #ifndef VS_TESTS_SUPPORT_TRASH_RIG_H
 #define VS_TESTS_SUPPORT_TRASH_RIG_H
 
+#include "common/base/err.h"
 #include "fs/trash/trash.h"
 #include "tests/support/names_rig.h"
 
@@ -42,7 +43,7 @@ static inline struct vs_json *trig_run(struct names_rig *r, struct trash_request
                                        const char *path)
 {
     struct vs_json *response = vs_json_object();
-    char why[TRASH_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     snprintf(q.path, sizeof(q.path), "%s", path);
     if (trash_run(r->fs, &(struct trash_caller){ .is_admin = true }, &q, response, why) < 0)

@@ -21,7 +21,7 @@ void web_rig_start(struct web_rig *r, const struct http_route *routes, unsigned 
     const struct http_server_config config = {
         .listen = "127.0.0.1:0", .routes = routes, .route_count = count, .arg = &r->web
     };
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct stat st;
 
     *r = (struct web_rig){ .port = 0 };

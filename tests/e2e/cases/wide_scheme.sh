@@ -37,6 +37,7 @@ vs df --json "$MNT" >"$CASE_DIR/before"
 read -ra command < <(sed -n 's/^to convert: vstackfs //p' "$CASE_DIR/offer")
 vs "${command[@]}"
 await "$PATIENCE_S" only_scheme_is rs:10+2
+equal "the size on disk, in percent of the file" $((($(vattr "$MNT/old" stored_bytes) * 100) / $(stat -c %s "$WORK/old"))) 120
 vs df --json "$MNT" >"$CASE_DIR/after"
 equal "the saving and the capacity, in percent of the offer" \
     "$(jq -sr '.[0].schemes[-1] as $offer | [(.[0].stored_bytes - .[1].stored_bytes) / $offer.saved_bytes,

@@ -16,11 +16,11 @@
 
 static uint16_t listen_once(uint16_t port)
 {
-    char address[32], why[256];
+    char address[32], why[VS_WHY_BYTES];
     int fd;
 
     snprintf(address, sizeof(address), "127.0.0.1:%u", port);
-    assert_int_equal(http_listen(address, false, &fd, &port, why, sizeof(why)), 0);
+    assert_int_equal(http_listen(address, false, &fd, &port, why), 0);
     close(fd);
     return port;
 }

@@ -135,7 +135,7 @@ static void remove_elsewhere(struct fixture *f, uint64_t n)
     const struct s3_store_config config = { .place = f->s3.place, .clock = &f->clock.clock };
     struct sync_store other = { 0 };
     struct frag_key key = sync_key(n);
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     assert_int_equal(s3_store_open(&other.s, &config, why), 0);
     assert_int_equal(sync_del(&other, &key), 0);
@@ -239,7 +239,7 @@ static void a_local_error_is_reported_as_local_and_not_retried(void **state)
 static void a_prefix_with_dots_and_tildes_is_signed_and_listed(void **state)
 {
     struct fixture *f = *state;
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     snprintf(strchr(f->s3.place, '?'), sizeof(f->s3.place) - strcspn(f->s3.place, "?"),
              "-/.../..a/b../~c_?keys=%s", f->s3.keys);
@@ -254,7 +254,7 @@ static void a_prefix_with_dots_and_tildes_is_signed_and_listed(void **state)
 static void new_keys_are_found_by_themselves(void **state)
 {
     struct fixture *f = *state;
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct vs_id a, b;
 
     s3_rig_keys(&f->s3, "testkey", "wrong", NULL);
@@ -292,7 +292,7 @@ static void two_clusters_cannot_share_a_prefix(void **state)
     const struct vs_id other = { { 3 } };
     struct fixture *f = *state;
     struct frag_key key = sync_key(1);
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct vs_id a, b;
 
     assert_int_equal(s3_store_format(f->s3.place, &other, &node, why), -ENOTEMPTY);

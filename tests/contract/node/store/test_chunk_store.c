@@ -99,7 +99,7 @@ static int setup_bucket(struct fixture *f)
                                       .get_timeout_ms = 3 * HANG_MS,
                                       .put_timeout_ms = 3 * HANG_MS,
                                       .look_ms = HEALTH_MS };
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     s3_rig_start(&f->s3);
     config.place = f->s3.place;

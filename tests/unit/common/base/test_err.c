@@ -38,11 +38,13 @@ static void any_number_has_a_text(void **state)
 
 static void an_explanation_is_cut_to_its_room(void **state)
 {
-    char why[8];
+    char why[VS_WHY_BYTES];
 
     (void)state;
-    assert_int_equal(vs_explain(-EINVAL, why, sizeof(why), "%s is %d", "x", 12345), -EINVAL);
-    assert_string_equal(why, "x is 12");
+    assert_int_equal(vs_explain(-EINVAL, why, "%s is %d", "x", 12345), -EINVAL);
+    assert_string_equal(why, "x is 12345");
+    assert_int_equal(vs_why_printf(why, "%*s", 2 * VS_WHY_BYTES, "x"), VS_WHY_BYTES - 1);
+    assert_int_equal(strlen(why), VS_WHY_BYTES - 1);
 }
 
 static void the_kernel_is_told_only_what_it_takes(void **state)

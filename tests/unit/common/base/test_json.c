@@ -244,7 +244,7 @@ static void a_mistake_is_named_by_line_and_cause(void **state)
 
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        char why[VS_JSON_WHY_BYTES];
+        char why[VS_WHY_BYTES];
         struct vs_json *j = NULL;
 
         assert_int_equal(vs_json_parse_why(rows[i].text, strlen(rows[i].text), &j, why),

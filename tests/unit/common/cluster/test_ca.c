@@ -27,7 +27,7 @@
 
 struct rig {
     char dir[TEMP_DIR_BYTES], ca[DIR_BYTES], folder[CLUSTER_CA_PATH_BYTES];
-    char why[CLUSTER_CA_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct http_server *server;
     uint8_t sent[BODY_BYTES], got[BODY_BYTES];
 };

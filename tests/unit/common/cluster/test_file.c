@@ -19,7 +19,7 @@
 struct rig {
     char dir[TEMP_DIR_BYTES], path[TEMP_DIR_BYTES + 32];
     struct cluster_json c, back;
-    char why[CLUSTER_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 };
 
 static int setup(void **state)
@@ -96,7 +96,7 @@ static int edit_and_load(struct rig *rig, const char *from, const char *to)
 static void an_edited_file_is_read_and_a_mistake_in_it_is_told(void **state)
 {
     struct rig *rig = *state;
-    char want[CLUSTER_WHY_BYTES];
+    char want[VS_WHY_BYTES];
 
     assert_int_equal(cluster_file_save(rig->path, &rig->c, rig->why), 0);
     assert_int_equal(edit_and_load(rig, "{", "\xef\xbb\xbf{\r\n"), 0); /* an editor of Windows */

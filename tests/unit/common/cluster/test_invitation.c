@@ -29,7 +29,7 @@ static struct invitation sample(void)
 static void an_invitation_is_read_as_it_was_written(void **state)
 {
     struct invitation i = sample(), back;
-    char why[CLUSTER_WHY_BYTES] = "", *text = NULL;
+    char why[VS_WHY_BYTES] = "", *text = NULL;
 
     (void)state;
     assert_int_equal(invitation_print(&i, &text, why), 0);
@@ -60,7 +60,7 @@ static void other_texts_are_refused_with_a_sentence(void **state)
         "{\"version\":1,\"member\":\"node/../x\",\"ca\":\"\",\"certificate\":\"\",\"key\":\"\","
         "\"cluster\":{}}",
     };
-    char why[CLUSTER_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
     struct invitation i;
 
     (void)state;

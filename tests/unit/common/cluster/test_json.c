@@ -39,7 +39,7 @@ static struct cluster_json *fresh(void)
 static void what_was_printed_is_read_back_the_same(void **state)
 {
     struct cluster_json *c = fresh(), *back = calloc(1, sizeof(*back));
-    char why[CLUSTER_WHY_BYTES], *text;
+    char why[VS_WHY_BYTES], *text;
 
     (void)state;
     assert_int_equal(cluster_json_print(c, &text, why), 0);
@@ -93,7 +93,7 @@ static void what_cannot_be_is_refused_by_its_place(void **state)
         { TEXT(NODE, "{\"pid\":1}"), -EINVAL, "mounts[0].path is missing" },
     };
     struct cluster_json *c = calloc(1, sizeof(*c));
-    char why[CLUSTER_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(cluster_json_parse(c, TEXT(NODE, ""), strlen(TEXT(NODE, "")), why), 0);
@@ -110,7 +110,7 @@ static void what_cannot_be_is_refused_by_its_place(void **state)
 static void too_many_or_too_long_is_refused_not_cut(void **state)
 {
     struct cluster_json *c = calloc(1, sizeof(*c));
-    char why[CLUSTER_WHY_BYTES], *text = malloc(CLUSTER_JSON_BYTES_MAX + 64);
+    char why[VS_WHY_BYTES], *text = malloc(CLUSTER_JSON_BYTES_MAX + 64);
     size_t n = (size_t)snprintf(text, 4096,
                                 "{\"version\":1,\"cluster\":\"" UUID
                                 "\",\"metas\":[],\"mounts\":[],\"nodes\":[");
@@ -140,7 +140,7 @@ static void too_many_or_too_long_is_refused_not_cut(void **state)
 static void what_would_not_be_read_back_is_not_printed(void **state)
 {
     struct cluster_json *c = fresh();
-    char why[CLUSTER_WHY_BYTES], *text;
+    char why[VS_WHY_BYTES], *text;
 
     (void)state;
     snprintf(c->nodes[1].data, sizeof(c->nodes[1].data), "%s", "/d/\xff");

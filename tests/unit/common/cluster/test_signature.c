@@ -20,7 +20,7 @@ static char dir[TEMP_DIR_BYTES];
 /* Be the member `name` of the cluster `ca` from now on. */
 static void become(const char *ca, const char *name, int64_t born_s)
 {
-    char path[TEMP_DIR_BYTES + 16], folder[CLUSTER_CA_PATH_BYTES], why[CLUSTER_CA_WHY_BYTES];
+    char path[TEMP_DIR_BYTES + 16], folder[CLUSTER_CA_PATH_BYTES], why[VS_WHY_BYTES];
 
     snprintf(path, sizeof(path), "%s/%s", dir, ca);
     assert_int_equal(cluster_ca_make(path, born_s, why), 0);
@@ -121,7 +121,7 @@ static void a_signer_whose_certificate_has_ended_is_refused(void **state)
 
 static void a_signer_whose_certificate_was_revoked_is_refused(void **state)
 {
-    char path[TEMP_DIR_BYTES + 16], why[CLUSTER_CA_WHY_BYTES], *text, *revoked;
+    char path[TEMP_DIR_BYTES + 16], why[VS_WHY_BYTES], *text, *revoked;
     struct http_member signer;
 
     (void)state;

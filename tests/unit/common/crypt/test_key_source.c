@@ -17,7 +17,7 @@
 #include <cmocka.h>
 
 struct rig {
-    char dir[TEMP_DIR_BYTES], path[TEMP_DIR_BYTES + 32], why[KEY_SOURCE_WHY_BYTES];
+    char dir[TEMP_DIR_BYTES], path[TEMP_DIR_BYTES + 32], why[VS_WHY_BYTES];
 };
 
 static int setup(void **state)

@@ -48,12 +48,11 @@ static void start(struct fixture *x, unsigned connections, int64_t idle_ns)
         .arg = x,
         .hand_over = hand_over,
     };
-    char why[256];
+    char why[VS_WHY_BYTES];
 
     manual_clock_init(&x->clock);
     assert_int_equal(http_conns_init(&x->conns, connections, VS_NS_PER_S, &x->clock.clock), 0);
-    assert_int_equal(
-        http_listen("127.0.0.1:0", false, &config.listen_fd, &x->port, why, sizeof(why)), 0);
+    assert_int_equal(http_listen("127.0.0.1:0", false, &config.listen_fd, &x->port, why), 0);
     assert_int_equal(http_accept_start(&x->a, &config), 0);
 }
 

@@ -11,9 +11,9 @@
 
 #include <cmocka.h>
 
-static int try(const char *address, bool beyond, uint16_t *ret_port, char why[256])
+static int try(const char *address, bool beyond, uint16_t *ret_port, char why[VS_WHY_BYTES])
 {
-    int fd = -1, r = http_listen(address, beyond, &fd, ret_port, why, 256);
+    int fd = -1, r = http_listen(address, beyond, &fd, ret_port, why);
 
     if (r == 0)
         close(fd);
@@ -24,7 +24,7 @@ static void loopback_needs_no_leave(void **state)
 {
     static const char *const good[] = { "127.0.0.1:0", "127.1.2.3:0", "localhost:0" };
     uint16_t port;
-    char why[256];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     for (unsigned i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
@@ -37,7 +37,7 @@ static void loopback_needs_no_leave(void **state)
 static void the_six_of_the_protocol_is_in_brackets(void **state)
 {
     uint16_t port;
-    char why[256];
+    char why[VS_WHY_BYTES];
     int r = try("[::1]:0", false, &port, why);
 
     (void)state;
@@ -53,7 +53,7 @@ static void the_six_of_the_protocol_is_in_brackets(void **state)
 static void beyond_loopback_is_refused_with_a_sentence(void **state)
 {
     uint16_t port;
-    char why[256];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(try("0.0.0.0:0", false, &port, why), -EACCES);
@@ -76,7 +76,7 @@ static void what_is_no_address_is_told(void **state)
                                        "127.0.0.1: 1",
                                        "no.such.host.invalid:0" };
     uint16_t port;
-    char why[256];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     for (unsigned i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
@@ -87,12 +87,12 @@ static void what_is_no_address_is_told(void **state)
 
 static void a_port_that_is_taken_is_told(void **state)
 {
-    char why[256], address[32];
+    char why[VS_WHY_BYTES], address[32];
     uint16_t port;
     int fd;
 
     (void)state;
-    assert_int_equal(http_listen("127.0.0.1:0", false, &fd, &port, why, sizeof(why)), 0);
+    assert_int_equal(http_listen("127.0.0.1:0", false, &fd, &port, why), 0);
     snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)port);
     assert_int_equal(try(address, false, &port, why), -EADDRINUSE);
     assert_non_null(strstr(why, address));

@@ -261,7 +261,7 @@ static void stop_does_not_wait_for_a_client_that_has_stalled(void **state)
 static void a_start_that_fails_says_why(void **state)
 {
     struct server_rig *x = *state, *other;
-    char why[HTTP_WHY_BYTES], taken[32];
+    char why[VS_WHY_BYTES], taken[32];
     struct http_server *s = NULL;
 
     x->config.listen = "0.0.0.0:0";

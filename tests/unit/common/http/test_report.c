@@ -15,7 +15,7 @@ static void every_figure_is_a_family_with_its_type(void **state)
     struct vs_buf buf = { 0 };
     struct vs_metrics_text t = { .buf = &buf };
     struct http_server *http;
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(http_server_start(&http, &config, why), 0);

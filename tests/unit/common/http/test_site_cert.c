@@ -59,7 +59,7 @@ static int teardown(void **state)
 
 static void a_certificate_and_its_key_have_a_fingerprint(void **state)
 {
-    char why[SITE_CERT_WHY_BYTES], print[SITE_CERT_PRINT_BYTES];
+    char why[VS_WHY_BYTES], print[SITE_CERT_PRINT_BYTES];
     struct rig *rig = *state;
 
     assert_int_equal(http_site_cert_open(&opened, rig->dir, why), -ENOENT);
@@ -73,7 +73,7 @@ static void a_certificate_and_its_key_have_a_fingerprint(void **state)
 
 static void a_key_that_all_may_read_or_of_another_certificate_is_refused(void **state)
 {
-    char why[SITE_CERT_WHY_BYTES], *former;
+    char why[VS_WHY_BYTES], *former;
     struct rig *rig = *state;
     size_t len;
 

@@ -90,7 +90,7 @@ struct values {
     bool on;
 };
 
-static int parse(struct values *v, char why[CONF_WHY_BYTES], int argc, const char *const argv[])
+static int parse(struct values *v, char why[VS_WHY_BYTES], int argc, const char *const argv[])
 {
     static const struct conf_option options[] = {
         { "--name NAME", conf_text, CONF_FIELD(struct values, name), .required = true },
@@ -114,7 +114,7 @@ static int parse(struct values *v, char why[CONF_WHY_BYTES], int argc, const cha
 static void flags_take_their_value_behind_a_blank_or_an_equals_sign(void **state)
 {
     struct values v = { .count = 3 };
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(PARSE(&v, why, "--size=1K", "--name", "--size", "--on"), 0);
@@ -128,7 +128,7 @@ static void flags_take_their_value_behind_a_blank_or_an_equals_sign(void **state
 static void a_wrong_flag_is_named(void **state)
 {
     struct values v;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(PARSE(&v, why, "--size", "1K"), -EINVAL);
@@ -147,7 +147,7 @@ static void a_wrong_flag_is_named(void **state)
 static void a_value_out_of_range_is_told_with_the_range(void **state)
 {
     struct values v;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(PARSE(&v, why, "--name", "n", "--size", "5K"), -EINVAL);

@@ -34,7 +34,7 @@ static int setup(void **state)
     const struct http_server_config config = {
         .listen = "127.0.0.1:0", .routes = routes, .route_count = 3, .admit = admit
     };
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     routes[0] = change_route;
     routes[1] = which_route;

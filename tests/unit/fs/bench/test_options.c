@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 static struct bench_options o;
-static char why[BENCH_WHY_BYTES];
+static char why[VS_WHY_BYTES];
 
 static int parse(const char *const words[])
 {

@@ -14,7 +14,7 @@
 
 #include <cmocka.h>
 
-static char dir[TEMP_DIR_BYTES], why[BENCH_WHY_BYTES];
+static char dir[TEMP_DIR_BYTES], why[VS_WHY_BYTES];
 static struct place p;
 
 static int setup(void **state)

@@ -27,7 +27,7 @@ static bool example_parses(int argc, char **argv)
     struct node_options node;
     struct meta_options meta;
     struct cli_args a;
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     if (strcmp(argv[0], "vstack-node") == 0)
         return node_options_parse(&node, argc - 1, argv + 1, why) == 0;

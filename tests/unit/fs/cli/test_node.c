@@ -80,7 +80,7 @@ static void a_fault_is_asked_of_the_node_that_is_named(void **state)
         .listen = "127.0.0.1:0", .routes = &route, .route_count = 1, .arg = &x
     };
     struct cluster_json *file = calloc(1, sizeof(*file));
-    char why[CLUSTER_WHY_BYTES], http_why[HTTP_WHY_BYTES], path[CLI_PATH_BYTES];
+    char why[VS_WHY_BYTES], http_why[VS_WHY_BYTES], path[CLI_PATH_BYTES];
     struct cli_rig *r = *state;
 
     assert_non_null(file);

@@ -58,7 +58,7 @@ static void replica_start(struct replica *x, struct cli_rig *r)
         .listen = "127.0.0.1:0", .routes = routes, .route_count = 2, .arg = x
     };
     struct cluster_json *file = calloc(1, sizeof(*file));
-    char why[CLUSTER_WHY_BYTES > HTTP_WHY_BYTES ? CLUSTER_WHY_BYTES : HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     assert_non_null(file);
     *x = (struct replica){ .health = HEALTH,

@@ -40,12 +40,11 @@ static void a_child_that_ends_at_once_is_no_page(void **state)
                                        .listen = "127.0.0.1:0",
                                        .users_file = "/none" };
     struct vs_child child = { .pid = 0 };
-    char why[256];
+    char why[VS_WHY_BYTES];
     uint16_t port;
 
     (void)state;
-    assert_int_equal(web_child_start(&child, "/proc/self/exe", &config, &port, why, sizeof(why)),
-                     -ECANCELED);
+    assert_int_equal(web_child_start(&child, "/proc/self/exe", &config, &port, why), -ECANCELED);
     assert_non_null(strstr(why, "exited during startup"));
     assert_int_equal(child.pid, 0);
 }

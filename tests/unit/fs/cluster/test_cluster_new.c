@@ -16,7 +16,7 @@
 #include <cmocka.h>
 
 /* In a directory that holds `paths` ("a/" a folder, "a" a file). */
-static int check(const char *const paths[], char why[CLUSTER_RUN_WHY_BYTES])
+static int check(const char *const paths[], char why[VS_WHY_BYTES])
 {
     char dir[TEMP_DIR_BYTES], path[TEMP_DIR_BYTES + 64];
     int r;
@@ -46,7 +46,7 @@ static void an_empty_directory_or_an_interrupted_start_is_taken(void **state)
         { "up.lock", "nodes/", "log/", "metas/", "metas/setup", "cluster.json.new", NULL },
         { "nodes/", "nodes/n1/", "metas/", "metas/setup", "metas/1/", "log/", "log/n1.log", NULL },
     };
-    char why[CLUSTER_RUN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     for (unsigned i = 0; i < sizeof(good) / sizeof(good[0]); i++)
@@ -66,7 +66,7 @@ static void anything_else_is_named_and_refused(void **state)
         { { "nodes/", "nodes/n1/", NULL }, "cluster.json is lost" },
         { { "metas/", "metas/1/", NULL }, "cluster.json is lost" },
     };
-    char why[CLUSTER_RUN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     for (unsigned i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {

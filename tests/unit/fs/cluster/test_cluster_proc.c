@@ -23,7 +23,7 @@
 
 struct rig {
     char dir[TEMP_DIR_BYTES], program[64], path[CLUSTER_PROC_PATH_BYTES];
-    char why[CLUSTER_PROC_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct cluster_member member;
     struct cluster_proc proc;
 };

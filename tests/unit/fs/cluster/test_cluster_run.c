@@ -20,7 +20,7 @@
 struct rig {
     char parent[TEMP_DIR_BYTES], dir[TEMP_DIR_BYTES + 32];
     struct cluster_run run;
-    char why[CLUSTER_RUN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 };
 
 static int setup(void **state)

@@ -26,7 +26,7 @@ static int parse(struct mount_options *o, char *why, int argc, ...)
 
 static void a_mount_point_alone_is_enough(void **state)
 {
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
@@ -40,7 +40,7 @@ static void a_mount_point_alone_is_enough(void **state)
 
 static void the_form_of_fstab_is_understood(void **state)
 {
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
@@ -54,7 +54,7 @@ static void the_form_of_fstab_is_understood(void **state)
 
 static void our_options_are_taken(void **state)
 {
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
@@ -78,7 +78,7 @@ static void our_options_are_taken(void **state)
 
 static void the_web_page_has_an_address_in_both_forms(void **state)
 {
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
@@ -105,7 +105,7 @@ static void the_web_page_has_an_address_in_both_forms(void **state)
 
 static void a_disk_cache_has_a_directory_outside_the_mount(void **state)
 {
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
@@ -126,7 +126,7 @@ static void a_disk_cache_has_a_directory_outside_the_mount(void **state)
 
 static void a_clusters_metadata_is_beside_its_file_unless_told(void **state)
 {
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
@@ -148,7 +148,7 @@ static void a_clusters_metadata_is_beside_its_file_unless_told(void **state)
 static void a_path_may_be_given_any_number_of_times_and_the_last_one_counts(void **state)
 {
     static char *const repeated[] = { "--cluster=/none/a.json", "--data=/none/a" };
-    char *argv[STORE_SET_MAX + 200], disks[STORE_SET_MAX][32], why[MOUNT_WHY_BYTES];
+    char *argv[STORE_SET_MAX + 200], disks[STORE_SET_MAX][32], why[VS_WHY_BYTES];
     struct mount_options o;
     int argc;
 
@@ -181,7 +181,7 @@ static void a_path_may_be_given_any_number_of_times_and_the_last_one_counts(void
 
 static void what_is_not_understood_is_named(void **state)
 {
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
@@ -216,7 +216,7 @@ static void a_wrong_value_is_answered_with_what_would_do(void **state)
         { { "-o", "write-buffer=1M", "/m" }, "-o write-buffer=SIZE must be 32M to 1024T" },
         { { "--disk", "/a", "--disk", "/a", "/m" }, "--disk /a is given twice" },
     };
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
@@ -236,7 +236,7 @@ static void a_wrong_value_is_answered_with_what_would_do(void **state)
 
 static void a_comma_in_a_value_has_a_backslash(void **state)
 {
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;
@@ -249,7 +249,7 @@ static void a_comma_in_a_value_has_a_backslash(void **state)
 
 static void data_below_the_mount_point_is_refused(void **state)
 {
-    char why[MOUNT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct mount_options o;
 
     (void)state;

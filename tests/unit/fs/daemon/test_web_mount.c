@@ -26,7 +26,7 @@ static void a_cluster_without_replicas_gets_no_second_mount(void **state)
 {
     struct cluster_json *c = calloc(1, sizeof(*c));
     char dir[TEMP_DIR_BYTES], file[TEMP_DIR_BYTES + 16], folder[TEMP_DIR_BYTES + 16];
-    char mount[CLI_PATH_BYTES], why[CLUSTER_WHY_BYTES];
+    char mount[CLI_PATH_BYTES], why[VS_WHY_BYTES];
 
     (void)state;
     assert_non_null(c);

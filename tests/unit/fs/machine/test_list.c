@@ -12,7 +12,7 @@
 #include <cmocka.h>
 
 static struct machine_list list, parsed;
-static char why[MACHINE_WHY_BYTES];
+static char why[VS_WHY_BYTES];
 
 static int add(const char *name, const char *address, uint8_t uuid)
 {

@@ -13,7 +13,7 @@
 
 static struct registry registry;
 static struct machine_list first, list, other;
-static char why[MACHINE_WHY_BYTES];
+static char why[VS_WHY_BYTES];
 
 static int open_metadata(void **state)
 {
@@ -34,13 +34,13 @@ static int close_metadata(void **state)
     return 0;
 }
 
-static int add_disk(void *path, struct machine_list *l, char reason[MACHINE_WHY_BYTES])
+static int add_disk(void *path, struct machine_list *l, char reason[VS_WHY_BYTES])
 {
     return machine_list_add_disk(l, "alpha", path, reason) < 0 ? -EINVAL : 0;
 }
 
 /* Let `*rivals` other changes overtake this one. */
-static int add_disk_late(void *arg, struct machine_list *l, char reason[MACHINE_WHY_BYTES])
+static int add_disk_late(void *arg, struct machine_list *l, char reason[VS_WHY_BYTES])
 {
     for (unsigned *rivals = arg; *rivals > 0; --*rivals) {
         char path[32];

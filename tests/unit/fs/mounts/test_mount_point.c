@@ -48,7 +48,7 @@ static const char *below(const char *name)
 
 static void check_refused(const char *path, int error, const char *words)
 {
-    char why[512] = "";
+    char why[VS_WHY_BYTES] = "";
 
     assert_int_equal(mount_point_prepare(path, why), error);
     if (strstr(why, words) == NULL || strstr(why, path) == NULL)
@@ -57,7 +57,7 @@ static void check_refused(const char *path, int error, const char *words)
 
 static void an_empty_folder_is_ready(void **state)
 {
-    char why[512] = "";
+    char why[VS_WHY_BYTES] = "";
 
     (void)state;
     assert_int_equal(mkdir(below("mnt"), 0700), 0);

@@ -64,7 +64,7 @@ static void start(struct rig *x, const char *guard, const char *script)
     const struct alert_config config = {
         .command = x->command, .mountpoint = "/mnt", .interval_ms = 1, .retry_ms = 1
     };
-    char text[256], why[ALERT_WHY_BYTES];
+    char text[256], why[VS_WHY_BYTES];
 
     snprintf(text, sizeof(text),
              "#!/bin/sh\n%s\necho \"$VSTACK_PREVIOUS_STATE>$VSTACK_STATE:$VSTACK_NODES\" "
@@ -123,7 +123,7 @@ static void a_bad_url_is_refused_without_being_quoted(void **state)
         "http://127.0.0.1/secret\r\nX: y",
     };
     struct rig *x = *state;
-    char why[ALERT_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     for (size_t i = 0; i < sizeof(urls) / sizeof(urls[0]); i++) {
         assert_int_equal(alerts_new(&x->alerts, &(struct alert_config){ .url = urls[i] }, why),

@@ -20,7 +20,7 @@
 struct fixture {
     struct chunk_rig *rig;
     struct vsfs fs;
-    char why[DATA_DIR_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 };
 
 static struct fixture *open_fixture(struct chunk_rig *rig)

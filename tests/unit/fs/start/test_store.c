@@ -23,7 +23,7 @@ static struct vs_id id_of(unsigned n)
 static struct ns_node format(struct data_rig *r, const char *name, unsigned cluster)
 {
     struct ns_node node = { .node = 1, .name = "n1" };
-    char why[256] = "";
+    char why[VS_WHY_BYTES] = "";
 
     data_rig_mkdir(r, name);
     r->fs.cluster = id_of(cluster);
@@ -37,7 +37,7 @@ static int open_status(struct data_rig *r, const struct ns_node *node, const cha
                        const char *words)
 {
     struct chunk_store *store = NULL;
-    char why[256] = "";
+    char why[VS_WHY_BYTES] = "";
     int e = data_store_open(&r->fs, node, data_rig_path(r, name), &store, why);
 
     assert_int_equal(e == 0, store != NULL);
@@ -132,7 +132,7 @@ static void only_an_empty_folder_is_formatted(void **state)
 {
     struct data_rig *r = *state;
     struct ns_node node = format(r, "store", 1);
-    char why[256];
+    char why[VS_WHY_BYTES];
     uint64_t print = data_rig_print(r, "store");
 
     assert_int_equal(data_store_format(&r->fs, &node, data_rig_path(r, "store"), why), -ENOTEMPTY);

@@ -27,7 +27,7 @@ struct fixture {
     struct rig rig; /* only its fs is used, by what writes and reads files */
     struct data_dir data;
     char dir[TEMP_DIR_BYTES], data_dir[TEMP_DIR_BYTES + 8];
-    char why[DATA_DIR_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 };
 
 static int set_up(void **state)

@@ -63,7 +63,7 @@ static int setup(void **state)
         { .path = "/film", .methods = HTTP_GET, .begin = people_with_film, .run = done },
         { .path = "/all", .methods = HTTP_GET, .begin = people_everybody, .run = done },
     };
-    char why[USERS_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     memcpy(routes, own, sizeof(own));
     memcpy(routes + 5, web_people_routes, web_people_routes_count * sizeof(routes[0]));
@@ -232,7 +232,7 @@ static void a_link_opens_its_film_and_nothing_else(void **state)
 
 static void without_users_the_page_says_how_to_add_one(void **state)
 {
-    char why[USERS_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct people *p;
 
     (void)state;

@@ -11,7 +11,7 @@
 static void a_folder_that_is_no_mount_is_refused(void **state)
 {
     const struct web_config config = { .mountpoint = "/", .listen = "127.0.0.1:0" };
-    char why[WEB_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     uint16_t port;
 
     (void)state;

@@ -74,7 +74,7 @@ static int setup(void **state)
     struct http_server_config config = { .listen = "127.0.0.1:0",
                                          .routes = web_upload_routes,
                                          .arg = &rig.web };
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct stat st;
 
     (void)state;

@@ -19,7 +19,7 @@
 
 static int parse(const char *text)
 {
-    char why[USERS_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct users u;
     int r = users_parse(text, &u, why);
 
@@ -57,7 +57,7 @@ struct wish {
     enum user_role role;
 };
 
-static int set(struct users *u, void *arg, char why[USERS_WHY_BYTES])
+static int set(struct users *u, void *arg, char why[VS_WHY_BYTES])
 {
     const struct wish *w = arg;
 
@@ -70,7 +70,7 @@ static int set(struct users *u, void *arg, char why[USERS_WHY_BYTES])
 
 static void passwords_and_roles_are_kept_in_a_private_file(void **state)
 {
-    char dir[TEMP_DIR_BYTES], path[TEMP_DIR_BYTES + 16], why[USERS_WHY_BYTES];
+    char dir[TEMP_DIR_BYTES], path[TEMP_DIR_BYTES + 16], why[VS_WHY_BYTES];
     uint8_t key[SECRET_BYTES];
     struct user before;
     struct users u;
@@ -130,7 +130,7 @@ static void only_the_right_password_is_right(void **state)
 
 static void what_others_can_read_is_refused(void **state)
 {
-    char dir[TEMP_DIR_BYTES], path[TEMP_DIR_BYTES + 16], why[USERS_WHY_BYTES];
+    char dir[TEMP_DIR_BYTES], path[TEMP_DIR_BYTES + 16], why[VS_WHY_BYTES];
     struct users u;
 
     (void)state;
@@ -150,7 +150,7 @@ static void what_others_can_read_is_refused(void **state)
 static void weak_passwords_and_odd_names_are_refused(void **state)
 {
     struct users u = { .count = 0 };
-    char why[USERS_WHY_BYTES], name[USER_NAME_BYTES + 1];
+    char why[VS_WHY_BYTES], name[USER_NAME_BYTES + 1];
 
     (void)state;
     memset(name, 'a', sizeof(name));

@@ -37,7 +37,7 @@ static struct ticket of_ids(void)
 static void check(const struct ticket *t, enum ticket_op op, struct frag_key key, uint32_t node,
                   const char *refused)
 {
-    char why[TICKET_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
 
     assert_int_equal(ticket_allows(t, op, &key, node, NOW, why), refused == NULL);
     if (refused != NULL)

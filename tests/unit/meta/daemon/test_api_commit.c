@@ -67,7 +67,7 @@ static int setup(void **state)
                                      .queue_max = 2,
                                      .connect_timeout_ms = HANG_MS };
     struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 8, .pid = 1 };
-    char why[HTTP_WHY_BYTES], origin[64];
+    char why[VS_WHY_BYTES], origin[64];
     struct ns_answer a;
 
     vs_log_set_level(VS_LOG_ERROR);

@@ -37,7 +37,7 @@ struct fixture {
 
 static int put(struct fixture *f, const char *name, enum ns_node_state state)
 {
-    char why[NODE_ADMIN_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     return meta_nodes_put(f->nodes, &(struct node_change){ .name = name, .state = state }, &f->row,
                           why);

@@ -11,7 +11,7 @@
 #define ARGS_MAX 16
 
 /* The three that must be there, then `more` (NULL-terminated). */
-static int parse(struct meta_options *o, const char *const more[], char why[CONF_WHY_BYTES])
+static int parse(struct meta_options *o, const char *const more[], char why[VS_WHY_BYTES])
 {
     const char *argv[ARGS_MAX] = { "--id", "2", "--listen", "127.0.0.1:0", "--data", "/srv/meta" };
     int argc = 6;
@@ -26,7 +26,7 @@ static void what_is_said_is_taken_and_the_rest_has_its_default(void **state)
 {
     const char *const more[] = { "--existing", "--drain=0", NULL };
     struct meta_options o;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(parse(&o, more, why), 0);
@@ -72,7 +72,7 @@ static void replicas_are_one_three_or_five(void **state)
         const char *const more[] = { "--peers", cases[i].peers, "--cluster",
                                      "00112233445566778899aabbccddeeff", NULL };
         struct meta_options o;
-        char why[CONF_WHY_BYTES];
+        char why[VS_WHY_BYTES];
 
         assert_int_equal(parse(&o, more, why), cases[i].says == NULL ? 0 : -EINVAL);
         if (cases[i].says != NULL)
@@ -90,7 +90,7 @@ static void several_replicas_are_told_whose_they_are(void **state)
 {
     const char *const more[] = { "--peers", "1=" URL ",3=" URL, NULL };
     struct meta_options o;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(parse(&o, more, why), -EINVAL);
@@ -103,7 +103,7 @@ static void a_cluster_is_a_uuid(void **state)
                                          "0011223344556677889900112233445" };
     const char *const right[] = { "--cluster", "00112233445566778899aabbccddeeff", NULL };
     struct meta_options o;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(parse(&o, right, why), 0);
@@ -125,7 +125,7 @@ static void a_newcomer_says_who_stays_and_where_it_is_itself(void **state)
     const char *const right[] = { "--peers",   "1=" URL ",2=" URL ",3=" URL,       "--replace", "4",
                                   "--cluster", "00112233445566778899aabbccddeeff", NULL };
     struct meta_options o;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(parse(&o, right, why), 0);
@@ -145,7 +145,7 @@ static void what_is_needed_and_missing_is_named(void **state)
 {
     char *argv[] = { NULL };
     struct meta_options o;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(meta_options_parse(&o, 0, argv, why), -EINVAL);

@@ -61,7 +61,7 @@ static void without_certificates_there_are_none(void **state)
 /* From here on this process is a replica with certificates. */
 static int become_a_replica(void **state)
 {
-    char folder[CLUSTER_CA_PATH_BYTES], why[CLUSTER_CA_WHY_BYTES];
+    char folder[CLUSTER_CA_PATH_BYTES], why[VS_WHY_BYTES];
     int64_t now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
 
     (void)state;

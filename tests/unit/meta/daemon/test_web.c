@@ -71,7 +71,7 @@ static int setup(void **state)
                                           .in_memory = true,
                                           .clock = &vs_clock_system };
     struct http_server_config http = { .listen = "127.0.0.1:0", .routes = &none, .route_count = 1 };
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     memset(&rig, 0, sizeof(rig));
     rig.m.id = 1;
@@ -124,7 +124,7 @@ static void a_page_that_ends_is_started_again_until_the_replica_stops(void **sta
 {
     const struct meta_options o = { .listen = "0.0.0.0:0", .web = "127.0.0.1:0" };
     struct cluster_json *file = calloc(1, sizeof(*file));
-    char path[TEMP_DIR_BYTES + 32], why[CLUSTER_WHY_BYTES], url[64];
+    char path[TEMP_DIR_BYTES + 32], why[VS_WHY_BYTES], url[64];
     struct rig *rig = *state;
     struct meta_web *web;
 

@@ -27,12 +27,12 @@ struct fixture {
 
 /* No node can be reached. */
 static int open_nothing(void *arg, const struct ns_node *node, char path[256],
-                        struct chunk_store **ret, char why[256])
+                        struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
     (void)arg;
     (void)ret;
     snprintf(path, 256, "%s", node->path);
-    snprintf(why, 256, "node %s: down", node->name);
+    vs_why_printf(why, "node %s: down", node->name);
     return -ENOENT;
 }
 

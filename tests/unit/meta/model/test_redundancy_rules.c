@@ -17,7 +17,7 @@ static void settings_read_back_as_they_were_written(void **state)
         "200", "50", "3", "replicate:4@disk", "rs:4+2@bucket", "1099511627777", "yes"
     };
     struct redundancy_rules r = redundancy_rules_default, back;
-    char why[REDUNDANCY_RULES_WHY_BYTES], value[REDUNDANCY_VALUE_BYTES];
+    char why[VS_WHY_BYTES], value[REDUNDANCY_VALUE_BYTES];
     struct vs_buf text = { 0 };
 
     (void)state;
@@ -59,7 +59,7 @@ static void a_bad_value_is_refused_with_a_reason(void **state)
                                           { "cold", "rs:13+4", "12+4" },
                                           { "day_bytes", "much", "500G" } };
     struct redundancy_rules r = redundancy_rules_default;
-    char why[REDUNDANCY_RULES_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     for (unsigned i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
@@ -72,7 +72,7 @@ static void a_bad_value_is_refused_with_a_reason(void **state)
 static int check(const char *name, const char *value, const char *reason)
 {
     struct redundancy_rules r = redundancy_rules_default;
-    char why[REDUNDANCY_RULES_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
     int e;
 
     assert_int_equal(redundancy_rules_set(&r, name, value, why), 0);
@@ -98,7 +98,7 @@ static void single_parity_needs_consent_for_as_long_as_it_is_used(void **state)
     const struct redundancy_domains three = { .of = { 3, 3 } }, two = { .of = { 2, 2 } };
     const struct redundancy_wish none = { 0 }, set = { .set.red = { VS_RED_RS, 3, 1 } };
     struct redundancy_rules allowed = redundancy_rules_default, revoked;
-    char why[REDUNDANCY_RULES_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(check("cold", "rs:4+1", "single_parity=yes"), -EINVAL);

@@ -23,7 +23,7 @@ static int change(struct collect_rig *f, const char *text, struct prices *ret, c
 static void prices_stay_until_they_are_changed(void **state)
 {
     struct collect_rig *f = crig_new();
-    char why[PRICES_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct prices p = { .read_1000 = 7 };
 
     (void)state;
@@ -55,7 +55,7 @@ static void nonsense_is_refused_with_a_sentence_and_changes_nothing(void **state
         { "{\"month_gb\":1,\"out_gb\":\"x\"}", "out_gb=x" },
     };
     struct collect_rig *f = crig_new();
-    char why[PRICES_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct prices p;
 
     (void)state;

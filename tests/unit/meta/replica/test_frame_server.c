@@ -171,7 +171,7 @@ static void call_done(struct http_request *r)
 static void become(const char *dir, const char *name)
 {
     int64_t now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
-    char folder[CLUSTER_CA_PATH_BYTES], why[CLUSTER_CA_WHY_BYTES];
+    char folder[CLUSTER_CA_PATH_BYTES], why[VS_WHY_BYTES];
 
     assert_int_equal(cluster_ca_make(dir, now_s, why), 0);
     assert_int_equal(cluster_ca_member(dir, name, now_s, 0, folder, why), 0);

@@ -125,7 +125,7 @@ static void a_restored_directory_has_it_all_and_goes_on_where_nobody_was(void **
                           .name = "new",
                           .name_len = 3,
                           .attr = { .mode = S_IFREG | 0644 } };
-    char why[META_RESTORE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct meta_restored restored;
     struct meta_client *meta;
 
@@ -151,7 +151,7 @@ static void a_replica_keeps_its_number_and_comes_with_another_incarnation(void *
 {
     struct fixture *f = *state;
     struct meta_replica_config config = { .dir = f->into, .clock = &vs_clock_system };
-    char why[META_RESTORE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct meta_restored restored;
     struct meta_client *meta;
 
@@ -165,7 +165,7 @@ static void a_replica_keeps_its_number_and_comes_with_another_incarnation(void *
 static void less_than_a_whole_backup_gives_nothing(void **state)
 {
     struct fixture *f = *state;
-    char why[META_RESTORE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct meta_restored restored;
 
     for (off_t at = 0; at < f->bytes; at += 7) {

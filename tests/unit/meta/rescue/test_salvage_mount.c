@@ -30,7 +30,7 @@ struct fixture {
     struct rig rig; /* only its fs is used */
     struct data_dir data;
     char dir[TEMP_DIR_BYTES], data_dir[TEMP_DIR_BYTES + 8], into[TEMP_DIR_BYTES + 8];
-    char why[DATA_DIR_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     char told[4096]; /* losses */
     struct salvage_result result;
 };

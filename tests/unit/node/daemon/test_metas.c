@@ -247,22 +247,21 @@ static void an_announced_list_is_used_only_if_no_replica_responds(void **state)
 
 static void addresses_are_of_this_machine_unless_it_is_said(void **state)
 {
-    char urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES], why[CONF_WHY_BYTES], url[NODE_METAS_URL_BYTES];
+    char urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES], why[VS_WHY_BYTES], url[NODE_METAS_URL_BYTES];
 
     (void)state;
-    assert_int_equal(node_metas_parse("", false, urls, why, sizeof(why)), 0);
-    assert_int_equal(node_metas_parse("http://127.0.0.1:1,http://[::1]:2,http://localhost:3", false,
-                                      urls, why, sizeof(why)),
-                     3);
+    assert_int_equal(node_metas_parse("", false, urls, why), 0);
+    assert_int_equal(
+        node_metas_parse("http://127.0.0.1:1,http://[::1]:2,http://localhost:3", false, urls, why),
+        3);
     assert_string_equal(urls[1], "http://[::1]:2");
-    assert_int_equal(node_metas_parse("http://10.0.0.1:1", false, urls, why, sizeof(why)), -EINVAL);
+    assert_int_equal(node_metas_parse("http://10.0.0.1:1", false, urls, why), -EINVAL);
     assert_non_null(strstr(why, "--insecure-lan"));
-    assert_int_equal(node_metas_parse("http://10.0.0.1:1", true, urls, why, sizeof(why)), 1);
-    assert_int_equal(node_metas_parse("http://127.0.0.1:1,x", false, urls, why, sizeof(why)),
-                     -EINVAL);
+    assert_int_equal(node_metas_parse("http://10.0.0.1:1", true, urls, why), 1);
+    assert_int_equal(node_metas_parse("http://127.0.0.1:1,x", false, urls, why), -EINVAL);
     assert_int_equal(node_metas_parse("http://h:1,http://h:2,http://h:3,http://h:4,http://h:5,"
                                       "http://h:6,http://h:7,http://h:8",
-                                      true, urls, why, sizeof(why)),
+                                      true, urls, why),
                      -EINVAL);
     assert_int_equal(node_metas_own_url("127.0.0.1:0", 7001, url), 0);
     assert_string_equal(url, "http://127.0.0.1:7001");

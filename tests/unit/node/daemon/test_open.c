@@ -22,7 +22,7 @@ struct fixture {
     struct node_options o;
     struct node node;
     int lock_fd;
-    char why[NODE_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 };
 
 static int set_up(void **state)

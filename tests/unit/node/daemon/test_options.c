@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-static int parse(struct node_options *o, char why[CONF_WHY_BYTES], const char *line)
+static int parse(struct node_options *o, char why[VS_WHY_BYTES], const char *line)
 {
     static char text[1024];
     char *argv[32];
@@ -30,7 +30,7 @@ static int parse(struct node_options *o, char why[CONF_WHY_BYTES], const char *l
 static void three_flags_are_enough(void **state)
 {
     struct node_options o;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(parse(&o, why, NEEDED), 0);
@@ -49,7 +49,7 @@ static void three_flags_are_enough(void **state)
 static void every_flag_is_taken(void **state)
 {
     struct node_options o;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(
@@ -92,7 +92,7 @@ static void what_is_wrong_is_named(void **state)
         { NEEDED " --cluster 00000000000000000000000000000000", "--cluster UUID must be" },
     };
     struct node_options o;
-    char why[CONF_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     (void)state;
     for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {

@@ -36,7 +36,7 @@ static int64_t now_s(void)
 /* Be this member of the cluster `ca` from now on. */
 static void become(const struct rig *rig, const char *ca, const char *name)
 {
-    char path[TEMP_DIR_BYTES + 16], folder[CLUSTER_CA_PATH_BYTES], why[CLUSTER_CA_WHY_BYTES];
+    char path[TEMP_DIR_BYTES + 16], folder[CLUSTER_CA_PATH_BYTES], why[VS_WHY_BYTES];
 
     snprintf(path, sizeof(path), "%s/%s", rig->dir, ca);
     assert_int_equal(cluster_ca_make(path, now_s(), why), 0);
@@ -53,7 +53,7 @@ static int setup(void **state)
                                          .arg = &rig->node,
                                          .head_ms = HANG_MS,
                                          .grace_ms = HANG_MS };
-    char why[HTTP_WHY_BYTES];
+    char why[VS_WHY_BYTES];
 
     vs_log_set_level(VS_LOG_ERROR);
     temp_dir_make(rig->dir);

@@ -68,7 +68,7 @@ static int teardown(void **state)
 static void a_file_that_others_may_read_is_refused(void **state)
 {
     struct s3_place p = { .region = "r" };
-    char why[S3_WHY_BYTES] = "";
+    char why[VS_WHY_BYTES] = "";
     struct s3_keys *k;
 
     snprintf(p.keys, sizeof(p.keys), "%s/keys", (char *)*state);
@@ -89,7 +89,7 @@ static void a_file_that_others_may_read_is_refused(void **state)
 static void the_environment_comes_before_the_profile(void **state)
 {
     struct s3_place p = { .region = "r" };
-    char why[S3_WHY_BYTES] = "", path[TEMP_DIR_BYTES + 32];
+    char why[VS_WHY_BYTES] = "", path[TEMP_DIR_BYTES + 32];
     struct s3_keys *k;
 
     assert_int_equal(s3_keys_load(&k, &p, why), -ENOENT);

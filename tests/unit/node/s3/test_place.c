@@ -13,7 +13,7 @@ static void what_people_type_becomes_a_place_with_its_endpoint(void **state)
 {
     const struct s3_place_options all = { "https://s3.example.org/", "eu-1", "/etc/keys", "500G" };
     const struct s3_place_options endpoint = { .endpoint = "http://127.0.0.1:9000" };
-    char full[S3_PLACE_BYTES], why[S3_WHY_BYTES];
+    char full[S3_PLACE_BYTES], why[VS_WHY_BYTES];
     struct s3_place p;
 
     (void)state;
@@ -71,7 +71,7 @@ static void what_no_request_could_carry_is_refused_with_a_sentence(void **state)
         "s3+http://h/films/a?size=much",
         "s3+http://h/films/a?size=0",
     };
-    char why[S3_WHY_BYTES];
+    char why[VS_WHY_BYTES];
     struct s3_place p;
 
     (void)state;
@@ -85,7 +85,7 @@ static void what_no_request_could_carry_is_refused_with_a_sentence(void **state)
 static void too_much_for_the_metadata_is_refused(void **state)
 {
     struct s3_place_options o = { .endpoint = "http://h" };
-    char keys[S3_PLACE_BYTES + 1], full[S3_PLACE_BYTES], why[S3_WHY_BYTES];
+    char keys[S3_PLACE_BYTES + 1], full[S3_PLACE_BYTES], why[VS_WHY_BYTES];
 
     (void)state;
     assert_int_equal(s3_place_complete("s3://films", &(struct s3_place_options){ 0 }, full, why),

@@ -30,15 +30,14 @@ static void report_outdated(void *arg, struct store_health *h)
     h->should_reopen = is_outdated;
 }
 
-static int open_disk(void *arg, bool is_requested, struct chunk_store **ret,
-                     char why[RETRY_STORE_WHY_BYTES])
+static int open_disk(void *arg, bool is_requested, struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
     static const struct store_twist twist = { .healthy = report_outdated };
 
     (void)arg;
     (void)is_requested;
     if (!is_present)
-        return vs_explain(-ENOENT, why, RETRY_STORE_WHY_BYTES, "no disk");
+        return vs_explain(-ENOENT, why, "no disk");
     assert_int_equal(store_mem_new(&inner, exec), 0);
     *ret = store_twist_new(inner);
     store_twist_set(*ret, &twist);
