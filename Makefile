@@ -57,7 +57,7 @@ ALL_LIBS    = $(filter-out -lssl,$(PKG_LIBS)) -lgnutls -lutf8proc -lm
 # ---- sources -----------------------------------------------------------------------------------
 
 PROGRAMS         := vstackfs vstack-meta vstack-node
-vstackfs_SRCS    := fs/cli/vstackfs_main.c
+vstackfs_SRCS    := fs/admin/commands/vstackfs_main.c
 vstack-meta_SRCS := meta/daemon/meta_main.c
 vstack-node_SRCS := node/daemon/node_main.c
 $(foreach r,$(ROOMS),$(eval $r_SRCS := $$(filter-out %_main.c,$$(sort $$(wildcard $r/*.c)))))
@@ -74,7 +74,7 @@ include $(sort $(wildcard bench/module.mk packaging/module.mk tests/*/module.mk)
 
 IN_EACH_TEST  := tests/support/keep_memory.c tests/support/thread_note.c
 SUPPORT_SRCS  := $(filter-out %/all.c $(IN_EACH_TEST),$(sort $(wildcard tests/support/*.c)))
-UNIT_TESTS    := $(sort $(wildcard tests/unit/*/test_*.c tests/unit/*/*/test_*.c))
+UNIT_TESTS    := $(sort $(wildcard tests/unit/*/test_*.c tests/unit/*/*/test_*.c tests/unit/*/*/*/test_*.c))
 CONTRACTS     := $(sort $(wildcard tests/contract/*/*/test_*.c))
 FUZZ_TARGETS  := $(sort $(wildcard tests/fuzz/fuzz_*.c))
 BENCHES       := $(sort $(wildcard bench/*_bench.c))
@@ -163,8 +163,8 @@ $(foreach p,$(PROGRAMS),$(eval $(call program_rule,$p)))
 # Tests that start themselves again, or bring a function of their own in place of one that exists, have a
 # program each. TEST_EXTRA: sources that it needs besides (a module.mk of tests/ sets it, too).
 tests/unit/ingest/put/test_live_EXTRA       := tests/support/twins/cutter_fake.c
-tests/unit/fs/report/test_backup_EXTRA     := tests/support/twins/fsync_fail.c
-tests/unit/fs/inbox/test_tables_full_EXTRA := tests/support/twins/table_fail.c
+tests/unit/fs/mount/report/test_backup_EXTRA     := tests/support/twins/fsync_fail.c
+tests/unit/fs/mount/inbox/test_tables_full_EXTRA := tests/support/twins/table_fail.c
 extra = $($(basename $1)_EXTRA)
 ALONE := $(shell grep -lE '^int main.int argc|^void .malloc|^int getaddrinfo|_default_options.void' $(UNIT_TESTS) $(CONTRACTS))
 ALONE := $(sort $(ALONE) $(foreach t,$(UNIT_TESTS),$(if $(call extra,$t),$t)))

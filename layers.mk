@@ -1,53 +1,158 @@
 # The subdirectories of the production code, from top to bottom. A file may include from its own and from those
-# below it. Each becomes an archive, linked in this order. ARCHITECTURE.md describes them.
-ROOMS += fs/cli
-ROOMS += fs/daemon
-ROOMS += fs/cluster
-ROOMS += fs/machine
-ROOMS += fs/command
-ROOMS += fs/screen
-ROOMS += fs/bench
+# below it. Each becomes an archive, linked in this order. ARCHITECTURE.md describes their groups.
+
+# The vstackfs program: the table of commands, and one file per command
+ROOMS += fs/admin/commands
+
+# The processes of a mount: its options, the supervisor, the worker, the watchdog and the web server
+ROOMS += fs/mount/daemon
+
+# Cluster management: starting and stopping daemons, membership and certificates
+ROOMS += fs/admin/cluster
+
+# One machine of a cluster: the list of machines, and the certificates, settings and units that follow from it; recovery from the loss of all replicas
+ROOMS += fs/admin/setup
+
+# What the commands share: the table of options, finding a mount, reading its reports
+ROOMS += fs/admin/support
+
+# Terminal output (lines, bars, tables), key input and window size
+ROOMS += fs/admin/terminal
+
+# The benchmark for any directory: writing, reading and playback
+ROOMS += fs/admin/bench
+
+# A mount's web application: the server, authentication, and the HTML and scripts in fs/web/page
 ROOMS += fs/web
-ROOMS += fs/fuse
-ROOMS += fs/report
-ROOMS += fs/trash
-ROOMS += fs/start
-ROOMS += fs/peers
-ROOMS += fs/inbox
-ROOMS += fs/tree
-ROOMS += fs/write
-ROOMS += fs/jobs
-ROOMS += fs/read
-ROOMS += fs/inode
-ROOMS += fs/mounts
+
+# FUSE callbacks, each of which decodes a request, calls a lower layer and replies once
+ROOMS += fs/mount/fuse
+
+# A mount's status and control interface: .vstack/, extended attributes, free space; on-demand backup, garbage collection and failure drills
+ROOMS += fs/mount/report
+
+# Listing the trash, restoring from it, and undoing changes
+ROOMS += fs/mount/trash
+
+# Ordered startup and shutdown of a mount's data directory and nodes
+ROOMS += fs/mount/start
+
+# Coordination with other mounts: the lease and the change feed
+ROOMS += fs/mount/peers
+
+# Publishing completed files from the inbox into the library
+ROOMS += fs/mount/inbox
+
+# Names, attributes and open files
+ROOMS += fs/mount/tree
+
+# The data of a file being written, until it is stored
+ROOMS += fs/mount/write
+
+# A mount's background jobs: media descriptions, metadata snapshots on the nodes, view counts
+ROOMS += fs/mount/jobs
+
+# Read requests and read-ahead
+ROOMS += fs/mount/read
+
+# The inode table and notifications to the kernel
+ROOMS += fs/mount/inode
+
+# The kernel's list of mounts on this machine
+ROOMS += fs/mount/point
+
+# The vstack-meta program: its routes, its status page and its view of the storage nodes
 ROOMS += meta/daemon
+
+# The vstack-node program, which serves one node over HTTP
 ROOMS += node/daemon
+
+# Rebuilding lost fragments, and carrying out moves and changes of redundancy scheme
 ROOMS += meta/repair
+
+# Garbage collection of chunks, segments and fragments
 ROOMS += meta/gc
+
+# Choosing the moves that fill all nodes evenly
 ROOMS += meta/rebalance
+
+# Which redundancy scheme and kind of node each chunk should have
 ROOMS += meta/tiering
+
+# The prices of object storage, and cost estimates
 ROOMS += meta/prices
+
+# What the nodes hold: fragment lists, failure domains and fault tolerance
 ROOMS += meta/inventory
+
+# One upload: encoding, placement and durable storage
 ROOMS += ingest/put
+
+# Choosing chunk boundaries; the sandboxed child that parses containers, remuxes, and converts audio and subtitles
 ROOMS += ingest/cut
+
+# Executing chunk reads: fetching, verifying and reconstructing fragments
 ROOMS += sched/fetch
+
+# The chunk cache on a local disk
 ROOMS += sched/disk
+
+# Backup, restore, and salvage of a library from its nodes alone
 ROOMS += meta/rescue
+
+# The runtime of one metadata replica
 ROOMS += meta/replica
+
+# Applying journal entries; lookups, listings and the change feed
 ROOMS += meta/names
+
+# Durable storage of promises, accepted values and the ranges of reclaimed registers
 ROOMS += meta/acceptor
+
+# The verdict, the reports of nodes, replicas and repair, and asking the replicas for them
+ROOMS += meta/report
+
+# The metadata client for mounts, nodes and commands
 ROOMS += meta/client
+
+# ChunkPaxos and the journal, as step functions without I/O
 ROOMS += meta/consensus
+
+# The data model: entries, records, manifests, placements, health and views
 ROOMS += meta/model
+
+# Ordered key-value stores and their dump format
 ROOMS += meta/kv
+
+# The client for a node on another machine
 ROOMS += node/remote
+
+# A node in an object store bucket
 ROOMS += node/s3
+
+# A node on a local disk: superblock files
 ROOMS += node/disk
+
+# The interface common to all kinds of node; fragments
 ROOMS += node/store
+
+# Read scheduling decisions, without I/O
 ROOMS += sched/plan
+
+# Cluster configuration, membership and certificates
 ROOMS += common/cluster
+
+# Serving web pages: embedded files, shared styles and scripts, cross-site checks
 ROOMS += common/page
+
+# The HTTP server and client
 ROOMS += common/http
+
+# Encryption at rest; keys, passwords and signatures
 ROOMS += common/crypt
+
+# Operating system wrappers: threads, files, services and logs
 ROOMS += common/os
+
+# Basic types and utilities
 ROOMS += common/base

@@ -8,7 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Linux accepts errno values below this in a FUSE reply (its fs/fuse/dev.c, fuse_dev_do_write). */
+/* Linux accepts errno values below this in a FUSE reply (its fs/mount/fuse/dev.c,
+ * fuse_dev_do_write). */
 #define KERNEL_ERRNO_END 512
 
 struct own_code {

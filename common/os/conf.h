@@ -56,7 +56,7 @@ struct conf_option {
     const char *preset; /* the default, as a user would type it; NULL: the field is left alone */
     uint64_t min, max;
     bool required;
-    const char *command; /* tells rows of one name apart (fs/command/options.c) */
+    const char *command; /* tells rows of one name apart (fs/admin/support/options.c) */
 };
 
 struct conf_command {

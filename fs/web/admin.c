@@ -12,7 +12,7 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "common/os/conf.h"
-#include "fs/trash/request.h"
+#include "fs/mount/trash/request.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
 #include <signal.h>

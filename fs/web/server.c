@@ -8,7 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/page/page.h"
-#include "fs/mounts/mount_point.h"
+#include "fs/mount/point/mount_point.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
 #include <poll.h>

@@ -5,7 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
-#include "fs/report/control.h"
+#include "fs/mount/report/control.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
 #include <linux/openat2.h>

@@ -6,7 +6,7 @@
 #include "common/base/hex.h"
 #include "common/base/rand.h"
 #include "common/os/text_file.h"
-#include "fs/inbox/inbox.h"
+#include "fs/mount/inbox/inbox.h"
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

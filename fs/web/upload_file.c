@@ -4,8 +4,8 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/os/text_file.h"
-#include "fs/inbox/inbox.h"
-#include "fs/inbox/rules.h"
+#include "fs/mount/inbox/inbox.h"
+#include "fs/mount/inbox/rules.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>

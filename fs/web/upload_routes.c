@@ -8,8 +8,8 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "common/os/memory_size.h"
-#include "fs/inbox/rules.h"
-#include "fs/report/control.h"
+#include "fs/mount/inbox/rules.h"
+#include "fs/mount/report/control.h"
 #include "fs/web/upload.h"
 #include <inttypes.h>
 #include <stdio.h>

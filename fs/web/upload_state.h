@@ -2,8 +2,8 @@
  * file is called.
  *
  * An upload arrives in pieces, one after the other. Until it is whole, its bytes are in the inbox
- * under a temporary name (fs/inbox/rules.h), which is never published, whichever process ends. Then
- * the file gets its own name, and the inbox publishes it like any other.
+ * under a temporary name (fs/mount/inbox/rules.h), which is never published, whichever process
+ * ends. Then the file gets its own name, and the inbox publishes it like any other.
  *
  * Pure. Threads: none; the owner serialises calls. */
 #ifndef VS_FS_WEB_UPLOAD_STATE_H

@@ -5,9 +5,9 @@
 #include "meta/daemon/server.h"
 
 #include "common/base/cleanup.h"
-#include "meta/client/nodes_report.h"
-#include "meta/client/verdict.h"
 #include "meta/daemon/nodes.h"
+#include "meta/report/nodes_report.h"
+#include "meta/report/verdict.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -8,9 +8,9 @@
 #include "common/http/client.h"
 #include "common/http/one_request.h"
 #include "common/os/worker.h"
-#include "meta/client/http_ask.h"
 #include "meta/client/wire.h"
 #include "meta/model/format.h"
+#include "meta/report/http_ask.h"
 
 #include <stdatomic.h>
 #include <stdio.h>

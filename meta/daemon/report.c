@@ -7,11 +7,11 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/os/device.h"
-#include "meta/client/ending.h"
 #include "meta/client/wire.h"
 #include "meta/daemon/care.h"
 #include "meta/daemon/maintenance_watch.h"
 #include "meta/daemon/self_check.h"
+#include "meta/report/ending.h"
 
 #include <stdio.h>
 

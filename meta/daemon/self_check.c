@@ -7,8 +7,8 @@
 #include "common/os/min_timeout.h"
 #include "common/os/worker.h"
 #include "common/os/write_check.h"
-#include "meta/client/http_ask.h"
-#include "meta/client/metas_ask.h"
+#include "meta/report/http_ask.h"
+#include "meta/report/metas_ask.h"
 #include <fcntl.h>
 #include <stdlib.h>
 

@@ -114,8 +114,8 @@ static void move(struct node_follow *w, const struct ns_node *node, unsigned i)
 static void log_takes(const struct ns_node *node, enum store_takes was, enum store_takes is)
 {
     if (was == is || was == STORE_TAKES_LAST || is == STORE_TAKES_LAST)
-        /* The node was silent for a short time. If its store is down, fs/jobs/store_watch.h logs
-         * that. */
+        /* The node was silent for a short time. If its store is down, fs/mount/jobs/store_watch.h
+         * logs that. */
         return;
     vs_info("node %s: %s", node->name,
             is == STORE_TAKES_ALL         ? "accepts new fragments again"

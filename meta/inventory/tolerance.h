@@ -8,9 +8,9 @@
 #ifndef VS_META_INVENTORY_TOLERANCE_H
 #define VS_META_INVENTORY_TOLERANCE_H
 
-#include "meta/client/tolerance_report.h"
 #include "meta/model/chunk_sums.h"
 #include "meta/model/placement.h"
+#include "meta/report/tolerance_report.h"
 #include "node/store/store_set.h"
 
 /* The nodes that are not down, with their hardware. */

@@ -7,7 +7,7 @@
  * (MOUNT, meta/model/ns_entry.h). An id may be deleted when this is true for every live mount. The
  * reported slots never decrease, so an answer from an older copy of the namespace is still safe.
  * Failure: a mount that sends no keep-alives prevents all deletion until another mount ends it
- * (fs/peers/mount_lease.h).
+ * (fs/mount/peers/mount_lease.h).
  *
  * Threads: any, each with its own struct. */
 #ifndef VS_META_NAMES_HOLD_H

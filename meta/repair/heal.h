@@ -27,8 +27,8 @@
 #include "common/base/clock.h"
 #include "common/os/exec.h"
 #include "meta/client/client.h"
-#include "meta/client/repair_report.h"
 #include "meta/repair/heal_stores.h"
+#include "meta/report/repair_report.h"
 
 #define HEAL_LOOK_NS (2 * VS_NS_PER_S)
 

@@ -18,7 +18,7 @@
 #define OPEN_MEDIA_BYTES_MAX (256u << 10)
 #define OPEN_SEGMENTS_MAX    4
 #define OPEN_PLACES_MAX      64
-/* The kernel reads whole pages, and reads ahead beyond a range (fs/read/probe_pack.c). */
+/* The kernel reads whole pages, and reads ahead beyond a range (fs/mount/read/probe_pack.c). */
 #define OPEN_BEFORE_BYTES    (64u << 10)
 #define OPEN_AFTER_BYTES     (2u << 20)
 

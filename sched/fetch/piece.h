@@ -1,4 +1,4 @@
-/* piece: a part of a chunk that the probe cache keeps on its own (fs/jobs/probe_cache.h).
+/* piece: a part of a chunk that the probe cache keeps on its own (fs/mount/jobs/probe_cache.h).
  *
  * A piece is read like a chunk, but exists only in that cache. Its id is that of its chunk with
  * another type, so it never changes either. Failure: a fetch of a piece that the cache does not

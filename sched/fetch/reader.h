@@ -62,7 +62,7 @@ __attribute__((warn_unused_result)) int chunk_read_start(struct chunk_reader *cr
 /* Give the answer's memory back. It may be called after a failed read, and more than once. */
 void chunk_read_put(struct chunk_read *r);
 
-/* ---- chunks that will be read soon (fs/read/read_ahead.h) ---- */
+/* ---- chunks that will be read soon (fs/mount/read/read_ahead.h) ---- */
 
 struct chunk_prefetch {
     struct mf_chunk chunk;  /* not a hole */
@@ -113,7 +113,7 @@ struct chunk_reader_stats {
 };
 void chunk_reader_get_stats(struct chunk_reader *cr, struct chunk_reader_stats *ret);
 
-/* ---- a drill (fs/report/drill.h) ---- */
+/* ---- a drill (fs/mount/report/drill.h) ---- */
 
 /* Empty the cache, so that films are read from the stores again. */
 void chunk_reader_forget(struct chunk_reader *cr);

@@ -1,9 +1,9 @@
 /* Fuzz target: command lines of a storage node, a mount, `vstackfs bench` and the other commands.
  * The first byte says which; each argument is a line. What is refused has a sentence. */
 #include "common/base/assert.h"
-#include "fs/bench/options.h"
-#include "fs/cli/cli.h"
-#include "fs/daemon/mount_options.h"
+#include "fs/admin/bench/options.h"
+#include "fs/admin/commands/cli.h"
+#include "fs/mount/daemon/mount_options.h"
 #include "node/daemon/options.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* Fuzz target: what is written to `.vstack/control`. A command that is taken has what its verb
  * needs, and one that is not has a sentence. */
 #include "common/base/assert.h"
-#include "fs/report/control_command.h"
+#include "fs/mount/report/control_command.h"
 
 #include <string.h>
 

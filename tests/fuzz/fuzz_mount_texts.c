@@ -2,9 +2,9 @@
  * first byte says which: the mark of a clean stop, the number of the mount, the progress of the
  * metadata's tail. What is taken prints as something that is taken again, and means the same. */
 #include "common/base/assert.h"
-#include "fs/jobs/tail_owner.h"
-#include "fs/peers/mount_id.h"
-#include "fs/start/clean_mark.h"
+#include "fs/mount/jobs/tail_owner.h"
+#include "fs/mount/peers/mount_id.h"
+#include "fs/mount/start/clean_mark.h"
 
 #include <inttypes.h>
 #include <stdio.h>

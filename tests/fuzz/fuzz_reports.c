@@ -9,10 +9,10 @@
 #include "common/cluster/member_file.h"
 #include "common/http/revoked.h"
 #include "meta/acceptor/codec.h"
-#include "meta/client/nodes_report.h"
-#include "meta/client/verdict.h"
 #include "meta/kv/synced_count.h"
 #include "meta/model/redundancy_rules.h"
+#include "meta/report/nodes_report.h"
+#include "meta/report/verdict.h"
 #include "node/disk/format.h"
 #include "tests/support/fault_io.h"
 

@@ -7,7 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/log.h"
-#include "fs/trash/request.h"
+#include "fs/mount/trash/request.h"
 #include "tests/support/fuse_rig.h"
 
 #include <fcntl.h>

@@ -3,8 +3,8 @@
 
     tests/lint/lint.py [ROOT]          exit code 0 = no finding, 1 = findings
 
-Which sub-folder may include which comes from layers.mk. The table in ARCHITECTURE.md must
-agree with it. A file is pure when its first comment, or that of its header, says "Pure".
+Which sub-folder may include which comes from layers.mk. The groups in ARCHITECTURE.md must
+cover it. A file is pure when its first comment, or that of its header, says "Pure".
 Which file may include a library: doors.txt.
 clang-format and shellcheck are run by run.sh; selftest.sh feeds this program one bad tree per rule.
 """
@@ -84,15 +84,18 @@ def line_of(text, offset):
 # ---- the map: sub-folders of layers.mk, doors ----------------------------------------------------
 
 class Rooms:
-    """The sub-folders, from top to bottom: lines "ROOMS += fs/cli". And who is pure."""
+    """The sub-folders, from top to bottom: lines "ROOMS += fs/admin/commands". And who is pure."""
 
     def __init__(self, root, files):
         self.order, self.pure, self.files = [], set(), files
         with open(os.path.join(root, "layers.mk"), encoding="utf-8") as f:
             self.order = re.findall(r"^ROOMS \+= (\S+)$", f.read(), re.M)
         with open(os.path.join(root, "ARCHITECTURE.md"), encoding="utf-8") as f:
-            if re.findall(r"^\| `([a-z]+/[a-z0-9]+)` ", f.read(), re.M) != self.order:
-                report("ARCHITECTURE.md", 1, "rooms", "the table of layers differs from layers.mk")
+            cells = re.findall(r"^\| (`[a-z0-9/]+`(?:, `[a-z0-9/]+`)*) \|", f.read(), re.M)
+        groups = re.findall(r"`(.*?)`", " ".join(cells))
+        pairs = [(g, room) for g in groups for room in self.order if f"{room}/".startswith(f"{g}/")]
+        if sorted(room for _, room in pairs) != sorted(self.order) or {g for g, _ in pairs} != set(groups):
+            report("ARCHITECTURE.md", 1, "rooms", "the table of groups does not fit layers.mk")
         for room in self.order:
             count = sum(os.path.dirname(f) == room for f in files)
             if count == 0 or self.order.count(room) > 1:

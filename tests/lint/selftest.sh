@@ -93,6 +93,7 @@ printf '\r\n' >>"$tree/common/module.mk"; says text common/module.mk
 echo 'ls | gr''ep -qx a' >"$tree/common/new.sh"; says pipe common/new.sh
 printf '/* new */\n' >"$tree/common/new.c"; says rooms common/new.c
 echo '| `common/gone` | nothing |' >>"$tree/ARCHITECTURE.md"; says rooms ARCHITECTURE.md
+sed -i '/`node.disk`/d' "$tree/ARCHITECTURE.md"; says rooms ARCHITECTURE.md
 for room in common/gone common/base; do
     echo "ROOMS += $room" >>"$tree/layers.mk"
     echo "| \`$room\` | empty, or listed twice |" >>"$tree/ARCHITECTURE.md"; says rooms layers.mk

@@ -1,7 +1,7 @@
-/* sim_read_ahead: viewers, whose films are fetched before they are read, as fs/read/read_ahead.c
- * and sched/fetch/reader.c do it. What is fetched is decided by read_pattern and prefetch_plan.
- * What stays in memory is decided by chunk_cache, which copies fill, too. The checks count from
- * outside.
+/* sim_read_ahead: viewers, whose films are fetched before they are read, as
+ * fs/mount/read/read_ahead.c and sched/fetch/reader.c do it. What is fetched is decided by
+ * read_pattern and prefetch_plan. What stays in memory is decided by chunk_cache, which copies
+ * fill, too. The checks count from outside.
  *
  * A viewer reads a chunk when the one before it begins to play. */
 #include "common/base/assert.h"

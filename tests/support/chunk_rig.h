@@ -6,7 +6,7 @@
 #ifndef VS_TESTS_CHUNK_RIG_H
 #define VS_TESTS_CHUNK_RIG_H
 
-#include "fs/read/content.h"
+#include "fs/mount/read/content.h"
 #include "meta/model/place_value.h"
 #include "sched/fetch/reader.h"
 #include "tests/support/manual_clock.h"

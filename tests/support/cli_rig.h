@@ -3,7 +3,7 @@
 #ifndef VS_TESTS_CLI_RIG_H
 #define VS_TESTS_CLI_RIG_H
 
-#include "fs/cli/cli.h"
+#include "fs/admin/commands/cli.h"
 #include "tests/support/temp_dir.h"
 
 #define CLI_RIG_TEXT_BYTES 65536

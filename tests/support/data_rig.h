@@ -4,7 +4,7 @@
 #define VS_TESTS_DATA_RIG_H
 
 #include "common/base/err.h"
-#include "fs/start/dir.h"
+#include "fs/mount/start/dir.h"
 #include "tests/support/temp_dir.h"
 
 #define DATA_RIG_PATH_BYTES 512

@@ -3,9 +3,9 @@
  * A socket of packets stands in for /dev/fuse: one read is one request, one writev one answer.
  * libfuse takes it by its "/dev/fd/N". */
 #include "tests/support/fuse_rig.h"
-#include "fs/fuse/loop.h"
-#include "fs/fuse/ops.h"
-#include "fs/inode/notify.h"
+#include "fs/mount/fuse/loop.h"
+#include "fs/mount/fuse/ops.h"
+#include "fs/mount/inode/notify.h"
 #include "tests/support/timing.h"
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
-/* fuse_rig: a mount whose kernel is the test: the session of fs/fuse/ops.c on a socket, requests
- * and answers as <linux/fuse.h> has them.
+/* fuse_rig: a mount whose kernel is the test: the session of fs/mount/fuse/ops.c on a socket,
+ * requests and answers as <linux/fuse.h> has them.
  *
  * The mount is that of names_rig: metadata and stores in memory, a clock that can be turned. All
  * calls fail the test when no answer comes within HANG_S. */

@@ -1,7 +1,7 @@
 /* names_rig: see the header. */
 #include "tests/support/names_rig.h"
-#include "fs/inbox/parts.h"
-#include "fs/write/orphan.h"
+#include "fs/mount/inbox/parts.h"
+#include "fs/mount/write/orphan.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>

@@ -3,9 +3,9 @@
 #ifndef VS_TESTS_NAMES_RIG_H
 #define VS_TESTS_NAMES_RIG_H
 
-#include "fs/inbox/inbox.h"
-#include "fs/inode/provisional.h"
-#include "fs/tree/files.h"
+#include "fs/mount/inbox/inbox.h"
+#include "fs/mount/inode/provisional.h"
+#include "fs/mount/tree/files.h"
 #include "tests/support/wfile_rig.h"
 
 #define NAMES_TEXT_MAX 256

@@ -3,7 +3,7 @@
 #define VS_TESTS_SUPPORT_TRASH_RIG_H
 
 #include "common/base/err.h"
-#include "fs/trash/trash.h"
+#include "fs/mount/trash/trash.h"
 #include "tests/support/names_rig.h"
 
 #include <setjmp.h>

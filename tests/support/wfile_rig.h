@@ -4,7 +4,7 @@
 #ifndef VS_TESTS_WFILE_RIG_H
 #define VS_TESTS_WFILE_RIG_H
 
-#include "fs/write/wfile.h"
+#include "fs/mount/write/wfile.h"
 #include "tests/support/temp_dir.h"
 
 #define RIG_STORES 5

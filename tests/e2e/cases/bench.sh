@@ -62,7 +62,7 @@ has_uploaded() {
 }
 
 # A mount that hangs for longer than a player's buffer lasts (5 s): the picture stands still, once. The hang must begin
-# while the player runs; tests/unit/fs/bench/test_player.c has the same rule without a real clock.
+# while the player runs; tests/unit/fs/admin/bench/test_player.c has the same rule without a real clock.
 is_playing() { [ "$(vs_status .reads.buffered_ms_min)" -gt 0 ]; }
 check_playback_stall() {
     local pid end

@@ -19,7 +19,7 @@ cat "$WORK/later.bin" >"$MNT/inbox/later.bin"
 await 5 exists "$MNT/later.bin"
 same "$WORK/later.bin" "$MNT/later.bin"
 
-# tests/unit/fs/inbox/test_inbox.c waits the minute on an injected clock.
+# tests/unit/fs/mount/inbox/test_inbox.c waits the minute on an injected clock.
 gone_from_inbox() {
     [ ! -e "$MNT/inbox/taken.txt" ] || absent_in "$MNT/inbox" taken.txt
 }

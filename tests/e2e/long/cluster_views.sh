@@ -3,7 +3,7 @@
 # copied is not counted.
 . "$(dirname "$0")/../cluster_lib.sh"
 
-REPORT_S=60 # VIEW_REPORT_S of fs/jobs/view_report.h
+REPORT_S=60 # VIEW_REPORT_S of fs/mount/jobs/view_report.h
 
 views() {
     curl -sf "$(jq -r '.metas[0].url' "$DATA/cluster.json")/video/$1/popularity" | jq .views

@@ -1,7 +1,7 @@
 /* Uploads over HTTP into a folder that looks like a mount: a server with the routes of uploads
  * alone. */
 #include "common/base/json.h"
-#include "fs/inbox/inbox.h"
+#include "fs/mount/inbox/inbox.h"
 #include "fs/web/upload.h"
 #include "tests/support/raw_http.h"
 #include "tests/support/temp_dir.h"

@@ -1,6 +1,6 @@
 /* What an upload takes next, when it is closed and removed, and the names of unfinished files. */
 #include "common/base/clock.h"
-#include "fs/inbox/rules.h"
+#include "fs/mount/inbox/rules.h"
 #include "fs/web/upload_state.h"
 
 #include <errno.h>

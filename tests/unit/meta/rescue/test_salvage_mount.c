@@ -2,8 +2,8 @@
  * never believed; what cannot be salvaged makes nothing. */
 #include "common/base/err.h"
 #include "common/base/rand.h"
-#include "fs/jobs/meta_copy.h"
-#include "fs/start/vsfs_start.h"
+#include "fs/mount/jobs/meta_copy.h"
+#include "fs/mount/start/vsfs_start.h"
 #include "ingest/cut/cutter.h"
 #include "meta/rescue/salvage.h"
 #include "tests/support/temp_dir.h"

@@ -1,0 +1,15 @@
+/* node_cluster: changes the nodes of a cluster from a command (meta/inventory/node_admin.h). The
+ * nodes of `vstackfs setup` are started and stopped by their machines
+ * (fs/admin/cluster/node_machine.h). Those of `vstackfs up` are started or stopped, and recorded in
+ * cluster.json.
+ *
+ * Threads: one. */
+#ifndef VS_FS_ADMIN_CLUSTER_NODE_CLUSTER_H
+#define VS_FS_ADMIN_CLUSTER_NODE_CLUSTER_H
+
+#include "meta/inventory/node_admin.h"
+
+/* Returns the exit code; if it is not 0, the reason is on stderr. */
+int node_cluster_change(const char *cluster_file, const struct node_change *c, struct ns_node *ret);
+
+#endif

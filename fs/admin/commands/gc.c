@@ -1,0 +1,78 @@
+/* vstackfs gc [--yes]: lists the fragments on the stores that the metadata does not know (gc:
+ * garbage collection). With --yes it removes them. */
+#include "fs/admin/commands/cli.h"
+#include <stdio.h>
+#include <unistd.h>
+
+#define SNAPSHOT_POLL_US 200000
+#define SNAPSHOT_POLLS   300
+
+/* Releasing the hold deletes the snapshots of earlier histories, so wait for one of this history.
+ * Until it exists, the lag only grows. On full disks it needs the space that gc frees, so the wait
+ * is limited. */
+static void snapshot_await(const char *mount)
+{
+    unsigned long long last_lag_ms = 0;
+
+    for (unsigned i = 0; i < SNAPSHOT_POLLS; i++) {
+        CLI_AUTO_JSON struct vs_json *status = cli_read_status(mount);
+        unsigned long long lag_ms;
+
+        if (status == NULL || vs_json_get(status, "brake") == NULL)
+            return;
+        lag_ms = cli_number(status, "metadata_copy_lag_ms");
+        if (lag_ms == 0 || lag_ms < last_lag_ms)
+            return;
+        last_lag_ms = lag_ms;
+        usleep(SNAPSHOT_POLL_US);
+    }
+    fputs("vstackfs: the nodes have no current metadata snapshot; run vstackfs backup now\n",
+          stderr);
+}
+
+static void gc_print(const struct vs_json *j, bool yes)
+{
+    const char *brake = vs_json_get_text(j, "brake");
+    unsigned long long would_go = 0;
+    const struct vs_json *n = vs_json_first(vs_json_get(j, "nodes"));
+
+    if (brake != NULL)
+        printf("%s: %s\n", yes ? "the deletion hold is released; its reason was" : "deletion hold",
+               brake);
+    printf("%llu chunks of deleted files are awaiting automatic garbage collection\n",
+           cli_number(j, "waiting"));
+    for (; n != NULL; n = vs_json_next(n)) {
+        const char *why = vs_json_get_text(n, "why");
+
+        would_go += cli_number(n, "would_go");
+        if (why != NULL)
+            printf("  %-6s is unreachable: %s; it is cleaned up when it is back\n",
+                   cli_text(n, "id"), why);
+        else
+            printf("  %-6s %llu of %llu fragments are orphaned (unknown to the metadata)\n",
+                   cli_text(n, "id"), cli_number(n, "would_go"), cli_number(n, "fragments"));
+    }
+    if (would_go == 0)
+        puts("there is nothing else to delete");
+    else if (yes)
+        puts("they are being deleted now");
+    else
+        puts("vstackfs gc --yes deletes them permanently; if files are missing, unmount and run "
+             "vstackfs salvage instead");
+}
+
+int cli_gc(struct cli_args *a)
+{
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request("gc", NULL), *j = NULL;
+
+    if (a->yes) {
+        snapshot_await(a->mount);
+        vs_json_set_bool(cmd, "yes", true);
+    }
+    if (cli_command_ask(a->mount, cmd, &j) != 0)
+        return 1;
+    if (a->json)
+        return cli_print_json(j);
+    gc_print(j, a->yes);
+    return 0;
+}

@@ -1,0 +1,168 @@
+/* vstackfs salvage --from DIR [--from DIR ...] --into DIR: rebuilds the metadata from the stores
+ * alone (meta/rescue/salvage.h). vstackfs recover does that for a cluster from vstackfs setup, and
+ * restarts it (fs/admin/setup/setup.h). The exit code is 0 if nothing is lost. */
+#include "meta/rescue/salvage.h"
+#include "fs/admin/commands/cli.h"
+#include "fs/admin/commands/salvage.h"
+#include "fs/admin/setup/setup.h"
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+struct salvage_args {
+    struct cli_args *cli; /* `rest` holds the directories of the stores */
+    struct vs_json *told; /* list of what was changed or lost, for --json */
+};
+
+static void salvage_on_event(void *arg, enum salvage_word word, const char *text)
+{
+    static const char *const words[] = {
+        [SALVAGE_INFO] = "", [SALVAGE_CHANGED] = "changed: ", [SALVAGE_LOST] = "LOST: "
+    };
+    struct salvage_args *a = arg;
+
+    if (!a->cli->json) {
+        printf("  %s", words[word]);
+        cli_print_escaped(text);
+        putchar('\n');
+        fflush(stdout);
+    } else if (word != SALVAGE_INFO) {
+        struct vs_json *j = vs_json_object();
+
+        vs_json_set_text(j, "word", word == SALVAGE_LOST ? "lost" : "changed");
+        vs_json_set_text(j, "text", text);
+        vs_json_add(a->told, j);
+    }
+}
+
+static void salvage_print_json(struct salvage_args *a, const struct salvage_result *r)
+{
+    struct vs_json *j = vs_json_object();
+
+    vs_json_set_bool(j, "all_back", r->lost == 0);
+    vs_json_set_bool(j, "dry_run", a->cli->dry_run);
+    vs_json_set_text(j, "into", a->cli->into);
+    vs_json_set_u64(j, "stores", r->stores);
+    vs_json_set_u64(j, "fragments", r->fragments);
+    vs_json_set_u64(j, "damaged_records", r->damaged);
+    vs_json_set_bool(j, "copy", r->has_copy);
+    vs_json_set_u64(j, "copy_made_s", (uint64_t)(r->copy_ns / 1000000000));
+    vs_json_set_u64(j, "as_of_s", (uint64_t)(r->as_of_ns / 1000000000));
+    vs_json_set_u64(j, "tail_records", r->tail_records);
+    vs_json_set_u64(j, "files_with_chunks", r->files);
+    vs_json_set_u64(j, "small_files", r->small_files);
+    vs_json_set_u64(j, "directories", r->directories);
+    vs_json_set_u64(j, "chunks", r->chunks);
+    vs_json_set_u64(j, "chunks_degraded", r->chunks_degraded);
+    vs_json_set_u64(j, "newer_than_copy", r->newer);
+    vs_json_set_u64(j, "removed_after_copy", r->deleted);
+    vs_json_set_u64(j, "lost", r->lost);
+    vs_json_set(j, "told", a->told);
+    a->told = NULL;
+    cli_print_json(j);
+    vs_json_free(j);
+}
+
+static void salvage_print(const struct salvage_args *a, const struct salvage_result *r)
+{
+    char when[CLI_SIZE_BYTES];
+
+    printf("%llu files with chunks (%llu of them newer than the metadata snapshot), %llu small "
+           "files, %llu directories",
+           (unsigned long long)r->files, (unsigned long long)r->newer,
+           (unsigned long long)r->small_files, (unsigned long long)r->directories);
+    if (r->has_copy)
+        printf("; names, small files and directories as of %s",
+               cli_date(r->as_of_ns / 1000000000, when));
+    printf("\n%llu chunks, %llu of them degraded\n", (unsigned long long)r->chunks,
+           (unsigned long long)r->chunks_degraded);
+    if (a->cli->dry_run)
+        printf("nothing was written (--dry-run)\n");
+    else if (a->cli->into != NULL)
+        printf("%s is ready: mount it as before; nothing is deleted from the nodes until you run "
+               "vstackfs gc --yes\n",
+               a->cli->into);
+}
+
+/* Print the result. Returns the exit code. */
+static int salvage_report(struct salvage_args *a, const struct salvage_result *r)
+{
+    if (a->cli->json)
+        salvage_print_json(a, r);
+    else
+        salvage_print(a, r);
+    if (r->lost == 0)
+        return 0;
+    return a->cli->json ? 1 : cli_fail("%llu losses: see above", (unsigned long long)r->lost);
+}
+
+static int salvage_make(struct salvage_args *a)
+{
+    struct key_source source = { .file = a->cli->key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
+    struct salvage_config config = { .dirs = a->cli->rest,
+                                     .dir_count = (unsigned)a->cli->rest_count,
+                                     .into = a->cli->into,
+                                     .id = a->cli->id,
+                                     .dry_run = a->cli->dry_run,
+                                     .key_source = &source,
+                                     .say = salvage_on_event,
+                                     .arg = a };
+    char why[VS_WHY_BYTES], kept[CLI_PATH_BYTES] = "";
+    struct salvage_result result;
+    int r;
+
+    if (a->cli->set_aside && cli_set_aside(a->cli->into, kept) != 0)
+        return 1;
+    a->told = vs_json_array();
+    r = salvage_run(&config, &result, why);
+    key_source_wipe(&source);
+    cli_aside_settle(a->cli->into, kept, r == 0 && !a->cli->dry_run);
+    r = r < 0 ? cli_fail("%s", why) : salvage_report(a, &result);
+    vs_json_free(a->told);
+    return r;
+}
+
+int cli_salvage(struct cli_args *a)
+{
+    static char buckets[CLI_ARGS_MAX][S3_PLACE_BYTES];
+    int locks[CLI_ARGS_MAX], lock_count = 0, r = 0;
+
+    if (a->rest_count == 0)
+        return cli_fail("missing nodes; usage: vstackfs salvage --from DATA --into DATA/meta");
+    for (int i = 0; r == 0 && i < a->rest_count; i++) {
+        if (s3_place_is(a->rest[i])) { /* Nothing can be locked there. */
+            r = cli_bucket(a, a->rest[i], buckets[i]) ? 0 : 1;
+            a->rest[i] = buckets[i];
+            continue;
+        }
+        locks[lock_count] = cli_lock_data(a->rest[i]);
+        if (locks[lock_count] == CLI_LOCK_TAKEN)
+            r = 1;
+        lock_count += locks[lock_count] >= 0;
+    }
+    if (r == 0)
+        r = salvage_make(&(struct salvage_args){ .cli = a });
+    while (lock_count > 0)
+        close(locks[--lock_count]);
+    return r;
+}
+
+int cli_recover(struct cli_args *a)
+{
+    struct salvage_args args = { .cli = a };
+    const struct recover_request request = { .lost = a->rest,
+                                             .lost_count = (unsigned)a->rest_count,
+                                             .disks = a->disks,
+                                             .disk_count = a->disk_count,
+                                             .key_file = a->key_file,
+                                             .dry_run = a->dry_run,
+                                             .force = a->force,
+                                             .report = salvage_on_event,
+                                             .report_arg = &args };
+    char why[VS_WHY_BYTES];
+    struct salvage_result result;
+
+    if (setup_recover(&request, &result, why) < 0)
+        return cli_fail("%s", why);
+    return salvage_report(&args, &result);
+}

@@ -1,0 +1,103 @@
+/* vstackfs setup, invite, join and agent: a cluster on several machines (fs/admin/setup). */
+#include "fs/admin/setup/setup.h"
+#include "common/base/cleanup.h"
+#include "common/cluster/x509.h"
+#include "fs/admin/commands/cli.h"
+#include "fs/admin/setup/agent.h"
+#include "fs/admin/setup/enroll.h"
+#include "fs/admin/setup/local.h"
+#include <stdio.h>
+#include <string.h>
+
+#define VALID_S_MAX (INT64_C(30) * 86400)
+
+static struct setup_request request_of(const struct cli_args *a, int mountpoint_index)
+{
+    return (struct setup_request){
+        .name = a->name,
+        .address = a->address,
+        .data = a->data,
+        .mountpoint = a->rest_count > mountpoint_index ? a->rest[mountpoint_index] : a->mount,
+        .key_file = a->key_file,
+        .disks = a->disks,
+        .disk_count = a->disk_count,
+        .encrypt = a->encrypt,
+        .no_mount = a->no_mount,
+        .force = a->force,
+    };
+}
+
+int cli_setup(struct cli_args *a)
+{
+    const struct setup_request request = request_of(a, 0);
+    char why[VS_WHY_BYTES];
+
+    return setup_first(&request, why) < 0 ? cli_fail("%s", why) : 0;
+}
+
+int cli_join(struct cli_args *a)
+{
+    const struct setup_request request = request_of(a, 1);
+    VS_AUTO_FREE struct invitation *i = calloc(1, sizeof(*i));
+    char why[VS_WHY_BYTES] = "out of memory";
+    int r;
+
+    if (i == NULL || enroll_load(a->rest[0], i, why) < 0)
+        return cli_fail("%s", why);
+    r = setup_join(&request, i, why);
+    invitation_close(i);
+    return r < 0 ? cli_fail("%s", why) : 0;
+}
+
+/* Set the member from NAME, client/NAME or viewer/NAME. */
+static int name_invitation(struct invitation *i, const char *given, char *why)
+{
+    bool is_client = strncmp(given, "client/", 7) == 0 || strncmp(given, "viewer/", 7) == 0;
+    char name[HTTP_MEMBER_BYTES];
+
+    if (machine_check_name(is_client ? strchr(given, '/') + 1 : given, why) < 0)
+        return -1;
+    snprintf(name, sizeof(name), "%s%s", is_client ? "" : INVITATION_MACHINE, given);
+    return invitation_set_name(i, name) ? 0 : -1;
+}
+
+int cli_invite(struct cli_args *a)
+{
+    VS_AUTO_FREE struct invitation *i = calloc(1, sizeof(*i));
+    char why[VS_WHY_BYTES] = "out of memory", ca[MACHINE_PATH_BYTES], *text = NULL;
+    int64_t valid_s = ENROLL_VALID_S;
+    struct machine_local local;
+    int r;
+
+    if (a->valid != NULL && vs_conf_seconds(a->valid, VALID_S_MAX, &valid_s) < 0)
+        return cli_fail("--valid %s: expected a duration such as 30m or 12h, at most 30d",
+                        a->valid);
+    if (i == NULL || name_invitation(i, a->rest[0], why) < 0 || machine_local_load(&local, why) < 0)
+        return cli_fail("%s", why);
+    if (access(machine_config_path(ca, "tls/ca.key"), R_OK) < 0)
+        return cli_fail("only root on a storage machine can invite: it needs %s", ca);
+    r = machine_load_cluster(&i->cluster, why);
+    if (r == 0)
+        r = enroll_invite(machine_config_path(ca, "tls"), valid_s, i, &text, why);
+    invitation_close(i);
+    if (r < 0)
+        return cli_fail("%s", why);
+    r = puts(text) < 0 || fflush(stdout) != 0 ? cli_fail("cannot write the invitation") : 0;
+    x509_key_free(text);
+    if (r == 0 && isatty(STDOUT_FILENO))
+        fprintf(stderr,
+                "This invitation is a secret, and works once within %lld minutes. On the new "
+                "machine, run this and paste it:\n  vstackfs join -%s\n",
+                (long long)((valid_s + 59) / 60),
+                i->is_machine ? " --address HOST --disk DIR" : "");
+    return r;
+}
+
+int cli_agent(struct cli_args *a)
+{
+    char why[VS_WHY_BYTES];
+
+    (void)a;
+    (void)machine_agent_run(why); /* It returns only with an error. */
+    return cli_fail("%s", why);
+}

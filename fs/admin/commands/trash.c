@@ -1,0 +1,256 @@
+/* vstackfs trash ... and vstackfs undo: send a request to the mount (fs/mount/trash/request.h), and
+ * print its response. */
+#include "fs/mount/trash/trash.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/decimal.h"
+#include "fs/admin/commands/cli.h"
+#include "fs/admin/support/moment.h"
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+
+/* ---- the request ---- */
+
+/* Append the names of `tail` to the path. False: one is "." or "..", or the path is too long. */
+static bool path_append(struct trash_request *q, const char *tail)
+{
+    for (tail += strspn(tail, "/"); *tail != '\0'; tail += strspn(tail, "/")) {
+        size_t len = strcspn(tail, "/"), at = strlen(q->path);
+
+        if ((len <= 2 && strspn(tail, ".") == len) || at + len + 2 > sizeof(q->path))
+            return false;
+        snprintf(q->path + at, sizeof(q->path) - at, "%s%.*s", at > 0 ? "/" : "", (int)len, tail);
+        tail += len;
+    }
+    return true;
+}
+
+/* Resolve the longest part of `path` that is a directory. *ret_tail is the rest. */
+static char *resolve_existing(const char *path, const char **ret_tail)
+{
+    VS_AUTO_FREE char *head = strdup(path);
+    struct stat st;
+
+    while (head != NULL && head[0] != '\0' && (stat(head, &st) < 0 || !S_ISDIR(st.st_mode))) {
+        char *slash = strrchr(head, '/');
+
+        *(slash != NULL ? slash : head) = '\0';
+    }
+    if (head == NULL)
+        return NULL;
+    *ret_tail = path + strlen(head);
+    return realpath(head[0] != '\0' ? head : path[0] == '/' ? "/" : ".", NULL);
+}
+
+/* Find the mount, and the path in it, which need not exist. A relative path outside every mount is
+ * taken from the root of the library, as `trash ls` prints it. */
+static bool find_place(const struct cli_args *a, const char *path, struct trash_request *q,
+                       char mount[CLI_PATH_BYTES])
+{
+    const char *tail = "";
+    VS_AUTO_FREE char *real = path != NULL ? resolve_existing(path, &tail) : NULL;
+    VS_AUTO_FREE char *named = a->mount != NULL ? realpath(a->mount, NULL) : NULL;
+    bool is_inside = real != NULL && cli_mount_of(real, mount) &&
+                     (a->mount == NULL || (named != NULL && strcmp(named, mount) == 0));
+
+    if (is_inside && path_append(q, real + strlen(mount)) && path_append(q, tail))
+        return true;
+    if (path != NULL && (is_inside || path[0] == '/' || path[0] == '\0' || !path_append(q, path))) {
+        cli_fail("%s: not a path in %s", path, a->mount != NULL ? a->mount : "a V-Stack mount");
+        return false;
+    }
+    return cli_mount(a, mount);
+}
+
+/* Returns the exit code; on 0 the caller frees *ret. */
+static int ask(const char *mount, const struct trash_request *q, struct vs_json **ret)
+{
+    VS_AUTO_FD int fd = cli_open_control(mount, TRASH_FILE_NAME, O_RDONLY);
+
+    if (fd < 0)
+        return 1;
+    if (ioctl(fd, TRASH_IOCTL, q) < 0)
+        return cli_fail("%s: %s%s", mount, strerror(errno),
+                        errno == ENOTTY ? "; run this on the machine that has the V-Stack mount"
+                                        : "");
+    return cli_control_read(fd, mount, ret);
+}
+
+/* ---- the response ---- */
+
+static const char *plural(unsigned long long count)
+{
+    return count == 1 ? "" : "s";
+}
+
+void cli_trash_print_state(const struct vs_json *trash, const char *indent)
+{
+    const unsigned long long days = cli_number(trash, "days"), files = cli_number(trash, "files");
+    char size[CLI_SIZE_BYTES], since[CLI_SIZE_BYTES];
+
+    if (days == 0)
+        printf("%strash: off", indent);
+    else
+        printf("%strash: keeps %llu day%s", indent, days, plural(days));
+    if (days > 0 || files > 0)
+        printf("; %llu file%s, %s", files, plural(files),
+               cli_size(cli_number(trash, "bytes") + cli_number(trash, "small_bytes"), size));
+    if (cli_number(trash, "held_files") > 0)
+        printf("; %llu held (%s) for changes since %s", cli_number(trash, "held_files"),
+               cli_size(cli_number(trash, "held_bytes"), size),
+               cli_date((int64_t)cli_number(trash, "held_since_s"), since));
+    putchar('\n');
+}
+
+static void print_entries(const struct vs_json *j)
+{
+    char date[CLI_SIZE_BYTES], size[CLI_SIZE_BYTES];
+
+    for (const struct vs_json *e = vs_json_first(vs_json_get(j, "entries")); e != NULL;
+         e = vs_json_next(e)) {
+        bool is_dir = strcmp(cli_text(e, "type"), "directory") == 0;
+
+        printf("%s  %-11s %10s  ", cli_date((int64_t)cli_number(e, "time_s"), date),
+               cli_text(e, "change"), is_dir ? "" : cli_size(cli_number(e, "size"), size));
+        cli_print_escaped(cli_text(e, "path"));
+        if (vs_json_get_text(e, "hold") != NULL)
+            printf("  [held: %s]", cli_text(e, "hold"));
+        puts(is_dir ? "/" : "");
+    }
+}
+
+static void print_changes(const struct vs_json *j, bool is_dry_run)
+{
+    const unsigned long long changed = cli_number(j, "changed");
+
+    for (const struct vs_json *c = vs_json_first(vs_json_get(j, "changes")); c != NULL;
+         c = vs_json_next(c)) {
+        bool has_failed = vs_json_get_text(c, "error") != NULL;
+
+        printf("%-10s ", has_failed ? "FAILED" : cli_text(c, "action"));
+        if (vs_json_get_text(c, "from") != NULL) {
+            cli_print_escaped(cli_text(c, "from"));
+            fputs(" -> ", stdout);
+        }
+        cli_print_escaped(cli_text(c, "path"));
+        printf("%s%s\n", has_failed ? ": " : "", has_failed ? cli_text(c, "error") : "");
+    }
+    printf("%llu change%s %s\n", changed, plural(changed), is_dry_run ? "would be made" : "made");
+    if (changed > 0 && !is_dry_run && vs_json_get_text(j, "began") != NULL)
+        printf("to take this back, run the same command with --since %s\n", cli_text(j, "began"));
+    if (cli_number(vs_json_get(j, "trash"), "held_files") > 0 && !is_dry_run)
+        puts("the trash still holds files; check the result, then run `vstackfs trash release`");
+}
+
+static void print_policy(const struct vs_json *j)
+{
+    printf("policy: %s", cli_text(j, "policy"));
+    if (vs_json_get_text(j, "policy_set_on") != NULL) {
+        fputs(", set on /", stdout);
+        cli_print_escaped(cli_text(j, "policy_set_on"));
+    }
+    putchar('\n');
+}
+
+/* A partial result is a failure. */
+static int exit_code(const struct vs_json *j)
+{
+    const unsigned long long failed = cli_number(j, "failed");
+    char date[CLI_SIZE_BYTES];
+
+    if (vs_json_get(j, "history_begins_s") != NULL)
+        cli_fail("the trash has no record of the changes before %s, so only later ones were "
+                 "considered",
+                 cli_date((int64_t)cli_number(j, "history_begins_s"), date));
+    if (failed > 0)
+        cli_fail("%llu change%s could not be made", failed, plural(failed));
+    return failed > 0 || vs_json_get(j, "history_begins_s") != NULL;
+}
+
+static int run(const struct cli_args *a, const char *path, struct trash_request *q)
+{
+    CLI_AUTO_JSON struct vs_json *j = NULL;
+    char mount[CLI_PATH_BYTES];
+
+    q->is_dry_run = a->dry_run;
+    if (!find_place(a, path, q, mount) || ask(mount, q, &j) != 0)
+        return 1;
+    if (a->json)
+        return cli_print_json(j) != 0 ? 1 : exit_code(j);
+    if (q->verb == TRASH_RESTORE || q->verb == TRASH_UNDO) {
+        print_changes(j, a->dry_run);
+    } else if (q->verb == TRASH_POLICY) {
+        print_policy(j);
+    } else {
+        print_entries(j);
+        if (q->verb == TRASH_RELEASE)
+            printf("%llu file%s released\n", cli_number(j, "released"),
+                   plural(cli_number(j, "released")));
+        cli_trash_print_state(vs_json_get(j, "trash"), "");
+    }
+    fflush(stdout);
+    return exit_code(j);
+}
+
+/* ---- the commands ---- */
+
+static int run_policy(struct cli_args *a)
+{
+    struct trash_request q = { .verb = TRASH_POLICY, .days = -1 };
+
+    if (a->rest_count > 1) {
+        q.days = trash_policy_parse(a->rest[1], strlen(a->rest[1]));
+        if (q.days < 0)
+            return cli_fail("%s: expected auto, hold, no-hold, off or inherit", a->rest[1]);
+    }
+    return run(a, a->rest[0], &q);
+}
+
+int cli_trash(struct cli_args *a)
+{
+    struct trash_request q = { .verb = strcmp(a->subcommand, "ls") == 0        ? TRASH_LIST
+                                       : strcmp(a->subcommand, "restore") == 0 ? TRASH_RESTORE
+                                       : strcmp(a->subcommand, "release") == 0 ? TRASH_RELEASE
+                                                                               : TRASH_EMPTY };
+
+    return strcmp(a->subcommand, "policy") == 0 ? run_policy(a) : run(a, a->rest[0], &q);
+}
+
+int cli_trash_config(struct cli_args *a)
+{
+    struct trash_request q = { .verb = TRASH_CONFIG, .days = -1 };
+
+    if (a->rest_count > 0) {
+        const char *pos = strncmp(a->rest[0], "days=", 5) == 0 ? a->rest[0] + 5 : "";
+        uint64_t days;
+
+        if (vs_decimal(&pos, TRASH_DAYS_MAX, &days) < 0 || *pos != '\0')
+            return cli_fail("%s: expected days=N, with N from 0 (off) to %u", a->rest[0],
+                            TRASH_DAYS_MAX);
+        q.days = (int32_t)days;
+    }
+    return run(a, NULL, &q);
+}
+
+int cli_undo(struct cli_args *a)
+{
+    struct trash_request q = { .verb = TRASH_UNDO };
+    const int64_t now_ns = vs_real_ns(&vs_clock_system);
+    const struct timespec now = { now_ns / VS_NS_PER_S, now_ns % VS_NS_PER_S };
+    struct timespec since;
+
+    if (moment_parse(a->since, now, &since) < 0)
+        return cli_fail("--since %s: expected an age such as 90s, 5m, 2h or 3d, or a date such as "
+                        "'2026-03-01 14:30'",
+                        a->since);
+    if (since.tv_sec > now.tv_sec)
+        return cli_fail("--since %s: that is in the future; a date is in local time", a->since);
+    q.since_s = since.tv_sec;
+    q.since_ns = (uint32_t)since.tv_nsec;
+    return run(a, a->rest[0], &q);
+}

@@ -1,0 +1,57 @@
+/* vstackfs: the program that mounts, and that holds every command for users and admins.
+ *
+ *   vstackfs MOUNTPOINT        mounts (a word without '/' is a command: use ./name)
+ *   vstackfs COMMAND ...       runs a command (fs/admin/commands/commands.c)
+ *   vstackfs --complete ...    lists the words that can follow, for shell completion
+ *   vstackfs --announcer MNT   child of a mount, makes inotify events (fs/mount/inode/announce.h)
+ *   vstackfs --cutter          child that runs libavformat (ingest/cut/cutter.h)
+ *   vstackfs --guard MNT       child that aborts the connection of a mount
+ * (fs/mount/daemon/guard.h) vstackfs --page MNT ...    child that serves the web page
+ * (fs/mount/daemon/web.h) vstackfs --watchdog MNT    child that asks whether the mount answers
+ * (fs/mount/daemon/watchdog.h) vstackfs --worker FD ...   child that serves a mount
+ * (fs/mount/daemon/supervisor.h)
+ *
+ * The last six are started by a mount, not by people. */
+#include "common/os/usage.h"
+#include "fs/admin/commands/cli.h"
+#include "fs/mount/daemon/guard.h"
+#include "fs/mount/daemon/link.h"
+#include "fs/mount/daemon/mount.h"
+#include "fs/mount/daemon/mount_options.h"
+#include "fs/mount/daemon/watchdog.h"
+#include "fs/mount/daemon/web.h"
+#include "fs/mount/daemon/worker.h"
+#include "fs/mount/inode/announce_child.h"
+#include "ingest/cut/cutter.h"
+#include <string.h>
+
+int main(int argc, char **argv)
+{
+    int first = 1; /* of the arguments of a mount */
+
+    if (argc < 2 || strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0)
+        return cli_print_help(NULL) != 0 || argc < 2;
+    if (strcmp(argv[1], "--complete") == 0)
+        return cli_complete(argc - 2, argv + 2);
+    if (strcmp(argv[1], LINK_WORKER_WORD) == 0)
+        return worker_main(argc - 2, argv + 2);
+    if (strcmp(argv[1], "--announcer") == 0)
+        return announce_child_main(argc - 1, argv + 1);
+    if (strcmp(argv[1], "--cutter") == 0)
+        return cutter_main();
+    if (strcmp(argv[1], GUARD_CHILD_WORD) == 0)
+        return guard_child_main();
+    if (strcmp(argv[1], WEB_CHILD_WORD) == 0)
+        return web_child_main(argc - 1, argv + 1);
+    if (strcmp(argv[1], WATCHDOG_CHILD_WORD) == 0)
+        return watchdog_child_main(argc - 1, argv + 1);
+    if (argv[1][0] == '\0')
+        return cli_fail("the mount point is empty; usage: vstackfs MOUNTPOINT");
+    if (strcmp(argv[1], "mount") == 0)
+        first++;
+    else if (argv[1][0] != '-' && strchr(argv[1], '/') == NULL)
+        return cli_run(argc - 1, argv + 1);
+    if (vs_usage_answer(&mount_command, argc - first, argv + first))
+        return 0;
+    return mount_main(argc - first, argv + first);
+}

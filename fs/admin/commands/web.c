@@ -1,0 +1,260 @@
+/* vstackfs web MNT --listen HOST:PORT: serves the web page of a mount until the mount ends. With
+ * --cluster FILE it makes a mount of that cluster for the page alone (fs/mount/daemon/web_mount.c).
+ * vstackfs web-user and web-link: who may use a page, by the file of its users. vstackfs web-cert:
+ * its certificate. */
+#include "fs/mount/daemon/web.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/err.h"
+#include "common/base/rand.h"
+#include "common/os/secret_input.h"
+#include "common/os/service.h"
+#include "common/os/text_file.h"
+#include "fs/admin/commands/cli.h"
+#include "fs/mount/point/mount_point.h"
+#include "fs/web/cert_make.h"
+#include "fs/web/film_link.h"
+#include "fs/web/server.h"
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+/* Return the file of --web-users, or else the usual one, in `usual`. */
+static const char *users_file(const struct cli_args *a, char usual[USERS_PATH_BYTES])
+{
+    users_default_path(usual);
+    return a->web_users != NULL ? a->web_users : usual;
+}
+
+int cli_web(struct cli_args *a)
+{
+    char mount[CLI_PATH_BYTES], whole[MOUNT_POINT_PATH_BYTES], why[VS_WHY_BYTES];
+    char users[USERS_PATH_BYTES];
+    struct web_config config = { .mountpoint = whole };
+    uint16_t port;
+
+    if (a->cluster != NULL && a->mount != NULL)
+        return cli_fail("a mount and --cluster are mutually exclusive");
+    if (a->cluster == NULL && a->key_file != NULL)
+        return cli_fail("--key-file needs --cluster; %s is mounted already", a->mount);
+    if (a->cluster != NULL && web_mount_start(a->cluster, a->key_file, mount) != 0)
+        return 1;
+    mount_point_resolve(a->cluster != NULL ? mount : a->mount, whole);
+    config.listen = a->listen;
+    config.beyond_loopback = a->insecure_lan;
+    config.manages = a->web_manage;
+    config.always_sign_in = a->web_users != NULL;
+    config.users_file = users_file(a, users);
+    config.tls = a->web_tls;
+    signal(SIGPIPE, SIG_IGN);
+    if (web_server_start(&config, &port, why) < 0)
+        return cli_fail("%s", why);
+    if (why[0] != '\0')
+        fprintf(stderr, "%s\n", why);
+    vs_service_ready("vstackfs web", a->listen, port, whole);
+    web_wait_for_end(whole, -1);
+    return 0;
+}
+
+/* ---- users ---- */
+
+struct change {
+    const char *name;
+    enum user_role role; /* 0: as before */
+    const char *password;
+};
+
+static int set_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
+{
+    const struct change *c = arg;
+
+    return users_set(u, c->name, c->role, c->password, why);
+}
+
+static int set_role(struct users *u, void *arg, char why[VS_WHY_BYTES])
+{
+    const struct change *c = arg;
+
+    return users_set_role(u, c->name, c->role, why);
+}
+
+static int remove_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
+{
+    return users_remove(u, ((const struct change *)arg)->name, why);
+}
+
+/* Read a password from the terminal, without showing it, twice; or, if standard input is no
+ * terminal, from its first line. Returns text on the heap; NULL: the reason is on stderr. */
+static char *read_password(void)
+{
+    char *password = NULL, typed[1024];
+    size_t size = 0;
+    ssize_t len;
+    int r;
+
+    if (isatty(STDIN_FILENO)) {
+        r = secret_input_new("Password: ", typed, sizeof(typed));
+        password = r == 0 ? strdup(typed) : NULL;
+        explicit_bzero(typed, sizeof(typed));
+        if (r == -EINVAL)
+            cli_fail("the passwords do not match");
+        else if (r < 0)
+            cli_fail("no password was read: %s", vs_err_text(r));
+        return password;
+    }
+    len = getline(&password, &size, stdin);
+    if (len > 0) {
+        password[strcspn(password, "\r\n")] = '\0';
+        return password;
+    }
+    free(password);
+    cli_fail("there is no password on standard input");
+    return NULL;
+}
+
+/* False: it is no role, and the reason is on stderr. */
+static bool parse_role(const char *word, enum user_role *ret)
+{
+    *ret = user_role_parse(word);
+    if (*ret == 0)
+        cli_fail("the role must be watch, upload or administer, not '%.60s'", word);
+    return *ret != 0;
+}
+
+int cli_web_user_add(struct cli_args *a)
+{
+    char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
+    const char *file = users_file(a, usual);
+    struct change c = { .name = a->rest[0] };
+    VS_AUTO_FREE char *password = NULL;
+
+    if (a->role != NULL && !parse_role(a->role, &c.role))
+        return 1;
+    password = read_password();
+    if (password == NULL)
+        return 1;
+    c.password = password;
+    if (users_change(file, why, set_user, &c) < 0)
+        return cli_fail("%s", why);
+    printf("%s may sign in now: %s\n", c.name, file);
+    return 0;
+}
+
+int cli_web_user_list(struct cli_args *a)
+{
+    struct vs_json *list = vs_json_array(), *one;
+    char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
+    struct users u;
+    int r = users_load(users_file(a, usual), &u, why);
+
+    if (r < 0)
+        r = cli_fail(r == -ENOENT ? "%s; add a user: vstackfs web-user add NAME --role administer"
+                                  : "%s",
+                     why);
+    for (size_t i = 0; r == 0 && i < u.count; i++) {
+        if (!a->json)
+            printf("%-10s  %s\n", user_role_word(u.v[i].role), u.v[i].name);
+        one = vs_json_object();
+        vs_json_set_text(one, "name", u.v[i].name);
+        vs_json_set_text(one, "role", user_role_word(u.v[i].role));
+        vs_json_add(list, one);
+    }
+    if (r == 0 && a->json)
+        r = cli_print_json(list);
+    vs_json_free(list);
+    users_close(&u);
+    return r;
+}
+
+int cli_web_user_change(struct cli_args *a)
+{
+    users_change_fn *change = strcmp(a->subcommand, "role") == 0 ? set_role : remove_user;
+    char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
+    struct change c = { .name = a->rest[0] };
+
+    if (change == set_role && !parse_role(a->rest[1], &c.role))
+        return 1;
+    return users_change(users_file(a, usual), why, change, &c) < 0 ? cli_fail("%s", why) : 0;
+}
+
+/* ---- links ---- */
+
+static int new_key(struct users *u, void *arg, char why[VS_WHY_BYTES])
+{
+    (void)arg;
+    (void)why;
+    vs_rand_system(u->link_key, sizeof(u->link_key));
+    return 0;
+}
+
+/* Print a link to a film, given by its path on this machine. */
+static int print_link(const struct cli_args *a, const char *file, int64_t seconds)
+{
+    VS_AUTO_FREE char *film = realpath(a->rest[0], NULL);
+    char mount[CLI_PATH_BYTES], link[FILM_LINK_BYTES], why[VS_WHY_BYTES];
+    int64_t until_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S + seconds;
+    const char *at = a->at != NULL ? a->at : "";
+    size_t at_len = strlen(at);
+    struct users u;
+    struct stat st;
+    int r;
+
+    if (film == NULL || stat(film, &st) < 0)
+        return cli_fail("%s: %s", a->rest[0], strerror(errno));
+    if (!S_ISREG(st.st_mode) || !cli_mount_of(film, mount))
+        return cli_fail("%s: not a file in a V-Stack mount", a->rest[0]);
+    r = users_load(file, &u, why);
+    if (r == 0) {
+        r = film_link_make(u.link_key, film + strlen(mount) + 1, until_s, link);
+        if (r < 0)
+            vs_why_printf(why, "cannot create the link: %s", vs_err_text(r));
+    }
+    users_close(&u);
+    if (r < 0)
+        return cli_fail("%s", why);
+    if (at_len == 0)
+        fputs("Append this to the address of the web interface, or give that address with --at:\n",
+              stderr);
+    printf("%.*s%s\n", (int)(at_len - (at_len > 0 && at[at_len - 1] == '/')), at, link);
+    return 0;
+}
+
+int cli_web_link(struct cli_args *a)
+{
+    char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
+    const char *file = users_file(a, usual);
+    int64_t seconds = film_link_seconds(a->valid);
+
+    if (a->end_all && a->rest_count == 0)
+        return users_change(file, why, new_key, NULL) < 0 ? cli_fail("%s", why) : 0;
+    if (a->end_all || a->rest_count != 1)
+        return cli_fail("give either a VIDEO or --end-all; see vstackfs web-link --help");
+    if (seconds < 0)
+        return cli_fail("--valid must be a time such as 12h or 7d, up to 366d, not '%.60s'",
+                        a->valid);
+    return print_link(a, file, seconds);
+}
+
+/* ---- the certificate of the page ---- */
+
+int cli_web_cert(struct cli_args *a)
+{
+    char why[VS_WHY_BYTES], print[SITE_CERT_PRINT_BYTES];
+    VS_AUTO_FREE char *path = NULL;
+    struct http_site_cert *cert;
+    bool is_new;
+
+    if (asprintf(&path, "%s/" SITE_CERT_CHAIN, a->rest[0]) < 0)
+        return cli_fail("out of memory");
+    is_new = a->force || access(path, F_OK) < 0;
+    if ((is_new && web_cert_make(a->rest[0], a->rest + 1, (unsigned)a->rest_count - 1, why) < 0) ||
+        http_site_cert_open(&cert, a->rest[0], why) < 0)
+        return cli_fail("%s", why);
+    http_site_cert_print(cert, print);
+    http_site_cert_close(cert);
+    printf("%s has %s certificate. Its fingerprint (SHA-256), which browsers show, is\n%s\n",
+           a->rest[0], is_new ? "a new" : "a", print);
+    return 0;
+}

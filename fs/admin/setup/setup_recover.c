@@ -1,0 +1,371 @@
+/* setup_recover: replaces all metadata replicas by one that is salvaged from the nodes.
+ *
+ * Happy path: the checks pass, the replica is salvaged, and the checks pass again. Saving a list
+ * with only that replica is the step that cannot be undone. From there the agents finish, even if
+ * this command is interrupted: they revoke the old replicas (fs/admin/setup/fence.h), restart nodes
+ * and mounts, and grow to three replicas. The directories of the old replicas are never touched. */
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/err.h"
+#include "common/cluster/ca.h"
+#include "common/os/min_timeout.h"
+#include "fs/admin/setup/apply.h"
+#include "fs/admin/setup/directory.h"
+#include "fs/admin/setup/setup_impl.h"
+#include "fs/admin/setup/survey.h"
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#define FOLLOW_MS      120000
+#define JOIN_MS        600000 /* A new replica first copies all metadata. */
+#define FOLLOW_POLL_NS (250 * VS_NS_PER_MS)
+#define UNCHANGED      "; nothing was changed"
+
+/* ---- evidence ---- */
+
+static bool is_named(const struct recover_request *q, const char *name)
+{
+    for (unsigned i = 0; i < q->lost_count; i++)
+        if (strcmp(q->lost[i], name) == 0)
+            return true;
+    return false;
+}
+
+static int check_names(struct setup *s, const struct recover_request *q)
+{
+    for (unsigned i = 0; i < q->lost_count; i++)
+        if (machine_list_find(&s->list, q->lost[i]) == NULL &&
+            machine_list_disk(&s->list, q->lost[i]) == NULL)
+            return setup_fail(s, -ENOENT, "the cluster has no machine or node named '%.60s'",
+                              q->lost[i]);
+    return 0;
+}
+
+static int fail_survey(struct setup *s, int err)
+{
+    return setup_fail(s, err, "cannot ask the machines: %s" UNCHANGED, vs_err_text(err));
+}
+
+/* Silence does not prove that a replica is lost, so the user must name its machine. */
+static int check_replicas(struct setup *s, const struct recover_request *q)
+{
+    struct surveyed_replica replicas[MACHINES_MAX];
+    const struct machine *unnamed = NULL;
+    unsigned responding = 0, listed = machine_list_replica_count(&s->list);
+    int r = survey_replicas(&s->list, &s->file.cluster, replicas);
+
+    if (r < 0)
+        return fail_survey(s, r);
+    for (unsigned i = 0; i < s->list.machine_count; i++) {
+        const struct machine *m = &s->list.machines[i];
+
+        responding += replicas[i].id != 0;
+        /* A majority that responds may only be electing its leader. */
+        if (replicas[i].has_quorum || responding > listed / 2)
+            return setup_fail(s, -EBUSY,
+                              "the metadata is not lost: replica %u on %s has a quorum; see "
+                              "vstackfs status" UNCHANGED,
+                              replicas[i].id, m->name);
+        if (unnamed == NULL && m->replica != 0 && replicas[i].id == 0 && !is_named(q, m->name))
+            unnamed = m;
+    }
+    if (unnamed == NULL)
+        return 0;
+    return setup_fail(s, -VS_EDOWN,
+                      "replica %u on %s does not respond. If it is only stopped or unreachable, "
+                      "bring it back; if it is lost, add %s to this command" UNCHANGED,
+                      unnamed->replica, unnamed->name, unnamed->name);
+}
+
+/* Find the listed disk whose directory is now at `path` on this machine. */
+static int identify_moved_disk(struct setup *s, const char *path, unsigned *ret_index)
+{
+    VS_AUTO_FREE char *name = NULL;
+    const struct machine_disk *disk = NULL;
+
+    if (cluster_ca_text(path, "node.name", &name) == 0) {
+        name[strcspn(name, "\n")] = '\0';
+        disk = machine_list_disk(&s->list, name);
+    }
+    if (disk == NULL)
+        return setup_fail(s, -ENOENT, "%s holds no node of this cluster; is its disk mounted?",
+                          path);
+    *ret_index = (unsigned)(disk - s->list.disks);
+    if (strcmp(disk->machine, s->local.name) == 0)
+        return setup_fail(s, -EINVAL,
+                          "%s is node %s of this machine; --disk is for those of a lost machine",
+                          path, disk->id);
+    return directory_check_disk(&s->local, path, &s->file.cluster, disk->id, s->why);
+}
+
+static int choose_sources(struct setup *s, struct recovery *rec)
+{
+    const char *moved_to[CLUSTER_NODES_MAX] = { NULL };
+    bool responds[CLUSTER_NODES_MAX];
+    int r = survey_nodes(&s->list, &s->file.cluster, responds);
+
+    if (r < 0)
+        return fail_survey(s, r);
+    for (unsigned i = 0, at = 0; i < s->request->disk_count; i++) {
+        r = identify_moved_disk(s, s->disks[i], &at);
+        if (r < 0)
+            return r;
+        if (responds[at] || moved_to[at] != NULL)
+            return setup_fail(s, -EEXIST, "%s is a second copy of node %s; leave it out",
+                              s->disks[i], s->list.disks[at].id);
+        moved_to[at] = s->disks[i];
+    }
+    rec->source_count = 0;
+    for (unsigned i = 0; i < s->list.disk_count; i++) {
+        const struct machine_disk *disk = &s->list.disks[i];
+        struct recovery_source source = { .is_moved = moved_to[i] != NULL };
+
+        snprintf(source.id, sizeof(source.id), "%s", disk->id);
+        if (source.is_moved)
+            snprintf(source.place, sizeof(source.place), "%s", moved_to[i]);
+        else
+            machine_disk_url(&s->list, disk, source.place);
+        if (source.is_moved || responds[i])
+            rec->sources[rec->source_count++] = source;
+        else if (disk->error[0] == '\0' && !is_named(rec->request, disk->id) &&
+                 !is_named(rec->request, disk->machine))
+            return setup_fail(s, -VS_EDOWN,
+                              "node %s on %s does not respond, and may hold the newest changes. "
+                              "Start it; if it is lost, add %s to this command" UNCHANGED,
+                              disk->id, disk->machine, disk->id);
+    }
+    if (rec->source_count == 0)
+        return setup_fail(s, -VS_EDOWN, "no node responds; start them" UNCHANGED);
+    return 0;
+}
+
+/* Salvage takes a record that it cannot fetch for a damaged one. */
+static int check_sources_remain(struct setup *s, const struct recovery *rec)
+{
+    bool responds[CLUSTER_NODES_MAX];
+    int r = survey_nodes(&s->list, &s->file.cluster, responds);
+
+    if (r < 0)
+        return fail_survey(s, r);
+    for (unsigned i = 0; i < rec->source_count; i++) {
+        const struct recovery_source *source = &rec->sources[i];
+
+        if (!source->is_moved && !responds[machine_list_disk(&s->list, source->id) - s->list.disks])
+            return setup_fail(s, -VS_EDOWN,
+                              "node %s stopped responding while it was read; run this command "
+                              "again" UNCHANGED,
+                              source->id);
+    }
+    return 0;
+}
+
+/* ---- the new replica ---- */
+
+static int choose_replica(struct setup *s, struct recovery *rec)
+{
+    for (rec->replica = s->list.last_replica + 1; rec->replica <= MACHINE_REBUILT_REPLICA_MAX;
+         rec->replica++) {
+        machine_replica_dir(&s->local, rec->replica, rec->dir);
+        if (access(rec->dir, F_OK) < 0)
+            return 0;
+    }
+    return setup_fail(s, -ENOBUFS, "the cluster has used all %d replica ids",
+                      MACHINE_REBUILT_REPLICA_MAX);
+}
+
+static int salvage_once(struct setup *s, struct recovery *rec)
+{
+    int r = check_replicas(s, rec->request);
+
+    if (r == 0)
+        r = choose_sources(s, rec);
+    if (r == 0)
+        r = choose_replica(s, rec);
+    if (r < 0)
+        return r;
+    printf("Rebuilding the metadata from %u of %u nodes\n", rec->source_count, s->list.disk_count);
+    fflush(stdout);
+    return setup_rebuild(s, rec);
+}
+
+/* A machine that was off may not know all nodes and replica ids. Then the salvaged list does. */
+static int salvage_newest(struct setup *s, struct recovery *rec)
+{
+    int r = salvage_once(s, rec);
+
+    while (r == 0 && rec->salvaged_list.revision > s->list.revision) {
+        puts("The nodes have a newer list of machines; starting again with that one");
+        setup_rebuild_discard(rec);
+        s->list = rec->salvaged_list;
+        r = salvage_once(s, rec);
+    }
+    return r;
+}
+
+static int check_result(struct setup *s, const struct recovery *rec)
+{
+    int r = check_sources_remain(s, rec);
+
+    if (r == 0 && rec->result->lost > 0 && !rec->request->force)
+        return setup_fail(s, -ENODATA,
+                          "%llu losses: see above. Bring missing nodes back, or give their disks "
+                          "with --disk; to accept the losses, add --force" UNCHANGED,
+                          (unsigned long long)rec->result->lost);
+    return r < 0 ? r : check_replicas(s, rec->request); /* The salvage may have taken days. */
+}
+
+static int supersede_replicas(struct setup *s, const struct recovery *rec)
+{
+    struct machine *self = machine_list_find(&s->list, s->local.name);
+
+    if (self == NULL || vs_id_cmp(&self->uuid, &s->local.uuid) != 0)
+        return setup_fail(s, -ENOENT,
+                          "this machine was removed from the cluster; use another" UNCHANGED);
+    machine_list_recover(&s->list, self, rec->replica);
+    for (unsigned i = 0; i < rec->source_count; i++)
+        if (rec->sources[i].is_moved)
+            machine_list_move_disk(&s->list, machine_list_disk(&s->list, rec->sources[i].id), self,
+                                   rec->sources[i].place);
+    return 0;
+}
+
+/* ---- the other machines ---- */
+
+/* Return a machine that is known to run, and has not followed yet. */
+static const struct machine *find_pending(const struct setup *s, const struct recovery *rec)
+{
+    for (unsigned i = 0; i < rec->source_count; i++) {
+        const struct machine_disk *disk = machine_list_disk(&s->list, rec->sources[i].id);
+        const struct machine *m = disk != NULL ? machine_list_find(&s->list, disk->machine) : NULL;
+
+        if (m != NULL && m->is_pending)
+            return m;
+    }
+    return NULL;
+}
+
+static const struct machine *find_joining(const struct setup *s)
+{
+    struct surveyed_replica replicas[MACHINES_MAX] = { { .id = 0 } };
+    const struct machine *joining = NULL;
+
+    if (machine_list_replica_count(&s->list) == 1)
+        return NULL;
+    (void)survey_replicas(&s->list, &s->file.cluster, replicas); /* Then none has responded. */
+    for (unsigned i = 0; i < s->list.machine_count; i++)
+        if (s->list.machines[i].replica != 0 && !replicas[i].has_quorum)
+            joining = &s->list.machines[i];
+    return joining;
+}
+
+static int await_machines(struct setup *s, struct recovery *rec)
+{
+    int64_t began_ns = vs_now_ns(&vs_clock_system);
+
+    for (;;) {
+        const struct machine *pending, *late;
+
+        /* The replica restarts when it gets peers. */
+        if (registry_read(&s->registry, &rec->salvaged_list, s->why) == 0)
+            s->list = rec->salvaged_list;
+        pending = find_pending(s, rec);
+        late = pending != NULL ? pending : find_joining(s);
+        if (late == NULL)
+            return 0;
+        if (vs_now_ns(&vs_clock_system) - began_ns >
+            vs_timeout_ms(pending != NULL ? FOLLOW_MS : JOIN_MS) * VS_NS_PER_MS)
+            return setup_fail(s, -ETIMEDOUT,
+                              "the metadata is recovered, but %s does not use it yet; see "
+                              "journalctl -u 'vstack*' there, and upgrade it if it is older",
+                              late->name);
+        nanosleep(&(struct timespec){ .tv_nsec = FOLLOW_POLL_NS }, NULL);
+    }
+}
+
+static int start_cluster(struct setup *s, struct recovery *rec)
+{
+    int r = setup_start_daemons(s);
+
+    if (r == 0)
+        r = await_machines(s, rec);
+    if (r == 0 && unit_mounts_cluster() &&
+        unit_control("is-enabled", NULL, MOUNT_UNIT, s->why) == 0) {
+        puts("Mounting the library");
+        fflush(stdout);
+        r = unit_start(MOUNT_UNIT, s->why);
+    }
+    if (r < 0)
+        return r;
+    setup_print_summary(s);
+    for (unsigned i = 0; i < s->list.machine_count; i++)
+        if (s->list.machines[i].is_pending)
+            printf("%s is still listed, and follows when it is back. If it is gone: vstackfs "
+                   "machine remove %s\n",
+                   s->list.machines[i].name, s->list.machines[i].name);
+    puts("Nothing is deleted from the nodes until you have checked the library and run vstackfs gc "
+         "--yes.");
+    return 0;
+}
+
+/* ---- the command ---- */
+
+static int check_machine(struct setup *s, const struct recover_request *q)
+{
+    int r;
+
+    if (!s->local.is_member || s->local.is_client || s->list.revision == 0)
+        return setup_fail(s, -EINVAL,
+                          "this is not a storage machine of a cluster from vstackfs setup; run "
+                          "this command on one, or see docs/RECOVERY.md");
+    r = check_names(s, q);
+    if (r == 0)
+        r = directory_check_access(&s->local, s->local.data, s->why);
+    if (r == 0)
+        r = machine_certify_client(&s->local, s->why);
+    return r < 0 ? r : machine_load_cluster(&s->file, s->why);
+}
+
+static int recover(struct setup *s, struct recovery *rec)
+{
+    int r = check_machine(s, rec->request);
+
+    rec->key.file = rec->request->key_file != NULL ? rec->request->key_file : setup_mount_key(s);
+    rec->key.may_ask = isatty(STDIN_FILENO) == 1;
+    if (r == 0)
+        r = salvage_newest(s, rec);
+    key_source_wipe(&rec->key);
+    if (r < 0 || rec->request->dry_run)
+        return r;
+    r = check_result(s, rec);
+    if (r == 0)
+        r = setup_make_directories(s);
+    if (r == 0)
+        r = supersede_replicas(s, rec);
+    if (r < 0)
+        return r;
+    rec->has_directory = false; /* Even a failed save may have reached the disk. */
+    return start_cluster(s, rec);
+}
+
+int setup_recover(const struct recover_request *request, struct salvage_result *result,
+                  char why[VS_WHY_BYTES])
+{
+    const struct setup_request as_setup = { .disks = request->disks,
+                                            .disk_count = request->disk_count,
+                                            .no_mount = true };
+    VS_AUTO_FREE struct recovery *rec = calloc(1, sizeof(*rec));
+    struct setup *s;
+    int r;
+
+    if (rec == NULL)
+        return vs_explain(-ENOMEM, why, "out of memory");
+    rec->request = request;
+    rec->result = result;
+    r = setup_new(&s, &as_setup, NULL, why);
+    if (r == 0)
+        r = recover(s, rec);
+    setup_rebuild_discard(rec);
+    setup_free(s);
+    return r;
+}

@@ -1,0 +1,300 @@
+/* units: edits settings files, and runs systemctl and journalctl. */
+#include "fs/admin/setup/units.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/os/text_file.h"
+#include "fs/mount/start/path.h"
+#include <fcntl.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#define CONF_BYTES_MAX 65536
+#define OUTPUT_BYTES   16384
+#define UNIT_DIR       "../systemd/system" /* relative to /etc/vstack */
+#define DROP_IN        "[Service]\nProtectHome=tmpfs\nBindPaths=\"-"
+#define PARENTS_MAX    32
+#define STATE_KEY      "STARTED_FOR"
+
+/* ---- settings ---- */
+
+static const char *next_line(const char *line)
+{
+    const char *end = strchrnul(line, '\n');
+
+    return *end == '\n' ? end + 1 : end;
+}
+
+static bool line_sets(const char *line, const char *key)
+{
+    line += strspn(line, " \t");
+    return strncmp(line, key, strlen(key)) == 0 && line[strlen(key)] == '=';
+}
+
+bool unit_setting(const char *conf, const char *key, char ret[UNIT_VALUE_BYTES])
+{
+    VS_AUTO_FREE char *text = NULL;
+    const char *value = NULL;
+    size_t len;
+
+    ret[0] = '\0';
+    if (text_file_load(conf, CONF_BYTES_MAX, &text, &len) < 0)
+        return false;
+    for (const char *line = text; *line != '\0'; line = next_line(line))
+        if (line_sets(line, key))
+            value = strchr(line, '=') + 1;
+    if (value == NULL)
+        return false;
+    len = strcspn(value, "\n");
+    while (len > 0 && strchr(" \t\r", value[len - 1]) != NULL)
+        len--;
+    if (len >= 2 && (value[0] == '"' || value[0] == '\'') && value[len - 1] == value[0]) {
+        value++;
+        len -= 2;
+    }
+    snprintf(ret, UNIT_VALUE_BYTES, "%.*s", (int)len, value);
+    return true;
+}
+
+bool unit_setting_has(const char *conf, const char *key, const char *text)
+{
+    char value[UNIT_VALUE_BYTES];
+
+    return unit_setting(conf, key, value) && strstr(value, text) != NULL;
+}
+
+/* Return `text` with the key set, on the heap; NULL if out of memory. */
+static char *with_setting(const char *text, const char *key, const char *value)
+{
+    char *result = NULL;
+    bool is_set = false;
+    size_t len;
+    FILE *f = open_memstream(&result, &len);
+
+    if (f == NULL)
+        return NULL;
+    for (const char *line = text; *line != '\0'; line = next_line(line)) {
+        if (!line_sets(line, key))
+            fprintf(f, "%.*s\n", (int)strcspn(line, "\n"), line);
+        else if (!is_set)
+            is_set = fprintf(f, "%s=\"%s\"\n", key, value) > 0;
+    }
+    if (!is_set)
+        fprintf(f, "%s=\"%s\"\n", key, value);
+    if (fclose(f) == 0)
+        return result;
+    free(result);
+    return NULL;
+}
+
+int unit_set(const char *conf, const char *const pairs[], char why[VS_WHY_BYTES])
+{
+    VS_AUTO_FREE char *text = NULL;
+    struct stat st = { .st_mode = 0644 };
+    size_t len;
+    int r = text_file_load(conf, CONF_BYTES_MAX, &text, &len);
+
+    if (r == -ENOENT)
+        text = strdup("");
+    else if (r < 0 || stat(conf, &st) < 0)
+        return vs_explain(-EIO, why, "cannot read %s: %s", conf, vs_err_text(r < 0 ? r : -errno));
+    for (unsigned i = 0; text != NULL && pairs[i] != NULL; i += 2) {
+        VS_AUTO_FREE char *before = text;
+
+        text = with_setting(before, pairs[i], pairs[i + 1]);
+    }
+    return machine_save_text(conf, text, st.st_mode & 0777, why);
+}
+
+/* ---- systemctl ---- */
+
+static int spawn(const char *const argv[], int output_fd, pid_t *ret)
+{
+    posix_spawn_file_actions_t actions;
+    int r = posix_spawn_file_actions_init(&actions);
+
+    if (r != 0)
+        return -r;
+    r = posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    if (r == 0)
+        r = posix_spawn_file_actions_adddup2(&actions, output_fd, STDOUT_FILENO);
+    if (r == 0)
+        r = posix_spawn_file_actions_adddup2(&actions, output_fd, STDERR_FILENO);
+    if (r == 0)
+        r = posix_spawnp(ret, argv[0], &actions, NULL, (char *const *)argv, environ);
+    posix_spawn_file_actions_destroy(&actions);
+    return -r;
+}
+
+/* Run a program from PATH. `output` gets what it printed, or why it could not be run. */
+static int run(const char *const argv[], char output[OUTPUT_BYTES])
+{
+    int fds[2], status = 0, r = pipe2(fds, O_CLOEXEC) < 0 ? -errno : 0;
+    ssize_t len = 0;
+    pid_t pid = 0;
+
+    if (r == 0) {
+        r = spawn(argv, fds[1], &pid);
+        close(fds[1]);
+        len = r == 0 ? fd_read_all(fds[0], output, OUTPUT_BYTES - 1) : 0;
+        close(fds[0]);
+    }
+    if (r < 0)
+        return vs_explain(r, output, "%s", vs_err_text(r));
+    while (len > 0 && output[len - 1] == '\n')
+        len--;
+    output[len > 0 ? len : 0] = '\0';
+    return TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) == pid && status == 0 ? 0 : -ECHILD;
+}
+
+int unit_control(const char *verb, const char *flag, const char *unit, char why[VS_WHY_BYTES])
+{
+    const char *const argv[] = { "systemctl", verb, flag != NULL ? flag : "--quiet", unit, NULL };
+    char output[OUTPUT_BYTES];
+    int r = run(argv, output);
+
+    return r < 0 ? vs_explain(r, why, "systemctl %s %s failed: %.600s", verb, unit, output) : 0;
+}
+
+int unit_start(const char *unit, char why[VS_WHY_BYTES])
+{
+    char match[UNIT_NAME_BYTES + 32], output[OUTPUT_BYTES];
+    const char *const argv[] = { "journalctl",   "--quiet", "--lines=1", "--priority=err",
+                                 "--output=cat", match,     NULL };
+    int r = unit_control("enable", NULL, unit, why); /* Removing the package disables it. */
+
+    if (r < 0)
+        return r;
+    r = unit_control("start", NULL, unit, why);
+    snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s.service", unit);
+    if (r < 0 && run(argv, output) == 0 && output[0] != '\0')
+        vs_why_printf(why, "%s did not start: %.700s (journalctl -u %s)", unit, output, unit);
+    return r;
+}
+
+bool unit_mentions(const char *unit, const char *text)
+{
+    const char *const argv[] = { "systemctl", "cat", "--quiet", unit, NULL };
+    char output[OUTPUT_BYTES];
+
+    return run(argv, output) == 0 && strstr(output, text) != NULL;
+}
+
+bool unit_was_started(const char *unit, const char *data)
+{
+    VS_AUTO_FREE char *text = NULL;
+    char record[MACHINE_PATH_BYTES];
+    size_t len;
+
+    snprintf(record, sizeof(record), "/var/lib/vstack-units/%s.service", unit);
+    if (text_file_load(record, CONF_BYTES_MAX, &text, &len) < 0)
+        return false;
+    for (const char *line = text; *line != '\0'; line = next_line(line))
+        if (strcspn(line, "\n") == strlen(data) && strncmp(line, data, strlen(data)) == 0)
+            return true;
+    return false;
+}
+
+bool unit_mounts_cluster(void)
+{
+    char conf[MACHINE_PATH_BYTES], cluster[MACHINE_PATH_BYTES];
+
+    return unit_setting_has(machine_config_path(conf, "mount.conf"), "OPTIONS",
+                            machine_config_path(cluster, "cluster.json"));
+}
+
+int unit_check_mounted(const char *path, char why[VS_WHY_BYTES])
+{
+    enum { FIXED_ARGS = 3 };
+    const char *argv[FIXED_ARGS + PARENTS_MAX + 1] = { "systemctl", "show",
+                                                       "--property=LoadState,ActiveState" };
+    char parents[PARENTS_MAX][CLUSTER_DATA_BYTES], output[OUTPUT_BYTES], *unit = output;
+    unsigned count = 0;
+    int r;
+
+    for (const char *end = path; *end != '\0' && count < PARENTS_MAX; count++) {
+        end = strchrnul(end + 1, '/');
+        snprintf(parents[count], sizeof(parents[count]), "%.*s", (int)(end - path), path);
+        argv[FIXED_ARGS + count] = parents[count];
+    }
+    r = run(argv, output);
+    if (r < 0)
+        return vs_explain(r, why, "cannot ask systemd for the disk of %.300s: %.600s", path,
+                          output);
+    for (unsigned i = 0; i < count && unit != NULL; i++) {
+        char *next = strstr(unit, "\n\n"); /* An empty line separates the units. */
+
+        if (next != NULL)
+            *next++ = '\0';
+        if (strstr(unit, "LoadState=loaded") != NULL && strstr(unit, "ActiveState=active") == NULL)
+            return vs_explain(-ENODEV, why,
+                              "cannot use %.300s: the disk that belongs on %.300s is not mounted; "
+                              "mount it, or remove it from /etc/fstab",
+                              path, parents[i]);
+        unit = next;
+    }
+    return 0;
+}
+
+/* systemctl does not sync the link that enables a unit. */
+static void sync_enabled_units(void)
+{
+    char path[MACHINE_PATH_BYTES];
+    VS_AUTO_FD int fd = open(machine_config_path(path, UNIT_DIR "/multi-user.target.wants"),
+                             O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+    if (fd >= 0)
+        (void)fsync(fd); /* Saving the settings reports a failed disk. */
+}
+
+int unit_activate(const char *unit, const char *conf, const char *state, char why[VS_WHY_BYTES])
+{
+    char recorded[UNIT_VALUE_BYTES];
+    int r;
+
+    if (unit_setting(conf, STATE_KEY, recorded) && strcmp(recorded, state) == 0)
+        return 0;
+    r = unit_control("enable", NULL, unit, why);
+    if (r == 0)
+        r = unit_control("restart", "--no-block", unit, why);
+    if (r == 0)
+        sync_enabled_units();
+    return r < 0 ? r : unit_set(conf, (const char *const[]){ STATE_KEY, state, NULL }, why);
+}
+
+/* ---- directories that ProtectHome= and PrivateTmp= hide ---- */
+
+bool unit_hides(const char *path)
+{
+    static const char *const hidden[] = { "/home/", "/root/", "/tmp/", "/var/tmp/" };
+
+    for (unsigned i = 0; i < sizeof(hidden) / sizeof(hidden[0]); i++)
+        if (strncmp(path, hidden[i], strlen(hidden[i])) == 0)
+            return true;
+    return false;
+}
+
+int unit_expose(const char *unit, const char *path, char why[VS_WHY_BYTES])
+{
+    char file[MACHINE_PATH_BYTES], text[2 * CLUSTER_DATA_BYTES + 64] = DROP_IN;
+    char *slash, *end = text + strlen(text);
+
+    machine_config_path(file, UNIT_DIR "/%s.service.d/data.conf", unit);
+    if (path == NULL) {
+        (void)unlink(file); /* Most units have none. */
+        return 0;
+    }
+    for (size_t i = 0; path[i] != '\0' && i < CLUSTER_DATA_BYTES; i++) {
+        if (path[i] == '%' || path[i] == ':')
+            *end++ = path[i] == '%' ? '%' : '\\';
+        *end++ = path[i];
+    }
+    memcpy(end, "\"\n", 3);
+    slash = strrchr(file, '/');
+    *slash = '\0';
+    (void)data_path_make(file); /* Saving reports an error. */
+    *slash = '/';
+    return machine_save_text(file, text, 0644, why);
+}

@@ -1,0 +1,164 @@
+/* parts: the functions that the files of fs/mount/inbox call in each other. Functions marked
+ * "(waits)" block, so only ops threads may call them. */
+#ifndef VS_FS_MOUNT_INBOX_PARTS_H
+#define VS_FS_MOUNT_INBOX_PARTS_H
+
+#include "fs/mount/inbox/state.h"
+
+/* ---- functions of fs/mount/inbox/overwrite.c (they wait) ---- */
+/* Call this before a handle with an inbox node truncates, extends or zeroes its file. The handle
+ * may continue with a new upload that has the first `keep_bytes` bytes. */
+int inbox_protect(struct vsfs *fs, struct file *f, uint64_t keep_bytes);
+/* A user moves this file out of the inbox, or links it. Its present writers keep it. */
+void inbox_relinked(struct vsfs *fs, struct inode *i);
+
+/* ---- functions of fs/mount/inbox/remove.c (they wait) ---- */
+/* The name of this stored file is about to be unlinked or replaced. Publish the file, or move it to
+ * the trash. The caller holds i->names. 1: the file has left the inbox; 0: it may be deleted. */
+int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool is_unlink);
+/* A writer is about to overwrite this upload, which cannot be published. Move it to the trash if it
+ * is interrupted or was refused, and nobody else writes it. The caller holds i->names. 1: it has
+ * left the inbox. */
+int inbox_preserve_overwritten(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
+/* A new file gets this name, and is not published yet. The caller holds no lock. */
+void inbox_name_made(struct vsfs *fs, struct inbox_name at);
+/* A stored file is about to be renamed. If it is "NAME.temp.EXT", and was created while NAME.EXT
+ * was an alias, it is a new version of that file, which is moved to the trash. */
+void inbox_rewrite_ends(struct vsfs *fs, const struct ns_attr *attr, struct inbox_name from,
+                        struct inbox_name to);
+
+/* ---- functions of fs/mount/inbox/files.c ---- */
+/* End the writing of `i` by this handle: commit the file, and with `settle` publish it. (waits) */
+int inbox_leave(struct vsfs *fs, const struct file *f, struct inode *i, bool settle);
+
+/* ---- functions of fs/mount/inbox/names.c ---- */
+bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b);
+/* Like inbox_unlink(), but a stored file is deleted. (waits) */
+int inbox_delete(struct vsfs *fs, struct inbox_name at);
+
+/* ---- functions of fs/mount/inbox/inbox.c ---- */
+/* close() of this file has stored it. From now on a lookup at its place in the tree waits until it
+ * is published. */
+void inbox_flushed(struct vsfs *fs, struct inode *i);
+/* Like inbox_flushed(), for the file with this name in the inbox. */
+void inbox_expect(struct vsfs *fs, uint64_t ino, struct inbox_name at);
+/* This file will not be published soon, because it is written again or its commit failed. Lookups
+ * stop waiting for it. */
+void inbox_unexpect(struct vsfs *fs, uint64_t ino);
+/* The file with this name in the inbox was removed. Lookups stop waiting for it. */
+void inbox_unexpect_name(struct vsfs *fs, struct inbox_name at);
+
+/* ---- functions of fs/mount/inbox/list.c ---- */
+/* Returns 1 if another mount with a valid lease has written this file last. (waits) */
+int inbox_is_theirs(struct vsfs *fs, uint64_t ino);
+
+/* ---- functions of fs/mount/inbox/task.c ---- */
+/* Run a copy of `task` after the delay. A waiting task replaces those of the same file or name. If
+ * this fails (-ENOBUFS: too many wait) or the inbox is stopping, the next start does the work. */
+int inbox_task_start(struct inbox *b, const struct inbox_task *task, int64_t delay_ns);
+/* End the wait of a task, which then runs at once or not at all. The caller holds b->lock. */
+void inbox_task_end_wait(struct inbox_task *t, bool run);
+/* Return a copy of the waiting task of a file. False: it has none. */
+bool inbox_waiting_find(struct inbox *b, uint64_t ino, struct inbox_task *ret);
+/* Write the names of up to `max` waiting playlists in this directory, and return their number. */
+size_t inbox_waiting_playlists(struct inbox *b, uint64_t dir, struct inbox_name *ret, size_t max);
+/* End the waits of the files that wait for this playlist or video. */
+void inbox_waiting_release(struct inbox *b, struct inbox_name at);
+
+void inbox_dir_gone(struct inbox *b, uint64_t dir);
+/* A name was made in a directory of the inbox: list that directory, and those above it, again. */
+void inbox_dir_used(struct inbox *b, struct inbox_name made);
+/* A name was removed from a directory of the inbox: hide the directory if it is empty now.
+ * (waits) */
+void inbox_dir_left(struct vsfs *fs, uint64_t dir);
+/* Say whether this directory has provisional files; for the inbox itself also directories below it
+ * count. */
+bool inbox_dir_busy(struct vsfs *fs, uint64_t dir);
+/* Return the directory of the tree in which the files of this one are published; 0 when unknown. */
+uint64_t inbox_dir_mirror(struct inbox *b, uint64_t dir);
+void inbox_dir_set_mirror(struct inbox *b, uint64_t dir, uint64_t mirror);
+/* Return the same name in the mirror of its directory. */
+struct inbox_name inbox_target(struct inbox *b, struct inbox_name at);
+/* Remove all directories without files below `dir`. (waits) */
+int inbox_dirs_sweep(struct vsfs *fs, uint64_t dir, unsigned depth);
+void inbox_dirs_sweep_later(struct vsfs *fs); /* once the inbox is idle */
+
+/* ---- functions of fs/mount/inbox/alias.c ---- */
+/* Add the alias of a file that is about to be published. -ENOBUFS: there are too many. */
+int inbox_alias_add(struct inbox *b, struct inbox_name at, uint64_t ino);
+/* The publish has ended, and the file `ino` is at `place` in the tree. */
+void inbox_alias_set(struct inbox *b, struct inbox_name at, uint64_t ino, struct inbox_name place);
+/* Return the place of the file of an alias; waits for a publish in progress. -ENOENT: the file was
+ * renamed or removed. (waits) */
+int inbox_alias_place(struct vsfs *fs, struct inbox_name at, struct inbox_name *ret);
+/* Restore the aliases of the previous worker, and set their records to NULL. */
+void inbox_aliases_restore(struct inbox *b, struct handover_record **records, size_t count);
+/* Free the oldest aliases, as far as they have expired. The caller holds b->lock. */
+void inbox_aliases_expire(struct inbox *b, int64_t now_ns);
+
+/* ---- functions of fs/mount/inbox/sidecar.c ---- */
+/* A file with this name is arriving (`number` is 0), or was published with this number. Videos are
+ * noted, and the number of any file for its "._NAME". */
+void inbox_video_note(struct inbox *b, struct inbox_name at, unsigned number);
+void inbox_videos_clear(struct inbox *b);
+/* Return the name with which this file is published. */
+struct inbox_name inbox_sidecar_name(struct inbox *b, struct inbox_name at);
+/* Say whether this is a sidecar file whose video may be still to come. (waits) */
+bool inbox_sidecar_waits(struct vsfs *fs, struct inbox_name at);
+
+/* ---- functions of fs/mount/inbox/publish.c ---- */
+/* A complete file got this name by rename, link, symlink or mknod: publish it soon, unless the name
+ * is temporary. */
+void inbox_named(struct vsfs *fs, uint64_t ino, struct inbox_name at);
+/* A user is about to give this stored file a name by rename or link, and thereby declares it
+ * complete. (waits) */
+int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, struct inbox_name to);
+/* Another upload is about to replace the file of this name in the inbox. If that file is complete,
+ * publish it first, because its close() has promised this. The caller holds inode->names. 1: the
+ * file has left the inbox; 0: it may be replaced; or an error. (waits) */
+int inbox_publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at);
+/* The same, but the file never replaces one of the library. (waits) */
+int inbox_publish_beside(struct vsfs *fs, uint64_t ino, struct inbox_name at);
+/* Publish a file under a free name, without an alias or an event. ret_place->dir is 0 if it was
+ * dropped as a duplicate. The caller holds inode->names. (waits) */
+int inbox_publish_for_trash(struct vsfs *fs, uint64_t ino, struct inbox_name at,
+                            struct inbox_name *ret_place);
+/* Publish a file, leave it, or let it wait, by the result of inbox_decide(). (waits) */
+int inbox_settle(struct vsfs *fs, const struct inbox_settle *s);
+
+/* ---- functions of fs/mount/inbox/look.c ---- */
+/* The result of inbox_look() about a file, and about the file that has its name in the tree. */
+struct inbox_look {
+    uint64_t version; /* version of the file that was read; 0 when none was */
+    enum inbox_why why;
+    uint64_t whole_bytes; /* with INBOX_FOR_BYTES: the least size of the complete file */
+    bool heal; /* if the file in the tree has the same content, give it the chunks of this one */
+    /* the file in the tree if this one begins with its bytes, otherwise 0; and its version */
+    uint64_t part, part_version;
+    bool fills_holes;   /* `part` has the same size, and this file has data where it has holes */
+    bool name_is_taken; /* in the tree */
+    bool is_init_segment;
+};
+/* Read this version of the file; 0 means the newest one that this mount knows. The caller holds no
+ * lock. -EAGAIN: s->recover is set, and there is much to read; -ECANCELED: the mount ends.
+ * (waits) */
+int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, uint64_t version,
+               struct inbox_look *ret);
+/* Say whether bytes are missing from this stored video. (waits) */
+bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
+/* Examine the file of the same name in the tree. Without `whole`, the content of the file in the
+ * inbox, only ret->heal and ret->name_is_taken are set. (waits) */
+struct content;
+int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct content *whole,
+                         struct inbox_look *ret);
+
+/* ---- functions of fs/mount/inbox/recording.c (they wait) ---- */
+/* Return why this playlist must wait. */
+enum inbox_why inbox_playlist_why(struct vsfs *fs, struct inbox_name at, struct content *c);
+/* Say whether a playlist without an end in the same directory names this file. */
+bool inbox_is_segment(struct vsfs *fs, struct inbox_name at);
+/* Say whether this file is a playlist or a segment of a recording in progress. Then a new file of
+ * that name replaces it before it is published. */
+bool inbox_is_recording(struct vsfs *fs, uint64_t ino, struct inbox_name at);
+
+#endif

@@ -1,0 +1,108 @@
+/* vsfs: functions that every file-system operation needs: the time, journal changes, lists of the
+ * metadata.
+ *
+ * Failure: vsfs_change() returns the journal's error; it does not retry. */
+#include "fs/mount/inode/vsfs.h"
+#include "common/base/assert.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "fs/mount/inode/dir_view.h"
+#include "fs/mount/inode/handover.h"
+#include "fs/mount/inode/inode_table.h"
+
+#define NAMES_PAGE 128 /* number of names of a directory that are requested at a time */
+
+struct ns_time vsfs_now(const struct vsfs *fs)
+{
+    int64_t ns = vs_real_ns(fs->clock);
+    int64_t s = ns / VS_NS_PER_S;
+
+    if (ns % VS_NS_PER_S < 0)
+        s--;
+    return (struct ns_time){ .s = s, .ns = (uint32_t)(ns - s * VS_NS_PER_S) };
+}
+
+/* Say whether this inode is known to be a regular file. */
+static bool is_file(struct vsfs *fs, uint64_t ino)
+{
+    struct inode *i = ino != 0 ? inode_find(fs->inodes, ino) : NULL;
+    bool is;
+
+    if (i == NULL)
+        return false;
+    is = inode_state(i).is_file;
+    inode_put(fs->inodes, i);
+    return is;
+}
+
+int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret)
+{
+    struct ns_entry entry = *e;
+    struct meta_req req = { .op = META_CHANGE, .entry = &entry };
+    enum dir_view_change what;
+    int r;
+
+    if (entry.now.s == 0 && entry.now.ns == 0)
+        entry.now = vsfs_now(fs);
+    if (entry.kind == NS_E_CREATE)
+        handover_change_creates(entry.now.s * VS_NS_PER_S + entry.now.ns);
+    what = dir_view_begin(fs->dirs, &entry, fs->dirs != NULL && is_file(fs, entry.ino));
+    r = meta_call(fs->meta, &req);
+    req.answer.status = r;
+    dir_view_end(fs->dirs, what, &entry, &req.answer);
+    VS_ASSERT(r <= 0);
+    if (r == -VS_EDOWN)
+        atomic_store(&fs->lost_answer_until_ns, vs_now_ns(&vs_clock_system) + VSFS_LOST_ANSWER_NS);
+    fs->change_error = r == -VS_EDOWN || r == -EIO ? r : 0;
+    if (ret != NULL)
+        *ret = req.answer;
+    return r;
+}
+
+int vsfs_each_name(struct vsfs *fs, uint64_t dir, bool with_attr, vsfs_name_fn *fn, void *arg)
+{
+    VS_AUTO_FREE struct ns_dirent *items = calloc(NAMES_PAGE, sizeof(*items));
+    struct meta_req req = { .op = META_READDIR,
+                            .ino = dir,
+                            .with_attr = with_attr,
+                            .dirents = items,
+                            .dirents_max = NAMES_PAGE };
+    int r = items != NULL ? 0 : -ENOMEM;
+
+    while (r == 0) {
+        r = meta_call(fs->meta, &req);
+        if (r < 0 || req.dirents_count == 0)
+            break;
+        for (uint32_t n = 0; r == 0 && n < req.dirents_count; n++)
+            r = fn(fs, dir, &items[n], arg);
+        req.cookie = items[req.dirents_count - 1].cookie;
+    }
+    return r;
+}
+
+int vsfs_next_pair(struct vsfs_pairs *p)
+{
+    if (p->at == p->count && !p->is_last) {
+        int n = meta_scan_ids(p->fs->meta, p->scan, &p->after, p->page, VSFS_PAIRS_PAGE);
+
+        if (n < 0)
+            return n;
+        p->at = 0;
+        p->count = (uint32_t)n;
+        p->is_last = n < VSFS_PAIRS_PAGE;
+    }
+    if (p->at == p->count)
+        return 0;
+    p->after = p->page[p->at++];
+    meta_pair_get(&p->after, &p->first, &p->second);
+    return 1;
+}
+
+int vsfs_find_pair(struct vsfs *fs, enum meta_scan scan, uint64_t first, uint64_t *ret)
+{
+    struct vsfs_pairs p = { .fs = fs, .scan = scan, .after = meta_pair(first - 1, 0) };
+    int r = vsfs_next_pair(&p);
+
+    *ret = p.second;
+    return r == 1 ? p.first == first : r;
+}

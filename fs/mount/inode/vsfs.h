@@ -1,0 +1,199 @@
+/* vsfs: the struct of a mount, which all file-system operations use. fs/mount/start/vsfs_start.c
+ * and fs/mount/daemon/mount.c fill it.
+ *
+ * Threads and their work:
+ *   FUSE loop threads   decode requests, append written bytes, start reads; never wait for a disk
+ *   ops                 bounded pool: changes of the namespace, flush and commit, which wait
+ *   exec                coding, hashing, timers
+ *   stores, metadata    their own threads; completions reply to the kernel from there
+ *
+ * Lock order: inode->names, inode->lock, then the locks inside inode_table, provisional, inbox,
+ * upload. No lock is held while calling the kernel (fuse_reply_*, notify) or across meta_call().
+ * The exception is inode->names, which may be held across meta_call() and notify_attr(). */
+#ifndef VS_FS_MOUNT_INODE_VSFS_H
+#define VS_FS_MOUNT_INODE_VSFS_H
+
+#include "common/base/clock.h"
+#include "common/crypt/key_source.h"
+#include "common/os/exec.h"
+#include "common/os/timed_call.h"
+#include "ingest/cut/cutter.h"
+#include "ingest/put/upload.h"
+#include "meta/client/client.h"
+#include "meta/gc/collect.h"
+#include "meta/repair/heal.h"
+#include "node/disk/scrub_schedule.h"
+#include "node/store/store_set.h"
+#include "sched/fetch/reader.h"
+
+#define VSFS_OPS_THREADS    16
+#define VSFS_CPU_THREADS    2
+#define VSFS_INOS_RESERVE   4096 /* inode numbers that are reserved from the journal at a time */
+/* time during which a change without an answer may still be carried out */
+#define VSFS_LOST_ANSWER_NS (60 * VS_NS_PER_S)
+
+struct fuse_session;
+struct data_cluster;
+struct data_metas;
+struct inode;
+struct inode_table;
+struct provisional;
+struct inbox;
+struct alerts;
+struct media_worker;
+struct checkpoints;
+struct store_watch;
+struct node_follow;
+struct view_report;
+struct meta_copy;
+struct notify;
+struct read_ahead;
+struct disk_cache;
+struct announce;
+struct cache_guard;
+struct dir_view;
+struct feed_follow;
+struct mount_lease;
+struct trash_keeper;
+
+struct vsfs_options {
+    const char *mountpoint; /* absolute path */
+    /* absolute path; it has the metadata and, by default, the stores nodes/n1 .. n5 */
+    const char *data_dir;
+    const char *disks[STORE_SET_MAX]; /* paths from --disk, absolute; each is a node */
+    unsigned disk_count;
+    /* path from --cluster, absolute, for nodes on other machines; or NULL */
+    const char *cluster_file;
+    bool foreground;
+    bool allow_other;
+    bool existing;  /* option --existing: never create a library */
+    bool read_only; /* option -o ro */
+    bool encrypt;   /* option --encrypt: a new store gets a key */
+    /* where the secret of an encrypted store comes from; NULL: the terminal is not asked */
+    struct key_source *key_source;
+    uint8_t read_policy; /* option -o read-policy, as enum fetch_policy */
+    uint8_t taken;       /* option -o taken=keep-both|replace|refuse, as enum ns_taken */
+    unsigned alias_s;    /* option -o alias=S, default 10 */
+    unsigned commit_s;   /* option -o commit=S; 0 means the default */
+    /* option -o staging=SIZE; 0 means a quarter of the free space at the start */
+    uint64_t staging_bytes_max;
+    uint64_t superblock_bytes; /* option --superblock-size; 0 means the default */
+    unsigned reserve_percent;  /* option --reserve, default 5 */
+    struct scrub_schedule scrub;
+    unsigned repair_after_s;  /* option --repair-after in seconds; 0 means the default */
+    size_t cache_bytes;       /* option -o cache=SIZE; 0 means by the memory limit */
+    const char *cache_dir;    /* absolute path from --cache-dir; NULL: there is no disk cache */
+    uint64_t cache_dir_bytes; /* option --cache-size; 0 means the default */
+    size_t write_bytes;       /* option -o write-buffer=SIZE; 0 means the same */
+    /* option -o lease=S, which must be the same for all mounts; 0 means the default */
+    unsigned lease_s;
+};
+
+struct vsfs {
+    struct vsfs_options opt;
+    const struct vs_clock *clock;
+    int64_t started_ns; /* by `clock` */
+    /* path of the pinned data directory (common/os/pinned_dir.h); NULL until it is open */
+    const char *data_pinned;
+    struct meta_client *meta;
+    struct store_set stores;
+    struct data_cluster *nodes; /* connections to the nodes with --cluster; otherwise NULL */
+    /* Connections to the replicas of the metadata, which other mounts use, too. NULL: the metadata
+     * is in this process. */
+    struct data_metas *metas;
+    struct vs_exec *exec, *ops;
+    struct chunk_reader *reader;
+    struct read_ahead *ahead; /* NULL disables read-ahead */
+    struct disk_cache *disk;  /* chunks on the disk of --cache-dir; may be NULL */
+    struct disk_cache
+        *probes;      /* the probe cache there (fs/mount/jobs/probe_cache.h); may be NULL */
+    int disk_lock_fd; /* of its directory; valid with `disk` */
+    struct cutter *cutter;
+    struct upload_env *uploads;
+    struct collect *collect;
+    /* repairs lost fragments; NULL if the leader of the metadata replicas does */
+    struct heal *heal;
+    struct inode_table *inodes;
+    struct provisional *provisional;
+    struct inbox *inbox;
+    struct alerts *alerts; /* owned by fs/mount/daemon/mount.c; NULL without a receiver */
+    struct media_worker *media;
+    struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */
+    struct store_watch *watch;
+    struct trash_keeper *trash; /* expires the trash, and makes it yield; may be NULL */
+    /* used if the replicas of the metadata are in other processes */
+    struct node_follow *node_follow;
+    struct view_report *view_report;
+    struct meta_copy *copy; /* keeps copies of the metadata on the stores; may be NULL */
+    struct notify *notify;  /* NULL until the file system is mounted */
+    /* causes inotify events for changes without a system call; may be NULL */
+    struct announce *announce;
+    bool shared; /* whether other mounts may change the cluster */
+    /* This mount may only read, because its certificate has the role of a viewer or its data
+     * directory is read-only: `collect`, `heal`, `media` and `copy` are NULL, and `mount` is 0. */
+    bool is_viewer;
+    /* decides whether the kernel may cache an answer; NULL: it always may */
+    struct cache_guard *guard;
+    struct dir_view *dirs; /* cached attributes of directories; NULL unless `shared` */
+    /* Until this time the change feed may have changes by this mount whose answers were lost. */
+    _Atomic int64_t lost_answer_until_ns;
+    _Atomic uint64_t feed_resets; /* number of times that changes by other mounts were missed */
+    /* this mount knows all changes up to this slot of the journal; 0 when there is none */
+    _Atomic uint64_t feed_slot;
+    struct mount_lease *lease; /* NULL unless `shared` */
+    /* receives changes by other mounts; NULL unless `shared` and mounted */
+    struct feed_follow *follow;
+    struct fuse_session *se;        /* set once the file system is mounted */
+    int staging_fd;                 /* directory for staging files, DATA/staging */
+    uint64_t staging_used;          /* in bytes; changed atomically */
+    _Atomic uint64_t written_bytes; /* taken from writers since the start */
+    /* counts the chunks for reports (fs/mount/report/evidence.h); NULL before the first one */
+    struct census_keeper *census;
+    struct timed_calls checks, disk_checks, change_checks, counts; /* fs/mount/report/evidence.h */
+    _Atomic int change_error; /* of the last change, if the metadata could not carry it out */
+    /* whether it was logged that the staging space is full; reset when half of it is free again */
+    _Atomic bool staging_full_logged;
+    struct vs_id cluster;
+    struct crypt_key *key; /* encrypts what the stores keep; NULL: they keep it as it is */
+    /* number of this mount in the metadata (fs/mount/peers/mount_id.h); 0 if no other mount uses
+     * them */
+    uint64_t mount;
+    /* whether a replaced fragment could not be deleted (fs/mount/start/clean_mark.h) */
+    _Atomic bool missed;
+    int64_t audited_s; /* when the last audit of all stores began; 0 before the first one */
+    _Atomic bool single_device; /* all stores are on one disk */
+    /* owner of inbox/.ignore, and the time until which it counts as removed */
+    _Atomic uint32_t ignore_uid;
+    _Atomic int64_t ignore_removed_until_ns;
+};
+
+/* Return the current time in the form of the metadata. */
+struct ns_time vsfs_now(const struct vsfs *fs);
+
+/* Make one change of the journal and wait for it; only ops threads may call this. Returns the
+ * status of the answer. */
+int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret);
+
+/* Call `fn` for each stored name of a directory, until it returns a value other than 0, which is
+ * then the result. With `with_attr` e->attr is complete, otherwise it only has the inode and type.
+ * This blocks. */
+typedef int vsfs_name_fn(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg);
+int vsfs_each_name(struct vsfs *fs, uint64_t dir, bool with_attr, vsfs_name_fn *fn, void *arg);
+
+/* A list of the metadata whose items are pairs of numbers. The caller sets `fs` and `scan`. */
+#define VSFS_PAIRS_PAGE 256
+struct vsfs_pairs {
+    struct vsfs *fs;
+    enum meta_scan scan;
+    struct vs_id after;                 /* the list begins after this pair */
+    uint64_t first, second;             /* results */
+    struct vs_id page[VSFS_PAIRS_PAGE]; /* private to vsfs.c from here on */
+    uint32_t at, count;
+    bool is_last;
+};
+/* 1: the next pair is in `first` and `second`; 0: there are no more. This blocks. */
+int vsfs_next_pair(struct vsfs_pairs *p);
+/* Find the pair whose first number is `first`. 1: *ret is its second number; 0: there is none. */
+int vsfs_find_pair(struct vsfs *fs, enum meta_scan scan, uint64_t first, uint64_t *ret);
+
+#endif

@@ -1,0 +1,214 @@
+/* lost_files: finds the files with lost chunks.
+ *
+ * Failure: a directory or file that is deleted during the walk is skipped. One that cannot be read,
+ * because its manifest is damaged or was just replaced, is skipped too, and the list is then
+ * reported as incomplete. */
+#include "fs/mount/jobs/lost_files.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/os/min_timeout.h"
+#include "fs/mount/jobs/media_worker.h"
+#include "fs/mount/read/content.h"
+#include "meta/inventory/census_keeper.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define WALK_PAGE 256
+
+struct walk_dir {
+    struct walk_dir *next;
+    uint64_t ino;
+    char path[]; /* ends with '/'; "" for the root */
+};
+
+struct walk {
+    struct vsfs *fs;
+    const struct vs_id *lost; /* ids of lost chunks, ascending */
+    size_t lost_count;
+    struct walk_dir *dirs; /* directories that were not read yet, the newest first */
+    struct vs_json *named;
+    uint64_t found;
+    bool has_skipped; /* whether a file or directory could not be read */
+    int64_t until_ns;
+};
+
+static int walk_push(struct walk *w, const char *path, const struct ns_dirent *e)
+{
+    size_t len = strlen(path);
+    struct walk_dir *d = malloc(sizeof(*d) + len + e->name_len + 2);
+
+    if (d == NULL)
+        return -ENOMEM;
+    d->ino = e->attr.ino;
+    d->next = w->dirs;
+    memcpy(mempcpy(d->path, path, len), e->name, e->name_len);
+    memcpy(d->path + len + e->name_len, e->name_len > 0 ? "/" : "", e->name_len > 0 ? 2 : 1);
+    w->dirs = d;
+    return 0;
+}
+
+static int compare_ids(const void *a, const void *b)
+{
+    return vs_id_cmp(a, b);
+}
+
+static bool is_lost(const struct walk *w, const struct vs_id *id)
+{
+    return bsearch(id, w->lost, w->lost_count, sizeof(*w->lost), compare_ids) != NULL;
+}
+
+/* Returns 1 if a chunk of the file is lost, otherwise 0 or an error. */
+static int file_needs_lost(struct walk *w, uint64_t ino)
+{
+    VS_AUTO_FREE struct mf_chunk *chunks = NULL;
+    struct content *c = NULL;
+    struct ns_attr attr;
+    struct vs_id probe;
+    size_t count = 0;
+    int r = content_load_wait(w->fs->meta, ino, &c, &attr);
+
+    if (r == 0 && c->kind == NS_CONTENT_CHUNKS)
+        r = content_chunks_wait(c, &chunks, &count);
+    content_put(c);
+    for (size_t i = 0; r == 0 && i < count; i++)
+        if (is_lost(w, &chunks[i].id))
+            return 1;
+    if (r == 0 && meta_probe_chunk(w->fs->meta, ino, &probe) == 1 && is_lost(w, &probe))
+        media_worker_add(w->fs->media, ino, MEDIA_WORKER_AGAIN, NULL, 0);
+    return r == -ENOENT ? 0 : r;
+}
+
+static int walk_file(struct walk *w, const char *path, const struct ns_dirent *e)
+{
+    VS_AUTO_FREE char *whole = NULL;
+    int r = file_needs_lost(w, e->attr.ino);
+
+    if (r <= 0)
+        return r;
+    if (w->found++ >= LOST_FILES_NAMED)
+        return 0;
+    if (asprintf(&whole, "%s%.*s", path, e->name_len, e->name) < 0)
+        return -ENOMEM;
+    vs_json_add_text(w->named, whole);
+    return 0;
+}
+
+static int walk_entry(struct walk *w, const char *path, const struct ns_dirent *e)
+{
+    if (S_ISDIR(e->attr.mode))
+        return walk_push(w, path, e);
+    return S_ISREG(e->attr.mode) && e->attr.content == NS_CONTENT_CHUNKS ? walk_file(w, path, e)
+                                                                         : 0;
+}
+
+static bool walk_has_time(const struct walk *w)
+{
+    return vs_now_ns(w->fs->clock) < w->until_ns && !w->fs->counts.is_ending;
+}
+
+static int walk_dir(struct walk *w, const struct walk_dir *d, struct ns_dirent *page)
+{
+    struct meta_req list = { .op = META_READDIR,
+                             .ino = d->ino,
+                             .with_attr = true,
+                             .dirents = page,
+                             .dirents_max = WALK_PAGE };
+    int r;
+
+    do {
+        r = meta_call(w->fs->meta, &list);
+        for (uint32_t i = 0; r == 0 && i < list.dirents_count && walk_has_time(w); i++)
+            w->has_skipped |= walk_entry(w, d->path, &page[i]) < 0;
+        if (r == 0 && list.dirents_count > 0)
+            list.cookie = page[list.dirents_count - 1].cookie;
+    } while (r == 0 && list.dirents_count == WALK_PAGE && walk_has_time(w));
+    return r == -ENOENT ? 0 : r;
+}
+
+/* False: there may be more lost files than were found. */
+static bool walk_all(struct walk *w)
+{
+    VS_AUTO_FREE struct ns_dirent *page = calloc(WALK_PAGE, sizeof(*page));
+    const struct ns_dirent root = { .attr = { .ino = NS_INO_ROOT } };
+
+    w->has_skipped = page == NULL || walk_push(w, "", &root) < 0;
+    while (w->dirs != NULL) {
+        struct walk_dir *d = w->dirs;
+
+        w->dirs = d->next;
+        if (walk_has_time(w))
+            w->has_skipped |= walk_dir(w, d, page) < 0;
+        free(d);
+    }
+    return !w->has_skipped && walk_has_time(w);
+}
+
+static int64_t members_set(struct vs_json *j, struct vs_json *named, uint64_t count,
+                           bool is_complete)
+{
+    vs_json_set(j, "lost_files", named);
+    vs_json_set_u64(j, "lost_files_count", count);
+    vs_json_set_bool(j, "lost_files_complete", is_complete);
+    return (int64_t)count;
+}
+
+static int64_t add_until(struct vsfs *fs, const struct vs_id *lost, size_t count, int64_t until_ns,
+                         struct vs_json *j)
+{
+    struct walk w = {
+        .fs = fs, .lost = lost, .lost_count = count, .named = vs_json_array(), .until_ns = until_ns
+    };
+    bool is_complete = walk_all(&w) && count < CENSUS_LOST_MAX;
+
+    return members_set(j, w.named, w.found, is_complete);
+}
+
+int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
+                       struct vs_json *status)
+{
+    return add_until(fs, lost, count,
+                     vs_now_ns(fs->clock) + vs_timeout_ns(LOST_FILES_MS * VS_NS_PER_MS), status);
+}
+
+static char *describe(void *arg, const struct vs_id *lost, size_t count)
+{
+    struct vsfs *fs = arg;
+    struct vs_json *j = vs_json_object();
+    const int64_t began_ns = vs_now_ns(fs->clock);
+    char *text = NULL;
+
+    (void)add_until(fs, lost, count, INT64_MAX, j);
+    if (vs_now_ns(fs->clock) - began_ns > vs_timeout_ns(LOST_FILES_MS * VS_NS_PER_MS) / 2)
+        text = vs_json_print(j, false);
+    vs_json_free(j);
+    return text;
+}
+
+int lost_files_keeper_new(struct vsfs *fs, struct census_keeper **ret)
+{
+    const struct census_keeper_config config = {
+        .meta = fs->meta, .stores = &fs->stores, .describe_lost = describe, .arg = fs
+    };
+
+    return census_keeper_new(ret, &config);
+}
+
+int64_t lost_files_add_described(const char *text, struct vs_json *status)
+{
+    struct vs_json *j, *named;
+    bool is_complete = false;
+    uint64_t count = 0;
+
+    if (vs_json_parse(text, strlen(text), &j) < 0)
+        return 0;
+    named = vs_json_array();
+    for (const struct vs_json *n = vs_json_first(vs_json_get(j, "lost_files")); n != NULL;
+         n = vs_json_next(n))
+        vs_json_add_text(named, vs_json_text(n));
+    (void)vs_json_get_u64(j, "lost_files_count", &count);
+    (void)vs_json_get_bool(j, "lost_files_complete", &is_complete);
+    vs_json_free(j);
+    return members_set(status, named, count, is_complete);
+}

@@ -1,0 +1,31 @@
+/* lost_files: counts the files with lost chunks, and lists the first of them.
+ *
+ * It walks the tree, the inbox included, for at most LOST_FILES_MS, and reports whether it has read
+ * all of it. A film that has lost only its probe chunk (fs/mount/jobs/probe_chunk.h) gets a new
+ * one.
+ *
+ * Threads: those of fs->ops, because the walk blocks on the metadata. */
+#ifndef VS_FS_MOUNT_JOBS_LOST_FILES_H
+#define VS_FS_MOUNT_JOBS_LOST_FILES_H
+
+#include "common/base/json.h"
+#include "fs/mount/inode/vsfs.h"
+
+#define LOST_FILES_NAMED 10
+#define LOST_FILES_MS    700 /* must fit between two deadlines of fs/mount/report/evidence.h */
+
+/* `lost` has the ids of lost chunks, ascending. These members are added to `status`:
+ *   lost_files           up to LOST_FILES_NAMED paths, from the mount point on
+ *   lost_files_count     their number (a file with two names counts twice)
+ *   lost_files_complete  false: there may be more than were counted
+ * Returns the number of files. */
+int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
+                       struct vs_json *status);
+
+/* Make the census keeper of a mount. After a survey it does the same without a time limit. Unless
+ * that is so quick that each status can do it, its reports have the members as a text, which
+ * lost_files_add_described() adds to a status. -ENOMEM. */
+int lost_files_keeper_new(struct vsfs *fs, struct census_keeper **ret);
+int64_t lost_files_add_described(const char *text, struct vs_json *status);
+
+#endif

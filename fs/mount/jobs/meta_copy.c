@@ -1,0 +1,348 @@
+/* meta_copy: makes copies of the metadata on the stores. */
+#include "fs/mount/jobs/meta_copy.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include "common/os/worker.h"
+#include "fs/mount/inode/handover.h"
+#include "fs/mount/jobs/meta_tail.h"
+#include "fs/mount/read/content.h"
+#include "ingest/put/wait.h"
+#include "meta/client/root_attr.h"
+#include "meta/inventory/store_domains.h"
+#include "meta/rescue/backup.h"
+#include "meta/tiering/redundancy_config.h"
+#include <string.h>
+#include <sys/stat.h>
+
+#define COPY_NAME    "metadata"
+#define COPY_POLL_NS VS_NS_PER_S
+
+struct meta_copy {
+    struct vsfs *fs;
+    struct vs_worker turn;
+    struct meta_tail *tail;
+    /* Only the periodic run uses the fields from here on. */
+    int64_t next_ns;   /* monotonic time before which no copy is made */
+    uint64_t bytes;    /* size of the newest copy */
+    uint64_t slot;     /* last slot of the journal that it has */
+    unsigned failures; /* number of failures since the newest copy; only the first one is logged */
+    unsigned up_count; /* number of stores that were up at the last failure */
+    struct node_set draining; /* entries that have been draining since before the newest copy */
+};
+
+/* A copy that is being made. */
+struct copying {
+    struct vsfs *fs;
+    struct upload_session *session;
+    struct upload *upload;
+    struct content *base; /* content of the previous copy; NULL when there is none */
+    struct mf_chunk *old;
+    size_t old_count;
+    struct upload_flush flush;
+    struct manifest_write manifest;
+    struct vs_buf keys; /* text of the key slots; empty if the store is not encrypted */
+    struct vs_id *released;
+    size_t released_count;
+};
+
+/* ---- uploading the bytes of a copy ---- */
+
+static int copy_append(void *arg, const void *bytes, size_t len)
+{
+    struct copying *c = arg;
+
+    return upload_append_wait(c->upload, bytes, len, NULL);
+}
+
+static int copy_upload(struct copying *c, struct meta_backup_result *ret)
+{
+    struct upload_config config = { .ino = NS_INO_COPY,
+                                    .name = COPY_NAME,
+                                    .name_len = strlen(COPY_NAME) };
+    int r = upload_session_new(&c->session, c->fs->uploads);
+
+    config.session = c->session;
+    if (r == 0)
+        upload_session_set_metadata(c->session);
+    if (r == 0)
+        r = upload_new(&c->upload, c->fs->uploads, &config);
+    if (r == 0)
+        r = meta_backup(c->fs->meta, true, vs_real_ns(c->fs->clock), copy_append, c, ret);
+    return r < 0 ? r : upload_flush_wait(c->upload, &c->flush);
+}
+
+/* ---- the manifest of a copy ---- */
+
+static int copy_describe(struct copying *c, uint64_t base_version)
+{
+    struct file_about about = { .ino = NS_INO_COPY,
+                                .name = COPY_NAME,
+                                .name_len = strlen(COPY_NAME),
+                                .base_version = base_version,
+                                .mode = S_IFREG | 0400,
+                                .mtime = vsfs_now(c->fs) };
+    int r = c->fs->key != NULL ? root_attr_read(c->fs->meta, NS_KEYS_XATTR, &c->keys) : 0;
+
+    if (r < 0)
+        return r;
+    c->manifest = (struct manifest_write){ .session = c->session,
+                                           .chunks = c->flush.chunks,
+                                           .chunk_count = c->flush.chunk_count,
+                                           .sha = c->flush.sha_known ? c->flush.sha256 : NULL,
+                                           .about = &about,
+                                           .keys = c->keys };
+    return manifest_write_wait(c->fs->uploads, &c->manifest);
+}
+
+/* ---- replacing the previous copy ---- */
+
+static int copy_load_old(struct copying *c)
+{
+    int r = content_load_wait(c->fs->meta, NS_INO_COPY, &c->base, NULL);
+
+    if (r == -ENOENT)
+        return 0;
+    return r < 0 ? r : content_chunks_wait(c->base, &c->old, &c->old_count);
+}
+
+static int copy_release(struct copying *c)
+{
+    uint32_t segments = c->base != NULL ? c->base->head.segment_count : 0;
+    VS_AUTO_FREE struct vs_id *given_up = NULL;
+    size_t count = 0;
+    int r = upload_session_given_up(c->session, &given_up, &count);
+
+    if (r < 0)
+        return r;
+    c->released = calloc(c->old_count + segments + count + 1, sizeof(*c->released));
+    if (c->released == NULL)
+        return -ENOMEM;
+    for (size_t i = 0; i < c->old_count; i++)
+        c->released[c->released_count++] = c->old[i].id;
+    for (uint32_t i = 0; i < segments; i++)
+        c->released[c->released_count++] = c->base->head.segments[i].id;
+    for (size_t i = 0; i < count; i++)
+        c->released[c->released_count++] = given_up[i];
+    return c->released_count > NS_RELEASED_MAX ? -EFBIG : 0;
+}
+
+static int copy_swap(struct copying *c, uint64_t base_version)
+{
+    struct ns_entry e = { .kind = NS_E_SWAP, .ino = NS_INO_COPY, .base_version = base_version };
+    int r = copy_release(c);
+
+    if (r < 0)
+        return r;
+    e.content = (struct ns_new_content){ .kind = NS_CONTENT_CHUNKS,
+                                         .bytes = c->manifest.encoded.data,
+                                         .bytes_len = c->manifest.encoded.len,
+                                         .size = c->manifest.head.size,
+                                         .data_bytes = c->manifest.head.size,
+                                         .stored_bytes = c->flush.stored_bytes,
+                                         .session = upload_session_number(c->session),
+                                         .flushed = true,
+                                         .released = c->released,
+                                         .released_count = c->released_count };
+    r = meta_change(c->fs->meta, c->fs->clock, &e, NULL);
+    if (r == 0)
+        upload_session_committed(c->session);
+    return r;
+}
+
+/* Make a copy that includes the slot `slot` of the journal. -EAGAIN: the replica that was asked has
+ * not applied that slot. */
+static int copy_make(struct vsfs *fs, uint64_t slot, struct meta_backup_result *ret)
+{
+    struct copying c = { .fs = fs };
+    uint64_t version;
+    int r = copy_load_old(&c);
+
+    version = c.base != NULL ? c.base->version : 0;
+    if (r == 0)
+        r = copy_upload(&c, ret);
+    if (r == 0 && ret->slot < slot)
+        r = -EAGAIN;
+    if (r == 0)
+        r = copy_describe(&c, version);
+    if (r == 0)
+        r = copy_swap(&c, version);
+    mf_head_close(&c.manifest.head);
+    vs_buf_close(&c.manifest.encoded);
+    vs_buf_close(&c.keys);
+    free(c.manifest.dropped);
+    upload_free(c.upload);
+    upload_session_free(c.session);
+    content_put(c.base);
+    free(c.old);
+    free(c.released);
+    if (r == 0 && fs->collect != NULL)
+        collect_wake(fs->collect);
+    return r;
+}
+
+/* ---- when a copy is due ---- */
+
+/* Make a copy, and begin a new tail after it. `tail` is NULL if the mount stops, because then
+ * nothing changes any more. */
+static int copy_with_tail(struct vsfs *fs, struct meta_tail *tail, struct meta_backup_result *ret)
+{
+    uint64_t slot = 0;
+    int r = tail != NULL ? meta_tail_begin_session(tail, &slot) : 0;
+
+    if (r == 0)
+        r = copy_make(fs, slot, ret);
+    if (r < 0)
+        return r;
+    if (tail != NULL)
+        meta_tail_copied(tail);
+    else
+        meta_tail_drop(fs);
+    return 0;
+}
+
+static int64_t retry_ns(const struct meta_copy *m)
+{
+    int64_t s = META_COPY_RETRY_S;
+
+    for (unsigned n = 1; n < m->failures && s < META_COPY_RETRY_S_MAX; n++)
+        s *= 2;
+    s = s < META_COPY_RETRY_S_MAX ? s : META_COPY_RETRY_S_MAX;
+    return (s + (int64_t)(m->bytes / META_COPY_BYTES_S)) * VS_NS_PER_S;
+}
+
+static struct node_set draining_now(const struct store_set *stores)
+{
+    struct node_set draining = { 0 };
+
+    for (unsigned i = 0; i < stores->count; i++)
+        if (atomic_load(&stores->entries[i].takes) == STORE_TAKES_NOTHING)
+            node_set_add(&draining, i);
+    return draining;
+}
+
+/* Say whether the library shrinks to fewer nodes than the tail has fragments. Repair converts only
+ * files to the narrower scheme, so the drain would never finish without a new tail. */
+static bool tail_blocks_drain(struct meta_copy *m)
+{
+    const struct node_set draining = draining_now(&m->fs->stores);
+    struct vs_redundancy usual, configured;
+    struct store_domains domains;
+    bool has_new = false;
+
+    for (unsigned i = 0; i < m->fs->stores.count; i++) {
+        if (!node_set_has(&draining, i))
+            node_set_remove(&m->draining, i);
+        else if (!node_set_has(&m->draining, i))
+            has_new = true;
+    }
+    if (!has_new)
+        return false;
+    domains = store_domains(&m->fs->stores);
+    usual = redundancy_usual(&domains.known);
+    if (domains.usable >= (unsigned)usual.k + usual.m)
+        return false;
+    configured = redundancy_of_new_files(m->fs->meta, &domains.known);
+    return configured.kind != VS_RED_NONE &&
+           (unsigned)configured.k + configured.m <= domains.usable;
+}
+
+static void copy_now(struct meta_copy *m)
+{
+    const struct node_set draining = draining_now(&m->fs->stores);
+    struct meta_backup_result made;
+    int r = copy_with_tail(m->fs, m->tail, &made);
+    int64_t now_ns = vs_now_ns(&vs_clock_system);
+
+    /* -ESTALE: another mount has just made a copy; -EAGAIN: a replica is behind the others. */
+    if (r == -ESTALE || r == -EAGAIN) {
+        m->next_ns = now_ns + VS_NS_PER_S;
+        return;
+    }
+    if (r < 0) {
+        if (m->failures++ == 0)
+            vs_warn("metadata snapshot on the nodes: %s -> retrying", vs_err_text(r));
+        m->up_count = store_set_up_count(&m->fs->stores);
+        m->next_ns = now_ns + retry_ns(m);
+        return;
+    }
+    m->failures = 0;
+    m->draining = draining;
+    m->bytes = made.bytes;
+    m->slot = made.slot;
+    m->next_ns = now_ns + (int64_t)(made.bytes / META_COPY_BYTES_S) * VS_NS_PER_S;
+}
+
+/* Return the size of the newest copy, which an earlier mount may have made; 0 if it is unknown. */
+static uint64_t copy_bytes(struct meta_copy *m)
+{
+    struct meta_req r = { .op = META_GETATTR, .ino = NS_INO_COPY };
+
+    if (m->bytes == 0 && meta_call(m->fs->meta, &r) == 0)
+        m->bytes = r.attr.size;
+    return m->bytes;
+}
+
+static bool copy_is_due(struct meta_copy *m)
+{
+    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    struct meta_tail_state t = meta_tail_state(m->tail);
+    bool has_old_keys = t.keys_slot > m->slot; /* They must not open the stores any more. */
+
+    if (!t.is_ours)
+        return false;
+    if (now_ns < m->next_ns &&
+        (m->failures == 0 ? !has_old_keys : store_set_up_count(&m->fs->stores) <= m->up_count))
+        return false;
+    if (has_old_keys || tail_blocks_drain(m))
+        return true;
+    if (!t.is_complete)
+        return t.is_missed || now_ns - t.since_ns >= META_COPY_REST_S * VS_NS_PER_S;
+    return t.stored > META_COPY_TAIL_BYTES && t.stored > 2 * copy_bytes(m);
+}
+
+static void copy_turn(struct vs_worker *p)
+{
+    struct meta_copy *m = vs_container_of(p, struct meta_copy, turn);
+
+    if (copy_is_due(m))
+        copy_now(m);
+}
+
+/* ---- start and stop ---- */
+
+int meta_copy_start(struct meta_copy **ret, struct vsfs *fs)
+{
+    struct meta_copy *m = calloc(1, sizeof(*m));
+    int r = m != NULL ? meta_tail_start(&m->tail, fs) : -ENOMEM;
+
+    if (r < 0) {
+        free(m);
+        return r;
+    }
+    m->fs = fs;
+    *ret = m;
+    vs_worker_start(&m->turn, "vs-snapshot", COPY_POLL_NS, COPY_POLL_NS, copy_turn);
+    return 0;
+}
+
+void meta_copy_stop(struct meta_copy *m)
+{
+    struct meta_backup_result made;
+    struct meta_tail_state t;
+
+    if (m == NULL)
+        return;
+    vs_worker_stop(&m->turn);
+    t = meta_tail_stop(m->tail);
+    t.is_missed |= handover_is_takeover(); /* The previous worker exited without this step. */
+    if (t.is_ours && ((!t.is_complete && t.is_missed) || t.keys_slot > m->slot) &&
+        (m->failures == 0 || store_set_up_count(&m->fs->stores) == m->fs->stores.count))
+        copy_with_tail(m->fs, NULL, &made);
+    free(m);
+}
+
+int64_t meta_copy_lag_ms(struct meta_copy *m)
+{
+    return meta_tail_lag_ms(m->tail);
+}

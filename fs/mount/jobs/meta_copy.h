@@ -1,0 +1,40 @@
+/* meta_copy: keeps a copy of the metadata on the stores, so that the library can be rebuilt from
+ * the stores alone: names, attributes, small files and lists of chunks. Later changes are written
+ * to the tail of the copy (fs/mount/jobs/meta_tail.h) a moment after they are made. The chunk list
+ * of each film is also stored at its commit (ingest/put/segment_copy.h).
+ *
+ * The copy is the content of inode NS_INO_COPY, a file without a name on the home nodes of the
+ * metadata (ingest/put/home.h): it is coded, replaced, repaired and deleted like any other file.
+ * One is made when the tail is larger than META_COPY_TAIL_BYTES and than twice the copy, when the
+ * tail cannot be continued (fs/mount/jobs/tail_resume.h), or when the keys of an encrypted store
+ * have changed, which are kept beside the copy. So the size of all copies is proportional to the
+ * changes, and on average at most META_COPY_BYTES_S are written.
+ *
+ * Happy path: a job on fs->ops waits until a copy is due, begins a new tail, uploads the output of
+ * meta_backup(), and makes it the content of the inode. Failure: it is logged once, and the copy is
+ * retried with a growing delay, because each attempt writes to the stores that are up. It is
+ * retried at once when a store is up again. Meanwhile films can be written and read, and the tail
+ * of the previous copy continues. Threads: any. */
+#ifndef VS_FS_MOUNT_JOBS_META_COPY_H
+#define VS_FS_MOUNT_JOBS_META_COPY_H
+
+#include "fs/mount/inode/vsfs.h"
+
+#define META_COPY_REST_S      5 /* delay of a copy that no change calls for */
+#define META_COPY_BYTES_S     (256u << 10)
+#define META_COPY_TAIL_BYTES  (16u << 20)
+/* first delay after a failure; the time for the bytes by META_COPY_BYTES_S is added */
+#define META_COPY_RETRY_S     5
+#define META_COPY_RETRY_S_MAX 600 /* limit of the delay, which each further failure doubles */
+
+struct meta_copy;
+
+int meta_copy_start(struct meta_copy **ret, struct vsfs *fs);
+/* Write the changes that the stores do not have yet, and stop. NULL is allowed. */
+void meta_copy_stop(struct meta_copy *m);
+
+/* Return for how many ms the stores have not had a change of the metadata; 0 if they have all. This
+ * blocks. */
+int64_t meta_copy_lag_ms(struct meta_copy *m);
+
+#endif

@@ -1,0 +1,75 @@
+/* meta_tail: stores the changes since the last copy of the metadata (fs/mount/jobs/meta_copy.h).
+ * This "tail" of the copy consists of the later journal entries, which are written in batches. Each
+ * batch is a chunk (meta/model/tail_record.h) on the home nodes (ingest/put/home.h). So only the
+ * changes of the last META_TAIL_GATHER_MS, and of one write, are missing on the stores.
+ *
+ * The chunks belong to no file, but to an upload session that stays open. When there is a newer
+ * copy, the session is aborted, which deletes them. They need no journal entries, except one for
+ * each few hundred ids that are reserved. Entries that no user would miss (tail_is_dispensable())
+ * are not written at once, but together with the next important one.
+ *
+ * Happy path: a thread follows the journal (META_ENTRIES) and writes. Before each copy, meta_copy
+ * calls meta_tail_begin_session(), which begins a new session, so that the copy includes that
+ * session. When the copy is complete, it calls meta_tail_copied(). Failure: a failed write is
+ * retried. If entries were lost meanwhile, the tail ends there, and a new copy is due
+ * (meta_tail_state.is_missed).
+ *
+ * A mount that starts continues the tail of the previous one (fs/mount/jobs/tail_resume.h).
+ *
+ * Of several mounts one keeps the tail: the one with the newest session, as long as that mount has
+ * its lease (fs/mount/peers/mount_lease.h). It stores its progress in the metadata for the other
+ * mounts.
+ *
+ * Threads: any. Locks: t->writing, then t->lock. */
+#ifndef VS_FS_MOUNT_JOBS_META_TAIL_H
+#define VS_FS_MOUNT_JOBS_META_TAIL_H
+
+#include "fs/mount/inode/vsfs.h"
+
+#define META_TAIL_GATHER_MS         100
+/* Entries that no user would miss are written when they exceed this size. */
+#define META_TAIL_DISPENSABLE_BYTES (1u << 20)
+/* Entries that were read from the journal and are not written yet. Beyond this size reading
+ * pauses. */
+#define META_TAIL_PENDING_BYTES     (32u << 20)
+#define META_TAIL_FRAG_BYTES        8192 /* least space that a fragment of a record needs */
+#define META_TAIL_RETRY_MS          1000
+
+struct meta_tail;
+
+int meta_tail_start(struct meta_tail **ret, struct vsfs *fs);
+/* Write the remaining entries, and stop. The sessions stay open. Returns the final state. */
+struct meta_tail_state meta_tail_stop(struct meta_tail *t);
+
+struct meta_tail_state {
+    bool is_ours; /* whether this mount keeps the tail */
+    /* There is a copy, and copy and tail together have all entries except those that wait to be
+     * written. */
+    bool is_complete;
+    /* not complete, and a change is missing on the stores that a user would miss */
+    bool is_missed;
+    int64_t since_ns; /* time at which `is_complete` last changed */
+    uint64_t stored;  /* size of the tail since the last copy, in bytes */
+    uint64_t durable; /* the tail has all entries up to this slot of the journal */
+    /* time at which the oldest waiting entry was read that a user would miss; 0 when there is
+     * none */
+    int64_t needed_ns;
+    bool is_full; /* whether META_TAIL_PENDING_BYTES wait to be written */
+    /* slot of the newest entry that has changed the keys of the store; 0 when there is none */
+    uint64_t keys_slot;
+};
+struct meta_tail_state meta_tail_state(struct meta_tail *t);
+
+/* Call this before a copy. It begins a new session, unless there is one that no copy has followed
+ * yet. The copy must include the slot *ret_slot of the journal. This blocks. */
+int meta_tail_begin_session(struct meta_tail *t, uint64_t *ret_slot);
+/* That copy is complete: abort the earlier sessions. This blocks. */
+void meta_tail_copied(struct meta_tail *t);
+/* A copy is complete, and nothing changes any more: abort all sessions. This blocks. */
+void meta_tail_drop(struct vsfs *fs);
+
+/* Return for how many ms the stores have not had a change that a user would miss; 0 if they have
+ * all. This blocks. */
+int64_t meta_tail_lag_ms(struct meta_tail *t);
+
+#endif

@@ -1,0 +1,498 @@
+/* trash_keeper: the background work on the trash, in rounds. */
+#include "fs/mount/jobs/trash_keeper.h"
+#include "common/base/cleanup.h"
+#include "common/base/decimal.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include "common/os/min_timeout.h"
+#include "common/os/worker.h"
+#include "fs/mount/inode/inode_table.h"
+#include "fs/mount/jobs/open_writers.h"
+#include "fs/mount/jobs/trash_yield.h"
+#include "fs/mount/read/content.h"
+#include "ingest/cut/box_scan_whole.h"
+#include "meta/client/trash_read.h"
+#include "meta/inventory/store_domains.h"
+#include "meta/model/record.h"
+#include "meta/names/read_section.h"
+#include "meta/report/nodes_report.h"
+#include <stdlib.h>
+#include <string.h>
+
+#define GATHER_NS      (200 * VS_NS_PER_MS) /* replacements are judged together */
+#define RETRY_NS       (2 * VS_NS_PER_S)    /* for a replacement that cannot be judged yet */
+#define POLL_NS        (20 * VS_NS_PER_MS)
+#define REFRESH_NS     (500 * VS_NS_PER_MS)
+/* Purged content is free once it is closed, collected, and punched out of the nodes' files. */
+#define SETTLE_NS      (3 * VS_NS_PER_S)
+#define COLLECT_NS     (60 * VS_NS_PER_S)
+#define SCAN_READS_MAX 16
+
+struct trash_keeper {
+    struct vsfs *fs;
+    struct vs_worker worker;
+    _Atomic bool is_unused; /* the trash is off and empty, as of the last round */
+    _Atomic bool is_stopping;
+    _Atomic bool is_space_wanted; /* an upload has found the nodes low on space */
+    /* Only the worker uses these. */
+    int64_t expiry_ns; /* of the next look for expired files */
+    bool is_settling;  /* space of purged files may still arrive */
+    uint64_t last_query, last_seq;
+    struct trash_yield yield;
+    unsigned uptime_reports; /* since the log had `last_seq` */
+    int64_t uptime_report_ns;
+    pthread_mutex_t lock;  /* guards the rest */
+    int64_t due_ns;        /* of the next round */
+    uint64_t begun, ended; /* numbers of rounds */
+    bool has_freed;        /* the last round has freed space, so another one may, too */
+    bool is_refused;       /* a node has refused a chunk since the last round began */
+    bool has_query;
+};
+
+static void schedule(struct trash_keeper *k, int64_t delay_ns)
+{
+    const int64_t due_ns = vs_now_ns(&vs_clock_system) + delay_ns;
+    VS_LOCK_SCOPE(&k->lock);
+
+    if (due_ns >= k->due_ns)
+        return;
+    k->due_ns = due_ns;
+    vs_worker_wake(&k->worker, delay_ns);
+}
+
+static int change(struct vsfs *fs, enum trash_op op, uint64_t count, struct ns_answer *ret)
+{
+    struct ns_entry e = { .kind = NS_E_TRASH, .flags = op, .count = count };
+
+    return meta_change(fs->meta, fs->clock, &e, ret);
+}
+
+/* ---- free space ---- */
+
+/* The failure domain with the least free space among those that a new chunk needs. */
+struct space {
+    uint64_t free_bytes, machine;
+    uint64_t wanted_bytes;       /* below this the trash yields; below half of it uploads wait */
+    uint64_t file_bytes_per_100; /* so much must be deleted to free 100 bytes there */
+    uint64_t total_bytes;
+};
+
+static int space_cmp(const void *a, const void *b)
+{
+    const struct space *x = a, *y = b;
+
+    return x->free_bytes > y->free_bytes ? -1 : x->free_bytes < y->free_bytes;
+}
+
+static unsigned index_of(uint64_t *list, unsigned *count, uint64_t value)
+{
+    unsigned n = 0;
+
+    while (n < *count && list[n] != value)
+        n++;
+    list[n] = value;
+    *count += n == *count;
+    return n;
+}
+
+/* Choose `needed` of the sorted domains, at most `per_machine` on a machine, and return the last.
+ */
+static struct space space_last(const struct space *sorted, unsigned count, unsigned needed,
+                               unsigned per_machine)
+{
+    struct space last = sorted[0];
+
+    for (unsigned n = 0, chosen = 0; n < count && chosen < needed; n++) {
+        unsigned before = 0;
+
+        for (unsigned k = 0; k < n; k++)
+            before += sorted[k].machine == sorted[n].machine;
+        if (before >= per_machine)
+            continue;
+        last = sorted[n];
+        chosen++;
+    }
+    return last;
+}
+
+/* The trash yields before a node counts as full, so that it causes no alert. */
+static struct space space_find(struct store_set *set)
+{
+    const struct store_domains domains = store_domains(set);
+    const struct vs_redundancy red = store_domains_form(&domains);
+    struct space best[STORE_SET_MAX] = { { 0 } }, last, narrow;
+    uint64_t domain[STORE_SET_MAX], device[STORE_SET_MAX];
+    unsigned domain_count = 0, device_count = 0, needed = (unsigned)red.k + red.m;
+
+    for (unsigned i = 0; i < set->count; i++) {
+        struct store_health h;
+        struct space *s;
+
+        store_set_health(set, i, &h);
+        if (h.state != STORE_UP || atomic_load(&set->entries[i].takes) >= STORE_TAKES_NOTHING)
+            continue;
+        (void)index_of(device, &device_count, h.device);
+        s = &best[index_of(domain, &domain_count, store_domain(&set->entries[i], i))];
+        if (h.free_bytes < s->free_bytes)
+            continue;
+        *s = (struct space){ h.free_bytes, h.machine, 2 * nodes_report_full_bytes(h.total_bytes), 0,
+                             h.total_bytes };
+        s->wanted_bytes = s->wanted_bytes < h.total_bytes / 4 ? s->wanted_bytes : h.total_bytes / 4;
+    }
+    if (red.kind == VS_RED_NONE || needed == 0 || domain_count == 0)
+        return (struct space){ 0 }; /* Space would not help. */
+    qsort(best, domain_count, sizeof(*best), space_cmp);
+    last = space_last(best, domain_count, needed, domains.spreads ? red.m : needed);
+    last.file_bytes_per_100 = 100 * red.k * device_count / needed;
+    /* While some disks are full, chunks get narrower, and in the end whole copies go to the rest.
+     */
+    narrow = space_last(best, domain_count, red.m + 1u, domains.spreads ? red.m : needed);
+    narrow.file_bytes_per_100 = 100;
+    if (nodes_report_is_smaller(last.total_bytes, narrow.total_bytes))
+        return narrow;
+    narrow.file_bytes_per_100 = last.file_bytes_per_100;
+    /* Equal disks fill together, so the chunks keep their width. A disk that is far ahead of the
+     * others is filled by something else. */
+    return narrow.free_bytes < narrow.wanted_bytes + narrow.wanted_bytes / 2 &&
+                   last.free_bytes >= last.wanted_bytes / 2
+               ? last
+               : narrow;
+}
+
+static struct space space_refresh(struct vsfs *fs)
+{
+    store_set_refresh(&fs->stores, REFRESH_NS);
+    return space_find(&fs->stores);
+}
+
+/* Wait until the space of purged files has arrived, so that no more is purged than necessary. Only
+ * increases count, because uploads use the space meanwhile. False: it has not. */
+static bool space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t expected)
+{
+    int64_t began_ns = vs_now_ns(&vs_clock_system), now_ns = began_ns, busy_ns = began_ns;
+    uint64_t gained = 0;
+
+    while (!k->is_stopping && now_ns - busy_ns < SETTLE_NS &&
+           now_ns - began_ns < vs_timeout_ns(COLLECT_NS)) {
+        struct meta_req req = { .op = META_STATS };
+        const uint64_t before = free_bytes;
+
+        collect_wake(k->fs->collect);
+        (void)vs_worker_sleep(&k->worker, POLL_NS);
+        free_bytes = space_refresh(k->fs).free_bytes;
+        gained += free_bytes > before ? free_bytes - before : 0;
+        if (gained >= expected || meta_call(k->fs->meta, &req) < 0)
+            break;
+        now_ns = vs_now_ns(&vs_clock_system);
+        busy_ns = req.stats.released_waiting > 0 ? now_ns : busy_ns;
+    }
+    return gained >= expected;
+}
+
+/* Returns whether space was freed. */
+static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bool is_refused)
+{
+    struct meta_req req = { .op = META_STATS };
+    const bool can_yield = s->bytes > s->held_bytes;
+    const bool is_wanted = atomic_exchange(&k->is_space_wanted, false) || is_refused;
+    struct space space = space_find(&k->fs->stores);
+    uint64_t wanted, freed;
+
+    if (!is_wanted || (!can_yield && !k->is_settling) ||
+        (space.free_bytes >= space.wanted_bytes && !is_refused))
+        return false;
+    space = space_refresh(k->fs);
+    /* While garbage collection is stopped, purging frees nothing. */
+    if (space.free_bytes >= space.wanted_bytes || meta_call(k->fs->meta, &req) < 0 ||
+        req.stats.brake[0] != '\0')
+        return false;
+    wanted = (space.wanted_bytes - space.free_bytes) * space.file_bytes_per_100 / 100 + 1;
+    freed = can_yield ? trash_yield(&k->yield, s, wanted) : 0;
+    if (freed == 0) { /* Nothing is left, but the last of what has yielded may be on its way. */
+        k->is_settling = k->is_settling && space_await(k, space.free_bytes, 1);
+        return k->is_settling;
+    }
+    freed = (freed < wanted ? freed : wanted) * 100 / (space.file_bytes_per_100 + 1);
+    (void)space_await(k, space.free_bytes, freed / 2);
+    k->is_settling = true;
+    return true;
+}
+
+bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket)
+{
+    struct trash_keeper *k = ((struct vsfs *)fs)->trash;
+    struct space space;
+    bool waits;
+
+    if (k == NULL || k->is_unused || k->is_stopping) {
+        *ticket = 0;
+        return false;
+    }
+    space = space_find(&k->fs->stores);
+    waits = is_refused || space.free_bytes < space.wanted_bytes / 2;
+    if (waits || space.free_bytes < space.wanted_bytes)
+        k->is_space_wanted = true;
+    if (*ticket == 0 && (waits || space.free_bytes < space.wanted_bytes))
+        schedule(k, waits ? 0 : POLL_NS);
+    VS_LOCK_SCOPE(&k->lock);
+    /* Other uploads may have taken what the round has freed. */
+    if (*ticket != 0 && k->ended >= *ticket && k->has_freed &&
+        space.free_bytes < space.wanted_bytes / 2)
+        *ticket = 0;
+    if (waits && *ticket == 0) {
+        *ticket = k->begun + 1;
+        k->is_refused = k->is_refused || is_refused;
+        k->due_ns = 0;
+        vs_worker_wake(&k->worker, 0);
+    }
+    if (!waits || k->ended >= *ticket)
+        *ticket = 0;
+    return *ticket != 0;
+}
+
+/* ---- expiry ---- */
+
+/* Say whether the oldest record that expiry has not passed is due, which saves a journal entry. */
+static bool is_expiry_due(struct vsfs *fs, const struct trash_state *s)
+{
+    struct trash_record t;
+    struct vs_buf page;
+    int r = trash_page_read(fs->meta, TRASH_READ_LOG, s->expire_from - (s->expire_from > 0), &page);
+    struct vs_rd rd = vs_rd_init(page.data, page.len);
+    bool is_due = r == 0 && trash_page_next(&rd, &t) &&
+                  (s->days == 0 || t.time.s <= vsfs_now(fs).s - (int64_t)s->days * TRASH_DAY_S);
+
+    vs_buf_close(&page);
+    return is_due;
+}
+
+/* An entry shows the rules that a day without changes was no outage. */
+static bool is_uptime_report_due(struct trash_keeper *k, const struct trash_state *s)
+{
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+
+    if (s->next_seq != k->last_seq) {
+        k->last_seq = s->next_seq;
+        k->uptime_reports = 0;
+    } else if (now_ns < k->uptime_report_ns || k->uptime_reports == TRASH_UPTIME_REPORTS) {
+        return false;
+    } else {
+        k->uptime_reports++;
+    }
+    k->uptime_report_ns = now_ns + (int64_t)TRASH_UPTIME_S * VS_NS_PER_S;
+    return k->uptime_reports > 0;
+}
+
+static void keeper_expire(struct trash_keeper *k, const struct trash_state *s)
+{
+    struct ns_answer answer = { .first = 1 };
+
+    if (!is_uptime_report_due(k, s) && !is_expiry_due(k->fs, s))
+        return;
+    while (!k->is_stopping && answer.first != 0 && change(k->fs, TRASH_OP_EXPIRE, 0, &answer) == 0)
+        collect_wake(k->fs->collect);
+}
+
+/* ---- replacements of videos ---- */
+
+struct scan {
+    struct vsfs *fs;
+    struct content *content;
+    unsigned reads;
+    bool has_failed;
+};
+
+static int64_t scan_read(void *arg, uint64_t offset, void *bytes, size_t len)
+{
+    struct scan *s = arg;
+    unsigned section;
+    int64_t n;
+
+    if (s->reads++ >= SCAN_READS_MAX)
+        return -ENOBUFS;
+    section = read_section_enter();
+    n = content_read_wait(s->content, s->fs->reader, offset, bytes, len);
+    read_section_leave(section);
+    s->has_failed = s->has_failed || n < 0;
+    return n;
+}
+
+static bool is_being_written(struct vsfs *fs, uint64_t ino)
+{
+    struct inode *i = inode_find(fs->inodes, ino);
+    bool is = false;
+
+    if (i != NULL) {
+        VS_LOCK_SCOPE(&i->lock);
+        is = i->wfile != NULL;
+    }
+    inode_put(fs->inodes, i);
+    return is;
+}
+
+/* The header of a truncated video still has the whole duration, so its size is checked, too. False:
+ * it cannot be judged yet. */
+static bool judge_one(struct vsfs *fs, uint64_t ino)
+{
+    struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_JUDGE, .ino = ino };
+    struct scan scan = { .fs = fs };
+    struct ns_attr attr;
+    bool is_ready = !is_being_written(fs, ino) &&
+                    content_load_wait(fs->meta, ino, &scan.content, &attr) == 0 &&
+                    (attr.flags & NS_F_MEDIA_DUE) == 0;
+
+    if (is_ready && attr.content == NS_CONTENT_CHUNKS)
+        e.count = box_scan_whole_bytes(attr.size, scan_read, &scan);
+    content_put(scan.content);
+    if (!is_ready || scan.has_failed)
+        return false;
+    e.base_version = attr.version;
+    return meta_change(fs->meta, fs->clock, &e, NULL) == 0;
+}
+
+/* Uploads that wait for space come first. */
+static void keeper_judge(struct trash_keeper *k)
+{
+    struct vs_buf page;
+    bool is_done = trash_page_read(k->fs->meta, TRASH_READ_PENDING, 0, &page) == 0 &&
+                   page.len < TRASH_PAGE_BYTES;
+    struct vs_rd rd = vs_rd_init(page.data, page.len);
+
+    while (vs_rd_left(&rd) >= sizeof(uint64_t) && !k->is_stopping) {
+        is_done = judge_one(k->fs, vs_rd_u64(&rd)) && is_done;
+        VS_LOCK_SCOPE(&k->lock);
+        is_done = is_done && !k->has_query;
+        if (k->due_ns == 0 || k->has_query)
+            break;
+    }
+    vs_buf_close(&page);
+    if (!is_done)
+        schedule(k, RETRY_NS);
+}
+
+/* ---- rounds ---- */
+
+static void keeper_round(struct trash_keeper *k, int64_t now_ns, bool is_refused)
+{
+    struct trash_state s;
+    bool is_used = trash_state_read(k->fs->meta, &s) == 0, has_freed;
+
+    if (is_used)
+        k->is_unused = s.days == 0 && s.files == 0;
+    is_used = is_used && s.next_seq > 1;
+    has_freed = is_used && keeper_yield(k, &s, is_refused);
+    pthread_mutex_lock(&k->lock);
+    k->has_freed = has_freed;
+    k->ended = k->begun;
+    pthread_mutex_unlock(&k->lock);
+    if (!is_used)
+        return;
+    trash_yield_small(&k->yield, &s);
+    keeper_judge(k);
+    if (now_ns >= k->expiry_ns || s.days == 0) {
+        keeper_expire(k, &s);
+        k->expiry_ns = now_ns + TRASH_KEEPER_INTERVAL_S * VS_NS_PER_S / 2;
+    }
+}
+
+/* Respond to a query, or else run a round if one is due. */
+static void keeper_run(struct vs_worker *w)
+{
+    struct trash_keeper *k = vs_container_of(w, struct trash_keeper, worker);
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+    bool has_query, is_refused, is_due;
+
+    pthread_mutex_lock(&k->lock);
+    has_query = k->has_query;
+    is_refused = k->is_refused;
+    is_due = !has_query && now_ns >= k->due_ns;
+    k->has_query = false;
+    if (is_due) {
+        k->begun++;
+        k->is_refused = false;
+        k->due_ns = now_ns + TRASH_KEEPER_INTERVAL_S * VS_NS_PER_S;
+    }
+    pthread_mutex_unlock(&k->lock);
+    if (has_query)
+        open_writers_respond(k->fs, &k->last_query);
+    if (is_due)
+        keeper_round(k, now_ns, is_refused);
+    VS_LOCK_SCOPE(&k->lock);
+    vs_worker_wake(w, k->due_ns - vs_now_ns(&vs_clock_system));
+}
+
+void trash_keeper_wake(struct trash_keeper *k)
+{
+    if (k == NULL)
+        return;
+    k->is_unused = false;
+    schedule(k, 0);
+}
+
+void trash_keeper_note_replaced(struct trash_keeper *k)
+{
+    if (k != NULL && !k->is_unused)
+        schedule(k, GATHER_NS);
+}
+
+void trash_keeper_note_query(struct trash_keeper *k)
+{
+    if (k == NULL)
+        return;
+    VS_LOCK_SCOPE(&k->lock);
+    k->has_query = true;
+    vs_worker_wake(&k->worker, 0);
+}
+
+void trash_keeper_init_library(struct vsfs *fs)
+{
+    const char *text = getenv("VSTACK_TRASH_DAYS");
+    struct meta_req req = { .op = META_STATS };
+    uint64_t days = TRASH_DAYS_DEFAULT;
+    struct trash_state s;
+    int r;
+
+    if (text != NULL && (vs_decimal(&text, TRASH_DAYS_MAX, &days) < 0 || *text != '\0')) {
+        vs_warn("VSTACK_TRASH_DAYS is not a number from 0 to %u -> it is ignored", TRASH_DAYS_MAX);
+        days = TRASH_DAYS_DEFAULT;
+    }
+    if (days == 0 || fs->trash == NULL || meta_call(fs->meta, &req) < 0 || req.stats.files > 0 ||
+        trash_state_read(fs->meta, &s) < 0 || s.next_seq > 0)
+        return;
+    r = change(fs, TRASH_OP_INIT, days, NULL);
+    if (r < 0 && r != -EEXIST)
+        vs_warn(
+            "trash: cannot be turned on (%s) -> deletions are final; see `vstackfs trash config`",
+            vs_err_text(r));
+    trash_keeper_wake(fs->trash);
+}
+
+int trash_keeper_start(struct trash_keeper **ret, struct vsfs *fs)
+{
+    struct trash_keeper *k = calloc(1, sizeof(*k));
+
+    if (k == NULL)
+        return -ENOMEM;
+    k->fs = fs;
+    k->yield = (struct trash_yield){ .fs = fs, .is_stopping = &k->is_stopping };
+    pthread_mutex_init(&k->lock, NULL);
+    *ret = k;
+    vs_worker_start(&k->worker, "vs-trash", 0, VS_WORKER_NEVER, keeper_run);
+    return 0;
+}
+
+void trash_keeper_stop(struct trash_keeper *k)
+{
+    if (k == NULL)
+        return;
+    k->is_stopping = true;
+    vs_worker_stop(&k->worker);
+}
+
+void trash_keeper_free(struct trash_keeper *k)
+{
+    if (k == NULL)
+        return;
+    pthread_mutex_destroy(&k->lock);
+    free(k);
+}

@@ -1,0 +1,193 @@
+/* mount_point: prepares directories for mounts, and finds mounts. */
+#include "fs/mount/point/mount_point.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include "common/os/dir.h"
+#include "common/os/mount_table.h"
+#include "fs/mount/point/connection.h"
+#include "fs/mount/point/mount_probe.h"
+#include <fcntl.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/wait.h>
+
+#define MOUNT_STACK_MAX 16 /* number of dead mounts on the same directory that are removed */
+
+void mount_point_resolve(const char *path, char ret[MOUNT_POINT_PATH_BYTES])
+{
+    VS_AUTO_FREE char *real = NULL;
+    VS_AUTO_FREE char *copy = NULL;
+    size_t len = strlen(path);
+    char *name;
+
+    /* With a slash at the end, realpath() would send a request to a mount on that path. */
+    while (len > 1 && path[len - 1] == '/')
+        len--;
+    copy = strndup(path, len);
+    real = realpath(copy != NULL ? copy : path, NULL);
+    snprintf(ret, MOUNT_POINT_PATH_BYTES, "%s", real != NULL ? real : path);
+    if (real != NULL || copy == NULL)
+        return;
+    /* realpath() fails on a dead mount, but not on its parent directory. */
+    name = strrchr(copy, '/');
+    name = name != NULL ? name + 1 : copy;
+    if (name[0] == '\0' || strcmp(name, ".") == 0 || strcmp(name, "..") == 0)
+        return;
+    if (name == copy) {
+        real = realpath(".", NULL);
+    } else {
+        name[-1] = '\0';
+        real = realpath(copy[0] != '\0' ? copy : "/", NULL);
+    }
+    if (real != NULL)
+        snprintf(ret, MOUNT_POINT_PATH_BYTES, "%s/%s", strcmp(real, "/") == 0 ? "" : real, name);
+}
+
+int mount_point_each(mount_point_fn *fn, void *arg)
+{
+    return mount_table_each(MOUNT_TABLE_OWN, MOUNT_POINT_FSTYPE, fn, arg);
+}
+
+int mount_point_each_of(pid_t pid, mount_point_fn *fn, void *arg)
+{
+    char mountinfo[64];
+
+    snprintf(mountinfo, sizeof(mountinfo), "/proc/%d/mountinfo", (int)pid);
+    return mount_table_each(mountinfo, MOUNT_POINT_FSTYPE, fn, arg);
+}
+
+struct mount_wanted {
+    const char *path, *data; /* one of them is searched for, the other is NULL */
+    char *found;             /* memory for the other one */
+    long user;
+    bool is_there;
+};
+
+/* Compare one mount. The last match counts, because that mount is on top. */
+static int mount_is(void *arg, const struct mount_line *mount)
+{
+    struct mount_wanted *w = arg;
+    bool by_path = w->path != NULL;
+
+    if (strcmp(by_path ? w->path : w->data, by_path ? mount->path : mount->source) != 0)
+        return 0;
+    snprintf(w->found, MOUNT_POINT_PATH_BYTES, "%s", by_path ? mount->source : mount->path);
+    w->user = mount->user;
+    w->is_there = true;
+    return 0;
+}
+
+bool mount_point_find(const char *path, char data[MOUNT_POINT_PATH_BYTES], long *ret_user)
+{
+    struct mount_wanted w = { .path = path, .found = data };
+
+    if (mount_point_each(mount_is, &w) < 0 || !w.is_there)
+        return false;
+    *ret_user = w.user;
+    return true;
+}
+
+bool mount_point_of(const char *data, char path[MOUNT_POINT_PATH_BYTES])
+{
+    struct mount_wanted w = { .data = data, .found = path };
+
+    return mount_point_each(mount_is, &w) == 0 && w.is_there;
+}
+
+bool mount_point_is_ours(const char *path)
+{
+    char data[MOUNT_POINT_PATH_BYTES];
+    long user;
+
+    return mount_point_find(path, data, &user);
+}
+
+int mount_point_set_flags(const char *path, unsigned long flags)
+{
+    return mount(NULL, path, NULL, MS_REMOUNT | flags, NULL) < 0 ? -errno : 0;
+}
+
+int mount_point_detach(const char *path, bool lazy)
+{
+    char *argv[] = { "fusermount3", lazy ? "-uqz" : "-uq", "--", (char *)path, NULL };
+    pid_t pid;
+    char data[MOUNT_POINT_PATH_BYTES];
+    int status = 0, r;
+    long user = -1;
+
+    if (getuid() == 0) {
+        r = umount2(path, (lazy ? MNT_DETACH : 0) | UMOUNT_NOFOLLOW) < 0 ? -errno : 0;
+        return r;
+    }
+    if (mount_point_find(path, data, &user) && user != (long)getuid())
+        return -EPERM;
+    r = posix_spawnp(&pid, argv[0], NULL, NULL, argv, environ);
+    if (r != 0)
+        return -r;
+    while (waitpid(pid, &status, 0) < 0)
+        if (errno != EINTR)
+            return -errno;
+    return WIFEXITED(status) && WEXITSTATUS(status) == 0 ? 0 : -EBUSY;
+}
+
+static int mount_point_check_empty(const char *path, char *why)
+{
+    const int empty = vs_dir_has_only(AT_FDCWD, path, (const char *const[]){ NULL }, NULL);
+
+    if (empty < 0) {
+        int err = -empty;
+
+        vs_why_printf(why, "cannot mount on %.300s: %s%s", path, strerror(err),
+                      err == ENOENT    ? "; create it with mkdir"
+                      : err == ENOTDIR ? "; choose an empty directory"
+                                       : "");
+        return -err;
+    }
+    if (!empty)
+        vs_why_printf(
+            why, "%.300s is not empty: mounting would hide its files; choose an empty directory",
+            path);
+    return empty ? 0 : -ENOTEMPTY;
+}
+
+/* Detach the topmost mount on `path`, unless it may be alive. */
+static int remove_dead_mount(const char *path, const char *data, char why[VS_WHY_BYTES])
+{
+    int r = mount_probe(path, data);
+
+    if (r == MOUNT_PROBE_ALIVE || r == MOUNT_PROBE_SILENT) {
+        vs_why_printf(why,
+                      "%.300s is mounted already%s; unmount it first: vstackfs umount %s%.100s",
+                      path, r == MOUNT_PROBE_SILENT ? ", and does not respond" : "",
+                      r == MOUNT_PROBE_SILENT ? "--force " : "", path);
+        return -EBUSY;
+    }
+    if (r < 0) {
+        vs_why_printf(why, "cannot check the mount on %.300s: %s", path, vs_err_text(r));
+        return r;
+    }
+    r = r == MOUNT_PROBE_ABANDONED ? connection_cut(path) : mount_point_detach(path, true);
+    if (r < 0)
+        vs_why_printf(why, "a dead mount is on %.300s and cannot be unmounted: %s", path,
+                      vs_err_text(r));
+    return r;
+}
+
+int mount_point_prepare(const char *path, char why[VS_WHY_BYTES])
+{
+    char real[MOUNT_POINT_PATH_BYTES], data[MOUNT_POINT_PATH_BYTES];
+    long user;
+
+    mount_point_resolve(path, real);
+    for (unsigned n = 0; n < MOUNT_STACK_MAX && mount_point_find(real, data, &user); n++) {
+        int r = remove_dead_mount(real, data, why);
+
+        if (r < 0)
+            return r;
+        vs_info("mount %s: its process had exited -> unmounted, mounting again", real);
+    }
+    return mount_point_check_empty(real, why);
+}

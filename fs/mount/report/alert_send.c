@@ -1,0 +1,227 @@
+/* alert_send: posts an alert, or runs a program with it. No shell is involved. */
+#include "fs/mount/report/alert_send.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/err.h"
+#include "common/os/min_timeout.h"
+#include "common/os/text_file.h"
+#include <fcntl.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#define ATTEMPT_MS   30000
+#define KILL_WAIT_MS 1000 /* A killed process may be stuck in the kernel. */
+#define POLL_MS      20
+#define URL_BYTES    (HTTP_ORIGIN_BYTES_MAX + HTTP_PATH_BYTES_MAX)
+#define UTF8_BOM     "\xef\xbb\xbf"
+#define HOST_CHARS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:[]"
+
+/* ---- a URL ---- */
+
+static int url_parse(struct alert_url *u, const char *url, char *why)
+{
+    const char *host = http_origin_host(url), *path;
+    bool is_valid = host != NULL;
+
+    for (const char *c = url; is_valid && *c != '\0'; c++)
+        is_valid = *c > ' ' && *c <= '~';
+    path = is_valid ? host + strspn(host, HOST_CHARS) : url;
+    if (!is_valid || path == host || strchr("/?", *path) == NULL ||
+        snprintf(u->origin, sizeof(u->origin), "%.*s", (int)(path - url), url) >=
+            (int)sizeof(u->origin) ||
+        snprintf(u->path, sizeof(u->path), "%s%s", *path == '/' ? "" : "/", path) >=
+            (int)sizeof(u->path))
+        return vs_explain(-EINVAL, why,
+                          "the alert URL must have the form http[s]://HOST[:PORT]/PATH, in ASCII, "
+                          "without spaces or a user name");
+    return 0;
+}
+
+static int url_load(struct alert_url *u, const char *file, char *why)
+{
+    VS_AUTO_FREE char *text = NULL;
+    struct stat st;
+    size_t len = 0;
+    int r;
+
+    if (stat(file, &st) == 0 && S_ISREG(st.st_mode) && (st.st_mode & 077) != 0)
+        return vs_explain(-EACCES, why,
+                          "other users can read the alert URL in %.200s; run: chmod 600 %.200s",
+                          file, file);
+    r = text_file_load(file, URL_BYTES, &text, &len);
+    if (r < 0)
+        return vs_explain(r, why, "cannot read the alert URL from %.200s: %s", file,
+                          vs_err_text(r));
+    while (len > 0 && strchr(" \t\r\n", text[len - 1]) != NULL)
+        text[--len] = '\0';
+    r = url_parse(u, text + (strncmp(text, UTF8_BOM, 3) == 0 ? 3 : 0), why);
+    explicit_bzero(text, len);
+    return r;
+}
+
+int alert_url_open(struct alert_url *u, const struct alert_config *config, char why[VS_WHY_BYTES])
+{
+    int r =
+        config->url != NULL ? url_parse(u, config->url, why) : url_load(u, config->url_file, why);
+
+    if (r < 0)
+        return r;
+    r = one_request_open(&u->request);
+    if (r == 0)
+        return 0;
+    alert_url_close(u);
+    return vs_explain(r, why, "cannot start the HTTP client for alerts: %s", vs_err_text(r));
+}
+
+void alert_url_close(struct alert_url *u)
+{
+    one_request_close(&u->request);
+    explicit_bzero(u->path, sizeof(u->path));
+}
+
+int alert_url_post(struct alert_url *u, const char *json, char why[VS_WHY_BYTES])
+{
+    const struct one_question post = { .origin = u->origin,
+                                       .method = HTTP_POST,
+                                       .path = u->path,
+                                       .text = json,
+                                       .timeout_ms = vs_timeout_ms(ATTEMPT_MS) };
+    int r = one_request_post_foreign(&u->request, &post);
+
+    if (r >= 200 && r < 300)
+        return 0;
+    if (r >= 0)
+        return vs_explain(-EIO, why, "HTTP status %d", r);
+    return vs_explain(r, why, "%s",
+                      r == -EKEYREJECTED ? "its certificate is not trusted; see SSL_CERT_FILE"
+                                         : vs_err_text(r));
+}
+
+/* ---- a command ---- */
+
+/* Other variables of the mount may hold keys, or the socket of its service manager. */
+static const char *const inherited[] = { "PATH",         "HOME",       "USER",      "LANG",
+                                         "TZ",           "http_proxy", "no_proxy",  "https_proxy",
+                                         "HTTPS_PROXY",  "NO_PROXY",   "all_proxy", "ALL_PROXY",
+                                         "SSL_CERT_FILE" };
+static const char *const exported[][2] = {
+    { "VSTACK_EVENT", "event" },
+    { "VSTACK_STATE", "state" },
+    { "VSTACK_PREVIOUS_STATE", "previous_state" },
+    { "VSTACK_CAUSE", "cause" },
+    { "VSTACK_NODES", "nodes" },
+    { "VSTACK_ADVICE", "advice" },
+    { "VSTACK_HOST", "host" },
+    { "VSTACK_MOUNTPOINT", "mountpoint" },
+    { "VSTACK_TIME", "time" },
+    { "VSTACK_TEXT", "text" },
+};
+#define INHERITED (sizeof(inherited) / sizeof(inherited[0]))
+#define EXPORTED  (sizeof(exported) / sizeof(exported[0]))
+
+/* Fill a zeroed array. The caller frees its entries, also after an error. */
+static int env_make(char *env[INHERITED + EXPORTED + 1], const char *json)
+{
+    struct vs_json *alert = NULL;
+    int r = vs_json_parse(json, strlen(json), &alert);
+
+    for (size_t i = 0, n = 0; r == 0 && i < INHERITED + EXPORTED; i++) {
+        const char *name = i < INHERITED ? inherited[i] : exported[i - INHERITED][0];
+        const char *value =
+            i < INHERITED ? getenv(name) : vs_json_get_text(alert, exported[i - INHERITED][1]);
+        char *entry;
+
+        if (value == NULL)
+            continue;
+        if (asprintf(&entry, "%s=%s", name, value) < 0)
+            r = -ENOMEM;
+        else
+            env[n++] = entry;
+    }
+    vs_json_free(alert);
+    return r;
+}
+
+static int spawn_in_own_group(const char *program, int input, char *const env[], pid_t *ret)
+{
+    char *const argv[] = { (char *)(uintptr_t)program, NULL };
+    posix_spawn_file_actions_t actions;
+    posix_spawnattr_t attr;
+    sigset_t none, all;
+    int r;
+
+    sigemptyset(&none);
+    sigfillset(&all);
+    posix_spawnattr_init(&attr);
+    posix_spawnattr_setsigmask(&attr, &none);
+    posix_spawnattr_setsigdefault(&attr, &all);
+    posix_spawnattr_setflags(&attr,
+                             POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
+    posix_spawn_file_actions_init(&actions);
+    r = posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
+    if (r == 0)
+        r = posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+    if (r == 0) /* A child with /dev/fuse or a lock file open would outlive an unmount with them. */
+        r = posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+    if (r == 0)
+        r = posix_spawn(ret, program, &actions, &attr, argv, env);
+    posix_spawn_file_actions_destroy(&actions);
+    posix_spawnattr_destroy(&attr);
+    return -r;
+}
+
+/* Standard input is a file in memory, so a program that does not read it blocks nobody. */
+static int command_start(const char *program, const char *json, pid_t *ret)
+{
+    VS_AUTO_FD int input = memfd_create("alert", MFD_CLOEXEC);
+    char *env[INHERITED + EXPORTED + 1] = { NULL };
+    int r = input >= 0 ? env_make(env, json) : -errno;
+
+    if (r == 0 && (dprintf(input, "%s\n", json) < 0 || lseek(input, 0, SEEK_SET) < 0))
+        r = -errno;
+    if (r == 0)
+        r = spawn_in_own_group(program, input, env, ret);
+    for (size_t i = 0; env[i] != NULL; i++)
+        free(env[i]);
+    return r;
+}
+
+/* False: the process still runs. `is_stopping` may be NULL. */
+static bool command_wait(pid_t pid, unsigned timeout_ms, const _Atomic bool *is_stopping,
+                         int *ret_status)
+{
+    int64_t until_ns = vs_now_ns(&vs_clock_system) + timeout_ms * VS_NS_PER_MS;
+
+    while (waitpid(pid, ret_status, WNOHANG) == 0) {
+        if ((is_stopping != NULL && *is_stopping) || vs_now_ns(&vs_clock_system) >= until_ns)
+            return false;
+        nanosleep(&(struct timespec){ .tv_nsec = POLL_MS * VS_NS_PER_MS }, NULL);
+    }
+    return true;
+}
+
+int alert_command_run(const char *program, const char *json, const _Atomic bool *is_stopping,
+                      char why[VS_WHY_BYTES])
+{
+    pid_t pid = 0;
+    int status = 0, r = command_start(program, json, &pid);
+
+    if (r < 0)
+        return vs_explain(r, why, "cannot run %.300s: %s", program, vs_err_text(r));
+    if (!command_wait(pid, vs_timeout_ms(ATTEMPT_MS), is_stopping, &status)) {
+        kill(-pid, SIGKILL);
+        (void)command_wait(pid, KILL_WAIT_MS, NULL, &status);
+        return vs_explain(-ETIMEDOUT, why, "%.300s did not exit and was killed", program);
+    }
+    if (WIFSIGNALED(status))
+        return vs_explain(-EIO, why, "%.300s was terminated by signal %d", program,
+                          WTERMSIG(status));
+    if (WEXITSTATUS(status) != 0)
+        return vs_explain(-EIO, why, "%.300s exited with status %d", program, WEXITSTATUS(status));
+    return 0;
+}

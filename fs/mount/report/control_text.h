@@ -1,0 +1,50 @@
+/* control_text: the texts of generated files (fs/mount/report/control.h), each with its own inode
+ * number.
+ *
+ * The kernel must know the size of a file before it reads it: sendfile, copy_file_range, mappings
+ * and web servers depend on it. But each generated text has another size, and two readers may have
+ * different texts. So each lookup returns a new text with a new inode number, whose size, times and
+ * bytes never change while it is open.
+ *
+ * Happy path: a lookup makes the text, and the open that follows finds it. Failure: the oldest
+ * texts that are not open are freed, and made again when their number is used.
+ *
+ * Threads: any that may block. */
+#ifndef VS_FS_MOUNT_REPORT_CONTROL_TEXT_H
+#define VS_FS_MOUNT_REPORT_CONTROL_TEXT_H
+
+#include "common/base/buf.h"
+#include "common/base/list.h"
+#include "fs/mount/inode/vsfs.h"
+
+#define CONTROL_TEXTS_IDLE_MAX 16 /* number of texts that are kept although they are not open */
+
+struct control_text {
+    uint64_t ino;
+    struct ns_time made;
+    struct vs_buf bytes;
+    /* private to control_text.c from here on, and guarded by its lock */
+    struct vsfs *fs;
+    struct vs_list link;
+    unsigned refs;
+    bool opened;
+    /* time until which lookups return this text, so that an open after a stat finds it */
+    int64_t fresh_until_ns;
+    int64_t shared_until_ns; /* the same after it was opened; 0 unless it was slow to make */
+};
+
+/* Appends the current text of the file. */
+typedef int control_text_fn(struct vsfs *fs, struct vs_buf *ret);
+
+/* Make a text with a new number, which is `first` plus a multiple of `step`. A text that was made a
+ * moment ago and not opened yet is used again. The caller gets a reference. Errors are those of
+ * `make`. */
+int control_text_new(struct vsfs *fs, uint64_t first, uint64_t step, control_text_fn *make,
+                     struct control_text **ret);
+/* Return the text of this number with a reference. If it was freed, it is made again. `open` says
+ * that it is for an open file. */
+int control_text_get(struct vsfs *fs, uint64_t ino, control_text_fn *make, bool open,
+                     struct control_text **ret);
+void control_text_put(struct control_text *t); /* NULL is allowed. */
+
+#endif

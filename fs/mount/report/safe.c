@@ -1,0 +1,168 @@
+/* safe: judges the redundancy and completeness of a file, and hashes what the nodes return. */
+#include "fs/mount/report/safe.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/base/hex.h"
+#include "fs/mount/inbox/inbox.h"
+#include "fs/mount/inbox/rules.h"
+#include "fs/mount/inode/inode_table.h"
+#include "fs/mount/read/content.h"
+#include "fs/mount/write/partial.h"
+#include "ingest/cut/box_scan_whole.h"
+#include "sched/fetch/fetch.h"
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define VIDEO_BYTES_MIN 12 /* no container has a shorter header */
+#define TS_SYNC         0x47
+#define TS_PACKET_BYTES 188
+#define TS_SYNCS        5 /* packets that identify a transport stream */
+
+/* ---- signs of an interrupted copy ---- */
+
+struct source {
+    struct vsfs *fs;
+    struct content *content;
+    bool has_failed;
+};
+
+static int64_t source_read(void *arg, uint64_t offset, void *bytes, size_t len)
+{
+    struct source *s = arg;
+    int64_t n = content_read_wait(s->content, s->fs->reader, offset, bytes, len);
+
+    s->has_failed |= n < 0;
+    return n;
+}
+
+/* MPEG-TS does not store its length, but consists of whole packets. M2TS puts 4 bytes before each.
+ */
+static bool ends_inside_packet(struct source *s)
+{
+    uint8_t start[TS_SYNCS * (TS_PACKET_BYTES + 4)];
+
+    if (source_read(s, 0, start, sizeof(start)) != (int64_t)sizeof(start))
+        return false;
+    for (unsigned prefix = 0; prefix <= 4; prefix += 4) {
+        const unsigned packet = TS_PACKET_BYTES + prefix;
+        unsigned syncs = 0;
+
+        while (syncs < TS_SYNCS && start[syncs * packet + prefix] == TS_SYNC)
+            syncs++;
+        if (syncs == TS_SYNCS)
+            return s->content->size % packet != 0;
+    }
+    return false;
+}
+
+static const char *content_fault(struct vsfs *fs, uint64_t ino)
+{
+    struct source s = { .fs = fs };
+    struct ns_attr attr;
+    bool is_cut = false;
+
+    if (content_load_wait(fs->meta, ino, &s.content, &attr) < 0)
+        s.has_failed = true;
+    else if (s.content->size > 0)
+        is_cut =
+            box_scan_whole_bytes(s.content->size, source_read, &s) > 0 || ends_inside_packet(&s);
+    content_put(s.content);
+    return s.has_failed ? "it cannot be read"
+           : is_cut     ? "the video is cut off: it is shorter than its container requires"
+                        : NULL;
+}
+
+static const char *name_fault(struct vsfs *fs, const struct ns_attr *attr)
+{
+    struct inode *i = inode_find(fs->inodes, attr->ino);
+    const struct inode_state at = i != NULL ? inode_state(i) : (struct inode_state){ 0 };
+
+    inode_put(fs->inodes, i);
+    if (inbox_is_temporary(at.name, at.len))
+        return "it has the temporary name of an unfinished copy";
+    return attr->size < VIDEO_BYTES_MIN && file_video_stem(at.name, at.len) > 0
+               ? "the video is empty"
+               : NULL;
+}
+
+static const char *incomplete_text(struct vsfs *fs, const struct file_info *i)
+{
+    const char *text = inbox_incomplete_text(fs, &i->attr);
+    int r;
+
+    text = text != NULL ? text : name_fault(fs, &i->attr);
+    text = text != NULL ? text : content_fault(fs, i->attr.ino);
+    if (text != NULL)
+        return text;
+    r = partial_is_marked(fs, i->attr.ino);
+    return r < 0 ? "it cannot be read" : r > 0 ? "its writer has not finished it" : NULL;
+}
+
+/* ---- verdicts ---- */
+
+void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES])
+{
+    const uint64_t chunks = i->lost > 0 ? i->lost : i->degraded;
+
+    if (i->uploading)
+        snprintf(ret, SAFE_TEXT_BYTES, "no: written data is not stored yet");
+    else if (chunks > 0)
+        snprintf(ret, SAFE_TEXT_BYTES, "no: %" PRIu64 " of %zu chunk%s %s", chunks, i->chunk_count,
+                 i->chunk_count == 1 ? "" : "s",
+                 i->lost > 0 ? "cannot be read" : "with reduced redundancy");
+    else if (fs->single_device)
+        snprintf(ret, SAFE_TEXT_BYTES,
+                 "yes: all of it is stored; but all nodes are on one disk, "
+                 "which survives corruption, not the loss of that disk");
+    else
+        snprintf(ret, SAFE_TEXT_BYTES, "yes");
+}
+
+void safe_verdict(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES])
+{
+    const char *incomplete = i->uploading || i->lost > 0 ? NULL : incomplete_text(fs, i);
+
+    if (incomplete != NULL)
+        snprintf(ret, SAFE_TEXT_BYTES, "no: %s", incomplete);
+    else
+        safe_durable(fs, i, ret);
+}
+
+/* ---- digests ---- */
+
+/* The reader is new, so its caches are empty, and it has no disk cache. */
+static int64_t read_from_nodes(struct vsfs *fs, struct content *c, uint64_t offset, void *bytes)
+{
+    struct chunk_reader *reader;
+    int64_t n = chunk_reader_new(&reader, &fs->stores, fs->meta, fs->exec, SAFE_RANGE_BYTES);
+
+    if (n < 0)
+        return n;
+    chunk_reader_env(reader)->key = fs->key;
+    chunk_reader_env(reader)->policy = fs->opt.read_policy;
+    n = content_read_wait(c, reader, offset, bytes, SAFE_RANGE_BYTES);
+    chunk_reader_free(reader);
+    return n;
+}
+
+int safe_digest(struct vsfs *fs, uint64_t ino, uint64_t offset, char ret[SAFE_TEXT_BYTES])
+{
+    VS_AUTO_FREE uint8_t *bytes = malloc(SAFE_RANGE_BYTES);
+    char hex[2 * VS_SHA256_BYTES + 1];
+    uint8_t digest[VS_SHA256_BYTES];
+    struct content *c = NULL;
+    struct ns_attr attr;
+    int64_t n = bytes != NULL ? content_load_wait(fs->meta, ino, &c, &attr) : -ENOMEM;
+
+    if (n == 0)
+        n = S_ISREG(attr.mode) ? read_from_nodes(fs, c, offset, bytes) : -ENODATA;
+    if (n >= 0) {
+        vs_sha256(bytes, (size_t)n, digest);
+        vs_hex(digest, sizeof(digest), hex);
+        snprintf(ret, SAFE_TEXT_BYTES, "%" PRIu64 " %" PRIu64 " %s", c->version, c->size, hex);
+    }
+    content_put(c);
+    return n < 0 ? (int)n : 0;
+}

@@ -1,0 +1,24 @@
+/* safe: the evidence that the original of a file can be deleted, as the texts of extended
+ * attributes (fs/mount/report/xattrs.h). A verdict is "yes", or "yes: " or "no: " and the reason.
+ *
+ * Failure: a file that cannot be examined gets "no".
+ *
+ * Threads: those of fs->ops, because the functions block. */
+#ifndef VS_FS_MOUNT_REPORT_SAFE_H
+#define VS_FS_MOUNT_REPORT_SAFE_H
+
+#include "fs/mount/tree/file_info.h"
+
+#define SAFE_TEXT_BYTES  160
+#define SAFE_RANGE_BYTES (UINT64_C(16) << 20) /* part of the interface: docs/OPERATIONS.md */
+
+/* Whether all bytes of the file have their full redundancy. `i` needs FILE_INFO_READ. */
+void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES]);
+/* The same, but also "no" if the file shows signs of an interrupted copy. */
+void safe_verdict(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES]);
+
+/* Read up to SAFE_RANGE_BYTES at `offset` from the nodes, bypassing all caches of the mount, and
+ * write "VERSION SIZE SHA256": the version and size of the file, and the hash of that range. */
+int safe_digest(struct vsfs *fs, uint64_t ino, uint64_t offset, char ret[SAFE_TEXT_BYTES]);
+
+#endif

@@ -1,0 +1,21 @@
+/* status: the state of a mount as JSON: `.vstack/status`, `vstackfs status --json`.
+ *
+ * Threads: any that may block for EVIDENCE_MS (fs/mount/report/evidence.h). */
+#ifndef VS_FS_MOUNT_REPORT_STATUS_H
+#define VS_FS_MOUNT_REPORT_STATUS_H
+
+#include "common/base/json.h"
+#include "fs/mount/inode/vsfs.h"
+#include "meta/report/verdict.h"
+
+/* Make the report. NULL and a negative *ret_status: out of memory. */
+struct vs_json *status_json(struct vsfs *fs, int *ret_status);
+/* The same for those who ask every few seconds: the numbers of chunks may be older
+ * (census_keeper_get()), and lost files need not be named. */
+struct vs_json *status_json_recent(struct vsfs *fs, int *ret_status);
+/* Return only the verdict of status_json_recent(), for background threads. It must return before
+ * vsfs_stop() begins. The cause "not_counted" is no fault: the chunks are still being counted.
+ */
+void status_verdict(struct vsfs *fs, struct verdict *ret);
+
+#endif

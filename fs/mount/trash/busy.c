@@ -1,0 +1,67 @@
+/* busy: takes the files that are open for writing, on any mount, out of a plan.
+ *
+ * Happy path: no action concerns such a file. Otherwise the question is repeated for a moment,
+ * because the kernel reports the last close of a file after close(2) has returned. Failure: if a
+ * mount does not respond, files whose last commit was not made by a close count as open. */
+#include "fs/mount/jobs/open_writers.h"
+#include "fs/mount/trash/plan.h"
+#include <errno.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define RELEASE_NS (3 * VS_NS_PER_S)
+#define POLL_US    200000
+#define IDLE_S     3600 /* without a response, a file that is unchanged for longer is closed */
+
+/* Restoring a name takes nothing away from a writer. */
+static bool disturbs_writer(const struct action *a)
+{
+    return a->status == ACTION_DUE && a->kind != ACTION_LINK &&
+           (!S_ISDIR(a->record->mode) || a->kind == ACTION_UNLINK);
+}
+
+static bool is_open(const struct open_writers *w, const struct action *a)
+{
+    /* It is to give its name to a version that was restored as a file (fs/mount/trash/undo.c). */
+    const uint64_t version = a->kind == ACTION_UNLINK ? a->record->version_ino : 0;
+
+    return disturbs_writer(a) && (open_writers_has(w, a->ino) || open_writers_has(w, version));
+}
+
+static bool any_is_open(const struct plan *p, const struct open_writers *w)
+{
+    for (size_t n = 0; n < p->action_count; n++)
+        if (is_open(w, &p->actions[n]))
+            return true;
+    return false;
+}
+
+static bool may_be_open(struct plan *p, const struct action *a)
+{
+    struct ns_attr attr;
+
+    return disturbs_writer(a) && S_ISREG(a->record->mode) && plan_getattr(p, a->ino, &attr) == 0 &&
+           (attr.flags & NS_F_FLUSHED) == 0 && attr.ctime.s > vsfs_now(p->fs).s - IDLE_S;
+}
+
+void plan_skip_busy(struct plan *p)
+{
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + RELEASE_NS;
+    struct open_writers w;
+    int r;
+
+    if (p->error < 0 || p->action_count == 0)
+        return;
+    while ((r = open_writers_find(p->fs, &w)) == 0 && any_is_open(p, &w) &&
+           vs_now_ns(&vs_clock_system) < until_ns) {
+        open_writers_close(&w);
+        usleep(POLL_US);
+    }
+    p->error = r;
+    for (struct action *a = p->actions; p->error == 0 && a < p->actions + p->action_count; a++)
+        if (is_open(&w, a))
+            a->status = S_ISDIR(a->record->mode) ? -ENOTEMPTY : -ETXTBSY;
+        else if (w.is_incomplete && may_be_open(p, a))
+            a->status = -EHOSTUNREACH;
+    open_writers_close(&w);
+}

@@ -1,0 +1,272 @@
+/* plan: loads the log of the trash, and checks permissions as the kernel does for a mount with
+ * default_permissions. */
+#include "fs/mount/trash/plan.h"
+#include "common/base/array.h"
+#include "common/base/err.h"
+#include "meta/model/record.h"
+#include <search.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define DEPTH_MAX 2048 /* deeper directories are only for the administrator */
+
+/* ---- reading the trash ---- */
+
+static int plan_take_page(struct plan *p, const struct vs_buf *page, uint64_t *after)
+{
+    void *copy = plan_alloc(p, page->len);
+    struct vs_rd rd = vs_rd_init(copy, page->len);
+
+    if (copy == NULL)
+        return -ENOMEM;
+    memcpy(copy, page->data, page->len);
+    while (vs_rd_left(&rd) > 0) {
+        size_t len;
+        const uint8_t *bytes = vs_rd_blob(&rd, page->len, &len);
+        int r = rd.err < 0 ? rd.err : vs_array_room(p->records, p->record_count, p->record_cap);
+
+        if (r == 0)
+            r = ns_record_decode(NS_T_TRASH_LOG, bytes, len, &p->records[p->record_count]);
+        if (r < 0 || p->records[p->record_count].seq <= *after)
+            return r < 0 ? r : -VS_ECORRUPT;
+        *after = p->records[p->record_count++].seq;
+    }
+    return 0;
+}
+
+int plan_open(struct plan *p)
+{
+    int r = trash_state_read(p->fs->meta, &p->state);
+    bool has_more = true;
+
+    p->path_len = strlen(p->q->path);
+    for (uint64_t after = 0; r == 0 && has_more && after + 1 < p->state.next_seq;) {
+        struct vs_buf page;
+
+        r = trash_page_read(p->fs->meta, TRASH_READ_LOG, after, &page);
+        has_more = page.len > 0;
+        if (r == 0 && has_more)
+            r = plan_take_page(p, &page, &after);
+        vs_buf_close(&page);
+    }
+    for (size_t n = 0; r == 0 && n < p->record_count; n++) {
+        const struct trash_record *t = &p->records[n];
+        struct plan_dir *d =
+            t->kind == TRASH_REMOVED && S_ISDIR(t->mode) ? plan_dir(p, t->ino) : NULL;
+
+        if (d != NULL)
+            d->removed = t;
+    }
+    if (r == 0)
+        plan_mark_removed(p);
+    return r < 0 ? r : p->error;
+}
+
+static void keep_node(void *node)
+{
+    (void)node; /* It is in p->owned. */
+}
+
+void plan_close(struct plan *p)
+{
+    tdestroy(p->dirs, keep_node);
+    for (size_t n = 0; n < p->owned_count; n++)
+        free(p->owned[n]);
+    free((void *)p->owned);
+    free(p->records);
+    free(p->actions);
+}
+
+/* ---- helpers of the commands ---- */
+
+int plan_check(struct plan *p, int r)
+{
+    if (p->error == 0 && (r == -VS_EDOWN || r == -ENOMEM || r == -EIO || r == -VS_ENEWER))
+        p->error = r;
+    return r;
+}
+
+void *plan_alloc(struct plan *p, size_t bytes)
+{
+    void *memory =
+        vs_array_room(p->owned, p->owned_count, p->owned_cap) == 0 ? calloc(1, bytes) : NULL;
+
+    if (memory == NULL)
+        (void)plan_check(p, -ENOMEM);
+    else
+        p->owned[p->owned_count++] = memory;
+    return memory;
+}
+
+void plan_add(struct plan *p, struct action a)
+{
+    if (plan_check(p, vs_array_room(p->actions, p->action_count, p->action_cap)) == 0)
+        p->actions[p->action_count++] = a;
+}
+
+static int plan_ask(struct plan *p, struct meta_req *q, struct ns_attr *ret)
+{
+    int r = p->error < 0 ? p->error : plan_check(p, meta_call(p->fs->meta, q));
+
+    *ret = q->attr;
+    return r;
+}
+
+int plan_getattr(struct plan *p, uint64_t ino, struct ns_attr *ret)
+{
+    struct meta_req q = { .op = META_GETATTR, .ino = ino };
+
+    return plan_ask(p, &q, ret);
+}
+
+int plan_lookup(struct plan *p, uint64_t dir, const char *name, size_t len, struct ns_attr *ret)
+{
+    struct meta_req q = { .op = META_LOOKUP, .ino = dir, .name = name, .name_len = len };
+
+    return plan_ask(p, &q, ret);
+}
+
+int plan_resolve(struct plan *p, const char *path, size_t len, struct trash_place *ret_at,
+                 struct ns_attr *ret)
+{
+    int r = plan_getattr(p, NS_INO_ROOT, ret);
+
+    *ret_at = (struct trash_place){ .dir = NS_INO_ROOT, .name = "", .path = path, .path_len = len };
+    for (size_t at = 0; r == 0 && at < len; at += ret_at->name_len + 1) {
+        const char *slash = memchr(path + at, '/', len - at);
+
+        ret_at->dir = ret->ino;
+        ret_at->name = path + at;
+        ret_at->name_len = slash != NULL ? (size_t)(slash - ret_at->name) : len - at;
+        r = plan_lookup(p, ret_at->dir, ret_at->name, ret_at->name_len, ret);
+    }
+    return r;
+}
+
+bool path_is_within(const char *path, size_t len, const char *folder, size_t folder_len)
+{
+    return folder_len == 0 || (len >= folder_len && memcmp(path, folder, folder_len) == 0 &&
+                               (len == folder_len || path[folder_len] == '/'));
+}
+
+bool plan_covers(const struct plan *p, const struct trash_place *at)
+{
+    return path_is_within(at->path, at->path_len, p->q->path, p->path_len);
+}
+
+/* ---- directories ---- */
+
+static int dir_cmp(const void *a, const void *b)
+{
+    const struct plan_dir *x = a, *y = b;
+
+    return x->ino < y->ino ? -1 : x->ino > y->ino;
+}
+
+struct plan_dir *plan_dir(struct plan *p, uint64_t ino)
+{
+    const struct plan_dir key = { .ino = ino };
+    struct plan_dir **found = (struct plan_dir **)tfind(&key, &p->dirs, dir_cmp), *d;
+
+    if (found != NULL)
+        return *found;
+    d = plan_alloc(p, sizeof(*d));
+    if (d == NULL)
+        return NULL;
+    *d = key;
+    if (tsearch(d, &p->dirs, dir_cmp) == NULL)
+        (void)plan_check(p, -ENOMEM);
+    return d;
+}
+
+void plan_note_dir_time(struct plan *p, const struct trash_place *at)
+{
+    struct plan_dir *d = at->dir != 0 ? plan_dir(p, at->dir) : NULL;
+
+    if (d == NULL || d->has_mtime)
+        return;
+    d->has_mtime = true;
+    d->mtime = at->dir_mtime;
+}
+
+void plan_add_dir_times(struct plan *p)
+{
+    const size_t count = p->action_count;
+
+    for (size_t n = 0; n < count; n++) {
+        struct action a = p->actions[n];
+        const struct plan_dir *d;
+
+        if (a.kind != ACTION_LINK || a.status != ACTION_DUE || !S_ISDIR(a.record->mode))
+            continue;
+        d = plan_dir(p, a.ino);
+        a.kind = ACTION_DIR_TIME;
+        a.mtime = d != NULL && d->has_mtime ? d->mtime : a.record->mtime;
+        plan_add(p, a);
+    }
+}
+
+/* ---- permissions ---- */
+
+bool caller_has_group(const struct trash_caller *who, uint32_t gid)
+{
+    for (size_t n = 0; n < who->group_count; n++)
+        if (who->groups[n] == gid)
+            return true;
+    return who->gid == gid;
+}
+
+bool caller_may(const struct trash_caller *who, uint32_t mode, uint32_t uid, uint32_t gid,
+                unsigned access)
+{
+    unsigned shift = who->uid == uid ? 6 : caller_has_group(who, gid) ? 3 : 0;
+
+    return who->is_admin || (mode >> shift & access) == access;
+}
+
+static bool dir_allows(const struct plan *p, const struct plan_dir *d, unsigned access)
+{
+    return d != NULL && d->is_reachable &&
+           caller_may(p->who, d->attr.mode, d->attr.uid, d->attr.gid, access);
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by DEPTH_MAX */
+static struct plan_dir *dir_load(struct plan *p, uint64_t ino, unsigned depth)
+{
+    struct plan_dir *d = ino != 0 && depth < DEPTH_MAX ? plan_dir(p, ino) : NULL;
+    uint64_t parent;
+
+    if (d == NULL || d->is_loaded)
+        return d;
+    d->is_loaded = true;
+    d->status = plan_getattr(p, ino, &d->attr);
+    if (d->status < 0)
+        return d;
+    parent = d->attr.nlink == 0 && d->removed != NULL ? d->removed->place.dir : d->attr.parent;
+    d->is_reachable = ino == NS_INO_ROOT || dir_allows(p, dir_load(p, parent, depth + 1), X_OK);
+    return d;
+}
+
+bool plan_may_list(struct plan *p, uint64_t dir)
+{
+    return p->who->is_admin || dir_allows(p, dir_load(p, dir, 0), R_OK | X_OK);
+}
+
+bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t)
+{
+    const struct plan_dir *d = p->who->is_admin ? NULL : dir_load(p, dir, 0);
+
+    if (p->who->is_admin || !dir_allows(p, d, W_OK | X_OK))
+        return p->who->is_admin;
+    if (t->uid == p->who->uid)
+        return true;
+    /* Nobody may bring back another user's set-id program, or a device. */
+    if ((S_ISREG(t->mode) && (t->mode & (S_ISUID | S_ISGID)) != 0) || S_ISCHR(t->mode) ||
+        S_ISBLK(t->mode))
+        return false;
+    return ((d->attr.mode & S_ISVTX) == 0 || d->attr.uid == p->who->uid) &&
+           caller_may(p->who, t->mode, t->uid, t->gid, R_OK);
+}

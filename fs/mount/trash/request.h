@@ -1,0 +1,35 @@
+/* request: a command for the trash, as the ioctl TRASH_IOCTL on `.vstack/trash` carries it. The
+ * response is then the text of that open file, as JSON.
+ *
+ * It is an ioctl because Samba and NFS pass writes and extended attributes from their clients to
+ * the mount, perhaps as root, but no ioctl. The kernel reports who the caller is. */
+#ifndef VS_FS_MOUNT_TRASH_REQUEST_H
+#define VS_FS_MOUNT_TRASH_REQUEST_H
+
+#include <linux/ioctl.h>
+#include <stdint.h>
+
+enum trash_verb {
+    TRASH_LIST = 1,
+    TRASH_RESTORE = 2,
+    TRASH_UNDO = 3,
+    TRASH_RELEASE = 4, /* these four changes are for root and the owner of the mount */
+    TRASH_EMPTY = 5,
+    TRASH_CONFIG = 6,
+    TRASH_POLICY = 7,
+};
+
+struct trash_request {
+    uint32_t verb;       /* enum trash_verb */
+    uint32_t is_dry_run; /* RESTORE, UNDO */
+    int64_t since_s;     /* UNDO */
+    uint32_t since_ns;
+    /* CONFIG: the new retention; POLICY: the new enum trash_policy; negative: only report it */
+    int32_t days;
+    char path[4096]; /* from the root of the library, without "." and ".."; "": all of it */
+};
+
+#define TRASH_IOCTL     _IOW('V', 0xb0, struct trash_request)
+#define TRASH_FILE_NAME "trash"
+
+#endif

@@ -1,0 +1,291 @@
+/* restore: plans `trash restore PATH`.
+ *
+ * Happy path: for each path at or below PATH, the newest deletion is restored, with the deleted
+ * directories above it. A name that is taken is left alone. If PATH itself is an existing file, its
+ * newest content in the trash is restored beside it, under a numbered name. */
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "fs/mount/inode/inode_table.h"
+#include "fs/mount/trash/plan.h"
+#include "meta/model/name.h"
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define DEPTH_MAX 2048
+
+/* A name that an action of this plan makes. */
+struct claim {
+    uint64_t dir, ino;
+    const char *name;
+    size_t len;
+    bool is_dir;
+};
+
+struct restore {
+    struct plan *p;
+    void *claims;  /* tsearch(3) tree */
+    uint64_t file; /* the file that PATH is, or 0 */
+    struct trash_place file_at;
+};
+
+static int claim_cmp(const void *a, const void *b)
+{
+    const struct claim *x = a, *y = b;
+
+    if (x->dir != y->dir)
+        return x->dir < y->dir ? -1 : 1;
+    return x->len != y->len ? (x->len < y->len ? -1 : 1) : memcmp(x->name, y->name, x->len);
+}
+
+/* Find who has the name, or will have it. `ino` of the result is 0 if it is free. */
+static struct claim name_owner(struct restore *r, uint64_t dir, const char *name, size_t len,
+                               bool *ret_is_planned)
+{
+    struct claim key = { .dir = dir, .name = name, .len = len };
+    struct claim **found = (struct claim **)tfind(&key, &r->claims, claim_cmp);
+    struct ns_attr attr;
+
+    *ret_is_planned = found != NULL;
+    if (found != NULL)
+        return **found;
+    if (plan_lookup(r->p, dir, name, len, &attr) == 0) {
+        key.ino = attr.ino;
+        key.is_dir = S_ISDIR(attr.mode);
+    }
+    return key;
+}
+
+static struct action action_of(struct plan *p, const struct trash_record *t, uint64_t dir)
+{
+    struct action a = { .kind = t->kind == TRASH_REWRITTEN ? ACTION_EXTRACT : ACTION_LINK,
+                        .status = ACTION_DUE,
+                        .ino = t->ino,
+                        .order = UINT64_MAX - p->action_count,
+                        .record = t,
+                        .to = t->place };
+
+    a.to.dir = dir;
+    if (t->kind == TRASH_REWRITTEN)
+        a.mtime = version_mtime(p, t);
+    if ((t->flags & TRASH_F_PURGED) != 0 || dir == 0)
+        a.status = dir == 0 ? -ENOENT : -ENODATA;
+    else if (!plan_may_change(p, dir, t))
+        a.status = -EACCES;
+    return a;
+}
+
+static void add_claimed(struct restore *r, struct action a)
+{
+    struct claim *c = plan_alloc(r->p, sizeof(*c));
+
+    if (c == NULL)
+        return;
+    *c = (struct claim){ a.to.dir, a.ino, a.to.name, a.to.name_len, S_ISDIR(a.record->mode) };
+    if (tsearch(c, &r->claims, claim_cmp) == NULL)
+        (void)plan_check(r->p, -ENOMEM);
+    plan_add(r->p, a);
+}
+
+/* Plan a new directory like `attr`, which has moved away. Returns its inode, or 0. */
+static uint64_t dir_make(struct restore *r, const struct trash_place *at, uint64_t parent,
+                         const struct ns_attr *attr)
+{
+    struct plan *p = r->p;
+    struct trash_record *t = plan_alloc(p, sizeof(*t));
+    uint64_t ino = UINT64_MAX - p->action_count;
+    struct plan_dir *d;
+    struct action a;
+
+    if (t == NULL ||
+        (!p->q->is_dry_run && plan_check(p, inode_number_new(p->fs->inodes, &ino)) < 0))
+        return 0;
+    *t = (struct trash_record){ .kind = TRASH_REMOVED,
+                                .ino = ino,
+                                .mode = attr->mode,
+                                .uid = attr->uid,
+                                .gid = attr->gid,
+                                .place = *at };
+    a = action_of(p, t, parent);
+    a.kind = ACTION_MKDIR;
+    add_claimed(r, a);
+    d = plan_dir(p, ino);
+    if (d != NULL) {
+        d->attr = *attr;
+        d->is_loaded = true;
+        d->is_reachable = a.status == ACTION_DUE;
+    }
+    return ino;
+}
+
+static uint64_t parent_of(struct restore *r, const struct trash_place *at, unsigned depth);
+
+/* Return the directory that is at the place where `ino` was: the one that has the name now, `ino`
+ * restored from the trash, or a new one. 0: there is none. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by DEPTH_MAX */
+static uint64_t dir_at(struct restore *r, const struct trash_place *at, uint64_t ino,
+                       unsigned depth)
+{
+    const uint64_t parent = depth < DEPTH_MAX ? parent_of(r, at, depth + 1) : 0;
+    struct plan_dir *d = plan_dir(r->p, ino);
+    struct ns_attr attr;
+    struct claim owner;
+    struct action a;
+    bool is_planned;
+
+    if (parent == 0 || d == NULL)
+        return 0;
+    owner = name_owner(r, parent, at->name, at->name_len, &is_planned);
+    if (owner.ino != 0)
+        return owner.is_dir ? owner.ino : 0;
+    if (plan_getattr(r->p, ino, &attr) < 0)
+        return 0;
+    if (attr.nlink > 0 || d->removed == NULL || d->is_restored)
+        return dir_make(r, at, parent, &attr);
+    a = action_of(r->p, d->removed, parent);
+    a.to = *at;
+    a.to.dir = parent;
+    add_claimed(r, a);
+    d->is_restored = true;
+    return ino;
+}
+
+/* Return the directory that takes the name `at`. It goes by the path, because the directory that
+ * the name was in may have been moved out of PATH. */
+/* NOLINTNEXTLINE(misc-no-recursion) */
+static uint64_t parent_of(struct restore *r, const struct trash_place *at, unsigned depth)
+{
+    struct plan_dir *d = plan_dir(r->p, at->dir);
+    struct trash_place up = { .dir = NS_INO_ROOT, .path = at->path, .name = at->path };
+    struct ns_attr attr;
+
+    if (d == NULL || at->path_len == at->name_len)
+        return d != NULL ? NS_INO_ROOT : 0;
+    up.path_len = at->path_len > at->name_len ? at->path_len - at->name_len - 1 : 0;
+    if (d->target != 0 && d->target_of.path_len == up.path_len &&
+        memcmp(d->target_of.path, up.path, up.path_len) == 0)
+        return d->target;
+    for (size_t n = 0; n < up.path_len; n++)
+        up.name = up.path[n] == '/' ? up.path + n + 1 : up.name;
+    up.name_len = up.path_len - (size_t)(up.name - up.path);
+    if (plan_getattr(r->p, at->dir, &attr) < 0)
+        attr = (struct ns_attr){ .nlink = 0 };
+    if (attr.parent != 0 || d->removed != NULL)
+        up.dir = attr.parent != 0 ? attr.parent : d->removed->place.dir;
+    d->target_of = up;
+    d->target = 0;
+    if (up.path_len > 0)
+        return d->target = dir_at(r, &up, at->dir, depth);
+    if (attr.nlink > 0) /* The path was too long for the log. */
+        return d->target = at->dir;
+    return d->target = d->removed != NULL ? dir_at(r, &d->removed->place, at->dir, depth) : 0;
+}
+
+/* Give the action the first free name like "episode (2).mkv". */
+static void number_name(struct restore *r, struct action *a)
+{
+    const struct trash_place was = a->to;
+    const size_t dir_len = was.path_len - was.name_len;
+    char *path = plan_alloc(r->p, dir_len + NS_NAME_BYTES_MAX);
+    bool is_planned;
+
+    if (path == NULL)
+        return;
+    memcpy(path, was.path, dir_len);
+    a->to.path = path;
+    a->to.name = path + dir_len;
+    for (unsigned n = 2; n <= NS_NAME_NUMBER_MAX && r->p->error == 0; n++) {
+        a->to.name_len = ns_name_numbered(was.name, was.name_len, n, path + dir_len);
+        a->to.path_len = dir_len + a->to.name_len;
+        if (name_owner(r, was.dir, a->to.name, a->to.name_len, &is_planned).ino == 0)
+            return;
+    }
+}
+
+/* True: nothing more is to be restored. */
+static bool restore_record(struct restore *r, const struct trash_record *t,
+                           const struct trash_place *at)
+{
+    struct plan *p = r->p;
+    const bool is_named = at->path_len == p->path_len && p->path_len > 0;
+    struct claim owner = { .ino = 0 };
+    bool is_planned = false;
+    uint64_t parent;
+    struct action a;
+
+    if (S_ISDIR(t->mode)) {
+        if (dir_at(r, at, t->ino, 0) == 0)
+            plan_add(p, action_of(p, t, 0));
+        return false;
+    }
+    if (t->kind == TRASH_REWRITTEN && !is_named)
+        return false;
+    parent = parent_of(r, at, 0);
+    a = action_of(p, t, parent);
+    a.to = *at;
+    a.to.dir = parent;
+    if (a.to.dir != 0)
+        owner = name_owner(r, a.to.dir, a.to.name, a.to.name_len, &is_planned);
+    if (is_planned || (t->kind == TRASH_REMOVED && owner.ino == t->ino))
+        return false;
+    if (owner.ino != 0 && is_named)
+        number_name(r, &a);
+    else if (owner.ino != 0)
+        a.status = -EEXIST;
+    add_claimed(r, a);
+    return is_named;
+}
+
+static bool is_candidate(struct plan *p, const struct trash_record *t)
+{
+    const bool is_version = t->kind == TRASH_REWRITTEN && t->size > 0 && t->place.dir != 0;
+
+    return (t->kind == TRASH_REMOVED || is_version) && (t->flags & TRASH_F_RESTORED) == 0 &&
+           plan_covers(p, &t->place) && plan_may_list(p, t->place.dir);
+}
+
+/* Return the place for the content of the record, or NULL if it is not to be restored. A file can
+ * be asked for by any name that it has or had. */
+static const struct trash_place *place_for(struct restore *r, const struct trash_record *t)
+{
+    struct plan *p = r->p;
+    struct ns_attr attr;
+
+    if (t->kind == TRASH_REWRITTEN && t->ino == r->file && t->size > 0 &&
+        (t->flags & TRASH_F_RESTORED) == 0)
+        return &r->file_at;
+    if (t->kind == TRASH_RENAMED && !S_ISDIR(t->mode) && t->place.path_len == p->path_len &&
+        p->path_len > 0 && plan_covers(p, &t->place) && plan_may_list(p, t->place.dir) &&
+        plan_may_list(p, t->new_place.dir) && plan_getattr(p, t->ino, &attr) == 0 &&
+        attr.nlink == 0)
+        return &t->place;
+    return is_candidate(p, t) ? &t->place : NULL;
+}
+
+static void keep_claim(void *claim)
+{
+    (void)claim; /* The plan owns it. */
+}
+
+void plan_restore(struct plan *p)
+{
+    struct restore r = { .p = p };
+    struct ns_attr attr;
+
+    if (plan_resolve(p, p->q->path, p->path_len, &r.file_at, &attr) == 0 && S_ISREG(attr.mode) &&
+        plan_may_list(p, r.file_at.dir))
+        r.file = attr.ino;
+    for (size_t n = p->record_count; n-- > 0 && p->error == 0;) {
+        const struct trash_place *at = place_for(&r, &p->records[n]);
+
+        if (at != NULL && restore_record(&r, &p->records[n], at))
+            break;
+    }
+    tdestroy(r.claims, keep_claim);
+    for (size_t n = 0; n < p->record_count; n++)
+        if (p->records[n].kind == TRASH_REMOVED && is_candidate(p, &p->records[n]))
+            plan_note_dir_time(p, &p->records[n].place);
+    plan_add_dir_times(p);
+}

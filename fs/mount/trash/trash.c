@@ -1,0 +1,381 @@
+/* trash: runs a command, and reports its results as JSON. */
+#include "fs/mount/trash/trash.h"
+#include "common/base/err.h"
+#include "common/base/hex.h"
+#include "common/base/log.h"
+#include "fs/mount/jobs/trash_keeper.h"
+#include "fs/mount/trash/plan.h"
+#include "meta/model/format.h"
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define TRASH_FORMAT 3 /* the cluster format that has added the trash */
+
+struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_bytes)
+{
+    struct vs_json *j = vs_json_object();
+
+    vs_json_set_u64(j, "days", s->days);
+    vs_json_set_u64(j, "files", s->files);
+    vs_json_set_u64(j, "bytes", s->bytes);
+    vs_json_set_u64(j, "small_bytes", small_bytes);
+    vs_json_set_u64(j, "held_files", s->held_files);
+    vs_json_set_u64(j, "held_bytes", s->held_bytes);
+    if (s->held_files == 0)
+        return j;
+    vs_json_set_text(j, "hold",
+                     s->hold_from == TRASH_FROM_POLICY ? "policy"
+                     : s->hold_from != 0               ? "mass_change"
+                                                       : "damaged_replacement");
+    vs_json_set_u64(j, "held_since_s", (uint64_t)s->hold_time.s);
+    return j;
+}
+
+/* ---- listing ---- */
+
+/* JSON cannot hold bytes that are not UTF-8, so a "path" that is not ASCII also gets "path_hex". */
+static void path_json(struct vs_json *j, const char *key, const struct trash_place *at)
+{
+    const uint8_t *text = (const uint8_t *)(at->path_len > 0 ? at->path : at->name);
+    size_t len = at->path_len > 0 ? at->path_len : at->name_len, ascii = 0;
+    char hex[2 * TRASH_PATH_BYTES_MAX + 1];
+
+    if (len == 0) {
+        vs_json_set_text(j, key, "(unknown name)");
+        return;
+    }
+    vs_json_set_bytes(j, key, text, len);
+    while (ascii < len && text[ascii] < 0x80)
+        ascii++;
+    if (ascii < len && len <= TRASH_PATH_BYTES_MAX && strcmp(key, "path") == 0) {
+        vs_hex(text, len, hex);
+        vs_json_set_text(j, "path_hex", hex);
+    }
+}
+
+static bool is_shown(struct plan *p, const struct trash_record *t)
+{
+    const bool is_link = t->kind == TRASH_REMOVED && !S_ISDIR(t->mode) &&
+                         (t->flags & (TRASH_F_KEPT | TRASH_F_RESTORED | TRASH_F_PURGED)) == 0;
+    struct ns_attr attr;
+
+    return (is_link || trash_is_item(t) || (S_ISDIR(t->mode) && (t->flags & TRASH_F_KEPT) != 0)) &&
+           plan_covers(p, &t->place) && plan_may_list(p, t->place.dir) &&
+           (!is_link || plan_getattr(p, t->ino, &attr) == 0);
+}
+
+static void run_list(struct plan *p, struct vs_json *response)
+{
+    struct vs_json *list = vs_json_array();
+
+    for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
+        const uint8_t hold = trash_hold_of(&p->state, t);
+        struct vs_json *j;
+
+        if (!is_shown(p, t))
+            continue;
+        j = vs_json_object();
+        path_json(j, "path", &t->place);
+        vs_json_set_text(j, "type", S_ISDIR(t->mode) ? "directory" : "file");
+        vs_json_set_text(j, "change", t->kind == TRASH_REMOVED ? "deleted" : "overwritten");
+        vs_json_set_u64(j, "time_s", (uint64_t)t->time.s);
+        vs_json_set_u64(j, "size", t->size);
+        vs_json_set_u64(j, "uid", t->uid);
+        if (hold != TRASH_HOLD_NONE)
+            vs_json_set_text(j, "hold", trash_hold_text(hold));
+        vs_json_add(list, j);
+    }
+    vs_json_set(response, "entries", list);
+}
+
+/* ---- restoring ---- */
+
+static const char *action_error(const struct action *a)
+{
+    switch (a->status) {
+    case -ENODATA:
+        return "its content is no longer in the trash";
+    case -ECANCELED:
+        return "kept, because the file that it replaced is no longer in the trash";
+    case -EMLINK:
+        return "this version shares data with another one; restore it in place with vstackfs undo";
+    case -EEXIST:
+        return "another file has this name";
+    case -ENOENT:
+        return "the file or its directory is no longer in the trash";
+    case -ESTALE:
+        return "it was changed meanwhile; run the command again";
+    case -ETXTBSY:
+        return "it is being written";
+    case -EHOSTUNREACH:
+        return "it may be open for writing on a mount that does not respond; see vstackfs status";
+    default:
+        return vs_err_text(a->status);
+    }
+}
+
+static void actions_json(const struct plan *p, struct vs_json *response)
+{
+    static const char *const words[] = { "restore", "remove", "rename", "restore",
+                                         "restore", "revert", "xattr",  "attributes" };
+    struct vs_json *list = vs_json_array();
+    uint64_t changed = 0, failed = 0;
+
+    for (size_t n = 0; n < p->action_count; n++) {
+        const struct action *a = &p->actions[n];
+        struct vs_json *j;
+
+        if (a->kind == ACTION_DIR_TIME)
+            continue;
+        j = vs_json_object();
+        vs_json_set_text(j, "action", words[a->kind]);
+        path_json(j, "path", a->kind == ACTION_UNLINK ? &a->from : &a->to);
+        if (a->kind == ACTION_MOVE)
+            path_json(j, "from", &a->from);
+        if (a->status < 0)
+            vs_json_set_text(j, "error", action_error(a));
+        failed += a->status < 0;
+        changed += a->status >= 0;
+        vs_json_add(list, j);
+    }
+    vs_json_set(response, "changes", list);
+    vs_json_set_u64(response, "changed", changed);
+    vs_json_set_u64(response, "failed", failed);
+    vs_json_set_bool(response, "dry_run", p->q->is_dry_run != 0);
+    if (!p->q->is_dry_run && changed > 0)
+        vs_info("trash: user %u restored /%s: %llu changes, %llu failed", p->who->uid, p->q->path,
+                (unsigned long long)changed, (unsigned long long)failed);
+}
+
+static int run_restore(struct plan *p, struct vs_json *response, char *why)
+{
+    plan_restore(p);
+    if (p->error == 0 && p->action_count == 0)
+        return vs_explain(-ENOENT, why,
+                          "%.600s: no deleted file here is in the trash; see `vstackfs trash ls`. "
+                          "`vstackfs undo` restores the overwritten files of a folder",
+                          p->path_len > 0 ? p->q->path : ".");
+    plan_apply(p);
+    actions_json(p, response);
+    return 0;
+}
+
+static int run_undo(struct plan *p, struct vs_json *response, char *why)
+{
+    const struct ns_time since = { p->q->since_s, p->q->since_ns }, now = vsfs_now(p->fs);
+    char began[48];
+
+    if (p->state.days == 0)
+        return vs_explain(-EOPNOTSUPP, why,
+                          "the trash is off, so changes were not recorded; `vstackfs trash config "
+                          "days=7` turns it on");
+    plan_undo(p);
+    plan_apply(p);
+    actions_json(p, response);
+    snprintf(began, sizeof(began), "@%lld.%09u", (long long)now.s, now.ns);
+    vs_json_set_text(response, "began", began);
+    if (p->state.complete_since.s != 0 && ns_time_before(since, p->state.complete_since))
+        vs_json_set_u64(response, "history_begins_s", (uint64_t)p->state.complete_since.s + 1);
+    return 0;
+}
+
+/* ---- administration ---- */
+
+static int change(struct vsfs *fs, enum trash_op op, uint64_t count, struct ns_answer *ret)
+{
+    const struct ns_entry e = { .kind = NS_E_TRASH, .flags = op, .count = count };
+
+    return vsfs_change(fs, &e, ret);
+}
+
+static int run_release(struct plan *p, struct vs_json *response, char *why)
+{
+    struct ns_answer answer = { .first = p->state.hold_from != 0 };
+    uint64_t released = 0;
+    int r = 0;
+
+    if (p->state.hold_from != 0 && p->state.hold_from < TRASH_FROM_POLICY && p->path_len > 0)
+        return vs_explain(-EINVAL, why,
+                          "this hold covers the whole library; run `vstackfs trash release` "
+                          "without a path");
+    for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++)
+        if (trash_is_item(t) && (t->flags & TRASH_F_MASS) != 0 && !plan_covers(p, &t->place))
+            answer.first = 0; /* Another mass change stays held. */
+    for (size_t n = 0; r == 0 && n < p->record_count; n++) {
+        const struct trash_record *t = &p->records[n];
+        const uint8_t hold = trash_hold_of(&p->state, t);
+
+        if (hold == TRASH_HOLD_NONE || !plan_covers(p, &t->place))
+            continue;
+        released++;
+        if (hold != TRASH_HOLD_MASS || answer.first == 0)
+            r = change(p->fs, TRASH_OP_RELEASE, t->seq, NULL);
+    }
+    while (r == 0 && answer.first != 0)
+        r = change(p->fs, TRASH_OP_RELEASE, 0, &answer);
+    vs_json_set_u64(response, "released", released);
+    vs_info("trash: user %u released %llu held files", p->who->uid, (unsigned long long)released);
+    return r;
+}
+
+static int run_empty(struct plan *p)
+{
+    struct ns_answer answer = { .first = p->state.next_seq > 0 };
+    int r = 0;
+
+    while (r == 0 && answer.first != 0)
+        r = change(p->fs, TRASH_OP_EMPTY, p->state.next_seq, &answer);
+    collect_wake(p->fs->collect);
+    vs_info("trash: emptied by user %u", p->who->uid);
+    return r;
+}
+
+static int run_config(struct plan *p, char *why)
+{
+    int r;
+
+    if (p->q->days > TRASH_DAYS_MAX)
+        return vs_explain(-EINVAL, why, "days must be from 0 to %u", TRASH_DAYS_MAX);
+    if (p->q->days < 0)
+        return 0;
+    r = change(p->fs, TRASH_OP_CONFIG, (uint64_t)p->q->days, NULL);
+    if (r == -EOPNOTSUPP || r == -VS_ENEWER)
+        return vs_explain(r, why,
+                          "for the trash, all replicas must be up and run V-Stack %s or later",
+                          format_version(TRASH_FORMAT));
+    if (r == 0)
+        vs_info("trash: user %u set the retention to %d days", p->who->uid, p->q->days);
+    return r;
+}
+
+/* Return the policy that is set on a directory, or an error. */
+static int policy_get(struct plan *p, uint64_t dir)
+{
+    struct meta_req q = { .op = META_GETXATTR, .ino = dir, .name = TRASH_POLICY_XATTR };
+    int r;
+
+    q.name_len = strlen(q.name);
+    r = meta_call(p->fs->meta, &q);
+    if (r == 0)
+        r = trash_policy_parse(q.bytes.data, q.bytes.len);
+    vs_buf_close(&q.bytes);
+    return r == -ENODATA ? TRASH_POLICY_INHERIT : r;
+}
+
+static int policy_set(struct plan *p, uint64_t dir, char *why)
+{
+    const char *text = trash_policy_text((enum trash_policy)p->q->days);
+    struct ns_entry e = { .kind = NS_E_SETXATTR, .ino = dir, .name = TRASH_POLICY_XATTR };
+    int r;
+
+    e.name_len = strlen(e.name);
+    e.value = text;
+    e.value_len = strlen(text);
+    if (p->q->days == TRASH_POLICY_INHERIT)
+        e.kind = NS_E_REMOVEXATTR;
+    r = vsfs_change(p->fs, &e, NULL);
+    if (r == -EOPNOTSUPP || r == -VS_ENEWER)
+        return vs_explain(r, why,
+                          "for a policy, all replicas must be up and run V-Stack %s or later",
+                          format_version(TRASH_SUBTREE_FORMAT));
+    if (r == 0)
+        vs_info("trash: user %u set the policy of /%s to %s", p->who->uid, p->q->path, text);
+    return r == -ENODATA ? 0 : r;
+}
+
+static int run_policy(struct plan *p, struct vs_json *response, char *why)
+{
+    struct trash_place at;
+    struct ns_attr dir;
+    int r = plan_resolve(p, p->q->path, p->path_len, &at, &dir);
+
+    if (p->q->days > TRASH_POLICY_HOLD)
+        return vs_explain(-EINVAL, why, "not a policy");
+    if (p->error == 0 && (r < 0 || !S_ISDIR(dir.mode) || !plan_may_list(p, dir.ino) ||
+                          path_is_within(at.path, at.path_len, "inbox", strlen("inbox"))))
+        return vs_explain(-ENOTDIR, why, "%.600s: not a directory of the library that you may list",
+                          p->q->path);
+    if (r == 0 && p->q->days >= 0)
+        r = policy_set(p, dir.ino, why);
+    while (r == 0 && (r = policy_get(p, dir.ino)) == TRASH_POLICY_INHERIT && at.path_len > 0) {
+        const size_t len = (size_t)(at.name - at.path);
+
+        r = plan_resolve(p, p->q->path, len - (len > 0), &at, &dir);
+    }
+    if (r < 0)
+        return r;
+    vs_json_set_text(response, "policy",
+                     trash_policy_text(r > 0 ? (enum trash_policy)r : TRASH_POLICY_AUTO));
+    if (r > 0)
+        vs_json_set_bytes(response, "policy_set_on", (const uint8_t *)at.path, at.path_len);
+    return 0;
+}
+
+/* ---- any command ---- */
+
+static int request_check(const struct plan *p, char *why)
+{
+    const struct trash_request *q = p->q;
+    const bool is_read = q->verb == TRASH_LIST || (q->verb >= TRASH_CONFIG && q->days < 0) ||
+                         (q->verb <= TRASH_UNDO && q->is_dry_run);
+
+    if (q->verb < TRASH_LIST || q->verb > TRASH_POLICY || q->since_ns >= VS_NS_PER_S ||
+        memchr(q->path, '\0', sizeof(q->path)) == NULL)
+        return vs_explain(-EINVAL, why, "not a command for the trash");
+    if (!is_read && q->verb >= TRASH_RELEASE && !p->who->is_admin)
+        return vs_explain(-EPERM, why,
+                          "only root and the owner of the mount may empty or configure the trash, "
+                          "or release a hold");
+    if (!is_read && (p->fs->is_viewer || p->fs->opt.read_only))
+        return vs_explain(-EROFS, why, "this mount is read-only");
+    return 0;
+}
+
+static int run_verb(struct plan *p, struct vs_json *response, char *why)
+{
+    switch (p->q->verb) {
+    case TRASH_LIST:
+        run_list(p, response);
+        return 0;
+    case TRASH_RESTORE:
+        return run_restore(p, response, why);
+    case TRASH_UNDO:
+        return run_undo(p, response, why);
+    case TRASH_RELEASE:
+        return run_release(p, response, why);
+    case TRASH_EMPTY:
+        return run_empty(p);
+    case TRASH_POLICY:
+        return run_policy(p, response, why);
+    default:
+        return run_config(p, why);
+    }
+}
+
+int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct trash_request *q,
+              struct vs_json *response, char why[VS_WHY_BYTES])
+{
+    struct plan p = { .fs = fs, .who = who, .q = q, .path_len = strnlen(q->path, sizeof(q->path)) };
+    struct trash_library library;
+    int r;
+
+    why[0] = '\0';
+    r = request_check(&p, why);
+    if (r == 0)
+        r = q->verb >= TRASH_EMPTY ? trash_state_read(fs->meta, &p.state) : plan_open(&p);
+    if (r == 0)
+        r = run_verb(&p, response, why);
+    if (r == 0)
+        r = p.error < 0 ? p.error : trash_state_read(fs->meta, &p.state);
+    if (r == 0)
+        r = trash_library_read(fs->meta, &library);
+    if (r == 0)
+        vs_json_set(response, "trash", trash_state_json(&p.state, library.small_bytes));
+    if (r == 0 && q->verb >= TRASH_RELEASE)
+        trash_keeper_wake(fs->trash);
+    if (r < 0 && why[0] == '\0')
+        vs_why_printf(why, "%s; see `vstackfs status`, then run the command again", vs_err_text(r));
+    plan_close(&p);
+    return r;
+}

@@ -1,0 +1,141 @@
+/* version: compares the chunks of a file and its versions in the trash. The rules of the journal
+ * cannot, because the lists of chunks are in registers. */
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "fs/mount/read/content.h"
+#include "fs/mount/trash/plan.h"
+#include <stdlib.h>
+#include <string.h>
+
+/* The segments and chunks of one content, ascending. */
+struct id_set {
+    struct vs_id *ids;
+    size_t count;
+};
+
+static int id_cmp(const void *a, const void *b)
+{
+    return vs_id_cmp(a, b);
+}
+
+static bool set_has(const struct id_set *s, const struct vs_id *id)
+{
+    return s->count > 0 && bsearch(id, s->ids, s->count, sizeof(*id), id_cmp) != NULL;
+}
+
+static int set_load(struct plan *p, uint64_t ino, struct id_set *ret, struct ns_attr *ret_attr)
+{
+    VS_AUTO_FREE struct mf_chunk *chunks = NULL;
+    struct content *c = NULL;
+    size_t count = 0;
+    int r = content_load_wait(p->fs->meta, ino, &c, ret_attr);
+
+    *ret = (struct id_set){ .count = 0 };
+    if (r == 0 && c->kind == NS_CONTENT_CHUNKS) {
+        r = content_chunks_wait(c, &chunks, &count);
+        ret->ids = r == 0 ? calloc(count + c->head.segment_count + 1, sizeof(*ret->ids)) : NULL;
+        r = r == 0 && ret->ids == NULL ? -ENOMEM : r;
+    }
+    if (ret->ids != NULL) {
+        for (size_t n = 0; n < count; n++)
+            if (!vs_id_is_zero(&chunks[n].id))
+                ret->ids[ret->count++] = chunks[n].id;
+        for (uint32_t n = 0; n < c->head.segment_count; n++)
+            ret->ids[ret->count++] = c->head.segments[n].id;
+        qsort(ret->ids, ret->count, sizeof(*ret->ids), id_cmp);
+    }
+    content_put(c);
+    return r == 0 && ret->count > NS_RELEASED_MAX ? -EFBIG : r;
+}
+
+/* -EMLINK if another version of the file has one of these ids. */
+static int check_alone(struct plan *p, const struct trash_record *t, const struct id_set *mine)
+{
+    int r = 0;
+
+    for (size_t n = 0; r == 0 && mine->count > 0 && n < p->record_count; n++) {
+        const struct trash_record *other = &p->records[n];
+        struct ns_attr attr;
+        struct id_set set;
+
+        if (other == t || other->ino != t->ino || other->kind != TRASH_REWRITTEN ||
+            (other->flags & TRASH_F_KEPT) == 0)
+            continue;
+        r = set_load(p, other->version_ino, &set, &attr);
+        for (size_t k = 0; r == 0 && k < set.count; k++)
+            r = set_has(mine, &set.ids[k]) ? -EMLINK : 0;
+        free(set.ids);
+        r = r == -ENOENT ? 0 : r;
+    }
+    return r;
+}
+
+/* Say whether the file was changed after the log was loaded, which may have made a version. */
+static int check_unchanged(struct plan *p, uint64_t ino)
+{
+    struct plan now = { .fs = p->fs, .who = p->who, .q = p->q };
+    int r = plan_open(&now);
+
+    for (size_t n = now.record_count; r == 0 && n-- > 0;) {
+        if (now.records[n].seq <= p->records[p->record_count - 1].seq)
+            break;
+        r = now.records[n].ino == ino && now.records[n].kind == TRASH_REWRITTEN ? -ESTALE : 0;
+    }
+    plan_close(&now);
+    return r;
+}
+
+int version_prepare(struct plan *p, const struct action *a, struct ns_entry *e)
+{
+    struct id_set old = { .count = 0 }, current;
+    struct ns_attr attr;
+    size_t only_current = 0;
+    int r = set_load(p, a->ino, &current, &attr);
+
+    e->base_version = r == 0 ? attr.version : 0;
+    e->count = a->record->seq;
+    if (r == 0)
+        r = set_load(p, a->record->version_ino, &old, &attr);
+    e->collected = old.ids;
+    e->collected_count = old.count;
+    e->content.released = current.ids;
+    if (r < 0)
+        return r == -ENOENT ? -ENODATA : r;
+    for (size_t n = 0; n < current.count; n++)
+        if (!set_has(&old, &current.ids[n]))
+            current.ids[only_current++] = current.ids[n];
+    if (a->kind == ACTION_REVERT) {
+        e->content.released_count = only_current;
+        return 0;
+    }
+    r = only_current < current.count ? -EMLINK : check_alone(p, a->record, &old);
+    return r < 0 ? r : check_unchanged(p, a->ino);
+}
+
+bool version_is_current(struct plan *p, const struct trash_record *t)
+{
+    struct meta_req old = { .op = META_CONTENT, .ino = t->version_ino };
+    struct meta_req now = { .op = META_CONTENT, .ino = t->ino };
+    bool is_same =
+        plan_check(p, meta_call(p->fs->meta, &old)) == 0 &&
+        plan_check(p, meta_call(p->fs->meta, &now)) == 0 && old.attr.content == now.attr.content &&
+        old.bytes.len == now.bytes.len &&
+        (old.bytes.len == 0 || memcmp(old.bytes.data, now.bytes.data, old.bytes.len) == 0);
+
+    vs_buf_close(&old.bytes);
+    vs_buf_close(&now.bytes);
+    return is_same;
+}
+
+/* `cp -p` sets the time of the new content before it closes the file. */
+struct ns_time version_mtime(const struct plan *p, const struct trash_record *t)
+{
+    for (size_t n = (size_t)(t - p->records); (t->flags & TRASH_F_MTIME_SET) != 0 && n-- > 0;) {
+        const struct trash_record *before = &p->records[n];
+
+        if (before->ino == t->ino && before->kind == TRASH_ATTR &&
+            (before->flags & TRASH_F_MTIME_SET) != 0)
+            return before->mtime;
+    }
+    return t->mtime;
+}

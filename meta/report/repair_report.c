@@ -1,0 +1,155 @@
+/* repair_report: writes and reads the report of the repair as JSON. */
+#include "meta/report/repair_report.h"
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+struct vs_json *repair_report_json(const struct repair_report *r)
+{
+    struct vs_json *j = vs_json_object();
+    char outlook[REPAIR_OUTLOOK_BYTES];
+
+    vs_json_set_text(j, "state", r->is_looking ? "looking" : r->due > 0 ? "healing" : "idle");
+    vs_json_set_u64(j, "chunks_due", r->due);
+    vs_json_set_u64(j, "chunks_waiting", r->waiting);
+    vs_json_set_u64(j, "chunks_healed", r->healed);
+    vs_json_set_u64(j, "written_bytes", r->written_bytes);
+    vs_json_set_u64(j, "read_bytes", r->read_bytes);
+    vs_json_set_u64(j, "chunks_to_recode", r->recode_due);
+    vs_json_set_u64(j, "chunks_recoded", r->recoded);
+    vs_json_set_u64(j, "recoded_bytes", r->recoded_bytes);
+    vs_json_set_u64(j, "chunks_to_move", r->move_due);
+    vs_json_set_u64(j, "chunks_moved", r->moved);
+    vs_json_set_u64(j, "moved_bytes", r->moved_bytes);
+    vs_json_set_u64(j, "chunks_elsewhere", r->elsewhere);
+    vs_json_set_u64(j, "chunks_to_gather", r->gather_due);
+    vs_json_set_u64(j, "chunks_gathered", r->gathered);
+    vs_json_set_u64(j, "gathered_bytes", r->gathered_bytes);
+    vs_json_set_u64(j, "chunks_planned", r->planned);
+    vs_json_set_u64(j, "planned_bytes", r->planned_bytes);
+    vs_json_set_u64(j, "chunks_blocked", r->blocked);
+    vs_json_set_u64(j, "chunks_failed", r->failed);
+    if (r->planned > 0 && r->start_s >= 0)
+        vs_json_set_u64(j, "seconds_to_start", (uint64_t)r->start_s);
+    if (repair_report_outlook(r, outlook)[0] != '\0')
+        vs_json_set_text(j, "outlook", outlook);
+    if (r->is_auditing)
+        vs_json_set_bool(j, "auditing", true);
+    if (r->left_s > 0)
+        vs_json_set_u64(j, "seconds_left", r->left_s);
+    if (r->tolerates.is_known)
+        vs_json_set(j, "tolerates", tolerance_json(&r->tolerates));
+    if (r->is_counting)
+        vs_json_set_bool(j, "counting", true);
+    return j;
+}
+
+struct repair_report repair_report_read(const struct vs_json *j)
+{
+    struct repair_report r = { .is_known = false };
+    const char *state = j != NULL ? vs_json_get_text(j, "state") : NULL;
+    uint64_t start_s;
+
+    if (state == NULL)
+        return r;
+    r.is_known = true;
+    r.is_looking = strcmp(state, "looking") == 0;
+    (void)vs_json_get_u64(j, "chunks_due", &r.due);
+    (void)vs_json_get_u64(j, "chunks_waiting", &r.waiting);
+    (void)vs_json_get_u64(j, "chunks_healed", &r.healed);
+    (void)vs_json_get_u64(j, "written_bytes", &r.written_bytes);
+    (void)vs_json_get_u64(j, "read_bytes", &r.read_bytes);
+    (void)vs_json_get_u64(j, "chunks_to_recode", &r.recode_due);
+    (void)vs_json_get_u64(j, "chunks_recoded", &r.recoded);
+    (void)vs_json_get_u64(j, "recoded_bytes", &r.recoded_bytes);
+    (void)vs_json_get_u64(j, "chunks_to_move", &r.move_due);
+    (void)vs_json_get_u64(j, "chunks_moved", &r.moved);
+    (void)vs_json_get_u64(j, "moved_bytes", &r.moved_bytes);
+    (void)vs_json_get_u64(j, "chunks_elsewhere", &r.elsewhere);
+    (void)vs_json_get_u64(j, "chunks_to_gather", &r.gather_due);
+    (void)vs_json_get_u64(j, "chunks_gathered", &r.gathered);
+    (void)vs_json_get_u64(j, "gathered_bytes", &r.gathered_bytes);
+    (void)vs_json_get_u64(j, "chunks_planned", &r.planned);
+    (void)vs_json_get_u64(j, "planned_bytes", &r.planned_bytes);
+    (void)vs_json_get_u64(j, "chunks_failed", &r.failed);
+    if (vs_json_get_u64(j, "chunks_blocked", &r.blocked) < 0) /* An older version has no plan. */
+        r.blocked = r.waiting;
+    r.start_s = vs_json_get_u64(j, "seconds_to_start", &start_s) == 0 ? (int64_t)start_s : -1;
+    (void)vs_json_get_bool(j, "auditing", &r.is_auditing);
+    (void)vs_json_get_u64(j, "seconds_left", &r.left_s);
+    r.tolerates = tolerance_read(vs_json_get(j, "tolerates"));
+    (void)vs_json_get_bool(j, "counting", &r.is_counting);
+    return r;
+}
+
+/* ---- the outlook ---- */
+
+__attribute__((format(printf, 2, 3))) static void append(char *text, const char *fmt, ...)
+{
+    const size_t len = strlen(text);
+    va_list args;
+
+    va_start(args, fmt);
+    vsnprintf(text + len, REPAIR_OUTLOOK_BYTES - len, fmt, args);
+    va_end(args);
+}
+
+static void append_duration(char *text, const char *before_unit, uint64_t s)
+{
+    const unsigned unit_s = s > UINT64_C(2) * 3600 ? 3600 : s > 90 ? 60 : 1;
+    const uint64_t count = (s + unit_s / 2) / unit_s;
+
+    append(text, "%llu %s%s%s", (unsigned long long)count, before_unit,
+           unit_s == 3600 ? "hour"
+           : unit_s == 60 ? "minute"
+                          : "second",
+           count == 1 ? "" : "s");
+}
+
+static void append_progress(char *text, const struct repair_report *r)
+{
+    append(text, "repair is in progress");
+    if (r->left_s == 0)
+        return;
+    /* The chunks that are due are about as large as those that were repaired. */
+    if (r->healed > 0 && r->written_bytes > 0)
+        append(text, ", at %.1f MB/s",
+               (double)r->written_bytes / (double)r->healed * (double)r->due / (double)r->left_s /
+                   1e6);
+    append(text, ", for about ");
+    append_duration(text, "more ", r->left_s);
+}
+
+static void append_plan(char *text, const struct repair_report *r)
+{
+    if (r->blocked > 0)
+        append(text, "%llu chunk%s", (unsigned long long)r->planned, r->planned == 1 ? "" : "s");
+    else
+        append(text, "the missing data");
+    append(text, " will be rebuilt on the other nodes");
+    if (r->start_s < 0) {
+        append(text, " unless it is back when the maintenance ends");
+    } else if (r->start_s > 0) {
+        append(text, " unless it is back within ");
+        append_duration(text, "", (uint64_t)r->start_s);
+        append(text, " (--repair-after)");
+    }
+}
+
+const char *repair_report_outlook(const struct repair_report *r, char text[REPAIR_OUTLOOK_BYTES])
+{
+    text[0] = '\0';
+    if (r->due > 0)
+        append_progress(text, r);
+    else if (r->planned > 0)
+        append_plan(text, r);
+    else if (r->failed > 0)
+        append(text, "the repair of %llu chunk%s has failed, and will be retried",
+               (unsigned long long)r->failed, r->failed == 1 ? "" : "s");
+    if (r->blocked > 0 && text[0] == '\0')
+        append(text, "no spare node can take the missing data");
+    else if (r->blocked > 0)
+        append(text, "; no spare node can take the missing data of %llu other chunk%s",
+               (unsigned long long)r->blocked, r->blocked == 1 ? "" : "s");
+    return text;
+}

@@ -1,0 +1,62 @@
+/* repair_report: the progress of the repair of chunks. The repairer (meta/repair/heal.h) runs in
+ * the mount, or in the leader of the metadata replicas; `vstackfs status` shows the report.
+ *
+ * Threads: any. */
+#ifndef VS_META_REPORT_REPAIR_REPORT_H
+#define VS_META_REPORT_REPAIR_REPORT_H
+
+#include "meta/report/tolerance_report.h"
+#include <stdbool.h>
+#include <stdint.h>
+
+struct repair_report {
+    /* false if the repairer could not be asked; the other fields are 0 then */
+    bool is_known;
+    bool is_looking;  /* whether all chunks are being checked, or will be soon */
+    uint64_t due;     /* number of damaged chunks that will be repaired next */
+    uint64_t waiting; /* number of damaged chunks that no store can take fragments of now */
+    /* damaged chunks that will be rebuilt if their nodes stay down, and the bytes to write */
+    uint64_t planned, planned_bytes;
+    int64_t start_s;  /* seconds until that begins; -1 while a maintenance postpones it */
+    uint64_t blocked; /* damaged chunks that no node could take even then */
+    uint64_t failed;  /* chunks whose repair has failed, and will be retried */
+    /* number of intact chunks that belong into another place, where no store can take them now */
+    uint64_t elsewhere;
+    uint64_t healed;        /* number of chunks repaired since the start */
+    uint64_t written_bytes; /* bytes written to repair them */
+    uint64_t read_bytes;    /* bytes that stores were read for that */
+    /* number of intact chunks that will get another redundancy (meta/model/redundancy.h) */
+    uint64_t recode_due;
+    uint64_t recoded;       /* number of chunks that got another redundancy since the start */
+    uint64_t recoded_bytes; /* bytes written for that */
+    /* number of chunks of which a fragment will move to an emptier store */
+    uint64_t move_due;
+    uint64_t moved;       /* number of such chunks since the start */
+    uint64_t moved_bytes; /* bytes written for that */
+    /* number of chunks that will move to the disk set of their file (meta/model/file_set.h) */
+    uint64_t gather_due;
+    uint64_t gathered;       /* number of such chunks since the start */
+    uint64_t gathered_bytes; /* bytes written for that */
+    bool is_auditing;        /* whether the slow daily check of all chunks is running */
+    /* estimated seconds until all damaged chunks are repaired; 0 when unknown */
+    uint64_t left_s;
+    struct tolerance tolerates; /* of the chunks; only a metadata replica counts it */
+    bool is_counting;           /* It does, and has no result yet. */
+};
+
+/* {"state":"idle"|"looking"|"healing","chunks_due":..,"chunks_waiting":..,"chunks_healed":..,
+ * "written_bytes":..,"read_bytes":..,"chunks_to_recode":..,"chunks_recoded":..,"recoded_bytes":..,
+ * "chunks_to_move":..,"chunks_moved":..,"moved_bytes":..,"chunks_elsewhere":..,
+ * "chunks_to_gather":..,"chunks_gathered":..,"gathered_bytes":..,"auditing":true,
+ * "seconds_left":..,"chunks_planned":..,"planned_bytes":..,"seconds_to_start":..,
+ * "chunks_blocked":..,"chunks_failed":..,"outlook":"..","tolerates":{..},"counting":true} */
+struct vs_json *repair_report_json(const struct repair_report *r);
+/* Read a report. Missing members are 0; if `j` is NULL, `is_known` is false. */
+struct repair_report repair_report_read(const struct vs_json *j);
+
+/* Write what the repair will do about the damaged chunks, when it starts and how long it takes, as
+ * far as that is known; "" if it knows of none. Every report shows this text. Returns `text`. */
+#define REPAIR_OUTLOOK_BYTES 320
+const char *repair_report_outlook(const struct repair_report *r, char text[REPAIR_OUTLOOK_BYTES]);
+
+#endif

@@ -1,0 +1,98 @@
+/* verdict: decides whether an installation is "ok", and if not, names the most urgent cause and
+ * what to do about it (docs/MONITORING.md). `status`, `nodes`, `doctor`, the metrics, the alerts
+ * and the web pages all show this result.
+ *
+ * The caller collects the facts; verdict_make() only looks at them. Zeroed facts are no evidence,
+ * and never give "ok".
+ *
+ * No I/O, no clock. Threads: any. */
+#ifndef VS_META_REPORT_VERDICT_H
+#define VS_META_REPORT_VERDICT_H
+
+#include "meta/report/metas_ask.h"
+
+#define VERDICT_ADVICE_BYTES 1024
+
+enum verdict_state {
+    VERDICT_OK,
+    VERDICT_DEGRADED, /* everything can be read, but writes or redundancy are affected */
+    VERDICT_LOST,     /* some files cannot be read */
+    VERDICT_DOWN,     /* the metadata or the mount cannot be reached */
+};
+
+struct verdict {
+    enum verdict_state state;
+    const char *cause; /* a static word for programs, such as "node_down"; "none" if all is well */
+    bool has_trash_hold;               /* whatever the cause is */
+    char advice[VERDICT_ADVICE_BYTES]; /* may contain paths, and text from other processes */
+};
+
+/* What the observer knows about the chunks. */
+enum verdict_count {
+    VERDICT_COUNT_PENDING, /* there is no count, and a fault is possible */
+    VERDICT_COUNT_RUNNING, /* it has not finished, and the sums show no fault */
+    VERDICT_COUNT_DONE,
+    VERDICT_COUNT_NEVER, /* only a mount counts; others judge by the nodes and the repair report */
+};
+
+/* Texts are borrowed; NULL means none or unknown. */
+struct verdict_facts {
+    /* ---- the installation ---- */
+    const char *mountpoint;   /* NULL if the observer is not a mount */
+    const char *data_dir;     /* of the mount */
+    const char *cluster_file; /* path of cluster.json */
+    bool is_cluster;          /* the nodes are processes */
+    bool is_local_cluster;    /* `vstackfs up` manages them, in the directory of cluster_file */
+
+    /* ---- the mount ---- */
+    bool is_mount_silent;  /* it did not respond to a command; nothing else is known then */
+    bool metadata_answers; /* it has just read from the metadata */
+    int change_error;      /* negative: a change has failed, and so has a probe since */
+    /* negative: the write check of data_dir has failed; -ETIMEDOUT: it has not returned */
+    int data_disk_error;
+    bool is_data_disk_full; /* and it holds the metadata */
+
+    /* ---- the metadata replicas; none if the metadata is in the mount ---- */
+    const struct meta_replica_status *replicas;
+    unsigned replica_count;
+    int64_t now_s; /* time of day, for certificates that expire */
+
+    /* ---- the nodes ---- */
+    /* An array as in meta/report/nodes_report.h. These members are used: id, state, path or
+     * address, why, error (of a request, unresolved), and the flags bucket, full, hung, unwritable
+     * and unheard. */
+    const struct vs_json *nodes;
+    bool uploads_fail;     /* too few failure domains accept new data */
+    bool is_out_of_space;  /* Failure domains or machines leave little of the free space usable. */
+    bool is_single_device; /* all nodes are on one disk */
+    bool is_one_object_store; /* all nodes are buckets of one provider */
+    const char *setting;      /* why a scheme of `vstackfs redundancy config` is impossible */
+
+    /* ---- the trash; only a mount reads it ---- */
+    uint64_t trash_held_files;
+    bool has_trash, is_mass_change, is_policy_hold;
+
+    /* ---- the chunks ---- */
+    enum verdict_count count;
+    uint64_t chunks_degraded, chunks_lost;
+    uint64_t chunks_gone;       /* lost chunks that stay lost when all nodes are back */
+    int64_t lost_files;         /* 0 or less when unknown */
+    struct tolerance tolerates; /* by the count; without one, that in `repair` is used */
+    struct repair_report repair;
+};
+
+void verdict_make(const struct verdict_facts *f, struct verdict *ret);
+
+/* Return the value of `is_local_cluster` for this cluster.json. */
+bool verdict_is_local_cluster(const struct cluster_json *file);
+
+/* Return "ok", "degraded", "lost" or "down". */
+const char *verdict_state_text(enum verdict_state state);
+
+/* Set the members state, cause and advice of a report. */
+void verdict_to_json(const struct verdict *v, struct vs_json *report);
+/* Set the member `tolerates`, if it is known (meta/report/tolerance_report.h). Its `machines` takes
+ * the metadata into account, and `data_machines` does not. */
+void verdict_tolerance_to_json(const struct verdict_facts *f, struct vs_json *report);
+
+#endif

@@ -1,0 +1,265 @@
+/* verdict: "ok" needs evidence, and the advice names the member and a command that fits. */
+#include "meta/report/verdict.h"
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define DAY_S INT64_C(86400)
+
+/* A healthy mount with five nodes; cluster() adds three replicas. */
+struct fixture {
+    struct verdict_facts f;
+    struct meta_replica_status replicas[3];
+    struct vs_json *report;
+};
+
+static int setup(void **state)
+{
+    static struct fixture x;
+    struct vs_json *nodes = vs_json_array();
+
+    x = (struct fixture){ .report = vs_json_object() };
+    for (char id[] = "n1"; id[1] <= '5'; id[1]++) {
+        struct vs_json *n = vs_json_object();
+
+        vs_json_set_text(n, "id", id);
+        vs_json_set_text(n, "state", "up");
+        vs_json_add(nodes, n);
+    }
+    vs_json_set(x.report, "nodes", nodes);
+    x.f = (struct verdict_facts){ .mountpoint = "/mnt",
+                                  .data_dir = "/data",
+                                  .metadata_answers = true,
+                                  .nodes = nodes,
+                                  .count = VERDICT_COUNT_DONE };
+    *state = &x;
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    vs_json_free(((struct fixture *)*state)->report);
+    return 0;
+}
+
+static void cluster(struct fixture *x)
+{
+    for (unsigned i = 0; i < 3; i++) {
+        x->replicas[i] = (struct meta_replica_status){ .reachable = true,
+                                                       .leads = i == 0,
+                                                       .is_in_step = true,
+                                                       .has_applied = true,
+                                                       .applied = 9 };
+        snprintf(x->replicas[i].id, sizeof(x->replicas[i].id), "%u", i + 1);
+    }
+    x->f.replicas = x->replicas;
+    x->f.replica_count = 3;
+    x->f.is_cluster = x->f.is_local_cluster = true;
+    x->f.cluster_file = "/srv/my videos/cluster.json";
+    x->f.mountpoint = NULL;
+    x->f.count = VERDICT_COUNT_NEVER;
+}
+
+static void node_set(struct fixture *x, unsigned number, const char *key, const char *text)
+{
+    vs_json_set_text(vs_json_edit(x->report, "nodes", number - 1), key, text);
+}
+
+static void check(const struct fixture *x, const char *state, const char *cause, const char *text)
+{
+    struct verdict v;
+
+    verdict_make(&x->f, &v);
+    if (strstr(v.advice, text) == NULL)
+        fail_msg("\"%s\" lacks \"%s\"", v.advice, text);
+    assert_string_equal(verdict_state_text(v.state), state);
+    assert_string_equal(v.cause, cause);
+}
+
+static void ok_needs_each_piece_of_evidence(void **state)
+{
+    struct fixture *x = *state;
+
+    check(x, "ok", "none", "all is well");
+    x->f.count = VERDICT_COUNT_RUNNING;
+    check(x, "ok", "not_counted", "no fault was found");
+    x->f.count = VERDICT_COUNT_PENDING;
+    check(x, "degraded", "not_counted", "redundancy is unknown");
+    x->f.uploads_fail = true;
+    check(x, "degraded", "too_few_nodes", "uploads fail");
+    node_set(x, 4, "error", "InvalidObjectState");
+    check(x, "degraded", "node_error", "requests to node n4 fail: InvalidObjectState");
+    node_set(x, 2, "hung", "");
+    check(x, "degraded", "node_disk", "the disk of node n2 does not respond");
+    x->f.change_error = -EIO;
+    check(x, "degraded", "metadata_error", "/data/vstackfs.log");
+    x->f.data_disk_error = -ETIMEDOUT;
+    check(x, "degraded", "metadata_disk", "(/data) does not respond");
+    x->f.metadata_answers = false;
+    check(x, "down", "metadata_not_responding", "check the disk of /data");
+    x->f = (struct verdict_facts){ .nodes = NULL };
+    check(x, "down", "metadata_not_responding", "");
+}
+
+static void a_node_that_is_down_is_named_with_the_state_of_its_repair(void **state)
+{
+    struct fixture *x = *state;
+
+    node_set(x, 3, "state", "down");
+    check(x, "degraded", "node_down",
+          "with full redundancy; bring the disk back or run `vstackfs node replace n3 DIR`, or "
+          "remove it: `vstackfs node remove n3`");
+    x->f.chunks_degraded = 90;
+    check(x, "degraded", "node_down", "every video still plays; bring the disk");
+    x->f.repair.blocked = 90;
+    check(x, "degraded", "node_down", "no spare node can take the missing data: bring the disk");
+    x->f.repair = (struct repair_report){ .planned = 90, .start_s = 42 };
+    check(x, "degraded", "node_down", "on the other nodes unless it is back within 42 seconds");
+    x->f.repair = (struct repair_report){ .planned = 60, .blocked = 30 };
+    check(x, "degraded", "node_down",
+          "60 chunks will be rebuilt on the other nodes; no spare node can take the missing data "
+          "of 30 other chunks: bring the disk");
+    x->f.repair = (struct repair_report){ .failed = 1 };
+    check(x, "degraded", "node_down", "the repair of 1 chunk has failed, and will be retried");
+    x->f.repair = (struct repair_report){
+        .is_known = true, .due = 80, .healed = 10, .written_bytes = 20000000, .left_s = 240
+    };
+    check(x, "degraded", "node_down", "in progress, at 0.7 MB/s, for about 4 more minutes");
+    node_set(x, 3, "bucket", "");
+    check(x, "degraded", "node_down", "restore access to the bucket of n3");
+    cluster(x);
+    check(x, "degraded", "node_down", "run `vstackfs up --dir '/srv/my videos'`");
+}
+
+static void what_cannot_be_read_comes_first(void **state)
+{
+    struct fixture *x = *state;
+
+    for (unsigned i = 1; i <= 3; i++)
+        node_set(x, i, "state", "down");
+    x->f.is_data_disk_full = true;
+    x->f.lost_files = 3;
+    x->f.chunks_lost = 40;
+    check(x, "lost", "chunks_lost",
+          "3 files cannot be read whole: bring the missing nodes back (n1");
+    x->f.chunks_gone = 1;
+    check(x, "lost", "chunks_lost", "then copy in again what is still lost");
+    x->f.chunks_gone = 40;
+    check(x, "lost", "chunks_lost", "copy these files in again");
+    cluster(x);
+    check(x, "lost", "chunks_lost", "3 of 5 nodes are down (n1, n2, n3)");
+}
+
+static void replicas_must_follow_a_leader(void **state)
+{
+    struct fixture *x = *state;
+
+    cluster(x);
+    check(x, "ok", "none", "all is well");
+    x->replicas[1].is_in_step = false;
+    x->replicas[1].applied = 4;
+    check(x, "degraded", "replica_behind",
+          "replica 2 does not follow the leader (it has applied 4");
+    snprintf(x->replicas[0].version, sizeof(x->replicas[0].version), "0.2.0");
+    check(x, "degraded", "replica_behind", "it does not run the leader's version, 0.2.0");
+    x->replicas[1].applied = 0;
+    check(x, "degraded", "replica_empty", "`vstackfs up --dir '/srv/my videos' --replace-meta 2`");
+    x->f.is_local_cluster = false;
+    check(x, "degraded", "replica_empty", "`vstack-meta --id 4 --replace 2`");
+    x->replicas[2].is_in_step = false;
+    check(x, "down", "no_majority", "(replicas 2, 3 do not)");
+    x->replicas[0].leads = false;
+    check(x, "down", "no_leader", "have no leader");
+    x->replicas[0].reachable = x->replicas[2].reachable = false;
+    check(x, "down", "no_majority", "1 of 3 respond; replicas 1, 3 are down");
+}
+
+static void remarks_leave_the_state_ok(void **state)
+{
+    struct fixture *x = *state;
+
+    x->f.repair = (struct repair_report){ .elsewhere = 3, .is_looking = true };
+    check(x, "ok", "none", "all is well");
+    x->f.repair = (struct repair_report){ .gather_due = 7 };
+    check(x, "ok", "none", "to one set of disks, within the daily budget (day_bytes): 7 chunks");
+    x->f.is_one_object_store = true;
+    check(x, "ok", "none", "all videos are in one object store");
+    node_set(x, 5, "state", "draining");
+    check(x, "ok", "none", "`vstackfs node remove n5`");
+    x->f.repair = (struct repair_report){ .waiting = 2 };
+    check(x, "ok", "none", "no other node can take the data");
+    x->f.repair = (struct repair_report){ .elsewhere = 3 };
+    check(x, "ok", "none", "3 chunks cannot move");
+    x->f.setting = "cold=x: there is no bucket";
+    check(x, "ok", "none", "cold=x: there is no bucket; until then videos are stored as usual");
+}
+
+static void an_expiring_certificate_is_added_to_any_cause(void **state)
+{
+    struct fixture *x = *state;
+
+    cluster(x);
+    x->f.now_s = DAY_S;
+    x->replicas[1].ending = (struct ending){
+        2, { { .name = "node/n1", .ends_s = 9 * DAY_S }, { .name = "meta/2", .ends_s = 5 * DAY_S } }
+    };
+    check(x, "degraded", "certificate", "the certificate of meta/2 (and 1 more) expires in 4 days");
+    x->replicas[2].reachable = false;
+    check(x, "degraded", "replica_down", "before another one fails; the certificate of meta/2");
+}
+
+#define RULE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+static void three_machines_must_survive_one_with_chunks_and_metadata(void **state)
+{
+    struct fixture *x = *state;
+    struct tolerance *t = &x->f.repair.tolerates;
+
+    cluster(x);
+    for (unsigned i = 0; i < 3; i++)
+        x->replicas[i].machine = i + 1;
+    x->f.repair.is_counting = true;
+    check(x, "ok", "not_counted", "fault tolerance is unknown");
+    x->f.repair.is_counting = false;
+    *t = (struct tolerance){ .is_known = true, .has_machines = true, .of_machines = 1 };
+    check(x, "degraded", "machine_data", "add disks on the other machines");
+    t->of_machines = 3;
+    t->scheme = (struct vs_redundancy){ VS_RED_RS, 2, 2 };
+    t->to_spread = 4;
+    check(x, "degraded", "machine_data", "4 chunks have too many fragments on one machine");
+    t->to_recode = 1;
+    t->extra_bytes = UINT64_C(3) << 39;
+    check(x, "degraded", "machine_data",
+          "1.5 TiB more disk space: `vstackfs redundancy config cold=rs:2+2`");
+    t->machines = 1;
+    check(x, "ok", "none", "all is well");
+    x->replicas[2].machine = 1;
+    check(x, "degraded", "machine_metadata", "2 of 3 metadata replicas are on one machine");
+    t->of_machines = 2;
+    check(x, "ok", "none", "only two machines: the loss of one can stop the metadata");
+    t->of_machines = 3;
+    x->replicas[2].machine = 0; /* an older version */
+    check(x, "ok", "none", "all is well");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RULE(ok_needs_each_piece_of_evidence),
+        RULE(a_node_that_is_down_is_named_with_the_state_of_its_repair),
+        RULE(what_cannot_be_read_comes_first),
+        RULE(replicas_must_follow_a_leader),
+        RULE(remarks_leave_the_state_ok),
+        RULE(an_expiring_certificate_is_added_to_any_cause),
+        cmocka_unit_test_setup_teardown(three_machines_must_survive_one_with_chunks_and_metadata,
+                                        setup, teardown),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
