@@ -6,7 +6,7 @@
 #ifndef VS_COMMON_OS_MOUNT_TABLE_H
 #define VS_COMMON_OS_MOUNT_TABLE_H
 
-#include "common/os/mount_line.h"
+#include "common/base/mount_line.h"
 #include <limits.h>
 #include <stdbool.h>
 

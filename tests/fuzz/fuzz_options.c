@@ -5,8 +5,8 @@
 #include "common/base/assert.h"
 #include "common/base/ec.h"
 #include "common/base/err.h"
+#include "common/base/mount_line.h"
 #include "common/cluster/json.h"
-#include "common/os/mount_line.h"
 #include "meta/daemon/options.h"
 #include "meta/model/redundancy.h"
 

@@ -4,7 +4,7 @@
 #define VS_FS_MOUNT_POINT_MOUNT_POINT_H
 
 #include "common/base/err.h"
-#include "common/os/mount_line.h"
+#include "common/base/mount_line.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>

@@ -1,5 +1,5 @@
 /* Lines of /proc/self/mountinfo, as proc(5) describes them. */
-#include "common/os/mount_line.h"
+#include "common/base/mount_line.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,8 +1,8 @@
 /* mount_line: one line of /proc/self/mountinfo (proc(5)), which describes a mount.
  *
  * Pure. Threads: any. */
-#ifndef VS_COMMON_OS_MOUNT_LINE_H
-#define VS_COMMON_OS_MOUNT_LINE_H
+#ifndef VS_COMMON_BASE_MOUNT_LINE_H
+#define VS_COMMON_BASE_MOUNT_LINE_H
 
 #include <stdbool.h>
 #include <stddef.h>

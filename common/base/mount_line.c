@@ -1,6 +1,6 @@
 /* mount_line: parses a line of /proc/self/mountinfo. Failure: a line that does not match proc(5) is
  * refused. */
-#include "common/os/mount_line.h"
+#include "common/base/mount_line.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
