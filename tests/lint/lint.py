@@ -93,8 +93,8 @@ class Rooms:
         with open(os.path.join(root, "ARCHITECTURE.md"), encoding="utf-8") as f:
             cells = re.findall(r"^\| (`[a-z0-9/]+`(?:, `[a-z0-9/]+`)*) \|", f.read(), re.M)
         groups = re.findall(r"`(.*?)`", " ".join(cells))
-        pairs = [(g, room) for g in groups for room in self.order if f"{room}/".startswith(f"{g}/")]
-        if sorted(room for _, room in pairs) != sorted(self.order) or {g for g, _ in pairs} != set(groups):
+        pairs = {(g, room) for g in groups for room in self.order if f"{room}/".startswith(f"{g}/")}
+        if sorted(room for _, room in pairs) != sorted(set(self.order)) or {g for g, _ in pairs} != set(groups):
             report("ARCHITECTURE.md", 1, "rooms", "the table of groups does not fit layers.mk")
         for room in self.order:
             count = sum(os.path.dirname(f) == room for f in files)
