@@ -275,8 +275,10 @@ void orphan_relinked(struct vsfs *fs, uint64_t ino)
 {
     struct inode *i = inode_find(fs->inodes, ino);
 
-    if (i != NULL && is_unlinked(i))
+    if (i != NULL && is_unlinked(i)) {
         relink_if_named(fs, i, true);
+        wfile_drop_if_closed(fs, i);
+    }
     inode_put(fs->inodes, i);
 }
 

@@ -465,6 +465,22 @@ void wfile_drop(struct inode *i)
     wfile_put(w);
 }
 
+void wfile_drop_if_closed(struct vsfs *fs, struct inode *i)
+{
+    struct wfile *w = NULL;
+
+    {
+        VS_LOCK_SCOPE(&i->lock);
+        if (i->wfile != NULL && i->wfile->handles == 0 && !i->unlinked) {
+            w = wfile_detach(i);
+            i->cached_version = 0;
+        }
+    }
+    if (w != NULL)
+        notify_pages(fs->notify, i->ino);
+    wfile_put(w);
+}
+
 /* Remove a file that was never committed: its last writer has closed it, and its commit failed. */
 static void wfile_forget_name(struct vsfs *fs, struct inode *i)
 {

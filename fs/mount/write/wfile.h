@@ -94,6 +94,9 @@ int wfile_flush(struct vsfs *fs, struct inode *i, enum wfile_flush how);
 /* Free the write state of an unlinked file without a commit, when its last handle is closed. An
  * inode without a write state is allowed. */
 void wfile_drop(struct inode *i);
+/* The same for a restored file whose writers closed it while it was deleted. Nothing would commit
+ * it. */
+void wfile_drop_if_closed(struct vsfs *fs, struct inode *i);
 
 /* Return the least size that the file will have when it is complete, by the sizes in its container.
  * 0: that is unknown, or it is complete. This blocks. */

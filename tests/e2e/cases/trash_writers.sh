@@ -43,6 +43,21 @@ with open(f"{mount}/here.ts", "ab", buffering=0) as file:
     with open(f"{mount}/here.ts", "r+b", buffering=0) as second:
         second.write(b"patch")
         os.fsync(second.fileno())
+
+# A reader keeps what a writer has left in a deleted file. The restore brings back the acknowledged content.
+for restorer in (mount, other):
+    with open(f"{mount}/read.ts", "wb") as file:
+        file.write(data)
+    with open(f"{mount}/read.ts", "wb", buffering=0) as file:
+        file.write(b"never committed")
+        reader = open(f"{mount}/read.ts", "rb")
+        os.unlink(f"{mount}/read.ts")
+    subprocess.run([vstackfs, "trash", "restore", f"{restorer}/read.ts"], check=True)
+    deadline = time.monotonic() + 60
+    while not os.path.exists(f"{mount}/read.ts") or open(f"{mount}/read.ts", "rb").read() != data:
+        assert time.monotonic() < deadline, "the restored file shows bytes that are not stored"
+        time.sleep(0.05)
+    reader.close()
 open(recording + ".changed", "wb").write(b"patch" + data[5:] + b"before after")
 END
 same "$WORK/recording" "$other/new.ts"
