@@ -300,7 +300,7 @@ static void say_broken(struct salvage *s, const struct file_about *about, bool k
 }
 
 /* Add one file. 1: done; 0: the commit is incomplete or not needed. */
-static int merge_one(struct salvage *s, const struct file_about *about)
+static int merge_one(struct salvage *s, const struct file_about *about, bool is_stray)
 {
     struct merge m = { .s = s, .about = about };
     struct meta_req now = { .op = META_CONTENT, .ino = about->ino };
@@ -316,7 +316,7 @@ static int merge_one(struct salvage *s, const struct file_about *about)
         return 0;
     }
     r = merge_open(&m);
-    if (r == 0 && !newer && is_in_use(s, about))
+    if (r == 0 && (!newer || (is_stray && s->history_count > 1)) && is_in_use(s, about))
         r = -EEXIST;
     if (r == 0 && open)
         m.content.session = about->session;
@@ -341,7 +341,7 @@ static int merge_one(struct salvage *s, const struct file_about *about)
     return r == 0;
 }
 
-int salvage_files_merge(struct salvage *s)
+int salvage_files_merge(struct salvage *s, bool takes_strays)
 {
     VS_AUTO_FREE const struct file_about **all = calloc(s->note_count + 1, sizeof(*all));
     size_t count = 0;
@@ -349,19 +349,24 @@ int salvage_files_merge(struct salvage *s)
 
     if (all == NULL)
         return -ENOMEM;
-    for (size_t i = 0; i < s->note_count; i++)
-        if (s->notes[i].note.has_about && salvage_history_takes(s, &s->notes[i]))
-            all[count++] = &s->notes[i].note.about;
+    for (size_t i = 0; i < s->note_count; i++) {
+        const struct salvage_note *n = &s->notes[i];
+
+        if (n->note.has_about &&
+            (takes_strays ? salvage_note_is_stray(s, n)
+                          : salvage_history_has(s, n->note.about.session, &n->id, 0)))
+            all[count++] = &n->note.about;
+    }
     if (count > 0)
         qsort(all, count, sizeof(*all), about_cmp);
     for (size_t i = 0; r >= 0 && i < count;) {
         uint64_t ino = all[i]->ino;
 
-        r = merge_one(s, all[i++]);
+        r = merge_one(s, all[i++], takes_strays);
         /* Older commits are tried as long as none was complete. */
         while (i < count && all[i]->ino == ino) {
             if (r == 0)
-                r = merge_one(s, all[i]);
+                r = merge_one(s, all[i], takes_strays);
             i++;
         }
     }

@@ -135,16 +135,16 @@ bool salvage_history_has(const struct salvage *s, uint64_t session, const struct
     return time_ns == 0 || (time_ns >= h->from_ns && time_ns < h->until_ns);
 }
 
-bool salvage_history_takes(const struct salvage *s, const struct salvage_note *n)
+bool salvage_note_is_stray(const struct salvage *s, const struct salvage_note *n)
 {
     const uint64_t session = n->note.about.session;
 
     if (salvage_history_has(s, session, &n->id, 0))
-        return true;
+        return false;
     for (size_t i = 0; i < s->history_count; i++)
         if (s->histories[i].block == block_of(session) && s->histories[i].has_snapshot)
             return false;
-    return !s->is_temporary && n->note.about.ino != NS_INO_COPY;
+    return n->note.about.ino != NS_INO_COPY;
 }
 
 /* ---- loading one history ---- */
@@ -157,7 +157,7 @@ static int history_load(struct salvage *s)
         r = salvage_tail_apply(s);
     if (r == 0)
         r = salvage_base_ready(s);
-    return r < 0 ? r : salvage_files_merge(s);
+    return r < 0 ? r : salvage_files_merge(s, false);
 }
 
 static int latest_change_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
@@ -343,9 +343,12 @@ int salvage_histories_load(struct salvage *s)
         s->history = history_choose(s);
     if (r == 0)
         r = history_load(s);
-    if (r == 0 && s->history_count == 1)
-        r = history_describe(s, s->history);
-    return r == 0 && s->history_count > 1 ? histories_merge(s) : r;
+    if (r == 0 && s->history_count > 1)
+        r = histories_merge(s);
+    /* These come last, because another history may have their current names. */
+    if (r == 0)
+        r = salvage_files_merge(s, true);
+    return r == 0 && s->history_count == 1 ? history_describe(s, s->history) : r;
 }
 
 int salvage_histories_mark(struct salvage *s)

@@ -135,8 +135,8 @@ int salvage_histories_mark(struct salvage *s);
 /* Say whether a chunk or segment was written by s->history. `time_ns` is 0 if unknown. */
 bool salvage_history_has(const struct salvage *s, uint64_t session, const struct vs_id *id,
                          int64_t time_ns);
-/* The same for a commit. The result also takes those of histories without a snapshot. */
-bool salvage_history_takes(const struct salvage *s, const struct salvage_note *n);
+/* Say whether the commit is of another history that has no snapshot on the nodes. */
+bool salvage_note_is_stray(const struct salvage *s, const struct salvage_note *n);
 int64_t salvage_time_ns(struct ns_time t);
 
 /* ---- functions of salvage_merge.c ---- */
@@ -165,7 +165,7 @@ int salvage_apply(struct salvage *s, struct ns_entry *e, struct ns_answer *ret);
 
 /* ---- functions of salvage_files.c ---- */
 /* Add the files that were committed after the copy. */
-int salvage_files_merge(struct salvage *s);
+int salvage_files_merge(struct salvage *s, bool takes_strays);
 
 /* ---- functions of salvage_regs.c ---- */
 struct salvage_name {
