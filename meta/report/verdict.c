@@ -83,6 +83,8 @@ static void rule_lost(const struct verdict_facts *f, struct verdict *v)
         advise(v, "the missing data is on no node any more; copy these files in again");
         if (f->has_trash)
             advise(v, "; deleted and replaced ones count until `vstackfs trash empty`");
+        if (f->holds_deleted_chunks && f->lost_files <= 0)
+            advise(v, "; chunks that no file needs count until the deletion hold is released");
         return;
     }
     advise(v, "bring the missing nodes back");

@@ -76,6 +76,7 @@ struct verdict_facts {
     enum verdict_count count;
     uint64_t chunks_degraded, chunks_lost;
     uint64_t chunks_gone;       /* lost chunks that stay lost when all nodes are back */
+    bool holds_deleted_chunks;  /* A deletion hold keeps their records, so they count. */
     int64_t lost_files;         /* 0 or less when unknown */
     struct tolerance tolerates; /* by the count; without one, that in `repair` is used */
     struct repair_report repair;

@@ -185,6 +185,7 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
     e->report = t->report;
     f->trash_held_files = t->trash.held_files;
     f->has_trash = t->trash.bytes > 0;
+    f->holds_deleted_chunks = t->stats.brake[0] != '\0' && t->stats.released_waiting > 0;
     f->is_policy_hold = t->trash.hold_from == TRASH_FROM_POLICY;
     f->is_mass_change = t->trash.hold_from != 0 && !f->is_policy_hold;
     memcpy(e->setting, t->setting, sizeof(e->setting));

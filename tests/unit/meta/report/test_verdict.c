@@ -137,6 +137,15 @@ static void a_node_that_is_down_is_named_with_the_state_of_its_repair(void **sta
     check(x, "degraded", "node_down", "run `vstackfs up --dir '/srv/my videos'`");
 }
 
+static void lost_chunks_of_no_file_are_explained_during_a_deletion_hold(void **state)
+{
+    struct fixture *x = *state;
+
+    x->f.chunks_lost = x->f.chunks_gone = 1;
+    x->f.holds_deleted_chunks = true;
+    check(x, "lost", "chunks_lost", "no file needs count until the deletion hold is released");
+}
+
 static void what_cannot_be_read_comes_first(void **state)
 {
     struct fixture *x = *state;
@@ -253,6 +262,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         RULE(ok_needs_each_piece_of_evidence),
         RULE(a_node_that_is_down_is_named_with_the_state_of_its_repair),
+        RULE(lost_chunks_of_no_file_are_explained_during_a_deletion_hold),
         RULE(what_cannot_be_read_comes_first),
         RULE(replicas_must_follow_a_leader),
         RULE(remarks_leave_the_state_ok),
