@@ -254,6 +254,8 @@ def follow_advice(world):
     status = machine.status()
     if status['state'] == 'ok':
         return True
+    if 'until the deletion hold is released' in status['advice'] and status.get('lost_files_complete'):
+        return not any(node['state'] != 'up' for node in status['nodes'])  # docs/RECOVERY.md
     if 'hold' in status.get('trash', {}):
         machine.accepts('trash', 'release')
     for node in status['nodes']:

@@ -43,6 +43,7 @@ def perform(world, function, seed):
             if has_hung.is_set():
                 raise
             world.recover_from(error, before)
+        world.model.is_just_restored &= function.__name__ in ('backup', 'restore')
         world.check()
         return True
     except (OSError, CommandFailed) as error:

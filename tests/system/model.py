@@ -3,6 +3,7 @@
 Paths below TOPS are modelled exactly. Files that enter through the inbox get their names from the product, so only
 their content is followed. Every version has a size of its own, by which it is recognised in `trash ls`.
 """
+import fnmatch
 from dataclasses import dataclass, field, replace
 
 TOPS = ('a', 'b')
@@ -15,7 +16,7 @@ def is_within(path, directory):
 
 
 def is_ordinary(path):
-    return not path.endswith('~')
+    return not path.endswith('~') and not fnmatch.fnmatch(path, '*/.*.??????')
 
 
 def is_modelled(path):
@@ -65,12 +66,14 @@ class Model:
         self.owed = {}  # content: Version
         self.deleted = {}  # path: the File that `trash restore` must bring back
         self.known = set()  # all content that was ever written
+        self.seen = set()  # the part of it that the library has ever shown
         self.cut_off = {}  # content of an interrupted copy: its original
         self.sizes = set()
         self.moments = []
         self.backups = {}  # file name: Moment
         self.before_restore = None  # the Moment that a restore has left, and that salvage can still reach
-        self.restored = None  # the contents that the restore gave
+        self.is_just_restored = False  # only backups and restores have followed the last restore
+        self.was_restored = False
 
     def unused_size(self, size):
         while size in self.sizes:
@@ -114,6 +117,7 @@ class Model:
             if data != file.data or not file.writers:
                 file.data = file.durable = data
             self.known.add(data)
+            self.seen.add(data)
 
     def moment(self, time, day, is_exact):
         owed = {data: replace(version) for data, version in self.owed.items()}
@@ -135,7 +139,7 @@ class Model:
         """A salvage still merges the histories that the deletion hold keeps, but their files are no longer owed."""
         self.backups = {}
         if self.before_restore:
-            self.before_restore, self.restored = [replace(state, contents={}) for state in self.before_restore], None
+            self.before_restore = [replace(state, contents={}) for state in self.before_restore]
 
     def purge(self, in_library):
         """`trash empty`, or the trash has yielded to a write."""

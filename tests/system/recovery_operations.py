@@ -3,8 +3,8 @@ import json
 from dataclasses import replace
 
 from disk_operations import plug_disks, read_cold, repair
-from machine import Violation
-from model import is_ordinary
+from machine import DAY_S, Violation
+from model import TRASH_DAYS, is_ordinary
 from world import describe, require
 
 
@@ -14,6 +14,8 @@ def backup(world, dice):
     for descriptor in list(world.writers):
         world.close(descriptor)
     world.check()
+    # A backup has no videos, so it cannot bring back what expires right afterwards.
+    require(all(machine.now() - entry['time_s'] < (TRASH_DAYS - 0.5) * DAY_S for entry in world.trash_entries()))
     path = f'{machine.directory}/backup-{dice.getrandbits(32):x}'
     machine.on_mount('backup', path)
     model.backups[path] = model.moment(machine.now(), machine.day, True)
@@ -30,9 +32,9 @@ def stop_for_recovery(world, dice):
         world.machine.lose_metadata()
 
 
-def return_to(world, kind, moment):
+def return_to(world, kind, moment, is_also_right=lambda path, data: False):
     world.model.files = {}  # The inode numbers are those of another history.
-    world.expect(kind, moment.contents)
+    world.expect(kind, moment.contents, is_also_right)
     world.model.owed = {data: replace(version) for data, version in moment.owed.items()}
     world.model.forget_history()
     if (status := world.machine.status())['state'] == 'lost':  # This includes the content of the trash.
@@ -43,13 +45,13 @@ def restore(world, dice):
     machine, model = world.machine, world.model
     path = dice.pick(model.backups, key=lambda path: path.rsplit('-')[-1])
     stop_for_recovery(world, dice)
-    if model.before_restore is None or model.contents() != model.restored:
+    if model.before_restore is None or not model.is_just_restored:
         model.before_restore = (model.before_restore or []) + [model.moment(machine.now(), machine.day, True)]
     machine.restore(path)
     world.start()
     world.has_single_parity = True  # The backup has its own settings.
     return_to(world, 'restore did not bring back the state of the backup', model.backups[path])
-    model.restored = model.contents()
+    model.is_just_restored = model.was_restored = True
 
 
 def salvage(world, dice):
@@ -57,16 +59,18 @@ def salvage(world, dice):
     machine, model = world.machine, world.model
     stop_for_recovery(world, dice)
     states = model.before_restore or []
-    if not states or model.contents() != model.restored:
+    if not states or not model.is_just_restored:
         states = states + [model.moment(machine.now(), machine.day, True)]
     loss = machine.salvage()
     machine.start_salvaged()
     model.before_restore = None
-    world.has_single_parity |= len(states) > 1 or model.restored is not None
+    world.has_single_parity |= len(states) > 1 or model.was_restored
     if len(states) == 1:
         if loss:
             raise Violation('salvage reported a loss', loss)
-        return return_to(world, 'salvage did not bring back the newest state', states[0])
+        # A deletion hold keeps a file that was complete on the nodes when a crash prevented its commit.
+        return return_to(world, 'salvage did not bring back the newest state', states[0],
+                         lambda path, data: path not in states[0].contents and data in model.known - model.seen)
     # The library was changed after a restore, so two histories exist. Only an exit status of 0 promises both.
     model.files, model.owed, model.backups = {}, {}, {}
     model.forget_history()
@@ -88,6 +92,11 @@ def collect_garbage(world, dice):
 
     def orphans():
         return sum(node.get('would_go', 0) for node in json.loads(machine.on_mount('gc', '--json'))['nodes'])
+
+    def is_collected():
+        """Repair and closing sessions turn more fragments into orphans, which wait for the next run."""
+        machine.execute('gc', '--yes', machine.mount)
+        return orphans() == 0
     if gives_up:  # Until they are deleted, a salvage can still find the other histories.
-        machine.wait_for('gc to finish', lambda: orphans() == 0, orphans)
+        machine.wait_for('gc to finish', is_collected, orphans)
     read_cold(world)

@@ -67,7 +67,8 @@ class World:
         file = self.writers.pop(descriptor)
         file.writers -= 1
         descriptor.close()
-        file.durable = file.data
+        if self.model.names_of(file):  # A deleted file is not committed.
+            file.durable = file.data
 
     def close_all(self):
         for descriptor in [*self.readers, *self.writers]:

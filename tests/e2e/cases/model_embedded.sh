@@ -4,3 +4,5 @@
 . "$(dirname "$0")/../model_lib.sh"
 
 model_test --modes embedded --shorten 0 --seeds 1024,1029,1041,1053
+# Salvage after a restore of a backup that is older than an earlier salvage.
+model_test --modes embedded --shorten 0 --groups recovery --seeds 50178
