@@ -97,20 +97,12 @@ static void request_answer(struct vs_job *job)
         pthread_cond_broadcast(&c->host_idle);
 }
 
-static bool may_answer_inline(struct http_client *c, const struct http_request *r)
-{
-    if (!r->is_done_brief || r->status != 0 || r->http_status / 100 != 2)
-        return false;
-    VS_LOCK_SCOPE(&c->lock);
-    return vs_list_empty(&c->deadlines);
-}
-
 /* Hand a finished request to the executor, or run its callback. Called by the I/O thread without
  * the lock. */
 static void request_finish(struct http_client *c, struct http_request *r)
 {
     r->job.fn = request_answer;
-    if (c->exec != NULL && !may_answer_inline(c, r))
+    if (c->exec != NULL)
         vs_exec_submit(c->exec, &r->job);
     else
         request_answer(&r->job);

@@ -99,9 +99,6 @@ struct http_request {
     /* use a new connection and close it afterwards, so that no other request on the same
      * connection, or the same server thread, delays this one */
     bool own_connection;
-    /* `done` is short and never blocks if the answer is a 2xx. The I/O thread then runs it itself
-     * if it has no other request, which saves the wake-up of an executor thread. */
-    bool is_done_brief;
     /* time from the submit to the end of the answer, waiting included; at least 1 */
     unsigned timeout_ms;
     /* While it waits for a connection, it counts as submitted so much later. */

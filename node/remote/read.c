@@ -22,9 +22,6 @@
 #define SOON_DEFER_MS  200
 #define LATER_DEFER_MS 2000
 
-/* Up to this size, verifying and delivering a read takes about as long as waking a thread. */
-#define BRIEF_BYTES_MAX (256u << 10)
-
 struct get_op {
     struct http_op op; /* It must be the first member, see struct http_op. */
     struct store_get *get;
@@ -197,7 +194,6 @@ void store_http_get(struct chunk_store *base, struct store_get *g)
     o->get = g;
     g->priv = o;
     o->is_beyond_end = o->cancelled = false;
-    o->op.req.is_done_brief = g->bytes <= BRIEF_BYTES_MAX;
     http_op_path(&o->op, &g->key);
     http_op_header(&o->op, "Range", o->range);
     if (g->priority != STORE_READ_NOW) {

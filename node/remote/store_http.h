@@ -10,8 +10,7 @@
  * Health comes from the node's own report, asked for at an interval, and at once when a request
  * could not reach the node. chunk_store_health() answers from memory, with the last report.
  *
- * Threads: the calls from any thread; callbacks on the executor of the HTTP client. That of a small
- * get may run on the client's I/O thread, so the callback of a get must not block. */
+ * Threads: the calls from any thread; callbacks on the executor of the HTTP client. */
 #ifndef VS_NODE_REMOTE_STORE_HTTP_H
 #define VS_NODE_REMOTE_STORE_HTTP_H
 

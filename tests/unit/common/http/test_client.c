@@ -333,38 +333,6 @@ static void a_deferred_request_waits_behind_later_ones(void **state)
         http_call_free(c[i]);
 }
 
-static char callback_thread[16];
-
-static void note_thread(struct http_request *r)
-{
-    pthread_getname_np(pthread_self(), callback_thread, sizeof(callback_thread));
-    http_call_done(r);
-}
-
-static bool is_answered_by_io_thread(struct http_rig *f, bool is_done_brief)
-{
-    struct http_call *c = http_call_new();
-
-    c->r.done = note_thread;
-    c->r.is_done_brief = is_done_brief;
-    (void)http_call_run(f, c);
-    http_call_free(c);
-    return strcmp(callback_thread, "http-client") == 0;
-}
-
-static void an_idle_io_thread_runs_a_brief_callback_after_a_success(void **state)
-{
-    static char not_found[] = "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n";
-    struct http_rig *f = *state;
-
-    http_rig_serve(f, http_answer_ok, NULL);
-    assert_true(is_answered_by_io_thread(f, true));
-    assert_false(is_answered_by_io_thread(f, false));
-    http_rig_leave(f);
-    http_rig_serve(f, http_say_and_close, not_found);
-    assert_false(is_answered_by_io_thread(f, true));
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -381,7 +349,6 @@ int main(void)
         RULE(a_cancelled_request_leaves_its_memory_alone),
         RULE(stop_answers_everything_that_is_open),
         RULE(a_callback_may_send_the_next_request),
-        RULE(an_idle_io_thread_runs_a_brief_callback_after_a_success),
         RULE(bad_hosts_are_refused),
     };
 
