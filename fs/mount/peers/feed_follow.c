@@ -194,13 +194,11 @@ static int apply_changes(struct feed_follow *w)
 {
     struct feed_walk walk = feed_walk_init(w->req.bytes.data, w->req.bytes.len);
     struct feed_change c;
-    bool is_all_own = w->req.bytes.len > 0;
     int r;
 
     while ((r = feed_walk_next(&walk, &c)) == 1) {
         bool is_new = !is_own(w, &c);
 
-        is_all_own = is_all_own && !is_new;
         if (c.what == FEED_NAME && c.ino != 0)
             orphan_relinked(w->fs, c.ino);
         if (is_new && c.what == FEED_NAME)
@@ -211,8 +209,6 @@ static int apply_changes(struct feed_follow *w)
         if (c.what != FEED_NAME && (c.what & FEED_CONTENT) != 0)
             content_replaced(w->fs->meta, c.ino, c.version);
     }
-    if (is_all_own) /* Otherwise each change by this mount would cost a second request. */
-        w->again_ns = vs_now_ns(&vs_clock_system) + FEED_FOLLOW_OWN_NS;
     return r;
 }
 

@@ -7,7 +7,6 @@
  * noted (fs/mount/inode/cache_guard.h), and invalidate the caches of this mount and the kernel.
  * When the kernel has received all messages, the mount is "live" for a while, and may cache.
  * Changes by this mount are skipped, because the kernel got them as answers to its own requests.
- * After a response with no others, the next request waits for FEED_FOLLOW_OWN_NS.
  *
  * Failure: without an answer for CACHE_GUARD_LIVE_NS, or if the answer is "reset", all caches of
  * the kernel are invalidated, and nothing may be cached until the mount is live again. A change by
@@ -27,7 +26,6 @@
 #define FEED_FOLLOW_WAIT_MS   250
 #define FEED_FOLLOW_STRICT_MS 300
 #define FEED_FOLLOW_AGAIN_NS  (50 * VS_NS_PER_MS) /* pause after a failed request */
-#define FEED_FOLLOW_OWN_NS    (20 * VS_NS_PER_MS) /* pause after changes by this mount alone */
 #define FEED_FOLLOW_NAMES_S   1.0
 
 struct feed_follow;

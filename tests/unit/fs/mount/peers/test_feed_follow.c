@@ -28,7 +28,6 @@ static struct {
     _Atomic int hold; /* enum meta_op + 1; once */
     _Atomic int down; /* the same, until it is 0 */
     struct waiter held, go;
-    _Atomic unsigned feed_answers; /* responses of the feed that had changes */
 } twist;
 
 /* The clock of the guard. At 0 the change feed is never too old, however slow the machine is. */
@@ -47,7 +46,6 @@ static void twist_answer(void *arg, struct meta_req *r)
     int op = (int)r->op + 1;
 
     (void)arg;
-    twist.feed_answers += r->op == META_CHANGES && r->bytes.len > 0;
     if (atomic_load(&twist.down) == op)
         r->status = -EIO;
     if (!atomic_compare_exchange_strong(&twist.hold, &op, 0))
@@ -415,23 +413,6 @@ static int setup_announcing(void **state)
     return begin(state, with_announcer);
 }
 
-static void own_changes_are_fetched_in_batches(void **state)
-{
-    struct fuse_rig *k = *state;
-    int64_t began_ns;
-
-    await_heard(k);
-    began_ns = vs_now_ns(&vs_clock_system);
-    twist.feed_answers = 0;
-    for (unsigned n = 0; n < 50; n++) {
-        change_mode(k, ROOT, 0700 + n, OWN_CLIENT);
-        pause_ms();
-    }
-    await_heard(k);
-    assert_in_range(twist.feed_answers, 1,
-                    1 + (vs_now_ns(&vs_clock_system) - began_ns) / FEED_FOLLOW_OWN_NS);
-}
-
 #define FOLLOW_TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int main(void)
@@ -439,7 +420,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         FOLLOW_TEST(what_others_change_is_taken_back_from_the_kernel),
         FOLLOW_TEST(own_changes_are_not_told_again),
-        FOLLOW_TEST(own_changes_are_fetched_in_batches),
         FOLLOW_TEST(an_answer_that_a_change_overtook_is_for_once_only),
         FOLLOW_TEST(a_name_that_a_change_overtook_is_for_once_only),
         FOLLOW_TEST(while_nothing_is_heard_nothing_is_kept),
