@@ -397,7 +397,7 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
     struct read_stream *s;
     uint64_t from;
     uint32_t fetch;
-    bool asks, seeks;
+    bool asks;
 
     if (a == NULL || cursor == NULL)
         return 0;
@@ -416,7 +416,6 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
     from = s->pattern.reads == 0 ? bytes : s->pattern.first == 0 ? s->pattern.next : 0;
     pack = stream_open(a, s, c, offset, bytes, &asks);
     read_pattern_note(&s->pattern, offset, bytes, vs_now_ns(a->clock));
-    seeks = s->pattern.reads == 1 && ++s->jumps >= STREAM_SEEKING_JUMPS;
     if (stream_moved(s)) {
         s->pattern.is_crowded = stream_is_crowded(a, s);
         s->is_due = true;
@@ -437,8 +436,6 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
         stream_get_times(a, s);
     if (pack != NULL) /* it belongs to `c`, which the caller holds */
         probe_pack_fetch(pack, c, a->reader, from);
-    if (seeks)
-        stream_locate_around(a, c, offset);
     return fetch;
 }
 

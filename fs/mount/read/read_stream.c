@@ -161,16 +161,3 @@ void stream_locate_window(struct read_ahead *a, const struct read_stream *s,
         }
     }
 }
-
-void stream_locate_around(struct read_ahead *a, const struct content *c, uint64_t offset)
-{
-    struct mf_chunk here;
-    uint64_t index;
-
-    if (content_peek(c, offset, &here, &index) != 1 || !lacks_place(a, &here.id))
-        return;
-    /* Fixed groups of chunks do not overlap, so a file takes few requests. */
-    while (index % FETCH_LOCATE_MAX != 0 && content_peek(c, here.offset - 1, &here, &index) == 1)
-        continue;
-    locate_from(a, c, here.offset);
-}

@@ -33,7 +33,6 @@ struct read_stream {
     struct vs_id located;    /* the chunk whose nodes the next three fields describe */
     bool is_on_hard_disk, is_in_bucket, is_remote;
     uint32_t stalls;
-    unsigned jumps; /* reads that were not near the one before, the first included */
     bool has_asked; /* for the media description */
     bool is_opened; /* the probe pack was fetched, or is not needed */
     bool is_asking; /* find or media has no answer yet */
@@ -86,12 +85,6 @@ uint64_t stream_bps(const struct read_stream *s);
 /* Say whether so many other handles are being read that a copy should get no prefetch. That is
  * never so on hard disks and in buckets, where each request is expensive. Under a->lock. */
 bool stream_is_crowded(struct read_ahead *a, struct read_stream *s);
-
-/* A handle that has jumped so often is not just opening a video, and will probably jump again. */
-#define STREAM_SEEKING_JUMPS 8
-/* Unless the placement at this offset is known, load those of the chunks around it. Not under
- * a->lock. */
-void stream_locate_around(struct read_ahead *a, const struct content *c, uint64_t offset);
 
 /* Load the placements that the next burst will need. Otherwise each of its chunks waits for its own
  * answer, and the reads reach a hard disk in the order of those answers. Under a->lock. */

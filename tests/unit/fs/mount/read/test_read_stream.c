@@ -164,20 +164,6 @@ static void buckets_get_prefetches_in_a_crowd(void **state)
     expect_prefetch_in_a_crowd(*state, &(struct store_twist){ .healthy = report_bucket });
 }
 
-static void a_handle_that_keeps_seeking_gets_the_placements_in_one_request(void **state)
-{
-    struct fixture *x = *state;
-    unsigned before = x->rig->register_reads;
-
-    for (unsigned n = 0; n < CHUNKS; n++) {
-        uint64_t at = n * 7 % CHUNKS * (uint64_t)CHUNK;
-
-        read_range(x, &x->cursor, at, at + PIECE);
-    }
-    /* The manifest's segment and the batch take one request each. */
-    assert_in_range(x->rig->register_reads - before, 0, STREAM_SEEKING_JUMPS + 2);
-}
-
 static void bursts_after_the_first_do_not_wait_for_placements(void **state)
 {
     struct fixture *x = *state;
@@ -201,7 +187,6 @@ int main(void)
         TEST(a_copy_gets_no_prefetch_while_many_others_read),
         TEST(hard_disks_get_prefetches_in_a_crowd),
         TEST(buckets_get_prefetches_in_a_crowd),
-        TEST(a_handle_that_keeps_seeking_gets_the_placements_in_one_request),
         TEST(bursts_after_the_first_do_not_wait_for_placements),
     };
 
