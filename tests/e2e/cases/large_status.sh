@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The reports of a library that is too large to be audited for each of them: they come from the sums, after a start
-# and with a disk missing. Only lost chunks cause an audit, which names the files.
+# The reports of a large library come from the sums, after a start and with a disk missing.
+# Only lost chunks cause a survey, which names the files.
 . "$(dirname "$0")/../lib.sh"
 
 CHUNKS=17000
@@ -16,17 +16,17 @@ vs_umount
 # The fragments have no payload, so nothing may be read, scrubbed or repaired.
 start() { vs_mount_foreground --scrub-rate 0 --repair-after 1000000; }
 holds() { [ "$(vs_status "$1")" = true ]; }
-audits() { grep -c 'chunks were checked' "$CASE_DIR/vstackfs.err" || true; }
+surveys() { grep -c 'chunks were checked' "$CASE_DIR/vstackfs.err" || true; }
 
 start
 await "$PATIENCE_S" holds ".chunks >= $CHUNKS and .chunks_degraded == 0 and .space.bytes >= $CHUNKS * $CHUNK"
-equal "audits of an intact library" "$(audits)" 0
+equal "surveys of an intact library" "$(surveys)" 0
 vs_umount
 
 mv "$WORK/disk1" "$WORK/away1"
 start
 await "$PATIENCE_S" holds ".cause == \"node_down\" and .chunks_lost == 0 and .chunks_degraded > $CHUNKS / 2"
-equal "audits with one disk missing" "$(audits)" 0
+equal "surveys with one disk missing" "$(surveys)" 0
 vs_umount
 
 mv "$WORK/disk2" "$WORK/away2"
@@ -35,4 +35,5 @@ start
 await "$PATIENCE_S" holds '.state == "lost" and .lost_files_complete'
 holds '.lost_files_count == (.chunks_lost / 100 | floor) and (.lost_files[0] | test("^folder.*mkv$"))' ||
     fail "lost files: $(vs_status .)"
+at_least "surveys with lost chunks" "$(surveys)" 1
 vs_umount
