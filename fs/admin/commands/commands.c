@@ -99,13 +99,13 @@ const struct cli_command cli_commands[] = {
       "vstackfs node add /srv/disk6\n"
       "vstackfs node add beta:/srv/disk3" },
     { "node replace", "ID DIR", cli_node_replace,
-      "--domain --endpoint --credentials --region --size --give-up-files --mount --cluster",
+      "--domain --endpoint --credentials --region --size --give-up-files --wait --mount --cluster",
       "replace a failed disk",
       "Replaces node ID with a new node in DIR, an empty directory or s3://BUCKET/PREFIX. Its "
       "fragments are rebuilt in the background; vstackfs status shows the progress. In a cluster "
       "that setup created, DIR may be MACHINE:DIR.",
       "vstackfs node replace n3 /srv/new-disk" },
-    { "node drain", "ID", cli_node_drain, "--mount --cluster", "move all data off a node",
+    { "node drain", "ID", cli_node_drain, "--wait --mount --cluster", "move all data off a node",
       "Stops writes to the node, and moves its fragments to the others.",
       "vstackfs node drain n3" },
     { "node use", "ID", cli_node_use, "--mount --cluster", "cancel a drain",
@@ -168,7 +168,7 @@ const struct cli_command cli_commands[] = {
       "show the scheme of a file or directory",
       "Prints the scheme that applies to PATH, and where it is set.",
       "vstackfs redundancy get /mnt/videos/family" },
-    { "redundancy set", "PATH SCHEME", cli_redundancy_set, "--yes --json",
+    { "redundancy set", "PATH SCHEME", cli_redundancy_set, "--yes --wait --json",
       "set the scheme of a file or directory",
       "SCHEME is auto, replicate:N or rs:K+M (data and parity fragments), optionally followed "
       "by @disk or @bucket. Existing files are converted in the background.",
@@ -243,7 +243,7 @@ const struct cli_command cli_commands[] = {
       "See DEPLOYMENT.md.",
       "vstackfs recover alpha\n"
       "vstackfs recover alpha --disk /srv/old1 --disk /srv/old2" },
-    { "scrub", "[ID]", cli_scrub, "--json --mount", "verify all data on the disks now",
+    { "scrub", "[ID]", cli_scrub, "--wait --json --mount", "verify all data on the disks now",
       "Starts a background scrub of node ID, or of all nodes, at once, even outside "
       "--scrub-window. An unfinished pass is continued. Damaged fragments are repaired. "
       "vstackfs status --json shows the progress.",

@@ -20,6 +20,7 @@ struct cli_args {
     const char *mount;
     const char *cluster, *key_file, *new_key_file;
     bool json, force, yes, verbose, verify, once, until_empty, progress, resume, cost, chunks;
+    bool wait;
     const char *domain, *original;
     bool give_up_files;
     bool end;
