@@ -159,7 +159,14 @@ static bool stores_look(struct heal *h, int64_t now_ns)
     for (unsigned i = 0; c->is_expected_back != NULL && i < c->stores->count; i++)
         if (c->is_expected_back(c->arg, c->stores->entries[i].name))
             node_set_add(&h->now.expected_back, i);
-    return heal_stores_look(&h->now, c->stores, c->repair_after_ns, now_ns);
+    if (!heal_stores_look(&h->now, c->stores, c->repair_after_ns, now_ns))
+        return false;
+    h->is_changed = true;
+    h->forecast_at_ns = 0;
+    heal_count_forget(&h->count);
+    if (!h->has_checked)
+        h->ctx.domains = store_domains(c->stores).known;
+    return true;
 }
 
 static bool has_repair_work(const struct heal *h)
@@ -186,7 +193,12 @@ static void count_check(struct heal *h)
             heal_count_update(&h->count);
         return;
     }
-    h->is_due = heal_count_finds_damage(&h->count, waiting);
+    /* A node that has gone down during the count explains the damage. */
+    if (heal_count_finds_damage(&h->count, waiting, h->report.healed) &&
+        !stores_look(h, vs_now_ns(h->config.clock))) {
+        heal_count_accept(&h->count, h->report.healed);
+        h->is_due = true;
+    }
     if (!has_draining_node(h)) /* Waiting chunks may have been deleted since the survey. */
         h->pass.waiting = MIN(h->pass.waiting, h->count.degraded);
 }
@@ -195,7 +207,7 @@ static void count_check(struct heal *h)
 static void walk_note(struct heal *h, int64_t began_ns)
 {
     h->walk_ns += vs_now_ns(h->config.clock) - began_ns;
-    h->keeps_state = h->keeps_state || !heal_is_in_slice(h);
+    h->keeps_state = h->keeps_state || !heal_is_in_slice(h) || h->pass.total > 0;
 }
 
 /* Say whether the audit of registers (0) or of files (1) may check a page now. */
@@ -294,13 +306,7 @@ static int64_t heal_step(struct heal *h)
     heal_forms_look(&h->forms);
     if (!h->is_restored)
         state_restore(h);
-    if (stores_look(h, now_ns)) {
-        h->is_changed = true;
-        h->forecast_at_ns = 0;
-        heal_count_forget(&h->count);
-        if (!h->has_checked)
-            h->ctx.domains = store_domains(h->config.stores).known;
-    }
+    (void)stores_look(h, now_ns);
     heal_work_retry(h, now_ns);
     checks_begin(h, now_ns);
     heal_report_forecast(h, now_ns);

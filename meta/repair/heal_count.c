@@ -43,19 +43,27 @@ void heal_count_update(struct heal_count *c)
         (void)count(c, CENSUS_NO_WAIT, 0);
 }
 
-bool heal_count_finds_damage(struct heal_count *c, uint64_t waiting)
+bool heal_count_finds_damage(struct heal_count *c, uint64_t waiting, uint64_t repaired)
 {
-    const uint64_t before = c->unplanned;
-    uint64_t unplanned;
-
     c->degraded = UINT64_MAX;
     if (is_resting(c))
         return false;
-    unplanned = count(c, CENSUS_RECENT, waiting);
-    if (unplanned > before) { /* A node's last report may be older than a repair. */
+    /* What the last pass has repaired must not hide as much new damage. */
+    if (c->has_new_pass && repaired != c->repaired_before)
+        c->unplanned = 0;
+    c->has_new_pass = false;
+    c->found = count(c, CENSUS_RECENT, waiting);
+    if (c->found > c->unplanned) { /* A node's last report may be older than a repair. */
         store_set_refresh(c->stores, FRESH_NS);
-        unplanned = count(c, CENSUS_RECENT, waiting);
+        c->found = count(c, CENSUS_RECENT, waiting);
     }
-    c->unplanned = unplanned;
-    return unplanned > before;
+    c->unplanned = MIN(c->unplanned, c->found);
+    return c->found > c->unplanned;
+}
+
+void heal_count_accept(struct heal_count *c, uint64_t repaired)
+{
+    c->unplanned = c->found;
+    c->repaired_before = repaired;
+    c->has_new_pass = true;
 }

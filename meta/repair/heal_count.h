@@ -18,7 +18,10 @@ struct heal_count {
     struct tolerance result;
     uint64_t degraded; /* by the count of the last call; UINT64_MAX if it had none */
     /* private from here on */
-    uint64_t unplanned; /* at the last check; a pass has seen these already */
+    uint64_t found;           /* damage without a plan, at the last check */
+    uint64_t unplanned;       /* the part of it that a pass has seen */
+    uint64_t repaired_before; /* the last pass that the count called for */
+    bool has_new_pass;        /* since the last check */
     int64_t rest_until_ns;
 };
 
@@ -27,7 +30,9 @@ void heal_count_forget(struct heal_count *c);
 /* Update c->result while the repair is at work. This may wait for the metadata and the nodes. */
 void heal_count_update(struct heal_count *c);
 /* The same while the repair has nothing to do, and knows of `waiting` degraded chunks. Returns
- * whether there is new damage, which calls for a pass. */
-bool heal_count_finds_damage(struct heal_count *c, uint64_t waiting);
+ * whether there is new damage, which calls for a pass. `repaired` counts chunks since the start. */
+bool heal_count_finds_damage(struct heal_count *c, uint64_t waiting, uint64_t repaired);
+/* A pass will check the damage that was just found, so it is no longer new. */
+void heal_count_accept(struct heal_count *c, uint64_t repaired);
 
 #endif

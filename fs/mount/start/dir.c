@@ -212,7 +212,7 @@ static bool data_open_store(struct vsfs *fs, struct ns_node *node, struct disk_o
         data_cluster_locate(fs, node);
         o->status = data_cluster_store(fs, node, o->path, &o->store, o->why);
     }
-    snprintf(e->why, sizeof(e->why), "%s", o->why);
+    snprintf(e->why, sizeof(e->why), "%.*s", (int)sizeof(e->why) - 1, o->why);
     if (o->status < 0)
         vs_error("node %s", e->why);
     else if (fs->nodes == NULL && !fs->is_viewer)

@@ -20,7 +20,13 @@ dp_on alpha systemctl stop vstack-meta@1
 dp_refused "has a quorum" dp_on gamma vstackfs recover alpha beta gamma --force
 dp_on beta systemctl stop vstack-meta@2
 for name in alpha beta; do dp_on $name systemctl stop vstack-agent; done
-dp_refused "add beta to this command" dp_on gamma vstackfs recover alpha
+# Replica 3 needs an election timeout to notice that it is alone.
+asks_for_beta() {
+    ! dp_on gamma vstackfs recover alpha &>"$WORK/refused" || fail "recover ran without beta"
+    ! grep -q "has a quorum" "$WORK/refused"
+}
+await "$PATIENCE_S" asks_for_beta
+finds "add beta to this command" <"$WORK/refused"
 dp_on gamma vstackfs recover alpha beta >"$WORK/recovered" &
 await "$PATIENCE_S" grep -q "Starting node" "$WORK/recovered"
 

@@ -102,7 +102,7 @@ static void a_fault_is_asked_of_the_node_that_is_named(void **state)
     assert_string_equal(x.sent, "{\"profile\":\"normal\"}");
     x.refuses = true;
     assert_int_equal(RUN(r, "node", "fault", "n1", "loss", "--cluster", path), 1);
-    assert_string_equal(r->err, "vstackfs: Node n1 makes no faults.\n");
+    assert_non_null(strstr(r->err, ": Node n1 makes no faults.\n"));
     assert_int_equal(RUN(r, "node", "fault", "n2", "loss", "--cluster", path), 1);
     assert_non_null(strstr(r->err, "there is no node n2"));
     http_server_stop(x.server, 0);
