@@ -6,7 +6,8 @@
 #include <stdint.h>
 #include <string.h>
 
-#define DISK_SET_MAX 16
+#define DISK_SET_MAX     16
+#define DISK_NAMES_BYTES 160 /* of their names in the kernel, each followed by a blank */
 
 enum disk_type {
     DISK_UNKNOWN, /* such as a virtual disk, a ZFS pool or a file server */

@@ -121,12 +121,17 @@ static enum disk_type type_of_disk(const char *disk)
 static void add_disk(const char *disk, struct device_identity *found)
 {
     enum disk_type type = type_of_disk(disk);
+    const unsigned known = found->disks.count;
+    const size_t used = strlen(found->names);
+    const char *name = strrchr(disk, '/') + 1;
     char drive[PATH_MAX];
 
     if (found->disks.count == 0 || type == DISK_HDD || found->type == DISK_SSD)
         found->type = type;
     /* The namespaces of an NVMe drive are block devices with the same `device`. */
     disk_set_add(&found->disks, local_id(resolve(disk, "device", drive) ? drive : disk));
+    if (found->disks.count > known && used + strlen(name) + 1 < sizeof(found->names))
+        snprintf(found->names + used, sizeof(found->names) - used, "%s ", name);
 }
 
 static void add_block_device(const char *dir, const char *name, unsigned depth,

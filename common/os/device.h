@@ -15,8 +15,9 @@
 struct device_identity {
     uint64_t pool; /* equal for directories of this machine that share their free space */
     struct disk_set disks;
-    enum disk_type type; /* DISK_HDD if any of the disks is one; DISK_SSD if all are */
-    unsigned standby_s;  /* a hard disk may spin down after this time without I/O; 0: never */
+    char names[DISK_NAMES_BYTES]; /* of those that are block devices */
+    enum disk_type type;          /* DISK_HDD if any of the disks is one; DISK_SSD if all are */
+    unsigned standby_s; /* a hard disk may spin down after this time without I/O; 0: never */
     dev_t dev;
 };
 

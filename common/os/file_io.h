@@ -36,12 +36,21 @@ enum vs_io_open {
     VS_IO_DIRECT = 4,
 };
 
+#define VS_IO_SLOW_MS 1000 /* far more than a healthy disk needs, even under load */
+
+/* Reads of files in a directory since it was opened. */
+struct vs_io_reads {
+    uint64_t all, slow, failed; /* failed: with EIO */
+};
+
 struct vs_io_space {
     /* sizes of the file system; `free_bytes` is what this process may use */
     uint64_t total_bytes, free_bytes;
     /* stores with the same value share the free space (common/os/device.h) */
     uint64_t device;
     struct disk_set disks;
+    char disk_names[DISK_NAMES_BYTES];
+    struct vs_io_reads reads;
     enum disk_type disk_type;
     unsigned standby_s; /* the disk may spin down after this time without I/O; 0: never */
     uint64_t io_count;  /* device_io_count(), if it may spin down */

@@ -8,6 +8,7 @@
 
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/list.h"
 #include "common/os/device.h"
@@ -29,10 +30,12 @@ struct posix_io {
     int dir_fd;
     pthread_mutex_t lock;
     struct device_identity device; /* found at the first use, under `lock` */
+    _Atomic uint64_t reads, slow_reads, failed_reads;
 };
 
 struct posix_file {
     struct vs_file file;
+    struct posix_io *io;
     int fd;
 };
 
@@ -77,7 +80,7 @@ static int posix_open(struct vs_io *io, const char *name, unsigned how, struct v
         free(f);
         return r;
     }
-    *f = (struct posix_file){ .fd = fd };
+    *f = (struct posix_file){ .io = vs_container_of(io, struct posix_io, io), .fd = fd };
     *ret = &f->file;
     return 0;
 }
@@ -103,7 +106,7 @@ static bool ends_at(const struct vs_file *f, uint64_t offset)
     return fstat(file_fd(f), &st) == 0 && (uint64_t)st.st_size <= offset;
 }
 
-static int64_t posix_pread(struct vs_file *f, void *dst, size_t len, uint64_t offset)
+static int64_t pread_all(struct vs_file *f, void *dst, size_t len, uint64_t offset)
 {
     size_t done = 0;
 
@@ -124,6 +127,19 @@ static int64_t posix_pread(struct vs_file *f, void *dst, size_t len, uint64_t of
             return ends_at(f, offset + done) ? (int64_t)done : -EIO;
     }
     return (int64_t)done;
+}
+
+static int64_t posix_pread(struct vs_file *f, void *dst, size_t len, uint64_t offset)
+{
+    struct posix_io *p = vs_container_of(f, struct posix_file, file)->io;
+    const int64_t began_ns = vs_now_ns(&vs_clock_system), result = pread_all(f, dst, len, offset);
+
+    p->reads++;
+    if (result == -EIO)
+        p->failed_reads++;
+    if (vs_now_ns(&vs_clock_system) - began_ns > VS_IO_SLOW_MS * VS_NS_PER_MS)
+        p->slow_reads++;
+    return result;
 }
 
 /* Take `written` bytes off the front of iov[0 .. count). Returns the index of the first entry that
@@ -309,10 +325,12 @@ static int posix_space(struct vs_io *io, struct vs_io_space *ret)
         .free_bytes = (uint64_t)vfs.f_bavail * (uint64_t)vfs.f_frsize,
         .device = p->device.pool,
         .disks = p->device.disks,
+        .reads = { p->reads, p->slow_reads, p->failed_reads },
         .frees_whole_extents = (uint32_t)vfs.f_type == BTRFS_SUPER_MAGIC,
         .disk_type = p->device.type,
         .standby_s = p->device.type == DISK_HDD ? p->device.standby_s : 0,
     };
+    memcpy(ret->disk_names, p->device.names, sizeof(ret->disk_names));
     if (ret->standby_s > 0)
         ret->io_count = device_io_count(p->device.dev);
     return 0;

@@ -11,6 +11,7 @@
 #include "common/cluster/member_file.h"
 #include "meta/daemon/nodes.h"
 
+#include "common/base/disk_json.h"
 #include "meta/model/format.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -73,6 +74,7 @@ static bool read_heartbeat(struct http_req *q, const struct vs_json *j, struct h
                                     .errors = number_or_0(j, "errors") };
     (void)vs_json_get_bool(j, "writable", &b->writable);
     vs_version_copy(b->version, vs_json_get_text(j, "version"));
+    disk_condition_from_json(vs_json_get(j, "drive"), &b->condition);
     if (code != NULL)
         snprintf(b->error_code, sizeof(b->error_code), "%.47s",
                  is_valid_name(code, "._-") ? code : "unknown");
@@ -362,6 +364,7 @@ void meta_node_set_row(struct vs_json *j, const struct meta_nodes_row *row)
         vs_json_set_text(j, "version", row->version);
     if (row->error_code[0] != '\0')
         vs_json_set_text(j, "error_code", row->error_code);
+    disk_condition_to_json(&row->condition, j);
 }
 
 /* Answer with a page of all nodes, or of those that are up. */

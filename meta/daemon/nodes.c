@@ -65,6 +65,7 @@ static struct meta_nodes_row row_locked(struct meta_nodes *n, const struct ns_no
         row.started_ms = node->node <= NS_NODE_NUMBER_MAX ? n->started_ms[node->node] : 0;
         vs_version_copy(row.version, h->last.version);
         memcpy(row.error_code, h->last.error_code, sizeof(row.error_code));
+        row.condition = h->last.condition;
         row.silent_ms = (uint64_t)((n->health.now_ns - h->last_message_ns) / VS_NS_PER_MS);
     }
     if (node->state == NS_NODE_GONE)

@@ -35,6 +35,7 @@ struct meta_nodes_row {
     uint64_t errors;
     char version[VS_VERSION_BYTES]; /* "" if unknown */
     char error_code[HEALTH_ERROR_CODE_BYTES];
+    struct disk_condition condition;
     uint64_t started_ms; /* when its process started, since 1970; 0 if unknown */
     uint64_t silent_ms;  /* time since its last message, without pauses of this replica */
 };

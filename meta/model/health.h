@@ -20,6 +20,7 @@
 #ifndef VS_META_MODEL_HEALTH_H
 #define VS_META_MODEL_HEALTH_H
 
+#include "common/base/disk_condition.h"
 #include "common/base/id.h"
 #include "common/base/version.h"
 #include "meta/model/node.h"
@@ -57,6 +58,7 @@ struct health_heartbeat {
     bool writable;                  /* whether its store accepts puts */
     char version[VS_VERSION_BYTES]; /* of its program; "" if it reports none */
     char error_code[HEALTH_ERROR_CODE_BYTES]; /* of requests to its bucket that fail, or "" */
+    struct disk_condition condition;
 };
 
 struct health_node {

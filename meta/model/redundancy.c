@@ -11,7 +11,8 @@ const struct redundancy_rules redundancy_rules_default = { .hot_above = 1000,
                                                            .cold_at = 500,
                                                            .cold_days = 7,
                                                            .hot.red = { VS_RED_REPLICATE, 1, 2 },
-                                                           .day_bytes = UINT64_C(1) << 40 };
+                                                           .day_bytes = UINT64_C(1) << 40,
+                                                           .drain_failing = true };
 
 enum redundancy_heat redundancy_heat(const struct redundancy_rules *rules, const struct views *v,
                                      int64_t now_s)

@@ -32,6 +32,7 @@ struct redundancy_rules {
     /* limit of the bytes that are written per day to change the form of chunks */
     uint64_t day_bytes;
     bool single_parity; /* The owner has accepted schemes rs:K+1, which survive one failure. */
+    bool drain_failing; /* A disk that reports its own failure is drained. */
 };
 
 extern const struct redundancy_rules redundancy_rules_default;

@@ -12,9 +12,10 @@
 #define HEAT_MAX       1000000000
 #define DAYS_MAX       3650
 
-const char *const redundancy_rules_names[REDUNDANCY_RULES] = {
-    "hot_above", "cold_at", "cold_days", "hot", "cold", "day_bytes", "single_parity"
-};
+const char *const redundancy_rules_names[REDUNDANCY_RULES] = { "hot_above",     "cold_at",
+                                                               "cold_days",     "hot",
+                                                               "cold",          "day_bytes",
+                                                               "single_parity", "drain_failing" };
 
 /* The field of a setting: one of the pointers is not NULL. */
 struct field {
@@ -35,6 +36,7 @@ static bool field_of(struct redundancy_rules *r, const char *name, struct field 
         { .form = &r->cold },
         { .size = &r->day_bytes },
         { .flag = &r->single_parity },
+        { .flag = &r->drain_failing },
     };
 
     for (unsigned i = 0; i < REDUNDANCY_RULES; i++) {
@@ -73,7 +75,7 @@ int redundancy_rules_set(struct redundancy_rules *r, const char *name, const cha
     if (!field_of(r, name, &f)) {
         vs_why_printf(why,
                       "%.40s is not a setting; use hot_above, cold_at, cold_days, hot, cold, "
-                      "day_bytes or single_parity",
+                      "day_bytes, single_parity or drain_failing",
                       name);
         return -EINVAL;
     }
@@ -178,8 +180,8 @@ bool redundancy_rules_same(const struct redundancy_rules *a, const struct redund
 {
     return a->hot_above == b->hot_above && a->cold_at == b->cold_at &&
            a->cold_days == b->cold_days && a->day_bytes == b->day_bytes &&
-           a->single_parity == b->single_parity && vs_form_same(&a->hot, &b->hot) &&
-           vs_form_same(&a->cold, &b->cold);
+           a->single_parity == b->single_parity && a->drain_failing == b->drain_failing &&
+           vs_form_same(&a->hot, &b->hot) && vs_form_same(&a->cold, &b->cold);
 }
 
 int redundancy_rules_print(const struct redundancy_rules *r, struct vs_buf *ret)

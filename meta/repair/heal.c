@@ -313,6 +313,8 @@ static int64_t heal_step(struct heal *h)
     (void)heal_files_follow(&h->files); /* Without memory, the next step tries again. */
     if (h->is_restored && h->pass.phase != HEAL_SURVEY && heal_weak_take(&h->weak, &h->ctx))
         h->is_due = true;
+    if (!has_repair_work(h))
+        heal_evacuate(h, now_ns);
     count_check(h);
     checks_begin(h, now_ns); /* for what was just found */
     pause_ns = repairs_step(h);

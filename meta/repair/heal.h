@@ -27,6 +27,7 @@
 #include "common/base/clock.h"
 #include "common/os/exec.h"
 #include "meta/client/client.h"
+#include "meta/inventory/node_admin.h"
 #include "meta/repair/heal_stores.h"
 #include "meta/report/repair_report.h"
 
@@ -57,6 +58,8 @@ struct heal_config {
     void (*leftover)(void *arg, const struct node_set *entries);
     /* Says whether a node is in maintenance: `repair_after_ns` does not apply. May be NULL. */
     bool (*is_expected_back)(void *arg, const char *node);
+    /* Carries out a drain that the repair has decided on. May be NULL. */
+    int (*change_node)(void *arg, const struct node_change *change, char why[VS_WHY_BYTES]);
     void *arg;
 };
 

@@ -29,6 +29,7 @@ struct heal {
     struct heal_count count;
     struct heal_forecast forecast; /* zero while no node is down */
     int64_t forecast_at_ns;        /* It is not made again before this time. */
+    int64_t evacuate_at_ns;        /* A failed disk is not considered again before this time. */
     struct heal_batch batch;
     /* Each kind reads and writes in its own proportion. Several chunks at the same time have a pace
      * of their own, the second one. */
@@ -75,6 +76,11 @@ static inline bool heal_is_in_slice(const struct heal *h)
 /* Update h->forecast if it is due. This may wait for the metadata. */
 void heal_report_forecast(struct heal *h, int64_t now_ns);
 void heal_report_update(struct heal *h);
+
+/* ---- meta/repair/heal_evacuate.c ---- */
+
+/* Drain a disk that reports its own failure, if that is safe. This may wait for the metadata. */
+void heal_evacuate(struct heal *h, int64_t now_ns);
 
 /* ---- meta/repair/heal_work.c ---- */
 

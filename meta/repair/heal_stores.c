@@ -116,6 +116,8 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
         *n = (struct heal_store_now){ .node = e->node,
                                       .store = atomic_load(&e->store),
                                       .machine = h.machine,
+                                      .has_warning = h.condition.warning[0] != '\0',
+                                      .has_failed = h.condition.has_failed,
                                       .domain = store_domain(e, i),
                                       .down_since_ns = was.down_since_ns,
                                       .corrupt_records = h.corrupt_records };

@@ -27,6 +27,7 @@ struct heal_stores {
         enum heal_store state;
         struct chunk_store *store; /* not owned; NULL if it could not be opened */
         bool takes_data;
+        bool has_warning, has_failed; /* see common/base/disk_condition.h */
         uint64_t domain;
         uint64_t machine;      /* 0 if it is not known */
         int64_t down_since_ns; /* time since which the store is down, while it is AWAY or GONE */

@@ -11,7 +11,7 @@
 #include "common/http/client.h"
 #include "common/os/waiter.h"
 
-#define HTTP_ASK_BODY_BYTES 16384
+#define HTTP_ASK_BODY_BYTES 24576
 
 struct http_ask {
     /* address such as "http://127.0.0.1:7001"; with "" the status is -ENOENT */

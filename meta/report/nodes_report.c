@@ -1,5 +1,6 @@
 /* nodes_report: makes the list of storage nodes from the reports of the metadata or of a mount. */
 #include "meta/report/nodes_report.h"
+#include "common/base/disk_json.h"
 #include "common/base/version.h"
 #include <errno.h>
 #include <stdio.h>
@@ -88,6 +89,14 @@ static void copy_error(const struct vs_json *from, struct vs_json *to)
     vs_json_set_text(to, "error", text);
 }
 
+static void copy_condition(const struct vs_json *from, struct vs_json *to)
+{
+    struct disk_condition condition;
+
+    disk_condition_from_json(from, &condition);
+    disk_condition_to_json(&condition, to);
+}
+
 static bool copy_node(const struct vs_json *from, struct vs_json *to)
 {
     bool has_reported, is_writable = true;
@@ -100,6 +109,7 @@ static bool copy_node(const struct vs_json *from, struct vs_json *to)
     (void)copy_text(from, "version", VS_VERSION_BYTES - 1, "version", to);
     (void)vs_json_get_bool(from, "writable", &is_writable);
     copy_error(from, to);
+    copy_condition(from, to);
     if (!has_reported)
         vs_json_set_bool(to, "unheard", true);
     else if (!is_writable)
@@ -185,6 +195,7 @@ struct vs_json *nodes_report_stores(const struct vs_json *status)
         (void)copy_number(n, "total_bytes", one);
         (void)copy_number(n, "fragments", one);
         copy_speed(n, one);
+        copy_condition(n, one);
         set_full(one);
         vs_json_add(nodes, one);
     }

@@ -3,8 +3,8 @@
  *
  * Each node has id, state ("up", "suspect", "down", "draining", "gone"; a store of a mount also
  * "readonly"), address, and if they are known: domain, silent_ms (time since its last message),
- * free_bytes, total_bytes, fragments. The flags full, unwritable and unheard (it has sent no
- * heartbeat yet) are present only if true.
+ * free_bytes, total_bytes, fragments, and the members of common/base/disk_json.h. The flags
+ * full, unwritable and unheard (it has sent no heartbeat yet) are present only if true.
  *
  * No I/O; threads: any. The report may come from an attacker. Each member must have its type, be
  * within its limit and have no control characters; otherwise the whole page is -EBADMSG. So is a

@@ -41,6 +41,16 @@ static void add_nodes(struct verdict *v, const struct verdict_facts *f,
            what, g->names);
 }
 
+/* Append " (DEVICE, MODEL, serial NUMBER)", as far as these are known. */
+static void add_disk_identity(struct verdict *v, const struct vs_json *node)
+{
+    const char *model = text_of(node, "model"), *serial = text_of(node, "serial");
+
+    if (vs_json_get(node, "device") != NULL)
+        advise(v, " (%s%s%s%s%s)", text_of(node, "device"), model[0] != '\0' ? ", " : "", model,
+               serial[0] != '\0' ? ", serial " : "", serial);
+}
+
 /* Append how the first node that is down comes back. */
 static void add_node_return(struct verdict *v, const struct verdict_facts *f,
                             const struct verdict_group *down)
@@ -57,7 +67,10 @@ static void add_node_return(struct verdict *v, const struct verdict_facts *f,
     } else if (vs_json_get(down->node, "bucket") != NULL) {
         advise(v, "restore access to the bucket of %s", down->first);
     } else {
-        advise(v, "bring the disk back or run ");
+        advise(v, "bring the disk");
+        if (!f->is_single_device && vs_json_get(down->node, "model") != NULL)
+            add_disk_identity(v, down->node);
+        advise(v, " back or run ");
         advise_node_command(v, f, "replace", down->first, " DIR");
     }
 }
@@ -176,6 +189,33 @@ static void rule_node_silent(const struct verdict_facts *f, struct verdict *v)
     verdict_decide(v, VERDICT_DEGRADED, "node_silent");
     add_nodes(v, f, &silent, "late with a heartbeat");
     advise(v, ": check again in a few seconds");
+}
+
+static void rule_disk_failing(const struct verdict_facts *f, struct verdict *v)
+{
+    const struct verdict_group failing = nodes_that(f, "warning");
+    uint64_t fragments = 1;
+
+    if (failing.count == 0)
+        return;
+    verdict_decide(v, VERDICT_DEGRADED, "disk_failing");
+    advise(v, "the disk of %s", failing.first);
+    add_disk_identity(v, failing.node);
+    advise(v, " may be failing: %s; ", text_of(failing.node, "warning"));
+    if (failing.count > 1)
+        advise(v, "%u nodes have warnings (%s); ", failing.count, failing.names);
+    (void)vs_json_get_u64(failing.node, "fragments", &fragments);
+    if (strcmp(text_of(failing.node, "state"), "draining") != 0) {
+        advise(v, "to retire it, add a disk if needed and run ");
+        advise_node_command(v, f, "drain", failing.first, "");
+        advise(v, "; to keep it, run `vstackfs node acknowledge %s`", failing.first);
+        return;
+    }
+    advise(v, fragments == 0 ? "it has been drained; run "
+              : f->repair.blocked > 0
+                  ? "no other node can take its data; add a node, and when it is empty, run "
+                  : "its data is being moved to other disks; when it is empty, run ");
+    advise_node_command(v, f, "remove", failing.first, "");
 }
 
 static uint64_t size_of(const struct vs_json *node)
@@ -380,6 +420,7 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
         verdict_rule_replica_down,
         verdict_rule_replica_apart,
         rule_node_silent,
+        rule_disk_failing,
         rule_node_full,
         rule_too_few_nodes,
         rule_redundancy,

@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/disk_json.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "common/base/log.h"
@@ -162,6 +163,7 @@ static char *next_message(const struct replica *w)
     vs_json_set_bool(j, "writable", h.state == STORE_UP && !h.is_hung);
     if (h.is_failing && h.state == STORE_UP)
         vs_json_set_text(j, "error_code", h.error_code);
+    disk_condition_set_drive(&h.condition, j);
     if (w->registered) {
         vs_json_set_u64(j, "boot", w->boot);
         vs_json_set_u64(j, "seq", w->seq);

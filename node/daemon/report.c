@@ -7,6 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/disk_json.h"
 #include "common/base/json.h"
 #include "common/base/mix.h"
 #include "common/base/version.h"
@@ -155,6 +156,7 @@ void node_health_run(struct http_req *q)
     vs_json_set_u64(j, "reserve_percent", node->reserve_percent);
     vs_json_set_u64(j, "device", node_device_here(h.device));
     hardware_to_json(&h, j);
+    disk_condition_set_drive(&h.condition, j);
     vs_json_set(j, "held", held_json(&h.held));
     vs_json_set_u64(j, "corrupt_records", h.corrupt_records);
     vs_json_set_u64(j, "uptime_s",

@@ -17,6 +17,7 @@
 static void ping_run(struct http_req *q);
 static void health_run(struct http_req *q);
 static void scrub_run(struct http_req *q);
+static void acknowledge_run(struct http_req *q);
 
 const struct http_route node_routes[] = {
     { .path = NODE_PING_PATH,
@@ -67,6 +68,10 @@ const struct http_route node_routes[] = {
       .callers = HTTP_ROLE_CLIENT,
       .methods = HTTP_POST,
       .run = scrub_run },
+    { .path = NODE_ACKNOWLEDGE_PATH,
+      .callers = HTTP_ROLE_CLIENT,
+      .methods = HTTP_POST,
+      .run = acknowledge_run },
     { .path = NODE_METAS_PATH,
       .callers = HTTP_ROLE_META,
       .methods = HTTP_PUT,
@@ -160,6 +165,22 @@ static void ping_run(struct http_req *q)
 static void health_run(struct http_req *q)
 {
     report_go(q, node_health_run);
+}
+
+static void acknowledge_run(struct http_req *q)
+{
+    struct node *node = http_req_arg(q);
+    int r;
+
+    if (!is_for_this_node(q, node))
+        return;
+    r = chunk_store_acknowledge(node->store);
+    if (r == -EOPNOTSUPP)
+        http_reply_error(q, 409, "no-disk", "Node %s is a bucket.", node->name);
+    else if (r < 0)
+        node_reply_error(q, r, "Node %s is down; see its log.", node->name);
+    else
+        http_reply(q, 204, NULL, "", 0);
 }
 
 static void scrub_run(struct http_req *q)

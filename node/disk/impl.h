@@ -13,6 +13,7 @@
 #define VS_NODE_DISK_IMPL_H
 
 #include "node/disk/files.h"
+#include "node/disk/history_watch.h"
 #include "node/disk/index.h"
 #include "node/disk/journal.h"
 #include "node/disk/read.h"
@@ -104,6 +105,7 @@ struct sb_store {
     struct read_queue reads;
     struct vs_job *reading; /* the read from `reads` that has the disk, or NULL */
     struct sb_scrubber scrubber;
+    struct sb_history history;
     struct sb_journal journal; /* maint_lock guards it */
 };
 

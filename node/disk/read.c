@@ -45,6 +45,7 @@ bool sb_mark_bad(struct sb_store *s, const struct frag_key *key, uint64_t birth)
         e->flags |= SB_BAD;
         s->held.damaged += frag_sum_counts(key);
         s->corrupt_records++;
+        sb_history_note_damage(s);
         /* Only a checkpoint has this flag, so one is due now. */
         sb_changes_add(&s->changes, key);
         s->changes.replay_bytes += s->config.checkpoint_bytes;

@@ -109,6 +109,7 @@ void sb_store_check_directory(struct sb_store *s)
     }
     store_check_access(s);
     sb_faults_check_cleared(s);
+    sb_history_check(s);
     VS_LOCK_SCOPE(&s->lock);
     s->space = space;
     sb_standby_note(&s->standby, space.standby_s, space.io_count, vs_now_ns(&vs_clock_system));
@@ -169,6 +170,7 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     ret->disks = s->space.disks;
     ret->machine = device_machine();
     ret->corrupt_records = s->corrupt_records;
+    ret->condition = s->history.condition;
     sb_scrubber_health(s, ret);
 }
 
@@ -405,6 +407,7 @@ static void sb_store_stop(struct chunk_store *base)
     VS_ASSERT(s->holds == NULL);
     if (!s->is_immutable)
         store_close_clean(s);
+    sb_history_close(s);
     sb_faults_record(s);
     store_free(s);
 }
@@ -553,8 +556,10 @@ int sb_store_open(struct chunk_store **ret, const struct sb_store_config *config
         r = sb_faults_open(s);
     if (r == 0)
         r = sb_recover(s, &recovery);
-    if (r == 0)
+    if (r == 0) {
+        sb_history_open(s);
         r = store_start(s);
+    }
     if (r < 0) {
         store_abandon(s, r);
         return r;
@@ -578,5 +583,6 @@ static const struct chunk_store_ops sb_store_ops = {
     .health_ask = sb_store_health_ask,
     .health_wait = sb_store_health_wait,
     .scrub = sb_scrubber_request,
+    .acknowledge = sb_history_acknowledge,
     .stop = sb_store_stop,
 };

@@ -10,6 +10,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/disk_json.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "common/os/min_timeout.h"
@@ -141,6 +142,7 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
         return;
     }
     report_hardware(j, &h);
+    disk_condition_from_json(vs_json_get(j, "drive"), &h.condition);
     report_held(vs_json_get(j, "held"), &h.held);
     if (h.place == VS_PLACE_ANY) /* Older nodes, which do not say it, have disks. */
         h.place = VS_PLACE_DISK;
@@ -204,10 +206,13 @@ static void health_set_locked(struct store_http *s, const struct store_health *h
 {
     int64_t now_ns = vs_now_ns(&vs_clock_system);
     char dir[sizeof(h->dir)]; /* The last known one identifies the disk of a node that is down. */
+    const struct disk_condition condition =
+        h->place != VS_PLACE_ANY ? h->condition : s->health.condition;
     bool was_idle = s->health.is_idle;
 
     memcpy(dir, h->dir[0] != '\0' ? h->dir : s->health.dir, sizeof(dir));
     s->health = *h;
+    s->health.condition = condition;
     memcpy(s->health.dir, dir, sizeof(dir));
     if (h->place != VS_PLACE_ANY) { /* It is a report of the node. */
         s->has_bucket = h->place == VS_PLACE_BUCKET;

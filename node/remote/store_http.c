@@ -250,7 +250,8 @@ static void scrub_done(struct http_request *r)
     pthread_cond_broadcast(&s->reported);
 }
 
-static int store_http_scrub(struct chunk_store *base)
+/* Send a POST without a body, and wait for its result. */
+static int post_and_wait(struct chunk_store *base, const char *path)
 {
     struct store_http *s = store_http_of(base);
     struct scrub_op *o = http_op_new(s, sizeof(*o), HTTP_POST, scrub_done);
@@ -259,7 +260,7 @@ static int store_http_scrub(struct chunk_store *base)
     if (o == NULL)
         return -ENOMEM;
     o->is_done = false;
-    snprintf(o->op.path, sizeof(o->op.path), NODE_SCRUB_PATH);
+    snprintf(o->op.path, sizeof(o->op.path), "%s", path);
     http_op_send(&o->op);
     pthread_mutex_lock(&s->lock);
     while (!o->is_done)
@@ -271,6 +272,16 @@ static int store_http_scrub(struct chunk_store *base)
     free(o);
     store_http_check_health_now(s);
     return r;
+}
+
+static int store_http_scrub(struct chunk_store *base)
+{
+    return post_and_wait(base, NODE_SCRUB_PATH);
+}
+
+static int store_http_acknowledge(struct chunk_store *base)
+{
+    return post_and_wait(base, NODE_ACKNOWLEDGE_PATH);
 }
 
 /* ---- start and stop ---- */
@@ -314,6 +325,7 @@ static const struct chunk_store_ops store_http_ops = {
     .cancel = store_http_cancel,
     .hurry = store_http_hurry,
     .scrub = store_http_scrub,
+    .acknowledge = store_http_acknowledge,
     .stop = store_http_stop,
 };
 

@@ -90,6 +90,11 @@ void chunk_store_hurry(struct chunk_store *s)
         s->ops->hurry(s);
 }
 
+int chunk_store_acknowledge(struct chunk_store *s)
+{
+    return s->ops->acknowledge != NULL ? s->ops->acknowledge(s) : -EOPNOTSUPP;
+}
+
 int chunk_store_scrub(struct chunk_store *s)
 {
     return s->ops->scrub != NULL ? s->ops->scrub(s) : -EOPNOTSUPP;

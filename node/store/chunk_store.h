@@ -27,7 +27,6 @@
 
 #define CHUNK_STORE_QUEUE_MAX 4096
 
-struct chunk_store;
 struct store_put;
 struct store_get;
 struct store_del;
@@ -117,8 +116,7 @@ struct store_stat {
  * if `after` is all zero. */
 struct store_list {
     struct frag_key after;
-    /* memory for `keys_max` keys, owned by the caller until `done` has run */
-    struct frag_key *keys;
+    struct frag_key *keys; /* memory for `keys_max` keys, the caller's until `done` has run */
     uint32_t keys_max;
     bool damaged_only; /* only fragments of which the store knows that they are damaged */
     bool intact_only;  /* only the others */
@@ -130,6 +128,10 @@ struct store_list {
     uint32_t keys_count; /* result: number of keys; less than `keys_max` on the last page */
     struct vs_job job;   /* private to the store from here on */
     void *store;
+};
+
+struct chunk_store {
+    const struct chunk_store_ops *ops;
 };
 
 struct chunk_store_ops {
@@ -151,14 +153,10 @@ struct chunk_store_ops {
     void (*cancel)(struct chunk_store *s, struct store_get *g);
     /* See store_cost.h. NULL if requests cost nothing. */
     void (*costs)(struct chunk_store *s, struct store_costs *ret);
-    void (*hurry)(struct chunk_store *s); /* NULL if no request waits for a bucket */
-    int (*scrub)(struct chunk_store *s);  /* NULL if the store has no scrub */
-    /* Finish or cancel the queued requests, stop the threads, and free the store. */
-    void (*stop)(struct chunk_store *s);
-};
-
-struct chunk_store {
-    const struct chunk_store_ops *ops;
+    void (*hurry)(struct chunk_store *s);      /* NULL if no request waits for a bucket */
+    int (*scrub)(struct chunk_store *s);       /* NULL if the store has no scrub */
+    int (*acknowledge)(struct chunk_store *s); /* NULL if the store has no disk */
+    void (*stop)(struct chunk_store *s); /* Finish or cancel all requests, and free the store. */
 };
 
 /* These functions assert the contract and call the implementation. */
@@ -179,8 +177,10 @@ void chunk_store_health_wait(struct chunk_store *s, uint64_t asked, int64_t unti
 void chunk_store_cancel(struct chunk_store *s, struct store_get *g);
 /* The process is about to end: from now on no request waits for a bucket that is down. */
 void chunk_store_hurry(struct chunk_store *s);
-/* Start a scrub pass, unless one is running. May wait for the network. -EOPNOTSUPP; -VS_EDOWN. */
+/* Start a scrub pass, unless one is running; accept the present condition of the disk, which ends
+ * its warning. Both may wait for the network. -EOPNOTSUPP; -VS_EDOWN. */
 int chunk_store_scrub(struct chunk_store *s);
+int chunk_store_acknowledge(struct chunk_store *s);
 void chunk_store_stop(struct chunk_store *s); /* NULL is allowed. */
 
 /* For implementations: check the parts of a request that need no data. Returns 0 or -EINVAL. */

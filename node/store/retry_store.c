@@ -20,6 +20,7 @@ struct retry_store {
     pthread_rwlock_t lock;
     struct chunk_store *inner; /* NULL while the disk is down */
     char why[VS_WHY_BYTES];
+    struct disk_condition condition; /* of the last store, which identifies a failed disk */
 };
 
 static const struct chunk_store_ops retry_ops;
@@ -67,6 +68,7 @@ static void retry_health(struct chunk_store *base, struct store_health *ret)
         chunk_store_health(s->inner, ret);
     } else {
         ret->state = STORE_DOWN;
+        ret->condition = s->condition;
         snprintf(ret->why, sizeof(ret->why), "%.*s", (int)sizeof(ret->why) - 1,
                  s->why[0] != '\0' ? s->why : "the node is not open");
     }
@@ -94,15 +96,25 @@ static void retry_health_wait(struct chunk_store *base, uint64_t asked, int64_t 
     pthread_rwlock_unlock(&s->lock);
 }
 
-static int retry_scrub(struct chunk_store *base)
+static int inner_call(struct chunk_store *base, int (*call)(struct chunk_store *s))
 {
     struct retry_store *s = retry_of(base);
     int r;
 
     pthread_rwlock_rdlock(&s->lock);
-    r = s->inner != NULL ? chunk_store_scrub(s->inner) : -VS_EDOWN;
+    r = s->inner != NULL ? call(s->inner) : -VS_EDOWN;
     pthread_rwlock_unlock(&s->lock);
     return r;
+}
+
+static int retry_scrub(struct chunk_store *base)
+{
+    return inner_call(base, chunk_store_scrub);
+}
+
+static int retry_acknowledge(struct chunk_store *base)
+{
+    return inner_call(base, chunk_store_acknowledge);
 }
 
 /* ---- closing and reopening ---- */
@@ -111,8 +123,12 @@ static int retry_scrub(struct chunk_store *base)
 static void switch_store(struct retry_store *s, struct chunk_store *next, const char *why)
 {
     struct chunk_store *previous = s->inner;
+    struct store_health last = { .condition = s->condition };
 
+    if (previous != NULL)
+        chunk_store_health(previous, &last);
     pthread_rwlock_wrlock(&s->lock);
+    s->condition = last.condition;
     s->inner = next;
     snprintf(s->why, sizeof(s->why), "%s", why);
     pthread_rwlock_unlock(&s->lock);
@@ -217,5 +233,6 @@ static const struct chunk_store_ops retry_ops = {
     .health_wait = retry_health_wait,
     .hurry = retry_hurry,
     .scrub = retry_scrub,
+    .acknowledge = retry_acknowledge,
     .stop = retry_stop,
 };

@@ -2,6 +2,7 @@
 #ifndef VS_NODE_STORE_STORE_HEALTH_H
 #define VS_NODE_STORE_STORE_HEALTH_H
 
+#include "common/base/disk_condition.h"
 #include "common/base/disk_set.h"
 #include "common/base/form.h"
 #include "common/base/version.h"
@@ -66,6 +67,7 @@ struct store_health {
     uint64_t device;       /* stores with the same number share a file system and its free space */
     struct disk_set disks; /* read it with store_health_disks() */
     uint64_t machine;      /* device_machine() of the node; 0: unknown, or a bucket of this mount */
+    struct disk_condition condition; /* of a node that is down: the last known one */
     struct store_held held;
     uint64_t corrupt_records; /* damaged records found since the start of the store */
     uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */

@@ -58,11 +58,11 @@ int cli_complete(int argc, char **argv);
 
 cli_fn cli_alert_test, cli_backup, cli_bench, cli_df, cli_doctor, cli_down, cli_drill, cli_fsck,
     cli_gc, cli_scrub, cli_help, cli_inbox_change, cli_inbox_ls, cli_inbox_watch, cli_info, cli_key,
-    cli_node_add, cli_node_drain, cli_node_fault, cli_node_remove, cli_node_replace, cli_node_use,
-    cli_nodes, cli_prices, cli_redundancy_config, cli_redundancy_get, cli_redundancy_set,
-    cli_restart, cli_restore, cli_safe, cli_salvage, cli_status, cli_top, cli_umount, cli_up,
-    cli_wait, cli_web, cli_web_cert, cli_web_link, cli_web_user_add, cli_web_user_change,
-    cli_web_user_list;
+    cli_node_add, cli_node_drain, cli_node_fault, cli_node_remove, cli_node_replace,
+    cli_node_acknowledge, cli_node_use, cli_nodes, cli_prices, cli_redundancy_config,
+    cli_redundancy_get, cli_redundancy_set, cli_restart, cli_restore, cli_safe, cli_salvage,
+    cli_status, cli_top, cli_umount, cli_up, cli_wait, cli_web, cli_web_cert, cli_web_link,
+    cli_web_user_add, cli_web_user_change, cli_web_user_list;
 cli_fn cli_agent, cli_invite, cli_join, cli_setup;
 cli_fn cli_trash, cli_trash_config, cli_undo;
 

@@ -2,6 +2,7 @@
  * the advice of `status` unless all is well. If the cluster has metadata replicas, they are asked,
  * else the mount. */
 #include "common/base/cleanup.h"
+#include "common/base/disk_json.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/support/cluster_view.h"
 #include "meta/report/nodes_report.h"
@@ -66,6 +67,34 @@ static void speed_print(const struct vs_json *n)
            count_cell(n, "in_flight", load), use);
 }
 
+static const char *or_dash(const char *text)
+{
+    return text[0] != '\0' ? text : "-";
+}
+
+/* List the disks whose model is known, and those with a warning. */
+static void disks_print(const struct vs_json *nodes)
+{
+    bool has_heading = false;
+
+    for (const struct vs_json *n = vs_json_first(nodes); n != NULL; n = vs_json_next(n)) {
+        struct disk_condition c;
+        char temperature[CELL_BYTES] = "-";
+
+        disk_condition_from_json(n, &c);
+        if (c.model[0] == '\0' && c.warning[0] == '\0')
+            continue;
+        if (!has_heading)
+            printf("\n%-8s %-9s %-28s %-20s %5s  %s\n", "id", "device", "model", "serial", "temp",
+                   "warning");
+        has_heading = true;
+        if (c.temperature_c > 0)
+            snprintf(temperature, sizeof(temperature), "%u C", c.temperature_c);
+        printf("%-8s %-9s %-28s %-20s %5s  %s\n", cli_text(n, "id"), or_dash(c.device),
+               or_dash(c.model), or_dash(c.serial), temperature, or_dash(c.warning));
+    }
+}
+
 static void nodes_print(const struct vs_json *nodes, const char *advice)
 {
     printf("%-8s %-9s %-12s %12s %12s %10s %14s %6s %9s %9s %5s %-9s %s\n", "id", "state", "domain",
@@ -82,6 +111,7 @@ static void nodes_print(const struct vs_json *nodes, const char *advice)
         cli_print_escaped(cli_text(n, "address"));
         putchar('\n');
     }
+    disks_print(nodes);
     if (advice != NULL) {
         cli_print_escaped(advice);
         putchar('\n');
@@ -152,5 +182,17 @@ int cli_nodes(struct cli_args *a)
         return cli_print_json(j);
     nodes_print(vs_json_get(j, "nodes"),
                 cli_state_is(j, "ok") ? NULL : vs_json_get_text(j, "advice"));
+    return 0;
+}
+
+int cli_node_acknowledge(struct cli_args *a)
+{
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request("node-acknowledge", NULL), *j = NULL;
+
+    vs_json_set_text(cmd, "id", a->rest[0]);
+    if (cli_command_ask(a->mount, cmd, &j) != 0)
+        return 1;
+    printf("the condition of the disk of %s is accepted; a warning returns if it gets worse\n",
+           a->rest[0]);
     return 0;
 }

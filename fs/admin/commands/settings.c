@@ -198,6 +198,7 @@ static const struct {
     { "cold", "how cold files are stored" },
     { "day_bytes", "daily limit on bytes written to convert files" },
     { "single_parity", "allow rs:K+1, which survives only one failed disk" },
+    { "drain_failing", "move the data off a disk that reports its own failure" },
 };
 
 static void config_print(const struct vs_json *config)

@@ -497,6 +497,8 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
         return control_verify(fs, c, answer);
     case CONTROL_SCRUB:
         return verify_start_scrub(fs, c->id, answer, why);
+    case CONTROL_NODE_ACKNOWLEDGE:
+        return verify_acknowledge(&fs->stores, c->id, why);
     case CONTROL_REDUNDANCY:
         return control_redundancy(fs, cmd, answer, why);
     case CONTROL_PRICES:

@@ -22,6 +22,7 @@ static const struct {
     [CONTROL_DRILL_END] = { "drill-end", 0 },
     [CONTROL_VERIFY] = { "verify", INODE },
     [CONTROL_SCRUB] = { "scrub", 0 },
+    [CONTROL_NODE_ACKNOWLEDGE] = { "node-acknowledge", ID },
     [CONTROL_REDUNDANCY] = { "redundancy-config", 0 },
     [CONTROL_PRICES] = { "prices", 0 },
     [CONTROL_KEYS] = { "keys", 0 },

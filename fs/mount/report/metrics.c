@@ -157,6 +157,23 @@ static unsigned count_states(const struct vs_json *list, const char *want)
     return count;
 }
 
+static void disks_write(struct vs_metrics_text *t, const struct vs_json *nodes)
+{
+    char id[LABEL_BYTES], device[LABEL_BYTES], model[LABEL_BYTES], serial[LABEL_BYTES];
+    char labels[4 * LABEL_BYTES];
+
+    vs_metrics_family(t, "vstack_mount_store_failing", "gauge",
+                      "1 if the node's disk has a warning that was not acknowledged, else 0.");
+    for (const struct vs_json *n = vs_json_first(nodes); n != NULL; n = vs_json_next(n)) {
+        snprintf(labels, sizeof(labels), "%s,%s,%s,%s",
+                 label(id, "store", vs_json_get_text(n, "id")),
+                 label(device, "device", vs_json_get_text(n, "device")),
+                 label(model, "model", vs_json_get_text(n, "model")),
+                 label(serial, "serial", vs_json_get_text(n, "serial")));
+        vs_metrics_u64(t, "vstack_mount_store_failing", labels, vs_json_get(n, "warning") != NULL);
+    }
+}
+
 static void stores_write(struct vs_metrics_text *t, const struct vs_json *nodes)
 {
     static const char *const states[] = { "up", "readonly", "draining", "down" };
@@ -169,6 +186,8 @@ static void stores_write(struct vs_metrics_text *t, const struct vs_json *nodes)
           "Bytes of the fragments on the node." },
         { NULL, "corrupt_records", "vstack_mount_store_corrupt_records", "gauge",
           "Corrupt records found since the node started." },
+        { NULL, "temperature_c", "vstack_mount_store_temperature_celsius", "gauge",
+          "Temperature of the node's disk, from SMART." },
         { NULL, "in_flight", "vstack_mount_store_in_flight", "gauge",
           "Requests in flight from this mount to the node." },
         { NULL, "read_bytes", "vstack_mount_store_sent_bytes_total", "counter",
@@ -183,6 +202,7 @@ static void stores_write(struct vs_metrics_text *t, const struct vs_json *nodes)
     up_write(t, nodes, "store", "vstack_mount_store_up", "1 if the node is up, 0 if it is down.");
     for (size_t i = 0; i < sizeof(columns) / sizeof(columns[0]); i++)
         column_write(t, nodes, "store", &columns[i]);
+    disks_write(t, nodes);
 }
 
 static void streams_write(struct vs_metrics_text *t, const struct vs_json *streams)

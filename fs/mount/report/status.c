@@ -1,5 +1,6 @@
 /* status: makes the report on the state of a mount. */
 #include "fs/mount/report/status.h"
+#include "common/base/disk_json.h"
 #include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/read/read_ahead.h"
 #include "fs/mount/report/evidence.h"
@@ -69,6 +70,7 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
     vs_json_set_u64(j, "free_bytes", h->free_bytes);
     vs_json_set_u64(j, "total_bytes", h->total_bytes);
     vs_json_set_u64(j, "corrupt_records", h->corrupt_records);
+    disk_condition_to_json(&h->condition, j);
     if (h->verified_s > 0)
         vs_json_set_u64(j, "verified_s", h->verified_s);
     if (h->is_scrubbing)

@@ -119,3 +119,23 @@ int verify_start_scrub(struct vsfs *fs, const char *name, struct vs_json *answer
     vs_json_set(answer, "nodes", nodes);
     return result;
 }
+
+int verify_acknowledge(struct store_set *stores, const char *name, char why[VS_WHY_BYTES])
+{
+    for (unsigned i = 0; i < stores->count; i++) {
+        struct chunk_store *store = atomic_load(&stores->entries[i].store);
+        int r;
+
+        if (store_set_is_removed(stores, i) || strcmp(name, stores->entries[i].name) != 0)
+            continue;
+        r = store != NULL ? chunk_store_acknowledge(store) : -VS_EDOWN;
+        if (r < 0)
+            return vs_explain(r, why, "cannot acknowledge %.64s: %s", name,
+                              r == -EOPNOTSUPP ? "it is a bucket, or it is too old"
+                              : r == -VS_EDOWN ? "it is down"
+                                               : vs_err_text(r));
+        store_set_refresh(stores, VS_NS_PER_S); /* for the next status */
+        return 0;
+    }
+    return vs_explain(-ENOENT, why, "there is no node %.64s; `vstackfs nodes` lists them", name);
+}

@@ -31,4 +31,7 @@ int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_resu
 int verify_start_scrub(struct vsfs *fs, const char *name, struct vs_json *answer,
                        char why[VS_WHY_BYTES]);
 
+/* Accept the condition of the disk of the node `name`, which ends its warning. */
+int verify_acknowledge(struct store_set *stores, const char *name, char why[VS_WHY_BYTES]);
+
 #endif

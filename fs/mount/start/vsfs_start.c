@@ -23,6 +23,7 @@
 #include "fs/mount/start/clean_mark.h"
 #include "fs/mount/start/cluster.h"
 #include "fs/mount/start/disk_cache_dir.h"
+#include "fs/mount/start/members.h"
 #include "fs/mount/start/stop_limit.h"
 #include "fs/mount/tree/files.h"
 #include "fs/mount/write/checkpoints.h"
@@ -115,6 +116,13 @@ static int vsfs_start_paths(struct vsfs *fs, char why[VS_WHY_BYTES])
     return r;
 }
 
+static int change_node(void *arg, const struct node_change *change, char why[VS_WHY_BYTES])
+{
+    struct ns_node node;
+
+    return data_member_change(arg, change, &node, why);
+}
+
 static void audit_leftover(void *arg, const struct node_set *entries)
 {
     const struct vsfs *fs = arg;
@@ -135,6 +143,7 @@ static int vsfs_start_heal(struct vsfs *fs)
                                         .clock = &vs_clock_system,
                                         .repair_after_ns = fs->opt.repair_after_s * VS_NS_PER_S,
                                         .leftover = audit_leftover,
+                                        .change_node = change_node,
                                         .arg = fs };
 
     return fs->metas != NULL || fs->is_viewer ? 0 : heal_start(&fs->heal, &config);

@@ -1,0 +1,153 @@
+/* smart: the members are those of smartmontools 7.0 and later. */
+#include "node/disk/smart.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/decimal.h"
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define OUTPUT_BYTES_MAX    (256u << 10)
+#define ATTRIBUTE_BYTES_MAX 4096
+#define VPD_HEADER_BYTES    4 /* before the serial number in SCSI's VPD page 0x80 */
+#define NVME_WARNS_OF_HEAT  2 /* bit of the critical warning */
+/* Below the 60 degrees that most hard disks are rated for, and where SSDs begin to throttle. */
+#define HOT_HDD_C           55
+#define HOT_SSD_C           70
+#define TEMPERATURE_AGE_NS  (2 * 3600 * VS_NS_PER_S)
+
+/* Read /sys/block/NAME/FILE from the offset `skip` on. False: it is missing or blank. */
+static bool sysfs_read(const char *root, const char *name, const char *file, size_t skip,
+                       char ret[DISK_LABEL_BYTES])
+{
+    VS_AUTO_FREE char *text = NULL;
+    char path[PATH_MAX];
+    size_t len = 0;
+
+    snprintf(path, sizeof(path), "%s/sys/block/%s/%s", root, name, file);
+    if (text_file_load(path, ATTRIBUTE_BYTES_MAX, &text, &len) < 0 || len <= skip)
+        return false;
+    disk_label_copy(ret, DISK_LABEL_BYTES, text + skip);
+    return ret[0] != '\0';
+}
+
+void smart_disk_init(struct smart_disk *d, const char *root, const char *name)
+{
+    char number[DISK_LABEL_BYTES];
+
+    *d = (struct smart_disk){ .sectors = { SMART_UNKNOWN, SMART_UNKNOWN, SMART_UNKNOWN } };
+    disk_label_copy(d->name, sizeof(d->name), name);
+    (void)sysfs_read(root, d->name, "device/model", 0, d->model);
+    if (!sysfs_read(root, d->name, "device/serial", 0, d->serial) &&
+        !sysfs_read(root, d->name, "device/vpd_pg80", VPD_HEADER_BYTES, d->serial))
+        (void)sysfs_read(root, d->name, "serial", 0, d->serial);
+    if (sysfs_read(root, d->name, "diskseq", 0, number)) /* since Linux 5.15 */
+        d->sequence = strtoull(number, NULL, 10);
+}
+
+static void counter_add(uint64_t *counter, uint64_t value)
+{
+    value = value < UINT32_MAX ? value : UINT32_MAX;
+    *counter = *counter == SMART_UNKNOWN ? value : *counter + value;
+}
+
+static void counter_read(uint64_t *counter, const struct vs_json *object, const char *key)
+{
+    uint64_t value;
+
+    if (vs_json_get_u64(object, key, &value) == 0)
+        counter_add(counter, value);
+}
+
+static void ata_read(const struct vs_json *table, uint64_t sectors[SMART_COUNTERS])
+{
+    for (const struct vs_json *a = vs_json_first(table); a != NULL; a = vs_json_next(a)) {
+        /* The raw value may have vendor data in its upper bytes; the string has been decoded. */
+        const char *raw = vs_json_get_text(vs_json_get(a, "raw"), "string");
+        uint64_t id, value;
+
+        if (raw == NULL || vs_json_get_u64(a, "id", &id) < 0 ||
+            vs_decimal(&raw, UINT32_MAX, &value) < 0)
+            continue;
+        if (id == 5)
+            counter_add(&sectors[SMART_REALLOCATED], value);
+        else if (id == 197)
+            counter_add(&sectors[SMART_PENDING], value);
+        else if (id == 187 || id == 198)
+            counter_add(&sectors[SMART_UNCORRECTABLE], value);
+    }
+}
+
+static void scsi_read(const struct vs_json *j, uint64_t sectors[SMART_COUNTERS])
+{
+    static const char *const logs[] = { "read", "write", "verify" };
+
+    counter_read(&sectors[SMART_REALLOCATED], j, "scsi_grown_defect_list");
+    counter_read(&sectors[SMART_PENDING], vs_json_get(j, "scsi_pending_defects"), "count");
+    for (size_t i = 0; i < sizeof(logs) / sizeof(logs[0]); i++)
+        counter_read(&sectors[SMART_UNCORRECTABLE],
+                     vs_json_get(vs_json_get(j, "scsi_error_counter_log"), logs[i]),
+                     "total_uncorrected_errors");
+}
+
+static void label_read(char label[DISK_LABEL_BYTES], const struct vs_json *j, const char *key)
+{
+    if (vs_json_get_text(j, key) != NULL)
+        disk_label_copy(label, DISK_LABEL_BYTES, vs_json_get_text(j, key));
+}
+
+int smart_disk_parse(struct smart_disk *d, const char *text, size_t len)
+{
+    const struct vs_json *nvme;
+    uint64_t temperature_c = 0, rpm = 0, nvme_warning = 0;
+    bool has_passed = true;
+    struct vs_json *j;
+    int r = vs_json_parse(text, len, &j);
+
+    if (r < 0)
+        return r;
+    label_read(d->model, j, "scsi_model_name");
+    label_read(d->model, j, "model_name");
+    label_read(d->serial, j, "serial_number");
+    for (unsigned i = 0; i < SMART_COUNTERS; i++)
+        d->sectors[i] = SMART_UNKNOWN;
+    ata_read(vs_json_get(vs_json_get(j, "ata_smart_attributes"), "table"), d->sectors);
+    scsi_read(j, d->sectors);
+    nvme = vs_json_get(j, "nvme_smart_health_information_log");
+    counter_read(&d->sectors[SMART_UNCORRECTABLE], nvme, "media_errors");
+    (void)vs_json_get_u64(nvme, "critical_warning", &nvme_warning);
+    (void)vs_json_get_bool(vs_json_get(j, "smart_status"), "passed", &has_passed);
+    (void)vs_json_get_u64(vs_json_get(j, "temperature"), "current", &temperature_c);
+    (void)vs_json_get_u64(j, "rotation_rate", &rpm);
+    vs_json_free(j);
+    /* smartctl calls an NVMe drive failed that is only too hot. */
+    d->has_failed = !has_passed && nvme_warning != NVME_WARNS_OF_HEAT;
+    d->temperature_c = temperature_c < UINT8_MAX / 2 ? (unsigned)temperature_c : 0;
+    d->is_hot = d->temperature_c >= (rpm > 0 ? HOT_HDD_C : HOT_SSD_C) ||
+                (nvme_warning & NVME_WARNS_OF_HEAT) != 0;
+    return 0;
+}
+
+void smart_disk_refresh(struct smart_disk *d, int64_t real_ns)
+{
+    const char *dir = getenv("VSTACK_SMART_DIR");
+    VS_AUTO_FREE char *text = NULL;
+    struct text_file_stamp stamp;
+    char path[PATH_MAX];
+    size_t len;
+
+    snprintf(path, sizeof(path), "%s/%s-%" PRIu64 ".json", dir != NULL ? dir : SMART_DIR, d->name,
+             d->sequence);
+    text_file_stamp(path, &stamp);
+    if (memcmp(&stamp, &d->stamp, sizeof(stamp)) != 0 &&
+        text_file_load(path, OUTPUT_BYTES_MAX, &text, &len) == 0) {
+        (void)smart_disk_parse(d, text, len);
+        d->stamp = stamp;
+    }
+    if (real_ns - (int64_t)d->stamp.changed_ns > TEMPERATURE_AGE_NS) { /* It may be asleep. */
+        d->temperature_c = 0;
+        d->is_hot = false;
+    }
+}
