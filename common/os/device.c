@@ -60,10 +60,23 @@ uint64_t device_machine_in(const char *root, const char *name)
 static pthread_once_t ids_once = PTHREAD_ONCE_INIT;
 static uint64_t kernel, machine;
 
+/* LXC and systemd-nspawn mount a random boot id over that of the kernel. */
+static bool is_boot_id_replaced(void)
+{
+    struct statfs vfs;
+
+    return statfs("/" BOOT_ID_FILE, &vfs) == 0 && vfs.f_type != PROC_SUPER_MAGIC;
+}
+
+static void ids_set(const char *name)
+{
+    machine = device_machine_in("", name);
+    kernel = is_boot_id_replaced() ? machine : hash_id_file(1, "", BOOT_ID_FILE);
+}
+
 static void ids_read(void)
 {
-    kernel = hash_id_file(1, "", BOOT_ID_FILE);
-    machine = device_machine_in("", getenv("VSTACK_MACHINE"));
+    ids_set(getenv("VSTACK_MACHINE"));
 }
 
 uint64_t device_machine(void)
@@ -75,7 +88,7 @@ uint64_t device_machine(void)
 void device_machine_set(const char *name)
 {
     pthread_once(&ids_once, ids_read);
-    machine = device_machine_in("", name);
+    ids_set(name);
 }
 
 /* Device names belong to the kernel, whichever machine its containers claim to be. */
@@ -103,19 +116,38 @@ static void read_attribute(const char *path, char *ret, size_t cap)
     ret[len > 0 ? len : 0] = '\0';
 }
 
-/* Virtio and Xen disks claim to rotate, whatever is behind them. */
-static enum disk_type type_of_disk(const char *disk)
+static void read_attribute_in(const char *dir, const char *name, char *ret, size_t cap)
+{
+    char path[PATH_MAX];
+
+    ret[0] = '\0';
+    if (snprintf(path, sizeof(path), "%s/%s", dir, name) < (int)sizeof(path))
+        read_attribute(path, ret, cap);
+}
+
+static bool has_prefix(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+/* Virtio, Xen and QEMU's emulated disks claim to rotate, whatever is behind them. */
+static bool is_virtual(const char *disk)
 {
     const char *name = strrchr(disk, '/') + 1;
-    char path[PATH_MAX], text[4] = "";
+    char model[8];
 
-    if (resolve(disk, "queue/rotational", path))
-        read_attribute(path, text, sizeof(text));
+    read_attribute_in(disk, "device/model", model, sizeof(model));
+    return has_prefix(name, "vd") || has_prefix(name, "xvd") || has_prefix(model, "QEMU ");
+}
+
+static enum disk_type type_of_disk(const char *disk)
+{
+    char text[4];
+
+    read_attribute_in(disk, "queue/rotational", text, sizeof(text));
     if (text[0] == '0')
         return DISK_SSD;
-    if (text[0] != '1' || strncmp(name, "vd", 2) == 0 || strncmp(name, "xvd", 3) == 0)
-        return DISK_UNKNOWN;
-    return DISK_HDD;
+    return text[0] == '1' && !is_virtual(disk) ? DISK_HDD : DISK_UNKNOWN;
 }
 
 static void add_disk(const char *disk, struct device_identity *found)
@@ -207,7 +239,7 @@ static void add_mount(const char *root, struct device_identity *ret)
 void device_identify_in(const char *root, dev_t dev, const char *btrfs_uuid,
                         struct device_identity *ret)
 {
-    char name[96];
+    char name[DEVICE_SYSFS_BYTES];
 
     if (btrfs_uuid != NULL) /* Each subvolume has its own st_dev. */
         snprintf(name, sizeof(name), "sys/fs/btrfs/%s/devices", btrfs_uuid);
@@ -222,6 +254,8 @@ void device_identify_in(const char *root, dev_t dev, const char *btrfs_uuid,
         add_block_device(root, name, 0, ret);
     else
         add_mount(root, ret);
+    if (ret->disks.count > 0 && (btrfs_uuid != NULL || major(dev) != 0))
+        memcpy(ret->sysfs, name, strlen(name) + 1);
     if (ret->disks.count == 0)
         disk_set_add(&ret->disks, local_id(name));
 }
@@ -282,18 +316,86 @@ void device_identify(int dir_fd, struct device_identity *ret)
     apply_overrides(dir_fd, ret);
 }
 
-/* Fields 1 and 5 of `stat` (Documentation/block/stat.rst of the kernel). */
-uint64_t device_io_count(dev_t dev)
+/* Add two fields of DIR/stat (Documentation/block/stat.rst of the kernel). */
+static uint64_t sum_of_stat(const char *dir, unsigned read_field, unsigned write_field)
 {
-    char path[64], text[256], *pos = text;
-    uint64_t count = 0;
+    char text[256], *pos = text;
+    uint64_t sum = 0;
 
-    snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/stat", major(dev), minor(dev));
-    read_attribute(path, text, sizeof(text));
-    for (unsigned field = 1; field <= 5; field++) {
+    read_attribute_in(dir, "stat", text, sizeof(text));
+    for (unsigned field = 1; field <= write_field; field++) {
         uint64_t value = strtoull(pos, &pos, 10);
 
-        count += field == 1 || field == 5 ? value : 0;
+        sum += field == read_field || field == write_field ? value : 0;
     }
-    return count;
+    return sum;
+}
+
+uint64_t device_io_count(dev_t dev)
+{
+    char dir[64];
+
+    snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
+    return sum_of_stat(dir, 1, 5);
+}
+
+static bool is_gone(const char *dir, unsigned depth, uint64_t *sectors);
+
+/* An array with one working member may still serve, and a list that is empty proves nothing. */
+static bool are_all_gone(const char *dir, unsigned depth, uint64_t *sectors)
+{
+    DIR *list = depth < STACK_DEPTH_MAX ? opendir(dir) : NULL;
+    unsigned members = 0, gone = 0;
+    const struct dirent *e;
+    char path[PATH_MAX];
+
+    if (list == NULL)
+        return false;
+    while ((e = readdir(list)) != NULL) {
+        if (e->d_name[0] == '.')
+            continue;
+        members++;
+        if (snprintf(path, sizeof(path), "%s/%s", dir, e->d_name) < (int)sizeof(path))
+            gone += is_gone(path, depth + 1, sectors);
+    }
+    closedir(list);
+    return members > 0 && gone == members;
+}
+
+/* Check the block device `dir`, and add the sectors that it has transferred to *sectors. */
+static bool is_gone(const char *dir, unsigned depth, uint64_t *sectors)
+{
+    char text[24], slaves[PATH_MAX];
+    uint64_t below = 0;
+
+    if (access(dir, F_OK) < 0)
+        return errno == ENOENT;
+    *sectors += sum_of_stat(dir, 3, 7);
+    read_attribute_in(dir, "size", text, sizeof(text));
+    if (strcmp(text, "0\n") == 0)
+        return true;
+    read_attribute_in(dir, "device/state", text, sizeof(text));
+    if (text[0] == '\0') /* The parent of a partition is its disk. */
+        read_attribute_in(dir, "../device/state", text, sizeof(text));
+    if (has_prefix(text, "offline") || has_prefix(text, "transport-offline") || /* SCSI, SATA */
+        has_prefix(text, "dead"))                                               /* NVMe */
+        return true;
+    return snprintf(slaves, sizeof(slaves), "%s/slaves", dir) < (int)sizeof(slaves) &&
+           are_all_gone(slaves, depth, &below);
+}
+
+int device_poll(const char *root, const struct device_identity *device, uint64_t *ret_sectors)
+{
+    uint64_t sectors = 0;
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof(path), "%s/sys/dev/block", root);
+    if (device->sysfs[0] != '\0' && access(path, F_OK) == 0) { /* sysfs may have been unmounted */
+        snprintf(path, sizeof(path), "%s/%s", root, device->sysfs);
+        if (has_prefix(device->sysfs, "sys/fs/") ? are_all_gone(path, 0, &sectors)
+                                                 : is_gone(path, 0, &sectors))
+            return -ENODEV;
+    }
+    *ret_sectors = sectors;
+    return 0;
 }

@@ -12,6 +12,8 @@
 #include "common/base/disk_set.h"
 #include <sys/types.h>
 
+#define DEVICE_SYSFS_BYTES 96
+
 struct device_identity {
     uint64_t pool; /* equal for directories of this machine that share their free space */
     struct disk_set disks;
@@ -19,6 +21,8 @@ struct device_identity {
     enum disk_type type;          /* DISK_HDD if any of the disks is one; DISK_SSD if all are */
     unsigned standby_s; /* a hard disk may spin down after this time without I/O; 0: never */
     dev_t dev;
+    /* Its block device below the root, or the directory with those of a btrfs; "" if unknown. */
+    char sysfs[DEVICE_SYSFS_BYTES];
 };
 
 /* Attributes of a directory by which users override `type` ("hdd", "ssd") and `standby_s`. */
@@ -30,9 +34,13 @@ struct device_identity {
 void device_identify(int dir_fd, struct device_identity *ret);
 /* Return the number of reads and writes that a block device has completed; 0 if it is unknown. */
 uint64_t device_io_count(dev_t dev);
+/* Ask the kernel about the block devices of a file system, without any I/O to them. *ret_sectors is
+ * the number of sectors that they have read and written, or 0 if it is unknown. `root` is as below.
+ * -ENODEV: each of them was removed, is offline, or has no capacity any more. */
+int device_poll(const char *root, const struct device_identity *device, uint64_t *ret_sectors);
 
-/* The same from the directory's st_dev, with sys/ and proc/ below `root`, which is "" except in
- * tests. `btrfs_uuid` is NULL for other file systems. */
+/* device_identify() from the directory's st_dev, with sys/ and proc/ below `root`, which is ""
+ * except in tests. `btrfs_uuid` is NULL for other file systems. */
 void device_identify_in(const char *root, dev_t dev, const char *btrfs_uuid,
                         struct device_identity *ret);
 

@@ -53,7 +53,7 @@ struct vs_io_space {
     struct vs_io_reads reads;
     enum disk_type disk_type;
     unsigned standby_s; /* the disk may spin down after this time without I/O; 0: never */
-    uint64_t io_count;  /* device_io_count(), if it may spin down */
+    uint64_t io_count;  /* sectors transferred (device_poll()); 0: unknown */
     /* whether a punched hole frees space only if it covers a whole allocation, as on btrfs */
     bool frees_whole_extents;
 };

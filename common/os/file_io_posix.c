@@ -331,9 +331,7 @@ static int posix_space(struct vs_io *io, struct vs_io_space *ret)
         .standby_s = p->device.type == DISK_HDD ? p->device.standby_s : 0,
     };
     memcpy(ret->disk_names, p->device.names, sizeof(ret->disk_names));
-    if (ret->standby_s > 0)
-        ret->io_count = device_io_count(p->device.dev);
-    return 0;
+    return device_poll("", &p->device, &ret->io_count);
 }
 
 static void posix_free(struct vs_io *io)

@@ -2,6 +2,7 @@
  * ones. */
 #include "common/os/device.h"
 #include "tests/support/temp_dir.h"
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -27,6 +28,10 @@ static const char tree[] =
     "ln -s $D/dm-0 $D/sdb sys/fs/btrfs/u1/devices/\n"
     "spins() { mkdir $D/$1/queue; echo $2 >$D/$1/queue/rotational; }\n"
     "disk vda 254:0; spins vda 1; spins sda 0; spins sdb 1; spins dm-0 1; spins md0 0\n"
+    "disk sdc 8:32; spins sdc 1; mkdir $D/sdc/device; echo QEMU HARDDISK >$D/sdc/device/model\n"
+    "echo 1 0 20 0 1 0 300 0 >$D/sdb/stat; echo 1 0 4000 0 0 0 0 0 >$D/dm-0/stat\n"
+    "disk sdd 8:48; part sdd/sdd1 8:49; disk sde 8:64; mkdir $D/sdd/device\n"
+    "disk md1 9:1; on md1 sdd/sdd1; on md1 sde\n"
     "ids() { mkdir -p $1/proc/sys/kernel/random $1/etc; echo $3 >$1/etc/machine-id\n"
     "echo $2 >$1/proc/sys/kernel/random/boot_id; }\n"
     "ids host b1 m1; ids same b1 m1; ids container b1 m2; ids clone b2 m1\n"
@@ -119,7 +124,44 @@ static void the_type_is_that_of_the_disks_below(void **state)
     assert_int_equal(identify(259, 9, NULL).type, DISK_HDD); /* a mirror of both kinds */
     assert_int_equal(identify(0, 40, "u1").type, DISK_HDD);
     assert_int_equal(identify(254, 0, NULL).type, DISK_UNKNOWN);
+    assert_int_equal(identify(8, 32, NULL).type, DISK_UNKNOWN); /* emulated by QEMU */
     assert_int_equal(identify(0, 50, NULL).type, DISK_UNKNOWN);
+}
+
+static void the_activity_of_a_btrfs_is_that_of_its_devices(void **state)
+{
+    const struct device_identity btrfs = identify(0, 40, "u1"), zfs = identify(0, 50, NULL);
+    uint64_t sectors;
+
+    (void)state;
+    assert_int_equal(device_poll(root, &btrfs, &sectors), 0);
+    assert_int_equal(sectors, 4320);
+    assert_int_equal(device_poll(root, &zfs, &sectors), 0);
+    assert_int_equal(sectors, 0);
+}
+
+static int poll_after(const char *command, const struct device_identity *device)
+{
+    char script[TEMP_DIR_BYTES + 128];
+    uint64_t sectors;
+
+    snprintf(script, sizeof(script), "cd '%s/sys/devices' && %s", root, command);
+    assert_int_equal(system(script), 0); /* NOLINT(cert-env33-c) */
+    return device_poll(root, device, &sectors);
+}
+
+static void a_device_is_gone_when_all_its_disks_are(void **state)
+{
+    const struct device_identity partition = identify(8, 49, NULL), disk = identify(8, 64, NULL),
+                                 mirror = identify(9, 1, NULL), cycle = identify(253, 2, NULL);
+
+    (void)state;
+    assert_int_equal(poll_after("echo blocked >sdd/device/state", &partition), 0);
+    assert_int_equal(poll_after("echo offline >sdd/device/state", &partition), -ENODEV);
+    assert_int_equal(poll_after("echo 2048 >sde/size", &mirror), 0);
+    assert_int_equal(poll_after("echo 0 >sde/size", &mirror), -ENODEV);
+    assert_int_equal(poll_after("rm -r sde", &disk), -ENODEV);
+    assert_int_equal(poll_after("true", &cycle), 0);
 }
 
 static uint64_t machine_of(const char *system, const char *name)
@@ -146,6 +188,8 @@ int main(void)
         cmocka_unit_test(the_type_is_that_of_the_disks_below),
         cmocka_unit_test(partitions_and_volumes_share_their_disk_but_not_their_space),
         cmocka_unit_test(subvolumes_and_datasets_share_both),
+        cmocka_unit_test(the_activity_of_a_btrfs_is_that_of_its_devices),
+        cmocka_unit_test(a_device_is_gone_when_all_its_disks_are),
         cmocka_unit_test(a_file_server_is_one_disk),
         cmocka_unit_test(what_cannot_be_resolved_is_a_disk_of_its_own),
         cmocka_unit_test(a_machine_is_its_name_or_else_its_boot_id_and_machine_id),
