@@ -16,6 +16,7 @@
 #include "node/disk/history_watch.h"
 #include "node/disk/index.h"
 #include "node/disk/journal.h"
+#include "node/disk/probe.h"
 #include "node/disk/read.h"
 #include "node/disk/scrub.h"
 #include "node/disk/standby.h"
@@ -99,6 +100,7 @@ struct sb_store {
     int64_t tick_ns;
     int64_t round_ns, put_progress_ns; /* last signs of life of the commit thread, and of puts */
     struct sb_standby standby;
+    struct sb_probe probe;
     uint64_t checks_begun, checks_done; /* of the directory, by the commit thread */
     struct vs_job maint_job;
     bool ballast, should_reopen; /* the ballast file exists; the immutable disk is writable now */
@@ -127,6 +129,11 @@ void sb_puts_waiting_add(struct sb_store *s, int change); /* 1 or -1, under s->l
 void sb_store_check_directory(struct sb_store *s);
 /* Return the number of free bytes that puts must leave on the disk. */
 uint64_t sb_store_reserve_bytes(const struct sb_store *s, const struct vs_io_space *space);
+
+/* ---- functions of node/disk/stall.c ---- */
+
+/* Say whether the disk is idle, spins up, pauses or hangs. Needs s->lock. */
+void sb_stall_health(const struct sb_store *s, struct store_health *ret);
 
 /* ---- functions of node/disk/append.c ---- */
 

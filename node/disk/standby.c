@@ -12,7 +12,7 @@ void sb_standby_note(struct sb_standby *s, unsigned standby_s, uint64_t io_count
     if (s->is_idle && is_busy && !has_answered)
         return;
     if (io_count == 0)
-        io_count = s->answered;
+        io_count = s->synced;
     if (io_count != s->noted_io_count || s->active_ns == 0) {
         if (s->is_idle)
             s->woke_ns = now_ns;

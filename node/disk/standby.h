@@ -13,8 +13,9 @@
 #include <stdint.h>
 
 struct sb_standby {
-    /* The owner keeps these two up to date. */
+    /* The owner keeps these three up to date. */
     uint64_t answered; /* requests that the store has answered, also from memory */
+    uint64_t synced;   /* changes with each write that the store has made durable */
     int64_t busy_ns;   /* since when it has had unanswered requests; 0: it has none */
     bool is_idle;
     int64_t woke_ns; /* when it last stopped being idle */
@@ -24,7 +25,8 @@ struct sb_standby {
 };
 
 /* Call this about once a second. `standby_s` is 0 if the disk never spins down. `io_count` is the
- * number of requests that the device has completed, or 0 if that is unknown. */
+ * number of sectors that the device has transferred, or 0 if that is unknown, as on ZFS. Then only
+ * writes count as activity, because a read may have come from a cache. */
 void sb_standby_note(struct sb_standby *s, unsigned standby_s, uint64_t io_count, int64_t now_ns);
 
 #endif

@@ -10,7 +10,6 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "common/os/device.h"
-#include "common/os/min_timeout.h"
 #include "common/os/thread.h"
 #include "node/disk/checkpoint.h"
 #include "node/disk/faults.h"
@@ -27,9 +26,6 @@
 #define SCRUB_PERIOD_S_DEFAULT   (14u * 24 * 3600)
 /* by default a superblock file has this fraction of the file system's size */
 #define FILE_BYTES_DIVISOR       256
-
-#define HUNG_NS   (5 * VS_NS_PER_S) /* without progress of the writes */
-#define WAKING_NS VS_NS_PER_S       /* An awake disk answers within this time. */
 
 static const struct chunk_store_ops sb_store_ops;
 
@@ -93,6 +89,8 @@ static void store_check_access(struct sb_store *s)
 void sb_store_check_directory(struct sb_store *s)
 {
     struct vs_io_space space = { 0 };
+    int64_t now_ns;
+    bool was_used;
     int r;
 
     if (sb_store_is_down(s))
@@ -104,15 +102,21 @@ void sb_store_check_directory(struct sb_store *s)
     }
     r = vs_io_space(s->io, &space);
     if (r < 0) {
-        sb_store_fail(s, r, "Its directory cannot be read");
+        sb_store_fail(s, r, "%s",
+                      r == -ENODEV ? "Its disk was removed or is offline"
+                                   : "Its directory cannot be read");
         return;
     }
     store_check_access(s);
     sb_faults_check_cleared(s);
     sb_history_check(s);
     VS_LOCK_SCOPE(&s->lock);
+    now_ns = vs_now_ns(&vs_clock_system);
+    was_used = space.io_count != s->space.io_count;
     s->space = space;
-    sb_standby_note(&s->standby, space.standby_s, space.io_count, vs_now_ns(&vs_clock_system));
+    s->standby.synced = s->synced_seq;
+    sb_standby_note(&s->standby, space.standby_s, space.io_count, now_ns);
+    sb_probe_tick(s, was_used, now_ns);
 }
 
 void sb_puts_waiting_add(struct sb_store *s, int change)
@@ -120,30 +124,6 @@ void sb_puts_waiting_add(struct sb_store *s, int change)
     if (change < 0 || s->puts_waiting == 0)
         s->put_progress_ns = vs_now_ns(&vs_clock_system);
     s->puts_waiting += (unsigned)change;
-}
-
-/* Say whether the disk is idle, spins up or hangs. The caller holds s->lock. */
-static void store_disk_health(const struct sb_store *s, struct store_health *ret)
-{
-    int64_t now_ns = vs_now_ns(&vs_clock_system), since_ns = now_ns - vs_timeout_ns(HUNG_NS);
-    int64_t busy_ns = s->standby.busy_ns != 0 ? s->standby.busy_ns : now_ns;
-    int64_t waited_ns = now_ns - (busy_ns < s->round_ns ? busy_ns : s->round_ns);
-    /* The check of the directory needs no disk, so it waits only if the file system is frozen. */
-    bool is_frozen =
-        s->checks_begun != s->checks_done && now_ns - s->round_ns > vs_timeout_ns(WAKING_NS);
-
-    ret->disk_type = s->space.disk_type;
-    if (s->round_ns == 0 || s->state == STORE_DOWN)
-        return;
-    if (s->standby.is_idle && !is_frozen) {
-        ret->is_hung = waited_ns > vs_timeout_ms(STORE_SPIN_UP_MS) * VS_NS_PER_MS;
-        ret->is_idle = !ret->is_hung;
-        ret->is_waking = ret->is_idle && now_ns - busy_ns > WAKING_NS;
-        return;
-    }
-    ret->is_hung =
-        s->round_ns < since_ns ||
-        (s->puts_waiting > 0 && s->put_progress_ns < since_ns && s->standby.woke_ns < since_ns);
 }
 
 static void sb_store_health(struct chunk_store *base, struct store_health *ret)
@@ -156,7 +136,7 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     ret->state = s->state;
     ret->place = VS_PLACE_DISK;
     ret->is_immutable = s->is_immutable;
-    store_disk_health(s, ret);
+    sb_stall_health(s, ret);
     ret->should_reopen = s->should_reopen;
     memcpy(ret->why, s->why, sizeof(ret->why));
     ret->fragments = s->live;

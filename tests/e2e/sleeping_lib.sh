@@ -2,6 +2,7 @@
 # Seven nodes on loop devices that can sleep (sleepy_disk.py). Source it after lib.sh.
 #
 #   move_nodes_to_disks          moves the stopped nodes of $DATA there; release_disks unmounts them
+#   library_on_disks [btrfs]     creates a library with $MNT/video, and does that; it is not mounted
 #   disks_used COMMAND...        prints the nodes whose device the command has read or written
 #   uses_disks "n1 n2" COMMAND   the command needs these devices and no other
 #   check_browsing  check_spin_up  check_home_nodes "n1 n2"      on a mounted library with $MNT/video
@@ -22,22 +23,40 @@ set_disk_type() {
     for node in "${@:2}"; do setfattr -n user.vstack.disk -v "$1" "$DATA/nodes/$node"; done
 }
 
-move_nodes_to_disks() {
+move_nodes_to_disks() { # [btrfs]
     local node dir
     mkdir "$DISKS"
     for node in "${NODES[@]}"; do
         dir=$DATA/nodes/$node
         truncate -s 256M "$DISKS/$node"
-        mkfs.ext4 -q -b 4096 -E lazy_itable_init=0,lazy_journal_init=0 -d "$dir" "$DISKS/$node"
+        if [ "${1:-}" = btrfs ]; then
+            mkfs.btrfs -q --rootdir "$dir" "$DISKS/$node" >/dev/null
+        else
+            mkfs.ext4 -q -b 4096 -E lazy_itable_init=0,lazy_journal_init=0 -d "$dir" "$DISKS/$node"
+        fi
         : >"$DISKS/$node.file"
         python3 "$ROOT/tests/e2e/sleepy_disk.py" "$DISKS/$node" "$DISKS/$node.file"
-        mount -t ext4 -o loop,noatime "$DISKS/$node.file" "$dir"
+        mount -t "${1:-ext4}" -o loop,noatime "$DISKS/$node.file" "$dir"
         umount -l "$DISKS/$node.file"
-        rmdir "$dir/lost+found"
-        COUNTERS[$node]=/sys/dev/block/$(mountpoint -d "$dir")/stat
+        rm -df "$dir/lost+found"
+        COUNTERS[$node]=/sys/block/$(basename "$(findmnt -no SOURCE "$dir")")/stat
         set_disk_type hdd "$node"
         setfattr -n user.vstack.standby -v 1 "$dir"
     done
+}
+
+# Sets DISK_OPTIONS.
+library_on_disks() {
+    local node
+    for node in "${NODES[@]}"; do
+        mkdir -p "$DATA/nodes/$node"
+        DISK_OPTIONS+=(--disk "$DATA/nodes/$node")
+    done
+    vs_mount "${DISK_OPTIONS[@]}"
+    cp "$WORK/video" "$MNT/video"
+    await "$PATIENCE_S" log_is_written
+    vs_umount
+    move_nodes_to_disks "${1:-ext4}"
 }
 
 release_disks() {
@@ -67,6 +86,10 @@ for path in glob.glob(glob.escape(sys.argv[1]) + "/*/*"):
 
 log_is_written() {
     status_is .metadata_copy_lag_ms 0
+}
+
+disks_are_scrubbed() {
+    status_is 'all(.nodes[]; .verified_s > 0) | tostring' true
 }
 
 disks_are_idle() {
@@ -120,17 +143,22 @@ check_home_nodes() {
     uses_disks "$1" rename_twice
 }
 
-# fall_asleep SECONDS: the hard disks spin down, and will need this time to spin up.
-fall_asleep() {
+# stall_disks SECONDS: the next request to each disk takes this long.
+stall_disks() {
     local node
-    rm -f "$DISKS"/*.woken "$DISKS"/*.asleep
-    drop_disk_caches
-    sleep 4 # The nodes must have noticed that I/O, so that their reports are not those from before it.
-    await "$PATIENCE_S" disks_are_idle
     for node in "${NODES[@]}"; do
         echo "$1" >"$DISKS/seconds"
         mv "$DISKS/seconds" "$DISKS/$node.asleep"
     done
+}
+
+# fall_asleep SECONDS [cached]: the hard disks spin down, and will need this time to spin up.
+fall_asleep() {
+    rm -f "$DISKS"/*.woken "$DISKS"/*.asleep
+    if [ $# = 1 ]; then drop_disk_caches; else sync_disks; fi
+    sleep 4 # The nodes must have noticed that I/O, so that their reports are not those from before it.
+    await "$PATIENCE_S" disks_are_idle
+    stall_disks "$1"
 }
 
 disks_that_are() { # asleep, waking or woken: their number

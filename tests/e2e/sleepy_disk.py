@@ -5,7 +5,8 @@
 
 Mounts IMAGE on FILE, and serves it in the background until it is unmounted. If IMAGE.asleep exists, the next read,
 write or flush renames it to IMAGE.waking, waits for the number of seconds in it, and renames it to IMAGE.woken. No
-request is answered while IMAGE.hung exists. The protocol is that of linux/fuse.h."""
+request is answered while IMAGE.hung exists, and all I/O fails while IMAGE.dead exists. The protocol is that of
+linux/fuse.h."""
 
 import contextlib
 import ctypes
@@ -38,7 +39,7 @@ def answer(image, fd, op, body):
         return struct.pack("<4I2HI", 7, 22, 0, BIG_WRITES, 0, 0, WRITE_MAX)
     if op == GETATTR:
         size = os.fstat(fd).st_size
-        return struct.pack("<Q8x3Q36x2I12xI4x", 3600, 1, size, size // 512, 0o100600, 1, 4096)
+        return struct.pack("<Q8x3Q36x2I12xI4x", 0, 1, size, size // 512, 0o100600, 1, 4096)
     if op == OPEN:
         return struct.pack("<Q2I", 0, DIRECT_IO, 0)
     if op in (READ, WRITE):
@@ -58,6 +59,8 @@ def serve(image, fuse):
             continue
         body = answer(image, fd, op, request[40:])
         status, body = (-errno.ENOSYS, b"") if body is None else (0, body)
+        if op in (READ, WRITE, FSYNC) and os.path.exists(image + ".dead"):
+            status, body = -errno.EIO, b""
         os.write(fuse, struct.pack("<IiQ", 16 + len(body), status, unique) + body)
 
 

@@ -5,15 +5,7 @@
 . "$(dirname "$0")/../sleeping_lib.sh"
 at_exit() { release_disks; }
 
-for node in "${NODES[@]}"; do
-    mkdir -p "$DATA/nodes/$node"
-    disks+=(--disk "$DATA/nodes/$node")
-done
-vs_mount "${disks[@]}"
-cp "$WORK/video" "$MNT/video"
-await "$PATIENCE_S" log_is_written
-vs_umount
-move_nodes_to_disks
+library_on_disks
 vs_mount
 
 check_browsing

@@ -39,15 +39,17 @@ static void a_disk_that_hangs_at_work_never_becomes_idle(void **state)
     assert_false(is_idle_at(&s, 7, 1000));
 }
 
-static void without_a_counter_the_answers_count(void **state)
+static void without_a_counter_only_writes_count(void **state)
 {
     struct sb_standby s = { 0 }, never = { 0 };
 
     (void)state;
     assert_false(is_idle_at(&s, 0, 100));
     assert_true(is_idle_at(&s, 0, 105));
-    s.answered++;
-    assert_false(is_idle_at(&s, 0, 106));
+    s.answered++; /* perhaps from a cache */
+    assert_true(is_idle_at(&s, 0, 106));
+    s.synced++;
+    assert_false(is_idle_at(&s, 0, 107));
     sb_standby_note(&never, 0, 0, VS_NS_PER_S);
     sb_standby_note(&never, 0, 0, 1000 * VS_NS_PER_S);
     assert_false(never.is_idle);
@@ -58,7 +60,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_disk_is_idle_until_a_request_that_needed_it_is_answered),
         cmocka_unit_test(a_disk_that_hangs_at_work_never_becomes_idle),
-        cmocka_unit_test(without_a_counter_the_answers_count),
+        cmocka_unit_test(without_a_counter_only_writes_count),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
