@@ -383,6 +383,8 @@ static void on_current_message(struct supervisor *s)
         restart_finish(s, m->data);
         break;
     case LINK_STOPPING:
+        if (s->is_stopping) /* The worker is alive, and knows whether it must wait for disks. */
+            s->current.deadline_ns = after_ms(STOP_MS + STORE_SPIN_UP_MS);
         stop_begin(s);
         break;
     case LINK_CLOSED:

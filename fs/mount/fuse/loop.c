@@ -13,6 +13,7 @@
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/handover.h"
 #include "fs/mount/inode/notify.h"
+#include "fs/mount/start/disk.h"
 #include "fs/mount/start/stop_limit.h"
 #include <errno.h>
 #include <semaphore.h>
@@ -275,7 +276,7 @@ int fuse_loop_run(struct vsfs *fs)
     while (r == 0 && sem_wait(&loop_over) < 0) /* A signal may interrupt the wait (EINTR). */
         continue;
     if (loop_is_told_to_end)
-        stop_limit_start(fs->opt.mountpoint, STOP_LIMIT_MS);
+        stop_limit_start(fs->opt.mountpoint, STOP_LIMIT_MS + data_disks_spin_up_ms(fs));
     l.refusing = true;
     announce_close(fs->announce);
     notify_close(fs->notify);

@@ -10,6 +10,7 @@
 #include "fs/mount/fuse/resent.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/read_report.h"
+#include "fs/mount/start/disk.h"
 #include "fs/mount/write/orphan.h"
 
 #define OBSTACLE_WAIT_MS 3000 /* for a command or a deleted file to be closed */
@@ -188,7 +189,7 @@ const char *fuse_takeover_prepare(struct vsfs *fs)
         return "the metadata does not respond, so a new worker could not start; see vstackfs "
                "status";
     (void)commit_all(fs, WFILE_CHECKPOINT); /* This shortens the pause. */
-    if (!fuse_loop_pause(vs_timeout_ms(PAUSE_WAIT_MS)))
+    if (!fuse_loop_pause(vs_timeout_ms(PAUSE_WAIT_MS) + data_disks_spin_up_ms(fs)))
         obstacle = "requests are waiting for a slow disk or node; see vstackfs status";
     if (obstacle == NULL)
         obstacle = find_obstacle(fs);

@@ -1,9 +1,11 @@
 /* disk: finds and reopens the disk of a node. */
 #include "fs/mount/start/disk.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/file_io.h"
 #include "fs/mount/start/dir.h"
 #include "fs/mount/start/store.h"
+#include "node/disk/probe.h"
 #include "node/s3/place.h"
 #include "node/store/retry_store.h"
 #include <stdio.h>
@@ -120,15 +122,60 @@ static void open_job(struct vs_job *job)
     o->status = data_disk_open(o->fs, o->node, o->path, &o->store, o->why);
 }
 
-void data_disks_open(struct vsfs *fs, const struct ns_node nodes[], unsigned count,
-                     struct disk_opening ret[])
+/* Start one thread per disk. NULL: the disks must take turns. */
+static struct vs_exec *start_threads(const char *name, unsigned count)
 {
     struct vs_exec *exec = NULL;
 
-    /* Without threads they are opened one after the other. */
     if (count > 1 &&
-        vs_exec_start(&exec, "open", count < VS_EXEC_THREADS_MAX ? count : VS_EXEC_THREADS_MAX) < 0)
-        exec = NULL;
+        vs_exec_start(&exec, name, count < VS_EXEC_THREADS_MAX ? count : VS_EXEC_THREADS_MAX) < 0)
+        return NULL;
+    return exec;
+}
+
+struct disk_waking {
+    struct vs_job job;
+    char path[DATA_PATH_BYTES];
+};
+
+static void wake_job(struct vs_job *job)
+{
+    struct vs_io *io;
+
+    if (vs_io_posix_new(&io, vs_container_of(job, struct disk_waking, job)->path) < 0)
+        return;
+    (void)sb_probe_read(io); /* The open reports an error. */
+    vs_io_free(io);
+}
+
+/* Spin up the disks together, because the search for a node reads one after the other. */
+static void wake_disks(const struct vsfs *fs, const struct ns_node nodes[], unsigned node_count)
+{
+    VS_AUTO_FREE struct disk_waking *w = calloc(node_count + fs->opt.disk_count + 1, sizeof(*w));
+    struct vs_exec *exec;
+    unsigned count = 0;
+
+    if (w == NULL)
+        return;
+    for (; count < node_count; count++)
+        data_store_path(fs, &nodes[count], w[count].path);
+    for (unsigned i = 0; i < fs->opt.disk_count; i++)
+        snprintf(w[count++].path, DATA_PATH_BYTES, "%s", fs->opt.disks[i]);
+    exec = start_threads("wake", count);
+    for (unsigned i = 0; exec != NULL && i < count; i++)
+        if (!s3_place_is(w[i].path))
+            vs_exec_run(exec, &w[i].job, wake_job);
+    vs_exec_stop(exec);
+}
+
+void data_disks_open(struct vsfs *fs, const struct ns_node nodes[], unsigned count,
+                     struct disk_opening ret[])
+{
+    struct vs_exec *exec;
+
+    if (fs->opt.disk_count > 0)
+        wake_disks(fs, nodes, count);
+    exec = start_threads("open", count);
     for (unsigned i = 0; i < count; i++) {
         ret[i] = (struct disk_opening){ .fs = fs, .node = &nodes[i] };
         data_store_locate(fs, &nodes[i], ret[i].path);
@@ -138,4 +185,39 @@ void data_disks_open(struct vsfs *fs, const struct ns_node nodes[], unsigned cou
             open_job(&ret[i].job);
     }
     vs_exec_stop(exec);
+}
+
+struct disk_closing {
+    struct vs_job job;
+    struct chunk_store *store;
+};
+
+static void close_job(struct vs_job *job)
+{
+    chunk_store_stop(vs_container_of(job, struct disk_closing, job)->store);
+}
+
+void data_disks_close(struct store_set *stores)
+{
+    VS_AUTO_FREE struct disk_closing *c = calloc(stores->count + 1, sizeof(*c));
+    struct vs_exec *exec = c != NULL ? start_threads("close", stores->count) : NULL;
+    char path[STORE_SET_PATH_BYTES];
+
+    for (unsigned i = 0; exec != NULL && i < stores->count; i++) {
+        if (store_set_path(stores, i, path)[0] != '/')
+            continue;
+        c[i].store = atomic_exchange(&stores->entries[i].store, NULL);
+        vs_exec_run(exec, &c[i].job, close_job);
+    }
+    vs_exec_stop(exec);
+    store_set_close(stores);
+}
+
+unsigned data_disks_spin_up_ms(struct vsfs *fs)
+{
+    struct store_health h = { .is_idle = false };
+
+    for (unsigned i = 0; fs->nodes == NULL && i < fs->stores.count && !h.is_idle; i++)
+        store_set_health(&fs->stores, i, &h);
+    return h.is_idle ? STORE_SPIN_UP_MS : 0;
 }

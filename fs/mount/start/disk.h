@@ -32,4 +32,10 @@ struct disk_opening {
 void data_disks_open(struct vsfs *fs, const struct ns_node nodes[], unsigned count,
                      struct disk_opening ret[]);
 
+/* Like store_set_close(), but the disks in parallel, because each may have to spin up. */
+void data_disks_close(struct store_set *stores);
+
+/* Return the time that the mount's own disks may need to spin up; 0 if all are awake. */
+unsigned data_disks_spin_up_ms(struct vsfs *fs);
+
 #endif

@@ -10,7 +10,7 @@
 #ifndef VS_FS_MOUNT_START_STOP_LIMIT_H
 #define VS_FS_MOUNT_START_STOP_LIMIT_H
 
-#define STOP_LIMIT_MS 4000
+#define STOP_LIMIT_MS 4000 /* plus a spin-up, if a disk may be in standby */
 
 /* Start a limit of `ms`. `mountpoint` must stay valid until stop_limit_unmounted(). If no thread
  * can be started, there is no limit. */

@@ -22,6 +22,7 @@
 #include "fs/mount/read/read_ahead.h"
 #include "fs/mount/start/clean_mark.h"
 #include "fs/mount/start/cluster.h"
+#include "fs/mount/start/disk.h"
 #include "fs/mount/start/disk_cache_dir.h"
 #include "fs/mount/start/members.h"
 #include "fs/mount/start/stop_limit.h"
@@ -367,8 +368,8 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     trash_keeper_free(fs->trash);
     cutter_stop(fs->cutter);
     disk_cache_stop(fs->probes);
-    disk_cache_stop(fs->disk);    /* what it cannot answer any more goes to the stores */
-    store_set_close(&fs->stores); /* All requests to the stores have ended by now. */
+    disk_cache_stop(fs->disk);     /* what it cannot answer any more goes to the stores */
+    data_disks_close(&fs->stores); /* All requests to the stores have ended by now. */
     vs_exec_stop(fs->exec);
     chunk_reader_free(fs->reader);
     read_ahead_free(fs->ahead);
