@@ -2,7 +2,7 @@
 # Seven nodes on loop devices that can sleep (sleepy_disk.py). Source it after lib.sh.
 #
 #   move_nodes_to_disks          moves the stopped nodes of $DATA there; release_disks unmounts them
-#   library_on_disks [btrfs]     creates a library with $MNT/video, and does that; it is not mounted
+#   library_on_disks ext4|btrfs  creates a library with $MNT/video, and does that; it is not mounted
 #   disks_used COMMAND...        prints the nodes whose device the command has read or written
 #   uses_disks "n1 n2" COMMAND   the command needs these devices and no other
 #   check_browsing  check_spin_up  check_home_nodes "n1 n2"      on a mounted library with $MNT/video
@@ -56,7 +56,7 @@ library_on_disks() {
     cp "$WORK/video" "$MNT/video"
     await "$PATIENCE_S" log_is_written
     vs_umount
-    move_nodes_to_disks "${1:-ext4}"
+    move_nodes_to_disks "$1"
 }
 
 release_disks() {

@@ -7,7 +7,7 @@ NODES=(n1 n2 n3 n4 n5)
 
 device_of() { findmnt -no SOURCE "$DATA/nodes/$1"; }
 
-library_on_disks
+library_on_disks ext4
 set_disk_type ssd n4
 vs_mount
 await "$PATIENCE_S" disks_are_scrubbed # A scrub would notice it, too.

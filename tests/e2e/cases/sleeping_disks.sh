@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../sleeping_lib.sh"
 at_exit() { release_disks; }
 
-library_on_disks
+library_on_disks ext4
 vs_mount
 
 check_browsing

@@ -15,7 +15,7 @@ expect_joint_spin_up() {
 }
 all_disks_have_a_request() { [ "$(disks_that_are woken)" = "${#NODES[@]}" ]; }
 
-library_on_disks
+library_on_disks ext4
 vs_mount "${DISK_OPTIONS[@]}"
 expect_joint_spin_up vs restart "$MNT"
 rm "$DISKS"/*.hung

@@ -5,7 +5,7 @@
 at_exit() { release_disks; }
 NODES=(n1 n2 n3 n4 n5)
 
-library_on_disks
+library_on_disks ext4
 for node in "${NODES[@]}"; do setfattr -n user.vstack.standby -v 0 "$DATA/nodes/$node"; done
 vs_mount
 cp "$WORK/video" "$MNT/first"
