@@ -311,3 +311,9 @@ void status_verdict(struct vsfs *fs, struct verdict *ret)
 {
     vs_json_free(status_make(fs, true, ret));
 }
+
+struct vs_json *status_json_with_verdict(struct vsfs *fs, bool is_recent_enough,
+                                         struct verdict *ret)
+{
+    return status_make(fs, is_recent_enough, ret);
+}

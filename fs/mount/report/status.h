@@ -17,5 +17,8 @@ struct vs_json *status_json_recent(struct vsfs *fs, int *ret_status);
  * vsfs_stop() begins. The cause "not_counted" is no fault: the chunks are still being counted.
  */
 void status_verdict(struct vsfs *fs, struct verdict *ret);
+/* Return both the report, as status_json_recent() or status_json() does, and its verdict. */
+struct vs_json *status_json_with_verdict(struct vsfs *fs, bool is_recent_enough,
+                                         struct verdict *ret);
 
 #endif
