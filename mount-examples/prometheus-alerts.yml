@@ -10,6 +10,14 @@ groups:
           summary: No mount reports metrics, so no other V-Stack alert can fire
           action: "`vstackfs status` on the machine of the mount; if nothing is mounted, mount again"
 
+      - alert: VstackNotOk
+        expr: vstack_mount_verdict{state="ok"} == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The verdict of {{ $labels.instance }} is not ok"
+          action: "`vstackfs status` names the cause and what to do"
+
       - alert: VstackMetadataDown
         expr: vstack_mount_metadata_up == 0
         for: 1m

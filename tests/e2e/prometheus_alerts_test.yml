@@ -6,6 +6,8 @@ tests:
     interval: 1m
     input_series:
       - { series: 'vstack_mount_info{version="1"}', values: 1x200 }
+      - { series: 'vstack_mount_verdict{state="ok"}', values: 1x200 }
+      - { series: 'vstack_mount_verdict{state="lost"}', values: 0x200 }
       - { series: vstack_mount_metadata_up, values: 1x200 }
       - { series: 'vstack_mount_replica_up{replica="1"}', values: 1x200 }
       - { series: vstack_mount_chunks_lost, values: 0x200 }
@@ -19,6 +21,7 @@ tests:
       - { series: vstack_mount_metadata_copy_lag_seconds, values: 0x50 30x150 }
     alert_rule_test:
       - { alertname: VstackNoFigures, eval_time: 105m }
+      - { alertname: VstackNotOk, eval_time: 105m }
       - { alertname: VstackMetadataDown, eval_time: 105m }
       - { alertname: VstackReplicaDown, eval_time: 105m }
       - { alertname: VstackChunksLost, eval_time: 105m }
@@ -31,6 +34,7 @@ tests:
   - name: Everything is wrong from the start
     interval: 1m
     input_series:
+      - { series: 'vstack_mount_verdict{state="ok"}', values: 0x200 }
       - { series: vstack_mount_metadata_up, values: 0x200 }
       - { series: 'vstack_mount_replica_up{replica="2"}', values: 0x200 }
       - { series: vstack_mount_chunks_lost, values: 3x200 }
@@ -46,6 +50,7 @@ tests:
         eval_time: 30m
         exp_samples:
           - { labels: '{alertname="VstackNoFigures"}', value: 1 }
+          - { labels: '{alertname="VstackNotOk"}', value: 1 }
           - { labels: '{alertname="VstackMetadataDown"}', value: 1 }
           - { labels: '{alertname="VstackReplicaDown"}', value: 1 }
           - { labels: '{alertname="VstackChunksLost"}', value: 1 }
