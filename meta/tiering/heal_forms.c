@@ -209,6 +209,8 @@ bool heal_forms_update(struct heal_forms *f)
         r = 0;
     if (r == 0 && (!f->is_known || f->is_stale) && now_ns >= f->read_after_ns)
         r = list_read(f);
+    if (r == 0)
+        f->updated_ns = now_ns;
     return r == 0 && !f->is_stale;
 }
 

@@ -36,6 +36,7 @@ struct heal_forms {
     struct form_list list;
     uint64_t slot, views_slot; /* The changes and views up to these slots are known. */
     int64_t next_ns, read_after_ns;
+    int64_t updated_ns;           /* start of the last update that succeeded */
     bool is_day_read;             /* `day` and `stored` are known. */
     struct redundancy_day stored; /* what the metadata have, which is never less than `day` */
 };
