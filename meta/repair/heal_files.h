@@ -16,6 +16,7 @@
 
 #include "meta/model/manifest.h"
 #include "meta/rebalance/balance.h"
+#include "meta/repair/heal_pace.h"
 #include "meta/repair/heal_pass.h"
 
 #define HEAL_FILES_PAGE      256
@@ -46,8 +47,10 @@ struct heal_files {
     struct heal_context *ctx;
     uint64_t balance_bytes; /* see struct heal_config */
     enum heal_files_mode mode;
-    bool is_blocked; /* A pass could not rebalance, because a node was down. */
-    bool has_moved;  /* The owner sets this when a chunk was rebalanced. */
+    bool is_blocked;                      /* A pass could not rebalance, because a node was down. */
+    bool has_moved;                       /* The owner sets this when a chunk was rebalanced. */
+    struct heal_estimate recode_estimate; /* for the report */
+    int64_t settings_read_ns; /* The report covers the settings as of this time; 0: none. */
     /* private from here on */
     uint64_t after; /* The pass has begun the files up to this inode. */
     uint64_t page[HEAL_FILES_PAGE];

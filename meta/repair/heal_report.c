@@ -51,6 +51,23 @@ static bool is_auditing(const struct heal *h)
     return h->pass.is_auditing || h->files.mode == HEAL_FILES_AUDIT;
 }
 
+/* Under h->lock. */
+static void recode_report(struct heal *h, struct repair_report *r, int64_t now_ns)
+{
+    const struct heal_forms *forms = &h->forms;
+    struct heal_files *f = &h->files;
+
+    r->recode_due = heal_files_due(f, HEAL_RECODE);
+    r->recode_left_s =
+        heal_estimate_seconds(&f->recode_estimate, r->recode_due, r->recoded, now_ns);
+    r->recode_done = r->recode_due > 0 ? r->recoded - f->recode_estimate.began_done : 0;
+    r->recode_stuck_files = f->stuck_count;
+    r->is_recode_postponed = f->unfunded[HEAL_RECODE] > 0 && h->ctx.queue[HEAL_RECODE].count == 0;
+    if (forms->is_known && !forms->is_stale && forms->changed.len == 0 && !forms->has_new_rules &&
+        !forms->has_lost_changes)
+        f->settings_read_ns = forms->updated_ns;
+}
+
 void heal_report_update(struct heal *h)
 {
     const uint64_t due = is_surveying(h) ? 0 : h->ctx.queue[HEAL_REPAIR].count + h->pass.left;
@@ -74,11 +91,12 @@ void heal_report_update(struct heal *h)
     r->is_counting = h->config.counts_tolerance && !h->count.result.is_known;
     r->due = due;
     r->failed = h->failed.count;
-    r->recode_due = heal_files_due(&h->files, HEAL_RECODE);
+    recode_report(h, r, now_ns);
     r->move_due = heal_files_due(&h->files, HEAL_BALANCE);
     r->gather_due = heal_files_due(&h->files, HEAL_GATHER);
     r->elsewhere = heal_files_elsewhere(&h->files);
     r->left_s = heal_estimate_seconds(&h->estimate, due, r->healed, now_ns);
+    r->done = due > 0 ? r->healed - h->estimate.began_done : 0;
     r->planned = h->forecast.planned;
     r->planned_bytes = h->forecast.planned_bytes;
     r->start_s = seconds_to_start(h, now_ns);
@@ -99,5 +117,9 @@ void heal_get_report(struct heal *h, struct repair_report *ret)
     }
     VS_LOCK_SCOPE(&h->lock);
     *ret = h->report;
+    if (h->files.settings_read_ns > 0)
+        ret->settings_age_ms =
+            1 +
+            (uint64_t)MAX(vs_now_ns(h->config.clock) - h->files.settings_read_ns, 0) / VS_NS_PER_MS;
     ret->is_looking = ret->is_looking || corrupt != h->corrupt_taken;
 }

@@ -41,6 +41,15 @@ struct vs_json *repair_report_json(const struct repair_report *r)
         vs_json_set(j, "tolerates", tolerance_json(&r->tolerates));
     if (r->is_counting)
         vs_json_set_bool(j, "counting", true);
+    vs_json_set_u64(j, "chunks_done", r->done);
+    vs_json_set_u64(j, "recode_done", r->recode_done);
+    vs_json_set_u64(j, "recode_stuck_files", r->recode_stuck_files);
+    if (r->recode_left_s > 0)
+        vs_json_set_u64(j, "recode_seconds_left", r->recode_left_s);
+    if (r->is_recode_postponed)
+        vs_json_set_bool(j, "recode_postponed", true);
+    if (r->settings_age_ms > 0)
+        vs_json_set_u64(j, "settings_age_ms", r->settings_age_ms);
     return j;
 }
 
@@ -79,6 +88,12 @@ struct repair_report repair_report_read(const struct vs_json *j)
     (void)vs_json_get_u64(j, "seconds_left", &r.left_s);
     r.tolerates = tolerance_read(vs_json_get(j, "tolerates"));
     (void)vs_json_get_bool(j, "counting", &r.is_counting);
+    (void)vs_json_get_u64(j, "chunks_done", &r.done);
+    (void)vs_json_get_u64(j, "recode_done", &r.recode_done);
+    (void)vs_json_get_u64(j, "recode_stuck_files", &r.recode_stuck_files);
+    (void)vs_json_get_u64(j, "recode_seconds_left", &r.recode_left_s);
+    (void)vs_json_get_bool(j, "recode_postponed", &r.is_recode_postponed);
+    (void)vs_json_get_u64(j, "settings_age_ms", &r.settings_age_ms);
     return r;
 }
 

@@ -40,6 +40,13 @@ struct repair_report {
     bool is_auditing;        /* whether the slow daily check of all chunks is running */
     /* estimated seconds until all damaged chunks are repaired; 0 when unknown */
     uint64_t left_s;
+    uint64_t done; /* chunks repaired since `due` was last 0 */
+    /* the same two for the change of the redundancy */
+    uint64_t recode_done, recode_left_s;
+    uint64_t recode_stuck_files; /* Their conversion has failed, or no store can take it. */
+    bool is_recode_postponed;    /* The daily budget is used up. */
+    /* The report covers all settings that were made more than so long ago; 0 when unknown. */
+    uint64_t settings_age_ms;
     struct tolerance tolerates; /* of the chunks; only a metadata replica counts it */
     bool is_counting;           /* It does, and has no result yet. */
 };
@@ -49,7 +56,9 @@ struct repair_report {
  * "chunks_to_move":..,"chunks_moved":..,"moved_bytes":..,"chunks_elsewhere":..,
  * "chunks_to_gather":..,"chunks_gathered":..,"gathered_bytes":..,"auditing":true,
  * "seconds_left":..,"chunks_planned":..,"planned_bytes":..,"seconds_to_start":..,
- * "chunks_blocked":..,"chunks_failed":..,"outlook":"..","tolerates":{..},"counting":true} */
+ * "chunks_blocked":..,"chunks_failed":..,"outlook":"..","tolerates":{..},"counting":true,
+ * "chunks_done":..,"recode_done":..,"recode_seconds_left":..,"recode_stuck_files":..,
+ * "recode_postponed":true,"settings_age_ms":..} */
 struct vs_json *repair_report_json(const struct repair_report *r);
 /* Read a report. Missing members are 0; if `j` is NULL, `is_known` is false. */
 struct repair_report repair_report_read(const struct vs_json *j);
