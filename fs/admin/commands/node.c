@@ -6,6 +6,7 @@
 #include "fs/admin/cluster/node_cluster.h"
 #include "fs/admin/cluster/node_faults.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/commands/work_wait.h"
 #include "fs/mount/start/store.h"
 #include "node/remote/wire.h"
 #include <errno.h>
@@ -152,6 +153,8 @@ static int node_change(const struct cli_args *a, const char *name, const char *p
                strcmp(name, node.name) == 0 ? "empty" : node.name, dir);
     else if (dir != NULL)
         printf("%s is a new node in %s; new videos use it at once\n", node.name, dir);
+    else if (state == NS_NODE_DRAINING && a->wait)
+        printf("%s is being drained\n", name);
     else if (state == NS_NODE_DRAINING)
         printf("%s is being drained; `vstackfs status` shows the progress; then run `vstackfs node "
                "remove %s`\n",
@@ -162,7 +165,7 @@ static int node_change(const struct cli_args *a, const char *name, const char *p
         printf("%s %s\n", name,
                state == NS_NODE_IN ? "accepts new videos again"
                                    : "was removed; its directory may be deleted");
-    return 0;
+    return a->wait ? work_wait_node(a, path != NULL ? WORK_REPLACE : WORK_DRAIN, node.name) : 0;
 }
 
 int cli_node_add(struct cli_args *a)

@@ -1,6 +1,7 @@
 /* vstackfs redundancy and vstackfs prices: settings that are kept in the metadata. */
 #include "common/base/cleanup.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/commands/work_wait.h"
 #include "meta/model/format.h"
 #include "meta/model/redundancy.h"
 #include <errno.h>
@@ -151,9 +152,9 @@ int cli_redundancy_set(struct cli_args *a)
     if (err != 0)
         return explain(path, form, err);
     if (!a->json)
-        puts("set; existing files are converted in the background; vstackfs status --json shows "
-             "what is left as .repair.chunks_to_recode");
-    return 0;
+        puts("set; existing files are converted in the background; `vstackfs status` shows the "
+             "progress");
+    return a->wait ? work_wait_recode(a, path) : 0;
 }
 
 /* ---- KEY=VALUE ---- */

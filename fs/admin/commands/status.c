@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/version.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/terminal/work_view.h"
 #include "meta/report/verdict.h"
 #include <errno.h>
 #include <stdio.h>
@@ -121,6 +122,16 @@ static void status_print_scrub(const struct vs_json *node)
                (double)needs_s / unit_s, in_days ? "days" : "hours", (double)period_s / unit_s);
 }
 
+static void status_print_work(const struct vs_json *j)
+{
+    struct lines l = { .width = 0 };
+
+    work_view_status(&l, j);
+    if (l.text.len > 0)
+        fwrite(l.text.data, 1, l.text.len, stdout);
+    vs_buf_close(&l.text);
+}
+
 static void status_print(const struct vs_json *j)
 {
     const struct vs_json *n = vs_json_first(vs_json_get(j, "nodes"));
@@ -154,6 +165,7 @@ static void status_print(const struct vs_json *j)
                why != NULL ? why : "");
         status_print_scrub(n);
     }
+    status_print_work(j);
 }
 
 /* ---- cost ---- */
