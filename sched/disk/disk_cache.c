@@ -593,6 +593,7 @@ void disk_cache_get_stats(struct disk_cache *d, struct disk_cache_stats *ret)
     VS_LOCK_SCOPE(&d->lock);
     *ret = d->stats;
     ret->bytes = d->kept.used_bytes - d->queued_bytes;
+    ret->queued_bytes = d->queued_bytes;
     ret->bytes_max = d->kept.cap_bytes;
     ret->chunks = HASH_COUNT(d->kept.by_id);
 }

@@ -71,6 +71,7 @@ bool disk_cache_wants(struct disk_cache *d, const struct vs_id *chunk);
 
 struct disk_cache_stats {
     uint64_t bytes, bytes_max; /* of all files; the limit is lower while the disk is full */
+    uint64_t queued_bytes;     /* of files that wait to be written */
     uint64_t chunks;
     uint64_t hits;      /* reads that were answered */
     uint64_t hit_bytes; /* that the stores were not asked for */

@@ -50,7 +50,7 @@ void read_ahead_stop(struct read_ahead *a)
     VS_LOCK_SCOPE(&a->lock);
     a->is_stopping = true;
     disk_ahead_end(a, 0);
-    while (a->is_filling) /* it uses the chunk reader, which the caller frees next */
+    while (a->filling > 0) /* it uses the chunk reader, which the caller frees next */
         pthread_cond_wait(&a->answered, &a->lock);
 }
 
@@ -183,6 +183,8 @@ static void ahead_describe(struct read_ahead *a, struct read_stream *s, struct p
         chunk_reader_look(a->reader, chunks, ret->count, ret->position,
                           s->planned == READ_PLAYBACK ? CHUNK_PLAYED : CHUNK_COPIED,
                           stream_needed_ns(s, ret, now_ns));
+    if (s->is_on_hard_disk)
+        disk_plan_observe(&s->disk_plan, &s->pattern, now_ns);
     burst_ahead_size(a, s, ret);
     if (ret->burst_bytes > 0 && ret->kind >= READ_COPY && s->closed_ns == 0)
         stream_locate_window(a, s, ret);
@@ -318,18 +320,22 @@ static void ahead_job(struct vs_job *job)
     struct read_ahead *a = vs_container_of(job, struct read_ahead, job);
     struct vs_list gone = VS_LIST_INIT(gone);
     unsigned section = read_section_enter(), orders = 0, started = 0;
-    bool has_more = false, fills;
+    struct chunk_fetch *fills[AHEAD_FILLS_MAX];
+    unsigned fill_count = 0;
+    bool has_more = false;
 
     pthread_mutex_lock(&a->lock);
     atomic_store(&a->is_due, false);
     if (!a->is_stopping)
         orders = ahead_plan(a, &gone, &has_more);
-    fills = orders == 0 && disk_ahead_next(a);
+    while (orders == 0 && fill_count < AHEAD_FILLS_MAX &&
+           (fills[fill_count] = disk_ahead_next(a)) != NULL)
+        fill_count++;
     pthread_mutex_unlock(&a->lock);
     for (unsigned i = 0; i < orders; i++) /* only this job uses them */
         started += chunk_reader_prefetch(a->reader, &a->orders[i]);
-    if (fills)
-        chunk_fetch_start(&a->to_disk);
+    for (unsigned i = 0; i < fill_count; i++)
+        chunk_fetch_start(fills[i]);
     read_section_leave(section);
 
     pthread_mutex_lock(&a->lock);
@@ -556,6 +562,7 @@ void read_ahead_waited(struct read_ahead *a, struct read_cursor *cursor, int64_t
     if (cursor->stream == NULL)
         return;
     read_pattern_waited(&cursor->stream->pattern, waited_ns);
+    cursor->stream->disk_plan.waited_ns += waited_ns;
     if (waited_ns < READ_AHEAD_STALL_NS ||
         read_pattern_kind(&cursor->stream->pattern) != READ_PLAYBACK)
         return;

@@ -12,9 +12,11 @@
 
 #include "fs/mount/read/read_ahead.h"
 #include "sched/fetch/fetch.h"
+#include "sched/plan/disk_plan.h"
 
 #define AHEAD_SET_MAX    32 /* streams in one plan; more wait for the next one */
 #define AHEAD_ORDERS_MAX (CHUNK_READER_PREFETCH_MAX + CHUNK_READER_BURSTS_MAX)
+#define AHEAD_FILLS_MAX  4 /* chunks of batches on their way to the disk cache */
 
 struct read_stream {
     struct vs_list link;
@@ -30,7 +32,8 @@ struct read_stream {
     uint64_t disk_run;       /* pattern.first, when disk_next was set */
     uint64_t disk_next;      /* the disk cache has the run up to here, or does not want it */
     bool disk_has_index;     /* the same for the index of the film */
-    struct vs_id located;    /* the chunk whose nodes the next three fields describe */
+    struct disk_plan disk_plan;
+    struct vs_id located; /* the chunk whose nodes the next three fields describe */
     bool is_on_hard_disk, is_in_bucket, is_remote;
     uint32_t stalls;
     bool has_asked; /* for the media description */
@@ -50,6 +53,13 @@ struct ahead_rate {
     bool was_busy;
 };
 
+/* The fetch of one chunk for the disk cache. */
+struct disk_fill {
+    struct read_ahead *owner; /* NULL: unused */
+    struct chunk_fetch fetch;
+    unsigned section;
+};
+
 struct read_ahead {
     struct chunk_reader *reader;
     struct meta_client *meta;
@@ -64,11 +74,12 @@ struct read_ahead {
     struct vs_job job;
     bool is_lingering; /* the timer is set */
     struct vs_job linger;
-    unsigned asking;            /* streams whose questions have no answer yet */
-    pthread_cond_t answered;    /* a question, or to_disk */
-    struct chunk_fetch to_disk; /* one chunk that goes to the disk cache, while is_filling */
-    unsigned to_disk_section;
-    bool is_filling; /* counts as `asking` */
+    unsigned asking;         /* streams whose questions have no answer yet */
+    pthread_cond_t answered; /* a question, or a fill */
+    struct disk_fill fills[AHEAD_FILLS_MAX];
+    unsigned filling;     /* fills in use; each counts as `asking` */
+    bool is_fill_delayed; /* `fill_timer` is set */
+    struct vs_job fill_timer;
     struct ahead_rate rate;
     unsigned active;       /* open streams that play or copy, at the last plan */
     uint64_t memory_bytes; /* for all of them */
@@ -126,9 +137,9 @@ enum store_priority burst_ahead_priority(const struct read_stream *s,
 /* The stream is about to get this chunk: tell the disk cache what it is worth. */
 void disk_ahead_expect(struct read_ahead *a, const struct read_stream *s,
                        const struct vs_id *chunk);
-/* Choose the next chunk for the disk cache. True: start the fetch a->to_disk after the release of
- * the lock. Under a->lock, inside a read section. */
-bool disk_ahead_next(struct read_ahead *a);
+/* Choose the next chunk for the disk cache. Returns the fetch to start after the release of the
+ * lock, or NULL. Under a->lock, inside a read section. */
+struct chunk_fetch *disk_ahead_next(struct read_ahead *a);
 /* Nobody plays the file any more; 0: any file. Under a->lock. */
 void disk_ahead_end(struct read_ahead *a, uint64_t ino);
 

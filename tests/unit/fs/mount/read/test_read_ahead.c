@@ -173,7 +173,8 @@ static bool is_idle(struct fixture *x)
     VS_LOCK_SCOPE(&x->fs.ahead->lock);
 
     if (x->fs.ahead->asking > 0 ||
-        chunk_reader_limits(x->fs.reader).fetches < CHUNK_READER_PREFETCH_MAX)
+        chunk_reader_limits(x->fs.reader).fetches < CHUNK_READER_PREFETCH_MAX ||
+        chunk_reader_limits(x->fs.reader).burst_fetches < CHUNK_READER_BURSTS_MAX)
         return false;
     if (x->disk != NULL)
         disk_cache_get_stats(x->disk, &s);
@@ -522,6 +523,28 @@ static void players_leave_half_of_a_small_disk_cache(void **state)
     assert_in_range(chunks_on_disk(x), 18, 20);
 }
 
+static void report_hard_disk(void *arg, struct store_health *h)
+{
+    (void)arg;
+    h->disk_type = DISK_HDD;
+}
+
+static void a_video_from_hard_disks_is_cached_to_its_end(void **state)
+{
+    const struct store_twist twist = { .healthy = report_hard_disk };
+    struct fixture *x = *state;
+
+    x->chunk_ms = 200000; /* so that PREFETCH_DISK_S is less than two chunks */
+    disk_open(x, UINT64_C(1) << 30);
+    for (unsigned i = 0; i < CHUNK_RIG_STORES; i++)
+        store_twist_set(x->rig->twist[i], &twist);
+    for (uint64_t at = 0; at < 9 * CHUNK; at += PIECE, await_quiet(x))
+        read_range(x, &x->cursor, at, at + PIECE, CHUNK / 200);
+    for (unsigned i = 0; i < CHUNK_RIG_STORES; i++)
+        store_twist_set(x->rig->twist[i], NULL);
+    await_on_disk(x, CHUNKS);
+}
+
 static void a_copy_leaves_the_disk_alone(void **state)
 {
     struct fixture *x = *state;
@@ -567,6 +590,7 @@ int main(void)
         TEST(it_goes_on_in_the_next_segment_of_the_manifest),
         TEST(the_next_minutes_of_a_player_are_on_the_disk),
         TEST(players_leave_half_of_a_small_disk_cache),
+        TEST(a_video_from_hard_disks_is_cached_to_its_end),
         TEST(a_copy_leaves_the_disk_alone),
         TEST(nothing_goes_to_the_disk_for_a_player_that_has_gone),
     };
