@@ -106,9 +106,10 @@ int one_request_once(const struct one_question *question, char *body, size_t cap
     return r;
 }
 
-int one_request_post_foreign(struct one_request *o, const struct one_question *question)
+int one_request_foreign(struct one_request *o, const struct one_question *question,
+                        const struct http_header *headers, unsigned header_count,
+                        char error[HTTP_ERROR_BODY_BYTES])
 {
-    static const struct http_header json = { "Content-Type", "application/json" };
     const struct http_host_config config = { .origin = question->origin,
                                              .foreign = true,
                                              .connections_max = 1,
@@ -117,11 +118,11 @@ int one_request_post_foreign(struct one_request *o, const struct one_question *q
     struct http_host *host = NULL;
     int r = http_host_open(&host, o->client, &config);
 
-    o->req = (struct http_request){ .method = HTTP_POST,
+    o->req = (struct http_request){ .method = question->method,
                                     .path = question->path,
-                                    .headers = &json,
-                                    .headers_count = 1,
-                                    .send = question->text,
+                                    .headers = headers,
+                                    .headers_count = header_count,
+                                    .send = question->text[0] != '\0' ? question->text : NULL,
                                     .send_bytes = strlen(question->text),
                                     .own_connection = true,
                                     .timeout_ms = question->timeout_ms,
@@ -129,6 +130,7 @@ int one_request_post_foreign(struct one_request *o, const struct one_question *q
     if (r == 0)
         r = exchange(o, host);
     http_host_close(host);
+    memcpy(error, o->req.error, HTTP_ERROR_BODY_BYTES);
     /* The status counts even if the body is too long or has no length. */
     return o->req.http_status >= 200 ? (int)o->req.http_status : r;
 }

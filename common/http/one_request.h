@@ -39,9 +39,11 @@ int one_request_ask(struct one_request *o, const struct one_question *question, 
 /* The same with a client of its own. */
 int one_request_once(const struct one_question *question, char *body, size_t cap,
                      char why[VS_WHY_BYTES]);
-/* POST the JSON `text` to a server outside the cluster, and discard the body of the response.
- * Returns the HTTP status or a negative code. */
-int one_request_post_foreign(struct one_request *o, const struct one_question *question);
+/* Send a request with these headers to a server outside the cluster. Returns the HTTP status or a
+ * negative code. `error` gets the beginning of the body of a response that is not 2xx, or "". */
+int one_request_foreign(struct one_request *o, const struct one_question *question,
+                        const struct http_header *headers, unsigned header_count,
+                        char error[HTTP_ERROR_BODY_BYTES]);
 /* End the question in flight, and each later one, with -ECANCELED. */
 void one_request_cancel(struct one_request *o);
 void one_request_close(struct one_request *o);

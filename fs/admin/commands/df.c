@@ -96,6 +96,10 @@ static void df_print(const struct vs_json *status, const struct vs_json *space, 
     cli_print_escaped(cli_text(status, "mountpoint"));
     printf(": %s stored, space for %s more\n", cli_size(cli_number(space, "file_bytes"), stored),
            cli_size(cli_number(space, "room_bytes"), room));
+    if (vs_json_get_text(space, "warning") != NULL)
+        printf("low on space: %s\n", cli_text(space, "warning"));
+    else if (vs_json_get(space, "days_left") != NULL)
+        printf("days left at the recent rate: %llu\n", cli_number(space, "days_left"));
     print_stores(space, verbose);
     if (verbose) {
         print_forms(space);

@@ -7,6 +7,7 @@
 #include "fs/mount/daemon/path_memo.h"
 #include "fs/mount/peers/mount_lease.h"
 #include "fs/mount/point/mount_point.h"
+#include "fs/mount/report/alert_check.h"
 #include "node/disk/store.h"
 #include <stdio.h>
 #include <string.h>
@@ -176,11 +177,21 @@ static const struct conf_option options[] = {
       "Allow --web on addresses other than loopback without encryption. Users must sign in." },
     { "--alert-command PROGRAM", set_path, AT(alerts.command),
       "Run PROGRAM when the result of vstackfs status changes." },
-    { "--alert-url URL", conf_text, AT(alerts.url), "Post such changes to URL, as JSON." },
+    { "--alert-url URL", conf_text, AT(alerts.url),
+      "Post such changes to URL: a chat service, or any receiver of JSON." },
     { "--alert-url-file FILE", set_path, AT(alerts.url_file),
       "Read that URL from FILE, which keeps a secret out of the process list." },
     { "--alert-interval SECONDS", conf_number, AT(alert_interval_s),
       "Time between checks for alerts. Default: 30.", .min = 1, 86400 },
+    { "--alert-file-names", conf_switch, AT(alerts.names_files),
+      "Name the files that cannot be read in alerts." },
+    { "--heartbeat-url URL", conf_text, AT(alerts.heartbeat_url),
+      "Request URL after each check, so that a service notices when the mount stops." },
+    { "--heartbeat-url-file FILE", set_path, AT(alerts.heartbeat_url_file),
+      "Read that URL from FILE." },
+    { "--space-warning PERCENT", conf_number, AT(alerts.space_percent),
+      "Warn when less of the capacity is free, or it lasts less than 30 days. "
+      "0 turns both off. Default: 10.", .min = 0, 50 },
     { "-o allow_other", conf_switch, AT(fs.allow_other),
       "Let other users access the mount. This is the default wherever it is permitted." },
     /* The words of the next two are in the order of enum ns_taken and enum fetch_policy. */
@@ -345,6 +356,7 @@ int mount_options_parse(struct mount_options *o, int argc, char **argv, char why
     int r;
 
     *o = (struct mount_options){ .flags = MOUNT_FLAGS_DEFAULT };
+    o->alerts.space_percent = SPACE_WATCH_PERCENT_DEFAULT;
     path_memo_clear();
     o->key.may_ask = isatty(STDIN_FILENO) == 1;
     o->fs.key_source = &o->key;
@@ -356,6 +368,7 @@ int mount_options_parse(struct mount_options *o, int argc, char **argv, char why
         return refuse(why, "missing mount point; see vstackfs mount --help");
     o->fs.read_only = (o->flags & MOUNT_FLAG_RDONLY) != 0;
     r = mount_absolute(o, o->operands[o->operands[1] != NULL], &o->fs.mountpoint, why);
+    o->alerts.check = alert_check_mount;
     o->alerts.mountpoint = o->fs.mountpoint;
     o->alerts.interval_ms = o->alert_interval_s * 1000;
     if (r == 0 && o->operands[1] != NULL && o->fs.data_dir == NULL && o->fs.cluster_file == NULL)

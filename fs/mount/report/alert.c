@@ -16,9 +16,13 @@
 #define RETRY_MS_DEFAULT    1000
 #define RETRY_MS_MAX        300000
 
+enum receiver_kind { RECEIVER_COMMAND, RECEIVER_URL, RECEIVER_HEARTBEAT, RECEIVER_KINDS };
+enum alert_event { EVENT_CHANGE, EVENT_SPACE, EVENT_TEST };
+
 struct receiver {
     struct alerts *alerts;
-    bool is_url;
+    enum receiver_kind kind;
+    struct alert_url url; /* open unless it is a command */
     struct vs_worker worker;
     /* alerts->lock guards the rest. */
     char *current;                /* the alert that is being delivered, or NULL */
@@ -27,28 +31,31 @@ struct receiver {
     unsigned count;
     char *test; /* the test alert that waits */
     bool is_testing;
+    bool is_heartbeat_due, has_heartbeat_failed;
     char test_error[VS_WHY_BYTES];
 };
 
 struct alerts {
     struct alert_config config;
-    struct alert_url url;
-    struct receiver receivers[2];
+    struct receiver receivers[RECEIVER_KINDS];
     unsigned receiver_count;
     alert_check_fn *check;
     void *check_arg;
     struct vs_worker watcher;
-    bool is_confirming; /* The watcher has seen a change once. */
-    bool has_url;
+    bool is_confirming;   /* The watcher has seen a change once. */
     pthread_mutex_t lock; /* not held during a check or a delivery */
     _Atomic bool is_stopping;
     /* Under `lock`: the last confirmed status. Its cause is NULL before the first one. */
     struct alert_status reported;
+    bool is_low_space_reported; /* under `lock` */
+    struct space_watch space;   /* under `lock` */
 };
 
 static const char *name_of(const struct receiver *r)
 {
-    return r->is_url ? "url" : "command";
+    static const char *const names[RECEIVER_KINDS] = { "command", "url", "heartbeat" };
+
+    return names[r->kind];
 }
 
 static const char *state_of(const struct alert_status *s)
@@ -56,26 +63,50 @@ static const char *state_of(const struct alert_status *s)
     return s->verdict.cause != NULL ? verdict_state_text(s->verdict.state) : "unknown";
 }
 
-/* Make the JSON text of an alert, or return NULL. The caller holds a->lock. */
-static char *alert_print_locked(const struct alerts *a, const struct alert_status *s, bool is_test)
+static void add_files(const struct alert_status *s, struct vs_json *j, char *summary, size_t cap)
 {
+    size_t len = strlen(summary);
+
+    vs_json_set_text(j, "files", s->files);
+    snprintf(summary + len, cap - len, "\nAffected files:\n%s", s->files);
+    len = strlen(summary);
+    if (s->files_lost > s->files_named)
+        snprintf(summary + len, cap - len, "\nand %llu more",
+                 (unsigned long long)(s->files_lost - s->files_named));
+}
+
+/* Make the JSON text of an alert, or return NULL. The caller holds a->lock. */
+static char *alert_print_locked(const struct alerts *a, const struct alert_status *s,
+                                enum alert_event event)
+{
+    static const char *const events[] = { "change", "space", "test" };
+    const bool is_low = s->space_warning[0] != '\0';
+    const char *advice = event == EVENT_SPACE ? s->space_warning : s->verdict.advice;
+    const char *state = event != EVENT_SPACE ? state_of(s)
+                        : is_low             ? "low on space"
+                                             : "no longer low on space";
     struct vs_json *j = vs_json_object();
     time_t now = (time_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_S);
-    char host[256] = "", when[32] = "", summary[2 * VERDICT_ADVICE_BYTES], *text;
+    char host[256] = "", when[32] = "", summary[2 * VERDICT_ADVICE_BYTES + ALERT_FILES_BYTES],
+         *text;
     struct tm tm;
 
     (void)gethostname(host, sizeof(host) - 1);
     if (gmtime_r(&now, &tm) != NULL)
         strftime(when, sizeof(when), "%Y-%m-%dT%H:%M:%SZ", &tm);
     snprintf(summary, sizeof(summary), "%sV-Stack %s:%.600s is %s%s%s",
-             is_test ? "Test alert: " : "", host, a->config.mountpoint, state_of(s),
-             s->verdict.advice[0] != '\0' ? ": " : "", s->verdict.advice);
-    vs_json_set_text(j, "event", is_test ? "test" : "change");
+             event == EVENT_TEST ? "Test alert: " : "", host, a->config.mountpoint, state,
+             advice[0] != '\0' ? ": " : "", advice);
+    vs_json_set_text(j, "event", events[event]);
+    if (event == EVENT_SPACE)
+        vs_json_set_text(j, "space", is_low ? "low" : "ok");
+    else if (s->files_named > 0)
+        add_files(s, j, summary, sizeof(summary));
     vs_json_set_text(j, "state", state_of(s));
     vs_json_set_text(j, "previous_state", state_of(&a->reported));
     vs_json_set_text(j, "cause", s->verdict.cause != NULL ? s->verdict.cause : "none");
     vs_json_set_text(j, "nodes", s->nodes);
-    vs_json_set_text(j, "advice", s->verdict.advice);
+    vs_json_set_text(j, "advice", advice);
     vs_json_set_text(j, "host", host);
     vs_json_set_text(j, "mountpoint", a->config.mountpoint);
     vs_json_set_text(j, "time", when);
@@ -103,8 +134,11 @@ static int deliver_locked(struct receiver *r, const char *json, char why[VS_WHY_
 
     why[0] = '\0';
     pthread_mutex_unlock(&a->lock);
-    e = r->is_url ? alert_url_post(&a->url, json, why)
-                  : alert_command_run(a->config.command, json, &a->is_stopping, why);
+    if (r->kind == RECEIVER_COMMAND)
+        e = alert_command_run(a->config.command, json, &a->is_stopping, why);
+    else
+        e = r->kind == RECEIVER_URL ? alert_url_post(&r->url, json, why)
+                                    : alert_url_get(&r->url, why);
     pthread_mutex_lock(&a->lock);
     return e;
 }
@@ -136,6 +170,19 @@ static void deliver_current_locked(struct receiver *r)
     }
 }
 
+/* It is not retried, because the next check causes another one. */
+static void deliver_heartbeat_locked(struct receiver *r)
+{
+    char why[VS_WHY_BYTES];
+    bool has_failed;
+
+    r->is_heartbeat_due = false;
+    has_failed = deliver_locked(r, NULL, why) < 0;
+    if (has_failed && !r->has_heartbeat_failed && !r->alerts->is_stopping)
+        vs_warn("alert heartbeat: %s -> trying again after each check", why);
+    r->has_heartbeat_failed = has_failed;
+}
+
 static void receiver_run(struct vs_worker *w)
 {
     struct receiver *r = vs_container_of(w, struct receiver, worker);
@@ -150,6 +197,8 @@ static void receiver_run(struct vs_worker *w)
         }
         if (r->test != NULL) {
             deliver_test_locked(r);
+        } else if (r->is_heartbeat_due) {
+            deliver_heartbeat_locked(r);
         } else if (r->current != NULL && now_ns >= r->due_ns) {
             deliver_current_locked(r);
         } else {
@@ -166,44 +215,73 @@ static bool is_same(const struct alert_status *a, const struct alert_status *b)
 {
     if (b->verdict.cause == NULL) /* A mount that starts healthy is no news. */
         return a->verdict.state == VERDICT_OK;
+    if (a->files_named > 0 && b->files_named == 0) /* The search for them has finished. */
+        return false;
     return a->verdict.state == b->verdict.state &&
            a->verdict.has_trash_hold == b->verdict.has_trash_hold &&
            strcmp(a->verdict.cause, b->verdict.cause) == 0 && strcmp(a->nodes, b->nodes) == 0;
 }
 
 /* False: out of memory, and nothing was queued. */
-static bool enqueue_locked(struct alerts *a, const struct alert_status *s)
+static bool enqueue_locked(struct alerts *a, const struct alert_status *s, enum alert_event event)
 {
-    char *json[2] = { alert_print_locked(a, s, false), NULL };
+    char *json[RECEIVER_KINDS] = { alert_print_locked(a, s, event) };
 
-    if (json[0] != NULL && a->receiver_count > 1)
-        json[1] = strdup(json[0]);
-    if (json[a->receiver_count - 1] == NULL) {
+    json[RECEIVER_URL] = json[0] != NULL ? strdup(json[0]) : NULL;
+    if (json[RECEIVER_URL] == NULL) {
         free(json[0]);
         return false;
     }
-    vs_info("alert: %s -> %s: %s", state_of(&a->reported), state_of(s), s->verdict.advice);
+    if (event == EVENT_SPACE)
+        vs_info("alert: space: %s", s->space_warning[0] != '\0' ? s->space_warning : "ok");
+    else
+        vs_info("alert: %s -> %s: %s", state_of(&a->reported), state_of(s), s->verdict.advice);
     for (unsigned i = 0; i < a->receiver_count; i++) {
         struct receiver *r = &a->receivers[i];
 
+        if (r->kind == RECEIVER_HEARTBEAT)
+            continue;
         if (r->count == ALERT_QUEUE_MAX)
             free(queue_pop_locked(r));
-        r->queue[r->count++] = json[i];
+        r->queue[r->count++] = vs_take(&json[r->kind]);
         vs_worker_wake(&r->worker, 0);
     }
+    free(json[RECEIVER_COMMAND]);
+    free(json[RECEIVER_URL]);
     return true;
+}
+
+static void request_heartbeat_locked(struct alerts *a)
+{
+    for (struct receiver *r = a->receivers; r < a->receivers + a->receiver_count; r++)
+        if (r->kind == RECEIVER_HEARTBEAT) {
+            r->is_heartbeat_due = true;
+            vs_worker_wake(&r->worker, 0);
+        }
 }
 
 static void watcher_run(struct vs_worker *w)
 {
     struct alerts *a = vs_container_of(w, struct alerts, watcher);
-    struct alert_status now = { .nodes = "" };
+    struct alert_status now = { .wants_files = a->config.names_files && a->is_confirming };
     const bool is_known = a->check(a->check_arg, &now);
+    const bool is_low = now.space_warning[0] != '\0';
     VS_LOCK_SCOPE(&a->lock);
 
+    request_heartbeat_locked(a);
     if (!is_known || a->is_stopping)
         return;
-    if (is_same(&now, &a->reported) || (a->is_confirming && enqueue_locked(a, &now))) {
+    if (!a->config.names_files)
+        now.files_named = 0;
+    if (now.is_space_known && is_low != a->is_low_space_reported &&
+        enqueue_locked(a, &now, EVENT_SPACE))
+        a->is_low_space_reported = is_low;
+    if (is_same(&now, &a->reported)) {
+        /* Names that one check has missed are no news when the next one finds them again. */
+        if (now.files_named > 0 || a->reported.files_named == 0)
+            a->reported = now;
+        a->is_confirming = false;
+    } else if (a->is_confirming && enqueue_locked(a, &now, EVENT_CHANGE)) {
         a->reported = now;
         a->is_confirming = false;
     } else {
@@ -222,7 +300,7 @@ void alerts_test(struct alerts *a, bool send, struct vs_json *answer)
         VS_LOCK_SCOPE(&a->lock);
 
         if (send && r->test == NULL) {
-            r->test = alert_print_locked(a, &a->reported, true);
+            r->test = alert_print_locked(a, &a->reported, EVENT_TEST);
             r->is_testing = r->test != NULL;
             snprintf(r->test_error, sizeof(r->test_error), "%s",
                      r->is_testing ? "" : "out of memory");
@@ -237,6 +315,15 @@ void alerts_test(struct alerts *a, bool send, struct vs_json *answer)
     vs_json_set(answer, "receivers", list);
 }
 
+struct space_outlook alerts_watch_space(struct alerts *a, const struct space_facts *facts)
+{
+    if (a == NULL)
+        return (struct space_outlook){ .days_left = -1 };
+    VS_LOCK_SCOPE(&a->lock);
+
+    return space_watch_update(&a->space, facts);
+}
+
 /* ---- start and stop ---- */
 
 static int config_check(const struct alert_config *c, char *why)
@@ -245,6 +332,9 @@ static int config_check(const struct alert_config *c, char *why)
 
     if (c->url != NULL && c->url_file != NULL)
         return vs_explain(-EINVAL, why, "give either --alert-url or --alert-url-file, not both");
+    if (c->heartbeat_url != NULL && c->heartbeat_url_file != NULL)
+        return vs_explain(-EINVAL, why,
+                          "give either --heartbeat-url or --heartbeat-url-file, not both");
     if (c->command != NULL &&
         (stat(c->command, &st) < 0 || !S_ISREG(st.st_mode) || access(c->command, X_OK) < 0))
         return vs_explain(-EINVAL, why,
@@ -254,14 +344,27 @@ static int config_check(const struct alert_config *c, char *why)
     return 0;
 }
 
+static int add_url(struct alerts *a, enum receiver_kind kind, const char *url, const char *file,
+                   char *why)
+{
+    struct receiver *r = &a->receivers[a->receiver_count];
+    int e;
+
+    if (url == NULL && file == NULL)
+        return 0;
+    *r = (struct receiver){ .alerts = a, .kind = kind };
+    e = alert_url_open(&r->url, kind == RECEIVER_URL ? "alert" : "heartbeat", url, file, why);
+    a->receiver_count += e == 0;
+    return e;
+}
+
 int alerts_new(struct alerts **ret, const struct alert_config *config, char why[VS_WHY_BYTES])
 {
-    bool wants_url = config->url != NULL || config->url_file != NULL;
     int r = config_check(config, why);
     struct alerts *a;
 
     *ret = NULL;
-    if (r < 0 || (config->command == NULL && !wants_url))
+    if (r < 0)
         return r;
     a = calloc(1, sizeof(*a));
     if (a == NULL)
@@ -270,25 +373,25 @@ int alerts_new(struct alerts **ret, const struct alert_config *config, char why[
     a->config.interval_ms = config->interval_ms != 0 ? config->interval_ms : INTERVAL_MS_DEFAULT;
     a->config.retry_ms = config->retry_ms != 0 ? config->retry_ms : RETRY_MS_DEFAULT;
     pthread_mutex_init(&a->lock, NULL);
-    r = wants_url ? alert_url_open(&a->url, config, why) : 0;
+    a->space.percent = config->space_percent;
+    if (config->command != NULL)
+        a->receivers[a->receiver_count++] = (struct receiver){ .alerts = a };
+    r = add_url(a, RECEIVER_URL, config->url, config->url_file, why);
+    if (r == 0)
+        r = add_url(a, RECEIVER_HEARTBEAT, config->heartbeat_url, config->heartbeat_url_file, why);
     if (r < 0) {
         alerts_free(a);
         return r;
     }
-    a->has_url = wants_url;
-    if (config->command != NULL)
-        a->receivers[a->receiver_count++] = (struct receiver){ .alerts = a };
-    if (wants_url)
-        a->receivers[a->receiver_count++] = (struct receiver){ .alerts = a, .is_url = true };
     *ret = a;
     return 0;
 }
 
 int alerts_start(struct alerts *a, alert_check_fn *check, void *arg)
 {
-    if (a == NULL)
+    if (a == NULL || a->receiver_count == 0)
         return 0;
-    a->check = check;
+    a->check = a->config.check != NULL ? a->config.check : check;
     a->check_arg = arg;
     for (unsigned i = 0; i < a->receiver_count; i++)
         vs_worker_start(&a->receivers[i].worker, "vs-alert", 0, VS_WORKER_NEVER, receiver_run);
@@ -302,8 +405,9 @@ void alerts_stop(struct alerts *a)
     if (a == NULL)
         return;
     a->is_stopping = true;
-    if (a->has_url)
-        one_request_cancel(&a->url.request);
+    for (unsigned i = 0; i < a->receiver_count; i++)
+        if (a->receivers[i].kind != RECEIVER_COMMAND)
+            one_request_cancel(&a->receivers[i].url.request);
     vs_worker_stop(&a->watcher);
     for (unsigned i = 0; i < a->receiver_count; i++) {
         struct receiver *r = &a->receivers[i];
@@ -325,9 +429,9 @@ void alerts_free(struct alerts *a)
         while (a->receivers[i].count > 0)
             free(queue_pop_locked(&a->receivers[i]));
         free(a->receivers[i].test);
+        if (a->receivers[i].kind != RECEIVER_COMMAND)
+            alert_url_close(&a->receivers[i].url);
     }
-    if (a->has_url)
-        alert_url_close(&a->url);
     pthread_mutex_destroy(&a->lock);
     free(a);
 }

@@ -1,4 +1,5 @@
-/* alert: reports changes of the verdict to a command and to a URL (docs/ALERTS.md).
+/* alert: reports changes of the verdict, and low space, to a command and to a URL, and sends a
+ * heartbeat after each check (docs/ALERTS.md).
  *
  * Happy path: a thread checks the verdict at an interval. A change that a second check confirms is
  * queued for each receiver, whose own thread delivers it. Failure: a delivery is retried with
@@ -11,17 +12,26 @@
 
 #include "common/base/err.h"
 #include "common/base/json.h"
+#include "fs/mount/report/space_watch.h"
 #include "meta/report/verdict.h"
 
 #define ALERT_NODES_BYTES 1024
+#define ALERT_PATH_BYTES  200 /* of a lost file */
+#define ALERT_FILES_BYTES 2048
+#define ALERT_SPACE_BYTES 256
 #define ALERT_QUEUE_MAX   16
 
 struct alert_status {
+    bool wants_files; /* argument of the check: search for lost files, although that takes time */
     struct verdict verdict;
     char nodes[ALERT_NODES_BYTES]; /* names of the nodes with a fault, separated by spaces */
+    char files[ALERT_FILES_BYTES]; /* paths of lost files, one per line */
+    uint64_t files_named, files_lost;
+    bool is_space_known;
+    char space_warning[ALERT_SPACE_BYTES]; /* "" unless space is low */
 };
 
-/* Fill in the current status; `ret` is zeroed. False: it is not known yet. It may block. */
+/* Fill in the current status; its results are zeroed. False: it is not known yet. It may block. */
 typedef bool alert_check_fn(void *arg, struct alert_status *ret);
 
 /* The texts must outlive the alerts; NULL means none. */
@@ -29,19 +39,26 @@ struct alert_config {
     const char *command; /* absolute path of a program */
     const char *url;
     const char *url_file; /* has the URL, instead of `url` */
+    const char *heartbeat_url, *heartbeat_url_file;
     const char *mountpoint;
-    unsigned interval_ms; /* between checks; 0: 30 s */
-    unsigned retry_ms;    /* first pause after a failed delivery; 0: 1 s */
+    alert_check_fn *check;  /* if set, it is used instead of the one given to alerts_start() */
+    bool names_files;       /* Receivers may see the paths of lost files. */
+    unsigned space_percent; /* see struct space_watch */
+    unsigned interval_ms;   /* between checks; 0: 30 s */
+    unsigned retry_ms;      /* first pause after a failed delivery; 0: 1 s */
 };
 
 struct alerts;
 
-/* Check the configuration. *ret is NULL if it names no receiver. `why` never has the URL. */
+/* Check the configuration. It need not name a receiver. `why` never has the URL. */
 int alerts_new(struct alerts **ret, const struct alert_config *config, char why[VS_WHY_BYTES]);
 /* These three accept NULL. alerts_stop() waits for a running check, and abandons deliveries. */
 int alerts_start(struct alerts *a, alert_check_fn *check, void *arg);
 void alerts_stop(struct alerts *a);
 void alerts_free(struct alerts *a);
+
+/* Call space_watch_update() on the watch of this mount. With a NULL `a`, space is not low. */
+struct space_outlook alerts_watch_space(struct alerts *a, const struct space_facts *facts);
 
 /* With `send`, queue a test alert, which is tried once. Never waits. Sets "receivers" of `answer`:
  * for each its "name", whether a test is "pending", and the "error" of the last one, if any. */

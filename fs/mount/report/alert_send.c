@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/base/json.h"
 #include "common/os/min_timeout.h"
 #include "common/os/text_file.h"
 #include <fcntl.h>
@@ -23,8 +24,9 @@
 
 /* ---- a URL ---- */
 
-static int url_parse(struct alert_url *u, const char *url, char *why)
+static int url_parse(struct alert_url *u, const char *kind, const char *url, char *why)
 {
+    const bool has_format = alert_format_take_prefix(&url, &u->format);
     const char *host = http_origin_host(url), *path;
     bool is_valid = host != NULL;
 
@@ -37,12 +39,15 @@ static int url_parse(struct alert_url *u, const char *url, char *why)
         snprintf(u->path, sizeof(u->path), "%s%s", *path == '/' ? "" : "/", path) >=
             (int)sizeof(u->path))
         return vs_explain(-EINVAL, why,
-                          "the alert URL must have the form http[s]://HOST[:PORT]/PATH, in ASCII, "
-                          "without spaces or a user name");
+                          "the %s URL must have the form http[s]://HOST[:PORT]/PATH, in ASCII, "
+                          "without spaces or a user name",
+                          kind);
+    if (!has_format)
+        u->format = alert_format_detect(host, u->path);
     return 0;
 }
 
-static int url_load(struct alert_url *u, const char *file, char *why)
+static int url_load(struct alert_url *u, const char *kind, const char *file, char *why)
 {
     VS_AUTO_FREE char *text = NULL;
     struct stat st;
@@ -51,23 +56,23 @@ static int url_load(struct alert_url *u, const char *file, char *why)
 
     if (stat(file, &st) == 0 && S_ISREG(st.st_mode) && (st.st_mode & 077) != 0)
         return vs_explain(-EACCES, why,
-                          "other users can read the alert URL in %.200s; run: chmod 600 %.200s",
+                          "other users can read the %s URL in %.200s; run: chmod 600 %.200s", kind,
                           file, file);
     r = text_file_load(file, URL_BYTES, &text, &len);
     if (r < 0)
-        return vs_explain(r, why, "cannot read the alert URL from %.200s: %s", file,
+        return vs_explain(r, why, "cannot read the %s URL from %.200s: %s", kind, file,
                           vs_err_text(r));
     while (len > 0 && strchr(" \t\r\n", text[len - 1]) != NULL)
         text[--len] = '\0';
-    r = url_parse(u, text + (strncmp(text, UTF8_BOM, 3) == 0 ? 3 : 0), why);
+    r = url_parse(u, kind, text + (strncmp(text, UTF8_BOM, 3) == 0 ? 3 : 0), why);
     explicit_bzero(text, len);
     return r;
 }
 
-int alert_url_open(struct alert_url *u, const struct alert_config *config, char why[VS_WHY_BYTES])
+int alert_url_open(struct alert_url *u, const char *kind, const char *url, const char *file,
+                   char why[VS_WHY_BYTES])
 {
-    int r =
-        config->url != NULL ? url_parse(u, config->url, why) : url_load(u, config->url_file, why);
+    int r = url != NULL ? url_parse(u, kind, url, why) : url_load(u, kind, file, why);
 
     if (r < 0)
         return r;
@@ -84,22 +89,45 @@ void alert_url_close(struct alert_url *u)
     explicit_bzero(u->path, sizeof(u->path));
 }
 
-int alert_url_post(struct alert_url *u, const char *json, char why[VS_WHY_BYTES])
+static int url_send(struct alert_url *u, const struct alert_request *q, char *why)
 {
-    const struct one_question post = { .origin = u->origin,
-                                       .method = HTTP_POST,
-                                       .path = u->path,
-                                       .text = json,
-                                       .timeout_ms = vs_timeout_ms(ATTEMPT_MS) };
-    int r = one_request_post_foreign(&u->request, &post);
+    const struct one_question question = { .origin = u->origin,
+                                           .method = q->body != NULL ? HTTP_POST : HTTP_GET,
+                                           .path = u->path,
+                                           .text = q->body != NULL ? q->body : "",
+                                           .timeout_ms = vs_timeout_ms(ATTEMPT_MS) };
+    char error[HTTP_ERROR_BODY_BYTES], reason[ALERT_REASON_BYTES];
+    int r = one_request_foreign(&u->request, &question, q->headers, q->header_count, error);
 
     if (r >= 200 && r < 300)
         return 0;
+    alert_format_reason(error, u->origin, u->path, reason);
     if (r >= 0)
-        return vs_explain(-EIO, why, "HTTP status %d", r);
+        return vs_explain(-EIO, why, "HTTP status %d%s%s", r, reason[0] != '\0' ? ": " : "",
+                          reason);
     return vs_explain(r, why, "%s",
                       r == -EKEYREJECTED ? "its certificate is not trusted; see SSL_CERT_FILE"
                                          : vs_err_text(r));
+}
+
+int alert_url_post(struct alert_url *u, const char *json, char why[VS_WHY_BYTES])
+{
+    struct alert_request q;
+    int r = alert_format_request(u->format, json, &q);
+
+    if (r < 0)
+        return vs_explain(r, why, "%s", vs_err_text(r));
+    r = url_send(u, &q, why);
+    free(q.body);
+    return r;
+}
+
+int alert_url_get(struct alert_url *u, char why[VS_WHY_BYTES])
+{
+    const struct alert_request q = { .headers = { { "User-Agent", "V-Stack" } },
+                                     .header_count = 1 };
+
+    return url_send(u, &q, why);
 }
 
 /* ---- a command ---- */
@@ -120,6 +148,8 @@ static const char *const exported[][2] = {
     { "VSTACK_MOUNTPOINT", "mountpoint" },
     { "VSTACK_TIME", "time" },
     { "VSTACK_TEXT", "text" },
+    { "VSTACK_SPACE", "space" },
+    { "VSTACK_FILES", "files" },
 };
 #define INHERITED (sizeof(inherited) / sizeof(inherited[0]))
 #define EXPORTED  (sizeof(exported) / sizeof(exported[0]))

@@ -7,17 +7,22 @@
 
 #include "common/base/err.h"
 #include "common/http/one_request.h"
-#include "fs/mount/report/alert.h"
+#include "fs/mount/report/alert_format.h"
 
 struct alert_url {
     char origin[HTTP_ORIGIN_BYTES_MAX], path[HTTP_PATH_BYTES_MAX];
+    enum alert_format format;
     struct one_request request; /* one_request_cancel() ends the delivery */
 };
 
-/* Open the URL of `config`. Pair with alert_url_close() only after a success. */
-int alert_url_open(struct alert_url *u, const struct alert_config *config, char why[VS_WHY_BYTES]);
+/* Open `url`, or if that is NULL, the URL in `file`. `kind` is "alert" or "heartbeat". Pair with
+ * alert_url_close() only after a success. */
+int alert_url_open(struct alert_url *u, const char *kind, const char *url, const char *file,
+                   char why[VS_WHY_BYTES]);
 void alert_url_close(struct alert_url *u);
 int alert_url_post(struct alert_url *u, const char *json, char why[VS_WHY_BYTES]);
+/* Send a heartbeat. */
+int alert_url_get(struct alert_url *u, char why[VS_WHY_BYTES]);
 
 /* Run the program and wait for it. Its process group is killed when it takes too long, or soon
  * after *is_stopping is set. */

@@ -1,11 +1,17 @@
 /* space: adds up the room of the stores. */
 #include "fs/mount/report/space.h"
 #include "common/base/cleanup.h"
+#include "fs/mount/report/alert.h"
 #include "fs/mount/report/schemes.h"
 #include "fs/mount/report/statfs.h"
+#include "meta/client/trash_read.h"
+#include <stdio.h>
+
+#define DEFAULT_DATA_SHARE 0.6 /* of rs:3+2 */
 
 struct room {
     uint64_t size, used, free;
+    bool is_node_missing;
 };
 
 static void room_json(const struct room *r, struct vs_json *to)
@@ -46,7 +52,9 @@ static struct vs_json *space_stores(struct vsfs *fs, struct room *all)
         int64_t counted;
 
         store_set_health(&fs->stores, i, h);
-        r = (struct room){ h->total_bytes, h->payload_bytes, h->free_bytes };
+        r = (struct room){ .size = h->total_bytes,
+                           .used = h->payload_bytes,
+                           .free = h->free_bytes };
         if (store_set_is_removed(&fs->stores, i)) {
             h->state = STORE_DOWN;
             continue;
@@ -56,6 +64,7 @@ static struct vs_json *space_stores(struct vsfs *fs, struct room *all)
         vs_json_set_text(store, "state", states[h->state]);
         room_json(&r, store);
         vs_json_add(list, store);
+        all->is_node_missing |= h->state != STORE_UP;
         if (h->state == STORE_DOWN)
             continue;
         counted = disk_free(health, i);
@@ -65,6 +74,54 @@ static struct vs_json *space_stores(struct vsfs *fs, struct room *all)
             all->free += r.free - (counted < 0 ? 0 : (uint64_t)counted);
     }
     return list;
+}
+
+static void add_warning(const struct space_facts *f, int64_t days_left, struct vs_json *j)
+{
+    const bool in_gib = f->free_bytes >= (UINT64_C(1) << 30);
+    char text[ALERT_SPACE_BYTES], days[80] = "";
+
+    if (days_left >= 0)
+        snprintf(days, sizeof(days), ", which lasts %s %lld day%s at the recent rate",
+                 days_left > 0 ? "about" : "less than", days_left > 0 ? (long long)days_left : 1,
+                 days_left > 1 ? "s" : "");
+    snprintf(text, sizeof(text),
+             "%.1f %s is free%s; add a disk with `vstackfs node add DIR`, or delete files",
+             (double)f->free_bytes / (in_gib ? 1 << 30 : 1 << 20), in_gib ? "GiB" : "MiB", days);
+    vs_json_set_text(j, "warning", text);
+}
+
+/* `room_bytes` includes all trash, but held trash does not yield. The capacity includes what other
+ * programs have stored on the disks, and not the space that failure domains leave unusable. */
+static void add_outlook(struct vsfs *fs, const struct meta_stats *stats,
+                        const struct form_sums *forms, const struct room *all, struct vs_json *j)
+{
+    const double data_share = forms->all.stored_bytes > 0
+                                  ? (double)forms->all.bytes / (double)forms->all.stored_bytes
+                                  : DEFAULT_DATA_SHARE;
+    uint64_t taken =
+        all->size > all->free ? (uint64_t)((double)(all->size - all->free) * data_share) : 0;
+    struct space_facts f = { .now_s = vs_now_ns(fs->clock) / VS_NS_PER_S,
+                             .file_bytes = stats->logical_bytes,
+                             .is_node_missing = all->is_node_missing };
+    struct trash_state trash = { 0 };
+    struct space_outlook outlook;
+
+    if (vs_json_get_u64(j, "room_bytes", &f.free_bytes) < 0 ||
+        trash_state_read(fs->meta, &trash) < 0)
+        f.is_node_missing = true;
+    if (stats->brake[0] == '\0') {
+        const uint64_t yields = trash.bytes - trash.held_bytes;
+
+        f.free_bytes -= trash.held_bytes < f.free_bytes ? trash.held_bytes : f.free_bytes;
+        taken -= yields < taken ? yields : taken;
+    }
+    f.capacity_bytes = f.free_bytes + taken;
+    outlook = alerts_watch_space(fs->alerts, &f);
+    if (outlook.days_left >= 0)
+        vs_json_set_u64(j, "days_left", (uint64_t)outlook.days_left);
+    if (outlook.is_low)
+        add_warning(&f, outlook.days_left, j);
 }
 
 struct vs_json *space_json(struct vsfs *fs, const struct meta_stats *stats,
@@ -79,6 +136,7 @@ struct vs_json *space_json(struct vsfs *fs, const struct meta_stats *stats,
         vs_json_set_u64(j, "room_bytes", (uint64_t)film.f_bavail * film.f_frsize);
     stores = space_stores(fs, &all);
     room_json(&all, j);
+    add_outlook(fs, stats, forms, &all, j);
     form_sum_json(&forms->all, j);
     vs_json_set(j, "forms", form_sums_json(forms));
     schemes_add(fs, forms, j);

@@ -17,8 +17,8 @@
 struct rig {
     char dir[TEMP_DIR_BYTES], command[TEMP_DIR_BYTES + 16], log[TEMP_DIR_BYTES + 16];
     struct alerts *alerts;
-    /* One character for each check: '.' ok, '?' unknown, a digit: that node is down. The last one
-     * is repeated. */
+    /* One character for each check: '.' ok, '?' unknown, a digit: that node is down, a letter:
+     * the disk of node 1, 2, ... is failing. The last one is repeated. */
     const char *script;
     _Atomic size_t checks;
 };
@@ -53,6 +53,10 @@ static bool check(void *arg, struct alert_status *ret)
     ret->verdict.state = c == '.' ? VERDICT_OK : VERDICT_DEGRADED;
     ret->verdict.cause = c == '.' ? "none" : "node_down";
     snprintf(ret->verdict.advice, sizeof(ret->verdict.advice), "check %zu", at);
+    if (c >= 'a') {
+        ret->verdict.cause = "disk_failing";
+        c = (char)(c - 'a' + '1');
+    }
     if (c != '.')
         snprintf(ret->nodes, sizeof(ret->nodes), "n%c", c);
     return c != '?';
@@ -91,6 +95,14 @@ static void only_confirmed_changes_are_sent(void **state)
 
     start(x, "", "??..3..4.111?1122.");
     await_true(log_is(x, "ok>degraded:n1\ndegraded>degraded:n2\ndegraded>ok:\n", false));
+}
+
+static void another_cause_or_node_is_sent_in_the_same_state(void **state)
+{
+    struct rig *x = *state;
+
+    start(x, "", ".aabb22");
+    await_true(log_is(x, "ok>degraded:n1\ndegraded>degraded:n2\ndegraded>degraded:n2\n", false));
 }
 
 static void a_fault_at_the_start_is_sent(void **state)
@@ -138,6 +150,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(only_confirmed_changes_are_sent),
+        TEST(another_cause_or_node_is_sent_in_the_same_state),
         TEST(a_fault_at_the_start_is_sent),
         TEST(a_failing_receiver_gets_the_newest_alerts_later),
         TEST(a_bad_url_is_refused_without_being_quoted),
