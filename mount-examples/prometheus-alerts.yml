@@ -58,6 +58,14 @@ groups:
           summary: "Node {{ $labels.store }} is down"
           action: "Bring its disk or machine back, or `vstackfs node replace {{ $labels.store }} DIR`"
 
+      - alert: VstackDiskFailing
+        expr: vstack_node_failing == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of node {{ $labels.node }} is failing"
+          action: "`vstackfs nodes` shows its serial number; replace it with `vstackfs node replace {{ $labels.node }} DIR`"
+
       - alert: VstackStoreReadonly
         expr: vstack_mount_stores{state="readonly"} > 0
         for: 5m

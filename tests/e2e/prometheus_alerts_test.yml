@@ -15,6 +15,7 @@ tests:
       - { series: 'vstack_mount_store_up{store="n1"}', values: 1x200 }
       - { series: 'vstack_mount_stores{state="draining"}', values: 1x200 }
       - { series: 'vstack_mount_stores{state="readonly"}', values: 0x200 }
+      - { series: 'vstack_node_failing{node="n1"}', values: 0x200 }
       - { series: vstack_mount_free_bytes, values: 50x200 }
       - { series: vstack_mount_disk_bytes, values: 100x200 }
       - { series: vstack_mount_stalls_total, values: 0x50 1x150 }
@@ -27,6 +28,7 @@ tests:
       - { alertname: VstackChunksLost, eval_time: 105m }
       - { alertname: VstackChunksAtRisk, eval_time: 100m }
       - { alertname: VstackStoreDown, eval_time: 105m }
+      - { alertname: VstackDiskFailing, eval_time: 105m }
       - { alertname: VstackStoreReadonly, eval_time: 105m }
       - { alertname: VstackSpaceShort, eval_time: 105m }
       - { alertname: VstackStalls, eval_time: 55m }
@@ -41,6 +43,7 @@ tests:
       - { series: vstack_mount_chunks_at_risk, values: 7x200 }
       - { series: 'vstack_mount_store_up{store="n1"}', values: 0x200 }
       - { series: 'vstack_mount_stores{state="readonly"}', values: 2x200 }
+      - { series: 'vstack_node_failing{node="n1"}', values: 1x200 }
       - { series: vstack_mount_free_bytes, values: 4x200 }
       - { series: vstack_mount_disk_bytes, values: 100x200 }
       - { series: vstack_mount_stalls_total, values: 0+1x200 }
@@ -55,6 +58,7 @@ tests:
           - { labels: '{alertname="VstackReplicaDown"}', value: 1 }
           - { labels: '{alertname="VstackChunksLost"}', value: 1 }
           - { labels: '{alertname="VstackStoreDown"}', value: 1 }
+          - { labels: '{alertname="VstackDiskFailing"}', value: 1 }
           - { labels: '{alertname="VstackStoreReadonly"}', value: 1 }
           - { labels: '{alertname="VstackSpaceShort"}', value: 1 }
           - { labels: '{alertname="VstackStalls"}', value: 1 }
