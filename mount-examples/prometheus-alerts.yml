@@ -59,12 +59,12 @@ groups:
           action: "Bring its disk or machine back, or `vstackfs node replace {{ $labels.store }} DIR`"
 
       - alert: VstackDiskFailing
-        expr: vstack_node_failing == 1
+        expr: vstack_mount_store_failing == 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The disk of node {{ $labels.node }} is failing"
-          action: "`vstackfs nodes` shows its serial number; replace it with `vstackfs node replace {{ $labels.node }} DIR`"
+          summary: "The disk of node {{ $labels.store }} (serial {{ $labels.serial }}) may be failing"
+          action: "`vstackfs nodes` shows why; run `vstackfs node drain {{ $labels.store }}`, or acknowledge the warning"
 
       - alert: VstackStoreReadonly
         expr: vstack_mount_stores{state="readonly"} > 0

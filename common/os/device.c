@@ -331,14 +331,6 @@ static uint64_t sum_of_stat(const char *dir, unsigned read_field, unsigned write
     return sum;
 }
 
-uint64_t device_io_count(dev_t dev)
-{
-    char dir[64];
-
-    snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-    return sum_of_stat(dir, 1, 5);
-}
-
 static bool is_gone(const char *dir, unsigned depth, uint64_t *sectors);
 
 /* An array with one working member may still serve, and a list that is empty proves nothing. */

@@ -32,8 +32,6 @@ struct device_identity {
 
 /* Identify the file system of an open directory. */
 void device_identify(int dir_fd, struct device_identity *ret);
-/* Return the number of reads and writes that a block device has completed; 0 if it is unknown. */
-uint64_t device_io_count(dev_t dev);
 /* Ask the kernel about the block devices of a file system, without any I/O to them. *ret_sectors is
  * the number of sectors that they have read and written, or 0 if it is unknown. `root` is as below.
  * -ENODEV: each of them was removed, is offline, or has no capacity any more. */

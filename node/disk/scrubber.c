@@ -354,17 +354,21 @@ static bool is_paused(const struct sb_store *s)
     return pass_running(&s->scrubber.pos) && !pass_may_read(s) && s->scrubber.at == 0;
 }
 
-/* Estimate the seconds from the start of a pass to its end. */
-static uint64_t pass_duration_s(const struct sb_store *s)
+/* Estimate the bytes that the scrub reads per second. */
+static uint64_t read_rate(const struct sb_store *s)
 {
     const struct sb_scrubber *sc = &s->scrubber;
     uint64_t bytes_s = SCRUB_GUESS_BYTES_S;
 
     if (sc->timed_bytes >= SCRUB_TIMED_BYTES_MIN)
         bytes_s = sc->timed_bytes / (uint64_t)(sc->timed_ns / VS_NS_PER_S + 1) + 1;
-    if (bytes_s > s->config.scrub_bytes_s)
-        bytes_s = s->config.scrub_bytes_s;
-    return scrub_window_pass_s(s->config.scrub_window, s->live_bytes, bytes_s);
+    return bytes_s < s->config.scrub_bytes_s ? bytes_s : s->config.scrub_bytes_s;
+}
+
+/* Estimate the seconds from the start of a pass to its end. */
+static uint64_t pass_duration_s(const struct sb_store *s)
+{
+    return scrub_window_pass_s(s->config.scrub_window, s->live_bytes, read_rate(s));
 }
 
 static void progress_locked(struct sb_store *s, struct sb_scrub_progress *ret)
@@ -401,6 +405,7 @@ void sb_store_scrub_progress(struct chunk_store *base, struct sb_scrub_progress 
 void sb_scrubber_health(struct sb_store *s, struct store_health *ret)
 {
     const struct sb_scrubber *sc = &s->scrubber;
+    const uint64_t done_bytes = sc->pos.done_bytes + sc->at_bytes;
 
     ret->verified_s = sc->pos.ended_ns / (uint64_t)VS_NS_PER_S;
     ret->is_scrubbing = sc->runs && (sc->is_requested || pass_running(&sc->pos));
@@ -410,6 +415,9 @@ void sb_scrubber_health(struct sb_store *s, struct store_health *ret)
         ret->scrub_period_s = s->config.scrub_period_s;
     }
     /* An estimate, because health is read often and the exact total needs a pass over the files. */
-    if (ret->is_scrubbing && !sc->is_requested)
-        ret->scrub_percent = store_scrub_percent(sc->pos.done_bytes + sc->at_bytes, s->live_bytes);
+    if (!ret->is_scrubbing || sc->is_requested)
+        return;
+    ret->scrub_percent = store_scrub_percent(done_bytes, s->live_bytes);
+    if (done_bytes < s->live_bytes && read_rate(s) > 0)
+        ret->scrub_left_s = (s->live_bytes - done_bytes) / read_rate(s) + 1;
 }

@@ -111,6 +111,7 @@ static void report_scrub(const struct vs_json *scrub, struct store_health *h)
     (void)vs_json_get_u64(scrub, "ended_s", &h->verified_s);
     (void)vs_json_get_bool(scrub, "running", &h->is_scrubbing);
     (void)vs_json_get_bool(scrub, "paused", &h->is_scrub_paused);
+    (void)vs_json_get_u64(scrub, "left_s", &h->scrub_left_s);
     (void)vs_json_get_u64(scrub, "needs_s", &h->scrub_needs_s);
     (void)vs_json_get_u64(scrub, "period_s", &h->scrub_period_s);
     (void)vs_json_get_u64(scrub, "done_bytes", &done);

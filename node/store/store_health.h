@@ -73,6 +73,7 @@ struct store_health {
     uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */
     bool is_scrubbing;        /* a scrub pass is running */
     uint8_t scrub_percent;    /* of that pass */
+    uint64_t scrub_left_s;    /* of reading, without pauses; 0: unknown */
     bool is_scrub_paused;     /* that pass waits for its time window */
     /* If a pass takes longer than its period: both in seconds. Otherwise 0. */
     uint64_t scrub_needs_s, scrub_period_s;

@@ -15,7 +15,7 @@ tests:
       - { series: 'vstack_mount_store_up{store="n1"}', values: 1x200 }
       - { series: 'vstack_mount_stores{state="draining"}', values: 1x200 }
       - { series: 'vstack_mount_stores{state="readonly"}', values: 0x200 }
-      - { series: 'vstack_node_failing{node="n1"}', values: 0x200 }
+      - { series: 'vstack_mount_store_failing{store="n1"}', values: 0x200 }
       - { series: vstack_mount_free_bytes, values: 50x200 }
       - { series: vstack_mount_disk_bytes, values: 100x200 }
       - { series: vstack_mount_stalls_total, values: 0x50 1x150 }
@@ -43,7 +43,7 @@ tests:
       - { series: vstack_mount_chunks_at_risk, values: 7x200 }
       - { series: 'vstack_mount_store_up{store="n1"}', values: 0x200 }
       - { series: 'vstack_mount_stores{state="readonly"}', values: 2x200 }
-      - { series: 'vstack_node_failing{node="n1"}', values: 1x200 }
+      - { series: 'vstack_mount_store_failing{store="n1"}', values: 1x200 }
       - { series: vstack_mount_free_bytes, values: 4x200 }
       - { series: vstack_mount_disk_bytes, values: 100x200 }
       - { series: vstack_mount_stalls_total, values: 0+1x200 }

@@ -249,7 +249,7 @@ const struct cli_command cli_commands[] = {
     { "scrub", "[ID]", cli_scrub, "--wait --json --mount", "verify all data on the disks now",
       "Starts a background scrub of node ID, or of all nodes, at once, even outside "
       "--scrub-window. An unfinished pass is continued. Damaged fragments are repaired. "
-      "vstackfs status --json shows the progress.",
+      "vstackfs status shows the progress; --wait waits for the end.",
       "vstackfs scrub n2" },
     { "gc", "[MOUNT]", cli_gc, "--yes --json --mount", "list or delete orphaned fragments",
       "Counts the fragments that the metadata does not refer to. Garbage collection is "

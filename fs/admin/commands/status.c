@@ -142,6 +142,8 @@ static void status_print(const struct vs_json *j)
     cli_print_escaped(cli_text(j, "advice"));
     putchar('\n');
     status_print_lost(j);
+    if (vs_json_get_text(vs_json_get(j, "space"), "warning") != NULL)
+        printf("  low on space: %s\n", cli_text(vs_json_get(j, "space"), "warning"));
     status_print_counts(j);
     status_print_tolerance(vs_json_get(j, "tolerates"));
     if (vs_json_get(j, "metas") != NULL)

@@ -235,7 +235,9 @@ void work_view_status(struct lines *l, const struct vs_json *status)
     if (w.obstacle[0] != '\0')
         lines_add(l, "  conversion is blocked: %s", w.obstacle);
     for (; n != NULL; n = vs_json_next(n)) {
-        w = (struct work){ .node = text_of(n, "id"), .total = 100 };
+        w = (struct work){ .node = text_of(n, "id"),
+                           .total = 100,
+                           .left_s = past_number(n, "scrub_left_s") };
         if (vs_json_get_u64(n, "scrub_percent", &w.done) == 0 &&
             vs_json_get(n, "scrub_paused") == NULL)
             add_line(l, "  ", "scrub", w.node, &w);

@@ -7,7 +7,7 @@
 #include "fs/mount/daemon/path_memo.h"
 #include "fs/mount/peers/mount_lease.h"
 #include "fs/mount/point/mount_point.h"
-#include "fs/mount/report/alert_check.h"
+#include "fs/mount/report/alert.h"
 #include "node/disk/store.h"
 #include <stdio.h>
 #include <string.h>
@@ -368,7 +368,6 @@ int mount_options_parse(struct mount_options *o, int argc, char **argv, char why
         return refuse(why, "missing mount point; see vstackfs mount --help");
     o->fs.read_only = (o->flags & MOUNT_FLAG_RDONLY) != 0;
     r = mount_absolute(o, o->operands[o->operands[1] != NULL], &o->fs.mountpoint, why);
-    o->alerts.check = alert_check_mount;
     o->alerts.mountpoint = o->fs.mountpoint;
     o->alerts.interval_ms = o->alert_interval_s * 1000;
     if (r == 0 && o->operands[1] != NULL && o->fs.data_dir == NULL && o->fs.cluster_file == NULL)

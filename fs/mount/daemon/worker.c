@@ -20,6 +20,7 @@
 #include "fs/mount/fuse/ops.h"
 #include "fs/mount/fuse/takeover.h"
 #include "fs/mount/inode/handover.h"
+#include "fs/mount/report/alert_check.h"
 #include "fs/mount/report/history.h"
 #include "fs/mount/report/status.h"
 #include "fs/mount/start/vsfs_start.h"
@@ -56,23 +57,6 @@ void worker_set_limits(void)
 }
 
 /* ---- serving ---- */
-
-static bool mount_check_for_alerts(void *arg, struct alert_status *ret)
-{
-    struct vsfs *fs = arg;
-
-    status_verdict(fs, &ret->verdict);
-    for (unsigned i = 0; ret->verdict.state != VERDICT_OK && i < fs->stores.count; i++) {
-        size_t len = strlen(ret->nodes);
-        struct store_health h;
-
-        store_set_health(&fs->stores, i, &h);
-        if ((h.state != STORE_UP || h.is_failing) && !store_set_is_removed(&fs->stores, i))
-            snprintf(ret->nodes + len, sizeof(ret->nodes) - len, "%s%s", len > 0 ? " " : "",
-                     fs->stores.entries[i].name);
-    }
-    return strcmp(ret->verdict.cause, "not_counted") != 0;
-}
 
 struct listener {
     struct vsfs *fs;
@@ -113,7 +97,7 @@ int worker_serve(struct vsfs *fs, int link, const char *greeting)
         vs_error("mount %s: cannot communicate with its supervisor -> exiting", fs->opt.mountpoint);
         _exit(1);
     }
-    if (alerts_start(fs->alerts, mount_check_for_alerts, fs) < 0)
+    if (alerts_start(fs->alerts, alert_check_mount, fs) < 0)
         vs_error("mount %s: cannot start the threads for alerts -> none will be sent",
                  fs->opt.mountpoint);
     if (history_start(fs) < 0)

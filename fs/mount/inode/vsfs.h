@@ -116,7 +116,7 @@ struct vsfs {
     struct inode_table *inodes;
     struct provisional *provisional;
     struct inbox *inbox;
-    struct alerts *alerts; /* owned by fs/mount/daemon/mount.c; NULL without a receiver */
+    struct alerts *alerts; /* owned by fs/mount/daemon/mount.c */
     struct media_worker *media;
     struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */
     struct store_watch *watch;

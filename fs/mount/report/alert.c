@@ -391,7 +391,7 @@ int alerts_start(struct alerts *a, alert_check_fn *check, void *arg)
 {
     if (a == NULL || a->receiver_count == 0)
         return 0;
-    a->check = a->config.check != NULL ? a->config.check : check;
+    a->check = check;
     a->check_arg = arg;
     for (unsigned i = 0; i < a->receiver_count; i++)
         vs_worker_start(&a->receivers[i].worker, "vs-alert", 0, VS_WORKER_NEVER, receiver_run);

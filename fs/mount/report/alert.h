@@ -41,7 +41,6 @@ struct alert_config {
     const char *url_file; /* has the URL, instead of `url` */
     const char *heartbeat_url, *heartbeat_url_file;
     const char *mountpoint;
-    alert_check_fn *check;  /* if set, it is used instead of the one given to alerts_start() */
     bool names_files;       /* Receivers may see the paths of lost files. */
     unsigned space_percent; /* see struct space_watch */
     unsigned interval_ms;   /* between checks; 0: 30 s */

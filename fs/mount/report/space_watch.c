@@ -2,13 +2,12 @@
 #include "fs/mount/report/space_watch.h"
 #include <string.h>
 
-#define HOUR_S   INT64_C(3600)
-#define DAY_S    (24 * HOUR_S)
-#define LOW_DAYS 30
-#define DAYS_MAX 36500
-#define CLEAR_PERCENT                                                                              \
-    125 /* of the thresholds, so that a library near one causes a single alert                     \
-         */
+#define HOUR_S        INT64_C(3600)
+#define DAY_S         (24 * HOUR_S)
+#define LOW_DAYS      30
+#define DAYS_MAX      36500
+/* Of the thresholds, so that a library near one causes a single alert. */
+#define CLEAR_PERCENT 125
 
 static void drop_oldest(struct space_watch *w)
 {

@@ -75,6 +75,8 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
         vs_json_set_u64(j, "verified_s", h->verified_s);
     if (h->is_scrubbing)
         vs_json_set_u64(j, "scrub_percent", h->scrub_percent);
+    if (h->scrub_left_s > 0)
+        vs_json_set_u64(j, "scrub_left_s", h->scrub_left_s);
     if (h->is_scrub_paused)
         vs_json_set_bool(j, "scrub_paused", true);
     if (h->scrub_needs_s > 0) {
@@ -305,11 +307,6 @@ struct vs_json *status_json_recent(struct vsfs *fs, int *ret_status)
 
     *ret_status = j != NULL ? 0 : -ENOMEM;
     return j;
-}
-
-void status_verdict(struct vsfs *fs, struct verdict *ret)
-{
-    vs_json_free(status_make(fs, true, ret));
 }
 
 struct vs_json *status_json_with_verdict(struct vsfs *fs, bool is_recent_enough,

@@ -13,11 +13,8 @@ struct vs_json *status_json(struct vsfs *fs, int *ret_status);
 /* The same for those who ask every few seconds: the numbers of chunks may be older
  * (census_keeper_get()), and lost files need not be named. */
 struct vs_json *status_json_recent(struct vsfs *fs, int *ret_status);
-/* Return only the verdict of status_json_recent(), for background threads. It must return before
- * vsfs_stop() begins. The cause "not_counted" is no fault: the chunks are still being counted.
- */
-void status_verdict(struct vsfs *fs, struct verdict *ret);
-/* Return both the report, as status_json_recent() or status_json() does, and its verdict. */
+/* Return both the report, as status_json_recent() or status_json() does, and its verdict. The
+ * call must return before vsfs_stop() begins. */
 struct vs_json *status_json_with_verdict(struct vsfs *fs, bool is_recent_enough,
                                          struct verdict *ret);
 
