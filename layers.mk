@@ -133,6 +133,9 @@ ROOMS += node/s3
 # A node on a local disk: superblock files
 ROOMS += node/disk
 
+# What a node knows of its physical disk: standby, SMART data, and the history of its faults
+ROOMS += node/drive
+
 # The interface common to all kinds of node; fragments
 ROOMS += node/store
 

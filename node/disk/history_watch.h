@@ -1,4 +1,4 @@
-/* history_watch: feeds the history of a node's disk (node/disk/history.h), and keeps it in the
+/* history_watch: feeds the history of a node's disk (node/drive/history.h), and keeps it in the
  * node's directory.
  *
  * Happy path: each check of the directory passes on the read counters and new SMART data. The file
@@ -8,7 +8,7 @@
 #define VS_NODE_DISK_HISTORY_WATCH_H
 
 #include "common/os/file_io.h"
-#include "node/disk/history.h"
+#include "node/drive/history.h"
 
 #define SB_HISTORY_NAME "history"
 

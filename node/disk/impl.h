@@ -19,8 +19,8 @@
 #include "node/disk/probe.h"
 #include "node/disk/read.h"
 #include "node/disk/scrub.h"
-#include "node/disk/standby.h"
 #include "node/disk/tombs.h"
+#include "node/drive/standby.h"
 #include "node/store/store_hold.h"
 
 #define SB_PREALLOCATE_BYTES  (64ull << 20)

@@ -1,5 +1,5 @@
 /* history: a warning needs repetition, growth or the drive's own word, and can be acknowledged. */
-#include "node/disk/history.h"
+#include "node/drive/history.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

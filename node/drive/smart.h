@@ -6,8 +6,8 @@
  * removed disk from its successor. Failure: what cannot be read is unknown, never failing.
  *
  * Threads: any. No call reaches the disk. */
-#ifndef VS_NODE_DISK_SMART_H
-#define VS_NODE_DISK_SMART_H
+#ifndef VS_NODE_DRIVE_SMART_H
+#define VS_NODE_DRIVE_SMART_H
 
 #include "common/base/disk_json.h"
 #include "common/os/text_file.h"

@@ -1,5 +1,5 @@
 /* history: the rules for warnings about a disk, and the stored form of its history. */
-#include "node/disk/history.h"
+#include "node/drive/history.h"
 #include "common/base/assert.h"
 #include <inttypes.h>
 #include <stdio.h>

@@ -5,11 +5,11 @@
  * accepts the present state; anything worse warns again.
  *
  * No I/O; times are arguments, in seconds since 1970. Threads: the owner serialises calls. */
-#ifndef VS_NODE_DISK_HISTORY_H
-#define VS_NODE_DISK_HISTORY_H
+#ifndef VS_NODE_DRIVE_HISTORY_H
+#define VS_NODE_DRIVE_HISTORY_H
 
 #include "common/base/disk_set.h"
-#include "node/disk/smart.h"
+#include "node/drive/smart.h"
 
 #define HISTORY_INCIDENTS_MAX    8
 #define HISTORY_INCIDENT_S       86400 /* or until the next scrub pass */

@@ -1,5 +1,5 @@
 /* smart: the members are those of smartmontools 7.0 and later. */
-#include "node/disk/smart.h"
+#include "node/drive/smart.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/decimal.h"

@@ -1,6 +1,6 @@
 /* smart: the output of smartctl for each kind of drive. The samples are written after its schema.
  */
-#include "node/disk/smart.h"
+#include "node/drive/smart.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

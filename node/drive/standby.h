@@ -6,8 +6,8 @@
  * never becomes idle, so it is not mistaken for one that spins up.
  *
  * Pure; times are arguments. Threads: none; the owner serialises calls. */
-#ifndef VS_NODE_DISK_STANDBY_H
-#define VS_NODE_DISK_STANDBY_H
+#ifndef VS_NODE_DRIVE_STANDBY_H
+#define VS_NODE_DRIVE_STANDBY_H
 
 #include <stdbool.h>
 #include <stdint.h>

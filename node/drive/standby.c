@@ -1,5 +1,5 @@
 /* standby: follows the activity of a disk. Nothing here can fail. */
-#include "node/disk/standby.h"
+#include "node/drive/standby.h"
 
 #include "common/base/clock.h"
 

@@ -1,6 +1,6 @@
 /* standby: a disk that rests is idle; one that stops in the middle of its work is not. */
 #include "common/base/clock.h"
-#include "node/disk/standby.h"
+#include "node/drive/standby.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
