@@ -13,6 +13,9 @@ ROOMS += fs/admin/cluster
 # One machine of a cluster: the list of machines, and the certificates, settings and units that follow from it; recovery from the loss of all replicas
 ROOMS += fs/admin/setup
 
+# The copy engine of import and export: scanning, copying, verifying and deleting
+ROOMS += fs/admin/copy
+
 # What the commands share: the table of options, finding a mount, reading its reports
 ROOMS += fs/admin/support
 

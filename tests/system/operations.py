@@ -5,6 +5,7 @@ step, World.check() compares the library and the trash with the model.
 """
 import random
 
+import copy_operations as copies
 import disk_operations as disks
 import file_operations as files
 import process_operations as processes
@@ -33,6 +34,8 @@ TABLE = [
     (files.write_cut_video, 'safe', 2),
     (files.delete_original, 'safe', 4),
     (files.compare_original, 'safe', 1),
+    (copies.import_file, 'copy', 5),
+    (copies.export_folder, 'copy', 3),
     (trash.restore_deleted, 'trash', 5),
     (trash.restore_any, 'trash', 4),
     (trash.undo, 'trash', 6),
@@ -72,6 +75,8 @@ TABLE = [
 ]
 BY_NAME = {function.__name__: function for function, _, _ in TABLE}
 GROUPS = sorted({group for _, group, _ in TABLE} - {'basic'})
+# Every third seed has 'copy'. Sampling it would change the sequences of the seeds that are kept as regression tests.
+SAMPLED_GROUPS = [group for group in GROUPS if group != 'copy']
 
 
 def sequence(seed, length, groups=(), without=()):
@@ -80,7 +85,9 @@ def sequence(seed, length, groups=(), without=()):
     Each seed mixes only some of the groups, because two features meet more often when few others are in between.
     """
     dice = random.Random(seed)
-    chosen = {'basic', *groups, *dice.sample(GROUPS, dice.choice((2, 3, 4, 6)))}
+    chosen = {'basic', *groups, *dice.sample(SAMPLED_GROUPS, dice.choice((2, 3, 4, 6)))}
+    if seed % 3 == 2:
+        chosen.add('copy')
     rows = [(function.__name__, weight) for function, group, weight in TABLE
             if group in chosen and function.__name__ not in without]
     names = dice.choices([name for name, _ in rows], [weight for _, weight in rows], k=length)

@@ -53,6 +53,21 @@ const struct cli_command cli_commands[] = {
       "copy. Only --original proves that a copy is complete.",
       "vstackfs safe /mnt/videos/wedding.mkv\n"
       "vstackfs safe /mnt/videos/Holiday --original /media/card/Holiday" },
+    { "import", "SOURCE... DEST", cli_import, "--move --dry-run --force --progress --json",
+      "copy or move directories into the library",
+      "Merges the contents of each SOURCE into the existing directory DEST, with hard links, holes "
+      "and attributes, and never overwrites. With --move, a source file is deleted once its copy "
+      "has its full redundancy and was read back from the nodes. The exit status is 0 only if "
+      "nothing is left. After an interruption, the same command continues.",
+      "vstackfs import --move --dry-run /mnt/disk1 /mnt/disk2 /mnt/videos\n"
+      "vstackfs import /media/card/DCIM /mnt/videos/Holiday", .is_strict = true },
+    { "export", "SOURCE DISK...", cli_export, "--move --dry-run --force --progress --json",
+      "copy or move files out to plain disks",
+      "Spreads the contents of the directory SOURCE over the DISKs, and never overwrites. With "
+      "--move, a file is deleted from the library once its copy was read back from the disk; the "
+      "trash is off for SOURCE until the command exits. The exit status is 0 only if nothing is "
+      "left. After an interruption, the same command continues.",
+      "vstackfs export --move /mnt/videos /mnt/disk1 /mnt/disk2", .is_strict = true },
     { "info", "FILE", cli_info, "--chunks --json", "show how a file is stored",
       "Prints the state, redundancy scheme, size, duration and checksum of FILE.",
       "vstackfs info /mnt/videos/wedding.mkv --chunks" },

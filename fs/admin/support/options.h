@@ -28,7 +28,7 @@ struct cli_args {
     struct s3_place_options bucket;
     const char *data, *into;
     uint16_t id;
-    bool set_aside, dry_run;
+    bool set_aside, dry_run, move;
     const char *since;
     const char *scrub_window, *scrub_period;
     const char *dir;

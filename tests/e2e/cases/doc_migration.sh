@@ -1,50 +1,35 @@
 #!/usr/bin/env bash
-# The commands of docs/MIGRATION.md move full disks into a library that starts on two empty ones, and out again.
-# long/migration.sh runs the page's own example of six disks.
+# The commands of docs/MIGRATION.md turn full disks into a library in place, and back, while a mergerfs pool serves the files.
+# Each direction is first killed KILLS times. long/migration.sh runs the page's own example of six disks.
 . "$(dirname "$0")/../doc_lib.sh"
 . "$ROOT/tests/e2e/small_disk_lib.sh"
-unset VSTACK_TRASH_DAYS
+command -v mergerfs >/dev/null || skip "mergerfs is not installed"
 
-DISKS=${DISKS:-2} DISK_MIB=${DISK_MIB:-64} VIDEO_MIB=${VIDEO_MIB:-1}
-export disk scheme directory
+DISKS=${DISKS:-3} DISK_MIB=${DISK_MIB:-64} VIDEO_MIB=${VIDEO_MIB:-2} FULL_PERCENT=${FULL_PERCENT:-40} KILLS=${KILLS:-2}
+export scheme=rs:$DISKS+2
+RANDOM=${SEED:-1}
 
 at_exit() {
+    ! mountpoint -q /mnt/pool || umount -l /mnt/pool
     unmount_small_disks /mnt/new[12] /mnt/disk[0-9]*
 }
 
-# The page waits a minute between two checks. A loop that does not end is stopped after PATIENCE_S.
-sleep() {
-    command sleep 0.2
-    [ "$SECONDS" -lt "$PATIENCE_S" ] || kill "$PPID" $$
-}
-export -f sleep
-export PATIENCE_S
-
-# step HEADING: the variables are set here, and the machine's caches are left alone.
 step() {
-    typed docs/MIGRATION.md "$1" '^(disk|scheme|directory)=|drop_caches'
+    typed docs/MIGRATION.md "$1" '^scheme='
 }
 
-# keeps_files DIR LINE: this line of the page must fail, and delete nothing in DIR.
-keeps_files() {
-    local before
-    before=$(find "$1" | sort)
-    refute bash -c "$2" >"$WORK/output"
-    equal "files in $1" "$(find "$1" | sort)" "$before"
-}
-
-# contents DIR...: what a union of the directories shows.
+# contents DIR...: what a union of the directories shows, and which names are hard links.
 contents() {
     local dir
-    for dir; do fingerprint "$dir/Shows"; done | awk -F '\t' '$2 != "d"' | sort -u
+    for dir; do
+        fingerprint "$dir/Shows"
+        find "$dir/Shows" -type f -links +1 -printf '%P %n\n'
+    done | sort -u
 }
 
-# The page does not wait for the space of deleted data to return, because a real disk has much more to spare.
-has_free_mib() {
-    status_is ".space | .removed_chunks == 0 and ([.stores[].free_bytes] | min) >= $1 * $MIB" true
-}
-is_released() {
-    [ $(($(stat -f -c '%f * 100 / %b' "$1"))) -ge 95 ]
+# For small_disk: data disks reserve no blocks for root.
+mkfs.ext4() {
+    command mkfs.ext4 -m 0 "$@"
 }
 
 new_disk() {
@@ -53,17 +38,54 @@ new_disk() {
     mount --move "$CASE_DIR/$1" "/mnt/$1"
 }
 
-# fill_source NUMBER: to 75 %, because a small disk has more overhead, and with a directory that all disks share.
 fill_source() {
     local dir=/mnt/disk$1/Shows/$1 bytes n
-    bytes=$(($(stat -f -c '%a * %S' "/mnt/disk$1") * 75 / 100))
+    bytes=$(($(stat -f -c '%a * %S' "/mnt/disk$1") * FULL_PERCENT / 100))
     mkdir -p "$dir"
-    for n in $(seq $((bytes / MIB / VIDEO_MIB))); do make_bytes "$dir/episode $n.ts" $((VIDEO_MIB * MIB - 4096)); done
+    for n in $(seq $((bytes / MIB / VIDEO_MIB))); do
+        head -c $((VIDEO_MIB * MIB - 4096)) /dev/urandom >"$dir/episode $n.ts"
+        ln "$dir/episode $n.ts" "$dir/seeding $n.ts"
+    done
     echo "show $1" >"$dir/tvshow.nfo"
-    ln "$dir/episode 1.ts" "$dir/seeding.ts"
     ln -s "episode 2.ts" "$dir/next"
     chown "$NOBODY" "$dir/episode 2.ts"
-    touch -h -d 2020-01-01 "$dir"/*.ts "$dir/next" # rsync ignores a difference of less than a second
+}
+
+# Prints the bytes that the disks have read and written.
+disk_traffic() {
+    local disk
+    for disk in /mnt/disk[0-9]* /mnt/new[12]; do
+        sync -f "$disk"
+        cat "/sys/dev/block/$(mountpoint -d "$disk")/stat"
+    done | awk '{ read += $3; written += $7 } END { printf "%.0f %.0f\n", read * 512, written * 512 }'
+}
+
+# report_traffic WHAT BEFORE FINAL_BYTES
+report_traffic() {
+    echo "$2 $(disk_traffic)" | awk -v what="$1" -v size="$3" '{
+        printf "%s: final size %.0f, read %.0f, written %.0f (%.2f times)\n", what, size, $3 - $1, $4 - $2, ($4 - $2) / size }'
+}
+
+# kill_repeatedly ARGUMENT...: each run is killed at a random moment after it has begun to copy.
+kill_repeatedly() {
+    local pid hits=0 code
+    for _ in $(seq "$KILLS"); do
+        : >progress
+        vstackfs "$@" --progress >>runs 2>>progress &
+        pid=$! code=0
+        until [ -s progress ] || process_gone "$pid"; do sleep 0.01; done
+        sleep "0.$(printf %03d $((RANDOM % 200)))"
+        kill -KILL "$pid" 2>/dev/null || :
+        wait "$pid" 2>/dev/null || code=$?
+        [ "$code" -eq 0 ] || equal "exit status of $1: $(cat runs progress)" "$code" 137
+        hits=$((hits + (code != 0)))
+        plays
+    done
+    echo "$1: killed $hits times"
+}
+
+plays() {
+    cmp first.ts "/mnt/pool/Shows/1/episode 1.ts"
 }
 
 new_disk new1
@@ -72,58 +94,39 @@ for i in $(seq "$DISKS"); do
     new_disk "disk$i"
     fill_source "$i"
 done
-contents /mnt/disk[0-9]* >"$CASE_DIR/before"
-
-# ---- in ------------------------------------------------------------------------------------------
+mkdir /mnt/pool
+cp "/mnt/disk1/Shows/1/episode 1.ts" first.ts
+contents /mnt/disk[0-9]* >before
 
 step "## Create the library"
-for i in $(seq "$DISKS"); do
-    disk=/mnt/disk$i scheme=rs:$((i + 1))+1
-    [ "$i" -lt "$DISKS" ] || scheme=rs:$DISKS+2
-    echo "round $i, after $SECONDS s"
-    if [ "$i" -eq 2 ]; then # Another file has the path, size and time of one that was copied from the first disk.
-        mkdir "$disk/Shows/1"
-        echo "show X" >"$disk/Shows/1/tvshow.nfo"
-        touch -r "$MNT/Shows/1/tvshow.nfo" "$disk/Shows/1/tvshow.nfo"
-    fi
-    await "$PATIENCE_S" status_is ".space.room_bytes > $(du -sb "$disk" | cut -f 1) * 1.1" true
-    step "### 1. Copy a disk"
-    if [ "$i" -eq 2 ]; then
-        erase=$(grep 'rsync.*-delete' "$ROOT/docs/MIGRATION.md")
-        keeps_files "$disk" "$erase"
-        finds -x '/mnt/videos/Shows/1/tvshow.nfo: no: the content differs from the original' <"$WORK/output"
-        keeps_files "$disk" "exec >/dev/full; $erase" # as on a full system disk
-        rm -r "$disk/Shows/1"
-    fi
-    step "### 2. Verify the copy, and erase the disk"
-    step "### 3. Add the disk, and convert"
-    await "$PATIENCE_S" status_is '.tolerates.disks >= 1' true
-done
-step "## Finish"
+step "## Keep the videos playing"
+vstackfs import --move /mnt/pool "$MNT" 2>error && fail "a pool that has the library as a branch was imported"
+finds 'mergerfs pool' <error
+
+traffic=$(disk_traffic)
+kill_repeatedly import --move /mnt/disk[0-9]* "$MNT"
+step "## Move the files in"
+report_traffic import "$traffic" "$(vs_status .space.stored_bytes)"
+plays
+contents "$MNT" | diff before -
+equal "files on the old disks" "$(find /mnt/disk[0-9]* -mindepth 1 -name .node -prune -o -print)" ""
+equal "schemes" "$(vs_status '[.space.forms[].redundancy] | join(" ")')" "$scheme"
 await "$PATIENCE_S" status_is .tolerates.disks 2
-contents "$MNT" | diff "$CASE_DIR/before" -
 
-# ---- out -----------------------------------------------------------------------------------------
+mv "$MNT/Shows/2" "$MNT/Shows/renamed" # These files reach the trash despite its policy.
+mv "$MNT/Shows/renamed" "$MNT/Shows/2"
+touch -d "@$(awk -F '\t' '$1 == "./2" { print $5 }' before)" "$MNT/Shows/2"
 
+cp holiday.mkv /mnt/usb/
+step "## Import a memory card"
+same holiday.mkv "$MNT/Holiday/holiday.mkv"
+rm -r "$MNT/Holiday"
+
+traffic=$(disk_traffic) bytes=$(vs_status .logical_bytes)
+kill_repeatedly export --move "$MNT" /mnt/disk[0-9]*
 step "## Move everything out"
-for i in $(seq "$DISKS" -1 1); do
-    disk=/mnt/disk$i scheme=rs:$i+1 directory=Shows/$i
-    echo "round $((DISKS + 1 - i)), after $SECONDS s"
-    if [ "$i" -gt 1 ]; then
-        await "$PATIENCE_S" has_free_mib $((i < DISKS ? 6 : 3))
-        step "### Free a disk"
-    else
-        # Whole copies need 32 MiB of free space on each node, which is most of a disk of this size.
-        mkdir -p aside/Shows/1
-        mv "$MNT/Shows/1/episode "{[3-9],??*}.ts aside/Shows/1/
-        await "$PATIENCE_S" has_free_mib 38
-        step "### Free the last disk"
-    fi
-    await "$PATIENCE_S" status_is '.tolerates.disks >= 1' true
-    await "$PATIENCE_S" is_released "$disk"
-    keeps_files "$MNT/$directory" "exec >/dev/full; $(grep 'rm -r "/mnt/videos' "$ROOT/docs/MIGRATION.md")" # not copied yet
-    step "### Fill it"
-done
-equal "files left in the library" "$(find "$MNT" -path "$MNT/inbox" -prune -o ! -type d -print)" ""
-await "$PATIENCE_S" status_is .files 0
-contents /mnt/disk[0-9]* aside | diff "$CASE_DIR/before" -
+report_traffic export "$traffic" "$bytes"
+plays
+contents /mnt/disk[0-9]* | diff before -
+await "$PATIENCE_S" status_is '[.files, .trash.files] | add' 0
+vstackfs trash policy "$MNT" | finds -x 'policy: auto'

@@ -1,0 +1,243 @@
+/* vstackfs import and vstackfs export: run the copy engine (fs/admin/copy/copy.h), and print its
+ * progress and result. */
+#include "fs/admin/copy/copy.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/list.h"
+#include "fs/admin/commands/cli.h"
+#include "fs/admin/copy/trash.h"
+#include "fs/admin/terminal/lines.h"
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+
+#define DISK_BYTES_PER_S 100000000 /* assumed for the estimate of a dry run */
+#define REDRAW_NS        (500 * VS_NS_PER_MS)
+#define LOG_LINE_NS      (10 * VS_NS_PER_S) /* when standard error is no terminal */
+
+struct command {
+    struct copy copy;
+    const struct cli_args *args;
+    struct vs_json *events[COPY_SKIPPED + 1]; /* with --json */
+    int64_t started_ns, drawn_ns;
+    uint64_t capacity;
+    bool is_terminal, has_bar;
+};
+
+static atomic_bool is_stopped;
+
+static void stop(int signal_number)
+{
+    (void)signal_number;
+    is_stopped = true;
+}
+
+static void erase_bar(struct command *m)
+{
+    if (m->has_bar)
+        fputs("\r\033[K", stderr);
+    m->has_bar = false;
+}
+
+static void on_tick(struct copy *c)
+{
+    struct command *m = vs_container_of(c, struct command, copy);
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+    const uint64_t done = c->done_bytes;
+    const double rate = (double)done * VS_NS_PER_S / (double)(now_ns - m->started_ns + 1);
+    char cells[5][LINES_CELL_BYTES];
+
+    if ((!m->is_terminal && !m->args->progress) ||
+        (m->drawn_ns != 0 && now_ns - m->drawn_ns < (m->is_terminal ? REDRAW_NS : LOG_LINE_NS)))
+        return;
+    erase_bar(m);
+    fprintf(stderr, "%s  %s of %s  %s  %s left%s", lines_bar(done, c->bytes, cells[0]),
+            lines_size(done, cells[1]), lines_size(c->bytes, cells[2]), lines_rate(rate, cells[3]),
+            done > 0 ? lines_time((uint64_t)((double)(c->bytes - done) / rate), cells[4]) : "?",
+            m->is_terminal ? "" : "\n");
+    m->has_bar = m->is_terminal;
+    m->drawn_ns = now_ns;
+}
+
+static void on_event(struct copy *c, enum copy_event event, const char *path, const char *text)
+{
+    static const char *const words[] = { "left", "stored as", "skipped" };
+    struct command *m = vs_container_of(c, struct command, copy);
+
+    if (m->args->json) {
+        struct vs_json *j = vs_json_object();
+
+        vs_json_set_text(j, "path", path);
+        vs_json_set_text(j, event == COPY_RENAMED ? "name" : "reason", text);
+        vs_json_add(m->events[event], j);
+        return;
+    }
+    erase_bar(m);
+    cli_print_escaped(path);
+    printf(": %s: ", words[event]);
+    cli_print_escaped(text);
+    putchar('\n');
+    fflush(stdout);
+}
+
+/* Each plain disk is read or written once. A move also reads the copy back, and in place all of
+ * that shares the same disks. */
+static uint64_t estimate_seconds(const struct copy *c)
+{
+    const struct copy_root *plain = c->is_import ? c->sources : c->destinations;
+    const unsigned count = c->is_import ? c->source_count : c->destination_count;
+    unsigned disks = 1, passes = c->deletes_source ? 2 : 1;
+
+    for (unsigned i = 0; i < count; i++) {
+        disks += i > 0 && plain[i].device != plain[i - 1].device;
+        passes = plain[i].is_in_place ? 3 : passes;
+    }
+    return c->bytes / DISK_BYTES_PER_S * passes / disks;
+}
+
+static const char *unprotected_text(const struct copy *c)
+{
+    return !c->deletes_source ? "none; the sources are not changed"
+           : c->is_import
+               ? "files that have not moved yet: parity over the source disks becomes invalid"
+               : "files that have moved: the disks have no redundancy of their own";
+}
+
+static int print_json(struct command *m, bool is_complete)
+{
+    static const char *const keys[] = { "left", "renamed", "skipped" };
+    CLI_AUTO_JSON struct vs_json *j = vs_json_object();
+    const struct copy *c = &m->copy;
+
+    vs_json_set_bool(j, "complete", is_complete && !m->args->dry_run);
+    vs_json_set_bool(j, "dry_run", m->args->dry_run);
+    vs_json_set_u64(j, "files", c->files);
+    vs_json_set_u64(j, "bytes", c->bytes);
+    vs_json_set_bool(j, "fits", c->needed_bytes <= m->capacity);
+    vs_json_set_u64(j, "needed_bytes", c->needed_bytes);
+    vs_json_set_u64(j, "available_bytes", m->capacity);
+    vs_json_set_u64(j, "estimated_s", estimate_seconds(c));
+    vs_json_set_text(j, "unprotected", unprotected_text(c));
+    vs_json_set_u64(j, "copied", c->copied);
+    vs_json_set_u64(j, "identical", c->identical);
+    vs_json_set_u64(j, "deleted", c->deleted);
+    vs_json_set_u64(j, "written_bytes", c->written_bytes);
+    for (unsigned i = 0; i <= COPY_SKIPPED; i++)
+        vs_json_set(j, keys[i], vs_take(&m->events[i]));
+    return cli_print_json(j);
+}
+
+static void print_text(const struct command *m, bool is_complete)
+{
+    const struct copy *c = &m->copy;
+    char cells[4][LINES_CELL_BYTES];
+
+    if (m->args->dry_run) {
+        printf("files:       %" PRIu64 ", %s\n"
+               "fits:        %s: %s needed, %s available\n"
+               "time:        about %s at 100 MB/s per disk\n"
+               "unprotected: %s\n",
+               c->files, lines_size(c->bytes, cells[0]),
+               c->needed_bytes <= m->capacity ? "yes" : "no", lines_size(c->needed_bytes, cells[1]),
+               lines_size(m->capacity, cells[2]), lines_time(estimate_seconds(c), cells[3]),
+               unprotected_text(c));
+        if (c->is_import)
+            printf("scheme:      %s\n", cli_text(c->library.status, "new_files_stored_as"));
+        return;
+    }
+    printf("%" PRIu64 " of %" PRIu64 " files copied (%s), %" PRIu64 " already there, %" PRIu64
+           " deleted from the source\n",
+           (uint64_t)c->copied, c->files, lines_size(c->written_bytes, cells[0]),
+           (uint64_t)c->identical, (uint64_t)c->deleted);
+    fflush(stdout);
+    if (!is_complete)
+        (void)cli_fail("not complete: the remaining files are still in the source; the same "
+                       "command continues");
+}
+
+/* Returns the exit code. */
+static int check_before_start(const struct command *m)
+{
+    const struct copy *c = &m->copy;
+    const struct vs_json *status = c->library.status;
+    char needed[CLI_SIZE_BYTES], available[CLI_SIZE_BYTES];
+    bool is_in_place = false;
+
+    for (unsigned d = 0; d < c->destination_count; d++)
+        is_in_place |= c->destinations[d].is_in_place;
+    if (is_in_place && vs_json_get(status, "brake") != NULL)
+        return cli_fail("%s: a deletion hold keeps the space of deleted files; see vstackfs gc",
+                        c->library.mount);
+    if (c->needed_bytes > m->capacity && (m->args->dry_run || !m->args->force))
+        return cli_fail("it does not fit: %s needed, %s available; add a disk, or use --force to "
+                        "copy until the destination is full",
+                        cli_size(c->needed_bytes, needed), cli_size(m->capacity, available));
+    if (c->is_import && c->deletes_source && vs_json_get(status, "tolerates") != NULL &&
+        cli_number(vs_json_get(status, "tolerates"), "of_disks") == 1)
+        (void)cli_fail("warning: all nodes are on one disk; the files will not survive its loss");
+    return 0;
+}
+
+static int execute(struct command *m)
+{
+    struct copy *c = &m->copy;
+    const bool suspends_trash = !c->is_import && c->deletes_source;
+    int code = suspends_trash ? copy_trash_suspend(c) : 0;
+
+    m->started_ns = vs_now_ns(&vs_clock_system);
+    if (code == 0 && suspends_trash)
+        (void)copy_trash_purge(c); /* what a killed run has left */
+    code = code != 0 ? code : copy_run(c);
+    erase_bar(m);
+    if (suspends_trash)
+        code |= copy_trash_resume(c);
+    return code;
+}
+
+static int run(const struct cli_args *a, bool is_import)
+{
+    const struct sigaction on_stop = { .sa_handler = stop, .sa_flags = SA_RESTART | SA_RESETHAND };
+    struct command m = { .copy = { .is_import = is_import,
+                                   .deletes_source = a->move,
+                                   .report = on_event,
+                                   .tick = on_tick,
+                                   .is_stopped = &is_stopped },
+                         .args = a,
+                         .is_terminal = isatty(STDERR_FILENO) };
+    int code;
+
+    signal(SIGIO, SIG_IGN); /* sent when another process opens a leased file */
+    sigaction(SIGINT, &on_stop, NULL);
+    sigaction(SIGTERM, &on_stop, NULL);
+    for (unsigned i = 0; i <= COPY_SKIPPED; i++)
+        m.events[i] = vs_json_array();
+    code = copy_open_roots(&m.copy, a->rest, (unsigned)a->rest_count);
+    code = code != 0 ? code : copy_scan(&m.copy);
+    if (code == 0) {
+        bool has_started;
+
+        m.capacity = copy_capacity(&m.copy);
+        code = check_before_start(&m);
+        has_started = code == 0 && !a->dry_run;
+        code = (has_started ? execute(&m) : code) | (m.copy.left > 0);
+        if (a->json)
+            code |= print_json(&m, code == 0);
+        else if (has_started || a->dry_run)
+            print_text(&m, code == 0);
+    }
+    for (unsigned i = 0; i <= COPY_SKIPPED; i++)
+        vs_json_free(m.events[i]);
+    copy_close(&m.copy);
+    return code;
+}
+
+int cli_import(struct cli_args *a)
+{
+    return run(a, true);
+}
+
+int cli_export(struct cli_args *a)
+{
+    return run(a, false);
+}

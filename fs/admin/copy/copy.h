@@ -1,0 +1,98 @@
+/* copy: the engine that merges source directories into destination directories, with ordinary
+ * system calls. One side is in a library. docs/MIGRATION.md states its guarantees.
+ *
+ * Happy path: copy_open_roots() checks the directories, copy_scan() lists the sources, and
+ * copy_run() handles each inode with all its names: it writes a temporary file, verifies it, gives
+ * it its names, and only then deletes the source. There is no journal: each run derives the
+ * remaining work from the two trees. Failure: the source stays, and is reported.
+ *
+ * Threads: the caller's, and during copy_run() one per plain directory. */
+#ifndef VS_FS_ADMIN_COPY_COPY_H
+#define VS_FS_ADMIN_COPY_COPY_H
+
+#include "common/base/table.h"
+#include "fs/admin/copy/library.h"
+#include "fs/admin/copy/rules.h"
+#include <pthread.h>
+
+#define COPY_ROOTS_MAX 64
+
+struct copy_root {
+    char *path; /* absolute, without symbolic links */
+    int fd;
+    dev_t device;
+    bool is_in_place; /* see struct copy_lane */
+};
+
+enum copy_state { COPY_WAITING, COPY_RUNNING, COPY_DONE, COPY_FAILED };
+
+/* A name in a source. The first name of an inode stands for the file. */
+struct copy_entry {
+    struct copy_entry *next, *previous; /* in the order of the scan: parents first */
+    struct copy_entry *parent;          /* NULL for a root */
+    struct copy_entry *first_link, *next_link;
+    struct copy_entry *earlier; /* the same path in the nearest earlier source */
+    uint64_t number, identity[2], size, allocated_bytes;
+    struct timespec mtime;
+    mode_t mode;
+    uint8_t source, state;
+    int8_t destination; /* the one that already has one of its names, or -1 */
+    uint64_t made_on;   /* of a directory: the destinations where it is ready, as bits */
+    const char *name;   /* the end of `path` */
+    UT_hash_handle hh, by_path;
+    char path[]; /* relative to its root */
+};
+
+enum copy_event {
+    COPY_LEFT,    /* It failed, and the source is still there. */
+    COPY_RENAMED, /* It was stored under another name. */
+    COPY_SKIPPED, /* It belongs to V-Stack. */
+};
+
+struct copy {
+    /* Set by the caller. The callbacks run under `lock`. */
+    bool is_import, deletes_source;
+    void (*report)(struct copy *c, enum copy_event event, const char *path, const char *text);
+    void (*tick)(struct copy *c); /* several times a second */
+    atomic_bool *is_stopped;      /* set by a signal, or by an error that would repeat */
+
+    struct copy_library library;
+    struct copy_root sources[COPY_ROOTS_MAX], destinations[COPY_ROOTS_MAX];
+    unsigned source_count, destination_count;
+    struct copy_entry *first, *last, *by_identity, *by_path;
+    uint64_t files, bytes; /* found by the scan */
+    uint64_t needed_bytes; /* for what the destinations do not have yet */
+    _Atomic uint64_t done_bytes, written_bytes, copied, identical, deleted, left, skipped;
+    pthread_mutex_t directory_lock; /* guards `made_on`; taken before `lock` */
+    pthread_mutex_t lock;           /* guards `state` */
+};
+
+/* Open the directories, and refuse those that overlap or belong to V-Stack. These three return the
+ * exit code; files that are left do not count. Pair with copy_close(), also after a failure. */
+int copy_open_roots(struct copy *c, const char *const *paths, unsigned count);
+int copy_scan(struct copy *c);
+int copy_run(struct copy *c);
+void copy_close(struct copy *c);
+
+/* Return how many bytes the destinations can take, including what the deletions will free. */
+uint64_t copy_capacity(const struct copy *c);
+
+/* ---- between the parts of the engine ---- */
+
+void copy_report(struct copy *c, enum copy_event event, const struct copy_entry *e,
+                 const char *text);
+/* Return why the directory `fd` must not be entered, or NULL. `parent` is the one above it. */
+const char *copy_boundary(const struct copy *c, int parent, int fd, enum copy_event *ret_event);
+/* Return the bytes that an export may still write there. */
+uint64_t copy_free_bytes(const struct copy_root *root);
+
+/* Create a directory and its parents in a destination. Returns a descriptor. */
+int copy_directory_make(struct copy *c, struct copy_entry *dir, unsigned destination,
+                        char why[VS_WHY_BYTES]);
+/* Give all directories their final attributes, and delete the sources that are empty. */
+void copy_directories_finish(struct copy *c);
+/* Copy or move a file with all its names. `meter` counts its bytes. Returns a negative errno. */
+int copy_transfer(struct copy *c, struct copy_entry *file, unsigned destination,
+                  struct copy_meter meter, char why[VS_WHY_BYTES]);
+
+#endif

@@ -1,0 +1,175 @@
+/* directory: creates the directories of a copy, and completes them when their files have arrived.
+ *
+ * A new directory gets its name only after its owner, mode and the mark COPY_UNFINISHED_XATTR. One
+ * that exists without the mark is used as it is, unless it would expose the files. */
+#include "common/base/cleanup.h"
+#include "fs/admin/copy/copy.h"
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+
+static int fail(int error, char why[VS_WHY_BYTES], const struct copy_entry *dir)
+{
+    return vs_explain(error, why, "cannot create the directory %s: %s", dir->path,
+                      strerror(-error));
+}
+
+static int create(const struct copy *c, const struct copy_entry *dir, int source,
+                  const struct stat *st, int parent)
+{
+    char temporary[COPY_NAME_BYTES], why[VS_WHY_BYTES];
+    struct stat writable = *st;
+    VS_AUTO_FD int fd = -1;
+    int r;
+
+    copy_temporary_name(c->sources[dir->source].path, dir->path, temporary);
+    (void)unlinkat(parent, temporary, AT_REMOVEDIR);
+    if (mkdirat(parent, temporary, 0700) < 0)
+        return -errno;
+    fd = copy_open_directory(parent, temporary, false);
+    r = fd < 0 ? fd : copy_mark_unfinished(fd, &dir->mtime);
+    /* A refused attribute leaves the directory private. finish() reports it. */
+    writable.st_mode |= S_IRWXU;
+    if (r == 0 || r == -EOPNOTSUPP) {
+        (void)copy_attributes(source, &writable, fd, why);
+        r = copy_rename(parent, temporary, dir->name);
+    }
+    if (r < 0)
+        (void)unlinkat(parent, temporary, AT_REMOVEDIR);
+    return r;
+}
+
+/* The parent is ready. Under directory_lock. */
+static int prepare(struct copy *c, const struct copy_entry *dir, unsigned destination,
+                   char why[VS_WHY_BYTES])
+{
+    VS_AUTO_FD int source = copy_open_directory(c->sources[dir->source].fd, dir->path, false);
+    VS_AUTO_FD int parent =
+        copy_open_directory(c->destinations[destination].fd, dir->parent->path, false);
+    VS_AUTO_FD int fd = parent < 0 ? parent : copy_open_directory(parent, dir->name, false);
+    struct stat theirs, ours;
+    enum copy_event event;
+    const char *obstacle;
+
+    if (source < 0 || fstat(source, &theirs) < 0)
+        return fail(source < 0 ? source : -errno, why, dir);
+    if (fd == -ENOENT && parent >= 0) {
+        const int r = create(c, dir, source, &theirs, parent);
+
+        fd = r < 0 && r != -EEXIST ? r : copy_open_directory(parent, dir->name, false);
+    }
+    if (fd < 0 || fstat(fd, &ours) < 0)
+        return fail(fd < 0 ? fd : -errno, why, dir);
+    obstacle = copy_boundary(c, parent, fd, &event);
+    if (obstacle != NULL)
+        return vs_explain(-EEXIST, why, "%s is %s in the destination", dir->path, obstacle);
+    if (copy_directory_is_wider(&theirs, &ours) ||
+        ((ours.st_mode & 077) != 0 && copy_acl_is_missing(source, fd)))
+        return vs_explain(-EACCES, why,
+                          "the directory %s grants more access in the destination; give both the "
+                          "same owner, mode and ACL",
+                          dir->path);
+    return 0;
+}
+
+int copy_directory_make(struct copy *c, struct copy_entry *dir, unsigned destination,
+                        char why[VS_WHY_BYTES])
+{
+    const uint64_t bit = UINT64_C(1) << destination;
+    VS_LOCK_SCOPE(&c->directory_lock);
+    int r;
+
+    while (dir->parent != NULL && (dir->made_on & bit) == 0) {
+        struct copy_entry *top = dir;
+
+        while (top->parent->parent != NULL && (top->parent->made_on & bit) == 0)
+            top = top->parent;
+        r = prepare(c, top, destination, why);
+        if (r < 0)
+            return r;
+        top->made_on |= bit;
+    }
+    r = copy_open_directory(c->destinations[destination].fd, dir->path, false);
+    return r < 0 ? fail(r, why, dir) : r;
+}
+
+/* Returns 1 if the destination has the directory. It gets the attributes of the first source. */
+static int finish(struct copy *c, struct copy_entry *dir, unsigned destination,
+                  char why[VS_WHY_BYTES])
+{
+    VS_AUTO_FD int fd = copy_open_directory(c->destinations[destination].fd, dir->path, false);
+    VS_AUTO_FD int source = -1, synced = -1;
+    const struct copy_entry *first = dir;
+    struct stat st;
+    int r = 0;
+
+    if (fd < 0)
+        return 0;
+    source = copy_open_directory(c->sources[dir->source].fd, dir->path, false);
+    if (source < 0 || fstat(source, &st) < 0)
+        return vs_explain(-EIO, why, "it can no longer be read");
+    while (first->earlier != NULL && S_ISDIR(first->earlier->mode))
+        first = first->earlier;
+    if (first == dir && copy_is_unfinished(fd, NULL)) {
+        st.st_mtim = dir->mtime;
+        r = copy_attributes(source, &st, fd, why);
+        if (r == 0 && (r = copy_mark_finished(fd)) < 0)
+            return fail(r, why, dir);
+    } else if (!copy_xattrs_match(source, fd)) {
+        r = vs_explain(-EEXIST, why, "the destination lacks its extended attributes or ACLs");
+    }
+    if (r < 0)
+        return r;
+    synced = copy_open_directory(c->destinations[destination].fd, dir->path, true);
+    return synced < 0 ? fail(synced, why, dir) : 1;
+}
+
+/* Create a directory that no file has needed. */
+static void make_missing(struct copy *c, struct copy_entry *dir)
+{
+    char why[VS_WHY_BYTES];
+    VS_AUTO_FD int fd = -1;
+
+    for (unsigned d = 0; fd < 0 && d < c->destination_count; d++)
+        fd = copy_open_directory(c->destinations[d].fd, dir->path, false);
+    if (fd < 0 && (fd = copy_directory_make(c, dir, 0, why)) < 0) {
+        dir->state = COPY_FAILED;
+        copy_report(c, COPY_LEFT, dir, why);
+    }
+}
+
+static bool is_pending_directory(const struct copy_entry *e)
+{
+    return S_ISDIR(e->mode) && e->parent != NULL && e->state != COPY_FAILED;
+}
+
+void copy_directories_finish(struct copy *c)
+{
+    for (struct copy_entry *e = c->first; e != NULL; e = e->next)
+        if (is_pending_directory(e))
+            make_missing(c, e);
+    for (struct copy_entry *e = c->last; e != NULL && !*c->is_stopped; e = e->previous) {
+        VS_AUTO_FD int parent = -1;
+        char why[VS_WHY_BYTES];
+        bool is_copied = false;
+        int r = 0;
+
+        if (!is_pending_directory(e))
+            continue;
+        for (unsigned d = 0; r >= 0 && d < c->destination_count; d++) {
+            r = finish(c, e, d, why);
+            is_copied |= r > 0;
+        }
+        if (r >= 0 && is_copied && c->deletes_source) {
+            parent = copy_open_directory(c->sources[e->source].fd, e->parent->path, false);
+            r = parent < 0 ? parent : unlinkat(parent, e->name, AT_REMOVEDIR) < 0 ? -errno : 0;
+            /* What is still in it has been reported, unless it is new. */
+            if (r == -ENOTEMPTY && (c->left > 0 || c->skipped > 0))
+                r = 0;
+            if (r < 0)
+                (void)vs_explain(r, why, "cannot delete it: %s", strerror(-r));
+        }
+        if (r < 0)
+            copy_report(c, COPY_LEFT, e, why);
+    }
+}

@@ -1,0 +1,238 @@
+/* library: see the header. */
+#include "fs/admin/copy/library.h"
+#include "common/base/cleanup.h"
+#include "common/base/hex.h"
+#include "common/base/sha.h"
+#include "fs/mount/report/safe.h"
+#include "fs/mount/report/statfs.h"
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/xattr.h>
+
+#define CLOCK_MARGIN_S 2 /* File times are coarser than the mount's clock. */
+
+int copy_library_open(struct copy_library *l, const char *path)
+{
+    struct stat st;
+
+    *l = (struct copy_library){ 0 };
+    if (!cli_mount_of(path, l->mount) || stat(l->mount, &st) < 0)
+        return cli_fail("%s: not a directory in a V-Stack mount", path);
+    l->device = st.st_dev;
+    l->status = cli_read_status(l->mount);
+    if (l->status != NULL && cli_state_is(l->status, "down"))
+        return cli_fail("%s: the library is down; see vstackfs status", l->mount);
+    return l->status == NULL;
+}
+
+void copy_library_close(struct copy_library *l)
+{
+    vs_json_free(vs_take(&l->status));
+}
+
+/* ---- nodes ---- */
+
+static const struct vs_json *first_node(const struct copy_library *l)
+{
+    return vs_json_first(vs_json_get(l->status, "nodes"));
+}
+
+/* NULL: the node is down, a bucket, or reached over the network. */
+static const char *node_directory(const struct vs_json *node)
+{
+    const char *path = vs_json_get_text(node, "path");
+
+    return path != NULL && path[0] == '/' && !cli_state_is(node, "down") ? path : NULL;
+}
+
+static bool node_is_on(const struct vs_json *node, dev_t device)
+{
+    struct stat st;
+
+    return node_directory(node) != NULL && stat(node_directory(node), &st) == 0 &&
+           st.st_dev == device;
+}
+
+bool copy_library_uses(const struct copy_library *l, dev_t device, uint64_t *ret_bytes)
+{
+    bool is_used = false;
+
+    *ret_bytes = 0;
+    for (const struct vs_json *n = first_node(l); n != NULL; n = vs_json_next(n))
+        if (node_is_on(n, device)) {
+            *ret_bytes += cli_number(n, "fragment_bytes");
+            is_used = true;
+        }
+    return is_used;
+}
+
+uint64_t copy_library_capacity(const struct copy_library *l, const dev_t *devices,
+                               const uint64_t *freed, unsigned count)
+{
+    const uint64_t now = cli_number(vs_json_get(l->status, "space"), "room_bytes");
+    const uint64_t trash = cli_number(vs_json_get(l->status, "trash"), "bytes");
+    struct statfs_store stores[NODES_MAX];
+    bool is_in_place = false;
+    struct vs_form form;
+    unsigned used = 0;
+    uint64_t later;
+
+    for (const struct vs_json *n = first_node(l); n != NULL && used < NODES_MAX;
+         n = vs_json_next(n)) {
+        struct statfs_store *s = &stores[used];
+        struct stat st;
+
+        if (!cli_state_is(n, "up"))
+            continue;
+        *s = (struct statfs_store){ used + 1, UINT64_MAX - used, cli_number(n, "free_bytes"), 0 };
+        used++;
+        if (node_directory(n) == NULL || stat(node_directory(n), &st) < 0)
+            continue;
+        s->device = st.st_dev;
+        for (unsigned i = 0; i < count; i++)
+            if (devices[i] == st.st_dev) {
+                s->free_bytes += freed[i];
+                is_in_place = true;
+            }
+    }
+    if (!is_in_place || vs_form_from_text(cli_text(l->status, "new_files_stored_as"), &form) < 0)
+        return now;
+    later = statfs_room(stores, used, &form.red) + trash;
+    return later > now ? later : now;
+}
+
+/* ---- evidence ---- */
+
+static int read_text(int fd, const char *name, char ret[SAFE_TEXT_BYTES])
+{
+    char key[64];
+    ssize_t len;
+
+    snprintf(key, sizeof(key), "user.vstack.%s", name);
+    len = fgetxattr(fd, key, ret, SAFE_TEXT_BYTES - 1);
+    ret[len < 0 ? 0 : len] = '\0';
+    return len < 0 ? -errno : 0;
+}
+
+bool copy_library_is_same_file(int fd, int other)
+{
+    char a[SAFE_TEXT_BYTES], b[SAFE_TEXT_BYTES];
+
+    return read_text(fd, "created", a) == 0 && read_text(other, "created", b) == 0 &&
+           strcmp(a, b) == 0;
+}
+
+int copy_library_check_redundancy(int fd, char why[VS_WHY_BYTES])
+{
+    char text[SAFE_TEXT_BYTES];
+    const int r = read_text(fd, "durable", text);
+
+    if (r < 0)
+        return vs_explain(r, why, "cannot check the copy: %s", strerror(-r));
+    if (strcmp(text, "yes") == 0 || strncmp(text, "yes:", 4) == 0)
+        return 0;
+    return vs_explain(-EROFS, why, "the copy is not safe (%s); see vstackfs status", text);
+}
+
+/* A node keeps its newest data in the page cache, and would serve a read from there. */
+static int evict_node(const char *path, int64_t since_s)
+{
+    DIR *dir = opendir(path);
+    const struct dirent *e;
+    int r = 0;
+
+    if (dir == NULL)
+        return -errno;
+    while (r == 0 && (e = readdir(dir)) != NULL) {
+        VS_AUTO_FD int fd = -1;
+        struct stat st;
+
+        if (strncmp(e->d_name, "sb-", 3) != 0 ||
+            (fstatat(dirfd(dir), e->d_name, &st, 0) == 0 && st.st_mtime < since_s))
+            continue;
+        fd = openat(dirfd(dir), e->d_name, O_RDONLY | O_CLOEXEC);
+        if (fd >= 0)
+            r = -posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+        else if (errno != ENOENT)
+            r = -errno;
+    }
+    closedir(dir);
+    return r;
+}
+
+static int evict_file(const struct copy_library *l, int fd, char why[VS_WHY_BYTES])
+{
+    char text[SAFE_TEXT_BYTES];
+
+    if (read_text(fd, "chunks", text) == 0 && strcmp(text, "0") == 0)
+        return 0;
+    (void)read_text(fd, "created", text);
+    for (const struct vs_json *n = first_node(l); n != NULL; n = vs_json_next(n)) {
+        const char *path = node_directory(n);
+        const int r = path ? evict_node(path, strtoll(text, NULL, 10) - CLOCK_MARGIN_S) : 0;
+
+        if (r < 0)
+            return vs_explain(-EROFS, why, "cannot bypass the cache of the node %s: %s", path,
+                              strerror(-r));
+    }
+    return 0;
+}
+
+/* Verify the data and parity fragments from *offset on, for a moment, and advance *offset. */
+static int verify_fragments(const struct copy_library *l, ino_t inode, uint64_t *offset,
+                            char why[VS_WHY_BYTES])
+{
+    CLI_AUTO_JSON struct vs_json *command = cli_request("verify", NULL), *answer = NULL;
+    uint64_t damaged, skipped;
+
+    vs_json_set_u64(command, "inode", inode);
+    vs_json_set_u64(command, "from", *offset);
+    if (cli_command_ask(l->mount, command, &answer) != 0 ||
+        vs_json_get_u64(answer, "damaged", &damaged) < 0 ||
+        vs_json_get_u64(answer, "skipped", &skipped) < 0)
+        return vs_explain(-EROFS, why, "the nodes cannot verify the copy; see vstackfs status");
+    if (damaged + skipped > 0)
+        return vs_explain(-EROFS, why,
+                          "%" PRIu64 " fragments of the copy are damaged or unreachable; see "
+                          "vstackfs status",
+                          damaged + skipped);
+    if (vs_json_get_u64(answer, "next", offset) < 0)
+        *offset = UINT64_MAX;
+    return 0;
+}
+
+/* The two checks alternate, so that the second finds what the first has just read from the disks.
+ */
+int copy_library_read_back(const struct copy_library *l, int fd, const struct vs_buf *digests,
+                           const atomic_bool *is_stopped, char why[VS_WHY_BYTES])
+{
+    uint64_t verified = 0, offset = 0;
+    struct stat st;
+    int r = fstat(fd, &st) < 0 ? vs_explain(-EIO, why, "cannot check the copy")
+                               : evict_file(l, fd, why);
+
+    for (size_t at = 0; r == 0 && at < digests->len; at += VS_SHA256_BYTES) {
+        char name[32], text[SAFE_TEXT_BYTES], hex[2 * VS_SHA256_BYTES + 1], want[SAFE_TEXT_BYTES];
+
+        snprintf(name, sizeof(name), "digest.%" PRIu64, offset);
+        offset += SAFE_RANGE_BYTES;
+        while (r == 0 && verified < offset)
+            r = verify_fragments(l, st.st_ino, &verified, why);
+        if (r < 0)
+            return r;
+        if (*is_stopped)
+            return vs_explain(-ECANCELED, why, "interrupted");
+        r = read_text(fd, name, text);
+        if (r < 0)
+            return vs_explain(r, why, "cannot read the copy back: %s", strerror(-r));
+        vs_hex(digests->data + at, VS_SHA256_BYTES, hex);
+        snprintf(want, sizeof(want), " %lld %s", (long long)st.st_size, hex);
+        if (strcmp(text + strcspn(text, " "), want) != 0)
+            return vs_explain(-EILSEQ, why, "the copy differs when it is read back");
+    }
+    return r;
+}

@@ -1,0 +1,37 @@
+/* library: what a copy needs from a V-Stack mount besides ordinary system calls: its nodes, and
+ * the evidence that a file is stored.
+ *
+ * Failure: a check that cannot be made has failed. Threads: any, after copy_library_open(). */
+#ifndef VS_FS_ADMIN_COPY_LIBRARY_H
+#define VS_FS_ADMIN_COPY_LIBRARY_H
+
+#include "fs/admin/copy/file.h"
+#include "fs/admin/support/command.h"
+
+struct copy_library {
+    char mount[CLI_PATH_BYTES];
+    dev_t device;
+    struct vs_json *status; /* as of the start */
+};
+
+/* Find the library that holds the directory `path`. Returns the exit code. */
+int copy_library_open(struct copy_library *l, const char *path);
+void copy_library_close(struct copy_library *l);
+
+/* Return the bytes that the nodes hold on this device. False: no node is on it. */
+bool copy_library_uses(const struct copy_library *l, dev_t device, uint64_t *ret_bytes);
+/* Return how much fits with the scheme of new files, once `freed` bytes are deleted from each of
+ * these devices. */
+uint64_t copy_library_capacity(const struct copy_library *l, const dev_t *devices,
+                               const uint64_t *freed, unsigned count);
+
+/* Whether a file of a library and `other` are the same file, seen through two mounts. */
+bool copy_library_is_same_file(int fd, int other);
+/* Check that the file has its full redundancy, as `vstackfs safe` does. -EROFS: it has not. */
+int copy_library_check_redundancy(int fd, char why[VS_WHY_BYTES]);
+/* Have the nodes read all fragments of the file from their disks, and compare its content with the
+ * digests of copy_content(). -EILSEQ: it differs. */
+int copy_library_read_back(const struct copy_library *l, int fd, const struct vs_buf *digests,
+                           const atomic_bool *is_stopped, char why[VS_WHY_BYTES]);
+
+#endif

@@ -1,0 +1,258 @@
+/* run: hands the files to one thread per plain directory, in the order of fs/admin/copy/rules.h.
+ *
+ * Failure: an error that the next file would meet too, such as a full or degraded destination,
+ * stops the run. */
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/os/thread.h"
+#include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/trash.h"
+#include <errno.h>
+#include <string.h>
+
+#define PURGE_SHARE     8 /* of the free space, which exported files may take in the trash */
+#define TICK_NS         (200 * VS_NS_PER_MS)
+#define SPACE_SETTLE_NS (10 * VS_NS_PER_S)  /* for the nodes to release collected fragments */
+#define SPACE_WAIT_NS   (600 * VS_NS_PER_S) /* for garbage collection, while it frees nothing */
+
+struct lane {
+    struct run *run;
+    pthread_t thread;
+    struct copy_entry *cursor; /* No earlier file waits for this lane. */
+    struct copy_entry *file;   /* in progress, or NULL */
+    _Atomic uint64_t read_bytes;
+};
+
+/* Under c->lock. */
+struct run {
+    struct copy *c;
+    pthread_cond_t changed;
+    struct lane lanes[COPY_ROOTS_MAX];
+    unsigned count;
+    uint64_t finished_bytes, free_bytes;
+    uint64_t purged_bytes; /* finished_bytes when the trash was last purged */
+    int64_t progress_ns;   /* when a file was last started, or the free space last grew */
+    bool is_over;
+};
+
+static bool stops_run(int error)
+{
+    return error == -ENOSPC || error == -EDQUOT || error == -EROFS || error == -ENOTCONN ||
+           error == -EILSEQ;
+}
+
+static void *lane_run(void *arg)
+{
+    struct lane *l = arg;
+    struct run *run = l->run;
+    struct copy *c = run->c;
+    const unsigned destination = c->is_import ? 0 : (unsigned)(l - run->lanes);
+
+    pthread_mutex_lock(&c->lock);
+    while (l->file != NULL || !run->is_over) {
+        struct copy_entry *file = l->file;
+        char why[VS_WHY_BYTES];
+        int r;
+
+        if (file == NULL) {
+            pthread_cond_wait(&run->changed, &c->lock);
+            continue;
+        }
+        pthread_mutex_unlock(&c->lock);
+        r = copy_transfer(c, file, destination,
+                          (struct copy_meter){ &l->read_bytes, c->is_stopped }, why);
+        if (r < 0 && r != -ECANCELED)
+            copy_report(c, COPY_LEFT, file, why);
+        if (stops_run(r))
+            *c->is_stopped = true;
+        pthread_mutex_lock(&c->lock);
+        file->state = r < 0 ? COPY_FAILED : COPY_DONE;
+        run->finished_bytes += file->size;
+        l->file = NULL;
+        l->read_bytes = 0;
+        pthread_cond_broadcast(&run->changed);
+    }
+    pthread_mutex_unlock(&c->lock);
+    return NULL;
+}
+
+static bool is_unsettled_file(const struct copy_entry *e)
+{
+    return !S_ISDIR(e->mode) && e->first_link == e && e->state <= COPY_RUNNING;
+}
+
+/* Return an unsettled file of an earlier source that has one of these paths, or NULL. */
+static struct copy_entry *predecessor(const struct copy_entry *file)
+{
+    for (const struct copy_entry *name = file; name != NULL; name = name->next_link)
+        for (const struct copy_entry *e = name->earlier; e != NULL; e = e->earlier)
+            if (e->first_link->number < file->number && is_unsettled_file(e->first_link))
+                return e->first_link;
+    return NULL;
+}
+
+/* Return the next file of a lane, or NULL. It is running if the lane must wait for it. */
+static struct copy_entry *next_file(struct run *run, unsigned lane)
+{
+    struct copy_entry **e = &run->lanes[lane].cursor, *file;
+
+    while (*e != NULL && (!is_unsettled_file(*e) || (*e)->state != COPY_WAITING ||
+                          (run->c->is_import && (*e)->source != lane)))
+        *e = (*e)->next;
+    file = *e;
+    while (file != NULL && file->state == COPY_WAITING && predecessor(file) != NULL)
+        file = predecessor(file);
+    return file;
+}
+
+static void purge_if_due(struct run *run, const struct copy_lane *lanes, bool lacks_space)
+{
+    uint64_t least = UINT64_MAX;
+
+    for (unsigned i = 0; i < run->count; i++)
+        if (lanes[i].is_in_place && lanes[i].free_bytes < least)
+            least = lanes[i].free_bytes;
+    if (run->c->is_import || least == UINT64_MAX ||
+        run->finished_bytes - run->purged_bytes <= (lacks_space ? 0 : least / PURGE_SHARE))
+        return;
+    (void)copy_trash_purge(run->c); /* A failure is reported at the end. */
+    run->purged_bytes = run->finished_bytes;
+}
+
+/* An export in place waits for the space of the files that it has deleted. */
+static bool expects_space(struct run *run, const struct copy_lane *lanes)
+{
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+    CLI_AUTO_JSON struct vs_json *status = NULL;
+    uint64_t free_bytes = 0;
+    bool is_in_place = false;
+
+    for (unsigned i = 0; i < run->count; i++) {
+        free_bytes += lanes[i].free_bytes;
+        is_in_place |= lanes[i].is_in_place;
+    }
+    if (!is_in_place)
+        return false;
+    if (free_bytes > run->free_bytes)
+        run->progress_ns = now_ns;
+    run->free_bytes = free_bytes;
+    if (now_ns - run->progress_ns < SPACE_SETTLE_NS)
+        return true;
+    status = cli_read_status(run->c->library.mount);
+    return now_ns - run->progress_ns < SPACE_WAIT_NS && vs_json_get(status, "brake") == NULL &&
+           cli_number(status, "waiting_to_be_collected") > 0;
+}
+
+/* Start one file. Returns 1 if it did, 0 to wait, -ENOENT at the end, and -ENOSPC. */
+static int dispatch(struct run *run)
+{
+    struct copy *c = run->c;
+    const struct copy_root *roots = c->is_import ? c->sources : c->destinations;
+    struct copy_entry *files[COPY_ROOTS_MAX] = { 0 };
+    struct copy_lane lanes[COPY_ROOTS_MAX] = { 0 };
+    bool is_busy = false, has_work = false;
+    int pick;
+
+    for (unsigned i = 0; i < run->count; i++) {
+        const struct copy_entry *busy = run->lanes[i].file;
+        const struct copy_entry *e = files[i] = *c->is_stopped ? NULL : next_file(run, i);
+        /* A file goes to the disk that has a part of it, so that its names stay together. */
+        const bool is_bound = e != NULL && !c->is_import && e->destination >= 0;
+
+        lanes[i] = (struct copy_lane){
+            .free_bytes = copy_free_bytes(&roots[i]),
+            .next_bytes = e != NULL && !is_bound ? e->allocated_bytes : 0,
+            .busy_bytes = busy != NULL ? busy->allocated_bytes : 0,
+            .has_work =
+                e != NULL && e->state == COPY_WAITING && (!is_bound || e->destination == (int)i),
+            .is_busy = busy != NULL,
+            .is_in_place = roots[i].is_in_place,
+        };
+        is_busy |= busy != NULL;
+        has_work |= e != NULL;
+    }
+    if (!has_work)
+        return is_busy ? 0 : -ENOENT;
+    pick = (c->is_import ? copy_pick_source : copy_pick_destination)(lanes, run->count);
+    purge_if_due(run, lanes, pick == -ENOSPC);
+    if (pick < 0)
+        return pick == -ENOSPC && !expects_space(run, lanes) ? -ENOSPC : 0;
+    files[pick]->state = COPY_RUNNING;
+    run->lanes[pick].file = files[pick];
+    run->progress_ns = vs_now_ns(&vs_clock_system);
+    pthread_cond_broadcast(&run->changed);
+    return 1;
+}
+
+static int dispatch_all(struct run *run)
+{
+    struct copy *c = run->c;
+    VS_LOCK_SCOPE(&c->lock);
+    int r;
+
+    while ((r = dispatch(run)) >= 0) {
+        uint64_t done = run->finished_bytes;
+
+        for (unsigned i = 0; i < run->count; i++) {
+            const struct lane *l = &run->lanes[i];
+
+            if (l->file != NULL)
+                done += l->read_bytes < l->file->size ? l->read_bytes : l->file->size;
+        }
+        c->done_bytes = done;
+        c->tick(c);
+        if (r == 0)
+            (void)vs_cond_wait_until(&run->changed, &c->lock,
+                                     vs_now_ns(&vs_clock_system) + TICK_NS);
+    }
+    return r;
+}
+
+/* A directory of several sources gets the attributes of the first, whichever disk is copied first.
+ * Failures are reported for the files in it. */
+static void make_directories(struct copy *c)
+{
+    char why[VS_WHY_BYTES];
+
+    for (struct copy_entry *e = c->first; e != NULL && !*c->is_stopped; e = e->next)
+        if (S_ISDIR(e->mode) && e->state != COPY_FAILED) {
+            const int fd = copy_directory_make(c, e, 0, why);
+
+            vs_cleanup_fd(&fd);
+        }
+}
+
+int copy_run(struct copy *c)
+{
+    const unsigned wanted = c->is_import ? c->source_count : c->destination_count;
+    struct run run = { .c = c, .progress_ns = vs_now_ns(&vs_clock_system) };
+    int r = 0;
+
+    if (c->is_import)
+        make_directories(c);
+    vs_cond_init(&run.changed);
+    while (r == 0 && run.count < wanted) {
+        struct lane *l = &run.lanes[run.count];
+
+        l->run = &run;
+        l->cursor = c->first;
+        r = vs_thread_start(&l->thread, lane_run, l);
+        run.count += r == 0;
+    }
+    r = r < 0 ? r : dispatch_all(&run);
+    pthread_mutex_lock(&c->lock);
+    run.is_over = true;
+    pthread_cond_broadcast(&run.changed);
+    pthread_mutex_unlock(&c->lock);
+    for (unsigned i = 0; i < run.count; i++)
+        pthread_join(run.lanes[i].thread, NULL);
+    pthread_cond_destroy(&run.changed);
+    if (r == -ENOSPC)
+        return cli_fail(
+            "no disk has space for the next file; name another disk, or see vstackfs df");
+    if (r != -ENOENT)
+        return cli_fail("cannot start the copy: %s", strerror(-r));
+    if (!*c->is_stopped)
+        copy_directories_finish(c);
+    return *c->is_stopped ? 1 : 0;
+}
