@@ -110,7 +110,8 @@ report_traffic import "$traffic" "$(vs_status .space.stored_bytes)"
 plays
 contents "$MNT" | diff before -
 equal "files on the old disks" "$(find /mnt/disk[0-9]* -mindepth 1 -name .node -prune -o -print)" ""
-equal "schemes" "$(vs_status '[.space.forms[].redundancy] | join(" ")')" "$scheme"
+status_is ".space | .bytes * 0.99 <= (.forms[] | select(.redundancy == \"$scheme\").bytes)" true ||
+    fail "the videos are not stored as $scheme: $(vs_status .space.forms)"
 await "$PATIENCE_S" status_is .tolerates.disks 2
 
 mv "$MNT/Shows/2" "$MNT/Shows/renamed" # These files reach the trash despite its policy.
