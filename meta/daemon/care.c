@@ -41,9 +41,10 @@ void meta_care_set_maintenance(struct meta_care *c, const struct maintenance *m)
 static int change_node(void *arg, const struct node_change *change, char why[VS_WHY_BYTES])
 {
     const struct meta_care *c = arg;
-    struct meta_nodes_row row;
+    const struct node_admin admin = { .meta = c->config.meta, .clock = &vs_clock_system };
+    struct ns_node node;
 
-    return meta_nodes_put(c->config.nodes, change, &row, why);
+    return node_admin_run(&admin, change, &node, why);
 }
 
 static bool is_expected_back(void *arg, const char *node)
@@ -107,8 +108,7 @@ static struct leader_work *leader_work_begin(struct meta_care *c)
                                           .compute = w->http_exec,
                                           .clock = &vs_clock_system,
                                           .is_expected_back = is_expected_back,
-                                          .change_node =
-                                              c->config.nodes != NULL ? change_node : NULL,
+                                          .change_node = change_node,
                                           .arg = c,
                                           .counts_tolerance = true,
                                           .repair_after_ns = c->config.repair_after_ns };

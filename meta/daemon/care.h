@@ -10,7 +10,6 @@
 
 #include "meta/client/client.h"
 #include "meta/client/maintenance.h"
-#include "meta/daemon/nodes.h"
 #include "meta/repair/heal.h"
 
 #define META_CARE_LOOK_MS 1000 /* pause between two checks whether this replica leads */
@@ -19,7 +18,6 @@ struct meta_care;
 
 struct meta_care_config {
     struct meta_client *meta;
-    struct meta_nodes *nodes; /* must stay valid until the stop; NULL: no disk is drained */
     int64_t repair_after_ns;
     bool (*leads)(void *arg); /* says whether this replica is the leader; must not wait */
     void *arg;

@@ -104,7 +104,6 @@ static int reaper_start(struct meta_reaper **ret, struct meta_server *m,
 static int care_start(struct meta_server *m, const struct meta_options *o)
 {
     const struct meta_care_config config = { .meta = m->meta,
-                                             .nodes = m->nodes,
                                              .repair_after_ns =
                                                  (int64_t)o->repair_after_s * VS_NS_PER_S,
                                              .leads = leads,

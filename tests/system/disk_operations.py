@@ -1,6 +1,9 @@
 """Faults of disks, the commands that manage nodes and schemes, and the promises of `status`."""
+import json
+import os
 import re
 import threading
+import time
 
 from machine import Violation
 from world import require
@@ -108,6 +111,34 @@ def revert_disk(world, dice):
     disk.has_old_image = False
     disk.plug()
     world.start()
+
+
+def report_smart(machine, disk, has_passed):
+    number = os.stat(disk.path).st_dev
+    device = os.path.realpath(f'/sys/dev/block/{os.major(number)}:{os.minor(number)}')
+    sequence = '0'
+    if os.path.exists(device + '/diskseq'):
+        with open(device + '/diskseq') as file:
+            sequence = file.read().strip()
+    directory = machine.environment['VSTACK_SMART_DIR']
+    os.makedirs(directory, exist_ok=True)
+    with open(directory + '/new', 'w') as file:
+        json.dump({'smart_status': {'passed': has_passed}}, file)
+    os.rename(directory + '/new', f'{directory}/{os.path.basename(device)}-{sequence}.json')
+    machine.wait_for('status to follow the SMART data',
+                     lambda: ('smart_failed' in machine.node_of(disk)) != has_passed)
+
+
+def fail_self_assessment(world, dice):
+    """A disk reports its own failure for a while. The repair may begin to drain it meanwhile."""
+    if len(world.machine.disks) == NODES_MIN:
+        add_node(world, dice)
+    require(len(healthy_disks(world)) > NODES_MIN)
+    disk = spare_disk(world, dice)
+    report_smart(world.machine, disk, False)
+    time.sleep(3)
+    report_smart(world.machine, disk, True)
+    world.say(f'{disk.name}: {world.machine.node_of(disk)["state"]}')
 
 
 def fill_metadata_disk(world, dice):

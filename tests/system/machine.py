@@ -40,6 +40,7 @@ class Machine:
         self.disks_made = self.day = 0
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith('VSTACK_')}
         self.environment.update(LD_PRELOAD=settings.clock_library, SHIFTED_CLOCK_FILE=directory + '/clock')
+        self.environment['VSTACK_SMART_DIR'] = directory + '/smart'
         self.environment['ASAN_OPTIONS'] = os.environ.get('ASAN_OPTIONS', '') + ':verify_asan_link_order=0'
 
     def create(self):

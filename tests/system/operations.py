@@ -60,6 +60,7 @@ TABLE = [
     (disks.revert_disk, 'disks', 2),
     (disks.add_node, 'disks', 2),
     (disks.drain_node, 'disks', 2),
+    (disks.fail_self_assessment, 'smart', 2),
     (disks.remove_node, 'disks', 2),
     (disks.replace_node, 'disks', 4),
     (disks.give_up_during_outage, 'disks', 1),
@@ -75,8 +76,9 @@ TABLE = [
 ]
 BY_NAME = {function.__name__: function for function, _, _ in TABLE}
 GROUPS = sorted({group for _, group, _ in TABLE} - {'basic'})
-# Every third seed has 'copy'. Sampling it would change the sequences of the seeds that are kept as regression tests.
-SAMPLED_GROUPS = [group for group in GROUPS if group != 'copy']
+# Every third seed has these. Sampling them would change the sequences of the seeds that are kept as regression tests.
+THIRD_GROUPS = ('copy', 'smart')
+SAMPLED_GROUPS = [group for group in GROUPS if group not in THIRD_GROUPS]
 
 
 def sequence(seed, length, groups=(), without=()):
@@ -87,7 +89,7 @@ def sequence(seed, length, groups=(), without=()):
     dice = random.Random(seed)
     chosen = {'basic', *groups, *dice.sample(SAMPLED_GROUPS, dice.choice((2, 3, 4, 6)))}
     if seed % 3 == 2:
-        chosen.add('copy')
+        chosen.update(THIRD_GROUPS)
     rows = [(function.__name__, weight) for function, group, weight in TABLE
             if group in chosen and function.__name__ not in without]
     names = dice.choices([name for name, _ in rows], [weight for _, weight in rows], k=length)

@@ -23,7 +23,7 @@ test  ffmpeg mpv vlc-bin vlc-plugin-base
 test  attr jq gojq xxhash openssl rsync wget strace python3 util-linux procps systemd logrotate psmisc iproute2
 lint  shellcheck clang-format clang-tidy flake8 mypy python3 git npm spin
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba smbclient yt-dlp docker-compose
-ci    chromium chromium-driver prometheus ccache lld clang-14 libclang-rt-14-dev
+ci    mergerfs chromium chromium-driver prometheus ccache lld clang-14 libclang-rt-14-dev
 coverage clang-14 libclang-rt-14-dev llvm-14
 bench fio python3
 peers glusterfs-server moosefs-master moosefs-chunkserver moosefs-client mergerfs

@@ -102,7 +102,7 @@ bool copy_trash_purge(const struct copy *c)
     CLI_AUTO_JSON struct vs_json *state = NULL, *list = NULL;
     unsigned long long start_s = 0;
     const int policy = read_saved(c, &start_s);
-    bool has_own = false, has_others = false;
+    bool has_own = false, has_others = false, may_empty;
 
     if (policy < 0)
         return policy == -ENODATA;
@@ -120,7 +120,9 @@ bool copy_trash_purge(const struct copy *c)
         else
             has_others = true;
     }
-    return list != NULL && (!has_own || (!has_others && perform(c, TRASH_EMPTY, -1)));
+    /* Outside the source, a file could reach the trash between the listing and this request. */
+    may_empty = !has_others && source_path(c)[0] == '\0';
+    return list != NULL && (!has_own || (may_empty && perform(c, TRASH_EMPTY, -1)));
 }
 
 int copy_trash_resume(const struct copy *c)
@@ -131,8 +133,8 @@ int copy_trash_resume(const struct copy *c)
     if (policy == -ENODATA)
         return 0;
     if (!copy_trash_purge(c))
-        (void)cli_fail("warning: some exported files take space in the trash, which has other "
-                       "files too; vstackfs trash empty deletes them all");
+        (void)cli_fail("warning: some exported files take space in the trash; vstackfs trash "
+                       "empty deletes them, and all other files in it");
     if (policy < 0 || !perform(c, TRASH_POLICY, policy) ||
         fremovexattr(c->sources->fd, SAVED_XATTR) < 0)
         return cli_fail("%s: its trash may still be off; see vstackfs trash policy",

@@ -1,9 +1,10 @@
 /* trash: keeps the files that `export --move` deletes from taking space in the trash.
  *
  * Happy path: the source directory has the policy "off" for the run, which also prevents a hold.
- * Files that were once renamed reach the trash all the same, so it is emptied, but only while it
- * has nothing else. The earlier policy and the start time are recorded on the directory, so that a
- * run can take over from one that was killed. Threads: one at a time. */
+ * Files that were once renamed reach the trash all the same, so it is emptied, but only if the
+ * whole library is exported and the trash has nothing else. The earlier policy and the start time
+ * are recorded on the directory, so that a run can take over from one that was killed. Threads: one
+ * at a time. */
 #ifndef VS_FS_ADMIN_COPY_TRASH_H
 #define VS_FS_ADMIN_COPY_TRASH_H
 
