@@ -39,3 +39,9 @@ await "$PATIENCE_S" status_is '"\(.state) \(.cause)"' "degraded disk_failing"
 vs node acknowledge n1 --mount "$MNT"
 await "$PATIENCE_S" status_is .state ok
 same "$WORK/video" "$MNT/video"
+
+# ---- the released format of the history ----
+vs_umount
+cp "$ROOT/tests/released/d52d4ffc/history" "$DATA/nodes/n2/"
+vs_mount
+await "$PATIENCE_S" advice_matches 'the disk of n2.* its reads have been slow'
