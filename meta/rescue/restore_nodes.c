@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "meta/names/read.h"
+#include "meta/rescue/wake.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 #include <dirent.h>
@@ -84,6 +85,19 @@ static bool directory_of(const struct search *s, const struct ns_node *node, cha
     return node->state != NS_NODE_GONE && strstr(node->path, "://") == NULL &&
            snprintf(path, PATH_MAX, "%s%s%s", is_relative ? s->data : "", is_relative ? "/" : "",
                     node->path) < PATH_MAX;
+}
+
+static void wake_disks(const struct search *s, const struct meta_restore_config *config)
+{
+    struct vs_exec *exec = NULL;
+    char path[PATH_MAX];
+
+    for (unsigned i = 0; i < s->count; i++)
+        if (directory_of(s, &s->nodes[i], path))
+            wake_disk(&exec, path);
+    for (unsigned i = 0; i < config->disk_count; i++)
+        wake_disk(&exec, config->disks[i]);
+    vs_exec_stop(exec);
 }
 
 static int replaced_find(struct search *s, struct ns_node *node)
@@ -176,6 +190,8 @@ int restore_nodes_find(struct kv *ns, const struct meta_restore_config *config,
     if (r == 0)
         r = ns_read(ns, &req);
     s->count = req.nodes_count;
+    if (r == 0)
+        wake_disks(s, config);
     for (unsigned i = 0; r == 0 && i < s->count; i++)
         r = replaced_find(s, &s->nodes[i]);
     for (unsigned i = 0; r == 0 && i < config->disk_count; i++)

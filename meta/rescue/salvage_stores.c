@@ -9,10 +9,12 @@
 #include "common/http/identity.h"
 #include "common/os/thread.h"
 #include "meta/rescue/salvage_impl.h"
+#include "meta/rescue/wake.h"
 #include "node/remote/standalone.h"
 #include "node/s3/s3_store.h"
 #include <dirent.h>
 #include <libgen.h>
+#include <limits.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -189,6 +191,18 @@ static int name_cmp(const struct dirent **a, const struct dirent **b)
     return strcmp((*a)->d_name, (*b)->d_name);
 }
 
+static void wake_below(const char *path, struct dirent *const list[], int count)
+{
+    struct vs_exec *exec = NULL;
+    char child[PATH_MAX];
+
+    for (int i = 0; i < count; i++)
+        if (list[i]->d_name[0] != '.' &&
+            snprintf(child, sizeof(child), "%s/%s", path, list[i]->d_name) < (int)sizeof(child))
+            wake_disk(&exec, child);
+    vs_exec_stop(exec);
+}
+
 /* Add the stores directly below `path`. Returns their number or an error. */
 static int stores_below(struct salvage *s, const char *path)
 {
@@ -197,6 +211,7 @@ static int stores_below(struct salvage *s, const char *path)
 
     if (n < 0)
         return 0;
+    wake_below(path, list, n);
     for (int i = 0; i < n; i++) {
         VS_AUTO_FREE char *child = NULL;
 

@@ -165,6 +165,19 @@ disks_that_are() { # asleep, waking or woken: their number
     find "$DISKS" -name "*.$1" | wc -l
 }
 
+disks_have_a_request() { # at least COUNT of them, after stall_disks 0
+    [ "$(disks_that_are woken)" -ge "$1" ]
+}
+
+# expect_joint_spin_up COMMAND...: starts it in the background, after stall_disks 0. No disk responds until the caller
+# removes $DISKS/*.hung, so a command that wakes them in turn never reaches the last one.
+expect_joint_spin_up() {
+    local node
+    for node in "${NODES[@]}"; do : >"$DISKS/$node.hung"; done
+    "$@" &
+    await "$PATIENCE_S" disks_have_a_request "${#NODES[@]}"
+}
+
 # watch_nodes PID: no node may look failed while this process runs. Sets $most_waking and $was_reported.
 watch_nodes() {
     local waking

@@ -27,7 +27,7 @@ static void *run_loop(void *arg)
 {
     struct fuse_rig *k = arg;
 
-    k->loop_result = fuse_loop_run(k->fs);
+    k->loop_result = fuse_loop_run(k->fs, NULL, NULL);
     return NULL;
 }
 

@@ -5,6 +5,7 @@
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/salvage.h"
 #include "fs/admin/setup/setup.h"
+#include "meta/rescue/wake.h"
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -126,9 +127,13 @@ int cli_salvage(struct cli_args *a)
 {
     static char buckets[CLI_ARGS_MAX][S3_PLACE_BYTES];
     int locks[CLI_ARGS_MAX], lock_count = 0, r = 0;
+    struct vs_exec *waking = NULL;
 
     if (a->rest_count == 0)
         return cli_fail("missing nodes; usage: vstackfs salvage --from DATA --into DATA/meta");
+    for (int i = 0; i < a->rest_count; i++) /* The locks and nodes are looked for in turn. */
+        wake_disk(&waking, a->rest[i]);
+    vs_exec_stop(waking);
     for (int i = 0; r == 0 && i < a->rest_count; i++) {
         if (s3_place_is(a->rest[i])) { /* Nothing can be locked there. */
             r = cli_bucket(a, a->rest[i], buckets[i]) ? 0 : 1;

@@ -23,6 +23,7 @@
 #include "fs/mount/report/alert_check.h"
 #include "fs/mount/report/history.h"
 #include "fs/mount/report/status.h"
+#include "fs/mount/start/disk.h"
 #include "fs/mount/start/vsfs_start.h"
 #include <fcntl.h>
 #include <limits.h>
@@ -79,6 +80,15 @@ static void *listen_to_supervisor(void *arg)
     return NULL;
 }
 
+/* Requests in progress, the metadata log and the close would each wake their disks in turn. */
+static void begin_stop(void *arg)
+{
+    struct listener *l = arg;
+
+    (void)link_send_text(l->link, LINK_STOPPING, "");
+    data_disks_wake(l->fs);
+}
+
 int worker_serve(struct vsfs *fs, int link, const char *greeting)
 {
     static struct listener listener;
@@ -103,8 +113,7 @@ int worker_serve(struct vsfs *fs, int link, const char *greeting)
     if (history_start(fs) < 0)
         vs_warn("mount %s: no thread for the history of metrics -> charts stay empty",
                 fs->opt.mountpoint);
-    r = fuse_loop_run(fs);
-    (void)link_send_text(link, LINK_STOPPING, "");
+    r = fuse_loop_run(fs, begin_stop, &listener);
     shutdown(link, SHUT_RD);
     pthread_join(thread, NULL);
     fuse_ops_unmount(fs);

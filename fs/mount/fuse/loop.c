@@ -263,7 +263,7 @@ static void loop_join(struct fuse_loop *l)
         pthread_join(l->threads[n].thread, NULL);
 }
 
-int fuse_loop_run(struct vsfs *fs)
+int fuse_loop_run(struct vsfs *fs, void (*on_end)(void *arg), void *arg)
 {
     struct fuse_loop l = { .se = fs->se, .lock = PTHREAD_MUTEX_INITIALIZER };
     int r;
@@ -278,6 +278,8 @@ int fuse_loop_run(struct vsfs *fs)
     if (loop_is_told_to_end)
         stop_limit_start(fs->opt.mountpoint, STOP_LIMIT_MS + data_disks_spin_up_ms(fs));
     l.refusing = true;
+    if (on_end != NULL)
+        on_end(arg);
     announce_close(fs->announce);
     notify_close(fs->notify);
     /* The threads end when their calls are answered. A second signal does not wait for that. */

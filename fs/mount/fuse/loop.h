@@ -26,8 +26,9 @@ void fuse_loop_catch_signals(void);
 void fuse_loop_release_signals(void); /* Allowed also if the signals were not caught. */
 
 /* Returns when the loop has ended, fs->notify is closed and no callback runs. After a signal the
- * time limit of fs/mount/start/stop_limit.h is running. */
-int fuse_loop_run(struct vsfs *fs);
+ * time limit of fs/mount/start/stop_limit.h is running. `on_end`, unless NULL, is called before the
+ * wait for the callbacks, which may take as long as a spin-up. */
+int fuse_loop_run(struct vsfs *fs, void (*on_end)(void *arg), void *arg);
 
 /* Read no more requests, and wait until those that were read are answered. False: that takes longer
  * than `timeout_ms`. fuse_loop_resume() undoes it in both cases. */

@@ -3,9 +3,10 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/file_io.h"
+#include "common/os/thread.h"
 #include "fs/mount/start/dir.h"
 #include "fs/mount/start/store.h"
-#include "node/disk/probe.h"
+#include "meta/rescue/wake.h"
 #include "node/s3/place.h"
 #include "node/store/retry_store.h"
 #include <stdio.h>
@@ -133,38 +134,18 @@ static struct vs_exec *start_threads(const char *name, unsigned count)
     return exec;
 }
 
-struct disk_waking {
-    struct vs_job job;
-    char path[DATA_PATH_BYTES];
-};
-
-static void wake_job(struct vs_job *job)
-{
-    struct vs_io *io;
-
-    if (vs_io_posix_new(&io, vs_container_of(job, struct disk_waking, job)->path) < 0)
-        return;
-    (void)sb_probe_read(io); /* The open reports an error. */
-    vs_io_free(io);
-}
-
 /* Spin up the disks together, because the search for a node reads one after the other. */
-static void wake_disks(const struct vsfs *fs, const struct ns_node nodes[], unsigned node_count)
+static void wake_disks(const struct vsfs *fs, const struct ns_node nodes[], unsigned count)
 {
-    VS_AUTO_FREE struct disk_waking *w = calloc(node_count + fs->opt.disk_count + 1, sizeof(*w));
-    struct vs_exec *exec;
-    unsigned count = 0;
+    char path[DATA_PATH_BYTES];
+    struct vs_exec *exec = NULL;
 
-    if (w == NULL)
-        return;
-    for (; count < node_count; count++)
-        data_store_path(fs, &nodes[count], w[count].path);
+    for (unsigned i = 0; i < count; i++) {
+        data_store_path(fs, &nodes[i], path);
+        wake_disk(&exec, path);
+    }
     for (unsigned i = 0; i < fs->opt.disk_count; i++)
-        snprintf(w[count++].path, DATA_PATH_BYTES, "%s", fs->opt.disks[i]);
-    exec = start_threads("wake", count);
-    for (unsigned i = 0; exec != NULL && i < count; i++)
-        if (!s3_place_is(w[i].path))
-            vs_exec_run(exec, &w[i].job, wake_job);
+        wake_disk(&exec, fs->opt.disks[i]);
     vs_exec_stop(exec);
 }
 
@@ -213,11 +194,38 @@ void data_disks_close(struct store_set *stores)
     store_set_close(stores);
 }
 
+static void *await_waking(void *exec)
+{
+    vs_exec_stop(exec);
+    return NULL;
+}
+
+void data_disks_wake(struct vsfs *fs)
+{
+    char path[STORE_SET_PATH_BYTES], pinned[DATA_PATH_BYTES];
+    struct vs_exec *exec = NULL;
+    pthread_t thread;
+
+    for (unsigned i = 0; fs->nodes == NULL && i < fs->stores.count; i++) {
+        struct store_health h;
+
+        store_set_health(&fs->stores, i, &h);
+        if (h.is_idle)
+            wake_disk(&exec, data_path_reach(fs, store_set_path(&fs->stores, i, path), pinned));
+    }
+    if (exec == NULL)
+        return;
+    if (vs_thread_start(&thread, await_waking, exec) == 0)
+        pthread_detach(thread);
+    else
+        vs_exec_stop(exec);
+}
+
 unsigned data_disks_spin_up_ms(struct vsfs *fs)
 {
     struct store_health h = { .is_idle = false };
 
-    for (unsigned i = 0; fs->nodes == NULL && i < fs->stores.count && !h.is_idle; i++)
+    for (unsigned i = 0; i < fs->stores.count && !h.is_idle; i++)
         store_set_health(&fs->stores, i, &h);
     return h.is_idle ? STORE_SPIN_UP_MS : 0;
 }

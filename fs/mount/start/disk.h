@@ -35,7 +35,10 @@ void data_disks_open(struct vsfs *fs, const struct ns_node nodes[], unsigned cou
 /* Like store_set_close(), but the disks in parallel, because each may have to spin up. */
 void data_disks_close(struct store_set *stores);
 
-/* Return the time that the mount's own disks may need to spin up; 0 if all are awake. */
+/* Start to spin up the mount's own idle disks, and do not wait for them. */
+void data_disks_wake(struct vsfs *fs);
+
+/* Return the time that the disks of the nodes may need to spin up; 0 if all are awake. */
 unsigned data_disks_spin_up_ms(struct vsfs *fs);
 
 #endif

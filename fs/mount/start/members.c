@@ -149,5 +149,8 @@ int data_member_change(struct vsfs *fs, const struct node_change *c, struct ns_n
                           "start or stop; run this command with --cluster %.300s",
                           fs->opt.cluster_file);
     store_set_refresh(&fs->stores, VS_NS_PER_S); /* for observe() */
+    /* Before a failed node is given up, observe() reads from each of the other disks. */
+    if (r == 0 && c->name != NULL && (c->place != NULL || c->state == NS_NODE_GONE))
+        data_disks_wake(fs);
     return r < 0 ? r : node_admin_run(&admin, c, ret, why);
 }

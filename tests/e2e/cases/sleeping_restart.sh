@@ -1,22 +1,22 @@
 #!/usr/bin/env bash
-# A restart and a stop wake all disks together, and a stop by SIGTERM waits for them.
+# A restart and a stop wake all disks together, and a stop by SIGTERM waits for them, also for a request in progress.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../sleeping_lib.sh"
 at_exit() { release_disks; }
 NODES=(n1 n2 n3 n4 n5)
 
-# No disk responds until all have a request, so waking them in turn never ends.
-expect_joint_spin_up() {
-    local node
-    fall_asleep 0
-    for node in "${NODES[@]}"; do : >"$DISKS/$node.hung"; done
-    "$@" &
-    await "$PATIENCE_S" all_disks_have_a_request
+stop_during_request() {
+    # getfattr would send a second request, which a stopping mount refuses.
+    python3 -c 'import os, sys; print(os.getxattr(sys.argv[1], "user.vstack.safe").decode())' "$MNT/video" \
+        >"$CASE_DIR/verdict" &
+    await "$PATIENCE_S" disks_have_a_request 3
+    kill -TERM "$pid"
+    wait $!
 }
-all_disks_have_a_request() { [ "$(disks_that_are woken)" = "${#NODES[@]}" ]; }
 
 library_on_disks ext4
 vs_mount "${DISK_OPTIONS[@]}"
+fall_asleep 0
 expect_joint_spin_up vs restart "$MNT"
 rm "$DISKS"/*.hung
 wait $!
@@ -24,9 +24,13 @@ same "$WORK/video" "$MNT/video"
 
 cp "$WORK/video" "$MNT/second"
 await "$PATIENCE_S" log_is_written
+vs_remount "${DISK_OPTIONS[@]}" # empties the read cache
 pid=$(vs_pid)
-expect_joint_spin_up kill -TERM "$pid"
+fall_asleep 0
+expect_joint_spin_up stop_during_request
 sleep 6 # longer than the limits of a stop with disks that are awake
 rm "$DISKS"/*.hung
+wait $!
+equal "response to the request" "$(<"$CASE_DIR/verdict")" yes
 await "$PATIENCE_S" process_gone "$pid"
 tail -n 3 "$DATA"/*.log | finds ': stopped' || fail "no clean stop: $(tail -n 3 "$DATA"/*.log)"
