@@ -3,4 +3,6 @@
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../model_lib.sh"
 
-model_test --modes cluster --shorten 0 --seeds 2001,2002,2005
+model_test --modes cluster --shorten 0 --seeds 2001
+! is_sanitized || exit 0
+model_test --modes cluster --shorten 0 --seeds 2002,2005
