@@ -41,7 +41,7 @@ void history_note_reads(struct disk_history *h, uint64_t now_s, uint64_t reads, 
         return;
     if (h->window_slow_reads >= HISTORY_SLOW_READS)
         windows = MIN(windows + 1, HISTORY_SLOW_WINDOWS);
-    else if (h->window_reads >= 10 * HISTORY_SLOW_READS)
+    else if (h->window_reads >= UINT64_C(10) * HISTORY_SLOW_READS)
         windows = 0;
     h->is_changed = h->is_changed || windows != h->slow_windows;
     h->slow_windows = windows;

@@ -16,7 +16,7 @@
 /* Below the 60 degrees that most hard disks are rated for, and where SSDs begin to throttle. */
 #define HOT_HDD_C           55
 #define HOT_SSD_C           70
-#define TEMPERATURE_AGE_NS  (2 * 3600 * VS_NS_PER_S)
+#define TEMPERATURE_AGE_NS  (VS_NS_PER_S * 2 * 3600)
 
 /* Read /sys/block/NAME/FILE from the offset `skip` on. False: it is missing or blank. */
 static bool sysfs_read(const char *root, const char *name, const char *file, size_t skip,

@@ -162,6 +162,8 @@ static void disks_write(struct vs_metrics_text *t, const struct vs_json *nodes)
     char id[LABEL_BYTES], device[LABEL_BYTES], model[LABEL_BYTES], serial[LABEL_BYTES];
     char labels[4 * LABEL_BYTES];
 
+    if (vs_json_count(nodes) == 0)
+        return;
     vs_metrics_family(t, "vstack_mount_store_failing", "gauge",
                       "1 if the node's disk has a warning that was not acknowledged, else 0.");
     for (const struct vs_json *n = vs_json_first(nodes); n != NULL; n = vs_json_next(n)) {

@@ -42,6 +42,6 @@ same "$WORK/video" "$MNT/video"
 
 # ---- the released format of the history ----
 vs_umount
-cp "$ROOT/tests/released/d52d4ffc/history" "$DATA/nodes/n2/"
+xz -dc "$ROOT/tests/released/d52d4ffc/history.xz" >"$DATA/nodes/n2/history"
 vs_mount
 await "$PATIENCE_S" advice_matches 'the disk of n2.* its reads have been slow'

@@ -3,6 +3,7 @@
 #include "common/cluster/file.h"
 #include "common/http/server.h"
 #include "common/os/min_timeout.h"
+#include "meta/report/http_ask.h"
 #include "tests/support/cli_rig.h"
 #include "tests/support/timing.h"
 #include <setjmp.h>
@@ -169,18 +170,20 @@ static void nothing_is_listed(struct cli_rig *r, const struct replica *x, const 
         fail_msg("'%s' does not say '%s'", r->err, why);
 }
 
+#define TOO_LONG_BYTES (HTTP_ASK_BODY_BYTES + 1000)
+
 static void a_hostile_answer_is_an_error(void **state)
 {
     static const char nul[] = "{\"nodes\":[],\"next_offset\":null}\0{}";
     static const char end[] = "],\"next_offset\":null}";
     struct cli_rig *r = *state;
-    char *big = malloc(20000);
+    char *big = malloc(TOO_LONG_BYTES);
     struct replica x;
 
     assert_non_null(big);
-    memset(big, ' ', 20000);
+    memset(big, ' ', TOO_LONG_BYTES);
     memcpy(big, "{\"nodes\":[", 10);
-    memcpy(big + 20000 - sizeof(end), end, sizeof(end));
+    memcpy(big + TOO_LONG_BYTES - sizeof(end), end, sizeof(end));
     replica_start(&x, r);
     x.page[0] = big;
     nothing_is_listed(r, &x, "unexpected list of nodes");
@@ -196,7 +199,7 @@ static void a_hostile_answer_is_an_error(void **state)
     nothing_is_listed(r, &x, "unexpected list of nodes"); /* it never ends */
     x.health = "{\"cluster\":\"" CLUSTER "\",\"id\":-1}";
     nothing_is_listed(r, &x, "no metadata replica of");
-    x.health = "{\"cluster\":\"02000000000000000000000000000000\",\"id\":1}";
+    x.health = "{\"cluster\":\"0TOO_LONG_BYTES00000000000000000000000000\",\"id\":1}";
     nothing_is_listed(r, &x, "start them (vstackfs up --dir DIR");
     http_server_stop(x.server, 0);
     nothing_is_listed(r, &x, "no metadata replica of");
