@@ -267,6 +267,18 @@ static int payload_verify(struct sb_file *f, const struct sb_record *rec)
     return memcmp(crc, rec->crc, blocks * sizeof(*crc)) == 0 ? 0 : -VS_ECORRUPT;
 }
 
+/* A verification is evidence about the disk, so it must not be served from the page cache. The
+ * request prevents read-ahead, which the next verification would drop and read again. */
+static void reload_record(struct sb_file *f, const struct sb_entry *e)
+{
+    const int fd = vs_file_fd(f->fd);
+
+    vs_file_drop_cache(f->fd, (uint64_t)e->offset_block * SB_BLOCK_BYTES,
+                       SB_BLOCK_BYTES + sb_padded(e->payload_bytes));
+    if (fd >= 0)
+        request_record(fd, e, payload_range(e, 0, e->payload_bytes));
+}
+
 static int stat_run(struct sb_store *s, struct store_stat *st)
 {
     struct sb_record rec;
@@ -279,6 +291,8 @@ static int stat_run(struct sb_store *s, struct store_stat *st)
         return r;
     r = sb_files_pin(&s->files, e.sb, &f);
     if (r == 0) {
+        if (st->verify)
+            reload_record(f, &e);
         r = read_header(f, &st->key, &e, &rec);
         if (r == 0 && st->verify)
             r = payload_verify(f, &rec);
