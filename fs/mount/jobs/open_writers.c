@@ -193,6 +193,18 @@ int open_writers_find(struct vsfs *fs, struct open_writers *ret)
     return r;
 }
 
+int open_writers_elsewhere(struct vsfs *fs, uint64_t ino)
+{
+    struct open_writers w = { .count = 0 };
+    int r = fs->shared ? add_others(fs, &w) : 0;
+
+    sort(&w);
+    if (r == 0)
+        r = open_writers_has(&w, ino) ? 1 : w.is_incomplete ? -EHOSTUNREACH : 0;
+    open_writers_close(&w);
+    return r;
+}
+
 bool open_writers_has(const struct open_writers *w, uint64_t ino)
 {
     return w->count > 0 && bsearch(&ino, w->inos, w->count, sizeof(ino), ino_cmp) != NULL;

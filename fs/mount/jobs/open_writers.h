@@ -21,6 +21,8 @@ struct open_writers {
 
 /* The caller closes `ret`, also after an error. */
 int open_writers_find(struct vsfs *fs, struct open_writers *ret);
+/* Return 1 if another mount has the file open for writing, or 0. -EHOSTUNREACH: it is unknown. */
+int open_writers_elsewhere(struct vsfs *fs, uint64_t ino);
 bool open_writers_has(const struct open_writers *w, uint64_t ino);
 void open_writers_close(struct open_writers *w);
 

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/jobs/open_writers.h"
 #include "fs/mount/report/damage.h"
 #include "fs/mount/report/safe.h"
 #include "fs/mount/tree/file_info.h"
@@ -126,6 +127,13 @@ static int xattr_digest(struct vsfs *fs, uint64_t ino, const char *number, struc
     return r < 0 ? r : xattr_text(ret, text);
 }
 
+static int xattr_open_elsewhere(struct vsfs *fs, uint64_t ino, struct vs_buf *ret)
+{
+    const int r = open_writers_elsewhere(fs, ino);
+
+    return r < 0 ? r : xattr_text(ret, r > 0 ? "yes" : "no");
+}
+
 /* Return how often the file was watched. */
 static int xattr_views(struct vsfs *fs, const struct file_info *i, struct vs_buf *ret)
 {
@@ -195,6 +203,8 @@ int xattrs_get(struct vsfs *fs, uint64_t ino, const char *name, struct vs_buf *r
 
     if (strcmp(name, XATTRS_REDUNDANCY) == 0)
         return xattr_redundancy(fs, ino, ret);
+    if (strcmp(rest, "open_elsewhere") == 0)
+        return xattr_open_elsewhere(fs, ino, ret);
     if (strncmp(rest, DIGEST_PREFIX, strlen(DIGEST_PREFIX)) == 0)
         return xattr_digest(fs, ino, rest + strlen(DIGEST_PREFIX), ret);
     for (size_t n = 0; n < sizeof(xattr_table) / sizeof(xattr_table[0]); n++) {
