@@ -73,6 +73,35 @@ as anna rm -f videos/shared/hers videos/shared/his # and so may the owner of the
 as anna chmod 644 videos/film.mkv
 as ben test -r videos/film.mkv -a ! -w videos/film.mkv
 
+echo "import and export move what is the user's, and leave the rest"
+install -d -o anna "$WORK/hers" # not in memory, as the homes are
+install -d -o ben "$WORK/his"
+as anna mkdir -p card/locked videos/card
+as anna cp "$WORK/film.mkv" card/locked/
+as anna ln card/locked/film.mkv card/link.mkv
+as anna setfattr -n user.tag -v 1 card/link.mkv
+as anna chmod 444 card/link.mkv
+as anna chmod 555 card/locked
+install -m 600 -o ben "$WORK/film.mkv" card/unreadable
+install -m 644 -o ben "$WORK/film.mkv" card/foreign
+as anna "$VSTACKFS" import --move card videos/card >output && exit 1
+cat output
+grep -q 'unreadable: left: .*Permission denied' output
+grep -q 'foreign: left: cannot copy its owner' output
+grep -q 'link.mkv: left: it was copied, but cannot be deleted' output
+ls card/unreadable card/foreign card/locked/film.mkv
+rm card/unreadable card/foreign videos/card/foreign
+as anna chmod 755 card/locked videos/card/locked
+as anna "$VSTACKFS" import --move card videos/card
+[ -z "$(ls -A card)" ]
+says "left: cannot copy its owner" as ben "$VSTACKFS" export videos/card "$WORK/his"
+says "cannot turn off its trash" as ben "$VSTACKFS" export --move videos/card "$WORK/his"
+says "owner of the mount" as ben "$VSTACKFS" import --move "$WORK/his" videos/shared
+as anna "$VSTACKFS" export --move videos/card "$WORK/hers"
+cmp "$WORK/film.mkv" "$WORK/hers/link.mkv"
+[ "$(stat -c '%U %a %h' "$WORK/hers/locked/film.mkv") $(getfattr --absolute-names --only-values -n user.tag "$WORK/hers/link.mkv")" = "anna 444 2 1" ]
+[ -z "$(ls -A videos/card)" ]
+
 echo "trusted attributes are root's"
 setfattr -n trusted.note -v 1 videos/film.mkv
 [ -n "$(getfattr -m - videos/film.mkv)" ]

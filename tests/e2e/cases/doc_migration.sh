@@ -1,99 +1,96 @@
 #!/usr/bin/env bash
 # The commands of docs/MIGRATION.md turn full disks into a library in place, and back, while a mergerfs pool serves the files.
-# Each direction is first killed KILLS times. long/migration.sh runs the page's own example of six disks.
-. "$(dirname "$0")/../doc_lib.sh"
-. "$ROOT/tests/e2e/small_disk_lib.sh"
+# Each direction is first interrupted by KILLS kills while a video plays, or else by CUTS power cuts.
+# long/migration.sh runs the page's own example of six disks.
+. "$(dirname "$0")/../migration_lib.sh"
 command -v mergerfs >/dev/null || skip "mergerfs is not installed"
 
-DISKS=${DISKS:-3} DISK_MIB=${DISK_MIB:-64} VIDEO_MIB=${VIDEO_MIB:-2} FULL_PERCENT=${FULL_PERCENT:-40} KILLS=${KILLS:-2}
-export scheme=rs:$DISKS+2
+KILLS=${KILLS:-2} CUTS=${CUTS:-0}
 RANDOM=${SEED:-1}
+PLAYING="Shows/1/episode 1.ts"
 
-at_exit() {
-    ! mountpoint -q /mnt/pool || umount -l /mnt/pool
-    unmount_small_disks /mnt/new[12] /mnt/disk[0-9]*
-}
-
-step() {
-    typed docs/MIGRATION.md "$1" '^scheme='
-}
-
-# contents DIR...: what a union of the directories shows, and which names are hard links.
-contents() {
-    local dir
-    for dir; do
-        fingerprint "$dir/Shows"
-        find "$dir/Shows" -type f -links +1 -printf '%P %n\n'
-    done | sort -u
-}
-
-# For small_disk: data disks reserve no blocks for root.
-mkfs.ext4() {
-    command mkfs.ext4 -m 0 "$@"
-}
-
-new_disk() {
-    small_disk "$CASE_DIR/$1" "${DISK_MIB}M"
-    mkdir "/mnt/$1"
-    mount --move "$CASE_DIR/$1" "/mnt/$1"
-}
-
-fill_source() {
-    local dir=/mnt/disk$1/Shows/$1 bytes n
-    bytes=$(($(stat -f -c '%a * %S' "/mnt/disk$1") * FULL_PERCENT / 100))
-    mkdir -p "$dir"
-    for n in $(seq $((bytes / MIB / VIDEO_MIB))); do
-        head -c $((VIDEO_MIB * MIB - 4096)) /dev/urandom >"$dir/episode $n.ts"
-        ln "$dir/episode $n.ts" "$dir/seeding $n.ts"
-    done
-    echo "show $1" >"$dir/tvshow.nfo"
-    ln -s "episode 2.ts" "$dir/next"
-    chown "$NOBODY" "$dir/episode 2.ts"
-}
-
-# Prints the bytes that the disks have read and written.
-disk_traffic() {
-    local disk
-    for disk in /mnt/disk[0-9]* /mnt/new[12]; do
-        sync -f "$disk"
-        cat "/sys/dev/block/$(mountpoint -d "$disk")/stat"
-    done | awk '{ read += $3; written += $7 } END { printf "%.0f %.0f\n", read * 512, written * 512 }'
+array_traffic() {
+    disk_traffic /mnt/disk[0-9]* /mnt/new[12]
 }
 
 # report_traffic WHAT BEFORE FINAL_BYTES
 report_traffic() {
-    echo "$2 $(disk_traffic)" | awk -v what="$1" -v size="$3" '{
+    [ "$CUTS" -eq 0 ] || return 0 # A power cut resets the counters.
+    echo "$2 $(array_traffic)" | awk -v what="$1" -v size="$3" '{
         printf "%s: final size %.0f, read %.0f, written %.0f (%.2f times)\n", what, size, $3 - $1, $4 - $2, ($4 - $2) / size }'
 }
 
-# kill_repeatedly ARGUMENT...: each run is killed at a random moment after it has begun to copy.
-kill_repeatedly() {
-    local pid hits=0 code
-    for _ in $(seq "$KILLS"); do
-        : >progress
-        vstackfs "$@" --progress >>runs 2>>progress &
+# names_to_move COMMAND: they vanish while they are counted.
+names_to_move() {
+    local dirs=("$MNT/Shows")
+    [ "$1" = export ] || dirs=(/mnt/disk[0-9]*/Shows)
+    { find "${dirs[@]}" ! -type d 2>/dev/null || :; } | wc -l
+}
+
+# interrupt TIMES HOW ARGUMENT...: HOW gets the process id of each run, at a random moment after it has moved a file.
+interrupt() {
+    local pid hits=0 code names
+    for _ in $(seq "$1"); do
+        names=$(names_to_move "$3")
+        vstackfs "${@:3}" >output 2>&1 &
         pid=$! code=0
-        until [ -s progress ] || process_gone "$pid"; do sleep 0.01; done
-        sleep "0.$(printf %03d $((RANDOM % 200)))"
-        kill -KILL "$pid" 2>/dev/null || :
+        until [ "$(names_to_move "$3")" -lt "$names" ] || process_gone "$pid"; do moment 1; done
+        sleep "0.$(printf %03d $((RANDOM % 100)))"
+        "$2" "$pid"
         wait "$pid" 2>/dev/null || code=$?
-        [ "$code" -eq 0 ] || equal "exit status of $1: $(cat runs progress)" "$code" 137
-        hits=$((hits + (code != 0)))
+        [ "$code" -eq 0 ] || [ "$code" -eq 137 ] || left_only_the_playing_video
+        hits=$((hits + (code == 137)))
         plays
     done
-    echo "$1: killed $hits times"
+    echo "$3: $2 interrupted $hits of $1 runs"
+}
+
+kill_command() {
+    kill -KILL "$1" 2>/dev/null || :
+}
+
+power_cycle() {
+    umount /mnt/pool
+    cut_power
+    vs_mount
+    step "## Keep the videos playing" >/dev/null
+}
+
+left_only_the_playing_video() {
+    equal "files that were left" "$(sed -n 's|^/mnt/[a-z0-9]*/\(.*: left: \)|\1|p' output)" \
+        "$PLAYING: left: it was copied, but is in use"
+}
+
+# while_playing ARGUMENT...: one player keeps its video open in the pool, and compares every byte, until all else has moved.
+while_playing() {
+    local player
+    exec 7<"/mnt/pool/$PLAYING"
+    python3 "$ROOT/tests/e2e/play.py" /dev/fd/7 first.ts 4 3600 >/dev/null &
+    player=$!
+    exec 7<&-
+    await "$PATIENCE_S" grep -E '^SigCgt:.*[4-7c-f]...$' "/proc/$player/status" # It handles SIGTERM.
+    interrupt "$KILLS" kill_command "$@"
+    refute vstackfs "$@" >output
+    left_only_the_playing_video
+    kill "$player"
+    wait "$player"
+    await "$PATIENCE_S" is_closed
+}
+
+disturb() {
+    if [ "$CUTS" -gt 0 ]; then interrupt "$CUTS" power_cycle "$@"; else while_playing "$@"; fi
+}
+
+# The pool closes its descriptor after the player has exited.
+is_closed() {
+    ! find /proc/[0-9]*/fd -lname "/mnt/*/$PLAYING" 2>/dev/null | finds .
 }
 
 plays() {
-    cmp first.ts "/mnt/pool/Shows/1/episode 1.ts"
+    cmp first.ts "/mnt/pool/$PLAYING"
 }
 
-new_disk new1
-new_disk new2
-for i in $(seq "$DISKS"); do
-    new_disk "disk$i"
-    fill_source "$i"
-done
+make_array
 mkdir /mnt/pool
 cp "/mnt/disk1/Shows/1/episode 1.ts" first.ts
 contents /mnt/disk[0-9]* >before
@@ -103,8 +100,8 @@ step "## Keep the videos playing"
 vstackfs import --move /mnt/pool "$MNT" 2>error && fail "a pool that has the library as a branch was imported"
 finds 'mergerfs pool' <error
 
-traffic=$(disk_traffic)
-kill_repeatedly import --move /mnt/disk[0-9]* "$MNT"
+traffic=$(array_traffic)
+disturb import --move /mnt/disk[0-9]* "$MNT"
 step "## Move the files in"
 report_traffic import "$traffic" "$(vs_status .space.stored_bytes)"
 plays
@@ -123,8 +120,8 @@ step "## Import a memory card"
 same holiday.mkv "$MNT/Holiday/holiday.mkv"
 rm -r "$MNT/Holiday"
 
-traffic=$(disk_traffic) bytes=$(vs_status .logical_bytes)
-kill_repeatedly export --move "$MNT" /mnt/disk[0-9]*
+traffic=$(array_traffic) bytes=$(vs_status .logical_bytes)
+disturb export --move "$MNT" /mnt/disk[0-9]*
 step "## Move everything out"
 report_traffic export "$traffic" "$bytes"
 plays

@@ -1,0 +1,13 @@
+#!/bin/bash
+# Runs in the machine of tests/e2e/long/import_card.sh. Prints "all is well" last.
+set -eu
+modprobe -d /run/kernel -a fuse loop vfat nls_cp437 nls_ascii
+mkdir /mnt/card /mnt/videos
+cp "$WORK/vfat.img" /tmp/card.img
+mount -o loop,iocharset=ascii,utf8 /tmp/card.img /mnt/card
+"$VSTACKFS" --data /tmp/data /mnt/videos
+# shellcheck source=tests/e2e/card_lib.sh
+. "$WORK/card_lib.sh"
+card_round_trip /mnt/card /mnt/videos /tmp
+"$VSTACKFS" umount /mnt/videos
+echo "all is well"
