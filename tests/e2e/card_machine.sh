@@ -2,10 +2,11 @@
 # Runs in the machine of tests/e2e/long/import_card.sh. Prints "all is well" last.
 set -eu
 modprobe -d /run/kernel -a fuse loop vfat nls_cp437 nls_ascii
-mkdir /mnt/card /mnt/videos
+mkdir /mnt/card /mnt/disk /mnt/videos
 cp "$WORK/vfat.img" /tmp/card.img
 mount -o loop,iocharset=ascii,utf8 /tmp/card.img /mnt/card
-"$VSTACKFS" --data /tmp/data /mnt/videos
+mount -o loop "$WORK/ext4.img" /mnt/disk
+"$VSTACKFS" --data /mnt/disk/data /mnt/videos
 # shellcheck source=tests/e2e/card_lib.sh
 . "$WORK/card_lib.sh"
 card_round_trip /mnt/card /mnt/videos /tmp

@@ -19,6 +19,8 @@ as() { # USER COMMAND...
     HOME=/home/$1 setpriv --reuid "$id" --regid "$id" --clear-groups -- "${@:2}"
 }
 
+mkdir -p "$WORK/home" /home
+mount --bind "$WORK/home" /home # import --move refuses a library in memory
 for user in anna:1501 ben:1502; do
     echo "${user%:*}:x:${user#*:}:${user#*:}::/home/${user%:*}:/bin/sh" >>/etc/passwd
     install -d -m 755 -o "${user#*:}" -g "${user#*:}" "/home/${user%:*}"
@@ -74,7 +76,7 @@ as anna chmod 644 videos/film.mkv
 as ben test -r videos/film.mkv -a ! -w videos/film.mkv
 
 echo "import and export move what is the user's, and leave the rest"
-install -d -o anna "$WORK/hers" # not in memory, as the homes are
+install -d -o anna "$WORK/hers"
 install -d -o ben "$WORK/his"
 as anna mkdir -p card/locked videos/card
 as anna cp "$WORK/film.mkv" card/locked/

@@ -24,6 +24,7 @@ test  attr jq gojq xxhash openssl rsync wget strace python3 util-linux procps sy
 lint  shellcheck clang-format clang-tidy flake8 mypy python3 git npm spin
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba smbclient yt-dlp docker-compose
 ci    mergerfs chromium chromium-driver prometheus ccache lld clang-14 libclang-rt-14-dev
+ci    dosfstools exfatprogs exfat-fuse
 coverage clang-14 libclang-rt-14-dev llvm-14
 bench fio python3
 peers glusterfs-server moosefs-master moosefs-chunkserver moosefs-client mergerfs

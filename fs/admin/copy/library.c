@@ -9,8 +9,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/vfs.h>
 #include <sys/xattr.h>
 
 #define CLOCK_MARGIN_S 2 /* File times are coarser than the mount's clock. */
@@ -68,6 +70,17 @@ bool copy_library_uses(const struct copy_library *l, dev_t device, uint64_t *ret
             is_used = true;
         }
     return is_used;
+}
+
+const char *copy_library_node_in_memory(const struct copy_library *l)
+{
+    struct statfs fs;
+
+    for (const struct vs_json *n = first_node(l); n != NULL; n = vs_json_next(n))
+        if (node_directory(n) != NULL && statfs(node_directory(n), &fs) == 0 &&
+            (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC))
+            return node_directory(n);
+    return NULL;
 }
 
 uint64_t copy_library_capacity(const struct copy_library *l, const dev_t *devices,
@@ -136,6 +149,22 @@ int copy_library_check_redundancy(int fd, char why[VS_WHY_BYTES])
     if (strcmp(text, "yes") == 0 || strncmp(text, "yes:", 4) == 0)
         return 0;
     return vs_explain(-EROFS, why, "the copy is not safe (%s); see vstackfs status", text);
+}
+
+int copy_library_check_writers(int fd, char why[VS_WHY_BYTES])
+{
+    char text[SAFE_TEXT_BYTES];
+    struct statx fresh;
+    int r = read_text(fd, "open_elsewhere", text);
+
+    if (r == 0 && statx(fd, "", AT_EMPTY_PATH | AT_STATX_FORCE_SYNC, STATX_BASIC_STATS, &fresh) < 0)
+        r = -errno;
+    if (r < 0)
+        return vs_explain(r == -ENODATA || r == -EOPNOTSUPP ? -ENODATA : -EROFS, why,
+                          "it was copied, but may be in use on another mount: %s", strerror(-r));
+    return strcmp(text, "no") == 0
+               ? 0
+               : vs_explain(-EBUSY, why, "it is open for writing on another mount");
 }
 
 /* A node keeps its newest data in the page cache, and would serve a read from there. */

@@ -27,8 +27,13 @@ uint64_t copy_library_capacity(const struct copy_library *l, const dev_t *device
 
 /* Whether a file of a library and `other` are the same file, seen through two mounts. */
 bool copy_library_is_same_file(int fd, int other);
+/* Return the directory of one of the mount's own nodes that is in memory, or NULL. */
+const char *copy_library_node_in_memory(const struct copy_library *l);
 /* Check that the file has its full redundancy, as `vstackfs safe` does. -EROFS: it has not. */
 int copy_library_check_redundancy(int fd, char why[VS_WHY_BYTES]);
+/* Check that no other mount has the file open for writing, and refresh what fstat() returns.
+ * -EBUSY: one has. -EROFS: it is unknown. -ENODATA: the file is in no library. */
+int copy_library_check_writers(int fd, char why[VS_WHY_BYTES]);
 /* Have the nodes read all fragments of the file from their disks, and compare its content with the
  * digests of copy_content(). -EILSEQ: it differs. */
 int copy_library_read_back(const struct copy_library *l, int fd, const struct vs_buf *digests,

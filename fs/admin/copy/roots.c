@@ -165,7 +165,7 @@ static int check_plain(struct copy *c, struct copy_root *root, const struct copy
 static int check_inside(struct copy *c, const struct copy_root *root)
 {
     VS_AUTO_FD int control = -1;
-    const char *below;
+    const char *below, *in_memory;
 
     if (copy_library_open(&c->library, root->path) != 0)
         return 1;
@@ -176,6 +176,9 @@ static int check_inside(struct copy *c, const struct copy_root *root)
         return cli_fail("%s: the mount manages this directory; name another one", root->path);
     if (!c->is_import || !c->deletes_source)
         return 0;
+    in_memory = copy_library_node_in_memory(&c->library);
+    if (in_memory != NULL)
+        return cli_fail("%s: this node is in memory, so a copy there is not durable", in_memory);
     control = cli_open_control(c->library.mount, "control", O_RDWR);
     return control < 0
                ? cli_fail("--move must verify the nodes; run it as root, or as the owner of "

@@ -315,7 +315,10 @@ static int confirm(struct transfer *t, const struct target *to)
 static int delete_source(struct transfer *t)
 {
     const bool is_regular = S_ISREG(t->st.st_mode);
+    const int r = is_regular ? copy_library_check_writers(t->source, t->why) : 0;
 
+    if (r < 0 && (r != -ENODATA || !t->c->is_import)) /* An import may read another library. */
+        return r;
     if (is_regular && fcntl(t->source, F_SETLEASE, F_WRLCK) < 0)
         return errno == EAGAIN ? vs_explain(-EBUSY, t->why, "it was copied, but is in use")
                                : fail(t, -errno, "it was copied, but may be in use");

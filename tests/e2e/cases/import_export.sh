@@ -7,7 +7,7 @@ cd "$WORK" || exit
 
 at_exit() {
     local dir
-    for dir in bound disk one/mounted small; do ! mountpoint -q "$WORK/$dir" || umount -l "$WORK/$dir"; done
+    for dir in bound disk memory one/mounted small; do ! mountpoint -q "$WORK/$dir" || umount -l "$WORK/$dir"; done
 }
 
 # incomplete PATTERN ARGUMENT...: the command must fail, and print this.
@@ -164,5 +164,14 @@ at_least "bytes of data and parity read from the disk" $(($(read_from_disk) - be
 IFS=: read -r file offset _ < <(grep -Habo needle-in-the-first-fragment "$DATA"/nodes/*/sb-*.dat)
 printf N | dd of="$file" bs=1 seek="$offset" conv=notrunc,fsync status=none
 incomplete 'wedding: left: .*damaged' import --move two "$MNT"
+exists two/wedding
+vs_umount
+
+# ---- a library in memory is no durable copy ----
+mkdir memory
+mount -t tmpfs memory memory
+DATA=$WORK/memory/data
+vs_mount
+incomplete 'this node is in memory' import --move two "$MNT"
 exists two/wedding
 vs_umount
