@@ -5,7 +5,8 @@ modprobe -d /run/kernel -a fuse loop vfat nls_cp437 nls_ascii
 mkdir /mnt/card /mnt/disk /mnt/videos
 cp "$WORK/vfat.img" /tmp/card.img
 mount -o loop,iocharset=ascii,utf8 /tmp/card.img /mnt/card
-mount -o loop "$WORK/ext4.img" /mnt/disk
+cp "$WORK/ext4.img" /tmp/disk.img
+mount -o loop /tmp/disk.img /mnt/disk
 "$VSTACKFS" --data /mnt/disk/data /mnt/videos
 # shellcheck source=tests/e2e/card_lib.sh
 . "$WORK/card_lib.sh"

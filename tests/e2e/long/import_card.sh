@@ -15,7 +15,7 @@ at_exit() {
 
 cp "$(make_video mkv small)" video.mkv
 truncate -s 16M exfat.img vfat.img
-mkfs.ext4 -q ext4.img 1G
+mkfs.ext4 -q ext4.img 700M
 mkfs.exfat exfat.img >/dev/null
 mkfs.vfat vfat.img >/dev/null
 
