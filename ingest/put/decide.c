@@ -29,6 +29,7 @@ struct look {
     const struct vs_redundancy *form;
     enum vs_place place;
     bool is_short_stay; /* The chunk will soon move. */
+    bool may_narrow;    /* A configured form may lose data fragments. */
     bool suspect_too, silent_too;
 };
 
@@ -137,6 +138,9 @@ static void choose_entries(struct placement_map *map, const struct up_candidate 
  */
 static struct vs_redundancy form_on(const struct placement_map *map, const struct look *look)
 {
+    if (look->may_narrow)
+        return placement_narrow(look->form, map->domains_usable, map->domains_known,
+                                map->slots_usable);
     return placement_form(look->form,
                           look->form == &usual_form ? placement_width(map) : map->domains_usable,
                           map->domains_known);
@@ -203,7 +207,7 @@ static bool is_form(int r, const struct up_placement *p, const struct vs_redunda
     return r == 0 && vs_redundancy_same(&p->red, form);
 }
 
-/* Look for stores for exactly this form. */
+/* Look for stores for exactly this form, or else for a narrower one with the same parity. */
 static bool place_as_asked(const struct up_candidate *stores, unsigned count, uint64_t turn,
                            uint32_t chunk_bytes, const struct vs_form *form,
                            struct up_placement *ret)
@@ -215,7 +219,11 @@ static bool place_as_asked(const struct up_candidate *stores, unsigned count, ui
         look.suspect_too = true;
         r = place_on(stores, count, turn, chunk_bytes, look, ret);
     }
-    return is_form(r, ret, &form->red);
+    if (is_form(r, ret, &form->red))
+        return true;
+    look.may_narrow = true;
+    return form->place != VS_PLACE_BUCKET &&
+           place_on(stores, count, turn, chunk_bytes, look, ret) == 0;
 }
 
 /* Look for disks that alone survive as many losses as usual. */

@@ -66,7 +66,7 @@ struct up_placement {
     struct vs_redundancy red;
     struct vs_redundancy reachable; /* what `red` would be if no store were full */
     /* Neither the requested nor the usual form was possible. A form that is only narrower because
-     * stores are full is not weak. */
+     * stores are full is not weak, nor is the requested one with fewer data fragments. */
     bool is_weak;
     unsigned count;              /* k+m */
     uint16_t entry[VS_EC_N_MAX]; /* index of the store of each fragment */
@@ -74,15 +74,15 @@ struct up_placement {
 
 /* Choose form and stores, with at most one fragment in each failure domain and, if the machines
  * that can be reached allow it, at most m on each machine. The form is `form`, if the usable
- * domains allow exactly that. What belongs into a bucket is written to disks first, if these have
- * room and alone survive as many losses as usual: whoever copies a film does not wait for the
- * network, and the healer (meta/repair/heal.h) moves it. Otherwise, or if its kind is VS_RED_NONE,
- * it is the usual one: 3+2, or the strongest form that the domains and machines allow. If stores
- * are full, it is a narrower one with the same fault tolerance. Each fragment goes to its home or
- * spare; for a new file, weighted rendezvous hashing chooses among the emptiest stores
- * (meta/model/placement.h). `turn` is its key, and decides which of them gets fragment 0. Suspect
- * stores are used if 3+2 is impossible without them; silent ones only if no form is possible
- * without them, and not at all if `may_wait` is false.
+ * domains allow exactly that, or else what placement_narrow() makes of it. What belongs into a
+ * bucket is written to disks first, if these have room and alone survive as many losses as usual:
+ * whoever copies a film does not wait for the network, and the healer (meta/repair/heal.h) moves
+ * it. Otherwise, or if its kind is VS_RED_NONE, it is the usual one: 3+2, or the strongest form
+ * that the domains and machines allow. If stores are full, it is a narrower one with the same fault
+ * tolerance. Each fragment goes to its home or spare; for a new file, weighted rendezvous hashing
+ * chooses among the emptiest stores (meta/model/placement.h). `turn` is its key, and decides which
+ * of them gets fragment 0. Suspect stores are used if 3+2 is impossible without them; silent ones
+ * only if no form is possible without them, and not at all if `may_wait` is false.
  *
  *   Errors  -ENOSPC  too few have space: no form, less fault tolerance where coding was
  *                    possible, or a crowded machine

@@ -71,6 +71,21 @@ struct vs_redundancy store_domains_form(const struct store_domains *d)
     return placement_form(&widest, d->width, d->known.of[VS_PLACE_ANY]);
 }
 
+struct vs_redundancy store_domains_fit(const struct store_domains *d,
+                                       const struct vs_redundancy *configured)
+{
+    const unsigned known = d->known.of[VS_PLACE_ANY];
+    const unsigned roomy = d->usable > d->known.full ? d->usable - d->known.full : 0;
+    struct vs_redundancy red = placement_narrow(configured, roomy, known, d->slots);
+
+    if (red.kind != VS_RED_NONE)
+        return red;
+    red = placement_narrow(configured, d->usable, known, d->slots);
+    if (red.kind == VS_RED_NONE || roomy > red.m)
+        red = store_domains_form(d);
+    return d->known.full > 0 && roomy > red.m ? placement_form(&red, roomy, d->usable) : red;
+}
+
 bool store_domains_spread(const struct store_domains *d, const struct vs_redundancy *red)
 {
     return placement_spreads(d->slots, red);

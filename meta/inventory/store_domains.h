@@ -28,6 +28,10 @@ static inline uint64_t store_domain(const struct store_set_entry *e, unsigned i)
  * domains, so uploads fail. */
 struct vs_redundancy store_domains_form(const struct store_domains *d);
 
+/* The same if `configured` is set (kind VS_RED_NONE: it is not), and without the full domains. */
+struct vs_redundancy store_domains_fit(const struct store_domains *d,
+                                       const struct vs_redundancy *configured);
+
 /* Say whether a new chunk with this scheme would have at most m fragments on each machine. */
 bool store_domains_spread(const struct store_domains *d, const struct vs_redundancy *red);
 

@@ -155,6 +155,22 @@ struct vs_redundancy placement_form(const struct vs_redundancy *asked, unsigned 
     return (struct vs_redundancy){ VS_RED_REPLICATE, 1, (uint8_t)(usable - 1) };
 }
 
+struct vs_redundancy placement_narrow(const struct vs_redundancy *asked, unsigned usable,
+                                      unsigned known, const unsigned slots[])
+{
+    const unsigned m = asked->m, width = asked->k + m, width_min = m + (m == 2 ? 4 : 2);
+
+    if (usable >= width)
+        return *asked;
+    if (asked->kind != VS_RED_RS)
+        return (struct vs_redundancy){ VS_RED_NONE, 0, 0 };
+    if (slots[m] >= m + 2 && slots[m] < usable && slots[m] + (known - usable) >= width)
+        usable = slots[m];
+    if (usable < width_min)
+        return (struct vs_redundancy){ VS_RED_NONE, 0, 0 };
+    return (struct vs_redundancy){ VS_RED_RS, (uint8_t)(usable - m), (uint8_t)m };
+}
+
 bool placement_spreads(const unsigned slots[], const struct vs_redundancy *red)
 {
     return red->m <= VS_EC_M_MAX && slots[red->m] >= (unsigned)red->k + red->m;

@@ -100,6 +100,13 @@ uint64_t placement_domain(const char *name);
 struct vs_redundancy placement_form(const struct vs_redundancy *asked, unsigned usable,
                                     unsigned known);
 
+/* Return a configured scheme as `usable` of `known` failure domains allow it: `asked`, or the same
+ * parity with one data fragment fewer for each missing domain. If the missing domains may be what
+ * spreads it over the machines, it narrows until `slots` (slots_usable) spread it. The kind
+ * VS_RED_NONE means that the default scheme takes over: for copies, and from 3+2 down. */
+struct vs_redundancy placement_narrow(const struct vs_redundancy *asked, unsigned usable,
+                                      unsigned known, const unsigned slots[]);
+
 #define PLACEMENT_MACHINES_SAFE 3 /* From so many on, new chunks survive the loss of a machine. */
 #define PLACEMENT_NARROW_WIDTH  4 /* fragments of 2+2 */
 

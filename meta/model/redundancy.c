@@ -62,6 +62,7 @@ struct vs_form redundancy_form(const struct redundancy_rules *rules,
                                const struct redundancy_wish *wish, const struct vs_form *has,
                                const struct redundancy_domains *domains)
 {
+    static const unsigned no_machines[VS_EC_M_MAX + 1];
     const struct vs_form usual = default_form(has, domains);
     const struct vs_form *want = &rules->cold;
     struct vs_form fitted;
@@ -75,9 +76,9 @@ struct vs_form redundancy_form(const struct redundancy_rules *rules,
     fitted = *want;
     /* The usual form takes up to twice the space, which a library that lost a disk does not have.
      */
-    while (redundancy_is_single_parity(&fitted.red) && fitted.red.k > 2 &&
-           fitted.place != VS_PLACE_BUCKET && fitted.red.k >= domains->of[fitted.place])
-        fitted.red.k--;
+    if (fitted.place != VS_PLACE_BUCKET)
+        fitted.red = placement_narrow(&want->red, domains->of[fitted.place],
+                                      domains->of[fitted.place], no_machines);
     return fitted.red.kind != VS_RED_NONE && redundancy_allows(rules, &fitted, domains) == 0
                ? fitted
                : usual;

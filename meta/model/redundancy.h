@@ -77,7 +77,7 @@ static inline bool redundancy_is_safe(const struct vs_form *has, const struct vs
 }
 
 /* Return the form that a chunk should have, which is now stored as `has`. If the failure domains do
- * not allow the wanted form, it is the usual one; only rs:K+1 gets narrower instead. But the
+ * not allow the wanted form, it gets narrower (placement_narrow()), or is the usual one. But the
  * machines alone never make a chunk change from 3+2 to 2+2: that takes more space, so the owner has
  * to set it. While too many domains are full for the usual form, a narrower one with the same fault
  * tolerance stays. */

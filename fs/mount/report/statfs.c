@@ -167,7 +167,7 @@ static int64_t statfs_data_bytes(struct statfs_flow *f, unsigned n, uint64_t s)
     return (int64_t)(sum < n * s ? sum : n * s) - (int64_t)(f->m * s);
 }
 
-/* Only the default scheme gets narrower step by step. */
+/* With `may_narrow`, the result includes what narrower chunks with the same parity add. */
 static uint64_t statfs_search(const struct statfs_store *stores, unsigned count,
                               const struct vs_redundancy *red, bool may_narrow)
 {
@@ -177,6 +177,8 @@ static uint64_t statfs_search(const struct statfs_store *stores, unsigned count,
 
     statfs_flow_init(&f, stores, count);
     f.m = n - k;
+    for (unsigned d = 0; d < f.devices; d++) /* A large library has more chunks than one device. */
+        high += (f.free[d] < STATFS_STORE_BYTES_MAX ? f.free[d] : 0) / n;
     while (low < high) { /* This searches for the last `s` that adds data. */
         uint64_t mid = low + (high - low + 1) / 2;
         const int64_t bytes = statfs_data_bytes(&f, n, mid);
@@ -229,13 +231,19 @@ uint64_t statfs_free_bytes(struct store_set *set)
     return statfs_film_bytes(stores, count, domains.width, domains.known.of[VS_PLACE_ANY]);
 }
 
-uint64_t statfs_scheme_bytes(struct store_set *set, const struct vs_redundancy *red)
+static uint64_t statfs_set_search(struct store_set *set, const struct vs_redundancy *red,
+                                  bool may_narrow)
 {
     const struct store_domains domains = store_domains(set);
     struct statfs_store stores[STORE_SET_MAX];
     unsigned count = statfs_stores(set, store_domains_spread(&domains, red), stores);
 
-    return statfs_room(stores, count, red);
+    return statfs_search(stores, count, red, may_narrow);
+}
+
+uint64_t statfs_scheme_bytes(struct store_set *set, const struct vs_redundancy *red)
+{
+    return statfs_set_search(set, red, false);
 }
 
 int statfs_fill(struct vsfs *fs, struct statvfs *ret)
@@ -252,11 +260,15 @@ int statfs_fill(struct vsfs *fs, struct statvfs *ret)
     if (r < 0)
         return r;
     red = redundancy_of_new_files(fs->meta, &domains.known);
+    red = placement_narrow(&red, domains.usable, domains.known.of[VS_PLACE_ANY], domains.slots);
     avail = red.kind != VS_RED_NONE ? statfs_scheme_bytes(&fs->stores, &red) / STATFS_BLOCK : 0;
     if (avail <= red.k * PLACEMENT_ROOM_BYTES / STATFS_BLOCK) {
-        /* When a disk of that scheme is full, uploads fall back to the default one. */
+        /* When a disk of that scheme is full, uploads narrow it, and in the end use the default.
+         * Single parity never narrows to two copies, which the search would count. */
         const uint64_t by_default = statfs_free_bytes(&fs->stores) / STATFS_BLOCK;
 
+        if (red.kind == VS_RED_RS && red.m > 1)
+            avail = statfs_set_search(&fs->stores, &red, true) / STATFS_BLOCK;
         avail = by_default > avail ? by_default : avail;
     }
     /* Held trash counts as free, too: a job that deletes until df is satisfied must stop. While

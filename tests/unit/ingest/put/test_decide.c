@@ -513,6 +513,50 @@ static void a_bucket_that_is_emptied_does_not_count(void **state)
     assert_int_equal(p.count, 1);
 }
 
+static void a_wide_scheme_loses_one_data_fragment_for_each_missing_store(void **state)
+{
+    struct up_candidate s[12];
+    struct up_placement p;
+
+    (void)state;
+    for (uint8_t m = 1; m <= 3; m++) {
+        const struct vs_form wide = { .red = { VS_RED_RS, (uint8_t)(12 - m), m } };
+
+        stores_up(s, 12);
+        for (unsigned left = 12; left >= 5; left--) {
+            assert_int_equal(up_choose_stores(s, 12, left, 8 * MIB, &wide, false, &p), 0);
+            assert_int_equal(p.red.k, left - m);
+            assert_int_equal(p.red.m, m);
+            for (unsigned f = 0; f < p.count; f++)
+                assert_true(p.entry[f] < left);
+            s[left - 1].up = left % 3 != 0;
+            s[left - 1].full = left % 3 == 1;
+            s[left - 1].free_bytes = left % 3 == 2 ? 1000 : GIB;
+        }
+    }
+}
+
+static void a_narrowed_scheme_still_survives_the_loss_of_a_machine(void **state)
+{
+    static const uint64_t machines[] = { 1, 1, 1, 2, 2, 3, 3, 4, 4 };
+    const struct vs_form wide = { .red = { VS_RED_RS, 6, 2 } };
+    struct up_candidate s[9];
+    struct up_placement p;
+    unsigned on_first = 0;
+
+    (void)state;
+    stores_up(s, 9);
+    for (unsigned i = 0; i < 9; i++) {
+        s[i].up = machines[i] != 4;
+        s[i].machine = s[i].up ? machines[i] : 0;
+    }
+    assert_int_equal(up_choose_stores(s, 9, 0, 4 * MIB, &wide, false, &p), 0);
+    assert_int_equal(p.red.k, 4);
+    for (unsigned f = 0; f < p.count; f++)
+        on_first += machines[p.entry[f]] == 1;
+    assert_int_equal(on_first, 2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -541,6 +585,8 @@ int main(void)
         cmocka_unit_test(cuts_wait_for_the_demuxer_until_too_much_is_held),
         cmocka_unit_test(a_writer_goes_on_below_the_budget),
         cmocka_unit_test(a_chunk_moves_only_along_its_way),
+        cmocka_unit_test(a_wide_scheme_loses_one_data_fragment_for_each_missing_store),
+        cmocka_unit_test(a_narrowed_scheme_still_survives_the_loss_of_a_machine),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -72,11 +72,31 @@ static void a_bucket_that_is_being_emptied_does_not_count(void **state)
     vs_exec_stop(exec);
 }
 
+static void new_files_get_the_configured_scheme_as_far_as_it_fits(void **state)
+{
+    static const struct {
+        unsigned usable, full, k, m;
+    } rows[] = { { 12, 0, 10, 2 }, { 11, 0, 9, 2 }, { 11, 2, 7, 2 }, { 12, 7, 3, 2 },
+                 { 12, 8, 2, 2 },  { 12, 9, 1, 2 }, { 4, 0, 2, 2 },  { 2, 0, 1, 1 } };
+    const struct vs_redundancy wide = { VS_RED_RS, 10, 2 };
+
+    (void)state;
+    for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        const struct store_domains d = { .usable = rows[i].usable,
+                                         .width = rows[i].usable,
+                                         .known = { .of = { 12 }, .full = rows[i].full } };
+
+        assert_int_equal(store_domains_fit(&d, &wide).k, rows[i].k);
+        assert_int_equal(store_domains_fit(&d, &wide).m, rows[i].m);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(forms_follow_domains_that_take_data),
         cmocka_unit_test(a_bucket_that_is_being_emptied_does_not_count),
+        cmocka_unit_test(new_files_get_the_configured_scheme_as_far_as_it_fits),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -76,7 +76,7 @@ static void what_the_owner_set_comes_before_the_heat(void **state)
     assert_form(form(REDUNDANCY_COLD, copies3, rs32, 5), copies3);
     assert_form(form(REDUNDANCY_HOT, rs32, copies3, 5), rs32);
     assert_form(form(REDUNDANCY_HOT, rs43, rs32, 7), rs43);
-    assert_form(form(REDUNDANCY_HOT, rs43, rs32, 6), rs32); /* until there are seven domains */
+    assert_form(form(REDUNDANCY_HOT, rs43, rs32, 6), (struct vs_redundancy){ VS_RED_RS, 3, 3 });
 }
 
 /* Check a form in a store of so many disks and buckets. */
@@ -217,6 +217,17 @@ static void a_narrow_chunk_is_converted_only_as_far_as_there_is_free_space(void 
     }
 }
 
+static void a_library_that_lost_disks_keeps_the_parity_of_its_wide_scheme(void **state)
+{
+    const struct vs_redundancy wide = { VS_RED_RS, 10, 2 };
+
+    (void)state;
+    for (uint8_t count = 12; count >= 4; count--)
+        assert_form(form(REDUNDANCY_COLD, wide, rs32, count),
+                    (struct vs_redundancy){ VS_RED_RS, (uint8_t)(count - 2), 2 });
+    assert_form(form(REDUNDANCY_COLD, wide, rs32, 3), copies3);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -231,6 +242,7 @@ int main(void)
         cmocka_unit_test(a_setting_is_auto_or_a_form),
         cmocka_unit_test(a_day_has_a_limit_and_the_next_one_begins_anew),
         cmocka_unit_test(the_machines_alone_recode_no_chunk_to_a_costlier_scheme),
+        cmocka_unit_test(a_library_that_lost_disks_keeps_the_parity_of_its_wide_scheme),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

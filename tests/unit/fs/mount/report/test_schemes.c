@@ -38,8 +38,7 @@ static void the_loss_share_is_that_of_all_sets_of_failed_disks(void **state)
     }
 }
 
-/* Uploads do not narrow a configured scheme, so the rest of the large disks must not be promised.
- */
+/* The rest of the large disks only takes narrower chunks. */
 static void the_smallest_disk_limits_a_scheme_that_uses_all(void **state)
 {
     const struct statfs_store stores[] = {
