@@ -15,12 +15,27 @@
 
 #include <stdlib.h>
 
-/* The unit of reach is 1 / (4 MiB * 10 s), so that nothing is rounded. */
-#define REACH_ONE ((uint64_t)CUT_TARGET_BYTES * CUT_TARGET_MS)
+#define DEFAULT_FRAGMENTS 5 /* of rs:3+2 */
+
+/* Reach is counted in bytes * milliseconds, so that nothing is rounded. */
+static uint64_t reach_one(const struct cut_plan *p)
+{
+    return (uint64_t)p->target_bytes * CUT_TARGET_MS;
+}
+
+uint32_t cut_target_bytes(unsigned fragments)
+{
+    uint32_t bytes = CUT_TARGET_BYTES;
+
+    while (bytes < CUT_MAX_BYTES && bytes * DEFAULT_FRAGMENTS < fragments * CUT_TARGET_BYTES)
+        bytes += CUT_MIN_BYTES;
+    return bytes;
+}
 
 int cut_plan_init(struct cut_plan *p, uint64_t offset, bool expects_keyframes)
 {
     *p = (struct cut_plan){ .last_cut = offset,
+                            .target_bytes = CUT_TARGET_BYTES,
                             .last_time_ms = UINT32_MAX,
                             .parsed = offset,
                             .expects_keyframes = expects_keyframes,
@@ -96,9 +111,9 @@ static uint64_t reach_of(const struct cut_plan *p, const struct cut_keyframe *k)
     return by_bytes > by_time ? by_bytes : by_time;
 }
 
-static uint64_t distance(uint64_t reach)
+static uint64_t distance(const struct cut_plan *p, uint64_t reach)
 {
-    return reach > REACH_ONE ? reach - REACH_ONE : REACH_ONE - reach;
+    return reach > reach_one(p) ? reach - reach_one(p) : reach_one(p) - reach;
 }
 
 /* Return the known keyframe in the window and below `limit` whose reach is nearest to 1, or NULL.
@@ -114,7 +129,7 @@ static const struct cut_keyframe *nearest(const struct cut_plan *p, uint64_t lim
 
         if (k->offset > p->last_cut + CUT_MAX_BYTES || k->offset >= limit)
             break;
-        if (best != NULL && distance(reach_of(p, k)) >= distance(reach_of(p, best))) {
+        if (best != NULL && distance(p, reach_of(p, k)) >= distance(p, reach_of(p, best))) {
             *ret_passed = true;
             break;
         }
@@ -133,9 +148,9 @@ static bool is_settled(const struct cut_plan *p, const struct cut_keyframe *best
         return true;
     if (best == NULL)
         return false;
-    if (reach_of(p, best) >= REACH_ONE)
+    if (reach_of(p, best) >= reach_one(p))
         return true;
-    needed = REACH_ONE + (REACH_ONE - reach_of(p, best));
+    needed = reach_one(p) + (reach_one(p) - reach_of(p, best));
     seen = p->parsed > p->last_cut ? (p->parsed - p->last_cut) * CUT_TARGET_MS : 0;
     return seen >= needed;
 }
@@ -145,7 +160,7 @@ static bool end_is_nearer(const struct cut_plan *p, const struct cut_keyframe *k
 {
     if (end - p->last_cut > CUT_MAX_BYTES)
         return false;
-    return distance((end - p->last_cut) * CUT_TARGET_MS) < distance(reach_of(p, k));
+    return distance(p, (end - p->last_cut) * CUT_TARGET_MS) < distance(p, reach_of(p, k));
 }
 
 static int take(struct cut_plan *p, struct cut cut, struct cut *ret)
@@ -169,10 +184,10 @@ int cut_plan_next(struct cut_plan *p, uint64_t end, bool must, bool final, struc
         return 0;
     if (k != NULL && !(final && end_is_nearer(p, k, end)))
         return take(p, (struct cut){ k->offset, MF_CUT_KEYFRAME, k->time_ms }, ret);
-    if (k == NULL && end - p->last_cut >= CUT_TARGET_BYTES + (final ? 1u : 0u)) {
+    if (k == NULL && end - p->last_cut >= p->target_bytes + (final ? 1u : 0u)) {
         uint8_t why = p->expects_keyframes ? MF_CUT_SIZE : MF_CUT_EXEMPT;
 
-        return take(p, (struct cut){ p->last_cut + CUT_TARGET_BYTES, why, UINT32_MAX }, ret);
+        return take(p, (struct cut){ p->last_cut + p->target_bytes, why, UINT32_MAX }, ret);
     }
     if (final && end > p->last_cut)
         return take(p, (struct cut){ end, MF_CUT_END, UINT32_MAX }, ret);

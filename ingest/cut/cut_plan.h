@@ -4,6 +4,8 @@
  * s, 4 MiB) after it. Without a keyframe the cut is exactly 4 MiB after the last one. The
  * constants are below. The plan waits for the demuxer only until it has 8 MiB of data.
  *
+ * Wide schemes have a larger target (cut_target_bytes()); the time grows by the same factor.
+ *
  * Bytes are counted from the start of the file. */
 #ifndef VS_INGEST_CUT_CUT_PLAN_H
 #define VS_INGEST_CUT_CUT_PLAN_H
@@ -25,6 +27,8 @@ struct cut_keyframe {
 
 struct cut_plan {
     uint64_t last_cut; /* offset of the last cut */
+    /* CUT_TARGET_BYTES; the owner may raise it up to CUT_MAX_BYTES before the first cut */
+    uint32_t target_bytes;
     /* time of the keyframe at the last cut; UINT32_MAX when unknown */
     uint32_t last_time_ms;
     uint64_t parsed; /* no further keyframe below this offset will be reported */
@@ -40,6 +44,11 @@ struct cut {
     uint8_t cut;      /* reason of the cut, enum mf_cut */
     uint32_t time_ms; /* time of the keyframe at the cut; UINT32_MAX when unknown */
 };
+
+/* Return the target for chunks of `fragments` fragments. It grows with them, so that the nodes
+ * index no more fragments per byte than with 3+2, until it reaches CUT_MAX_BYTES at nine. Larger
+ * chunks would not be valid in a manifest (MF_CHUNK_BYTES_MAX). */
+uint32_t cut_target_bytes(unsigned fragments);
 
 int cut_plan_init(struct cut_plan *p, uint64_t offset, bool expects_keyframes);
 void cut_plan_close(struct cut_plan *p);

@@ -11,6 +11,8 @@
 
 /* How far the writer may be ahead while the demuxer starts. */
 #define START_LAG_BYTES_MAX (16u << 20)
+/* The write buffer must hold this many chunks for them to be larger than the default. */
+#define BUDGET_CHUNKS_MIN   8
 
 static void cut_now_locked(struct upload *u)
 {
@@ -69,6 +71,14 @@ static void open_job(struct vs_job *job)
     upload_job_end_locked(u);
 }
 
+/* A small write buffer is a sign of little memory, also for reading and repairing the chunks. */
+static uint32_t target_bytes(const struct upload *u)
+{
+    const uint32_t wanted = cut_target_bytes((unsigned)u->form.red.k + u->form.red.m);
+
+    return u->env->budget / BUDGET_CHUNKS_MIN >= wanted ? wanted : CUT_TARGET_BYTES;
+}
+
 void upload_plan_locked(struct upload *u, bool look)
 {
     const struct up_piece *first = vs_list_first(&u->window, struct up_piece, link);
@@ -83,6 +93,7 @@ void upload_plan_locked(struct upload *u, bool look)
         upload_fail_locked(u, u->chunk_count, -ENOMEM);
         return;
     }
+    u->plan.target_bytes = target_bytes(u);
     if (!expects)
         return;
     u->next_start_ms = 0;

@@ -34,9 +34,9 @@ static size_t block_bytes(const struct upload *u)
 {
     if (!u->planned)
         return UPLOAD_SMALL_BYTES;
-    if (!u->plan.over || upload_held(u) >= CUT_TARGET_BYTES)
+    if (!u->plan.over || upload_held(u) >= u->plan.target_bytes)
         return UPLOAD_LIVE_BLOCK;
-    return CUT_TARGET_BYTES - upload_held(u);
+    return u->plan.target_bytes - upload_held(u);
 }
 
 static struct up_piece *piece_add_locked(struct upload *u, size_t bytes_max)
@@ -58,7 +58,7 @@ static struct up_piece *piece_add_locked(struct upload *u, size_t bytes_max)
  * size, so that the chunk is in one buffer. */
 static struct up_piece *grow_first_locked(struct upload *u, struct up_piece *small)
 {
-    struct up_piece *p = piece_add_locked(u, CUT_TARGET_BYTES);
+    struct up_piece *p = piece_add_locked(u, u->plan.target_bytes);
 
     if (p == NULL)
         return NULL;
@@ -191,7 +191,7 @@ void upload_cut_here_locked(struct upload *u)
     if (!u->planned)
         upload_plan_locked(u, false);
     while (u->status == 0 && u->end - u->window_from > CUT_MAX_BYTES) {
-        struct cut full = { u->window_from + CUT_TARGET_BYTES, MF_CUT_SIZE, UINT32_MAX };
+        struct cut full = { u->window_from + u->plan.target_bytes, MF_CUT_SIZE, UINT32_MAX };
 
         cut_locked(u, &full);
     }

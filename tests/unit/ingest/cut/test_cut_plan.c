@@ -391,6 +391,26 @@ static void random_streams_keep_the_rule(void **state)
     }
 }
 
+static void wide_schemes_get_larger_chunks_up_to_8_mib(void **state)
+{
+    struct cut_plan p = plan_at(0, true);
+
+    (void)state;
+    for (unsigned fragments = 0; fragments <= VS_EC_N_MAX; fragments++)
+        assert_int_equal(cut_target_bytes(fragments) / MIB, fragments <= 5   ? 4
+                                                            : fragments >= 9 ? 8
+                                                                             : fragments - 1);
+    p.target_bytes = 8 * MIB;
+    report(&p, (uint64_t)4 * MIB);
+    report(&p, (uint64_t)7 * MIB);
+    no_cut_yet(&p, (uint64_t)7 * MIB, false, false);
+    report(&p, (uint64_t)8 * MIB + 1);
+    assert_int_equal(cut_now(&p, (uint64_t)9 * MIB, false, false).offset, 7 * MIB);
+    assert_int_equal(cut_now(&p, (uint64_t)17 * MIB, false, false).offset, 8 * MIB + 1);
+    assert_int_equal(cut_now(&p, (uint64_t)17 * MIB, false, false).offset, 16 * MIB + 1);
+    cut_plan_close(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -411,6 +431,7 @@ int main(void)
         cmocka_unit_test(more_keyframes_than_the_ring_holds_are_dropped),
         cmocka_unit_test(close_forgives),
         cmocka_unit_test(random_streams_keep_the_rule),
+        cmocka_unit_test(wide_schemes_get_larger_chunks_up_to_8_mib),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
