@@ -5,12 +5,12 @@
 #include "meta/inventory/store_domains.h"
 #include "meta/tiering/redundancy_config.h"
 
-/* With fewer failure domains, double parity takes at least twice the space. */
-#define DOUBLE_PARITY_DOMAINS_MIN 5
+#define IDENTITY_MASK ((UINT64_C(1) << 48) - 1) /* JSON numbers hold little more. */
 
 struct comparison {
     struct store_domains domains;
     struct statfs_store *stores; /* as if they were empty */
+    uint64_t *physical;          /* the first physical disk of each */
     unsigned count;
     struct vs_redundancy current;
     uint64_t current_bytes; /* video that is stored in the current scheme */
@@ -53,6 +53,7 @@ static bool list_empty_stores(struct store_set *set, unsigned entries, struct co
         if (h.state != STORE_UP || h.place == VS_PLACE_BUCKET)
             return false;
         used[c->count] = h.payload_bytes;
+        c->physical[c->count] = h.disks.count > 0 ? h.disks.id[0] : h.device;
         c->stores[c->count++] = (struct statfs_store){ store_domain(&set->entries[i], i), h.device,
                                                        h.free_bytes, h.machine };
     }
@@ -93,7 +94,8 @@ static struct vs_json *compare(const struct comparison *c, uint64_t capacity)
 {
     const unsigned domains = c->domains.usable;
     const unsigned m =
-        domains < DOUBLE_PARITY_DOMAINS_MIN || redundancy_is_single_parity(&c->current) ? 1 : 2;
+        domains < SCHEMES_DOUBLE_PARITY_DOMAINS_MIN || redundancy_is_single_parity(&c->current) ? 1
+                                                                                                : 2;
     struct vs_json *list = vs_json_array();
 
     add_row(c, &c->current, capacity, list);
@@ -110,11 +112,33 @@ static struct vs_json *compare(const struct comparison *c, uint64_t capacity)
     return list;
 }
 
+static struct vs_json *layout_json(const struct comparison *c)
+{
+    struct vs_json *layout = vs_json_object(), *nodes = vs_json_array();
+
+    for (unsigned i = 0; i < c->count; i++) {
+        struct vs_json *node = vs_json_object();
+
+        vs_json_set_u64(node, "bytes", c->stores[i].free_bytes);
+        vs_json_set_u64(node, "domain", c->stores[i].domain & IDENTITY_MASK);
+        vs_json_set_u64(node, "device", c->stores[i].device & IDENTITY_MASK);
+        vs_json_set_u64(node, "disk", c->physical[i] & IDENTITY_MASK);
+        vs_json_set_u64(node, "machine", c->stores[i].machine & IDENTITY_MASK);
+        vs_json_add(nodes, node);
+    }
+    vs_json_set_bool(layout, "narrow", c->domains.width < c->domains.usable);
+    vs_json_set(layout, "nodes", nodes);
+    return layout;
+}
+
 void schemes_add(struct vsfs *fs, const struct form_sums *forms, struct vs_json *space)
 {
     const unsigned entries = fs->stores.count;
     VS_AUTO_FREE struct statfs_store *stores = calloc(entries + 1, sizeof(*stores));
-    struct comparison c = { .domains = store_domains(&fs->stores), .stores = stores };
+    VS_AUTO_FREE uint64_t *physical = calloc(entries + 1, sizeof(*physical));
+    struct comparison c = { .domains = store_domains(&fs->stores),
+                            .stores = stores,
+                            .physical = physical };
     const struct vs_redundancy configured = redundancy_of_new_files(fs->meta, &c.domains.known);
     const bool is_default = configured.kind == VS_RED_NONE;
     char text[VS_FORM_BYTES];
@@ -124,12 +148,13 @@ void schemes_add(struct vsfs *fs, const struct form_sums *forms, struct vs_json 
         vs_redundancy_to_text(&configured, text);
         vs_json_set_text(space, "configured_scheme", text);
     }
-    if (stores == NULL || c.current.kind == VS_RED_NONE ||
+    if (stores == NULL || physical == NULL || c.current.kind == VS_RED_NONE ||
         !list_empty_stores(&fs->stores, entries, &c))
         return;
     for (unsigned i = 0; i < forms->count; i++)
         if (vs_redundancy_same(&forms->of[i].red, &c.current))
             c.current_bytes = forms->of[i].bytes;
+    vs_json_set(space, "layout", layout_json(&c));
     vs_json_set(space, "schemes",
                 compare(&c, is_default ? statfs_film_bytes(stores, c.count, c.domains.width,
                                                            c.domains.known.of[VS_PLACE_ANY])

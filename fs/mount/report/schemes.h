@@ -12,6 +12,9 @@
 #include "fs/mount/inode/vsfs.h"
 #include "meta/model/form_sums.h"
 
+/* With fewer failure domains, double parity takes at least twice the space. */
+#define SCHEMES_DOUBLE_PARITY_DOMAINS_MIN 5
+
 /* Return the expected share of files that lose data when `failed` of `disks` fail at once. Each
  * file is on k+m disks, and all sets of failed disks are equally likely. Pure. */
 double schemes_loss_share(const struct vs_redundancy *red, unsigned disks, unsigned failed);
@@ -22,7 +25,12 @@ double schemes_loss_share(const struct vs_redundancy *red, unsigned disks, unsig
  *     redundancy, capacity_bytes  how much video the disks hold if all of it is stored like this
  *     saved_bytes                 disk space freed by converting the chunks of the first scheme
  *     disks_per_playback
- *     lost_share_2, lost_share_3  schemes_loss_share() for two and three failed disks */
+ *     lost_share_2, lost_share_3  schemes_loss_share() for two and three failed disks
+ *   layout             the input of that comparison, for `vstackfs plan`
+ *     narrow           whether the machines call for rs:2+2
+ *     nodes            those that take data, each with `bytes` (its space if it were empty), and
+ *                      with numbers that are equal for nodes of the same `domain`, `device` (file
+ *                      system), `disk` and `machine` (0 if machines do not limit the scheme) */
 void schemes_add(struct vsfs *fs, const struct form_sums *forms, struct vs_json *space);
 
 /* Return `configured_scheme` of such a member, which may be NULL. Kind VS_RED_NONE: there is none.

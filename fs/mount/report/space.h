@@ -17,7 +17,7 @@
  *   stores          the same three of each store, with its id and state
  *   forms           chunks, bytes, stored_bytes, and overhead of each redundancy; `overhead` is
  *                   that of all chunks
- *   schemes, configured_scheme  see fs/mount/report/schemes.h
+ *   schemes, layout, configured_scheme  see fs/mount/report/schemes.h
  *   removed_chunks  chunks of removed and replaced files that are still stored
  *   days_left       until no space is left, at the recent rate; missing if that is unknown
  *   warning         a sentence, if space is low (fs/mount/report/space_watch.h)
