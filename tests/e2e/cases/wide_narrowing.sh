@@ -51,7 +51,7 @@ for input in "$(cat "$CASE_DIR/directories")" "$(vs plan --json "$MNT")"; do
 done
 equal "with one more disk" "$(vs plan --json "$MNT" 1G | jq .disks)" 13
 refute vs plan "$MNT" "$CASE_DIR/d1"
-read -ra command < <(vs plan "$MNT" --data "$((by_df / 1000 * 99 / 100))K" | sed -n 's/^to use it: vstackfs //p')
+read -ra command < <(vs plan "$MNT" --data "$((by_df * 99 / 100000))K" | sed -n 's/^to use it: vstackfs //p')
 vs "${command[@]}" | finds '^cold=rs:10+2 '
 vs plan "$MNT" | finds '^rs:10+2 .*(now)$'
 
