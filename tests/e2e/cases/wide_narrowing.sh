@@ -60,10 +60,10 @@ vs plan "$MNT" | finds '^rs:10+2 .*(now)$'
 make_bytes "$WORK/large" $((4 * CHUNK + 1))
 cp "$WORK/large" "$(make_video mkv)" "$MNT/"
 equal "chunks of 8 MiB" "$(vattr "$MNT/large" chunks)" 3
-video=$(basename "$(make_video mkv)")
-same "$(make_video mkv)" "$MNT/$video"
-at_most "chunks of the video" "$(vattr "$MNT/$video" chunks)" $(($(stat -c %s "$MNT/$video") / CHUNK))
-rm "$MNT/$video"
+video_name=$(basename "$(make_video mkv)")
+same "$(make_video mkv)" "$MNT/$video_name"
+at_most "chunks of the video" "$(vattr "$MNT/$video_name" chunks)" $(($(stat -c %s "$MNT/$video_name") / CHUNK))
+rm "$MNT/$video_name"
 vs trash empty --mount "$MNT"
 
 # ---- disks are away ------------------------------------------------------------------------------
