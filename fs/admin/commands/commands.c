@@ -3,6 +3,7 @@
 #include "fs/admin/cluster/admin_commands.h"
 #include "fs/admin/cluster/cluster_tls.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/commands/plan.h"
 #include "fs/admin/commands/salvage.h"
 #include "fs/mount/daemon/mount_options.h"
 
@@ -102,6 +103,16 @@ const struct cli_command cli_commands[] = {
     { "nodes", "", cli_nodes, "--json --mount --cluster", "list the nodes",
       "Prints the state, capacity and speed of each node.",
       "vstackfs nodes", .task = "Disks and redundancy" },
+    { "plan", "[SIZE|DIR|MOUNT...]", cli_plan, "--data --json --mount",
+      "compare redundancy schemes for a set of disks",
+      "Lists the capacity, fault tolerance and cost of each sensible scheme, and recommends one. "
+      "SIZE is a disk as on its label: 20T is 20 TB, 12x20T is twelve of them, and 4TiB is "
+      "binary. DIR stands for its whole file system, whose files count as the data. MOUNT is an "
+      "existing library, to which sizes add disks. Nothing is changed.",
+      "vstackfs plan 20T 20T 8T 4T 4T\n"
+      "vstackfs plan 12x20T --data 150T\n"
+      "vstackfs plan /mnt/disk1 /mnt/disk2 /mnt/disk3 20T 20T\n"
+      "vstackfs plan /mnt/videos", .finds_mount = true, .is_strict = true },
     { "node", "", NULL, "", "add, replace, drain or remove a node",
       "A node is one disk or bucket; vstackfs nodes lists the IDs. DIR is an empty directory, "
       "or s3://BUCKET/PREFIX with --endpoint.",

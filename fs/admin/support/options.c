@@ -109,6 +109,8 @@ static const struct conf_option options[] = {
     { "--size SIZE", conf_text, AT(bucket.size), "Approximate quota for the bucket." },
 
     { "--from DIR", cli_add_operand, AT(rest_count), "The same as an argument DIR." },
+    { "--data SIZE", conf_text, AT(data),
+      "The data to store. Default: what is in the directories or the library.", .command = "plan" },
     { "--data DIR", conf_text, AT(data), DATA_HELP, .command = "setup" },
     { "--data DIR", conf_text, AT(data), DATA_HELP, .command = "join" },
     { "--data DIR", conf_text, AT(data), "Restore the metadata of this data directory." },

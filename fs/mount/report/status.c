@@ -110,13 +110,10 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
 static void status_form(struct vs_json *j, struct vsfs *fs)
 {
     struct store_domains d = store_domains(&fs->stores);
-    struct vs_redundancy red = schemes_configured(vs_json_get(j, "space"));
+    const struct vs_redundancy configured = schemes_configured(vs_json_get(j, "space"));
+    const struct vs_redundancy red = store_domains_fit(&d, &configured);
     char text[24];
 
-    if (red.kind == VS_RED_NONE || (unsigned)red.k + red.m > d.usable)
-        red = store_domains_form(&d);
-    if (d.known.full > 0 && d.usable > d.known.full + red.m)
-        red = placement_form(&red, d.usable - d.known.full, d.usable);
     vs_redundancy_to_text(&red, text);
     if (red.kind == VS_RED_NONE)
         vs_json_set_text(j, "new_files_stored_as",
