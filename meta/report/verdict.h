@@ -24,6 +24,7 @@ struct verdict {
     enum verdict_state state;
     const char *cause; /* a static word for programs, such as "node_down"; "none" if all is well */
     bool has_trash_hold;               /* whatever the cause is */
+    bool has_overdue_mirror;           /* the same */
     char advice[VERDICT_ADVICE_BYTES]; /* may contain paths, and text from other processes */
 };
 
@@ -71,6 +72,9 @@ struct verdict_facts {
     /* ---- the trash; only a mount reads it ---- */
     uint64_t trash_held_files;
     bool has_trash, is_mass_change, is_policy_hold;
+
+    /* ---- the mirrors; only a mount reads them ---- */
+    const struct vs_json *mirrors; /* an array; the members destination and overdue are used */
 
     /* ---- the chunks ---- */
     enum verdict_count count;

@@ -7,6 +7,7 @@
 #include "common/os/write_check.h"
 #include "fs/mount/jobs/lost_files.h"
 #include "fs/mount/report/cost.h"
+#include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/space.h"
 #include "fs/mount/start/metas.h"
 #include "fs/mount/trash/trash.h"
@@ -157,6 +158,7 @@ static void run_details(struct timed_call *c)
         vs_json_set_text(j, "brake", t->stats.brake);
     vs_json_set(j, "trash", trash_state_json(&t->trash, t->trash_library.small_bytes));
     cost_add(fs, j);
+    (void)mirrors_add(fs, j);
     if (t->count.lost.len > 0)
         t->lost_files = lost_files_add(fs, (const void *)t->count.lost.data,
                                        t->count.lost.len / sizeof(struct vs_id), j);

@@ -167,6 +167,7 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->is_cluster = fs->nodes != NULL;
     f->is_local_cluster = f->is_cluster && verdict_is_local_cluster(data_cluster_file(fs));
     f->now_s = vsfs_now(fs).s;
+    f->mirrors = vs_json_get(report, "mirrors");
     f->uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE;
     f->is_out_of_space =
         vs_json_get_u64(vs_json_get(report, "space"), "room_bytes", &room_bytes) == 0 &&

@@ -5,6 +5,7 @@
 #include "fs/mount/inode/inode_table.h"
 #include "fs/mount/jobs/open_writers.h"
 #include "fs/mount/report/damage.h"
+#include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/safe.h"
 #include "fs/mount/tree/file_info.h"
 #include "fs/mount/tree/file_xattrs.h"
@@ -175,6 +176,24 @@ static int xattr_damage(struct vsfs *fs, const struct file_info *i, struct vs_bu
     return text == NULL ? -ENOMEM : xattr_text(ret, text);
 }
 
+static int xattr_identity(struct vsfs *fs, uint64_t ino, struct vs_buf *ret)
+{
+    char text[MIRRORS_IDENTITY_BYTES];
+    const int r = mirrors_identity(fs, ino, text);
+
+    return r < 0 ? r : xattr_text(ret, text);
+}
+
+static int xattr_mirrors(struct vsfs *fs, struct vs_buf *ret)
+{
+    struct vs_json *j = vs_json_object();
+    const int r = mirrors_add(fs, j);
+    VS_AUTO_FREE char *text = vs_json_print(j, false);
+
+    vs_json_free(j);
+    return r < 0 ? r : text == NULL ? -ENOMEM : xattr_text(ret, text);
+}
+
 static const struct {
     const char *name; /* without XATTRS_PREFIX */
     unsigned want;
@@ -205,6 +224,10 @@ int xattrs_get(struct vsfs *fs, uint64_t ino, const char *name, struct vs_buf *r
         return xattr_redundancy(fs, ino, ret);
     if (strcmp(rest, "open_elsewhere") == 0)
         return xattr_open_elsewhere(fs, ino, ret);
+    if (strcmp(rest, "identity") == 0)
+        return xattr_identity(fs, ino, ret);
+    if (strcmp(rest, "mirrors") == 0)
+        return xattr_mirrors(fs, ret);
     if (strncmp(rest, DIGEST_PREFIX, strlen(DIGEST_PREFIX)) == 0)
         return xattr_digest(fs, ino, rest + strlen(DIGEST_PREFIX), ret);
     for (size_t n = 0; n < sizeof(xattr_table) / sizeof(xattr_table[0]); n++) {

@@ -146,6 +146,23 @@ static void lost_chunks_of_no_file_are_explained_during_a_deletion_hold(void **s
     check(x, "lost", "chunks_lost", "no file needs count until the deletion hold is released");
 }
 
+static void an_overdue_mirror_is_named_beside_any_other_cause(void **state)
+{
+    struct fixture *x = *state;
+    struct vs_json *mirrors = vs_json_array(), *usb = vs_json_object();
+
+    vs_json_set_text(usb, "destination", "/mnt/usb");
+    vs_json_set_bool(usb, "overdue", false);
+    vs_json_add(mirrors, usb);
+    vs_json_set(x->report, "mirrors", mirrors);
+    x->f.mirrors = mirrors;
+    check(x, "ok", "none", "all is well");
+    vs_json_set_bool(usb, "overdue", true);
+    check(x, "degraded", "mirror_overdue", "the mirror in /mnt/usb is overdue");
+    x->f.chunks_lost = 1;
+    check(x, "lost", "chunks_lost", "; the mirror in /mnt/usb is overdue");
+}
+
 static void what_cannot_be_read_comes_first(void **state)
 {
     struct fixture *x = *state;
@@ -263,6 +280,7 @@ int main(void)
         RULE(ok_needs_each_piece_of_evidence),
         RULE(a_node_that_is_down_is_named_with_the_state_of_its_repair),
         RULE(lost_chunks_of_no_file_are_explained_during_a_deletion_hold),
+        RULE(an_overdue_mirror_is_named_beside_any_other_cause),
         RULE(what_cannot_be_read_comes_first),
         RULE(replicas_must_follow_a_leader),
         RULE(remarks_leave_the_state_ok),

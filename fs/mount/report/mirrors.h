@@ -1,0 +1,24 @@
+/* mirrors: what a mount contributes to `vstackfs mirror`: the identity of a file, and the list of
+ * the library's mirrors. docs/BACKING_UP.md describes the attributes.
+ *
+ * Failure: errors are those of the metadata; an invalid record is left out. Threads: any that may
+ * block. */
+#ifndef VS_FS_MOUNT_REPORT_MIRRORS_H
+#define VS_FS_MOUNT_REPORT_MIRRORS_H
+
+#include "common/base/json.h"
+
+/* Followed by a mirror's id: the attribute of the root in which the command saves its record. */
+#define MIRRORS_XATTR_PREFIX   "user.vstackfs.mirror:"
+#define MIRRORS_MAX            32
+#define MIRRORS_IDENTITY_BYTES 72
+
+struct vsfs;
+
+/* Write "LIBRARY-INODE-CREATED-VERSION" in hexadecimal. LIBRARY is the creation time of the root,
+ * and a directory has version 0. -EBUSY: the file has uncommitted data. */
+int mirrors_identity(struct vsfs *fs, uint64_t ino, char ret[MIRRORS_IDENTITY_BYTES]);
+/* If there are records, set the array "mirrors" of `report`. Each gets the member "overdue". */
+int mirrors_add(struct vsfs *fs, struct vs_json *report);
+
+#endif
