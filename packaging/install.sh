@@ -58,10 +58,11 @@ elif commands=$("$native/vstackfs" --complete help); then
 else
     echo "$native/vstackfs does not run on this machine, so no man pages are installed; set NATIVE_BUILD=DIR" >&2
 fi
-for unit in vstackfs vstack-agent vstack-node@ vstack-meta@ vstack-smart; do
+for unit in vstackfs vstack-agent vstack-node@ vstack-meta@ vstack-mirror@ vstack-smart; do
     put 644 "$prefix/lib/systemd/system/$unit.service" configured "$unit.service"
 done
 put 644 "$prefix/lib/systemd/system/vstack-smart.timer" configured vstack-smart.timer
+put 644 "$prefix/lib/systemd/system/vstack-mirror@.timer" configured vstack-mirror@.timer
 put 755 "$prefix/lib/vstack/smart" cat "$here/smart.sh"
 put 755 "$prefix/lib/vstack/unit-helper" cat "$here/unit-helper.sh"
 put 644 "$prefix/lib/sysusers.d/vstack.conf" configured sysusers.conf

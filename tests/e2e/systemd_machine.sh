@@ -156,6 +156,15 @@ part_mount() {
     await test -e /mnt/videos/film.mkv
     cmp "$film" /mnt/videos/film.mkv
 
+    say "the timer of a mirror is scheduled, and its unit makes the copy"
+    mkdir '/srv/usb disk'
+    printf 'SOURCE=/mnt/videos\nDEST=/srv/usb disk\nOPTIONS=--bwlimit 50M --overdue 3d\n' >/etc/vstack/mirror-usb.conf
+    systemctl enable --now vstack-mirror@usb.timer
+    systemctl start vstack-mirror@usb
+    cmp "$film" '/srv/usb disk/film.mkv'
+    systemctl list-timers | grep vstack-mirror@usb.service
+    systemctl disable --now vstack-mirror@usb.timer
+
     say "an open file survives a crash of the worker, a reload and an upgrade"
     main=$(shows MainPID vstackfs)
     exec 3</mnt/videos/film.mkv

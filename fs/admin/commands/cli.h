@@ -64,7 +64,7 @@ cli_fn cli_alert_test, cli_backup, cli_bench, cli_df, cli_doctor, cli_down, cli_
     cli_status, cli_top, cli_umount, cli_up, cli_wait, cli_web, cli_web_cert, cli_web_link,
     cli_web_user_add, cli_web_user_change, cli_web_user_list;
 cli_fn cli_agent, cli_invite, cli_join, cli_setup;
-cli_fn cli_export, cli_import;
+cli_fn cli_export, cli_import, cli_mirror;
 cli_fn cli_trash, cli_trash_config, cli_undo;
 
 /* Print the member `trash` of a report in one line. */

@@ -9,6 +9,7 @@
 #include "common/base/hex.h"
 #include "common/os/text_file.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/copy/mirror_check.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
@@ -22,6 +23,7 @@
 struct walk {
     const struct cli_args *args;
     unsigned long long files, unsafe;
+    struct mirror_check mirrors;
     struct vs_json *listed; /* with --json: the entries that are not safe */
     char own[TEXT_BYTES];   /* the verdict on the operand itself; "" for a readable directory */
     char yes[TEXT_BYTES];   /* the verdict on the last safe file, which may have a caveat */
@@ -180,7 +182,8 @@ static int conclude(struct walk *w, const char *text)
     }
     if (!w->args->json)
         print_verdict(w->args->rest[0], text);
-    else if (cli_print_json(j) != 0)
+    mirror_check_report(&w->mirrors, w->args->json ? j : NULL);
+    if (w->args->json && cli_print_json(j) != 0)
         return 1;
     return is_yes(text) ? 0 : 1;
 }
@@ -223,6 +226,9 @@ static bool visit(struct walk *w, const char *root, const FTSENT *e)
     snprintf(copy, sizeof(copy), "%s%s%s", top,
              *below == '\0' || top[strlen(top) - 1] == '/' ? "" : "/", below);
     is_safe = judge(w, copy, e, text);
+    if (e->fts_info != FTS_D && !(e->fts_info == FTS_F && is_inbox_marker(e)) &&
+        e->fts_info != FTS_SL && e->fts_info != FTS_DEFAULT)
+        mirror_check_file(&w->mirrors, copy);
     w->unsafe += !is_safe;
     w->files += is_yes(text);
     if (e->fts_level == 0)
@@ -272,22 +278,28 @@ static int conclude_walk(struct walk *w)
     return conclude(w, text);
 }
 
+static void walk_close(struct walk *w)
+{
+    vs_json_free(w->listed);
+    mirror_check_close(&w->mirrors);
+}
+
 int cli_safe(struct cli_args *a)
 {
-    struct walk w = { .args = a };
+    __attribute__((cleanup(walk_close))) struct walk w = { .args = a };
     VS_AUTO_FREE char *text = NULL;
     struct stat st;
     int code;
 
     if (stat(a->rest[0], &st) < 0)
         return cli_fail("%s: %s", a->rest[0], strerror(errno));
+    mirror_check_open(&w.mirrors, a->rest[0]);
     if (!S_ISDIR(st.st_mode) && a->original == NULL) {
+        mirror_check_file(&w.mirrors, a->rest[0]);
         text = cli_read_attr(a->rest[0], "safe");
         return text != NULL ? conclude(&w, text) : 1;
     }
     w.listed = a->json && S_ISDIR(st.st_mode) ? vs_json_array() : NULL;
     code = walk(&w, a->original != NULL ? a->original : a->rest[0]);
-    code = code == 0 ? conclude_walk(&w) : code;
-    vs_json_free(w.listed);
-    return code;
+    return code == 0 ? conclude_walk(&w) : code;
 }

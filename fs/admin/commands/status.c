@@ -109,6 +109,24 @@ static void status_print_disk_cache(const struct vs_json *cache)
            cli_size(cli_number(cache, "bytes_saved"), saved));
 }
 
+static void status_print_mirrors(const struct vs_json *j)
+{
+    for (const struct vs_json *m = vs_json_first(vs_json_get(j, "mirrors")); m != NULL;
+         m = vs_json_next(m)) {
+        const int64_t completed_s = (int64_t)cli_number(m, "completed_s");
+        const int64_t verified_s = (int64_t)cli_number(m, "verified_s");
+        char date[CLI_SIZE_BYTES];
+        bool is_overdue = false;
+
+        (void)vs_json_get_bool(m, "overdue", &is_overdue);
+        fputs("  mirror ", stdout);
+        cli_print_escaped(cli_text(m, "destination"));
+        printf(": %slast complete run %s", is_overdue ? "overdue; " : "",
+               completed_s > 0 ? cli_date(completed_s, date) : "never");
+        printf(", verified %s\n", verified_s > 0 ? cli_date(verified_s, date) : "never");
+    }
+}
+
 static void status_print_scrub(const struct vs_json *node)
 {
     unsigned long long needs_s = cli_number(node, "scrub_needs_s");
@@ -156,6 +174,7 @@ static void status_print(const struct vs_json *j)
     if (cli_number(vs_json_get(j, "trash"), "days") + cli_number(vs_json_get(j, "trash"), "files") >
         0)
         cli_trash_print_state(vs_json_get(j, "trash"), "  ");
+    status_print_mirrors(j);
     status_print_metas(j);
     for (; n != NULL; n = vs_json_next(n)) {
         const char *why = vs_json_get_text(n, "why");

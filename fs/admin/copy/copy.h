@@ -15,7 +15,8 @@
 #include "fs/admin/copy/rules.h"
 #include <pthread.h>
 
-#define COPY_ROOTS_MAX 64
+#define COPY_ROOTS_MAX        64
+#define COPY_MIRROR_DIRECTORY ".vstackfs-mirror" /* at the top of a mirror; it is never copied */
 
 struct copy_root {
     char *path; /* absolute, without symbolic links */
@@ -52,6 +53,7 @@ enum copy_event {
 struct copy {
     /* Set by the caller. The callbacks run under `lock`. */
     bool is_import, deletes_source;
+    bool is_mirror; /* see fs/admin/copy/mirror.h */
     void (*report)(struct copy *c, enum copy_event event, const char *path, const char *text);
     void (*tick)(struct copy *c); /* several times a second */
     atomic_bool *is_stopped;      /* set by a signal, or by an error that would repeat */
@@ -91,6 +93,10 @@ int copy_directory_make(struct copy *c, struct copy_entry *dir, unsigned destina
                         char why[VS_WHY_BYTES]);
 /* Give all directories their final attributes, and delete the sources that are empty. */
 void copy_directories_finish(struct copy *c);
+/* Create an empty private file of the type of `source`, whose status is `like`, or a symbolic link
+ * with its target. Returns a descriptor. */
+int copy_create(int source, const struct stat *like, int dir, const char *name);
+bool copy_is_same_link(int a, int b);
 /* Copy or move a file with all its names. `meter` counts its bytes. Returns a negative errno. */
 int copy_transfer(struct copy *c, struct copy_entry *file, unsigned destination,
                   struct copy_meter meter, char why[VS_WHY_BYTES]);

@@ -1,6 +1,7 @@
 /* file: see the header. */
 #include "fs/admin/copy/file.h"
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/sha.h"
 #include "common/os/text_file.h"
 #include "fs/admin/copy/rules.h"
@@ -15,6 +16,8 @@
 #define ACL_ACCESS        "system.posix_acl_access"
 #define ACL_DEFAULT       "system.posix_acl_default"
 #define LIBRARY_PREFIX    "user.vstack."
+#define ENGINE_PREFIX     "user.vstackfs."
+#define PAUSE_NS_MAX      (100 * VS_NS_PER_MS)
 #define TIME_TOLERANCE_S  2 /* the resolution of FAT */
 #define DIGESTS_BYTES_MAX (256u << 20)
 
@@ -65,16 +68,21 @@ int copy_open(int dir, const char *name, struct stat *ret)
 
 int copy_rename(int dir, const char *from, const char *to)
 {
+    return copy_rename_between(dir, from, dir, to);
+}
+
+int copy_rename_between(int from_dir, const char *from, int dir, const char *to)
+{
     struct stat st;
 
-    if (renameat2(dir, from, dir, to, RENAME_NOREPLACE) == 0)
+    if (renameat2(from_dir, from, dir, to, RENAME_NOREPLACE) == 0)
         return 0;
     if (errno != EINVAL)
         return -errno;
     /* NFS and some FUSE file systems lack the flag. */
     if (fstatat(dir, to, &st, AT_SYMLINK_NOFOLLOW) == 0)
         return -EEXIST;
-    return errno == ENOENT && renameat(dir, from, dir, to) == 0 ? 0 : -errno;
+    return errno == ENOENT && renameat(from_dir, from, dir, to) == 0 ? 0 : -errno;
 }
 
 /* ---- attributes ---- */
@@ -112,7 +120,7 @@ static ssize_t xattr_names(int fd, char *names)
     for (ssize_t at = 0, n; at < len; at += n) {
         n = (ssize_t)strlen(names + at) + 1;
         if (strncmp(names + at, LIBRARY_PREFIX, strlen(LIBRARY_PREFIX)) == 0 ||
-            strcmp(names + at, COPY_UNFINISHED_XATTR) == 0)
+            strncmp(names + at, ENGINE_PREFIX, strlen(ENGINE_PREFIX)) == 0)
             continue;
         memmove(names + kept, names + at, (size_t)n);
         kept += n;
@@ -161,6 +169,20 @@ bool copy_xattrs_match(int from, int to)
         if (!xattr_matches(from, to, names + at))
             return false;
     return len >= 0;
+}
+
+int copy_xattrs_prune(int from, int to)
+{
+    VS_AUTO_FREE char *names = malloc(XATTR_LIST_MAX);
+    const ssize_t len = xattr_names(to, names);
+    char path[COPY_FD_PATH_BYTES];
+
+    for (ssize_t at = 0; at < len; at += (ssize_t)strlen(names + at) + 1)
+        if ((strncmp(names + at, "user.", 5) == 0 || strcmp(names + at, ACL_DEFAULT) == 0) &&
+            xattr_get(from, names + at, NULL) == -ENODATA &&
+            removexattr(copy_fd_path(to, path), names + at) < 0)
+            return -errno;
+    return len < 0 ? (int)len : 0;
 }
 
 bool copy_attributes_match(int from, const struct stat *st, int to)
@@ -270,6 +292,19 @@ static int write_extents(int from, int to, const uint8_t *bytes, off_t start, of
     return 0;
 }
 
+/* Wait until `bytes` are within the rate limit. */
+static void pace(struct copy_meter meter, int64_t began_ns, size_t bytes)
+{
+    while (meter.bytes_per_s > 0 && !*meter.is_stopped) {
+        const int64_t left_ns = began_ns + (int64_t)(bytes * VS_NS_PER_S / meter.bytes_per_s) -
+                                vs_now_ns(&vs_clock_system);
+
+        if (left_ns <= 0)
+            return;
+        usleep((useconds_t)((left_ns < PAUSE_NS_MAX ? left_ns : PAUSE_NS_MAX) / 1000));
+    }
+}
+
 int copy_content(int from, uint64_t size, int to, struct vs_buf *digests, struct copy_meter meter,
                  char why[VS_WHY_BYTES])
 {
@@ -280,6 +315,7 @@ int copy_content(int from, uint64_t size, int to, struct vs_buf *digests, struct
 
     for (uint64_t at = 0; r == 0 && at < size; at += range) {
         const size_t len = size - at < range ? size - at : range;
+        const int64_t began_ns = vs_now_ns(&vs_clock_system);
         uint8_t digest[VS_SHA256_BYTES];
         ssize_t n;
 
@@ -295,6 +331,7 @@ int copy_content(int from, uint64_t size, int to, struct vs_buf *digests, struct
             r = write_extents(from, to, bytes, (off_t)at, (off_t)(at + len));
         if (meter.bytes != NULL)
             *meter.bytes += len;
+        pace(meter, began_ns, len);
     }
     if (r == 0 && to >= 0 &&
         (fstat(to, &st) < 0 || ((uint64_t)st.st_size < size && ftruncate(to, (off_t)size) < 0) ||

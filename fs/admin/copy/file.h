@@ -25,6 +25,7 @@ int copy_open_directory(int root, const char *path, bool syncs);
 int copy_open(int dir, const char *name, struct stat *ret);
 /* Rename within a directory. -EEXIST: `to` exists. */
 int copy_rename(int dir, const char *from, const char *to);
+int copy_rename_between(int from_dir, const char *from, int dir, const char *to);
 
 /* Give `to` the owner, extended attributes (ACLs are among them), mode and times of `from`, whose
  * status is `st`, and check them. On failure only the owner of `to` has access to it. */
@@ -33,6 +34,8 @@ int copy_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYT
 bool copy_attributes_match(int from, const struct stat *st, int to);
 /* The same for only the extended attributes of `from`. */
 bool copy_xattrs_match(int from, int to);
+/* Remove the user attributes and the default ACL that `to` has and `from` has not. */
+int copy_xattrs_prune(int from, int to);
 /* Whether `from` has an access ACL, and `to` has another one or none. */
 bool copy_acl_is_missing(int from, int to);
 
@@ -45,6 +48,7 @@ int copy_mark_finished(int fd);
 struct copy_meter {
     _Atomic uint64_t *bytes;
     const atomic_bool *is_stopped;
+    uint64_t bytes_per_s; /* the highest average rate; 0: no limit */
 };
 
 /* Read `size` bytes of `from`, and append the SHA-256 of each SAFE_RANGE_BYTES to `digests`. Unless

@@ -207,7 +207,7 @@ int copy_open_roots(struct copy *c, const char *const *paths, unsigned count)
         code = code != 0 ? code : check_ancestors(c, &plain[i], plain, count - 1);
     }
     /* Two runs with the same sources would use the same temporary names. */
-    for (unsigned i = 0; code == 0 && i < c->source_count; i++)
+    for (unsigned i = 0; code == 0 && !c->is_mirror && i < c->source_count; i++)
         if (flock(c->sources[i].fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
             code = cli_fail("%s: another import or export is reading it", c->sources[i].path);
     return code;

@@ -60,7 +60,7 @@ static void *lane_run(void *arg)
         }
         pthread_mutex_unlock(&c->lock);
         r = copy_transfer(c, file, destination,
-                          (struct copy_meter){ &l->read_bytes, c->is_stopped }, why);
+                          (struct copy_meter){ &l->read_bytes, c->is_stopped, 0 }, why);
         if (r < 0 && r != -ECANCELED)
             copy_report(c, COPY_LEFT, file, why);
         if (stops_run(r))

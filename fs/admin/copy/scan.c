@@ -110,8 +110,10 @@ static bool is_ignored(const struct copy *c, const struct copy_entry *dir, int f
 {
     if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || copy_is_temporary_name(name))
         return true;
+    if (dir->parent == NULL && strcmp(name, COPY_MIRROR_DIRECTORY) == 0)
+        return true;
     if (!c->is_import && is_reserved(c, dir, name))
-        return name[0] == '.' || is_empty(fd, name, ".ignore");
+        return c->is_mirror || name[0] == '.' || is_empty(fd, name, ".ignore");
     return c->is_import && dir->parent == NULL && strcmp(name, "lost+found") == 0 &&
            is_empty(fd, name, "");
 }
@@ -213,7 +215,7 @@ int copy_scan(struct copy *c)
 
         if (e->state == COPY_FAILED || e->parent == NULL)
             continue;
-        is_present = find_earlier_work(c, e);
+        is_present = !c->is_mirror && find_earlier_work(c, e);
         if (S_ISDIR(e->mode) || e->first_link != e)
             continue;
         c->files++;

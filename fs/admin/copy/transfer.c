@@ -60,7 +60,7 @@ static int fail_changed(struct transfer *t)
 
 static int read_back_plain(struct transfer *t, int fd)
 {
-    const struct copy_meter meter = { NULL, t->meter.is_stopped };
+    const struct copy_meter meter = { .is_stopped = t->meter.is_stopped };
     struct vs_buf digests = { 0 };
     char why[VS_WHY_BYTES];
     int r = 0;
@@ -92,7 +92,7 @@ static int read_back(struct transfer *t, int fd)
                : read_back_plain(t, fd);
 }
 
-static bool is_same_link(int a, int b)
+bool copy_is_same_link(int a, int b)
 {
     char ours[CLI_PATH_BYTES], theirs[CLI_PATH_BYTES];
     const ssize_t len = readlinkat(a, "", ours, sizeof(ours));
@@ -130,7 +130,8 @@ static int compare(struct transfer *t, struct target *to, int dir, int fd)
     int r = 0;
 
     if ((to->st.st_mode & S_IFMT) != (t->st.st_mode & S_IFMT) || to->st.st_rdev != t->st.st_rdev ||
-        to->st.st_size != t->st.st_size || (S_ISLNK(t->st.st_mode) && !is_same_link(t->source, fd)))
+        to->st.st_size != t->st.st_size ||
+        (S_ISLNK(t->st.st_mode) && !copy_is_same_link(t->source, fd)))
         return 0;
     if (is_unfinished ? to->st.st_uid != t->st.st_uid && to->st.st_uid != geteuid()
                       : !copy_attributes_match(t->source, &t->st, fd))
@@ -207,25 +208,24 @@ static int find_target(struct transfer *t, struct target *to)
 
 /* ---- writing ---- */
 
-/* Returns a descriptor. */
-static int create_temporary(const struct transfer *t, int dir, const char *name)
+int copy_create(int source, const struct stat *like, int dir, const char *name)
 {
     char text[CLI_PATH_BYTES + 1] = "";
     struct stat st;
     int r;
 
-    if (S_ISREG(t->st.st_mode)) {
+    if (S_ISREG(like->st_mode)) {
         r = openat(dir, name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
         return r < 0 ? -errno : r;
     }
-    if (S_ISLNK(t->st.st_mode))
-        r = readlinkat(t->source, "", text, sizeof(text) - 1) < 0 ? -1 : symlinkat(text, dir, name);
+    if (S_ISLNK(like->st_mode))
+        r = readlinkat(source, "", text, sizeof(text) - 1) < 0 ? -1 : symlinkat(text, dir, name);
     else
-        r = mknodat(dir, name, (t->st.st_mode & S_IFMT) | 0600, t->st.st_rdev);
+        r = mknodat(dir, name, (like->st_mode & S_IFMT) | 0600, like->st_rdev);
     if (r < 0)
         return -errno;
     r = copy_open(dir, name, &st);
-    if (r >= 0 && ((st.st_mode & S_IFMT) != (t->st.st_mode & S_IFMT) || st.st_nlink != 1)) {
+    if (r >= 0 && ((st.st_mode & S_IFMT) != (like->st_mode & S_IFMT) || st.st_nlink != 1)) {
         close(r); /* Somebody has replaced it. */
         return -EEXIST;
     }
@@ -263,7 +263,7 @@ static int write_copy(struct transfer *t, struct target *to)
     if (dir < 0)
         return dir;
     copy_temporary_name(t->c->sources[to->entry->source].path, to->entry->path, temporary);
-    fd = create_temporary(t, dir, temporary);
+    fd = copy_create(t->source, &t->st, dir, temporary);
     r = fd < 0 ? fail(t, fd, "cannot create the copy") : fill_temporary(t, fd);
     if (r == 0 && fstat(fd, &to->st) < 0)
         r = fail(t, -errno, "cannot check the copy");

@@ -29,6 +29,9 @@ struct cli_args {
     const char *data, *into;
     uint16_t id;
     bool set_aside, dry_run, move;
+    const char *keep, *overdue;
+    uint64_t bwlimit;
+    bool is_new, adopt, forget;
     const char *since;
     const char *scrub_window, *scrub_period;
     const char *dir;

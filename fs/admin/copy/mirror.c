@@ -1,0 +1,255 @@
+/* mirror: the passes of a run, which give the copies their names and remove the obsolete ones.
+ *
+ * An entry of the source is COPY_DONE once the destination has it under that path. */
+#include "fs/admin/copy/mirror.h"
+#include "common/base/cleanup.h"
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+
+static bool may_delete(const struct mirror *m)
+{
+    return m->hold == NULL && m->events[MIRROR_FAILED] == 0 && !*m->source.is_stopped;
+}
+
+static void fail(struct mirror *m, const struct copy *side, const struct copy_entry *e,
+                 const char *what, int error)
+{
+    char why[VS_WHY_BYTES];
+
+    (void)vs_explain(error, why, "%s: %s", what, strerror(-error));
+    m->no_space += error == -ENOSPC;
+    mirror_report(m, MIRROR_FAILED, side, e, why);
+}
+
+/* Open the directory of the destination that has, or gets, the name `e`. */
+static int open_parent(const struct mirror *m, const struct copy_entry *e)
+{
+    const int fd = copy_open_directory(m->root, e->parent->path, false);
+
+    if (fd >= 0)
+        mirror_make_writable(fd);
+    return fd;
+}
+
+/* ---- what the destination has ---- */
+
+/* Links and special files cannot have the attribute, and belong to whoever has their directory.
+ * False: out of memory. */
+static bool index_name(struct mirror *m, const struct copy_entry *e)
+{
+    struct mirror_name *n = &m->names[e->number], *first;
+    VS_AUTO_FD int dir = copy_open_directory(m->root, e->parent->path, false);
+    struct stat st;
+    VS_AUTO_FD int fd = dir < 0 ? dir : copy_open(dir, e->name, &st);
+    const bool is_parent_ours = m->names[e->parent->number].is_ours;
+
+    n->entry = e;
+    n->is_ours = fd >= 0 && e->state != COPY_FAILED &&
+                 (S_ISREG(e->mode) || S_ISDIR(e->mode) ? mirror_origin(m->id, fd, n->identity)
+                                                       : is_parent_ours);
+    if (strchr(n->identity, '-') == NULL)
+        return true;
+    n->inode = strtoull(strchr(n->identity, '-') + 1, NULL, 16);
+    HASH_FIND(hh, m->by_inode, &n->inode, sizeof(n->inode), first);
+    if (first == NULL)
+        return vs_table_add(m->by_inode, inode, sizeof(n->inode), n);
+    n->same_inode = first->same_inode;
+    first->same_inode = n;
+    return true;
+}
+
+static bool index_names(struct mirror *m)
+{
+    m->files = calloc(m->source.last->number + 1, sizeof(*m->files));
+    m->names = calloc(m->target.last->number + 1, sizeof(*m->names));
+    if (m->files == NULL || m->names == NULL)
+        return false;
+    m->names[0] =
+        (struct mirror_name){ .entry = m->target.first, .is_ours = true, .is_settled = true };
+    for (const struct copy_entry *e = m->target.first->next; e != NULL; e = e->next)
+        if (!index_name(m, e))
+            return false;
+    return true;
+}
+
+static bool is_obsolete(const struct mirror_name *n)
+{
+    return n->is_ours && !n->is_settled;
+}
+
+/* ---- giving names ---- */
+
+/* Give a directory of the destination the attributes of its source. */
+static void update_directory(struct mirror *m, const struct copy_entry *e, bool syncs)
+{
+    VS_AUTO_FD int from = copy_open_directory(m->source.sources->fd, e->path, false);
+    VS_AUTO_FD int to = copy_open_directory(m->root, e->path, false);
+    char why[VS_WHY_BYTES];
+    struct stat st;
+
+    if (from == -ENOENT) /* It was deleted or renamed during the run. */
+        return;
+    if (from < 0 || to < 0 || fstat(from, &st) < 0)
+        fail(m, &m->source, e, "cannot copy it", from < 0 ? from : to < 0 ? to : -errno);
+    else if (mirror_attributes(from, &st, to, why) < 0)
+        mirror_report(m, MIRROR_FAILED, &m->source, e, why);
+    else if (syncs && fsync(to) < 0)
+        fail(m, &m->source, e, "cannot make its copy durable", -errno);
+}
+
+/* A directory that exists is taken over, because a run may have been killed before marking it. */
+static int place_directory(struct mirror *m, const struct copy_entry *e)
+{
+    struct mirror_name *twin = mirror_twin(m, e);
+    const bool is_twin_directory = twin != NULL && S_ISDIR(twin->entry->mode);
+    VS_AUTO_FD int dir = -1, fd = -1;
+    int r;
+
+    if (twin != NULL &&
+        (twin->entry->state == COPY_FAILED || !(twin->is_ours || is_twin_directory)))
+        return -EPERM;
+    if (!is_twin_directory || !twin->is_ours) {
+        dir = open_parent(m, e);
+        if (dir < 0 || (!is_twin_directory && mkdirat(dir, e->name, 0700) < 0))
+            return dir < 0 ? dir : errno == EEXIST && twin == NULL ? -EPERM : -errno;
+        fd = copy_open_directory(dir, e->name, false);
+        r = fd < 0 ? fd : mirror_set_origin(m, fd, "directory");
+        if (r < 0)
+            return r;
+    }
+    if (is_twin_directory)
+        twin->is_settled = true;
+    update_directory(m, e, false);
+    return 0;
+}
+
+/* Rename the copy if it is staged or has an obsolete name, and otherwise link it. */
+static int place_file(struct mirror *m, const struct copy_entry *e)
+{
+    struct mirror_file *file = &m->files[e->first_link->number];
+    const struct copy_entry *old = may_delete(m) ? file->found : NULL, *at;
+    VS_AUTO_FD int dir = open_parent(m, e), from = -1;
+    int r;
+
+    while (old != NULL && !is_obsolete(&m->names[old->number]))
+        old = old->next_link;
+    at = old != NULL ? old : file->at;
+    from = at != NULL ? open_parent(m, at) : copy_open_directory(m->stage, "", false);
+    if (dir < 0 || from < 0)
+        return dir < 0 ? dir : from;
+    if (at == NULL || old != NULL)
+        r = copy_rename_between(from, at != NULL ? at->name : file->identity, dir, e->name);
+    else
+        r = linkat(from, at->name, dir, e->name, 0) < 0 ? -errno : 0;
+    if (r < 0)
+        return r;
+    if (old != NULL)
+        m->names[old->number].is_settled = true;
+    m->renamed += old != NULL;
+    file->at = e;
+    return 0;
+}
+
+/* A path that is still taken is no error before the last pass. */
+static void place(struct mirror *m, struct copy_entry *e, bool is_last)
+{
+    const struct mirror_name *twin = mirror_twin(m, e);
+    int r;
+
+    if (e->state != COPY_WAITING || e->parent->state != COPY_DONE ||
+        !(S_ISDIR(e->mode) || m->files[e->first_link->number].has_copy))
+        return;
+    r = S_ISDIR(e->mode) ? place_directory(m, e) : place_file(m, e);
+    if (r == -EEXIST && (!is_last || !may_delete(m)))
+        return;
+    e->state = r == 0 ? COPY_DONE : COPY_FAILED;
+    if (r == -EEXIST && twin != NULL && m->events[MIRROR_BUSY] > 0)
+        mirror_report(m, MIRROR_BUSY, &m->source, e, "the copy of a busy file has its path");
+    else if (r < 0)
+        fail(m, &m->source, e, "cannot create its path in the destination", r);
+}
+
+static void place_all(struct mirror *m, bool is_last)
+{
+    for (struct copy_entry *e = m->source.first->next; e != NULL; e = e->next)
+        place(m, e, is_last);
+}
+
+static void add_all(struct mirror *m)
+{
+    m->source.first->state = COPY_DONE;
+    update_directory(m, m->source.first, false);
+    for (struct copy_entry *e = m->source.first->next; e != NULL && !*m->source.is_stopped;
+         e = e->next) {
+        if (!S_ISDIR(e->mode) && e->first_link == e && e->state != COPY_FAILED)
+            mirror_fetch(m, e);
+        if (m->files[e->first_link->number].found == NULL) /* The others may be renames. */
+            place(m, e, false);
+    }
+}
+
+/* ---- removing names ---- */
+
+static int remove_name(struct mirror *m, const struct copy_entry *e)
+{
+    struct mirror_file *file = m->names[e->first_link->number].owner;
+    VS_AUTO_FD int dir = open_parent(m, e);
+    int r;
+
+    if (dir < 0)
+        return dir;
+    if (S_ISDIR(e->mode)) /* It may hold foreign files, or the copies of busy ones. */
+        return unlinkat(dir, e->name, AT_REMOVEDIR) < 0 && errno != ENOTEMPTY ? -errno : 0;
+    if (file != NULL && file->at == e && file->waits) { /* as when two files swap their names */
+        if (renameat(dir, e->name, m->stage, file->identity) < 0)
+            return -errno;
+        file->at = NULL;
+        m->renamed++;
+        return 0;
+    }
+    r = mirror_retire(m, dir, e->name, e->parent->path);
+    m->removed += r == 0;
+    return r;
+}
+
+static void remove_obsolete(struct mirror *m)
+{
+    for (const struct copy_entry *e = m->source.first; e != NULL; e = e->next)
+        m->files[e->first_link->number].waits |= e->state == COPY_WAITING;
+    for (const struct copy_entry *e = m->target.last; e->parent != NULL; e = e->previous) {
+        struct mirror_name *n = &m->names[e->number];
+        const int r = is_obsolete(n) && may_delete(m) ? remove_name(m, e) : 0;
+
+        if (r < 0)
+            fail(m, &m->target, e, "cannot remove it", r);
+        if (!n->is_ours && !n->is_settled && m->names[e->parent->number].is_ours &&
+            strcmp(e->path, "lost+found") != 0)
+            mirror_report(m, MIRROR_FOREIGN, &m->target, e,
+                          "the mirror did not create it, or cannot read it");
+        n->is_settled = true;
+    }
+}
+
+int mirror_run(struct mirror *m)
+{
+    if (!index_names(m))
+        return cli_fail("too many files for one run; mirror one directory at a time");
+    add_all(m);
+    mirror_check_hold(m);
+    /* A full disk must not prevent the expiry that frees it. */
+    if (m->hold == NULL && m->events[MIRROR_FAILED] == m->no_space && !*m->source.is_stopped)
+        mirror_expire(m);
+    place_all(m, false);
+    remove_obsolete(m);
+    place_all(m, true);
+    if (may_delete(m))
+        mirror_retire_staged(m);
+    for (const struct copy_entry *e = m->source.last; e != NULL; e = e->previous)
+        if (S_ISDIR(e->mode) && e->state == COPY_DONE)
+            update_directory(m, e, m->copied + m->renamed + m->removed > 0);
+    if (syncfs(m->root) < 0)
+        fail(m, &m->target, m->target.first, "cannot make it durable", -errno);
+    return may_delete(m) ? mirror_complete(m) : 1;
+}

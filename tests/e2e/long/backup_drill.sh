@@ -1,0 +1,63 @@
+#!/usr/bin/env bash
+# The commands of docs/BACKING_UP.md: after the loss of the machine, the videos come back from a disk, and from a real MinIO.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../minio_lib.sh"
+await "$PATIENCE_S" put backup
+s3_start
+
+machine=$CASE_DIR/machine
+MNT=$machine/mnt/videos DATA=$machine/var/lib/vstack offsite=$machine/mnt/offsite
+sed -E "s#([ >])/(mnt|root|var)/#\1$machine/\2/#g; s#https://s3.example.org#$ENDPOINT#" "$ROOT/docs/BACKING_UP.md" >"$WORK/page.md"
+section() {
+    PATH=$BUILD:$PATH DOC_CONSOLE_PROMPT='$ ' "$ROOT/tests/e2e/doc_console.py" "$WORK/page.md" "## $1"
+}
+new_machine() {
+    rm -rf "$machine"
+    mkdir -p "$MNT" "$machine/root" "$machine/var/lib"
+    cp "$KEYS" "$machine/root/s3-keys"
+}
+has_originals() {
+    diff -r -x inbox -x '.vstack*' "$WORK/originals" "$1"
+}
+
+mkdir -p "$WORK/originals/Holiday"
+cp "$(make_video mkv small)" "$WORK/originals/wedding.mkv"
+cp "$(make_video mp4 small)" "$WORK/originals/Holiday/beach.mp4"
+make_bytes "$WORK/originals/Holiday/large" $((5 * CHUNK + 1))
+echo "a private subtitle" >"$WORK/originals/wedding.srt"
+new_machine
+mkdir "$machine/mnt/usb"
+vs_mount
+cp -a "$WORK/originals/." "$MNT"
+section "Mirror to a disk"
+section "Mirror to a bucket"
+refute grep -r "a private subtitle" "$CASE_DIR/minio"
+
+# The last run is followed by a crash, not by an unmount.
+vs --key-file "$machine/root/offsite.key" --data "$machine/var/lib/vstack-offsite" "$offsite"
+for top in "$MNT" "$WORK/originals"; do mv "$top/Holiday" "$top/Summer" && echo late >"$top/late.txt"; done
+equal "bytes for a renamed folder and a small file" "$(vs mirror --json "$MNT" "$offsite" | jq .written_bytes)" 5
+MNT=$offsite DATA=$machine/var/lib/vstack-offsite vs_kill9
+force_umount "$offsite"
+vs mirror "$MNT" "$machine/mnt/usb"
+vs_umount
+
+mv "$machine/root/offsite.key" "$machine/mnt/usb" "$WORK"
+new_machine
+mv "$WORK/offsite.key" "$machine/root"
+section "Drill: the machine is lost"
+has_originals "$offsite"
+vs_mount
+vs export "$offsite" "$MNT"
+has_originals "$MNT"
+equal "files copied to the adopted bucket" "$(vs mirror --json --adopt "$MNT" "$offsite" | jq .copied)" 0
+vs umount "$offsite"
+vs_umount
+
+new_machine
+mv "$WORK/usb" "$machine/mnt"
+vs_mount
+section "Restore from a disk"
+has_originals "$MNT"
+has_originals "$machine/mnt/usb"
+vs_umount
