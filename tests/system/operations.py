@@ -8,6 +8,7 @@ import random
 import copy_operations as copies
 import disk_operations as disks
 import file_operations as files
+import mirror_operations as mirrors
 import process_operations as processes
 import recovery_operations as recovery
 import trash_operations as trash
@@ -36,6 +37,7 @@ TABLE = [
     (files.compare_original, 'safe', 1),
     (copies.import_file, 'copy', 5),
     (copies.export_folder, 'copy', 3),
+    (mirrors.mirror_folder, 'copy', 6),
     (trash.restore_deleted, 'trash', 5),
     (trash.restore_any, 'trash', 4),
     (trash.undo, 'trash', 6),
