@@ -1,0 +1,121 @@
+/* acl: checks, evaluates and changes encoded ACLs. Pure. */
+#include "meta/model/acl.h"
+
+#include "common/base/codec.h"
+
+#define VERSION      2
+#define HEAD_BYTES   4
+#define ENTRY_BYTES  8 /* tag u16, permissions u16, id u32; little-endian */
+#define BASE_ENTRIES 3
+#define ID_NONE      UINT32_MAX
+
+/* in the order of the entries */
+enum tag {
+    TAG_OWNER = 0x01,
+    TAG_USER = 0x02,
+    TAG_OWNING_GROUP = 0x04,
+    TAG_GROUP = 0x08,
+    TAG_MASK = 0x10,
+    TAG_OTHER = 0x20,
+};
+#define TAGS_BASE  (TAG_OWNER | TAG_OWNING_GROUP | TAG_OTHER)
+#define TAGS_NAMED (TAG_USER | TAG_GROUP)
+
+struct entry {
+    uint32_t tag, allows, id;
+};
+
+static struct entry entry_at(const void *acl, size_t at)
+{
+    struct vs_rd r = vs_rd_init((const uint8_t *)acl + at, ENTRY_BYTES);
+    struct entry e;
+
+    e.tag = vs_rd_u16(&r);
+    e.allows = vs_rd_u16(&r);
+    e.id = vs_rd_u32(&r);
+    return e;
+}
+
+bool acl_is_valid(const void *acl, size_t len)
+{
+    struct vs_rd r = vs_rd_init(acl, len);
+    uint32_t seen = 0, last = 0;
+
+    if (len % ENTRY_BYTES != HEAD_BYTES || vs_rd_u32(&r) != VERSION)
+        return false;
+    for (size_t at = HEAD_BYTES; at < len; at += ENTRY_BYTES) {
+        const struct entry e = entry_at(acl, at);
+        const bool is_named = (e.tag & TAGS_NAMED) != 0;
+
+        if (e.tag > TAG_OTHER || (e.tag & (e.tag - 1)) != 0 || e.allows > 7 || e.tag < last ||
+            (is_named ? e.id == ID_NONE : e.tag == last))
+            return false;
+        seen |= e.tag;
+        last = e.tag;
+    }
+    return (seen & TAGS_BASE) == TAGS_BASE && ((seen & TAGS_NAMED) == 0 || (seen & TAG_MASK) != 0);
+}
+
+bool acl_is_extended(size_t len)
+{
+    return len > HEAD_BYTES + BASE_ENTRIES * ENTRY_BYTES;
+}
+
+/* Return the offset of the entry that corresponds to the bits of the owner (0), the group (1) or
+ * others (2). The last entry but one is the mask, or without one the owning group. */
+static size_t class_at(size_t len, size_t n)
+{
+    return n == 0 ? HEAD_BYTES : len - (BASE_ENTRIES - n) * ENTRY_BYTES;
+}
+
+uint32_t acl_mode(const void *acl, size_t len, uint32_t mode)
+{
+    uint32_t bits = 0;
+
+    for (size_t n = 0; n < BASE_ENTRIES; n++)
+        bits = bits << 3 | entry_at(acl, class_at(len, n)).allows;
+    return (mode & ~0777u) | bits;
+}
+
+void acl_chmod(void *acl, size_t len, uint32_t mode)
+{
+    for (size_t n = 0; n < BASE_ENTRIES; n++)
+        ((uint8_t *)acl)[class_at(len, n) + sizeof(uint16_t)] = mode >> (6 - 3 * n) & 7;
+}
+
+bool acl_user_has_group(const struct acl_user *who, uint32_t gid)
+{
+    for (size_t n = 0; n < who->group_count; n++)
+        if (who->groups[n] == gid)
+            return true;
+    return who->gid == gid;
+}
+
+bool acl_permits(const struct acl_user *who, const struct ns_attr *attr, const void *acl,
+                 size_t len, unsigned access)
+{
+    const bool mask_allows = (attr->mode >> 3 & access) == access;
+    const bool other_allows = (attr->mode & access) == access;
+    bool is_in_group = false;
+
+    if (who->is_admin || who->uid == attr->uid)
+        return who->is_admin || (attr->mode >> 6 & access) == access;
+    if (len == 0 || (attr->mode & 0070) == 0) /* Linux ignores an ACL whose mask is empty. */
+        return acl_user_has_group(who, attr->gid) ? mask_allows : other_allows;
+    if (!acl_is_valid(acl, len))
+        return false;
+    for (size_t at = HEAD_BYTES; at < len; at += ENTRY_BYTES) {
+        const struct entry e = entry_at(acl, at);
+        const bool allows = (e.allows & access) == access;
+
+        if (e.tag == TAG_USER && e.id == who->uid)
+            return allows && mask_allows;
+        if ((e.tag == TAG_OWNING_GROUP && acl_user_has_group(who, attr->gid)) ||
+            (e.tag == TAG_GROUP && acl_user_has_group(who, e.id))) {
+            if (allows)
+                return mask_allows;
+            is_in_group = true;
+        }
+    }
+    return !is_in_group && other_allows;
+}

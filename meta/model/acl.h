@@ -1,0 +1,41 @@
+/* acl: POSIX access control lists, as acl(5) describes them.
+ *
+ * An ACL is the value of an extended attribute, in the encoding of <linux/posix_acl_xattr.h>. The
+ * permission bits of the mode are authoritative: they replace the entries of the owner, the mask
+ * and others in a stored access ACL. So a chmod changes only the mode.
+ *
+ * Pure. */
+#ifndef VS_META_MODEL_ACL_H
+#define VS_META_MODEL_ACL_H
+
+#include "meta/model/attr.h"
+
+#define ACL_ACCESS_XATTR  "system.posix_acl_access"
+#define ACL_DEFAULT_XATTR "system.posix_acl_default"
+
+struct acl_user {
+    uint32_t uid, gid;
+    const uint32_t *groups; /* supplementary */
+    size_t group_count;
+    bool is_admin; /* has every permission; uid 0 alone has no privilege */
+};
+
+bool acl_user_has_group(const struct acl_user *who, uint32_t gid);
+/* Say whether the user has `access`, a set of R_OK, W_OK and X_OK, to an inode with the mode, owner
+ * and group of `attr`. `len` is 0 if it has no access ACL. An invalid ACL admits only the owner. */
+bool acl_permits(const struct acl_user *who, const struct ns_attr *attr, const void *acl,
+                 size_t len, unsigned access);
+
+/* Say whether the entries are complete, in order, and have a mask if they need one. */
+bool acl_is_valid(const void *acl, size_t len);
+
+/* The following functions take a valid ACL. */
+
+/* Say whether the ACL says more than permission bits can. */
+bool acl_is_extended(size_t len);
+/* Return `mode` with the permission bits of the ACL. */
+uint32_t acl_mode(const void *acl, size_t len, uint32_t mode);
+/* Put the permission bits of `mode` into the ACL. */
+void acl_chmod(void *acl, size_t len, uint32_t mode);
+
+#endif
