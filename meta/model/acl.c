@@ -3,6 +3,8 @@
 
 #include "common/base/codec.h"
 
+#include <string.h>
+
 #define VERSION      2
 #define HEAD_BYTES   4
 #define ENTRY_BYTES  8 /* tag u16, permissions u16, id u32; little-endian */
@@ -36,12 +38,29 @@ static struct entry entry_at(const void *acl, size_t at)
     return e;
 }
 
+const char *acl_name(uint32_t flag)
+{
+    return flag == NS_F_ACL ? ACL_ACCESS_XATTR : ACL_DEFAULT_XATTR;
+}
+
+static bool is_name_of(uint32_t flag, const char *name, size_t len)
+{
+    return len == strlen(acl_name(flag)) && memcmp(name, acl_name(flag), len) == 0;
+}
+
+uint32_t acl_flag(const char *name, size_t len)
+{
+    if (is_name_of(NS_F_ACL, name, len))
+        return NS_F_ACL;
+    return is_name_of(NS_F_DEFAULT_ACL, name, len) ? NS_F_DEFAULT_ACL : 0;
+}
+
 bool acl_is_valid(const void *acl, size_t len)
 {
     struct vs_rd r = vs_rd_init(acl, len);
     uint32_t seen = 0, last = 0;
 
-    if (len % ENTRY_BYTES != HEAD_BYTES || vs_rd_u32(&r) != VERSION)
+    if (len > ACL_BYTES_MAX || len % ENTRY_BYTES != HEAD_BYTES || vs_rd_u32(&r) != VERSION)
         return false;
     for (size_t at = HEAD_BYTES; at < len; at += ENTRY_BYTES) {
         const struct entry e = entry_at(acl, at);

@@ -1,8 +1,7 @@
 /* acl: POSIX access control lists, as acl(5) describes them.
  *
- * An ACL is the value of an extended attribute, in the encoding of <linux/posix_acl_xattr.h>. The
- * permission bits of the mode are authoritative: they replace the entries of the owner, the mask
- * and others in a stored access ACL. So a chmod changes only the mode.
+ * An ACL is the value of an extended attribute, in the encoding of <linux/posix_acl_xattr.h>. In an
+ * access ACL, the entries of the owner, the mask and others equal the permission bits of the mode.
  *
  * Pure. */
 #ifndef VS_META_MODEL_ACL_H
@@ -12,6 +11,12 @@
 
 #define ACL_ACCESS_XATTR  "system.posix_acl_access"
 #define ACL_DEFAULT_XATTR "system.posix_acl_default"
+#define ACL_BYTES_MAX     4096 /* 511 entries; Linux reads an ACL from FUSE into one page */
+
+/* Return NS_F_ACL or NS_F_DEFAULT_ACL for the name of an extended attribute, or 0. */
+uint32_t acl_flag(const char *name, size_t len);
+/* The reverse. */
+const char *acl_name(uint32_t flag);
 
 struct acl_user {
     uint32_t uid, gid;
@@ -26,7 +31,8 @@ bool acl_user_has_group(const struct acl_user *who, uint32_t gid);
 bool acl_permits(const struct acl_user *who, const struct ns_attr *attr, const void *acl,
                  size_t len, unsigned access);
 
-/* Say whether the entries are complete, in order, and have a mask if they need one. */
+/* Say whether the entries are complete, not too many, in order, and have a mask if they need one.
+ */
 bool acl_is_valid(const void *acl, size_t len);
 
 /* The following functions take a valid ACL. */

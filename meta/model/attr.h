@@ -68,7 +68,11 @@ enum ns_flags {
     NS_F_MEDIA_DUE = 4,
     /* the inode has extended attributes; this flag is in answers only and never stored */
     NS_F_XATTRS = 8,
+    /* the inode has an access ACL, or a default ACL (meta/model/acl.h) */
+    NS_F_ACL = 16,
+    NS_F_DEFAULT_ACL = 32,
 };
+#define NS_F_ACLS ((uint32_t)(NS_F_ACL | NS_F_DEFAULT_ACL))
 
 struct ns_attr {
     uint64_t ino;

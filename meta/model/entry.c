@@ -14,7 +14,7 @@
 
 #define ENTRY_FORMAT      1
 #define ENTRY_FORMAT_2    2 /* format of entries that have the fields of entry_group_2() */
-#define ENTRY_FORMAT_3    3 /* format of a SWAP that has the fields of G_SWAP_3 */
+#define ENTRY_FORMAT_3    3 /* format of entries that have the fields of entry_group_3() */
 /* The first byte has the format in its lower four bits and the rules above them. */
 #define ENTRY_RULES_SHIFT 4
 
@@ -42,8 +42,6 @@ enum entry_group {
     G_KEEPALIVES = 1 << 19,
     G_CAUGHT_UP = 1 << 20, /* caught_up_slot and value, which format 2 adds */
 };
-
-#define G_SWAP_3 (G_PARENT | G_FLAGS | G_MOUNT)
 
 /* This bit is set for every known kind, so that 0 means an unknown one. */
 #define G_KNOWN (1u << 31)
@@ -247,6 +245,14 @@ static uint32_t entry_group_2(enum ns_entry_kind kind)
                                         : 0;
 }
 
+/* Return the groups that format 3 adds to format 1 of this kind, or 0. */
+static uint32_t entry_group_3(enum ns_entry_kind kind)
+{
+    return kind == NS_E_SWAP     ? G_PARENT | G_FLAGS | G_MOUNT
+           : kind == NS_E_CREATE ? G_VALUE | G_MOUNT
+                                 : 0;
+}
+
 /* Say whether the entry needs format 2. Any other entry is written in format 1, so that each entry
  * has only one encoding. */
 static bool entry_says_more(const struct ns_entry *e)
@@ -262,7 +268,8 @@ static bool entry_says_more(const struct ns_entry *e)
 
 static uint8_t entry_format(const struct ns_entry *e)
 {
-    if (e->kind == NS_E_SWAP && (e->parent != 0 || e->flags != 0))
+    if ((e->kind == NS_E_SWAP && (e->parent != 0 || e->flags != 0)) ||
+        (e->kind == NS_E_CREATE && e->value_len > 0))
         return ENTRY_FORMAT_3;
     return entry_says_more(e) ? ENTRY_FORMAT_2 : ENTRY_FORMAT;
 }
@@ -277,7 +284,7 @@ int ns_entry_encode(const struct ns_entry *e, struct vs_buf *ret)
     if (has == 0 || e->rules > NS_RULES)
         return -EINVAL;
     if (entry_format(e) != ENTRY_FORMAT)
-        has |= entry_format(e) == ENTRY_FORMAT_3 ? G_SWAP_3 : entry_group_2(e->kind);
+        has |= entry_format(e) == ENTRY_FORMAT_3 ? entry_group_3(e->kind) : entry_group_2(e->kind);
     vs_wr_u8(&w, (uint8_t)(entry_format(e) | e->rules << ENTRY_RULES_SHIFT));
     vs_wr_u8(&w, (uint8_t)e->kind);
     /* The cast drops const: writing does not change the entry. */
@@ -308,8 +315,8 @@ int ns_entry_decode(const void *bytes, size_t len, struct ns_entry *ret, void **
         return -VS_ENEWER;
     if (format == ENTRY_FORMAT_2 && entry_group_2((enum ns_entry_kind)kind) != 0)
         has |= entry_group_2((enum ns_entry_kind)kind);
-    else if (format == ENTRY_FORMAT_3 && kind == NS_E_SWAP)
-        has |= G_SWAP_3;
+    else if (format == ENTRY_FORMAT_3 && entry_group_3((enum ns_entry_kind)kind) != 0)
+        has |= entry_group_3((enum ns_entry_kind)kind);
     else if (format > ENTRY_FORMAT)
         return -VS_ENEWER;
     e.kind = (enum ns_entry_kind)kind;

@@ -2,6 +2,7 @@
 #include "meta/model/format.h"
 
 #include "common/base/assert.h"
+#include "meta/model/acl.h"
 #include "meta/model/redundancy_rules.h"
 #include "meta/model/trash_subtree.h"
 
@@ -81,6 +82,12 @@ static bool needs_format_5(const struct ns_entry *e)
            sets_xattr(e, TRASH_POLICY_XATTR);
 }
 
+static bool needs_format_6(const struct ns_entry *e)
+{
+    return (e->kind == NS_E_CREATE && e->value_len > 0) ||
+           (e->kind == NS_E_SETXATTR && acl_flag(e->name, e->name_len) != 0);
+}
+
 static const struct format_row {
     const char *version;
     /* Say whether the entry uses something that this format has added. */
@@ -93,6 +100,7 @@ static const struct format_row {
     [3] = { "0.1.0+d6f9c5a", needs_format_3, avoid_format_3 },
     [4] = { "0.1.0+e5494c2", needs_format_4, NULL },
     [5] = { "0.1.0+db4ca62", needs_format_5, NULL },
+    [6] = { "0.1.0+ACLCOMMIT", needs_format_6, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

@@ -59,8 +59,9 @@ struct ns_new_content {
 
 /* Version of the rules by which all replicas apply an entry; the proposer's version counts. 0 is
  * the first release. With 1, publishing obeys permissions, owners and set-group-id bits. 2
- * adds the trash. 3 allows more than 64 storage nodes. 4 holds the trash by subtree. */
-#define NS_RULES 4
+ * adds the trash. 3 allows more than 64 storage nodes. 4 holds the trash by subtree. 5 adds
+ * ACLs. */
+#define NS_RULES 5
 
 /* Pointers are owned by whoever made the entry. A field without a comment that names kinds of entry
  * means the same in all of them. */
@@ -98,7 +99,8 @@ struct ns_entry {
     uint64_t base_version;
     /* SETXATTR: value of the attribute; MEDIA: encoded description; MEMBERS: encoded set of
      * replicas (common/cluster/member_set.h); MOUNT: inodes whose replaced content the mount still
-     * reads, at most NS_MOUNT_PINS_MAX, each as a little-endian u64 */
+     * reads, at most NS_MOUNT_PINS_MAX, each as a little-endian u64; CREATE: the ACL that the inode
+     * inherits, whose permission bits are replaced by those of its mode */
     const void *value;
     size_t value_len;
     uint8_t taken; /* PUBLISH: enum ns_taken with NS_TAKEN_FLAGS */

@@ -69,6 +69,21 @@ static void state_more_fields(struct vs_fields *f, void *record)
 
 /* ---- inodes ---- */
 
+/* An older version ignores unknown flags, and would grant the mask of an ACL to the group. It does
+ * refuse an unknown kind of content, so that field marks an inode with ACLs. */
+static void content_kind_fields(struct vs_fields *f, struct ns_attr *a)
+{
+    const uint8_t mark = (a->flags & NS_F_ACLS) != 0 ? 0x80 : 0;
+    uint8_t marked = a->content | mark;
+
+    vs_field_u8(f, &marked);
+    if (f->w != NULL)
+        return;
+    a->content = marked ^ mark;
+    if (a->content > NS_CONTENT_CHUNKS)
+        field_fail(f, -VS_ECORRUPT);
+}
+
 void ns_attr_fields(struct vs_fields *f, struct ns_attr *a)
 {
     if (f->w == NULL)
@@ -92,9 +107,7 @@ void ns_attr_fields(struct vs_fields *f, struct ns_attr *a)
     vs_field_u64(f, &a->mirror);
     vs_field_u64(f, &a->parent);
     vs_field_u32(f, &a->flags);
-    vs_field_u8(f, &a->content);
-    if (f->w == NULL && a->content > NS_CONTENT_CHUNKS)
-        field_fail(f, -VS_ECORRUPT);
+    content_kind_fields(f, a);
 }
 
 static void inode_fields(struct vs_fields *f, void *record)

@@ -8,6 +8,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/names/acl.h"
 #include "meta/names/trash.h"
 
 #include <string.h>
@@ -35,11 +36,14 @@ int ns_mirror_find(struct ns_tx *tx, const struct ns_inode *inbox_dir, struct ns
     return r > 0 ? -ENOENT : r;
 }
 
-bool ns_mirror_is_open(const struct ns_tx *tx, const struct ns_inode *inbox_dir,
+bool ns_mirror_is_open(struct ns_tx *tx, const struct ns_inode *inbox_dir,
                        const struct ns_inode *dir)
 {
     const struct ns_attr *who = &inbox_dir->attr, *to = &dir->attr;
 
+    if ((to->flags & NS_F_ACL) != 0 && to->ino != NS_INO_ROOT && who->uid != 0 &&
+        who->uid != to->uid)
+        return ns_acl_may_add(tx, &(struct acl_user){ .uid = who->uid, .gid = who->gid }, dir);
     return tx->rules == 0 || to->ino == NS_INO_ROOT || who->uid == 0 || who->uid == to->uid ||
            (who->gid == to->gid && (to->mode & 0030) == 0030) || (to->mode & 0003) == 0003;
 }
@@ -91,9 +95,10 @@ static int mirror_look(struct ns_tx *tx, uint64_t parent, const char *name, size
 }
 
 /* Create a directory in the library with the mode, owner and extended attributes of the inbox
- * directory. */
+ * directory, which is in `above`. */
 static int mirror_create(struct ns_tx *tx, const struct ns_inode *inbox_dir,
-                         const struct ns_inode *parent, const char *name, size_t len, uint64_t *ret)
+                         const struct ns_inode *above, const struct ns_inode *parent,
+                         const char *name, size_t len, uint64_t *ret)
 {
     const struct ns_attr *like = &inbox_dir->attr;
     struct ns_inode i = { 0 };
@@ -113,9 +118,10 @@ static int mirror_create(struct ns_tx *tx, const struct ns_inode *inbox_dir,
     i.attr.nlink = 2;
     i.attr.version = 1;
     i.attr.atime = i.attr.mtime = i.attr.ctime = i.attr.btime = tx->now;
-    r = ns_xattr_copy(tx, like->ino, &i);
+    r = ns_xattr_copy(tx, inbox_dir, &i);
     if (r < 0)
         return r;
+    ns_acl_publish(tx, &i, above, parent);
     ns_tx_count(tx, &i, 1);
     *ret = i.attr.ino;
     return ns_tx_add_name(tx, parent->attr.ino, name, len, &i);
@@ -135,7 +141,7 @@ static int mirror_make_new(struct ns_tx *tx, const struct ns_inode *inbox_dir, u
         return r;
     if (checks && !ns_mirror_is_open(tx, &above, &to))
         return -EACCES;
-    r = mirror_create(tx, inbox_dir, &to, name, len, ret);
+    r = mirror_create(tx, inbox_dir, &above, &to, name, len, ret);
     return r < 0 || above.attr.ino == NS_INO_INBOX ? r : ns_mirror_keep_times(tx, parent, &above);
 }
 

@@ -6,6 +6,7 @@
 #include "meta/names/rules.h"
 
 #include "common/base/err.h"
+#include "meta/names/acl.h"
 #include "meta/names/trash.h"
 
 #include <string.h>
@@ -36,7 +37,7 @@ static void setattr_one(struct ns_tx *tx, const struct ns_entry *e, struct ns_in
 
     ns_trash_attr(tx, i, e->set);
     if ((e->set & NS_SET_MODE) != 0)
-        a->mode = (a->mode & S_IFMT) | (e->attr.mode & 07777);
+        ns_acl_chmod(tx, i, e->attr.mode);
     if ((e->set & NS_SET_UID) != 0)
         a->uid = e->attr.uid;
     if ((e->set & NS_SET_GID) != 0)
@@ -118,6 +119,8 @@ static int xattr_set(struct ns_tx *tx, const struct ns_entry *e, struct ns_inode
     struct ns_key key = ns_key_named(NS_T_XATTR, i->attr.ino, e->name, e->name_len);
     int64_t old = xattr_length(tx, &key);
 
+    if (acl_flag(e->name, e->name_len) != 0)
+        return ns_acl_change(tx, e, i);
     if (old < 0 && old != -ENODATA)
         return (int)old;
     if (old >= 0 && (e->flags & XATTR_CREATE) != 0)
@@ -173,6 +176,8 @@ static int xattr_remove(struct ns_tx *tx, const struct ns_entry *e, struct ns_in
     struct ns_key key = ns_key_named(NS_T_XATTR, i->attr.ino, e->name, e->name_len);
     int64_t old = xattr_length(tx, &key);
 
+    if (acl_flag(e->name, e->name_len) != 0)
+        return ns_acl_change(tx, e, i);
     if (old < 0)
         return (int)old;
     i->xattr_list_bytes -= (uint32_t)e->name_len + 1;
@@ -220,6 +225,8 @@ static int xattr_item(void *arg, const uint8_t *key, size_t key_len, const uint8
         kv_batch_del(w->tx->batch, key, key_len);
         return 0;
     }
+    if (acl_flag((const char *)key + prefix, key_len - prefix) != 0)
+        return 0;
     mine = ns_key_named(NS_T_XATTR, w->to->attr.ino, (const char *)key + prefix, key_len - prefix);
     ns_tx_put(w->tx, &mine, value, value_len);
     w->to->xattr_list_bytes += (uint32_t)(key_len - prefix + 1);
@@ -227,11 +234,12 @@ static int xattr_item(void *arg, const uint8_t *key, size_t key_len, const uint8
     return 0;
 }
 
-int ns_xattr_copy(struct ns_tx *tx, uint64_t from, struct ns_inode *to)
+int ns_xattr_copy(struct ns_tx *tx, const struct ns_inode *from, struct ns_inode *to)
 {
-    struct ns_key prefix = ns_key_u64(NS_T_XATTR, from);
+    struct ns_key prefix = ns_key_u64(NS_T_XATTR, from->attr.ino);
     struct xattr_walk w = { .tx = tx, .to = to };
 
+    ns_acl_copy(tx, from, to); /* The scan would miss those that this entry has stored. */
     return ns_tx_keep_error(tx, ns_tx_scan(tx, &prefix, xattr_item, &w));
 }
 

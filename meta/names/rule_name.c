@@ -7,6 +7,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/names/acl.h"
 #include "meta/names/prune.h"
 #include "meta/names/trash.h"
 
@@ -112,6 +113,8 @@ static int create_check(struct ns_tx *tx, const struct ns_entry *e, const struct
 
     if (!mode_ok(e->attr.mode) || (e->flags & ~(uint32_t)NS_CREATE_REPLACE) != 0)
         return -EINVAL;
+    if (e->value_len > 0 && (S_ISLNK(e->attr.mode) || !acl_is_valid(e->value, e->value_len)))
+        return -EINVAL;
     if (there->ino != 0) {
         if ((e->flags & NS_CREATE_REPLACE) == 0 || S_ISDIR(e->attr.mode))
             return -EEXIST;
@@ -178,6 +181,8 @@ int ns_rule_create(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer 
     if (r < 0)
         return r;
     create_attr(tx, e, &dir, &i.attr);
+    if (e->value_len > 0)
+        ns_acl_inherit(tx, &i, e->value, e->value_len);
     r = ns_content_put(tx, &i, &e->content, chunks);
     if (r < 0)
         return r;

@@ -9,6 +9,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/names/acl.h"
 #include "meta/names/trash.h"
 
 #include <string.h>
@@ -214,6 +215,7 @@ static int publish_arrive(struct ns_tx *tx, struct publish *p, struct ns_answer 
         return r;
     ns_tx_set_name(tx, p->dir, a->name, a->name_len, &link, p->file.attr.mode);
     publish_group(tx, p);
+    ns_acl_publish(tx, &p->file, &p->box, &p->to);
     p->file.attr.flags &= ~(uint32_t)NS_F_FLUSHED;
     p->file.attr.ctime = tx->now;
     ns_tx_put_inode(tx, &p->file);

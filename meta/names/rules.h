@@ -100,7 +100,7 @@ int ns_range_take(struct ns_tx *tx, const struct ns_key *prefix, uint64_t n);
 /* ---- extended attributes: functions of meta/names/rule_attr.c ---- */
 
 /* Copy all extended attributes of `from` to `to`, which has none. */
-int ns_xattr_copy(struct ns_tx *tx, uint64_t from, struct ns_inode *to);
+int ns_xattr_copy(struct ns_tx *tx, const struct ns_inode *from, struct ns_inode *to);
 /* Remove all extended attributes of an inode that is being deleted. */
 int ns_xattr_drop(struct ns_tx *tx, uint64_t ino);
 
@@ -111,7 +111,7 @@ int ns_in_inbox(struct ns_tx *tx, uint64_t dir);
 /* Say whether files of an inbox directory may be published into this directory of the library. The
  * root is always allowed. Elsewhere the owner of the inbox directory needs write permission; the
  * only group of that user that the journal knows is the group of the inbox directory. */
-bool ns_mirror_is_open(const struct ns_tx *tx, const struct ns_inode *inbox_dir,
+bool ns_mirror_is_open(struct ns_tx *tx, const struct ns_inode *inbox_dir,
                        const struct ns_inode *dir);
 /* Say whether changes of an inbox directory are repeated on its published directory. This requires
  * that both have the same owner, or that root owns the inbox directory. */

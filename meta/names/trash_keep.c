@@ -128,7 +128,7 @@ void ns_trash_keep_version(struct ns_tx *tx, const struct ns_inode *i, struct tr
     if (ns_tx_get(tx, &from, &value, &len) == 0) /* The value may be in the batch, which moves. */
         ns_tx_put_encoded(tx, &to, vs_buf_append(&tx->out, value, len, KV_VALUE_BYTES_MAX));
     if (i->xattr_list_bytes > 0)
-        (void)ns_xattr_copy(tx, i->attr.ino, &version);
+        (void)ns_xattr_copy(tx, i, &version);
     ns_tx_put_inode(tx, &version);
     t->flags |= TRASH_F_KEPT;
     t->id_limit = tx->state.next_seq;

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -13,7 +13,8 @@
 # the first two while uploads ran, and lost the disk of n4 then. trash.tar.xz is a data directory whose
 # manifest is the tree before the changes in its trash. reclaimed.tar.xz is a data directory with ranges of
 # reclaimed registers between its files. retries.tar.xz is a small cluster with retry records.
-# holds.tar.xz is a data directory with a policy and held files; its manifest is the tree before. Run it as root.
+# holds.tar.xz is a data directory with a policy and held files; its manifest is the tree before.
+# acls.tar.xz is a data directory with ACLs; its manifest is the output of getfacl. Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
@@ -183,6 +184,20 @@ make_holds() {
     pack holds
 }
 
+make_acls() {
+    vs_mount
+    mkdir "$MNT/Series"
+    setfacl -m u:1000:rx,g::-,d:g:1001:rw "$MNT/Series"
+    mkdir "$MNT/Series/Season 1"
+    lines 1 2000 >"$MNT/Series/long.ts"
+    echo "a sentence" >"$MNT/Series/tvshow.nfo"
+    chmod 640 "$MNT/Series/tvshow.nfo"
+    (cd "$MNT" && getfacl -n Series Series/*) | sed '/^$/d' >"$OUT/acls.manifest"
+    await "$PATIENCE_S" stores_have_all
+    vs_kill9
+    pack acls
+}
+
 has_ranges() {
     "$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq -e '.acceptor | .d >= 2 and .q == null'
 }
@@ -213,7 +228,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

@@ -90,6 +90,9 @@ void fuse_call_fallocate(fuse_req_t req, fuse_ino_t ino, int mode, off_t offset,
 void fuse_call_lseek(fuse_req_t req, fuse_ino_t ino, off_t off, int whence,
                      struct fuse_file_info *fi);
 
+/* Function of fs/mount/fuse/acl.c. `flag` is that of acl_flag(); a NULL value removes the ACL. */
+void fuse_acl_set(fuse_req_t req, fuse_ino_t ino, uint32_t flag, const char *value, size_t size);
+
 /* functions of fs/mount/fuse/xattr.c */
 void fuse_call_setxattr(fuse_req_t req, fuse_ino_t ino, const char *name, const char *value,
                         size_t size, int flags);

@@ -94,8 +94,8 @@ static int make_copy(struct vsfs *fs, struct inode *original, struct file **ret)
     int r = names_attr(fs, original, &attr), removed;
 
     if (r == 0) /* Nobody else may read it while it has a name. */
-        r = names_create(fs, &(struct names_caller){ attr.uid, attr.gid }, NS_INO_ROOT, name, len,
-                         attr.mode & 0700, &copy);
+        r = names_create(fs, &(struct names_caller){ .uid = attr.uid, .gid = attr.gid },
+                         NS_INO_ROOT, name, len, attr.mode & 0700, &copy);
     if (r < 0)
         return r;
     r = files_open(fs, copy, true, ret);

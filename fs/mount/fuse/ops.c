@@ -5,7 +5,8 @@
  * request before each write; parallel directory operations; O_TRUNC as part of the open, because an
  * inbox node must notice it; cached symlinks; locks that are local to this machine; file handles
  * that stay valid when the kernel drops its caches; entries and attributes that are cached for long
- * (FUSE_TREE_TIMEOUT_S). */
+ * (FUSE_TREE_TIMEOUT_S); ACLs, with the umask left to this program, because a default ACL
+ * overrides it. */
 #include "fs/mount/fuse/ops.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
@@ -47,12 +48,12 @@ static void ops_init(void *userdata, struct fuse_conn_info *conn)
     conn->time_gran = 1;
     ops_want(conn, FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS | FUSE_CAP_ATOMIC_O_TRUNC |
                        FUSE_CAP_READDIRPLUS | FUSE_CAP_READDIRPLUS_AUTO | FUSE_CAP_CACHE_SYMLINKS |
-                       FUSE_CAP_ASYNC_DIO | FUSE_CAP_EXPORT_SUPPORT);
+                       FUSE_CAP_ASYNC_DIO | FUSE_CAP_EXPORT_SUPPORT | FUSE_CAP_POSIX_ACL |
+                       FUSE_CAP_DONT_MASK);
     conn->want &=
         ~(unsigned)(FUSE_CAP_WRITEBACK_CACHE | FUSE_CAP_AUTO_INVAL_DATA | FUSE_CAP_HANDLE_KILLPRIV |
                     FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_SPLICE_READ |
-                    FUSE_CAP_SPLICE_WRITE | FUSE_CAP_SPLICE_MOVE | FUSE_CAP_DONT_MASK |
-                    FUSE_CAP_POSIX_ACL | FUSE_CAP_IOCTL_DIR);
+                    FUSE_CAP_SPLICE_WRITE | FUSE_CAP_SPLICE_MOVE | FUSE_CAP_IOCTL_DIR);
 }
 
 static const struct fuse_lowlevel_ops ops_table = {
@@ -163,8 +164,13 @@ static int kernel_send(struct vsfs *fs, uint64_t ino, int64_t offset, const char
 static int kernel_inode(void *arg, uint64_t ino, int64_t offset)
 {
     struct vsfs *fs = arg;
-    int r = kernel_send(fs, ino, offset, NULL, 0);
+    struct inode *i = inode_find(fs->inodes, ino);
+    int r;
 
+    if (i != NULL) /* The kernel forgets its ACLs, and may ask for them without a getattr. */
+        i->absent_acls = 0;
+    inode_put(fs->inodes, i);
+    r = kernel_send(fs, ino, offset, NULL, 0);
     if (inode_is_known(fs->inodes, INODE_INBOX_FIRST + ino))
         kernel_send(fs, INODE_INBOX_FIRST + ino, offset, NULL, 0);
     return r;

@@ -103,7 +103,7 @@ struct fuse_call *fuse_call_new(fuse_req_t req, uint64_t ino)
     c->unique = fuse_wire_unique();
     c->fs = fuse_fs(req);
     c->ino = ino;
-    c->who = (struct names_caller){ .uid = ctx->uid, .gid = ctx->gid };
+    c->who = (struct names_caller){ .uid = ctx->uid, .gid = ctx->gid, .umask = ctx->umask };
     c->kills_privs = fuse_wire_kills_privs();
     c->since = cache_guard_moment(c->fs->guard);
     fuse_begin();
@@ -249,6 +249,8 @@ void fuse_stat(const struct ns_attr *attr, struct stat *ret)
                        .st_atim = fuse_time(attr->atime),
                        .st_mtim = fuse_time(attr->mtime),
                        .st_ctim = fuse_time(attr->ctime) };
+    if ((attr->flags & NS_F_ACL) != 0 && !fuse_wire_has_acls())
+        ret->st_mode &= ~(mode_t)0077; /* The mode alone would admit users that the ACL excludes. */
 }
 
 /* Say whether the file is being written. Then only this mount knows its size and times. */
@@ -279,12 +281,14 @@ static bool attr_is_old(struct inode *i, const struct ns_attr *attr)
 }
 
 /* Note the attributes that the kernel gets. A getattr repeats them while the metadata cannot be
- * reached. */
+ * reached. The kernel asks for the ACL next, if the caller is not the owner. */
 static void attr_note(struct inode *i, const struct ns_attr *attr)
 {
     VS_LOCK_SCOPE(&i->lock);
-    if (attr->version >= i->told.version)
-        i->told = *attr;
+    if (attr->version < i->told.version)
+        return;
+    i->told = *attr;
+    i->absent_acls = i->acl_changed ? 0 : ~attr->flags & NS_F_ACLS;
 }
 
 /* Note that a file has no extended attributes, because `ls -l` asks each file for security.selinux.

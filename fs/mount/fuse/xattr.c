@@ -1,8 +1,8 @@
 /* xattr: extended attributes.
  *
  * There are three kinds: virtual ones (user.vstack.*, fs/mount/report/xattrs.h), those of an
- * uncommitted file (fs/mount/tree/file_xattrs.h), and stored ones. ACLs are not supported, because
- * with default_permissions the kernel checks only the mode. The kernel asks for security.capability
+ * uncommitted file (fs/mount/tree/file_xattrs.h), and stored ones. ACLs are changed by
+ * fs/mount/fuse/acl.c. The kernel asks for security.capability
  * before every write, so it is remembered if a file does not have that attribute. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
@@ -10,6 +10,7 @@
 #include "fs/mount/inode/cache_guard.h"
 #include "fs/mount/inode/caller.h"
 #include "fs/mount/report/xattrs.h"
+#include "fs/mount/tree/file_acl.h"
 #include "fs/mount/tree/file_xattrs.h"
 #include "meta/model/redundancy.h"
 #include <stdio.h>
@@ -27,13 +28,15 @@ static bool name_begins(const char *name, const char *with)
 }
 
 /* Check a name (xattr(7)). -ERANGE: it is too long; -EINVAL: it consists of the namespace alone;
- * -EOPNOTSUPP: its namespace is not supported, such as ACLs (system.). */
+ * -EOPNOTSUPP: its namespace is not supported. */
 static int name_check(const char *name)
 {
     static const char *const spaces[] = { "user.", TRUSTED, "security." };
 
     if (strlen(name) > NS_XATTR_NAME_BYTES_MAX)
         return -ERANGE;
+    if (acl_flag(name, strlen(name)) != 0)
+        return 0;
     for (size_t n = 0; n < sizeof(spaces) / sizeof(spaces[0]); n++) {
         if (name_begins(name, spaces[n]))
             return name[strlen(spaces[n])] != '\0' ? 0 : -EINVAL;
@@ -153,6 +156,12 @@ static void getxattr_ask(fuse_req_t req, uint64_t ino, const char *name, size_t 
 static bool xattr_known(const struct vsfs *fs, struct inode *i, const char *name,
                         struct vs_buf *ret, int *ret_r)
 {
+    const uint32_t acl = name != NULL ? acl_flag(name, strlen(name)) : 0;
+
+    if (acl != 0) {
+        *ret_r = file_acl_known(i, acl, ret);
+        return *ret_r != 1;
+    }
     VS_LOCK_SCOPE(&i->lock);
     if (i->no_xattrs && !i->provisional && i->xattrs == NULL && cache_guard_is_live(fs->guard)) {
         *ret_r = name != NULL ? -ENODATA : 0;
@@ -166,6 +175,9 @@ static bool xattr_known(const struct vsfs *fs, struct inode *i, const char *name
         return false;
     *ret_r =
         name != NULL ? file_xattrs_get(i->xattrs, name, ret) : file_xattrs_list(i->xattrs, ret);
+    if (*ret_r == 0 && name == NULL && i->acl.len > 0)
+        *ret_r =
+            vs_buf_append(ret, ACL_ACCESS_XATTR, sizeof(ACL_ACCESS_XATTR), NS_XATTR_LIST_BYTES_MAX);
     return true;
 }
 
@@ -337,10 +349,15 @@ static int work_set_setting(struct fuse_call *c)
 static void xattr_start(fuse_req_t req, fuse_ino_t ino, const char *name, const char *value,
                         size_t size, int flags)
 {
+    const uint32_t acl = acl_flag(name, strlen(name));
     int r = xattr_check(ino, name);
     fuse_work_fn *work = value != NULL ? work_set : work_remove;
     struct fuse_call *c;
 
+    if (acl != 0) {
+        fuse_acl_set(req, ino, acl, value, size);
+        return;
+    }
     if (r < 0) {
         fuse_reply_error(req, r);
         return;

@@ -155,12 +155,21 @@ static int truncate_unopened(struct vsfs *fs, const struct names_caller *who, ui
     return r < 0 ? r : committed;
 }
 
+void inbox_attr_changed(struct vsfs *fs, uint64_t node, const struct inode *i)
+{
+    const uint64_t mirror = inbox_dir_mirror(fs->inbox, node);
+
+    if (inode_is_inbox_node(node) && inode_is_known(fs->inodes, i->ino))
+        notify_attr(fs->notify, i->ino);
+    if (mirror != 0)
+        notify_attr(fs->notify, mirror);
+}
+
 int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino, struct file *f,
                   uint32_t set, const struct ns_attr *attr, const uint64_t *size,
                   struct ns_attr *ret)
 {
     struct inode *i;
-    uint64_t mirror;
     int r = 0;
 
     if (size != NULL)
@@ -174,11 +183,8 @@ int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
         r = files_setattr(fs, i, set, attr);
     if (r == 0)
         r = names_attr(fs, i, ret);
-    if (r == 0 && inode_is_inbox_node(ino) && inode_is_known(fs->inodes, i->ino))
-        notify_attr(fs->notify, i->ino);
-    mirror = inbox_dir_mirror(fs->inbox, ino);
-    if (r == 0 && mirror != 0)
-        notify_attr(fs->notify, mirror);
+    if (r == 0)
+        inbox_attr_changed(fs, ino, i);
     inode_put(fs->inodes, i);
     return r;
 }

@@ -109,6 +109,9 @@ void inbox_release(struct vsfs *fs, struct file *f);
 int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino, struct file *f,
                   uint32_t set, const struct ns_attr *attr, const uint64_t *size,
                   struct ns_attr *ret);
+/* The attributes of `i` were changed through `node`: invalidate its other node, or its published
+ * directory. */
+void inbox_attr_changed(struct vsfs *fs, uint64_t node, const struct inode *i);
 
 /* ---- directories that the kernel knows ---- */
 

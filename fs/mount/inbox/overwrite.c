@@ -12,6 +12,7 @@
 #include "common/base/cleanup.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
+#include "fs/mount/tree/file_acl.h"
 #include <errno.h>
 #include <stdlib.h>
 
@@ -81,10 +82,12 @@ static int copy_create(struct vsfs *fs, const struct file *f, uint64_t keep_byte
         return r;
     if (keep_bytes > 0) /* The writer may lack the permission to read these bytes. */
         owner = (struct names_caller){ .uid = attr.uid, .gid = attr.gid };
-    r = inbox_create(fs, &owner, at.dir, at.text, at.len, attr.mode & 0777, &copy);
+    r = inbox_create(fs, &owner, at.dir, at.text, at.len, attr.mode & 0700, &copy);
     if (r < 0)
         return r;
-    r = files_open(fs, copy, true, ret);
+    r = file_acl_copy(fs, &attr, copy);
+    if (r == 0)
+        r = files_open(fs, copy, true, ret);
     if (r == 0 && keep_bytes > 0)
         r = copy_bytes(fs, f->inode, copy, keep_bytes < attr.size ? keep_bytes : attr.size);
     if (r < 0)

@@ -67,7 +67,7 @@ int handover_attach(int fd)
         return -ENOMEM;
     memory.is_takeover = true;
     memory.is_pending = true;
-    return memory.header->version == HANDOVER_VERSION ? 0 : -EPROTO;
+    return memory.header->version >= 1 && memory.header->version <= HANDOVER_VERSION ? 0 : -EPROTO;
 }
 
 int handover_load(void)

@@ -18,7 +18,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define HANDOVER_VERSION    1
+/* Version 2 has the same layout. It says that the kernel enforces ACLs and leaves the umask to the
+ * worker, so a worker of version 1 must not take over. The other direction works. */
+#define HANDOVER_VERSION    2
 #define HANDOVER_NAME_BYTES 255
 #define HANDOVER_INIT_BYTES 256
 #define HANDOVER_ANNOUNCERS 8

@@ -13,6 +13,7 @@
 #ifndef VS_FS_MOUNT_INODE_INODE_TABLE_H
 #define VS_FS_MOUNT_INODE_INODE_TABLE_H
 
+#include "common/base/buf.h"
 #include "common/base/table.h"
 #include "fs/mount/inode/vsfs.h"
 #include "meta/model/types.h"
@@ -67,6 +68,11 @@ struct inode {
     bool no_xattrs; /* whether the file has no extended attributes */
     /* whether this mount has set an attribute, so that an older answer must not set `no_xattrs` */
     bool xattrs_set;
+    /* those of NS_F_ACLS that it is known to lack; reset when the kernel's cache is invalidated */
+    _Atomic uint32_t absent_acls;
+    bool acl_changed; /* like `xattrs_set`, for `absent_acls` */
+    /* access ACL of a provisional file, except for the bits in attr.mode; changes under `names` */
+    struct vs_buf acl;
     /* whether the file has no suid or sgid bit that a write would have to clear */
     bool no_privs;
     unsigned losing_names; /* see fs/mount/inode/lost_name.h */

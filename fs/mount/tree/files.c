@@ -155,6 +155,7 @@ void files_drop_state(struct inode *i)
     wfile_drop(i);
     content_put(i->content);
     file_xattrs_free(i->xattrs);
+    vs_buf_close(&i->acl);
 }
 
 /* ---- committing files ---- */

@@ -8,6 +8,7 @@
 #include "fs/mount/inode/lost_name.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/provisional.h"
+#include "fs/mount/tree/file_acl.h"
 #include "fs/mount/tree/files.h"
 #include "fs/mount/write/orphan.h"
 #include "fs/mount/write/wfile.h"
@@ -125,7 +126,7 @@ static int create_is_free(struct vsfs *fs, uint64_t parent, const char *name, si
     return found.kind != NAMES_NONE ? -EEXIST : 0;
 }
 
-/* Read the directory in which a file is created. Only mode, owner and nlink are used. */
+/* Read the directory in which a file is created. Only mode, owner, flags and nlink are used. */
 static int create_dir(struct vsfs *fs, uint64_t parent, struct ns_attr *ret)
 {
     struct dir_view_moment moment = dir_view_moment(fs->dirs, parent);
@@ -146,6 +147,7 @@ static int create_dir(struct vsfs *fs, uint64_t parent, struct ns_attr *ret)
 int names_create(struct vsfs *fs, const struct names_caller *who, uint64_t parent, const char *name,
                  size_t len, uint32_t mode, struct inode **ret)
 {
+    __attribute__((cleanup(vs_buf_close))) struct vs_buf acl = { 0 };
     struct ns_attr dir;
     struct inode *i;
     uint64_t ino;
@@ -162,6 +164,8 @@ int names_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
     if (r == 0 && meta_client_is_full(fs->meta))
         r = -ENOSPC;
     if (r == 0)
+        r = file_acl_inherit(fs, &dir, who->umask, &mode, &acl);
+    if (r == 0)
         r = inode_number_new(fs->inodes, &ino);
     if (r < 0)
         return r;
@@ -169,6 +173,7 @@ int names_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
     if (i == NULL)
         return -ENOMEM;
     create_attr(fs, who, &dir, i, mode);
+    file_acl_take(i, &acl);
     r = create_enter(fs, i, parent, name, len);
     if (r < 0) {
         inode_put(fs->inodes, i);
@@ -176,6 +181,24 @@ int names_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
     }
     *ret = i;
     return 0;
+}
+
+/* Apply the umask or the default ACL. The kernel has just checked the permissions of the directory,
+ * so it is usually known that there is none. */
+static int make_inherit(struct vsfs *fs, const struct names_caller *who, struct ns_entry *e,
+                        struct vs_buf *acl)
+{
+    struct inode *i = inode_find(fs->inodes, e->parent);
+    struct ns_attr dir = { 0 };
+    int r =
+        i != NULL && (i->absent_acls & NS_F_DEFAULT_ACL) != 0 ? 0 : create_dir(fs, e->parent, &dir);
+
+    inode_put(fs->inodes, i);
+    if (r == 0)
+        r = file_acl_inherit(fs, &dir, who->umask, &e->attr.mode, acl);
+    e->value = acl->data;
+    e->value_len = acl->len;
+    return r;
 }
 
 int names_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent, const char *name,
@@ -187,9 +210,12 @@ int names_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
                           .name_len = len,
                           .attr = {
                               .mode = mode, .uid = who->uid, .gid = who->gid, .rdev = rdev } };
+    __attribute__((cleanup(vs_buf_close))) struct vs_buf acl = { 0 };
     struct ns_answer answer;
-    int r;
+    int r = S_ISLNK(mode) ? 0 : make_inherit(fs, who, &e, &acl);
 
+    if (r < 0)
+        return r;
     e.content.flushed = S_ISREG(mode); /* There is no close() that would mark it as complete. */
     if (target != NULL) {
         e.content.kind = NS_CONTENT_INLINE;

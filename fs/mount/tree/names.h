@@ -17,6 +17,7 @@
 
 struct names_caller {
     uint32_t uid, gid;
+    uint32_t umask; /* applies to a new inode unless its directory has a default ACL */
 };
 
 enum names_kind {

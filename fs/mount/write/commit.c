@@ -214,6 +214,8 @@ static void commit_entry_create(struct commit *c, struct ns_entry *e, char *name
     e->name_len = i->name_len;
     e->flags = i->replace ? NS_CREATE_REPLACE : 0;
     e->attr = i->attr;
+    e->value = i->acl.data;
+    e->value_len = i->acl.len;
     e->attr.mtime = c->w->mtime;
     e->set = NS_SET_ATIME | NS_SET_MTIME;
     /* names_create() has given the file the group of a set-group-id directory. */

@@ -32,6 +32,13 @@ cl_mount "$MNT"
 publish on-old-replicas
 vs_refused 'all replicas must be up and run V-Stack' trash config days=7 --mount "$MNT"
 echo rewritten >"$MNT/on-old-replicas"
+exec 7>"$MNT/shared"
+echo kept >&7
+refute setfacl -m "u:$NOBODY:-" "$MNT/shared"
+tail -n 1 "$CASE_DIR/said" | finds 'Operation not supported'
+exec 7>&-
+cp -p "$MNT/shared" "$MNT/copy" # It sets the mode as an ACL.
+equal "a file whose ACL was refused" "$(cat "$MNT/copy")" kept
 
 # status shows the version of the mount, of 3 replicas and of 5 nodes.
 shows_versions() { # COUNT ARGUMENT...
@@ -60,6 +67,7 @@ cl_daemons
 await "$PATIENCE_S" formats_are "$newest" 1 2 3
 publish on-new-replicas
 await "$PATIENCE_S" vs trash config days=7 --mount "$MNT"
+setfacl -m "u:$NOBODY:-" "$MNT/shared"
 all_replicas_apply
 
 # The journal records the format: a replica knows it after a restart, without asking and whatever its limit is.
@@ -67,3 +75,4 @@ cl_kill9_metas 1 2 3
 VSTACK_MAX_FORMAT=1 cl_daemons
 formats_are "$newest" 1 2 3 || fail "the format fell at a restart"
 publish after-the-restart
+getfacl -np "$MNT/shared" | finds "user:$NOBODY:---"

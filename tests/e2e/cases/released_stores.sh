@@ -165,6 +165,19 @@ for released in "$ROOT"/tests/released/*/holds.tar.xz; do
     rm -rf "$DATA"
 done
 
+# ACLs are kept, and inherited.
+for released in "$ROOT"/tests/released/*/acls.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/acls
+    vs_mount
+    (cd "$MNT" && getfacl -n Series Series/*) | sed '/^$/d' | diff "${released%.tar.xz}.manifest" -
+    : >"$MNT/Series/new"
+    getfacl -np "$MNT/Series/new" | finds 'group:1001:rw-'
+    vs_umount
+    rm -rf "$DATA"
+done
+
 # Ranges of reclaimed registers hide no file, and grow when the files between them are deleted.
 has_at_most_registers() { # COUNT
     at_most "registers" "$("$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq '.acceptor.r // 0')" "$1"

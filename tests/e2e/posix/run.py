@@ -8,6 +8,7 @@ import multiprocessing
 import os
 import sys
 
+import acls
 import contents
 import kinds
 import names
@@ -16,7 +17,7 @@ import rules
 import sharing
 import xattrs
 
-MODULES = contents, kinds, names, open_flags, sharing, xattrs
+MODULES = acls, contents, kinds, names, open_flags, sharing, xattrs
 TOPICS = [topic for module in MODULES for topic in module.TOPICS]
 
 

@@ -1,7 +1,6 @@
 """xattrs: extended attributes, of files that are stored and of one that is being written."""
 
 import os
-import struct
 
 from rules import GROUP, OTHER, USER, folder, make, opened, user
 
@@ -118,18 +117,4 @@ def xattr_rights(t):
     t.times("get", ["f"], get, "f", "trusted.a")
 
 
-def acls(t):
-    """An ACL that lets another user write, as setfacl(1) makes it (linux/posix_acl_xattr.h)."""
-    owner, named, group, mask, other = 0x01, 0x02, 0x04, 0x10, 0x20
-    rights = ((owner, 6, -1), (named, 6, OTHER), (group, 4, -1), (mask, 6, -1), (other, 4, -1))
-    value = struct.pack("<I", 2)
-    for tag, bits, who in rights:
-        value += struct.pack("<HHI", tag, bits, who & 0xFFFFFFFF)
-    make("f", b"x", 0o644, USER, GROUP)
-    folder("d", 0o755, USER, GROUP)
-    t("get", get, "f", "system.posix_acl_access")
-    t("set", put, "f", "system.posix_acl_access", value)
-    t("set for what is made in a folder", put, "d", "system.posix_acl_default", value)
-
-
-TOPICS = [xattrs, xattr_rights, acls]
+TOPICS = [xattrs, xattr_rights]

@@ -7,7 +7,9 @@
 #include <cmocka.h>
 
 #include "common/base/err.h"
+#include "meta/model/acl.h"
 #include "meta/model/record.h"
+#include "tests/support/acl_sample.h"
 #include "tests/support/ns_fixture.h"
 
 #include <stdio.h>
@@ -261,6 +263,83 @@ static void a_store_with_keys_stays_encrypted(void **state)
     assert_true(is_encrypted(f));
 }
 
+static const uint8_t shared[] = { ACL_SHARED }, plain[] = { ACL_PLAIN };
+
+static int set_acl(struct nsf *f, uint64_t ino, uint32_t flag, const void *acl, size_t len)
+{
+    struct ns_entry e = { .kind = NS_E_SETXATTR,
+                          .ino = ino,
+                          .name = acl_name(flag),
+                          .name_len = strlen(acl_name(flag)),
+                          .value = acl,
+                          .value_len = len };
+
+    return nsf_do(f, &e);
+}
+
+/* Check the permission bits, in the mode and in the access ACL. */
+static void check_acls(struct nsf *f, uint64_t ino, uint32_t flags, uint32_t bits)
+{
+    struct meta_req r = { .op = META_GETXATTR,
+                          .ino = ino,
+                          .name = ACL_ACCESS_XATTR,
+                          .name_len = strlen(ACL_ACCESS_XATTR) };
+
+    assert_int_equal(nsf_attr(f, ino).flags & NS_F_ACLS, flags);
+    assert_int_equal(nsf_attr(f, ino).mode & 0777, bits);
+    assert_int_equal(nsf_read(f, &r), (flags & NS_F_ACL) != 0 ? 0 : -ENODATA);
+    if ((flags & NS_F_ACL) != 0)
+        assert_int_equal(acl_mode(r.bytes.data, r.bytes.len, 0), bits);
+    vs_buf_close(&r.bytes);
+}
+
+static void the_mode_and_the_access_acl_change_together(void **state)
+{
+    struct nsf *f = *state;
+    uint64_t ino = (uint64_t)nsf_file(f, ROOT, "film", "x");
+
+    assert_int_equal(set_acl(f, ino, NS_F_ACL, shared, sizeof(shared) - 8), -EINVAL);
+    assert_int_equal(set_acl(f, ino, NS_F_DEFAULT_ACL, shared, sizeof(shared)), -EACCES);
+    assert_int_equal(set_acl(f, ino, NS_F_ACL, shared, sizeof(shared)), 0);
+    check_acls(f, ino, NS_F_ACL, 0774);
+    assert_int_equal(setattr(f, ino, NS_SET_MODE, &(struct ns_attr){ .mode = 0651 }), 0);
+    check_acls(f, ino, NS_F_ACL, 0651);
+    assert_int_equal(set_acl(f, ino, NS_F_ACL, plain, sizeof(plain)), 0);
+    check_acls(f, ino, 0, 0640);
+}
+
+static void one_entry_makes_an_inbox_directory_and_its_counterpart_with_acls(void **state)
+{
+    struct nsf *f = *state;
+    struct ns_entry e = { .kind = NS_E_CREATE,
+                          .parent = BOX,
+                          .name = "d",
+                          .name_len = 1,
+                          .attr.mode = S_IFDIR | 0750,
+                          .value = shared,
+                          .value_len = sizeof(shared) - 8 };
+
+    assert_int_equal(nsf_do(f, &e), -EINVAL);
+    e.value_len = sizeof(shared);
+    assert_int_equal(nsf_do(f, &e), 0);
+    check_acls(f, nsf_ino(f, BOX, "d"), NS_F_ACLS, 0750);
+    check_acls(f, nsf_ino(f, ROOT, "d"), NS_F_ACLS, 0750);
+}
+
+static void a_published_file_inherits_unless_it_has_another_name(void **state)
+{
+    struct nsf *f = *state;
+    uint64_t upload = (uint64_t)nsf_make(f, BOX, "upload", S_IFREG | 0666);
+    uint64_t linked = (uint64_t)nsf_make(f, ROOT, "linked", S_IFREG | 0666);
+
+    assert_int_equal(set_acl(f, ROOT, NS_F_DEFAULT_ACL, shared, sizeof(shared)), 0);
+    assert_int_equal(nsf_link(f, linked, BOX, "second"), 0);
+    assert_int_equal(nsf_publish(f, BOX, "upload", NS_TAKEN_KEEP_BOTH), 0);
+    assert_int_equal(nsf_publish(f, BOX, "second", NS_TAKEN_KEEP_BOTH), 0);
+    check_acls(f, upload, NS_F_ACL, 0664);
+    check_acls(f, linked, 0, 0666);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -271,6 +350,9 @@ int main(void)
         NSF_TEST(media_due_is_listed_while_it_is_set),
         NSF_TEST(xattrs_are_set_replaced_and_removed),
         NSF_TEST(xattrs_have_limits),
+        NSF_TEST(the_mode_and_the_access_acl_change_together),
+        NSF_TEST(one_entry_makes_an_inbox_directory_and_its_counterpart_with_acls),
+        NSF_TEST(a_published_file_inherits_unless_it_has_another_name),
         NSF_TEST(what_is_set_on_an_inbox_directory_is_set_on_the_published_one),
         NSF_TEST(the_inbox_and_the_root_are_two_directories),
         NSF_TEST(a_directory_moved_out_of_the_inbox_is_on_its_own),

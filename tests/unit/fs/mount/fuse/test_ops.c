@@ -22,20 +22,21 @@ static void the_kernel_is_asked_for_what_the_mount_needs(void **state)
 {
     struct fuse_rig *k = *state;
     uint32_t want = FUSE_ASYNC_READ | FUSE_ATOMIC_O_TRUNC | FUSE_BIG_WRITES | FUSE_DO_READDIRPLUS |
-                    FUSE_READDIRPLUS_AUTO | FUSE_PARALLEL_DIROPS | FUSE_CACHE_SYMLINKS;
+                    FUSE_READDIRPLUS_AUTO | FUSE_PARALLEL_DIROPS | FUSE_CACHE_SYMLINKS |
+                    FUSE_DONT_MASK | FUSE_POSIX_ACL;
 
     assert_int_equal(k->init.flags & want, want);
     assert_int_equal(k->init.max_write, 1u << 20);
     assert_int_equal(k->init.time_gran, 1);
 }
 
-/* Each of these would break a promise: close() durable and in order, O_TRUNC seen by an alias, the
- * caller's umask, ACLs that nobody checks, locks of one machine answered by nobody. */
+/* Each of these would break a promise: close() durable and in order, O_TRUNC seen by an alias,
+ * locks of one machine answered by nobody. */
 static void the_kernel_is_not_asked_for_what_would_break_a_promise(void **state)
 {
     struct fuse_rig *k = *state;
-    uint32_t refused = FUSE_WRITEBACK_CACHE | FUSE_AUTO_INVAL_DATA | FUSE_POSIX_LOCKS |
-                       FUSE_FLOCK_LOCKS | FUSE_DONT_MASK | FUSE_POSIX_ACL;
+    uint32_t refused =
+        FUSE_WRITEBACK_CACHE | FUSE_AUTO_INVAL_DATA | FUSE_POSIX_LOCKS | FUSE_FLOCK_LOCKS;
 
     assert_int_equal(k->init.flags & refused, 0);
 }

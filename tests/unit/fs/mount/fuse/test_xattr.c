@@ -127,13 +127,22 @@ static void attributes_live_on_what_is_not_stored_yet_and_are_stored_with_it(voi
     assert_string_equal(names_of(k, e.nodeid), "user.a ");
 }
 
+static void an_invalid_acl_is_refused(void **state)
+{
+    struct fuse_rig *k = *state;
+    uint64_t node = fuse_rig_put(k, ROOT, "film", "bytes");
+
+    assert_int_equal(set_text(k, node, "system.posix_acl_access", "x"), -EINVAL);
+    assert_int_equal(get(k, node, "system.posix_acl_access", 100), -ENODATA);
+}
+
 static void other_kinds_are_not_supported(void **state)
 {
     struct fuse_rig *k = *state;
     uint64_t node = fuse_rig_put(k, ROOT, "film", "bytes");
 
-    assert_int_equal(get(k, node, "system.posix_acl_access", 100), -EOPNOTSUPP);
-    assert_int_equal(set_text(k, node, "system.posix_acl_access", "x"), -EOPNOTSUPP);
+    assert_int_equal(get(k, node, "system.nfs4_acl", 100), -EOPNOTSUPP);
+    assert_int_equal(set_text(k, node, "system.nfs4_acl", "x"), -EOPNOTSUPP);
     assert_int_equal(set_text(k, node, "frob", "x"), -EOPNOTSUPP);
     assert_int_equal(set_text(k, node, "trusted.a", "x"), 0);
     assert_int_equal(set_text(k, node, "security.a", "x"), 0);
@@ -268,6 +277,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         FUSE_TEST(attributes_live_on_what_is_stored),
         FUSE_TEST(attributes_live_on_what_is_not_stored_yet_and_are_stored_with_it),
+        FUSE_TEST(an_invalid_acl_is_refused),
         FUSE_TEST(other_kinds_are_not_supported),
         FUSE_TEST(what_we_say_of_a_file_is_read_and_not_listed_or_changed),
         FUSE_TEST(a_form_can_be_set_if_the_stores_allow_it),
