@@ -1,12 +1,60 @@
-/* acl: setxattr and removexattr of POSIX ACLs. The kernel has checked that the caller owns the
- * inode, and it enforces the ACLs that getxattr returns. */
+/* acl: setxattr and removexattr of POSIX ACLs, and a cache for that of the root. The kernel has
+ * checked that the caller owns the inode, and it enforces the ACLs that getxattr returns. */
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/fuse/wire.h"
 #include "fs/mount/tree/file_acl.h"
+#include <string.h>
 #include <sys/stat.h>
 
 #define GROUPS_MAX 1024 /* further groups of the caller are ignored */
+
+/* ---- the root ---- */
+
+/* The kernel makes the root inode before ACLs are negotiated, and some versions then never cache
+ * its ACL. They ask for it in every path lookup by another user than the owner. */
+static struct {
+    pthread_mutex_t lock;
+    uint64_t moment; /* counts the invalidations */
+    bool is_known;
+    size_t len;
+    uint8_t acl[ACL_BYTES_MAX];
+} root = { .lock = PTHREAD_MUTEX_INITIALIZER };
+
+int fuse_acl_root_get(struct vs_buf *ret)
+{
+    VS_LOCK_SCOPE(&root.lock);
+    if (!root.is_known)
+        return 1;
+    return root.len > 0 ? vs_buf_append(ret, root.acl, root.len, ACL_BYTES_MAX) : -ENODATA;
+}
+
+uint64_t fuse_acl_root_moment(void)
+{
+    VS_LOCK_SCOPE(&root.lock);
+    return root.moment;
+}
+
+void fuse_acl_root_keep(uint64_t moment, int status, const struct vs_buf *acl)
+{
+    VS_LOCK_SCOPE(&root.lock);
+    if (moment != root.moment || (status < 0 && status != -ENODATA) || acl->len > ACL_BYTES_MAX)
+        return;
+    root.is_known = true;
+    root.len = status == 0 ? acl->len : 0;
+    if (root.len > 0)
+        memcpy(root.acl, acl->data, root.len);
+}
+
+void fuse_acl_root_forget(void)
+{
+    VS_LOCK_SCOPE(&root.lock);
+    root.moment++;
+    root.is_known = false;
+}
+
+/* ---- changes ---- */
 
 /* Only a set-group-id inode needs the caller's groups, which are read from /proc. */
 static size_t caller_groups(struct fuse_call *c, struct inode *i, gid_t groups[GROUPS_MAX])
@@ -34,6 +82,8 @@ static int work_set(struct fuse_call *c)
         return -ENOMEM;
     who.group_count = caller_groups(c, i, groups);
     r = file_acl_set(c->fs, i, c->flags, c->text, c->len, &who);
+    if (i->ino == NS_INO_ROOT)
+        fuse_acl_root_forget();
     if (r == 0)
         inbox_attr_changed(c->fs, c->ino, i);
     inode_put(c->fs->inodes, i);

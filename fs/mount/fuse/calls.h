@@ -90,8 +90,14 @@ void fuse_call_fallocate(fuse_req_t req, fuse_ino_t ino, int mode, off_t offset,
 void fuse_call_lseek(fuse_req_t req, fuse_ino_t ino, off_t off, int whence,
                      struct fuse_file_info *fi);
 
-/* Function of fs/mount/fuse/acl.c. `flag` is that of acl_flag(); a NULL value removes the ACL. */
+/* Functions of fs/mount/fuse/acl.c. `flag` is that of acl_flag(); a NULL value removes the ACL. */
 void fuse_acl_set(fuse_req_t req, fuse_ino_t ino, uint32_t flag, const char *value, size_t size);
+/* The cached access ACL of the root. 1: it is unknown; -ENODATA: there is none. */
+int fuse_acl_root_get(struct vs_buf *ret);
+/* Cache the result of a request that was sent at fuse_acl_root_moment(), unless it is outdated. */
+uint64_t fuse_acl_root_moment(void);
+void fuse_acl_root_keep(uint64_t moment, int status, const struct vs_buf *acl);
+void fuse_acl_root_forget(void);
 
 /* functions of fs/mount/fuse/xattr.c */
 void fuse_call_setxattr(fuse_req_t req, fuse_ino_t ino, const char *name, const char *value,

@@ -43,6 +43,7 @@ static void ops_want(struct fuse_conn_info *conn, unsigned flag)
 static void ops_init(void *userdata, struct fuse_conn_info *conn)
 {
     (void)userdata;
+    fuse_acl_root_forget();
     conn->max_write = FUSE_OPS_BYTES_MAX;
     conn->max_background = (unsigned)memory_scale(FUSE_BACKGROUND_MAX, FUSE_BACKGROUND_MIN);
     conn->time_gran = 1;
@@ -170,6 +171,8 @@ static int kernel_inode(void *arg, uint64_t ino, int64_t offset)
     if (i != NULL) /* The kernel forgets its ACLs, and may ask for them without a getattr. */
         i->absent_acls = 0;
     inode_put(fs->inodes, i);
+    if (ino == NS_INO_ROOT)
+        fuse_acl_root_forget();
     r = kernel_send(fs, ino, offset, NULL, 0);
     if (inode_is_known(fs->inodes, INODE_INBOX_FIRST + ino))
         kernel_send(fs, INODE_INBOX_FIRST + ino, offset, NULL, 0);

@@ -287,6 +287,9 @@ static void attr_note(struct inode *i, const struct ns_attr *attr)
     VS_LOCK_SCOPE(&i->lock);
     if (attr->version < i->told.version)
         return;
+    if (i->ino == NS_INO_ROOT &&
+        (attr->ctime.s != i->told.ctime.s || attr->ctime.ns != i->told.ctime.ns))
+        fuse_acl_root_forget();
     i->told = *attr;
     i->absent_acls = i->acl_changed ? 0 : ~attr->flags & NS_F_ACLS;
 }

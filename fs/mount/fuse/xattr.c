@@ -68,6 +68,7 @@ struct getxattr {
     fuse_req_t req;
     size_t size;
     char name[NS_XATTR_NAME_BYTES_MAX + 1]; /* "" for a listing */
+    uint64_t root_moment;
     struct meta_req meta;
 };
 
@@ -121,6 +122,8 @@ static void getxattr_done(struct meta_req *m)
 
     if (m->status == -ENODATA && strcmp(g->name, capability) == 0)
         capability_is_absent(fuse_fs(g->req), m->ino);
+    if (m->ino == NS_INO_ROOT && strcmp(g->name, ACL_ACCESS_XATTR) == 0)
+        fuse_acl_root_keep(g->root_moment, m->status, &m->bytes);
     if (m->op == META_LISTXATTR)
         reply_names(g->req, m->status, &m->bytes, g->size);
     else
@@ -141,6 +144,7 @@ static void getxattr_ask(fuse_req_t req, uint64_t ino, const char *name, size_t 
     fuse_begin();
     g->req = req;
     g->size = size;
+    g->root_moment = fuse_acl_root_moment();
     snprintf(g->name, sizeof(g->name), "%s", name != NULL ? name : "");
     g->meta = (struct meta_req){ .op = name != NULL ? META_GETXATTR : META_LISTXATTR,
                                  .done = getxattr_done,
@@ -160,6 +164,8 @@ static bool xattr_known(const struct vsfs *fs, struct inode *i, const char *name
 
     if (acl != 0) {
         *ret_r = file_acl_known(i, acl, ret);
+        if (*ret_r == 1 && acl == NS_F_ACL && i->ino == NS_INO_ROOT)
+            *ret_r = fuse_acl_root_get(ret);
         return *ret_r != 1;
     }
     VS_LOCK_SCOPE(&i->lock);

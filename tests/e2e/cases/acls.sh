@@ -23,6 +23,18 @@ acls "$WORK/source" >"$WORK/source.acls"
 vs_mount -o allow_other
 cd "$MNT"
 
+echo "== the root, whose ACL the mount caches"
+for _ in 1 2; do
+    setfacl -m "u:$NOBODY:-" .
+    refute as_nobody ls
+    setfacl -m "u:$NOBODY:rx" .
+    as_nobody ls
+    chmod g=w .
+    refute as_nobody ls
+    equal "the mask" "$(getfacl -cE . | grep mask)" mask::-w-
+done
+setfacl --set u::rwx,g::rx,o::rx .
+
 echo "== import and export"
 mkdir imported "$WORK/exported"
 setfacl -m d:u:4243:rwx imported
