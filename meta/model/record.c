@@ -332,6 +332,8 @@ static const struct record_kind *kind_of(unsigned table)
     return &kinds[table];
 }
 
+#define STATE_FORMAT_ACLS 3 /* has the fields of the second format */
+
 /* Return the format of a record. The second format is used only if one of the added fields is not
  * 0, so that each record has only one encoding. */
 static uint8_t format_of(unsigned table, const void *record)
@@ -348,6 +350,8 @@ static uint8_t format_of(unsigned table, const void *record)
                      : table == NS_T_NODE    ? n->state != NS_NODE_IN || n->capacity_bytes != 0
                                              : false;
 
+    if (table == NS_T_STATE && state->has_acls)
+        return STATE_FORMAT_ACLS;
     return says_more ? NS_RECORD_FORMAT_2 : NS_RECORD_FORMAT;
 }
 
@@ -359,7 +363,7 @@ int ns_record_encode(unsigned table, const void *record, struct vs_buf *ret)
 
     vs_wr_u8(&w, format);
     (void)vs_fields_write(&w, kind->fields, record);
-    if (format == NS_RECORD_FORMAT_2)
+    if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_write(&w, kind->more, record);
     return w.err;
 }
@@ -375,10 +379,12 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
         return 0;
     if (r.err < 0 || format == 0)
         return -VS_ECORRUPT;
-    if (format > (kind->more != NULL ? NS_RECORD_FORMAT_2 : NS_RECORD_FORMAT))
+    if (table == NS_T_STATE && format == STATE_FORMAT_ACLS)
+        ((struct ns_state *)record)->has_acls = true;
+    else if (format > (kind->more != NULL ? NS_RECORD_FORMAT_2 : NS_RECORD_FORMAT))
         return -VS_ENEWER;
     (void)vs_fields_read(&r, kind->fields, record);
-    if (format == NS_RECORD_FORMAT_2)
+    if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_read(&r, kind->more, record);
     if (r.err == 0 && format != format_of(table, record))
         r.err = -VS_ECORRUPT;

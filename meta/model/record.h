@@ -22,6 +22,7 @@ struct ns_state {
     uint64_t released;                            /* ids that the garbage collector must delete */
     /* whether the store was ever given keys (NS_KEYS_XATTR); it makes older versions refuse it */
     bool encrypted;
+    bool has_acls; /* an ACL was stored at some time, so older versions must refuse the library */
 };
 
 /* Table INODE: the attributes that clients see, and fields that only the rules of the journal

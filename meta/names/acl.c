@@ -61,6 +61,7 @@ static void store(struct ns_tx *tx, struct ns_inode *i, uint32_t flag, const voi
     i->xattr_list_bytes += name_bytes;
     i->xattr_bytes += (uint32_t)len;
     i->attr.flags |= flag | NS_F_XATTRS;
+    tx->state.has_acls = true;
     ns_tx_put(tx, &key, acl.bytes, len);
 }
 

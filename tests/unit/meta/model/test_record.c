@@ -51,7 +51,13 @@ static struct ns_attr make_attr(void)
 
 static void make_state(union record *r)
 {
-    r->state = (struct ns_state){ { "cluster" }, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, false };
+    r->state =
+        (struct ns_state){ { "cluster" }, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, false, false };
+}
+
+static void make_with_acls(union record *r)
+{
+    r->state = (struct ns_state){ .slot = 1, .has_acls = true };
 }
 
 static void make_encrypted(union record *r)
@@ -136,7 +142,7 @@ static const struct {
     { make_item, NS_T_COOKIE },     { make_session, NS_T_SESSION }, { make_owned, NS_T_SESSION },
     { make_node, NS_T_NODE },       { make_retry, NS_T_RETRY },     { make_number, NS_T_NUMBERS },
     { make_drained, NS_T_NODE },    { make_mount, NS_T_MOUNT },     { make_reader, NS_T_MOUNT },
-    { make_encrypted, NS_T_STATE },
+    { make_encrypted, NS_T_STATE }, { make_with_acls, NS_T_STATE },
 };
 #define RECORDS (sizeof(records) / sizeof(records[0]))
 
@@ -232,7 +238,7 @@ static void every_truncated_longer_or_newer_record_is_refused(void **state)
         assert_int_equal(vs_buf_append(&buf, "", 1, SIZE_MAX), 0);
         assert_int_equal(ns_record_decode(records[i].table, buf.data, buf.len, &back),
                          -VS_ECORRUPT);
-        buf.data[0] = 3;
+        buf.data[0] = 4;
         assert_int_equal(ns_record_decode(records[i].table, buf.data, buf.len, &back), -VS_ENEWER);
     }
     vs_buf_close(&buf);
