@@ -20,7 +20,7 @@ build libavformat-dev libavcodec-dev libavutil-dev
 demo  ffmpeg
 test  libcmocka-dev git man-db dpkg-dev curl ca-certificates e2fsprogs xfsprogs btrfs-progs
 test  ffmpeg mpv vlc-bin vlc-plugin-base
-test  attr jq gojq xxhash openssl rsync wget strace python3 util-linux procps systemd logrotate psmisc iproute2
+test  acl attr jq gojq xxhash openssl rsync wget strace python3 util-linux procps systemd logrotate psmisc iproute2
 lint  shellcheck clang-format clang-tidy flake8 mypy python3 git npm spin
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba smbclient yt-dlp docker-compose
 ci    mergerfs chromium chromium-driver prometheus ccache lld clang-14 libclang-rt-14-dev

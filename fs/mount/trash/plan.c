@@ -3,6 +3,7 @@
 #include "fs/mount/trash/plan.h"
 #include "common/base/array.h"
 #include "common/base/err.h"
+#include "fs/mount/tree/file_acl.h"
 #include "meta/model/record.h"
 #include <search.h>
 #include <stdio.h>
@@ -219,18 +220,32 @@ bool caller_has_group(const struct trash_caller *who, uint32_t gid)
     return who->gid == gid;
 }
 
-bool caller_may(const struct trash_caller *who, uint32_t mode, uint32_t uid, uint32_t gid,
-                unsigned access)
+bool plan_permits(struct plan *p, const struct ns_attr *attr, unsigned access)
 {
-    unsigned shift = who->uid == uid ? 6 : caller_has_group(who, gid) ? 3 : 0;
+    const struct trash_caller *c = p->who;
+    const struct acl_user who = { c->uid, c->gid, c->groups, c->group_count, c->is_admin };
+    const int r = file_acl_check(p->fs, &who, attr, access);
 
-    return who->is_admin || (mode >> shift & access) == access;
+    return r != -EACCES && plan_check(p, r) == 0;
 }
 
-static bool dir_allows(const struct plan *p, const struct plan_dir *d, unsigned access)
+/* A record has no ACL, so that of its inode or version counts. */
+static bool record_is_readable(struct plan *p, const struct trash_record *t)
 {
-    return d != NULL && d->is_reachable &&
-           caller_may(p->who, d->attr.mode, d->attr.uid, d->attr.gid, access);
+    struct ns_attr attr;
+
+    if (plan_getattr(p, t->kind == TRASH_REWRITTEN && t->version_ino != 0 ? t->version_ino : t->ino,
+                     &attr) < 0)
+        attr = (struct ns_attr){ 0 }; /* There is nothing to restore. */
+    attr.mode = t->mode;
+    attr.uid = t->uid;
+    attr.gid = t->gid;
+    return plan_permits(p, &attr, R_OK);
+}
+
+static bool dir_allows(struct plan *p, const struct plan_dir *d, unsigned access)
+{
+    return d != NULL && d->is_reachable && plan_permits(p, &d->attr, access);
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by DEPTH_MAX */
@@ -268,5 +283,5 @@ bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t)
         S_ISBLK(t->mode))
         return false;
     return ((d->attr.mode & S_ISVTX) == 0 || d->attr.uid == p->who->uid) &&
-           caller_may(p->who, t->mode, t->uid, t->gid, R_OK);
+           record_is_readable(p, t);
 }

@@ -95,8 +95,7 @@ bool path_is_within(const char *path, size_t len, const char *folder, size_t fol
 bool plan_covers(const struct plan *p, const struct trash_place *at);
 
 /* `access` is a set of R_OK, W_OK and X_OK. */
-bool caller_may(const struct trash_caller *who, uint32_t mode, uint32_t uid, uint32_t gid,
-                unsigned access);
+bool plan_permits(struct plan *p, const struct ns_attr *attr, unsigned access);
 bool caller_has_group(const struct trash_caller *who, uint32_t gid);
 /* Say whether the caller may list the directory, or could before it was removed. */
 bool plan_may_list(struct plan *p, uint64_t dir);

@@ -7,6 +7,7 @@
 #include "common/base/err.h"
 #include "fs/mount/inode/inode_table.h"
 #include "fs/mount/trash/plan.h"
+#include "fs/mount/tree/file_acl.h"
 #include "meta/model/name.h"
 #include <search.h>
 #include <stdlib.h>
@@ -89,6 +90,29 @@ static void add_claimed(struct restore *r, struct action a)
     plan_add(r->p, a);
 }
 
+/* Plan to copy an ACL of `like` to the directory that `a` makes. */
+static void acl_give(struct plan *p, struct action a, const struct ns_attr *like, uint32_t flag)
+{
+    struct vs_buf acl = { 0 };
+    struct trash_record *t = NULL;
+
+    if (a.status == ACTION_DUE && plan_check(p, file_acl_load(p->fs, like, flag, &acl)) == 0 &&
+        acl.len > 0)
+        t = plan_alloc(p, sizeof(*t) + acl.len);
+    if (t != NULL) {
+        *t = *a.record;
+        t->kind = TRASH_XATTR;
+        t->place =
+            (struct trash_place){ .name = acl_name(flag), .name_len = strlen(acl_name(flag)) };
+        t->value = memcpy(t + 1, acl.data, acl.len);
+        t->value_len = acl.len;
+        a.kind = ACTION_XATTR;
+        a.record = t;
+        plan_add(p, a);
+    }
+    vs_buf_close(&acl);
+}
+
 /* Plan a new directory like `attr`, which has moved away. Returns its inode, or 0. */
 static uint64_t dir_make(struct restore *r, const struct trash_place *at, uint64_t parent,
                          const struct ns_attr *attr)
@@ -111,6 +135,10 @@ static uint64_t dir_make(struct restore *r, const struct trash_place *at, uint64
     a = action_of(p, t, parent);
     a.kind = ACTION_MKDIR;
     add_claimed(r, a);
+    if ((attr->flags & NS_F_ACL) != 0) /* Its ACL brings these bits back. */
+        t->mode &= ~0077u;
+    acl_give(p, a, attr, NS_F_ACL);
+    acl_give(p, a, attr, NS_F_DEFAULT_ACL);
     d = plan_dir(p, ino);
     if (d != NULL) {
         d->attr = *attr;

@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/trash/plan.h"
+#include "meta/model/acl.h"
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -287,7 +288,7 @@ static void content_undo(struct plan *p, struct action a, const struct ns_attr *
     else if (version_is_current(p, a.record))
         return;
     /* A write would clear the set-id bits, and this does not. */
-    else if (!caller_may(p->who, now->mode, now->uid, now->gid, R_OK | W_OK) ||
+    else if (!plan_permits(p, now, R_OK | W_OK) ||
              ((now->mode & (S_ISUID | S_ISGID)) != 0 && !p->who->is_admin))
         a.status = -EACCES;
     plan_add(p, a);
@@ -312,6 +313,14 @@ static void attr_undo(struct plan *p, struct action a, const struct ns_attr *now
         plan_add(p, a);
 }
 
+static bool may_set_xattr(struct plan *p, const struct trash_place *at, const struct ns_attr *now)
+{
+    if (acl_flag(at->name, at->name_len) != 0) /* setxattr would clear the set-group-id bit. */
+        return now->uid == p->who->uid &&
+               ((now->mode & S_ISGID) == 0 || caller_has_group(p->who, now->gid));
+    return at->name_len >= 5 && memcmp(at->name, "user.", 5) == 0 && plan_permits(p, now, W_OK);
+}
+
 static void xattr_undo(struct plan *p, struct action a, const struct ns_attr *now)
 {
     const struct trash_record *t = a.record;
@@ -330,8 +339,7 @@ static void xattr_undo(struct plan *p, struct action a, const struct ns_attr *no
     is_same = is_same || (t->place.name_len == strlen(TRASH_POLICY_XATTR) &&
                           memcmp(t->place.name, TRASH_POLICY_XATTR, t->place.name_len) == 0);
     a.kind = ACTION_XATTR;
-    if (!p->who->is_admin && (t->place.name_len < 5 || memcmp(t->place.name, "user.", 5) != 0 ||
-                              !caller_may(p->who, now->mode, now->uid, now->gid, W_OK)))
+    if (!p->who->is_admin && !may_set_xattr(p, &t->place, now))
         a.status = -EPERM;
     if (!is_same)
         plan_add(p, a);

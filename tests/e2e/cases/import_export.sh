@@ -93,12 +93,9 @@ absent "$MNT/recording"
 # The mode alone would let the group read it: user::rw- user:65534:r-- group::--- mask::r-- other::---
 echo secret >two/acl
 setfattr -n system.posix_acl_access -v 0x0200000001000600ffffffff02000400feff000004000000ffffffff10000400ffffffff20000000ffffffff two/acl
-for _ in 1 2; do incomplete 'acl: left: .*posix_acl_access' import --move two "$MNT"; done
-equal "copies without the ACL" "$(stat -c %a "$MNT"/acl*)" 600
-equal "source" "$(ls two)" acl
-setfattr -x system.posix_acl_access two/acl
+want=$(getfacl -cn two/acl)
 "$VSTACKFS" import --move two "$MNT"
-equal "completed copy" "$(stat -c %a "$MNT"/acl*; getfattr -d "$MNT/acl")" 640
+equal "ACL" "$(getfacl -cnp "$MNT/acl")" "$want"
 
 mkdir -m 0700 two/diary
 mkdir -p "$MNT/diary" two/inbox one/mounted
