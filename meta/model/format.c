@@ -100,7 +100,7 @@ static const struct format_row {
     [3] = { "0.1.0+d6f9c5a", needs_format_3, avoid_format_3 },
     [4] = { "0.1.0+e5494c2", needs_format_4, NULL },
     [5] = { "0.1.0+db4ca62", needs_format_5, NULL },
-    [6] = { "0.1.0+ACLCOMMIT", needs_format_6, NULL },
+    [6] = { "0.1.0+7fc41c7d", needs_format_6, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");
