@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# ACLs in the inbox and the trash, through import and export, and after a crash, a restore and a salvage.
+# ACLs in the inbox and the trash, through import, export and mirror, and after a crash, a restore and a salvage.
 # posix_rules.sh compares the system calls with ext4.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
@@ -44,6 +44,14 @@ setfacl -k imported
 acls imported | diff "$WORK/source.acls" -
 "$VSTACKFS" export "$MNT/imported" "$WORK/exported"
 acls "$WORK/exported" | diff "$WORK/source.acls" -
+
+echo "== mirror, also of a changed and a removed ACL"
+mkdir "$WORK/mirror"
+for change in : "setfacl -m u:4244:r imported/plain" "setfacl -R -b imported"; do
+    $change
+    "$VSTACKFS" mirror "$MNT/imported" "$WORK/mirror"
+    diff <(acls imported/sub && acl imported/plain) <(acls "$WORK/mirror/sub" && acl "$WORK/mirror/plain")
+done
 
 echo "== inbox"
 mkdir shows
