@@ -43,6 +43,9 @@ ROOMS += fs/mount/start
 # Coordination with other mounts: the lease and the change feed
 ROOMS += fs/mount/peers
 
+# Snapshots: read-only views of the library at earlier points of the trash's log
+ROOMS += fs/mount/snapshot
+
 # Publishing completed files from the inbox into the library
 ROOMS += fs/mount/inbox
 

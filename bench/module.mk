@@ -5,5 +5,5 @@ metas_bench_SRCS := bench/bench.c bench/bench_metas.c bench/meta_load.c tests/ch
 redundancy_bench_SRCS := bench/bench.c
 mount_bench_SRCS := bench/bench.c bench/bench_metas.c bench/meta_load.c bench/mount_shape.c
 meta_replica_bench_SRCS := bench/bench.c bench/meta_load.c
-scale_library_SRCS := bench/bench.c bench/meta_load.c
+scale_library_SRCS := bench/bench.c bench/long_log.c bench/meta_load.c
 repair_bench_SRCS := bench/bench.c

@@ -3,8 +3,11 @@
  *
  * The metadata is written through a real replica, as an upload writes it. By default a chunk has
  * 4 MiB, and the nodes get only their index (tests/support/sb_build.h), so nothing can be read.
- * With --records a chunk is 192 zero bytes, and its fragments are stored by ordinary puts. */
+ * With --records a chunk is 192 zero bytes, and its fragments are stored by ordinary puts.
+ *
+ * scale_library --log DATA RECORDS fills the log of its trash instead (bench/long_log.h). */
 #include "bench/bench.h"
+#include "bench/long_log.h"
 #include "bench/meta_load.h"
 #include "common/base/assert.h"
 #include "common/base/crc.h"
@@ -320,12 +323,29 @@ static void media_settle(struct library *l)
     vs_buf_close(&value);
 }
 
+static void meta_open(struct library *l, const char *data)
+{
+    char dir[4096];
+
+    snprintf(dir, sizeof(dir), "%s/meta", data);
+    check(meta_replica_alone(
+              &l->meta, &(struct meta_replica_config){ .dir = dir,
+                                                       .clock = &vs_clock_system,
+                                                       .reclaim_ms = META_REPLICA_RECLAIM_MS }),
+          dir);
+}
+
 int main(int argc, char **argv)
 {
     static struct library l;
-    char dir[4096], name[32];
+    char name[32];
     uint64_t chunks, file_chunks, folder = 0;
 
+    if (argc == 4 && strcmp(argv[1], "--log") == 0) {
+        meta_open(&l, argv[2]);
+        long_log_write(l.meta, argv[2], strtoull(argv[3], NULL, 10));
+        return 0;
+    }
     l.has_records = argc == 5 && strcmp(argv[1], "--records") == 0;
     if (argc != 4 && !l.has_records)
         bench_die("usage: scale_library [--records] DATA CHUNKS FILE_CHUNKS");
@@ -335,12 +355,7 @@ int main(int argc, char **argv)
     if (file_chunks == 0 || file_chunks > FILE_CHUNKS)
         bench_die("a file has 1 to %u chunks", FILE_CHUNKS);
     vs_rand_init(&l.rand, 1);
-    snprintf(dir, sizeof(dir), "%s/meta", argv[argc - 3]);
-    check(meta_replica_alone(
-              &l.meta, &(struct meta_replica_config){ .dir = dir,
-                                                      .clock = &vs_clock_system,
-                                                      .reclaim_ms = META_REPLICA_RECLAIM_MS }),
-          dir);
+    meta_open(&l, argv[argc - 3]);
     disks_open(&l);
     for (unsigned n = 0; chunks > 0; n++) {
         const uint32_t count = (uint32_t)(chunks < file_chunks ? chunks : file_chunks);

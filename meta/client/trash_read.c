@@ -1,5 +1,6 @@
 /* trash_read: reads the attributes of NS_INO_TRASH. */
 #include "meta/client/trash_read.h"
+#include "common/base/err.h"
 #include "meta/model/record.h"
 #include <stdio.h>
 #include <string.h>
@@ -55,4 +56,49 @@ bool trash_page_next(struct vs_rd *rd, struct trash_record *ret)
     const uint8_t *bytes = vs_rd_blob(rd, vs_rd_left(rd), &len);
 
     return rd->err == 0 && ns_record_decode(NS_T_TRASH_LOG, bytes, len, ret) == 0;
+}
+
+uint64_t trash_record_seq(const uint8_t *bytes, size_t len)
+{
+    struct vs_rd rd = vs_rd_init(bytes, len);
+
+    (void)vs_rd_u8(&rd); /* the format */
+    return vs_rd_u64(&rd);
+}
+
+static int scan_page(const struct vs_buf *page, struct trash_scan *s, trash_scan_fn *fn)
+{
+    struct vs_rd rd = vs_rd_init(page->data, page->len);
+    int r = page->len == 0;
+
+    for (uint64_t last = s->from - 1, seq; r == 0 && vs_rd_left(&rd) > 0; last = seq) {
+        struct trash_record t;
+
+        s->bytes = vs_rd_blob(&rd, page->len, &s->len);
+        seq = rd.err == 0 ? trash_record_seq(s->bytes, s->len) : 0;
+        if (seq <= last || seq >= s->to)
+            return seq <= last ? -VS_ECORRUPT : 1;
+        if (seq < s->from)
+            continue;
+        s->from = seq + 1;
+        r = ns_record_decode(NS_T_TRASH_LOG, s->bytes, s->len, &t);
+        r = r < 0 ? r : fn(s, &t);
+    }
+    return r;
+}
+
+int trash_log_scan(struct meta_client *meta, struct trash_scan *s, trash_scan_fn *fn)
+{
+    int r = 0;
+
+    s->from += s->from == 0;
+    while (r == 0 && s->from < s->to) {
+        struct vs_buf page;
+
+        r = trash_page_read(meta, TRASH_READ_LOG, s->from - 1, &page);
+        if (r == 0)
+            r = scan_page(&page, s, fn);
+        vs_buf_close(&page);
+    }
+    return r < 0 ? r : 0;
 }

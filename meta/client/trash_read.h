@@ -16,5 +16,18 @@ int trash_library_read(struct meta_client *meta, struct trash_library *ret);
 int trash_page_read(struct meta_client *meta, const char *list, uint64_t after, struct vs_buf *ret);
 /* Take the next record from a page of the log. False: there is none. */
 bool trash_page_next(struct vs_rd *rd, struct trash_record *ret);
+/* Return the seq of an encoded record without decoding the rest; 0 if it is too short. */
+uint64_t trash_record_seq(const uint8_t *bytes, size_t len);
+
+/* A walk over the records from the seq `from` up to, but without, `to`. */
+struct trash_scan {
+    uint64_t from, to; /* `from` advances; the callback may raise it to skip records */
+    void *arg;
+    const uint8_t *bytes; /* the current record as it is encoded, valid during the callback */
+    size_t len;
+};
+/* Returns 0 to go on, 1 to end the walk, or an error. */
+typedef int trash_scan_fn(struct trash_scan *s, const struct trash_record *t);
+int trash_log_scan(struct meta_client *meta, struct trash_scan *s, trash_scan_fn *fn);
 
 #endif

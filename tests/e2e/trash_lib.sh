@@ -20,6 +20,25 @@ trash_is() { # FILTER VALUE
     [ "$(trash ls --json | jq -c "$1")" = "$2" ]
 }
 
+# set_clock HOURS: the clock of mount_with_clock is so far ahead from now on.
+set_clock() {
+    local s=$(($1 * 3600))
+    [ -e "$WORK/clock.so" ] || cc -shared -fPIC -o "$WORK/clock.so" "$ROOT/tests/system/shifted_clock.c"
+    printf %b "$(printf '\\x%02x' $((s & 255)) $((s >> 8 & 255)) $((s >> 16)) 0 0 0 0 0)" >"$WORK/shift"
+    dd if="$WORK/shift" of="$WORK/clock" conv=notrunc status=none
+}
+
+# shellcheck disable=SC2120  # The options are those of vs_mount.
+mount_with_clock() {
+    ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0 LD_PRELOAD=$WORK/clock.so SHIFTED_CLOCK_FILE=$WORK/clock \
+        vs_mount "$@"
+}
+
+# snapshot_name HOURS: of the last full hour before the time that is so far ahead.
+snapshot_name() {
+    date -d "$1 hours" +@GMT-%Y.%m.%d-%H.00.00
+}
+
 # await_stored BYTES: the chunks have shrunk to this, and a little for the metadata snapshot.
 await_stored() {
     await "$PATIENCE_S" status_is ".space.bytes < $1 + 60000" true

@@ -43,11 +43,13 @@ static inline struct vs_json *trig_run(struct names_rig *r, struct trash_request
                                        const char *path)
 {
     struct vs_json *response = vs_json_object();
+    struct trash_index *index = trash_index_new(r->fs->meta, 0);
     char why[VS_WHY_BYTES];
 
     snprintf(q.path, sizeof(q.path), "%s", path);
-    if (trash_run(r->fs, &(struct trash_caller){ .is_admin = true }, &q, response, why) < 0)
+    if (trash_run(r->fs, index, &(struct trash_caller){ .is_admin = true }, &q, response, why) < 0)
         fail_msg("%s", why);
+    trash_index_free(index);
     return response;
 }
 

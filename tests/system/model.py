@@ -58,6 +58,8 @@ class Moment:
     is_exact: bool  # no file was being written
     tops_are_separate: bool = True  # since then, no file has moved or been linked between the top directories
     owed: dict = field(default_factory=dict)
+    snapshots: list = field(default_factory=list)  # names in .vstack/snapshots that must show this state
+    being_written: set = field(default_factory=set)  # paths
 
 
 class Model:
@@ -123,12 +125,14 @@ class Model:
         owed = {data: replace(version) for data, version in self.owed.items()}
         return Moment(time, day, self.contents(), is_exact, not self.links_join_tops(), owed)
 
-    def note_step(self, time, day, has_writers):
+    def note_step(self, time, day, has_writers, snapshots):
         for path, file in self.files.items():
             self.deleted.pop(path, None)
             if is_ordinary(path) and not file.writers and file.data:
                 self.owed[file.data] = Version(path, day)
-        self.moments = self.moments[-30:] + [self.moment(time, day, not has_writers)]
+        moment = replace(self.moment(time, day, not has_writers), snapshots=snapshots,
+                         being_written={path for path, file in self.files.items() if file.writers})
+        self.moments = self.moments[-30:] + [moment]
 
     # ---- the documented ways in which versions leave the trash ----
 

@@ -5,11 +5,14 @@ import json
 import os
 import random
 import stat
+import time
 import zlib
 
 from descriptor import read_uncached
 from machine import CommandFailed, Violation
-from model import CARDS, TOPS, Model, is_modelled
+from model import CARDS, TOPS, Model, is_modelled, is_ordinary
+
+SNAPSHOTS = '.vstack/snapshots'
 
 
 class NotNow(Exception):
@@ -48,6 +51,7 @@ class World:
         self.has_single_parity = False
         self.dead_replica = None
         self.has_crashed = False
+        self.checks = self.checked_day = 0
         self.was_metadata_full = False  # since the library was last healthy; the product notices free space late
 
     def say(self, text):
@@ -208,12 +212,38 @@ class World:
                 raise Violation('a version is neither in the library nor in the trash',
                                 f'{describe(data)} of {version.path}')
 
+    def name_snapshots(self):
+        """Return the snapshots of the present state. If days have just passed, the last full hour is among them."""
+        names = [os.readlink(self.path(f'{SNAPSHOTS}/now'))]
+        if self.machine.day != self.checked_day:
+            names.append(time.strftime('@GMT-%Y.%m.%d-%H.00.00', time.gmtime(self.machine.now())))
+            if names[-1] not in os.listdir(self.path(SNAPSHOTS)):
+                raise Violation('the snapshot of the last hour is not listed', names[-1])
+        return names
+
+    def check_snapshots(self):
+        """A snapshot shows what the library had. Each step checks one earlier step, through one of the mounts."""
+        self.checks += 1
+        if not self.model.moments:
+            return
+        dice = random.Random(self.checks)
+        moment, mount = dice.choice(self.model.moments), dice.choice(self.machine.mounts)
+        for name in moment.snapshots:
+            seen = self.despite_timeouts(lambda: self.scan(TOPS, self.path(f'{SNAPSHOTS}/{name}', mount)))
+            for path in sorted(filter(is_ordinary, {*seen, *moment.contents} - moment.being_written)):
+                data, expected = seen[path][1] if path in seen else None, moment.contents.get(path)
+                if data != expected:
+                    raise Violation('a snapshot differs from the history',
+                                    f'{name}/{path} has {describe(data)}, not {describe(expected)}')
+
     def check(self):
         self.check_content()
         self.check_versions()
+        self.check_snapshots()
         if used := self.machine.used_mount_points():
             raise Violation('a node was created on the mount point of a missing disk', used[0])
-        self.model.note_step(self.machine.now(), self.machine.day, bool(self.writers))
+        snapshots, self.checked_day = self.despite_timeouts(self.name_snapshots), self.machine.day
+        self.model.note_step(self.machine.now(), self.machine.day, bool(self.writers), snapshots)
 
     def recover_from(self, error, before):
         """An operation has failed. If that is allowed, each path is as before, or on its way to the intended state."""

@@ -145,6 +145,10 @@ void fuse_call_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
     uint64_t since;
 
     (void)fi;
+    if (snapshot_owns(ino)) {
+        fuse_snapshot_getattr(req, ino);
+        return;
+    }
     if (control_owns(ino)) {
         c = fuse_call_new(req, ino);
         if (c != NULL)
@@ -183,6 +187,8 @@ static int work_setattr(struct fuse_call *c)
     struct ns_attr attr = c->attr;
     int r;
 
+    if (snapshot_owns(c->ino))
+        return -EROFS;
     /* Changes of the file `ignore` succeed without an effect, because `chgrp -R` and `chmod -R` of
      * the library include it. */
     if (control_owns(c->ino))
@@ -245,7 +251,8 @@ void fuse_call_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to
         fuse_call_start(c, control_owns(ino) ? FUSE_POOL_STATUS : FUSE_POOL_FILES, work_setattr,
                         answer_attr);
     else
-        fuse_call_start(c, FUSE_POOL_NAMES, to_set == 0 ? work_chown_nothing : work_setattr,
+        fuse_call_start(c, FUSE_POOL_NAMES,
+                        to_set == 0 && !snapshot_owns(ino) ? work_chown_nothing : work_setattr,
                         answer_attr);
 }
 

@@ -4,6 +4,7 @@
 #define VS_FS_MOUNT_FUSE_CALLS_H
 
 #include "fs/mount/fuse/handles.h"
+#include "fs/mount/fuse/snapshot.h"
 
 /* functions of fs/mount/fuse/lookup.c */
 void fuse_call_lookup(fuse_req_t req, fuse_ino_t parent, const char *name);

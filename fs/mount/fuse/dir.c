@@ -31,6 +31,7 @@ struct dir {
     uint32_t at, count;
     uint64_t cookie;
     bool with_attr;
+    struct snapshot_listing *snapshot; /* or NULL */
 };
 
 /* One readdir request. */
@@ -63,6 +64,7 @@ void fuse_dir_free(struct dir *d)
     if (d == NULL)
         return;
     pthread_mutex_destroy(&d->lock);
+    snapshot_listing_free(d->snapshot);
     free(d->provisional);
     free(d->batch);
     free(d);
@@ -87,7 +89,9 @@ static int list_add(struct listing *l, const char *name, size_t len, const struc
                    : fuse_add_direntry(req, NULL, 0, text, NULL, 0);
     if (need > l->size - l->used)
         return 0;
-    if (l->plus && !dots) { /* This counts a lookup, so it is done only for an entry that fits. */
+    /* This counts a lookup, so it is done only for an entry that fits. The listing of a snapshot
+     * has no attributes. */
+    if (l->plus && !dots && !snapshot_owns(l->d->ino)) {
         r = fuse_entry(l->c->fs, l->c->since, l->d->ino, name, len, attr->ino, attr, &e);
         if (r < 0)
             return r;
@@ -153,7 +157,11 @@ static int list_fetch(struct listing *l, uint64_t cookie)
     d->cookie = cookie;
     d->with_attr = l->plus;
     if (control_owns(d->ino)) {
-        r = cookie == 0 ? control_readdir(l->c->fs, d->ino, d->batch, DIR_BATCH) : 0;
+        if (snapshot_owns(d->ino))
+            r = snapshot_readdir(fuse_snapshots(), d->ino, &d->snapshot, cookie, d->batch,
+                                 DIR_BATCH);
+        else
+            r = cookie == 0 ? control_readdir(l->c->fs, d->ino, d->batch, DIR_BATCH) : 0;
         d->count = r > 0 ? (uint32_t)r : 0;
         return r < 0 ? r : 0;
     }
@@ -314,8 +322,11 @@ static void readdir_start(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off
     c->len = size < FUSE_DIR_BYTES_MAX ? size : FUSE_DIR_BYTES_MAX;
     c->offset = (uint64_t)off;
     c->flags = plus;
-    fuse_call_start(c, control_owns(ino) ? FUSE_POOL_STATUS : FUSE_POOL_READS, work_readdir,
-                    answer_readdir);
+    fuse_call_start(c,
+                    snapshot_owns(ino)  ? FUSE_POOL_SNAPSHOTS
+                    : control_owns(ino) ? FUSE_POOL_STATUS
+                                        : FUSE_POOL_READS,
+                    work_readdir, answer_readdir);
 }
 
 void fuse_call_readdir(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,

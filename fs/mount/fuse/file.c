@@ -63,6 +63,8 @@ static int work_open(struct fuse_call *c)
 {
     int r;
 
+    if (snapshot_owns(c->ino))
+        return fuse_snapshot_open(c);
     if (control_owns(c->ino))
         return files_found_gone(fuse_file_open_control(c));
     r = inbox_open(c->fs, &c->who, c->ino, c->fi.flags, &c->file, &c->keep_pages);
@@ -90,7 +92,9 @@ void fuse_call_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
     if (c == NULL)
         return;
     c->fi = *fi;
-    if (control_owns(ino))
+    if (snapshot_owns(ino))
+        fuse_call_start(c, FUSE_POOL_SNAPSHOTS, work_open, answer_open);
+    else if (control_owns(ino))
         fuse_call_start(c, FUSE_POOL_STATUS, work_open, answer_open);
     else if (files_open_writes(fi->flags)) /* A truncate may take long. */
         fuse_call_start(c, FUSE_POOL_FILES, work_open, answer_open);
@@ -128,6 +132,8 @@ static void read_done(struct read_op *op)
     struct reading *r = vs_container_of(op, struct reading, op);
     struct vsfs *fs = fuse_fs(r->req);
 
+    if (op->status == -ENOENT && snapshot_owns(op->inode->ino))
+        op->status = -EIO; /* Its content has left the trash. */
     if (op->status < 0) {
         read_report(op->fs, op->inode, op->offset, op->bytes, op->status);
         fuse_reply_error(r->req, op->status);
@@ -196,7 +202,8 @@ void fuse_call_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,
     r->op.offset = (uint64_t)off;
     r->op.bytes = (uint32_t)(size < READ_OP_BYTES_MAX ? size : READ_OP_BYTES_MAX);
     r->op.cursor = &f->cursor;
-    if (!f->writer && (fi->flags & O_NOATIME) == 0) /* Nobody watches what a backup reads. */
+    /* Nobody watches what a backup reads. */
+    if (!f->writer && (fi->flags & O_NOATIME) == 0 && !snapshot_owns(ino))
         view_report_read(fuse_fs(req)->view_report, &f->track, i->ino, r->op.offset, r->op.bytes);
     r->op.done = read_done;
     now = inode_has_wfile(i) ? wfile_read_start(fuse_fs(req), i, &r->op)

@@ -23,7 +23,8 @@ static int work_trash(struct fuse_call *c)
         .is_admin = c->who.uid == 0 || c->who.uid == getuid(),
     };
 
-    return control_trash(c->fs, c->file->control, &who, (const void *)c->text);
+    return control_trash(c->fs, fuse_snapshots()->index, c->file->control, &who,
+                         (const void *)c->text);
 }
 
 static void answer_trash(struct fuse_call *c)

@@ -339,6 +339,8 @@ void fuse_call_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
     struct fuse_call *c;
     struct lookup *l;
 
+    if (fuse_snapshot_lookup(req, parent, name))
+        return;
     if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0) {
         c = fuse_call_new(req, parent);
         if (c != NULL && fuse_call_name(c, name))
@@ -409,10 +411,15 @@ static void readlink_done(struct meta_req *m)
 
 void fuse_call_readlink(fuse_req_t req, fuse_ino_t ino)
 {
-    struct readlink *l = calloc(1, sizeof(*l));
     struct vsfs *fs = fuse_fs(req);
+    struct readlink *l;
     struct inode *i;
 
+    if (snapshot_owns(ino)) {
+        fuse_snapshot_readlink(req, ino);
+        return;
+    }
+    l = calloc(1, sizeof(*l));
     if (l == NULL) {
         fuse_reply_err(req, ENOMEM);
         return;

@@ -84,7 +84,7 @@ void fuse_call_link(fuse_req_t req, fuse_ino_t ino, fuse_ino_t newparent, const 
     struct fuse_call *c;
 
     if (control_owns(ino)) {
-        fuse_reply_err(req, EPERM);
+        fuse_reply_err(req, snapshot_owns(ino) ? EXDEV : EPERM);
         return;
     }
     c = call_new(req, ino, newparent, newname, true);

@@ -245,6 +245,8 @@ static int ops_begin(struct vsfs *fs, const char *opts)
     if (r == 0)
         r = fuse_pools_start();
     if (r == 0)
+        r = fuse_snapshots_start(fs);
+    if (r == 0)
         r = fuse_inflight_start(fs);
     return r;
 }
@@ -326,5 +328,6 @@ void fuse_ops_unmount(struct vsfs *fs)
     fuse_session_destroy(fs->se);
     fs->se = NULL;
     fuse_pools_stop();
+    fuse_snapshots_stop();
     fuse_handles_drop_all();
 }

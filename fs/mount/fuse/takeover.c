@@ -74,9 +74,11 @@ static int restore_handle(struct vsfs *fs, struct handover_record *h)
 
     if (h->kind == HANDOVER_DIR)
         return fuse_handle_restore(h, NULL, fuse_dir_new(h->parent, true));
-    if (h->target != 0)
+    if (snapshot_owns(c.ino))
+        (void)fuse_snapshot_open(&c); /* After an error the handle is lost. */
+    else if (h->target != 0)
         return restore_file(fs, h);
-    if (control_owns(c.ino) && !handover_has(h, HANDOVER_LOST))
+    else if (control_owns(c.ino) && !handover_has(h, HANDOVER_LOST))
         (void)fuse_file_open_control(&c); /* After an error the handle is lost. */
     return fuse_handle_restore(h, c.file, NULL);
 }

@@ -215,6 +215,22 @@ static void getxattr_start(fuse_req_t req, fuse_ino_t ino, const char *name, siz
     inode_put(fs->inodes, i);
 }
 
+static void answer_names(struct fuse_call *c)
+{
+    reply_names(c->req, 0, &c->bytes, c->size);
+}
+
+static void snapshot_xattr_start(fuse_req_t req, fuse_ino_t ino, const char *name, size_t size)
+{
+    struct fuse_call *c = fuse_call_new(req, ino);
+
+    if (c == NULL || (name != NULL && !fuse_call_name(c, name)))
+        return;
+    c->size = size;
+    fuse_call_start(c, FUSE_POOL_SNAPSHOTS, fuse_snapshot_xattr,
+                    name != NULL ? answer_bytes : answer_names);
+}
+
 void fuse_call_getxattr(fuse_req_t req, fuse_ino_t ino, const char *name, size_t size)
 {
     int r = name_check(name);
@@ -222,6 +238,8 @@ void fuse_call_getxattr(fuse_req_t req, fuse_ino_t ino, const char *name, size_t
 
     if (r < 0) {
         fuse_reply_error(req, r);
+    } else if (snapshot_owns(ino)) {
+        snapshot_xattr_start(req, ino, name, size);
     } else if (control_owns(ino)) {
         fuse_reply_err(req, ENODATA);
     } else if (name_begins(name, XATTRS_PREFIX)) {
@@ -239,7 +257,9 @@ void fuse_call_listxattr(fuse_req_t req, fuse_ino_t ino, size_t size)
 {
     struct vs_buf none = { 0 };
 
-    if (control_owns(ino))
+    if (snapshot_owns(ino))
+        snapshot_xattr_start(req, ino, NULL, size);
+    else if (control_owns(ino))
         reply_bytes(req, 0, &none, size);
     else
         getxattr_start(req, ino, NULL, size);
@@ -254,7 +274,7 @@ static int xattr_check(uint64_t ino, const char *name)
     int r = name_check(name);
 
     if (r == 0 && control_owns(ino))
-        return -EPERM;
+        return snapshot_owns(ino) ? -EROFS : -EPERM;
     if (r < 0 || !name_begins(name, XATTRS_PREFIX))
         return r < 0 ? r : 1;
     return strcmp(name, XATTRS_REDUNDANCY) == 0 ? 0 : -EPERM;

@@ -12,6 +12,7 @@
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/read/held.h"
+#include "fs/mount/snapshot/snapshot.h"
 #include "fs/mount/write/orphan.h"
 #include "meta/model/feed_change.h"
 
@@ -165,6 +166,8 @@ static void invalidate_all(struct feed_follow *w, bool contents)
         content_replaced(fs->meta, 0, UINT64_MAX);
     count = inode_list(fs->inodes, &inos);
     for (int64_t n = 0; n < count; n++) {
+        if (snapshot_owns(inos[n])) /* It stays on its content. */
+            continue;
         if (contents)
             orphan_relinked(fs, inos[n]);
         if (!w->names_short)

@@ -6,6 +6,7 @@
  * .vstack/metrics  the figures of `live` as Prometheus text, see fs/mount/report/metrics.h
  * .vstack/trash    takes commands for the trash from any user, see fs/mount/trash/request.h
  * .vstack/history  JSON: the metrics of the last hour, see fs/mount/report/history.h
+ * .vstack/snapshots  is not listed, and is served by fs/mount/fuse/snapshot.h
  * .vstack/control  write one JSON command, then read the JSON answer on the same descriptor:
  *                  {"command":"node-replace","id":"n1","path":"/disk"}
  *                  {"command":"node-add","path":"/disk","domain":"room2"}: the answer has its "id"
@@ -230,7 +231,7 @@ static int control_find(struct vsfs *fs, uint64_t ino, struct ns_attr *ret)
 int control_check_name(uint64_t parent, const char *name, size_t len, bool fresh)
 {
     if (control_has_name(parent, name, len))
-        return -EPERM;
+        return snapshot_owns(parent) ? -EROFS : -EPERM;
     if (fresh && parent == NS_INO_INBOX &&
         (name_is(name, len, "inbox") || name_is(name, len, CONTROL_DIR_NAME)))
         return -EINVAL; /* After a publish the file would have this reserved name in the root. */
@@ -557,12 +558,12 @@ bool control_is_trash(uint64_t ino)
     return control_number(ino) == CONTROL_INO_FIRST + CONTROL_TRASH;
 }
 
-int control_trash(struct vsfs *fs, struct control_file *f, const struct trash_caller *who,
-                  const struct trash_request *q)
+int control_trash(struct vsfs *fs, struct trash_index *index, struct control_file *f,
+                  const struct trash_caller *who, const struct trash_request *q)
 {
     struct vs_json *response = vs_json_object();
     char why[VS_WHY_BYTES];
-    int r = trash_run(fs, who, q, response, why);
+    int r = trash_run(fs, index, who, q, response, why);
 
     vs_json_set_bool(response, "ok", r >= 0);
     if (r < 0)

@@ -12,6 +12,7 @@
 #include "common/base/buf.h"
 #include "fs/mount/inode/vsfs.h"
 #include "fs/mount/report/control_text.h"
+#include "fs/mount/snapshot/snapshot.h"
 #include "fs/mount/trash/trash.h"
 #include "meta/model/types.h"
 #include <pthread.h>
@@ -34,7 +35,7 @@ static inline bool control_owns(uint64_t ino)
  * number. */
 static inline uint64_t control_number(uint64_t ino)
 {
-    return ino < CONTROL_INO_FIRST
+    return ino < CONTROL_INO_FIRST || snapshot_owns(ino)
                ? ino
                : CONTROL_INO_FIRST + (ino - CONTROL_INO_FIRST) % CONTROL_INO_STEP;
 }
@@ -43,8 +44,8 @@ static inline uint64_t control_number(uint64_t ino)
 bool control_has_name(uint64_t parent, const char *name, size_t len);
 /* False: `.ignore` was removed a moment ago (fs/mount/fuse/ignore.c). */
 bool control_has_ignore(const struct vsfs *fs);
-/* Say whether users may create (`fresh`), remove or rename this name: 0, -EPERM, or -EINVAL for a
- * new name in the inbox. */
+/* Say whether users may create (`fresh`), remove or rename this name: 0, -EPERM, -EROFS in a
+ * snapshot, or -EINVAL for a new name in the inbox. */
 int control_check_name(uint64_t parent, const char *name, size_t len, bool fresh);
 
 int control_lookup(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
@@ -73,8 +74,8 @@ int control_read(struct control_file *f, uint64_t offset, size_t len, struct vs_
 int64_t control_write(struct vsfs *fs, struct control_file *f, const void *bytes, size_t len);
 bool control_is_trash(uint64_t ino);
 /* Run a command on `.vstack/trash`, whose response becomes the text of the file. */
-int control_trash(struct vsfs *fs, struct control_file *f, const struct trash_caller *who,
-                  const struct trash_request *q);
+int control_trash(struct vsfs *fs, struct trash_index *index, struct control_file *f,
+                  const struct trash_caller *who, const struct trash_request *q);
 void control_close(struct control_file *f); /* NULL is allowed. */
 
 #endif

@@ -13,10 +13,16 @@ static uint64_t created_ns(const struct ns_attr *attr)
 
 int mirrors_identity(struct vsfs *fs, uint64_t ino, char ret[MIRRORS_IDENTITY_BYTES])
 {
+    return mirrors_version_identity(fs, ino, ino, ret);
+}
+
+int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino,
+                             char ret[MIRRORS_IDENTITY_BYTES])
+{
     struct meta_req root = { .op = META_GETATTR, .ino = NS_INO_ROOT };
-    struct meta_req file = { .op = META_GETATTR, .ino = ino };
+    struct meta_req file = { .op = META_GETATTR, .ino = content_ino };
     struct file_info i;
-    int r = file_info_load(fs, ino, 0, &i);
+    int r = file_info_load(fs, content_ino, 0, &i);
 
     if (r == 0) {
         file.attr = i.attr;

@@ -18,6 +18,9 @@ struct vsfs;
 /* Write "LIBRARY-INODE-CREATED-VERSION" in hexadecimal. LIBRARY is the creation time of the root,
  * and a directory has version 0. -EBUSY: the file has uncommitted data. */
 int mirrors_identity(struct vsfs *fs, uint64_t ino, char ret[MIRRORS_IDENTITY_BYTES]);
+/* The same for an earlier version of the file `ino`, which the inode `content_ino` keeps. */
+int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino,
+                             char ret[MIRRORS_IDENTITY_BYTES]);
 /* If there are records, set the array "mirrors" of `report`. Each gets the member "overdue". */
 int mirrors_add(struct vsfs *fs, struct vs_json *report);
 

@@ -4,7 +4,6 @@
 #include "common/base/array.h"
 #include "common/base/err.h"
 #include "fs/mount/tree/file_acl.h"
-#include "meta/model/record.h"
 #include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,43 +15,10 @@
 
 /* ---- reading the trash ---- */
 
-static int plan_take_page(struct plan *p, const struct vs_buf *page, uint64_t *after)
-{
-    void *copy = plan_alloc(p, page->len);
-    struct vs_rd rd = vs_rd_init(copy, page->len);
-
-    if (copy == NULL)
-        return -ENOMEM;
-    memcpy(copy, page->data, page->len);
-    while (vs_rd_left(&rd) > 0) {
-        size_t len;
-        const uint8_t *bytes = vs_rd_blob(&rd, page->len, &len);
-        int r = rd.err < 0 ? rd.err : vs_array_room(p->records, p->record_count, p->record_cap);
-
-        if (r == 0)
-            r = ns_record_decode(NS_T_TRASH_LOG, bytes, len, &p->records[p->record_count]);
-        if (r < 0 || p->records[p->record_count].seq <= *after)
-            return r < 0 ? r : -VS_ECORRUPT;
-        *after = p->records[p->record_count++].seq;
-    }
-    return 0;
-}
-
 int plan_open(struct plan *p)
 {
-    int r = trash_state_read(p->fs->meta, &p->state);
-    bool has_more = true;
+    int r = plan_load(p);
 
-    p->path_len = strlen(p->q->path);
-    for (uint64_t after = 0; r == 0 && has_more && after + 1 < p->state.next_seq;) {
-        struct vs_buf page;
-
-        r = trash_page_read(p->fs->meta, TRASH_READ_LOG, after, &page);
-        has_more = page.len > 0;
-        if (r == 0 && has_more)
-            r = plan_take_page(p, &page, &after);
-        vs_buf_close(&page);
-    }
     for (size_t n = 0; r == 0 && n < p->record_count; n++) {
         const struct trash_record *t = &p->records[n];
         struct plan_dir *d =

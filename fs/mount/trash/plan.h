@@ -54,11 +54,12 @@ struct plan_dir {
 
 struct plan {
     struct vsfs *fs;
+    struct trash_index *index;
     const struct trash_caller *who;
     const struct trash_request *q;
     size_t path_len;
     struct trash_state state;
-    struct trash_record *records; /* ascending by seq */
+    struct trash_record *records; /* those that the command needs, ascending by seq */
     size_t record_count, record_cap;
     void **owned; /* memory that records and actions point to */
     size_t owned_count, owned_cap;
@@ -70,7 +71,7 @@ struct plan {
 
 /* ---- fs/mount/trash/plan.c ---- */
 
-/* Load the log. The caller has set `fs`, `who` and `q`. */
+/* Load the records. The caller has set `fs`, `index`, `who`, `q` and `path_len`. */
 int plan_open(struct plan *p);
 void plan_close(struct plan *p);
 /* Keep `r` in p->error unless it is a result about a file, such as -ENOENT. Returns `r`. */
@@ -101,6 +102,12 @@ bool caller_has_group(const struct trash_caller *who, uint32_t gid);
 bool plan_may_list(struct plan *p, uint64_t dir);
 /* Say whether the caller may add and remove names of this record's inode in the directory. */
 bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t);
+
+/* ---- fs/mount/trash/load.c ---- */
+
+/* Fill in `state` and `records`. If a record of an inode is loaded, all of them are, except for
+ * TRASH_RELEASE, which gets the held ones. */
+int plan_load(struct plan *p);
 
 /* ---- fs/mount/trash/removed.c ---- */
 

@@ -353,10 +353,12 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
     }
 }
 
-int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct trash_request *q,
-              struct vs_json *response, char why[VS_WHY_BYTES])
+int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_caller *who,
+              const struct trash_request *q, struct vs_json *response, char why[VS_WHY_BYTES])
 {
-    struct plan p = { .fs = fs, .who = who, .q = q, .path_len = strnlen(q->path, sizeof(q->path)) };
+    struct plan p = {
+        .fs = fs, .index = index, .who = who, .q = q, .path_len = strnlen(q->path, sizeof(q->path))
+    };
     struct trash_library library;
     int r;
 

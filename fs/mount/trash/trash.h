@@ -12,7 +12,7 @@
 #include "common/base/json.h"
 #include "fs/mount/inode/vsfs.h"
 #include "fs/mount/trash/request.h"
-#include "meta/client/trash_read.h"
+#include "meta/client/trash_index.h"
 
 struct trash_caller {
     uint32_t uid, gid;
@@ -23,8 +23,8 @@ struct trash_caller {
 
 /* Run a command, and add its results to `response` (docs/TRASH.md, "JSON"). After an error `why` is
  * a sentence. */
-int trash_run(struct vsfs *fs, const struct trash_caller *who, const struct trash_request *q,
-              struct vs_json *response, char why[VS_WHY_BYTES]);
+int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_caller *who,
+              const struct trash_request *q, struct vs_json *response, char why[VS_WHY_BYTES]);
 
 /* Make the member `trash` of the status. */
 struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_bytes);

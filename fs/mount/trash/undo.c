@@ -185,8 +185,9 @@ static bool replaces_purged(const struct plan *p, const struct name_change *gain
 {
     const struct trash_record *before = gained->record != p->records ? gained->record - 1 : NULL;
 
-    return before != NULL && before->kind == TRASH_REMOVED &&
-           (before->flags & TRASH_F_PURGED) != 0 && place_cmp(&before->place, gained->at) == 0;
+    return before != NULL && before->seq + 1 == gained->record->seq &&
+           before->kind == TRASH_REMOVED && (before->flags & TRASH_F_PURGED) != 0 &&
+           place_cmp(&before->place, gained->at) == 0;
 }
 
 /* Undo the loss of one name and the gain of another; one of them may be NULL. */

@@ -70,19 +70,17 @@ static int check_alone(struct plan *p, const struct trash_record *t, const struc
     return r;
 }
 
+static int refuse_rewrite(struct trash_scan *s, const struct trash_record *t)
+{
+    return t->kind == TRASH_REWRITTEN && t->ino == *(const uint64_t *)s->arg ? -ESTALE : 0;
+}
+
 /* Say whether the file was changed after the log was loaded, which may have made a version. */
 static int check_unchanged(struct plan *p, uint64_t ino)
 {
-    struct plan now = { .fs = p->fs, .who = p->who, .q = p->q };
-    int r = plan_open(&now);
+    struct trash_scan s = { .from = p->state.next_seq, .to = UINT64_MAX, .arg = &ino };
 
-    for (size_t n = now.record_count; r == 0 && n-- > 0;) {
-        if (now.records[n].seq <= p->records[p->record_count - 1].seq)
-            break;
-        r = now.records[n].ino == ino && now.records[n].kind == TRASH_REWRITTEN ? -ESTALE : 0;
-    }
-    plan_close(&now);
-    return r;
+    return trash_log_scan(p->fs->meta, &s, refuse_rewrite);
 }
 
 int version_prepare(struct plan *p, const struct action *a, struct ns_entry *e)

@@ -5,10 +5,13 @@ if [ -z "${VS_OWN_NETWORK:-}" ] && [ "$(id -u)" -eq 0 ]; then
     VS_OWN_NETWORK=1 exec unshare --net bash "$0" "$@"
 fi
 . "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../trash_lib.sh"
 need_root "smbd changes to the user who asks"
 for tool in smbd smbclient smbpasswd; do
     command -v $tool >/dev/null || skip "$tool is missing (packages samba, smbclient)"
 done
+[ -e "$(smbd -b | awk '$1 == "MODULESDIR:" { print $2 }')/vfs/shadow_copy2.so" ] ||
+    skip "shadow_copy2 is missing (package samba-vfs-modules)"
 
 server= # it makes a session of its own, and ends all of it
 at_exit() {
@@ -45,7 +48,8 @@ listens() { (: </dev/tcp/127.0.0.1/445) }
 await "$PATIENCE_S" listens
 refute smb videos guest% ls
 film=$(make_video mkv small)
-VSTACK_TRASH_DAYS=7 vs_mount
+set_clock 0
+mount_with_clock
 cp "$film" "$MNT/film.mkv"
 smb videos guest% "get film.mkv got.mkv" || fail "a guest gets no film: $(cat "$WORK/said")"
 same "$film" "$WORK/got.mkv"
@@ -84,3 +88,23 @@ for attempt in 'put request .vstack/trash' 'put request .vstack/control' 'del .v
 done
 vs trash restore "$MNT/new.mkv" >/dev/null
 same "$film" "$MNT/new.mkv"
+
+# Previous Versions: a guest lists them, and gets an overwritten video and a deleted folder, but no private file.
+mkdir "$MNT/show"
+echo episode >"$MNT/show/one"
+install -m 600 "$MNT/show/one" "$MNT/show/private"
+set_clock 2
+version=$(snapshot_name 2)
+echo broken >"$MNT/film.mkv"
+rm -r "$MNT/show"
+smb videos guest% "allinfo film.mkv"
+finds "^$version" <"$WORK/said" || fail "no previous version is offered: $(cat "$WORK/said")"
+smb videos guest% "get $version/film.mkv old.mkv" || fail "a guest gets no previous version: $(cat "$WORK/said")"
+same "$film" "$WORK/old.mkv"
+smb videos guest% "ls $version/show/*"
+finds '^ *one ' <"$WORK/said" || fail "the deleted folder is not listed: $(cat "$WORK/said")"
+mkdir "$MNT/show" # Samba 4.17 opens no file whose directory is gone (its bug 15544).
+smb videos guest% "get $version/show/one one"
+equal "a deleted file" "$(cat "$WORK/one")" episode
+refute smb videos guest% "get $version/show/private private"
+finds ACCESS_DENIED <"$WORK/said"

@@ -12,11 +12,17 @@ tree_of "$MNT" >"$WORK/before"
 await "$PATIENCE_S" same_tree "on the other mount" "$other" "$WORK/before"
 
 since=$(now)
+snapshot=.vstack/snapshots/$(readlink "$MNT/.vstack/snapshots/now")
+cp "$MNT/show/big" "$WORK/big"
+exec 4<"$MNT/$snapshot/show/big"
 wreck_library "$other"
+same_tree "a snapshot, on the other mount" "$other/$snapshot" "$WORK/before"
 cl_kill9_metas "$(cl_leader)"
 await "$PATIENCE_S" vs undo --since "$since" "$MNT"
 await "$PATIENCE_S" same_tree "after an undo" "$MNT" "$WORK/before"
 await "$PATIENCE_S" same_tree "after an undo, on the other mount" "$other" "$WORK/before"
+same "$WORK/big" <(cat <&4)
+exec 4<&-
 
 # A file that the other mount has open takes writes again after it was restored.
 exec 3>>"$other/show/a"

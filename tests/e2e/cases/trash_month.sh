@@ -13,22 +13,12 @@ done
 at_exit() {
     unmount_small_disks "$CASE_DIR"/d[1-5]
 }
-cc -shared -fPIC -o "$WORK/clock.so" "$ROOT/tests/system/shifted_clock.c"
-set_clock() { # HOURS from now, which the mount reads as a little-endian number of seconds
-    local s=$(($1 * 3600))
-    printf %b "$(printf '\\x%02x' $((s & 255)) $((s >> 8 & 255)) $((s >> 16)) 0 0 0 0 0)" >"$WORK/shift"
-    dd if="$WORK/shift" of="$WORK/clock" conv=notrunc status=none
-}
-mount_with_clock() {
-    ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0 LD_PRELOAD=$WORK/clock.so SHIFTED_CLOCK_FILE=$WORK/clock \
-        vs_mount "${disks[@]}"
-}
 
 make_bytes "$WORK/video" 1200000
 mkdir "$WORK/clips"
 for n in 1 2 3 4 5; do make_bytes "$WORK/clips/$n.ts" 600000; done
 set_clock 0
-mount_with_clock
+mount_with_clock "${disks[@]}"
 mkdir "$MNT"/{archive,camera,downloads,tv}
 for n in $(seq 24); do cp "$WORK/video" "$MNT/archive/$n.mkv"; done
 
@@ -37,7 +27,7 @@ for day in $(seq 0 29); do
     [ "$day" -ne 12 ] || vs_umount
     [ "$day" -lt 12 ] || [ "$day" -gt 13 ] || continue
     set_clock $((day * 24))
-    [ "$day" -ne 14 ] || mount_with_clock
+    [ "$day" -ne 14 ] || mount_with_clock "${disks[@]}"
     # The recorder keeps two days, and deletes the rest once a day.
     for (( ; oldest < day - 2; oldest++)); do rm -rf "$MNT/camera/$oldest"; done
     mkdir "$MNT/camera/$day"

@@ -1,0 +1,191 @@
+/* snapshot: answers the calls on snapshots. Their nodes have no state, so lookups are not counted.
+ */
+#include "fs/mount/fuse/snapshot.h"
+#include "common/os/worker.h"
+#include "fs/mount/report/mirrors.h"
+#include "fs/mount/report/xattrs.h"
+#include <string.h>
+
+/* The kernel is not notified when a snapshot expires. */
+#define CACHE_S         1.0
+#define XATTR_TRIES_MAX 8
+
+/* The index follows the log in the background, so that no user waits for a long one. */
+#define INDEX_FIRST_NS (60 * VS_NS_PER_S)
+#define INDEX_PAUSE_NS (600 * VS_NS_PER_S)
+
+static struct snapshot_env snapshots;
+static struct vs_worker indexer;
+
+static void indexer_run(struct vs_worker *w)
+{
+    struct trash_window window;
+
+    (void)w;
+    (void)trash_index_update(snapshots.index, &window); /* The next user gets the error. */
+}
+
+int fuse_snapshots_start(struct vsfs *fs)
+{
+    snapshots = (struct snapshot_env){ fs, trash_index_new(fs->meta, 0) };
+    if (snapshots.index == NULL)
+        return -ENOMEM;
+    vs_worker_start(&indexer, "vs-trash-index", INDEX_FIRST_NS, INDEX_PAUSE_NS, indexer_run);
+    return 0;
+}
+
+void fuse_snapshots_stop(void)
+{
+    vs_worker_stop(&indexer);
+    indexer = (struct vs_worker){ 0 }; /* for the next session */
+    trash_index_free(snapshots.index);
+    snapshots.index = NULL;
+}
+
+const struct snapshot_env *fuse_snapshots(void)
+{
+    return &snapshots;
+}
+
+/* ---- names and attributes ---- */
+
+/* A file that was being written at the point still changes its size. */
+static double attr_timeout(const struct ns_attr *attr)
+{
+    return S_ISREG(attr->mode) && (attr->flags & NS_F_FLUSHED) == 0 ? 0 : CACHE_S;
+}
+
+static int work_getattr(struct fuse_call *c)
+{
+    struct snapshot_file f;
+    int r = snapshot_stat(&snapshots, c->ino, &f);
+
+    c->attr = f.attr;
+    return r;
+}
+
+static int work_lookup(struct fuse_call *c)
+{
+    struct snapshot_file f = { .ino = 0 };
+    int r;
+
+    if (c->ino == CONTROL_INO_DIR)
+        c->ino = SNAPSHOT_NODE_TOP;
+    else if (strcmp(c->name, "..") == 0) /* An NFS server asks for a handle's parent. */
+        return -ESTALE;
+    else if (strcmp(c->name, ".") != 0) {
+        r = snapshot_lookup(&snapshots, c->ino, c->name, &f);
+        c->attr = f.attr;
+        return r;
+    }
+    return work_getattr(c);
+}
+
+static void answer_lookup(struct fuse_call *c)
+{
+    struct fuse_entry_param e = { .ino = c->attr.ino,
+                                  .generation = 1,
+                                  .attr_timeout = attr_timeout(&c->attr),
+                                  /* `now` must be looked up each time. */
+                                  .entry_timeout = S_ISLNK(c->attr.mode) ? 0 : CACHE_S };
+
+    fuse_stat(&c->attr, &e.attr);
+    fuse_reply_entry(c->req, &e);
+}
+
+bool fuse_snapshot_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
+{
+    struct fuse_call *c;
+
+    if (!snapshot_owns(parent) &&
+        (parent != CONTROL_INO_DIR || strcmp(name, SNAPSHOT_DIR_NAME) != 0))
+        return false;
+    c = fuse_call_new(req, parent);
+    if (c != NULL && fuse_call_name(c, name))
+        fuse_call_start(c, FUSE_POOL_SNAPSHOTS, work_lookup, answer_lookup);
+    return true;
+}
+
+static void answer_getattr(struct fuse_call *c)
+{
+    struct stat st;
+
+    fuse_stat(&c->attr, &st);
+    fuse_reply_attr(c->req, &st, attr_timeout(&c->attr));
+}
+
+void fuse_snapshot_getattr(fuse_req_t req, fuse_ino_t ino)
+{
+    struct fuse_call *c = fuse_call_new(req, ino);
+
+    if (c != NULL)
+        fuse_call_start(c, FUSE_POOL_SNAPSHOTS, work_getattr, answer_getattr);
+}
+
+/* ---- content ---- */
+
+static int work_readlink(struct fuse_call *c)
+{
+    int r = snapshot_readlink(&snapshots, c->ino, &c->bytes);
+
+    return r < 0 ? r : vs_buf_append(&c->bytes, "", 1, NS_SYMLINK_BYTES_MAX + 1);
+}
+
+static void answer_readlink(struct fuse_call *c)
+{
+    fuse_reply_readlink(c->req, (const char *)c->bytes.data);
+}
+
+void fuse_snapshot_readlink(fuse_req_t req, fuse_ino_t ino)
+{
+    struct fuse_call *c = fuse_call_new(req, ino);
+
+    if (c != NULL)
+        fuse_call_start(c, FUSE_POOL_SNAPSHOTS, work_readlink, answer_readlink);
+}
+
+int fuse_snapshot_open(struct fuse_call *c)
+{
+    return files_open_writes(c->fi.flags) ? -EROFS : snapshot_open(&snapshots, c->ino, &c->file);
+}
+
+/* ---- extended attributes ---- */
+
+static int xattr_fact(struct fuse_call *c, const struct snapshot_file *f)
+{
+    char text[MIRRORS_IDENTITY_BYTES];
+    int r;
+
+    if (strcmp(c->name, XATTRS_PREFIX "identity") != 0)
+        return xattrs_get(c->fs, f->content_ino, c->name, &c->bytes);
+    r = mirrors_version_identity(c->fs, f->ino, f->content_ino, text);
+    return r < 0 ? r : vs_buf_append(&c->bytes, text, strlen(text), XATTRS_TEXT_MAX);
+}
+
+/* The facts are those of the inode that has the content, which may be rewritten meanwhile. */
+static int xattr_virtual(struct fuse_call *c)
+{
+    struct snapshot_file before, after;
+    int r = snapshot_stat(&snapshots, c->ino, &before);
+
+    for (unsigned tries = 0; r == 0 && tries < XATTR_TRIES_MAX; tries++, before = after) {
+        int status;
+
+        if (before.content_ino == 0)
+            return -ENODATA;
+        c->bytes.len = 0;
+        status = xattr_fact(c, &before);
+        r = snapshot_stat(&snapshots, c->ino, &after);
+        if (r == 0 && after.content_ino == before.content_ino &&
+            after.attr.version == before.attr.version)
+            return status;
+    }
+    return r < 0 ? r : -EAGAIN;
+}
+
+int fuse_snapshot_xattr(struct fuse_call *c)
+{
+    if (strncmp(c->name, XATTRS_PREFIX, strlen(XATTRS_PREFIX)) == 0)
+        return xattr_virtual(c);
+    return snapshot_xattr(&snapshots, c->ino, c->name_len > 0 ? c->name : NULL, &c->bytes);
+}

@@ -1,0 +1,268 @@
+/* dir: the names that a directory had at a point.
+ *
+ * For each pair of a name and an inode, the first event after the cut decides: a pair that was lost
+ * existed, and one that was gained did not. A pair without events is as it is now. */
+#include "common/base/array.h"
+#include "common/base/cleanup.h"
+#include "fs/mount/snapshot/point.h"
+#include <string.h>
+#include <sys/stat.h>
+
+#define NAMES_BYTES_MAX (1u << 30) /* of one directory */
+
+struct name {
+    uint64_t ino;
+    uint32_t at; /* of its text, which ends with a NUL; earlier ones win over the same name */
+    uint32_t mode;
+};
+
+/* Sorted by name, so that the cookies are valid in the next worker. */
+struct snapshot_listing {
+    struct name *names;
+    size_t count, cap;
+    struct vs_buf texts;
+};
+
+static void listing_close(struct snapshot_listing *l)
+{
+    free(l->names);
+    vs_buf_close(&l->texts);
+}
+
+void snapshot_listing_free(struct snapshot_listing *l)
+{
+    if (l != NULL)
+        listing_close(l);
+    free(l);
+}
+
+static const char *text_of(const struct snapshot_listing *l, const struct name *n)
+{
+    return (const char *)l->texts.data + n->at;
+}
+
+static int listing_add(struct snapshot_listing *l, const char *text, size_t len, uint64_t ino,
+                       uint32_t mode)
+{
+    const struct name n = { ino, (uint32_t)l->texts.len, mode & S_IFMT };
+    int r = vs_array_room(l->names, l->count, l->cap);
+
+    if (r == 0)
+        r = vs_buf_append(&l->texts, text, len, NAMES_BYTES_MAX);
+    if (r == 0)
+        r = vs_buf_append(&l->texts, "", 1, NAMES_BYTES_MAX);
+    if (r == 0)
+        l->names[l->count++] = n;
+    return r;
+}
+
+static int name_cmp(const void *a, const void *b, void *listing)
+{
+    const struct name *x = a, *y = b;
+    const int order = strcmp(text_of(listing, x), text_of(listing, y));
+
+    return order != 0 ? order : x->at < y->at ? -1 : x->at > y->at;
+}
+
+/* A temporary name can occur twice, because the log does not show when it was made. */
+static void listing_sort(struct snapshot_listing *l)
+{
+    size_t kept = 0;
+
+    if (l->count > 0)
+        qsort_r(l->names, l->count, sizeof(*l->names), name_cmp, l);
+    for (size_t n = 0; n < l->count; n++)
+        if (kept == 0 || strcmp(text_of(l, &l->names[kept - 1]), text_of(l, &l->names[n])) != 0)
+            l->names[kept++] = l->names[n];
+    l->count = kept;
+}
+
+/* ---- from the live names to those at the point ---- */
+
+static int pair_cmp(const void *a, const void *b)
+{
+    const struct trash_event *x = a, *y = b;
+
+    if (x->ino != y->ino)
+        return x->ino < y->ino ? -1 : 1;
+    return x->name < y->name ? -1 : x->name > y->name;
+}
+
+static int seq_cmp(const void *a, const void *b)
+{
+    const struct trash_event *x = a, *y = b;
+
+    return x->seq < y->seq ? -1 : x->seq > y->seq;
+}
+
+static int pair_seq_cmp(const void *a, const void *b)
+{
+    const int order = pair_cmp(a, b);
+
+    return order != 0 ? order : seq_cmp(a, b);
+}
+
+/* Add the names that were lost. `events` is sorted by pair. */
+static int lost_add(const struct snapshot_env *s, const struct trash_events *events,
+                    struct snapshot_listing *to)
+{
+    VS_AUTO_FREE struct trash_event *lost = calloc(events->count + 1, sizeof(*lost));
+    struct vs_buf texts = { 0 };
+    struct trash_record t;
+    size_t count = 0;
+    int r = 0;
+
+    if (lost == NULL)
+        return -ENOMEM;
+    for (size_t n = 0; n < events->count; n++)
+        if (events->v[n].links < 0 && (n == 0 || pair_cmp(&events->v[n - 1], &events->v[n]) != 0))
+            lost[count++] = events->v[n];
+    qsort(lost, count, sizeof(*lost), seq_cmp); /* Each page of the log is read once. */
+    for (size_t n = 0; r == 0 && n < count; n++) {
+        r = trash_index_record(s->index, lost[n].seq, &texts, &t);
+        if (r == 0)
+            r = listing_add(to, t.place.name, t.place.name_len, t.ino, t.mode);
+    }
+    vs_buf_close(&texts);
+    return r;
+}
+
+/* Say whether a live name without events existed. The log does not have temporary files. */
+static int has_existed(const struct snapshot_env *s, const struct point *p, const char *text,
+                       const struct name *n)
+{
+    struct meta_req q = { .op = META_GETATTR, .ino = n->ino };
+    int r;
+
+    if (S_ISDIR(n->mode) || !trash_is_temporary(text, strlen(text)))
+        return n->ino != NS_INO_INBOX;
+    r = meta_call(s->fs->meta, &q);
+    return r == 0 ? q.attr.btime.s < p->time_s : r == -ENOENT ? 0 : r;
+}
+
+/* Fill `ret` with the names at the point, with their node ids. `live` has been read before, and has
+ * all names of the directory, or at most `only`. */
+static int names_rewind(const struct snapshot_env *s, uint64_t dir, const char *only,
+                        const struct snapshot_listing *live, struct snapshot_listing *ret)
+{
+    const uint32_t hash = only != NULL ? trash_index_name(s->index, only, strlen(only)) : 0;
+    struct trash_events events = { 0 };
+    struct point p;
+    int r = point_open(s, dir, &p);
+
+    if (r == 0)
+        r = trash_index_find(s->index, only != NULL ? TRASH_BY_NAME : TRASH_BY_DIR,
+                             snapshot_ino(dir), hash, p.cut, &events);
+    if (r == 0 && events.count > 0) {
+        qsort(events.v, events.count, sizeof(*events.v), pair_seq_cmp);
+        r = lost_add(s, &events, ret);
+    }
+    for (size_t n = 0; r == 0 && n < live->count; n++) {
+        const struct name *name = &live->names[n];
+        const char *text = text_of(live, name);
+        const struct trash_event pair = { .ino = name->ino,
+                                          .name = trash_index_name(s->index, text, strlen(text)) };
+
+        if (events.count == 0 ||
+            bsearch(&pair, events.v, events.count, sizeof(pair), pair_cmp) == NULL)
+            r = has_existed(s, &p, text, name);
+        if (r > 0)
+            r = listing_add(ret, text, strlen(text), name->ino, name->mode);
+    }
+    free(events.v);
+    for (size_t n = 0; r == 0 && n < ret->count; n++)
+        r = point_node(&p, ret->names[n].ino, &ret->names[n].ino);
+    return r;
+}
+
+/* ---- lookup ---- */
+
+static int name_find(const struct snapshot_env *s, uint64_t dir, const char *name, uint64_t *ret)
+{
+    struct meta_req q = {
+        .op = META_LOOKUP, .ino = snapshot_ino(dir), .name = name, .name_len = strlen(name)
+    };
+    struct snapshot_listing live = { 0 }, found = { 0 };
+    int r = meta_call(s->fs->meta, &q);
+
+    if (r == 0)
+        r = listing_add(&live, name, q.name_len, q.attr.ino, q.attr.mode);
+    if (r == 0 || r == -ENOENT)
+        r = names_rewind(s, dir, name, &live, &found);
+    *ret = 0;
+    for (size_t n = 0; r == 0 && n < found.count && *ret == 0; n++)
+        *ret = strcmp(text_of(&found, &found.names[n]), name) == 0 ? found.names[n].ino : 0;
+    listing_close(&live);
+    listing_close(&found);
+    return r == 0 && *ret == 0 ? -ENOENT : r;
+}
+
+int snapshot_lookup(const struct snapshot_env *s, uint64_t dir, const char *name,
+                    struct snapshot_file *ret)
+{
+    uint64_t node;
+    int r =
+        dir == SNAPSHOT_NODE_TOP ? point_lookup(s, name, &node) : name_find(s, dir, name, &node);
+
+    return r < 0 ? r : snapshot_stat(s, node, ret);
+}
+
+/* ---- listing ---- */
+
+static int live_add(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *listing)
+{
+    (void)fs;
+    (void)dir;
+    return listing_add(listing, e->name, e->name_len, e->attr.ino, e->attr.mode);
+}
+
+static int point_add(const struct point *p, void *listing)
+{
+    char name[POINT_NAME_BYTES];
+
+    point_name(p, name);
+    return listing_add(listing, name, strlen(name), p->id | NS_INO_ROOT, S_IFDIR);
+}
+
+static int listing_new(const struct snapshot_env *s, uint64_t dir, struct snapshot_listing **ret)
+{
+    struct snapshot_listing live = { 0 }, *l = calloc(1, sizeof(*l));
+    int r;
+
+    if (l == NULL)
+        return -ENOMEM;
+    if (dir == SNAPSHOT_NODE_TOP)
+        r = point_each(s, point_add, l);
+    else if ((r = vsfs_each_name(s->fs, snapshot_ino(dir), false, live_add, &live)) == 0)
+        r = names_rewind(s, dir, NULL, &live, l);
+    listing_close(&live);
+    if (r < 0) {
+        snapshot_listing_free(l);
+        return r == -ENOENT ? -ESTALE : r; /* readdir(3) takes ENOENT for an empty directory. */
+    }
+    listing_sort(l);
+    *ret = l;
+    return 0;
+}
+
+int snapshot_readdir(const struct snapshot_env *s, uint64_t dir, struct snapshot_listing **listing,
+                     uint64_t cookie, struct ns_dirent *ret, unsigned max)
+{
+    unsigned count = 0;
+    int r;
+
+    if (cookie == 0)
+        snapshot_listing_free(vs_take(listing));
+    r = *listing == NULL ? listing_new(s, dir, listing) : 0;
+    for (; r == 0 && count < max && cookie < (*listing)->count; cookie++) {
+        const struct name *n = &(*listing)->names[cookie];
+        const char *text = text_of(*listing, n);
+        struct ns_dirent *e = &ret[count++];
+
+        e->cookie = cookie + 1;
+        e->attr = (struct ns_attr){ .ino = n->ino, .mode = n->mode };
+        e->name_len = (uint8_t)strlen(text);
+        memcpy(e->name, text, e->name_len);
+    }
+    return r < 0 ? r : (int)count;
+}

@@ -1,0 +1,27 @@
+/* names: what programs know of snapshots (docs/TRASH.md, "Snapshots"). */
+#ifndef VS_FS_MOUNT_SNAPSHOT_NAMES_H
+#define VS_FS_MOUNT_SNAPSHOT_NAMES_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define SNAPSHOT_DIR_NAME "snapshots" /* in `.vstack` */
+/* A symlink in that directory, to a snapshot of the moment at which it is looked up. */
+#define SNAPSHOT_NOW_NAME "now"
+
+/* The directory `snapshots`, and the lowest node id. They are among those of `.vstack`. */
+#define SNAPSHOT_NODE_TOP (UINT64_C(3) << 62)
+#define SNAPSHOT_INO_BITS 38 /* Each restore of a backup adds 2^32 to new inode numbers. */
+
+static inline bool snapshot_owns(uint64_t node)
+{
+    return node >= SNAPSHOT_NODE_TOP;
+}
+
+/* Return the inode of the library for a node id or an st_ino, which may be that of a snapshot. */
+static inline uint64_t snapshot_ino(uint64_t node)
+{
+    return snapshot_owns(node) ? node & ((UINT64_C(1) << SNAPSHOT_INO_BITS) - 1) : node;
+}
+
+#endif

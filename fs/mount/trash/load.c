@@ -1,0 +1,189 @@
+/* load: loads the records that a command needs, so that it costs in proportion to its PATH and TIME
+ * and not to the log.
+ *
+ * Happy path: the index selects the inodes whose records may matter, rather too many than too few,
+ * and all records of those are read. If the index does not cover the log, all of it is loaded. */
+#include "common/base/array.h"
+#include "common/base/cleanup.h"
+#include "fs/mount/trash/plan.h"
+#include "meta/model/record.h"
+#include <limits.h>
+#include <string.h>
+
+#define FOLDERS_MAX 64 /* if PATH has had more names, the whole library is selected */
+#define TEXTS_BYTES (1u << 20)
+
+struct selection {
+    struct plan *p;
+    uint64_t from;                 /* seq of the first change that the command is about */
+    uint64_t folders[FOLDERS_MAX]; /* hashes of PATH, and for an undo of its other names */
+    unsigned folder_count;
+    uint8_t *bits; /* one for each seq from `first` on; NULL: all are selected */
+    uint64_t first;
+    struct trash_events of_inode;
+    uint8_t *texts; /* free memory for the next records */
+    size_t texts_left;
+};
+
+/* ---- selecting ---- */
+
+static bool is_selected(const struct selection *s, uint64_t seq)
+{
+    return s->bits == NULL ||
+           (seq >= s->first &&
+            (s->bits[(seq - s->first) / CHAR_BIT] >> (seq - s->first) % CHAR_BIT & 1) != 0);
+}
+
+static int select_inode(struct selection *s, uint64_t ino)
+{
+    const struct trash_events *all = &s->of_inode;
+    int r = trash_index_find(s->p->index, TRASH_BY_INODE, ino, 0, 0, &s->of_inode);
+
+    for (size_t n = 0; n < all->count && all->v[n].seq < s->p->state.next_seq; n++) {
+        const uint64_t bit = all->v[n].seq - s->first;
+
+        s->bits[bit / CHAR_BIT] |= (uint8_t)(1u << bit % CHAR_BIT);
+    }
+    return r;
+}
+
+static bool is_inside(const struct selection *s, uint64_t path)
+{
+    for (unsigned n = 0; n < s->folder_count; n++)
+        if (trash_path_may_be_within(path, s->folders[n]))
+            return true;
+    return false;
+}
+
+/* A directory has had both paths. */
+static void folder_follow(struct selection *s, uint64_t path, uint64_t other)
+{
+    bool is_related = is_inside(s, path);
+
+    for (unsigned n = 0; n < s->folder_count; n++)
+        is_related = is_related || trash_path_may_be_within(s->folders[n], path);
+    if (!is_related || path == 0 || other == 0 || is_inside(s, other))
+        return;
+    if (s->folder_count < FOLDERS_MAX)
+        s->folders[s->folder_count++] = other;
+    else
+        s->folders[0] = 0;
+}
+
+/* Follow the renames of directories back and forth, like scope_find() in undo.c. */
+static int folders_find(struct selection *s)
+{
+    struct trash_events page = { 0 }, moves = { 0 };
+    uint64_t at = s->from;
+    int r = 0;
+
+    while (r == 0 && (r = trash_index_next(s->p->index, &at, &page)) == 0 && page.count > 0) {
+        for (size_t n = 0; r == 0 && n < page.count; n++)
+            if (page.v[n].is_dir && page.v[n].kind == TRASH_RENAMED &&
+                (r = vs_array_room(moves.v, moves.count, moves.cap)) == 0)
+                moves.v[moves.count++] = page.v[n];
+    }
+    for (size_t n = moves.count; n >= 2; n -= 2)
+        folder_follow(s, moves.v[n - 1].path, moves.v[n - 2].path);
+    for (size_t n = 0; n + 1 < moves.count; n += 2)
+        folder_follow(s, moves.v[n].path, moves.v[n + 1].path);
+    free(page.v);
+    free(moves.v);
+    return r;
+}
+
+static bool matters(const struct selection *s, const struct trash_event *e)
+{
+    const uint32_t verb = s->p->q->verb;
+
+    if (e->is_dir && e->links < 0) /* The way to a file may lead through any directory. */
+        return true;
+    /* An attribute has no path, and content may have been written through another hard link. */
+    if (verb == TRASH_UNDO)
+        return e->seq >= s->from && (e->links == 0 || is_inside(s, e->path));
+    return (e->kind == TRASH_REMOVED || e->kind == TRASH_REWRITTEN ||
+            (e->kind == TRASH_RENAMED && verb == TRASH_RESTORE)) &&
+           is_inside(s, e->path);
+}
+
+static int select_records(struct selection *s)
+{
+    struct plan *p = s->p;
+    struct trash_events page = { 0 };
+    struct trash_place place;
+    struct ns_attr file;
+    uint64_t at = 0;
+    int r = trash_index_next(p->index, &at, &page);
+
+    s->first =
+        page.count > 0 && page.v[0].seq < p->state.next_seq ? page.v[0].seq : p->state.next_seq;
+    s->bits = plan_alloc(p, (p->state.next_seq - s->first) / CHAR_BIT + 1);
+    s->folders[s->folder_count++] = trash_index_path(p->index, p->q->path, p->path_len);
+    r = s->bits == NULL ? -ENOMEM : r;
+    if (r == 0 && p->q->verb == TRASH_UNDO) {
+        s->from = trash_index_cut(p->index, p->q->since_s);
+        r = folders_find(s);
+    }
+    if (r == 0 && p->q->verb == TRASH_RESTORE &&
+        plan_resolve(p, p->q->path, p->path_len, &place, &file) == 0)
+        r = select_inode(s, file.ino);
+    while (r == 0 && page.count > 0) {
+        for (const struct trash_event *e = page.v; r == 0 && e < page.v + page.count; e++)
+            if (e->seq < p->state.next_seq && !is_selected(s, e->seq) && matters(s, e))
+                r = select_inode(s, e->ino);
+        if (r == 0)
+            r = trash_index_next(p->index, &at, &page);
+    }
+    free(page.v);
+    free(s->of_inode.v);
+    return r;
+}
+
+/* ---- loading ---- */
+
+static void skip_unselected(const struct selection *s, struct trash_scan *scan)
+{
+    while (scan->from < scan->to && !is_selected(s, scan->from))
+        scan->from++;
+}
+
+static int record_take(struct trash_scan *scan, const struct trash_record *t)
+{
+    struct selection *s = scan->arg;
+    struct plan *p = s->p;
+
+    skip_unselected(s, scan);
+    if (!is_selected(s, t->seq) ||
+        (p->q->verb == TRASH_RELEASE && trash_hold_of(&p->state, t) == TRASH_HOLD_NONE))
+        return 0;
+    if (s->texts_left < scan->len) {
+        s->texts_left = scan->len > TEXTS_BYTES ? scan->len : TEXTS_BYTES;
+        s->texts = plan_alloc(p, s->texts_left);
+    }
+    if (s->texts == NULL || vs_array_room(p->records, p->record_count, p->record_cap) < 0)
+        return -ENOMEM;
+    memcpy(s->texts, scan->bytes, scan->len);
+    s->texts += scan->len;
+    s->texts_left -= scan->len;
+    return ns_record_decode(NS_T_TRASH_LOG, s->texts - scan->len, scan->len,
+                            &p->records[p->record_count++]);
+}
+
+int plan_load(struct plan *p)
+{
+    struct selection s = { .p = p };
+    struct trash_window window = { .has_all = false };
+    struct trash_scan scan = { .arg = &s };
+    int r = p->q->verb == TRASH_RELEASE ? trash_state_read(p->fs->meta, &window.state)
+                                        : trash_index_update(p->index, &window);
+
+    p->state = window.state;
+    if (r == 0 && window.has_all)
+        r = select_records(&s);
+    if (r < 0)
+        return r;
+    scan.from = s.first;
+    scan.to = p->state.next_seq;
+    skip_unselected(&s, &scan);
+    return trash_log_scan(p->fs->meta, &scan, record_take);
+}

@@ -1,0 +1,468 @@
+/* trash_index: a ring of blocks of events, with three hash chains that lead from new events to old
+ * ones. Events are numbered from 1, and a chain ends where they are forgotten. */
+#include "meta/client/trash_index.h"
+#include "common/base/array.h"
+#include "common/base/cleanup.h"
+#include "common/base/mix.h"
+#include "common/base/rand.h"
+#include "common/os/memory_size.h"
+#include "meta/model/record.h"
+#include <string.h>
+#include <sys/stat.h>
+
+#define BLOCK_EVENTS 4096u
+#define BLOCKS_MAX   (TRASH_INDEX_EVENTS_MAX / BLOCK_EVENTS)
+#define EVENTS_LEAST (256u << 10)
+#define BUCKETS      (1u << 17)
+#define KEYS         (TRASH_BY_NAME + 1)
+#define PATH_BITS    16 /* for each component */
+#define PAGES        16 /* of the log, which are cached */
+#define PAGE_ALIGN   1024
+
+struct entry {
+    uint64_t ino : 48, kind : 8, gains : 1, loses : 1, is_dir : 1;
+    uint64_t dir, path;
+    uint32_t seq;    /* its low bits */
+    uint32_t time_s; /* the latest of this record and all before it */
+    uint32_t name;
+    uint32_t back[KEYS]; /* distance to the previous entry of the chain; 0: there is none */
+};
+
+struct page_record {
+    uint64_t seq;
+    const uint8_t *bytes;
+    size_t len;
+};
+
+struct page {
+    struct vs_buf bytes;
+    struct page_record *records;
+    size_t count, cap;
+};
+
+struct trash_index {
+    struct meta_client *meta;
+    uint64_t seed; /* so that nobody can choose names with the same hash */
+    size_t events_max;
+    pthread_mutex_t lock; /* guards the rest, and is held while the metadata is read */
+    struct trash_state state;
+    uint64_t end_seq, complete_from;
+    uint64_t oldest_seq;    /* the log has no record before it */
+    uint64_t forgotten_seq; /* of the newest entry that was dropped */
+    uint32_t forgotten_s, time_s;
+    /* The oldest records that can yield, with inline content and with chunks; 0: there is none. */
+    uint64_t yields_next[2];
+    uint64_t yielded_seq;
+    uint64_t first, end; /* numbers of entries */
+    uint64_t (*heads)[BUCKETS];
+    struct entry *blocks[BLOCKS_MAX];
+    struct page pages[PAGES];
+    unsigned next_page;
+};
+
+/* ---- hashes ---- */
+
+static uint64_t hash_text(uint64_t hash, const char *text, size_t len)
+{
+    for (size_t at = 0; at < len; at += sizeof(uint64_t)) {
+        uint64_t word = 0;
+
+        memcpy(&word, text + at, len - at < sizeof(word) ? len - at : sizeof(word));
+        hash = vs_mix64(hash ^ word);
+    }
+    return hash;
+}
+
+uint32_t trash_index_name(const struct trash_index *x, const char *name, size_t len)
+{
+    return (uint32_t)hash_text(x->seed, name, len);
+}
+
+/* A component that the path does not have is 0. */
+uint64_t trash_index_path(const struct trash_index *x, const char *path, size_t len)
+{
+    uint64_t hash = 0;
+
+    for (size_t at = 0, shift = 0; at < len && shift < 64; shift += PATH_BITS) {
+        const char *slash = memchr(path + at, '/', len - at);
+        const size_t end = slash != NULL ? (size_t)(slash - path) : len;
+
+        hash |= (uint64_t)((uint16_t)hash_text(x->seed, path + at, end - at) | 1u) << shift;
+        at = end + 1;
+    }
+    return hash;
+}
+
+bool trash_path_may_be_within(uint64_t path, uint64_t folder)
+{
+    for (; folder != 0; folder >>= PATH_BITS, path >>= PATH_BITS)
+        if ((uint16_t)folder != (uint16_t)path)
+            return false;
+    return true;
+}
+
+static uint64_t *head_of(struct trash_index *x, enum trash_key key, uint64_t ino, uint32_t name)
+{
+    return &x->heads[key][(vs_mix64(ino) + (key == TRASH_BY_NAME ? name : 0)) % BUCKETS];
+}
+
+/* ---- entries ---- */
+
+static struct entry *entry_at(const struct trash_index *x, uint64_t n)
+{
+    return &x->blocks[n / BLOCK_EVENTS % BLOCKS_MAX][n % BLOCK_EVENTS];
+}
+
+static uint64_t seq_at(const struct trash_index *x, uint64_t n)
+{
+    return x->end_seq - (uint32_t)((uint32_t)x->end_seq - entry_at(x, n)->seq);
+}
+
+static void forget_oldest(struct trash_index *x)
+{
+    struct entry **block = &x->blocks[x->first / BLOCK_EVENTS % BLOCKS_MAX];
+
+    x->forgotten_seq = seq_at(x, x->first);
+    x->forgotten_s = entry_at(x, x->first)->time_s;
+    if (++x->first % BLOCK_EVENTS == 0)
+        free(vs_take(block));
+}
+
+static int entry_add(struct trash_index *x, const struct trash_record *t,
+                     const struct trash_place *at, int links)
+{
+    struct entry **block = &x->blocks[x->end / BLOCK_EVENTS % BLOCKS_MAX], *e;
+
+    if (x->end - x->first == x->events_max)
+        forget_oldest(x);
+    if (*block == NULL && (*block = malloc(BLOCK_EVENTS * sizeof(**block))) == NULL)
+        return -ENOMEM;
+    e = entry_at(x, x->end);
+    *e = (struct entry){ .ino = t->ino,
+                         .kind = t->kind,
+                         .gains = links > 0,
+                         .loses = links < 0,
+                         .is_dir = S_ISDIR(t->mode),
+                         .dir = links != 0 ? at->dir : 0,
+                         .path = trash_index_path(x, at->path, at->path_len),
+                         .seq = (uint32_t)t->seq,
+                         .time_s = x->time_s,
+                         .name = trash_index_name(x, at->name, at->name_len) };
+    for (unsigned key = 0; key < (links != 0 ? KEYS : 1); key++) {
+        uint64_t *head = head_of(x, key, key == TRASH_BY_INODE ? t->ino : e->dir, e->name);
+
+        e->back[key] = *head >= x->first ? (uint32_t)(x->end - *head) : 0;
+        *head = x->end;
+    }
+    x->end++;
+    return 0;
+}
+
+static int event_add(const struct trash_index *x, uint64_t n, struct trash_events *to)
+{
+    const struct entry *e = entry_at(x, n);
+
+    if (vs_array_room(to->v, to->count, to->cap) < 0)
+        return -ENOMEM;
+    to->v[to->count++] = (struct trash_event){ .seq = seq_at(x, n),
+                                               .ino = e->ino,
+                                               .dir = e->dir,
+                                               .path = e->path,
+                                               .name = e->name,
+                                               .kind = e->kind,
+                                               .links = (int8_t)(e->gains - e->loses),
+                                               .is_dir = e->is_dir };
+    return 0;
+}
+
+/* ---- following the log ---- */
+
+static void index_reset(struct trash_index *x)
+{
+    for (unsigned n = 0; n < BLOCKS_MAX; n++)
+        free(vs_take(&x->blocks[n]));
+    for (unsigned n = 0; n < PAGES; n++) {
+        vs_buf_close(&x->pages[n].bytes);
+        free(x->pages[n].records);
+        x->pages[n] = (struct page){ .count = 0 };
+    }
+    free(vs_take(&x->heads));
+    x->first = x->end = x->end_seq = x->complete_from = x->oldest_seq = 1;
+    x->forgotten_seq = x->yielded_seq = x->yields_next[0] = x->yields_next[1] = 0;
+    x->forgotten_s = x->time_s = 0;
+}
+
+struct trash_index *trash_index_new(struct meta_client *meta, size_t events_max)
+{
+    struct trash_index *x = calloc(1, sizeof(*x));
+
+    if (x == NULL)
+        return NULL;
+    x->meta = meta;
+    /* One block less, so that the ring never puts its end into its first block. */
+    x->events_max = memory_scale(TRASH_INDEX_EVENTS_MAX - BLOCK_EVENTS, EVENTS_LEAST);
+    x->events_max = events_max != 0 && events_max < x->events_max ? events_max : x->events_max;
+    vs_rand_system(&x->seed, sizeof(x->seed));
+    pthread_mutex_init(&x->lock, NULL);
+    index_reset(x);
+    return x;
+}
+
+void trash_index_free(struct trash_index *x)
+{
+    if (x == NULL)
+        return;
+    index_reset(x);
+    pthread_mutex_destroy(&x->lock);
+    free(x);
+}
+
+static void note_yield(struct trash_index *x, const struct trash_record *t)
+{
+    uint64_t *next = &x->yields_next[t->size > NS_INLINE_BYTES_MAX];
+
+    if (t->size == 0 || S_ISDIR(t->mode))
+        return;
+    if ((t->flags & TRASH_F_PURGED) != 0 && t->seq > x->yielded_seq)
+        x->yielded_seq = t->seq;
+    if (*next == 0 && trash_is_item(t) && (t->flags & TRASH_F_PENDING) == 0 &&
+        trash_hold_of(&x->state, t) == TRASH_HOLD_NONE)
+        *next = t->seq;
+}
+
+static int record_add(struct trash_scan *s, const struct trash_record *t)
+{
+    struct trash_index *x = s->arg;
+    const int links = t->kind == TRASH_ADDED ? 1 : t->kind <= TRASH_RENAMED ? -1 : 0;
+    int r;
+
+    if (t->seq != x->end_seq)
+        x->complete_from = t->seq;
+    x->end_seq = t->seq + 1;
+    if (t->time.s > x->time_s)
+        x->time_s = t->time.s < UINT32_MAX ? (uint32_t)t->time.s : UINT32_MAX;
+    note_yield(x, t);
+    r = entry_add(x, t, &t->place, links);
+    if (r == 0 && t->kind == TRASH_RENAMED)
+        r = entry_add(x, t, &t->new_place, 1);
+    if (r < 0) /* The next update begins again. */
+        index_reset(x);
+    return r;
+}
+
+static int oldest_note(struct trash_scan *s, const struct trash_record *t)
+{
+    *(uint64_t *)s->arg = t->seq;
+    return 1;
+}
+
+static int forget_expired(struct trash_index *x, uint64_t next_seq)
+{
+    uint64_t oldest = next_seq;
+    struct trash_scan s = { .from = x->oldest_seq, .to = next_seq, .arg = &oldest };
+    int r = trash_log_scan(x->meta, &s, oldest_note);
+
+    if (r == 0 && oldest > x->oldest_seq)
+        x->oldest_seq = oldest;
+    while (x->first < x->end && seq_at(x, x->first) < x->oldest_seq)
+        forget_oldest(x);
+    return r;
+}
+
+static uint64_t max_of(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+int trash_index_update(struct trash_index *x, struct trash_window *ret)
+{
+    struct trash_scan s = { .arg = x };
+    int r;
+
+    VS_LOCK_SCOPE(&x->lock);
+    r = trash_state_read(x->meta, &ret->state);
+    s.to = max_of(ret->state.next_seq, 1);
+    if (r == 0 && s.to < x->end_seq) /* The metadata was restored from a backup. */
+        index_reset(x);
+    if (r == 0 && x->heads == NULL && (x->heads = calloc(KEYS, sizeof(*x->heads))) == NULL)
+        r = -ENOMEM;
+    if (r == 0 && ns_time_before(x->state.complete_since, ret->state.complete_since))
+        r = forget_expired(x, s.to);
+    if (r < 0)
+        return r;
+    x->state = ret->state;
+    s.from = x->end_seq;
+    r = trash_log_scan(x->meta, &s, record_add);
+    if (r < 0)
+        return r;
+    if (x->end_seq != s.to)
+        x->end_seq = x->complete_from = s.to;
+    x->complete_from = max_of(max_of(x->complete_from, x->state.expire_from),
+                              max_of(x->oldest_seq, x->forgotten_seq + 1));
+    ret->complete_from = x->complete_from;
+    ret->has_all = x->forgotten_seq < x->oldest_seq;
+    return 0;
+}
+
+static int yield_recheck(struct trash_scan *s, const struct trash_record *t)
+{
+    note_yield(s->arg, t);
+    return 0;
+}
+
+int trash_index_yielded(struct trash_index *x, uint64_t *ret_seq)
+{
+    int r = 0;
+
+    VS_LOCK_SCOPE(&x->lock);
+    for (unsigned n = 0; r == 0 && n < 2; n++) {
+        const uint64_t was = x->yields_next[n], other = x->yields_next[!n];
+        struct trash_scan s = { .from = was, .to = was, .arg = x };
+
+        x->yields_next[n] = 0;
+        while (r == 0 && was != 0 && x->yields_next[n] == 0 && s.to < x->end_seq) {
+            s.to = s.to + PAGE_ALIGN < x->end_seq ? s.to + PAGE_ALIGN : x->end_seq;
+            r = trash_log_scan(x->meta, &s, yield_recheck);
+        }
+        x->yields_next[n] = r < 0 ? was : x->yields_next[n];
+        x->yields_next[!n] = other;
+    }
+    *ret_seq = x->yielded_seq;
+    return r;
+}
+
+/* ---- queries ---- */
+
+uint64_t trash_index_end(struct trash_index *x)
+{
+    VS_LOCK_SCOPE(&x->lock);
+    return x->end_seq;
+}
+
+/* Return the number of the first entry that has reached this seq and this time. */
+static uint64_t entry_search(const struct trash_index *x, uint64_t seq, int64_t time_s)
+{
+    uint64_t low = x->first, high = x->end;
+
+    while (low < high) {
+        const uint64_t middle = low + (high - low) / 2;
+
+        if (seq_at(x, middle) < seq || entry_at(x, middle)->time_s < time_s)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+uint64_t trash_index_cut(struct trash_index *x, int64_t time_s)
+{
+    VS_LOCK_SCOPE(&x->lock);
+    const uint64_t n = entry_search(x, 0, time_s);
+
+    if (x->forgotten_seq != 0 && x->forgotten_s >= time_s)
+        return 0;
+    return n < x->end ? seq_at(x, n) : x->end_seq;
+}
+
+int trash_index_find(struct trash_index *x, enum trash_key key, uint64_t ino, uint32_t name,
+                     uint64_t from, struct trash_events *ret)
+{
+    VS_LOCK_SCOPE(&x->lock);
+    /* An update on another thread may have failed or forgotten records since the caller's. */
+    int r = x->heads == NULL || (from != 0 && from <= x->forgotten_seq) ? -ESTALE : 0;
+
+    ret->count = 0;
+    for (uint64_t n = r == 0 ? *head_of(x, key, ino, name) : 0;
+         r == 0 && n >= x->first && seq_at(x, n) >= from;) {
+        const struct entry *e = entry_at(x, n);
+
+        if ((key == TRASH_BY_INODE ? e->ino : e->dir) == ino &&
+            (key != TRASH_BY_NAME || e->name == name)) {
+            ret->count = ret->wants_first ? 0 : ret->count;
+            r = event_add(x, n, ret);
+        }
+        n = e->back[key] != 0 ? n - e->back[key] : 0;
+    }
+    for (size_t n = 0; n < ret->count / 2; n++) {
+        const struct trash_event newer = ret->v[n];
+
+        ret->v[n] = ret->v[ret->count - 1 - n];
+        ret->v[ret->count - 1 - n] = newer;
+    }
+    return r;
+}
+
+int trash_index_next(struct trash_index *x, uint64_t *from, struct trash_events *ret)
+{
+    int r = 0;
+
+    VS_LOCK_SCOPE(&x->lock);
+    ret->count = 0;
+    for (uint64_t n = entry_search(x, *from, 0);
+         r == 0 && n < x->end && (ret->count < BLOCK_EVENTS || seq_at(x, n) < *from); n++) {
+        r = event_add(x, n, ret);
+        *from = seq_at(x, n) + 1;
+    }
+    return r;
+}
+
+/* ---- single records ---- */
+
+static int page_record_cmp(const void *key, const void *element)
+{
+    const uint64_t seq = *(const uint64_t *)key, other = ((const struct page_record *)element)->seq;
+
+    return seq < other ? -1 : seq > other;
+}
+
+static const struct page_record *page_find(const struct trash_index *x, uint64_t seq)
+{
+    const struct page_record *found = NULL;
+
+    for (const struct page *p = x->pages; found == NULL && p < x->pages + PAGES; p++)
+        if (p->count > 0 && p->records[0].seq <= seq && seq <= p->records[p->count - 1].seq)
+            found = bsearch(&seq, p->records, p->count, sizeof(*found), page_record_cmp);
+    return found;
+}
+
+static int page_load(struct trash_index *x, uint64_t after)
+{
+    struct page *p = &x->pages[x->next_page++ % PAGES];
+    struct vs_rd rd;
+    int r;
+
+    vs_buf_close(&p->bytes);
+    p->count = 0;
+    r = trash_page_read(x->meta, TRASH_READ_LOG, after, &p->bytes);
+    rd = vs_rd_init(p->bytes.data, p->bytes.len);
+    while (r == 0 && vs_rd_left(&rd) > 0) {
+        size_t len;
+        const uint8_t *bytes = vs_rd_blob(&rd, p->bytes.len, &len);
+
+        r = rd.err < 0 ? rd.err : vs_array_room(p->records, p->count, p->cap);
+        if (r == 0)
+            p->records[p->count++] =
+                (struct page_record){ trash_record_seq(bytes, len), bytes, len };
+    }
+    return r;
+}
+
+int trash_index_record(struct trash_index *x, uint64_t seq, struct vs_buf *texts,
+                       struct trash_record *ret)
+{
+    VS_LOCK_SCOPE(&x->lock);
+    const struct page_record *found = page_find(x, seq);
+    int r = 0;
+
+    /* An aligned page also serves those who go backwards. With long paths it ends too early. */
+    for (unsigned tries = 0; r == 0 && found == NULL && tries < 2; tries++) {
+        r = page_load(x, tries == 0 ? (seq - 1) / PAGE_ALIGN * PAGE_ALIGN : seq - 1);
+        found = page_find(x, seq);
+    }
+    if (r < 0 || found == NULL)
+        return r < 0 ? r : -ESTALE;
+    texts->len = 0;
+    r = vs_buf_append(texts, found->bytes, found->len, found->len);
+    return r < 0 ? r : ns_record_decode(NS_T_TRASH_LOG, texts->data, texts->len, ret);
+}

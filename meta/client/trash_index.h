@@ -1,0 +1,77 @@
+/* trash_index: finds records in the log of the trash (meta/model/trash.h) without reading all of
+ * it.
+ *
+ * The first update reads the log once, later ones only its new end. The index has one event of 48
+ * bytes for each record, and two for a rename. It keeps at most TRASH_INDEX_EVENTS_MAX of them,
+ * fewer on a machine with little memory, and then forgets the oldest. Names and paths are hashed,
+ * so a match must be confirmed by the record.
+ *
+ * Errors are those of the metadata, and -ENOMEM. Threads: any that may block. */
+#ifndef VS_META_CLIENT_TRASH_INDEX_H
+#define VS_META_CLIENT_TRASH_INDEX_H
+
+#include "meta/client/trash_read.h"
+
+#define TRASH_INDEX_EVENTS_MAX (4u << 20)
+
+struct trash_index;
+
+struct trash_event {
+    uint64_t seq, ino;
+    uint64_t dir;  /* that gains or loses the name; 0 if `links` is 0 */
+    uint64_t path; /* trash_index_path() of the place */
+    uint32_t name; /* trash_index_name() of the name in `dir`, or of the extended attribute */
+    uint8_t kind;  /* enum trash_kind */
+    int8_t links;  /* 1: the inode gains a name; -1: it loses one */
+    bool is_dir;
+};
+
+struct trash_events {
+    struct trash_event *v; /* the caller frees it, also after an error */
+    size_t count, cap;
+    bool wants_first; /* trash_index_find() returns only the first event */
+};
+
+enum trash_key { TRASH_BY_INODE, TRASH_BY_DIR, TRASH_BY_NAME };
+
+/* What an update has seen. */
+struct trash_window {
+    struct trash_state state;
+    uint64_t complete_from; /* the log and the index have every record from this seq on */
+    bool has_all;           /* the index has not forgotten a record that is still in the log */
+};
+
+/* This reads nothing yet. `events_max` is 0 for the default. NULL when out of memory. */
+struct trash_index *trash_index_new(struct meta_client *meta, size_t events_max);
+void trash_index_free(struct trash_index *x); /* NULL is allowed. */
+
+/* Add all records that were logged before this call. */
+int trash_index_update(struct trash_index *x, struct trash_window *ret);
+/* Return the first seq that is not indexed yet. */
+uint64_t trash_index_end(struct trash_index *x);
+/* Return the seq of the first record from this time on, or else the end. The times in the log need
+ * not ascend. 0: the index has forgotten that record. */
+uint64_t trash_index_cut(struct trash_index *x, int64_t time_s);
+
+/* Replace `ret` with the events from the seq `from` on, ascending, of the inode or directory `ino`.
+ * `name` is for TRASH_BY_NAME. */
+int trash_index_find(struct trash_index *x, enum trash_key key, uint64_t ino, uint32_t name,
+                     uint64_t from, struct trash_events *ret);
+/* Replace `ret` with the next events from the seq *from on, and advance that. Those of one record
+ * stay together. There are none at the end. */
+int trash_index_next(struct trash_index *x, uint64_t *from, struct trash_events *ret);
+/* Read a record, whose texts are copied to `texts`. Its flags and its hold may be outdated.
+ * -ESTALE: it has left the log. */
+int trash_index_record(struct trash_index *x, uint64_t seq, struct vs_buf *texts,
+                       struct trash_record *ret);
+/* Find the newest indexed record whose content has yielded to new data; 0 if there is none. This
+ * relies on the oldest content yielding first, and may miss what has yielded out of turn. */
+int trash_index_yielded(struct trash_index *x, uint64_t *ret_seq);
+
+uint32_t trash_index_name(const struct trash_index *x, const char *name, size_t len);
+/* Hash the first four components of a path. */
+uint64_t trash_index_path(const struct trash_index *x, const char *path, size_t len);
+/* Say whether the hashed path may be this hashed folder, or below it. */
+bool trash_path_may_be_within(uint64_t path, uint64_t folder);
+
+#endif
