@@ -51,6 +51,8 @@ static int print_json(struct command *c, bool is_complete)
     vs_json_set_bool(j, "complete", is_complete);
     if (m->hold != NULL)
         vs_json_set_text(j, "hold", m->hold);
+    if (m->snapshot[0] != '\0')
+        vs_json_set_text(j, "snapshot", m->snapshot);
     vs_json_set_u64(j, "files", m->source.files);
     vs_json_set_u64(j, "bytes", m->source.bytes);
     vs_json_set_u64(j, "copied", m->copied);

@@ -89,8 +89,9 @@ static void update_directory(struct mirror *m, const struct copy_entry *e, bool 
     char why[VS_WHY_BYTES];
     struct stat st;
 
-    if (from == -ENOENT) /* It was deleted or renamed during the run. */
-        return;
+    if (m->has_lost_snapshot || from == -ENOENT ||
+        (from == -ESTALE && mirror_snapshot_error(m, from) != from))
+        return; /* It was deleted or renamed during the run, or the snapshot is gone. */
     if (from < 0 || to < 0 || fstat(from, &st) < 0)
         fail(m, &m->source, e, "cannot copy it", from < 0 ? from : to < 0 ? to : -errno);
     else if (mirror_attributes(from, &st, to, why) < 0)
@@ -181,8 +182,8 @@ static void add_all(struct mirror *m)
 {
     m->source.first->state = COPY_DONE;
     update_directory(m, m->source.first, false);
-    for (struct copy_entry *e = m->source.first->next; e != NULL && !*m->source.is_stopped;
-         e = e->next) {
+    for (struct copy_entry *e = m->source.first->next;
+         e != NULL && !*m->source.is_stopped && !m->has_lost_snapshot; e = e->next) {
         if (!S_ISDIR(e->mode) && e->first_link == e && e->state != COPY_FAILED)
             mirror_fetch(m, e);
         if (m->files[e->first_link->number].found == NULL) /* The others may be renames. */

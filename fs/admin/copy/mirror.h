@@ -56,6 +56,8 @@ struct mirror {
     struct copy source;     /* Its source is the directory that is read. */
     struct copy target; /* Its source is the destination; its library is that of the destination. */
     char id[MIRROR_ID_BYTES];
+    char snapshot[64]; /* that `source` reads, or "" */
+    bool has_lost_snapshot;
     struct vs_json *record;
     int root, state, stage; /* the destination, COPY_MIRROR_DIRECTORY, and the staging directory */
     char kept[64];          /* this run's directory for old files, below `state`, or "" */
@@ -90,6 +92,14 @@ bool mirror_is_at(const char *id, const char *path);
 void mirror_check_hold(struct mirror *m);
 /* Save that the run was complete. Returns the exit code. */
 int mirror_complete(struct mirror *m);
+
+/* ---- mirror_snapshot.c ---- */
+
+/* Point `source` to a snapshot of now, if the library has any. Returns the exit code. */
+int mirror_open_snapshot(struct mirror *m, const char *identity);
+/* Translate an error of reading the source. -EBUSY: the file was changed, and the trash does not
+ * have its old content; -ECANCELED: the whole snapshot is gone, and the run must end. */
+int mirror_snapshot_error(struct mirror *m, int error);
 
 /* ---- mirror_content.c ---- */
 

@@ -4,6 +4,7 @@
  * because a restored library uses content versions a second time. Nothing is deleted here. */
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/mirror.h"
+#include "fs/mount/snapshot/names.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -88,7 +89,7 @@ static int unless_changed(struct fetch *f, int r)
     const int error = S_ISREG(f->st.st_mode) ? mirror_identity(f->source, now) : 1;
 
     if (error < 0)
-        return fail(f, error, "cannot identify it");
+        return fail(f, mirror_snapshot_error(f->m, error), "cannot identify it");
     return error == 0 && strcmp(now, f->file->identity) != 0 ? -EBUSY : r;
 }
 
@@ -174,9 +175,10 @@ static int try_name(struct fetch *f, const struct mirror_name *n)
 
 static struct mirror_name *earlier_copies(const struct fetch *f)
 {
+    const uint64_t inode = snapshot_ino(f->entry->identity[1]);
     struct mirror_name *n;
 
-    HASH_FIND(hh, f->m->by_inode, &f->entry->identity[1], sizeof(n->inode), n);
+    HASH_FIND(hh, f->m->by_inode, &inode, sizeof(inode), n);
     return n;
 }
 
@@ -252,15 +254,16 @@ static int open_source(struct fetch *f)
     if (f->source == -ENOENT || (f->source >= 0 && f->st.st_ino != e->identity[1]))
         return -EBUSY;
     if (f->source < 0)
-        return fail(f, f->source, "cannot read it");
+        return fail(f, mirror_snapshot_error(f->m, f->source), "cannot read it");
     if (!S_ISREG(f->st.st_mode)) {
-        snprintf(f->file->identity, sizeof(f->file->identity), "%" PRIx64, e->identity[1]);
+        snprintf(f->file->identity, sizeof(f->file->identity), "%" PRIx64,
+                 snapshot_ino(e->identity[1]));
         return 0;
     }
     r = mirror_identity(f->source, f->file->identity);
     if (r == 0 && fstat(f->source, &f->st) < 0) /* The size must not be older than the version. */
         r = -errno;
-    return r < 0 ? fail(f, r, "cannot identify it") : 0;
+    return r < 0 ? fail(f, mirror_snapshot_error(f->m, r), "cannot identify it") : 0;
 }
 
 static int fetch(struct fetch *f)

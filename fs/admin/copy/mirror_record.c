@@ -360,7 +360,7 @@ int mirror_open(struct mirror *m, const char *source, const char *destination)
         return cli_fail("%s/" COPY_MIRROR_DIRECTORY ": %s; only its owner can update the mirror",
                         destination, strerror(errno));
     mirror_check_hold(m);
-    return copy_scan(&m->source);
+    return mirror_open_snapshot(m, identity) || copy_scan(&m->source);
 }
 
 void mirror_close(struct mirror *m)

@@ -144,14 +144,51 @@ equal "mirrors" "$(vs_status '.mirrors | length')" 1
 has_part() {
     find "$usb/.vstackfs-mirror/staged" -name '*.part' -size "$1" | finds .
 }
-head -c 4096 /dev/urandom >"$MNT/0first"
-"$VSTACKFS" mirror --json --bwlimit 1K "$MNT" "$usb" >"$WORK/report" &
-await "$PATIENCE_S" has_part 4k
-send_signal STOP $!
-echo more >>"$MNT/0first"
-mv "$MNT/new" "$MNT/newer"
-send_signal CONT $!
-wait $!
+run_during() { # COMMAND...
+    head -c 4096 /dev/urandom >"$MNT/0first"
+    listing "$MNT" >"$WORK/at_start"
+    "$VSTACKFS" mirror --json --bwlimit 1K "$MNT" "$usb" >"$WORK/report" &
+    await "$PATIENCE_S" has_part 4k
+    send_signal STOP $!
+    "$@"
+    send_signal CONT $!
+    wait $! || :
+}
+change_files() {
+    echo more >>"$MNT/0first"
+    mv "$MNT/new" "$MNT/newer"
+}
+change_more() {
+    change_files
+    echo second >"$MNT/z/rewritten"
+    rm "$MNT/z/deleted"
+    mv "$MNT/z" "$MNT/y"
+}
+
+# The copy is the state at the start, and an old version has the identity that its file had.
+mkdir "$MNT/z"
+for name in rewritten deleted; do echo first >"$MNT/z/$name"; done
+identity=$(vattr "$MNT/z/rewritten" identity)
+run_during change_more
+equal "a run during changes" "$(jq -c '[.complete, .busy, .copied]' "$WORK/report")" '[true,[],3]'
+listing "$usb" | diff "$WORK/at_start" -
+getfattr --absolute-names --only-values -n user.vstackfs.origin "$usb/z/rewritten" | finds -F " $identity"
+run 0 "$COUNTS" '[2,1,3]'
+mv "$MNT/newer" "$MNT/new" && rm -r "$MNT/y"
+
+change_and_empty() {
+    echo change >"$MNT/other"
+    vs trash empty --mount "$MNT" >/dev/null
+}
+run_during change_and_empty
+equal "a run without its snapshot" "$(jq -c '[.complete, (.hold | test("snapshot")), .failed]' "$WORK/report")" '[false,true,[]]'
+exists "$usb/y/rewritten"
+rm "$MNT/0first" "$MNT/other"
+run 0 .complete true
+
+vs trash config days=0 --mount "$MNT" >/dev/null
+run_during change_files
+vs trash config days=7 --mount "$MNT" >/dev/null
 equal "busy files" "$(jq -c '[.complete, (.busy[].path | sub(".*/"; ""))]' "$WORK/report")" '[true,"0first","new"]'
 absent "$usb/0first"
 exists "$usb/new"
