@@ -22,7 +22,7 @@ test  libcmocka-dev git man-db dpkg-dev curl ca-certificates e2fsprogs xfsprogs 
 test  ffmpeg mpv vlc-bin vlc-plugin-base
 test  acl attr jq gojq xxhash openssl rsync wget strace python3 util-linux procps systemd logrotate psmisc iproute2
 lint  shellcheck clang-format clang-tidy flake8 mypy python3 git npm spin
-ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba smbclient yt-dlp docker-compose
+ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba samba-vfs-modules smbclient yt-dlp docker-compose
 ci    mergerfs chromium chromium-driver prometheus ccache lld clang-14 libclang-rt-14-dev
 ci    dosfstools exfatprogs exfat-fuse
 coverage clang-14 libclang-rt-14-dev llvm-14
