@@ -40,8 +40,7 @@ static void response_reply(struct http_req *q, int fd, int err)
     vs_buf_close(&text);
     error = vs_json_get_text(response, "error");
     if (r == -EACCES) {
-        http_reply_error(q, 403, "denied",
-                         "For this, the web server must run as root or as the mount's owner.");
+        http_reply_error(q, 403, "denied", "Only root and the owner of the mount may do this.");
     } else if (r < 0) {
         web_reply_error(q, r, ".vstack");
     } else if (error != NULL) {
@@ -207,9 +206,14 @@ static bool drill_start_locked(struct web *w, struct http_req *q)
 
 static void drill_answer(struct web *w, struct http_req *q)
 {
+    VS_AUTO_FD int control = web_open(w, ".vstack/control", O_RDWR);
     struct vs_json *j;
     VS_LOCK_SCOPE(&drill.lock);
 
+    if (control == -EACCES) { /* The command would have the server's rights. */
+        response_reply(q, -1, control);
+        return;
+    }
     if (drill.pid != 0 && waitpid(drill.pid, NULL, WNOHANG) != 0)
         drill.pid = 0;
     if (http_req_method(q) == HTTP_POST && !drill_start_locked(w, q))

@@ -192,13 +192,17 @@ int catalog_refresh(struct catalog *c, int folder)
 {
     struct walk w = { .c = c, .folder = folder };
     int64_t asked_ns = vs_now_ns(&vs_clock_system), started_ns;
+    struct caller caller = *caller_current();
     int r;
     VS_LOCK_SCOPE(&c->refresh_lock);
 
     if (c->refreshed_ns > asked_ns) /* Callers that have waited share one refresh. */
         return 0;
     started_ns = vs_now_ns(&vs_clock_system);
+    (void)caller_assume(&caller_server);
     r = tree_refresh(&w, &c->root);
+    if (caller_assume(&caller) < 0)
+        r = -EACCES;
     if (r == 0) {
         c->refreshed_ns = started_ns;
         c->is_incomplete = w.names >= CATALOG_NAMES_MAX;

@@ -11,7 +11,7 @@
 
 #define FILM_LINK_S_MAX INT64_C(31622400) /* 366 days */
 /* room for a link with a path of 4095 bytes, each as %XX, and a NUL */
-#define FILM_LINK_BYTES (3 * 4096 + 128)
+#define FILM_LINK_BYTES (3 * 4096 + 384)
 
 /* Write the part of the address behind the server's name, "/?film=...". `film` is a path below the
  * folder of the mount, of at most 4095 bytes. -ENOMEM, -ENAMETOOLONG. */

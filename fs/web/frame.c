@@ -63,9 +63,11 @@ static void frame_decode(struct vs_job *job)
 {
     struct frame_task *t = vs_container_of(job, struct frame_task, job);
     struct cutter_view v = { .arg = t, .read = frame_read, .piece = frame_piece };
-    struct cutter *cutter = view_cutter();
+    struct cutter *cutter;
     struct stat st;
 
+    (void)caller_assume(&caller_server); /* The file is open, and the parser is shared. */
+    cutter = view_cutter();
     if (cutter != NULL && web_check_file(t->fd, &st) == 0) {
         v.file_bytes = (uint64_t)st.st_size;
         (void)cutter_view(cutter, &v); /* Without a picture `jpeg` stays empty. */

@@ -81,7 +81,8 @@ static struct handle *find_locked(struct handles *h, const char *view, const cha
     struct handle *i;
 
     vs_list_each (i, &h->all, link) {
-        if (i->is_over || strcmp(i->view, view) != 0 || strcmp(i->path, path) != 0)
+        if (i->is_over || strcmp(i->view, view) != 0 || strcmp(i->path, path) != 0 ||
+            !caller_equals(&i->caller, caller_current()))
             continue;
         i->users++;
         return i;
@@ -133,6 +134,7 @@ int handles_get(struct web *w, const char *view, const char *path, struct handle
         return -ENOMEM;
     }
     handle->fd = fd;
+    handle->caller = *caller_current();
     handle->users = 1;
     handle->next = UINT64_MAX; /* The first request seeks, too. */
     snprintf(handle->view, sizeof(handle->view), "%s", is_shared ? view : "");

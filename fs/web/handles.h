@@ -14,6 +14,7 @@
 #define VS_FS_WEB_HANDLES_H
 
 #include "common/os/worker.h"
+#include "fs/web/caller.h"
 #include "fs/web/web_path.h"
 #include <stdbool.h>
 
@@ -30,6 +31,7 @@ struct handle {
     int64_t used_ns;       /* monotonic time at which the last request has ended */
     _Atomic uint64_t next; /* offset behind the last answer */
     int fd;
+    struct caller caller; /* who opened it; nobody else gets it */
     char view[HANDLES_VIEW_BYTES], path[WEB_PATH_BYTES];
 };
 

@@ -166,7 +166,8 @@ static struct vs_json *row_json(int folder, const struct found *f)
     if (!S_ISREG(st.st_mode))
         return row;
     vs_json_set_u64(row, "size", (uint64_t)st.st_size);
-    row_info(row, fd);
+    if (caller_check_file(fd, R_OK) == 0)
+        row_info(row, fd);
     if (vs_json_get(row, "container") != NULL)
         vs_json_set_text(row, "kind", "film");
     return row;
@@ -217,8 +218,31 @@ static void listing_sort_by(int folder, struct listing *l, enum sort by, bool is
 
 /* ---- search ---- */
 
+/* Whether the caller could find the names in `dir` by browsing. The catalog has those of all users.
+ */
+static bool may_browse(int folder, const char *dir)
+{
+    size_t len = strlen(dir);
+    char path[WEB_PATH_BYTES];
+
+    for (size_t end = 0; caller_current()->kind != CALLER_SERVER && end <= len; end++) {
+        VS_AUTO_FD int fd = -1;
+
+        if (end > 0 && end < len && dir[end] != '/')
+            continue;
+        snprintf(path, sizeof(path), "%.*s", (int)end, dir);
+        fd = web_open_below(folder, path, O_RDONLY | O_DIRECTORY);
+        if (fd < 0)
+            return false;
+    }
+    return true;
+}
+
 struct search {
     char words[NAME_FOLD_BYTES];
+    int folder;
+    char checked[WEB_PATH_BYTES]; /* the directory of the last match */
+    bool is_allowed;              /* may_browse() of it */
     bool wants_dirs;
     struct listing *l;
 };
@@ -231,14 +255,18 @@ static int search_entry(void *arg, const char *parent, const struct catalog_entr
 
     if ((e->dir != NULL) != s->wants_dirs || !name_has_words(e->key, s->words))
         return 0;
-    if (l->total++ < l->offset || l->count == l->limit)
+    if (strcmp(parent, s->checked) != 0) {
+        snprintf(s->checked, sizeof(s->checked), "%s", parent);
+        s->is_allowed = may_browse(s->folder, parent);
+    }
+    if (!s->is_allowed || l->total++ < l->offset || l->count == l->limit)
         return 0;
     return listing_add(l, parent, e->name, s->wants_dirs);
 }
 
-static int list_matches(struct catalog *c, const char *words, struct listing *l)
+static int list_matches(struct catalog *c, int folder, const char *words, struct listing *l)
 {
-    struct search s = { .wants_dirs = true, .l = l };
+    struct search s = { .folder = folder, .checked = "/", .wants_dirs = true, .l = l };
     int r;
 
     name_fold(words, s.words);
@@ -272,7 +300,7 @@ static int collect_dir(void *arg, const char *parent, const struct catalog_entry
 static int recent_in_dir(int folder, const char *path, struct listing *recent)
 {
     struct listing l = { 0 };
-    int r = list_dir(folder, path, &l);
+    int r = may_browse(folder, path) ? list_dir(folder, path, &l) : 0;
 
     listing_sort_by(folder, &l, SORT_CHANGED, true);
     for (size_t i = 0; r == 0 && i < l.count; i++) {
@@ -401,7 +429,7 @@ static void search_answer(struct web *w, struct http_req *q)
     if (r == 0 && !web_get_flag(q, "cached"))
         r = catalog_refresh(&w->catalog, folder);
     if (r == 0)
-        r = list_matches(&w->catalog, words, &l);
+        r = list_matches(&w->catalog, folder, words, &l);
     listing_reply(folder, q, &l, r, "");
 }
 

@@ -47,8 +47,8 @@ static void reply_failure(struct http_req *q, int err, const char *path)
     else if (err == -ENAMETOOLONG)
         http_reply_error(q, 400, "path", "The name is too long; the limit is %d bytes.", NAME_MAX);
     else if (err == -EACCES || err == -EPERM || err == -EROFS)
-        http_reply_error(q, 403, "denied", "The web server's user cannot change '%.300s': %s.",
-                         path, vs_err_text(err));
+        http_reply_error(q, 403, "denied", "You cannot change '%.300s': %s.", path,
+                         vs_err_text(err));
     else if (err == -ENOENT || err == -ENOTDIR || err == -ENOTCONN)
         web_reply_error(q, err, path);
     else
@@ -153,7 +153,7 @@ static void folder_answer(struct web *w, struct http_req *q)
     AUTO_CLOSE(target_close) struct target t = { .dir = -1 };
 
     if (target_open(&t, folder, q, "path") && check_visible(q, &t))
-        reply_result(q, mkdirat(t.dir, t.name, 0777) < 0 ? -errno : 0, t.path);
+        reply_result(q, mkdirat(t.dir, t.name, web_new_mode(w, t.dir)) < 0 ? -errno : 0, t.path);
 }
 
 /* ---- rename and move ---- */

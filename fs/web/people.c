@@ -21,6 +21,9 @@ void people_refresh_locked(struct people *p)
     char why[VS_WHY_BYTES];
     int r;
 
+    /* Only the server can read the file. It has just done so for the same request. */
+    if (caller_current()->kind != CALLER_SERVER)
+        return;
     text_file_stamp(p->users_file, &now);
     if (p->is_loaded && memcmp(&now, &p->seen, sizeof(now)) == 0)
         return;
@@ -106,37 +109,54 @@ bool people_session_key(const struct http_req *q, uint8_t ret[SESSION_KEY_BYTES]
 
 /* ---- who asks ---- */
 
-static bool has_link(const struct people *p, const struct http_req *q, int64_t *ret_until_s)
+static void find_session(struct people *p, struct http_req *q, struct person *ret)
 {
-    const char *film = http_req_query(q, "film"), *link = http_req_query(q, "link");
+    uint8_t key[SESSION_KEY_BYTES];
+    const struct user *user = NULL;
+    VS_LOCK_SCOPE(&p->lock);
 
-    return film != NULL && link != NULL && p->users.count > 0 &&
-           film_link_is_valid(p->users.link_key, film, link,
-                              vs_real_ns(&vs_clock_system) / VS_NS_PER_S, ret_until_s);
+    people_refresh_locked(p);
+    if (people_session_key(q, key))
+        user = sessions_find(&p->sessions, &p->users, key, vs_now_ns(&vs_clock_system));
+    if (user == NULL)
+        return;
+    ret->role = user->role;
+    ret->manages = user->role == USER_ADMINISTER;
+    ret->caller = caller_of_name(user->unix_user);
+    memcpy(ret->name, user->name, sizeof(ret->name));
 }
 
 void people_find(struct http_req *q, struct person *ret)
 {
     const struct web *w = http_req_arg(q);
-    struct people *p = w->people;
-    uint8_t key[SESSION_KEY_BYTES];
-    const struct user *user = NULL;
+    const char *film = http_req_query(q, "film");
 
-    *ret = (struct person){ .role = USER_ADMINISTER, .manages = p == NULL && w->manages };
-    if (p == NULL)
+    *ret = (struct person){ .caller.kind = CALLER_UNKNOWN };
+    if (w->people == NULL) {
+        ret->role = USER_ADMINISTER;
+        ret->manages = w->manages;
+        ret->caller = caller_of_socket(http_req_fd(q));
         return;
-    ret->role = 0;
-    VS_LOCK_SCOPE(&p->lock);
-    people_refresh_locked(p);
-    if (people_session_key(q, key))
-        user = sessions_find(&p->sessions, &p->users, key, vs_now_ns(&vs_clock_system));
-    if (user != NULL) {
-        ret->role = user->role;
-        ret->manages = user->role == USER_ADMINISTER;
-        memcpy(ret->name, user->name, sizeof(ret->name));
     }
-    if (has_link(p, q, &ret->link_until_s))
-        ret->film = http_req_query(q, "film");
+    find_session(w->people, q, ret);
+    /* A stream link, which names its user, is valid only for the file itself. */
+    if (http_req_query(q, "user") == NULL &&
+        people_has_link(w->people, q, film, &ret->link_until_s, &ret->link_caller))
+        ret->film = film;
+}
+
+struct caller people_caller(struct http_req *q)
+{
+    struct people *p = ((struct web *)http_req_arg(q))->people;
+    const char *path = http_req_query(q, "path");
+    struct person who;
+
+    people_find(q, &who);
+    if (who.role != 0)
+        return who.caller;
+    if (who.film != NULL || people_has_link(p, q, path, &who.link_until_s, &who.link_caller))
+        return who.link_caller;
+    return who.caller;
 }
 
 /* ---- who may use a route ---- */
@@ -157,6 +177,16 @@ static bool refuse(struct http_req *q, const struct person *who, enum user_role 
     return false;
 }
 
+static bool may_write(struct http_req *q, const struct person *who)
+{
+    if (caller_can_write(&who->caller))
+        return true;
+    http_reply_error(q, 403, "denied",
+                     "The web server does not run as root, so it cannot make changes as your Unix "
+                     "user. Use the mounted folder instead.");
+    return false;
+}
+
 static bool may(struct http_req *q, enum user_role role)
 {
     struct person who;
@@ -167,7 +197,10 @@ static bool may(struct http_req *q, enum user_role role)
 
 bool people_may_upload(struct http_req *q)
 {
-    return may(q, USER_UPLOAD);
+    struct person who;
+
+    people_find(q, &who);
+    return who.role >= USER_UPLOAD ? may_write(q, &who) : refuse(q, &who, USER_UPLOAD);
 }
 
 bool people_is_user(struct http_req *q)
@@ -185,7 +218,7 @@ void people_who_watch(struct http_req *q)
 
 void people_who_upload(struct http_req *q)
 {
-    (void)may(q, USER_UPLOAD);
+    (void)people_may_upload(q);
 }
 
 void people_who_administer(struct http_req *q)
@@ -204,6 +237,8 @@ void people_who_manage(struct http_req *q)
         http_reply_error(q, 403, "disabled",
                          "This action is disabled without sign-in. Start the web interface with "
                          "--web-users FILE, or with --web-manage.");
+    else
+        (void)may_write(q, &who);
 }
 
 void people_with_film(struct http_req *q)

@@ -21,7 +21,7 @@
 
 #include "common/base/err.h"
 #include "common/http/server.h"
-#include "fs/web/users.h"
+#include "fs/web/caller.h"
 
 struct people;
 
@@ -48,6 +48,9 @@ http_req_fn people_everybody;
 bool people_may_upload(struct http_req *q);
 /* Whether the caller may see the whole library, unlike the holder of a link. Sends no reply. */
 bool people_is_user(struct http_req *q);
+/* Whose file permissions apply: the local user who has connected if there is no sign-in; otherwise
+ * the Unix user of the signed-in user, or else of whoever made the link. */
+struct caller people_caller(struct http_req *q);
 
 extern const struct http_route web_people_routes[];
 extern const unsigned web_people_routes_count;

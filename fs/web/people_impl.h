@@ -33,6 +33,7 @@ struct person {
     bool manages;               /* may use destructive actions */
     const char *film;           /* the film that the request has a valid link to, or NULL */
     int64_t link_until_s;
+    struct caller caller, link_caller; /* of the session, and of the link */
 };
 
 /* Find out who has sent the request. Without struct people everybody has the highest role. */
@@ -46,6 +47,15 @@ void people_refresh_locked(struct people *p);
 void people_cookie_name(const struct http_req *q, char ret[PEOPLE_COOKIE_BYTES]);
 /* Read the key of the session from the cookie. False: there is none. */
 bool people_session_key(const struct http_req *q, uint8_t ret[SESSION_KEY_BYTES]);
+
+enum link_kind { LINK_SHARE, LINK_STREAM };
+/* Get the key that signs the links of user `name`, and the caller that they act as. With NULL it is
+ * the key of the users file, and the server. -EACCES: there is no such user. */
+int people_link_key(struct people *p, enum link_kind kind, const char *name,
+                    uint8_t ret[SECRET_BYTES], struct caller *ret_caller);
+/* Say whether the request has a valid share or stream link to `path`. */
+bool people_has_link(struct people *p, const struct http_req *q, const char *path,
+                     int64_t *ret_until_s, struct caller *ret_caller);
 
 /* POST /api/stream-link */
 http_req_fn people_stream_link_run;

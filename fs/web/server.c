@@ -11,6 +11,7 @@
 #include "fs/mount/point/mount_point.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
+#include <mntent.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -64,6 +65,22 @@ static dev_t device_of(const char *mountpoint)
     return w.device;
 }
 
+static bool allows_others(const char *mountpoint)
+{
+    FILE *mounts = setmntent("/proc/self/mounts", "re");
+    char text[4 * WEB_PATH_BYTES];
+    struct mntent m;
+    bool allows = false;
+
+    if (mounts == NULL)
+        return false;
+    while (getmntent_r(mounts, &m, text, sizeof(text)) != NULL)
+        if (strcmp(m.mnt_dir, mountpoint) == 0)
+            allows = hasmntopt(&m, "allow_other") != NULL;
+    endmntent(mounts);
+    return allows;
+}
+
 /* Start the HTTP server, with sign-in if it is demanded: as an option, or because other machines
  * can reach the address. */
 static int serve(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES])
@@ -104,8 +121,13 @@ static int serve(const struct web_config *config, uint16_t *ret_port, char why[V
 int web_server_start(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES])
 {
     const char *colon = strrchr(config->listen, ':');
+    mode_t mask = umask(0);
     int r;
 
+    umask(mask & ~(mode_t)S_IWGRP);
+    web.group_umask = mask & S_IWGRP;
+    web.is_private = config->is_private;
+    web.excludes_others = !allows_others(config->mountpoint);
     web.mountpoint = config->mountpoint;
     web.manages = config->manages;
     catalog_init(&web.catalog);

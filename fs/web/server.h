@@ -18,7 +18,8 @@ struct web_config {
     /* Demand sign-in on loopback, too. Where other machines can reach the page it is always
      * demanded. */
     bool always_sign_in;
-    bool manages; /* allow destructive actions even without sign-in */
+    bool is_private; /* the mount was made for this server */
+    bool manages;    /* allow destructive actions even without sign-in */
 };
 
 /* Start the server. *ret_port is its port. It needs no answer of the mount, which may still be

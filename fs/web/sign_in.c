@@ -244,8 +244,11 @@ static void link_answer(struct web *w, struct http_req *q)
     int64_t until_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S + seconds;
     char path[WEB_PATH_BYTES], link[FILM_LINK_BYTES];
     uint8_t key[SECRET_BYTES];
+    char name[WEB_PATH_ENCODED_BYTES];
+    struct person who;
     struct vs_json *j;
     struct stat st;
+    bool is_tied;
     int fd, r;
 
     if (!web_get_path(q, path))
@@ -257,20 +260,23 @@ static void link_answer(struct web *w, struct http_req *q)
                              : "Give the link's lifetime: valid=12h or 7d, up to 366d.");
         return;
     }
-    fd = web_open(w, path, O_PATH);
+    fd = web_open(w, path, O_RDONLY | O_NONBLOCK);
     r = fd < 0 ? fd : web_check_file(fd, &st);
     if (fd >= 0)
         close(fd);
-    if (r == 0) {
-        VS_LOCK_SCOPE(&w->people->lock);
-        memcpy(key, w->people->users.link_key, sizeof(key));
-    }
+    people_find(q, &who);
+    is_tied = caller_current()->kind != CALLER_SERVER;
+    if (r == 0)
+        r = people_link_key(w->people, LINK_SHARE, is_tied ? who.name : NULL, key, &who.caller);
     if (r == 0)
         r = film_link_make(key, path, until_s, link);
     if (r < 0) {
         web_reply_error(q, r, path);
         return;
     }
+    web_path_encode(who.name, name);
+    if (is_tied)
+        snprintf(link + strlen(link), sizeof(link) - strlen(link), "&by=%.200s", name);
     j = vs_json_object();
     vs_json_set_text(j, "link", link);
     vs_json_set_u64(j, "until_s", (uint64_t)until_s);

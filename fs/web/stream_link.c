@@ -5,7 +5,8 @@
  *
  * A user's link is signed like a share link (fs/web/film_link.h), but with a key derived from the
  * user's name and password hash. So it is valid for nothing else, and ends with the user's access.
- * The holder of a share link gets that same link, without `user`. Failure mode: 401.
+ * The holder of a share link gets that same link, without `user`. A share link of a user who is
+ * tied to a Unix user has `by=NAME`, and a key of that user too. Failure mode: 401.
  *
  * Threads: any. */
 #include "common/base/cleanup.h"
@@ -25,14 +26,14 @@ static int64_t now_s(void)
     return vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
 }
 
-/* The key of a user's stream links; that of share links if `name` is NULL. */
-static int signing_key(struct people *p, const char *name, uint8_t ret[SECRET_BYTES])
+int people_link_key(struct people *p, enum link_kind kind, const char *name,
+                    uint8_t ret[SECRET_BYTES], struct caller *ret_caller)
 {
     /* The text that a share link signs begins with a digit, so none can equal this. */
     struct {
         char purpose[8], name[USER_NAME_BYTES];
         uint8_t hash[SECRET_BYTES];
-    } input = { .purpose = "stream" };
+    } input = { .purpose = "" };
     const struct user *user;
     VS_LOCK_SCOPE(&p->lock);
 
@@ -41,46 +42,65 @@ static int signing_key(struct people *p, const char *name, uint8_t ret[SECRET_BY
         return -EACCES;
     if (name == NULL) {
         memcpy(ret, p->users.link_key, SECRET_BYTES);
+        *ret_caller = caller_server;
         return 0;
     }
     user = users_find(&p->users, name);
     if (user == NULL)
         return -EACCES;
+    *ret_caller = caller_of_name(user->unix_user);
+    snprintf(input.purpose, sizeof(input.purpose), "%s", kind == LINK_STREAM ? "stream" : "share");
     snprintf(input.name, sizeof(input.name), "%s", user->name);
-    memcpy(input.hash, user->hash, sizeof(input.hash));
+    if (kind == LINK_STREAM)
+        memcpy(input.hash, user->hash, sizeof(input.hash));
     return secret_sign(p->users.link_key, &input, sizeof(input), ret);
+}
+
+bool people_has_link(struct people *p, const struct http_req *q, const char *path,
+                     int64_t *ret_until_s, struct caller *ret_caller)
+{
+    const char *link = http_req_query(q, "link"), *user = http_req_query(q, "user");
+    uint8_t key[SECRET_BYTES];
+
+    return p != NULL && path != NULL && link != NULL &&
+           people_link_key(p, user != NULL ? LINK_STREAM : LINK_SHARE,
+                           user != NULL ? user : http_req_query(q, "by"), key, ret_caller) == 0 &&
+           film_link_is_valid(key, path, link, now_s(), ret_until_s);
 }
 
 void people_with_stream_link(struct http_req *q)
 {
     struct people *p = ((struct web *)http_req_arg(q))->people;
-    const char *path = http_req_query(q, "path"), *link = http_req_query(q, "link");
-    uint8_t key[SECRET_BYTES];
+    struct caller caller;
     int64_t until_s;
 
-    if (p == NULL || path == NULL || link == NULL ||
-        signing_key(p, http_req_query(q, "user"), key) < 0 ||
-        !film_link_is_valid(key, path, link, now_s(), &until_s))
+    if (!people_has_link(p, q, http_req_query(q, "path"), &until_s, &caller))
         people_who_watch(q);
 }
 
 /* Write the arguments that prove the caller's access to `path`. */
-static int make_proof(struct people *p, const struct person *who, const char *path, int64_t until_s,
-                      char ret[FILM_LINK_BYTES])
+static int make_proof(struct http_req *q, const struct person *who, const char *path,
+                      int64_t until_s, char ret[FILM_LINK_BYTES])
 {
+    struct people *p = ((struct web *)http_req_arg(q))->people;
+    const char *signer = who->role != 0 ? who->name : http_req_query(q, "by");
     char link[FILM_LINK_BYTES], name[WEB_PATH_ENCODED_BYTES];
     uint8_t key[SECRET_BYTES];
+    struct caller caller;
     int r = who->role != 0 || (who->film != NULL && strcmp(who->film, path) == 0) ? 0 : -EACCES;
 
     if (r == 0)
-        r = signing_key(p, who->role != 0 ? who->name : NULL, key);
+        r = people_link_key(p, who->role != 0 ? LINK_STREAM : LINK_SHARE, signer, key, &caller);
     if (r == 0)
         r = film_link_make(key, path, until_s, link);
     if (r < 0)
         return r;
-    web_path_encode(who->name, name);
+    web_path_encode(signer != NULL ? signer : "", name);
     snprintf(ret, FILM_LINK_BYTES, "%.128s%s%.256s", strrchr(link, '&'),
-             who->role != 0 ? "&user=" : "", name);
+             who->role != 0   ? "&user="
+             : signer != NULL ? "&by="
+                              : "",
+             name);
     return 0;
 }
 
@@ -99,7 +119,7 @@ void people_stream_link_run(struct http_req *q)
         return;
     people_find(q, &who);
     until_s = who.role != 0 ? now_s() + STREAM_LINK_VALID_S : who.link_until_s;
-    r = p != NULL ? make_proof(p, &who, path, until_s, proof) : 0;
+    r = p != NULL ? make_proof(q, &who, path, until_s, proof) : 0;
     web_path_encode(path, encoded);
     slash = strrchr(encoded, '/'); /* Players show the last part of the URL as the title. */
     if (r == 0 && asprintf(&link, "/stream/%s?path=%s%s", slash != NULL ? slash + 1 : encoded,

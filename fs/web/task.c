@@ -7,13 +7,16 @@
 #include "common/base/err.h"
 #include "fs/mount/report/control.h"
 #include "fs/web/web.h"
+#include "meta/model/acl.h"
 #include <fcntl.h>
 #include <linux/openat2.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #define READ_ALL_BYTES_MAX   (64u << 20)
@@ -24,13 +27,20 @@ struct web_task {
     struct web *w;
     struct http_req *q;
     web_fn *fn;
+    struct caller caller;
 };
 
 static void task_run(struct vs_job *job)
 {
     struct web_task *t = vs_container_of(job, struct web_task, job);
 
-    t->fn(t->w, t->q);
+    if (caller_assume(&t->caller) == 0)
+        t->fn(t->w, t->q);
+    else
+        http_reply_error(t->q, 403, "denied",
+                         "The web server cannot act as your Unix user; ask an administrator "
+                         "whether that account exists.");
+    (void)caller_assume(&caller_server);
     atomic_fetch_sub(&t->w->tasks, 1);
     free(t);
 }
@@ -47,11 +57,26 @@ void web_start(struct http_req *q, web_fn *fn)
         http_reply_error(q, 503, "busy", "Too many concurrent requests; retry in a second.");
         return;
     }
-    *t = (struct web_task){ .w = w, .q = q, .fn = fn };
+    *t = (struct web_task){ .w = w, .q = q, .fn = fn, .caller = people_caller(q) };
     vs_exec_run(w->exec, &t->job, task_run);
 }
 
-int web_open_folder(const struct web *w)
+/* Check that the caller can reach the mount by its path. */
+static int check_mount_point(const struct web *w)
+{
+    VS_AUTO_FD int root = -1;
+
+    if (w->is_private || caller_current()->kind == CALLER_SERVER)
+        return 0;
+    if (w->excludes_others && (caller_is_checked() || geteuid() == 0))
+        return -EACCES;
+    if (!caller_is_checked())
+        return 0;
+    root = open("/", O_PATH | O_CLOEXEC);
+    return caller_check_parents(root, w->mountpoint + 1);
+}
+
+static int open_folder(const struct web *w)
 {
     /* A private copy of the mount does not prevent an unmount, but only root may make one. For
      * others the mount is busy during the request. */
@@ -68,7 +93,60 @@ int web_open_folder(const struct web *w)
     return r;
 }
 
-static int open_beneath(int folder, const char *path, int flags, uint64_t links)
+int web_open_folder(const struct web *w)
+{
+    struct caller caller = *caller_current();
+    int r = check_mount_point(w), fd;
+
+    if (r < 0 || !w->is_private || caller.kind == CALLER_SERVER)
+        return r < 0 ? r : open_folder(w);
+    (void)caller_assume(&caller_server);
+    fd = open_folder(w);
+    r = caller_assume(&caller);
+    if (r < 0 && fd >= 0)
+        close(fd);
+    return r < 0 ? r : fd;
+}
+
+static ssize_t path_of(int fd, char ret[WEB_PATH_BYTES])
+{
+    char link[32];
+    ssize_t n;
+
+    snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+    n = readlink(link, ret, WEB_PATH_BYTES);
+    if (n < 0 || n == WEB_PATH_BYTES)
+        return -ENAMETOOLONG;
+    ret[n] = '\0';
+    return n;
+}
+
+int web_real_path(int folder, int fd, char ret[WEB_PATH_BYTES])
+{
+    char root[WEB_PATH_BYTES];
+    ssize_t skip = path_of(folder, root), len = path_of(fd, ret);
+
+    if (skip < 0 || len < skip || memcmp(root, ret, (size_t)skip) != 0)
+        return -ENAMETOOLONG;
+    skip += ret[skip] == '/';
+    memmove(ret, ret + skip, (size_t)(len - skip) + 1);
+    return 0;
+}
+
+mode_t web_new_mode(const struct web *w, int dir)
+{
+    const mode_t shared = S_ISGID | S_IWGRP;
+    struct stat st;
+    char link[32];
+
+    snprintf(link, sizeof(link), "/proc/self/fd/%d", dir);
+    if ((fstat(dir, &st) == 0 && (st.st_mode & shared) == shared) ||
+        getxattr(link, ACL_DEFAULT_XATTR, NULL, 0) > 0)
+        return 0777;
+    return 0777 & ~w->group_umask;
+}
+
+static int open_unchecked(int folder, const char *path, int flags, uint64_t links)
 {
     struct open_how how = { .flags = (uint64_t)(flags | O_CLOEXEC),
                             .mode = (flags & O_CREAT) != 0 ? 0666 : 0,
@@ -76,6 +154,28 @@ static int open_beneath(int folder, const char *path, int flags, uint64_t links)
     int fd = (int)syscall(SYS_openat2, folder, path[0] != '\0' ? path : ".", &how, sizeof(how));
 
     return fd < 0 ? -errno : fd;
+}
+
+/* Every path of a request is opened here. */
+static int open_beneath(int folder, const char *path, int flags, uint64_t links)
+{
+    char real[WEB_PATH_BYTES];
+    int fd, r;
+
+    if (!caller_is_checked())
+        return open_unchecked(folder, path, flags, links);
+    r = (flags & O_ACCMODE) == O_RDONLY ? caller_check_parents(folder, path) : -EACCES;
+    fd = r < 0 ? r : open_unchecked(folder, path, flags, links);
+    if (fd < 0)
+        return fd;
+    r = web_real_path(folder, fd, real);
+    if (r == 0 && strcmp(real, path) != 0)
+        r = caller_check_parents(folder, real);
+    if (r == 0 && (flags & O_PATH) == 0)
+        r = caller_check_file(fd, R_OK);
+    if (r < 0)
+        close(fd);
+    return r < 0 ? r : fd;
 }
 
 int web_open_no_links(int folder, const char *path, int flags)
@@ -163,8 +263,7 @@ void web_reply_error(struct http_req *q, int err, const char *path)
         break;
     case -EACCES:
     case -EPERM:
-        http_reply_error(q, 403, "denied", "'%.300s' is not readable by the web server's user.",
-                         path);
+        http_reply_error(q, 403, "denied", "You have no permission to read '%.300s'.", path);
         break;
     case -EISDIR:
         http_reply_error(q, 400, "folder", "'%.300s' is a folder; use /api/list.", path);

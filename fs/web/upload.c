@@ -34,6 +34,7 @@ struct web_upload {
     struct vs_list link;
     struct web_upload_state s;
     const struct web *web;
+    struct caller owner; /* Each job assumes it. After a failure, no path can be opened. */
     char id[WEB_UPLOAD_ID_BYTES];
     char path[WEB_PATH_BYTES];
     int64_t modified_ms;
@@ -75,6 +76,7 @@ static void remove_job(struct vs_job *job)
     struct web_upload *u = vs_container_of(job, struct web_upload, job);
     struct web_upload_place p = place_of(u);
 
+    (void)caller_assume(&u->owner);
     if (u->s.fd >= 0)
         close(u->s.fd);
     web_upload_file_remove(&p);
@@ -102,12 +104,12 @@ void web_upload_put(struct web_upload *u)
 }
 
 /* Return an upload with a reference, or NULL. The caller holds the lock. */
-static struct web_upload *get_locked(const char *id)
+static struct web_upload *get_locked(const char *id, const struct caller *owner)
 {
     struct web_upload *u;
 
     vs_list_each (u, &all.list, link) {
-        if (strcmp(u->id, id) != 0 || u->s.given_up)
+        if (strcmp(u->id, id) != 0 || u->s.given_up || !caller_equals(&u->owner, owner))
             continue;
         u->s.requests++;
         return u;
@@ -115,11 +117,11 @@ static struct web_upload *get_locked(const char *id)
     return NULL;
 }
 
-struct web_upload *web_upload_get(const char *id)
+struct web_upload *web_upload_get(const char *id, const struct caller *owner)
 {
     VS_LOCK_SCOPE(&all.lock);
 
-    return get_locked(id);
+    return get_locked(id, owner);
 }
 
 /* ---- looking after idle uploads ---- */
@@ -143,6 +145,7 @@ static void care_job(struct vs_job *job)
     struct web_upload *u;
 
     if (now - all.swept_ns >= SWEEP_S * VS_NS_PER_S) {
+        (void)caller_assume(&caller_server);
         web_upload_files_sweep(all.web);
         all.swept_ns = now;
     }
@@ -208,6 +211,7 @@ static struct web_upload *make(const struct web *w, const char *path, const char
         return NULL;
     u->s = (struct web_upload_state){ .size = size, .fd = -1, .requests = 1 };
     u->web = w;
+    u->owner = *caller_current();
     u->modified_ms = modified_ms;
     snprintf(u->path, sizeof(u->path), "%s", path);
     vs_rand_system(chance, sizeof(chance));
@@ -228,7 +232,7 @@ int web_upload_new(const struct web *w, const char *path, const char *id, uint64
     r = start_locked(w);
     if (r < 0)
         return r;
-    u = id != NULL ? get_locked(id) : NULL;
+    u = id != NULL ? get_locked(id, caller_current()) : NULL;
     if (u != NULL && (u->s.size != size || strcmp(u->path, path) != 0)) {
         put_locked(u);
         return -EEXIST;
@@ -404,7 +408,8 @@ static void publish_job(struct vs_job *job)
     struct web_upload *u = vs_container_of(job, struct web_upload, job);
     int64_t waited_ns = now_ns() - u->named_ns;
     struct web_upload_place p = place_of(u);
-    bool known = web_upload_file_result(&p, u->ino, &u->result) == 1;
+    bool known =
+        caller_assume(&u->owner) == 0 && web_upload_file_result(&p, u->ino, &u->result) == 1;
 
     /* The inbox may report the refusal of an earlier file of that name until it has looked at this
      * one. */
@@ -428,6 +433,8 @@ static void write_job(struct vs_job *job)
     int r = slice != NULL ? u->piece.err : -ENOMEM;
     ssize_t n;
 
+    if (r == 0)
+        r = caller_assume(&u->owner);
     if (r == 0)
         r = begin_piece(u);
     u->piece.err = r;

@@ -3,7 +3,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
-#include "common/os/text_file.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inbox/rules.h"
 #include <errno.h>
@@ -16,9 +15,8 @@
 #include <sys/xattr.h>
 #include <time.h>
 
-#define INBOX                "inbox"
-#define INBOX_TEXT_BYTES_MAX (8u << 20)
-#define COMPARE_BYTES        (1u << 20)
+#define INBOX         "inbox"
+#define COMPARE_BYTES (1u << 20)
 
 /* ---- folders ---- */
 
@@ -28,6 +26,54 @@ static const char *name_of(const char *path)
     const char *slash = strrchr(path, '/');
 
     return slash != NULL ? slash + 1 : path;
+}
+
+/* Open the deepest folder of `path` that the library has; *ret_len is the length of its path. */
+static int destination_open(int root, const char *path, size_t *ret_len)
+{
+    char dir[WEB_PATH_BYTES];
+    int fd;
+
+    snprintf(dir, sizeof(dir), "%s", path);
+    do {
+        char *slash = strrchr(dir, '/');
+
+        *(slash != NULL ? slash : dir) = '\0';
+        fd = web_open_below(root, dir, O_PATH | O_DIRECTORY);
+    } while (fd < 0 && fd != -EACCES && dir[0] != '\0');
+    *ret_len = strlen(dir);
+    return fd;
+}
+
+int web_upload_file_resolve(const struct web *w, char path[WEB_PATH_BYTES])
+{
+    VS_AUTO_FD int root = web_open_folder(w);
+    char real[WEB_PATH_BYTES];
+    size_t len = 0, real_len;
+    VS_AUTO_FD int dir = root < 0 ? root : destination_open(root, path, &len);
+
+    /* Whoever may write to the inbox may add to the top of the library. */
+    if (dir < 0 || len == 0 || web_real_path(root, dir, real) < 0)
+        return dir == -EACCES ? dir : 0;
+    real_len = strlen(real);
+    if (real_len > 0 && faccessat(dir, ".", W_OK, AT_EACCESS) < 0 && errno == EACCES)
+        return -EACCES;
+    len += real_len == 0;
+    if (real_len + strlen(path + len) < WEB_PATH_BYTES) {
+        memmove(path + real_len, path + len, strlen(path + len) + 1);
+        memcpy(path, real, real_len);
+    }
+    return 0;
+}
+
+/* The mode of new folders, by their destination. */
+static mode_t new_mode(const struct web_upload_place *p)
+{
+    VS_AUTO_FD int root = web_open_folder(p->web);
+    size_t len;
+    VS_AUTO_FD int dir = destination_open(root, p->path, &len);
+
+    return web_new_mode(p->web, dir);
 }
 
 /* Open the folder of the file in the inbox. */
@@ -43,7 +89,7 @@ static int folder_open(const struct web_upload_place *p)
 }
 
 /* Like folder_open(), and make the folders that are missing. */
-static int folder_make(const struct web_upload_place *p)
+static int folder_make(const struct web_upload_place *p, mode_t mode)
 {
     int dir = folder_open(p);
     const char *at = p->path, *slash;
@@ -57,7 +103,7 @@ static int folder_make(const struct web_upload_place *p)
 
         if (name == NULL)
             return -ENOMEM;
-        if (mkdirat(above, name, 0777) < 0 && errno != EEXIST)
+        if (mkdirat(above, name, mode) < 0 && errno != EEXIST)
             return -errno;
         dir = openat(above, name, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
         if (dir < 0)
@@ -71,13 +117,14 @@ static int folder_make(const struct web_upload_place *p)
 int web_upload_file_open(const struct web_upload_place *p, uint64_t *ret_bytes)
 {
     char part[NS_NAME_BYTES_MAX + 1];
-    VS_AUTO_FD int dir = folder_make(p);
+    mode_t mode = new_mode(p);
+    VS_AUTO_FD int dir = folder_make(p, mode);
     int fd;
 
     if (dir < 0)
         return dir;
     web_upload_part_name(name_of(p->path), p->id, part);
-    fd = openat(dir, part, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0666);
+    fd = openat(dir, part, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, mode & 0666);
     if (fd < 0)
         return -errno;
     *ret_bytes = (uint64_t)lseek(fd, 0, SEEK_END);
@@ -161,7 +208,7 @@ void web_upload_file_remove(const struct web_upload_place *p)
 
 int web_upload_file_space(const struct web *w, uint64_t *ret_bytes)
 {
-    VS_AUTO_FD int fd = web_open(w, INBOX, O_RDONLY | O_DIRECTORY);
+    VS_AUTO_FD int fd = web_open(w, INBOX, O_PATH | O_DIRECTORY);
     struct statvfs st;
 
     if (fd < 0)
@@ -280,11 +327,10 @@ static int result_published(const struct vs_json *result, struct web_upload_resu
 int web_upload_file_result(const struct web_upload_place *p, uint64_t ino,
                            struct web_upload_result *ret)
 {
-    char file[WEB_PATH_BYTES];
-    VS_AUTO_FREE char *text = NULL;
+    VS_AUTO_FD int fd = -1;
+    struct vs_buf text = { 0 };
     const struct vs_json *e;
-    struct vs_json *inbox;
-    size_t len;
+    struct vs_json *inbox = NULL;
     int r;
 
     /* Looking for the film at its place makes the inbox publish it, and waits for that. */
@@ -293,9 +339,12 @@ int web_upload_file_result(const struct web_upload_place *p, uint64_t ino,
         snprintf(ret->path, sizeof(ret->path), "%s", p->path);
         return 1;
     }
-    snprintf(file, sizeof(file), "%s/.vstack/inbox", p->web->mountpoint);
-    if (text_file_load(file, INBOX_TEXT_BYTES_MAX, &text, &len) < 0 ||
-        vs_json_parse_report(text, len, &inbox) < 0)
+    fd = web_open(p->web, ".vstack/inbox", O_RDONLY);
+    r = fd < 0 ? fd : web_read_all(fd, &text);
+    if (r == 0)
+        r = vs_json_parse_report((const char *)text.data, text.len, &inbox);
+    vs_buf_close(&text);
+    if (r < 0)
         return 0;
     e = entry_find(p, inbox, "files", 0);
     r = e != NULL ? result_waits(p, inbox, e, ret) : 0;

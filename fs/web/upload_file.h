@@ -21,6 +21,9 @@ struct web_upload_place {
     const char *id;
 };
 
+/* Replace the symbolic links in the folders of `path`, which the inbox would not follow. -EACCES:
+ * the caller may not add to that folder. Other obstacles are left for the inbox to report. */
+int web_upload_file_resolve(const struct web *w, char path[WEB_PATH_BYTES]);
 /* Open the unfinished file to append to it. Without one it is created, and so are missing folders.
  * Returns a descriptor; *ret_bytes is the length of the file. */
 int web_upload_file_open(const struct web_upload_place *p, uint64_t *ret_bytes);

@@ -52,8 +52,7 @@ static const struct fault faults[] = {
     { -ENOSPC, 507, "full",
       "The library has no free space for this file: delete files or add a node, then resume." },
     { -EACCES, 403, "denied",
-      "The web server's user may not write to that folder of the inbox; permit it (chgrp, "
-      "chmod)." },
+      "You have no permission to write to the inbox, or to that folder in it." },
     { -EISDIR, 409, "folder", "The inbox has a folder of that name; choose another name." },
     { -ENOTDIR, 409, "folder",
       "A file has the name of one of the folders; choose another folder." },
@@ -166,7 +165,7 @@ static void post_begin(struct http_req *q)
         people_who_upload(q);
 }
 
-static void post_run(struct http_req *q)
+static void post_answer(struct web *w, struct http_req *q)
 {
     const char *id = http_req_query(q, "id"), *modified = http_req_query(q, "modified");
     uint64_t size = http_req_body_bytes(q), modified_ms = 0;
@@ -184,8 +183,12 @@ static void post_run(struct http_req *q)
         http_reply_error(q, 400, "id", "id must come from an earlier POST /upload.");
         return;
     }
-    r = web_upload_new(http_req_arg(q), path, id, size,
-                       modified != NULL ? (int64_t)modified_ms : -1, &u);
+    r = web_upload_file_resolve(w, path);
+    if (r < 0) {
+        http_reply_error(q, 403, "denied", "You have no permission to add '%.300s'.", path);
+        return;
+    }
+    r = web_upload_new(w, path, id, size, modified != NULL ? (int64_t)modified_ms : -1, &u);
     if (r < 0) {
         http_reply_error(q, r == -EEXIST ? 409 : 503, r == -EEXIST ? "id" : "busy",
                          r == -EEXIST
@@ -207,9 +210,12 @@ static void post_run(struct http_req *q)
         reply(u, q, r);
 }
 
+WEB_RUN(post)
+
 static struct web_upload *find(struct http_req *q)
 {
-    struct web_upload *u = web_upload_get(http_req_tail(q));
+    struct caller caller = people_caller(q);
+    struct web_upload *u = web_upload_get(http_req_tail(q), &caller);
 
     http_req_set_state(q, u);
     if (u == NULL)

@@ -11,6 +11,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,6 +21,7 @@
 #define FILE_NAME          "web-users"
 #define FILE_BYTES_MAX     (1u << 20)
 #define LINE_BYTES         512
+#define PASSWD_BYTES       16384
 #define WORDS              9
 #define PASSWORD_BYTES_MIN 8
 #define PASSWORD_BYTES_MAX 1024
@@ -160,6 +162,14 @@ static int line_take(struct users *u, const char *from, size_t len, bool *has_ke
         *has_key = true;
         return hex_is(words[1], u->link_key, SECRET_BYTES) ? 0 : -EINVAL;
     }
+    if (count == 3 && strcmp(words[0], "unix") == 0) {
+        struct user *known = users_find(u, words[1]);
+
+        if (known == NULL || !name_is_valid(words[2]))
+            return -EINVAL;
+        snprintf(known->unix_user, sizeof(known->unix_user), "%s", words[2]);
+        return 0;
+    }
     if (count != WORDS || strcmp(words[0], "user") != 0 || !user_from_words(words, &user) ||
         users_find(u, user.name) != NULL)
         return -EINVAL;
@@ -201,6 +211,9 @@ static char *print(const struct users *u)
         at += (size_t)snprintf(text + at, size - at, "user %s %s scrypt %u %u %u %s %s\n",
                                user->name, user_role_word(user->role), user->cost.log_n,
                                user->cost.r, user->cost.p, salt, hash);
+        if (user->unix_user[0] != '\0')
+            at +=
+                (size_t)snprintf(text + at, size - at, "unix %s %s\n", user->name, user->unix_user);
     }
     return text;
 }
@@ -322,6 +335,8 @@ int users_set(struct users *u, const char *name, enum user_role role, const char
                           PASSWORD_BYTES_MIN);
     snprintf(user.name, sizeof(user.name), "%s", name);
     user.role = role != 0 ? role : known != NULL ? known->role : USER_WATCH;
+    if (known != NULL)
+        memcpy(user.unix_user, known->unix_user, sizeof(user.unix_user));
     vs_rand_system(user.salt, sizeof(user.salt));
     r = secret_hash(password, user.salt, &user.cost, user.hash);
     if (r == 0 && known != NULL)
@@ -345,6 +360,34 @@ int users_set_role(struct users *u, const char *name, enum user_role role, char 
         return no_user(name, why);
     user->role = role;
     return 0;
+}
+
+int users_set_unix_user(struct users *u, const char *name, const char *unix_user,
+                        char why[VS_WHY_BYTES])
+{
+    struct user *user = users_find(u, name);
+    struct passwd entry, *found = NULL;
+    char text[PASSWD_BYTES];
+
+    if (user == NULL)
+        return no_user(name, why);
+    if (name_is_valid(unix_user))
+        (void)getpwnam_r(unix_user, &entry, text, sizeof(text), &found);
+    if (found == NULL && unix_user[0] != '\0')
+        return vs_explain(-EINVAL, why, "there is no Unix user '%.64s' on this machine", unix_user);
+    snprintf(user->unix_user, sizeof(user->unix_user), "%s", unix_user);
+    return 0;
+}
+
+struct vs_json *user_json(const struct user *user)
+{
+    struct vs_json *j = vs_json_object();
+
+    vs_json_set_text(j, "name", user->name);
+    vs_json_set_text(j, "role", user_role_word(user->role));
+    if (user->unix_user[0] != '\0')
+        vs_json_set_text(j, "unix_user", user->unix_user);
+    return j;
 }
 
 int users_remove(struct users *u, const char *name, char why[VS_WHY_BYTES])

@@ -2,6 +2,7 @@
  *
  *   links KEY
  *   user NAME ROLE scrypt LOG_N R P SALT HASH
+ *   unix NAME UNIX_USER        optional, after the line of that user
  *
  * KEY, SALT and HASH are hex digits. The file has the mode 0600, or it is refused.
  *
@@ -10,6 +11,7 @@
 #define VS_FS_WEB_USERS_H
 
 #include "common/base/err.h"
+#include "common/base/json.h"
 #include "common/crypt/secret.h"
 
 #define USERS_MAX        1000
@@ -25,6 +27,7 @@ enum user_role {
 
 struct user {
     char name[USER_NAME_BYTES];
+    char unix_user[USER_NAME_BYTES]; /* whose file permissions apply; "": the server's */
     enum user_role role;
     struct secret_cost cost;
     uint8_t salt[SECRET_SALT_BYTES], hash[SECRET_BYTES];
@@ -66,7 +69,13 @@ int users_set(struct users *u, const char *name, enum user_role role, const char
               char why[VS_WHY_BYTES]);
 /* Give a user another role. Sessions go on with it. */
 int users_set_role(struct users *u, const char *name, enum user_role role, char why[VS_WHY_BYTES]);
+/* Tie a user to an existing Unix user; "" unties. */
+int users_set_unix_user(struct users *u, const char *name, const char *unix_user,
+                        char why[VS_WHY_BYTES]);
 int users_remove(struct users *u, const char *name, char why[VS_WHY_BYTES]);
+
+/* Describe a user without the secrets. */
+struct vs_json *user_json(const struct user *user);
 
 /* Say whether the password is that of `user`. NULL is nobody: it takes the same time, and is false.
  * It takes the memory and time that the user's cost says. */

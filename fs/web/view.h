@@ -36,6 +36,7 @@ struct view {
     struct vs_job job;
     char id[VIEW_ID_BYTES];
     struct web *web;
+    struct caller caller;
     char path[WEB_PATH_BYTES], player[HANDLES_VIEW_BYTES];
     uint32_t from_ms, audio;
     enum cutter_audio_mode audio_mode;

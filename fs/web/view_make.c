@@ -46,8 +46,11 @@ int view_make(struct view *v, struct cutter *cutter)
                              .film = film_told,
                              .piece = film_piece };
     struct stat st;
-    int r = handles_get(v->web, v->player, v->path, &m.film);
+    int r = caller_assume(&v->caller);
 
+    if (r == 0)
+        r = handles_get(v->web, v->player, v->path, &m.film);
+    (void)caller_assume(&caller_server);
     if (r < 0)
         return r;
     if (fstat(m.film->fd, &st) < 0)

@@ -23,6 +23,7 @@
 struct extraction {
     struct vs_job job;
     struct http_req *q;
+    struct caller caller;
     char path[WEB_PATH_BYTES], cause[CUTTER_CAUSE_BYTES];
     struct cutter_view request;
     int fd;
@@ -101,14 +102,23 @@ static int load_text(struct extraction *e, uint64_t file_bytes)
     return r;
 }
 
+static int open_source(const struct extraction *e)
+{
+    int r = caller_assume(&e->caller);
+    VS_AUTO_FD int folder = r < 0 ? r : web_open_folder(http_req_arg(e->q));
+
+    r = folder < 0 ? folder : web_open_unwatched(folder, e->path);
+    (void)caller_assume(&caller_server);
+    return r;
+}
+
 static int extract(struct extraction *e)
 {
-    VS_AUTO_FD int folder = web_open_folder(http_req_arg(e->q));
     struct cutter *cutter = view_cutter();
     struct stat st;
     int r;
 
-    e->fd = folder < 0 ? folder : web_open_unwatched(folder, e->path);
+    e->fd = open_source(e);
     r = e->fd < 0 ? e->fd : web_check_file(e->fd, &st);
     if (r < 0)
         return r;
@@ -161,6 +171,7 @@ static bool read_query(struct http_req *q, struct extraction *e)
         return false;
     }
     e->q = q;
+    e->caller = people_caller(q);
     e->request = (struct cutter_view){ .from_ms = (uint32_t)from_s * 1000,
                                        .to_ms = (uint32_t)to_s * 1000,
                                        .stream = (uint32_t)track,

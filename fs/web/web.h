@@ -14,6 +14,7 @@
 #include "common/base/buf.h"
 #include "common/http/server.h"
 #include "common/os/exec.h"
+#include "fs/web/caller.h"
 #include "fs/web/catalog.h"
 #include "fs/web/handles.h"
 #include "fs/web/people.h"
@@ -33,6 +34,9 @@ struct web {
     struct people *people;  /* NULL: there is no sign-in */
     bool manages;           /* whether destructive actions are allowed without sign-in */
     bool tls;               /* whether browsers reach it by https:// */
+    bool is_private;        /* the mount exists only for this server, so its path is no barrier */
+    bool excludes_others;   /* the mount lacks allow_other */
+    mode_t group_umask;     /* S_IWGRP if the umask had that bit; see web_new_mode() */
     struct vs_exec *exec;
     atomic_uint tasks;
     struct catalog catalog;
@@ -43,7 +47,8 @@ struct web {
 
 /* Answers `q` exactly once, on a thread of the executor. It may wait for the mount. */
 typedef void web_fn(struct web *w, struct http_req *q);
-/* Run `fn` on the executor. With too many requests `q` is answered with 503. */
+/* Run `fn` on the executor, with the file permissions of whoever sent `q` (fs/web/caller.h). With
+ * too many requests `q` is answered with 503. */
 void web_start(struct http_req *q, web_fn *fn);
 /* Define NAME_run(), a route's `run` that starts NAME_answer(). */
 #define WEB_RUN(name)                                                                              \
@@ -58,6 +63,7 @@ bool web_get_flag(struct http_req *q, const char *name);
 
 /* Open a path of web_path_check() below the folder, which is "" itself, with flags of open(2).
  * Links that lead out of the folder or into .vstack, and other file systems in it, are refused.
+ * So is what the thread's caller may not open (fs/web/caller.h).
  * Returns a descriptor that the caller closes, or a negative errno; -ENOTCONN: the mount has ended.
  */
 int web_open(const struct web *w, const char *path, int flags);
@@ -67,6 +73,11 @@ int web_open_folder(const struct web *w);
 int web_open_below(int folder, const char *path, int flags);
 /* The same, but any symbolic link in the path gives -ELOOP. */
 int web_open_no_links(int folder, const char *path, int flags);
+/* Write the path of an open file relative to `folder`, without symbolic links. */
+int web_real_path(int folder, int fd, char ret[WEB_PATH_BYTES]);
+/* The mode for a new directory in `dir`; a file gets the same without the execute bits. The group
+ * may write if `dir` is shared with it: set-group-ID and writable, or with a default ACL. */
+mode_t web_new_mode(const struct web *w, int dir);
 /* Read the rest of a file whose size is not known in advance. */
 int web_read_all(int fd, struct vs_buf *ret);
 /* A time in nanoseconds since 1970, limited to the years that fit. */

@@ -47,6 +47,7 @@ int cli_web(struct cli_args *a)
     config.manages = a->web_manage;
     config.always_sign_in = a->web_users != NULL;
     config.users_file = users_file(a, users);
+    config.is_private = a->cluster != NULL;
     config.tls = a->web_tls;
     signal(SIGPIPE, SIG_IGN);
     if (web_server_start(&config, &port, why) < 0)
@@ -62,15 +63,23 @@ int cli_web(struct cli_args *a)
 
 struct change {
     const char *name;
-    enum user_role role; /* 0: as before */
-    const char *password;
+    enum user_role role;              /* 0: as before */
+    const char *password, *unix_user; /* NULL: as before */
 };
 
 static int set_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
 {
     const struct change *c = arg;
+    int r = users_set(u, c->name, c->role, c->password, why);
 
-    return users_set(u, c->name, c->role, c->password, why);
+    return r < 0 || c->unix_user == NULL ? r : users_set_unix_user(u, c->name, c->unix_user, why);
+}
+
+static int set_unix_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
+{
+    const struct change *c = arg;
+
+    return users_set_unix_user(u, c->name, c->unix_user, why);
 }
 
 static int set_role(struct users *u, void *arg, char why[VS_WHY_BYTES])
@@ -127,7 +136,7 @@ int cli_web_user_add(struct cli_args *a)
 {
     char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
     const char *file = users_file(a, usual);
-    struct change c = { .name = a->rest[0] };
+    struct change c = { .name = a->rest[0], .unix_user = a->unix_user };
     VS_AUTO_FREE char *password = NULL;
 
     if (a->role != NULL && !parse_role(a->role, &c.role))
@@ -144,7 +153,7 @@ int cli_web_user_add(struct cli_args *a)
 
 int cli_web_user_list(struct cli_args *a)
 {
-    struct vs_json *list = vs_json_array(), *one;
+    struct vs_json *list = vs_json_array();
     char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
     struct users u;
     int r = users_load(users_file(a, usual), &u, why);
@@ -155,11 +164,9 @@ int cli_web_user_list(struct cli_args *a)
                      why);
     for (size_t i = 0; r == 0 && i < u.count; i++) {
         if (!a->json)
-            printf("%-10s  %s\n", user_role_word(u.v[i].role), u.v[i].name);
-        one = vs_json_object();
-        vs_json_set_text(one, "name", u.v[i].name);
-        vs_json_set_text(one, "role", user_role_word(u.v[i].role));
-        vs_json_add(list, one);
+            printf("%-10s  %s%s%s\n", user_role_word(u.v[i].role), u.v[i].name,
+                   u.v[i].unix_user[0] != '\0' ? "  as " : "", u.v[i].unix_user);
+        vs_json_add(list, user_json(&u.v[i]));
     }
     if (r == 0 && a->json)
         r = cli_print_json(list);
@@ -174,6 +181,10 @@ int cli_web_user_change(struct cli_args *a)
     char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
     struct change c = { .name = a->rest[0] };
 
+    if (strcmp(a->subcommand, "unix") == 0) {
+        change = set_unix_user;
+        c.unix_user = a->rest_count > 1 ? a->rest[1] : "";
+    }
     if (change == set_role && !parse_role(a->rest[1], &c.role))
         return 1;
     return users_change(users_file(a, usual), why, change, &c) < 0 ? cli_fail("%s", why) : 0;

@@ -186,6 +186,7 @@ static const struct conf_option options[] = {
     { "--insecure-lan", conf_switch, AT(insecure_lan),
       "Allow addresses other than loopback without encryption." },
     { "--role ROLE", conf_text, AT(role), "One of watch, upload and administer." },
+    { "--unix-user USER", conf_text, AT(unix_user), "Access files as this Unix user." },
     { "--at URL", conf_text, AT(at), "Address of the web interface, to print a complete link." },
     { "--end-all", conf_switch, AT(end_all), "Revoke all links instead." },
     { NULL },

@@ -42,7 +42,7 @@ struct cli_args {
     const char *name, *address, *disks[CLI_DISKS_MAX];
     unsigned disk_count;
     bool no_mount;
-    const char *listen, *web_users, *web_tls, *role, *at;
+    const char *listen, *web_users, *web_tls, *web_hosts, *unix_user, *role, *at;
     bool insecure_lan, web_manage, end_all;
     struct bench_options bench;
     uint64_t seed; /* or CLI_NOT_GIVEN */

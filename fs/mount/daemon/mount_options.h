@@ -16,7 +16,7 @@ struct mount_options {
     struct vsfs_options fs;              /* for vsfs_start() */
     unsigned long flags;                 /* bits of enum mount_flag */
     char contexts[MOUNT_CONTEXTS_BYTES]; /* see mount_flags_add_context() */
-    const char *web, *web_users, *web_tls;
+    const char *web, *web_users, *web_tls, *web_hosts;
     bool insecure_lan, web_manage;
     struct key_source key;
     struct alert_config alerts;

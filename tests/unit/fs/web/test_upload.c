@@ -84,6 +84,7 @@ static int setup(void **state)
     assert_int_equal(stat(rig.dir, &st), 0);
     rig.web.mountpoint = rig.dir;
     rig.web.device = st.st_dev;
+    assert_int_equal(vs_exec_start(&rig.web.exec, "web", 2), 0);
     config.route_count = web_upload_routes_count;
     assert_int_equal(http_server_start(&rig.server, &config, why), 0);
     rig.port = http_server_port(rig.server);
@@ -94,6 +95,7 @@ static int teardown(void **state)
 {
     (void)state;
     http_server_stop(rig.server, 1000);
+    vs_exec_stop(rig.web.exec);
     temp_dir_remove(rig.dir);
     return 0;
 }

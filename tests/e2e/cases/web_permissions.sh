@@ -1,0 +1,118 @@
+#!/usr/bin/env bash
+# The web interface gives nobody more than the mount would: local users without sign-in, web users who are tied to
+# Unix users, the holders of their links, and the visitors of a server that is not root.
+. "$(dirname "$0")/../lib.sh"
+[ "$(id -u)" -eq 0 ] || skip "needs root, to act as other users"
+
+# Accounts that every Debian system has.
+as() { setpriv --reuid "$1" --regid "$(id -g "$1")" --init-groups -- "${@:2}"; }
+get() { # get PATH [CURL ARGUMENT...]: as the local user $who, with the cookie in $cookie
+    as "$who" curl -sS --max-time "$PATIENCE_S" -H "Cookie: $cookie" "${@:2}" "$url$1"
+}
+status_of() { get "$1" -o /dev/null -w '%{http_code}' "${@:2}"; }
+names() { get "$1" | jq -r '[.entries[].path] | sort | join(" ")'; }
+serve() { # serve USER ARGUMENT...: sets $url
+    rm -f "$WORK/ready"
+    setpriv --reuid "$1" --regid "$(id -g "$1")" --clear-groups --pdeathsig KILL -- \
+        "$WORK/vstackfs" web "$MNT" --listen 127.0.0.1:0 "${@:2}" >"$WORK/ready" &
+    await "$PATIENCE_S" grep -qs 'ready on' "$WORK/ready"
+    url=http://127.0.0.1:$(sed 's/.*://' "$WORK/ready")
+}
+reads_nothing_private() {
+    local path
+    for path in "/file?path=private.mp4" "/file?path=private.mp4&view=v" "/stream/x?path=private.mp4" \
+        "/view/info?path=private.mp4" "/view/open?path=private.mp4&player=v" "/view/subtitles?path=private.srt" \
+        "/view/subtitles?path=private.mp4&track=1" "/api/list?path=Closed" "/api/film?path=Closed/secret.mp4" \
+        "/file?path=Closed/secret.mp4" "/file?path=shortcut.mp4" "/frame?path=Closed/secret.mp4" \
+        "/view/related?path=Closed/secret.mp4" "/file?path=Closed/missing.mp4"; do
+        equal "$1: $path" "$(status_of "$path")" 403
+    done
+    equal "$1: a poster" "$(status_of "/frame?path=private.mp4")" 204
+    equal "$1: search" "$(names "/api/search?q=secret")" "Open/no-secret.mp4"
+    equal "$1: recent" "$(names /api/recent)" "Kids Open/no-secret.mp4 private.mp4 shortcut.mp4"
+    equal "$1: facts" "$(get "/api/film?path=private.mp4" | jq '.entries[0].duration_ms')" null
+    get "/file?path=Open/no-secret.mp4" | cmp - "$film"
+}
+
+chmod 755 "$CASE_DIR"
+cp "$VSTACKFS" "$WORK/vstackfs"
+vs_mount
+as games ls "$MNT" >/dev/null || skip "other users cannot reach $MNT"
+film=$(make_video mp4 small) cookie=
+mkdir -p "$MNT"/{Closed,Open,Shared,Unlisted/Inner}
+for name in private Closed/secret Open/no-secret Unlisted/Inner/secret; do install -m 644 "$film" "$MNT/$name.mp4"; done
+printf '1\n00:00:01,000 --> 00:00:02,000\nprivate\n' >"$MNT/private.srt"
+echo private >"$MNT/private.jpg"
+echo private >"$MNT/Closed/deleted.txt"
+rm "$MNT/Closed/deleted.txt"
+ln -s Closed/secret.mp4 "$MNT/shortcut.mp4"
+ln -s Shared "$MNT/Kids"
+chown man "$MNT"/private.* "$MNT/Closed"
+chmod 600 "$MNT"/private.*
+chmod 700 "$MNT/Closed"
+chmod 711 "$MNT/Unlisted"
+chgrp games "$MNT/Shared" "$MNT/inbox"
+chmod 2775 "$MNT/Shared" "$MNT/inbox"
+
+# ---- without sign-in -------------------------------------------------------------------------------
+
+serve root --web-manage
+who="man"
+get "/file?path=private.mp4&view=v" | cmp - "$film" # The server keeps it open for this player.
+equal "the owner's search" "$(names "/api/search?q=secret")" "Closed/secret.mp4 Open/no-secret.mp4"
+equal "the owner's trash" "$(get /api/trash | jq -r '.entries[].path')" Closed/deleted.txt
+equal "an upload without access to the inbox" "$(status_of "/upload?path=Closed/a.txt" -d text)" 403
+who=games
+reads_nothing_private "a local user"
+equal "another user's trash" "$(get /api/trash | jq '.entries | length')" 0
+get "/api/restore?path=Closed/deleted.txt" -d '' >/dev/null
+refute test -e "$MNT/Closed/deleted.txt"
+for path in "/upload?path=Closed/a.txt&size=1" "/upload?path=Open/a.txt&size=1" "/api/folder?path=Open/New" \
+    "/api/delete?path=Open" "/api/move?path=private.mp4&to=Shared/mine.mp4" \
+    "/api/redundancy?path=Open&scheme=replicate:3" "/api/drain?node=n1" /api/scrub /api/drill; do
+    equal "a local user: $path" "$(status_of "$path" -d '')" 403
+done
+id=$(get "/upload?path=Shared/b.txt&size=9" -d '' | jq -r .id)
+equal "another user's upload" "$(who="man" status_of "/upload/$id?offset=0" -d text)" 404
+equal "one's own upload" "$(status_of "/upload/$id" -X DELETE)" 204
+
+# ---- a web user who is tied to a Unix user ---------------------------------------------------------
+
+users=$WORK/users who=root
+"$VSTACKFS" web-user add anna --role administer --unix-user man --web-users "$users" <<<'correct horse'
+vs_refused "no Unix user 'no-such-user'" web-user unix anna no-such-user --web-users "$users"
+"$VSTACKFS" web-user unix anna games --web-users "$users"
+"$VSTACKFS" web-user add anna --web-users "$users" <<<'correct horse'
+equal "a new password keeps the tie" "$("$VSTACKFS" web-user list --json --web-users "$users" | jq -r '.[0].unix_user')" games
+serve root --web-users "$users"
+cookie=$(get /sign-in -D - -o /dev/null -d '{"name":"anna","password":"correct horse"}' | sed -n 's/^Set-Cookie: \([^;]*\).*/\1/p')
+reads_nothing_private "a tied user"
+equal "an upload through a symbolic link" "$(get "/upload?path=Kids/New/a.txt" -d text | jq -r .path)" Shared/New/a.txt
+get "/api/folder?path=Shared/Made" -d '' >/dev/null
+equal "what the group may change" "$(cd "$MNT/Shared" && stat -c '%U:%G %A' New/a.txt New Made | xargs)" \
+    "games:games -rw-rw-r-- games:games drwxrwsr-x games:games drwxrwsr-x"
+equal "an upload to a folder that is not shared" "$(get "/upload?path=top.txt" -d text | jq -r .path) $(stat -c %a "$MNT/top.txt")" "top.txt 644"
+
+equal "a link to a private file" "$(status_of "/api/link?path=private.mp4" -d '')" 403
+stream=$(get "/api/stream-link?path=private.mp4" -d '' | jq -r .link)
+link=$(get "/api/link?path=Shared/New/a.txt" -d '' | jq -r .link)
+link=${link#*\?} cookie=
+equal "a stream link to a private file" "$(status_of "$stream")" 403
+equal "a link" "$(get "/file?path=Shared/New/a.txt&$link")" text
+equal "its stream link" "$(get "$(get "/api/stream-link?path=Shared/New/a.txt&$link" -d '' | jq -r .link)")" text
+equal "a link without its user" "$(status_of "/file?path=Shared/New/a.txt&${link%&by=*}")" 401
+ln -sf ../../private.mp4 "$MNT/Shared/New/a.txt"
+equal "a link whose file now leads to a private one" "$(status_of "/file?path=Shared/New/a.txt&$link")" 403
+
+# ---- a server that cannot change its user ----------------------------------------------------------
+
+rm -r "$MNT/Shared/New" "$MNT/top.txt"
+serve man --web-manage
+who="man"
+get "/file?path=private.mp4&view=v" | cmp - "$film"
+who=games
+reads_nothing_private "a visitor of an unprivileged server"
+equal "a visitor's change" "$(status_of "/api/delete?path=Closed/secret.mp4" -d '') $(status_of "/upload?path=a.txt" -d text)" "403 403"
+get "/file/end?view=v" -d ""
+vs_umount
+echo "ok"
