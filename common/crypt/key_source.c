@@ -20,6 +20,15 @@ static const char *hint_of(const char *bytes, size_t len)
     if (memmem(bytes, len, "\r\n", 2) != NULL)
         return "; the key file has several lines with CRLF line ends: check that no editor has "
                "changed them";
+    if (len > 0 && bytes[len - 1] == '\n')
+        return "; the key file ends with a blank line, which counts as part of the key";
+    if (len > 0 && (bytes[0] == '#' || memmem(bytes, len, "\n#", 2) != NULL ||
+                    memmem(bytes, len, " #", 2) != NULL))
+        return "; the key file seems to have a comment, which counts as part of the key";
+    if (len > 0 && (bytes[len - 1] == '"' || bytes[len - 1] == '\''))
+        return "; the key file has quotes, which count as part of the key";
+    if (len > 0 && (bytes[0] == ' ' || bytes[len - 1] == ' ' || bytes[len - 1] == '\t'))
+        return "; the key file begins or ends with a space, which counts as part of the key";
     return "";
 }
 

@@ -164,6 +164,21 @@ void http_site_cert_show(struct http_site_cert *c, void *session)
     (void)gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, c->shown);
 }
 
+bool http_site_cert_has_name(struct http_site_cert *c, const char *name)
+{
+    gnutls_x509_crt_t cert;
+    gnutls_datum_t der;
+    bool has_name;
+    VS_LOCK_SCOPE(&c->lock);
+
+    if (gnutls_certificate_get_crt_raw(c->shown, 0, 0, &der) < 0 || gnutls_x509_crt_init(&cert) < 0)
+        return false;
+    has_name = gnutls_x509_crt_import(cert, &der, GNUTLS_X509_FMT_DER) == 0 &&
+               gnutls_x509_crt_check_hostname(cert, name) != 0;
+    gnutls_x509_crt_deinit(cert);
+    return has_name;
+}
+
 void http_site_cert_print(struct http_site_cert *c, char ret[SITE_CERT_PRINT_BYTES])
 {
     gnutls_datum_t pem = datum(c->chain);

@@ -14,6 +14,7 @@
 #define VS_COMMON_HTTP_SITE_CERT_H
 
 #include "common/base/err.h"
+#include <stdbool.h>
 
 #define SITE_CERT_CHAIN       "fullchain.pem"
 #define SITE_CERT_KEY         "privkey.pem"
@@ -31,6 +32,9 @@ void http_site_cert_close(struct http_site_cert *c);
 
 /* Write the SHA-256 fingerprint, as browsers show it, of the certificate that was loaded first. */
 void http_site_cert_print(struct http_site_cert *c, char ret[SITE_CERT_PRINT_BYTES]);
+
+/* Say whether the certificate that is in use was issued for this host name. */
+bool http_site_cert_has_name(struct http_site_cert *c, const char *name);
 
 /* ---- for common/http/mhd.c ---- */
 

@@ -35,6 +35,12 @@ bool catalog_shows(const char *name)
     return name[0] != '.' && (sidecar_type(name)->traits & FILE_UNLISTED) == 0;
 }
 
+static bool is_reserved(const char *dir, const char *name)
+{
+    return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 ||
+           (dir[0] == '\0' && (strcmp(name, "inbox") == 0 || strcmp(name, ".vstack") == 0));
+}
+
 static int dir_add(struct catalog_dir *d, const char *name, bool is_dir)
 {
     size_t name_bytes = strlen(name) + 1, key_bytes;
@@ -63,7 +69,7 @@ static int entry_order(const void *a, const void *b)
     return r != 0 ? r : strcmp(x->name, y->name);
 }
 
-int catalog_dir_read(int folder, const char *path, struct catalog_dir *ret)
+int catalog_dir_read(int folder, const char *path, bool all, struct catalog_dir *ret)
 {
     int fd = web_open_below(folder, path, O_RDONLY | O_DIRECTORY), r = 0;
     DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
@@ -84,8 +90,12 @@ int catalog_dir_read(int folder, const char *path, struct catalog_dir *ret)
             r = -errno;
             break;
         }
-        if (catalog_shows(e->d_name) && (path[0] != '\0' || strcmp(e->d_name, "inbox") != 0))
+        if (is_reserved(path, e->d_name))
+            continue;
+        if (all || catalog_shows(e->d_name))
             r = dir_add(ret, e->d_name, e->d_type == DT_DIR);
+        else
+            ret->hidden++;
     }
     closedir(dir);
     if (r == 0 && ret->count > 0)
@@ -161,7 +171,7 @@ static int dir_refresh(struct walk *w, struct catalog_dir *d)
     if (r == 0 && d->is_settled && d->ino == st.st_ino && d->changed_ns == changed_ns)
         return 0;
     if (r == 0)
-        r = catalog_dir_read(w->folder, w->path, &fresh);
+        r = catalog_dir_read(w->folder, w->path, false, &fresh);
     if (r == 0) {
         fresh.ino = st.st_ino;
         fresh.changed_ns = changed_ns;

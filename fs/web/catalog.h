@@ -25,6 +25,7 @@ struct catalog_entry {
 struct catalog_dir {
     struct catalog_entry *v;
     size_t count, cap;
+    size_t hidden; /* names that were left out by catalog_shows() */
     uint64_t ino;
     int64_t changed_ns; /* its ctime */
     bool is_settled;    /* any further change will alter the ctime */
@@ -34,8 +35,8 @@ struct catalog_dir {
 bool catalog_shows(const char *name);
 
 /* Read one directory below `folder` (fs/web/web.h). Subdirectories stay empty. Close *ret also
- * after an error. */
-int catalog_dir_read(int folder, const char *path, struct catalog_dir *ret);
+ * after an error. With `all`, catalog_shows() does not apply. */
+int catalog_dir_read(int folder, const char *path, bool all, struct catalog_dir *ret);
 void catalog_dir_close(struct catalog_dir *d);
 
 struct catalog {

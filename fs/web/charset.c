@@ -1,45 +1,44 @@
-/* Guesses the encoding of a text, and converts it with iconv(3). */
+/* Detects the encoding of a text with uchardet, and converts it with iconv(3). */
 #include "fs/web/charset.h"
 #include "common/base/utf8.h"
-#include <ctype.h>
 #include <errno.h>
 #include <iconv.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <uchardet/uchardet.h>
 
 #define SAMPLE_BYTES (64u << 10)
+#define FALLBACK     "WINDOWS-1252"
 #define REPLACEMENT  "\xef\xbf\xbd"
 
-enum script { LATIN, ALPHABET, IDEOGRAPHS };
-
-/* Of two with the same score, the first wins. */
-static const struct encoding {
-    const char *name;
-    enum script script;
-    const char *languages, *frequent;
-} encodings[] = {
-    { "CP1252", LATIN,
-      " en eng fr fra fre de deu ger es spa it ita pt por nl nld dut sv swe da dan no nor fi fin "
-      "is isl ice ",
-      "éèêàâçîôùìòüöäßñáíóúãåæøÉÀÄÖÜ¿¡’…“”" },
-    { "CP1250", LATIN,
-      " pl pol cs ces cze sk slk slo hu hun ro ron rum hr hrv sl slv sr srp bs bos ",
-      "ěščřžýáíéůúłąęśćżźńóőűöüăşţâîđČŠŽŁŚ…“”" },
-    { "CP1254", LATIN, " tr tur ", "ışğçöüâİŞÇÖÜ’…“”" },
-    { "CP1257", LATIN, " lt lit lv lav et est ", "" },
-    { "CP1251", ALPHABET, " ru rus uk ukr bg bul sr srp mk mkd mac be bel ", "оеаинтсрвлкмдпуяі" },
-    { "KOI8-R", ALPHABET, " ru rus ", "оеаинтсрвлкмдпуя" },
-    { "CP1253", ALPHABET, " el ell gre ", "αοιετνσςηυρπκμάέίό" },
-    { "CP1255", ALPHABET, " he heb ", "יוהלארתמבשנםע" },
-    { "CP1256", ALPHABET, " ar ara fa fas per ", "اليمونهرتبكأعد" },
-    { "CP874", ALPHABET, " th tha ", "านรอกเ่้งมยัวี" },
-    { "CP932", IDEOGRAPHS, " ja jpn ", "のいなたてしはにだっかでとんるすうれ、。" },
-    { "GB18030", IDEOGRAPHS, " zh zho chi chs ", "的我你是了不们这一他么在有个好来人说吗，。" },
-    { "BIG5", IDEOGRAPHS, " zh zho chi cht ", "的我你是了不們這一他麼在有個好來人說嗎，。" },
-    { "CP949", IDEOGRAPHS, " ko kor ", "이다는가요어고지하에그아나을니해" },
+/* The encodings that a language is written in, by uchardet's names; the most common one first. */
+static const struct {
+    const char *languages, *encodings[6];
+} usual[] = {
+    { " en eng fr fra fre de deu ger es spa it ita pt por nl nld dut sv swe da dan no nor fi fin "
+      "is "
+      "isl ice ",
+      { "WINDOWS-1252", "ISO-8859-15" } },
+    { " pl pol cs ces cze sk slk slo hu hun ro ron rum hr hrv sl slv bs bos ",
+      { "WINDOWS-1250", "ISO-8859-2", "ISO-8859-16", "IBM852" } },
+    { " tr tur ", { "WINDOWS-1254" } },
+    { " lt lit lv lav et est ", { "WINDOWS-1257", "ISO-8859-13", "ISO-8859-4" } },
+    { " ru rus uk ukr bg bul mk mkd mac be bel ",
+      { "WINDOWS-1251", "KOI8-R", "ISO-8859-5", "IBM866" } },
+    { " el ell gre ", { "WINDOWS-1253", "ISO-8859-7" } },
+    { " he heb ", { "WINDOWS-1255" } },
+    { " ar ara fa fas per ", { "WINDOWS-1256", "ISO-8859-6" } },
 };
-#define ENCODINGS (sizeof(encodings) / sizeof(encodings[0]))
+
+/* Windows' supersets of what uchardet reports. */
+static const char *const supersets[][2] = {
+    { "ISO-8859-1", "WINDOWS-1252" },
+    { "ISO-8859-9", "WINDOWS-1254" },
+    { "TIS-620", "CP874" },
+    { "SHIFT_JIS", "CP932" },
+    { "EUC-KR", "CP949" },
+};
 
 static int convert(const char *name, const uint8_t *text, size_t len, struct vs_buf *out,
                    size_t bytes_max)
@@ -104,64 +103,39 @@ static bool is_utf8(const uint8_t *text, size_t len)
     return invalid <= valid / 8;
 }
 
-/* In Latin scripts, most letters outside ASCII have an ASCII letter on at least one side. In the
- * double-byte encodings many second bytes are ASCII letters too, but few follow one another. */
-static bool looks_latin(const uint8_t *text, size_t len)
+/* A short text can mislead the detector, so a known language has the last word. */
+static const char *plausible(const char *detected, const char *language)
 {
-    size_t high = 0, in_words = 0;
-
-    for (size_t i = 0; i < len; i++) {
-        if (text[i] < 0x80)
-            continue;
-        high++;
-        in_words +=
-            (i >= 2 && text[i - 1] < 0x80 && text[i - 2] < 0x80 && isalpha(text[i - 1])) ||
-            (i + 2 < len && text[i + 1] < 0x80 && text[i + 2] < 0x80 && isalpha(text[i + 1]));
-    }
-    return 3 * in_words > high;
-}
-
-/* The share of frequent characters among those outside ASCII; negative without a converter. */
-static double score(const struct encoding *e, const uint8_t *text, size_t len)
-{
-    struct vs_buf b = { 0 };
-    size_t all = 1, frequent = 0;
-    int r = convert(e->name, text, len, &b, (size_t)4 * SAMPLE_BYTES);
-    uint32_t code;
-
-    for (size_t at = 0, n; at<b.len; at += n> 0 ? n : 1) {
-        n = vs_utf8_char(b.data + at, b.len - at, &code);
-        all += n > 1;
-        frequent += n > 1 && memmem(e->frequent, strlen(e->frequent), b.data + at, n) != NULL;
-    }
-    vs_buf_close(&b);
-    /* Twenty characters cover far less of a text in ideographs than of one in an alphabet. */
-    return r < 0 ? -1 : (double)frequent / (double)all * (e->script == IDEOGRAPHS ? 2.5 : 1);
-}
-
-static const char *guess_legacy(const uint8_t *text, size_t len, const char *language)
-{
-    const struct encoding *best = &encodings[0];
-    bool is_known = false, is_latin = looks_latin(text, len);
-    double best_score = -1;
     char word[8];
 
+    for (size_t i = 0; i < sizeof(supersets) / sizeof(supersets[0]); i++)
+        if (strcmp(detected, supersets[i][0]) == 0)
+            detected = supersets[i][1];
     snprintf(word, sizeof(word), " %.*s ", (int)strcspn(language, "-"), language);
-    for (size_t i = 0; i < ENCODINGS; i++)
-        is_known = is_known || strcasestr(encodings[i].languages, word) != NULL;
-    for (const struct encoding *e = encodings; e < encodings + ENCODINGS; e++) {
-        bool fits =
-            is_known ? strcasestr(e->languages, word) != NULL : e->script == LATIN || !is_latin;
-        double s = fits ? score(e, text, len) : -1;
-
-        if (!is_known && !is_latin && e->script == LATIN)
-            s /= 2;
-        if (s > best_score) {
-            best = e;
-            best_score = s;
-        }
+    for (size_t i = 0; i < sizeof(usual) / sizeof(usual[0]); i++) {
+        if (strcasestr(usual[i].languages, word) == NULL)
+            continue;
+        for (const char *const *name = usual[i].encodings; *name != NULL; name++)
+            if (strcmp(*name, detected) == 0)
+                return detected;
+        return usual[i].encodings[0];
     }
-    return best->name;
+    return detected[0] != '\0' ? detected : FALLBACK;
+}
+
+static int convert_legacy(const uint8_t *text, size_t len, const char *language, struct vs_buf *out,
+                          size_t bytes_max)
+{
+    uchardet_t detector = uchardet_new();
+    int r = -ENOMEM;
+
+    if (uchardet_handle_data(detector, (const char *)text,
+                             len < SAMPLE_BYTES ? len : SAMPLE_BYTES) == 0) {
+        uchardet_data_end(detector);
+        r = convert(plausible(uchardet_get_charset(detector), language), text, len, out, bytes_max);
+    }
+    uchardet_delete(detector);
+    return r == -EINVAL ? convert(FALLBACK, text, len, out, bytes_max) : r;
 }
 
 int charset_to_utf8(const uint8_t *text, size_t len, const char *language, struct vs_buf *out,
@@ -178,6 +152,6 @@ int charset_to_utf8(const uint8_t *text, size_t len, const char *language, struc
     else if (is_utf8(text, len))
         return repair_utf8(text, len, out, bytes_max);
     else
-        name = guess_legacy(text, len < SAMPLE_BYTES ? len : SAMPLE_BYTES, language);
+        return convert_legacy(text, len, language, out, bytes_max);
     return convert(name, text, len, out, bytes_max);
 }

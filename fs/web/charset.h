@@ -1,7 +1,7 @@
 /* charset: converts a text file of unknown encoding to UTF-8.
  *
- * Happy path: a byte order mark or valid UTF-8 decides. Otherwise the result is the legacy encoding
- * that yields the most letters that are frequent in its languages. Failure: that guess can be
+ * Happy path: a byte order mark or valid UTF-8 decides. Otherwise uchardet detects the
+ * legacy encoding. Failure: that guess can be
  * wrong for a short text. Invalid bytes become U+FFFD.
  *
  * Threads: any. iconv(3) loads its modules from disk, so this cannot run in the sandbox. */

@@ -7,6 +7,7 @@
 #include "common/base/buf.h"
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
+#include "fs/web/sidecar.h"
 #include "fs/web/view.h"
 #include "fs/web/web.h"
 #include <errno.h>
@@ -16,7 +17,8 @@
 #include <string.h>
 
 #define FRAME_FILE_BYTES_MAX (16u << 20) /* limit of a picture beside a film */
-#define FRAMES_AT_ONCE       2           /* pictures that are decoded at the same time */
+#define SAMPLE_DEPTH_MAX     3
+#define FRAMES_AT_ONCE       2 /* pictures that are decoded at the same time */
 
 static struct {
     pthread_once_t once;
@@ -157,6 +159,37 @@ static bool frame_of_folder(int folder, struct http_req *q, const char *path, si
     return false;
 }
 
+/* Find the first video of a folder, or else of its first subfolder, or else the first image. */
+static bool find_sample(int folder, char path[WEB_PATH_BYTES])
+{
+    for (unsigned depth = 0; depth < SAMPLE_DEPTH_MAX; depth++) {
+        const struct catalog_entry *best = NULL;
+        size_t len = strlen(path);
+        struct catalog_dir d;
+        bool is_dir;
+        int best_rank = 0, r = catalog_dir_read(folder, path, true, &d);
+
+        for (size_t i = 0; r == 0 && i < d.count; i++) {
+            const struct catalog_entry *e = &d.v[i];
+            enum file_kind kind = sidecar_type(e->name)->kind;
+            int rank = e->dir != NULL ? 2 : kind == FILE_KIND_VIDEO ? 3 : kind == FILE_KIND_IMAGE;
+
+            if (rank > best_rank && e->name[0] != '.' &&
+                len + strlen(e->name) + 2 <= WEB_PATH_BYTES) {
+                best = e;
+                best_rank = rank;
+            }
+        }
+        if (best != NULL)
+            snprintf(path + len, WEB_PATH_BYTES - len, "%s%s", len > 0 ? "/" : "", best->name);
+        is_dir = best != NULL && best->dir != NULL;
+        catalog_dir_close(&d);
+        if (!is_dir)
+            return best_rank > 0;
+    }
+    return false;
+}
+
 static void frame_answer(struct web *w, struct http_req *q)
 {
     VS_AUTO_FD int folder = web_open_folder(w);
@@ -173,7 +206,15 @@ static void frame_answer(struct web *w, struct http_req *q)
         return;
     }
     if (S_ISDIR(st.st_mode)) {
-        if (!frame_of_folder(folder, q, path, strlen(path)))
+        if (frame_of_folder(folder, q, path, strlen(path)))
+            return;
+        if (!find_sample(folder, path)) {
+            reply_none(q);
+            return;
+        }
+    }
+    if (sidecar_type(path)->kind == FILE_KIND_IMAGE) {
+        if (!frame_reply(folder, q, path))
             reply_none(q);
         return;
     }

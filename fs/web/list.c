@@ -1,6 +1,6 @@
 /* Listings, a page at a time, with the facts about each entry:
  *
- *   GET /api/list?path=&sort=&order=   the videos and folders in a folder
+ *   GET /api/list?path=&sort=&order=   the videos and folders in a folder; with all=1, every file
  *   GET /api/search?q=                 those of the whole library whose name has these words
  *   GET /api/recent                    the files that were added last
  *   GET /api/film?path=                one video
@@ -39,7 +39,9 @@ struct listing {
     size_t count, cap;
     uint64_t offset, limit; /* the requested page */
     size_t skipped, total;  /* rows before `v`, and all rows, if `v` does not hold all */
-    bool incomplete;        /* whether there are more names than CATALOG_NAMES_MAX */
+    bool shows_all;         /* also what catalog_shows() refuses */
+    size_t hidden;
+    bool incomplete; /* whether there are more names than CATALOG_NAMES_MAX */
 };
 
 static void listing_close(struct listing *l)
@@ -64,10 +66,11 @@ static int listing_add(struct listing *l, const char *dir, const char *name, boo
 static int list_dir(int folder, const char *path, struct listing *l)
 {
     struct catalog_dir d;
-    int r = catalog_dir_read(folder, path, &d);
+    int r = catalog_dir_read(folder, path, l->shows_all, &d);
 
     for (size_t i = 0; r == 0 && i < d.count; i++)
         r = listing_add(l, path, d.v[i].name, d.v[i].dir != NULL);
+    l->hidden = d.hidden;
     l->incomplete = d.count == CATALOG_NAMES_MAX;
     catalog_dir_close(&d);
     return r;
@@ -390,6 +393,8 @@ static void listing_reply(int folder, struct http_req *q, struct listing *l, int
     vs_json_set_u64(j, "total", total);
     if (end < total)
         vs_json_set_u64(j, "next_offset", end);
+    if (l->hidden > 0)
+        vs_json_set_u64(j, "hidden", l->hidden);
     if (l->incomplete)
         vs_json_set_bool(j, "incomplete", true);
     http_reply_header(q, "Cache-Control", "no-store");
@@ -408,6 +413,7 @@ static void list_answer(struct web *w, struct http_req *q)
 
     if (!web_get_path(q, path) || !get_page(q, &l) || !get_sort(q, &by, &is_descending))
         return;
+    l.shows_all = web_get_flag(q, "all");
     r = folder < 0 ? folder : list_dir(folder, path, &l);
     listing_sort_by(folder, &l, by, is_descending);
     listing_reply(folder, q, &l, r, path);

@@ -214,7 +214,7 @@ static void move_answer(struct web *w, struct http_req *q)
     int r;
 
     if (!target_open(&from, folder, q, "path") || !target_open(&to, folder, q, "to") ||
-        !check_visible(q, &to))
+        (catalog_shows(from.name) && !check_visible(q, &to)))
         return;
     r = fstatat(from.dir, from.name, &st, AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
     if (r == 0 && !S_ISDIR(st.st_mode))

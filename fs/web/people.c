@@ -73,9 +73,86 @@ void people_stop(struct people *p)
         return;
     vs_exec_stop(p->hasher);
     users_close(&p->users);
+    free(p->sessions_text);
     pthread_mutex_destroy(&p->lock);
     free(p->users_file);
     free(p);
+}
+
+/* ---- the file of sessions ---- */
+
+#define SESSIONS_SUFFIX ".sessions"
+
+struct session_change {
+    struct people *p;
+    const uint8_t *key;
+    enum { SESSION_BEGINS, SESSION_IS_USED, SESSION_ENDS } what;
+    const struct user *user;
+};
+
+static void session_apply(const struct session_change *c)
+{
+    int64_t now_ns = vs_real_ns(&vs_clock_system);
+
+    if (c->what == SESSION_BEGINS)
+        sessions_begin(&c->p->sessions, c->user, c->key, now_ns);
+    else if (c->what == SESSION_ENDS)
+        sessions_end(&c->p->sessions, c->key);
+    else
+        (void)sessions_find(&c->p->sessions, &c->p->users, c->key, now_ns);
+}
+
+static char *session_edit(const char *text, void *arg)
+{
+    const struct session_change *c = arg;
+    char *changed;
+
+    sessions_parse(&c->p->sessions, text);
+    session_apply(c);
+    changed = sessions_print(&c->p->sessions);
+    if (changed != NULL && strcmp(changed, text) == 0)
+        free(vs_take(&changed));
+    return changed;
+}
+
+static void session_change_locked(struct session_change *c)
+{
+    struct people *p = c->p;
+    int r =
+        p->cannot_save ? 0 : users_edit_sibling(p->users_file, SESSIONS_SUFFIX, session_edit, c);
+
+    if (r < 0) {
+        char name[USERS_PATH_BYTES + 16];
+
+        snprintf(name, sizeof(name), "%s" SESSIONS_SUFFIX, p->users_file);
+        vs_warn("web page: %s: %s -> sessions end with this process", name, vs_err_text(r));
+        (void)unlink(name); /* It would bring back sessions that end from now on. */
+        p->cannot_save = true;
+        if (c->what == SESSION_BEGINS)
+            sessions_end(&p->sessions, c->key); /* The failed edit may have begun it. */
+    }
+    if (p->cannot_save)
+        session_apply(c);
+}
+
+void people_set_session_locked(struct people *p, const struct user *user,
+                               const uint8_t key[SESSION_KEY_BYTES])
+{
+    session_change_locked(
+        &(struct session_change){ p, key, user != NULL ? SESSION_BEGINS : SESSION_ENDS, user });
+}
+
+static const struct user *session_user_locked(struct people *p, const uint8_t *key)
+{
+    bool has_file = !p->cannot_save && caller_current()->kind == CALLER_SERVER;
+    int64_t now_ns = vs_real_ns(&vs_clock_system);
+
+    if (has_file && users_load_sibling(p->users_file, SESSIONS_SUFFIX, &p->sessions_seen,
+                                       &p->sessions_text) == 1)
+        sessions_parse(&p->sessions, p->sessions_text);
+    if (has_file && sessions_needs_saving(&p->sessions, key, now_ns))
+        session_change_locked(&(struct session_change){ p, key, SESSION_IS_USED, NULL });
+    return sessions_find(&p->sessions, &p->users, key, now_ns);
 }
 
 /* ---- the cookie ---- */
@@ -117,7 +194,7 @@ static void find_session(struct people *p, struct http_req *q, struct person *re
 
     people_refresh_locked(p);
     if (people_session_key(q, key))
-        user = sessions_find(&p->sessions, &p->users, key, vs_now_ns(&vs_clock_system));
+        user = session_user_locked(p, key);
     if (user == NULL)
         return;
     ret->role = user->role;

@@ -24,6 +24,9 @@ struct people {
     struct users users;
     char trouble[VS_WHY_BYTES]; /* why nobody can sign in, for who starts the page; or "" */
     struct sessions sessions;
+    char *sessions_text; /* of their file, which all servers of this users file share */
+    struct text_file_stamp sessions_seen;
+    bool cannot_save; /* sessions are only in memory */
     struct attempts attempts;
 };
 
@@ -41,6 +44,11 @@ void people_find(struct http_req *q, struct person *ret);
 
 /* Read the users again if their file has changed. The caller holds p->lock. */
 void people_refresh_locked(struct people *p);
+
+/* Begin a session of `user` with this key, or end it if `user` is NULL. The caller holds p->lock.
+ */
+void people_set_session_locked(struct people *p, const struct user *user,
+                               const uint8_t key[SESSION_KEY_BYTES]);
 
 /* Name the cookie. It has the port that the browser uses, because cookies are the same for all
  * ports of a host, which may have several pages. */

@@ -20,11 +20,15 @@
 
 #define WEB_ROUTES_MAX   64
 #define WEB_HTTP_THREADS 8 /* A thread waits for the mount while it sends a whole file. */
+#define HOST_BYTES       256
+#define HOST_SEPARATORS  ",:" /* In -o, a comma ends the option. */
 #define WEB_LOOK_MS      2000
 /* Browsers ask this host by https:// alone, for 30 days since the last answer (RFC 6797). */
 #define WEB_HSTS         "max-age=2592000"
 
 static struct web web;
+static struct http_site_cert *web_cert;
+static const char *web_hosts;
 static struct http_route web_routes[WEB_ROUTES_MAX];
 static unsigned web_routes_count;
 
@@ -36,11 +40,28 @@ static void routes_add(const struct http_route *routes, unsigned count)
     }
 }
 
+static bool has_name(const char *name)
+{
+    for (const char *at = web_hosts; at != NULL && *at != '\0'; at += strspn(at, HOST_SEPARATORS)) {
+        size_t len = strcspn(at, HOST_SEPARATORS);
+
+        if (len == strlen(name) && strncasecmp(at, name, len) == 0)
+            return true;
+        at += len;
+    }
+    return web_cert != NULL && http_site_cert_has_name(web_cert, name);
+}
+
 static void admit(struct http_req *q)
 {
+    const char *host = http_req_header(q, "Host");
+    char name[HOST_BYTES] = "";
+
+    if (host != NULL)
+        snprintf(name, sizeof(name), "%.*s", (int)strcspn(host, ":"), host);
     if (web.tls)
         http_reply_header(q, "Strict-Transport-Security", WEB_HSTS);
-    page_admit(q, web.own_name);
+    page_admit(q, has_name(name) ? name : web.own_name);
 }
 
 struct wanted {
@@ -101,6 +122,8 @@ static int serve(const struct web_config *config, uint16_t *ret_port, char why[V
         r = http_site_cert_open(&http.site_cert, config->tls, why);
     if (r < 0)
         return r;
+    web_cert = http.site_cert;
+    web_hosts = config->hosts;
     if (config->always_sign_in)
         r = people_start(&web.people, config->users_file, note);
     if (r == 0)
@@ -140,6 +163,7 @@ int web_server_start(const struct web_config *config, uint16_t *ret_port, char w
     routes_add(web_frame_routes, web_frame_routes_count);
     routes_add(web_list_routes, web_list_routes_count);
     routes_add(web_manage_routes, web_manage_routes_count);
+    routes_add(web_tree_routes, web_tree_routes_count);
     routes_add(web_admin_routes, web_admin_routes_count);
     routes_add(web_status_routes, web_status_routes_count);
     routes_add(web_upload_routes, web_upload_routes_count);

@@ -15,6 +15,7 @@ struct web_config {
     const char *users_file; /* who may sign in (fs/web/users.h) */
     /* folder with the certificate of the page (common/http/site_cert.h); NULL: plain HTTP */
     const char *tls;
+    const char *hosts; /* further host names, separated by commas or colons; may be NULL */
     /* Demand sign-in on loopback, too. Where other machines can reach the page it is always
      * demanded. */
     bool always_sign_in;

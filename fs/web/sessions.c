@@ -1,9 +1,16 @@
 /* A table of sessions, searched from its start: it is small. */
 #include "fs/web/sessions.h"
 
+#include "common/base/clock.h"
+#include "common/base/decimal.h"
+#include "common/base/hex.h"
 #include "common/base/sha.h"
 
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+
+#define LINE_BYTES 256
 
 static bool has_ended(const struct session *i, int64_t now_ns)
 {
@@ -80,4 +87,61 @@ void sessions_end(struct sessions *s, const uint8_t key[SESSION_KEY_BYTES])
 
     if (i != NULL)
         i->name[0] = '\0';
+}
+
+bool sessions_needs_saving(struct sessions *s, const uint8_t key[SESSION_KEY_BYTES], int64_t now_ns)
+{
+    const int64_t hour_ns = 3600 * VS_NS_PER_S;
+    const struct session *i = find(s, key);
+
+    return i != NULL && i->used_ns / hour_ns != now_ns / hour_ns;
+}
+
+char *sessions_print(const struct sessions *s)
+{
+    char *text = calloc(SESSIONS_MAX, LINE_BYTES), *at = text;
+    char digest[2 * SECRET_BYTES + 1], salt[2 * SECRET_SALT_BYTES + 1];
+
+    for (const struct session *i = s->v; text != NULL && i < s->v + SESSIONS_MAX; i++) {
+        if (i->name[0] == '\0')
+            continue;
+        vs_hex(i->digest, sizeof(i->digest), digest);
+        vs_hex(i->salt, sizeof(i->salt), salt);
+        at += snprintf(at, LINE_BYTES, "%s %s %lld %lld %s\n", digest, salt,
+                       (long long)(i->began_ns / VS_NS_PER_S),
+                       (long long)(i->used_ns / VS_NS_PER_S), i->name);
+    }
+    return text;
+}
+
+static bool take_hex(const char **at, uint8_t *ret, size_t bytes)
+{
+    if (strcspn(*at, " \n") != 2 * bytes || vs_hex_bytes(*at, ret, bytes) < 0)
+        return false;
+    *at += 2 * bytes;
+    return *(*at)++ == ' ';
+}
+
+static bool take_time(const char **at, int64_t *ret_ns)
+{
+    uint64_t s;
+
+    if (vs_decimal(at, INT64_MAX / VS_NS_PER_S, &s) < 0)
+        return false;
+    *ret_ns = (int64_t)s * VS_NS_PER_S;
+    return *(*at)++ == ' ';
+}
+
+void sessions_parse(struct sessions *s, const char *text)
+{
+    struct session *i = s->v;
+
+    memset(s, 0, sizeof(*s));
+    for (const char *end; i < s->v + SESSIONS_MAX && (end = strchr(text, '\n')) != NULL;
+         text = end + 1) {
+        if (take_hex(&text, i->digest, sizeof(i->digest)) &&
+            take_hex(&text, i->salt, sizeof(i->salt)) && take_time(&text, &i->began_ns) &&
+            take_time(&text, &i->used_ns) && end - text < USER_NAME_BYTES)
+            memcpy((i++)->name, text, (size_t)(end - text));
+    }
 }

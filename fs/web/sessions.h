@@ -6,7 +6,7 @@
  * one that was not used for the longest time ends: of the same user, if that one has
  * SESSIONS_OF_USER_MAX.
  *
- * Threads: one at a time. Times are monotonic. */
+ * Threads: one at a time. Times are since 1970, because sessions outlast the process. */
 #ifndef VS_FS_WEB_SESSIONS_H
 #define VS_FS_WEB_SESSIONS_H
 
@@ -36,5 +36,13 @@ void sessions_begin(struct sessions *s, const struct user *user,
 const struct user *sessions_find(struct sessions *s, const struct users *users,
                                  const uint8_t key[SESSION_KEY_BYTES], int64_t now_ns);
 void sessions_end(struct sessions *s, const uint8_t key[SESSION_KEY_BYTES]);
+
+/* Say whether this is the first use of a session in an hour of the clock. Only those are saved. */
+bool sessions_needs_saving(struct sessions *s, const uint8_t key[SESSION_KEY_BYTES],
+                           int64_t now_ns);
+/* The sessions as lines "DIGEST SALT BEGAN_S USED_S NAME", on the heap; NULL without memory. */
+char *sessions_print(const struct sessions *s);
+/* Replace the sessions by those of such a text. Invalid lines are dropped. */
+void sessions_parse(struct sessions *s, const char *text);
 
 #endif

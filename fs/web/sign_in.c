@@ -114,8 +114,8 @@ static void set_cookie(struct http_req *q, const uint8_t *key)
     people_cookie_name(q, name);
     if (key != NULL)
         vs_hex(key, SESSION_KEY_BYTES, hex);
-    snprintf(text, sizeof(text), "%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s", name, hex,
-             tls ? "; Secure" : "", key != NULL ? "" : "; Max-Age=0");
+    snprintf(text, sizeof(text), "%s=%s; Path=/; HttpOnly; SameSite=Strict%s; Max-Age=%lld", name,
+             hex, tls ? "; Secure" : "", key != NULL ? (long long)(SESSION_NS / VS_NS_PER_S) : 0);
     http_reply_header(q, "Set-Cookie", text);
 }
 
@@ -140,7 +140,7 @@ static void check_password(struct vs_job *job)
     p->waiting--;
     if (is_right) {
         attempts_succeed(&p->attempts, s->user.name, s->address);
-        sessions_begin(&p->sessions, &s->user, key, vs_now_ns(&vs_clock_system));
+        people_set_session_locked(p, &s->user, key);
     }
     pthread_mutex_unlock(&p->lock);
     if (is_right) {
@@ -229,7 +229,7 @@ static void sign_out_run(struct http_req *q)
 
     if (p != NULL && people_session_key(q, key)) {
         VS_LOCK_SCOPE(&p->lock);
-        sessions_end(&p->sessions, key);
+        people_set_session_locked(p, NULL, key);
     }
     set_cookie(q, NULL);
     http_reply(q, 204, NULL, "", 0);

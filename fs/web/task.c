@@ -19,6 +19,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
+#define OPEN_TRIES_MAX       16
 #define READ_ALL_BYTES_MAX   (64u << 20)
 #define READ_ALL_BLOCK_BYTES 65536u
 
@@ -151,9 +152,14 @@ static int open_unchecked(int folder, const char *path, int flags, uint64_t link
     struct open_how how = { .flags = (uint64_t)(flags | O_CLOEXEC),
                             .mode = (flags & O_CREAT) != 0 ? 0666 : 0,
                             .resolve = RESOLVE_BENEATH | links | RESOLVE_NO_XDEV };
-    int fd = (int)syscall(SYS_openat2, folder, path[0] != '\0' ? path : ".", &how, sizeof(how));
+    int fd = -EAGAIN;
 
-    return fd < 0 ? -errno : fd;
+    /* A ".." in a link fails if any rename or mount happens meanwhile; see openat2(2). */
+    for (unsigned i = 0; i < OPEN_TRIES_MAX && fd == -EAGAIN; i++) {
+        fd = (int)syscall(SYS_openat2, folder, path[0] != '\0' ? path : ".", &how, sizeof(how));
+        fd = fd < 0 ? -errno : fd;
+    }
+    return fd;
 }
 
 /* Every path of a request is opened here. */

@@ -20,6 +20,7 @@
 
 #define FILE_NAME          "web-users"
 #define FILE_BYTES_MAX     (1u << 20)
+#define SIBLING_BYTES_MAX  (4u << 20)
 #define LINE_BYTES         512
 #define PASSWD_BYTES       16384
 #define WORDS              9
@@ -273,9 +274,8 @@ static int folder_lock(const char *path)
     return -errno;
 }
 
-static int save(const char *path, const struct users *u, const struct stat *before)
+static int save(const char *path, const char *text, const struct stat *before)
 {
-    VS_AUTO_FREE char *text = print(u);
     int r = text != NULL ? text_file_save(path, text, 0600) : -ENOMEM;
 
     /* The server of the page may run as another user, who owns the file. */
@@ -300,12 +300,53 @@ int users_change(const char *path, char why[VS_WHY_BYTES], users_change_fn *chan
     if (r >= 0)
         r = change(&u, arg, why);
     if (r >= 0) {
-        r = save(path, &u, &before);
+        VS_AUTO_FREE char *text = print(&u);
+
+        r = save(path, text, &before);
         if (r < 0)
             vs_explain(r, why, "%.300s cannot be written: %s", path, vs_err_text(r));
     }
     users_close(&u);
     return r;
+}
+
+int users_load_sibling(const char *path, const char *suffix, struct text_file_stamp *seen,
+                       char **text)
+{
+    char name[USERS_PATH_BYTES + 16];
+    struct text_file_stamp now;
+    size_t len;
+    int r;
+
+    snprintf(name, sizeof(name), "%s%s", path, suffix);
+    text_file_stamp(name, &now);
+    if (*text != NULL && memcmp(&now, seen, sizeof(now)) == 0)
+        return 0;
+    *seen = now;
+    free(vs_take(text));
+    r = text_file_load(name, SIBLING_BYTES_MAX, text, &len);
+    if (r == -ENOENT)
+        *text = strdup("");
+    return *text != NULL ? 1 : r;
+}
+
+int users_edit_sibling(const char *path, const char *suffix, users_edit_fn *change, void *arg)
+{
+    VS_AUTO_FD int folder = folder_lock(path);
+    VS_AUTO_FREE char *text = NULL;
+    VS_AUTO_FREE char *changed = NULL;
+    char name[USERS_PATH_BYTES + 16];
+    struct text_file_stamp seen;
+    struct stat owner;
+    int r = folder < 0 ? folder : stat(path, &owner) < 0 ? -errno : 0;
+
+    if (r == 0)
+        r = users_load_sibling(path, suffix, &seen, &text);
+    changed = r == 1 ? change(text, arg) : NULL;
+    if (changed == NULL)
+        return r < 0 ? r : 0;
+    snprintf(name, sizeof(name), "%s%s", path, suffix);
+    return strlen(changed) > SIBLING_BYTES_MAX ? -EFBIG : save(name, changed, &owner);
 }
 
 /* ---- users ---- */

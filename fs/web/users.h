@@ -13,6 +13,7 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "common/crypt/secret.h"
+#include "common/os/text_file.h"
 
 #define USERS_MAX        1000
 #define USERS_PATH_BYTES 4096
@@ -60,6 +61,16 @@ void users_close(struct users *u);
  * with a new key. */
 typedef int users_change_fn(struct users *u, void *arg, char why[VS_WHY_BYTES]);
 int users_change(const char *path, char why[VS_WHY_BYTES], users_change_fn *change, void *arg);
+
+/* Change a file that belongs to the users file, and is named like it with `suffix`. `change` gets
+ * its text ("" if it is missing), and returns the new one on the heap, or NULL to keep it. The file
+ * gets the owner of the users file and the mode 0600. */
+typedef char *users_edit_fn(const char *text, void *arg);
+int users_edit_sibling(const char *path, const char *suffix, users_edit_fn *change, void *arg);
+/* Load such a file into *text, unless it still has the stamp *seen. Returns 1 if it was loaded, 0
+ * if not, or an error; then *text is NULL. */
+int users_load_sibling(const char *path, const char *suffix, struct text_file_stamp *seen,
+                       char **text);
 
 /* Find a user; NULL: there is none of this name. */
 struct user *users_find(const struct users *u, const char *name);

@@ -79,6 +79,19 @@ static uint32_t format_of(const struct vs_buf *text)
                : CUTTER_FILE_SRT;
 }
 
+/* The parsers do not take a lone carriage return for a line end. */
+static void convert_line_ends(struct vs_buf *text)
+{
+    uint8_t next = 0;
+
+    for (size_t i = text->len; i-- > 0;) {
+        if (text->data[i] != '\r')
+            next = text->data[i];
+        else if (next != '\n')
+            text->data[i] = '\n';
+    }
+}
+
 static int load_text(struct extraction *e, uint64_t file_bytes)
 {
     VS_AUTO_FREE uint8_t *bytes = NULL;
@@ -94,6 +107,7 @@ static int load_text(struct extraction *e, uint64_t file_bytes)
         return (int)n;
     sidecar_language(e->path, language);
     r = charset_to_utf8(bytes, (size_t)n, language, &e->text, 3 * SUBTITLES_FILE_BYTES_MAX);
+    convert_line_ends(&e->text);
     e->request.file_bytes = e->text.len;
     e->request.read = read_text;
     e->request.stream = format_of(&e->text);

@@ -104,8 +104,8 @@ extern const unsigned web_file_routes_count, web_frame_routes_count, web_list_ro
     web_status_routes_count;
 extern const struct http_route web_upload_routes[], web_view_routes[];
 extern const unsigned web_upload_routes_count, web_view_routes_count;
-extern const struct http_route web_manage_routes[], web_admin_routes[];
-extern const unsigned web_manage_routes_count, web_admin_routes_count;
+extern const struct http_route web_manage_routes[], web_admin_routes[], web_tree_routes[];
+extern const unsigned web_manage_routes_count, web_admin_routes_count, web_tree_routes_count;
 
 /* Needs no sign-in. It matches every path, so it comes last in a table. */
 extern const struct http_route web_page_route;

@@ -34,6 +34,24 @@ static bool copy_trimmed(const char *from, const char *end, char *to, size_t cap
     return true;
 }
 
+/* The same for a value, without its quotes or a comment behind it. */
+static bool copy_value(const char *from, const char *end, char *to, size_t cap)
+{
+    const char *start = from, *quote;
+
+    while (start < end && is_blank(*start))
+        start++;
+    quote = start < end && (*start == '"' || *start == '\'')
+                ? memchr(start + 1, *start, (size_t)(end - start - 1))
+                : NULL;
+    if (quote != NULL)
+        return copy_trimmed(start + 1, quote, to, cap);
+    for (const char *c = start; c + 1 < end; c++)
+        if (is_blank(*c) && (c[1] == '#' || c[1] == ';'))
+            end = c;
+    return copy_trimmed(from, end, to, cap);
+}
+
 static bool take_line(struct s3_keys *k, const char *line, const char *end)
 {
     const char *equals = memchr(line, '=', (size_t)(end - line));
@@ -42,11 +60,11 @@ static bool take_line(struct s3_keys *k, const char *line, const char *end)
     if (equals == NULL || !copy_trimmed(line, equals, name, sizeof(name)))
         return true;
     if (strcmp(name, "aws_access_key_id") == 0)
-        return copy_trimmed(equals + 1, end, k->key, sizeof(k->key));
+        return copy_value(equals + 1, end, k->key, sizeof(k->key));
     if (strcmp(name, "aws_secret_access_key") == 0)
-        return copy_trimmed(equals + 1, end, k->secret, sizeof(k->secret));
+        return copy_value(equals + 1, end, k->secret, sizeof(k->secret));
     if (strcmp(name, "aws_session_token") == 0)
-        return copy_trimmed(equals + 1, end, k->token, sizeof(k->token));
+        return copy_value(equals + 1, end, k->token, sizeof(k->token));
     return true;
 }
 

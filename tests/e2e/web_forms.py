@@ -6,6 +6,7 @@ import subprocess
 from web_check import check_readable
 
 TAB, ENTER, ESCAPE, DELETE, BACKSPACE, F2 = "\ue004", "\ue007", "\ue00c", "\ue017", "\ue003", "\ue032"
+RIGHT = "\ue014"
 
 
 def shows(b, selector, text):

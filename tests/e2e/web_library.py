@@ -9,8 +9,8 @@ import sys
 
 from browser import Browser
 from web_check import check, check_readable
-from web_forms import (BACKSPACE, DELETE, ENTER, ESCAPE, F2, TAB, confirm, form_closes, form_opens, inspect, press,
-                       screen, shows, tab_to)
+from web_forms import (BACKSPACE, DELETE, ENTER, ESCAPE, F2, RIGHT, TAB, confirm, form_closes, form_opens, inspect,
+                       press, screen, shows, tab_to)
 
 PRIVATE, OPEN = sys.argv[1:]
 MNT = os.environ["MNT"]
@@ -182,11 +182,62 @@ def restore(b):
     lists(b, "Best & #1", "Series", "Ärger im Hafen")
 
 
+def photos(b):
+    """A folder without videos shows its files; beside videos they are counted, and shown on request."""
+    b.run("location.hash = '#/Best%20%26%20%231'")
+    shows(b, "#count", "2 items, and 3 hidden files")
+    press(b, "#all-files")
+    shows(b, "#count", "5 items")
+    press(b, "#all-files")
+    os.makedirs(f"{MNT}/Photos/zz")
+    for n in range(3):
+        with open(f"{MNT}/Photos/zz/{n}.jpg", "wb") as photo:
+            photo.write(bytes(1024))
+    b.run("location.hash = '#/Photos/zz'")
+    lists(b, "0", "1", "2")
+    b.run("location.hash = '#/Photos'")
+    lists(b, "zz")
+    select(b, "zz")
+    b.keys(DELETE)
+    shows(b, "dialog.form", "This deletes 3 files, 3.0 KiB in all.")
+    b.keys(ESCAPE)
+    form_closes(b)
+
+
+def long_folder(b):
+    for n in range(300):
+        os.makedirs(f"{MNT}/Many/{n}")
+    b.run("location.hash = '#/Many'")
+    shows(b, "#count", "300 items")
+    select(b, "0")
+    press(b, "#select-all")
+    shows(b, "#selection", "300 selected")
+    b.keys(ESCAPE)
+    b.run("document.querySelector('[data-path=\"Many/280\"] .tile').focus()")
+    b.keys(RIGHT)
+    top = b.run("return scrollY")
+    b.keys(ENTER)
+    shows(b, "#crumbs", "281")
+    shows(b, "#count", "This folder is empty")
+    b.run("history.back()")
+    b.wait("return document.activeElement.closest('li')?.dataset.path === 'Many/281' && scrollY === arguments[0]", top)
+
+
+def expired_session(b):
+    b.ask("DELETE", "/cookie")
+    press(b, "#new-folder")
+    form_opens(b, "New folder")
+    b.keys("x" + ENTER)
+    b.wait("return document.activeElement.id === 'name'")
+    b.keys("anna" + TAB + "correct horse" + ENTER)
+    shows(b, "#count", "300 items")
+
+
 with Browser(1280, 800) as browser:
     for step in (roles, sorting, search, select_range):
         step(browser)
     screen(browser, 390)
-    for step in (new_folder, rename, move, redundancy, delete, restore):
+    for step in (new_folder, rename, move, redundancy, delete, restore, photos, long_folder, expired_session):
         step(browser)
     errors = [line for line in browser.console() if "Failed to load resource" not in line]
     check("the console has errors", errors, not errors)

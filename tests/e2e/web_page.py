@@ -30,7 +30,7 @@ def library(b):
     check("folders first, then films by name and number", names(b),
           names(b) == ["Holidays", "Odd names", "Night Train", "Part 2", "Part 10",
                        "The Lighthouse", "The Long Way Home"])
-    b.wait("return [...document.querySelectorAll('.picture img')].length === 6"
+    b.wait("return [...document.querySelectorAll('.picture img')].length === 7"
            " && [...document.querySelectorAll('.picture img')].every((i) => i.naturalWidth > 0)")
     text = b.run("return document.querySelector('#entries').innerText")
     check("duration, redundancy", text, "0:04" in text and "3+2" in text)

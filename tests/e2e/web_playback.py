@@ -142,7 +142,13 @@ def subtitles(b):
     cue(b, None, "<i>The tide is turning.</i>")
     b.wait(V + "return !v.seeking && v.readyState > 1")
     look(b, "subtitles")
-    seek(b, 72)
+    seek(b, 67)
+    b.run(V + "v.focus()")
+    b.keys("\ue014")  # right arrow
+    check("an arrow key", "", b.run(V + "return Math.abs(v.currentTime - 72) < .01"))
+    cue(b, None, "1 &lt; 2")
+    b.run(V + "v.textTracks[0].mode = 'showing'")  # as the browser does by its own preferences
+    b.wait(V + "return [...v.textTracks].filter((t) => t.mode === 'showing').length === 1")
     cue(b, None, "1 &lt; 2")
 
 

@@ -29,6 +29,7 @@ LIBRARIES = {
     "libavcodec/": "libav", "libavutil/": "libav", "libswresample/": "libav",
     "seccomp": "seccomp", "linux/landlock": "seccomp",
     "fuse": "fuse", "gnutls/": "gnutls", "uthash": "uthash", "utf8proc": "utf8proc",
+    "uchardet/": "uchardet",
 }
 # What a pure file may include from the system: no sockets, files, threads, clock.
 PURE_SYSTEM = {

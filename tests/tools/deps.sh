@@ -15,7 +15,7 @@ packages() {
     cat <<'LIST'
 build gcc libc6-dev make pkg-config
 build libfuse3-dev fuse3 libcurl4-openssl-dev libmicrohttpd-dev libcjson-dev libisal-dev
-build librocksdb-dev libssl-dev libseccomp-dev libutf8proc-dev uthash-dev
+build librocksdb-dev libssl-dev libseccomp-dev libutf8proc-dev libuchardet-dev uthash-dev
 build libavformat-dev libavcodec-dev libavutil-dev
 demo  ffmpeg
 test  libcmocka-dev git man-db dpkg-dev curl ca-certificates e2fsprogs xfsprogs btrfs-progs
@@ -23,7 +23,7 @@ test  ffmpeg mpv vlc-bin vlc-plugin-base
 test  acl attr jq gojq xxhash openssl rsync wget strace python3 util-linux procps systemd logrotate psmisc iproute2
 lint  shellcheck clang-format clang-tidy flake8 mypy python3 git npm spin
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba samba-vfs-modules smbclient yt-dlp docker-compose
-ci    mergerfs chromium chromium-driver prometheus ccache lld clang-14 libclang-rt-14-dev
+ci    mergerfs chromium chromium-driver nginx-light prometheus ccache lld clang-14 libclang-rt-14-dev
 ci    dosfstools exfatprogs exfat-fuse
 coverage clang-14 libclang-rt-14-dev llvm-14
 bench fio python3

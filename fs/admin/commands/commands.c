@@ -361,7 +361,8 @@ const struct cli_command cli_commands[] = {
       "vstackfs cluster revoke client/laptop" },
 
     { "web", "[MOUNT]", cli_web,
-      "--listen --web-users --web-manage --web-tls --insecure-lan --mount --cluster --key-file",
+      "--listen --web-users --web-manage --web-hosts --web-tls --insecure-lan --mount --cluster "
+      "--key-file",
       "serve the web interface",
       "Serves a mount until it is unmounted. With --cluster, it uses a private mount.",
       "vstackfs web /mnt/videos --listen 127.0.0.1:8080", .task = "Web interface",

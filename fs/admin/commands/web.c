@@ -48,6 +48,7 @@ int cli_web(struct cli_args *a)
     config.always_sign_in = a->web_users != NULL;
     config.users_file = users_file(a, users);
     config.is_private = a->cluster != NULL;
+    config.hosts = a->web_hosts;
     config.tls = a->web_tls;
     signal(SIGPIPE, SIG_IGN);
     if (web_server_start(&config, &port, why) < 0)

@@ -182,6 +182,8 @@ static const struct conf_option options[] = {
       "$XDG_CONFIG_HOME/vstack." },
     { "--web-manage", conf_switch, AT(web_manage),
       "Allow renaming, deleting and maintenance in the web interface without sign-in." },
+    { "--web-hosts NAMES", conf_text, AT(web_hosts),
+      "Also accept these host names, separated by colons, such as that of a reverse proxy." },
     { "--web-tls DIR", conf_text, AT(web_tls), "Serve HTTPS with the certificate in DIR." },
     { "--insecure-lan", conf_switch, AT(insecure_lan),
       "Allow addresses other than loopback without encryption." },

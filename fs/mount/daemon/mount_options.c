@@ -171,6 +171,8 @@ static const struct conf_option options[] = {
       "Require sign-in, even on loopback, as one of the users in FILE (see vstackfs web-user)." },
     { "--web-manage", conf_switch, AT(web_manage),
       "Allow renaming, deleting and maintenance in the web interface without sign-in." },
+    { "--web-hosts NAMES", conf_text, AT(web_hosts),
+      "Also accept these host names, separated by colons, such as that of a reverse proxy." },
     { "--web-tls DIR", set_path, AT(web_tls),
       "Serve HTTPS, on any address, with the certificate in DIR (see vstackfs web-cert)." },
     { "--insecure-lan", conf_switch, AT(insecure_lan),

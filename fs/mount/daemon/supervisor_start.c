@@ -206,6 +206,7 @@ int supervisor_start_page(struct supervisor *s, char **ret_lines)
                                  .users_file = o->web_users != NULL ? o->web_users : usual,
                                  .always_sign_in = o->web_users != NULL,
                                  .manages = o->web_manage,
+                                 .hosts = o->web_hosts,
                                  .tls = o->web_tls };
     int r, host_len;
 

@@ -28,6 +28,7 @@ int web_child_main(int argc, char **argv)
                                   .users_file = argv[4],
                                   .always_sign_in = strcmp(argv[5], WEB_CHILD_ALWAYS) == 0,
                                   .manages = argc > 7 && strcmp(argv[7], WEB_CHILD_MANAGE) == 0,
+                                  .hosts = argc > 8 ? argv[8] : NULL,
                                   .tls = argv[6][0] != '\0' ? argv[6] : NULL };
     signal(SIGPIPE, SIG_IGN);
     signal(SIGHUP, SIG_IGN); /* It asks the mount to open its log again. */
@@ -54,6 +55,7 @@ int web_child_start(struct vs_child *ret, const char *program, const struct web_
                      config->always_sign_in ? WEB_CHILD_ALWAYS : "beyond-loopback",
                      config->tls != NULL ? (char *)config->tls : "",
                      config->manages ? WEB_CHILD_MANAGE : "",
+                     (char *)config->hosts,
                      NULL };
     char said[VS_WHY_BYTES + 16], *note;
     ssize_t n = 0, got = 1;

@@ -1,7 +1,7 @@
 // The actions on files and folders. Each asks in a dialog, and resolves when that has closed.
 import { announce, button, messageOf, post, showForm } from "./forms.js";
-import { encodePath, folderOf, readable, withExactPath } from "./path.js";
-import { ask, count, make, redundancy, redundancyMeaning } from "./text.js";
+import { encodePath, folderOf, nameOf, readable, withExactPath } from "./path.js";
+import { ask, bytes, count, make, redundancy, redundancyMeaning } from "./text.js";
 
 /** @typedef {import("./library.js").Entry} Entry */
 
@@ -110,11 +110,32 @@ export function move(entries) {
 }
 
 /** @param {Entry[]} entries */
+async function usageOf(entries) {
+  const sum = { files: 0, bytes: 0 };
+  for (const entry of entries) {
+    const one = entry.kind === "folder" ? await ask(`/api/usage?path=${encodePath(entry.path)}`) : { files: 1, bytes: entry.size ?? 0 };
+    sum.files += Number(one.files);
+    sum.bytes += Number(one.bytes);
+  }
+  return sum;
+}
+
+/** @param {string} path */
+export async function downloadFolder(path) {
+  const url = `/archive?path=${encodePath(path)}`;
+  const isReadable = await fetch(url, { method: "HEAD" }).then((response) => response.ok, () => false);
+  if (isReadable) make("a", { href: url, download: `${nameOf(path)}.tar` }).click();
+  else ask(url).catch((error) => announce(messageOf(error))); // A failed download would not say why.
+}
+
+/** @param {Entry[]} entries */
 export async function remove(entries) {
   const days = await ask("/api/trash?settings=1").then((answer) => answer.trash.days, () => 0);
   const content = [days ? `You can restore files from the trash for up to ${count(days, "day")}.` : "This cannot be undone."];
-  if (entries.some((entry) => entry.kind === "folder")) content.unshift("Folders are deleted with all their contents.");
-  return showForm({ title: `Delete ${describe(entries)}?`, verb: "Delete", isDangerous: true, content,
+  const usage = make("p", { textContent: "Counting the files …", attributes: { role: "status" } });
+  usageOf(entries).then((sum) => `This deletes ${count(sum.files, "file")}, ${bytes(sum.bytes)} in all.`,
+    (error) => `The files cannot be counted. ${messageOf(error)}`).then((text) => { usage.textContent = text; });
+  return showForm({ title: `Delete ${describe(entries)}?`, verb: "Delete", isDangerous: true, content: [usage, ...content],
     submit: forAll(entries, (entry) => post(`/api/delete?path=${encodePath(entry.path)}`), () => `Deleted ${describe(entries)}.`) });
 }
 

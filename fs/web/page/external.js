@@ -1,5 +1,5 @@
 // Hands a video to another player, such as VLC or mpv: as a stream link, a playlist file, or a link that opens an app.
-import { encodePath, nameOf } from "./path.js";
+import { checkSession, encodePath, nameOf } from "./path.js";
 import { address, make } from "./text.js";
 
 /** A link that opens a player app on this phone, or null on other devices.
@@ -24,7 +24,7 @@ function playlistLink(path, url, signal) {
 
 /** @param {string} path @param {AbortSignal} signal @returns {Promise<(HTMLElement | null)[]>} */
 async function streamLinks(path, signal) {
-  const response = await fetch(address(`/api/stream-link?path=${encodePath(path)}`), { method: "POST", signal });
+  const response = await fetch(address(`/api/stream-link?path=${encodePath(path)}`), { method: "POST", signal }).then(checkSession);
   const body = await response.json();
   if (!response.ok) return [make("p", { textContent: body.error })];
   const url = location.origin + body.link;

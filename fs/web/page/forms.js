@@ -1,4 +1,5 @@
 // Dialogs, and the requests that change something.
+import { checkSession } from "./path.js";
 import { make } from "./text.js";
 
 /** An element of index.html.
@@ -19,7 +20,7 @@ export const button = (text, onclick, props = {}) =>
  * @param {string} url
  * @returns {Promise<any>} */
 export async function post(url) {
-  const response = await fetch(url, { method: "POST" }).catch(() => null);
+  const response = await fetch(url, { method: "POST" }).then(checkSession).catch(() => null);
   if (!response) throw new Error("The server does not respond. Is the library still mounted?");
   const body = await response.json().catch(() => ({}));
   if (!response.ok) throw new Error(body.error ?? `The server returned HTTP ${response.status}.`);

@@ -1,6 +1,6 @@
 // Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #live or #play=PATH.
 // So links, bookmarks and the back button work. What the viewer may not do is not shown.
-import { showFilm, showFolder, showRecent, showSearch, currentFolder, setRights } from "./library.js";
+import { leaveLibrary, showFilm, showFolder, showRecent, showSearch, currentFolder, setRights } from "./library.js";
 import { showLive, hideLive, watchHealth } from "./dashboard.js";
 import { decodePath, folderLink, folderOf, videoInAddress } from "./path.js";
 import { currentPath, followAddress } from "./player.js";
@@ -29,6 +29,7 @@ function route() {
 
 function show(hash) {
   const isLive = hash === "live";
+  if (hash !== shown) leaveLibrary();
   shown = hash;
   document.getElementById("library").hidden = isLive || hash === "trash";
   document.getElementById("trash").hidden = hash !== "trash";

@@ -58,5 +58,13 @@ export const folderLink = (path) => `#/${encodePath(path)}`;
  * @param {string} path */
 export const videoLink = (path) => `#play=${encodePath(path)}`;
 
+/** If the session has expired, go to the sign-in form, which leads back here.
+ * @template {{status: number}} T
+ * @param {T} response */
+export function checkSession(response) {
+  if (response.status === 401) location.replace(`/sign-in.html${location.search}${location.hash}`);
+  return response;
+}
+
 /** The path of the video that the current URL names, or null. */
 export const videoInAddress = () => (location.hash.startsWith("#play=") ? decodePath(location.hash.slice(6)) : null);

@@ -1,5 +1,5 @@
 // The player's dialog and its URL. playback.js plays the video in it.
-import { encodePath, folderLink, folderOf, nameOf, readable, videoInAddress, videoLink, withExactPath } from "./path.js";
+import { checkSession, encodePath, folderLink, folderOf, nameOf, readable, videoInAddress, videoLink, withExactPath } from "./path.js";
 import { Playback } from "./playback.js";
 import { address, ask, bytes, count, duration, make, redundancyMeaning } from "./text.js";
 
@@ -7,6 +7,7 @@ const dialog = document.getElementById("player");
 const video = document.getElementById("video");
 const download = document.getElementById("download");
 const playable = /\.(mp4|m4v|mov|webm|ogv|mp3|m4a|ogg|oga|opus|flac|wav|mkv|avi|ts|m2ts|mts|mpg|mpeg|vob|flv|3gp|wmv|asf|divx|ogm|rm|rmvb)$/i;
+const SEEK_S = 5;
 const KEEP_MS = 30000; // The server closes a film after a few minutes without a request.
 const PAUSE_MS = 600000; // After so long a pause it may.
 let playback = null;
@@ -109,7 +110,7 @@ video.addEventListener("pause", () => { pausedSince = Date.now(); });
 video.addEventListener("play", () => { pausedSince = Infinity; });
 setInterval(() => {
   if (session && Date.now() - pausedSince < PAUSE_MS)
-    fetch(address(`/file?path=${encodePath(film.path)}&view=${session}`), { method: "HEAD" }).catch(() => {});
+    fetch(address(`/file?path=${encodePath(film.path)}&view=${session}`), { method: "HEAD" }).then(checkSession).catch(() => {});
 }, KEEP_MS);
 
 function stop() {
@@ -123,5 +124,19 @@ dialog.addEventListener("close", () => {
   stop();
   leaveAddress();
 });
+// The browser's own keys seek by a share of the length, which is more than a minute in a long video.
+const seekBy = (seconds) => { video.currentTime = Math.max(0, Math.min(video.duration || 0, video.currentTime + seconds)); };
+const KEYS = {
+  ArrowLeft: () => seekBy(-SEEK_S),
+  ArrowRight: () => seekBy(SEEK_S),
+  f: () => (document.fullscreenElement ? document.exitFullscreen() : video.requestFullscreen()).catch(() => {}),
+  m: () => { video.muted = !video.muted; },
+};
+dialog.addEventListener("keydown", (event) => {
+  if (!Object.hasOwn(KEYS, event.key) || event.altKey || event.ctrlKey || event.metaKey || event.target.matches("input, select")) return;
+  event.preventDefault();
+  event.stopPropagation();
+  KEYS[event.key]();
+}, { capture: true });
 document.getElementById("close").addEventListener("click", () => dialog.close());
 dialog.addEventListener("click", (event) => event.target === dialog && dialog.close());

@@ -12,6 +12,12 @@ const entryOf = new WeakMap();
 /** @type {HTMLInputElement | null} */
 let anchor = null; // where a range starts
 let isRunning = false;
+let loadAll = async () => {};
+
+/** @param {typeof loadAll} value loads the entries that are not shown yet */
+export function setLoader(value) {
+  loadAll = value;
+}
 
 const boxes = () => [...list.querySelectorAll("input")];
 export const selected = () => boxes().filter((box) => box.checked).flatMap((box) => entryOf.get(box) ?? []);
@@ -26,7 +32,8 @@ async function run(action) {
 }
 
 /** @param {boolean} isChecked */
-function selectAll(isChecked) {
+async function selectAll(isChecked) {
+  if (isChecked) await loadAll();
   for (const box of boxes()) box.checked = isChecked;
   if (!isChecked && bar.contains(document.activeElement)) anchor?.focus();
   updateSelection();
@@ -38,7 +45,7 @@ bar.append(summary, renameButton,
   button("Move", () => run(move), { id: "move" }),
   button("Redundancy", () => run(setRedundancy), { id: "redundancy" }),
   button("Delete", () => run(remove), { id: "delete", title: "Delete" }),
-  button("Select all", () => selectAll(true), { id: "select-all" }),
+  button("Select all", () => selectAll(true), { id: "select-all", title: "Ctrl+A" }),
   button("Clear", () => selectAll(false), { id: "select-none", title: "Escape" }));
 
 /** Call this when the entries have changed. */
@@ -65,9 +72,20 @@ export function checkbox(entry, checked) {
   return make("label", { className: "pick" }, box);
 }
 
+// A click with Ctrl or Shift selects an entry instead of opening it.
+list.addEventListener("click", (event) => {
+  const box = /** @type {Element} */ (event.target).closest(".tile")?.parentElement?.querySelector("input");
+  if (!box || !(event.ctrlKey || event.metaKey || event.shiftKey)) return;
+  event.preventDefault();
+  event.stopPropagation();
+  box.dispatchEvent(new MouseEvent("click", { shiftKey: event.shiftKey }));
+}, { capture: true });
+
 addEventListener("keydown", (event) => {
-  if (!bar.checkVisibility() || document.querySelector("dialog[open]") || event.target === byId("words")) return;
-  if (event.key === "F2") run(rename);
+  if (!list.checkVisibility() || document.querySelector("dialog[open]") || event.target === byId("words")) return;
+  if (event.key === "a" && (event.ctrlKey || event.metaKey) && boxes().length) selectAll(true);
+  else if (bar.hidden) return;
+  else if (event.key === "F2") run(rename);
   else if (event.key === "Delete") run(remove);
   else if (event.key === "Escape") selectAll(false);
   else if (event.key === "F10" && event.shiftKey) /** @type {HTMLElement} */ (bar.querySelector("button:enabled")).focus();

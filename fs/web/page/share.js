@@ -1,11 +1,11 @@
 // Makes a link that plays one film without sign-in.
-import { encodePath } from "./path.js";
+import { checkSession, encodePath } from "./path.js";
 import { make } from "./text.js";
 
 /** Let `button` make a link to the film of currentPath(). Its address is shown in `element`. */
 export function mountShare(button, element, currentPath) {
   button.addEventListener("click", async () => {
-    const answer = await fetch(`/api/link?path=${encodePath(currentPath())}`, { method: "POST" }).catch(() => null);
+    const answer = await fetch(`/api/link?path=${encodePath(currentPath())}`, { method: "POST" }).then(checkSession).catch(() => null);
     const body = await answer?.json().catch(() => ({}));
     if (!answer?.ok) {
       element.textContent = body?.error ?? "The server does not respond. Is the library still mounted?";

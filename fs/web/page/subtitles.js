@@ -1,6 +1,6 @@
 // Subtitles: sidecar files and the video's own text tracks, as text tracks of the video element. The browser renders
 // them, and its own subtitle menu works too, which matters in full screen.
-import { encodePath, nameOf, withExactPath } from "./path.js";
+import { checkSession, encodePath, nameOf, withExactPath } from "./path.js";
 import { recall, remember } from "./position.js";
 import { address, make } from "./text.js";
 import { languageName, trackName } from "./tracks.js";
@@ -77,7 +77,7 @@ function addTrack(video, subtitles, signal, report) {
     let delayMs = 0;
     isBusy = true;
     try {
-      const response = await fetch(address(subtitles.url + range), { signal });
+      const response = await fetch(address(subtitles.url + range), { signal }).then(checkSession);
       if (response.ok) for (const cue of parseCues(await response.text())) element.track.addCue(cue);
       else if (response.status === 503) throw new Error("busy");
       else report((await response.json()).error);
@@ -125,7 +125,10 @@ export function offerSubtitles(video, path, tracks, files, signal, report) {
     remember("subtitles", all[Number(menu.value)]?.language ?? null);
   });
   video.textTracks.addEventListener("change", () => {
-    menu.value = String(added.findIndex(({ track }) => track.mode === "showing"));
+    const shown = added.flatMap(({ track }, i) => (track.mode === "showing" ? [i] : []));
+    // The browser's menu shows one track. A second one is the browser's own choice, by its language settings.
+    if (shown.length > 1) select(Number(menu.value));
+    else menu.value = String(shown[0] ?? -1);
     load();
   }, { signal });
   video.addEventListener("timeupdate", load, { signal });

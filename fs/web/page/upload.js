@@ -1,7 +1,7 @@
 // Uploads of films from the browser: dropped or chosen, also whole folders, a few at a time. A film is sent in
 // pieces. After a cut connection the server says where it goes on; after a reload of the page the same file, dropped
 // on the same folder again, does.
-import { encodePath } from "./path.js";
+import { checkSession, encodePath } from "./path.js";
 import { bytes, count, duration, make } from "./text.js";
 
 const AT_ONCE = 3;
@@ -48,7 +48,7 @@ function post(upload, url, body) {
     request.responseType = "json";
     request.upload.onprogress = (event) => upload.sent(event.loaded);
     request.onload = () => {
-      const answer = request.response ?? {};
+      const answer = checkSession(request).response ?? {};
       if (request.status === 200) resolve(answer);
       else if (request.status >= 500 && request.status !== 507) reject(new Error(answer.error));
       else if (answer.code === "offset" || request.status === 404) reject(new Error());

@@ -4,6 +4,7 @@
 // A view is one stream, from a time in the film on. It ends when the viewer jumps elsewhere, when nobody asks for it
 // for a minute, and after an error: then the next one begins where the buffer ends.
 
+import { checkSession } from "./path.js";
 import { address } from "./text.js";
 import { Source } from "./tracks.js";
 
@@ -38,7 +39,7 @@ export function openView(video, query, { audioMode, onWaiting, onFailure }) {
   // ---- the server ----
 
   async function ask(path, options) {
-    const answer = await fetch(address(path), { signal: abort.signal, ...options });
+    const answer = await fetch(address(path), { signal: abort.signal, ...options }).then(checkSession);
     if (answer.ok) return answer;
     const { error, code } = await answer.json();
     if (["missing", "denied", "folder", "path", "parser"].includes(code)) throw new Final(error);

@@ -24,10 +24,12 @@ reads_nothing_private() {
         "/view/info?path=private.mp4" "/view/open?path=private.mp4&player=v" "/view/subtitles?path=private.srt" \
         "/view/subtitles?path=private.mp4&track=1" "/api/list?path=Closed" "/api/film?path=Closed/secret.mp4" \
         "/file?path=Closed/secret.mp4" "/file?path=shortcut.mp4" "/frame?path=Closed/secret.mp4" \
-        "/view/related?path=Closed/secret.mp4" "/file?path=Closed/missing.mp4"; do
+        "/view/related?path=Closed/secret.mp4" "/file?path=Closed/missing.mp4" \
+        "/archive?path=Closed" "/archive?path=" "/api/usage?path=Closed"; do
         equal "$1: $path" "$(status_of "$path")" 403
     done
     equal "$1: a poster" "$(status_of "/frame?path=private.mp4")" 204
+    equal "$1: the poster of a folder" "$(status_of "/frame?path=Closed")" 204
     equal "$1: search" "$(names "/api/search?q=secret")" "Open/no-secret.mp4"
     equal "$1: recent" "$(names /api/recent)" "Kids Open/no-secret.mp4 private.mp4 shortcut.mp4"
     equal "$1: facts" "$(get "/api/film?path=private.mp4" | jq '.entries[0].duration_ms')" null

@@ -62,6 +62,21 @@ get "/frame?path=film.mp4" -o "$WORK/frame.jpg"
 equal "picture" "$(ffprobe -v error -show_entries stream=codec_name,width,height -of csv=p=0 "$WORK/frame.jpg")" mjpeg,480,270
 equal "picture of a file that is no film" "$(status_of "/frame?path=big")" 204
 
+printf '1\r00:00:01,000 --> 00:00:02,000\rone\r\r2\r00:00:03,000 --> 00:00:04,000\rtwo\r' >"$MNT/film.srt"
+equal "cues with CR line ends" "$(get "/view/subtitles?path=film.srt" | grep -c -e '-->')" 2
+
+# A folder shows a picture of its content, and can be downloaded.
+long=$(printf 'long%.0s' {1..40})
+mkdir -p "$MNT/Top/Folder/$long/Empty"
+cp "$film" "$MNT/Top/Folder/$long/é.mp4"
+touch "$MNT/Top/Folder/.empty"
+echo text >"$MNT/Top/Folder/poster.txt"
+ln -s "$long/é.mp4" "$MNT/Top/Folder/link"
+equal "picture of a folder" "$(status_of "/frame?path=Top")" 200
+get "/archive?path=Top/Folder" | tar -x -C "$WORK"
+diff -r --no-dereference "$MNT/Top/Folder" "$WORK/Folder"
+equal "usage" "$(get "/api/usage?path=Top" | jq -c '[.files, .bytes]')" "[4,$(($(stat -c %s "$film") + 5))]"
+
 # ---- refusals --------------------------------------------------------------------------------------
 
 equal "a command file" "$(status_of "/file?path=.vstack/control")" 403

@@ -13,7 +13,7 @@ get() { # PATH [OPTION...]
 
 vs_refused 'neither a host name nor an IP address' web-cert "$TLS" 'nas;rm'
 vs_refused "web-cert $TLS creates one" --web 0.0.0.0:0 --web-tls "$TLS" --data "$DATA" "$MNT"
-vs web-cert "$TLS" localhost 127.0.0.1 >"$WORK/made"
+vs web-cert "$TLS" localhost 127.0.0.1 nas.home >"$WORK/made"
 equal "mode of the key" "$(stat -c %a "$TLS/privkey.pem")" 600
 vs web-cert "$TLS" | finds 'has a certificate' # which stays
 film=$(make_video mp4)
@@ -33,6 +33,9 @@ get "/upload?path=text.srt" -b "$WORK/cookie" -H "Origin: https://localhost:$por
 curl -sS "http://127.0.0.1:$port/" | finds 'accepts only HTTPS'
 refute curl -sS --tls-max 1.2 -k "https://127.0.0.1:$port/"
 
+equal "the certificate's name" "$(get / -H 'Host: NAS.home:1' -o /dev/null -w '%{http_code}')" 200
+equal "another name" "$(get / -H 'Host: other.home' -o /dev/null -w '%{http_code}')" 421
+
 # ---- a new certificate ----
 cp "$TLS/privkey.pem" "$WORK/former.pem"
 exec 5< <(get '/file?path=film.mp4' -b "$WORK/cookie") # goes on meanwhile
@@ -43,4 +46,32 @@ cp "$WORK/former.pem" "$TLS/privkey.pem" # does not belong to it
 equal "fingerprint while the files do not fit" "$(fingerprint)" "$(tail -n 1 "$WORK/made")"
 cmp -i 1:0 "$film" - <&5
 exec 5<&-
+
+# ---- behind Nginx, in a second server that knows the session of the first ----
+command -v nginx >/dev/null || skip "there is no nginx"
+vs web-cert "$TLS" --force videos.example >"$WORK/made"
+"$VSTACKFS" web "$MNT" --listen 127.0.0.1:0 --web-users "$WORK/users" --web-hosts other.example:videos.example >"$WORK/ready" &
+await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready"
+mkdir "$WORK/nginx"
+{
+    echo "daemon off; master_process off; pid $WORK/nginx/pid; events {} http { access_log off;"
+    printf '%s_temp_path '"$WORK/nginx;" client_body proxy fastcgi uwsgi scgi
+    sed "s|listen 443|listen unix:s|; s|/etc/letsencrypt/live/videos.example|$TLS|; s|//127.0.0.1:8080|//$(sed 's/.* //' "$WORK/ready")|" \
+        "$ROOT/mount-examples/nginx.conf"
+    echo "}"
+} >"$WORK/nginx/conf"
+(cd "$WORK/nginx" && exec nginx -e stderr -c "$WORK/nginx/conf") &
+nginx=$!
+await "$PATIENCE_S" test -S "$WORK/nginx/s"
+proxied() { (cd "$WORK/nginx" && curl -fsS -m "$PATIENCE_S" -k --unix-socket s -H "Cookie: $cookie" "https://videos.example$1" "${@:2}"); }
+cookie=vstack=$(awk '/vstack/ { print $NF }' "$WORK/cookie")
+finds -i '^Set-Cookie: .*; Max-Age=2592000' <"$WORK/headers"
+proxied '/file?path=film.mp4' | cmp - "$film"
+make_bytes "$WORK/part" $((8 * MIB))
+proxied '/upload?path=part' -H 'Origin: https://videos.example' --data-binary "@$WORK/part" | finds '"state":"stored"'
+cookie=$(proxied /sign-in -d '{"name": "anna", "password": "correct horse"}' -D - | sed -n 's/^Set-Cookie: \([^;]*\).*; Secure.*/\1/p')
+proxied /api/me | finds anna
+proxied /sign-out -X POST
+refute proxied /api/me
+kill $nginx
 vs_umount

@@ -122,6 +122,12 @@ static void crlf_and_a_bom_do_not_matter_on_either_side(void **state)
     assert_non_null(strstr(x->why, "UTF-16"));
     assert_int_equal(open_with(x, &slots, "two\r\nlines\r\n"), -EACCES);
     assert_non_null(strstr(x->why, "CRLF"));
+    assert_int_equal(open_with(x, &slots, "passphrase\n\n"), -EACCES);
+    assert_non_null(strstr(x->why, "blank line"));
+    assert_int_equal(open_with(x, &slots, "# mine\npassphrase\n"), -EACCES);
+    assert_non_null(strstr(x->why, "comment"));
+    assert_int_equal(open_with(x, &slots, "\"passphrase\"\n"), -EACCES);
+    assert_non_null(strstr(x->why, "quotes"));
     slots = slots_for("two\r\nlines\r");
     assert_int_equal(open_with(x, &slots, "two\r\nlines\r\n"), 0);
 }

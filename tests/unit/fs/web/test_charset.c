@@ -43,6 +43,7 @@ static void the_text_decides(void **state)
         { "CP1250", "Nie wiem, co się stało. Może już pójdę." },
         { "CP1250", "Příliš pozdě, už nemůžeme čekat." },
         { "CP1250", "Először a tűz, és később ők." },
+        { "ISO-8859-2", "Właśnie się śmieję, proszę usiąść. Zażółć gęślą jaźń." },
         { "CP1254", "Bugün işe gitmedim, çünkü yağmur yağıyor." },
         { "CP1251", "Привет, как твои дела? Я не знаю, что сказать." },
         { "KOI8-R", "Привет, как твои дела? Я не знаю, что сказать." },

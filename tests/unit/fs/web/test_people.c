@@ -20,7 +20,7 @@
 struct rig {
     struct web_rig web;
     char dir[TEMP_DIR_BYTES], users[TEMP_DIR_BYTES + 16];
-    char cookie[128]; /* of the last sign-in */
+    char cookie[192]; /* of the last sign-in */
 };
 
 static void done(struct http_req *q)
@@ -139,7 +139,7 @@ static void a_cookie_is_for_this_site_alone(void **state)
 
     assert_int_equal(sign_in(r, "anna", "password of anna", ""), 200);
     assert_true(strncmp(r->cookie, "vstack80=", 9) == 0);
-    assert_string_equal(r->cookie + 9 + 64, "; Path=/; HttpOnly; SameSite=Strict");
+    assert_string_equal(r->cookie + 9 + 64, "; Path=/; HttpOnly; SameSite=Strict; Max-Age=2592000");
     assert_int_equal(sign_in(r, "anna", "password of anna", "Origin: https://h:80\r\n"), 200);
     assert_non_null(strstr(r->cookie, "; Secure"));
     assert_int_equal(sign_in(r, "anna", "password of anna", "X-Forwarded-Proto: https\r\n"), 200);

@@ -28,6 +28,11 @@ static void a_profile_has_its_own_keys(void **state)
     assert_true(s3_keys_parse("\xef\xbb\xbf"
                               "aws_access_key_id=A\r\naws_secret_access_key=s\r\n",
                               "default", &k));
+    assert_true(
+        s3_keys_parse("aws_access_key_id = A#1 # mine\naws_secret_access_key = \"s ;t\" ; old\n\n",
+                      "default", &k));
+    assert_string_equal(k.key, "A#1");
+    assert_string_equal(k.secret, "s ;t");
     assert_true(s3_keys_parse(text, "default", &k));
     assert_string_equal(k.key, "AAA");
     assert_string_equal(k.secret, "s/+=");
