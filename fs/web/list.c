@@ -4,6 +4,7 @@
  *   GET /api/search?q=                 those of the whole library whose name has these words
  *   GET /api/recent                    the files that were added last
  *   GET /api/film?path=                one video
+ *   GET /api/exists?path=              whether a name is taken
  *
  * Happy path: names come from fs/web/catalog.h, facts from the attribute user.vstack.info, but only
  * for the rows of the requested page. Failure modes: a file that is removed meanwhile has no
@@ -466,6 +467,22 @@ static void film_answer(struct web *w, struct http_req *q)
     listing_reply(folder, q, &l, fd < 0 ? fd : listing_add(&l, "", path, false), path);
 }
 
+static void exists_answer(struct web *w, struct http_req *q)
+{
+    VS_AUTO_FD int fd = -1;
+    char path[WEB_PATH_BYTES];
+    struct vs_json *j;
+
+    if (!web_get_path(q, path))
+        return;
+    fd = web_open(w, path, O_PATH);
+    j = vs_json_object();
+    vs_json_set_bool(j, "exists", fd >= 0);
+    http_reply_header(q, "Cache-Control", "no-store");
+    http_reply_json(q, 200, j);
+}
+
+WEB_RUN(exists)
 WEB_RUN(list)
 WEB_RUN(search)
 WEB_RUN(recent)
@@ -475,6 +492,7 @@ const struct http_route web_list_routes[] = {
     { .path = "/api/list", .methods = HTTP_GET, .begin = people_who_watch, .run = list_run },
     { .path = "/api/search", .methods = HTTP_GET, .begin = people_who_watch, .run = search_run },
     { .path = "/api/recent", .methods = HTTP_GET, .begin = people_who_watch, .run = recent_run },
+    { .path = "/api/exists", .methods = HTTP_GET, .begin = people_who_watch, .run = exists_run },
     { .path = "/api/film", .methods = HTTP_GET, .begin = people_with_film, .run = film_run },
 };
 const unsigned web_list_routes_count = sizeof(web_list_routes) / sizeof(web_list_routes[0]);

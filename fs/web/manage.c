@@ -5,8 +5,9 @@
  *   POST /api/delete?path=              delete a file, or a folder and its contents
  *   GET, POST /api/redundancy?path=     the redundancy setting; POST takes `scheme`
  *
- * Nothing is ever replaced. Symbolic links are not followed, so a change cannot reach .vstack or
- * the inbox. Failure modes: a recursive delete stops at its first error. */
+ * Nothing is replaced, except a file by a file with replace=1. Symbolic links are not followed, so
+ * a change cannot reach .vstack or the inbox. Failure modes: a recursive delete stops at its first
+ * error. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
@@ -211,19 +212,21 @@ static void move_answer(struct web *w, struct http_req *q)
     AUTO_CLOSE(names_close) struct names all = { 0 };
     struct vs_json *j;
     struct stat st;
+    bool replaces;
     int r;
 
     if (!target_open(&from, folder, q, "path") || !target_open(&to, folder, q, "to") ||
         (catalog_shows(from.name) && !check_visible(q, &to)))
         return;
     r = fstatat(from.dir, from.name, &st, AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
-    if (r == 0 && !S_ISDIR(st.st_mode))
+    replaces = r == 0 && S_ISREG(st.st_mode) && web_get_flag(q, "replace");
+    if (r == 0 && !S_ISDIR(st.st_mode) && !replaces)
         r = names_read(from.dir, &all);
     if (r < 0) {
         reply_failure(q, r, from.path);
         return;
     }
-    if (renameat2(from.dir, from.name, to.dir, to.name, RENAME_NOREPLACE) < 0) {
+    if (renameat2(from.dir, from.name, to.dir, to.name, replaces ? 0 : RENAME_NOREPLACE) < 0) {
         if (errno == EINVAL)
             http_reply_error(q, 400, "invalid", "'%.300s' cannot move into itself.", from.path);
         else

@@ -14,6 +14,8 @@
     FILE(library_js, "fs/web/page/", "library.js")                                                 \
     FILE(library_css, "fs/web/page/", "library.css")                                               \
     FILE(actions_js, "fs/web/page/", "actions.js")                                                 \
+    FILE(accounts_js, "fs/web/page/", "accounts.js")                                               \
+    FILE(versions_js, "fs/web/page/", "versions.js")                                               \
     FILE(charts_js, "fs/web/page/", "charts.js")                                                   \
     FILE(dashboard_js, "fs/web/page/", "dashboard.js")                                             \
     FILE(disks_js, "fs/web/page/", "disks.js")                                                     \

@@ -74,6 +74,7 @@ void people_stop(struct people *p)
     vs_exec_stop(p->hasher);
     users_close(&p->users);
     free(p->sessions_text);
+    free(p->links.text);
     pthread_mutex_destroy(&p->lock);
     free(p->users_file);
     free(p);

@@ -5,6 +5,7 @@
  *
  *   GET  /api/me                      who asks, and what they may do
  *   POST /sign-in                     {"name": ..., "password": ...}; the answer has a cookie
+ *                                     With "new_password", it also changes the password.
  *   POST /sign-out                    ends this session
  *   POST /api/link?path=&valid=7d     a link that plays this film without sign-in
  *   POST /api/stream-link?path=       a link to the file for another player

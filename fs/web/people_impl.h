@@ -6,6 +6,7 @@
 #include "common/os/exec.h"
 #include "common/os/text_file.h"
 #include "fs/web/attempts.h"
+#include "fs/web/link_list.h"
 #include "fs/web/people.h"
 #include "fs/web/sessions.h"
 #include <pthread.h>
@@ -27,6 +28,7 @@ struct people {
     char *sessions_text; /* of their file, which all servers of this users file share */
     struct text_file_stamp sessions_seen;
     bool cannot_save; /* sessions are only in memory */
+    struct link_list links;
     struct attempts attempts;
 };
 
@@ -64,6 +66,9 @@ int people_link_key(struct people *p, enum link_kind kind, const char *name,
 /* Say whether the request has a valid share or stream link to `path`. */
 bool people_has_link(struct people *p, const struct http_req *q, const char *path,
                      int64_t *ret_until_s, struct caller *ret_caller);
+
+/* /api/users and /api/links (fs/web/accounts.c) */
+http_req_fn people_users_run, people_links_run;
 
 /* POST /api/stream-link */
 http_req_fn people_stream_link_run;

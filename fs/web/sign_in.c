@@ -3,6 +3,7 @@
 #include "common/base/clock.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
+#include "common/base/log.h"
 #include "common/base/rand.h"
 #include "fs/web/film_link.h"
 #include "fs/web/people_impl.h"
@@ -98,6 +99,8 @@ struct sign_in {
     struct http_req *q;
     struct user user; /* `name` is what was given; the rest is zero if there is no such user */
     char password[BODY_BYTES_MAX], address[INET6_ADDRSTRLEN];
+    char new_password[BODY_BYTES_MAX];
+    bool changes_password;
 };
 
 /* `key` is that of the session; NULL ends the cookie. */
@@ -125,25 +128,45 @@ static void sign_in_end(struct sign_in *s)
     free(s);
 }
 
+static int set_password(struct users *u, void *arg, char why[VS_WHY_BYTES])
+{
+    struct sign_in *s = arg;
+    const struct user *now = users_find(u, s->user.name);
+    int r;
+
+    if (now == NULL || memcmp(now->hash, s->user.hash, sizeof(now->hash)) != 0)
+        return vs_explain(-ESTALE, why, "the account was changed meanwhile; sign in again");
+    r = users_set(u, s->user.name, 0, s->new_password, why);
+    if (r == 0)
+        s->user = *now;
+    return r;
+}
+
 static void check_password(struct vs_job *job)
 {
     struct sign_in *s = vs_container_of(job, struct sign_in, job);
     struct people *p = s->people;
     struct person who = { .role = s->user.role };
     uint8_t key[SESSION_KEY_BYTES];
+    char why[VS_WHY_BYTES];
     bool is_right;
+    int r = 0;
 
     (void)setpriority(PRIO_PROCESS, 0, HASHER_NICE); /* of this thread alone, on Linux */
     is_right = user_has_password(s->user.role != 0 ? &s->user : NULL, s->password);
+    if (is_right && s->changes_password)
+        r = users_change(p->users_file, why, set_password, s);
     vs_rand_system(key, sizeof(key));
     pthread_mutex_lock(&p->lock);
     p->waiting--;
-    if (is_right) {
+    if (is_right)
         attempts_succeed(&p->attempts, s->user.name, s->address);
+    if (is_right && r == 0)
         people_set_session_locked(p, &s->user, key);
-    }
     pthread_mutex_unlock(&p->lock);
-    if (is_right) {
+    if (r < 0) {
+        http_reply_error(s->q, 400, "refused", "The password was not changed: %s.", why);
+    } else if (is_right) {
         memcpy(who.name, s->user.name, sizeof(who.name));
         set_cookie(s->q, key);
         reply_me(s->q, &who);
@@ -211,6 +234,9 @@ static void sign_in_run(struct http_req *q)
         s->q = q;
         snprintf(s->user.name, sizeof(s->user.name), "%s", name);
         snprintf(s->password, sizeof(s->password), "%s", password);
+        password = vs_json_get_text(j, "new_password");
+        s->changes_password = password != NULL;
+        snprintf(s->new_password, sizeof(s->new_password), "%s", password != NULL ? password : "");
         client_address(q, s->address);
         if (begin_attempt(p, s)) {
             vs_exec_run(p->hasher, &s->job, check_password);
@@ -277,6 +303,11 @@ static void link_answer(struct web *w, struct http_req *q)
     web_path_encode(who.name, name);
     if (is_tied)
         snprintf(link + strlen(link), sizeof(link) - strlen(link), "&by=%.200s", name);
+    (void)caller_assume(&caller_server);
+    r = link_list_add(w->people->users_file, link, who.name);
+    if (r < 0)
+        vs_warn("web page: a share link cannot be listed: %s -> only web-link --end-all revokes it",
+                vs_err_text(r));
     j = vs_json_object();
     vs_json_set_text(j, "link", link);
     vs_json_set_u64(j, "until_s", (uint64_t)until_s);
@@ -297,6 +328,19 @@ const struct http_route web_people_routes[] = {
       .run = sign_in_run },
     { .path = "/sign-out", .methods = HTTP_POST, .begin = people_everybody, .run = sign_out_run },
     { .path = "/api/link", .methods = HTTP_POST, .begin = people_who_administer, .run = link_run },
+    { .path = "/api/links",
+      .methods = HTTP_GET | HTTP_POST,
+      .begin = people_who_administer,
+      .run = people_links_run },
+    { .path = "/api/users",
+      .methods = HTTP_GET,
+      .begin = people_who_administer,
+      .run = people_users_run },
+    { .path = "/api/users",
+      .methods = HTTP_POST,
+      .body_bytes_max = BODY_BYTES_MAX,
+      .begin = people_who_administer,
+      .run = people_users_run },
     { .path = "/api/stream-link",
       .methods = HTTP_POST,
       .begin = people_with_film,

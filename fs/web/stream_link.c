@@ -56,6 +56,15 @@ int people_link_key(struct people *p, enum link_kind kind, const char *name,
     return secret_sign(p->users.link_key, &input, sizeof(input), ret);
 }
 
+static bool is_revoked(struct people *p, const char *link)
+{
+    VS_LOCK_SCOPE(&p->lock);
+
+    if (caller_current()->kind == CALLER_SERVER)
+        link_list_refresh(&p->links, p->users_file);
+    return link_list_is_revoked(&p->links, link);
+}
+
 bool people_has_link(struct people *p, const struct http_req *q, const char *path,
                      int64_t *ret_until_s, struct caller *ret_caller)
 {
@@ -65,7 +74,8 @@ bool people_has_link(struct people *p, const struct http_req *q, const char *pat
     return p != NULL && path != NULL && link != NULL &&
            people_link_key(p, user != NULL ? LINK_STREAM : LINK_SHARE,
                            user != NULL ? user : http_req_query(q, "by"), key, ret_caller) == 0 &&
-           film_link_is_valid(key, path, link, now_s(), ret_until_s);
+           film_link_is_valid(key, path, link, now_s(), ret_until_s) &&
+           (user != NULL || !is_revoked(p, link));
 }
 
 void people_with_stream_link(struct http_req *q)

@@ -26,7 +26,10 @@
 static struct vs_json *view_json(const struct web_upload_view *v)
 {
     struct vs_json *j = vs_json_object();
+    char url_path[WEB_PATH_ENCODED_BYTES];
 
+    web_path_encode(v->path, url_path);
+    vs_json_set_text(j, "url_path", url_path);
     vs_json_set_text(j, "id", v->id);
     vs_json_set_text(j, "state", web_upload_phase_text(v->phase));
     vs_json_set_text(j, "path", v->path);

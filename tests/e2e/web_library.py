@@ -5,7 +5,9 @@
 """
 
 import os
+import subprocess
 import sys
+import time
 
 from browser import Browser
 from web_check import check, check_readable
@@ -13,7 +15,7 @@ from web_forms import (BACKSPACE, DELETE, ENTER, ESCAPE, F2, RIGHT, TAB, confirm
                        press, screen, shows, tab_to)
 
 PRIVATE, OPEN = sys.argv[1:]
-MNT = os.environ["MNT"]
+MNT, WORK = os.environ["MNT"], os.environ["WORK"]
 BY_NAME = ["Series", "Ärger im Hafen", "Café", "Léon", "Zoo"]
 
 
@@ -172,6 +174,7 @@ def restore(b):
     os.unlink(f"{MNT}/Best & #1/Caf\udce9.mkv")
     press(b, "#go-trash")
     shows(b, "#trash", "Zoo.mp4")
+    shows(b, "#trash", "Folder with 1 file")
     inspect(b, "trash-390")
     for name, result in (("Series", "2 items"), ("Best & #1/Café.mkv", "“Best & #1/Café.mkv”")):
         press(b, f'[aria-label="Restore {name}"]')
@@ -223,13 +226,99 @@ def long_folder(b):
     b.wait("return document.activeElement.closest('li')?.dataset.path === 'Many/281' && scrollY === arguments[0]", top)
 
 
+def write(path, text):
+    with open(path, "w") as file:
+        file.write(text)
+
+
+def holds(path, text):
+    with open(f"{MNT}/{path}") as file:
+        check(path, text, file.read() == text)
+
+
+def name_clash(b):
+    """Replacing leaves an earlier version."""
+    os.mkdir(f"{MNT}/Notes")
+    write(f"{MNT}/Notes/a.txt", "first")
+    written = int(time.time())
+    b.run("location.hash = '#/Notes'")
+    lists(b, "a")
+    b.wait("return Date.now() / 1000 > arguments[0] + 1.1", written)  # Versions are told apart by their second.
+    for choice, result in (("skip", "skipped"), ("replace", "Stored as Notes/a.txt"), ("keep", "a (2).txt")):
+        write(f"{WORK}/a.txt", choice)
+        b.type("#upload-films", f"{WORK}/a.txt")
+        form_opens(b, "“a.txt” exists already")
+        b.click(f'dialog.form [value="{choice}"]')
+        confirm(b)
+        b.wait("return document.querySelector('.uploads').textContent.includes(arguments[0])", result)
+        holds("Notes/a.txt", "first" if choice == "skip" else "replace")
+    holds("Notes/a (2).txt", "keep")
+    b.wait("return document.querySelectorAll('.tile').length === 2")
+    select(b, "a.txt")
+    press(b, "#versions")
+    form_opens(b, "Earlier versions of “Notes/a.txt”")
+    shows(b, "dialog.form .preview", "Notes/a.txt")
+    inspect(b, "versions-390")
+    holds("Notes/a.txt", "replace")
+    confirm(b)
+    holds("Notes/a.txt", "first")
+
+
+def trash_administration(b):
+    press(b, "#go-trash")
+    press(b, "#empty")
+    form_opens(b, "Empty the trash?")
+    confirm(b)
+    b.wait("return !document.querySelector('#trash').textContent.includes('Zoo.mp4')")
+    subprocess.run([os.environ["VSTACKFS"], "trash", "policy", f"{MNT}/Photos", "hold"], check=True)
+    os.unlink(f"{MNT}/Photos/zz/0.jpg")
+    b.run("dispatchEvent(new Event('library-changed'))")
+    shows(b, "#trash", "Held")
+    press(b, '[aria-label="Release Photos/zz/0.jpg"]')
+    form_opens(b, "Release")
+    confirm(b)
+    shows(b, "#notice", "Released 1 file.")
+
+
+def accounts(b):
+    link = b.run("return fetch('/api/link?path=Notes/a.txt', {method: 'POST'}).then((r) => r.json())")["link"]
+
+    def status(url):
+        return b.run("return fetch(arguments[0], {credentials: 'omit'}).then((r) => r.status)", url)
+
+    url = f"/file?path=Notes/a.txt&{link[2:]}"
+    check("a link", url, status(url) == 200)
+    press(b, "#go-account")
+    shows(b, "#account", "by anna")
+    inspect(b, "account-390")
+    press(b, '[aria-label="Revoke Notes/a.txt"]')
+    form_opens(b, "Revoke")
+    confirm(b)
+    shows(b, "#account", "There are none")
+    check("a revoked link", url, status(url) == status(url[:-64] + url[-64:].upper()) == 401)
+    press(b, "#add-user")
+    form_opens(b, "Add a user")
+    b.keys("carl" + TAB + "battery staple" + TAB + TAB + "nobody" + ENTER)
+    shows(b, "#account", "as the Unix user nobody")
+    press(b, '[aria-label="Remove bob"]')
+    form_opens(b, "Remove bob?")
+    confirm(b)
+    b.wait("return !document.querySelector('#account').textContent.includes('bob')")
+    press(b, "#change-password")
+    form_opens(b, "Change your password")
+    b.keys("correct horse" + TAB + "another horse" + TAB + "another horse" + ENTER)
+    shows(b, "#notice", "Your password was changed.")
+    b.run("location.hash = '#/Many'")
+    shows(b, "#count", "300 items")
+
+
 def expired_session(b):
     b.ask("DELETE", "/cookie")
     press(b, "#new-folder")
     form_opens(b, "New folder")
     b.keys("x" + ENTER)
     b.wait("return document.activeElement.id === 'name'")
-    b.keys("anna" + TAB + "correct horse" + ENTER)
+    b.keys("anna" + TAB + "another horse" + ENTER)
     shows(b, "#count", "300 items")
 
 
@@ -237,7 +326,8 @@ with Browser(1280, 800) as browser:
     for step in (roles, sorting, search, select_range):
         step(browser)
     screen(browser, 390)
-    for step in (new_folder, rename, move, redundancy, delete, restore, photos, long_folder, expired_session):
+    for step in (new_folder, rename, move, redundancy, delete, restore, photos, long_folder, name_clash,
+                 trash_administration, accounts, expired_session):
         step(browser)
     errors = [line for line in browser.console() if "Failed to load resource" not in line]
     check("the console has errors", errors, not errors)

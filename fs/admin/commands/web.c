@@ -14,6 +14,7 @@
 #include "fs/mount/point/mount_point.h"
 #include "fs/web/cert_make.h"
 #include "fs/web/film_link.h"
+#include "fs/web/link_list.h"
 #include "fs/web/server.h"
 #include <errno.h>
 #include <signal.h>
@@ -226,6 +227,10 @@ static int print_link(const struct cli_args *a, const char *file, int64_t second
     users_close(&u);
     if (r < 0)
         return cli_fail("%s", why);
+    r = link_list_add(file, link, "");
+    if (r < 0)
+        fprintf(stderr, "The link cannot be listed (%s), so only --end-all revokes it.\n",
+                vs_err_text(r));
     if (at_len == 0)
         fputs("Append this to the address of the web interface, or give that address with --at:\n",
               stderr);
@@ -239,8 +244,12 @@ int cli_web_link(struct cli_args *a)
     const char *file = users_file(a, usual);
     int64_t seconds = film_link_seconds(a->valid);
 
-    if (a->end_all && a->rest_count == 0)
-        return users_change(file, why, new_key, NULL) < 0 ? cli_fail("%s", why) : 0;
+    if (a->end_all && a->rest_count == 0) {
+        if (users_change(file, why, new_key, NULL) < 0)
+            return cli_fail("%s", why);
+        (void)link_list_clear(file); /* If they stay listed, they still do not work. */
+        return 0;
+    }
     if (a->end_all || a->rest_count != 1)
         return cli_fail("give either a VIDEO or --end-all; see vstackfs web-link --help");
     if (seconds < 0)

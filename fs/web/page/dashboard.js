@@ -1,7 +1,7 @@
 // The dashboard: state, disks, charts, streams, uploads, repair and space, from the reports of the mount.
 import { charts } from "./charts.js";
-import { diskCard, diskProblems, maintenanceCard, meter, runAction, stackingTable } from "./disks.js";
-import { announce, byId, messageOf } from "./forms.js";
+import { diskCard, diskProblems, maintenanceCard, meter, runAction, stackingTable, timeLeft } from "./disks.js";
+import { announce, byId, messageOf, withButtons } from "./forms.js";
 import { ask, bytes, card, count, duration, figures, make, redundancy, table } from "./text.js";
 
 /** @typedef {Record<string, any>} Report an object of /api/live or /api/inbox */
@@ -72,6 +72,7 @@ function repair(status) {
   const r = status.repair ?? {};
   return card("Repair", figures([
     ["State", { healing: "repairing", looking: "checking" }[/** @type {string} */ (r.state)] ?? r.state],
+    ["Time", timeLeft(r.seconds_left) || null],
     ["Chunks at risk", status.chunks_degraded],
     ["Chunks lost", status.chunks_lost],
     ["To be repaired", r.chunks_due],
@@ -120,8 +121,9 @@ function banner(status) {
   const list = (/** @type {string[]} */ lines) => make("ul", {}, ...lines.map((textContent) => make("li", { textContent })));
   const lost = status.lost_files ?? [];
   return make("div", { className: "advice", dataset: { state: status.state } },
-    make("strong", { textContent: status.state }), " ", status.advice ?? "", list(diskProblems(status.nodes ?? [])),
-    lost.length ? make("h3", { textContent: "Files that cannot be read completely" }) : null, list(lost));
+    make("strong", { textContent: status.state }), " ", withButtons(status.advice ?? ""), list(diskProblems(status.nodes ?? [])),
+    lost.length ? make("h3", { textContent: "Files that cannot be read completely" }) : null, list(lost),
+    status.lost_files_count > lost.length ? make("p", { textContent: `and ${status.lost_files_count - lost.length} more; “Check all files” lists them.` }) : null);
 }
 
 /** Make the children of `old` equal to those of `fresh`. Elements are reused, which keeps the focus, scroll positions
@@ -150,11 +152,12 @@ async function recentSamples() {
 }
 
 async function build() {
-  const [status, inbox, samples, drill] = await Promise.all([ask("/api/live"), ask("/api/inbox").catch(() => ({})),
-    recentSamples(), manages ? ask("/api/drill").catch(() => null) : null]);
+  const [status, inbox, samples, drill, check] = await Promise.all([ask("/api/live"), ask("/api/inbox").catch(() => ({})),
+    recentSamples(), ...["/api/drill", "/api/check"].map((url) => (manages ? ask(url).catch(() => null) : null))]);
+  for (const file of check?.report?.files ?? []) file.path = file.path.replace(`${status.mountpoint}/`, "");
   return make("div", {}, banner(status),
     make("div", { className: "cards" }, ...charts(samples)),
-    streams(status), diskCard(status.nodes ?? [], manages), maintenanceCard(drill, manages),
+    streams(status), diskCard(status.nodes ?? [], manages, status.repair?.seconds_left), maintenanceCard(drill, check, manages),
     make("div", { className: "cards" }, reads(status.reads ?? {}), uploads(inbox), repair(status), space(status)),
     make("div", {}, status.metas?.length ? replicas(status.metas) : null),
     make("details", {}, make("summary", { textContent: "All metrics" }), outline(status)));
@@ -172,7 +175,8 @@ async function refresh() {
 
 live.addEventListener("click", async ({ target }) => {
   if (!(target instanceof HTMLElement) || !target.dataset.action) return;
-  announce(await runAction(target.dataset.action, target.dataset.node ?? ""));
+  announce(withButtons(await runAction(target.dataset.action, target.dataset.node ?? "")));
+  if (byId("notice").textContent) byId("notice").scrollIntoView({ block: "nearest" });
   refresh();
 });
 

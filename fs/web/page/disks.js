@@ -1,12 +1,28 @@
 // The dashboard's disks, grouped by machine, and the maintenance actions.
-import { post, showForm } from "./forms.js";
-import { bytes, card, count, make } from "./text.js";
+import { messageOf, post, showForm, withButtons } from "./forms.js";
+import { ask, bytes, card, count, make } from "./text.js";
 
 /** @typedef {{id: string, state: string, path: string, data?: string, why?: string, bucket?: boolean, full?: boolean,
  *   hung?: boolean, fragments: number, free_bytes: number, total_bytes: number, corrupt_records: number,
- *   scrub_percent?: number, scrub_paused?: boolean, verified_s?: number, latency_us?: number, score?: number, in_flight?: number}} Disk */
+ *   scrub_percent?: number, scrub_paused?: boolean, verified_s?: number, latency_us?: number, score?: number, in_flight?: number,
+ *   scrub_left_s?: number, device?: string, model?: string, serial?: string, temperature_c?: number, warning?: string, smart_failed?: boolean}} Disk */
 /** @typedef {{state: string, error?: string, report?: {passed: boolean, faults: string[], reads_failed: number,
  *   rebuilt_bytes: number}}} Drill */
+
+/** @typedef {{state: string, error?: string, report?: {files: {path: string, state: string}[]}}} Check */
+
+const CHECK_ROWS = 200;
+/** @type {Record<string, string>} */
+const DAMAGE = { lost: "a part is lost", away: "cannot be read until the missing disks are back", degraded: "at risk" };
+
+/** @param {number | undefined} seconds */
+export function timeLeft(seconds) {
+  if (!seconds) return "";
+  const [unit, name] = seconds >= 172800 ? [86400, "day"] : seconds >= 7200 ? [3600, "hour"] : seconds >= 120 ? [60, "minute"] : [1, "second"];
+  return `about ${count(Math.round(seconds / Number(unit)), name)} left`;
+}
+
+const joined = (/** @type {unknown[]} */ ...parts) => parts.filter(Boolean).join(", ");
 
 /** @param {number} value
  * @param {number} max
@@ -28,7 +44,7 @@ function machineOf(disk) {
 }
 
 const stateOf = (/** @type {Disk} */ disk) =>
-  (disk.state !== "up" ? disk.state : disk.hung ? "hung" : disk.full ? "full" : disk.why ? "failing" : "up");
+  (disk.state !== "up" ? disk.state : disk.hung ? "hung" : disk.full ? "full" : disk.why || disk.warning ? "failing" : "up");
 const placeOf = (/** @type {Disk} */ disk) => disk.data ?? disk.path;
 const small = (/** @type {string} */ textContent) => make("small", { textContent });
 
@@ -45,19 +61,22 @@ const actionButton = (text, action, node = "") => make("button",
   { type: "button", className: "button", textContent: text, dataset: { action, node }, attributes: { "aria-label": `${text} ${node}`.trim() } });
 
 /** @param {Disk} disk
- * @param {boolean} manages */
-function row(disk, manages) {
+ * @param {boolean} manages
+ * @param {number} [repairLeftS] */
+function row(disk, manages, repairLeftS) {
   const isDown = disk.state === "down";
   const used = disk.total_bytes - disk.free_bytes;
-  const scrub = disk.scrub_percent !== undefined ? `${disk.scrub_paused ? "scrub paused" : "scrubbing"}: ${disk.scrub_percent} %`
+  const scrub = disk.scrub_percent !== undefined ? joined(`${disk.scrub_paused ? "scrub paused" : "scrubbing"}: ${disk.scrub_percent} %`, timeLeft(disk.scrub_left_s))
     : disk.verified_s ? `scrubbed ${new Date(disk.verified_s * 1000).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" })}` : "";
-  const errors = [disk.why, disk.corrupt_records > 0 && count(disk.corrupt_records, "corrupt record")].filter(Boolean).join(" ");
+  const errors = [withButtons(disk.why ?? ""), disk.warning, disk.corrupt_records > 0 && count(disk.corrupt_records, "corrupt record")].filter(Boolean).join(" ");
   const cells = [
-    make("span", {}, make("strong", { textContent: disk.id }), small(placeOf(disk))),
+    make("span", {}, make("strong", { textContent: disk.id }), small(placeOf(disk)),
+      small(joined(disk.model, disk.serial && `serial ${disk.serial}`, disk.device)),
+      small(joined(disk.temperature_c && `${disk.temperature_c} °C`, disk.smart_failed && "SMART: failed"))),
     make("span", { className: "state", dataset: { state: stateOf(disk) }, textContent: stateOf(disk) }),
     isDown || !Number(disk.total_bytes) ? "–"
       : make("span", {}, meter(used, disk.total_bytes, `${bytes(used)} of ${bytes(disk.total_bytes)} used`),
-        small(disk.state === "draining" ? `${count(disk.fragments, "fragment")} left` : `${bytes(disk.free_bytes)} free`)),
+        small(disk.state === "draining" ? joined(`${count(disk.fragments, "fragment")} to move`, disk.fragments > 0 && timeLeft(repairLeftS)) : `${bytes(disk.free_bytes)} free`)),
     isDown || disk.latency_us === undefined ? "–"
       : make("span", {}, `${(disk.latency_us / 1000).toFixed(1)} ms`, small(`score ${disk.score}, ${count(disk.in_flight ?? 0, "request")}`)),
     make("span", {}, make("span", { className: errors ? "error" : "", textContent: errors || "none" }), small(isDown ? "" : scrub)),
@@ -65,20 +84,24 @@ function row(disk, manages) {
   if (manages) {
     cells.push(make("span", { className: "buttons" },
       disk.state === "draining" ? actionButton("Stop draining", "undrain", disk.id) : actionButton("Drain", "drain", disk.id),
-      isDown || disk.bucket ? null : actionButton("Scrub", "scrub", disk.id)));
+      isDown || disk.bucket ? null : actionButton("Scrub", "scrub", disk.id),
+      ["up", "full"].includes(stateOf(disk)) ? null : actionButton("Replace", "replace", disk.id),
+      isDown || (disk.state === "draining" && !Number(disk.fragments)) ? actionButton("Remove", "remove", disk.id) : null,
+      disk.warning ? actionButton("Accept warning", "acknowledge", disk.id) : null));
   }
   return cells;
 }
 
 /** @param {Disk[]} disks
- * @param {boolean} manages */
-export function diskCard(disks, manages) {
+ * @param {boolean} manages
+ * @param {number} [repairLeftS] a drain is a repair */
+export function diskCard(disks, manages, repairLeftS) {
   const heads = ["Disk", "State", "Space", "Latency", "Errors", ...(manages ? ["Actions"] : [])];
   const element = card("Disks", ...[...new Set(disks.map(machineOf))].map((machine) => {
     const own = disks.filter((disk) => machineOf(disk) === machine);
     const up = own.filter((disk) => disk.state !== "down").length;
     return make("section", { className: "machine" }, make("h3", { textContent: `${machine}: ${up} of ${own.length} up` }),
-      stackingTable(heads, own.map((disk) => row(disk, manages))));
+      stackingTable(heads, own.map((disk) => row(disk, manages, repairLeftS))));
   }));
   element.id = "disks";
   return element;
@@ -87,18 +110,46 @@ export function diskCard(disks, manages) {
 /** @param {Drill | null} drill */
 function drillText(drill) {
   if (drill?.state === "running") return "A drill is running.";
-  if (drill?.error) return `The last drill did not run: ${drill.error.replace(/^vstackfs: /, "")}`;
+  if (drill?.error) return `The last drill did not run: ${withButtons(drill.error)}`;
   if (!drill?.report) return "";
   const { passed, faults, reads_failed: failed, rebuilt_bytes: rebuilt } = drill.report;
   return `The last drill ${passed ? "passed" : "failed"} (${faults.join(", ")}): ${
     passed ? "no playback stalled" : failed ? `${count(failed, "read")} failed` : "playback stalled"}, and ${bytes(rebuilt)} were rebuilt from other disks.`;
 }
 
+/** @param {Check | null} check */
+function checkResult(check) {
+  const files = [...check?.report?.files ?? []].sort((a, b) => Number(a.state === "degraded") - Number(b.state === "degraded"));
+  const text = check?.state === "running" ? "All files are being checked." : check?.error ? `The last check failed: ${withButtons(check.error)}`
+    : check?.report ? `The last check found ${count(files.length, "damaged file")}.` : "";
+  return make("div", { id: "check" }, make("p", { attributes: { role: "status" }, textContent: text }),
+    make("ul", {}, ...files.slice(0, CHECK_ROWS).map((file) => make("li", { textContent: `${file.path}: ${DAMAGE[file.state] ?? file.state}` }))),
+    files.length > CHECK_ROWS ? make("p", { textContent: `and ${files.length - CHECK_ROWS} more` }) : null);
+}
+
+/** Add a disk, or put it in the place of `node`. Resolves to a sentence about the result, or "".
+ * @param {string} node */
+async function chooseDisk(node) {
+  /** @type {{path: string, device: string, free_bytes: number}[]} */
+  const disks = (await ask("/api/disks")).disks;
+  if (disks.length === 0) return "The server has no mounted, empty disk. Connect one, format it and mount it; then try again.";
+  const choice = make("select", {}, ...disks.map((disk) => new Option(`${bytes(disk.free_bytes)}, ${disk.device}, at ${disk.path}`, disk.path)));
+  let result = "";
+  await showForm({ title: node ? `Replace ${node}` : "Add a disk", verb: node ? "Replace" : "Add", content: [make("label", {}, "Empty disk", choice),
+    node ? `The data of ${node} is rebuilt on this disk from the others. If ${node} was only unplugged, plug it in again instead.` : "New videos use it at once."],
+  async submit() {
+    result = (await post(`/api/node?action=${node ? "replace" : "add"}&node=${encodeURIComponent(node)}&disk=${encodeURIComponent(choice.value)}`)).message;
+  } });
+  return result;
+}
+
 /** @param {Drill | null} drill
+ * @param {Check | null} check
  * @param {boolean} manages */
-export function maintenanceCard(drill, manages) {
-  if (!manages) return card("Maintenance", make("p", { textContent: "Draining, scrubs and drills need sign-in (--web-users) or --web-manage." }));
-  return card("Maintenance", make("div", { className: "buttons" }, actionButton("Scrub all disks", "scrub"), actionButton("Run a drill", "drill")),
+export function maintenanceCard(drill, check, manages) {
+  if (!manages) return card("Maintenance", make("p", { textContent: "Maintenance is for administrators who have signed in, and this server has no sign-in." }));
+  return card("Maintenance", make("div", { className: "buttons" }, actionButton("Add a disk", "add"), actionButton("Scrub all disks", "scrub"),
+    actionButton("Check all files", "check"), actionButton("Run a drill", "drill")), checkResult(check),
     make("p", { id: "drill", attributes: { role: "status" }, textContent: drillText(drill) }));
 }
 
@@ -108,7 +159,14 @@ export function maintenanceCard(drill, manages) {
 export async function runAction(action, node) {
   const query = node ? `node=${encodeURIComponent(node)}` : "";
   let result = "";
-  if (action === "drain") {
+  if (action === "add" || action === "replace") return chooseDisk(node).catch(messageOf);
+  if (action === "check") return post("/api/check").then(() => "", messageOf);
+  if (action === "remove" || action === "acknowledge") {
+    const removes = action === "remove";
+    await showForm({ title: removes ? `Remove ${node}?` : `Accept the warning about ${node}?`, verb: removes ? "Remove" : "Accept", isDangerous: removes,
+      content: [removes ? `${node} leaves the library permanently. This is refused if a file cannot be read without it.` : "The warning returns if the disk gets worse."],
+      async submit() { result = (await post(`/api/node?action=${action}&${query}`)).message; } });
+  } else if (action === "drain") {
     await showForm({ title: `Drain ${node}?`, verb: "Drain", isDangerous: true, submit: () => post(`/api/drain?${query}`),
       content: [`New videos are no longer stored on ${node}, and its data moves to the other disks. Videos stay readable. You can stop at any time.`] });
   } else if (action === "undrain") {

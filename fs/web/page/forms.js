@@ -6,8 +6,43 @@ import { make } from "./text.js";
  * @param {string} id */
 export const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
+/** The commands that the server's sentences name, and what does the same here.
+ * @type {[RegExp, string][]} */
+const BUTTONS = [
+  [/^vstackfs: /, ""],
+  [/(run )?`vstackfs node replace (\S+)[^`]*`/g, "press “Replace” beside $2"],
+  [/(run )?`vstackfs node drain ([^\s`]+)[^`]*`/g, "press “Drain” beside $2"],
+  [/(run )?`vstackfs node remove ([^\s`]+)( --cluster [^`]*)?`/g, "press “Remove” beside $2"],
+  [/(run )?`vstackfs node acknowledge ([^\s`]+)`/g, "press “Accept warning” beside $2"],
+  [/(run )?`vstackfs node use ([^\s`]+)[^`]*`/g, "“Stop draining” beside $2"],
+  [/run `vstackfs undo --since TIME` or `vstackfs trash release`/g, "press “Undo changes” or “Release”"],
+  [/`vstackfs trash ls`/g, "“Trash”"],
+  [/`vstackfs trash empty`/g, "you press “Empty the trash”"],
+  [/`vstackfs trash release` without a path/g, "“Release all”"],
+  [/`?vstackfs undo`?/g, "“Earlier versions”"],
+  [/`vstackfs fsck`/g, "“Check all files”"],
+  [/`?vstackfs (status|nodes|inbox ls)`?/g, "“Live”"],
+  [/: vstackfs web-user role .*/, ". An administrator can change that under “Account”."],
+  [/vstackfs web-user list/g, "“Account”"],
+  [/run the command again/g, "try again"],
+];
+
+/** @param {string} text */
+export const withButtons = (text) => BUTTONS.reduce((result, [command, name]) => result.replace(command, name), text);
+
 /** @param {unknown} error */
-export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+export const messageOf = (error) => withButtons(error instanceof Error ? error.message : String(error));
+
+/** @param {number} seconds since 1970 */
+export const moment = (seconds) => new Date(seconds * 1000).toLocaleString("en", { dateStyle: "medium", timeStyle: "medium" });
+
+/** A row of a list with buttons.
+ * @param {string} name
+ * @param {string} facts
+ * @param {...(Node | null)} buttons */
+export const listRow = (name, facts, ...buttons) => make("li", {},
+  make("span", { className: "label" }, make("span", { className: "name", textContent: name }), make("span", { className: "facts", textContent: facts })),
+  make("span", { className: "buttons" }, ...buttons));
 
 /** @param {string} text
  * @param {() => unknown} onclick
@@ -18,11 +53,13 @@ export const button = (text, onclick, props = {}) =>
 
 /** POST, and return the JSON response. An error has the server's message.
  * @param {string} url
+ * @param {object} [data] is sent as JSON
  * @returns {Promise<any>} */
-export async function post(url) {
-  const response = await fetch(url, { method: "POST" }).then(checkSession).catch(() => null);
+export async function post(url, data) {
+  const response = await fetch(url, { method: "POST", body: JSON.stringify(data) }).catch(() => null);
   if (!response) throw new Error("The server does not respond. Is the library still mounted?");
   const body = await response.json().catch(() => ({}));
+  if (body.code !== "password") checkSession(response);
   if (!response.ok) throw new Error(body.error ?? `The server returned HTTP ${response.status}.`);
   return body;
 }
@@ -55,7 +92,7 @@ export function showForm({ title, verb, content, submit, isDangerous = false }) 
   };
   document.body.append(dialog);
   dialog.showModal();
-  (form.querySelector("input, select") ?? cancel).focus();
+  (form.querySelector("input:not([hidden]), select") ?? cancel).focus();
   return new Promise((resolve) => dialog.addEventListener("close", () => {
     dialog.remove();
     resolve();

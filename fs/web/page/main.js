@@ -1,5 +1,6 @@
-// Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #live or #play=PATH.
+// Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #live, #account or #play=PATH.
 // So links, bookmarks and the back button work. What the viewer may not do is not shown.
+import { showAccount } from "./accounts.js";
 import { leaveLibrary, showFilm, showFolder, showRecent, showSearch, currentFolder, setRights } from "./library.js";
 import { showLive, hideLive, watchHealth } from "./dashboard.js";
 import { decodePath, folderLink, folderOf, videoInAddress } from "./path.js";
@@ -29,13 +30,16 @@ function route() {
 
 function show(hash) {
   const isLive = hash === "live";
-  if (hash !== shown) leaveLibrary();
+  const isRefresh = hash === shown;
+  const isAccount = hash === "account" && Boolean(me.name);
+  if (!isRefresh) leaveLibrary();
   shown = hash;
-  document.getElementById("library").hidden = isLive || hash === "trash";
+  document.getElementById("library").hidden = isLive || isAccount || hash === "trash";
+  document.getElementById("account").hidden = !isAccount;
   document.getElementById("trash").hidden = hash !== "trash";
   document.getElementById("live").hidden = !isLive;
-  for (const name of ["library", "recent", "trash", "live"])
-    document.getElementById(`go-${name}`).ariaCurrent = name === (["recent", "trash", "live"].includes(hash) ? hash : "library") ? "page" : null;
+  for (const name of ["library", "recent", "trash", "live", "account"])
+    document.getElementById(`go-${name}`).ariaCurrent = name === (["recent", "trash", "live", "account"].includes(hash) ? hash : "library") ? "page" : null;
   if (!hash.startsWith("search=")) words.value = "";
   if (isLive) {
     showLive(Boolean(me.manages));
@@ -51,7 +55,9 @@ function show(hash) {
     if (text !== words.value.trim()) words.value = text;
     showSearch(text);
   } else if (hash === "trash") {
-    showTrash();
+    showTrash(isRefresh);
+  } else if (isAccount) {
+    showAccount(me);
   } else if (hash === "recent") {
     showRecent();
   } else {
@@ -80,10 +86,10 @@ addEventListener("library-changed", () => show(shown)); // for example after an 
 for (const element of document.querySelectorAll("[data-needs]")) element.hidden = !may(element.dataset.needs);
 document.getElementById("go-trash").hidden = !me.manages;
 setRights({ createsFolders: may("upload"), manages: Boolean(me.manages) });
-if (may("upload")) mountUploads(document.getElementById("upload"), currentFolder);
+if (may("upload")) mountUploads(document.getElementById("upload"), currentFolder, Boolean(me.manages));
 if (may("administer")) watchHealth(document.getElementById("health"));
 if (me.name) {
-  signOut.hidden = false;
+  signOut.hidden = document.getElementById("go-account").hidden = false;
   signOut.title = `You are ${me.name}`;
   signOut.addEventListener("click", () => fetch("/sign-out", { method: "POST" }).finally(() => location.reload()));
   if (may("administer")) mountShare(share, document.getElementById("shared"), currentPath);

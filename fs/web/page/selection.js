@@ -2,6 +2,7 @@
 import { move, remove, rename, setRedundancy } from "./actions.js";
 import { button, byId } from "./forms.js";
 import { make } from "./text.js";
+import { showVersions } from "./versions.js";
 
 /** @typedef {import("./library.js").Entry} Entry */
 
@@ -41,9 +42,11 @@ async function selectAll(isChecked) {
 
 const summary = make("strong", { attributes: { role: "status" } });
 const renameButton = button("Rename", () => run(rename), { id: "rename", title: "F2" });
+const versionsButton = button("Earlier versions", () => run(([entry]) => showVersions(entry.path, entry.kind !== "folder")), { id: "versions" });
 bar.append(summary, renameButton,
   button("Move", () => run(move), { id: "move" }),
   button("Redundancy", () => run(setRedundancy), { id: "redundancy" }),
+  versionsButton,
   button("Delete", () => run(remove), { id: "delete", title: "Delete" }),
   button("Select all", () => selectAll(true), { id: "select-all", title: "Ctrl+A" }),
   button("Clear", () => selectAll(false), { id: "select-none", title: "Escape" }));
@@ -53,7 +56,7 @@ export function updateSelection() {
   const n = selected().length;
   bar.hidden = n === 0;
   summary.textContent = `${n} selected`;
-  renameButton.disabled = n !== 1;
+  renameButton.disabled = versionsButton.disabled = n !== 1;
 }
 
 /** @param {Entry} entry

@@ -1,8 +1,9 @@
 // Uploads of films from the browser: dropped or chosen, also whole folders, a few at a time. A film is sent in
 // pieces. After a cut connection the server says where it goes on; after a reload of the page the same file, dropped
 // on the same folder again, does.
-import { checkSession, encodePath } from "./path.js";
-import { bytes, count, duration, make } from "./text.js";
+import { messageOf, post as postJson, showForm, withButtons } from "./forms.js";
+import { checkSession, decodePath, encodePath, folderOf, nameOf } from "./path.js";
+import { ask, bytes, count, duration, make } from "./text.js";
 
 const AT_ONCE = 3;
 const PIECE_MIN = 64 * 1024;
@@ -129,6 +130,28 @@ async function filesOf(entry, folder = "") {
   }
 }
 
+// ---- names that are taken ----
+
+/** Ask what to do: resolves to { choice: "replace", "keep" or "skip", isForAll }. */
+async function askAboutClash(path, mayReplace) {
+  const choice = make("select", {}, new Option("Keep both", "keep"), mayReplace ? new Option("Replace it", "replace") : null, new Option("Skip this file", "skip"));
+  const all = make("input", { type: "checkbox" });
+  let result = { choice: "skip", isForAll: false };
+  await showForm({ title: `“${nameOf(path)}” exists already`, verb: "Continue",
+    content: [make("label", {}, "What to do", choice), make("label", { className: "inline" }, all, "Do the same for the other files")],
+    submit: async () => { result = { choice: choice.value, isForAll: all.checked }; } });
+  return result;
+}
+
+/** The inbox has kept both files. Put the new one in the place of the old, which is safe now that all of it is stored. */
+async function replaceWith(upload, answer) {
+  if (answer.state !== "stored" || answer.path.startsWith("inbox/") || nameOf(answer.path) === nameOf(upload.path)) return answer;
+  const folder = folderOf(decodePath(answer.url_path)); // without symbolic links
+  const to = `${folder}${folder ? "/" : ""}${upload.path.split("/").at(-1)}`;
+  return postJson(`/api/move?path=${answer.url_path}&to=${encodePath(to)}&replace=1`)
+    .then(() => ({ ...answer, path: upload.path, note: "" }), (error) => ({ ...answer, note: `Both files were kept. ${messageOf(error)}` }));
+}
+
 // ---- the page ----
 
 function button(text, about, onclick) {
@@ -144,7 +167,8 @@ class Upload {
   rate = 0; // bytes per second
   seen = { at: 0, ms: 0 }; // where the rate was last measured
 
-  constructor({ path, file }) {
+  constructor({ path, file, batch }) {
+    this.batch = batch; // shared by the files that were chosen together
     this.path = path;
     this.file = file;
     this.id = localStorage.getItem(keyOf(this))?.split(" ")[0] ?? null;
@@ -155,7 +179,7 @@ class Upload {
   }
 
   say(text) {
-    this.text.textContent = text;
+    this.text.textContent = withButtons(text);
   }
 
   /** `loaded` bytes of the piece at this.offset have left the browser. */
@@ -180,9 +204,10 @@ class Upload {
 }
 
 /** Show what is uploaded in `element`. currentFolder() returns the path of the folder that is shown. */
-export function mountUploads(element, currentFolder) {
+export function mountUploads(element, currentFolder, mayReplace) {
   const waiting = [];
   let running = 0;
+  let asking = Promise.resolve(); // one dialog at a time
   const list = make("ul", { className: "uploads" });
   const state = make("span", { attributes: { role: "status" } });
   const rest = make("button", { type: "button", className: "button", textContent: "Cancel queued uploads", hidden: true });
@@ -234,6 +259,16 @@ export function mountUploads(element, currentFolder) {
     return again;
   }
 
+  async function choiceFor({ path, batch }) {
+    if (!await ask(`/api/exists?path=${encodePath(path)}`).then((answer) => answer.exists, () => false)) return "keep";
+    return asking = asking.then(async () => {
+      if (batch.choice) return batch.choice;
+      const { choice, isForAll } = await askAboutClash(path, mayReplace);
+      if (isForAll) batch.choice = choice;
+      return choice;
+    });
+  }
+
   async function start(upload) {
     const pause = button("Pause", upload.path, () => upload.request?.abort());
     const hadFocus = upload.buttons.contains(document.activeElement);
@@ -242,7 +277,10 @@ export function mountUploads(element, currentFolder) {
     delete upload.row.dataset.state;
     running++;
     try {
-      const answer = await sendThroughCuts(upload);
+      upload.choice ??= await choiceFor(upload);
+      if (!upload.row.isConnected) throw new Stopped(); // It was cancelled meanwhile.
+      let answer = upload.choice === "skip" ? { state: "skipped", path: upload.path, note: "skipped" } : await sendThroughCuts(upload);
+      if (upload.choice === "replace") answer = await replaceWith(upload, answer);
       running--;
       finish(upload, answer);
     } catch (error) {
@@ -270,10 +308,10 @@ export function mountUploads(element, currentFolder) {
     rest.hidden = waiting.length === 0;
   }
 
-  function add(files) {
+  function add(files, batch = {}) {
     const into = currentFolder();
     const wanted = files.filter(({ path }) => !JUNK.test(path.split("/").at(-1)));
-    waiting.push(...wanted.map(({ path, file }) => ({ path: into ? `${into}/${path}` : path, file })));
+    waiting.push(...wanted.map(({ path, file }) => ({ path: into ? `${into}/${path}` : path, file, batch })));
     next();
     if (wanted.length === 0) return;
     announce("");
@@ -282,9 +320,10 @@ export function mountUploads(element, currentFolder) {
 
   async function drop(event) {
     const entries = [...event.dataTransfer.items].map((item) => item.webkitGetAsEntry()).filter(Boolean);
+    const batch = {};
     for (const entry of entries) {
       try {
-        add(await filesOf(entry));
+        add(await filesOf(entry), batch);
       } catch {
         announce(`${entry.name} cannot be read. Is it still there?`);
         panel.hidden = false;

@@ -2,7 +2,7 @@
 # Managing the library from the web interface: who may, what paths cannot reach, and each action in a real Chromium.
 . "$(dirname "$0")/../lib.sh"
 
-export PYTHONPATH=$ROOT/tests/e2e MNT WORK
+export PYTHONPATH=$ROOT/tests/e2e MNT WORK VSTACKFS
 missing=$(python3 -c 'import browser; print(browser.missing() or "")')
 [ -z "$missing" ] || skip "there is no $missing"
 
@@ -41,7 +41,7 @@ for user in uma bob; do
     answers 200 -c "$WORK/$user" -d "{\"name\": \"$user\", \"password\": \"correct horse\"}" "$private/sign-in"
 done
 for route in 'move?path=Zoo.mp4&to=x' 'delete?path=Zoo.mp4' 'redundancy?path=Zoo.mp4&scheme=replicate:3' \
-    'restore?path=x' 'drain?node=n1' scrub drill; do
+    'restore?path=x' 'drain?node=n1' scrub drill check 'undo?since=1' release empty-trash 'node?action=remove&node=n1'; do
     answers 403 -X POST "$open/api/$route"
     finds web-manage <"$WORK/answer"
     answers 401 -X POST "$private/api/$route"
@@ -50,6 +50,12 @@ for route in 'move?path=Zoo.mp4&to=x' 'delete?path=Zoo.mp4' 'redundancy?path=Zoo
     answers 403 -X POST -H 'Sec-Fetch-Site: cross-site' "$managed/api/$route"
 done
 answers 403 -X POST -b "$WORK/bob" "$private/api/folder?path=x"
+answers 403 -b "$WORK/uma" -d '{"name": "uma", "role": "administer"}' "$private/api/users"
+answers 403 -b "$WORK/uma" "$private/api/links"
+answers 403 "$managed/api/users"
+answers 401 -d '{"name": "uma", "password": "wrong", "new_password": "something else"}' "$private/sign-in"
+answers 400 -X POST "$managed/api/node?action=add&disk=$WORK"
+answers 400 -X POST "$managed/api/node?action=remove&node=--give-up-files"
 answers 404 "$managed/api/delete?path=Zoo.mp4"
 answers 200 "$managed/api/redundancy?path=Zoo.mp4&scheme=replicate:3"
 equal "a GET changes nothing" "$(jq -r .scheme "$WORK/answer")" auto

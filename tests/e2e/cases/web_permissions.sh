@@ -46,6 +46,7 @@ for name in private Closed/secret Open/no-secret Unlisted/Inner/secret; do insta
 printf '1\n00:00:01,000 --> 00:00:02,000\nprivate\n' >"$MNT/private.srt"
 echo private >"$MNT/private.jpg"
 echo private >"$MNT/Closed/deleted.txt"
+deleted_s=$(date +%s)
 rm "$MNT/Closed/deleted.txt"
 ln -s Closed/secret.mp4 "$MNT/shortcut.mp4"
 ln -s Shared "$MNT/Kids"
@@ -68,10 +69,14 @@ who=games
 reads_nothing_private "a local user"
 equal "another user's trash" "$(get /api/trash | jq '.entries | length')" 0
 get "/api/restore?path=Closed/deleted.txt" -d '' >/dev/null
+get "/api/undo?path=Closed&since=$deleted_s" -d '' >/dev/null
+get /api/empty-trash -d '' | finds '"error"'
 refute test -e "$MNT/Closed/deleted.txt"
+exists "$MNT/Closed/secret.mp4"
 for path in "/upload?path=Closed/a.txt&size=1" "/upload?path=Open/a.txt&size=1" "/api/folder?path=Open/New" \
     "/api/delete?path=Open" "/api/move?path=private.mp4&to=Shared/mine.mp4" \
-    "/api/redundancy?path=Open&scheme=replicate:3" "/api/drain?node=n1" /api/scrub /api/drill; do
+    "/api/redundancy?path=Open&scheme=replicate:3" "/api/drain?node=n1" /api/scrub /api/drill \
+    /api/check "/api/node?action=remove&node=n1"; do
     equal "a local user: $path" "$(status_of "$path" -d '')" 403
 done
 id=$(get "/upload?path=Shared/b.txt&size=9" -d '' | jq -r .id)
@@ -89,6 +94,7 @@ equal "a new password keeps the tie" "$("$VSTACKFS" web-user list --json --web-u
 serve root --web-users "$users"
 cookie=$(get /sign-in -D - -o /dev/null -d '{"name":"anna","password":"correct horse"}' | sed -n 's/^Set-Cookie: \([^;]*\).*/\1/p')
 reads_nothing_private "a tied user"
+equal "a tied administrator unties herself" "$(status_of /api/users -d '{"name":"x","password":"correct horse"}')" 403
 equal "an upload through a symbolic link" "$(get "/upload?path=Kids/New/a.txt" -d text | jq -r .path)" Shared/New/a.txt
 get "/api/folder?path=Shared/Made" -d '' >/dev/null
 equal "what the group may change" "$(cd "$MNT/Shared" && stat -c '%U:%G %A' New/a.txt New Made | xargs)" \

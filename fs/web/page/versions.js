@@ -1,0 +1,71 @@
+// Returns a file, a folder or the library to an earlier state, after a preview of the changes.
+import { announce, messageOf, moment, post, showForm, withButtons } from "./forms.js";
+import { decodePath, encodePath, readable } from "./path.js";
+import { ask, bytes, count, make } from "./text.js";
+
+/** @typedef {{path: string, path_hex?: string, type: string, change: string, time_s: number, size: number, hold?: string}} Item */
+/** @typedef {{path: string, path_hex?: string, action: string, error?: string}} Change */
+
+const PREVIEW_ROWS = 100;
+const TIMES_MAX = 50;
+const BURST_S = 60; // In a folder, changes that are this close together are offered as one.
+const AGES = [[600, "10 minutes ago"], [3600, "An hour ago"], [86400, "A day ago"]];
+/** @type {Record<string, string>} */
+const VERBS = { restore: "Restore", remove: "Move to the trash", rename: "Rename back to", revert: "Revert the content of" };
+
+export const exactPath = (/** @type {Item | Change} */ item) => (item.path_hex ? decodePath(item.path_hex.replace(/../g, "%$&")) : item.path);
+
+/** The times just before each change, the newest first.
+ * @param {Item[]} items
+ * @param {boolean} isFile */
+function timesOf(items, isFile) {
+  /** @type {Item[][]} */
+  const bursts = [];
+  let last = -Infinity;
+  for (const item of [...items].sort((a, b) => a.time_s - b.time_s)) {
+    if (item.time_s - last > (isFile ? 0 : BURST_S)) bursts.push([]);
+    bursts.at(-1)?.push(item);
+    last = item.time_s;
+  }
+  return bursts.slice(-TIMES_MAX).reverse().map(([first, ...rest]) => new Option(`Before ${moment(first.time_s)} (${
+    isFile ? bytes(first.size) : `${count(rest.length + 1, "item")} deleted or overwritten`})`, String(first.time_s)));
+}
+
+/** @param {string} path
+ * @param {boolean} isFile */
+export async function showVersions(path, isFile) {
+  const items = await ask(`/api/trash?path=${encodePath(path)}`).then((answer) => answer.entries, () => []);
+  const now = Math.floor(Date.now() / 1000);
+  /** @type {HTMLSelectElement} */
+  const time = make("select", {}, ...timesOf(items, isFile), ...AGES.map(([age, text]) => new Option(String(text), String(now - Number(age)))));
+  const summary = make("p", { attributes: { role: "status" } });
+  const list = make("ul", { className: "folders preview", tabIndex: 0, attributes: { "aria-label": "Preview" } });
+  const url = () => `/api/undo?path=${encodePath(path)}&since=${time.value}`;
+  let previewed = "";
+
+  async function preview() {
+    const mine = url();
+    summary.textContent = "Finding the changes …";
+    list.replaceChildren();
+    /** @type {{changes: Change[], history_begins_s?: number, error?: string}} */
+    const { changes, history_begins_s: begins, error } = await post(`${mine}&dry_run=1`).catch((failure) => ({ changes: [], error: messageOf(failure) }));
+    if (mine !== url()) return;
+    previewed = error ? "" : mine;
+    summary.textContent = error ?? `${changes.length ? `This makes ${count(changes.length, "change")}.` : "Nothing has changed since then."}${
+      begins ? ` Changes before ${moment(begins)} are not recorded.` : ""}`;
+    list.append(...changes.slice(0, PREVIEW_ROWS).map((change) => make("li", { className: change.error ? "error" : "", textContent:
+      `${VERBS[change.action] ?? "Revert the attributes of"} ${readable(exactPath(change))}${change.error ? `: ${withButtons(change.error)}` : ""}` })));
+    if (changes.length > PREVIEW_ROWS) list.append(make("li", { textContent: `and ${changes.length - PREVIEW_ROWS} more` }));
+  }
+
+  time.addEventListener("change", preview);
+  preview();
+  return showForm({ title: path ? `Earlier versions of “${readable(path)}”` : "Undo changes in the whole library", verb: "Go back",
+    content: [make("label", {}, "Go back to", time), summary, list, "What is replaced moves to the trash, so this can be undone too."],
+    async submit() {
+      if (previewed !== url()) throw new Error("Wait for the preview.");
+      const { changed, failed } = await post(url());
+      announce(`Made ${count(changed, "change")}.${failed ? ` ${count(failed, "change")} could not be made.` : ""}`);
+      dispatchEvent(new Event("library-changed"));
+    } });
+}
