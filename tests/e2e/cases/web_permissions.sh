@@ -3,6 +3,7 @@
 # Unix users, the holders of their links, and the visitors of a server that is not root.
 . "$(dirname "$0")/../lib.sh"
 [ "$(id -u)" -eq 0 ] || skip "needs root, to act as other users"
+command -v setfacl >/dev/null || skip "there is no setfacl"
 
 # Accounts that every Debian system has.
 as() { setpriv --reuid "$1" --regid "$(id -g "$1")" --init-groups -- "${@:2}"; }
@@ -34,6 +35,20 @@ reads_nothing_private() {
     equal "$1: recent" "$(names /api/recent)" "Kids Open/no-secret.mp4 private.mp4 shortcut.mp4"
     equal "$1: facts" "$(get "/api/film?path=private.mp4" | jq '.entries[0].duration_ms')" null
     get "/file?path=Open/no-secret.mp4" | cmp - "$film"
+}
+
+follows_acls() {
+    get "/file?path=Acl/granted.txt" | finds text
+    equal "$1: an ACL that denies" "$(status_of "/file?path=Acl/denied.txt")" 403
+    equal "$1: a folder whose ACL denies" "$(status_of "/api/list?path=Acl/Denied") $(names "/api/search?q=inside")" "403 "
+}
+set_acls() {
+    mkdir -p "$MNT/Acl/Denied"
+    echo text | tee "$MNT"/Acl/{granted,denied,Denied/inside}.txt >/dev/null
+    chmod 600 "$MNT/Acl/granted.txt"
+    setfacl -m u:games:r,u:man:r "$MNT/Acl/granted.txt"
+    setfacl -m u:games:- "$MNT/Acl/denied.txt" "$MNT/Acl/Denied"
+    setfacl -m u:games:rwx,d:u:man:rw "$MNT/Acl"
 }
 
 chmod 755 "$CASE_DIR"
@@ -83,6 +98,12 @@ id=$(get "/upload?path=Shared/b.txt&size=9" -d '' | jq -r .id)
 equal "another user's upload" "$(who="man" status_of "/upload/$id?offset=0" -d text)" 404
 equal "one's own upload" "$(status_of "/upload/$id" -X DELETE)" 204
 
+set_acls
+follows_acls "a local user"
+equal "an upload that an ACL allows" "$(get "/upload?path=Acl/new.txt" -d text | jq -r .path)" Acl/new.txt
+as man test -w "$MNT/Acl/new.txt" || fail "the upload lacks the default ACL: $(getfacl -p "$MNT/Acl/new.txt")"
+rm -r "$MNT/Acl"
+
 # ---- a web user who is tied to a Unix user ---------------------------------------------------------
 
 users=$WORK/users who=root
@@ -120,6 +141,8 @@ who="man"
 get "/file?path=private.mp4&view=v" | cmp - "$film"
 who=games
 reads_nothing_private "a visitor of an unprivileged server"
+set_acls
+follows_acls "a visitor of an unprivileged server"
 equal "a visitor's change" "$(status_of "/api/delete?path=Closed/secret.mp4" -d '') $(status_of "/upload?path=a.txt" -d text)" "403 403"
 get "/file/end?view=v" -d ""
 vs_umount
