@@ -17,8 +17,7 @@ static const struct {
     const char *languages, *encodings[6];
 } usual[] = {
     { " en eng fr fra fre de deu ger es spa it ita pt por nl nld dut sv swe da dan no nor fi fin "
-      "is "
-      "isl ice ",
+      "is isl ice ",
       { "WINDOWS-1252", "ISO-8859-15" } },
     { " pl pol cs ces cze sk slk slo hu hun ro ron rum hr hrv sl slv bs bos ",
       { "WINDOWS-1250", "ISO-8859-2", "ISO-8859-16", "IBM852" } },

@@ -1,8 +1,7 @@
 /* charset: converts a text file of unknown encoding to UTF-8.
  *
- * Happy path: a byte order mark or valid UTF-8 decides. Otherwise uchardet detects the
- * legacy encoding. Failure: that guess can be
- * wrong for a short text. Invalid bytes become U+FFFD.
+ * Happy path: a byte order mark or valid UTF-8 decides. Otherwise uchardet detects the legacy
+ * encoding. Failure: that guess can be wrong for a short text. Invalid bytes become U+FFFD.
  *
  * Threads: any. iconv(3) loads its modules from disk, so this cannot run in the sandbox. */
 #ifndef VS_FS_WEB_CHARSET_H

@@ -8,6 +8,7 @@ if [ -z "$minio" ]; then
     minio=$prefix/bin/minio
     [ -x "$minio" ] || micromamba create -q -y -p "$prefix" -c conda-forge minio-server
 fi
+# shellcheck source=tests/e2e/s3_lib.sh
 . "$(dirname "$0")/../s3_lib.sh"
 
 export S3_ENDPOINT=http://127.0.0.1:$((20000 + RANDOM % 10000))

@@ -27,7 +27,8 @@ def mirror_folder(world, dice):
     before = contents(directory)
     # A restore, or a new directory of this name, needs --adopt.
     options = [option for option in ('--verify', '--adopt') if dice.chance(0.5)]
-    result = world.machine.execute('mirror', '--json', '--keep=3650d', '--overdue=never', *options, world.path(top), directory)
+    result = world.machine.execute('mirror', '--json', '--keep=3650d', '--overdue=never', *options,
+                                   world.path(top), directory)
     report, after = json.loads(result.stdout), contents(directory)
     world.say(f'{top} {" ".join(options)}: {" ".join(result.stdout.split())} {result.stderr.strip()}')
     if report['damaged']:
