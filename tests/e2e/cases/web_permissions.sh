@@ -133,6 +133,13 @@ equal "a link without its user" "$(status_of "/file?path=Shared/New/a.txt&${link
 ln -sf ../../private.mp4 "$MNT/Shared/New/a.txt"
 equal "a link whose file now leads to a private one" "$(status_of "/file?path=Shared/New/a.txt&$link")" 403
 
+# ---- the released format of a tie ------------------------------------------------------------------
+
+install -m 600 "$ROOT/tests/released/7602190b/web-users" "$users"
+cookie=$(get /sign-in -D - -o /dev/null -d '{"name":"anna","password":"correct horse"}' | sed -n 's/^Set-Cookie: \([^;]*\).*/\1/p')
+equal "the released user's files" "$(status_of "/file?path=top.txt") $(status_of "/file?path=private.mp4")" "200 403"
+cookie=
+
 # ---- a server that cannot change its user ----------------------------------------------------------
 
 rm -r "$MNT/Shared/New" "$MNT/top.txt"
