@@ -313,10 +313,14 @@ def accounts(b):
 
 
 def expired_session(b):
-    b.ask("DELETE", "/cookie")
     press(b, "#new-folder")
     form_opens(b, "New folder")
-    b.keys("x" + ENTER)
+    b.keys("x")
+    # The page's periodic request for the state may notice the expiry first, so the form is submitted by a timer
+    # of the page, which ends with it.
+    b.run("setInterval(async () => { if ((await fetch('/api/me')).status === 401)"
+          " document.querySelector('dialog.form form').requestSubmit(); }, 200)")
+    b.ask("DELETE", "/cookie")
     b.wait("return document.activeElement.id === 'name'")
     b.keys("anna" + TAB + "another horse" + ENTER)
     shows(b, "#count", "300 items")

@@ -91,6 +91,14 @@ bool mirror_is_at(const char *id, const char *path)
            strncmp(mark, id, MIRROR_ID_BYTES - 1) == 0;
 }
 
+/* Times have whole seconds. Of two equal ones, the disk that is connected is the newer. */
+static bool is_more_outdated(const struct vs_json *a, const struct vs_json *b)
+{
+    const uint64_t a_s = cli_number(a, "completed_s"), b_s = cli_number(b, "completed_s");
+
+    return a_s != b_s ? a_s < b_s : mirror_is_at(cli_text(b, "id"), cli_text(b, "destination"));
+}
+
 /* Of several records with this text, return the one whose last complete run is the oldest. */
 static const struct vs_json *find_record(const struct vs_json *records, const char *key,
                                          const char *text)
@@ -102,7 +110,7 @@ static const struct vs_json *find_record(const struct vs_json *records, const ch
     for (const struct vs_json *r = vs_json_first(vs_json_get(records, "mirrors")); r != NULL;
          r = vs_json_next(r))
         if (strcmp(cli_text(r, key), cli_text(encoded, key)) == 0 &&
-            (found == NULL || cli_number(r, "completed_s") < cli_number(found, "completed_s")))
+            (found == NULL || is_more_outdated(r, found)))
             found = r;
     return found;
 }

@@ -55,7 +55,7 @@ static const char *const all[][2] = { { "wilma", "watch" },
 static int setup(void **state)
 {
     static struct rig r;
-    static struct http_route routes[10];
+    static struct http_route routes[32];
     static const struct http_route own[] = {
         { .path = "/watch", .methods = HTTP_GET, .begin = people_who_watch, .run = done },
         { .path = "/upload", .methods = HTTP_GET, .begin = people_who_upload, .run = done },
@@ -65,6 +65,7 @@ static int setup(void **state)
     };
     char why[VS_WHY_BYTES];
 
+    assert_true(5 + web_people_routes_count <= sizeof(routes) / sizeof(routes[0]));
     memcpy(routes, own, sizeof(own));
     memcpy(routes + 5, web_people_routes, web_people_routes_count * sizeof(routes[0]));
     web_rig_start(&r.web, routes, 5 + web_people_routes_count);
