@@ -18,10 +18,10 @@
 #include "common/base/json.h"
 #include "common/os/conf.h"
 #include "common/os/dir.h"
+#include "common/os/mount_table.h"
 #include "fs/mount/trash/request.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
-#include <mntent.h>
 #include <signal.h>
 #include <spawn.h>
 #include <string.h>
@@ -284,37 +284,29 @@ static void check_answer(struct web *w, struct http_req *q)
 
 /* ---- disks ---- */
 
-static bool is_empty_disk(const struct mntent *m, struct statvfs *ret)
+static int add_if_empty(void *list, const struct mount_line *m)
 {
     static const char *const ignored[] = { VS_LOST_AND_FOUND, NULL };
+    struct statvfs st;
+    struct vs_json *j;
 
-    return (strncmp(m->mnt_fsname, "/dev/", 5) == 0 || strcmp(m->mnt_type, "zfs") == 0) &&
-           strncmp(m->mnt_dir, "/boot", 5) != 0 && access(m->mnt_dir, W_OK) == 0 &&
-           vs_dir_has_only(AT_FDCWD, m->mnt_dir, ignored, NULL) == 1 &&
-           statvfs(m->mnt_dir, ret) == 0;
+    if ((strncmp(m->source, "/dev/", 5) != 0 && strcmp(m->type, "zfs") != 0) ||
+        strncmp(m->path, "/boot", 5) == 0 || access(m->path, W_OK) < 0 ||
+        vs_dir_has_only(AT_FDCWD, m->path, ignored, NULL) != 1 || statvfs(m->path, &st) < 0)
+        return 0;
+    j = vs_json_object();
+    vs_json_set_text(j, "path", m->path);
+    vs_json_set_text(j, "device", m->source);
+    vs_json_set_u64(j, "free_bytes", (uint64_t)st.f_bavail * st.f_frsize);
+    vs_json_add(list, j);
+    return 0;
 }
 
 static struct vs_json *empty_disks(void)
 {
-    FILE *mounts = setmntent("/proc/self/mounts", "re");
     struct vs_json *list = vs_json_array();
-    char text[4 * WEB_PATH_BYTES];
-    struct statvfs st;
-    struct mntent m;
 
-    while (mounts != NULL && getmntent_r(mounts, &m, text, sizeof(text)) != NULL) {
-        struct vs_json *j;
-
-        if (!is_empty_disk(&m, &st))
-            continue;
-        j = vs_json_object();
-        vs_json_set_text(j, "path", m.mnt_dir);
-        vs_json_set_text(j, "device", m.mnt_fsname);
-        vs_json_set_u64(j, "free_bytes", (uint64_t)st.f_bavail * st.f_frsize);
-        vs_json_add(list, j);
-    }
-    if (mounts != NULL)
-        endmntent(mounts);
+    (void)mount_table_each(MOUNT_TABLE_OWN, NULL, add_if_empty, list);
     return list;
 }
 

@@ -76,7 +76,7 @@ struct up_placement {
  * that can be reached allow it, at most m on each machine. The form is `form`, if the usable
  * domains allow exactly that, or else what placement_narrow() makes of it. What belongs into a
  * bucket is written to disks first, if these have room and alone survive as many losses as usual:
- * whoever copies a film does not wait for the network, and the healer (meta/repair/heal.h) moves
+ * whoever copies a video does not wait for the network, and repair (meta/repair/heal.h) moves
  * it. Otherwise, or if its kind is VS_RED_NONE, it is the usual one: 3+2, or the strongest form
  * that the domains and machines allow. If stores are full, it is a narrower one with the same fault
  * tolerance. Each fragment goes to its home or spare; for a new file, weighted rendezvous hashing
