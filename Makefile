@@ -95,7 +95,7 @@ REPLAY_PROGRAMS   := $(call test_program,$(call chosen,$(FUZZ_TARGETS)))
 
 # ---- rules -------------------------------------------------------------------------------------
 
-.PHONY: all deps demo demo-stop test test-programs test-extended test-sanitized coverage test-timing test-unit screenshots test-e2e test-long fuzz bench bench-scale unit lint format help clean
+.PHONY: all deps demo demo-stop test test-programs test-extended test-sanitized test-slow coverage test-timing test-unit screenshots test-e2e test-long fuzz bench bench-scale unit lint format help clean
 .DELETE_ON_ERROR:
 
 # These goals install what is missing before anything is compiled; the others only say so.
@@ -270,12 +270,21 @@ test: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(CORE_CASES) ## install, build, run th
 
 test-programs: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) ## build the programs and the unit tests, and run nothing
 
-test-extended: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the end-to-end cases that `make test` leaves out
-	@$(RUN_TESTS) $(filter-out $(CORE_CASES),$(chosen_cases))
+# $(call by_speed,TESTS): those that are not in tests/slow.txt; with SLOW=1, those that are.
+SLOW_TESTS := $(foreach t,$(shell grep '^[a-z]' tests/slow.txt),%/$t %/$t.sh)
+by_speed    = $(if $(SLOW),$(filter $(SLOW_TESTS),$1),$(filter-out $(SLOW_TESTS),$1))
+
+test-extended: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the end-to-end cases that `make test` and `make test-slow` leave out
+	@$(RUN_TESTS) $(call by_speed,$(filter-out $(CORE_CASES),$(chosen_cases)))
 
 SANITIZED_CASES := $(filter tests/e2e/cases/model_%,$(CASES)) $(if $(filter asan,$(VARIANT)),$(call listed_cases,tests/e2e/sanitized.txt))
 test-sanitized: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(SANITIZED_CASES) ## with VARIANT=asan or tsan: unit tests and model cases; asan adds tests/e2e/sanitized.txt
-	@$(RUN_TESTS) $(TEST_PROGRAMS) $(filter $(SANITIZED_CASES),$(chosen_cases))
+	@$(RUN_TESTS) $(call by_speed,$(TEST_PROGRAMS) $(filter $(SANITIZED_CASES),$(chosen_cases)))
+
+test-slow: ## the cases and sanitizer runs in tests/slow.txt, which .ci/run leaves out
+	@$(MAKE) --no-print-directory test-extended SLOW=1
+	@$(MAKE) --no-print-directory test-sanitized SLOW=1 VARIANT=asan
+	@$(MAKE) --no-print-directory test-sanitized SLOW=1 VARIANT=tsan
 
 ifeq ($(VARIANT),coverage)
 coverage: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library $(TEST_PROGRAMS)
@@ -304,7 +313,8 @@ test-e2e: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the cases on a real 
 
 # The same cases, longer: figures that take hours are reached here, not in CI.
 LONG_PROGRAMS := $(addprefix $(BUILD)/tests/unit/node/disk/,test_recover test_scrub test_maint)
-test-long: $(BUILT_PROGRAMS) $(LONG_PROGRAMS) ## hours: test-timing, test-platforms, and chaos and soak runs
+test-long: $(BUILT_PROGRAMS) $(LONG_PROGRAMS) ## hours: test-slow, test-timing, test-platforms, and chaos and soak runs
+	@$(MAKE) --no-print-directory test-slow
 	@$(MAKE) --no-print-directory test-timing
 	@$(MAKE) --no-print-directory test-platforms
 	@VS_SWEEP=$${VS_SWEEP:-50} KILL_CYCLES=$${KILL_CYCLES:-1000} SEEDS="$${SEEDS:-$$(seq -s ' ' 200)}" BIG_MIB=$${BIG_MIB:-16384} \
