@@ -15,8 +15,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define INFLIGHT_BUCKETS 256
-#define INFLIGHT_POLL_NS (250 * VS_NS_PER_MS)
+#define INFLIGHT_BUCKETS          256
+#define INFLIGHT_POLL_NS          (250 * VS_NS_PER_MS)
+/* Callers that one poll examines. An overloaded mount has thousands of overdue requests. */
+#define INFLIGHT_POLL_CALLERS_MAX 64
 
 enum request_kind {
     REQUEST_READS,   /* changes nothing */
@@ -38,7 +40,7 @@ struct request {
     bool follows_removal; /* whether it has waited for an abandoned removal */
     int64_t began_ns;
     int64_t signalled_ns; /* since when the caller has been asked to stop, or 0 */
-    uint64_t poll;        /* number of the last poll that has examined it */
+    uint64_t round;       /* the last one that has examined it */
     struct inode *node;   /* of an abandoned request, which the kernel may forget; or NULL */
     uint8_t *copy;        /* in.len bytes, if it was deferred or removes a name; or NULL */
 };
@@ -49,9 +51,9 @@ static struct {
     struct vs_exec *exec; /* has one thread */
     struct vs_job poll_job, resume_job;
     bool is_polling, is_resuming; /* whether these jobs are submitted */
-    uint64_t polls;
+    uint64_t round;               /* one pass over all overdue requests, in one or more polls */
     struct vs_list buckets[INFLIGHT_BUCKETS], by_age, abandoned, deferred;
-} table = { .lock = PTHREAD_MUTEX_INITIALIZER };
+} table = { .lock = PTHREAD_MUTEX_INITIALIZER, .round = 1 };
 
 static _Thread_local uint64_t current_unique; /* of the request whose callback runs here */
 
@@ -267,7 +269,7 @@ static void request_abandon(struct request *r)
     pthread_mutex_lock(&table.lock);
 }
 
-/* Return the oldest request that has waited long enough, and that this poll has not examined. */
+/* Return the oldest request that has waited long enough, and that this round has not examined. */
 static struct request *next_overdue(int64_t now_ns)
 {
     unsigned releases = 0;
@@ -276,10 +278,10 @@ static struct request *next_overdue(int64_t now_ns)
     vs_list_each (r, &table.by_age, by_age) {
         if (now_ns - r->began_ns < vs_timeout_ns(INFLIGHT_PATIENCE_NS))
             break;
-        if (r->is_abandoned || r->is_writeback || r->poll == table.polls ||
+        if (r->is_abandoned || r->is_writeback || r->round == table.round ||
             (r->kind == REQUEST_RELEASES && ++releases <= INFLIGHT_RELEASES_MAX))
             continue;
-        r->poll = table.polls;
+        r->round = table.round;
         return r;
     }
     return NULL;
@@ -288,11 +290,11 @@ static struct request *next_overdue(int64_t now_ns)
 static void poll_callers(struct vs_job *job)
 {
     int64_t now_ns = vs_now_ns(&vs_clock_system);
+    unsigned callers = 0;
     struct request *r;
 
     VS_LOCK_SCOPE(&table.lock);
-    table.polls++;
-    while ((r = next_overdue(now_ns)) != NULL) {
+    while (callers < INFLIGHT_POLL_CALLERS_MAX && (r = next_overdue(now_ns)) != NULL) {
         struct fuse_in_header in = r->in;
         enum caller_state caller;
 
@@ -302,11 +304,14 @@ static void poll_callers(struct vs_job *job)
         }
         pthread_mutex_unlock(&table.lock);
         caller = caller_state((pid_t)in.pid);
+        callers++;
         pthread_mutex_lock(&table.lock);
         r = request_find(in.unique);
         if (r != NULL && request_is_due(r, caller, now_ns))
             request_abandon(r);
     }
+    if (callers < INFLIGHT_POLL_CALLERS_MAX)
+        table.round++;
     table.is_polling = !vs_list_empty(&table.by_age);
     if (table.is_polling)
         vs_exec_after(table.exec, job, INFLIGHT_POLL_NS);
