@@ -201,7 +201,7 @@ static void shared_fetch_done(struct plain_fetch *f)
             cr->parts_bytes -= sf->is_part ? f->bytes : 0;
             cr->answers += vs_list_empty(&sf->waiters) ? 0 : 1;
             vs_list_splice_tail(&waiters, &sf->waiters);
-            admission_leave(&cr->admission, &sf->admission, &admitted);
+            admission_leave(&cr->admission, &sf->admission, reader_now_ns(cr), &admitted);
         }
     }
     if (again) {
@@ -362,7 +362,7 @@ int chunk_read_start(struct chunk_reader *cr, struct chunk_read *r)
             chunk_read_wait_for(r, sf);
             if (!alone && bytes >= r->bytes)
                 (void)shared_fetch_extend(sf, bytes, CHUNK_COPIED, &evicted);
-            starts = admission_enter(&cr->admission, &sf->admission, r->bytes);
+            starts = admission_enter(&cr->admission, &sf->admission, r->bytes, r->deadline_ns);
         }
     }
     chunk_reader_drop(cr, &evicted);
@@ -413,6 +413,8 @@ static bool chunk_is_there(struct chunk_reader *cr, const struct vs_id *id, uint
 /* May a prefetch of so many bytes start? Under cr->lock. */
 static bool prefetch_may_start(const struct chunk_reader *cr, const struct chunk_prefetch *p)
 {
+    if (!p->is_burst && admission_has_backlog(&cr->admission, reader_now_ns(cr)))
+        return false;
     if (p->bytes > 0)
         return cr->parts_bytes + p->bytes <= cr->cache.cap_bytes / PREFETCH_COPY_SHARE;
     return p->is_burst || cr->prefetches[0] < CHUNK_READER_PREFETCH_MAX;
@@ -505,9 +507,19 @@ void chunk_reader_look(struct chunk_reader *cr, struct prefetch_chunk *chunks, u
 struct prefetch_limits chunk_reader_limits(struct chunk_reader *cr)
 {
     VS_LOCK_SCOPE(&cr->lock);
+    bool has_backlog = admission_has_backlog(&cr->admission, reader_now_ns(cr));
+
     return (struct prefetch_limits){ .memory_bytes = cr->cache.cap_bytes,
-                                     .fetches = CHUNK_READER_PREFETCH_MAX - cr->prefetches[0],
+                                     .fetches = has_backlog
+                                                    ? 0
+                                                    : CHUNK_READER_PREFETCH_MAX - cr->prefetches[0],
                                      .burst_fetches = CHUNK_READER_BURSTS_MAX - cr->prefetches[1] };
+}
+
+bool chunk_reader_has_backlog(struct chunk_reader *cr)
+{
+    VS_LOCK_SCOPE(&cr->lock);
+    return admission_has_backlog(&cr->admission, reader_now_ns(cr));
 }
 
 void chunk_reader_passed(struct chunk_reader *cr, const struct vs_id *id, enum chunk_use use,

@@ -6,7 +6,8 @@
  * prefetched, is kept in the cache (sched/plan/chunk_cache.h). Failure: a fragment whose store is
  * down, does not have it, or whose bytes do not match their checksums is replaced by any others;
  * fewer than k left: -VS_ELOST, logged with the path. If the cache has no room, a read gets only
- * what it asks for. Many concurrent reads are served in order (sched/plan/admission.h).
+ * what it asks for. Many concurrent reads are served by deadline (sched/plan/admission.h), and
+ * while they wait, only bursts are prefetched.
  *
  * Threads: any. `done` runs exactly once, on another thread or a store's, never inside the call,
  * unless the start returned 1: then the answer, from the cache or an error, is there already, and
@@ -38,7 +39,8 @@ struct chunk_read {
     /* If the bytes must be fetched: fetch and keep so many from `offset` on, at most to the end of
      * the chunk. Less than `bytes`: nothing is kept. */
     uint32_t fetch_bytes;
-    uint64_t ino; /* for messages */
+    int64_t deadline_ns; /* when playback needs the bytes; 0: there is no deadline */
+    uint64_t ino;        /* for messages */
     chunk_read_fn *done;
     int status;           /* result: 0 or a negative code */
     const uint8_t *data;  /* result: `bytes` bytes, valid until chunk_read_put() */
@@ -89,6 +91,8 @@ void chunk_reader_on_prefetched(struct chunk_reader *cr, void *arg, void (*ended
 void chunk_reader_look(struct chunk_reader *cr, struct prefetch_chunk *chunks, unsigned count,
                        uint64_t offset, enum chunk_use use, int64_t needed_ns);
 struct prefetch_limits chunk_reader_limits(struct chunk_reader *cr);
+/* Say whether reads have to wait for admission: admission_has_backlog(). */
+bool chunk_reader_has_backlog(struct chunk_reader *cr);
 /* Say whether no whole chunk is being prefetched. */
 static inline bool chunk_reader_is_idle(const struct prefetch_limits *limits)
 {

@@ -43,6 +43,19 @@ void read_pattern_note(struct read_pattern *p, uint64_t offset, uint32_t bytes, 
     p->reads++;
 }
 
+int64_t read_pattern_take_deadline(struct read_pattern *p, uint64_t bps)
+{
+    bool is_first = p->played_ns == 0;
+    int64_t deadline_ns = p->reads > 1 && p->played_ns > p->last_ns ? p->played_ns : p->last_ns;
+
+    if (bps == 0)
+        return 0;
+    if (deadline_ns > p->last_ns + READ_LEAD_NS_MAX)
+        deadline_ns = p->last_ns + READ_LEAD_NS_MAX;
+    p->played_ns = deadline_ns + (int64_t)((uint64_t)p->last_bytes * VS_NS_PER_S / bps);
+    return is_first ? 0 : deadline_ns;
+}
+
 /* Small reads that are near each other may still jump, or read the same bytes again and again. */
 static uint64_t read_in_order_bytes(const struct read_pattern *p)
 {
@@ -86,7 +99,11 @@ uint32_t read_pattern_fetch_bytes(const struct read_pattern *p)
 
     if (kind == READ_PLAYBACK || (kind == READ_COPY && !p->is_crowded))
         return UINT32_MAX;
+    return kind != READ_RANDOM ? read_pattern_step_bytes(p) : 0;
+}
+
+uint32_t read_pattern_step_bytes(const struct read_pattern *p)
+{
     /* A step that does not hold the next read as well would be fetched again for it. */
-    return kind != READ_RANDOM && p->last_bytes <= READ_SCAN_STEP_BYTES / 2 ? READ_SCAN_STEP_BYTES
-                                                                            : 0;
+    return p->last_bytes <= READ_SCAN_STEP_BYTES / 2 ? READ_SCAN_STEP_BYTES : 0;
 }

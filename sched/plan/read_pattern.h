@@ -37,6 +37,9 @@
 #define READ_SLOW_NS                                                                               \
     VS_NS_PER_S /* A longer wait means a slow line, which more requests only clog. */
 
+/* A copy that is further ahead of playback has no later deadline, so copies take turns. */
+#define READ_LEAD_NS_MAX (30 * VS_NS_PER_S)
+
 enum read_kind { READ_RANDOM, READ_SCAN, READ_COPY, READ_PLAYBACK, READ_KINDS };
 
 /* Zeroed: nothing was read yet. */
@@ -58,10 +61,16 @@ struct read_pattern {
     uint64_t paced_bytes;
     int64_t paced_wait_ns; /* sum of the waits since paced_ns */
     int64_t longest_wait_ns;
+    int64_t played_ns; /* when playback would reach the end of the last read; 0: no read yet */
 };
 
 /* A read begins. */
 void read_pattern_note(struct read_pattern *p, uint64_t offset, uint32_t bytes, int64_t now_ns);
+
+/* Return when a player would need the read that was just noted, if it plays `bps` bytes per second
+ * since its last jump, pause or stall. 0: no deadline, because `bps` is 0 or this is the first
+ * read. Call it once for each read. This is the virtual clock algorithm (Zhang, SIGCOMM 1990). */
+int64_t read_pattern_take_deadline(struct read_pattern *p, uint64_t bps);
 
 enum read_kind read_pattern_kind(const struct read_pattern *p);
 
@@ -73,5 +82,7 @@ bool read_pattern_is_far(const struct read_pattern *p);
 /* How many bytes should be fetched from the offset of the last read on, if they have to be fetched:
  * 0: only what it asks for; UINT32_MAX: to the end of the chunk. */
 uint32_t read_pattern_fetch_bytes(const struct read_pattern *p);
+/* The same for a reader in order that is to get as little as is efficient. */
+uint32_t read_pattern_step_bytes(const struct read_pattern *p);
 
 #endif

@@ -31,9 +31,20 @@
 #include <unistd.h>
 
 /* A sequential reader has two requests in flight. Beyond this limit readers wait in the kernel,
- * which does not serve them in order. Each asynchronous write may take 1 MiB of memory. */
-#define FUSE_BACKGROUND_MAX 256
-#define FUSE_BACKGROUND_MIN 64
+ * which knows no deadlines. Each asynchronous write may take 1 MiB of memory, so the limit is one
+ * request for each 8 MiB of memory. */
+#define FUSE_BACKGROUND_MAX          8192
+#define FUSE_BACKGROUND_MIN          64
+#define FUSE_BACKGROUND_MEMORY_BYTES (8u << 20)
+
+static unsigned background_limit(void)
+{
+    uint64_t limit = memory_size("") / FUSE_BACKGROUND_MEMORY_BYTES;
+
+    if (limit < FUSE_BACKGROUND_MIN)
+        return FUSE_BACKGROUND_MIN;
+    return limit < FUSE_BACKGROUND_MAX ? (unsigned)limit : FUSE_BACKGROUND_MAX;
+}
 
 static void ops_want(struct fuse_conn_info *conn, unsigned flag)
 {
@@ -45,7 +56,7 @@ static void ops_init(void *userdata, struct fuse_conn_info *conn)
     (void)userdata;
     fuse_acl_root_forget();
     conn->max_write = FUSE_OPS_BYTES_MAX;
-    conn->max_background = (unsigned)memory_scale(FUSE_BACKGROUND_MAX, FUSE_BACKGROUND_MIN);
+    conn->max_background = background_limit();
     conn->time_gran = 1;
     ops_want(conn, FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS | FUSE_CAP_ATOMIC_O_TRUNC |
                        FUSE_CAP_READDIRPLUS | FUSE_CAP_READDIRPLUS_AUTO | FUSE_CAP_CACHE_SYMLINKS |

@@ -395,25 +395,25 @@ static bool stream_moved(const struct read_stream *s)
     return kind != s->planned || s->pattern.next < s->from || s->pattern.next >= s->to;
 }
 
-uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struct content *c,
-                         uint64_t offset, uint32_t bytes)
+struct read_advice read_ahead_note(struct read_ahead *a, struct read_cursor *cursor,
+                                   struct content *c, uint64_t offset, uint32_t bytes)
 {
     const struct probe_pack *pack;
     struct content *old = NULL;
     struct read_stream *s;
     uint64_t from;
-    uint32_t fetch;
+    struct read_advice advice = { 0 };
     bool asks;
 
     if (a == NULL || cursor == NULL)
-        return 0;
+        return advice;
     pthread_mutex_lock(&a->lock);
     if (cursor->stream == NULL)
         cursor->stream = stream_new(a, c);
     s = cursor->stream;
     if (s == NULL) {
         pthread_mutex_unlock(&a->lock);
-        return 0;
+        return advice;
     }
     if (s->content != c && !s->is_asking) {
         old = s->content;
@@ -427,7 +427,7 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
         s->is_due = true;
         atomic_store(&a->is_due, true);
     }
-    fetch = read_pattern_fetch_bytes(&s->pattern);
+    advice = stream_advise(a, s);
     if (pack != NULL) { /* under the lock, so that no other read of the handle comes first */
         uint64_t end = probe_chunk_fetch(c, a->reader);
 
@@ -442,7 +442,7 @@ uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struc
         stream_get_times(a, s);
     if (pack != NULL) /* it belongs to `c`, which the caller holds */
         probe_pack_fetch(pack, c, a->reader, from);
-    return fetch;
+    return advice;
 }
 
 /* ---- closed handles ---- */

@@ -31,10 +31,15 @@ void read_ahead_stop(struct read_ahead *a);
 /* After the reader was freed, and before the metadata client ends. NULL is allowed. */
 void read_ahead_free(struct read_ahead *a);
 
-/* A handle reads this range of `c`. Returns chunk_read.fetch_bytes. Inside a read section that
+/* How to fetch a read; the fields are those of struct chunk_read. */
+struct read_advice {
+    uint32_t fetch_bytes;
+    int64_t deadline_ns;
+};
+/* A handle reads this range of `c`. Inside a read section that
  * began before `c` was chosen. `a` and `cursor` may be NULL. */
-uint32_t read_ahead_note(struct read_ahead *a, struct read_cursor *cursor, struct content *c,
-                         uint64_t offset, uint32_t bytes);
+struct read_advice read_ahead_note(struct read_ahead *a, struct read_cursor *cursor,
+                                   struct content *c, uint64_t offset, uint32_t bytes);
 /* Have what became due fetched, by `exec`. NULL is allowed. */
 void read_ahead_run(struct read_ahead *a);
 /* The handle is being closed. `a` may be NULL. */

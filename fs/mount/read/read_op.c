@@ -233,7 +233,8 @@ int read_op_fetch(struct vsfs *fs, struct inode *i, struct read_op *op)
         if (p->read.bytes == 0)
             continue;
         p->read.ino = i->ino;
-        p->read.fetch_bytes = op->fetch_bytes;
+        p->read.fetch_bytes = op->advice.fetch_bytes;
+        p->read.deadline_ns = op->advice.deadline_ns;
         p->read.done = read_part_done;
         atomic_fetch_add(&op->waiting, 1);
         if (chunk_read_start(fs->reader, &p->read) == 1)
@@ -351,7 +352,7 @@ static int read_op_content(struct read_op *op, struct content *c)
             memcpy(dst, c->inline_bytes + op->offset, op->bytes);
         return read_op_finish(op);
     }
-    op->fetch_bytes = read_ahead_note(op->fs->ahead, op->cursor, c, op->offset, op->bytes);
+    op->advice = read_ahead_note(op->fs->ahead, op->cursor, c, op->offset, op->bytes);
     return read_op_resolve(op);
 }
 

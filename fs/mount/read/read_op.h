@@ -54,9 +54,9 @@ struct read_op {
     unsigned retries;
     int lost; /* error of a version with lost bytes, or 0 */
     uint64_t lost_version;
-    int64_t started_ns;   /* when the read of stored content began; 0: it is none */
-    uint32_t want;        /* bytes as asked, before the end of the file cut them */
-    uint32_t fetch_bytes; /* chunk_read.fetch_bytes */
+    int64_t started_ns; /* when the read of stored content began; 0: it is none */
+    uint32_t want;      /* bytes as asked, before the end of the file cut them */
+    struct read_advice advice;
     struct content_load load;
     struct content_find find;
 };

@@ -113,23 +113,45 @@ const struct probe_pack *stream_open(struct read_ahead *a, struct read_stream *s
     return times->pack;
 }
 
-bool stream_is_crowded(struct read_ahead *a, struct read_stream *s)
+/* Say whether each request is expensive, as on hard disks and in buckets. */
+static bool stream_needs_large_fetches(struct read_ahead *a, struct read_stream *s)
 {
-    const struct read_stream *other;
-    unsigned readers = 0;
     struct mf_chunk chunk;
     uint64_t index;
 
-    vs_list_each (other, &a->streams, link)
-        readers += other->closed_ns == 0 && other->planned != READ_PLAYBACK &&
-                   s->pattern.last_ns - other->pattern.last_ns < PREFETCH_CROWD_NS;
-    if (readers <= PREFETCH_CROWD)
-        return false;
     /* The placement of the chunk at the position may not be known yet. */
     if (vs_id_is_zero(&s->located) &&
         content_peek(s->content, s->pattern.first, &chunk, &index) == 1)
         burst_ahead_locate(a, s, &chunk.id);
-    return !s->is_on_hard_disk && !s->is_in_bucket;
+    return s->is_on_hard_disk || s->is_in_bucket;
+}
+
+struct read_advice stream_advise(struct read_ahead *a, struct read_stream *s)
+{
+    const struct content_times *times = atomic_load(&s->content->times);
+    struct read_advice advice = {
+        .fetch_bytes = read_pattern_fetch_bytes(&s->pattern),
+        .deadline_ns = read_pattern_take_deadline(&s->pattern, times != NULL ? times->bps : 0),
+    };
+
+    if (advice.fetch_bytes > READ_SCAN_STEP_BYTES && chunk_reader_has_backlog(a->reader) &&
+        !stream_needs_large_fetches(a, s))
+        advice.fetch_bytes = read_pattern_step_bytes(&s->pattern);
+    return advice;
+}
+
+bool stream_is_crowded(struct read_ahead *a, struct read_stream *s)
+{
+    const struct read_stream *other;
+    unsigned readers = 0;
+
+    vs_list_each (other, &a->streams, link) {
+        readers += other->closed_ns == 0 && other->planned != READ_PLAYBACK &&
+                   s->pattern.last_ns - other->pattern.last_ns < PREFETCH_CROWD_NS;
+        if (readers > PREFETCH_CROWD)
+            return !stream_needs_large_fetches(a, s);
+    }
+    return false;
 }
 
 static bool lacks_place(struct read_ahead *a, const struct vs_id *chunk)

@@ -93,6 +93,9 @@ struct read_ahead {
 /* Bytes per second at which the stream plays or is read; 0: not known. */
 uint64_t stream_bps(const struct read_stream *s);
 
+/* Decide how to fetch the read that was just noted. Under a->lock. */
+struct read_advice stream_advise(struct read_ahead *a, struct read_stream *s);
+
 /* Say whether so many other handles are being read that a copy should get no prefetch. That is
  * never so on hard disks and in buckets, where each request is expensive. Under a->lock. */
 bool stream_is_crowded(struct read_ahead *a, struct read_stream *s);

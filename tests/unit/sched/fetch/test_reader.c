@@ -491,7 +491,10 @@ static void reads_beyond_the_limit_wait_for_earlier_ones(void **state)
     enum { BYTES = 1 << 20, ADMITTED = ADMISSION_BYTES / BYTES, READS = ADMITTED + 8 };
     struct chunk_rig *f = *state;
     unsigned c = chunk_rig_write(f, BYTES, rs32), waiting = 0, started;
+    struct chunk_prefetch other = prefetch_of(f, chunk_rig_write(f, BYTES, rs32));
     struct read_wait *w = calloc(READS, sizeof(*w));
+    struct prefetch_limits limits;
+    bool has_prefetched;
 
     assert_non_null(w);
     pthread_mutex_lock(&f->lock);
@@ -503,6 +506,8 @@ static void reads_beyond_the_limit_wait_for_earlier_ones(void **state)
         waiting += chunk_read_start(f->reader, &w[n].read) == 0;
     }
     started = chunk_reader_env(f->reader)->turns;
+    has_prefetched = chunk_reader_prefetch(f->reader, &other);
+    limits = chunk_reader_limits(f->reader);
     pthread_mutex_unlock(&f->lock);
     assert_int_equal(waiting, READS);
     for (unsigned n = 0; n < READS; n++) {
@@ -513,6 +518,8 @@ static void reads_beyond_the_limit_wait_for_earlier_ones(void **state)
     }
     free(w);
     assert_int_equal(started, ADMITTED);
+    assert_false(has_prefetched); /* it would delay the reads that wait */
+    assert_int_equal(limits.fetches, 0);
 }
 
 int main(void)

@@ -239,6 +239,29 @@ static void waiting_in_a_crowd_does_not_make_a_player(void **state)
     assert_int_equal(read_pattern_kind(&video), READ_PLAYBACK);
 }
 
+/* Read 1 MiB of a video of 1 MiB/s, and return the deadline in whole seconds. */
+static int64_t deadline_s(struct read_pattern *p, uint64_t at_mib, int64_t now_s)
+{
+    read_pattern_note(p, at_mib << 20, MIB, now_s * VS_NS_PER_S);
+    return read_pattern_take_deadline(p, UINT64_C(1) << 20) / VS_NS_PER_S;
+}
+
+static void a_read_is_due_when_playback_would_reach_it(void **state)
+{
+    struct read_pattern p = { 0 };
+
+    (void)state;
+    assert_int_equal(deadline_s(&p, 0, 100), 0); /* a new stream may wait */
+    assert_int_equal(deadline_s(&p, 1, 100), 101);
+    assert_int_equal(deadline_s(&p, 2, 101), 102);
+    assert_int_equal(deadline_s(&p, 3, 200), 200); /* after a pause or a stall */
+    assert_int_equal(deadline_s(&p, 4, 200), 201);
+    assert_int_equal(deadline_s(&p, 500, 200), 200); /* after a jump */
+    for (uint64_t at = 501; at < 600; at++)          /* a copy */
+        assert_in_range(deadline_s(&p, at, 200), 201, 200 + READ_LEAD_NS_MAX / VS_NS_PER_S);
+    assert_int_equal(read_pattern_take_deadline(&p, 0), 0); /* not a video */
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -258,6 +281,7 @@ int main(void)
         cmocka_unit_test(two_large_reads_that_are_near_by_chance_are_no_copy),
         cmocka_unit_test(a_copy_in_a_crowd_fetches_at_most_a_step),
         cmocka_unit_test(waiting_in_a_crowd_does_not_make_a_player),
+        cmocka_unit_test(a_read_is_due_when_playback_would_reach_it),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
