@@ -17,10 +17,11 @@ which leaves idle connections.
 Needs root, ffmpeg, strace and 1.5 GB in DIR, and takes about 35 s. VSTACKFS is the program (build/release/vstackfs)."""
 
 import argparse
-import collections
 import contextlib
 import ctypes
 import fcntl
+import heapq
+import itertools
 import json
 import multiprocessing
 import os
@@ -122,21 +123,25 @@ class Link:
             with open("/proc/sys/net/ipv4/tcp_rmem", "w", encoding="ascii") as setting:
                 setting.write(f"4096 {max(131072, window * 3000)} {32 * MIB}")
 
+    def delay_of(self, packet: bytes) -> float | None:
+        """The one-way delay of a packet in seconds; None if it is lost."""
+        return float(self.delay_s.value)
+
     def relay(self, one: int, other: int) -> None:
         os.nice(-20)  # A real link does not wait for a CPU.
         peer = {one: other, other: one}
-        in_flight: dict[int, collections.deque[tuple[float, bytes]]] = {fd: collections.deque() for fd in peer}
+        in_flight: list[tuple[float, int, int, bytes]] = []  # arrival, number, destination, packet
+        numbers = itertools.count()
         busy_until = dict.fromkeys(peer, 0.0)
         while True:
-            arrivals = [queue[0][0] for queue in in_flight.values() if queue]
-            timeout = max(0.0, min(arrivals) - time.monotonic()) if arrivals else None
+            timeout = max(0.0, in_flight[0][0] - time.monotonic()) if in_flight else None
             for fd in select.select(list(peer), [], [], timeout)[0]:
                 packet = os.read(fd, 1 << 17)
                 busy_until[fd] = max(busy_until[fd], time.monotonic()) + wire_bytes(packet) / self.bytes_per_s
-                in_flight[fd].append((busy_until[fd] + self.delay_s.value, packet))
-            for fd, queue in in_flight.items():
-                while queue and queue[0][0] <= time.monotonic():
-                    os.write(peer[fd], queue.popleft()[1])
+                if (delay_s := self.delay_of(packet)) is not None:
+                    heapq.heappush(in_flight, (busy_until[fd] + delay_s, next(numbers), peer[fd], packet))
+            while in_flight and in_flight[0][0] <= time.monotonic():
+                os.write(*heapq.heappop(in_flight)[2:])
 
     @contextlib.contextmanager
     def connection(self) -> Iterator[tuple[socket.socket, socket.socket]]:
@@ -233,9 +238,10 @@ class Cluster:
                     os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
     @contextlib.contextmanager
-    def new_mount(self) -> Iterator[None]:
+    def new_mount(self, *options: str) -> Iterator[None]:
         with self.link.mount_side():
-            run(PROGRAM, "--cluster", self.directory + "/cluster.json", "--data", self.mount_data, self.mountpoint)
+            run(PROGRAM, "--cluster", self.directory + "/cluster.json", "--data", self.mount_data, *options,
+                self.mountpoint)
         try:
             time.sleep(0.5)  # for the first response of the change feed, and the kernel's read-ahead setting
             yield

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts and mounts one of the file systems that run.py compares. All its files are below DIR, and it is mounted on DIR/mnt.
+# Starts and mounts one of the file systems that run.py and players.py compare. All its files are below DIR, and it is mounted on DIR/mnt.
 #
 #   bench/peers/peer.sh NAME start|mount|umount DIR
 #
@@ -29,6 +29,16 @@ embedded_umount() { "$VSTACKFS" umount "$MNT"; }
 cluster_start() { "$VSTACKFS" up --dir "$DIR/data"; }
 cluster_mount() { "$VSTACKFS" --cluster "$DIR/data/cluster.json" "$MNT"; }
 cluster_umount() { "$VSTACKFS" umount "$MNT"; }
+
+tls_start() { "$VSTACKFS" up --tls --dir "$DIR/data"; }
+tls_mount() { cluster_mount; }
+tls_umount() { cluster_umount; }
+
+# ---- The file system of DIR itself ----
+
+plain_start() { mkdir "$DIR/data"; }
+plain_mount() { mount --bind "$DIR/data" "$MNT"; }
+plain_umount() { await umount "$MNT"; }
 
 # ---- mergerfs: five directories, with the options of its README ----
 

@@ -40,7 +40,7 @@ TABLES = {
         Row("readers", "100 readers: MB/s", 1.5),
         Row("readers_fairness", "100 readers: slowest / fastest", 1),
         Row("readers_longest", "100 readers: longest read, ms", 0.5, True),
-        Row("small", "small files per second", 1),
+        Row("small", "small files per second", 1.5),
         Row("stat_first", "first `stat`, µs", 1, True),
         Row("stat_again", "repeated `stat`, µs", 2, True),
     ],
@@ -53,18 +53,22 @@ TABLES = {
 }
 
 
+# The end of these namespaces stops the daemons and removes the mount. The shell is process 1, and reaps the daemons.
+ISOLATED = ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
+            "sh", "-c", 'ip link set lo up && "$@"; exit', "-"]
+
+
+def peer(name: str, directory: Path, *actions: str) -> None:
+    with open(directory / "peer.log", "a") as log:
+        for action in actions:
+            if subprocess.run([HERE / "peer.sh", name, action, directory], stdout=log, stderr=log).returncode != 0:
+                sys.exit(f"{name}: {action} failed:\n{(directory / 'peer.log').read_text()[-2000:]}")
+
+
 def measure(name: str, directory: Path, sources: Path, size_mib: int) -> w.Figures:
-    """Runs inside the namespaces, whose end stops the daemons and removes the mount."""
-
-    def peer(*actions: str) -> None:
-        with open(directory / "peer.log", "a") as log:
-            for action in actions:
-                if subprocess.run([HERE / "peer.sh", name, action, directory], stdout=log, stderr=log).returncode != 0:
-                    sys.exit(f"{name}: {action} failed:\n{(directory / 'peer.log').read_text()[-2000:]}")
-
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    peer("start", "mount")
-    subject = w.Subject(directory / "mnt", sources, size_mib, lambda: peer("umount", "mount"))
+    """Runs inside the namespaces of ISOLATED."""
+    peer(name, directory, "start", "mount")
+    subject = w.Subject(directory / "mnt", sources, size_mib, lambda: peer(name, directory, "umount", "mount"))
     middle = [w.uploads] if name in ("embedded", "mergerfs") else [w.seek, w.readers]
     figures: w.Figures = {}
     for workload in [w.write, w.read, w.random, *middle, w.small]:
@@ -75,15 +79,18 @@ def measure(name: str, directory: Path, sources: Path, size_mib: int) -> w.Figur
 def measure_isolated(name: str, parent: Path, sources: str, size_mib: int) -> w.Figures:
     with tempfile.TemporaryDirectory(prefix=f"{name}.", dir=parent) as directory:
         output = subprocess.check_output(
-            ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
-             "sh", "-c", '"$@"; exit', "-",  # The shell is process 1, and reaps the daemons.
-             sys.executable, __file__, directory, "--size", str(size_mib), "--inside", name, sources],
+            [*ISOLATED, sys.executable, __file__, directory, "--size", str(size_mib), "--inside", name, sources],
             stdin=subprocess.DEVNULL)
     return dict(json.loads(output))
 
 
 def short(value: float) -> str:
     return f"{value:.0f}" if value >= 100 else f"{value:.2g}" if value < 10 else f"{value:.3g}"
+
+
+def median_and_range(values: list[float]) -> str:
+    median = short(statistics.median(values))
+    return median if min(values) == max(values) else f"{median} ({short(min(values))}-{short(max(values))})"
 
 
 def print_table(names: list[str], rows: list[Row], rounds: dict[str, list[w.Figures]]) -> None:
@@ -94,7 +101,7 @@ def print_table(names: list[str], rows: list[Row], rounds: dict[str, list[w.Figu
         ours, *theirs = [statistics.median(column) for column in columns]
         ratio = ours / (min(theirs) if row.is_lower_better else max(theirs))
         is_met = ratio <= row.target if row.is_lower_better else ratio >= row.target
-        cells = [f"{short(statistics.median(c))} ({short(min(c))}-{short(max(c))})" for c in columns]
+        cells = [median_and_range(column) for column in columns]
         cells.append(f"{ratio:.2f}" if is_met else f"**{ratio:.2f}**")
         cells.append(f"{'≤' if row.is_lower_better else '≥'} {row.target}")
         print(f"| {row.title} | {' | '.join(cells)} |")
