@@ -71,7 +71,8 @@ def measure(directory: str) -> None:
         ports = [urllib.parse.urlsplit(node["url"]).port or 0 for node in json.load(file)["nodes"]]
     print(f"| links | policy | {' | '.join(COLUMNS.values())} |\n{'|---' * (len(COLUMNS) + 2)}|")
     for impairment in IMPAIRMENTS:
-        title = f"{impairment.nodes} of {NODES} nodes: {impairment.delay_s * 1000:g} ms, {impairment.loss * 100:g} % loss"
+        nodes, delay_s, loss = impairment
+        title = f"{nodes} of {NODES} nodes: {delay_s * 1000:g} ms, {loss * 100:g} % loss"
         for policy in "smart", "naive":
             link.impair(ports, impairment)
             with cluster.new_mount("-o", f"read-policy={policy}"):

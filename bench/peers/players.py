@@ -2,7 +2,7 @@
 """Runs many simulated players on V-Stack and other file systems, and prints a table of docs/PERFORMANCE.md.
 
 Run it as root on an idle machine; see run.py for the setup. Each player has its own video of 2 Mbit/s and watches it
-for 30 s. A last round of the cluster kills two nodes after 10 s. DIRECTORY needs 15 MB for each player, and MooseFS 26."""
+for 30 s. A last round of the cluster kills two nodes after 10 s. DIRECTORY needs 26 MB for each player."""
 
 import argparse
 import json
