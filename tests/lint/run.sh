@@ -50,6 +50,7 @@ tidy() {
 check "clang-tidy" tidy "$@"
 check "rules" tests/lint/lint.py .
 check "links and paths in Markdown" tests/lint/links.py .
+check "the manual is complete" tests/lint/manual.py .
 check "each rule says no to a bad tree" tests/lint/selftest.sh
 check "format (make format mends it)" check_format
 check "scripts" check_scripts

@@ -176,4 +176,28 @@ path `GONE.md`
 path ```\nbash ./node/gone.sh\n```
 FAULTS
 
+lint=$(dirname "$lint")/manual.py
+good_manual() {
+    mkdir -p "$tree"/docs/{operations,reference} "$tree/meta/report"
+    echo '[a](operations/TROUBLESHOOTING.md) [b](reference/OPTIONS.md)' >"$tree/docs/README.md"
+    echo '| `known` | not `other` |' >"$tree/docs/operations/TROUBLESHOOTING.md"
+    echo '`KNOWN`' >"$tree/docs/reference/OPTIONS.md"
+    echo 'verdict_decide(v, s, "known"); getenv("KNOWN"); /* docs/README.md */' >"$tree/meta/report/rule.c"
+}
+good_tree
+good_manual
+"$lint" "$tree" || { echo "selftest: manual.py: the good tree has findings"; bad=1; }
+while read -r rule file text; do
+    good_manual
+    append "$file" "$text"
+    says "$rule" "$file"
+done <<'FAULTS'
+cause meta/report/rule.c verdict_decide(v, s, x ? "known" : "other");
+cause meta/report/rule.c v->cause = "other";
+variable node/disk/sum.c getenv("OTHER");
+page node/disk/sum.h /* docs/GONE.md */
+page node/disk/sum.h /* GONE.md */
+index docs/NEW.md # New
+FAULTS
+
 exit $bad
