@@ -73,7 +73,7 @@ for example in node.conf meta.conf cluster.json; do put 644 "$doc/examples/$exam
 put 644 "$doc/copyright" cat "$here/../LICENSE"
 while IFS= read -r page; do
     put 644 "$doc/$page" cat "$here/../$page"
-done < <(cd "$here/.." && find README.md docs -type f)
+done < <(cd "$here/.." && find ./*.md docs mount-examples -type f ! -name '*.deb')
 
 if [ "$what" = uninstall ]; then
     [ ! -d "$root$doc" ] || find "$root$doc" -depth -type d -empty -delete

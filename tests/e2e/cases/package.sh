@@ -39,6 +39,8 @@ done
 
 same "$ROOT/README.md" "$tree/usr/share/doc/vstack/README.md"
 diff -r "$ROOT/docs" "$tree/usr/share/doc/vstack/docs"
+diff -r -x '*.deb' "$ROOT/mount-examples" "$tree/usr/share/doc/vstack/mount-examples"
+"$ROOT/tests/lint/links.py" "$tree/usr/share/doc/vstack" || fail "the installed manual has broken links"
 
 film=$(make_video mkv small)
 VSTACKFS=$tree/usr/bin/vstackfs
