@@ -139,7 +139,7 @@ static bool add_extension(X509 *cert, X509 *issuer, int nid, const char *value)
 /* Add the key identifiers that RFC 5280 (4.2.1.1, 4.2.1.2) and strict verifiers require.
  *
  * A CA from an earlier version has no identifier. Its copy in memory gets the usual hash of its
- * key, so the new certificate also matches that CA once it is re-signed (docs/SECURITY.md). */
+ * key, so the new certificate also matches that CA once it is re-signed (SECURITY.md). */
 static bool add_key_identifiers(X509 *cert, X509 *issuer)
 {
     return add_extension(cert, issuer, NID_subject_key_identifier, "hash") &&

@@ -1,5 +1,5 @@
 /* min_timeout: a lower bound for the timeouts after which a node, a replica or a helper process
- * counts as failed. It is for slow or overloaded machines, and for tests (docs/TIMEOUTS.md).
+ * counts as failed. It is for slow or overloaded machines, and for tests (TROUBLESHOOTING.md).
  *
  * The bound is VSTACK_MIN_TIMEOUT seconds, read from the environment at the first use. An invalid
  * value is logged and ignored. Timeouts that only start a retry or a hedged request must not use

@@ -1,4 +1,4 @@
-/* /members/...: certificates that a replica signs, and the list of revoked ones (docs/SECURITY.md).
+/* /members/...: certificates that a replica signs, and the list of revoked ones (SECURITY.md).
  *
  * Both the revocations and the invitations that were used are extended attributes of the root
  * folder, so that all replicas know them, and a restart forgets none. Their names say it all:

@@ -1,4 +1,4 @@
-/* self_check: what a replica finds out about itself for the verdict (docs/MONITORING.md): whether
+/* self_check: what a replica finds out about itself for the verdict (MONITORING.md): whether
  * its disk accepts writes, and whether its directory was emptied.
  *
  * The disk is checked each second (common/os/write_check.h). A replica that starts with --new asks

@@ -1,5 +1,5 @@
 /* format: the cluster format, one number for everything that metadata replicas must understand in
- * the same way: the encoding of journal entries and the rules that apply them (docs/UPGRADING.md).
+ * the same way: the encoding of journal entries and the rules that apply them (UPGRADING.md).
  *
  * Every journal entry carries the format that the cluster used when it was proposed, as
  * `rules` = format - 1. The journal is therefore the durable record of the cluster format, which

@@ -1,4 +1,4 @@
-/* trash: the records of the trash, and its decisions (docs/TRASH.md; docs/FORMAT.md has the bytes).
+/* trash: the records of the trash, and its decisions (TRASH.md; docs/FORMAT.md has the bytes).
  *
  * The trash is a log of changes to the library. A record of a deletion keeps the inode, without a
  * name. A record of a rewrite keeps the old content in a nameless inode of its own, the "version".

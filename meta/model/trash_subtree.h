@@ -1,5 +1,5 @@
 /* trash_subtree: the history of a subtree, which distinguishes a recorder's turnover from a mass
- * change, and the directory policy that overrides it (docs/TRASH.md, "Holds").
+ * change, and the directory policy that overrides it (docs/guide/TRASH.md, "Holds").
  *
  * Cluster format 5 adds these tables to those of meta/model/trash.h. The older records keep their
  * encoding, so that older mounts can read them.

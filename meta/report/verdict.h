@@ -1,5 +1,5 @@
 /* verdict: decides whether an installation is "ok", and if not, names the most urgent cause and
- * what to do about it (docs/MONITORING.md). `status`, `nodes`, `doctor`, the metrics, the alerts
+ * what to do about it (MONITORING.md). `status`, `nodes`, `doctor`, the metrics, the alerts
  * and the web pages all show this result.
  *
  * The caller collects the facts; verdict_make() only looks at them. Zeroed facts are no evidence,

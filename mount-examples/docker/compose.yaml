@@ -1,5 +1,5 @@
 # Three metadata replicas, five storage nodes, and a mount with the web interface.
-# Setup, and the meaning of FIRST: docs/SHARING.md, "Containers".
+# Setup, and the meaning of FIRST: docs/guide/SHARING.md, "Containers".
 x-vstack: &vstack
   build: .
   image: vstack

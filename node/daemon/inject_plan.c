@@ -16,7 +16,7 @@
         [INJECT_RATE] = { .percent = 100, .amount = 2000000 }, [INJECT_REFUSE] = { .percent = 5 }, \
     }
 
-/* docs/NODE_API.md has this table, too: change both. */
+/* docs/API.md has this table, too: change both. */
 static const struct {
     const char *name;
     struct inject_rule rules[INJECT_KINDS];

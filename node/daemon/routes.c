@@ -1,4 +1,4 @@
-/* routes: the routes of a storage node (docs/NODE_API.md), and what all of them do: read the key
+/* routes: the routes of a storage node (docs/API.md), and what all of them do: read the key
  * from the path, count the request, and turn errors into sentences.
  *
  * Happy path: a request gets its state at its beginning, becomes a request to the store, and is

@@ -1,5 +1,5 @@
 /* frag_text: keys, descriptions ("notes") and CRC tables of fragments as text, as the requests and
- * headers of a storage node have them (docs/NODE_API.md). One writer and one parser for both ends
+ * headers of a storage node have them (docs/API.md). One writer and one parser for both ends
  * of the wire.
  *
  *   key    0123456789abcdef0123456789abcdef.3.17   chunk id, fragment, generation

@@ -36,7 +36,7 @@ SYS=$ROOT/tests/e2e/sys.py
 }
 # The deadline that catches hangs; tests/support/timing.h states the rules.
 PATIENCE_S=$((120 * ${LIMIT_FACTOR:-1}))
-# A slow machine is no failure of a node, a replica or the video parser (docs/TIMEOUTS.md).
+# A slow machine is no failure of a node, a replica or the video parser (docs/operations/TROUBLESHOOTING.md).
 export VSTACK_MIN_TIMEOUT=$PATIENCE_S
 
 # no_trash REASON: libraries that the case creates from here on have no trash. Only for cases that need deleted data

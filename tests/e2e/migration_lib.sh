@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The array of docs/MIGRATION.md: DISKS data disks of DISK_MIB, with videos of VIDEO_MIB up to FULL_PERCENT, two empty
+# The array of docs/guide/MIGRATION.md: DISKS data disks of DISK_MIB, with videos of VIDEO_MIB up to FULL_PERCENT, two empty
 # disks, and a system disk. A case sources this file instead of doc_lib.sh.
 . "$(dirname "${BASH_SOURCE[0]}")/doc_lib.sh"
 . "$ROOT/tests/e2e/small_disk_lib.sh"
@@ -14,7 +14,7 @@ at_exit() {
 }
 
 step() {
-    typed docs/MIGRATION.md "$1" '^scheme='
+    typed docs/guide/MIGRATION.md "$1" '^scheme='
 }
 
 # contents DIR...: what a union of the directories shows, and which names are hard links.

@@ -253,7 +253,7 @@ part_end() {
     [ "$(systemctl list-units --all --plain --no-legend 'vstack*')" = "" ]
     ls -d /var/lib/vstack/nodes/n5 /srv/vstack/n5
 
-    say "systemd keeps the secret of an encrypted store: docs/SECURITY.md, with the key of this machine for that of a TPM"
+    say "systemd keeps the secret of an encrypted store: docs/operations/SECURITY.md, with the key of this machine for that of a TPM"
     install_package
     (umask 077; echo 'correct horse battery' >/root/vstack.key)
     bash -ec "$(grep '^systemd-creds ' "$WORK/SECURITY.md" | sed 's/=tpm2/=host/')"

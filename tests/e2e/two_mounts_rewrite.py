@@ -93,7 +93,7 @@ def streams():
             r.start()
         for v in range(2, last + 1):
             store(f"{a}/film", v, how)
-        # An open checks the content of an inode, but a name may be cached for a moment (docs/POSIX.md).
+        # An open checks the content of an inode, but a name may be cached for a moment (docs/reference/POSIX.md).
         await_true("the new inode on B", lambda: os.stat(f"{b}/film").st_ino == os.stat(f"{a}/film").st_ino)
         done.set()
         for r in readers:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The consistency rules of docs/POSIX.md, on two mounts: two_mounts_rules.py A B PATIENCE_S"""
+"""The consistency rules of docs/reference/POSIX.md, on two mounts: two_mounts_rules.py A B PATIENCE_S"""
 import errno
 import fcntl
 import os

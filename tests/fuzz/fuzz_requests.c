@@ -26,7 +26,7 @@
 
 #define REQUEST_BYTES_MAX  65536
 #define WEB_ROUTES_MAX     32
-/* With longer headers the HTTP library may answer by itself (docs/NODE_API.md). */
+/* With longer headers the HTTP library may answer by itself (docs/API.md). */
 #define HEAD_BYTES_CHECKED 4000
 
 enum { NODE, FAULTS, META, WEB, SIGN_IN, SERVERS };

@@ -286,13 +286,13 @@ def follow_advice(world):
     if status['state'] == 'ok':
         return True
     if 'until the deletion hold is released' in status['advice'] and status.get('lost_files_complete'):
-        return not any(node['state'] != 'up' for node in status['nodes'])  # docs/RECOVERY.md
+        return not any(node['state'] != 'up' for node in status['nodes'])  # docs/operations/RECOVERY.md
     if 'hold' in status.get('trash', {}):
         machine.accepts('trash', 'release')
     for node in status['nodes']:
         if node['state'] == 'down' and machine.disk_of(node) is None:  # A backup knows disks that are gone.
             try_remove(world, node)
-        elif node['state'] == 'readonly':  # It has failed twice within an hour (docs/DISKS.md).
+        elif node['state'] == 'readonly':  # It has failed twice within an hour (docs/operations/DISKS.md).
             machine.clear_faults(machine.disk_of(node))
     return False
 

@@ -91,7 +91,7 @@ class World:
         self.machine.stop()
 
     def stop_for_salvage(self):
-        """A clean stop leaves every change on the nodes, unless a fault has interrupted the log (docs/RECOVERY.md)."""
+        """A clean stop leaves every change on the nodes, unless a fault has interrupted the log (RECOVERY.md)."""
         self.close_all()
         self.machine.system.free()
         if self.machine.is_cluster or self.has_crashed:
@@ -127,7 +127,7 @@ class World:
         return seen
 
     def has_timed_out(self, error):
-        """With the default timeouts, a slow machine can take healthy daemons for dead (docs/TIMEOUTS.md)."""
+        """With the default timeouts, a slow machine can take healthy daemons for dead (TROUBLESHOOTING.md)."""
         if not self.machine.is_cluster:
             return False
         if isinstance(error, CommandFailed):

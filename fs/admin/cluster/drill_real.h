@@ -1,6 +1,6 @@
 /* drill_real: the faults of a drill, made for real on the processes of a local cluster: dead is
  * SIGKILL, frozen is SIGSTOP, slow and wrong are faults of a storage node itself
- * (docs/NODE_API.md), which a replica of the metadata does not have.
+ * (docs/API.md), which a replica of the metadata does not have.
  *
  * Happy path: a child process makes the faults, and ends them when it is told to, when their time
  * is over, or when this process has ended, even by SIGKILL: then all of them run again. Failure:

@@ -1,4 +1,4 @@
-/* node_faults: reads or sets the faults that a node injects (docs/NODE_API.md).
+/* node_faults: reads or sets the faults that a node injects (docs/API.md).
  *
  * Threads: that of a command, which waits for the response. */
 #ifndef VS_FS_ADMIN_CLUSTER_NODE_FAULTS_H

@@ -158,7 +158,7 @@ const struct cli_command cli_commands[] = {
     { "node fault", "ID PROFILE|clear", cli_node_fault, "--mount --cluster",
       "inject faults into a node",
       "For demos and tests; the node must run with --allow-faults. The profiles are listed in "
-      "docs/NODE_API.md.",
+      "docs/API.md.",
       "vstackfs node fault n2 high-latency" },
     { "machine", "", NULL, "", "list, drain, replace, remove or move a machine",
       "For a cluster that vstackfs setup created; run it on any of its machines. To add a machine, "

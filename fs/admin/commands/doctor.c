@@ -340,7 +340,8 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
 
         if (vs_json_get(n, "keeps_versions") != NULL)
             found(d, "versioning",
-                  "add a lifecycle rule that expires noncurrent versions (docs/OBJECT_STORES.md)",
+                  "add a lifecycle rule that expires noncurrent versions "
+                  "(docs/guide/OBJECT_STORES.md)",
                   "the bucket of node %s keeps old versions: deleting videos frees no space",
                   cli_text(n, "id"));
         if (vs_json_get_bool(n, "full", &is_full) == 0 && is_full)

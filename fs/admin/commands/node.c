@@ -1,5 +1,5 @@
 /* vstackfs node: changes the nodes of a mount or, with --cluster, of a cluster
- * (fs/admin/cluster/node_cluster.h), and injects faults (docs/NODE_API.md, "Fault injection"). */
+ * (fs/admin/cluster/node_cluster.h), and injects faults (docs/API.md, "Fault injection"). */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/cluster/file.h"

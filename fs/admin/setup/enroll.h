@@ -1,4 +1,4 @@
-/* enroll: creates invitations, and exchanges them for certificates (docs/SECURITY.md).
+/* enroll: creates invitations, and exchanges them for certificates (docs/operations/SECURITY.md).
  *
  * An exchange can be repeated after an interruption: the replicas respond again to the same
  * request. It replaces the identity of this process.

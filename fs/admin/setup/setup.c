@@ -93,7 +93,7 @@ int setup_new(struct setup **ret, const struct setup_request *request, const cha
         return setup_fail(s, -ENOENT,
                           "systemd does not have the unit " AGENT_UNIT
                           "; install the V-Stack package, or start the daemons yourself "
-                          "(docs/CLUSTER.md)");
+                          "(docs/DEPLOYMENT.md)");
     r = s->lock_fd = machine_lock(why);
     if (r >= 0)
         r = load_local(s);

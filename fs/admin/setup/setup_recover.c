@@ -317,7 +317,7 @@ static int check_machine(struct setup *s, const struct recover_request *q)
     if (!s->local.is_member || s->local.is_client || s->list.revision == 0)
         return setup_fail(s, -EINVAL,
                           "this is not a storage machine of a cluster from vstackfs setup; run "
-                          "this command on one, or see docs/RECOVERY.md");
+                          "this command on one, or see docs/operations/RECOVERY.md");
     r = check_names(s, q);
     if (r == 0)
         r = directory_check_access(&s->local, s->local.data, s->why);

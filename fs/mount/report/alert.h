@@ -1,5 +1,5 @@
 /* alert: reports changes of the verdict, and low space, to a command and to a URL, and sends a
- * heartbeat after each check (docs/ALERTS.md).
+ * heartbeat after each check (docs/operations/MONITORING.md).
  *
  * Happy path: a thread checks the verdict at an interval. A change that a second check confirms is
  * queued for each receiver, whose own thread delivers it. Failure: a delivery is retried with

@@ -1,5 +1,5 @@
 /* alert_format: recognises a notification service by its URL, makes the request that it expects,
- * and makes its error response fit for a log (docs/ALERTS.md).
+ * and makes its error response fit for a log (docs/operations/MONITORING.md).
  *
  * No I/O. Threads: any. */
 #ifndef VS_FS_MOUNT_REPORT_ALERT_FORMAT_H

@@ -1,5 +1,5 @@
 /* mirrors: what a mount contributes to `vstackfs mirror`: the identity of a file, and the list of
- * the library's mirrors. docs/BACKING_UP.md describes the attributes.
+ * the library's mirrors. docs/guide/BACKING_UP.md describes the attributes.
  *
  * Failure: errors are those of the metadata; an invalid record is left out. Threads: any that may
  * block. */

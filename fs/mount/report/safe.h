@@ -10,7 +10,7 @@
 #include "fs/mount/tree/file_info.h"
 
 #define SAFE_TEXT_BYTES  160
-#define SAFE_RANGE_BYTES (UINT64_C(16) << 20) /* part of the interface: docs/OPERATIONS.md */
+#define SAFE_RANGE_BYTES (UINT64_C(16) << 20) /* part of the interface: OPERATIONS.md */
 
 /* Whether all bytes of the file have their full redundancy. `i` needs FILE_INFO_READ. */
 void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES]);

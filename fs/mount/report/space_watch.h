@@ -1,4 +1,4 @@
-/* space_watch: decides whether free space is low, and estimates how long it lasts (docs/ALERTS.md).
+/* space_watch: decides whether free space is low, and estimates how long it lasts (MONITORING.md).
  *
  * It keeps at most one sample per hour of the size of all files. The rate is their growth since the
  * oldest sample of the last week, so a new disk does not affect it.

@@ -1,4 +1,4 @@
-/* names: what programs know of snapshots (docs/TRASH.md, "Snapshots"). */
+/* names: what programs know of snapshots (docs/guide/TRASH.md, "Snapshots"). */
 #ifndef VS_FS_MOUNT_SNAPSHOT_NAMES_H
 #define VS_FS_MOUNT_SNAPSHOT_NAMES_H
 

@@ -1,4 +1,4 @@
-/* snapshot: `.vstack/snapshots/`, the library as it was (docs/TRASH.md, "Snapshots").
+/* snapshot: `.vstack/snapshots/`, the library as it was (docs/guide/TRASH.md, "Snapshots").
  *
  * Nothing is stored. A snapshot is the live tree, minus the records of the trash from a seq on, the
  * *cut*. Each function reads the live state first and the log afterwards, so whatever has changed

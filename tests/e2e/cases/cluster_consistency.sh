@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The rules of "Consistency between mounts" in docs/POSIX.md.
+# The rules of "Consistency between mounts" in docs/reference/POSIX.md.
 . "$(dirname "$0")/../cluster_lib.sh"
 
 cl_daemons --metas 1

@@ -46,7 +46,7 @@ chmod 700 "$OTHER/foreign/91"
 echo more >>"$OTHER/foreign/92"
 rm "$OTHER/foreign/93"
 mv "$OTHER/foreign/94" "$OTHER/moved"
-sleep 1 # the limit of docs/POSIX.md: by then the change feed has reported the changes, or no entry is used
+sleep 1 # the limit of docs/reference/POSIX.md: by then the change feed has reported the changes, or no entry is used
 equal "after chmod" "$(describe "$MNT/foreign/91")" "700 2 1"
 equal "after a write" "$(describe "$MNT/foreign/92")" "$mode 7 1"
 equal "after rm" "$(describe "$MNT/foreign/93")" missing

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The commands of docs/MIGRATION.md turn full disks into a library in place, and back, while a mergerfs pool serves the files.
+# The commands of docs/guide/MIGRATION.md turn full disks into a library in place, and back, while a mergerfs pool serves the files.
 # Each direction is first interrupted by KILLS kills while a video plays, or else by CUTS power cuts.
 # long/migration.sh runs the page's own example of six disks.
 . "$(dirname "$0")/../migration_lib.sh"

@@ -17,13 +17,13 @@ lose_disks() {
 }
 
 mkdir /mnt/disk{1..7}
-typed docs/QUICKSTART.md "### On five disks"
+typed docs/guide/QUICKSTART.md "### On five disks"
 cp holiday.mkv "$MNT/"
 
 mkdir DCIM
 cp holiday.mkv DCIM/0001.mkv
 head -c 100000 holiday.mkv >"$MNT/inbox/cut.mkv"
-typed docs/INBOX.md "## Copy files in"
+typed docs/guide/INBOX.md "## Copy files in"
 vs inbox cancel cut.mkv
 rm -r "$MNT/DCIM"
 
@@ -32,22 +32,22 @@ rm -r "$MNT/DCIM"
 await "$PATIENCE_S" nodes_have_all_metadata
 vs_umount
 rm -r "$DATA"
-typed docs/RECOVERY.md "## Only the data disks are left"
+typed docs/operations/RECOVERY.md "## Only the data disks are left"
 is_intact
-typed docs/RECOVERY.md "### Release the deletion hold"
+typed docs/operations/RECOVERY.md "### Release the deletion hold"
 await "$PATIENCE_S" status_is 'has("brake") | tostring' false
 
 # ---- routine work, and one lost disk -------------------------------------------------------------
 
 await "$PATIENCE_S" status_is .state ok
-typed docs/OPERATIONS.md "## Check the library"
-typed docs/OPERATIONS.md "## Delete an original"
-typed docs/OPERATIONS.md "## Estimate costs"
-typed docs/OPERATIONS.md "## Add a disk"
-typed docs/OPERATIONS.md "## Drain and remove a disk"
+typed docs/operations/OPERATIONS.md "## Check the library"
+typed docs/operations/OPERATIONS.md "## Delete an original"
+typed docs/operations/OPERATIONS.md "## Estimate costs"
+typed docs/operations/OPERATIONS.md "## Add a disk"
+typed docs/operations/OPERATIONS.md "## Drain and remove a disk"
 lose_disks 3
-typed docs/RECOVERY.md "## One or two disks are lost"
-typed docs/OPERATIONS.md "## Replace a failed disk"
+typed docs/operations/RECOVERY.md "## One or two disks are lost"
+typed docs/operations/OPERATIONS.md "## Replace a failed disk"
 is_intact
 
 # A drill is kept short. Its exit code 3 reports a stall, which a slow machine can cause. It is inconclusive if the
@@ -62,17 +62,17 @@ await_full_redundancy
             { echo "$output" && false; }
     }
     export -f vstackfs reported
-    typed docs/OPERATIONS.md "## Run a failure drill"
+    typed docs/operations/OPERATIONS.md "## Run a failure drill"
 )
 rm "$MNT/drill.mkv"
 
 # ---- three lost disks ----------------------------------------------------------------------------
 
 lose_disks 1 4 5
-typed docs/RECOVERY.md "## Three or more disks are lost"
+typed docs/operations/RECOVERY.md "## Three or more disks are lost"
 for number in 1 4 5; do vs node replace "n$number" "/mnt/disk$number" --give-up-files; done
 refute cmp holiday.mkv "$MNT/holiday.mkv"
-typed docs/RECOVERY.md "## A video is damaged"
+typed docs/operations/RECOVERY.md "## A video is damaged"
 is_intact
 vs_umount
 
@@ -84,11 +84,11 @@ cp holiday.mkv "$MNT/"
 await "$PATIENCE_S" nodes_have_all_metadata
 cl_kill9_metas 1 2
 rm -r "$DATA"/metas/{1,2}
-typed docs/RECOVERY.md "## A majority of the replicas is lost"
+typed docs/operations/RECOVERY.md "## A majority of the replicas is lost"
 is_intact
 cl_kill9_metas 2
 rm -r "$DATA/metas/2"
-typed docs/RECOVERY.md "## A metadata replica is lost"
+typed docs/operations/RECOVERY.md "## A metadata replica is lost"
 await "$PATIENCE_S" cl_metas_are "up up up"
 is_intact
 cl_down

@@ -29,7 +29,7 @@ export PATIENCE_S
 at_most "words in README.md" "$(wc -w <"$ROOT/README.md")" 900
 typed README.md "## A short session"
 for section in "### Without installing" "### On one disk" "## Store and play a video" "## Inspect the library" "## Unmount"; do
-    typed docs/QUICKSTART.md "$section"
+    typed docs/guide/QUICKSTART.md "$section"
 done
 refute is_mounted
 
@@ -45,7 +45,7 @@ kept=0
 vs_mount
 mkdir "$MNT/Series"
 echo "a sentence" >"$MNT/Series/tvshow.nfo"
-typed docs/RECOVERY.md "### Back up the metadata"
+typed docs/operations/RECOVERY.md "### Back up the metadata"
 for how in damaged gone; do
     for section in "### Restore from a backup" "### Salvage from the nodes"; do
         for state in mounted unmounted; do
@@ -54,14 +54,14 @@ for how in damaged gone; do
             [ $state = mounted ] || vs_umount
             damage $how
             if [ $state = mounted ]; then
-                typed docs/RECOVERY.md "$section"
+                typed docs/operations/RECOVERY.md "$section"
             else
                 : >"$CASE_DIR/said"
                 refute vstackfs "$MNT"
                 for remedy in restore salvage; do
                     grep -q "vstackfs $remedy" "$CASE_DIR/said" || fail "the mount does not name $remedy: $(cat "$CASE_DIR/said")"
                 done
-                typed docs/RECOVERY.md "$section" umount
+                typed docs/operations/RECOVERY.md "$section" umount
             fi
             same holiday.mkv "$MNT/holiday.mkv"
             equal "the small file" "$(cat "$MNT/Series/tvshow.nfo")" "a sentence"
@@ -74,8 +74,8 @@ vs_umount
 
 # ---- a cluster, and the daemons by hand ----------------------------------------------------------
 
-typed docs/CLUSTER.md "## Start a local cluster"
-typed docs/CLUSTER.md "## Stop it"
+typed docs/DEPLOYMENT.md "## Start a local cluster"
+typed docs/DEPLOYMENT.md "## Stop it"
 equal "processes of the cluster after down" "$(our_pids)$(our_node_pids)" ""
-typed docs/CLUSTER.md "### A storage node"
-typed docs/CLUSTER.md "### A metadata replica"
+typed docs/DEPLOYMENT.md "### A storage node"
+typed docs/DEPLOYMENT.md "### A metadata replica"

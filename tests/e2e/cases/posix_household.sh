@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A household shares a library, by the commands of docs/SHARING.md: members of the group `media` add,
+# A household shares a library, by the commands of docs/guide/SHARING.md: members of the group `media` add,
 # change and remove each other's films, by hand and through the inbox; everybody else only watches.
 . "$(dirname "$0")/../lib.sh"
 need_nobody
@@ -14,7 +14,7 @@ chmod -R g+w /mnt/videos
 find /mnt/videos -type d -exec chmod g+s {} +
 echo umask 002 >/etc/profile.d/media.sh'
 while read -r line; do
-    grep -qF -- "$line" "$ROOT/docs/SHARING.md" || fail "docs/SHARING.md has other commands than this case: $line"
+    grep -qF -- "$line" "$ROOT/docs/guide/SHARING.md" || fail "docs/guide/SHARING.md has other commands than this case: $line"
 done <<<"$recipe"
 
 vs_mount

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # System calls answer as on ext4, as root and as ordinary users. What differs is in the table of
-# docs/POSIX.md, and nothing else is.
+# docs/reference/POSIX.md, and nothing else is.
 . "$(dirname "$0")/../lib.sh"
 need_root "it becomes ordinary users"
 need_nobody
@@ -19,7 +19,7 @@ mkdir "$MNT/dir"
 "$rules/run.py" "$plain" >"$WORK/plain" &
 "$rules/run.py" "$MNT/dir" >"$WORK/mount"
 wait $! || fail "run.py $plain"
-"$rules/compare.py" "$WORK/plain" "$WORK/mount" "$ROOT/docs/POSIX.md" || fail "a difference that docs/POSIX.md does not have"
+"$rules/compare.py" "$WORK/plain" "$WORK/mount" "$ROOT/docs/reference/POSIX.md" || fail "a difference that docs/reference/POSIX.md does not have"
 
 # A write through O_SYNC or O_DSYNC is durable when it returns, whoever said so.
 cat >"$WORK/sync.py" <<'PY'

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # New certificates pass strict verification. Those without key identifiers keep working: an old CA issues new ones, old and
-# new members form one cluster, and the command in docs/SECURITY.md makes the old CA acceptable to strict clients.
+# new members form one cluster, and the command in docs/operations/SECURITY.md makes the old CA acceptable to strict clients.
 #
 # tests/released/2f141ed/certificates.tar.xz has a CA, meta/1, node/n1, node/n2 and client/local. They were made by
 # x509_certify() of that commit, with a validity from 2020 to 2120.
@@ -72,7 +72,7 @@ done
 # ---- the documented repair of the old CA ----
 refute handshake old/ca.crt n3.node.vstack "$tls"/node-n3/own.{crt,key}
 finds 'Missing Subject Key Identifier' <"$CASE_DIR/said"
-(cd old && bash -ec "$(grep ' -out ca-strict.crt$' "$ROOT/docs/SECURITY.md")")
+(cd old && bash -ec "$(grep ' -out ca-strict.crt$' "$ROOT/docs/operations/SECURITY.md")")
 verify_strictly old/ca-strict.crt "$tls"/{meta-2,node-n3}/own.crt joined/own.crt
 handshake old/ca-strict.crt n3.node.vstack "$tls"/node-n3/own.{crt,key}
 refute verify_strictly old/ca-strict.crt old/node-n1/own.crt

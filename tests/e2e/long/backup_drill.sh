@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The commands of docs/BACKING_UP.md: after the loss of the machine, the videos come back from a disk, and from a real MinIO.
+# The commands of docs/guide/BACKING_UP.md: after the loss of the machine, the videos come back from a disk, and from a real MinIO.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../minio_lib.sh"
 await "$PATIENCE_S" put backup
@@ -7,7 +7,7 @@ s3_start
 
 machine=$CASE_DIR/machine
 MNT=$machine/mnt/videos DATA=$machine/var/lib/vstack offsite=$machine/mnt/offsite
-sed -E "s#([ >])/(mnt|root|var)/#\1$machine/\2/#g; s#https://s3.example.org#$ENDPOINT#" "$ROOT/docs/BACKING_UP.md" >"$WORK/page.md"
+sed -E "s#([ >])/(mnt|root|var)/#\1$machine/\2/#g; s#https://s3.example.org#$ENDPOINT#" "$ROOT/docs/guide/BACKING_UP.md" >"$WORK/page.md"
 section() {
     PATH=$BUILD:$PATH DOC_CONSOLE_PROMPT='$ ' "$ROOT/tests/e2e/doc_console.py" "$WORK/page.md" "## $1"
 }

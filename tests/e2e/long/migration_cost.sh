@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures what the array of docs/MIGRATION.md reads and writes during a move. METHOD is "import", or "rounds" for one disk
+# Measures what the array of docs/guide/MIGRATION.md reads and writes during a move. METHOD is "import", or "rounds" for one disk
 # at a time with rsync: copy, compare, erase, add, convert. Each step begins with the disks' files out of the page cache.
 # limit: 1800
 DISKS=${DISKS:-6} DISK_MIB=${DISK_MIB:-192} VIDEO_MIB=${VIDEO_MIB:-4} FULL_PERCENT=${FULL_PERCENT:-75}

@@ -28,7 +28,7 @@ set_quota $((1024 * 1024 * MIB))
 await "$PATIENCE_S" status_is .state ok
 await "$PATIENCE_S" cp "$WORK/video" "$MNT/after"
 
-# ---- versioning, and the lifecycle rule of docs/OBJECT_STORES.md ---------------------------------
+# ---- versioning, and the lifecycle rule of docs/guide/OBJECT_STORES.md ---------------------------------
 
 warns() {
     reported vs doctor "$MNT" | finds "keeps old versions"
