@@ -50,13 +50,14 @@ static double smoothing_of(const struct node_call *call)
     return call->is_probe && PX_MUTANT != 30 ? PROBE_SMOOTHING : SMOOTHING;
 }
 
-/* The 95th percentile; 0: unknown. */
+/* The 95th percentile; 0: unknown. The first few answers count only if they are slower than the
+ * guess, which would make every node behind a slow link look silent. */
 static int64_t latency_usual_ns(const struct node_latency *l)
 {
     unsigned above = 0, b = NODE_STATS_BUCKETS;
 
     if (l->total < CLASS_TOTAL_MIN)
-        return 0;
+        return 2 * l->smoothed_ns > NODE_USUAL_NS_GUESS ? (int64_t)(2 * l->smoothed_ns) : 0;
     while (b > 1 && (above + l->count[b - 1]) * 20 <= l->total)
         above += l->count[--b];
     return bucket_end_ns(b - 1);

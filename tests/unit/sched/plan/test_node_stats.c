@@ -73,6 +73,20 @@ static void a_node_that_is_faster_or_more_reliable_has_the_better_score(void **s
     assert_true(node_view_gain(&best, &v) > 3);
 }
 
+static void a_new_node_behind_a_slow_link_is_not_suspected_after_two_answers(void **state)
+{
+    struct node_stats s = { 0 };
+    struct node_call c = { .bytes = LARGE };
+
+    (void)state;
+    requests(&s, 2, LARGE, 300 * MS);
+    node_stats_begin(&s, &c, now);
+    now += 300 * MS;
+    assert_int_equal(look(&s, LARGE).breaker, NODE_CLOSED);
+    now += S;
+    assert_int_equal(look(&s, LARGE).breaker, NODE_OPEN);
+}
+
 static void requests_in_flight_lower_the_score(void **state)
 {
     struct node_stats s = { 0 };
@@ -446,6 +460,7 @@ int main(void)
         RULE(a_silent_node_is_suspected_until_it_answers),
         RULE(a_node_with_many_requests_may_be_silent_for_longer),
         RULE(a_slow_node_that_answers_is_not_suspected),
+        RULE(a_new_node_behind_a_slow_link_is_not_suspected_after_two_answers),
         RULE(short_waits_in_vain_add_up),
         RULE(a_node_that_is_back_has_nearly_its_old_score),
         RULE(large_gets_correct_the_latency_of_one_slow_small_get),
