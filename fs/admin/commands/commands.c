@@ -79,8 +79,9 @@ const struct cli_command cli_commands[] = {
       "damaged copies, and otherwise 1.",
       "vstackfs mirror /mnt/videos /mnt/usb\n"
       "vstackfs mirror --verify --bwlimit 20M /mnt/videos /mnt/offsite", .is_strict = true },
-    { "info", "FILE", cli_info, "--chunks --json", "show how a file is stored",
-      "Prints the state, redundancy scheme, size, duration and checksum of FILE.",
+    { "info", "PATH", cli_info, "--chunks --json", "show how a file or folder is stored",
+      "Prints the state, redundancy scheme, size, duration and checksum of a file. For a folder, "
+      "it prints the totals of all files below it, and counts them by state and by scheme.",
       "vstackfs info /mnt/videos/wedding.mkv --chunks" },
 
     { "status", "[MOUNT]", cli_status, "--json --cost --mount --cluster",
@@ -242,9 +243,9 @@ const struct cli_command cli_commands[] = {
     { "trash release", "[PATH]", cli_trash, "--json --mount", "release a hold",
       "Held files at or below PATH become ordinary trash, which expires and yields to new data.",
       "vstackfs trash release", .finds_mount = true },
-    { "trash empty", "", cli_trash, "--json --mount", "delete the trash for good",
+    { "trash empty", "", cli_trash, "--dry-run --json --mount", "delete the trash for good",
       "Deletes everything that is not held. Earlier changes can no longer be undone.",
-      "vstackfs trash empty" },
+      "vstackfs trash empty --dry-run\nvstackfs trash empty" },
     { "trash config", "[days=N]", cli_trash_config, "--json --mount", "show or set the retention",
       "Sets for how many days changes are kept. With 0 the trash is off.",
       "vstackfs trash config days=30" },

@@ -6,6 +6,7 @@
 #include "fs/admin/commands/cli.h"
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static int restore_into(const struct cli_args *a, const char *into)
@@ -31,11 +32,23 @@ static int restore_into(const struct cli_args *a, const char *into)
     return 0;
 }
 
+static bool is_regular_file(const char *path)
+{
+    struct stat st;
+
+    return stat(path, &st) == 0 && S_ISREG(st.st_mode);
+}
+
 int cli_restore(struct cli_args *a)
 {
     VS_AUTO_FREE char *into = NULL;
     VS_AUTO_FD int lock = -1; /* so that nothing mounts the data directory meanwhile */
+    char quoted[CLI_QUOTED_BYTES];
 
+    if (a->data == NULL && a->into == NULL && !is_regular_file(a->rest[0]))
+        return cli_fail("restore is for a backup of the metadata; for a deleted file or folder, "
+                        "run: vstackfs trash restore %s",
+                        cli_quote(a->rest[0], quoted));
     if ((a->data == NULL) == (a->into == NULL))
         return cli_fail("give either --data DIR or, for a replica of a cluster, --into DIR --id N");
     if (a->id != 0 && a->disk_count > 0)

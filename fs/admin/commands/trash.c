@@ -107,7 +107,7 @@ void cli_trash_print_state(const struct vs_json *trash, const char *indent)
     putchar('\n');
 }
 
-static void print_entries(const struct vs_json *j)
+static void print_entries(const struct vs_json *j, bool with_held)
 {
     char date[CLI_SIZE_BYTES], size[CLI_SIZE_BYTES];
 
@@ -115,6 +115,8 @@ static void print_entries(const struct vs_json *j)
          e = vs_json_next(e)) {
         bool is_dir = strcmp(cli_text(e, "type"), "directory") == 0;
 
+        if (!with_held && vs_json_get_text(e, "hold") != NULL)
+            continue;
         printf("%s  %-11s %10s  ", cli_date((int64_t)cli_number(e, "time_s"), date),
                cli_text(e, "change"), is_dir ? "" : cli_size(cli_number(e, "size"), size));
         cli_print_escaped(cli_text(e, "path"));
@@ -178,6 +180,8 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
     char mount[CLI_PATH_BYTES];
 
     q->is_dry_run = a->dry_run;
+    if (a->dry_run && q->verb >= TRASH_RELEASE && q->days >= 0)
+        return cli_fail("trash %s has no --dry-run; nothing was changed", a->subcommand);
     if (!find_place(a, path, q, mount) || ask(mount, q, &j) != 0)
         return 1;
     if (a->json)
@@ -187,7 +191,7 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
     } else if (q->verb == TRASH_POLICY) {
         print_policy(j);
     } else {
-        print_entries(j);
+        print_entries(j, true);
         if (q->verb == TRASH_RELEASE)
             printf("%llu file%s released\n", cli_number(j, "released"),
                    plural(cli_number(j, "released")));
@@ -211,6 +215,30 @@ static int run_policy(struct cli_args *a)
     return run(a, a->rest[0], &q);
 }
 
+/* `trash empty --dry-run` sends a listing, because an older mount would ignore the flag. */
+static int preview_empty(const struct cli_args *a)
+{
+    struct trash_request q = { .verb = TRASH_LIST };
+    CLI_AUTO_JSON struct vs_json *j = NULL;
+    const struct vs_json *trash;
+    char mount[CLI_PATH_BYTES];
+    unsigned long long files;
+
+    if (!find_place(a, NULL, &q, mount) || ask(mount, &q, &j) != 0)
+        return 1;
+    trash = vs_json_get(j, "trash");
+    files = cli_number(trash, "files") - cli_number(trash, "held_files");
+    if (a->json) {
+        vs_json_set_bool(j, "dry_run", true);
+        vs_json_set_u64(j, "would_delete_files", files);
+        return cli_print_json(j);
+    }
+    print_entries(j, false);
+    printf("%llu file%s would be deleted for good\n", files, plural(files));
+    cli_trash_print_state(trash, "");
+    return 0;
+}
+
 int cli_trash(struct cli_args *a)
 {
     struct trash_request q = { .verb = strcmp(a->subcommand, "ls") == 0        ? TRASH_LIST
@@ -218,6 +246,8 @@ int cli_trash(struct cli_args *a)
                                        : strcmp(a->subcommand, "release") == 0 ? TRASH_RELEASE
                                                                                : TRASH_EMPTY };
 
+    if (a->dry_run && strcmp(a->subcommand, "empty") == 0)
+        return preview_empty(a);
     return strcmp(a->subcommand, "policy") == 0 ? run_policy(a) : run(a, a->rest[0], &q);
 }
 
