@@ -4,6 +4,7 @@ import shutil
 
 from file_operations import PATHS, outside_file, some_content, some_folder, with_parent
 from machine import Violation
+from permissions import ACCESS, read_permissions, some_acl, write_acl
 from world import require
 
 
@@ -26,6 +27,9 @@ def import_file(world, dice):
     path = dice.pick(path for path in PATHS if path not in world.model.files)
     data, directory = some_content(world, dice, path), empty_directory(world, 'import')
     source = outside_file(world, f'import/{os.path.basename(path)}', data)
+    if world.has_acls and dice.chance(0.5):
+        write_acl(source, ACCESS, some_acl(dice))
+    world.model.expected_permissions[path] = read_permissions(source)
     world.model.known.add(data)
     result = world.machine.execute('import', '--move', directory, os.path.dirname(with_parent(world, path)))
     world.say(f'{path}: {len(data)} bytes: {result.stdout.strip()}')
@@ -45,6 +49,8 @@ def export_folder(world, dice):
         file, is_gone = world.model.files[path], not os.path.exists(world.path(path))
         if (is_gone or result.returncode == 0) and content(directory + path[len(folder):]) != file.data:
             raise Violation('export has no copy of a file', path)
+        if is_gone or result.returncode == 0:
+            world.check_copied_permissions(path, directory + path[len(folder):])
         if is_gone and (not moves or file.writers):
             raise Violation('export deleted a file that had to stay', path)
         if is_gone:

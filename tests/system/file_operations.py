@@ -6,6 +6,7 @@ import subprocess
 from descriptor import Descriptor, write_all
 from machine import CommandFailed, Violation
 from model import CARDS, TOPS, File, Version, is_within
+from permissions import read_permissions
 from world import require
 
 FOLDERS = ('a/x', 'a/y', 'b/x', 'b/y')
@@ -138,6 +139,9 @@ def rsync_with_backup(world, dice):
     world.model.link(path, path + '~')
     del world.model.files[path]
     file = world.model.write(path, data)
+    if old := world.model.permissions.get(path):  # rsync gives a new file the old mode.
+        parent = world.model.permissions[os.path.dirname(path)]
+        world.model.expected_permissions[path] = parent.of_child(0o600).after_chmod(old.mode)
     tool('rsync', '--backup', outside_file(world, 'new', data), world.path(path))
     file.durable = data
 
@@ -289,6 +293,7 @@ def file_away(world, dice):
     world.say(f'{source} to {target}')
     with_parent(world, target)
     world.model.files[target] = File(world.loose[source], world.loose[source])
+    world.model.expected_permissions[target] = read_permissions(world.path(source))
     os.rename(world.path(source), world.path(target))
 
 

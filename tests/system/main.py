@@ -18,6 +18,7 @@ import operations
 from disk_operations import REPAIR_AFTER_S, read_cold, repair
 from machine import Cluster, CommandFailed, Embedded, Violation
 from model import TOPS
+from permissions import UMASK
 from world import Dice, NotNow, World
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -65,7 +66,7 @@ def finish(world, dice):
 def run(settings, mode, steps):
     """Return (violation or None, the steps that were performed, the ends of the logs)."""
     machine = MODES[mode](f'{settings.directory}/{mode}', settings)
-    world, done = World(machine, settings), []
+    world, done = World(machine, settings, any(name in operations.ACL_NAMES for name, _ in steps)), []
     try:
         machine.create()
         for top in TOPS:  # The nodes hold no metadata snapshot of an unused library.
@@ -173,6 +174,7 @@ def parse_arguments():
 def main():
     settings, is_ok = parse_arguments(), True
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    os.umask(UMASK)
     sys.stdout.reconfigure(line_buffering=True)
     with tempfile.NamedTemporaryFile(suffix='.so') as library:
         settings.clock_library = library.name

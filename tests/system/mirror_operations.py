@@ -48,3 +48,6 @@ def mirror_folder(world, dice):
             raise Violation('a complete mirror run has no copy of a file', path)
     if not has_writers and set(visible(after)) != set(files):
         raise Violation('a complete mirror run left a deleted file', set(visible(after)) - set(files))
+    for path in world.model.permissions:
+        if is_within(path, top) and not has_writers:
+            world.check_copied_permissions(path, directory + path[len(top):])

@@ -58,6 +58,7 @@ class Moment:
     is_exact: bool  # no file was being written
     tops_are_separate: bool = True  # since then, no file has moved or been linked between the top directories
     owed: dict = field(default_factory=dict)
+    permissions: dict = field(default_factory=dict)
     snapshots: list = field(default_factory=list)  # names in .vstack/snapshots that must show this state
     being_written: set = field(default_factory=set)  # paths
 
@@ -76,6 +77,11 @@ class Model:
         self.before_restore = None  # the Moment that a restore has left, and that salvage can still reach
         self.is_just_restored = False  # only backups and restores have followed the last restore
         self.was_restored = False
+        self.permissions = {}  # path: Permissions, of files and directories, as of the last check
+        self.permissions_by_ino = {}  # also of deleted inodes
+        self.known_permissions = set()  # all that the library has ever shown
+        self.expected_permissions = {}  # path: Permissions that this step must leave; None: any
+        self.returns_to_past = False  # This step may give the other paths any of known_permissions.
 
     def unused_size(self, size):
         while size in self.sizes:
@@ -121,9 +127,12 @@ class Model:
             self.known.add(data)
             self.seen.add(data)
 
+    def expect_past_permissions(self, permissions):
+        self.expected_permissions, self.returns_to_past = dict(permissions), True
+
     def moment(self, time, day, is_exact):
         owed = {data: replace(version) for data, version in self.owed.items()}
-        return Moment(time, day, self.contents(), is_exact, not self.links_join_tops(), owed)
+        return Moment(time, day, self.contents(), is_exact, not self.links_join_tops(), owed, self.permissions)
 
     def note_step(self, time, day, has_writers, snapshots):
         for path, file in self.files.items():

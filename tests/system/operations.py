@@ -5,6 +5,7 @@ step, World.check() compares the library and the trash with the model.
 """
 import random
 
+import acl_operations as acls
 import copy_operations as copies
 import disk_operations as disks
 import file_operations as files
@@ -38,6 +39,10 @@ TABLE = [
     (copies.import_file, 'copy', 5),
     (copies.export_folder, 'copy', 3),
     (mirrors.mirror_folder, 'copy', 6),
+    (acls.chmod, 'acls', 3),
+    (acls.set_access_acl, 'acls', 6),
+    (acls.set_default_acl, 'acls', 5),
+    (acls.inbox_inherit, 'acls', 2),
     (trash.restore_deleted, 'trash', 5),
     (trash.restore_any, 'trash', 4),
     (trash.undo, 'trash', 6),
@@ -77,10 +82,12 @@ TABLE = [
     (recovery.collect_garbage, 'recovery', 2),
 ]
 BY_NAME = {function.__name__: function for function, _, _ in TABLE}
+ACL_NAMES = {function.__name__ for function, group, _ in TABLE if group == 'acls'}
 GROUPS = sorted({group for _, group, _ in TABLE} - {'basic'})
 # Every third seed has these. Sampling them would change the sequences of the seeds that are kept as regression tests.
 THIRD_GROUPS = ('copy', 'smart')
-SAMPLED_GROUPS = [group for group in GROUPS if group not in THIRD_GROUPS]
+SIXTH_GROUPS = ('acls',)  # Half of those seeds also have these.
+SAMPLED_GROUPS = [group for group in GROUPS if group not in THIRD_GROUPS + SIXTH_GROUPS]
 
 
 def sequence(seed, length, groups=(), without=()):
@@ -92,6 +99,8 @@ def sequence(seed, length, groups=(), without=()):
     chosen = {'basic', *groups, *dice.sample(SAMPLED_GROUPS, dice.choice((2, 3, 4, 6)))}
     if seed % 3 == 2:
         chosen.update(THIRD_GROUPS)
+    if seed % 6 == 2:
+        chosen.update(SIXTH_GROUPS)
     rows = [(function.__name__, weight) for function, group, weight in TABLE
             if group in chosen and function.__name__ not in without]
     names = dice.choices([name for name, _ in rows], [weight for _, weight in rows], k=length)

@@ -33,7 +33,8 @@ def stop_for_recovery(world, dice):
 
 
 def return_to(world, kind, moment, is_also_right=lambda path, data: False):
-    world.model.files = {}  # The inode numbers are those of another history.
+    world.model.files, world.model.permissions_by_ino = {}, {}  # The inode numbers are those of another history.
+    world.model.expect_past_permissions(moment.permissions)
     world.expect(kind, moment.contents, is_also_right)
     world.model.owed = {data: replace(version) for data, version in moment.owed.items()}
     world.model.forget_history()
@@ -72,7 +73,8 @@ def salvage(world, dice):
         return return_to(world, 'salvage did not bring back the newest state', states[0],
                          lambda path, data: path not in states[0].contents and data in model.known - model.seen)
     # The library was changed after a restore, so two histories exist. Only an exit status of 0 promises both.
-    model.files, model.owed, model.backups = {}, {}, {}
+    model.files, model.owed, model.backups, model.permissions_by_ino = {}, {}, {}, {}
+    model.expect_past_permissions({})
     model.forget_history()
     world.expect('salvage invented content', {}, lambda path, data: data in model.known)
     present = {len(data) for data in world.in_library()} | {entry['size'] for entry in world.trash_entries()}

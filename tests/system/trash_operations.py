@@ -3,7 +3,7 @@ import os
 
 from machine import Violation
 from model import TOPS, is_ordinary, is_within
-from world import describe, require
+from world import DOWN_MESSAGES, describe, require
 
 
 def run_on_some_mount(world, dice, command, path):
@@ -11,7 +11,8 @@ def run_on_some_mount(world, dice, command, path):
     result = world.machine.execute(*command, world.path(path, mount))
     world.say(f'{" ".join(command)} /{path} on {os.path.basename(mount)}: {result.stdout}{result.stderr}'.rstrip())
     world.await_agreement(mount)
-    return result.returncode == 0 or not (world.was_metadata_full or 'Host is down' in result.stdout + result.stderr)
+    has_timed_out = any(text in result.stdout + result.stderr for text in DOWN_MESSAGES)
+    return result.returncode == 0 or not (world.was_metadata_full or has_timed_out)
 
 
 def is_known(world, data):
@@ -23,6 +24,7 @@ def restore_deleted(world, dice):
     path = dice.pick(world.model.deleted)
     file, before = world.model.deleted.pop(path), world.model.contents()
     is_binding = run_on_some_mount(world, dice, ('trash', 'restore'), path)
+    world.model.expect_past_permissions({**world.model.permissions, path: world.model.permissions_by_ino.get(file.ino)})
     world.expect('trash restore did not bring back the deleted file', {**before, path: file.data},
                  lambda other, data: other == path and (file.may_survive_as(data) or data is None and not is_binding))
 
@@ -32,6 +34,7 @@ def restore_any(world, dice):
     path = dice.pick({entry['path'] for entry in world.trash_entries() if entry['path'].startswith(TOPS)})
     path, before = dice.choice((path, path, os.path.dirname(path))), world.model.contents()
     run_on_some_mount(world, dice, ('trash', 'restore'), path)
+    world.model.expect_past_permissions(world.model.permissions)
     world.expect('trash restore changed an existing file', before,
                  lambda other, data: other not in before and is_known(world, data))
     world.model.deleted = {}
@@ -48,10 +51,12 @@ def undo(world, dice):
     is_binding = run_on_some_mount(world, dice, ('undo', '--since', f'@{moment.time:.6f}'), scope)
     expected = {path: data for path, data in before.items() if not is_within(path, scope)}
     expected.update({path: data for path, data in moment.contents.items() if is_within(path, scope)})
+    is_exact = is_binding and moment.is_exact and not had_writers
+    world.model.expect_past_permissions({path: permissions for path, permissions in moment.permissions.items()
+                                         if is_separate and is_exact and is_within(path, scope) and is_ordinary(path)})
 
     def is_also_right(path, data):
-        is_exact = is_binding and moment.is_exact and not had_writers and is_ordinary(path)
-        if is_separate and (is_exact or not is_within(path, scope)):
+        if is_separate and (is_exact and is_ordinary(path) or not is_within(path, scope)):
             return False
         return data is None or is_known(world, data)
     open_data = {file: file.data for file in being_written.values()}

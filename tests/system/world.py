@@ -11,8 +11,10 @@ import zlib
 from descriptor import read_uncached
 from machine import CommandFailed, Violation
 from model import CARDS, TOPS, Model, is_modelled, is_ordinary
+from permissions import read_permissions
 
 SNAPSHOTS = '.vstack/snapshots'
+DOWN_MESSAGES = ('Host is down', 'Down or unreachable')  # EHOSTDOWN and VS_EDOWN
 
 
 class NotNow(Exception):
@@ -42,8 +44,8 @@ def describe(data):
 
 
 class World:
-    def __init__(self, machine, settings):
-        self.machine, self.settings = machine, settings
+    def __init__(self, machine, settings, has_acls):
+        self.machine, self.settings, self.has_acls = machine, settings, has_acls
         self.model = Model()
         self.readers, self.writers = {}, {}  # Descriptor: File
         self.loose = {}  # path: content, of the files in the inbox and of those that it has published
@@ -126,12 +128,22 @@ class World:
                     raise OSError(error.errno, error.strerror, path) from None
         return seen
 
+    def scan_permissions(self, mount=None):
+        """Return {path: (inode, Permissions)} of the modelled files and directories, if the run changes any."""
+        seen, pending = {}, [top for top in TOPS if self.has_acls and os.path.exists(self.path(top, mount))]
+        for path in pending:
+            target = self.path(path, mount)
+            seen[path] = os.stat(target).st_ino, read_permissions(target)
+            if os.path.isdir(target):
+                pending += [f'{path}/{name}' for name in os.listdir(target)]
+        return seen
+
     def has_timed_out(self, error):
         """With the default timeouts, a slow machine can take healthy daemons for dead (docs/TIMEOUTS.md)."""
         if not self.machine.is_cluster:
             return False
         if isinstance(error, CommandFailed):
-            return any(text in str(error) for text in ('Host is down', 'majority', 'not respond', 'timed out'))
+            return any(text in str(error) for text in (*DOWN_MESSAGES, 'majority', 'not respond', 'timed out'))
         if error.errno != errno.EIO:
             return error.errno == errno.EHOSTDOWN
         return any(node['state'] == 'down' and self.machine.disk_of(node) in self.machine.plugged()
@@ -165,8 +177,8 @@ class World:
         being_written = {path for file in self.writers.values() for path in self.model.names_of(file)}
 
         def view(mount):
-            return {path: found for path, found in self.scan((CARDS, *TOPS), mount).items()
-                    if path not in being_written}
+            return [{path: found for path, found in seen.items() if path not in being_written}
+                    for seen in (self.scan((CARDS, *TOPS), mount), self.scan_permissions(mount))]
 
         def agree():
             with contextlib.suppress(OSError):  # names disappear during the scan
@@ -212,6 +224,27 @@ class World:
                 raise Violation('a version is neither in the library nor in the trash',
                                 f'{describe(data)} of {version.path}')
 
+    def check_permissions(self):
+        """An inode inherits its mode and ACLs, and keeps them until an operation says otherwise."""
+        model, seen = self.model, self.despite_timeouts(self.scan_permissions)
+        for path, (ino, found) in seen.items():
+            expected, is_directory = model.permissions_by_ino.get(ino), path not in model.files
+            if expected is None and path not in TOPS:
+                expected = seen[os.path.dirname(path)][1].of_child(0o777 if is_directory else 0o644, is_directory)
+            if model.returns_to_past and found in model.known_permissions:
+                expected = found
+            expected = model.expected_permissions.get(path, expected)
+            if expected not in (None, found):
+                raise Violation('a mode or an ACL is wrong', f'{path} has {found}, not {expected}')
+        model.permissions = {path: found for path, (_, found) in seen.items()}
+        model.permissions_by_ino.update(seen.values())
+        model.known_permissions.update(model.permissions.values())
+        model.expected_permissions, model.returns_to_past = {}, False
+
+    def check_copied_permissions(self, path, copy):
+        if self.has_acls and (found := read_permissions(copy)) != self.model.permissions[path]:
+            raise Violation('a copy has another mode or ACL', f'{copy} has {found}, not {self.model.permissions[path]}')
+
     def name_snapshots(self):
         """Return the snapshots of the present state. If days have just passed, the last full hour is among them."""
         names = [os.readlink(self.path(f'{SNAPSHOTS}/now'))]
@@ -229,16 +262,22 @@ class World:
         dice = random.Random(self.checks)
         moment, mount = dice.choice(self.model.moments), dice.choice(self.machine.mounts)
         for name in moment.snapshots:
-            seen = self.despite_timeouts(lambda: self.scan(TOPS, self.path(f'{SNAPSHOTS}/{name}', mount)))
+            root = self.path(f'{SNAPSHOTS}/{name}', mount)
+            seen = self.despite_timeouts(lambda: self.scan(TOPS, root))
             for path in sorted(filter(is_ordinary, {*seen, *moment.contents} - moment.being_written)):
                 data, expected = seen[path][1] if path in seen else None, moment.contents.get(path)
                 if data != expected:
                     raise Violation('a snapshot differs from the history',
                                     f'{name}/{path} has {describe(data)}, not {describe(expected)}')
+            for path, (_, found) in self.despite_timeouts(lambda: self.scan_permissions(root)).items():
+                expected = moment.permissions.get(path)
+                if is_ordinary(path) and path not in moment.being_written and found != expected:
+                    raise Violation('a snapshot has another mode or ACL', f'{name}/{path} has {found}, not {expected}')
 
     def check(self):
         self.check_content()
         self.check_versions()
+        self.check_permissions()
         self.check_snapshots()
         if used := self.machine.used_mount_points():
             raise Violation('a node was created on the mount point of a missing disk', used[0])
@@ -258,4 +297,5 @@ class World:
         after = self.model.contents()
         self.expect_after_crash(lambda path, data: data == before.get(path) or
                                 data is not None and after.get(path, b'').startswith(data))
+        self.model.expected_permissions = dict.fromkeys(self.despite_timeouts(self.scan_permissions))
         self.model.forget_history()
