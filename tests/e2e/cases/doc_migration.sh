@@ -27,9 +27,17 @@ names_to_move() {
     { find "${dirs[@]}" ! -type d 2>/dev/null || :; } | wc -l
 }
 
+# unfinished_copies COMMAND: prints the size of each temporary file, which the next run writes again.
+unfinished_copies() {
+    local dirs=("$MNT/Shows")
+    [ "$1" = import ] || dirs=(/mnt/disk[0-9]*/Shows)
+    { find "${dirs[@]}" -type f -name '.vstackfs-*' -printf '%s\n' 2>/dev/null || :; }
+}
+
 # interrupt TIMES HOW ARGUMENT...: HOW gets the process id of each run, at a random moment after it has moved a file.
 interrupt() {
     local pid hits=0 code names
+    : >unfinished
     for _ in $(seq "$1"); do
         names=$(names_to_move "$3")
         vstackfs "${@:3}" >output 2>&1 &
@@ -40,9 +48,10 @@ interrupt() {
         wait "$pid" 2>/dev/null || code=$?
         [ "$code" -eq 0 ] || [ "$code" -eq 137 ] || left_only_the_playing_video
         hits=$((hits + (code == 137)))
+        unfinished_copies "$3" >>unfinished
         plays
     done
-    echo "$3: $2 interrupted $hits of $1 runs"
+    echo "$3: $2 interrupted $hits of $1 runs, which left $(awk '{ n += $1 } END { printf "%d copies of %.0f", NR, n }' unfinished) bytes"
 }
 
 kill_command() {
