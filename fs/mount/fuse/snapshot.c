@@ -10,10 +10,6 @@
 #define CACHE_S         1.0
 #define XATTR_TRIES_MAX 8
 
-/* The index follows the log in the background, so that no user waits for a long one. */
-#define INDEX_FIRST_NS (60 * VS_NS_PER_S)
-#define INDEX_PAUSE_NS (600 * VS_NS_PER_S)
-
 static struct snapshot_env snapshots;
 static struct vs_worker indexer;
 
@@ -25,12 +21,12 @@ static void indexer_run(struct vs_worker *w)
     (void)trash_index_update(snapshots.index, &window); /* The next user gets the error. */
 }
 
-int fuse_snapshots_start(struct vsfs *fs)
+int fuse_snapshots_start(struct vsfs *fs, int64_t first_ns, int64_t pause_ns)
 {
     snapshots = (struct snapshot_env){ fs, trash_index_new(fs->meta, 0) };
     if (snapshots.index == NULL)
         return -ENOMEM;
-    vs_worker_start(&indexer, "vs-trash-index", INDEX_FIRST_NS, INDEX_PAUSE_NS, indexer_run);
+    vs_worker_start(&indexer, "vs-trash-index", first_ns, pause_ns, indexer_run);
     return 0;
 }
 

@@ -12,7 +12,11 @@
  */
 #define FUSE_POOL_SNAPSHOTS FUSE_POOL_REPORTS
 
-int fuse_snapshots_start(struct vsfs *fs);
+/* The index follows the log in the background, so that no user waits for a long one. It is updated
+ * in `first_ns`, and then `pause_ns` after each update. */
+#define FUSE_INDEX_FIRST_NS (60 * VS_NS_PER_S)
+#define FUSE_INDEX_PAUSE_NS (600 * VS_NS_PER_S)
+int fuse_snapshots_start(struct vsfs *fs, int64_t first_ns, int64_t pause_ns);
 void fuse_snapshots_stop(void); /* after fuse_wait_all() */
 const struct snapshot_env *fuse_snapshots(void);
 
