@@ -16,6 +16,8 @@
 /* value of st_blksize, which is the size of the reads and writes of cp and stdio */
 #define FUSE_BLOCK_BYTES     (1u << 20)
 #define FUSE_DIR_BLOCK_BYTES 4096u
+/* `.vstack` never changes, and every path into a snapshot leads through it. */
+#define CONTROL_DIR_CACHE_S  1.0
 
 /* The number of requests that are not answered yet. There is one session per
  * process. */
@@ -346,6 +348,8 @@ int fuse_entry(struct vsfs *fs, uint64_t since, uint64_t parent, const char *nam
         ret->generation = attr->generation;
     if (control_owns(nodeid)) {
         fuse_stat(attr, &ret->attr);
+        if (nodeid == CONTROL_INO_DIR)
+            ret->entry_timeout = ret->attr_timeout = CONTROL_DIR_CACHE_S;
         return 0;
     }
     i = nodeid == attr->ino && !S_ISDIR(attr->mode) && name != NULL
@@ -398,7 +402,7 @@ void fuse_reply_attributes(fuse_req_t req, uint64_t since, uint64_t nodeid,
     struct vsfs *fs = fuse_fs(req);
     struct ns_attr now = *attr;
     struct inode *i = NULL;
-    double timeout = 0;
+    double timeout = nodeid == CONTROL_INO_DIR ? CONTROL_DIR_CACHE_S : 0;
     struct stat st;
     uint64_t parent;
 

@@ -58,7 +58,9 @@ static void stored_and_provisional_and_control_names_are_found(void **state)
     assert_int_equal(fuse_rig_flush(k, n.nodeid, fh), 0);
     assert_int_equal(fuse_rig_release(k, n.nodeid, fh), 0);
     assert_int_equal(found(k, ROOT, ".vstack").nodeid, CONTROL_INO_DIR);
-    assert_int_equal(found(k, ROOT, ".vstack").entry_valid, 0);
+    assert_int_equal(found(k, ROOT, ".vstack").entry_valid, 1);
+    assert_int_equal(found(k, ROOT, ".vstack").attr_valid, 1);
+    assert_int_equal(found(k, CONTROL_INO_DIR, "status").entry_valid, 0);
     assert_int_equal(found(k, INBOX, ".ignore").attr.mode, S_IFREG | 0644);
     assert_int_equal(missing(k, ROOT, "none"), -ENOENT);
     assert_int_equal(missing(k, node, "below a file"), -ENOTDIR);
