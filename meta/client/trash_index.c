@@ -6,7 +6,6 @@
 #include "common/base/mix.h"
 #include "common/base/rand.h"
 #include "common/os/memory_size.h"
-#include "meta/model/record.h"
 #include <string.h>
 #include <sys/stat.h>
 
@@ -15,9 +14,9 @@
 #define EVENTS_LEAST (256u << 10)
 #define BUCKETS      (1u << 17)
 #define KEYS         (TRASH_BY_NAME + 1)
-#define PATH_BITS    16 /* for each component */
-#define PAGES        16 /* of the log, which are cached */
-#define PAGE_ALIGN   1024
+#define PATH_BITS    16   /* for each component */
+#define PROBE_EVENTS 1024 /* are searched forwards for a first event */
+#define YIELD_STEP   1024 /* records that are checked at a time */
 
 struct entry {
     uint64_t ino : 48, kind : 8, gains : 1, loses : 1, is_dir : 1;
@@ -26,18 +25,6 @@ struct entry {
     uint32_t time_s; /* the latest of this record and all before it */
     uint32_t name;
     uint32_t back[KEYS]; /* distance to the previous entry of the chain; 0: there is none */
-};
-
-struct page_record {
-    uint64_t seq;
-    const uint8_t *bytes;
-    size_t len;
-};
-
-struct page {
-    struct vs_buf bytes;
-    struct page_record *records;
-    size_t count, cap;
 };
 
 struct trash_index {
@@ -56,8 +43,6 @@ struct trash_index {
     uint64_t first, end; /* numbers of entries */
     uint64_t (*heads)[BUCKETS];
     struct entry *blocks[BLOCKS_MAX];
-    struct page pages[PAGES];
-    unsigned next_page;
 };
 
 /* ---- hashes ---- */
@@ -181,11 +166,6 @@ static void index_reset(struct trash_index *x)
 {
     for (unsigned n = 0; n < BLOCKS_MAX; n++)
         free(vs_take(&x->blocks[n]));
-    for (unsigned n = 0; n < PAGES; n++) {
-        vs_buf_close(&x->pages[n].bytes);
-        free(x->pages[n].records);
-        x->pages[n] = (struct page){ .count = 0 };
-    }
     free(vs_take(&x->heads));
     x->first = x->end = x->end_seq = x->complete_from = x->oldest_seq = 1;
     x->forgotten_seq = x->yielded_seq = x->yields_next[0] = x->yields_next[1] = 0;
@@ -321,7 +301,7 @@ int trash_index_yielded(struct trash_index *x, uint64_t *ret_seq)
 
         x->yields_next[n] = 0;
         while (r == 0 && was != 0 && x->yields_next[n] == 0 && s.to < x->end_seq) {
-            s.to = s.to + PAGE_ALIGN < x->end_seq ? s.to + PAGE_ALIGN : x->end_seq;
+            s.to = s.to + YIELD_STEP < x->end_seq ? s.to + YIELD_STEP : x->end_seq;
             r = trash_log_scan(x->meta, &s, yield_recheck);
         }
         x->yields_next[n] = r < 0 ? was : x->yields_next[n];
@@ -365,6 +345,12 @@ uint64_t trash_index_cut(struct trash_index *x, int64_t time_s)
     return n < x->end ? seq_at(x, n) : x->end_seq;
 }
 
+static bool entry_matches(const struct entry *e, enum trash_key key, uint64_t ino, uint32_t name)
+{
+    return (key == TRASH_BY_INODE ? e->ino : e->dir) == ino &&
+           (key != TRASH_BY_NAME || e->name == name);
+}
+
 int trash_index_find(struct trash_index *x, enum trash_key key, uint64_t ino, uint32_t name,
                      uint64_t from, struct trash_events *ret)
 {
@@ -373,12 +359,17 @@ int trash_index_find(struct trash_index *x, enum trash_key key, uint64_t ino, ui
     int r = x->heads == NULL || (from != 0 && from <= x->forgotten_seq) ? -ESTALE : 0;
 
     ret->count = 0;
+    /* A busy directory has a long chain, but its first event is near `from`. */
+    if (r == 0 && ret->wants_first)
+        for (uint64_t n = entry_search(x, from, 0), end = n + PROBE_EVENTS; n < end && n < x->end;
+             n++)
+            if (entry_matches(entry_at(x, n), key, ino, name))
+                return event_add(x, n, ret);
     for (uint64_t n = r == 0 ? *head_of(x, key, ino, name) : 0;
          r == 0 && n >= x->first && seq_at(x, n) >= from;) {
         const struct entry *e = entry_at(x, n);
 
-        if ((key == TRASH_BY_INODE ? e->ino : e->dir) == ino &&
-            (key != TRASH_BY_NAME || e->name == name)) {
+        if (entry_matches(e, key, ino, name)) {
             ret->count = ret->wants_first ? 0 : ret->count;
             r = event_add(x, n, ret);
         }
@@ -405,64 +396,4 @@ int trash_index_next(struct trash_index *x, uint64_t *from, struct trash_events 
         *from = seq_at(x, n) + 1;
     }
     return r;
-}
-
-/* ---- single records ---- */
-
-static int page_record_cmp(const void *key, const void *element)
-{
-    const uint64_t seq = *(const uint64_t *)key, other = ((const struct page_record *)element)->seq;
-
-    return seq < other ? -1 : seq > other;
-}
-
-static const struct page_record *page_find(const struct trash_index *x, uint64_t seq)
-{
-    const struct page_record *found = NULL;
-
-    for (const struct page *p = x->pages; found == NULL && p < x->pages + PAGES; p++)
-        if (p->count > 0 && p->records[0].seq <= seq && seq <= p->records[p->count - 1].seq)
-            found = bsearch(&seq, p->records, p->count, sizeof(*found), page_record_cmp);
-    return found;
-}
-
-static int page_load(struct trash_index *x, uint64_t after)
-{
-    struct page *p = &x->pages[x->next_page++ % PAGES];
-    struct vs_rd rd;
-    int r;
-
-    vs_buf_close(&p->bytes);
-    p->count = 0;
-    r = trash_page_read(x->meta, TRASH_READ_LOG, after, &p->bytes);
-    rd = vs_rd_init(p->bytes.data, p->bytes.len);
-    while (r == 0 && vs_rd_left(&rd) > 0) {
-        size_t len;
-        const uint8_t *bytes = vs_rd_blob(&rd, p->bytes.len, &len);
-
-        r = rd.err < 0 ? rd.err : vs_array_room(p->records, p->count, p->cap);
-        if (r == 0)
-            p->records[p->count++] =
-                (struct page_record){ trash_record_seq(bytes, len), bytes, len };
-    }
-    return r;
-}
-
-int trash_index_record(struct trash_index *x, uint64_t seq, struct vs_buf *texts,
-                       struct trash_record *ret)
-{
-    VS_LOCK_SCOPE(&x->lock);
-    const struct page_record *found = page_find(x, seq);
-    int r = 0;
-
-    /* An aligned page also serves those who go backwards. With long paths it ends too early. */
-    for (unsigned tries = 0; r == 0 && found == NULL && tries < 2; tries++) {
-        r = page_load(x, tries == 0 ? (seq - 1) / PAGE_ALIGN * PAGE_ALIGN : seq - 1);
-        found = page_find(x, seq);
-    }
-    if (r < 0 || found == NULL)
-        return r < 0 ? r : -ESTALE;
-    texts->len = 0;
-    r = vs_buf_append(texts, found->bytes, found->len, found->len);
-    return r < 0 ? r : ns_record_decode(NS_T_TRASH_LOG, texts->data, texts->len, ret);
 }

@@ -60,10 +60,6 @@ int trash_index_find(struct trash_index *x, enum trash_key key, uint64_t ino, ui
 /* Replace `ret` with the next events from the seq *from on, and advance that. Those of one record
  * stay together. There are none at the end. */
 int trash_index_next(struct trash_index *x, uint64_t *from, struct trash_events *ret);
-/* Read a record, whose texts are copied to `texts`. Its flags and its hold may be outdated.
- * -ESTALE: it has left the log. */
-int trash_index_record(struct trash_index *x, uint64_t seq, struct vs_buf *texts,
-                       struct trash_record *ret);
 /* Find the newest indexed record whose content has yielded to new data; 0 if there is none. This
  * relies on the oldest content yielding first, and may miss what has yielded out of turn. */
 int trash_index_yielded(struct trash_index *x, uint64_t *ret_seq);

@@ -2,8 +2,12 @@
 #include "meta/client/trash_read.h"
 #include "common/base/err.h"
 #include "meta/model/record.h"
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+
+#define LOOKUP_COST   4  /* Looking up one record takes as long as scanning about so many. */
+#define STEP_TEXT_MAX 21 /* "+" and a number */
 
 static int trash_read(struct meta_client *meta, const char *name, struct vs_buf *ret)
 {
@@ -58,7 +62,8 @@ bool trash_page_next(struct vs_rd *rd, struct trash_record *ret)
     return rd->err == 0 && ns_record_decode(NS_T_TRASH_LOG, bytes, len, ret) == 0;
 }
 
-uint64_t trash_record_seq(const uint8_t *bytes, size_t len)
+/* Return the seq of an encoded record without decoding the rest; 0 if it is too short. */
+static uint64_t record_seq(const uint8_t *bytes, size_t len)
 {
     struct vs_rd rd = vs_rd_init(bytes, len);
 
@@ -66,18 +71,25 @@ uint64_t trash_record_seq(const uint8_t *bytes, size_t len)
     return vs_rd_u64(&rd);
 }
 
+static uint64_t next_wanted(const struct trash_scan *s, uint64_t seq)
+{
+    return s->next_wanted != NULL && seq < s->to ? s->next_wanted(s, seq) : seq;
+}
+
 static int scan_page(const struct vs_buf *page, struct trash_scan *s, trash_scan_fn *fn)
 {
     struct vs_rd rd = vs_rd_init(page->data, page->len);
-    int r = page->len == 0;
+    int r = 0;
 
     for (uint64_t last = s->from - 1, seq; r == 0 && vs_rd_left(&rd) > 0; last = seq) {
         struct trash_record t;
 
         s->bytes = vs_rd_blob(&rd, page->len, &s->len);
-        seq = rd.err == 0 ? trash_record_seq(s->bytes, s->len) : 0;
+        seq = rd.err == 0 ? record_seq(s->bytes, s->len) : 0;
         if (seq <= last || seq >= s->to)
             return seq <= last ? -VS_ECORRUPT : 1;
+        if (seq >= s->from)
+            s->from = next_wanted(s, seq);
         if (seq < s->from)
             continue;
         s->from = seq + 1;
@@ -87,18 +99,73 @@ static int scan_page(const struct vs_buf *page, struct trash_scan *s, trash_scan
     return r;
 }
 
+/* Name the next wanted records. Returns the last of them, or 0 if a scan would be faster. */
+static uint64_t name_wanted(const struct trash_scan *s, char ret[NS_XATTR_NAME_BYTES_MAX + 1])
+{
+    const size_t size = NS_XATTR_NAME_BYTES_MAX + 1;
+    size_t len = (size_t)snprintf(ret, size, TRASH_READ_RECORDS "%" PRIu64, s->from);
+    uint64_t last = s->from, count = 1;
+
+    for (uint64_t seq; (seq = next_wanted(s, last + 1)) < s->to; last = seq, count++) {
+        if (len + STEP_TEXT_MAX >= size)
+            return last - s->from < count * LOOKUP_COST ? 0 : last;
+        len += (size_t)snprintf(ret + len, size - len, "+%" PRIu64, seq - last);
+    }
+    return last;
+}
+
+/* Read and visit the next page. 1: the walk has ended. */
+static int scan_step(struct meta_client *meta, struct trash_scan *s, trash_scan_fn *fn)
+{
+    char name[NS_XATTR_NAME_BYTES_MAX + 1];
+    uint64_t last = s->next_wanted != NULL ? name_wanted(s, name) : 0;
+    struct vs_buf page = { 0 };
+    int r = last != 0 ? trash_read(meta, name, &page) : -ENODATA;
+
+    if (r == -ENODATA) {
+        vs_buf_close(&page);
+        last = 0;
+        r = trash_page_read(meta, TRASH_READ_LOG, s->from - 1, &page);
+    }
+    if (r == 0)
+        r = last == 0 && page.len == 0 ? 1 : scan_page(&page, s, fn);
+    if (r == 0 && page.len < TRASH_PAGE_BYTES && s->from <= last) /* The others do not exist. */
+        s->from = last + 1;
+    vs_buf_close(&page);
+    return r;
+}
+
 int trash_log_scan(struct meta_client *meta, struct trash_scan *s, trash_scan_fn *fn)
 {
     int r = 0;
 
     s->from += s->from == 0;
-    while (r == 0 && s->from < s->to) {
-        struct vs_buf page;
-
-        r = trash_page_read(meta, TRASH_READ_LOG, s->from - 1, &page);
-        if (r == 0)
-            r = scan_page(&page, s, fn);
-        vs_buf_close(&page);
-    }
+    while (r == 0 && (s->from = next_wanted(s, s->from)) < s->to)
+        r = scan_step(meta, s, fn);
     return r < 0 ? r : 0;
+}
+
+static uint64_t want_any(const struct trash_scan *s, uint64_t seq)
+{
+    (void)s;
+    return seq;
+}
+
+static int record_copy(struct trash_scan *s, const struct trash_record *t)
+{
+    (void)t;
+    return vs_buf_append(s->arg, s->bytes, s->len, s->len);
+}
+
+int trash_record_read(struct meta_client *meta, uint64_t seq, struct vs_buf *texts,
+                      struct trash_record *ret)
+{
+    struct trash_scan s = { .from = seq, .to = seq + 1, .arg = texts, .next_wanted = want_any };
+    int r;
+
+    texts->len = 0;
+    r = trash_log_scan(meta, &s, record_copy);
+    if (r < 0 || texts->len == 0)
+        return r < 0 ? r : -ESTALE;
+    return ns_record_decode(NS_T_TRASH_LOG, texts->data, texts->len, ret);
 }

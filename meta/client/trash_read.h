@@ -6,6 +6,7 @@
 
 #include "meta/client/client.h"
 #include "meta/model/trash_subtree.h"
+#include "meta/model/trash_xattrs.h"
 
 /* The state is zeroed if the library has never had a trash. */
 int trash_state_read(struct meta_client *meta, struct trash_state *ret);
@@ -16,13 +17,17 @@ int trash_library_read(struct meta_client *meta, struct trash_library *ret);
 int trash_page_read(struct meta_client *meta, const char *list, uint64_t after, struct vs_buf *ret);
 /* Take the next record from a page of the log. False: there is none. */
 bool trash_page_next(struct vs_rd *rd, struct trash_record *ret);
-/* Return the seq of an encoded record without decoding the rest; 0 if it is too short. */
-uint64_t trash_record_seq(const uint8_t *bytes, size_t len);
+/* Read one record, whose texts are copied to `texts`. -ESTALE: it has left the log. */
+int trash_record_read(struct meta_client *meta, uint64_t seq, struct vs_buf *texts,
+                      struct trash_record *ret);
 
 /* A walk over the records from the seq `from` up to, but without, `to`. */
 struct trash_scan {
     uint64_t from, to; /* `from` advances; the callback may raise it to skip records */
     void *arg;
+    /* Return the first wanted seq from `seq` on, or `to`. The walk then costs in proportion to the
+     * wanted records. NULL: all are wanted. */
+    uint64_t (*next_wanted)(const struct trash_scan *s, uint64_t seq);
     const uint8_t *bytes; /* the current record as it is encoded, valid during the callback */
     size_t len;
 };

@@ -14,8 +14,7 @@
  * version that may have it. When that is purged, the id passes to the next older one, or is
  * released if it was reserved after that one was made.
  *
- * Clients read the trash as extended attributes of NS_INO_TRASH, for which an older replica returns
- * -ENOENT, as for a library without a trash.
+ * Clients read it as extended attributes (meta/model/trash_xattrs.h).
  * Pure. */
 #ifndef VS_META_MODEL_TRASH_H
 #define VS_META_MODEL_TRASH_H
@@ -29,13 +28,6 @@
 #define TRASH_DAY_S          86400
 #define TRASH_PATH_BYTES_MAX 4095
 #define TRASH_PURGE_MAX      128 /* records that one entry purges */
-#define TRASH_PAGE_BYTES     (256u << 10)
-
-/* Names of the attributes. The two lists take a decimal number, after which the page begins. */
-#define TRASH_READ_STATE   "state"    /* the encoded record */
-#define TRASH_READ_LIBRARY "library"  /* the same (meta/model/trash_subtree.h) */
-#define TRASH_READ_LOG     "log."     /* encoded records, each as a blob */
-#define TRASH_READ_PENDING "pending." /* inodes (u64) of the table `f` that are not judged yet */
 
 /* Operations of NS_E_TRASH, and the fields of the entry that they use. */
 enum trash_op {

@@ -7,10 +7,13 @@
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/decimal.h"
 #include "common/base/err.h"
+#include "meta/model/trash_xattrs.h"
 #include "meta/names/read.h"
 #include "meta/names/rules.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -354,6 +357,39 @@ static int read_list(struct kv *kv, struct meta_req *r, const char *list, enum n
     return err < 0 ? err : 0;
 }
 
+/* Read the records that the request names. 1: it is not TRASH_READ_RECORDS. */
+static int read_records(struct kv *kv, struct meta_req *r)
+{
+    struct vs_wr w = vs_wr_init(&r->bytes, 2 * (size_t)TRASH_PAGE_BYTES);
+    char name[NS_XATTR_NAME_BYTES_MAX + 1];
+    const char *pos = name + strlen(TRASH_READ_RECORDS);
+    struct vs_buf value = { 0 };
+    uint64_t seq = 0, step;
+    int err;
+
+    snprintf(name, sizeof(name), "%.*s", (int)r->name_len, r->name);
+    if (strncmp(name, TRASH_READ_RECORDS, strlen(TRASH_READ_RECORDS)) != 0)
+        return 1;
+    r->bytes.len = 0;
+    do {
+        struct ns_key key;
+
+        if (vs_decimal(&pos, UINT64_MAX - seq, &step) < 0 || (*pos != '+' && *pos != '\0')) {
+            err = -EINVAL;
+            break;
+        }
+        seq += step;
+        key = ns_key_u64(NS_T_TRASH_LOG, seq);
+        err = kv_get(kv, key.b, key.len, &value);
+        if (err == 0)
+            err = log_item(&w, key.b, key.len, value.data, value.len);
+        else if (err == -ENOENT)
+            err = 0;
+    } while (err == 0 && *pos++ == '+');
+    vs_buf_close(&value);
+    return err < 0 ? err : 0;
+}
+
 static bool is_named(const struct meta_req *r, const char *name)
 {
     return r->name_len == strlen(name) && memcmp(r->name, name, r->name_len) == 0;
@@ -366,6 +402,8 @@ int ns_trash_read(struct kv *kv, struct meta_req *r)
 
     if (err == 1)
         err = read_list(kv, r, TRASH_READ_PENDING, NS_T_TRASH_PENDING, pending_item);
+    if (err == 1)
+        err = read_records(kv, r);
     if (err != 1)
         return err;
     if (!is_named(r, TRASH_READ_STATE) && !is_named(r, TRASH_READ_LIBRARY))

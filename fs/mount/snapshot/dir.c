@@ -102,29 +102,54 @@ static int pair_seq_cmp(const void *a, const void *b)
     return order != 0 ? order : seq_cmp(a, b);
 }
 
+struct lost_names {
+    struct trash_event *events; /* ascending by seq */
+    size_t count, added;
+    struct snapshot_listing *to;
+};
+
+static uint64_t lost_next(const struct trash_scan *scan, uint64_t seq)
+{
+    const struct lost_names *l = scan->arg;
+    size_t low = 0, high = l->count;
+
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+
+        if (l->events[middle].seq < seq)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low < l->count ? l->events[low].seq : scan->to;
+}
+
+static int lost_record_add(struct trash_scan *scan, const struct trash_record *t)
+{
+    struct lost_names *l = scan->arg;
+
+    l->added++;
+    return listing_add(l->to, t->place.name, t->place.name_len, t->ino, t->mode);
+}
+
 /* Add the names that were lost. `events` is sorted by pair. */
 static int lost_add(const struct snapshot_env *s, const struct trash_events *events,
                     struct snapshot_listing *to)
 {
     VS_AUTO_FREE struct trash_event *lost = calloc(events->count + 1, sizeof(*lost));
-    struct vs_buf texts = { 0 };
-    struct trash_record t;
-    size_t count = 0;
-    int r = 0;
+    struct lost_names l = { .events = lost, .to = to };
+    struct trash_scan scan = { .arg = &l, .next_wanted = lost_next };
+    int r;
 
     if (lost == NULL)
         return -ENOMEM;
     for (size_t n = 0; n < events->count; n++)
         if (events->v[n].links < 0 && (n == 0 || pair_cmp(&events->v[n - 1], &events->v[n]) != 0))
-            lost[count++] = events->v[n];
-    qsort(lost, count, sizeof(*lost), seq_cmp); /* Each page of the log is read once. */
-    for (size_t n = 0; r == 0 && n < count; n++) {
-        r = trash_index_record(s->index, lost[n].seq, &texts, &t);
-        if (r == 0)
-            r = listing_add(to, t.place.name, t.place.name_len, t.ino, t.mode);
-    }
-    vs_buf_close(&texts);
-    return r;
+            lost[l.count++] = events->v[n];
+    qsort(lost, l.count, sizeof(*lost), seq_cmp);
+    scan.to = l.count > 0 ? lost[l.count - 1].seq + 1 : 0;
+    r = trash_log_scan(s->fs->meta, &scan, lost_record_add);
+    return r == 0 && l.added < l.count ? -ESTALE : r;
 }
 
 /* Say whether a live name without events existed. The log does not have temporary files. */

@@ -56,7 +56,7 @@ static int history_load(struct history *h, uint64_t node, uint64_t ino)
 
 static int history_read(struct history *h, const struct trash_event *e)
 {
-    return trash_index_record(h->s->index, e->seq, &h->texts, &h->record);
+    return trash_record_read(h->s->fs->meta, e->seq, &h->texts, &h->record);
 }
 
 /* ---- attributes ---- */

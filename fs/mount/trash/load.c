@@ -42,7 +42,9 @@ static int select_inode(struct selection *s, uint64_t ino)
     for (size_t n = 0; n < all->count && all->v[n].seq < s->p->state.next_seq; n++) {
         const uint64_t bit = all->v[n].seq - s->first;
 
-        s->bits[bit / CHAR_BIT] |= (uint8_t)(1u << bit % CHAR_BIT);
+        /* A listing needs a new name only if it brings back a removed one. */
+        if (n > 0 || all->v[n].kind != TRASH_ADDED || s->p->q->verb != TRASH_LIST)
+            s->bits[bit / CHAR_BIT] |= (uint8_t)(1u << bit % CHAR_BIT);
     }
     return r;
 }
@@ -141,10 +143,11 @@ static int select_records(struct selection *s)
 
 /* ---- loading ---- */
 
-static void skip_unselected(const struct selection *s, struct trash_scan *scan)
+static uint64_t next_selected(const struct trash_scan *scan, uint64_t seq)
 {
-    while (scan->from < scan->to && !is_selected(s, scan->from))
-        scan->from++;
+    while (seq < scan->to && !is_selected(scan->arg, seq))
+        seq++;
+    return seq;
 }
 
 static int record_take(struct trash_scan *scan, const struct trash_record *t)
@@ -152,9 +155,7 @@ static int record_take(struct trash_scan *scan, const struct trash_record *t)
     struct selection *s = scan->arg;
     struct plan *p = s->p;
 
-    skip_unselected(s, scan);
-    if (!is_selected(s, t->seq) ||
-        (p->q->verb == TRASH_RELEASE && trash_hold_of(&p->state, t) == TRASH_HOLD_NONE))
+    if (p->q->verb == TRASH_RELEASE && trash_hold_of(&p->state, t) == TRASH_HOLD_NONE)
         return 0;
     if (s->texts_left < scan->len) {
         s->texts_left = scan->len > TEXTS_BYTES ? scan->len : TEXTS_BYTES;
@@ -173,7 +174,7 @@ int plan_load(struct plan *p)
 {
     struct selection s = { .p = p };
     struct trash_window window = { .has_all = false };
-    struct trash_scan scan = { .arg = &s };
+    struct trash_scan scan = { .arg = &s, .next_wanted = next_selected };
     int r = p->q->verb == TRASH_RELEASE ? trash_state_read(p->fs->meta, &window.state)
                                         : trash_index_update(p->index, &window);
 
@@ -184,6 +185,5 @@ int plan_load(struct plan *p)
         return r;
     scan.from = s.first;
     scan.to = p->state.next_seq;
-    skip_unselected(&s, &scan);
     return trash_log_scan(p->fs->meta, &scan, record_take);
 }

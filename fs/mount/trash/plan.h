@@ -106,7 +106,7 @@ bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t)
 /* ---- fs/mount/trash/load.c ---- */
 
 /* Fill in `state` and `records`. If a record of an inode is loaded, all of them are, except for
- * TRASH_RELEASE, which gets the held ones. */
+ * TRASH_RELEASE, which gets the held ones, and TRASH_LIST, which does not get the creation. */
 int plan_load(struct plan *p);
 
 /* ---- fs/mount/trash/removed.c ---- */

@@ -32,7 +32,7 @@ static void earlier_changes_are_not_loaded_unless_the_index_is_too_small(void **
     since = trig_mark(r);
     trig_remove(r, "a");
     assert_int_equal(loaded(r, 0, since, ""), 2);
-    assert_int_equal(loaded(r, 0, (struct trash_request){ .verb = TRASH_LIST }, ""), 2);
+    assert_int_equal(loaded(r, 0, (struct trash_request){ .verb = TRASH_LIST }, ""), 1);
     assert_int_equal(loaded(r, 3, since, ""), 4);
 }
 
@@ -50,7 +50,7 @@ static void changes_in_other_folders_are_not_loaded(void **state)
     names_rig_put(r, AT(r, "b/y/file"), "b");
     trig_remove(r, "a/x/file");
     trig_remove(r, "b/y/file");
-    assert_int_equal(loaded(r, 0, list, "a/x"), 2);
+    assert_int_equal(loaded(r, 0, list, "a/x"), 1);
     assert_int_equal(loaded(r, 0, since, "a/x"), 3);
 }
 
