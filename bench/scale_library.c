@@ -2,8 +2,10 @@
  * mount with files of at most 1,024 chunks, for bench/scale.py.
  *
  * The metadata is written through a real replica, as an upload writes it. By default a chunk has
- * 4 MiB, and the nodes get only their index (tests/support/sb_build.h), so nothing can be read.
- * With --records a chunk is 192 zero bytes, and its fragments are stored by ordinary puts.
+ * 3 to 5 MiB, and the nodes get only their index (tests/support/sb_build.h), so nothing can be
+ * read. A file's chunks are stored in short runs in random order, which breaks up the index as
+ * concurrent uploads do. With --records a chunk is 192 zero bytes, and its fragments are stored by
+ * ordinary puts.
  *
  * scale_library --log DATA RECORDS fills the log of its trash instead (bench/long_log.h). */
 #include "bench/bench.h"
@@ -32,6 +34,8 @@
 #define WIDTH         5u
 #define DISKS_MAX     64u
 #define SMALL_BYTES   192u
+#define RUN_CHUNKS    4u
+#define SPREAD_BYTES  (1u << 20)
 
 static const struct vs_redundancy scheme = { VS_RED_RS, 3, 2 };
 static const uint8_t zeros[SMALL_BYTES];
@@ -182,28 +186,60 @@ static void registers_create(struct library *l, uint32_t count)
     }
 }
 
-static void chunks_add(struct library *l, uint64_t first_seq, uint32_t count)
+/* Fill in l->chunks, and return the size of the file. */
+static uint64_t chunks_cut(struct library *l, uint64_t first_seq, uint32_t count)
 {
-    struct frag_note note = { .red = scheme,
-                              .chunk_bytes = l->chunk_bytes,
-                              .session = l->create.content.session,
-                              .inode = l->create.ino };
-    struct place_value v = { .state = PLACE_LIVE,
-                             .session = note.session,
-                             .generation = 1,
-                             .chunk_bytes = l->chunk_bytes,
-                             .red = scheme };
+    uint64_t size = 0;
 
     for (uint32_t n = 0; n < count; n++) {
         struct mf_chunk *c = &l->chunks[n];
 
         *c = (struct mf_chunk){ .id = vs_id_make(l->meta->pid, l->meta->inc, first_seq + n,
                                                  VS_ID_CHUNK),
-                                .offset = (uint64_t)n * l->chunk_bytes,
+                                .offset = size,
                                 .bytes = l->chunk_bytes,
                                 .crc = l->has_records ? vs_crc32c(0, zeros, SMALL_BYTES)
                                                       : (uint32_t)vs_rand_u64(&l->rand),
                                 .red = scheme };
+        if (!l->has_records)
+            c->bytes += vs_rand_below(&l->rand, (uint64_t)2 * SPREAD_BYTES) - SPREAD_BYTES;
+        c->bytes -= c->bytes % scheme.k; /* so that the fragments need no padding */
+        size += c->bytes;
+    }
+    return size;
+}
+
+/* Choose the order in which the chunks are stored. */
+static void chunks_shuffle(struct library *l, uint32_t count, uint32_t order[FILE_CHUNKS])
+{
+    for (uint32_t n = 0; n < count; n++)
+        order[n] = n;
+    for (uint32_t run = 1; run < count / RUN_CHUNKS; run++) {
+        const uint32_t other = (uint32_t)vs_rand_below(&l->rand, run + 1);
+
+        for (uint32_t i = 0; i < RUN_CHUNKS; i++) {
+            order[run * RUN_CHUNKS + i] = order[other * RUN_CHUNKS + i];
+            order[other * RUN_CHUNKS + i] = run * RUN_CHUNKS + i;
+        }
+    }
+}
+
+static void chunks_add(struct library *l, uint32_t count)
+{
+    struct frag_note note = { .red = scheme,
+                              .session = l->create.content.session,
+                              .inode = l->create.ino };
+    struct place_value v = {
+        .state = PLACE_LIVE, .session = note.session, .generation = 1, .red = scheme
+    };
+    uint32_t order[FILE_CHUNKS];
+
+    chunks_shuffle(l, count, order);
+    for (uint32_t turn = 0; turn < count; turn++) {
+        const uint32_t n = order[turn];
+        const struct mf_chunk *c = &l->chunks[n];
+
+        note.chunk_bytes = v.chunk_bytes = c->bytes;
         note.chunk_seq = n;
         note.file_offset = c->offset;
         for (unsigned i = 0; i < WIDTH; i++)
@@ -277,7 +313,7 @@ static void file_add(struct library *l, uint64_t folder, const char *name, uint3
                              .pid = l->meta->pid,
                              .inc = l->meta->inc };
     const struct ns_answer session = change(l, &open);
-    const uint64_t size = (uint64_t)count * l->chunk_bytes;
+    const uint64_t size = chunks_cut(l, session.first, count);
     struct vs_buf head = { 0 };
 
     l->create = (struct ns_entry){ .kind = NS_E_CREATE,
@@ -293,7 +329,7 @@ static void file_add(struct library *l, uint64_t folder, const char *name, uint3
                                                 .session = session.session,
                                                 .flushed = true } };
     disks_choose(l);
-    chunks_add(l, session.first, count);
+    chunks_add(l, count);
     manifest_add(l, session.first + count, count, &head);
     while (l->put_count > 0)
         waiter_wait(&l->puts[--l->put_count].waiter);

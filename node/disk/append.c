@@ -351,38 +351,40 @@ static int put_record(const struct sb_store *s, struct store_put *p, struct sb_r
 static int put_claim(struct sb_store *s, struct store_put *p, struct sb_append *a, int room,
                      struct sb_entry *ret_taken)
 {
-    struct sb_entry *e = sb_index_find(&s->index, &p->key);
+    struct sb_entry e;
+    const bool exists = sb_index_find(&s->index, &p->key, &e);
     int r;
 
     if (s->state == STORE_DOWN)
         return -VS_EDOWN;
-    if (e != NULL && (e->flags & SB_BUSY) != 0) {
+    if (exists && (e.flags & SB_BUSY) != 0) {
         vs_list_add_tail(&s->blocked_puts, &p->job.link);
         sb_puts_waiting_add(s, -1);
         return PUT_LATER;
     }
-    if (e != NULL && (e->flags & SB_BAD) == 0) {
-        *ret_taken = *e;
+    if (exists && (e.flags & SB_BAD) == 0) {
+        *ret_taken = e;
         return PUT_EXISTS;
     }
     if (room < 0)
         return room;
-    if (e != NULL) {
+    if (exists) {
         r = sb_tombs_reserve(&s->tombs);
         if (r < 0)
             return r;
         a->replaced = (struct sb_tomb){
             .key = p->key,
-            .sb = e->sb,
-            .offset = (uint64_t)e->offset_block * SB_BLOCK_BYTES,
+            .sb = e.sb,
+            .offset = (uint64_t)e.offset_block * SB_BLOCK_BYTES,
         };
-        a->replaced_payload = e->payload_bytes;
-    } else {
-        r = sb_index_insert(&s->index, &p->key, &e);
-        if (r < 0)
-            return r;
+        a->replaced_payload = e.payload_bytes;
     }
-    e->flags |= SB_BUSY;
+    e.flags |= SB_BUSY;
+    r = sb_index_set(&s->index, &e);
+    if (r < 0) {
+        s->tombs.reserved -= exists;
+        return r;
+    }
     sb_append_reserve(s, a, p->bytes);
     return PUT_PLACED;
 }

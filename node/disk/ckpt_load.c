@@ -16,6 +16,7 @@
 #define CKPT_BYTES_MAX (UINT64_C(1) << 37)
 #define UNIT_BYTES     SB_CKPT_CRC_UNIT_BYTES
 #define CRC_BYTES      4u
+#define BATCH_ENTRIES  1024u /* whole leaves of the index, and less than one unit */
 
 struct ckpt_in {
     struct sb_store *s;
@@ -134,69 +135,74 @@ static void in_close(struct ckpt_in *in)
 
 /* ---- loading the entries ---- */
 
-static int load_entry(struct sb_store *s, struct vs_rd *rd)
+/* Take the next `len` bytes of the body, at most one unit. */
+static int in_take(struct ckpt_in *in, size_t len, struct vs_rd *ret)
 {
-    struct sb_entry loaded, *e;
-    struct frag_key key;
-    int r = sb_ckpt_get_entry(rd, &loaded);
+    int r = in->have - in->pos < len ? in_unit(in) : 0;
 
     if (r < 0)
         return r;
-    key = sb_entry_key(&loaded);
-    r = sb_index_insert(&s->index, &key, &e);
-    if (r < 0)
-        return r == -EEXIST ? -VS_ECORRUPT : r;
-    *e = loaded;
-    e->flags |= SB_LIVE;
+    *ret = vs_rd_init(in->buf + in->pos, len);
+    in->pos += len;
     return 0;
 }
 
-/* Load item `i`. The items are the files, then the dead ranges, then the entries. */
-static int load_item(struct ckpt_in *in, struct sb_ckpt_files *files, uint64_t i, struct vs_rd *rd)
+static int load_file(struct ckpt_in *in, struct sb_ckpt_files *files)
 {
     struct sb_ckpt_file file;
-    struct sb_dead dead;
-    int r;
+    struct vs_rd rd;
+    int r = in_take(in, SB_CKPT_FILE_BYTES, &rd);
 
-    if (i < in->head.file_count) {
-        r = sb_ckpt_get_file(rd, &file);
-        return r < 0 ? r : sb_ckpt_files_set(files, &file);
-    }
-    if (i < (uint64_t)in->head.file_count + in->head.dead_count) {
-        r = sb_ckpt_get_dead(rd, &dead);
-        if (r == 0)
-            sb_dead_range(in->s, dead.sb, dead.offset, dead.bytes);
-        return r;
-    }
-    return load_entry(in->s, rd);
+    if (r == 0)
+        r = sb_ckpt_get_file(&rd, &file);
+    return r != 0 ? r : sb_ckpt_files_set(files, &file);
 }
 
-static size_t item_bytes(const struct ckpt_in *in, uint64_t i)
+static int load_dead(struct ckpt_in *in)
 {
-    if (i < in->head.file_count)
-        return SB_CKPT_FILE_BYTES;
-    return i < (uint64_t)in->head.file_count + in->head.dead_count ? SB_CKPT_DEAD_BYTES
-                                                                   : SB_CKPT_ENTRY_BYTES;
+    struct sb_dead dead;
+    struct vs_rd rd;
+    int r = in_take(in, SB_CKPT_DEAD_BYTES, &rd);
+
+    if (r == 0)
+        r = sb_ckpt_get_dead(&rd, &dead);
+    if (r == 0)
+        sb_dead_range(in->s, dead.sb, dead.offset, dead.bytes);
+    return r;
+}
+
+static int load_entries(struct ckpt_in *in, uint32_t count)
+{
+    struct sb_entry v[BATCH_ENTRIES];
+    struct vs_rd rd;
+    int r = in_take(in, (size_t)count * SB_CKPT_ENTRY_BYTES, &rd);
+
+    if (r < 0)
+        return r;
+    for (uint32_t i = 0; i < count; i++) {
+        r = sb_ckpt_get_entry(&rd, &v[i]);
+        if (r < 0)
+            return r;
+        v[i].flags |= SB_LIVE;
+    }
+    r = sb_index_append(&in->s->index, v, count);
+    return r == -EINVAL ? -VS_ECORRUPT : r;
 }
 
 static int load_items(struct ckpt_in *in, struct sb_ckpt_files *files)
 {
-    uint64_t items = (uint64_t)in->head.file_count + in->head.dead_count + in->entry_count;
+    int r = 0;
 
-    for (uint64_t i = 0; i < items; i++) {
-        size_t len = item_bytes(in, i);
-        struct vs_rd rd;
-        int r = in->have - in->pos < len ? in_unit(in) : 0;
+    for (uint32_t i = 0; r == 0 && i < in->head.file_count; i++)
+        r = load_file(in, files);
+    for (uint32_t i = 0; r == 0 && i < in->head.dead_count; i++)
+        r = load_dead(in);
+    for (uint64_t i = 0; r == 0 && i < in->entry_count; i += BATCH_ENTRIES) {
+        const uint64_t left = in->entry_count - i;
 
-        if (r < 0)
-            return r;
-        rd = vs_rd_init(in->buf + in->pos, len);
-        r = load_item(in, files, i, &rd);
-        if (r < 0)
-            return r;
-        in->pos += len;
+        r = load_entries(in, left < BATCH_ENTRIES ? (uint32_t)left : BATCH_ENTRIES);
     }
-    return 0;
+    return r;
 }
 
 static int in_open(struct ckpt_in *in, uint64_t number)

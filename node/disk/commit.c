@@ -81,41 +81,44 @@ static int group_sync(struct sb_store *s, unsigned n)
 static void put_apply(struct sb_store *s, const struct sb_append *a)
 {
     const struct store_put *p = a->put;
-    struct sb_entry *e = sb_index_find(&s->index, &p->key);
+    struct sb_entry e;
 
-    VS_ASSERT(e != NULL && (e->flags & SB_BUSY) != 0);
+    VS_ASSERT(sb_index_find(&s->index, &p->key, &e) && (e.flags & SB_BUSY) != 0);
     if (a->status < 0) {
-        e->flags &= (uint8_t)~SB_BUSY;
-        if ((e->flags & SB_LIVE) == 0)
-            sb_index_remove(&s->index, &p->key);
-        else
+        e.flags &= (uint8_t)~SB_BUSY;
+        if ((e.flags & SB_LIVE) == 0) {
+            VS_ASSERT(sb_index_remove(&s->index, &p->key) == 0);
+        } else {
+            VS_ASSERT(sb_index_set(&s->index, &e) == 0);
             s->tombs.reserved--;
+        }
         return;
     }
-    if ((e->flags & SB_LIVE) != 0) {
-        struct sb_file *old = sb_files_find(&s->files, e->sb);
+    if ((e.flags & SB_LIVE) != 0) {
+        struct sb_file *old = sb_files_find(&s->files, e.sb);
         struct sb_tomb_work w = { .tomb = a->replaced, .payload_bytes = a->replaced_payload };
 
         VS_ASSERT(old != NULL && old->live > 0);
         old->live--;
-        old->live_bytes -= e->payload_bytes;
+        old->live_bytes -= e.payload_bytes;
         s->live--;
-        store_held_change(&s->held, &p->key, (e->flags & SB_BAD) != 0, -1);
-        s->live_bytes -= e->payload_bytes;
+        store_held_change(&s->held, &p->key, (e.flags & SB_BAD) != 0, -1);
+        s->live_bytes -= e.payload_bytes;
         w.tomb.birth = a->seq;
         sb_tombs_add_reserved(&s->tombs, &w);
     }
-    e->sb = (uint32_t)a->file->id;
-    e->offset_block = (uint32_t)(a->offset / SB_BLOCK_BYTES);
-    e->payload_bytes = (uint32_t)p->bytes;
-    e->flags = SB_LIVE;
-    sb_entry_set_birth(e, a->seq);
+    e.sb = (uint32_t)a->file->id;
+    e.offset_block = (uint32_t)(a->offset / SB_BLOCK_BYTES);
+    e.payload_bytes = (uint32_t)p->bytes;
+    e.flags = SB_LIVE;
+    sb_entry_set_birth(&e, a->seq);
+    VS_ASSERT(sb_index_set(&s->index, &e) == 0);
     sb_changes_add(&s->changes, &p->key);
     a->file->live++;
-    a->file->live_bytes += e->payload_bytes;
+    a->file->live_bytes += e.payload_bytes;
     s->live++;
-    store_held_change(&s->held, &p->key, (e->flags & SB_BAD) != 0, 1);
-    s->live_bytes += e->payload_bytes;
+    store_held_change(&s->held, &p->key, (e.flags & SB_BAD) != 0, 1);
+    s->live_bytes += e.payload_bytes;
 }
 
 uint64_t sb_committed_to(const struct sb_store *s, const struct sb_file *f, uint64_t *ret_last_seq)

@@ -48,31 +48,43 @@ static unsigned dels_answer(struct vs_list *dels)
 static void batch_take_del(struct sb_store *s, struct store_del *d, struct sb_tombs *batch,
                            struct vs_list *ready)
 {
-    struct sb_entry *e = sb_index_find(&s->index, &d->key);
     struct sb_tomb_work w = { .del = d };
+    struct sb_entry e;
 
     vs_list_del(&d->job.link);
     d->status = 0;
-    if (e == NULL) {
+    if (!sb_index_find(&s->index, &d->key, &e)) {
         vs_list_add_tail(ready, &d->job.link);
         return;
     }
-    if ((e->flags & SB_BUSY) != 0) {
+    if ((e.flags & SB_BUSY) != 0) {
         vs_list_add_tail(&s->blocked_dels, &d->job.link);
         return;
     }
     w.tomb = (struct sb_tomb){
         .key = d->key,
-        .sb = e->sb,
-        .offset = (uint64_t)e->offset_block * SB_BLOCK_BYTES,
+        .sb = e.sb,
+        .offset = (uint64_t)e.offset_block * SB_BLOCK_BYTES,
     };
-    w.payload_bytes = e->payload_bytes;
-    if (sb_tombs_add(batch, &w) < 0) {
-        d->status = -ENOMEM;
-        vs_list_add_tail(ready, &d->job.link);
-        return;
+    w.payload_bytes = e.payload_bytes;
+    e.flags |= SB_BUSY;
+    d->status = sb_tombs_add(batch, &w);
+    if (d->status == 0) {
+        d->status = sb_index_set(&s->index, &e);
+        batch->count -= d->status < 0;
     }
-    e->flags |= SB_BUSY;
+    if (d->status < 0)
+        vs_list_add_tail(ready, &d->job.link);
+}
+
+/* The delete has failed: its key is no longer busy. The caller holds s->lock. */
+static void del_release(struct sb_store *s, const struct store_del *d)
+{
+    struct sb_entry e;
+
+    VS_ASSERT(sb_index_find(&s->index, &d->key, &e) && (e.flags & SB_BUSY) != 0);
+    e.flags &= (uint8_t)~SB_BUSY;
+    VS_ASSERT(sb_index_set(&s->index, &e) == 0);
 }
 
 /* Move waiting entries and requests to a batch. The caller holds s->lock. */
@@ -100,15 +112,12 @@ static void batch_undo(struct sb_store *s, struct sb_tombs *batch, int status)
 {
     for (uint32_t i = 0; i < batch->count; i++) {
         struct sb_tomb_work *w = &batch->v[i];
-        struct sb_entry *e;
 
         if (w->del == NULL) {
             sb_tombs_add_reserved(&s->tombs, w);
             continue;
         }
-        e = sb_index_find(&s->index, &w->del->key);
-        VS_ASSERT(e != NULL);
-        e->flags &= (uint8_t)~SB_BUSY;
+        del_release(s, w->del);
         w->del->status = status;
     }
     s->tombs_busy = false;
@@ -236,25 +245,25 @@ bool sb_delete_write(struct sb_store *s)
 /* Remove the entry of a deleted fragment from the index. The caller holds s->lock. */
 static void del_apply(struct sb_store *s, struct store_del *d, int status)
 {
-    struct sb_entry *e = sb_index_find(&s->index, &d->key);
+    struct sb_entry e;
     struct sb_file *f;
 
-    VS_ASSERT(e != NULL && (e->flags & SB_BUSY) != 0);
     d->status = status;
     if (status < 0) {
-        e->flags &= (uint8_t)~SB_BUSY;
+        del_release(s, d);
         return;
     }
-    f = sb_files_find(&s->files, e->sb);
+    VS_ASSERT(sb_index_find(&s->index, &d->key, &e) && (e.flags & SB_BUSY) != 0);
+    f = sb_files_find(&s->files, e.sb);
     VS_ASSERT(f != NULL && f->live > 0);
     f->live--;
-    f->live_bytes -= e->payload_bytes;
+    f->live_bytes -= e.payload_bytes;
     if (f->live == 0)
         s->maint_wanted = true;
     s->live--;
-    store_held_change(&s->held, &d->key, (e->flags & SB_BAD) != 0, -1);
-    s->live_bytes -= e->payload_bytes;
-    sb_index_remove(&s->index, &d->key);
+    store_held_change(&s->held, &d->key, (e.flags & SB_BAD) != 0, -1);
+    s->live_bytes -= e.payload_bytes;
+    VS_ASSERT(sb_index_remove(&s->index, &d->key) == 0);
     sb_changes_add(&s->changes, &d->key);
 }
 

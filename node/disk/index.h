@@ -1,13 +1,16 @@
 /* index: maps the key of every fragment of a store to the place of its record, in key order.
  *
  * It is a sorted array in leaves of up to 128 entries, with one array of the leaves' first keys
- * above them. A look-up is two binary searches; listings and checkpoints read the entries in order.
- * Leaves share entries with their neighbours before they split, and are joined when they empty
- * (B*-tree, Knuth, TAOCP 3, 6.2.4): 41 bytes per fragment when keys ascend, as chunk ids mostly do,
- * in one stream or in many; below 60 when they come and go at random.
+ * above them. A leaf stores each entry as its difference from the one before, which takes 5 bytes
+ * within a run of a file's fragments (docs/STORE.md, "Memory of the index"). A look-up is a binary
+ * search and a pass over one leaf; listings and checkpoints read the entries in order.
  *
- * Pure; allocates leaves. No lock: the owner serialises calls. Pointers to entries are valid until
- * the next insert or remove. */
+ * Entries are copied in and out. Any change may need memory, even a removal, except for:
+ *   - removing an entry with SB_BUSY, or replacing it by one without that flag, so that a put or a
+ *     delete can always be completed once it is durable;
+ *   - changing only flags other than SB_BUSY.
+ *
+ * Pure; allocates leaves. No lock: the owner serialises calls. */
 #ifndef VS_NODE_DISK_INDEX_H
 #define VS_NODE_DISK_INDEX_H
 
@@ -25,8 +28,7 @@ enum sb_entry_flag {
     SB_DEAD = 8, /* only during recovery: a TOMB with this `birth` deletes the key */
 };
 
-/* One fragment, in 40 bytes. `birth` is kept in two parts, so that the struct needs no alignment of
- * 8. */
+/* One fragment. */
 struct sb_entry {
     struct vs_id chunk;
     uint32_t generation;
@@ -39,7 +41,6 @@ struct sb_entry {
     uint8_t fragment;
     uint8_t flags; /* set of enum sb_entry_flag */
 };
-_Static_assert(sizeof(struct sb_entry) == 40, "memory per fragment");
 
 static inline uint64_t sb_entry_birth(const struct sb_entry *e)
 {
@@ -72,28 +73,37 @@ struct sb_slice {
     struct sb_entry v[SB_SLICE_ENTRIES];
 };
 
-struct sb_leaf;
 struct sb_index_slot;
 
 struct sb_index {
     uint32_t count;              /* number of entries */
     struct sb_index_slot *slots; /* leaves in key order; private to index.c */
     uint32_t slots_count, slots_cap;
+    /* Position of the last change, at which a search for a greater key in that leaf begins, so that
+     * replaying a run does not decode its leaf again for each entry. Unset if the offset is 0. */
+    uint32_t hint_slot, hint_offset;
+    struct sb_entry hint_before;
 };
 
 /* Free all memory. The struct is an empty index then, as a zeroed one is. A closed index is
  * allowed. */
 void sb_index_close(struct sb_index *x);
 
-/* Return the entry of `key`, or NULL. */
-struct sb_entry *sb_index_find(const struct sb_index *x, const struct frag_key *key);
+/* Copy the entry of `key`. False: there is none, and *ret has this key and zeros otherwise. */
+bool sb_index_find(const struct sb_index *x, const struct frag_key *key, struct sb_entry *ret);
 
-/* Add an entry with this key; all its other fields are zero. -EEXIST; -ENOMEM; -ENOSPC: the index
- * is full. */
-int sb_index_insert(struct sb_index *x, const struct frag_key *key, struct sb_entry **ret);
+/* Add `e`, or replace the entry with its key. -ENOMEM; -ENOSPC: the index is full. */
+int sb_index_set(struct sb_index *x, const struct sb_entry *e);
 
-/* Remove the entry of `key`. False: there was none. */
-bool sb_index_remove(struct sb_index *x, const struct frag_key *key);
+/* Remove the entry of `key`, if there is one. The only error is -ENOMEM. */
+int sb_index_remove(struct sb_index *x, const struct frag_key *key);
+
+/* Add many entries without SB_BUSY, much faster than one by one. -EINVAL: a key is zero, or not
+ * greater than all before it; -ENOMEM; -ENOSPC. After an error, some may have been added. */
+int sb_index_append(struct sb_index *x, const struct sb_entry *v, uint32_t count);
+
+/* Return the number of allocated bytes, without the allocator's overhead. */
+size_t sb_index_bytes(const struct sb_index *x);
 
 /* Copy up to `max` entries after `key`, or from the first one if it is NULL. Returns their
  * number. */

@@ -88,12 +88,11 @@ static struct sb_entry entry_now(struct sb_store *s, const struct frag_key *key)
     struct sb_entry now = { .chunk = key->chunk,
                             .generation = key->generation,
                             .fragment = key->fragment };
-    const struct sb_entry *e;
+    struct sb_entry e;
     VS_LOCK_SCOPE(&s->lock);
 
-    e = sb_index_find(&s->index, key);
-    if (e != NULL && (e->flags & SB_LIVE) != 0)
-        now = *e;
+    if (sb_index_find(&s->index, key, &e) && (e.flags & SB_LIVE) != 0)
+        now = e;
     now.flags &= SB_BAD;
     return now;
 }
@@ -260,27 +259,20 @@ int sb_journal_verify(struct sb_store *s)
 static int apply_entry(struct sb_store *s, struct vs_rd *rd)
 {
     struct vs_rd again = *rd;
-    struct sb_entry loaded, *e;
+    struct sb_entry loaded;
     struct frag_key key;
     int r;
 
     if (vs_fields_read(rd, sb_ckpt_entry_fields, &loaded) < 0)
         return -VS_ECORRUPT;
     key = sb_entry_key(&loaded);
-    if (loaded.sb == 0) {
-        sb_index_remove(&s->index, &key);
-        return 0;
-    }
+    if (loaded.sb == 0)
+        return sb_index_remove(&s->index, &key);
     r = sb_ckpt_get_entry(&again, &loaded);
-    if (r == 0)
-        r = sb_index_insert(&s->index, &key, &e);
-    if (r == -EEXIST)
-        e = sb_index_find(&s->index, &key);
-    else if (r < 0)
+    if (r < 0)
         return r;
-    *e = loaded;
-    e->flags |= SB_LIVE;
-    return 0;
+    loaded.flags |= SB_LIVE;
+    return sb_index_set(&s->index, &loaded);
 }
 
 static int apply_increment(struct sb_store *s, const struct sb_increment *inc, struct vs_rd *rd,

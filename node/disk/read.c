@@ -20,29 +20,30 @@
 static int find_live(struct sb_store *s, const struct frag_key *key, struct store_hold *h,
                      struct sb_entry *ret)
 {
-    const struct sb_entry *e;
+    struct sb_entry e;
     VS_LOCK_SCOPE(&s->lock);
 
     if (s->state == STORE_DOWN)
         return -VS_EDOWN;
-    e = sb_index_find(&s->index, key);
-    if (e == NULL || (e->flags & SB_LIVE) == 0)
+    if (!sb_index_find(&s->index, key, &e) || (e.flags & SB_LIVE) == 0)
         return -ENOENT;
-    *ret = *e;
+    *ret = e;
     if (h == NULL)
         return 0;
-    h->place = sb_place(e->sb, e->offset_block); /* Several holds may have the same place. */
+    h->place = sb_place(e.sb, e.offset_block); /* Several holds may have the same place. */
     return vs_table_add(s->holds, place, sizeof(h->place), h) ? 0 : -ENOMEM;
 }
 
 bool sb_mark_bad(struct sb_store *s, const struct frag_key *key, uint64_t birth)
 {
-    struct sb_entry *e = sb_index_find(&s->index, key);
+    struct sb_entry e;
 
-    if (e == NULL || (e->flags & SB_LIVE) == 0 || sb_entry_birth(e) != birth)
+    if (!sb_index_find(&s->index, key, &e) || (e.flags & SB_LIVE) == 0 ||
+        sb_entry_birth(&e) != birth)
         return false;
-    if ((e->flags & SB_BAD) == 0) {
-        e->flags |= SB_BAD;
+    if ((e.flags & SB_BAD) == 0) {
+        e.flags |= SB_BAD;
+        VS_ASSERT(sb_index_set(&s->index, &e) == 0);
         s->held.damaged += frag_sum_counts(key);
         s->corrupt_records++;
         sb_history_note_damage(s);
@@ -58,13 +59,13 @@ bool sb_mark_bad(struct sb_store *s, const struct frag_key *key, uint64_t birth)
 static int status_after_read(struct sb_store *s, const struct frag_key *key,
                              const struct sb_entry *e, int r)
 {
-    const struct sb_entry *now;
+    struct sb_entry now;
     VS_LOCK_SCOPE(&s->lock);
 
     if (s->state == STORE_DOWN)
         return -VS_EDOWN;
-    now = sb_index_find(&s->index, key);
-    if (now == NULL || (now->flags & SB_LIVE) == 0 || sb_entry_birth(now) != sb_entry_birth(e))
+    if (!sb_index_find(&s->index, key, &now) || (now.flags & SB_LIVE) == 0 ||
+        sb_entry_birth(&now) != sb_entry_birth(e))
         return -ENOENT;
     if (r == 0 || r == -EINVAL || r == -ENOMEM)
         return r;
@@ -155,14 +156,15 @@ static bool queue_add(struct sb_store *s, struct vs_job *job, const struct frag_
                       enum store_priority priority)
 {
     VS_LOCK_SCOPE(&s->lock);
-    const struct sb_entry *e = is_queued(s, priority) ? sb_index_find(&s->index, key) : NULL;
-    struct queued_job *q = e != NULL && (e->flags & SB_LIVE) != 0 ? calloc(1, sizeof(*q)) : NULL;
+    struct sb_entry e;
+    const bool is_found = is_queued(s, priority) && sb_index_find(&s->index, key, &e);
+    struct queued_job *q = is_found && (e.flags & SB_LIVE) != 0 ? calloc(1, sizeof(*q)) : NULL;
 
     if (q == NULL)
         return false;
     q->job = job;
-    q->read.from = sb_place(e->sb, e->offset_block);
-    q->read.to = q->read.from + 1 + sb_padded(e->payload_bytes) / SB_BLOCK_BYTES;
+    q->read.from = sb_place(e.sb, e.offset_block);
+    q->read.to = q->read.from + 1 + sb_padded(e.payload_bytes) / SB_BLOCK_BYTES;
     q->read.is_for_player = priority == STORE_READ_SOON;
     read_queue_add(&s->reads, &q->read);
     if (s->reading == NULL)

@@ -80,45 +80,42 @@ static int add_tomb_for_older(struct sb_store *s, const struct frag_key *key, ui
 int sb_replay_data(struct sb_replay *rp, const struct sb_replay_data *d)
 {
     struct sb_store *s = rp->store;
-    struct sb_entry *e = sb_index_find(&s->index, &d->key);
+    struct sb_entry e;
     uint64_t birth;
     int r;
 
-    if (e == NULL) {
-        r = sb_index_insert(&s->index, &d->key, &e);
-        if (r < 0)
-            return r;
-    } else {
-        bool dead = (e->flags & SB_DEAD) != 0;
+    if (sb_index_find(&s->index, &d->key, &e)) {
+        bool dead = (e.flags & SB_DEAD) != 0;
 
-        birth = sb_entry_birth(e);
+        birth = sb_entry_birth(&e);
         if (dead ? birth > d->birth : birth == d->birth)
             return 0;
         if (birth > d->birth)
             return add_tomb_for_older(s, &d->key, d->sb, d->offset_block, d->payload_bytes, birth);
         if (!dead) {
-            r = add_tomb_for_older(s, &d->key, e->sb, e->offset_block, e->payload_bytes, d->birth);
+            r = add_tomb_for_older(s, &d->key, e.sb, e.offset_block, e.payload_bytes, d->birth);
             if (r < 0)
                 return r;
         }
     }
-    e->sb = (uint32_t)d->sb;
-    e->offset_block = d->offset_block;
-    e->payload_bytes = d->payload_bytes;
-    e->flags = SB_LIVE;
-    sb_entry_set_birth(e, d->birth);
+    e.sb = (uint32_t)d->sb;
+    e.offset_block = d->offset_block;
+    e.payload_bytes = d->payload_bytes;
+    e.flags = SB_LIVE;
+    sb_entry_set_birth(&e, d->birth);
     sb_changes_add(&s->changes, &d->key);
-    return 0;
+    return sb_index_set(&s->index, &e);
 }
 
 /* Apply a DATA record. A damaged record does not replace an older one yet: node/disk/settle.c
  * compares the two. */
 static int apply_data(struct sb_replay *rp, const struct sb_replay_data *d, bool good)
 {
-    const struct sb_entry *e = sb_index_find(&rp->store->index, &d->key);
+    struct sb_entry e;
 
     rp->result.records++;
-    if (good || e == NULL || (e->flags & SB_DEAD) != 0 || sb_entry_birth(e) >= d->birth)
+    if (good || !sb_index_find(&rp->store->index, &d->key, &e) || (e.flags & SB_DEAD) != 0 ||
+        sb_entry_birth(&e) >= d->birth)
         return sb_replay_data(rp, d);
     if (vs_array_room(rp->torn, rp->torn_count, rp->torn_cap) < 0)
         return -ENOMEM;
@@ -129,26 +126,25 @@ static int apply_data(struct sb_replay *rp, const struct sb_replay_data *d, bool
 static int apply_tomb(struct sb_replay *rp, const struct sb_tomb *t)
 {
     struct sb_store *s = rp->store;
-    struct sb_entry *e = sb_index_find(&s->index, &t->key);
+    struct sb_entry e;
     struct sb_tomb_work named = { .tomb = *t };
     int r;
 
     raise_next_seq(s, t->birth);
     /* If the index knows the deleted record, its header need not be read before it is punched. */
-    if (e != NULL && (e->flags & SB_LIVE) != 0 && sb_entry_birth(e) < t->birth && e->sb == t->sb &&
-        (uint64_t)e->offset_block * SB_BLOCK_BYTES == t->offset)
-        named.payload_bytes = e->payload_bytes;
+    if (sb_index_find(&s->index, &t->key, &e) && (e.flags & SB_LIVE) != 0 &&
+        sb_entry_birth(&e) < t->birth && e.sb == t->sb &&
+        (uint64_t)e.offset_block * SB_BLOCK_BYTES == t->offset)
+        named.payload_bytes = e.payload_bytes;
     r = sb_tombs_add(&rp->named, &named);
-    if (r == 0 && e == NULL)
-        r = sb_index_insert(&s->index, &t->key, &e);
     if (r < 0)
         return r;
-    if (e->flags != 0 && sb_entry_birth(e) >= t->birth)
+    if (e.flags != 0 && sb_entry_birth(&e) >= t->birth)
         return 0;
-    e->flags = SB_DEAD;
-    sb_entry_set_birth(e, t->birth);
+    e.flags = SB_DEAD;
+    sb_entry_set_birth(&e, t->birth);
     sb_changes_add(&s->changes, &t->key);
-    return 0;
+    return sb_index_set(&s->index, &e);
 }
 
 static int apply_tombs(struct sb_replay *rp, const struct sb_record *rec, const uint8_t *payload)

@@ -41,15 +41,14 @@ enum { PLACE_LIVE, PLACE_DEAD };
  * damaged. */
 static int place_of(struct scrub *sc, const struct sb_record *rec, bool good)
 {
-    const struct sb_entry *e;
+    struct sb_entry e;
     VS_LOCK_SCOPE(&sc->s->lock);
 
-    e = sb_index_find(&sc->s->index, &rec->key);
-    if (e == NULL || (e->flags & SB_LIVE) == 0 || e->sb != sc->f->id ||
-        (uint64_t)e->offset_block * SB_BLOCK_BYTES != rec->offset)
+    if (!sb_index_find(&sc->s->index, &rec->key, &e) || (e.flags & SB_LIVE) == 0 ||
+        e.sb != sc->f->id || (uint64_t)e.offset_block * SB_BLOCK_BYTES != rec->offset)
         return PLACE_DEAD;
     if (!good)
-        sb_mark_bad(sc->s, &rec->key, sb_entry_birth(e));
+        sb_mark_bad(sc->s, &rec->key, sb_entry_birth(&e));
     return PLACE_LIVE;
 }
 

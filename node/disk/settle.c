@@ -78,13 +78,13 @@ static int torn_erase(struct sb_store *s, const struct sb_replay_data *d)
 static int settle_torn(struct sb_replay *rp, const struct sb_replay_data *d)
 {
     struct sb_store *s = rp->store;
-    const struct sb_entry *e = sb_index_find(&s->index, &d->key);
+    struct sb_entry e;
     const struct sb_file *f = sb_files_find(&s->files, d->sb);
 
-    if (e == NULL || f == NULL || (e->flags & SB_DEAD) != 0 || sb_entry_birth(e) > d->birth ||
-        d->birth <= durable_to(rp, f->run_seq))
+    if (!sb_index_find(&s->index, &d->key, &e) || f == NULL || (e.flags & SB_DEAD) != 0 ||
+        sb_entry_birth(&e) > d->birth || d->birth <= durable_to(rp, f->run_seq))
         return 0;
-    return good_blocks(s, e->sb, e->offset_block) > good_blocks(s, d->sb, d->offset_block)
+    return good_blocks(s, e.sb, e.offset_block) > good_blocks(s, d->sb, d->offset_block)
                ? torn_erase(s, d)
                : 0;
 }
@@ -127,39 +127,39 @@ static bool entry_in_file(const struct sb_entry *e, const struct sb_file *f)
 }
 
 /* `*last` is the file of the entry before, or NULL. Neighbouring keys mostly share their file. */
-static void settle_entry(struct sb_replay *rp, const struct sb_entry *e, struct sb_file **last)
+static int settle_entry(struct sb_replay *rp, const struct sb_entry *e, struct sb_file **last)
 {
     struct sb_store *s = rp->store;
     struct frag_key key = sb_entry_key(e);
     struct sb_file *f;
 
-    if ((e->flags & SB_DEAD) != 0) {
-        sb_index_remove(&s->index, &key);
-        return;
-    }
+    if ((e->flags & SB_DEAD) != 0)
+        return sb_index_remove(&s->index, &key);
     f = *last = *last != NULL && (*last)->id == e->sb ? *last : sb_files_find(&s->files, e->sb);
     if (!entry_in_file(e, f)) {
         rp->result.corrupt++;
         rp->result.clean = false;
         sb_changes_add(&s->changes, &key);
-        sb_index_remove(&s->index, &key);
-        return;
+        return sb_index_remove(&s->index, &key);
     }
     f->live++;
     f->live_bytes += e->payload_bytes;
     s->live++;
     store_held_change(&s->held, &key, (e->flags & SB_BAD) != 0, 1);
     s->live_bytes += e->payload_bytes;
+    return 0;
 }
 
-static void settle_entries(struct sb_replay *rp)
+static int settle_entries(struct sb_replay *rp)
 {
     struct sb_slice slice = { 0 };
     struct sb_file *last = NULL;
+    int r = 0;
 
-    while (sb_slice_next(rp->store, &slice))
-        for (uint32_t i = 0; i < slice.count; i++)
-            settle_entry(rp, &slice.v[i], &last);
+    while (r == 0 && sb_slice_next(rp->store, &slice))
+        for (uint32_t i = 0; r == 0 && i < slice.count; i++)
+            r = settle_entry(rp, &slice.v[i], &last);
+    return r;
 }
 
 /* ---- counting broken records ---- */
@@ -184,13 +184,15 @@ static void settle_broken(struct sb_replay *rp, const struct sb_broken *b)
     bool was_durable = b->seq <= durable_to(rp, b->run_seq);
 
     if (b->key.generation != 0) {
-        struct sb_entry *e = sb_index_find(&s->index, &b->key);
+        struct sb_entry e;
 
-        if (e == NULL || e->sb != b->sb || e->offset_block != b->offset_block)
+        if (!sb_index_find(&s->index, &b->key, &e) || e.sb != b->sb ||
+            e.offset_block != b->offset_block)
             /* The fragment was deleted or replaced later, so its payload may have been punched. */
             return;
-        s->held.damaged += (e->flags & SB_BAD) == 0 && frag_sum_counts(&b->key);
-        e->flags |= SB_BAD;
+        s->held.damaged += (e.flags & SB_BAD) == 0 && frag_sum_counts(&b->key);
+        e.flags |= SB_BAD;
+        VS_ASSERT(sb_index_set(&s->index, &e) == 0);
         sb_changes_add(&s->changes, &b->key);
     } else if (b->seq > last_reserved(rp, b->sb)) {
         return; /* This is after all records of the file: a SEAL whose write was interrupted. */
@@ -263,7 +265,7 @@ int sb_replay_settle(struct sb_replay *rp)
     int r = settle_all_torn(rp);
 
     if (r == 0)
-        settle_entries(rp);
+        r = settle_entries(rp);
     for (uint32_t i = 0; r == 0 && i < rp->named.count; i++)
         r = settle_named(rp->store, &rp->named.v[i]);
     if (r < 0)

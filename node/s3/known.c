@@ -15,20 +15,22 @@ static bool is_there(const struct sb_entry *e)
 static void learn(struct s3_known *k, const struct frag_key *key, bool there, uint32_t bytes,
                   int64_t at_ms)
 {
-    struct sb_entry *e = sb_index_find(&k->index, key);
+    struct sb_entry old, e;
 
-    if (e == NULL && sb_index_insert(&k->index, key, &e) < 0) {
+    (void)sb_index_find(&k->index, key, &old);
+    if ((int64_t)sb_entry_birth(&old) > at_ms)
+        return;
+    e = old;
+    e.flags = there ? SB_LIVE : 0;
+    e.payload_bytes = bytes;
+    sb_entry_set_birth(&e, (uint64_t)at_ms);
+    if (sb_index_set(&k->index, &e) < 0) {
         k->is_incomplete = true;
         return;
     }
-    if ((int64_t)sb_entry_birth(e) > at_ms)
-        return;
-    frag_sum_change(&k->sum, key, there - is_there(e));
-    k->objects = k->objects - is_there(e) + there;
-    k->bytes = k->bytes - e->payload_bytes + bytes;
-    e->flags = there ? SB_LIVE : 0;
-    e->payload_bytes = bytes;
-    sb_entry_set_birth(e, (uint64_t)at_ms);
+    frag_sum_change(&k->sum, key, there - is_there(&old));
+    k->objects = k->objects - is_there(&old) + there;
+    k->bytes = k->bytes - old.payload_bytes + bytes;
 }
 
 void s3_known_there(struct s3_known *k, const struct frag_key *key, uint32_t bytes, int64_t at_ms)

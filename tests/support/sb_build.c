@@ -94,24 +94,24 @@ int sb_build_add(struct chunk_store *b, const struct frag_key *key, uint32_t pay
     uint64_t bytes = (uint64_t)sb_record_blocks(payload_bytes) * SB_BLOCK_BYTES;
     struct sb_store *s = sb_store_of(b);
     struct sb_file *f = current_file(s);
-    struct sb_entry *e;
+    struct sb_entry e;
     int r = 0;
 
     if (f != NULL && f->append + bytes > SB_FILE_BYTES_MAX)
         r = end_file(s, f);
     if (r == 0 && current_file(s) == NULL)
         r = begin_file(s);
-    if (r == 0)
-        r = sb_index_insert(&s->index, key, &e);
-    if (r < 0)
+    if (r == 0 && sb_index_find(&s->index, key, &e))
+        r = -EEXIST;
+    if (r != 0)
         return r;
     f = current_file(s);
     f->last_seq = s->synced_seq = s->next_seq++;
-    e->sb = (uint32_t)f->id;
-    e->offset_block = (uint32_t)(f->append / SB_BLOCK_BYTES);
-    e->payload_bytes = payload_bytes;
-    e->flags = SB_LIVE;
-    sb_entry_set_birth(e, f->last_seq);
+    e.sb = (uint32_t)f->id;
+    e.offset_block = (uint32_t)(f->append / SB_BLOCK_BYTES);
+    e.payload_bytes = payload_bytes;
+    e.flags = SB_LIVE;
+    sb_entry_set_birth(&e, f->last_seq);
     f->append += bytes;
     f->records++;
     f->live++;
@@ -119,7 +119,7 @@ int sb_build_add(struct chunk_store *b, const struct frag_key *key, uint32_t pay
     s->changes.needs_full = true;
     s->live++;
     s->live_bytes += payload_bytes;
-    return 0;
+    return sb_index_set(&s->index, &e);
 }
 
 int sb_build_finish(struct chunk_store *b)

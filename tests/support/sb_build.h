@@ -8,7 +8,7 @@
  * has just ended.
  *
  * Disk space: 48 bytes per fragment and 8 KiB per superblock file. Memory until sb_build_finish():
- * 41 bytes per fragment. Several stores may be built at the same time. */
+ * about 10 bytes per fragment. Several stores may be built at the same time. */
 #ifndef VS_TESTS_SB_BUILD_H
 #define VS_TESTS_SB_BUILD_H
 

@@ -102,8 +102,8 @@ static void the_columns_follow_from_the_disks(void **state)
     assert_float_equal(s[0].whole_share, 46.0 / 56, 1e-6);
     assert_float_equal(s[3].whole_share, 0, 1e-6);
     assert_int_equal(s[4].survives, 3);
-    assert_in_range(s[0].memory_bytes / (s[0].capacity_bytes / TB), 50000000, 54000000);
-    assert_in_range(s[3].memory_bytes / (s[3].capacity_bytes / TB), 45000000, 54000000);
+    assert_in_range(s[0].memory_bytes / (s[0].capacity_bytes / TB), 11000000, 13000000);
+    assert_in_range(s[3].memory_bytes / (s[3].capacity_bytes / TB), 10000000, 13000000);
     assert_int_equal(plan_of("1000x20T", NULL), 0);
     assert_int_equal(s[0].capacity_bytes, 12000 * TB / 100 * 95);
 }
