@@ -11,6 +11,7 @@
 #include "node/disk/format_journal.h"
 #include "node/disk/index.h"
 
+#include <endian.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -136,15 +137,39 @@ void sb_ckpt_entry_fields(struct vs_fields *f, void *s)
     vs_field_zeros(f, 2);
 }
 
+/* The layout of sb_ckpt_entry_fields(). A start decodes millions of entries, and reading them field
+ * by field would take a quarter of its time. */
+struct stored_entry {
+    struct vs_id chunk;
+    uint32_t generation;
+    uint8_t fragment, flags;
+    uint16_t zero_a;
+    uint32_t sb, offset_block, payload_bytes, zero_b;
+    uint64_t birth;
+};
+_Static_assert(sizeof(struct stored_entry) == SB_CKPT_ENTRY_BYTES, "no padding");
+
 int sb_ckpt_get_entry(struct vs_rd *r, struct sb_entry *ret)
 {
-    struct sb_entry e;
+    const uint8_t *bytes = vs_rd_view(r, SB_CKPT_ENTRY_BYTES);
+    struct stored_entry e;
 
-    if (vs_fields_read(r, sb_ckpt_entry_fields, &e) < 0 || (e.flags & ~SB_BAD) != 0 || e.sb == 0 ||
-        e.generation == 0 || e.payload_bytes > FRAG_BYTES_MAX ||
-        (uint64_t)e.offset_block * SB_BLOCK_BYTES < SB_RECORDS_OFFSET)
+    if (bytes == NULL)
         return -VS_ECORRUPT;
-    *ret = e;
+    memcpy(&e, bytes, sizeof(e));
+    if (e.zero_a != 0 || e.zero_b != 0 || le64toh(e.birth) > SB_SEQ_MAX ||
+        (e.flags & ~SB_BAD) != 0 || e.sb == 0 || e.generation == 0 ||
+        le32toh(e.payload_bytes) > FRAG_BYTES_MAX ||
+        (uint64_t)le32toh(e.offset_block) * SB_BLOCK_BYTES < SB_RECORDS_OFFSET)
+        return -VS_ECORRUPT;
+    *ret = (struct sb_entry){ .chunk = e.chunk,
+                              .generation = le32toh(e.generation),
+                              .sb = le32toh(e.sb),
+                              .offset_block = le32toh(e.offset_block),
+                              .payload_bytes = le32toh(e.payload_bytes),
+                              .fragment = e.fragment,
+                              .flags = e.flags };
+    sb_entry_set_birth(ret, le64toh(e.birth));
     return 0;
 }
 

@@ -458,6 +458,30 @@ static void checkpoint_items_have_their_sizes_and_read_back(void **state)
     vs_buf_close(&b);
 }
 
+static void an_entry_with_any_bit_flipped_is_decoded_as_its_field_list_says(void **state)
+{
+    const struct sb_entry entry = { .generation = 3, .sb = 3, .offset_block = 96 };
+    struct vs_buf b = { 0 };
+    struct vs_wr w = vs_wr_init(&b, SB_CKPT_ENTRY_BYTES);
+
+    (void)state;
+    assert_int_equal(vs_fields_write(&w, sb_ckpt_entry_fields, &entry), 0);
+    for (unsigned bit = 0; bit < SB_CKPT_ENTRY_BYTES * 8; bit++) {
+        struct vs_rd r = vs_rd_init(b.data, b.len), again = r;
+        struct sb_entry want, got;
+        bool is_valid;
+
+        b.data[bit / 8] ^= 1u << bit % 8;
+        is_valid = vs_fields_read(&r, sb_ckpt_entry_fields, &want) == 0 && want.flags <= SB_BAD &&
+                   want.payload_bytes <= FRAG_BYTES_MAX;
+        assert_int_equal(sb_ckpt_get_entry(&again, &got), is_valid ? 0 : -VS_ECORRUPT);
+        if (is_valid)
+            assert_memory_equal(&got, &want, sizeof(got));
+        b.data[bit / 8] ^= 1u << bit % 8;
+    }
+    vs_buf_close(&b);
+}
+
 static void names_are_read_as_they_are_written_and_no_other_way(void **state)
 {
     static const char *const others[] = { "",
@@ -499,6 +523,7 @@ int main(void)
         cmocka_unit_test(tombs_read_back),
         cmocka_unit_test(a_seal_reads_back_and_is_found_from_its_last_block),
         cmocka_unit_test(checkpoint_items_have_their_sizes_and_read_back),
+        cmocka_unit_test(an_entry_with_any_bit_flipped_is_decoded_as_its_field_list_says),
         cmocka_unit_test(names_are_read_as_they_are_written_and_no_other_way),
     };
 

@@ -330,7 +330,7 @@ static double cost(const struct sb_index *x)
     return (double)(sb_index_bytes(x) + (size_t)x->slots_count * MALLOC_BYTES) / x->count;
 }
 
-/* docs/STORE.md has these numbers. */
+/* docs/internals/STORE.md has these numbers. */
 static void a_fragment_in_a_run_costs_less_than_ten_bytes(void **state)
 {
     static const struct shape shapes[] = {
