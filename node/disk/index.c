@@ -532,15 +532,6 @@ int sb_index_append(struct sb_index *x, const struct sb_entry *v, uint32_t count
     return r;
 }
 
-size_t sb_index_bytes(const struct sb_index *x)
-{
-    size_t bytes = x->slots_cap * sizeof(x->slots[0]);
-
-    for (uint32_t i = 0; i < x->slots_count; i++)
-        bytes += sizeof(struct leaf) + x->slots[i].leaf->cap;
-    return bytes;
-}
-
 void sb_index_close(struct sb_index *x)
 {
     for (uint32_t i = 0; i < x->slots_count; i++)

@@ -102,9 +102,6 @@ int sb_index_remove(struct sb_index *x, const struct frag_key *key);
  * greater than all before it; -ENOMEM; -ENOSPC. After an error, some may have been added. */
 int sb_index_append(struct sb_index *x, const struct sb_entry *v, uint32_t count);
 
-/* Return the number of allocated bytes, without the allocator's overhead. */
-size_t sb_index_bytes(const struct sb_index *x);
-
 /* Copy up to `max` entries after `key`, or from the first one if it is NULL. Returns their
  * number. */
 uint32_t sb_index_page(const struct sb_index *x, const struct frag_key *key, struct sb_entry *dst,

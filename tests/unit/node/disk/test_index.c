@@ -5,6 +5,7 @@
 #include "node/disk/index.h"
 #include "tests/support/rand_bytes.h"
 
+#include <malloc.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -16,37 +17,52 @@
 #define KEYS 1500u
 
 /* While this is set, every second allocation fails on average. Sanitizers have their own allocator,
- * so none fails under them. */
+ * so under them none fails, and memory is not measured. */
 static __thread struct vs_rand *failing;
 
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
-#define CAN_FAIL true
+#define OWN_MALLOC 1
 
 void *__libc_malloc(size_t size);
 void *__libc_calloc(size_t count, size_t size);
 void *__libc_realloc(void *p, size_t size);
+void __libc_free(void *p);
+
+static __thread int64_t heap_bytes; /* in use, with the overhead of the allocator */
 
 static bool fails(void)
 {
     return failing != NULL && vs_rand_below(failing, 2) == 0;
 }
 
+static void *counted(void *p, int64_t sign)
+{
+    if (p != NULL)
+        heap_bytes += sign * (int64_t)(malloc_usable_size(p) + sizeof(size_t));
+    return p;
+}
+
 void *malloc(size_t size)
 {
-    return fails() ? NULL : __libc_malloc(size);
+    return fails() ? NULL : counted(__libc_malloc(size), 1);
 }
 
 void *calloc(size_t count, size_t size)
 {
-    return fails() ? NULL : __libc_calloc(count, size);
+    return fails() ? NULL : counted(__libc_calloc(count, size), 1);
 }
 
 void *realloc(void *p, size_t size)
 {
-    return fails() ? NULL : __libc_realloc(p, size);
+    return fails() ? NULL : counted(__libc_realloc(counted(p, -1), size), 1);
+}
+
+void free(void *p)
+{
+    __libc_free(counted(p, -1));
 }
 #else
-#define CAN_FAIL false
+#define OWN_MALLOC 0
 #endif
 
 /* ---- against a reference ---- */
@@ -243,7 +259,7 @@ static void without_memory_nothing_changes_and_busy_entries_are_completed(void *
 
         m->lacks_memory = true;
         churn(m);
-        assert_int_equal(m->refused > 100, CAN_FAIL);
+        assert_int_equal(m->refused > 100, OWN_MALLOC);
         model_free(m);
     }
 }
@@ -278,6 +294,7 @@ static void appended_entries_must_ascend(void **state)
 
 /* ---- memory ---- */
 
+#if OWN_MALLOC
 #define FRAGMENTS 60000u
 
 /* How the fragments arrive at one disk. */
@@ -323,15 +340,14 @@ static void put(struct sb_index *x, const struct shape *s, struct vs_rand *r, ui
     *last = e;
 }
 
-static double cost(const struct sb_index *x)
+/* Return the bytes per entry of an index that was empty when the heap had `before` bytes. */
+static double cost(const struct sb_index *x, int64_t before)
 {
-    enum { MALLOC_BYTES = 8 };
-
-    return (double)(sb_index_bytes(x) + (size_t)x->slots_count * MALLOC_BYTES) / x->count;
+    return (double)(heap_bytes - before) / x->count;
 }
 
 /* docs/internals/STORE.md has these numbers. */
-static void a_fragment_in_a_run_costs_less_than_ten_bytes(void **state)
+static void the_memory_of_a_fragment_is_bounded_for_each_order_of_arrival(void **state)
 {
     static const struct shape shapes[] = {
         { "one upload", 1, 1, 1, 1000, false, false, 7.5 },
@@ -347,31 +363,36 @@ static void a_fragment_in_a_run_costs_less_than_ten_bytes(void **state)
     (void)state;
     vs_rand_init(&r, 7);
     for (const struct shape *s = shapes; s < shapes + sizeof(shapes) / sizeof(*s); s++) {
-        struct sb_index x = { 0 }, loaded = { 0 };
+        struct sb_index x = { 0 };
         struct sb_entry last = { .sb = 1 };
-        double written;
+        const int64_t before = heap_bytes;
+        double written, started, thinned;
 
         for (uint64_t i = 0; i < FRAGMENTS; i++)
             put(&x, s, &r, s->is_shuffled ? i * 7919 % FRAGMENTS : i, &last);
-        written = cost(&x);
+        written = cost(&x, before);
         assert_int_equal(sb_index_page(&x, NULL, all, FRAGMENTS), FRAGMENTS);
-        assert_int_equal(sb_index_append(&loaded, all, FRAGMENTS), 0);
         for (uint32_t i = 0; i < FRAGMENTS; i++) {
             const struct frag_key key = sb_entry_key(&all[i]);
 
             if (vs_rand_below(&r, 4) != 0)
                 assert_int_equal(sb_index_remove(&x, &key), 0);
         }
+        thinned = cost(&x, before);
+        sb_index_close(&x);
+        assert_int_equal(sb_index_append(&x, all, FRAGMENTS), 0);
+        started = cost(&x, before);
+        sb_index_close(&x);
+        assert_int_equal(heap_bytes, before);
         print_message(
             "%s: %.1f bytes per fragment, %.1f after a start, %.1f after random deletes\n", s->name,
-            written, cost(&loaded), cost(&x));
-        assert_true(written <= s->bytes_max && cost(&loaded) <= written);
-        assert_true(cost(&x) <= s->bytes_max + 7);
-        sb_index_close(&x);
-        sb_index_close(&loaded);
+            written, started, thinned);
+        assert_true(started >= 5 && started <= written && written <= s->bytes_max);
+        assert_true(thinned <= s->bytes_max + 7);
     }
     free(all);
 }
+#endif
 
 int main(void)
 {
@@ -379,7 +400,9 @@ int main(void)
         cmocka_unit_test(it_holds_what_was_put_in_and_not_taken_out),
         cmocka_unit_test(without_memory_nothing_changes_and_busy_entries_are_completed),
         cmocka_unit_test(appended_entries_must_ascend),
-        cmocka_unit_test(a_fragment_in_a_run_costs_less_than_ten_bytes),
+#if OWN_MALLOC
+        cmocka_unit_test(the_memory_of_a_fragment_is_bounded_for_each_order_of_arrival),
+#endif
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
