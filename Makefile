@@ -108,6 +108,7 @@ all: $(addprefix $(BUILD)/,$(PROGRAMS)) ## build the programs (VARIANT=release|d
 $(BUILD)/flags: FORCE | $(DEPS_FIRST)
 	@mkdir -p $(@D)
 	@$(PKG_CONFIG) --exists $(PACKAGES) libutf8proc uchardet || { echo "Libraries are missing. Install them with: make deps" >&2; exit 1; }
+	@packaging/libraries.sh $(PKG_CONFIG)
 	@echo '$(CC) $(ALL_CFLAGS)' | cmp -s - $@ || echo '$(CC) $(ALL_CFLAGS)' >$@
 FORCE:
 
