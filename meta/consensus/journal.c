@@ -377,7 +377,7 @@ int64_t journal_wake_ns(const struct journal *j)
         wake = journal_sooner(wake, j->resend_ns);
         break;
     case JOURNAL_LEADING:
-        wake = j->heartbeat_ns; /* Messages are sent again at this time, too. */
+        wake = journal_leader_wake_ns(j); /* Messages are sent again at this time, too. */
         break;
     }
     return wake;

@@ -32,7 +32,7 @@ void journal_lead(struct journal *j)
     j->commit = j->applied;
     j->told = 0;
     j->round = 0;
-    j->heartbeat_ns = j->now_ns;
+    j->heartbeat_ns = j->notice_ns = j->now_ns;
     j->reads = j->reads_head = 0;
     for (unsigned i = 0; i < j->members; i++) {
         struct journal_peer *p = &j->peer[i];
@@ -188,17 +188,28 @@ static void leader_send(struct journal *j, struct journal_peer *p)
     journal_send(j, p->pid, &msg);
 }
 
-void journal_heartbeat(struct journal *j, bool notice)
+/* Say whether `p` is among the other members that complete a majority soonest: those that have
+ * confirmed the latest heartbeat, and did so first. */
+static bool leader_prefers(const struct journal *j, const struct journal_peer *p)
 {
-    struct journal_msg msg = { .kind = JOURNAL_MSG_HEARTBEAT };
+    unsigned better = 0;
 
-    if (!notice) {
-        j->round++;
-        j->heartbeat_ns = j->now_ns + (j->members == 1 ? JOURNAL_ALONE_NS : JOURNAL_HEARTBEAT_NS);
+    for (const struct journal_peer *q = j->peer; q < j->peer + j->members; q++) {
+        if (q->pid == j->config.pid)
+            continue;
+        if (q->round != p->round)
+            better += q->round > p->round;
+        else
+            better += q->answered_ns != p->answered_ns ? q->answered_ns < p->answered_ns : q < p;
     }
+    return better < j->members / 2;
+}
+
+static void leader_send_round(struct journal *j, bool to_all)
+{
+    struct journal_msg msg = { .kind = JOURNAL_MSG_HEARTBEAT, .round = ++j->round };
+
     leader_notice(j, &msg);
-    msg.round = notice ? 0 : j->round;
-    j->told = j->commit;
     for (unsigned i = 0; i < j->members && j->role == JOURNAL_LEADING; i++) {
         struct journal_peer *p = &j->peer[i];
 
@@ -207,9 +218,40 @@ void journal_heartbeat(struct journal *j, bool notice)
             p->answered_ns = j->now_ns;
             continue;
         }
-        if (p->pid != j->config.pid || !notice)
+        if (to_all || p->pid == j->config.pid || leader_prefers(j, p))
             journal_send(j, p->pid, &msg);
     }
+}
+
+void journal_confirm(struct journal *j)
+{
+    leader_send_round(j, false);
+}
+
+static void leader_heartbeat(struct journal *j)
+{
+    j->heartbeat_ns = j->now_ns + (j->members == 1 ? JOURNAL_ALONE_NS : JOURNAL_HEARTBEAT_NS);
+    j->told = j->commit;
+    leader_send_round(j, true);
+}
+
+/* A notice is a heartbeat of round 0, which gets no answer. */
+static void leader_send_notice(struct journal *j)
+{
+    struct journal_msg msg = { .kind = JOURNAL_MSG_HEARTBEAT };
+
+    leader_notice(j, &msg);
+    j->told = j->commit;
+    if (j->members > 1)
+        j->notice_ns = j->now_ns + JOURNAL_NOTICE_NS;
+    for (unsigned i = 0; i < j->members; i++)
+        if (j->peer[i].pid != j->config.pid)
+            journal_send(j, j->peer[i].pid, &msg);
+}
+
+int64_t journal_leader_wake_ns(const struct journal *j)
+{
+    return j->commit > j->told && j->notice_ns < j->heartbeat_ns ? j->notice_ns : j->heartbeat_ns;
 }
 
 /* ---- answers of members ---- */
@@ -301,9 +343,9 @@ void journal_leader_pump(struct journal *j)
         if (j->peer[i].pid != j->config.pid)
             leader_send(j, &j->peer[i]);
     if (j->role == JOURNAL_LEADING && j->now_ns >= j->heartbeat_ns)
-        journal_heartbeat(j, false);
-    else if (j->role == JOURNAL_LEADING && j->commit > j->told)
-        journal_heartbeat(j, true);
+        leader_heartbeat(j);
+    else if (j->role == JOURNAL_LEADING && j->commit > j->told && j->now_ns >= j->notice_ns)
+        leader_send_notice(j);
     if (j->role == JOURNAL_LEADING)
         journal_read_pump(j);
 }

@@ -62,7 +62,7 @@ void journal_read_pump(struct journal *j)
     uint64_t confirmed = read_confirmed(j);
 
     if (j->reads > 0 && read_at(j, j->reads - 1)->round > j->round && confirmed == j->round) {
-        journal_heartbeat(j, false);
+        journal_confirm(j);
         if (j->role != JOURNAL_LEADING)
             return;
         /* With a single member the heartbeat is confirmed already. */

@@ -12,6 +12,9 @@
 
 #include "meta/consensus/journal.h"
 
+/* Least time between two notices. In a series of changes, each entry carries the commit slot. */
+#define JOURNAL_NOTICE_NS (10 * JOURNAL_MS)
+
 /* The knowledge of a leader or candidate about one member, which may be itself. */
 struct journal_peer {
     uint32_t pid;
@@ -88,6 +91,7 @@ struct journal {
     uint64_t told;     /* value of `commit` that was sent to the others last */
     uint64_t round;    /* number of the last heartbeat */
     int64_t heartbeat_ns;
+    int64_t notice_ns; /* earliest time for the next message that only reports `commit` */
     unsigned reads, reads_head;
     struct journal_read read[JOURNAL_READS_MAX];
 
@@ -159,7 +163,11 @@ void journal_on_heartbeat_ok(struct journal *j, uint32_t from, const struct jour
 void journal_on_nack(struct journal *j, uint32_t from, const struct journal_msg *msg);
 void journal_propose(struct journal *j, const struct journal_event *ev);
 void journal_leader_pump(struct journal *j);
-void journal_heartbeat(struct journal *j, bool notice);
+/* Begin a heartbeat round for strict reads, with only as many members as a majority needs. If one
+ * of them does not answer, the next periodic heartbeat confirms the reads. */
+void journal_confirm(struct journal *j);
+/* Return the time of the next periodic heartbeat or postponed notice. */
+int64_t journal_leader_wake_ns(const struct journal *j);
 
 /* ---- functions of journal_read.c ---- */
 
