@@ -19,7 +19,7 @@
  *
  * Lock: one, client->lock, for all of the above. It is not held in a callback, nor in a call of the
  * transport except http_slot_new() and http_transport_wake(). */
-#include "common/http/client_impl.h"
+#include "common/http/client_queue.h"
 
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
@@ -27,7 +27,6 @@
 #include "common/base/err.h"
 #include "common/os/thread.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -35,44 +34,6 @@
 #define REST_MS 2000
 
 enum request_state { IDLE, WAITING, ACTIVE, DROPPED, FINISHED };
-
-struct http_client {
-    struct vs_exec *exec; /* runs the callbacks; not owned, and NULL if the I/O thread runs them */
-    struct http_transport *transport;
-    pthread_t thread;
-    pthread_mutex_t lock;
-    pthread_cond_t host_idle; /* signalled when a host has no request left */
-    /* `lock` guards the fields from here on. */
-    struct vs_list hosts; /* struct http_host, linked by `link` */
-    /* struct http_request, linked by `by_deadline`, the earliest deadline first */
-    struct vs_list deadlines;
-    struct vs_list dropped; /* struct http_request, linked by `link` */
-    unsigned hosts_count;
-    bool stopping;
-};
-
-/* As http_slot_begin() takes it. */
-struct host_address {
-    char origin[HTTP_ORIGIN_BYTES_MAX], connect_to[HTTP_ORIGIN_BYTES_MAX];
-};
-
-struct http_host {
-    struct http_client *client;
-    struct vs_list link;
-    char member[HTTP_MEMBER_HOST_BYTES]; /* with TLS: the name in the server's certificate, or "" */
-    /* copy of the configuration, without its texts */
-    struct http_host_config config;
-    /* client->lock guards the fields from here on. */
-    struct host_address address;
-    struct vs_list waiting, active; /* struct http_request, linked by `link` */
-    /* number of submitted requests whose callback has not returned */
-    unsigned in_flight;
-    unsigned rests; /* how many of them were made by request_leave_rest() */
-    unsigned slots_made;
-    struct http_slot **slots_free; /* slots_free_count unused slots; room for connections_max */
-    unsigned slots_free_count;
-    bool closing;
-};
 
 /* ---- finishing requests ---- */
 
@@ -383,98 +344,7 @@ static void *client_main(void *arg)
     return NULL;
 }
 
-/* ---- hosts -------------------------------------------------------------------------------------
- */
-
-/* Accept only a scheme that fits the identity of this process, and a host with or without a port,
- * because libcurl gives a meaning to other parts of a URL. */
-static bool origin_ok(const char *origin, bool is_foreign)
-{
-    const char *host = http_origin_host(origin);
-
-    return host != NULL && strlen(origin) < HTTP_ORIGIN_BYTES_MAX &&
-           (is_foreign || http_origin_is_tls(origin) == (http_identity() != NULL)) &&
-           host[0] != '\0' &&
-           host[strspn(host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                             "0123456789.-_:[]")] == '\0';
-}
-
-/* With TLS the URL names the member, so that the certificate is compared with that and not with an
- * address. */
-static void host_set_origin(struct http_host *h, const char *origin)
-{
-    struct host_address *to = &h->address;
-    const char *port = strrchr(origin, ':');
-
-    if (h->member[0] == '\0') {
-        snprintf(to->origin, sizeof(to->origin), "%s", origin);
-        return;
-    }
-    /* Without the port, libcurl would keep the connections to all members of one machine in one
-     * list, and check each of them for each request. */
-    snprintf(to->origin, sizeof(to->origin), "https://%s%.6s", h->member,
-             strpbrk(port, "/]") == NULL ? port : "");
-    snprintf(to->connect_to, sizeof(to->connect_to), "::%s", http_origin_host(origin));
-}
-
-int http_host_move(struct http_host *h, const char *origin)
-{
-    VS_LOCK_SCOPE(&h->client->lock);
-
-    if (h->config.foreign || !origin_ok(origin, false))
-        return -EINVAL;
-    host_set_origin(h, origin);
-    return 0;
-}
-
-static int client_add_host(struct http_client *c, struct http_host *h)
-{
-    VS_LOCK_SCOPE(&c->lock);
-
-    if (c->hosts_count == HTTP_CLIENT_HOSTS_MAX)
-        return -ENOBUFS;
-    c->hosts_count++;
-    vs_list_add_tail(&c->hosts, &h->link);
-    return 0;
-}
-
-int http_host_open(struct http_host **ret, struct http_client *c,
-                   const struct http_host_config *config)
-{
-    struct http_host *h;
-    int e;
-
-    if (config->connections_max < 1 || config->connections_max > HTTP_CLIENT_CONNECTIONS_MAX ||
-        config->queue_max < 1 || config->queue_max > HTTP_CLIENT_QUEUE_MAX ||
-        config->connect_timeout_ms < 1 || config->connect_timeout_ms > HTTP_CLIENT_TIMEOUT_MS_MAX ||
-        !origin_ok(config->origin, config->foreign))
-        return -EINVAL;
-    h = calloc(1, sizeof(*h));
-    if (h == NULL)
-        return -ENOMEM;
-    h->slots_free = calloc(config->connections_max, sizeof(h->slots_free[0]));
-    if (h->slots_free == NULL) {
-        free(h);
-        return -ENOMEM;
-    }
-    h->client = c;
-    h->config = *config;
-    h->config.origin = h->config.member = NULL;
-    if (!config->foreign && http_origin_is_tls(config->origin))
-        http_member_host(config->member != NULL ? config->member : "member", config->quick,
-                         h->member);
-    host_set_origin(h, config->origin);
-    vs_list_init(&h->waiting);
-    vs_list_init(&h->active);
-    e = client_add_host(c, h);
-    if (e < 0) {
-        free(h->slots_free);
-        free(h);
-        return e;
-    }
-    *ret = h;
-    return 0;
-}
+/* ---- ending all requests of a host ---- */
 
 static void requests_drop_locked(struct http_client *c, struct vs_list *list, int status)
 {

@@ -1,4 +1,4 @@
-/* The two parts of an HTTP client; for the files common/http/client.c and common/http/curl.c only.
+/* The two parts of an HTTP client; for the files common/http/client*.c and curl*.c only.
  *
  * The queue (common/http/client.c) decides which request is sent when, and runs the callbacks; the
  * transport (common/http/curl.c) moves bytes and knows libcurl. All calls of the transport but

@@ -1,5 +1,5 @@
-/* What the transport of the HTTP client is made of, for its files common/http/curl.c and
- * common/http/curl_tls.c only. The I/O thread owns all of it, but for `woken`. */
+/* What the transport of the HTTP client is made of, for its files common/http/curl*.c
+ * only. The I/O thread owns all of it, but for `woken`. */
 #ifndef VS_COMMON_HTTP_CURL_IMPL_H
 #define VS_COMMON_HTTP_CURL_IMPL_H
 
