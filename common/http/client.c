@@ -140,6 +140,8 @@ void http_client_submit(struct http_host *h, struct http_request *r)
     waiting_add_locked(h, r);
     deadline_add_locked(c, r);
     h->in_flight++;
+    if (r->own_connection)
+        h->probe_ns = 0;
     if (h->closing)
         request_drop_locked(c, r, -ECANCELED);
     else if (h->in_flight - h->rests > h->config.queue_max)
@@ -173,6 +175,32 @@ static struct http_slot *host_take_slot_locked(struct http_host *h)
     return s;
 }
 
+static bool host_is_silent(const struct http_host *h)
+{
+    return h->timeouts >= HTTP_SILENT_TIMEOUTS;
+}
+
+/* Return the waiting request whose turn it is, or NULL. A silent host gets the last one, which has
+ * the most time left. The caller holds client->lock. */
+static struct http_request *host_next_locked(struct http_host *h)
+{
+    if (!host_is_silent(h) || vs_list_empty(&h->waiting))
+        return vs_list_first(&h->waiting, struct http_request, link);
+    if (vs_now_ns(&vs_clock_system) < h->probe_ns)
+        return NULL;
+    return vs_container_of(h->waiting.prev, struct http_request, link);
+}
+
+/* The request has a slot. The caller holds client->lock. */
+static void request_activate_locked(struct http_host *h, struct http_request *r)
+{
+    vs_list_del(&r->link);
+    vs_list_add_tail(&h->active, &r->link);
+    r->state = ACTIVE;
+    if (host_is_silent(h))
+        h->probe_ns = vs_now_ns(&vs_clock_system) + HTTP_SILENT_PROBE_MS * VS_NS_PER_MS;
+}
+
 /* Return the next request that may be sent, ACTIVE and with a slot; NULL when there is none. */
 static struct http_request *client_next_to_send(struct http_client *c)
 {
@@ -180,7 +208,7 @@ static struct http_request *client_next_to_send(struct http_client *c)
     VS_LOCK_SCOPE(&c->lock);
 
     vs_list_each (h, &c->hosts, link) {
-        struct http_request *r = vs_list_first(&h->waiting, struct http_request, link);
+        struct http_request *r = host_next_locked(h);
 
         if (r == NULL)
             continue;
@@ -194,9 +222,7 @@ static struct http_request *client_next_to_send(struct http_client *c)
             }
             continue;
         }
-        vs_list_del(&r->link);
-        vs_list_add_tail(&h->active, &r->link);
-        r->state = ACTIVE;
+        request_activate_locked(h, r);
         return r;
     }
     return NULL;
@@ -210,8 +236,13 @@ static void request_settle_locked(struct http_request *r)
 
     vs_list_del(&r->link);
     vs_list_del(&r->by_deadline); /* no effect on a dropped request, which is off this list */
-    if (r->slot != NULL)
+    if (r->slot != NULL) {
         h->slots_free[h->slots_free_count++] = r->slot;
+        if (r->status == -ETIMEDOUT)
+            h->timeouts += !host_is_silent(h);
+        else if (r->status != -ECANCELED)
+            h->timeouts = 0;
+    }
     r->slot = NULL;
     r->state = FINISHED;
 }
@@ -319,9 +350,19 @@ static void client_finish_dropped(struct http_client *c)
  * stopping. */
 static bool client_look_ahead(struct http_client *c, int64_t *ret_until_ns)
 {
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+    struct http_host *h;
     VS_LOCK_SCOPE(&c->lock);
 
     *ret_until_ns = client_expire_locked(c);
+    vs_list_each (h, &c->hosts, link) {
+        /* A probe that is due is sent next, and then the one after it needs a wake-up. */
+        int64_t probe_ns =
+            h->probe_ns > now_ns ? h->probe_ns : now_ns + HTTP_SILENT_PROBE_MS * VS_NS_PER_MS;
+
+        if (host_is_silent(h) && !vs_list_empty(&h->waiting) && probe_ns < *ret_until_ns)
+            *ret_until_ns = probe_ns;
+    }
     if (!vs_list_empty(&c->dropped))
         *ret_until_ns = 0;
     return !c->stopping;

@@ -22,6 +22,9 @@
  * If the server closed a connection while it was idle, the request is sent once more on a new one,
  * unless a part of an answer had come. Requests must therefore be idempotent.
  *
+ * A timeout closes the connection. After HTTP_SILENT_TIMEOUTS of them in a row, the host gets only
+ * one request every HTTP_SILENT_PROBE_MS, and the others wait in its queue, until one is answered.
+ *
  * No redirects, no proxy unless the host asks for it, no cookies, no compression, HTTP/1.1. The
  * door to libcurl is common/http/curl.c.
  *
@@ -46,6 +49,8 @@
 #define HTTP_CLIENT_CONNECTIONS_MAX 1024 /* connections to one host */
 #define HTTP_CLIENT_QUEUE_MAX       8192 /* requests to one host, those in flight included */
 #define HTTP_CLIENT_TIMEOUT_MS_MAX  3600000u
+#define HTTP_SILENT_TIMEOUTS        8
+#define HTTP_SILENT_PROBE_MS        200
 #define HTTP_ORIGIN_BYTES_MAX       300  /* room for "https://HOST:PORT" and a NUL */
 #define HTTP_PATH_BYTES_MAX         2048 /* room for path, query and a NUL */
 #define HTTP_REQUEST_HEADERS_MAX    8
@@ -97,8 +102,11 @@ struct http_request {
     struct http_pick *picks;
     unsigned picks_count;
     /* use a new connection and close it afterwards, so that no other request on the same
-     * connection, or the same server thread, delays this one */
+     * connection, or the same server thread, delays this one; a silent host gets it at once */
     bool own_connection;
+    /* If the client has no other request, the I/O thread runs `done` itself, which saves a context
+     * switch. `done` must be short, and must not wait for another request. */
+    bool is_done_brief;
     /* time from the submit to the end of the answer, waiting included; at least 1 */
     unsigned timeout_ms;
     /* While it waits for a connection, it counts as submitted so much later. */
@@ -133,7 +141,7 @@ struct http_host_config {
     const char *origin;
     /* the member that an https server must be, as http_member_host() takes it; NULL: any */
     const char *member;
-    bool quick;   /* the requests are for quick routes */
+    bool quick;   /* the requests are for quick routes, and share no connection with others */
     bool foreign; /* no member of the cluster, see the top of this file */
     /* A foreign host only: honour http_proxy, https_proxy, all_proxy and no_proxy, as curl(1). */
     bool use_proxy;

@@ -32,6 +32,9 @@ static void host_set_origin(struct http_host *h, const char *origin)
 
     if (h->member[0] == '\0') {
         snprintf(to->origin, sizeof(to->origin), "%s", origin);
+        /* libcurl never shares a connection between requests with and without `connect_to`. */
+        if (h->config.quick)
+            snprintf(to->connect_to, sizeof(to->connect_to), "::%s", http_origin_host(origin));
         return;
     }
     /* Without the port, libcurl would keep the connections to all members of one machine in one

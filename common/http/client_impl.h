@@ -20,9 +20,8 @@ int http_slot_new(struct http_slot **ret, struct http_transport *t,
 void http_slot_free(struct http_slot *s);
 
 /* Begin the exchange of a request. `origin` is the beginning of its URL. If the host there stands
- * for a member of the cluster, `connect_to` is "::HOST:PORT", where that is; else "". Both are
- * copied. Returns 0, or the error with which the request ends at
- * once. */
+ * for a member of the cluster or is quick, `connect_to` is "::HOST:PORT", where that is; else "".
+ * Both are copied. Returns 0, or the error with which the request ends at once. */
 int http_slot_begin(struct http_slot *s, struct http_request *r, const char *origin,
                     const char *connect_to, unsigned connect_timeout_ms);
 /* Abort the exchange and close its connection. */

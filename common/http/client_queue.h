@@ -42,6 +42,8 @@ struct http_host {
     unsigned slots_made;
     struct http_slot **slots_free; /* slots_free_count unused slots; room for connections_max */
     unsigned slots_free_count;
+    unsigned timeouts; /* exchanges that have timed out since the last one that did not */
+    int64_t probe_ns;  /* earliest begin of the next exchange if the host is silent */
     bool closing;
 };
 

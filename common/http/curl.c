@@ -280,7 +280,7 @@ int http_slot_begin(struct http_slot *s, struct http_request *r, const char *ori
     snprintf(url, sizeof(url), "%s%s", origin, r->path);
     SET(CURLOPT_URL, url);
     if (connect_to[0] != '\0') {
-        connect_timeout_ms += HANDSHAKE_MS;
+        connect_timeout_ms += s->identity != NULL ? HANDSHAKE_MS : 0;
         s->connect_to = curl.slist_append(NULL, connect_to);
         ok = ok && s->connect_to != NULL;
         SET(CURLOPT_CONNECT_TO, s->connect_to);

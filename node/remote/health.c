@@ -261,8 +261,6 @@ static void poll_send_locked(struct store_http *s)
         .path = NODE_HEALTH_PATH,
         .body = s->poll_body,
         .body_cap = sizeof(s->poll_body),
-        /* With TLS, which makes a new connection expensive, health_host has one for itself. */
-        .own_connection = !http_origin_is_tls(s->config.origin),
         .timeout_ms = vs_timeout_ms(s->config.health_timeout_ms),
         .done = poll_done,
     };
