@@ -22,8 +22,6 @@
 #define LATE_MAX    1024 /* inodes of answers that the kernel has not received yet */
 #define LATE_NS     (5 * VS_NS_PER_MS)
 #define LATE_ROUNDS 40
-/* pause after an answer that has only changes by this mount */
-#define OWN_PAUSE_NS (20 * VS_NS_PER_MS)
 
 struct late {
     uint64_t ino;
@@ -199,13 +197,11 @@ static int apply_changes(struct feed_follow *w)
 {
     struct feed_walk walk = feed_walk_init(w->req.bytes.data, w->req.bytes.len);
     struct feed_change c;
-    bool has_foreign = false;
     int r;
 
     while ((r = feed_walk_next(&walk, &c)) == 1) {
         bool is_new = !is_own(w, &c);
 
-        has_foreign |= is_new;
         if (c.what == FEED_NAME && c.ino != 0)
             orphan_relinked(w->fs, c.ino);
         if (is_new && c.what == FEED_NAME)
@@ -216,9 +212,6 @@ static int apply_changes(struct feed_follow *w)
         if (c.what != FEED_NAME && (c.what & FEED_CONTENT) != 0)
             content_replaced(w->fs->meta, c.ino, c.version);
     }
-    /* Otherwise each change by this mount would cost one more request. */
-    if (w->req.bytes.len > 0 && !has_foreign)
-        w->again_ns = vs_now_ns(&vs_clock_system) + OWN_PAUSE_NS;
     return r;
 }
 
