@@ -73,6 +73,34 @@ static void a_caller_is_told_with_the_entry_that_is_applied(void **state)
     replica_close(&rig);
 }
 
+static void choose(uint64_t slot)
+{
+    replica_propose(&rig, 10 + (unsigned)slot, 70 + slot);
+    replica_persisted(&rig);
+    replica_rig_heard(&rig, 2, slot);
+    assert_int_equal(rig.j.commit, slot);
+}
+
+static void a_series_of_changes_shares_one_commit_notice(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    replica_settle(&rig);
+    replica_wait(&rig, 50);
+    choose(2); /* The first change is reported at once. */
+    assert_int_equal(replica_sent(&rig, 2, JOURNAL_MSG_HEARTBEAT)->commit, 2);
+    for (uint64_t slot = 3; slot <= 4; slot++) {
+        choose(slot);
+        assert_null(replica_sent(&rig, 2, JOURNAL_MSG_HEARTBEAT));
+    }
+    assert_int_equal(journal_wake_ns(&rig.j), rig.now_ns + JOURNAL_NOTICE_NS);
+    replica_wait(&rig, JOURNAL_NOTICE_NS / JOURNAL_MS);
+    for (uint32_t to = 2; to <= 3; to++)
+        assert_int_equal(replica_sent(&rig, to, JOURNAL_MSG_HEARTBEAT)->commit, 4);
+    assert_int_equal(journal_wake_ns(&rig.j), rig.j.heartbeat_ns);
+    replica_close(&rig);
+}
+
 static void who_is_no_leader_says_who_is(void **state)
 {
     (void)state;
@@ -255,6 +283,7 @@ int main(void)
         cmocka_unit_test(nothing_is_proposed_for_callers_before_its_own_no_op),
         cmocka_unit_test(a_slot_is_chosen_when_a_majority_has_it_durably),
         cmocka_unit_test(a_caller_is_told_with_the_entry_that_is_applied),
+        cmocka_unit_test(a_series_of_changes_shares_one_commit_notice),
         cmocka_unit_test(who_is_no_leader_says_who_is),
         cmocka_unit_test(a_full_window_refuses_and_stores_nothing),
         cmocka_unit_test(a_higher_promise_anywhere_ends_it_and_callers_know_nothing),

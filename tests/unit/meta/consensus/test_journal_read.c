@@ -126,6 +126,43 @@ static void too_many_reads_are_refused(void **state)
     replica_close(&rig);
 }
 
+static void a_read_asks_only_the_member_that_answered_first(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    replica_settle(&rig);
+    replica_wait(&rig, 50);
+    replica_rig_heard(&rig, 3, 1);
+    replica_wait(&rig, 1);
+    replica_rig_heard(&rig, 2, 1);
+    replica_read(&rig, 5);
+    assert_null(replica_sent(&rig, 2, JOURNAL_MSG_HEARTBEAT));
+    assert_non_null(replica_sent(&rig, 3, JOURNAL_MSG_HEARTBEAT));
+    replica_rig_heard(&rig, 3, 1);
+    assert_int_equal(replica_answered(&rig, 5), JOURNAL_READ_NOW);
+    replica_close(&rig);
+}
+
+static void the_periodic_heartbeat_replaces_a_silent_member(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    replica_settle(&rig);
+    replica_wait(&rig, 50);
+    replica_rig_heard(&rig, 2, 1);
+    replica_wait(&rig, 40);
+    replica_read(&rig, 5); /* It does not postpone the periodic heartbeat. */
+    assert_null(replica_sent(&rig, 3, JOURNAL_MSG_HEARTBEAT));
+    replica_wait(&rig, 10);
+    assert_non_null(replica_sent(&rig, 3, JOURNAL_MSG_HEARTBEAT));
+    replica_rig_heard(&rig, 3, 1);
+    assert_int_equal(replica_answered(&rig, 5), JOURNAL_READ_NOW);
+    replica_read(&rig, 6);
+    assert_null(replica_sent(&rig, 2, JOURNAL_MSG_HEARTBEAT));
+    assert_non_null(replica_sent(&rig, 3, JOURNAL_MSG_HEARTBEAT));
+    replica_close(&rig);
+}
+
 static void a_request_is_new_once(void **state)
 {
     (void)state;
@@ -145,6 +182,8 @@ int main(void)
         cmocka_unit_test(the_leaders_own_acceptor_does_not_count_unasked),
         cmocka_unit_test(a_leader_that_steps_down_answers_none_of_its_reads),
         cmocka_unit_test(too_many_reads_are_refused),
+        cmocka_unit_test(a_read_asks_only_the_member_that_answered_first),
+        cmocka_unit_test(the_periodic_heartbeat_replaces_a_silent_member),
         cmocka_unit_test(a_request_is_new_once),
     };
 
