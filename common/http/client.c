@@ -2,7 +2,8 @@
  *
  * Happy path: submit puts a request at the end of its host's queue and wakes the thread; the thread
  * starts it when the host has a slot (a connection's worth of state) to spare, moves bytes, and
- * hands the finished request to the executor.
+ * hands the finished request to the executor. While the thread sleeps, the submitter of a short
+ * request sends it itself, and only the answer wakes the thread.
  * Failure modes: a full queue, a cancel, a deadline and the close of the host are handled alike:
  * the request is taken from its queue or slot and finished with the error code. A request is in
  * exactly one state, so it is finished once:
@@ -18,7 +19,7 @@
  * WAITING and ACTIVE requests are on the list of deadlines too.
  *
  * Lock: one, client->lock, for all of the above. It is not held in a callback, nor in a call of the
- * transport except http_slot_new() and http_transport_wake(). */
+ * transport except http_slot_new(), http_transport_wake() and http_transport_borrow(). */
 #include "common/http/client_queue.h"
 
 #include "common/base/assert.h"
@@ -31,7 +32,11 @@
 #include <string.h>
 
 /* Time that the rest of an answer has which nobody waits for. Meanwhile its connection is taken. */
-#define REST_MS 2000
+#define REST_MS                 2000
+/* A submitter may hold locks, so it sends only short requests. Under load the I/O thread sends,
+ * because it then handles many requests per wake-up. */
+#define SEND_HERE_IN_FLIGHT_MAX 4
+#define SEND_HERE_BYTES_MAX     (16u << 10)
 
 enum request_state { IDLE, WAITING, ACTIVE, DROPPED, FINISHED };
 
@@ -121,6 +126,50 @@ static void waiting_add_locked(struct http_host *h, struct http_request *r)
     vs_list_add_tail(after->next, &r->link);
 }
 
+static bool host_is_silent(const struct http_host *h)
+{
+    return h->timeouts >= HTTP_SILENT_TIMEOUTS;
+}
+
+/* The request has a slot. The caller holds client->lock. */
+static void request_activate_locked(struct http_host *h, struct http_request *r)
+{
+    vs_list_del(&r->link);
+    vs_list_add_tail(&h->active, &r->link);
+    r->state = ACTIVE;
+    if (host_is_silent(h))
+        h->probe_ns = vs_now_ns(&vs_clock_system) + HTTP_SILENT_PROBE_MS * VS_NS_PER_MS;
+}
+
+/* Say whether the thread that submits a request may send it: it is short, nothing waits before it,
+ * and there is an unused slot. The caller holds client->lock. */
+static bool host_may_send_here(const struct http_host *h, const struct http_request *r)
+{
+    return r->state == WAITING && h->waiting.next == h->waiting.prev && h->slots_free_count > 0 &&
+           h->in_flight <= SEND_HERE_IN_FLIGHT_MAX && r->send_bytes <= SEND_HERE_BYTES_MAX &&
+           !r->own_connection && !h->config.foreign && !host_is_silent(h);
+}
+
+/* Send a request with the borrowed transport. The caller holds client->lock, which is released. */
+static void request_send_here(struct http_client *c, struct http_host *h, struct http_request *r)
+{
+    const struct host_address to = h->address;
+    int e;
+
+    r->slot = h->slots_free[--h->slots_free_count];
+    request_activate_locked(h, r);
+    pthread_mutex_unlock(&c->lock);
+    e = http_slot_begin(r->slot, r, to.origin, to.connect_to, h->config.connect_timeout_ms);
+    if (e < 0) {
+        pthread_mutex_lock(&c->lock);
+        h->slots_free[h->slots_free_count++] = vs_take(&r->slot);
+        request_drop_locked(c, r, e);
+        pthread_mutex_unlock(&c->lock);
+        http_transport_wake(c->transport);
+    }
+    http_transport_give_back(c->transport); /* After this call `r` may be freed memory. */
+}
+
 void http_client_submit(struct http_host *h, struct http_request *r)
 {
     struct http_client *c = h->client;
@@ -135,7 +184,7 @@ void http_client_submit(struct http_host *h, struct http_request *r)
     r->body_bytes = 0;
     r->error[0] = '\0';
     r->deadline_ns = vs_now_ns(&vs_clock_system) + (int64_t)r->timeout_ms * VS_NS_PER_MS;
-    VS_LOCK_SCOPE(&c->lock);
+    pthread_mutex_lock(&c->lock);
     r->state = WAITING;
     waiting_add_locked(h, r);
     deadline_add_locked(c, r);
@@ -146,7 +195,12 @@ void http_client_submit(struct http_host *h, struct http_request *r)
         request_drop_locked(c, r, -ECANCELED);
     else if (h->in_flight - h->rests > h->config.queue_max)
         request_drop_locked(c, r, -EAGAIN);
+    if (host_may_send_here(h, r) && http_transport_borrow(c->transport, r->deadline_ns)) {
+        request_send_here(c, h, r);
+        return;
+    }
     http_transport_wake(c->transport);
+    pthread_mutex_unlock(&c->lock);
 }
 
 void http_client_cancel(struct http_request *r)
@@ -175,11 +229,6 @@ static struct http_slot *host_take_slot_locked(struct http_host *h)
     return s;
 }
 
-static bool host_is_silent(const struct http_host *h)
-{
-    return h->timeouts >= HTTP_SILENT_TIMEOUTS;
-}
-
 /* Return the waiting request whose turn it is, or NULL. A silent host gets the last one, which has
  * the most time left. The caller holds client->lock. */
 static struct http_request *host_next_locked(struct http_host *h)
@@ -189,16 +238,6 @@ static struct http_request *host_next_locked(struct http_host *h)
     if (vs_now_ns(&vs_clock_system) < h->probe_ns)
         return NULL;
     return vs_container_of(h->waiting.prev, struct http_request, link);
-}
-
-/* The request has a slot. The caller holds client->lock. */
-static void request_activate_locked(struct http_host *h, struct http_request *r)
-{
-    vs_list_del(&r->link);
-    vs_list_add_tail(&h->active, &r->link);
-    r->state = ACTIVE;
-    if (host_is_silent(h))
-        h->probe_ns = vs_now_ns(&vs_clock_system) + HTTP_SILENT_PROBE_MS * VS_NS_PER_MS;
 }
 
 /* Return the next request that may be sent, ACTIVE and with a slot; NULL when there is none. */
@@ -251,11 +290,17 @@ static void request_settle_locked(struct http_request *r)
  * late, and the request keeps the result of the transport. */
 static void client_settle(struct http_client *c, struct http_request *r)
 {
+    bool is_alone;
+
     pthread_mutex_lock(&c->lock);
     VS_ASSERT(r->state == ACTIVE || r->state == DROPPED);
     request_settle_locked(r);
+    is_alone = vs_list_empty(&c->deadlines) && r->host->in_flight == 1;
     pthread_mutex_unlock(&c->lock);
-    request_finish(c, r);
+    if (r->is_done_brief && is_alone && r->status == 0)
+        request_answer(&r->job);
+    else
+        request_finish(c, r);
 }
 
 static void client_send_waiting(struct http_client *c)
@@ -335,7 +380,7 @@ static void client_finish_dropped(struct http_client *c)
         pthread_mutex_unlock(&c->lock);
         if (r == NULL)
             return;
-        /* Only this thread sets and clears `slot`, so no lock is needed. */
+        /* Only the owner of the transport sets and clears `slot`, so no lock is needed. */
         if (r->slot != NULL && !request_leave_rest(c, r))
             http_slot_abort(r->slot);
         pthread_mutex_lock(&c->lock);
@@ -375,6 +420,7 @@ static void *client_main(void *arg)
     int64_t until_ns;
 
     pthread_setname_np(pthread_self(), "http-client");
+    http_transport_enter(c->transport);
     while (client_look_ahead(c, &until_ns)) {
         client_finish_dropped(c);
         client_send_waiting(c);
@@ -382,6 +428,7 @@ static void *client_main(void *arg)
         while ((r = http_transport_next_done(c->transport)) != NULL)
             client_settle(c, r);
     }
+    http_transport_leave(c->transport);
     return NULL;
 }
 

@@ -2,7 +2,8 @@
  *
  * The queue (common/http/client.c) decides which request is sent when, and runs the callbacks; the
  * transport (common/http/curl.c) moves bytes and knows libcurl. All calls of the transport but
- * http_transport_wake() and http_slot_free() belong to the I/O thread. */
+ * http_transport_wake() and http_slot_free() belong to the I/O thread, or to the thread that has
+ * borrowed the transport. */
 #ifndef VS_COMMON_HTTP_CLIENT_IMPL_H
 #define VS_COMMON_HTTP_CLIENT_IMPL_H
 
@@ -36,6 +37,17 @@ bool http_slot_leave(struct http_slot *s, struct http_request *rest);
 void http_transport_run(struct http_transport *t, int64_t until_ns);
 /* End the sleep of http_transport_run(), or its next sleep. Any thread may call this. */
 void http_transport_wake(struct http_transport *t);
+
+/* The I/O thread calls these first and last. In between it owns the transport unless it sleeps. */
+void http_transport_enter(struct http_transport *t);
+void http_transport_leave(struct http_transport *t);
+/* Borrow the transport without waiting. False: the I/O thread is awake or would sleep beyond
+ * `deadline_ns`, or SIGPIPE was not ignored when the transport was made. Any thread may call this.
+ */
+bool http_transport_borrow(struct http_transport *t, int64_t deadline_ns);
+/* Send what was begun meanwhile, and return the transport. The I/O thread is woken only if it has
+ * something to do. */
+void http_transport_give_back(struct http_transport *t);
 
 /* Return the next request whose exchange is finished, with `status`, `http_status` and the other
  * results filled in; NULL when there is none. Its slot can be used again. */

@@ -10,6 +10,7 @@
 #include "common/http/curl_impl.h"
 
 #include "common/base/assert.h"
+#include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/http/identity.h"
@@ -296,6 +297,8 @@ int http_slot_begin(struct http_slot *s, struct http_request *r, const char *ori
         slot_end(s);
         return s->why == -EINVAL ? slot_fail_locally(s, r) : -ENOMEM;
     }
+    s->transport->exchanges++;
+    s->transport->begun_ns = vs_now_ns(&vs_clock_system);
     return 0;
 }
 
@@ -317,6 +320,7 @@ bool http_slot_leave(struct http_slot *s, struct http_request *rest)
 void http_slot_abort(struct http_slot *s)
 {
     curl.multi_remove_handle(s->transport->multi, s->easy);
+    s->transport->exchanges--;
     slot_end(s);
 }
 
@@ -358,8 +362,7 @@ static struct http_request *slot_done(struct http_slot *s, CURLcode result)
         r->status = -ECONNREFUSED; /* One that is no member of the cluster counts as unreachable. */
         http_slot_warn_distrust(s);
     }
-    curl.multi_remove_handle(s->transport->multi, s->easy);
-    slot_end(s);
+    http_slot_abort(s); /* libcurl keeps the connection of a finished exchange. */
     return r;
 }
 

@@ -1,5 +1,5 @@
 /* What the transport of the HTTP client is made of, for its files common/http/curl*.c
- * only. The I/O thread owns all of it, but for `woken`. */
+ * only. The holder of `owner` owns all of it, but for `woken`. */
 #ifndef VS_COMMON_HTTP_CURL_IMPL_H
 #define VS_COMMON_HTTP_CURL_IMPL_H
 
@@ -7,9 +7,15 @@
 #include "common/http/client_impl.h"
 #include "common/http/libcurl.h"
 
+#include <pthread.h>
 #include <stdatomic.h>
 
 struct http_transport {
+    pthread_mutex_t owner;  /* Only the I/O thread waits for it, and holds no other lock then. */
+    bool may_lend;          /* whether other threads may borrow it; constant */
+    int64_t sleep_until_ns; /* when the I/O thread wakes at the latest; INT64_MAX before it runs */
+    int64_t begun_ns;       /* monotonic time at which the last exchange began */
+    int exchanges;          /* number of handles in `multi` */
     CURLM *multi;
     int epoll_fd, wake_fd;
     atomic_bool woken; /* whether `wake_fd` is readable or will be at once */

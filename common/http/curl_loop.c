@@ -13,6 +13,7 @@
 #include "common/base/err.h"
 
 #include <pthread.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
@@ -20,6 +21,10 @@
 
 #define TRANSPORT_EVENTS_MAX   64
 #define TRANSPORT_SLEEP_MS_MAX 60000
+/* For so long after a request the I/O thread sleeps only briefly. It then sees the deadline of the
+ * next one in time, and need not be woken for it. It is longer than the journal's heartbeat
+ * interval, so that an idle replica has no additional wake-ups. */
+#define BRIEF_SLEEP_NS         (100 * VS_NS_PER_MS)
 #define READS_ON_MAX           256 /* before other events are looked for */
 /* Number of idle connections that libcurl keeps: as many as all hosts may have. With its own limit
  * it would close some. */
@@ -141,11 +146,17 @@ void http_transport_run(struct http_transport *t, int64_t until_ns)
     struct epoll_event events[TRANSPORT_EVENTS_MAX];
     int n, running;
 
+    if (t->may_lend && t->begun_ns + BRIEF_SLEEP_NS < until_ns &&
+        t->begun_ns + BRIEF_SLEEP_NS > transport_now_ns())
+        until_ns = t->begun_ns + BRIEF_SLEEP_NS;
     if (t->timer_due_ns < until_ns)
         until_ns = t->timer_due_ns;
     if (!vs_list_empty(&t->unread))
         until_ns = 0;
+    t->sleep_until_ns = until_ns;
+    pthread_mutex_unlock(&t->owner);
     n = epoll_wait(t->epoll_fd, events, TRANSPORT_EVENTS_MAX, sleep_ms(until_ns));
+    pthread_mutex_lock(&t->owner);
     for (int i = 0; i < n; i++)
         transport_event(t, &events[i]);
     if (t->timer_due_ns <= transport_now_ns()) {
@@ -164,7 +175,53 @@ void http_transport_wake(struct http_transport *t)
         VS_ASSERT(write(t->wake_fd, &one, sizeof(one)) == sizeof(one));
 }
 
+/* ---- sending on another thread ---- */
+
+void http_transport_enter(struct http_transport *t)
+{
+    pthread_mutex_lock(&t->owner);
+}
+
+void http_transport_leave(struct http_transport *t)
+{
+    pthread_mutex_unlock(&t->owner);
+}
+
+bool http_transport_borrow(struct http_transport *t, int64_t deadline_ns)
+{
+    if (!t->may_lend || pthread_mutex_trylock(&t->owner) != 0)
+        return false;
+    if (t->sleep_until_ns <= deadline_ns)
+        return true;
+    pthread_mutex_unlock(&t->owner);
+    return false;
+}
+
+void http_transport_give_back(struct http_transport *t)
+{
+    int running = -1;
+
+    if (t->timer_due_ns <= transport_now_ns()) {
+        t->timer_due_ns = INT64_MAX;
+        curl.multi_socket_action(t->multi, CURL_SOCKET_TIMEOUT, 0, &running);
+    }
+    /* An exchange has finished already, or the I/O thread must run earlier than it would. */
+    if (running != t->exchanges || t->timer_due_ns < t->sleep_until_ns ||
+        !vs_list_empty(&t->unread))
+        http_transport_wake(t);
+    pthread_mutex_unlock(&t->owner);
+}
+
 /* ---- start and stop ---- */
+
+/* A TLS library may write without MSG_NOSIGNAL. The I/O thread blocks all signals, but
+ * a thread that borrows the transport may not. */
+static bool sigpipe_is_ignored(void)
+{
+    struct sigaction action;
+
+    return sigaction(SIGPIPE, NULL, &action) == 0 && action.sa_handler == SIG_IGN;
+}
 
 static int transport_open(struct http_transport *t)
 {
@@ -200,7 +257,9 @@ int http_transport_new(struct http_transport **ret)
     t = calloc(1, sizeof(*t));
     if (t == NULL)
         return -ENOMEM;
-    t->timer_due_ns = INT64_MAX;
+    pthread_mutex_init(&t->owner, NULL);
+    t->may_lend = sigpipe_is_ignored();
+    t->timer_due_ns = t->sleep_until_ns = INT64_MAX;
     vs_list_init(&t->unread);
     t->epoll_fd = t->wake_fd = -1;
     e = transport_open(t);
@@ -222,5 +281,6 @@ void http_transport_free(struct http_transport *t)
         close(t->epoll_fd);
     if (t->wake_fd >= 0)
         close(t->wake_fd);
+    pthread_mutex_destroy(&t->owner);
     free(t);
 }

@@ -19,8 +19,10 @@
 #include <string.h>
 
 /* For how long later requests may overtake a prefetch that waits for a connection. */
-#define SOON_DEFER_MS  200
-#define LATER_DEFER_MS 2000
+#define SOON_DEFER_MS   200
+#define LATER_DEFER_MS  2000
+/* The callback verifies and copies so many bytes in about the time of a context switch. */
+#define BRIEF_BYTES_MAX (256u << 10)
 
 struct get_op {
     struct http_op op; /* It must be the first member, see struct http_op. */
@@ -203,6 +205,7 @@ void store_http_get(struct chunk_store *base, struct store_get *g)
                        is_soon ? NODE_PRIORITY_SOON : NODE_PRIORITY_LATER);
         o->op.req.defer_ms = is_soon ? SOON_DEFER_MS : LATER_DEFER_MS;
     }
+    o->op.req.is_done_brief = g->priority == STORE_READ_NOW && g->bytes <= BRIEF_BYTES_MAX;
     http_op_pick(&o->op, "Content-Range", o->content_range, sizeof(o->content_range));
     http_op_pick(&o->op, NODE_HEADER_TABLE, o->table, sizeof(o->table));
     get_send(o, g->offset, g->bytes);

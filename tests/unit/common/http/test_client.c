@@ -3,15 +3,19 @@
 
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/http/client_queue.h"
+#include "common/http/curl_impl.h"
 #include "tests/support/http_rig.h"
 #include "tests/support/own_port.h"
 #include "tests/support/timing.h"
 
 #include <pthread.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -333,9 +337,229 @@ static void a_deferred_request_waits_behind_later_ones(void **state)
         http_call_free(c[i]);
 }
 
+/* ---- silent hosts ---- */
+
+static void answer_unless_hang(struct script_conn *c)
+{
+    while (script_read(c))
+        if (strstr(c->head, "/hang") == NULL)
+            script_say(c, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+}
+
+static bool call_has_slot(struct http_rig *f, const struct http_call *c)
+{
+    bool has_slot;
+
+    pthread_mutex_lock(&f->client->lock);
+    has_slot = c->r.slot != NULL;
+    pthread_mutex_unlock(&f->client->lock);
+    return has_slot;
+}
+
+/* Let so many exchanges time out that the host counts as silent. */
+static void make_silent(struct http_rig *f)
+{
+    for (unsigned i = 0; i < HTTP_SILENT_TIMEOUTS; i++) {
+        struct http_call *c = http_call_new();
+
+        c->r.path = "/hang";
+        http_client_submit(f->host, &c->r);
+        while (!call_has_slot(f, c))
+            usleep(1000);
+        http_host_expire(f->host);
+        http_call_wait(c);
+        assert_int_equal(c->r.status, -ETIMEDOUT);
+        http_call_free(c);
+    }
+}
+
+static void a_silent_host_gets_one_connection_per_interval(void **state)
+{
+    enum { COUNT = 50 };
+    struct http_rig *f = *state;
+    struct http_call *c[COUNT];
+    int64_t began_ns, intervals;
+
+    http_rig_serve_with(f, answer_unless_hang, NULL, COUNT, COUNT + 1);
+    make_silent(f);
+    began_ns = vs_now_ns(&vs_clock_system);
+    for (unsigned i = 0; i < COUNT; i++) {
+        c[i] = http_call_new();
+        c[i]->r.path = "/hang";
+        c[i]->r.timeout_ms = 100;
+        http_client_submit(f->host, &c[i]->r);
+    }
+    for (unsigned i = 0; i < COUNT; i++) {
+        http_call_wait(c[i]);
+        assert_int_equal(c[i]->r.status, -ETIMEDOUT);
+        http_call_free(c[i]);
+    }
+    intervals = (vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS / HTTP_SILENT_PROBE_MS;
+    assert_in_range(http_script_accepted(f->script), 0, HTTP_SILENT_TIMEOUTS + 1 + intervals);
+}
+
+static void one_answer_of_a_silent_host_releases_the_waiting_requests(void **state)
+{
+    enum { COUNT = 1000 }; /* At one per interval they would miss their deadline. */
+    struct http_rig *f = *state;
+    struct http_call *probe = http_call_new(), *c[COUNT];
+
+    http_rig_serve_with(f, answer_unless_hang, NULL, 4, COUNT + 2);
+    make_silent(f);
+    probe->r.path = "/hang";
+    http_client_submit(f->host, &probe->r);
+    while (!call_has_slot(f, probe))
+        usleep(1000);
+    for (unsigned i = 0; i < COUNT; i++) { /* Only the timer of the next probe can send these. */
+        c[i] = http_call_new();
+        http_client_submit(f->host, &c[i]->r);
+    }
+    for (unsigned i = 0; i < COUNT; i++) {
+        http_call_wait(c[i]);
+        assert_int_equal(c[i]->r.status, 0);
+        http_call_free(c[i]);
+    }
+    http_client_cancel(&probe->r);
+    http_call_wait(probe);
+    http_call_free(probe);
+}
+
+/* ---- context switches ---- */
+
+/* Send a request, and say whether that needed a wake-up of the I/O thread. The server does not
+ * respond, so that the thread has no other reason to run. */
+static bool submit_wakes_io_thread(struct http_rig *f, struct http_call *c)
+{
+    struct http_transport *t = f->client->transport;
+    struct http_call *warm = http_call_new();
+    int wake_fd, spy_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    eventfd_t wakes = 0;
+
+    assert_int_equal(http_call_run(f, warm), 0); /* It leaves a connection. */
+    http_call_free(warm);
+    for (wake_fd = -1; wake_fd < 0; usleep(1000)) {
+        pthread_mutex_lock(&t->owner); /* The I/O thread releases it only to sleep. */
+        if (!atomic_load(&t->woken)) {
+            wake_fd = t->wake_fd;
+            t->wake_fd = spy_fd;
+        }
+        pthread_mutex_unlock(&t->owner);
+    }
+    c->r.path = "/hang";
+    http_client_submit(f->host, &c->r);
+    pthread_mutex_lock(&t->owner);
+    t->wake_fd = wake_fd;
+    pthread_mutex_unlock(&t->owner);
+    if (eventfd_read(spy_fd, &wakes) == 0)
+        assert_int_equal(eventfd_write(wake_fd, wakes), 0);
+    close(spy_fd);
+    return wakes > 0;
+}
+
+/* Say whether one of `tries` requests was sent without a wake-up. On a busy machine the I/O thread
+ * may be awake, or have returned to its long sleep, at any single one. */
+static bool is_sent_by_submitter(struct http_rig *f, unsigned tries, size_t send_bytes)
+{
+    static const char payload[64 << 10];
+    bool has_woken = true;
+
+    for (unsigned i = 0; i < tries && has_woken; i++) {
+        struct http_call *c = http_call_new();
+
+        c->r.method = HTTP_PUT;
+        c->r.send = payload;
+        c->r.send_bytes = send_bytes;
+        has_woken = submit_wakes_io_thread(f, c);
+        http_client_cancel(&c->r);
+        http_call_wait(c);
+        http_call_free(c);
+    }
+    return !has_woken;
+}
+
+static void a_submitter_sends_a_short_request_itself(void **state)
+{
+    struct http_rig *f = *state;
+
+    http_rig_serve(f, answer_unless_hang, NULL);
+    assert_true(is_sent_by_submitter(f, 200, 100));
+    assert_false(is_sent_by_submitter(f, 10, 64 << 10));
+}
+
+static void a_request_that_its_submitter_sent_keeps_its_deadline(void **state)
+{
+    struct http_rig *f = *state;
+
+    http_rig_serve(f, answer_unless_hang, NULL);
+    for (unsigned timeout_ms = 10; timeout_ms < 200; timeout_ms += 140) {
+        struct http_call *c = http_call_new();
+        bool has_woken;
+
+        c->r.timeout_ms = timeout_ms;
+        has_woken = submit_wakes_io_thread(f, c);
+        assert_timely(has_woken == (timeout_ms == 10));
+        http_call_wait(c);
+        assert_int_equal(c->r.status, -ETIMEDOUT);
+        http_call_free(c);
+    }
+}
+
+static void only_the_io_thread_sends_if_sigpipe_is_fatal(void **state)
+{
+    struct http_rig *f = *state;
+
+    http_client_stop(f->client);
+    signal(SIGPIPE, SIG_DFL);
+    assert_int_equal(http_client_start(&f->client, f->exec), 0);
+    signal(SIGPIPE, SIG_IGN);
+    http_rig_serve(f, answer_unless_hang, NULL);
+    assert_false(is_sent_by_submitter(f, 10, 100));
+}
+
+static pthread_t callback_thread;
+
+static void on_done_note_thread(struct http_request *r)
+{
+    callback_thread = pthread_self();
+    http_call_done(r);
+}
+
+static bool callback_ran_on_io_thread(struct http_rig *f, bool is_done_brief)
+{
+    struct http_call *c = http_call_new();
+
+    c->r.done = on_done_note_thread;
+    c->r.is_done_brief = is_done_brief;
+    assert_int_equal(http_call_run(f, c), 0);
+    http_call_free(c);
+    return pthread_equal(callback_thread, f->client->thread);
+}
+
+static void a_brief_callback_skips_the_executor_unless_others_wait(void **state)
+{
+    struct http_rig *f = *state;
+    struct http_call *other = http_call_new();
+
+    http_rig_serve(f, answer_unless_hang, NULL);
+    assert_true(callback_ran_on_io_thread(f, true));
+    assert_false(callback_ran_on_io_thread(f, false));
+    other->r.path = "/hang";
+    http_client_submit(f->host, &other->r);
+    assert_false(callback_ran_on_io_thread(f, true));
+    http_client_cancel(&other->r);
+    http_call_wait(other);
+    http_call_free(other);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        RULE(a_silent_host_gets_one_connection_per_interval),
+        RULE(one_answer_of_a_silent_host_releases_the_waiting_requests),
+        RULE(a_submitter_sends_a_short_request_itself),
+        RULE(a_request_that_its_submitter_sent_keeps_its_deadline),
+        RULE(only_the_io_thread_sends_if_sigpipe_is_fatal),
+        RULE(a_brief_callback_skips_the_executor_unless_others_wait),
         RULE(a_deferred_request_waits_behind_later_ones),
         RULE(a_deadline_ends_what_stalls_and_what_drips),
         RULE(a_deadline_counts_while_a_request_waits_for_a_connection),
@@ -352,5 +576,6 @@ int main(void)
         RULE(bad_hosts_are_refused),
     };
 
+    signal(SIGPIPE, SIG_IGN); /* as in the daemons */
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

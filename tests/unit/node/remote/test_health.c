@@ -54,6 +54,19 @@ static void health_is_the_nodes_own_report(void **state)
     assert_int_equal(wait_health(f, ""), STORE_UP);
 }
 
+static void health_requests_keep_their_connection(void **state)
+{
+    struct http_lie_rig *f = *state;
+    unsigned accepted;
+
+    assert_int_equal(wait_health(f, ""), STORE_UP);
+    accepted = http_script_accepted(f->script);
+    for (unsigned i = 0; i < 10; i++)
+        chunk_store_health_wait(f->ss.s, chunk_store_health_ask(f->ss.s),
+                                vs_now_ns(&vs_clock_system) + HANG_NS);
+    assert_int_equal(http_script_accepted(f->script), accepted);
+}
+
 static void a_report_that_is_none_or_of_another_node_is_down(void **state)
 {
     struct http_lie_rig *f = *state;
@@ -173,6 +186,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         RULE(health_is_the_nodes_own_report),
+        RULE(health_requests_keep_their_connection),
         RULE(a_report_that_is_none_or_of_another_node_is_down),
         RULE(a_node_with_much_to_do_is_not_down),
         RULE(a_node_with_a_bucket_has_time_for_as_long_as_it_reports),

@@ -2,9 +2,11 @@
 #include "node/remote/store_http.h"
 
 #include "common/base/err.h"
+#include "common/os/waiter.h"
 #include "node/store/frag_text.h"
 #include "tests/support/http_lie.h"
 
+#include <pthread.h>
 #include <semaphore.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -373,6 +375,51 @@ static void a_stat_that_does_not_fit_is_refused(void **state)
     }
 }
 
+struct noted_get {
+    struct store_get get;
+    struct waiter ended;
+    char thread[16];
+};
+
+static void note_thread(struct store_get *g)
+{
+    struct noted_get *n = vs_container_of(g, struct noted_get, get);
+
+    pthread_getname_np(pthread_self(), n->thread, sizeof(n->thread));
+    waiter_wake(&n->ended);
+}
+
+/* Several tries, because a get that meets a health request goes to the executor. */
+static bool ends_on_io_thread(struct http_lie_rig *f, unsigned tries, enum store_priority priority)
+{
+    static uint8_t dst[FRAG_BLOCK_BYTES];
+
+    for (unsigned i = 0; i < tries; i++) {
+        struct noted_get n = { .get = { .key = sync_key(1),
+                                        .bytes = sizeof(dst),
+                                        .dst = dst,
+                                        .priority = priority,
+                                        .done = note_thread },
+                               .ended = WAITER_INIT };
+
+        chunk_store_get(f->ss.s, &n.get);
+        waiter_wait(&n.ended);
+        assert_int_equal(n.get.status, 0);
+        if (strcmp(n.thread, "http-client") == 0)
+            return true;
+    }
+    return false;
+}
+
+static void a_short_urgent_get_skips_the_executor(void **state)
+{
+    struct http_lie_rig *f = *state;
+
+    http_lie_range(f, 0, FRAG_BLOCK_BYTES);
+    assert_true(ends_on_io_thread(f, 1000, STORE_READ_NOW));
+    assert_false(ends_on_io_thread(f, 10, STORE_READ_SOON));
+}
+
 #define RULE(name) cmocka_unit_test_setup_teardown(name, http_lie_setup, http_lie_teardown)
 
 int main(void)
@@ -389,6 +436,7 @@ int main(void)
         RULE(an_answer_cut_anywhere_is_down),
         RULE(a_get_can_be_cancelled),
         RULE(a_get_can_be_cancelled_between_its_two_requests),
+        RULE(a_short_urgent_get_skips_the_executor),
         RULE(a_stat_that_does_not_fit_is_refused),
     };
 
