@@ -298,6 +298,7 @@ static void a_get_can_be_cancelled_between_its_two_requests(void **state)
                                       .offset = 4 * FRAG_BLOCK_BYTES,
                                       .bytes = sizeof(byte),
                                       .dst = byte,
+                                      .priority = STORE_READ_SOON, /* It needs the executor. */
                                       .done = pending_done } };
         unsigned before = http_lie_requests(f);
 
