@@ -2,7 +2,8 @@
  *
  * Happy path: submit puts a request at the end of its host's queue and wakes the thread; the thread
  * starts it when the host has a slot (a connection's worth of state) to spare, moves bytes, and
- * hands the finished request to the executor.
+ * hands the finished request to the executor. While the thread sleeps, the submitter of a short
+ * request sends it itself, and only the answer wakes the thread.
  * Failure modes: a full queue, a cancel, a deadline and the close of the host are handled alike:
  * the request is taken from its queue or slot and finished with the error code. A request is in
  * exactly one state, so it is finished once:
@@ -18,8 +19,8 @@
  * WAITING and ACTIVE requests are on the list of deadlines too.
  *
  * Lock: one, client->lock, for all of the above. It is not held in a callback, nor in a call of the
- * transport except http_slot_new() and http_transport_wake(). */
-#include "common/http/client_impl.h"
+ * transport except http_slot_new(), http_transport_wake() and http_transport_borrow(). */
+#include "common/http/client_queue.h"
 
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
@@ -27,52 +28,17 @@
 #include "common/base/err.h"
 #include "common/os/thread.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* Time that the rest of an answer has which nobody waits for. Meanwhile its connection is taken. */
-#define REST_MS 2000
+#define REST_MS                 2000
+/* A submitter may hold locks, so it sends only short requests. Under load the I/O thread sends,
+ * because it then handles many requests per wake-up. */
+#define SEND_HERE_IN_FLIGHT_MAX 4
+#define SEND_HERE_BYTES_MAX     (16u << 10)
 
 enum request_state { IDLE, WAITING, ACTIVE, DROPPED, FINISHED };
-
-struct http_client {
-    struct vs_exec *exec; /* runs the callbacks; not owned, and NULL if the I/O thread runs them */
-    struct http_transport *transport;
-    pthread_t thread;
-    pthread_mutex_t lock;
-    pthread_cond_t host_idle; /* signalled when a host has no request left */
-    /* `lock` guards the fields from here on. */
-    struct vs_list hosts; /* struct http_host, linked by `link` */
-    /* struct http_request, linked by `by_deadline`, the earliest deadline first */
-    struct vs_list deadlines;
-    struct vs_list dropped; /* struct http_request, linked by `link` */
-    unsigned hosts_count;
-    bool stopping;
-};
-
-/* As http_slot_begin() takes it. */
-struct host_address {
-    char origin[HTTP_ORIGIN_BYTES_MAX], connect_to[HTTP_ORIGIN_BYTES_MAX];
-};
-
-struct http_host {
-    struct http_client *client;
-    struct vs_list link;
-    char member[HTTP_MEMBER_HOST_BYTES]; /* with TLS: the name in the server's certificate, or "" */
-    /* copy of the configuration, without its texts */
-    struct http_host_config config;
-    /* client->lock guards the fields from here on. */
-    struct host_address address;
-    struct vs_list waiting, active; /* struct http_request, linked by `link` */
-    /* number of submitted requests whose callback has not returned */
-    unsigned in_flight;
-    unsigned rests; /* how many of them were made by request_leave_rest() */
-    unsigned slots_made;
-    struct http_slot **slots_free; /* slots_free_count unused slots; room for connections_max */
-    unsigned slots_free_count;
-    bool closing;
-};
 
 /* ---- finishing requests ---- */
 
@@ -160,6 +126,50 @@ static void waiting_add_locked(struct http_host *h, struct http_request *r)
     vs_list_add_tail(after->next, &r->link);
 }
 
+static bool host_is_silent(const struct http_host *h)
+{
+    return h->timeouts >= HTTP_SILENT_TIMEOUTS;
+}
+
+/* The request has a slot. The caller holds client->lock. */
+static void request_activate_locked(struct http_host *h, struct http_request *r)
+{
+    vs_list_del(&r->link);
+    vs_list_add_tail(&h->active, &r->link);
+    r->state = ACTIVE;
+    if (host_is_silent(h))
+        h->probe_ns = vs_now_ns(&vs_clock_system) + HTTP_SILENT_PROBE_MS * VS_NS_PER_MS;
+}
+
+/* Say whether the thread that submits a request may send it: it is short, nothing waits before it,
+ * and there is an unused slot. The caller holds client->lock. */
+static bool host_may_send_here(const struct http_host *h, const struct http_request *r)
+{
+    return r->state == WAITING && h->waiting.next == h->waiting.prev && h->slots_free_count > 0 &&
+           h->in_flight <= SEND_HERE_IN_FLIGHT_MAX && r->send_bytes <= SEND_HERE_BYTES_MAX &&
+           !r->own_connection && !h->config.foreign && !host_is_silent(h);
+}
+
+/* Send a request with the borrowed transport. The caller holds client->lock, which is released. */
+static void request_send_here(struct http_client *c, struct http_host *h, struct http_request *r)
+{
+    const struct host_address to = h->address;
+    int e;
+
+    r->slot = h->slots_free[--h->slots_free_count];
+    request_activate_locked(h, r);
+    pthread_mutex_unlock(&c->lock);
+    e = http_slot_begin(r->slot, r, to.origin, to.connect_to, h->config.connect_timeout_ms);
+    if (e < 0) {
+        pthread_mutex_lock(&c->lock);
+        h->slots_free[h->slots_free_count++] = vs_take(&r->slot);
+        request_drop_locked(c, r, e);
+        pthread_mutex_unlock(&c->lock);
+        http_transport_wake(c->transport);
+    }
+    http_transport_give_back(c->transport); /* After this call `r` may be freed memory. */
+}
+
 void http_client_submit(struct http_host *h, struct http_request *r)
 {
     struct http_client *c = h->client;
@@ -174,16 +184,23 @@ void http_client_submit(struct http_host *h, struct http_request *r)
     r->body_bytes = 0;
     r->error[0] = '\0';
     r->deadline_ns = vs_now_ns(&vs_clock_system) + (int64_t)r->timeout_ms * VS_NS_PER_MS;
-    VS_LOCK_SCOPE(&c->lock);
+    pthread_mutex_lock(&c->lock);
     r->state = WAITING;
     waiting_add_locked(h, r);
     deadline_add_locked(c, r);
     h->in_flight++;
+    if (r->own_connection)
+        h->probe_ns = 0;
     if (h->closing)
         request_drop_locked(c, r, -ECANCELED);
     else if (h->in_flight - h->rests > h->config.queue_max)
         request_drop_locked(c, r, -EAGAIN);
+    if (host_may_send_here(h, r) && http_transport_borrow(c->transport, r->deadline_ns)) {
+        request_send_here(c, h, r);
+        return;
+    }
     http_transport_wake(c->transport);
+    pthread_mutex_unlock(&c->lock);
 }
 
 void http_client_cancel(struct http_request *r)
@@ -212,6 +229,17 @@ static struct http_slot *host_take_slot_locked(struct http_host *h)
     return s;
 }
 
+/* Return the waiting request whose turn it is, or NULL. A silent host gets the last one, which has
+ * the most time left. The caller holds client->lock. */
+static struct http_request *host_next_locked(struct http_host *h)
+{
+    if (!host_is_silent(h) || vs_list_empty(&h->waiting))
+        return vs_list_first(&h->waiting, struct http_request, link);
+    if (vs_now_ns(&vs_clock_system) < h->probe_ns)
+        return NULL;
+    return vs_container_of(h->waiting.prev, struct http_request, link);
+}
+
 /* Return the next request that may be sent, ACTIVE and with a slot; NULL when there is none. */
 static struct http_request *client_next_to_send(struct http_client *c)
 {
@@ -219,7 +247,7 @@ static struct http_request *client_next_to_send(struct http_client *c)
     VS_LOCK_SCOPE(&c->lock);
 
     vs_list_each (h, &c->hosts, link) {
-        struct http_request *r = vs_list_first(&h->waiting, struct http_request, link);
+        struct http_request *r = host_next_locked(h);
 
         if (r == NULL)
             continue;
@@ -233,9 +261,7 @@ static struct http_request *client_next_to_send(struct http_client *c)
             }
             continue;
         }
-        vs_list_del(&r->link);
-        vs_list_add_tail(&h->active, &r->link);
-        r->state = ACTIVE;
+        request_activate_locked(h, r);
         return r;
     }
     return NULL;
@@ -249,8 +275,13 @@ static void request_settle_locked(struct http_request *r)
 
     vs_list_del(&r->link);
     vs_list_del(&r->by_deadline); /* no effect on a dropped request, which is off this list */
-    if (r->slot != NULL)
+    if (r->slot != NULL) {
         h->slots_free[h->slots_free_count++] = r->slot;
+        if (r->status == -ETIMEDOUT)
+            h->timeouts += !host_is_silent(h);
+        else if (r->status != -ECANCELED)
+            h->timeouts = 0;
+    }
     r->slot = NULL;
     r->state = FINISHED;
 }
@@ -259,11 +290,17 @@ static void request_settle_locked(struct http_request *r)
  * late, and the request keeps the result of the transport. */
 static void client_settle(struct http_client *c, struct http_request *r)
 {
+    bool is_alone;
+
     pthread_mutex_lock(&c->lock);
     VS_ASSERT(r->state == ACTIVE || r->state == DROPPED);
     request_settle_locked(r);
+    is_alone = vs_list_empty(&c->deadlines) && r->host->in_flight == 1;
     pthread_mutex_unlock(&c->lock);
-    request_finish(c, r);
+    if (r->is_done_brief && is_alone && r->status == 0)
+        request_answer(&r->job);
+    else
+        request_finish(c, r);
 }
 
 static void client_send_waiting(struct http_client *c)
@@ -343,7 +380,7 @@ static void client_finish_dropped(struct http_client *c)
         pthread_mutex_unlock(&c->lock);
         if (r == NULL)
             return;
-        /* Only this thread sets and clears `slot`, so no lock is needed. */
+        /* Only the owner of the transport sets and clears `slot`, so no lock is needed. */
         if (r->slot != NULL && !request_leave_rest(c, r))
             http_slot_abort(r->slot);
         pthread_mutex_lock(&c->lock);
@@ -358,9 +395,19 @@ static void client_finish_dropped(struct http_client *c)
  * stopping. */
 static bool client_look_ahead(struct http_client *c, int64_t *ret_until_ns)
 {
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+    struct http_host *h;
     VS_LOCK_SCOPE(&c->lock);
 
     *ret_until_ns = client_expire_locked(c);
+    vs_list_each (h, &c->hosts, link) {
+        /* A probe that is due is sent next, and then the one after it needs a wake-up. */
+        int64_t probe_ns =
+            h->probe_ns > now_ns ? h->probe_ns : now_ns + HTTP_SILENT_PROBE_MS * VS_NS_PER_MS;
+
+        if (host_is_silent(h) && !vs_list_empty(&h->waiting) && probe_ns < *ret_until_ns)
+            *ret_until_ns = probe_ns;
+    }
     if (!vs_list_empty(&c->dropped))
         *ret_until_ns = 0;
     return !c->stopping;
@@ -373,6 +420,7 @@ static void *client_main(void *arg)
     int64_t until_ns;
 
     pthread_setname_np(pthread_self(), "http-client");
+    http_transport_enter(c->transport);
     while (client_look_ahead(c, &until_ns)) {
         client_finish_dropped(c);
         client_send_waiting(c);
@@ -380,101 +428,11 @@ static void *client_main(void *arg)
         while ((r = http_transport_next_done(c->transport)) != NULL)
             client_settle(c, r);
     }
+    http_transport_leave(c->transport);
     return NULL;
 }
 
-/* ---- hosts -------------------------------------------------------------------------------------
- */
-
-/* Accept only a scheme that fits the identity of this process, and a host with or without a port,
- * because libcurl gives a meaning to other parts of a URL. */
-static bool origin_ok(const char *origin, bool is_foreign)
-{
-    const char *host = http_origin_host(origin);
-
-    return host != NULL && strlen(origin) < HTTP_ORIGIN_BYTES_MAX &&
-           (is_foreign || http_origin_is_tls(origin) == (http_identity() != NULL)) &&
-           host[0] != '\0' &&
-           host[strspn(host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                             "0123456789.-_:[]")] == '\0';
-}
-
-/* With TLS the URL names the member, so that the certificate is compared with that and not with an
- * address. */
-static void host_set_origin(struct http_host *h, const char *origin)
-{
-    struct host_address *to = &h->address;
-    const char *port = strrchr(origin, ':');
-
-    if (h->member[0] == '\0') {
-        snprintf(to->origin, sizeof(to->origin), "%s", origin);
-        return;
-    }
-    /* Without the port, libcurl would keep the connections to all members of one machine in one
-     * list, and check each of them for each request. */
-    snprintf(to->origin, sizeof(to->origin), "https://%s%.6s", h->member,
-             strpbrk(port, "/]") == NULL ? port : "");
-    snprintf(to->connect_to, sizeof(to->connect_to), "::%s", http_origin_host(origin));
-}
-
-int http_host_move(struct http_host *h, const char *origin)
-{
-    VS_LOCK_SCOPE(&h->client->lock);
-
-    if (h->config.foreign || !origin_ok(origin, false))
-        return -EINVAL;
-    host_set_origin(h, origin);
-    return 0;
-}
-
-static int client_add_host(struct http_client *c, struct http_host *h)
-{
-    VS_LOCK_SCOPE(&c->lock);
-
-    if (c->hosts_count == HTTP_CLIENT_HOSTS_MAX)
-        return -ENOBUFS;
-    c->hosts_count++;
-    vs_list_add_tail(&c->hosts, &h->link);
-    return 0;
-}
-
-int http_host_open(struct http_host **ret, struct http_client *c,
-                   const struct http_host_config *config)
-{
-    struct http_host *h;
-    int e;
-
-    if (config->connections_max < 1 || config->connections_max > HTTP_CLIENT_CONNECTIONS_MAX ||
-        config->queue_max < 1 || config->queue_max > HTTP_CLIENT_QUEUE_MAX ||
-        config->connect_timeout_ms < 1 || config->connect_timeout_ms > HTTP_CLIENT_TIMEOUT_MS_MAX ||
-        !origin_ok(config->origin, config->foreign))
-        return -EINVAL;
-    h = calloc(1, sizeof(*h));
-    if (h == NULL)
-        return -ENOMEM;
-    h->slots_free = calloc(config->connections_max, sizeof(h->slots_free[0]));
-    if (h->slots_free == NULL) {
-        free(h);
-        return -ENOMEM;
-    }
-    h->client = c;
-    h->config = *config;
-    h->config.origin = h->config.member = NULL;
-    if (!config->foreign && http_origin_is_tls(config->origin))
-        http_member_host(config->member != NULL ? config->member : "member", config->quick,
-                         h->member);
-    host_set_origin(h, config->origin);
-    vs_list_init(&h->waiting);
-    vs_list_init(&h->active);
-    e = client_add_host(c, h);
-    if (e < 0) {
-        free(h->slots_free);
-        free(h);
-        return e;
-    }
-    *ret = h;
-    return 0;
-}
+/* ---- ending all requests of a host ---- */
 
 static void requests_drop_locked(struct http_client *c, struct vs_list *list, int status)
 {
