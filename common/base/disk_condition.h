@@ -18,6 +18,8 @@ struct disk_condition {
     char warning[DISK_WARNING_BYTES]; /* a phrase; "" if there is none, or it was acknowledged */
     unsigned temperature_c;           /* 0: unknown */
     bool has_failed; /* The warning is that the node's only disk reports its own failure. */
+    /* The SMART self-assessment, even if acknowledged. Neither is set if it is unknown. */
+    bool all_pass_smart, any_fails_smart;
 };
 
 #endif

@@ -37,6 +37,8 @@ void disk_condition_to_json(const struct disk_condition *c, struct vs_json *j)
         vs_json_set_u64(j, "temperature_c", c->temperature_c);
     if (c->has_failed)
         vs_json_set_bool(j, "smart_failed", true);
+    if (c->all_pass_smart || c->any_fails_smart)
+        vs_json_set_bool(j, "smart_passed", !c->any_fails_smart);
 }
 
 void disk_condition_from_json(const struct vs_json *j, struct disk_condition *ret)
@@ -51,6 +53,8 @@ void disk_condition_from_json(const struct vs_json *j, struct disk_condition *re
     (void)vs_json_get_u64(j, "temperature_c", &temperature_c);
     ret->temperature_c = temperature_c <= TEMPERATURE_C_MAX ? (unsigned)temperature_c : 0;
     (void)vs_json_get_bool(j, "smart_failed", &ret->has_failed);
+    if (vs_json_get_bool(j, "smart_passed", &ret->all_pass_smart) == 0)
+        ret->any_fails_smart = !ret->all_pass_smart;
 }
 
 void disk_condition_set_drive(const struct disk_condition *c, struct vs_json *message)

@@ -11,7 +11,7 @@
 /* Copy `text`, which may be NULL, without the blanks around it. */
 void disk_label_copy(char *to, size_t cap, const char *text);
 
-/* Set the members device, model, serial, warning, temperature_c and smart_failed of
+/* Set the members device, model, serial, warning, temperature_c, smart_failed and smart_passed of
  * `j`, as far as they are known. */
 void disk_condition_to_json(const struct disk_condition *c, struct vs_json *j);
 /* Read these members. `j` may be NULL. */

@@ -165,11 +165,13 @@ void history_judge(const struct disk_history *h, const struct smart_disk *disks,
     const struct smart_disk *shown = disks;
     enum severity worst = SEVERITY_NONE;
 
-    *ret = (struct disk_condition){ .has_failed = false };
+    *ret = (struct disk_condition){ .all_pass_smart = count > 0 };
     for (const struct smart_disk *d = disks; d < disks + count; d++) {
         char warning[DISK_WARNING_BYTES];
         const enum severity severity = smart_warning(h, d, warning);
 
+        ret->all_pass_smart = ret->all_pass_smart && d->has_passed;
+        ret->any_fails_smart = ret->any_fails_smart || d->has_failed;
         if (severity <= worst)
             continue;
         worst = severity;

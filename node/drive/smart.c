@@ -102,7 +102,7 @@ int smart_disk_parse(struct smart_disk *d, const char *text, size_t len)
 {
     const struct vs_json *nvme;
     uint64_t temperature_c = 0, rpm = 0, nvme_warning = 0;
-    bool has_passed = true;
+    bool has_passed = true, is_assessed;
     struct vs_json *j;
     int r = vs_json_parse(text, len, &j);
 
@@ -118,10 +118,11 @@ int smart_disk_parse(struct smart_disk *d, const char *text, size_t len)
     nvme = vs_json_get(j, "nvme_smart_health_information_log");
     counter_read(&d->sectors[SMART_UNCORRECTABLE], nvme, "media_errors");
     (void)vs_json_get_u64(nvme, "critical_warning", &nvme_warning);
-    (void)vs_json_get_bool(vs_json_get(j, "smart_status"), "passed", &has_passed);
+    is_assessed = vs_json_get_bool(vs_json_get(j, "smart_status"), "passed", &has_passed) == 0;
     (void)vs_json_get_u64(vs_json_get(j, "temperature"), "current", &temperature_c);
     (void)vs_json_get_u64(j, "rotation_rate", &rpm);
     vs_json_free(j);
+    d->has_passed = is_assessed && has_passed;
     /* smartctl calls an NVMe drive failed that is only too hot. */
     d->has_failed = !has_passed && nvme_warning != NVME_WARNS_OF_HEAT;
     d->temperature_c = temperature_c < UINT8_MAX / 2 ? (unsigned)temperature_c : 0;

@@ -23,7 +23,7 @@ struct smart_disk {
     uint64_t sectors[SMART_COUNTERS]; /* or SMART_UNKNOWN */
     unsigned temperature_c;           /* 0: unknown */
     bool is_hot;
-    bool has_failed; /* by its own assessment */
+    bool has_failed, has_passed; /* by its own assessment; neither if that is unknown */
     /* private from here on */
     uint64_t sequence;
     struct text_file_stamp stamp;

@@ -110,6 +110,7 @@ static void acknowledged_heat_and_failure_warn_again_when_they_get_worse(void **
     assert_true(judged(&h, &d, 1, NOW_S).has_failed);
     history_acknowledge(&h, &d, 1);
     assert_false(judged(&h, &d, 1, NOW_S).has_failed);
+    assert_true(judged(&h, &d, 1, NOW_S).any_fails_smart);
     assert_true(warns(&h, &d, ""));
 }
 
@@ -124,6 +125,9 @@ static void of_an_array_only_the_member_at_fault_is_named(void **state)
     history_note_damage(&h, NOW_S, 2, 0, 1);
     c = judged(&h, d, 2, NOW_S);
     assert_true(c.warning[0] != '\0' && c.serial[0] == '\0');
+    d[0].has_passed = true;
+    assert_true(judged(&h, d, 1, NOW_S).all_pass_smart);
+    assert_false(judged(&h, d, 2, NOW_S).all_pass_smart || judged(&h, d, 0, NOW_S).all_pass_smart);
     d[1].has_failed = true;
     c = judged(&h, d, 2, NOW_S);
     assert_string_equal(c.serial, "B");

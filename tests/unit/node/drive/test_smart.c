@@ -58,6 +58,7 @@ static void a_sas_drive_is_read_by_its_logs(void **state)
     assert_int_equal(d.sectors[SMART_PENDING], 1);
     assert_int_equal(d.sectors[SMART_UNCORRECTABLE], 5);
     assert_false(d.has_failed || d.is_hot);
+    assert_true(d.has_passed);
 }
 
 static void an_nvme_drive_that_is_only_hot_has_not_failed(void **state)
@@ -81,7 +82,7 @@ static void no_response_is_unknown_and_never_failing(void **state)
 
     (void)state;
     assert_true(smart_disk_parse(&d, "{\"smart_status\":{\"passed\":false", 31) < 0);
-    assert_false(d.has_failed || d.is_hot);
+    assert_false(d.has_failed || d.has_passed || d.is_hot);
     for (unsigned c = 0; c < SMART_COUNTERS; c++)
         assert_int_equal(d.sectors[c], SMART_UNKNOWN);
 }
