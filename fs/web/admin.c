@@ -4,7 +4,7 @@
  *   POST /api/scrub[?node=n1]   start a scrub
  *   POST /api/drill?seconds=30  start a drill with simulated faults; GET returns its state
  *   POST /api/check             the same for `vstackfs fsck`
- *   GET /api/disks              the mounted file systems that are empty
+ *   GET /api/disks              the mounted file systems that are empty, and this machine's names
  *   POST /api/node?action=      `vstackfs node ACTION`, with `node`, `disk` or both
  *   GET /api/trash[?path=]      list the trash
  *   POST /api/restore?path=     restore from it
@@ -22,6 +22,8 @@
 #include "fs/mount/trash/request.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
+#include <ifaddrs.h>
+#include <netdb.h>
 #include <signal.h>
 #include <spawn.h>
 #include <string.h>
@@ -323,6 +325,30 @@ static bool is_offered(const char *path)
     return is_found;
 }
 
+/* Return the host name and the addresses of this machine, by which the page knows its nodes. */
+static struct vs_json *own_hosts(void)
+{
+    struct vs_json *list = vs_json_array();
+    struct ifaddrs *all;
+    char host[NI_MAXHOST] = "";
+
+    if (gethostname(host, sizeof(host) - 1) == 0)
+        vs_json_add_text(list, host);
+    if (getifaddrs(&all) < 0)
+        return list;
+    for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+        const int family = a->ifa_addr != NULL ? a->ifa_addr->sa_family : AF_UNSPEC;
+        const socklen_t len =
+            family == AF_INET ? sizeof(struct sockaddr_in) : sizeof(struct sockaddr_in6);
+
+        if ((family == AF_INET || family == AF_INET6) &&
+            getnameinfo(a->ifa_addr, len, host, sizeof(host), NULL, 0, NI_NUMERICHOST) == 0)
+            vs_json_add_text(list, host);
+    }
+    freeifaddrs(all);
+    return list;
+}
+
 static void disks_answer(struct web *w, struct http_req *q)
 {
     struct vs_json *j;
@@ -331,6 +357,7 @@ static void disks_answer(struct web *w, struct http_req *q)
         return;
     j = vs_json_object();
     vs_json_set(j, "disks", empty_disks());
+    vs_json_set(j, "hosts", own_hosts());
     http_reply_header(q, "Cache-Control", "no-store");
     http_reply_json(q, 200, j);
 }

@@ -105,6 +105,7 @@ def drain(b):
     form_opens(b, "Drain n6?")
     confirm(b)
     shows(b, row(6) + " .state", "draining")
+    shows(b, ".advice", "” beside n6")
     press(b, action("undrain", "n6"))
     form_opens(b, "Stop draining n6?")
     confirm(b)
@@ -114,7 +115,7 @@ def drain(b):
 def dead_disk(b):
     place = node("n3")["data"]
     os.kill(N3, signal.SIGKILL)
-    shows(b, ".advice", f"n3 ({place}) is down.")
+    shows(b, ".advice", f"n3 ({place}) is down. If its disk has failed, press “Replace” beside it.")
     shows(b, row(3) + " .state", "down")
     text = b.run("return document.querySelector(arguments[0]).innerHTML", row(3))
     check("a dead disk has no space, and an error", text,

@@ -9,50 +9,57 @@ import sys
 
 from browser import Browser
 from web_check import check
-from web_forms import confirm, form_opens, inspect, press, screen, shows
+from web_forms import choose_disk, confirm, form_opens, inspect, press, screen, shows
 
 URL, WORK = sys.argv[1], os.environ["WORK"]
 
 
-def look(b, name):
-    for width, suffix in ((390, "-390"), (1280, "")):
-        screen(b, width, 900)
+def look(b, name, desktop_height=600):
+    for width, height, suffix in ((390, 800, "-390"), (1280, desktop_height, "")):
+        screen(b, width, height)
         inspect(b, name + suffix)
 
 
-def choose(b, action, title, disk):
-    press(b, f'[data-action="{action}"]')
-    form_opens(b, title)
-    b.click(f'dialog.form [value="{WORK}/{disk}"]')
+def row(n):
+    return f"#disks tbody tr:nth-child({n})"
 
 
 def replace(b):
     b.open(f"{URL}#live")
     shows(b, ".advice", "press “Replace” beside n3")
-    look(b, "disk-failed")
+    text = b.run("return document.querySelector('#live').innerText")
+    check("a command instead of a button", text, "vstackfs " not in text and " --" not in text)
+    look(b, "disk-failed", 1300)
     press(b, '[data-action="check"]')
     shows(b, "#check", "\nFamily/Wedding.mp4: at risk")
-    choose(b, "replace", "Replace n3", "new")
-    look(b, "disk-replace")
+    choose_disk(b, '[data-action="replace"]', "Replace n3", "new")
+    look(b, "disk-replace", 700)
     confirm(b)
     shows(b, "#notice", "n3 is now empty")
     b.wait("return document.querySelector('.advice').dataset.state === 'ok'")
-    look(b, "disk-replaced")
-    choose(b, "add", "Add a disk", "spare")
+    check("the dot lags behind", "", b.run("return document.querySelector('#health').dataset.state === 'ok'"))
+    smart(b)
+    look(b, "disk-replaced", 1300)
+    choose_disk(b, '[data-action="add"]', "Add a disk", "spare")
     check("a disk in use is offered", "",
           not b.run("return document.querySelector(arguments[0])", f'[value="{WORK}/new"]'))
     confirm(b)
     shows(b, "#disks h3", "6 of 6 up")
+    shows(b, row(6), "SMART: unknown")
 
 
-def details(b):
-    """Loop devices have no SMART data, and nothing here takes long, so the page's code gets these facts directly."""
-    text = b.run("""return Promise.all([import('/disks.js'), fetch('/api/live').then((r) => r.json())])
-        .then(([page, {nodes}]) => page.diskCard([{...nodes[0], state: 'draining', fragments: 5, model: 'WD80',
-          serial: 'S1', temperature_c: 41, smart_failed: true,
-          scrub_percent: 3, scrub_left_s: 10800}], true, 600).textContent)""")
-    for part in ("WD80, serial S1", "41 °C, SMART: failed", "3 %, about 3 hours left", "about 10 minutes left"):
-        check(part, text, part in text)
+def smart(b):
+    """Only the disk of n3 has SMART data."""
+    shows(b, row(3), "Test 1G, serial SN-new, loop")
+    shows(b, row(3), "35 °C, SMART: passed")
+
+
+def scrub(b):
+    press(b, '[data-action="scrub"][data-node="n1"]')
+    form_opens(b, "Scrub n1?")
+    confirm(b)
+    b.wait(r"return /scrubbing: \d+ %, about \d+ \w+ left/.test(document.querySelector(arguments[0]).innerText)",
+           row(1))
 
 
 def restore(b):
@@ -70,13 +77,15 @@ def restore(b):
     shows(b, "#trash .inside", "Birthday.mp4")
     look(b, "folder-trash")
     press(b, '[aria-label="Restore Family"]')
-    shows(b, "#notice", "Restored 4 items.")
+    shows(b, "#notice", "Restored “Family”.")
     press(b, "#go-library")
     b.wait("return document.images.length === 2 && [...document.images].every((image) => image.naturalWidth)")
+    check("cropped posters", "",
+          b.run("return [...document.images].every((image) => getComputedStyle(image).objectFit === 'contain')"))
     look(b, "folder-restored")
 
 
 with Browser(1280, 900) as browser:
-    for step in (replace, details, restore):
+    for step in (replace, scrub, restore):
         step(browser)
     check("the console has errors", browser.console(), not browser.console())

@@ -43,6 +43,12 @@ def confirm(b):
     form_closes(b)
 
 
+def choose_disk(b, button, title, name):
+    press(b, button)
+    form_opens(b, title)
+    b.click(f'dialog.form [value="{os.environ["WORK"]}/{name}"]')
+
+
 def screen(b, width, height=800):
     """A phone is also in dark mode."""
     b.cdp("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=width < 600)

@@ -7,9 +7,11 @@
 import os
 import subprocess
 import sys
+import tarfile
 import time
 
 from browser import Browser
+from timing import HANG_S
 from web_check import check, check_readable
 from web_forms import (BACKSPACE, DELETE, ENTER, ESCAPE, F2, RIGHT, TAB, confirm, form_closes, form_opens, inspect,
                        press, screen, shows, tab_to)
@@ -176,9 +178,9 @@ def restore(b):
     shows(b, "#trash", "Zoo.mp4")
     shows(b, "#trash", "Folder with 1 file")
     inspect(b, "trash-390")
-    for name, result in (("Series", "2 items"), ("Best & #1/Café.mkv", "“Best & #1/Café.mkv”")):
+    for name in ("Series", "Best & #1/Café.mkv"):
         press(b, f'[aria-label="Restore {name}"]')
-        shows(b, "#notice", f"Restored {result}.")
+        shows(b, "#notice", f"Restored “{name}”.")
         b.wait("return !document.querySelector(arguments[0])", f'[aria-label="Restore {name}"]')
     has("Series/Pilot.mp4", "Best & #1/Caf\udce9.mkv")
     press(b, "#go-library")
@@ -264,8 +266,25 @@ def name_clash(b):
     holds("Notes/a.txt", "first")
 
 
+def download_folder(b):
+    b.cdp("Browser.setDownloadBehavior", behavior="allow", downloadPath=WORK)
+    press(b, "#download-folder")
+    end = time.monotonic() + HANG_S
+    while not os.path.exists(f"{WORK}/Notes.tar") or os.path.getsize(f"{WORK}/Notes.tar") == 0:
+        check("the folder is downloaded", os.listdir(WORK), time.monotonic() < end)
+        time.sleep(0.05)
+    with tarfile.open(f"{WORK}/Notes.tar") as archive:
+        check("the archive", archive.getnames(), archive.extractfile("Notes/a.txt").read() == b"first")
+
+
 def trash_administration(b):
     press(b, "#go-trash")
+    press(b, "#undo")
+    form_opens(b, "Undo changes in the whole library")
+    shows(b, "dialog.form", "This makes ")
+    b.keys(ESCAPE)
+    form_closes(b)
+    check("a preview changes nothing", "", not os.path.exists(f"{MNT}/Zoo.mp4"))
     press(b, "#empty")
     form_opens(b, "Empty the trash?")
     confirm(b)
@@ -331,7 +350,7 @@ with Browser(1280, 800) as browser:
         step(browser)
     screen(browser, 390)
     for step in (new_folder, rename, move, redundancy, delete, restore, photos, long_folder, name_clash,
-                 trash_administration, accounts, expired_session):
+                 download_folder, trash_administration, accounts, expired_session):
         step(browser)
     errors = [line for line in browser.console() if "Failed to load resource" not in line]
     check("the console has errors", errors, not errors)

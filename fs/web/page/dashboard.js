@@ -15,6 +15,8 @@ let timer = 0;
 let turn = 0; // Only the latest refresh is shown.
 let isVisible = false;
 let manages = false;
+/** @type {import("./disks.js").Disk[]} */
+let disks = [];
 let past = { at: -Infinity, samples: [] };
 
 /** @param {Report} stream */
@@ -79,7 +81,7 @@ function repair(status) {
     ["Waiting", r.chunks_waiting],
     ["Repaired", r.chunks_healed],
     ["Written", r.written_bytes ? bytes(r.written_bytes) : null],
-    ["Outlook", r.outlook],
+    ["Outlook", r.outlook && withButtons(r.outlook)],
     ["Bad fragments found", status.bad_fragments],
   ]));
 }
@@ -120,8 +122,11 @@ function outline(value) {
 function banner(status) {
   const list = (/** @type {string[]} */ lines) => make("ul", {}, ...lines.map((textContent) => make("li", { textContent })));
   const lost = status.lost_files ?? [];
+  // Who cannot manage has no buttons, and needs the commands.
+  const [advice, warning] = [status.advice ?? "", status.space?.warning ?? ""].map((text) => (manages ? withButtons(text) : text));
   return make("div", { className: "advice", dataset: { state: status.state } },
-    make("strong", { textContent: status.state }), " ", withButtons(status.advice ?? ""), list(diskProblems(status.nodes ?? [])),
+    make("strong", { textContent: status.state }), " ", advice,
+    make("ul", {}, ...diskProblems(status.nodes ?? [], manages, advice), warning ? make("li", { textContent: `${warning}.` }) : null),
     lost.length ? make("h3", { textContent: "Files that cannot be read completely" }) : null, list(lost),
     status.lost_files_count > lost.length ? make("p", { textContent: `and ${status.lost_files_count - lost.length} more; “Check all files” lists them.` }) : null);
 }
@@ -155,9 +160,11 @@ async function build() {
   const [status, inbox, samples, drill, check] = await Promise.all([ask("/api/live"), ask("/api/inbox").catch(() => ({})),
     recentSamples(), ...["/api/drill", "/api/check"].map((url) => (manages ? ask(url).catch(() => null) : null))]);
   for (const file of check?.report?.files ?? []) file.path = file.path.replace(`${status.mountpoint}/`, "");
+  disks = status.nodes ?? [];
+  showHealth(status.state);
   return make("div", {}, banner(status),
     make("div", { className: "cards" }, ...charts(samples)),
-    streams(status), diskCard(status.nodes ?? [], manages, status.repair?.seconds_left), maintenanceCard(drill, check, manages),
+    streams(status), diskCard(disks, manages, status.repair?.seconds_left), maintenanceCard(drill, check, manages),
     make("div", { className: "cards" }, reads(status.reads ?? {}), uploads(inbox), repair(status), space(status)),
     make("div", {}, status.metas?.length ? replicas(status.metas) : null),
     make("details", {}, make("summary", { textContent: "All metrics" }), outline(status)));
@@ -175,7 +182,7 @@ async function refresh() {
 
 live.addEventListener("click", async ({ target }) => {
   if (!(target instanceof HTMLElement) || !target.dataset.action) return;
-  announce(withButtons(await runAction(target.dataset.action, target.dataset.node ?? "")));
+  announce(withButtons(await runAction(target.dataset.action, target.dataset.node ?? "", disks)));
   if (byId("notice").textContent) byId("notice").scrollIntoView({ block: "nearest" });
   refresh();
 });
@@ -196,13 +203,14 @@ export function hideLive() {
   clearTimeout(timer);
 }
 
-/** Keep a dot in the color of the mount's state.
- * @param {HTMLElement} dot */
-export async function watchHealth(dot) {
-  if (!document.hidden) {
-    const state = await ask("/api/live").then((status) => status.state, () => "down");
-    dot.dataset.state = state;
-    dot.setAttribute("aria-label", `state: ${state}`);
-  }
-  setTimeout(watchHealth, HEALTH_PAUSE_MS, dot);
+/** @param {string} state */
+function showHealth(state) {
+  byId("health").dataset.state = state;
+  byId("health").setAttribute("aria-label", `state: ${state}`);
+}
+
+/** Keep the dot beside “Live” in the color of the mount's state. */
+export async function watchHealth() {
+  if (!document.hidden) showHealth(await ask("/api/live").then((status) => status.state, () => "down"));
+  setTimeout(watchHealth, HEALTH_PAUSE_MS);
 }

@@ -5,7 +5,8 @@ import { ask, bytes, card, count, make } from "./text.js";
 /** @typedef {{id: string, state: string, path: string, data?: string, why?: string, bucket?: boolean, full?: boolean,
  *   hung?: boolean, fragments: number, free_bytes: number, total_bytes: number, corrupt_records: number,
  *   scrub_percent?: number, scrub_paused?: boolean, verified_s?: number, latency_us?: number, score?: number, in_flight?: number,
- *   scrub_left_s?: number, device?: string, model?: string, serial?: string, temperature_c?: number, warning?: string, smart_failed?: boolean}} Disk */
+ *   scrub_left_s?: number, device?: string, model?: string, serial?: string, temperature_c?: number, warning?: string,
+ *   smart_failed?: boolean, smart_passed?: boolean}} Disk */
 /** @typedef {{state: string, error?: string, report?: {passed: boolean, faults: string[], reads_failed: number,
  *   rebuilt_bytes: number}}} Drill */
 
@@ -48,10 +49,12 @@ const stateOf = (/** @type {Disk} */ disk) =>
 const placeOf = (/** @type {Disk} */ disk) => disk.data ?? disk.path;
 const small = (/** @type {string} */ textContent) => make("small", { textContent });
 
-/** One sentence for each disk that needs attention.
- * @param {Disk[]} disks */
-export const diskProblems = (disks) => disks.filter((disk) => stateOf(disk) !== "up").map((disk) =>
-  `${disk.id} (${placeOf(disk)}${machineOf(disk) === "This machine" ? "" : ` on ${machineOf(disk)}`}) is ${stateOf(disk).replace("readonly", "read-only")}.`);
+/** Nodes of older versions report only `smart_failed`.
+ * @param {Disk} disk */
+function smartText(disk) {
+  if (disk.smart_failed || disk.smart_passed === false) return "SMART: failed";
+  return disk.smart_passed ? "SMART: passed" : disk.bucket || disk.state === "down" ? "" : "SMART: unknown";
+}
 
 /** The dashboard passes clicks on these to runAction().
  * @param {string} text
@@ -59,6 +62,18 @@ export const diskProblems = (disks) => disks.filter((disk) => stateOf(disk) !== 
  * @param {string} [node] */
 const actionButton = (text, action, node = "") => make("button",
   { type: "button", className: "button", textContent: text, dataset: { action, node }, attributes: { "aria-label": `${text} ${node}`.trim() } });
+
+/** One item for each disk that needs attention. It repeats “Replace”, because the table is far below.
+ * @param {Disk[]} disks
+ * @param {boolean} manages
+ * @param {string} advice what the banner says already */
+export const diskProblems = (disks, manages, advice) => disks.filter((disk) => stateOf(disk) !== "up").map((disk) => {
+  const offers = manages && !disk.bucket && !["full", "draining"].includes(stateOf(disk));
+  return make("li", {},
+    `${disk.id} (${placeOf(disk)}${machineOf(disk) === "This machine" ? "" : ` on ${machineOf(disk)}`}) is ${stateOf(disk).replace("readonly", "read-only")}. `,
+    offers && stateOf(disk) !== "failing" && !advice.includes("“Replace”") ? "If its disk has failed, press “Replace” beside it. " : null,
+    offers ? actionButton("Replace", "replace", disk.id) : null);
+});
 
 /** @param {Disk} disk
  * @param {boolean} manages
@@ -72,7 +87,7 @@ function row(disk, manages, repairLeftS) {
   const cells = [
     make("span", {}, make("strong", { textContent: disk.id }), small(placeOf(disk)),
       small(joined(disk.model, disk.serial && `serial ${disk.serial}`, disk.device)),
-      small(joined(disk.temperature_c && `${disk.temperature_c} °C`, disk.smart_failed && "SMART: failed"))),
+      small(joined(disk.temperature_c && `${disk.temperature_c} °C`, smartText(disk)))),
     make("span", { className: "state", dataset: { state: stateOf(disk) }, textContent: stateOf(disk) }),
     isDown || !Number(disk.total_bytes) ? "–"
       : make("span", {}, meter(used, disk.total_bytes, `${bytes(used)} of ${bytes(disk.total_bytes)} used`),
@@ -127,18 +142,43 @@ function checkResult(check) {
     files.length > CHECK_ROWS ? make("p", { textContent: `and ${files.length - CHECK_ROWS} more` }) : null);
 }
 
-/** Add a disk, or put it in the place of `node`. Resolves to a sentence about the result, or "".
- * @param {string} node */
-async function chooseDisk(node) {
-  /** @type {{path: string, device: string, free_bytes: number}[]} */
-  const disks = (await ask("/api/disks")).disks;
-  if (disks.length === 0) return "The server has no mounted, empty disk. Connect one, format it and mount it; then try again.";
-  const choice = make("select", {}, ...disks.map((disk) => new Option(`${bytes(disk.free_bytes)}, ${disk.device}, at ${disk.path}`, disk.path)));
+/** @param {Disk} disk
+ * @param {string[]} hosts the names and addresses of the server */
+function isOnServer(disk, hosts) {
+  const name = (/** @type {string} */ host) => host.toLowerCase().replace(/[[\]]/g, "").replace(/^([a-z][^.]*)\..*/, "$1");
+  return ["This machine", "Object storage"].includes(machineOf(disk)) || hosts.some((host) => name(host) === name(machineOf(disk)));
+}
+
+/** Add a disk, or put it in the place of `old`. Resolves to a sentence about the result, or "".
+ * @param {Disk | undefined} old
+ * @param {Disk[]} all */
+async function chooseDisk(old, all) {
+  /** @type {{disks: {path: string, device: string, free_bytes: number}[], hosts: string[]}} */
+  const { disks, hosts } = await ask("/api/disks");
+  if (old && !isOnServer(old, hosts)) {
+    return `${old.id} is in the machine ${machineOf(old)}, and this page can use only the disks of its own server. Mount an empty disk on ${
+      machineOf(old)}, and press “Replace” on that machine's page. If it has no page, run there: vstackfs node replace ${old.id} DIRECTORY`;
+  }
+  const elsewhere = old || all.every((disk) => isOnServer(disk, hosts)) ? ""
+    : " To add a disk to another machine, use that machine's page, or run there: vstackfs node add DIRECTORY";
+  if (disks.length === 0) return `The server has no mounted, empty disk. Connect one, format it and mount it; then try again.${elsewhere}`;
+  // A disk that still works is drained, so that its data never loses redundancy.
+  const drains = old && ["up", "draining"].includes(old.state) && Number(old.fragments) > 0;
+  const node = encodeURIComponent(old?.id ?? "");
+  const choice = make("select", {}, ...disks.map((disk) => new Option(`${bytes(disk.free_bytes)}, ${disk.device}`, disk.path)));
+  const place = make("p", { className: "place" }); // The menu is too narrow for a long path.
+  choice.onchange = () => { place.textContent = `Mounted at ${choice.value}`; };
+  choice.onchange();
   let result = "";
-  await showForm({ title: node ? `Replace ${node}` : "Add a disk", verb: node ? "Replace" : "Add", content: [make("label", {}, "Empty disk", choice),
-    node ? `The data of ${node} is rebuilt on this disk from the others. If ${node} was only unplugged, plug it in again instead.` : "New videos use it at once."],
+  await showForm({ title: old ? `Replace ${old.id}` : "Add a disk", verb: old ? "Replace" : "Add", content: [make("label", {}, "Empty disk", choice), place,
+    !old ? `New videos use it at once.${elsewhere}`
+      : drains ? `This disk is added, and the data of ${old.id} moves to the other disks. Leave ${old.id} connected until it is empty.`
+        : `The data of ${old.id} is rebuilt on this disk from the others. If ${old.id} was only unplugged, plug it in again instead.`],
   async submit() {
-    result = (await post(`/api/node?action=${node ? "replace" : "add"}&node=${encodeURIComponent(node)}&disk=${encodeURIComponent(choice.value)}`)).message;
+    result ||= (await post(`/api/node?action=${old && !drains ? "replace" : "add"}&node=${node}&disk=${encodeURIComponent(choice.value)}`)).message;
+    if (!drains) return;
+    await post(`/api/drain?node=${node}`);
+    result += `. ${old.id} is being drained; when it is empty, press “Remove” beside it.`;
   } });
   return result;
 }
@@ -155,11 +195,12 @@ export function maintenanceCard(drill, check, manages) {
 
 /** Ask for confirmation, and run the action of a button. Resolves to a sentence about the result, or "".
  * @param {string} action
- * @param {string} node */
-export async function runAction(action, node) {
+ * @param {string} node
+ * @param {Disk[]} disks */
+export async function runAction(action, node, disks) {
   const query = node ? `node=${encodeURIComponent(node)}` : "";
   let result = "";
-  if (action === "add" || action === "replace") return chooseDisk(node).catch(messageOf);
+  if (action === "add" || action === "replace") return chooseDisk(disks.find(({ id }) => id === node), disks).catch(messageOf);
   if (action === "check") return post("/api/check").then(() => "", messageOf);
   if (action === "remove" || action === "acknowledge") {
     const removes = action === "remove";

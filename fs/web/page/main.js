@@ -87,7 +87,7 @@ for (const element of document.querySelectorAll("[data-needs]")) element.hidden 
 document.getElementById("go-trash").hidden = !me.manages;
 setRights({ createsFolders: may("upload"), manages: Boolean(me.manages) });
 if (may("upload")) mountUploads(document.getElementById("upload"), currentFolder, Boolean(me.manages));
-if (may("administer")) watchHealth(document.getElementById("health"));
+if (may("administer")) watchHealth();
 if (me.name) {
   signOut.hidden = document.getElementById("go-account").hidden = false;
   signOut.title = `You are ${me.name}`;

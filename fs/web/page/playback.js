@@ -1,6 +1,7 @@
 // Plays one video: tries the methods that tracks.js finds, best first, and shows the controls below the picture. If
 // none works, it says why and offers another player.
 import { externalPanel } from "./external.js";
+import { withButtons } from "./forms.js";
 import { offerNext } from "./next.js";
 import { decodePath, encodePath } from "./path.js";
 import { recall, remember, savedPosition, savePosition } from "./position.js";
@@ -64,7 +65,7 @@ export class Playback {
 
   /** @param {string} text */
   #say(text) {
-    this.#note.textContent = text;
+    this.#note.textContent = withButtons(text);
     this.#note.hidden = !text;
   }
 

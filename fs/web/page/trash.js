@@ -16,7 +16,7 @@ async function restore(path) {
     /** @type {{changes: {path: string, path_hex?: string, error?: string}[]}} */
     const { changes } = await post(`/api/restore?path=${encodePath(path)}`);
     const failed = changes.filter((change) => change.error);
-    const what = changes.length === 1 ? `“${readable(exactPath(/** @type {Item} */ (changes[0])))}”` : count(changes.length, "item");
+    const what = `“${readable(changes.length === 1 ? exactPath(/** @type {Item} */ (changes[0])) : path)}”`;
     announce(failed.length ? `${count(failed.length, "item")} could not be restored. ${failed[0].path}: ${withButtons(failed[0].error ?? "")}.` : `Restored ${what}.`);
   } catch (error) {
     announce(messageOf(error));

@@ -238,7 +238,7 @@ export function mountUploads(element, currentFolder, mayReplace) {
     if (answer.note) upload.row.dataset.note = "";
     const done = list.querySelectorAll('[data-state="stored"]');
     if (done.length > ROWS_DONE_MAX) done[0].remove();
-    announce(answer.state === "stored" ? `${count(stored, "file")} uploaded.` : `${upload.path}: ${answer.note}`);
+    announce(answer.state === "stored" ? `${count(stored, "file")} uploaded.` : `${upload.path}: ${withButtons(answer.note ?? "")}`);
     if (waiting.length === 0 && !list.querySelector('li:not([data-state="stored"]), [data-note]')) panel.open = false;
     if (running === 0 && waiting.length === 0) dispatchEvent(new Event("library-changed"));
   }
@@ -292,7 +292,7 @@ export function mountUploads(element, currentFolder, mayReplace) {
       } else {
         upload.row.dataset.state = "refused";
         offer(upload, error.message, "Try again");
-        announce(`${upload.path}: ${error.message}`);
+        announce(`${upload.path}: ${messageOf(error)}`);
         panel.open = true;
       }
     }

@@ -11,7 +11,7 @@ const TIMES_MAX = 50;
 const BURST_S = 60; // In a folder, changes that are this close together are offered as one.
 const AGES = [[600, "10 minutes ago"], [3600, "An hour ago"], [86400, "A day ago"]];
 /** @type {Record<string, string>} */
-const VERBS = { restore: "Restore", remove: "Move to the trash", rename: "Rename back to", revert: "Revert the content of" };
+const VERBS = { restore: "Restore", remove: "Delete", rename: "Rename back to", revert: "Revert the content of" };
 
 export const exactPath = (/** @type {Item | Change} */ item) => (item.path_hex ? decodePath(item.path_hex.replace(/../g, "%$&")) : item.path);
 

@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# The disks of a cluster in a real Chromium: a dead one and a failing one are replaced, another is added, and the page
+# says what to do about a disk of another machine. It shows SMART data, and the time left of a repair and a drain.
+. "$(dirname "$0")/../cluster_lib.sh"
+. "$(dirname "$0")/../smart_lib.sh"
+
+export PYTHONPATH=$ROOT/tests/e2e MNT WORK DATA VSTACKFS VSTACK_NODE
+missing=$(python3 -c 'import browser; print(browser.missing() or "")')
+[ -z "$missing" ] || skip "there is no $missing"
+
+eval "cluster_$(declare -f at_exit)"
+at_exit() {
+    cluster_at_exit
+    unmount_small_disks "$WORK"/{new,spare,third}
+}
+
+for disk in new spare third; do smart_disk "$WORK/$disk"; done
+cl_up --nodes 6 --metas 1 --allow-faults --repair-after 3600
+make_bytes "$WORK/archive" $((32 * CHUNK)) # With slow nodes, its repair lasts long enough to be seen.
+cp "$WORK/archive" "$MNT/archive"
+"$VSTACKFS" web "$MNT" --listen 127.0.0.1:0 --web-manage >"$WORK/ready" &
+web=$!
+await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready"
+cl_kill9 n3
+python3 "$ROOT/tests/e2e/web_cluster_disks.py" "http://$(sed 's/.* //' "$WORK/ready")/"
+same "$WORK/archive" "$MNT/archive"
+kill "$web"
+await "$PATIENCE_S" process_gone "$web"
+cl_down
