@@ -307,7 +307,7 @@ test-unit: $(TEST_PROGRAMS) ## unit and contract tests (FOLDER=node: of that fol
 	@$(RUN_TESTS) $^
 
 screenshots: $(BUILT_PROGRAMS) ## those of the web page in docs/, made by its test
-	@for page in web_page web_library web_dashboard web_playback web_meta; do CASE_DIR=$$(mktemp -d /tmp/vstack-XXX) SHOTS=$(CURDIR)/docs bash tests/e2e/cases/$$page.sh || exit 1; done
+	@for page in web_page web_library web_dashboard web_playback web_meta web_disks; do CASE_DIR=$$(mktemp -d /tmp/vstack-XXX) SHOTS=$(CURDIR)/docs bash tests/e2e/cases/$$page.sh || exit 1; done
 
 test-e2e: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the cases on a real mount (CASE=word: those with it in their name)
 	@$(RUN_TESTS) $(chosen_cases)

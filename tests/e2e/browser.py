@@ -37,7 +37,7 @@ def missing():
 
 
 class Browser:
-    def __init__(self, width=1280, height=900, dark=False):
+    def __init__(self, width=1280, height=900, dark=False, arguments=()):
         self.log, self.session = [], None
         self.profile = tempfile.mkdtemp(prefix="browser-")
         self.driver = subprocess.Popen(
@@ -55,7 +55,7 @@ class Browser:
                          "--force-effective-connection-type=4G",  # Loopback alone counts as slow.
                          "--autoplay-policy=no-user-gesture-required",
                          "--hide-scrollbars", f"--window-size={width},{height}"]
-                + (["--force-dark-mode"] if dark else []),
+                + (["--force-dark-mode"] if dark else []) + list(arguments),
             }
             made = self.ask("POST", "", {"capabilities": {"alwaysMatch": {
                 "timeouts": {"script": 1000 * HANG_S, "pageLoad": 1000 * HANG_S},

@@ -135,6 +135,7 @@ def subtitles(b):
     b.run(V + "v.pause(); v.currentTime = 1")
     cue(b, "Russian (SRT file)", "Привет, как твои дела?")
     cue(b, "SRT file", "Où est le café ?")
+    cue(b, "Polish (SRT file)", "Właśnie się śmieję, proszę usiąść.")
     cue(b, "German (ASS file)", "Grüße")
     cue(b, "Spanish (VTT file)", "&lt;script&gt;¡Hola!")
     tab_to(b, "#subtitles")
