@@ -1,8 +1,9 @@
-/* CRC-32C through isa-l, which picks the instructions of this CPU at run time. The door to
- * isa-l/crc.h. Cannot fail. */
+/* CRC-32C and CRC-64 through isa-l, which picks the instructions of this CPU at run time. The door
+ * to isa-l/crc.h. Cannot fail. */
 #include "common/base/crc.h"
 
 #include <isa-l/crc.h>
+#include <isa-l/crc64.h>
 
 /* isa-l takes lengths as int. Pieces whose length is a multiple of 4 KiB keep its fast path
  * aligned. */
@@ -22,4 +23,9 @@ uint32_t vs_crc32c(uint32_t crc, const void *bytes, size_t len)
         len -= piece;
     }
     return ~crc;
+}
+
+uint64_t vs_crc64(uint64_t crc, const void *bytes, size_t len)
+{
+    return len > 0 ? crc64_ecma_refl(crc, bytes, len) : crc;
 }

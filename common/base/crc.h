@@ -9,5 +9,8 @@
 #include <stdint.h>
 
 uint32_t vs_crc32c(uint32_t crc, const void *bytes, size_t len);
+/* CRC-64/XZ (ECMA-182, reflected), which chains in the same way. That of "123456789" is
+ * 0x995DC9BBDF1939FA. */
+uint64_t vs_crc64(uint64_t crc, const void *bytes, size_t len);
 
 #endif

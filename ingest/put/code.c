@@ -8,6 +8,8 @@
 #include "common/base/crc.h"
 #include "common/base/err.h"
 #include "ingest/put/chunk.h"
+#include "ingest/put/digest.h"
+#include "node/store/frag_digest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -89,7 +91,7 @@ int up_gather(struct up_chunk *c)
 
 /* The hashes and CRC tables of the fragments while they are computed, block by block. */
 struct describing {
-    struct vs_sha *sha[VS_EC_N_MAX];
+    struct frag_digest digest[VS_EC_N_MAX];
     uint32_t table[VS_EC_N_MAX][FRAG_BLOCKS_MAX];
 };
 
@@ -133,12 +135,12 @@ static void fragments_describe(struct up_attempt *a, struct describing *d, unsig
             code_block(a, at, len);
         for (unsigned i = 0; i < count; i++) {
             frag_crc_table(a->fragment[i] + at, len, &d->table[i][block]);
-            vs_sha_update(d->sha[i], a->fragment[i] + at, len);
+            frag_digest_update(&d->digest[i], a->fragment[i] + at, len);
         }
     }
     for (unsigned i = 0; i < count; i++) {
         a->frag[i].table_crc = frag_table_crc(d->table[i], block);
-        vs_sha_final(d->sha[i], a->frag[i].sha256);
+        frag_digest_final(&d->digest[i], a->frag[i].sha256);
     }
 }
 
@@ -146,6 +148,7 @@ static int attempt_code(struct up_attempt *a, const uint8_t *bytes)
 {
     bool coded = a->place.red.kind == VS_RED_RS;
     unsigned count = coded ? a->place.count : 1; /* Copies are equal, so one hash is enough. */
+    const bool is_crc64 = up_uses_crc64(a->env, &a->place);
     struct describing *d = calloc(1, sizeof(*d));
     int r = d != NULL ? 0 : -ENOMEM;
 
@@ -154,7 +157,7 @@ static int attempt_code(struct up_attempt *a, const uint8_t *bytes)
     if (r == 0 && coded)
         r = parity_new(a);
     for (unsigned i = 0; r == 0 && i < count; i++)
-        r = vs_sha_new(&d->sha[i]);
+        r = frag_digest_init(&d->digest[i], is_crc64);
     if (r == 0)
         fragments_describe(a, d, count);
     for (unsigned i = count; i < a->place.count; i++) {
@@ -162,7 +165,7 @@ static int attempt_code(struct up_attempt *a, const uint8_t *bytes)
         a->frag[i] = a->frag[0];
     }
     for (unsigned i = 0; d != NULL && i < count; i++)
-        vs_sha_free(d->sha[i]);
+        frag_digest_close(&d->digest[i]);
     free(d);
     return r;
 }

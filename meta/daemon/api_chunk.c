@@ -9,8 +9,11 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "meta/client/wire.h"
+#include "meta/daemon/fragment_hashes.h"
+#include "meta/daemon/nodes.h"
 #include "meta/model/manifest.h"
 #include "meta/model/place_value.h"
+#include "node/store/frag_digest.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -53,42 +56,58 @@ static const char *node_name(const struct meta_req *nodes, uint32_t node)
     return "";
 }
 
-static struct vs_json *fragments_json(const struct place_value *v, const struct meta_req *nodes)
+/* `hashed` is `v` with the SHA-256 hashes that the nodes have reported. */
+static struct vs_json *fragments_json(const struct place_value *v, const struct place_value *hashed,
+                                      const struct meta_req *nodes)
 {
     struct vs_json *list = vs_json_array();
 
     for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++) {
         struct vs_json *j = vs_json_object();
-        char sha[2 * VS_SHA256_BYTES + 1];
+        char hex[2 * VS_SHA256_BYTES + 1];
 
-        vs_hex(v->frag[i].sha256, VS_SHA256_BYTES, sha);
         vs_json_set_u64(j, "fragment", i);
         vs_json_set_u64(j, "node", v->frag[i].node);
         vs_json_set_text(j, "name", node_name(nodes, v->frag[i].node));
         vs_json_set_u64(j, "generation", v->frag[i].generation);
-        vs_json_set_text(j, "sha256", sha);
+        if (!frag_digest_is_crc64(hashed->frag[i].sha256)) {
+            vs_hex(hashed->frag[i].sha256, VS_SHA256_BYTES, hex);
+            vs_json_set_text(j, "sha256", hex);
+        }
+        if (frag_digest_is_crc64(v->frag[i].sha256)) {
+            frag_crc64_to_text(v->frag[i].sha256, hex);
+            vs_json_set_text(j, "crc64", hex);
+        }
         vs_json_set_u64(j, "table_crc32c", v->frag[i].table_crc);
         vs_json_add(list, j);
     }
     return list;
 }
 
-static int fragments_reply(struct meta_server *m, struct http_req *q, const char *text,
-                           const struct place_value *v)
+static int fragments_reply(struct meta_server *m, struct http_req *q, const struct vs_id *id,
+                           const char *text, const struct place_value *v)
 {
     struct meta_req nodes = { .op = META_NODES, .nodes_max = META_WIRE_NODES_MAX };
+    const char *digest = http_req_query(q, "digest");
+    struct place_value hashed = *v;
     struct vs_json *j;
     int err;
 
     nodes.nodes = calloc(nodes.nodes_max, sizeof(*nodes.nodes));
-    err = nodes.nodes == NULL ? -ENOMEM : meta_call(m->meta, &nodes);
+    nodes.nodes_now = calloc(nodes.nodes_max, sizeof(*nodes.nodes_now));
+    err = nodes.nodes == NULL || nodes.nodes_now == NULL ? -ENOMEM : meta_call(m->meta, &nodes);
+    if (err == 0 && (digest == NULL || strcmp(digest, "stored") != 0)) {
+        meta_nodes_tell(m->nodes, &nodes);
+        err = fragment_hashes_fetch(id, &hashed, &nodes);
+    }
     if (err == 0) {
         j = vs_json_object();
         vs_json_set_text(j, "chunk", text);
         meta_api_set_place(j, v);
-        vs_json_set(j, "fragments", fragments_json(v, &nodes));
+        vs_json_set(j, "fragments", fragments_json(v, &hashed, &nodes));
         http_reply_json(q, 200, j);
     }
+    free(nodes.nodes_now);
     free(nodes.nodes);
     return err;
 }
@@ -112,7 +131,7 @@ static void fragments(struct meta_server *m, struct http_req *q)
     if (err == 0 && v.state != PLACE_LIVE)
         http_reply_error(q, 410, "gone", "Chunk %s was permanently deleted.", text);
     else if (err == 0)
-        err = fragments_reply(m, q, text, &v);
+        err = fragments_reply(m, q, &id, text, &v);
     if (err < 0)
         meta_api_error(q, err, "chunk %s", text);
 }

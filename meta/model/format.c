@@ -69,8 +69,8 @@ static void avoid_format_3(struct ns_entry *e)
         e->parent = e->name_len = e->flags = 0;
 }
 
-/* No entry needs format 4: its rules accept more nodes from the same entries. */
-static bool needs_format_4(const struct ns_entry *e)
+/* Format 4 accepts more nodes from the same entries, and format 7 changes only registers. */
+static bool never_needed(const struct ns_entry *e)
 {
     (void)e;
     return false;
@@ -98,9 +98,10 @@ static const struct format_row {
     [1] = { "0.1.0+84c7961", NULL, NULL },
     [2] = { "0.1.0+2f141ed", needs_format_2, avoid_format_2 },
     [3] = { "0.1.0+d6f9c5a", needs_format_3, avoid_format_3 },
-    [4] = { "0.1.0+e5494c2", needs_format_4, NULL },
+    [4] = { "0.1.0+e5494c2", never_needed, NULL },
     [5] = { "0.1.0+db4ca62", needs_format_5, NULL },
     [6] = { "0.1.0+7fc41c7d", needs_format_6, NULL },
+    [7] = { "0.1.0+XXXXXXXX", never_needed, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

@@ -1,6 +1,6 @@
 /* place_value: the value of a chunk's register, which says where the fragments of the chunk are.
  *
- * A LIVE value names every fragment with its node, its generation, the SHA-256 of its payload and
+ * A LIVE value names every fragment with its node, its generation, the digest of its payload and
  * the CRC-32C of its CRC table. A TOMB means that the chunk was deleted for ever. A manifest
  * segment's register holds the encoded segment itself (meta/model/manifest.h) after the same state
  * byte.

@@ -14,6 +14,7 @@
 #include "meta/inventory/store_domains.h"
 #include "meta/model/tail_record.h"
 #include "meta/names/read_section.h"
+#include "node/store/frag_digest.h"
 #include <string.h>
 
 /* The state of one chunk while it is healed. */
@@ -171,6 +172,16 @@ static bool has_checksums(const struct place_frag *f)
     return memcmp(f->sha256, none, sizeof(none)) != 0;
 }
 
+/* A rebuilt fragment always gets a SHA-256, which every node accepts. */
+static bool digest_is_same(const struct healing *h, unsigned i)
+{
+    const uint8_t *recorded = h->old.frag[i].sha256;
+
+    if (frag_digest_is_crc64(recorded))
+        return frag_digest_matches(recorded, fragment_bytes(h, i), h->frag_bytes);
+    return memcmp(h->now.frag[i].sha256, recorded, VS_SHA256_BYTES) == 0;
+}
+
 /* Compute the checksums of fragment i. Copies are the same bytes: `copy` is one whose checksums are
  * known, or NULL. If the redundancy of the chunk does not change, they must equal those in the
  * register; otherwise the bytes are not those that were stored. */
@@ -189,8 +200,7 @@ static int fragment_describe(struct healing *h, unsigned i, const struct place_f
         vs_sha256(bytes, h->frag_bytes, f->sha256);
     }
     if (!keeps_form(h) || !has_checksums(&h->old.frag[i]) ||
-        (f->table_crc == h->old.frag[i].table_crc &&
-         memcmp(f->sha256, h->old.frag[i].sha256, sizeof(f->sha256)) == 0))
+        (f->table_crc == h->old.frag[i].table_crc && digest_is_same(h, i)))
         return 0;
     vs_id_to_text(&h->id, chunk);
     vs_error("chunk %s: rebuilt fragment %u does not match its recorded hash -> not written", chunk,

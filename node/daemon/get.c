@@ -14,6 +14,8 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "common/http/range.h"
+#include "node/daemon/late_hash.h"
+#include "node/store/frag_digest.h"
 #include "node/store/store_hold.h"
 
 #include <fcntl.h>
@@ -49,11 +51,10 @@ struct get_req {
 static void add_record_headers(struct get_req *r, const uint8_t sha256[VS_SHA256_BYTES],
                                const struct frag_note *note_of)
 {
-    char sha[FRAG_SHA_TEXT_BYTES], note[FRAG_NOTE_TEXT_BYTES];
+    char note[FRAG_NOTE_TEXT_BYTES];
 
-    vs_hex(sha256, VS_SHA256_BYTES, sha);
     frag_note_to_text(note_of, note);
-    http_reply_header(r->req.q, NODE_HEADER_SHA256, sha);
+    node_reply_digest(r->req.q, sha256);
     http_reply_header(r->req.q, NODE_HEADER_RECORD, note);
     http_reply_header(r->req.q, "Accept-Ranges", "bytes");
 }
@@ -61,14 +62,14 @@ static void add_record_headers(struct get_req *r, const uint8_t sha256[VS_SHA256
 /* ---- conditions and the range ---- */
 
 /* Say whether the tag is in `list`, a list of entity tags or "*" (RFC 9110, 13.1). With `weak`,
- * W/"x" also matches "x". */
+ * W/"x" also matches "x". An unknown tag is "", and matches only "*". */
 static bool tag_listed(const char *list, const char *tag, bool weak)
 {
     const char *pos = list;
 
     if (strcmp(list, "*") == 0)
         return true;
-    while ((pos = strstr(pos, tag)) != NULL) {
+    while (tag[0] != '\0' && (pos = strstr(pos, tag)) != NULL) {
         if (weak || pos == list || pos[-1] != '/')
             return true;
         pos += strlen(tag);
@@ -84,15 +85,18 @@ static bool conditions_take(struct get_req *r, const uint8_t sha256[VS_SHA256_BY
     const char *match = http_req_header(q, "If-Match");
     const char *none_match = http_req_header(q, "If-None-Match");
     const char *if_range = http_req_header(q, "If-Range");
-    char sha[FRAG_SHA_TEXT_BYTES], tag[FRAG_SHA_TEXT_BYTES + 2];
+    char sha[FRAG_SHA_TEXT_BYTES], tag[FRAG_SHA_TEXT_BYTES + 2] = "";
 
-    vs_hex(sha256, VS_SHA256_BYTES, sha);
-    snprintf(tag, sizeof(tag), "\"%s\"", sha);
-    http_reply_header(q, "ETag", tag);
+    if (!frag_digest_is_crc64(sha256)) {
+        vs_hex(sha256, VS_SHA256_BYTES, sha);
+        snprintf(tag, sizeof(tag), "\"%s\"", sha);
+        http_reply_header(q, "ETag", tag);
+    }
     if (match != NULL && !tag_listed(match, tag, false)) {
         http_reply_header(q, NODE_HEADER_ERROR, "condition");
         http_reply_error(q, 412, "condition",
-                         "The fragment does not match If-Match: its tag is %s.", tag);
+                         "The fragment does not match If-Match: its tag is %s.",
+                         tag[0] != '\0' ? tag : "unknown");
         return false;
     }
     if (none_match != NULL && tag_listed(none_match, tag, true)) {
@@ -178,15 +182,11 @@ static void get_memory(struct get_req *r)
     chunk_store_get(r->req.node->store, &r->get);
 }
 
-static void stat_done(struct store_stat *st)
+static void stat_take(struct http_req *q)
 {
-    struct get_req *r = vs_container_of(st, struct get_req, stat);
-    struct http_req *q = r->req.q;
+    struct get_req *r = http_req_state(q);
+    const struct store_stat *st = &r->stat;
 
-    if (st->status < 0) {
-        node_reply_err(&r->req, st->status);
-        return;
-    }
     if (!conditions_take(r, st->sha256, st->payload_bytes))
         return;
     if (http_req_method(q) == HTTP_HEAD) {
@@ -199,6 +199,16 @@ static void stat_done(struct store_stat *st)
     }
     if (range_take(r, st->payload_bytes))
         get_memory(r);
+}
+
+static void stat_done(struct store_stat *st)
+{
+    struct get_req *r = vs_container_of(st, struct get_req, stat);
+
+    if (st->status < 0)
+        node_reply_err(&r->req, st->status);
+    else if (!node_late_hash_start(&r->req, st->sha256, stat_take))
+        stat_take(r->req.q);
 }
 
 static void start_with_stat(struct get_req *r)
@@ -239,10 +249,10 @@ static void hold_send(struct http_req *q)
 }
 
 /* The store holds the fragment: send the range. */
-static void hold_take(struct get_req *r)
+static void hold_take(struct http_req *q)
 {
+    struct get_req *r = http_req_state(q);
     const struct store_hold *h = &r->hold->hold;
-    struct http_req *q = r->req.q;
 
     if (!conditions_take(r, h->sha256, h->payload_bytes))
         return;
@@ -264,7 +274,8 @@ static void hold_done(struct store_hold *h)
     int status = h->status;
 
     if (status == 0) {
-        hold_take(r);
+        if (!node_late_hash_start(&r->req, h->sha256, hold_take))
+            hold_take(r->req.q);
         return;
     }
     r->hold = NULL;

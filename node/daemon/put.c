@@ -2,8 +2,8 @@
  *
  * Happy path: the headers say what it is; the body arrives in the memory that the store writes
  * from, and is checked: by its CRC table when all of it is there, if the client has sent the
- * table's checksum, else by SHA-256 while it arrives. The store makes it durable; 201, or 200 when
- * the same was there already. The CRC check saves 3+2 nodes hashing 1.67 GiB per GiB of video.
+ * table's checksum, else by its digest while it arrives. The store makes it durable; 201, or 200
+ * when the same was there already. The CRC check saves 3+2 nodes hashing 1.67 GiB per GiB of video.
  * Failure modes: headers that are missing or wrong, a body that is not what they say: 400, and
  * nothing was stored. A client that goes away before the end has stored nothing; one that goes
  * after it has stored the fragment, and may send it again. */
@@ -13,6 +13,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
+#include "node/store/frag_digest.h"
 
 #include <string.h>
 
@@ -23,23 +24,37 @@ struct put_req {
     bool has_table_crc;
     uint32_t table_crc;            /* checksum of the CRC table, as the client sent it */
     uint32_t crc[FRAG_BLOCKS_MAX]; /* CRC table of the received body */
-    struct vs_sha
-        *sha; /* hash of the received body; NULL if the client sent a checksum of the CRC table */
+    struct frag_digest digest;     /* of the received body, unless `has_table_crc` */
 };
+
+static bool digest_take(struct put_req *r)
+{
+    struct http_req *q = r->req.q;
+    const char *sha = http_req_header(q, NODE_HEADER_SHA256);
+    const char *crc64 = http_req_header(q, NODE_HEADER_CRC64);
+
+    if (sha == NULL && crc64 != NULL) {
+        if (frag_crc64_from_text(crc64, r->put.sha256) == 0)
+            return true;
+        node_reply_error(q, -EINVAL, "%s must be 16 hex digits.", NODE_HEADER_CRC64);
+        return false;
+    }
+    if (sha != NULL && frag_sha_from_text(sha, r->put.sha256) == 0 &&
+        !frag_digest_is_crc64(r->put.sha256))
+        return true;
+    node_reply_error(q, -EINVAL, "%s must be the SHA-256 of the body as 64 hex digits; it is %s.",
+                     NODE_HEADER_SHA256, sha == NULL ? "missing" : "malformed");
+    return false;
+}
 
 static bool headers_take(struct put_req *r)
 {
     struct http_req *q = r->req.q;
-    const char *sha = http_req_header(q, NODE_HEADER_SHA256);
     const char *note = http_req_header(q, NODE_HEADER_RECORD);
     const char *table_crc = http_req_header(q, NODE_HEADER_TABLE_CRC);
 
-    if (sha == NULL || frag_sha_from_text(sha, r->put.sha256) < 0) {
-        node_reply_error(q, -EINVAL,
-                         "%s must be the SHA-256 of the body as 64 hex digits; it is %s.",
-                         NODE_HEADER_SHA256, sha == NULL ? "missing" : "malformed");
+    if (!digest_take(r))
         return false;
-    }
     if (table_crc != NULL && frag_crcs_from_text(table_crc, r->crc) != 1) {
         node_reply_error(q, -EINVAL, "%s must be 8 hex digits.", NODE_HEADER_TABLE_CRC);
         return false;
@@ -67,7 +82,7 @@ void node_put_begin(struct http_req *q)
 
     if (r == NULL || !node_tickets_allow(&r->req, TICKET_PUT) || !headers_take(r))
         return;
-    if (!r->has_table_crc && vs_sha_new(&r->sha) < 0)
+    if (!r->has_table_crc && frag_digest_init(&r->digest, frag_digest_is_crc64(r->put.sha256)) < 0)
         node_reply_err(&r->req, -ENOMEM);
 }
 
@@ -75,8 +90,8 @@ void node_put_body(struct http_req *q, const void *bytes, size_t len)
 {
     struct put_req *r = http_req_state(q);
 
-    if (r->sha != NULL)
-        vs_sha_update(r->sha, bytes, len);
+    if (!r->has_table_crc)
+        frag_digest_update(&r->digest, bytes, len);
 }
 
 static void put_done(struct store_put *p)
@@ -113,7 +128,7 @@ static bool body_is_right(struct put_req *r, const void *data, size_t bytes)
 
     if (r->has_table_crc)
         return frag_table_crc(r->crc, blocks) == r->table_crc;
-    vs_sha_final(r->sha, sha);
+    frag_digest_final(&r->digest, sha);
     return memcmp(sha, r->put.sha256, sizeof(sha)) == 0;
 }
 
@@ -122,13 +137,15 @@ static void put_go(struct http_req *q)
     struct put_req *r = http_req_state(q);
     size_t bytes;
     const void *data = http_req_body(q, &bytes);
+    const bool is_crc64 = frag_digest_is_crc64(r->put.sha256);
+    const char *digest_header = is_crc64 ? NODE_HEADER_CRC64 : NODE_HEADER_SHA256;
 
     if (!body_is_right(r, data, bytes)) {
         node_reply_error(q, -EINVAL,
                          "The body of %zu bytes does not match the %s in %s; it was corrupted in "
                          "transit, send it again.",
-                         bytes, r->has_table_crc ? "checksum" : "SHA-256",
-                         r->has_table_crc ? NODE_HEADER_TABLE_CRC : NODE_HEADER_SHA256);
+                         bytes, r->has_table_crc || is_crc64 ? "checksum" : "SHA-256",
+                         r->has_table_crc ? NODE_HEADER_TABLE_CRC : digest_header);
         return;
     }
     r->put.key = r->req.key;
@@ -152,6 +169,6 @@ void node_put_end(struct http_req *q)
 
     if (r == NULL)
         return;
-    vs_sha_free(r->sha);
+    frag_digest_close(&r->digest);
     node_req_end(q);
 }

@@ -130,6 +130,8 @@ void node_health_run(struct http_req *q)
     vs_json_set_text(j, "state", state_words[h.state]);
     vs_json_set_text(j, "why", h.why);
     vs_json_set_text(j, "place", vs_place_name(h.place));
+    if (node->superblocks)
+        vs_json_set_bool(j, "crc64", true);
     if (h.may_return)
         vs_json_set_bool(j, "may_return", true);
     if (h.is_failing)

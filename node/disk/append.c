@@ -11,7 +11,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
+#include "node/disk/ident.h"
 #include "node/disk/impl.h"
+#include "node/store/frag_digest.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -322,20 +324,35 @@ void sb_append_write(struct sb_store *s, struct sb_append *a, struct sb_record *
 
 enum { PUT_PLACED = 0, PUT_LATER = 1, PUT_EXISTS = 2 };
 
-/* Fill in the record's header, the checksums included. */
-static int put_record(const struct sb_store *s, struct store_put *p, struct sb_record *rec)
+/* Say whether a record may have a CRC-64. The first call marks store.id. If that fails, the store
+ * uses SHA-256 until it is opened again. */
+static bool store_allows_crc64(struct sb_store *s)
 {
-    uint8_t sha[VS_SHA256_BYTES];
+    if (s->crc64_status == 0) {
+        VS_LOCK_SCOPE(&s->append_lock);
+
+        if (s->crc64_status == 0 && !sb_store_is_down(s) && !sb_store_is_readonly(s)) {
+            int r = sb_ident_allow_crc64(s->io);
+
+            VS_LOCK_SCOPE(&s->lock);
+            s->crc64_status = r < 0 ? r : 1;
+        }
+    }
+    return s->crc64_status == 1;
+}
+
+/* Fill in the record's header, the checksums included. */
+static int put_record(struct sb_store *s, struct store_put *p, struct sb_record *rec)
+{
     int r;
 
     r = store_put_check(p);
     if (r < 0)
         return r;
-    if (s->config.check_sha) {
-        vs_sha256(p->data, p->bytes, sha);
-        if (memcmp(sha, p->sha256, sizeof(sha)) != 0)
-            return -EINVAL;
-    }
+    if (s->config.check_sha && !frag_digest_matches(p->sha256, p->data, p->bytes))
+        return -EINVAL;
+    if (frag_digest_is_crc64(p->sha256) && !store_allows_crc64(s))
+        vs_sha256(p->data, p->bytes, p->sha256);
     rec->type = SB_DATA;
     rec->key = p->key;
     rec->payload_bytes = (uint32_t)p->bytes;
@@ -387,6 +404,14 @@ static int put_claim(struct sb_store *s, struct store_put *p, struct sb_append *
     return PUT_PLACED;
 }
 
+/* Repair sends a SHA-256 also for a fragment that was stored with a CRC-64. */
+static bool digest_is_same(const struct store_put *p, const struct sb_record *there)
+{
+    if (frag_digest_is_crc64(there->sha256) != frag_digest_is_crc64(p->sha256))
+        return frag_digest_matches(there->sha256, p->data, p->bytes);
+    return memcmp(there->sha256, p->sha256, sizeof(p->sha256)) == 0;
+}
+
 /* The key is taken: compare the stored record with the new one. 0: they are equal;
  * -VS_EEXISTS_OTHER: they differ. 1: the stored record is damaged and now marked as such, so
  * another try will replace it. */
@@ -410,7 +435,7 @@ static int put_compare(struct sb_store *s, const struct store_put *p, const stru
         return 1;
     }
     return there->payload_bytes == p->bytes && there->table_crc == p->table_crc &&
-                   memcmp(there->sha256, p->sha256, sizeof(p->sha256)) == 0
+                   digest_is_same(p, there)
                ? 0
                : -VS_EEXISTS_OTHER;
 }

@@ -4,7 +4,7 @@
 #include "node/disk/file.h"
 
 #include "common/base/err.h"
-#include "common/base/sha.h"
+#include "node/store/frag_digest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -147,7 +147,6 @@ int sb_file_read_record(struct vs_file *f, uint64_t id, uint64_t salt, uint64_t 
 int sb_file_read_payload(struct vs_file *f, const struct sb_record *rec, struct vs_buf *ret)
 {
     uint32_t crc[FRAG_BLOCKS_MAX];
-    uint8_t sha[FRAG_SHA256_BYTES];
     size_t padded = sb_padded(rec->payload_bytes);
     struct vs_buf b = { 0 };
     unsigned blocks;
@@ -164,10 +163,9 @@ int sb_file_read_payload(struct vs_file *f, const struct sb_record *rec, struct 
     if (r < 0)
         goto fail;
     blocks = frag_crc_table(b.data, b.len, crc);
-    vs_sha256(b.data, b.len, sha);
     r = -VS_ECORRUPT;
     if (memcmp(crc, rec->crc, blocks * sizeof(crc[0])) != 0 ||
-        memcmp(sha, rec->sha256, sizeof(sha)) != 0)
+        !frag_digest_matches(rec->sha256, b.data, b.len))
         goto fail;
     *ret = b;
     return 0;

@@ -10,6 +10,7 @@
 #include "common/base/crc.h"
 #include "common/base/err.h"
 #include "node/disk/block.h"
+#include "node/store/frag_digest.h"
 
 #include <endian.h>
 #include <inttypes.h>
@@ -17,13 +18,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CRC_OFFSET   8
+/* version of a record header whose digest is a CRC-64, and of the identity of its store */
+#define VERSION_CRC64  2
+#define VERSION_OFFSET 4
+#define CRC_OFFSET     8
 /* offset of the fields, after magic, version, two own bytes and checksum */
-#define BODY_OFFSET  12
-#define CRC_BYTES    4
-#define RECORD_FIXED 160 /* bytes of a record header before the name of the fragment */
-#define RECORD_TABLE (RECORD_FIXED + FRAG_NAME_BYTES_MAX + 1)
-#define RECORD_CRCS  ((SB_BLOCK_BYTES - RECORD_TABLE) / CRC_BYTES)
+#define BODY_OFFSET    12
+#define CRC_BYTES      4
+#define RECORD_FIXED   160 /* bytes of a record header before the name of the fragment */
+#define RECORD_TABLE   (RECORD_FIXED + FRAG_NAME_BYTES_MAX + 1)
+#define RECORD_CRCS    ((SB_BLOCK_BYTES - RECORD_TABLE) / CRC_BYTES)
 
 _Static_assert(RECORD_CRCS >= FRAG_BLOCKS_MAX, "the CRC table of the largest fragment fits");
 
@@ -58,8 +62,16 @@ static uint32_t salt_seed(uint64_t salt)
     return vs_crc32c(0, &le, sizeof(le));
 }
 
-uint32_t sb_block_encode(uint8_t block[SB_BLOCK_BYTES], const char magic[4], uint16_t own,
-                         uint32_t seed, vs_fields_fn *fields, const void *s)
+static uint16_t block_version(const uint8_t block[SB_BLOCK_BYTES])
+{
+    uint16_t version;
+
+    memcpy(&version, block + VERSION_OFFSET, sizeof(version));
+    return le16toh(version);
+}
+
+static uint32_t block_encode(uint8_t block[SB_BLOCK_BYTES], const char magic[4], uint16_t version,
+                             uint16_t own, uint32_t seed, vs_fields_fn *fields, const void *s)
 {
     /* The buffer is as large as the writer's limit, so it never grows and the writer stays in the
      * block. */
@@ -69,7 +81,7 @@ uint32_t sb_block_encode(uint8_t block[SB_BLOCK_BYTES], const char magic[4], uin
 
     memset(block, 0, SB_BLOCK_BYTES);
     vs_wr_bytes(&w, magic, 4);
-    vs_wr_u16(&w, SB_FORMAT_VERSION);
+    vs_wr_u16(&w, version);
     vs_wr_u16(&w, own);
     vs_wr_u32(&w, 0);
     VS_ASSERT(vs_fields_write(&w, fields, s) == 0);
@@ -79,8 +91,15 @@ uint32_t sb_block_encode(uint8_t block[SB_BLOCK_BYTES], const char magic[4], uin
     return crc;
 }
 
-int sb_block_decode(const uint8_t block[SB_BLOCK_BYTES], const char magic[4], uint16_t *ret_own,
-                    uint32_t seed, vs_fields_fn *fields, void *s)
+uint32_t sb_block_encode(uint8_t block[SB_BLOCK_BYTES], const char magic[4], uint16_t own,
+                         uint32_t seed, vs_fields_fn *fields, const void *s)
+{
+    return block_encode(block, magic, SB_FORMAT_VERSION, own, seed, fields, s);
+}
+
+static int block_decode(const uint8_t block[SB_BLOCK_BYTES], const char magic[4],
+                        uint16_t version_max, uint16_t *ret_own, uint32_t seed,
+                        vs_fields_fn *fields, void *s)
 {
     struct vs_rd r = vs_rd_init(block + 4, SB_BLOCK_BYTES - 4);
     uint16_t version, own;
@@ -90,7 +109,7 @@ int sb_block_decode(const uint8_t block[SB_BLOCK_BYTES], const char magic[4], ui
     version = vs_rd_u16(&r);
     own = vs_rd_u16(&r);
     (void)vs_rd_u32(&r);
-    if (version > SB_FORMAT_VERSION)
+    if (version > version_max)
         return -VS_ENEWER;
     if (version == 0 || (own != 0 && ret_own == NULL) || vs_fields_read(&r, fields, s) < 0 ||
         !sb_all_zero(r.pos, vs_rd_left(&r)))
@@ -98,6 +117,12 @@ int sb_block_decode(const uint8_t block[SB_BLOCK_BYTES], const char magic[4], ui
     if (ret_own != NULL)
         *ret_own = own;
     return 0;
+}
+
+int sb_block_decode(const uint8_t block[SB_BLOCK_BYTES], const char magic[4], uint16_t *ret_own,
+                    uint32_t seed, vs_fields_fn *fields, void *s)
+{
+    return block_decode(block, magic, SB_FORMAT_VERSION, ret_own, seed, fields, s);
 }
 
 bool sb_all_zero(const uint8_t *bytes, size_t len)
@@ -132,14 +157,16 @@ static void ident_fields(struct vs_fields *f, void *s)
 
 void sb_ident_encode(const struct sb_ident *id, uint8_t block[SB_BLOCK_BYTES])
 {
-    sb_block_encode(block, ident_magic, 0, 0, ident_fields, id);
+    block_encode(block, ident_magic, id->allows_crc64 ? VERSION_CRC64 : SB_FORMAT_VERSION, 0, 0,
+                 ident_fields, id);
 }
 
 int sb_ident_decode(const uint8_t block[SB_BLOCK_BYTES], struct sb_ident *ret)
 {
     struct sb_ident id;
-    int r = sb_block_decode(block, ident_magic, NULL, 0, ident_fields, &id);
+    int r = block_decode(block, ident_magic, VERSION_CRC64, NULL, 0, ident_fields, &id);
 
+    id.allows_crc64 = block_version(block) == VERSION_CRC64;
     if (r == 0)
         *ret = id;
     return r;
@@ -218,6 +245,12 @@ static void record_fields(struct vs_fields *f, void *s)
         vs_field_u32(f, &rec->crc[i]);
 }
 
+static uint16_t record_version(const struct sb_record *rec)
+{
+    return rec->type == SB_DATA && frag_digest_is_crc64(rec->sha256) ? VERSION_CRC64
+                                                                     : SB_FORMAT_VERSION;
+}
+
 uint32_t sb_record_encode(struct sb_record *rec, uint64_t salt, uint8_t block[SB_BLOCK_BYTES])
 {
     struct frag_note *n = &rec->note;
@@ -225,7 +258,8 @@ uint32_t sb_record_encode(struct sb_record *rec, uint64_t salt, uint8_t block[SB
     VS_ASSERT(rec->payload_bytes <= FRAG_BYTES_MAX && n->name_bytes <= FRAG_NAME_BYTES_MAX);
     rec->total_blocks = sb_record_blocks(rec->payload_bytes);
     memset(n->name + n->name_bytes, 0, FRAG_NAME_BYTES_MAX - n->name_bytes);
-    return sb_block_encode(block, record_magic, rec->type, salt_seed(salt), record_fields, rec);
+    return block_encode(block, record_magic, record_version(rec), rec->type, salt_seed(salt),
+                        record_fields, rec);
 }
 
 /* Check the rules for the fields of a record's header. */
@@ -250,11 +284,12 @@ int sb_record_decode(const uint8_t block[SB_BLOCK_BYTES], uint64_t salt, struct 
     int r;
 
     *ret = (struct sb_record){ 0 };
-    r = sb_block_decode(block, record_magic, &type, salt_seed(salt), record_fields, ret);
+    r = block_decode(block, record_magic, VERSION_CRC64, &type, salt_seed(salt), record_fields,
+                     ret);
     if (r < 0)
         return r;
     ret->type = type <= SB_SEAL ? (uint8_t)type : 0;
-    return record_ok(ret) &&
+    return record_ok(ret) && block_version(block) == record_version(ret) &&
                    frag_table_crc(ret->crc, frag_blocks(ret->payload_bytes)) == ret->table_crc
                ? 0
                : -VS_ECORRUPT;

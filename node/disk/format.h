@@ -7,7 +7,6 @@
  *
  * Decoders check everything: -VS_ECORRUPT for a wrong checksum or an impossible value, -VS_ENEWER
  * for an intact block that a newer format has written. `ret_` is written only on success.
- *
  * Only the caller's vs_buf allocates memory. Threads: any. Pure. */
 #ifndef VS_NODE_DISK_FORMAT_H
 #define VS_NODE_DISK_FORMAT_H
@@ -42,6 +41,7 @@
 struct sb_ident {
     struct vs_id cluster, node;
     uint64_t created_ns; /* nanoseconds since 1970 */
+    bool allows_crc64;   /* whether records may have a CRC-64; older versions refuse such a store */
 };
 void sb_ident_encode(const struct sb_ident *id, uint8_t block[SB_BLOCK_BYTES]);
 int sb_ident_decode(const uint8_t block[SB_BLOCK_BYTES], struct sb_ident *ret);
@@ -77,7 +77,7 @@ struct sb_record {
     struct frag_key key; /* only for type DATA */
     uint32_t payload_bytes;
     uint32_t table_crc;
-    uint8_t sha256[FRAG_SHA256_BYTES]; /* SHA-256 of the payload */
+    uint8_t sha256[FRAG_SHA256_BYTES]; /* digest of the payload; a CRC-64 only for type DATA */
     struct frag_note note;             /* only for type DATA */
     uint32_t crc[FRAG_BLOCKS_MAX];     /* CRC-32C of each 64 KiB of the payload */
 };

@@ -131,7 +131,8 @@ static int scan_file(void *arg, const char *name, uint64_t file_bytes)
         return r;
     if (r < 0)
         return 0;
-    scan->id = (struct sb_ident){ super.cluster, super.node, super.created_ns };
+    /* Only the records could tell whether one has a CRC-64. */
+    scan->id = (struct sb_ident){ super.cluster, super.node, super.created_ns, true };
     scan->found = true;
     return 1;
 }
@@ -221,6 +222,7 @@ int sb_ident_repair(struct vs_io *io, const struct sb_ident *id, unsigned *bad)
     if (good < 0 || good == 2)
         return 0;
     *bad += 2 - (unsigned)good;
+    found.allows_crc64 |= good == 0;
     r = vs_io_open(io, SB_IDENT_NAME, VS_IO_WRITE, &f);
     if (r < 0)
         return r == -ENOMEM ? r : 0;
@@ -229,6 +231,35 @@ int sb_ident_repair(struct vs_io *io, const struct sb_ident *id, unsigned *bad)
     r = vs_file_pwritev(f, iov, 2, 0);
     if (r == 0)
         r = vs_file_fdatasync(f);
+    vs_file_close(f);
+    return r;
+}
+
+int sb_ident_allow_crc64(struct vs_io *io)
+{
+    uint8_t block[SB_BLOCK_BYTES];
+    const struct iovec iov = { block, sizeof(block) };
+    struct sb_ident id;
+    struct vs_file *f;
+    bool is_marked;
+    int r = read_ident(io, &id);
+
+    if (r < 2) /* The only valid copy must not be at risk. Scrub repairs the other. */
+        return r < 0 ? r : -VS_ECORRUPT;
+    is_marked = id.allows_crc64; /* by the second copy, which is written last */
+    id.allows_crc64 = true;
+    sb_ident_encode(&id, block);
+    r = vs_io_open(io, SB_IDENT_NAME, VS_IO_WRITE, &f);
+    if (r < 0)
+        return r;
+    /* An earlier process may have exited before its sync. */
+    r = is_marked ? vs_file_fdatasync(f) : 0;
+    /* One copy at a time, so that a power cut leaves a valid one. */
+    for (unsigned copy = 0; !is_marked && r == 0 && copy < 2; copy++) {
+        r = vs_file_pwritev(f, &iov, 1, (uint64_t)copy * SB_BLOCK_BYTES);
+        if (r == 0)
+            r = vs_file_fdatasync(f);
+    }
     vs_file_close(f);
     return r;
 }

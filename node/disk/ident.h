@@ -20,4 +20,8 @@ int sb_ident_find(struct vs_io *io, struct sb_ident *ret, bool *ret_damaged);
  * are added to `*bad` and written again. Errors of the write are fatal for the store; -ENOMEM. */
 int sb_ident_repair(struct vs_io *io, const struct sb_ident *id, unsigned *bad);
 
+/* Make older versions refuse the store. This must succeed before the first record with a CRC-64 is
+ * written, and must not run beside sb_ident_repair(). */
+int sb_ident_allow_crc64(struct vs_io *io);
+
 #endif

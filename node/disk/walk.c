@@ -9,7 +9,7 @@
 
 #include "common/base/crc.h"
 #include "common/base/err.h"
-#include "common/base/sha.h"
+#include "node/store/frag_digest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -55,7 +55,7 @@ static int walk_bytes(struct sb_walk *w, uint64_t offset, size_t len, const uint
 }
 
 struct walk_sums {
-    struct vs_sha *sha;
+    struct frag_digest digest;
     bool good, zero;
 };
 
@@ -72,7 +72,7 @@ static void sum_block(struct walk_sums *sums, const struct sb_walk *w, const str
         sums->zero = false;
     if (w->check != SB_WALK_ALL)
         return;
-    vs_sha_update(sums->sha, bytes, len);
+    frag_digest_update(&sums->digest, bytes, len);
     if (!sb_all_zero(bytes + len, sb_padded(len) - len))
         sums->good = false;
 }
@@ -84,7 +84,8 @@ static int walk_payload(struct sb_walk *w, const struct sb_record *rec, struct w
     uint8_t digest[FRAG_SHA256_BYTES];
 
     *sums = (struct walk_sums){ .good = true, .zero = true };
-    if (w->check == SB_WALK_ALL && vs_sha_new(&sums->sha) < 0)
+    if (w->check == SB_WALK_ALL &&
+        frag_digest_init(&sums->digest, frag_digest_is_crc64(rec->sha256)) < 0)
         return -ENOMEM;
     for (unsigned i = 0; i < frag_blocks(rec->payload_bytes); i++) {
         size_t len = sb_padded(frag_block_bytes(rec->payload_bytes, i));
@@ -97,9 +98,9 @@ static int walk_payload(struct sb_walk *w, const struct sb_record *rec, struct w
         sum_block(sums, w, rec, i, bytes);
         at += len;
     }
-    if (sums->sha != NULL) {
-        vs_sha_final(sums->sha, digest);
-        vs_sha_free(sums->sha);
+    if (w->check == SB_WALK_ALL) {
+        frag_digest_final(&sums->digest, digest);
+        frag_digest_close(&sums->digest);
         if (memcmp(digest, rec->sha256, sizeof(digest)) != 0)
             sums->good = false;
     }

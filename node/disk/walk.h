@@ -10,7 +10,7 @@
 enum sb_walk_check {
     SB_WALK_HEADERS, /* read all headers, and the payloads of TOMB and SEAL records */
     SB_WALK_CRC,     /* read everything and compare the CRC-32C of the payloads */
-    /* like SB_WALK_CRC; also compare the SHA-256 and check that the padding is zero */
+    /* like SB_WALK_CRC; also compare the digest and check that the padding is zero */
     SB_WALK_ALL,
 };
 

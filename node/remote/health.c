@@ -121,12 +121,12 @@ static void report_scrub(const struct vs_json *scrub, struct store_health *h)
 }
 
 /* Take the health from the report `j`. An invalid report means that the node is down. */
-static void report_take(const struct store_http *s, const struct vs_json *j,
-                        struct store_health *ret)
+static void report_take(struct store_http *s, const struct vs_json *j, struct store_health *ret)
 {
     const char *id = vs_json_get_text(j, "id"), *why = vs_json_get_text(j, "why");
     const char *uuid = vs_json_get_text(j, "uuid");
     struct store_health h = { .place = vs_place_from_name(vs_json_get_text(j, "place")) };
+    bool takes_crc64 = false;
     char fact[80];
 
     if (id == NULL || report_state(j, &h.state) < 0 || report_numbers(j, &h) < 0) {
@@ -158,6 +158,8 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
     vs_version_copy(h.version, vs_json_get_text(j, "version"));
     (void)vs_json_get_bool(j, "unlisted", &h.is_unlisted);
     (void)vs_json_get_bool(j, "may_return", &h.may_return);
+    (void)vs_json_get_bool(j, "crc64", &takes_crc64);
+    s->takes_crc64 = takes_crc64;
     (void)vs_json_get_bool(j, "hung", &h.is_hung);
     h.disk_type = disk_type_from_name(vs_json_get_text(j, "disk_type"));
     (void)vs_json_get_bool(j, "idle", &h.is_idle);
@@ -165,7 +167,7 @@ static void report_take(const struct store_http *s, const struct vs_json *j,
     *ret = h;
 }
 
-static void report_read(const struct store_http *s, struct store_health *ret)
+static void report_read(struct store_http *s, struct store_health *ret)
 {
     const struct http_request *r = &s->poll;
     struct vs_json *j = NULL;

@@ -24,6 +24,7 @@ struct store_http {
     char origin[HTTP_ORIGIN_BYTES_MAX];
     char name[STORE_HTTP_NAME_BYTES]; /* name of the node; "" when unknown */
     char store[VS_ID_TEXT_BYTES];     /* uuid of the node's store as hex digits; "" when unknown */
+    _Atomic bool takes_crc64;         /* as a digest, by the last valid health report */
     /* It is locked before the lock of the HTTP client. */
     pthread_mutex_t lock;
     pthread_cond_t idle;
@@ -55,7 +56,7 @@ struct http_op {
     char path[STORE_HTTP_PATH_BYTES];
     char error_word[STORE_HTTP_WORD_BYTES];
     struct http_header headers[6];
-    struct http_pick picks[6];
+    struct http_pick picks[7];
 };
 
 static inline struct store_http *store_http_of(struct chunk_store *s)

@@ -12,6 +12,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/decimal.h"
 #include "common/base/err.h"
+#include "node/store/frag_digest.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -196,6 +197,7 @@ void store_http_get(struct chunk_store *base, struct store_get *g)
     o->is_beyond_end = o->cancelled = false;
     http_op_path(&o->op, &g->key);
     http_op_header(&o->op, "Range", o->range);
+    http_op_header(&o->op, NODE_HEADER_DIGEST, NODE_DIGEST_STORED);
     if (g->priority != STORE_READ_NOW) {
         bool is_soon = g->priority == STORE_READ_SOON;
 
@@ -225,7 +227,7 @@ struct stat_op {
     struct http_op op; /* It must be the first member, see struct http_op. */
     struct store_stat *stat;
     char length[STORE_HTTP_NUMBER_BYTES];
-    char sha[FRAG_SHA_TEXT_BYTES];
+    char sha[FRAG_SHA_TEXT_BYTES], crc64[FRAG_CRC64_TEXT_BYTES];
     char note[FRAG_NOTE_TEXT_BYTES];
     char table_crc[STORE_HTTP_NUMBER_BYTES];
     char damaged[STORE_HTTP_NUMBER_BYTES];
@@ -246,7 +248,8 @@ static int stat_result(struct stat_op *o)
     end = length_from_text(o->length, &bytes);
     if (end == NULL || *end != '\0' || frag_crcs_from_text(o->table_crc, crc) != 1 ||
         frag_note_from_text(o->note, &note) < 0 || frag_check(&st->key, &note, bytes) < 0 ||
-        frag_sha_from_text(o->sha, st->sha256) < 0)
+        (o->crc64[0] != '\0' ? frag_crc64_from_text(o->crc64, st->sha256)
+                             : frag_sha_from_text(o->sha, st->sha256)) < 0)
         return -VS_ECORRUPT;
     st->payload_bytes = bytes;
     st->table_crc = crc[0];
@@ -284,7 +287,9 @@ void store_http_stat(struct chunk_store *base, struct store_stat *st)
         snprintf(o->op.path + strlen(o->op.path), sizeof(o->op.path) - strlen(o->op.path),
                  "?verify=1");
     http_op_pick(&o->op, "Content-Length", o->length, sizeof(o->length));
+    http_op_header(&o->op, NODE_HEADER_DIGEST, NODE_DIGEST_STORED);
     http_op_pick(&o->op, NODE_HEADER_SHA256, o->sha, sizeof(o->sha));
+    http_op_pick(&o->op, NODE_HEADER_CRC64, o->crc64, sizeof(o->crc64));
     http_op_pick(&o->op, NODE_HEADER_RECORD, o->note, sizeof(o->note));
     http_op_pick(&o->op, NODE_HEADER_TABLE_CRC, o->table_crc, sizeof(o->table_crc));
     http_op_pick(&o->op, NODE_HEADER_DAMAGED, o->damaged, sizeof(o->damaged));

@@ -14,6 +14,7 @@
 #include "common/cluster/json.h"
 #include "common/os/min_timeout.h"
 #include "common/os/thread.h"
+#include "node/store/frag_digest.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -172,11 +173,18 @@ static void store_http_put(struct chunk_store *base, struct store_put *p)
         return;
     }
     o->put = p;
-    vs_hex(p->sha256, sizeof(p->sha256), o->sha);
     frag_note_to_text(p->note, o->note);
     o->table_crc[0] = '\0';
     http_op_path(&o->op, &p->key);
-    http_op_header(&o->op, NODE_HEADER_SHA256, o->sha);
+    if (frag_digest_is_crc64(p->sha256) && !s->takes_crc64) /* an older node */
+        vs_sha256(p->data, p->bytes, p->sha256);
+    if (frag_digest_is_crc64(p->sha256)) {
+        frag_crc64_to_text(p->sha256, o->sha);
+        http_op_header(&o->op, NODE_HEADER_CRC64, o->sha);
+    } else {
+        vs_hex(p->sha256, sizeof(p->sha256), o->sha);
+        http_op_header(&o->op, NODE_HEADER_SHA256, o->sha);
+    }
     http_op_header(&o->op, NODE_HEADER_RECORD, o->note);
     if (p->known_crc != NULL) {
         snprintf(o->known_crc, sizeof(o->known_crc), "%08x", *p->known_crc);

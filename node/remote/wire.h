@@ -21,6 +21,11 @@
 #define NODE_LIST_MAX         1024u /* most keys that one page may have */
 
 #define NODE_HEADER_SHA256    "X-Vstack-SHA256" /* SHA-256 of the payload, 64 hex digits */
+/* CRC-64 of a payload that has no stored SHA-256, 16 hex digits */
+#define NODE_HEADER_CRC64     "X-Vstack-CRC64"
+/* with NODE_DIGEST_STORED: the client accepts either kind of digest */
+#define NODE_HEADER_DIGEST    "X-Vstack-Digest"
+#define NODE_DIGEST_STORED    "stored"
 #define NODE_HEADER_RECORD    "X-Vstack-Record" /* description of the chunk */
 /* CRC table of the whole payload; missing when the payload is empty */
 #define NODE_HEADER_TABLE     "X-Vstack-CRC32C"

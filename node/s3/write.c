@@ -11,6 +11,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/hex.h"
+#include "node/store/frag_digest.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -161,6 +162,8 @@ static int put_describe(struct put_op *o, struct store_put *p)
     p->table_crc = frag_table_crc(a.crc, frag_crc_table(p->data, p->bytes, a.crc));
     if (p->known_crc != NULL && *p->known_crc != p->table_crc)
         return -EINVAL;
+    if (frag_digest_is_crc64(p->sha256)) /* The request is signed with the SHA-256. */
+        vs_sha256(p->data, p->bytes, p->sha256);
     memcpy(a.sha256, p->sha256, sizeof(a.sha256));
     s3_about_to_text(&a, o->about);
     vs_hex(p->sha256, sizeof(p->sha256), o->sha);

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -14,7 +14,8 @@
 # manifest is the tree before the changes in its trash. reclaimed.tar.xz is a data directory with ranges of
 # reclaimed registers between its files. retries.tar.xz is a small cluster with retry records.
 # holds.tar.xz is a data directory with a policy and held files; its manifest is the tree before.
-# acls.tar.xz is a data directory with ACLs; its manifest is the output of getfacl. Run it as root.
+# acls.tar.xz is a data directory with ACLs; its manifest is the output of getfacl.
+# crc64.tar.xz is a data directory whose fragments have CRC-64 digests. Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
@@ -198,6 +199,14 @@ make_acls() {
     pack acls
 }
 
+make_crc64() {
+    vs_mount
+    lines 1 4000 >"$MNT/long.ts"
+    describe crc64
+    vs_kill9
+    pack crc64
+}
+
 has_ranges() {
     "$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq -e '.acceptor | .d >= 2 and .q == null'
 }
@@ -228,7 +237,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

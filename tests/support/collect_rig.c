@@ -220,7 +220,10 @@ static void write_fragment(struct collect_rig *f, const struct vs_id *id, struct
 
     v->frag[i].generation = 1;
     v->frag[i].table_crc = frag_table_crc(table, frag_crc_table(bytes, len, table));
-    vs_sha256(bytes, len, v->frag[i].sha256);
+    if (i % 2 == 0) /* After a repair, a register has both kinds. */
+        vs_sha256(bytes, len, v->frag[i].sha256);
+    else
+        sync_crc64_digest(bytes, len, v->frag[i].sha256);
     assert_int_equal(sync_put(&store, &key, &note, bytes, len), 0);
 }
 

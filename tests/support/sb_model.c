@@ -153,7 +153,10 @@ static bool step_puts(struct sb_model *m, struct vs_rand *r)
                                      .data = p->data,
                                      .bytes = p->next.bytes,
                                      .done = put_done };
-        vs_sha256(p->data, p->next.bytes, p->put.sha256);
+        if (p->next.seed % 2 == 0)
+            vs_sha256(p->data, p->next.bytes, p->put.sha256);
+        else
+            sync_crc64_digest(p->data, p->next.bytes, p->put.sha256);
         n++;
     }
     m->operations += n;

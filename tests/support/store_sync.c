@@ -3,6 +3,7 @@
 
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "node/store/frag_digest.h"
 #include "tests/support/rand_bytes.h"
 
 #include <semaphore.h>
@@ -77,8 +78,9 @@ MAKES_BYTES uint8_t *sync_bytes(uint64_t seed, size_t bytes)
     return (uint8_t *)v;
 }
 
-int sync_put(const struct sync_store *ss, const struct frag_key *key, const struct frag_note *note,
-             const void *data, size_t bytes)
+static int put_with_digest(const struct sync_store *ss, const struct frag_key *key,
+                           const struct frag_note *note, const void *data, size_t bytes,
+                           const uint8_t digest[VS_SHA256_BYTES])
 {
     static const struct frag_note plain = { .red = { VS_RED_RS, 3, 2 } };
     struct waiter w;
@@ -92,7 +94,7 @@ int sync_put(const struct sync_store *ss, const struct frag_key *key, const stru
         .bytes = bytes,
         .done = put_done,
     };
-    vs_sha256(data, bytes, w.req.put.sha256);
+    memcpy(w.req.put.sha256, digest, VS_SHA256_BYTES);
     chunk_store_put(ss->s, &w.req.put);
     wait_for(ss, &w);
     if (w.req.put.status == 0) {
@@ -102,6 +104,32 @@ int sync_put(const struct sync_store *ss, const struct frag_key *key, const stru
         VS_ASSERT(w.req.put.table_crc == frag_table_crc(crc, blocks));
     }
     return w.req.put.status;
+}
+
+int sync_put(const struct sync_store *ss, const struct frag_key *key, const struct frag_note *note,
+             const void *data, size_t bytes)
+{
+    uint8_t digest[VS_SHA256_BYTES];
+
+    vs_sha256(data, bytes, digest);
+    return put_with_digest(ss, key, note, data, bytes, digest);
+}
+
+void sync_crc64_digest(const void *data, size_t bytes, uint8_t ret[VS_SHA256_BYTES])
+{
+    struct frag_digest d = { 0 };
+
+    frag_digest_update(&d, data, bytes);
+    frag_digest_final(&d, ret);
+}
+
+int sync_put_crc64(const struct sync_store *ss, const struct frag_key *key, const void *data,
+                   size_t bytes, const void *claimed)
+{
+    uint8_t digest[VS_SHA256_BYTES];
+
+    sync_crc64_digest(claimed, bytes, digest);
+    return put_with_digest(ss, key, NULL, data, bytes, digest);
 }
 
 int sync_get(const struct sync_store *ss, struct store_get *g)

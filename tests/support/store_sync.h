@@ -17,6 +17,10 @@ uint8_t *sync_bytes(uint64_t seed, size_t bytes);
 /* `note` may be NULL (a plain one). sha256 is computed. */
 int sync_put(const struct sync_store *ss, const struct frag_key *key, const struct frag_note *note,
              const void *data, size_t bytes);
+/* The same with a CRC-64 as the digest. `claimed` is the content that the digest describes. */
+int sync_put_crc64(const struct sync_store *ss, const struct frag_key *key, const void *data,
+                   size_t bytes, const void *claimed);
+void sync_crc64_digest(const void *data, size_t bytes, uint8_t ret[VS_SHA256_BYTES]);
 /* Whole fragment, length unknown: 0 and the bytes on the heap; verified against `table_crc` unless
  * that is NULL, against its own table otherwise. */
 int sync_get_all(const struct sync_store *ss, const struct frag_key *key, const uint32_t *table_crc,

@@ -29,6 +29,7 @@
 #include "fs/mount/tree/files.h"
 #include "fs/mount/write/checkpoints.h"
 #include "fs/mount/write/staging.h"
+#include "ingest/put/digest.h"
 #include "meta/client/sums_read.h"
 #include "meta/inventory/census_keeper.h"
 #include "meta/inventory/node_follow.h"
@@ -209,6 +210,8 @@ static int vsfs_start_names(struct vsfs *fs)
         r = view_report_start(&fs->view_report, fs);
     if (r == 0 && fs->mount != 0)
         r = mount_lease_start(&fs->lease, fs);
+    if (r == 0 && !fs->is_viewer)
+        upload_env_check_format(fs->uploads);
     if (r == 0 && !fs->is_viewer)
         r = meta_copy_start(&fs->copy, fs);
     return r;

@@ -126,7 +126,7 @@ export async function showConsensus(place, chunk) {
   for (;;) {
     if (!document.hidden) {
       consensus = await ask(`/consensus/${chunk}?json=1`);
-      parts = (await ask(`/chunk/${chunk}/fragments`).catch(() => ({}))).fragments ?? []; // a segment has none
+      parts = (await ask(`/chunk/${chunk}/fragments?digest=stored`).catch(() => ({}))).fragments ?? []; // a segment has none
       if (!frame.isConnected) {
         place.replaceChildren(frame, rest);
         addEventListener("resize", redraw);

@@ -111,6 +111,31 @@ static void any_two_missing_fragments_are_written_again(void **state)
     }
 }
 
+static void a_fragment_that_differs_from_its_digest_is_not_written(void **state)
+{
+    struct heal_rig *r = *state;
+
+    for (unsigned i = 0; i < 2; i++) { /* one with a SHA-256, and one with a CRC-64 */
+        struct vs_id id = crig_write_chunk(r->f, rs32, i, CHUNK_BYTES, 1);
+        struct place_value v = crig_place(r->f, &id);
+        struct meta_reg reg = { .id = id, .expect_generation = v.generation++ };
+        struct meta_req req = { .op = META_REG_CHANGE, .regs = &reg, .reg_count = 1 };
+        struct vs_buf value = { 0 };
+
+        v.frag[i].sha256[VS_SHA256_BYTES - 1] ^= 1;
+        assert_int_equal(place_value_encode(&v, &value), 0);
+        reg.value = value.data;
+        reg.value_len = value.len;
+        assert_int_equal(meta_call(r->f->meta, &req), 0);
+        assert_int_equal(reg.status, 0);
+        meta_regs_close(&reg, 1);
+        vs_buf_close(&value);
+        lose(r, &id, i);
+        assert_int_equal(heal(r, &id, false), -VS_ECORRUPT);
+        assert_false(crig_is_whole(r->f, &id));
+    }
+}
+
 static void chunks_of_a_few_bytes_are_healed(void **state)
 {
     struct heal_rig *r = *state;
@@ -277,6 +302,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         HEAL_TEST(any_two_missing_fragments_are_written_again),
+        HEAL_TEST(a_fragment_that_differs_from_its_digest_is_not_written),
         HEAL_TEST(chunks_of_a_few_bytes_are_healed),
         HEAL_TEST(a_lost_store_is_replaced_after_a_while),
         HEAL_TEST(wrong_bytes_are_found_and_replaced),

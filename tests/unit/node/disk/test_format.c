@@ -269,7 +269,7 @@ static void a_newer_format_is_refused_as_newer(void **state)
     for (unsigned k = 0; k < 4; k++) {
         sign(kinds[k].block, kinds[k].salted);
         assert_int_equal(kinds[k].decode(kinds[k].block), 0); /* the document says the truth */
-        kinds[k].block[4] = SB_FORMAT_VERSION + 1;
+        kinds[k].block[4] = k % 2 == 0 ? 3 : 2; /* Records and identities have a version 2. */
         sign(kinds[k].block, kinds[k].salted);
         assert_int_equal(kinds[k].decode(kinds[k].block), -VS_ENEWER);
         kinds[k].block[4] = 0;
