@@ -101,7 +101,7 @@ static const struct format_row {
     [4] = { "0.1.0+e5494c2", never_needed, NULL },
     [5] = { "0.1.0+db4ca62", needs_format_5, NULL },
     [6] = { "0.1.0+7fc41c7d", needs_format_6, NULL },
-    [7] = { "0.1.0+XXXXXXXX", never_needed, NULL },
+    [7] = { "0.1.0+ac1e02ae", never_needed, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

@@ -165,6 +165,22 @@ for released in "$ROOT"/tests/released/*/holds.tar.xz; do
     rm -rf "$DATA"
 done
 
+# Fragments with CRC-64 digests pass a salvage and a scrub.
+for released in "$ROOT"/tests/released/*/crc64.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/crc64
+    rm -rf "$DATA/meta" "$DATA"/nodes/*/scrub
+    vs salvage --from "$DATA" --into "$DATA/meta" >"$CASE_DIR/salvage.out" || last_moment "$CASE_DIR/salvage.out" ||
+        fail "salvage: $(cat "$CASE_DIR/salvage.out")"
+    vs_mount
+    await "$PATIENCE_S" status_is '[.nodes[] | select(.id != "n4") | .verified_s > 0] | all' true
+    equal "damaged fragments" "$(vs_status .bad_fragments)" 0
+    tree | diff "${released%.tar.xz}.manifest" -
+    vs_umount
+    rm -rf "$DATA"
+done
+
 # ACLs are kept, and inherited.
 for released in "$ROOT"/tests/released/*/acls.tar.xz; do
     echo "== $released"
