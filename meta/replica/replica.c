@@ -9,11 +9,9 @@
 #include "common/os/waiter.h"
 #include "meta/acceptor/sums.h"
 #include "meta/consensus/frame.h"
-#include "meta/model/format.h"
 #include "meta/names/read.h"
 #include "meta/replica/replica_impl.h"
 #include <stdlib.h>
-#include <string.h>
 #include <time.h>
 
 #define READ_THREADS 2
@@ -57,22 +55,6 @@ static int read_dump(struct meta_replica *m, struct meta_req *r)
     return err;
 }
 
-static bool asks_for_format(const struct meta_req *r)
-{
-    return r->op == META_GETXATTR && r->ino == FORMAT_XATTR_INO &&
-           r->name_len == strlen(FORMAT_XATTR) && memcmp(r->name, FORMAT_XATTR, r->name_len) == 0;
-}
-
-/* Until an entry records a raised format, another replica could still be downgraded. */
-static int read_format(struct meta_replica *m, struct meta_req *r)
-{
-    const uint8_t format = (uint8_t)(m->is_alone ? journal_member_format(m->journal)
-                                                 : journal_member_entry_format(m->journal));
-
-    r->bytes.len = 0;
-    return vs_buf_append(&r->bytes, &format, sizeof(format), sizeof(format));
-}
-
 static struct feed *replica_feed(struct meta_replica *m, const struct meta_req *r)
 {
     return r->op == META_ENTRIES ? m->entries : m->feed;
@@ -86,8 +68,8 @@ int replica_read_locally(struct meta_replica *m, struct meta_req *r)
         return read_registers(m, r);
     if (r->op == META_SCAN && r->scan == META_SCAN_REGISTERS)
         return replica_list_own(m, r);
-    if (asks_for_format(r))
-        return read_format(m, r);
+    if (replica_asks_for_format(r))
+        return replica_read_format(m, r);
     if (r->op == META_GETXATTR && r->ino == CHUNK_SUMS_INO)
         return acceptor_sums_answer(m->dir.store, r->name, r->name_len, &r->bytes);
     if (r->op == META_SNAPSHOT)

@@ -1,6 +1,7 @@
 /* Finds out the members of a replica's cluster: its acceptor has stored them, or they are given
  * when the replica is made. Also handles changes of the members. */
 #include "common/base/err.h"
+#include "meta/model/format.h"
 #include "meta/replica/replica_impl.h"
 #include <string.h>
 
@@ -126,4 +127,20 @@ unsigned meta_replica_format(struct meta_replica *m)
 void meta_replica_raise_format(struct meta_replica *m, unsigned format)
 {
     journal_member_raise_format(m->journal, format);
+}
+
+bool replica_asks_for_format(const struct meta_req *r)
+{
+    return r->op == META_GETXATTR && r->ino == FORMAT_XATTR_INO &&
+           r->name_len == strlen(FORMAT_XATTR) && memcmp(r->name, FORMAT_XATTR, r->name_len) == 0;
+}
+
+/* Until an entry records a raised format, another replica could still be downgraded. */
+int replica_read_format(struct meta_replica *m, struct meta_req *r)
+{
+    const uint8_t format = (uint8_t)(m->is_alone ? journal_member_format(m->journal)
+                                                 : journal_member_entry_format(m->journal));
+
+    r->bytes.len = 0;
+    return vs_buf_append(&r->bytes, &format, sizeof(format), sizeof(format));
 }
