@@ -109,7 +109,8 @@ static void super_ident_and_checkpoint_head_read_back(void **state)
     memset(&got_head, 0, sizeof(got_head));
     sb_ident_encode(&id, block);
     assert_int_equal(sb_ident_decode(block, &got_id), 0);
-    assert_memory_equal(&got_id, &id, sizeof(id));
+    assert_memory_equal(&got_id, &id, offsetof(struct sb_ident, allows_crc64));
+    assert_false(got_id.allows_crc64);
     sb_super_encode(&super, block);
     assert_int_equal(sb_super_decode(block, &got_super), 0);
     assert_memory_equal(&got_super, &super, sizeof(super));
