@@ -218,7 +218,7 @@ static void a_store_of_a_newer_version_is_down_and_says_so(void **state)
     for (unsigned i = 0; i < 2; i++) { /* docs/FORMAT.md: version at 4, checksum at 8 */
         uint32_t crc;
 
-        blocks[i][4]++;
+        blocks[i][4] = 3;
         memset(blocks[i] + 8, 0, 4);
         crc = vs_crc32c(0, blocks[i], sizeof(blocks[i]));
         memcpy(blocks[i] + 8, &crc, 4);
