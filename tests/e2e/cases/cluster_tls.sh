@@ -76,6 +76,10 @@ published "$MNT/other.mkv"
 same "$film" "$MNT/other.mkv"
 chunks other.mkv >"$WORK/chunks"
 ! has_lost_them n3 || fail "n3 has got nothing of the second film"
+chunk=$(head -n 1 "$WORK/chunks")
+read -r name sha < <(ask "$client" meta/1 "/chunk/$chunk/fragments" |
+    jq -r '.fragments[] | select(.name == "n3") | "\(.fragment).\(.generation) \(.sha256)"')
+equal "SHA-256 that a replica gets from a node" "$sha" "$(ask "$client" node/n3 "/chunk/$chunk.$name" | sha256sum | cut -c1-64)"
 fragment=$(ask "$client" node/n3 /list | sed -n 1p)
 ask "$client" node/n3 "/chunk/$fragment" -X DELETE | finds "client/local may not delete fragment $fragment: its ticket is missing"
 ask "$client" node/n3 "/chunk/$fragment" -X DELETE -H "X-Vstack-Ticket: e30=.e30=.e30=" | finds 'was not signed by the metadata'
