@@ -109,7 +109,8 @@ static void super_ident_and_checkpoint_head_read_back(void **state)
     memset(&got_head, 0, sizeof(got_head));
     sb_ident_encode(&id, block);
     assert_int_equal(sb_ident_decode(block, &got_id), 0);
-    assert_memory_equal(&got_id, &id, sizeof(id));
+    assert_memory_equal(&got_id, &id, offsetof(struct sb_ident, allows_crc64));
+    assert_false(got_id.allows_crc64);
     sb_super_encode(&super, block);
     assert_int_equal(sb_super_decode(block, &got_super), 0);
     assert_memory_equal(&got_super, &super, sizeof(super));
@@ -269,7 +270,7 @@ static void a_newer_format_is_refused_as_newer(void **state)
     for (unsigned k = 0; k < 4; k++) {
         sign(kinds[k].block, kinds[k].salted);
         assert_int_equal(kinds[k].decode(kinds[k].block), 0); /* the document says the truth */
-        kinds[k].block[4] = SB_FORMAT_VERSION + 1;
+        kinds[k].block[4] = k % 2 == 0 ? 3 : 2; /* Records and identities have a version 2. */
         sign(kinds[k].block, kinds[k].salted);
         assert_int_equal(kinds[k].decode(kinds[k].block), -VS_ENEWER);
         kinds[k].block[4] = 0;
