@@ -9,10 +9,11 @@ export PYTHONPATH=$ROOT/tests/e2e MNT WORK VSTACKFS
 missing=$(python3 -c 'import browser; print(browser.missing() or "")')
 [ -z "$missing" ] || skip "there is no $missing"
 
+port=0 # The second visit needs the same one, because it is in the name of the cookie.
 visit() {
-    vs_mount --web 127.0.0.1:0 --web-tls "$WORK/tls" --web-users "$WORK/users"
-    python3 "$ROOT/tests/e2e/web_household.py" "$1" \
-        "$(sed -n 's|.* https://127.0.0.1:\([0-9]*\)/$|\1|p' "$CASE_DIR/vstackfs.out" | tail -n 1)"
+    vs_mount --web "127.0.0.1:$port" --web-tls "$WORK/tls" --web-users "$WORK/users"
+    port=$(sed -n 's|.* https://127.0.0.1:\([0-9]*\)/$|\1|p' "$CASE_DIR/vstackfs.out" | tail -n 1)
+    python3 "$ROOT/tests/e2e/web_household.py" "$1" "$port"
 }
 
 chmod 755 "$CASE_DIR"
