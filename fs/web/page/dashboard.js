@@ -17,6 +17,8 @@ let isVisible = false;
 let manages = false;
 /** @type {import("./disks.js").Disk[]} */
 let disks = [];
+/** @type {{at: number, report: Report}} */
+let lostFiles = { at: -Infinity, report: {} };
 let past = { at: -Infinity, samples: [] };
 
 /** @param {Report} stream */
@@ -156,10 +158,20 @@ async function recentSamples() {
   return past.samples;
 }
 
+/** The live report does not search the library for the names of lost files; the full one does.
+ * @param {Report} status */
+async function addLostFiles(status) {
+  if (!status.chunks_lost || status.lost_files) return;
+  if (performance.now() - lostFiles.at > HEALTH_PAUSE_MS) lostFiles = { at: performance.now(), report: await ask("/api/status").catch(() => ({})) };
+  status.lost_files = lostFiles.report.lost_files;
+  status.lost_files_count = lostFiles.report.lost_files_count;
+}
+
 async function build() {
   const [status, inbox, samples, drill, check] = await Promise.all([ask("/api/live"), ask("/api/inbox").catch(() => ({})),
     recentSamples(), ...["/api/drill", "/api/check"].map((url) => (manages ? ask(url).catch(() => null) : null))]);
   for (const file of check?.report?.files ?? []) file.path = file.path.replace(`${status.mountpoint}/`, "");
+  await addLostFiles(status);
   disks = status.nodes ?? [];
   showHealth(status.state);
   return make("div", {}, banner(status),
