@@ -22,7 +22,9 @@
 
 /* No fetch is admitted while this much is in flight. */
 #define ADMISSION_BYTES      (32u << 20)
-#define ADMISSION_URGENT_NS  (4 * VS_NS_PER_S)
+/* A player's small buffer and the kernel's readahead cover about this long. If it were shorter, new
+ * streams would use up that reserve, and more would start than can be sustained. */
+#define ADMISSION_URGENT_NS  (10 * VS_NS_PER_S)
 /* A backlog counts for this long after the last fetch has waited. */
 #define ADMISSION_BACKLOG_NS (2 * VS_NS_PER_S)
 

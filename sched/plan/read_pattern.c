@@ -30,6 +30,7 @@ void read_pattern_note(struct read_pattern *p, uint64_t offset, uint32_t bytes, 
 {
     read_pattern_pace(p, bytes, now_ns);
     if (p->reads == 0 || read_distance(offset, p->next) > READ_NEAR_BYTES) {
+        p->has_jumped = p->reads > 0;
         p->first = p->next = offset;
         p->read_bytes = 0;
         p->reads = 0;
@@ -45,7 +46,9 @@ void read_pattern_note(struct read_pattern *p, uint64_t offset, uint32_t bytes, 
 
 int64_t read_pattern_take_deadline(struct read_pattern *p, uint64_t bps)
 {
-    bool is_first = p->played_ns == 0;
+    /* Only one step of opening may wait. Otherwise all new streams would take each step in turn,
+     * and then start together, more than there is capacity for. */
+    bool is_first = !p->has_jumped && p->longest_wait_ns == 0 && p->read_bytes <= READ_AHEAD_BYTES;
     int64_t deadline_ns = p->reads > 1 && p->played_ns > p->last_ns ? p->played_ns : p->last_ns;
 
     if (bps == 0)

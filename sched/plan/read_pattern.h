@@ -61,7 +61,8 @@ struct read_pattern {
     uint64_t paced_bytes;
     int64_t paced_wait_ns; /* sum of the waits since paced_ns */
     int64_t longest_wait_ns;
-    int64_t played_ns; /* when playback would reach the end of the last read; 0: no read yet */
+    int64_t played_ns; /* when playback would reach the end of the last read */
+    bool has_jumped;
 };
 
 /* A read begins. */
@@ -69,7 +70,8 @@ void read_pattern_note(struct read_pattern *p, uint64_t offset, uint32_t bytes, 
 
 /* Return when a player would need the read that was just noted, if it plays `bps` bytes per second
  * since its last jump, pause or stall. 0: no deadline, because `bps` is 0 or this is the first
- * read. Call it once for each read. This is the virtual clock algorithm (Zhang, SIGCOMM 1990). */
+ * read or the kernel's readahead for it. Call it once for each read. This is the virtual clock
+ * algorithm (Zhang, SIGCOMM 1990). */
 int64_t read_pattern_take_deadline(struct read_pattern *p, uint64_t bps);
 
 enum read_kind read_pattern_kind(const struct read_pattern *p);

@@ -262,6 +262,23 @@ static void a_read_is_due_when_playback_would_reach_it(void **state)
     assert_int_equal(read_pattern_take_deadline(&p, 0), 0); /* not a video */
 }
 
+static void only_the_first_step_of_opening_has_no_deadline(void **state)
+{
+    struct read_pattern index_next = { 0 }, has_waited = { 0 };
+
+    (void)state;
+    read_pattern_note(&index_next, 0, MIB / 4, VS_NS_PER_S);
+    assert_int_equal(read_pattern_take_deadline(&index_next, 0), 0); /* no bit rate yet */
+    has_waited = index_next;
+    assert_int_equal(deadline_s(&index_next, 500, 100), 100);
+
+    read_pattern_note(&has_waited, MIB / 4, MIB / 4, VS_NS_PER_S); /* the kernel's readahead */
+    assert_int_equal(read_pattern_take_deadline(&has_waited, MIB), 0);
+    read_pattern_waited(&has_waited, VS_NS_PER_S);
+    read_pattern_note(&has_waited, MIB / 2, MIB / 4, 2 * VS_NS_PER_S);
+    assert_int_equal(read_pattern_take_deadline(&has_waited, MIB), 2 * VS_NS_PER_S);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -282,6 +299,7 @@ int main(void)
         cmocka_unit_test(a_copy_in_a_crowd_fetches_at_most_a_step),
         cmocka_unit_test(waiting_in_a_crowd_does_not_make_a_player),
         cmocka_unit_test(a_read_is_due_when_playback_would_reach_it),
+        cmocka_unit_test(only_the_first_step_of_opening_has_no_deadline),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
