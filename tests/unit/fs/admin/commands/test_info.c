@@ -72,7 +72,7 @@ static void what_is_no_film_of_ours_is_an_error(void **state)
     assert_int_equal(RUN(r, "info", cli_rig_path(r, "nothing")), 1);
     assert_non_null(strstr(r->err, "No such file"));
     assert_int_equal(RUN(r, "info"), 1);
-    assert_non_null(strstr(r->err, "missing FILE"));
+    assert_non_null(strstr(r->err, "missing PATH"));
     assert_int_equal(RUN(r, "info", "a", "b"), 1);
     assert_int_equal(RUN(r, "info", put_info(r, "nonsense")), 1);
     assert_non_null(strstr(r->err, "unexpected response"));
