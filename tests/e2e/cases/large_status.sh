@@ -19,7 +19,8 @@ holds() { [ "$(vs_status "$1")" = true ]; }
 surveys() { grep -c 'chunks were checked' "$CASE_DIR/vstackfs.err" || true; }
 
 start
-await "$PATIENCE_S" holds ".chunks >= $CHUNKS and .chunks_degraded == 0 and .space.bytes >= $CHUNKS * $CHUNK"
+await "$PATIENCE_S" holds ".chunks >= $CHUNKS and .chunks_degraded == 0 and .space.bytes >= .logical_bytes"
+at_least "bytes of the files" "$(vs_status .logical_bytes)" $((CHUNKS * 3 * MIB)) # A chunk has 3 to 5 MiB.
 equal "surveys of an intact library" "$(surveys)" 0
 vs_umount
 
