@@ -19,6 +19,7 @@
 #include "node/disk/probe.h"
 #include "node/disk/read.h"
 #include "node/disk/scrub.h"
+#include "node/disk/stall.h"
 #include "node/disk/tombs.h"
 #include "node/drive/standby.h"
 #include "node/store/store_hold.h"
@@ -102,6 +103,7 @@ struct sb_store {
     int64_t round_ns, put_progress_ns; /* last signs of life of the commit thread, and of puts */
     struct sb_standby standby;
     struct sb_probe probe;
+    struct sb_stall stall;
     uint64_t checks_begun, checks_done; /* of the directory, by the commit thread */
     struct vs_job maint_job;
     bool ballast, should_reopen; /* the ballast file exists; the immutable disk is writable now */
@@ -130,11 +132,6 @@ void sb_puts_waiting_add(struct sb_store *s, int change); /* 1 or -1, under s->l
 void sb_store_check_directory(struct sb_store *s);
 /* Return the number of free bytes that puts must leave on the disk. */
 uint64_t sb_store_reserve_bytes(const struct sb_store *s, const struct vs_io_space *space);
-
-/* ---- functions of node/disk/stall.c ---- */
-
-/* Say whether the disk is idle, spins up, pauses or hangs. Needs s->lock. */
-void sb_stall_health(const struct sb_store *s, struct store_health *ret);
 
 /* ---- functions of node/disk/append.c ---- */
 

@@ -30,8 +30,10 @@ static void probe_job(struct vs_job *job)
     pthread_mutex_lock(&s->lock);
     s->probe.began_ns = vs_now_ns(&vs_clock_system);
     pthread_mutex_unlock(&s->lock);
+    sb_stall_note_ident_io(s, true);
     if (sb_probe_read(s->io) == -EIO)
         sb_store_fail(s, -EIO, "Its disk cannot be read");
+    sb_stall_note_ident_io(s, false);
     VS_LOCK_SCOPE(&s->lock);
     s->probe.is_queued = false;
     s->probe.began_ns = 0;

@@ -286,7 +286,9 @@ int sb_scrub_small_files(struct sb_store *s)
     if (sb_store_is_down(s))
         return -VS_EDOWN;
     pthread_mutex_lock(&s->append_lock); /* A put may be changing the file. */
+    sb_stall_note_ident_io(s, true);
     r = sb_ident_repair(s->io, &id, &bad);
+    sb_stall_note_ident_io(s, false);
     pthread_mutex_unlock(&s->append_lock);
     if (r < 0 && r != -ENOMEM) {
         sb_store_fail(s, r, "Repairing " SB_IDENT_NAME " failed");

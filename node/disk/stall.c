@@ -1,4 +1,6 @@
-/* stall: tells a disk that spins up or pauses from one that hangs. Nothing here can fail. */
+/* stall: nothing here can fail. */
+#include "node/disk/stall.h"
+#include "common/base/cleanup.h"
 #include "common/os/min_timeout.h"
 #include "node/disk/impl.h"
 
@@ -22,6 +24,22 @@ static int64_t write_progress_ns(const struct sb_store *s, int64_t now_ns)
     return earlier(sync_ns, put_ns > s->standby.woke_ns ? put_ns : s->standby.woke_ns);
 }
 
+void sb_stall_note_check(struct sb_store *s, bool is_start)
+{
+    VS_LOCK_SCOPE(&s->lock);
+
+    s->stall.is_checking = is_start;
+    s->stall.changed_ns = vs_now_ns(&vs_clock_system);
+}
+
+void sb_stall_note_ident_io(struct sb_store *s, bool is_start)
+{
+    VS_LOCK_SCOPE(&s->lock);
+
+    s->stall.ident_users += is_start ? 1 : -1;
+    s->stall.changed_ns = vs_now_ns(&vs_clock_system);
+}
+
 void sb_stall_health(const struct sb_store *s, struct store_health *ret)
 {
     int64_t now_ns = vs_now_ns(&vs_clock_system), written_ns = write_progress_ns(s, now_ns);
@@ -29,9 +47,8 @@ void sb_stall_health(const struct sb_store *s, struct store_health *ret)
     int64_t waiting_ns = s->standby.is_idle ? busy_ns : written_ns;
     int64_t alive_ns = earlier(s->round_ns, s->probe.began_ns != 0 ? s->probe.began_ns : now_ns);
     int64_t patience_ns = vs_timeout_ms(STORE_SPIN_UP_MS) * VS_NS_PER_MS;
-    /* The check of the directory needs no disk, so it waits only if the file system is frozen. */
-    bool is_frozen =
-        s->checks_begun != s->checks_done && now_ns - s->round_ns > vs_timeout_ns(WAKING_NS);
+    bool is_frozen = s->stall.is_checking && s->stall.ident_users == 0 &&
+                     now_ns - s->stall.changed_ns > vs_timeout_ns(WAKING_NS);
 
     ret->disk_type = s->space.disk_type;
     if (s->round_ns == 0 || s->state == STORE_DOWN)

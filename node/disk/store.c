@@ -77,8 +77,10 @@ static void store_check_access(struct sb_store *s)
     struct vs_file *f = NULL;
     int r = vs_io_open(s->io, SB_IDENT_NAME, VS_IO_WRITE, &f);
 
+    sb_stall_note_check(s, true);
     if (r == 0 && vs_file_fd(f) >= 0 && pwrite(vs_file_fd(f), "", 0, 0) < 0)
         r = -errno; /* It writes nothing, but waits while the file system is frozen. */
+    sb_stall_note_check(s, false);
     vs_file_close(f);
     if (r == -EIO || (r == -EROFS && !s->is_immutable))
         sb_store_fail(s, r, "Its file system has failed");

@@ -184,8 +184,8 @@ watch_nodes() {
     most_waking=0 was_reported=false
     until process_gone "$1"; do
         vs_status .nodes >"$CASE_DIR/nodes.json"
-        equal "failed nodes" "" \
-            "$(jq -r '.[] | select(.state != "up" or .hung or .breaker != "closed") | .id' "$CASE_DIR/nodes.json")"
+        equal "failed nodes" "$(jq -c '.[] | select(.state != "up" or .hung or .breaker != "closed")' \
+            "$CASE_DIR/nodes.json")" ""
         $was_reported || was_reported=$(jq 'any(.waking)' "$CASE_DIR/nodes.json")
         waking=$(disks_that_are waking)
         most_waking=$((waking > most_waking ? waking : most_waking))

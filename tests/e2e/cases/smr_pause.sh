@@ -19,3 +19,15 @@ equal "disks that have paused" "$(disks_that_are woken)" 2
 equal "scheme" "$(vattr "$MNT/second" stored_as)" rs:3+2
 equal "degraded chunks" "$(vs_status .chunks_degraded)" 0
 same "$WORK/video" "$MNT/second"
+
+# The node's own I/O can meet the pause first: on n3 the write of the disk's history, on n4 the probe's read.
+await "$PATIENCE_S" log_is_written
+await "$PATIENCE_S" disks_are_scrubbed
+sync_disks
+rm "$DISKS"/*.woken
+NODES=(n3 n4)
+stall_disks 8
+vs node acknowledge n3 --mount "$MNT"
+both_have_paused() { [ "$(disks_that_are woken)" = 2 ]; }
+await "$PATIENCE_S" both_have_paused &
+watch_nodes $!
