@@ -337,7 +337,7 @@ BENCH_PROGRAMS := $(patsubst %.c,$(BUILD)/%,$(foreach b,$(BENCHES),$(if $(or $(i
 bench: $(BENCH_PROGRAMS) ## measurements as lines "name value unit" (T=store_bench: only that one)
 	@set -e; for b in $^; do echo "== $$(basename $$b)"; $$b; done
 
-bench-scale: $(BUILD)/bench/scale_library ## libraries of up to 10^7 chunks below BENCH_DIR; see docs/reference/SCALING.md
+bench-scale: $(BUILD)/bench/scale_library ## libraries of up to 10^7 chunks below BENCH_DIR; see docs/PERFORMANCE.md
 	VSTACKFS=$(BUILD)/vstackfs SCALE_LIBRARY=$< bench/scale.py $(or $(BENCH_DIR),/tmp)
 
 # clang-tidy reads the files of a folder whose objects are new since it found nothing there. One process for many files

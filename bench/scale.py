@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What routine work costs in a large library on 12 disks; see docs/reference/SCALING.md.
+"""What routine work costs in a large library on 12 disks; see docs/PERFORMANCE.md.
 
     bench/scale.py DIR [--chunks 1e5 1e6 1e7] [--records 2e4 1e5] [--file-chunks 1024] [--wait 70] [--json]
 

@@ -25,30 +25,29 @@ TITLES = {"cluster": "V-Stack", "gluster": "GlusterFS", "moosefs": "MooseFS", "s
 class Row(NamedTuple):
     figure: str
     title: str
-    target: float  # V-Stack's median divided by that of the best peer
     is_lower_better: bool = False
 
 
 # V-Stack is the first column of each table.
 TABLES = {
     ("cluster", "gluster", "moosefs", "seaweedfs"): [
-        Row("read", "cold sequential read, MB/s", 1.5),
-        Row("read_cpu", "CPU for it, s/GiB", 0.65, True),
-        Row("write", "durable write, MB/s", 1.75),
-        Row("random", "random 128 KiB reads per second", 1.1),
-        Row("seek_p99", "1 MiB seek, p99, ms", 1, True),
-        Row("readers", "100 readers: MB/s", 1.5),
-        Row("readers_fairness", "100 readers: slowest / fastest", 1),
-        Row("readers_longest", "100 readers: longest read, ms", 0.5, True),
-        Row("small", "small files per second", 1.5),
-        Row("stat_first", "first `stat`, µs", 1, True),
-        Row("stat_again", "repeated `stat`, µs", 2, True),
+        Row("read", "cold sequential read, MB/s"),
+        Row("read_cpu", "CPU for it, s/GiB", True),
+        Row("write", "durable write, MB/s"),
+        Row("random", "random 128 KiB reads per second"),
+        Row("seek_p99", "1 MiB seek, p99, ms", True),
+        Row("readers", "100 readers: MB/s"),
+        Row("readers_fairness", "100 readers: slowest / fastest"),
+        Row("readers_longest", "100 readers: longest read, ms", True),
+        Row("small", "small files per second"),
+        Row("stat_first", "first `stat`, µs", True),
+        Row("stat_again", "repeated `stat`, µs", True),
     ],
     ("embedded", "mergerfs"): [
-        Row("read", "cold sequential read, MB/s", 1.5),
-        Row("random", "random 128 KiB reads per second", 1.1),
-        Row("uploads", "ten uploads at once, MB/s", 0.75),
-        Row("small", "small files per second", 0.7),
+        Row("read", "cold sequential read, MB/s"),
+        Row("random", "random 128 KiB reads per second"),
+        Row("uploads", "ten uploads at once, MB/s"),
+        Row("small", "small files per second"),
     ],
 }
 
@@ -94,17 +93,13 @@ def median_and_range(values: list[float]) -> str:
 
 
 def print_table(names: list[str], rows: list[Row], rounds: dict[str, list[w.Figures]]) -> None:
-    print(f"\n| {names[0]} | {' | '.join(TITLES[name] for name in names)} | ratio | target |")
-    print("|---" * (len(names) + 3) + "|")
+    print(f"\n| {names[0]} | {' | '.join(TITLES[name] for name in names)} | ratio |")
+    print("|---" * (len(names) + 2) + "|")
     for row in rows:
         columns = [[figures[row.figure] for figures in rounds[name]] for name in names]
         ours, *theirs = [statistics.median(column) for column in columns]
         ratio = ours / (min(theirs) if row.is_lower_better else max(theirs))
-        is_met = ratio <= row.target if row.is_lower_better else ratio >= row.target
-        cells = [median_and_range(column) for column in columns]
-        cells.append(f"{ratio:.2f}" if is_met else f"**{ratio:.2f}**")
-        cells.append(f"{'≤' if row.is_lower_better else '≥'} {row.target}")
-        print(f"| {row.title} | {' | '.join(cells)} |")
+        print(f"| {row.title} | {' | '.join(median_and_range(column) for column in columns)} | {ratio:.2f} |")
 
 
 def main() -> None:

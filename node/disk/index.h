@@ -2,7 +2,7 @@
  *
  * It is a sorted array in leaves of up to 128 entries, with one array of the leaves' first keys
  * above them. A leaf stores each entry as its difference from the one before, which takes 5 bytes
- * within a run of a file's fragments (docs/internals/STORE.md). A look-up is a binary
+ * within a run of a file's fragments (docs/internals/STORAGE.md). A look-up is a binary
  * search and a pass over one leaf; listings and checkpoints read the entries in order.
  *
  * Entries are copied in and out. Any change may need memory, even a removal, except for:

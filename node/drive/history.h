@@ -1,4 +1,4 @@
-/* history: what a node remembers of its disk, and the warning that follows from it (DISKS.md).
+/* history: what a node remembers of its disk, and the warning that follows from it (OPERATIONS.md).
  *
  * One incident proves little, since a power cut or a loose cable causes damage too. So a warning
  * needs a repetition, or the growth of a SMART counter, or the drive's own word. An acknowledgement

@@ -292,7 +292,7 @@ def follow_advice(world):
     for node in status['nodes']:
         if node['state'] == 'down' and machine.disk_of(node) is None:  # A backup knows disks that are gone.
             try_remove(world, node)
-        elif node['state'] == 'readonly':  # It has failed twice within an hour (docs/operations/DISKS.md).
+        elif node['state'] == 'readonly':  # It has failed twice within an hour (docs/operations/OPERATIONS.md).
             machine.clear_faults(machine.disk_of(node))
     return False
 

@@ -6,7 +6,7 @@
 #include "ingest/cut/cut_plan.h"
 #include "meta/model/placement.h"
 
-#define INDEX_FRAGMENT_BYTES 10 /* measured: docs/reference/SCALING.md */
+#define INDEX_FRAGMENT_BYTES 10 /* measured: docs/PERFORMANCE.md */
 #define HEADROOM_PERCENT     20
 
 static unsigned width_of(const struct vs_redundancy *red)

@@ -346,7 +346,7 @@ static double cost(const struct sb_index *x, int64_t before)
     return (double)(heap_bytes - before) / x->count;
 }
 
-/* docs/internals/STORE.md has these numbers. */
+/* docs/internals/STORAGE.md has these numbers. */
 static void the_memory_of_a_fragment_is_bounded_for_each_order_of_arrival(void **state)
 {
     static const struct shape shapes[] = {
