@@ -33,7 +33,7 @@ exec {lock}>&-
 
 version=$("$root/usr/bin/vstackfs" --version)
 version=${version##* }
-version=${version%%+*} # Commits have no order, and dpkg would take some upgrades for downgrades.
+version=${version%%+*}+$("$here/commit.sh" --time) # Unlike commits, their times have an order.
 architecture=$(dpkg --print-architecture)
 strip --strip-unneeded --remove-section=.comment --remove-section=.note "$root"/usr/bin/*
 install -m 644 "$here/copyright" "$doc/copyright"
@@ -72,6 +72,7 @@ Description: distributed video store that is mounted as a directory
  Copy a video into a directory and play it with any program. Videos are stored
  on several disks or machines, any two of which may fail during playback.
 CONTROL
+rm -f "$folder"/vstack_*_"$architecture".deb # The manual's `apt install vstack_*.deb` needs a single match.
 package=$folder/vstack_${version}_$architecture.deb
 dpkg-deb --root-owner-group --build "$root" "$package" >/dev/null
 echo "$package"

@@ -28,18 +28,22 @@ tree=$WORK/tree
 mkdir -p "$tree/packaging" "$WORK/tarball"
 cp "$ROOT/.gitattributes" "$tree"
 # This source tree may itself come from a tarball.
-sed "s/^archived=.*/archived='\$Format:%H\$'/" "$ROOT/packaging/commit.sh" >"$tree/packaging/commit.sh"
+sed "s/^archived=.*/archived='\$Format:%H %ct\$'/" "$ROOT/packaging/commit.sh" >"$tree/packaging/commit.sh"
 commit_of() { VSTACK_COMMIT='' sh "$1/packaging/commit.sh"; }
 equal "commit of a plain copy" "$(commit_of "$tree")" unknown
+equal "time of a plain copy" "$(SOURCE_DATE_EPOCH=86400 sh "$tree/packaging/commit.sh" --time)" 19700102000000
 equal "commit by variable" "$(VSTACK_COMMIT='deb12 "u1"' sh "$tree/packaging/commit.sh")" deb12..u1.
 in_tree() { GIT_CONFIG_GLOBAL=/dev/null git -C "$tree" -c user.name=test -c user.email=test@localhost "$@"; }
 in_tree init -q
 in_tree add .
-in_tree commit -q -m first
+GIT_COMMITTER_DATE=2030-02-03T04:05:06+01:00 in_tree commit -q -m first
 commit=$(in_tree rev-parse --short=7 HEAD)
 equal "commit of a checkout" "$(commit_of "$tree")" "$commit"
 in_tree archive HEAD | tar -x -C "$WORK/tarball"
 equal "commit of a tarball" "$(commit_of "$WORK/tarball")" "$commit"
+for source in "$tree" "$WORK/tarball"; do
+    equal "time of the commit in $source" "$(sh "$source/packaging/commit.sh" --time)" 20300203030506
+done
 echo >>"$tree/.gitattributes"
 equal "commit of a changed checkout" "$(commit_of "$tree")" "$commit.dirty"
 
