@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The main job, whole, in a folder of its own: mount, copy a film in, play it. Leaves it mounted.
+# Mounts a library in its own directory, stores a sample video and plays it. The library stays mounted.
 #   demo.sh [start|stop]     DEMO_DIR=folder   VSTACKFS=program
 set -euo pipefail
 
@@ -53,10 +53,10 @@ start() {
     "$program" status --mount "$mnt" || : # its exit code tells a bad state
     cat <<EOF
 
-The store stays mounted. Next:
+The library stays mounted. Next:
   mpv $mnt/sample.mkv                        play it
-  cp -p FILM $mnt/inbox/                     store one of yours
-  rm -r $dir/data/nodes/n1 $dir/data/nodes/n2    lose two of five stores: it still plays
+  cp -p VIDEO $mnt/inbox/                    store one of yours
+  rm -r $dir/data/nodes/n1 $dir/data/nodes/n2    lose two of five nodes: it still plays
   $program status --mount $mnt
   make demo-stop                             unmount
 EOF

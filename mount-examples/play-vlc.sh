@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Play a stored film with VLC: play-vlc.sh FILM [vlc options]
+# Play a stored video with VLC: play-vlc.sh VIDEO [vlc options]
 # VLC reads small pieces close to where it plays; the mount reads whole chunks behind it. VLC refuses
 # to run as root: play as the user who watches (the mount needs allow_other, which root's mounts have).
 set -euo pipefail
-film=${1:?which film? play-vlc.sh FILM}
+video=${1:?usage: play-vlc.sh VIDEO}
 shift
-exec cvlc --file-caching=1000 "$@" "$film" vlc://quit
+exec cvlc --file-caching=1000 "$@" "$video" vlc://quit

@@ -40,7 +40,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} chunks cannot be read"
-          action: Bring the missing stores back; `vstackfs fsck` names the files
+          action: Bring the missing nodes back; `vstackfs fsck` names the files
 
       - alert: VstackChunksAtRisk
         expr: vstack_mount_chunks_at_risk > 0
@@ -87,7 +87,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Playback reads waited for the nodes, so viewers may have seen stalls
-          action: "`vstackfs top` shows which films and which stores are slow"
+          action: "`vstackfs top` shows which videos and nodes are slow"
 
       - alert: VstackMetadataCopyOld
         expr: vstack_mount_metadata_copy_lag_seconds > 600
@@ -95,4 +95,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Metadata changes have not been copied to the nodes for more than ten minutes
-          action: "`vstackfs status` names the stores that are down; until they are up, back up with `vstackfs backup FILE`"
+          action: "`vstackfs status` names the nodes that are down; until they are up, back up with `vstackfs backup FILE`"

@@ -27,7 +27,7 @@ def main():
         hosts.write("127.0.0.1 localhost\n" + "".join(f"{a} {name}\n" for name, a in names.items()))
     subprocess.run(["mount", "--bind", f"{folder}/hosts", "/etc/hosts"], check=True)
     for address in names.values():
-        subprocess.run(["ip", "address", "add", f"{address}/24", "dev", "lo"], check=True)
+        subprocess.run(["ip", "address", "replace", f"{address}/24", "dev", "lo"], check=True)
     for name, service in sorted(services.items(), key=lambda item: "depends_on" in item[1]):
         volumes = [source_of(v, folder) for v in service["volumes"]]
         words = service["command"] if isinstance(service["command"], list) else service["command"].split()

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# mount-examples/docker: docker-compose understands the file, and its services, run as processes with names and
-# addresses of their own, are a cluster with a web page.
+# mount-examples/docker: docker-compose understands the files, and their services, run as processes with names and
+# addresses of their own, are a library with a web page.
 if [ -z "${VS_OWN_MACHINE:-}" ] && [ "$(id -u)" -eq 0 ]; then
     VS_OWN_MACHINE=1 exec unshare --mount --net --pid --fork --kill-child --mount-proc bash "$0" "$@"
 fi
@@ -17,24 +17,42 @@ at_exit() {
 all_gone() {
     ! pgrep -x vstack-node\|vstack-meta
 }
-page() { # PATH: as a browser asks for it, through the port that Docker opens
-    curl -sSf -m "$PATIENCE_S" -H "Host: 127.0.0.1:8080" "http://mount:8080$1"
+page() { # SERVICE: as a browser asks for it, through the port that Docker opens
+    curl -sSf -m "$PATIENCE_S" -H "Host: 127.0.0.1:8080" "http://$1:8080/"
+}
+compose_up() { # FILE
+    sed -i "s|source: /mnt/videos|source: $MNT|; s|- /\([^:]*/\)\?\([^/:]*\):|- $CASE_DIR/volumes/\2:|" "$WORK/$1"
+    FIRST=--new docker-compose -f "$WORK/$1" config >"$WORK/config" 2>"$WORK/said" ||
+        fail "docker-compose config: $(cat "$WORK/said")"
+    PATH=$BUILD:$PATH "$ROOT/tests/e2e/compose.py" "$CASE_DIR/volumes" <"$WORK/config" >"$WORK/pids"
+    mapfile -t services <"$WORK/pids"
 }
 
 ip link set lo up
 cp "$ROOT"/mount-examples/docker/* "$WORK"
-sed -i "s|source: /mnt/videos|source: $MNT|" "$WORK/compose.yaml"
-FIRST=--new docker-compose -f "$WORK/compose.yaml" config >"$WORK/config" 2>"$WORK/said" ||
-    fail "docker-compose config: $(cat "$WORK/said")"
 mkdir "$CASE_DIR/volumes"
-PATH=$BUILD:$PATH "$ROOT/tests/e2e/compose.py" "$CASE_DIR/volumes" <"$WORK/config" >"$WORK/pids"
-mapfile -t services <"$WORK/pids"
-equal "services" "${#services[@]}" 9
+make_bytes "$WORK/film.bin" $((CHUNK + 4321))
 
-await "$PATIENCE_S" page /
+# One container: its videos outlast it, and two of its disks.
+compose_up single.yaml
+await "$PATIENCE_S" page vstack
+cp "$WORK/film.bin" "$MNT/inbox/"
+published "$MNT/film.bin"
+kill "${services[@]}"
+await "$PATIENCE_S" process_gone "${services[@]}"
+refute is_mounted
+rm -r "$CASE_DIR"/volumes/{1,4}
+compose_up single.yaml
+await "$PATIENCE_S" page vstack
+same "$WORK/film.bin" "$MNT/film.bin"
+kill "${services[@]}"
+await "$PATIENCE_S" process_gone "${services[@]}"
+
+compose_up compose.yaml
+equal "services" "${#services[@]}" 9
+await "$PATIENCE_S" page mount
 is_complete() { status_is '"\(.state) \(.metas | length) \(.nodes | length)"' "ok 3 5"; }
 await "$PATIENCE_S" is_complete
-make_bytes "$WORK/film.bin" $((CHUNK + 4321))
 cp "$WORK/film.bin" "$MNT/inbox/"
 published "$MNT/film.bin"
 same "$WORK/film.bin" "$MNT/film.bin"

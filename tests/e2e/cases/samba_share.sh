@@ -77,6 +77,15 @@ for n in 1 2 3; do
     for name in ._mac.mkv .DS_Store; do await "$PATIENCE_S" same "$WORK/metadata" "$MNT/$name"; done
 done
 await "$PATIENCE_S" same "$film" "$MNT/mac.mkv"
+# With vfs_fruit it sends them as streams, also just after the video has left the inbox.
+{ printf 'AFP\0\0\0\1\0\0\0\0\0\0\0\0\200MooVTVOD'; head -c 36 /dev/zero; } >"$WORK/finder-info"
+smb inbox root%secret "put got.mkv tagged.mkv; put finder-info tagged.mkv:AFP_AfpInfo; put metadata tagged.mkv:tags" ||
+    fail "a Mac cannot write its streams: $(cat "$WORK/said")"
+await "$PATIENCE_S" same "$film" "$MNT/tagged.mkv"
+smb videos guest% "get tagged.mkv:AFP_AfpInfo got-info; get tagged.mkv:tags got-tags" || fail "streams: $(cat "$WORK/said")"
+same "$WORK/finder-info" "$WORK/got-info"
+same "$WORK/metadata" "$WORK/got-tags"
+equal "files of the tagged video" "$(find "$MNT" -name '*tagged*')" "$MNT/tagged.mkv"
 equal "numbered files" "$(find "$MNT" -maxdepth 1 -name '*(*')" ""
 
 # A client for which smbd acts as root deletes a video, and cannot remove it from the trash.
