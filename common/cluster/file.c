@@ -93,3 +93,14 @@ int cluster_file_save(const char *path, const struct cluster_json *c, char why[V
         vs_why_printf(why, "cannot write %.300s: %s", path, vs_err_text(r));
     return r;
 }
+
+bool cluster_file_is_of_units(const char *path)
+{
+    return path != NULL && strcmp(path, "/etc/vstack/cluster.json") == 0;
+}
+
+const char *cluster_file_start_advice(const char *path)
+{
+    return cluster_file_is_of_units(path) ? "systemctl start vstack-meta@ID on each machine"
+                                          : "vstackfs up --dir DIR, or vstack-meta on each machine";
+}

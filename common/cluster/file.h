@@ -19,4 +19,10 @@ int cluster_file_load(const char *path, struct cluster_json *ret, char why[VS_WH
  * cluster_json_print() and text_file_save(). */
 int cluster_file_save(const char *path, const struct cluster_json *c, char why[VS_WHY_BYTES]);
 
+/* Return whether `path`, which may be NULL, is where the systemd units keep the file. Advice then
+ * names those units. */
+bool cluster_file_is_of_units(const char *path);
+/* Return how the metadata replicas of this file are started, for a message. */
+const char *cluster_file_start_advice(const char *path);
+
 #endif

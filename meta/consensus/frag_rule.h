@@ -1,5 +1,5 @@
 /* frag_rule: decides whether a storage node may remove one of its fragments (docs/CHUNKPAXOS.md,
- * "Sessions, and what nodes may drop").
+ * "Deleting fragments").
  *
  * A node never decides alone: the register is read from a quorum and the upload session from the
  * journal, and the result is valid only for the fragment that was asked about. If any fact is

@@ -1,5 +1,6 @@
 /* verdict: a list of rules, the most urgent first. The first one that applies gives the verdict.
  * Those about the metadata are in meta/report/verdict_meta.c. */
+#include "common/cluster/file.h"
 #include "meta/report/nodes_report.h"
 #include "meta/report/verdict_impl.h"
 #include <string.h>
@@ -61,13 +62,18 @@ static void add_node_return(struct verdict *v, const struct verdict_facts *f,
         advise(v, "run ");
         advise_up_command(v, f);
         advise(v, "`");
+    } else if (f->is_cluster && cluster_file_is_of_units(f->cluster_file)) {
+        advise(v,
+               "run `systemctl start vstack-node@%s` on the machine at %s, or repair its disk or "
+               "network",
+               down->first, path);
     } else if (f->is_cluster) {
         advise(v, "start vstack-node for %s at %s, or repair its disk or network", down->first,
                path);
     } else if (vs_json_get(down->node, "bucket") != NULL) {
         advise(v, "restore access to the bucket of %s", down->first);
     } else {
-        advise(v, "bring the disk");
+        advise(v, "bring its disk");
         if (!f->is_single_device && vs_json_get(down->node, "model") != NULL)
             add_disk_identity(v, down->node);
         advise(v, " back or run ");
@@ -206,7 +212,7 @@ static void rule_disk_failing(const struct verdict_facts *f, struct verdict *v)
         advise(v, "%u nodes have warnings (%s); ", failing.count, failing.names);
     (void)vs_json_get_u64(failing.node, "fragments", &fragments);
     if (strcmp(text_of(failing.node, "state"), "draining") != 0) {
-        advise(v, "to retire it, add a disk if needed and run ");
+        advise(v, "to retire it, add a node if needed and run ");
         advise_node_command(v, f, "drain", failing.first, "");
         advise(v, "; to keep it, run `vstackfs node acknowledge %s`", failing.first);
         return;
@@ -214,7 +220,7 @@ static void rule_disk_failing(const struct verdict_facts *f, struct verdict *v)
     advise(v, fragments == 0 ? "it has been drained; run "
               : f->repair.blocked > 0
                   ? "no other node can take its data; add a node, and when it is empty, run "
-                  : "its data is being moved to other disks; when it is empty, run ");
+                  : "its data is being moved to other nodes; when it is empty, run ");
     advise_node_command(v, f, "remove", failing.first, "");
 }
 

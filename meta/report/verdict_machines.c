@@ -90,14 +90,14 @@ static void add_chunk_remedy(struct verdict *v, const struct verdict_facts *f)
     char scheme[VS_FORM_BYTES];
 
     if (t->scheme.kind == VS_RED_NONE) {
-        advise(v, "add disks on the other machines");
+        advise(v, "add nodes on the other machines");
     } else if (t->to_recode > 0 && f->repair.recode_due > 0) {
         advise(v, "%llu chunk%s being recoded; no action is needed",
                (unsigned long long)f->repair.recode_due,
                f->repair.recode_due == 1 ? " is" : "s are");
     } else if (t->to_recode > 0 || t->to_spread == 0) {
         vs_redundancy_to_text(&t->scheme, scheme);
-        advise(v, "add disks on other machines, or store the videos as %s, which takes ", scheme);
+        advise(v, "add nodes on other machines, or store the videos as %s, which takes ", scheme);
         add_size(v, t->extra_bytes);
         advise(v, " more disk space: `vstackfs redundancy config cold=%s`", scheme);
     } else {

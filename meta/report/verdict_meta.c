@@ -1,5 +1,6 @@
 /* verdict_meta: the rules of the verdict that concern the mount and the metadata. */
 #include "common/base/err.h"
+#include "common/cluster/file.h"
 #include "meta/report/verdict_impl.h"
 #include <stdlib.h>
 #include <string.h>
@@ -62,6 +63,9 @@ static void add_replica_start(struct verdict *v, const struct verdict_facts *f,
         advise(v, "run ");
         advise_up_command(v, f);
         advise(v, "`");
+    } else if (cluster_file_is_of_units(f->cluster_file)) {
+        advise(v, "run `systemctl start vstack-meta@%s` on its machine%s%s", down->first,
+               down->replica->url[0] != '\0' ? " at " : "", down->replica->url);
     } else {
         advise(v, "start vstack-meta for replica %s%s%s", down->first,
                down->replica->url[0] != '\0' ? " at " : "", down->replica->url);

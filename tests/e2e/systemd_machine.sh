@@ -32,6 +32,13 @@ said() { # LEVEL UNIT
     journalctl --sync
     journalctl -b -o cat -p "$1" -u "$2"
 }
+advises() { # TEXT ARGUMENT...: vstackfs fails with this text
+    refute vstackfs "${@:2}" 2>/run/said
+    grep -F -- "$1" /run/said || { cat /run/said; return 1; }
+}
+status_advises() { # TEXT
+    vstackfs status | grep -F -- "$1"
+}
 install_package() {
     # Its dependencies are there, and the list of packages is not.
     mkdir -p /var/lib/dpkg/{info,updates,triggers}
@@ -156,6 +163,17 @@ part_mount() {
     await test -e /mnt/videos/film.mkv
     cmp "$film" /mnt/videos/film.mkv
 
+    say "advice names the unit and its settings"
+    mkdir /mnt/second
+    vstackfs backup /run/backup
+    advises 'mount.conf, and run systemctl restart vstackfs' alert test
+    advises 'edit /etc/vstack/mount.conf and run systemctl restart vstackfs' --data /var/lib/vstack /mnt/videos
+    advises 'systemctl stop vstackfs' --data /var/lib/vstack /mnt/second
+    advises 'systemctl stop vstackfs' restore /run/backup --data /var/lib/vstack
+    vstackfs --data /var/lib/second /mnt/second
+    advises 'mount it with --alert-command' alert test --mount /mnt/second
+    vstackfs umount /mnt/second
+
     say "the timer of a mirror is scheduled, and its unit makes the copy"
     mkdir '/srv/usb disk'
     printf 'SOURCE=/mnt/videos\nDEST=/srv/usb disk\nOPTIONS=--bwlimit 50M --overdue 3d\n' >/etc/vstack/mirror-usb.conf
@@ -197,7 +215,7 @@ part_mount() {
     sed -i.mine 's|^MOUNTPOINT=.*|MOUNTPOINT=/etc/passwd|' /etc/vstack/mount.conf
     refute systemctl start vstackfs
     systemctl stop vstackfs
-    said err vstackfs | grep 'vstackfs: .*/etc/passwd'
+    said err vstackfs | grep 'vstackfs: .*/etc/passwd.*the settings are in /etc/vstack/mount.conf'
     mv /etc/vstack/mount.conf.mine /etc/vstack/mount.conf
     systemctl start vstackfs
 }
@@ -224,6 +242,15 @@ part_cluster() {
     systemctl restart vstackfs
     cp "$WORK/long" /mnt/videos/
     systemctl restart vstackfs # it forgets what it has read
+
+    say "advice names the units of a cluster"
+    systemctl stop vstack-node@n4
+    await status_advises 'systemctl start vstack-node@n4'
+    systemctl start vstack-node@n4
+    systemctl stop vstack-meta@3
+    await status_advises 'systemctl start vstack-meta@3'
+    systemctl start vstack-meta@3
+    await vstackfs status >/dev/null
 
     say "a film plays on while a node and a replica are restarted, hang, and get an upgrade"
     python3 "$WORK/play.py" /mnt/videos/long "$WORK/long" 1 60 >/run/longest &

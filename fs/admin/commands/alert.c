@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/mount/point/mount_unit.h"
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -25,6 +26,10 @@ static int print_results(const struct cli_args *a, const struct vs_json *receive
 {
     int code = 0;
 
+    if (vs_json_count(receivers) == 0 && mount_unit_has_mount(a->mount))
+        return cli_fail("%s sends no alerts; add --alert-command PROGRAM or --alert-url-file FILE "
+                        "to OPTIONS in " MOUNT_UNIT_CONF ", and run " MOUNT_UNIT_RESTART,
+                        a->mount);
     if (vs_json_count(receivers) == 0)
         return cli_fail("%s sends no alerts; mount it with --alert-command PROGRAM or "
                         "--alert-url-file FILE",

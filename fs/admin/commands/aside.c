@@ -4,6 +4,7 @@
  * Failure: metadata that a process has open is not renamed; the error names that process. */
 #include "common/base/clock.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/mount/point/mount_unit.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -50,9 +51,10 @@ int cli_set_aside(const char *dir, char kept[CLI_PATH_BYTES])
         return 0; /* there was no old metadata */
     user = aside_user(dir);
     if (user != 0)
-        return cli_fail("%s is in use by process %d; stop it first (vstackfs umount MNT, vstackfs "
-                        "down --dir DIR)",
-                        dir, (int)user);
+        return cli_fail("%s is in use by process %d; stop it first (%s)", dir, (int)user,
+                        mount_unit_has_process(user)
+                            ? MOUNT_UNIT_STOP
+                            : "vstackfs umount MNT, vstackfs down --dir DIR");
     if (gmtime_r(&now, &tm) != NULL)
         strftime(when, sizeof(when), "%Y%m%d-%H%M%S", &tm);
     for (unsigned n = 2; n <= SAME_SECOND_MAX; n++) {

@@ -111,9 +111,9 @@ const struct cli_command cli_commands[] = {
       "Sends a test alert to each receiver of the mount, and prints the results.",
       "vstackfs alert test --mount /mnt/videos" },
 
-    { "nodes", "", cli_nodes, "--json --mount --cluster", "list the nodes",
+    { "nodes", "", cli_nodes, "--json --mount --cluster", "list the nodes (disks or buckets)",
       "Prints the state, capacity and speed of each node.",
-      "vstackfs nodes", .task = "Disks and redundancy" },
+      "vstackfs nodes", .task = "Nodes and redundancy" },
     { "plan", "[SIZE|DIR|MOUNT...]", cli_plan, "--data --json --mount",
       "compare redundancy schemes for a set of disks",
       "Lists the capacity, fault tolerance and cost of each sensible scheme, and recommends one. "
@@ -130,14 +130,14 @@ const struct cli_command cli_commands[] = {
       "vstackfs node add /srv/disk6" },
     { "node add", "DIR", cli_node_add,
       "--domain --endpoint --credentials --region --size --mount --cluster",
-      "add a disk or bucket",
+      "add a node",
       "Creates a node in DIR, an empty directory or s3://BUCKET/PREFIX. New videos use it at "
       "once. In a cluster that setup created, MACHINE:DIR names a directory on another machine.",
       "vstackfs node add /srv/disk6\n"
       "vstackfs node add beta:/srv/disk3" },
     { "node replace", "ID DIR", cli_node_replace,
       "--domain --endpoint --credentials --region --size --give-up-files --wait --mount --cluster",
-      "replace a failed disk",
+      "replace a failed node",
       "Replaces node ID with a new node in DIR, an empty directory or s3://BUCKET/PREFIX. Its "
       "fragments are rebuilt in the background; vstackfs status shows the progress. In a cluster "
       "that setup created, DIR may be MACHINE:DIR.",
@@ -153,7 +153,7 @@ const struct cli_command cli_commands[] = {
       "Removes the node from the library. Its directory can then be deleted. If a file cannot be "
       "read without the node, the command refuses and names the file.",
       "vstackfs node remove n3" },
-    { "node acknowledge", "ID", cli_node_acknowledge, "--mount", "accept a warning about a disk",
+    { "node acknowledge", "ID", cli_node_acknowledge, "--mount", "accept a warning about a node's disk",
       "Ends the warning about the disk of node ID. It returns if the disk gets worse.",
       "vstackfs node acknowledge n3" },
     { "node fault", "ID PROFILE|clear", cli_node_fault, "--mount --cluster",
@@ -283,7 +283,7 @@ const struct cli_command cli_commands[] = {
       "See DEPLOYMENT.md.",
       "vstackfs recover alpha\n"
       "vstackfs recover alpha --disk /srv/old1 --disk /srv/old2" },
-    { "scrub", "[ID]", cli_scrub, "--wait --json --mount", "verify all data on the disks now",
+    { "scrub", "[ID]", cli_scrub, "--wait --json --mount", "verify all data on the nodes now",
       "Starts a background scrub of node ID, or of all nodes, at once, even outside "
       "--scrub-window. An unfinished pass is continued. Damaged fragments are repaired. "
       "vstackfs status shows the progress; --wait waits for the end.",

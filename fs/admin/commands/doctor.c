@@ -308,7 +308,7 @@ static void check_mount_version(struct doctor *d, const char *mount)
 
     snprintf(label, sizeof(label), "{version=\"%s\"}", vs_version());
     if (text == NULL || strstr(text, label) == NULL)
-        found(d, "mount", "unmount, and mount again with this program",
+        found(d, "mount", "install this version, and run vstackfs restart MOUNTPOINT",
               "the mount runs a version other than %s", vs_version());
     else
         found(d, "mount", NULL, "the mount runs version %s", vs_version());

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/mount/daemon/restart_socket.h"
+#include "fs/mount/point/mount_unit.h"
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -17,6 +18,10 @@ int cli_restart(struct cli_args *a)
     if (!mount_copy_identify(mount, &id))
         return cli_fail("%s is not a V-Stack mount", mount);
     fd = restart_socket_connect(&id);
+    if (fd == -ECONNREFUSED && mount_unit_has_data(id.data))
+        return cli_fail("%s has no supervisor, because an older release has started it; "
+                        "run " MOUNT_UNIT_RESTART,
+                        mount);
     if (fd == -ECONNREFUSED || fd == -EPERM)
         return cli_fail("%s has no supervisor here: it has exited, is of an older release, or runs "
                         "in a container; run vstackfs umount %s, and mount it again",

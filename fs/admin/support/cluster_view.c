@@ -108,11 +108,8 @@ int cluster_view(const char *cluster_file, const struct vs_json *metas, struct v
     identity_update_once(&update);
     r = view_ask(file, cluster_file, metas, ret);
     if (r == -VS_EDOWN)
-        vs_why_printf(
-            why,
-            "no metadata replica of %.600s responds; start them (vstackfs up --dir DIR, or "
-            "vstack-meta on each machine)",
-            cluster_file);
+        vs_why_printf(why, "no metadata replica of %.600s responds; start them (%s)", cluster_file,
+                      cluster_file_start_advice(cluster_file));
     else if (r == -EBADMSG || r == -EMSGSIZE)
         vs_why_printf(
             why,

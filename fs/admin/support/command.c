@@ -5,6 +5,7 @@
 #include "fs/admin/support/cluster_view.h"
 #include "fs/admin/terminal/lines.h"
 #include "fs/mount/point/mount_point.h"
+#include "fs/mount/point/mount_unit.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
@@ -32,7 +33,7 @@ int cli_fail(const char *fmt, ...)
 int cli_fail_answer(const char *subject)
 {
     return cli_fail("%s: unexpected response; if the mount runs another version of V-Stack, "
-                    "unmount it and mount it again",
+                    "run vstackfs restart MOUNTPOINT",
                     subject);
 }
 
@@ -123,7 +124,7 @@ int cli_state_code(const struct vs_json *report)
         if (cli_state_is(report, codes[i].state))
             return codes[i].code;
     return cli_fail("unknown state in the report; if the mount runs another version of V-Stack, "
-                    "unmount it and mount it again");
+                    "run vstackfs restart MOUNTPOINT");
 }
 
 bool web_mount_is(const char *mountpoint)
@@ -369,6 +370,7 @@ int cli_lock_data(const char *dir)
     if (flock(fd, LOCK_EX | LOCK_NB) == 0)
         return fd;
     close(fd);
-    cli_fail("%s is in use by a mount; unmount it first (vstackfs umount MNT)", dir);
+    cli_fail("%s is in use by a mount; unmount it first (%s)", dir,
+             mount_unit_has_data(dir) ? MOUNT_UNIT_STOP : "vstackfs umount MNT");
     return CLI_LOCK_TAKEN;
 }

@@ -20,6 +20,7 @@
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/point/mount_point.h"
+#include "fs/mount/point/mount_unit.h"
 #include "fs/mount/start/claim.h"
 #include "fs/mount/start/key.h"
 #include "fs/mount/start/path.h"
@@ -112,11 +113,21 @@ static void mount_tell(struct mounting *m, const char *mark, const char *text)
     m->tell_fd = -1;
 }
 
+/* Print why there is no mount. Returns the exit code. */
+static int mount_print_refusal(const struct mounting *m)
+{
+    if (!mount_unit_has_process(getpid()))
+        return cli_fail("%s", m->why);
+    return cli_fail("%s (the settings are in " MOUNT_UNIT_CONF
+                    "; after a change, run " MOUNT_UNIT_RESTART ")",
+                    m->why);
+}
+
 /* Report why there is no mount: to the user, and to the log if that is a file. */
 static int mount_refuse(struct mounting *m)
 {
     if (m->tell_fd < 0)
-        return cli_fail("%s", m->why);
+        return mount_print_refusal(m);
     if (m->log[0] != '\0')
         vs_error("mount %s: %s -> not mounted", m->options.fs.mountpoint, m->why);
     mount_tell(m, "", m->why);
@@ -420,12 +431,12 @@ int mount_main(int argc, char **argv)
     if (m == NULL)
         return cli_fail("out of memory");
     if (mount_options_parse(&m->options, argc, argv, m->why) < 0)
-        cli_fail("%s", m->why);
+        mount_print_refusal(m);
     else if ((m->options.flags & MOUNT_FLAG_REMOUNT) != 0)
         code = mount_remount(&m->options);
     else if (mount_point_prepare(m->options.fs.mountpoint, m->why) < 0 ||
              data_claim_check(&m->options.fs, m->why) < 0 || mount_read_key(m) < 0)
-        cli_fail("%s", m->why);
+        mount_print_refusal(m);
     else if (mount_background(m, &code) == 0)
         code = mount_supervise(m, argc, argv);
     alerts_free(m->alerts);

@@ -5,6 +5,7 @@
 #include "common/base/log.h"
 #include "common/os/waiter.h"
 #include "common/os/worker.h"
+#include "fs/mount/point/mount_unit.h"
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -141,8 +142,10 @@ static void watch_data_dir(struct store_watch *w)
                         named.st_ino != pinned.st_ino;
     if (w->is_data_hidden && !was_hidden)
         vs_error("mount %s: %s was moved, or a disk was mounted over it -> the mount keeps using "
-                 "the hidden directory; unmount and mount again to use that disk",
-                 fs->opt.mountpoint, fs->opt.data_dir);
+                 "the hidden directory; to use that disk, %s",
+                 fs->opt.mountpoint, fs->opt.data_dir,
+                 mount_unit_has_process(getpid()) ? "run " MOUNT_UNIT_RESTART
+                                                  : "unmount and mount again");
 }
 
 static void watch_turn(struct vs_worker *p)

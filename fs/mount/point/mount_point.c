@@ -7,6 +7,7 @@
 #include "common/os/mount_table.h"
 #include "fs/mount/point/connection.h"
 #include "fs/mount/point/mount_probe.h"
+#include "fs/mount/point/mount_unit.h"
 #include <fcntl.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -158,6 +159,11 @@ static int remove_dead_mount(const char *path, const char *data, char why[VS_WHY
 {
     int r = mount_probe(path, data);
 
+    if (r == MOUNT_PROBE_ALIVE && mount_unit_has_data(data))
+        return vs_explain(-EBUSY, why,
+                          "%.300s is mounted already, by vstackfs.service; to change its options, "
+                          "edit " MOUNT_UNIT_CONF " and run " MOUNT_UNIT_RESTART,
+                          path);
     if (r == MOUNT_PROBE_ALIVE || r == MOUNT_PROBE_SILENT) {
         vs_why_printf(why,
                       "%.300s is mounted already%s; unmount it first: vstackfs umount %s%.100s",

@@ -107,8 +107,8 @@ int backup_cluster(const char *cluster_file, const char *path, struct meta_backu
         vs_why_printf(
             why,
             "no majority of the metadata replicas in %.600s responds; see vstackfs status, "
-            "and start them (vstackfs up --dir DIR)",
-            cluster_file);
+            "and start them (%s)",
+            cluster_file, cluster_file_start_advice(cluster_file));
     else if (r < 0) /* A failing disk may also refuse to remove the file. */
         vs_why_printf(why, "%.600s: %s; %s", path, vs_err_text(r),
                       r == -EEXIST || access(path, F_OK) < 0

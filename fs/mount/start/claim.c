@@ -65,11 +65,10 @@ int data_claim_check(const struct vsfs_options *o, char why[VS_WHY_BYTES])
         int r = file != NULL ? cluster_file_load(o->cluster_file, file, why) : -ENOMEM;
 
         if (r == -ENOENT)
-            vs_why_printf(
-                why,
-                "there is no cluster file %s; vstackfs up --dir DIR creates a cluster and "
-                "DIR/cluster.json",
-                o->cluster_file);
+            vs_why_printf(why, "there is no cluster file %s; %s", o->cluster_file,
+                          cluster_file_is_of_units(o->cluster_file)
+                              ? "vstackfs setup or vstackfs join creates it"
+                              : "vstackfs up --dir DIR creates a cluster and DIR/cluster.json");
         if (r < 0)
             return r;
     }

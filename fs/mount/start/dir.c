@@ -7,6 +7,7 @@
 #include "common/os/free_space.h"
 #include "fs/mount/inode/handover.h"
 #include "fs/mount/point/mount_point.h"
+#include "fs/mount/point/mount_unit.h"
 #include "fs/mount/start/cluster.h"
 #include "fs/mount/start/disk.h"
 #include "fs/mount/start/key.h"
@@ -69,6 +70,10 @@ static int data_lock(struct data_dir *d, struct vsfs *fs, char *why)
     if (r < 0 || d->lock_fd < 0)
         return r;
     r = vs_dir_lock(d->lock_fd, DATA_DIR_LOCK_WAIT_S * 1000);
+    if (r == -EWOULDBLOCK && mount_unit_has_data(fs->opt.data_dir))
+        return vs_explain(-EBUSY, why,
+                          "%s is in use by vstackfs.service; stop that first (" MOUNT_UNIT_STOP ")",
+                          fs->opt.data_dir);
     if (r == -EWOULDBLOCK)
         return vs_explain(
             -EBUSY, why,

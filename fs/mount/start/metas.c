@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/cluster/file.h"
 #include "common/cluster/member_file.h"
 #include "fs/mount/start/cluster.h"
 #include "fs/mount/start/store.h"
@@ -33,8 +34,8 @@ static void explain(const struct vsfs *fs, int r, char *why)
     if (r == -VS_EDOWN)
         vs_why_printf(why,
                       "no metadata replica of %.300s responds, or no majority does; start them "
-                      "(vstackfs up --dir DIR, or vstack-meta on its machine) and mount again",
-                      file);
+                      "(%s) and mount again",
+                      file, cluster_file_start_advice(file));
     else if (r == -ESTALE)
         vs_why_printf(
             why, "the metadata replicas in %.300s belong to another cluster; give the right file",

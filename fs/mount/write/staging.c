@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "fs/mount/point/mount_unit.h"
 #include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -141,8 +142,9 @@ static int staging_count(struct staging *s, uint64_t bytes)
     if (!atomic_exchange(&s->fs->staging_full_logged, true))
         vs_error(
             "%s/staging is full: %llu bytes of out-of-order writes are buffered -> further ones "
-            "get ENOSPC; write fewer files at once, or mount with -o staging=SIZE",
-            s->fs->opt.data_dir, (unsigned long long)s->fs->opt.staging_bytes_max);
+            "get ENOSPC; write fewer files at once, or mount with -o staging=SIZE%s",
+            s->fs->opt.data_dir, (unsigned long long)s->fs->opt.staging_bytes_max,
+            mount_unit_has_process(getpid()) ? " (OPTIONS in " MOUNT_UNIT_CONF ")" : "");
     return -ENOSPC;
 }
 

@@ -17,7 +17,7 @@ const BUTTONS = [
   [/(run|cancel with) `vstackfs node use ([^\s`]+)[^`]*`/g, "press “Stop draining” beside $2"],
   [/drain it first: vstackfs node drain \S+/, "press “Drain” first"],
   [/add the new disk, and drain this one/, "press “Add a disk”, and then “Drain” beside this one"],
-  [/add a disk if needed and/, "press “Add a disk” if needed, and"],
+  [/add a node if needed and/, "press “Add a disk” if needed, and"],
   [/add or replace a node/, "press “Add a disk”, or “Replace” beside a failed one"],
   [/add a disk with `vstackfs node add DIR`|add a node\b|add nodes(?= until)/g, "press “Add a disk”"],
   [/ -> down; /, "; "],

@@ -57,4 +57,4 @@ same "$WORK/video" "$MNT/video"
 vs node remove n2 --mount "$MNT"
 await "$PATIENCE_S" status_is .state ok
 rm "$CASE_DIR/disk3/store.id"
-await "$PATIENCE_S" advice_matches 'bring the disk \(.*SN-disk3\) back'
+await "$PATIENCE_S" advice_matches 'bring its disk \(.*SN-disk3\) back'

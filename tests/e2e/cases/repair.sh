@@ -30,7 +30,7 @@ vs_umount
 vs_mount --repair-after 1
 reads_back "while it is repaired"
 await 60 status_is .chunks_degraded 0
-await 30 advises 'with full redundancy; bring the disk back or .*vstackfs node remove n2'
+await 30 advises 'with full redundancy; bring its disk back or .*vstackfs node remove n2'
 vs_umount
 
 # So two more may go.
@@ -40,7 +40,7 @@ vs_mount --repair-after 1
 reads_back "three disks lost, one after the other"
 await 60 status_is '.repair.chunks_waiting > 0' true # no disk can take what is missing
 equal "nothing is lost" "$(vs_status .chunks_lost)" 0
-await 30 advises 'no spare node can take the missing data: bring the disk back'
+await 30 advises 'no spare node can take the missing data: bring its disk back'
 equal "the outlook of top and the page" "$(vs_status .repair.outlook)" "no spare node can take the missing data"
 vs top --once --mount "$MNT" | finds '^repair .*; no spare node can take the missing data$'
 

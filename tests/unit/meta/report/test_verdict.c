@@ -113,18 +113,18 @@ static void a_node_that_is_down_is_named_with_the_state_of_its_repair(void **sta
 
     node_set(x, 3, "state", "down");
     check(x, "degraded", "node_down",
-          "with full redundancy; bring the disk back or run `vstackfs node replace n3 DIR`, or "
+          "with full redundancy; bring its disk back or run `vstackfs node replace n3 DIR`, or "
           "remove it: `vstackfs node remove n3`");
     x->f.chunks_degraded = 90;
-    check(x, "degraded", "node_down", "every video still plays; bring the disk");
+    check(x, "degraded", "node_down", "every video still plays; bring its disk");
     x->f.repair.blocked = 90;
-    check(x, "degraded", "node_down", "no spare node can take the missing data: bring the disk");
+    check(x, "degraded", "node_down", "no spare node can take the missing data: bring its disk");
     x->f.repair = (struct repair_report){ .planned = 90, .start_s = 42 };
     check(x, "degraded", "node_down", "on the other nodes unless it is back within 42 seconds");
     x->f.repair = (struct repair_report){ .planned = 60, .blocked = 30 };
     check(x, "degraded", "node_down",
           "60 chunks will be rebuilt on the other nodes; no spare node can take the missing data "
-          "of 30 other chunks: bring the disk");
+          "of 30 other chunks: bring its disk");
     x->f.repair = (struct repair_report){ .failed = 1 };
     check(x, "degraded", "node_down", "the repair of 1 chunk has failed, and will be retried");
     x->f.repair = (struct repair_report){
@@ -254,7 +254,7 @@ static void three_machines_must_survive_one_with_chunks_and_metadata(void **stat
     check(x, "ok", "not_counted", "fault tolerance is unknown");
     x->f.repair.is_counting = false;
     *t = (struct tolerance){ .is_known = true, .has_machines = true, .of_machines = 1 };
-    check(x, "degraded", "machine_data", "add disks on the other machines");
+    check(x, "degraded", "machine_data", "add nodes on the other machines");
     t->of_machines = 3;
     t->scheme = (struct vs_redundancy){ VS_RED_RS, 2, 2 };
     t->to_spread = 4;
