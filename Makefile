@@ -95,7 +95,7 @@ REPLAY_PROGRAMS   := $(call test_program,$(call chosen,$(FUZZ_TARGETS)))
 
 # ---- rules -------------------------------------------------------------------------------------
 
-.PHONY: all deps demo demo-stop test test-programs test-extended test-sanitized test-slow coverage test-timing test-unit screenshots test-e2e test-long fuzz bench bench-scale unit lint format help clean
+.PHONY: all deps demo demo-stop test test-programs test-extended test-sanitized test-slow coverage test-timing test-unit screenshots test-e2e release-check test-long fuzz bench bench-scale unit lint format help clean
 .DELETE_ON_ERROR:
 
 # These goals install what is missing before anything is compiled; the others only say so.
@@ -312,16 +312,13 @@ screenshots: $(BUILT_PROGRAMS) ## those of the web page in docs/, made by its te
 test-e2e: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the cases on a real mount (CASE=word: those with it in their name)
 	@$(RUN_TESTS) $(chosen_cases)
 
-# The same cases, longer: figures that take hours are reached here, not in CI.
-LONG_PROGRAMS := $(addprefix $(BUILD)/tests/unit/node/disk/,test_recover test_scrub test_maint)
-test-long: $(BUILT_PROGRAMS) $(LONG_PROGRAMS) ## hours: test-slow, test-timing, test-platforms, and chaos and soak runs
-	@$(MAKE) --no-print-directory test-slow
-	@$(MAKE) --no-print-directory test-timing
-	@$(MAKE) --no-print-directory test-platforms
-	@VS_SWEEP=$${VS_SWEEP:-50} KILL_CYCLES=$${KILL_CYCLES:-1000} SEEDS="$${SEEDS:-$$(seq -s ' ' 200)}" BIG_MIB=$${BIG_MIB:-16384} \
-	    FAULTS=$${FAULTS:-100} KILLS=$${KILLS:-25} FREEZES=$${FREEZES:-25} GAP_MS=$${GAP_MS:-1000} OPERATIONS=$${OPERATIONS:-20000} FSX_S=$${FSX_S:-1800} FSSTRESS_S=$${FSSTRESS_S:-1800} GROW_MIB=$${GROW_MIB:-60} CHAOS_S=$${CHAOS_S:-3600} LIMIT_FACTOR=100 VS_TIMING=1 JOBS=1 \
-	    tests/run.sh $(BUILD) $(LONG_PROGRAMS) $(foreach c,kill9 backward_writes big_file cluster_two_mounts_random fsx fsstress live_recording,tests/e2e/cases/$c.sh) $(wildcard tests/e2e/long/*.sh)
-	@tests/chaos/mutants.sh $(BUILD) $(CHAOS_MUTANTS)
+# STEP='long-* timing': only the steps that match.
+STEP ?= *
+release-check: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(BUILD)/bench/scale_library ## hours: everything that .ci/run leaves out; resumes, and prints a table (STEP='long-*': only those)
+	@tests/tools/deps.sh build demo test lint ci release
+	@set -f; tests/release.sh $(BUILD) $(STEP)
+
+test-long: release-check ## another name for release-check
 
 fuzz: $(FUZZ_BINS) ## libFuzzer on every parser, FUZZ_S=60 seconds each (T=fuzz_codec: only that one); needs clang-14
 	@set -e; for t in $^; do name=$$(basename $$t); mkdir -p $(FUZZ_BUILD)/corpus/$$name; echo "== $$name"; \

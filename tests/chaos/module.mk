@@ -28,5 +28,4 @@ $(BUILD)/vstack-meta-mutants: $(patsubst %.c,$(BUILD)/obj/mutants/%.o,$(MUTANT_S
 	@$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
 
 # tests/e2e/long/meta_chaos.sh runs it.
-test-long: $(BUILD)/chaos
-test-long: $(BUILD)/vstack-meta-mutants
+release-check: $(BUILD)/chaos

@@ -1,13 +1,7 @@
 # shellcheck shell=bash
 # A real MinIO on loopback, at $S3_ENDPOINT. It uses `minio` from PATH, or installs it with micromamba. Source it after lib.sh.
 
-minio=$(command -v minio || :)
-if [ -z "$minio" ]; then
-    command -v micromamba >/dev/null || skip "needs minio or micromamba on PATH"
-    prefix=${XDG_CACHE_HOME:-$HOME/.cache}/vstack-minio
-    minio=$prefix/bin/minio
-    [ -x "$minio" ] || micromamba create -q -y -p "$prefix" -c conda-forge minio-server
-fi
+minio=$("$ROOT/tests/support/minio_path.sh") || { [ $? -ne 77 ] || skip "MinIO is missing"; fail "MinIO cannot be installed"; }
 # shellcheck source=tests/e2e/s3_lib.sh
 . "$(dirname "$0")/../s3_lib.sh"
 

@@ -1,5 +1,5 @@
 # Tests on other platforms. They need root and debootstrap; tests/platforms/tree.sh describes the trees.
-PLATFORM ?= debian13 debian12 arm64 linux6.12 smart
+PLATFORM ?= debian13 debian12 arm64 linux6.12 smart package
 # Arguments of a make that runs in a Debian tree instead of the usual sequence, such as "test-e2e CASE=s3_".
 IN_TREE  ?=
 
@@ -9,5 +9,6 @@ test-platforms: all ## Debian 13, Debian 12 and arm64, each in its own tree, and
 	    if [ $$platform = arm64 ]; then tests/platforms/arm64.sh; \
 	    elif [ $$platform = linux6.12 ]; then BUILD=$(BUILD) tests/platforms/kernel.sh; \
 	    elif [ $$platform = smart ]; then BUILD=$(BUILD) tests/platforms/smart.sh; \
+	    elif [ $$platform = package ]; then tests/platforms/package.sh; \
 	    else BUILD=$(BUILD) tests/platforms/debian.sh $$platform $(IN_TREE); fi || failed="$$failed $$platform"; \
 	done; [ -z "$$failed" ] || { echo "failed:$$failed"; exit 1; }

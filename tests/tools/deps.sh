@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that building and testing need.
 #
-#   tests/tools/deps.sh [build] [demo] [test] [lint] [ci] [coverage] [bench] [peers]     default: build demo test
+#   tests/tools/deps.sh [build] [demo] [test] [lint] [ci] [release] [coverage] [bench] [peers]     default: build demo test
 #
 # Says what it installs, does nothing when all are there, asks apt-get for new package lists only
 # when something is missing. Needs root or sudo then; without either it says what to type.
@@ -25,6 +25,7 @@ lint  shellcheck clang-format clang-tidy flake8 mypy python3 git npm spin
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba samba-vfs-modules smbclient yt-dlp docker-compose
 ci    mergerfs chromium chromium-driver nginx-light prometheus ccache lld clang-14 libclang-rt-14-dev
 ci    dosfstools exfatprogs exfat-fuse
+release debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw
 coverage clang-14 libclang-rt-14-dev llvm-14
 bench fio python3
 peers glusterfs-server moosefs-master moosefs-chunkserver moosefs-client mergerfs

@@ -2,39 +2,14 @@
 # A cluster of an earlier release is upgraded one process at a time, in several orders. After each step a file is
 # published, all files are read, and every replica must apply the journal.
 #
-# The releases are built from the git history once, into ~/.cache/vstack-releases.
 #   RELEASES="84c7961" ORDERS="metas,nodes,mount" bash tests/e2e/long/rolling_upgrade.sh
 # limit: 3600
-. "$(dirname "$0")/../upgrade_lib.sh"
+. "$(dirname "$0")/../releases_lib.sh"
 
-declare -A FORMAT_OF=([84c7961]=1 [2f141ed]=2)
-RELEASES=${RELEASES:-84c7961 2f141ed}
+declare -A FORMAT_OF=([84c7961]=1 [2f141ed]=2 [1df5161]=4)
+RELEASES=${RELEASES:-84c7961 2f141ed 1df5161}
 ORDERS=${ORDERS:-metas,nodes,mount mount,nodes,metas nodes,metas,mount mount,metas,nodes}
-CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/vstack-releases
-NEW=$BUILD OLD=$BUILD
 ELECTIONS_MAX=60
-
-build_release() {
-    local tree=$WORK/source
-    [ ! -x "$CACHE/$1/vstackfs" ] || return 0
-    git -C "$ROOT" cat-file -e "$1^{commit}" 2>/dev/null || skip "needs the git history with commit $1"
-    mkdir -p "$tree" "$CACHE/$1"
-    git -C "$ROOT" archive "$1" | tar -x -C "$tree"
-    env -u BUILD -u VARIANT MAKEFLAGS= make -C "$tree" -j"$(nproc)" CFLAGS='-O0 -g0 -w' >"$CASE_DIR/make.log" 2>&1 ||
-        fail "make of $1: $(tail -n 5 "$CASE_DIR/make.log")"
-    cp "$tree"/build/release/{vstack-meta,vstack-node} "$CACHE/$1"
-    mv "$tree/build/release/vstackfs" "$CACHE/$1"
-    rm -r "$tree"
-}
-
-our_pids() {
-    pids_of "$NEW/vstackfs" "$OLD/vstackfs"
-}
-
-our_node_pids() {
-    pids_of "$NEW/vstack-node" "$OLD/vstack-node"
-    pids_of "$NEW/vstack-meta" "$OLD/vstack-meta"
-}
 
 # A member that has just been restarted may still count as down.
 store() {
@@ -119,8 +94,7 @@ downgrade_is_refused() {
 }
 
 for release in $RELEASES; do
-    build_release "$release"
-    OLD=$CACHE/$release
+    use_release "$release"
     for order in $ORDERS; do
         echo "from $release: $order"
         step=0 build_of_meta=([1]="$OLD" [2]="$OLD" [3]="$OLD")

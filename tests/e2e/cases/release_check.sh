@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# tests/release.sh resumes after the steps that have passed on this commit, and counts a skipped case as not passed.
+. "$(dirname "$0")/../lib.sh"
+
+mkdir "$WORK/bin"
+install /dev/stdin "$WORK/bin/make" <<'MAKE'
+#!/bin/sh
+echo "$1" >>"$CASE_DIR/calls"
+case $1:$TIMING in
+test-timing:fails) echo "1 passed, 1 failed"; exit 1 ;;
+test-timing:skips) printf '%s\n' "skip e2e/one 0.1 s" "1 passed, 0 failed, 1 skipped" ;;
+*) printf '%s\n' "2 passed, 0 failed" "3 passed, 0 failed" ;;
+esac
+MAKE
+
+# check COMMIT TIMING: prints the exit code, and the targets that were run.
+check() {
+    local rc=0
+    : >"$CASE_DIR/calls"
+    PATH=$WORK/bin:$PATH VSTACK_COMMIT=$1 TIMING=$2 RESULTS=$WORK/results "$ROOT/tests/release.sh" "$BUILD" 'sl*' timing \
+        >"$WORK/table" || rc=$?
+    echo "$rc:$(xargs <"$CASE_DIR/calls")"
+}
+
+equal "first run" "$(check abc fails)" "1:test-slow test-timing"
+finds -E '^\| slow \| passed \| abc \| [0-9]+ \| 5 passed, 0 failed' "$WORK/table"
+finds '^| timing | FAILED | abc |' "$WORK/table"
+finds '^| long-s3_minio | not run |' "$WORK/table"
+equal "run with a skipped case" "$(check abc skips)" 1:test-timing
+finds '^| timing | skipped |' "$WORK/table"
+equal "run that passes" "$(check abc passes)" 0:test-timing
+equal "repeated run" "$(check abc fails)" 0:
+equal "run on another commit" "$(check def passes)" "0:test-slow test-timing"
+for _ in 1 2; do equal "run with uncommitted changes" "$(check def.dirty passes)" "0:test-slow test-timing"; done
