@@ -153,7 +153,7 @@ const struct cli_command cli_commands[] = {
       "Removes the node from the library. Its directory can then be deleted. If a file cannot be "
       "read without the node, the command refuses and names the file.",
       "vstackfs node remove n3" },
-    { "node acknowledge", "ID", cli_node_acknowledge, "--mount", "accept a warning about a node's disk",
+    { "node acknowledge", "ID", cli_node_acknowledge, "--mount", "accept a node's warning",
       "Ends the warning about the disk of node ID. It returns if the disk gets worse.",
       "vstackfs node acknowledge n3" },
     { "node fault", "ID PROFILE|clear", cli_node_fault, "--mount --cluster",

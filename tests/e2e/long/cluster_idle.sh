@@ -74,6 +74,8 @@ await "$PATIENCE_S" grep -q 'is the id of another node' "$CASE_DIR/n5.err"
 is_idle "a node is refused: its disk was exchanged"
 n5_ends
 
+CLUSTER=0123456789abcdef0123456789abcdef METAS=$N5_URL n5_starts --data "$CASE_DIR/foreign"
+n5_ends
 CLUSTER=0123456789abcdef0123456789abcdef n5_starts --data "$CASE_DIR/foreign"
 await "$PATIENCE_S" grep -q 'belongs to cluster' "$CASE_DIR/n5.err"
 is_idle "a node is refused: it is of another cluster"
