@@ -92,6 +92,7 @@ done
 mkdir -p "$PLAIN/files/z/z/z"
 make_bytes "$PLAIN/files/z/z/z/large" $((100 * MIB))
 remember
+await "$PATIENCE_S" status_is 'all(.nodes[]; .fragments > 0) | tostring' true # They allocate it with their first fragment.
 with_full_disk import "$PLAIN/files" "$MNT/files" "$SYSTEM"
 with_full_disk export "$MNT/files" "$PLAIN/files" "$PLAIN"
 
