@@ -3,8 +3,9 @@
 #
 #   tests/release.sh BUILD [PATTERN...]     only the steps whose names match a shell pattern
 #
-# A step that has passed on this commit is not run again, so the same command resumes. A step in which a test was
-# skipped has not passed. The exit code is 0 if all selected steps have passed. It needs root and an idle machine.
+# A step that has passed on this commit is not run again, so the same command resumes. Except on other platforms,
+# a step with a skipped case has not passed. The exit code is 0 if all selected steps have passed. It needs root and an
+# idle machine.
 #
 # Environment:
 #   SOAK_MINUTES  duration of each step that runs for a set time; default 30
@@ -85,7 +86,7 @@ run_step() {
     echo "== $1 (log: $log)"
     rm -f "$RESULTS/$1.result"
     if "${@:2}" >"$log" 2>&1 </dev/null; then result=passed; else result=FAILED; fi
-    # A case that cannot run here is no evidence. Unit tests skip what does not apply to a platform.
+    # A case that cannot run here is no evidence. A platform's tree lacks the optional tools of some cases.
     ! grep -q '^skip e2e/' "$log" || [[ $1 == platform-* ]] || result=${result/passed/skipped}
     counts=$(awk '/^[0-9]+ passed, [0-9]+ failed/ { p += $1; f += $3; s += $5; n++ }
         END { if (n) printf "%d passed, %d failed, %d skipped", p, f, s }' "$log")
