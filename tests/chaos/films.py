@@ -40,6 +40,7 @@ lock = threading.Lock()
 films = {}  # name: (size, when it was acknowledged); under the lock
 counts = {"stored": 0, "removed": 0, "played": 0, "longest read, ms": 0}
 violations = []
+rotten = set()  # the nodes whose bits were flipped
 kills = dict.fromkeys(mounts, 0)  # of each mount; odd from its end to its next start
 # Who copies into a mount holds its gate. So nobody copies into the empty folder below it.
 gates = {mount: threading.Lock() for mount in mounts}
@@ -190,6 +191,9 @@ def all_up():
 def whole():
     """Is every chunk in its full form, and nothing left to repair?"""
     s = status()
+    for node in s.get("nodes", []):
+        if node["id"] in rotten and node.get("warning"):  # repeated damage is rightly reported as a failing disk
+            must("node", "acknowledge", node["id"], "--cluster", cluster_file)
     return s.get("chunks_degraded") == 0 == s.get("chunks_lost") == s.get("bad_fragments") and s["state"] == "ok"
 
 
@@ -288,6 +292,7 @@ def flip_bits(rand):
     if not any(file.startswith("sb-") for _, _, files in os.walk(store) for file in files):
         return [name, "has nothing yet"]
     kill(members("nodes")[name]["pid"])
+    rotten.add(name)
     done = subprocess.run(
         [damage, "flip", store, str(4 << 20), str(rand.randrange(1 << 30))], capture_output=True, text=True, check=True
     )
