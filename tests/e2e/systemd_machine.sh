@@ -36,6 +36,9 @@ advises() { # TEXT ARGUMENT...: vstackfs fails with this text
     refute vstackfs "${@:2}" 2>/run/said
     grep -F -- "$1" /run/said || { cat /run/said; return 1; }
 }
+has_logged() { # PATTERN
+    said err vstackfs | grep -- "$1"
+}
 status_advises() { # TEXT
     vstackfs status | grep -F -- "$1"
 }
@@ -170,9 +173,24 @@ part_mount() {
     advises 'edit /etc/vstack/mount.conf and run systemctl restart vstackfs' --data /var/lib/vstack /mnt/videos
     advises 'systemctl stop vstackfs' --data /var/lib/vstack /mnt/second
     advises 'systemctl stop vstackfs' restore /run/backup --data /var/lib/vstack
+    advises 'systemctl stop vstackfs' restore /run/backup --into /var/lib/vstack/meta --set-aside
+    advises 'vstackfs setup or vstackfs join' --cluster /etc/vstack/cluster.json /mnt/second
     vstackfs --data /var/lib/second /mnt/second
     advises 'mount it with --alert-command' alert test --mount /mnt/second
     vstackfs umount /mnt/second
+
+    say "so does the log, when the staging area is full and when the data directory is hidden"
+    sed -i.mine 's|^OPTIONS=.*|OPTIONS=-o staging=1M|' /etc/vstack/mount.conf
+    systemctl restart vstackfs
+    cp "$WORK/long" /mnt/videos/staged
+    refute dd if=/dev/zero of=/mnt/videos/staged bs=1M count=8 seek=1 conv=notrunc,fsync
+    has_logged 'staging is full.*OPTIONS in /etc/vstack/mount.conf'
+    rm /mnt/videos/staged
+    mount -t tmpfs cover /var/lib/vstack
+    await has_logged 'mounted over it.*systemctl restart vstackfs'
+    umount /var/lib/vstack
+    mv /etc/vstack/mount.conf.mine /etc/vstack/mount.conf
+    systemctl restart vstackfs
 
     say "the timer of a mirror is scheduled, and its unit makes the copy"
     mkdir '/srv/usb disk'
@@ -249,7 +267,9 @@ part_cluster() {
     systemctl start vstack-node@n4
     systemctl stop vstack-meta@3
     await status_advises 'systemctl start vstack-meta@3'
-    systemctl start vstack-meta@3
+    systemctl stop vstack-meta@{1,2}
+    advises 'systemctl start vstack-meta@ID' nodes --cluster /etc/vstack/cluster.json
+    systemctl start vstack-meta@{1..3}
     await vstackfs status >/dev/null
 
     say "a film plays on while a node and a replica are restarted, hang, and get an upgrade"
