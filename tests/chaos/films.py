@@ -193,7 +193,7 @@ def whole():
     s = status()
     for node in s.get("nodes", []):
         if node["id"] in rotten and node.get("warning"):  # repeated damage is rightly reported as a failing disk
-            must("node", "acknowledge", node["id"], "--cluster", cluster_file)
+            must("node", "acknowledge", node["id"], "--mount", mounts[0])
     return s.get("chunks_degraded") == 0 == s.get("chunks_lost") == s.get("bad_fragments") and s["state"] == "ok"
 
 

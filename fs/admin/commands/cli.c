@@ -147,6 +147,11 @@ const struct cli_command *cli_parse(struct cli_args *a, int argc, char **argv)
         a->subcommand = cli_word_below(top, c);
         memmove(a->rest, a->rest + 1, (size_t)a->rest_count-- * sizeof(a->rest[0]));
     }
+    if (a->cluster != NULL && strstr(c->options, "--mount") != NULL &&
+        strstr(c->options, "--cluster") == NULL) {
+        cli_fail("%s needs a mount; use --mount in place of --cluster", c->name);
+        return NULL;
+    }
     return check_operands(c, a) ? c : NULL;
 }
 

@@ -118,6 +118,9 @@ static void a_flag_that_a_command_does_not_name_is_refused(void **state)
     assert_false(parse(r, &a, 2, (char *[]){ "gc", "--yes=no" }));
     assert_true(parse(r, &a, 3, (char *[]){ "nodes", "--cluster", "c" }));
     assert_string_equal(a.cluster, "c");
+    /* The other subcommands of `node` have this option. */
+    assert_false(parse(r, &a, 5, (char *[]){ "node", "acknowledge", "n1", "--cluster", "c" }));
+    assert_non_null(strstr(r->err, "node acknowledge needs a mount"));
 }
 
 static void the_stores_of_a_salvage_may_follow_one_flag(void **state)
