@@ -156,6 +156,23 @@ static void print_text(const struct command *m, bool is_complete)
                        "command continues");
 }
 
+/* Before a move deletes originals. One disk is a choice; several that tolerate no loss are usually
+ * a mistake, such as disks that were added to a trial library. Returns the exit code. */
+static int check_tolerance(const struct command *m)
+{
+    const struct vs_json *status = m->copy.library.status;
+    const struct vs_json *tolerates = vs_json_get(status, "tolerates");
+
+    if (tolerates == NULL || cli_number(tolerates, "disks") > 0)
+        return 0;
+    if (cli_number(tolerates, "of_disks") == 1)
+        (void)cli_fail("warning: all nodes are on one disk; the files will not survive its loss");
+    else if (!m->args->force && !copy_library_has_bucket(&m->copy.library))
+        return cli_fail("the files would not survive the loss of a disk; nothing was moved. "
+                        "vstackfs status shows why; --force moves them anyway");
+    return 0;
+}
+
 /* Returns the exit code. */
 static int check_before_start(const struct command *m)
 {
@@ -173,10 +190,7 @@ static int check_before_start(const struct command *m)
         return cli_fail("it does not fit: %s needed, %s available; add a disk, or use --force to "
                         "copy until the destination is full",
                         cli_size(c->needed_bytes, needed), cli_size(m->capacity, available));
-    if (c->is_import && c->deletes_source && vs_json_get(status, "tolerates") != NULL &&
-        cli_number(vs_json_get(status, "tolerates"), "of_disks") == 1)
-        (void)cli_fail("warning: all nodes are on one disk; the files will not survive its loss");
-    return 0;
+    return c->is_import && c->deletes_source ? check_tolerance(m) : 0;
 }
 
 static int execute(struct command *m)

@@ -26,7 +26,7 @@ struct walk {
     struct mirror_check mirrors;
     struct vs_json *listed; /* with --json: the entries that are not safe */
     char own[TEXT_BYTES];   /* the verdict on the operand itself; "" for a readable directory */
-    char yes[TEXT_BYTES];   /* the verdict on the last safe file, which may have a caveat */
+    char yes[TEXT_BYTES];   /* the longest verdict on a safe file, so that no caveat is lost */
 };
 
 static bool is_yes(const char *text)
@@ -233,7 +233,7 @@ static bool visit(struct walk *w, const char *root, const FTSENT *e)
     w->files += is_yes(text);
     if (e->fts_level == 0)
         memcpy(w->own, text, sizeof(text));
-    else if (is_yes(text))
+    else if (is_yes(text) && strlen(text) > strlen(w->yes))
         memcpy(w->yes, text, sizeof(text));
     else if (!is_safe && w->listed != NULL)
         vs_json_add(w->listed, verdict_json(copy, text));

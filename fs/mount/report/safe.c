@@ -9,6 +9,8 @@
 #include "fs/mount/read/content.h"
 #include "fs/mount/write/partial.h"
 #include "ingest/cut/box_scan_whole.h"
+#include "meta/inventory/tolerance.h"
+#include "node/s3/place.h"
 #include "sched/fetch/fetch.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -102,6 +104,26 @@ static const char *incomplete_text(struct vsfs *fs, const struct file_info *i)
 
 /* ---- verdicts ---- */
 
+/* Whether the loss of one disk can lose a chunk of the file. A bucket provides its own redundancy.
+ */
+static bool depends_on_one_disk(struct vsfs *fs, const struct file_info *i)
+{
+    VS_AUTO_FREE struct tolerance_map *map = malloc(sizeof(*map));
+    char path[STORE_SET_PATH_BYTES];
+
+    for (unsigned s = 0; s < fs->stores.count; s++)
+        if (!store_set_is_removed(&fs->stores, s) &&
+            s3_place_is(store_set_path(&fs->stores, s, path)))
+            return false;
+    if (map == NULL)
+        return true;
+    tolerance_map_init(map, &fs->stores);
+    for (size_t n = 0; n < i->chunk_count; n++)
+        if (i->places[n].state == PLACE_LIVE)
+            tolerance_map_add(map, &i->places[n], UINT64_MAX);
+    return map->has_chunks && map->worst.disks == 0;
+}
+
 void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES])
 {
     const uint64_t chunks = i->lost > 0 ? i->lost : i->degraded;
@@ -116,6 +138,10 @@ void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT
         snprintf(ret, SAFE_TEXT_BYTES,
                  "yes: all of it is stored; but all nodes are on one disk, "
                  "which survives corruption, not the loss of that disk");
+    else if (depends_on_one_disk(fs, i))
+        snprintf(ret, SAFE_TEXT_BYTES,
+                 "yes: all of it is stored; but several nodes share a disk, "
+                 "whose loss would lose it");
     else
         snprintf(ret, SAFE_TEXT_BYTES, "yes");
 }

@@ -37,6 +37,7 @@ vs_umount
 for n in 1 2 3 4 5; do small_disk "$D/$n" 200M; done
 new_library 'the loss of any 2 of 5 disks' "$D"/{1..5}/a
 tolerates 2/5 0/1
+equal "verdict" "$(vs safe "$MNT/video")" "$MNT/video: yes"
 reported vs status --mount "$MNT" | finds 'survives the loss of any 2 of 5 disks'
 rm -r "$D/5/a"
 tolerates 1/4 0/1
@@ -65,6 +66,24 @@ new_library 'not the loss of a disk' "$D"/1/{x,y,z} "$D"/2/{x,y}
 tolerates 0/2 0/1
 await "$PATIENCE_S" advice_matches 'several nodes share a disk'
 reported vs status --mount "$MNT" | finds -F 'survives the loss of no disk (2 in use)'
+vs_umount
+
+# ---- disks are added to a trial library: its five nodes still share one ----
+new_library 'not the loss of this one disk' "$D"/1/t{1..5}
+vs_umount
+mkdir -p "$D"/{2,3}/t "$WORK/originals"
+vs_mount --disk "$D/2/t" --disk "$D/3/t"
+tolerates 0/3 0/1
+cp "$WORK/video" "$WORK/originals/moved"
+echo small | tee "$MNT/"{a,z} >/dev/null # stored in the metadata
+for path in "$MNT/video" "$MNT"; do vs safe "$path" | finds 'yes: .*nodes share a disk'; done
+for option in --dry-run --json; do
+    vs_refused 'would not survive the loss of a disk' import --move $option "$WORK/originals" "$MNT"
+done
+same "$WORK/video" "$WORK/originals/moved"
+vs import --move --force "$WORK/originals" "$MNT"
+same "$WORK/video" "$MNT/moved"
+refute test -e "$WORK/originals/moved"
 vs_umount
 
 # ---- a cluster, whose nodes report their disks ----
