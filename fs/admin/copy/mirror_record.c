@@ -273,9 +273,10 @@ static int pair(struct mirror *m, const char *identity)
     *space = '\0';
     runs = strtoull(space + 1, NULL, 10);
     if (!m->adopts && strcmp(mark + MIRROR_ID_BYTES, identity) != 0)
-        return cli_fail("%s: it mirrors another library or directory than %s; to replace its files "
-                        "with these, use --adopt",
-                        path, source);
+        return cli_fail(
+            "%s: it mirrors another library or directory than %s; to restore its files, "
+            "run vstackfs import first; to replace them with these, use --adopt",
+            path, source);
     if (!m->adopts && runs > cli_number(record, "runs"))
         return cli_fail("%s: it is newer than %s, which was restored or has forgotten it; copy "
                         "back what is missing, then use --adopt",

@@ -116,7 +116,7 @@ vs_mount --alert-command "$WORK/command" -o alert-interval=1
 other=$CASE_DIR/other
 mkdir "$other"
 MNT=$other DATA=$CASE_DIR/other-data vs_mount
-vs_refused 'mirrors another library' mirror "$other" "$usb"
+vs_refused 'mirrors another library.*import first' mirror "$other" "$usb"
 vs_refused 'mirrors another library or directory' mirror "$MNT/series" "$usb"
 vs_refused overlap mirror "$MNT/series" "$MNT/large"
 refute flock "$usb" "$VSTACKFS" mirror "$MNT" "$usb"
