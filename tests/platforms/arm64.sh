@@ -88,6 +88,8 @@ unsupported_tests() {
     local version name
     echo "unit/common/os/test_child qemu-user hides a failed exec from posix_spawn"
     echo "unit/node/disk/test_hold qemu-user has no preadv2"
+    echo "unit/fs/web/test_task qemu-user has no NETLINK_SOCK_DIAG"
+    echo "unit/fs/mount/inode/test_caller qemu-user installs handlers for all terminating signals"
     printf 'unit/common/http/%s qemu-user truncates TCP_INFO\n' test_conns test_linger
     version=$(qemu-aarch64 --version | awk 'NR == 1 { print $3 }')
     dpkg --compare-versions "$version" lt 9.2 || return 0
