@@ -39,34 +39,6 @@ static const char *const supersets[][2] = {
     { "EUC-KR", "CP949" },
 };
 
-static int convert(const char *name, const uint8_t *text, size_t len, struct vs_buf *out,
-                   size_t bytes_max)
-{
-    iconv_t c = iconv_open("UTF-8", name);
-    char *from = (char *)text, block[4096];
-    int r = 0;
-
-    if ((intptr_t)c == -1)
-        return -errno;
-    for (bool is_flushed = false; r == 0 && !is_flushed;) {
-        char *to = block;
-        size_t space = sizeof(block);
-        bool is_invalid;
-
-        is_flushed = len == 0; /* Some converters hold a character back. */
-        is_invalid =
-            iconv(c, is_flushed ? NULL : &from, &len, &to, &space) == (size_t)-1 && errno != E2BIG;
-        r = vs_buf_append(out, block, sizeof(block) - space, bytes_max);
-        if (r == 0 && is_invalid && len > 0) {
-            r = vs_buf_append(out, REPLACEMENT, 3, bytes_max);
-            from++;
-            len--;
-        }
-    }
-    iconv_close(c);
-    return r;
-}
-
 /* iconv(3) would pass sequences beyond U+10FFFF, which are not UTF-8. */
 static int repair_utf8(const uint8_t *text, size_t len, struct vs_buf *out, size_t bytes_max)
 {
@@ -85,6 +57,34 @@ static int repair_utf8(const uint8_t *text, size_t len, struct vs_buf *out, size
             r = vs_buf_append(out, REPLACEMENT, 3, bytes_max);
         copied = ++at;
     }
+    return r;
+}
+
+static int convert(const char *name, const uint8_t *text, size_t len, struct vs_buf *out,
+                   size_t bytes_max)
+{
+    iconv_t c = iconv_open("UTF-8", name);
+    char *from = (char *)text, block[4096];
+    int r = 0;
+
+    if ((intptr_t)c == -1)
+        return -errno;
+    for (bool is_flushed = false; r == 0 && !is_flushed;) {
+        char *to = block;
+        size_t space = sizeof(block);
+        bool is_invalid;
+
+        is_flushed = len == 0; /* Some converters hold a character back. */
+        is_invalid =
+            iconv(c, is_flushed ? NULL : &from, &len, &to, &space) == (size_t)-1 && errno != E2BIG;
+        r = repair_utf8((const uint8_t *)block, sizeof(block) - space, out, bytes_max);
+        if (r == 0 && is_invalid && len > 0) {
+            r = vs_buf_append(out, REPLACEMENT, 3, bytes_max);
+            from++;
+            len--;
+        }
+    }
+    iconv_close(c);
     return r;
 }
 
