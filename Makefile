@@ -235,10 +235,11 @@ FUZZ_BINS   := $(patsubst tests/fuzz/%.c,$(FUZZ_BUILD)/%,$(call chosen,$(FUZZ_TA
 # Seconds for each target.
 FUZZ_S ?= 60
 
+# The check of pointer overflow in clang 14 also rejects NULL + 0, the end of an empty array, which C2y defines.
 $(FUZZ_BUILD)/obj/%.o: %.c $(BUILD)/flags
 	@mkdir -p $(@D)
 	@echo "  CLANG $<"
-	@$(FUZZ_CC) $(FUZZ_CFLAGS) $(FILE_CFLAGS) -fsanitize=fuzzer-no-link,address,undefined -MMD -MP -c -o $@ $<
+	@$(FUZZ_CC) $(FUZZ_CFLAGS) $(FILE_CFLAGS) -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize=pointer-overflow -MMD -MP -c -o $@ $<
 
 $(FUZZ_BUILD)/libfuzzed.a: $(patsubst %.c,$(FUZZ_BUILD)/obj/%.o,$(FUZZ_SRCS))
 	@rm -f $@ && $(AR) rcsD $@ $^

@@ -8,7 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CRC_BYTES 4
+#define CRC_BYTES     4
+#define FORMAT_OFFSET 4
 
 #define ROOM 8
 
@@ -65,7 +66,10 @@ static void try_answer(const uint8_t *bytes, size_t size, unsigned kind)
 
     if (meta_wire_answered(bytes, size, &r) == 0) {
         VS_ASSERT(meta_wire_answer(&r, &again) == 0);
-        VS_ASSERT(again.len == size && memcmp(again.data, bytes, size) == 0);
+        VS_ASSERT(again.len == size);
+        /* The encoder chooses the oldest format that can hold the answer. */
+        again.data[FORMAT_OFFSET] = bytes[FORMAT_OFFSET];
+        VS_ASSERT(memcmp(again.data, bytes, size - CRC_BYTES) == 0);
     }
     vs_buf_close(&again);
     vs_buf_close(&r.bytes);
