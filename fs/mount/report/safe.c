@@ -104,8 +104,7 @@ static const char *incomplete_text(struct vsfs *fs, const struct file_info *i)
 
 /* ---- verdicts ---- */
 
-/* Whether the loss of one disk can lose a chunk of the file. A bucket provides its own redundancy.
- */
+/* Whether the loss of one disk can lose a chunk of the file. A bucket has its own redundancy. */
 static bool depends_on_one_disk(struct vsfs *fs, const struct file_info *i)
 {
     VS_AUTO_FREE struct tolerance_map *map = malloc(sizeof(*map));
