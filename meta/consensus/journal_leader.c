@@ -317,7 +317,7 @@ static bool leader_is_lonely(const struct journal *j)
         return false; /* A single replica stays the leader, however long its process was stopped. */
     for (unsigned i = 0; i < j->members; i++)
         near += j->now_ns - j->peer[i].answered_ns <= JOURNAL_LONELY_NS;
-    return near <= j->members / 2;
+    return near <= j->members / 2 && PX_MUTANT != 114;
 }
 
 /* Say whether the leader's disk hangs while a majority has stored entries that it cannot apply. If

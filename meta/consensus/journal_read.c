@@ -47,7 +47,7 @@ static void read_answer(struct journal *j, uint64_t confirmed)
     while (j->reads > 0) {
         const struct journal_read *r = read_at(j, 0);
 
-        if ((r->round > confirmed && PX_MUTANT != 14) || r->slot > j->applied)
+        if ((r->round > confirmed && PX_MUTANT != 14 && PX_MUTANT != 114) || r->slot > j->applied)
             return;
         journal_answer(j, r->token, JOURNAL_READ_NOW);
         j->reads_head = (j->reads_head + 1) % JOURNAL_READS_MAX;

@@ -17,10 +17,11 @@ $(BUILD)/chaos: $(patsubst %.c,$(BUILD)/obj/%.o,$(CHAOS_SRCS)) $(BUILD)/libsuppo
 
 # The daemon with the deliberate errors in it; never installed.
 MUTANT_SRCS   := tests/chaos/mutant_choice.c meta/daemon/meta_main.c meta/names/apply.c $(sort $(shell grep -l PX_MUTANT meta/*/*.c))
-CHAOS_MUTANTS ?= 13 14 17
+# 114 is 14 with a leader that stays when it is cut off. Otherwise it often steps down before its successor has written.
+CHAOS_MUTANTS ?= 13 114 17
 
 .PHONY: chaos-mutants
-chaos-mutants: $(BUILD)/chaos $(BUILD)/vstack-meta-mutants ## replicas with a deliberate error must be found out (CHAOS_MUTANTS="14 17": these)
+chaos-mutants: $(BUILD)/chaos $(BUILD)/vstack-meta-mutants ## replicas with a deliberate error must be found out (CHAOS_MUTANTS="13 17": these)
 	@tests/chaos/mutants.sh $(BUILD) $(CHAOS_MUTANTS)
 
 $(BUILD)/vstack-meta-mutants: $(patsubst %.c,$(BUILD)/obj/mutants/%.o,$(MUTANT_SRCS)) $(call archives,meta/daemon)
