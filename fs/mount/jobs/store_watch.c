@@ -11,8 +11,7 @@
 
 /* A store that was down for so many seconds may have fragments that were repaired elsewhere. */
 #define AWAY_LONG_S 10
-/* A store that is being emptied has had the same fragments for so many seconds: nobody moves them.
- */
+/* Fragments that should move or be repaired have stayed for so many seconds. */
 #define STUCK_S     10
 
 struct store_watch {
@@ -21,8 +20,7 @@ struct store_watch {
     uint8_t state[STORE_SET_MAX];    /* enum store_state of each store at the last check */
     bool was_failing[STORE_SET_MAX]; /* at the last check; deletes may have failed */
     unsigned away[STORE_SET_MAX];    /* number of checks in a row at which the store was down */
-    /* of a store that is being emptied: its fragments, and for how many checks in a row it has had
-     * so many */
+    /* the number of such fragments, and for how many checks in a row it has been the same */
     uint64_t left[STORE_SET_MAX];
     unsigned stuck[STORE_SET_MAX];
     /* the stores whose audit was started and has not succeeded yet */
@@ -62,12 +60,13 @@ static void watch_audit(struct store_watch *w, unsigned i, bool is_back)
     collect_audit(w->fs->collect, i);
 }
 
-/* A store is being emptied. Fragments that nothing refers to are never moved, so the store would
- * not become empty: audit it once when their number does not fall any more. */
-static void watch_emptying(struct store_watch *w, unsigned i, const struct store_health *h)
+/* Fragments that nothing refers to are never moved or repaired. A store that is being emptied would
+ * keep them, and a damaged one would count as a degraded chunk. Audit the store once when their
+ * number does not fall any more. */
+static void watch_leftovers(struct store_watch *w, unsigned i, const struct store_health *h)
 {
     bool is_emptied = atomic_load(&w->fs->stores.entries[i].takes) == STORE_TAKES_NOTHING;
-    uint64_t left = is_emptied ? h->fragments : 0;
+    uint64_t left = is_emptied ? h->fragments : h->held.damaged;
 
     w->stuck[i] = left > 0 && left == w->left[i] ? w->stuck[i] + 1 : 0;
     w->left[i] = left;
@@ -93,7 +92,7 @@ static void watch_check(struct store_watch *w, bool say)
         if (say && h.state == STORE_UP && w->fs->collect != NULL)
             watch_audit(w, i, w->state[i] != STORE_UP || (w->was_failing[i] && !h.is_failing));
         if (h.state == STORE_UP && w->fs->collect != NULL)
-            watch_emptying(w, i, &h);
+            watch_leftovers(w, i, &h);
         w->state[i] = (uint8_t)h.state;
         w->was_failing[i] = h.is_failing;
         w->away[i] = h.state == STORE_DOWN ? w->away[i] + 1 : 0;

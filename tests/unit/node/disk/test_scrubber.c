@@ -386,8 +386,13 @@ static void it_yields_to_requests_and_still_makes_progress(void **state)
     s->in_flight++;
     pthread_mutex_unlock(&s->lock);
     put_all(rig, 0, 2);
-    assert_int_equal(chunk_store_scrub(rig->ss.s), 0);
-    await_true(progress(rig).ended_ns != 0);
+    /* The first request may join a pass that began by itself, before the puts had any bytes. */
+    for (unsigned round = 0; round < 2; round++) {
+        struct sb_scrub_progress before = progress(rig);
+
+        assert_int_equal(chunk_store_scrub(rig->ss.s), 0);
+        await_true(progress(rig).pass > before.pass - before.running && !progress(rig).running);
+    }
     sb_store_leave(s, 1);
     assert_true(vs_now_ns(&vs_clock_system) - began_ns >= VS_NS_PER_S);
 }

@@ -20,6 +20,7 @@ struct fixture {
     struct vs_exec *threads; /* the rig's own */
     enum store_state state;  /* of the first store */
     uint64_t fragments;      /* on it; 0: as many as there are */
+    uint64_t damaged;
     FILE *log;
     struct store_watch *w;
 };
@@ -29,6 +30,7 @@ static void say_state(void *arg, struct store_health *h)
     const struct fixture *x = arg;
 
     h->state = x->state;
+    h->held.damaged = x->damaged;
     h->fragments = x->fragments > 0 ? x->fragments : h->fragments;
     snprintf(h->why, sizeof(h->why), "%s", x->state == STORE_UP ? "" : "Its disk is gone");
 }
@@ -118,17 +120,14 @@ static void what_is_down_from_the_start_is_not_said_again(void **state)
     assert_int_equal(times_said(x, "node"), 0);
 }
 
-/* Fragments that nothing refers to would stay on a store that is being emptied: an audit removes
- * them. */
-static void a_store_that_is_not_emptied_any_further_is_audited(void **state)
+/* `count` is a number that the first store reports. */
+static void expect_audit_when_it_stops_falling(struct fixture *x, uint64_t *count)
 {
-    struct fixture *x = *state;
     struct chunk_store *store = atomic_load(&x->rig.fs.stores.entries[0].store);
     int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
 
-    atomic_store(&x->rig.fs.stores.entries[0].takes, STORE_TAKES_NOTHING);
     assert_int_equal(store_watch_start(&x->w, &x->rig.fs), 0);
-    for (x->fragments = 20; x->fragments > 5; x->fragments--)
+    for (*count = 20; *count > 5; --*count)
         later(x); /* it goes on */
     assert_int_equal(store_twist_lists(store), 0);
     for (unsigned n = 0; n < 6; n++)
@@ -137,6 +136,24 @@ static void a_store_that_is_not_emptied_any_further_is_audited(void **state)
         assert_true(vs_now_ns(&vs_clock_system) < until_ns);
         sched_yield();
     }
+}
+
+/* Fragments that nothing refers to would stay on a store that is being emptied: an audit removes
+ * them. */
+static void a_store_that_is_not_emptied_any_further_is_audited(void **state)
+{
+    struct fixture *x = *state;
+
+    atomic_store(&x->rig.fs.stores.entries[0].takes, STORE_TAKES_NOTHING);
+    expect_audit_when_it_stops_falling(x, &x->fragments);
+}
+
+/* A damaged orphan counts as a degraded chunk until it is removed. */
+static void a_store_whose_damage_is_not_repaired_is_audited(void **state)
+{
+    struct fixture *x = *state;
+
+    expect_audit_when_it_stops_falling(x, &x->damaged);
 }
 
 static void a_stop_forgives_and_ends_the_looks(void **state)
@@ -159,6 +176,7 @@ int main(void)
         TEST(every_change_is_said_once),
         TEST(what_is_down_from_the_start_is_not_said_again),
         TEST(a_store_that_is_not_emptied_any_further_is_audited),
+        TEST(a_store_whose_damage_is_not_repaired_is_audited),
         TEST(a_stop_forgives_and_ends_the_looks),
     };
 
