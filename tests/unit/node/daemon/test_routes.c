@@ -148,6 +148,7 @@ static bool fails(void)
     if (spared || atomic_load(&fail_in) < 0 || atomic_fetch_sub(&fail_in, 1) != 0)
         return false;
     atomic_store(&failed, true);
+    errno = ENOMEM; /* pthread_create() asserts it */
     return true;
 }
 
