@@ -28,8 +28,9 @@ static int walk_bytes(struct sb_walk *w, uint64_t offset, size_t len, const uint
     if (offset >= w->to)
         return -VS_ECORRUPT;
     if (offset < w->window_at || offset + len > window_end) {
+        /* A torn or damaged file may end inside a block, which direct I/O cannot ask for. */
         if (want > w->to - offset)
-            want = w->to - offset;
+            want = w->to - w->to % SB_BLOCK_BYTES - offset;
         if (want < len)
             return -VS_ECORRUPT;
         /* Bytes that were read already are kept, so that the disk never has to go back. */

@@ -214,6 +214,56 @@ static void a_header_inside_a_payload_is_payload(void **state)
     free(payload);
 }
 
+static int remove_checkpoint(void *arg, const char *name, uint64_t file_bytes)
+{
+    (void)file_bytes;
+    return strncmp(name, "idx-", 4) == 0 ? vs_io_unlink(arg, name) : 0;
+}
+
+/* Recovery and scrub read with direct I/O, which transfers whole blocks only. */
+static void open_with_file_size(uint64_t bytes, bool has_checkpoint)
+{
+    const uint64_t count = 3;
+    struct sb_rig *rig;
+    struct vs_io *io;
+    struct vs_file *f;
+    void *state;
+
+    assert_int_equal(sb_rig_setup_sim(&state), 0);
+    rig = state;
+    assert_int_equal(sb_rig_open(rig), 0);
+    for (uint64_t n = 0; n < count; n++)
+        assert_int_equal(sb_rig_put(rig, n, BYTES), 0);
+    sb_rig_close(rig);
+    io = sb_rig_io(rig);
+    assert_int_equal(vs_io_open(io, "sb-0000000000000001.dat", VS_IO_WRITE, &f), 0);
+    assert_int_equal(vs_file_truncate(f, bytes), 0);
+    vs_file_close(f);
+    if (!has_checkpoint)
+        assert_int_equal(vs_io_list(io, remove_checkpoint, io), 0);
+    vs_io_free(io);
+    for (uint64_t start = 0; start < 2; start++) {
+        assert_int_equal(sb_rig_open(rig), 0);
+        assert_true(sb_store_scrub(rig->ss.s, NULL, NULL) >= 0);
+        for (uint64_t n = 0; n < count; n++)
+            assert_int_equal(sb_rig_check(rig, n, BYTES) == 0,
+                             SB_RECORDS_OFFSET + (n + 1) * RECORD <= bytes);
+        assert_int_equal(sb_rig_put(rig, count + start, BYTES), 0);
+        assert_int_equal(sb_rig_check(rig, count, BYTES), 0);
+        sb_rig_close(rig);
+    }
+    sb_rig_teardown(&state);
+}
+
+static void a_file_may_end_inside_a_block(void **state)
+{
+    (void)state;
+    for (uint64_t bytes = 512; bytes < 4 * BYTES; bytes += bytes < 20000 ? SB_BLOCK_BYTES : 16001) {
+        open_with_file_size(bytes, true);
+        open_with_file_size(bytes, false);
+    }
+}
+
 #define ON_SIM(test) cmocka_unit_test_setup_teardown(test, sb_rig_setup_sim, sb_rig_teardown)
 
 int main(void)
@@ -226,6 +276,7 @@ int main(void)
         ON_SIM(what_the_disk_cannot_read_is_broken_and_not_the_end),
         ON_SIM(a_callback_ends_the_walk_with_its_result),
         ON_SIM(a_header_inside_a_payload_is_payload),
+        cmocka_unit_test(a_file_may_end_inside_a_block),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
