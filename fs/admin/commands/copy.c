@@ -157,12 +157,14 @@ static void print_text(const struct command *m, bool is_complete)
 }
 
 /* Before a move deletes originals. One disk is a choice; several that tolerate no loss are usually
- * a mistake, such as disks that were added to a trial library. Returns the exit code. */
-static int check_tolerance(const struct command *m)
+ * a mistake, such as disks that were added to a trial library. The status describes only the
+ * existing chunks, so each copy is checked, too. Returns the exit code. */
+static int check_tolerance(struct command *m)
 {
     const struct vs_json *status = m->copy.library.status;
     const struct vs_json *tolerates = vs_json_get(status, "tolerates");
 
+    m->copy.must_survive_disk = cli_number(tolerates, "of_disks") > 1 && !m->args->force;
     if (tolerates == NULL || cli_number(tolerates, "disks") > 0)
         return 0;
     if (cli_number(tolerates, "of_disks") == 1)
@@ -174,7 +176,7 @@ static int check_tolerance(const struct command *m)
 }
 
 /* Returns the exit code. */
-static int check_before_start(const struct command *m)
+static int check_before_start(struct command *m)
 {
     const struct copy *c = &m->copy;
     const struct vs_json *status = c->library.status;

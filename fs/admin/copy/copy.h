@@ -53,7 +53,8 @@ enum copy_event {
 struct copy {
     /* Set by the caller. The callbacks run under `lock`. */
     bool is_import, deletes_source;
-    bool is_mirror; /* see fs/admin/copy/mirror.h */
+    bool is_mirror;         /* see fs/admin/copy/mirror.h */
+    bool must_survive_disk; /* see copy_library_check_redundancy() */
     void (*report)(struct copy *c, enum copy_event event, const char *path, const char *text);
     void (*tick)(struct copy *c); /* several times a second */
     atomic_bool *is_stopped;      /* set by a signal, or by an error that would repeat */

@@ -147,13 +147,17 @@ bool copy_library_is_same_file(int fd, int other)
            strcmp(a, b) == 0;
 }
 
-int copy_library_check_redundancy(int fd, char why[VS_WHY_BYTES])
+int copy_library_check_redundancy(int fd, bool must_survive_disk, char why[VS_WHY_BYTES])
 {
     char text[SAFE_TEXT_BYTES];
     const int r = read_text(fd, "durable", text);
 
     if (r < 0)
         return vs_explain(r, why, "cannot check the copy: %s", strerror(-r));
+    if (must_survive_disk && strcmp(text, SAFE_SHARED_DISK_TEXT) == 0)
+        return vs_explain(-EROFS, why,
+                          "the copy would not survive the loss of a disk, because several nodes "
+                          "share one; --force moves it anyway");
     if (strcmp(text, "yes") == 0 || strncmp(text, "yes:", 4) == 0)
         return 0;
     return vs_explain(-EROFS, why, "the copy is not safe (%s); see vstackfs status", text);

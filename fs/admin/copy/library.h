@@ -30,8 +30,9 @@ bool copy_library_is_same_file(int fd, int other);
 bool copy_library_has_bucket(const struct copy_library *l);
 /* Return the directory of one of the mount's own nodes that is in memory, or NULL. */
 const char *copy_library_node_in_memory(const struct copy_library *l);
-/* Check that the file has its full redundancy, as `vstackfs safe` does. -EROFS: it has not. */
-int copy_library_check_redundancy(int fd, char why[VS_WHY_BYTES]);
+/* Check that the file has its full redundancy, as `vstackfs safe` does. With `must_survive_disk`,
+ * it must also not depend on a disk that nodes share. -EROFS: it fails the check. */
+int copy_library_check_redundancy(int fd, bool must_survive_disk, char why[VS_WHY_BYTES]);
 /* Check that no other mount has the file open for writing, and refresh what fstat() returns.
  * -EBUSY: one has. -EROFS: it is unknown. -ENODATA: the file is in no library. */
 int copy_library_check_writers(int fd, char why[VS_WHY_BYTES]);

@@ -307,7 +307,9 @@ static int confirm(struct transfer *t, const struct target *to)
     now.st_ctim = to->st.st_ctim;
     if (!copy_is_unchanged(&to->st, &now))
         return vs_explain(-EBUSY, t->why, "another program has changed the copy");
-    return t->c->is_import && S_ISREG(now.st_mode) ? copy_library_check_redundancy(fd, t->why) : 0;
+    return t->c->is_import && S_ISREG(now.st_mode)
+               ? copy_library_check_redundancy(fd, t->c->must_survive_disk, t->why)
+               : 0;
 }
 
 /* The kernel grants a write lease only if no other descriptor or mapping of the file exists, and

@@ -138,9 +138,7 @@ void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT
                  "yes: all of it is stored; but all nodes are on one disk, "
                  "which survives corruption, not the loss of that disk");
     else if (depends_on_one_disk(fs, i))
-        snprintf(ret, SAFE_TEXT_BYTES,
-                 "yes: all of it is stored; but several nodes share a disk, "
-                 "whose loss would lose it");
+        snprintf(ret, SAFE_TEXT_BYTES, SAFE_SHARED_DISK_TEXT);
     else
         snprintf(ret, SAFE_TEXT_BYTES, "yes");
 }

@@ -11,6 +11,8 @@
 
 #define SAFE_TEXT_BYTES  160
 #define SAFE_RANGE_BYTES (UINT64_C(16) << 20) /* part of the interface: OPERATIONS.md */
+#define SAFE_SHARED_DISK_TEXT                                                                      \
+    "yes: all of it is stored; but several nodes share a disk, whose loss would lose it"
 
 /* Whether all bytes of the file have their full redundancy. `i` needs FILE_INFO_READ. */
 void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES]);

@@ -86,6 +86,21 @@ same "$WORK/video" "$MNT/moved"
 refute test -e "$WORK/originals/moved"
 vs_umount
 
+# ---- the existing chunks tolerate the loss of a disk, but new ones do not ----
+new_library 'the loss of any 1 of 5 disks' "$D"/1/u{1,2} "$D"/{2..5}/u
+vs redundancy config single_parity=yes --mount "$MNT" >/dev/null
+mkdir "$MNT/wide"
+vs redundancy set "$MNT/wide" rs:5+1
+cp "$WORK/video" "$WORK/originals/moved"
+vs import --move --dry-run "$WORK/originals" "$MNT/wide" >/dev/null
+refute vs import --move "$WORK/originals" "$MNT/wide" >"$WORK/report"
+finds 'would not survive the loss of a disk' "$WORK/report"
+refute vs import --move "$WORK/originals" "$MNT/wide" # The copy is there already.
+same "$WORK/video" "$WORK/originals/moved"
+vs import --move --force "$WORK/originals" "$MNT/wide"
+refute test -e "$WORK/originals/moved"
+vs_umount
+
 # ---- a cluster, whose nodes report their disks ----
 rm -rf "$DATA"
 DATA=$D/btrfs/1/cluster
