@@ -213,7 +213,8 @@ static void *mount_read_ahead_thread(void *arg)
         /* The first time this means that we are not root; later, that the mount is gone. */
         if (n <= 0) {
             if (ms == 0)
-                vs_info("mount: read-ahead stays at 128 KiB (only root may raise it)");
+                vs_info("mount: read-ahead stays at 128 KiB (raising it needs root and a writable "
+                        "/sys)");
             break;
         }
         nanosleep(&(struct timespec){ .tv_nsec = MOUNT_READ_AHEAD_STEP_MS * VS_NS_PER_MS }, NULL);

@@ -361,7 +361,8 @@ static int control_gc(struct vsfs *fs, bool yes, struct vs_json *answer, char *w
     vs_json_set_u64(answer, "waiting", req.stats.released_waiting);
     nodes = vs_json_array();
     for (unsigned i = 0; r == 0 && i < fs->stores.count; i++)
-        vs_json_add(nodes, gc_node(fs, i));
+        if (!store_set_is_removed(&fs->stores, i))
+            vs_json_add(nodes, gc_node(fs, i));
     vs_json_set(answer, "nodes", nodes);
     if (r == 0 && yes)
         r = collect_allow_removals(fs->collect);

@@ -29,6 +29,7 @@ reads_back "n2 is empty"
 at_least "fragments on the new disk" "$(held_by n6)" 1
 node remove n2
 equal "who is left" "$(vs_status '[.nodes[].id] | join(" ")')" "n1 n3 n4 n5 n6"
+equal "nodes of gc" "$(vs gc --mount "$MNT" --json | jq -r '[.nodes[].id] | join(" ")')" "n1 n3 n4 n5 n6"
 await 60 status_is '"\(.state) \(.chunks_degraded)"' "ok 0"
 rm -r "$DATA/nodes/n2"
 vs_remount
