@@ -3,12 +3,12 @@
 #
 #   tests/release.sh BUILD [PATTERN...]     only the steps whose names match a shell pattern
 #
-# A step that has passed on this commit is not run again, so the same command resumes. Except on other platforms,
-# a step with a skipped case has not passed. The exit code is 0 if all selected steps have passed. It needs root and an
-# idle machine.
+# A step that has passed on this commit, with at least these SOAK_MINUTES, is not run again, so the same command resumes.
+# Except on other platforms, a step with a skipped case has not passed. The exit code is 0 if all selected steps have
+# passed. It needs root and an idle machine.
 #
 # Environment:
-#   SOAK_MINUTES  duration of each step that runs for a set time; default 30
+#   SOAK_MINUTES  length of the soak steps: their duration, or in proportion their rounds; default 30
 #   RESULTS       directory for the results and logs; default BUILD/release-check
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
@@ -25,6 +25,16 @@ export MAKEFLAGS='' # Each make chooses its own number of jobs.
 # run_test [VARIABLE=VALUE...] TEST
 run_test() {
     env VS_TIMING=1 LIMIT_S=$((3600 + 2 * SOAK_S)) "${@:1:$#-1}" tests/run.sh "$BUILD" "${!#}"
+}
+
+# is_soak NAME: whether SOAK_MINUTES sets the length of this step.
+is_soak() {
+    [[ $1 == @(soak-*|long-cluster_chaos|long-model_soak|fuzz) ]]
+}
+
+# rounds N: N for the default SOAK_MINUTES, and in proportion for others.
+rounds() {
+    echo $((($1 * SOAK_MINUTES + 29) / 30))
 }
 
 # each_step FUNCTION: calls it with the name and the command of each step.
@@ -46,13 +56,13 @@ each_step() {
     for name in test_recover test_scrub test_maint; do
         "$1" "sweep-$name" run_test VS_SWEEP=50 "$BUILD/tests/unit/node/disk/$name"
     done
-    "$1" soak-kill9 run_test KILL_CYCLES=1000 $cases/kill9.sh
-    "$1" soak-backward_writes run_test SEEDS="$(seq -s ' ' 200)" $cases/backward_writes.sh
-    "$1" soak-big_file run_test BIG_MIB=16384 $cases/big_file.sh
-    "$1" soak-two_mounts run_test OPERATIONS=20000 $cases/cluster_two_mounts_random.sh
+    "$1" soak-kill9 run_test KILL_CYCLES="$(rounds 1000)" $cases/kill9.sh
+    "$1" soak-backward_writes run_test SEEDS="$(seq -s ' ' "$(rounds 200)")" $cases/backward_writes.sh
+    "$1" soak-two_mounts run_test OPERATIONS="$(rounds 20000)" $cases/cluster_two_mounts_random.sh
     "$1" soak-fsx run_test FSX_S=$SOAK_S $cases/fsx.sh
     "$1" soak-fsstress run_test FSSTRESS_S=$SOAK_S $cases/fsstress.sh
-    "$1" soak-live_recording run_test GROW_MIB=60 $cases/live_recording.sh
+    "$1" size-big_file run_test BIG_MIB=16384 $cases/big_file.sh
+    "$1" size-live_recording run_test GROW_MIB=60 $cases/live_recording.sh
     "$1" chaos-mutants make chaos-mutants
     "$1" models make models FULL=1
     "$1" fuzz make fuzz FUZZ_S=$((2 * SOAK_MINUTES))
@@ -67,15 +77,15 @@ is_selected() {
     return 1
 }
 
-# Sets result, commit, seconds and counts.
+# Sets result, commit, minutes, seconds and counts.
 load_result() {
-    result='not run' commit='' seconds='' counts=''
-    [ ! -e "$RESULTS/$1.result" ] || read -r result commit seconds counts <"$RESULTS/$1.result"
+    result='not run' commit='' minutes='' seconds='' counts=''
+    [ ! -e "$RESULTS/$1.result" ] || read -r result commit minutes seconds counts <"$RESULTS/$1.result"
 }
 
 has_passed() {
     load_result "$1"
-    [ "$result $commit" = "passed $COMMIT" ]
+    [ "$result $commit" = "passed $COMMIT" ] && { ! is_soak "$1" || [ "$minutes" -ge "$SOAK_MINUTES" ]; }
 }
 
 run_step() {
@@ -90,7 +100,7 @@ run_step() {
     ! grep -q '^skip e2e/' "$log" || [[ $1 == platform-* ]] || result=${result/passed/skipped}
     counts=$(awk '/^[0-9]+ passed, [0-9]+ failed/ { p += $1; f += $3; s += $5; n++ }
         END { if (n) printf "%d passed, %d failed, %d skipped", p, f, s }' "$log")
-    echo "$result $COMMIT $((SECONDS - start)) $counts" >"$RESULTS/$1.result"
+    echo "$result $COMMIT $SOAK_MINUTES $((SECONDS - start)) $counts" >"$RESULTS/$1.result"
     [ "$result" = passed ] || tail -n 20 "$log"
 }
 
@@ -100,13 +110,14 @@ print_row() {
     elif is_selected "$1"; then
         failed=$((failed + 1))
     fi
-    echo "| $1 | $result | $commit | $seconds | $counts |"
+    is_soak "$1" || minutes=''
+    echo "| $1 | $result | $commit | $seconds | $counts | $minutes |"
 }
 
 trap 'exit 130' INT TERM
 mkdir -p "$RESULTS"
 each_step run_step
-printf '\n| step | result | commit | seconds | tests |\n|---|---|---|---|---|\n'
+printf '\n| step | result | commit | seconds | tests | SOAK_MINUTES |\n|---|---|---|---|---|---|\n'
 passed=0 failed=0
 each_step print_row
 printf '\n%d passed, %d failed\n' $passed $failed

@@ -13,11 +13,11 @@ test-timing:skips) printf '%s\n' "skip e2e/one 0.1 s" "1 passed, 0 failed, 1 ski
 esac
 MAKE
 
-# check COMMIT TIMING: prints the exit code, and the targets that were run.
+# check COMMIT TIMING [STEP]: prints the exit code, and the targets that were run.
 check() {
     local rc=0
     : >"$CASE_DIR/calls"
-    PATH=$WORK/bin:$PATH VSTACK_COMMIT=$1 TIMING=$2 RESULTS=$WORK/results "$ROOT/tests/release.sh" "$BUILD" 'sl*' timing \
+    PATH=$WORK/bin:$PATH VSTACK_COMMIT=$1 TIMING=$2 RESULTS=$WORK/results "$ROOT/tests/release.sh" "$BUILD" 'sl*' timing "${@:3}" \
         >"$WORK/table" || rc=$?
     echo "$rc:$(xargs <"$CASE_DIR/calls")"
 }
@@ -30,5 +30,9 @@ equal "run with a skipped case" "$(check abc skips)" 1:test-timing
 finds '^| timing | skipped |' "$WORK/table"
 equal "run that passes" "$(check abc passes)" 0:test-timing
 equal "repeated run" "$(check abc fails)" 0:
+equal "short soak" "$(SOAK_MINUTES=2 check abc passes fuzz)" 0:fuzz
+equal "longer soak" "$(SOAK_MINUTES=4 check abc passes fuzz)" 0:fuzz
+equal "shorter soak" "$(SOAK_MINUTES=3 check abc passes fuzz)" 0:
+finds '^| fuzz | passed | .* | 4 |$' "$WORK/table"
 equal "run on another commit" "$(check def passes)" "0:test-slow test-timing"
 for _ in 1 2; do equal "run with uncommitted changes" "$(check def.dirty passes)" "0:test-slow test-timing"; done
