@@ -24,7 +24,8 @@ struct sb_sweep {
 };
 
 /* Run the workload once, undisturbed, and count it. What it must contain so that a sweep means
- * something (roll-over, removal, TOMBs, a checkpoint) is asserted when `steps` are enough. */
+ * something (roll-over, removal, TOMBs, a checkpoint) is asserted of the first workloads, when
+ * `steps` are enough. */
 void sb_sweep_record(struct sb_sweep *sw, uint64_t workload);
 
 /* Cut the power in every call of the workload, `outcomes` times each. */

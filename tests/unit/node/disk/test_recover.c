@@ -76,8 +76,12 @@ static void recovery_survives_every_power_cut(void **state)
     sb_sweep_record(sw, 1);
     for (uint64_t first = 5; first < 270; first += 30)
         sb_sweep_recovery(sw, 1, first);
-    for (uint64_t w = 2; w <= workloads(1); w++)
-        sb_sweep_recovery(sw, w, 20 + w * 37 % 250);
+    for (uint64_t w = 2; w <= workloads(1); w++) {
+        const uint64_t calls_before = sw->calls;
+
+        sb_sweep_record(sw, w);
+        sb_sweep_recovery(sw, w, (20 + w * 37) % (sw->calls - calls_before));
+    }
     sb_sweep_print(sw, "power cuts of recoveries");
 }
 
