@@ -177,6 +177,15 @@ static uint64_t last_reserved(const struct sb_replay *rp, uint64_t sb)
     return UINT64_MAX;
 }
 
+/* Say whether a broken end of file `f` may be an interrupted SEAL. Only the header of the next file
+ * can rule that out, and that file may have been removed. */
+static bool may_be_seal(const struct sb_replay *rp, const struct sb_file *f,
+                        const struct sb_broken *b)
+{
+    return b->seq > f->last_seq && last_reserved(rp, f->id) == UINT64_MAX &&
+           sb_files_after(&rp->store->files, f->id) != NULL;
+}
+
 static void settle_broken(struct sb_replay *rp, const struct sb_broken *b)
 {
     struct sb_store *s = rp->store;
@@ -198,6 +207,7 @@ static void settle_broken(struct sb_replay *rp, const struct sb_broken *b)
         return; /* This is after all records of the file: a SEAL whose write was interrupted. */
     } else if (f != NULL && was_durable) {
         f->keep = true; /* The broken part may have held a TOMB that is still needed. */
+        was_durable = !may_be_seal(rp, f, b);
     }
     if (was_durable)
         rp->result.corrupt++;

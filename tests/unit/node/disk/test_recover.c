@@ -106,6 +106,7 @@ static void without_checkpoints_the_files_tell_everything(void **state)
 
     for (uint64_t w = 10001; w <= 10000 + workloads(2); w++)
         sb_sweep_cuts_without_checkpoints(sw, w);
+    sb_sweep_cuts_without_checkpoints(sw, 10056); /* tears a SEAL, and removes the next file */
     sb_sweep_print(sw, "power cuts, checkpoints lost");
 }
 
