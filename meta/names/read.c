@@ -1,6 +1,6 @@
 /* Reads the namespace while another thread applies entries.
  *
- * Happy path: one or two gets, or one scan. An answer that needs several records checks that they
+ * Happy path: a few gets, or one scan. An answer that needs several records checks that they
  * belong together, and reads them again if an entry was applied between the reads. Failure modes:
  * the errno of the system call; -VS_ECORRUPT for a record that cannot be decoded. */
 #include "meta/names/read.h"
@@ -72,9 +72,10 @@ static int read_dir(struct kv *kv, uint64_t ino, struct vs_buf *scratch, struct 
 
 static int read_lookup(struct kv *kv, struct meta_req *r, struct vs_buf *scratch)
 {
-    struct ns_inode i;
+    struct ns_inode i = { 0 };
     struct ns_link link;
     struct ns_key key;
+    uint64_t checked = 0; /* the inode that `i` holds */
     int err;
 
     err = ns_name_check(r->name, r->name_len);
@@ -89,15 +90,16 @@ static int read_lookup(struct kv *kv, struct meta_req *r, struct vs_buf *scratch
         }
         if (err < 0)
             return err;
+        if (checked != 0 && link.ino == checked) {
+            r->attr = i.attr;
+            return 0;
+        }
+        /* The next turn confirms that the inode still has this name. A PUBLISH, for example,
+         * changes both the name and the attributes. */
         err = read_inode(kv, link.ino, scratch, &i);
         if (err < 0 && err != -ENOENT)
             return err;
-        if (err == 0 && i.attr.nlink > 0) {
-            r->attr = i.attr;
-            return 0;
-            /* otherwise the inode lost this name between the two gets, and the next turn looks
-             * again */
-        }
+        checked = err == 0 && i.attr.nlink > 0 ? link.ino : 0;
     }
     return -VS_ECORRUPT;
 }

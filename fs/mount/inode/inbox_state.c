@@ -160,12 +160,15 @@ struct located {
 static int locate_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
 {
     struct located *wanted = arg;
+    int r;
 
-    (void)fs;
     if (e->attr.ino != wanted->inode->ino || S_ISDIR(e->attr.mode))
         return 0;
+    /* The attributes in a listing may be newer than its names. */
+    r = inbox_stat(fs, inbox_name(dir, e->name, e->name_len), &wanted->attr);
+    if (r < 0 || wanted->attr.ino != e->attr.ino)
+        return r == -ENOENT ? 0 : r;
     inode_set_name(wanted->inode, dir, e->name, e->name_len);
-    wanted->attr = e->attr;
     return 1;
 }
 

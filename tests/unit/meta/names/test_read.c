@@ -240,6 +240,21 @@ static void a_lookup_never_finds_what_has_lost_the_name(void **state)
     assert_int_equal(r.attr.nlink, 1);
 }
 
+static void publish_name(struct nsf *f)
+{
+    assert_int_equal(nsf_publish(f, NS_INO_INBOX, "name", NS_TAKEN_KEEP_BOTH), 0);
+}
+
+/* With the attributes of the published file, it would look like an interrupted upload. */
+static void a_lookup_does_not_pair_an_old_name_with_new_attributes(void **state)
+{
+    struct nsf *f = *state;
+    struct meta_req r = { .op = META_LOOKUP, .ino = NS_INO_INBOX, .name = "name", .name_len = 4 };
+
+    assert_true(nsf_file(f, NS_INO_INBOX, "name", "1") > 0);
+    assert_int_equal(read_hooked(f, &r, 2, publish_name), -ENOENT);
+}
+
 static void remove_page(struct nsf *f)
 {
     char name[16];
@@ -357,6 +372,7 @@ int main(void)
         NSF_TEST(content_comes_with_the_attributes_of_its_version),
         NSF_TEST(xattr_questions_are_answered_as_getxattr_2_says),
         NSF_TEST(a_lookup_never_finds_what_has_lost_the_name),
+        NSF_TEST(a_lookup_does_not_pair_an_old_name_with_new_attributes),
         NSF_TEST(a_page_that_was_removed_is_not_the_end_of_a_listing),
         NSF_TEST(content_that_went_between_two_gets_is_read_again),
         NSF_TEST(no_answer_mixes_two_moments),
