@@ -236,7 +236,7 @@ FUZZ_BINS   := $(patsubst tests/fuzz/%.c,$(FUZZ_BUILD)/%,$(call chosen,$(FUZZ_TA
 FUZZ_S ?= 60
 
 # The check of pointer overflow in clang 14 also rejects NULL + 0, the end of an empty array, which C2y defines.
-$(FUZZ_BUILD)/obj/%.o: %.c $(BUILD)/flags
+$(FUZZ_BUILD)/obj/%.o: %.c $(BUILD)/flags Makefile
 	@mkdir -p $(@D)
 	@echo "  CLANG $<"
 	@$(FUZZ_CC) $(FUZZ_CFLAGS) $(FILE_CFLAGS) -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize=pointer-overflow -MMD -MP -c -o $@ $<

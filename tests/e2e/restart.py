@@ -3,6 +3,7 @@
 import contextlib
 import ctypes
 import errno
+import glob
 import json
 import mmap
 import os
@@ -319,26 +320,29 @@ def fatal_request_gets_an_error(_):
 def block_invalidation(name):
     """Needs worker_faults.c and a long -o alias. Make a thread of the worker wait in the kernel for a lock that an
     unanswered request holds. Return the worker, and the process of that request."""
-    def has_thread(text):
+    def find_thread(text):
         for task in os.listdir(f"/proc/{pid}/task"):
             with contextlib.suppress(OSError):  # The thread has ended.
                 if text in load(f"/proc/{pid}/task/{task}/stat"):
-                    return True
-        return False
+                    return task
+        return None
 
     def rename_alias():  # The worker then invalidates the name in the root.
         os.rename(names[0], names[1], src_dir_fd=inbox, dst_dir_fd=inbox)
         names.reverse()
         time.sleep(0.1)
-        return has_thread(b"(invalidate) D ")
+        return find_thread(b"(invalidate) D ")
 
     names, pid = [f"{name}-1", f"{name}-2"], worker()
     save(f"{MOUNT}/inbox/{names[0]}", b"video")
     wait_for(lambda: os.path.exists(f"{MOUNT}/{names[0]}"))
     inbox = os.open(f"{MOUNT}/inbox", os.O_RDONLY)
+    wait_for(lambda: not find_thread(b"(invalidate)"))  # An idle thread exits, as on any mount that has run for a while.
     holder = subprocess.Popen(["mkdir", f"{MOUNT}/held-{name}"])
-    wait_for(lambda: has_thread(b"(held)"))
+    wait_for(lambda: find_thread(b"(held)"))
     wait_for(rename_alias)
+    descriptors = glob.glob(f"/proc/{pid}/task/{find_thread(b'(invalidate)')}/fd/*")
+    assert [os.readlink(fd) for fd in descriptors] == ["/dev/fuse"], "the blocked thread keeps other descriptors open"
     os.close(inbox)
     return pid, holder
 

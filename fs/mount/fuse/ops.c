@@ -124,28 +124,14 @@ struct message {
     int result;
 };
 
-static void sender_isolate(struct vs_job *job)
+static int sender_start(void)
 {
-    struct message *m = vs_container_of(job, struct message, job);
-    unsigned fd = (unsigned)fuse_session_fd(m->fs->se);
-
-    if (close_range(fd + 1, ~0U, CLOSE_RANGE_UNSHARE) == 0 && fd > 0)
-        close_range(0, fd - 1, 0);
-    waiter_wake(&m->sent);
-}
-
-static int sender_start(struct vsfs *fs)
-{
-    struct message m = { .sent = WAITER_INIT, .fs = fs };
     struct vs_exec *exec;
     int r = vs_exec_start(&exec, "invalidate", 1);
 
-    if (r < 0)
-        return r;
-    vs_exec_run(exec, &m.job, sender_isolate);
-    waiter_wait(&m.sent);
-    sender = exec;
-    return 0;
+    if (r == 0)
+        sender = exec;
+    return r;
 }
 
 static void message_send(struct vs_job *job)
@@ -158,6 +144,19 @@ static void message_send(struct vs_job *job)
     waiter_wake(&m->sent);
 }
 
+/* An idle thread of an executor exits, and its successor shares the table of the process again. */
+static void message_send_isolated(struct vs_job *job)
+{
+    static __thread bool is_isolated;
+    const struct message *m = vs_container_of(job, struct message, job);
+    const unsigned fd = (unsigned)fuse_session_fd(m->fs->se);
+
+    if (!is_isolated && close_range(fd + 1, ~0U, CLOSE_RANGE_UNSHARE) == 0 && fd > 0)
+        close_range(0, fd - 1, 0);
+    is_isolated = true;
+    message_send(job);
+}
+
 static int kernel_send(struct vsfs *fs, uint64_t ino, int64_t offset, const char *name, size_t len)
 {
     struct message m = {
@@ -165,7 +164,7 @@ static int kernel_send(struct vsfs *fs, uint64_t ino, int64_t offset, const char
     };
 
     if (sender != NULL && offset >= 0)
-        vs_exec_run(sender, &m.job, message_send);
+        vs_exec_run(sender, &m.job, message_send_isolated);
     else
         message_send(&m.job);
     waiter_wait(&m.sent);
@@ -283,7 +282,7 @@ int fuse_ops_mount(struct vsfs *fs, const char *opts)
     if (r == 0)
         r = fuse_wire_attach(fs->se, fuse_session_fd(fs->se));
     if (r == 0 && handover_header() != NULL)
-        r = sender_start(fs);
+        r = sender_start();
     if (r == 0 && handover_header() != NULL)
         r = fuse_wire_init(fs->se);
     if (r == 0)
@@ -300,7 +299,7 @@ int fuse_ops_take_over(struct vsfs *fs, int fd)
     if (r == 0)
         r = fuse_wire_attach(fs->se, fd);
     if (r == 0)
-        r = sender_start(fs);
+        r = sender_start();
     if (r < 0)
         return r;
     fuse_wire_replay_init(fs->se);
