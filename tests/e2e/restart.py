@@ -337,7 +337,7 @@ def block_invalidation(name):
     save(f"{MOUNT}/inbox/{names[0]}", b"video")
     wait_for(lambda: os.path.exists(f"{MOUNT}/{names[0]}"))
     inbox = os.open(f"{MOUNT}/inbox", os.O_RDONLY)
-    wait_for(lambda: not find_thread(b"(invalidate)"))  # An idle thread exits, as on any mount that has run for a while.
+    wait_for(lambda: not find_thread(b"(invalidate)"))  # An idle thread exits, and another one follows.
     holder = subprocess.Popen(["mkdir", f"{MOUNT}/held-{name}"])
     wait_for(lambda: find_thread(b"(held)"))
     wait_for(rename_alias)
