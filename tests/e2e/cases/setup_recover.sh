@@ -19,6 +19,8 @@ mkdir "$MNT/album"
 cp "$WORK/video" "$MNT/album/video"
 echo notes >"$MNT/album/notes"
 for MNT in "$A/mnt" "$B/mnt"; do await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0; done
+# The snapshot is older than beta's nodes. Repair copies its key slots to them.
+await "$PATIENCE_S" grep -aqr '"wrapped":' "$B/disk1" "$B/disk2"
 
 # ---- refusals change nothing ----
 dp_refused "replica 1 on alpha has a quorum" recover alpha --force
