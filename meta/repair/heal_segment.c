@@ -123,9 +123,12 @@ static void put_done(struct store_put *p)
     waiter_wake(&vs_container_of(p, struct segment_io, put)->waiter);
 }
 
-/* Find the copies: each store is asked for the keys that it lists of this segment. */
-static void copies_find(const struct heal_env *env, const struct vs_id *id, struct copies *ret)
+/* Find the copies: each store is asked for the keys that it lists of this segment. Returns the
+ * error of a store that is being emptied, which may still have one; `ret` is valid even then. */
+static int copies_find(const struct heal_env *env, const struct vs_id *id, struct copies *ret)
 {
+    int r = 0;
+
     node_set_clear(&ret->has);
     for (unsigned f = 0; f < HEAL_SEGMENT_COPIES; f++)
         ret->at[f] = STORE_SET_MAX;
@@ -136,6 +139,8 @@ static void copies_find(const struct heal_env *env, const struct vs_id *id, stru
 
         if (n->store != NULL && (stays(n) || n->state == HEAL_STORE_LEAVING))
             count = collect_list(n->store, &after, keys, HEAL_SEGMENT_COPIES);
+        if (count < 0 && !stays(n))
+            r = count;
         for (int k = 0; k < count; k++) {
             if (vs_id_cmp(&keys[k].chunk, id) != 0 || keys[k].fragment >= HEAL_SEGMENT_COPIES)
                 break;
@@ -145,6 +150,7 @@ static void copies_find(const struct heal_env *env, const struct vs_id *id, stru
         }
     }
     ret->leaves = copies_leaving(env->now, &ret->has);
+    return r;
 }
 
 /* One copy in memory. */
@@ -227,15 +233,25 @@ static int copies_read(const struct heal_env *env, const struct vs_id *id, const
     return r;
 }
 
-/* Write copies until there are enough, under the numbers that no staying store has. The first
- * round over the stores takes only machines without a copy. */
+/* Say whether a new copy may get number f. A staying store reserves only one of its numbers, so
+ * there is a free one for each missing copy. */
+static bool is_number_free(const struct copies *c, unsigned f)
+{
+    for (unsigned lower = 0; lower < f; lower++)
+        if (c->at[lower] == c->at[f])
+            return true;
+    return c->at[f] == STORE_SET_MAX || node_set_has(&c->leaves, c->at[f]);
+}
+
+/* Write copies until there are enough. The first round over the stores takes only machines without
+ * a copy. */
 static int copies_add(const struct heal_env *env, const struct vs_id *id, struct copies *c,
                       const struct segment_bytes *bytes)
 {
     const struct heal_stores *now = env->now;
     unsigned have, want = copies_wanted(now), f = 0;
     struct node_set kept = c->has;
-    int made = 0;
+    int made = 0, error = -ENOSPC;
 
     node_set_remove_all(&kept, &c->leaves);
     have = copies_staying(now, &kept);
@@ -243,24 +259,27 @@ static int copies_add(const struct heal_env *env, const struct vs_id *id, struct
         unsigned i = turn % now->count;
         const struct heal_store_now *n = &now->at[i];
         struct frag_key key = { .chunk = *id, .generation = 1 };
+        int r;
 
         if (!n->takes_data || n->store == NULL || node_set_has(&c->has, i) ||
             (turn < now->count && !is_on_new_machine(now, c, i)))
             continue;
-        while (f < HEAL_SEGMENT_COPIES && c->at[f] != STORE_SET_MAX &&
-               !node_set_has(&c->leaves, c->at[f]))
+        while (f < HEAL_SEGMENT_COPIES && !is_number_free(c, f))
             f++;
         if (f == HEAL_SEGMENT_COPIES)
             break;
         key.fragment = (uint8_t)f;
-        if (copy_write(n->store, &key, bytes) < 0)
+        r = copy_write(n->store, &key, bytes);
+        if (r < 0) {
+            error = r != -ENOSPC ? r : error;
             continue;
+        }
         c->at[f] = i;
         node_set_add(&c->has, i);
         have++;
         made++;
     }
-    return have >= want ? made : -ENOSPC;
+    return have >= want ? made : error;
 }
 
 /* Remove the copies that have moved. */
@@ -287,7 +306,7 @@ int heal_segment(const struct heal_env *env, const struct vs_id *id)
     struct segment_bytes bytes = { .data = NULL };
     struct meta_reg reg = { .id = *id };
     struct copies c;
-    int made, r = meta_regs_read(env->meta, id, 1, &reg);
+    int made, listed, r = meta_regs_read(env->meta, id, 1, &reg);
 
     if (r == 0)
         r = reg.status;
@@ -296,13 +315,16 @@ int heal_segment(const struct heal_env *env, const struct vs_id *id)
     meta_regs_close(&reg, 1);
     if (r < 0)
         return r == -ENOENT ? -ESTALE : r;
-    copies_find(env, id, &c);
+    listed = copies_find(env, id, &c);
     if (!heal_segment_is_due(env->now, &c.has))
-        return 0;
+        return listed;
     r = copies_read(env, id, &c, &bytes);
     if (r < 0)
         return r;
     made = copies_add(env, id, &c, &bytes);
     free(bytes.data);
-    return made < 0 ? made : made + copies_drop(env, id, &c);
+    if (made < 0)
+        return made;
+    made += copies_drop(env, id, &c);
+    return listed < 0 ? listed : made;
 }

@@ -18,7 +18,8 @@
  * any copy is left alone: there is nothing to copy. */
 bool heal_segment_is_due(const struct heal_stores *now, const struct node_set *has);
 
-/* Returns how many copies were written or removed; -ESTALE the segment was deleted. */
+/* Returns how many copies were written or removed. -ESTALE: the segment was deleted; -ENOSPC: too
+ * few stores have space; any other error calls for a retry. */
 int heal_segment(const struct heal_env *env, const struct vs_id *id);
 
 #endif

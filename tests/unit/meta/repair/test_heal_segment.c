@@ -46,10 +46,15 @@ static int teardown(void **state)
     return 0;
 }
 
-static int heal(struct segment_rig *r)
+static void look(struct segment_rig *r)
 {
     heal_stores_look(&r->now, &r->f->set, 1, VS_NS_PER_S);
     heal_stores_look(&r->now, &r->f->set, 1, 2 * VS_NS_PER_S);
+}
+
+static int heal(struct segment_rig *r)
+{
+    look(r);
     return heal_segment(&r->env, &r->file.segment);
 }
 
@@ -85,6 +90,49 @@ static void a_store_that_is_emptied_gives_up_its_copy(void **state)
     assert_false(has(r, 1, 0));
     assert_true(has(r, 6, 0));
     assert_int_equal(heal(r), 0);
+}
+
+/* A store gets a second copy if it did not answer when the copies were listed. */
+static void two_copies_on_one_store_do_not_block_a_drain(void **state)
+{
+    struct segment_rig *r = *state;
+    struct sync_store third = { .s = r->f->stores[2] };
+
+    assert_int_equal(sync_del(&third, &(struct frag_key){ r->file.segment, 2, 1 }), 0);
+    crig_put_frag(r->f, 2, &r->file.segment, 2, 1);
+    atomic_store(&r->f->set.entries[0].takes, STORE_TAKES_NOTHING);
+    assert_true(heal(r) > 0);
+    assert_false(has(r, 1, 0));
+    assert_true(has(r, 3, 0));
+    assert_true(has(r, 6, 2));
+    assert_int_equal(heal(r), 0);
+}
+
+/* Node 1 is being drained, and entry `i` fails before the repair notices. Neither 0 nor -ENOSPC
+ * would be retried. */
+static void check_drain_is_retried(struct segment_rig *r, unsigned i)
+{
+    atomic_store(&r->f->set.entries[0].takes, STORE_TAKES_NOTHING);
+    look(r);
+    store_mem_set_down(r->f->stores[i], true);
+    assert_int_equal(heal_segment(&r->env, &r->file.segment), -VS_EDOWN);
+    store_mem_set_down(r->f->stores[i], false);
+    assert_true(has(r, 1, 0));
+    assert_true(heal(r) > 0);
+    assert_false(has(r, 1, 0));
+}
+
+static void a_failed_write_is_retried(void **state)
+{
+    check_drain_is_retried(*state, 5);
+}
+
+static void a_failed_listing_of_a_draining_store_is_retried(void **state)
+{
+    struct segment_rig *r = *state;
+
+    crig_put_frag(r->f, 6, &r->file.segment, 0, 1);
+    check_drain_is_retried(r, 0);
 }
 
 /* While two of six stores were away, a segment got four copies, and a form without a fifth one. */
@@ -147,6 +195,9 @@ int main(void)
         SEGMENT_TEST(five_copies_are_enough),
         SEGMENT_TEST(a_lost_copy_is_written_to_another_store),
         SEGMENT_TEST(a_store_that_is_emptied_gives_up_its_copy),
+        SEGMENT_TEST(two_copies_on_one_store_do_not_block_a_drain),
+        SEGMENT_TEST(a_failed_write_is_retried),
+        SEGMENT_TEST(a_failed_listing_of_a_draining_store_is_retried),
         SEGMENT_TEST(a_segment_with_few_copies_gets_all),
         SEGMENT_TEST(copies_of_a_deleted_segment_are_left_to_the_collector),
         cmocka_unit_test_setup_teardown(one_copy_moves_to_a_second_machine, setup, teardown),
