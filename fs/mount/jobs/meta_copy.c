@@ -221,27 +221,33 @@ static struct node_set draining_now(const struct store_set *stores)
     return draining;
 }
 
-/* Say whether the library shrinks to fewer nodes than the tail has fragments. Repair converts only
- * files to the narrower scheme, so the drain would never finish without a new tail. */
+/* Say whether a new drain might never finish without a new tail. Fragments of an interrupted write
+ * to the tail are neither moved nor removed while its session is open. And if the library shrinks
+ * to fewer nodes than the tail has fragments, repair converts only files to the narrower scheme. */
 static bool tail_blocks_drain(struct meta_copy *m)
 {
     const struct node_set draining = draining_now(&m->fs->stores);
     struct vs_redundancy usual, configured;
     struct store_domains domains;
-    bool has_new = false;
+    bool has_new = false, has_fragments = false;
 
     for (unsigned i = 0; i < m->fs->stores.count; i++) {
-        if (!node_set_has(&draining, i))
+        struct store_health health;
+
+        if (!node_set_has(&draining, i)) {
             node_set_remove(&m->draining, i);
-        else if (!node_set_has(&m->draining, i))
+        } else if (!node_set_has(&m->draining, i)) {
+            store_set_health(&m->fs->stores, i, &health);
             has_new = true;
+            has_fragments = has_fragments || health.fragments > 0;
+        }
     }
     if (!has_new)
         return false;
     domains = store_domains(&m->fs->stores);
     usual = redundancy_usual(&domains.known);
     if (domains.usable >= (unsigned)usual.k + usual.m)
-        return false;
+        return has_fragments;
     configured = redundancy_of_new_files(m->fs->meta, &domains.known);
     return configured.kind != VS_RED_NONE &&
            (unsigned)configured.k + configured.m <= domains.usable;

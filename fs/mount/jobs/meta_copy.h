@@ -6,9 +6,9 @@
  * The copy is the content of inode NS_INO_COPY, a file without a name on the home nodes of the
  * metadata (ingest/put/home.h): it is coded, replaced, repaired and deleted like any other file.
  * One is made when the tail is larger than META_COPY_TAIL_BYTES and than twice the copy, when the
- * tail cannot be continued (fs/mount/jobs/tail_resume.h), or when the keys of an encrypted store
- * have changed, which are kept beside the copy. So the size of all copies is proportional to the
- * changes, and on average at most META_COPY_BYTES_S are written.
+ * tail cannot be continued (fs/mount/jobs/tail_resume.h), when a drain begins, or when the keys of
+ * an encrypted store have changed, which are kept beside the copy. So the size of all copies is
+ * proportional to the changes, and on average at most META_COPY_BYTES_S are written.
  *
  * Happy path: a job on fs->ops waits until a copy is due, begins a new tail, uploads the output of
  * meta_backup(), and makes it the content of the inode. Failure: it is logged once, and the copy is
