@@ -11,6 +11,7 @@
 #include "fs/web/people.h"
 #include "fs/web/web.h"
 #include "meta/daemon/nodes.h"
+#include "meta/daemon/self_check.h"
 #include "meta/daemon/server.h"
 #include "meta/replica/replica.h"
 #include "node/daemon/node.h"
@@ -79,6 +80,7 @@ static void start_node(void)
 
 static void start_replica(void)
 {
+    static const struct meta_options options;
     struct meta_replica_config local = {
         .create = true, .in_memory = true, .pid = 1, .clock = &vs_clock_system
     };
@@ -88,6 +90,8 @@ static void start_replica(void)
     VS_ASSERT(meta_replica_alone(&replica.meta, &local) == 0);
     VS_ASSERT(vs_exec_start(&replica.api, "api", 2) == 0);
     VS_ASSERT(meta_nodes_start(&replica.nodes, replica.meta, NULL) == 0);
+    replica.dir = (struct pinned_dir){ .fd = -1, .path = "/no/replica" };
+    VS_ASSERT(self_check_start(&replica.check, &replica, &options) == 0);
     servers[META] = replica.http = serve(meta_routes, meta_routes_count, &replica);
 }
 
@@ -112,6 +116,7 @@ static void stop(void)
     inject_free(faulty.inject);
     http_server_stop(replica.http, 1000);
     vs_exec_stop(replica.api);
+    self_check_stop(replica.check);
     meta_nodes_stop(replica.nodes);
     meta_client_stop(replica.meta);
     web_rig_stop(&page);
