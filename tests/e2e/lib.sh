@@ -363,6 +363,12 @@ vattr() {
     getfattr --absolute-names --only-values -n "user.vstack.$2" "$1"
 }
 
+# In a large library the field is absent while a survey counts the chunks.
+no_chunk_is_lost() {
+    await "$PATIENCE_S" status_is '.chunks_lost | type' number
+    equal "chunks lost" "$(vs_status .chunks_lost)" 0
+}
+
 # status_is FILTER VALUE: for await.
 status_is() {
     [ "$(vs_status "$1")" = "$2" ]

@@ -15,7 +15,7 @@ equal "the tree after a remount" "$(fingerprint "$MNT/all/t")" "$tree"
 vs_kill9
 vs_mount
 equal "the tree after a kill" "$(fingerprint "$MNT/all/t")" "$tree"
-equal "chunks lost" "$(vs_status .chunks_lost)" 0
+no_chunk_is_lost
 make_bytes "$MNT/all/t/more" $((32 * MIB))
 await "$PATIENCE_S" status_is ".fragment_bytes >= $((32 * MIB))" true
 rm -r "$MNT/all"
@@ -23,5 +23,5 @@ nothing_is_left() {
     # the copy of the metadata stays, with all changes since it was made
     [ "$(vs_status '.waiting_to_be_collected + .logical_bytes')" -eq 0 ] && [ "$(vs_status .fragment_bytes)" -lt $((8 * MIB)) ]
 }
-await "$PATIENCE_S" nothing_is_left
+await $((PATIENCE_S + ${FSSTRESS_S:-10})) nothing_is_left # A longer run leaves more to collect.
 refute grep -E 'rebuilt|too few|cannot be read' "$DATA/vstackfs.log"

@@ -11,4 +11,4 @@ for size in 48 1; do
 done
 refute grep -E 'rebuilt|too few|cannot be read' "$DATA/vstackfs.log"
 vs_remount
-equal "chunks lost" "$(vs_status .chunks_lost)" 0
+no_chunk_is_lost

@@ -13,4 +13,4 @@ python3 "$ROOT/tests/e2e/stress.py" run "$MNT" "$((${SEED:-1} + 1))" "$seconds" 
 vs_remount
 python3 "$ROOT/tests/e2e/stress.py" check "$WORK/one"
 python3 "$ROOT/tests/e2e/stress.py" check "$WORK/two"
-equal "chunks lost" "$(vs_status .chunks_lost)" 0
+no_chunk_is_lost
