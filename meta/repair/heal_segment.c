@@ -282,10 +282,10 @@ static int copies_add(const struct heal_env *env, const struct vs_id *id, struct
     return have >= want ? made : error;
 }
 
-/* Remove the copies that have moved. */
+/* Remove the copies that have moved. Returns the number of deletions, or the last error. */
 static int copies_drop(const struct heal_env *env, const struct vs_id *id, const struct copies *c)
 {
-    int dropped = 0;
+    int dropped = 0, error = 0;
 
     for (unsigned i = 0; i < env->now->count; i++) {
         const struct heal_store_now *n = &env->now->at[i];
@@ -294,11 +294,13 @@ static int copies_drop(const struct heal_env *env, const struct vs_id *id, const
             continue;
         for (unsigned f = 0; f < HEAL_SEGMENT_COPIES; f++) {
             struct frag_key key = { *id, (uint8_t)f, 1 };
+            int r = collect_delete(n->store, &key, 1); /* 0 also when it was not there */
 
-            dropped += collect_delete(n->store, &key, 1) == 0; /* 0 also when it was not there */
+            dropped += r == 0;
+            error = r < 0 ? r : error;
         }
     }
-    return dropped;
+    return error < 0 ? error : dropped;
 }
 
 int heal_segment(const struct heal_env *env, const struct vs_id *id)
@@ -325,6 +327,8 @@ int heal_segment(const struct heal_env *env, const struct vs_id *id)
     free(bytes.data);
     if (made < 0)
         return made;
-    made += copies_drop(env, id, &c);
-    return listed < 0 ? listed : made;
+    r = copies_drop(env, id, &c);
+    if (r < 0)
+        return r;
+    return listed < 0 ? listed : made + r;
 }

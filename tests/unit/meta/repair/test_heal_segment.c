@@ -135,6 +135,32 @@ static void a_failed_listing_of_a_draining_store_is_retried(void **state)
     check_drain_is_retried(r, 0);
 }
 
+static void fail_deletion(struct chunk_store *s, struct store_del *d)
+{
+    (void)s;
+    d->status = -EIO;
+    d->done(d);
+}
+
+static void a_failed_deletion_is_retried(void **state)
+{
+    struct segment_rig *r = *state;
+    struct chunk_store *draining = r->f->stores[0];
+    const struct chunk_store_ops *real = draining->ops;
+    struct chunk_store_ops failing = *real;
+    int status;
+
+    failing.del = fail_deletion;
+    atomic_store(&r->f->set.entries[0].takes, STORE_TAKES_NOTHING);
+    draining->ops = &failing;
+    status = heal(r);
+    draining->ops = real;
+    assert_int_equal(status, -EIO);
+    assert_true(has(r, 1, 0));
+    assert_true(heal(r) > 0);
+    assert_false(has(r, 1, 0));
+}
+
 /* While two of six stores were away, a segment got four copies, and a form without a fifth one. */
 static void a_segment_with_few_copies_gets_all(void **state)
 {
@@ -198,6 +224,7 @@ int main(void)
         SEGMENT_TEST(two_copies_on_one_store_do_not_block_a_drain),
         SEGMENT_TEST(a_failed_write_is_retried),
         SEGMENT_TEST(a_failed_listing_of_a_draining_store_is_retried),
+        SEGMENT_TEST(a_failed_deletion_is_retried),
         SEGMENT_TEST(a_segment_with_few_copies_gets_all),
         SEGMENT_TEST(copies_of_a_deleted_segment_are_left_to_the_collector),
         cmocka_unit_test_setup_teardown(one_copy_moves_to_a_second_machine, setup, teardown),
