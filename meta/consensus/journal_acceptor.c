@@ -26,9 +26,13 @@ void journal_on_prepare(struct journal *j, uint32_t from, const struct journal_m
         journal_nack(j, from, msg, JOURNAL_NACK_SNAPSHOT);
         return;
     }
+    /* A repeated request is no progress: its candidate may be unable to receive anything. */
     if (c > 0) {
         j->promised = msg->ballot;
+        j->progress_until_ns = j->now_ns + JOURNAL_ELECTION_MIN_NS;
         journal_dirty(j);
+    } else if (msg->slot > j->promise.slot) {
+        j->progress_until_ns = j->now_ns + JOURNAL_PREPARE_MIN_NS;
     }
     j->promise.to = from;
     j->promise.ballot = msg->ballot;

@@ -9,8 +9,10 @@
 #include "common/base/assert.h"
 #include "meta/consensus/journal_state.h"
 
-#define CANDIDATE_RETRY_MIN_NS (5 * JOURNAL_MS)
-#define CANDIDATE_RETRY_MAX_NS (100 * JOURNAL_MS)
+#define CANDIDATE_RETRY_MIN_NS   (5 * JOURNAL_MS)
+#define CANDIDATE_RETRY_MAX_NS   (100 * JOURNAL_MS)
+/* On a slow link, a duplicate page delays the next one, which would cause further duplicates. */
+#define CANDIDATE_PAGE_RESEND_NS (600 * JOURNAL_MS)
 
 /* ---- answering another candidate ---- */
 
@@ -23,11 +25,19 @@ static bool candidate_has_leader(const struct journal *j, uint32_t from)
            j->now_ns - j->leader_seen_ns < JOURNAL_ELECTION_MIN_NS;
 }
 
+/* Say whether a candidate other than `from` is still collecting promises. That can take a round
+ * trip for every JOURNAL_ITEMS_MAX unflushed slots, and would start over with each new ballot. */
+static bool candidate_has_rival(const struct journal *j, uint32_t from)
+{
+    return j->promised.pid != from && j->now_ns < j->progress_until_ns &&
+           paxos_ballot_cmp(&j->promised, &j->leader) > 0;
+}
+
 void journal_on_ask(struct journal *j, uint32_t from, const struct journal_msg *msg)
 {
     struct journal_msg yes = { .kind = JOURNAL_MSG_ASKED, .ballot = msg->ballot };
 
-    if (candidate_has_leader(j, from))
+    if (candidate_has_leader(j, from) || candidate_has_rival(j, from))
         journal_nack(j, from, msg, JOURNAL_NACK_HAS_LEADER);
     else if (paxos_ballot_cmp(&msg->ballot, &j->promised) <= 0)
         journal_nack(j, from, msg, JOURNAL_NACK_PROMISED);
@@ -54,6 +64,8 @@ void journal_step_down(struct journal *j, int64_t min_ns, int64_t max_ns)
 {
     if (j->role == JOURNAL_LEADING)
         journal_leader_end(j);
+    if (j->promised.pid == j->config.pid)
+        j->progress_until_ns = 0;
     journal_found_clear(j);
     j->role = JOURNAL_FOLLOWER;
     j->election_ns = journal_soon_ns(j, min_ns, max_ns);
@@ -64,13 +76,21 @@ static unsigned candidate_bit(const struct journal *j, const struct journal_peer
     return 1u << (p - j->peer);
 }
 
+static int64_t candidate_resend_ns(const struct journal *j)
+{
+    for (const struct journal_peer *p = j->peer; p < j->peer + j->members; p++)
+        if (p->pid != j->config.pid && !p->is_done && p->next > j->start)
+            return j->now_ns + CANDIDATE_PAGE_RESEND_NS;
+    return j->now_ns + JOURNAL_RESEND_NS;
+}
+
 /* Send the request to all members that have not answered yet. */
 static void candidate_send(struct journal *j)
 {
     enum journal_role role = j->role;
     struct journal_msg msg = { .ballot = j->ballot };
 
-    j->resend_ns = j->now_ns + JOURNAL_RESEND_NS;
+    j->resend_ns = candidate_resend_ns(j);
     for (unsigned i = 0; i < j->members && j->role == role; i++) {
         struct journal_peer *p = &j->peer[i];
 
@@ -145,6 +165,19 @@ static bool candidate_merge(struct journal *j, const struct journal_msg *msg)
     return true;
 }
 
+/* A page has arrived, so the timeouts start again: the number of pages varies. */
+static void candidate_request_page(struct journal *j, struct journal_peer *p, uint64_t slot)
+{
+    struct journal_msg msg = { .kind = JOURNAL_MSG_PREPARE, .ballot = j->ballot, .slot = slot };
+
+    p->next = slot;
+    j->election_ns = journal_soon_ns(j, JOURNAL_PREPARE_MIN_NS, JOURNAL_PREPARE_MAX_NS);
+    j->resend_ns = candidate_resend_ns(j);
+    j->progress_until_ns = j->now_ns + JOURNAL_PREPARE_MIN_NS;
+    j->again |= p->pid == j->config.pid; /* The local acceptor sends one page per step. */
+    journal_send(j, p->pid, &msg);
+}
+
 void journal_on_promise(struct journal *j, uint32_t from, const struct journal_msg *msg)
 {
     struct journal_peer *p = journal_peer(j, from);
@@ -158,12 +191,7 @@ void journal_on_promise(struct journal *j, uint32_t from, const struct journal_m
         return;
     }
     if (msg->next != 0) {
-        struct journal_msg more = { .kind = JOURNAL_MSG_PREPARE,
-                                    .ballot = j->ballot,
-                                    .slot = msg->next };
-
-        p->next = msg->next;
-        journal_send(j, from, &more);
+        candidate_request_page(j, p, msg->next);
         return;
     }
     p->is_done = true;

@@ -77,6 +77,8 @@ struct journal {
     int64_t leader_seen_ns;     /* time of its last message */
     int64_t election_ns;        /* time at which this replica stands for election */
     int64_t resend_ns;
+    /* Until this time, phase 1 of the promised ballot counts as making progress. */
+    int64_t progress_until_ns;
 
     /* fields of candidates and leaders */
     struct paxos_ballot ballot;

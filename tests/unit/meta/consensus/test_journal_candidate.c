@@ -170,6 +170,121 @@ static void an_answer_in_parts_counts_when_it_is_complete(void **state)
     replica_close(&rig);
 }
 
+static bool grants_pre_vote(uint32_t from)
+{
+    replica_msg(&rig, from,
+                (struct journal_msg){
+                    .kind = JOURNAL_MSG_ASK, .ballot = replica_ballot(99, from), .slot = 1 });
+    return replica_sent(&rig, from, JOURNAL_MSG_ASKED) != NULL;
+}
+
+static void request_page(uint32_t from, uint64_t slot)
+{
+    replica_msg(&rig, from,
+                (struct journal_msg){
+                    .kind = JOURNAL_MSG_PREPARE, .ballot = replica_ballot(9, from), .slot = slot });
+    replica_persisted(&rig);
+}
+
+static void a_candidate_continues_while_pages_arrive(void **state)
+{
+    const uint64_t pages = JOURNAL_PREPARE_MAX_NS / (500 * JOURNAL_MS) + 2;
+
+    (void)state;
+    replica_init(&rig, 3);
+    stand_and_be_asked();
+    replica_persisted(&rig);
+    for (uint64_t slot = 1; slot < pages; slot++) {
+        promise(2, 7, slot, 10, 1, slot + 1);
+        replica_wait(&rig, 500);
+        assert_null(replica_sent(&rig, 2, JOURNAL_MSG_PREPARE));
+        assert_int_equal(journal_role(&rig.j), JOURNAL_PREPARING);
+        assert_false(grants_pre_vote(3));
+    }
+    promise(2, 7, pages, 10, 1, 0);
+    assert_int_equal(journal_role(&rig.j), JOURNAL_LEADING);
+    replica_close(&rig);
+}
+
+static void an_acceptor_refuses_pre_votes_while_a_candidate_fetches_pages(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    for (uint64_t slot = 1; slot <= 10; slot++) {
+        request_page(2, slot);
+        replica_wait(&rig, 200);
+        assert_false(grants_pre_vote(3));
+        assert_true(grants_pre_vote(2));
+        answer(3, JOURNAL_MSG_ASKED); /* With its own pre-vote, this would be a majority. */
+        assert_int_not_equal(journal_role(&rig.j), JOURNAL_PREPARING);
+    }
+    replica_close(&rig);
+}
+
+static void a_lost_page_is_requested_again(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    stand_and_be_asked();
+    replica_persisted(&rig);
+    promise(2, 7, 1, 10, 1, 2);
+    replica_wait(&rig, JOURNAL_PREPARE_MIN_NS / JOURNAL_MS - 1);
+    assert_int_equal(replica_sent(&rig, 2, JOURNAL_MSG_PREPARE)->slot, 2);
+    replica_close(&rig);
+}
+
+static void local_pages_do_not_wait_for_a_timer(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    rig.entry[10].len = JOURNAL_ITEM_BYTES_MAX; /* fills the first page */
+    replica_accept(&rig, replica_ballot(4, 3), 1, 2, 10, 0);
+    replica_persisted(&rig);
+    stand_and_be_asked();
+    promise(2, 0, 1, 0, 0, 0);
+    replica_persisted(&rig);
+    assert_int_equal(journal_role(&rig.j), JOURNAL_PREPARING);
+    assert_int_equal(journal_wake_ns(&rig.j), rig.now_ns);
+    replica_wait(&rig, 0);
+    assert_int_equal(journal_role(&rig.j), JOURNAL_LEADING);
+    replica_close(&rig);
+}
+
+static void a_finished_election_does_not_delay_the_next(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    request_page(2, 1);
+    request_page(2, 2);
+    replica_heartbeat(&rig, replica_ballot(9, 2), 1, 0, 0, 1);
+    replica_wait(&rig, JOURNAL_ELECTION_MIN_NS / JOURNAL_MS);
+    assert_true(grants_pre_vote(3));
+    replica_close(&rig);
+}
+
+static void a_candidate_that_gives_up_blocks_nobody(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    stand_and_be_asked();
+    replica_persisted(&rig);
+    promise(2, 7, 1, 10, 1, 2);
+    refuse(2, JOURNAL_NACK_PROMISED, 40, 0);
+    assert_true(grants_pre_vote(3));
+    replica_close(&rig);
+}
+
+static void a_candidate_without_progress_blocks_nobody(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    request_page(2, 1);
+    replica_wait(&rig, JOURNAL_ELECTION_MIN_NS / JOURNAL_MS);
+    request_page(2, 1);
+    assert_true(grants_pre_vote(3));
+    replica_close(&rig);
+}
+
 static void every_attempt_has_a_higher_ballot(void **state)
 {
     uint64_t round;
@@ -281,6 +396,13 @@ int main(void)
         cmocka_unit_test(phase_1_starts_at_the_durably_applied_slot),
         cmocka_unit_test(of_two_records_the_one_of_the_higher_ballot_is_completed),
         cmocka_unit_test(an_answer_in_parts_counts_when_it_is_complete),
+        cmocka_unit_test(a_candidate_continues_while_pages_arrive),
+        cmocka_unit_test(an_acceptor_refuses_pre_votes_while_a_candidate_fetches_pages),
+        cmocka_unit_test(a_lost_page_is_requested_again),
+        cmocka_unit_test(local_pages_do_not_wait_for_a_timer),
+        cmocka_unit_test(a_finished_election_does_not_delay_the_next),
+        cmocka_unit_test(a_candidate_that_gives_up_blocks_nobody),
+        cmocka_unit_test(a_candidate_without_progress_blocks_nobody),
         cmocka_unit_test(every_attempt_has_a_higher_ballot),
         cmocka_unit_test(a_replica_alone_waits_for_its_disk_however_slow),
         cmocka_unit_test(told_to_take_a_snapshot_it_gives_up_and_takes_one),
