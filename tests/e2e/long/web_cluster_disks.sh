@@ -22,6 +22,8 @@ cp "$WORK/archive" "$MNT/archive"
 web=$!
 await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready"
 cl_kill9 n3
+# The page shows the failure at once, but only a node that the replica has declared down can be replaced.
+await "$PATIENCE_S" grep -q 'node n3: .* -> down' "$DATA/log/meta-1.log"
 python3 "$ROOT/tests/e2e/web_cluster_disks.py" "http://$(sed 's/.* //' "$WORK/ready")/"
 same "$WORK/archive" "$MNT/archive"
 kill "$web"
