@@ -56,6 +56,13 @@ static int check_dispensable(const struct node_admin *a, const struct node_chang
     if (node->state != NS_NODE_DRAINING && !is_replaced)
         return refuse(-EBUSY, "%s is in use; drain it first: vstackfs node drain %s", node->name,
                       node->name);
+    /* `status` shows what the node itself reports, which is newer than its last heartbeat. */
+    if (now->known && removal_count_fragments(node, &now->fragments) == -VS_EDOWN &&
+        now->fragments > 0)
+        return refuse(-EBUSY,
+                      "%s does not respond, but has not been declared down; if it has failed, "
+                      "retry in a few seconds",
+                      node->name);
     if (now->fragments == 0)
         return 0;
     return refuse(-EBUSY,

@@ -298,6 +298,28 @@ static int check_run(struct check *c, const struct removal *removal, char *why)
     return r == 0 && (c->inode_count > 0 || c->has_more_chunks) ? refuse(c, why) : r;
 }
 
+int removal_count_fragments(const struct ns_node *node, uint64_t *ret)
+{
+    const struct removal removal = { .nodes = node,
+                                     .now = &(struct health_now){ .state = HEALTH_UP },
+                                     .count = 1 };
+    struct store_health h = { .state = STORE_DOWN };
+    struct check *c = calloc(1, sizeof(*c));
+    int r;
+
+    if (c == NULL)
+        return -ENOMEM;
+    c->removal = &removal;
+    r = connect_nodes(c);
+    if (r == 0 && c->own_stores.count == 1)
+        store_set_health(&c->own_stores, 0, &h);
+    check_free(c);
+    if (h.state == STORE_DOWN)
+        return r < 0 ? r : -VS_EDOWN;
+    *ret = h.fragments;
+    return 0;
+}
+
 int removal_check(const struct removal *r, char why[VS_WHY_BYTES])
 {
     struct check *c = calloc(1, sizeof(*c));

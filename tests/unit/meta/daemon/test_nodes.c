@@ -285,6 +285,18 @@ static void a_message_of_an_earlier_start_revives_nobody(void **state)
     assert_int_equal(row_of(f, "n1").now.state, HEALTH_SUSPECT);
 }
 
+static void a_node_that_has_just_failed_is_not_reported_as_working(void **state)
+{
+    const struct node_change removal = { .name = "n1", .state = NS_NODE_GONE };
+    struct fixture *f = *state;
+    char why[VS_WHY_BYTES];
+
+    assert_int_equal(register_in_journal(f, "n1", 1, "http://127.0.0.1:1"), 0);
+    assert_int_equal(put(f, "n1", NS_NODE_DRAINING), 0);
+    assert_int_equal(meta_nodes_put(f->nodes, &removal, &f->row, why), -EBUSY);
+    assert_non_null(strstr(why, "n1 does not respond"));
+}
+
 static void a_node_goes_when_it_is_drained_and_empty_or_down(void **state)
 {
     struct fixture *f = *state;
@@ -361,6 +373,7 @@ int main(void)
         T(a_node_that_another_replica_has_registered_costs_no_second_entry),
         T(a_replica_that_starts_calls_nobody_down_before_it_has_listened),
         T(a_message_of_an_earlier_start_revives_nobody),
+        T(a_node_that_has_just_failed_is_not_reported_as_working),
         T(a_node_goes_when_it_is_drained_and_empty_or_down),
         T(a_removed_node_leaves_its_place_to_a_new_one),
         T(a_list_of_nodes_is_told_who_is_there),
