@@ -106,6 +106,9 @@ ROOMS += sched/disk
 # Backup, restore, and salvage of a library from its nodes alone
 ROOMS += meta/rescue
 
+# The fence, which keeps metadata that is older than its nodes from changing them
+ROOMS += meta/fence
+
 # The runtime of one metadata replica
 ROOMS += meta/replica
 

@@ -30,19 +30,35 @@ static void meta_check_read(const struct meta_req *r)
         VS_ASSERT(r->wait_ms <= META_CHANGES_WAIT_MS_MAX);
 }
 
+/* Return the gate that must decide about this request first, or NULL. */
+static struct meta_gate *closed_gate(struct meta_client *c, const struct meta_req *r)
+{
+    struct meta_gate *gate = c->gate;
+
+    if (gate == NULL || r->op != META_CHANGE || gate->is_open(gate, r->entry))
+        return NULL;
+    return gate;
+}
+
 void meta_submit(struct meta_client *c, struct meta_req *r)
 {
+    struct meta_gate *gate;
+
     VS_ASSERT(r->done != NULL);
     meta_check_change(r);
     meta_check_read(r);
-    c->ops->submit(c, r);
+    gate = closed_gate(c, r);
+    if (gate != NULL)
+        gate->hold(gate, r);
+    else
+        c->ops->submit(c, r);
 }
 
 bool meta_answer(struct meta_client *c, struct meta_req *r)
 {
     meta_check_change(r);
     meta_check_read(r);
-    return c->ops->answer != NULL && c->ops->answer(c, r);
+    return c->ops->answer != NULL && closed_gate(c, r) == NULL && c->ops->answer(c, r);
 }
 
 bool meta_client_is_full(struct meta_client *c)

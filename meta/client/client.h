@@ -33,6 +33,15 @@ struct meta_client_ops {
     void (*watch_places)(struct meta_client *c, meta_place_fn *fn, void *arg);
 };
 
+/* Lets the owner of a client decide whether a change may be made. */
+struct meta_gate {
+    /* Return whether the entry may be submitted now. This must not wait. */
+    bool (*is_open)(struct meta_gate *gate, const struct ns_entry *e);
+    /* Take over a change for which the gate was not open. Later the gate passes it to the client's
+     * `ops`, or ends it with an error. */
+    void (*hold)(struct meta_gate *gate, struct meta_req *r);
+};
+
 struct meta_client {
     const struct meta_client_ops *ops;
     /* proposer id and incarnation of the replica that answered first; it owns the ids of a session
@@ -44,6 +53,7 @@ struct meta_client {
     /* The entries of this client have client ids from this range. `own_count` is 0 if they have
      * none. */
     uint64_t own_first, own_count;
+    struct meta_gate *_Atomic gate; /* may be NULL */
 };
 
 void meta_submit(struct meta_client *c, struct meta_req *r);

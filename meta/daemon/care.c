@@ -5,6 +5,7 @@
 #include "common/base/log.h"
 #include "common/http/client.h"
 #include "common/os/worker.h"
+#include "meta/fence/id_fence.h"
 #include "meta/inventory/node_follow.h"
 #include "node/remote/store_http.h"
 #include <stdio.h>
@@ -17,6 +18,7 @@ struct leader_work {
     struct vs_exec *http_exec, *ops;
     struct http_client *client;
     struct store_set stores;
+    struct id_fence *fence;
     struct node_follow *follow;
     struct heal *heal;
 };
@@ -80,7 +82,9 @@ static void leader_work_end(struct leader_work *w)
     heal_stop(w->heal);
     node_follow_stop(w->follow);
     vs_exec_stop(w->ops);
+    id_fence_stop(w->fence);
     store_set_close(&w->stores);
+    id_fence_free(w->fence);
     http_client_stop(w->client);
     vs_exec_stop(w->http_exec);
     free(w);
@@ -112,8 +116,11 @@ static struct leader_work *leader_work_begin(struct meta_care *c)
                                           .arg = c,
                                           .counts_tolerance = true,
                                           .repair_after_ns = c->config.repair_after_ns };
+        const struct id_fence_config fence = { .meta = c->config.meta, .stores = &w->stores };
 
-        r = node_follow_start(&w->follow, &follow);
+        r = id_fence_start(&w->fence, &fence);
+        if (r == 0)
+            r = node_follow_start(&w->follow, &follow);
         if (r == 0)
             r = heal_start(&w->heal, &heal);
     }
@@ -132,6 +139,8 @@ static void care_turn(struct vs_worker *p)
     struct leader_work *w = NULL;
 
     /* Only this function changes c->work, so it may read it without the lock. */
+    if (leads && c->work != NULL)
+        id_fence_poll(c->work->fence);
     if (leads == (c->work != NULL))
         return;
     if (leads)

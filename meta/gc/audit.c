@@ -90,11 +90,10 @@ static int audit_registers(struct audit_page *p, const struct collect_env *env)
     return meta_regs_read(env->meta, p->ids, p->reg_count, p->regs);
 }
 
-/* Find the session of each fragment whose register is missing. If these metadata have not reserved
- * the id of a fragment yet, they are an old copy and the fragment is newer: its session counts as
- * unknown. */
-static int audit_sessions(struct audit_page *p, const struct collect_audit *a,
-                          const struct collect_env *env)
+/* Find the session of each fragment whose register is missing. Such a fragment may belong to newer
+ * metadata, so its session counts as unknown, and it is kept, unless a user has allowed all
+ * removals. The ids of an aborted session get TOMBs, so a crash leaves no such fragment. */
+static int audit_sessions(struct audit_page *p, const struct collect_audit *a)
 {
     VS_AUTO_FREE struct frag_key *keys = calloc(COLLECT_PAGE, sizeof(*keys));
     VS_AUTO_FREE uint32_t *of = calloc(COLLECT_PAGE, sizeof(*of));
@@ -106,11 +105,8 @@ static int audit_sessions(struct audit_page *p, const struct collect_audit *a,
     if (keys == NULL || of == NULL || sessions == NULL || status == NULL)
         return -ENOMEM;
     for (uint32_t i = 0; i < p->count; i++) {
-        const struct vs_id *id = &p->keys[i].chunk;
-
         p->session[i] = FRAG_SESSION_UNKNOWN;
-        if (p->regs[p->reg_of[i]].status != -ENOENT ||
-            (!a->is_forced && (vs_id_pid(id) != env->meta->pid || vs_id_inc(id) > env->meta->inc)))
+        if (p->regs[p->reg_of[i]].status != -ENOENT || !a->is_forced)
             continue;
         of[n] = i;
         keys[n++] = p->keys[i];
@@ -167,7 +163,7 @@ static int audit_judge(struct audit_page *p, const struct collect_audit *a,
     if (r == 0)
         r = audit_registers(p, env);
     if (r == 0)
-        r = audit_sessions(p, a, env);
+        r = audit_sessions(p, a);
     frag_lists_forget(&p->lists);
     for (uint32_t i = 0; r == 0 && i < p->count; i++)
         p->verdict[i] = (uint8_t)audit_fragment(p, env, i, a->node);

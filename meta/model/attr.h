@@ -22,9 +22,11 @@
 
 /* extended attribute of the root directory that has the key slots of an encrypted store
  * (common/crypt/keys.h) */
-#define NS_KEYS_XATTR   "user.vstack.keys"
+#define NS_KEYS_XATTR    "user.vstack.keys"
 /* The attribute of the root with the progress of the repair (meta/repair/heal_state.h). */
-#define NS_REPAIR_XATTR "user.vstack.repair"
+#define NS_REPAIR_XATTR  "user.vstack.repair"
+/* prefix of the attributes of the root in which mounts report their open files to each other */
+#define NS_WRITERS_XATTR "user.vstack.writers"
 
 #define NS_NAME_BYTES_MAX        255
 #define NS_INLINE_BYTES_MAX      65536 /* larger content is stored in chunks */

@@ -19,7 +19,8 @@
 struct ns_apply {
     struct kv *kv; /* not owned */
     struct kv_batch *batch;
-    struct ns_state state; /* state record as it was written last */
+    struct ns_state state;    /* state record as it was written last */
+    struct fence_state fence; /* likewise */
     struct vs_buf in, out;
     struct feed *feed; /* change feed that gets every entry; not owned; may be NULL */
     int fail;
@@ -52,6 +53,8 @@ int ns_apply_new(struct ns_apply **ret, struct kv *kv)
     r = kv_batch_new(&a->batch);
     if (r == 0)
         r = apply_load_state(a);
+    if (r == 0)
+        r = ns_read_fence_record(kv, &a->fence);
     if (r < 0) {
         ns_apply_free(a);
         return r;
@@ -120,6 +123,7 @@ static ns_rule_fn *apply_rule(unsigned kind)
         [NS_E_MEMBERS] = ns_rule_members,
         [NS_E_VIEWS] = ns_rule_views,
         [NS_E_TRASH] = ns_rule_trash,
+        [NS_E_FENCE] = ns_rule_fence,
     };
 
     return kind < sizeof(rules) / sizeof(rules[0]) ? rules[kind] : NULL;
@@ -166,6 +170,12 @@ static void apply_keep_answer(struct ns_tx *tx, const struct ns_entry *e,
     ns_tx_store(tx, &key, &retry);
 }
 
+/* Rejected metadata must reserve nothing, or it would catch up with its nodes. */
+static bool fence_forbids(const struct ns_tx *tx, const struct ns_entry *e)
+{
+    return tx->fence.mode == FENCE_REJECTED && fence_change_of(e) != FENCE_CHANGE_BOOKKEEPING;
+}
+
 /* Fill the batch and the answer. For a refused entry only the status is kept, for a client that may
  * repeat the request. */
 static void apply_rule_run(struct ns_apply *a, struct ns_tx *tx, const struct ns_entry *e,
@@ -182,11 +192,14 @@ static void apply_rule_run(struct ns_apply *a, struct ns_tx *tx, const struct ns
         else if (vs_id_is_zero(&tx->state.cluster) && e->kind != NS_E_CLUSTER &&
                  e->kind != NS_E_NOP)
             r = -ENOENT; /* The cluster has no root directory yet. */
+        else if (fence_forbids(tx, e))
+            r = -EROFS;
         else
             r = rule(tx, e, answer);
         if (r < 0) {
             kv_batch_clear(a->batch);
             tx->state = a->state;
+            tx->fence = a->fence;
             *answer = (struct ns_answer){ 0 };
         }
         VS_ASSERT(r <= 0);
@@ -208,9 +221,11 @@ static int apply_write(struct ns_apply *a, struct ns_tx *tx, uint64_t slot)
     if (tx->fail < 0)
         return tx->fail;
     r = kv_write(a->kv, a->batch, false);
-    if (r == 0)
-        a->state = tx->state;
-    return r;
+    if (r < 0)
+        return r;
+    a->state = tx->state;
+    a->fence = tx->fence;
+    return 0;
 }
 
 int ns_apply_entry(struct ns_apply *a, uint64_t slot, const struct ns_entry *e,
@@ -228,6 +243,7 @@ int ns_apply_entry(struct ns_apply *a, uint64_t slot, const struct ns_entry *e,
     tx = (struct ns_tx){
         .kv = a->kv, .batch = a->batch, .state = a->state, .now = e->now, .rules = e->rules
     };
+    tx.fence = a->fence;
     tx.in = a->in;
     tx.out = a->out;
     apply_rule_run(a, &tx, e, &answer);

@@ -234,6 +234,54 @@ static int read_content(struct kv *kv, struct meta_req *r, struct vs_buf *scratc
     return err == -ENODATA ? 0 : err; /* An empty file has no record of its content. */
 }
 
+int ns_read_fence_record(struct kv *kv, struct fence_state *ret)
+{
+    const struct ns_key key = fence_state_key();
+    struct vs_buf record = { 0 };
+    int r = kv_get(kv, key.b, key.len, &record);
+
+    if (r == 0) {
+        r = fence_state_decode(record.data, record.len, ret);
+    } else if (r == -ENOENT) {
+        *ret = (struct fence_state){ .mode = FENCE_UNARMED };
+        r = 0;
+    }
+    vs_buf_close(&record);
+    return r;
+}
+
+int ns_read_fence(struct kv *kv, struct fence_state *ret)
+{
+    const struct ns_key key = ns_key(NS_T_STATE);
+    struct fence_state fence;
+    struct ns_state state;
+    /* In this order, a raise between the two reads never yields an armed fence with a low limit. */
+    int r = ns_read_fence_record(kv, &fence);
+
+    if (r == 0)
+        r = ns_read_record(kv, &key, NULL, &state);
+    if (r < 0)
+        return r;
+    fence.next_seq = state.next_seq;
+    *ret = fence;
+    return 0;
+}
+
+static bool asks_for_fence(const struct meta_req *r)
+{
+    return r->ino == NS_INO_TAIL && r->name_len == strlen(FENCE_XATTR) &&
+           memcmp(r->name, FENCE_XATTR, r->name_len) == 0;
+}
+
+static int read_fence(struct kv *kv, struct meta_req *r)
+{
+    struct fence_state fence;
+    int err = ns_read_fence(kv, &fence);
+
+    r->bytes.len = 0;
+    return err < 0 ? err : fence_state_encode(&fence, &r->bytes);
+}
+
 static int read_xattr(struct kv *kv, struct meta_req *r, struct vs_buf *scratch)
 {
     struct ns_key key;
@@ -244,6 +292,8 @@ static int read_xattr(struct kv *kv, struct meta_req *r, struct vs_buf *scratch)
         return -ERANGE;
     if (r->ino == NS_INO_TRASH)
         return ns_trash_read(kv, r);
+    if (asks_for_fence(r))
+        return read_fence(kv, r);
     key = ns_key_named(NS_T_XATTR, r->ino, r->name, r->name_len);
     err = kv_get(kv, key.b, key.len, &r->bytes);
     if (err != -ENOENT)

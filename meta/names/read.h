@@ -5,6 +5,7 @@
 
 #include "meta/client/client.h"
 #include "meta/kv/kv.h"
+#include "meta/model/fence_state.h"
 #include "meta/model/record.h"
 
 /* Answer a read request of meta/client/client.h that concerns the namespace: LOOKUP, GETATTR,
@@ -26,5 +27,9 @@ int ns_read_members(struct kv *kv, struct ns_members *ret);
 
 /* Read the uuid of the cluster. -ENOENT: the namespace is empty. */
 int ns_read_cluster(struct kv *kv, struct vs_id *ret);
+
+/* Read the state of the fence. The stored record alone lacks `next_seq`. */
+int ns_read_fence(struct kv *kv, struct fence_state *ret);
+int ns_read_fence_record(struct kv *kv, struct fence_state *ret);
 
 #endif

@@ -41,6 +41,8 @@ void ns_writer_put(struct ns_tx *tx, uint64_t ino, uint64_t mount);
 int ns_mounts_live(struct ns_tx *tx);
 /* function of meta/names/rule_trash.c */
 ns_rule_fn ns_rule_trash;
+/* function of meta/names/rule_fence.c */
+ns_rule_fn ns_rule_fence;
 /* function of meta/names/rule_views.c */
 ns_rule_fn ns_rule_views;
 /* functions of meta/names/rule_cluster.c */

@@ -14,18 +14,20 @@
 #define VS_META_NAMES_TX_H
 
 #include "meta/kv/kv.h"
+#include "meta/model/fence_state.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
 
 struct ns_tx {
-    struct kv *kv;          /* not owned */
-    struct kv_batch *batch; /* the changes of this entry; not owned */
-    struct ns_state state;  /* state record as it will be after the entry */
-    struct ns_time now;     /* time of the entry */
-    uint8_t rules;          /* version of the rules for the entry, see NS_RULES */
-    bool is_restoring;      /* the entry undoes a change, so it is never taken for damage */
-    struct vs_buf in, out;  /* buffers for a value that is read and a record that is encoded */
-    int fail;               /* 0, or the error after which no entry may be applied any more */
+    struct kv *kv;            /* not owned */
+    struct kv_batch *batch;   /* the changes of this entry; not owned */
+    struct ns_state state;    /* state record as it will be after the entry */
+    struct fence_state fence; /* likewise, without `next_seq` */
+    struct ns_time now;       /* time of the entry */
+    uint8_t rules;            /* version of the rules for the entry, see NS_RULES */
+    bool is_restoring;        /* the entry undoes a change, so it is never taken for damage */
+    struct vs_buf in, out;    /* buffers for a value that is read and a record that is encoded */
+    int fail;                 /* 0, or the error after which no entry may be applied any more */
 };
 
 /* ---- records ---- */

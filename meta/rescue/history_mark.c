@@ -1,8 +1,10 @@
 /* history_mark: keeps the mark as an attribute of NS_INO_TAIL, which no client can reach. */
 #include "meta/rescue/history_mark.h"
+#include "common/base/assert.h"
 #include "common/base/codec.h"
 #include "meta/model/attr.h"
 #include "meta/model/schema.h"
+#include "meta/names/read.h"
 #include <endian.h>
 #include <errno.h>
 #include <string.h>
@@ -35,6 +37,34 @@ int history_mark_read(struct kv *ns, struct history_mark *ret)
     return r < 0 && r != -ENOENT ? r : has_hold;
 }
 
+/* Add the record that makes the fence wait for the first change. */
+static int fence_mark_rebuilt(struct kv *ns, bool is_restored, struct kv_batch *batch)
+{
+    const struct ns_key key = fence_state_key();
+    struct fence_state fence;
+    struct vs_buf record = { 0 };
+    uint64_t known_seq;
+    int r = ns_read_fence(ns, &fence);
+
+    if (r < 0)
+        return r;
+    known_seq = fence.next_seq;
+    if (is_restored) { /* The restore has skipped a block of ids. */
+        VS_ASSERT(fence.next_seq > HISTORY_SESSIONS);
+        fence.next_seq -= HISTORY_SESSIONS;
+        known_seq = fence_limit(&fence);
+        fence.next_seq += HISTORY_SESSIONS;
+    }
+    fence = (struct fence_state){ .mode = is_restored ? FENCE_RESTORED : FENCE_SALVAGED,
+                                  .known_seq = known_seq,
+                                  .rebuilt_seq = fence.next_seq };
+    r = fence_state_encode(&fence, &record);
+    if (r == 0)
+        kv_batch_put(batch, key.b, key.len, record.data, record.len);
+    vs_buf_close(&record);
+    return r;
+}
+
 int history_mark_write(struct kv *ns, const struct history_mark *mark)
 {
     const uint64_t value[] = { htole64((uint64_t)mark->complete_ns),
@@ -47,7 +77,9 @@ int history_mark_write(struct kv *ns, const struct history_mark *mark)
     if (r < 0)
         return r;
     kv_batch_put(batch, key.b, key.len, value, sizeof(value));
-    r = kv_write(ns, batch, false);
+    r = fence_mark_rebuilt(ns, mark->backup_ns != 0, batch);
+    if (r == 0)
+        r = kv_write(ns, batch, false);
     kv_batch_free(batch);
     return r;
 }

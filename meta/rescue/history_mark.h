@@ -22,6 +22,8 @@ struct history_mark {
 
 /* 1: the namespace has a deletion hold; 0: it has none, and *ret is zero; or a negative code. */
 int history_mark_read(struct kv *ns, struct history_mark *ret);
+/* This also marks the metadata as rebuilt for the fence (meta/model/fence_state.h), so the state
+ * record must be final. A restore has raised its counters by HISTORY_SESSIONS. */
 int history_mark_write(struct kv *ns, const struct history_mark *mark);
 
 #endif

@@ -5,6 +5,7 @@
  * or without memory behind its lengths is a bug of the caller and aborts; invalid numbers, which
  * may come from a network, are answered with -EINVAL by the implementation. */
 #include "node/store/store_cost.h"
+#include "node/store/store_gate.h"
 #include "node/store/store_hold.h"
 
 #include "common/base/assert.h"
@@ -13,11 +14,19 @@
 
 #include <string.h>
 
+static bool is_gate_open(struct chunk_store *s)
+{
+    return s->gate == NULL || s->gate->is_open(s->gate, s);
+}
+
 void chunk_store_put(struct chunk_store *s, struct store_put *p)
 {
     VS_ASSERT(p->done != NULL && p->note != NULL && (p->data != NULL || p->bytes == 0));
     p->existed = false;
-    s->ops->put(s, p);
+    if (is_gate_open(s))
+        s->ops->put(s, p);
+    else
+        s->gate->hold_put(s->gate, s, p);
 }
 
 void chunk_store_get(struct chunk_store *s, struct store_get *g)
@@ -29,7 +38,10 @@ void chunk_store_get(struct chunk_store *s, struct store_get *g)
 void chunk_store_del(struct chunk_store *s, struct store_del *d)
 {
     VS_ASSERT(d->done != NULL);
-    s->ops->del(s, d);
+    if (is_gate_open(s))
+        s->ops->del(s, d);
+    else
+        s->gate->hold_del(s->gate, s, d);
 }
 
 void chunk_store_stat(struct chunk_store *s, struct store_stat *st)

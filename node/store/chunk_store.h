@@ -34,6 +34,7 @@ struct store_stat;
 struct store_list;
 struct store_hold;
 struct store_costs;
+struct store_gate;
 typedef void store_put_fn(struct store_put *p);
 typedef void store_get_fn(struct store_get *g);
 typedef void store_del_fn(struct store_del *d);
@@ -132,6 +133,9 @@ struct store_list {
 
 struct chunk_store {
     const struct chunk_store_ops *ops;
+    /* Set by the owner, before the first put or delete (node/store/store_gate.h). NULL: none. */
+    struct store_gate *gate;
+    _Atomic uint64_t gate_mark; /* private to the gate; 0 in a new store */
 };
 
 struct chunk_store_ops {

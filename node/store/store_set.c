@@ -115,6 +115,19 @@ void store_set_refresh(struct store_set *set, int64_t timeout_ns)
             chunk_store_health_wait(stores[i], asked[i], until_ns);
 }
 
+static void store_put_gate(const struct store_set *set, struct chunk_store *store)
+{
+    if (store != NULL)
+        store->gate = set->gate;
+}
+
+void store_set_put_gate(struct store_set *set, struct store_gate *gate)
+{
+    set->gate = gate;
+    for (unsigned i = 0; i < set->count; i++)
+        store_put_gate(set, atomic_load(&set->entries[i].store));
+}
+
 void store_set_hurry(struct store_set *set)
 {
     for (unsigned i = 0; i < set->count; i++) {
@@ -238,6 +251,7 @@ int store_set_add(struct store_set *set, uint32_t node, const char *name, const 
     snprintf(e->name, sizeof(e->name), "%s", name);
     store_set_put_path(set, count, path);
     snprintf(e->why, sizeof(e->why), "%s", store == NULL ? why : "");
+    store_put_gate(set, store);
     atomic_store(&e->store, store);
     set->count = count + 1; /* From here on other threads see the new entry. */
     return 0;
@@ -269,6 +283,7 @@ int store_set_replace(struct store_set *set, unsigned i, struct chunk_store *sto
     VS_LOCK_SCOPE(&paths);
     if (set->retired_count == STORE_SET_RETIRED_MAX)
         return -ENOBUFS;
+    store_put_gate(set, store);
     old = atomic_exchange(&entry->store, store);
     if (old != NULL)
         set->retired[set->retired_count++] = old;
@@ -284,6 +299,7 @@ void store_set_close(struct store_set *set)
         chunk_store_stop(set->retired[i]);
     memset(set->retired, 0, sizeof(set->retired));
     set->retired_count = 0;
+    set->gate = NULL;
     store_set_free_paths(set);
     set->count = 0;
 }

@@ -62,6 +62,7 @@ struct store_set {
     struct bad_frags bad_frags; /* reported by readers */
     /* Times the requests to the stores, and the reads that wait for them. NULL: vs_clock_system. */
     const struct vs_clock *clock;
+    struct store_gate *gate; /* of every store in the set; may be NULL */
 };
 
 static inline int64_t store_set_now_ns(const struct store_set *set)
@@ -135,6 +136,9 @@ int store_set_replace(struct store_set *set, unsigned i, struct chunk_store *sto
 
 /* The store of entry `i` was reopened in `path`: forget the failures of its earlier requests. */
 void store_set_reopened(struct store_set *set, unsigned i, const char *path);
+
+/* Put a gate before every present and future store. No other thread may use the set meanwhile. */
+void store_set_put_gate(struct store_set *set, struct store_gate *gate);
 
 /* Call chunk_store_hurry() for all stores. A zeroed or closed set is allowed. */
 void store_set_hurry(struct store_set *set);

@@ -30,6 +30,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sysexits.h>
 
 #define MOUNT_LOG_NAME           "vstackfs.log"
 #define MOUNT_LOG_BYTES_MAX      (16u << 20)
@@ -345,8 +346,13 @@ static int mount_first_worker(struct mounting *m, int link)
     if (alerts_new(&m->alerts, &m->options.alerts, m->why) < 0)
         return mount_refuse(m);
     m->fs.alerts = m->alerts;
-    if (vsfs_start_locked(&m->fs, &m->data, m->why) < 0)
-        return mount_refuse(m);
+    r = vsfs_start_locked(&m->fs, &m->data, m->why);
+    if (r < 0) {
+        const int code = mount_refuse(m);
+
+        /* The units do not retry after this status, because only a user can resolve it. */
+        return r == -VS_EFORGOT ? EX_CONFIG : code;
+    }
     trash_keeper_init_library(&m->fs);
     mount_log_rotate(m);
     (void)log_queue_start(); /* Without it lines are written directly. */

@@ -38,6 +38,7 @@ void inbox_quiesce(struct inbox *b)
 {
     struct inbox_task *t;
 
+    vs_worker_stop(&b->late_recovery);
     VS_LOCK_SCOPE(&b->lock);
     b->stopping = true;
     vs_list_each (t, &b->waiting, link)

@@ -48,7 +48,7 @@ struct vs_json;
 int inbox_start(struct inbox **ret, struct vsfs *fs);
 /* Publish files that were flushed, but not published by this mount before its last stop or by
  * mounts whose leases have ended. Also remove emptied directories. Call this before the first reply
- * to the kernel. (waits) */
+ * to the kernel. While the fence is closed, the files are published once it opens. (waits) */
 int inbox_recover(struct vsfs *fs);
 /* The same in a worker that follows another one: aliases are restored from its records, which are
  * then set to NULL, and empty directories stay, because a copy may have just made them. (waits) */

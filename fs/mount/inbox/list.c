@@ -12,6 +12,7 @@
 #include "fs/mount/inode/provisional.h"
 #include "fs/mount/tree/names.h"
 #include "fs/mount/write/wfile.h"
+#include "meta/fence/id_fence.h"
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -62,17 +63,41 @@ static int recover_all(struct vsfs *fs)
     return r < 0 ? r : inbox_walk(fs, recover_one, &playlists);
 }
 
+static void late_recovery_run(struct vs_worker *w)
+{
+    struct inbox *b = vs_container_of(w, struct inbox, late_recovery);
+
+    if (!id_fence_is_open(b->fs->fence))
+        return;
+    w->pause_ns = VS_WORKER_NEVER;
+    inbox_recover_soon(b->fs);
+}
+
+/* A mount of recovered metadata must not make the first change by itself, because it may be a
+ * drill. Returns true if the files are published later. */
+static bool recovery_postpone(struct vsfs *fs)
+{
+    if (id_fence_is_open(fs->fence))
+        return false;
+    vs_worker_start(&fs->inbox->late_recovery, "vs-inbox-late", VS_NS_PER_S, VS_NS_PER_S,
+                    late_recovery_run);
+    return true;
+}
+
 int inbox_recover(struct vsfs *fs)
 {
-    int r = recover_all(fs);
+    int r;
 
+    if (recovery_postpone(fs))
+        return 0;
+    r = recover_all(fs);
     return r < 0 ? r : inbox_dirs_sweep(fs, NS_INO_INBOX, 0);
 }
 
 int inbox_resume(struct vsfs *fs, struct handover_record **records, size_t count)
 {
     inbox_aliases_restore(fs->inbox, records, count);
-    if (fs->is_viewer)
+    if (fs->is_viewer || recovery_postpone(fs))
         return 0;
     inbox_dirs_sweep_later(fs);
     return recover_all(fs);
@@ -92,7 +117,7 @@ static int recover_run(struct vsfs *fs, const struct inbox_settle *unused)
 
 void inbox_recover_soon(struct vsfs *fs)
 {
-    if (fs->inbox != NULL)
+    if (fs->inbox != NULL && id_fence_is_open(fs->fence))
         (void)inbox_task_start(fs->inbox, &(struct inbox_task){ .fn = recover_run }, 0);
 }
 

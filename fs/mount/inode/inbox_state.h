@@ -10,6 +10,7 @@
 #define VS_FS_MOUNT_INODE_INBOX_STATE_H
 
 #include "common/base/list.h"
+#include "common/os/worker.h"
 #include "fs/mount/inode/inode_table.h"
 #include <string.h>
 
@@ -75,6 +76,7 @@ struct inbox {
     pthread_cond_t changed; /* signalled when a task or a publish has ended */
     bool stopping;
     unsigned tasks; /* number of tasks, waiting ones included; the stop waits for them */
+    struct vs_worker late_recovery; /* waits for the fence, see inbox_recover() */
     _Atomic int64_t last_use_ns;
     struct inbox_dir *dirs;
     struct inbox_alias *aliases;

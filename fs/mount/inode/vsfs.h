@@ -97,6 +97,7 @@ struct vsfs {
     const char *data_pinned;
     struct meta_client *meta;
     struct store_set stores;
+    struct id_fence *fence;     /* stands before `meta` and `stores`; NULL for a viewer */
     struct data_cluster *nodes; /* connections to the nodes with --cluster; otherwise NULL */
     /* Connections to the replicas of the metadata, which other mounts use, too. NULL: the metadata
      * is in this process. */

@@ -10,6 +10,7 @@
 #include "fs/mount/jobs/probe_chunk.h"
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/read/held.h"
+#include "meta/fence/id_fence.h"
 #include "meta/names/read_section.h"
 #include <string.h>
 
@@ -146,7 +147,8 @@ static int media_store(struct vsfs *fs, const struct content *c, struct mf_media
 static bool media_store_with_chunk(struct vsfs *fs, struct content *c, struct mf_media *media)
 {
     struct upload_session *session = NULL;
-    bool is_stored = upload_session_new(&session, fs->uploads) == 0 &&
+    bool is_stored = id_fence_is_open(fs->fence) &&
+                     upload_session_new(&session, fs->uploads) == 0 &&
                      probe_chunk_store(fs, c, session, media) == 1 &&
                      media_store(fs, c, media, upload_session_number(session)) == 0;
 

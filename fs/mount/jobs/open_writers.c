@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define QUERY_XATTR "user.vstack.writers"
+#define QUERY_XATTR NS_WRITERS_XATTR
 #define NAME_BYTES  48
 #define RESPONSE_NS (5 * VS_NS_PER_S)
 #define POLL_US     20000

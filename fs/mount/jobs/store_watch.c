@@ -6,6 +6,7 @@
 #include "common/os/waiter.h"
 #include "common/os/worker.h"
 #include "fs/mount/point/mount_unit.h"
+#include "meta/fence/id_fence.h"
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -151,6 +152,7 @@ static void watch_turn(struct vs_worker *p)
 {
     struct store_watch *w = vs_container_of(p, struct store_watch, turn);
 
+    id_fence_poll(w->fs->fence);
     watch_check(w, true);
     watch_data_dir(w);
     watch_let_nodes_verify(w->fs);

@@ -12,6 +12,7 @@
 #include "fs/mount/read/content.h"
 #include "ingest/cut/box_scan_whole.h"
 #include "meta/client/trash_read.h"
+#include "meta/fence/id_fence.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/model/record.h"
 #include "meta/names/read_section.h"
@@ -379,7 +380,7 @@ static void keeper_round(struct trash_keeper *k, int64_t now_ns, bool is_refused
 
     if (is_used)
         k->is_unused = s.days == 0 && s.files == 0;
-    is_used = is_used && s.next_seq > 1;
+    is_used = is_used && s.next_seq > 1 && id_fence_is_open(k->fs->fence);
     has_freed = is_used && keeper_yield(k, &s, is_refused);
     pthread_mutex_lock(&k->lock);
     k->has_freed = has_freed;
@@ -456,6 +457,8 @@ void trash_keeper_init_library(struct vsfs *fs)
         vs_warn("VSTACK_TRASH_DAYS is not a number from 0 to %u -> it is ignored", TRASH_DAYS_MAX);
         days = TRASH_DAYS_DEFAULT;
     }
+    if (!id_fence_is_open(fs->fence))
+        return;
     if (days == 0 || fs->trash == NULL || meta_call(fs->meta, &req) < 0 || req.stats.files > 0 ||
         trash_state_read(fs->meta, &s) < 0 || s.next_seq > 0)
         return;

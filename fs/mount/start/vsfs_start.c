@@ -31,6 +31,7 @@
 #include "fs/mount/write/staging.h"
 #include "ingest/put/digest.h"
 #include "meta/client/sums_read.h"
+#include "meta/fence/id_fence.h"
 #include "meta/inventory/census_keeper.h"
 #include "meta/inventory/node_follow.h"
 #include "meta/inventory/relocate.h"
@@ -120,9 +121,12 @@ static int vsfs_start_paths(struct vsfs *fs, char why[VS_WHY_BYTES])
 
 static int change_node(void *arg, const struct node_change *change, char why[VS_WHY_BYTES])
 {
+    struct vsfs *fs = arg;
     struct ns_node node;
 
-    return data_member_change(arg, change, &node, why);
+    if (!id_fence_is_open(fs->fence)) /* It would count as the first change by a user. */
+        return vs_explain(-EROFS, why, "the recovered library has not been changed yet");
+    return data_member_change(fs, change, &node, why);
 }
 
 static void audit_leftover(void *arg, const struct node_set *entries)
@@ -291,6 +295,39 @@ static void vsfs_mark(struct vsfs *fs, struct clean_mark *ret)
     }
 }
 
+static int explain_old_metadata(const struct vsfs *fs, char why[VS_WHY_BYTES])
+{
+    const char *node = id_fence_rejected_by(fs->fence);
+
+    if (fs->metas != NULL)
+        return vs_explain(-VS_EFORGOT, why,
+                          "the metadata of the replicas is older than node %s, or from another "
+                          "history; the nodes were not changed; put the current metadata back, or "
+                          "run `vstackfs recover`",
+                          node);
+    return vs_explain(-VS_EFORGOT, why,
+                      "%.600s/meta is older than node %s, or from another history; the nodes were "
+                      "not changed; put the current metadata back, or run `vstackfs recover --data "
+                      "%.600s`",
+                      fs->opt.data_dir, node, fs->opt.data_dir);
+}
+
+/* This comes before anything that changes a node. A worker that takes over keeps serving reads. */
+static int vsfs_start_fence(struct vsfs *fs, char why[VS_WHY_BYTES])
+{
+    const struct id_fence_config config = { .meta = fs->meta,
+                                            .stores = &fs->stores,
+                                            .guards_changes = true,
+                                            .is_sole_replica = fs->metas == NULL };
+    const int r = id_fence_start(&fs->fence, &config);
+
+    if (r < 0 || handover_is_takeover())
+        return r;
+    if (id_fence_status(fs->fence) == ID_FENCE_REJECTED)
+        return explain_old_metadata(fs, why);
+    return 0;
+}
+
 int vsfs_start(struct vsfs *fs, struct data_dir *d, char why[VS_WHY_BYTES])
 {
     int r = data_dir_lock(d, fs, why);
@@ -309,7 +346,9 @@ int vsfs_start_locked(struct vsfs *fs, struct data_dir *d, char why[VS_WHY_BYTES
     fs->started_ns = vs_now_ns(fs->clock);
     fs->missed = false;
     clean_mark_take(fs, &mark);
-    r = staging_clean(fs);
+    r = fs->is_viewer ? 0 : vsfs_start_fence(fs, why);
+    if (r == 0)
+        r = staging_clean(fs);
     fs->mount = 0;
     if (r == 0 && fs->metas != NULL && !fs->is_viewer)
         r = mount_id_take(fs, &fs->mount);
@@ -371,8 +410,10 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     trash_keeper_free(fs->trash);
     cutter_stop(fs->cutter);
     disk_cache_stop(fs->probes);
-    disk_cache_stop(fs->disk);     /* what it cannot answer any more goes to the stores */
+    disk_cache_stop(fs->disk); /* what it cannot answer any more goes to the stores */
+    id_fence_stop(fs->fence);
     data_disks_close(&fs->stores); /* All requests to the stores have ended by now. */
+    id_fence_free(fs->fence);
     vs_exec_stop(fs->exec);
     chunk_reader_free(fs->reader);
     read_ahead_free(fs->ahead);

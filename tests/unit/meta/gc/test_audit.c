@@ -182,8 +182,23 @@ static void an_audit_leaves_uploads_in_progress_alone(void **state)
     assert_int_equal(crig_reg_state(f, &id), 0);
 }
 
+/* The audit of `gc --yes`: how many fragments it removed. */
+static uint64_t forced_audit(struct collect_rig *f, unsigned node)
+{
+    const struct collect_env env = { .meta = f->meta, .stores = &f->set };
+    struct collect_audit a;
+    int r = 1;
+
+    assert_int_equal(collect_audit_begin(&a, &env, node - 1, true), 0);
+    while (r > 0)
+        r = collect_audit_step(&a, &env);
+    assert_int_equal(r, 0);
+    collect_audit_close(&a);
+    return a.removed;
+}
+
 /* Mutant M21: without the TOMB a late writer could place what has just been removed. */
-static void a_fragment_of_a_closed_session_goes_behind_a_tomb(void **state)
+static void a_fragment_without_a_register_goes_only_if_allowed_and_behind_a_tomb(void **state)
 {
     struct collect_rig *f = *state;
     struct rig_file file;
@@ -192,7 +207,9 @@ static void a_fragment_of_a_closed_session_goes_behind_a_tomb(void **state)
     crig_put_file(f, &file, 1); /* commits its session */
     spare = crig_fresh(f, VS_ID_CHUNK);
     crig_put_frag(f, 1, &spare, 0, 1);
-    assert_int_equal(crig_audit(f, 1), 1);
+    assert_int_equal(crig_audit(f, 1), 0);
+    assert_int_equal(crig_reg_state(f, &spare), 0);
+    assert_int_equal(forced_audit(f, 1), 1);
     assert_false(crig_has_frag(f, 1, &spare, 0, 1));
     assert_int_equal(crig_reg_state(f, &spare), PLACE_TOMB);
     assert_true(crig_has_chunk(f, &file.chunks[0], 1));
@@ -212,15 +229,17 @@ static void fragments_from_the_future_of_old_metadata_stay(void **state)
     assert_true(crig_has_frag(f, 1, &foreign, 0, 1));
 }
 
-static void too_many_unknown_fragments_stop_an_audit(void **state)
+static void too_many_unreferenced_fragments_stop_an_audit(void **state)
 {
     struct collect_rig *f = *state;
     struct vs_id id = { { 0 } };
     int quiet = open("/dev/null", O_WRONLY);
 
-    f->session = 999; /* no such session: closed */
+    crig_open_session(f, AUDIT_BRAKE_FRAGMENTS + 1);
+    crig_abort_session(f);
+    crig_drain(f); /* All its ids have TOMBs now. */
     for (unsigned i = 0; i < AUDIT_BRAKE_FRAGMENTS + 1; i++) {
-        id = vs_id_make(f->meta->pid, f->meta->inc, 100000 + i, VS_ID_CHUNK);
+        id = crig_fresh(f, VS_ID_CHUNK);
         crig_put_frag(f, 1, &id, 0, 1);
         if (i < AUDIT_BRAKE_FRAGMENTS)
             crig_put_frag(f, 2, &id, 0, 1);
@@ -228,7 +247,6 @@ static void too_many_unknown_fragments_stop_an_audit(void **state)
     vs_log_to_fd(quiet);
     assert_int_equal(crig_audit(f, 1), 0);
     assert_true(crig_has_frag(f, 1, &id, 0, 1));
-    assert_int_equal(crig_reg_state(f, &id), 0);
     assert_int_equal(crig_audit(f, 2), AUDIT_BRAKE_FRAGMENTS); /* one less is no alarm */
     vs_log_to_fd(2);
     close(quiet);
@@ -246,9 +264,9 @@ int main(void)
         TEST(a_fragment_of_a_lost_repair_goes_behind_a_raised_generation),
         TEST(an_audit_keeps_what_a_repair_left_alone),
         TEST(an_audit_leaves_uploads_in_progress_alone),
-        TEST(a_fragment_of_a_closed_session_goes_behind_a_tomb),
+        TEST(a_fragment_without_a_register_goes_only_if_allowed_and_behind_a_tomb),
         TEST(fragments_from_the_future_of_old_metadata_stay),
-        TEST(too_many_unknown_fragments_stop_an_audit),
+        TEST(too_many_unreferenced_fragments_stop_an_audit),
     };
 
     return cmocka_run_group_tests_name("collect_audit", tests, NULL, NULL);

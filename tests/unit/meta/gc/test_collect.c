@@ -332,12 +332,12 @@ static void too_many_unknown_fragments_put_the_brake_on(void **state)
     struct vs_id id;
 
     crig_open_session(f, 2000);
+    crig_abort_session(f);
+    crig_drain(f); /* The ids have TOMBs now, so their fragments would go. */
     for (unsigned n = 0; n < 1100; n++) {
         id = crig_fresh(f, VS_ID_CHUNK);
         crig_put_frag(f, 3, &id, 0, 1);
     }
-    brake(f, "");
-    crig_abort_session(f); /* their session is closed: they would go */
     for (unsigned n = 0; n < HANG_MS && stats.stats.brake[0] == '\0'; n++) {
         collect_audit(f->collect, 2);
         usleep(1000);

@@ -1,0 +1,137 @@
+/* ahead: walks the owners of the ids on a node. */
+#include "meta/fence/ahead.h"
+
+#include "common/base/assert.h"
+#include "common/base/err.h"
+#include "common/os/waiter.h"
+
+/* A page covers many owners that have few fragments, which saves requests to a bucket. */
+#define PAGE_KEYS    256
+#define REQUESTS_MAX 1000000
+
+/* Incarnations this far below that of the snapshot may belong to another history, because a rebuilt
+ * replica begins with a random one. */
+#define INCARNATIONS_SKIPPED_MAX 65536
+
+struct page {
+    struct store_list list;
+    struct waiter waiter;
+    struct frag_key keys[PAGE_KEYS];
+};
+
+static void page_done(struct store_list *l)
+{
+    waiter_wake(&vs_container_of(l, struct page, list)->waiter);
+}
+
+/* Returns the number of keys after `after`, at most `max`, or a negative code. */
+static int page_read(struct page *p, struct chunk_store *store, struct frag_key after, uint32_t max,
+                     bool from_memory)
+{
+    VS_ASSERT(max <= PAGE_KEYS);
+    p->waiter = (struct waiter)WAITER_INIT;
+    p->list = (struct store_list){ .after = after,
+                                   .keys = p->keys,
+                                   .keys_max = max,
+                                   .from_memory = from_memory,
+                                   .done = page_done };
+    chunk_store_list(store, &p->list);
+    waiter_wait(&p->waiter);
+    if (p->list.status < 0)
+        return p->list.status;
+    return (int)p->list.keys_count;
+}
+
+/* Return a key that sorts before all fragments of the ids with this owner and sequence number, and
+ * after those with lower numbers. It is a valid key, because a request to a node names it. */
+static struct frag_key key_before(uint16_t pid, uint32_t inc, uint64_t seq)
+{
+    VS_ASSERT(seq > 0);
+    return (struct frag_key){ .chunk = vs_id_make(pid, inc, seq - 1, VS_ID_SEGMENT),
+                              .fragment = UINT8_MAX,
+                              .generation = UINT32_MAX };
+}
+
+static bool has_ended_before_snapshot(const struct vs_id *id, const struct vs_id *snapshot)
+{
+    if (vs_id_is_zero(snapshot) || vs_id_pid(id) != vs_id_pid(snapshot))
+        return false;
+    return vs_id_inc(id) < vs_id_inc(snapshot) &&
+           vs_id_inc(snapshot) - vs_id_inc(id) <= INCARNATIONS_SKIPPED_MAX;
+}
+
+/* Return the key after which the search continues. `last` is the last key of a full page. */
+static struct frag_key next_position(const struct frag_key *last, const struct vs_id *snapshot,
+                                     uint64_t limit)
+{
+    uint32_t inc = vs_id_inc(&last->chunk);
+    struct frag_key next;
+
+    if (has_ended_before_snapshot(&last->chunk, snapshot))
+        inc = vs_id_inc(snapshot);
+    next = key_before(vs_id_pid(&last->chunk), inc, limit);
+    if (frag_key_cmp(&next, last) < 0) /* The page ends with a malformed id. */
+        return *last;
+    return next;
+}
+
+int fence_find_ahead(struct chunk_store *store, const struct fence_search *search,
+                     uint64_t *ret_seq)
+{
+    struct frag_key after = { 0 };
+    uint64_t limit = search->limit, highest = 0;
+    struct page page;
+
+    VS_ASSERT(limit > 0);
+    for (unsigned request = 0; request < REQUESTS_MAX; request++) {
+        const int count = page_read(&page, store, after, PAGE_KEYS, search->from_memory);
+
+        if (count < 0)
+            return count;
+        for (int i = 0; i < count; i++) {
+            const struct vs_id *id = &page.keys[i].chunk;
+
+            if (!fence_id_is_well_formed(id) || vs_id_seq(id) < limit)
+                continue;
+            highest = vs_id_seq(id);
+            limit = highest + FENCE_SEARCH_STEP;
+        }
+        if (count < PAGE_KEYS) {
+            if (highest == 0)
+                return 0;
+            *ret_seq = highest;
+            return 1;
+        }
+        after = next_position(&page.keys[count - 1], &search->snapshot, limit);
+    }
+    return -E2BIG;
+}
+
+int fence_find_chunk(struct chunk_store *store, const struct vs_id *chunk, bool from_memory)
+{
+    struct page page;
+    int count;
+
+    if (vs_id_seq(chunk) == 0) /* No journal reserves that number. */
+        return 0;
+    count =
+        page_read(&page, store, key_before(vs_id_pid(chunk), vs_id_inc(chunk), vs_id_seq(chunk)), 1,
+                  from_memory);
+    if (count <= 0)
+        return count;
+    return vs_id_cmp(&page.keys[0].chunk, chunk) == 0;
+}
+
+int fence_is_current(const struct fence_state *state, struct chunk_store *store)
+{
+    const struct fence_search search = { .limit = fence_limit(state) };
+    uint64_t seq;
+    int r;
+
+    if (state->mode == FENCE_REJECTED)
+        return 0;
+    r = fence_find_ahead(store, &search, &seq);
+    if (r < 0)
+        return r;
+    return r == 0;
+}

@@ -1,0 +1,29 @@
+/* fence_client: the requests that the fence makes to the metadata.
+ *
+ * The calls block. Threads: any except those of the client. */
+#ifndef VS_META_FENCE_FENCE_CLIENT_H
+#define VS_META_FENCE_FENCE_CLIENT_H
+
+#include "meta/client/client.h"
+#include "meta/model/fence_state.h"
+
+/* Read the state, with every change that was acknowledged before the call. -EOPNOTSUPP: the leader
+ * runs version 1.0. */
+int fence_client_read(struct meta_client *meta, struct fence_state *ret);
+
+/* Find the first chunk of the metadata's snapshot on the nodes. -ENOENT: there is no snapshot. */
+int fence_client_snapshot(struct meta_client *meta, struct vs_id *ret);
+
+/* Returns 0 if the cluster format has the entry NS_E_FENCE, otherwise -EOPNOTSUPP or an error. */
+int fence_client_can_record(struct meta_client *meta);
+/* Make an entry without effect. Clients see a new cluster format only once an entry has it. */
+int fence_client_record_format(struct meta_client *meta);
+/* `target` is from fence_raise_target(). Call fence_client_can_record() first, because an older
+ * replica counts an unknown entry as a refused request. */
+int fence_client_raise(struct meta_client *meta, uint64_t target);
+/* These two begin a deletion hold first, which works in every format. `node` is the name of a node
+ * that is ahead. -EOPNOTSUPP: only the hold was recorded. */
+int fence_client_defer(struct meta_client *meta, const char *node);
+int fence_client_reject(struct meta_client *meta, const char *node);
+
+#endif

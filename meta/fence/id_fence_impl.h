@@ -1,0 +1,43 @@
+/* The state of a fence. For the files id_fence*.c. */
+#ifndef VS_META_FENCE_ID_FENCE_IMPL_H
+#define VS_META_FENCE_ID_FENCE_IMPL_H
+
+#include "meta/fence/id_fence.h"
+#include "node/store/store_gate.h"
+
+struct id_fence {
+    struct id_fence_config config;
+    struct store_gate store_gate;
+    struct meta_gate meta_gate;
+    struct vs_exec *requests; /* one thread: runs the rounds, and the requests that wait for one */
+    struct vs_exec *searches; /* searches the nodes of a round in parallel */
+    struct vs_job poll;
+    _Atomic bool is_poll_queued;
+    _Atomic uint64_t rounds; /* number of rounds that have begun */
+
+    /* Only a round changes the fields from here on. */
+    _Atomic enum id_fence_status status;
+    _Atomic bool is_settled; /* No round is needed until a node opens. */
+    _Atomic bool is_behind;  /* A node has ids that the metadata does not know. */
+    /* The leader runs version 1.0, so no node can be checked, and the gates are open. */
+    _Atomic bool is_unsupported;
+    /* The node that is ahead. It does not change once `status` is ID_FENCE_REJECTED. */
+    char ahead_node[FENCE_NODE_NAME_BYTES];
+    /* entries that were down since their last check; id_fence_poll() adds them */
+    struct shared_node_set were_down;
+
+    /* Only the thread of `requests` uses the fields from here on. */
+    bool has_witness;
+    bool has_change; /* A user has asked for a change, so rebuilt metadata must be raised. */
+    bool has_logged_wait;
+    bool is_stopped;
+};
+
+/* ---- functions of id_fence_round.c ---- */
+
+/* Return whether the store was checked since it was last opened. This does not wait. */
+bool id_fence_is_checked(struct chunk_store *store, const struct store_health *health);
+/* Check the nodes that are due, and bring `status` and the metadata's record up to date. */
+void id_fence_round(struct id_fence *f);
+
+#endif

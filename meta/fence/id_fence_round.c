@@ -1,0 +1,375 @@
+/* id_fence_round: one round of the fence. It checks the nodes that are due, and then decides.
+ *
+ * Failure: a node whose check fails stays unchecked, and after an error of the metadata the status
+ * stays as it is. The next round tries again. */
+#include "common/base/assert.h"
+#include "common/base/cleanup.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include "common/os/waiter.h"
+#include "meta/fence/ahead.h"
+#include "meta/fence/fence_client.h"
+#include "meta/fence/id_fence_impl.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* A search is repeated if it finds ids that other mounts have reserved during it. */
+#define SEARCHES_MAX     16
+/* The mark of a checked store that does not report its run. Runs are odd. */
+#define MARK_WITHOUT_RUN 2
+
+/* ---- searching nodes ---- */
+
+/* The search of one node. */
+struct node_search {
+    struct vs_job job;
+    struct waiter done;
+    const struct id_fence *fence;
+    unsigned entry;
+    struct chunk_store *store;
+    uint64_t mark; /* from before the search */
+    struct fence_search search;
+    int status;                 /* result of fence_find_ahead() */
+    uint64_t seq;               /* result, if `status` is 1 */
+    enum fence_finding finding; /* result of a check */
+};
+
+struct node_searches {
+    struct node_search *of;
+    unsigned count;
+};
+
+static uint64_t mark_of(const struct store_health *health)
+{
+    if (health->held.run == 0)
+        return MARK_WITHOUT_RUN;
+    return health->held.run;
+}
+
+bool id_fence_is_checked(struct chunk_store *store, const struct store_health *health)
+{
+    const uint64_t mark = store->gate_mark;
+    const bool reports_run = health->state != STORE_DOWN && health->held.run != 0;
+
+    if (mark == 0)
+        return false;
+    return !reports_run || mark == health->held.run;
+}
+
+static bool is_reachable(const struct store_health *health)
+{
+    return (health->state != STORE_DOWN || health->may_return) && !health->is_hung;
+}
+
+/* Prepare a search of the reachable nodes: of all, or of those that are due for a check. */
+static int searches_prepare(struct id_fence *f, bool only_due, const struct fence_search *search,
+                            struct node_searches *ret)
+{
+    struct store_set *stores = f->config.stores;
+    const unsigned count = stores->count;
+    const struct node_set were_down = shared_node_set_load(&f->were_down);
+
+    *ret = (struct node_searches){ .of = calloc(count + 1, sizeof(*ret->of)) };
+    if (ret->of == NULL)
+        return -ENOMEM;
+    for (unsigned i = 0; i < count; i++) {
+        struct chunk_store *store = atomic_load(&stores->entries[i].store);
+        struct store_health health;
+        bool has_returned;
+
+        if (store == NULL || store_set_is_removed(stores, i))
+            continue;
+        chunk_store_health(store, &health);
+        has_returned = node_set_has(&were_down, i) && health.state != STORE_DOWN;
+        if (!is_reachable(&health))
+            continue;
+        if (only_due && id_fence_is_checked(store, &health) && !has_returned)
+            continue;
+        ret->of[ret->count++] = (struct node_search){ .done = WAITER_INIT,
+                                                      .fence = f,
+                                                      .entry = i,
+                                                      .store = store,
+                                                      .mark = mark_of(&health),
+                                                      .search = *search };
+    }
+    return 0;
+}
+
+static void searches_run(struct id_fence *f, struct node_searches *s, vs_job_fn *fn)
+{
+    for (unsigned i = 0; i < s->count; i++)
+        vs_exec_run(f->searches, &s->of[i].job, fn);
+    for (unsigned i = 0; i < s->count; i++)
+        waiter_wait(&s->of[i].done);
+}
+
+/* A node daemon has seen every put to its bucket, but a mount has not. */
+static bool lists_from_memory(const struct id_fence *f)
+{
+    return !f->config.is_sole_replica;
+}
+
+/* ---- checking nodes ---- */
+
+/* Returns 0 with n->finding, or a negative code. */
+static int node_check(struct node_search *n)
+{
+    for (unsigned attempt = 0; attempt < SEARCHES_MAX; attempt++) {
+        struct fence_state state;
+        int r = fence_find_ahead(n->store, &n->search, &n->seq);
+
+        n->finding = FENCE_CURRENT;
+        if (r <= 0)
+            return r;
+        r = fence_client_read(n->fence->config.meta, &state);
+        if (r < 0)
+            return r;
+        n->finding = fence_judge(&state, n->seq);
+        if (n->finding != FENCE_CURRENT)
+            return 0;
+        VS_ASSERT(fence_limit(&state) > n->search.limit);
+        n->search.limit = fence_limit(&state);
+    }
+    return -EAGAIN;
+}
+
+static void node_check_job(struct vs_job *job)
+{
+    struct node_search *n = vs_container_of(job, struct node_search, job);
+
+    n->status = node_check(n);
+    waiter_wake(&n->done);
+}
+
+static void note_rejected(struct id_fence *f, const char *node)
+{
+    if (f->status == ID_FENCE_REJECTED)
+        return;
+    snprintf(f->ahead_node, sizeof(f->ahead_node), "%s", node);
+    f->status = ID_FENCE_REJECTED;
+    vs_error("metadata: it is older than node %s, or from another history -> every change is "
+             "refused; run `vstackfs recover`",
+             node);
+}
+
+static void note_behind(struct id_fence *f, const char *node)
+{
+    if (f->is_behind || f->status == ID_FENCE_REJECTED)
+        return;
+    snprintf(f->ahead_node, sizeof(f->ahead_node), "%s", node);
+    f->is_behind = true;
+    vs_warn("metadata: node %s has data that it does not know -> that data is kept; if files are "
+            "missing, run `vstackfs recover`",
+            node);
+}
+
+static int nodes_check(struct id_fence *f, const struct fence_state *state)
+{
+    struct fence_search search = { .limit = fence_limit(state),
+                                   .from_memory = lists_from_memory(f) };
+    struct node_searches s;
+    int r;
+
+    if (f->config.is_sole_replica && state->mode == FENCE_ARMED)
+        (void)fence_client_snapshot(f->config.meta, &search.snapshot); /* It only saves requests. */
+    r = searches_prepare(f, true, &search, &s);
+    if (r < 0)
+        return r;
+    searches_run(f, &s, node_check_job);
+    for (const struct node_search *n = s.of; n < s.of + s.count; n++) {
+        const char *name = f->config.stores->entries[n->entry].name;
+
+        if (n->status == 0 && n->finding == FENCE_OLD)
+            note_rejected(f, name);
+        if (n->status == 0 && n->finding == FENCE_BEHIND)
+            note_behind(f, name);
+    }
+    /* The marks come last, because each opens a gate unless the status above keeps it closed. */
+    for (const struct node_search *n = s.of; n < s.of + s.count; n++) {
+        if (n->status < 0)
+            continue;
+        n->store->gate_mark = n->mark;
+        shared_node_set_remove(&f->were_down, n->entry);
+    }
+    free(s.of);
+    return 0;
+}
+
+/* Return the store of entry `i` if it is up and checked, or NULL. */
+static struct chunk_store *checked_store(struct id_fence *f, unsigned i)
+{
+    struct chunk_store *store = atomic_load(&f->config.stores->entries[i].store);
+    struct store_health health;
+
+    if (store == NULL || store_set_is_removed(f->config.stores, i))
+        return NULL;
+    chunk_store_health(store, &health);
+    if (!is_reachable(&health) || !id_fence_is_checked(store, &health))
+        return NULL;
+    return store;
+}
+
+/* ---- the witness ---- */
+
+/* Look for a checked node that the log would have reached: one with a fragment of the snapshot. An
+ * empty disk proves nothing. Without a snapshot, any checked node must do. Only armed metadata can
+ * be proved current, so the others need no snapshot. 1: found; 0: not; or a negative code. */
+static int witness_find(struct id_fence *f, const struct fence_state *state)
+{
+    struct vs_id snapshot;
+    int r = -ENOENT;
+
+    if (state->mode == FENCE_ARMED)
+        r = fence_client_snapshot(f->config.meta, &snapshot);
+    if (r < 0 && r != -ENOENT)
+        return r;
+    for (unsigned i = 0; i < f->config.stores->count; i++) {
+        struct chunk_store *store = checked_store(f, i);
+
+        if (store == NULL)
+            continue;
+        if (r == -ENOENT || fence_find_chunk(store, &snapshot, lists_from_memory(f)) == 1)
+            return 1;
+    }
+    return 0;
+}
+
+/* ---- the raise ---- */
+
+static void node_search_job(struct vs_job *job)
+{
+    struct node_search *n = vs_container_of(job, struct node_search, job);
+
+    n->status = fence_find_ahead(n->store, &n->search, &n->seq);
+    waiter_wake(&n->done);
+}
+
+/* Find a number above all ids on the reachable nodes. They are searched again, because the metadata
+ * that this one replaces may have been in use since their check. -VS_EDOWN: none has responded. */
+static int seq_bound_find(struct id_fence *f, const struct fence_state *state, uint64_t *ret)
+{
+    const struct fence_search search = { .limit = state->known_seq,
+                                         .from_memory = lists_from_memory(f) };
+    uint64_t bound = state->known_seq;
+    struct node_searches s;
+    int r = searches_prepare(f, false, &search, &s);
+
+    if (r < 0)
+        return r;
+    searches_run(f, &s, node_search_job);
+    r = -VS_EDOWN;
+    for (const struct node_search *n = s.of; n < s.of + s.count; n++) {
+        if (n->status >= 0)
+            r = 0;
+        if (n->status == 1 && n->seq + FENCE_SEARCH_STEP > bound)
+            bound = n->seq + FENCE_SEARCH_STEP;
+    }
+    free(s.of);
+    if (r == 0)
+        *ret = bound;
+    return r;
+}
+
+/* In a cluster of an older format nothing can be raised. The deletion hold protects the nodes then,
+ * and every round tries again. */
+static void settle_by_raise(struct id_fence *f, const struct fence_state *state)
+{
+    uint64_t bound = 0;
+    int r = fence_client_can_record(f->config.meta);
+
+    if (r == -EOPNOTSUPP && f->status == ID_FENCE_DEFERRED) {
+        r = fence_client_record_format(f->config.meta);
+        if (r == 0)
+            r = fence_client_can_record(f->config.meta);
+    }
+    if (r == 0 && fence_is_rebuilt(state))
+        r = seq_bound_find(f, state, &bound);
+    if (r == 0)
+        r = fence_client_raise(f->config.meta, fence_raise_target(state, bound));
+    if (r == 0 && fence_is_rebuilt(state))
+        vs_info("metadata: first change since it was rebuilt -> all earlier metadata is refused "
+                "from now on");
+    /* Metadata from version 1.0 stays usable even if it cannot be armed, as on a full disk. */
+    if (r == 0 || r == -EOPNOTSUPP || state->mode == FENCE_UNARMED)
+        f->status = ID_FENCE_OPEN;
+    f->is_settled = r == 0;
+}
+
+/* ---- the decision ---- */
+
+static void settle_rejected(struct id_fence *f, const struct fence_state *state)
+{
+    if (state->mode == FENCE_REJECTED)
+        f->is_settled = true;
+    else
+        f->is_settled = fence_client_reject(f->config.meta, f->ahead_node) == 0;
+}
+
+/* Metadata of version 1.0 has found unknown ids. They may be from a drill, or it may be old. */
+static void settle_by_deferral(struct id_fence *f)
+{
+    const int r = fence_client_defer(f->config.meta, f->ahead_node);
+
+    if (r == 0 && f->status == ID_FENCE_WAITING)
+        f->status = ID_FENCE_DEFERRED;
+    if (r == -EOPNOTSUPP) { /* Only the deletion hold has begun, and a user may release it. */
+        f->status = ID_FENCE_OPEN;
+        f->is_behind = false;
+    }
+}
+
+static void settle(struct id_fence *f, const struct fence_state *state)
+{
+    VS_ASSERT(f->has_witness && f->status != ID_FENCE_REJECTED);
+    if (state->mode == FENCE_ARMED) {
+        f->status = ID_FENCE_OPEN;
+        f->is_settled = true;
+    } else if (state->mode == FENCE_UNARMED && f->is_behind) {
+        settle_by_deferral(f);
+    } else if (fence_is_deferred(state) && !f->has_change) {
+        f->status = ID_FENCE_DEFERRED;
+    } else {
+        settle_by_raise(f, state);
+    }
+}
+
+static void log_wait(struct id_fence *f, const struct fence_state *state)
+{
+    /* The leader begins without any node, which is no reason for a warning. */
+    if (f->has_logged_wait || !f->config.guards_changes || state->mode != FENCE_ARMED)
+        return;
+    f->has_logged_wait = true;
+    vs_warn("metadata: no node that is up has its snapshot, so it may be an old copy -> read-only "
+            "until one returns; see `vstackfs status`");
+}
+
+void id_fence_round(struct id_fence *f)
+{
+    struct fence_state state;
+    int r;
+
+    f->rounds++;
+    r = fence_client_read(f->config.meta, &state);
+    if (r == -EOPNOTSUPP && f->status != ID_FENCE_REJECTED) {
+        f->is_unsupported = true;
+        f->status = ID_FENCE_OPEN;
+    }
+    if (r < 0)
+        return;
+    if (state.mode == FENCE_REJECTED)
+        note_rejected(f, state.node);
+    if (f->status != ID_FENCE_REJECTED && nodes_check(f, &state) < 0)
+        return;
+    f->is_unsupported = false;
+    if (f->status == ID_FENCE_REJECTED) {
+        settle_rejected(f, &state);
+        return;
+    }
+    if (!f->has_witness)
+        f->has_witness = witness_find(f, &state) == 1;
+    if (f->has_witness)
+        settle(f, &state);
+    else
+        log_wait(f, &state);
+}
