@@ -34,6 +34,14 @@ int collect_brake(const struct collect_env *env, const char *why)
     return meta_change(env->meta, &vs_clock_system, &e, NULL);
 }
 
+/* Returns 0 only if the metadata has just confirmed that there is no deletion hold. */
+static int check_no_hold(struct meta_client *meta)
+{
+    const int held = collect_is_braked(&(struct collect_env){ .meta = meta });
+
+    return held > 0 ? -EBUSY : held;
+}
+
 /* Append the value that is to replace that of `reg`: a TOMB, or if `raise` is not 0 the same
  * placement with that generation. Returns 1. Returns 0 if the register is a TOMB already
  * (*ret_is_done) or cannot be read. */
@@ -96,7 +104,9 @@ int collect_tomb(const struct collect_env *env, const struct meta_reg *regs, uin
     for (uint32_t i = 0; i < r.reg_count; i++)
         changes[i].value = values.data + at[i];
     if (err >= 0)
-        err = r.reg_count == 0 ? 0 : meta_call(env->meta, &r);
+        err = check_no_hold(env->meta);
+    if (err == 0 && r.reg_count > 0)
+        err = meta_call(env->meta, &r);
     for (uint32_t i = 0; i < r.reg_count && err == 0; i++)
         is_done[of[i]] = changes[i].status == 0;
     meta_regs_close(changes, r.reg_count);
@@ -211,15 +221,22 @@ static const char *ticket_find(const struct meta_reg *regs, uint32_t count, uint
 }
 
 /* Delete fragments with the tickets of `regs`, which ascend like the keys. */
-static int delete_by(struct chunk_store *store, const struct frag_key *keys, uint32_t n,
-                     const struct meta_reg *regs, uint32_t reg_count)
+static int delete_by(struct meta_client *meta, struct chunk_store *store,
+                     const struct frag_key *keys, uint32_t n, const struct meta_reg *regs,
+                     uint32_t reg_count)
 {
     VS_AUTO_FREE struct collect_del_req *reqs = calloc(COLLECT_PAGE, sizeof(*reqs));
     uint32_t at = 0;
+    int r;
 
     if (reqs == NULL)
         return -ENOMEM;
     VS_ASSERT(n <= COLLECT_PAGE);
+    if (n == 0)
+        return 0;
+    r = check_no_hold(meta);
+    if (r < 0)
+        return r;
     for (uint32_t i = 0; i < n; i++)
         reqs[i] =
             (struct collect_del_req){ { .key = keys[i],
@@ -236,9 +253,10 @@ static int delete_by(struct chunk_store *store, const struct frag_key *keys, uin
     return 0;
 }
 
-int collect_delete(struct chunk_store *store, const struct frag_key *keys, uint32_t n)
+int collect_delete(struct meta_client *meta, struct chunk_store *store, const struct frag_key *keys,
+                   uint32_t n)
 {
-    return delete_by(store, keys, n, NULL, 0);
+    return delete_by(meta, store, keys, n, NULL, 0);
 }
 
 int collect_delete_with_tickets(const struct collect_env *env, struct chunk_store *store,
@@ -250,7 +268,7 @@ int collect_delete_with_tickets(const struct collect_env *env, struct chunk_stor
     int r;
 
     if (http_identity() == NULL || n == 0)
-        return collect_delete(store, keys, n);
+        return collect_delete(env->meta, store, keys, n);
     if (regs == NULL || ids == NULL)
         return -ENOMEM;
     VS_ASSERT(n <= COLLECT_PAGE);
@@ -259,7 +277,7 @@ int collect_delete_with_tickets(const struct collect_env *env, struct chunk_stor
             ids[count++] = keys[i].chunk;
     r = meta_regs_read_tickets(env->meta, ids, count, regs);
     if (r == 0)
-        r = delete_by(store, keys, n, regs, count);
+        r = delete_by(env->meta, store, keys, n, regs, count);
     meta_regs_close(regs, count);
     return r;
 }
@@ -278,8 +296,9 @@ static uint32_t ids_skip(const struct vs_id *ids, uint32_t n, uint32_t at,
 /* Delete all fragments of the ids that are `gone`, of any number and generation. The store's list
  * is ordered by chunk, so contiguous ids need one walk, and distant ones a look-up each. `regs` has
  * the ticket of each id. */
-static int remove_fragments(struct chunk_store *store, const struct vs_id *ids, uint32_t n,
-                            const bool *gone, struct frag_key *keys, const struct meta_reg *regs)
+static int remove_fragments(struct meta_client *meta, struct chunk_store *store,
+                            const struct vs_id *ids, uint32_t n, const bool *gone,
+                            struct frag_key *keys, const struct meta_reg *regs)
 {
     struct frag_key after = { .chunk = ids[0] };
     uint32_t at = 0;
@@ -298,7 +317,7 @@ static int remove_fragments(struct chunk_store *store, const struct vs_id *ids, 
             if (at < n && gone[at] && vs_id_cmp(&ids[at], &keys[i].chunk) == 0)
                 keys[doomed++] = keys[i];
         }
-        r = delete_by(store, keys, doomed, regs, n);
+        r = delete_by(meta, store, keys, doomed, regs, n);
         if (r < 0 || count < COLLECT_PAGE)
             return r;
         after = last;
@@ -329,7 +348,8 @@ int collect_remove(const struct collect_env *env, const struct vs_id *ids, uint3
     for (unsigned i = 0; r == 0 && i < env->stores->count; i++) {
         struct chunk_store *store = atomic_load(&env->stores->entries[i].store);
 
-        int missed = store != NULL ? remove_fragments(store, ids, n, gone, keys, regs) : -VS_EDOWN;
+        int missed = store != NULL ? remove_fragments(env->meta, store, ids, n, gone, keys, regs)
+                                   : -VS_EDOWN;
 
         if (missed < 0 &&
             /* collect_unaudited() reports this store until an audit succeeds. */

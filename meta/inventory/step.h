@@ -2,6 +2,10 @@
  * writes TOMBs, lists and deletes fragments. Every call waits for its answers; no state is kept
  * between calls.
  *
+ * All deletions of garbage collection and repair pass through here. Each function that writes TOMBs
+ * or deletes reads the deletion hold immediately before, and returns -EBUSY during a hold, or the
+ * error of that read.
+ *
  * Threads: any that may block, except those of the metadata and the stores. */
 #ifndef VS_META_INVENTORY_STEP_H
 #define VS_META_INVENTORY_STEP_H
@@ -46,7 +50,8 @@ int collect_stat(struct chunk_store *store, const struct frag_key *keys, uint32_
 
 /* Delete these fragments, at most COLLECT_PAGE. All are tried, and the first error is returned. For
  * the metadata replicas themselves, whose certificate is enough for a storage node. */
-int collect_delete(struct chunk_store *store, const struct frag_key *keys, uint32_t n);
+int collect_delete(struct meta_client *meta, struct chunk_store *store, const struct frag_key *keys,
+                   uint32_t n);
 
 /* The same for mounts, which need tickets from the metadata. The keys must ascend. */
 int collect_delete_with_tickets(const struct collect_env *env, struct chunk_store *store,

@@ -6,6 +6,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/memory_size.h"
+#include "meta/inventory/step.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/repair/heal_impl.h"
 #include <string.h>
@@ -169,6 +170,18 @@ static bool stores_look(struct heal *h, int64_t now_ns)
     return true;
 }
 
+/* The hold is part of the layout, so its release begins a pass, even across a restart. If it cannot
+ * be read, the plans may be outdated, but each deletion checks it again. */
+static void deletion_hold_update(struct heal *h)
+{
+    const int held = collect_is_braked(&(struct collect_env){ .meta = h->config.meta });
+
+    if (held < 0 || (held > 0) == h->now.has_deletion_hold)
+        return;
+    h->now.has_deletion_hold = held > 0;
+    h->is_changed = true;
+}
+
 static bool has_repair_work(const struct heal *h)
 {
     return !h->is_restored || h->is_changed || h->is_due || h->pass.phase != HEAL_IDLE ||
@@ -304,6 +317,7 @@ static int64_t heal_step(struct heal *h)
     int64_t pause_ns;
 
     heal_forms_look(&h->forms);
+    deletion_hold_update(h);
     if (!h->is_restored)
         state_restore(h);
     (void)stores_look(h, now_ns);

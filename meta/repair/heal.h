@@ -16,6 +16,9 @@
  * Failure: a chunk that cannot be healed now (a store is down or full, too few failure domains)
  * waits for the next change of the stores; after other errors it is tried again later.
  *
+ * During a deletion hold, missing fragments are rebuilt and those of draining nodes are copied, but
+ * the originals stay. All other work is only counted, and begins when the hold is released.
+ *
  * Users go first: while they read or write, healing pauses for several times as long as it has
  * worked, unless the chunks would not survive another loss, or the repair would take longer than
  * two days (meta/repair/heal_pace.h).

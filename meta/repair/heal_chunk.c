@@ -291,7 +291,8 @@ static void audit_written(const struct healing *h)
             audit_later(h, h->plan.frag[i].to);
 }
 
-/* Remove the fragments that the changed register no longer names. */
+/* Remove the fragments that the changed register no longer names. During a deletion hold they stay,
+ * and the audit that follows its release removes them. */
 static void old_fragments_remove(const struct healing *h)
 {
     for (unsigned i = 0; i < (unsigned)h->old.red.k + h->old.red.m; i++) {
@@ -303,7 +304,7 @@ static void old_fragments_remove(const struct healing *h)
         if (frag_rule(&facts) != FRAG_REMOVE)
             continue;
         if (n == NULL || n->store == NULL || n->state == HEAL_STORE_AWAY ||
-            n->state == HEAL_STORE_GONE || collect_delete(n->store, &key, 1) < 0)
+            n->state == HEAL_STORE_GONE || collect_delete(h->env->meta, n->store, &key, 1) < 0)
             audit_later(h, node);
     }
 }
@@ -388,6 +389,10 @@ static void plan_make(const struct heal_stores *now, const struct vs_id *id,
     const struct vs_form has = heal_plan_form(v, &now->map);
     bool is_done = want != NULL && vs_form_is_met(want, &has);
 
+    if (now->has_deletion_hold) {
+        heal_plan_make_in_hold(id, v, state, &now->map, want, ret);
+        return;
+    }
     for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
         is_done = is_done && state[i] == HEAL_FRAG_THERE;
     /* A chunk that was queued twice must not move again, to the set of the second entry. */

@@ -13,14 +13,18 @@
 #define RETRY_LOOKS       5
 
 /* Return the entry to drain, or now->count. */
-static unsigned failed_node(const struct heal_stores *now)
+static unsigned failed_node(const struct heal *h)
 {
+    const struct heal_stores *now = &h->now;
+    /* During a deletion hold, a drained node keeps its fragments after they were copied. */
+    const bool are_drains_copied = now->has_deletion_hold && h->pass.waiting == 0;
     unsigned chosen = now->count, healthy = 0;
 
     for (unsigned i = 0; i < now->count; i++) {
         const struct heal_store_now *n = &now->at[i];
+        const bool is_draining = n->state == HEAL_STORE_LEAVING && n->left > 0;
 
-        if (n->state == HEAL_STORE_AWAY || (n->state == HEAL_STORE_LEAVING && n->left > 0))
+        if (n->state == HEAL_STORE_AWAY || (is_draining && !are_drains_copied))
             return now->count;
         healthy += n->takes_data && !n->has_warning;
         if (chosen == now->count && n->state == HEAL_STORE_UP && n->has_failed)
@@ -51,7 +55,7 @@ static bool others_have_space(struct heal *h, unsigned entry)
 
 void heal_evacuate(struct heal *h, int64_t now_ns)
 {
-    const unsigned entry = failed_node(&h->now);
+    const unsigned entry = failed_node(h);
     struct node_change change = { .state = NS_NODE_DRAINING };
     struct redundancy_rules rules;
     char why[VS_WHY_BYTES] = "";

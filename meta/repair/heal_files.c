@@ -108,6 +108,8 @@ uint64_t heal_files_budget(struct heal_files *f, enum heal_kind kind)
 {
     uint64_t budget, kept;
 
+    if (kind != HEAL_REPAIR && f->ctx->env->now->has_deletion_hold)
+        return 0;
     if (kind != HEAL_RECODE && kind != HEAL_GATHER)
         return UINT64_MAX;
     budget = heal_forms_budget(f->ctx->forms);
@@ -217,7 +219,7 @@ static int page_read(struct heal_files *f)
     if (!f->has_balance) {
         f->has_balance = true;
         f->is_uneven = balance_look(f);
-        if (f->is_uneven)
+        if (f->is_uneven && !f->ctx->env->now->has_deletion_hold)
             vs_info("the nodes are unevenly filled -> rebalancing");
     }
     f->is_blocked = f->is_blocked || (f->ctx->env->now->has_away && f->mode == HEAL_FILES_PASS);

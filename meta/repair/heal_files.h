@@ -83,7 +83,8 @@ int heal_files_step(struct heal_files *f, bool may_audit);
 void heal_files_failed(struct heal_files *f, const struct heal_due *due);
 /* Check the files again that had failed or found no space. */
 void heal_files_retry(struct heal_files *f);
-/* Return how many bytes may be written for this kind today. */
+/* Return how many bytes may be written for this kind today. During a deletion hold, only repair
+ * has a budget. */
 uint64_t heal_files_budget(struct heal_files *f, enum heal_kind kind);
 /* Empty the queue of a kind whose budget is used up. */
 void heal_files_postpone(struct heal_files *f, enum heal_kind kind);

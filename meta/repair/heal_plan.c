@@ -291,6 +291,20 @@ void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
         plan_gather(v, &s, ret);
 }
 
+void heal_plan_make_in_hold(const struct vs_id *id, const struct place_value *v,
+                            const enum heal_frag state[], const struct placement_map *map,
+                            const struct vs_form *want, struct heal_plan *ret)
+{
+    struct heal_plan converted;
+
+    heal_plan_make_on(id, v, state, map, NULL, NULL, ret);
+    if (want == NULL || want->red.m + ret->no_place <= v->red.m)
+        return;
+    heal_plan_make_on(id, v, state, map, want, NULL, &converted);
+    if (!vs_redundancy_same(&converted.red, &v->red))
+        *ret = converted;
+}
+
 bool heal_plan_value(const struct heal_plan *plan, const struct place_value *v,
                      struct place_value *ret)
 {

@@ -63,6 +63,12 @@ void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
                        const enum heal_frag state[], const struct placement_map *map,
                        const struct vs_form *want, const struct file_set *set,
                        struct heal_plan *ret);
+/* The same during a deletion hold: plan only what adds redundancy, or copies a fragment off a node
+ * that is being emptied. `want` applies only if the chunk survives more losses with it than with
+ * the best repair of its present scheme. */
+void heal_plan_make_in_hold(const struct vs_id *id, const struct place_value *v,
+                            const enum heal_frag state[], const struct placement_map *map,
+                            const struct vs_form *want, struct heal_plan *ret);
 /* placement_is_crowded() for the nodes of `v`. */
 bool heal_plan_is_crowded(const struct place_value *v, const struct placement_map *map);
 /* Say whether two fragments share a failure domain although there are enough domains for all, or a

@@ -62,7 +62,8 @@ static void recode_report(struct heal *h, struct repair_report *r, int64_t now_n
         heal_estimate_seconds(&f->recode_estimate, r->recode_due, r->recoded, now_ns);
     r->recode_done = r->recode_due > 0 ? r->recoded - f->recode_estimate.began_done : 0;
     r->recode_stuck_files = f->stuck_count;
-    r->is_recode_postponed = f->unfunded[HEAL_RECODE] > 0 && h->ctx.queue[HEAL_RECODE].count == 0;
+    r->is_recode_postponed = f->unfunded[HEAL_RECODE] > 0 && h->ctx.queue[HEAL_RECODE].count == 0 &&
+                             !h->now.has_deletion_hold;
     if (forms->is_known && !forms->is_stale && forms->changed.len == 0 && !forms->has_new_rules &&
         !forms->has_lost_changes)
         f->settings_read_ns = forms->updated_ns;
@@ -85,6 +86,7 @@ void heal_report_update(struct heal *h)
     if (node_set_is_empty(&h->now.damaged))
         h->corrupt_taken = corrupt;
     r->is_known = true;
+    r->has_deletion_hold = h->now.has_deletion_hold;
     r->is_looking = (h->is_changed && h->now.count > 0) || (due == 0 && has_more);
     r->is_auditing = is_auditing(h);
     r->tolerates = h->config.counts_tolerance ? h->count.result : (struct tolerance){ 0 };

@@ -92,7 +92,7 @@ bool heal_segment_is_due(const struct heal_stores *now, const struct node_set *h
 
     if (node_set_is_empty(has))
         return false;
-    if (!node_set_is_empty(&leaving))
+    if (!node_set_is_empty(&leaving) && !now->has_deletion_hold)
         return copies_wanted(now) > 0;
     return copies_staying(now, has) < copies_wanted(now);
 }
@@ -294,7 +294,7 @@ static int copies_drop(const struct heal_env *env, const struct vs_id *id, const
             continue;
         for (unsigned f = 0; f < HEAL_SEGMENT_COPIES; f++) {
             struct frag_key key = { *id, (uint8_t)f, 1 };
-            int r = collect_delete(n->store, &key, 1); /* 0 also when it was not there */
+            int r = collect_delete(env->meta, n->store, &key, 1); /* 0 also when it was not there */
 
             dropped += r == 0;
             error = r < 0 ? r : error;
@@ -327,7 +327,7 @@ int heal_segment(const struct heal_env *env, const struct vs_id *id)
     free(bytes.data);
     if (made < 0)
         return made;
-    r = copies_drop(env, id, &c);
+    r = env->now->has_deletion_hold ? 0 : copies_drop(env, id, &c);
     if (r < 0)
         return r;
     return listed < 0 ? listed : made + r;

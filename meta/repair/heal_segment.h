@@ -15,7 +15,8 @@
 
 /* Are there too few copies, is one on a store that is to be emptied, or are all on one machine
  * although there is another? `has`: the entries of the store set that have one. A segment without
- * any copy is left alone: there is nothing to copy. */
+ * any copy is left alone: there is nothing to copy. During a deletion hold, only too few
+ * copies count. */
 bool heal_segment_is_due(const struct heal_stores *now, const struct node_set *has);
 
 /* Returns how many copies were written or removed. -ESTALE: the segment was deleted; -ENOSPC: too

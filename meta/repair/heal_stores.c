@@ -10,6 +10,7 @@
 #define SPEED_MAX       10.0       /* Larger differences count as this one. */
 /* A store with less room is almost full: it gets no whole copies, however fast it is. */
 #define ROOM_BYTES      PLACEMENT_ROOM_BYTES
+#define HOLD_MARK       (UINT64_C(1) << 32) /* a bit that heal_stores_layout() keeps */
 
 static enum heal_store state_of(const struct store_set_entry *e, const struct store_health *h,
                                 int64_t down_ns, int64_t repair_after_ns)
@@ -141,7 +142,7 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
 
 uint64_t heal_stores_layout(const struct heal_stores *s)
 {
-    uint64_t sum = 0;
+    uint64_t sum = s->has_deletion_hold ? HOLD_MARK : 0;
 
     for (unsigned i = 0; i < s->count; i++)
         sum += s->at[i].mark;

@@ -42,6 +42,7 @@ struct heal_stores {
     struct node_set returned;
     bool has_away;      /* Some store is AWAY. */
     bool has_left_over; /* A store that is being emptied needs another pass; the owner clears it. */
+    bool has_deletion_hold; /* set by the owner */
     /* entries that stay AWAY however long they are down; set by the owner */
     struct node_set expected_back;
     /* nodes (number - 1) that were GONE before a restart, and are so again without the wait; set by
@@ -60,8 +61,8 @@ struct heal_stores {
 bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repair_after_ns,
                       int64_t now_ns);
 
-/* Return a digest of the nodes, their states, domains and machines. It is not 0, fits into a JSON
- * number, and stays the same when a store is AWAY for a while. */
+/* Return a digest of the nodes, their states, domains and machines, and of the deletion hold. It is
+ * not 0, fits into a JSON number, and stays the same when a store is AWAY for a while. */
 uint64_t heal_stores_layout(const struct heal_stores *s);
 
 /* Say whether a store went down less than HEAL_SETTLE_NS ago. It may be back at once, so a check of

@@ -119,6 +119,8 @@ static int chunk_queue(struct heal_files *f, const struct vs_id *id,
                !file_set_gathers(&due.set, &now->map, value, NULL)) {
         return 0;
     }
+    if (now->has_deletion_hold) /* It has no budget, so it is only counted. */
+        return heal_files_add(f, &due);
     heal_chunk_predict(now, value, UINT64_MAX, &due, &plan);
     due.spare = 0; /* The order of the files counts, because that makes runs. */
     if (plan.verdict == HEAL_WORK)

@@ -48,6 +48,8 @@ struct vs_json *repair_report_json(const struct repair_report *r)
         vs_json_set_u64(j, "recode_seconds_left", r->recode_left_s);
     if (r->is_recode_postponed)
         vs_json_set_bool(j, "recode_postponed", true);
+    if (r->has_deletion_hold)
+        vs_json_set_bool(j, "deletion_hold", true);
     if (r->settings_age_ms > 0)
         vs_json_set_u64(j, "settings_age_ms", r->settings_age_ms);
     return j;
@@ -93,6 +95,7 @@ struct repair_report repair_report_read(const struct vs_json *j)
     (void)vs_json_get_u64(j, "recode_stuck_files", &r.recode_stuck_files);
     (void)vs_json_get_u64(j, "recode_seconds_left", &r.recode_left_s);
     (void)vs_json_get_bool(j, "recode_postponed", &r.is_recode_postponed);
+    (void)vs_json_get_bool(j, "deletion_hold", &r.has_deletion_hold);
     (void)vs_json_get_u64(j, "settings_age_ms", &r.settings_age_ms);
     return r;
 }

@@ -45,6 +45,7 @@ struct repair_report {
     uint64_t recode_done, recode_left_s;
     uint64_t recode_stuck_files; /* Their conversion has failed, or no store can take it. */
     bool is_recode_postponed;    /* The daily budget is used up. */
+    bool has_deletion_hold;      /* Repair only adds; moves and conversions wait. */
     /* The report covers all settings that were made more than so long ago; 0 when unknown. */
     uint64_t settings_age_ms;
     struct tolerance tolerates; /* of the chunks; only a metadata replica counts it */
@@ -58,7 +59,7 @@ struct repair_report {
  * "seconds_left":..,"chunks_planned":..,"planned_bytes":..,"seconds_to_start":..,
  * "chunks_blocked":..,"chunks_failed":..,"outlook":"..","tolerates":{..},"counting":true,
  * "chunks_done":..,"recode_done":..,"recode_seconds_left":..,"recode_stuck_files":..,
- * "recode_postponed":true,"settings_age_ms":..} */
+ * "recode_postponed":true,"settings_age_ms":..,"deletion_hold":true} */
 struct vs_json *repair_report_json(const struct repair_report *r);
 /* Read a report. Missing members are 0; if `j` is NULL, `is_known` is false. */
 struct repair_report repair_report_read(const struct vs_json *j);

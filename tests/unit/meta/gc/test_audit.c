@@ -61,7 +61,7 @@ static void an_audit_keeps_the_fragments_that_an_incomplete_chunk_may_need(void 
 
     crig_open_session(f, 8);
     moved.chunk = crig_put_chunk(f, 2);
-    assert_int_equal(collect_delete(f->stores[0], &moved, 1), 0);
+    assert_int_equal(collect_delete(f->meta, f->stores[0], &moved, 1), 0);
     crig_put_frag(f, 3, &moved.chunk, 0, 3);
     crig_put_frag(f, 3, &moved.chunk, 0, 1);
     assert_int_equal(crig_audit(f, 3), 0);

@@ -29,7 +29,7 @@ static void lose(struct collect_rig *f, const struct vs_id *id, uint8_t fragment
 {
     const struct frag_key key = { *id, fragment, 1 };
 
-    assert_int_equal(collect_delete(f->stores[fragment], &key, 1), 0);
+    assert_int_equal(collect_delete(f->meta, f->stores[fragment], &key, 1), 0);
 }
 
 static void a_lost_chunk_gets_the_scheme_and_nodes_that_it_has_now(void **state)

@@ -190,8 +190,9 @@ static void a_start_finds_what_was_lost_or_stored_weakly_while_nothing_ran(void 
     hrig_start(r);
     hrig_await_audited(r);
     hrig_stop(r);
-    assert_int_equal(collect_delete(r->f->stores[1], &(struct frag_key){ file.chunks[4], 1, 1 }, 1),
-                     0);
+    assert_int_equal(
+        collect_delete(r->f->meta, r->f->stores[1], &(struct frag_key){ file.chunks[4], 1, 1 }, 1),
+        0);
     hrig_start(r);
     HRIG_AWAIT(r, r->report.healed == 1);
     hrig_await_audited(r);
@@ -214,8 +215,9 @@ static void what_the_count_finds_degraded_is_repaired(void **state)
     hrig_start(r);
     hrig_await_audited(r);
     for (uint8_t i = 1; i <= 2; i++) {
-        assert_int_equal(
-            collect_delete(r->f->stores[i], &(struct frag_key){ file.chunks[i], i, 1 }, 1), 0);
+        assert_int_equal(collect_delete(r->f->meta, r->f->stores[i],
+                                        &(struct frag_key){ file.chunks[i], i, 1 }, 1),
+                         0);
         HRIG_AWAIT(r, r->report.healed == i && hrig_is_idle(r));
         assert_true(crig_is_whole(r->f, &file.chunks[i]));
     }

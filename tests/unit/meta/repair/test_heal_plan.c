@@ -56,6 +56,29 @@ static void almost_full_nodes_take_a_wider_scheme_and_a_drain(void **state)
     assert_int_equal(make(&drained, &narrower), HEAL_WORK);
 }
 
+static enum heal_verdict make_in_hold(struct plan_rig *r, const struct vs_form *want)
+{
+    heal_plan_make_in_hold(&chunk, &r->v, r->state, &r->map, want, &r->plan);
+    return r->plan.verdict;
+}
+
+static void a_hold_allows_another_scheme_only_for_more_redundancy(void **state)
+{
+    const struct vs_form narrower = { .red = { VS_RED_RS, 2, 2 } };
+    struct plan_rig spare = rig(6, 1u << 5), no_spare = rig(5, 1u << 5);
+
+    (void)state;
+    assert_int_equal(make(&spare, &narrower), HEAL_WORK);
+    assert_int_equal(make_in_hold(&spare, &narrower), HEAL_WHOLE);
+    spare.state[4] = no_spare.state[4] = HEAL_FRAG_GONE;
+    assert_int_equal(make_in_hold(&spare, &narrower), HEAL_WORK);
+    assert_int_equal(spare.plan.red.k, 3);
+    for (unsigned i = 0; i < 5; i++)
+        assert_int_equal(spare.plan.frag[i].step, i == 4 ? HEAL_MOVE : HEAL_STAY);
+    assert_int_equal(make_in_hold(&no_spare, &narrower), HEAL_WORK);
+    assert_int_equal(no_spare.plan.red.k, 2);
+}
+
 static void a_whole_chunk_is_left_alone(void **state)
 {
     struct plan_rig r = rig(6, 0);
@@ -403,6 +426,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_whole_chunk_is_left_alone),
+        cmocka_unit_test(a_hold_allows_another_scheme_only_for_more_redundancy),
         cmocka_unit_test(almost_full_nodes_take_a_wider_scheme_and_a_drain),
         cmocka_unit_test(a_missing_fragment_returns_to_its_store),
         cmocka_unit_test(a_fragment_of_a_lost_store_moves_to_a_spare_domain),
