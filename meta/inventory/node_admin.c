@@ -3,6 +3,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "meta/inventory/step.h"
+#include "meta/report/hold_advice.h"
+#include "node/store/removed_mark.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -65,6 +68,11 @@ static int check_dispensable(const struct node_admin *a, const struct node_chang
                       node->name);
     if (now->fragments == 0)
         return 0;
+    if (!is_replaced && collect_is_braked(&(struct collect_env){ .meta = a->meta }) > 0)
+        return refuse(
+            -EBUSY,
+            "%s still holds %llu fragments, which the deletion hold keeps there; " HOLD_ADVICE,
+            node->name, (unsigned long long)now->fragments);
     return refuse(-EBUSY,
                   is_replaced ? "%s is up and holds %llu fragments, which would be lost; add the "
                                 "new disk, and drain this one"
@@ -73,8 +81,37 @@ static int check_dispensable(const struct node_admin *a, const struct node_chang
                   node->name, (unsigned long long)now->fragments);
 }
 
-static int set_state(const struct node_admin *a, struct ns_node *node, enum ns_node_state state,
-                     char *why)
+int node_admin_mark_store(struct store_set *stores, uint32_t node, bool is_removed)
+{
+    struct chunk_store *store = store_set_get(stores, node);
+    struct store_health h = { .state = STORE_DOWN };
+
+    if (store != NULL)
+        chunk_store_health(store, &h);
+    if (h.state == STORE_DOWN || h.is_hung)
+        return -VS_EDOWN;
+    return chunk_store_set_removed(store, is_removed);
+}
+
+/* Set or clear the mark in the node's own directory. A node that is down must not delay or fail the
+ * change, because that is the usual reason for a removal. */
+static void update_mark(const struct node_admin *a, const struct ns_node *node,
+                        const struct health_now *now)
+{
+    const bool is_removed = node->state == NS_NODE_GONE;
+    int r = -VS_EDOWN;
+
+    if (a->stores != NULL)
+        r = node_admin_mark_store(a->stores, node->node, is_removed);
+    else if (now->known && now->state != HEALTH_DOWN)
+        r = removal_set_mark(node, is_removed);
+    if (r < 0 && r != -VS_EDOWN && r != -EOPNOTSUPP)
+        vs_warn("node %s: cannot be marked as %s: %s", node->name,
+                is_removed ? "removed" : "in use", vs_err_text(r));
+}
+
+static int set_state(const struct node_admin *a, struct ns_node *node, const struct health_now *now,
+                     enum ns_node_state state, char *why)
 {
     static const char *const text[] = { "accepts new fragments", "is being drained",
                                         "was removed" };
@@ -87,6 +124,8 @@ static int set_state(const struct node_admin *a, struct ns_node *node, enum ns_n
         return r;
     node->state = (uint8_t)state;
     vs_info("node %s: %s", node->name, text[state]);
+    if (state != NS_NODE_DRAINING) /* before `apply`, which stops a removed node */
+        update_mark(a, node, now);
     return a->apply != NULL ? a->apply(a->host, node, why) : 0;
 }
 
@@ -137,7 +176,7 @@ static int create(const struct node_admin *a, const struct node_change *c, struc
     if (r == 0)
         r = a->create(a->host, c, old < all->count ? &all->node[old] : NULL, ret, why);
     if (r == 0 && old < all->count && ret->node != all->node[old].node)
-        r = set_state(a, &all->node[old], NS_NODE_GONE, why);
+        r = set_state(a, &all->node[old], &all->now[old], NS_NODE_GONE, why);
     return r;
 }
 
@@ -159,7 +198,7 @@ static int change(const struct node_admin *a, const struct node_change *c, struc
         return create(a, c, all, i, ret, why);
     *ret = all->node[i];
     r = removes && ret->state != NS_NODE_GONE ? check_dispensable(a, c, all, i, why) : 0;
-    return r < 0 || c->is_dry_run ? r : set_state(a, ret, c->state, why);
+    return r < 0 || c->is_dry_run ? r : set_state(a, ret, &all->now[i], c->state, why);
 }
 
 int node_admin_run(const struct node_admin *a, const struct node_change *c, struct ns_node *ret,

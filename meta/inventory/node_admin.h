@@ -4,7 +4,8 @@
  * host of the node creates or releases it, and the metadata records the result. Fragments are
  * rebuilt and moved in the background (meta/repair/heal.h). Failure: `why` is a sentence, and
  * nothing has changed. A replaced node is removed only after its successor exists. No node is
- * removed or replaced while a file needs it (meta/inventory/removal.h).
+ * removed or replaced while a file needs it (meta/inventory/removal.h). A removed node that can be
+ * reached is marked (node/store/removed_mark.h); the state NS_NODE_IN clears that mark.
  *
  * Threads: any that may block. */
 #ifndef VS_META_INVENTORY_NODE_ADMIN_H
@@ -51,5 +52,8 @@ struct node_admin {
  * metadata. */
 int node_admin_run(const struct node_admin *a, const struct node_change *c, struct ns_node *ret,
                    char why[VS_WHY_BYTES]);
+
+/* chunk_store_set_removed() for a node of `stores`. -VS_EDOWN: it is down, or its disk hangs. */
+int node_admin_mark_store(struct store_set *stores, uint32_t node, bool is_removed);
 
 #endif

@@ -7,6 +7,7 @@
 #include "meta/inventory/chunk_walk.h"
 #include "meta/model/manifest.h"
 #include "node/remote/store_http.h"
+#include "node/store/removed_mark.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -318,6 +319,26 @@ int removal_count_fragments(const struct ns_node *node, uint64_t *ret)
         return r < 0 ? r : -VS_EDOWN;
     *ret = h.fragments;
     return 0;
+}
+
+int removal_set_mark(const struct ns_node *node, bool is_removed)
+{
+    struct ns_node listed = *node;
+    const struct removal removal = { .nodes = &listed,
+                                     .now = &(struct health_now){ .state = HEALTH_UP },
+                                     .count = 1 };
+    struct check *c = calloc(1, sizeof(*c));
+    int r;
+
+    if (c == NULL)
+        return -ENOMEM;
+    listed.state = NS_NODE_IN; /* connect_nodes() skips removed nodes. */
+    c->removal = &removal;
+    r = connect_nodes(c);
+    if (r == 0)
+        r = chunk_store_set_removed(store_set_get(&c->own_stores, node->node), is_removed);
+    check_free(c);
+    return r;
 }
 
 int removal_check(const struct removal *r, char why[VS_WHY_BYTES])

@@ -32,5 +32,7 @@ int removal_check(const struct removal *r, char why[VS_WHY_BYTES]);
 /* Ask a node of a cluster how many fragments it holds now. -VS_EDOWN: it does not respond, or its
  * disk is down. After an error, *ret is unchanged. */
 int removal_count_fragments(const struct ns_node *node, uint64_t *ret);
+/* chunk_store_set_removed() for a node of a cluster. */
+int removal_set_mark(const struct ns_node *node, bool is_removed);
 
 #endif

@@ -8,6 +8,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "node/daemon/mark_route.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -18,6 +19,8 @@ static void ping_run(struct http_req *q);
 static void health_run(struct http_req *q);
 static void scrub_run(struct http_req *q);
 static void acknowledge_run(struct http_req *q);
+static void mark_removed_run(struct http_req *q);
+static void mark_in_use_run(struct http_req *q);
 
 const struct http_route node_routes[] = {
     { .path = NODE_PING_PATH,
@@ -72,6 +75,14 @@ const struct http_route node_routes[] = {
       .callers = HTTP_ROLE_CLIENT,
       .methods = HTTP_POST,
       .run = acknowledge_run },
+    { .path = NODE_MARK_REMOVED_PATH,
+      .callers = HTTP_ROLE_CLIENT | HTTP_ROLE_META,
+      .methods = HTTP_POST,
+      .run = mark_removed_run },
+    { .path = NODE_MARK_IN_USE_PATH,
+      .callers = HTTP_ROLE_CLIENT | HTTP_ROLE_META,
+      .methods = HTTP_POST,
+      .run = mark_in_use_run },
     { .path = NODE_METAS_PATH,
       .callers = HTTP_ROLE_META,
       .methods = HTTP_PUT,
@@ -181,6 +192,18 @@ static void acknowledge_run(struct http_req *q)
         node_reply_error(q, r, "Node %s is down; see its log.", node->name);
     else
         http_reply(q, 204, NULL, "", 0);
+}
+
+static void mark_removed_run(struct http_req *q)
+{
+    if (is_for_this_node(q, http_req_arg(q)))
+        node_mark_run(q, true);
+}
+
+static void mark_in_use_run(struct http_req *q)
+{
+    if (is_for_this_node(q, http_req_arg(q)))
+        node_mark_run(q, false);
 }
 
 static void scrub_run(struct http_req *q)

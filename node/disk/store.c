@@ -14,7 +14,9 @@
 #include "node/disk/checkpoint.h"
 #include "node/disk/faults.h"
 #include "node/disk/ident.h"
+#include "node/disk/removed_file.h"
 #include "node/disk/replay.h"
+#include "node/store/removed_mark.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -62,7 +64,7 @@ bool sb_store_is_readonly(struct sb_store *s)
 {
     VS_LOCK_SCOPE(&s->lock);
 
-    return s->state == STORE_READONLY;
+    return s->state == STORE_READONLY || s->is_removed;
 }
 
 uint64_t sb_store_reserve_bytes(const struct sb_store *s, const struct vs_io_space *space)
@@ -141,6 +143,10 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     sb_stall_health(s, ret);
     ret->should_reopen = s->should_reopen;
     memcpy(ret->why, s->why, sizeof(ret->why));
+    if (s->is_removed && s->state != STORE_DOWN) {
+        ret->state = STORE_READONLY;
+        snprintf(ret->why, sizeof(ret->why), REMOVED_MARK_WHY);
+    }
     ret->fragments = s->live;
     ret->held = s->held;
     ret->payload_bytes = s->live_bytes;
@@ -534,6 +540,8 @@ int sb_store_open(struct chunk_store **ret, const struct sb_store_config *config
         r = store_options(s);
     if (r == 0)
         r = store_identify(s);
+    if (r == 0)
+        r = sb_removed_file_read(s);
     if (r == 0 && !s->is_immutable)
         r = sb_faults_open(s);
     if (r == 0)
@@ -566,5 +574,6 @@ static const struct chunk_store_ops sb_store_ops = {
     .health_wait = sb_store_health_wait,
     .scrub = sb_scrubber_request,
     .acknowledge = sb_history_acknowledge,
+    .set_removed = sb_removed_file_set,
     .stop = sb_store_stop,
 };

@@ -9,6 +9,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/thread.h"
+#include "node/store/removed_mark.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -69,10 +70,10 @@ struct look_op {
     char text[S3_IDENTITY_BYTES];
 };
 
-/* Say what is wrong with the identity. False: nothing is. */
+/* Say what is wrong with the identity. False: nothing is, and the store has taken its mark. */
 static bool look_judge(struct look_op *o, char why[VS_WHY_BYTES])
 {
-    const struct s3_store *s = o->call.store;
+    struct s3_store *s = o->call.store;
     const struct s3_place *p = &s->place;
     struct s3_identity id;
 
@@ -91,8 +92,10 @@ static bool look_judge(struct look_op *o, char why[VS_WHY_BYTES])
     o->text[o->call.req.body_bytes] = '\0'; /* `body_cap` leaves room for this NUL. */
     if (s3_identity_from_text(o->text, &id) == 0 &&
         vs_id_cmp(&id.cluster, &s->config.cluster) == 0 &&
-        vs_id_cmp(&id.store, &s->config.store) == 0)
+        vs_id_cmp(&id.store, &s->config.store) == 0) {
+        s->is_removed = id.is_removed;
         return false;
+    }
     (void)vs_explain(
         0, why,
         "Bucket %s at %.60s has the data of another cluster or node under \"%s\". Mount with the "
@@ -198,6 +201,10 @@ void s3_store_health(struct chunk_store *base, struct store_health *ret)
     ret->device = device_of(&s->place);
     ret->corrupt_records = s->damaged_count;
     ret->held = (struct store_held){ .run = 1, .sum = s->known.sum, .damaged = s->damaged_count };
+    if (s->is_removed && s->state == STORE_UP) {
+        ret->state = STORE_READONLY;
+        snprintf(ret->why, sizeof(ret->why), REMOVED_MARK_WHY);
+    }
     s3_failures_health_locked(s, ret);
 }
 

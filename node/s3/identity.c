@@ -11,8 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FIRST_LINE "vstack object store 1\n"
-#define ASK_MS     15000
+#define FIRST_LINE   "vstack object store 1\n"
+#define REMOVED_LINE "removed\n" /* follows the ids; older versions do not read it */
+#define ASK_MS       15000
 
 int s3_identity_from_text(const char *text, struct s3_identity *ret)
 {
@@ -26,6 +27,7 @@ int s3_identity_from_text(const char *text, struct s3_identity *ret)
         sscanf(text + first, "cluster %32[0-9a-f]\nstore %32[0-9a-f]\n", cluster, store) != 2 ||
         vs_id_from_text(cluster, &id.cluster) < 0 || vs_id_from_text(store, &id.store) < 0)
         return -VS_ECORRUPT;
+    id.is_removed = strstr(text, "\n" REMOVED_LINE) != NULL;
     *ret = id;
     return 0;
 }
@@ -36,7 +38,13 @@ static void identity_to_text(const struct s3_identity *id, char text[S3_IDENTITY
 
     vs_id_to_text(&id->cluster, cluster);
     vs_id_to_text(&id->store, store);
-    snprintf(text, S3_IDENTITY_BYTES, FIRST_LINE "cluster %s\nstore %s\n", cluster, store);
+    snprintf(text, S3_IDENTITY_BYTES, FIRST_LINE "cluster %s\nstore %s\n%s", cluster, store,
+             id->is_removed ? REMOVED_LINE : "");
+}
+
+static bool is_same_store(const struct s3_identity *a, const struct s3_identity *b)
+{
+    return vs_id_cmp(&a->cluster, &b->cluster) == 0 && vs_id_cmp(&a->store, &b->store) == 0;
 }
 
 /* ---- questions that are waited for ---- */
@@ -45,6 +53,7 @@ struct ask {
     struct s3_call call; /* It must be the first member, see struct s3_call. */
     struct waiter waiter;
     char text[S3_IDENTITY_BYTES];
+    bool may_overwrite;
 };
 
 static void ask_answered(struct s3_call *c)
@@ -62,7 +71,7 @@ static int ask(struct ask *a, enum http_method method, char *why)
     if (method == HTTP_PUT) {
         c->req.send = a->text;
         c->req.send_bytes = strlen(a->text);
-        if (c->store->conditions != S3_CONDITIONS_NONE)
+        if (!a->may_overwrite && c->store->conditions != S3_CONDITIONS_NONE)
             s3_call_header(c, "If-None-Match", "*");
     } else if (method == HTTP_GET) {
         c->req.body = a->text;
@@ -200,13 +209,13 @@ static int make_identity(struct s3_store *s, struct ask *a, const struct s3_iden
         return r;
     /* Somebody may have made one at the same time, or this PUT was sent twice. */
     r = ask_identity(a, &found, why);
-    return r == 0 && memcmp(&found, id, sizeof(found)) != 0 ? -ENOTEMPTY : r;
+    return r == 0 && !is_same_store(&found, id) ? -ENOTEMPTY : r;
 }
 
 int s3_store_format(const char *place, const struct vs_id *cluster, const struct vs_id *store,
                     char why[VS_WHY_BYTES])
 {
-    const struct s3_identity id = { *cluster, *store };
+    const struct s3_identity id = { .cluster = *cluster, .store = *store };
     struct s3_store *s;
     struct ask *a;
     int r = open_ask(place, &s, &a, why);
@@ -219,6 +228,32 @@ int s3_store_format(const char *place, const struct vs_id *cluster, const struct
             0, why, "bucket %s has a node under \"%s\" already; use another prefix: s3://%s/NAME",
             s->place.bucket, s->place.prefix, s->place.bucket);
     close_ask(s, a);
+    return r;
+}
+
+int s3_store_set_removed(struct chunk_store *base, bool is_removed)
+{
+    struct s3_store *s = s3_store_of(base);
+    const struct s3_identity id = { s->config.cluster, s->config.store, is_removed };
+    struct ask *a = s3_call_new(s, sizeof(*a));
+    struct s3_identity found;
+    char why[VS_WHY_BYTES];
+    int r;
+
+    if (a == NULL)
+        return -ENOMEM;
+    a->waiter = (struct waiter)WAITER_INIT;
+    a->may_overwrite = true;
+    r = ask_identity(a, &found, why);
+    if (r == 0 && !is_same_store(&found, &id))
+        r = -ESTALE;
+    if (r == 0 && found.is_removed != is_removed) {
+        identity_to_text(&id, a->text);
+        r = ask(a, HTTP_PUT, why);
+    }
+    free(a);
+    if (r == 0)
+        s->is_removed = is_removed;
     return r;
 }
 

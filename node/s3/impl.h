@@ -61,7 +61,8 @@ struct s3_store {
     unsigned damaged_count;
 
     /* health (node/s3/health.c) */
-    enum store_state state; /* what the last look at the identity has found */
+    enum store_state state;  /* what the last look at the identity has found */
+    _Atomic bool is_removed; /* the same */
     char why[VS_WHY_BYTES];
     int64_t
         silent_since_ns; /* since when the looks get no answer, or only errors 5xx; 0: they do */
@@ -181,9 +182,11 @@ void s3_explain(const struct s3_call *c, char why[VS_WHY_BYTES]);
 
 struct s3_identity {
     struct vs_id cluster, store;
+    bool is_removed; /* see node/store/removed_mark.h */
 };
 #define S3_IDENTITY_BYTES 256
 int s3_identity_from_text(const char *text, struct s3_identity *ret);
+int s3_store_set_removed(struct chunk_store *base, bool is_removed);
 
 /* ---- node/s3/s3_store.c ---- */
 

@@ -53,6 +53,7 @@ static const struct chunk_store_ops s3_store_ops = {
     .cancel = s3_store_cancel,
     .costs = s3_store_costs,
     .hurry = s3_store_hurry,
+    .set_removed = s3_store_set_removed,
     .stop = s3_store_stop,
 };
 

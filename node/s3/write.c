@@ -178,7 +178,7 @@ void s3_store_put(struct chunk_store *base, struct store_put *p)
 
     p->store = s;
     p->table_crc = 0;
-    p->status = store_put_check(p);
+    p->status = s->is_removed ? -EROFS : store_put_check(p);
     if (p->status == 0) {
         o = s3_call_new(s, sizeof(*o));
         p->status = o != NULL ? put_describe(o, p) : -EAGAIN;

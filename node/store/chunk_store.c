@@ -4,6 +4,7 @@
  * Happy path: the call is passed on; no state is kept. Failure modes: a request without a callback
  * or without memory behind its lengths is a bug of the caller and aborts; invalid numbers, which
  * may come from a network, are answered with -EINVAL by the implementation. */
+#include "node/store/removed_mark.h"
 #include "node/store/store_cost.h"
 #include "node/store/store_gate.h"
 #include "node/store/store_hold.h"
@@ -105,6 +106,11 @@ void chunk_store_hurry(struct chunk_store *s)
 int chunk_store_acknowledge(struct chunk_store *s)
 {
     return s->ops->acknowledge != NULL ? s->ops->acknowledge(s) : -EOPNOTSUPP;
+}
+
+int chunk_store_set_removed(struct chunk_store *s, bool is_removed)
+{
+    return s->ops->set_removed != NULL ? s->ops->set_removed(s, is_removed) : -EOPNOTSUPP;
 }
 
 int chunk_store_scrub(struct chunk_store *s)

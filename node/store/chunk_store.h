@@ -155,8 +155,8 @@ struct chunk_store_ops {
     void (*health_wait)(struct chunk_store *s, uint64_t asked, int64_t until_ns);
     /* Cancel a get. NULL if gets of this store always run to their end. */
     void (*cancel)(struct chunk_store *s, struct store_get *g);
-    /* See store_cost.h. NULL if requests cost nothing. */
-    void (*costs)(struct chunk_store *s, struct store_costs *ret);
+    void (*costs)(struct chunk_store *s, struct store_costs *ret); /* store_cost.h; may be NULL */
+    int (*set_removed)(struct chunk_store *s, bool is_removed);    /* removed_mark.h; may be NULL */
     void (*hurry)(struct chunk_store *s);      /* NULL if no request waits for a bucket */
     int (*scrub)(struct chunk_store *s);       /* NULL if the store has no scrub */
     int (*acknowledge)(struct chunk_store *s); /* NULL if the store has no disk */

@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/os/worker.h"
+#include "node/store/removed_mark.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -115,6 +116,17 @@ static int retry_scrub(struct chunk_store *base)
 static int retry_acknowledge(struct chunk_store *base)
 {
     return inner_call(base, chunk_store_acknowledge);
+}
+
+static int retry_set_removed(struct chunk_store *base, bool is_removed)
+{
+    struct retry_store *s = retry_of(base);
+    int r;
+
+    pthread_rwlock_rdlock(&s->lock);
+    r = s->inner != NULL ? chunk_store_set_removed(s->inner, is_removed) : -VS_EDOWN;
+    pthread_rwlock_unlock(&s->lock);
+    return r;
 }
 
 /* ---- closing and reopening ---- */
@@ -234,5 +246,6 @@ static const struct chunk_store_ops retry_ops = {
     .hurry = retry_hurry,
     .scrub = retry_scrub,
     .acknowledge = retry_acknowledge,
+    .set_removed = retry_set_removed,
     .stop = retry_stop,
 };

@@ -19,9 +19,9 @@ is_stored_as() {
     [ "$(vs_info "$1" '.. | .stored_as? // empty')" = "$2" ]
 }
 
-# is_settled: all chunks are complete, and repair has nothing left to do.
+# is_settled: all chunks are complete, and repair has nothing left to do. Conversions wait during a deletion hold.
 is_settled() {
-    status_is '[.chunks_lost, .chunks_degraded, .repair.chunks_due, .repair.chunks_to_recode] | add' 0
+    status_is '[.chunks_lost, .chunks_degraded, .repair.chunks_due, (select(.brake | not) | .repair.chunks_to_recode)] | add' 0
 }
 
 has_no_orphans() {
@@ -60,4 +60,16 @@ salvage_and_mount() {
 # tree_is NAME: the library equals the fingerprint in $WORK/NAME.
 tree_is() {
     fingerprint "$MNT" | diff "$WORK/$1" - || fail "the library differs from '$1'"
+}
+
+fragments_on() {
+    vs_status ".nodes[] | select(.id == \"$1\") | .fragments"
+}
+
+# names_hold COMMAND...: whatever its exit status, it reports the deletion hold with safe advice.
+names_hold() {
+    timeout "$PATIENCE_S" "$VSTACKFS" "$@" >"$WORK/said" 2>&1 </dev/null || :
+    finds "deletion hold.*no file is missing.*vstackfs gc.*vstackfs recover" <"$WORK/said" ||
+        fail "vstackfs $*: $(cat "$WORK/said")"
+    refute finds -- --yes <"$WORK/said"
 }

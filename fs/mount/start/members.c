@@ -98,8 +98,10 @@ static int create(void *host, const struct node_change *c, const struct ns_node 
         data_store_unformat(c->place, &fs->cluster);
         return r;
     }
-    if (i < fs->stores.count)
+    if (i < fs->stores.count) {
+        (void)node_admin_mark_store(&fs->stores, node->node, true); /* It has usually failed. */
         retry_store_retire(atomic_load(&fs->stores.entries[i].store));
+    }
     opened = data_disk_open(fs, node, c->place, &store, why);
     if (i == fs->stores.count)
         r = store_set_add(&fs->stores, node->node, node->name, c->place,
