@@ -12,6 +12,7 @@
 #include "meta/daemon/nodes.h"
 
 #include "common/base/disk_json.h"
+#include "meta/inventory/step.h"
 #include "meta/model/format.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -300,6 +301,8 @@ static void state_answer(struct meta_server *m, struct http_req *q)
     err = meta_nodes_put(m->nodes, &change, &row, why);
     if (err == -VS_ELOST) {
         http_reply_error(q, 409, "needed", "Not removed without \"give_up_files\":true: %s.", why);
+    } else if (err == -EBUSY && collect_is_braked(&(struct collect_env){ .meta = m->meta }) > 0) {
+        http_reply_error(q, 409, "busy", "Not removed: %s.", why);
     } else if (err == -EBUSY) {
         http_reply_error(q, 409, "busy",
                          "Node %s is %s, with %" PRIu64 " fragments; drain it and wait until it is "

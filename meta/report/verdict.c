@@ -1,6 +1,7 @@
 /* verdict: a list of rules, the most urgent first. The first one that applies gives the verdict.
  * Those about the metadata are in meta/report/verdict_meta.c. */
 #include "common/cluster/file.h"
+#include "meta/report/hold_advice.h"
 #include "meta/report/nodes_report.h"
 #include "meta/report/verdict_impl.h"
 #include <string.h>
@@ -217,10 +218,13 @@ static void rule_disk_failing(const struct verdict_facts *f, struct verdict *v)
         advise(v, "; to keep it, run `vstackfs node acknowledge %s`", failing.first);
         return;
     }
-    advise(v, fragments == 0 ? "it has been drained; run "
-              : f->repair.blocked > 0
-                  ? "no other node can take its data; add a node, and when it is empty, run "
-                  : "its data is being moved to other nodes; when it is empty, run ");
+    if (fragments == 0)
+        advise(v, "it has been drained; run ");
+    else if (f->repair.blocked > 0)
+        advise(v, "no other node can take its data; add a node, and when it is empty, run ");
+    else
+        advise(v, "its data is being %s to other nodes; when it is empty, run ",
+               f->repair.has_deletion_hold ? "copied" : "moved");
     advise_node_command(v, f, "remove", failing.first, "");
 }
 
@@ -313,6 +317,24 @@ static void rule_not_counted(const struct verdict_facts *f, struct verdict *v)
               "again later");
 }
 
+/* This is added to any cause: the hold keeps full nodes full and draining nodes from emptying, and
+ * lost files may only be unknown to old metadata. */
+static void add_deletion_hold(const struct verdict_facts *f, struct verdict *v)
+{
+    const struct repair_report *r = &f->repair;
+
+    if (!r->has_deletion_hold || v->state == VERDICT_DOWN)
+        return;
+    advise(v, "; a deletion hold is active, so no space is freed");
+    if (nodes_that(f, "draining").count > 0)
+        advise(v, ", drains cannot finish");
+    if (r->move_due + r->gather_due > 0)
+        advise(v, ", rebalancing waits");
+    if (r->recode_due > 0)
+        advise(v, ", conversion waits");
+    advise(v, ": " HOLD_ADVICE);
+}
+
 /* Advice for an installation that is "ok". */
 static void add_remark(const struct verdict_facts *f, struct verdict *v)
 {
@@ -331,6 +353,8 @@ static void add_remark(const struct verdict_facts *f, struct verdict *v)
         add_nodes(v, f, &draining, "draining");
         advise(v, ", but no other node can take the data: add a node, or cancel with ");
         advise_node_command(v, f, "use", draining.first, "");
+    } else if (r->has_deletion_hold) {
+        advise(v, "no fault was found");
     } else if (draining.count > 0) {
         add_nodes(v, f, &draining, "draining");
         advise(v, ": when it is empty, run ");
@@ -479,6 +503,7 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
         }
         verdict_add_maintenance(f, ret);
     }
+    add_deletion_hold(f, ret);
 }
 
 bool verdict_is_local_cluster(const struct cluster_json *file)

@@ -3,6 +3,7 @@
  * reckons it (fs/mount/report/space.h). */
 #include "fs/admin/commands/cli.h"
 #include "meta/model/redundancy.h"
+#include "meta/report/hold_advice.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -108,7 +109,7 @@ static void df_print(const struct vs_json *status, const struct vs_json *space, 
     if (cli_number(vs_json_get(status, "trash"), "held_files") > 0)
         cli_trash_print_state(vs_json_get(status, "trash"), "");
     if (vs_json_get_text(space, "brake") != NULL)
-        printf("deletion hold: %s; `vstackfs gc` shows what would be deleted\n",
+        printf("deletion hold: %s; no space is freed until it is released: " HOLD_ADVICE "\n",
                cli_text(space, "brake"));
     else if (removed > 0)
         printf("%llu chunk%s of deleted files %s awaiting garbage collection\n", removed,

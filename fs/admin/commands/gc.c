@@ -30,10 +30,28 @@ static void snapshot_await(const char *mount)
           stderr);
 }
 
+/* The orphans of old metadata are the newer videos, and nothing here can tell them from garbage. */
+static void gc_print_advice(bool has_hold, bool has_orphans, bool has_unreachable)
+{
+    if (!has_orphans && !has_unreachable)
+        puts("there is nothing else to delete");
+    if (has_orphans)
+        puts("vstackfs gc --yes deletes them permanently");
+    if (has_unreachable && (has_hold || has_orphans))
+        puts("unreachable nodes may hold more orphaned fragments; bring them back first");
+    if (has_hold)
+        puts("vstackfs gc --yes releases the hold; drains, rebalancing and conversion then resume");
+    if (has_hold || has_orphans)
+        puts("first check that no file is missing: if the metadata is old, the orphaned fragments "
+             "are your newer videos; in that case do not use --yes, but unmount and run vstackfs "
+             "recover");
+}
+
 static void gc_print(const struct vs_json *j, bool yes)
 {
     const char *brake = vs_json_get_text(j, "brake");
     unsigned long long would_go = 0;
+    bool has_unreachable = false;
     const struct vs_json *n = vs_json_first(vs_json_get(j, "nodes"));
 
     if (brake != NULL)
@@ -45,6 +63,7 @@ static void gc_print(const struct vs_json *j, bool yes)
         const char *why = vs_json_get_text(n, "why");
 
         would_go += cli_number(n, "would_go");
+        has_unreachable = has_unreachable || why != NULL;
         if (why != NULL)
             printf("  %-6s is unreachable: %s; it is cleaned up when it is back\n",
                    cli_text(n, "id"), why);
@@ -52,13 +71,12 @@ static void gc_print(const struct vs_json *j, bool yes)
             printf("  %-6s %llu of %llu fragments are orphaned (unknown to the metadata)\n",
                    cli_text(n, "id"), cli_number(n, "would_go"), cli_number(n, "fragments"));
     }
-    if (would_go == 0)
-        puts("there is nothing else to delete");
-    else if (yes)
+    if (!yes)
+        gc_print_advice(brake != NULL, would_go > 0, has_unreachable);
+    else if (would_go > 0)
         puts("they are being deleted now");
     else
-        puts("vstackfs gc --yes deletes them permanently; if files are missing, unmount and run "
-             "vstackfs salvage instead");
+        puts("there is nothing else to delete");
 }
 
 int cli_gc(struct cli_args *a)

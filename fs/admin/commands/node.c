@@ -165,6 +165,8 @@ static int node_change(const struct cli_args *a, const char *name, const char *p
         printf("%s %s\n", name,
                state == NS_NODE_IN ? "accepts new videos again"
                                    : "was removed; its directory may be deleted");
+    if (state == NS_NODE_DRAINING && !a->wait)
+        work_report_hold(a, "its data is only copied, and the drain cannot finish");
     return a->wait ? work_wait_node(a, path != NULL ? WORK_REPLACE : WORK_DRAIN, node.name) : 0;
 }
 

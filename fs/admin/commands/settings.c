@@ -138,7 +138,7 @@ static int set_scheme(const char *path, const char *form)
 int cli_redundancy_set(struct cli_args *a)
 {
     const char *path = a->rest[0], *form = a->rest[1];
-    char text[24];
+    char text[24], mount[CLI_PATH_BYTES];
     int err;
 
     if (!setting_of(path, text))
@@ -154,6 +154,8 @@ int cli_redundancy_set(struct cli_args *a)
     if (!a->json)
         puts("set; existing files are converted in the background; `vstackfs status` shows the "
              "progress");
+    if (!a->json && !a->wait && cli_mount_of(path, mount))
+        work_report_hold(&(struct cli_args){ .mount = mount }, "conversion waits");
     return a->wait ? work_wait_recode(a, path) : 0;
 }
 

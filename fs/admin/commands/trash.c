@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/decimal.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/commands/work_wait.h"
 #include "fs/admin/support/moment.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -196,6 +197,8 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
             printf("%llu file%s released\n", cli_number(j, "released"),
                    plural(cli_number(j, "released")));
         cli_trash_print_state(vs_json_get(j, "trash"), "");
+        if (q->verb == TRASH_EMPTY)
+            work_report_hold(&(struct cli_args){ .mount = mount }, "no space is freed");
     }
     fflush(stdout);
     return exit_code(j);

@@ -1,6 +1,7 @@
 /* work_wait: the polling loop of --wait, and its output. */
 #include "fs/admin/commands/work_wait.h"
 #include "common/base/clock.h"
+#include "meta/report/hold_advice.h"
 #include <stdio.h>
 #include <unistd.h>
 
@@ -54,9 +55,26 @@ static int work_wait(const struct cli_args *a, struct work *w)
         fputc('\n', stderr);
     if (state == WORK_COMPLETE)
         return 0;
-    cli_fail("the work is incomplete: %s; `vstackfs status` shows its state and what to do",
-             w->obstacle);
+    cli_fail("the work is incomplete: %s; %s", w->obstacle,
+             w->is_held ? HOLD_ADVICE : "`vstackfs status` shows its state and what to do");
     return CLI_DEGRADED;
+}
+
+void work_report_hold(const struct cli_args *a, const char *effect)
+{
+    CLI_AUTO_JSON struct vs_json *status = NULL;
+    struct cli_args source = *a;
+    char path[CLI_PATH_BYTES + sizeof("/.vstack/status")];
+
+    if (source.cluster != NULL) {
+        source.mount = NULL;
+    } else {
+        snprintf(path, sizeof(path), "%s/.vstack/status", source.mount);
+        if (access(path, R_OK) < 0) /* The command has succeeded, so this is no error. */
+            return;
+    }
+    if (cli_read_state(&source, &status) == 0 && work_view_has_hold(status))
+        printf("a deletion hold is active, so %s; " HOLD_ADVICE "\n", effect);
 }
 
 int work_wait_node(const struct cli_args *a, enum work_kind kind, const char *node)

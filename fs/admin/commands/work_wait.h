@@ -19,4 +19,7 @@ int work_wait_recode(const struct cli_args *a, const char *path);
 int work_wait_scrub(const struct cli_args *a, const struct vs_json *before,
                     const struct vs_json *asked);
 
+/* Print `effect` and the advice if the library has a deletion hold. */
+void work_report_hold(const struct cli_args *a, const char *effect);
+
 #endif

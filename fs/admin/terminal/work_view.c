@@ -38,6 +38,12 @@ static bool require_state(struct work *w, const struct vs_json *node, const char
 
 /* ---- repair and conversion ---- */
 
+bool work_view_has_hold(const struct vs_json *status)
+{
+    return vs_json_get(status, "brake") != NULL ||
+           vs_json_get(vs_json_get(status, "repair"), "deletion_hold") != NULL;
+}
+
 static void take_chunks(struct work *w, uint64_t done, uint64_t due, uint64_t left_s)
 {
     w->done = done;
@@ -68,13 +74,19 @@ static void take_repair(struct work *w, const struct repair_report *r)
 static bool drain_step(struct work *w, const struct vs_json *status, const struct repair_report *r)
 {
     const struct vs_json *node = find_node(status, w->node);
+    const bool is_read_only = strcmp(text_of(node, "state"), "readonly") == 0; /* hides a drain */
     uint64_t fragments;
 
     take_repair(w, r);
-    if (!require_state(w, node, "draining") || vs_json_get_u64(node, "fragments", &fragments) < 0)
+    if (!is_read_only && !require_state(w, node, "draining"))
+        return false;
+    if (vs_json_get_u64(node, "fragments", &fragments) < 0)
         return false;
     if (r->due == 0)
         SET_TEXT(w->detail, "%llu fragments on the node", (unsigned long long)fragments);
+    w->is_held = work_view_has_hold(status) && r->due == 0 && w->obstacle[0] == '\0';
+    if (w->is_held && !r->is_looking)
+        SET_TEXT(w->obstacle, "the deletion hold keeps the fragments on %.64s", w->node);
     return fragments == 0;
 }
 
@@ -93,7 +105,11 @@ static bool replace_step(struct work *w, const struct vs_json *status,
 static bool recode_step(struct work *w, const struct repair_report *r, uint64_t elapsed_ms)
 {
     take_chunks(w, r->recode_done, r->recode_due, r->recode_left_s);
-    if (r->is_recode_postponed) {
+    w->is_held = r->has_deletion_hold && r->recode_due > 0;
+    if (w->is_held) {
+        w->left_s = 0;
+        SET_TEXT(w->obstacle, "no file is converted during the deletion hold");
+    } else if (r->is_recode_postponed) {
         w->left_s = 0;
         SET_TEXT(w->obstacle, "the daily limit is used up; `vstackfs redundancy config "
                               "day_bytes=BYTES` raises it");
@@ -169,6 +185,7 @@ enum work_state work_step(struct work *w, const struct vs_json *status, uint64_t
     bool is_complete;
 
     w->obstacle[0] = '\0';
+    w->is_held = false;
     if (w->kind == WORK_DRAIN) {
         is_complete = drain_step(w, status, &r);
         mark -= past_number(find_node(status, w->node), "fragments") << 32;
@@ -185,6 +202,8 @@ enum work_state work_step(struct work *w, const struct vs_json *status, uint64_t
         SET_TEXT(w->detail, "complete");
         return WORK_COMPLETE;
     }
+    if (w->is_held && is_settled(&r, elapsed_ms))
+        return WORK_BLOCKED;
     if (w->kind != WORK_SCRUB && !r.is_known)
         SET_TEXT(w->obstacle, "the repair does not report its state");
     else if (w->kind != WORK_SCRUB && w->kind != WORK_DRAIN && r.settings_age_ms == 0)
@@ -246,6 +265,8 @@ void work_view_status(struct lines *l, const struct vs_json *status)
         has_drain = true;
         if (drain_step(&w, status, &r))
             lines_add(l, "  drain %s is complete: vstackfs node remove %s", w.node, w.node);
+        else if (w.is_held && w.obstacle[0] != '\0')
+            lines_add(l, "  drain %s is blocked: %s", w.node, w.obstacle);
         else
             add_line(l, "  ", "drain", w.node, &w);
     }

@@ -2,7 +2,8 @@
  *
  * Happy path: each status gives a line with a bar and the time left, until one proves that the work
  * is complete. Failure: work that has had an obstacle for WORK_OBSTACLE_S, or has made no progress
- * for a long time, is blocked. A report that lacks a number proves nothing.
+ * for a long time, is blocked. So is work that only waits for the release of a deletion hold. A
+ * report that lacks a number proves nothing.
  *
  * No I/O and no clock. Threads: none. */
 #ifndef VS_FS_ADMIN_TERMINAL_WORK_VIEW_H
@@ -31,6 +32,7 @@ struct work {
     uint64_t damaged, skipped;      /* WORK_SCRUB: fragments found, and disks not scrubbed */
     char detail[WORK_TEXT_BYTES];   /* what is left */
     char obstacle[WORK_TEXT_BYTES]; /* "": none */
+    bool is_held;                   /* the obstacle is a deletion hold */
     /* private from here; zeroed */
     uint64_t mark; /* changes with all progress */
     uint64_t moved_ms,
@@ -38,6 +40,9 @@ struct work {
     bool has_first;
     uint64_t first_done;
 };
+
+/* Say whether the status of a mount or a cluster reports a deletion hold. */
+bool work_view_has_hold(const struct vs_json *status);
 
 /* Take a status that was requested `elapsed_ms` after the command had taken effect. */
 enum work_state work_step(struct work *w, const struct vs_json *status, uint64_t elapsed_ms);

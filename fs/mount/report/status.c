@@ -180,6 +180,8 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->repair = metas_ask_repair(f->replicas, f->replica_count);
     if (fs->heal != NULL)
         heal_get_report(fs->heal, &f->repair);
+    if (f->metadata_answers) /* The repair's report may be older, or missing. */
+        f->repair.has_deletion_hold = vs_json_get(report, "brake") != NULL;
 }
 
 static bool is_metadata_full(const struct verdict_facts *f)

@@ -23,6 +23,21 @@ static void a_store_that_does_not_answer_is_told(void **state)
     assert_non_null(strstr(r->out, "vstackfs gc --yes deletes them permanently"));
 }
 
+static void yes_is_never_named_without_the_warning(void **state)
+{
+    struct cli_rig *r = *state;
+
+    cli_rig_answer(r, "{\"command\":\"gc\"}",
+                   "{\"ok\":true,\"brake\":\"restored\",\"waiting\":0,\"nodes\":["
+                   "{\"id\":\"n1\",\"fragments\":0,\"would_go\":0,\"why\":\"Host is down\"}]}");
+    assert_int_equal(RUN(r, "gc", r->mount), 0);
+    assert_non_null(strstr(r->out, "vstackfs gc --yes releases the hold"));
+    assert_non_null(strstr(r->out, "bring them back first"));
+    assert_non_null(strstr(r->out, "your newer videos"));
+    assert_non_null(strstr(r->out, "vstackfs recover"));
+    assert_null(strstr(r->out, "nothing else to delete"));
+}
+
 static void nothing_to_remove_is_said(void **state)
 {
     struct cli_rig *r = *state;
@@ -39,6 +54,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CLI_TEST(a_store_that_does_not_answer_is_told),
+        CLI_TEST(yes_is_never_named_without_the_warning),
         CLI_TEST(nothing_to_remove_is_said),
     };
 
