@@ -322,9 +322,12 @@ static void rule_not_counted(const struct verdict_facts *f, struct verdict *v)
 static void add_deletion_hold(const struct verdict_facts *f, struct verdict *v)
 {
     const struct repair_report *r = &f->repair;
+    const size_t len = strlen(v->advice);
 
     if (!r->has_deletion_hold || v->state == VERDICT_DOWN)
         return;
+    if (len > 0 && v->advice[len - 1] == '.') /* The reason of a node is a whole sentence. */
+        v->advice[len - 1] = '\0';
     advise(v, "; a deletion hold is active, so no space is freed");
     if (nodes_that(f, "draining").count > 0)
         advise(v, ", drains cannot finish");

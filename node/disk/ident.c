@@ -8,9 +8,12 @@
 
 #include "common/base/err.h"
 #include "node/disk/file.h"
+#include "node/disk/impl.h"
 #include "node/disk/store.h"
 
 #include <string.h>
+
+#define REMOVED_NAME "removed" /* Only its existence counts, so a power cut cannot damage it. */
 
 int sb_ident_write(struct vs_io *io, const struct sb_ident *id)
 {
@@ -261,5 +264,57 @@ int sb_ident_allow_crc64(struct vs_io *io)
             r = vs_file_fdatasync(f);
     }
     vs_file_close(f);
+    return r;
+}
+
+/* ---- the mark of a removed node ---- */
+
+int sb_ident_read_removed(struct sb_store *s)
+{
+    struct vs_file *f = NULL;
+    const int r = vs_io_open(s->io, REMOVED_NAME, VS_IO_READ, &f);
+
+    vs_file_close(f);
+    s->is_removed = r == 0 || r == -EACCES;
+    return r == -ENOMEM ? r : 0; /* No other error may keep the fragments from being read. */
+}
+
+static int create_mark(struct sb_store *s)
+{
+    struct vs_file *f = NULL;
+    struct vs_id cluster, node;
+    int r = sb_store_identify(s->io, &cluster, &node);
+
+    if (r < 0)
+        return r;
+    /* The directory may have been emptied, and given to the node that replaces this one. */
+    if (vs_id_cmp(&node, &s->config.node) != 0)
+        return -ESTALE;
+    r = vs_io_open(s->io, REMOVED_NAME, VS_IO_WRITE | VS_IO_CREATE, &f);
+    vs_file_close(f);
+    return r == -EEXIST ? 0 : r;
+}
+
+static int delete_mark(struct sb_store *s)
+{
+    const int r = vs_io_unlink(s->io, REMOVED_NAME);
+
+    return r == -ENOENT ? 0 : r;
+}
+
+int sb_ident_set_removed(struct chunk_store *base, bool is_removed)
+{
+    struct sb_store *s = sb_store_of(base);
+    int r;
+
+    if (s->is_removed == is_removed)
+        return 0;
+    if (sb_store_is_down(s))
+        return -VS_EDOWN;
+    r = is_removed ? create_mark(s) : delete_mark(s);
+    if (r == 0)
+        r = vs_io_sync_dir(s->io);
+    if (r == 0)
+        s->is_removed = is_removed;
     return r;
 }

@@ -1,12 +1,18 @@
 /* ident: the file store.id, which names the cluster and the node that a store directory belongs to.
  *
  * The file holds two copies, and every superblock header and checkpoint also names cluster and
- * node: a store can be identified as long as one of them is intact. */
+ * node: a store can be identified as long as one of them is intact.
+ *
+ * The empty file `removed` marks a node that has left that cluster (node/store/removed_mark.h).
+ * Older versions ignore it. */
 #ifndef VS_NODE_DISK_IDENT_H
 #define VS_NODE_DISK_IDENT_H
 
 #include "common/os/file_io.h"
 #include "node/disk/format.h"
+
+struct chunk_store;
+struct sb_store;
 
 /* Replace store.id by a new file and sync it. */
 int sb_ident_write(struct vs_io *io, const struct sb_ident *id);
@@ -23,5 +29,10 @@ int sb_ident_repair(struct vs_io *io, const struct sb_ident *id, unsigned *bad);
 /* Make older versions refuse the store. This must succeed before the first record with a CRC-64 is
  * written, and must not run beside sb_ident_repair(). */
 int sb_ident_allow_crc64(struct vs_io *io);
+
+/* Set s->is_removed when the store opens. The only error is -ENOMEM. */
+int sb_ident_read_removed(struct sb_store *s);
+/* See chunk_store_set_removed(). */
+int sb_ident_set_removed(struct chunk_store *base, bool is_removed);
 
 #endif

@@ -56,7 +56,7 @@ struct sb_store {
     struct vs_io *io;
     struct vs_exec *exec, *read_exec; /* A disk that blocks writes may still be readable. */
     struct vs_file *ident;   /* file store.id; its link count is 0 when the directory was deleted */
-    _Atomic bool is_removed; /* see node/disk/removed_file.h */
+    _Atomic bool is_removed; /* see node/disk/ident.h */
     bool is_immutable;       /* opened on a read-only file system; `ident` may be NULL */
     bool threads;            /* whether the commit thread runs */
     pthread_t committer;

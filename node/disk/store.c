@@ -14,7 +14,6 @@
 #include "node/disk/checkpoint.h"
 #include "node/disk/faults.h"
 #include "node/disk/ident.h"
-#include "node/disk/removed_file.h"
 #include "node/disk/replay.h"
 #include "node/store/removed_mark.h"
 
@@ -541,7 +540,7 @@ int sb_store_open(struct chunk_store **ret, const struct sb_store_config *config
     if (r == 0)
         r = store_identify(s);
     if (r == 0)
-        r = sb_removed_file_read(s);
+        r = sb_ident_read_removed(s);
     if (r == 0 && !s->is_immutable)
         r = sb_faults_open(s);
     if (r == 0)
@@ -574,6 +573,6 @@ static const struct chunk_store_ops sb_store_ops = {
     .health_wait = sb_store_health_wait,
     .scrub = sb_scrubber_request,
     .acknowledge = sb_history_acknowledge,
-    .set_removed = sb_removed_file_set,
+    .set_removed = sb_ident_set_removed,
     .stop = sb_store_stop,
 };

@@ -42,9 +42,10 @@ static void gc_print_advice(bool has_hold, bool has_orphans, bool has_unreachabl
     if (has_hold)
         puts("vstackfs gc --yes releases the hold; drains, rebalancing and conversion then resume");
     if (has_hold || has_orphans)
-        puts("first check that no file is missing: if the metadata is old, the orphaned fragments "
-             "are your newer videos; in that case do not use --yes, but unmount and run vstackfs "
-             "recover");
+        puts(
+            "first check that no file is missing: if the metadata is old, the orphaned fragments "
+            "may be your newer videos; in that case do not use --yes, but unmount and run vstackfs "
+            "recover");
 }
 
 static void gc_print(const struct vs_json *j, bool yes)
