@@ -5,6 +5,7 @@
 #include "meta/inventory/step.h"
 #include "tests/support/collect_rig.h"
 #include "tests/support/store_mem.h"
+#include "tests/support/store_sync.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -99,6 +100,12 @@ static bool has_hold(struct fixture *f)
     return collect_is_braked(&(struct collect_env){ .meta = f->rig->meta }) == 1;
 }
 
+/* collect_delete() would stop at the deletion hold, before the gate. */
+static int delete_fragment(struct chunk_store *store, const struct frag_key *key)
+{
+    return sync_del(&(struct sync_store){ .s = store }, key);
+}
+
 static void current_metadata_passes_without_a_hold(void **state)
 {
     struct fixture *f = *state;
@@ -107,7 +114,7 @@ static void current_metadata_passes_without_a_hold(void **state)
     assert_int_equal(fence_begin(f), ID_FENCE_OPEN);
     assert_int_equal(state_of(f).mode, FENCE_ARMED);
     assert_false(has_hold(f));
-    assert_int_equal(collect_delete(f->rig->stores[0], &(struct frag_key){ f->chunk, 0, 1 }, 1), 0);
+    assert_int_equal(delete_fragment(f->rig->stores[0], &(struct frag_key){ f->chunk, 0, 1 }), 0);
     assert_false(crig_has_frag(f->rig, 1, &f->chunk, 0, 1));
 }
 
@@ -121,7 +128,7 @@ static void one_node_that_is_ahead_closes_all_gates(void **state)
     assert_string_equal(id_fence_rejected_by(f->fence), "n3");
     assert_true(has_hold(f));
     assert_int_equal(reserve_id(f), -EROFS);
-    assert_int_equal(collect_delete(f->rig->stores[0], &(struct frag_key){ f->chunk, 0, 1 }, 1),
+    assert_int_equal(delete_fragment(f->rig->stores[0], &(struct frag_key){ f->chunk, 0, 1 }),
                      -EROFS);
     assert_true(crig_has_frag(f->rig, 1, &f->chunk, 0, 1));
 }
@@ -151,9 +158,9 @@ static void a_node_that_returns_is_checked_before_its_first_delete(void **state)
     newer = put_foreign_id(f, 3, 0);
     store_mem_set_down(f->rig->stores[2], true);
     assert_int_equal(fence_begin(f), ID_FENCE_OPEN);
-    assert_int_equal(collect_delete(f->rig->stores[2], &newer, 1), -VS_EDOWN);
+    assert_int_equal(delete_fragment(f->rig->stores[2], &newer), -VS_EDOWN);
     store_mem_set_down(f->rig->stores[2], false);
-    assert_int_equal(collect_delete(f->rig->stores[2], &newer, 1), -EROFS);
+    assert_int_equal(delete_fragment(f->rig->stores[2], &newer), -EROFS);
     assert_true(crig_has_frag(f->rig, 3, &newer.chunk, 0, 1));
     assert_int_equal(state_of(f).mode, FENCE_REJECTED);
 }
@@ -199,7 +206,7 @@ static void ids_of_a_drill_with_version_1_0_cause_one_hold_and_one_raise(void **
     assert_int_equal(fence_begin(f), ID_FENCE_DEFERRED);
     assert_true(has_hold(f));
     assert_false(id_fence_allows_repair(f->fence));
-    assert_int_equal(collect_delete(f->rig->stores[1], &drill, 1), -EROFS);
+    assert_int_equal(delete_fragment(f->rig->stores[1], &drill), -EROFS);
     assert_int_equal(collect_brake(&(struct collect_env){ .meta = f->rig->meta }, ""), 0);
     assert_int_equal(id_fence_status(f->fence), ID_FENCE_OPEN);
     assert_true(state_of(f).next_seq > vs_id_seq(&drill.chunk) + FENCE_BLOCK);
