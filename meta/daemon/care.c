@@ -107,18 +107,19 @@ static struct leader_work *leader_work_begin(struct meta_care *c)
                                                    .exec = w->ops,
                                                    .open = open_node,
                                                    .arg = w };
-        const struct heal_config heal = { .meta = c->config.meta,
-                                          .stores = &w->stores,
-                                          .compute = w->http_exec,
-                                          .clock = &vs_clock_system,
-                                          .is_expected_back = is_expected_back,
-                                          .change_node = change_node,
-                                          .arg = c,
-                                          .counts_tolerance = true,
-                                          .repair_after_ns = c->config.repair_after_ns };
+        struct heal_config heal = { .meta = c->config.meta,
+                                    .stores = &w->stores,
+                                    .compute = w->http_exec,
+                                    .clock = &vs_clock_system,
+                                    .is_expected_back = is_expected_back,
+                                    .change_node = change_node,
+                                    .arg = c,
+                                    .counts_tolerance = true,
+                                    .repair_after_ns = c->config.repair_after_ns };
         const struct id_fence_config fence = { .meta = c->config.meta, .stores = &w->stores };
 
         r = id_fence_start(&w->fence, &fence);
+        heal.fence = w->fence;
         if (r == 0)
             r = node_follow_start(&w->follow, &follow);
         if (r == 0)
@@ -177,8 +178,13 @@ void meta_care_report(struct meta_care *c, struct repair_report *ret)
     if (c == NULL)
         return;
     VS_LOCK_SCOPE(&c->lock);
-    if (c->work != NULL)
-        heal_get_report(c->work->heal, ret);
+    if (c->work == NULL)
+        return;
+    heal_get_report(c->work->heal, ret);
+    ret->fence = id_fence_of_repair(c->work->fence);
+    /* Every new leader waits for a moment. Nodes that stay away are reported as down. */
+    if (ret->fence == REPAIR_FENCE_WAITING)
+        ret->fence = REPAIR_FENCE_NONE;
 }
 
 void meta_care_stop(struct meta_care *c)

@@ -16,13 +16,17 @@ enum id_fence_status id_fence_status(struct id_fence *f)
     return f->status;
 }
 
-bool id_fence_allows_repair(struct id_fence *f)
+enum repair_fence id_fence_of_repair(struct id_fence *f)
 {
     const enum id_fence_status status = id_fence_status(f);
 
-    if (status == ID_FENCE_DEFERRED)
-        return !f->is_behind;
-    return status == ID_FENCE_OPEN;
+    if (status == ID_FENCE_WAITING)
+        return REPAIR_FENCE_WAITING;
+    if (status == ID_FENCE_REJECTED)
+        return REPAIR_FENCE_REJECTED;
+    if (status == ID_FENCE_DEFERRED && f->is_behind)
+        return REPAIR_FENCE_BEHIND;
+    return REPAIR_FENCE_NONE;
 }
 
 const char *id_fence_rejected_by(struct id_fence *f)

@@ -16,6 +16,7 @@
 
 #include "meta/client/client.h"
 #include "meta/model/fence_state.h"
+#include "meta/report/repair_report.h"
 #include "node/store/store_set.h"
 
 enum id_fence_status {
@@ -57,8 +58,14 @@ static inline bool id_fence_is_open(struct id_fence *f)
     return id_fence_status(f) == ID_FENCE_OPEN;
 }
 
-/* Return whether repair may add fragments. */
-bool id_fence_allows_repair(struct id_fence *f);
+/* Return why repair may not add fragments, or REPAIR_FENCE_NONE. */
+enum repair_fence id_fence_of_repair(struct id_fence *f);
+
+static inline bool id_fence_allows_repair(struct id_fence *f)
+{
+    return id_fence_of_repair(f) == REPAIR_FENCE_NONE;
+}
+
 /* Return the name of the node that is ahead, for ID_FENCE_REJECTED; otherwise "". */
 const char *id_fence_rejected_by(struct id_fence *f);
 

@@ -6,6 +6,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/memory_size.h"
+#include "meta/fence/id_fence.h"
 #include "meta/inventory/step.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/repair/heal_impl.h"
@@ -182,6 +183,16 @@ static void deletion_hold_update(struct heal *h)
     h->is_changed = true;
 }
 
+/* Repairs that the fence has refused are planned again when it opens. */
+static void fence_update(struct heal *h)
+{
+    const enum repair_fence fence = id_fence_of_repair(h->config.fence);
+
+    if (fence == REPAIR_FENCE_NONE && h->fence != REPAIR_FENCE_NONE && h->failed.count > 0)
+        h->is_changed = true;
+    h->fence = fence;
+}
+
 static bool has_repair_work(const struct heal *h)
 {
     return !h->is_restored || h->is_changed || h->is_due || h->pass.phase != HEAL_IDLE ||
@@ -318,6 +329,7 @@ static int64_t heal_step(struct heal *h)
 
     heal_forms_look(&h->forms);
     deletion_hold_update(h);
+    fence_update(h);
     if (!h->is_restored)
         state_restore(h);
     (void)stores_look(h, now_ns);

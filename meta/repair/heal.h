@@ -38,10 +38,12 @@
 
 struct census_keeper;
 struct heal;
+struct id_fence;
 
 struct heal_config {
     struct meta_client *meta;
     struct store_set *stores;
+    struct id_fence *fence; /* of `stores`; may be NULL */
     /* that of a mount, which must outlive the repair; NULL: the repair has its own */
     struct census_keeper *census;
     struct vs_exec *compute; /* runs the computations for reads of chunks */

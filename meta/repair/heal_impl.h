@@ -14,6 +14,7 @@
 
 struct heal {
     struct heal_config config;
+    enum repair_fence fence; /* at the last step */
     struct chunk_fetch_env fetch;
     struct place_cache places;
     struct buf_pool mem;

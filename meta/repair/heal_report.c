@@ -86,6 +86,7 @@ void heal_report_update(struct heal *h)
     if (node_set_is_empty(&h->now.damaged))
         h->corrupt_taken = corrupt;
     r->is_known = true;
+    r->fence = h->fence;
     r->has_deletion_hold = h->now.has_deletion_hold;
     r->is_looking = (h->is_changed && h->now.count > 0) || (due == 0 && has_more);
     r->is_auditing = is_auditing(h);

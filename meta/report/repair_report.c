@@ -4,6 +4,18 @@
 #include <stdio.h>
 #include <string.h>
 
+static const char *const fence_names[] = { [REPAIR_FENCE_WAITING] = "waiting",
+                                           [REPAIR_FENCE_BEHIND] = "behind",
+                                           [REPAIR_FENCE_REJECTED] = "rejected" };
+
+static enum repair_fence fence_of_name(const char *name)
+{
+    for (unsigned i = REPAIR_FENCE_WAITING; name != NULL && i <= REPAIR_FENCE_REJECTED; i++)
+        if (strcmp(name, fence_names[i]) == 0)
+            return (enum repair_fence)i;
+    return REPAIR_FENCE_NONE;
+}
+
 struct vs_json *repair_report_json(const struct repair_report *r)
 {
     struct vs_json *j = vs_json_object();
@@ -50,6 +62,8 @@ struct vs_json *repair_report_json(const struct repair_report *r)
         vs_json_set_bool(j, "recode_postponed", true);
     if (r->has_deletion_hold)
         vs_json_set_bool(j, "deletion_hold", true);
+    if (r->fence != REPAIR_FENCE_NONE)
+        vs_json_set_text(j, "fence", fence_names[r->fence]);
     if (r->settings_age_ms > 0)
         vs_json_set_u64(j, "settings_age_ms", r->settings_age_ms);
     return j;
@@ -96,6 +110,7 @@ struct repair_report repair_report_read(const struct vs_json *j)
     (void)vs_json_get_u64(j, "recode_seconds_left", &r.recode_left_s);
     (void)vs_json_get_bool(j, "recode_postponed", &r.is_recode_postponed);
     (void)vs_json_get_bool(j, "deletion_hold", &r.has_deletion_hold);
+    r.fence = fence_of_name(vs_json_get_text(j, "fence"));
     (void)vs_json_get_u64(j, "settings_age_ms", &r.settings_age_ms);
     return r;
 }
@@ -156,7 +171,15 @@ static void append_plan(char *text, const struct repair_report *r)
 
 const char *repair_report_outlook(const struct repair_report *r, char text[REPAIR_OUTLOOK_BYTES])
 {
+    const bool has_work = r->due + r->planned + r->failed + r->blocked > 0;
+
     text[0] = '\0';
+    if (has_work && r->fence == REPAIR_FENCE_BEHIND)
+        append(text, "repair waits for the first change to the recovered library");
+    else if (has_work && r->fence != REPAIR_FENCE_NONE)
+        append(text, "repair waits until the metadata is known to be current");
+    if (r->fence != REPAIR_FENCE_NONE)
+        return text;
     if (r->due > 0)
         append_progress(text, r);
     else if (r->planned > 0)

@@ -9,6 +9,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Why the fence (meta/fence/id_fence.h) keeps the repair from writing. */
+enum repair_fence {
+    REPAIR_FENCE_NONE,
+    REPAIR_FENCE_WAITING,  /* no node that is up has the snapshot of the metadata */
+    REPAIR_FENCE_BEHIND,   /* unchanged, recovered metadata lacks some data of the nodes */
+    REPAIR_FENCE_REJECTED, /* the metadata is older than a node */
+};
+
 struct repair_report {
     /* false if the repairer could not be asked; the other fields are 0 then */
     bool is_known;
@@ -45,7 +53,8 @@ struct repair_report {
     uint64_t recode_done, recode_left_s;
     uint64_t recode_stuck_files; /* Their conversion has failed, or no store can take it. */
     bool is_recode_postponed;    /* The daily budget is used up. */
-    bool has_deletion_hold;      /* Repair only adds; moves and conversions wait. */
+    enum repair_fence fence;
+    bool has_deletion_hold; /* Repair only adds; moves and conversions wait. */
     /* The report covers all settings that were made more than so long ago; 0 when unknown. */
     uint64_t settings_age_ms;
     struct tolerance tolerates; /* of the chunks; only a metadata replica counts it */
@@ -59,7 +68,8 @@ struct repair_report {
  * "seconds_left":..,"chunks_planned":..,"planned_bytes":..,"seconds_to_start":..,
  * "chunks_blocked":..,"chunks_failed":..,"outlook":"..","tolerates":{..},"counting":true,
  * "chunks_done":..,"recode_done":..,"recode_seconds_left":..,"recode_stuck_files":..,
- * "recode_postponed":true,"settings_age_ms":..,"deletion_hold":true} */
+ * "recode_postponed":true,"settings_age_ms":..,"deletion_hold":true,
+ * "fence":"waiting"|"behind"|"rejected"} */
 struct vs_json *repair_report_json(const struct repair_report *r);
 /* Read a report. Missing members are 0; if `j` is NULL, `is_known` is false. */
 struct repair_report repair_report_read(const struct vs_json *j);

@@ -469,6 +469,7 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
     static verdict_rule_fn *const rules[] = {
         verdict_rule_mount_silent,
         verdict_rule_metadata_down,
+        verdict_rule_metadata_old,
         rule_lost,
         verdict_rule_metadata_disk,
         verdict_rule_metadata_full,
@@ -493,6 +494,7 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
         rules[i](f, ret);
     if (ret->state != VERDICT_OK)
         verdict_add_maintenance(f, ret);
+    verdict_add_unconfirmed_metadata(f, ret);
     add_trash_hold(f, ret);
     add_certificates(f, ret);
     add_overdue_mirrors(f, ret);

@@ -14,6 +14,7 @@
 #include "node/disk/ident.h"
 #include "node/disk/impl.h"
 #include "node/store/frag_digest.h"
+#include "node/store/store_request.h"
 
 #include <inttypes.h>
 #include <string.h>

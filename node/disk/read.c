@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "node/disk/impl.h"
 #include "node/disk/page_cache.h"
+#include "node/store/store_request.h"
 
 #include <string.h>
 #include <sys/uio.h>

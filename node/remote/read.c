@@ -13,6 +13,7 @@
 #include "common/base/decimal.h"
 #include "common/base/err.h"
 #include "node/store/frag_digest.h"
+#include "node/store/store_request.h"
 
 #include <inttypes.h>
 #include <stdio.h>

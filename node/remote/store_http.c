@@ -15,6 +15,7 @@
 #include "common/os/min_timeout.h"
 #include "common/os/thread.h"
 #include "node/store/frag_digest.h"
+#include "node/store/store_request.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -9,6 +9,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "node/store/store_request.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,6 +7,7 @@
 #include "node/s3/impl.h"
 
 #include "common/base/err.h"
+#include "node/store/store_request.h"
 
 #include <inttypes.h>
 #include <stdio.h>

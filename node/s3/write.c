@@ -12,6 +12,7 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "node/store/frag_digest.h"
+#include "node/store/store_request.h"
 
 #include <stdio.h>
 #include <stdlib.h>

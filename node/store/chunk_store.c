@@ -12,6 +12,7 @@
 #include "common/base/assert.h"
 #include "common/base/crc.h"
 #include "common/base/err.h"
+#include "node/store/store_request.h"
 
 #include <string.h>
 

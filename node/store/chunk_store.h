@@ -187,15 +187,6 @@ int chunk_store_scrub(struct chunk_store *s);
 int chunk_store_acknowledge(struct chunk_store *s);
 void chunk_store_stop(struct chunk_store *s); /* NULL is allowed. */
 
-/* For implementations: check the parts of a request that need no data. Returns 0 or -EINVAL. */
-int store_put_check(const struct store_put *p);
-int store_get_check(const struct store_get *g);
-/* For implementations: whether a list has a fragment that is known to be damaged, or is not. */
-bool store_list_wants(const struct store_list *l, bool is_damaged);
-/* For implementations: return how many bytes to read from a payload of `payload_bytes`; 0 for a
- * range beyond its end. -EINVAL: the range ends inside a block. */
-int64_t store_get_bytes(const struct store_get *g, uint32_t payload_bytes);
-
 /* Check a finished get, on the reader's side: the CRC table by `table_crc` of the chunk's register,
  * the length by `payload_bytes`, which follows from the length of the chunk, and each received
  * block by the table. Only if the result is 0 may the bytes be used. -VS_ECORRUPT. */

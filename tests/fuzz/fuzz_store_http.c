@@ -11,6 +11,7 @@
 #include "common/base/err.h"
 #include "common/http/answer.h"
 #include "node/remote/store_http.h"
+#include "node/store/store_request.h"
 #include "tests/support/exec_serial.h"
 
 #include <stdlib.h>

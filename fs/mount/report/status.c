@@ -6,6 +6,7 @@
 #include "fs/mount/report/evidence.h"
 #include "fs/mount/report/schemes.h"
 #include "fs/mount/start/cluster.h"
+#include "meta/fence/id_fence.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/report/nodes_report.h"
 #include "node/s3/place.h"
@@ -182,6 +183,8 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
         heal_get_report(fs->heal, &f->repair);
     if (f->metadata_answers) /* The repair's report may be older, or missing. */
         f->repair.has_deletion_hold = vs_json_get(report, "brake") != NULL;
+    if (f->repair.fence != REPAIR_FENCE_REJECTED) /* The leader may know that first. */
+        f->repair.fence = id_fence_of_repair(fs->fence);
 }
 
 static bool is_metadata_full(const struct verdict_facts *f)

@@ -144,6 +144,7 @@ static int vsfs_start_heal(struct vsfs *fs)
 {
     const struct heal_config config = { .meta = fs->meta,
                                         .stores = &fs->stores,
+                                        .fence = fs->fence,
                                         .census = fs->census,
                                         .compute = fs->exec,
                                         .clock = &vs_clock_system,
