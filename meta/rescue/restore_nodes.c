@@ -3,16 +3,13 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "meta/names/read.h"
+#include "meta/rescue/node_search.h"
 #include "meta/rescue/wake.h"
-#include "node/disk/store.h"
-#include "node/s3/s3_store.h"
-#include <dirent.h>
+#include "node/s3/place.h"
 #include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-
-#define SIBLING_LEVELS 2
 
 struct search {
     struct kv *ns;
@@ -22,21 +19,10 @@ struct search {
     unsigned count, changed;
 };
 
-/* Say whether `path` holds a node of this library. */
-static bool identify(const struct search *s, const char *path, struct vs_id *ret_uuid)
+static bool is_usable(const struct search *s, const struct found_node *found)
 {
-    char why[VS_WHY_BYTES];
-    struct vs_id cluster;
-    struct vs_io *io;
-    int r;
-
-    if (s3_place_is(path)) {
-        r = s3_store_identify(path, &cluster, ret_uuid, why);
-    } else if ((r = vs_io_posix_new(&io, path)) == 0) {
-        r = sb_store_identify(io, &cluster, ret_uuid);
-        vs_io_free(io);
-    }
-    return r == 0 && vs_id_cmp(&cluster, &s->cluster) == 0;
+    return found->status == 0 && vs_id_cmp(&found->cluster, &s->cluster) == 0 &&
+           strlen(found->path) < sizeof(s->nodes[0].path);
 }
 
 static struct ns_node *node_with(struct search *s, const struct vs_id *uuid)
@@ -102,74 +88,66 @@ static void wake_disks(const struct search *s, const struct meta_restore_config 
 
 static int replaced_find(struct search *s, struct ns_node *node)
 {
-    char path[PATH_MAX];
-    struct vs_id uuid;
+    char path[PATH_MAX], why[VS_WHY_BYTES];
+    struct vs_id cluster, uuid;
 
-    if (!directory_of(s, node, path) || !identify(s, path, &uuid) || node_with(s, &uuid) != NULL)
+    if (!directory_of(s, node, path) || node_identify(path, &cluster, &uuid, why) < 0)
+        return 0;
+    if (vs_id_cmp(&cluster, &s->cluster) != 0 || node_with(s, &uuid) != NULL)
         return 0;
     node->uuid = uuid;
     node->state = NS_NODE_IN;
     return node_write(s, node);
 }
 
-/* Try the paths `parent`/NAME`rest` for all names. */
-static int siblings_try(struct search *s, const char *parent, const char *rest)
-{
-    struct dirent **names;
-    const int count = scandir(parent[0] != '\0' ? parent : "/", &names, NULL, versionsort);
-    int r = 0;
-
-    for (int i = 0; i < count; i++) {
-        char path[sizeof(s->nodes[0].path)];
-        struct vs_id uuid;
-
-        if (r == 0 && names[i]->d_name[0] != '.' &&
-            snprintf(path, sizeof(path), "%s/%s%s", parent, names[i]->d_name, rest) <
-                (int)sizeof(path) &&
-            identify(s, path, &uuid) && node_with(s, &uuid) == NULL)
-            r = node_add(s, &uuid, path);
-        free(names[i]);
-    }
-    if (count >= 0)
-        free(names);
-    return r;
-}
-
 static int siblings_find(struct search *s, const struct ns_node *node)
 {
-    char path[PATH_MAX], parent[PATH_MAX];
-    int r = 0;
+    struct node_search found = { .count = 0 };
+    char path[PATH_MAX];
+    int r = directory_of(s, node, path) ? node_search_siblings(&found, path) : 0;
 
-    if (!directory_of(s, node, path))
+    for (size_t i = 0; r >= 0 && i < found.count; i++)
+        if (is_usable(s, &found.nodes[i]) && node_with(s, &found.nodes[i].uuid) == NULL)
+            r = node_add(s, &found.nodes[i].uuid, found.nodes[i].path);
+    node_search_close(&found);
+    return r < 0 ? r : 0;
+}
+
+static int node_use(struct search *s, const struct found_node *found)
+{
+    struct ns_node *node = node_with(s, &found->uuid);
+    char recorded[PATH_MAX];
+
+    if (node == NULL)
+        return node_add(s, &found->uuid, found->path);
+    if (node->state == NS_NODE_GONE || strcmp(node->path, found->path) == 0)
         return 0;
-    memcpy(parent, path, sizeof(parent));
-    for (unsigned level = 0; r == 0 && level < SIBLING_LEVELS && parent[0] != '\0'; level++) {
-        const char *rest = path + strlen(parent);
-
-        *strrchr(parent, '/') = '\0';
-        r = siblings_try(s, parent, rest);
-    }
-    return r;
+    if (directory_of(s, node, recorded) && strcmp(recorded, found->path) == 0)
+        return 0; /* A relative path lets the data directory move. */
+    snprintf(node->path, sizeof(node->path), "%s", found->path);
+    return node_write(s, node);
 }
 
 static int given_use(struct search *s, const char *given, char *why)
 {
     VS_AUTO_FREE char *path = s3_place_is(given) ? strdup(given) : realpath(given, NULL);
-    struct ns_node *node;
-    struct vs_id uuid;
+    struct node_search found = { .count = 0 };
+    int r = path != NULL ? node_search_path(&found, path) : 0;
+    bool has_node = false;
 
-    if (path == NULL || strlen(path) >= sizeof(node->path) || !identify(s, path, &uuid))
+    for (size_t i = 0; r >= 0 && i < found.count; i++) {
+        if (!is_usable(s, &found.nodes[i]))
+            continue;
+        has_node = true;
+        r = node_use(s, &found.nodes[i]);
+    }
+    node_search_close(&found);
+    if (r >= 0 && !has_node)
         return vs_explain(-ENOENT, why,
                           "%.500s holds no node of this library, or its path is too long; nothing "
                           "was created: is its disk mounted?",
                           given);
-    node = node_with(s, &uuid);
-    if (node == NULL)
-        return node_add(s, &uuid, path);
-    if (node->state == NS_NODE_GONE || strcmp(node->path, path) == 0)
-        return 0;
-    snprintf(node->path, sizeof(node->path), "%s", path);
-    return node_write(s, node);
+    return r < 0 ? r : 0;
 }
 
 int restore_nodes_find(struct kv *ns, const struct meta_restore_config *config,
