@@ -1,5 +1,6 @@
 /* salvage: runs the steps of a salvage, and reports its results. */
 #include "meta/rescue/salvage.h"
+#include "common/base/clock.h"
 #include "common/base/err.h"
 #include "meta/rescue/salvage_impl.h"
 #include <stdarg.h>
@@ -21,6 +22,16 @@ void salvage_say(struct salvage *s, enum salvage_word word, const char *fmt, ...
     va_end(ap);
     if (s->config->say != NULL)
         s->config->say(s->config->arg, word, text);
+}
+
+void salvage_progress(struct salvage *s, const char *phase, uint64_t done, uint64_t total)
+{
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+
+    if (s->config->progress == NULL || now_ns < s->progress_ns)
+        return;
+    s->progress_ns = now_ns + SALVAGE_PROGRESS_MS * VS_NS_PER_MS;
+    s->config->progress(s->config->arg, &(struct salvage_progress){ phase, done, total });
 }
 
 int salvage_fail(struct salvage *s, int r, const char *fmt, ...)

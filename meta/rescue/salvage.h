@@ -33,6 +33,19 @@ enum salvage_word {
 /* Takes a sentence for users. */
 typedef void salvage_say_fn(void *arg, enum salvage_word word, const char *text);
 
+struct salvage_progress {
+    const char *phase;    /* for users, such as "scanning the nodes"; a string constant */
+    uint64_t done, total; /* in a unit that depends on the phase; `total` is 0 if unknown */
+};
+
+/* The source of the namespace, to which the log and the newer commits on the nodes are added. */
+enum salvage_base {
+    SALVAGE_BASE_NONE,     /* an empty namespace */
+    SALVAGE_BASE_SNAPSHOT, /* a metadata snapshot on the nodes */
+    SALVAGE_BASE_BACKUP,   /* config->base_backup */
+    SALVAGE_BASE_META,     /* config->base_meta */
+};
+
 struct salvage_config {
     const char *const *dirs; /* directories of stores, or data directories of mounts */
     unsigned dir_count;
@@ -41,14 +54,20 @@ struct salvage_config {
     uint16_t id;
     bool dry_run;                  /* whether `into` is removed again after the report */
     struct key_source *key_source; /* where the secret of an encrypted store comes from */
+    /* A backup file and an old metadata directory; each may be NULL, and neither is changed. If the
+     * nodes have no complete snapshot, the newer one that can be read takes its place. */
+    const char *base_backup, *base_meta;
     salvage_say_fn *say;
-    void *arg;
+    /* May be NULL. Called by the thread of salvage_run(), at most four times per second. */
+    void (*progress)(void *arg, const struct salvage_progress *p);
+    void *arg; /* of `say` and `progress` */
 };
 
 struct salvage_result {
     unsigned stores;
     uint64_t fragments, damaged; /* records that were found, and damaged ones */
-    bool has_copy;
+    enum salvage_base base;
+    bool has_copy; /* `base` is not SALVAGE_BASE_NONE; the next two fields describe it */
     uint64_t copy_slot;
     int64_t copy_ns;       /* time of the copy in nanoseconds since 1970 */
     uint64_t tail_records; /* records of later journal entries that were applied */

@@ -46,6 +46,7 @@ static int base_feed(struct base_reading *b, const struct mf_head *head)
     for (size_t i = 0; r == 0 && i < count; i++) {
         if (vs_id_is_zero(&chunks[i].id))
             return -VS_ECORRUPT;
+        salvage_progress(b->s, "reading the metadata snapshot", i, count);
         r = salvage_chunk_read(b->s, &chunks[i], bytes);
         if (r == 0)
             r = dump_in_feed(&b->in, bytes, (size_t)chunks[i].bytes, base_pair, b);
@@ -126,6 +127,7 @@ int salvage_base_load(struct salvage *s)
             return r;
         if (r == 0) {
             s->result->has_copy = true;
+            s->result->base = SALVAGE_BASE_SNAPSHOT;
             return base_read(s, about, s->rebuild.ns);
         }
         salvage_say(s, SALVAGE_LOST,

@@ -362,6 +362,7 @@ int salvage_files_merge(struct salvage *s, bool takes_strays)
     for (size_t i = 0; r >= 0 && i < count;) {
         uint64_t ino = all[i]->ino;
 
+        salvage_progress(s, "adding newer files", i, count);
         r = merge_one(s, all[i++], takes_strays);
         /* Older commits are tried as long as none was complete. */
         while (i < count && all[i]->ino == ino) {

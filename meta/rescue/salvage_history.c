@@ -210,7 +210,7 @@ static void temporary_free(struct temporary *t)
 }
 
 /* The caller frees *ret, also after an error. */
-static int temporary_load(const struct salvage *s, struct salvage_history *h, bool is_quiet,
+static int temporary_load(struct salvage *s, struct salvage_history *h, bool is_quiet,
                           struct temporary **ret)
 {
     VS_AUTO_FREE char *dir = NULL;
@@ -232,7 +232,10 @@ static int temporary_load(const struct salvage *s, struct salvage_history *h, bo
     for (unsigned i = 0; i < s->store_count; i++)
         t->s.stores[i].node = 0;
     r = meta_rebuild_begin(&t->s.rebuild, dir, 0, 0);
-    return r < 0 ? r : history_load(&t->s);
+    if (r == 0)
+        r = history_load(&t->s);
+    s->progress_ns = t->s.progress_ns;
+    return r;
 }
 
 /* ---- combining them ---- */

@@ -15,6 +15,7 @@
 
 struct salvage_store {
     struct sb_scan scan;
+    struct sb_scan_progress progress;
     char path[256];
     char *given;   /* the path as the user gave it */
     int status;    /* of the scan */
@@ -61,7 +62,7 @@ struct salvage {
     char *why;
     struct salvage_store stores[STORE_SET_MAX];
     unsigned store_count;
-    _Atomic unsigned store_next;         /* to be scanned */
+    int64_t progress_ns;                 /* when the next progress report is due */
     char scratch[META_REBUILD_PATH_MAX]; /* directory for temporary files */
     struct vs_id cluster;
     struct crypt_key *key; /* of an encrypted store; NULL: it is not, or that is not known yet */
@@ -183,6 +184,9 @@ int salvage_regs_make(struct salvage *s);
 /* ---- functions of salvage.c ---- */
 void salvage_say(struct salvage *s, enum salvage_word word, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
+/* Report progress, unless the last report was less than SALVAGE_PROGRESS_MS ago. */
+#define SALVAGE_PROGRESS_MS 250
+void salvage_progress(struct salvage *s, const char *phase, uint64_t done, uint64_t total);
 /* Write the reason why the salvage fails, and return `r`. */
 int salvage_fail(struct salvage *s, int r, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));

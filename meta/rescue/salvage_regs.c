@@ -294,7 +294,8 @@ int salvage_regs_make(struct salvage *s)
         r = ns_read_prefix(s->rebuild.ns, &inodes, list_item, &l);
     for (size_t i = 0; r == 0 && i < l.count; i++) {
         r = regs_inode(s, l.numbers[i]);
-        if (i % 1000 == 999)
+        salvage_progress(s, "checking files", i + 1, l.count);
+        if (i % 1000 == 999 && s->config->progress == NULL)
             salvage_say(s, SALVAGE_INFO, "%zu of %zu files", i + 1, l.count);
     }
     free(l.numbers);

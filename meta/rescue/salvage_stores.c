@@ -5,6 +5,7 @@
  * cluster, ends the salvage before anything is made. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/http/identity.h"
 #include "common/os/thread.h"
@@ -22,7 +23,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define SCAN_THREADS_MAX 63
+#define SCAN_THREADS_MAX 64
 
 /* ---- finding and scanning stores ---- */
 
@@ -48,65 +49,114 @@ static bool has_store(const char *path)
 }
 
 /* Scan the store in a bucket. Its health is not waited for: the scan says whether it answers. */
-static int bucket_scan(struct sb_scan *ret, const char *place, const char *scratch)
+static int bucket_scan(struct salvage_store *st, const char *scratch)
 {
-    struct s3_store_config config = { .place = place };
+    struct s3_store_config config = { .place = st->given };
     struct chunk_store *store;
     char why[VS_WHY_BYTES];
-    int r = s3_store_identify(place, &config.cluster, &config.store, why);
+    int r = s3_store_identify(st->given, &config.cluster, &config.store, why);
 
     if (r == 0)
         r = s3_store_open(&store, &config, why);
     if (r < 0)
         return r;
-    *ret = (struct sb_scan){ .cluster = config.cluster, .node = config.store, .scratch = scratch };
-    return sb_scan_store(ret, store);
+    st->scan =
+        (struct sb_scan){ .cluster = config.cluster, .node = config.store, .scratch = scratch };
+    return sb_scan_store(&st->scan, store, &st->progress);
 }
 
-static int remote_scan(struct sb_scan *ret, const char *url, const char *scratch)
+static int remote_scan(struct salvage_store *st, const char *scratch)
 {
     struct chunk_store *store;
     int r;
 
-    *ret = (struct sb_scan){ .scratch = scratch };
-    r = store_standalone_open(&store, url, &ret->cluster, &ret->node);
-    return r < 0 ? r : sb_scan_store(ret, store);
+    st->scan = (struct sb_scan){ .scratch = scratch };
+    r = store_standalone_open(&store, st->given, &st->scan.cluster, &st->scan.node);
+    return r < 0 ? r : sb_scan_store(&st->scan, store, &st->progress);
 }
 
-static int store_scan(struct sb_scan *ret, const char *path, const char *scratch)
+static int store_scan(struct salvage_store *st, const char *scratch)
 {
     struct vs_io *io;
     int r;
 
-    if (s3_place_is(path))
-        return bucket_scan(ret, path, scratch);
-    if (http_origin_host(path) != NULL)
-        return remote_scan(ret, path, scratch);
-    r = vs_io_posix_new(&io, path);
-    return r < 0 ? r : sb_scan_open(ret, io, scratch);
+    if (s3_place_is(st->given))
+        return bucket_scan(st, scratch);
+    if (http_origin_host(st->given) != NULL)
+        return remote_scan(st, scratch);
+    r = vs_io_posix_new(&io, st->given);
+    return r < 0 ? r : sb_scan_open(&st->scan, io, scratch, &st->progress);
 }
+
+/* The threads that scan the stores. */
+struct scanning {
+    struct salvage *s;
+    _Atomic unsigned next; /* store to be scanned */
+    pthread_mutex_t lock;
+    pthread_cond_t has_finished;
+    unsigned finished; /* number of scanned stores; under `lock` */
+};
 
 static void *stores_scan_thread(void *arg)
 {
-    struct salvage *s = arg;
+    struct scanning *w = arg;
 
-    for (unsigned i; (i = atomic_fetch_add(&s->store_next, 1)) < s->store_count;)
-        s->stores[i].status = store_scan(&s->stores[i].scan, s->stores[i].given, s->scratch);
+    for (unsigned i; (i = atomic_fetch_add(&w->next, 1)) < w->s->store_count;) {
+        w->s->stores[i].status = store_scan(&w->s->stores[i], w->s->scratch);
+        pthread_mutex_lock(&w->lock);
+        w->finished++;
+        pthread_cond_signal(&w->has_finished);
+        pthread_mutex_unlock(&w->lock);
+    }
     return NULL;
+}
+
+/* Wait until the next progress report is due. Returns false once all stores are scanned. */
+static bool scanning_wait(struct scanning *w)
+{
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + SALVAGE_PROGRESS_MS * VS_NS_PER_MS;
+    VS_LOCK_SCOPE(&w->lock);
+
+    while (w->finished < w->s->store_count)
+        if (!vs_cond_wait_until(&w->has_finished, &w->lock, until_ns))
+            return true;
+    return false;
+}
+
+static void scan_progress_report(struct salvage *s)
+{
+    uint64_t done = 0, total = 0;
+    bool is_total_known = true;
+
+    for (unsigned i = 0; i < s->store_count; i++) {
+        const struct sb_scan_progress *p = &s->stores[i].progress;
+
+        is_total_known &= atomic_load(&p->has_total);
+        done += atomic_load(&p->done_bytes);
+        total += atomic_load(&p->total_bytes);
+    }
+    salvage_progress(s, "scanning the nodes", done, is_total_known ? total : 0);
 }
 
 /* A scan takes one seek per fragment, so the disks are scanned at the same time. */
 static void stores_scan(struct salvage *s)
 {
+    struct scanning w = { .s = s, .lock = PTHREAD_MUTEX_INITIALIZER };
     pthread_t threads[SCAN_THREADS_MAX];
     unsigned count = 0;
 
-    while (count + 1 < s->store_count && count < SCAN_THREADS_MAX &&
-           vs_thread_start(&threads[count], stores_scan_thread, s) == 0)
+    vs_cond_init(&w.has_finished);
+    while (count < s->store_count && count < SCAN_THREADS_MAX &&
+           vs_thread_start(&threads[count], stores_scan_thread, &w) == 0)
         count++;
-    stores_scan_thread(s);
+    if (count == 0)
+        stores_scan_thread(&w);
+    do
+        scan_progress_report(s);
+    while (scanning_wait(&w));
     while (count > 0)
         pthread_join(threads[--count], NULL);
+    pthread_cond_destroy(&w.has_finished);
 }
 
 /* Check the scan of store `n`. 1: it is used; 0: it was given twice; or a negative code. */
@@ -308,6 +358,7 @@ static int notes_gather(struct salvage *s, const struct vs_id *ids, size_t count
 
         if (i > 0 && vs_id_cmp(&ids[i], &ids[i - 1]) == 0)
             continue;
+        salvage_progress(s, "reading chunk lists", i, count);
         n->id = ids[i];
         r = note_read(s, n);
         if (r == -ENOMEM)

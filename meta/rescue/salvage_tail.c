@@ -112,6 +112,7 @@ static int items_read(struct tail *t)
         struct tail_record rec;
         int r = item_read(t, item, &rec);
 
+        salvage_progress(t->s, "reading the metadata log", i, t->count);
         if (r == -ENOMEM)
             return r;
         if (r < 0)
@@ -264,6 +265,7 @@ static int tail_apply(struct tail *t, struct ns_apply *apply)
 
         if (!item->is_whole || !item->is_trusted || item->upto <= t->slot)
             continue;
+        salvage_progress(t->s, "applying the metadata log", i, t->count);
         gap = say_gap(t, item);
         if (!gap)
             r = record_apply(t, apply, item);

@@ -24,6 +24,7 @@ struct scan_tomb {
 /* The records found in all files. */
 struct scan_work {
     struct sb_scan *s;
+    struct sb_scan_progress *progress;
     struct disk_array tomb_list;
     struct scan_tomb *tombs; /* in tomb_list */
     uint64_t tomb_count;
@@ -126,6 +127,7 @@ static int scan_file_seen(void *arg, const char *name, uint64_t file_bytes)
         vs_array_room(w->files, w->file_count, w->file_cap) < 0)
         return -ENOMEM;
     w->files[w->file_count++] = sb;
+    w->progress->total_bytes += file_bytes;
     return 0;
 }
 
@@ -158,6 +160,7 @@ static int scan_file(struct scan_work *w, uint64_t sb)
         r = sb_walk_run(&walk);
     }
     vs_file_close(walk.f);
+    w->progress->done_bytes += walk.to;
     if (w->list_error < 0)
         return w->list_error;
     if (r == 0 || r == -ENOMEM || r == -VS_ENEWER)
@@ -220,9 +223,10 @@ static void scan_settle(struct scan_work *w)
 
 /* ---- open and close ---- */
 
-int sb_scan_open(struct sb_scan *ret, struct vs_io *io, const char *scratch)
+int sb_scan_open(struct sb_scan *ret, struct vs_io *io, const char *scratch,
+                 struct sb_scan_progress *progress)
 {
-    struct scan_work w = { .s = ret };
+    struct scan_work w = { .s = ret, .progress = progress };
     struct sb_ident id;
     bool damaged;
     int r;
@@ -235,6 +239,7 @@ int sb_scan_open(struct sb_scan *ret, struct vs_io *io, const char *scratch)
         ret->damaged = damaged;
         r = vs_io_list(io, scan_file_seen, &w);
     }
+    progress->has_total = true;
     for (uint64_t i = 0; r == 0 && i < w.file_count; i++)
         r = scan_file(&w, w.files[i]);
     if (r == 0)

@@ -41,15 +41,23 @@ struct sb_scan {
     uint64_t bytes;         /* sum of the payloads of the live fragments */
 };
 
+/* How far a scan has come. It starts zeroed, and any thread may read it. */
+struct sb_scan_progress {
+    _Atomic uint64_t done_bytes, total_bytes;
+    _Atomic bool has_total; /* `total_bytes` is final; for a bucket only at the end */
+};
+
 /* Scan the directory `io`, which the scan owns from now on, also on failure. -ENOENT: there is no
  * store; -VS_ENEWER; -VS_ECORRUPT; -ENOMEM; -ENOSPC: `scratch` is full; I/O errors of the
  * directories. */
-int sb_scan_open(struct sb_scan *ret, struct vs_io *io, const char *scratch);
+int sb_scan_open(struct sb_scan *ret, struct vs_io *io, const char *scratch,
+                 struct sb_scan_progress *progress);
 /* The same for a store without files here, such as a bucket: its fragments are listed, and their
  * descriptions read, SB_SCAN_ASKED at a time. `ret` has the cluster, the node and `scratch`
  * already. */
 #define SB_SCAN_ASKED 32
-int sb_scan_store(struct sb_scan *ret, struct chunk_store *store);
+int sb_scan_store(struct sb_scan *ret, struct chunk_store *store,
+                  struct sb_scan_progress *progress);
 void sb_scan_close(struct sb_scan *s); /* A zeroed or closed struct is allowed. */
 
 /* Find all fragments of a chunk. Returns the first one, and in *ret_count their number. */

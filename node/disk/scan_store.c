@@ -96,7 +96,7 @@ static int scan_page(struct sb_scan *s, const struct frag_key *keys, uint32_t co
     return r;
 }
 
-int sb_scan_store(struct sb_scan *ret, struct chunk_store *store)
+int sb_scan_store(struct sb_scan *ret, struct chunk_store *store, struct sb_scan_progress *progress)
 {
     struct frag_key keys[PAGE_KEYS];
     struct scan_list page = { .list = { .keys = keys, .keys_max = PAGE_KEYS, .done = list_done },
@@ -111,8 +111,10 @@ int sb_scan_store(struct sb_scan *ret, struct chunk_store *store)
         if (r == 0 && page.list.keys_count > 0) {
             r = scan_page(ret, keys, page.list.keys_count);
             page.list.after = keys[page.list.keys_count - 1];
+            progress->done_bytes = progress->total_bytes = ret->bytes;
         }
     } while (r == 0 && page.list.keys_count == PAGE_KEYS);
+    progress->has_total = true;
     disk_array_finish(&ret->list);
     if (r < 0)
         sb_scan_close(ret);

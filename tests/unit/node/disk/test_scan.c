@@ -68,7 +68,8 @@ static void a_scan_finds_what_the_store_would_serve(void **state)
     assert_int_equal(sb_rig_open(rig), 0);
     fill(rig);
     sb_rig_close(rig);
-    assert_int_equal(sb_scan_open(&s, sb_rig_io(rig), P_tmpdir), 0);
+    assert_int_equal(sb_scan_open(&s, sb_rig_io(rig), P_tmpdir, &(struct sb_scan_progress){ 0 }),
+                     0);
     assert_memory_equal(&s.node, &rig->config.node, sizeof(s.node));
     check(&s, 0);
     sb_scan_close(&s);
@@ -82,7 +83,8 @@ static void a_store_that_died_is_scanned_as_well_and_opens_afterwards(void **sta
     assert_int_equal(sb_rig_open(rig), 0);
     fill(rig);
     sb_rig_crash(rig);
-    assert_int_equal(sb_scan_open(&s, sb_rig_io(rig), P_tmpdir), 0);
+    assert_int_equal(sb_scan_open(&s, sb_rig_io(rig), P_tmpdir, &(struct sb_scan_progress){ 0 }),
+                     0);
     check(&s, 0);
     sb_scan_close(&s);
     assert_int_equal(sb_rig_open(rig), 0);
@@ -104,7 +106,8 @@ static void a_flipped_bit_in_a_payload_is_not_handed_out(void **state)
     assert_int_equal(sb_rig_open(rig), 0);
     fill(rig);
     sb_rig_close(rig);
-    assert_int_equal(sb_scan_open(&s, sb_rig_io(rig), P_tmpdir), 0);
+    assert_int_equal(sb_scan_open(&s, sb_rig_io(rig), P_tmpdir, &(struct sb_scan_progress){ 0 }),
+                     0);
     f = sb_scan_find(&s, &key.chunk, &count);
     assert_int_equal(count, 1);
     snprintf(name, sizeof(name), "sb-%016llx.dat", (unsigned long long)f->sb);
