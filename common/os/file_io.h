@@ -106,6 +106,8 @@ struct vs_file {
 
 /* Open the existing directory `path`. -ENOENT, -ENOTDIR, -EACCES, -ENOMEM. */
 int vs_io_posix_new(struct vs_io **ret, const char *path);
+/* The same, but the directory behaves as on a read-only file system: changes return -EROFS. */
+int vs_io_posix_new_read_only(struct vs_io **ret, const char *path);
 
 /* The calls, with the contract asserted around them (alignment of VS_IO_DIRECT, name length, iovec
  * count). vs_io_free() and vs_file_close() allow NULL. */

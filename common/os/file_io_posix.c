@@ -28,6 +28,7 @@
 struct posix_io {
     struct vs_io io;
     int dir_fd;
+    bool is_read_only;
     pthread_mutex_t lock;
     struct device_identity device; /* found at the first use, under `lock` */
     _Atomic uint64_t reads, slow_reads, failed_reads;
@@ -42,6 +43,11 @@ struct posix_file {
 static int io_dir_fd(const struct vs_io *io)
 {
     return vs_container_of(io, struct posix_io, io)->dir_fd;
+}
+
+static bool io_is_read_only(const struct vs_io *io)
+{
+    return vs_container_of(io, struct posix_io, io)->is_read_only;
 }
 
 static int file_fd(const struct vs_file *f)
@@ -64,6 +70,8 @@ static int posix_open(struct vs_io *io, const char *name, unsigned how, struct v
     struct posix_file *f;
     int fd;
 
+    if ((how & VS_IO_WRITE) != 0 && io_is_read_only(io))
+        return -EROFS;
     flags |= (how & VS_IO_WRITE) != 0 ? O_RDWR : O_RDONLY;
     flags |= (how & VS_IO_CREATE) != 0 ? O_CREAT | O_EXCL : 0;
     flags |= (how & VS_IO_DIRECT) != 0 ? O_DIRECT : 0;
@@ -247,11 +255,15 @@ static void posix_drop_cache(struct vs_file *f, uint64_t offset, uint64_t len)
 
 static int posix_unlink(struct vs_io *io, const char *name)
 {
+    if (io_is_read_only(io))
+        return -EROFS;
     return unlinkat(io_dir_fd(io), name, 0) < 0 ? -errno : 0;
 }
 
 static int posix_rename(struct vs_io *io, const char *from, const char *to)
 {
+    if (io_is_read_only(io))
+        return -EROFS;
     return renameat(io_dir_fd(io), from, io_dir_fd(io), to) < 0 ? -errno : 0;
 }
 
@@ -380,4 +392,13 @@ int vs_io_posix_new(struct vs_io **ret, const char *path)
     }
     *ret = &p->io;
     return 0;
+}
+
+int vs_io_posix_new_read_only(struct vs_io **ret, const char *path)
+{
+    const int r = vs_io_posix_new(ret, path);
+
+    if (r == 0)
+        vs_container_of(*ret, struct posix_io, io)->is_read_only = true;
+    return r;
 }

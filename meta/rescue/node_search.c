@@ -9,9 +9,13 @@
 #include "node/remote/standalone.h"
 #include "node/s3/s3_store.h"
 #include <dirent.h>
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 
 #define SIBLING_LEVELS 2
 
@@ -43,6 +47,29 @@ int node_identify(const char *place, struct vs_id *ret_cluster, struct vs_id *re
         }
     }
     return r < 0 ? vs_explain(r, why, "%s", vs_err_text(r)) : 0;
+}
+
+/* NFS and SMB also refuse a lease with EAGAIN when the server has delegated nothing. */
+static bool is_local_file(int fd)
+{
+    struct statfs fs;
+
+    if (fstatfs(fd, &fs) < 0)
+        return false;
+    return fs.f_type != NFS_SUPER_MAGIC && fs.f_type != CIFS_SUPER_MAGIC &&
+           fs.f_type != SMB2_SUPER_MAGIC;
+}
+
+/* An open store keeps store.id open for writing, and then the kernel grants no read lease. */
+bool node_is_served(const char *dir)
+{
+    VS_AUTO_FD int dir_fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    VS_AUTO_FD int fd = openat(dir_fd, "store.id", O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+
+    /* An open during the lease sends a signal. SIGURG is ignored by default, unlike SIGIO. */
+    if (fd < 0 || fcntl(fd, F_SETSIG, SIGURG) < 0)
+        return false;
+    return fcntl(fd, F_SETLEASE, F_RDLCK) < 0 && errno == EAGAIN && is_local_file(fd);
 }
 
 /* Without this evidence, a directory that cannot be read is not reported as a node. */

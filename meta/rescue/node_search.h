@@ -11,6 +11,7 @@
 
 #include "common/base/err.h"
 #include "common/base/id.h"
+#include <stdbool.h>
 #include <sys/types.h>
 
 #define NODE_SEARCH_MAX 4096
@@ -35,6 +36,10 @@ void node_search_close(struct node_search *s); /* A zeroed or closed struct is a
 /* Read the ids of the node at exactly this place. -ENOENT, -ENOTDIR: there is none. */
 int node_identify(const char *place, struct vs_id *ret_cluster, struct vs_id *ret_uuid,
                   char why[VS_WHY_BYTES]);
+
+/* Return whether a process on this machine, in any container, serves the node in this directory.
+ * False if that cannot be found out, as on a network file system. */
+bool node_is_served(const char *dir);
 
 /* The searches return how many nodes they have seen, including those that were listed before; or
  * -ENOMEM, or -ENOBUFS beyond NODE_SEARCH_MAX. */

@@ -150,11 +150,9 @@ static int given_use(struct search *s, const char *given, char *why)
     return r < 0 ? r : 0;
 }
 
-int restore_nodes_find(struct kv *ns, const struct meta_restore_config *config,
-                       char why[VS_WHY_BYTES])
+static int search_init(struct search *s, struct kv *ns, const char *meta_dir)
 {
-    VS_AUTO_FREE struct search *s = calloc(1, sizeof(*s));
-    VS_AUTO_FREE char *into = strdup(config->into);
+    VS_AUTO_FREE char *into = strdup(meta_dir);
     struct meta_req req = { .op = META_NODES, .nodes_max = NS_NODE_NUMBER_MAX };
     int r;
 
@@ -168,6 +166,27 @@ int restore_nodes_find(struct kv *ns, const struct meta_restore_config *config,
     if (r == 0)
         r = ns_read(ns, &req);
     s->count = req.nodes_count;
+    return r;
+}
+
+int restore_nodes_record(struct kv *ns, const char *meta_dir, const struct found_node *nodes[],
+                         unsigned count)
+{
+    VS_AUTO_FREE struct search *s = calloc(1, sizeof(*s));
+    int r = search_init(s, ns, meta_dir);
+
+    for (unsigned i = 0; r == 0 && i < count; i++)
+        if (is_usable(s, nodes[i]))
+            r = node_use(s, nodes[i]);
+    return r;
+}
+
+int restore_nodes_find(struct kv *ns, const struct meta_restore_config *config,
+                       char why[VS_WHY_BYTES])
+{
+    VS_AUTO_FREE struct search *s = calloc(1, sizeof(*s));
+    int r = search_init(s, ns, config->into);
+
     if (r == 0)
         wake_disks(s, config);
     for (unsigned i = 0; r == 0 && i < s->count; i++)

@@ -12,11 +12,15 @@
 
 #include "common/base/err.h"
 #include "meta/kv/kv.h"
+#include "meta/rescue/node_search.h"
 #include "meta/rescue/restore.h"
 
 /* Returns the number of node records that were added or changed, or a negative code; `why` is a
  * sentence if a given path is the cause. */
 int restore_nodes_find(struct kv *ns, const struct meta_restore_config *config,
                        char why[VS_WHY_BYTES]);
+/* Record where these nodes are now, in the namespace of `meta_dir`, and search no further. */
+int restore_nodes_record(struct kv *ns, const char *meta_dir, const struct found_node *nodes[],
+                         unsigned count);
 
 #endif

@@ -82,7 +82,7 @@ static int shadow_data_entry(const char *from, const char *to, const char *name)
     return symlink(from, to) < 0 ? -errno : 0;
 }
 
-int shadow_create(const char *data, char ret[SHADOW_PATH_BYTES])
+static int shadow_make(const char *from, shadow_entry_fn *fn, char ret[SHADOW_PATH_BYTES])
 {
     const char *const places[] = { getenv("TMPDIR"), "/tmp", "/dev/shm" };
     int r = -ENOENT;
@@ -95,13 +95,23 @@ int shadow_create(const char *data, char ret[SHADOW_PATH_BYTES])
             r = -errno;
             continue;
         }
-        r = each_entry(data, ret, shadow_data_entry);
+        r = each_entry(from, ret, fn);
         if (r < 0)
             shadow_remove(ret);
     }
     if (r < 0)
         ret[0] = '\0';
     return r;
+}
+
+int shadow_create(const char *data, char ret[SHADOW_PATH_BYTES])
+{
+    return shadow_make(data, shadow_data_entry, ret);
+}
+
+int shadow_create_meta(const char *meta, char ret[SHADOW_PATH_BYTES])
+{
+    return shadow_make(meta, shadow_meta_entry, ret);
 }
 
 static int remove_entry(const char *path, const struct stat *st, int kind, struct FTW *walk)

@@ -17,6 +17,8 @@
 /* Create the shadow of the directory `data` in $TMPDIR, /tmp or /dev/shm. `data` must stay valid as
  * a path until the shadow is removed. Negative errno; then `ret` is "". */
 int shadow_create(const char *data, char ret[SHADOW_PATH_BYTES]);
+/* The same for a metadata directory alone, which the shadow then stands for. */
+int shadow_create_meta(const char *meta, char ret[SHADOW_PATH_BYTES]);
 /* Remove the shadow, and set `shadow` to "". "" is allowed. */
 void shadow_remove(char shadow[SHADOW_PATH_BYTES]);
 
