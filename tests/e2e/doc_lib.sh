@@ -5,7 +5,7 @@
 #   . "$(dirname "$0")/../doc_lib.sh"
 #   typed PAGE HEADING [SKIP]    runs that section's commands, and compares their output (doc_console.py)
 if [ "$(id -u)" -eq 0 ] && [ -z "${OWN_ROOM:-}" ]; then
-    OWN_ROOM=1 exec unshare --mount --propagation slave --net bash "$0"
+    OWN_ROOM=1 exec unshare --mount --propagation private --net bash "$0"
 fi
 . "$(dirname "${BASH_SOURCE[0]}")/cluster_lib.sh"
 need_root "it mounts directories of its own on /mnt, /srv and /var/lib"
@@ -17,9 +17,15 @@ for dir in /mnt /srv /var/lib; do
     mount --bind "$CASE_DIR/room$dir" "$dir"
 done
 ip link set lo up
-# Hide the mounts of other cases, so that `vstackfs status` finds only ours. A shared mount is left alone, because
-# unmounting it would propagate.
-awk '/ - fuse.vstackfs / && !/ shared:/ { print $5 }' /proc/self/mountinfo | while read -r other; do umount -l "$other"; done
+# Hide all other mounts and disks, so that `vstackfs status` and `vstackfs recover` find only ours. Nothing propagates.
+awk '$5 != "/" { print $5 }' /proc/self/mountinfo | sort -r | while read -r other; do
+    for needed in "$ROOT" "$BUILD" "$CASE_DIR" "$VIDEOS" "$HOME" /tmp /var/tmp /var/lib; do
+        case $needed/ in "$other"/*) continue 2 ;; esac
+    done
+    case $other/ in /proc/* | /sys/* | /dev/* | /run/* | /etc/* | /usr/* | /mnt/* | /srv/* | /var/lib/*) continue ;; esac
+    umount -l "$other" 2>>"$CASE_DIR/said" || : # It may be below another mount.
+done
+mount -t tmpfs tmpfs /dev/shm
 mkdir -p /mnt/usb "$WORK/build/release"
 cd "$WORK" || exit
 ln -s "$VSTACKFS" build/release/vstackfs

@@ -4,7 +4,7 @@
 #include "fs/admin/cluster/cluster_tls.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/plan.h"
-#include "fs/admin/commands/salvage.h"
+#include "fs/admin/commands/recover.h"
 #include "fs/mount/daemon/mount_options.h"
 
 #define CHECK_CODES(three)                                                                         \
@@ -263,6 +263,20 @@ const struct cli_command cli_commands[] = {
       "Writes the names, small files and chunk placements to the new file FILE. The videos "
       "themselves are not included.",
       "vstackfs backup /backup/videos.meta" },
+    { "recover", "[NAME]...", cli_recover,
+      "--dry-run --yes --json --progress --data --dir --disk --library --keep --backup --force "
+      "--key-file --endpoint --credentials --region",
+      "recover from missing, damaged or old metadata",
+      "Finds the nodes in the configuration, the old metadata and the mounted file systems, shows "
+      "its plan, and asks. Current metadata is left alone. Other metadata is set aside, and "
+      "rebuilt from the nodes; nothing is deleted. Without a terminal it needs --yes. On a storage "
+      "machine of a cluster from vstackfs setup it needs no --yes, and each NAME is a machine "
+      "whose replica is lost, or a machine or node that is gone. The exit status is 0 only if "
+      "nothing is lost. See RECOVERY.md.",
+      "vstackfs recover\n"
+      "vstackfs recover --yes --data /srv/meta --disk /mnt/disk1 --disk /mnt/disk2\n"
+      "vstackfs recover --dir /srv/vstack\n"
+      "vstackfs recover alpha --disk /srv/old1 --disk /srv/old2" },
     { "restore", "FILE", cli_restore, "--data --into --id --disk --set-aside",
       "restore the metadata from a backup",
       "Restores an unmounted library with --data, or each replica of a stopped cluster with "
@@ -274,15 +288,6 @@ const struct cli_command cli_commands[] = {
       "Each DIR is a node, a data directory or s3://BUCKET/PREFIX. The exit status is 0 only if "
       "everything was recovered.",
       "vstackfs salvage --from /var/lib/vstack --into /var/lib/vstack/meta" },
-    { "recover", "[NAME]...", cli_recover, "--disk --key-file --dry-run --force",
-      "rebuild the lost metadata of a cluster",
-      "For a cluster that vstackfs setup created; run it on one surviving storage machine. Reads "
-      "all nodes over the network, replaces all metadata replicas, and restarts the mounts. Each "
-      "NAME is a machine whose replica is lost, or a machine or node that is gone. It refuses "
-      "while the replicas have a quorum. The exit status is 0 only if everything was recovered. "
-      "See DEPLOYMENT.md.",
-      "vstackfs recover alpha\n"
-      "vstackfs recover alpha --disk /srv/old1 --disk /srv/old2" },
     { "scrub", "[ID]", cli_scrub, "--wait --json --mount", "verify all data on the nodes now",
       "Starts a background scrub of node ID, or of all nodes, at once, even outside "
       "--scrub-window. An unfinished pass is continued. Damaged fragments are repaired. "

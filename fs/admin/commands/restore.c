@@ -26,7 +26,7 @@ static int restore_into(const struct cli_args *a, const char *into)
         printf("nodes found that were added, replaced or moved after the backup: %u\n",
                restored.nodes_found);
     printf("%s is ready, as of %s: mount it as before. Videos newer than the backup are on the "
-           "nodes but have no names (vstackfs salvage recovers them); nothing is deleted until you "
+           "nodes but have no names (vstackfs recover finds them); nothing is deleted until you "
            "run vstackfs gc --yes\n",
            into, cli_date(restored.made_ns / 1000000000, when));
     return 0;

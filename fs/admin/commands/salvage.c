@@ -1,27 +1,48 @@
 /* vstackfs salvage --from DIR [--from DIR ...] --into DIR: rebuilds the metadata from the stores
- * alone (meta/rescue/salvage.h). vstackfs recover does that for a cluster from vstackfs setup, and
- * restarts it (fs/admin/setup/setup.h). The exit code is 0 if nothing is lost. */
+ * alone (meta/rescue/salvage.h). The exit code is 0 if nothing is lost. */
 #include "meta/rescue/salvage.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/salvage.h"
-#include "fs/admin/setup/setup.h"
+#include "fs/admin/terminal/lines.h"
 #include "meta/rescue/wake.h"
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-struct salvage_args {
-    struct cli_args *cli; /* `rest` holds the directories of the stores */
-    struct vs_json *told; /* list of what was changed or lost, for --json */
-};
+/* ---- output ---- */
 
-static void salvage_on_event(void *arg, enum salvage_word word, const char *text)
+void salvage_view_clear(struct salvage_view *a)
+{
+    if (a->has_bar)
+        fputs("\r\033[K", stderr);
+    a->has_bar = false;
+}
+
+void salvage_view_progress(void *arg, const struct salvage_progress *p)
+{
+    struct salvage_view *a = arg;
+    const bool is_terminal = isatty(STDERR_FILENO) == 1;
+    char bar[LINES_CELL_BYTES], line[sizeof(a->line)];
+
+    snprintf(line, sizeof(line), "  %s %s", lines_bar(p->done, p->total, bar), p->phase);
+    if (is_terminal) {
+        salvage_view_clear(a);
+        fputs(line, stderr);
+        a->has_bar = true;
+    } else if (a->cli->progress && strcmp(line, a->line) != 0) {
+        fprintf(stderr, "%s\n", line);
+    }
+    memcpy(a->line, line, sizeof(line));
+}
+
+void salvage_view_event(void *arg, enum salvage_word word, const char *text)
 {
     static const char *const words[] = {
         [SALVAGE_INFO] = "", [SALVAGE_CHANGED] = "changed: ", [SALVAGE_LOST] = "LOST: "
     };
-    struct salvage_args *a = arg;
+    struct salvage_view *a = arg;
 
+    salvage_view_clear(a);
     if (!a->cli->json) {
         printf("  %s", words[word]);
         cli_print_escaped(text);
@@ -36,13 +57,10 @@ static void salvage_on_event(void *arg, enum salvage_word word, const char *text
     }
 }
 
-static void salvage_print_json(struct salvage_args *a, const struct salvage_result *r)
+void salvage_view_json(struct salvage_view *a, const struct salvage_result *r, struct vs_json *j)
 {
-    struct vs_json *j = vs_json_object();
-
     vs_json_set_bool(j, "all_back", r->lost == 0);
     vs_json_set_bool(j, "dry_run", a->cli->dry_run);
-    vs_json_set_text(j, "into", a->cli->into);
     vs_json_set_u64(j, "stores", r->stores);
     vs_json_set_u64(j, "fragments", r->fragments);
     vs_json_set_u64(j, "damaged_records", r->damaged);
@@ -60,11 +78,9 @@ static void salvage_print_json(struct salvage_args *a, const struct salvage_resu
     vs_json_set_u64(j, "lost", r->lost);
     vs_json_set(j, "told", a->told);
     a->told = NULL;
-    cli_print_json(j);
-    vs_json_free(j);
 }
 
-static void salvage_print(const struct salvage_args *a, const struct salvage_result *r)
+void salvage_view_print(const struct salvage_view *a, const struct salvage_result *r)
 {
     char when[CLI_SIZE_BYTES];
 
@@ -85,19 +101,25 @@ static void salvage_print(const struct salvage_args *a, const struct salvage_res
                a->cli->into);
 }
 
+/* ---- the command ---- */
+
 /* Print the result. Returns the exit code. */
-static int salvage_report(struct salvage_args *a, const struct salvage_result *r)
+static int salvage_report(struct salvage_view *a, const struct salvage_result *r)
 {
+    CLI_AUTO_JSON struct vs_json *j = vs_json_object();
+
+    vs_json_set_text(j, "into", a->cli->into);
+    salvage_view_json(a, r, j);
     if (a->cli->json)
-        salvage_print_json(a, r);
+        cli_print_json(j);
     else
-        salvage_print(a, r);
+        salvage_view_print(a, r);
     if (r->lost == 0)
         return 0;
     return a->cli->json ? 1 : cli_fail("%llu losses: see above", (unsigned long long)r->lost);
 }
 
-static int salvage_make(struct salvage_args *a)
+static int salvage_make(struct salvage_view *a)
 {
     struct key_source source = { .file = a->cli->key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
     struct salvage_config config = { .dirs = a->cli->rest,
@@ -106,7 +128,8 @@ static int salvage_make(struct salvage_args *a)
                                      .id = a->cli->id,
                                      .dry_run = a->cli->dry_run,
                                      .key_source = &source,
-                                     .say = salvage_on_event,
+                                     .say = salvage_view_event,
+                                     .progress = salvage_view_progress,
                                      .arg = a };
     char why[VS_WHY_BYTES], kept[CLI_PATH_BYTES] = "";
     struct salvage_result result;
@@ -116,6 +139,7 @@ static int salvage_make(struct salvage_args *a)
         return 1;
     a->told = vs_json_array();
     r = salvage_run(&config, &result, why);
+    salvage_view_clear(a);
     key_source_wipe(&source);
     cli_aside_settle(a->cli->into, kept, r == 0 && !a->cli->dry_run);
     r = r < 0 ? cli_fail("%s", why) : salvage_report(a, &result);
@@ -146,28 +170,8 @@ int cli_salvage(struct cli_args *a)
         lock_count += locks[lock_count] >= 0;
     }
     if (r == 0)
-        r = salvage_make(&(struct salvage_args){ .cli = a });
+        r = salvage_make(&(struct salvage_view){ .cli = a });
     while (lock_count > 0)
         close(locks[--lock_count]);
     return r;
-}
-
-int cli_recover(struct cli_args *a)
-{
-    struct salvage_args args = { .cli = a };
-    const struct recover_request request = { .lost = a->rest,
-                                             .lost_count = (unsigned)a->rest_count,
-                                             .disks = a->disks,
-                                             .disk_count = a->disk_count,
-                                             .key_file = a->key_file,
-                                             .dry_run = a->dry_run,
-                                             .force = a->force,
-                                             .report = salvage_on_event,
-                                             .report_arg = &args };
-    char why[VS_WHY_BYTES];
-    struct salvage_result result;
-
-    if (setup_recover(&request, &result, why) < 0)
-        return cli_fail("%s", why);
-    return salvage_report(&args, &result);
 }

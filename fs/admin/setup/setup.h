@@ -42,12 +42,16 @@ struct recover_request {
     unsigned disk_count;
     const char *key_file; /* default: that of the mount, or the terminal */
     bool dry_run;
-    bool force; /* go ahead although the salvage reports losses */
+    bool force;         /* go ahead although the salvage reports losses */
+    const char *backup; /* see salvage_config.base_backup */
     salvage_say_fn *report;
-    void *report_arg;
+    void (*progress)(void *arg, const struct salvage_progress *p);
+    /* Called once, when the checks have passed and the plan is printed. False: -ECANCELED. */
+    bool (*confirm)(void *arg);
+    void *report_arg; /* of these three functions */
 };
 
-/* Salvage one replica from the nodes, and make the cluster use it instead of all others. -EBUSY:
+/* Salvage one replica from the nodes, and make the cluster use it instead of all others. -EALREADY:
  * they have a quorum; -VS_EDOWN: something is silent that `lost` does not name; -ENODATA:
  * there are losses. After these errors nothing has changed. */
 int setup_recover(const struct recover_request *request, struct salvage_result *result,

@@ -84,6 +84,7 @@ struct recovery {
     unsigned source_count;
     unsigned replica;
     char dir[MACHINE_PATH_BYTES];
+    bool is_confirmed;
     bool has_directory; /* `dir` was created, and no list names its replica */
     struct salvage_result *result;
     struct machine_list salvaged_list; /* the one in the rebuilt metadata */

@@ -90,7 +90,9 @@ int setup_rebuild(struct setup *s, struct recovery *rec)
                                            .id = (uint16_t)rec->replica,
                                            .dry_run = q->dry_run,
                                            .key_source = &rec->key,
+                                           .base_backup = q->backup,
                                            .say = q->report,
+                                           .progress = q->progress,
                                            .arg = q->report_arg };
     int r;
 

@@ -13,6 +13,7 @@
 #include "fs/admin/setup/directory.h"
 #include "fs/admin/setup/setup_impl.h"
 #include "fs/admin/setup/survey.h"
+#include "meta/rescue/node_search.h"
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -47,6 +48,14 @@ static int fail_survey(struct setup *s, int err)
     return setup_fail(s, err, "cannot ask the machines: %s" UNCHANGED, vs_err_text(err));
 }
 
+/* Replicas that were rolled back together have a quorum, but their metadata is of no use. */
+static bool is_rejected(const struct setup *s)
+{
+    char path[MACHINE_PATH_BYTES];
+
+    return survey_is_rejected(&s->file, machine_config_path(path, "cluster.json")) == 1;
+}
+
 /* Silence does not prove that a replica is lost, so the user must name its machine. */
 static int check_replicas(struct setup *s, const struct recover_request *q)
 {
@@ -62,8 +71,8 @@ static int check_replicas(struct setup *s, const struct recover_request *q)
 
         responding += replicas[i].id != 0;
         /* A majority that responds may only be electing its leader. */
-        if (replicas[i].has_quorum || responding > listed / 2)
-            return setup_fail(s, -EBUSY,
+        if ((replicas[i].has_quorum || responding > listed / 2) && !is_rejected(s))
+            return setup_fail(s, -EALREADY,
                               "the metadata is not lost: replica %u on %s has a quorum; see "
                               "vstackfs status" UNCHANGED,
                               replicas[i].id, m->name);
@@ -78,12 +87,17 @@ static int check_replicas(struct setup *s, const struct recover_request *q)
                       unnamed->replica, unnamed->name, unnamed->name);
 }
 
-/* Find the listed disk whose directory is now at `path` on this machine. */
-static int identify_moved_disk(struct setup *s, const char *path, unsigned *ret_index)
+/* Find the listed disk whose directory is now at or below `path` on this machine, and make `path`
+ * that directory. */
+static int identify_moved_disk(struct setup *s, char path[CLUSTER_DATA_BYTES], unsigned *ret_index)
 {
     VS_AUTO_FREE char *name = NULL;
     const struct machine_disk *disk = NULL;
+    struct node_search found = { .count = 0 };
 
+    if (node_search_path(&found, path) == 1 && strlen(found.nodes[0].path) < CLUSTER_DATA_BYTES)
+        snprintf(path, CLUSTER_DATA_BYTES, "%s", found.nodes[0].path);
+    node_search_close(&found);
     if (cluster_ca_text(path, "node.name", &name) == 0) {
         name[strcspn(name, "\n")] = '\0';
         disk = machine_list_disk(&s->list, name);
@@ -186,6 +200,9 @@ static int salvage_once(struct setup *s, struct recovery *rec)
         return r;
     printf("Rebuilding the metadata from %u of %u nodes\n", rec->source_count, s->list.disk_count);
     fflush(stdout);
+    if (!rec->is_confirmed && !rec->request->confirm(rec->request->report_arg))
+        return setup_fail(s, -ECANCELED, "not confirmed" UNCHANGED);
+    rec->is_confirmed = true;
     return setup_rebuild(s, rec);
 }
 
@@ -317,7 +334,7 @@ static int check_machine(struct setup *s, const struct recover_request *q)
     if (!s->local.is_member || s->local.is_client || s->list.revision == 0)
         return setup_fail(s, -EINVAL,
                           "this is not a storage machine of a cluster from vstackfs setup; run "
-                          "this command on one, or see docs/operations/RECOVERY.md");
+                          "this command on one. For any other library, give no NAME");
     r = check_names(s, q);
     if (r == 0)
         r = directory_check_access(&s->local, s->local.data, s->why);

@@ -2,6 +2,8 @@
 #include "fs/admin/setup/survey.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "meta/fence/fence_client.h"
+#include "meta/report/connection.h"
 #include "meta/report/http_ask.h"
 #include <string.h>
 
@@ -90,4 +92,18 @@ int survey_nodes(const struct machine_list *list, const struct vs_id *cluster,
         vs_json_free(probes[i].health);
     }
     return r;
+}
+
+int survey_is_rejected(const struct cluster_json *file, const char *path)
+{
+    struct fence_state fence = { .mode = FENCE_UNARMED };
+    struct meta_connection replicas;
+    int r = meta_connection_open(&replicas, file, path);
+
+    if (r == 0)
+        r = fence_client_read(replicas.meta, &fence);
+    meta_connection_close(&replicas);
+    if (r < 0 && r != -EOPNOTSUPP) /* Replicas of version 1.0 have no fence. */
+        return r;
+    return fence.mode == FENCE_REJECTED;
 }

@@ -83,6 +83,7 @@ static const struct conf_option options[] = {
     { "--verify", conf_switch, AT(verify), "Have the nodes read and checksum every fragment." },
     { "--yes", conf_switch, AT(yes), "Accept that rs:K+1 survives only one failed disk.",
       .command = "redundancy" },
+    { "--yes", conf_switch, AT(yes), "Carry out the plan without asking.", .command = "recover" },
     { "--yes", conf_switch, AT(yes), "Delete them permanently, and release the deletion hold." },
     { "--give-up-files", conf_switch, AT(give_up_files),
       "Go ahead even if files cannot be read without the removed disks. They are lost." },
@@ -94,6 +95,9 @@ static const struct conf_option options[] = {
       "Skip the files that an interrupted run has found intact." },
     { "--progress", conf_switch, AT(progress), "Show the progress on standard error." },
 
+    { "--keep", conf_switch, AT(keep_metadata),
+      "Continue with the present metadata although it is old. Newer files get no names.",
+      .command = "recover" },
     { "--keep", conf_switch, AT(bench.keep), "Keep the files that the tests wrote." },
     { "--write-dir DIR", conf_text, AT(bench.write_dir),
       "Write the test files to this directory." },
@@ -127,6 +131,11 @@ static const struct conf_option options[] = {
       "The data to store. Default: what is in the directories or the library.", .command = "plan" },
     { "--data DIR", conf_text, AT(data), DATA_HELP, .command = "setup" },
     { "--data DIR", conf_text, AT(data), DATA_HELP, .command = "join" },
+    { "--data DIR", conf_text, AT(data), DATA_HELP, .command = "recover" },
+    { "--library ID", conf_text, AT(library),
+      "The library to recover if several are found. The beginning of its id is enough." },
+    { "--backup FILE", conf_text, AT(backup),
+      "A metadata backup to start from if the nodes have no complete snapshot." },
     { "--data DIR", conf_text, AT(data), "Restore the metadata of this data directory." },
     { "--into DIR", conf_text, AT(into), "Write the metadata to DIR.", .required = true,
       .command = "salvage" },
@@ -144,7 +153,8 @@ static const struct conf_option options[] = {
     { "--address HOST", conf_text, AT(address),
       "Host name or IP address at which the other machines reach this one." },
     { "--disk DIR", add_disk, AT(disk_count),
-      "A disk of a lost machine that is now mounted on this one; repeat it for each.",
+      "A disk or bucket of the library; repeat it for each. With a disk, mounted file systems "
+      "are not searched. After vstackfs setup: a disk of a lost machine, now mounted on this one.",
       .command = "recover" },
     { "--disk DIR", add_disk, AT(disk_count),
       "A node that was added or moved after the backup; repeat it for each.",
@@ -153,6 +163,8 @@ static const struct conf_option options[] = {
     { "--name NAME", conf_text, AT(name), "Name of this machine. Default: its host name." },
     { "--no-mount", conf_switch, AT(no_mount), "Do not mount the library on this machine." },
 
+    { "--dir DIR", conf_text, AT(dir), "Directory of a cluster from vstackfs up.",
+      .command = "recover" },
     { "--dir DIR", conf_text, AT(dir), "Directory of the local cluster.", .required = true },
     { "--metas N", conf_number, AT(metas),
       "Metadata replicas of a new cluster: 1, 3 (default) or 5. With 0, its only mount holds the "

@@ -28,7 +28,8 @@ struct cli_args {
     struct s3_place_options bucket;
     const char *data, *into;
     uint16_t id;
-    bool set_aside, dry_run, move;
+    const char *library, *backup;
+    bool set_aside, dry_run, move, keep_metadata;
     const char *keep, *overdue;
     uint64_t bwlimit;
     bool is_new, adopt, forget;

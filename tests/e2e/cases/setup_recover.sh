@@ -24,6 +24,8 @@ await "$PATIENCE_S" grep -aqr '"wrapped":' "$B/disk1" "$B/disk2"
 
 # ---- refusals change nothing ----
 dp_refused "replica 1 on alpha has a quorum" recover alpha --force
+recover --yes | finds "the metadata is not lost"
+equal "the action" "$(recover --json | jq -r .action)" none
 dp_power_off alpha
 ip -n beta neighbour flush all
 cp "$B/etc/machines.json" "$WORK/machines.json"
@@ -38,6 +40,7 @@ dp_refused "node n5 on beta does not respond" recover alpha "${moved[@]}"
 dp_on beta systemctl start vstack-node@n5
 refute recover alpha "${moved[@]}" --key-file "$WORK/wrong"
 recover alpha "${moved[@]}" --dry-run | finds "nothing was written"
+equal "losses" "$(recover alpha "${moved[@]}" --dry-run --json | jq .lost)" 0
 same "$WORK/machines.json" "$B/etc/machines.json"
 equal "directories of beta" "$(ls "$B/data")" mount
 

@@ -1,0 +1,366 @@
+/* recover: finds out which kind of library this is, and runs the steps of its recovery. */
+#include "fs/admin/commands/recover.h"
+#include "common/base/cleanup.h"
+#include "fs/admin/cluster/cluster_mounts.h"
+#include "fs/admin/setup/setup.h"
+#include "fs/mount/start/path.h"
+#include <fcntl.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+static bool can_ask(void)
+{
+    return isatty(STDIN_FILENO) == 1;
+}
+
+static bool ask(void)
+{
+    char answer[16];
+
+    fflush(stdout);
+    fputs("Continue? [y/N] ", stderr);
+    if (fgets(answer, sizeof(answer), stdin) == NULL)
+        return false;
+    answer[strcspn(answer, "\n")] = '\0';
+    return strcasecmp(answer, "y") == 0 || strcasecmp(answer, "yes") == 0;
+}
+
+/* ---- a cluster from vstackfs setup ---- */
+
+static bool is_for_setup(const struct cli_args *a)
+{
+    struct machine_local local;
+    char why[VS_WHY_BYTES];
+
+    if (a->rest_count > 0)
+        return true;
+    if (a->dir != NULL || machine_local_load(&local, why) < 0 || !local.is_member)
+        return false;
+    return a->data == NULL || data_path_same(a->data, local.data);
+}
+
+static bool confirm_setup(void *arg)
+{
+    const struct cli_args *a = ((const struct salvage_view *)arg)->cli;
+
+    if (a->yes || a->dry_run || !can_ask())
+        return true;
+    puts("All metadata replicas will be replaced, and the nodes and mounts restarted.");
+    return ask();
+}
+
+static int run_setup(struct recover *rec)
+{
+    const struct cli_args *a = rec->cli;
+    const struct recover_request request = { .lost = a->rest,
+                                             .lost_count = (unsigned)a->rest_count,
+                                             .disks = a->disks,
+                                             .disk_count = a->disk_count,
+                                             .key_file = a->key_file,
+                                             .dry_run = a->dry_run,
+                                             .force = a->force,
+                                             .backup = a->backup,
+                                             .report = salvage_view_event,
+                                             .progress = salvage_view_progress,
+                                             .confirm = confirm_setup,
+                                             .report_arg = &rec->view };
+    /* Its steps print to standard output, which --json needs for itself. */
+    VS_AUTO_FD int out = a->json ? fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0) : -1;
+    int r;
+
+    if (a->keep_metadata)
+        return recover_fail(rec, -EINVAL,
+                            "--keep is not available in a cluster from vstackfs setup");
+    if (out >= 0)
+        (void)dup2(STDERR_FILENO, STDOUT_FILENO);
+    r = setup_recover(&request, &rec->result, rec->why);
+    salvage_view_clear(&rec->view);
+    fflush(stdout);
+    if (out >= 0)
+        (void)dup2(out, STDOUT_FILENO);
+    vs_json_set_text(rec->report, "action", r == -EALREADY ? "none" : "salvage");
+    if (r == -EALREADY && a->rest_count == 0) { /* Whoever names a lost machine is mistaken. */
+        if (!a->json)
+            puts(rec->why);
+        return 0;
+    }
+    rec->has_result = r == 0;
+    rec->is_changed = (r == 0 && !a->dry_run) || r == -ETIMEDOUT;
+    if (r == 0 && !a->json)
+        salvage_view_print(&rec->view, &rec->result);
+    return r;
+}
+
+/* ---- what exists ---- */
+
+static int read_replicas(struct recover *rec)
+{
+    int r = 0;
+
+    for (unsigned i = 0; r >= 0 && i < rec->cluster.file.metas_count; i++) {
+        const struct cluster_member *member = &rec->cluster.file.metas[i];
+        struct recover_meta *m = &rec->metas[rec->meta_count++];
+
+        memcpy(m->dir, member->data, sizeof(member->data));
+        m->id = (uint16_t)strtoul(member->id, NULL, 10);
+        if (m->dir[0] == '\0' || m->id == 0)
+            return recover_fail(rec, -EINVAL,
+                                "%.300s is not a cluster from vstackfs up; see "
+                                "docs/operations/RECOVERY.md",
+                                rec->cluster.path);
+        r = cluster_proc_runs(&rec->cluster.procs[i], rec->why);
+        m->is_running = r == 1;
+        if (r >= 0)
+            r = recover_read_meta(rec, m);
+        if (r == 0 && m->state == RECOVER_CURRENT &&
+            vs_id_cmp(&m->library, &rec->cluster.file.cluster) != 0)
+            return recover_fail(rec, -ESTALE,
+                                "%.300s belongs to another library; mount the right disk%s", m->dir,
+                                RECOVER_UNCHANGED);
+    }
+    return r < 0 ? r : 0;
+}
+
+static int read_own_meta(struct recover *rec)
+{
+    char path[CLI_PATH_BYTES];
+    struct stat st;
+
+    if (stat(recover_path(rec, "lock", path), &st) == 0 && st.st_uid != geteuid())
+        return recover_fail(rec, -EPERM,
+                            "%.300s is mounted by the user with uid %u; run this command as that "
+                            "user, who must own the new metadata",
+                            rec->data, (unsigned)st.st_uid);
+    rec->lock_fd = cli_lock_data(rec->data);
+    if (rec->lock_fd == CLI_LOCK_TAKEN)
+        return -EBUSY;
+    rec->meta_count = 1;
+    snprintf(rec->metas[0].dir, sizeof(rec->metas[0].dir), "%s/meta", rec->data);
+    return recover_read_meta(rec, &rec->metas[0]);
+}
+
+static int survey(struct recover *rec, const char *dir)
+{
+    int r = recover_read_settings(rec, dir);
+
+    if (r == 0 && recover_data_has(rec, "cluster.json")) {
+        r = cluster_run_open(&rec->cluster, rec->data, NULL, rec->why);
+        rec->is_cluster = r == 0;
+    } else if (r == 0 && rec->unit.cluster_file != NULL) {
+        return recover_fail(rec, -EINVAL,
+                            "the unit mounts the cluster of %.300s; give its directory with --dir, "
+                            "or for daemons that you start yourself, see "
+                            "docs/operations/RECOVERY.md",
+                            rec->unit.cluster_file);
+    }
+    if (r < 0)
+        return r;
+    if (rec->is_cluster && rec->cluster.file.metas_count > 0)
+        r = read_replicas(rec);
+    else
+        r = read_own_meta(rec);
+    return r < 0 ? r : recover_find(rec);
+}
+
+static void survey_close(struct recover *rec)
+{
+    cluster_run_close(&rec->cluster);
+    node_search_close(&rec->search);
+    if (rec->lock_fd >= 0)
+        close(rec->lock_fd);
+    rec->lock_fd = CLI_LOCK_NONE;
+    rec->is_cluster = false;
+    rec->ahead = NULL;
+    rec->meta_count = rec->member_count = rec->node_count = 0;
+    memset(rec->metas, 0, sizeof(rec->metas));
+}
+
+/* Nodes in DIR/nodes show that the library has its own data directory, which may well have current
+ * metadata. Write that DIR, unless it is the one in use. */
+static bool find_own_directory(const struct recover *rec, char ret[RECOVER_DIR_BYTES])
+{
+    if (vs_id_cmp(&rec->hints.own, &rec->library) == 0)
+        return false;
+    for (unsigned i = 0; i < rec->node_count; i++) {
+        char copy[RECOVER_DIR_BYTES], *parent;
+
+        snprintf(copy, sizeof(copy), "%s", rec->nodes[i]->path);
+        parent = dirname(copy);
+        if (parent[0] != '/' || strcmp(strrchr(parent, '/'), "/nodes") != 0)
+            continue;
+        snprintf(ret, RECOVER_DIR_BYTES, "%s", dirname(parent));
+        snprintf(copy, sizeof(copy), "%.2000s/staging", ret);
+        if (access(copy, F_OK) < 0)
+            snprintf(copy, sizeof(copy), "%.2000s/cluster.json", ret);
+        if (access(copy, F_OK) == 0)
+            return strcmp(ret, rec->data) != 0;
+    }
+    return false;
+}
+
+static int make_plan(struct recover *rec)
+{
+    const char *given = rec->cli->dir != NULL ? rec->cli->dir : rec->cli->data;
+    char own[RECOVER_DIR_BYTES];
+    bool has_lost_replica = false;
+    int r = survey(rec, given);
+
+    if (r == 0 && given == NULL && find_own_directory(rec, own)) {
+        survey_close(rec);
+        r = survey(rec, own);
+    }
+    if (r == 0)
+        r = recover_compare(rec);
+    if (r < 0)
+        return r;
+    for (unsigned i = 0; i < rec->meta_count; i++)
+        has_lost_replica = has_lost_replica || rec->metas[i].state != RECOVER_CURRENT;
+    r = recover_choose_action(rec->state, has_lost_replica, rec->cli->keep_metadata);
+    if (r < 0)
+        return recover_fail(
+            rec, r, "%.300s has no usable metadata of this library; leave out --keep", rec->data);
+    rec->action = (enum recover_action)r;
+    return 0;
+}
+
+/* ---- carrying out the plan ---- */
+
+static bool is_mount_point(const char *dir)
+{
+    char parent[CLI_PATH_BYTES];
+    struct stat own, above;
+
+    snprintf(parent, sizeof(parent), "%s/..", dir);
+    return stat(dir, &own) == 0 && stat(parent, &above) == 0 && own.st_dev != above.st_dev;
+}
+
+/* A salvage can take days, so obstacles are reported before it. */
+static int check_rebuild(struct recover *rec)
+{
+    pid_t pids[CLUSTER_MOUNTS_MAX];
+
+    if (rec->is_cluster && rec->metas[0].id != 0 && cluster_mounts_all(rec->data, pids) > 0)
+        return recover_fail(rec, -EBUSY,
+                            "the cluster is mounted; first run: vstackfs down --dir %.300s",
+                            rec->data);
+    for (unsigned i = 0; !rec->is_cluster && i < rec->node_count; i++)
+        if (node_is_served(rec->nodes[i]->path))
+            return recover_fail(rec, -EBUSY,
+                                "%.300s is in use by a mount or a node daemon, which has other "
+                                "metadata; stop that first" RECOVER_UNCHANGED,
+                                rec->nodes[i]->path);
+    for (unsigned i = 0; i < rec->meta_count; i++)
+        if (is_mount_point(rec->metas[i].dir))
+            return recover_fail(rec, -EBUSY,
+                                "%.300s is a mount point, and cannot be set aside; mount its disk "
+                                "elsewhere first" RECOVER_UNCHANGED,
+                                rec->metas[i].dir);
+    return 0;
+}
+
+/* Lock a data directory that had no lock file. If it has one now, a mount has been here since. */
+static int lock_new_data(struct recover *rec)
+{
+    char path[CLI_PATH_BYTES];
+    int r = data_path_make(rec->data);
+
+    if (r == 0) {
+        rec->lock_fd =
+            open(recover_path(rec, "lock", path), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+        if (rec->lock_fd < 0 || flock(rec->lock_fd, LOCK_EX | LOCK_NB) < 0)
+            r = -errno;
+    }
+    if (r == -EEXIST || r == -EWOULDBLOCK)
+        return recover_fail(rec, r,
+                            "a mount has started in %.300s; stop it, and run this command "
+                            "again",
+                            rec->data);
+    if (r < 0)
+        return recover_fail(rec, r,
+                            "cannot write to %.300s: %s; give another directory with --data",
+                            rec->data, vs_err_text(r));
+    return 0;
+}
+
+static int carry_out(struct recover *rec)
+{
+    const struct cli_args *a = rec->cli;
+    const bool needs_consent = !a->yes && !a->dry_run;
+    int r = rec->action == RECOVER_REPLACE ? 0 : check_rebuild(rec);
+
+    if (r < 0)
+        return r;
+    if (needs_consent && (!can_ask() || a->json))
+        return recover_fail(rec, -ECANCELED, "to carry out this plan, add --yes" RECOVER_UNCHANGED);
+    if (needs_consent && !ask())
+        return recover_fail(rec, -ECANCELED, "not confirmed" RECOVER_UNCHANGED);
+    if (rec->action == RECOVER_REPLACE)
+        return a->dry_run ? 0 : recover_replace(rec);
+    if (!a->dry_run && rec->metas[0].id == 0 && rec->lock_fd < 0)
+        r = lock_new_data(rec);
+    return r < 0 ? r : recover_rebuild(rec);
+}
+
+static int run_local(struct recover *rec)
+{
+    int r = make_plan(rec);
+
+    if (r < 0)
+        return r;
+    recover_show_plan(rec);
+    if (rec->action != RECOVER_NOTHING)
+        r = carry_out(rec);
+    if (r == 0 && !rec->cli->dry_run)
+        recover_show_next_command(rec);
+    return r;
+}
+
+/* Returns the exit code. */
+static int report(struct recover *rec, int r)
+{
+    if (r == 0 && rec->result.lost > 0)
+        r = recover_fail(rec, -ENODATA, "%llu losses: see above",
+                         (unsigned long long)rec->result.lost);
+    if (rec->cli->json) {
+        if (rec->has_result)
+            salvage_view_json(&rec->view, &rec->result, rec->report);
+        else
+            vs_json_set_bool(rec->report, "dry_run", rec->cli->dry_run);
+        vs_json_set_bool(rec->report, "changed", rec->is_changed);
+        if (r < 0)
+            vs_json_set_text(rec->report, "error", rec->why[0] != '\0' ? rec->why : vs_err_text(r));
+        if (cli_print_json(rec->report) != 0)
+            return 1;
+    }
+    if (r < 0 && rec->why[0] != '\0')
+        cli_fail("%s", rec->why);
+    return r < 0;
+}
+
+int cli_recover(struct cli_args *a)
+{
+    VS_AUTO_FREE struct recover *rec = calloc(1, sizeof(*rec));
+    int code;
+
+    if (rec == NULL)
+        return cli_fail("out of memory");
+    if (a->data != NULL && a->dir != NULL)
+        return cli_fail("--data and --dir are mutually exclusive");
+    if (a->keep_metadata && a->backup != NULL)
+        return cli_fail("--keep and --backup are mutually exclusive");
+    if (a->library != NULL && a->library[0] == '\0')
+        return cli_fail("--library needs the beginning of an id");
+    rec->cli = a;
+    rec->lock_fd = CLI_LOCK_NONE;
+    rec->report = vs_json_object();
+    rec->view = (struct salvage_view){ .cli = a, .told = vs_json_array() };
+    code = report(rec, is_for_setup(a) ? run_setup(rec) : run_local(rec));
+    survey_close(rec);
+    vs_json_free(rec->view.told);
+    vs_json_free(rec->report);
+    return code;
+}

@@ -1,0 +1,121 @@
+/* vstackfs recover: makes a library mountable whose metadata is missing, damaged or old.
+ *
+ * Happy path: the settings name the data directory; the present metadata is read from a shadow;
+ * nodes are searched, and compared with it; the plan is shown and confirmed; new metadata is built
+ * beside the old, and only then are the directories renamed. Failure: until those renames nothing
+ * has changed, and after an interruption the same command starts again. Nodes are only read.
+ *
+ * A cluster from vstackfs setup is recovered by fs/admin/setup/setup.h. The rest of this header is
+ * private to the files recover*.c. After an error `why` is a sentence, or "" if it was printed. */
+#ifndef VS_FS_ADMIN_COMMANDS_RECOVER_H
+#define VS_FS_ADMIN_COMMANDS_RECOVER_H
+
+#include "fs/admin/cluster/cluster_run.h"
+#include "fs/admin/commands/recover_choice.h"
+#include "fs/admin/commands/salvage.h"
+#include "fs/admin/setup/units.h"
+#include "meta/model/fence_state.h"
+#include "meta/model/schema.h"
+#include "meta/rescue/node_search.h"
+
+cli_fn cli_recover;
+
+#define RECOVER_DIR_BYTES 2048
+#define RECOVER_UNCHANGED "; nothing was changed"
+
+#define recover_fail(rec, err, ...) vs_explain(err, (rec)->why, __VA_ARGS__)
+
+/* The metadata directory of an embedded library, or of one replica. */
+struct recover_meta {
+    char dir[RECOVER_DIR_BYTES + 16];
+    uint16_t id; /* of the replica; 0: the mount holds it */
+    enum recover_state state;
+    bool is_running;
+    /* The rest is known if it could be read, which running replicas are not. */
+    struct vs_id library;
+    struct fence_state fence;
+    bool is_encrypted, has_files;
+};
+
+/* What mount.conf says, if it is about the data directory. The texts point into `options`. */
+struct recover_unit {
+    bool has_data;
+    char mountpoint[UNIT_VALUE_BYTES], options[UNIT_VALUE_BYTES];
+    const char *key_file, *cluster_file, *disks[CLI_DISKS_MAX];
+    unsigned disk_count;
+    struct s3_place_options bucket;
+};
+
+struct recover {
+    const struct cli_args *cli;
+    char data[RECOVER_DIR_BYTES]; /* absolute; the data directory, or that of the cluster */
+    struct recover_unit unit;
+    bool is_cluster; /* `cluster` is open */
+    struct cluster_run cluster;
+    int lock_fd; /* of DATA/lock, or negative */
+
+    struct recover_meta metas[CLUSTER_METAS_MAX];
+    unsigned meta_count;
+    struct ns_node members[NS_NODE_NUMBER_MAX]; /* the nodes that the metadata knows */
+    unsigned member_count;
+
+    struct node_search search;
+    struct recover_candidate candidates[NODE_SEARCH_MAX]; /* one for each of search.nodes */
+    struct recover_hints hints;
+    struct vs_id library;
+    const struct found_node *nodes[NODE_SEARCH_MAX]; /* those that are used */
+    unsigned node_count;
+
+    enum recover_state state;
+    const struct found_node *ahead; /* has changes that the metadata lacks; or NULL */
+    enum recover_action action;
+
+    struct salvage_view view;
+    struct salvage_result result;
+    bool has_result, is_changed;
+    struct vs_json *report; /* for --json */
+    char why[VS_WHY_BYTES];
+};
+
+/* ---- recover_settings.c ---- */
+
+/* Set `data` and `unit`. `dir` is the directory to use, or NULL for the configured one. */
+int recover_read_settings(struct recover *rec, const char *dir);
+/* Write the full form of a --disk: an absolute path, or a bucket with its options. */
+int recover_complete_place(struct recover *rec, const char *text,
+                           const struct s3_place_options *bucket, char ret[RECOVER_DIR_BYTES]);
+/* Write DATA/name, and return `ret`. */
+const char *recover_path(const struct recover *rec, const char *name, char ret[CLI_PATH_BYTES]);
+bool recover_data_has(const struct recover *rec, const char *name);
+
+/* ---- recover_meta.c ---- */
+
+/* Read m->dir without changing it, and `members` if those are unknown. Readable metadata is
+ * RECOVER_CURRENT until recover_compare(). An error is no evidence of damage. */
+int recover_read_meta(struct recover *rec, struct recover_meta *m);
+/* Compare the metadata with the nodes, and set `state` and `ahead`. */
+int recover_compare(struct recover *rec);
+
+/* ---- recover_find.c ---- */
+
+/* Fill in `search` and `candidates`, and choose `library` and `nodes`. */
+int recover_find(struct recover *rec);
+/* Write where a member should be. False: it is no directory or bucket. */
+bool recover_member_place(const struct recover *rec, const struct ns_node *member,
+                          char ret[CLI_PATH_BYTES]);
+/* Return the node in use that is this member, or NULL. */
+const struct found_node *recover_member_node(const struct recover *rec,
+                                             const struct ns_node *member);
+
+/* ---- recover_build.c: the actions ---- */
+
+int recover_rebuild(struct recover *rec); /* RECOVER_SALVAGE, also as a dry run, and RECOVER_KEEP */
+int recover_replace(struct recover *rec);
+
+/* ---- recover_view.c: these print, or with --json add to `report` ---- */
+
+void recover_show_libraries(struct recover *rec);
+void recover_show_plan(struct recover *rec);
+void recover_show_next_command(struct recover *rec);
+
+#endif

@@ -1,0 +1,256 @@
+/* recover_meta: judges the present metadata, and writes neither to it nor to the nodes.
+ *
+ * Opening metadata writes, so a shadow of it is opened (fs/mount/start/read_only.h). */
+#include "common/base/cleanup.h"
+#include "fs/admin/commands/recover.h"
+#include "fs/admin/setup/survey.h"
+#include "fs/mount/start/read_only.h"
+#include "meta/acceptor/codec.h"
+#include "meta/fence/ahead.h"
+#include "meta/model/entry.h"
+#include "meta/names/apply.h"
+#include "meta/names/read.h"
+#include "meta/names/store.h"
+#include "meta/replica/replica.h"
+#include "node/disk/store.h"
+#include "node/s3/s3_store.h"
+#include <stdio.h>
+#include <string.h>
+
+#define BUCKET_WAIT_NS   (10 * VS_NS_PER_S)
+#define NEW_LIBRARY_DIRS 2 /* the root and the inbox */
+
+/* ---- reading ---- */
+
+/* 1: the next slot was applied; 0: the acceptor does not have it. */
+static int apply_next_slot(struct kv *acceptor, struct ns_apply *apply, struct vs_buf *record)
+{
+    const uint64_t next = ns_apply_slot(apply) + 1;
+    struct ns_entry entry = { .kind = NS_E_NOP };
+    uint8_t key[ACCEPTOR_SLOT_KEY_BYTES];
+    VS_AUTO_FREE void *ids = NULL;
+    struct acceptor_slot slot;
+    struct ns_answer answer;
+    int r;
+
+    acceptor_slot_key(next, key);
+    r = kv_get(acceptor, key, sizeof(key), record);
+    if (r == -ENOENT)
+        return 0;
+    if (r == 0)
+        r = acceptor_decode(record->data, record->len, acceptor_slot_fields, &slot);
+    if (r == 0 && slot.entry_len > 0)
+        r = ns_entry_decode(slot.entry, slot.entry_len, &entry, &ids);
+    if (r == 0)
+        r = ns_apply_entry(apply, next, &entry, &answer);
+    return r < 0 ? r : 1;
+}
+
+/* After a power cut, the newest reservations are only in the journal. One of several replicas
+ * applies nothing without the others, and would seem to be older than the nodes. */
+static int apply_journal(const char *shadow, struct kv *ns)
+{
+    char path[SHADOW_PATH_BYTES + 16];
+    struct vs_buf record = { 0 };
+    struct ns_apply *apply = NULL;
+    struct kv *acceptor = NULL;
+    int r;
+
+    snprintf(path, sizeof(path), "%s/acceptor", shadow);
+    r = kv_rocks_open(&acceptor, path, false, KV_ACCEPTOR);
+    if (r == 0)
+        r = ns_apply_new(&apply, ns);
+    if (r == 0)
+        while ((r = apply_next_slot(acceptor, apply, &record)) > 0)
+            continue;
+    vs_buf_close(&record);
+    ns_apply_free(apply);
+    kv_close(acceptor);
+    return r;
+}
+
+static int read_namespace(struct recover *rec, struct recover_meta *m, struct kv *ns)
+{
+    struct meta_req q = { .op = META_NODES,
+                          .nodes = rec->members,
+                          .nodes_max = NS_NODE_NUMBER_MAX };
+    const struct ns_key key = ns_key(NS_T_STATE);
+    struct ns_state state;
+    int r = ns_read_record(ns, &key, NULL, &state);
+
+    if (r == 0)
+        r = ns_read_fence(ns, &m->fence);
+    if (r < 0)
+        return r;
+    m->library = state.cluster;
+    m->is_encrypted = state.encrypted;
+    m->has_files =
+        state.files + state.symlinks + state.chunks > 0 || state.directories > NEW_LIBRARY_DIRS;
+    if (rec->member_count > 0)
+        return 0;
+    r = ns_read(ns, &q);
+    rec->member_count = r == 0 ? q.nodes_count : 0;
+    return r;
+}
+
+static int read_shadow(struct recover *rec, struct recover_meta *m, const char *shadow)
+{
+    const struct meta_replica_config config = { .dir = shadow, .clock = &vs_clock_system };
+    struct ns_store store = { .kv = NULL };
+    struct meta_client *client;
+    int r = meta_replica_alone(&client, &config); /* It finds the damage that a mount would. */
+
+    if (r == 0)
+        meta_client_stop(client);
+    if (r == 0 || (r == -EDOM && m->id != 0)) /* -EDOM: it is intact, and one of several. */
+        r = ns_store_open(&store, shadow, false);
+    if (r == 0)
+        r = apply_journal(shadow, store.kv);
+    if (r == 0)
+        r = read_namespace(rec, m, store.kv);
+    ns_store_close(&store);
+    return r;
+}
+
+static bool lacks_database(const char *dir, const char *name)
+{
+    char path[CLI_PATH_BYTES];
+
+    snprintf(path, sizeof(path), "%s/%s", dir, name);
+    return access(path, F_OK) < 0 && errno == ENOENT;
+}
+
+static bool is_damage(int err)
+{
+    return err == -VS_ECORRUPT || err == -VS_EFORGOT || err == -EIO || err == -ENOENT;
+}
+
+int recover_read_meta(struct recover *rec, struct recover_meta *m)
+{
+    char shadow[SHADOW_PATH_BYTES];
+    int r;
+
+    m->state = RECOVER_MISSING;
+    if (lacks_database(m->dir, "acceptor") && lacks_database(m->dir, "namespace"))
+        return 0;
+    if (m->is_running) { /* A copy of files that are changing could look damaged. */
+        m->state = RECOVER_CURRENT;
+        m->library = rec->cluster.file.cluster;
+        return 0;
+    }
+    r = shadow_create_meta(m->dir, shadow);
+    if (r == 0)
+        r = read_shadow(rec, m, shadow);
+    shadow_remove(shadow);
+    if (r == 0)
+        m->state = RECOVER_CURRENT;
+    else if (is_damage(r))
+        m->state = RECOVER_DAMAGED;
+    else if (r == -EDOM)
+        return recover_fail(rec, r,
+                            "%.300s is one replica of a cluster; give the cluster's directory with "
+                            "--dir" RECOVER_UNCHANGED,
+                            m->dir);
+    else if (r != -EINPROGRESS) /* A new replica has not copied the metadata yet. */
+        return recover_fail(rec, r, "cannot examine %.300s in a temporary directory: %s%s", m->dir,
+                            vs_err_text(r), RECOVER_UNCHANGED);
+    return 0;
+}
+
+/* ---- comparing ---- */
+
+static int open_read_only(const struct found_node *node, struct chunk_store **ret, char *why)
+{
+    const struct s3_store_config bucket = { .place = node->path,
+                                            .cluster = node->cluster,
+                                            .store = node->uuid };
+    struct sb_store_config disk = { .cluster = node->cluster,
+                                    .node = node->uuid,
+                                    .clock = &vs_clock_system };
+    int r;
+
+    if (s3_place_is(node->path)) {
+        r = s3_store_open(ret, &bucket, why);
+        if (r == 0)
+            chunk_store_health_wait(*ret, chunk_store_health_ask(*ret),
+                                    vs_now_ns(&vs_clock_system) + BUCKET_WAIT_NS);
+        return r;
+    }
+    r = vs_io_posix_new_read_only(&disk.io, node->path);
+    return r < 0 ? r : sb_store_open(ret, &disk, NULL);
+}
+
+/* As for a mount, a node that cannot be read is no evidence. */
+static int find_ahead(struct recover *rec, const struct fence_state *fence)
+{
+    bool has_checked = false;
+    int r = -ENOENT;
+
+    for (unsigned i = 0; rec->ahead == NULL && i < rec->node_count; i++) {
+        struct chunk_store *store = NULL;
+        char why[VS_WHY_BYTES];
+
+        r = open_read_only(rec->nodes[i], &store, why);
+        if (r == 0)
+            r = fence_is_current(fence, store);
+        chunk_store_stop(store);
+        has_checked = has_checked || r >= 0;
+        if (r == 0)
+            rec->ahead = rec->nodes[i];
+    }
+    if (has_checked)
+        return 0;
+    return recover_fail(rec, r, "no node can be compared with the metadata: %s" RECOVER_UNCHANGED,
+                        vs_err_text(r));
+}
+
+/* 1: the readable metadata is old; 0: it is current, or there is none. */
+static int is_metadata_old(struct recover *rec)
+{
+    const struct fence_state *newest = NULL;
+    unsigned running = 0;
+    int r;
+
+    for (unsigned i = 0; i < rec->meta_count; i++) {
+        const struct recover_meta *m = &rec->metas[i];
+
+        if (m->state != RECOVER_CURRENT)
+            continue;
+        if (m->fence.mode == FENCE_REJECTED)
+            return 1;
+        running += m->is_running;
+        if (newest == NULL || m->fence.next_seq > newest->next_seq)
+            newest = &m->fence;
+    }
+    if (running > rec->meta_count / 2) { /* Their leader compares the nodes. */
+        r = survey_is_rejected(&rec->cluster.file, rec->cluster.path);
+        if (r < 0)
+            return recover_fail(rec, r,
+                                "the replicas run, but do not respond: %s; first run: "
+                                "vstackfs down --dir %.300s",
+                                vs_err_text(r), rec->data);
+        return r;
+    }
+    if (running > 0 || newest == NULL)
+        return 0;
+    if (newest->mode == FENCE_RESTORED && rec->cli->keep_metadata)
+        return 0; /* It is already what --keep would make of it. */
+    r = find_ahead(rec, newest);
+    return r < 0 ? r : rec->ahead != NULL;
+}
+
+int recover_compare(struct recover *rec)
+{
+    enum recover_state states[CLUSTER_METAS_MAX];
+    const int is_old = is_metadata_old(rec);
+
+    if (is_old < 0)
+        return is_old;
+    for (unsigned i = 0; i < rec->meta_count; i++) {
+        if (rec->metas[i].state == RECOVER_CURRENT && is_old == 1)
+            rec->metas[i].state = RECOVER_OLD;
+        states[i] = rec->metas[i].state;
+    }
+    rec->state = recover_combine_states(states, rec->meta_count);
+    return 0;
+}
