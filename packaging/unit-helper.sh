@@ -69,7 +69,11 @@ prepare() {
     echo "EXISTING=$flag" >"$environment"
     case $data in /*) ;; *) return 0 ;; esac
     if [ -n "$existing" ] && is_empty "$data"; then
-        printf '%s\n' "$data is empty, but $unit has used it before; mount its disk. To start over: rm $record" >&2
+        case $unit in
+        vstack-node@*) remedy='vstackfs node replace' ;;
+        *) remedy='vstackfs recover' ;;
+        esac
+        printf '%s\n' "$data is empty, but $unit has used it before; mount its disk. If that is lost, run: $remedy" >&2
         exit 1
     fi
     [ -n "$existing" ] || [ "$owner" = root ] || install -d -o "$owner" -g "$owner" -- "$data"

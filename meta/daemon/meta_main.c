@@ -29,8 +29,10 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sysexits.h>
 #include <unistd.h>
 
 static int http_start(struct meta_server *m, const struct meta_options *o, char why[VS_WHY_BYTES])
@@ -163,6 +165,15 @@ static int begin_again(char **argv)
     return 1;
 }
 
+/* Returns the exit code. The unit does not retry after EX_CONFIG. */
+static int refuse_start(int err, const char *why)
+{
+    const bool needs_recovery = err == -VS_EFORGOT || err == -VS_ECORRUPT;
+
+    fprintf(stderr, "vstack-meta: %s\n", why);
+    return needs_recovery && getenv("NOTIFY_SOCKET") != NULL ? EX_CONFIG : 1;
+}
+
 int main(int argc, char **argv)
 {
     struct meta_options o;
@@ -191,10 +202,11 @@ int main(int argc, char **argv)
         /* Only the mount of a web page needs a set-user-ID program (fusermount3). */
         (void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     snprintf(name, sizeof(name), "meta/%u", (unsigned)o.id);
-    if ((o.tls != NULL && http_identity_load(o.tls, name, why) < 0) || meta_open(&m, &o, why) < 0) {
-        fprintf(stderr, "vstack-meta: %s\n", why);
-        return 1;
-    }
+    code = o.tls != NULL ? http_identity_load(o.tls, name, why) : 0;
+    if (code >= 0)
+        code = meta_open(&m, &o, why);
+    if (code < 0)
+        return refuse_start(code, why);
     m.started_ns = vs_now_ns(&vs_clock_system);
     if (reaper_start(&reaper, &m, &o) < 0)
         vs_warn("replica %u: out of memory -> abandoned uploads keep their space", m.id);

@@ -62,7 +62,7 @@ static void why_forgot(const struct meta_options *o, char *why)
     vs_why_printf(
         why,
         "%.200s is behind what it has acknowledged: an old copy, or a disk that lost writes. "
-        "It must not vote any more; put the right directory back%s",
+        "It must not vote any more; put the right directory back, or run vstackfs recover%s",
         o->data,
         o->peer_count == 0 ? ""
                            : ", or replace it: vstack-meta --id NEW --replace N --data "
@@ -92,8 +92,8 @@ static void why_open(int err, const struct meta_options *o, char *why)
     case -ENOENT:
         vs_why_printf(
             why,
-            "%.200s is not empty and holds no metadata; give an empty directory, or mount "
-            "the disk that belongs there",
+            "%.200s is not empty and holds no metadata; mount the disk that belongs there. If its "
+            "metadata is lost, run vstackfs recover; for a new replica, give an empty directory",
             o->data);
         break;
     case -ESTALE:
@@ -119,7 +119,10 @@ static void why_open(int err, const struct meta_options *o, char *why)
         why_forgot(o, why);
         break;
     default:
-        vs_why_printf(why, "cannot open the metadata in %.200s: %s", o->data, vs_err_text(err));
+        vs_why_printf(
+            why,
+            "cannot open the metadata in %.200s: %s; if the error persists, run vstackfs recover",
+            o->data, vs_err_text(err));
     }
 }
 
@@ -382,13 +385,13 @@ int meta_open(struct meta_server *m, const struct meta_options *o, char why[VS_W
         vs_why_printf(
             why,
             "%.200s has no metadata, but should hold replica %u; is its disk mounted? If it "
-            "is lost, replace it under an unused id: --id NEW --replace %u. Use --new only "
-            "to create the cluster",
+            "is lost, replace it under an unused id: --id NEW --replace %u. If most "
+            "replicas are lost, run vstackfs recover. Use --new only to create the cluster",
             o->data, m->id, m->id);
     else if (r == -ENOENT && o->existing)
         vs_why_printf(why,
-                      "%.200s has no metadata, but should hold replica %u; is its disk mounted? To "
-                      "create new, empty metadata, omit --existing",
+                      "%.200s has no metadata, but should hold replica %u; is its disk mounted? If "
+                      "it is lost, run vstackfs recover",
                       o->data, m->id);
     else if (r == -ENOENT && state != DIR_OTHERS)
         vs_why_printf(

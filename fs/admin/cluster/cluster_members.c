@@ -51,8 +51,8 @@ int cluster_run_replace(struct cluster_run *c, const char *lost, char why[VS_WHY
             why,
             at == c->file.metas_count
                 ? "there is no replica %s in %s; see its \"metas\""
-                : "replica %s is the only one of %s, so it cannot be replaced; recreate its "
-                  "metadata from a backup (vstackfs restore) or from the nodes (vstackfs salvage)",
+                : "replica %s is the only one of %s, so it cannot be replaced; rebuild its "
+                  "metadata with vstackfs recover",
             lost, c->path);
         return at == c->file.metas_count ? -ENOENT : -EINVAL;
     }

@@ -56,8 +56,8 @@ int cluster_new_check(const char *dir, char why[VS_WHY_BYTES])
             why,
             "%s holds videos but no cluster.json: it is the data directory of a single mount "
             "(vstackfs --data %s MOUNTPOINT), or cluster.json is lost; choose another --dir, "
-            "or restore that file",
-            dir, dir);
+            "restore that file, or run: vstackfs recover --data %s",
+            dir, dir, dir);
     else
         vs_why_printf(
             why,

@@ -415,15 +415,15 @@ static void explain_gone(const struct cluster_run *c, const struct cluster_membe
         vs_why_printf(
             why,
             "replica %s has no metadata in %s: is its disk mounted? If it is lost, replace it: "
-            "vstackfs up --dir %s --replace-meta %s; to continue without it, add --degraded",
-            m->id, m->data, c->dir, m->id);
+            "vstackfs up --dir %s --replace-meta %s, or vstackfs recover --dir %s; to continue "
+            "without it, add --degraded",
+            m->id, m->data, c->dir, m->id, c->dir);
     else
         vs_why_printf(
             why,
             "%u of %u replicas have no metadata (%s): are their disks mounted? If they are "
-            "lost, recreate the metadata from a backup (vstackfs restore) or from the nodes "
-            "(vstackfs salvage)",
-            gone, count, m->data);
+            "lost, run: vstackfs recover --dir %s",
+            gone, count, m->data, c->dir);
 }
 
 /* ---- starting all processes together ---- */

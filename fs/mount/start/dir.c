@@ -125,24 +125,19 @@ static int data_check_cluster(const struct vsfs *fs, char *why)
     return -ESTALE;
 }
 
-/* Append the two commands that recover the metadata. */
-static void add_recovery_advice(const struct vsfs *fs, const char *option, char *why)
+/* Append the command that recovers the metadata. Its search may not reach these disks. */
+static void add_recovery_advice(const struct vsfs *fs, char *why)
 {
-    const char *data = fs->opt.data_dir;
-    bool has_own_nodes = data_path_exists(fs, "nodes");
     size_t len = strlen(why);
     FILE *f = fmemopen(why + len, VS_WHY_BYTES - len, "w");
 
     if (f == NULL)
         return;
-    fprintf(f, "`vstackfs restore BACKUP --data %s%s`, or without a backup `vstackfs salvage", data,
-            option);
-    if (has_own_nodes)
-        fprintf(f, " --from '%s'", data);
+    fprintf(f, "`vstackfs recover --data '%s'", fs->opt.data_dir);
     for (unsigned i = 0; i < fs->opt.disk_count; i++)
-        fprintf(f, " --from '%s'", fs->opt.disks[i]);
-    fprintf(f, "%s --into %s/meta%s`, with one --from for each disk or bucket of the library",
-            has_own_nodes || fs->opt.disk_count > 0 ? "" : " --from DISK ...", data, option);
+        if (s3_place_is(fs->opt.disks[i]) || data_store_exists(fs->opt.disks[i]))
+            fprintf(f, " --disk '%s'", fs->opt.disks[i]);
+    fputc('`', f);
     fclose(f);
 }
 
@@ -168,23 +163,24 @@ static int data_open_meta(struct data_dir *d, struct vsfs *fs, char *why)
         return r;
     }
     if (r == -VS_ENEWER)
-        vs_why_printf(why, "%s was written by a newer version of V-Stack; use that version", meta);
-    else if (r == -ENOSPC)
+        return vs_explain(r, why, "%s was written by a newer version of V-Stack; use that version",
+                          meta);
+    if (r == -ENOSPC) {
         data_dir_explain(fs->opt.data_dir, r, why);
-    else if (r == -VS_EFORGOT)
-        vs_why_printf(
-            why,
-            "%s lacks changes that it has acknowledged (is it an old copy?); put the newest "
-            "copy back",
-            meta);
-    else {
+        return r;
+    }
+    if (r == -VS_EFORGOT)
+        vs_why_printf(why,
+                      "%s lacks changes that it has acknowledged (is it an old copy?); put the "
+                      "newest copy back, or run ",
+                      meta);
+    else
         vs_why_printf(
             why,
             "cannot open the metadata in %s: %s; nothing was changed; if the error persists, run ",
             meta, vs_err_text(r));
-        add_recovery_advice(fs, " --set-aside", why);
-    }
-    return r;
+    add_recovery_advice(fs, why);
+    return r == -VS_ECORRUPT ? -VS_EFORGOT : r;
 }
 
 /* A store was found by its uuid in another directory than recorded. Record that directory, so that
@@ -337,8 +333,9 @@ static int data_open_staging(struct vsfs *fs, char *why)
 int data_dir_refuse_new(const struct vsfs_options *o, char why[VS_WHY_BYTES])
 {
     return vs_explain(-ENOENT, why,
-                      "%s holds no library; is its disk mounted? A new one is created only %s",
-                      o->data_dir, o->existing ? "without --existing" : "in a writable directory");
+                      "%s holds no library; is its disk mounted? If it is lost, run `vstackfs "
+                      "recover`%s",
+                      o->data_dir, o->existing ? "" : ". A new library needs a writable directory");
 }
 
 /* Open the metadata in this directory, or make it at the first start. */
@@ -355,8 +352,8 @@ static int data_open_own_meta(struct data_dir *d, struct vsfs *fs, char *why)
         vs_why_printf(
             why, "%s was in use, but its metadata is missing: %s/meta; put meta/ back, or run ",
             path, fs->opt.data_dir);
-        add_recovery_advice(fs, "", why);
-        return -ENOENT;
+        add_recovery_advice(fs, why);
+        return -VS_EFORGOT;
     }
     if (fs->opt.existing || fs->is_viewer)
         return data_dir_refuse_new(&fs->opt, why);

@@ -39,7 +39,8 @@ struct data_dir {
 
 /* Lock the directory, and open or make its content. This sets fs->data_pinned, fs->meta,
  * fs->stores, fs->cluster, fs->key, fs->staging_fd and fs->single_device. After an error `why` is a
- * sentence for the user, and everything is closed again. */
+ * sentence for the user, and everything is closed again. -VS_EFORGOT: the metadata is missing,
+ * damaged or old, and another attempt cannot succeed. */
 int data_dir_open(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES]);
 /* Its two steps. The supervisor takes the first, and its workers share the lock. */
 int data_dir_lock(struct data_dir *d, struct vsfs *fs, char why[VS_WHY_BYTES]);

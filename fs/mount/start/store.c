@@ -202,9 +202,10 @@ static void explain_not_empty(const struct vsfs *fs, const char *path, char why[
     else
         vs_why_printf(
             why, "%.130s holds %s; nothing was changed: keep its files, and use another disk", path,
-            r < 0                                    ? "V-Stack data that cannot be read"
-            : vs_id_cmp(&cluster, &fs->cluster) == 0 ? "a former node of this library"
-                                                     : "a node of another V-Stack library");
+            r < 0 ? "V-Stack data that cannot be read"
+            : vs_id_cmp(&cluster, &fs->cluster) == 0
+                ? "a former node of this library"
+                : "a node of another V-Stack library, which `vstackfs recover` can make mountable");
 }
 
 int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path,

@@ -58,9 +58,7 @@ for how in damaged gone; do
             else
                 : >"$CASE_DIR/said"
                 refute vstackfs "$MNT"
-                for remedy in restore salvage; do
-                    grep -q "vstackfs $remedy" "$CASE_DIR/said" || fail "the mount does not name $remedy: $(cat "$CASE_DIR/said")"
-                done
+                grep -q "vstackfs recover" "$CASE_DIR/said" || fail "the mount does not name recover: $(cat "$CASE_DIR/said")"
                 typed docs/operations/RECOVERY.md "$section" umount
             fi
             same holiday.mkv "$MNT/holiday.mkv"

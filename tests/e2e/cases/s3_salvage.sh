@@ -15,7 +15,7 @@ vs_umount
 rm -rf "$DATA"
 
 # A mount does not begin anew over the films that are there.
-vs_refused "vstackfs salvage --from" --disk "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --data "$DATA" "$MNT"
+vs_refused "vstackfs recover --data" --disk "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --data "$DATA" "$MNT"
 rm -rf "$DATA"
 
 # A bad target is reported before the bucket is contacted: no server listens at this endpoint. Missing parents are created.

@@ -72,10 +72,10 @@ timeout "$PATIENCE_S" "$VSTACKFS" --data "$DATA" --disk "$CASE_DIR/d1" --disk "$
 grep -q '1 new disk was added' "$WORK/out" || fail "a disk was added: $(cat "$WORK/out")"
 equal "stores" "$(vs_status '.nodes | length')" 3
 vs_umount
-# Without metadata, the advice names the disks instead of the data directory.
+# Without metadata, the advice names the disks.
 mv "$DATA/meta" "$WORK/meta"
-refused "salvage --from '$CASE_DIR/d1' --from '$CASE_DIR/d2' --into" "$VSTACKFS" --data "$DATA" --disk "$CASE_DIR/d1" --disk "$CASE_DIR/d2" "$MNT"
-refused "salvage --from DISK \.\.\. --into" "$VSTACKFS" --data "$DATA" "$MNT"
+refused "recover --data '$DATA' --disk '$CASE_DIR/d1' --disk '$CASE_DIR/d2'" "$VSTACKFS" --data "$DATA" --disk "$CASE_DIR/d1" --disk "$CASE_DIR/d2" "$MNT"
+refused "vstackfs recover --data '$DATA'" "$VSTACKFS" --data "$DATA" "$MNT"
 mv "$WORK/meta" "$DATA/meta"
 
 # ---- no FUSE -------------------------------------------------------------------------------------

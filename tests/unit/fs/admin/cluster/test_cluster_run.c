@@ -148,7 +148,7 @@ static void the_only_replica_cannot_be_replaced(void **state)
                                       rig->why),
                      0);
     assert_int_equal(cluster_run_replace(&rig->run, "1", rig->why), -EINVAL);
-    assert_non_null(strstr(rig->why, "vstackfs salvage"));
+    assert_non_null(strstr(rig->why, "vstackfs recover"));
 }
 
 static void what_was_never_started_is_not_ended(void **state)

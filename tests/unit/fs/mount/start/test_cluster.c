@@ -125,7 +125,7 @@ static void metadata_that_is_missing_beside_films_is_not_made_anew(void **state)
     make_used(r);
     data_rig_remove(r->data, "data/meta");
     data_rig_remove(r->data, "data/staging");
-    data_rig_must_refuse(r->data, -ENOENT, "its metadata is missing");
+    data_rig_must_refuse(r->data, -VS_EFORGOT, "its metadata is missing");
     assert_false(data_rig_exists(r->data, "data/meta"));
 }
 

@@ -262,9 +262,9 @@ static void without_metadata_stores_are_refused_and_left_alone(void **state)
     make_used(r);
     data_rig_move(r, "data/meta", "aside");
     print = data_rig_print(r, "data");
-    data_rig_must_refuse(r, -ENOENT, "put meta/ back");
+    data_rig_must_refuse(r, -VS_EFORGOT, "put meta/ back");
     data_rig_mkdir(r, "data/meta");
-    data_rig_must_refuse(r, -ENOENT, "put meta/ back");
+    data_rig_must_refuse(r, -VS_EFORGOT, "put meta/ back");
     data_rig_remove(r, "data/meta");
     assert_int_equal(data_rig_print(r, "data"), print);
     data_rig_move(r, "aside", "data/meta");
@@ -280,9 +280,9 @@ static void without_metadata_a_used_folder_is_refused(void **state)
     data_rig_disks(r, 3);
     make_used(r);
     data_rig_remove(r, "data/meta");
-    data_rig_must_refuse(r, -ENOENT, "put meta/ back");
+    data_rig_must_refuse(r, -VS_EFORGOT, "put meta/ back");
     r->fs.opt.disk_count = 0;
-    data_rig_must_refuse(r, -ENOENT, "put meta/ back");
+    data_rig_must_refuse(r, -VS_EFORGOT, "put meta/ back");
     assert_false(data_rig_exists(r, "data/nodes"));
 }
 
@@ -295,7 +295,7 @@ static void stores_below_data_are_seen_beside_other_disks(void **state)
     data_rig_remove(r, "data/meta");
     data_rig_remove(r, "data/staging");
     data_rig_disks(r, 2);
-    data_rig_must_refuse(r, -ENOENT, "put meta/ back");
+    data_rig_must_refuse(r, -VS_EFORGOT, "put meta/ back");
 }
 
 static void half_of_the_metadata_is_refused(void **state)

@@ -185,7 +185,7 @@ static void a_store_of_another_cluster_is_not_removed(void **state)
     old.b[0] ^= 1;
     put_mark(r, &old);
     print = data_rig_print(r, "d1");
-    data_rig_must_refuse(r, -ENOENT, "put meta/ back");
+    data_rig_must_refuse(r, -VS_EFORGOT, "put meta/ back");
     assert_int_equal(data_rig_print(r, "d1"), print);
 }
 
