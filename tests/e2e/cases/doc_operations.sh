@@ -2,6 +2,7 @@
 # The commands of the pages on operations, recovery and the inbox work as printed, each after the failure that its
 # section is about. doc_readme.sh runs the other sections.
 . "$(dirname "$0")/../doc_lib.sh"
+export VSTACK_CONFIG_DIR=$WORK/etc
 
 is_intact() {
     same holiday.mkv "$MNT/holiday.mkv"
@@ -32,8 +33,18 @@ rm -r "$MNT/DCIM"
 await "$PATIENCE_S" nodes_have_all_metadata
 vs_umount
 rm -r "$DATA"
-typed docs/operations/RECOVERY.md "## Only the data disks are left"
+typed docs/operations/RECOVERY.md "## The metadata is lost"
 is_intact
+vs_umount
+cp -a "$DATA" "$WORK/old"
+vs_mount
+cp holiday.mkv "$MNT/newer.mkv"
+await "$PATIENCE_S" nodes_have_all_metadata
+vs_umount
+rm -r "$DATA"
+mv "$WORK/old" "$DATA"
+typed docs/operations/RECOVERY.md "### Old metadata"
+same holiday.mkv "$MNT/newer.mkv"
 typed docs/operations/RECOVERY.md "### Release the deletion hold"
 await "$PATIENCE_S" status_is 'has("brake") | tostring' false
 
@@ -46,7 +57,7 @@ typed docs/operations/OPERATIONS.md "## Estimate costs"
 typed docs/operations/OPERATIONS.md "## Add a disk"
 typed docs/operations/OPERATIONS.md "## Drain and remove a disk"
 lose_disks 3
-typed docs/operations/RECOVERY.md "## One or two disks are lost"
+typed docs/operations/RECOVERY.md "## Disks are lost"
 typed docs/operations/OPERATIONS.md "## Replace a failed disk"
 is_intact
 
@@ -69,7 +80,7 @@ rm "$MNT/drill.mkv"
 # ---- three lost disks ----------------------------------------------------------------------------
 
 lose_disks 1 4 5
-typed docs/operations/RECOVERY.md "## Three or more disks are lost"
+typed docs/operations/RECOVERY.md "## Too many disks are lost"
 for number in 1 4 5; do vs node replace "n$number" "/mnt/disk$number" --give-up-files; done
 refute cmp holiday.mkv "$MNT/holiday.mkv"
 typed docs/operations/RECOVERY.md "## A video is damaged"
