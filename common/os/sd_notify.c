@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <sysexits.h>
 
 int vs_sd_notify(const char *state)
 {
@@ -30,4 +31,9 @@ int vs_sd_notify(const char *state)
                          (socklen_t)(offsetof(struct sockaddr_un, sun_path) + n)) < 0)
         return -errno;
     return 1;
+}
+
+int sd_notify_refusal_status(void)
+{
+    return getenv("NOTIFY_SOCKET") != NULL ? EX_CONFIG : 1;
 }

@@ -7,4 +7,8 @@
  * did not ask; negative errno. Threads: any. */
 int vs_sd_notify(const char *state);
 
+/* Return the exit status for a start that only a user can make succeed. Under systemd that is
+ * EX_CONFIG, after which the units do not retry; elsewhere it is 1, like that of any refusal. */
+int sd_notify_refusal_status(void);
+
 #endif

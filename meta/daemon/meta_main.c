@@ -29,10 +29,8 @@
 
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sysexits.h>
 #include <unistd.h>
 
 static int http_start(struct meta_server *m, const struct meta_options *o, char why[VS_WHY_BYTES])
@@ -165,13 +163,13 @@ static int begin_again(char **argv)
     return 1;
 }
 
-/* Returns the exit code. The unit does not retry after EX_CONFIG. */
+/* Returns the exit code. */
 static int refuse_start(int err, const char *why)
 {
     const bool needs_recovery = err == -VS_EFORGOT || err == -VS_ECORRUPT;
 
     fprintf(stderr, "vstack-meta: %s\n", why);
-    return needs_recovery && getenv("NOTIFY_SOCKET") != NULL ? EX_CONFIG : 1;
+    return needs_recovery ? sd_notify_refusal_status() : 1;
 }
 
 int main(int argc, char **argv)

@@ -75,6 +75,22 @@ int fence_client_snapshot(struct meta_client *meta, struct vs_id *ret)
     return r;
 }
 
+int fence_client_placement(struct meta_client *meta, const struct vs_id *chunk,
+                           struct place_value *ret)
+{
+    struct meta_reg reg;
+    int r = meta_regs_read(meta, chunk, 1, &reg);
+
+    if (r == 0 && reg.status < 0)
+        r = -VS_ECORRUPT;
+    if (r == 0)
+        r = place_value_decode(reg.current.data, reg.current.len, ret);
+    if (r == 0 && ret->state != PLACE_LIVE)
+        r = -VS_ECORRUPT;
+    meta_regs_close(&reg, 1);
+    return r;
+}
+
 /* ---- entries ---- */
 
 int fence_client_can_record(struct meta_client *meta)

@@ -6,6 +6,7 @@
 
 #include "meta/client/client.h"
 #include "meta/model/fence_state.h"
+#include "meta/model/place_value.h"
 
 /* Read the state, with every change that was acknowledged before the call. -EOPNOTSUPP: the leader
  * runs version 1.0. */
@@ -13,6 +14,10 @@ int fence_client_read(struct meta_client *meta, struct fence_state *ret);
 
 /* Find the first chunk of the metadata's snapshot on the nodes. -ENOENT: there is no snapshot. */
 int fence_client_snapshot(struct meta_client *meta, struct vs_id *ret);
+
+/* Read where the fragments of a chunk are. -VS_ECORRUPT: its register is not that of a live one. */
+int fence_client_placement(struct meta_client *meta, const struct vs_id *chunk,
+                           struct place_value *ret);
 
 /* Returns 0 if the cluster format has the entry NS_E_FENCE, otherwise -EOPNOTSUPP or an error. */
 int fence_client_can_record(struct meta_client *meta);

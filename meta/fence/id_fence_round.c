@@ -212,27 +212,56 @@ static struct chunk_store *checked_store(struct id_fence *f, unsigned i)
 
 /* ---- the witness ---- */
 
+static bool is_removed(const struct ns_node *nodes, uint32_t count, uint32_t number)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (nodes[i].node == number)
+            return nodes[i].state == NS_NODE_GONE;
+    return false;
+}
+
+/* Return whether a user has removed every node that had the snapshot. None of them can return. */
+static bool are_witnesses_removed(struct id_fence *f, const struct vs_id *snapshot)
+{
+    VS_AUTO_FREE struct ns_node *nodes = calloc(NS_NODE_NUMBER_MAX, sizeof(*nodes));
+    struct meta_req req = { .op = META_NODES, .nodes = nodes, .nodes_max = NS_NODE_NUMBER_MAX };
+    struct place_value place;
+
+    if (nodes == NULL || meta_call(f->config.meta, &req) < 0)
+        return false;
+    if (fence_client_placement(f->config.meta, snapshot, &place) < 0)
+        return false;
+    for (unsigned i = 0; i < (unsigned)place.red.k + place.red.m; i++)
+        if (!is_removed(nodes, req.nodes_count, place.frag[i].node))
+            return false;
+    return true;
+}
+
 /* Look for a checked node that the log would have reached: one with a fragment of the snapshot. An
  * empty disk proves nothing. Without a snapshot, any checked node must do. Only armed metadata can
- * be proved current, so the others need no snapshot. 1: found; 0: not; or a negative code. */
-static int witness_find(struct id_fence *f, const struct fence_state *state)
+ * be proved current, so the others need no snapshot. */
+static bool witness_find(struct id_fence *f, const struct fence_state *state)
 {
+    bool has_snapshot = false, has_checked_node = false;
     struct vs_id snapshot;
-    int r = -ENOENT;
 
-    if (state->mode == FENCE_ARMED)
-        r = fence_client_snapshot(f->config.meta, &snapshot);
-    if (r < 0 && r != -ENOENT)
-        return r;
+    if (state->mode == FENCE_ARMED) {
+        const int r = fence_client_snapshot(f->config.meta, &snapshot);
+
+        if (r < 0 && r != -ENOENT)
+            return false;
+        has_snapshot = r == 0;
+    }
     for (unsigned i = 0; i < f->config.stores->count; i++) {
         struct chunk_store *store = checked_store(f, i);
 
         if (store == NULL)
             continue;
-        if (r == -ENOENT || fence_find_chunk(store, &snapshot, lists_from_memory(f)) == 1)
-            return 1;
+        if (!has_snapshot || fence_find_chunk(store, &snapshot, lists_from_memory(f)) == 1)
+            return true;
+        has_checked_node = true;
     }
-    return 0;
+    return has_checked_node && are_witnesses_removed(f, &snapshot);
 }
 
 /* ---- the raise ---- */
@@ -367,7 +396,7 @@ void id_fence_round(struct id_fence *f)
         return;
     }
     if (!f->has_witness)
-        f->has_witness = witness_find(f, &state) == 1;
+        f->has_witness = witness_find(f, &state);
     if (f->has_witness)
         settle(f, &state);
     else

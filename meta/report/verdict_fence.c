@@ -21,6 +21,6 @@ void verdict_add_unconfirmed_metadata(const struct verdict_facts *f, struct verd
     else
         advise(v, "; ");
     advise(v, "the library is read-only, because no node that is up has the snapshot of this "
-              "metadata, which may therefore be old; if no disk is left to bring back, unmount and "
+              "metadata, which may therefore be old; bring the disks back, or unmount and "
               "run `vstackfs recover`");
 }

@@ -135,6 +135,7 @@ void verdict_rule_metadata_down(const struct verdict_facts *f, struct verdict *v
             "videos keep playing, everything else fails; ",
             up, f->replica_count, plural(down.count), down.names, is_are(down.count));
         add_replica_start(v, f, &down);
+        advise(v, "; if their disks are lost, run `vstackfs recover`");
         return;
     }
     if (f->replica_count > 0 && !has_leader) {

@@ -37,32 +37,45 @@ int history_mark_read(struct kv *ns, struct history_mark *ret)
     return r < 0 && r != -ENOENT ? r : has_hold;
 }
 
-/* Add the record that makes the fence wait for the first change. */
-static int fence_mark_rebuilt(struct kv *ns, bool is_restored, struct kv_batch *batch)
+static int value_write(struct kv *ns, const struct ns_key *key, const void *value, size_t len)
 {
-    const struct ns_key key = fence_state_key();
-    struct fence_state fence;
-    struct vs_buf record = { 0 };
-    uint64_t known_seq;
-    int r = ns_read_fence(ns, &fence);
+    struct kv_batch *batch;
+    int r = kv_batch_new(&batch);
 
     if (r < 0)
         return r;
-    known_seq = fence.next_seq;
-    if (is_restored) { /* The restore has skipped a block of ids. */
-        VS_ASSERT(fence.next_seq > HISTORY_SESSIONS);
-        fence.next_seq -= HISTORY_SESSIONS;
-        known_seq = fence_limit(&fence);
-        fence.next_seq += HISTORY_SESSIONS;
-    }
-    fence = (struct fence_state){ .mode = is_restored ? FENCE_RESTORED : FENCE_SALVAGED,
-                                  .known_seq = known_seq,
-                                  .rebuilt_seq = fence.next_seq };
-    r = fence_state_encode(&fence, &record);
+    kv_batch_put(batch, key->b, key->len, value, len);
+    r = kv_write(ns, batch, false);
+    kv_batch_free(batch);
+    return r;
+}
+
+/* Make the fence wait for the first change. `old` is its state so far. */
+static int fence_write(struct kv *ns, const struct fence_state *old, enum fence_mode mode,
+                       uint64_t known_seq)
+{
+    const struct fence_state fence = { .mode = mode,
+                                       .known_seq = known_seq,
+                                       .rebuilt_seq = old->next_seq };
+    const struct ns_key key = fence_state_key();
+    struct vs_buf record = { 0 };
+    int r = fence_state_encode(&fence, &record);
+
+    VS_ASSERT(known_seq <= old->next_seq);
     if (r == 0)
-        kv_batch_put(batch, key.b, key.len, record.data, record.len);
+        r = value_write(ns, &key, record.data, record.len);
     vs_buf_close(&record);
     return r;
+}
+
+/* A restore skips a block of ids, which the metadata does not know either. */
+static uint64_t known_seq_of_backup(const struct fence_state *restored)
+{
+    struct fence_state backup = *restored;
+
+    VS_ASSERT(restored->next_seq > HISTORY_SESSIONS);
+    backup.next_seq -= HISTORY_SESSIONS;
+    return fence_limit(&backup);
 }
 
 int history_mark_write(struct kv *ns, const struct history_mark *mark)
@@ -71,15 +84,25 @@ int history_mark_write(struct kv *ns, const struct history_mark *mark)
                                htole64((uint64_t)mark->reported_ns),
                                htole64((uint64_t)mark->backup_ns) };
     const struct ns_key key = mark_key();
-    struct kv_batch *batch;
-    int r = kv_batch_new(&batch);
+    struct fence_state fence;
+    int r = value_write(ns, &key, value, sizeof(value));
+
+    if (r == 0)
+        r = ns_read_fence(ns, &fence);
+    if (r < 0)
+        return r;
+    if (mark->backup_ns != 0)
+        return fence_write(ns, &fence, FENCE_RESTORED, known_seq_of_backup(&fence));
+    return fence_write(ns, &fence, FENCE_SALVAGED, fence.next_seq);
+}
+
+int history_mark_salvaged(struct kv *ns)
+{
+    struct fence_state fence;
+    const int r = ns_read_fence(ns, &fence);
 
     if (r < 0)
         return r;
-    kv_batch_put(batch, key.b, key.len, value, sizeof(value));
-    r = fence_mark_rebuilt(ns, mark->backup_ns != 0, batch);
-    if (r == 0)
-        r = kv_write(ns, batch, false);
-    kv_batch_free(batch);
-    return r;
+    VS_ASSERT(fence_is_deferred(&fence));
+    return fence_write(ns, &fence, FENCE_SALVAGED, fence.known_seq);
 }

@@ -25,5 +25,8 @@ int history_mark_read(struct kv *ns, struct history_mark *ret);
 /* This also marks the metadata as rebuilt for the fence (meta/model/fence_state.h), so the state
  * record must be final. A restore has raised its counters by HISTORY_SESSIONS. */
 int history_mark_write(struct kv *ns, const struct history_mark *mark);
+/* Let the fence treat restored metadata as salvaged, because its backup was made of a salvage a
+ * moment ago. */
+int history_mark_salvaged(struct kv *ns);
 
 #endif

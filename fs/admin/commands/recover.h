@@ -34,6 +34,7 @@ struct recover_meta {
     /* The rest is known if it could be read, which running replicas are not. */
     struct vs_id library;
     struct fence_state fence;
+    struct vs_id snapshot; /* its first chunk; zero if there is none, or in one of several */
     bool is_encrypted, has_files;
 };
 
@@ -68,6 +69,7 @@ struct recover {
 
     enum recover_state state;
     const struct found_node *ahead; /* has changes that the metadata lacks; or NULL */
+    bool is_unconfirmed; /* It is not old, but no node has its snapshot: a mount is read-only. */
     enum recover_action action;
 
     struct salvage_view view;

@@ -13,6 +13,7 @@
 #include "meta/replica/replica.h"
 #include "meta/report/connection.h"
 #include "meta/rescue/backup.h"
+#include "meta/rescue/history_mark.h"
 #include "meta/rescue/rebuild.h"
 #include "meta/rescue/restore_nodes.h"
 #include <fcntl.h>
@@ -218,6 +219,8 @@ static int adapt_staged(struct recover *rec, const struct recover_meta *m)
     r = meta_rebuild_drop(store.kv, &members);
     if (r == 0 && !rec->is_cluster)
         r = restore_nodes_record(store.kv, dir, rec->nodes, rec->node_count);
+    if (r == 0 && rec->action == RECOVER_SALVAGE) /* Replicas get it through a restore. */
+        r = history_mark_salvaged(store.kv);
     if (r == 0)
         r = kv_flush(store.kv);
     ns_store_close(&store);

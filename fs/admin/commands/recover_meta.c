@@ -7,6 +7,7 @@
 #include "fs/mount/start/read_only.h"
 #include "meta/acceptor/codec.h"
 #include "meta/fence/ahead.h"
+#include "meta/fence/fence_client.h"
 #include "meta/model/entry.h"
 #include "meta/names/apply.h"
 #include "meta/names/read.h"
@@ -100,8 +101,10 @@ static int read_shadow(struct recover *rec, struct recover_meta *m, const char *
     struct meta_client *client;
     int r = meta_replica_alone(&client, &config); /* It finds the damage that a mount would. */
 
-    if (r == 0)
+    if (r == 0) {
+        (void)fence_client_snapshot(client, &m->snapshot); /* It may have none. */
         meta_client_stop(client);
+    }
     if (r == 0 || (r == -EDOM && m->id != 0)) /* -EDOM: it is intact, and one of several. */
         r = ns_store_open(&store, shadow, false);
     if (r == 0)
@@ -183,9 +186,11 @@ static int open_read_only(const struct found_node *node, struct chunk_store **re
 /* As for a mount, a node that cannot be read is no evidence. */
 static int find_ahead(struct recover *rec, const struct fence_state *fence)
 {
+    const struct vs_id *snapshot = &rec->metas[0].snapshot;
     bool has_checked = false;
     int r = -ENOENT;
 
+    rec->is_unconfirmed = fence->mode == FENCE_ARMED && !vs_id_is_zero(snapshot);
     for (unsigned i = 0; rec->ahead == NULL && i < rec->node_count; i++) {
         struct chunk_store *store = NULL;
         char why[VS_WHY_BYTES];
@@ -193,6 +198,8 @@ static int find_ahead(struct recover *rec, const struct fence_state *fence)
         r = open_read_only(rec->nodes[i], &store, why);
         if (r == 0)
             r = fence_is_current(fence, store);
+        if (r == 1 && rec->is_unconfirmed && fence_find_chunk(store, snapshot, false) == 1)
+            rec->is_unconfirmed = false;
         chunk_store_stop(store);
         has_checked = has_checked || r >= 0;
         if (r == 0)
@@ -236,7 +243,10 @@ static int is_metadata_old(struct recover *rec)
     if (newest->mode == FENCE_RESTORED && rec->cli->keep_metadata)
         return 0; /* It is already what --keep would make of it. */
     r = find_ahead(rec, newest);
-    return r < 0 ? r : rec->ahead != NULL;
+    if (r < 0)
+        return r;
+    /* Only the user knows whether the nodes with the snapshot are gone for good. */
+    return rec->ahead != NULL || (rec->is_unconfirmed && rec->cli->keep_metadata);
 }
 
 int recover_compare(struct recover *rec)

@@ -145,6 +145,8 @@ static void show_metadata(struct recover *rec)
     vs_json_set_text(rec->report, "metadata", state_names[rec->state]);
     if (rec->ahead != NULL)
         show(rec, "%s has changes that the metadata lacks.", rec->ahead->path);
+    else if (rec->is_unconfirmed)
+        show(rec, "None of these nodes has the snapshot of the metadata, so it may be old.");
     else if (rec->state == RECOVER_OLD)
         show(rec, "The metadata was refused, because a node has changes that it lacks.");
 }
@@ -187,7 +189,11 @@ void recover_show_plan(struct recover *rec)
     show_unreadable(rec);
     show_metadata(rec);
     show_libraries(rec, &rec->library);
-    if (rec->action == RECOVER_NOTHING)
+    vs_json_set_bool(rec->report, "unconfirmed", rec->is_unconfirmed && rec->ahead == NULL);
+    if (rec->action == RECOVER_NOTHING && rec->is_unconfirmed)
+        show(rec, "The library mounts read-only until the other disks are back. If they are gone "
+                  "for good, add --keep.");
+    else if (rec->action == RECOVER_NOTHING)
         show(rec, "The metadata is current: there is nothing to recover.");
     else if (rec->action == RECOVER_REPLACE)
         show(rec, "Plan:");

@@ -10,6 +10,7 @@
 #include "common/base/log.h"
 #include "common/os/log_file.h"
 #include "common/os/log_queue.h"
+#include "common/os/sd_notify.h"
 #include "common/os/thread.h"
 #include "fs/admin/support/command.h"
 #include "fs/mount/daemon/mount_greet.h"
@@ -30,7 +31,6 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sysexits.h>
 
 #define MOUNT_LOG_NAME           "vstackfs.log"
 #define MOUNT_LOG_BYTES_MAX      (16u << 20)
@@ -350,8 +350,7 @@ static int mount_first_worker(struct mounting *m, int link)
     if (r < 0) {
         const int code = mount_refuse(m);
 
-        /* The units do not retry after this status, because only a user can resolve it. */
-        return r == -VS_EFORGOT ? EX_CONFIG : code;
+        return r == -VS_EFORGOT ? sd_notify_refusal_status() : code;
     }
     trash_keeper_init_library(&m->fs);
     mount_log_rotate(m);

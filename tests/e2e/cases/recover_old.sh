@@ -12,7 +12,7 @@ put_old_metadata_back() {
 # The units do not retry after this exit status.
 mount_is_refused() {
     local code=0
-    timeout "$PATIENCE_S" "$VSTACKFS" -f --data "$DATA" "$MNT" &>refusal || code=$?
+    NOTIFY_SOCKET=$WORK/systemd timeout "$PATIENCE_S" "$VSTACKFS" -f --data "$DATA" "$MNT" &>refusal || code=$?
     equal "the exit status" $code 78
     finds 'vstackfs recover' <refusal
     finds -x RestartPreventExitStatus=78 <"$ROOT/packaging/vstackfs.service"
