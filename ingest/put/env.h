@@ -115,7 +115,9 @@ struct upload_session {
     struct up_ticket *tickets; /* the newest first; none in a cluster without certificates */
     unsigned last_count;       /* size of the last range */
     bool asking;
-    int status; /* 0, or the reason why there are no more ids; the first error stays */
+    bool has_single_ids; /* see upload_session_set_single_ids() */
+    bool is_ask_stale;   /* the reservation in flight is older than the request for a single id */
+    int status;          /* 0, or the reason why there are no more ids; the first error stays */
     bool committed, freed;
     unsigned users;             /* chunks, attempts and requests that use the session */
     struct vs_list id_requests; /* requests for ids, longest first */

@@ -8,6 +8,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "ingest/put/chunk.h"
+#include "ingest/put/wait.h"
 
 #include <stdlib.h>
 
@@ -42,6 +43,14 @@ void upload_session_set_metadata(struct upload_session *s)
     VS_LOCK_SCOPE(&s->env->lock);
 
     s->is_metadata = true;
+}
+
+void upload_session_set_single_ids(struct upload_session *s)
+{
+    VS_LOCK_SCOPE(&s->env->lock);
+
+    VS_ASSERT(s->last_count == 0);
+    s->has_single_ids = true;
 }
 
 uint64_t upload_session_number(const struct upload_session *s)
@@ -206,7 +215,8 @@ bool upload_session_take_locked(struct upload_session *s, enum vs_id_type type, 
         s->range[0] = s->range[1];
         s->range[1].left = 0;
     }
-    if (s->range[1].left == 0 && up_ids_are_low(session_left(s), s->last_count))
+    if (!s->has_single_ids && s->range[1].left == 0 &&
+        up_ids_are_low(session_left(s), s->last_count))
         session_ask_locked(s);
     return true;
 }
@@ -272,7 +282,7 @@ static void ask_done(struct meta_req *req)
     free(req->ticket);
     if (r < 0) {
         s->status = r;
-    } else {
+    } else if (!s->is_ask_stale) {
         unsigned i = s->range[0].left == 0 ? 0 : 1;
 
         s->range[i].next = req->answer.first;
@@ -290,7 +300,8 @@ static void session_ask_locked(struct upload_session *s)
     if (s->asking || s->status < 0 || s->range[1].left > 0)
         return;
     s->asking = true;
-    s->last_count = up_ids_to_reserve(s->last_count);
+    s->is_ask_stale = false;
+    s->last_count = s->has_single_ids ? 1 : up_ids_to_reserve(s->last_count);
     entry.kind = s->number == 0 ? NS_E_SESSION_OPEN : NS_E_SESSION_EXTEND;
     entry.count = s->last_count;
     entry.mount = s->mount;
@@ -305,12 +316,16 @@ static void session_ask_locked(struct upload_session *s)
 
 void upload_session_request_id_locked(struct upload_session *s, struct up_id_request *w)
 {
+    if (s->has_single_ids) { /* Discard an id that was reserved for a chunk which failed first. */
+        s->range[0].left = 0;
+        s->is_ask_stale = s->asking;
+    }
     vs_list_add_tail(&s->id_requests, &w->link);
     session_serve_locked(s);
 }
 
 void upload_session_prepare_locked(struct upload_session *s)
 {
-    if (s->last_count == 0)
+    if (s->last_count == 0 && !s->has_single_ids)
         session_ask_locked(s);
 }

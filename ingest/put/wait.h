@@ -61,6 +61,10 @@ static inline int upload_flush_wait(struct upload *u, struct upload_flush *ret)
     return ret->status;
 }
 
+/* Before its first upload: reserve each id by itself, after it is requested. The session may then
+ * be used only by one upload_chunk_wait() at a time, for NS_SESSION_RANGES_MAX chunks in all. */
+void upload_session_set_single_ids(struct upload_session *s);
+
 /* Store 1 byte to 8 MiB as exactly one chunk. `form` may be NULL. *ret_stored: the size of all its
  * fragments together. */
 static inline int upload_chunk_wait(struct upload_env *env, struct upload_config config,

@@ -19,6 +19,8 @@
 
 #define FAILURES_MAX 4
 
+_Static_assert(META_TAIL_SESSION_RECORDS < NS_SESSION_RANGES_MAX, "each record may be a range");
+
 /* ---- writing one record ---- */
 
 static int put_bytes(struct meta_tail *t, const struct vs_buf *bytes, uint64_t *ret_stored)
@@ -108,6 +110,7 @@ static int record_put(struct meta_tail *t)
     rec.entries = t->pending.data;
     r = tail_record_encode(&rec, &bytes);
     pthread_mutex_unlock(&t->lock);
+    t->records++;
     if (r == 0)
         r = put_bytes(t, &bytes, &stored);
     vs_buf_close(&bytes);
@@ -130,7 +133,8 @@ static void session_leave(struct meta_tail *t)
     upload_session_free(t->session);
     t->session = NULL;
     t->number = 0;
-    t->awaits_copy = false;
+    t->records = 0;
+    t->copy_session = 0;
 }
 
 /* Entries were lost or dropped, so the tail ends here. The caller holds the lock. */
@@ -165,14 +169,13 @@ static int session_begin(struct meta_tail *t)
         return r;
     upload_session_set_mount(next, t->owner);
     upload_session_set_metadata(next);
+    upload_session_set_single_ids(next);
     t->continues = t->number;
     session_leave(t);
     t->session = next;
     r = record_put(t);
-    if (r == 0) {
-        t->awaits_copy = true;
+    if (r == 0)
         return 0;
-    }
     /* Without a record the session is useless, so this aborts it. */
     upload_session_free(t->session);
     t->session = NULL;
@@ -187,24 +190,30 @@ int meta_tail_begin_session(struct meta_tail *t, uint64_t *ret_slot)
     VS_LOCK_SCOPE(&t->writing);
     /* If a copy has failed, the session that was begun for it is used for the next copy. Otherwise
      * each failed copy would leave a session. */
-    int r = t->awaits_copy ? 0 : session_begin(t);
+    int r = 0;
 
+    if (t->copy_session == 0) {
+        r = session_begin(t);
+        t->copy_session = t->number;
+    }
     VS_LOCK_SCOPE(&t->lock);
     *ret_slot = t->begun_slot = t->state.durable;
     return r;
 }
 
-/* Begin a session that continues the one that was resumed. The caller holds t->writing. */
+/* Begin a session that continues one that was resumed or is full. The caller holds t->writing. */
 static int session_continue(struct meta_tail *t)
 {
-    uint64_t resumed = t->number, before = 0;
+    const uint64_t previous = t->number, copy_session = t->copy_session;
+    uint64_t before = 0;
     int r = session_begin(t);
 
-    t->awaits_copy = false;
     if (r == 0)
         r = tail_owner_session_before(t->fs, t->number, &before);
-    if (r == 0 && before == resumed)
+    if (r == 0 && before == previous) {
+        t->copy_session = copy_session;
         return 0;
+    }
     /* Another mount may have made a copy meanwhile, to which this session does not belong. */
     VS_LOCK_SCOPE(&t->lock);
     tail_break(t);
@@ -220,7 +229,7 @@ static void point_store(struct meta_tail *t, uint64_t slots)
     const struct tail_resume point = { t->number, s.durable, s.stored, t->nodes };
 
     /* Keys that are newer than the copy call for a new one, which the next start must notice. */
-    if (!s.is_complete || t->awaits_copy || s.keys_slot > t->copy_slot ||
+    if (!s.is_complete || t->copy_session != 0 || s.keys_slot > t->copy_slot ||
         (point.session == t->point.session && point.slot <= t->point.slot + slots))
         return;
     if (tail_resume_store(t->fs, &point) == 0)
@@ -259,10 +268,10 @@ static void copy_in_place(struct meta_tail *t)
 {
     VS_LOCK_SCOPE(&t->writing);
 
-    if (t->number == 0)
+    if (t->copy_session == 0)
         return; /* The session was ended meanwhile. */
-    tail_owner_abort_older(t->fs, t->number);
-    t->awaits_copy = false;
+    tail_owner_abort_older(t->fs, t->copy_session);
+    t->copy_session = 0;
     t->copy_slot = t->begun_slot;
     t->nodes = tail_resume_nodes(t->fs);
     VS_LOCK_SCOPE(&t->lock);
@@ -396,6 +405,8 @@ static int write_due(struct meta_tail *t, bool all)
 
     VS_LOCK_SCOPE(&t->writing);
     for (int n = 0; r == 0 && more; n++) {
+        const bool has_session = t->session != NULL && t->records < META_TAIL_SESSION_RECORDS;
+
         pthread_mutex_lock(&t->lock);
         due = t->state.needed_ns != 0 || t->pending.len > META_TAIL_DISPENSABLE_BYTES ||
               (all && t->seen - t->state.durable > TAIL_RESUME_SLOTS);
@@ -408,7 +419,7 @@ static int write_due(struct meta_tail *t, bool all)
         }
         pthread_mutex_unlock(&t->lock);
         if (due)
-            r = t->session != NULL ? record_put(t) : session_continue(t);
+            r = has_session ? record_put(t) : session_continue(t);
         more = due && all;
     }
     return r;
@@ -422,6 +433,7 @@ static void write_failed(struct meta_tail *t, int r)
     said = t->failures > 0;
     t->failures = r < 0 ? t->failures + 1 : 0;
     is_over = r == -ECANCELED || r == -EIO || t->failures == FAILURES_MAX;
+    t->state.is_missed = t->state.is_missed || is_over; /* Its records may have been deleted. */
     pthread_mutex_unlock(&t->lock);
     if (r < 0 && !said)
         vs_warn("metadata log on the nodes: %s -> retrying", vs_err_text(r));

@@ -4,9 +4,12 @@
  * changes of the last META_TAIL_GATHER_MS, and of one write, are missing on the stores.
  *
  * The chunks belong to no file, but to an upload session that stays open. When there is a newer
- * copy, the session is aborted, which deletes them. They need no journal entries, except one for
- * each few hundred ids that are reserved. Entries that no user would miss (tail_is_dispensable())
- * are not written at once, but together with the next important one.
+ * copy, the session is aborted, which deletes them. Entries that no user would miss
+ * (tail_is_dispensable()) are not written at once, but together with the next important one.
+ *
+ * The id of each record is reserved after the record is encoded, and those of a snapshot after its
+ * dump has begun. So metadata that lacks a change which the nodes have also lacks a reservation,
+ * and can be recognized as outdated by the ids on the nodes.
  *
  * Happy path: a thread follows the journal (META_ENTRIES) and writes. Before each copy, meta_copy
  * calls meta_tail_begin_session(), which begins a new session, so that the copy includes that
@@ -34,6 +37,9 @@
 #define META_TAIL_PENDING_BYTES     (32u << 20)
 #define META_TAIL_FRAG_BYTES        8192 /* least space that a fragment of a record needs */
 #define META_TAIL_RETRY_MS          1000
+/* Each record is a range of ids, and one entry aborts all ranges of a session. After so many
+ * records, the log continues in a new session. */
+#define META_TAIL_SESSION_RECORDS   1024
 
 struct meta_tail;
 

@@ -22,8 +22,9 @@ struct meta_tail {
     struct upload_session *session;
     /* number of `session`, or of the session that was resumed; 0 while there is no record */
     uint64_t number;
-    /* whether `session` was begun for a copy that is not complete yet */
-    bool awaits_copy;
+    unsigned records; /* attempts to write a record in `session` */
+    /* the session that was begun for a snapshot that is not complete yet, or 0 */
+    uint64_t copy_session;
     uint64_t continues;
     uint64_t begun_slot, copy_slot; /* the next copy, and the newest one, have at least this slot */
     uint64_t nodes;                 /* tail_resume_nodes() of the newest copy */

@@ -1,6 +1,7 @@
 /* Sessions: where ids come from, what becomes of those that were not used. */
 #include "common/base/err.h"
 #include "ingest/put/env.h"
+#include "ingest/put/wait.h"
 #include "tests/support/meta_fail.h"
 #include "tests/support/upload_rig.h"
 
@@ -260,6 +261,38 @@ static void a_session_of_another_owner_needs_no_signs_of_life(void **state)
     }
 }
 
+static void id_served(struct up_id_request *request, int status)
+{
+    (void)request;
+    (void)status;
+}
+
+/* The first request is withdrawn while its reservation is in flight, as by a chunk that fails. */
+static void a_single_id_is_never_older_than_its_request(void **state)
+{
+    struct up_id_request request = { .served = id_served };
+    struct upload_rig rig;
+
+    (void)state;
+    upload_rig_open(&rig, 5, 0, NULL);
+    upload_session_set_single_ids(rig.session);
+    pthread_mutex_lock(&rig.env->lock);
+    upload_session_request_id_locked(rig.session, &request);
+    vs_list_del(&request.link);
+    for (size_t reserved = 2; reserved <= 3; reserved++) { /* No request takes its id. */
+        upload_session_request_id_locked(rig.session, &request);
+        while (!vs_list_empty(&rig.session->id_requests)) {
+            pthread_mutex_unlock(&rig.env->lock);
+            usleep(1000);
+            pthread_mutex_lock(&rig.env->lock);
+        }
+        assert_int_equal(rig.session->given_up_cap, reserved);
+        assert_int_equal(rig.session->range[0].left + rig.session->range[1].left, 1);
+    }
+    pthread_mutex_unlock(&rig.env->lock);
+    upload_rig_close(&rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -268,6 +301,7 @@ int main(void)
         cmocka_unit_test(ids_are_given_up_whether_placed_or_on_their_way),
         cmocka_unit_test(a_session_that_was_not_committed_is_aborted),
         cmocka_unit_test(a_session_of_another_owner_needs_no_signs_of_life),
+        cmocka_unit_test(a_single_id_is_never_older_than_its_request),
         cmocka_unit_test(a_long_upload_gets_ids_in_growing_ranges),
         cmocka_unit_test(a_journal_that_opens_no_session_fails_the_upload),
         cmocka_unit_test(a_journal_that_extends_no_session_fails_the_upload_and_aborts),

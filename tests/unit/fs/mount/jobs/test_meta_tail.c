@@ -1,9 +1,10 @@
 /* meta_tail: what ends it, and what is asked for then. That it is complete is shown by salvage. */
 #include "common/base/err.h"
 #include "fs/mount/inode/inode_table.h"
-#include "fs/mount/jobs/meta_tail.h"
+#include "fs/mount/jobs/meta_tail_impl.h"
 #include "fs/mount/jobs/tail_owner.h"
 #include "ingest/put/env.h"
+#include "meta/model/entry.h"
 #include "meta/model/tail_record.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/timing.h"
@@ -216,10 +217,77 @@ static void sessions_that_no_store_takes_end_in_the_journal(void **state)
     }
 }
 
+static uint64_t applied_slot(struct rig *r)
+{
+    struct meta_req q = { .op = META_STATS };
+
+    assert_int_equal(meta_call(r->fs.meta, &q), 0);
+    return q.stats.applied_slot;
+}
+
+/* Return how many ids the journal has reserved after this slot. */
+static uint64_t ids_reserved_after(struct rig *r, uint64_t slot)
+{
+    struct meta_req q = { .op = META_ENTRIES, .after = slot };
+    struct tail_entry entry;
+    uint64_t count = 0;
+    struct vs_rd rd;
+
+    assert_int_equal(meta_call(r->fs.meta, &q), 0);
+    for (rd = vs_rd_init(q.bytes.data, q.bytes.len); tail_entry_next(&rd, &entry) > 0;) {
+        struct ns_entry e;
+        void *ids = NULL;
+
+        assert_int_equal(ns_entry_decode(entry.bytes, entry.len, &e, &ids), 0);
+        if (e.kind == NS_E_SESSION_OPEN || e.kind == NS_E_SESSION_EXTEND)
+            count += e.count;
+        free(ids);
+    }
+    vs_buf_close(&q.bytes);
+    return count;
+}
+
+static void each_record_reserves_one_id_after_its_last_entry(void **state)
+{
+    struct rig *r = *state;
+
+    assert_int_equal(meta_tail_start(&t, &r->fs), 0);
+    base();
+    for (unsigned n = 0; n < 3; n++) {
+        const uint64_t before = applied_slot(r);
+
+        change(r, n);
+        await_stored();
+        assert_int_equal(ids_reserved_after(r, before), 1);
+        assert_int_equal(ids_reserved_after(r, meta_tail_state(t).durable), 1);
+    }
+}
+
+static void a_full_session_is_continued_and_stays_for_a_running_snapshot(void **state)
+{
+    struct rig *r = *state;
+    uint64_t slot;
+
+    assert_int_equal(meta_tail_start(&t, &r->fs), 0);
+    base();
+    assert_int_equal(meta_tail_begin_session(t, &slot), 0);
+    pthread_mutex_lock(&t->writing);
+    t->records = META_TAIL_SESSION_RECORDS;
+    pthread_mutex_unlock(&t->writing);
+    change(r, 1);
+    await_stored();
+    assert_int_equal(open_sessions(r), 3);
+    meta_tail_copied(t);
+    assert_int_equal(open_sessions(r), 2);
+    assert_true(meta_tail_state(t).is_complete);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, rig_setup, teardown)
     const struct CMUnitTest tests[] = {
+        TEST(each_record_reserves_one_id_after_its_last_entry),
+        TEST(a_full_session_is_continued_and_stays_for_a_running_snapshot),
         TEST(a_change_that_a_broken_tail_lacks_asks_for_a_copy),
         TEST(a_session_that_got_no_more_ids_is_not_written_to_for_ever),
         TEST(an_aborted_session_is_noticed_without_a_change),
