@@ -11,6 +11,7 @@
 #include "common/base/log.h"
 #include "common/os/thread.h"
 #include "meta/gc/audit.h"
+#include "meta/gc/log_gate.h"
 #include "meta/inventory/chunk_walk.h"
 #include "meta/inventory/step.h"
 #include "meta/model/manifest.h"
@@ -51,9 +52,16 @@ struct collect {
     struct node_set unaudited;
     struct node_set forced; /* entries on which a user has allowed all removals */
     enum collect_pass pass; /* only the job changes it */
+    uint64_t logged_slot;   /* see collect_set_logged() */
+    bool has_need[COLLECT_NEEDS];
+    bool awaits_log; /* the pass pauses until `logged_slot` rises, or space is needed */
 
     /* Only the job uses the fields from here on. */
-    struct vs_id after; /* last id that the pass has read */
+    struct vs_id after; /* last id that the pass has handled */
+    /* The next ids. They are kept while they wait, so that later changes cannot delay them. */
+    struct vs_id page[COLLECT_PAGE];
+    int page_count;
+    uint64_t page_slot; /* they were released at or before this slot */
     bool is_auditing;
     unsigned auditing; /* entry of the store set that is being audited */
     struct collect_audit audit;
@@ -127,20 +135,69 @@ static int collect_whole(struct collect *c, const struct vs_id *segment, bool *r
     return r < 0 ? r : collect_remove(&c->env, segment, 1, ret_gone);
 }
 
+/* Read the next page of released ids, and return their number. */
+static int page_read(struct collect *c, enum collect_pass pass)
+{
+    const enum meta_scan scan = pass == PASS_WHOLE ? META_SCAN_RELEASED_WHOLE : META_SCAN_RELEASED;
+    struct meta_req stats = { .op = META_STATS };
+    const int n = meta_scan_ids(c->env.meta, scan, &c->after, c->page, COLLECT_PAGE);
+
+    if (n <= 0)
+        return n;
+    if (meta_call(c->env.meta, &stats) < 0)
+        return stats.status;
+    c->page_count = n;
+    c->page_slot = stats.stats.applied_slot;
+    return n;
+}
+
+/* The caller holds c->lock. */
+static bool page_may_go(const struct collect *c)
+{
+    return c->logged_slot >= c->page_slot || c->has_need[COLLECT_FOR_LOG] ||
+           c->has_need[COLLECT_FOR_UPLOADS];
+}
+
+/* 1: the page may be deleted; 0: the pass pauses for the log. */
+static int page_check_log(struct collect *c)
+{
+    uint64_t known, logged;
+    int r = 0;
+
+    pthread_mutex_lock(&c->lock);
+    known = logged = c->logged_slot;
+    pthread_mutex_unlock(&c->lock);
+    if (known != 0)
+        r = log_gate_advance(c->env.meta, c->page_slot, &logged);
+    if (r < 0)
+        return r;
+    VS_LOCK_SCOPE(&c->lock);
+    const bool has_progress = c->logged_slot != known; /* Then the check is repeated at once. */
+
+    if (logged > c->logged_slot)
+        c->logged_slot = logged;
+    c->awaits_log = !page_may_go(c) && !has_progress;
+    return page_may_go(c);
+}
+
 /* Handle one page of released ids. 1: there are more; 0: the pass is complete. */
 static int collect_page(struct collect *c, enum collect_pass pass)
 {
-    struct vs_id ids[COLLECT_PAGE];
+    const struct vs_id *ids = c->page;
     bool gone[COLLECT_PAGE] = { false };
-    int r = 0, n;
+    const int n = c->page_count > 0 ? c->page_count : page_read(c, pass);
+    int r;
 
-    n = meta_scan_ids(c->env.meta,
-                      pass == PASS_WHOLE ? META_SCAN_RELEASED_WHOLE : META_SCAN_RELEASED, &c->after,
-                      ids, COLLECT_PAGE);
     if (n <= 0)
         return n;
-    if (read_section_wait(READERS_NS) < 0)
-        return 1; /* The next call reads the same page again. */
+    r = page_check_log(c);
+    if (r < 0)
+        return r;
+    if (r == 0 || read_section_wait(READERS_NS) < 0)
+        return 1; /* The next call has the same page. */
+    VS_ASSERT(c->page_count == n && c->page_slot != 0);
+    r = 0;
+    c->page_count = 0;
     c->after = ids[n - 1];
     if (pass == PASS_RELEASED)
         r = collect_remove(&c->env, ids, (uint32_t)n, gone);
@@ -166,6 +223,7 @@ static void collect_set_pass(struct collect *c, enum collect_pass pass, int err)
     }
     c->pass = pass;
     c->pass_err = err;
+    c->page_count = 0;
     memset(&c->after, 0, sizeof(c->after));
 }
 
@@ -181,14 +239,17 @@ static void collect_released_step(struct collect *c)
 {
     int r;
 
-    if (c->pass == PASS_NONE) {
+    /* A hold may have begun while a page was waiting. */
+    if (c->pass == PASS_NONE || c->page_count > 0) {
         r = collect_is_braked(&c->env);
-        collect_set_pass(c, r == 0 ? PASS_RELEASED : PASS_NONE, r > 0 ? -EBUSY : r);
         if (r != 0) {
+            collect_set_pass(c, PASS_NONE, r > 0 ? -EBUSY : r);
             collect_wait_for_wake(c);
             return;
         }
     }
+    if (c->pass == PASS_NONE)
+        collect_set_pass(c, PASS_RELEASED, 0);
     r = collect_page(c, c->pass);
     if (r > 0)
         return;
@@ -258,11 +319,17 @@ static void collect_audit_next(struct collect *c)
         collect_audit_end(c, r);
 }
 
+/* The caller holds c->lock. */
+static bool collect_has_pass(const struct collect *c)
+{
+    return !c->awaits_log && (c->is_woken || c->pass != PASS_NONE);
+}
+
 /* Say whether the job has work. The caller holds c->lock. */
 static bool collect_has_work(const struct collect *c)
 {
-    return !c->is_stopping && (c->is_woken || c->pass != PASS_NONE || c->is_auditing ||
-                               !node_set_is_empty(&c->audits));
+    return !c->is_stopping &&
+           (collect_has_pass(c) || c->is_auditing || !node_set_is_empty(&c->audits));
 }
 
 /* After its first slice, an audit works only a quarter of the time. */
@@ -283,7 +350,7 @@ static void collect_job(struct vs_job *job)
 
     pthread_mutex_lock(&c->lock);
     work = collect_has_work(c);
-    released = c->is_woken || c->pass != PASS_NONE;
+    released = collect_has_pass(c);
     pthread_mutex_unlock(&c->lock);
     if (work && released)
         collect_released_step(c);
@@ -332,6 +399,26 @@ void collect_wake(struct collect *c)
     VS_LOCK_SCOPE(&c->lock);
 
     c->is_woken = true;
+    collect_schedule(c);
+}
+
+void collect_set_logged(struct collect *c, uint64_t slot)
+{
+    VS_LOCK_SCOPE(&c->lock);
+
+    if (slot <= c->logged_slot)
+        return;
+    c->logged_slot = slot;
+    c->awaits_log = false;
+    collect_schedule(c);
+}
+
+void collect_set_need(struct collect *c, enum collect_need need, bool is_set)
+{
+    VS_LOCK_SCOPE(&c->lock);
+
+    c->has_need[need] = is_set;
+    c->awaits_log = c->awaits_log && !is_set;
     collect_schedule(c);
 }
 

@@ -8,6 +8,9 @@
  * restore or a salvage, until a user allows it (collect_allow_removals). The metadata keeps the
  * reason, which META_STATS returns.
  *
+ * Released ids wait until the metadata log on the nodes has their release (meta/gc/log_gate.h).
+ * They do not wait while space is needed, because the log itself may need that space.
+ *
  * It runs one job at a time on `exec`. The jobs block, so neither the stores nor the metadata may
  * need the threads of `exec`. */
 #ifndef VS_META_GC_COLLECT_H
@@ -22,6 +25,18 @@ int collect_start(struct collect **ret, struct meta_client *meta, struct store_s
                   struct vs_exec *exec);
 /* Start a collection pass soon, because chunks were released. Threads: any. */
 void collect_wake(struct collect *c);
+/* The snapshot and log on the nodes have every change up to this slot of the journal. Before the
+ * first call they count as having none. Threads: any. */
+void collect_set_logged(struct collect *c, uint64_t slot);
+
+enum collect_need {
+    COLLECT_FOR_LOG,     /* the nodes have refused the log, or its snapshot, for lack of space */
+    COLLECT_FOR_UPLOADS, /* chunks, possibly of the log, wait for the space of purged files */
+    COLLECT_NEEDS,
+};
+/* While any need for space is set, deletion does not wait for the log. Threads: any. */
+void collect_set_need(struct collect *c, enum collect_need need, bool is_set);
+
 /* Abort the upload sessions that an earlier run of `mount` has left open; the ids that they
  * reserved get TOMBs. `mount` is 0 if no other mount uses these metadata: then all sessions are
  * aborted and all orphaned inodes are deleted. Sessions that keep journal entries on the stores

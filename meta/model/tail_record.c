@@ -64,7 +64,6 @@ bool tail_is_dispensable(const struct tail_entry *t)
         return true;
     switch (t->bytes[KIND_AT]) {
     case NS_E_NOP:
-    case NS_E_FORGET:
     case NS_E_RESERVE:
     case NS_E_SESSION_OPEN:
     case NS_E_SESSION_EXTEND:
@@ -82,6 +81,16 @@ bool tail_is_dispensable(const struct tail_entry *t)
     default:
         return false;
     }
+}
+
+uint64_t tail_skip_dispensable(const void *entries, size_t len, uint64_t after)
+{
+    struct vs_rd rd = vs_rd_init(entries, len);
+    struct tail_entry e;
+
+    while (tail_entry_next(&rd, &e) > 0 && e.slot == after + 1 && tail_is_dispensable(&e))
+        after = e.slot;
+    return after;
 }
 
 bool tail_changes_keys(const struct tail_entry *t)

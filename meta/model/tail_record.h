@@ -59,6 +59,9 @@ int tail_entry_next(struct vs_rd *rd, struct tail_entry *ret);
  * entry is stored together with the next one that matters. Also true for an entry that cannot be
  * decoded. */
 bool tail_is_dispensable(const struct tail_entry *t);
+/* Return the last slot up to which the entries follow the slot `after` without a gap, and are all
+ * dispensable; `after` if the first one is not. */
+uint64_t tail_skip_dispensable(const void *entries, size_t len, uint64_t after);
 /* Say whether this entry changes the key slots of the store (NS_KEYS_XATTR). */
 bool tail_changes_keys(const struct tail_entry *t);
 /* Return the time at which the entry was proposed, in nanoseconds since 1970; 0 when unknown. */

@@ -239,6 +239,7 @@ int heal_forms_wish(struct heal_forms *f, const struct ns_attr *file, bool is_ne
         .is_unknown =
             item.is_unknown || (item.is_in_inbox && real_s(f) - file->ctime.s < INBOX_WAIT_S),
         .is_new = is_new && item.set.red.kind == VS_RED_NONE,
+        .is_snapshot = file->ino == NS_INO_COPY,
     };
     return 0;
 }
@@ -272,10 +273,14 @@ static struct vs_form keep(const struct heal_forms *f, const struct vs_form *has
 struct vs_form heal_forms_want(const struct heal_forms *f, const struct file_wish *wish,
                                const struct vs_form *has, const struct redundancy_domains *domains)
 {
+    const struct redundancy_wish none = { .heat = REDUNDANCY_COLD };
     struct vs_form want;
 
     if (domains->of[VS_PLACE_ANY] == 0)
         return *has;
+    /* Salvage needs the snapshot for every file, also for those that are pinned to the disks. */
+    if (wish != NULL && wish->is_snapshot)
+        return redundancy_form(&redundancy_rules_default, &none, has, domains);
     if (wish == NULL || wish->is_unknown)
         return keep(f, has, domains);
     want = redundancy_form(&f->rules, &wish->wish, has, domains);

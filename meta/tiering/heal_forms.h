@@ -49,8 +49,9 @@ bool heal_forms_update(struct heal_forms *f);
 /* What decides the scheme of a file's chunks. */
 struct file_wish {
     struct redundancy_wish wish;
-    bool is_unknown; /* The chunks keep their scheme. */
-    bool is_new;     /* They move to a bucket only if that is set for the file. */
+    bool is_unknown;  /* The chunks keep their scheme. */
+    bool is_new;      /* They move to a bucket only if that is set for the file. */
+    bool is_snapshot; /* It is the metadata snapshot, to which no rule applies. */
 };
 
 int heal_forms_wish(struct heal_forms *f, const struct ns_attr *file, bool is_new,

@@ -319,6 +319,7 @@ struct collect_rig *crig_new(void)
     for (unsigned i = 0; i < CRIG_NODES; i++)
         crig_add_node(f);
     assert_int_equal(collect_start(&f->collect, f->meta, &f->set, f->exec), 0);
+    collect_set_logged(f->collect, UINT64_MAX); /* There is no log to wait for. */
     return f;
 }
 

@@ -1,21 +1,26 @@
 /* vstackfs key ls | add | remove SLOT: the secrets that open an encrypted store. Each is in a slot
  * of its own; changing them writes no film.
  *
- * Happy path: this command does all that needs a secret, and the mount stores the slots. Failure:
- * nothing was changed. */
+ * Happy path: this command does all that needs a secret, and the mount stores the slots. A change
+ * is done when the nodes have it, because salvage reads the slots there. Failure: nothing was
+ * changed, or the message says that only the metadata has the change. */
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/crypt/key_source.h"
+#include "common/os/min_timeout.h"
 #include "fs/admin/commands/cli.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#define NODES_WAIT_NS (15 * VS_NS_PER_S)
+#define NODES_POLL_US 100000
+
 /* Ask the mount for its slots. With `now` it replaces them, if they are still `was`. Returns the
  * exit code. */
-static int ask(const char *mount, const char *was, const char *now, char **ret)
+static int ask(const char *mount, const char *was, const char *now, char **ret, bool *ret_on_nodes)
 {
     CLI_AUTO_JSON struct vs_json *cmd = cli_request("keys", "was", was, "keys", now, NULL),
                                  *answer = NULL;
@@ -26,7 +31,30 @@ static int ask(const char *mount, const char *was, const char *now, char **ret)
         r = cli_fail_answer(mount);
     if (r == 0 && ret != NULL)
         *ret = strdup(text);
+    *ret_on_nodes = true; /* An earlier version does not report it. */
+    (void)vs_json_get_bool(answer, "on_nodes", ret_on_nodes);
     return r;
+}
+
+/* Replace the slots, and wait until the nodes have them. Returns the exit code. */
+static int store(const char *mount, const char *was, const char *now)
+{
+    const int64_t deadline_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ns(NODES_WAIT_NS);
+    bool is_on_nodes;
+    int r = ask(mount, was, now, NULL, &is_on_nodes);
+
+    if (r != 0)
+        return r;
+    while (r == 0 && !is_on_nodes && vs_now_ns(&vs_clock_system) < deadline_ns) {
+        usleep(NODES_POLL_US);
+        r = ask(mount, NULL, NULL, NULL, &is_on_nodes);
+    }
+    if (r == 0 && is_on_nodes)
+        return 0;
+    return cli_fail(
+        "the keys were changed in the metadata, but not yet on the nodes, where recovery "
+        "reads them; keep the previous keys until `vstackfs key ls` no longer warns, "
+        "and check the nodes with `vstackfs status`");
 }
 
 static int list(const struct cli_args *a, const struct key_slots *s)
@@ -131,7 +159,7 @@ static int change(const struct cli_args *a, const char *mount, const char *was, 
     if (key_slots_print(s, &text) < 0 || vs_buf_append(&text, "", 1, SIZE_MAX) < 0)
         r = cli_fail("out of memory");
     else
-        r = ask(mount, was, (const char *)text.data, NULL);
+        r = store(mount, was, (const char *)text.data);
     vs_buf_close(&text);
     if (r == 0 && a->rest_count == 0)
         printf("slot %llu was added\n", (unsigned long long)s->at[s->count - 1].number);
@@ -145,7 +173,8 @@ int cli_key(struct cli_args *a)
     VS_AUTO_FREE char *text = NULL;
     const char *mount = a->mount;
     struct key_slots slots;
-    int r = ask(mount, NULL, NULL, &text);
+    bool is_on_nodes;
+    int r = ask(mount, NULL, NULL, &text, &is_on_nodes);
 
     if (r != 0)
         return r;
@@ -155,5 +184,9 @@ int cli_key(struct cli_args *a)
     r = key_slots_parse(text, strlen(text), &slots);
     if (r < 0)
         return cli_fail("the keys of %s cannot be used: %s", mount, vs_err_text(r));
-    return strcmp(a->subcommand, "ls") == 0 ? list(a, &slots) : change(a, mount, text, &slots);
+    if (strcmp(a->subcommand, "ls") != 0)
+        return change(a, mount, text, &slots);
+    if (!is_on_nodes)
+        (void)cli_fail("warning: the nodes may not have these keys yet; keep the previous keys");
+    return list(a, &slots);
 }

@@ -6,6 +6,7 @@
 #include "common/os/dir.h"
 #include "fs/admin/cluster/daemon.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/point/mount_copy.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -41,6 +42,20 @@ static int umount_wait(int lock_fd, const char *mount)
     return cli_fail("%s is unmounted, but after %d s its process is still writing to the disks; "
                     "keep the machine running until it exits",
                     mount, UMOUNT_WAIT_S);
+}
+
+static void umount_warn_if_behind(const struct mount_identity *id, const char *mount)
+{
+    char path[CLI_PATH_BYTES + sizeof("/" META_COPY_BEHIND_FILE)];
+    struct stat st;
+
+    snprintf(path, sizeof(path), "%s/" META_COPY_BEHIND_FILE, id->data);
+    if (lstat(path, &st) == 0)
+        (void)cli_fail(
+            "warning: %s is unmounted, but its latest changes could not be written to the "
+            "nodes; keep the metadata and any previous keys, and mount again when the nodes "
+            "accept data",
+            mount);
 }
 
 static bool runs_as(pid_t pid, long user)
@@ -163,5 +178,10 @@ int cli_umount(struct cli_args *a)
     exits = umount_release_copies(&id, mount);
     if (exits < 0)
         return 1;
-    return exits > 0 && lock_fd >= 0 ? umount_wait(lock_fd, mount) : 0;
+    if (exits == 0 || lock_fd < 0)
+        return 0;
+    if (umount_wait(lock_fd, mount) != 0)
+        return 1;
+    umount_warn_if_behind(&id, mount);
+    return 0;
 }

@@ -5,6 +5,7 @@
 #include "common/base/log.h"
 #include "common/os/worker.h"
 #include "fs/mount/inode/handover.h"
+#include "fs/mount/jobs/meta_copy_check.h"
 #include "fs/mount/jobs/meta_tail.h"
 #include "fs/mount/read/content.h"
 #include "ingest/put/wait.h"
@@ -12,11 +13,14 @@
 #include "meta/inventory/store_domains.h"
 #include "meta/rescue/backup.h"
 #include "meta/tiering/redundancy_config.h"
+#include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
-#define COPY_NAME    "metadata"
-#define COPY_POLL_NS VS_NS_PER_S
+#define COPY_NAME        "metadata"
+#define COPY_POLL_NS     VS_NS_PER_S
+#define RETRY_FREE_BYTES (1u << 20)
 
 struct meta_copy {
     struct vsfs *fs;
@@ -28,7 +32,15 @@ struct meta_copy {
     uint64_t slot;     /* last slot of the journal that it has */
     unsigned failures; /* number of failures since the newest copy; only the first one is logged */
     unsigned up_count; /* number of stores that were up at the last failure */
-    struct node_set draining; /* entries that have been draining since before the newest copy */
+    unsigned usable;   /* number of failure domains that accepted data then */
+    struct node_set draining;  /* entries that have been draining since before the newest copy */
+    uint64_t retry_free_bytes; /* after -ENOSPC: free space at which to retry at once; else 0 */
+    int64_t check_ns;          /* monotonic time of the next copy_check() */
+    uint64_t lost;             /* lost chunks of the library, at the last check */
+    uint64_t lost_before;      /* how many of them were lost before the newest copy */
+    bool was_for_loss;         /* the newest copy was made because of lost chunks */
+    bool is_place_checked, is_misplaced;
+    bool was_behind; /* the previous mount has stopped with changes that the nodes lack */
 };
 
 /* A copy that is being made. */
@@ -192,10 +204,14 @@ static int copy_with_tail(struct vsfs *fs, struct meta_tail *tail, struct meta_b
 
     if (r == 0)
         r = copy_make(fs, slot, ret);
+    if (fs->collect != NULL && (tail == NULL || !meta_tail_state(tail).is_complete))
+        collect_set_need(fs->collect, COLLECT_FOR_LOG, r == -ENOSPC);
     if (r < 0)
         return r;
+    if (fs->collect != NULL)
+        collect_set_logged(fs->collect, ret->slot);
     if (tail != NULL)
-        meta_tail_copied(tail);
+        meta_tail_copied(tail, ret->slot);
     else
         meta_tail_drop(fs);
     return 0;
@@ -253,10 +269,24 @@ static bool tail_blocks_drain(struct meta_copy *m)
            (unsigned)configured.k + configured.m <= domains.usable;
 }
 
+static uint64_t free_bytes(struct store_set *stores)
+{
+    uint64_t sum = 0;
+
+    for (unsigned i = 0; i < stores->count; i++) {
+        struct store_health health;
+
+        store_set_health(stores, i, &health);
+        if (health.place != VS_PLACE_BUCKET)
+            sum += health.free_bytes;
+    }
+    return sum;
+}
+
 static void copy_now(struct meta_copy *m)
 {
     const struct node_set draining = draining_now(&m->fs->stores);
-    struct meta_backup_result made;
+    struct meta_backup_result made = { 0 };
     int r = copy_with_tail(m->fs, m->tail, &made);
     int64_t now_ns = vs_now_ns(&vs_clock_system);
 
@@ -269,11 +299,19 @@ static void copy_now(struct meta_copy *m)
         if (m->failures++ == 0)
             vs_warn("metadata snapshot on the nodes: %s -> retrying", vs_err_text(r));
         m->up_count = store_set_up_count(&m->fs->stores);
+        m->usable = store_domains(&m->fs->stores).usable;
         m->next_ns = now_ns + retry_ns(m);
+        m->retry_free_bytes = 0;
+        if (r == -ENOSPC) /* The fragments of this attempt will be freed, which does not count. */
+            m->retry_free_bytes = free_bytes(&m->fs->stores) + RETRY_FREE_BYTES + 2 * made.bytes;
         return;
     }
     m->failures = 0;
     m->draining = draining;
+    m->was_for_loss = m->lost > m->lost_before;
+    m->lost_before = m->lost;
+    m->is_place_checked = true;
+    m->is_misplaced = false;
     m->bytes = made.bytes;
     m->slot = made.slot;
     m->next_ns = now_ns + (int64_t)(made.bytes / META_COPY_BYTES_S) * VS_NS_PER_S;
@@ -289,33 +327,97 @@ static uint64_t copy_bytes(struct meta_copy *m)
     return m->bytes;
 }
 
-static bool copy_is_due(struct meta_copy *m)
+/* Every snapshot, also the one at the unmount, needs this permission. */
+static bool copy_is_allowed(const struct meta_tail_state *t)
 {
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
-    struct meta_tail_state t = meta_tail_state(m->tail);
-    bool has_old_keys = t.keys_slot > m->slot; /* They must not open the stores any more. */
+    return t->is_ours;
+}
 
-    if (!t.is_ours)
-        return false;
-    if (now_ns < m->next_ns &&
-        (m->failures == 0 ? !has_old_keys : store_set_up_count(&m->fs->stores) <= m->up_count))
-        return false;
-    if (has_old_keys || tail_blocks_drain(m))
+/* Look for damage. What cannot be determined now is left to the next check. */
+static void copy_check(struct meta_copy *m)
+{
+    m->check_ns = vs_now_ns(&vs_clock_system) + META_COPY_CHECK_S * VS_NS_PER_S;
+    if (meta_copy_count_lost(m->fs, &m->lost) == 0 && m->lost < m->lost_before)
+        m->lost_before = m->lost;
+    if (!m->is_place_checked) {
+        const int r = meta_copy_is_misplaced(m->fs);
+
+        m->is_place_checked = r >= 0;
+        m->is_misplaced = r > 0;
+    }
+}
+
+/* Any chunk that was lost since the newest snapshot may be one of it or of its log. */
+static bool copy_may_be_damaged(struct meta_copy *m)
+{
+    return m->lost > m->lost_before && store_set_up_count(&m->fs->stores) > 0;
+}
+
+/* The old keys must not open the nodes any more. */
+static bool copy_has_old_keys(const struct meta_copy *m, const struct meta_tail_state *t)
+{
+    return t->keys_slot > m->slot;
+}
+
+/* Say whether the pause after the last attempt ends early. */
+static bool copy_is_urgent(struct meta_copy *m, const struct meta_tail_state *t)
+{
+    struct store_set *stores = &m->fs->stores;
+
+    /* A scrub that finds one lost chunk after another must not lift the limit of the rate. */
+    if (m->failures == 0)
+        return copy_has_old_keys(m, t) || (copy_may_be_damaged(m) && !m->was_for_loss);
+    if (m->retry_free_bytes != 0 && free_bytes(stores) >= m->retry_free_bytes)
         return true;
-    if (!t.is_complete)
-        return t.is_missed || now_ns - t.since_ns >= META_COPY_REST_S * VS_NS_PER_S;
-    return t.stored > META_COPY_TAIL_BYTES && t.stored > 2 * copy_bytes(m);
+    return store_set_up_count(stores) > m->up_count || store_domains(stores).usable > m->usable;
+}
+
+static bool copy_is_due(struct meta_copy *m, const struct meta_tail_state *t)
+{
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+
+    if (now_ns < m->next_ns && !copy_is_urgent(m, t))
+        return false;
+    if (copy_has_old_keys(m, t) || copy_may_be_damaged(m))
+        return true;
+    if (m->is_misplaced || tail_blocks_drain(m))
+        return true;
+    if (!t->is_complete)
+        return t->is_missed || now_ns - t->since_ns >= META_COPY_REST_S * VS_NS_PER_S;
+    return t->stored > META_COPY_TAIL_BYTES && t->stored > 2 * copy_bytes(m);
 }
 
 static void copy_turn(struct vs_worker *p)
 {
     struct meta_copy *m = vs_container_of(p, struct meta_copy, turn);
+    const struct meta_tail_state t = meta_tail_state(m->tail);
 
-    if (copy_is_due(m))
+    if (!copy_is_allowed(&t))
+        return;
+    if (vs_now_ns(&vs_clock_system) >= m->check_ns)
+        copy_check(m);
+    if (copy_is_due(m, &t))
         copy_now(m);
 }
 
 /* ---- start and stop ---- */
+
+/* Create or remove the file from which `vstackfs umount` learns that the nodes are behind. Returns
+ * whether that succeeded. */
+static bool behind_file_set(const struct vsfs *fs, bool is_behind)
+{
+    VS_AUTO_FD int dir_fd = -1;
+    VS_AUTO_FD int fd = -1;
+
+    if (fs->data_pinned != NULL)
+        dir_fd = open(fs->data_pinned, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    if (dir_fd < 0)
+        return false;
+    if (!is_behind)
+        return unlinkat(dir_fd, META_COPY_BEHIND_FILE, 0) == 0;
+    fd = openat(dir_fd, META_COPY_BEHIND_FILE, O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    return fd >= 0;
+}
 
 int meta_copy_start(struct meta_copy **ret, struct vsfs *fs)
 {
@@ -326,15 +428,29 @@ int meta_copy_start(struct meta_copy **ret, struct vsfs *fs)
         free(m);
         return r;
     }
+    m->was_behind = behind_file_set(fs, false);
     m->fs = fs;
     *ret = m;
     vs_worker_start(&m->turn, "vs-snapshot", COPY_POLL_NS, COPY_POLL_NS, copy_turn);
     return 0;
 }
 
+/* Write a last snapshot if the log is not enough. Returns whether the nodes have every change. */
+static bool copy_at_stop(struct meta_copy *m, const struct meta_tail_state *t)
+{
+    struct store_set *stores = &m->fs->stores;
+    const bool lacks_change = (!t->is_complete && t->is_missed) || copy_has_old_keys(m, t);
+    const bool may_succeed = m->failures == 0 || store_set_up_count(stores) == stores->count;
+    struct meta_backup_result made;
+
+    if ((lacks_change || copy_may_be_damaged(m)) && may_succeed &&
+        copy_with_tail(m->fs, NULL, &made) == 0)
+        return true;
+    return !lacks_change && t->needed_ns == 0;
+}
+
 void meta_copy_stop(struct meta_copy *m)
 {
-    struct meta_backup_result made;
     struct meta_tail_state t;
 
     if (m == NULL)
@@ -342,13 +458,21 @@ void meta_copy_stop(struct meta_copy *m)
     vs_worker_stop(&m->turn);
     t = meta_tail_stop(m->tail);
     t.is_missed |= handover_is_takeover(); /* The previous worker exited without this step. */
-    if (t.is_ours && ((!t.is_complete && t.is_missed) || t.keys_slot > m->slot) &&
-        (m->failures == 0 || store_set_up_count(&m->fs->stores) == m->fs->stores.count))
-        copy_with_tail(m->fs, NULL, &made);
+    t.is_missed |= m->was_behind;
+    if (copy_is_allowed(&t) && !copy_at_stop(m, &t)) {
+        vs_warn("metadata log on the nodes: the latest changes are missing -> they are only in the "
+                "metadata until the next mount");
+        (void)behind_file_set(m->fs, true);
+    }
     free(m);
 }
 
 int64_t meta_copy_lag_ms(struct meta_copy *m)
 {
     return meta_tail_lag_ms(m->tail);
+}
+
+bool meta_copy_has_keys(struct meta_copy *m)
+{
+    return meta_tail_has_keys(m->tail);
 }

@@ -6,15 +6,16 @@
  * The copy is the content of inode NS_INO_COPY, a file without a name on the home nodes of the
  * metadata (ingest/put/home.h): it is coded, replaced, repaired and deleted like any other file.
  * One is made when the tail is larger than META_COPY_TAIL_BYTES and than twice the copy, when the
- * tail cannot be continued (fs/mount/jobs/tail_resume.h), when a drain begins, or when the keys of
- * an encrypted store have changed, which are kept beside the copy. So the size of all copies is
- * proportional to the changes, and on average at most META_COPY_BYTES_S are written.
+ * tail cannot be continued (fs/mount/jobs/tail_resume.h), when a drain begins, when the keys of
+ * an encrypted store have changed, which are kept beside the copy, or when chunks were lost or the
+ * copy is misplaced (fs/mount/jobs/meta_copy_check.h). So the size of all copies is proportional to
+ * the changes, and on average at most META_COPY_BYTES_S are written.
  *
  * Happy path: a job on fs->ops waits until a copy is due, begins a new tail, uploads the output of
  * meta_backup(), and makes it the content of the inode. Failure: it is logged once, and the copy is
  * retried with a growing delay, because each attempt writes to the stores that are up. It is
- * retried at once when a store is up again. Meanwhile films can be written and read, and the tail
- * of the previous copy continues. Threads: any. */
+ * retried at once when a store accepts data again, or space was freed. Meanwhile films can be
+ * written and read, and the tail of the previous copy continues. Threads: any. */
 #ifndef VS_FS_MOUNT_JOBS_META_COPY_H
 #define VS_FS_MOUNT_JOBS_META_COPY_H
 
@@ -26,6 +27,10 @@
 /* first delay after a failure; the time for the bytes by META_COPY_BYTES_S is added */
 #define META_COPY_RETRY_S     5
 #define META_COPY_RETRY_S_MAX 600 /* limit of the delay, which each further failure doubles */
+#define META_COPY_CHECK_S     5   /* interval of the checks for lost chunks */
+
+/* An empty file in DATA: the mount has stopped with changes that the nodes lack. */
+#define META_COPY_BEHIND_FILE "nodes-behind"
 
 struct meta_copy;
 
@@ -36,5 +41,7 @@ void meta_copy_stop(struct meta_copy *m);
 /* Return for how many ms the stores have not had a change of the metadata; 0 if they have all. This
  * blocks. */
 int64_t meta_copy_lag_ms(struct meta_copy *m);
+/* Say whether the nodes are known to have the current key slots. This blocks. */
+bool meta_copy_has_keys(struct meta_copy *m);
 
 #endif

@@ -114,6 +114,9 @@ static int record_put(struct meta_tail *t)
     if (r == 0)
         r = put_bytes(t, &bytes, &stored);
     vs_buf_close(&bytes);
+    /* While the log is incomplete, the need of its snapshot stays. */
+    if (t->fs->collect != NULL && (r == -ENOSPC || meta_tail_state(t).is_complete))
+        collect_set_need(t->fs->collect, COLLECT_FOR_LOG, r == -ENOSPC);
     if (r < 0)
         return r;
     t->number = upload_session_number(t->session);
@@ -197,7 +200,7 @@ int meta_tail_begin_session(struct meta_tail *t, uint64_t *ret_slot)
         t->copy_session = t->number;
     }
     VS_LOCK_SCOPE(&t->lock);
-    *ret_slot = t->begun_slot = t->state.durable;
+    *ret_slot = t->state.durable;
     return r;
 }
 
@@ -221,16 +224,19 @@ static int session_continue(struct meta_tail *t)
     return r;
 }
 
-/* Store a resume point if the session is new, or the log has advanced by more than `slots`. */
+/* Store a resume point if the session is new, or the log has advanced by more than `slots`, or past
+ * a change of the keys; meta_tail_has_keys() waits for that. */
 static void point_store(struct meta_tail *t, uint64_t slots)
 {
     VS_LOCK_SCOPE(&t->writing);
     const struct meta_tail_state s = meta_tail_state(t);
     const struct tail_resume point = { t->number, s.durable, s.stored, t->nodes };
+    const bool has_new_keys = t->point.slot < s.keys_slot && s.keys_slot <= point.slot;
 
     /* Keys that are newer than the copy call for a new one, which the next start must notice. */
-    if (!s.is_complete || t->copy_session != 0 || s.keys_slot > t->copy_slot ||
-        (point.session == t->point.session && point.slot <= t->point.slot + slots))
+    if (!s.is_complete || t->copy_session != 0 || s.keys_slot > t->copy_slot)
+        return;
+    if (point.session == t->point.session && point.slot <= t->point.slot + slots && !has_new_keys)
         return;
     if (tail_resume_store(t->fs, &point) == 0)
         t->point = point;
@@ -264,7 +270,7 @@ static void tail_resume(struct meta_tail *t)
                                          .durable = point.slot };
 }
 
-static void copy_in_place(struct meta_tail *t)
+static void copy_in_place(struct meta_tail *t, uint64_t slot)
 {
     VS_LOCK_SCOPE(&t->writing);
 
@@ -272,7 +278,7 @@ static void copy_in_place(struct meta_tail *t)
         return; /* The session was ended meanwhile. */
     tail_owner_abort_older(t->fs, t->copy_session);
     t->copy_session = 0;
-    t->copy_slot = t->begun_slot;
+    t->copy_slot = slot;
     t->nodes = tail_resume_nodes(t->fs);
     VS_LOCK_SCOPE(&t->lock);
     if (!t->state.is_complete)
@@ -334,9 +340,9 @@ static void progress_store(struct meta_tail *t)
         tail_owner_store_progress(t->fs, number, s.durable);
 }
 
-void meta_tail_copied(struct meta_tail *t)
+void meta_tail_copied(struct meta_tail *t, uint64_t slot)
 {
-    copy_in_place(t);
+    copy_in_place(t, slot);
     point_store(t, 0);
     progress_store(t);
 }
@@ -478,6 +484,7 @@ static void tail_step(struct meta_tail *t)
         return;
     }
     r = write_due(t, false);
+    meta_tail_notify_collector(t);
     write_failed(t, r);
     t->has_new_progress = t->has_new_progress || (r == 0 && s.needed_ns != 0);
     progress_store_due(t);
@@ -542,6 +549,7 @@ struct meta_tail_state meta_tail_stop(struct meta_tail *t)
     while (follow(t, 0) == 1)
         ;
     write_due(t, true);
+    meta_tail_notify_collector(t);
     progress_store(t);
     point_store(t, 0);
     last = meta_tail_state(t);

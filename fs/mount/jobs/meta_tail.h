@@ -17,6 +17,8 @@
  * retried. If entries were lost meanwhile, the tail ends there, and a new copy is due
  * (meta_tail_state.is_missed).
  *
+ * The garbage collector is notified of the progress, for which it waits (meta/gc/log_gate.h).
+ *
  * A mount that starts continues the tail of the previous one (fs/mount/jobs/tail_resume.h).
  *
  * Of several mounts one keeps the tail: the one with the newest session, as long as that mount has
@@ -69,13 +71,15 @@ struct meta_tail_state meta_tail_state(struct meta_tail *t);
 /* Call this before a copy. It begins a new session, unless there is one that no copy has followed
  * yet. The copy must include the slot *ret_slot of the journal. This blocks. */
 int meta_tail_begin_session(struct meta_tail *t, uint64_t *ret_slot);
-/* That copy is complete: abort the earlier sessions. This blocks. */
-void meta_tail_copied(struct meta_tail *t);
+/* That copy is complete up to `slot`: abort the earlier sessions. This blocks. */
+void meta_tail_copied(struct meta_tail *t, uint64_t slot);
 /* A copy is complete, and nothing changes any more: abort all sessions. This blocks. */
 void meta_tail_drop(struct vsfs *fs);
 
 /* Return for how many ms the stores have not had a change that a user would miss; 0 if they have
  * all. This blocks. */
 int64_t meta_tail_lag_ms(struct meta_tail *t);
+/* Say whether the snapshot on the nodes is known to have the current key slots. This blocks. */
+bool meta_tail_has_keys(struct meta_tail *t);
 
 #endif

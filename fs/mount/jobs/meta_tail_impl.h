@@ -26,14 +26,17 @@ struct meta_tail {
     /* the session that was begun for a snapshot that is not complete yet, or 0 */
     uint64_t copy_session;
     uint64_t continues;
-    uint64_t begun_slot, copy_slot; /* the next copy, and the newest one, have at least this slot */
-    uint64_t nodes;                 /* tail_resume_nodes() of the newest copy */
-    struct tail_resume point;       /* as it was last stored */
+    uint64_t copy_slot;       /* the newest copy has at least this slot */
+    uint64_t nodes;           /* tail_resume_nodes() of the newest copy */
+    struct tail_resume point; /* as it was last stored */
     /* Only the thread uses the fields from here on. */
     int64_t owner_ns;       /* time of the last request by owner_check() */
     int64_t progress_ns;    /* time at which the progress was last reported */
     bool has_new_progress;  /* whether there was progress since that report */
     uint64_t progress_slot; /* the slot that this report had at least */
 };
+
+/* Notify the garbage collector of the slot up to which the nodes have every change. This blocks. */
+void meta_tail_notify_collector(struct meta_tail *t);
 
 #endif

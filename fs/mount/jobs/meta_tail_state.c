@@ -17,9 +17,35 @@ struct meta_tail_state meta_tail_state(struct meta_tail *t)
     return s;
 }
 
-/* Return the time of the first entry after `slot` that a user would miss, in ns since 1970. 0:
- * there is none; -ESTALE: the journal does not have these entries any more. */
-static int64_t first_needed_ns(struct vsfs *fs, uint64_t slot)
+void meta_tail_notify_collector(struct meta_tail *t)
+{
+    struct meta_tail_state s;
+    uint64_t slot;
+
+    if (t->fs->collect == NULL)
+        return;
+    pthread_mutex_lock(&t->lock);
+    s = t->state;
+    slot = s.needed_ns == 0 ? t->seen : s.durable;
+    pthread_mutex_unlock(&t->lock);
+    if (!s.is_ours) {
+        collect_set_need(t->fs->collect, COLLECT_FOR_LOG, false);
+        s.is_complete = tail_owner_load_progress(t->fs, &slot) == 0;
+    }
+    if (s.is_complete)
+        collect_set_logged(t->fs->collect, slot);
+}
+
+typedef bool entry_test_fn(const struct tail_entry *t);
+
+static bool is_needed(const struct tail_entry *t)
+{
+    return !tail_is_dispensable(t);
+}
+
+/* Return the time of the first entry after `slot` that passes the test, in ns since 1970. 0: there
+ * is none; -ESTALE: the journal does not have these entries any more. */
+static int64_t first_entry_ns(struct vsfs *fs, uint64_t slot, entry_test_fn *test)
 {
     struct meta_req r = { .op = META_ENTRIES, .after = slot };
     int64_t found_ns = 0;
@@ -35,7 +61,7 @@ static int64_t first_needed_ns(struct vsfs *fs, uint64_t slot)
             err = -ESTALE;
         rd = vs_rd_init(r.bytes.data, err == 0 ? r.bytes.len : 0);
         while (found_ns == 0 && tail_entry_next(&rd, &t) > 0)
-            if (!tail_is_dispensable(&t)) {
+            if (test(&t)) {
                 found_ns = tail_entry_ns(&t);
                 found_ns = found_ns > 0 ? found_ns : 1;
             }
@@ -53,7 +79,7 @@ int64_t meta_tail_lag_ms(struct meta_tail *t)
     if (!s.is_ours)
         s.is_complete = tail_owner_load_progress(t->fs, &s.durable) == 0;
     if (s.is_complete)
-        needed_ns = first_needed_ns(t->fs, s.durable);
+        needed_ns = first_entry_ns(t->fs, s.durable, is_needed);
     if (needed_ns == 0)
         return 0;
     if (needed_ns > 0) {
@@ -61,4 +87,24 @@ int64_t meta_tail_lag_ms(struct meta_tail *t)
         s.since_ns = needed_ns;
     }
     return now_ns - s.since_ns > VS_NS_PER_MS ? (now_ns - s.since_ns) / VS_NS_PER_MS : 1;
+}
+
+/* The owner of the log stores no resume point beyond a change of the keys before a snapshot has
+ * them. So the point answers this for every mount. */
+bool meta_tail_has_keys(struct meta_tail *t)
+{
+    struct meta_tail_state s;
+    struct tail_resume point;
+    uint64_t seen;
+
+    pthread_mutex_lock(&t->lock);
+    s = t->state;
+    seen = t->seen;
+    pthread_mutex_unlock(&t->lock);
+    if (first_entry_ns(t->fs, seen, tail_changes_keys) != 0)
+        return false;
+    if (s.keys_slot != 0)
+        return tail_resume_read(t->fs, &point) == 0 && point.slot >= s.keys_slot;
+    /* The keys may have changed before this mount started. */
+    return s.is_ours ? s.is_complete : tail_owner_load_progress(t->fs, &s.durable) == 0;
 }

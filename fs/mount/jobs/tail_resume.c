@@ -69,19 +69,26 @@ static bool has_node_down(struct store_set *set)
     return false;
 }
 
-int tail_resume_load(struct vsfs *fs, struct tail_resume *ret)
+int tail_resume_read(struct vsfs *fs, struct tail_resume *ret)
 {
     struct meta_req r = { .op = META_GETXATTR,
                           .ino = NS_INO_COPY,
                           .name = RESUME_XATTR,
                           .name_len = strlen(RESUME_XATTR) };
-    struct tail_resume point;
-    uint64_t newest;
     int err = meta_call(fs->meta, &r);
 
     if (err == 0)
-        err = point_parse(&r.bytes, &point);
+        err = point_parse(&r.bytes, ret);
     vs_buf_close(&r.bytes);
+    return err;
+}
+
+int tail_resume_load(struct vsfs *fs, struct tail_resume *ret)
+{
+    struct tail_resume point;
+    uint64_t newest;
+    int err = tail_resume_read(fs, &point);
+
     if (err == 0)
         err = tail_owner_session_before(fs, UINT64_MAX, &newest);
     if (err < 0)

@@ -27,6 +27,9 @@ struct tail_resume {
 uint64_t tail_resume_nodes(struct vsfs *fs);
 
 int tail_resume_store(struct vsfs *fs, const struct tail_resume *point);
+/* Read the stored point, even if the log cannot continue there. -ENODATA, -ENOENT: there is none.
+ */
+int tail_resume_read(struct vsfs *fs, struct tail_resume *ret);
 /* Read the point. -ENODATA: there is none at which the log may continue. */
 int tail_resume_load(struct vsfs *fs, struct tail_resume *ret);
 

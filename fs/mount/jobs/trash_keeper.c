@@ -45,6 +45,7 @@ struct trash_keeper {
     pthread_mutex_t lock;  /* guards the rest */
     int64_t due_ns;        /* of the next round */
     uint64_t begun, ended; /* numbers of rounds */
+    uint64_t awaited;      /* the last round that a chunk waits for */
     bool has_freed;        /* the last round has freed space, so another one may, too */
     bool is_refused;       /* a node has refused a chunk since the last round began */
     bool has_query;
@@ -166,6 +167,13 @@ static struct space space_refresh(struct vsfs *fs)
     return space_find(&fs->stores);
 }
 
+static bool has_waiting_chunk(struct trash_keeper *k)
+{
+    VS_LOCK_SCOPE(&k->lock);
+
+    return k->awaited > k->ended;
+}
+
 /* Wait until the space of purged files has arrived, so that no more is purged than necessary. Only
  * increases count, because uploads use the space meanwhile. False: it has not. */
 static bool space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t expected)
@@ -178,6 +186,7 @@ static bool space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t ex
         struct meta_req req = { .op = META_STATS };
         const uint64_t before = free_bytes;
 
+        collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, has_waiting_chunk(k));
         collect_wake(k->fs->collect);
         (void)vs_worker_sleep(&k->worker, POLL_NS);
         free_bytes = space_refresh(k->fs).free_bytes;
@@ -187,6 +196,7 @@ static bool space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t ex
         now_ns = vs_now_ns(&vs_clock_system);
         busy_ns = req.stats.released_waiting > 0 ? now_ns : busy_ns;
     }
+    collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, false);
     return gained >= expected;
 }
 
@@ -241,7 +251,7 @@ bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket)
         space.free_bytes < space.wanted_bytes / 2)
         *ticket = 0;
     if (waits && *ticket == 0) {
-        *ticket = k->begun + 1;
+        *ticket = k->awaited = k->begun + 1;
         k->is_refused = k->is_refused || is_refused;
         k->due_ns = 0;
         vs_worker_wake(&k->worker, 0);

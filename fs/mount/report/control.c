@@ -21,7 +21,8 @@
  *                  of a file for a moment; the answer has "next" until all are checked
  *                  {"command":"scrub","id":"n1"}: start a scrub; without "id", on all disks
  *                  {"command":"keys"}: the key slots of an encrypted store, as text, or ""; with
- *                  "was" and "keys" the second text replaces the first one
+ *                  "was" and "keys" the second text replaces the first one; "on_nodes" in the
+ *                  response says whether the nodes have the slots
  *                  {"command":"alert-test"}, {"command":"alert-result"}: see
  * fs/mount/report/alert.h
  *                  {"command":"wait-media"}: wait until every stored video is described
@@ -33,6 +34,7 @@
 #include "common/base/log.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/jobs/media_worker.h"
+#include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/report/alert.h"
 #include "fs/mount/report/backup.h"
 #include "fs/mount/report/control_command.h"
@@ -472,6 +474,8 @@ static int control_keys(struct vsfs *fs, const struct vs_json *cmd, struct vs_js
         vs_json_set_text(answer, "keys", keys);
     else if (r == 0)
         vs_json_set_bytes(answer, "keys", text.len > 0 ? (const char *)text.data : "", text.len);
+    if (r == 0 && text.len > 0 && fs->copy != NULL)
+        vs_json_set_bool(answer, "on_nodes", meta_copy_has_keys(fs->copy));
     vs_buf_close(&text);
     return r;
 }

@@ -176,7 +176,7 @@ static void what_somebody_would_miss_is_not_quiet(void **state)
     struct ns_entry e = { .parent = 1, .name = "film", .name_len = 4, .ino = 17 };
     const enum ns_entry_kind loud[] = { NS_E_CREATE,   NS_E_LINK,    NS_E_UNLINK, NS_E_RMDIR,
                                         NS_E_RENAME,   NS_E_SETATTR, NS_E_SWAP,   NS_E_REMOVEXATTR,
-                                        NS_E_SETXATTR, NS_E_PUBLISH };
+                                        NS_E_SETXATTR, NS_E_PUBLISH, NS_E_FORGET };
     const enum ns_entry_kind quiet[] = { NS_E_NOP,           NS_E_RESERVE,        NS_E_SESSION_OPEN,
                                          NS_E_SESSION_ABORT, NS_E_SESSION_EXTEND, NS_E_COLLECTED,
                                          NS_E_SESSION_TOUCH, NS_E_MOUNT,          NS_E_VIEWS };
@@ -202,6 +202,32 @@ static void what_somebody_would_miss_is_not_quiet(void **state)
     e.kind = NS_E_SETATTR;
     assert_false(is_quiet(&e));
     assert_true(tail_is_dispensable(&nothing));
+}
+
+static void entry_append(struct vs_buf *entries, uint64_t slot, enum ns_entry_kind kind)
+{
+    const struct ns_entry e = { .kind = kind, .ino = 100 };
+    struct vs_buf b = { 0 };
+
+    assert_int_equal(ns_entry_encode(&e, &b), 0);
+    assert_int_equal(tail_entry_encode(slot, b.data, b.len, entries), 0);
+    vs_buf_close(&b);
+}
+
+static void skipping_stops_before_a_change_and_at_a_gap(void **state)
+{
+    struct vs_buf b = { 0 };
+
+    (void)state;
+    assert_int_equal(tail_skip_dispensable(b.data, b.len, 4), 4);
+    entry_append(&b, 5, NS_E_SESSION_EXTEND);
+    entry_append(&b, 6, NS_E_SESSION_ABORT);
+    assert_int_equal(tail_skip_dispensable(b.data, b.len, 4), 6);
+    assert_int_equal(tail_skip_dispensable(b.data, b.len, 3), 3);
+    entry_append(&b, 7, NS_E_FORGET);
+    entry_append(&b, 8, NS_E_NOP);
+    assert_int_equal(tail_skip_dispensable(b.data, b.len, 4), 6);
+    vs_buf_close(&b);
 }
 
 static bool changes_keys(const struct ns_entry *e)
@@ -241,6 +267,7 @@ static void new_keys_of_the_store_are_noticed(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(skipping_stops_before_a_change_and_at_a_gap),
         cmocka_unit_test(a_record_comes_back_as_it_went_in),
         cmocka_unit_test(every_flipped_bit_and_every_cut_is_refused),
         cmocka_unit_test(a_record_whose_slots_are_not_what_it_says_is_refused),

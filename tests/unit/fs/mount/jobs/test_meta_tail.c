@@ -53,7 +53,7 @@ static void base(void)
     uint64_t slot;
 
     assert_int_equal(meta_tail_begin_session(t, &slot), 0);
-    meta_tail_copied(t);
+    meta_tail_copied(t, slot);
     s = meta_tail_state(t);
     assert_true(s.is_complete);
 }
@@ -179,7 +179,7 @@ static void a_late_copy_leaves_the_newer_session_of_another_mount(void **state)
     assert_int_equal(meta_tail_start(&t, &r->fs), 0);
     assert_int_equal(meta_tail_begin_session(t, &slot), 0);
     assert_int_equal(vsfs_change(&r->fs, &newer, NULL), 0);
-    meta_tail_copied(t);
+    meta_tail_copied(t, slot);
     assert_int_equal(open_sessions(r), 2);
     base();
     assert_int_equal(open_sessions(r), 1);
@@ -197,7 +197,7 @@ static void copies_that_fail_leave_one_session_open(void **state)
     for (unsigned n = 0; n < 5; n++)
         assert_int_equal(meta_tail_begin_session(t, &slot), 0);
     assert_int_equal(open_sessions(r), 2); /* that of the copy in place, and the next one */
-    meta_tail_copied(t);
+    meta_tail_copied(t, slot);
     assert_int_equal(open_sessions(r), 1);
 }
 
@@ -277,7 +277,7 @@ static void a_full_session_is_continued_and_stays_for_a_running_snapshot(void **
     change(r, 1);
     await_stored();
     assert_int_equal(open_sessions(r), 3);
-    meta_tail_copied(t);
+    meta_tail_copied(t, slot);
     assert_int_equal(open_sessions(r), 2);
     assert_true(meta_tail_state(t).is_complete);
 }
