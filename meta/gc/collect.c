@@ -18,6 +18,7 @@
 #include "meta/model/place_value.h"
 #include "meta/model/tail_record.h"
 #include "meta/names/read_section.h"
+#include "meta/report/hold_advice.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -253,7 +254,7 @@ static void collect_released_step(struct collect *c)
     r = collect_page(c, c->pass);
     if (r > 0)
         return;
-    if (r < 0)
+    if (r < 0 && r != -EBUSY) /* A deletion hold has begun during the pass. */
         vs_warn("garbage collection: %s -> retried after the next deletion", vs_err_text(r));
     collect_set_pass(c, r == 0 && c->pass == PASS_RELEASED ? PASS_WHOLE : PASS_NONE, r);
 }
@@ -267,11 +268,8 @@ static void collect_audit_brake(struct collect *c)
     snprintf(why, sizeof(why), "more than %u fragments on node %s are not known to the metadata",
              c->audit.doomed_max, c->audit.name);
     r = collect_brake(&c->env, why);
-    vs_warn(
-        "%s -> deletion hold, nothing is removed%s%s: if an older copy of the metadata is in use, "
-        "put the newer one back; `vstackfs gc` shows what would be deleted, `vstackfs gc --yes` "
-        "removes it",
-        why, r < 0 ? ", and that could not be recorded: " : "", r < 0 ? vs_err_text(r) : "");
+    vs_warn("%s -> deletion hold, nothing is removed%s%s; " HOLD_ADVICE, why,
+            r < 0 ? ", and that could not be recorded: " : "", r < 0 ? vs_err_text(r) : "");
 }
 
 /* An audit has ended with the error `r`, or 0. */
@@ -279,7 +277,7 @@ static void collect_audit_end(struct collect *c, int r)
 {
     bool well = r == 0 && c->audit.is_removing && c->audit.needed == 0;
 
-    if (r < 0 && r != -VS_EDOWN)
+    if (r < 0 && r != -VS_EDOWN && r != -EBUSY)
         vs_warn("node %s: its fragments could not be checked: %s -> checked again at the next "
                 "start",
                 c->audit.name, vs_err_text(r));
@@ -307,6 +305,7 @@ static void collect_audit_next(struct collect *c)
         pthread_mutex_unlock(&c->lock);
         c->is_auditing = true;
         c->auditing = i;
+        c->audit = (struct collect_audit){ .is_removing = false }; /* in case it never begins */
         r = collect_is_braked(&c->env);
         if (r == 0)
             r = collect_audit_begin(&c->audit, &c->env, i, forced);

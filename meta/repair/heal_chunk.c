@@ -449,17 +449,20 @@ static bool is_log_record(const struct healing *h)
     return session == h->old.session && (mount & NS_MOUNT_TAIL) != 0;
 }
 
-/* A log record belongs to no file, so nothing would ever convert it back from single parity. */
+/* No redundancy rule applies to a log record. It belongs to no file, so nothing would ever convert
+ * it back. */
 static const struct vs_form *want_limit(const struct healing *h, const struct vs_form *want,
                                         struct vs_form *usual)
 {
     struct redundancy_domains domains;
 
-    if (want == NULL || !redundancy_is_single_parity(&want->red) || !is_log_record(h))
-        return want;
+    if (want == NULL)
+        return NULL;
     domains = store_domains(h->env->stores).known;
     *usual = (struct vs_form){ .red = redundancy_usual(&domains) };
-    return usual;
+    if (vs_redundancy_same(&want->red, &usual->red) && want->place != VS_PLACE_BUCKET)
+        return want;
+    return is_log_record(h) ? usual : want;
 }
 
 int heal_chunk(const struct heal_env *env, const struct vs_id *id, bool is_suspect,

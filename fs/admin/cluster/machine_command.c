@@ -5,6 +5,8 @@
 #include "common/base/err.h"
 #include "fs/admin/cluster/admin_commands.h"
 #include "fs/admin/cluster/node_machine.h"
+#include "meta/inventory/step.h"
+#include "meta/report/hold_advice.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -87,6 +89,11 @@ static int check_drain(struct job *job)
     return r;
 }
 
+static bool has_deletion_hold(const struct job *job)
+{
+    return collect_is_braked(&(struct collect_env){ .meta = job->a->connection.meta }) > 0;
+}
+
 static int check_removal(struct job *job)
 {
     const struct admin *a = job->a;
@@ -97,6 +104,8 @@ static int check_removal(struct job *job)
                                .subject = job->machine.name };
     int r = set_nodes(job, NS_NODE_GONE, true);
 
+    if (r == -EBUSY && has_deletion_hold(job)) /* `why` names the hold. */
+        return r;
     if (r == -EBUSY && is_up(a, &job->machine))
         return refuse(r,
                       "%s is running and has not been emptied; run `vstackfs machine drain %s`, "
@@ -236,6 +245,9 @@ static int run_drain(struct job *job)
         printf("%s is being drained; when `vstackfs machine list` shows no fragments there, run "
                "`vstackfs machine remove %s`\n",
                job->machine.name, job->machine.name);
+    if (r == 0 && has_deletion_hold(job))
+        puts("a deletion hold is active, so its data is only copied, and the drain cannot "
+             "finish; " HOLD_ADVICE);
     return r;
 }
 

@@ -146,7 +146,8 @@ const struct cli_command cli_commands[] = {
       "Stops writes to the node, and moves its fragments to the others.",
       "vstackfs node drain n3" },
     { "node use", "ID", cli_node_use, "--mount --cluster", "cancel a drain",
-      "Lets a draining node accept new data again.",
+      "Lets a draining node accept new data again, or clears the mark of a removed node that "
+      "restored metadata lists.",
       "vstackfs node use n3" },
     { "node remove", "ID", cli_node_remove, "--give-up-files --mount --cluster",
       "remove a drained or failed node",

@@ -10,6 +10,7 @@
 #include "fs/mount/read/content.h"
 #include "ingest/put/wait.h"
 #include "meta/client/root_attr.h"
+#include "meta/fence/id_fence.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/rescue/backup.h"
 #include "meta/tiering/redundancy_config.h"
@@ -327,10 +328,11 @@ static uint64_t copy_bytes(struct meta_copy *m)
     return m->bytes;
 }
 
-/* Every snapshot, also the one at the unmount, needs this permission. */
-static bool copy_is_allowed(const struct meta_tail_state *t)
+/* Every snapshot, also the one at the unmount, needs this permission. The first snapshot of
+ * rebuilt metadata locks out all earlier metadata, so it waits for a change by a user. */
+static bool copy_is_allowed(const struct meta_copy *m, const struct meta_tail_state *t)
 {
-    return t->is_ours;
+    return t->is_ours && id_fence_is_open(m->fs->fence);
 }
 
 /* Look for damage. What cannot be determined now is left to the next check. */
@@ -392,7 +394,7 @@ static void copy_turn(struct vs_worker *p)
     struct meta_copy *m = vs_container_of(p, struct meta_copy, turn);
     const struct meta_tail_state t = meta_tail_state(m->tail);
 
-    if (!copy_is_allowed(&t))
+    if (!copy_is_allowed(m, &t))
         return;
     if (vs_now_ns(&vs_clock_system) >= m->check_ns)
         copy_check(m);
@@ -459,7 +461,7 @@ void meta_copy_stop(struct meta_copy *m)
     t = meta_tail_stop(m->tail);
     t.is_missed |= handover_is_takeover(); /* The previous worker exited without this step. */
     t.is_missed |= m->was_behind;
-    if (copy_is_allowed(&t) && !copy_at_stop(m, &t)) {
+    if (copy_is_allowed(m, &t) && !copy_at_stop(m, &t)) {
         vs_warn("metadata log on the nodes: the latest changes are missing -> they are only in the "
                 "metadata until the next mount");
         (void)behind_file_set(m->fs, true);
@@ -469,6 +471,8 @@ void meta_copy_stop(struct meta_copy *m)
 
 int64_t meta_copy_lag_ms(struct meta_copy *m)
 {
+    if (id_fence_status(m->fs->fence) == ID_FENCE_DEFERRED) /* No user has changed anything. */
+        return 0;
     return meta_tail_lag_ms(m->tail);
 }
 

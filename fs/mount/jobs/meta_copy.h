@@ -11,6 +11,8 @@
  * copy is misplaced (fs/mount/jobs/meta_copy_check.h). So the size of all copies is proportional to
  * the changes, and on average at most META_COPY_BYTES_S are written.
  *
+ * None is made while the fence is closed (meta/fence/id_fence.h).
+ *
  * Happy path: a job on fs->ops waits until a copy is due, begins a new tail, uploads the output of
  * meta_backup(), and makes it the content of the inode. Failure: it is logged once, and the copy is
  * retried with a growing delay, because each attempt writes to the stores that are up. It is

@@ -7,6 +7,7 @@
 #include "fs/mount/jobs/tail_owner.h"
 #include "fs/mount/jobs/tail_resume.h"
 #include "ingest/put/wait.h"
+#include "meta/fence/id_fence.h"
 #include "meta/model/tail_record.h"
 #include <stdlib.h>
 #include <string.h>
@@ -424,6 +425,7 @@ static int write_due(struct meta_tail *t, bool all)
             due = false;
         }
         pthread_mutex_unlock(&t->lock);
+        due = due && id_fence_is_open(t->fs->fence);
         if (due)
             r = has_session ? record_put(t) : session_continue(t);
         more = due && all;
