@@ -13,6 +13,9 @@
 #define KEY_END    "x"
 #define RESETS_MAX 3 /* per start */
 
+/* Added to the stamp, so that versions that count by different rules rebuild each other's sums. */
+#define RULES_STAMP (UINT64_C(1) << 63)
+
 struct set_row {
     struct chunk_set set;
     struct set_row *next_dirty;
@@ -164,8 +167,11 @@ static int register_count(struct acceptor_sums *s, const struct vs_id *id,
     one = chunk_set_of(is_valid ? &v : NULL);
     for (unsigned f = 0; is_valid && f < one.key.node_count; f++) {
         const unsigned node = v.frag[f].node <= NODES_MAX ? v.frag[f].node : 0;
-        const struct frag_key key = { *id, (uint8_t)f, v.frag[f].generation };
+        struct frag_key key = { *id, (uint8_t)f, v.frag[f].generation };
 
+        /* No fragment has this generation, so a guess never proves that the node is complete. */
+        if (!place_frag_has_checksums(&v.frag[f]))
+            key.generation = 0;
         frag_sum_change(&s->totals->node[node].named, &key, sign);
         s->totals->node[node].added += sign > 0;
         node_touch(s, node);
@@ -329,7 +335,7 @@ int acceptor_sums_put(struct acceptor_sums *s, struct kv_batch *batch, uint64_t 
     if (r < 0)
         return r;
     s->node_end = 0;
-    state.synced = synced;
+    state.synced = synced + RULES_STAMP;
     return record_put(s, batch, KEY_STATE, 1, state_fields, &state);
 }
 
@@ -394,7 +400,7 @@ int acceptor_sums_open(struct acceptor_sums **ret, struct kv *kv, struct kv_batc
         acceptor_sums_free(s);
         return r;
     }
-    if (l.is_corrupt || s->state.synced != synced)
+    if (l.is_corrupt || s->state.synced != synced + RULES_STAMP)
         sums_clear(s);
     if (acceptor_sums_build(s))
         vs_info("metadata: the chunk sums are missing or outdated -> counting in the background");

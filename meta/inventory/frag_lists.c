@@ -148,8 +148,8 @@ unsigned frag_lists_keys(struct frag_lists *l, unsigned i, const struct vs_id *c
     return count;
 }
 
-/* Return a bit for each fragment that is there; with `with_away` also for those on stores that are
- * down. */
+/* Return a bit for each fragment that a reader can use; with `with_away` also for those on stores
+ * that are down, and those whose checksums relocation has yet to record. */
 static uint64_t lists_present(struct frag_lists *l, const struct vs_id *chunk,
                               const struct place_value *v, bool with_away)
 {
@@ -159,6 +159,8 @@ static uint64_t lists_present(struct frag_lists *l, const struct vs_id *chunk,
     for (unsigned f = 0; v->state == PLACE_LIVE && f < total; f++) {
         struct frag_key key = { *chunk, (uint8_t)f, v->frag[f].generation };
 
+        if (!with_away && !place_frag_has_checksums(&v->frag[f]))
+            continue;
         for (unsigned i = 0; i < l->count; i++)
             if (l->list[i].node == v->frag[f].node &&
                 (list_has(l, &l->list[i], &key) || (with_away && l->list[i].is_away)))

@@ -2,7 +2,8 @@
  *
  * The list of each store is read page by page, from the requested key on, so a caller that asks in
  * ascending order of ids reads each list once. A fragment counts as present if its store is up and
- * lists it as intact. The store knows of damage that a scrub or a reader has found.
+ * lists it as intact, and the register has its checksums. The store knows of damage that a scrub or
+ * a reader has found.
  *
  * A page may be outdated. A register must only be compared with lists that were read after it,
  * because a chunk that was written in between would seem lost. So read the registers, call

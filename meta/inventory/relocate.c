@@ -13,7 +13,7 @@ struct found {
     struct store_stat stat;
     struct waiter waiter;
     const struct frag_list *list;
-    bool is_named;
+    bool is_named; /* by the register, with its checksums */
 };
 
 /* The fragments that have one redundancy scheme. */
@@ -36,7 +36,8 @@ static unsigned fragments_list(struct frag_lists *lists, const struct vs_id *id,
         for (unsigned k = 0; k < n && count < FOUND_MAX; k++) {
             const struct frag_list *list = &lists->list[i];
             const bool is_named =
-                frag_facts_of(&keys[k], list->node, FRAG_SESSION_UNKNOWN, v).named;
+                frag_facts_of(&keys[k], list->node, FRAG_SESSION_UNKNOWN, v).named &&
+                place_frag_has_checksums(&v->frag[keys[k].fragment]);
 
             found[count++] = (struct found){ { .key = keys[k] }, WAITER_INIT, list, is_named };
             named += is_named;
@@ -107,6 +108,31 @@ static struct group group_choose(const struct place_value *v, const struct found
     return best;
 }
 
+static unsigned fragments_on(const struct place_value *v, uint32_t node)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
+        count += v->frag[i].node == node;
+    return count;
+}
+
+/* A guessed node that has turned out to hold another fragment is exchanged for one that the
+ * register has given up. Otherwise repair would write a second fragment to it. */
+static void guesses_correct(struct place_value *v, const struct place_value *old)
+{
+    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++) {
+        struct place_frag *f = &v->frag[i];
+
+        for (unsigned k = 0; k < (unsigned)old->red.k + old->red.m; k++) {
+            const bool is_wrong = !place_frag_has_checksums(f) && fragments_on(v, f->node) > 1;
+
+            if (is_wrong && fragments_on(v, old->frag[k].node) == 0)
+                f->node = old->frag[k].node;
+        }
+    }
+}
+
 /* Make the next value. It has a generation above that of every fragment, so that no later repair
  * uses one of their keys. */
 static struct place_value value_of(const struct group *g, const struct place_value *old,
@@ -133,6 +159,7 @@ static struct place_value value_of(const struct group *g, const struct place_val
                                              .generation = v.generation };
         }
     }
+    guesses_correct(&v, old);
     return v;
 }
 

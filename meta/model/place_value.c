@@ -9,6 +9,8 @@
 #include "meta/model/fields.h"
 #include "meta/model/manifest.h"
 
+#include <string.h>
+
 #define PLACE_FORMAT 1
 
 static bool place_value_ok(const struct place_value *v)
@@ -49,6 +51,13 @@ static void place_fields(struct vs_fields *f, void *value)
         vs_field_u32(f, &v->frag[i].table_crc);
         vs_field_bytes(f, v->frag[i].sha256, VS_SHA256_BYTES);
     }
+}
+
+bool place_frag_has_checksums(const struct place_frag *f)
+{
+    static const uint8_t none[VS_SHA256_BYTES];
+
+    return f->table_crc != 0 || memcmp(f->sha256, none, sizeof(none)) != 0;
 }
 
 int place_value_encode(const struct place_value *v, struct vs_buf *ret)

@@ -37,6 +37,10 @@ struct place_value {
     struct place_frag frag[VS_EC_N_MAX]; /* red.k + red.m fragments */
 };
 
+/* False if the fragment was missing when salvage rebuilt the register. Its node and generation are
+ * then a guess, and no reader can use it until meta/inventory/relocate.h has found it. */
+bool place_frag_has_checksums(const struct place_frag *f);
+
 /* Append the encoded value to `ret`. A TOMB is written without redundancy and fragments. -EINVAL,
  * -ENOMEM. */
 int place_value_encode(const struct place_value *v, struct vs_buf *ret);

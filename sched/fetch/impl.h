@@ -44,7 +44,7 @@ void fetch_loose_end(struct chunk_fetch_env *env);
 
 /* ---- sched/fetch/part.c ---- */
 
-/* Index of a fragment's store in the set; STORE_SET_MAX: the node is unknown. */
+/* Index of a fragment's store in the set; STORE_SET_MAX: the node is unknown, or a guess. */
 unsigned fetch_entry(const struct chunk_fetch *f, unsigned fragment);
 /* Read a fragment's blocks of the group. -VS_EDOWN: it has no store; -ENOMEM. Under f->lock. */
 int fetch_part_ask_locked(struct chunk_fetch *f, struct fetch_group *g, unsigned fragment);

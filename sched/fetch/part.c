@@ -14,6 +14,8 @@ unsigned fetch_entry(const struct chunk_fetch *f, unsigned fragment)
 {
     const struct store_set *set = f->env->stores;
 
+    if (!place_frag_has_checksums(&f->place.frag[fragment]))
+        return STORE_SET_MAX;
     for (unsigned i = 0; i < set->count; i++)
         if (set->entries[i].node == f->place.frag[fragment].node)
             return i;

@@ -128,8 +128,12 @@ struct vs_id crig_put_chunk(struct collect_rig *f, uint32_t generation)
         .frag = { { .node = 1, .generation = generation },
                   { .node = 2, .generation = generation } },
     };
+    static const uint8_t payload[CRIG_CHUNK_BYTES];
+    uint32_t table[FRAG_BLOCKS_MAX];
     struct vs_buf value = { 0 };
 
+    v.frag[0].table_crc = frag_table_crc(table, frag_crc_table(payload, sizeof(payload), table));
+    v.frag[1].table_crc = v.frag[0].table_crc;
     crig_put_frag(f, 1, &id, 0, generation);
     crig_put_frag(f, 2, &id, 1, generation);
     assert_int_equal(place_value_encode(&v, &value), 0);

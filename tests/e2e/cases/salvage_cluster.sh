@@ -45,6 +45,11 @@ same "$film" "$MNT/film.mkv"
 same "$WORK/big" "$MNT/Series/one.ts"
 same "$WORK/big" "$MNT/Series/two.ts"
 equal "the small file" "$(cat "$MNT/Series/tvshow.nfo")" "a sentence"
+await_full_redundancy
+cl_kill9 n1 n3 # The two nodes that the salvage has not seen must take their place.
+vattr "$MNT/Series/one.ts" digest.0 >/dev/null # It reads from the nodes, past all caches.
+cl_down
+cl_up
 cp "$WORK/big" "$MNT/Series/three.ts"
 same "$WORK/big" "$MNT/Series/three.ts"
 [[ $(vs_status .brake) == *"salvaged"* ]] || fail "status does not tell the brake"

@@ -74,6 +74,7 @@ static struct place_value value_of(const struct fixture *f, uint64_t seed)
         seed = vs_mix64(seed);
         v.frag[n].node = 1 + (2 - n) * third + (uint32_t)(seed % third);
         v.frag[n].generation = 1 + (uint32_t)(seed >> 40) % 3;
+        v.frag[n].table_crc = (uint32_t)(seed >> 50) % 8; /* 0: a guess of salvage */
     }
     return v;
 }
@@ -179,7 +180,9 @@ static bool check(struct fixture *f)
         first_nodes -= v.frag[2].node;
         for (uint8_t n = 0; n < 3; n++)
             frag_sum_change(&s->node[v.frag[n].node].named,
-                            &(struct frag_key){ id_of(i), n, v.frag[n].generation }, -1);
+                            &(struct frag_key){
+                                id_of(i), n, v.frag[n].table_crc != 0 ? v.frag[n].generation : 0 },
+                            -1);
     }
     assert_true(chunks == 0 && bytes == 0 && (has_remainder || first_nodes == 0));
     for (unsigned n = 0; n <= NODES_MAX; n++)
@@ -227,6 +230,32 @@ static void sums_are_built_again_after_a_downgrade_while_registers_change(void *
     (void)check(f);
 }
 
+static void stamp_fields(struct vs_fields *f, void *synced)
+{
+    uint8_t is_complete = 1, counted_to[VS_ID_BYTES] = { 0 };
+
+    vs_field_u64(f, synced);
+    vs_field_u8(f, &is_complete);
+    vs_field_bytes(f, counted_to, sizeof(counted_to));
+}
+
+static void sums_of_a_version_that_counted_guesses_are_built_again(void **state)
+{
+    struct fixture *f = *state;
+    struct kv_batch *b;
+    uint64_t synced;
+
+    churn(f, 3 * ACCEPTOR_SUMS_PAGE, 3 * ACCEPTOR_SUMS_PAGE);
+    synced = acceptor_synced(f->store);
+    assert_int_equal(kv_batch_new(&b), 0);
+    assert_int_equal(acceptor_encode(stamp_fields, &synced, &f->value), 0);
+    kv_batch_put(b, "u", 1, f->value.data, f->value.len);
+    assert_int_equal(kv_write(f->kv, b, true), 0);
+    kv_batch_free(b);
+    reopen(f);
+    assert_false(is_complete(f));
+}
+
 static void an_idle_writer_builds_the_sums_and_stores_them(void **state)
 {
     const int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_NS;
@@ -271,6 +300,7 @@ int main(void)
         TEST(sums_follow_changes_and_need_no_build_after_a_restart),
         TEST(a_batch_that_was_not_committed_is_not_counted_after_a_restart),
         TEST(sums_are_built_again_after_a_downgrade_while_registers_change),
+        TEST(sums_of_a_version_that_counted_guesses_are_built_again),
         TEST(an_idle_writer_builds_the_sums_and_stores_them),
         TEST(the_number_of_sets_is_bounded_and_the_totals_stay_exact),
     };

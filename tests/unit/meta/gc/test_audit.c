@@ -156,6 +156,7 @@ static void an_audit_keeps_what_a_repair_left_alone(void **state)
     v.session = f->session;
     reg.id = crig_put_chunk(f, 1);
     crig_put_frag(f, 3, &reg.id, 1, 2);
+    v.frag[0].table_crc = v.frag[1].table_crc = crig_place(f, &reg.id).frag[0].table_crc;
     assert_int_equal(place_value_encode(&v, &value), 0);
     reg.value = value.data;
     reg.value_len = value.len;
