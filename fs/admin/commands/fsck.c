@@ -126,9 +126,34 @@ static void print_file(const struct fsck *f, const char *path, struct vs_json *d
     }
 }
 
-/* Have the stores check all bytes of a file. Returns the exit code; *ret_found is the number of
- * damaged fragments. */
-static int verify(const struct fsck *f, uint64_t inode, unsigned long long *ret_found)
+/* What --verify has found in one file. */
+struct findings {
+    unsigned long long damaged, skipped; /* fragments */
+    struct vs_json *ranges; /* as in damage.h, if a reader has refused a chunk; otherwise NULL */
+    bool is_lost, has_more_ranges;
+};
+
+static void findings_add_damage(struct findings *found, const struct vs_json *damage)
+{
+    const struct vs_json *range = vs_json_first(vs_json_get(damage, "ranges"));
+    bool is_complete = true;
+
+    if (found->ranges == NULL)
+        found->ranges = vs_json_array();
+    for (; range != NULL; range = vs_json_next(range)) {
+        VS_AUTO_FREE char *text = vs_json_print(range, false);
+        struct vs_json *copy;
+
+        if (text != NULL && vs_json_parse(text, strlen(text), &copy) == 0)
+            vs_json_add(found->ranges, copy);
+    }
+    (void)vs_json_get_bool(damage, "ranges_complete", &is_complete);
+    found->has_more_ranges |= !is_complete;
+    found->is_lost |= cli_state_is(damage, "lost");
+}
+
+/* Have the mount check all bytes of a file. Returns the exit code. */
+static int verify(const struct fsck *f, uint64_t inode, struct findings *found)
 {
     uint64_t from = 0;
     int r;
@@ -141,7 +166,10 @@ static int verify(const struct fsck *f, uint64_t inode, unsigned long long *ret_
         r = cli_command_ask(f->mount, command, &answer);
         from = 0;
         if (r == 0) {
-            *ret_found += cli_number(answer, "damaged");
+            found->damaged += cli_number(answer, "damaged");
+            found->skipped += cli_number(answer, "skipped");
+            if (vs_json_get(answer, "damage") != NULL)
+                findings_add_damage(found, vs_json_get(answer, "damage"));
             (void)vs_json_get_u64(answer, "next", &from);
         }
     } while (r == 0 && from > 0);
@@ -186,6 +214,34 @@ static int read_damage(struct fsck *f, const char *path, struct vs_json **ret)
     return 0;
 }
 
+static bool is_unreadable(const struct vs_json *damage)
+{
+    return cli_state_is(damage, "lost") || cli_state_is(damage, "away");
+}
+
+/* Verify a file, and update *damage by the result. Returns the exit code. */
+static int verify_update(struct fsck *f, const char *path, uint64_t inode, struct vs_json **damage,
+                         unsigned long long *ret_damaged)
+{
+    struct findings found = { .ranges = NULL };
+    int r = verify(f, inode, &found);
+
+    *ret_damaged = found.damaged;
+    if (r == 0 && found.damaged + found.skipped > 0)
+        r = read_damage(f, path, damage);
+    if (*damage != NULL && found.ranges != NULL && !is_unreadable(*damage)) {
+        vs_json_set_text(*damage, "state", found.is_lost ? "lost" : "away");
+        vs_json_set(*damage, "ranges", vs_take(&found.ranges));
+        vs_json_set_bool(*damage, "ranges_complete", !found.has_more_ranges);
+    }
+    vs_json_free(found.ranges);
+    if (r != 0 || found.skipped == 0 || !cli_state_is(*damage, "stored"))
+        return r;
+    progress_clear(f);
+    return cli_fail("%s: its nodes could not verify %llu fragments; see vstackfs status", path,
+                    found.skipped);
+}
+
 static void check_file(struct fsck *f, const char *path)
 {
     struct vs_json *damage = NULL;
@@ -205,9 +261,7 @@ static void check_file(struct fsck *f, const char *path)
     if (r == 0 && stat_error != 0)
         r = cli_fail("%s: %s", path, strerror(stat_error));
     if (r == 0 && f->verify)
-        r = verify(f, st.st_ino, &found);
-    if (found > 0)
-        r = read_damage(f, path, &damage);
+        r = verify_update(f, path, st.st_ino, &damage, &found);
     f->files++;
     f->unchecked += r != 0;
     if (damage != NULL && (!cli_state_is(damage, "stored") || found > 0)) {

@@ -416,6 +416,8 @@ static int control_verify(struct vsfs *fs, const struct control_command *c, stru
         return r;
     vs_json_set_u64(answer, "damaged", result.damaged);
     vs_json_set_u64(answer, "skipped", result.skipped);
+    if (result.damage != NULL)
+        vs_json_set(answer, "damage", result.damage);
     if (result.next > 0)
         vs_json_set_u64(answer, "next", result.next);
     return 0;

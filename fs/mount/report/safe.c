@@ -155,16 +155,24 @@ void safe_verdict(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT
 
 /* ---- digests ---- */
 
-/* The reader is new, so its caches are empty, and it has no disk cache. */
+int safe_reader_new(struct vsfs *fs, struct chunk_reader **ret)
+{
+    const int r = chunk_reader_new(ret, &fs->stores, fs->meta, fs->exec, SAFE_RANGE_BYTES);
+
+    if (r < 0)
+        return r;
+    chunk_reader_env(*ret)->key = fs->key;
+    chunk_reader_env(*ret)->policy = fs->opt.read_policy;
+    return 0;
+}
+
 static int64_t read_from_nodes(struct vsfs *fs, struct content *c, uint64_t offset, void *bytes)
 {
     struct chunk_reader *reader;
-    int64_t n = chunk_reader_new(&reader, &fs->stores, fs->meta, fs->exec, SAFE_RANGE_BYTES);
+    int64_t n = safe_reader_new(fs, &reader);
 
     if (n < 0)
         return n;
-    chunk_reader_env(reader)->key = fs->key;
-    chunk_reader_env(reader)->policy = fs->opt.read_policy;
     n = content_read_wait(c, reader, offset, bytes, SAFE_RANGE_BYTES);
     chunk_reader_free(reader);
     return n;

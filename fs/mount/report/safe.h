@@ -22,5 +22,7 @@ void safe_verdict(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT
 /* Read up to SAFE_RANGE_BYTES at `offset` from the nodes, bypassing all caches of the mount, and
  * write "VERSION SIZE SHA256": the version and size of the file, and the hash of that range. */
 int safe_digest(struct vsfs *fs, uint64_t ino, uint64_t offset, char ret[SAFE_TEXT_BYTES]);
+/* Make a reader whose caches are empty, and that has no disk cache. -ENOMEM. */
+int safe_reader_new(struct vsfs *fs, struct chunk_reader **ret);
 
 #endif

@@ -1,8 +1,13 @@
-/* verify: asks the stores to verify the fragments of a file, chunk by chunk. The fragments of one
- * chunk are on different stores, and are verified at the same time. */
+/* verify: asks the stores to verify the fragments of a file, and reads it as a player would, chunk
+ * by chunk. The fragments of one chunk are on different stores, and are verified at the same time.
+ */
 #include "fs/mount/report/verify.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/waiter.h"
+#include "fs/mount/read/content.h"
+#include "fs/mount/report/damage.h"
+#include "fs/mount/report/safe.h"
 #include "fs/mount/tree/file_info.h"
 #include <string.h>
 
@@ -17,28 +22,31 @@ static void frag_done(struct store_stat *s)
 }
 
 /* A reader that finds a wrong fragment adds it to the same list, which the repair takes first. */
-static void frag_judge(struct vsfs *fs, const struct verify_frag *f, const struct place_frag *place,
+static bool frag_judge(struct vsfs *fs, const struct store_stat *stat, const struct place_value *v,
                        struct verify_result *ret)
 {
-    struct bad_frag bad = { f->stat.key, place->node, f->stat.status };
+    const struct place_frag *place = &v->frag[stat->key.fragment];
+    const bool is_expected = stat->table_crc == place->table_crc &&
+                             stat->payload_bytes == vs_ec_fragment_bytes(v->chunk_bytes, v->red.k);
+    struct bad_frag bad = { stat->key, place->node, stat->status };
 
-    if (f->stat.status == 0 && f->stat.table_crc != place->table_crc)
+    if (stat->status == 0 && !is_expected)
         bad.status = -VS_ECORRUPT;
-    if (bad.status == 0)
-        return;
-    if (bad.status != -VS_ECORRUPT && bad.status != -ENOENT) {
+    if (bad.status == -VS_ECORRUPT || bad.status == -ENOENT) {
+        ret->damaged++;
+        bad_frags_add(&fs->stores.bad_frags, &bad);
+    } else if (bad.status < 0) {
         ret->skipped++;
-        return;
     }
-    ret->damaged++;
-    bad_frags_add(&fs->stores.bad_frags, &bad);
+    return bad.status == 0;
 }
 
-static void verify_chunk(struct vsfs *fs, const struct vs_id *id, const struct place_value *v,
-                         struct verify_result *ret)
+/* Returns the number of fragments that are intact. */
+static unsigned fragments_verify(struct vsfs *fs, const struct vs_id *id,
+                                 const struct place_value *v, struct verify_result *ret)
 {
     struct verify_frag frag[VS_EC_N_MAX];
-    unsigned count = v->state == PLACE_LIVE ? (unsigned)v->red.k + v->red.m : 0;
+    unsigned count = (unsigned)v->red.k + v->red.m, intact = 0;
 
     for (unsigned i = 0; i < count; i++) {
         struct chunk_store *store = store_set_get(&fs->stores, v->frag[i].node);
@@ -48,37 +56,92 @@ static void verify_chunk(struct vsfs *fs, const struct vs_id *id, const struct p
                                             .verify = true,
                                             .done = frag_done,
                                             .status = -VS_EDOWN };
-        if (store != NULL)
+        if (store != NULL && place_frag_has_checksums(&v->frag[i]))
             chunk_store_stat(store, &frag[i].stat);
         else
             waiter_wake(&frag[i].waiter);
     }
     for (unsigned i = 0; i < count; i++) {
         waiter_wait(&frag[i].waiter);
-        frag_judge(fs, &frag[i], &v->frag[i], ret);
+        intact += frag_judge(fs, &frag[i].stat, v, ret);
     }
+    return intact;
+}
+
+struct verification {
+    struct vsfs *fs;
+    struct file_info info;
+    struct chunk_reader *reader;
+    uint8_t *bytes; /* of one chunk */
+};
+
+/* Verify chunk `n`, and correct its state if it cannot be read. Returns 0, or an error that says
+ * nothing about the chunk. */
+static int chunk_verify(struct verification *w, size_t n, struct verify_result *ret)
+{
+    const struct mf_chunk *c = &w->info.chunks[n];
+    const struct place_value *v = &w->info.places[n];
+    const uint64_t skipped_before = ret->skipped;
+    unsigned intact, skipped;
+    size_t len;
+    int r;
+
+    if (v->state != PLACE_LIVE)
+        return 0;
+    intact = fragments_verify(w->fs, &c->id, v, ret);
+    skipped = (unsigned)(ret->skipped - skipped_before);
+    if (w->info.states[n] >= FILE_CHUNK_AWAY)
+        return 0;
+    /* With k intact fragments, only decryption can fail for one block and not for another. */
+    len = c->encrypted || intact < v->red.k ? (size_t)c->bytes : 1;
+    r = chunk_read_wait(w->reader, c, w->info.attr.ino, c->offset, w->bytes, len, false);
+    if (r == 0 || r == -ENOMEM || r == -VS_EDOWN)
+        return r;
+    ret->unreadable++;
+    w->info.states[n] = FILE_CHUNK_LOST;
+    if (intact < v->red.k && intact + skipped >= v->red.k)
+        w->info.states[n] = FILE_CHUNK_AWAY;
+    return 0;
+}
+
+static int chunks_verify(struct verification *w, uint64_t from, struct verify_result *ret)
+{
+    const int64_t until_ns = vs_now_ns(w->fs->clock) + VERIFY_MS * VS_NS_PER_MS;
+    int r = 0;
+
+    for (size_t n = 0; r == 0 && n < w->info.chunk_count; n++) {
+        const struct mf_chunk *c = &w->info.chunks[n];
+
+        if (c->offset < from || ret->next != 0) {
+            w->info.states[n] = FILE_CHUNK_STORED; /* Another call reports it. */
+            continue;
+        }
+        r = chunk_verify(w, n, ret);
+        if (n + 1 < w->info.chunk_count && vs_now_ns(w->fs->clock) >= until_ns)
+            ret->next = c->offset + c->bytes;
+    }
+    return r;
 }
 
 int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_result *ret)
 {
-    int64_t until_ns = vs_now_ns(fs->clock) + VERIFY_MS * VS_NS_PER_MS;
-    struct file_info info;
-    int r = file_info_load(fs, ino, FILE_INFO_PLACES, &info);
+    VS_AUTO_FREE uint8_t *bytes = malloc(MF_CHUNK_BYTES_MAX);
+    struct verification w = { .fs = fs, .bytes = bytes };
+    int r = bytes != NULL ? file_info_load(fs, ino, FILE_INFO_PLACES, &w.info) : -ENOMEM;
 
     *ret = (struct verify_result){ 0 };
     if (r < 0)
         return r;
-    for (size_t i = 0; i < info.chunk_count && ret->next == 0; i++) {
-        const struct mf_chunk *c = &info.chunks[i];
-
-        if (c->offset < from || vs_id_is_zero(&c->id))
-            continue;
-        verify_chunk(fs, &c->id, &info.places[i], ret);
-        if (i + 1 < info.chunk_count && vs_now_ns(fs->clock) >= until_ns)
-            ret->next = c->offset + c->bytes;
-    }
-    file_info_close(&info);
-    return 0;
+    r = safe_reader_new(fs, &w.reader);
+    if (r == 0)
+        r = chunks_verify(&w, from, ret);
+    if (r == 0 && ret->unreadable > 0 && !file_info_is_current(fs, &w.info))
+        *ret = (struct verify_result){ 0 };
+    if (r == 0 && ret->unreadable > 0)
+        ret->damage = damage_json(&w.info);
+    chunk_reader_free(w.reader);
+    file_info_close(&w.info);
+    return r;
 }
 
 static int scrub_node(struct vsfs *fs, unsigned i)

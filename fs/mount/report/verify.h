@@ -1,9 +1,9 @@
-/* verify: has the stores compare the bytes of a file with their checksums.
+/* verify: checks the bytes of a file against their checksums, and that a reader can use them.
  *
- * Happy path: each store reads its fragments of the file; only the results are sent. What a store
- * finds damaged counts as missing from then on (meta/inventory/frag_lists.h), and is made again
- * from the other fragments without being asked. Failure: a store that does not answer is passed
- * over.
+ * Happy path: each store reads its fragments of the file; only the results are sent. A reader
+ * without caches then reads the first byte of each chunk, or all of it if it is encrypted. What a
+ * store finds damaged counts as missing from then on (meta/inventory/frag_lists.h), and is rebuilt
+ * from the other fragments. Failure: a store that does not respond is skipped.
  *
  * Threads: those of fs->ops, because verify_file() blocks. */
 #ifndef VS_FS_MOUNT_REPORT_VERIFY_H
@@ -20,6 +20,10 @@ struct verify_result {
     uint64_t next;    /* offset in the file where the next call goes on; 0: all is verified */
     uint64_t damaged; /* fragments that are damaged or missing on stores that are up */
     uint64_t skipped; /* fragments whose store did not answer */
+    /* chunks that the nodes list as readable, but that a reader refuses */
+    uint64_t unreadable;
+    /* If there are any: the report of damage.h for the chunks of this call. The caller frees it. */
+    struct vs_json *damage;
 };
 
 /* Verify the chunks from the file offset `from` on, for about VERIFY_MS. Returns the errors of

@@ -8,6 +8,7 @@
 #include "meta/inventory/frag_lists.h"
 #include "meta/inventory/step.h"
 #include "meta/model/chunk_sums.h"
+#include "sched/fetch/plain.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -116,7 +117,8 @@ static int file_info_batch(struct vsfs *fs, struct file_info *i, struct frag_lis
             continue;
         if (r == 0) {
             if (regs[at].status < 0 ||
-                place_value_decode(regs[at].current.data, regs[at].current.len, v) < 0)
+                place_value_decode(regs[at].current.data, regs[at].current.len, v) < 0 ||
+                v->chunk_bytes != plain_stored(&i->chunks[from + n]).bytes)
                 v->state = PLACE_TOMB;
             i->states[from + n] = (uint8_t)file_info_judge(lists, &regs[at].id, v);
         }
@@ -267,6 +269,13 @@ static bool file_info_is_old(struct vsfs *fs, const struct file_info *i)
     return meta_call(fs->meta, &req) == 0 && req.attr.version != i->attr.version;
 }
 
+bool file_info_is_current(struct vsfs *fs, const struct file_info *i)
+{
+    struct meta_req req = { .op = META_GETATTR, .ino = i->attr.ino };
+
+    return meta_call(fs->meta, &req) == 0 && req.attr.version == i->attr.version;
+}
+
 int file_info_load(struct vsfs *fs, uint64_t ino, unsigned want, struct file_info *ret)
 {
     int r = 0;
@@ -286,6 +295,8 @@ int file_info_load(struct vsfs *fs, uint64_t ino, unsigned want, struct file_inf
         if (tries + 1 < FILE_INFO_TRIES_MAX)
             file_info_close(ret);
     }
+    if (r == -ESTALE && file_info_is_current(fs, ret)) /* A segment is missing. */
+        r = -VS_ECORRUPT;
     if (r < 0)
         file_info_close(ret);
     return r;

@@ -38,7 +38,7 @@ struct file_info {
     struct mf_media media;
     struct mf_chunk *chunks; /* all chunks, including holes */
     size_t chunk_count;
-    /* One for each chunk. A hole has state 0; a lost or unreadable register counts as
+    /* One for each chunk. A hole has state 0; a register that a reader would refuse counts as
      * PLACE_TOMB. */
     struct place_value *places;
     uint8_t *states;         /* enum file_chunk_state of each chunk */
@@ -50,6 +50,8 @@ struct file_info {
  * only `attr` is set. */
 int file_info_load(struct vsfs *fs, uint64_t ino, unsigned want, struct file_info *ret);
 void file_info_close(struct file_info *i);
+/* Say whether the file still exists with this content, so that a missing chunk is a loss. */
+bool file_info_is_current(struct vsfs *fs, const struct file_info *i);
 
 /* Return "uploading", "stored", "degraded" or "lost". This needs FILE_INFO_PLACES. */
 const char *file_info_state(const struct file_info *i);

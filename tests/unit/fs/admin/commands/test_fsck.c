@@ -85,6 +85,24 @@ static void the_stores_are_asked_to_verify_each_file(void **state)
     assert_true(cli_rig_was_sent(r, command));
 }
 
+static void a_file_passes_only_if_a_reader_and_all_its_nodes_accept_it(void **state)
+{
+    struct cli_rig *r = *state;
+    char command[128];
+    struct stat st;
+
+    put_file(r, "film.mkv", "{\"state\":\"stored\",\"ranges\":[]}");
+    assert_int_equal(stat(cli_rig_path(r, "film.mkv"), &st), 0);
+    snprintf(command, sizeof(command), "{\"command\":\"verify\",\"inode\":%llu,\"from\":0}",
+             (unsigned long long)st.st_ino);
+    cli_rig_answer(r, command, "{\"ok\":true,\"damaged\":0,\"damage\":" RANGE("lost", "") "}");
+    assert_int_equal(RUN(r, "fsck", "--verify", cli_rig_path(r, "film.mkv")), CLI_LOST);
+    assert_non_null(strstr(r->out, "/film.mkv bytes 4096-5095  is lost\n"));
+    cli_rig_answer(r, command, "{\"ok\":true,\"damaged\":0,\"skipped\":3}");
+    assert_int_equal(RUN(r, "fsck", "--verify", cli_rig_path(r, "film.mkv")), 1);
+    assert_non_null(strstr(r->err, "could not verify 3 fragments"));
+}
+
 static void what_cannot_be_checked_is_a_failure(void **state)
 {
     struct cli_rig *r = *state;
@@ -133,6 +151,7 @@ int main(void)
         CLI_TEST(json_is_one_document),
         CLI_TEST(the_stores_are_asked_to_verify_each_file),
         CLI_TEST(a_resumed_run_skips_only_unchanged_intact_files),
+        CLI_TEST(a_file_passes_only_if_a_reader_and_all_its_nodes_accept_it),
         CLI_TEST(what_cannot_be_checked_is_a_failure),
     };
 
