@@ -57,6 +57,8 @@ enum kv_kind { KV_ACCEPTOR, KV_NAMESPACE };
  * (meta/kv/reserve.h). They fail with -ENOSPC only when that is used up. Reads keep working then,
  * the failed batch may or may not be stored, and a later write can succeed. */
 int kv_rocks_open(struct kv **ret, const char *dir, bool create, enum kv_kind kind);
+/* Open a database without changing any of its files; writes fail. The same errors. */
+int kv_rocks_open_read_only(struct kv **ret, const char *dir, enum kv_kind kind);
 /* A write or flush that would fail with -ENOSPC calls this with BEGIN, with WAIT before each
  * further attempt, and with END. WAIT should pause; if it returns false, the write fails. */
 enum kv_blocked { KV_BLOCKED_BEGIN, KV_BLOCKED_WAIT, KV_BLOCKED_END };

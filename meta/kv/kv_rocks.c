@@ -343,9 +343,11 @@ static int dir_take(struct kv_rocks *k, bool create)
     return flock(k->dir_fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK ? -EAGAIN : 0;
 }
 
-static int kv_rocks_start(struct kv **ret, const char *dir, bool in_memory, bool create,
-                          enum kv_kind kind)
+enum open_mode { OPEN_READ_ONLY, OPEN_EXISTING, OPEN_CREATE, OPEN_IN_MEMORY };
+
+static int kv_rocks_start(struct kv **ret, const char *dir, enum open_mode mode, enum kv_kind kind)
 {
+    const bool in_memory = mode == OPEN_IN_MEMORY, create = mode == OPEN_CREATE || in_memory;
     struct kv_rocks *k;
     int r = librocks_load();
 
@@ -375,7 +377,7 @@ static int kv_rocks_start(struct kv **ret, const char *dir, bool in_memory, bool
     k->batch = rocks.writebatch_create();
     r = k->dir == NULL ? -ENOMEM : in_memory ? 0 : dir_take(k, create);
     if (r == 0)
-        r = kv_rocks_db_open(k);
+        r = mode == OPEN_READ_ONLY ? kv_rocks_db_open_read_only(k) : kv_rocks_db_open(k);
     if (r < 0) {
         kv_rocks_close(&k->kv);
         return r;
@@ -384,7 +386,7 @@ static int kv_rocks_start(struct kv **ret, const char *dir, bool in_memory, bool
     return 0;
 }
 
-int kv_rocks_open(struct kv **ret, const char *dir, bool create, enum kv_kind kind)
+static int open_on_disk(struct kv **ret, const char *dir, enum open_mode mode, enum kv_kind kind)
 {
     char current[4096];
     int len = snprintf(current, sizeof(current), "%s/CURRENT", dir);
@@ -393,14 +395,24 @@ int kv_rocks_open(struct kv **ret, const char *dir, bool create, enum kv_kind ki
         return -ENAMETOOLONG;
     /* RocksDB makes the directory even if it must not make a database, so the database is looked
      * for first. */
-    if (!create && access(current, F_OK) != 0)
+    if (mode != OPEN_CREATE && access(current, F_OK) != 0)
         return errno == ENOENT ? -ENOENT : -errno;
-    return kv_rocks_start(ret, dir, false, create, kind);
+    return kv_rocks_start(ret, dir, mode, kind);
+}
+
+int kv_rocks_open(struct kv **ret, const char *dir, bool create, enum kv_kind kind)
+{
+    return open_on_disk(ret, dir, create ? OPEN_CREATE : OPEN_EXISTING, kind);
+}
+
+int kv_rocks_open_read_only(struct kv **ret, const char *dir, enum kv_kind kind)
+{
+    return open_on_disk(ret, dir, OPEN_READ_ONLY, kind);
 }
 
 int kv_mem_new(struct kv **ret)
 {
-    return kv_rocks_start(ret, "/memory", true, true, KV_NAMESPACE);
+    return kv_rocks_start(ret, "/memory", OPEN_IN_MEMORY, KV_NAMESPACE);
 }
 
 int kv_rocks_remove(const char *dir)

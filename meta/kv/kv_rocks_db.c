@@ -89,6 +89,11 @@ int kv_rocks_db_open(struct kv_rocks *k)
     return r;
 }
 
+int kv_rocks_db_open_read_only(struct kv_rocks *k)
+{
+    return db_open(k, true);
+}
+
 void kv_rocks_db_close(struct kv_rocks *k)
 {
     struct kv_view *v;

@@ -51,6 +51,7 @@ int kv_rocks_code(char *err, const char *doing);
 
 /* Open k->db for writing, with as little of the reserve as possible. */
 int kv_rocks_db_open(struct kv_rocks *k);
+int kv_rocks_db_open_read_only(struct kv_rocks *k);
 /* Close k->db, if it is open, and end its views. */
 void kv_rocks_db_close(struct kv_rocks *k);
 /* Write k->batch with these options, or flush if they are NULL. */
