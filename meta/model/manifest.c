@@ -273,6 +273,16 @@ int mf_segment_decode(const void *bytes, size_t len, struct mf_chunk *chunks)
                                                                                    : -VS_ECORRUPT;
 }
 
+bool mf_segment_fits(const struct mf_head *h, uint32_t index, const struct mf_chunk *chunks,
+                     uint32_t count)
+{
+    const struct mf_segment_ref *ref = &h->segments[index];
+    const uint64_t end = index + 1 < h->segment_count ? ref[1].offset : h->size;
+
+    return count == ref->count && chunks[0].offset == ref->offset &&
+           chunks[count - 1].offset + chunks[count - 1].bytes == end;
+}
+
 int mf_segment_find(const struct mf_chunk *chunks, uint32_t count, uint64_t offset)
 {
     uint32_t low = 0, high = count;

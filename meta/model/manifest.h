@@ -147,6 +147,9 @@ int mf_segment_encode(const struct mf_chunk *chunks, uint32_t count, struct vs_b
 int mf_segment_decode(const void *bytes, size_t len, struct mf_chunk *chunks);
 /* Return the index of the chunk that holds `offset`, or -ENOENT. */
 int mf_segment_find(const struct mf_chunk *chunks, uint32_t count, uint64_t offset);
+/* Say whether the chunks match segment `index` of the head in number, first offset and end. */
+bool mf_segment_fits(const struct mf_head *h, uint32_t index, const struct mf_chunk *chunks,
+                     uint32_t count);
 
 /* Append the encoded description to `ret`. -EINVAL; -EMSGSIZE: it exceeds MF_MEDIA_BYTES_MAX and
  * may fit without `chunk_start_ms`; -ENOMEM. */

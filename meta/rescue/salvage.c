@@ -34,6 +34,19 @@ void salvage_progress(struct salvage *s, const char *phase, uint64_t done, uint6
     s->config->progress(s->config->arg, &(struct salvage_progress){ phase, done, total });
 }
 
+bool salvage_is_fatal(int r)
+{
+    return r == -EIO || r == -ENOMEM;
+}
+
+int salvage_write_check(struct salvage *s, int r)
+{
+    if (r >= 0)
+        return r;
+    return salvage_fail(s, -EIO, "%s: %s; the nodes were not changed", s->config->into,
+                        vs_err_text(r));
+}
+
 int salvage_fail(struct salvage *s, int r, const char *fmt, ...)
 {
     va_list ap;
@@ -81,8 +94,8 @@ static int salvage_begin(struct salvage *s)
 static int salvage_all(struct salvage *s)
 {
     static int (*const steps[])(struct salvage * s) = {
-        salvage_check_target, salvage_stores_open, salvage_begin,          salvage_histories_load,
-        salvage_regs_make,    salvage_base_end,    salvage_histories_mark,
+        salvage_check_target, salvage_stores_open,  salvage_begin,    salvage_histories_load,
+        salvage_regs_make,    salvage_nodes_record, salvage_base_end, salvage_histories_mark,
     };
     int r = 0;
 
@@ -108,6 +121,7 @@ int salvage_run(const struct salvage_config *config, struct salvage_result *resu
         r = salvage_all(s);
         ns_apply_free(s->apply);
         meta_rebuild_close(&s->rebuild);
+        vs_buf_close(&s->fallback.keys);
         free(s->histories);
         free(s->snapshots);
         salvage_stores_close(s);

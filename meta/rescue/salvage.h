@@ -15,7 +15,8 @@
  * from the records of its fragments. Failure: if a record of the journal is missing, this is
  * reported, and no later entry is applied. A file with too few fragments is reported by its path,
  * and its other chunks can be read. Without any copy, files get the name that they had when they
- * were written, in the directory `salvaged` if theirs is unknown.
+ * were written, in the directory `salvaged` if theirs is unknown. No single file or record ends a
+ * salvage. The payloads of files are not read, so damage in them is left to `fsck --verify`.
  *
  * The call blocks, and no other process may use the stores. Threads: one at a time. */
 #ifndef VS_META_RESCUE_SALVAGE_H
@@ -77,7 +78,7 @@ struct salvage_result {
     /* LIVE chunks, and how many of them have fewer fragments than they should */
     uint64_t chunks, chunks_degraded;
     uint64_t newer;   /* files that were committed after the copy */
-    uint64_t deleted; /* files of the copy that were removed after it */
+    uint64_t deleted; /* files and trash items of the copy that were removed after it */
     /* number of calls of `say` with SALVAGE_CHANGED and SALVAGE_LOST */
     uint64_t changed, lost;
 };

@@ -1,7 +1,8 @@
 /* Loads the newest copy of the metadata that the stores have, or makes an empty namespace.
  *
  * Happy path: the copy is read twice: first to check it, then to fill the namespace. Failure: if
- * the copy is damaged, the previous one is used if the stores still have it. */
+ * the copy is damaged, the previous one is used if the stores still have it, and otherwise a
+ * fallback (salvage_fallback.c). */
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -114,26 +115,39 @@ static int base_empty(struct salvage *s)
     return r < 0 ? r : answer.status;
 }
 
+/* Find the newest complete copy, or NULL. *ret_has_incomplete: there is a newer one. */
+static int base_find(struct salvage *s, const struct file_about **ret, bool *ret_has_incomplete)
+{
+    *ret_has_incomplete = false;
+    for (*ret = base_next(s, UINT64_MAX); *ret != NULL; *ret = base_next(s, (*ret)->session)) {
+        const int r = base_read(s, *ret, NULL);
+
+        if (r == 0 || r == -ENOMEM)
+            return r;
+        *ret_has_incomplete = true;
+    }
+    return 0;
+}
+
 int salvage_base_load(struct salvage *s)
 {
     const struct file_about *about;
-    uint64_t below = UINT64_MAX;
-    int r;
+    bool has_incomplete;
+    int r = base_find(s, &about, &has_incomplete);
 
-    while ((about = base_next(s, below)) != NULL) {
-        below = about->session;
-        r = base_read(s, about, NULL);
-        if (r == -ENOMEM)
-            return r;
-        if (r == 0) {
-            s->result->has_copy = true;
-            s->result->base = SALVAGE_BASE_SNAPSHOT;
-            return base_read(s, about, s->rebuild.ns);
-        }
+    if (r == 0 && about == NULL && !s->is_temporary)
+        r = salvage_fallback_load(s);
+    if (r != 0)
+        return r < 0 ? r : 0;
+    if (has_incomplete)
         salvage_say(s, SALVAGE_LOST,
                     "a metadata snapshot is incomplete on these nodes, so an older one is used: "
                     "small files, folders, renames and removals since then may be missing; give "
                     "all available nodes");
+    if (about != NULL) {
+        s->result->has_copy = true;
+        s->result->base = SALVAGE_BASE_SNAPSHOT;
+        return base_read(s, about, s->rebuild.ns);
     }
     if (!s->is_temporary)
         salvage_say(s, SALVAGE_LOST,
@@ -180,8 +194,10 @@ static void state_raise(const struct salvage *s, struct ns_state *state)
             state->next_session = at_least(state->next_session, f->session + 1);
             state->next_seq = at_least(state->next_seq, vs_id_seq(&f->key.chunk) + 1);
         }
-    for (size_t i = 0; !s->is_temporary && i < s->history_count; i++)
+    for (size_t i = 0; !s->is_temporary && i < s->history_count; i++) {
         state->next_ino = at_least(state->next_ino, s->histories[i].state.next_ino);
+        state->next_seq = at_least(state->next_seq, s->histories[i].state.next_seq);
+    }
     state->next_session += HISTORY_SESSIONS - state->next_session % HISTORY_SESSIONS + 1;
 }
 
@@ -196,9 +212,22 @@ static int base_prepare(struct salvage *s)
     s->base = state;
     if (!s->result->has_copy)
         s->base.slot = s->base.next_session = 0;
+    salvage_fallback_report(s);
     state_raise(s, &state);
     r = numbers_set(s, state.next_ino - 1);
     return r < 0 ? r : ns_write_record(s->rebuild.ns, &key, &state);
+}
+
+int salvage_applier_renew(struct salvage *s)
+{
+    struct ns_apply *apply;
+    const int r = ns_apply_new(&apply, s->rebuild.ns);
+
+    if (r < 0)
+        return r;
+    ns_apply_free(s->apply);
+    s->apply = apply;
+    return 0;
 }
 
 int salvage_apply(struct salvage *s, struct ns_entry *e, struct ns_answer *ret)
@@ -212,75 +241,9 @@ int salvage_apply(struct salvage *s, struct ns_entry *e, struct ns_answer *ret)
     r = ns_apply_entry(s->apply, ns_apply_slot(s->apply) + 1, e, &answer);
     if (ret != NULL)
         *ret = answer;
-    return r < 0 ? -EIO : answer.status;
-}
-
-/* ---- storage nodes ---- */
-
-/* Give a number and a name to a store that the copy does not have. */
-static int node_add(struct salvage *s, struct salvage_store *st)
-{
-    const char *base = strrchr(st->path, '/');
-    struct ns_entry e = { .kind = NS_E_NODE_PUT,
-                          .node = { .node = s->node_last + 1, .uuid = st->scan.node } };
-    int r;
-
-    base = base != NULL && base[1] != '\0' ? base + 1 : st->path;
-    if (st->scan.store != NULL) /* Its path has letters that no name may have. */
-        base = "bucket";
-    snprintf(e.node.name, sizeof(e.node.name), "%.63s", base);
-    snprintf(e.node.domain, sizeof(e.node.domain), "%.63s", base);
-    snprintf(e.node.path, sizeof(e.node.path), "%.255s", st->path);
-    r = salvage_apply(s, &e, NULL);
-    if (r == -EEXIST) { /* The name is taken, so the next one is tried. */
-        snprintf(e.node.name, sizeof(e.node.name), "s%u", s->node_last + 1);
-        memcpy(e.node.domain, e.node.name, sizeof(e.node.domain));
-        r = salvage_apply(s, &e, NULL);
-    }
-    if (r == 0)
-        st->node = ++s->node_last;
-    return r;
-}
-
-static bool is_given(const struct salvage *s, uint32_t node)
-{
-    for (unsigned i = 0; i < s->store_count; i++)
-        if (s->stores[i].node == node)
-            return true;
-    return false;
-}
-
-/* Note the nodes whose store was not given: those that were removed from the cluster, or the
- * others. */
-static void missing_add(struct salvage *s, const struct ns_node *nodes, uint32_t count, bool gone)
-{
-    for (uint32_t n = 0; n < count; n++)
-        if ((nodes[n].state == NS_NODE_GONE) == gone && !is_given(s, nodes[n].node))
-            s->missing[s->missing_count++] = nodes[n].node;
-}
-
-static int nodes_number(struct salvage *s)
-{
-    VS_AUTO_FREE struct ns_node *nodes = calloc(NS_NODE_NUMBER_MAX, sizeof(*nodes));
-    struct meta_req req = { .op = META_NODES, .nodes = nodes, .nodes_max = NS_NODE_NUMBER_MAX };
-    int r = nodes != NULL ? ns_read(s->rebuild.ns, &req) : -ENOMEM;
-
-    if (r < 0)
+    if (r == -VS_ECORRUPT && salvage_applier_renew(s) == 0)
         return r;
-    for (uint32_t n = 0; n < req.nodes_count; n++) {
-        if (nodes[n].node > s->node_last)
-            s->node_last = nodes[n].node;
-        for (unsigned i = 0; i < s->store_count; i++)
-            if (vs_id_cmp(&s->stores[i].scan.node, &nodes[n].uuid) == 0)
-                s->stores[i].node = nodes[n].node;
-    }
-    missing_add(s, nodes, req.nodes_count, false);
-    s->absent_count = s->missing_count;
-    missing_add(s, nodes, req.nodes_count, true);
-    for (unsigned i = 0; r == 0 && i < s->store_count; i++)
-        if (s->stores[i].node == 0)
-            r = node_add(s, &s->stores[i]);
-    return r;
+    return r < 0 ? salvage_write_check(s, r) : answer.status;
 }
 
 int salvage_base_ready(struct salvage *s)
@@ -288,10 +251,10 @@ int salvage_base_ready(struct salvage *s)
     int r = base_prepare(s);
 
     if (r == 0)
-        r = ns_apply_new(&s->apply, s->rebuild.ns);
+        r = salvage_applier_renew(s);
     if (r == 0)
         r = salvage_key_keep(s);
-    return r < 0 ? r : nodes_number(s);
+    return r < 0 ? r : salvage_nodes_number(s);
 }
 
 int salvage_base_end(struct salvage *s)

@@ -18,17 +18,25 @@ static bool same_form(const struct place_value *v, const struct sb_scan_frag *f)
     return memcmp(&v->red, &f->red, sizeof(v->red)) == 0 && v->chunk_bytes == f->chunk_bytes;
 }
 
-static void form_add(struct salvage_chunk *c, unsigned store, const struct sb_scan_frag *f)
+/* A removed node contributes only the fragments that no member has. */
+static void form_add(const struct salvage *s, struct salvage_chunk *c, unsigned store,
+                     const struct sb_scan_frag *f)
 {
-    unsigned i = f->key.fragment;
+    const unsigned i = f->key.fragment;
+    const struct sb_scan_frag *rival = c->at[i].frag;
+    const bool is_member = !s->stores[store].is_removed;
+    const bool is_rival_member = rival != NULL && !s->stores[c->at[i].store].is_removed;
 
-    if (c->at[i].frag != NULL && c->at[i].frag->key.generation >= f->key.generation)
-        return;
-    c->have += c->at[i].frag == NULL;
-    c->at[i].frag = f;
-    c->at[i].store = store;
     if (f->key.generation > c->value.generation)
         c->value.generation = f->key.generation;
+    if (is_rival_member && !is_member)
+        return;
+    if (rival != NULL && is_rival_member == is_member && rival->key.generation >= f->key.generation)
+        return;
+    c->have += rival == NULL;
+    c->have_members += is_member && !is_rival_member;
+    c->at[i].frag = f;
+    c->at[i].store = store;
 }
 
 static bool frag_fits(const struct sb_scan_frag *f)
@@ -43,9 +51,12 @@ static bool frag_fits(const struct sb_scan_frag *f)
 static bool form_better(const struct salvage_chunk *a, const struct salvage_chunk *b)
 {
     int spare_a = (int)a->have - a->value.red.k, spare_b = (int)b->have - b->value.red.k;
+    const bool members_suffice = a->have_members >= a->value.red.k;
 
     if (b->have == 0 || (spare_a >= 0) != (spare_b >= 0))
         return b->have == 0 || spare_a >= 0;
+    if (members_suffice != (b->have_members >= b->value.red.k))
+        return members_suffice;
     return spare_a != spare_b ? spare_a > spare_b : a->value.generation > b->value.generation;
 }
 
@@ -108,7 +119,7 @@ int salvage_chunk_find(const struct salvage *s, const struct vs_id *id, struct s
                 forms[count++].value = (struct place_value){ .state = PLACE_LIVE,
                                                              .red = f[i].red,
                                                              .chunk_bytes = f[i].chunk_bytes };
-            form_add(&forms[k], n, &f[i]);
+            form_add(s, &forms[k], n, &f[i]);
         }
     }
     for (unsigned k = 1; k < count; k++)
@@ -121,16 +132,24 @@ int salvage_chunk_find(const struct salvage *s, const struct vs_id *id, struct s
     return ret->have < ret->value.red.k ? -ENOENT : 0;
 }
 
-void salvage_chunk_guess(const struct salvage *s, const struct mf_chunk *chunk,
-                         struct salvage_chunk *ret)
+static uint32_t stored_bytes_of(const struct mf_chunk *chunk)
 {
-    const uint64_t bytes = chunk->encrypted ? crypt_stored_bytes(chunk->bytes) : chunk->bytes;
+    return (uint32_t)(chunk->encrypted ? crypt_stored_bytes(chunk->bytes) : chunk->bytes);
+}
 
+int salvage_chunk_find_listed(const struct salvage *s, const struct mf_chunk *chunk,
+                              struct salvage_chunk *ret)
+{
+    const int r = salvage_chunk_find(s, &chunk->id, ret);
+
+    if (r == -ENOMEM || (ret->have > 0 && ret->value.chunk_bytes == stored_bytes_of(chunk)))
+        return r;
     *ret = (struct salvage_chunk){ .value = { .state = PLACE_LIVE,
                                               .generation = 1,
-                                              .chunk_bytes = (uint32_t)bytes,
+                                              .chunk_bytes = stored_bytes_of(chunk),
                                               .red = chunk->red } };
     value_fill(s, ret);
+    return -ENOENT;
 }
 
 /* ---- reading the bytes of a chunk ---- */
@@ -201,7 +220,7 @@ int64_t salvage_chunk_bytes(struct salvage *s, const struct vs_id *id,
 int salvage_chunk_read(struct salvage *s, const struct mf_chunk *chunk, uint8_t *dst)
 {
     struct salvage_chunk c;
-    int64_t len = salvage_chunk_find(s, &chunk->id, &c);
+    int64_t len = salvage_chunk_find_listed(s, chunk, &c);
 
     if (len == 0)
         len = salvage_chunk_bytes(s, &chunk->id, &c, dst);
@@ -214,6 +233,18 @@ int salvage_chunk_read(struct salvage *s, const struct mf_chunk *chunk, uint8_t 
 
 /* ---- the chunks of a file ---- */
 
+int salvage_segment_chunks(const struct salvage *s, const struct mf_head *head, uint32_t index,
+                           struct mf_chunk ret[MF_SEGMENT_CHUNKS])
+{
+    const struct salvage_note *n = salvage_note_find(s, &head->segments[index].id);
+    int count;
+
+    if (n == NULL)
+        return -ENOENT;
+    count = mf_segment_decode(n->note.segment, n->note.segment_len, ret);
+    return count >= 0 && mf_segment_fits(head, index, ret, (uint32_t)count) ? count : -ENOENT;
+}
+
 int salvage_head_chunks(const struct salvage *s, const struct mf_head *head, struct mf_chunk **ret,
                         size_t *ret_count)
 {
@@ -224,12 +255,9 @@ int salvage_head_chunks(const struct salvage *s, const struct mf_head *head, str
     if (chunks == NULL)
         return -ENOMEM;
     for (uint32_t i = 0; i < head->segment_count; i++) {
-        const struct salvage_note *n = salvage_note_find(s, &head->segments[i].id);
-        int got = n != NULL
-                      ? mf_segment_decode(n->note.segment, n->note.segment_len, chunks + count)
-                      : -ENOENT;
+        const int got = salvage_segment_chunks(s, head, i, chunks + count);
 
-        if (got < 0 || (uint32_t)got != head->segments[i].count) {
+        if (got < 0) {
             free(chunks);
             return -ENOENT;
         }
@@ -249,6 +277,6 @@ int salvage_head_whole(const struct salvage *s, const struct mf_head *head)
 
     for (size_t i = 0; r == 0 && i < count; i++)
         if (!vs_id_is_zero(&chunks[i].id))
-            r = salvage_chunk_find(s, &chunks[i].id, &found);
+            r = salvage_chunk_find_listed(s, &chunks[i], &found);
     return r;
 }

@@ -205,7 +205,9 @@ static int fallback_dir(struct salvage *s, uint64_t *ret)
     r = salvage_apply(s, &e, &answer);
     if (r == 0)
         *ret = answer.attr.ino;
-    return r == -EEXIST ? -ENOTDIR : r;
+    if (r == -EEXIST) /* A file has that name. */
+        *ret = NS_INO_ROOT;
+    return r == -EEXIST ? 0 : r;
 }
 
 static int merge_parent(struct merge *m, uint64_t *ret)
@@ -250,7 +252,8 @@ static int merge_create(struct merge *m)
     if (r == 0 && (e.parent != a->parent || e.name == numbered))
         salvage_say(m->s, SALVAGE_CHANGED, "%.*s: its %s; it is %s%.*s now", (int)len, name,
                     e.parent != a->parent ? "folder is not known" : "name is taken",
-                    e.parent != a->parent ? FALLBACK_NAME "/" : "", (int)e.name_len, e.name);
+                    e.parent != a->parent && e.parent != NS_INO_ROOT ? FALLBACK_NAME "/" : "",
+                    (int)e.name_len, e.name);
     return r;
 }
 
@@ -299,6 +302,17 @@ static void say_broken(struct salvage *s, const struct file_about *about, bool k
                     len, name);
 }
 
+/* Report a complete commit that the namespace has refused. */
+static void say_refused(struct salvage *s, const struct file_about *about, int r)
+{
+    const bool is_needless = r == -EEXIST || r == -ESTALE;
+    const bool is_incomplete = r == -ENOENT || r == -VS_ECORRUPT;
+
+    if (!is_needless && !is_incomplete && about->ino != NS_INO_COPY)
+        salvage_say(s, SALVAGE_LOST, "%.*s: its newest version cannot be added: %s",
+                    (int)about->name_len, about->name, vs_err_text(r));
+}
+
 /* Add one file. 1: done; 0: the commit is incomplete or not needed. */
 static int merge_one(struct salvage *s, const struct file_about *about, bool is_stray)
 {
@@ -336,8 +350,10 @@ static int merge_one(struct salvage *s, const struct file_about *about, bool is_
                     (int)about->name_len, about->name);
     if (r == 0 && about->ino != NS_INO_COPY)
         s->result->newer++;
-    if (r == -EIO || r == -ENOMEM)
+    if (salvage_is_fatal(r))
         return r;
+    if (newer && r < 0)
+        say_refused(s, about, r);
     return r == 0;
 }
 

@@ -174,7 +174,7 @@ static int latest_change_item(void *arg, const uint8_t *key, size_t key_len, con
         h->changed_ns =
             max_ns(h->changed_ns,
                    salvage_time_ns(i.attr.ino == NS_INO_ROOT ? i.attr.mtime : i.attr.ctime));
-    return r;
+    return 0;
 }
 
 /* Note what is known about the history that `s` has loaded. */

@@ -1,91 +1,9 @@
-/* The state of a salvage: the scanned stores, the commits that were found on them, and the
- * directory that is being made. For the files salvage*.c. */
+/* The steps of a salvage, and the functions that they share. For the files salvage*.c. */
 #ifndef VS_META_RESCUE_SALVAGE_IMPL_H
 #define VS_META_RESCUE_SALVAGE_IMPL_H
 
-#include "meta/model/manifest.h"
-#include "meta/model/place_value.h"
-#include "meta/model/record.h"
-#include "meta/model/segment_note.h"
-#include "meta/names/apply.h"
-#include "meta/rescue/history_mark.h"
-#include "meta/rescue/rebuild.h"
-#include "meta/rescue/salvage.h"
-#include "node/disk/scan.h"
-
-struct salvage_store {
-    struct sb_scan scan;
-    struct sb_scan_progress progress;
-    char path[256];
-    char *given;   /* the path as the user gave it */
-    int status;    /* of the scan */
-    uint32_t node; /* number of the node; 0 while it is unknown */
-};
-
-/* A segment of which some store has a copy. */
-struct salvage_note {
-    struct vs_id id;
-    struct vs_buf bytes;
-    struct segment_note note; /* points into `bytes` */
-};
-
-/* The fragments of a chunk that were found. */
-struct salvage_chunk {
-    struct place_value value; /* The node of a fragment that was not found is a guess. */
-    unsigned have;            /* number of fragments that were found */
-    struct {
-        unsigned store; /* index of the store */
-        const struct sb_scan_frag *frag;
-    } at[VS_EC_N_MAX]; /* `frag` is NULL for a fragment that was not found */
-};
-
-/* The snapshots and the log from one restore or salvage, or from the creation of the library. */
-struct salvage_history {
-    uint64_t block; /* its session numbers, divided by HISTORY_SESSIONS */
-    const struct salvage_note **snapshots;
-    size_t snapshot_count;
-    int64_t from_ns, until_ns; /* limits set by other histories with the same block */
-    int64_t last_ns;           /* time of its newest snapshot */
-    bool is_given_up;          /* a later history has released the deletion hold */
-    /* The fields from here on are known once it has been loaded. */
-    bool has_snapshot, has_hold, has_losses;
-    bool has_commits;   /* some are newer than its log */
-    int64_t as_of_ns;   /* end of its log */
-    int64_t changed_ns; /* latest change of a file or directory */
-    struct history_mark mark;
-    struct ns_state state;
-};
-
-struct salvage {
-    const struct salvage_config *config;
-    struct salvage_result *result;
-    char *why;
-    struct salvage_store stores[STORE_SET_MAX];
-    unsigned store_count;
-    int64_t progress_ns;                 /* when the next progress report is due */
-    char scratch[META_REBUILD_PATH_MAX]; /* directory for temporary files */
-    struct vs_id cluster;
-    struct crypt_key *key; /* of an encrypted store; NULL: it is not, or that is not known yet */
-    struct vs_buf keys;    /* text of its key slots */
-    struct salvage_note *notes; /* ascending by id */
-    size_t note_count;
-    uint64_t *inodes; /* inodes to which any fragment of a chunk belongs, ascending */
-    size_t inode_count;
-    const struct salvage_note **snapshots; /* holds those of `histories` */
-    struct salvage_history *histories;     /* the newest comes first */
-    size_t history_count;
-    struct salvage_history *history; /* the one in `rebuild`; NULL if there is none */
-    bool is_temporary;               /* `rebuild` is not the result */
-    bool has_incomplete_commit;
-    struct meta_rebuild rebuild;
-    struct ns_apply *apply;
-    struct ns_state base; /* state record of the copy; `slot` is 0 when there is none */
-    /* Numbers of nodes whose store was not given. The first `absent_count` of them are in the
-     * cluster, the others were removed from it. */
-    uint32_t missing[NS_NODE_NUMBER_MAX];
-    unsigned missing_count, absent_count;
-    uint32_t node_last; /* highest number of a node */
-};
+#include "meta/model/trash.h"
+#include "meta/rescue/salvage_state.h"
 
 /* ---- functions of salvage_stores.c ---- */
 /* Scan the stores in the directories, and read the copies of segments that they have. */
@@ -111,9 +29,10 @@ int salvage_key_keep(struct salvage *s);
 /* Find the best set of the chunk's fragments. -ENOENT: there are too few; ret->value is LIVE if
  * there is any. */
 int salvage_chunk_find(const struct salvage *s, const struct vs_id *id, struct salvage_chunk *ret);
-/* Make up the placement of a chunk without any fragment. */
-void salvage_chunk_guess(const struct salvage *s, const struct mf_chunk *chunk,
-                         struct salvage_chunk *ret);
+/* The same for a chunk of a manifest. If it has no fragment of its length, the result is -ENOENT,
+ * and the placement is a guess. */
+int salvage_chunk_find_listed(const struct salvage *s, const struct mf_chunk *chunk,
+                              struct salvage_chunk *ret);
 /* Read the whole chunk into `dst`, checked only by the records of its fragments, and decrypted if
  * the store is encrypted. Returns its length, -VS_ECORRUPT or -ENOMEM. */
 int64_t salvage_chunk_bytes(struct salvage *s, const struct vs_id *id,
@@ -121,6 +40,10 @@ int64_t salvage_chunk_bytes(struct salvage *s, const struct vs_id *id,
 /* Read the whole chunk into `dst`, checked also by the manifest. -VS_ECORRUPT, -VS_EDEGRADED,
  * -ENOMEM. */
 int salvage_chunk_read(struct salvage *s, const struct mf_chunk *chunk, uint8_t *dst);
+/* Decode a segment of the head, and return its number of chunks. -ENOENT: it is missing, or a
+ * reader would refuse it. */
+int salvage_segment_chunks(const struct salvage *s, const struct mf_head *head, uint32_t index,
+                           struct mf_chunk ret[MF_SEGMENT_CHUNKS]);
 /* List all chunks of a manifest head in order, on the heap. -ENOENT: a segment is missing;
  * -ENOMEM. */
 int salvage_head_chunks(const struct salvage *s, const struct mf_head *head, struct mf_chunk **ret,
@@ -150,6 +73,15 @@ int salvage_merge(struct salvage *s, struct kv *theirs, struct salvage_since sin
 /* ---- functions of salvage_base.c ---- */
 /* Fill the namespace from the newest intact copy of the metadata; without one it is empty. */
 int salvage_base_load(struct salvage *s);
+
+/* ---- functions of salvage_fallback.c ---- */
+/* Set s->fallback, once. -ENOMEM. */
+int salvage_fallback_choose(struct salvage *s);
+/* Fill the namespace from it. 1: done; 0: there is none. */
+int salvage_fallback_load(struct salvage *s);
+/* Report a loss if it was used, and the log has not brought it up to date. */
+void salvage_fallback_report(struct salvage *s);
+
 /* ---- functions of salvage_tail.c ---- */
 /* Apply the journal entries that are newer than the copy. */
 int salvage_tail_apply(struct salvage *s);
@@ -160,13 +92,36 @@ int salvage_tail_apply(struct salvage *s);
 int salvage_base_ready(struct salvage *s);
 /* Remove the records that only the salvage itself needed. */
 int salvage_base_end(struct salvage *s);
-/* Apply one entry. Returns the status of its answer; -EIO: the namespace cannot be used any
- * more. */
+/* Replace the applier, after its failure or after a direct change of the state record. */
+int salvage_applier_renew(struct salvage *s);
+/* Apply one entry. Returns the status of its answer, -VS_ECORRUPT if it needs a damaged record, or
+ * -EIO if the namespace cannot be used any more. */
 int salvage_apply(struct salvage *s, struct ns_entry *e, struct ns_answer *ret);
+
+/* ---- functions of salvage_nodes.c ---- */
+/* Give each store its node, and list the nodes without a store. */
+int salvage_nodes_number(struct salvage *s);
+/* Once the registers are made, record where the stores are, and which removed ones are needed. */
+int salvage_nodes_record(struct salvage *s);
 
 /* ---- functions of salvage_files.c ---- */
 /* Add the files that were committed after the copy. */
 int salvage_files_merge(struct salvage *s, bool takes_strays);
+
+/* ---- functions of salvage_deleted.c ---- */
+struct salvage_numbers {
+    uint64_t *at; /* ascending; the owner frees it */
+    size_t count, cap;
+};
+int salvage_numbers_add(struct salvage_numbers *l, uint64_t number);
+bool salvage_numbers_have(const struct salvage_numbers *l, uint64_t number);
+/* Say whether so many nodes are missing that they may hold all of a file or of a log record. */
+bool salvage_may_be_elsewhere(const struct salvage *s);
+/* Return the inode whose content the record keeps, or 0. */
+uint64_t salvage_trash_inode(const struct trash_record *t);
+/* Remove those of `inodes` that were deleted from the nodes, and add them to `deleted`. */
+int salvage_deleted_remove(struct salvage *s, const struct salvage_numbers *inodes,
+                           struct salvage_numbers *deleted);
 
 /* ---- functions of salvage_regs.c ---- */
 struct salvage_name {
@@ -176,8 +131,9 @@ struct salvage_name {
 };
 /* Find any name of the inode. 1: done; 0: it has none. This reads all names of the namespace. */
 int salvage_name_of(struct salvage *s, uint64_t ino, struct salvage_name *ret);
-/* Say whether so many nodes are missing that they may hold all of a file or of a log record. */
-bool salvage_may_be_elsewhere(const struct salvage *s);
+#define SALVAGE_PATH_BYTES 4096
+/* Describe the inode for a report: by a path, or by its name in the trash. */
+void salvage_path_of(struct salvage *s, uint64_t ino, char path[SALVAGE_PATH_BYTES]);
 /* Make the registers of all files with chunks, and report what is lost. */
 int salvage_regs_make(struct salvage *s);
 
@@ -187,6 +143,10 @@ void salvage_say(struct salvage *s, enum salvage_word word, const char *fmt, ...
 /* Report progress, unless the last report was less than SALVAGE_PROGRESS_MS ago. */
 #define SALVAGE_PROGRESS_MS 250
 void salvage_progress(struct salvage *s, const char *phase, uint64_t done, uint64_t total);
+/* Say whether the error ends the salvage. Any other one concerns only a file or a record. */
+bool salvage_is_fatal(int r);
+/* Turn an error of a write to the new directory into a fatal one, and keep its reason. */
+int salvage_write_check(struct salvage *s, int r);
 /* Write the reason why the salvage fails, and return `r`. */
 int salvage_fail(struct salvage *s, int r, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));

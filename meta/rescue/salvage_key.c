@@ -74,6 +74,18 @@ static void segment_try(struct key_search *k, const struct vs_id *id)
     vs_buf_close(&payload);
 }
 
+static int fallback_try(struct key_search *k)
+{
+    const struct vs_buf *keys = &k->s->fallback.keys;
+    const int r = salvage_fallback_choose(k->s);
+
+    if (r < 0)
+        return r;
+    if (keys->len == 0)
+        return 1;
+    return slots_try(k, &(struct segment_cover){ .keys = keys->data, .keys_len = keys->len });
+}
+
 int salvage_key_open(struct salvage *s, const struct vs_id *ids, size_t count)
 {
     struct key_search k = { .s = s, .status = 1 };
@@ -81,6 +93,8 @@ int salvage_key_open(struct salvage *s, const struct vs_id *ids, size_t count)
     for (size_t i = count; k.status == 1 && i > 0; i--)
         if (i == count || vs_id_cmp(&ids[i - 1], &ids[i]) != 0)
             segment_try(&k, &ids[i - 1]);
+    if (k.status == 1 && k.is_encrypted)
+        k.status = fallback_try(&k);
     if (k.status <= 0 || !k.is_encrypted)
         return k.status < 0 ? k.status : 0;
     crypt_key_free(s->key);
@@ -153,9 +167,11 @@ int salvage_key_keep(struct salvage *s)
                           .name_len = strlen(NS_KEYS_XATTR),
                           .value = s->keys.data,
                           .value_len = s->keys.len };
+    const bool has_only_slots = s->result->base == SALVAGE_BASE_SNAPSHOT && s->history_count < 2;
 
-    if (s->key == NULL || s->is_temporary ||
-        (s->result->has_copy && (s->history_count < 2 || secret_fits(s))))
+    if (s->key == NULL || s->is_temporary || has_only_slots)
+        return 0;
+    if (s->result->has_copy && secret_fits(s))
         return 0;
     return salvage_apply(s, &e, NULL);
 }

@@ -34,11 +34,6 @@ static bool is_changed(const struct ns_attr *a, int64_t since_ns)
     return salvage_time_ns(a->ctime) > since_ns;
 }
 
-static bool is_fatal(int r)
-{
-    return r == -EIO || r == -ENOMEM;
-}
-
 static int attr_read(struct kv *ns, uint64_t ino, struct ns_attr *ret)
 {
     const struct ns_key key = ns_key_u64(NS_T_INODE, ino);
@@ -310,7 +305,7 @@ static int file_merge(struct item *it)
 
 static int failure_report(const struct item *it, int r)
 {
-    if (r >= 0 || is_fatal(r))
+    if (r >= 0 || salvage_is_fatal(r))
         return r;
     salvage_say(
         it->m->s, SALVAGE_LOST,
@@ -400,7 +395,7 @@ static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8
     (void)key;
     (void)key_len;
     if (r < 0 || !trash_has_news(m, &t, &it.attr))
-        return r;
+        return 0;
     if (attr_read(m->theirs, t.place.dir, &theirs) == 0 &&
         twin_find(m->s->rebuild.ns, &theirs, &ours) && ours.nlink > 0)
         dir.ours = ours.ino;
@@ -414,7 +409,7 @@ static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8
     e.name = name.name;
     e.name_len = name.len;
     r = salvage_apply(m->s, &e, NULL);
-    return is_fatal(r) ? r : 0; /* Without a trash the file keeps its name. */
+    return salvage_is_fatal(r) ? r : 0; /* Without a trash the file keeps its name. */
 }
 
 int salvage_merge(struct salvage *s, struct kv *theirs, struct salvage_since since)

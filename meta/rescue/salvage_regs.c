@@ -1,9 +1,7 @@
 /* Makes the registers of all files with chunks from the records of the stores.
  *
  * Happy path: for every inode with chunks, the register of each segment and each chunk is made.
- * Failure: a file with missing chunks is reported once, with a path. If a file of the copy has no
- * fragment at all, it was removed after the copy, and is removed again. */
-#include "common/base/array.h"
+ * Failure: a file that cannot be read whole is reported once, with a path. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "meta/model/tail_record.h"
@@ -14,14 +12,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define PATH_DEPTH_MAX  64
-#define PATH_BYTES      4096
-/* With more missing stores, a file without any fragment may still exist. */
-#define STORES_LOST_MAX 2
+#define PATH_DEPTH_MAX 64
 
 struct regs_list {
-    uint64_t *numbers; /* of inodes or sessions */
-    size_t count, cap;
+    struct salvage_numbers numbers; /* of inodes or sessions */
     struct salvage *s;
 };
 
@@ -51,21 +45,39 @@ int salvage_name_of(struct salvage *s, uint64_t ino, struct salvage_name *ret)
     return ns_read_prefix(s->rebuild.ns, &names, name_item, ret);
 }
 
-static void path_of(struct salvage *s, uint64_t ino, char path[PATH_BYTES])
+static int trash_name_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                           size_t value_len)
 {
-    char rest[PATH_BYTES] = "";
-    struct salvage_name n;
+    struct salvage_name *n = arg;
+    struct trash_record t;
+
+    (void)key;
+    (void)key_len;
+    if (ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t) < 0 ||
+        salvage_trash_inode(&t) != n->ino || t.place.name_len == 0)
+        return 0;
+    snprintf(n->name, sizeof(n->name), "%.*s", (int)t.place.name_len, t.place.name);
+    return 1;
+}
+
+void salvage_path_of(struct salvage *s, uint64_t ino, char path[SALVAGE_PATH_BYTES])
+{
+    const struct ns_key trash = ns_key(NS_T_TRASH_LOG);
+    char rest[SALVAGE_PATH_BYTES] = "";
+    struct salvage_name n = { .ino = ino };
 
     for (unsigned depth = 0; ino != NS_INO_ROOT && depth < PATH_DEPTH_MAX; depth++) {
         if (salvage_name_of(s, ino, &n) <= 0)
             break;
-        if (snprintf(path, PATH_BYTES, "%s%s%s", n.name, rest[0] != '\0' ? "/" : "", rest) >=
-            PATH_BYTES)
+        if (snprintf(path, SALVAGE_PATH_BYTES, "%s%s%s", n.name, rest[0] != '\0' ? "/" : "",
+                     rest) >= SALVAGE_PATH_BYTES)
             break;
-        memcpy(rest, path, PATH_BYTES);
+        memcpy(rest, path, SALVAGE_PATH_BYTES);
         ino = n.parent;
     }
-    snprintf(path, PATH_BYTES, "%s", rest[0] != '\0' ? rest : "(a file without a name)");
+    if (rest[0] == '\0' && ns_read_prefix(s->rebuild.ns, &trash, trash_name_item, &n) > 0)
+        snprintf(rest, sizeof(rest), "%s (in the trash)", n.name);
+    snprintf(path, SALVAGE_PATH_BYTES, "%s", rest[0] != '\0' ? rest : "(a file without a name)");
 }
 
 /* ---- one file ---- */
@@ -77,30 +89,43 @@ struct regs_file {
     bool keeps_lost;
 };
 
+/* `is_readable`: the chunk has enough fragments. */
+static int register_make(struct salvage *s, const struct vs_id *id,
+                         const struct salvage_chunk *found, bool is_readable)
+{
+    const unsigned total = (unsigned)found->value.red.k + found->value.red.m;
+    struct vs_buf value = { 0 };
+    int r = place_value_encode(&found->value, &value);
+
+    if (r == 0)
+        r = salvage_write_check(s, meta_rebuild_register(&s->rebuild, id, value.data, value.len));
+    vs_buf_close(&value);
+    if (r < 0)
+        return r;
+    for (unsigned i = 0; i < total; i++) {
+        struct salvage_store *st = &s->stores[found->at[i].store];
+
+        if (found->at[i].frag == NULL)
+            continue;
+        st->is_used = true;
+        st->is_essential |= is_readable && found->have_members < found->value.red.k;
+    }
+    s->result->chunks += is_readable;
+    s->result->chunks_degraded += is_readable && found->have < total;
+    return 0;
+}
+
 static int regs_chunk(struct salvage *s, const struct mf_chunk *chunk, struct regs_file *f)
 {
     struct salvage_chunk found;
-    struct vs_buf value = { 0 };
-    int r = salvage_chunk_find(s, &chunk->id, &found);
+    const int status = salvage_chunk_find_listed(s, chunk, &found);
+    int r = status == -ENOMEM ? status : 0;
 
+    if (status == 0 || (status == -ENOENT && f->keeps_lost))
+        r = register_make(s, &chunk->id, &found, status == 0);
     f->chunks++;
-    if (r == -ENOENT) {
-        f->chunks_lost++;
-        if (!f->keeps_lost)
-            return 0;
-        if (found.have == 0)
-            salvage_chunk_guess(s, chunk, &found);
-        r = 0;
-    } else {
-        s->result->chunks++;
-        s->result->chunks_degraded += found.have < (unsigned)found.value.red.k + found.value.red.m;
-    }
-    if (r == 0)
-        r = place_value_encode(&found.value, &value);
-    if (r == 0)
-        r = meta_rebuild_register(&s->rebuild, &chunk->id, value.data, value.len);
-    vs_buf_close(&value);
-    return r;
+    f->chunks_lost += status < 0 || r < 0;
+    return salvage_is_fatal(r) ? r : 0;
 }
 
 /* One history may have released what a file of another one needs. */
@@ -116,11 +141,13 @@ static int release_undo(struct salvage *s, const struct vs_id *segment,
     return salvage_apply(s, &e, NULL);
 }
 
-static int regs_segment(struct salvage *s, const struct vs_id *id, struct regs_file *f)
+static int regs_segment(struct salvage *s, const struct mf_head *head, uint32_t index,
+                        struct regs_file *f)
 {
+    const struct vs_id *id = &head->segments[index].id;
     const struct salvage_note *n = salvage_note_find(s, id);
     struct mf_chunk chunks[MF_SEGMENT_CHUNKS];
-    int count = n != NULL ? mf_segment_decode(n->note.segment, n->note.segment_len, chunks) : -1;
+    const int count = salvage_segment_chunks(s, head, index, chunks);
     int r;
 
     if (count < 0) {
@@ -128,6 +155,7 @@ static int regs_segment(struct salvage *s, const struct vs_id *id, struct regs_f
         return 0;
     }
     r = meta_rebuild_register(&s->rebuild, id, n->note.segment, n->note.segment_len);
+    r = salvage_write_check(s, r);
     if (r == 0)
         r = release_undo(s, id, chunks, count);
     for (int i = 0; r == 0 && i < count; i++)
@@ -136,48 +164,14 @@ static int regs_segment(struct salvage *s, const struct vs_id *id, struct regs_f
     return r;
 }
 
-/* Remove all names of the inode, then the inode. */
-static int file_remove(struct salvage *s, uint64_t ino)
+static void file_report(struct salvage *s, uint64_t ino, const struct mf_head *head,
+                        const struct regs_file *f)
 {
-    struct ns_entry forget = { .kind = NS_E_FORGET, .ino = ino };
-    struct salvage_name n;
-    int r;
-
-    while ((r = salvage_name_of(s, ino, &n)) > 0) {
-        struct ns_entry e = {
-            .kind = NS_E_UNLINK, .parent = n.parent, .name = n.name, .name_len = n.len
-        };
-
-        r = salvage_apply(s, &e, NULL);
-        if (r < 0)
-            return r;
-    }
-    return r < 0 ? r : salvage_apply(s, &forget, NULL);
-}
-
-/* A node that was removed while it was down may have had some of its fragments. They are lost, so
- * they matter only as long as the store of another node is missing, too. */
-bool salvage_may_be_elsewhere(const struct salvage *s)
-{
-    return s->absent_count > 0 && s->missing_count > STORES_LOST_MAX;
-}
-
-static int file_judge(struct salvage *s, uint64_t ino, const struct mf_head *head,
-                      const struct regs_file *f)
-{
-    char path[PATH_BYTES];
+    char path[SALVAGE_PATH_BYTES];
 
     if (f->segments_lost == 0 && f->chunks_lost == 0)
-        return 0;
-    path_of(s, ino, path);
-    if (f->segments_lost == head->segment_count && !salvage_inode_seen(s, ino) &&
-        !salvage_may_be_elsewhere(s)) {
-        s->result->deleted++;
-        s->result->files--;
-        salvage_say(s, SALVAGE_INFO, "%s: removed after the metadata snapshot; it stays removed",
-                    path);
-        return file_remove(s, ino);
-    }
+        return;
+    salvage_path_of(s, ino, path);
     if (f->segments_lost > 0)
         salvage_say(s, SALVAGE_LOST,
                     "%s: %llu of its %u chunk lists are not on these nodes; give all available "
@@ -188,21 +182,22 @@ static int file_judge(struct salvage *s, uint64_t ino, const struct mf_head *hea
                     "%s: %llu of its %llu chunks have too few fragments on these nodes; the rest "
                     "is readable",
                     path, (unsigned long long)f->chunks_lost, (unsigned long long)f->chunks);
-    return 0;
 }
 
 /* A film lacks nothing without its probe chunk, so the loss of that is not reported. */
 static int regs_probe_chunk(struct salvage *s, uint64_t ino)
 {
     struct meta_req req = { .op = META_MEDIA, .ino = ino };
-    struct regs_file ignored = { 0 };
-    struct mf_chunk chunk;
+    struct salvage_chunk found;
+    struct vs_id id;
     int r = 0;
 
     if (ns_read(s->rebuild.ns, &req) == 0)
-        r = mf_media_probe_chunk(req.bytes.data, req.bytes.len, &chunk.id);
+        r = mf_media_probe_chunk(req.bytes.data, req.bytes.len, &id);
     vs_buf_close(&req.bytes);
-    return r > 0 ? regs_chunk(s, &chunk, &ignored) : r;
+    if (r > 0 && (r = salvage_chunk_find(s, &id, &found)) == 0)
+        r = register_make(s, &id, &found, true);
+    return salvage_is_fatal(r) ? r : 0;
 }
 
 static int regs_inode(struct salvage *s, uint64_t ino)
@@ -218,13 +213,27 @@ static int regs_inode(struct salvage *s, uint64_t ino)
     if (r < 0)
         return r;
     for (uint32_t i = 0; r == 0 && i < head.segment_count; i++)
-        r = regs_segment(s, &head.segments[i].id, &f);
+        r = regs_segment(s, &head, i, &f);
     if (r == 0)
         r = regs_probe_chunk(s, ino);
     if (r == 0 && ino != NS_INO_COPY)
-        r = file_judge(s, ino, &head, &f);
+        file_report(s, ino, &head, &f);
     mf_head_close(&head);
     return r;
+}
+
+static int regs_inode_or_report(struct salvage *s, uint64_t ino)
+{
+    char path[SALVAGE_PATH_BYTES];
+    const int r = regs_inode(s, ino);
+
+    if (r == 0 || salvage_is_fatal(r))
+        return r;
+    if (ino != NS_INO_COPY) {
+        salvage_path_of(s, ino, path);
+        salvage_say(s, SALVAGE_LOST, "%s: its metadata cannot be read: %s", path, vs_err_text(r));
+    }
+    return 0;
 }
 
 /* ---- all files ---- */
@@ -234,21 +243,18 @@ static int list_item(void *arg, const uint8_t *key, size_t key_len, const uint8_
 {
     struct regs_list *l = arg;
     struct ns_inode i;
-    int r = ns_record_decode(NS_T_INODE, value, value_len, &i);
 
-    (void)key;
-    (void)key_len;
-    if (r < 0)
-        return r;
+    if (key_len != 1 + 8)
+        return 0;
+    if (ns_record_decode(NS_T_INODE, value, value_len, &i) <
+        0) /* It is reported with the others. */
+        return salvage_numbers_add(&l->numbers, ns_key_get_u64(key, 0));
     l->s->result->directories += S_ISDIR(i.attr.mode);
     l->s->result->small_files += S_ISREG(i.attr.mode) && i.attr.content != NS_CONTENT_CHUNKS;
     if (i.attr.content != NS_CONTENT_CHUNKS)
         return 0;
     l->s->result->files += i.attr.ino != NS_INO_COPY;
-    if (vs_array_room(l->numbers, l->count, l->cap) < 0)
-        return -ENOMEM;
-    l->numbers[l->count++] = i.attr.ino;
-    return 0;
+    return salvage_numbers_add(&l->numbers, i.attr.ino);
 }
 
 static int session_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
@@ -257,14 +263,10 @@ static int session_item(void *arg, const uint8_t *key, size_t key_len, const uin
     struct regs_list *l = arg;
     struct ns_session session;
 
-    if (key_len != 1 + 8 || ns_record_decode(NS_T_SESSION, value, value_len, &session) < 0)
-        return -VS_ECORRUPT;
-    if ((session.mount & NS_MOUNT_TAIL) != 0)
+    if (key_len != 1 + 8 || ns_record_decode(NS_T_SESSION, value, value_len, &session) < 0 ||
+        (session.mount & NS_MOUNT_TAIL) != 0)
         return 0;
-    if (vs_array_room(l->numbers, l->count, l->cap) < 0)
-        return -ENOMEM;
-    l->numbers[l->count++] = ns_key_get_u64(key, 0);
-    return 0;
+    return salvage_numbers_add(&l->numbers, ns_key_get_u64(key, 0));
 }
 
 /* Abort the open uploads now, so that release_undo() sees the ids that they release. Another
@@ -275,29 +277,36 @@ static int uploads_abort(struct salvage *s)
     struct regs_list l = { .s = s };
     int r = ns_read_prefix(s->rebuild.ns, &sessions, session_item, &l);
 
-    for (size_t i = 0; r == 0 && i < l.count; i++) {
-        struct ns_entry e = { .kind = NS_E_SESSION_ABORT, .session = l.numbers[i] };
+    for (size_t i = 0; !salvage_is_fatal(r) && i < l.numbers.count; i++) {
+        struct ns_entry e = { .kind = NS_E_SESSION_ABORT, .session = l.numbers.at[i] };
 
         r = salvage_apply(s, &e, NULL);
     }
-    free(l.numbers);
-    return r;
+    free(l.numbers.at);
+    return salvage_is_fatal(r) ? r : 0;
 }
 
 int salvage_regs_make(struct salvage *s)
 {
     struct ns_key inodes = ns_key(NS_T_INODE);
+    struct salvage_numbers deleted = { .count = 0 };
     struct regs_list l = { .s = s };
     int r = uploads_abort(s);
 
     if (r == 0)
         r = ns_read_prefix(s->rebuild.ns, &inodes, list_item, &l);
-    for (size_t i = 0; r == 0 && i < l.count; i++) {
-        r = regs_inode(s, l.numbers[i]);
-        salvage_progress(s, "checking files", i + 1, l.count);
+    /* This releases ids, so it comes before release_undo(). */
+    if (r == 0)
+        r = salvage_deleted_remove(s, &l.numbers, &deleted);
+    s->result->files -= deleted.count;
+    for (size_t i = 0; r == 0 && i < l.numbers.count; i++) {
+        if (!salvage_numbers_have(&deleted, l.numbers.at[i]))
+            r = regs_inode_or_report(s, l.numbers.at[i]);
+        salvage_progress(s, "checking files", i + 1, l.numbers.count);
         if (i % 1000 == 999 && s->config->progress == NULL)
-            salvage_say(s, SALVAGE_INFO, "%zu of %zu files", i + 1, l.count);
+            salvage_say(s, SALVAGE_INFO, "%zu of %zu files", i + 1, l.numbers.count);
     }
-    free(l.numbers);
+    free(deleted.at);
+    free(l.numbers.at);
     return r;
 }

@@ -1,65 +1,43 @@
 /* The stores of a salvage: finds and scans them, and reads the copies of segments that they hold.
  *
- * Happy path: a directory is a store, or has stores in nodes/ or right below it; a bucket or the
- * URL of a running node is one store. Failure: a directory without a store, or a store of another
- * cluster, ends the salvage before anything is made. */
+ * Happy path: each place is searched as in meta/rescue/node_search.h. Failure: a place without a
+ * store, a store that cannot be read, or one of another cluster, ends the salvage before anything
+ * is made. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/http/identity.h"
 #include "common/os/thread.h"
+#include "meta/rescue/node_search.h"
 #include "meta/rescue/salvage_impl.h"
-#include "meta/rescue/wake.h"
 #include "node/remote/standalone.h"
 #include "node/s3/s3_store.h"
-#include <dirent.h>
 #include <libgen.h>
 #include <limits.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#define SCAN_THREADS_MAX 64
+#define SCAN_THREADS_MAX  64
+#define REMOVED_MARK_NAME "removed" /* file in the directory of a node that was removed */
 
 /* ---- finding and scanning stores ---- */
-
-static bool has_store(const char *path)
-{
-    VS_AUTO_FREE char *ident = NULL;
-    struct stat st;
-    DIR *dir;
-    struct dirent *e;
-    bool found = false;
-
-    if (asprintf(&ident, "%s/store.id", path) < 0)
-        return false;
-    if (stat(ident, &st) == 0)
-        return true;
-    /* A store is also recognised without its file store.id, which may be lost. */
-    dir = opendir(path);
-    while (dir != NULL && !found && (e = readdir(dir)) != NULL)
-        found = strncmp(e->d_name, "sb-", 3) == 0;
-    if (dir != NULL)
-        closedir(dir);
-    return found;
-}
 
 /* Scan the store in a bucket. Its health is not waited for: the scan says whether it answers. */
 static int bucket_scan(struct salvage_store *st, const char *scratch)
 {
     struct s3_store_config config = { .place = st->given };
     struct chunk_store *store;
-    char why[VS_WHY_BYTES];
-    int r = s3_store_identify(st->given, &config.cluster, &config.store, why);
+    int r = s3_store_identify(st->given, &config.cluster, &config.store, st->why);
 
     if (r == 0)
-        r = s3_store_open(&store, &config, why);
+        r = s3_store_open(&store, &config, st->why);
     if (r < 0)
         return r;
+    st->why[0] = '\0';
     st->scan =
         (struct sb_scan){ .cluster = config.cluster, .node = config.store, .scratch = scratch };
     return sb_scan_store(&st->scan, store, &st->progress);
@@ -159,37 +137,80 @@ static void stores_scan(struct salvage *s)
     pthread_cond_destroy(&w.has_finished);
 }
 
+static int store_fail(struct salvage *s, const char *path, int r, const char *why)
+{
+    /* A bucket's place has its options after a question mark. */
+    const size_t len = s3_place_is(path) ? strcspn(path, "?") : strlen(path);
+
+    return salvage_fail(s, r,
+                        "%.*s: the node cannot be read: %s; correct that, or leave the node out if "
+                        "it is lost",
+                        (int)len, path, why[0] != '\0' ? why : vs_err_text(r));
+}
+
+static uint64_t highest_seq(const struct sb_scan *scan)
+{
+    uint64_t seq = 0;
+
+    for (uint64_t k = 0; k < scan->count; k++)
+        if (vs_id_seq(&scan->frags[k].key.chunk) > seq)
+            seq = vs_id_seq(&scan->frags[k].key.chunk);
+    return seq;
+}
+
+/* A disk and its clone cannot both be nodes. Put the one that was written last into `kept`. */
+static void clone_choose(struct salvage *s, struct salvage_store *kept, struct salvage_store *other)
+{
+    if (highest_seq(&other->scan) > highest_seq(&kept->scan)) {
+        struct salvage_store older;
+
+        memcpy(&older, kept, sizeof(older));
+        memcpy(kept, other, sizeof(older));
+        memcpy(other, &older, sizeof(older));
+    }
+    salvage_say(s, SALVAGE_INFO, "%s: not used, because %s is the same node, and not older",
+                other->given, kept->given);
+}
+
+static void store_describe(struct salvage *s, struct salvage_store *st)
+{
+    VS_AUTO_FREE char *real = realpath(st->given, NULL);
+    char mark[PATH_MAX + sizeof(REMOVED_MARK_NAME)];
+
+    snprintf(st->path, sizeof(st->path), "%.255s", real != NULL ? real : st->given);
+    if (real != NULL) {
+        snprintf(mark, sizeof(mark), "%s/%s", real, REMOVED_MARK_NAME);
+        st->has_removed_mark = access(mark, F_OK) == 0;
+    }
+    s->result->fragments += st->scan.count;
+    s->result->damaged += st->scan.damaged;
+    salvage_say(s, SALVAGE_INFO, "%s: %llu fragments, %llu damaged records", st->given,
+                (unsigned long long)st->scan.count, (unsigned long long)st->scan.damaged);
+}
+
 /* Check the scan of store `n`. 1: it is used; 0: it was given twice; or a negative code. */
 static int store_check(struct salvage *s, unsigned n)
 {
     struct salvage_store *st = &s->stores[n];
-    VS_AUTO_FREE char *real = NULL;
 
     if (st->status == -ENOSPC || st->status == -EDQUOT)
         return salvage_fail(s, st->status,
                             "%.500s is full: the salvage needs %zu bytes there for each fragment",
                             s->scratch, sizeof(struct sb_scan_frag));
     if (st->status < 0)
-        return salvage_fail(s, st->status,
-                            "%s: the node cannot be read: %s; leave it out, any three of five are "
-                            "enough",
-                            st->given, vs_err_text(st->status));
+        return store_fail(s, st->given, st->status, st->why);
     if (n == 0)
         s->cluster = st->scan.cluster;
     if (vs_id_cmp(&s->cluster, &st->scan.cluster) != 0)
         return salvage_fail(s, -ESTALE,
                             "%s: this node belongs to another cluster than %s; give the nodes of "
                             "one cluster",
-                            st->given, s->stores[0].path);
+                            st->given, s->stores[0].given);
     for (unsigned i = 0; i < n; i++)
-        if (vs_id_cmp(&s->stores[i].scan.node, &st->scan.node) == 0)
+        if (vs_id_cmp(&s->stores[i].scan.node, &st->scan.node) == 0) {
+            clone_choose(s, &s->stores[i], st);
             return 0;
-    real = realpath(st->given, NULL);
-    snprintf(st->path, sizeof(st->path), "%.255s", real != NULL ? real : st->given);
-    s->result->fragments += st->scan.count;
-    s->result->damaged += st->scan.damaged;
-    salvage_say(s, SALVAGE_INFO, "%s: %llu fragments, %llu damaged records", st->given,
-                (unsigned long long)st->scan.count, (unsigned long long)st->scan.damaged);
+        }
     return 1;
 }
 
@@ -213,6 +234,8 @@ static int stores_check(struct salvage *s)
         store_close(&s->stores[n]);
         memmove(&s->stores[n], &s->stores[n + 1], (--s->store_count - n) * sizeof(s->stores[0]));
     }
+    for (unsigned n = 0; n < s->store_count; n++)
+        store_describe(s, &s->stores[n]);
     return 0;
 }
 
@@ -236,62 +259,31 @@ static void scratch_find(struct salvage *s)
     snprintf(s->scratch, sizeof(s->scratch), "%s", dir);
 }
 
-static int name_cmp(const struct dirent **a, const struct dirent **b)
+static int path_search(struct salvage *s, struct node_search *search, const char *path)
 {
-    return strcmp((*a)->d_name, (*b)->d_name);
+    const int r = node_search_path(search, path);
+
+    if (r != 0)
+        return r < 0 ? r : 0;
+    if (access(path, R_OK | X_OK) < 0)
+        return salvage_fail(s, -errno, "%s: no node found there: %s", path, strerror(errno));
+    return salvage_fail(s, -ENOENT, "%s: no node found there or in its subdirectories", path);
 }
 
-static void wake_below(const char *path, struct dirent *const list[], int count)
+static int stores_find(struct salvage *s)
 {
-    struct vs_exec *exec = NULL;
-    char child[PATH_MAX];
+    struct node_search search = { .count = 0 };
+    int r = 0;
 
-    for (int i = 0; i < count; i++)
-        if (list[i]->d_name[0] != '.' &&
-            snprintf(child, sizeof(child), "%s/%s", path, list[i]->d_name) < (int)sizeof(child))
-            wake_disk(&exec, child);
-    vs_exec_stop(exec);
-}
+    for (unsigned i = 0; r == 0 && i < s->config->dir_count; i++)
+        r = path_search(s, &search, s->config->dirs[i]);
+    for (size_t i = 0; r == 0 && i < search.count; i++) {
+        const struct found_node *n = &search.nodes[i];
 
-/* Add the stores directly below `path`. Returns their number or an error. */
-static int stores_below(struct salvage *s, const char *path)
-{
-    struct dirent **list;
-    int n = scandir(path, &list, NULL, name_cmp), found = 0;
-
-    if (n < 0)
-        return 0;
-    wake_below(path, list, n);
-    for (int i = 0; i < n; i++) {
-        VS_AUTO_FREE char *child = NULL;
-
-        if (found >= 0 && list[i]->d_name[0] != '.' &&
-            asprintf(&child, "%s/%s", path, list[i]->d_name) >= 0 && has_store(child)) {
-            int r = store_add(s, child);
-
-            found = r < 0 ? r : found + 1;
-        }
-        free(list[i]);
+        r = n->status < 0 ? store_fail(s, n->path, n->status, n->why) : store_add(s, n->path);
     }
-    free(list);
-    return found;
-}
-
-static int dir_open(struct salvage *s, const char *path)
-{
-    VS_AUTO_FREE char *nodes = NULL;
-    int r;
-
-    if (s3_place_is(path) || http_origin_host(path) != NULL || has_store(path))
-        return store_add(s, path);
-    if (asprintf(&nodes, "%s/nodes", path) < 0)
-        return -ENOMEM;
-    r = stores_below(s, nodes);
-    if (r == 0)
-        r = stores_below(s, path);
-    if (r == 0)
-        return salvage_fail(s, -ENOENT, "%s: no node found there or in its subdirectories", path);
-    return r < 0 ? r : 0;
+    node_search_close(&search);
+    return r;
 }
 
 /* ---- copies of segments on the stores ---- */
@@ -437,10 +429,8 @@ static int records_gather(struct salvage *s)
 
 int salvage_stores_open(struct salvage *s)
 {
-    int r = 0;
+    int r = stores_find(s);
 
-    for (unsigned i = 0; r == 0 && i < s->config->dir_count; i++)
-        r = dir_open(s, s->config->dirs[i]);
     if (r == 0 && s->store_count == 0)
         r = salvage_fail(s, -EINVAL, "no node was given");
     if (r < 0)

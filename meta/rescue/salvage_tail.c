@@ -149,7 +149,7 @@ static int trust_item(void *arg, const uint8_t *key, size_t key_len, const uint8
     bool more = false;
 
     if (key_len != 1 + 8 || ns_record_decode(NS_T_SESSION, value, value_len, &session) < 0)
-        return -VS_ECORRUPT;
+        return 0;
     if ((session.mount & NS_MOUNT_TAIL) != 0)
         trust(t, ns_key_get_u64(key, 0), &more);
     return 0;
@@ -189,10 +189,7 @@ static int entry_apply(struct tail *t, struct ns_apply *apply, const struct tail
         r = ns_apply_entry(apply, te->slot, &e, &answer);
     free(ids);
     if (r < 0)
-        return salvage_fail(t->s, r,
-                            "slot %llu of the journal cannot be applied: %s; the nodes were not "
-                            "changed",
-                            (unsigned long long)te->slot, vs_err_text(r));
+        return r;
     t->slot = te->slot;
     if (made_ns > t->s->result->as_of_ns)
         t->s->result->as_of_ns = made_ns;
@@ -213,6 +210,7 @@ static int record_apply(struct tail *t, struct ns_apply *apply, const struct tai
         if (e.slot > t->slot)
             r = entry_apply(t, apply, &e);
     t->s->result->tail_records++;
+    t->s->log_session = item->session;
     return r;
 }
 
@@ -255,6 +253,25 @@ static void say_torn(struct tail *t)
                     (unsigned long long)t->slot);
 }
 
+/* A damaged entry ends the log like a gap. That of a newer version is no loss, so it ends the
+ * salvage. */
+static int failure_report(struct tail *t, int r)
+{
+    const unsigned long long slot = t->slot;
+
+    if (r != -VS_ECORRUPT && r != -ENOENT)
+        return salvage_fail(t->s, r,
+                            "slot %llu of the journal cannot be applied: %s; the nodes were not "
+                            "changed",
+                            slot + 1, vs_err_text(r));
+    salvage_say(
+        t->s, SALVAGE_LOST,
+        "slot %llu of the journal cannot be applied (%s): small files, folders, renames and "
+        "removals after slot %llu are missing",
+        slot + 1, vs_err_text(r), slot);
+    return 0;
+}
+
 static int tail_apply(struct tail *t, struct ns_apply *apply)
 {
     bool gap = false;
@@ -272,7 +289,7 @@ static int tail_apply(struct tail *t, struct ns_apply *apply)
     }
     if (r == 0 && !gap)
         say_torn(t);
-    return r;
+    return r < 0 ? failure_report(t, r) : 0;
 }
 
 int salvage_tail_apply(struct salvage *s)

@@ -131,7 +131,7 @@ static int scan_file_seen(void *arg, const char *name, uint64_t file_bytes)
     return 0;
 }
 
-/* Walk one file. Returns 0 also when the file cannot be read, which is counted as damage. */
+/* Walk one file. Returns 0 also when the file is damaged, which is counted. */
 static int scan_file(struct scan_work *w, uint64_t sb)
 {
     struct sb_scan *s = w->s;
@@ -163,7 +163,7 @@ static int scan_file(struct scan_work *w, uint64_t sb)
     w->progress->done_bytes += walk.to;
     if (w->list_error < 0)
         return w->list_error;
-    if (r == 0 || r == -ENOMEM || r == -VS_ENEWER)
+    if (r == 0 || r == -ENOMEM || r == -VS_ENEWER || r == -EACCES)
         return r;
     s->damaged++;
     return 0;

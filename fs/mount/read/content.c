@@ -142,18 +142,6 @@ void content_load(struct meta_client *meta, struct content_load *l)
 
 /* ---- finding a chunk ---- */
 
-/* Does a segment match its entry in the head: number of chunks, first offset, and an end where the
- * next segment begins? */
-static bool content_segment_fits(const struct mf_head *h, int index, const struct mf_chunk *chunks,
-                                 uint32_t count)
-{
-    const struct mf_segment_ref *ref = &h->segments[index];
-    uint64_t end = (uint32_t)index + 1 < h->segment_count ? ref[1].offset : h->size;
-
-    return count == ref->count && chunks[0].offset == ref->offset &&
-           chunks[count - 1].offset + chunks[count - 1].bytes == end;
-}
-
 static struct content_segment *content_segment_decode(const struct mf_head *head, int index,
                                                       const struct meta_reg *reg, int *ret_status)
 {
@@ -170,7 +158,7 @@ static struct content_segment *content_segment_decode(const struct mf_head *head
         n = -ESTALE; /* released: a newer version took its place */
     if (n == 0)
         n = mf_segment_decode(reg->current.data, reg->current.len, chunks);
-    if (n >= 0 && !content_segment_fits(head, index, chunks, (uint32_t)n))
+    if (n >= 0 && !mf_segment_fits(head, (uint32_t)index, chunks, (uint32_t)n))
         n = -VS_ECORRUPT;
     if (n >= 0) {
         seg = malloc(sizeof(*seg) + (size_t)n * sizeof(*chunks));

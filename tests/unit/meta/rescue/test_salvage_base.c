@@ -1,5 +1,4 @@
-/* salvage_base: a node that was removed from the cluster is no missing store, however many of them
- * there were. */
+/* What a salvage makes of the nodes, files and counters of a snapshot. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,6 +7,7 @@
 #include <cmocka.h>
 
 #include "meta/model/node.h"
+#include "meta/names/read.h"
 #include "meta/rescue/salvage_impl.h"
 #include "tests/support/ns_fixture.h"
 
@@ -77,6 +77,7 @@ static void give_store(struct fixture *f, uint32_t node)
 
     st->scan.node = uuid_of(node);
     snprintf(st->path, sizeof(st->path), "/disks/n%u", node);
+    st->given = st->path;
 }
 
 /* Salvage a copy with one film, of which the given stores hold nothing. */
@@ -147,6 +148,156 @@ static void a_fragment_that_is_lost_is_said_to_be_on_a_node_that_has_gone(void *
     assert_int_equal(found.value.frag[1].node, 1);
 }
 
+static void trash_turn_on(struct fixture *f)
+{
+    struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_CONFIG, .count = 7 };
+
+    assert_int_equal(nsf_do(&f->names, &e), 0);
+}
+
+static void content_that_is_gone_leaves_the_trash(void **state)
+{
+    struct fixture *f = *state;
+    const struct ns_key key = ns_key(NS_T_TRASH);
+    struct trash_state trash;
+    int64_t ino;
+
+    put_nodes(f, 1, 1, NS_NODE_IN);
+    give_store(f, 1);
+    trash_turn_on(f);
+    ino = nsf_big_file(&f->names, NS_INO_ROOT, "trashed", 1, 0);
+    assert_int_equal(nsf_unlink(&f->names, NS_INO_ROOT, "trashed"), 0);
+    assert_int_equal(nsf_forget(&f->names, (uint64_t)ino), 0);
+    salvage_film(f);
+    assert_int_equal(f->result.lost, 0);
+    assert_int_equal(f->result.deleted, 2);
+    assert_int_equal(f->result.files, 0);
+    assert_int_equal(ns_read_record(f->names.kv, &key, NULL, &trash), 0);
+    assert_int_equal(trash.files, 0);
+    f->names.slot = ns_apply_slot(f->s->apply);
+    nsf_check(&f->names);
+}
+
+static void a_damaged_record_costs_only_its_file(void **state)
+{
+    static const enum ns_table tables[] = { NS_T_CONTENT, NS_T_INODE };
+    struct fixture *f = *state;
+    struct kv_batch *b;
+
+    put_nodes(f, 1, 1, NS_NODE_IN);
+    give_store(f, 1);
+    assert_int_equal(kv_batch_new(&b), 0);
+    for (unsigned i = 0; i < 2; i++) {
+        const int64_t ino = nsf_big_file(&f->names, NS_INO_ROOT, i == 0 ? "a" : "b", 1, 0);
+        const struct ns_key key = ns_key_u64(tables[i], (uint64_t)ino);
+
+        kv_batch_put(b, key.b, key.len, "\1x", 2);
+    }
+    assert_int_equal(kv_write(f->names.kv, b, false), 0);
+    kv_batch_free(b);
+    salvage_film(f);
+    assert_int_equal(f->result.lost, 2);
+    assert_int_equal(f->result.deleted, 1);
+}
+
+static void the_counters_pass_every_number_on_the_nodes_and_in_other_histories(void **state)
+{
+    struct fixture *f = *state;
+    const struct ns_key key = ns_key(NS_T_STATE);
+    struct sb_scan_frag frag = { .key = { .chunk = vs_id_make(9, 9, 5000, VS_ID_CHUNK) },
+                                 .session = 3 * HISTORY_SESSIONS + 7 };
+    struct salvage_history other = { .state = { .next_seq = 1, .next_ino = 1 } };
+    uint64_t ino = 70000;
+    struct ns_state now;
+
+    give_store(f, 1);
+    f->s->stores[0].scan = (struct sb_scan){ .node = uuid_of(1), .frags = &frag, .count = 1 };
+    f->s->inodes = &ino;
+    f->s->inode_count = 1;
+    f->s->histories = &other;
+    f->s->history_count = 1;
+    assert_int_equal(salvage_base_ready(f->s), 0);
+    assert_int_equal(ns_read_record(f->names.kv, &key, NULL, &now), 0);
+    assert_true(now.next_seq > 5000 && now.next_ino > ino);
+    assert_int_equal(now.next_session / HISTORY_SESSIONS, 4);
+    other.state = (struct ns_state){ .next_seq = 9000, .next_ino = 90000 };
+    assert_int_equal(salvage_base_ready(f->s), 0);
+    assert_int_equal(ns_read_record(f->names.kv, &key, NULL, &now), 0);
+    assert_true(now.next_seq >= 9000 && now.next_ino >= 90000);
+}
+
+static struct ns_node node_read(struct fixture *f, uint32_t number)
+{
+    const struct ns_key key = ns_key_u64(NS_T_NODE, number);
+    struct ns_node node;
+
+    assert_int_equal(ns_read_record(f->names.kv, &key, NULL, &node), 0);
+    return node;
+}
+
+static void a_removed_node_contributes_only_what_no_member_has(void **state)
+{
+    struct fixture *f = *state;
+    const struct vs_id chunk = vs_id_make(1, 1, 1, VS_ID_CHUNK);
+    struct sb_scan_frag frags[3];
+    struct salvage_chunk found;
+
+    put_nodes(f, 1, 1, NS_NODE_GONE);
+    put_nodes(f, 2, 3, NS_NODE_IN);
+    for (uint8_t i = 0; i < 3; i++) {
+        frags[i] = (struct sb_scan_frag){ .key = { chunk, i == 2, i == 0 ? 2 : 1 },
+                                          .red = { VS_RED_REPLICATE, 1, 1 },
+                                          .chunk_bytes = 5,
+                                          .payload_bytes = (uint32_t)vs_ec_fragment_bytes(5, 1) };
+        give_store(f, i + 1u);
+        f->s->stores[i].scan.frags = &frags[i];
+        f->s->stores[i].scan.count = 1;
+    }
+    assert_int_equal(salvage_base_ready(f->s), 0);
+    assert_int_equal(salvage_chunk_find(f->s, &chunk, &found), 0);
+    assert_int_equal(found.value.frag[0].node, 2);
+    f->s->stores[1].scan.count = 0;
+    assert_int_equal(salvage_chunk_find(f->s, &chunk, &found), 0);
+    assert_int_equal(found.value.frag[0].node, 1);
+}
+
+static void a_marked_node_is_a_draining_member_only_if_it_is_needed(void **state)
+{
+    struct fixture *f = *state;
+
+    put_nodes(f, 1, 2, NS_NODE_IN);
+    for (uint32_t n = 1; n <= 3; n++) {
+        give_store(f, n);
+        f->s->stores[n - 1].has_removed_mark = true;
+        f->s->stores[n - 1].is_used = n > 1;
+    }
+    assert_int_equal(salvage_base_ready(f->s), 0);
+    assert_int_equal(salvage_nodes_record(f->s), 0);
+    assert_int_equal(node_read(f, 1).state, NS_NODE_GONE);
+    assert_int_equal(node_read(f, 2).state, NS_NODE_DRAINING);
+    assert_int_equal(node_read(f, 3).state, NS_NODE_DRAINING);
+}
+
+static void the_new_disk_of_a_daemon_takes_over_its_node(void **state)
+{
+    struct fixture *f = *state;
+    struct ns_entry e = {
+        .kind = NS_E_NODE_PUT,
+        .node = { .node = 1, .uuid = uuid_of(1), .name = "n7", .path = "http://127.0.0.1:1" }
+    };
+    const struct vs_id uuid = uuid_of(7);
+    struct ns_node node;
+
+    assert_int_equal(nsf_do(&f->names, &e), 0);
+    give_store(f, 7);
+    assert_int_equal(salvage_base_ready(f->s), 0);
+    assert_int_equal(salvage_nodes_record(f->s), 0);
+    node = node_read(f, 1);
+    assert_int_equal(vs_id_cmp(&node.uuid, &uuid), 0);
+    assert_string_equal(node.path, e.node.path);
+    assert_int_equal(f->s->absent_count, 0);
+}
+
 #define T(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -154,6 +305,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(a_file_removed_after_the_copy_stays_removed_whatever_nodes_have_gone),
         T(while_a_store_is_missing_a_file_may_be_on_it_and_on_nodes_that_have_gone),
+        T(content_that_is_gone_leaves_the_trash),
+        T(a_damaged_record_costs_only_its_file),
+        T(the_counters_pass_every_number_on_the_nodes_and_in_other_histories),
+        T(a_removed_node_contributes_only_what_no_member_has),
+        T(a_marked_node_is_a_draining_member_only_if_it_is_needed),
+        T(the_new_disk_of_a_daemon_takes_over_its_node),
         T(more_nodes_than_a_cluster_has_at_a_time_may_have_gone),
         T(a_fragment_that_is_lost_is_said_to_be_on_a_node_that_has_gone),
     };

@@ -5,7 +5,11 @@
 #include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/start/vsfs_start.h"
 #include "ingest/cut/cutter.h"
+#include "meta/rescue/backup.h"
 #include "meta/rescue/salvage.h"
+#include "node/disk/scan.h"
+#include "node/disk/store.h"
+#include "tests/support/store_sync.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
@@ -31,7 +35,9 @@ struct fixture {
     struct data_dir data;
     char dir[TEMP_DIR_BYTES], data_dir[TEMP_DIR_BYTES + 8], into[TEMP_DIR_BYTES + 8];
     char why[VS_WHY_BYTES];
-    char told[4096]; /* losses */
+    char told[4096];                                                 /* losses */
+    char backup[TEMP_DIR_BYTES + 16], old_meta[TEMP_DIR_BYTES + 16]; /* the fallbacks, or "" */
+    unsigned progress_calls;
     struct salvage_result result;
 };
 
@@ -101,11 +107,27 @@ static void say(void *arg, enum salvage_word word, const char *text)
         snprintf(x->told + len, sizeof(x->told) - len, "%s\n", text);
 }
 
+static void progress(void *arg, const struct salvage_progress *p)
+{
+    struct fixture *x = arg;
+
+    assert_true(p->phase[0] != '\0' && (p->total == 0 || p->done <= p->total));
+    x->progress_calls++;
+}
+
 static int salvage(struct fixture *x, const char *from, bool dry)
 {
     const char *dirs[] = { from };
     struct salvage_config config = {
-        .dirs = dirs, .dir_count = 1, .into = x->into, .dry_run = dry, .say = say, .arg = x
+        .dirs = dirs,
+        .dir_count = 1,
+        .into = x->into,
+        .dry_run = dry,
+        .say = say,
+        .arg = x,
+        .progress = progress,
+        .base_backup = x->backup[0] != '\0' ? x->backup : NULL,
+        .base_meta = x->old_meta[0] != '\0' ? x->old_meta : NULL,
     };
 
     x->told[0] = '\0';
@@ -129,6 +151,7 @@ static void all_is_back_from_the_copy_and_the_journal_behind_it(void **state)
     assert_string_equal(x->told, "");
     assert_int_equal(x->result.lost, 0);
     assert_true(x->result.has_copy);
+    assert_true(x->progress_calls > 0);
     assert_true(x->result.tail_records >= 2);
     assert_true(x->result.tail_slot > x->result.copy_slot);
     assert_int_equal(x->result.small_files, 3);
@@ -166,6 +189,125 @@ static void a_directory_without_a_store_is_refused_by_name(void **state)
     assert_int_equal(salvage(x, x->dir, false), -ENOENT);
     assert_non_null(strstr(x->why, x->dir));
     assert_int_equal(access(x->into, F_OK), -1);
+}
+
+static int backup_put(void *file, const void *bytes, size_t len)
+{
+    return fwrite(bytes, 1, len, file) == len ? 0 : -EIO;
+}
+
+static void backup_make(struct fixture *x)
+{
+    struct meta_backup_result result;
+    FILE *file;
+
+    snprintf(x->backup, sizeof(x->backup), "%s/backup", x->dir);
+    file = fopen(x->backup, "we");
+    assert_non_null(file);
+    assert_int_equal(meta_backup(x->rig.fs.meta, false, 1, backup_put, file, &result), 0);
+    assert_int_equal(fclose(file), 0);
+}
+
+/* Unmount, and delete the fragments of all snapshots from the nodes. */
+static void stop_without_snapshot(struct fixture *x)
+{
+    await_covered(x);
+    vsfs_stop(&x->rig.fs, &x->data);
+    for (unsigned n = 1; n <= 5; n++) {
+        struct sb_store_config config = { .file_bytes = 64u << 20, .clock = &vs_clock_system };
+        char path[TEMP_DIR_BYTES + 32];
+        struct sb_scan_progress ignored = { 0 };
+        struct chunk_store *store;
+        struct sb_recovery rec;
+        struct sb_scan scan;
+        struct vs_io *io;
+
+        snprintf(path, sizeof(path), "%s/nodes/n%u", x->data_dir, n);
+        assert_int_equal(vs_io_posix_new(&io, path), 0);
+        assert_int_equal(sb_scan_open(&scan, io, x->dir, &ignored), 0);
+        config.cluster = scan.cluster;
+        config.node = scan.node;
+        assert_int_equal(vs_io_posix_new(&config.io, path), 0);
+        assert_int_equal(sb_store_open(&store, &config, &rec), 0);
+        for (uint64_t k = 0; k < scan.count; k++)
+            if (scan.frags[k].inode == NS_INO_COPY)
+                assert_int_equal(sync_del(&(struct sync_store){ .s = store }, &scan.frags[k].key),
+                                 0);
+        chunk_store_stop(store);
+        sb_scan_close(&scan);
+    }
+}
+
+static void a_fallback_is_ignored_while_the_nodes_have_a_snapshot(void **state)
+{
+    struct fixture *x = *state;
+
+    snprintf(x->old_meta, sizeof(x->old_meta), "%s/meta", x->data_dir);
+    assert_int_equal(salvage(x, x->data_dir, true), 0);
+    assert_int_equal(x->result.base, SALVAGE_BASE_SNAPSHOT);
+}
+
+static void a_backup_replaces_a_lost_snapshot_and_gets_the_newer_files(void **state)
+{
+    struct fixture *x = *state;
+
+    start(x);
+    backup_make(x);
+    rig_store(&x->rig, NS_INO_ROOT, "newer", x->rig.bytes + 4, LARGE);
+    rig_store(&x->rig, NS_INO_ROOT, "fourth", x->rig.bytes + 5, SMALL);
+    stop_without_snapshot(x);
+    assert_int_equal(salvage(x, x->data_dir, false), 0);
+    assert_int_equal(x->result.base, SALVAGE_BASE_BACKUP);
+    assert_string_equal(x->told, "");
+    move_in(x);
+    start(x);
+    rig_check_stored(&x->rig, "first", x->rig.bytes, SMALL);
+    rig_check_stored(&x->rig, "large", x->rig.bytes + 2, LARGE);
+    rig_check_stored(&x->rig, "newer", x->rig.bytes + 4, LARGE);
+    rig_check_stored(&x->rig, "fourth", x->rig.bytes + 5, SMALL);
+}
+
+static void the_newer_fallback_that_can_be_read_is_used(void **state)
+{
+    struct fixture *x = *state;
+
+    start(x);
+    backup_make(x);
+    rig_store(&x->rig, NS_INO_ROOT, "newer", x->rig.bytes + 4, LARGE);
+    stop_without_snapshot(x);
+    snprintf(x->old_meta, sizeof(x->old_meta), "%s/meta", x->data_dir);
+    assert_int_equal(salvage(x, x->data_dir, true), 0);
+    assert_int_equal(x->result.base, SALVAGE_BASE_META);
+    assert_string_equal(x->told, "");
+    assert_int_equal(x->result.small_files + x->result.files, 5);
+    snprintf(x->old_meta, sizeof(x->old_meta), "%s/none", x->dir);
+    assert_int_equal(salvage(x, x->data_dir, true), 0);
+    assert_int_equal(x->result.base, SALVAGE_BASE_BACKUP);
+    assert_int_equal(truncate(x->backup, 100), 0);
+    assert_int_equal(salvage(x, x->data_dir, true), 0);
+    assert_int_equal(x->result.base, SALVAGE_BASE_NONE);
+    assert_true(x->result.lost > 0);
+}
+
+/* A salvage begins a history whose log does not continue that of the backup. */
+static void a_fallback_that_the_log_does_not_continue_is_reported(void **state)
+{
+    struct fixture *x = *state;
+
+    start(x);
+    backup_make(x);
+    vsfs_stop(&x->rig.fs, &x->data);
+    assert_int_equal(salvage(x, x->data_dir, false), 0);
+    move_in(x);
+    start(x);
+    rig_store(&x->rig, NS_INO_ROOT, "newer", x->rig.bytes + 4, LARGE);
+    stop_without_snapshot(x);
+    assert_int_equal(salvage(x, x->data_dir, false), 0);
+    assert_non_null(strstr(x->told, "/backup is older than these nodes"));
+    move_in(x);
+    start(x);
+    rig_check_stored(&x->rig, "third", x->rig.bytes + 3, SMALL);
+    rig_check_stored(&x->rig, "newer", x->rig.bytes + 4, LARGE);
 }
 
 /* Superblock files of one store. */
@@ -234,6 +376,14 @@ int main(int argc, char **argv)
                                         setup, teardown),
         cmocka_unit_test_setup_teardown(a_directory_without_a_store_is_refused_by_name, setup,
                                         teardown),
+        cmocka_unit_test_setup_teardown(a_fallback_is_ignored_while_the_nodes_have_a_snapshot,
+                                        setup, teardown),
+        cmocka_unit_test_setup_teardown(a_backup_replaces_a_lost_snapshot_and_gets_the_newer_files,
+                                        setup, teardown),
+        cmocka_unit_test_setup_teardown(the_newer_fallback_that_can_be_read_is_used, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(a_fallback_that_the_log_does_not_continue_is_reported,
+                                        setup, teardown),
         cmocka_unit_test_setup_teardown(damaged_stores_lose_what_is_told_and_nothing_else, setup,
                                         teardown),
     };
