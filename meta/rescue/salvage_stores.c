@@ -11,18 +11,17 @@
 #include "common/os/thread.h"
 #include "meta/rescue/node_search.h"
 #include "meta/rescue/salvage_impl.h"
+#include "node/disk/ident.h"
 #include "node/remote/standalone.h"
 #include "node/s3/s3_store.h"
 #include <libgen.h>
-#include <limits.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#define SCAN_THREADS_MAX  64
-#define REMOVED_MARK_NAME "removed" /* file in the directory of a node that was removed */
+#define SCAN_THREADS_MAX 64
 
 /* ---- finding and scanning stores ---- */
 
@@ -175,13 +174,9 @@ static void clone_choose(struct salvage *s, struct salvage_store *kept, struct s
 static void store_describe(struct salvage *s, struct salvage_store *st)
 {
     VS_AUTO_FREE char *real = realpath(st->given, NULL);
-    char mark[PATH_MAX + sizeof(REMOVED_MARK_NAME)];
 
     snprintf(st->path, sizeof(st->path), "%.255s", real != NULL ? real : st->given);
-    if (real != NULL) {
-        snprintf(mark, sizeof(mark), "%s/%s", real, REMOVED_MARK_NAME);
-        st->has_removed_mark = access(mark, F_OK) == 0;
-    }
+    st->has_removed_mark = st->scan.io != NULL && sb_ident_is_removed(st->scan.io) > 0;
     s->result->fragments += st->scan.count;
     s->result->damaged += st->scan.damaged;
     salvage_say(s, SALVAGE_INFO, "%s: %llu fragments, %llu damaged records", st->given,

@@ -269,14 +269,23 @@ int sb_ident_allow_crc64(struct vs_io *io)
 
 /* ---- the mark of a removed node ---- */
 
-int sb_ident_read_removed(struct sb_store *s)
+int sb_ident_is_removed(struct vs_io *io)
 {
     struct vs_file *f = NULL;
-    const int r = vs_io_open(s->io, REMOVED_NAME, VS_IO_READ, &f);
+    const int r = vs_io_open(io, REMOVED_NAME, VS_IO_READ, &f);
 
     vs_file_close(f);
-    s->is_removed = r == 0 || r == -EACCES;
-    return r == -ENOMEM ? r : 0; /* No other error may keep the fragments from being read. */
+    if (r == -ENOMEM) /* No other error may keep the fragments from being read. */
+        return r;
+    return r == 0 || r == -EACCES;
+}
+
+int sb_ident_read_removed(struct sb_store *s)
+{
+    const int r = sb_ident_is_removed(s->io);
+
+    s->is_removed = r > 0;
+    return r < 0 ? r : 0;
 }
 
 static int create_mark(struct sb_store *s)

@@ -30,6 +30,8 @@ int sb_ident_repair(struct vs_io *io, const struct sb_ident *id, unsigned *bad);
  * written, and must not run beside sb_ident_repair(). */
 int sb_ident_allow_crc64(struct vs_io *io);
 
+/* 1: the directory has the mark; 0: it has none; -ENOMEM. */
+int sb_ident_is_removed(struct vs_io *io);
 /* Set s->is_removed when the store opens. The only error is -ENOMEM. */
 int sb_ident_read_removed(struct sb_store *s);
 /* See chunk_store_set_removed(). */
