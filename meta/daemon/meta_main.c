@@ -17,6 +17,7 @@
 #include "meta/daemon/care.h"
 #include "meta/daemon/end.h"
 #include "meta/daemon/format_watch.h"
+#include "meta/daemon/history_admit.h"
 #include "meta/daemon/maintenance_watch.h"
 #include "meta/daemon/nodes.h"
 #include "meta/daemon/open.h"
@@ -134,6 +135,7 @@ static int serve(struct meta_server *m, const struct meta_options *o, const sigs
         fprintf(stderr, "vstack-meta: %s\n", why);
         return 1;
     }
+    meta_history_greet(m);
     r = meta_web_start(&web, m, o);
     if (r < 0)
         vs_warn("replica %u: no web page: %s -> serving metadata only", m->id, vs_err_text(r));

@@ -6,6 +6,7 @@
 #include "meta/daemon/server.h"
 
 #include "common/page/page.h"
+#include "meta/daemon/history_admit.h"
 
 #include <string.h>
 
@@ -25,6 +26,8 @@ void meta_page_admit(struct http_req *q)
     /* All browsers begin their name like this, and programs send no Origin. */
     if ((agent != NULL && strncmp(agent, "Mozilla/", 8) == 0) || http_req_header(q, "Origin"))
         page_admit(q, m->own_name);
+    else
+        meta_history_exchange(q);
 }
 
 void meta_page_run(struct http_req *q)

@@ -13,6 +13,7 @@
 #include "meta/daemon/format_watch.h"
 #include "meta/daemon/server.h"
 #include "meta/model/format.h"
+#include "meta/replica/history_gate.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,10 +21,13 @@
 
 int meta_peers_begin(struct meta_peers *p, const struct meta_options *o)
 {
+    const struct meta_server *m = vs_container_of(p, struct meta_server, peers);
     struct replica_http_peer peers[META_REPLICAS_MAX];
     struct replica_http_config config = { .peers = peers,
                                           .peer_count = o->peer_count,
                                           .count = &p->count };
+    struct vs_id cluster;
+    int r;
 
     *p = (struct meta_peers){ .id = (uint16_t)o->id, .members = o->peer_count + 1 };
     p->max_format = (unsigned)format_watch_limit(); /* main() has checked it. */
@@ -33,7 +37,13 @@ int meta_peers_begin(struct meta_peers *p, const struct meta_options *o)
         p->member[i + 1] = o->peer[i].id;
         peers[i] = (struct replica_http_peer){ o->peer[i].id, o->peer[i].url };
     }
-    return o->peer_count == 0 ? 0 : replica_http_open(&p->http, &config);
+    if (o->peer_count == 0)
+        return 0;
+    if (vs_id_from_text(o->cluster, &cluster) < 0)
+        return -EINVAL;
+    r = history_gate_new(&p->history, m->dir.path, &cluster, p->id);
+    config.history = p->history;
+    return r < 0 ? r : replica_http_open(&p->http, &config);
 }
 
 void meta_peers_ready(struct meta_peers *p, struct meta_replica *replica,
@@ -54,6 +64,8 @@ void meta_peers_end(struct meta_peers *p)
 {
     replica_http_stop(p->http);
     p->http = NULL;
+    history_gate_free(p->history);
+    p->history = NULL;
     if (p->serve.count != NULL)
         frame_server_close(&p->serve);
     p->serve.count = NULL;

@@ -21,20 +21,22 @@ struct vs_json;
 struct vs_metrics_text;
 
 struct meta_peers {
-    uint16_t id;                        /* id of this replica */
-    unsigned members;                   /* number of replicas with this one: 1, 3 or 5 */
-    uint16_t member[META_REPLICAS_MAX]; /* ids from the command line */
-    char url[META_URL_BYTES_MAX];       /* address of this replica; "" when unknown */
-    unsigned max_format;                /* newest cluster format that this replica announces */
-    struct replica_http *http;          /* NULL for a single replica */
-    struct frame_server serve;          /* valid after meta_peers_ready() */
-    struct addresses *addresses;        /* replicas that have moved */
+    uint16_t id;                          /* id of this replica */
+    unsigned members;                     /* number of replicas with this one: 1, 3 or 5 */
+    uint16_t member[META_REPLICAS_MAX];   /* ids from the command line */
+    char url[META_URL_BYTES_MAX];         /* address of this replica; "" when unknown */
+    unsigned max_format;                  /* newest cluster format that this replica announces */
+    struct replica_http *http;            /* NULL for a single replica */
+    struct history_gate *history;         /* the same */
+    atomic_bool has_greeted, was_refused; /* for meta/daemon/history_admit.h */
+    struct frame_server serve;            /* valid after meta_peers_ready() */
+    struct addresses *addresses;          /* replicas that have moved */
     struct message_counts count;
     struct meta_replica *replica; /* NULL for a single replica */
 };
 
 /* Open the link to the other replicas, which the options name. -EINVAL, -ENOMEM, -EAGAIN,
- * -EMFILE. */
+ * -EMFILE; errors of history_file_load(). `p` must be part of a meta_server whose `dir` is open. */
 int meta_peers_begin(struct meta_peers *p, const struct meta_options *o);
 /* The metadata is open, so frames may be received. `replica` is NULL for a single replica. */
 void meta_peers_ready(struct meta_peers *p, struct meta_replica *replica,

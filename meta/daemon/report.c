@@ -9,6 +9,7 @@
 #include "common/os/device.h"
 #include "meta/client/wire.h"
 #include "meta/daemon/care.h"
+#include "meta/daemon/history_admit.h"
 #include "meta/daemon/maintenance_watch.h"
 #include "meta/daemon/self_check.h"
 #include "meta/report/ending.h"
@@ -56,6 +57,7 @@ struct vs_json *meta_health_json(struct meta_server *m)
     if (maintenance_watch_get(m->maintenance, &maintenance))
         vs_json_set(j, "maintenance", maintenance_to_json(&maintenance));
     self_check_report(m->check, j);
+    meta_history_report(m, j);
     return j;
 }
 

@@ -7,6 +7,7 @@
 #include "meta/acceptor/store.h"
 #include "meta/consensus/msg.h"
 #include "meta/kv/synced_count.h"
+#include "meta/replica/history_gate.h"
 #include "meta/replica/join_impl.h"
 #include "meta/replica/journal_member.h"
 #include "meta/replica/link_wait.h"
@@ -409,6 +410,21 @@ static int join_late(struct join *j)
     return r == 0 ? acceptor_members_commit(j->store, &left) : r;
 }
 
+/* Survey the cluster as one of its history. An attempt copies only from replicas of the history
+ * that it has adopted, and fails unless they are a majority. */
+static int join_history(struct join *j)
+{
+    struct replica_link *link = j->config->link;
+    int r;
+
+    if (link->history == NULL)
+        return join_survey(j);
+    replica_link_greet(link);
+    history_gate_adopt(link->history, j->config->lost);
+    r = join_survey(j);
+    return r < 0 ? r : history_gate_save(link->history);
+}
+
 static int join_attempt(const struct meta_join_config *config)
 {
     struct join j = { .config = config };
@@ -417,7 +433,7 @@ static int join_attempt(const struct meta_join_config *config)
     if (r == 0)
         r = join_look(&j);
     if (r == 0)
-        r = join_survey(&j);
+        r = join_history(&j);
     if (r == 0)
         r = j.is_late ? join_late(&j) : join_first(&j);
     join_close(&j);

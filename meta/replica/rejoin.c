@@ -10,6 +10,7 @@
 #include "meta/acceptor/reclaimed.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
+#include "meta/replica/history_gate.h"
 #include "meta/replica/join_impl.h"
 #include <stdlib.h>
 #include <string.h>
@@ -257,5 +258,10 @@ static int rejoin_attempt(const struct meta_join_config *config)
 
 int meta_rejoin(const struct meta_join_config *config)
 {
+    struct history_gate *history = config->link->history;
+
+    /* The survey reaches only the replicas that have shown their history. */
+    if (history != NULL && history_gate_is_rebuilt(history))
+        replica_link_greet(config->link);
     return join_try(config, rejoin_attempt);
 }

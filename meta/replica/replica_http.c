@@ -12,10 +12,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #define THREADS            2
 #define ASK_CONNECTIONS    8
 #define LEADER_CONNECTIONS 64
+#define GREET_POLL_NS      VS_NS_PER_MS
+/* for a ping without which nothing else is sent, so that a slow link works too */
+#define FIRST_PING_MS      4000
 /* requests of one host, including those whose callback has not returned */
 #define POSTS_QUEUE        (4 * REPLICA_HTTP_POSTS)
 
@@ -27,12 +31,36 @@ struct replica_peer *replica_http_peer_of(struct replica_http *h, uint32_t pid)
     return NULL;
 }
 
+bool replica_peer_may_send(const struct replica_peer *p)
+{
+    struct history_gate *gate = p->http->link.history;
+
+    return gate == NULL || history_gate_may_send(gate, p->pid);
+}
+
+void replica_peer_add_history(const struct replica_peer *p, struct http_request *req,
+                              struct history_header *storage)
+{
+    if (p->http->link.history == NULL)
+        return;
+    history_gate_header(p->http->link.history, storage->text);
+    storage->header = (struct http_header){ HISTORY_HEADER, storage->text };
+    req->headers = &storage->header;
+    req->headers_count = 1;
+}
+
+void replica_peer_note_response(struct replica_peer *p, const struct http_request *req)
+{
+    if (req->status == 0 && req->http_status != HISTORY_HTTP_REFUSED)
+        atomic_store(&p->answered_ns, vs_now_ns(&vs_clock_system));
+}
+
 static void replica_http_tell(struct replica_link *l, uint32_t to, const void *frame, size_t len)
 {
     struct replica_http *h = vs_container_of(l, struct replica_http, link);
     struct replica_peer *p = replica_http_peer_of(h, to);
 
-    if (p == NULL || len > REPLICA_FRAME_JOURNAL_BYTES_MAX)
+    if (p == NULL || len > REPLICA_FRAME_JOURNAL_BYTES_MAX || !replica_peer_may_send(p))
         vs_counter_add(&h->count->dropped, 1);
     else
         frame_queue_tell(len <= REPLICA_HTTP_SHORT_BYTES_MAX ? &p->brief : &p->bulk, frame, len);
@@ -40,13 +68,26 @@ static void replica_http_tell(struct replica_link *l, uint32_t to, const void *f
 
 /* ---- checking which replicas answer ---- */
 
+/* Take the history from the response to a ping. Returns false if it is another one. */
+static bool ping_compare_history(struct replica_peer *p)
+{
+    struct history_gate *gate = p->http->link.history;
+    const bool is_older_version = !p->ping_pick.present && p->ping.http_status == 200;
+
+    if (gate == NULL || p->ping.status < 0)
+        return true;
+    if (!p->ping_pick.present && !is_older_version)
+        return true;
+    return history_gate_meet(gate, p->pid, is_older_version ? NULL : p->shown_history) != -EXDEV;
+}
+
 static void ping_done(struct http_request *req)
 {
     struct replica_peer *p = vs_container_of(req, struct replica_peer, ping);
-    VS_LOCK_SCOPE(&p->lock);
 
-    if (req->status == 0)
-        atomic_store(&p->answered_ns, vs_now_ns(&vs_clock_system));
+    if (ping_compare_history(p))
+        replica_peer_note_response(p, req);
+    VS_LOCK_SCOPE(&p->lock);
     p->pinging = false;
 }
 
@@ -57,13 +98,22 @@ static void peer_ping_locked(struct replica_peer *p)
     int64_t quiet_ns = vs_now_ns(&vs_clock_system) - atomic_load(&p->answered_ns);
     VS_LOCK_SCOPE(&p->lock);
 
-    if (p->pinging || quiet_ns < REPLICA_HTTP_PING_MS * VS_NS_PER_MS)
+    if (p->pinging || (quiet_ns < REPLICA_HTTP_PING_MS * VS_NS_PER_MS && !p->is_ping_due))
         return;
     p->pinging = true;
+    p->is_ping_due = false;
+    p->ping_pick = (struct http_pick){ .name = HISTORY_HEADER,
+                                       .text = p->shown_history,
+                                       .cap = sizeof(p->shown_history) };
     p->ping = (struct http_request){ .method = HTTP_GET,
                                      .path = REPLICA_HTTP_PING_PATH,
+                                     .picks = &p->ping_pick,
+                                     .picks_count = 1,
                                      .timeout_ms = REPLICA_HTTP_PING_MS,
                                      .done = ping_done };
+    if (!replica_peer_may_send(p))
+        p->ping.timeout_ms = FIRST_PING_MS;
+    replica_peer_add_history(p, &p->ping, &p->ping_history);
     http_client_submit(p->brief.host, &p->ping);
 }
 
@@ -77,6 +127,40 @@ static void ping_all(struct vs_job *job)
     for (unsigned i = 0; i < h->peer_count; i++)
         peer_ping_locked(&h->peer[i]);
     vs_exec_after(h->exec, &h->ping_job, REPLICA_HTTP_PING_MS * VS_NS_PER_MS);
+}
+
+/* Send the pings that are due. Returns whether all have ended. */
+static bool greet_step(struct replica_http *h, bool is_first)
+{
+    bool is_done = true;
+    VS_LOCK_SCOPE(&h->lock);
+
+    for (unsigned i = 0; i < h->peer_count && !h->stopping; i++) {
+        struct replica_peer *p = &h->peer[i];
+        bool is_due;
+
+        pthread_mutex_lock(&p->lock);
+        is_due = p->is_ping_due |= is_first;
+        is_done &= !is_due && !p->pinging;
+        pthread_mutex_unlock(&p->lock);
+        if (is_due)
+            peer_ping_locked(p);
+    }
+    return is_done;
+}
+
+/* A ping that is in flight does not count: it may have been refused before the peer listened. */
+static void replica_http_greet(struct replica_link *l)
+{
+    struct replica_http *h = vs_container_of(l, struct replica_http, link);
+    const int64_t end_ns = vs_now_ns(&vs_clock_system) + REPLICA_HTTP_PING_MS * VS_NS_PER_MS;
+    const struct timespec pause = { 0, GREET_POLL_NS };
+    bool is_done = greet_step(h, true);
+
+    while (!is_done && vs_now_ns(&vs_clock_system) < end_ns) {
+        nanosleep(&pause, NULL);
+        is_done = greet_step(h, false);
+    }
 }
 
 unsigned replica_http_peers(struct replica_http *h,
@@ -200,7 +284,8 @@ static void replica_http_learn(struct replica_link *l, uint32_t pid, const char 
 
 static const struct replica_link_ops replica_http_ops = { .tell = replica_http_tell,
                                                           .ask = replica_http_ask,
-                                                          .learn = replica_http_learn };
+                                                          .learn = replica_http_learn,
+                                                          .greet = replica_http_greet };
 
 struct replica_link *replica_http_link(struct replica_http *h)
 {
@@ -218,6 +303,7 @@ int replica_http_open(struct replica_http **ret, const struct replica_http_confi
     if (h == NULL)
         return -ENOMEM;
     h->link.ops = &replica_http_ops;
+    h->link.history = config->history;
     h->count = config->count;
     h->tell_ms = config->tell_ms > 0 ? config->tell_ms : REPLICA_HTTP_TELL_MS;
     h->ping_job.fn = ping_all;

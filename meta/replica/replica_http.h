@@ -9,7 +9,8 @@
  * frames. A replica that does not answer has at most one request in flight per queue, for
  * REPLICA_HTTP_TELL_MS or, after some failures, up to four times that, and does not delay the
  * others. A replica that was silent for REPLICA_HTTP_PING_MS gets a ping, only so that
- * replica_http_peers() knows whether it is reachable.
+ * replica_http_peers() knows whether it is reachable. A replica of another history counts as
+ * silent, and gets only pings (meta/replica/history_gate.h).
  *
  * Threads: as for replica_link. Lock order: the lock of a peer, then that of the HTTP client. */
 #ifndef VS_META_REPLICA_REPLICA_HTTP_H
@@ -51,6 +52,7 @@ struct replica_http_config {
     const struct replica_http_peer *peers; /* the other replicas */
     unsigned peer_count;
     struct message_counts *count; /* must stay valid until the stop */
+    struct history_gate *history; /* the same; may be NULL */
     unsigned tell_ms; /* timeout for connecting and for a tell; 0 means REPLICA_HTTP_TELL_MS */
 };
 

@@ -15,6 +15,7 @@
 
 struct asked {
     struct http_request req;
+    struct history_header history;
     struct replica_link_ask *a;
     struct replica_peer *peer;
 };
@@ -42,8 +43,7 @@ static void count_answer(struct asked *s, const struct http_request *req)
 {
     struct message_counts *c = s->peer->http->count;
 
-    if (req->status == 0)
-        atomic_store(&s->peer->answered_ns, vs_now_ns(&vs_clock_system));
+    replica_peer_note_response(s->peer, req);
     if (req->status < 0 || req->http_status != 200)
         return;
     if (s->a->kind == REPLICA_LINK_REQUEST)
@@ -117,6 +117,10 @@ void replica_http_ask(struct replica_link *l, uint32_t to, struct replica_link_a
         end_soon(h, a, -ENOENT);
         return;
     }
+    if (!replica_peer_may_send(p)) {
+        end_soon(h, a, -ECONNREFUSED);
+        return;
+    }
     s = malloc(sizeof(*s));
     if (s == NULL) {
         end_soon(h, a, -EAGAIN);
@@ -138,6 +142,7 @@ void replica_http_ask(struct replica_link *l, uint32_t to, struct replica_link_a
         .timeout_ms = a->timeout_ms < ASK_TIMEOUT_MS_MAX ? a->timeout_ms : ASK_TIMEOUT_MS_MAX,
         .done = asked_done,
     };
+    replica_peer_add_history(p, &s->req, &s->history);
     a->state = s;
     http_client_submit(is_request ? p->requests : p->asks, &s->req);
 }

@@ -5,6 +5,7 @@
 
 #include "common/base/clock.h"
 #include "common/http/client.h"
+#include "meta/replica/history_gate.h"
 #include "meta/replica/replica_http.h"
 
 #include <pthread.h>
@@ -13,9 +14,16 @@
 struct replica_peer;
 struct frame_queue;
 
+/* The header with this replica's history, which must stay valid as long as its request. */
+struct history_header {
+    struct http_header header;
+    char text[HISTORY_HEADER_BYTES];
+};
+
 /* One request with frames that have no answer. */
 struct replica_post_out {
     struct http_request req;
+    struct history_header history;
     struct frame_queue *lane;
     struct vs_buf body;
     unsigned frames;
@@ -49,6 +57,10 @@ struct replica_peer {
     pthread_mutex_t lock;
     struct frame_queue brief, bulk;
     struct http_request ping;
+    struct history_header ping_history;
+    struct http_pick ping_pick;
+    char shown_history[HISTORY_HEADER_BYTES];
+    bool is_ping_due;            /* even if the replica is not silent; under `lock` */
     bool pinging;                /* under `lock` */
     _Atomic int64_t answered_ns; /* time of the last answer to any request */
 };
@@ -70,6 +82,13 @@ struct replica_http {
 };
 
 struct replica_peer *replica_http_peer_of(struct replica_http *h, uint32_t pid);
+/* Return whether anything but a ping may be sent to the replica. */
+bool replica_peer_may_send(const struct replica_peer *p);
+/* Add the history of this replica to a request. */
+void replica_peer_add_history(const struct replica_peer *p, struct http_request *req,
+                              struct history_header *storage);
+/* Note the time of a response, unless it refuses this replica's history. */
+void replica_peer_note_response(struct replica_peer *p, const struct http_request *req);
 
 /* ---- functions of replica_http_tell.c ---- */
 

@@ -126,6 +126,7 @@ static void post_send(struct replica_post_out *post)
         .timeout_ms = post->patience_ms + (unsigned)(post->body.len / BYTES_PER_MS_MIN),
         .done = post_done,
     };
+    replica_peer_add_history(lane->peer, &post->req, &post->history);
     http_client_submit(lane->host, &post->req);
 }
 
@@ -148,8 +149,7 @@ static void post_done(struct http_request *req)
     int64_t now_ns = vs_now_ns(&vs_clock_system);
     bool answered = req->status == 0, stopped = req->status == -ECANCELED;
 
-    if (answered)
-        atomic_store(&p->answered_ns, now_ns);
+    replica_peer_note_response(p, req);
     if (!answered || req->http_status >= 300)
         vs_counter_add(&p->http->count->failed, post->frames);
     pthread_mutex_lock(&p->lock);

@@ -39,6 +39,7 @@ struct replica_link_ask {
     struct vs_list link;
 };
 
+struct history_gate;
 struct replica_link;
 
 struct replica_link_ops {
@@ -47,10 +48,14 @@ struct replica_link_ops {
     /* Use this address, which is copied, for a replica from now on. NULL if the link needs no
      * addresses. */
     void (*learn)(struct replica_link *l, uint32_t pid, const char *url);
+    /* Exchange histories with the replicas that respond soon. Unlike the others, this call blocks.
+     * NULL if the link has no `history`. */
+    void (*greet)(struct replica_link *l);
 };
 
 struct replica_link {
     const struct replica_link_ops *ops;
+    struct history_gate *history; /* NULL if the link does not compare histories */
 };
 
 /* Send a frame, which is copied, to the replica with the pid `to`. It may be lost. */
@@ -69,6 +74,12 @@ static inline void replica_link_learn(struct replica_link *l, uint32_t pid, cons
 {
     if (l->ops->learn != NULL)
         l->ops->learn(l, pid, url);
+}
+
+static inline void replica_link_greet(struct replica_link *l)
+{
+    if (l->history != NULL)
+        l->ops->greet(l);
 }
 
 #endif

@@ -1,7 +1,9 @@
 /* rebuild: makes a metadata directory. */
 #include "meta/rescue/rebuild.h"
 #include "common/base/cleanup.h"
+#include "common/base/crc.h"
 #include "common/base/err.h"
+#include "common/base/mix.h"
 #include "common/base/rand.h"
 #include "meta/acceptor/codec.h"
 #include "meta/model/entry.h"
@@ -9,6 +11,8 @@
 #include "meta/model/schema.h"
 #include "meta/names/read.h"
 #include "meta/names/store.h"
+#include "meta/replica/history_gate.h"
+#include "meta/rescue/history_mark.h"
 #include <fcntl.h>
 #include <libgen.h>
 #include <stdio.h>
@@ -48,6 +52,7 @@ static int rebuild_kv(struct meta_rebuild *b, const char *name, enum kv_kind kin
 static void rebuild_remove(const struct meta_rebuild *b)
 {
     static const char *const names[] = { "namespace", "acceptor" };
+    char history[sizeof(b->part) + sizeof(HISTORY_FILE ".new")];
 
     for (unsigned i = 0; i < 2; i++) {
         VS_AUTO_FREE char *path = NULL;
@@ -55,6 +60,10 @@ static void rebuild_remove(const struct meta_rebuild *b)
         if (asprintf(&path, "%s/%s", b->part, names[i]) >= 0)
             (void)kv_rocks_remove(path);
     }
+    snprintf(history, sizeof(history), "%s/" HISTORY_FILE, b->part);
+    (void)unlink(history);
+    snprintf(history, sizeof(history), "%s/" HISTORY_FILE ".new", b->part);
+    (void)unlink(history);
     (void)rmdir(b->part);
 }
 
@@ -135,7 +144,7 @@ int meta_rebuild_begin(struct meta_rebuild *b, const char *dir, uint16_t id, uin
 {
     int r;
 
-    *b = (struct meta_rebuild){ .pid = id != 0 ? id : fresh };
+    *b = (struct meta_rebuild){ .pid = id != 0 ? id : fresh, .is_member = id != 0 };
     b->inc = id != 0 ? rebuild_incarnation() : 0;
     r = rebuild_make_part(b, dir);
     if (r < 0)
@@ -177,6 +186,8 @@ int meta_rebuild_register(struct meta_rebuild *b, const struct vs_id *id, const 
         return r;
     acceptor_reg_key(id, key);
     b->registers++;
+    /* A sum, so that the order of the registers does not matter. */
+    b->registers_digest += vs_mix64(vs_crc64(vs_crc64(0, key, sizeof(key)), value, len));
     return rebuild_put(b, key, sizeof(key));
 }
 
@@ -257,6 +268,40 @@ static int rebuild_journal(struct meta_rebuild *b, const struct ns_state *state)
     return r < 0 ? r : kv_flush(b->acceptor);
 }
 
+/* Digest what tells two sources apart. The rest of the namespace follows from it, except for the
+ * paths of nodes, which may depend on the machine. */
+static uint64_t rebuild_origin(const struct meta_rebuild *b, const struct ns_state *state,
+                               const struct history_mark *mark)
+{
+    const uint64_t facts[] = { state->slot,
+                               state->next_ino,
+                               state->next_session,
+                               state->next_seq,
+                               state->files,
+                               state->logical_bytes,
+                               (uint64_t)mark->complete_ns,
+                               (uint64_t)mark->reported_ns,
+                               (uint64_t)mark->backup_ns };
+    uint64_t digest = b->registers_digest;
+
+    for (unsigned i = 0; i < sizeof(facts) / sizeof(facts[0]); i++)
+        digest = vs_mix64(digest + facts[i]);
+    return digest | 1; /* 0 stands for metadata that was never rebuilt. */
+}
+
+static int rebuild_history(struct meta_rebuild *b, const struct ns_state *state)
+{
+    struct history_id history = { .count = 1, .directories = { { .pid = b->pid } } };
+    struct history_mark mark;
+    int r = history_mark_read(b->ns, &mark);
+
+    if (r < 0)
+        return r;
+    history.origin = rebuild_origin(b, state, &mark);
+    vs_rand_system(&history.directories[0].id, sizeof(history.directories[0].id));
+    return history_file_save(b->part, &history);
+}
+
 static int sync_path(const char *path)
 {
     VS_AUTO_FD int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -288,6 +333,8 @@ int meta_rebuild_end(struct meta_rebuild *b, const char *why)
         r = rebuild_brake(b, &state, why);
     if (r == 0)
         r = rebuild_journal(b, &state);
+    if (r == 0 && b->is_member)
+        r = rebuild_history(b, &state);
     if (r < 0)
         return r;
     kv_close(b->ns);

@@ -8,7 +8,8 @@
  *
  * The proposer id is new, or it is that of a replica with an incarnation far above its earlier
  * ones, so that no earlier id or ballot is used again. Directories that are made from the same
- * source for all replicas of a cluster have the same registers. Threads: one at a time. */
+ * source for all replicas of a cluster have the same registers, and the same origin of their
+ * history (meta/replica/history_id.h). Threads: one at a time. */
 #ifndef VS_META_RESCUE_REBUILD_H
 #define VS_META_RESCUE_REBUILD_H
 
@@ -29,7 +30,9 @@ struct meta_rebuild {
     size_t bytes;
     uint16_t pid;
     uint32_t inc;
+    bool is_member; /* the directory is for a replica of a cluster */
     uint64_t registers;
+    uint64_t registers_digest;
     struct vs_buf record;
 };
 

@@ -3,6 +3,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "meta/model/place_value.h"
+#include "meta/replica/history_gate.h"
 #include "meta/replica/replica.h"
 #include "meta/rescue/backup.h"
 #include "meta/rescue/restore.h"
@@ -187,6 +188,37 @@ static void less_than_a_whole_backup_gives_nothing(void **state)
     assert_int_equal(access(f->into, F_OK), -1);
 }
 
+static struct history_id restored_history(struct fixture *f, const char *name, uint16_t id)
+{
+    struct meta_restored restored;
+    struct history_id history;
+    char why[VS_WHY_BYTES];
+
+    snprintf(f->into, sizeof(f->into), "%s/%s", f->dir, name);
+    assert_int_equal(restore(f, id, &restored, why), 0);
+    assert_int_equal(history_file_load(f->into, &history), 0);
+    return history;
+}
+
+static void only_different_replicas_of_one_backup_share_a_history(void **state)
+{
+    struct fixture *f = *state;
+    const struct history_id never_rebuilt = { 0 };
+    const struct history_id one = restored_history(f, "1", 1), two = restored_history(f, "2", 2);
+    const struct history_id two_again = restored_history(f, "2-again", 2);
+    struct meta_backup_result result;
+    struct history_id later;
+    int fd = open(f->file, O_WRONLY | O_TRUNC);
+
+    assert_int_equal(meta_backup(f->meta, false, 6, write_bytes, &fd, &result), 0);
+    close(fd);
+    later = restored_history(f, "3", 3);
+    assert_true(history_id_matches(&one, &two));
+    assert_false(history_id_matches(&two, &two_again));
+    assert_false(history_id_matches(&one, &later));
+    assert_false(history_id_matches(&one, &never_rebuilt));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -195,6 +227,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(
             a_replica_keeps_its_number_and_comes_with_another_incarnation, setup, teardown),
         cmocka_unit_test_setup_teardown(less_than_a_whole_backup_gives_nothing, setup, teardown),
+        cmocka_unit_test_setup_teardown(only_different_replicas_of_one_backup_share_a_history,
+                                        setup, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
