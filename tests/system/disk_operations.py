@@ -23,6 +23,10 @@ def healthy_disks(world):
     return [disk for disk in machine.plugged() if disk in writable and not disk.is_full and not disk.is_frozen]
 
 
+def disk_nodes(world):
+    return [node for node in world.machine.status()['nodes'] if not world.machine.is_bucket(node)]
+
+
 def spare_disk(world, dice):
     """Return a disk without which writes still work."""
     disks = healthy_disks(world)
@@ -151,7 +155,7 @@ def fill_metadata_disk(world, dice):
 # ---- commands ----
 
 def add_node(world, dice):
-    require(len(world.machine.disks) < NODES_MAX)
+    require(world.machine.has_disks and len(world.machine.disks) < NODES_MAX)
     world.say(world.machine.add_node().name)
 
 
@@ -184,7 +188,7 @@ def try_replace(world, node):
 
 
 def remove_node(world, dice):
-    nodes = world.machine.status()['nodes']
+    nodes = disk_nodes(world)
     node = dice.pick([node for node in nodes if node['state'] != 'up'] or nodes, key=lambda node: node['id'])
     require(node['state'] != 'up' or len(healthy_disks(world)) > NODES_MIN)
     try_remove(world, node)
@@ -192,7 +196,7 @@ def remove_node(world, dice):
 
 
 def replace_node(world, dice):
-    down = [node for node in world.machine.status()['nodes'] if node['state'] == 'down']
+    down = [node for node in disk_nodes(world) if node['state'] == 'down']
     try_replace(world, dice.pick(down, key=lambda node: node['id']))
     read_cold(world)
 
@@ -200,6 +204,7 @@ def replace_node(world, dice):
 def give_up_during_outage(world, dice):
     """More disks are away than the library tolerates, and the user tries to remove or replace them."""
     machine = world.machine
+    require(machine.has_disks)
     repair(world, dice)
     world.stop()
     disks = dice.sample(machine.disks, 3)
@@ -223,6 +228,7 @@ def await_conversion(world):
 
 
 def set_scheme(world, dice):
+    require(world.machine.has_disks)
     path = dice.pick([*world.model.files, *{path.split('/')[0] for path in world.model.files}])
     scheme = dice.choice(('replicate:3', 'rs:2+2', 'rs:3+2', 'auto'))
     world.say(f'{path}: {scheme}')
@@ -232,6 +238,7 @@ def set_scheme(world, dice):
 
 
 def set_library_scheme(world, dice):
+    require(world.machine.has_disks)
     scheme = 'auto' if world.has_single_parity else dice.choice(('rs:4+1', 'rs:3+1', 'rs:2+2', 'auto'))
     is_single = scheme.endswith('+1')
     world.say(scheme)
@@ -249,7 +256,7 @@ def test_tolerance(world, dice):
     world.close_all()
     world.check()
     tolerance = stated_tolerance(world)
-    require(tolerance > 0 and model.before_restore is None)
+    require(machine.has_disks and tolerance > 0 and model.before_restore is None)
     disks, contents = dice.sample(machine.plugged(), tolerance), model.contents()
     world.say(f'without {[disk.name for disk in disks]}')
     world.stop_for_salvage()
@@ -289,7 +296,7 @@ def follow_advice(world):
         return not any(node['state'] != 'up' for node in status['nodes'])  # docs/operations/RECOVERY.md
     if 'hold' in status.get('trash', {}):
         machine.accepts('trash', 'release')
-    for node in status['nodes']:
+    for node in (node for node in status['nodes'] if not machine.is_bucket(node)):
         if node['state'] == 'down' and machine.disk_of(node) is None:  # A backup knows disks that are gone.
             try_remove(world, node)
         elif node['state'] == 'readonly':  # It has failed twice within an hour (docs/operations/OPERATIONS.md).
@@ -304,8 +311,8 @@ def repair(world, dice):
         disk.free()
     plug_disks(world)
     machine.wait_for('free space to be noticed', lambda: not machine.status().get('metadata_full'))
-    while sum(node['state'] != 'draining' and machine.disk_of(node) is not None
-              for node in machine.status()['nodes']) < NODES_MIN:
+    while machine.has_disks and sum(node['state'] != 'draining' and machine.disk_of(node) is not None
+                                    for node in machine.status()['nodes']) < NODES_MIN:
         machine.add_node()
     machine.wait_for('the state ok', lambda: follow_advice(world), lambda: machine.status()['advice'], REPAIR_AFTER_S)
     world.was_metadata_full = False

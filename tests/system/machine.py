@@ -11,10 +11,13 @@ import subprocess
 import time
 import urllib.request
 
+import node_files
+from bucket import Bucket
 from disk import Disk, run
 
 GIB = 1 << 30
 DAY_S = 86400
+VARIANTS = ('encrypted', 'bucket', 'only-bucket')
 CRASH = re.compile(r'.*(the worker (crashed|exited)|[Aa]ssertion).*')
 
 
@@ -37,8 +40,12 @@ class Machine:
         self.mounts = [self.mount]
         self.disks = []
         self.system = None  # the disk of the metadata
+        self.bucket = None
+        self.has_disks = 'only-bucket' not in settings.variants
+        self.creation_options = ['--encrypt'] if 'encrypted' in settings.variants else []
         self.disks_made = self.day = 0
-        self.environment = {name: value for name, value in os.environ.items() if not name.startswith('VSTACK_')}
+        self.environment = {name: value for name, value in os.environ.items()
+                            if not name.startswith(('VSTACK_', 'AWS_')) and not name.lower().endswith('_proxy')}
         self.environment.update(LD_PRELOAD=settings.clock_library, SHIFTED_CLOCK_FILE=directory + '/clock')
         self.environment['VSTACK_SMART_DIR'] = directory + '/smart'
         self.environment['ASAN_OPTIONS'] = os.environ.get('ASAN_OPTIONS', '') + ':verify_asan_link_order=0'
@@ -52,28 +59,42 @@ class Machine:
             os.mkdir(path)
         self.system = Disk(self.directory, 'system', 2 * GIB)
         self.data = self.system.path + '/vstack'
-        for _ in range(5):
+        for _ in range(5 if self.has_disks else 0):
             self.new_disk()
+        if 'encrypted' in self.settings.variants:  # Every command finds the key as a credential of systemd.
+            self.environment['CREDENTIALS_DIRECTORY'] = self.directory
+            with open(os.open(self.directory + '/vstack.key', os.O_WRONLY | os.O_CREAT, 0o600), 'w') as key:
+                key.write('correct horse battery')
+        if 'bucket' in self.settings.variants or not self.has_disks:
+            self.bucket = Bucket(self.directory, self.environment)
         self.create_library()
 
     def destroy(self):
         if not os.path.ismount(self.directory):
             return
         self.kill_all()
+        if self.bucket:
+            self.bucket.stop()
         run('umount', '--lazy', self.directory)
         os.rmdir(self.directory)
 
     # ---- commands ----
 
-    def execute(self, *arguments):
+    def execute(self, *arguments, timeout=None):
         return subprocess.run([self.settings.programs + '/vstackfs', *arguments], env=self.environment,
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, errors='replace')
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, errors='replace',
+                              timeout=timeout)
 
     def command(self, *arguments):
         result = self.execute(*arguments)
         if result.returncode != 0:
             raise CommandFailed(f'vstackfs {" ".join(arguments)}: {result.stdout}{result.stderr}')
         return result.stdout
+
+    def interrupt(self, arguments, seconds):
+        """Kill a command unless it finishes in time."""
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            self.execute(*arguments, timeout=seconds)
 
     def on_mount(self, *arguments):
         return self.command(*arguments, '--mount', self.mount)
@@ -125,6 +146,25 @@ class Machine:
     def disk_of(self, node):
         return next((disk for disk in self.disks if disk.path == node.get('data', node.get('path'))), None)
 
+    @staticmethod
+    def is_bucket(node):
+        return node.get('data', node.get('path', '')).startswith('s3')
+
+    def sources(self, option):
+        """Return the arguments that name all nodes that are present."""
+        words = [word for disk in self.plugged() for word in (option, disk.path)]
+        return words + ([option, *self.bucket.words] if self.bucket else [])
+
+    def fragments(self):
+        """Return {(node, chunk, fragment): checksum}. The library must be stopped."""
+        nodes = {disk.name: node_files.fragments(disk.path) for disk in self.plugged()}
+        if self.bucket:
+            nodes['bucket'] = self.bucket.fragments()
+        found = {(name, *key): checksum for name, node in nodes.items() for key, checksum in node.items()}
+        if not found:
+            raise Violation('the nodes have no fragments', list(nodes))
+        return found
+
     def node_of(self, disk):
         return next((node for node in self.status()['nodes'] if self.disk_of(node) is disk), None)
 
@@ -149,6 +189,8 @@ class Machine:
         for disk in plugged:
             disk.free()
             disk.save_image('.saved')
+        if self.bucket:
+            self.bucket.save()
         yield
         self.check_logs()
         self.kill_all()
@@ -158,6 +200,8 @@ class Machine:
                 disk.detach()
             disk.load_image('.saved')
             disk.plug()
+        if self.bucket:
+            self.bucket.load()
 
     # ---- processes ----
 
@@ -199,6 +243,17 @@ class Machine:
             self.send(pids, signal.SIGSTOP)  # so that none reacts to the death of another
             self.kill(pids)
 
+    @contextlib.contextmanager
+    def paused(self):
+        self.thaw_all()
+        pids = self.pids()
+        self.send(pids, signal.SIGSTOP)
+        try:
+            self.wait_for('processes to stop', lambda: 'R' not in self.thread_states(pids))
+            yield
+        finally:
+            self.send(pids, signal.SIGCONT)
+
     def cut_power(self, await_clients):
         disks, pids = [self.system, *self.plugged()], self.pids()
         self.thaw_all()
@@ -236,9 +291,14 @@ class Machine:
             for path in glob.glob(directory) + glob.glob(directory + '.aside*'):
                 shutil.rmtree(path)
 
+    def recover_options(self):
+        """Unless a directory is named, `recover` searches the file systems of the host, too."""
+        directory = [] if self.has_disks else ['--disk', self.data]
+        return ['--dir' if self.is_cluster else '--data', self.data, *directory, *self.sources('--disk')]
+
     def salvage(self):
         """Return what it printed if it reported a loss, otherwise None."""
-        sources = [word for disk in self.plugged() for word in ('--from', disk.path)]
+        sources = self.sources('--from')
         results = [self.execute('salvage', *sources, '--into', directory, '--set-aside', *identity)
                    for identity, directory in self.metadata_directories().items()]
         return next((result.stdout + result.stderr for result in results if result.returncode != 0), None)
@@ -249,7 +309,7 @@ class Embedded(Machine):
 
     def create_library(self):
         self.configured = [disk.path for disk in self.disks]  # the --disk options in the mount's settings
-        self.command(*self.disk_options(), '--data', self.data, self.mount)
+        self.command(*self.creation_options, *self.sources('--disk'), '--data', self.data, self.mount)
 
     def disk_options(self):
         paths = dict.fromkeys(self.configured + [disk.path for disk in self.plugged()])
@@ -257,6 +317,14 @@ class Embedded(Machine):
 
     def start(self):
         self.command('--existing', *self.disk_options(), '--data', self.data, self.mount)
+
+    def try_start(self, is_by_hand):
+        """The unit gives --existing, and a user does not."""
+        options = self.sources('--disk') if is_by_hand else ['--existing', *self.disk_options()]
+        return self.execute(*options, '--data', self.data, self.mount)
+
+    def start_remaining(self):
+        """try_start() has started everything."""
 
     def stop(self):
         self.thaw_all()
@@ -292,7 +360,12 @@ class Cluster(Machine):
 
     def create_library(self):
         """`up` puts all nodes into one directory, so they are moved to their disks."""
-        self.command('up', '--dir', self.data)
+        self.command('up', '--dir', self.data, *([] if self.has_disks else ['--nodes', '1']))
+        if self.bucket:
+            self.command('node', 'add', *self.bucket.words, '--cluster', self.data + '/cluster.json')
+        if not self.has_disks:
+            self.command('node', 'drain', 'n1', '--cluster', self.data + '/cluster.json')
+            self.command('node', 'remove', 'n1', '--cluster', self.data + '/cluster.json')
         self.stop()
         members = self.members()
         for node, disk in zip(members['nodes'], self.disks):
@@ -303,6 +376,13 @@ class Cluster(Machine):
         with open(self.data + '/cluster.json', 'w') as file:
             json.dump(members, file)
         run('sync', '--file-system', self.data)
+        self.command('up', '--dir', self.data, *self.creation_options, self.mount)
+        self.start_remaining()
+
+    def try_start(self, is_by_hand):
+        return self.execute('up', '--dir', self.data, *([] if is_by_hand else ['--degraded']), self.mount)
+
+    def start_remaining(self):
         self.start()
 
     def start(self):

@@ -16,7 +16,7 @@ import time
 
 import operations
 from disk_operations import REPAIR_AFTER_S, read_cold, repair
-from machine import Cluster, CommandFailed, Embedded, Violation
+from machine import VARIANTS, Cluster, CommandFailed, Embedded, Violation
 from model import TOPS
 from permissions import UMASK
 from world import Dice, NotNow, World
@@ -132,7 +132,8 @@ def test(settings, mode, title, steps):
     shorten(failure[1], try_steps, settings.shorten)
     violation, steps, logs, lines = failure
     print(logs, *lines, f'FAILED: {title}, {mode}: {violation}', sep='\n')
-    print(f'replay: make soak MODE={mode} STEPS="{" ".join(f"{name}:{seed}" for name, seed in steps)}"')
+    options = f' OPTIONS="--variants {",".join(settings.variants)}"' if settings.variants else ''
+    print(f'replay: make soak MODE={mode}{options} STEPS="{" ".join(f"{name}:{seed}" for name, seed in steps)}"')
     return False
 
 
@@ -153,6 +154,7 @@ def parse_arguments():
     add('video', help='a small Matroska video')
     add('--directory', required=True, type=os.path.realpath, help='for the disks')
     add('--modes', type=words, default=list(MODES), help='embedded, cluster, or both in turn')
+    add('--variants', type=words, default=[], help=f'of the library: {", ".join(VARIANTS)}')
     add('--seeds', type=lambda text: [int(word) for word in words(text)], default=[], help='run these seeds')
     add('--seconds', type=float, default=0, help='run new seeds for this long')
     add('--first-seed', type=int, default=random.randrange(10 ** 9), help='the first of the new seeds')
@@ -166,6 +168,8 @@ def parse_arguments():
     add('--on-failure', help='a shell command to run in the directory of the disks, before the mount is killed')
     add('--verbose', action='store_true', help='print each step')
     settings = parser.parse_args()
+    if unknown := set(settings.variants) - set(VARIANTS):
+        parser.error(f'unknown variant: {unknown.pop()}')
     with open(settings.video, 'rb') as video:
         settings.video = video.read()
     return settings

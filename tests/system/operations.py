@@ -12,6 +12,7 @@ import file_operations as files
 import mirror_operations as mirrors
 import process_operations as processes
 import recovery_operations as recovery
+import rollback_operations as rollback
 import trash_operations as trash
 
 # function, group, weight
@@ -80,6 +81,12 @@ TABLE = [
     (recovery.restore, 'recovery', 3),
     (recovery.salvage, 'recovery', 2),
     (recovery.collect_garbage, 'recovery', 2),
+    (rollback.copy_metadata, 'rollback', 4),
+    (rollback.copy_metadata_in_upload, 'rollback', 3),
+    (rollback.copy_metadata_unmounted, 'rollback', 1),
+    (rollback.put_back_metadata, 'rollback', 8),
+    (rollback.empty_metadata, 'rollback', 1),
+    (rollback.drill, 'rollback', 2),
 ]
 BY_NAME = {function.__name__: function for function, _, _ in TABLE}
 ACL_NAMES = {function.__name__ for function, group, _ in TABLE if group == 'acls'}
@@ -87,7 +94,8 @@ GROUPS = sorted({group for _, group, _ in TABLE} - {'basic'})
 # Every third seed has these. Sampling them would change the sequences of the seeds that are kept as regression tests.
 THIRD_GROUPS = ('copy', 'smart')
 SIXTH_GROUPS = ('acls',)  # Half of those seeds also have these.
-SAMPLED_GROUPS = [group for group in GROUPS if group not in THIRD_GROUPS + SIXTH_GROUPS]
+SEVENTH_GROUPS = ('rollback',)
+SAMPLED_GROUPS = [group for group in GROUPS if group not in THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS]
 
 
 def sequence(seed, length, groups=(), without=()):
@@ -101,6 +109,8 @@ def sequence(seed, length, groups=(), without=()):
         chosen.update(THIRD_GROUPS)
     if seed % 6 == 2:
         chosen.update(SIXTH_GROUPS)
+    if seed % 7 == 1:
+        chosen.update(SEVENTH_GROUPS)
     rows = [(function.__name__, weight) for function, group, weight in TABLE
             if group in chosen and function.__name__ not in without]
     names = dice.choices([name for name, _ in rows], [weight for _, weight in rows], k=length)

@@ -36,3 +36,15 @@ int clock_gettime(clockid_t id, struct timespec *ts)
         ts->tv_sec += *shift_s;
     return r;
 }
+
+/* libcurl dates the signatures of requests to a bucket with this. */
+/* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name) */
+time_t time(time_t *ret)
+{
+    struct timespec now = { 0 };
+
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    if (ret != NULL)
+        *ret = now.tv_sec;
+    return now.tv_sec;
+}

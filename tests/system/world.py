@@ -49,6 +49,7 @@ class World:
         self.model = Model()
         self.readers, self.writers = {}, {}  # Descriptor: File
         self.loose = {}  # path: content, of the files in the inbox and of those that it has published
+        self.metadata_copies = {}  # path: the directories that it has copies of; the oldest comes first
         self.timers = []
         self.has_single_parity = False
         self.dead_replica = None
