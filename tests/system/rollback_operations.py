@@ -168,6 +168,7 @@ def recover(world, dice, fragments):
         world.say(machine.execute(*command, *wrong).stderr.strip())
     for _ in range(2 if way == 'twice' else 1):
         result = machine.execute(*command)
+        world.say(result.stdout.strip())
         if result.returncode != 0:
             raise Violation('recover failed', result.stdout + result.stderr)
     if machine.is_cluster:
