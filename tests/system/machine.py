@@ -291,11 +291,6 @@ class Machine:
             for path in glob.glob(directory) + glob.glob(directory + '.aside*'):
                 shutil.rmtree(path)
 
-    def recover_options(self):
-        """Unless a directory is named, `recover` searches the file systems of the host, too."""
-        directory = [] if self.has_disks else ['--disk', self.data]
-        return ['--dir' if self.is_cluster else '--data', self.data, *directory, *self.sources('--disk')]
-
     def salvage(self):
         """Return what it printed if it reported a loss, otherwise None."""
         sources = self.sources('--from')
@@ -322,6 +317,12 @@ class Embedded(Machine):
         """The unit gives --existing, and a user does not."""
         options = self.sources('--disk') if is_by_hand else ['--existing', *self.disk_options()]
         return self.execute(*options, '--data', self.data, self.mount)
+
+    def recover_command(self):
+        """Unless a disk is named, `recover` searches the file systems of the host, which are not the test's."""
+        if not self.has_disks:
+            return ['salvage', '--into', self.data + '/meta', '--set-aside', *self.sources('--from')]
+        return ['recover', '--yes', '--data', self.data, *self.sources('--disk')]
 
     def start_remaining(self):
         """try_start() has started everything."""
@@ -381,6 +382,11 @@ class Cluster(Machine):
 
     def try_start(self, is_by_hand):
         return self.execute('up', '--dir', self.data, *([] if is_by_hand else ['--degraded']), self.mount)
+
+    def recover_command(self):
+        """Without a directory of nodes, it would search the file systems of the host."""
+        directory = [] if self.has_disks else ['--disk', self.data]
+        return ['recover', '--yes', '--dir', self.data, *directory, *self.sources('--disk')]
 
     def start_remaining(self):
         self.start()

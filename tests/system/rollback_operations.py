@@ -157,7 +157,7 @@ def is_accepted(world, dice, fragments):
 def recover(world, dice, fragments):
     """Return whether the library is mounted afterwards."""
     machine, way = world.machine, dice.choice(('once', 'twice', 'killed', 'mistyped'))
-    command = ['recover', '--yes', *machine.recover_options()]
+    command = machine.recover_command()
     world.say(f'recover: {way}')
     if way == 'killed':
         machine.interrupt(command, dice.uniform(0, 0.4))
@@ -168,7 +168,7 @@ def recover(world, dice, fragments):
         world.say(machine.execute(*command, *wrong).stderr.strip())
     for _ in range(2 if way == 'twice' else 1):
         result = machine.execute(*command)
-        world.say(result.stdout.strip())
+        world.say(result.stdout.strip().replace('\n', '\n      '))
         if result.returncode != 0:
             raise Violation('recover failed', result.stdout + result.stderr)
     if machine.is_cluster:
