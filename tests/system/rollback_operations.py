@@ -254,7 +254,7 @@ def drill(world, dice):
             raise Violation('salvage reported a loss', loss)
         machine.start_salvaged()
         seen = world.despite_timeouts(lambda: world.scan(TOPS))
-        time.sleep(dice.choice((0, 0, 3)))  # for the background jobs of the mount
+        time.sleep(dice.choice((0, 0, 8)))  # for the background jobs of the mount
         machine.stop()
     for path, data in expected.items():
         if (found := seen.get(path, (0, None))[1]) != data:
