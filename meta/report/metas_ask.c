@@ -44,9 +44,10 @@ void metas_ask_read(struct meta_replica_status *m, const struct vs_id *cluster,
         m->leads = has_majority && strcmp(m->role, "follower") != 0;
         m->disk_error = disk == NULL ? 0 : strcmp(disk, "hung") == 0 ? -ETIMEDOUT : -EIO;
         m->is_emptied = vs_json_get(j, "emptied") != NULL;
+        m->has_other_history = vs_json_get(j, "other_history") != NULL;
         m->repair = repair_report_read(vs_json_get(j, "repair"));
         ending_from_json(j, &m->ending);
-        if (member_set_from_json(j, &m->members) < 0)
+        if (m->has_other_history || member_set_from_json(j, &m->members) < 0)
             m->members = (struct member_set){ .count = 0 };
         (void)vs_json_get_u64(j, "address_changes", &moves);
         m->members.epoch += moves;
@@ -196,6 +197,8 @@ void metas_ask_to_json(const struct meta_replica_status *metas, unsigned count,
             vs_json_set_text(j, "why", metas[i].why);
         if (metas[i].is_emptied)
             vs_json_set_bool(j, "emptied", true);
+        if (metas[i].has_other_history)
+            vs_json_set_bool(j, "other_history", true);
         if (metas[i].reachable)
             vs_json_set_bool(j, "in_step", metas[i].is_in_step);
         vs_json_add(arr, j);

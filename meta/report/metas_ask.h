@@ -35,10 +35,11 @@ struct meta_replica_status {
     bool is_full;   /* whether the disk of its metadata is full */
     /* negative: the write check of that disk has failed; -ETIMEDOUT: it has not returned */
     int disk_error;
-    bool is_emptied; /* it has lost its state, and was started with --new */
-    bool leads;      /* it is the leader of a majority, or the only replica */
-    bool has_leader; /* it votes, and hears from a leader */
-    bool is_in_step; /* it also has applied what the leader had when the inquiry began */
+    bool is_emptied;        /* it has lost its state, and was started with --new */
+    bool has_other_history; /* it is refused, because the others have another history */
+    bool leads;             /* it is the leader of a majority, or the only replica */
+    bool has_leader;        /* it votes, and hears from a leader */
+    bool is_in_step;        /* it also has applied what the leader had when the inquiry began */
     char version[VS_VERSION_BYTES]; /* of its program; "" if it reports none */
     uint64_t machine;               /* its device_machine(); 0 if it reports none */
     bool has_applied;

@@ -33,6 +33,11 @@ static bool is_emptied(const struct meta_replica_status *m)
     return (m->reachable && m->is_emptied) || (is_apart(m) && m->has_applied && m->applied == 0);
 }
 
+static bool has_other_history(const struct meta_replica_status *m)
+{
+    return m->reachable && m->has_other_history;
+}
+
 static bool is_leader(const struct meta_replica_status *m)
 {
     return m->reachable && m->leads;
@@ -90,6 +95,14 @@ static void add_replica_replace(struct verdict *v, const struct verdict_facts *f
            highest + 1, id);
 }
 
+static void add_other_history(struct verdict *v, const struct verdict_group *g)
+{
+    advise(v,
+           "metadata replica%s %s %s refused: the replicas were not restored or salvaged together, "
+           "so their histories differ; ",
+           plural(g->count), g->names, is_are(g->count));
+}
+
 static const char *disk_error_text(int error)
 {
     return error == -ETIMEDOUT ? "does not respond" : "does not accept writes";
@@ -121,12 +134,23 @@ void verdict_rule_metadata_down(const struct verdict_facts *f, struct verdict *v
     const struct verdict_group down = replicas_that(f, is_down), apart = replicas_that(f, is_apart);
     const struct verdict_group bad = replicas_that(f, has_bad_disk),
                                full = replicas_that(f, is_full);
+    const struct verdict_group refused = replicas_that(f, has_other_history);
     const unsigned up = f->replica_count - down.count;
     const bool has_leader = replicas_that(f, is_leader).count > 0;
 
     if (f->mountpoint != NULL ? f->metadata_answers
                               : has_leader && is_majority(f, up - apart.count))
         return;
+    if (refused.count > 0 && !is_majority(f, up - refused.count)) {
+        verdict_decide(v, VERDICT_DOWN, "replica_history");
+        add_other_history(v, &refused);
+        if (down.count > 0) {
+            add_replica_start(v, f, &down);
+            advise(v, ", or ");
+        }
+        advise(v, "run `vstackfs recover`");
+        return;
+    }
     if (down.count > 0 && !is_majority(f, up)) {
         verdict_decide(v, VERDICT_DOWN, "no_majority");
         advise(
@@ -225,11 +249,20 @@ void verdict_rule_replica_apart(const struct verdict_facts *f, struct verdict *v
 {
     const struct verdict_group apart = replicas_that(f, is_apart);
     const struct verdict_group emptied = replicas_that(f, is_emptied);
+    const struct verdict_group refused = replicas_that(f, has_other_history);
     const struct verdict_group leader = replicas_that(f, is_leader);
 
     if (f->replica_count > 0 && leader.count == 0) {
         verdict_decide(v, VERDICT_DEGRADED, "no_leader");
         advise(v, "no metadata replica reports that it leads; check again in a few seconds");
+    } else if (refused.count > 0) {
+        verdict_decide(v, VERDICT_DEGRADED, "replica_history");
+        add_other_history(v, &refused);
+        advise(v,
+               "if files are missing, run `vstackfs recover`; otherwise stop replica %s and "
+               "replace it: ",
+               refused.first);
+        add_replica_replace(v, f, refused.first);
     } else if (emptied.count > 0) {
         verdict_decide(v, VERDICT_DEGRADED, "replica_empty");
         advise(
