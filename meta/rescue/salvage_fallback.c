@@ -148,6 +148,7 @@ int salvage_fallback_choose(struct salvage *s)
 
 int salvage_fallback_load(struct salvage *s)
 {
+    const struct ns_key fence = fence_state_key();
     struct fallback_reading f = { .s = s };
     int r = salvage_fallback_choose(s);
 
@@ -159,6 +160,8 @@ int salvage_fallback_load(struct salvage *s)
     if (r == 0)
         r = dump_kv_in_end(&f.out);
     dump_kv_in_close(&f.out);
+    if (r == 0) /* Metadata that was rejected would refuse the newer files. */
+        r = meta_rebuild_drop(s->rebuild.ns, &fence);
     if (r < 0)
         return r;
     s->result->base = s->fallback.source;

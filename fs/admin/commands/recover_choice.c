@@ -86,6 +86,24 @@ int recover_choose_copies(struct recover_candidate nodes[], size_t count,
     return used;
 }
 
+unsigned recover_choose_history(const struct history_id histories[], unsigned count)
+{
+    unsigned chosen = 0, most = 0;
+
+    VS_ASSERT(count > 0);
+    for (unsigned i = 0; i < count; i++) {
+        unsigned matches = 0;
+
+        for (unsigned k = 0; k < count; k++)
+            matches += history_id_matches(&histories[i], &histories[k]);
+        if (matches > most) {
+            most = matches;
+            chosen = i;
+        }
+    }
+    return chosen;
+}
+
 enum recover_state recover_combine_states(const enum recover_state states[], unsigned count)
 {
     unsigned in_state[RECOVER_CURRENT + 1] = { 0 };
@@ -99,6 +117,8 @@ enum recover_state recover_combine_states(const enum recover_state states[], uns
     }
     if (in_state[RECOVER_EMPTY] > 0)
         return RECOVER_EMPTY;
+    if (in_state[RECOVER_FOREIGN] > 0)
+        return RECOVER_FOREIGN;
     return in_state[RECOVER_DAMAGED] > 0 ? RECOVER_DAMAGED : RECOVER_MISSING;
 }
 

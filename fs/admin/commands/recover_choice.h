@@ -8,6 +8,7 @@
 #define VS_FS_ADMIN_COMMANDS_RECOVER_CHOICE_H
 
 #include "common/base/id.h"
+#include "meta/replica/history_id.h"
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -46,17 +47,21 @@ int recover_choose_copies(struct recover_candidate nodes[], size_t count,
 enum recover_state {
     RECOVER_MISSING,
     RECOVER_DAMAGED,
-    RECOVER_EMPTY, /* of an empty library that gives way */
+    RECOVER_FOREIGN, /* a replica with another history than most */
+    RECOVER_EMPTY,   /* of an empty library that gives way */
     RECOVER_OLD,
     RECOVER_CURRENT,
 };
 
 enum recover_action {
     RECOVER_NOTHING,
-    RECOVER_REPLACE, /* the replicas that are missing or damaged */
+    RECOVER_REPLACE, /* the replicas that are missing, damaged or foreign */
     RECOVER_SALVAGE,
     RECOVER_KEEP,
 };
+
+/* Return the index of a history that matches most of these `count`, which is at least 1. */
+unsigned recover_choose_history(const struct history_id histories[], unsigned count);
 
 /* The state of a library whose `count` replicas have these states. A minority proves nothing. */
 enum recover_state recover_combine_states(const enum recover_state states[], unsigned count);

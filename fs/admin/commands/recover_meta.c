@@ -12,6 +12,7 @@
 #include "meta/names/apply.h"
 #include "meta/names/read.h"
 #include "meta/names/store.h"
+#include "meta/replica/history_gate.h"
 #include "meta/replica/replica.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
@@ -249,11 +250,34 @@ static int is_metadata_old(struct recover *rec)
     return rec->ahead != NULL || (rec->is_unconfirmed && rec->cli->keep_metadata);
 }
 
+/* A replica that was restored or salvaged by itself says nothing about the others. */
+static void mark_foreign_replicas(struct recover *rec)
+{
+    struct history_id histories[CLUSTER_METAS_MAX];
+    struct recover_meta *readable[CLUSTER_METAS_MAX];
+    unsigned count = 0, chosen;
+
+    for (struct recover_meta *m = rec->metas; m < rec->metas + rec->meta_count; m++) {
+        if (m->state != RECOVER_CURRENT || m->id == 0)
+            continue;
+        if (history_file_load(m->dir, &histories[count]) == 0)
+            readable[count++] = m;
+    }
+    if (count == 0)
+        return;
+    chosen = recover_choose_history(histories, count);
+    for (unsigned i = 0; i < count; i++)
+        if (!history_id_matches(&histories[chosen], &histories[i]))
+            readable[i]->state = RECOVER_FOREIGN;
+}
+
 int recover_compare(struct recover *rec)
 {
     enum recover_state states[CLUSTER_METAS_MAX];
-    const int is_old = is_metadata_old(rec);
+    int is_old;
 
+    mark_foreign_replicas(rec);
+    is_old = is_metadata_old(rec);
     if (is_old < 0)
         return is_old;
     for (unsigned i = 0; i < rec->meta_count; i++) {

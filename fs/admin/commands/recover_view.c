@@ -8,7 +8,7 @@
 
 static const char *const state_names[] = {
     [RECOVER_MISSING] = "missing", [RECOVER_DAMAGED] = "damaged", [RECOVER_EMPTY] = "empty",
-    [RECOVER_OLD] = "old",         [RECOVER_CURRENT] = "current",
+    [RECOVER_OLD] = "old",         [RECOVER_CURRENT] = "current", [RECOVER_FOREIGN] = "foreign",
 };
 
 /* Print a line, unless --json was given. Paths come from disks, so they are escaped. */
@@ -201,7 +201,7 @@ void recover_show_plan(struct recover *rec)
         show_rebuild(rec);
     if (rec->action == RECOVER_REPLACE)
         show(rec,
-             "  Replace each missing or damaged replica by a new one, which copies the others.");
+             "  Replace each replica that is not current by a new one, which copies the others.");
 }
 
 /* ---- the next command ---- */
