@@ -107,7 +107,7 @@ static const struct format_row {
     [5] = { "0.1.0+db4ca62", needs_format_5, NULL },
     [6] = { "0.1.0+7fc41c7d", needs_format_6, NULL },
     [7] = { "0.1.0+ac1e02ae", never_needed, NULL },
-    [8] = { "1.1.0", needs_format_8, NULL },
+    [8] = { "1.0.0+6ae138e3", needs_format_8, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

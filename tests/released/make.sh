@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -15,7 +15,8 @@
 # reclaimed registers between its files. retries.tar.xz is a small cluster with retry records.
 # holds.tar.xz is a data directory with a policy and held files; its manifest is the tree before.
 # acls.tar.xz is a data directory with ACLs; its manifest is the output of getfacl.
-# crc64.tar.xz is a data directory whose fragments have CRC-64 digests. Run it as root.
+# crc64.tar.xz is a data directory whose fragments have CRC-64 digests. fence.tar.xz is a data directory whose metadata was
+# salvaged and raised; beside it are older metadata in the modes armed, rejected and salvaged, and a removed node. Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
@@ -85,7 +86,7 @@ pack() { # NAME
     exec 5>&- 6>&- 7>&- 8>&-
     wait
     rm -f "$WORK/to_inbox" "$WORK/to_tree"
-    force_umount "$MNT"
+    ! is_mounted || force_umount "$MNT"
     rm -rf "$DATA/nodes/n4"
     tar -C "$CASE_DIR" --sort=name --sparse -cf - "$1" | xz -9 >"$OUT/$1.tar.xz"
 }
@@ -147,7 +148,7 @@ make_bucket() {
     describe bucket
     vs_kill9
     s3_kill
-    force_umount "$MNT"
+    ! is_mounted || force_umount "$MNT"
     tar -C "$CASE_DIR" --sort=name --sparse -cf - bucket s3 | xz -9 >"$OUT/bucket.tar.xz"
 }
 
@@ -207,6 +208,31 @@ make_crc64() {
     pack crc64
 }
 
+make_fence() {
+    vs_mount
+    mkdir "$DATA/nodes/n6"
+    vs node add "$DATA/nodes/n6" --mount "$MNT"
+    vs node drain n6 --wait --mount "$MNT"
+    vs node remove n6 --mount "$MNT"
+    lines 1 4000 >"$MNT/long.ts"
+    vs_umount
+    cp -a "$DATA/meta" "$DATA/meta.armed"
+    vs salvage --from "$DATA" --into "$DATA/meta.salvaged"
+    mv "$DATA/meta" "$DATA/meta.rejected"
+    cp -a "$DATA/meta.salvaged" "$DATA/meta"
+    vs_mount
+    lines 2 4000 >"$MNT/later.ts"
+    describe fence
+    vs_umount
+    mv "$DATA/meta" "$DATA/meta.current"
+    mv "$DATA/meta.rejected" "$DATA/meta"
+    vs_refused 'older than node' --data "$DATA" "$MNT"
+    mv "$DATA/meta" "$DATA/meta.rejected"
+    mv "$DATA/meta.current" "$DATA/meta"
+    rm -f "$DATA"/meta.*/reserve.*
+    pack fence
+}
+
 has_ranges() {
     "$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq -e '.acceptor | .d >= 2 and .q == null'
 }
@@ -237,7 +263,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

@@ -181,6 +181,23 @@ for released in "$ROOT"/tests/released/*/crc64.tar.xz; do
     rm -rf "$DATA"
 done
 
+# Raised metadata mounts and takes changes, and the metadata that it has replaced is refused.
+for released in "$ROOT"/tests/released/*/fence.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/fence
+    vs_mount
+    tree | diff "${released%.tar.xz}.manifest" -
+    mkdir "$MNT/new"
+    vs_umount
+    for mode in armed rejected salvaged; do
+        rm -r "$DATA/meta"
+        mv "$DATA/meta.$mode" "$DATA/meta"
+        vs_refused 'older than node' --data "$DATA" "$MNT"
+    done
+    rm -rf "$DATA"
+done
+
 # ACLs are kept, and inherited.
 for released in "$ROOT"/tests/released/*/acls.tar.xz; do
     echo "== $released"

@@ -93,3 +93,14 @@ cl_kill9_metas 2
 cp "$WORK/video" "$MNT/newest.ts"
 same "$WORK/video" "$MNT/newer.ts"
 cl_down
+
+echo "recover replaces a replica that was restored by itself"
+cl_up
+await "$PATIENCE_S" is_logged
+cl_down
+vs restore "$WORK/backup" --into "$DATA/metas/2" --id 2 --set-aside >"$WORK/said"
+equal "what recover does" "$(vs recover --dir "$DATA" --disk "$DATA" --yes --json | jq -r .action)" replace
+cl_up
+all_take_part
+same "$WORK/video" "$MNT/newest.ts"
+cl_down
