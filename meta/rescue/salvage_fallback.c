@@ -146,9 +146,21 @@ int salvage_fallback_choose(struct salvage *s)
     return r < 0 ? r : source_consider(s, SALVAGE_BASE_META);
 }
 
+/* Metadata that the fence has rejected would refuse the newer files. */
+static int rejection_clear(struct salvage *s)
+{
+    const struct ns_key key = fence_state_key();
+    struct fence_state fence;
+    const int r = ns_read_fence_record(s->rebuild.ns, &fence);
+
+    if (r < 0 || fence.mode != FENCE_REJECTED)
+        return r;
+    s->fallback.was_rejected = true;
+    return meta_rebuild_drop(s->rebuild.ns, &key);
+}
+
 int salvage_fallback_load(struct salvage *s)
 {
-    const struct ns_key fence = fence_state_key();
     struct fallback_reading f = { .s = s };
     int r = salvage_fallback_choose(s);
 
@@ -160,8 +172,8 @@ int salvage_fallback_load(struct salvage *s)
     if (r == 0)
         r = dump_kv_in_end(&f.out);
     dump_kv_in_close(&f.out);
-    if (r == 0) /* Metadata that was rejected would refuse the newer files. */
-        r = meta_rebuild_drop(s->rebuild.ns, &fence);
+    if (r == 0)
+        r = rejection_clear(s);
     if (r < 0)
         return r;
     s->result->base = s->fallback.source;
@@ -191,7 +203,10 @@ void salvage_fallback_report(struct salvage *s)
 {
     const enum salvage_base base = s->result->base;
 
-    if ((base == SALVAGE_BASE_BACKUP || base == SALVAGE_BASE_META) && has_later_writes(s, &s->base))
+    if (base != SALVAGE_BASE_BACKUP && base != SALVAGE_BASE_META)
+        return;
+    /* The rejection has used slots of the journal, so the log's entries in those were skipped. */
+    if (s->fallback.was_rejected || has_later_writes(s, &s->base))
         salvage_say(s, SALVAGE_LOST,
                     "%s is older than these nodes: small files, folders, renames and removals "
                     "since then may be missing; give all available nodes",

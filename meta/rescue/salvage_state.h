@@ -68,6 +68,7 @@ struct salvage_fallback {
     struct ns_state state;
     int64_t made_ns;    /* time of the backup, or of the directory's latest change */
     struct vs_buf keys; /* text of its key slots */
+    bool was_rejected;  /* by the fence; known once it is loaded */
 };
 
 struct salvage {

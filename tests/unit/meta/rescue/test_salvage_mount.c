@@ -289,6 +289,33 @@ static void the_newer_fallback_that_can_be_read_is_used(void **state)
     assert_true(x->result.lost > 0);
 }
 
+static void rejected_metadata_is_a_fallback_that_gets_the_newer_files(void **state)
+{
+    struct fixture *x = *state;
+    char meta[sizeof(x->old_meta)], current[sizeof(x->old_meta)], copy[3 * sizeof(x->old_meta)];
+
+    snprintf(meta, sizeof(meta), "%s/meta", x->data_dir);
+    snprintf(current, sizeof(current), "%s/current", x->dir);
+    snprintf(x->old_meta, sizeof(x->old_meta), "%s/old", x->dir);
+    snprintf(copy, sizeof(copy), "cp -a %s %s", meta, x->old_meta);
+    assert_int_equal(system(copy), 0); /* NOLINT(cert-env33-c): the paths are the test's own */
+    start(x);
+    rig_store(&x->rig, NS_INO_ROOT, "newer", x->rig.bytes + 4, LARGE);
+    stop_without_snapshot(x);
+    assert_int_equal(rename(meta, current), 0);
+    assert_int_equal(rename(x->old_meta, meta), 0);
+    assert_int_equal(vsfs_start(&x->rig.fs, &x->data, x->why), -VS_EFORGOT);
+    memcpy(x->old_meta, meta, sizeof(meta));
+
+    assert_int_equal(salvage(x, x->data_dir, false), 0);
+    assert_int_equal(x->result.base, SALVAGE_BASE_META);
+    assert_non_null(strstr(x->told, "is older than these nodes"));
+    move_in(x);
+    start(x);
+    rig_check_stored(&x->rig, "first", x->rig.bytes, SMALL);
+    rig_check_stored(&x->rig, "newer", x->rig.bytes + 4, LARGE);
+}
+
 /* A salvage begins a history whose log does not continue that of the backup. */
 static void a_fallback_that_the_log_does_not_continue_is_reported(void **state)
 {
@@ -382,6 +409,8 @@ int main(int argc, char **argv)
                                         setup, teardown),
         cmocka_unit_test_setup_teardown(the_newer_fallback_that_can_be_read_is_used, setup,
                                         teardown),
+        cmocka_unit_test_setup_teardown(rejected_metadata_is_a_fallback_that_gets_the_newer_files,
+                                        setup, teardown),
         cmocka_unit_test_setup_teardown(a_fallback_that_the_log_does_not_continue_is_reported,
                                         setup, teardown),
         cmocka_unit_test_setup_teardown(damaged_stores_lose_what_is_told_and_nothing_else, setup,

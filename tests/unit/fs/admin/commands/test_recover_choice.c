@@ -87,9 +87,21 @@ static void current_metadata_is_never_rebuilt(void **state)
     assert_int_equal(recover_choose_action(RECOVER_EMPTY, true, true), -ENODATA);
 }
 
+static void the_history_of_most_replicas_is_chosen(void **state)
+{
+    const struct history_id restored = { .origin = 7, .count = 1, .directories = { { 1, 11 } } };
+    const struct history_id histories[] = { restored, { .origin = 0 }, { .origin = 0 } };
+    const enum recover_state apart[] = { RECOVER_CURRENT, RECOVER_FOREIGN, RECOVER_FOREIGN };
+
+    (void)state;
+    assert_int_equal(recover_choose_history(histories, 3), 1);
+    assert_int_equal(recover_combine_states(apart, 3), RECOVER_FOREIGN);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_history_of_most_replicas_is_chosen),
         cmocka_unit_test(two_libraries_need_a_choice),
         cmocka_unit_test(only_an_empty_library_gives_way),
         cmocka_unit_test(a_clone_is_ignored_only_beside_a_named_copy),
