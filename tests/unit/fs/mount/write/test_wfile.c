@@ -396,7 +396,7 @@ static void late_read_begin(struct rig *r, struct shared *s, pthread_t *reader)
     *s = (struct shared){ .rig = r, .i = rig_open_file(r, NS_INO_ROOT, NAME, false) };
     assert_int_equal(wfile_truncate(&r->fs, s->i, 6 * MIB), 0);
     for (unsigned n = 0; n < RIG_STORES; n++) {
-        stores[n] = (struct late_store){ { &late_ops }, r->mem[n] };
+        stores[n] = (struct late_store){ { .ops = &late_ops }, r->mem[n] };
         atomic_store(&r->fs.stores.entries[n].store, &stores[n].store);
     }
     late.count = late.answered = 0;
