@@ -290,6 +290,49 @@ part_cluster() {
     arrange_late_boot
 }
 
+# recover_as_advised: the command of the manual, and then the one that it prints.
+recover_as_advised() {
+    vstackfs recover --yes | tee /run/said
+    grep -x '  systemctl enable --now vstackfs' /run/said | sh -ex
+    cmp "$film" /mnt/videos/old.mkv
+    cmp "$film" /mnt/videos/new.mkv
+    vstackfs status
+}
+check_recovery() {
+    local n options=''
+    say "metadata that was rolled back is refused once, and recover brings the newer video back"
+    systemctl stop vstackfs
+    rm -r /etc/systemd/system/vstackfs.service.d
+    umount "${unit_disks[@]}" "${script_disks[@]}" # They hold other libraries, between which recover would not choose.
+    rm -r /var/lib/secret /srv/vstack /shelf
+    for n in 1 2 3 4 5; do
+        mkdir "/mnt/disk$n"
+        mount -t tmpfs "disk$n" "/mnt/disk$n"
+        options+=" --disk /mnt/disk$n"
+    done
+    sed -i "s|^OPTIONS=.*|OPTIONS=$options|; s|^DATA=.*|DATA=/var/lib/family|" /etc/vstack/mount.conf
+    systemctl daemon-reload
+    systemctl start vstackfs
+    cp "$film" /mnt/videos/old.mkv
+    systemctl stop vstackfs
+    cp -a /var/lib/family /run/copy
+    systemctl start vstackfs
+    cp "$film" /mnt/videos/new.mkv
+    systemctl stop vstackfs
+    rm -r /var/lib/family
+    mv /run/copy /var/lib/family
+    refute systemctl start vstackfs
+    [ "$(shows ExecMainStatus vstackfs) $(shows SubState vstackfs)" = '78 failed' ] # not auto-restart
+    has_logged 'older than node.*vstackfs recover'
+    recover_as_advised
+
+    say "on a new system disk, recover finds the disks without any settings"
+    systemctl stop vstackfs
+    rm -r /var/lib/family /var/lib/vstack-units
+    sed -i "s|^OPTIONS=.*|OPTIONS=|; s|^DATA=.*|DATA=/var/lib/new|" /etc/vstack/mount.conf
+    recover_as_advised
+}
+
 part_end() {
     say "everything is back after a boot in which the address and the disks arrive 30 s late"
     check_late_boot
@@ -313,6 +356,8 @@ part_end() {
     systemctl restart vstackfs
     cmp "$film" /mnt/videos/film.mkv
     ls /var/lib/secret/encrypted
+
+    check_recovery
 }
 
 part=$(cat "$WORK/part")

@@ -34,7 +34,7 @@ is_refused() {
     done
     equal "/meta of replica $1" "$(curl -s -d x "$(url_of "$1")/meta" | jq -r .code)" other-history
     await "$PATIENCE_S" status_is .cause replica_history
-    vs_status .advice | grep -q "replica $1 is refused.*vstackfs recover.*--replace-meta $1" || fail "advice: $(vs_status .advice)"
+    vs_status .advice | finds "replica $1 is refused.*vstackfs recover.*--replace-meta $1" || fail "advice: $(vs_status .advice)"
     grep -q 'another history.*replace it.*vstackfs recover' "$DATA/log/meta-$1.log" || fail "replica $1 has logged no cause"
 }
 
