@@ -29,7 +29,7 @@ void heal_batch_one(const struct heal_env *env, const struct heal_due *due, bool
     /* An audit that removes leftovers of a crash raises the generation of the register, so that
      * nothing names them: then the chunk is looked at again. */
     for (unsigned tries = 0; ret->status == -ESTALE && tries < TRIES_MAX; tries++)
-        ret->status = heal_chunk(env, &due->id, is_suspect, want, set, &ret->result);
+        ret->status = heal_chunk(env, &due->id, due->ino, is_suspect, want, set, &ret->result);
 }
 
 static void run_work(struct heal_batch *b, unsigned r)

@@ -465,7 +465,7 @@ static const struct vs_form *want_limit(const struct healing *h, const struct vs
     return is_log_record(h) ? usual : want;
 }
 
-int heal_chunk(const struct heal_env *env, const struct vs_id *id, bool is_suspect,
+int heal_chunk(const struct heal_env *env, const struct vs_id *id, uint64_t ino, bool is_suspect,
                const struct vs_form *want, const struct file_set *set, struct heal_result *ret)
 {
     VS_AUTO_FREE struct healing *h = calloc(1, sizeof(*h));
@@ -484,7 +484,9 @@ int heal_chunk(const struct heal_env *env, const struct vs_id *id, bool is_suspe
     if (r == 0) {
         struct vs_form usual;
 
-        plan_make(env->now, id, &h->old, h->state, want_limit(h, want, &usual), set, &h->plan);
+        if (ino == 0)
+            want = want_limit(h, want, &usual);
+        plan_make(env->now, id, &h->old, h->state, want, set, &h->plan);
         ret->verdict = h->plan.verdict;
         ret->no_place = h->plan.no_place;
         ret->is_elsewhere = h->plan.is_elsewhere;

@@ -40,13 +40,14 @@ struct heal_result {
 
 /* Repair a chunk. `is_suspect` says that a reader got wrong bytes, so every fragment is read and
  * verified first. `want` is the form that the chunk is to have, or NULL for the one it has.
+ * `ino` is its file, or 0 if it was found by its register and may be a record of the metadata log.
  * `set` is where new fragments should go, or NULL. Without `want`, a whole chunk moves there.
  * Returns  0, and what was found and done in *ret
  * Errors   -ESTALE       the chunk was deleted or changed meanwhile: check it again
  *          -VS_EDOWN     the metadata or a store cannot be reached
  *          -VS_ECORRUPT  the bytes differ from those that were stored: nothing was written
  *          -ENOSPC, -ENOMEM */
-int heal_chunk(const struct heal_env *env, const struct vs_id *id, bool is_suspect,
+int heal_chunk(const struct heal_env *env, const struct vs_id *id, uint64_t ino, bool is_suspect,
                const struct vs_form *want, const struct file_set *set, struct heal_result *ret);
 
 /* Make the plan that heal_chunk() would make for due->id, due->want and due->set, without asking a

@@ -71,7 +71,7 @@ static int teardown(void **state)
 static int heal(struct heal_rig *r, const struct vs_id *id, bool is_suspect)
 {
     heal_stores_look(&r->now, &r->f->set, AFTER_NS, r->time_ns);
-    return heal_chunk(&r->env, id, is_suspect, NULL, NULL, &r->result);
+    return heal_chunk(&r->env, id, 0, is_suspect, NULL, NULL, &r->result);
 }
 
 static void lose(struct heal_rig *r, const struct vs_id *id, unsigned i)
@@ -205,12 +205,12 @@ static void a_chunk_changes_its_form_and_back(void **state)
     struct vs_id id = crig_write_chunk(r->f, rs32, 1, CHUNK_BYTES, 1);
 
     heal_stores_look(&r->now, &r->f->set, AFTER_NS, r->time_ns);
-    assert_int_equal(heal_chunk(&r->env, &id, false, &copies, NULL, &r->result), 0);
+    assert_int_equal(heal_chunk(&r->env, &id, 0, false, &copies, NULL, &r->result), 0);
     assert_int_equal(crig_place(r->f, &id).red.kind, VS_RED_REPLICATE);
     assert_true(crig_is_whole(r->f, &id));
     for (unsigned i = 0; i < 5; i++)
         assert_false(crig_has_frag(r->f, i + 1, &id, (uint8_t)i, 1));
-    assert_int_equal(heal_chunk(&r->env, &id, false, &coded, NULL, &r->result), 0);
+    assert_int_equal(heal_chunk(&r->env, &id, 0, false, &coded, NULL, &r->result), 0);
     assert_int_equal(crig_place(r->f, &id).generation, 3);
     assert_int_equal(crig_place(r->f, &id).red.k, 3);
     assert_true(crig_is_whole(r->f, &id));
@@ -224,14 +224,14 @@ static void a_fragment_moves_to_an_emptier_store(void **state)
 
     heal_stores_look(&r->now, &r->f->set, AFTER_NS, r->time_ns);
     assert_int_equal(
-        heal_chunk(&r->env, &id, false, &(struct vs_form){ .red = rs32 }, &move, &r->result), 0);
+        heal_chunk(&r->env, &id, 0, false, &(struct vs_form){ .red = rs32 }, &move, &r->result), 0);
     assert_int_equal(r->result.verdict, HEAL_WHOLE); /* The set was for a scheme that it has. */
-    assert_int_equal(heal_chunk(&r->env, &id, false, NULL, &move, &r->result), 0);
+    assert_int_equal(heal_chunk(&r->env, &id, 0, false, NULL, &move, &r->result), 0);
     assert_int_equal(r->result.made, 1);
     assert_int_equal(crig_place(r->f, &id).frag[1].node, 6);
     assert_true(crig_is_whole(r->f, &id));
     assert_false(crig_has_frag(r->f, 2, &id, 1, 1));
-    assert_int_equal(heal_chunk(&r->env, &id, false, NULL, &move, &r->result), 0);
+    assert_int_equal(heal_chunk(&r->env, &id, 0, false, NULL, &move, &r->result), 0);
     assert_int_equal(r->result.verdict, HEAL_WHOLE); /* done already */
 }
 
@@ -244,7 +244,7 @@ static void a_damaged_fragment_is_made_anew_when_it_moves(void **state)
 
     flip(r, &id, 1);
     heal_stores_look(&r->now, &r->f->set, AFTER_NS, r->time_ns);
-    assert_int_equal(heal_chunk(&r->env, &id, false, NULL, &move, &r->result), 0);
+    assert_int_equal(heal_chunk(&r->env, &id, 0, false, NULL, &move, &r->result), 0);
     assert_int_equal(crig_place(r->f, &id).frag[1].node, 6);
     assert_true(crig_is_whole(r->f, &id));
 }
@@ -261,7 +261,7 @@ static void whole_copies_go_to_the_nodes_that_serve_reads_best(void **state)
     for (unsigned c = 0; c < 60; c++) {
         struct vs_id id = crig_write_chunk(r->f, rs32, c, 1000, 1);
 
-        assert_int_equal(heal_chunk(&r->env, &id, false, &copies, NULL, &r->result), 0);
+        assert_int_equal(heal_chunk(&r->env, &id, 0, false, &copies, NULL, &r->result), 0);
         for (unsigned i = 0; i < 3; i++)
             held[crig_place(r->f, &id).frag[i].node - 1]++;
     }
