@@ -301,7 +301,7 @@ recover_as_advised() {
 check_recovery() {
     local n options=''
     say "metadata that was rolled back is refused once, and recover brings the newer video back"
-    systemctl stop vstackfs
+    systemctl stop vstackfs 'vstack-*' # The new installation has started the cluster again.
     rm -r /etc/systemd/system/vstackfs.service.d
     umount "${unit_disks[@]}" "${script_disks[@]}" # They hold other libraries, between which recover would not choose.
     rm -r /var/lib/secret /srv/vstack /shelf
