@@ -202,6 +202,11 @@ enum work_state work_step(struct work *w, const struct vs_json *status, uint64_t
         SET_TEXT(w->detail, "complete");
         return WORK_COMPLETE;
     }
+    if (w->kind != WORK_SCRUB && r.fence == REPAIR_FENCE_BEHIND && r.has_deletion_hold) {
+        w->is_held = true;
+        SET_TEXT(w->obstacle, "the nodes have changes that the metadata lacks, so the deletion "
+                              "hold stops all repair");
+    }
     if (w->is_held && is_settled(&r, elapsed_ms))
         return WORK_BLOCKED;
     if (w->kind != WORK_SCRUB && !r.is_known)

@@ -84,6 +84,18 @@ static void the_daily_limit_blocks_a_conversion(void **state)
     assert_non_null(strstr(w.obstacle, "day_bytes"));
 }
 
+static void metadata_that_is_behind_ends_the_wait_and_names_the_hold(void **state)
+{
+    const char *const repair = FRESH ",'chunks_due':3,'deletion_hold':true,'fence':'behind'";
+    struct work w = { .kind = WORK_DRAIN, .node = "n1" };
+
+    (void)state;
+    assert_int_equal(step(&w, 0, repair, DRAIN), WORK_RUNNING);
+    assert_int_equal(step(&w, WORK_OBSTACLE_S, repair, DRAIN), WORK_BLOCKED);
+    assert_true(w.is_held);
+    assert_non_null(strstr(w.obstacle, "deletion hold"));
+}
+
 static void a_scrub_is_complete_only_after_a_new_pass(void **state)
 {
     struct vs_json *before = status_of(FRESH, UP ",'verified_s':7");
@@ -120,6 +132,7 @@ int main(void)
         cmocka_unit_test(a_lasting_obstacle_or_a_stall_ends_the_wait),
         cmocka_unit_test(an_idle_repair_proves_nothing_until_it_has_seen_the_change),
         cmocka_unit_test(the_daily_limit_blocks_a_conversion),
+        cmocka_unit_test(metadata_that_is_behind_ends_the_wait_and_names_the_hold),
         cmocka_unit_test(a_scrub_is_complete_only_after_a_new_pass),
         cmocka_unit_test(status_shows_the_bar_and_the_time_left),
     };
