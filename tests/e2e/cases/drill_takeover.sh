@@ -24,13 +24,13 @@ mount_salvaged() {
 }
 
 # The backup has work for the background: a replaced file, and a file in the inbox.
-video=$(make_video mkv small)
+film=$(make_video mkv small)
 vs_mount "${DISKS[@]}"
-cp "$video" "$MNT/video.mkv"
-cp "$video" "$MNT/replaced.mkv"
+cp "$film" "$MNT/video.mkv"
+cp "$film" "$MNT/replaced.mkv"
 echo other >"$MNT/replaced.mkv"
 exec 3>"$MNT/inbox/waiting.mkv"
-cat "$video" >&3
+cat "$film" >&3
 sync "$MNT/inbox/waiting.mkv"
 vs backup "$WORK/backup" --mount "$MNT"
 exec 3>&-
@@ -41,10 +41,10 @@ echo "== drills"
 node_data "$WORK"/disk? >"$WORK/before"
 for drill in mount_restored mount_salvaged; do
     $drill "drill by $drill"
-    same "$video" "$MNT/video.mkv"
+    same "$film" "$MNT/video.mkv"
     vs fsck --verify --mount "$MNT" >"$WORK/said"
     await_snapshot_time
-    [ $drill = mount_salvaged ] || same "$video" "$MNT/inbox/waiting.mkv"
+    [ $drill = mount_salvaged ] || same "$film" "$MNT/inbox/waiting.mkv"
     equal "state" "$(vs_status .state)" ok
     vs_umount
     node_data "$WORK"/disk? | diff "$WORK/before" -
@@ -62,7 +62,7 @@ for name in first second; do
     mount_restored $name
     echo $name >"$MNT/$name"
     stat -c %i "$MNT/$name" >>"$WORK/inodes"
-    await "$PATIENCE_S" cmp -s "$video" "$MNT/waiting.mkv"
+    await "$PATIENCE_S" cmp -s "$film" "$MNT/waiting.mkv"
     stop_logged
     for earlier in "${previous[@]}"; do vs_refused 'vstackfs recover' --data "$earlier" "$MNT"; done
     previous=("$DATA")

@@ -33,6 +33,7 @@ for shape in embedded cluster; do
     stop
     swap_back "$METADATA"
 
+    # shellcheck disable=SC2034  # for lib.sh
     VSTACKFS=$NEW/vstackfs
     start
     await "$PATIENCE_S" status_is '.brake | test("drill")' true
