@@ -43,6 +43,7 @@ for shape in embedded cluster; do
     start
     has_no_hold
     equal "the files" "$(cat "$MNT/notes" "$MNT/more")" $'notes\nmore'
+    mkdir "$MNT/folder" # A cluster may have made the first change before it switched to format 8.
     stop
 
     swap_in "$WORK/$shape.before" "$METADATA"
