@@ -9,6 +9,7 @@
 #include "fs/mount/read/content.h"
 #include "fs/mount/write/partial.h"
 #include "ingest/cut/box_scan_whole.h"
+#include "meta/inventory/census_keeper.h"
 #include "meta/inventory/tolerance.h"
 #include "node/s3/place.h"
 #include "sched/fetch/fetch.h"
@@ -21,6 +22,9 @@
 #define TS_SYNC         0x47
 #define TS_PACKET_BYTES 188
 #define TS_SYNCS        5 /* packets that identify a transport stream */
+
+/* A directory needs one count of the chunks per second, not one per file. */
+#define COUNT_AGE_NS_MAX VS_NS_PER_S
 
 /* ---- signs of an interrupted copy ---- */
 
@@ -104,16 +108,43 @@ static const char *incomplete_text(struct vsfs *fs, const struct file_info *i)
 
 /* ---- verdicts ---- */
 
-/* Whether the loss of one disk can lose a chunk of the file. A bucket has its own redundancy. */
-static bool depends_on_one_disk(struct vsfs *fs, const struct file_info *i)
+static bool has_bucket(struct vsfs *fs)
 {
-    VS_AUTO_FREE struct tolerance_map *map = malloc(sizeof(*map));
     char path[STORE_SET_PATH_BYTES];
 
     for (unsigned s = 0; s < fs->stores.count; s++)
         if (!store_set_is_removed(&fs->stores, s) &&
             s3_place_is(store_set_path(&fs->stores, s, path)))
-            return false;
+            return true;
+    return false;
+}
+
+/* Once the data directory is lost, a file is only as safe as the metadata snapshot and log, which
+ * have its name, its list of chunks, or all of a small file. Their chunks are not counted by
+ * themselves, so the tolerance of the whole library stands for theirs. */
+static bool snapshot_may_depend_on_one_disk(struct vsfs *fs)
+{
+    struct census_report count = { 0 };
+    bool is_counted;
+
+    if (has_bucket(fs))
+        return false;
+    is_counted = census_keeper_last(fs->census, &count) && count.age_ns < COUNT_AGE_NS_MAX;
+    if (!is_counted) {
+        is_counted = census_keeper_get(fs->census, CENSUS_NO_WAIT, &count) == 0 &&
+                     count.result == CENSUS_COUNTED;
+        census_report_close(&count);
+    }
+    return !is_counted || count.census.tolerates.disks == 0;
+}
+
+/* Whether the loss of one disk can lose a chunk of the file. A bucket has its own redundancy. */
+static bool depends_on_one_disk(struct vsfs *fs, const struct file_info *i)
+{
+    VS_AUTO_FREE struct tolerance_map *map = malloc(sizeof(*map));
+
+    if (has_bucket(fs))
+        return false;
     if (map == NULL)
         return true;
     tolerance_map_init(map, &fs->stores);
@@ -139,6 +170,9 @@ void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT
                  "which survives corruption, not the loss of that disk");
     else if (depends_on_one_disk(fs, i))
         snprintf(ret, SAFE_TEXT_BYTES, SAFE_SHARED_DISK_TEXT);
+    else if (snapshot_may_depend_on_one_disk(fs))
+        snprintf(ret, SAFE_TEXT_BYTES,
+                 "yes: all of it is stored; but the library may not survive a failed disk");
     else
         snprintf(ret, SAFE_TEXT_BYTES, "yes");
 }

@@ -77,6 +77,7 @@ tolerates 0/3 0/1
 cp "$WORK/video" "$WORK/originals/moved"
 echo small | tee "$MNT/"{a,z} >/dev/null # stored in the metadata
 for path in "$MNT/video" "$MNT"; do vs safe "$path" | finds 'yes: .*nodes share a disk'; done
+vs safe "$MNT/a" | finds 'yes: .*may not survive a failed disk'
 for option in --dry-run --json; do
     vs_refused 'would not survive the loss of a disk' import --move $option "$WORK/originals" "$MNT"
 done
