@@ -288,14 +288,15 @@ static bool subtree_lost(struct verdict *v, const struct ns_subtrees *in, const 
 bool ns_trash_lost(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
                    const struct ns_inode *i, bool counts, struct trash_record *t)
 {
+    const bool obeys_policy = !tx->is_restoring || tx->rules + 1 >= TRASH_UNDO_HOLD_FORMAT;
     struct verdict v = { .tx = tx, .s = s };
 
-    if (tx->is_restoring)
-        return false;
-    if (in->policy == TRASH_POLICY_HOLD && trash_is_item(t)) {
+    if (obeys_policy && in->policy == TRASH_POLICY_HOLD && trash_is_item(t)) {
         t->flags |= TRASH_F_POLICY;
         s->hold_from = s->hold_from != 0 ? s->hold_from : TRASH_FROM_POLICY;
     }
+    if (tx->is_restoring)
+        return false;
     if (in->policy > TRASH_POLICY_AUTO)
         return in->policy != TRASH_POLICY_HOLD;
     if (counts && (s->hold_from == 0 || s->hold_from == TRASH_FROM_POLICY) &&

@@ -90,4 +90,10 @@ rm "$MNT/archive/below/a" "$MNT/archive/1" "$MNT/scratch/a"
 equal "holds by policy" "$(trash ls --json | jq -r "$HOLDS")" "archive/1 policy, archive/below/a policy"
 reported vs status "$MNT" | finds 'with the policy hold'
 equal "released by path" "$(trash release "$MNT/archive/below" --json | jq -c '[.released, .trash.hold]')" '[1,"policy"]'
+trash release >/dev/null
+since=@$(date +%s.%N)
+echo newer | tee "$MNT/archive/new" >"$MNT/archive/2"
+vs undo --since "$since" "$MNT/archive" >/dev/null
+equal "what an undo has removed or reverted" "$(trash ls --json | jq -r ".entries |= map(select(.hold)) | $HOLDS")" \
+    "archive/2 policy, archive/new policy"
 equal "a removed policy" "$(trash policy "$MNT/archive" inherit)" "policy: auto"

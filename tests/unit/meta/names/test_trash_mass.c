@@ -159,6 +159,36 @@ static void a_policy_is_inherited_and_overrides_the_history(void **state)
     assert_int_equal(state_of(f).hold_from, TRASH_FROM_POLICY);
 }
 
+static void undo_creation(struct nsf *f, uint64_t parent, const char *name)
+{
+    struct ns_entry e = { .kind = NS_E_TRASH,
+                          .flags = TRASH_OP_UNLINK,
+                          .parent = parent,
+                          .name = name,
+                          .name_len = strlen(name),
+                          .ino = nsf_ino(f, parent, name) };
+
+    assert_int_equal(nsf_do(f, &e), 0);
+}
+
+static void the_policy_hold_keeps_what_an_undo_removes_except_in_older_formats(void **state)
+{
+    struct nsf *f = with_trash(state);
+    const uint64_t archive = with_policy(f, ROOT, "archive", "hold");
+
+    files(f, archive, 0, 2, 1);
+    files(f, ROOT, 0, 1, 1);
+    f->format = TRASH_UNDO_HOLD_FORMAT - 1;
+    undo_creation(f, archive, "0.ts");
+    f->format = TRASH_UNDO_HOLD_FORMAT;
+    undo_creation(f, ROOT, "0.ts");
+    assert_int_equal(state_of(f).held_files, 0);
+    undo_creation(f, archive, "1.ts");
+    purge(f, TRASH_OP_EMPTY);
+    assert_int_equal(state_of(f).files, 1);
+    assert_int_equal(state_of(f).held_files, 1);
+}
+
 /* ---- a month ---- */
 
 #define CLIPS_KEPT_DAYS 3
@@ -286,6 +316,7 @@ int main(void)
         NSF_TEST(a_policy_is_inherited_and_overrides_the_history),
         NSF_TEST(in_a_month_with_outages_only_the_wipe_of_the_archive_is_held),
         NSF_TEST(the_same_holds_if_all_uses_share_one_top_directory),
+        NSF_TEST(the_policy_hold_keeps_what_an_undo_removes_except_in_older_formats),
         NSF_TEST(old_entries_keep_their_rules_and_an_upgrade_does_not_hold_a_recorder),
         NSF_TEST(old_entries_hold_the_whole_library),
     };
