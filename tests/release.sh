@@ -29,7 +29,7 @@ run_test() {
 
 # is_soak NAME: whether SOAK_MINUTES sets the length of this step.
 is_soak() {
-    [[ $1 == @(soak-*|long-cluster_chaos|long-model_soak|fuzz) ]]
+    [[ $1 == @(soak-*|long-cluster_chaos|long-*_soak|fuzz) ]]
 }
 
 # rounds N: N for the default SOAK_MINUTES, and in proportion for others.
@@ -41,6 +41,7 @@ rounds() {
 each_step() {
     local cases=tests/e2e/cases name path
     local -A settings=([cluster_chaos]="CHAOS_S=$SOAK_S" [model_soak]="MINUTES=$SOAK_MINUTES"
+        [conservation_soak]="MINUTES=$SOAK_MINUTES"
         [meta_chaos]="FAULTS=100 KILLS=25 FREEZES=25 GAP_MS=1000")
 
     "$1" slow make test-slow

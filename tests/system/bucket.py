@@ -11,15 +11,15 @@ URL = 's3://films/model'
 
 
 class Bucket:
-    def __init__(self, directory, environment):
+    def __init__(self, directory, environment, server=SERVER):
         self.path, self.keys = directory + '/s3/films', directory + '/s3-keys'
         with open(os.open(self.keys, os.O_WRONLY | os.O_CREAT, 0o600), 'w') as keys:
             keys.write('aws_access_key_id = testkey\naws_secret_access_key = testsecret\n')
-        self.server = subprocess.Popen(['setpriv', '--pdeathsig', 'KILL', sys.executable, SERVER, '--id', 's3',
+        self.server = subprocess.Popen(['setpriv', '--pdeathsig', 'KILL', sys.executable, server, '--id', 's3',
                                         '--listen', '127.0.0.1:0', '--data', directory + '/s3'],
                                        env=environment, stdout=subprocess.PIPE, text=True)
-        endpoint = 'http://' + self.server.stdout.readline().split()[-1]
-        self.words = [URL, '--endpoint', endpoint, '--credentials', self.keys]  # for --disk, --from and `node add`
+        self.endpoint = 'http://' + self.server.stdout.readline().split()[-1]
+        self.words = [URL, '--endpoint', self.endpoint, '--credentials', self.keys]  # for --disk, --from and `node add`
 
     def stop(self):
         self.server.kill()

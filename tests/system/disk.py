@@ -21,10 +21,10 @@ def copy_image(source, target):
 
 
 class Disk:
-    def __init__(self, directory, name, size):
+    def __init__(self, directory, name, size, image=None):
         self.name = name
         self.path = f'{directory}/{name}'
-        self.image = self.path + '.img'
+        self.image = image or self.path + '.img'
         self.is_plugged = self.is_full = self.is_frozen = self.has_old_image = False
         self.lock = threading.Lock()  # for the faults that a timer ends
         os.mkdir(self.path)

@@ -19,6 +19,7 @@ from disk_operations import REPAIR_AFTER_S, read_cold, repair
 from machine import VARIANTS, Cluster, CommandFailed, Embedded, Violation
 from model import TOPS
 from permissions import UMASK
+from shortening import shorten
 from world import Dice, NotNow, World
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -94,20 +95,6 @@ def run(settings, mode, steps):
         machine.kill_all()
         world.abandon_all()
         machine.destroy()
-
-
-def shorten(steps, try_steps, seconds):
-    """Remove ever smaller runs of steps while the failure stays. try_steps() returns the steps up to it, or None."""
-    deadline, size = time.monotonic() + seconds, max(len(steps) // 2, 1)
-    while size > 0:
-        end = len(steps)
-        while end > 0 and time.monotonic() < deadline:
-            start = max(end - size, 0)
-            shorter = try_steps(steps[:start] + steps[end:])
-            steps = steps if shorter is None else shorter
-            end = min(start, len(steps))
-        size //= 2
-    return steps
 
 
 def test(settings, mode, title, steps):

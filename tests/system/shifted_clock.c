@@ -1,8 +1,9 @@
 /* shifted_clock: a library for LD_PRELOAD that lets days pass.
  *
- * It adds a number of seconds to CLOCK_REALTIME. The number is in the file that SHIFTED_CLOCK_FILE
- * names, which is mapped, so that all processes jump together. Timeouts use the monotonic clock and
- * stay real. Without the file, nothing changes. */
+ * The file that SHIFTED_CLOCK_FILE names holds the seconds to add to CLOCK_REALTIME, and optionally
+ * those to add to CLOCK_MONOTONIC. It is mapped, so that all processes jump together. A shift of
+ * the monotonic clock also needs short_waits.c; without one, timeouts stay real. Without the file,
+ * nothing changes. */
 #include <fcntl.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -11,7 +12,12 @@
 #include <time.h>
 #include <unistd.h>
 
-static const volatile int64_t *shift_s;
+struct shift {
+    int64_t realtime_s;
+    int64_t monotonic_s; /* zero beyond the end of a shorter file */
+};
+
+static const volatile struct shift *shift;
 
 __attribute__((constructor)) static void map_shift(void)
 {
@@ -21,9 +27,9 @@ __attribute__((constructor)) static void map_shift(void)
 
     if (fd < 0)
         return;
-    map = mmap(NULL, sizeof(*shift_s), PROT_READ, MAP_SHARED, fd, 0);
+    map = mmap(NULL, sizeof(*shift), PROT_READ, MAP_SHARED, fd, 0);
     if (map != MAP_FAILED)
-        shift_s = map;
+        shift = map;
     (void)close(fd);
 }
 
@@ -32,8 +38,12 @@ int clock_gettime(clockid_t id, struct timespec *ts)
 {
     const int r = (int)syscall(SYS_clock_gettime, id, ts);
 
-    if (r == 0 && id == CLOCK_REALTIME && shift_s != NULL)
-        ts->tv_sec += *shift_s;
+    if (r != 0 || shift == NULL)
+        return r;
+    if (id == CLOCK_REALTIME)
+        ts->tv_sec += shift->realtime_s;
+    else if (id == CLOCK_MONOTONIC || id == CLOCK_MONOTONIC_RAW) /* libcurl uses the second */
+        ts->tv_sec += shift->monotonic_s;
     return r;
 }
 

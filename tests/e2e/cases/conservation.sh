@@ -1,0 +1,8 @@
+#!/usr/bin/env bash
+# The rules of the conservation test (docs/TESTING.md), and fixed seeds of it.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../conservation_lib.sh"
+
+PYTHONPATH=$ROOT/tests/system TMPDIR=$WORK python3 "$ROOT/tests/conservation/test_rules.py"
+# One seed for most of the layouts.
+conservation_test "$BUILD" --shorten 0 --jobs 2 --seeds 1308,1313,1321,1325,1332,1336
