@@ -247,6 +247,7 @@ class Ledger:
     def record_vanished(self, intents, listings, appeared, held_stores, remounted_stores):
         """Return the contents of which a copy has vanished with consent."""
         consented, gone = set(), []
+        is_mirror_run = any(intent.mirror for intent in intents)
         arrived = {place.content for place in appeared if place.store not in remounted_stores}
         for place, copy in self.copies.items():
             if place in listings.get(place.store, ()):
@@ -261,12 +262,14 @@ class Ledger:
                 else:
                     self.drop_claims_on(place)
             elif place.store not in listings:
-                may_have_moved = place.content in arrived and not any(intent.mirror for intent in intents)
+                may_have_moved = place.content in arrived and not is_mirror_run
                 gone += [place] if may_have_moved else []
             elif place.store in held_stores and place.store in remounted_stores:
                 copy.is_nameless = True
             elif not (copy.is_nameless and place.store in held_stores):
                 gone.append(place)
+                if self.is_in_mirror(place) and not is_mirror_run:  # The user has moved it out of the mirror.
+                    self.drop_claims_on(place)
         for place in gone:
             del self.copies[place]
         return consented

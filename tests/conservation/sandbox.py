@@ -15,6 +15,7 @@ import signal
 import stat
 import subprocess
 import sys
+import tempfile
 import time
 import traceback
 import urllib.parse
@@ -138,6 +139,7 @@ def enter_root(root, shared_files):
     checked(libc.pivot_root(root.encode(), (root + '/old').encode()))
     os.chdir('/')
     checked(libc.umount2(b'/old', MNT_DETACH))
+    tempfile.tempdir = '/tmp'
     os.environ.clear()
     os.environ.update(PATH=PROGRAMS + ':/usr/sbin:/usr/bin:/sbin:/bin', HOME=HOME, TZ='UTC', LC_ALL='C.UTF-8')
 

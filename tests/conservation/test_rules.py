@@ -58,6 +58,13 @@ class Consent(unittest.TestCase):
         self.step(Intent(mirror=Location('usb', '')))
         self.assertEqual(self.ledger.vanished(), {VIDEO})
 
+    def test_a_mirror_does_not_owe_what_the_user_has_moved_out_of_it(self):
+        self.mirror()
+        self.step(Intent([Location('lib', '')]), usb=['archive/a'])
+        self.step(lib=['b'])
+        self.step(Intent([Location('lib', '')]))
+        self.assert_due_for(7)
+
     def test_an_undo_aims_only_at_newer_copies(self):
         self.step(Intent([Location('lib', '')], newer_than=60))
         self.assertEqual(self.ledger.vanished(), {VIDEO})
