@@ -144,14 +144,28 @@ def enter_root(root, shared_files):
     os.environ.update(PATH=PROGRAMS + ':/usr/sbin:/usr/bin:/sbin:/bin', HOME=HOME, TZ='UTC', LC_ALL='C.UTF-8')
 
 
-def tear_down():
-    """No process could exit while it waits for a dead mount or a frozen file system."""
-    with contextlib.suppress(ProcessLookupError):
-        os.kill(-1, signal.SIGKILL)
-    abort_fuse_mounts()
-    for path in (path for path, kind, *_ in mounts() if kind == 'ext4' and is_within(path, '/mnt') or path == '/var'):
+def thaw_disks():
+    for path in (path for path, kind, *_ in mounts() if kind == 'ext4' and path.startswith(WORLD)):
         with contextlib.suppress(OSError):
-            fcntl.ioctl(os.open(path, os.O_RDONLY), FITHAW, 0)
+            fd = os.open(path, os.O_RDONLY)
+            try:
+                fcntl.ioctl(fd, FITHAW, 0)
+            finally:
+                os.close(fd)
+
+
+def tear_down():
+    """No process can exit while it waits for a dead mount or a frozen disk, and a dying one may still freeze a disk."""
+    assert os.getpid() == 1
+    with contextlib.suppress(ProcessLookupError, ChildProcessError):
+        while True:
+            os.kill(-1, signal.SIGKILL)
+            thaw_disks()
+            abort_fuse_mounts()
+            while os.waitpid(-1, os.WNOHANG)[0]:
+                pass
+            time.sleep(0.01)
+    thaw_disks()
 
 
 def fork(function):
@@ -185,13 +199,14 @@ def start(function, root, shared_files, result_file, limit_s):
     def run_init():
         assert os.getpid() == 1
         enter_root(root, shared_files)
-        try:
-            child, deadline = fork(run_function), time.monotonic() + limit_s
-            while time.monotonic() < deadline and (reaped := os.waitpid(-1, os.WNOHANG)[0]) != child:
-                if not reaped:
-                    time.sleep(0.02)
-        finally:
-            tear_down()
+        signals = []  # They only end the wait, so that none interrupts the cleanup.
+        for number in (signal.SIGTERM, signal.SIGINT):
+            signal.signal(number, lambda number, _: signals.append(number))
+        child, deadline = fork(run_function), time.monotonic() + limit_s
+        while not signals and time.monotonic() < deadline and (reaped := os.waitpid(-1, os.WNOHANG)[0]) != child:
+            if not reaped:
+                time.sleep(0.02)
+        tear_down()
 
     def create_namespaces():
         checked(libc.unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS))

@@ -1,15 +1,20 @@
 """The rules of consent, of advice and of the sandbox. A test that accepts everything would find nothing."""
 import os
 import pickle
+import subprocess
 import tempfile
+import time
 import unittest
+import uuid
 
 import sandbox
 from advice import advised_commands, deletable_paths
 from catalog import parse_call, parse_help
+from disk import Disk
 from ledger import DAY_S, Intent, Ledger, Library, Location, Place
 
 VIDEO = 101
+HANG_S = 600
 
 
 class Consent(unittest.TestCase):
@@ -117,7 +122,7 @@ class Catalog(unittest.TestCase):
 
 def in_sandbox(function):
     with tempfile.TemporaryDirectory() as root, tempfile.TemporaryFile() as result:
-        os.waitpid(sandbox.start(function, root, {}, result, limit_s=600), 0)
+        os.waitpid(sandbox.start(function, root, {}, result, limit_s=HANG_S), 0)
         result.seek(0)
         return pickle.load(result)
 
@@ -145,6 +150,21 @@ class Sandbox(unittest.TestCase):
         sees_source, sees_var, has_loopback, namespaces, writable = in_sandbox(look)
         self.assertEqual((sees_source, sees_var, has_loopback, writable), (False, False, True, ['/', '/proc']))
         self.assertFalse(set(namespaces) & {os.readlink('/proc/self/ns/' + name) for name in ('mnt', 'pid', 'net')})
+
+    def test_a_frozen_disk_is_released(self):
+        def leave_writer_on_frozen_disk():
+            disk = Disk('', 'var', 64 << 20, image)
+            disk.freeze()
+            subprocess.Popen(['touch', disk.path + '/file'])
+
+        def is_attached():
+            return image in subprocess.run(['losetup', '--all'], capture_output=True, text=True, check=True).stdout
+
+        image, deadline = f'/run/{uuid.uuid4()}.img', time.monotonic() + HANG_S
+        in_sandbox(leave_writer_on_frozen_disk)
+        while is_attached():  # The kernel unmounts in the background.
+            self.assertLess(time.monotonic(), deadline)
+            time.sleep(0.05)
 
 
 if __name__ == '__main__':
