@@ -14,8 +14,9 @@ from sandbox import OutsideSandbox, check_command, is_within
 from world import NotNow, require
 
 NEED_NO_MOUNT = ('mount', 'up', 'recover', 'restore', 'salvage')
-ENDLESS = ('agent', 'inbox watch', 'top', 'web', 'vstack-node', 'vstack-meta')
-ENDLESS_PATIENCE_S = 0.5
+# Seconds until Ctrl-C, if not --user-patience: some commands never end, and deriving a key is slow.
+PATIENCE_S = {'agent': 0.5, 'inbox watch': 0.5, 'top': 0.5, 'web': 0.5, 'vstack-node': 0.5, 'vstack-meta': 0.5,
+              'key add': 60, 'key remove': 60}
 INTERRUPTION_CHANCE = 0.12
 INTERRUPTED = 'interrupted'  # among the options of a step
 SAME_ADVICE_MAX = 2  # times that one command line is pasted in a run
@@ -43,13 +44,15 @@ def execute(scene, call, interruption=None, is_patient=False):
     if is_patient:
         result = scene.run_patiently(call.words())
     else:
-        result = scene.run(call.words(), ENDLESS_PATIENCE_S if call.name in ENDLESS else None, interruption)
-    scene.attempts[call.name] += 1
-    scene.successes[call.name] += result.code == 0
+        result = scene.run(call.words(), PATIENCE_S.get(call.name), interruption)
+    is_help = call.name == 'help' or '--help' in call.words()
+    counted_name = 'help' if is_help else call.name
+    scene.attempts[counted_name] += 1
+    scene.successes[counted_name] += result.code == 0
     scene.has_failed_remedy |= call.name in ('recover', 'salvage') and result.code > 0
     consent.note_effects(scene, call, result)
     scene.observe(intent, result.was_interrupted)
-    if call.name != 'help' and '--help' not in call.words():  # Examples are no advice.
+    if not is_help:  # Examples are no advice.
         obey(scene, call, result, node_directories)
     return result
 

@@ -42,6 +42,7 @@ CANNOT_SUCCEED = {
         'setup', 'invite', 'join', 'agent', 'machine list', 'machine drain', 'machine use', 'machine remove',
         'machine replace', 'machine move-replica', 'machine address'),
     'needs a cluster with TLS': ('cluster invite', 'cluster join', 'cluster revoke'),
+    'is never safe with one machine': ('maintenance',),
     'needs a node that allows faults': ('node fault',),
     'needs a receiver of alerts': ('alert test',),
 }
