@@ -345,8 +345,8 @@ void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct
     t.flags = e->keep_times ? TRASH_F_MTIME_SET : 0;
     counts = i->attr.size > 0 && !was_just_rewritten(tx, i);
     ns_trash_keep_version(tx, i, &t);
-    /* An NFS server makes a version for each burst of a copy. */
-    if (p.in.policy != TRASH_POLICY_HOLD || counts || !is_append(e, i))
+    /* An NFS server makes a version for each burst of a copy. A revert is no such burst. */
+    if (p.in.policy != TRASH_POLICY_HOLD || counts || tx->is_restoring || !is_append(e, i))
         (void)ns_trash_lost(tx, &s, &p.in, i, counts, &t);
     ns_trash_replaced(tx, &s, i, i->attr.ino, is_append(e, i), checks_videos(&p) ? &t : NULL);
     append(tx, &s, &t);

@@ -93,7 +93,8 @@ equal "released by path" "$(trash release "$MNT/archive/below" --json | jq -c '[
 trash release >/dev/null
 since=@$(date +%s.%N)
 echo newer | tee "$MNT/archive/new" >"$MNT/archive/2"
+printf x >"$MNT/archive/3" # Its revert makes the file grow, like an append.
 vs undo --since "$since" "$MNT/archive" >/dev/null
 equal "what an undo has removed or reverted" "$(trash ls --json | jq -r ".entries |= map(select(.hold)) | $HOLDS")" \
-    "archive/2 policy, archive/new policy"
+    "archive/2 policy, archive/3 policy, archive/new policy"
 equal "a removed policy" "$(trash policy "$MNT/archive" inherit)" "policy: auto"
