@@ -8,6 +8,10 @@
 static const char *const counter_names[SMART_COUNTERS] = { "reallocated", "pending",
                                                            "uncorrectable" };
 
+/* The first count of reallocated sectors becomes the accepted one. The other counters accept 0. */
+static const struct history_drive new_drive = { .sectors = { [SMART_REALLOCATED] =
+                                                                 SMART_UNKNOWN } };
+
 /* ---- taking notes ---- */
 
 void history_note_damage(struct disk_history *h, uint64_t now_s, uint64_t scrub_pass,
@@ -68,8 +72,7 @@ static struct history_drive *drive_get(struct disk_history *h, const struct smar
     if (i == DISK_SET_MAX) /* The oldest record gives way. */
         memmove(h->drives, h->drives + 1, --i * sizeof(h->drives[0]));
     h->drive_count = i + 1;
-    h->drives[i] =
-        (struct history_drive){ .sectors = { SMART_UNKNOWN, SMART_UNKNOWN, SMART_UNKNOWN } };
+    h->drives[i] = new_drive;
     memcpy(h->drives[i].serial, d->serial, sizeof(d->serial));
     return &h->drives[i];
 }
@@ -96,6 +99,7 @@ void history_acknowledge(struct disk_history *h, const struct smart_disk *disks,
             if (d->sectors[c] != SMART_UNKNOWN)
                 drive->sectors[c] = d->sectors[c];
         drive->is_failure_accepted = d->has_failed;
+        drive->accepted_caution = d->caution;
         drive->accepted_c = d->is_hot ? MAX(d->temperature_c, 1) : 0;
     }
     h->incident_count = 0;
@@ -105,26 +109,44 @@ void history_acknowledge(struct disk_history *h, const struct smart_disk *disks,
 
 /* ---- judging ---- */
 
-enum severity { SEVERITY_NONE, SEVERITY_HEAT, SEVERITY_SECTORS, SEVERITY_FAILURE };
+enum severity {
+    SEVERITY_NONE,
+    SEVERITY_HEAT,
+    SEVERITY_CAUTION,
+    SEVERITY_SECTORS,
+    SEVERITY_FAILURE
+};
 
 static enum severity smart_warning(const struct disk_history *h, const struct smart_disk *d,
                                    char ret[DISK_WARNING_BYTES])
 {
     const unsigned i = drive_find(h, d);
-    const struct history_drive *known = i < h->drive_count ? &h->drives[i] : NULL;
+    const struct history_drive *known = i < h->drive_count ? &h->drives[i] : &new_drive;
 
-    if (d->has_failed && (known == NULL || !known->is_failure_accepted)) {
+    if (d->has_failed && !known->is_failure_accepted) {
         snprintf(ret, DISK_WARNING_BYTES, "its SMART self-assessment has failed");
         return SEVERITY_FAILURE;
     }
-    for (unsigned c = 0; known != NULL && c < SMART_COUNTERS; c++) {
+    for (unsigned c = 0; c < SMART_COUNTERS; c++) {
         if (d->sectors[c] == SMART_UNKNOWN || d->sectors[c] <= known->sectors[c])
             continue;
-        snprintf(ret, DISK_WARNING_BYTES, "its %s sectors have grown from %" PRIu64 " to %" PRIu64,
-                 counter_names[c], known->sectors[c], d->sectors[c]);
+        if (known->sectors[c] == 0 && c != SMART_REALLOCATED)
+            snprintf(ret, DISK_WARNING_BYTES, "it has %" PRIu64 " %s sector%s", d->sectors[c],
+                     counter_names[c], d->sectors[c] == 1 ? "" : "s");
+        else
+            snprintf(ret, DISK_WARNING_BYTES,
+                     "its %s sectors have grown from %" PRIu64 " to %" PRIu64, counter_names[c],
+                     known->sectors[c], d->sectors[c]);
         return SEVERITY_SECTORS;
     }
-    if (!d->is_hot || (known != NULL && MAX(d->temperature_c, 1) <= known->accepted_c))
+    if (d->caution != SMART_CAUTION_NONE && d->caution != known->accepted_caution) {
+        snprintf(ret, DISK_WARNING_BYTES, "%s",
+                 d->caution == SMART_CAUTION_WORN
+                     ? "it has reached its rated writes"
+                     : "it reports a warning, which smartctl -H shows");
+        return SEVERITY_CAUTION;
+    }
+    if (!d->is_hot || MAX(d->temperature_c, 1) <= known->accepted_c)
         return SEVERITY_NONE;
     snprintf(ret, DISK_WARNING_BYTES, "it is too hot, at %u degrees Celsius", d->temperature_c);
     return SEVERITY_HEAT;
@@ -134,7 +156,7 @@ static enum severity smart_warning(const struct disk_history *h, const struct sm
 static bool own_warning(const struct disk_history *h, uint64_t now_s, char ret[DISK_WARNING_BYTES])
 {
     unsigned damaged = 0, failed = 0;
-    uint64_t fragments = 0, read_errors = 0;
+    uint64_t fragments = 0, fragments_at_once = 0, read_errors = 0;
 
     for (const struct history_incident *i = h->incidents; i < h->incidents + h->incident_count;
          i++) {
@@ -143,6 +165,7 @@ static bool own_warning(const struct disk_history *h, uint64_t now_s, char ret[D
         damaged += i->fragments > 0;
         failed += i->read_errors > 0;
         fragments += i->fragments;
+        fragments_at_once = MAX(fragments_at_once, i->fragments);
         read_errors += i->read_errors;
     }
     if (failed >= HISTORY_ERROR_INCIDENTS)
@@ -151,6 +174,9 @@ static bool own_warning(const struct disk_history *h, uint64_t now_s, char ret[D
     else if (damaged >= HISTORY_DAMAGE_INCIDENTS)
         snprintf(ret, DISK_WARNING_BYTES, "%" PRIu64 " fragments were damaged, on %u occasions",
                  fragments, damaged);
+    else if (fragments_at_once >= HISTORY_DAMAGE_FRAGMENTS)
+        snprintf(ret, DISK_WARNING_BYTES, "%" PRIu64 " fragments were damaged on one occasion",
+                 fragments_at_once);
     else if (h->slow_windows >= HISTORY_SLOW_WINDOWS)
         snprintf(ret, DISK_WARNING_BYTES, "its reads have been slow for at least %u minutes",
                  HISTORY_SLOW_WINDOWS * HISTORY_SLOW_WINDOW_S / 60);
@@ -179,10 +205,10 @@ void history_judge(const struct disk_history *h, const struct smart_disk *disks,
         memcpy(ret->warning, warning, sizeof(warning));
     }
     /* The node's own observations cannot tell the members of an array apart. */
-    if (count == 0 || (worst <= SEVERITY_HEAT && count > 1)) {
+    if (count == 0 || (worst <= SEVERITY_CAUTION && count > 1)) {
         if (own_warning(h, now_s, ret->warning) || count == 0)
             return;
-    } else if (worst <= SEVERITY_HEAT) {
+    } else if (worst <= SEVERITY_CAUTION) {
         (void)own_warning(h, now_s, ret->warning);
     }
     memcpy(ret->device, shown->name, sizeof(ret->device));
@@ -216,6 +242,7 @@ char *history_print(const struct disk_history *h)
             if (d->sectors[c] != SMART_UNKNOWN)
                 vs_json_set_u64(one, counter_names[c], d->sectors[c]);
         vs_json_set_u64(one, "accepted_c", d->accepted_c);
+        vs_json_set_u64(one, "accepted_caution", d->accepted_caution);
         vs_json_set_bool(one, "failure_accepted", d->is_failure_accepted);
         vs_json_add(drives, one);
     }
@@ -252,6 +279,9 @@ void history_parse(const char *text, size_t len, struct disk_history *ret)
         for (unsigned c = 0; c < SMART_COUNTERS; c++)
             if (vs_json_get_u64(one, counter_names[c], &d->sectors[c]) < 0)
                 d->sectors[c] = SMART_UNKNOWN;
+        /* Without this member, the two counts may only be the first ones that were seen. */
+        if (vs_json_get_u64(one, "accepted_caution", &d->accepted_caution) < 0)
+            d->sectors[SMART_PENDING] = d->sectors[SMART_UNCORRECTABLE] = 0;
         (void)vs_json_get_u64(one, "accepted_c", &d->accepted_c);
         (void)vs_json_get_bool(one, "failure_accepted", &d->is_failure_accepted);
     }

@@ -1,8 +1,9 @@
 /* history: what a node remembers of its disk, and the warning that follows from it (OPERATIONS.md).
  *
- * One incident proves little, since a power cut or a loose cable causes damage too. So a warning
- * needs a repetition, or the growth of a SMART counter, or the drive's own word. An acknowledgement
- * accepts the present state; anything worse warns again.
+ * One small incident proves little, since a power cut or a loose cable causes damage too. So a
+ * warning needs a repetition, many damaged fragments, or evidence from SMART. Reallocated sectors
+ * have been dealt with, and warn only if they grow; unreadable ones warn from zero. An
+ * acknowledgement accepts the present state; anything worse warns again.
  *
  * No I/O; times are arguments, in seconds since 1970. Threads: the owner serialises calls. */
 #ifndef VS_NODE_DRIVE_HISTORY_H
@@ -15,6 +16,7 @@
 #define HISTORY_INCIDENT_S       86400 /* or until the next scrub pass */
 #define HISTORY_MEMORY_DAYS      90
 #define HISTORY_DAMAGE_INCIDENTS 3
+#define HISTORY_DAMAGE_FRAGMENTS 10 /* in one incident */
 #define HISTORY_ERROR_INCIDENTS  2
 #define HISTORY_SLOW_WINDOW_S    600
 #define HISTORY_SLOW_READS       20 /* in a window; a spin-up causes only a few */
@@ -28,8 +30,9 @@ struct disk_history {
     unsigned incident_count;
     struct history_drive {
         char serial[DISK_LABEL_BYTES];
-        uint64_t sectors[SMART_COUNTERS]; /* as first seen or acknowledged */
+        uint64_t sectors[SMART_COUNTERS]; /* accepted without a warning */
         uint64_t accepted_c;              /* acknowledged temperature */
+        uint64_t accepted_caution;        /* enum smart_caution */
         bool is_failure_accepted;
     } drives[DISK_SET_MAX];
     unsigned drive_count;

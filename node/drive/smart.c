@@ -9,14 +9,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define OUTPUT_BYTES_MAX    (256u << 10)
-#define ATTRIBUTE_BYTES_MAX 4096
-#define VPD_HEADER_BYTES    4 /* before the serial number in SCSI's VPD page 0x80 */
-#define NVME_WARNS_OF_HEAT  2 /* bit of the critical warning */
+#define OUTPUT_BYTES_MAX          (256u << 10)
+#define ATTRIBUTE_BYTES_MAX       4096
+#define VPD_HEADER_BYTES          4 /* before the serial number in SCSI's VPD page 0x80 */
+/* bits of NVMe's critical warning */
+#define NVME_WARNS_OF_HEAT        0x02u
+#define NVME_WARNS_OF_RELIABILITY 0x04u /* also set when the rated writes are reached */
+#define SCSI_ASC_WARNING          0x0B  /* additional sense code; a predicted failure has 0x5D */
 /* Below the 60 degrees that most hard disks are rated for, and where SSDs begin to throttle. */
-#define HOT_HDD_C           55
-#define HOT_SSD_C           70
-#define TEMPERATURE_AGE_NS  (VS_NS_PER_S * 2 * 3600)
+#define HOT_HDD_C                 55
+#define HOT_SSD_C                 70
+#define TEMPERATURE_AGE_NS        (VS_NS_PER_S * 2 * 3600)
 
 /* Read /sys/block/NAME/FILE from the offset `skip` on. False: it is missing or blank. */
 static bool sysfs_read(const char *root, const char *name, const char *file, size_t skip,
@@ -61,22 +64,46 @@ static void counter_read(uint64_t *counter, const struct vs_json *object, const 
         counter_add(counter, value);
 }
 
+/* Vendors use these numbers for other things too: on some SSDs 198 counts the GiB that were read,
+ * and 197 corrected errors. smartctl knows the meaning from its database of drives, and names the
+ * attribute accordingly. */
+static const struct {
+    uint64_t id;
+    enum smart_counter counter;
+    const char *name_part;
+} ata_attributes[] = {
+    { 5, SMART_REALLOCATED, "Realloc" },      { 5, SMART_REALLOCATED, "Retired" },
+    { 5, SMART_REALLOCATED, "Bad_Bl" },       { 187, SMART_UNCORRECTABLE, "Unc" },
+    { 187, SMART_UNCORRECTABLE, "UE_Count" }, { 197, SMART_PENDING, "Pending_Sector" },
+    { 197, SMART_UNCORRECTABLE, "Unc_Read" }, { 198, SMART_UNCORRECTABLE, "Unc" },
+};
+
+/* Return SMART_COUNTERS for any other attribute. Without a name, the number decides. */
+static enum smart_counter counter_of_attribute(uint64_t id, const char *name)
+{
+    for (size_t i = 0; i < sizeof(ata_attributes) / sizeof(ata_attributes[0]); i++) {
+        const bool has_name = name == NULL || strstr(name, ata_attributes[i].name_part) != NULL;
+
+        if (ata_attributes[i].id == id && has_name)
+            return ata_attributes[i].counter;
+    }
+    return SMART_COUNTERS;
+}
+
 static void ata_read(const struct vs_json *table, uint64_t sectors[SMART_COUNTERS])
 {
     for (const struct vs_json *a = vs_json_first(table); a != NULL; a = vs_json_next(a)) {
         /* The raw value may have vendor data in its upper bytes; the string has been decoded. */
         const char *raw = vs_json_get_text(vs_json_get(a, "raw"), "string");
+        enum smart_counter counter;
         uint64_t id, value;
 
         if (raw == NULL || vs_json_get_u64(a, "id", &id) < 0 ||
             vs_decimal(&raw, UINT32_MAX, &value) < 0)
             continue;
-        if (id == 5)
-            counter_add(&sectors[SMART_REALLOCATED], value);
-        else if (id == 197)
-            counter_add(&sectors[SMART_PENDING], value);
-        else if (id == 187 || id == 198)
-            counter_add(&sectors[SMART_UNCORRECTABLE], value);
+        counter = counter_of_attribute(id, vs_json_get_text(a, "name"));
+        if (counter < SMART_COUNTERS)
+            counter_add(&sectors[counter], value);
     }
 }
 
@@ -98,11 +125,44 @@ static void label_read(char label[DISK_LABEL_BYTES], const struct vs_json *j, co
         disk_label_copy(label, DISK_LABEL_BYTES, vs_json_get_text(j, key));
 }
 
+/* The two functions below take a warning out of the drive's assessment. They return whether the
+ * drive reports nothing else. */
+static bool nvme_only_warns(struct smart_disk *d, const struct vs_json *log)
+{
+    uint64_t bits = 0, percentage_used = 0, harmless = NVME_WARNS_OF_HEAT;
+
+    (void)vs_json_get_u64(log, "critical_warning", &bits);
+    (void)vs_json_get_u64(log, "percentage_used", &percentage_used);
+    if ((bits & NVME_WARNS_OF_HEAT) != 0)
+        d->is_hot = true;
+    if ((bits & NVME_WARNS_OF_RELIABILITY) != 0 && percentage_used >= 100) {
+        d->caution = SMART_CAUTION_WORN;
+        harmless |= NVME_WARNS_OF_RELIABILITY;
+    }
+    return bits != 0 && (bits & ~harmless) == 0;
+}
+
+static bool scsi_only_warns(struct smart_disk *d, const struct vs_json *exception)
+{
+    uint64_t code = 0, qualifier = 0;
+
+    (void)vs_json_get_u64(exception, "asc", &code);
+    (void)vs_json_get_u64(exception, "ascq", &qualifier);
+    if (code != SCSI_ASC_WARNING)
+        return false;
+    /* the specified, the critical and the operating limit of the temperature */
+    if (qualifier == 0x01 || qualifier == 0x0A || qualifier == 0x0C)
+        d->is_hot = true;
+    else
+        d->caution = SMART_CAUTION_OTHER;
+    return true;
+}
+
 int smart_disk_parse(struct smart_disk *d, const char *text, size_t len)
 {
-    const struct vs_json *nvme;
-    uint64_t temperature_c = 0, rpm = 0, nvme_warning = 0;
-    bool has_passed = true, is_assessed;
+    const struct vs_json *nvme, *status;
+    uint64_t temperature_c = 0, rpm = 0;
+    bool has_passed = true, is_assessed, only_warns;
     struct vs_json *j;
     int r = vs_json_parse(text, len, &j);
 
@@ -117,17 +177,20 @@ int smart_disk_parse(struct smart_disk *d, const char *text, size_t len)
     scsi_read(j, d->sectors);
     nvme = vs_json_get(j, "nvme_smart_health_information_log");
     counter_read(&d->sectors[SMART_UNCORRECTABLE], nvme, "media_errors");
-    (void)vs_json_get_u64(nvme, "critical_warning", &nvme_warning);
-    is_assessed = vs_json_get_bool(vs_json_get(j, "smart_status"), "passed", &has_passed) == 0;
+
     (void)vs_json_get_u64(vs_json_get(j, "temperature"), "current", &temperature_c);
     (void)vs_json_get_u64(j, "rotation_rate", &rpm);
-    vs_json_free(j);
-    d->has_passed = is_assessed && has_passed;
-    /* smartctl calls an NVMe drive failed that is only too hot. */
-    d->has_failed = !has_passed && nvme_warning != NVME_WARNS_OF_HEAT;
     d->temperature_c = temperature_c < UINT8_MAX / 2 ? (unsigned)temperature_c : 0;
-    d->is_hot = d->temperature_c >= (rpm > 0 ? HOT_HDD_C : HOT_SSD_C) ||
-                (nvme_warning & NVME_WARNS_OF_HEAT) != 0;
+    d->is_hot = d->temperature_c >= (rpm > 0 ? HOT_HDD_C : HOT_SSD_C);
+
+    /* smartctl calls a drive failed that only warns, and a failed drive is drained. */
+    status = vs_json_get(j, "smart_status");
+    is_assessed = vs_json_get_bool(status, "passed", &has_passed) == 0;
+    d->caution = SMART_CAUTION_NONE;
+    only_warns = nvme_only_warns(d, nvme) || scsi_only_warns(d, vs_json_get(status, "scsi"));
+    d->has_passed = is_assessed && has_passed;
+    d->has_failed = !has_passed && !only_warns;
+    vs_json_free(j);
     return 0;
 }
 

@@ -17,12 +17,20 @@
 
 enum smart_counter { SMART_REALLOCATED, SMART_PENDING, SMART_UNCORRECTABLE, SMART_COUNTERS };
 
+/* What a drive reports that is neither heat nor a predicted failure. The values are stored. */
+enum smart_caution {
+    SMART_CAUTION_NONE = 0,
+    SMART_CAUTION_WORN = 1,  /* NVMe: it has reached its rated writes, and has spare blocks left */
+    SMART_CAUTION_OTHER = 2, /* SCSI: any other warning, such as a failed self-test */
+};
+
 struct smart_disk {
     char name[DISK_NAME_BYTES];
     char model[DISK_LABEL_BYTES], serial[DISK_LABEL_BYTES];
     uint64_t sectors[SMART_COUNTERS]; /* or SMART_UNKNOWN */
     unsigned temperature_c;           /* 0: unknown */
     bool is_hot;
+    enum smart_caution caution;
     bool has_failed, has_passed; /* by its own assessment; neither if that is unknown */
     /* private from here on */
     uint64_t sequence;

@@ -58,3 +58,7 @@ vs node remove n2 --mount "$MNT"
 await "$PATIENCE_S" status_is .state ok
 rm "$CASE_DIR/disk3/store.id"
 await "$PATIENCE_S" advice_matches 'bring its disk \(.*SN-disk3\) back'
+vs_umount
+umount "$CASE_DIR/disk3"
+vs_mount
+advice_matches 'bring its disk \(Test 1G, serial SN-disk3\) back' # without the kernel's name, which may be another disk's by now

@@ -32,12 +32,12 @@ static void damage_warns_at_its_third_occasion_and_is_forgotten_in_time(void **s
     struct disk_history h = { 0 };
 
     (void)state;
-    for (unsigned i = 0; i < 1000; i++)
+    for (unsigned i = 0; i < HISTORY_DAMAGE_FRAGMENTS - 1; i++)
         history_note_damage(&h, NOW_S - 3 * DAY_S + i, 1, 1, 0);
     history_note_damage(&h, NOW_S - DAY_S, 1, 1, 0);
     assert_true(warns(&h, NULL, ""));
     history_note_damage(&h, NOW_S - DAY_S, 2, 1, 0);
-    assert_true(warns(&h, NULL, "1002 fragments were damaged, on 3 occasions"));
+    assert_true(warns(&h, NULL, "11 fragments were damaged, on 3 occasions"));
     assert_string_equal(judged(&h, NULL, 0, NOW_S + 88 * DAY_S).warning, "");
     for (uint64_t pass = 3; pass < 30; pass++)
         history_note_damage(&h, NOW_S, pass, 1, 0);
@@ -75,9 +75,20 @@ static void slowness_must_last_and_ends_with_fast_reads(void **state)
     assert_true(warns(&h, NULL, ""));
 }
 
-static void only_the_growth_of_a_smart_counter_warns(void **state)
+static void many_damaged_fragments_warn_at_once(void **state)
 {
-    struct smart_disk d = { .serial = "A", .sectors = { 8, 4, 0 } };
+    struct disk_history h = { 0 };
+
+    (void)state;
+    history_note_damage(&h, NOW_S, 1, 17, 0);
+    assert_true(warns(&h, NULL, "17 fragments were damaged on one occasion"));
+    history_acknowledge(&h, NULL, 0);
+    assert_true(warns(&h, NULL, ""));
+}
+
+static void reallocated_sectors_warn_only_when_they_grow(void **state)
+{
+    struct smart_disk d = { .serial = "A", .sectors = { 8, 0, 0 } };
     struct disk_history h = { 0 };
 
     (void)state;
@@ -86,13 +97,51 @@ static void only_the_growth_of_a_smart_counter_warns(void **state)
     assert_true(warns(&h, &d, ""));
     d.sectors[SMART_REALLOCATED] = 9;
     assert_true(warns(&h, &d, "reallocated sectors have grown from 8 to 9"));
-    history_acknowledge(&h, &d, 1);
-    d.sectors[SMART_PENDING] = 0;
-    assert_true(warns(&h, &d, ""));
-    d.sectors[SMART_PENDING] = 1;
-    assert_true(warns(&h, &d, "pending sectors have grown from 0 to 1"));
     d.serial[0] = 'B'; /* The directory was copied to another disk. */
     assert_true(warns(&h, &d, ""));
+}
+
+static void unreadable_sectors_warn_from_zero_until_they_are_acknowledged(void **state)
+{
+    struct smart_disk d = { .serial = "A", .sectors = { 3000, 600, SMART_UNKNOWN } };
+    struct disk_history h = { 0 };
+
+    (void)state;
+    assert_true(warns(&h, &d, "it has 600 pending sectors"));
+    history_acknowledge(&h, &d, 1);
+    assert_true(warns(&h, &d, ""));
+    d.sectors[SMART_PENDING] = 601;
+    assert_true(warns(&h, &d, "pending sectors have grown from 600 to 601"));
+    d.sectors[SMART_PENDING] = 0;
+    assert_true(warns(&h, &d, ""));
+    d.sectors[SMART_UNCORRECTABLE] = 1;
+    assert_true(warns(&h, &d, "it has 1 uncorrectable sector"));
+}
+
+static void an_acknowledged_caution_does_not_accept_a_failure(void **state)
+{
+    struct smart_disk d = { .caution = SMART_CAUTION_WORN };
+    struct disk_history h = { 0 };
+
+    (void)state;
+    assert_true(warns(&h, &d, "rated writes"));
+    assert_false(judged(&h, &d, 1, NOW_S).has_failed);
+    history_acknowledge(&h, &d, 1);
+    assert_true(warns(&h, &d, ""));
+    d.has_failed = true;
+    assert_true(judged(&h, &d, 1, NOW_S).has_failed);
+}
+
+static void a_first_count_of_version_1_0_is_no_acknowledgement(void **state)
+{
+    static const char text[] =
+        "{\"drives\":[{\"serial\":\"A\",\"reallocated\":8,\"pending\":600,\"accepted_c\":0}]}";
+    const struct smart_disk d = { .serial = "A", .sectors = { 8, 600, 0 } };
+    struct disk_history h;
+
+    (void)state;
+    history_parse(text, strlen(text), &h);
+    assert_true(warns(&h, &d, "it has 600 pending sectors"));
 }
 
 static void acknowledged_heat_and_failure_warn_again_when_they_get_worse(void **state)
@@ -138,8 +187,8 @@ static void a_stored_history_gives_the_same_warnings(void **state)
 {
     static const char text[] =
         "{\"incidents\":[{\"at_s\":1728000000,\"scrub_pass\":1,\"fragments\":2,\"read_errors\":3}],"
-        "\"drives\":[{\"serial\":\"A\",\"reallocated\":8,\"accepted_c\":56,"
-        "\"failure_accepted\":true}],\"slow_windows\":1}";
+        "\"drives\":[{\"serial\":\"A\",\"reallocated\":8,\"pending\":5,\"accepted_c\":56,"
+        "\"accepted_caution\":1,\"failure_accepted\":true}],\"slow_windows\":1}";
     const struct smart_disk d = { .serial = "A", .sectors = { 9, 5, 5 }, .has_failed = true };
     struct disk_history h;
     char *printed;
@@ -160,7 +209,11 @@ int main(void)
         cmocka_unit_test(damage_warns_at_its_third_occasion_and_is_forgotten_in_time),
         cmocka_unit_test(read_errors_warn_at_their_second_occasion),
         cmocka_unit_test(slowness_must_last_and_ends_with_fast_reads),
-        cmocka_unit_test(only_the_growth_of_a_smart_counter_warns),
+        cmocka_unit_test(many_damaged_fragments_warn_at_once),
+        cmocka_unit_test(reallocated_sectors_warn_only_when_they_grow),
+        cmocka_unit_test(unreadable_sectors_warn_from_zero_until_they_are_acknowledged),
+        cmocka_unit_test(an_acknowledged_caution_does_not_accept_a_failure),
+        cmocka_unit_test(a_first_count_of_version_1_0_is_no_acknowledgement),
         cmocka_unit_test(acknowledged_heat_and_failure_warn_again_when_they_get_worse),
         cmocka_unit_test(of_an_array_only_the_member_at_fault_is_named),
         cmocka_unit_test(a_stored_history_gives_the_same_warnings),

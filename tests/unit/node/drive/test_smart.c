@@ -76,6 +76,58 @@ static void an_nvme_drive_that_is_only_hot_has_not_failed(void **state)
     assert_int_equal(worn.sectors[SMART_UNCORRECTABLE], 9);
 }
 
+static void an_ata_attribute_counts_only_under_its_usual_name(void **state)
+{
+    const struct smart_disk ssd =
+        parsed("{'ata_smart_attributes':{'table':["
+               "{'id':5,'name':'Retired_Block_Count','raw':{'string':'3'}},"
+               "{'id':197,'name':'Current_Pending_ECC_Cnt','raw':{'string':'1'}},"
+               "{'id':198,'name':'Host_Reads_GiB','raw':{'string':'52000'}}]}}");
+    const struct smart_disk disk =
+        parsed("{'ata_smart_attributes':{'table':["
+               "{'id':5,'name':'Reallocated_Sector_Ct','raw':{'string':'3'}},"
+               "{'id':187,'name':'Reported_Uncorrect','raw':{'string':'10'}},"
+               "{'id':197,'name':'Current_Pending_Sector','raw':{'string':'1'}},"
+               "{'id':198,'name':'Offline_Uncorrectable','raw':{'string':'2'}}]}}");
+
+    (void)state;
+    assert_int_equal(ssd.sectors[SMART_REALLOCATED], 3);
+    assert_int_equal(ssd.sectors[SMART_PENDING], SMART_UNKNOWN);
+    assert_int_equal(ssd.sectors[SMART_UNCORRECTABLE], SMART_UNKNOWN);
+    assert_int_equal(disk.sectors[SMART_REALLOCATED], 3);
+    assert_int_equal(disk.sectors[SMART_PENDING], 1);
+    assert_int_equal(disk.sectors[SMART_UNCORRECTABLE], 12);
+}
+
+static void a_sas_warning_is_no_failure(void **state)
+{
+    const struct smart_disk hot =
+        parsed("{'smart_status':{'passed':false,'scsi':{'asc':11,'ascq':1}}}");
+    const struct smart_disk other =
+        parsed("{'smart_status':{'passed':false,'scsi':{'asc':11,'ascq':3}}}");
+    const struct smart_disk dying =
+        parsed("{'smart_status':{'passed':false,'scsi':{'asc':93,'ascq':1}}}");
+
+    (void)state;
+    assert_true(hot.is_hot && !hot.has_failed && hot.caution == SMART_CAUTION_NONE);
+    assert_true(!other.is_hot && !other.has_failed && other.caution == SMART_CAUTION_OTHER);
+    assert_true(dying.has_failed);
+}
+
+static void an_nvme_drive_at_its_rated_writes_fails_only_without_spare_blocks(void **state)
+{
+    const struct smart_disk worn =
+        parsed("{'smart_status':{'passed':false},"
+               "'nvme_smart_health_information_log':{'critical_warning':6,'percentage_used':100}}");
+    const struct smart_disk exhausted =
+        parsed("{'smart_status':{'passed':false},"
+               "'nvme_smart_health_information_log':{'critical_warning':5,'percentage_used':140}}");
+
+    (void)state;
+    assert_true(worn.caution == SMART_CAUTION_WORN && worn.is_hot && !worn.has_failed);
+    assert_true(exhausted.has_failed);
+}
+
 static void no_response_is_unknown_and_never_failing(void **state)
 {
     struct smart_disk d = parsed("{'smartctl':{'exit_status':2},'smart_status':7}");
@@ -93,6 +145,9 @@ int main(void)
         cmocka_unit_test(an_ata_drive_is_read_by_its_decoded_raw_values),
         cmocka_unit_test(a_sas_drive_is_read_by_its_logs),
         cmocka_unit_test(an_nvme_drive_that_is_only_hot_has_not_failed),
+        cmocka_unit_test(an_ata_attribute_counts_only_under_its_usual_name),
+        cmocka_unit_test(a_sas_warning_is_no_failure),
+        cmocka_unit_test(an_nvme_drive_at_its_rated_writes_fails_only_without_spare_blocks),
         cmocka_unit_test(no_response_is_unknown_and_never_failing),
     };
 
