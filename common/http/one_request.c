@@ -108,7 +108,7 @@ int one_request_once(const struct one_question *question, char *body, size_t cap
 
 int one_request_foreign(struct one_request *o, const struct one_question *question,
                         const struct http_header *headers, unsigned header_count,
-                        char error[HTTP_ERROR_BODY_BYTES])
+                        char text[HTTP_ERROR_BODY_BYTES])
 {
     const struct http_host_config config = { .origin = question->origin,
                                              .foreign = true,
@@ -124,13 +124,18 @@ int one_request_foreign(struct one_request *o, const struct one_question *questi
                                     .headers_count = header_count,
                                     .send = question->text[0] != '\0' ? question->text : NULL,
                                     .send_bytes = strlen(question->text),
+                                    .body = text,
+                                    .body_cap = HTTP_ERROR_BODY_BYTES - 1,
                                     .own_connection = true,
                                     .timeout_ms = question->timeout_ms,
                                     .done = answered };
     if (r == 0)
         r = exchange(o, host);
     http_host_close(host);
-    memcpy(error, o->req.error, HTTP_ERROR_BODY_BYTES);
+    if (o->req.http_status >= 200 && o->req.http_status < 300)
+        text[o->req.body_bytes] = '\0';
+    else
+        memcpy(text, o->req.error, HTTP_ERROR_BODY_BYTES);
     /* The status counts even if the body is too long or has no length. */
     return o->req.http_status >= 200 ? (int)o->req.http_status : r;
 }

@@ -40,10 +40,10 @@ int one_request_ask(struct one_request *o, const struct one_question *question, 
 int one_request_once(const struct one_question *question, char *body, size_t cap,
                      char why[VS_WHY_BYTES]);
 /* Send a request with these headers to a server outside the cluster. Returns the HTTP status or a
- * negative code. `error` gets the beginning of the body of a response that is not 2xx, or "". */
+ * negative code. `text` gets the beginning of the body; of a long 2xx response it may be "". */
 int one_request_foreign(struct one_request *o, const struct one_question *question,
                         const struct http_header *headers, unsigned header_count,
-                        char error[HTTP_ERROR_BODY_BYTES]);
+                        char text[HTTP_ERROR_BODY_BYTES]);
 /* End the question in flight, and each later one, with -ECANCELED. */
 void one_request_cancel(struct one_request *o);
 void one_request_close(struct one_request *o);

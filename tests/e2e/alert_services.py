@@ -69,6 +69,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         if self.path == "/ping/hunter2":
             self.accept("heartbeat", "beat")
+        elif self.path == "/ping/deleted":
+            self.reply(200, "OK (not found)")
         else:
             self.reply(404, "no such check")
 

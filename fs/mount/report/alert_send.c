@@ -15,12 +15,14 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#define ATTEMPT_MS   30000
-#define KILL_WAIT_MS 1000 /* A killed process may be stuck in the kernel. */
-#define POLL_MS      20
-#define URL_BYTES    (HTTP_ORIGIN_BYTES_MAX + HTTP_PATH_BYTES_MAX)
-#define UTF8_BOM     "\xef\xbb\xbf"
-#define HOST_CHARS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:[]"
+#define ATTEMPT_MS         30000
+#define KILL_WAIT_MS       1000 /* A killed process may be stuck in the kernel. */
+#define POLL_MS            20
+#define URL_BYTES          (HTTP_ORIGIN_BYTES_MAX + HTTP_PATH_BYTES_MAX)
+#define UTF8_BOM           "\xef\xbb\xbf"
+#define HOST_CHARS         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:[]"
+/* Healthchecks sends this with status 200. */
+#define UNKNOWN_CHECK_BODY "OK (not found)"
 
 /* ---- a URL ---- */
 
@@ -96,12 +98,16 @@ static int url_send(struct alert_url *u, const struct alert_request *q, char *wh
                                            .path = u->path,
                                            .text = q->body != NULL ? q->body : "",
                                            .timeout_ms = vs_timeout_ms(ATTEMPT_MS) };
-    char error[HTTP_ERROR_BODY_BYTES], reason[ALERT_REASON_BYTES];
-    int r = one_request_foreign(&u->request, &question, q->headers, q->header_count, error);
+    char body[HTTP_ERROR_BODY_BYTES], reason[ALERT_REASON_BYTES];
+    int r = one_request_foreign(&u->request, &question, q->headers, q->header_count, body);
+    const bool is_success = r >= 200 && r < 300;
 
-    if (r >= 200 && r < 300)
+    if (is_success && strncmp(body, UNKNOWN_CHECK_BODY, strlen(UNKNOWN_CHECK_BODY)) == 0)
+        return vs_explain(-ENOENT, why,
+                          "the service does not know this check: " UNKNOWN_CHECK_BODY);
+    if (is_success)
         return 0;
-    alert_format_reason(error, u->origin, u->path, reason);
+    alert_format_reason(body, u->origin, u->path, reason);
     if (r >= 0)
         return vs_explain(-EIO, why, "HTTP status %d%s%s", r, reason[0] != '\0' ? ": " : "",
                           reason);

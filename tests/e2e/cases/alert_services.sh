@@ -9,7 +9,9 @@ server=http://127.0.0.1:$(cat "$WORK/port")
 # shellcheck disable=SC2016  # no shell may expand it
 name='@everyone <!channel> *a_b* `c` [d](e) & \ ä.bin'
 
-vs_mount --alert-url "$server/api/webhooks/2/hunter2" --heartbeat-url "$server/hunter2"
+vs_mount --heartbeat-url "$server/ping/deleted"
+vs_refused 'alert heartbeat: not delivered: the service does not know this check' alert test --mount "$MNT"
+vs_remount --alert-url "$server/api/webhooks/2/hunter2" --heartbeat-url "$server/hunter2"
 vs_refused 'alert url: not delivered: HTTP status 404: .*Unknown Webhook /api/webhooks/[*]{3}/[*]{3}"' \
     alert test --mount "$MNT"
 vs_refused 'alert heartbeat: not delivered: HTTP status 404: no such check' alert test --mount "$MNT"
