@@ -88,6 +88,11 @@ same "$WORK/metadata" "$WORK/got-tags"
 equal "files of the tagged video" "$(find "$MNT" -name '*tagged*')" "$MNT/tagged.mkv"
 equal "numbered files" "$(find "$MNT" -maxdepth 1 -name '*(*')" ""
 
+# A name that Windows forbids is not mangled.
+mkdir "$MNT/Film: Sequel?"
+smb videos guest% 'ls Film*'
+finds 'Film.* Sequel' <"$WORK/said" || fail "a name with a colon is listed as: $(cat "$WORK/said")"
+
 # A client for which smbd acts as root deletes a video, and cannot remove it from the trash.
 smb everything root%secret "del new.mkv" || fail "the administrator cannot delete: $(cat "$WORK/said")"
 refute test -e "$MNT/new.mkv"
