@@ -178,7 +178,7 @@ void fuse_call_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off,
         return;
     i = f->inode;
     if (f->control != NULL) {
-        /* The next worker could not continue this text. */
+        /* The next worker can continue this text only if it is handed over. */
         handover_set_flags(f->record, HANDOVER_LOST, HANDOVER_LOST);
         c = fuse_call_new(req, ino);
         if (c == NULL)

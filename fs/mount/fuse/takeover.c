@@ -10,6 +10,7 @@
 #include "fs/mount/fuse/resent.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/read_report.h"
+#include "fs/mount/report/control_text.h"
 #include "fs/mount/start/disk.h"
 #include "fs/mount/write/orphan.h"
 
@@ -68,6 +69,14 @@ static int restore_file(struct vsfs *fs, struct handover_record *h)
     return fuse_handle_restore(h, f, NULL);
 }
 
+static void reopen_control(struct handover_record *h, struct fuse_call *c)
+{
+    if (control_text_is_inherited(c->ino))
+        handover_set_flags(h, HANDOVER_LOST, 0);
+    if (!handover_has(h, HANDOVER_LOST))
+        (void)fuse_file_open_control(c); /* After an error the handle is lost. */
+}
+
 static int restore_handle(struct vsfs *fs, struct handover_record *h)
 {
     struct fuse_call c = { .fs = fs, .ino = h->parent };
@@ -78,8 +87,8 @@ static int restore_handle(struct vsfs *fs, struct handover_record *h)
         (void)fuse_snapshot_open(&c); /* After an error the handle is lost. */
     else if (h->target != 0)
         return restore_file(fs, h);
-    else if (control_owns(c.ino) && !handover_has(h, HANDOVER_LOST))
-        (void)fuse_file_open_control(&c); /* After an error the handle is lost. */
+    else if (control_owns(c.ino))
+        reopen_control(h, &c);
     return fuse_handle_restore(h, c.file, NULL);
 }
 
@@ -122,8 +131,11 @@ int fuse_takeover_restore(struct vsfs *fs)
         else if (records[n]->kind == HANDOVER_CHANGE)
             fuse_resent_restore(vs_take(&records[n]));
     }
+    if (r == 0)
+        r = control_texts_inherit(fs, records, count);
     for (size_t n = 0; r == 0 && n < count; n++)
         r = is_handle(records[n]) ? restore_handle(fs, records[n]) : 0;
+    control_texts_release_inherited();
     if (r < 0)
         return r;
     /* The writers are known now, so that the inbox does not publish their files. */
@@ -199,5 +211,7 @@ const char *fuse_takeover_prepare(struct vsfs *fs)
         obstacle = "the files that are being written cannot be stored; see vstackfs status";
     if (obstacle != NULL)
         fuse_loop_resume();
+    else
+        (void)control_texts_hand_over(); /* After an error their readers get EIO. */
     return obstacle;
 }

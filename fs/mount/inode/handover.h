@@ -2,7 +2,7 @@
  *
  * It is a memory file (memfd) that the supervisor holds and each worker maps. The worker keeps one
  * record in it for each inode object, open handle, alias and change of a name in progress. The next
- * worker reads these records (fs/mount/fuse/takeover.h). File content is never in it.
+ * worker reads these records (fs/mount/fuse/takeover.h). Stored content is never in it.
  *
  * A worker can die between any two stores, so a record counts only once its `kind` is set, and a
  * flag is set before the kernel gets the reply that depends on it. Workers of different releases
@@ -31,7 +31,8 @@
  * CHANGE     request      inode that had or gets  directory    birth time of a new inode, in ns
  *                         the name
  * ALIAS      -            published file          directory    expiry, by the monotonic clock
- * PLACE      -            published file          directory    - */
+ * PLACE      -            published file          directory    -
+ * TEXT       node id      offset of `name` in it  its time, s  its length */
 enum handover_kind {
     HANDOVER_FREE,
     HANDOVER_INODE,
@@ -40,6 +41,7 @@ enum handover_kind {
     HANDOVER_CHANGE,
     HANDOVER_ALIAS,
     HANDOVER_PLACE, /* the library name of an alias */
+    HANDOVER_TEXT,  /* a piece of an open file of .vstack/ (fs/mount/report/control_text.h) */
 };
 
 enum handover_flag {

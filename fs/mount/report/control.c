@@ -45,10 +45,12 @@
 #include "fs/mount/report/status.h"
 #include "fs/mount/report/verify.h"
 #include "fs/mount/start/members.h"
+#include "fs/mount/start/store.h"
 #include "meta/client/root_attr.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/prices/prices.h"
 #include "meta/tiering/redundancy_config.h"
+#include "node/disk/node_dir.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -380,13 +382,20 @@ static int control_node(struct vsfs *fs, const struct control_command *c, const 
                                   .place = c->verb != CONTROL_NODE_STATE ? c->path : NULL,
                                   .domain = vs_json_get_text(cmd, "domain"),
                                   .state = c->state };
+    char path[DATA_PATH_BYTES], hidden[DATA_PATH_BYTES];
     struct ns_node node;
     int r;
 
+    if (change.place != NULL)
+        change.place = node_dir_resolve(change.place, hidden);
     (void)vs_json_get_bool(cmd, "give_up_files", &change.gives_up_files);
     r = data_member_change(fs, &change, &node, why);
-    if (r == 0)
-        vs_json_set_text(answer, "id", node.name);
+    if (r < 0)
+        return r;
+    data_store_path(fs, &node, path);
+    vs_json_set_text(answer, "id", node.name);
+    vs_json_set_id(answer, "uuid", &node.uuid);
+    vs_json_set_text(answer, "path", path);
     return r;
 }
 

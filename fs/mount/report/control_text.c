@@ -6,6 +6,8 @@
 #include "common/os/min_timeout.h"
 
 #include <errno.h>
+#include <string.h>
+#include <sys/param.h>
 
 /* time for which a text can be used again; the time that it took to make the text is added */
 #define FRESH_NS (20 * VS_NS_PER_MS)
@@ -14,6 +16,9 @@
  * something hangs, is also given to those who have waited behind its lookup. */
 #define SLOW_NS   (1400 * VS_NS_PER_MS)
 #define SHARED_NS (500 * VS_NS_PER_MS)
+
+#define TEXTS_PER_WORKER (UINT64_C(1) << 36)
+#define WORKERS_DISTINCT 65536
 
 /* The texts of all mounts of this process. */
 static struct {
@@ -147,6 +152,15 @@ int control_text_get(struct vsfs *fs, uint64_t ino, control_text_fn *make, bool 
     return 0;
 }
 
+/* The kernel may still know the numbers of earlier workers. The caller holds the lock. */
+static uint64_t next_text_number(void)
+{
+    const struct handover_header *header = handover_header();
+    const uint64_t worker = header != NULL ? header->worker_number % WORKERS_DISTINCT : 0;
+
+    return worker * TEXTS_PER_WORKER + ++texts.made;
+}
+
 int control_text_new(struct vsfs *fs, uint64_t first, uint64_t step, control_text_fn *make,
                      struct control_text **ret)
 {
@@ -155,10 +169,121 @@ int control_text_new(struct vsfs *fs, uint64_t first, uint64_t step, control_tex
 
     pthread_mutex_lock(&texts.lock);
     t = text_fresh(fs, first, step);
-    ino = first + step * (t == NULL ? ++texts.made : 0);
+    ino = first + step * (t == NULL ? next_text_number() : 0);
     pthread_mutex_unlock(&texts.lock);
     if (t == NULL)
         return control_text_get(fs, ino, make, false, ret);
     *ret = t;
     return 0;
+}
+
+/* ---- across a restart of the worker ---- */
+
+static int text_hand_over(const struct control_text *t)
+{
+    for (size_t offset = 0; offset < t->bytes.len; offset += HANDOVER_NAME_BYTES) {
+        struct handover_record *piece;
+        const int r = handover_new(&piece, HANDOVER_TEXT, t->ino);
+
+        if (r < 0 || piece == NULL)
+            return r;
+        piece->target = offset;
+        piece->count = t->bytes.len;
+        handover_set_name(piece, (uint64_t)t->made.s, (const char *)t->bytes.data + offset,
+                          MIN(t->bytes.len - offset, HANDOVER_NAME_BYTES));
+    }
+    return 0;
+}
+
+int control_texts_hand_over(void)
+{
+    struct control_text *t;
+    int r = 0;
+    VS_LOCK_SCOPE(&texts.lock);
+
+    vs_list_each (t, &texts.list, link) {
+        if (r == 0 && t->refs > 0)
+            r = text_hand_over(t);
+    }
+    return r;
+}
+
+/* Return the inherited text of this number, or NULL. The caller holds the lock. */
+static struct control_text *text_find_inherited(uint64_t ino)
+{
+    struct control_text *t;
+
+    vs_list_each (t, &texts.list, link) {
+        if (t->ino == ino && t->is_inherited)
+            return t;
+    }
+    return NULL;
+}
+
+/* Add the text to which this piece belongs. The caller holds the lock. */
+static struct control_text *text_new_inherited(struct vsfs *fs, const struct handover_record *piece)
+{
+    struct control_text *t = calloc(1, sizeof(*t));
+
+    if (t == NULL || vs_buf_reserve(&t->bytes, piece->count, piece->count) < 0) {
+        free(t);
+        return NULL;
+    }
+    t->ino = piece->id;
+    t->made.s = (int64_t)piece->parent;
+    t->fs = fs;
+    t->refs = 1;
+    t->opened = t->is_inherited = true;
+    t->missing_bytes = t->bytes.len = piece->count;
+    vs_list_add_tail(&texts.list, &t->link);
+    return t;
+}
+
+int control_texts_inherit(struct vsfs *fs, struct handover_record *records[], size_t count)
+{
+    struct control_text *t;
+    VS_LOCK_SCOPE(&texts.lock);
+
+    for (size_t n = 0; n < count; n++) {
+        const struct handover_record *piece = records[n];
+
+        if (piece == NULL || piece->kind != HANDOVER_TEXT)
+            continue;
+        t = text_find_inherited(piece->id);
+        if (t == NULL)
+            t = text_new_inherited(fs, piece);
+        if (t == NULL)
+            return -ENOMEM;
+        if (piece->target + piece->name_len <= t->bytes.len) {
+            memcpy(t->bytes.data + piece->target, piece->name, piece->name_len);
+            t->missing_bytes -= piece->name_len;
+        }
+        handover_free(vs_take(&records[n]));
+    }
+    vs_list_each (t, &texts.list, link) {
+        if (t->missing_bytes == 0)
+            continue;
+        vs_list_del(&t->link); /* The previous worker has died while it handed this one over. */
+        text_free(t);
+    }
+    return 0;
+}
+
+bool control_text_is_inherited(uint64_t ino)
+{
+    VS_LOCK_SCOPE(&texts.lock);
+    return text_find_inherited(ino) != NULL;
+}
+
+void control_texts_release_inherited(void)
+{
+    struct control_text *t;
+    VS_LOCK_SCOPE(&texts.lock);
+
+    vs_list_each (t, &texts.list, link) {
+        if (t->is_inherited && --t->refs == 0)
+            texts.idle++;
+        t->is_inherited = false;
+    }
+    texts_trim();
 }

@@ -15,6 +15,7 @@
 
 #include "common/base/buf.h"
 #include "common/base/list.h"
+#include "fs/mount/inode/handover.h"
 #include "fs/mount/inode/vsfs.h"
 
 #define CONTROL_TEXTS_IDLE_MAX 16 /* number of texts that are kept although they are not open */
@@ -27,7 +28,8 @@ struct control_text {
     struct vsfs *fs;
     struct vs_list link;
     unsigned refs;
-    bool opened;
+    bool opened, is_inherited;
+    size_t missing_bytes; /* while its pieces are being inherited */
     /* time until which lookups return this text, so that an open after a stat finds it */
     int64_t fresh_until_ns;
     int64_t shared_until_ns; /* the same after it was opened; 0 unless it was slow to make */
@@ -46,5 +48,14 @@ int control_text_new(struct vsfs *fs, uint64_t first, uint64_t step, control_tex
 int control_text_get(struct vsfs *fs, uint64_t ino, control_text_fn *make, bool open,
                      struct control_text **ret);
 void control_text_put(struct control_text *t); /* NULL is allowed. */
+
+/* Leave the texts of open files to the next worker (fs/mount/inode/handover.h), whose own would
+ * not continue them. No request may be running. -ENOMEM. */
+int control_texts_hand_over(void);
+/* Take over those texts, and free their records. Each has a reference until
+ * control_texts_release_inherited(). -ENOMEM. */
+int control_texts_inherit(struct vsfs *fs, struct handover_record *records[], size_t count);
+bool control_text_is_inherited(uint64_t ino);
+void control_texts_release_inherited(void);
 
 #endif

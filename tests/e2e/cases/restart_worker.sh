@@ -12,6 +12,19 @@ equal "worker_pid" "$(vs_status .worker_pid)" "$(vs_worker_pid)"
 restart_checks readers_survive_crash readers_survive_restart committed_writers_continue lost_bytes_are_errors \
     restart_keeps_writers restart_keeps_deleted_files aliases_stay watchers_get_events changes_apply_once \
     kills_under_load=5 restarts_under_load=3
+
+# A report that is half read continues across two restarts.
+exec {metrics}<"$MNT/.vstack/metrics"
+size=$(stat -L -c %s "/dev/fd/$metrics")
+dd bs=100 count=1 status=none <&$metrics >"$WORK/metrics"
+vs restart "$MNT"
+vs restart "$MNT"
+dd iflag=nocache count=0 status=none <&$metrics
+cat <&$metrics >>"$WORK/metrics"
+exec {metrics}<&-
+equal "bytes of the metrics" "$(wc -c <"$WORK/metrics")" "$size"
+python3 "$ROOT/tests/e2e/metrics_text.py" <"$WORK/metrics" >/dev/null
+
 equal "the supervisor" "$(vs_pid)" "$supervisor"
 grep -q 'the worker was killed -> restarting it' "$DATA/vstackfs.log"
 vs fsck "$MNT"
