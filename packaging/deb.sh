@@ -47,8 +47,11 @@ CHANGELOG
 gzip -9n "$root"/usr/share/man/man1/* "$doc/changelog"
 
 mkdir "$root/DEBIAN" "$tree/debian"
-for script in postinst prerm; do install -m 755 "$here/$script" "$root/DEBIAN/$script"; done
-echo /etc/vstack/mount.conf >"$root/DEBIAN/conffiles"
+for script in postinst prerm postrm; do install -m 755 "$here/$script" "$root/DEBIAN/$script"; done
+# Every machine changes mount.conf, and so do V-Stack's commands. As a conffile it would make dpkg ask at an upgrade, and
+# offer to replace it. So postinst creates it (Debian Policy 10.7.3).
+install -D -m 644 "$root/etc/vstack/mount.conf" "$root/usr/share/vstack/mount.conf"
+rm "$root/etc/vstack/mount.conf"
 (cd "$root" && find usr -type f -print0 | sort -z | xargs -0 md5sum) >"$root/DEBIAN/md5sums"
 
 # dpkg-shlibdeps sees only linked libraries. An empty program stands in for those that are loaded with dlopen(3).

@@ -6,7 +6,8 @@
 #
 # The paths of a unit are in its settings, where RequiresMountsFor= cannot see them, so `prepare` waits for their mount
 # units. `started` records DATA on the system disk. From then on `prepare` sets EXISTING=--existing for the unit, so
-# that an empty mount point never becomes a new library, node or replica.
+# that an empty mount point never becomes a new library, node or replica. A mount gets it for any DATA, because its
+# settings may have been reset or mistyped.
 set -eu
 
 action=$1 unit=$2
@@ -50,10 +51,25 @@ is_empty() {
     [ -z "$(find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit 2>/dev/null)" ]
 }
 
+# would_be_second_library OPTION...: the unit is a mount with its own metadata, and has run with another DATA.
+would_be_second_library() {
+    case $unit in vstack-node@* | vstack-meta@*) return 1 ;; esac
+    for option; do
+        case $option in --cluster | --cluster=* | cluster=* | *,cluster=* | -ocluster=*) return 1 ;; esac
+    done
+    [ -s "$record" ] && ! was_started
+}
+
 prepare() {
     require_disk "$data"
     for_disk=require_disk existing=''
-    ! was_started || for_disk=await_disk existing=--existing
+    if would_be_second_library "$@" && is_empty "$data"; then
+        printf '%s\n' "$data holds no library, and $unit has mounted the one in $(tail -n 1 "$record") before; correct DATA in its settings. For a new, empty library instead, delete $record" >&2
+        exit 1
+    fi
+    if was_started || would_be_second_library "$@"; then
+        for_disk=await_disk existing=--existing
+    fi
     previous='' flag=$existing
     for option; do
         case $previous=$option in

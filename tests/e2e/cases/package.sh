@@ -12,6 +12,10 @@ tree=$CASE_DIR/tree
 dpkg-deb -x "$package" "$tree"
 lintian --fail-on error "$package" >"$WORK/lintian" 2>&1 || fail "lintian: $(cat "$WORK/lintian")"
 
+# dpkg asks about a conffile that the administrator has changed, so the package has none.
+equal "files in /etc" "$(find "$tree/etc" -type f)" ""
+refute dpkg-deb --info "$package" conffiles
+
 # Linked and loaded libraries are dependencies, by the names that this distribution gives their packages.
 dpkg-deb -f "$package" Depends | tr ',|' '\n' | awk '{ print $1 }' >"$WORK/depends"
 finds -x fuse3 <"$WORK/depends"
