@@ -1,4 +1,5 @@
 # The image of single.yaml and compose.yaml: Debian 12 with V-Stack's package. Setup: docs/guide/SHARING.md, "Containers".
 FROM debian:12-slim
 COPY vstack.deb /root/
-RUN apt-get update && apt-get install -y --no-install-recommends /root/vstack.deb && rm -r /root/vstack.deb /var/lib/apt/lists
+RUN apt-get update && apt-get install -y --no-install-recommends /root/vstack.deb ca-certificates \
+    && rm -r /root/vstack.deb /var/lib/apt/lists

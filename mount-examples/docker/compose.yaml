@@ -60,17 +60,19 @@ services:
     depends_on: [meta1, meta2, meta3, n1, n2, n3, n4, n5]
     command: >-
       vstackfs -f --cluster /etc/vstack/cluster.json --data /data --web 0.0.0.0:8080 --insecure-lan
-      --web-users /data/web-users /mnt/videos
+      --web-users /data/web-users /srv/vstack/videos
     ports: ["127.0.0.1:8080:8080"]
+    healthcheck: {test: [CMD, mountpoint, -q, /srv/vstack/videos], interval: 5s, start_period: 5m}
     devices: [/dev/fuse]
     cap_add: [SYS_ADMIN]
     security_opt: ["apparmor:unconfined"]
     volumes:
       - mount:/data
       - ./cluster.json:/etc/vstack/cluster.json:ro
+      # The parent of the mount point: Docker cannot bind the dead mount that a killed container leaves.
       - type: bind
-        source: /mnt/videos
-        target: /mnt/videos
+        source: /srv/vstack
+        target: /srv/vstack
         bind: {propagation: rshared}
 
 volumes:

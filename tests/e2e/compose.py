@@ -34,7 +34,7 @@ def main():
         for source, target in volumes:
             if not os.path.exists(source):
                 os.mkdir(source)
-            words = [source if word == target else word for word in words]
+            words = [source + word[len(target):] if (word + "/").startswith(target + "/") else word for word in words]
         if "depends_on" in service:
             words = ["sh", "-c", 'until "$@"; do sleep 0.1; done', "sh", *words]
         with open(f"{folder}/{name}.log", "a", encoding="utf-8") as log:

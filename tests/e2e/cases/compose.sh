@@ -21,7 +21,8 @@ page() { # SERVICE: as a browser asks for it, through the port that Docker opens
     curl -sSf -m "$PATIENCE_S" -H "Host: 127.0.0.1:8080" "http://$1:8080/"
 }
 compose_up() { # FILE
-    sed -i "s|source: /mnt/videos|source: $MNT|; s|- /\([^:]*/\)\?\([^/:]*\):|- $CASE_DIR/volumes/\2:|" "$WORK/$1"
+    sed -i "s|/srv/vstack/videos|$MNT|; s|source: /disks|source: $CASE_DIR/volumes|; s|- /var/lib/vstack:|- $CASE_DIR/volumes/data:|" "$WORK/$1"
+    sed -i "s|source: /srv/vstack|source: $WORK|" "$WORK/$1"
     FIRST=--new docker-compose -f "$WORK/$1" config >"$WORK/config" 2>"$WORK/said" ||
         fail "docker-compose config: $(cat "$WORK/said")"
     PATH=$BUILD:$PATH "$ROOT/tests/e2e/compose.py" "$CASE_DIR/volumes" <"$WORK/config" >"$WORK/pids"
@@ -30,11 +31,11 @@ compose_up() { # FILE
 
 ip link set lo up
 cp "$ROOT"/mount-examples/docker/* "$WORK"
-mkdir "$CASE_DIR/volumes"
+mkdir -p "$CASE_DIR"/volumes/{1..5}
 make_bytes "$WORK/film.bin" $((CHUNK + 4321))
 
 # One container: its videos outlast it, and two of its disks.
-compose_up single.yaml
+EXISTING='' compose_up single.yaml
 await "$PATIENCE_S" page vstack
 cp "$WORK/film.bin" "$MNT/inbox/"
 published "$MNT/film.bin"
