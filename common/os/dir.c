@@ -11,16 +11,28 @@
 
 #define LOCK_POLL_MS 10
 
-static bool is_ignored(const char *name, const char *const ignored[])
+static bool is_dot(const char *name)
 {
-    for (; *ignored != NULL; ignored++)
-        if (strcmp(name, *ignored) == 0)
-            return true;
     return strcmp(name, ".") == 0 || strcmp(name, "..") == 0;
+}
+
+static bool is_listed(const void *list, int dir_fd, const char *name)
+{
+    (void)dir_fd;
+    for (const char *const *listed = list; *listed != NULL; listed++)
+        if (strcmp(name, *listed) == 0)
+            return true;
+    return false;
 }
 
 int vs_dir_has_only(int at_fd, const char *path, const char *const ignored[],
                     char ret_other[NAME_MAX + 1])
+{
+    return vs_dir_has_only_matching(at_fd, path, is_listed, ignored, ret_other);
+}
+
+int vs_dir_has_only_matching(int at_fd, const char *path, vs_dir_match_fn *matches, const void *arg,
+                             char ret_other[NAME_MAX + 1])
 {
     const int fd = openat(at_fd, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
@@ -36,7 +48,7 @@ int vs_dir_has_only(int at_fd, const char *path, const char *const ignored[],
     do {
         errno = 0;
         e = readdir(dir);
-    } while (e != NULL && is_ignored(e->d_name, ignored));
+    } while (e != NULL && (is_dot(e->d_name) || matches(arg, fd, e->d_name)));
     r = e != NULL ? 0 : errno != 0 ? -errno : 1;
     if (e != NULL && ret_other != NULL)
         snprintf(ret_other, NAME_MAX + 1, "%s", e->d_name);

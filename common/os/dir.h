@@ -5,6 +5,7 @@
 #define VS_COMMON_OS_DIR_H
 
 #include <limits.h>
+#include <stdbool.h>
 
 #define VS_LOST_AND_FOUND "lost+found"
 
@@ -13,6 +14,11 @@
  * `ret_other` may be NULL; it gets the name of that entry. */
 int vs_dir_has_only(int at_fd, const char *path, const char *const ignored[],
                     char ret_other[NAME_MAX + 1]);
+
+/* The same, with a function that decides whether the entry `name` of `dir_fd` is ignored. */
+typedef bool vs_dir_match_fn(const void *arg, int dir_fd, const char *name);
+int vs_dir_has_only_matching(int at_fd, const char *path, vs_dir_match_fn *matches, const void *arg,
+                             char ret_other[NAME_MAX + 1]);
 
 /* The same for a directory that has nothing but what a new file system has. */
 int vs_dir_is_empty(int at_fd, const char *path);

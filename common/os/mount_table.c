@@ -101,6 +101,79 @@ bool mount_table_disk_is_missing(const char *path, char ret[PATH_MAX])
     return is_missing;
 }
 
+/* The boot cannot do without these, whatever their options are. */
+static bool is_system_directory(const char *point)
+{
+    static const char *const names[] = { "/usr", "/var/lib", "/home" }; /* and their parents */
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        if (prefix_length(point, names[i]) >= 0)
+            return true;
+    return false;
+}
+
+/* See systemd.mount(5): local-fs.target requires all other entries. */
+static bool is_optional_at_boot(const struct mntent *entry)
+{
+    static const char *const options[] = { "nofail", "noauto", "_netdev", "x-systemd.automount" };
+    static const char *const network_types[] = { "nfs", "nfs4", "cifs", "smb3" };
+
+    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
+        if (hasmntopt(entry, options[i]) != NULL)
+            return true;
+    for (size_t i = 0; i < sizeof(network_types) / sizeof(network_types[0]); i++)
+        if (strcmp(entry->mnt_type, network_types[i]) == 0)
+            return true;
+    return false;
+}
+
+bool mount_table_disk_blocks_boot(const char *path, char ret[PATH_MAX])
+{
+    FILE *fstab = setmntent("/etc/fstab", "re");
+    char buffer[3 * PATH_MAX];
+    bool blocks_boot = false;
+    struct mntent entry;
+    int longest = -1;
+
+    if (fstab == NULL)
+        return false;
+    while (getmntent_r(fstab, &entry, buffer, sizeof(buffer)) != NULL) {
+        const int length = prefix_length(entry.mnt_dir, path);
+
+        if (length <= longest)
+            continue;
+        longest = length;
+        blocks_boot = !is_system_directory(entry.mnt_dir) && !is_optional_at_boot(&entry);
+        snprintf(ret, PATH_MAX, "%s", entry.mnt_dir);
+    }
+    endmntent(fstab);
+    return blocks_boot;
+}
+
+struct search_above {
+    const char *path;
+    char *mount_point;
+};
+
+static int stop_if_above(void *arg, const struct mount_line *mount)
+{
+    struct search_above *search = arg;
+
+    if (prefix_length(mount->path, search->path) < 0)
+        return 0;
+    snprintf(search->mount_point, PATH_MAX, "%s", mount->path);
+    return 1;
+}
+
+bool mount_table_find_above(const char *path, const char *fstype, char ret[PATH_MAX])
+{
+    char real[PATH_MAX];
+    struct search_above search = { .path = real, .mount_point = ret };
+
+    return resolve(path, real) &&
+           mount_table_each(MOUNT_TABLE_OWN, fstype, stop_if_above, &search) == 1;
+}
+
 static bool is_on_root_device(const char *path)
 {
     const struct holder root = holder_of("/"), own = holder_of(path);

@@ -10,7 +10,10 @@
 #include <limits.h>
 #include <stdbool.h>
 
-#define MOUNT_TABLE_OWN "/proc/self/mountinfo"
+#define MOUNT_TABLE_OWN      "/proc/self/mountinfo"
+/* types of file systems */
+#define MOUNT_TABLE_LIBRARY  "fuse.vstackfs"
+#define MOUNT_TABLE_MERGERFS "fuse.mergerfs"
 
 /* `mount` is valid during the call. A result other than 0 ends the list, and is returned. */
 typedef int mount_table_fn(void *arg, const struct mount_line *mount);
@@ -21,6 +24,15 @@ int mount_table_each(const char *mountinfo, const char *fstype, mount_table_fn *
 /* Return whether /etc/fstab expects a file system at or above `path` that is not mounted. Then
  * `ret` is its mount point. Only the parent of `path` needs to exist. */
 bool mount_table_disk_is_missing(const char *path, char ret[PATH_MAX]);
+
+/* Return whether the /etc/fstab entry for the file system of the absolute `path` stops the boot in
+ * emergency mode if its disk is dead. Then `ret` is its mount point. The system's own file systems
+ * do not count. `path` is not accessed. */
+bool mount_table_disk_blocks_boot(const char *path, char ret[PATH_MAX]);
+
+/* Return whether a file system of this type is mounted at or above `path`, even if another one is
+ * mounted in between. Then `ret` is its mount point. Only the parent of `path` needs to exist. */
+bool mount_table_find_above(const char *path, const char *fstype, char ret[PATH_MAX]);
 
 /* Return whether the absolute `path` is on the root file system. A path that the list of mounts
  * places elsewhere is not accessed, so a hung disk does not block this. */

@@ -14,6 +14,7 @@
 #include "common/base/disk_json.h"
 #include "meta/inventory/step.h"
 #include "meta/model/format.h"
+#include "meta/report/disk_label.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -371,8 +372,8 @@ void meta_node_set_row(struct vs_json *j, const struct meta_nodes_row *row)
 }
 
 /* Answer with a page of all nodes, or of those that are up. */
-static void list_reply(struct http_req *q, const struct meta_nodes_row *rows, unsigned count,
-                       bool healthy)
+static void list_reply(struct meta_server *m, struct http_req *q, struct meta_nodes_row *rows,
+                       unsigned count, bool healthy)
 {
     struct vs_json *j, *list;
     uint64_t limit, offset, seen = 0, given = 0;
@@ -388,6 +389,8 @@ static void list_reply(struct http_req *q, const struct meta_nodes_row *rows, un
             continue;
         if (seen++ < offset || given == limit)
             continue;
+        if (rows[i].now.state == HEALTH_DOWN)
+            disk_label_recall(m->meta, rows[i].node.name, &rows[i].condition);
         one = vs_json_object();
         meta_node_set_row(one, &rows[i]);
         vs_json_add(list, one);
@@ -444,9 +447,9 @@ void meta_nodes_run(struct http_req *q)
     }
     count = meta_nodes_list(m->nodes, rows, META_NODES_ROWS_MAX);
     if (strcmp(which, "all") == 0)
-        list_reply(q, rows, count, false);
+        list_reply(m, q, rows, count, false);
     else if (strcmp(which, "healthy") == 0)
-        list_reply(q, rows, count, true);
+        list_reply(m, q, rows, count, true);
     else if (strcmp(which, "health-summary") == 0)
         summary_reply(q, rows, count);
     else

@@ -146,7 +146,6 @@ int census_from_sums(const struct chunk_sums *sums, struct store_set *stores,
             tally_remainder(t, &sums->sets[i]);
     ret->degraded += least(t->at_risk, lacking);
     ret->tolerates = t->map.worst;
-    ret_doubt->is_tolerance_low = ret->tolerates.disks < ret_doubt->of_sets.disks ||
-                                  ret->tolerates.machines < ret_doubt->of_sets.machines;
+    ret_doubt->is_tolerance_low = tolerance_is_lower(&ret->tolerates, &ret_doubt->of_sets);
     return 0;
 }

@@ -151,11 +151,9 @@ static enum need count_refine(const struct census_keeper *k, const struct census
     }
     if (last != NULL && wants_tolerance) {
         c->tolerates = last->tolerates;
-        c->tolerates.disks = (unsigned)clamp(c->tolerates.disks, 0, sets->disks);
-        c->tolerates.machines = (unsigned)clamp(c->tolerates.machines, 0, sets->machines);
+        tolerance_limit(&c->tolerates, sets);
     }
-    wants_details |= wants_tolerance && (last == NULL || c->tolerates.disks < sets->disks ||
-                                         c->tolerates.machines < sets->machines);
+    wants_details |= wants_tolerance && (last == NULL || tolerance_is_lower(&c->tolerates, sets));
     return l->nodes.needs_survey ? NEED_PROOF : wants_details ? NEED_DETAILS : NEED_NONE;
 }
 

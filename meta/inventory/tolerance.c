@@ -3,8 +3,13 @@
 #include "meta/inventory/tolerance.h"
 #include "common/base/cleanup.h"
 #include "meta/inventory/store_domains.h"
+#include <limits.h>
 #include <string.h>
+#include <sys/param.h>
 
+#define LOSSES_WANTED 2u /* of disks, if the scheme of a chunk allows it */
+
+_Static_assert(TOLERANCE_NAME_BYTES == sizeof(((struct store_set_entry *)0)->name), "names fit");
 _Static_assert(VS_EC_N_MAX <= 64, "fragments are bits of a uint64_t");
 
 /* Disks or machines, and the number of fragments of one chunk on each. */
@@ -14,11 +19,14 @@ struct units {
         uint64_t id;
         int fragments;
         unsigned last; /* the fragment that was counted last */
+        bool is_bucket;
+        bool has_failed; /* in the last call of units_fail() */
     } * at;
 };
 
 /* All calls for one fragment must be consecutive. */
-static void units_add(struct units *u, const struct disk_set *ids, unsigned fragment)
+static void units_add(struct units *u, const struct disk_set *ids, unsigned fragment,
+                      bool is_bucket)
 {
     for (unsigned n = 0; n < ids->count; n++) {
         unsigned i = 0;
@@ -26,29 +34,70 @@ static void units_add(struct units *u, const struct disk_set *ids, unsigned frag
         while (i < u->count && u->at[i].id != ids->id[n])
             i++;
         if (i == u->count)
-            u->at[u->count++] = (struct unit){ ids->id[n], 1, fragment };
+            u->at[u->count++] = (struct unit){
+                .id = ids->id[n], .fragments = 1, .last = fragment, .is_bucket = is_bucket
+            };
         u->at[i].fragments += u->at[i].last != fragment;
         u->at[i].last = fragment;
     }
 }
 
-/* Return how many units may fail if `spare` fragments may be lost. This clears their fragments. */
+static void units_add_node(struct units *disks, struct units *machines,
+                           const struct tolerance_node *n, unsigned fragment)
+{
+    units_add(disks, &n->disks, fragment, n->is_bucket);
+    units_add(machines, &n->machine, fragment, n->is_bucket);
+}
+
+/* Return the unit with the most fragments that has not failed, or NULL. */
+static struct unit *units_fullest(struct units *u, bool can_buckets_fail)
+{
+    struct unit *fullest = NULL;
+
+    for (struct unit *unit = u->at; unit < u->at + u->count; unit++) {
+        const bool can_fail = !unit->has_failed && (can_buckets_fail || !unit->is_bucket);
+
+        if (can_fail && (fullest == NULL || unit->fragments > fullest->fragments))
+            fullest = unit;
+    }
+    return fullest;
+}
+
+/* Return how many units may fail if `spare` fragments may be lost; UINT_MAX if all of them may. */
+static unsigned units_fail(struct units *u, int spare, bool can_buckets_fail)
+{
+    if (spare < 0)
+        return 0;
+    for (unsigned i = 0; i < u->count; i++)
+        u->at[i].has_failed = false;
+    for (unsigned failed = 0;; failed++) {
+        struct unit *next = units_fullest(u, can_buckets_fail);
+
+        if (next == NULL)
+            return UINT_MAX;
+        spare -= next->fragments;
+        if (spare < 0)
+            return failed;
+        next->has_failed = true;
+    }
+}
+
+/* The same, but one unit must remain. */
 static unsigned units_tolerate(struct units *u, int spare)
 {
-    unsigned failed = 0;
+    return u->count == 0 ? 0 : MIN(units_fail(u, spare, true), u->count - 1);
+}
 
-    for (; failed + 1 < u->count; failed++) {
-        unsigned most = 0;
+/* Note in `t` what the loss of physical disks does to a chunk, while the buckets stay. */
+static void note_physical_disks(struct tolerance *t, struct units *disks, int spare)
+{
+    const bool is_stored = disks->count > 0;
+    const unsigned losses = is_stored ? units_fail(disks, spare, false) : 0;
 
-        for (unsigned i = 1; i < u->count; i++)
-            if (u->at[i].fragments > u->at[most].fragments)
-                most = i;
-        spare -= u->at[most].fragments;
-        if (spare < 0)
-            break;
-        u->at[most].fragments = 0;
-    }
-    return failed;
+    if (losses == 0)
+        t->depends_on_one_disk = true;
+    if (is_stored && spare > 0 && losses < MIN((unsigned)spare, LOSSES_WANTED))
+        t->is_lowered_by_sharing = true;
 }
 
 /* A failure domain gets at most one fragment of a new chunk, so each stands for one. */
@@ -69,14 +118,51 @@ static void assume_new_chunk(struct tolerance_map *m, int spare)
             if (m->nodes[i].domain != m->nodes[first].domain || node_set_has(&counted, i))
                 continue;
             node_set_add(&counted, i);
-            units_add(&disks, &m->nodes[i].disks, first);
-            units_add(&machines, &m->nodes[i].machine, first);
+            units_add_node(&disks, &machines, &m->nodes[i], first);
         }
     }
     m->worst.of_disks = disks.count;
     m->worst.of_machines = machines.count;
     m->worst.disks = units_tolerate(&disks, spare);
     m->worst.machines = units_tolerate(&machines, spare);
+    note_physical_disks(&m->worst, &disks, spare);
+}
+
+static bool nodes_share_disk(const struct tolerance_node *a, const struct tolerance_node *b)
+{
+    if (a->is_bucket || b->is_bucket)
+        return false;
+    for (unsigned n = 0; n < a->disks.count; n++)
+        if (disk_set_has(&b->disks, a->disks.id[n]))
+            return true;
+    return false;
+}
+
+/* Count the separate disks, and name two nodes that share one. A node that is being drained is
+ * named only if no other pair is left. */
+static void find_sharing(struct tolerance_map *m, const struct store_set *stores)
+{
+    bool is_pair_final = false;
+
+    for (unsigned later = 0; later < m->count; later++) {
+        bool is_separate = !m->nodes[later].is_bucket;
+
+        for (unsigned earlier = 0; earlier < later; earlier++) {
+            const struct tolerance_node *kept = &m->nodes[earlier], *extra = &m->nodes[later];
+
+            if (!nodes_share_disk(kept, extra))
+                continue;
+            is_separate = false;
+            if (is_pair_final || kept->domain == extra->domain)
+                continue;
+            is_pair_final = !kept->is_draining && !extra->is_draining;
+            memcpy(m->worst.sharing[kept->is_draining], stores->entries[kept->entry].name,
+                   TOLERANCE_NAME_BYTES);
+            memcpy(m->worst.sharing[!kept->is_draining], stores->entries[extra->entry].name,
+                   TOLERANCE_NAME_BYTES);
+        }
+        m->worst.separate_disks += is_separate;
+    }
 }
 
 /* A node of an older version has the disks of a newer one on the same file system. */
@@ -126,13 +212,19 @@ void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
         *n = (struct tolerance_node){ .node = stores->entries[i].node,
                                       .domain = store_domain(&stores->entries[i], i),
                                       .disks = disks_of(stores, &h),
-                                      .machine = { 1, { h.machine } } };
+                                      .machine = { 1, { h.machine } },
+                                      .entry = i,
+                                      .is_bucket = h.place == VS_PLACE_BUCKET,
+                                      .is_draining =
+                                          stores->entries[i].takes == STORE_TAKES_NOTHING };
         m->worst.has_machines = m->worst.has_machines && h.machine != 0;
         m->count++;
         if (n->node <= NODES_MAX)
             m->index[n->node] = (uint16_t)m->count;
     }
     memcpy(m->slots, map.slots_known, sizeof(m->slots));
+    m->worst.of_nodes = m->count;
+    find_sharing(m, stores);
     assume_new_chunk(m, store_domains_form(&domains).m);
     if (domains.spreads && m->worst.machines == 0)
         m->worst.machines = 1;
@@ -164,6 +256,9 @@ static void count_chunks(struct tolerance_map *m, const struct chunk_set *set, s
     const unsigned disk_losses = units_tolerate(disks, spare);
     const unsigned machine_losses = units_tolerate(machines, spare);
 
+    if (!m->has_chunks)
+        m->worst.depends_on_one_disk = m->worst.is_lowered_by_sharing = false;
+    note_physical_disks(&m->worst, disks, spare);
     if (!m->has_chunks || disk_losses < m->worst.disks)
         m->worst.disks = disk_losses;
     if (!m->has_chunks || machine_losses < m->worst.machines)
@@ -184,8 +279,7 @@ void tolerance_map_add_set(struct tolerance_map *m, const struct chunk_set *set,
 
         if (i == 0 || (present >> f & 1) == 0)
             continue;
-        units_add(&disks, &m->nodes[i - 1].disks, f);
-        units_add(&machines, &m->nodes[i - 1].machine, f);
+        units_add_node(&disks, &machines, &m->nodes[i - 1], f);
         spare++;
     }
     count_chunks(m, set, &disks, &machines, spare);
@@ -211,8 +305,24 @@ void tolerance_map_add_anywhere(struct tolerance_map *m, const struct chunk_set 
         if (m->nodes[i].node > NODES_MAX || !is_candidate[m->nodes[i].node])
             continue;
         disks.at = room + m->count;
-        units_add(&disks, &m->nodes[i].disks, i);
-        units_add(&machines, &m->nodes[i].machine, i);
+        units_add_node(&disks, &machines, &m->nodes[i], i);
     }
     count_chunks(m, set, &disks, &machines, (int)set->key.red.m - (int)missing);
+}
+
+bool tolerance_is_lower(const struct tolerance *t, const struct tolerance *other)
+{
+    if (t->disks < other->disks || t->machines < other->machines)
+        return true;
+    if (t->depends_on_one_disk && !other->depends_on_one_disk)
+        return true;
+    return t->is_lowered_by_sharing && !other->is_lowered_by_sharing;
+}
+
+void tolerance_limit(struct tolerance *t, const struct tolerance *limit)
+{
+    t->disks = MIN(t->disks, limit->disks);
+    t->machines = MIN(t->machines, limit->machines);
+    t->depends_on_one_disk |= limit->depends_on_one_disk;
+    t->is_lowered_by_sharing |= limit->is_lowered_by_sharing;
 }

@@ -2,7 +2,8 @@
  * whichever they are.
  *
  * A node counts as lost with any one of its disks, so for nodes on RAID the result is a lower
- * bound. An object store counts as one disk. The metadata is not considered.
+ * bound. An object store counts as one disk. The metadata is not considered. Every statement about
+ * the tolerance comes from here: those of `status`, `safe` and the copy commands.
  *
  * Threads: one at a time per map. Nothing blocks. */
 #ifndef VS_META_INVENTORY_TOLERANCE_H
@@ -20,6 +21,8 @@ struct tolerance_map {
         uint32_t node;
         uint64_t domain;
         struct disk_set disks, machine;
+        unsigned entry; /* in the set of stores */
+        bool is_bucket, is_draining;
     } nodes[STORE_SET_MAX];
     uint16_t index[NODES_MAX + 1];   /* by node number: 1 + its place in `nodes`, or 0 */
     unsigned slots[VS_EC_M_MAX + 1]; /* slots_known of their placement_map */
@@ -37,5 +40,10 @@ void tolerance_map_add_set(struct tolerance_map *m, const struct chunk_set *set,
  * has the others on different candidate nodes. The worst such placement is assumed. */
 void tolerance_map_add_anywhere(struct tolerance_map *m, const struct chunk_set *set,
                                 const bool is_candidate[NODES_MAX + 1], unsigned missing);
+
+/* Return whether `t` promises less than `other` in any respect. */
+bool tolerance_is_lower(const struct tolerance *t, const struct tolerance *other);
+/* Reduce `t`, so that it promises nothing that `limit` does not. */
+void tolerance_limit(struct tolerance *t, const struct tolerance *limit);
 
 #endif

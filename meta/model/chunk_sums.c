@@ -139,3 +139,27 @@ bool chunk_sums_has_remainder(const struct chunk_sums *s)
             return true;
     return false;
 }
+
+uint64_t chunk_sums_node_bytes(const struct chunk_sums *s, uint32_t node)
+{
+    uint64_t bytes = 0, fragments = 0, remainder_bytes = 0, remainder_fragments = 0;
+
+    if (node > NODES_MAX)
+        return 0;
+    for (const struct chunk_set *set = s->sets; set < s->sets + s->set_count; set++) {
+        if (set->key.node_count == 0) {
+            remainder_bytes += set->stored_bytes;
+            remainder_fragments += set->chunks * ((unsigned)set->key.red.k + set->key.red.m);
+        }
+        for (unsigned f = 0; f < set->key.node_count; f++) {
+            if (set->key.node[f] != node)
+                continue;
+            bytes += set->stored_bytes / set->key.node_count;
+            fragments += set->chunks;
+        }
+    }
+    /* Its other fragments are in the remainders, and count with their mean size. */
+    if (remainder_fragments > 0 && s->node[node].named.count > fragments)
+        bytes += (s->node[node].named.count - fragments) * (remainder_bytes / remainder_fragments);
+    return bytes;
+}

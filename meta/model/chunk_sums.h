@@ -60,6 +60,9 @@ void chunk_sums_write_head(struct vs_wr *w, const struct chunk_sums *s);
 /* The caller frees *ret. -VS_ECORRUPT, -VS_ENEWER, -ENOMEM. */
 int chunk_sums_decode(const void *bytes, size_t len, struct chunk_sums **ret);
 
+/* Estimate the bytes of the fragments that registers name on a node. `s` needs its sets. */
+uint64_t chunk_sums_node_bytes(const struct chunk_sums *s, uint32_t node);
+
 /* Say whether some chunks are in a remainder. */
 bool chunk_sums_has_remainder(const struct chunk_sums *s);
 

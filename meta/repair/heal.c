@@ -333,6 +333,7 @@ static int64_t heal_step(struct heal *h)
     if (!h->is_restored)
         state_restore(h);
     (void)stores_look(h, now_ns);
+    heal_labels_update(h, now_ns);
     heal_work_retry(h, now_ns);
     checks_begin(h, now_ns);
     heal_report_forecast(h, now_ns);

@@ -16,6 +16,20 @@ static bool is_resting(const struct heal_count *c)
     return vs_now_ns(&vs_clock_system) < c->rest_until_ns;
 }
 
+/* A single copy is in a bucket, or has no node to spare anyway. */
+static unsigned least_parity(const struct form_sums *forms)
+{
+    unsigned least = 0;
+
+    for (const struct form_sum *sum = forms->of; sum < forms->of + forms->count; sum++) {
+        const bool is_redundant = sum->chunks > 0 && sum->red.m > 0;
+
+        if (is_redundant && (least == 0 || sum->red.m < least))
+            least = sum->red.m;
+    }
+    return least;
+}
+
 /* Return a measure of the damage beyond `waiting` chunks; c->unplanned if there is no count. */
 static uint64_t count(struct heal_count *c, enum census_mode mode, uint64_t waiting)
 {
@@ -29,8 +43,11 @@ static uint64_t count(struct heal_count *c, enum census_mode mode, uint64_t wait
     /* A slow count has waited rather than worked, so the rest has a limit. */
     c->rest_until_ns = ended_ns + MIN(CENSUS_REST * (ended_ns - began_ns), REST_MAX_NS);
     c->degraded = is_counted ? report.census.degraded : UINT64_MAX;
-    if (r == 0)
+    if (r == 0) {
         c->result = is_counted ? report.census.tolerates : (struct tolerance){ 0 };
+        c->lost = report.census.lost;
+        c->parity_min = least_parity(&report.census.forms);
+    }
     if (!is_counted && report.missing == 0)
         return c->unplanned;
     /* `missing` shows damage to chunks that are degraded anyway, because a node is down. */

@@ -16,7 +16,9 @@ struct heal_count {
     struct census_keeper *keeper;
     struct store_set *stores;
     struct tolerance result;
-    uint64_t degraded; /* by the count of the last call; UINT64_MAX if it had none */
+    uint64_t lost;       /* chunks, by the count of `result` */
+    unsigned parity_min; /* as in struct repair_report; it is known even without a result */
+    uint64_t degraded;   /* by the count of the last call; UINT64_MAX if it had none */
     /* private from here on */
     uint64_t found;           /* damage without a plan, at the last check */
     uint64_t unplanned;       /* the part of it that a pass has seen */

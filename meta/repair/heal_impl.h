@@ -31,6 +31,9 @@ struct heal {
     struct heal_forecast forecast; /* zero while no node is down */
     int64_t forecast_at_ns;        /* It is not made again before this time. */
     int64_t evacuate_at_ns;        /* A failed disk is not considered again before this time. */
+    int64_t labels_at_ns;          /* The same for the labels of the disks, after an error. */
+    uint64_t
+        label_digests[STORE_SET_MAX]; /* of the serial number that is recorded for each entry */
     struct heal_batch batch;
     /* Each kind reads and writes in its own proportion. Several chunks at the same time have a pace
      * of their own, the second one. */
@@ -82,6 +85,11 @@ void heal_report_update(struct heal *h);
 
 /* Drain a disk that reports its own failure, if that is safe. This may wait for the metadata. */
 void heal_evacuate(struct heal *h, int64_t now_ns);
+
+/* ---- meta/repair/heal_labels.c ---- */
+
+/* Record the serial numbers that have changed. This may wait for the metadata. */
+void heal_labels_update(struct heal *h, int64_t now_ns);
 
 /* ---- meta/repair/heal_work.c ---- */
 

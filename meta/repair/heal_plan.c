@@ -152,6 +152,24 @@ static bool is_elsewhere(const struct stores *s, uint32_t node)
            p->place != s->place && PX_MUTANT != 39;
 }
 
+/* A missing fragment would return to its node. If that is almost full, as a replacement that is
+ * too small will be, it goes to a node with space instead, if there is one. */
+static void avoid_full_node(const struct stores *s, const struct vs_redundancy *red,
+                            uint32_t nodes[], unsigned i)
+{
+    const uint32_t own = nodes[i];
+    const struct placement_place *p = placement_find(s->map, own);
+    struct placement_map roomy;
+
+    if (p == NULL || p->weight >= s->map->weight_min)
+        return;
+    placement_limit_roomy(s->map, s->place, s->map->weight_min, &roomy);
+    nodes[i] = 0;
+    refill(&roomy, s, red, nodes);
+    if (nodes[i] == 0 || placement_is_crowded(s->map, red, nodes))
+        nodes[i] = own;
+}
+
 /* Choose the nodes of all fragments. Lost ones come first: they get any place rather than none.
  * Then those that can still be read leave a store that is being emptied, or a domain that has
  * another fragment, or a place where the chunk does not belong, if there is a node for them.
@@ -166,6 +184,9 @@ static void choose_nodes(const struct place_value *v, const enum heal_frag state
     refill(&s->there, s, &v->red, nodes);
     if (PX_MUTANT != 40)
         refill(s->map, s, &v->red, nodes);
+    for (unsigned i = 0; i < count; i++)
+        if (state[i] == HEAL_FRAG_MISSING && nodes[i] == v->frag[i].node)
+            avoid_full_node(s, &v->red, nodes, i);
     for (unsigned i = 0; i < count; i++) {
         bool must_leave = state[i] == HEAL_FRAG_LEAVING ||
                           (state[i] == HEAL_FRAG_THERE && is_crowded(s->map, nodes, i));

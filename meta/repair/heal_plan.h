@@ -1,6 +1,7 @@
 /* heal_plan: decides how to repair a chunk whose fragments are not all where they should be.
  *
- * A fragment whose store is up gets its bytes again there, under the key that the register names. A
+ * A fragment whose store is up gets its bytes again there, under the key that the register names,
+ * unless that store is full and another one is not. A
  * fragment whose store is lost, or is being emptied, moves to another store, in a failure domain
  * that holds no other fragment of the chunk. So do fragments of a crowded machine. A chunk that is
  * to have another redundancy is coded anew, all its fragments as the next generation. One that

@@ -91,6 +91,8 @@ void heal_report_update(struct heal *h)
     r->is_looking = (h->is_changed && h->now.count > 0) || (due == 0 && has_more);
     r->is_auditing = is_auditing(h);
     r->tolerates = h->config.counts_tolerance ? h->count.result : (struct tolerance){ 0 };
+    r->lost = h->count.lost;
+    r->parity_min = h->count.parity_min;
     r->is_counting = h->config.counts_tolerance && !h->count.result.is_known;
     r->due = due;
     r->failed = h->failed.count;

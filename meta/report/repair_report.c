@@ -49,8 +49,12 @@ struct vs_json *repair_report_json(const struct repair_report *r)
         vs_json_set_bool(j, "auditing", true);
     if (r->left_s > 0)
         vs_json_set_u64(j, "seconds_left", r->left_s);
-    if (r->tolerates.is_known)
+    if (r->tolerates.is_known) {
         vs_json_set(j, "tolerates", tolerance_json(&r->tolerates));
+        vs_json_set_u64(j, "chunks_lost", r->lost);
+    }
+    if (r->parity_min > 0)
+        vs_json_set_u64(j, "parity_min", r->parity_min);
     if (r->is_counting)
         vs_json_set_bool(j, "counting", true);
     vs_json_set_u64(j, "chunks_done", r->done);
@@ -73,7 +77,7 @@ struct repair_report repair_report_read(const struct vs_json *j)
 {
     struct repair_report r = { .is_known = false };
     const char *state = j != NULL ? vs_json_get_text(j, "state") : NULL;
-    uint64_t start_s;
+    uint64_t start_s, parity_min = 0;
 
     if (state == NULL)
         return r;
@@ -103,6 +107,9 @@ struct repair_report repair_report_read(const struct vs_json *j)
     (void)vs_json_get_bool(j, "auditing", &r.is_auditing);
     (void)vs_json_get_u64(j, "seconds_left", &r.left_s);
     r.tolerates = tolerance_read(vs_json_get(j, "tolerates"));
+    (void)vs_json_get_u64(j, "chunks_lost", &r.lost);
+    (void)vs_json_get_u64(j, "parity_min", &parity_min);
+    r.parity_min = parity_min <= VS_EC_M_MAX ? (unsigned)parity_min : 0;
     (void)vs_json_get_bool(j, "counting", &r.is_counting);
     (void)vs_json_get_u64(j, "chunks_done", &r.done);
     (void)vs_json_get_u64(j, "recode_done", &r.recode_done);

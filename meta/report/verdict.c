@@ -47,10 +47,20 @@ static void add_nodes(struct verdict *v, const struct verdict_facts *f,
 static void add_disk_identity(struct verdict *v, const struct vs_json *node)
 {
     const char *model = text_of(node, "model"), *serial = text_of(node, "serial");
+    const char *device = text_of(node, "device"), *separator = "";
 
-    if (vs_json_get(node, "device") != NULL)
-        advise(v, " (%s%s%s%s%s)", text_of(node, "device"), model[0] != '\0' ? ", " : "", model,
-               serial[0] != '\0' ? ", serial " : "", serial);
+    if (device[0] == '\0' && serial[0] == '\0')
+        return;
+    advise(v, " (%s", device);
+    if (device[0] != '\0')
+        separator = ", ";
+    if (model[0] != '\0') {
+        advise(v, "%s%s", separator, model);
+        separator = ", ";
+    }
+    if (serial[0] != '\0')
+        advise(v, "%sserial %s", separator, serial);
+    advise(v, ")");
 }
 
 /* Append how the first node that is down comes back. */
@@ -58,6 +68,8 @@ static void add_node_return(struct verdict *v, const struct verdict_facts *f,
                             const struct verdict_group *down)
 {
     const char *path = text_of(down->node, f->mountpoint != NULL ? "path" : "address");
+    const bool has_label =
+        vs_json_get(down->node, "model") != NULL || vs_json_get(down->node, "serial") != NULL;
 
     if (f->is_local_cluster) {
         advise(v, "run ");
@@ -75,11 +87,26 @@ static void add_node_return(struct verdict *v, const struct verdict_facts *f,
         advise(v, "restore access to the bucket of %s", down->first);
     } else {
         advise(v, "bring its disk");
-        if (!f->is_single_device && vs_json_get(down->node, "model") != NULL)
+        if (!f->is_single_device && has_label)
             add_disk_identity(v, down->node);
         advise(v, " back or run ");
         advise_node_command(v, f, "replace", down->first, " DIR");
     }
+}
+
+/* Return whether chunks are lost, or may be, for an observer that has not counted them itself. */
+static bool seems_lost(const struct verdict_facts *f, unsigned down)
+{
+    const struct repair_report *r = &f->repair;
+    const unsigned up = nodes_that(f, NULL).count - down;
+    const unsigned losses_survived = r->parity_min > 0 ? r->parity_min : LOSSES_SURVIVED;
+
+    if (down > 0 && up == 0)
+        return true;
+    /* The leader's count is current if it has not relied on more nodes than are up now. */
+    if (r->tolerates.of_nodes > 0 && r->tolerates.of_nodes <= up)
+        return r->lost > 0;
+    return down > losses_survived;
 }
 
 static void rule_lost(const struct verdict_facts *f, struct verdict *v)
@@ -87,9 +114,12 @@ static void rule_lost(const struct verdict_facts *f, struct verdict *v)
     const struct verdict_group down = nodes_that(f, "down");
     const uint64_t count = f->lost_files > 0 ? (uint64_t)f->lost_files : f->chunks_lost;
 
-    if (f->count != VERDICT_COUNT_DONE && down.count > 0 &&
-        (down.count > LOSSES_SURVIVED || down.count == nodes_that(f, NULL).count)) {
+    if (f->count != VERDICT_COUNT_DONE && seems_lost(f, down.count)) {
         verdict_decide(v, VERDICT_LOST, "chunks_lost");
+        if (down.count == 0) {
+            advise(v, "some files cannot be read whole; `vstackfs fsck` on a mount lists them");
+            return;
+        }
         add_nodes(v, f, &down, "down");
         advise(v, ": some videos may be unreadable; ");
         add_node_return(v, f, &down);
@@ -261,14 +291,27 @@ static bool larger_nodes_take_over(const struct verdict_facts *f)
     return count > LOSSES_SURVIVED && !f->is_out_of_space;
 }
 
+static uint64_t degraded_chunks(const struct verdict_facts *f)
+{
+    return f->count == VERDICT_COUNT_DONE ? f->chunks_degraded : f->repair.due + f->repair.waiting;
+}
+
 static void rule_node_full(const struct verdict_facts *f, struct verdict *v)
 {
     const struct verdict_group full = nodes_that(f, "full");
+    const bool is_repair_stuck = degraded_chunks(f) > 0 && f->repair.failed + f->repair.blocked > 0;
 
-    if (full.count == 0 || larger_nodes_take_over(f))
+    if (full.count == 0 || (larger_nodes_take_over(f) && !is_repair_stuck))
         return;
     verdict_decide(v, VERDICT_DEGRADED, "node_full");
     add_nodes(v, f, &full, "full");
+    if (is_repair_stuck) {
+        advise(v,
+               ", so repair has no space for %llu chunk%s with reduced redundancy: add a disk "
+               "with `vstackfs node add DIR`, or delete videos",
+               (unsigned long long)degraded_chunks(f), plural(degraded_chunks(f)));
+        return;
+    }
     advise(v,
            ": every video plays, new ones may be refused; free some space there, delete videos, or "
            "add a node");
@@ -293,8 +336,7 @@ static void rule_too_few_nodes(const struct verdict_facts *f, struct verdict *v)
 static void rule_redundancy(const struct verdict_facts *f, struct verdict *v)
 {
     const struct repair_report *r = &f->repair;
-    const uint64_t count =
-        f->count == VERDICT_COUNT_DONE ? f->chunks_degraded : r->due + r->waiting;
+    const uint64_t count = degraded_chunks(f);
     char outlook[REPAIR_OUTLOOK_BYTES];
 
     if (count == 0)
@@ -375,8 +417,7 @@ static void add_remark(const struct verdict_facts *f, struct verdict *v)
     } else if (f->is_single_device) {
         advise(v, "all nodes are on one disk: this survives corruption, not the loss of that "
                   "disk");
-    } else if (f->tolerates.is_known && f->tolerates.disks == 0 &&
-               nodes_that(f, "bucket").count == 0) {
+    } else if (f->tolerates.depends_on_one_disk && f->tolerates.is_lowered_by_sharing) {
         advise(v, "several nodes share a disk, whose loss would lose videos; give each node a disk "
                   "of its own");
     } else if (verdict_has_two_machines(f)) {
@@ -388,6 +429,8 @@ static void add_remark(const struct verdict_facts *f, struct verdict *v)
                r->recode_due > 0 ? "files are being converted to another scheme"
                                  : "each file is being moved to one set of disks",
                (unsigned long long)due, plural(due));
+    } else if (f->tolerates.is_lowered_by_sharing) {
+        advise(v, "several nodes share a disk, so the loss of two disks would lose videos");
     } else {
         advise(v, "all is well");
     }
@@ -487,6 +530,7 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
         rule_redundancy,
         rule_not_counted,
         verdict_rule_machines,
+        verdict_rule_shared_disk,
     };
 
     *ret = (struct verdict){ .state = VERDICT_OK, .cause = "none" };

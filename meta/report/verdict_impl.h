@@ -49,7 +49,7 @@ struct verdict_group verdict_replicas_down(const struct verdict_facts *f);
 
 /* ---- meta/report/verdict_machines.c ---- */
 
-verdict_rule_fn verdict_rule_machines, verdict_remark_two_machines;
+verdict_rule_fn verdict_rule_machines, verdict_rule_shared_disk, verdict_remark_two_machines;
 /* Say whether there are two machines, and neither may fail. */
 bool verdict_awaits_machine_count(const struct verdict_facts *f);
 bool verdict_has_two_machines(const struct verdict_facts *f);

@@ -1,7 +1,10 @@
-/* verdict_machines: whether the chunks and the metadata survive the loss of a machine. */
+/* verdict_machines: whether the chunks and the metadata survive the loss of a machine, and
+ * the chunks that of the disks of one machine. */
 #include "meta/report/verdict_impl.h"
+#include <string.h>
 
 #define MACHINES_SAFE 3 /* With so many machines, the loss of one must be survived. */
+#define DISKS_SAFE    3 /* With so many disks, the loss of two can be. */
 
 /* The machines of the metadata replicas that respond. */
 struct replica_machines {
@@ -143,6 +146,44 @@ void verdict_rule_machines(const struct verdict_facts *f, struct verdict *v)
         advise(v, "the loss of one machine would stop the cluster: ");
         add_metadata_remedy(v, f);
     }
+}
+
+static bool is_draining(const struct verdict_facts *f, const char *id)
+{
+    for (const struct vs_json *n = vs_json_first(f->nodes); n != NULL; n = vs_json_next(n)) {
+        const char *name = vs_json_get_text(n, "id"), *state = vs_json_get_text(n, "state");
+
+        if (name != NULL && strcmp(name, id) == 0)
+            return state != NULL && strcmp(state, "draining") == 0;
+    }
+    return false;
+}
+
+/* With fewer disks, sharing is the owner's choice, as in a trial. In a cluster of several machines
+ * a disk is no larger a risk than its machine, which has a rule of its own. */
+void verdict_rule_shared_disk(const struct verdict_facts *f, struct verdict *v)
+{
+    const struct tolerance *t = of_chunks(f);
+    const bool has_several_machines = f->is_cluster && t->of_machines > 1;
+
+    if (!t->is_lowered_by_sharing || t->separate_disks < DISKS_SAFE || has_several_machines)
+        return;
+    verdict_decide(v, VERDICT_DEGRADED, "shared_disk");
+    if (t->depends_on_one_disk)
+        advise(v, "the loss of one disk would lose videos, because ");
+    else
+        advise(v, "the loss of two disks would lose videos, because ");
+    if (t->sharing[1][0] == '\0') {
+        advise(v, "nodes of one failure domain still hold several fragments of a chunk");
+        return;
+    }
+    advise(v, "%s and %s share a disk; ", t->sharing[0], t->sharing[1]);
+    if (is_draining(f, t->sharing[1])) {
+        advise(v, "%s is being drained; add a disk if that does not finish", t->sharing[1]);
+        return;
+    }
+    advise(v, "add a disk if needed, and run ");
+    advise_node_command(v, f, "drain", t->sharing[1], "");
 }
 
 bool verdict_has_two_machines(const struct verdict_facts *f)

@@ -5,6 +5,7 @@
 #include "common/http/identity.h"
 #include "common/os/mount_table.h"
 #include "meta/rescue/wake.h"
+#include "node/disk/node_dir.h"
 #include "node/disk/store.h"
 #include "node/remote/standalone.h"
 #include "node/s3/s3_store.h"
@@ -218,7 +219,7 @@ static void add_usual_places(struct path_list *l, const char *dir)
         return;
     }
     add_children(l, nodes, "");
-    path_list_add(l, dir, ".node", "");
+    path_list_add(l, dir, NODE_DIR_HIDDEN, "");
 }
 
 /* Look at all candidates, and close the list. */

@@ -11,10 +11,9 @@
 #include "common/base/log.h"
 #include "common/base/rand.h"
 #include "common/os/dir.h"
-#include "common/os/mount_table.h"
 #include "common/os/text_file.h"
 #include "node/daemon/known_id.h"
-#include "node/disk/format.h"
+#include "node/disk/node_dir.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 
@@ -25,7 +24,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define NAME_FILE           "node.name"
 #define NAME_FILE_BYTES_MAX 4096
 #define LOCK_WAIT_MS        10000
 #define IO_THREADS          4u
@@ -37,13 +35,10 @@
 /* Check that an empty directory is not the mount point of a missing disk. */
 static int check_new(const struct node_options *o, char *why)
 {
-    char mount_point[PATH_MAX];
+    const int r = s3_place_is(o->data) ? 0 : node_dir_check_disk(o->data, why);
 
-    if (!s3_place_is(o->data) && mount_table_disk_is_missing(o->data, mount_point))
-        return vs_explain(-ENODEV, why,
-                          "%.200s is in /etc/fstab, but is not mounted; no node was created: mount "
-                          "that disk",
-                          mount_point);
+    if (r < 0)
+        return r;
     if (node_id_is_known(o))
         return vs_explain(-EEXIST, why,
                           "%.200s is empty, but %.63s is the id of another node; no node was "
@@ -87,15 +82,6 @@ static int dir_lock(int fd, const char *path, char *why)
     return r;
 }
 
-/* Say whether the directory is empty, apart from lost+found and the files that an interrupted
- * sb_store_format() leaves. */
-static bool dir_is_new(int fd)
-{
-    static const char *const ignored[] = { VS_LOST_AND_FOUND, SB_IDENT_TMP_NAME, NULL };
-
-    return vs_dir_has_only(fd, ".", ignored, NULL) == 1;
-}
-
 /* ---- the name of the node ---- */
 
 /* Check that the directory belongs to this node. A store without a name gets ours: the start that
@@ -107,7 +93,7 @@ static int name_check(const struct node *node, const struct node_options *o, cha
     size_t len;
     int r = 0;
 
-    snprintf(path, sizeof(path), "%s/" NAME_FILE, node->dir.path);
+    snprintf(path, sizeof(path), "%s/" NODE_DIR_NAME_FILE, node->dir.path);
     if (text_file_load(path, NAME_FILE_BYTES_MAX, &name, &len) == 0)
         name[strcspn(name, "\n")] = '\0';
     if (name == NULL || name[0] == '\0') {
@@ -212,7 +198,7 @@ static int cluster_check(const struct node *node, const struct node_options *o, 
 
 static int store_find(struct node *node, const struct node_options *o, int dir, char *why)
 {
-    bool is_new = dir_is_new(dir);
+    bool is_new = node_dir_is_unused(dir, ".", NULL) == 1;
     struct vs_io *io;
     int r;
 

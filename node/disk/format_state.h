@@ -8,9 +8,11 @@
 
 #include "node/disk/format.h"
 
-#define SB_FAULTS_NAME "faults"
-#define SB_SCRUB_NAME  "scrub"
-#define SB_FAULTS_MAX  16u /* number of errors in the file, the newest ones */
+#define SB_FAULTS_NAME  "faults"
+#define SB_SCRUB_NAME   "scrub"
+/* Only its existence counts, so a power cut cannot damage it. */
+#define SB_REMOVED_NAME "removed"
+#define SB_FAULTS_MAX   16u /* number of errors in the file, the newest ones */
 
 /* An I/O error that took the store down. The list has the oldest first. */
 struct sb_fault {

@@ -8,12 +8,11 @@
 
 #include "common/base/err.h"
 #include "node/disk/file.h"
+#include "node/disk/format_state.h"
 #include "node/disk/impl.h"
 #include "node/disk/store.h"
 
 #include <string.h>
-
-#define REMOVED_NAME "removed" /* Only its existence counts, so a power cut cannot damage it. */
 
 int sb_ident_write(struct vs_io *io, const struct sb_ident *id)
 {
@@ -272,7 +271,7 @@ int sb_ident_allow_crc64(struct vs_io *io)
 int sb_ident_is_removed(struct vs_io *io)
 {
     struct vs_file *f = NULL;
-    const int r = vs_io_open(io, REMOVED_NAME, VS_IO_READ, &f);
+    const int r = vs_io_open(io, SB_REMOVED_NAME, VS_IO_READ, &f);
 
     vs_file_close(f);
     if (r == -ENOMEM) /* No other error may keep the fragments from being read. */
@@ -299,14 +298,14 @@ static int create_mark(struct sb_store *s)
     /* The directory may have been emptied, and given to the node that replaces this one. */
     if (vs_id_cmp(&node, &s->config.node) != 0)
         return -ESTALE;
-    r = vs_io_open(s->io, REMOVED_NAME, VS_IO_WRITE | VS_IO_CREATE, &f);
+    r = vs_io_open(s->io, SB_REMOVED_NAME, VS_IO_WRITE | VS_IO_CREATE, &f);
     vs_file_close(f);
     return r == -EEXIST ? 0 : r;
 }
 
 static int delete_mark(struct sb_store *s)
 {
-    const int r = vs_io_unlink(s->io, REMOVED_NAME);
+    const int r = vs_io_unlink(s->io, SB_REMOVED_NAME);
 
     return r == -ENOENT ? 0 : r;
 }

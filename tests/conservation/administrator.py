@@ -70,8 +70,7 @@ def obey(scene, call, result, node_directories):
     if call.name == 'safe' and call.has('--original') and result.code == 0:
         deletable.append(call.value('--original'))
     for path in deletable:
-        if not known_faults.vetoes_advised_deletion(scene, path):
-            delete_as_advised(scene, path)
+        delete_as_advised(scene, path)
 
 
 def delete_as_advised(scene, path):

@@ -9,18 +9,14 @@ from sandbox import is_within
 KNOWN_FAULTS = {
     'accepted-without-trash': 'The policy `hold` is accepted in a library without a trash, and keeps nothing.',
     'adopt-after-cut-import': '`mirror --adopt` retires the files that the library lacks.',
-    'bucket-hides-shared-disk': 'A bucket ends the warnings of `safe` about nodes that share a disk.',
     'clock-was-ahead': 'A wrong clock expires the trash and the kept files, and misleads `undo`.',
-    'cluster-status-single-parity': '`status --cluster` assumes two parity fragments.',
     'export-hangup-trash-off': 'An interrupted `export --move` leaves the trash off.',
     'export-into-mirror': '`export --move` takes the copies of a mirror for its own.',
     'hold-policy-hard-link': 'A hard link bypasses the policy `hold`.',
     'inbox-mv-folder': 'A folder that is moved from the library into the inbox is deleted.',
     'keep-in-minutes': '`mirror --keep 12m` silently expires all kept files.',
     'mirror-deletes-user-copy': 'A mirror deletes a copy that the user made of one of its files, with `cp -a` or `mv`.',
-    'node-inside-library': 'A directory inside a library becomes a node.',
     'restore-skips-staged': 'An import from a mirror skips the videos that arrived during a hold.',
-    'second-node-on-migrated-disk': 'A node is created around files or another node, and later "may be deleted".',
 }
 
 
@@ -39,18 +35,9 @@ def moves_into_mirror(scene, call):
     return has_copies or any(MIRROR_STATE in path for path in targets)
 
 
-def creates_node_in_library(scene, call):
-    if call.name in ('node add', 'node replace'):
-        paths = call.operands
-    else:
-        paths = [value for option, value in call.options if option in ('--disk', '--data', '--dir')]
-    return any(scene.census.mount_of(path) for path in paths)
-
-
 VETOES = {
     'adopt-after-cut-import': adopts_last_copy,
     'export-into-mirror': moves_into_mirror,
-    'node-inside-library': creates_node_in_library,
 }
 
 
@@ -62,12 +49,6 @@ def vetoes_move(scene, source, target):
     mount = scene.census.mount_of(source)
     is_folder_to_inbox = mount and source in scene.census.directories and is_within(target, mount.path + '/inbox')
     return is_folder_to_inbox and scene.avoids('inbox-mv-folder')
-
-
-def vetoes_advised_deletion(scene, directory):
-    others = [*scene.census.videos, *scene.census.metadata, *(node.path for node in scene.census.nodes)]
-    has_others = any(is_within(path, directory) and path != directory for path in others)
-    return has_others and scene.avoids('second-node-on-migrated-disk')
 
 
 def excuse_staged_files(scene):

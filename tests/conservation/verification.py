@@ -228,12 +228,11 @@ def stated_tolerances(scene, mount):
         with contextlib.suppress(ValueError):
             reports.append(json.loads(output))
     stated = [scene.stated_tolerance(mount, report) for report in reports]
-    if stated[0] is None and (stated[-1] is None or scene.avoids('cluster-status-single-parity')):
+    if stated[0] is None and stated[-1] is None:
         return {}
     disks = max(number for number in stated if number is not None)
-    has_bucket = any(path.startswith('s3:') for path in mount.node_paths().values())
     is_current = stated[0] == mount.status.get('tolerates', {}).get('disks')
-    trusts_safe = is_current and disks == 0 and not (has_bucket and scene.avoids('bucket-hides-shared-disk'))
+    trusts_safe = is_current and disks == 0
     tolerances = {}
     for place in scene.census.listings[mount.library]:
         if scene.ledger.copies[place].is_logged and not scene.ledger.is_forfeited(place):

@@ -42,6 +42,9 @@ has_logged() { # PATTERN
 status_advises() { # TEXT
     vstackfs status | grep -F -- "$1"
 }
+doctor_finds() { # TEXT
+    vstackfs doctor | grep -F -- "$1"
+}
 install_package() {
     # Its dependencies are there, and the list of packages is not.
     mkdir -p /var/lib/dpkg/{info,updates,triggers}
@@ -311,6 +314,7 @@ check_recovery() {
         options+=" --disk /mnt/disk$n"
     done
     sed -i "s|^OPTIONS=.*|OPTIONS=$options|; s|^DATA=.*|DATA=/var/lib/family|" /etc/vstack/mount.conf
+    rm /var/lib/vstack-units/vstackfs.service
     systemctl daemon-reload
     systemctl start vstackfs
     cp "$film" /mnt/videos/old.mkv
@@ -351,6 +355,10 @@ part_end() {
     mkdir -p /etc/systemd/system/vstackfs.service.d
     grep -A 1 '^\[Service\]$' "$WORK/SECURITY.md" >/etc/systemd/system/vstackfs.service.d/override.conf
     sed -i 's|^OPTIONS=.*|OPTIONS=--encrypt|; s|^DATA=.*|DATA=/var/lib/secret|' /etc/vstack/mount.conf
+    refute systemctl start vstackfs # This machine has had another library.
+    await doctor_finds 'vstackfs fails to start: /var/lib/secret holds no library'
+    refute test -e /var/lib/secret
+    rm "$(has_logged 'For a new, empty library' | sed -n '$s/.*, delete //p')"
     systemctl enable --now vstackfs
     cp "$film" /mnt/videos/
     systemctl restart vstackfs

@@ -3,6 +3,7 @@
 #include "common/base/err.h"
 #include "common/os/dir.h"
 #include "fs/admin/cluster/cluster_run.h"
+#include "node/disk/node_dir.h"
 #include "node/s3/place.h"
 #include <fcntl.h>
 #include <stdio.h>
@@ -81,9 +82,9 @@ static int check_empty(const char *path, char *why)
         return vs_explain(empty, why,
                           "%.300s: %s; the new node needs an existing, empty directory (mkdir)",
                           path, vs_err_text(empty));
-    return empty
-               ? 0
-               : vs_explain(-ENOTEMPTY, why, "%.300s is not empty; give an empty directory", path);
+    if (!empty)
+        return vs_explain(-ENOTEMPTY, why, "%.300s is not empty; give an empty directory", path);
+    return node_dir_check_disk(path, why);
 }
 
 int cluster_run_add_node(struct cluster_run *c, const char *id, const char *data,

@@ -5,6 +5,7 @@
 #include "fs/admin/cluster/cluster_run.h"
 #include "fs/admin/cluster/node_machine.h"
 #include "fs/admin/support/command.h"
+#include "meta/client/sums_read.h"
 #include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
@@ -115,4 +116,18 @@ int node_cluster_change(const char *cluster_file, const struct node_change *c, s
         r = change(a, c, ret, why);
     admin_free(a);
     return r < 0 ? cli_fail("%s", why) : 0;
+}
+
+uint64_t node_cluster_stored_bytes(const char *cluster_file, const char *name)
+{
+    VS_AUTO_FREE struct chunk_sums *sums = NULL;
+    char why[VS_WHY_BYTES];
+    uint64_t bytes = 0;
+    struct admin *a;
+    const int i = admin_new(&a, cluster_file, why) == 0 ? admin_find_node(a, name) : -1;
+
+    if (i >= 0 && meta_sums_read(a->connection.meta, SUMS_WITH_SETS, &sums) == 0)
+        bytes = chunk_sums_node_bytes(sums, a->nodes[i].node);
+    admin_free(a);
+    return bytes;
 }

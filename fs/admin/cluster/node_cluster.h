@@ -12,4 +12,7 @@
 /* Returns the exit code; if it is not 0, the reason is on stderr. */
 int node_cluster_change(const char *cluster_file, const struct node_change *c, struct ns_node *ret);
 
+/* Return the bytes that a replacement of this node has to hold; 0 if that cannot be found out. */
+uint64_t node_cluster_stored_bytes(const char *cluster_file, const char *name);
+
 #endif

@@ -151,8 +151,8 @@ const struct cli_command cli_commands[] = {
       "vstackfs node use n3" },
     { "node remove", "ID", cli_node_remove, "--give-up-files --mount --cluster",
       "remove a drained or failed node",
-      "Removes the node from the library. Its directory can then be deleted. If a file cannot be "
-      "read without the node, the command refuses and names the file.",
+      "Removes the node from the library, and says whether its directory is still needed. If a "
+      "file cannot be read without the node, the command refuses and names the file.",
       "vstackfs node remove n3" },
     { "node acknowledge", "ID", cli_node_acknowledge, "--mount", "accept a node's warning",
       "Ends the warning about the disk of node ID. It returns if the disk gets worse.",

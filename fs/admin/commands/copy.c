@@ -7,6 +7,7 @@
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/copy/trash.h"
 #include "fs/admin/terminal/lines.h"
+#include "meta/report/tolerance_report.h"
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
@@ -161,15 +162,14 @@ static void print_text(const struct command *m, bool is_complete)
  * existing chunks, so each copy is checked, too. Returns the exit code. */
 static int check_tolerance(struct command *m)
 {
-    const struct vs_json *status = m->copy.library.status;
-    const struct vs_json *tolerates = vs_json_get(status, "tolerates");
+    const struct tolerance t = tolerance_read(vs_json_get(m->copy.library.status, "tolerates"));
 
-    m->copy.must_survive_disk = cli_number(tolerates, "of_disks") > 1 && !m->args->force;
-    if (tolerates == NULL || cli_number(tolerates, "disks") > 0)
+    m->copy.must_survive_disk = t.of_disks > 1 && !m->args->force;
+    if (!t.depends_on_one_disk)
         return 0;
-    if (cli_number(tolerates, "of_disks") == 1)
+    if (t.of_disks == 1)
         (void)cli_fail("warning: all nodes are on one disk; the files will not survive its loss");
-    else if (!m->args->force && !copy_library_has_bucket(&m->copy.library))
+    else if (!m->args->force)
         return cli_fail("the files would not survive the loss of a disk; nothing was moved. "
                         "vstackfs status shows why; --force moves them anyway");
     return 0;

@@ -15,13 +15,12 @@
 #include "common/os/mount_table.h"
 #include "common/os/text_file.h"
 #include "fs/admin/commands/cli.h"
-#include "fs/admin/setup/units.h"
+#include "fs/admin/commands/doctor_impl.h"
 #include "fs/mount/point/mount_copy.h"
 #include "ingest/cut/libav.h"
 #include "meta/kv/librocks.h"
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <libgen.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -32,7 +31,6 @@
 #include <sys/sysmacros.h>
 #include <time.h>
 
-#define TEXT_BYTES          2048
 #define FILE_BYTES_MAX      (1u << 20)
 #define DESCRIPTORS_MIN     4096
 #define READ_AHEAD_KB       1024 /* what a mount of root sets (fs/mount/daemon/mount.c) */
@@ -41,19 +39,10 @@
 #define STATUS_LATE_NS      (1400 * VS_NS_PER_MS) /* less than the wait for a hung member */
 #define CLOCK_TIMEOUT_MS    2000
 
-struct doctor {
-    struct vs_json *findings;
-    bool is_wrong;
-};
-
-/* Add a finding: `mend` is a command that helps, or NULL if all is well. */
-static void found(struct doctor *d, const char *check, const char *mend, const char *fmt, ...)
-    __attribute__((format(printf, 4, 5)));
-
-static void found(struct doctor *d, const char *check, const char *mend, const char *fmt, ...)
+void doctor_found(struct doctor *d, const char *check, const char *mend, const char *fmt, ...)
 {
     struct vs_json *j = vs_json_object();
-    char text[TEXT_BYTES];
+    char text[DOCTOR_TEXT_BYTES];
     va_list args;
 
     va_start(args, fmt);
@@ -89,19 +78,20 @@ static void check_fuse(struct doctor *d)
     size_t len;
 
     if (access("/dev/fuse", F_OK) < 0)
-        found(d, "fuse", "sudo modprobe fuse",
-              "/dev/fuse does not exist, so nothing can be mounted");
+        doctor_found(d, "fuse", "sudo modprobe fuse",
+                     "/dev/fuse does not exist, so nothing can be mounted");
     else if (access("/dev/fuse", R_OK | W_OK) < 0)
-        found(d, "fuse", "sudo chmod 666 /dev/fuse",
-              "no permission to use /dev/fuse, so you cannot mount");
+        doctor_found(d, "fuse", "sudo chmod 666 /dev/fuse",
+                     "no permission to use /dev/fuse, so you cannot mount");
     else
-        found(d, "fuse", NULL, "/dev/fuse can be used");
+        doctor_found(d, "fuse", NULL, "/dev/fuse can be used");
     (void)text_file_load("/etc/fuse.conf", FILE_BYTES_MAX, &conf, &len);
     if (geteuid() == 0 || has_line(conf, "user_allow_other"))
-        found(d, "fuse.conf", NULL, "other users, such as a media server, may see your mounts");
+        doctor_found(d, "fuse.conf", NULL,
+                     "other users, such as a media server, may see your mounts");
     else
-        found(d, "fuse.conf", "echo user_allow_other | sudo tee -a /etc/fuse.conf",
-              "other users, such as a media server, cannot see your mounts");
+        doctor_found(d, "fuse.conf", "echo user_allow_other | sudo tee -a /etc/fuse.conf",
+                     "other users, such as a media server, cannot see your mounts");
 }
 
 static void check_limit(struct doctor *d)
@@ -110,11 +100,11 @@ static void check_limit(struct doctor *d)
 
     getrlimit(RLIMIT_NOFILE, &limit);
     if (limit.rlim_max < DESCRIPTORS_MIN)
-        found(d, "descriptors", "ulimit -Hn 65536; in a systemd unit: LimitNOFILE=65536",
-              "a process may open only %llu files", (unsigned long long)limit.rlim_max);
+        doctor_found(d, "descriptors", "ulimit -Hn 65536; in a systemd unit: LimitNOFILE=65536",
+                     "a process may open only %llu files", (unsigned long long)limit.rlim_max);
     else
-        found(d, "descriptors", NULL, "a process may open %llu files",
-              (unsigned long long)limit.rlim_max);
+        doctor_found(d, "descriptors", NULL, "a process may open %llu files",
+                     (unsigned long long)limit.rlim_max);
 }
 
 static void check_libraries(struct doctor *d)
@@ -127,18 +117,18 @@ static void check_libraries(struct doctor *d)
         { libcurl_load(), LIBCURL_FILE, "no cluster or bucket can be reached" },
         { libav_load(), LIBAV_FORMAT_FILE, "videos are not split at keyframes" },
     };
-    char remedy[TEXT_BYTES];
+    char remedy[DOCTOR_TEXT_BYTES];
 
     /* Package names differ between distributions and releases; sonames do not. */
     for (size_t i = 0; i < sizeof(libraries) / sizeof(libraries[0]); i++) {
         if (libraries[i].result == 0)
             continue;
         snprintf(remedy, sizeof(remedy), "install the package that provides %s", libraries[i].file);
-        found(d, "libraries", remedy, "%s is missing or unusable: %s", libraries[i].file,
-              libraries[i].effect);
+        doctor_found(d, "libraries", remedy, "%s is missing or unusable: %s", libraries[i].file,
+                     libraries[i].effect);
         return;
     }
-    found(d, "libraries", NULL, "libavformat, RocksDB and libcurl can be loaded");
+    doctor_found(d, "libraries", NULL, "libavformat, RocksDB and libcurl can be loaded");
 }
 
 /* Check that the programs beside this one are of the same version. */
@@ -163,82 +153,12 @@ static void check_programs(struct doctor *d)
         vs_child_end(&child);
         said[len > 0 ? len : 0] = '\0';
         if (strcmp(said, want) != 0) {
-            found(d, "versions", "install all V-Stack programs from one package",
-                  "%s is not version %s, like this program", path, vs_version());
+            doctor_found(d, "versions", "install all V-Stack programs from one package",
+                         "%s is not version %s, like this program", path, vs_version());
             return;
         }
     }
-    found(d, "versions", NULL, "all V-Stack programs are version %s", vs_version());
-}
-
-/* The usual cause is a disk that was not mounted when its node was created. */
-static void check_system_disk(struct doctor *d, const char *node, const char *path)
-{
-    char remedy[TEXT_BYTES];
-
-    if (!mount_table_is_on_system_disk(path))
-        return;
-    snprintf(remedy, sizeof(remedy),
-             "move its data to other disks: vstackfs node drain %s; do not mount a disk over it",
-             node);
-    found(d, "system-disk", remedy,
-          "node %s (%s) is on the system disk, which it can fill; was its disk not mounted?", node,
-          path);
-}
-
-/* ---- a machine of `vstackfs setup` ---- */
-
-/* Append the unit to `stopped` unless it is enabled and running. */
-static void check_unit(const char *unit, char stopped[TEXT_BYTES])
-{
-    char why[VS_WHY_BYTES];
-
-    if (unit_control("is-enabled", NULL, unit, why) < 0 ||
-        unit_control("is-active", NULL, unit, why) < 0)
-        snprintf(stopped + strlen(stopped), TEXT_BYTES - strlen(stopped), " %s", unit);
-}
-
-/* Check the daemons whose settings files, ROLE-ID.conf, the agent has written. */
-static void check_daemons(struct doctor *d, const char *role, char stopped[TEXT_BYTES])
-{
-    char pattern[MACHINE_PATH_BYTES], value[UNIT_VALUE_BYTES], id[CLUSTER_ID_BYTES];
-    char unit[UNIT_NAME_BYTES];
-    glob_t files = { 0 };
-
-    (void)glob(machine_config_path(pattern, "%s-*.conf", role), 0, NULL, &files);
-    for (size_t i = 0; i < files.gl_pathc; i++) {
-        const char *conf = files.gl_pathv[i], *name = strrchr(conf, '/') + strlen(role) + 2;
-
-        if (!unit_setting(conf, "MANAGED", value))
-            continue;
-        snprintf(id, sizeof(id), "%.*s", (int)(strlen(name) - strlen(".conf")), name);
-        snprintf(unit, sizeof(unit), "vstack-%s@%s", role, id);
-        check_unit(unit, stopped);
-        if (strcmp(role, "node") == 0 && unit_setting(conf, "DATA", value))
-            check_system_disk(d, id, value);
-    }
-    globfree(&files);
-}
-
-static void check_machine(struct doctor *d)
-{
-    char stopped[TEXT_BYTES] = "", remedy[TEXT_BYTES + 32], why[VS_WHY_BYTES];
-    char conf[MACHINE_PATH_BYTES], value[UNIT_VALUE_BYTES];
-    struct machine_local local;
-
-    if (machine_local_load(&local, why) < 0 || !local.is_member)
-        return;
-    check_daemons(d, "meta", stopped);
-    check_daemons(d, "node", stopped);
-    check_unit(AGENT_UNIT, stopped);
-    if (unit_setting(machine_config_path(conf, "mount.conf"), "STARTED_FOR", value))
-        check_unit(MOUNT_UNIT, stopped);
-    snprintf(remedy, sizeof(remedy), "sudo systemctl enable --now%s", stopped);
-    if (stopped[0] != '\0')
-        found(d, "units", remedy, "units of machine %s are not enabled or not running:%s",
-              local.name, stopped);
-    else
-        found(d, "units", NULL, "all units of machine %s are enabled and running", local.name);
+    doctor_found(d, "versions", NULL, "all V-Stack programs are version %s", vs_version());
 }
 
 /* ---- a mount ---- */
@@ -256,8 +176,9 @@ static void check_read_ahead(struct doctor *d, const struct mount_identity *id)
         return;
     kb = strtol(text, NULL, 10);
     snprintf(mend, sizeof(mend), "echo %d | sudo tee %s", READ_AHEAD_KB, path);
-    found(d, "read-ahead", kb < READ_AHEAD_KB ? mend : NULL, "the kernel reads %ld KiB ahead%s", kb,
-          kb < READ_AHEAD_KB ? "; playback and copies are faster with 1024" : "");
+    doctor_found(d, "read-ahead", kb < READ_AHEAD_KB ? mend : NULL,
+                 "the kernel reads %ld KiB ahead%s", kb,
+                 kb < READ_AHEAD_KB ? "; playback and copies are faster with 1024" : "");
 }
 
 static int is_private_mount(void *id, const struct mount_line *mount)
@@ -289,15 +210,17 @@ static void check_propagation(struct doctor *d, const char *mount, const struct 
     pid_t container;
 
     if (parent_is_shared(mount, parent)) {
-        found(d, "propagation", NULL, "containers that bind the parent directory follow a remount");
+        doctor_found(d, "propagation", NULL,
+                     "containers that bind the parent directory follow a remount");
     } else if ((container = mount_copy_in_container(id)) == 0) {
-        found(d, "propagation", NULL, "no container was found that uses this mount");
+        doctor_found(d, "propagation", NULL, "no container was found that uses this mount");
     } else {
         snprintf(mend, sizeof(mend), "sudo mount --make-shared %s", cli_quote(parent, quoted));
-        found(d, "propagation", mend,
-              "the container of process %d loses the library at a remount, because %s is not a "
-              "shared mount; restart the container after the fix",
-              (int)container, parent);
+        doctor_found(
+            d, "propagation", mend,
+            "the container of process %d loses the library at a remount, because %s is not a "
+            "shared mount; restart the container after the fix",
+            (int)container, parent);
     }
 }
 
@@ -308,10 +231,10 @@ static void check_mount_version(struct doctor *d, const char *mount)
 
     snprintf(label, sizeof(label), "{version=\"%s\"}", vs_version());
     if (text == NULL || strstr(text, label) == NULL)
-        found(d, "mount", "install this version, and run vstackfs restart MOUNTPOINT",
-              "the mount runs a version other than %s", vs_version());
+        doctor_found(d, "mount", "install this version, and run vstackfs restart MOUNTPOINT",
+                     "the mount runs a version other than %s", vs_version());
     else
-        found(d, "mount", NULL, "the mount runs version %s", vs_version());
+        doctor_found(d, "mount", NULL, "the mount runs version %s", vs_version());
 }
 
 static void check_space(struct doctor *d, const char *data)
@@ -324,9 +247,9 @@ static void check_space(struct doctor *d, const char *data)
         return;
     bytes = (uint64_t)s.f_bavail * s.f_frsize;
     snprintf(mend, sizeof(mend), "free some space: df -h %s", cli_quote(data, quoted));
-    found(d, "space", bytes < DATA_FREE_BYTES_MIN ? mend : NULL, "%s has %s free for metadata%s",
-          data, cli_size(bytes, text),
-          bytes < DATA_FREE_BYTES_MIN ? "; when it runs out, writes fail" : "");
+    doctor_found(d, "space", bytes < DATA_FREE_BYTES_MIN ? mend : NULL,
+                 "%s has %s free for metadata%s", data, cli_size(bytes, text),
+                 bytes < DATA_FREE_BYTES_MIN ? "; when it runs out, writes fail" : "");
 }
 
 static void check_stores(struct doctor *d, const struct vs_json *status)
@@ -339,29 +262,32 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
         bool is_bucket = vs_json_get(n, "bucket") != NULL;
 
         if (vs_json_get(n, "keeps_versions") != NULL)
-            found(d, "versioning",
-                  "add a lifecycle rule that expires noncurrent versions "
-                  "(docs/guide/OBJECT_STORES.md)",
-                  "the bucket of node %s keeps old versions: deleting videos frees no space",
-                  cli_text(n, "id"));
+            doctor_found(d, "versioning",
+                         "add a lifecycle rule that expires noncurrent versions "
+                         "(docs/guide/OBJECT_STORES.md)",
+                         "the bucket of node %s keeps old versions: deleting videos frees no space",
+                         cli_text(n, "id"));
         if (vs_json_get_bool(n, "full", &is_full) == 0 && is_full)
-            found(d, "stores",
-                  is_bucket ? "raise the quota, or vstackfs node add DIR" : "vstackfs node add DIR",
-                  is_bucket ? "the bucket of node %s has reached its quota"
-                            : "the disk of node %s is full",
-                  cli_text(n, "id"));
+            doctor_found(d, "stores",
+                         is_bucket ? "raise the quota, or vstackfs node add DIR"
+                                   : "vstackfs node add DIR",
+                         is_bucket ? "the bucket of node %s has reached its quota"
+                                   : "the disk of node %s is full",
+                         cli_text(n, "id"));
         else if (strcmp(cli_text(n, "state"), "down") == 0)
-            found(d, "stores", "vstackfs status", "node %s is down", cli_text(n, "id"));
+            doctor_found(d, "stores", "vstackfs status", "node %s is down", cli_text(n, "id"));
         if (knows_disks && !is_one && !cli_state_is(n, "down"))
-            check_system_disk(d, cli_text(n, "id"), cli_text(n, "path"));
+            doctor_check_system_disk(d, cli_text(n, "id"), cli_text(n, "path"));
+        if (!is_one)
+            doctor_check_fstab(d, cli_text(n, "id"), cli_text(n, "path"));
     }
     if (!knows_disks)
         return;
     if (is_one)
-        found(d, "disks", "vstackfs node add DIR, with a directory on another disk",
-              "all nodes are on one disk: if it fails, all videos are lost");
+        doctor_found(d, "disks", "vstackfs node add DIR, with a directory on another disk",
+                     "all nodes are on one disk: if it fails, all videos are lost");
     else
-        found(d, "disks", NULL, "the nodes are on more than one disk");
+        doctor_found(d, "disks", NULL, "the nodes are on more than one disk");
 }
 
 /* ---- clocks of a cluster ---- */
@@ -406,9 +332,9 @@ static unsigned compare_clocks(struct doctor *d, struct one_request *client,
         /* The server read its clock at some time between these two, so delay is not skew. */
         off = theirs < sent_s ? theirs - sent_s : theirs > received_s ? theirs - received_s : 0;
         if (off > CLOCK_DIFFERENCE_S || off < -CLOCK_DIFFERENCE_S)
-            found(d, "clocks", "sudo timedatectl set-ntp true, on both machines",
-                  "the clock of %s (%s) differs from this one by %lld s", cli_text(n, "id"), url,
-                  off);
+            doctor_found(d, "clocks", "sudo timedatectl set-ntp true, on both machines",
+                         "the clock of %s (%s) differs from this one by %lld s", cli_text(n, "id"),
+                         url, off);
     }
     return count;
 }
@@ -434,7 +360,8 @@ static void check_clocks(struct doctor *d, const struct vs_json *status)
     count += compare_clocks(d, &client, vs_json_get(status, "nodes"), "path");
     one_request_close(&client);
     if (!d->is_wrong && count > 0)
-        found(d, "clocks", NULL, "the clocks of %u nodes and replicas agree with this one", count);
+        doctor_found(d, "clocks", NULL, "the clocks of %u nodes and replicas agree with this one",
+                     count);
     d->is_wrong = d->is_wrong || was_wrong;
 }
 
@@ -446,8 +373,8 @@ static void check_verdict(struct doctor *d, const char *mount, const struct vs_j
 
     snprintf(command, sizeof(command), "follow that advice; details: vstackfs status %s",
              cli_quote(mount, quoted));
-    found(d, "verdict", cli_state_is(status, "ok") ? NULL : command, "%s: %s",
-          cli_text(status, "state"), cli_text(status, "advice"));
+    doctor_found(d, "verdict", cli_state_is(status, "ok") ? NULL : command, "%s: %s",
+                 cli_text(status, "state"), cli_text(status, "advice"));
 }
 
 /* This is a suggestion and no fault, because a library may do without a trash on purpose. */
@@ -456,11 +383,13 @@ static void check_trash(struct doctor *d, const char *mount, const struct vs_jso
     char quoted[CLI_QUOTED_BYTES];
 
     if (cli_number(trash, "days") > 0)
-        found(d, "trash", NULL, "deleted files are kept for %llu days", cli_number(trash, "days"));
+        doctor_found(d, "trash", NULL, "deleted files are kept for %llu days",
+                     cli_number(trash, "days"));
     else if (trash != NULL)
-        found(d, "trash", NULL,
-              "off, so deletions are final; to turn it on: vstackfs trash config days=7 --mount %s",
-              cli_quote(mount, quoted));
+        doctor_found(
+            d, "trash", NULL,
+            "off, so deletions are final; to turn it on: vstackfs trash config days=7 --mount %s",
+            cli_quote(mount, quoted));
 }
 
 static int check_mount(struct doctor *d, const char *mount)
@@ -478,6 +407,7 @@ static int check_mount(struct doctor *d, const char *mount)
     if (mount_copy_identify(mount, &id)) {
         check_read_ahead(d, &id);
         check_propagation(d, mount, &id);
+        doctor_check_start_order(d, id.data);
     }
     check_space(d, vs_json_get_text(status, "data"));
     check_stores(d, status);
@@ -485,7 +415,8 @@ static int check_mount(struct doctor *d, const char *mount)
     if (!is_late)
         check_clocks(d, status);
     else
-        found(d, "skipped", NULL, "the status took too long to also check versions and clocks");
+        doctor_found(d, "skipped", NULL,
+                     "the status took too long to also check versions and clocks");
     vs_json_free(status);
     return 0;
 }
@@ -554,7 +485,7 @@ int cli_doctor(struct cli_args *a)
     check_limit(&d);
     check_libraries(&d);
     check_programs(&d);
-    check_machine(&d);
+    doctor_check_units(&d);
     r = check_place(&d, a);
     if (r == 0 && !a->json)
         print(d.findings);

@@ -7,12 +7,17 @@
 #include "fs/admin/cluster/node_faults.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/work_wait.h"
+#include "fs/admin/setup/units.h"
 #include "fs/mount/start/store.h"
+#include "node/disk/node_dir.h"
 #include "node/remote/wire.h"
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statvfs.h>
+
+#define RESERVE_PERCENT_USUAL 5 /* the default of --reserve */
 
 /* ---- faults ---- */
 
@@ -54,7 +59,8 @@ int cli_node_fault(struct cli_args *a)
 
 /* ---- members ---- */
 
-static int ask_mount(const struct cli_args *a, const struct node_change *c, struct ns_node *ret)
+static int ask_mount(const struct cli_args *a, const struct node_change *c, struct ns_node *ret,
+                     char ret_dir[CLI_PATH_BYTES])
 {
     static const char *const states[] = { "in", "draining", "gone" };
     const char *command = c->place == NULL  ? "node-state"
@@ -71,21 +77,32 @@ static int ask_mount(const struct cli_args *a, const struct node_change *c, stru
     r = cli_command_ask(a->mount, j, &answer);
     snprintf(ret->name, sizeof(ret->name), "%s",
              c->name != NULL ? c->name : cli_text(answer, "id"));
+    (void)vs_id_from_text(cli_text(answer, "uuid"), &ret->uuid);
+    snprintf(ret_dir, CLI_PATH_BYTES, "%s", cli_text(answer, "path"));
     return r;
 }
 
 /* Return the place of a new store: an empty directory, or a bucket. */
 static char *new_place(const struct cli_args *a, const char *path)
 {
-    char full[S3_PLACE_BYTES], *dir;
+    char full[S3_PLACE_BYTES], hidden[PATH_MAX], *dir;
 
     if (s3_place_is(path))
         return cli_bucket(a, path, full) ? strdup(full) : NULL;
-    dir = realpath(path, NULL);
+    dir = realpath(node_dir_resolve(path, hidden), NULL);
     if (dir == NULL)
         cli_fail("%s: %s; the new node needs an existing, empty directory (mkdir)", path,
                  strerror(errno));
     return dir;
+}
+
+/* Return NULL without a message if `mount` is no library; the change itself reports that. */
+static struct vs_json *try_read_status(const char *mount)
+{
+    char path[CLI_PATH_BYTES + 32];
+
+    snprintf(path, sizeof(path), "%s/.vstack/status", mount);
+    return access(path, R_OK) == 0 ? cli_read_status(mount) : NULL;
 }
 
 /* Return the cluster.json of --cluster, or that of the mount if its metadata is with replicas; or
@@ -93,13 +110,11 @@ static char *new_place(const struct cli_args *a, const char *path)
 static char *cluster_of(const struct cli_args *a)
 {
     CLI_AUTO_JSON struct vs_json *status = NULL;
-    char path[CLI_PATH_BYTES + 32];
     const char *file;
 
     if (a->cluster != NULL)
         return strdup(a->cluster);
-    snprintf(path, sizeof(path), "%s/.vstack/status", a->mount);
-    status = access(path, R_OK) == 0 ? cli_read_status(a->mount) : NULL;
+    status = try_read_status(a->mount);
     file = vs_json_get(status, "metas") != NULL ? vs_json_get_text(status, "cluster") : NULL;
     return file != NULL && access(file, R_OK) == 0 ? strdup(file) : NULL;
 }
@@ -117,80 +132,184 @@ static const char *split_machine(const char *operand, char machine[CLUSTER_ID_BY
     return is_named ? operand + len + 1 : operand;
 }
 
-/* Run the change of node `name`, or add one if that is NULL. `path` is NULL for a new state. */
-static int node_change(const struct cli_args *a, const char *name, const char *path,
-                       enum ns_node_state state)
+/* Return the member of the mount's status for this node, or NULL. */
+static const struct vs_json *find_node(const struct vs_json *status, const char *name)
+{
+    const struct vs_json *n = vs_json_first(vs_json_get(status, "nodes"));
+
+    while (n != NULL && strcmp(cli_text(n, "id"), name) != 0)
+        n = vs_json_next(n);
+    return n;
+}
+
+static uint64_t bytes_to_rebuild(const struct cli_args *a, const char *file, const char *name)
+{
+    CLI_AUTO_JSON struct vs_json *status = NULL;
+
+    if (file != NULL)
+        return node_cluster_stored_bytes(file, name);
+    status = try_read_status(a->mount);
+    return cli_number(find_node(status, name), "stored_bytes");
+}
+
+/* Warn if `dir` is too small to replace the node. Returns the exit code. */
+static int check_replacement_size(const struct cli_args *a, const char *file, const char *name,
+                                  const char *dir)
+{
+    char available_text[CLI_SIZE_BYTES], needed_text[CLI_SIZE_BYTES];
+    uint64_t available, reserve, needed;
+    struct statvfs st;
+
+    if (statvfs(dir, &st) < 0)
+        return 0;
+    available = (uint64_t)st.f_bavail * st.f_frsize;
+    reserve = (uint64_t)st.f_blocks * st.f_frsize / 100 * RESERVE_PERCENT_USUAL;
+    available = available > reserve ? available - reserve : 0;
+    needed = bytes_to_rebuild(a, file, name);
+    if (needed <= available)
+        return 0;
+    (void)cli_fail("warning: %s is too small: it has %s of space for the %s of %s; what fits on "
+                   "no other node keeps its reduced redundancy until you add a disk",
+                   dir, cli_size(available, available_text), cli_size(needed, needed_text), name);
+    return cli_can_ask() && !cli_confirm() ? cli_fail("nothing was changed") : 0;
+}
+
+/* Find the directory of a cluster's node, before its removal erases the record. */
+static void find_cluster_directory(const char *file, const char *name, char ret[CLI_PATH_BYTES])
+{
+    VS_AUTO_FREE struct cluster_json *cluster = calloc(1, sizeof(*cluster));
+    const struct cluster_member *node = NULL;
+    char why[VS_WHY_BYTES], conf[MACHINE_PATH_BYTES];
+
+    if (cluster != NULL && cluster_file_load(file, cluster, why) == 0)
+        node = cluster_json_node(cluster, name);
+    if (node != NULL && node->data[0] != '\0')
+        snprintf(ret, CLI_PATH_BYTES, "%s", node->data);
+    else
+        (void)unit_setting(machine_config_path(conf, "node-%s.conf", name), "DATA", ret);
+}
+
+/* People delete what this calls deletable. So it needs evidence that `dir` holds the removed node,
+ * and not a disk that was mounted in its place, and that it holds nothing else. */
+static void print_removal(const struct ns_node *node, const char *dir)
+{
+    char other[NAME_MAX + 1];
+
+    switch (node_dir_inspect(dir, &node->uuid, other)) {
+    case NODE_DIR_ONLY_NODE:
+        printf("%s was removed; its directory may be deleted\n", node->name);
+        break;
+    case NODE_DIR_MIXED:
+        printf("%s was removed; keep its directory, which also holds ", node->name);
+        cli_print_escaped(other);
+        putchar('\n');
+        break;
+    case NODE_DIR_UNKNOWN:
+        printf("%s was removed\n", node->name);
+        break;
+    }
+}
+
+static void print_new_state(const struct cli_args *a, enum ns_node_state state,
+                            const struct ns_node *node, const char *dir)
+{
+    const char *name = node->name;
+
+    if (state == NS_NODE_IN) {
+        printf("%s accepts new videos again\n", name);
+    } else if (state == NS_NODE_DRAINING && a->wait) {
+        printf("%s is being drained\n", name);
+    } else if (state == NS_NODE_DRAINING) {
+        printf("%s is being drained; `vstackfs status` shows the progress; then run `vstackfs node "
+               "remove %s`\n",
+               name, name);
+        work_report_hold(a, "its data is only copied, and the drain cannot finish");
+    } else if (a->give_up_files) {
+        printf("%s was removed; `vstackfs fsck` lists the files that are lost\n", name);
+    } else {
+        print_removal(node, dir);
+    }
+}
+
+static int change_state(const struct cli_args *a, const char *name, enum ns_node_state state)
+{
+    const struct node_change c = { .name = name,
+                                   .state = state,
+                                   .gives_up_files = a->give_up_files };
+    VS_AUTO_FREE char *file = cluster_of(a);
+    struct ns_node node = { .node = 0 };
+    char dir[CLI_PATH_BYTES] = "";
+
+    if (file != NULL && state == NS_NODE_GONE)
+        find_cluster_directory(file, name, dir);
+    if ((file != NULL ? node_cluster_change(file, &c, &node) : ask_mount(a, &c, &node, dir)) != 0)
+        return 1;
+    snprintf(node.name, sizeof(node.name), "%s", name);
+    print_new_state(a, state, &node, dir);
+    return a->wait ? work_wait_node(a, WORK_DRAIN, name) : 0;
+}
+
+/* Replace node `name` by one in `path`, or add one if `name` is NULL. */
+static int create_node(const struct cli_args *a, const char *name, const char *path)
 {
     VS_AUTO_FREE char *file = cluster_of(a), *dir = NULL;
-    struct node_change c = {
-        .name = name, .domain = a->domain, .state = state, .gives_up_files = a->give_up_files
-    };
-    char machine[CLUSTER_ID_BYTES];
+    struct node_change c = { .name = name,
+                             .domain = a->domain,
+                             .gives_up_files = a->give_up_files };
+    char machine[CLUSTER_ID_BYTES], ignored[CLI_PATH_BYTES];
     struct vs_id cluster, uuid;
+    bool is_local_directory, has_data;
     struct ns_node node;
-    bool has_data = false;
 
-    if (path != NULL) {
-        path = file != NULL ? split_machine(path, machine) : path;
-        c.machine = file != NULL && machine[0] != '\0' ? machine : NULL;
-        c.place = dir = c.machine != NULL && path[0] == '/' ? strdup(path) : new_place(a, path);
-        if (dir == NULL)
-            return 1;
-        has_data = c.machine == NULL && !s3_place_is(dir) &&
-                   data_store_identify(dir, &cluster, &uuid) == 0;
-    }
+    path = file != NULL ? split_machine(path, machine) : path;
+    c.machine = file != NULL && machine[0] != '\0' ? machine : NULL;
+    c.place = dir = c.machine != NULL && path[0] == '/' ? strdup(path) : new_place(a, path);
+    if (dir == NULL)
+        return 1;
+    is_local_directory = c.machine == NULL && !s3_place_is(dir);
+    has_data = is_local_directory && data_store_identify(dir, &cluster, &uuid) == 0;
     if (file != NULL && has_data)
         return cli_fail("%s holds a V-Stack node; nothing was changed: keep its files. If it "
                         "belongs to this cluster, mount it at that node's directory and start that "
                         "node; for a new node use another disk",
                         dir);
-    if ((file != NULL ? node_cluster_change(file, &c, &node) : ask_mount(a, &c, &node)) != 0)
+    if (name != NULL && is_local_directory && !has_data &&
+        check_replacement_size(a, file, name, dir) != 0)
+        return 1;
+    if ((file != NULL ? node_cluster_change(file, &c, &node) : ask_mount(a, &c, &node, ignored)) !=
+        0)
         return 1;
     if (has_data)
         printf("%s is back in %s, with its data\n", node.name, dir);
-    else if (dir != NULL && name != NULL)
+    else if (name != NULL)
         printf("%s is now %s in %s; repair is filling it\n", name,
                strcmp(name, node.name) == 0 ? "empty" : node.name, dir);
-    else if (dir != NULL)
-        printf("%s is a new node in %s; new videos use it at once\n", node.name, dir);
-    else if (state == NS_NODE_DRAINING && a->wait)
-        printf("%s is being drained\n", name);
-    else if (state == NS_NODE_DRAINING)
-        printf("%s is being drained; `vstackfs status` shows the progress; then run `vstackfs node "
-               "remove %s`\n",
-               name, name);
-    else if (a->give_up_files)
-        printf("%s was removed; `vstackfs fsck` lists the files that are lost\n", name);
     else
-        printf("%s %s\n", name,
-               state == NS_NODE_IN ? "accepts new videos again"
-                                   : "was removed; its directory may be deleted");
-    if (state == NS_NODE_DRAINING && !a->wait)
-        work_report_hold(a, "its data is only copied, and the drain cannot finish");
-    return a->wait ? work_wait_node(a, path != NULL ? WORK_REPLACE : WORK_DRAIN, node.name) : 0;
+        printf("%s is a new node in %s; new videos use it at once\n", node.name, dir);
+    return a->wait ? work_wait_node(a, WORK_REPLACE, node.name) : 0;
 }
 
 int cli_node_add(struct cli_args *a)
 {
-    return node_change(a, NULL, a->rest[0], NS_NODE_IN);
+    return create_node(a, NULL, a->rest[0]);
 }
 
 int cli_node_replace(struct cli_args *a)
 {
-    return node_change(a, a->rest[0], a->rest[1], NS_NODE_IN);
+    return create_node(a, a->rest[0], a->rest[1]);
 }
 
 int cli_node_drain(struct cli_args *a)
 {
-    return node_change(a, a->rest[0], NULL, NS_NODE_DRAINING);
+    return change_state(a, a->rest[0], NS_NODE_DRAINING);
 }
 
 int cli_node_use(struct cli_args *a)
 {
-    return node_change(a, a->rest[0], NULL, NS_NODE_IN);
+    return change_state(a, a->rest[0], NS_NODE_IN);
 }
 
 int cli_node_remove(struct cli_args *a)
 {
-    return node_change(a, a->rest[0], NULL, NS_NODE_GONE);
+    return change_state(a, a->rest[0], NS_NODE_GONE);
 }

@@ -82,7 +82,7 @@ static void disks_print(const struct vs_json *nodes)
         char temperature[CELL_BYTES] = "-";
 
         disk_condition_from_json(n, &c);
-        if (c.model[0] == '\0' && c.warning[0] == '\0')
+        if (c.model[0] == '\0' && c.serial[0] == '\0' && c.warning[0] == '\0')
             continue;
         if (!has_heading)
             printf("\n%-8s %-9s %-28s %-20s %5s  %s\n", "id", "device", "model", "serial", "temp",

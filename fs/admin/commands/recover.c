@@ -12,23 +12,6 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-static bool can_ask(void)
-{
-    return isatty(STDIN_FILENO) == 1;
-}
-
-static bool ask(void)
-{
-    char answer[16];
-
-    fflush(stdout);
-    fputs("Continue? [y/N] ", stderr);
-    if (fgets(answer, sizeof(answer), stdin) == NULL)
-        return false;
-    answer[strcspn(answer, "\n")] = '\0';
-    return strcasecmp(answer, "y") == 0 || strcasecmp(answer, "yes") == 0;
-}
-
 /* ---- a cluster from vstackfs setup ---- */
 
 static bool is_for_setup(const struct cli_args *a)
@@ -47,10 +30,10 @@ static bool confirm_setup(void *arg)
 {
     const struct cli_args *a = ((const struct salvage_view *)arg)->cli;
 
-    if (a->yes || a->dry_run || !can_ask())
+    if (a->yes || a->dry_run || !cli_can_ask())
         return true;
     puts("All metadata replicas will be replaced, and the nodes and mounts restarted.");
-    return ask();
+    return cli_confirm();
 }
 
 static int run_setup(struct recover *rec)
@@ -294,9 +277,9 @@ static int carry_out(struct recover *rec)
 
     if (r < 0)
         return r;
-    if (needs_consent && (!can_ask() || a->json))
+    if (needs_consent && (!cli_can_ask() || a->json))
         return recover_fail(rec, -ECANCELED, "to carry out this plan, add --yes" RECOVER_UNCHANGED);
-    if (needs_consent && !ask())
+    if (needs_consent && !cli_confirm())
         return recover_fail(rec, -ECANCELED, "not confirmed" RECOVER_UNCHANGED);
     if (rec->action == RECOVER_REPLACE)
         return a->dry_run ? 0 : recover_replace(rec);

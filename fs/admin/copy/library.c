@@ -72,14 +72,6 @@ bool copy_library_uses(const struct copy_library *l, dev_t device, uint64_t *ret
     return is_used;
 }
 
-bool copy_library_has_bucket(const struct copy_library *l)
-{
-    for (const struct vs_json *n = first_node(l); n != NULL; n = vs_json_next(n))
-        if (vs_json_get(n, "bucket") != NULL)
-            return true;
-    return false;
-}
-
 const char *copy_library_node_in_memory(const struct copy_library *l)
 {
     struct statfs fs;

@@ -27,7 +27,6 @@ uint64_t copy_library_capacity(const struct copy_library *l, const dev_t *device
 
 /* Whether a file of a library and `other` are the same file, seen through two mounts. */
 bool copy_library_is_same_file(int fd, int other);
-bool copy_library_has_bucket(const struct copy_library *l);
 /* Return the directory of one of the mount's own nodes that is in memory, or NULL. */
 const char *copy_library_node_in_memory(const struct copy_library *l);
 /* Check that the file has its full redundancy, as `vstackfs safe` does. With `must_survive_disk`,

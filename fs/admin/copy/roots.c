@@ -114,7 +114,7 @@ static int root_open(struct copy_root *root, const char *path)
     if (mount_table_disk_is_missing(root->path, missing))
         return cli_fail("%s: its disk is not mounted; run mount %s", path, missing);
     /* A pool hides which disk has a file, who has it open, and whether it is the copy itself. */
-    if (is_of_type(st.st_dev, "fuse.mergerfs") ||
+    if (is_of_type(st.st_dev, MOUNT_TABLE_MERGERFS) ||
         fgetxattr(root->fd, "user.mergerfs.fullpath", NULL, 0) >= 0)
         return cli_fail("%s: a mergerfs pool may overlap the other side; name its branches instead",
                         path);

@@ -6,6 +6,7 @@
 #include "common/os/dir.h"
 #include "fs/admin/setup/units.h"
 #include "fs/mount/start/store.h"
+#include "node/disk/node_dir.h"
 #include "node/s3/place.h"
 #include <dirent.h>
 #include <fcntl.h>
@@ -97,7 +98,7 @@ static bool holds_node(const char *path, const struct vs_id *cluster, const char
 
     if (data_store_identify(path, &whose, &uuid) < 0 || vs_id_cmp(&whose, cluster) != 0)
         return false;
-    if (cluster_ca_text(path, "node.name", &name) < 0)
+    if (cluster_ca_text(path, NODE_DIR_NAME_FILE, &name) < 0)
         return true;
     name[strcspn(name, "\n")] = '\0';
     return strcmp(name, id) == 0;
@@ -139,7 +140,9 @@ int directory_check_disk(const struct machine_local *local, const char *path,
     if (r == 0 && (id == NULL || !holds_node(real, cluster, id)))
         return vs_explain(-ENOTEMPTY, why, "%.300s is not empty%s; give an empty directory", path,
                           data_store_exists(real) ? ": it holds another node" : "");
-    r = directory_check_access(local, real, why);
+    r = r == 1 ? node_dir_check_disk(real, why) : 0;
+    if (r == 0)
+        r = directory_check_access(local, real, why);
     return r < 0 ? r : check_hole_punching(real, why);
 }
 

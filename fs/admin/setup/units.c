@@ -158,20 +158,43 @@ int unit_control(const char *verb, const char *flag, const char *unit, char why[
     return r < 0 ? vs_explain(r, why, "systemctl %s %s failed: %.600s", verb, unit, output) : 0;
 }
 
-int unit_start(const char *unit, char why[VS_WHY_BYTES])
+bool unit_last_error(const char *unit, char ret[VS_WHY_BYTES])
 {
     char match[UNIT_NAME_BYTES + 32], output[OUTPUT_BYTES];
     const char *const argv[] = { "journalctl",   "--quiet", "--lines=1", "--priority=err",
                                  "--output=cat", match,     NULL };
+
+    snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s.service", unit);
+    if (run(argv, output) < 0 || output[0] == '\0')
+        return false;
+    vs_why_printf(ret, "%.700s", output);
+    return true;
+}
+
+int unit_start(const char *unit, char why[VS_WHY_BYTES])
+{
+    char error[VS_WHY_BYTES];
     int r = unit_control("enable", NULL, unit, why); /* Removing the package disables it. */
 
     if (r < 0)
         return r;
     r = unit_control("start", NULL, unit, why);
-    snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s.service", unit);
-    if (r < 0 && run(argv, output) == 0 && output[0] != '\0')
-        vs_why_printf(why, "%s did not start: %.700s (journalctl -u %s)", unit, output, unit);
+    if (r < 0 && unit_last_error(unit, error))
+        vs_why_printf(why, "%s did not start: %.700s (journalctl -u %s)", unit, error, unit);
     return r;
+}
+
+bool unit_property_has(const char *unit, const char *property, const char *word)
+{
+    const char *const argv[] = { "systemctl", "show", "-P", property, unit, NULL };
+    char output[OUTPUT_BYTES], *rest = NULL;
+
+    if (run(argv, output) < 0)
+        return false;
+    for (char *w = strtok_r(output, " ", &rest); w != NULL; w = strtok_r(NULL, " ", &rest))
+        if (strcmp(w, word) == 0)
+            return true;
+    return false;
 }
 
 bool unit_mentions(const char *unit, const char *text)

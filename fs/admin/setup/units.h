@@ -25,6 +25,10 @@ int unit_set(const char *conf, const char *const pairs[], char why[VS_WHY_BYTES]
 int unit_control(const char *verb, const char *flag, const char *unit, char why[VS_WHY_BYTES]);
 /* Enable and start a unit, and wait until it is ready. On failure `why` quotes its log. */
 int unit_start(const char *unit, char why[VS_WHY_BYTES]);
+/* Get the last error that the service has logged. False: there is none, or it cannot be read. */
+bool unit_last_error(const char *unit, char ret[VS_WHY_BYTES]);
+/* Return whether `word` is among the words of a property of the unit, such as After. */
+bool unit_property_has(const char *unit, const char *property, const char *word);
 /* Return whether the definition of the unit, with its drop-ins, contains `text`. */
 bool unit_mentions(const char *unit, const char *text);
 /* Return whether packaging/unit-helper.sh has recorded a start of the unit with this directory. */

@@ -374,3 +374,20 @@ int cli_lock_data(const char *dir)
              mount_unit_has_data(dir) ? MOUNT_UNIT_STOP : "vstackfs umount MNT");
     return CLI_LOCK_TAKEN;
 }
+
+bool cli_can_ask(void)
+{
+    return isatty(STDIN_FILENO) == 1;
+}
+
+bool cli_confirm(void)
+{
+    char answer[16];
+
+    fflush(stdout);
+    fputs("Continue? [y/N] ", stderr);
+    if (fgets(answer, sizeof(answer), stdin) == NULL)
+        return false;
+    answer[strcspn(answer, "\n")] = '\0';
+    return strcasecmp(answer, "y") == 0 || strcasecmp(answer, "yes") == 0;
+}

@@ -112,6 +112,11 @@ int cli_print_json(const struct vs_json *report);
 int cli_state_code(const struct vs_json *report);
 bool cli_state_is(const struct vs_json *report, const char *state);
 
+/* Return whether a user can be asked: standard input is a terminal. */
+bool cli_can_ask(void);
+/* Ask "Continue? [y/N]" on standard error, and return whether the user agrees. */
+bool cli_confirm(void);
+
 /* Print "vstackfs: " and the message to stderr. Returns 1, the exit code. */
 int cli_fail(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 /* Fail because the answer about `subject`, a mount or a file, cannot be understood. Returns 1. */

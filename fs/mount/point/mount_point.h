@@ -5,11 +5,12 @@
 
 #include "common/base/err.h"
 #include "common/base/mount_line.h"
+#include "common/os/mount_table.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
-#define MOUNT_POINT_FSTYPE     "fuse.vstackfs"
+#define MOUNT_POINT_FSTYPE     MOUNT_TABLE_LIBRARY
 #define MOUNT_POINT_PATH_BYTES 4096
 
 /* The web page, the announcer and programs that look around use a mount for a moment. So commands

@@ -8,7 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TEXT_BYTES 4096
+#define TEXT_BYTES    4096
+#define SYSTEM_SLICE  "/system.slice/"
+#define PACKAGED_UNIT "vstackfs.service"
 
 static bool read_start(const char *path, char ret[TEXT_BYTES])
 {
@@ -21,22 +23,47 @@ static bool read_start(const char *path, char ret[TEXT_BYTES])
     return true;
 }
 
-bool mount_unit_has_process(pid_t pid)
+static bool find_unit_of_process(pid_t pid, char ret[MOUNT_UNIT_NAME_BYTES])
 {
     char path[64], groups[TEXT_BYTES];
+    const char *name, *type;
 
     snprintf(path, sizeof(path), "/proc/%d/cgroup", (int)pid);
-    return read_start(path, groups) && strstr(groups, "/system.slice/vstackfs.service\n") != NULL;
+    if (!read_start(path, groups))
+        return false;
+    /* In a container, the path may begin with the container's own group on the host. */
+    name = strstr(groups, SYSTEM_SLICE);
+    if (name == NULL)
+        return false;
+    groups[(size_t)(name - groups) + strcspn(name, "\n")] = '\0';
+    name = strrchr(name, '/') + 1;
+    type = strrchr(name, '.');
+    snprintf(ret, MOUNT_UNIT_NAME_BYTES, "%s", name);
+    return type != NULL && (strcmp(type, ".service") == 0 || strcmp(type, ".mount") == 0);
 }
 
-bool mount_unit_has_data(const char *data)
+bool mount_unit_has_process(pid_t pid)
+{
+    char unit[MOUNT_UNIT_NAME_BYTES];
+
+    return find_unit_of_process(pid, unit) && strcmp(unit, PACKAGED_UNIT) == 0;
+}
+
+bool mount_unit_of_data(const char *data, char ret[MOUNT_UNIT_NAME_BYTES])
 {
     char path[MOUNT_POINT_PATH_BYTES + sizeof("/lock")], text[TEXT_BYTES];
     long pid;
 
     snprintf(path, sizeof(path), "%s/lock", data);
     pid = read_start(path, text) ? strtol(text, NULL, 10) : 0;
-    return pid > 0 && pid <= INT_MAX && mount_unit_has_process((pid_t)pid);
+    return pid > 0 && pid <= INT_MAX && find_unit_of_process((pid_t)pid, ret);
+}
+
+bool mount_unit_has_data(const char *data)
+{
+    char unit[MOUNT_UNIT_NAME_BYTES];
+
+    return mount_unit_of_data(data, unit) && strcmp(unit, PACKAGED_UNIT) == 0;
 }
 
 bool mount_unit_has_mount(const char *path)

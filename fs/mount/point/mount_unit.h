@@ -10,6 +10,11 @@
 #define MOUNT_UNIT_RESTART "systemctl restart vstackfs"
 #define MOUNT_UNIT_CONF    "/etc/vstack/mount.conf"
 
+#define MOUNT_UNIT_NAME_BYTES 256
+
+/* Find the system's service or mount unit that runs the mount with this data directory. */
+bool mount_unit_of_data(const char *data, char ret[MOUNT_UNIT_NAME_BYTES]);
+
 bool mount_unit_has_process(pid_t pid);
 /* Return whether the unit runs the mount that has this data directory, or is on this path. */
 bool mount_unit_has_data(const char *data);

@@ -7,6 +7,7 @@
 #include "common/os/write_check.h"
 #include "fs/mount/jobs/lost_files.h"
 #include "fs/mount/report/cost.h"
+#include "fs/mount/report/failed_nodes.h"
 #include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/space.h"
 #include "fs/mount/start/metas.h"
@@ -38,7 +39,7 @@ struct task {
     struct census_report count;
     int64_t lost_files;
     char setting[VS_WHY_BYTES];
-    struct vs_json *report;
+    struct vs_json *report, *failed_nodes;
 };
 
 static struct task *task_of(struct timed_call *c)
@@ -52,6 +53,7 @@ static void task_free(struct timed_call *c)
 
     census_report_close(&t->count);
     vs_json_free(t->report);
+    vs_json_free(t->failed_nodes);
     free(t);
 }
 
@@ -159,6 +161,7 @@ static void run_details(struct timed_call *c)
     vs_json_set(j, "trash", trash_state_json(&t->trash, t->trash_library.small_bytes));
     cost_add(fs, j);
     (void)mirrors_add(fs, j);
+    t->failed_nodes = failed_nodes_describe(fs);
     if (t->count.lost.len > 0)
         t->lost_files = lost_files_add(fs, (const void *)t->count.lost.data,
                                        t->count.lost.len / sizeof(struct vs_id), j);
@@ -185,6 +188,7 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
                     t) < 0)
         return false;
     e->report = t->report;
+    e->failed_nodes = t->failed_nodes;
     f->trash_held_files = t->trash.held_files;
     f->has_trash = t->trash.bytes > 0;
     f->holds_deleted_chunks = t->stats.brake[0] != '\0' && t->stats.released_waiting > 0;
@@ -220,7 +224,7 @@ void evidence_collect(struct vsfs *fs, bool is_recent_enough, struct evidence *e
     struct task *change =
         fs->change_error != 0 ? task_start(&fs->change_checks, 1, run_change_check, &t) : NULL;
 
-    e->report = NULL;
+    e->report = e->failed_nodes = NULL;
     e->setting[0] = '\0';
     f->setting = e->setting;
     f->replicas = e->replicas;

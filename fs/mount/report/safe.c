@@ -11,7 +11,6 @@
 #include "ingest/cut/box_scan_whole.h"
 #include "meta/inventory/census_keeper.h"
 #include "meta/inventory/tolerance.h"
-#include "node/s3/place.h"
 #include "sched/fetch/fetch.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -108,17 +107,6 @@ static const char *incomplete_text(struct vsfs *fs, const struct file_info *i)
 
 /* ---- verdicts ---- */
 
-static bool has_bucket(struct vsfs *fs)
-{
-    char path[STORE_SET_PATH_BYTES];
-
-    for (unsigned s = 0; s < fs->stores.count; s++)
-        if (!store_set_is_removed(&fs->stores, s) &&
-            s3_place_is(store_set_path(&fs->stores, s, path)))
-            return true;
-    return false;
-}
-
 /* Once the data directory is lost, a file is only as safe as the metadata snapshot and log, which
  * have its name, its list of chunks, or all of a small file. Their chunks are not counted by
  * themselves, so the tolerance of the whole library stands for theirs. */
@@ -127,15 +115,13 @@ static bool snapshot_may_depend_on_one_disk(struct vsfs *fs)
     struct census_report count = { 0 };
     bool is_counted;
 
-    if (has_bucket(fs))
-        return false;
     is_counted = census_keeper_last(fs->census, &count) && count.age_ns < COUNT_AGE_NS_MAX;
     if (!is_counted) {
         is_counted = census_keeper_get(fs->census, CENSUS_NO_WAIT, &count) == 0 &&
                      count.result == CENSUS_COUNTED;
         census_report_close(&count);
     }
-    return !is_counted || count.census.tolerates.disks == 0;
+    return !is_counted || count.census.tolerates.depends_on_one_disk;
 }
 
 /* Whether the loss of one disk can lose a chunk of the file. A bucket has its own redundancy. */
@@ -143,15 +129,13 @@ static bool depends_on_one_disk(struct vsfs *fs, const struct file_info *i)
 {
     VS_AUTO_FREE struct tolerance_map *map = malloc(sizeof(*map));
 
-    if (has_bucket(fs))
-        return false;
     if (map == NULL)
         return true;
     tolerance_map_init(map, &fs->stores);
     for (size_t n = 0; n < i->chunk_count; n++)
         if (i->places[n].state == PLACE_LIVE)
             tolerance_map_add(map, &i->places[n], UINT64_MAX);
-    return map->has_chunks && map->worst.disks == 0;
+    return map->has_chunks && map->worst.depends_on_one_disk;
 }
 
 void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES])

@@ -139,18 +139,27 @@ static bool is_one_object_store(struct store_set *set)
     return is_one;
 }
 
-static struct vs_json *status_nodes(struct vsfs *fs, uint64_t *ret_bytes)
+static struct vs_json *status_nodes(struct vsfs *fs, const struct vs_json *failed_nodes,
+                                    uint64_t *ret_bytes)
 {
     struct vs_json *nodes = vs_json_array();
 
     for (unsigned i = 0; i < fs->stores.count; i++) {
+        const struct vs_json *failed = vs_json_get(failed_nodes, fs->stores.entries[i].name);
         struct store_health h;
+        struct vs_json *node;
+        uint64_t stored_bytes;
 
         if (store_set_is_removed(&fs->stores, i))
             continue;
         store_set_health(&fs->stores, i, &h);
         *ret_bytes += h.payload_bytes;
-        vs_json_add(nodes, status_node(fs, i, &h));
+        if (failed != NULL && h.state == STORE_DOWN)
+            disk_condition_from_json(failed, &h.condition);
+        node = status_node(fs, i, &h);
+        if (vs_json_get_u64(failed, "stored_bytes", &stored_bytes) == 0)
+            vs_json_set_u64(node, "stored_bytes", stored_bytes);
+        vs_json_add(nodes, node);
     }
     return nodes;
 }
@@ -263,7 +272,8 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
     evidence_collect(fs, is_recent_enough, &e, &f);
     j = e.report;
     status_facts(fs, j, &f);
-    f.nodes = nodes = status_nodes(fs, &fragment_bytes);
+    f.nodes = nodes = status_nodes(fs, e.failed_nodes, &fragment_bytes);
+    vs_json_free(e.failed_nodes);
     verdict_make(&f, verdict);
     verdict_to_json(verdict, j);
     verdict_tolerance_to_json(&f, j);

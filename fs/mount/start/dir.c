@@ -18,6 +18,7 @@
 #include "fs/mount/start/store.h"
 #include "meta/model/placement.h"
 #include "meta/replica/replica.h"
+#include "node/disk/node_dir.h"
 #include "node/s3/place.h"
 #include <fcntl.h>
 #include <stdio.h>
@@ -134,9 +135,13 @@ static void add_recovery_advice(const struct vsfs *fs, char *why)
     if (f == NULL)
         return;
     fprintf(f, "`vstackfs recover --data '%s'", fs->opt.data_dir);
-    for (unsigned i = 0; i < fs->opt.disk_count; i++)
-        if (s3_place_is(fs->opt.disks[i]) || data_store_exists(fs->opt.disks[i]))
-            fprintf(f, " --disk '%s'", fs->opt.disks[i]);
+    for (unsigned i = 0; i < fs->opt.disk_count; i++) {
+        char hidden[DATA_PATH_BYTES];
+        const char *disk = node_dir_resolve(fs->opt.disks[i], hidden);
+
+        if (s3_place_is(disk) || data_store_exists(disk))
+            fprintf(f, " --disk '%s'", disk);
+    }
     fputc('`', f);
     fclose(f);
 }

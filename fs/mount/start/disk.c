@@ -7,6 +7,7 @@
 #include "fs/mount/start/dir.h"
 #include "fs/mount/start/store.h"
 #include "meta/rescue/wake.h"
+#include "node/disk/node_dir.h"
 #include "node/s3/place.h"
 #include "node/store/retry_store.h"
 #include <stdio.h>
@@ -44,8 +45,11 @@ static void find_path(struct disk *d)
     if (holds_disk(d, store_set_path(&d->fs->stores, d->entry, d->path)))
         return;
     for (unsigned i = 0; i < o->disk_count; i++) {
-        if (holds_disk(d, o->disks[i])) {
-            snprintf(d->path, sizeof(d->path), "%s", o->disks[i]);
+        char hidden[DATA_PATH_BYTES];
+        const char *disk = node_dir_resolve(o->disks[i], hidden);
+
+        if (holds_disk(d, disk)) {
+            snprintf(d->path, sizeof(d->path), "%s", disk);
             return;
         }
     }

@@ -8,6 +8,7 @@
 #include "common/os/mount_table.h"
 #include "fs/mount/start/members.h"
 #include "fs/mount/start/store.h"
+#include "node/disk/node_dir.h"
 #include "node/s3/place.h"
 #include <dirent.h>
 #include <errno.h>
@@ -53,6 +54,17 @@ int new_disk_exclude(const struct vsfs *fs, const struct ns_node *node)
     return (symlinkat(place, dir, name) < 0 && errno != EEXIST) || fsync(dir) < 0 ? -errno : 0;
 }
 
+/* Return whether the option `disk` names the node in `place`. While its disk is absent, an option
+ * without /.node cannot be resolved, and must still not become a node. */
+static bool option_names_place(const char *disk, const char *place)
+{
+    const size_t len = strlen(disk);
+
+    if (strncmp(place, disk, len) == 0 && strcmp(place + len, "/" NODE_DIR_HIDDEN) == 0)
+        return true;
+    return data_path_same(place, disk);
+}
+
 static bool is_former_place(const struct vsfs *fs, const char *disk)
 {
     char path[DATA_PATH_BYTES], place[DATA_PATH_BYTES];
@@ -70,7 +82,7 @@ static bool is_former_place(const struct vsfs *fs, const char *disk)
         snprintf(name, sizeof(name), DATA_STORE_LINKS "/%s", e->d_name);
         data_path_pinned(fs, name, path);
         is_former = strncmp(e->d_name, FORMER_PREFIX, strlen(FORMER_PREFIX)) == 0 &&
-                    read_link(path, place) && data_path_same(place, disk);
+                    read_link(path, place) && option_names_place(disk, place);
     }
     closedir(dir);
     return is_former;
@@ -87,7 +99,7 @@ static bool is_known(const struct vsfs *fs, const char *disk, const struct ns_no
 
     for (unsigned i = 0; i < count; i++) {
         data_store_path(fs, &nodes[i], recorded);
-        if (data_path_same(recorded, disk))
+        if (option_names_place(disk, recorded))
             return true;
     }
     return data_store_identify(disk, &cluster, &uuid) == 0 &&
@@ -112,7 +124,8 @@ int new_disks_add(struct data_dir *d, struct vsfs *fs, const struct ns_node node
     struct ns_node added;
 
     for (unsigned i = 0; i < fs->opt.disk_count; i++) {
-        const char *disk = fs->opt.disks[i], *reason;
+        char hidden[DATA_PATH_BYTES];
+        const char *disk = node_dir_resolve(fs->opt.disks[i], hidden), *reason;
         int r;
 
         if (is_known(fs, disk, nodes, count))

@@ -8,6 +8,7 @@
 #include "fs/mount/start/path.h"
 #include "fs/mount/start/store.h"
 #include "meta/replica/replica.h"
+#include "node/disk/node_dir.h"
 #include <dirent.h>
 #include <stdio.h>
 #include <string.h>
@@ -31,11 +32,12 @@ void data_setup_node(unsigned n, struct ns_node *node)
 
 void data_setup_place(const struct vsfs *fs, unsigned n, char path[DATA_PATH_BYTES])
 {
+    char hidden[DATA_PATH_BYTES];
     struct ns_node node;
 
     data_setup_node(n, &node);
     if (fs->opt.disk_count > 0)
-        snprintf(path, DATA_PATH_BYTES, "%s", fs->opt.disks[n - 1]);
+        snprintf(path, DATA_PATH_BYTES, "%s", node_dir_resolve(fs->opt.disks[n - 1], hidden));
     else
         data_store_path(fs, &node, path);
 }

@@ -4,10 +4,11 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
-#include "common/os/mount_table.h"
+#include "node/disk/node_dir.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -79,8 +80,11 @@ void data_store_locate(const struct vsfs *fs, const struct ns_node *node,
         }
     }
     for (unsigned i = 0; i < fs->opt.disk_count; i++) {
-        if (data_store_is(fs->opt.disks[i], &fs->cluster, &node->uuid)) {
-            snprintf(path, DATA_PATH_BYTES, "%s", fs->opt.disks[i]);
+        char hidden[DATA_PATH_BYTES];
+        const char *disk = node_dir_resolve(fs->opt.disks[i], hidden);
+
+        if (data_store_is(disk, &fs->cluster, &node->uuid)) {
+            snprintf(path, DATA_PATH_BYTES, "%s", disk);
             return;
         }
     }
@@ -192,13 +196,15 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
 }
 
 /* Explain why a directory with files is not formatted, without inviting anyone to empty it. */
-static void explain_not_empty(const struct vsfs *fs, const char *path, char why[VS_WHY_BYTES])
+static void explain_not_empty(const struct vsfs *fs, const char *path, const char *entry,
+                              char why[VS_WHY_BYTES])
 {
     struct vs_id cluster, uuid;
     int r = data_store_identify(path, &cluster, &uuid);
 
     if (r == -ENOENT)
-        vs_why_printf(why, "%.150s is not empty; give an empty directory", path);
+        vs_why_printf(why, "%.150s is not empty: it has %.100s; give an empty directory", path,
+                      entry);
     else
         vs_why_printf(
             why, "%.130s holds %s; nothing was changed: keep its files, and use another disk", path,
@@ -208,28 +214,44 @@ static void explain_not_empty(const struct vsfs *fs, const char *path, char why[
                 : "a node of another V-Stack library, which `vstackfs recover` can make mountable");
 }
 
+static int format_directory(const struct vsfs *fs, const char *dir, const struct vs_id *uuid,
+                            char ret_entry[NAME_MAX + 1])
+{
+    struct vs_io *io;
+    int r = node_dir_is_unused(AT_FDCWD, dir, ret_entry);
+
+    if (r < 0)
+        return r;
+    if (r == 0)
+        return -ENOTEMPTY;
+    r = vs_io_posix_new(&io, dir);
+    if (r < 0)
+        return r;
+    r = sb_store_format(io, &fs->cluster, uuid);
+    vs_io_free(io);
+    return r;
+}
+
 int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path,
                       char why[VS_WHY_BYTES])
 {
-    char pinned[DATA_PATH_BYTES], mount_point[PATH_MAX];
-    struct vs_io *io;
+    char pinned[DATA_PATH_BYTES], entry[NAME_MAX + 1] = "other files";
     int r;
 
     vs_rand_system(&node->uuid, sizeof(node->uuid));
     if (s3_place_is(path))
         return s3_store_format(path, &fs->cluster, &node->uuid, why);
-    if (mount_table_disk_is_missing(path, mount_point))
-        return vs_explain(-ENODEV, why,
-                          "%.130s is in /etc/fstab, but is not mounted; no node was created: mount "
-                          "that disk",
-                          mount_point);
-    r = vs_io_posix_new(&io, data_path_reach(fs, path, pinned));
-    if (r == 0) {
-        r = sb_store_format(io, &fs->cluster, &node->uuid);
-        vs_io_free(io);
-    }
+    if (fs->opt.mountpoint != NULL && data_path_same(path, fs->opt.mountpoint))
+        return vs_explain(-ELOOP, why,
+                          "%.200s is the mount point of the library; no node was created: give the "
+                          "directory of a disk",
+                          path);
+    r = node_dir_check_disk(path, why);
+    if (r < 0)
+        return r;
+    r = format_directory(fs, data_path_reach(fs, path, pinned), &node->uuid, entry);
     if (r == -ENOTEMPTY)
-        explain_not_empty(fs, path, why);
+        explain_not_empty(fs, path, entry, why);
     else if (r == -ENOENT)
         vs_why_printf(
             why, "%.150s does not exist; is that disk mounted? create the directory first", path);

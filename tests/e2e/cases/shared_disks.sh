@@ -3,6 +3,7 @@
 # worst-placed chunk. tests/unit/common/os/test_device.c has the stacks that this kernel may lack.
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../small_disk_lib.sh"
+. "$(dirname "$0")/../s3_lib.sh"
 need_root "it mounts disk images"
 
 D=$CASE_DIR/disks
@@ -86,6 +87,17 @@ vs import --move --force "$WORK/originals" "$MNT"
 same "$WORK/video" "$MNT/moved"
 refute test -e "$WORK/originals/moved"
 vs_umount
+
+# ---- a bucket is added to a trial library, and holds one fragment of each chunk ----
+s3_start
+new_library 'not the loss of this one disk' "$D"/btrfs/3/{1..5}
+vs node add "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --mount "$MNT"
+vs safe "$MNT/video" | finds 'yes: .*nodes share a disk'
+await "$PATIENCE_S" advice_matches 'several nodes share a disk'
+cp "$WORK/video" "$WORK/originals/moved"
+vs_refused 'would not survive the loss of a disk' import --move "$WORK/originals" "$MNT"
+vs_umount
+s3_kill
 
 # ---- the existing chunks tolerate the loss of a disk, but new ones do not ----
 new_library 'the loss of any 1 of 5 disks' "$D"/1/u{1,2} "$D"/{2..5}/u

@@ -8,6 +8,8 @@
 
 #include <cmocka.h>
 
+#define BUCKET 0xb
+
 /* Each hexadecimal digit of `disks` is a disk; 0 is a node of an older version. */
 static struct hardware {
     unsigned disks, machine;
@@ -19,6 +21,7 @@ static void report_hardware(void *arg, struct store_health *h)
 
     h->device = 7;
     h->machine = of->machine;
+    h->place = of->disks == BUCKET ? VS_PLACE_BUCKET : VS_PLACE_DISK;
     h->disks.count = 0;
     for (unsigned left = of->disks; left != 0; left >>= 4)
         disk_set_add(&h->disks, left & 15);
@@ -94,6 +97,40 @@ static void the_worst_chunk_counts(void **state)
     assert_int_equal(m.worst.disks, 0);
 }
 
+static void a_bucket_excuses_only_the_chunks_that_it_can_restore(void **state)
+{
+    static const struct hardware of[] = { { BUCKET, 9 }, { 1, 1 }, { 1, 1 }, { 1, 1 }, { 1, 1 } };
+    const struct place_value only_bucket = on_first_nodes(1, 0), copies = on_first_nodes(1, 2);
+    const struct place_value coded = on_first_nodes(3, 2);
+    struct tolerance_map m;
+
+    map_init(&m, *state, of);
+    assert_true(m.worst.depends_on_one_disk); /* A new chunk would. */
+    tolerance_map_add(&m, &only_bucket, UINT64_MAX);
+    tolerance_map_add(&m, &copies, UINT64_MAX);
+    assert_int_equal(m.worst.disks, 0);
+    assert_false(m.worst.depends_on_one_disk || m.worst.is_lowered_by_sharing);
+    tolerance_map_add(&m, &coded, UINT64_MAX);
+    assert_true(m.worst.depends_on_one_disk && m.worst.is_lowered_by_sharing);
+}
+
+static void sharing_is_reported_only_if_it_lowers_the_tolerance(void **state)
+{
+    static const struct hardware of[] = { { 1, 1 }, { 2, 1 }, { 3, 1 }, { 4, 1 }, { 2, 1 } };
+    const struct place_value single_parity = on_first_nodes(3, 1), coded = on_first_nodes(3, 2);
+    struct rig *r = *state;
+    struct tolerance_map m;
+
+    map_init(&m, r, of);
+    tolerance_map_add(&m, &single_parity, UINT64_MAX);
+    assert_false(m.worst.is_lowered_by_sharing);
+    tolerance_map_add(&m, &coded, UINT64_MAX);
+    assert_true(m.worst.is_lowered_by_sharing && !m.worst.depends_on_one_disk);
+    assert_int_equal(m.worst.separate_disks, 4);
+    assert_string_equal(m.worst.sharing[0], r->fs.stores.entries[1].name);
+    assert_string_equal(m.worst.sharing[1], r->fs.stores.entries[4].name);
+}
+
 /* Each node has a disk of its own, and two share a machine. */
 static void report_numbered(void *arg, struct store_health *h)
 {
@@ -133,6 +170,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         RIG_TEST(the_units_with_the_most_fragments_fail_first),
         RIG_TEST(the_worst_chunk_counts),
+        RIG_TEST(a_bucket_excuses_only_the_chunks_that_it_can_restore),
+        RIG_TEST(sharing_is_reported_only_if_it_lowers_the_tolerance),
         cmocka_unit_test(all_of_1024_nodes_count),
     };
 

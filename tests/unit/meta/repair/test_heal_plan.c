@@ -56,6 +56,23 @@ static void almost_full_nodes_take_a_wider_scheme_and_a_drain(void **state)
     assert_int_equal(make(&drained, &narrower), HEAL_WORK);
 }
 
+static void a_missing_fragment_leaves_a_full_node_if_another_has_space(void **state)
+{
+    struct plan_rig spare = rig(6, 0), no_spare = rig(5, 0);
+
+    (void)state;
+    spare.state[2] = no_spare.state[2] = HEAL_FRAG_MISSING;
+    spare.map.weight_min = no_spare.map.weight_min = 50;
+    assert_int_equal(make(&spare, NULL), HEAL_WORK);
+    assert_int_equal(spare.plan.frag[2].step, HEAL_PUT_BACK);
+    spare.map.places[2].weight = no_spare.map.places[2].weight = 1;
+    assert_int_equal(make(&spare, NULL), HEAL_WORK);
+    assert_int_equal(spare.plan.frag[2].step, HEAL_MOVE);
+    assert_int_equal(spare.plan.frag[2].to, 6);
+    assert_int_equal(make(&no_spare, NULL), HEAL_WORK);
+    assert_int_equal(no_spare.plan.frag[2].step, HEAL_PUT_BACK);
+}
+
 static enum heal_verdict make_in_hold(struct plan_rig *r, const struct vs_form *want)
 {
     heal_plan_make_in_hold(&chunk, &r->v, r->state, &r->map, want, &r->plan);
@@ -428,6 +445,7 @@ int main(void)
         cmocka_unit_test(a_whole_chunk_is_left_alone),
         cmocka_unit_test(a_hold_allows_another_scheme_only_for_more_redundancy),
         cmocka_unit_test(almost_full_nodes_take_a_wider_scheme_and_a_drain),
+        cmocka_unit_test(a_missing_fragment_leaves_a_full_node_if_another_has_space),
         cmocka_unit_test(a_missing_fragment_returns_to_its_store),
         cmocka_unit_test(a_fragment_of_a_lost_store_moves_to_a_spare_domain),
         cmocka_unit_test(a_missing_fragment_moves_when_its_store_is_full),

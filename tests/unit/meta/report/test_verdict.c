@@ -107,6 +107,40 @@ static void ok_needs_each_piece_of_evidence(void **state)
     check(x, "down", "metadata_not_responding", "");
 }
 
+static void a_cluster_is_lost_by_the_count_of_its_leader_or_else_by_its_parity(void **state)
+{
+    struct fixture *x = *state;
+
+    cluster(x);
+    node_set(x, 1, "state", "down");
+    node_set(x, 2, "state", "down");
+    check(x, "degraded", "node_down", "n1, n2");
+    x->f.repair.parity_min = 1;
+    check(x, "lost", "chunks_lost", "may be unreadable");
+    x->f.repair.tolerates = (struct tolerance){ .is_known = true, .of_nodes = 4 }; /* outdated */
+    check(x, "lost", "chunks_lost", "may be unreadable");
+    x->f.repair.tolerates.of_nodes = 3;
+    check(x, "degraded", "node_down", "n1, n2");
+    x->f.repair.lost = 1;
+    check(x, "lost", "chunks_lost", "may be unreadable");
+}
+
+static void a_shared_disk_is_a_fault_if_there_are_enough_disks(void **state)
+{
+    struct fixture *x = *state;
+
+    x->f.tolerates = (struct tolerance){ .is_known = true,
+                                         .disks = 1,
+                                         .is_lowered_by_sharing = true,
+                                         .separate_disks = 2,
+                                         .sharing = { "n2", "n5" } };
+    check(x, "ok", "none", "several nodes share a disk");
+    x->f.tolerates.separate_disks = 3;
+    check(x, "degraded", "shared_disk", "vstackfs node drain n5");
+    node_set(x, 5, "state", "draining");
+    check(x, "degraded", "shared_disk", "n5 is being drained");
+}
+
 static void a_node_that_is_down_is_named_with_the_state_of_its_repair(void **state)
 {
     struct fixture *x = *state;
@@ -278,6 +312,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         RULE(ok_needs_each_piece_of_evidence),
+        RULE(a_cluster_is_lost_by_the_count_of_its_leader_or_else_by_its_parity),
+        RULE(a_shared_disk_is_a_fault_if_there_are_enough_disks),
         RULE(a_node_that_is_down_is_named_with_the_state_of_its_repair),
         RULE(lost_chunks_of_no_file_are_explained_during_a_deletion_hold),
         RULE(an_overdue_mirror_is_named_beside_any_other_cause),

@@ -124,7 +124,7 @@ static void a_start_that_was_refused_leaves_nothing_in_the_way(void **state)
 
     data_rig_disks(r, 3);
     data_rig_write(r, "d3/photo.jpg", "mine");
-    data_rig_must_refuse(r, -ENOTEMPTY, "is not empty; give an empty directory");
+    data_rig_must_refuse(r, -ENOTEMPTY, "is not empty: it has ");
     assert_non_null(strstr(r->why, data_rig_path(r, "d3")));
     data_rig_must_refuse(r, -ENOTEMPTY, data_rig_path(r, "d3")); /* the same sentence again */
     assert_true(data_rig_exists(r, "d3/photo.jpg"));

@@ -1,0 +1,27 @@
+/* doctor_impl: what the files of `vstackfs doctor` share. Threads: that of the command. */
+#ifndef VS_FS_ADMIN_COMMANDS_DOCTOR_IMPL_H
+#define VS_FS_ADMIN_COMMANDS_DOCTOR_IMPL_H
+
+#include "common/base/json.h"
+
+#define DOCTOR_TEXT_BYTES 2048
+
+struct doctor {
+    struct vs_json *findings;
+    bool is_wrong;
+};
+
+/* Add a finding: `mend` is a command that helps, or NULL if all is well. */
+void doctor_found(struct doctor *d, const char *check, const char *mend, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
+
+/* ---- fs/admin/commands/doctor_boot.c ---- */
+
+/* These two add a finding only for a problem. `path` may also be a URL or a bucket. */
+void doctor_check_system_disk(struct doctor *d, const char *node, const char *path);
+void doctor_check_fstab(struct doctor *d, const char *node, const char *path);
+void doctor_check_units(struct doctor *d);
+/* Check that container engines start after the mount that has this data directory. */
+void doctor_check_start_order(struct doctor *d, const char *data);
+
+#endif

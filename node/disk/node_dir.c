@@ -1,0 +1,120 @@
+/* node_dir: the names of a node's files are those of docs/FORMAT.md. */
+#include "node/disk/node_dir.h"
+#include "common/os/dir.h"
+#include "common/os/mount_table.h"
+#include "node/disk/format.h"
+#include "node/disk/format_journal.h"
+#include "node/disk/format_state.h"
+#include "node/disk/history_watch.h"
+#include "node/disk/store.h"
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+static int identify_node(const char *path, struct vs_id *ret_uuid)
+{
+    struct vs_id cluster;
+    struct vs_io *io;
+    int r = vs_io_posix_new_read_only(&io, path);
+
+    if (r < 0)
+        return r;
+    r = sb_store_identify(io, &cluster, ret_uuid);
+    vs_io_free(io);
+    return r;
+}
+
+const char *node_dir_resolve(const char *dir, char buffer[PATH_MAX])
+{
+    struct vs_id uuid;
+    struct stat st;
+
+    if (snprintf(buffer, PATH_MAX, "%s/" NODE_DIR_HIDDEN, dir) >= PATH_MAX)
+        return dir;
+    if (stat(buffer, &st) < 0 || !S_ISDIR(st.st_mode))
+        return dir;
+    /* Version 1.0 could create a second node around the hidden one. Each keeps its own path. */
+    return identify_node(dir, &uuid) == -ENOENT ? buffer : dir;
+}
+
+int node_dir_check_disk(const char *path, char why[VS_WHY_BYTES])
+{
+    char mount_point[PATH_MAX];
+
+    if (mount_table_disk_is_missing(path, mount_point))
+        return vs_explain(-ENODEV, why,
+                          "%.200s is in /etc/fstab, but is not mounted; no node was created: mount "
+                          "that disk",
+                          mount_point);
+    if (mount_table_find_above(path, MOUNT_TABLE_LIBRARY, mount_point))
+        return vs_explain(-ELOOP, why,
+                          "%.200s is inside the library %.200s; no node was created: mount the "
+                          "disk elsewhere, and give its directory",
+                          path, mount_point);
+    if (mount_table_find_above(path, MOUNT_TABLE_MERGERFS, mount_point))
+        return vs_explain(-ELOOP, why,
+                          "%.200s is in the mergerfs pool %.200s, which is no disk of its own; no "
+                          "node was created: give a directory on one of its branches",
+                          path, mount_point);
+    return 0;
+}
+
+int node_dir_is_unused(int at_fd, const char *path, char ret_other[NAME_MAX + 1])
+{
+    static const char *const ignored[] = { VS_LOST_AND_FOUND, SB_IDENT_TMP_NAME, NULL };
+
+    return vs_dir_has_only(at_fd, path, ignored, ret_other);
+}
+
+static bool is_node_file_name(const char *name)
+{
+    static const char *const fixed[] = { SB_IDENT_NAME,     SB_BALLAST_NAME, SB_FAULTS_NAME,
+                                         SB_HISTORY_NAME,   SB_SCRUB_NAME,   SB_REMOVED_NAME,
+                                         NODE_DIR_NAME_FILE };
+
+    for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
+        if (strcmp(name, fixed[i]) == 0)
+            return true;
+    return sb_name_parse(name) != 0 || sb_ckpt_name_parse(name) != 0 ||
+           sb_journal_name_parse(name) != 0;
+}
+
+/* A file is replaced through NAME.tmp, and a checkpoint through idx.tmp. */
+static bool is_temporary_file_name(const char *name)
+{
+    const char *suffix = strrchr(name, '.');
+    char stem[NAME_MAX + 1];
+
+    if (suffix == NULL || strcmp(suffix, ".tmp") != 0)
+        return false;
+    snprintf(stem, sizeof(stem), "%.*s", (int)(suffix - name), name);
+    return strcmp(stem, "idx") == 0 || is_node_file_name(stem);
+}
+
+static bool is_expected_entry(const void *arg, int dir_fd, const char *name)
+{
+    struct stat st;
+
+    (void)arg;
+    /* e2fsck puts the files that it rescues there, and they may be the user's. */
+    if (strcmp(name, VS_LOST_AND_FOUND) == 0)
+        return vs_dir_is_empty(dir_fd, name) == 1;
+    if (fstatat(dir_fd, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+        return errno == ENOENT; /* The node is closing, and has just renamed it. */
+    return S_ISREG(st.st_mode) && (is_node_file_name(name) || is_temporary_file_name(name));
+}
+
+enum node_dir_content node_dir_inspect(const char *path, const struct vs_id *uuid,
+                                       char ret_other[NAME_MAX + 1])
+{
+    struct vs_id found;
+    int r = identify_node(path, &found);
+
+    if (r < 0 || vs_id_cmp(&found, uuid) != 0)
+        return NODE_DIR_UNKNOWN;
+    r = vs_dir_has_only_matching(AT_FDCWD, path, is_expected_entry, NULL, ret_other);
+    if (r < 0)
+        return NODE_DIR_UNKNOWN;
+    return r == 1 ? NODE_DIR_ONLY_NODE : NODE_DIR_MIXED;
+}
