@@ -46,7 +46,7 @@ each_step() {
 
     "$1" slow make test-slow
     "$1" timing make test-timing
-    for name in debian13 debian12 arm64 linux6.12 smart package; do
+    for name in debian13 debian12 arm64 linux6.12 smart package systemd docker; do
         "$1" "platform-$name" make test-platforms PLATFORM=$name
     done
     for path in tests/e2e/long/*.sh; do

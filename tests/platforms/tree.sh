@@ -10,10 +10,9 @@
 # SHARE=DIR makes a directory of this machine visible in the tree as /mnt.
 set -euo pipefail
 
-die() { echo "test-platforms: $*" >&2; exit 2; }
+. "$(dirname "$0")/tree_lib.sh"
 
 checkout=$(cd "$(dirname "$0")/../.." && pwd)
-cache=${XDG_CACHE_HOME:-$HOME/.cache}/vstack-platforms
 platform=${1:-}
 case $platform in
 debian12) suite=bookworm ;;
@@ -24,30 +23,6 @@ shift
 [ $# -gt 0 ] || die "no command given"
 [ "$(id -u)" -eq 0 ] || die "a Debian tree needs root"
 root=$cache/$platform
-
-mirror() {
-    # shellcheck disable=SC2016  # the format is apt's own
-    apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p
-}
-
-create_tree() {
-    local mirror=${MIRROR:-$(mirror)}
-    command -v debootstrap >/dev/null || die "debootstrap is missing: apt-get install debootstrap"
-    [ -n "$mirror" ] || die "apt knows no Debian mirror: run apt-get update, or set MIRROR"
-    echo "test-platforms: creating $root (log: $root.log)"
-    rm -rf --one-file-system "$root"
-    mkdir -p "$root/etc/dpkg/dpkg.cfg.d" "$root/etc/apt/apt.conf.d"
-    printf '%s\n' force-unsafe-io 'path-exclude=/usr/share/doc/*' \
-        'path-exclude=/usr/share/locale/*' >"$root/etc/dpkg/dpkg.cfg.d/tests"
-    unshare --mount --pid --fork --kill-child \
-        debootstrap --variant=minbase "$suite" "$root" "$mirror" >"$root.log" 2>&1 ||
-        die "debootstrap failed: $(tail -n 3 "$root.log")"
-    apt-config dump | sed -nE '/^Acquire::(Check-|https?::Proxy)/p' \
-        >"$root/etc/apt/apt.conf.d/mirror"
-    # Packages must not start their services.
-    printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
-    touch "$root/created"
-}
 
 # By content and without time stamps, so that make rebuilds exactly what changed.
 copy_checkout() {
@@ -80,7 +55,7 @@ enter() {
 mkdir -p "$cache"
 exec 9>"$root.lock"
 flock 9
-[ -e "$root/created" ] || create_tree
+[ -e "$root/created" ] || create_tree "$suite" "$root"
 copy_checkout
 [ -x "$root/usr/bin/ccache" ] ||
     enter sh -c 'apt-get update && apt-get install -y --no-install-recommends ccache make' \
