@@ -139,6 +139,9 @@ ROOMS += node/remote
 # A node in an object store bucket
 ROOMS += node/s3
 
+# Which directory may become a node, and what in it is the node's own
+ROOMS += node/directory
+
 # A node on a local disk: superblock files
 ROOMS += node/disk
 

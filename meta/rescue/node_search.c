@@ -5,7 +5,7 @@
 #include "common/http/identity.h"
 #include "common/os/mount_table.h"
 #include "meta/rescue/wake.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "node/disk/store.h"
 #include "node/remote/standalone.h"
 #include "node/s3/s3_store.h"

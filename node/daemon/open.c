@@ -13,7 +13,7 @@
 #include "common/os/dir.h"
 #include "common/os/text_file.h"
 #include "node/daemon/known_id.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 

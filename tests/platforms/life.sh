@@ -94,5 +94,6 @@ cp "$(make_video mkv small)" "$WORK/holiday.mkv"
 mkdir "$group"
 create_disks
 create_root
-for number in $(grep -oP '^boot_\K\d+' "$here/life_$kind.sh"); do boot "$number"; done
+mapfile -t numbers < <(grep -oP '^boot_\K\d+' "$here/life_$kind.sh")
+for number in "${numbers[@]}"; do boot "$number"; done
 echo "1 passed, 0 failed"

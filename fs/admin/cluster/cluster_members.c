@@ -3,7 +3,7 @@
 #include "common/base/err.h"
 #include "common/os/dir.h"
 #include "fs/admin/cluster/cluster_run.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "node/s3/place.h"
 #include <fcntl.h>
 #include <stdio.h>

@@ -129,24 +129,24 @@ void doctor_check_units(struct doctor *d)
 
 /* ---- the order of the start ---- */
 
-static void check_engine_order(struct doctor *d, const char *engine, const char *mount_unit)
+static void check_engine_order(struct doctor *d, const char *engine, const char *library)
 {
     char remedy[DOCTOR_TEXT_BYTES], why[VS_WHY_BYTES];
 
     if (unit_control("is-enabled", NULL, engine, why) < 0)
         return;
-    if (unit_property_has(engine, "After", mount_unit)) {
-        doctor_found(d, "start-order", NULL, "%s starts after %s", engine, mount_unit);
+    if (unit_property_has(engine, "After", library)) {
+        doctor_found(d, "start-order", NULL, "%s starts after %s", engine, library);
         return;
     }
     snprintf(remedy, sizeof(remedy),
              "printf '%%s\\n' '[Unit]' 'After=%s' | sudo install -D -m 644 /dev/stdin "
              "/etc/systemd/system/%s.d/vstack.conf && sudo systemctl daemon-reload",
-             mount_unit, engine);
+             library, engine);
     doctor_found(d, "start-order", remedy,
                  "%s can start before %s; a media server in a container then finds the library "
                  "empty",
-                 engine, mount_unit);
+                 engine, library);
 }
 
 void doctor_check_start_order(struct doctor *d, const char *data)

@@ -9,7 +9,7 @@
 #include "fs/admin/commands/work_wait.h"
 #include "fs/admin/setup/units.h"
 #include "fs/mount/start/store.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "node/remote/wire.h"
 #include <errno.h>
 #include <stdio.h>

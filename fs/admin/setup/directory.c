@@ -6,7 +6,7 @@
 #include "common/os/dir.h"
 #include "fs/admin/setup/units.h"
 #include "fs/mount/start/store.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "node/s3/place.h"
 #include <dirent.h>
 #include <fcntl.h>

@@ -50,7 +50,7 @@
 #include "meta/inventory/store_domains.h"
 #include "meta/prices/prices.h"
 #include "meta/tiering/redundancy_config.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>

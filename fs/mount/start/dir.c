@@ -18,7 +18,7 @@
 #include "fs/mount/start/store.h"
 #include "meta/model/placement.h"
 #include "meta/replica/replica.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "node/s3/place.h"
 #include <fcntl.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
 #include "fs/mount/start/dir.h"
 #include "fs/mount/start/store.h"
 #include "meta/rescue/wake.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "node/s3/place.h"
 #include "node/store/retry_store.h"
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #include "common/os/mount_table.h"
 #include "fs/mount/start/members.h"
 #include "fs/mount/start/store.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "node/s3/place.h"
 #include <dirent.h>
 #include <errno.h>

@@ -8,7 +8,7 @@
 #include "fs/mount/start/path.h"
 #include "fs/mount/start/store.h"
 #include "meta/replica/replica.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include <dirent.h>
 #include <stdio.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 #include <errno.h>

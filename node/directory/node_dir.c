@@ -1,5 +1,5 @@
 /* node_dir: the names of a node's files are those of docs/FORMAT.md. */
-#include "node/disk/node_dir.h"
+#include "node/directory/node_dir.h"
 #include "common/os/dir.h"
 #include "common/os/mount_table.h"
 #include "node/disk/format.h"

@@ -5,8 +5,8 @@
  * disk. Failure: a directory that cannot be read is neither empty nor deletable.
  *
  * Threads: any that may block, because a disk may have to spin up. */
-#ifndef VS_NODE_DISK_NODE_DIR_H
-#define VS_NODE_DISK_NODE_DIR_H
+#ifndef VS_NODE_DIRECTORY_NODE_DIR_H
+#define VS_NODE_DIRECTORY_NODE_DIR_H
 
 #include "common/base/err.h"
 #include "common/base/id.h"
