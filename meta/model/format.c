@@ -93,6 +93,11 @@ static bool needs_format_8(const struct ns_entry *e)
     return e->kind == NS_E_FENCE;
 }
 
+static bool needs_format_9(const struct ns_entry *e)
+{
+    return e->kind == NS_E_TRASH && e->flags >= TRASH_OP_DISCARD;
+}
+
 static const struct format_row {
     const char *version;
     /* Say whether the entry uses something that this format has added. */
@@ -108,6 +113,7 @@ static const struct format_row {
     [6] = { "0.1.0+7fc41c7d", needs_format_6, NULL },
     [7] = { "0.1.0+ac1e02ae", never_needed, NULL },
     [8] = { "1.0.0+6ae138e3", needs_format_8, NULL },
+    [9] = { "1.0.0+FORMAT9", needs_format_9, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

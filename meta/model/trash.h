@@ -55,6 +55,8 @@ enum trash_op {
      * answer is where to go on, or 0. `ino`: only files with more than so many versions. */
     TRASH_OP_YIELD_SMALL = 13,
     TRASH_OP_REOPEN = 14, /* format 5; ino: let a deleted file accept one SWAP */
+    /* Format 9. Like UNLINK, for a file that was exported: only the policy `hold` keeps it. */
+    TRASH_OP_DISCARD = 15,
 };
 
 enum trash_kind {

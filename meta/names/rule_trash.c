@@ -329,6 +329,7 @@ static int op_unlink_or_move(struct ns_tx *tx, const struct ns_entry *e, struct 
         r = link.ino == e->ino ? ns_tx_inode(tx, e->ino, &i) : -ESTALE;
     if (r < 0)
         return r == -ENOENT ? -ESTALE : r;
+    tx->is_discarding = e->flags == TRASH_OP_DISCARD && !ns_is_dir(&i);
     rename.flags = NS_RENAME_NOREPLACE;
     if (e->flags == TRASH_OP_MOVE)
         return ns_rule_rename(tx, &rename, a);
@@ -430,19 +431,29 @@ static int op_revert(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
 int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     static ns_rule_fn *const ops[] = {
-        [TRASH_OP_INIT] = op_config,           [TRASH_OP_CONFIG] = op_config,
-        [TRASH_OP_EXPIRE] = op_purge,          [TRASH_OP_YIELD] = op_purge,
-        [TRASH_OP_EMPTY] = op_purge,           [TRASH_OP_RELEASE] = op_release,
-        [TRASH_OP_JUDGE] = op_judge,           [TRASH_OP_LINK] = op_link,
-        [TRASH_OP_UNLINK] = op_unlink_or_move, [TRASH_OP_MOVE] = op_unlink_or_move,
-        [TRASH_OP_REVERT] = op_revert,         [TRASH_OP_EXTRACT] = op_extract,
-        [TRASH_OP_YIELD_SMALL] = op_purge,     [TRASH_OP_REOPEN] = op_reopen,
+        [TRASH_OP_INIT] = op_config,
+        [TRASH_OP_CONFIG] = op_config,
+        [TRASH_OP_EXPIRE] = op_purge,
+        [TRASH_OP_YIELD] = op_purge,
+        [TRASH_OP_EMPTY] = op_purge,
+        [TRASH_OP_RELEASE] = op_release,
+        [TRASH_OP_JUDGE] = op_judge,
+        [TRASH_OP_LINK] = op_link,
+        [TRASH_OP_UNLINK] = op_unlink_or_move,
+        [TRASH_OP_MOVE] = op_unlink_or_move,
+        [TRASH_OP_REVERT] = op_revert,
+        [TRASH_OP_EXTRACT] = op_extract,
+        [TRASH_OP_YIELD_SMALL] = op_purge,
+        [TRASH_OP_REOPEN] = op_reopen,
+        [TRASH_OP_DISCARD] = op_unlink_or_move,
     };
     struct trash_state s;
 
     if (e->flags >= sizeof(ops) / sizeof(ops[0]) || ops[e->flags] == NULL ||
         e->now.s < INT64_MIN / 2 ||
         (e->flags >= TRASH_OP_YIELD_SMALL && !ns_trash_has_subtrees(tx)))
+        return -EINVAL;
+    if (e->flags >= TRASH_OP_DISCARD && tx->rules + 1 < TRASH_GUARANTEE_FORMAT)
         return -EINVAL;
     /* Without the trash, what these two remove could not be restored. */
     if ((e->flags == TRASH_OP_UNLINK || e->flags == TRASH_OP_REVERT) &&

@@ -194,7 +194,7 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
     if (!is_on(tx, &s) || ns_tx_inode(tx, ino, &i) < 0)
         return;
     place_find(tx, at, i.attr.mode, &p);
-    if (!is_logged(tx, &p, ino))
+    if (!is_logged(tx, &p, ino) || (tx->is_discarding && p.in.policy != TRASH_POLICY_HOLD))
         return;
     t = record_of(tx, &s, TRASH_REMOVED, &i);
     t.place = p.at;

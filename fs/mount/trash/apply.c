@@ -59,7 +59,7 @@ static struct ns_entry entry_of(const struct action *a)
         e.attr = (struct ns_attr){ .mode = t->mode, .uid = t->uid, .gid = t->gid };
         entry_name(&e, &a->to);
     } else if (a->kind <= ACTION_REVERT) {
-        e.flags = ops[a->kind];
+        e.flags = a->is_final ? TRASH_OP_DISCARD : ops[a->kind];
         entry_name(&e, a->kind == ACTION_UNLINK || a->kind == ACTION_MOVE ? &a->from : &a->to);
         e.new_parent = a->to.dir;
         e.new_name = a->to.name;

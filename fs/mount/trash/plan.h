@@ -34,6 +34,7 @@ struct action {
     struct trash_place from, to;       /* `to.path` is reported, or for UNLINK `from.path` */
     struct ns_time mtime;              /* EXTRACT, REVERT, DIR_TIME */
     uint32_t set;                      /* ATTR: enum ns_set */
+    bool is_final;                     /* UNLINK: the trash does not keep the file */
     bool is_parked;                    /* MOVE: it has a temporary name, to break a cycle */
 };
 

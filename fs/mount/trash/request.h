@@ -13,16 +13,20 @@ enum trash_verb {
     TRASH_LIST = 1,
     TRASH_RESTORE = 2,
     TRASH_UNDO = 3,
-    TRASH_RELEASE = 4, /* these four changes are for root and the owner of the mount */
+    TRASH_RELEASE = 4, /* this and the following changes are for root and the owner of the mount */
     TRASH_EMPTY = 5,
     TRASH_CONFIG = 6,
     TRASH_POLICY = 7,
+    TRASH_DISCARD = 8, /* delete a name whose file was exported, past the trash */
 };
 
 struct trash_request {
     uint32_t verb;       /* enum trash_verb */
     uint32_t is_dry_run; /* RESTORE, UNDO */
-    int64_t since_s;     /* UNDO */
+    union {
+        int64_t since_s; /* UNDO */
+        uint64_t inode;  /* DISCARD: what `path` must lead to */
+    };
     uint32_t since_ns;
     /* CONFIG: the new retention; POLICY: the new enum trash_policy; negative: only report it */
     int32_t days;

@@ -312,15 +312,34 @@ static int run_policy(struct plan *p, struct vs_json *response, char *why)
     return 0;
 }
 
+static int run_discard(struct plan *p)
+{
+    struct trash_record file = { 0 };
+    struct action a = {
+        .kind = ACTION_UNLINK, .status = ACTION_DUE, .record = &file, .is_final = true
+    };
+    struct ns_attr attr;
+    const int r = plan_resolve(p, p->q->path, p->path_len, &a.from, &attr);
+
+    if (r < 0 || attr.ino != p->q->inode || S_ISDIR(attr.mode))
+        return r < 0 ? r : -ESTALE;
+    a.ino = attr.ino;
+    file.mode = attr.mode;
+    plan_add(p, a);
+    plan_apply(p);
+    return p->error < 0 ? p->error : p->actions->status;
+}
+
 /* ---- any command ---- */
 
 static int request_check(const struct plan *p, char *why)
 {
     const struct trash_request *q = p->q;
-    const bool is_read = q->verb == TRASH_LIST || (q->verb >= TRASH_CONFIG && q->days < 0) ||
+    const bool is_setting = q->verb == TRASH_CONFIG || q->verb == TRASH_POLICY;
+    const bool is_read = q->verb == TRASH_LIST || (is_setting && q->days < 0) ||
                          (q->verb <= TRASH_UNDO && q->is_dry_run);
 
-    if (q->verb < TRASH_LIST || q->verb > TRASH_POLICY || q->since_ns >= VS_NS_PER_S ||
+    if (q->verb < TRASH_LIST || q->verb > TRASH_DISCARD || q->since_ns >= VS_NS_PER_S ||
         memchr(q->path, '\0', sizeof(q->path)) == NULL)
         return vs_explain(-EINVAL, why, "not a command for the trash");
     if (!is_read && q->verb >= TRASH_RELEASE && !p->who->is_admin)
@@ -348,6 +367,8 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
         return run_empty(p);
     case TRASH_POLICY:
         return run_policy(p, response, why);
+    case TRASH_DISCARD:
+        return run_discard(p);
     default:
         return run_config(p, why);
     }
@@ -374,7 +395,7 @@ int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_cal
         r = trash_library_read(fs->meta, &library);
     if (r == 0)
         vs_json_set(response, "trash", trash_state_json(&p.state, library.small_bytes));
-    if (r == 0 && q->verb >= TRASH_RELEASE)
+    if (r == 0 && q->verb >= TRASH_RELEASE && q->verb != TRASH_DISCARD)
         trash_keeper_wake(fs->trash);
     if (r < 0 && why[0] == '\0')
         vs_why_printf(why, "%s; see `vstackfs status`, then run the command again", vs_err_text(r));
