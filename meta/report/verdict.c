@@ -480,33 +480,6 @@ static void add_trash_hold(const struct verdict_facts *f, struct verdict *v)
            (unsigned long long)f->trash_held_files, plural(f->trash_held_files));
 }
 
-/* This is added to any other cause, because the copy matters most when the library has a fault. */
-static void add_overdue_mirrors(const struct verdict_facts *f, struct verdict *v)
-{
-    const struct vs_json *first = NULL;
-    unsigned count = 0;
-
-    for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m)) {
-        bool is_overdue = false;
-
-        (void)vs_json_get_bool(m, "overdue", &is_overdue);
-        if (is_overdue && count++ == 0)
-            first = m;
-    }
-    if (count == 0)
-        return;
-    if (v->state == VERDICT_OK)
-        verdict_decide(v, VERDICT_DEGRADED, "mirror_overdue");
-    else
-        advise(v, "; ");
-    v->has_overdue_mirror = true;
-    advise(v, "the mirror in %.300s", text_of(first, "destination"));
-    if (count > 1)
-        advise(v, " (and %u more)", count - 1);
-    advise(v, " is overdue; update it with `vstackfs mirror`, or retire it with `vstackfs mirror "
-              "--forget`");
-}
-
 void verdict_make(const struct verdict_facts *f, struct verdict *ret)
 {
     static verdict_rule_fn *const rules[] = {
@@ -541,7 +514,7 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
     verdict_add_unconfirmed_metadata(f, ret);
     add_trash_hold(f, ret);
     add_certificates(f, ret);
-    add_overdue_mirrors(f, ret);
+    verdict_add_mirrors(f, ret);
     if (ret->state == VERDICT_OK) {
         if (f->count == VERDICT_COUNT_RUNNING || verdict_awaits_machine_count(f)) {
             ret->cause = "not_counted";

@@ -24,7 +24,7 @@ struct verdict {
     enum verdict_state state;
     const char *cause; /* a static word for programs, such as "node_down"; "none" if all is well */
     bool has_trash_hold;               /* whatever the cause is */
-    bool has_overdue_mirror;           /* the same */
+    unsigned mirror_problems;          /* the same */
     char advice[VERDICT_ADVICE_BYTES]; /* may contain paths, and text from other processes */
 };
 
@@ -74,7 +74,7 @@ struct verdict_facts {
     bool has_trash, is_mass_change, is_policy_hold;
 
     /* ---- the mirrors; only a mount reads them ---- */
-    const struct vs_json *mirrors; /* an array; the members destination and overdue are used */
+    const struct vs_json *mirrors; /* an array; destination, overdue and damaged are used */
 
     /* ---- the chunks ---- */
     enum verdict_count count;

@@ -59,6 +59,10 @@ bool verdict_has_two_machines(const struct verdict_facts *f);
 /* Change the finished verdict if a maintenance is announced. */
 verdict_rule_fn verdict_add_maintenance;
 
+/* ---- meta/report/verdict_mirrors.c ---- */
+
+verdict_rule_fn verdict_add_mirrors;
+
 /* ---- meta/report/verdict_fence.c ---- */
 
 verdict_rule_fn verdict_rule_metadata_old, verdict_add_unconfirmed_metadata;

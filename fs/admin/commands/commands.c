@@ -62,15 +62,15 @@ const struct cli_command cli_commands[] = {
       "nothing is left. After an interruption, the same command continues.",
       "vstackfs import --move --dry-run /mnt/disk1 /mnt/disk2 /mnt/videos\n"
       "vstackfs import /media/card/DCIM /mnt/videos/Holiday", .is_strict = true },
-    { "export", "SOURCE DISK...", cli_export, "--move --dry-run --force --progress --json",
+    { "export", "SOURCE DISK...", cli_export, "--move --dry-run --force --progress --yes --json",
       "copy or move files out to plain disks",
       "Spreads the contents of the directory SOURCE over the DISKs, and never overwrites. With "
-      "--move, a file is deleted from the library once its copy was read back from the disk; the "
-      "trash is off for SOURCE until the command exits. The exit status is 0 only if nothing is "
+      "--move, a file is deleted from the library once its copy was read back from the disk, and "
+      "bypasses the trash unless it has the policy hold. The exit status is 0 only if nothing is "
       "left. After an interruption, the same command continues.",
       "vstackfs export --move /mnt/videos /mnt/disk1 /mnt/disk2", .is_strict = true },
     { "mirror", "SOURCE DEST", cli_mirror,
-      "--verify --bwlimit --keep --overdue --new --adopt --forget --json",
+      "--verify --bwlimit --keep --overdue --new --adopt --forget --restore --dry-run --progress --yes --json",
       "keep a second copy on a disk or in another library",
       "Makes the directory DEST equal to the directory SOURCE of a library, and transfers only new "
       "and changed files. DEST must be empty at first. Nothing is deleted or replaced after an "
@@ -78,7 +78,8 @@ const struct cli_command cli_commands[] = {
       "library in its trash. The exit status is 0 for a complete run, 3 if it has also replaced "
       "damaged copies, and otherwise 1.",
       "vstackfs mirror /mnt/videos /mnt/usb\n"
-      "vstackfs mirror --verify --bwlimit 20M /mnt/videos /mnt/offsite", .is_strict = true },
+      "vstackfs mirror --verify --bwlimit 20M /mnt/videos /mnt/offsite\n"
+      "vstackfs mirror --restore /mnt/usb /mnt/videos", .is_strict = true },
     { "info", "PATH", cli_info, "--chunks --json", "show how a file or folder is stored",
       "Prints the state, redundancy scheme, size, duration and checksum of a file. For a folder, "
       "it prints the totals of all files below it, and counts them by state and by scheme.",

@@ -1,5 +1,5 @@
-/* vstackfs import and vstackfs export: run the copy engine (fs/admin/copy/copy.h), and print its
- * progress and result. */
+/* vstackfs import, export and mirror --restore: run the copy engine (fs/admin/copy/copy.h), and
+ * print its progress and result. */
 #include "fs/admin/copy/copy.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -20,7 +20,8 @@
 struct command {
     struct copy copy;
     const struct cli_args *args;
-    struct vs_json *events[COPY_SKIPPED + 1]; /* with --json */
+    struct vs_json *events[COPY_EVENTS]; /* with --json */
+    struct vs_json **report; /* takes the JSON in place of standard output, or is NULL */
     int64_t started_ns, drawn_ns;
     uint64_t capacity;
     bool is_terminal, has_bar;
@@ -63,7 +64,7 @@ static void on_tick(struct copy *c)
 
 static void on_event(struct copy *c, enum copy_event event, const char *path, const char *text)
 {
-    static const char *const words[] = { "left", "stored as", "skipped" };
+    static const char *const words[] = { "left", "stored as", "skipped", "damaged" };
     struct command *m = vs_container_of(c, struct command, copy);
 
     if (m->args->json) {
@@ -91,7 +92,7 @@ static uint64_t estimate_seconds(const struct copy *c)
     unsigned disks = 1, passes = c->deletes_source ? 2 : 1;
 
     for (unsigned i = 0; i < count; i++) {
-        disks += i > 0 && plain[i].device != plain[i - 1].device;
+        disks += i > 0 && plain[i].pool != plain[i - 1].pool;
         passes = plain[i].is_in_place ? 3 : passes;
     }
     return c->bytes / DISK_BYTES_PER_S * passes / disks;
@@ -107,7 +108,7 @@ static const char *unprotected_text(const struct copy *c)
 
 static int print_json(struct command *m, bool is_complete)
 {
-    static const char *const keys[] = { "left", "renamed", "skipped" };
+    static const char *const keys[] = { "left", "renamed", "skipped", "damaged" };
     CLI_AUTO_JSON struct vs_json *j = vs_json_object();
     const struct copy *c = &m->copy;
 
@@ -124,9 +125,12 @@ static int print_json(struct command *m, bool is_complete)
     vs_json_set_u64(j, "identical", c->identical);
     vs_json_set_u64(j, "deleted", c->deleted);
     vs_json_set_u64(j, "written_bytes", c->written_bytes);
-    for (unsigned i = 0; i <= COPY_SKIPPED; i++)
+    for (unsigned i = 0; i < COPY_EVENTS; i++)
         vs_json_set(j, keys[i], vs_take(&m->events[i]));
-    return cli_print_json(j);
+    if (m->report == NULL)
+        return cli_print_json(j);
+    *m->report = vs_take(&j);
+    return 0;
 }
 
 static void print_text(const struct command *m, bool is_complete)
@@ -183,8 +187,16 @@ static int check_before_start(struct command *m)
     char needed[CLI_SIZE_BYTES], available[CLI_SIZE_BYTES];
     bool is_in_place = false;
 
-    for (unsigned d = 0; d < c->destination_count; d++)
+    for (unsigned d = 0; d < c->destination_count; d++) {
         is_in_place |= c->destinations[d].is_in_place;
+        if (copy_confirm_system_disk(&c->destinations[d], m->args->yes || m->args->dry_run) != 0)
+            return 1;
+    }
+    for (unsigned s = 0; s < c->source_count; s++)
+        if (c->sources[s].shared_bytes > 0)
+            (void)cli_fail("warning: %s: snapshots or clones share %s with its files, which moving "
+                           "them does not free",
+                           c->sources[s].path, cli_size(c->sources[s].shared_bytes, needed));
     if (is_in_place && vs_json_get(status, "brake") != NULL)
         return cli_fail("%s: a deletion hold keeps the space of deleted files; see vstackfs gc",
                         c->library.mount);
@@ -198,35 +210,38 @@ static int check_before_start(struct command *m)
 static int execute(struct command *m)
 {
     struct copy *c = &m->copy;
-    const bool suspends_trash = !c->is_import && c->deletes_source;
-    int code = suspends_trash ? copy_trash_suspend(c) : 0;
+    const bool empties_library = !c->is_import && c->deletes_source;
+    int code = empties_library ? copy_trash_resume(c) : 0;
 
     m->started_ns = vs_now_ns(&vs_clock_system);
-    if (code == 0 && suspends_trash)
-        (void)copy_trash_purge(c); /* what a killed run has left */
     code = code != 0 ? code : copy_run(c);
     erase_bar(m);
-    if (suspends_trash)
-        code |= copy_trash_resume(c);
+    if (empties_library)
+        copy_trash_report(c);
     return code;
 }
 
-static int run(const struct cli_args *a, bool is_import)
+enum task { TASK_IMPORT, TASK_EXPORT, TASK_RESTORE };
+
+static int run(const struct cli_args *a, enum task task, struct vs_json **ret_report)
 {
     const struct sigaction on_stop = { .sa_handler = stop, .sa_flags = SA_RESTART | SA_RESETHAND };
-    struct command m = { .copy = { .is_import = is_import,
+    struct command m = { .copy = { .is_import = task != TASK_EXPORT,
+                                   .is_restore = task == TASK_RESTORE,
+                                   .is_forced = a->force,
                                    .deletes_source = a->move,
                                    .report = on_event,
                                    .tick = on_tick,
                                    .is_stopped = &is_stopped },
                          .args = a,
+                         .report = ret_report,
                          .is_terminal = isatty(STDERR_FILENO) };
     int code;
 
     signal(SIGIO, SIG_IGN); /* sent when another process opens a leased file */
     sigaction(SIGINT, &on_stop, NULL);
     sigaction(SIGTERM, &on_stop, NULL);
-    for (unsigned i = 0; i <= COPY_SKIPPED; i++)
+    for (unsigned i = 0; i < COPY_EVENTS; i++)
         m.events[i] = vs_json_array();
     code = copy_open_roots(&m.copy, a->rest, (unsigned)a->rest_count);
     code = code != 0 ? code : copy_scan(&m.copy);
@@ -242,18 +257,23 @@ static int run(const struct cli_args *a, bool is_import)
         else if (has_started || a->dry_run)
             print_text(&m, code == 0);
     }
-    for (unsigned i = 0; i <= COPY_SKIPPED; i++)
+    for (unsigned i = 0; i < COPY_EVENTS; i++)
         vs_json_free(m.events[i]);
     copy_close(&m.copy);
-    return code;
+    return code == 0 && m.copy.is_restore && m.copy.damaged > 0 ? CLI_DEGRADED : code;
 }
 
 int cli_import(struct cli_args *a)
 {
-    return run(a, true);
+    return run(a, TASK_IMPORT, NULL);
 }
 
 int cli_export(struct cli_args *a)
 {
-    return run(a, false);
+    return run(a, TASK_EXPORT, NULL);
+}
+
+int cli_restore_mirror(const struct cli_args *a, struct vs_json **ret_report)
+{
+    return run(a, TASK_RESTORE, ret_report);
 }

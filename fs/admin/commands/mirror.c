@@ -13,9 +13,11 @@
 struct command {
     struct mirror mirror;
     struct vs_json *events[MIRROR_EVENTS]; /* with --json */
+    struct vs_json *restore;               /* with --json and --restore */
 };
 
-static const char *const event_words[MIRROR_EVENTS] = { "failed", "busy", "foreign", "damaged" };
+static const char *const event_words[MIRROR_EVENTS] = { "failed",  "busy",    "foreign",
+                                                        "damaged", "expired", "planned" };
 static atomic_bool is_stopped;
 
 static void stop(int signal_number)
@@ -48,7 +50,10 @@ static int print_json(struct command *c, bool is_complete)
     CLI_AUTO_JSON struct vs_json *j = vs_json_object();
     const struct mirror *m = &c->mirror;
 
-    vs_json_set_bool(j, "complete", is_complete);
+    vs_json_set_bool(j, "complete", is_complete && !m->is_dry_run);
+    vs_json_set_bool(j, "dry_run", m->is_dry_run);
+    if (c->restore != NULL)
+        vs_json_set(j, "restore", vs_take(&c->restore));
     if (m->hold != NULL)
         vs_json_set_text(j, "hold", m->hold);
     if (m->snapshot[0] != '\0')
@@ -70,6 +75,8 @@ static void print_text(const struct mirror *m, bool is_complete)
 {
     char size[CLI_SIZE_BYTES];
 
+    if (m->is_dry_run)
+        fputs("dry run, nothing was changed: ", stdout);
     printf("%" PRIu64 " files: %" PRIu64 " copied (%s), %" PRIu64 " renamed, %" PRIu64
            " removed, %" PRIu64 " verified\n",
            m->source.files, m->copied, cli_size(m->written_bytes, size), m->renamed, m->removed,
@@ -91,17 +98,66 @@ static bool parse_time(const char *text, int64_t *ret)
     return false;
 }
 
-int cli_mirror(struct cli_args *a)
+/* Returns the exit code. */
+static int update(struct command *c, const struct cli_args *a, const char *source,
+                  const char *destination)
 {
     const struct sigaction on_stop = { .sa_handler = stop, .sa_flags = SA_RESTART | SA_RESETHAND };
+    struct mirror *m = &c->mirror;
+    int code;
+
+    sigaction(SIGINT, &on_stop, NULL);
+    sigaction(SIGTERM, &on_stop, NULL);
+    for (unsigned i = 0; a->json && i < MIRROR_EVENTS; i++)
+        c->events[i] = vs_json_array();
+    code = mirror_open(m, source, destination);
+    if (code == 0) {
+        code = mirror_run(m);
+        if (!a->json)
+            print_text(m, code == 0);
+    }
+    if (a->json)
+        code |= print_json(c, code == 0);
+    mirror_close(m);
+    return code == 0 && m->events[MIRROR_DAMAGED] > 0 ? CLI_DEGRADED : code;
+}
+
+/* The mirror is only read until the library has all its files. Returns the exit code. */
+static int restore(struct command *c, const struct cli_args *a)
+{
+    const char *mirror = a->rest[0], *library = a->rest[1];
+    const int restored = cli_restore_mirror(a, a->json ? &c->restore : NULL);
+    int code;
+
+    if (a->dry_run || (restored != 0 && restored != CLI_DEGRADED)) {
+        CLI_AUTO_JSON struct vs_json *j = vs_json_object();
+
+        vs_json_set_bool(j, "complete", false);
+        vs_json_set_bool(j, "dry_run", a->dry_run);
+        if (c->restore != NULL)
+            vs_json_set(j, "restore", vs_take(&c->restore));
+        return a->json && cli_print_json(j) != 0 ? 1 : restored;
+    }
+    c->mirror.adopts = true;
+    code = update(c, a, library, mirror);
+    if (code == 1)
+        return cli_fail("all files are restored, but the mirror was not updated; run vstackfs "
+                        "mirror --adopt %s %s",
+                        library, mirror);
+    return code != 0 ? code : restored;
+}
+
+int cli_mirror(struct cli_args *a)
+{
     struct command c = { .mirror = { .verifies = a->verify,
                                      .is_new = a->is_new,
                                      .adopts = a->adopt,
+                                     .is_dry_run = a->dry_run,
+                                     .is_confirmed = a->yes,
                                      .bytes_per_s = a->bwlimit,
                                      .report = on_event,
                                      .source.is_stopped = &is_stopped } };
     struct mirror *m = &c.mirror;
-    int code;
 
     if (a->overdue != NULL && strcmp(a->overdue, "never") == 0)
         m->overdue_s = MIRROR_NEVER;
@@ -109,20 +165,12 @@ int cli_mirror(struct cli_args *a)
         return 2;
     if (!parse_time(a->keep, &m->keep_s))
         return 2;
+    m->is_keep_in_minutes = a->keep != NULL && strchr(a->keep, 'm') != NULL;
+    if (a->forget && (a->dry_run || a->restore)) {
+        (void)cli_fail("--forget does not go with --dry-run or --restore; nothing was changed");
+        return 2;
+    }
     if (a->forget)
         return mirror_forget(a->rest[0], a->rest[1]);
-    sigaction(SIGINT, &on_stop, NULL);
-    sigaction(SIGTERM, &on_stop, NULL);
-    for (unsigned i = 0; a->json && i < MIRROR_EVENTS; i++)
-        c.events[i] = vs_json_array();
-    code = mirror_open(m, a->rest[0], a->rest[1]);
-    if (code == 0) {
-        code = mirror_run(m);
-        if (!a->json)
-            print_text(m, code == 0);
-    }
-    if (a->json)
-        code |= print_json(&c, code == 0);
-    mirror_close(m);
-    return code == 0 && m->events[MIRROR_DAMAGED] > 0 ? CLI_DEGRADED : code;
+    return a->restore ? restore(&c, a) : update(&c, a, a->rest[0], a->rest[1]);
 }

@@ -121,7 +121,8 @@ static void status_print_mirrors(const struct vs_json *j)
         (void)vs_json_get_bool(m, "overdue", &is_overdue);
         fputs("  mirror ", stdout);
         cli_print_escaped(cli_text(m, "destination"));
-        printf(": %slast complete run %s", is_overdue ? "overdue; " : "",
+        printf(": %s%slast complete run %s", cli_number(m, "damaged") > 0 ? "damaged; " : "",
+               is_overdue ? "overdue; " : "",
                completed_s > 0 ? cli_date(completed_s, date) : "never");
         printf(", verified %s\n", verified_s > 0 ? cli_date(verified_s, date) : "never");
     }

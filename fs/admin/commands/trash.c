@@ -185,6 +185,11 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
         return cli_fail("trash %s has no --dry-run; nothing was changed", a->subcommand);
     if (!find_place(a, path, q, mount) || ask(mount, q, &j) != 0)
         return 1;
+    if (q->verb == TRASH_POLICY && strcmp(cli_text(j, "policy"), "hold") == 0 &&
+        cli_number(vs_json_get(j, "trash"), "days") == 0)
+        (void)cli_fail(
+            "warning: the trash is off, so this policy holds nothing; run vstackfs trash "
+            "config days=7");
     if (a->json)
         return cli_print_json(j) != 0 ? 1 : exit_code(j);
     if (q->verb == TRASH_RESTORE || q->verb == TRASH_UNDO) {

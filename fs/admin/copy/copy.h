@@ -12,17 +12,26 @@
 
 #include "common/base/table.h"
 #include "fs/admin/copy/library.h"
+#include "fs/admin/copy/mirror_staged.h"
 #include "fs/admin/copy/rules.h"
+#include "fs/admin/copy/volume.h"
 #include <pthread.h>
 
-#define COPY_ROOTS_MAX        64
-#define COPY_MIRROR_DIRECTORY ".vstackfs-mirror" /* at the top of a mirror; it is never copied */
+#define COPY_ROOTS_MAX 64
 
 struct copy_root {
     char *path; /* absolute, without symbolic links */
     int fd;
     dev_t device;
+    uint64_t pool;    /* see struct device_identity */
     bool is_in_place; /* see struct copy_lane */
+    /* Of a source that is in place: what deleting its files cannot free, and what was deleted. */
+    uint64_t shared_bytes;
+    _Atomic uint64_t deleted_bytes;
+    /* Of a source that is the top of a mirror. */
+    bool is_mirror;
+    struct mirror_mark mark;
+    struct mirror_staged_list staged;
 };
 
 enum copy_state { COPY_WAITING, COPY_RUNNING, COPY_DONE, COPY_FAILED };
@@ -40,6 +49,7 @@ struct copy_entry {
     int8_t destination; /* the one that already has one of its names, or -1 */
     uint64_t made_on;   /* of a directory: the destinations where it is ready, as bits */
     const char *name;   /* the end of `path` */
+    const char *staged; /* its name in MIRROR_STAGED_PATH, if the source has it there; or NULL */
     UT_hash_handle hh, by_path;
     char path[]; /* relative to its root */
 };
@@ -47,13 +57,17 @@ struct copy_entry {
 enum copy_event {
     COPY_LEFT,    /* It failed, and the source is still there. */
     COPY_RENAMED, /* It was stored under another name. */
-    COPY_SKIPPED, /* It belongs to V-Stack. */
+    COPY_SKIPPED, /* It belongs to V-Stack, or to the source's file system. */
+    COPY_DAMAGED, /* A mirror knows that this copy is damaged. It is copied all the same. */
+    COPY_EVENTS,
 };
 
 struct copy {
     /* Set by the caller. The callbacks run under `lock`. */
     bool is_import, deletes_source;
     bool is_mirror;         /* see fs/admin/copy/mirror.h */
+    bool is_restore;        /* an import of only what a mirror has made */
+    bool is_forced;         /* Go on when deleting frees no space. */
     bool must_survive_disk; /* see copy_library_check_redundancy() */
     void (*report)(struct copy *c, enum copy_event event, const char *path, const char *text);
     void (*tick)(struct copy *c); /* several times a second */
@@ -63,11 +77,13 @@ struct copy {
     struct copy_root sources[COPY_ROOTS_MAX], destinations[COPY_ROOTS_MAX];
     unsigned source_count, destination_count;
     struct copy_entry *first, *last, *by_identity, *by_path;
+    struct copy_volumes volumes;
     uint64_t files, bytes; /* found by the scan */
     uint64_t needed_bytes; /* for what the destinations do not have yet */
     _Atomic uint64_t done_bytes, written_bytes, copied, identical, deleted, left, skipped;
-    pthread_mutex_t directory_lock; /* guards `made_on`; taken before `lock` */
-    pthread_mutex_t lock;           /* guards `state` */
+    _Atomic uint64_t damaged, trashed; /* `trashed`: an export could not bypass the trash */
+    pthread_mutex_t directory_lock;    /* guards `made_on`; taken before `lock` */
+    pthread_mutex_t lock;              /* guards `state` */
 };
 
 /* Open the directories, and refuse those that overlap or belong to V-Stack. These three return the
@@ -79,6 +95,10 @@ void copy_close(struct copy *c);
 
 /* Return how many bytes the destinations can take, including what the deletions will free. */
 uint64_t copy_capacity(const struct copy *c);
+
+/* Warn if a destination is on the system disk, as the mount point of a missing disk is, and ask
+ * unless `is_confirmed`. Returns the exit code. */
+int copy_confirm_system_disk(const struct copy_root *root, bool is_confirmed);
 
 /* ---- between the parts of the engine ---- */
 
@@ -92,6 +112,9 @@ uint64_t copy_free_bytes(const struct copy_root *root);
 /* Create a directory and its parents in a destination. Returns a descriptor. */
 int copy_directory_make(struct copy *c, struct copy_entry *dir, unsigned destination,
                         char why[VS_WHY_BYTES]);
+/* If the source is a mirror, give the destinations the attributes of its top directory, which may
+ * be all that keeps others out. Returns the exit code. */
+int copy_directory_top(struct copy *c);
 /* Give all directories their final attributes, and delete the sources that are empty. */
 void copy_directories_finish(struct copy *c);
 /* Create an empty private file of the type of `source`, whose status is `like`, or a symbolic link

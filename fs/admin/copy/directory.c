@@ -3,6 +3,7 @@
  * A new directory gets its name only after its owner, mode and the mark COPY_UNFINISHED_XATTR. One
  * that exists without the mark is used as it is, unless it would expose the files. */
 #include "common/base/cleanup.h"
+#include "common/os/dir.h"
 #include "fs/admin/copy/copy.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -115,13 +116,50 @@ static int finish(struct copy *c, struct copy_entry *dir, unsigned destination,
         r = copy_attributes(source, &st, fd, why);
         if (r == 0 && (r = copy_mark_finished(fd)) < 0)
             return fail(r, why, dir);
-    } else if (!copy_xattrs_match(source, fd)) {
-        r = vs_explain(-EEXIST, why, "the destination lacks its extended attributes or ACLs");
+    } else {
+        r = copy_xattrs_merge(source, fd, why);
     }
+    if (r > 0)
+        copy_report(c, COPY_SKIPPED, dir, why);
     if (r < 0)
         return r;
     synced = copy_open_directory(c->destinations[destination].fd, dir->path, true);
     return synced < 0 ? fail(synced, why, dir) : 1;
+}
+
+static bool is_managed_name(const void *arg, int dir, const char *name)
+{
+    (void)arg, (void)dir;
+    return strcmp(name, "inbox") == 0 || strcmp(name, VS_LOST_AND_FOUND) == 0;
+}
+
+static int copy_top(const struct copy *c, const struct copy_root *from, const struct copy_root *to)
+{
+    const bool is_empty = vs_dir_has_only_matching(to->fd, ".", is_managed_name, NULL, NULL) == 1;
+    char why[VS_WHY_BYTES];
+    struct stat theirs, ours;
+
+    if (fstat(from->fd, &theirs) < 0 || fstat(to->fd, &ours) < 0)
+        return cli_fail("%s: %s", to->path, strerror(errno));
+    if (c->is_restore || (is_empty && (geteuid() == 0 || geteuid() == theirs.st_uid))) {
+        if (copy_attributes(from->fd, &theirs, to->fd, why) < 0)
+            return cli_fail("%s: %s; run this as root", from->path, why);
+        return fsync(to->fd) < 0 ? cli_fail("%s: %s", to->path, strerror(errno)) : 0;
+    }
+    if (copy_directory_is_wider(&theirs, &ours) || copy_acl_is_missing(from->fd, to->fd))
+        (void)cli_fail("warning: %s grants more access than the mirror %s; vstackfs mirror "
+                       "--restore also restores its owner, mode and ACL",
+                       to->path, from->path);
+    return 0;
+}
+
+int copy_directory_top(struct copy *c)
+{
+    int code = 0;
+
+    for (unsigned d = 0; code == 0 && c->sources->is_mirror && d < c->destination_count; d++)
+        code = copy_top(c, c->sources, &c->destinations[d]);
+    return code;
 }
 
 /* Create a directory that no file has needed. */

@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "common/base/sha.h"
 #include "common/os/text_file.h"
+#include "fs/admin/copy/portable.h"
 #include "fs/admin/copy/rules.h"
 #include "fs/mount/report/safe.h"
 #include <errno.h>
@@ -15,8 +16,8 @@
 
 #define ACL_ACCESS        "system.posix_acl_access"
 #define ACL_DEFAULT       "system.posix_acl_default"
-#define LIBRARY_PREFIX    "user.vstack."
-#define ENGINE_PREFIX     "user.vstackfs."
+#define USER_PREFIX       "user."
+#define SAMBA_XATTR       "user.DOSATTRIB"
 #define PAUSE_NS_MAX      (100 * VS_NS_PER_MS)
 #define TIME_TOLERANCE_S  2 /* the resolution of FAT */
 #define DIGESTS_BYTES_MAX (256u << 20)
@@ -105,8 +106,21 @@ static bool xattr_matches(int from, int to, const char *name)
            (len < 0 || memcmp(a, b, (size_t)len) == 0);
 }
 
-/* Write the names of the attributes to copy, each with a NUL. Returns their total length. The
- * library's own settings and reports have no meaning elsewhere. */
+static bool xattr_is_copied(int fd, const char *name)
+{
+    VS_AUTO_FREE char *value = NULL;
+    ssize_t len;
+
+    if (strcmp(name, COPY_NFS4_ACL_XATTR) != 0)
+        return copy_xattr_is_portable(name);
+    value = malloc(XATTR_SIZE_MAX);
+    len = value != NULL ? xattr_get(fd, name, value) : -ENOMEM;
+    if (len < 0)
+        return len != -ENODATA;
+    return !copy_nfs4_acl_is_mode(value, (size_t)len);
+}
+
+/* Write the names of the attributes to copy, each with a NUL. Returns their total length. */
 static ssize_t xattr_names(int fd, char *names)
 {
     char path[COPY_FD_PATH_BYTES];
@@ -119,8 +133,7 @@ static ssize_t xattr_names(int fd, char *names)
         return errno == EOPNOTSUPP ? 0 : -errno;
     for (ssize_t at = 0, n; at < len; at += n) {
         n = (ssize_t)strlen(names + at) + 1;
-        if (strncmp(names + at, LIBRARY_PREFIX, strlen(LIBRARY_PREFIX)) == 0 ||
-            strncmp(names + at, ENGINE_PREFIX, strlen(ENGINE_PREFIX)) == 0)
+        if (!xattr_is_copied(fd, names + at))
             continue;
         memmove(names + kept, names + at, (size_t)n);
         kept += n;
@@ -153,6 +166,9 @@ static int xattrs_copy(int from, int to, char why[VS_WHY_BYTES])
             n = setxattr(path, name, value, (size_t)n, 0) < 0 ? -errno : 0;
         else if (n == -ENODATA) /* The copy may have inherited an ACL. */
             n = xattr_get(to, name, NULL) >= 0 && removexattr(path, name) < 0 ? -errno : 0;
+        if (n < 0 && strcmp(name, COPY_NFS4_ACL_XATTR) == 0)
+            return vs_explain((int)n, why,
+                              "cannot copy its NFSv4 ACL, which names users or groups");
         if (n < 0)
             return vs_explain((int)n, why, "cannot copy the attribute %s: %s", name,
                               strerror((int)-n));
@@ -160,7 +176,7 @@ static int xattrs_copy(int from, int to, char why[VS_WHY_BYTES])
     return 0;
 }
 
-bool copy_xattrs_match(int from, int to)
+static bool xattrs_match(int from, int to)
 {
     VS_AUTO_FREE char *names = malloc(XATTR_LIST_MAX);
     const ssize_t len = xattr_names(from, names);
@@ -169,6 +185,35 @@ bool copy_xattrs_match(int from, int to)
         if (!xattr_matches(from, to, names + at))
             return false;
     return len >= 0;
+}
+
+int copy_xattrs_merge(int from, int to, char why[VS_WHY_BYTES])
+{
+    VS_AUTO_FREE char *names = malloc(XATTR_LIST_MAX), *value = malloc(XATTR_SIZE_MAX);
+    const ssize_t len = value != NULL ? xattr_names(from, names) : -ENOMEM;
+    char path[COPY_FD_PATH_BYTES];
+    int differs = 0;
+
+    if (len < 0)
+        return vs_explain((int)len, why, "cannot list its attributes: %s", strerror((int)-len));
+    for (const char *name = names; name < names + len; name += strlen(name) + 1) {
+        const bool is_user = strncmp(name, USER_PREFIX, strlen(USER_PREFIX)) == 0;
+        ssize_t n;
+
+        if (xattr_matches(from, to, name))
+            continue;
+        n = is_user ? xattr_get(from, name, value) : -EPERM;
+        if (n >= 0)
+            n = setxattr(copy_fd_path(to, path), name, value, (size_t)n, XATTR_CREATE) < 0 ? -errno
+                                                                                           : 0;
+        if (n < 0 && n != -EEXIST)
+            return vs_explain(-EEXIST, why, "the destination lacks its attribute %s", name);
+        /* Samba stores each disk's own creation time there. */
+        if (n == -EEXIST && strcmp(name, SAMBA_XATTR) != 0)
+            differs =
+                vs_explain(1, why, "its attribute %s: the destination has another value", name);
+    }
+    return differs;
 }
 
 int copy_xattrs_prune(int from, int to)
@@ -190,7 +235,7 @@ bool copy_attributes_match(int from, const struct stat *st, int to)
     struct stat copy;
 
     return fstat(to, &copy) == 0 && copy.st_mode == st->st_mode && copy.st_uid == st->st_uid &&
-           copy.st_gid == st->st_gid && copy_xattrs_match(from, to) &&
+           copy.st_gid == st->st_gid && xattrs_match(from, to) &&
            xattr_matches(from, to, ACL_ACCESS);
 }
 

@@ -32,8 +32,10 @@ int copy_rename_between(int from_dir, const char *from, int dir, const char *to)
 int copy_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
 /* Whether `to` has the owner, mode, ACLs and all other extended attributes of `from`. */
 bool copy_attributes_match(int from, const struct stat *st, int to);
-/* The same for only the extended attributes of `from`. */
-bool copy_xattrs_match(int from, int to);
+/* Give the existing directory `to` the user attributes of `from` that it lacks. Returns 1 if it
+ * keeps another value for one; -EEXIST: it lacks an ACL, or another attribute that is not a user's.
+ */
+int copy_xattrs_merge(int from, int to, char why[VS_WHY_BYTES]);
 /* Remove the user attributes and the default ACL that `to` has and `from` has not. */
 int copy_xattrs_prune(int from, int to);
 /* Whether `from` has an access ACL, and `to` has another one or none. */

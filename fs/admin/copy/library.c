@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
 #include "common/base/sha.h"
+#include "common/os/device.h"
 #include "fs/mount/report/safe.h"
 #include "fs/mount/report/statfs.h"
 #include <dirent.h>
@@ -51,25 +52,58 @@ static const char *node_directory(const struct vs_json *node)
     return path != NULL && path[0] == '/' && !cli_state_is(node, "down") ? path : NULL;
 }
 
-static bool node_is_on(const struct vs_json *node, dev_t device)
+/* Subvolumes and datasets have device numbers of their own, but share one pool of free space.
+ * Returns 0 if the node has no directory here. */
+static uint64_t node_pool(const struct vs_json *node)
 {
+    const char *path = node_directory(node);
+    VS_AUTO_FD int fd = path != NULL ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+    struct device_identity device;
     struct stat st;
 
-    return node_directory(node) != NULL && stat(node_directory(node), &st) == 0 &&
-           st.st_dev == device;
+    if (fd < 0) /* Only its owner may read a node. */
+        return path != NULL && stat(path, &st) == 0 ? st.st_dev : 0;
+    device_identify(fd, &device);
+    return device.pool;
 }
 
-bool copy_library_uses(const struct copy_library *l, dev_t device, uint64_t *ret_bytes)
+bool copy_library_uses(const struct copy_library *l, uint64_t pool, uint64_t *ret_bytes)
 {
     bool is_used = false;
 
     *ret_bytes = 0;
     for (const struct vs_json *n = first_node(l); n != NULL; n = vs_json_next(n))
-        if (node_is_on(n, device)) {
+        if (node_pool(n) == pool) {
             *ret_bytes += cli_number(n, "fragment_bytes");
             is_used = true;
         }
     return is_used;
+}
+
+static uint64_t directory_bytes(const char *path)
+{
+    DIR *dir = opendir(path);
+    const struct dirent *e;
+    uint64_t bytes = 0;
+    struct stat st;
+
+    if (dir == NULL)
+        return 0;
+    while ((e = readdir(dir)) != NULL)
+        if (fstatat(dirfd(dir), e->d_name, &st, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(st.st_mode))
+            bytes += (uint64_t)st.st_blocks * S_BLKSIZE;
+    closedir(dir);
+    return bytes;
+}
+
+uint64_t copy_library_allocated_bytes(const struct copy_library *l, uint64_t pool)
+{
+    uint64_t bytes = 0;
+
+    for (const struct vs_json *n = first_node(l); n != NULL; n = vs_json_next(n))
+        if (node_pool(n) == pool)
+            bytes += directory_bytes(node_directory(n));
+    return bytes;
 }
 
 const char *copy_library_node_in_memory(const struct copy_library *l)
@@ -83,7 +117,7 @@ const char *copy_library_node_in_memory(const struct copy_library *l)
     return NULL;
 }
 
-uint64_t copy_library_capacity(const struct copy_library *l, const dev_t *devices,
+uint64_t copy_library_capacity(const struct copy_library *l, const uint64_t *pools,
                                const uint64_t *freed, unsigned count)
 {
     const uint64_t now = cli_number(vs_json_get(l->status, "space"), "room_bytes");
@@ -97,17 +131,17 @@ uint64_t copy_library_capacity(const struct copy_library *l, const dev_t *device
     for (const struct vs_json *n = first_node(l); n != NULL && used < NODES_MAX;
          n = vs_json_next(n)) {
         struct statfs_store *s = &stores[used];
-        struct stat st;
+        const uint64_t pool = node_pool(n);
 
         if (!cli_state_is(n, "up"))
             continue;
         *s = (struct statfs_store){ used + 1, UINT64_MAX - used, cli_number(n, "free_bytes"), 0 };
         used++;
-        if (node_directory(n) == NULL || stat(node_directory(n), &st) < 0)
+        if (pool == 0)
             continue;
-        s->device = st.st_dev;
+        s->device = pool;
         for (unsigned i = 0; i < count; i++)
-            if (devices[i] == st.st_dev) {
+            if (pools[i] == pool) {
                 s->free_bytes += freed[i];
                 is_in_place = true;
             }
@@ -228,11 +262,12 @@ static int verify_fragments(const struct copy_library *l, ino_t inode, uint64_t 
         vs_json_get_u64(answer, "damaged", &damaged) < 0 ||
         vs_json_get_u64(answer, "skipped", &skipped) < 0)
         return vs_explain(-EROFS, why, "the nodes cannot verify the copy; see vstackfs status");
-    if (damaged + skipped > 0)
+    if (damaged > 0)
+        return vs_explain(-EUCLEAN, why, "%" PRIu64 " fragments of the copy are damaged", damaged);
+    if (skipped > 0)
         return vs_explain(-EROFS, why,
-                          "%" PRIu64 " fragments of the copy are damaged or unreachable; see "
-                          "vstackfs status",
-                          damaged + skipped);
+                          "%" PRIu64 " fragments of the copy are unreachable; see vstackfs status",
+                          skipped);
     if (vs_json_get_u64(answer, "next", offset) < 0)
         *offset = UINT64_MAX;
     return 0;

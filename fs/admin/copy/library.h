@@ -18,11 +18,14 @@ struct copy_library {
 int copy_library_open(struct copy_library *l, const char *path);
 void copy_library_close(struct copy_library *l);
 
-/* Return the bytes that the nodes hold on this device. False: no node is on it. */
-bool copy_library_uses(const struct copy_library *l, dev_t device, uint64_t *ret_bytes);
+/* Return the bytes that the nodes hold in this pool of free space (struct device_identity). False:
+ * no node is in it. */
+bool copy_library_uses(const struct copy_library *l, uint64_t pool, uint64_t *ret_bytes);
+/* Return what the files of those nodes take now. */
+uint64_t copy_library_allocated_bytes(const struct copy_library *l, uint64_t pool);
 /* Return how much fits with the scheme of new files, once `freed` bytes are deleted from each of
- * these devices. */
-uint64_t copy_library_capacity(const struct copy_library *l, const dev_t *devices,
+ * these pools. */
+uint64_t copy_library_capacity(const struct copy_library *l, const uint64_t *pools,
                                const uint64_t *freed, unsigned count);
 
 /* Whether a file of a library and `other` are the same file, seen through two mounts. */
@@ -36,7 +39,7 @@ int copy_library_check_redundancy(int fd, bool must_survive_disk, char why[VS_WH
  * -EBUSY: one has. -EROFS: it is unknown. -ENODATA: the file is in no library. */
 int copy_library_check_writers(int fd, char why[VS_WHY_BYTES]);
 /* Have the nodes read all fragments of the file from their disks, and compare its content with the
- * digests of copy_content(). -EILSEQ: it differs. */
+ * digests of copy_content(). -EILSEQ: it differs; -EUCLEAN: a fragment is damaged. */
 int copy_library_read_back(const struct copy_library *l, int fd, const struct vs_buf *digests,
                            const atomic_bool *is_stopped, char why[VS_WHY_BYTES]);
 

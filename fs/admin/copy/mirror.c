@@ -2,13 +2,14 @@
  *
  * An entry of the source is COPY_DONE once the destination has it under that path. */
 #include "fs/admin/copy/mirror.h"
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 
-static bool may_delete(const struct mirror *m)
+bool mirror_may_delete(const struct mirror *m)
 {
     return m->hold == NULL && m->events[MIRROR_FAILED] == 0 && !*m->source.is_stopped;
 }
@@ -33,50 +34,9 @@ static int open_parent(const struct mirror *m, const struct copy_entry *e)
     return fd;
 }
 
-/* ---- what the destination has ---- */
-
-/* Links and special files cannot have the attribute, and belong to whoever has their directory.
- * False: out of memory. */
-static bool index_name(struct mirror *m, const struct copy_entry *e)
+bool mirror_is_obsolete(const struct mirror_name *n)
 {
-    struct mirror_name *n = &m->names[e->number], *first;
-    VS_AUTO_FD int dir = copy_open_directory(m->root, e->parent->path, false);
-    struct stat st;
-    VS_AUTO_FD int fd = dir < 0 ? dir : copy_open(dir, e->name, &st);
-    const bool is_parent_ours = m->names[e->parent->number].is_ours;
-
-    n->entry = e;
-    n->is_ours = fd >= 0 && e->state != COPY_FAILED &&
-                 (S_ISREG(e->mode) || S_ISDIR(e->mode) ? mirror_origin(m->id, fd, n->identity)
-                                                       : is_parent_ours);
-    if (strchr(n->identity, '-') == NULL)
-        return true;
-    n->inode = strtoull(strchr(n->identity, '-') + 1, NULL, 16);
-    HASH_FIND(hh, m->by_inode, &n->inode, sizeof(n->inode), first);
-    if (first == NULL)
-        return vs_table_add(m->by_inode, inode, sizeof(n->inode), n);
-    n->same_inode = first->same_inode;
-    first->same_inode = n;
-    return true;
-}
-
-static bool index_names(struct mirror *m)
-{
-    m->files = calloc(m->source.last->number + 1, sizeof(*m->files));
-    m->names = calloc(m->target.last->number + 1, sizeof(*m->names));
-    if (m->files == NULL || m->names == NULL)
-        return false;
-    m->names[0] =
-        (struct mirror_name){ .entry = m->target.first, .is_ours = true, .is_settled = true };
-    for (const struct copy_entry *e = m->target.first->next; e != NULL; e = e->next)
-        if (!index_name(m, e))
-            return false;
-    return true;
-}
-
-static bool is_obsolete(const struct mirror_name *n)
-{
-    return n->is_ours && !n->is_settled;
+    return n->claim == MIRROR_CLAIM_OWN && !n->is_settled;
 }
 
 /* ---- giving names ---- */
@@ -109,14 +69,14 @@ static int place_directory(struct mirror *m, const struct copy_entry *e)
     int r;
 
     if (twin != NULL &&
-        (twin->entry->state == COPY_FAILED || !(twin->is_ours || is_twin_directory)))
+        (twin->entry->state == COPY_FAILED || !(twin->has_origin || is_twin_directory)))
         return -EPERM;
-    if (!is_twin_directory || !twin->is_ours) {
+    if (!is_twin_directory || !twin->has_origin) {
         dir = open_parent(m, e);
         if (dir < 0 || (!is_twin_directory && mkdirat(dir, e->name, 0700) < 0))
             return dir < 0 ? dir : errno == EEXIST && twin == NULL ? -EPERM : -errno;
         fd = copy_open_directory(dir, e->name, false);
-        r = fd < 0 ? fd : mirror_set_origin(m, fd, "directory");
+        r = fd < 0 ? fd : mirror_set_origin(m->mark.id, fd, MIRROR_ORIGIN_DIRECTORY);
         if (r < 0)
             return r;
     }
@@ -130,11 +90,11 @@ static int place_directory(struct mirror *m, const struct copy_entry *e)
 static int place_file(struct mirror *m, const struct copy_entry *e)
 {
     struct mirror_file *file = &m->files[e->first_link->number];
-    const struct copy_entry *old = may_delete(m) ? file->found : NULL, *at;
+    const struct copy_entry *old = mirror_may_delete(m) ? file->found : NULL, *at;
     VS_AUTO_FD int dir = open_parent(m, e), from = -1;
     int r;
 
-    while (old != NULL && !is_obsolete(&m->names[old->number]))
+    while (old != NULL && !mirror_is_obsolete(&m->names[old->number]))
         old = old->next_link;
     at = old != NULL ? old : file->at;
     from = at != NULL ? open_parent(m, at) : copy_open_directory(m->stage, "", false);
@@ -147,7 +107,7 @@ static int place_file(struct mirror *m, const struct copy_entry *e)
     if (r < 0)
         return r;
     if (old != NULL)
-        m->names[old->number].is_settled = true;
+        m->names[old->number].is_settled = m->names[old->number].is_gone = true;
     m->renamed += old != NULL;
     file->at = e;
     return 0;
@@ -163,7 +123,7 @@ static void place(struct mirror *m, struct copy_entry *e, bool is_last)
         !(S_ISDIR(e->mode) || m->files[e->first_link->number].has_copy))
         return;
     r = S_ISDIR(e->mode) ? place_directory(m, e) : place_file(m, e);
-    if (r == -EEXIST && (!is_last || !may_delete(m)))
+    if (r == -EEXIST && (!is_last || !mirror_may_delete(m)))
         return;
     e->state = r == 0 ? COPY_DONE : COPY_FAILED;
     if (r == -EEXIST && twin != NULL && m->events[MIRROR_BUSY] > 0)
@@ -181,38 +141,99 @@ static void place_all(struct mirror *m, bool is_last)
 static void add_all(struct mirror *m)
 {
     m->source.first->state = COPY_DONE;
-    update_directory(m, m->source.first, false);
+    if (!m->is_dry_run)
+        update_directory(m, m->source.first, false);
     for (struct copy_entry *e = m->source.first->next;
          e != NULL && !*m->source.is_stopped && !m->has_lost_snapshot; e = e->next) {
         if (!S_ISDIR(e->mode) && e->first_link == e && e->state != COPY_FAILED)
             mirror_fetch(m, e);
-        if (m->files[e->first_link->number].found == NULL) /* The others may be renames. */
+        /* The others may be renames. */
+        if (m->files[e->first_link->number].found == NULL && !m->is_dry_run)
             place(m, e, false);
     }
 }
 
 /* ---- removing names ---- */
 
-static int remove_name(struct mirror *m, const struct copy_entry *e)
+static int remove_name(struct mirror *m, struct mirror_name *n)
 {
+    const struct copy_entry *e = n->entry;
     struct mirror_file *file = m->names[e->first_link->number].owner;
     VS_AUTO_FD int dir = open_parent(m, e);
     int r;
 
+    VS_ASSERT(n->claim == MIRROR_CLAIM_OWN && !m->is_dry_run);
     if (dir < 0)
         return dir;
-    if (S_ISDIR(e->mode)) /* It may hold foreign files, or the copies of busy ones. */
-        return unlinkat(dir, e->name, AT_REMOVEDIR) < 0 && errno != ENOTEMPTY ? -errno : 0;
+    if (S_ISDIR(e->mode)) { /* It may hold foreign files, or the copies of busy ones. */
+        n->is_gone = unlinkat(dir, e->name, AT_REMOVEDIR) == 0;
+        return n->is_gone || errno == ENOTEMPTY ? 0 : -errno;
+    }
     if (file != NULL && file->at == e && file->waits) { /* as when two files swap their names */
         if (renameat(dir, e->name, m->stage, file->identity) < 0)
             return -errno;
+        n->is_gone = true;
         file->at = NULL;
         m->renamed++;
         return 0;
     }
     r = mirror_retire(m, dir, e->name, e->parent->path);
+    n->is_gone = r == 0;
     m->removed += r == 0;
     return r;
+}
+
+/* Whether the source has something else at this path, which is ready to be placed. */
+static bool is_in_the_way(const struct mirror *m, const struct mirror_name *n)
+{
+    const struct copy_entry *e = mirror_source_entry(m, n->entry->path);
+
+    if (n->is_gone || e == NULL || e->state != COPY_WAITING)
+        return false;
+    if (S_ISDIR(e->mode))
+        return !S_ISDIR(n->entry->mode);
+    return m->files[e->first_link->number].has_copy;
+}
+
+/* Give it a numbered name that neither side has. */
+static int set_aside(struct mirror *m, struct mirror_name *n)
+{
+    const struct copy_entry *e = n->entry;
+    VS_AUTO_FD int dir = open_parent(m, e);
+    char name[COPY_NAME_BYTES], why[VS_WHY_BYTES];
+    int r = dir < 0 ? dir : -EEXIST;
+
+    for (unsigned number = 2; r == -EEXIST && number <= COPY_NUMBER_MAX; number++) {
+        VS_AUTO_FREE char *path = NULL;
+
+        copy_numbered_name(e->name, number, name);
+        if (asprintf(&path, "%.*s%s", (int)(e->name - e->path), e->path, name) < 0) {
+            path = NULL;
+            return -ENOMEM;
+        }
+        if (mirror_source_entry(m, path) == NULL)
+            r = copy_rename(dir, e->name, name);
+    }
+    if (r < 0)
+        return r;
+    n->is_settled = n->is_gone = true;
+    vs_why_printf(why, "the library has another file at this path; this one stays as %s", name);
+    mirror_report(m, MIRROR_FOREIGN, &m->target, e, why);
+    return 0;
+}
+
+void mirror_report_if_not_own(struct mirror *m, const struct mirror_name *n)
+{
+    const struct copy_entry *e = n->entry;
+
+    if (n->is_settled || !m->names[e->parent->number].has_origin)
+        return;
+    if (n->claim == MIRROR_CLAIM_FOREIGN && strcmp(e->path, "lost+found") != 0)
+        mirror_report(m, MIRROR_FOREIGN, &m->target, e,
+                      "the mirror did not create it, or cannot read it");
+    if (n->claim == MIRROR_CLAIM_UNPROVEN && !S_ISDIR(e->mode))
+        mirror_report(m, MIRROR_FOREIGN, &m->target, e,
+                      "the library does not have this file at this path, so it stays");
 }
 
 static void remove_obsolete(struct mirror *m)
@@ -221,36 +242,69 @@ static void remove_obsolete(struct mirror *m)
         m->files[e->first_link->number].waits |= e->state == COPY_WAITING;
     for (const struct copy_entry *e = m->target.last; e->parent != NULL; e = e->previous) {
         struct mirror_name *n = &m->names[e->number];
-        const int r = is_obsolete(n) && may_delete(m) ? remove_name(m, e) : 0;
+        int r = 0;
 
+        if (mirror_may_delete(m) && mirror_is_obsolete(n))
+            r = remove_name(m, n);
+        else if (mirror_may_delete(m) && n->claim == MIRROR_CLAIM_UNPROVEN && !n->is_settled &&
+                 is_in_the_way(m, n))
+            r = set_aside(m, n);
         if (r < 0)
             fail(m, &m->target, e, "cannot remove it", r);
-        if (!n->is_ours && !n->is_settled && m->names[e->parent->number].is_ours &&
-            strcmp(e->path, "lost+found") != 0)
-            mirror_report(m, MIRROR_FOREIGN, &m->target, e,
-                          "the mirror did not create it, or cannot read it");
+        mirror_report_if_not_own(m, n);
         n->is_settled = true;
     }
 }
 
+/* ---- a run ---- */
+
+static void save_paths(struct mirror *m, bool is_final)
+{
+    const int r = m->is_dry_run ? 0 : mirror_save_paths(m, is_final);
+
+    if (r < 0)
+        fail(m, &m->target, m->target.first, "cannot save the list of its paths", r);
+}
+
+static uint64_t count_damaged(const struct mirror *m)
+{
+    uint64_t count = 0;
+
+    for (const struct copy_entry *e = m->target.first; e != NULL; e = e->next) {
+        const struct mirror_name *n = &m->names[e->number];
+
+        count += n->is_damaged && n->claim == MIRROR_CLAIM_OWN && !n->is_gone;
+    }
+    return count;
+}
+
 int mirror_run(struct mirror *m)
 {
-    if (!index_names(m))
+    if (!mirror_claim_names(m))
         return cli_fail("too many files for one run; mirror one directory at a time");
+    save_paths(m, false);
     add_all(m);
     mirror_check_hold(m);
     /* A full disk must not prevent the expiry that frees it. */
     if (m->hold == NULL && m->events[MIRROR_FAILED] == m->no_space && !*m->source.is_stopped)
         mirror_expire(m);
+    if (m->is_dry_run) {
+        mirror_preview(m);
+        return !mirror_may_delete(m);
+    }
     place_all(m, false);
     remove_obsolete(m);
     place_all(m, true);
-    if (may_delete(m))
+    if (mirror_may_delete(m))
         mirror_retire_staged(m);
     for (const struct copy_entry *e = m->source.last; e != NULL; e = e->previous)
         if (S_ISDIR(e->mode) && e->state == COPY_DONE)
             update_directory(m, e, m->copied + m->renamed + m->removed > 0);
-    if (syncfs(m->root) < 0)
+    if (syncfs(m->root) < 0) /* A name may leave the list only when its removal is durable. */
         fail(m, &m->target, m->target.first, "cannot make it durable", -errno);
-    return may_delete(m) ? mirror_complete(m) : 1;
+    else
+        save_paths(m, true);
+    if (mirror_record_damage(m, count_damaged(m)) != 0)
+        return 1;
+    return mirror_may_delete(m) ? mirror_complete(m) : 1;
 }

@@ -12,16 +12,18 @@
 #define VS_FS_ADMIN_COPY_MIRROR_H
 
 #include "fs/admin/copy/copy.h"
-#include "fs/mount/report/mirrors.h"
+#include "fs/admin/copy/mirror_paths.h"
+#include "fs/admin/copy/mirror_rules.h"
 
-#define MIRROR_ID_BYTES 17
-#define MIRROR_NEVER    INT64_MAX
+#define MIRROR_NEVER INT64_MAX
 
 enum mirror_event {
     MIRROR_FAILED,
     MIRROR_BUSY,    /* It changed during the run. Its earlier copy stays. */
-    MIRROR_FOREIGN, /* The mirror did not create it, and leaves it alone. */
+    MIRROR_FOREIGN, /* It is not the mirror's own (enum mirror_claim), and stays. */
     MIRROR_DAMAGED, /* The copy differed from the unchanged source. */
+    MIRROR_EXPIRED, /* The kept files of one run were deleted. */
+    MIRROR_PLANNED, /* A dry run would change this. */
     MIRROR_EVENTS,
 };
 
@@ -38,8 +40,10 @@ struct mirror_name {
     const struct copy_entry *entry;
     char identity[MIRRORS_IDENTITY_BYTES];
     uint64_t inode; /* in the source */
-    bool is_ours;
-    bool is_settled;           /* It stays, or is gone. The others that are ours are obsolete. */
+    enum mirror_claim claim;
+    bool has_origin, is_damaged;
+    bool is_settled; /* It stays, or is gone. Other own names are obsolete. */
+    bool is_gone;
     struct mirror_file *owner; /* on the first link */
     struct mirror_name *same_inode;
     UT_hash_handle hh;
@@ -47,7 +51,9 @@ struct mirror_name {
 
 struct mirror {
     /* Set by the caller, as is `source.is_stopped`. */
-    bool verifies, is_new, adopts;
+    bool verifies, is_new, adopts, is_dry_run;
+    bool is_confirmed;       /* Ask no questions. */
+    bool is_keep_in_minutes; /* The user may have meant months. */
     uint64_t bytes_per_s;
     int64_t keep_s, overdue_s; /* 0: as in the last run */
     void (*report)(struct mirror *m, enum mirror_event event, const char *path, const char *text);
@@ -55,8 +61,10 @@ struct mirror {
     struct copy_root named; /* SOURCE as the user gave it, which is identified and recorded */
     struct copy source;     /* Its source is the directory that is read. */
     struct copy target; /* Its source is the destination; its library is that of the destination. */
-    char id[MIRROR_ID_BYTES];
-    char snapshot[64]; /* that `source` reads, or "" */
+    struct mirror_mark mark;
+    struct mirror_settings settings;
+    struct mirror_paths paths; /* as of the start */
+    char snapshot[64];         /* that `source` reads, or "" */
     bool has_lost_snapshot;
     struct vs_json *record;
     int root, state, stage; /* the destination, COPY_MIRROR_DIRECTORY, and the staging directory */
@@ -79,19 +87,44 @@ int mirror_forget(const char *source, const char *destination);
 /* Get the library, inode and content version of a file or directory. -EBUSY: it is being written.
  */
 int mirror_identity(int fd, char ret[MIRRORS_IDENTITY_BYTES]);
-/* Whether the mirror `id` has made this file or directory; then `ret` is its source's identity. */
-bool mirror_origin(const char *id, int fd, char ret[MIRRORS_IDENTITY_BYTES]);
-int mirror_set_origin(const struct mirror *m, int fd, const char *identity);
 /* Whether `copy` has the type, size and modification time of `source`. */
 bool mirror_looks_equal(const struct stat *source, const struct stat *copy);
 /* Return an object with the array "mirrors" of a library, if it has any. NULL: it is unreadable. */
 struct vs_json *mirror_records(const char *mount);
-/* Whether the directory `path` is the mirror `id`. */
-bool mirror_is_at(const char *id, const char *path);
+/* Return the record whose member `key` is `text`, or NULL; of several, the most outdated. */
+const struct vs_json *mirror_record_find(const struct vs_json *records, const char *key,
+                                         const char *text);
+/* Record in the library that the run `mark.runs` begins. `old` may be NULL. These three return the
+ * exit code. */
+int mirror_record_begin(struct mirror *m, const struct vs_json *old);
+/* Save the number of copies that are known to be damaged, if it has changed. */
+int mirror_record_damage(struct mirror *m, uint64_t count);
+/* Save that the run was complete. */
+int mirror_complete(struct mirror *m);
+
+/* ---- mirror_open.c ---- */
+
 /* Set `hold` if the source gives a reason now. */
 void mirror_check_hold(struct mirror *m);
-/* Save that the run was complete. Returns the exit code. */
-int mirror_complete(struct mirror *m);
+
+/* ---- mirror.c ---- */
+
+bool mirror_may_delete(const struct mirror *m);
+bool mirror_is_obsolete(const struct mirror_name *n);
+void mirror_report_if_not_own(struct mirror *m, const struct mirror_name *n);
+
+/* ---- mirror_claim.c ---- */
+
+/* Allocate `files` and `names`, and decide the claim of each name. False: out of memory. */
+bool mirror_claim_names(struct mirror *m);
+/* Save the list of paths. Unless `is_final`, it also claims the names that the run may create. */
+int mirror_save_paths(const struct mirror *m, bool is_final);
+/* Return what the source has at this path, or NULL. */
+struct copy_entry *mirror_source_entry(const struct mirror *m, const char *path);
+
+/* ---- mirror_preview.c ---- */
+
+void mirror_preview(struct mirror *m);
 
 /* ---- mirror_snapshot.c ---- */
 
@@ -107,8 +140,6 @@ void mirror_report(struct mirror *m, enum mirror_event event, const struct copy 
                    const struct copy_entry *e, const char *text);
 /* Return the name of the destination with the path of `e`, or NULL. */
 struct mirror_name *mirror_twin(const struct mirror *m, const struct copy_entry *e);
-/* Let the owner write to a file or directory. mirror_attributes() restores its mode. */
-void mirror_make_writable(int fd);
 int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
 /* Find the copy of a file, or write one to the staging directory. It reports what goes wrong. */
 void mirror_fetch(struct mirror *m, struct copy_entry *file);
@@ -117,6 +148,11 @@ void mirror_fetch(struct mirror *m, struct copy_entry *file);
 
 /* Move `name` in `dir` to the directory `path` among the kept files, or to a library's trash. */
 int mirror_retire(struct mirror *m, int dir, const char *name, const char *path);
+/* Apply `keep_s` to `settings`, with the warnings and the question that it needs. Returns the exit
+ * code. */
+int mirror_choose_keep(struct mirror *m);
+/* Note the time of this run in `settings`. */
+void mirror_observe_clock(struct mirror *m);
 /* These two report their failures. */
 void mirror_retire_staged(struct mirror *m);
 void mirror_expire(struct mirror *m);

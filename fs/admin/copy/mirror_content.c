@@ -11,8 +11,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define DAMAGED "damaged" /* replaces the identity of a copy that is known to be wrong */
-
 struct fetch {
     struct mirror *m;
     struct copy_entry *entry;
@@ -41,14 +39,6 @@ struct mirror_name *mirror_twin(const struct mirror *m, const struct copy_entry 
 
     HASH_FIND(by_path, m->target.by_path, e->path, strlen(e->path), twin);
     return twin != NULL ? &m->names[twin->number] : NULL;
-}
-
-void mirror_make_writable(int fd)
-{
-    struct stat st;
-
-    if (geteuid() != 0 && fstat(fd, &st) == 0 && (st.st_mode & S_IWUSR) == 0)
-        (void)fchmod(fd, (st.st_mode & ALLPERMS) | S_IWUSR);
 }
 
 int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES])
@@ -100,9 +90,11 @@ static int read_back(struct fetch *f, int fd)
     struct vs_buf digests = { 0 };
     int r;
 
-    if (m->verifies && m->target.library.status != NULL)
-        return copy_library_read_back(&m->target.library, fd, &f->digests, m->source.is_stopped,
-                                      f->why);
+    if (m->verifies && m->target.library.status != NULL) {
+        r = copy_library_read_back(&m->target.library, fd, &f->digests, m->source.is_stopped,
+                                   f->why);
+        return r == -EUCLEAN ? -EILSEQ : r;
+    }
     r = read_content(f, fd, -1, &digests, false);
     if (r == -EIO ||
         (r == 0 && digests.len > 0 && memcmp(digests.data, f->digests.data, digests.len) != 0))
@@ -111,42 +103,69 @@ static int read_back(struct fetch *f, int fd)
     return r;
 }
 
-/* Returns 1 if `name` in `dir` is a copy of the source; its attributes are then up to date. */
-static int try_copy(struct fetch *f, int dir, const char *name)
+/* The library learns of it at once, since the run may not get as far as replacing it. */
+static int mark_damaged(struct fetch *f, int fd, struct mirror_name *n)
 {
+    struct mirror *m = f->m;
+    int r;
+
+    mirror_report(m, MIRROR_DAMAGED, &m->source, f->entry, f->why);
+    if (m->is_dry_run)
+        return 0;
+    r = mirror_set_origin(m->mark.id, fd, MIRROR_ORIGIN_DAMAGED);
+    if (r < 0)
+        return fail(f, r, "cannot mark its copy as damaged");
+    if (n != NULL) {
+        n->is_damaged = true;
+        (void)mirror_record_damage(m, cli_number(m->record, "damaged") + 1);
+    }
+    return 0;
+}
+
+/* Returns 1 if `name` in `dir` is a copy of the source; its attributes are then up to date. `n` is
+ * NULL for a staged file. */
+static int try_copy(struct fetch *f, int dir, const char *name, struct mirror_name *n)
+{
+    const struct mirror *m = f->m;
+    const bool is_own = n == NULL || n->claim == MIRROR_CLAIM_OWN;
     char origin[MIRRORS_IDENTITY_BYTES] = "";
     struct stat st;
     VS_AUTO_FD int fd = dir < 0 ? dir : copy_open(dir, name, &st);
-    bool is_same_origin, looks_equal;
+    bool is_same_origin, looks_equal, may_be_equal;
     int r = 0;
 
     if (fd < 0)
         return fd == -ENOENT ? 0 : fail(f, fd, "cannot open its copy");
     looks_equal = mirror_looks_equal(&f->st, &st);
-    is_same_origin = mirror_origin(f->m->id, fd, origin) && strcmp(origin, f->file->identity) == 0;
-    if (!looks_equal && !(is_same_origin && st.st_size == f->st.st_size))
+    is_same_origin =
+        mirror_origin(m->mark.id, fd, origin) && strcmp(origin, f->file->identity) == 0;
+    may_be_equal = S_ISREG(st.st_mode) && S_ISREG(f->st.st_mode) && st.st_size == f->st.st_size;
+    if (!looks_equal && !(may_be_equal && (is_same_origin || !is_own)))
         return 0;
-    if (strcmp(origin, DAMAGED) == 0 || (S_ISLNK(st.st_mode) && !copy_is_same_link(f->source, fd)))
+    if (strcmp(origin, MIRROR_ORIGIN_DAMAGED) == 0 ||
+        (S_ISLNK(st.st_mode) && !copy_is_same_link(f->source, fd)))
         return 0;
-    if (S_ISREG(st.st_mode) && (f->m->verifies || !is_same_origin || !looks_equal)) {
+    if (S_ISREG(st.st_mode) && (m->verifies || !is_same_origin || !looks_equal)) {
         r = read_content(f, f->source, -1, &f->digests, true);
         r = unless_changed(f, r < 0 ? r : read_back(f, fd));
         f->m->verified += r == 0;
-        if (r == -EILSEQ && is_same_origin) {
-            mirror_report(f->m, MIRROR_DAMAGED, &f->m->source, f->entry, f->why);
-            r = mirror_set_origin(f->m, fd, DAMAGED);
-            return r < 0 ? fail(f, r, "cannot mark its copy as damaged") : 0;
-        }
+        if (r == -EILSEQ && is_same_origin && is_own)
+            return mark_damaged(f, fd, n);
         if (r < 0)
             return r == -EILSEQ ? 0 : r;
-        if (!is_same_origin && (r = mirror_set_origin(f->m, fd, f->file->identity)) < 0)
+    }
+    if (m->is_dry_run)
+        return 1;
+    if (S_ISREG(st.st_mode) && !is_same_origin) {
+        r = mirror_set_origin(m->mark.id, fd, f->file->identity);
+        if (r < 0)
             return fail(f, r, "cannot mark its copy");
     }
     (void)mirror_attributes(f->source, &f->st, fd, f->refused);
     return 1;
 }
 
-static int try_name(struct fetch *f, const struct mirror_name *n)
+static int try_name(struct fetch *f, struct mirror_name *n)
 {
     const struct copy_entry *found = n->entry->first_link;
     struct mirror_name *first = &f->m->names[found->number];
@@ -156,7 +175,7 @@ static int try_name(struct fetch *f, const struct mirror_name *n)
     if (first->owner != NULL || S_ISDIR(found->mode))
         return 0;
     dir = copy_open_directory(f->m->root, n->entry->parent->path, false);
-    r = try_copy(f, dir, n->entry->name);
+    r = try_copy(f, dir, n->entry->name, n);
     if (r <= 0)
         return r;
     first->owner = f->file;
@@ -186,15 +205,16 @@ static struct mirror_name *earlier_copies(const struct fetch *f)
  * the source was restored from this mirror. */
 static int find_copy(struct fetch *f)
 {
-    const struct mirror_name *twin = mirror_twin(f->m, f->entry);
+    struct mirror_name *twin = mirror_twin(f->m, f->entry);
     const bool is_twin_same = twin != NULL && strcmp(twin->identity, f->file->identity) == 0;
     int r = is_twin_same ? try_name(f, twin) : 0;
 
-    for (const struct mirror_name *n = earlier_copies(f); r == 0 && n != NULL; n = n->same_inode)
-        if (n != twin && strcmp(n->identity, f->file->identity) == 0)
+    for (struct mirror_name *n = earlier_copies(f); r == 0 && n != NULL; n = n->same_inode)
+        if (n != twin && n->claim == MIRROR_CLAIM_OWN &&
+            strcmp(n->identity, f->file->identity) == 0)
             r = try_name(f, n);
     if (r == 0)
-        r = try_copy(f, f->m->stage, f->file->identity);
+        r = try_copy(f, f->m->stage, f->file->identity, NULL);
     return r == 0 && twin != NULL && !is_twin_same ? try_name(f, twin) : r;
 }
 
@@ -207,7 +227,7 @@ static int fill(struct fetch *f, int fd)
 
     if (r < 0)
         return r;
-    if (is_regular && (r = mirror_set_origin(f->m, fd, f->file->identity)) < 0)
+    if (is_regular && (r = mirror_set_origin(f->m->mark.id, fd, f->file->identity)) < 0)
         return fail(f, r, "cannot mark the copy");
     (void)copy_attributes(f->source, &f->st, fd, f->refused);
     if (is_regular && fsync(fd) < 0)
@@ -232,13 +252,9 @@ static int write_copy(struct fetch *f)
     r = fd < 0 ? fail(f, fd, "cannot create the copy") : fill(f, fd);
     if (r == 0 && renameat(m->stage, temporary, m->stage, f->file->identity) < 0)
         r = fail(f, -errno, "cannot name the copy");
-    if (r < 0) {
+    if (r < 0)
         (void)unlinkat(m->stage, temporary, 0);
-        return r;
-    }
-    m->copied++;
-    m->written_bytes += f->entry->allocated_bytes;
-    return 0;
+    return r;
 }
 
 /* ---- one file ---- */
@@ -273,11 +289,21 @@ static int fetch(struct fetch *f)
     for (const struct copy_entry *e = f->entry; r == 0 && e != NULL; e = e->next_link) {
         const struct mirror_name *twin = mirror_twin(f->m, e);
 
-        if (twin != NULL && !twin->is_ours)
+        if (twin != NULL && twin->claim == MIRROR_CLAIM_FOREIGN)
             r = vs_explain(-EEXIST, f->why, "a foreign file has its path in the destination");
     }
     r = r < 0 ? r : find_copy(f);
-    return r == 0 ? write_copy(f) : r;
+    if (r != 0)
+        return r;
+    if (f->m->is_dry_run)
+        mirror_report(f->m, MIRROR_PLANNED, &f->m->source, f->entry, "copy it");
+    else
+        r = write_copy(f);
+    if (r < 0)
+        return r;
+    f->m->copied++;
+    f->m->written_bytes += f->entry->allocated_bytes;
+    return 0;
 }
 
 void mirror_fetch(struct mirror *m, struct copy_entry *file)

@@ -1,5 +1,6 @@
 /* roots: the directories of a copy, and the boundaries that it does not cross. */
 #include "common/base/cleanup.h"
+#include "common/os/device.h"
 #include "common/os/free_space.h"
 #include "common/os/mount_table.h"
 #include "fs/admin/copy/copy.h"
@@ -74,11 +75,15 @@ const char *copy_boundary(const struct copy *c, int parent, int fd, enum copy_ev
 {
     const char *kind = storage_kind(c, fd);
     const long mount = mount_number(fd);
+    struct mirror_mark mark;
 
-    *ret_event = kind != NULL ? COPY_SKIPPED : COPY_LEFT;
-    return kind != NULL                                 ? kind
-           : mount < 0 || mount != mount_number(parent) ? "a mount point"
-                                                        : NULL;
+    *ret_event = COPY_SKIPPED;
+    if (kind != NULL)
+        return kind;
+    if (c->deletes_source && mirror_mark_read(fd, &mark) == 0)
+        return "a mirror";
+    *ret_event = COPY_LEFT;
+    return mount < 0 || mount != mount_number(parent) ? "a mount point" : NULL;
 }
 
 uint64_t copy_free_bytes(const struct copy_root *root)
@@ -103,6 +108,7 @@ static bool is_of_type(dev_t device, const char *type)
 
 static int root_open(struct copy_root *root, const char *path)
 {
+    struct device_identity device;
     char missing[PATH_MAX];
     struct stat st;
 
@@ -111,6 +117,8 @@ static int root_open(struct copy_root *root, const char *path)
     if (root->fd < 0 || fstat(root->fd, &st) < 0)
         return cli_fail("%s: %s; it must be an existing directory", path, strerror(errno));
     root->device = st.st_dev;
+    device_identify(root->fd, &device);
+    root->pool = device.pool;
     if (mount_table_disk_is_missing(root->path, missing))
         return cli_fail("%s: its disk is not mounted; run mount %s", path, missing);
     /* A pool hides which disk has a file, who has it open, and whether it is the copy itself. */
@@ -158,7 +166,7 @@ static int check_plain(struct copy *c, struct copy_root *root, const struct copy
     if (!c->is_import && c->deletes_source &&
         (fstatfs(root->fd, &fs) < 0 || fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC))
         return cli_fail("%s: it is in memory, so a copy there is not durable", root->path);
-    root->is_in_place = c->deletes_source && copy_library_uses(&c->library, root->device, &bytes);
+    root->is_in_place = c->deletes_source && copy_library_uses(&c->library, root->pool, &bytes);
     return 0;
 }
 
@@ -186,6 +194,98 @@ static int check_inside(struct copy *c, const struct copy_root *root)
                : 0;
 }
 
+/* ---- mirrors ---- */
+
+/* Whether a mirror has made this directory, and updates it. `ret_top` gets the mirror's path. */
+static bool belongs_to_mirror(const struct copy_root *root, char ret_top[CLI_PATH_BYTES])
+{
+    char origin[MIRRORS_IDENTITY_BYTES];
+
+    snprintf(ret_top, CLI_PATH_BYTES, "%s", root->path);
+    for (char *end = ret_top + strlen(ret_top); end != NULL; end = strrchr(ret_top, '/')) {
+        VS_AUTO_FD int fd = -1;
+        struct mirror_mark mark;
+
+        *end = '\0';
+        fd = open(ret_top, O_PATH | O_CLOEXEC);
+        if (fd >= 0 && mirror_mark_read(fd, &mark) == 0 &&
+            (strcmp(ret_top, root->path) == 0 || mirror_origin(mark.id, root->fd, origin)))
+            return true;
+    }
+    return false;
+}
+
+/* A move would take a mirror's copy for the file's new home, which the next run deletes. */
+static int check_destination_mirror(const struct copy *c, const struct copy_root *root)
+{
+    char top[CLI_PATH_BYTES];
+
+    if (!belongs_to_mirror(root, top))
+        return 0;
+    if (c->deletes_source)
+        return cli_fail("%s: it belongs to the mirror %s, which deletes what the library no longer "
+                        "has; nothing was moved. Create a new directory, such as %s/exported, and "
+                        "move the files there",
+                        root->path, top, top);
+    (void)cli_fail("warning: %s belongs to the mirror %s; files that are already there are deleted "
+                   "when the library no longer has them",
+                   root->path, top);
+    return 0;
+}
+
+static int check_source_mirror(const struct copy *c, struct copy_root *root)
+{
+    char top[CLI_PATH_BYTES];
+    int r;
+
+    if (c->deletes_source && belongs_to_mirror(root, top))
+        return cli_fail("%s: it belongs to the mirror %s, and --move would empty that backup; copy "
+                        "without --move, or run vstackfs mirror --restore %s LIBRARY",
+                        root->path, top, top);
+    root->is_mirror = mirror_mark_read(root->fd, &root->mark) == 0;
+    if (!root->is_mirror && c->is_restore)
+        return cli_fail("%s: it is not a mirror; name the mirror first, and mount its disk. "
+                        "vstackfs import copies other directories",
+                        root->path);
+    r = root->is_mirror ? mirror_staged_load(root->fd, root->mark.id, &root->staged) : 0;
+    if (r < 0)
+        return cli_fail("%s/" MIRROR_STAGED_PATH ": %s; it may have the newest files, so run this "
+                        "as the owner of the mirror",
+                        root->path, strerror(-r));
+    return 0;
+}
+
+static int check_mirrors(struct copy *c)
+{
+    int code = 0;
+
+    for (unsigned i = 0; code == 0 && i < c->source_count; i++)
+        code = check_source_mirror(c, &c->sources[i]);
+    for (unsigned i = 0; code == 0 && i < c->destination_count; i++)
+        code = check_destination_mirror(c, &c->destinations[i]);
+    return code;
+}
+
+/* ---- all roots ---- */
+
+int copy_confirm_system_disk(const struct copy_root *root, bool is_confirmed)
+{
+    VS_AUTO_FD int fd = open("/", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    struct device_identity system;
+
+    if (fd < 0)
+        return 0;
+    device_identify(fd, &system);
+    if (system.pool != root->pool)
+        return 0;
+    (void)cli_fail(
+        "warning: %s is on the system disk; if another disk belongs there, mount it first",
+        root->path);
+    if (is_confirmed || !cli_can_ask() || cli_confirm())
+        return 0;
+    return cli_fail("nothing was changed");
+}
+
 int copy_open_roots(struct copy *c, const char *const *paths, unsigned count)
 {
     struct copy_root *plain = c->is_import ? c->sources : c->destinations;
@@ -201,6 +301,8 @@ int copy_open_roots(struct copy *c, const char *const *paths, unsigned count)
         code = root_open(i < source_count ? &c->sources[c->source_count++]
                                           : &c->destinations[c->destination_count++],
                          paths[i]);
+    if (code == 0 && !c->is_mirror)
+        code = check_mirrors(c);
     code = code != 0 ? code : check_inside(c, inside);
     for (unsigned i = 0; code == 0 && i < count - 1; i++) {
         code = check_plain(c, &plain[i], inside);
@@ -209,7 +311,7 @@ int copy_open_roots(struct copy *c, const char *const *paths, unsigned count)
     /* Two runs with the same sources would use the same temporary names. */
     for (unsigned i = 0; code == 0 && !c->is_mirror && i < c->source_count; i++)
         if (flock(c->sources[i].fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
-            code = cli_fail("%s: another import or export is reading it", c->sources[i].path);
+            code = cli_fail("%s: another import, export or mirror is using it", c->sources[i].path);
     return code;
 }
 
@@ -217,6 +319,7 @@ static void roots_close(struct copy_root *roots, unsigned *count)
 {
     for (unsigned i = 0; i < *count; i++) {
         free(roots[i].path);
+        mirror_staged_close(&roots[i].staged);
         vs_cleanup_fd(&roots[i].fd);
     }
     *count = 0;
@@ -245,6 +348,7 @@ void copy_report(struct copy *c, enum copy_event event, const struct copy_entry 
 
     c->left += event == COPY_LEFT;
     c->skipped += event == COPY_SKIPPED;
+    c->damaged += event == COPY_DAMAGED;
     if (asprintf(&path, "%s/%s", c->sources[e->source].path, e->path) < 0)
         path = NULL;
     c->report(c, event, path != NULL ? path : e->path, text);

@@ -124,3 +124,23 @@ bool copy_path_is_within(const char *path, const char *directory)
 
     return strncmp(path, directory, len) == 0 && (path[len] == '\0' || path[len] == '/');
 }
+
+bool copy_path_is_plain(const char *path)
+{
+    while (*path != '\0') {
+        const size_t len = strcspn(path, "/");
+
+        if (len <= 2 && strspn(path, ".") >= len)
+            return false;
+        path += len;
+        if (*path == '/' && *++path == '\0')
+            return false;
+    }
+    return true;
+}
+
+bool copy_space_is_withheld(uint64_t deleted_bytes, int64_t returned_bytes,
+                            uint64_t remaining_bytes, uint64_t free_bytes)
+{
+    return returned_bytes < (int64_t)(deleted_bytes / 2) && remaining_bytes > free_bytes;
+}

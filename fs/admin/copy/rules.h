@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #define COPY_NAME_BYTES 256
+#define COPY_NUMBER_MAX 1000 /* different files with one path */
 
 /* A plain directory: a source of an import, or a destination of an export. */
 struct copy_lane {
@@ -40,5 +41,12 @@ bool copy_is_unchanged(const struct stat *before, const struct stat *after);
 bool copy_directory_is_wider(const struct stat *source, const struct stat *copy);
 /* Whether the absolute `path` is `directory` or below it. */
 bool copy_path_is_within(const char *path, const char *directory);
+/* Whether a relative path has no empty part, no "." and no "..". "" is plain. */
+bool copy_path_is_plain(const char *path);
+
+/* Whether a move in place must stop: deleting `deleted_bytes` has freed only `returned_bytes`, and
+ * the `remaining_bytes` need more than the library's `free_bytes`. */
+bool copy_space_is_withheld(uint64_t deleted_bytes, int64_t returned_bytes,
+                            uint64_t remaining_bytes, uint64_t free_bytes);
 
 #endif

@@ -6,11 +6,11 @@
 #include "common/base/clock.h"
 #include "common/os/thread.h"
 #include "fs/admin/copy/copy.h"
-#include "fs/admin/copy/trash.h"
 #include <errno.h>
 #include <string.h>
+#include <sys/statvfs.h>
 
-#define PURGE_SHARE     8 /* of the free space, which exported files may take in the trash */
+#define CHECK_SHARE     8 /* of a source's free space, after whose use its deletions are checked */
 #define TICK_NS         (200 * VS_NS_PER_MS)
 #define SPACE_SETTLE_NS (10 * VS_NS_PER_S)  /* for the nodes to release collected fragments */
 #define SPACE_WAIT_NS   (600 * VS_NS_PER_S) /* for garbage collection, while it frees nothing */
@@ -21,6 +21,9 @@ struct lane {
     struct copy_entry *cursor; /* No earlier file waits for this lane. */
     struct copy_entry *file;   /* in progress, or NULL */
     _Atomic uint64_t read_bytes;
+    /* Of an import in place, for the disk of this source: */
+    uint64_t first_free_bytes, first_node_bytes;
+    uint64_t checked_free_bytes; /* when its deletions were last checked */
 };
 
 /* Under c->lock. */
@@ -30,15 +33,14 @@ struct run {
     struct lane lanes[COPY_ROOTS_MAX];
     unsigned count;
     uint64_t finished_bytes, free_bytes;
-    uint64_t purged_bytes; /* finished_bytes when the trash was last purged */
-    int64_t progress_ns;   /* when a file was last started, or the free space last grew */
+    int64_t progress_ns; /* when a file was last started, or the free space last grew */
     bool is_over;
 };
 
 static bool stops_run(int error)
 {
     return error == -ENOSPC || error == -EDQUOT || error == -EROFS || error == -ENOTCONN ||
-           error == -EILSEQ;
+           error == -EILSEQ || error == -EUCLEAN;
 }
 
 static void *lane_run(void *arg)
@@ -105,18 +107,46 @@ static struct copy_entry *next_file(struct run *run, unsigned lane)
     return file;
 }
 
-static void purge_if_due(struct run *run, const struct copy_lane *lanes, bool lacks_space)
+/* Whether something, such as a snapshot, keeps the space of the files that an import in place has
+ * deleted from this source's disk, so that it would only fill the disks. */
+static bool is_space_withheld(struct run *run, unsigned source, uint64_t free_bytes)
 {
-    uint64_t least = UINT64_MAX;
+    const struct copy *c = run->c;
+    const struct copy_root *root = &c->sources[source];
+    struct lane *l = &run->lanes[source];
+    uint64_t deleted_bytes = 0, node_bytes;
+    struct statvfs library;
 
-    for (unsigned i = 0; i < run->count; i++)
-        if (lanes[i].is_in_place && lanes[i].free_bytes < least)
-            least = lanes[i].free_bytes;
-    if (run->c->is_import || least == UINT64_MAX ||
-        run->finished_bytes - run->purged_bytes <= (lacks_space ? 0 : least / PURGE_SHARE))
-        return;
-    (void)copy_trash_purge(run->c); /* A failure is reported at the end. */
-    run->purged_bytes = run->finished_bytes;
+    if (free_bytes + l->first_free_bytes / CHECK_SHARE >= l->checked_free_bytes)
+        return false;
+    for (unsigned s = 0; s < c->source_count; s++)
+        if (c->sources[s].pool == root->pool)
+            deleted_bytes += c->sources[s].deleted_bytes;
+    if (deleted_bytes < l->first_free_bytes / CHECK_SHARE / 4) /* too little to measure */
+        return false;
+    (void)syncfs(root->fd); /* btrfs and ZFS free blocks when they commit. */
+    node_bytes = copy_library_allocated_bytes(&c->library, root->pool);
+    l->checked_free_bytes = copy_free_bytes(root);
+    if (fstatvfs(c->destinations->fd, &library) < 0)
+        return false;
+    return copy_space_is_withheld(
+        deleted_bytes,
+        (int64_t)(l->checked_free_bytes + node_bytes - l->first_free_bytes - l->first_node_bytes),
+        c->bytes - run->finished_bytes, (uint64_t)library.f_bavail * library.f_frsize);
+}
+
+static void check_space_returns(struct run *run, const struct copy_lane *lanes)
+{
+    struct copy *c = run->c;
+
+    for (unsigned i = 0; i < run->count && !*c->is_stopped; i++)
+        if (lanes[i].is_in_place && is_space_withheld(run, i, lanes[i].free_bytes)) {
+            (void)cli_fail(
+                "%s: deleting its files frees no space, so the rest does not fit; delete "
+                "the snapshots on this disk, or use --force to go on until it is full",
+                c->sources[i].path);
+            *c->is_stopped = true;
+        }
 }
 
 /* An export in place waits for the space of the files that it has deleted. */
@@ -173,8 +203,11 @@ static int dispatch(struct run *run)
     }
     if (!has_work)
         return is_busy ? 0 : -ENOENT;
+    if (c->is_import && !c->is_forced)
+        check_space_returns(run, lanes);
+    if (*c->is_stopped)
+        return 0;
     pick = (c->is_import ? copy_pick_source : copy_pick_destination)(lanes, run->count);
-    purge_if_due(run, lanes, pick == -ENOSPC);
     if (pick < 0)
         return pick == -ENOSPC && !expects_space(run, lanes) ? -ENOSPC : 0;
     files[pick]->state = COPY_RUNNING;
@@ -228,7 +261,9 @@ int copy_run(struct copy *c)
     struct run run = { .c = c, .progress_ns = vs_now_ns(&vs_clock_system) };
     int r = 0;
 
-    if (c->is_import)
+    if (copy_directory_top(c) != 0)
+        return 1;
+    if (c->is_import || (c->sources->is_mirror && wanted == 1))
         make_directories(c);
     vs_cond_init(&run.changed);
     while (r == 0 && run.count < wanted) {
@@ -236,6 +271,12 @@ int copy_run(struct copy *c)
 
         l->run = &run;
         l->cursor = c->first;
+        if (c->is_import && c->sources[run.count].is_in_place) {
+            const struct copy_root *root = &c->sources[run.count];
+
+            l->first_free_bytes = l->checked_free_bytes = copy_free_bytes(root);
+            l->first_node_bytes = copy_library_allocated_bytes(&c->library, root->pool);
+        }
         r = vs_thread_start(&l->thread, lane_run, l);
         run.count += r == 0;
     }

@@ -3,6 +3,7 @@
  * Failure: what cannot be listed, or must not be entered, is reported and marked COPY_FAILED. */
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/portable.h"
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -64,7 +65,7 @@ static int entry_describe(struct copy *c, struct copy_entry *e, const struct sta
     e->allocated_bytes = allocated < e->size ? allocated : e->size;
     e->identity[0] = st->st_dev;
     e->identity[1] = st->st_ino;
-    if (!S_ISDIR(e->mode) && st->st_nlink < 2)
+    if (S_ISDIR(e->mode) ? copy_volume_is_placeholder(st) : st->st_nlink < 2 && e->staged == NULL)
         return 0;
     HASH_FIND(hh, c->by_identity, e->identity, sizeof(e->identity), known);
     if (known == NULL)
@@ -108,14 +109,73 @@ static bool is_reserved(const struct copy *c, const struct copy_entry *dir, cons
 
 static bool is_ignored(const struct copy *c, const struct copy_entry *dir, int fd, const char *name)
 {
+    const bool is_mirror_top = dir->parent == NULL && c->sources[dir->source].is_mirror;
+
     if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || copy_is_temporary_name(name))
         return true;
     if (dir->parent == NULL && strcmp(name, COPY_MIRROR_DIRECTORY) == 0)
         return true;
     if (!c->is_import && is_reserved(c, dir, name))
         return c->is_mirror || name[0] == '.' || is_empty(fd, name, ".ignore");
+    if (is_mirror_top && strcmp(name, "inbox") == 0) /* The mirror is a second library. */
+        return is_empty(fd, name, ".ignore");
     return c->is_import && dir->parent == NULL && strcmp(name, "lost+found") == 0 &&
            is_empty(fd, name, "");
+}
+
+static bool is_snapraid_file(int dir, const char *name)
+{
+    char head[COPY_HEAD_BYTES];
+    struct stat st;
+    VS_AUTO_FD int fd = copy_may_be_snapraid(name) ? copy_open(dir, name, &st) : -1;
+    const ssize_t len = fd >= 0 ? read(fd, head, sizeof(head)) : -1;
+
+    return len >= 0 && copy_is_snapraid(name, head, (size_t)len);
+}
+
+/* Return why a file or directory is not the user's to copy, or NULL. */
+static const char *reason_to_skip(struct copy *c, const struct copy_entry *e, int dir, int handle,
+                                  const struct stat *st)
+{
+    const struct copy_root *root = &c->sources[e->source];
+    char origin[MIRRORS_IDENTITY_BYTES];
+
+    if (!root->is_mirror) {
+        const bool is_snapraid =
+            c->is_import && S_ISREG(st->st_mode) && is_snapraid_file(dir, e->name);
+
+        return is_snapraid ? "a file of SnapRAID" : NULL;
+    }
+    if (!S_ISREG(st->st_mode) && !S_ISDIR(st->st_mode))
+        return NULL;
+    /* An attribute that cannot be read says nothing. The copy then fails, and reports that. */
+    if (faccessat(dir, e->name, R_OK, AT_EACCESS) < 0)
+        return NULL;
+    if (!mirror_origin(root->mark.id, handle, origin))
+        return c->is_restore ? "the mirror did not create it; vstackfs import copies it" : NULL;
+    if (strcmp(origin, MIRROR_ORIGIN_DAMAGED) == 0)
+        copy_report(c, COPY_DAMAGED, e, "mirror --verify has found this copy damaged");
+    return NULL;
+}
+
+/* Add what only a move in place needs to know, and the subvolumes. */
+static void examine_volume(struct copy *c, const struct copy_entry *e, int dir)
+{
+    struct copy_root *root = &c->sources[e->source];
+    const bool is_subvolume = S_ISDIR(e->mode) && copy_volume_is_possible(e->identity[1]);
+    const bool may_share = root->is_in_place && S_ISREG(e->mode) && e->first_link == e;
+    VS_AUTO_FD int fd = -1;
+    struct stat st;
+
+    if (is_subvolume || (may_share && copy_volume_can_share(dir)))
+        fd = copy_open(dir, e->name, &st);
+    if (fd >= 0 && is_subvolume)
+        copy_volume_note(&c->volumes, fd);
+    if (fd >= 0 && !is_subvolume) {
+        const uint64_t shared = copy_volume_shared_bytes(fd);
+
+        root->shared_bytes += shared < e->allocated_bytes ? shared : e->allocated_bytes;
+    }
 }
 
 static int scan_name(struct copy *c, struct copy_entry *dir, int fd, const char *name)
@@ -124,7 +184,7 @@ static int scan_name(struct copy *c, struct copy_entry *dir, int fd, const char 
     VS_AUTO_FD int handle = openat(fd, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
     enum copy_event event = COPY_LEFT;
     const char *obstacle = NULL;
-    struct stat st;
+    struct stat st = { 0 };
 
     if (e == NULL)
         return fail_memory();
@@ -135,11 +195,86 @@ static int scan_name(struct copy *c, struct copy_entry *dir, int fd, const char 
                                 : "it has unpublished files; see vstackfs inbox ls";
     else if (strlen(e->path) > PATH_BYTES_MAX)
         obstacle = strerror(ENAMETOOLONG);
-    else if (!S_ISDIR(st.st_mode) || (obstacle = copy_boundary(c, fd, handle, &event)) == NULL)
-        return entry_describe(c, e, &st);
-    entry_fail(c, e, event, obstacle);
+    else if (S_ISDIR(st.st_mode))
+        obstacle = copy_boundary(c, fd, handle, &event);
+    if (obstacle == NULL) {
+        event = COPY_SKIPPED;
+        obstacle = reason_to_skip(c, e, fd, handle, &st);
+    }
+    if (obstacle != NULL) {
+        entry_fail(c, e, event, obstacle);
+        return 0;
+    }
+    if (entry_describe(c, e, &st) != 0)
+        return 1;
+    examine_volume(c, e, fd);
     return 0;
 }
+
+/* ---- the staged files of a mirror ---- */
+
+static int scan_staged(struct copy *c, struct copy_entry *dir, const char *name,
+                       const struct mirror_staged *s)
+{
+    VS_AUTO_FD int stage =
+        copy_open_directory(c->sources[dir->source].fd, MIRROR_STAGED_PATH, false);
+    struct copy_entry *e = entry_add(c, dir->source, dir, name);
+    struct stat st;
+
+    if (e == NULL)
+        return fail_memory();
+    e->staged = s->name;
+    if (stage < 0 || fstatat(stage, s->name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+        entry_fail(c, e, COPY_LEFT, "cannot read its staged copy");
+    else if (S_ISDIR(st.st_mode))
+        entry_fail(c, e, COPY_SKIPPED, "the mirror did not create it");
+    else
+        return entry_describe(c, e, &st);
+    return 0;
+}
+
+/* Of several entries with one path, the first gets it. */
+static int scan_displacing(struct copy *c, struct copy_entry *dir, const char *name)
+{
+    const struct mirror_staged_list *list = &c->sources[dir->source].staged;
+    const struct mirror_staged *s;
+    VS_AUTO_FREE char *path = NULL;
+
+    if (list->count == 0)
+        return 0;
+    if (asprintf(&path, "%s%s%s", dir->path, dir->parent != NULL ? "/" : "", name) < 0) {
+        path = NULL;
+        return fail_memory();
+    }
+    s = mirror_staged_displacing(list, path);
+    return s != NULL ? scan_staged(c, dir, name, s) : 0;
+}
+
+/* Add the staged files that scan_displacing() has not. `top` is the root of their source. */
+static int scan_other_staged(struct copy *c, struct copy_entry *top)
+{
+    const struct mirror_staged_list *list = &c->sources[top->source].staged;
+    int code = 0;
+
+    for (size_t i = 0; code == 0 && i < list->count; i++) {
+        const struct mirror_staged *s = &list->entries[i];
+        const char *slash = strrchr(s->path, '/');
+        const char *name = slash != NULL ? slash + 1 : s->path;
+        struct copy_entry *dir = top;
+
+        if (slash != NULL)
+            HASH_FIND(by_path, c->by_path, s->path, (size_t)(slash - s->path), dir);
+        while (dir != NULL && dir->staged != NULL)
+            dir = dir->earlier;
+        if (dir == NULL || dir->source != top->source || dir->state == COPY_FAILED)
+            code = scan_staged(c, top, name, s); /* Its directory was not entered. */
+        else if (!s->displaces)
+            code = scan_staged(c, dir, name, s);
+    }
+    return code;
+}
+
+/* ---- directories ---- */
 
 static int compare_names(const struct dirent **a, const struct dirent **b)
 {
@@ -150,14 +285,21 @@ static int scan_directory(struct copy *c, struct copy_entry *dir)
 {
     VS_AUTO_FD int fd = copy_open_directory(c->sources[dir->source].fd, dir->path, false);
     VS_AUTO_FREE struct dirent **names = NULL;
-    const int count = fd >= 0 ? scandirat(fd, ".", &names, NULL, compare_names) : -1;
-    int code = 0;
+    const bool may_be_snapshot = dir->parent != NULL && copy_volume_is_possible(dir->identity[1]);
+    int count, code = 0;
 
+    /* This is decided late, so that the scan has met the originals of the same depth. */
+    if (fd >= 0 && may_be_snapshot && copy_volume_is_snapshot(&c->volumes, fd, dir->name)) {
+        entry_fail(c, dir, COPY_SKIPPED, "a btrfs snapshot; to copy it, name it as a source");
+        return 0;
+    }
+    count = fd >= 0 ? scandirat(fd, ".", &names, NULL, compare_names) : -1;
     if (count < 0)
         entry_fail(c, dir, COPY_LEFT, strerror(fd < 0 ? -fd : errno));
     for (int i = 0; i < count; i++) {
         if (code == 0 && !is_ignored(c, dir, fd, names[i]->d_name))
-            code = scan_name(c, dir, fd, names[i]->d_name);
+            code = scan_displacing(c, dir, names[i]->d_name) ||
+                   scan_name(c, dir, fd, names[i]->d_name);
         free(names[i]);
     }
     return code;
@@ -194,22 +336,31 @@ static bool find_earlier_work(struct copy *c, struct copy_entry *e)
     return is_present;
 }
 
+static int scan_source(struct copy *c, unsigned source)
+{
+    const struct copy_root *root = &c->sources[source];
+    struct copy_entry *top = entry_add(c, source, NULL, "");
+    struct stat st;
+    int code;
+
+    if (top == NULL)
+        return fail_memory();
+    if (fstat(root->fd, &st) < 0)
+        return cli_fail("%s: %s", root->path, strerror(errno));
+    code = entry_describe(c, top, &st);
+    copy_volume_note(&c->volumes, root->fd);
+    for (struct copy_entry *e = top; code == 0 && e != NULL; e = e->next)
+        if (S_ISDIR(e->mode))
+            code = *c->is_stopped ? cli_fail("interrupted") : scan_directory(c, e);
+    return code != 0 ? code : scan_other_staged(c, top);
+}
+
 int copy_scan(struct copy *c)
 {
     int code = 0;
 
-    for (unsigned s = 0; code == 0 && s < c->source_count; s++) {
-        struct copy_entry *e = entry_add(c, s, NULL, "");
-        struct stat st;
-
-        code = e == NULL ? fail_memory()
-               : fstat(c->sources[s].fd, &st) < 0
-                   ? cli_fail("%s: %s", c->sources[s].path, strerror(errno))
-                   : entry_describe(c, e, &st);
-        for (; code == 0 && e != NULL; e = e->next)
-            if (S_ISDIR(e->mode))
-                code = *c->is_stopped ? cli_fail("interrupted") : scan_directory(c, e);
-    }
+    for (unsigned s = 0; code == 0 && s < c->source_count; s++)
+        code = scan_source(c, s);
     for (struct copy_entry *e = c->first; code == 0 && e != NULL; e = e->next) {
         bool is_present;
 
@@ -230,15 +381,16 @@ uint64_t copy_capacity(const struct copy *c)
 {
     const uint64_t stored = cli_number(c->library.status, "logical_bytes");
     const double share = stored > c->bytes ? (double)c->bytes / (double)stored : 1;
-    uint64_t freed[COPY_ROOTS_MAX] = { 0 }, total = 0;
-    dev_t devices[COPY_ROOTS_MAX] = { 0 };
+    uint64_t freed[COPY_ROOTS_MAX] = { 0 }, pools[COPY_ROOTS_MAX] = { 0 }, total = 0;
 
     if (c->is_import) {
-        for (const struct copy_entry *e = c->first; e != NULL; e = e->next) {
-            devices[e->source] = c->sources[e->source].device;
+        for (const struct copy_entry *e = c->first; e != NULL; e = e->next)
             freed[e->source] += e->first_link == e ? e->allocated_bytes : 0;
+        for (unsigned s = 0; s < c->source_count; s++) {
+            pools[s] = c->sources[s].pool;
+            freed[s] -= c->sources[s].shared_bytes;
         }
-        return copy_library_capacity(&c->library, devices, freed,
+        return copy_library_capacity(&c->library, pools, freed,
                                      c->deletes_source ? c->source_count : 0);
     }
     for (unsigned d = 0; d < c->destination_count; d++) {
@@ -246,9 +398,9 @@ uint64_t copy_capacity(const struct copy *c)
         bool is_counted = false;
 
         for (unsigned i = 0; i < d; i++)
-            is_counted |= c->destinations[i].device == root->device;
+            is_counted |= c->destinations[i].pool == root->pool;
         if (root->is_in_place)
-            (void)copy_library_uses(&c->library, root->device, &freed[d]);
+            (void)copy_library_uses(&c->library, root->pool, &freed[d]);
         total += is_counted ? 0 : copy_free_bytes(root) + (uint64_t)((double)freed[d] * share);
     }
     return total;

@@ -3,14 +3,14 @@
  * All names exist in the destination before the first is deleted from the source. After an
  * interruption, one side therefore has them all, and the next run links or deletes the rest.
  * Nothing in the destination is ever replaced. Failure: the source stays. */
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/trash.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-
-#define NUMBER_MAX 1000 /* different files with one path */
 
 /* Where one name of the source is, or will be, in the destination. */
 struct target {
@@ -41,7 +41,14 @@ static int fail(struct transfer *t, int error, const char *what)
 
 static int open_source_directory(const struct transfer *t, const struct copy_entry *e)
 {
-    return copy_open_directory(t->c->sources[e->source].fd, e->parent->path, false);
+    const char *path = e->staged != NULL ? MIRROR_STAGED_PATH : e->parent->path;
+
+    return copy_open_directory(t->c->sources[e->source].fd, path, false);
+}
+
+static const char *source_name(const struct copy_entry *e)
+{
+    return e->staged != NULL ? e->staged : e->name;
 }
 
 static bool is_source_unchanged(const struct transfer *t)
@@ -186,7 +193,7 @@ static int find_target(struct transfer *t, struct target *to)
         return dir;
     copy_temporary_name(t->c->sources[e->source].path, e->path, temporary);
     (void)unlinkat(dir, temporary, 0);
-    for (unsigned number = 1; number <= NUMBER_MAX; number++) {
+    for (unsigned number = 1; number <= COPY_NUMBER_MAX; number++) {
         VS_AUTO_FD int fd = -1;
         int r;
 
@@ -312,18 +319,29 @@ static int confirm(struct transfer *t, const struct target *to)
                : 0;
 }
 
+static int fail_lease(struct transfer *t, int error)
+{
+    if (copy_volume_is_remote(t->source))
+        return vs_explain(-EBUSY, t->why,
+                          "it was copied, but the server does not say whether it is in use; check "
+                          "it with vstackfs safe --original, and delete it yourself");
+    if (error == -EAGAIN)
+        return vs_explain(-EBUSY, t->why, "it was copied, but is in use");
+    return fail(t, error, "it was copied, but may be in use");
+}
+
 /* The kernel grants a write lease only if no other descriptor or mapping of the file exists, and
  * delays every open() until the lease ends. */
 static int delete_source(struct transfer *t)
 {
     const bool is_regular = S_ISREG(t->st.st_mode);
-    const int r = is_regular ? copy_library_check_writers(t->source, t->why) : 0;
+    int r = is_regular ? copy_library_check_writers(t->source, t->why) : 0;
 
+    VS_ASSERT(t->anchor != NULL && !t->c->sources[t->file->source].is_mirror);
     if (r < 0 && (r != -ENODATA || !t->c->is_import)) /* An import may read another library. */
         return r;
     if (is_regular && fcntl(t->source, F_SETLEASE, F_WRLCK) < 0)
-        return errno == EAGAIN ? vs_explain(-EBUSY, t->why, "it was copied, but is in use")
-                               : fail(t, -errno, "it was copied, but may be in use");
+        return fail_lease(t, -errno);
     if (!is_source_unchanged(t))
         return fail_changed(t);
     for (const struct copy_entry *e = t->file; e != NULL; e = e->next_link) {
@@ -335,10 +353,15 @@ static int delete_source(struct transfer *t)
             return fail_changed(t);
         if (is_regular && fcntl(t->source, F_GETLEASE) != F_WRLCK)
             return vs_explain(-EBUSY, t->why, "it was copied, but is in use");
-        if (unlinkat(dir, e->name, 0) < 0)
+        if (t->c->is_import)
+            r = unlinkat(dir, e->name, 0) < 0 ? -errno : 0;
+        else
+            r = copy_trash_bypass(t->c, dir, e, st.st_ino);
+        if (r < 0)
             return vs_explain(-EPERM, t->why, "it was copied, but cannot be deleted: %s",
-                              strerror(errno));
+                              strerror(-r));
     }
+    t->c->sources[t->file->source].deleted_bytes += t->file->allocated_bytes;
     t->c->deleted++;
     return 0;
 }
@@ -353,10 +376,10 @@ static int open_source(struct transfer *t)
 
         t->count++;
         if (e == t->file) {
-            t->source = dir < 0 ? dir : copy_open(dir, e->name, &t->st);
+            t->source = dir < 0 ? dir : copy_open(dir, source_name(e), &t->st);
             if (t->source < 0)
                 return fail(t, t->source, "cannot read it");
-        } else if (dir < 0 || fstatat(dir, e->name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
+        } else if (dir < 0 || fstatat(dir, source_name(e), &st, AT_SYMLINK_NOFOLLOW) < 0 ||
                    !copy_is_unchanged(&t->st, &st)) {
             return fail_changed(t);
         }
@@ -364,7 +387,8 @@ static int open_source(struct transfer *t)
     if (S_ISDIR(t->st.st_mode))
         return fail_changed(t);
     /* A read lease is refused while the file is open for writing. */
-    if (S_ISREG(t->st.st_mode) && fcntl(t->source, F_SETLEASE, F_RDLCK) < 0 && errno == EAGAIN)
+    if (S_ISREG(t->st.st_mode) && !copy_volume_is_remote(t->source) &&
+        fcntl(t->source, F_SETLEASE, F_RDLCK) < 0 && errno == EAGAIN)
         return vs_explain(-EBUSY, t->why, "it is open for writing");
     (void)fcntl(t->source, F_SETLEASE, F_UNLCK);
     return 0;

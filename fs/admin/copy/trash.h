@@ -1,19 +1,18 @@
-/* trash: keeps the files that `export --move` deletes from taking space in the trash.
+/* trash: keeps the files that `export --move` deletes from taking space in the trash, without
+ * changing a setting of the library.
  *
- * Happy path: the source directory has the policy "off" for the run, which also prevents a hold.
- * Files that were once renamed reach the trash all the same, so it is emptied, but only if the
- * whole library is exported and the trash has nothing else. The earlier policy and the start time
- * are recorded on the directory, so that a run can take over from one that was killed. Threads: one
- * at a time. */
+ * Failure: the file goes to the trash like any other. Threads: any. */
 #ifndef VS_FS_ADMIN_COPY_TRASH_H
 #define VS_FS_ADMIN_COPY_TRASH_H
 
 #include "fs/admin/copy/copy.h"
 
-/* These two return the exit code. */
-int copy_trash_suspend(const struct copy *c);
+/* Delete the name `e`, which is in `dir` and leads to `inode`. Returns 0 or a negative errno. */
+int copy_trash_bypass(struct copy *c, int dir, const struct copy_entry *e, uint64_t inode);
+/* Warn of the exported files that the trash keeps all the same. */
+void copy_trash_report(const struct copy *c);
+/* Version 1.0 turned the trash of its source off, and left it so when it was killed. Turn it on
+ * again. Returns the exit code. */
 int copy_trash_resume(const struct copy *c);
-/* False: exported files may still be in the trash. */
-bool copy_trash_purge(const struct copy *c);
 
 #endif

@@ -32,7 +32,7 @@ struct cli_args {
     bool set_aside, dry_run, move, keep_metadata;
     const char *keep, *overdue;
     uint64_t bwlimit;
-    bool is_new, adopt, forget;
+    bool is_new, adopt, forget, restore;
     const char *since;
     const char *scrub_window, *scrub_period;
     const char *dir;

@@ -219,7 +219,7 @@ static bool is_same(const struct alert_status *a, const struct alert_status *b)
         return false;
     return a->verdict.state == b->verdict.state &&
            a->verdict.has_trash_hold == b->verdict.has_trash_hold &&
-           a->verdict.has_overdue_mirror == b->verdict.has_overdue_mirror &&
+           a->verdict.mirror_problems == b->verdict.mirror_problems &&
            strcmp(a->verdict.cause, b->verdict.cause) == 0 && strcmp(a->nodes, b->nodes) == 0;
 }
 

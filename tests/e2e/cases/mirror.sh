@@ -116,7 +116,7 @@ vs_mount --alert-command "$WORK/command" -o alert-interval=1
 other=$CASE_DIR/other
 mkdir "$other"
 MNT=$other DATA=$CASE_DIR/other-data vs_mount
-vs_refused 'mirrors another library.*import first' mirror "$other" "$usb"
+vs_refused 'mirrors another library.*mirror --restore' mirror "$other" "$usb"
 vs_refused 'mirrors another library or directory' mirror "$MNT/series" "$usb"
 vs_refused overlap mirror "$MNT/series" "$MNT/large"
 refute flock "$usb" "$VSTACKFS" mirror "$MNT" "$usb"
@@ -130,7 +130,7 @@ only_adds
 # The replacement that an earlier run has staged is not transferred again.
 run 0 "$COUNTS + [(.foreign | length), .expired_runs]" '[1,0,2,1,0]' --keep 40d
 run 0 .expired_runs 0
-run 0 .expired_runs 1 --keep 30d
+run 0 '[.expired_runs, .expired[0].reason]' '[1,"old files: 1, 0 B"]' --keep 30d
 absent "$old"
 equal "the foreign file" "$(cat "$usb/zz")" theirs
 rm "$usb/zz"
@@ -243,5 +243,7 @@ rm -r "$DATA" && mv "$WORK/earlier" "$DATA"
 vs_mount
 vs_refused 'it is newer than' mirror "$MNT" "$usb"
 exists "$usb/later"
-run 0 "$COUNTS" '[0,0,1]' --adopt
+run 0 "$COUNTS + [.foreign[].path | sub(\".*/\"; \"\")]" '[0,0,0,"later"]' --adopt
+run 0 "$COUNTS" '[0,0,0]'
+exists "$usb/later"
 vs_umount

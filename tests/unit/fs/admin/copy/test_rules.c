@@ -91,6 +91,24 @@ static void a_directory_is_wider_if_anybody_gains_access(void **state)
     assert_false(copy_path_is_within("/ab", "/a"));
 }
 
+static void a_listed_path_cannot_leave_its_mirror(void **state)
+{
+    static const char *const others[] = { "/a", "a/", "a//b", "..", "a/../b", "a/." };
+
+    (void)state;
+    assert_true(copy_path_is_plain("a/.../..b"));
+    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+        assert_false(copy_path_is_plain(others[i]));
+}
+
+static void a_move_stops_only_if_it_needs_the_space_that_is_withheld(void **state)
+{
+    (void)state;
+    assert_true(copy_space_is_withheld(100, -5, 501, 500));
+    assert_false(copy_space_is_withheld(100, 50, 501, 500));
+    assert_false(copy_space_is_withheld(100, 0, 500, 500));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -99,6 +117,8 @@ int main(void)
         cmocka_unit_test(generated_names_fit_and_keep_the_extension),
         cmocka_unit_test(a_write_with_a_restored_mtime_is_a_change),
         cmocka_unit_test(a_directory_is_wider_if_anybody_gains_access),
+        cmocka_unit_test(a_listed_path_cannot_leave_its_mirror),
+        cmocka_unit_test(a_move_stops_only_if_it_needs_the_space_that_is_withheld),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,158 @@
+/* mirror_mark: see the header. */
+#include "fs/admin/copy/mirror_mark.h"
+#include "common/base/decimal.h"
+#include "fs/admin/copy/file.h"
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#define MARK_XATTR     "user.vstackfs.mirror"   /* "ID SOURCE_IDENTITY RUNS" */
+#define SETTINGS_XATTR "user.vstackfs.settings" /* "KEEP OVERDUE SEEN GAP_START GAP_END" */
+#define ORIGIN_XATTR   "user.vstackfs.origin"   /* "ID IDENTITY" */
+#define VALUE_BYTES    128
+#define SECONDS_MAX    (UINT64_C(1) << 48)
+
+static int read_text(int fd, const char *name, char ret[VALUE_BYTES])
+{
+    char path[COPY_FD_PATH_BYTES];
+    const ssize_t len = getxattr(copy_fd_path(fd, path), name, ret, VALUE_BYTES - 1);
+
+    if (len < 0)
+        return errno == EOPNOTSUPP ? -ENODATA : -errno;
+    ret[len] = '\0';
+    return 0;
+}
+
+static int write_text(int fd, const char *name, const char *text)
+{
+    mirror_make_writable(fd);
+    return fsetxattr(fd, name, text, strlen(text), 0) < 0 ? -errno : 0;
+}
+
+static int write_text_durably(int fd, const char *name, const char *text)
+{
+    const int r = write_text(fd, name, text);
+
+    return r == 0 && fsync(fd) < 0 ? -errno : r;
+}
+
+void mirror_make_writable(int fd)
+{
+    struct stat st;
+
+    if (geteuid() != 0 && fstat(fd, &st) == 0 && (st.st_mode & S_IWUSR) == 0)
+        (void)fchmod(fd, (st.st_mode & ALLPERMS) | S_IWUSR);
+}
+
+/* ---- the top directory ---- */
+
+int mirror_mark_read(int fd, struct mirror_mark *ret)
+{
+    char text[VALUE_BYTES], *space;
+    const int r = read_text(fd, MARK_XATTR, text);
+
+    if (r < 0)
+        return r;
+    space = strlen(text) > MIRROR_ID_BYTES ? strchr(text + MIRROR_ID_BYTES, ' ') : NULL;
+    if (space == NULL)
+        return -ENODATA;
+    *space = '\0';
+    snprintf(ret->id, sizeof(ret->id), "%.*s", MIRROR_ID_BYTES - 1, text);
+    snprintf(ret->source, sizeof(ret->source), "%.*s", MIRRORS_IDENTITY_BYTES - 1,
+             text + MIRROR_ID_BYTES);
+    ret->runs = strtoull(space + 1, NULL, 10);
+    return 0;
+}
+
+int mirror_mark_write(int fd, const struct mirror_mark *mark)
+{
+    char text[VALUE_BYTES];
+
+    snprintf(text, sizeof(text), "%s %s %" PRIu64, mark->id, mark->source, mark->runs);
+    return write_text_durably(fd, MARK_XATTR, text);
+}
+
+bool mirror_is_at(const char *id, const char *path)
+{
+    char mark[VALUE_BYTES] = "";
+
+    return getxattr(path, MARK_XATTR, mark, sizeof(mark) - 1) > 0 &&
+           strncmp(mark, id, MIRROR_ID_BYTES - 1) == 0;
+}
+
+int mirror_settings_read(int fd, struct mirror_settings *ret)
+{
+    struct mirror_settings s;
+    int64_t *const fields[] = { &s.keep_s, &s.overdue_s, &s.clock.seen_s, &s.clock.start_s,
+                                &s.clock.end_s };
+    char text[VALUE_BYTES];
+    const char *at = text;
+    const int r = read_text(fd, SETTINGS_XATTR, text);
+
+    if (r < 0)
+        return r;
+    for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+        uint64_t value;
+
+        if (vs_decimal(&at, SECONDS_MAX, &value) < 0)
+            return -EBADMSG;
+        *fields[i] = (int64_t)value;
+        at += *at == ' ';
+    }
+    *ret = s;
+    return 0;
+}
+
+int mirror_settings_write(int fd, const struct mirror_settings *settings)
+{
+    const struct clock_gap *clock = &settings->clock;
+    char text[VALUE_BYTES];
+
+    snprintf(text, sizeof(text), "%" PRId64 " %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64,
+             settings->keep_s, settings->overdue_s, clock->seen_s, clock->start_s, clock->end_s);
+    return write_text_durably(fd, SETTINGS_XATTR, text);
+}
+
+/* ---- copies ---- */
+
+bool mirror_origin(const char *id, int fd, char ret[MIRRORS_IDENTITY_BYTES])
+{
+    char text[VALUE_BYTES];
+
+    if (read_text(fd, ORIGIN_XATTR, text) < 0 || strlen(text) < MIRROR_ID_BYTES ||
+        strncmp(text, id, MIRROR_ID_BYTES - 1) != 0)
+        return false;
+    snprintf(ret, MIRRORS_IDENTITY_BYTES, "%.*s", MIRRORS_IDENTITY_BYTES - 1,
+             text + MIRROR_ID_BYTES);
+    return true;
+}
+
+int mirror_set_origin(const char *id, int fd, const char *identity)
+{
+    char text[VALUE_BYTES];
+
+    snprintf(text, sizeof(text), "%s %s", id, identity);
+    return write_text(fd, ORIGIN_XATTR, text);
+}
+
+struct mirror_version mirror_version_parse(const char *identity)
+{
+    struct mirror_version v = { 0 };
+    char *rest;
+    const uint64_t first = strtoull(identity, &rest, 16);
+
+    if (*rest == '\0')
+        v.inode = first;
+    if (*rest == '-')
+        v.inode = strtoull(rest + 1, &rest, 16);
+    if (*rest == '-')
+        v.created_ns = strtoull(rest + 1, &rest, 16);
+    if (*rest == '-')
+        v.version = strtoull(rest + 1, &rest, 16);
+    return v;
+}
