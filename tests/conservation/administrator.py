@@ -4,7 +4,6 @@ import signal
 
 import advice
 import consent
-import known_faults
 import operands
 import paths
 from catalog import Call, parse_call
@@ -33,7 +32,6 @@ def execute(scene, call, interruption=None, is_patient=False):
     except OutsideSandbox as operand:
         scene.say(f'# refused, because {operand} is outside the sandbox: {" ".join(call.words())}')
         raise NotNow from None
-    require(not known_faults.vetoes_command(scene, call))
     if call.has('--give-up-files'):
         refusal = execute(scene, call.without('--give-up-files'), is_patient=True)
         if '--give-up-files' not in refusal.output:
@@ -206,10 +204,14 @@ def check_original(scene, dice):
 
 
 def restore_from_mirror(scene, dice):
-    """The two commands of the backup guide, pasted together."""
+    """The command of the backup guide, or the two of version 1.0, pasted together."""
     ensure_mounted(scene, dice)
     mirror, library = dice.pick(paths.mirrors(scene)), scene.main.mountpoint
-    execute(scene, call_of(scene, 'import', mirror, library), signal_interruption(dice) if dice.chance(0.5) else None)
+    interruption = signal_interruption(dice) if dice.chance(0.5) else None
+    if dice.chance(0.5):
+        execute(scene, call_of(scene, 'mirror', mirror, library, options=[('--restore', None)]), interruption)
+        return
+    execute(scene, call_of(scene, 'import', mirror, library), interruption)
     execute(scene, call_of(scene, 'mirror', library, mirror, options=[('--adopt', None)]))
 
 

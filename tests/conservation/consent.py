@@ -2,7 +2,6 @@
 import math
 import re
 
-import known_faults
 from ledger import DAY_S, Intent, Location
 
 UNITS_S = {'s': 1, 'm': 60, 'h': 3600, 'd': DAY_S}
@@ -33,8 +32,8 @@ def intent_of(scene, call):
         return Intent([Location(store, '') for store in stores], newer_than=since)
     if call.name == 'inbox cancel':
         return Intent([Location(store, 'inbox') for store in stores], is_final=True)
-    if call.name == 'mirror' and len(call.operands) == 2:
-        return Intent(mirror=scene.census.locate(call.operands[1]))
+    if call.name == 'mirror':
+        return Intent(mirror=mirror_of(scene, call))
     return Intent()
 
 
@@ -72,8 +71,7 @@ def set_policy(scene, call, result):
         library = scene.ledger.libraries[store]
         library.has_had_policy_off |= policy == 'off'
         inode = location and location.store == store and library.directories.get(location.path)
-        has_no_trash = library.days == 0 and (re.search(r'\boff\b', result.output) or
-                                              policy == 'hold' and scene.avoids('accepted-without-trash'))
+        has_no_trash = library.days == 0 and re.search(r'\boff\b', result.output)
         if result.code != 0 or not inode:
             library.policies = {}
         elif policy == 'inherit' or has_no_trash:
@@ -105,26 +103,23 @@ def give_up_listed_files(scene, call, refusal):
             ledger.drop_claims(lambda claim: claim.store == store)
 
 
+def mirror_of(scene, call):
+    return scene.census.locate(call.operands[0 if call.has('--restore') else 1]) if len(call.operands) == 2 else None
+
+
 def run_mirror(scene, call, result):
-    destination = len(call.operands) == 2 and scene.census.locate(call.operands[1])
-    if not destination:
+    destination = mirror_of(scene, call)
+    if not destination or call.has('--dry-run'):
         return
     if may_have_run(result) or 'copied' in result.output:  # An incomplete run exits with 1.
-        scene.ledger.hand_to_mirror(destination, call.has('--adopt'))
-        known_faults.excuse_mirror(scene, destination)
+        scene.ledger.hand_to_mirror(destination, call.has('--adopt') or call.has('--restore'))
     keep_s = seconds_of(call.value('--keep'))
     if keep_s is None:
         return
     was_warned = re.search('--keep|minute', result.output)
-    if call.value('--keep').endswith('m') and not was_warned and not scene.avoids('keep-in-minutes'):
+    if call.value('--keep').endswith('m') and not was_warned:
         keep_s = keep_s // 60 * MONTH_S  # The user means months.
     scene.ledger.keep_s[destination.store] = min(keep_s, scene.ledger.keep_s.get(destination.store, MONTH_S))
-
-
-def run_export(scene, call, result):
-    if call.has('--move') and result.was_interrupted and scene.avoids('export-hangup-trash-off'):
-        for library in scene.ledger.libraries.values():
-            library.has_had_policy_off, library.policies = True, {}
 
 
 def replace_metadata(scene, call, result):
@@ -151,7 +146,6 @@ EFFECTS = {
     'trash policy': set_policy,
     'gc': collect_garbage,
     'mirror': run_mirror,
-    'export': run_export,
     'recover': replace_metadata,
     'restore': replace_metadata,
     'salvage': replace_metadata,

@@ -7,7 +7,6 @@ import random
 import time
 from dataclasses import dataclass, field
 
-import known_faults
 import sandbox
 from census import Census
 from host import Host
@@ -147,7 +146,6 @@ class Scene:
         for mount in mounts:
             self.note_mount(mount)
         self.weaken_claims()
-        known_faults.excuse_staged_files(self)
         self.seen_paths |= {path for path in self.census.videos if self.census.mount_of(path)}
         changed = sorted(videos_before ^ set(self.census.videos))
         self.recent_paths += changed if len(changed) <= RECENT_PATHS else []

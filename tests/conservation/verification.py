@@ -9,7 +9,6 @@ from dataclasses import replace
 
 import accidents
 import administrator
-import known_faults
 import sandbox
 from administrator import call_of
 from census import Census, has_content, walk
@@ -295,6 +294,4 @@ def check_all(scene, dice):
         scene.host.kill_all()
         accidents.set_clock_error(scene, 0)
         accidents.return_disks(scene)
-        for destination in scene.ledger.mirrors:
-            known_faults.excuse_mirror(scene, destination)
         check_future(scene)

@@ -24,7 +24,7 @@ trash_is() { # FILTER VALUE
 set_clock() {
     local s=$(($1 * 3600))
     [ -e "$WORK/clock.so" ] || cc -shared -fPIC -o "$WORK/clock.so" "$ROOT/tests/system/shifted_clock.c"
-    printf %b "$(printf '\\x%02x' $((s & 255)) $((s >> 8 & 255)) $((s >> 16)) 0 0 0 0 0)" >"$WORK/shift"
+    printf %b "$(printf '\\x%02x' $((s & 255)) $((s >> 8 & 255)) $((s >> 16 & 255)) $((s >> 24)) 0 0 0 0)" >"$WORK/shift"
     dd if="$WORK/shift" of="$WORK/clock" conv=notrunc status=none
 }
 

@@ -40,6 +40,10 @@ TABLE = [
     (copies.import_file, 'copy', 5),
     (copies.export_folder, 'copy', 3),
     (mirrors.mirror_folder, 'copy', 6),
+    (mirrors.kill_mirror, 'mirrors', 3),
+    (mirrors.change_mirror, 'mirrors', 3),
+    (mirrors.restore_mirror, 'mirrors', 2),
+    (mirrors.restore_second_library, 'mirrors', 1),
     (acls.chmod, 'acls', 3),
     (acls.set_access_acl, 'acls', 6),
     (acls.set_default_acl, 'acls', 5),
@@ -95,7 +99,9 @@ GROUPS = sorted({group for _, group, _ in TABLE} - {'basic'})
 THIRD_GROUPS = ('copy', 'smart')
 SIXTH_GROUPS = ('acls',)  # Half of those seeds also have these.
 SEVENTH_GROUPS = ('rollback',)
-SAMPLED_GROUPS = [group for group in GROUPS if group not in THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS]
+TWELFTH_GROUPS = ('mirrors',)
+SAMPLED_GROUPS = [group for group in GROUPS
+                  if group not in THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS + TWELFTH_GROUPS]
 
 
 def sequence(seed, length, groups=(), without=()):
@@ -111,6 +117,8 @@ def sequence(seed, length, groups=(), without=()):
         chosen.update(SIXTH_GROUPS)
     if seed % 7 == 1:
         chosen.update(SEVENTH_GROUPS)
+    if seed % 12 == 8:
+        chosen.update(TWELFTH_GROUPS)
     rows = [(function.__name__, weight) for function, group, weight in TABLE
             if group in chosen and function.__name__ not in without]
     names = dice.choices([name for name, _ in rows], [weight for _, weight in rows], k=length)

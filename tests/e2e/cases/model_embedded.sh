@@ -8,5 +8,8 @@ model_test --modes embedded --shorten 0 --seeds 1024
 model_test --modes embedded --shorten 0 --seeds 11
 ! is_sanitized || exit 0
 model_test --modes embedded --shorten 0 --seeds 1029,1041,1053
+# Mirrors that are killed, changed by their user, and restored
+model_test --modes embedded --shorten 0 --steps 'write:1 write:2 write:3 write:4 mirror_folder:1 change_mirror:1 write:5
+    kill_mirror:1 mirror_folder:2 restore_mirror:1 restore_second_library:1'
 # Salvage after a restore of a backup that is older than an earlier salvage.
 model_test --modes embedded --shorten 0 --groups recovery --seeds 50178

@@ -48,9 +48,8 @@ mv "$WORK/offsite.key" "$machine/root"
 section "Drill: the machine is lost"
 has_originals "$offsite"
 vs_mount
-vs export "$offsite" "$MNT"
+equal "files copied to the continued bucket" "$(vs mirror --json --restore "$offsite" "$MNT" | jq .copied)" 0
 has_originals "$MNT"
-equal "files copied to the adopted bucket" "$(vs mirror --json --adopt "$MNT" "$offsite" | jq .copied)" 0
 vs umount "$offsite"
 vs_umount
 

@@ -1,0 +1,40 @@
+# shellcheck shell=bash
+# Helpers of the cases on mirrors. Source it after lib.sh and trash_lib.sh.
+
+# mirror STATUS FILTER EXPECTED ARGUMENT...: runs `vstackfs mirror --json`, and checks its report.
+mirror() {
+    local status=0
+    "$VSTACKFS" mirror --json "${@:4}" >"$WORK/report" 2>"$WORK/warnings" </dev/null || status=$?
+    equal "exit status, with $(cat "$WORK/warnings") $(jq -c . "$WORK/report")" "$status" "$1"
+    equal "$2" "$(jq -c "$2" "$WORK/report")" "$3"
+}
+
+# mirror_after DAYS STATUS FILTER EXPECTED ARGUMENT...: the same, with the clock so far ahead.
+mirror_after() {
+    set_clock $(($1 * 24))
+    cat >"$WORK/later" <<END
+#!/bin/sh
+ASAN_OPTIONS=\$ASAN_OPTIONS:verify_asan_link_order=0 LD_PRELOAD=$WORK/clock.so SHIFTED_CLOCK_FILE=$WORK/clock exec $VSTACKFS "\$@"
+END
+    chmod +x "$WORK/later"
+    VSTACKFS=$WORK/later mirror "${@:2}"
+}
+
+# files_in DIR: "path=content" of its small files, sorted, on one line.
+files_in() {
+    (cd "$1" && find . \( -path ./inbox -o -path './.vstack*' \) -prune -o -type f -size -2 -printf '%P=' -exec cat {} \; |
+        LC_ALL=C sort | paste -s -d ' ')
+}
+
+# state_of DIR: everything that a command could change in it.
+state_of() {
+    (cd "$1" && find . -printf '%p %y %m %U %s %T@ %C@\n' | sort && getfattr -R -h -d .)
+}
+
+# new_library DIR [OPTION...]: mounts an empty library there, in place of the one that is there.
+new_library() {
+    ! mountpoint -q "$1" || MNT=$1 DATA=$1.data vs_umount
+    rm -rf "$1.data"
+    mkdir -p "$1"
+    MNT=$1 DATA=$1.data vs_mount "${@:2}"
+}
