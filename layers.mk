@@ -46,6 +46,9 @@ ROOMS += fs/mount/peers
 # Snapshots: read-only views of the library at earlier points of the trash's log
 ROOMS += fs/mount/snapshot
 
+# Pure: the library at an earlier time, and the ordered changes that return to it
+ROOMS += fs/mount/past
+
 # Publishing completed files from the inbox into the library
 ROOMS += fs/mount/inbox
 

@@ -3,6 +3,7 @@
 #include "meta/client/trash_index.h"
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/mix.h"
 #include "common/base/rand.h"
 #include "common/os/memory_size.h"
@@ -37,6 +38,7 @@ struct trash_index {
     uint64_t oldest_seq;    /* the log has no record before it */
     uint64_t forgotten_seq; /* of the newest entry that was dropped */
     uint32_t forgotten_s, time_s;
+    uint64_t time_seq; /* of the record that has `time_s` */
     /* The oldest records that can yield, with inline content and with chunks; 0: there is none. */
     uint64_t yields_next[2];
     uint64_t yielded_seq;
@@ -213,14 +215,16 @@ static void note_yield(struct trash_index *x, const struct trash_record *t)
 static int record_add(struct trash_scan *s, const struct trash_record *t)
 {
     struct trash_index *x = s->arg;
-    const int links = t->kind == TRASH_ADDED ? 1 : t->kind <= TRASH_RENAMED ? -1 : 0;
+    const int links = trash_place_links(t);
     int r;
 
     if (t->seq != x->end_seq)
         x->complete_from = t->seq;
     x->end_seq = t->seq + 1;
-    if (t->time.s > x->time_s)
+    if (t->time.s > x->time_s) {
         x->time_s = t->time.s < UINT32_MAX ? (uint32_t)t->time.s : UINT32_MAX;
+        x->time_seq = t->seq;
+    }
     note_yield(x, t);
     r = entry_add(x, t, &t->place, links);
     if (r == 0 && t->kind == TRASH_RENAMED)
@@ -254,6 +258,21 @@ static uint64_t max_of(uint64_t a, uint64_t b)
     return a > b ? a : b;
 }
 
+/* Whether the log no longer has the time in the future that the index has (trash_op_redate()). */
+static bool was_redated(struct trash_index *x)
+{
+    const int64_t now_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S;
+    struct vs_buf texts = { 0 };
+    struct trash_record t;
+    int r;
+
+    if (x->time_s <= now_s + TRASH_CLOCK_MARGIN_S)
+        return false;
+    r = trash_record_read(x->meta, x->time_seq, &texts, &t);
+    vs_buf_close(&texts);
+    return r == -ESTALE || (r == 0 && t.time.s < x->time_s);
+}
+
 int trash_index_update(struct trash_index *x, struct trash_window *ret)
 {
     struct trash_scan s = { .arg = x };
@@ -262,7 +281,8 @@ int trash_index_update(struct trash_index *x, struct trash_window *ret)
     VS_LOCK_SCOPE(&x->lock);
     r = trash_state_read(x->meta, &ret->state);
     s.to = max_of(ret->state.next_seq, 1);
-    if (r == 0 && s.to < x->end_seq) /* The metadata was restored from a backup. */
+    /* In the first case the metadata was restored from a backup. */
+    if (r == 0 && (s.to < x->end_seq || was_redated(x)))
         index_reset(x);
     if (r == 0 && x->heads == NULL && (x->heads = calloc(KEYS, sizeof(*x->heads))) == NULL)
         r = -ENOMEM;

@@ -11,20 +11,11 @@
 #define VS_META_CLIENT_TRASH_INDEX_H
 
 #include "meta/client/trash_read.h"
+#include "meta/model/trash_event.h"
 
 #define TRASH_INDEX_EVENTS_MAX (4u << 20)
 
 struct trash_index;
-
-struct trash_event {
-    uint64_t seq, ino;
-    uint64_t dir;  /* that gains or loses the name; 0 if `links` is 0 */
-    uint64_t path; /* trash_index_path() of the place */
-    uint32_t name; /* trash_index_name() of the name in `dir`, or of the extended attribute */
-    uint8_t kind;  /* enum trash_kind */
-    int8_t links;  /* 1: the inode gains a name; -1: it loses one */
-    bool is_dir;
-};
 
 struct trash_events {
     struct trash_event *v; /* the caller frees it, also after an error */

@@ -46,6 +46,45 @@ int trash_library_read(struct meta_client *meta, struct trash_library *ret)
     return r == -ENODATA ? 0 : r;
 }
 
+int trash_clock_read(struct meta_client *meta, struct trash_clock *ret)
+{
+    struct vs_buf bytes;
+    int r = trash_read(meta, TRASH_READ_CLOCK, &bytes);
+
+    *ret = (struct trash_clock){ .gap_seq = 0 };
+    if (r == 0 && bytes.len > 0)
+        r = ns_record_decode(NS_T_TRASH_CLOCK, bytes.data, bytes.len, ret);
+    vs_buf_close(&bytes);
+    return r == -ENODATA ? 0 : r;
+}
+
+int trash_held_in_read(struct meta_client *meta, char ret[TRASH_PATH_BYTES_MAX + 1])
+{
+    struct trash_held_in held = { .path = "" };
+    struct vs_buf bytes;
+    int r = trash_read(meta, TRASH_READ_HELD_IN, &bytes);
+
+    ret[0] = '\0';
+    if (r == 0 && bytes.len > 0)
+        r = ns_record_decode(NS_T_TRASH_HELD_IN, bytes.data, bytes.len, &held);
+    if (r == 0)
+        snprintf(ret, TRASH_PATH_BYTES_MAX + 1, "%.*s", (int)held.path_len, held.path);
+    vs_buf_close(&bytes);
+    return r == -ENODATA ? 0 : r;
+}
+
+bool trash_is_archive(struct meta_client *meta, uint64_t dir)
+{
+    char name[NS_XATTR_NAME_BYTES_MAX + 1];
+    struct meta_req q = { .op = META_GETXATTR, .ino = NS_INO_TRASH, .name = name };
+    int r;
+
+    q.name_len = (size_t)snprintf(name, sizeof(name), TRASH_READ_ARCHIVE "%" PRIu64, dir);
+    r = meta_call(meta, &q);
+    vs_buf_close(&q.bytes);
+    return r == 0;
+}
+
 int trash_page_read(struct meta_client *meta, const char *list, uint64_t after, struct vs_buf *ret)
 {
     char name[64];

@@ -95,7 +95,15 @@ static bool needs_format_8(const struct ns_entry *e)
 
 static bool needs_format_9(const struct ns_entry *e)
 {
-    return e->kind == NS_E_TRASH && e->flags >= TRASH_OP_DISCARD;
+    return (e->kind == NS_E_TRASH && e->flags >= TRASH_OP_DISCARD) ||
+           (e->kind == NS_E_SWAP && (e->flags & ~(uint32_t)NS_SWAP_CONTINUES) != 0);
+}
+
+/* Without these hints the trash only keeps and holds more. */
+static void avoid_format_9(struct ns_entry *e)
+{
+    if (e->kind == NS_E_SWAP)
+        e->flags &= NS_SWAP_CONTINUES;
 }
 
 static const struct format_row {
@@ -113,7 +121,7 @@ static const struct format_row {
     [6] = { "0.1.0+7fc41c7d", needs_format_6, NULL },
     [7] = { "0.1.0+ac1e02ae", never_needed, NULL },
     [8] = { "1.0.0+6ae138e3", needs_format_8, NULL },
-    [9] = { "1.0.0+FORMAT9", needs_format_9, NULL },
+    [9] = { "1.0.0+FORMAT9", needs_format_9, avoid_format_9 },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

@@ -30,7 +30,12 @@ enum ns_create_flags {
 enum ns_swap_flags {
     /* the replaced version is an intermediate state, which the same writer has committed */
     NS_SWAP_CONTINUES = 1,
+    /* The next two need cluster format 9. ADDS: only holes and the end of the file were written. */
+    NS_SWAP_ADDS = 2,
+    /* how much of the old data the writer has left alone, in 256ths; 0 if it is still at work */
+    NS_SWAP_KEPT_MASK = 0xff00,
 };
+#define NS_SWAP_KEPT_SHIFT 8
 
 /* What a PUBLISH does when the library has a file of that name already. */
 enum ns_taken { NS_TAKEN_KEEP_BOTH = 0, NS_TAKEN_REPLACE = 1, NS_TAKEN_REFUSE = 2 };

@@ -7,6 +7,7 @@
 #include "common/base/assert.h"
 #include "common/base/codec.h"
 #include "common/base/err.h"
+#include "meta/model/trash_guard.h"
 #include "meta/model/trash_subtree.h"
 #include "meta/model/views.h"
 
@@ -324,6 +325,9 @@ static const struct record_kind {
     [NS_T_TRASH_ORIGIN] = { trash_origin_fields, sizeof(struct trash_origin) },
     [NS_T_TRASH_VACATED] = { number_fields, sizeof(uint64_t) },
     [NS_T_TRASH_SUCCESSOR] = { trash_successor_fields, sizeof(struct trash_successor) },
+    [NS_T_TRASH_RETAINED] = { number_fields, sizeof(uint64_t) },
+    [NS_T_TRASH_CLOCK] = { trash_clock_fields, sizeof(struct trash_clock) },
+    [NS_T_TRASH_HELD_IN] = { trash_held_in_fields, sizeof(struct trash_held_in) },
 };
 
 static const struct record_kind *kind_of(unsigned table)

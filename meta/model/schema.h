@@ -84,6 +84,12 @@ enum ns_table {
     NS_T_TRASH_VACATED = 'j',
     NS_T_TRASH_SUCCESSOR = 'k',
     NS_T_TRASH_REOPENED = 'l',
+    /* meta/model/trash_guard.h describes these */
+    NS_T_TRASH_PROTECTED = 'm',
+    NS_T_TRASH_ARCHIVE = 'n',
+    NS_T_TRASH_RETAINED = 'o',
+    NS_T_TRASH_CLOCK = 'p',
+    NS_T_TRASH_HELD_IN = 'q',
 };
 
 #define NS_KEY_BYTES_MAX (1 + 8 + 255)

@@ -29,34 +29,24 @@
 #define TRASH_PATH_BYTES_MAX 4095
 #define TRASH_PURGE_MAX      128 /* records that one entry purges */
 
-/* Operations of NS_E_TRASH, and the fields of the entry that they use. */
+/* Operations of NS_E_TRASH. meta/model/trash_op.h describes them, and makes their entries. */
 enum trash_op {
-    TRASH_OP_INIT = 1,   /* count: days; -EEXIST unless the library has never been used */
-    TRASH_OP_CONFIG = 2, /* count: days; 0 turns the trash off */
-    /* The next three never purge what is held. `first` of the answer is 1 if there may be more,
-     * and `session` is the number of bytes that were freed. */
+    TRASH_OP_INIT = 1,
+    TRASH_OP_CONFIG = 2,
     TRASH_OP_EXPIRE = 3,
-    TRASH_OP_YIELD = 4,   /* count: bytes to free, the oldest first */
-    TRASH_OP_EMPTY = 5,   /* count: purge the records below this seq */
-    TRASH_OP_RELEASE = 6, /* count: seq of a held record; 0: the hold after a mass change */
-    /* ino, base_version: the replacement of a video; count: its size by its container, or 0 */
+    TRASH_OP_YIELD = 4,
+    TRASH_OP_EMPTY = 5,
+    TRASH_OP_RELEASE = 6,
     TRASH_OP_JUDGE = 7,
-    TRASH_OP_LINK = 8,   /* ino, parent, name; the inode may be in the trash */
-    TRASH_OP_UNLINK = 9, /* ino, parent, name; -ESTALE: the name is another inode's */
-    TRASH_OP_MOVE = 10,  /* the same, with new_parent and new_name; never replaces */
-    /* ino, base_version, count: give the file the content of the version `count`. `collected` has
-     * all ids of that version, `released` those that only the current content has. parent, name:
-     * as in a SWAP. */
+    TRASH_OP_LINK = 8,
+    TRASH_OP_UNLINK = 9,
+    TRASH_OP_MOVE = 10,
     TRASH_OP_REVERT = 11,
-    /* The same fields but `released`: make the version a file of its own, with attr.mtime. It must
-     * share no id with the file or its other versions. */
     TRASH_OP_EXTRACT = 12,
-    /* Format 5. Like YIELD for inline content, from the seq `base_version` on; `first` of the
-     * answer is where to go on, or 0. `ino`: only files with more than so many versions. */
-    TRASH_OP_YIELD_SMALL = 13,
-    TRASH_OP_REOPEN = 14, /* format 5; ino: let a deleted file accept one SWAP */
-    /* Format 9. Like UNLINK, for a file that was exported: only the policy `hold` keeps it. */
-    TRASH_OP_DISCARD = 15,
+    TRASH_OP_YIELD_SMALL = 13, /* from here on: cluster format 5 */
+    TRASH_OP_REOPEN = 14,
+    TRASH_OP_DISCARD = 15, /* from here on: cluster format 9 */
+    TRASH_OP_REDATE = 16,
 };
 
 enum trash_kind {
@@ -75,9 +65,10 @@ enum trash_flags {
     TRASH_F_PENDING = 8,  /* a video whose replacement is not judged yet; it does not yield */
     /* REWRITTEN: an ATTR record before it has the old mtime; ATTR: mtime was set */
     TRASH_F_MTIME_SET = 16,
-    TRASH_F_ABSENT = 32,  /* XATTR: there was no such attribute */
-    TRASH_F_MASS = 64,    /* held after a mass change in its subtree */
-    TRASH_F_POLICY = 128, /* held by the policy of its directory */
+    TRASH_F_ABSENT = 32,   /* XATTR: there was no such attribute */
+    TRASH_F_APPENDED = 32, /* REWRITTEN: the change has only added bytes */
+    TRASH_F_MASS = 64,     /* held after a mass change in its subtree */
+    TRASH_F_POLICY = 128,  /* held by the policy of its directory */
 };
 
 /* Why a record is held. */

@@ -22,7 +22,6 @@
 #define TRASH_SUBTREE_DEPTH    3 /* deeper directories have no history */
 /* From this cluster format on, the policy `hold` also applies to what an undo removes. */
 #define TRASH_UNDO_HOLD_FORMAT 8
-#define TRASH_GUARANTEE_FORMAT 9 /* has the operations from TRASH_OP_DISCARD on */
 /* A mount that is up shows it at this interval, for TRASH_UPTIME_REPORTS times after a change. */
 #define TRASH_UPTIME_S         21600 /* 6 h */
 #define TRASH_UPTIME_REPORTS   6

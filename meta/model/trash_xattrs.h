@@ -9,6 +9,10 @@
 
 #define TRASH_READ_STATE   "state"   /* the encoded record */
 #define TRASH_READ_LIBRARY "library" /* the same (meta/model/trash_subtree.h) */
+#define TRASH_READ_CLOCK   "clock"   /* the same for these two (meta/model/trash_guard.h) */
+#define TRASH_READ_HELD_IN "held-in"
+/* Followed by the decimal number of a directory: it exists if that is in the table `n`. */
+#define TRASH_READ_ARCHIVE "archive."
 
 /* These lists take a decimal number, after which the page begins. */
 #define TRASH_READ_LOG     "log."     /* encoded records, each as a blob */

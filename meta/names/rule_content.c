@@ -192,6 +192,23 @@ static int content_same_heads(struct ns_tx *tx, const struct vs_buf *a, const st
     return ns_tx_keep_error(tx, r);
 }
 
+int ns_content_is(struct ns_tx *tx, const struct ns_inode *i, const struct ns_new_content *c)
+{
+    const struct vs_buf new = { .data = (uint8_t *)c->bytes, .len = c->bytes_len };
+    struct vs_buf old = { 0 };
+    int r;
+
+    if (i->attr.content != c->kind || i->attr.size != c->size || c->size == 0)
+        return i->attr.size == 0 && c->size == 0;
+    r = ns_content_load(tx, i->attr.ino, &old);
+    if (r == 0 && c->kind == NS_CONTENT_CHUNKS)
+        r = content_same_heads(tx, &old, &new);
+    else if (r == 0)
+        r = old.len == new.len &&memcmp(old.data, new.data, old.len) == 0;
+    vs_buf_close(&old);
+    return r;
+}
+
 int ns_content_same(struct ns_tx *tx, const struct ns_inode *a, const struct ns_inode *b)
 {
     struct vs_buf ca = { 0 }, cb = { 0 };
@@ -369,10 +386,11 @@ static int forget_release(struct ns_tx *tx, uint64_t ino)
 
 int ns_inode_delete(struct ns_tx *tx, uint64_t ino, bool releases)
 {
-    const enum ns_table tables[] = { NS_T_INODE,         NS_T_CONTENT,       NS_T_ORPHAN,
-                                     NS_T_VIEWS,         NS_T_WRITER,        NS_T_TRASH_INODE,
-                                     NS_T_TRASH_PENDING, NS_T_TRASH_SUBTREE, NS_T_TRASH_SUCCESSOR,
-                                     NS_T_TRASH_REOPENED };
+    const enum ns_table tables[] = {
+        NS_T_INODE,           NS_T_CONTENT,        NS_T_ORPHAN,          NS_T_VIEWS,
+        NS_T_WRITER,          NS_T_TRASH_INODE,    NS_T_TRASH_PENDING,   NS_T_TRASH_SUBTREE,
+        NS_T_TRASH_SUCCESSOR, NS_T_TRASH_REOPENED, NS_T_TRASH_PROTECTED, NS_T_TRASH_ARCHIVE
+    };
     int r = releases ? forget_release(tx, ino) : 0;
 
     if (r == 0)

@@ -6,7 +6,9 @@
  * changed since the client has looked; -ENOENT: the content has left the trash. */
 #include "meta/names/rules.h"
 
+#include "common/base/assert.h"
 #include "common/base/err.h"
+#include "common/base/mutant.h"
 #include "meta/model/name.h"
 #include "meta/names/trash.h"
 
@@ -30,7 +32,6 @@ static int op_config(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
     struct trash_state s;
     bool exists = ns_trash_load(tx, &s);
 
-    (void)a;
     if (e->count > TRASH_DAYS_MAX)
         return -EINVAL;
     if (e->flags == TRASH_OP_INIT && (exists || tx->state.files > 0 || tx->state.directories > 2 ||
@@ -41,6 +42,9 @@ static int op_config(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
     if (e->flags == TRASH_OP_CONFIG && s.days == 0)
         s.complete_since = tx->now;
     s.days = (uint32_t)e->count;
+    (void)ns_trash_clock(tx, &s);
+    if (s.days == 0 && ns_trash_has_guard(tx))
+        a->first = ns_trash_count_archives(tx);
     ns_trash_store(tx, &s);
     return 0;
 }
@@ -67,6 +71,7 @@ static int mass_release_item(void *arg, const uint8_t *key, size_t key_len, cons
     t = was;
     t.flags &= (uint8_t)~TRASH_F_MASS;
     ns_trash_put(m->tx, m->s, &was, &t);
+    ns_trash_retain_from_now(m->tx, t.seq);
     ns_trash_release_subtree(m->tx, t.seq);
     return ++m->count == PURGE_SCAN_MAX;
 }
@@ -81,6 +86,8 @@ static bool mass_release(struct ns_tx *tx, struct trash_state *s)
         (void)ns_tx_keep_error(tx, ns_tx_scan(tx, &all, mass_release_item, &m));
     if (m.count == PURGE_SCAN_MAX)
         return true;
+    if (s->hold_from < TRASH_FROM_POLICY) /* Expiry does not pass this record. */
+        ns_trash_retain_from_now(tx, s->hold_from);
     ns_trash_hold_from(tx, s, 0);
     memset(s->losses, 0, sizeof(s->losses));
     s->expire_from = s->yield_from = 0;
@@ -88,24 +95,35 @@ static bool mass_release(struct ns_tx *tx, struct trash_state *s)
     return false;
 }
 
+static void release_record(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was)
+{
+    struct trash_record t = *was;
+    struct ns_inode i;
+
+    t.hold = TRASH_HOLD_NONE;
+    t.flags &= (uint8_t) ~(TRASH_F_PENDING | TRASH_F_MASS | TRASH_F_POLICY);
+    ns_trash_put(tx, s, was, &t);
+    ns_trash_retain_from_now(tx, t.seq);
+    if ((was->flags & TRASH_F_MASS) != 0)
+        ns_trash_release_subtree(tx, t.seq);
+    if (t.kind == TRASH_REMOVED && trash_is_item(&t) && ns_tx_inode(tx, t.ino, &i) == 0)
+        ns_trash_protect(tx, &i, false);
+}
+
 static int op_release(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     struct vs_buf texts = { 0 };
-    struct trash_record was, t;
+    struct trash_record was;
     struct trash_state s;
     int r = 0;
 
     if (!ns_trash_load(tx, &s))
         return -ENOENT;
+    (void)ns_trash_clock(tx, &s);
     if (e->count == 0 && s.hold_from != 0) {
         a->first = mass_release(tx, &s);
     } else if (e->count != 0 && (r = ns_trash_get(tx, e->count, &texts, &was)) == 0) {
-        t = was;
-        t.hold = TRASH_HOLD_NONE;
-        t.flags &= (uint8_t) ~(TRASH_F_PENDING | TRASH_F_MASS | TRASH_F_POLICY);
-        ns_trash_put(tx, &s, &was, &t);
-        if ((was.flags & TRASH_F_MASS) != 0)
-            ns_trash_release_subtree(tx, t.seq);
+        release_record(tx, &s, &was);
     }
     ns_trash_store(tx, &s);
     vs_buf_close(&texts);
@@ -124,12 +142,24 @@ static int op_judge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
     return 0;
 }
 
+static int op_redate(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct trash_state s;
+
+    if (!ns_trash_load(tx, &s))
+        return 0;
+    a->first = ns_trash_redate(tx, &s, e->count != 0);
+    ns_trash_store(tx, &s);
+    return 0;
+}
+
 /* ---- purging ---- */
 
 struct purge {
     struct ns_tx *tx;
     const struct ns_entry *e;
     struct trash_state s;
+    struct trash_clock clock;
     uint64_t *cursor;
     bool is_cursor_fixed; /* a record was passed that must be examined again */
     bool has_more;
@@ -163,7 +193,7 @@ static bool purge_is_done(const struct purge *p, const struct trash_record *t)
         return p->bytes >= p->e->count;
     if (p->e->flags == TRASH_OP_EMPTY)
         return t->seq >= p->e->count;
-    return p->s.days > 0 && t->time.s > p->tx->now.s - (int64_t)p->s.days * TRASH_DAY_S;
+    return !ns_trash_has_expired(p->tx, &p->s, &p->clock, t);
 }
 
 /* A record that yields stays without its content, and so does one that expires during a hold, so
@@ -172,8 +202,10 @@ static void purge_record(struct purge *p, const struct trash_record *was)
 {
     struct ns_key key = ns_key_u64(NS_T_TRASH_LOG, was->seq);
     struct ns_key origin = ns_key_u64(NS_T_TRASH_ORIGIN, was->seq);
+    struct ns_key retained = ns_key_u64(NS_T_TRASH_RETAINED, was->seq);
     struct trash_record t = *was;
 
+    VS_ASSERT(trash_hold_of(&p->s, was) == TRASH_HOLD_NONE);
     p->purged++;
     if (p->e->flags == TRASH_OP_YIELD_SMALL)
         p->bytes += ns_trash_small_bytes(was);
@@ -188,6 +220,8 @@ static void purge_record(struct purge *p, const struct trash_record *was)
     if (is_yield(p->e) || purge_skips(p, &t))
         return;
     ns_tx_del(p->tx, &key);
+    if (ns_trash_has_guard(p->tx))
+        ns_tx_del(p->tx, &retained);
     if (ns_time_before(p->s.complete_since, t.time))
         p->s.complete_since = t.time;
 }
@@ -227,6 +261,7 @@ static int op_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
     p.cursor = e->flags == TRASH_OP_YIELD ? &p.s.yield_from : &p.s.expire_from;
     if (e->flags == TRASH_OP_YIELD_SMALL)
         p.cursor = &small_from;
+    p.clock = ns_trash_clock(tx, &p.s);
     if (ns_trash_has_subtrees(tx))
         (void)ns_trash_library(tx, &p.s);
     from = ns_key_u64(NS_T_TRASH_LOG, *p.cursor);
@@ -370,6 +405,8 @@ static int op_extract(struct ns_tx *tx, const struct ns_entry *e, struct ns_answ
         r = record_restored(tx, e->count);
     if (r < 0)
         return r;
+    if ((t.flags & TRASH_F_POLICY) != 0 && PX_MUTANT != 87)
+        ns_trash_protect(tx, &version, true);
     version.attr.mtime = e->attr.mtime;
     r = relink(tx, e, &version);
     a->attr = version.attr;
@@ -446,6 +483,7 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         [TRASH_OP_YIELD_SMALL] = op_purge,
         [TRASH_OP_REOPEN] = op_reopen,
         [TRASH_OP_DISCARD] = op_unlink_or_move,
+        [TRASH_OP_REDATE] = op_redate,
     };
     struct trash_state s;
 
@@ -453,7 +491,7 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         e->now.s < INT64_MIN / 2 ||
         (e->flags >= TRASH_OP_YIELD_SMALL && !ns_trash_has_subtrees(tx)))
         return -EINVAL;
-    if (e->flags >= TRASH_OP_DISCARD && tx->rules + 1 < TRASH_GUARANTEE_FORMAT)
+    if (e->flags >= TRASH_OP_DISCARD && !ns_trash_has_guard(tx))
         return -EINVAL;
     /* Without the trash, what these two remove could not be restored. */
     if ((e->flags == TRASH_OP_UNLINK || e->flags == TRASH_OP_REVERT) &&

@@ -82,6 +82,8 @@ int ns_inode_delete(struct ns_tx *tx, uint64_t ino, bool releases);
 /* Returns 1 if both inodes certainly have the same bytes, without reading any chunks; otherwise
  * 0. */
 int ns_content_same(struct ns_tx *tx, const struct ns_inode *a, const struct ns_inode *b);
+/* The same for an inode and content that ns_content_check() has accepted. */
+int ns_content_is(struct ns_tx *tx, const struct ns_inode *i, const struct ns_new_content *c);
 /* Exchange the chunks of two inodes, each as a new version. Both have CHUNKS with the same
  * bytes. */
 int ns_content_exchange(struct ns_tx *tx, struct ns_inode *a, struct ns_inode *b);

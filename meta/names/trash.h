@@ -9,6 +9,7 @@
 #define VS_META_NAMES_TRASH_H
 
 #include "meta/client/req.h"
+#include "meta/model/trash_guard.h"
 #include "meta/model/trash_subtree.h"
 #include "meta/names/tx.h"
 
@@ -31,6 +32,50 @@ static inline bool ns_trash_has_subtrees(const struct ns_tx *tx)
 {
     return tx->rules >= TRASH_SUBTREE_RULES;
 }
+
+/* The same for cluster format 9. */
+static inline bool ns_trash_has_guard(const struct ns_tx *tx)
+{
+    return tx->rules + 1u >= TRASH_GUARD_FORMAT;
+}
+
+/* ---- places: meta/names/trash_place.c ---- */
+
+/* A place, and the memory of its path, which is filled from the end. */
+struct ns_place {
+    struct trash_place at;
+    bool is_ordinary; /* It is not in the inbox, temporary, or under the policy `off`. */
+    struct ns_subtrees in;
+    char path[TRASH_PATH_BYTES_MAX];
+};
+
+/* `mode` is that of the inode which has or gets the name. */
+void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct ns_place *ret);
+/* Return the policy that is set on the directory itself. */
+enum trash_policy ns_trash_own_policy(struct ns_tx *tx, const struct ns_inode *dir);
+
+/* ---- the policy `hold`, in format 9: meta/names/trash_protect.c ---- */
+
+/* Whether the inode has been below an archive (meta/model/trash_guard.h), and is not there now. */
+bool ns_trash_is_protected(struct ns_tx *tx, const struct ns_inode *i);
+void ns_trash_protect(struct ns_tx *tx, const struct ns_inode *i, bool is_protected);
+/* `e` is a SETXATTR or REMOVEXATTR of `i`. */
+void ns_trash_note_policy(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i);
+uint64_t ns_trash_count_archives(struct ns_tx *tx);
+/* Look for a name of the file in all archives. True: there is one, or they are too large to tell;
+ * `ret->ino` is then the directory that has the name `ret->name`, or 0. */
+bool ns_trash_find_in_archives(struct ns_tx *tx, uint64_t ino, struct ns_item *ret);
+
+/* ---- time, in format 9: meta/names/trash_clock.c ---- */
+
+/* Observe the time of the entry, and set tx->log_floor_s. The result is zeroed in older formats. */
+struct trash_clock ns_trash_clock(struct ns_tx *tx, const struct trash_state *s);
+/* Let the retention of this record begin now. */
+void ns_trash_retain_from_now(struct ns_tx *tx, uint64_t seq);
+bool ns_trash_has_expired(struct ns_tx *tx, const struct trash_state *s,
+                          const struct trash_clock *clock, const struct trash_record *t);
+/* Apply TRASH_OP_REDATE. True: there may be more to do. */
+bool ns_trash_redate(struct ns_tx *tx, struct trash_state *s, bool is_confirmed);
 
 /* ---- reports of changes: meta/names/trash_log.c ---- */
 
@@ -88,10 +133,12 @@ void ns_trash_made(struct ns_tx *tx, struct trash_state *s, const struct ns_inod
 /* Count new bytes in the subtrees of `to` that are not among those of `from`, which may be NULL. */
 void ns_trash_received(struct ns_tx *tx, const struct trash_state *s, const struct ns_subtrees *to,
                        const struct ns_subtrees *from, uint64_t bytes);
-/* `t` is about to be logged for the loss of the content of `i`: begin a hold if the last hour is
- * unusual, and mark `t` if it is held. Without `counts` it begins none. True: it is turnover. */
+/* `t` is about to be logged for the loss of the content of `i`, of which `lost_bytes` are really
+ * gone: begin a hold if the last hour is unusual, and mark `t` if it is held. Without `counts` it
+ * begins none. True: it is turnover. */
 bool ns_trash_lost(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
-                   const struct ns_inode *i, bool counts, struct trash_record *t);
+                   const struct ns_inode *i, uint64_t lost_bytes, bool counts,
+                   struct trash_record *t);
 /* End the hold of the subtree that this record is from, for later changes. */
 void ns_trash_release_subtree(struct ns_tx *tx, uint64_t seq);
 
@@ -112,6 +159,8 @@ struct trash_inode ns_trash_inode(struct ns_tx *tx, uint64_t ino);
 void ns_trash_put_inode(struct ns_tx *tx, uint64_t ino, const struct trash_inode *kept);
 /* Copy the content and attributes of `i` to a version for the record `t`. */
 void ns_trash_keep_version(struct ns_tx *tx, const struct ns_inode *i, struct trash_record *t);
+/* Return the seq of the record that keeps the newest version of the inode, or 0. */
+uint64_t ns_trash_newest_version(struct ns_tx *tx, const struct trash_state *s, uint64_t ino);
 /* The inode does not use these ids any more: release them, or retire them if a version may. */
 int ns_trash_retire(struct ns_tx *tx, uint64_t ino, const struct vs_id *ids, size_t count);
 /* Give up what the record keeps, and change `t`, which the caller stores. With `deletes` false the

@@ -73,18 +73,42 @@ static void count_small(struct ns_tx *tx, const struct trash_record *was,
     ns_tx_store(tx, &key, &l);
 }
 
+/* `t` becomes held. The record is missing for a hold that began in an older format. */
+static void note_held_in(struct ns_tx *tx, const struct trash_state *s,
+                         const struct trash_record *t)
+{
+    const struct trash_place *at = &t->place;
+    struct ns_key key = ns_key(NS_T_TRASH_HELD_IN);
+    struct trash_held_in held = { at->path, 0 }, earlier;
+
+    if (at->path_len > at->name_len)
+        held.path_len = at->path_len - at->name_len - 1;
+    if (s->held_files > 0) {
+        if (ns_tx_load(tx, &key, &earlier) < 0)
+            return;
+        held.path_len =
+            trash_common_directory(held.path, held.path_len, earlier.path, earlier.path_len);
+        if (held.path_len == earlier.path_len)
+            return;
+    }
+    ns_tx_store(tx, &key, &held);
+}
+
 void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was,
                   const struct trash_record *t)
 {
     struct ns_key key = ns_key_u64(NS_T_TRASH_LOG, t->seq);
+    const bool was_held = was != NULL && trash_hold_of(s, was) != TRASH_HOLD_NONE;
+    const bool is_held = trash_hold_of(s, t) != TRASH_HOLD_NONE;
 
+    if (ns_trash_has_guard(tx) && is_held && !was_held)
+        note_held_in(tx, s, t);
     if (was != NULL)
         trash_count(s, was, -1);
     trash_count(s, t, 1);
     ns_tx_store(tx, &key, t);
     count_small(tx, was, t);
-    if (was == NULL || trash_hold_of(s, was) == TRASH_HOLD_NONE ||
-        trash_hold_of(s, t) != TRASH_HOLD_NONE)
+    if (!was_held || is_held)
         return;
     s->expire_from = t->seq < s->expire_from ? t->seq : s->expire_from;
     s->yield_from = t->seq < s->yield_from ? t->seq : s->yield_from;
@@ -173,6 +197,11 @@ static uint64_t version_before(struct ns_tx *tx, uint64_t ino, uint64_t seq)
         return seq - 1;
     (void)ns_tx_keep_error(tx, kv_scan(tx->kv, from.b, from.len, to.b, to.len, version_item, &v));
     return v.seq;
+}
+
+uint64_t ns_trash_newest_version(struct ns_tx *tx, const struct trash_state *s, uint64_t ino)
+{
+    return version_before(tx, ino, s->next_seq);
 }
 
 /* Estimate the bytes that only this version has. */
@@ -390,15 +419,37 @@ static int read_records(struct kv *kv, struct meta_req *r)
     return err < 0 ? err : 0;
 }
 
-static bool is_named(const struct meta_req *r, const char *name)
+/* Find the key of the single record that the request names. */
+static bool key_of(const struct meta_req *r, struct ns_key *ret)
 {
-    return r->name_len == strlen(name) && memcmp(r->name, name, r->name_len) == 0;
+    static const struct {
+        const char *name;
+        enum ns_table table;
+    } singles[] = { { TRASH_READ_STATE, NS_T_TRASH },
+                    { TRASH_READ_LIBRARY, NS_T_TRASH_LIBRARY },
+                    { TRASH_READ_CLOCK, NS_T_TRASH_CLOCK },
+                    { TRASH_READ_HELD_IN, NS_T_TRASH_HELD_IN } };
+    char name[NS_XATTR_NAME_BYTES_MAX + 1];
+    const char *number = name + strlen(TRASH_READ_ARCHIVE);
+    uint64_t dir;
+
+    snprintf(name, sizeof(name), "%.*s", (int)r->name_len, r->name);
+    for (size_t n = 0; n < sizeof(singles) / sizeof(singles[0]); n++)
+        if (strcmp(name, singles[n].name) == 0) {
+            *ret = ns_key(singles[n].table);
+            return true;
+        }
+    if (strncmp(name, TRASH_READ_ARCHIVE, strlen(TRASH_READ_ARCHIVE)) != 0 ||
+        vs_decimal(&number, UINT64_MAX, &dir) < 0 || *number != '\0')
+        return false;
+    *ret = ns_key_u64(NS_T_TRASH_ARCHIVE, dir);
+    return true;
 }
 
 int ns_trash_read(struct kv *kv, struct meta_req *r)
 {
-    struct ns_key key = ns_key(is_named(r, TRASH_READ_STATE) ? NS_T_TRASH : NS_T_TRASH_LIBRARY);
     int err = read_list(kv, r, TRASH_READ_LOG, NS_T_TRASH_LOG, log_item);
+    struct ns_key key;
 
     if (err == 1)
         err = read_list(kv, r, TRASH_READ_PENDING, NS_T_TRASH_PENDING, pending_item);
@@ -406,7 +457,5 @@ int ns_trash_read(struct kv *kv, struct meta_req *r)
         err = read_records(kv, r);
     if (err != 1)
         return err;
-    if (!is_named(r, TRASH_READ_STATE) && !is_named(r, TRASH_READ_LIBRARY))
-        return -ENODATA;
-    return kv_get(kv, key.b, key.len, &r->bytes);
+    return key_of(r, &key) ? kv_get(kv, key.b, key.len, &r->bytes) : -ENODATA;
 }

@@ -6,107 +6,21 @@
 #include "meta/names/trash.h"
 
 #include "common/base/err.h"
+#include "common/base/mutant.h"
 #include "meta/names/rules.h"
 
 #include <string.h>
 #include <sys/stat.h>
 
-/* A place, and the memory of its path, which is filled from the end. */
-struct place {
-    struct trash_place at;
-    bool is_ordinary;
-    struct ns_subtrees in;
-    char path[TRASH_PATH_BYTES_MAX];
-};
-
-static enum trash_policy policy_of(struct ns_tx *tx, const struct ns_inode *dir)
-{
-    struct ns_key key =
-        ns_key_named(NS_T_XATTR, dir->attr.ino, TRASH_POLICY_XATTR, strlen(TRASH_POLICY_XATTR));
-    const uint8_t *value;
-    size_t len;
-    int policy;
-
-    if (dir->xattr_list_bytes == 0 || ns_tx_get(tx, &key, &value, &len) < 0)
-        return TRASH_POLICY_INHERIT;
-    policy = trash_policy_parse(value, len);
-    return policy < 0 ? TRASH_POLICY_INHERIT : (enum trash_policy)policy;
-}
-
-/* Pass a directory on the way up to the root. */
-static void subtrees_add(struct ns_subtrees *in, uint64_t dir, const struct ns_item *name)
-{
-    if (in->policy == TRASH_POLICY_INHERIT && trash_is_dated(name->name, name->name_len)) {
-        in->count = 0;
-        return;
-    }
-    memmove(in->dirs + 1, in->dirs, sizeof(in->dirs) - sizeof(in->dirs[0]));
-    in->dirs[0] = dir;
-    in->count += in->count < TRASH_SUBTREE_DEPTH;
-}
-
-/* Say whether a directory above was moved here from a place that has a trash. */
-static bool was_moved_in(struct ns_tx *tx, uint64_t dir)
-{
-    struct ns_inode i;
-
-    for (uint64_t depth = 0; depth <= tx->state.directories; depth++) {
-        if (ns_tx_dir(tx, dir, &i) < 0 || policy_of(tx, &i) != TRASH_POLICY_INHERIT ||
-            dir == NS_INO_ROOT)
-            return false;
-        if (ns_trash_inode(tx, dir).was_ordinary)
-            return true;
-        dir = i.attr.parent;
-    }
-    return false;
-}
-
-static void place_find(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct place *p)
-{
-    size_t start = sizeof(p->path) - name.len;
-    uint64_t dir = name.dir;
-    bool fits = true;
-    struct ns_inode i;
-    struct ns_item item;
-
-    p->at = (struct trash_place){ .dir = name.dir, .name = name.text, .name_len = name.len };
-    p->in = (struct ns_subtrees){ .dirs = { NS_INO_ROOT } };
-    memcpy(p->path + start, name.text, name.len);
-    for (uint64_t depth = 0; depth <= tx->state.directories; depth++) {
-        const bool inherits = ns_trash_has_subtrees(tx) && p->in.policy == TRASH_POLICY_INHERIT;
-
-        if (dir == NS_INO_INBOX || ns_tx_dir(tx, dir, &i) < 0)
-            break;
-        if (depth == 0)
-            p->at.dir_mtime = i.attr.mtime;
-        if (inherits)
-            p->in.policy = policy_of(tx, &i);
-        if (dir == NS_INO_ROOT || ns_tx_item(tx, i.attr.parent, i.cookie, &item) < 0)
-            break;
-        if (inherits)
-            subtrees_add(&p->in, dir, &item);
-        fits = fits && start > item.name_len;
-        if (fits) {
-            p->path[--start] = '/';
-            start -= item.name_len;
-            memcpy(p->path + start, item.name, item.name_len);
-        }
-        dir = i.attr.parent;
-    }
-    p->at.path = p->path + start;
-    p->at.path_len = fits && dir == NS_INO_ROOT ? sizeof(p->path) - start : 0;
-    if (p->in.count == 0)
-        p->in.dirs[p->in.count++] = NS_INO_ROOT;
-    if (p->in.policy == TRASH_POLICY_OFF && was_moved_in(tx, name.dir))
-        p->in.policy = TRASH_POLICY_NO_HOLD;
-    p->is_ordinary = dir != NS_INO_INBOX && p->in.policy != TRASH_POLICY_OFF &&
-                     (S_ISDIR(mode) || !trash_is_temporary(name.text, name.len));
-}
+/* The copy commands delete such a file only while its source still exists. */
+#define COPY_TEMPORARY_PREFIX ".vstackfs-"
 
 static void note_in_use(struct ns_tx *tx, const struct trash_state *s)
 {
-    if (s->days > 0 && ns_trash_has_subtrees(tx))
-        (void)ns_trash_library(tx, s);
+    if (s->days == 0 || !ns_trash_has_subtrees(tx))
+        return;
+    (void)ns_trash_clock(tx, s);
+    (void)ns_trash_library(tx, s);
 }
 
 static bool is_on(struct ns_tx *tx, struct trash_state *ret)
@@ -116,16 +30,40 @@ static bool is_on(struct ns_tx *tx, struct trash_state *ret)
     return ret->days > 0;
 }
 
-static bool is_logged(struct ns_tx *tx, const struct place *p, uint64_t ino)
+static bool is_logged(struct ns_tx *tx, const struct ns_place *p, uint64_t ino)
 {
     return p->is_ordinary || ns_trash_inode(tx, ino).was_ordinary;
+}
+
+/* Whether the policy `hold` covers the content of `i`, which has or had the name `p`. */
+static bool is_guarded(struct ns_tx *tx, const struct ns_place *p, const struct ns_inode *i)
+{
+    const bool is_own_temporary =
+        p->at.name_len >= strlen(COPY_TEMPORARY_PREFIX) &&
+        memcmp(p->at.name, COPY_TEMPORARY_PREFIX, strlen(COPY_TEMPORARY_PREFIX)) == 0;
+
+    if (!ns_trash_has_guard(tx))
+        return false;
+    if (ns_trash_is_protected(tx, i))
+        return true;
+    if (p->in.policy != TRASH_POLICY_HOLD)
+        return false;
+    return is_logged(tx, p, i->attr.ino) || (i->attr.size > 0 && !is_own_temporary);
+}
+
+/* Whether the trash must keep what the entry takes from a file, whatever its name is. */
+static bool is_always_kept(const struct ns_tx *tx, bool guards)
+{
+    return guards || (ns_trash_has_guard(tx) && tx->is_restoring && !tx->is_discarding);
 }
 
 static struct trash_record record_of(const struct ns_tx *tx, const struct trash_state *s,
                                      enum trash_kind kind, const struct ns_inode *i)
 {
+    const struct ns_time floor = { .s = tx->log_floor_s };
+
     return (struct trash_record){ .seq = s->next_seq,
-                                  .time = tx->now,
+                                  .time = tx->log_floor_s != 0 ? floor : tx->now,
                                   .kind = (uint8_t)kind,
                                   .ino = i->attr.ino,
                                   .mode = i->attr.mode,
@@ -151,7 +89,7 @@ static void mark_ordinary(struct ns_tx *tx, uint64_t ino)
     ns_trash_put_inode(tx, ino, &kept);
 }
 
-static bool checks_videos(const struct place *p)
+static bool checks_videos(const struct ns_place *p)
 {
     return p->in.policy <= TRASH_POLICY_AUTO;
 }
@@ -166,11 +104,11 @@ void ns_trash_added(struct ns_tx *tx, struct ns_name at, const struct ns_inode *
 {
     struct trash_record t;
     struct trash_state s;
-    struct place p;
+    struct ns_place p;
 
     if (!is_on(tx, &s))
         return;
-    place_find(tx, at, i->attr.mode, &p);
+    ns_trash_place(tx, at, i->attr.mode, &p);
     if (!is_logged(tx, &p, i->attr.ino))
         return;
     if (!tx->is_restoring && i->attr.nlink == 1)
@@ -182,6 +120,35 @@ void ns_trash_added(struct ns_tx *tx, struct ns_name at, const struct ns_inode *
     append(tx, &s, &t);
 }
 
+/* The same bytes under the same name are no loss. */
+static bool is_replaced_by_twin(struct ns_tx *tx, const struct ns_inode *i,
+                                const struct ns_inode *successor)
+{
+    return ns_trash_has_guard(tx) && successor != NULL && ns_content_same(tx, i, successor) > 0;
+}
+
+/* Make `t` keep the inode, which loses its last name. */
+static void keep_inode(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p,
+                       const struct ns_inode *i, const struct ns_inode *successor,
+                       struct trash_record *t)
+{
+    const bool is_twin = is_replaced_by_twin(tx, i, successor);
+    struct trash_inode kept = ns_trash_inode(tx, i->attr.ino);
+    bool is_turnover;
+
+    kept.removed_seq = t->seq;
+    ns_trash_put_inode(tx, i->attr.ino, &kept);
+    t->flags = TRASH_F_KEPT;
+    t->bytes = i->attr.content == NS_CONTENT_CHUNKS ? i->attr.data_bytes : 0;
+    is_turnover = ns_trash_lost(tx, s, &p->in, i, is_twin ? 0 : i->attr.data_bytes, !is_twin, t);
+    if (i->attr.content != NS_CONTENT_NONE || S_ISREG(i->attr.mode))
+        ns_trash_replaced(tx, s, i, successor != NULL ? successor->attr.ino : 0, false,
+                          checks_videos(p) ? t : NULL);
+    /* A recorder may rename each clip, and begin the next one under the same name. */
+    if (checks_videos(p) && (!is_turnover || trash_is_older(tx->now, &i->attr)))
+        ns_trash_check_successor(tx, i, t);
+}
+
 void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
                       const struct ns_inode *successor)
 {
@@ -189,29 +156,23 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
     struct trash_record t;
     struct trash_state s;
     struct ns_inode i;
-    struct place p;
+    struct ns_place p;
+    bool guards;
 
     if (!is_on(tx, &s) || ns_tx_inode(tx, ino, &i) < 0)
         return;
-    place_find(tx, at, i.attr.mode, &p);
-    if (!is_logged(tx, &p, ino) || (tx->is_discarding && p.in.policy != TRASH_POLICY_HOLD))
+    ns_trash_place(tx, at, i.attr.mode, &p);
+    guards = !ns_is_dir(&i) && is_guarded(tx, &p, &i);
+    if (guards) { /* for its other names, and for the one that a restore gives it */
+        ns_trash_protect(tx, &i, PX_MUTANT != 84);
+        p.in.policy = TRASH_POLICY_HOLD;
+    }
+    if (!is_always_kept(tx, guards) && (tx->is_discarding || !is_logged(tx, &p, ino)))
         return;
     t = record_of(tx, &s, TRASH_REMOVED, &i);
     t.place = p.at;
     if (ns_is_dir(&i) || i.attr.nlink == 1) {
-        struct trash_inode kept = ns_trash_inode(tx, ino);
-        bool is_turnover;
-
-        kept.removed_seq = t.seq;
-        ns_trash_put_inode(tx, ino, &kept);
-        t.flags = TRASH_F_KEPT;
-        t.bytes = i.attr.content == NS_CONTENT_CHUNKS ? i.attr.data_bytes : 0;
-        is_turnover = ns_trash_lost(tx, &s, &p.in, &i, true, &t);
-        if (i.attr.content != NS_CONTENT_NONE || S_ISREG(i.attr.mode))
-            ns_trash_replaced(tx, &s, &i, successor_ino, false, checks_videos(&p) ? &t : NULL);
-        /* A recorder may rename each clip, and begin the next one under the same name. */
-        if (checks_videos(&p) && (!is_turnover || trash_is_older(tx->now, &i.attr)))
-            ns_trash_check_successor(tx, &i, &t);
+        keep_inode(tx, &s, &p, &i, successor, &t);
     } else if (ns_trash_has_subtrees(tx) && p.is_ordinary) {
         mark_ordinary(tx, ino); /* Its other names may all be temporary. */
     }
@@ -223,18 +184,20 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
 void ns_trash_renamed(struct ns_tx *tx, struct ns_name from, struct ns_name to,
                       const struct ns_inode *i)
 {
-    struct place old, new;
+    struct ns_place old, new;
     struct trash_record t;
     struct trash_state s;
 
     if (!is_on(tx, &s))
         return;
-    place_find(tx, from, i->attr.mode, &old);
+    ns_trash_place(tx, from, i->attr.mode, &old);
+    ns_trash_place(tx, to, i->attr.mode, &new);
+    if (is_guarded(tx, &old, i) && PX_MUTANT != 85)
+        ns_trash_protect(tx, i, new.in.policy != TRASH_POLICY_HOLD);
     if (!is_logged(tx, &old, i->attr.ino)) {
         ns_trash_added(tx, to, i);
         return;
     }
-    place_find(tx, to, i->attr.mode, &new);
     if (!new.is_ordinary)
         mark_ordinary(tx, i->attr.ino);
     ns_trash_received(tx, &s, &new.in, &old.in, new_bytes(tx, i));
@@ -317,39 +280,118 @@ bool ns_trash_rewrites_deleted(struct ns_tx *tx, const struct ns_entry *e)
     return true;
 }
 
+static bool only_adds(const struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i)
+{
+    return ns_trash_has_guard(tx) && (e->flags & NS_SWAP_ADDS) != 0 &&
+           e->content.size >= i->attr.size;
+}
+
+/* Say whether the previous change has only added bytes, too, and has left a version. */
+static bool continues_additions(struct ns_tx *tx, const struct trash_state *s,
+                                const struct ns_inode *i)
+{
+    const uint8_t wanted = TRASH_F_KEPT | TRASH_F_APPENDED;
+    struct vs_buf texts = { 0 };
+    struct trash_record newest;
+    const bool continues =
+        was_just_rewritten(tx, i) &&
+        ns_trash_get(tx, ns_trash_newest_version(tx, s, i->attr.ino), &texts, &newest) == 0 &&
+        (newest.flags & (wanted | TRASH_F_RESTORED)) == wanted;
+
+    vs_buf_close(&texts);
+    return continues;
+}
+
+/* Whether the new content is known to equal the old one. */
+static bool has_same_bytes(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i)
+{
+    return ns_trash_has_guard(tx) && ns_content_is(tx, i, &e->content) > 0;
+}
+
+/* Only a video counts with just the bytes that were overwritten: if these few make it unreadable,
+ * its replacement is held for that. */
+static uint64_t overwritten_bytes(struct ns_tx *tx, const struct ns_entry *e,
+                                  const struct ns_inode *i)
+{
+    const uint64_t kept_256ths = (e->flags & NS_SWAP_KEPT_MASK) >> NS_SWAP_KEPT_SHIFT;
+
+    if (!ns_trash_has_guard(tx) || kept_256ths == 0 || ns_trash_video_ms(tx, i) == 0)
+        return i->attr.data_bytes;
+    return i->attr.data_bytes - i->attr.data_bytes / 256 * kept_256ths;
+}
+
+/* The writer's name says nothing about a file that has several, or was opened by a handle. If one
+ * of them is in an archive, `p` becomes that place; `found` keeps its text. */
+static bool is_rewrite_guarded(struct ns_tx *tx, const struct ns_inode *i, struct ns_place *p,
+                               struct ns_item *found)
+{
+    const bool knows_all_names = i->attr.nlink == (p->at.dir != 0);
+
+    if (is_guarded(tx, p, i))
+        return true;
+    if (!ns_trash_has_guard(tx) || knows_all_names || PX_MUTANT == 86 ||
+        !ns_trash_find_in_archives(tx, i->attr.ino, found))
+        return false;
+    if (found->ino != 0)
+        ns_trash_place(tx, (struct ns_name){ found->ino, found->name, found->name_len },
+                       i->attr.mode, p);
+    return true;
+}
+
+static void log_version(struct ns_tx *tx, struct trash_state *s, const struct ns_entry *e,
+                        const struct ns_inode *i, const struct ns_place *p)
+{
+    const bool is_repeated = was_just_rewritten(tx, i);
+    const bool is_same = has_same_bytes(tx, e, i);
+    struct trash_record t = record_of(tx, s, TRASH_REWRITTEN, i);
+    bool is_loss = !only_adds(tx, e, i);
+
+    t.place = p->at;
+    t.flags = e->keep_times ? TRASH_F_MTIME_SET : 0;
+    if (!is_loss && i->attr.size > 0)
+        t.flags |= TRASH_F_APPENDED;
+    ns_trash_keep_version(tx, i, &t);
+    /* Before format 9, the bursts of a copy through NFS could only be guessed. */
+    if (!ns_trash_has_guard(tx) && p->in.policy == TRASH_POLICY_HOLD && !tx->is_restoring &&
+        is_append(e, i))
+        is_loss = i->attr.size > 0 && !is_repeated;
+    if (is_loss)
+        (void)ns_trash_lost(tx, s, &p->in, i, is_same ? 0 : overwritten_bytes(tx, e, i),
+                            i->attr.size > 0 && !is_repeated && !is_same, &t);
+    ns_trash_replaced(tx, s, i, i->attr.ino, is_append(e, i), checks_videos(p) ? &t : NULL);
+    append(tx, s, &t);
+}
+
 void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i)
 {
-    struct place p = { .is_ordinary = true, .in = { { NS_INO_ROOT }, 1, TRASH_POLICY_INHERIT } };
-    struct trash_record t;
+    struct ns_place p = { .is_ordinary = true, .in = { { NS_INO_ROOT }, 1, TRASH_POLICY_INHERIT } };
+    struct ns_item name_in_archive;
     struct trash_state s;
     struct ns_link link;
-    bool counts;
+    bool needs_version, guards;
 
     if (i->attr.ino == NS_INO_COPY || !ns_trash_load(tx, &s) || keeps_content(tx, e, i))
         return;
     note_in_use(tx, &s);
     if (e->name_len > 0 && ns_tx_find(tx, e->parent, e->name, e->name_len, &link) == 0 &&
         link.ino == i->attr.ino)
-        place_find(tx, (struct ns_name){ e->parent, e->name, e->name_len }, i->attr.mode, &p);
+        ns_trash_place(tx, (struct ns_name){ e->parent, e->name, e->name_len }, i->attr.mode, &p);
     if (s.days > 0 && p.is_ordinary && p.at.dir != 0)
         ns_trash_received(tx, &s, &p.in, NULL, swapped_bytes(tx, e, i));
+    needs_version = s.days > 0 && (e->flags & NS_SWAP_CONTINUES) == 0 &&
+                    !(only_adds(tx, e, i) && continues_additions(tx, &s, i));
+    guards =
+        needs_version && !only_adds(tx, e, i) && is_rewrite_guarded(tx, i, &p, &name_in_archive);
+    if (guards)
+        p.in.policy = TRASH_POLICY_HOLD;
     /* A file with several names may have an ordinary one that the writer has not used. */
-    if (s.days == 0 || (e->flags & NS_SWAP_CONTINUES) != 0 ||
-        (i->attr.nlink == 1 && !is_logged(tx, &p, i->attr.ino))) {
-        ns_trash_replaced(tx, &s, i, i->attr.ino, true, NULL);
-        ns_trash_store(tx, &s);
+    if (needs_version &&
+        (is_always_kept(tx, guards) || i->attr.nlink != 1 || is_logged(tx, &p, i->attr.ino))) {
+        log_version(tx, &s, e, i, &p);
         return;
     }
-    t = record_of(tx, &s, TRASH_REWRITTEN, i);
-    t.place = p.at;
-    t.flags = e->keep_times ? TRASH_F_MTIME_SET : 0;
-    counts = i->attr.size > 0 && !was_just_rewritten(tx, i);
-    ns_trash_keep_version(tx, i, &t);
-    /* An NFS server makes a version for each burst of a copy. A revert is no such burst. */
-    if (p.in.policy != TRASH_POLICY_HOLD || counts || tx->is_restoring || !is_append(e, i))
-        (void)ns_trash_lost(tx, &s, &p.in, i, counts, &t);
-    ns_trash_replaced(tx, &s, i, i->attr.ino, is_append(e, i), checks_videos(&p) ? &t : NULL);
-    append(tx, &s, &t);
+    ns_trash_replaced(tx, &s, i, i->attr.ino, true, NULL);
+    ns_trash_store(tx, &s);
 }
 
 void ns_trash_attr(struct ns_tx *tx, const struct ns_inode *i, uint32_t set)
@@ -372,6 +414,7 @@ void ns_trash_xattr(struct ns_tx *tx, const struct ns_entry *e, const struct ns_
     struct trash_record t;
     struct trash_state s;
 
+    ns_trash_note_policy(tx, e, i);
     /* The attributes of the root are the settings and keys of the library. */
     if (i->attr.ino < NS_INO_FIRST || i->attr.nlink == 0 || !is_on(tx, &s))
         return;

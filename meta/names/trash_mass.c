@@ -259,21 +259,21 @@ static bool is_turnover_below(struct verdict *v, const struct ns_subtrees *in, u
 }
 
 static bool subtree_lost(struct verdict *v, const struct ns_subtrees *in, const struct ns_inode *i,
-                         bool is_older, struct trash_record *t)
+                         uint64_t lost_bytes, bool is_older, struct trash_record *t)
 {
     struct ns_key origin = ns_key_u64(NS_T_TRASH_ORIGIN, t->seq);
     const bool is_all_held = v->s->hold_from != 0 && v->s->hold_from < TRASH_FROM_POLICY;
 
-    if (is_turnover_below(v, in, i->attr.data_bytes, is_older))
+    if (is_turnover_below(v, in, lost_bytes, is_older))
         return true;
     v->origin.dir = in->dirs[0];
     v->top = history_load(v->tx, v->s, &v->library, v->origin.dir);
     v->whole = history_load(v->tx, v->s, &v->library, WHOLE_LIBRARY);
-    trash_subtree_lose(&v->top, i->attr.data_bytes, is_older, t->seq);
+    trash_subtree_lose(&v->top, lost_bytes, is_older, t->seq);
     v->origin.is_turnover = v->top.hold_epoch == 0 && trash_subtree_is_turnover(&v->top);
     if (!v->origin.is_turnover && v->top.hold_epoch == 0 && is_older && !is_all_held &&
         v->library.seen_s >= v->library.format_3_until_s) {
-        trash_subtree_lose(&v->whole, i->attr.data_bytes, true, t->seq);
+        trash_subtree_lose(&v->whole, lost_bytes, true, t->seq);
         note_size(&v->whole, v->tx->state.logical_bytes);
         hold_if_mass(v, i->attr.ino);
         history_store(v->tx, WHOLE_LIBRARY, &v->whole);
@@ -286,7 +286,8 @@ static bool subtree_lost(struct verdict *v, const struct ns_subtrees *in, const 
 }
 
 bool ns_trash_lost(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
-                   const struct ns_inode *i, bool counts, struct trash_record *t)
+                   const struct ns_inode *i, uint64_t lost_bytes, bool counts,
+                   struct trash_record *t)
 {
     const bool obeys_policy = !tx->is_restoring || tx->rules + 1 >= TRASH_UNDO_HOLD_FORMAT;
     struct verdict v = { .tx = tx, .s = s };
@@ -309,7 +310,7 @@ bool ns_trash_lost(struct ns_tx *tx, struct trash_state *s, const struct ns_subt
     if (!ns_trash_has_subtrees(tx) || !is_guessed(in) || !trash_is_item(t))
         return false;
     v.library = ns_trash_library(tx, s);
-    return subtree_lost(&v, in, i,
+    return subtree_lost(&v, in, i, lost_bytes,
                         counts && S_ISREG(i->attr.mode) && trash_is_older(tx->now, &i->attr), t);
 }
 

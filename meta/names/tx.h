@@ -26,9 +26,10 @@ struct ns_tx {
     struct ns_time now;       /* time of the entry */
     uint8_t rules;            /* version of the rules for the entry, see NS_RULES */
     bool is_restoring;        /* the entry undoes a change, so it is never taken for damage */
-    bool is_discarding;       /* the entry is a TRASH_OP_DISCARD */
-    struct vs_buf in, out;    /* buffers for a value that is read and a record that is encoded */
-    int fail;                 /* 0, or the error after which no entry may be applied any more */
+    int64_t log_floor_s;   /* the trash logs no earlier time, because the clock is behind; or 0 */
+    bool is_discarding;    /* the entry is a TRASH_OP_DISCARD */
+    struct vs_buf in, out; /* buffers for a value that is read and a record that is encoded */
+    int fail;              /* 0, or the error after which no entry may be applied any more */
 };
 
 /* ---- records ---- */

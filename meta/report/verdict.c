@@ -460,26 +460,6 @@ static void add_certificates(const struct verdict_facts *f, struct verdict *v)
            (long long)((first->ends_s - f->now_s) / 86400), first->name);
 }
 
-/* A hold is added to any other cause, because the damage may be going on. */
-static void add_trash_hold(const struct verdict_facts *f, struct verdict *v)
-{
-    if (f->trash_held_files == 0)
-        return;
-    if (v->state == VERDICT_OK)
-        verdict_decide(v, VERDICT_DEGRADED, "trash_hold");
-    else
-        advise(v, "; ");
-    v->has_trash_hold = true;
-    advise(v,
-           "%s, so the trash holds %llu file%s; see `vstackfs trash ls`, then run `vstackfs undo "
-           "--since TIME` or `vstackfs trash release`",
-           f->is_mass_change ? "an unusual share of the library was deleted or rewritten"
-           : f->is_policy_hold
-               ? "files in a directory with the policy hold were deleted or rewritten"
-               : "a video was replaced by one that looks damaged",
-           (unsigned long long)f->trash_held_files, plural(f->trash_held_files));
-}
-
 void verdict_make(const struct verdict_facts *f, struct verdict *ret)
 {
     static verdict_rule_fn *const rules[] = {
@@ -512,7 +492,7 @@ void verdict_make(const struct verdict_facts *f, struct verdict *ret)
     if (ret->state != VERDICT_OK)
         verdict_add_maintenance(f, ret);
     verdict_add_unconfirmed_metadata(f, ret);
-    add_trash_hold(f, ret);
+    verdict_add_trash(f, ret);
     add_certificates(f, ret);
     verdict_add_mirrors(f, ret);
     if (ret->state == VERDICT_OK) {

@@ -71,6 +71,9 @@ struct verdict_facts {
 
     /* ---- the trash; only a mount reads it ---- */
     uint64_t trash_held_files;
+    const char *trash_held_in; /* a folder that has had all of them, from the root */
+    int64_t trash_held_since_s;
+    int64_t clock_behind_s; /* how far the clock is behind the log, if that is a problem */
     bool has_trash, is_mass_change, is_policy_hold;
 
     /* ---- the mirrors; only a mount reads them ---- */

@@ -31,6 +31,8 @@ void verdict_group_add(struct verdict_group *g, const char *name);
 void verdict_decide(struct verdict *v, enum verdict_state state, const char *cause);
 /* Append to the advice; what does not fit is dropped. */
 void advise(struct verdict *v, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Append the first `len` bytes of a path as one word of a shell. */
+void advise_path(struct verdict *v, const char *path, size_t len);
 /* Append the command that starts a local cluster, without its closing backquote. */
 void advise_up_command(struct verdict *v, const struct verdict_facts *f);
 /* Append `vstackfs node VERB ID`, with `rest` after the id. */
@@ -58,6 +60,10 @@ bool verdict_has_two_machines(const struct verdict_facts *f);
 
 /* Change the finished verdict if a maintenance is announced. */
 verdict_rule_fn verdict_add_maintenance;
+
+/* ---- meta/report/verdict_trash.c ---- */
+
+verdict_rule_fn verdict_add_trash;
 
 /* ---- meta/report/verdict_mirrors.c ---- */
 

@@ -17,8 +17,7 @@ void advise(struct verdict *v, const char *fmt, ...)
     va_end(args);
 }
 
-/* Append the first `len` bytes of a path as one word of a shell. */
-static void advise_path(struct verdict *v, const char *path, size_t len)
+void advise_path(struct verdict *v, const char *path, size_t len)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
                                 "/._-+:,@%=";

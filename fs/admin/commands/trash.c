@@ -190,6 +190,10 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
         (void)cli_fail(
             "warning: the trash is off, so this policy holds nothing; run vstackfs trash "
             "config days=7");
+    if (cli_number(j, "unprotected_directories") > 0)
+        (void)cli_fail(
+            "warning: without a trash, the policy hold of %llu directories holds nothing",
+            cli_number(j, "unprotected_directories"));
     if (a->json)
         return cli_print_json(j) != 0 ? 1 : exit_code(j);
     if (q->verb == TRASH_RESTORE || q->verb == TRASH_UNDO) {
@@ -263,7 +267,9 @@ int cli_trash_config(struct cli_args *a)
 {
     struct trash_request q = { .verb = TRASH_CONFIG, .days = -1 };
 
-    if (a->rest_count > 0) {
+    if (a->rest_count > 0 && strcmp(a->rest[0], "clock=now") == 0) {
+        q = (struct trash_request){ .verb = TRASH_CLOCK };
+    } else if (a->rest_count > 0) {
         const char *pos = strncmp(a->rest[0], "days=", 5) == 0 ? a->rest[0] + 5 : "";
         uint64_t days;
 
@@ -277,7 +283,7 @@ int cli_trash_config(struct cli_args *a)
 
 int cli_undo(struct cli_args *a)
 {
-    struct trash_request q = { .verb = TRASH_UNDO };
+    struct trash_request q = { .verb = TRASH_UNDO, .is_forced = a->force };
     const int64_t now_ns = vs_real_ns(&vs_clock_system);
     const struct timespec now = { now_ns / VS_NS_PER_S, now_ns % VS_NS_PER_S };
     struct timespec since;

@@ -58,6 +58,8 @@ static const struct conf_option options[] = {
     { "--force", conf_switch, AT(force),
       "Start even if it will not fit, or survive the loss of a disk.", .command = "import" },
     { "--force", conf_switch, AT(force), "Start even if it will not fit.", .command = "export" },
+    { "--force", conf_switch, AT(force),
+      "Remove newer files even if something cannot come back, or the clock is behind.", .command = "undo" },
     { "--force", conf_switch, AT(force), "Unmount even if files are open." },
     { "--key-file FILE", conf_text, AT(key_file),
       "Read the key of an encrypted library from FILE; - is standard input." },

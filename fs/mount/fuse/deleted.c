@@ -2,7 +2,7 @@
 #include "fs/mount/fuse/deleted.h"
 #include "common/base/cleanup.h"
 #include "fs/mount/fuse/handles.h"
-#include "meta/model/trash.h"
+#include "meta/model/trash_op.h"
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -138,7 +138,7 @@ static int commit_trashed(struct vsfs *fs)
 
     for (unsigned n = 0; r == 0 && n < d.count; n++) {
         struct inode *i = d.originals[n];
-        const struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_REOPEN, .ino = i->ino };
+        const struct ns_entry e = trash_op_reopen(i->ino);
 
         if (inode_state(i).provisional || vsfs_change(fs, &e, NULL) < 0)
             continue;

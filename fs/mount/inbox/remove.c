@@ -17,6 +17,7 @@
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/write/orphan.h"
 #include "meta/client/trash_read.h"
+#include "meta/model/trash_op.h"
 #include "meta/model/trash_subtree.h"
 #include <sys/stat.h>
 
@@ -99,12 +100,11 @@ static int has_trash(struct vsfs *fs, uint64_t dir)
 static int trash_change(struct vsfs *fs, enum trash_op op, const struct inbox_recent *file)
 {
     const struct inbox_name *place = &file->place;
-    struct ns_entry e = { .kind = NS_E_TRASH,
-                          .flags = op,
-                          .ino = file->ino,
-                          .parent = place->dir,
-                          .name = place->text,
-                          .name_len = place->len };
+    const struct trash_place at = { .dir = place->dir,
+                                    .name = place->text,
+                                    .name_len = place->len };
+    const struct ns_entry e =
+        op == TRASH_OP_UNLINK ? trash_op_unlink(file->ino, &at) : trash_op_link(file->ino, &at);
     struct ns_answer answer;
     int r = vsfs_change(fs, &e, &answer);
 

@@ -15,6 +15,7 @@
 #include "meta/fence/id_fence.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/model/record.h"
+#include "meta/model/trash_op.h"
 #include "meta/names/read_section.h"
 #include "meta/report/nodes_report.h"
 #include <stdlib.h>
@@ -28,6 +29,7 @@
 #define SETTLE_NS      (3 * VS_NS_PER_S)
 #define COLLECT_NS     (60 * VS_NS_PER_S)
 #define SCAN_READS_MAX 16
+#define POSTPONED_S    3600 /* until an expiry that was postponed is tried again */
 
 struct trash_keeper {
     struct vsfs *fs;
@@ -39,6 +41,12 @@ struct trash_keeper {
     int64_t expiry_ns; /* of the next look for expired files */
     bool is_settling;  /* space of purged files may still arrive */
     uint64_t last_query, last_seq;
+    /* The rules have postponed the expiry of this record, as after a release. */
+    struct {
+        uint64_t seq;
+        uint32_t days;
+        int64_t asked_s;
+    } postponed;
     struct trash_yield yield;
     unsigned uptime_reports; /* since the log had `last_seq` */
     int64_t uptime_report_ns;
@@ -62,10 +70,8 @@ static void schedule(struct trash_keeper *k, int64_t delay_ns)
     vs_worker_wake(&k->worker, delay_ns);
 }
 
-static int change(struct vsfs *fs, enum trash_op op, uint64_t count, struct ns_answer *ret)
+static int change(struct vsfs *fs, struct ns_entry e, struct ns_answer *ret)
 {
-    struct ns_entry e = { .kind = NS_E_TRASH, .flags = op, .count = count };
-
     return meta_change(fs->meta, fs->clock, &e, ret);
 }
 
@@ -294,14 +300,46 @@ static bool is_uptime_report_due(struct trash_keeper *k, const struct trash_stat
     return k->uptime_reports > 0;
 }
 
+static bool is_postponed(const struct trash_keeper *k, const struct trash_state *s)
+{
+    return k->postponed.seq == s->expire_from && k->postponed.days == s->days &&
+           llabs(vsfs_now(k->fs).s - k->postponed.asked_s) < POSTPONED_S;
+}
+
 static void keeper_expire(struct trash_keeper *k, const struct trash_state *s)
 {
-    struct ns_answer answer = { .first = 1 };
+    struct ns_answer answer;
+    struct trash_state after;
 
-    if (!is_uptime_report_due(k, s) && !is_expiry_due(k->fs, s))
+    if (!is_uptime_report_due(k, s) && (is_postponed(k, s) || !is_expiry_due(k->fs, s)))
         return;
-    while (!k->is_stopping && answer.first != 0 && change(k->fs, TRASH_OP_EXPIRE, 0, &answer) == 0)
+    do {
+        if (change(k->fs, trash_op_expire(), &answer) < 0)
+            return;
         collect_wake(k->fs->collect);
+    } while (!k->is_stopping && trash_has_more(&answer));
+    if (trash_state_read(k->fs->meta, &after) < 0 || after.days == 0 ||
+        !is_expiry_due(k->fs, &after))
+        return;
+    k->postponed.seq = after.expire_from;
+    k->postponed.days = after.days;
+    k->postponed.asked_s = vsfs_now(k->fs).s;
+}
+
+int trash_keeper_redate(struct vsfs *fs, bool is_confirmed)
+{
+    struct ns_answer answer;
+    struct trash_clock clock;
+    int r = trash_clock_read(fs->meta, &clock);
+
+    if (r < 0 || !(is_confirmed || trash_clock_needs_redating(&clock, vsfs_now(fs).s)))
+        return r;
+    r = change(fs, trash_op_redate(is_confirmed), &answer);
+    while (r == 0 && trash_has_more(&answer))
+        r = change(fs, trash_op_redate(false), &answer);
+    if (r == 0)
+        vs_info("trash: the clock was ahead -> the changes of that time get the last right time");
+    return r;
 }
 
 /* ---- replacements of videos ---- */
@@ -345,7 +383,7 @@ static bool is_being_written(struct vsfs *fs, uint64_t ino)
  * it cannot be judged yet. */
 static bool judge_one(struct vsfs *fs, uint64_t ino)
 {
-    struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_JUDGE, .ino = ino };
+    uint64_t whole_bytes = 0;
     struct scan scan = { .fs = fs };
     struct ns_attr attr;
     bool is_ready = !is_being_written(fs, ino) &&
@@ -353,12 +391,11 @@ static bool judge_one(struct vsfs *fs, uint64_t ino)
                     (attr.flags & NS_F_MEDIA_DUE) == 0;
 
     if (is_ready && attr.content == NS_CONTENT_CHUNKS)
-        e.count = box_scan_whole_bytes(attr.size, scan_read, &scan);
+        whole_bytes = box_scan_whole_bytes(attr.size, scan_read, &scan);
     content_put(scan.content);
     if (!is_ready || scan.has_failed)
         return false;
-    e.base_version = attr.version;
-    return meta_change(fs->meta, fs->clock, &e, NULL) == 0;
+    return change(fs, trash_op_judge(ino, attr.version, whole_bytes), NULL) == 0;
 }
 
 /* Uploads that wait for space come first. */
@@ -401,6 +438,7 @@ static void keeper_round(struct trash_keeper *k, int64_t now_ns, bool is_refused
     trash_yield_small(&k->yield, &s);
     keeper_judge(k);
     if (now_ns >= k->expiry_ns || s.days == 0) {
+        (void)trash_keeper_redate(k->fs, false);
         keeper_expire(k, &s);
         k->expiry_ns = now_ns + TRASH_KEEPER_INTERVAL_S * VS_NS_PER_S / 2;
     }
@@ -472,7 +510,7 @@ void trash_keeper_init_library(struct vsfs *fs)
     if (days == 0 || fs->trash == NULL || meta_call(fs->meta, &req) < 0 || req.stats.files > 0 ||
         trash_state_read(fs->meta, &s) < 0 || s.next_seq > 0)
         return;
-    r = change(fs, TRASH_OP_INIT, days, NULL);
+    r = change(fs, trash_op_init((uint32_t)days), NULL);
     if (r < 0 && r != -EEXIST)
         vs_warn(
             "trash: cannot be turned on (%s) -> deletions are final; see `vstackfs trash config`",

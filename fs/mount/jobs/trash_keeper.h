@@ -33,4 +33,8 @@ void trash_keeper_note_query(struct trash_keeper *k);
 /* See upload_env_config.awaits_space; `fs` is the struct vsfs. */
 bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket);
 
+/* Correct the times of the log if the clock has returned from the future, or if the user has
+ * confirmed it. This blocks, and needs no keeper. */
+int trash_keeper_redate(struct vsfs *fs, bool is_confirmed);
+
 #endif

@@ -2,6 +2,7 @@
 #include "fs/mount/jobs/trash_yield.h"
 #include "common/base/log.h"
 #include "meta/client/trash_read.h"
+#include "meta/model/trash_op.h"
 #include <sys/statvfs.h>
 
 #define LOGGED_MAX              16 /* paths that one round logs */
@@ -11,19 +12,25 @@
 #define SMALL_CLUSTER_BYTES_MAX (UINT64_C(1) << 30) /* the free space of replicas is not known */
 #define SMALL_VERSIONS          16 /* a file with more versions gives them up first */
 
-/* Repeat the operation of `e`. Returns the bytes that were freed. */
-static uint64_t yield_run(struct trash_yield *y, struct ns_entry e, uint64_t wanted)
-{
-    struct ns_answer answer = { .first = 1 };
-    uint64_t freed = 0;
+enum yielding { YIELD_CHUNKS, YIELD_SMALL_VERSIONS, YIELD_SMALL };
 
-    e.kind = NS_E_TRASH;
-    while (!*y->is_stopping && freed < wanted && answer.first != 0) {
-        e.base_version = e.flags == TRASH_OP_YIELD_SMALL ? answer.first : 0;
-        e.count = wanted - freed;
+/* Returns the bytes that were freed. */
+static uint64_t yield_run(struct trash_yield *y, enum yielding what, uint64_t wanted)
+{
+    const uint64_t versions = what == YIELD_SMALL_VERSIONS ? SMALL_VERSIONS : 0;
+    struct ns_answer answer = { .status = 0 };
+    uint64_t freed = 0;
+    bool has_more = true;
+
+    while (!*y->is_stopping && freed < wanted && has_more) {
+        struct ns_entry e = what == YIELD_CHUNKS
+                                ? trash_op_yield(wanted - freed)
+                                : trash_op_yield_small(wanted - freed, versions, &answer);
+
         if (meta_change(y->fs->meta, y->fs->clock, &e, &answer) < 0)
             break;
-        freed += answer.session;
+        freed += trash_freed_bytes(&answer);
+        has_more = trash_has_more(&answer);
     }
     return freed;
 }
@@ -61,7 +68,7 @@ uint64_t trash_yield(struct trash_yield *y, const struct trash_state *s, uint64_
     uint64_t freed;
 
     (void)trash_page_read(y->fs->meta, TRASH_READ_LOG, after, &before);
-    freed = yield_run(y, (struct ns_entry){ .flags = TRASH_OP_YIELD }, wanted);
+    freed = yield_run(y, YIELD_CHUNKS, wanted);
     if (freed > 0)
         log_yielded(y->fs, &before, after, freed);
     vs_buf_close(&before);
@@ -84,17 +91,15 @@ static uint64_t small_bytes_max(struct vsfs *fs)
 void trash_yield_small(struct trash_yield *y, const struct trash_state *s)
 {
     const uint64_t max = small_bytes_max(y->fs);
-    struct ns_entry e = { .flags = TRASH_OP_YIELD_SMALL, .ino = SMALL_VERSIONS };
     struct trash_library library;
     uint64_t freed;
 
     if (s->files == s->held_files || trash_library_read(y->fs->meta, &library) < 0 ||
         library.small_bytes <= max || library.small_bytes == y->small_bytes_left)
         return;
-    freed = yield_run(y, e, library.small_bytes - max / 4 * 3);
-    e.ino = 0;
+    freed = yield_run(y, YIELD_SMALL_VERSIONS, library.small_bytes - max / 4 * 3);
     if (freed < library.small_bytes - max)
-        freed += yield_run(y, e, library.small_bytes - max / 4 * 3 - freed);
+        freed += yield_run(y, YIELD_SMALL, library.small_bytes - max / 4 * 3 - freed);
     y->small_bytes_left = library.small_bytes - freed;
     if (freed > 0)
         vs_info("trash: small files may take %llu bytes of the metadata -> %llu bytes of them were "

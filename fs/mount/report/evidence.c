@@ -36,6 +36,8 @@ struct task {
     struct meta_stats stats;
     struct trash_state trash;
     struct trash_library trash_library;
+    struct trash_clock trash_clock;
+    char held_in[TRASH_PATH_BYTES_MAX + 1];
     struct census_report count;
     int64_t lost_files;
     char setting[VS_WHY_BYTES];
@@ -129,6 +131,10 @@ static void run_stats(struct timed_call *c)
         t->status = trash_state_read(t->fs->meta, &t->trash);
     if (t->status == 0 && t->trash.files > 0)
         t->status = trash_library_read(t->fs->meta, &t->trash_library);
+    if (t->status == 0 && t->trash.days > 0)
+        t->status = trash_clock_read(t->fs->meta, &t->trash_clock);
+    if (t->status == 0 && t->trash.held_files > 0)
+        t->status = trash_held_in_read(t->fs->meta, t->held_in);
 }
 
 static void run_census(struct timed_call *c)
@@ -171,6 +177,24 @@ static void run_details(struct timed_call *c)
 
 /* ---- collecting ---- */
 
+static void add_trash_facts(const struct task *t, struct evidence *e, struct verdict_facts *f)
+{
+    const struct trash_state *s = &t->trash;
+    const bool holds_whole_library = s->hold_from != 0 && s->hold_from < TRASH_FROM_POLICY;
+    const int64_t now_s = vsfs_now(t->fs).s;
+
+    f->trash_held_files = s->held_files;
+    f->trash_held_since_s = s->hold_time.s;
+    f->has_trash = s->bytes > 0;
+    f->is_policy_hold = s->hold_from == TRASH_FROM_POLICY;
+    f->is_mass_change = s->hold_from != 0 && !f->is_policy_hold;
+    snprintf(e->held_in, sizeof(e->held_in), "%s", holds_whole_library ? "" : t->held_in);
+    f->trash_held_in = e->held_in;
+    if (trash_clock_is_behind(&t->trash_clock, now_s) &&
+        !trash_clock_needs_redating(&t->trash_clock, now_s))
+        f->clock_behind_s = t->trash_clock.gap.seen_s - now_s;
+}
+
 /* Count the chunks and get the details. `t` has the statistics. False: the metadata has stopped
  * responding. */
 static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e,
@@ -189,11 +213,8 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
         return false;
     e->report = t->report;
     e->failed_nodes = t->failed_nodes;
-    f->trash_held_files = t->trash.held_files;
-    f->has_trash = t->trash.bytes > 0;
+    add_trash_facts(t, e, f);
     f->holds_deleted_chunks = t->stats.brake[0] != '\0' && t->stats.released_waiting > 0;
-    f->is_policy_hold = t->trash.hold_from == TRASH_FROM_POLICY;
-    f->is_mass_change = t->trash.hold_from != 0 && !f->is_policy_hold;
     memcpy(e->setting, t->setting, sizeof(e->setting));
     if (t->count.result == CENSUS_COUNTING)
         f->count = VERDICT_COUNT_RUNNING;

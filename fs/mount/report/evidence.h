@@ -12,6 +12,7 @@
 #include "common/base/err.h"
 #include "fs/mount/inode/vsfs.h"
 #include "meta/model/redundancy_rules.h"
+#include "meta/model/trash.h"
 #include "meta/report/verdict.h"
 
 /* During an outage of the metadata, the kernel needs another second to reach the status file. */
@@ -21,6 +22,7 @@
 
 struct evidence {
     struct meta_replica_status replicas[CLUSTER_METAS_MAX];
+    char held_in[TRASH_PATH_BYTES_MAX + 1];
     char setting[VS_WHY_BYTES];
     /* The members of the status that come from the metadata and the count. The caller frees it. */
     struct vs_json *report;

@@ -1,9 +1,8 @@
-/* dir: the names that a directory had at a point.
- *
- * For each pair of a name and an inode, the first event after the cut decides: a pair that was lost
- * existed, and one that was gained did not. A pair without events is as it is now. */
+/* dir: the names that a directory had at a point (fs/mount/past/past.h), without the inbox and the
+ * temporary files that are newer. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "fs/mount/past/past.h"
 #include "fs/mount/snapshot/point.h"
 #include <string.h>
 #include <sys/stat.h>
@@ -79,27 +78,11 @@ static void listing_sort(struct snapshot_listing *l)
 
 /* ---- from the live names to those at the point ---- */
 
-static int pair_cmp(const void *a, const void *b)
-{
-    const struct trash_event *x = a, *y = b;
-
-    if (x->ino != y->ino)
-        return x->ino < y->ino ? -1 : 1;
-    return x->name < y->name ? -1 : x->name > y->name;
-}
-
 static int seq_cmp(const void *a, const void *b)
 {
     const struct trash_event *x = a, *y = b;
 
     return x->seq < y->seq ? -1 : x->seq > y->seq;
-}
-
-static int pair_seq_cmp(const void *a, const void *b)
-{
-    const int order = pair_cmp(a, b);
-
-    return order != 0 ? order : seq_cmp(a, b);
 }
 
 struct lost_names {
@@ -132,20 +115,20 @@ static int lost_record_add(struct trash_scan *scan, const struct trash_record *t
     return listing_add(l->to, t->place.name, t->place.name_len, t->ino, t->mode);
 }
 
-/* Add the names that were lost. `events` is sorted by pair. */
-static int lost_add(const struct snapshot_env *s, const struct trash_events *events,
+/* Add the names that existed, and have changed since. */
+static int lost_add(const struct snapshot_env *s, const struct past_name *names, size_t count,
                     struct snapshot_listing *to)
 {
-    VS_AUTO_FREE struct trash_event *lost = calloc(events->count + 1, sizeof(*lost));
+    VS_AUTO_FREE struct trash_event *lost = calloc(count + 1, sizeof(*lost));
     struct lost_names l = { .events = lost, .to = to };
     struct trash_scan scan = { .arg = &l, .next_wanted = lost_next };
     int r;
 
     if (lost == NULL)
         return -ENOMEM;
-    for (size_t n = 0; n < events->count; n++)
-        if (events->v[n].links < 0 && (n == 0 || pair_cmp(&events->v[n - 1], &events->v[n]) != 0))
-            lost[l.count++] = events->v[n];
+    for (size_t n = 0; n < count; n++)
+        if (names[n].existed)
+            lost[l.count++] = names[n].first;
     qsort(lost, l.count, sizeof(*lost), seq_cmp);
     scan.to = l.count > 0 ? lost[l.count - 1].seq + 1 : 0;
     r = trash_log_scan(s->fs->meta, &scan, lost_record_add);
@@ -171,7 +154,9 @@ static int names_rewind(const struct snapshot_env *s, uint64_t dir, const char *
                         const struct snapshot_listing *live, struct snapshot_listing *ret)
 {
     const uint32_t hash = only != NULL ? trash_index_name(s->index, only, strlen(only)) : 0;
+    VS_AUTO_FREE struct past_name *changed = NULL;
     struct trash_events events = { 0 };
+    size_t changed_count = 0;
     struct point p;
     int r = point_open(s, dir, &p);
 
@@ -179,17 +164,21 @@ static int names_rewind(const struct snapshot_env *s, uint64_t dir, const char *
         r = trash_index_find(s->index, only != NULL ? TRASH_BY_NAME : TRASH_BY_DIR,
                              snapshot_ino(dir), hash, p.cut, &events);
     if (r == 0 && events.count > 0) {
-        qsort(events.v, events.count, sizeof(*events.v), pair_seq_cmp);
-        r = lost_add(s, &events, ret);
+        changed = calloc(events.count, sizeof(*changed));
+        r = changed != NULL ? 0 : -ENOMEM;
+    }
+    if (changed != NULL) {
+        changed_count = past_names(events.v, events.count, changed);
+        r = lost_add(s, changed, changed_count, ret);
     }
     for (size_t n = 0; r == 0 && n < live->count; n++) {
         const struct name *name = &live->names[n];
         const char *text = text_of(live, name);
-        const struct trash_event pair = { .ino = name->ino,
-                                          .name = trash_index_name(s->index, text, strlen(text)) };
+        const struct trash_event key = { .ino = name->ino,
+                                         .dir = snapshot_ino(dir),
+                                         .name = trash_index_name(s->index, text, strlen(text)) };
 
-        if (events.count == 0 ||
-            bsearch(&pair, events.v, events.count, sizeof(pair), pair_cmp) == NULL)
+        if (past_name_find(changed, changed_count, &key) == NULL)
             r = has_existed(s, &p, text, name);
         if (r > 0)
             r = listing_add(ret, text, strlen(text), name->ino, name->mode);

@@ -1,9 +1,10 @@
-/* file: the attributes and the content that an inode had at a point.
- *
- * Every record has the attributes before its change, so the first one after the cut has those at
- * the point. Likewise, the first rewrite keeps the content. */
+/* file: the attributes and the content that an inode had at a point (fs/mount/past/past.h), without
+ * the privileges of a file that has changed since. */
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
+#include "common/base/list.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/past/past.h"
 #include "fs/mount/read/content.h"
 #include "fs/mount/snapshot/point.h"
 #include "fs/mount/tree/files.h"
@@ -14,12 +15,13 @@
 #include <sys/stat.h>
 
 #define TRIES_MAX        8 /* to read an inode between two of its changes */
-#define VERSION_HOPS_MAX 1024
 #define CAPABILITY_XATTR "security.capability"
 
 /* An inode as it is now, and what has happened to it since the point. */
 struct history {
     const struct snapshot_env *s;
+    struct past_rewrites rewrites;
+    uint64_t node, ino;
     struct point point;
     struct ns_attr live; /* `ino` is 0 if it is gone */
     struct trash_events events;
@@ -38,6 +40,8 @@ static int history_load(struct history *h, uint64_t node, uint64_t ino)
 {
     int r = 0;
 
+    h->node = node;
+    h->ino = ino;
     for (unsigned tries = 0; r == 0 && tries < TRIES_MAX; tries++) {
         const uint64_t known = trash_index_end(h->s->index);
         struct meta_req q = { .op = META_GETATTR, .ino = ino };
@@ -65,22 +69,14 @@ static int attr_rewind(struct history *h, struct ns_attr *a)
 {
     const struct trash_record *t = &h->record;
     const uint32_t acl = trash_index_name(h->s->index, ACL_ACCESS_XATTR, strlen(ACL_ACCESS_XATTR));
-    int64_t links = a->nlink;
     int r = history_read(h, &h->events.v[0]);
 
     if (r < 0)
         return r;
-    for (const struct trash_event *e = h->events.v; e < h->events.v + h->events.count; e++) {
-        links -= e->links;
+    past_attributes(t, h->events.v, h->events.count, a);
+    for (const struct trash_event *e = h->events.v; e < h->events.v + h->events.count; e++)
         if (e->kind == TRASH_XATTR && e->name == acl) /* It may have had one. */
             a->flags |= NS_F_ACL;
-    }
-    a->nlink = links > 1 ? (uint32_t)links : 1;
-    a->mode = t->mode;
-    a->uid = t->uid;
-    a->gid = t->gid;
-    a->atime = t->atime;
-    a->mtime = t->mtime;
     if (h->live.ino == 0)
         a->size = a->data_bytes = t->size;
     /* Removing or changing a set-id program or a device must take its privileges away. */
@@ -105,33 +101,39 @@ static int dir_rewind(struct history *h, struct snapshot_file *f)
         return r;
     r = history_read(h, &h->events.v[0]);
     if (r == 0)
-        f->attr.mtime = h->record.place.dir == f->ino ? h->record.place.dir_mtime
-                                                      : h->record.new_place.dir_mtime;
+        f->attr.mtime = past_directory_time(&h->record, f->ino);
     return r;
 }
 
-/* A version may have been restored as a file, and then have versions of its own. */
-static int content_rewind(struct history *h, uint64_t node, struct snapshot_file *f)
+static int first_rewrite(struct past_rewrites *source, uint64_t ino,
+                         const struct trash_record **ret)
 {
-    for (unsigned hops = 0; hops < VERSION_HOPS_MAX; hops++) {
-        size_t n = 0;
-        int r;
+    struct history *h = vs_container_of(source, struct history, rewrites);
+    const int r = ino != h->ino ? history_load(h, h->node, ino) : 0;
+    const size_t n = past_first_rewrite(h->events.v, h->events.count);
 
-        while (n < h->events.count && h->events.v[n].kind != TRASH_REWRITTEN)
-            n++;
-        if (n == h->events.count)
-            return 0;
-        r = history_read(h, &h->events.v[n]);
-        if (r == 0)
-            r = history_load(h, node, h->record.version_ino);
-        if (r < 0)
-            return r;
-        f->content_ino = h->live.ino;
-        f->attr.version = h->live.version;
-        f->attr.size = h->record.size;
-        f->attr.data_bytes = h->live.ino != 0 ? h->live.data_bytes : h->record.size;
-    }
-    return -ELOOP;
+    *ret = NULL;
+    if (r < 0 || n == h->events.count)
+        return r;
+    *ret = &h->record;
+    return history_read(h, &h->events.v[n]);
+}
+
+static int content_rewind(struct history *h, struct snapshot_file *f)
+{
+    struct past_content content;
+    int r;
+
+    h->rewrites.first = first_rewrite;
+    r = past_content(&h->rewrites, f->ino, &content);
+    if (r < 0 || content.ino == f->ino)
+        return r;
+    VS_ASSERT(h->ino == content.ino);
+    f->content_ino = h->live.ino;
+    f->attr.version = h->live.version;
+    f->attr.size = content.size;
+    f->attr.data_bytes = h->live.ino != 0 ? h->live.data_bytes : content.size;
+    return 0;
 }
 
 /* A file that was being written at the point still changes, but not under its readers. */
@@ -157,7 +159,7 @@ static int file_stat(const struct snapshot_env *s, uint64_t node, struct snapsho
     else if (r == 0 && h.live.ino == 0)
         r = -ESTALE;
     if (r == 0)
-        r = S_ISDIR(ret->attr.mode) ? dir_rewind(&h, ret) : content_rewind(&h, node, ret);
+        r = S_ISDIR(ret->attr.mode) ? dir_rewind(&h, ret) : content_rewind(&h, ret);
     history_close(&h);
     ret->attr.ino = node;
     ret->attr.generation = 1;
@@ -309,14 +311,6 @@ static int name_append(const struct history *h, const char *name, size_t len, st
     return r < 0 ? r : vs_buf_append(to, "", 1, NS_XATTR_LIST_BYTES_MAX);
 }
 
-static bool is_first_xattr_change(const struct trash_events *all, size_t at)
-{
-    for (size_t n = at; all->v[at].kind == TRASH_XATTR && n-- > 0;)
-        if (all->v[n].kind == TRASH_XATTR && all->v[n].name == all->v[at].name)
-            return false;
-    return all->v[at].kind == TRASH_XATTR;
-}
-
 static int names_rewind(struct history *h, struct vs_buf *names)
 {
     struct vs_buf live = *names;
@@ -333,7 +327,7 @@ static int names_rewind(struct history *h, struct vs_buf *names)
     }
     vs_buf_close(&live);
     for (size_t n = 0; r >= 0 && n < h->events.count; n++)
-        if (is_first_xattr_change(&h->events, n) && (r = history_read(h, &h->events.v[n])) == 0 &&
+        if (past_is_first_xattr(h->events.v, n) && (r = history_read(h, &h->events.v[n])) == 0 &&
             (h->record.flags & TRASH_F_ABSENT) == 0)
             r = name_append(h, h->record.place.name, h->record.place.name_len, names);
     return r < 0 ? r : 0;

@@ -1,8 +1,9 @@
 /* apply: makes the changes of a plan, and invalidates what the kernel and this mount have cached.
  *
- * Happy path: entries are sent in batches, which the journal syncs together. A change that depends
- * on another one is refused, and repeated in the next pass. If files must exchange names, one of
- * them gets a temporary name first. */
+ * Happy path: the entries of one level (fs/mount/past/action.h) are sent in batches, which the
+ * journal syncs together. Failure: the rules refuse an entry whose file has changed, and so those
+ * that depend on it. If content has left the trash since the plan, nothing more is removed. */
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/waiter.h"
@@ -17,16 +18,15 @@
 #include "fs/mount/trash/plan.h"
 #include "fs/mount/write/orphan.h"
 #include "fs/mount/write/wfile.h"
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#define BATCH_MAX         32
-#define PARKED_NAME_BYTES 48
+#define BATCH_MAX 32
 
 struct change {
     struct action *action;
+    struct trash_version version;
     struct ns_entry entry;
     struct meta_req req;
     struct waiter answered;
@@ -35,49 +35,6 @@ struct change {
 };
 
 /* ---- before an entry ---- */
-
-static void entry_name(struct ns_entry *e, const struct trash_place *at)
-{
-    e->parent = at->dir;
-    e->name = at->name;
-    e->name_len = at->name_len;
-}
-
-static struct ns_entry entry_of(const struct action *a)
-{
-    static const uint32_t ops[] = { [ACTION_LINK] = TRASH_OP_LINK,
-                                    [ACTION_UNLINK] = TRASH_OP_UNLINK,
-                                    [ACTION_MOVE] = TRASH_OP_MOVE,
-                                    [ACTION_EXTRACT] = TRASH_OP_EXTRACT,
-                                    [ACTION_REVERT] = TRASH_OP_REVERT };
-    const struct trash_record *t = a->record;
-    struct ns_entry e = { .kind = NS_E_TRASH, .ino = a->ino, .attr.mtime = a->mtime };
-
-    if (a->kind == ACTION_MKDIR) {
-        e.kind = NS_E_CREATE;
-        e.set = NS_SET_GID;
-        e.attr = (struct ns_attr){ .mode = t->mode, .uid = t->uid, .gid = t->gid };
-        entry_name(&e, &a->to);
-    } else if (a->kind <= ACTION_REVERT) {
-        e.flags = a->is_final ? TRASH_OP_DISCARD : ops[a->kind];
-        entry_name(&e, a->kind == ACTION_UNLINK || a->kind == ACTION_MOVE ? &a->from : &a->to);
-        e.new_parent = a->to.dir;
-        e.new_name = a->to.name;
-        e.new_name_len = a->to.name_len;
-    } else if (a->kind == ACTION_XATTR) {
-        e.kind = (t->flags & TRASH_F_ABSENT) != 0 ? NS_E_REMOVEXATTR : NS_E_SETXATTR;
-        entry_name(&e, &t->place);
-        e.value = t->value;
-        e.value_len = t->value_len;
-    } else {
-        e.kind = NS_E_SETATTR;
-        e.set = a->kind == ACTION_ATTR ? a->set : NS_SET_MTIME;
-        e.attr = (struct ns_attr){
-            .mode = t->mode, .uid = t->uid, .gid = t->gid, .atime = t->atime, .mtime = a->mtime
-        };
-    }
-    return e;
-}
 
 /* Refuse what would take away the work of a writer that has begun on this mount since the plan. */
 static int check_writers(struct vsfs *fs, const struct action *a)
@@ -190,10 +147,14 @@ static void change_answered(struct meta_req *req)
 
 static void change_prepare(struct plan *p, struct change *c, struct action *a)
 {
-    *c = (struct change){ .action = a, .entry = entry_of(a), .answered = WAITER_INIT };
+    *c = (struct change){ .action = a, .answered = WAITER_INIT };
     a->status = check_writers(p->fs, a);
     if (a->status == 0 && (a->kind == ACTION_REVERT || a->kind == ACTION_EXTRACT))
-        a->status = version_prepare(p, a, &c->entry);
+        a->status = version_prepare(p, a, &c->version);
+    c->entry = action_entry(a, &c->version);
+    /* The rules refuse these two operations unless the trash keeps what they take away. */
+    if (a->kind == ACTION_REVERT || (a->kind == ACTION_UNLINK && p->q->verb != TRASH_DISCARD))
+        VS_ASSERT(c->entry.flags == TRASH_OP_REVERT || c->entry.flags == TRASH_OP_UNLINK);
     c->is_sent = a->status == 0;
     c->req = (struct meta_req){ .op = META_CHANGE, .entry = &c->entry, .done = change_answered };
 }
@@ -219,119 +180,41 @@ static void batch_run(struct plan *p, struct change *batch, unsigned count)
             applied(fs, c->action, &c->req.answer);
         if (c->action->status == -VS_EDOWN) /* The change feed brings it if it was made. */
             fs->lost_answer_until_ns = vs_now_ns(&vs_clock_system) + VSFS_LOST_ANSWER_NS;
-        free((void *)c->entry.collected);
-        free((void *)c->entry.content.released);
+        free(c->version.ids);
+        free(c->version.current_ids);
     }
     kernel_wait(fs);
 }
 
-/* Say whether another action may remove the cause of this failure. */
-static bool may_succeed_later(const struct action *a)
-{
-    return a->kind < ACTION_REVERT && (a->status == -EEXIST || a->status == -ENOENT ||
-                                       a->status == -ENOTEMPTY || a->status == -EINVAL);
-}
-
-/* Try the actions in `todo`, and leave those in it that may succeed later. Returns their number. */
-static size_t pass_run(struct plan *p, struct change *batch, struct action **todo, size_t count)
-{
-    size_t left = 0;
-
-    for (size_t first = 0; first < count && p->error == 0; first += BATCH_MAX) {
-        unsigned size = count - first < BATCH_MAX ? (unsigned)(count - first) : BATCH_MAX;
-
-        for (unsigned n = 0; n < size; n++)
-            change_prepare(p, &batch[n], todo[first + n]);
-        batch_run(p, batch, size);
-        for (unsigned n = 0; n < size; n++)
-            if (may_succeed_later(batch[n].action))
-                todo[left++] = batch[n].action;
-    }
-    return left;
-}
-
-/* ---- cycles ---- */
-
-/* Return the blocked move of the file that has the name which `a` wants, or NULL. */
-static struct action *blocker_of(const struct action *a, struct action **todo, size_t count)
-{
-    for (size_t n = 0; n < count; n++) {
-        struct action *b = todo[n];
-
-        if (b->kind == ACTION_MOVE && b->from.dir == a->to.dir &&
-            b->from.name_len == a->to.name_len &&
-            memcmp(b->from.name, a->to.name, a->to.name_len) == 0)
-            return b;
-    }
-    return NULL;
-}
-
-/* Break one cycle of moves by a temporary name. False: there is none. */
-static bool cycle_break(struct plan *p, struct change *batch, struct action **todo, size_t count)
-{
-    for (size_t n = 0; n < count; n++) {
-        struct action *a = todo[n], *next = a, park = *a;
-        size_t steps = 0;
-        char *name;
-
-        if (a->kind != ACTION_MOVE || a->is_parked)
-            continue;
-        do
-            next = blocker_of(next, todo, count);
-        while (next != NULL && next != a && ++steps < count);
-        name = next == a ? plan_alloc(p, PARKED_NAME_BYTES) : NULL;
-        if (name == NULL)
-            continue;
-        park.to = a->from;
-        park.to.name = name;
-        park.to.name_len = (size_t)snprintf(name, PARKED_NAME_BYTES, "vstack-undo-%llu",
-                                            (unsigned long long)a->ino);
-        change_prepare(p, batch, &park);
-        batch_run(p, batch, 1);
-        a->is_parked = true;
-        if (park.status == 0)
-            a->from = park.to;
-        return true;
-    }
-    return false;
-}
-
 /* ---- the plan ---- */
 
-static unsigned phase_of(const struct action *a)
+/* Prepare the next actions of one level, from *next on. Returns their number. */
+static unsigned batch_fill(struct plan *p, struct change *batch, size_t *next)
 {
-    return a->kind < ACTION_REVERT ? 0 : a->kind;
-}
+    const size_t level = p->list.v[*next].level;
+    unsigned count = 0;
 
-static int action_cmp(const void *a, const void *b)
-{
-    const struct action *x = a, *y = b;
-
-    if (phase_of(x) != phase_of(y))
-        return phase_of(x) < phase_of(y) ? -1 : 1;
-    if (x->order != y->order)
-        return x->order > y->order ? -1 : 1;
-    return x->ino < y->ino ? -1 : x->ino > y->ino;
+    for (; *next < p->list.count && p->list.v[*next].level == level && count < BATCH_MAX; ++*next)
+        if (p->list.v[*next].status == ACTION_DUE)
+            change_prepare(p, &batch[count++], &p->list.v[*next]);
+    return count;
 }
 
 void plan_apply(struct plan *p)
 {
-    struct action **todo = (struct action **)plan_alloc(p, (p->action_count + 1) * sizeof(void *));
     struct change *batch = plan_alloc(p, BATCH_MAX * sizeof(*batch));
+    bool may_remove = true;
 
-    if (p->action_count > 0)
-        qsort(p->actions, p->action_count, sizeof(*p->actions), action_cmp);
-    for (size_t next = 0; !p->q->is_dry_run && p->error == 0 && next < p->action_count;) {
-        const unsigned phase = phase_of(&p->actions[next]);
-        size_t count = 0, before;
+    action_list_order(&p->list, &p->live);
+    for (size_t next = 0; !p->q->is_dry_run && p->list.error == 0 && next < p->list.count;) {
+        const unsigned count = batch_fill(p, batch, &next);
 
-        for (; next < p->action_count && phase_of(&p->actions[next]) == phase; next++)
-            if (p->actions[next].status == ACTION_DUE)
-                todo[count++] = &p->actions[next];
-        do {
-            before = count;
-            count = pass_run(p, batch, todo, count);
-        } while (count > 0 && p->error == 0 &&
-                 (count < before || cycle_break(p, batch, todo, count)));
+        if (count > 0)
+            batch_run(p, batch, count);
+        for (unsigned n = 0; n < count && may_remove && !p->q->is_forced; n++)
+            if (action_has_lost_content(batch[n].action)) {
+                action_list_cancel_removals(&p->list);
+                may_remove = false;
+            }
     }
 }

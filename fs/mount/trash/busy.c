@@ -22,16 +22,13 @@ static bool disturbs_writer(const struct action *a)
 
 static bool is_open(const struct open_writers *w, const struct action *a)
 {
-    /* It is to give its name to a version that was restored as a file (fs/mount/trash/undo.c). */
-    const uint64_t version = a->kind == ACTION_UNLINK ? a->record->version_ino : 0;
-
-    return disturbs_writer(a) && (open_writers_has(w, a->ino) || open_writers_has(w, version));
+    return disturbs_writer(a) && open_writers_has(w, a->ino);
 }
 
 static bool any_is_open(const struct plan *p, const struct open_writers *w)
 {
-    for (size_t n = 0; n < p->action_count; n++)
-        if (is_open(w, &p->actions[n]))
+    for (size_t n = 0; n < p->list.count; n++)
+        if (is_open(w, &p->list.v[n]))
             return true;
     return false;
 }
@@ -44,24 +41,39 @@ static bool may_be_open(struct plan *p, const struct action *a)
            (attr.flags & NS_F_FLUSHED) == 0 && attr.ctime.s > vsfs_now(p->fs).s - IDLE_S;
 }
 
+/* A version that was restored as a file is to take the name of its original. If it is being
+ * written, it has no action that is due, and the original must keep that name. */
+static void spare_originals(struct plan *p)
+{
+    for (const struct action *busy = p->list.v; busy < p->list.v + p->list.count; busy++) {
+        const bool replaces_original =
+            busy->kind == ACTION_MOVE && busy->status < 0 && busy->record->ino != busy->ino;
+
+        for (struct action *a = p->list.v; replaces_original && a < p->list.v + p->list.count; a++)
+            if (a->kind == ACTION_UNLINK && a->ino == busy->record->ino && a->status == ACTION_DUE)
+                a->status = busy->status;
+    }
+}
+
 void plan_skip_busy(struct plan *p)
 {
     const int64_t until_ns = vs_now_ns(&vs_clock_system) + RELEASE_NS;
     struct open_writers w;
     int r;
 
-    if (p->error < 0 || p->action_count == 0)
+    if (p->list.error < 0 || p->list.count == 0)
         return;
     while ((r = open_writers_find(p->fs, &w)) == 0 && any_is_open(p, &w) &&
            vs_now_ns(&vs_clock_system) < until_ns) {
         open_writers_close(&w);
         usleep(POLL_US);
     }
-    p->error = r;
-    for (struct action *a = p->actions; p->error == 0 && a < p->actions + p->action_count; a++)
+    p->list.error = r;
+    for (struct action *a = p->list.v; p->list.error == 0 && a < p->list.v + p->list.count; a++)
         if (is_open(&w, a))
             a->status = S_ISDIR(a->record->mode) ? -ENOTEMPTY : -ETXTBSY;
         else if (w.is_incomplete && may_be_open(p, a))
             a->status = -EHOSTUNREACH;
     open_writers_close(&w);
+    spare_originals(p);
 }

@@ -5,20 +5,20 @@
  * and all records of those are read. If the index does not cover the log, all of it is loaded. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/list.h"
+#include "fs/mount/past/scope.h"
 #include "fs/mount/trash/plan.h"
 #include "meta/model/record.h"
 #include <limits.h>
 #include <string.h>
 
-#define FOLDERS_MAX 64 /* if PATH has had more names, the whole library is selected */
 #define TEXTS_BYTES (1u << 20)
 
 struct selection {
     struct plan *p;
-    uint64_t from;                 /* seq of the first change that the command is about */
-    uint64_t folders[FOLDERS_MAX]; /* hashes of PATH, and for an undo of its other names */
-    unsigned folder_count;
-    uint8_t *bits; /* one for each seq from `first` on; NULL: all are selected */
+    uint64_t folder;    /* hash of PATH */
+    struct scope scope; /* of an undo, by the hashes of names */
+    uint8_t *bits;      /* one for each seq from `first` on; NULL: all are selected */
     uint64_t first;
     struct trash_events of_inode;
     uint8_t *texts; /* free memory for the next records */
@@ -49,52 +49,40 @@ static int select_inode(struct selection *s, uint64_t ino)
     return r;
 }
 
-static bool is_inside(const struct selection *s, uint64_t path)
+static uint32_t hash_of(struct scope *scope, const char *text, size_t len)
 {
-    for (unsigned n = 0; n < s->folder_count; n++)
-        if (trash_path_may_be_within(path, s->folders[n]))
-            return true;
-    return false;
+    return trash_index_name(vs_container_of(scope, struct selection, scope)->p->index, text, len);
 }
 
-/* A directory has had both paths. */
-static void folder_follow(struct selection *s, uint64_t path, uint64_t other)
+/* With equal hashes this scope is larger than that of the planner, and never smaller. */
+static int scope_find(struct selection *s)
 {
-    bool is_related = is_inside(s, path);
-
-    for (unsigned n = 0; n < s->folder_count; n++)
-        is_related = is_related || trash_path_may_be_within(s->folders[n], path);
-    if (!is_related || path == 0 || other == 0 || is_inside(s, other))
-        return;
-    if (s->folder_count < FOLDERS_MAX)
-        s->folders[s->folder_count++] = other;
-    else
-        s->folders[0] = 0;
-}
-
-/* Follow the renames of directories back and forth, like scope_find() in undo.c. */
-static int folders_find(struct selection *s)
-{
-    struct trash_events page = { 0 }, moves = { 0 };
-    uint64_t at = s->from;
+    struct plan *p = s->p;
+    const char *slash = memrchr(p->q->path, '/', p->path_len);
+    const char *last = slash != NULL ? slash + 1 : p->q->path;
+    const uint32_t last_hash = hash_of(&s->scope, last, strlen(last));
+    struct trash_events page = { 0 }, events = { 0 };
+    struct past_name *names;
+    uint64_t at = p->cut;
     int r = 0;
 
-    while (r == 0 && (r = trash_index_next(s->p->index, &at, &page)) == 0 && page.count > 0) {
+    while (r == 0 && (r = trash_index_next(p->index, &at, &page)) == 0 && page.count > 0)
         for (size_t n = 0; r == 0 && n < page.count; n++)
-            if (page.v[n].is_dir && page.v[n].kind == TRASH_RENAMED &&
-                (r = vs_array_room(moves.v, moves.count, moves.cap)) == 0)
-                moves.v[moves.count++] = page.v[n];
+            if ((page.v[n].is_dir || page.v[n].name == last_hash) &&
+                (r = vs_array_room(events.v, events.count, events.cap)) == 0)
+                events.v[events.count++] = page.v[n];
+    names = plan_alloc(p, (events.count + 1) * sizeof(*names));
+    if (r == 0 && names != NULL) {
+        s->scope = (struct scope){ .live = &p->live, .names = names, .number_of = hash_of };
+        s->scope.name_count = past_names(events.v, events.count, names);
+        scope_open(&s->scope, p->q->path, p->path_len);
     }
-    for (size_t n = moves.count; n >= 2; n -= 2)
-        folder_follow(s, moves.v[n - 1].path, moves.v[n - 2].path);
-    for (size_t n = 0; n + 1 < moves.count; n += 2)
-        folder_follow(s, moves.v[n].path, moves.v[n + 1].path);
     free(page.v);
-    free(moves.v);
-    return r;
+    free(events.v);
+    return r < 0 ? r : p->list.error;
 }
 
-static bool matters(const struct selection *s, const struct trash_event *e)
+static bool matters(struct selection *s, const struct trash_event *e)
 {
     const uint32_t verb = s->p->q->verb;
 
@@ -102,10 +90,10 @@ static bool matters(const struct selection *s, const struct trash_event *e)
         return true;
     /* An attribute has no path, and content may have been written through another hard link. */
     if (verb == TRASH_UNDO)
-        return e->seq >= s->from && (e->links == 0 || is_inside(s, e->path));
+        return e->seq >= s->p->cut && (e->links == 0 || scope_has_name(&s->scope, e->dir, e->name));
     return (e->kind == TRASH_REMOVED || e->kind == TRASH_REWRITTEN ||
             (e->kind == TRASH_RENAMED && verb == TRASH_RESTORE)) &&
-           is_inside(s, e->path);
+           trash_path_may_be_within(e->path, s->folder);
 }
 
 static int select_records(struct selection *s)
@@ -120,12 +108,10 @@ static int select_records(struct selection *s)
     s->first =
         page.count > 0 && page.v[0].seq < p->state.next_seq ? page.v[0].seq : p->state.next_seq;
     s->bits = plan_alloc(p, (p->state.next_seq - s->first) / CHAR_BIT + 1);
-    s->folders[s->folder_count++] = trash_index_path(p->index, p->q->path, p->path_len);
+    s->folder = trash_index_path(p->index, p->q->path, p->path_len);
     r = s->bits == NULL ? -ENOMEM : r;
-    if (r == 0 && p->q->verb == TRASH_UNDO) {
-        s->from = trash_index_cut(p->index, p->q->since_s);
-        r = folders_find(s);
-    }
+    if (r == 0 && p->q->verb == TRASH_UNDO)
+        r = scope_find(s);
     if (r == 0 && p->q->verb == TRASH_RESTORE &&
         plan_resolve(p, p->q->path, p->path_len, &place, &file) == 0)
         r = select_inode(s, file.ino);
@@ -138,7 +124,31 @@ static int select_records(struct selection *s)
     }
     free(page.v);
     free(s->of_inode.v);
-    return r;
+    scope_close(&s->scope);
+    return r < 0 ? r : s->scope.error;
+}
+
+/* ---- the cut of an undo ---- */
+
+static int stop_at_time(struct trash_scan *scan, const struct trash_record *t)
+{
+    struct plan *p = scan->arg;
+
+    if (ns_time_before(t->time, (struct ns_time){ p->q->since_s, p->q->since_ns }))
+        return 0;
+    p->cut = t->seq;
+    return 1;
+}
+
+/* As for a snapshot, it is the first record from that time on. The index has only seconds. */
+static int cut_find(struct plan *p)
+{
+    struct trash_scan scan = { .from = trash_index_cut(p->index, p->q->since_s),
+                               .to = p->state.next_seq,
+                               .arg = p };
+
+    p->cut = p->state.next_seq;
+    return trash_log_scan(p->fs->meta, &scan, stop_at_time);
 }
 
 /* ---- loading ---- */
@@ -179,6 +189,8 @@ int plan_load(struct plan *p)
                                         : trash_index_update(p->index, &window);
 
     p->state = window.state;
+    if (r == 0 && p->q->verb == TRASH_UNDO)
+        r = cut_find(p);
     if (r == 0 && window.has_all)
         r = select_records(&s);
     if (r < 0)

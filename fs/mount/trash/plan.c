@@ -1,8 +1,8 @@
 /* plan: loads the log of the trash, and checks permissions as the kernel does for a mount with
  * default_permissions. */
 #include "fs/mount/trash/plan.h"
-#include "common/base/array.h"
 #include "common/base/err.h"
+#include "common/base/list.h"
 #include "fs/mount/tree/file_acl.h"
 #include <search.h>
 #include <stdio.h>
@@ -14,6 +14,28 @@
 #define DEPTH_MAX 2048 /* deeper directories are only for the administrator */
 
 /* ---- reading the trash ---- */
+
+static int live_getattr(struct past_live *live, uint64_t ino, struct ns_attr *ret)
+{
+    return plan_getattr(vs_container_of(live, struct plan, live), ino, ret);
+}
+
+static int live_lookup(struct past_live *live, uint64_t dir, const char *name, size_t len,
+                       struct ns_attr *ret)
+{
+    return plan_lookup(vs_container_of(live, struct plan, live), dir, name, len, ret);
+}
+
+void plan_init(struct plan *p, struct vsfs *fs, struct trash_index *index,
+               const struct trash_caller *who, const struct trash_request *q)
+{
+    *p = (struct plan){ .fs = fs,
+                        .index = index,
+                        .who = who,
+                        .q = q,
+                        .path_len = strnlen(q->path, sizeof(q->path)),
+                        .live = { live_getattr, live_lookup } };
+}
 
 int plan_open(struct plan *p)
 {
@@ -29,54 +51,43 @@ int plan_open(struct plan *p)
     }
     if (r == 0)
         plan_mark_removed(p);
-    return r < 0 ? r : p->error;
+    return r < 0 ? r : p->list.error;
 }
 
 static void keep_node(void *node)
 {
-    (void)node; /* It is in p->owned. */
+    (void)node; /* The list owns it. */
 }
 
 void plan_close(struct plan *p)
 {
     tdestroy(p->dirs, keep_node);
-    for (size_t n = 0; n < p->owned_count; n++)
-        free(p->owned[n]);
-    free((void *)p->owned);
     free(p->records);
-    free(p->actions);
+    action_list_close(&p->list);
 }
 
 /* ---- helpers of the commands ---- */
 
 int plan_check(struct plan *p, int r)
 {
-    if (p->error == 0 && (r == -VS_EDOWN || r == -ENOMEM || r == -EIO || r == -VS_ENEWER))
-        p->error = r;
+    if (p->list.error == 0 && (r == -VS_EDOWN || r == -ENOMEM || r == -EIO || r == -VS_ENEWER))
+        p->list.error = r;
     return r;
 }
 
 void *plan_alloc(struct plan *p, size_t bytes)
 {
-    void *memory =
-        vs_array_room(p->owned, p->owned_count, p->owned_cap) == 0 ? calloc(1, bytes) : NULL;
-
-    if (memory == NULL)
-        (void)plan_check(p, -ENOMEM);
-    else
-        p->owned[p->owned_count++] = memory;
-    return memory;
+    return action_list_alloc(&p->list, bytes);
 }
 
 void plan_add(struct plan *p, struct action a)
 {
-    if (plan_check(p, vs_array_room(p->actions, p->action_count, p->action_cap)) == 0)
-        p->actions[p->action_count++] = a;
+    action_list_add(&p->list, a);
 }
 
 static int plan_ask(struct plan *p, struct meta_req *q, struct ns_attr *ret)
 {
-    int r = p->error < 0 ? p->error : plan_check(p, meta_call(p->fs->meta, q));
+    int r = p->list.error < 0 ? p->list.error : plan_check(p, meta_call(p->fs->meta, q));
 
     *ret = q->attr;
     return r;
@@ -161,10 +172,10 @@ void plan_note_dir_time(struct plan *p, const struct trash_place *at)
 
 void plan_add_dir_times(struct plan *p)
 {
-    const size_t count = p->action_count;
+    const size_t count = p->list.count;
 
     for (size_t n = 0; n < count; n++) {
-        struct action a = p->actions[n];
+        struct action a = p->list.v[n];
         const struct plan_dir *d;
 
         if (a.kind != ACTION_LINK || a.status != ACTION_DUE || !S_ISDIR(a.record->mode))

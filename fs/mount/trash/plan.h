@@ -4,39 +4,8 @@
 #ifndef VS_FS_MOUNT_TRASH_PLAN_H
 #define VS_FS_MOUNT_TRASH_PLAN_H
 
+#include "fs/mount/past/action.h"
 #include "fs/mount/trash/trash.h"
-
-enum action_kind {
-    /* These change names. */
-    ACTION_LINK,
-    ACTION_UNLINK,
-    ACTION_MOVE,
-    ACTION_EXTRACT,
-    ACTION_MKDIR, /* like one that has moved away; `record` has its attributes */
-    /* These come after them, in this order. */
-    ACTION_REVERT,
-    ACTION_XATTR,
-    ACTION_ATTR,
-    ACTION_DIR_TIME, /* not reported */
-};
-
-#define ACTION_DUE 1 /* in place of a status */
-
-struct action {
-    enum action_kind kind;
-    /* ACTION_DUE, 0 or an error. -ENODATA: the content has left the trash; -ECANCELED: kept,
-     * because what it has replaced is gone; -EMLINK: a version shares chunks with another one;
-     * -EHOSTUNREACH: a mount that does not respond may be writing the file. */
-    int status;
-    uint64_t ino;
-    uint64_t order;                    /* among actions on names, higher ones come first */
-    const struct trash_record *record; /* has the attributes or the version to restore */
-    struct trash_place from, to;       /* `to.path` is reported, or for UNLINK `from.path` */
-    struct ns_time mtime;              /* EXTRACT, REVERT, DIR_TIME */
-    uint32_t set;                      /* ATTR: enum ns_set */
-    bool is_final;                     /* UNLINK: the trash does not keep the file */
-    bool is_parked;                    /* MOVE: it has a temporary name, to break a cycle */
-};
 
 /* A directory, which may be in the trash. */
 struct plan_dir {
@@ -62,22 +31,23 @@ struct plan {
     struct trash_state state;
     struct trash_record *records; /* those that the command needs, ascending by seq */
     size_t record_count, record_cap;
-    void **owned; /* memory that records and actions point to */
-    size_t owned_count, owned_cap;
-    void *dirs; /* tsearch(3) tree of struct plan_dir */
-    struct action *actions;
-    size_t action_count, action_cap;
-    int error; /* the first failure of the metadata or of memory, which ends the command */
+    uint64_t cut; /* UNDO: seq of the first change from that time on */
+    void *dirs;   /* tsearch(3) tree of struct plan_dir */
+    struct past_live live;
+    struct action_list
+        list; /* It also owns the texts of the records. Its error ends the command. */
 };
 
 /* ---- fs/mount/trash/plan.c ---- */
 
-/* Load the records. The caller has set `fs`, `index`, `who`, `q` and `path_len`. */
+void plan_init(struct plan *p, struct vsfs *fs, struct trash_index *index,
+               const struct trash_caller *who, const struct trash_request *q);
+/* Load the records. */
 int plan_open(struct plan *p);
 void plan_close(struct plan *p);
-/* Keep `r` in p->error unless it is a result about a file, such as -ENOENT. Returns `r`. */
+/* Keep `r` in p->list.error unless it is a result about a file, such as -ENOENT. Returns `r`. */
 int plan_check(struct plan *p, int r);
-/* Return zeroed memory that lives as long as the plan. NULL sets p->error. */
+/* Return zeroed memory that lives as long as the plan. NULL sets p->list.error. */
 void *plan_alloc(struct plan *p, size_t bytes);
 void plan_add(struct plan *p, struct action a);
 int plan_getattr(struct plan *p, uint64_t ino, struct ns_attr *ret);
@@ -85,7 +55,7 @@ int plan_lookup(struct plan *p, uint64_t dir, const char *name, size_t len, stru
 /* Find what has this path now. `ret_at` points into `path`. */
 int plan_resolve(struct plan *p, const char *path, size_t len, struct trash_place *ret_at,
                  struct ns_attr *ret);
-/* Find a directory without loading it. NULL sets p->error. */
+/* Find a directory without loading it. NULL sets p->list.error. */
 struct plan_dir *plan_dir(struct plan *p, uint64_t ino);
 /* Remember the time that the directory of a place had, if the record is its first one. */
 void plan_note_dir_time(struct plan *p, const struct trash_place *at);
@@ -106,31 +76,32 @@ bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t)
 
 /* ---- fs/mount/trash/load.c ---- */
 
-/* Fill in `state` and `records`. If a record of an inode is loaded, all of them are, except for
- * TRASH_RELEASE, which gets the held ones, and TRASH_LIST, which does not get the creation. */
+/* Fill in `state`, `cut` and `records`. If a record of an inode is loaded, all of them are, except
+ * for TRASH_RELEASE, which gets the held ones, and TRASH_LIST, which does not get the creation. */
 int plan_load(struct plan *p);
 
 /* ---- fs/mount/trash/removed.c ---- */
 
 /* Set TRASH_F_RESTORED and TRASH_F_PURGED in the loaded removals for each name of a file. */
 void plan_mark_removed(struct plan *p);
-/* Order pointers to records by inode, then by seq. */
-int plan_record_cmp(const void *a, const void *b);
 
 /* ---- the commands ---- */
 
 void plan_restore(struct plan *p); /* fs/mount/trash/restore.c */
-void plan_undo(struct plan *p);    /* fs/mount/trash/undo.c */
+/* -ENOENT: nothing has had the path since that time: fs/mount/trash/undo.c. */
+int plan_undo(struct plan *p);
+/* Whether the log has lost changes from the time of an undo on. */
+bool plan_lacks_history(const struct plan *p);
 /* Refuse the actions on files that are open for writing: fs/mount/trash/busy.c. */
 void plan_skip_busy(struct plan *p);
-/* Make the changes, and set the status of each: fs/mount/trash/apply.c. */
+/* Order and make the changes, and set the status of each: fs/mount/trash/apply.c. */
 void plan_apply(struct plan *p);
 
 /* ---- fs/mount/trash/version.c ---- */
 
-/* Fill in the base version and the lists of ids of a REVERT or EXTRACT. The caller frees
- * e->collected and e->content.released, also after an error, which is the status of the action. */
-int version_prepare(struct plan *p, const struct action *a, struct ns_entry *e);
+/* Describe the version of a REVERT or EXTRACT. The caller frees ret->ids and ret->current_ids, also
+ * after an error, which is the status of the action. */
+int version_prepare(struct plan *p, const struct action *a, struct trash_version *ret);
 /* Say whether the file has the content of this version now. */
 bool version_is_current(struct plan *p, const struct trash_record *t);
 /* Return the modification time of the version. */

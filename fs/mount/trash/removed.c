@@ -80,7 +80,7 @@ static void file_mark(struct trash_record **records, size_t count)
         records[n]->flags |= records[gone - 1]->flags & TRASH_F_PURGED;
 }
 
-int plan_record_cmp(const void *a, const void *b)
+static int record_cmp(const void *a, const void *b)
 {
     const struct trash_record *x = *(const struct trash_record *const *)a;
     const struct trash_record *y = *(const struct trash_record *const *)b;
@@ -101,7 +101,7 @@ void plan_mark_removed(struct plan *p)
     for (struct trash_record *t = p->records; t < p->records + p->record_count; t++)
         if (t->kind <= TRASH_RENAMED && !S_ISDIR(t->mode))
             names[count++] = t;
-    qsort((void *)names, count, sizeof(void *), plan_record_cmp);
+    qsort((void *)names, count, sizeof(void *), record_cmp);
     for (size_t first = 0, end; first < count; first = end) {
         for (end = first + 1; end < count && names[end]->ino == names[first]->ino;)
             end++;

@@ -18,6 +18,7 @@ enum trash_verb {
     TRASH_CONFIG = 6,
     TRASH_POLICY = 7,
     TRASH_DISCARD = 8, /* delete a name whose file was exported, past the trash */
+    TRASH_CLOCK = 9,   /* the present time is right, although the log has later ones */
 };
 
 struct trash_request {
@@ -28,8 +29,11 @@ struct trash_request {
         uint64_t inode;  /* DISCARD: what `path` must lead to */
     };
     uint32_t since_ns;
-    /* CONFIG: the new retention; POLICY: the new enum trash_policy; negative: only report it */
-    int32_t days;
+    union {
+        /* CONFIG: the new retention; POLICY: the new enum trash_policy; negative: only report it */
+        int32_t days;
+        int32_t is_forced; /* UNDO: remove newer files even if something cannot come back */
+    };
     char path[4096]; /* from the root of the library, without "." and ".."; "": all of it */
 };
 

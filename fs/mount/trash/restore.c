@@ -64,7 +64,7 @@ static struct action action_of(struct plan *p, const struct trash_record *t, uin
     struct action a = { .kind = t->kind == TRASH_REWRITTEN ? ACTION_EXTRACT : ACTION_LINK,
                         .status = ACTION_DUE,
                         .ino = t->ino,
-                        .order = UINT64_MAX - p->action_count,
+                        .order = UINT64_MAX - p->list.count,
                         .record = t,
                         .to = t->place };
 
@@ -119,7 +119,7 @@ static uint64_t dir_make(struct restore *r, const struct trash_place *at, uint64
 {
     struct plan *p = r->p;
     struct trash_record *t = plan_alloc(p, sizeof(*t));
-    uint64_t ino = UINT64_MAX - p->action_count;
+    uint64_t ino = UINT64_MAX - p->list.count;
     struct plan_dir *d;
     struct action a;
 
@@ -224,7 +224,7 @@ static void number_name(struct restore *r, struct action *a)
     memcpy(path, was.path, dir_len);
     a->to.path = path;
     a->to.name = path + dir_len;
-    for (unsigned n = 2; n <= NS_NAME_NUMBER_MAX && r->p->error == 0; n++) {
+    for (unsigned n = 2; n <= NS_NAME_NUMBER_MAX && r->p->list.error == 0; n++) {
         a->to.name_len = ns_name_numbered(was.name, was.name_len, n, path + dir_len);
         a->to.path_len = dir_len + a->to.name_len;
         if (name_owner(r, was.dir, a->to.name, a->to.name_len, &is_planned).ino == 0)
@@ -305,7 +305,7 @@ void plan_restore(struct plan *p)
     if (plan_resolve(p, p->q->path, p->path_len, &r.file_at, &attr) == 0 && S_ISREG(attr.mode) &&
         plan_may_list(p, r.file_at.dir))
         r.file = attr.ino;
-    for (size_t n = p->record_count; n-- > 0 && p->error == 0;) {
+    for (size_t n = p->record_count; n-- > 0 && p->list.error == 0;) {
         const struct trash_place *at = place_for(&r, &p->records[n]);
 
         if (at != NULL && restore_record(&r, &p->records[n], at))

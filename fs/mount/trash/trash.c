@@ -97,7 +97,7 @@ static const char *action_error(const struct action *a)
     case -ENODATA:
         return "its content is no longer in the trash";
     case -ECANCELED:
-        return "kept, because the file that it replaced is no longer in the trash";
+        return "not removed, because something else cannot come back; --force removes it";
     case -EMLINK:
         return "this version shares data with another one; restore it in place with vstackfs undo";
     case -EEXIST:
@@ -122,11 +122,11 @@ static void actions_json(const struct plan *p, struct vs_json *response)
     struct vs_json *list = vs_json_array();
     uint64_t changed = 0, failed = 0;
 
-    for (size_t n = 0; n < p->action_count; n++) {
-        const struct action *a = &p->actions[n];
+    for (size_t n = 0; n < p->list.count; n++) {
+        const struct action *a = &p->list.v[n];
         struct vs_json *j;
 
-        if (a->kind == ACTION_DIR_TIME)
+        if (a->kind == ACTION_DIR_TIME || a->is_parking)
             continue;
         j = vs_json_object();
         vs_json_set_text(j, "action", words[a->kind]);
@@ -151,7 +151,7 @@ static void actions_json(const struct plan *p, struct vs_json *response)
 static int run_restore(struct plan *p, struct vs_json *response, char *why)
 {
     plan_restore(p);
-    if (p->error == 0 && p->action_count == 0)
+    if (p->list.error == 0 && p->list.count == 0)
         return vs_explain(-ENOENT, why,
                           "%.600s: no deleted file here is in the trash; see `vstackfs trash ls`. "
                           "`vstackfs undo` restores the overwritten files of a folder",
@@ -163,35 +163,55 @@ static int run_restore(struct plan *p, struct vs_json *response, char *why)
 
 static int run_undo(struct plan *p, struct vs_json *response, char *why)
 {
-    const struct ns_time since = { p->q->since_s, p->q->since_ns }, now = vsfs_now(p->fs);
+    const struct ns_time now = vsfs_now(p->fs);
+    struct trash_clock clock;
     char began[48];
 
     if (p->state.days == 0)
         return vs_explain(-EOPNOTSUPP, why,
                           "the trash is off, so changes were not recorded; `vstackfs trash config "
                           "days=7` turns it on");
-    plan_undo(p);
+    if (plan_check(p, trash_clock_read(p->fs->meta, &clock)) == 0 && !p->q->is_forced &&
+        trash_clock_is_behind(&clock, now.s))
+        return vs_explain(-ERANGE, why,
+                          "the clock is behind the last recorded change, so this time may cover "
+                          "older changes than you mean; see `vstackfs status`, or use --force");
+    if (plan_undo(p) < 0)
+        return vs_explain(-ENOENT, why,
+                          "%.600s: there is no such file or directory, and there was none since "
+                          "that time",
+                          p->q->path);
     plan_apply(p);
     actions_json(p, response);
     snprintf(began, sizeof(began), "@%lld.%09u", (long long)now.s, now.ns);
     vs_json_set_text(response, "began", began);
-    if (p->state.complete_since.s != 0 && ns_time_before(since, p->state.complete_since))
+    if (plan_lacks_history(p))
         vs_json_set_u64(response, "history_begins_s", (uint64_t)p->state.complete_since.s + 1);
     return 0;
 }
 
 /* ---- administration ---- */
 
-static int change(struct vsfs *fs, enum trash_op op, uint64_t count, struct ns_answer *ret)
+static int change(struct vsfs *fs, struct ns_entry e, struct ns_answer *ret)
 {
-    const struct ns_entry e = { .kind = NS_E_TRASH, .flags = op, .count = count };
-
     return vsfs_change(fs, &e, ret);
+}
+
+/* Repeat an operation while it has more to do. */
+static int change_all(struct vsfs *fs, struct ns_entry e)
+{
+    struct ns_answer answer;
+    int r;
+
+    do
+        r = change(fs, e, &answer);
+    while (r == 0 && trash_has_more(&answer));
+    return r;
 }
 
 static int run_release(struct plan *p, struct vs_json *response, char *why)
 {
-    struct ns_answer answer = { .first = p->state.hold_from != 0 };
+    bool ends_mass_hold = p->state.hold_from != 0;
     uint64_t released = 0;
     int r = 0;
 
@@ -201,7 +221,7 @@ static int run_release(struct plan *p, struct vs_json *response, char *why)
                           "without a path");
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++)
         if (trash_is_item(t) && (t->flags & TRASH_F_MASS) != 0 && !plan_covers(p, &t->place))
-            answer.first = 0; /* Another mass change stays held. */
+            ends_mass_hold = false; /* Another mass change stays held. */
     for (size_t n = 0; r == 0 && n < p->record_count; n++) {
         const struct trash_record *t = &p->records[n];
         const uint8_t hold = trash_hold_of(&p->state, t);
@@ -209,11 +229,11 @@ static int run_release(struct plan *p, struct vs_json *response, char *why)
         if (hold == TRASH_HOLD_NONE || !plan_covers(p, &t->place))
             continue;
         released++;
-        if (hold != TRASH_HOLD_MASS || answer.first == 0)
-            r = change(p->fs, TRASH_OP_RELEASE, t->seq, NULL);
+        if (hold != TRASH_HOLD_MASS || !ends_mass_hold)
+            r = change(p->fs, trash_op_release(t->seq), NULL);
     }
-    while (r == 0 && answer.first != 0)
-        r = change(p->fs, TRASH_OP_RELEASE, 0, &answer);
+    if (r == 0 && ends_mass_hold)
+        r = change_all(p->fs, trash_op_release_mass());
     vs_json_set_u64(response, "released", released);
     vs_info("trash: user %u released %llu held files", p->who->uid, (unsigned long long)released);
     return r;
@@ -221,25 +241,25 @@ static int run_release(struct plan *p, struct vs_json *response, char *why)
 
 static int run_empty(struct plan *p)
 {
-    struct ns_answer answer = { .first = p->state.next_seq > 0 };
-    int r = 0;
+    const int r = p->state.next_seq > 0 ? change_all(p->fs, trash_op_empty(p->state.next_seq)) : 0;
 
-    while (r == 0 && answer.first != 0)
-        r = change(p->fs, TRASH_OP_EMPTY, p->state.next_seq, &answer);
     collect_wake(p->fs->collect);
     vs_info("trash: emptied by user %u", p->who->uid);
     return r;
 }
 
-static int run_config(struct plan *p, char *why)
+static int run_config(struct plan *p, struct vs_json *response, char *why)
 {
+    struct ns_answer answer;
     int r;
 
     if (p->q->days > TRASH_DAYS_MAX)
         return vs_explain(-EINVAL, why, "days must be from 0 to %u", TRASH_DAYS_MAX);
     if (p->q->days < 0)
         return 0;
-    r = change(p->fs, TRASH_OP_CONFIG, (uint64_t)p->q->days, NULL);
+    r = change(p->fs, trash_op_config((uint32_t)p->q->days), &answer);
+    if (r == 0 && trash_archives_of(&answer) > 0)
+        vs_json_set_u64(response, "unprotected_directories", trash_archives_of(&answer));
     if (r == -EOPNOTSUPP || r == -VS_ENEWER)
         return vs_explain(r, why,
                           "for the trash, all replicas must be up and run V-Stack %s or later",
@@ -260,21 +280,27 @@ static int policy_get(struct plan *p, uint64_t dir)
     if (r == 0)
         r = trash_policy_parse(q.bytes.data, q.bytes.len);
     vs_buf_close(&q.bytes);
-    return r == -ENODATA ? TRASH_POLICY_INHERIT : r;
+    if (r != -ENODATA)
+        return r;
+    return trash_is_archive(p->fs->meta, dir) ? TRASH_POLICY_HOLD : TRASH_POLICY_INHERIT;
 }
 
 static int policy_set(struct plan *p, uint64_t dir, char *why)
 {
     const char *text = trash_policy_text((enum trash_policy)p->q->days);
     struct ns_entry e = { .kind = NS_E_SETXATTR, .ino = dir, .name = TRASH_POLICY_XATTR };
-    int r;
+    const bool inherits = p->q->days == TRASH_POLICY_INHERIT;
+    int r = 0;
 
     e.name_len = strlen(e.name);
     e.value = text;
     e.value_len = strlen(text);
-    if (p->q->days == TRASH_POLICY_INHERIT)
-        e.kind = NS_E_REMOVEXATTR;
-    r = vsfs_change(p->fs, &e, NULL);
+    /* A directory that was moved out of an archive has the policy without the attribute. */
+    if (!inherits || trash_is_archive(p->fs->meta, dir))
+        r = vsfs_change(p->fs, &e, NULL);
+    e.kind = NS_E_REMOVEXATTR;
+    if (r == 0 && inherits)
+        r = vsfs_change(p->fs, &e, NULL);
     if (r == -EOPNOTSUPP || r == -VS_ENEWER)
         return vs_explain(r, why,
                           "for a policy, all replicas must be up and run V-Stack %s or later",
@@ -292,8 +318,8 @@ static int run_policy(struct plan *p, struct vs_json *response, char *why)
 
     if (p->q->days > TRASH_POLICY_HOLD)
         return vs_explain(-EINVAL, why, "not a policy");
-    if (p->error == 0 && (r < 0 || !S_ISDIR(dir.mode) || !plan_may_list(p, dir.ino) ||
-                          path_is_within(at.path, at.path_len, "inbox", strlen("inbox"))))
+    if (p->list.error == 0 && (r < 0 || !S_ISDIR(dir.mode) || !plan_may_list(p, dir.ino) ||
+                               path_is_within(at.path, at.path_len, "inbox", strlen("inbox"))))
         return vs_explain(-ENOTDIR, why, "%.600s: not a directory of the library that you may list",
                           p->q->path);
     if (r == 0 && p->q->days >= 0)
@@ -327,7 +353,7 @@ static int run_discard(struct plan *p)
     file.mode = attr.mode;
     plan_add(p, a);
     plan_apply(p);
-    return p->error < 0 ? p->error : p->actions->status;
+    return p->list.error < 0 ? p->list.error : p->list.v->status;
 }
 
 /* ---- any command ---- */
@@ -339,7 +365,7 @@ static int request_check(const struct plan *p, char *why)
     const bool is_read = q->verb == TRASH_LIST || (is_setting && q->days < 0) ||
                          (q->verb <= TRASH_UNDO && q->is_dry_run);
 
-    if (q->verb < TRASH_LIST || q->verb > TRASH_DISCARD || q->since_ns >= VS_NS_PER_S ||
+    if (q->verb < TRASH_LIST || q->verb > TRASH_CLOCK || q->since_ns >= VS_NS_PER_S ||
         memchr(q->path, '\0', sizeof(q->path)) == NULL)
         return vs_explain(-EINVAL, why, "not a command for the trash");
     if (!is_read && q->verb >= TRASH_RELEASE && !p->who->is_admin)
@@ -369,28 +395,31 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
         return run_policy(p, response, why);
     case TRASH_DISCARD:
         return run_discard(p);
+    case TRASH_CLOCK:
+        return trash_keeper_redate(p->fs, true);
     default:
-        return run_config(p, why);
+        return run_config(p, response, why);
     }
 }
 
 int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_caller *who,
               const struct trash_request *q, struct vs_json *response, char why[VS_WHY_BYTES])
 {
-    struct plan p = {
-        .fs = fs, .index = index, .who = who, .q = q, .path_len = strnlen(q->path, sizeof(q->path))
-    };
+    struct plan p;
     struct trash_library library;
     int r;
 
     why[0] = '\0';
+    plan_init(&p, fs, index, who, q);
     r = request_check(&p, why);
+    if (r == 0 && q->verb == TRASH_UNDO && !fs->is_viewer && !fs->opt.read_only)
+        r = trash_keeper_redate(fs, false);
     if (r == 0)
         r = q->verb >= TRASH_EMPTY ? trash_state_read(fs->meta, &p.state) : plan_open(&p);
     if (r == 0)
         r = run_verb(&p, response, why);
     if (r == 0)
-        r = p.error < 0 ? p.error : trash_state_read(fs->meta, &p.state);
+        r = p.list.error < 0 ? p.list.error : trash_state_read(fs->meta, &p.state);
     if (r == 0)
         r = trash_library_read(fs->meta, &library);
     if (r == 0)

@@ -83,27 +83,28 @@ static int check_unchanged(struct plan *p, uint64_t ino)
     return trash_log_scan(p->fs->meta, &s, refuse_rewrite);
 }
 
-int version_prepare(struct plan *p, const struct action *a, struct ns_entry *e)
+int version_prepare(struct plan *p, const struct action *a, struct trash_version *ret)
 {
     struct id_set old = { .count = 0 }, current;
     struct ns_attr attr;
     size_t only_current = 0;
     int r = set_load(p, a->ino, &current, &attr);
 
-    e->base_version = r == 0 ? attr.version : 0;
-    e->count = a->record->seq;
-    if (r == 0)
+    *ret = (struct trash_version){ .ino = a->ino, .seq = a->record->seq, .mtime = a->mtime };
+    if (r == 0) {
+        ret->current_version = attr.version;
         r = set_load(p, a->record->version_ino, &old, &attr);
-    e->collected = old.ids;
-    e->collected_count = old.count;
-    e->content.released = current.ids;
+    }
+    ret->ids = old.ids;
+    ret->id_count = old.count;
+    ret->current_ids = current.ids;
     if (r < 0)
         return r == -ENOENT ? -ENODATA : r;
     for (size_t n = 0; n < current.count; n++)
         if (!set_has(&old, &current.ids[n]))
             current.ids[only_current++] = current.ids[n];
     if (a->kind == ACTION_REVERT) {
-        e->content.released_count = only_current;
+        ret->current_id_count = only_current;
         return 0;
     }
     r = only_current < current.count ? -EMLINK : check_alone(p, a->record, &old);

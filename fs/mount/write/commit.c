@@ -226,6 +226,41 @@ static void commit_entry_create(struct commit *c, struct ns_entry *e, char *name
         e->now = c->w->mtime;
 }
 
+/* Return the bytes of the base, without its holes, that the commit takes away. */
+static uint64_t commit_lost_bytes(const struct wfile *w)
+{
+    uint64_t bytes = 0;
+
+    if (w->partial.has_refused) /* A part of the refused write may have been placed. */
+        return w->base->size;
+    if (!w->changes_base)
+        return 0;
+    if (w->overwritten.count == 0)
+        return w->base->size;
+    if (w->base_chunk_count == 0)
+        return w->overwritten.bytes;
+    for (const struct mf_chunk *m = w->base_chunks; m < w->base_chunks + w->base_chunk_count; m++)
+        if (!vs_id_is_zero(&m->id))
+            bytes += extent_set_bytes_in(&w->overwritten, m->offset, m->offset + m->bytes);
+    return bytes;
+}
+
+/* Return the enum ns_swap_flags, by which the trash tells a loss from an addition. */
+static uint32_t commit_swap_flags(struct commit *c)
+{
+    const struct wfile *w = c->w;
+    const bool is_own = w->own_version == w->base->version;
+    const uint64_t lost = commit_lost_bytes(w), data = w->base_data_bytes;
+    uint32_t flags = lost == 0 ? NS_SWAP_ADDS : 0;
+
+    if (is_own && (lost == 0 || !w->has_only_added))
+        flags |= NS_SWAP_CONTINUES;
+    if (lost > 0 && lost < data && c->content.flushed)
+        flags |= (uint32_t)((data - lost) / (data / 256 + 1)) << NS_SWAP_KEPT_SHIFT;
+    c->has_only_added = lost == 0 && (is_own ? w->has_only_added : w->base->size > 0);
+    return flags;
+}
+
 static void commit_entry_swap(struct commit *c, struct ns_entry *e, char *name)
 {
     const struct inode *i = c->inode;
@@ -235,7 +270,7 @@ static void commit_entry_swap(struct commit *c, struct ns_entry *e, char *name)
     e->parent = i->name_len > 0 ? i->parent : 0;
     e->name = name;
     e->name_len = i->name_len;
-    e->flags = c->w->own_version == c->w->base->version ? NS_SWAP_CONTINUES : 0;
+    e->flags = commit_swap_flags(c);
     e->base_version = c->w->base->version;
     e->keep_times = c->w->mtime_set;
     if (!c->w->mtime_set)
@@ -376,6 +411,7 @@ static int commit_applied(struct commit *c)
     {
         VS_LOCK_SCOPE(&c->w->lock);
         c->w->own_version = c->answer.attr.version;
+        c->w->has_only_added = c->has_only_added;
     }
     trash_keeper_note_replaced(c->fs->trash);
     content_replaced(c->fs->meta, c->inode->ino, c->answer.attr.version);
@@ -512,6 +548,8 @@ int wfile_commit(struct vsfs *fs, struct inode *i, struct wfile *w, enum wfile_f
         r = how == WFILE_CHECKPOINT ? partial_checkpoint(fs, i, w) : commit_flush(fs, i, w, how);
     if (r < 0)
         commit_fail(fs, i, w, r);
+    else if (inode_state(i).unlinked && !inode_state(i).provisional)
+        partial_await_name(fs, w);
     {
         VS_LOCK_SCOPE(&i->lock);
         if (r < 0 || w->partial.has_refused)

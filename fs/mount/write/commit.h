@@ -47,7 +47,8 @@ struct commit {
     uint64_t size; /* of the file after this commit */
     /* A partial commit (fs/mount/write/partial.c) pauses the tail instead of flushing it. */
     bool is_partial, is_paused;
-    bool keeps_tail; /* whether the tail continues after the commit */
+    bool has_only_added; /* the new value of that field of the write state */
+    bool keeps_tail;     /* whether the tail continues after the commit */
     bool
         ignores_staged; /* whether staged bytes and zeros are left out, so that nothing is stored */
     uint64_t placed_end; /* partial: end of the base and the durable chunks of the tail */

@@ -86,6 +86,14 @@ void partial_note_write(struct wfile *w, uint64_t offset, size_t len, int result
     }
 }
 
+void partial_await_name(struct vsfs *fs, struct wfile *w)
+{
+    VS_LOCK_SCOPE(&w->lock);
+
+    if (w->partial.is_due)
+        schedule_retry(fs, w);
+}
+
 bool partial_can_begin(struct vsfs *fs, struct wfile *w)
 {
     struct meta_req req = { .op = META_GETATTR, .ino = NS_INO_ROOT };
@@ -164,6 +172,7 @@ void commit_continue_tail(struct commit *c, struct content *base)
             (w->tail_start == 0 || w->partial.tail_hashes_base) && !is_patched;
         w->partial.copied_end = c->stream_end;
         w->partial.overwrites = w->changes_base = false;
+        extent_set_close(&w->overwritten);
         w->base = base;
         w->base_end = w->tail_start = end;
         w->base_data_bytes = placed_data_bytes(c);

@@ -53,6 +53,8 @@ void partial_note_write(struct wfile *w, uint64_t offset, size_t len, int result
 /* Say whether a checkpoint has work and the metadata answers; without an answer it is scheduled
  * again. The caller is not the owner, so that an outage does not delay the writer. This blocks. */
 bool partial_can_begin(struct vsfs *fs, struct wfile *w);
+/* Keep the checkpoints of a deleted file due, because the trash may give it a name again. */
+void partial_await_name(struct vsfs *fs, struct wfile *w);
 /* Commit all bytes that were written so far. A failure that has lost nothing returns 0, and the
  * checkpoint is scheduled again. Only the owner may call this, and it blocks. */
 int partial_checkpoint(struct vsfs *fs, struct inode *i, struct wfile *w);

@@ -49,7 +49,7 @@ static int wfile_cut(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t
     {
         VS_LOCK_SCOPE(&w->lock);
         gone = wfile_cut_layers(w, size);
-        wfile_note_overwrite(w, size);
+        wfile_note_overwrite(w, size, WFILE_BYTES_MAX);
         wfile_changed(fs, w, size);
     }
     upload_free(gone);
@@ -117,7 +117,7 @@ static int wfile_zero(struct vsfs *fs, struct wfile *w, uint64_t start, uint64_t
     staged = extent_set_bytes_in(&w->staged, start, end);
     {
         VS_LOCK_SCOPE(&w->lock);
-        wfile_note_overwrite(w, start);
+        wfile_note_overwrite(w, start, end);
         if (start < stream_end)
             r = extent_set_add(&w->zeros, start, end < stream_end ? end : stream_end);
         if (r == 0)

@@ -59,6 +59,10 @@ struct wfile {
     /* whether the file was changed since the last flush or fsync; a checkpoint leaves it set */
     bool dirty;
     bool changes_base; /* whether bytes of the base were overwritten, zeroed or truncated */
+    struct extent_set overwritten; /* those ranges; empty if they are too many to list */
+    /* whether all commits since the last open have only added to existing data, for which the trash
+     * may have kept no version */
+    bool has_only_added;
     /* whether the file is marked as complete (NS_F_FLUSHED); a change must clear that mark first */
     bool marked_complete;
     /* whether an fsync has committed the file, so that the next FLUSH must mark it as complete */
@@ -101,10 +105,16 @@ static inline uint64_t wfile_stream_end(const struct wfile *w)
     return w->tail != NULL ? upload_end(w->tail) : w->base_end;
 }
 
-/* Note a change from `offset` on. The caller holds the lock and is the owner. */
-static inline void wfile_note_overwrite(struct wfile *w, uint64_t offset)
+/* Note a change of the bytes [start, end). The caller holds the lock and is the owner. */
+static inline void wfile_note_overwrite(struct wfile *w, uint64_t start, uint64_t end)
 {
-    w->changes_base = w->changes_base || (w->base != NULL && offset < w->base->size);
+    const bool has_overflowed = w->changes_base && w->overwritten.count == 0;
+
+    if (w->base == NULL || start >= w->base->size || has_overflowed)
+        return;
+    w->changes_base = true;
+    if (extent_set_add(&w->overwritten, start, end < w->base->size ? end : w->base->size) < 0)
+        extent_set_close(&w->overwritten);
 }
 
 /* ---- functions of fs/mount/write/wfile.c ---- */

@@ -55,6 +55,7 @@ static void wfile_layers_free(struct wfile *w)
     extent_set_close(&w->staged);
     extent_set_close(&w->zeros);
     extent_set_close(&w->tail_holes);
+    extent_set_close(&w->overwritten);
 }
 
 void wfile_put(struct wfile *w)
@@ -241,6 +242,7 @@ void wfile_rebase(struct inode *i, struct wfile *w, struct content *base,
             w->mtime = attr->mtime;
         }
         w->partial.is_due = w->partial.overwrites = w->changes_base = false;
+        extent_set_close(&w->overwritten);
         w->marked_complete = attr->flags & NS_F_FLUSHED;
         w->epoch++;
     }
@@ -574,6 +576,8 @@ int wfile_flush(struct vsfs *fs, struct inode *i, enum wfile_flush how)
 
     if (how == WFILE_RELEASE)
         return wfile_remove_handle(fs, i);
+    if (how == WFILE_CHECKPOINT) /* Another mount may have restored it. */
+        orphan_check_restored(fs, i);
     w = wfile_get(i);
     if (w == NULL)
         return 0;

@@ -211,7 +211,7 @@ int wfile_write_wait(struct vsfs *fs, struct inode *i, uint64_t offset, const vo
     if (r == 0) {
         {
             VS_LOCK_SCOPE(&w->lock);
-            wfile_note_overwrite(w, offset);
+            wfile_note_overwrite(w, offset, offset + len);
             wfile_changed(fs, w, offset + len > w->size ? offset + len : w->size);
         }
         r = wfile_absorb(fs, i, w);

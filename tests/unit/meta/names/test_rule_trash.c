@@ -190,12 +190,15 @@ static void a_recorder_that_deletes_a_day_at_once_is_not_unusual(void **state)
     clips(f, 3, false);
     clips(f, 4, false);
     assert_int_equal(state_of(f).held_files, 72);
-    f->now.s += 100 * TRASH_DAY_S;
+    f->now.s += 30 * TRASH_DAY_S;
     do
         assert_int_equal(op(f, TRASH_OP_EXPIRE, 0), 0);
     while (f->answer.first != 0);
     assert_int_equal(state_of(f).files, 72);
     assert_int_equal(op(f, TRASH_OP_RELEASE, 0), 0);
+    assert_int_equal(op(f, TRASH_OP_EXPIRE, 0), 0);
+    assert_int_equal(state_of(f).files, 72);
+    f->now.s += 7 * TRASH_DAY_S;
     assert_int_equal(op(f, TRASH_OP_EXPIRE, 0), 0);
     assert_int_equal(state_of(f).files, 0);
 }

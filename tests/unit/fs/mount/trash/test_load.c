@@ -5,14 +5,12 @@
 static size_t loaded(struct names_rig *r, size_t events_max, struct trash_request q,
                      const char *path)
 {
-    struct plan p = { .fs = r->fs,
-                      .index = trash_index_new(r->fs->meta, events_max),
-                      .who = &(struct trash_caller){ .is_admin = true },
-                      .q = &q,
-                      .path_len = strlen(path) };
+    const struct trash_caller admin = { .is_admin = true };
+    struct plan p;
     size_t count;
 
     snprintf(q.path, sizeof(q.path), "%s", path);
+    plan_init(&p, r->fs, trash_index_new(r->fs->meta, events_max), &admin, &q);
     assert_int_equal(plan_open(&p), 0);
     count = p.record_count;
     plan_close(&p);

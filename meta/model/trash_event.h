@@ -1,0 +1,30 @@
+/* trash_event: what a record of the trash means for one inode and one name, without its texts. A
+ * rename is two events.
+ *
+ * Pure. */
+#ifndef VS_META_MODEL_TRASH_EVENT_H
+#define VS_META_MODEL_TRASH_EVENT_H
+
+#include "meta/model/trash.h"
+
+struct trash_event {
+    uint64_t seq, ino;
+    uint64_t dir;  /* that gains or loses the name; 0 if `links` is 0 */
+    uint64_t path; /* trash_index_path() of the place, in the events of an index */
+    /* A number for the name in `dir`, or for that of the extended attribute. An index has hashes.
+     */
+    uint32_t name;
+    uint8_t kind; /* enum trash_kind */
+    int8_t links; /* 1: the inode gains a name; -1: it loses one */
+    bool is_dir;
+};
+
+/* Return `links` of the event for t->place. That for t->new_place of a rename is 1. */
+static inline int trash_place_links(const struct trash_record *t)
+{
+    if (t->kind == TRASH_ADDED)
+        return 1;
+    return t->kind <= TRASH_RENAMED ? -1 : 0;
+}
+
+#endif

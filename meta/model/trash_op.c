@@ -1,0 +1,157 @@
+/* trash_op: see the header. */
+#include "meta/model/trash_op.h"
+
+static struct ns_entry with_count(enum trash_op op, uint64_t count)
+{
+    return (struct ns_entry){ .kind = NS_E_TRASH, .flags = op, .count = count };
+}
+
+static struct ns_entry with_name(enum trash_op op, uint64_t ino, const struct trash_place *at)
+{
+    return (struct ns_entry){ .kind = NS_E_TRASH,
+                              .flags = op,
+                              .ino = ino,
+                              .parent = at->dir,
+                              .name = at->name,
+                              .name_len = at->name_len };
+}
+
+/* ---- settings and holds ---- */
+
+struct ns_entry trash_op_init(uint32_t days)
+{
+    return with_count(TRASH_OP_INIT, days);
+}
+
+struct ns_entry trash_op_config(uint32_t days)
+{
+    return with_count(TRASH_OP_CONFIG, days);
+}
+
+uint64_t trash_archives_of(const struct ns_answer *a)
+{
+    return a->first;
+}
+
+struct ns_entry trash_op_release(uint64_t seq)
+{
+    return with_count(TRASH_OP_RELEASE, seq);
+}
+
+struct ns_entry trash_op_release_mass(void)
+{
+    return with_count(TRASH_OP_RELEASE, 0);
+}
+
+struct ns_entry trash_op_judge(uint64_t ino, uint64_t version, uint64_t whole_bytes)
+{
+    struct ns_entry e = with_count(TRASH_OP_JUDGE, whole_bytes);
+
+    e.ino = ino;
+    e.base_version = version;
+    return e;
+}
+
+struct ns_entry trash_op_redate(bool is_confirmed)
+{
+    return with_count(TRASH_OP_REDATE, is_confirmed);
+}
+
+/* ---- purging ---- */
+
+struct ns_entry trash_op_expire(void)
+{
+    return with_count(TRASH_OP_EXPIRE, 0);
+}
+
+struct ns_entry trash_op_empty(uint64_t before_seq)
+{
+    return with_count(TRASH_OP_EMPTY, before_seq);
+}
+
+struct ns_entry trash_op_yield(uint64_t bytes)
+{
+    return with_count(TRASH_OP_YIELD, bytes);
+}
+
+struct ns_entry trash_op_yield_small(uint64_t bytes, uint64_t versions,
+                                     const struct ns_answer *previous)
+{
+    struct ns_entry e = with_count(TRASH_OP_YIELD_SMALL, bytes);
+
+    e.ino = versions;
+    e.base_version = previous->first; /* the seq at which it has stopped */
+    return e;
+}
+
+bool trash_has_more(const struct ns_answer *a)
+{
+    return a->first != 0;
+}
+
+uint64_t trash_freed_bytes(const struct ns_answer *a)
+{
+    return a->session;
+}
+
+/* ---- names ---- */
+
+struct ns_entry trash_op_link(uint64_t ino, const struct trash_place *to)
+{
+    return with_name(TRASH_OP_LINK, ino, to);
+}
+
+struct ns_entry trash_op_unlink(uint64_t ino, const struct trash_place *from)
+{
+    return with_name(TRASH_OP_UNLINK, ino, from);
+}
+
+struct ns_entry trash_op_discard(uint64_t ino, const struct trash_place *from)
+{
+    return with_name(TRASH_OP_DISCARD, ino, from);
+}
+
+struct ns_entry trash_op_move(uint64_t ino, const struct trash_place *from,
+                              const struct trash_place *to)
+{
+    struct ns_entry e = with_name(TRASH_OP_MOVE, ino, from);
+
+    e.new_parent = to->dir;
+    e.new_name = to->name;
+    e.new_name_len = to->name_len;
+    return e;
+}
+
+struct ns_entry trash_op_reopen(uint64_t ino)
+{
+    return (struct ns_entry){ .kind = NS_E_TRASH, .flags = TRASH_OP_REOPEN, .ino = ino };
+}
+
+/* ---- versions ---- */
+
+static struct ns_entry with_version(enum trash_op op, const struct trash_version *v,
+                                    const struct trash_place *at)
+{
+    struct ns_entry e = with_name(op, v->ino, at);
+
+    e.base_version = v->current_version;
+    e.count = v->seq;
+    e.attr.mtime = v->mtime;
+    e.collected = v->ids;
+    e.collected_count = v->id_count;
+    return e;
+}
+
+struct ns_entry trash_op_revert(const struct trash_version *v, const struct trash_place *at)
+{
+    struct ns_entry e = with_version(TRASH_OP_REVERT, v, at);
+
+    e.content.released = v->current_ids;
+    e.content.released_count = v->current_id_count;
+    return e;
+}
+
+struct ns_entry trash_op_extract(const struct trash_version *v, const struct trash_place *to)
+{
+    return with_version(TRASH_OP_EXTRACT, v, to);
+}

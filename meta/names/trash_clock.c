@@ -1,0 +1,140 @@
+/* Decides when a record of the trash has expired, also under a wrong clock.
+ *
+ * A clock that has jumped ahead expires nothing (common/base/clock_gap.h). When it returns, the
+ * records that it has dated get the last right time, and their full retention. While a clock is
+ * behind, new records get the newest time of the log. */
+#include "meta/names/trash.h"
+
+#include "common/base/err.h"
+
+#define REDATE_RECORDS_MAX 4096 /* in one entry */
+
+static void clock_store(struct ns_tx *tx, const struct trash_clock *c)
+{
+    struct ns_key key = ns_key(NS_T_TRASH_CLOCK);
+
+    ns_tx_store(tx, &key, c);
+}
+
+struct trash_clock ns_trash_clock(struct ns_tx *tx, const struct trash_state *s)
+{
+    struct ns_key key = ns_key(NS_T_TRASH_CLOCK), library_key = ns_key(NS_T_TRASH_LIBRARY);
+    struct trash_clock c = { .gap_seq = 0 };
+    struct trash_library library;
+    bool is_new;
+
+    if (!ns_trash_has_guard(tx))
+        return c;
+    is_new = ns_tx_load(tx, &key, &c) < 0;
+    if (is_new && ns_tx_load(tx, &library_key, &library) == 0 && library.seen_s <= INT64_MAX / 2)
+        c.gap.seen_s = (int64_t)library.seen_s; /* The first boot after an upgrade may be wrong. */
+    if (trash_clock_observe(&c, tx->now.s, s->next_seq) || is_new)
+        clock_store(tx, &c);
+    tx->log_floor_s = trash_clock_is_behind(&c, tx->now.s) ? c.gap.seen_s : 0;
+    return c;
+}
+
+/* ---- retention ---- */
+
+static int64_t log_time_s(const struct ns_tx *tx)
+{
+    return tx->log_floor_s > tx->now.s ? tx->log_floor_s : tx->now.s;
+}
+
+void ns_trash_retain_from_now(struct ns_tx *tx, uint64_t seq)
+{
+    struct ns_key key = ns_key_u64(NS_T_TRASH_RETAINED, seq);
+    const uint64_t from_s = (uint64_t)log_time_s(tx);
+
+    if (ns_trash_has_guard(tx))
+        ns_tx_store(tx, &key, &from_s);
+}
+
+bool ns_trash_has_expired(struct ns_tx *tx, const struct trash_state *s,
+                          const struct trash_clock *clock, const struct trash_record *t)
+{
+    struct ns_key key = ns_key_u64(NS_T_TRASH_RETAINED, t->seq);
+    const int64_t retention_s = (int64_t)s->days * TRASH_DAY_S;
+    const int64_t limit_s = clock_gap_proven_s(&clock->gap, tx->now.s, retention_s) - retention_s;
+    uint64_t from_s;
+
+    if (s->days == 0)
+        return true;
+    if (t->time.s > limit_s)
+        return false;
+    if (!ns_trash_has_guard(tx) || ns_tx_load(tx, &key, &from_s) < 0)
+        return true;
+    if ((int64_t)from_s - TRASH_CLOCK_MARGIN_S >
+        log_time_s(tx)) /* A wrong clock has released it. */
+        ns_trash_retain_from_now(tx, t->seq);
+    return (int64_t)from_s <= limit_s;
+}
+
+/* ---- correcting the log ---- */
+
+struct redating {
+    struct ns_tx *tx;
+    struct trash_clock clock;
+    unsigned seen;
+};
+
+static bool is_future(const struct ns_tx *tx, struct ns_time time)
+{
+    return time.s - TRASH_CLOCK_MARGIN_S > log_time_s(tx);
+}
+
+static int redate_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                       size_t value_len)
+{
+    struct redating *d = arg;
+    struct trash_record t;
+    const int r = key_len == 1 + 8 ? ns_record_decode(key[0], value, value_len, &t) : -VS_ECORRUPT;
+    struct ns_key record_key;
+
+    if (r < 0)
+        return r;
+    if (is_future(d->tx, t.time)) {
+        t.time = (struct ns_time){ .s = d->clock.right_s };
+        record_key = ns_key_u64(NS_T_TRASH_LOG, t.seq);
+        ns_tx_store(d->tx, &record_key, &t);
+        ns_trash_retain_from_now(d->tx, t.seq);
+    } else if (t.time.s > d->clock.right_s) {
+        d->clock.right_s = t.time.s;
+    }
+    d->clock.wrong_from = t.seq + 1;
+    return ++d->seen == REDATE_RECORDS_MAX;
+}
+
+/* The log may have expired up to the wrong records, so the library's own age is the first bound. */
+static struct trash_clock clock_from_now(struct ns_tx *tx, const struct trash_state *s)
+{
+    struct trash_clock c = { .gap.seen_s = tx->now.s, .wrong_from = 1, .wrong_to = s->next_seq };
+    struct ns_inode root;
+
+    tx->log_floor_s = 0;
+    if (ns_tx_inode(tx, NS_INO_ROOT, &root) == 0 && root.attr.btime.s > 0)
+        c.right_s = root.attr.btime.s < tx->now.s ? root.attr.btime.s : tx->now.s;
+    return c;
+}
+
+bool ns_trash_redate(struct ns_tx *tx, struct trash_state *s, bool is_confirmed)
+{
+    struct redating d = { .tx = tx, .clock = ns_trash_clock(tx, s) };
+    struct ns_key from, to;
+    struct ns_time right;
+
+    if (is_confirmed && tx->now.s > 0 && tx->now.s <= INT64_MAX / 2)
+        d.clock = clock_from_now(tx, s);
+    right = (struct ns_time){ .s = d.clock.right_s };
+    if (is_future(tx, s->complete_since))
+        s->complete_since = right;
+    if (is_future(tx, s->hold_time))
+        s->hold_time = right;
+    from = ns_key_u64(NS_T_TRASH_LOG, d.clock.wrong_from);
+    to = ns_key_u64(NS_T_TRASH_LOG, d.clock.wrong_to);
+    (void)ns_tx_keep_error(tx, kv_scan(tx->kv, from.b, from.len, to.b, to.len, redate_item, &d));
+    if (d.seen < REDATE_RECORDS_MAX)
+        d.clock.wrong_from = d.clock.wrong_to = 0;
+    clock_store(tx, &d.clock);
+    return d.seen == REDATE_RECORDS_MAX;
+}

@@ -1,0 +1,98 @@
+/* Finds the path of a name, with the policy and the subtrees of its directory, in one walk to the
+ * root. */
+#include "meta/names/trash.h"
+
+#include <string.h>
+#include <sys/stat.h>
+
+enum trash_policy ns_trash_own_policy(struct ns_tx *tx, const struct ns_inode *dir)
+{
+    struct ns_key key =
+        ns_key_named(NS_T_XATTR, dir->attr.ino, TRASH_POLICY_XATTR, strlen(TRASH_POLICY_XATTR));
+    const uint8_t *value;
+    size_t len;
+    int policy;
+
+    if (dir->xattr_list_bytes == 0 || ns_tx_get(tx, &key, &value, &len) < 0)
+        return TRASH_POLICY_INHERIT;
+    policy = trash_policy_parse(value, len);
+    return policy < 0 ? TRASH_POLICY_INHERIT : (enum trash_policy)policy;
+}
+
+/* A directory that was moved out of an archive takes the policy along. */
+static enum trash_policy policy_of(struct ns_tx *tx, const struct ns_inode *dir)
+{
+    const enum trash_policy own = ns_trash_own_policy(tx, dir);
+
+    return own == TRASH_POLICY_INHERIT && ns_trash_is_protected(tx, dir) ? TRASH_POLICY_HOLD : own;
+}
+
+/* Pass a directory on the way up to the root. */
+static void subtrees_add(struct ns_subtrees *in, uint64_t dir, const struct ns_item *name)
+{
+    if (in->policy == TRASH_POLICY_INHERIT && trash_is_dated(name->name, name->name_len)) {
+        in->count = 0;
+        return;
+    }
+    memmove(in->dirs + 1, in->dirs, sizeof(in->dirs) - sizeof(in->dirs[0]));
+    in->dirs[0] = dir;
+    in->count += in->count < TRASH_SUBTREE_DEPTH;
+}
+
+/* Say whether a directory above was moved here from a place that has a trash. */
+static bool was_moved_in(struct ns_tx *tx, uint64_t dir)
+{
+    struct ns_inode i;
+
+    for (uint64_t depth = 0; depth <= tx->state.directories; depth++) {
+        if (ns_tx_dir(tx, dir, &i) < 0 || policy_of(tx, &i) != TRASH_POLICY_INHERIT ||
+            dir == NS_INO_ROOT)
+            return false;
+        if (ns_trash_inode(tx, dir).was_ordinary)
+            return true;
+        dir = i.attr.parent;
+    }
+    return false;
+}
+
+void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct ns_place *ret)
+{
+    size_t start = sizeof(ret->path) - name.len;
+    uint64_t dir = name.dir;
+    bool fits = true;
+    struct ns_inode i;
+    struct ns_item item;
+
+    ret->at = (struct trash_place){ .dir = name.dir, .name = name.text, .name_len = name.len };
+    ret->in = (struct ns_subtrees){ .dirs = { NS_INO_ROOT } };
+    memcpy(ret->path + start, name.text, name.len);
+    for (uint64_t depth = 0; depth <= tx->state.directories; depth++) {
+        const bool inherits = ns_trash_has_subtrees(tx) && ret->in.policy == TRASH_POLICY_INHERIT;
+
+        if (dir == NS_INO_INBOX || ns_tx_dir(tx, dir, &i) < 0)
+            break;
+        if (depth == 0)
+            ret->at.dir_mtime = i.attr.mtime;
+        if (inherits)
+            ret->in.policy = policy_of(tx, &i);
+        if (dir == NS_INO_ROOT || ns_tx_item(tx, i.attr.parent, i.cookie, &item) < 0)
+            break;
+        if (inherits)
+            subtrees_add(&ret->in, dir, &item);
+        fits = fits && start > item.name_len;
+        if (fits) {
+            ret->path[--start] = '/';
+            start -= item.name_len;
+            memcpy(ret->path + start, item.name, item.name_len);
+        }
+        dir = i.attr.parent;
+    }
+    ret->at.path = ret->path + start;
+    ret->at.path_len = fits && dir == NS_INO_ROOT ? sizeof(ret->path) - start : 0;
+    if (ret->in.count == 0)
+        ret->in.dirs[ret->in.count++] = NS_INO_ROOT;
+    if (ret->in.policy == TRASH_POLICY_OFF && was_moved_in(tx, name.dir))
+        ret->in.policy = TRASH_POLICY_NO_HOLD;
+    ret->is_ordinary = dir != NS_INO_INBOX && ret->in.policy != TRASH_POLICY_OFF &&
+                       (S_ISDIR(mode) || !trash_is_temporary(name.text, name.len));
+}
