@@ -27,7 +27,7 @@ def intent_of(scene, call):
         return Intent()
     if call.name == 'undo':
         age_s = seconds_of(call.value('--since'))
-        is_exact = age_s is not None and not (scene.has_had_wrong_clock and scene.avoids('clock-was-ahead'))
+        is_exact = age_s is not None and not (scene.has_had_wrong_clock and call.has('--force'))
         since = scene.host.now() - age_s - UNDO_SLACK_S if is_exact else -math.inf
         return Intent([Location(store, '') for store in stores], newer_than=since)
     if call.name == 'inbox cancel':

@@ -6,8 +6,6 @@ turns all switches off. Delete a switch together with its fault. A release has n
 from sandbox import is_within
 
 KNOWN_FAULTS = {
-    'clock-was-ahead': 'A wrong clock expires the trash and the kept files, and misleads `undo`.',
-    'hold-policy-hard-link': 'A hard link bypasses the policy `hold`.',
     'inbox-mv-folder': 'A folder that is moved from the library into the inbox is deleted.',
 }
 

@@ -36,7 +36,6 @@ class Claim:
     store: str
     since: float
     is_held: bool = False
-    was_linked: bool = False  # The library had another copy, which may have been a hard link.
 
 
 @dataclass
@@ -201,13 +200,12 @@ class Ledger:
         if place.store not in self.libraries or is_within(place.path, 'inbox'):
             return []
         claims = []
-        was_linked = sum(other.store == place.store for other in self.places_of(place.content)) > 1
         for kept in [place, *self.current_mirror_copies(place.content)]:
             library = self.libraries.get(kept.store)
             policy = library.policy_of(kept.path) if library else 'auto'
             if policy != 'off':
                 is_held = policy == 'hold' and kept is place
-                claims.append(Claim(place.content, kept.store, self.now, is_held, was_linked))
+                claims.append(Claim(place.content, kept.store, self.now, is_held))
         return claims
 
     def record(self, intents, listings, held_stores=(), remounted_stores=()):

@@ -16,6 +16,7 @@ MIB = 1 << 20
 INLINE_BYTES, CHUNK_BYTES = 65536, 4 * MIB
 LOW_SPACE_BYTES = 300 * MIB  # The trash yields below 256 MiB.
 OUTPUT_LINES = 8
+PLAUSIBLE_PAUSE_S = 35 * 86400
 RECENT_PATHS = 4
 READABLE_STATES = ('ok', 'degraded')
 
@@ -214,11 +215,8 @@ class Scene:
         """The trash yields on full disks."""
         if any(disk.is_half_full() for disk in self.host.plugged()):
             self.ledger.drop_claims(lambda claim: claim.store in self.ledger.libraries and not claim.is_held)
-        if self.has_had_wrong_clock and self.avoids('clock-was-ahead'):
+        if 0 < self.host.clock_error_s <= PLAUSIBLE_PAUSE_S:  # The manual says that this counts as time that has passed.
             self.ledger.drop_claims(lambda claim: not claim.is_held)
-        for claim in (claim for claim in self.ledger.claims if claim.is_held and claim.since == self.ledger.now):
-            if claim.was_linked and self.avoids('hold-policy-hard-link'):
-                self.ledger.drop_claims(lambda other: other is claim)
 
     def await_log(self):
         """Give the mounts a moment to write their last changes to the nodes."""

@@ -12,12 +12,7 @@ mirror() {
 # mirror_after DAYS STATUS FILTER EXPECTED ARGUMENT...: the same, with the clock so far ahead.
 mirror_after() {
     set_clock $(($1 * 24))
-    cat >"$WORK/later" <<END
-#!/bin/sh
-ASAN_OPTIONS=\$ASAN_OPTIONS:verify_asan_link_order=0 LD_PRELOAD=$WORK/clock.so SHIFTED_CLOCK_FILE=$WORK/clock exec $VSTACKFS "\$@"
-END
-    chmod +x "$WORK/later"
-    VSTACKFS=$WORK/later mirror "${@:2}"
+    with_clock mirror "${@:2}"
 }
 
 # files_in DIR: "path=content" of its small files, sorted, on one line.

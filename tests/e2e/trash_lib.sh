@@ -28,10 +28,13 @@ set_clock() {
     dd if="$WORK/shift" of="$WORK/clock" conv=notrunc status=none
 }
 
+with_clock() { # COMMAND...
+    ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0 LD_PRELOAD=$WORK/clock.so SHIFTED_CLOCK_FILE=$WORK/clock "$@"
+}
+
 # shellcheck disable=SC2120  # The options are those of vs_mount.
 mount_with_clock() {
-    ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0 LD_PRELOAD=$WORK/clock.so SHIFTED_CLOCK_FILE=$WORK/clock \
-        vs_mount "$@"
+    with_clock vs_mount "$@"
 }
 
 # snapshot_name HOURS: of the last full hour before the time that is so far ahead.

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define SYSTEMS_MAX 4
+#define SYSTEMS_MAX 5
 
 static uint64_t mix(uint64_t hash, uint64_t v)
 {
@@ -45,7 +45,7 @@ int sim_run(const struct sim_run *run, bool stop_first, FILE *out, struct sim_su
         return -ENOENT;
     for (uint64_t i = 0; i < run->count && r == 0; i++) {
         uint64_t seed = run->seed + i;
-        unsigned s = (unsigned)(seed % sim_systems_count);
+        unsigned s = (unsigned)(seed % SIM_SYSTEMS_IN_TURN);
 
         for (unsigned n = 0; run->only != NULL && n < sim_systems_count; n++)
             if (sim_systems[n] == run->only)

@@ -5,7 +5,8 @@
 #include "tests/sim/sim_world.h"
 #include <stdio.h>
 
-/* A seed belongs to the system at seed % SIM_SYSTEMS. */
+/* A seed belongs to the system at seed % SIM_SYSTEMS_IN_TURN. The others run only by name. */
+#define SIM_SYSTEMS_IN_TURN 4
 extern const struct sim_system *const sim_systems[];
 extern const unsigned sim_systems_count;
 

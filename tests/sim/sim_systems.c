@@ -4,9 +4,11 @@
 #include "tests/sim/sim_reg.h"
 #include "tests/sim/sim_repair.h"
 #include "tests/sim/sim_system.h"
+#include "tests/sim/sim_undo.h"
 
 const struct sim_system *const sim_systems[] = { &sim_reg_system, &sim_journal_system,
-                                                 &sim_read_system, &sim_repair_system };
+                                                 &sim_read_system, &sim_repair_system,
+                                                 &sim_undo_system };
 const unsigned sim_systems_count = sizeof(sim_systems) / sizeof(sim_systems[0]);
 
 const struct sim_mutant sim_mutants[] = {
@@ -56,5 +58,23 @@ const struct sim_mutant sim_mutants[] = {
     { 62, "registers", "a range includes the ids of an open session", 1 },
     { 63, "registers", "a range includes ids that are reserved later", 1 },
     { 64, "registers", "a new member does not copy the ranges", 6394 },
+    { 70, "undo", "the last event of a name decides whether it existed", 1 },
+    { 71, "undo", "every change of an extended attribute is undone", 1 },
+    { 72, "undo", "the last rewrite has the content", 1 },
+    { 73, "undo", "the versions of a restored version are ignored", 102 },
+    { 74, "undo", "a directory moves before those above its target", 2337 },
+    { 75, "undo", "a directory is removed before it is empty", 1 },
+    { 76, "undo", "no name is parked", 1 },
+    { 77, "undo", "the scope ignores where a directory was", 1 },
+    { 78, "undo", "every name is in the scope", 1 },
+    { 79, "undo", "changes without a path are not searched for", 1 },
+    { 80, "undo", "a hard link outside the scope counts as a move", 127 },
+    { 81, "undo", "deleted directories above the scope stay deleted", 405 },
+    { 82, "undo", "settings are undone", 1 },
+    { 83, "undo", "a replacement is removed although its original is gone", 260 },
+    { 84, "undo", "a file that loses its name in an archive is not marked", 1 },
+    { 85, "undo", "what is moved out of an archive is not marked", 509 },
+    { 86, "undo", "a rewrite under another name does not search the archives", 1 },
+    { 87, "undo", "a restored version loses its protection", 132 },
 };
 const unsigned sim_mutants_count = sizeof(sim_mutants) / sizeof(sim_mutants[0]);

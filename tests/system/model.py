@@ -23,6 +23,13 @@ def is_modelled(path):
     return path.split('/')[0] in TOPS
 
 
+def only_adds(old, new):
+    """Say whether `new` can result from appending to `old`, or from filling its holes."""
+    if not len(new) >= len(old) > 0 or new == old:
+        return False
+    return not int.from_bytes(old, 'big') & ~int.from_bytes(new[:len(old)], 'big')
+
+
 @dataclass(eq=False)
 class File:
     data: bytes = b''
@@ -47,6 +54,7 @@ class Version:
     """Acknowledged content, which must be in the library or in the trash."""
     path: str
     last_day_in_library: int
+    is_protected: bool = False  # It has been below a directory with the policy `hold`, and is not released.
 
 
 @dataclass
@@ -70,6 +78,9 @@ class Model:
         self.deleted = {}  # path: the File that `trash restore` must bring back
         self.known = set()  # all content that was ever written
         self.seen = set()  # the part of it that the library has ever shown
+        self.extended = set()  # content that has resulted from only adding to a file
+        self.last_contents = {}  # File: its content after the previous step
+        self.archives = {}  # top directory with the policy `hold`: its inode
         self.cut_off = {}  # content of an interrupted copy: its original
         self.sizes = set()
         self.moments = []
@@ -134,11 +145,31 @@ class Model:
         owed = {data: replace(version) for data, version in self.owed.items()}
         return Moment(time, day, self.contents(), is_exact, not self.links_join_tops(), owed, self.permissions)
 
+    def note_additions(self):
+        """A run of additions keeps only the version before it, and none of them is a loss."""
+        for file, old in self.last_contents.items():
+            if not only_adds(old, file.data):
+                continue
+            self.extended.add(file.data)
+            if old in self.owed:
+                self.owed[file.data] = replace(self.owed[old])
+                self.owed[old].is_protected = False
+                if file.writers:
+                    del self.owed[file.data]
+            if old in self.extended:
+                self.owed.pop(old, None)
+                for moment in self.moments:
+                    paths = {path for path, data in moment.contents.items() if data == old}
+                    moment.being_written = moment.being_written | paths
+                    moment.is_exact &= not paths
+
     def note_step(self, time, day, has_writers, snapshots):
+        self.last_contents = {file: file.data for file in self.files.values()}
         for path, file in self.files.items():
             self.deleted.pop(path, None)
             if is_ordinary(path) and not file.writers and file.data:
-                self.owed[file.data] = Version(path, day)
+                was_protected = file.data in self.owed and self.owed[file.data].is_protected
+                self.owed[file.data] = Version(path, day, was_protected or path.split('/')[0] in self.archives)
         moment = replace(self.moment(time, day, not has_writers), snapshots=snapshots,
                          being_written={path for path, file in self.files.items() if file.writers})
         self.moments = self.moments[-30:] + [moment]
@@ -148,6 +179,18 @@ class Model:
     def forget_history(self):
         self.deleted, self.moments = {}, []
 
+    def forget_protection(self):
+        """The policy has changed, or the metadata was replaced."""
+        self.archives = {}
+        for version in self.owed.values():
+            version.is_protected = False
+
+    def release(self, day, in_library):
+        """Released versions get the full retention."""
+        for data, version in self.owed.items():
+            if version.is_protected and data not in in_library:
+                version.is_protected, version.last_day_in_library = False, day
+
     def forget_backups(self):
         """A salvage still merges the histories that the deletion hold keeps, but their files are no longer owed."""
         self.backups = {}
@@ -156,7 +199,7 @@ class Model:
 
     def purge(self, in_library):
         """`trash empty`, or the trash has yielded to a write."""
-        self.owed = {data: version for data, version in self.owed.items() if data in in_library}
+        self.owed = {data: version for data, version in self.owed.items() if data in in_library or version.is_protected}
         self.forget_history()
         self.forget_backups()
 
@@ -164,7 +207,7 @@ class Model:
         if day < TRASH_DAYS:
             return
         self.owed = {data: version for data, version in self.owed.items()
-                     if data in in_library or day - version.last_day_in_library < TRASH_DAYS}
+                     if data in in_library or version.is_protected or day - version.last_day_in_library < TRASH_DAYS}
         self.moments = [moment for moment in self.moments if day - moment.day < TRASH_DAYS]
         self.deleted = {}
         self.forget_backups()

@@ -52,6 +52,11 @@ TABLE = [
     (trash.restore_any, 'trash', 4),
     (trash.undo, 'trash', 6),
     (trash.set_policy, 'trash', 1),
+    (trash.protect_top, 'holds', 4),
+    (trash.release_holds, 'holds', 1),
+    (trash.delete_elsewhere, 'holds', 4),
+    (trash.empty_trash, 'holds', 3),
+    (trash.pass_days, 'holds', 1),
     (trash.empty_trash, 'days', 1),
     (trash.pass_days, 'days', 3),
     (processes.restart, 'processes', 3),
@@ -99,7 +104,7 @@ GROUPS = sorted({group for _, group, _ in TABLE} - {'basic'})
 THIRD_GROUPS = ('copy', 'smart')
 SIXTH_GROUPS = ('acls',)  # Half of those seeds also have these.
 SEVENTH_GROUPS = ('rollback',)
-TWELFTH_GROUPS = ('mirrors',)
+TWELFTH_GROUPS = ('mirrors', 'holds')
 SAMPLED_GROUPS = [group for group in GROUPS
                   if group not in THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS + TWELFTH_GROUPS]
 

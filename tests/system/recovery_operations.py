@@ -38,6 +38,7 @@ def return_to(world, kind, moment, is_also_right=lambda path, data: False):
     world.expect(kind, moment.contents, is_also_right)
     world.model.owed = {data: replace(version) for data, version in moment.owed.items()}
     world.model.forget_history()
+    world.model.forget_protection()
     if (status := world.machine.status())['state'] == 'lost':  # This includes the content of the trash.
         raise Violation(kind, status['advice'])
 
@@ -76,6 +77,7 @@ def salvage(world, dice):
     model.files, model.owed, model.backups, model.permissions_by_ino = {}, {}, {}, {}
     model.expect_past_permissions({})
     model.forget_history()
+    model.forget_protection()
     world.expect('salvage invented content', {}, lambda path, data: data in model.known)
     present = {len(data) for data in world.in_library()} | {entry['size'] for entry in world.trash_entries()}
     for path, data in (item for state in states for item in state.contents.items()):

@@ -1,6 +1,7 @@
 """The trash, undo, and the passing of days."""
 import os
 
+from file_operations import committed
 from machine import Violation
 from model import TOPS, is_ordinary, is_within
 from world import DOWN_MESSAGES, describe, require
@@ -71,10 +72,40 @@ def undo(world, dice):
 
 def set_policy(world, dice):
     """None of these policies gives anything up."""
-    top, policy = dice.choice(TOPS), dice.choice(('hold', 'no-hold', 'auto', 'inherit'))
+    give_policy(world, dice.choice(TOPS), dice.choice(('hold', 'no-hold', 'auto', 'inherit')))
+
+
+def give_policy(world, top, policy):
     world.say(f'{top}: {policy}')
     os.makedirs(world.path(top), exist_ok=True)
+    if policy != 'hold':
+        world.model.forget_protection()
     world.machine.command('trash', 'policy', world.path(top), policy)
+    if policy == 'hold':
+        world.model.archives[top] = os.stat(world.path(top)).st_ino
+
+
+def protect_top(world, dice):
+    give_policy(world, dice.choice(TOPS), 'hold')
+
+
+def release_holds(world, dice):
+    world.model.release(world.machine.day, world.in_library() | {file.before_open for file in world.writers.values()})
+    world.machine.on_mount('trash', 'release')
+
+
+def delete_elsewhere(world, dice):
+    """Move a file to the desktop's trash, or to a folder with the policy `off`, and delete it there."""
+    path, folder = committed(world, dice), dice.choice(('.Trash-1000', 'scratch'))
+    require(not world.model.files[path].writers and not world.was_metadata_full)
+    world.say(f'{path} in {folder}')
+    os.makedirs(world.path(folder), exist_ok=True)
+    if folder == 'scratch':
+        world.machine.command('trash', 'policy', world.path(folder), 'off')
+    world.model.link(path, f'{folder}/file')
+    del world.model.files[path], world.model.files[f'{folder}/file']
+    os.rename(world.path(path), world.path(f'{folder}/file'))
+    os.unlink(world.path(f'{folder}/file'))
 
 
 def empty_trash(world, dice):

@@ -277,6 +277,9 @@ class World:
 
     def check(self):
         self.check_content()
+        self.model.note_additions()
+        self.model.archives = {top: ino for top, ino in self.model.archives.items()
+                               if os.path.isdir(self.path(top)) and os.stat(self.path(top)).st_ino == ino}
         self.check_versions()
         self.check_permissions()
         self.check_snapshots()

@@ -25,7 +25,7 @@ lint  shellcheck clang-format clang-tidy flake8 mypy python3 git npm spin
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba samba-vfs-modules smbclient yt-dlp docker-compose
 ci    mergerfs chromium chromium-driver nginx-light prometheus ccache lld clang-14 libclang-rt-14-dev
 ci    dosfstools exfatprogs exfat-fuse snapraid
-release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw
+release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw restic borgbackup
 coverage clang-14 libclang-rt-14-dev llvm-14
 bench fio python3
 peers glusterfs-server moosefs-master moosefs-chunkserver moosefs-client mergerfs

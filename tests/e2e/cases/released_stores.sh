@@ -198,6 +198,26 @@ for released in "$ROOT"/tests/released/*/fence.tar.xz; do
     rm -rf "$DATA"
 done
 
+# What has left an archive stays protected, and a mirror restores with its staged file and its settings.
+for released in "$ROOT"/tests/released/*/guard.tar.xz; do
+    echo "== $released"
+    tar -C "$CASE_DIR" --xattrs -xf "$released"
+    DATA=$CASE_DIR/guard
+    vs_mount
+    tree | diff "${released%.tar.xz}.manifest" -
+    rm -r "$MNT"/{moved,2019}
+    equal "files that emptying leaves" "$(vs trash empty --json --mount "$MNT" | jq .trash.held_files)" 3
+    vs_umount
+    mv "$DATA/mirror" "$WORK/mirror"
+    rm -rf "$DATA"
+    vs_mount
+    vs mirror --restore "$WORK/mirror" "$MNT" >"$CASE_DIR/said"
+    equal "the staged file" "$(cat "$MNT/appended")" newest
+    equal "the remembered --keep" "$(vs_status '.mirrors[0].keep_s')" $((365 * 86400))
+    vs_umount
+    rm -rf "$DATA" "$WORK/mirror"
+done
+
 # ACLs are kept, and inherited.
 for released in "$ROOT"/tests/released/*/acls.tar.xz; do
     echo "== $released"

@@ -27,11 +27,12 @@ static void no_schedule_breaks_an_invariant(void **state)
 {
     (void)state;
     for (unsigned i = 0; i < sim_systems_count; i++) {
-        struct sim_sum sum = run(SEED_FIRST, SEED_COUNT(SEEDS), sim_systems[i]);
+        const uint64_t seeds = i < SIM_SYSTEMS_IN_TURN ? SEED_COUNT(SEEDS) : SEED_COUNT(SEEDS) / 4;
+        struct sim_sum sum = run(SEED_FIRST, seeds, sim_systems[i]);
 
         assert_int_equal(sum.violations, 0);
         assert_int_equal(sum.outliers, 0);
-        assert_true(sum.events > 100 * sum.schedules);
+        assert_true(sum.events > 100 * sum.schedules || i >= SIM_SYSTEMS_IN_TURN);
     }
 }
 

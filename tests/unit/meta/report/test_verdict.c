@@ -197,6 +197,21 @@ static void an_overdue_mirror_is_named_beside_any_other_cause(void **state)
     check(x, "lost", "chunks_lost", "; the mirror in /mnt/usb is overdue");
 }
 
+static void a_hold_names_its_folder_in_each_remedy(void **state)
+{
+    struct fixture *x = *state;
+
+    x->f.mountpoint = "/mnt/videos";
+    x->f.trash_held_files = 2;
+    x->f.trash_held_in = "tv/Tom's show";
+    x->f.trash_held_since_s = 1800000000;
+    check(x, "degraded", "trash_hold", "holds 2 files of /mnt/videos/tv/Tom's show;");
+    check(x, "degraded", "trash_hold", "undo --dry-run --since @1800000000 '/mnt/videos/tv/Tom'");
+    check(x, "degraded", "trash_hold", "trash policy '/mnt/videos/tv/Tom'\\''s show' no-hold`");
+    x->f.trash_held_in = "";
+    check(x, "degraded", "trash_hold", "with `vstackfs trash release`");
+}
+
 static void what_cannot_be_read_comes_first(void **state)
 {
     struct fixture *x = *state;
@@ -316,6 +331,7 @@ int main(void)
         RULE(a_shared_disk_is_a_fault_if_there_are_enough_disks),
         RULE(a_node_that_is_down_is_named_with_the_state_of_its_repair),
         RULE(lost_chunks_of_no_file_are_explained_during_a_deletion_hold),
+        RULE(a_hold_names_its_folder_in_each_remedy),
         RULE(an_overdue_mirror_is_named_beside_any_other_cause),
         RULE(what_cannot_be_read_comes_first),
         RULE(replicas_must_follow_a_leader),
