@@ -121,7 +121,7 @@ static const struct format_row {
     [6] = { "0.1.0+7fc41c7d", needs_format_6, NULL },
     [7] = { "0.1.0+ac1e02ae", never_needed, NULL },
     [8] = { "1.0.0+6ae138e3", needs_format_8, NULL },
-    [9] = { "1.0.0+FORMAT9", needs_format_9, avoid_format_9 },
+    [9] = { "1.0.0+0bc847db", needs_format_9, avoid_format_9 },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -16,7 +16,9 @@
 # holds.tar.xz is a data directory with a policy and held files; its manifest is the tree before.
 # acls.tar.xz is a data directory with ACLs; its manifest is the output of getfacl.
 # crc64.tar.xz is a data directory whose fragments have CRC-64 digests. fence.tar.xz is a data directory whose metadata was
-# salvaged and raised; beside it are older metadata in the modes armed, rejected and salvaged, and a removed node. Run it as root.
+# salvaged and raised; beside it are older metadata in the modes armed, rejected and salvaged, and a removed node.
+# guard.tar.xz is a data directory with files that have left an archive; its directory `mirror` is a mirror with a staged file.
+# Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
@@ -233,6 +235,24 @@ make_fence() {
     pack fence
 }
 
+make_guard() {
+    VSTACK_TRASH_DAYS=3650 vs_mount
+    mkdir -p "$MNT/Archive/2019" "$DATA/mirror"
+    vs trash policy "$MNT/Archive" hold
+    for name in moved 2019/clip released held; do echo "$name" >"$MNT/Archive/$name"; done
+    mv "$MNT"/Archive/{moved,2019} "$MNT"
+    for name in one two three; do echo "$name" >>"$MNT/appended"; done
+    vs mirror --keep 365d "$MNT" "$DATA/mirror"
+    rm "$MNT"/Archive/{released,held}
+    vs trash release "$MNT/Archive/released"
+    echo newest >"$MNT/appended"
+    refute vs mirror "$MNT" "$DATA/mirror"
+    describe guard
+    vs_kill9
+    ! is_mounted || force_umount "$MNT"
+    tar -C "$CASE_DIR" --sort=name --sparse --xattrs -cf - guard | xz -9 >"$OUT/guard.tar.xz"
+}
+
 has_ranges() {
     "$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq -e '.acceptor | .d >= 2 and .q == null'
 }
@@ -263,7 +283,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"
