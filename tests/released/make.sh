@@ -17,7 +17,7 @@
 # acls.tar.xz is a data directory with ACLs; its manifest is the output of getfacl.
 # crc64.tar.xz is a data directory whose fragments have CRC-64 digests. fence.tar.xz is a data directory whose metadata was
 # salvaged and raised; beside it are older metadata in the modes armed, rejected and salvaged, and a removed node.
-# guard.tar.xz is a data directory with files that have left an archive; its directory `mirror` is a mirror with a staged file.
+# guard.tar.xz is a data directory with files that have left an archive; beside it is a mirror with a staged file.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -237,20 +237,20 @@ make_fence() {
 
 make_guard() {
     VSTACK_TRASH_DAYS=3650 vs_mount
-    mkdir -p "$MNT/Archive/2019" "$DATA/mirror"
+    mkdir -p "$MNT/Archive/2019" "$CASE_DIR/mirror"
     vs trash policy "$MNT/Archive" hold
     for name in moved 2019/clip released held; do echo "$name" >"$MNT/Archive/$name"; done
     mv "$MNT"/Archive/{moved,2019} "$MNT"
     for name in one two three; do echo "$name" >>"$MNT/appended"; done
-    vs mirror --keep 365d "$MNT" "$DATA/mirror"
+    vs mirror --keep 365d "$MNT" "$CASE_DIR/mirror"
     rm "$MNT"/Archive/{released,held}
     vs trash release "$MNT/Archive/released"
     echo newest >"$MNT/appended"
-    refute vs mirror "$MNT" "$DATA/mirror"
+    refute vs mirror "$MNT" "$CASE_DIR/mirror"
     describe guard
     vs_kill9
     ! is_mounted || force_umount "$MNT"
-    tar -C "$CASE_DIR" --sort=name --sparse --xattrs -cf - guard | xz -9 >"$OUT/guard.tar.xz"
+    tar -C "$CASE_DIR" --sort=name --sparse --xattrs -cf - guard mirror | xz -9 >"$OUT/guard.tar.xz"
 }
 
 has_ranges() {

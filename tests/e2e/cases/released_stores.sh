@@ -208,14 +208,13 @@ for released in "$ROOT"/tests/released/*/guard.tar.xz; do
     rm -r "$MNT"/{moved,2019}
     equal "files that emptying leaves" "$(vs trash empty --json --mount "$MNT" | jq .trash.held_files)" 3
     vs_umount
-    mv "$DATA/mirror" "$WORK/mirror"
     rm -rf "$DATA"
     vs_mount
-    vs mirror --restore "$WORK/mirror" "$MNT" >"$CASE_DIR/said"
+    vs mirror --restore "$CASE_DIR/mirror" "$MNT" >"$CASE_DIR/said"
     equal "the staged file" "$(cat "$MNT/appended")" newest
     equal "the remembered --keep" "$(vs_status '.mirrors[0].keep_s')" $((365 * 86400))
     vs_umount
-    rm -rf "$DATA" "$WORK/mirror"
+    rm -rf "$DATA" "$CASE_DIR/mirror"
 done
 
 # ACLs are kept, and inherited.
