@@ -215,7 +215,8 @@ class Scene:
         """The trash yields on full disks."""
         if any(disk.is_half_full() for disk in self.host.plugged()):
             self.ledger.drop_claims(lambda claim: claim.store in self.ledger.libraries and not claim.is_held)
-        if 0 < self.host.clock_error_s <= PLAUSIBLE_PAUSE_S:  # The manual says that this counts as time that has passed.
+        # The manual says that this counts as time that has passed.
+        if 0 < self.host.clock_error_s <= PLAUSIBLE_PAUSE_S:
             self.ledger.drop_claims(lambda claim: not claim.is_held)
 
     def await_log(self):

@@ -70,7 +70,8 @@ const struct cli_command cli_commands[] = {
       "left. After an interruption, the same command continues.",
       "vstackfs export --move /mnt/videos /mnt/disk1 /mnt/disk2", .is_strict = true },
     { "mirror", "SOURCE DEST", cli_mirror,
-      "--verify --bwlimit --keep --overdue --new --adopt --forget --restore --dry-run --progress --yes --json",
+      "--verify --bwlimit --keep --overdue --new --adopt --forget --restore --dry-run "
+      "--progress --yes --json",
       "keep a second copy on a disk or in another library",
       "Makes the directory DEST equal to the directory SOURCE of a library, and transfers only new "
       "and changed files. DEST must be empty at first. Nothing is deleted or replaced after an "
@@ -243,13 +244,16 @@ const struct cli_command cli_commands[] = {
       "file, its previous content is restored beside it under a numbered name.",
       "vstackfs trash restore /mnt/videos/wedding.mkv", .finds_mount = true },
     { "trash release", "[PATH]", cli_trash, "--json --mount", "release a hold",
-      "Held files at or below PATH become ordinary trash, which yields to new data, and expires after the full retention.",
+      "Held files at or below PATH become ordinary trash, which yields to new data, and "
+      "expires after the full retention.",
       "vstackfs trash release", .finds_mount = true },
     { "trash empty", "", cli_trash, "--dry-run --json --mount", "delete the trash for good",
       "Deletes everything that is not held. Earlier changes can no longer be undone.",
       "vstackfs trash empty --dry-run\nvstackfs trash empty" },
-    { "trash config", "[days=N|clock=now]", cli_trash_config, "--json --mount", "show or set the retention",
-      "Sets for how many days changes are kept. With 0 the trash is off. clock=now confirms the present time after the clock was ahead.",
+    { "trash config", "[days=N|clock=now]", cli_trash_config, "--json --mount",
+      "show or set the retention",
+      "Sets for how many days changes are kept. With 0 the trash is off. clock=now confirms "
+      "the present time after the clock was ahead.",
       "vstackfs trash config days=30" },
     { "trash policy", "DIR [POLICY]", cli_trash, "--json --mount", "show or set a folder's policy",
       "POLICY applies to DIR and everything below it. auto holds what looks like damage, hold "
@@ -259,7 +263,8 @@ const struct cli_command cli_commands[] = {
     { "undo", "[PATH]", cli_undo, "--since --dry-run --force --json --mount",
       "return a folder to an earlier state",
       "Undoes the deletions, overwrites, renames and new files in PATH, or in the whole library, "
-      "since TIME. What it removes goes to the trash, so an undo can be undone. If anything cannot come back, it removes nothing.",
+      "since TIME. What it removes goes to the trash, so an undo can be undone. If anything "
+      "cannot come back, it removes nothing.",
       "vstackfs undo --since 2h --dry-run /mnt/videos/family", .finds_mount = true },
     { "backup", "FILE", cli_backup, "--json --mount --cluster", "back up the metadata",
       "Writes the names, small files and chunk placements to the new file FILE. The videos "

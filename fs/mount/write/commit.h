@@ -5,7 +5,7 @@
 #ifndef VS_FS_MOUNT_WRITE_COMMIT_H
 #define VS_FS_MOUNT_WRITE_COMMIT_H
 
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 
 #define COMMIT_RUNS_IN_FLIGHT 8 /* rewritten runs that are made durable at the same time */
 

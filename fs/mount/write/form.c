@@ -6,7 +6,7 @@
  * in the metadata have no chunks, so nothing is asked for them. Failure: without an answer the file
  * gets the usual form, which the healer (meta/repair/heal.h) changes later. */
 #include "fs/mount/inode/inbox_state.h"
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/tiering/redundancy_config.h"
 

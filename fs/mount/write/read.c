@@ -5,7 +5,7 @@
  * ops thread makes the answer. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 #include <stdatomic.h>
 
 struct wfile_read {

@@ -1,7 +1,7 @@
 /* seek: finds data (SEEK_DATA) and holes (SEEK_HOLE) in all layers of a file, or in the stored
  * content if it has no write state. Inline content has no holes. */
 #include "common/base/err.h"
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 #include "meta/names/read_section.h"
 
 bool wfile_is_hole(const struct wfile *w, uint64_t offset, uint64_t *ret_end)

@@ -4,7 +4,7 @@
  * begun again if little of it is left, or masked. So a crash before the next commit leaves the old
  * version, even after O_TRUNC; fs/mount/write/partial.c decides when that commit is made. */
 #include "common/base/err.h"
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 #include <fcntl.h>
 #include <linux/falloc.h>
 

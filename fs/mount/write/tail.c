@@ -6,7 +6,7 @@
  * bytes that it took are lost. Other uploads only copy bytes that the layers still have. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 #include "ingest/put/wait.h"
 
 static int wfile_upload_failed(struct wfile *w, const struct upload *u, int error)

@@ -5,7 +5,7 @@
  * again. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 #include "meta/names/read_section.h"
 #include <string.h>
 

@@ -9,7 +9,7 @@
 #include "fs/mount/inode/provisional.h"
 #include "fs/mount/read/held.h"
 #include "fs/mount/write/orphan.h"
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 #include <stdatomic.h>
 #include <string.h>
 

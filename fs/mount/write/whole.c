@@ -3,7 +3,7 @@
  * Happy path: a few headers are read, mostly at the start of the file. The answer holds until the
  * file is longer. Failure: what cannot be found with LOOK_READS_MAX reads counts as unknown, and is
  * looked for again when the file is twice as long. */
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 #include "ingest/cut/box_scan_whole.h"
 #include <errno.h>
 

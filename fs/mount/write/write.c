@@ -7,7 +7,7 @@
  * still be written; after an error of an upload all later calls return it. */
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "fs/mount/write/state.h"
+#include "fs/mount/write/parts.h"
 
 /* Resolve WFILE_AT_END. The caller holds the lock or is the owner. -EFBIG. */
 static int wfile_offset(const struct wfile *w, size_t len, uint64_t *offset)
