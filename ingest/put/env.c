@@ -9,6 +9,7 @@
  * is not asked again. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "ingest/put/backlog.h"
 #include "ingest/put/chunk.h"
 
 #include <stdlib.h>
@@ -70,6 +71,30 @@ unsigned upload_env_sessions(struct upload_env *env)
 {
     VS_LOCK_SCOPE(&env->lock);
     return env->sessions;
+}
+
+static uint64_t in_flight_bytes_locked(struct upload *u)
+{
+    uint64_t bytes = 0;
+    struct up_chunk *c;
+
+    vs_list_each (c, &u->live, of_upload) {
+        bytes += c->state < UP_PLACED ? c->bytes : 0;
+    }
+    return bytes;
+}
+
+struct upload_backlog upload_env_backlog(struct upload_env *env)
+{
+    struct upload_backlog backlog = { 0 };
+    struct upload *u;
+
+    VS_LOCK_SCOPE(&env->lock);
+    vs_list_each (u, &env->uploads, link) {
+        backlog.uncut_bytes += u->status == 0 ? upload_held(u) : 0;
+        backlog.in_flight_bytes += in_flight_bytes_locked(u);
+    }
+    return backlog;
 }
 
 void upload_object_locked(struct upload_env *env)

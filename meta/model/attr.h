@@ -73,6 +73,11 @@ enum ns_flags {
     /* the inode has an access ACL, or a default ACL (meta/model/acl.h) */
     NS_F_ACL = 16,
     NS_F_DEFAULT_ACL = 32,
+    /* The next two exist from cluster format 9 on. This directory was created as the counterpart
+     * of a directory in the inbox, and nothing else has set its attributes since. */
+    NS_F_FOLLOWS_INBOX = 64,
+    /* the content has the same bytes as its previous version (NS_SWAP_REPACK) */
+    NS_F_REPACKED = 128,
 };
 #define NS_F_ACLS ((uint32_t)(NS_F_ACL | NS_F_DEFAULT_ACL))
 

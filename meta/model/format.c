@@ -99,11 +99,11 @@ static bool needs_format_9(const struct ns_entry *e)
            (e->kind == NS_E_SWAP && (e->flags & ~(uint32_t)NS_SWAP_CONTINUES) != 0);
 }
 
-/* Without these hints the trash only keeps and holds more. */
+/* Without these hints the trash only keeps and holds more. A repack has no replacement. */
 static void avoid_format_9(struct ns_entry *e)
 {
     if (e->kind == NS_E_SWAP)
-        e->flags &= NS_SWAP_CONTINUES;
+        e->flags &= NS_SWAP_CONTINUES | NS_SWAP_REPACK;
 }
 
 static const struct format_row {

@@ -30,8 +30,10 @@ enum ns_create_flags {
 enum ns_swap_flags {
     /* the replaced version is an intermediate state, which the same writer has committed */
     NS_SWAP_CONTINUES = 1,
-    /* The next two need cluster format 9. ADDS: only holes and the end of the file were written. */
+    /* The others need cluster format 9. ADDS: only holes and the end of the file were written. */
     NS_SWAP_ADDS = 2,
+    /* the same bytes in other chunks: neither the times of the file nor the trash change */
+    NS_SWAP_REPACK = 4,
     /* how much of the old data the writer has left alone, in 256ths; 0 if it is still at work */
     NS_SWAP_KEPT_MASK = 0xff00,
 };

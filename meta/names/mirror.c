@@ -3,10 +3,14 @@
  *
  * Happy path: the inbox directory's record names its counterpart. Failure modes: if the counterpart
  * was removed or moved into the inbox, it is made again, with all directories above it; if a file
- * has its name, it is called "name (2)". */
+ * has its name, it is called "name (2)".
+ *
+ * From cluster format 9 on, the counterpart is always the directory with the same path, and the
+ * inbox changes only a counterpart that it has created (NS_F_FOLLOWS_INBOX). */
 #include "meta/names/rules.h"
 
 #include "common/base/err.h"
+#include "meta/model/format.h"
 #include "meta/model/name.h"
 #include "meta/names/acl.h"
 #include "meta/names/trash.h"
@@ -16,6 +20,11 @@
 
 /* the deepest path of PATH_MAX bytes: names of one letter, each with a '/' */
 #define MIRROR_DEPTH_MAX 2048
+
+bool ns_mirror_only_adds(const struct ns_tx *tx)
+{
+    return tx->rules + 1u >= FORMAT_DOWNLOADS;
+}
 
 int ns_in_inbox(struct ns_tx *tx, uint64_t dir)
 {
@@ -48,10 +57,22 @@ bool ns_mirror_is_open(struct ns_tx *tx, const struct ns_inode *inbox_dir,
            (who->gid == to->gid && (to->mode & 0030) == 0030) || (to->mode & 0003) == 0003;
 }
 
+static bool may_be_changed(const struct ns_tx *tx, const struct ns_inode *counterpart)
+{
+    return !ns_mirror_only_adds(tx) || (counterpart->attr.flags & NS_F_FOLLOWS_INBOX) != 0;
+}
+
 bool ns_mirror_follows(const struct ns_tx *tx, const struct ns_inode *inbox_dir,
                        const struct ns_inode *dir)
 {
+    if (!may_be_changed(tx, dir))
+        return false;
     return tx->rules == 0 || inbox_dir->attr.uid == 0 || inbox_dir->attr.uid == dir->attr.uid;
+}
+
+void ns_mirror_detach(struct ns_inode *dir)
+{
+    dir->attr.flags &= ~(uint32_t)NS_F_FOLLOWS_INBOX;
 }
 
 int ns_mirror_keep_times(struct ns_tx *tx, uint64_t dir, const struct ns_inode *set_on)
@@ -62,7 +83,7 @@ int ns_mirror_keep_times(struct ns_tx *tx, uint64_t dir, const struct ns_inode *
     if ((set_on->attr.flags & NS_F_DIR_TIMES) == 0)
         return 0;
     r = ns_tx_inode(tx, dir, &i);
-    if (r < 0)
+    if (r < 0 || (dir != set_on->attr.ino && !may_be_changed(tx, &i)))
         return r;
     i.attr.mtime = set_on->attr.mtime;
     i.attr.flags |= NS_F_DIR_TIMES;
@@ -117,6 +138,7 @@ static int mirror_create(struct ns_tx *tx, const struct ns_inode *inbox_dir,
     }
     i.attr.nlink = 2;
     i.attr.version = 1;
+    i.attr.flags = ns_mirror_only_adds(tx) ? NS_F_FOLLOWS_INBOX : 0;
     i.attr.atime = i.attr.mtime = i.attr.ctime = i.attr.btime = tx->now;
     r = ns_xattr_copy(tx, inbox_dir, &i);
     if (r < 0)
@@ -145,6 +167,19 @@ static int mirror_make_new(struct ns_tx *tx, const struct ns_inode *inbox_dir, u
     return r < 0 || above.attr.ino == NS_INO_INBOX ? r : ns_mirror_keep_times(tx, parent, &above);
 }
 
+/* An existing directory becomes the counterpart of another directory than its creator. */
+static int mirror_adopt(struct ns_tx *tx, uint64_t ino)
+{
+    struct ns_inode dir;
+    int r = ns_tx_inode(tx, ino, &dir);
+
+    if (r < 0 || (dir.attr.flags & NS_F_FOLLOWS_INBOX) == 0)
+        return r;
+    ns_mirror_detach(&dir);
+    ns_tx_put_inode(tx, &dir);
+    return 0;
+}
+
 /* Find or make the counterpart of one directory, whose parent has a counterpart already. */
 static int mirror_make_one(struct ns_tx *tx, struct ns_inode *inbox_dir, uint64_t parent,
                            bool checks, uint64_t *ret)
@@ -164,8 +199,10 @@ static int mirror_make_one(struct ns_tx *tx, struct ns_inode *inbox_dir, uint64_
         len = ns_name_numbered(item.name, item.name_len, n, name);
         r = mirror_look(tx, parent, name, len, ret);
     }
-    if (r == 0 && *ret == 0)
-        r = mirror_make_new(tx, inbox_dir, parent, name, len, checks, ret);
+    if (r < 0 || (*ret != 0 && *ret == inbox_dir->attr.mirror && ns_mirror_only_adds(tx)))
+        return r;
+    r = *ret == 0 ? mirror_make_new(tx, inbox_dir, parent, name, len, checks, ret)
+                  : mirror_adopt(tx, *ret);
     if (r < 0)
         return r;
     inbox_dir->attr.mirror = *ret;
@@ -175,7 +212,7 @@ static int mirror_make_one(struct ns_tx *tx, struct ns_inode *inbox_dir, uint64_
 
 int ns_mirror_make(struct ns_tx *tx, uint64_t inbox_dir, bool checks, uint64_t *ret)
 {
-    uint64_t chain[MIRROR_DEPTH_MAX]; /* directories without a counterpart, the deepest first */
+    uint64_t chain[MIRROR_DEPTH_MAX]; /* directories whose counterpart is sought, deepest first */
     struct ns_inode dir, mirror;
     unsigned depth = 0;
     int r;
@@ -184,7 +221,10 @@ int ns_mirror_make(struct ns_tx *tx, uint64_t inbox_dir, bool checks, uint64_t *
         r = ns_tx_dir(tx, inbox_dir, &dir);
         if (r < 0)
             return r;
-        r = ns_mirror_find(tx, &dir, &mirror);
+        if (ns_mirror_only_adds(tx) && inbox_dir != NS_INO_INBOX)
+            r = -ENOENT; /* Its counterpart, or a directory above that, may have been renamed. */
+        else
+            r = ns_mirror_find(tx, &dir, &mirror);
         if (r != -ENOENT)
             break;
         if (depth == MIRROR_DEPTH_MAX)
@@ -313,5 +353,6 @@ int ns_mirror_renamed(struct ns_tx *tx, const struct ns_entry *e, uint64_t ino)
         return r;
     i.attr.mirror = 0; /* The next publish finds or makes a counterpart by name. */
     ns_tx_put_inode(tx, &i);
-    return 0;
+    r = to > 0 && ns_mirror_only_adds(tx) ? ns_mirror_make(tx, ino, true, &parent) : 0;
+    return r == -EACCES || r == -ENAMETOOLONG || r == -EEXIST ? 0 : r;
 }

@@ -88,6 +88,7 @@ int ns_rule_setattr(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
     r = attr_mirror(tx, &i, &mirror);
     if (r < 0)
         return r;
+    ns_mirror_detach(&i);
     setattr_one(tx, e, &i);
     a->attr = i.attr;
     if (r > 0)
@@ -155,8 +156,10 @@ int ns_rule_setxattr(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
     if (e->value_len > NS_XATTR_VALUE_BYTES_MAX)
         return -ERANGE;
     r = ns_tx_inode(tx, e->ino, &i);
-    if (r == 0)
-        r = xattr_set(tx, e, &i);
+    if (r < 0)
+        return r;
+    ns_mirror_detach(&i);
+    r = xattr_set(tx, e, &i);
     if (r < 0)
         return r;
     if (e->ino == NS_INO_ROOT && e->name_len == strlen(NS_KEYS_XATTR) &&
@@ -196,8 +199,10 @@ int ns_rule_removexattr(struct ns_tx *tx, const struct ns_entry *e, struct ns_an
 
     if (r == 0)
         r = ns_tx_inode(tx, e->ino, &i);
-    if (r == 0)
-        r = xattr_remove(tx, e, &i);
+    if (r < 0)
+        return r;
+    ns_mirror_detach(&i);
+    r = xattr_remove(tx, e, &i);
     if (r < 0)
         return r;
     a->attr = i.attr;

@@ -7,6 +7,7 @@
 #include "meta/names/rules.h"
 
 #include "common/base/err.h"
+#include "meta/model/format.h"
 #include "meta/model/manifest.h"
 #include "meta/names/trash.h"
 
@@ -114,6 +115,7 @@ static void content_write(struct ns_tx *tx, struct ns_inode *i, const struct ns_
     bool had = i->attr.version > 0;
 
     i->attr.version++;
+    i->attr.flags &= ~(uint32_t)NS_F_REPACKED;
     if (c->bytes_len > 0)
         ns_tx_put_encoded(tx, &content,
                           ns_versioned_encode(c->bytes, c->bytes_len, i->attr.version, &tx->out));
@@ -280,6 +282,39 @@ static void swap_first_copy(struct ns_tx *tx, struct ns_inode *i)
                                       .btime = tx->now } };
 }
 
+/* Further entries with the same content only release more ids, so that a repack is exactly one
+ * version. */
+static int swap_repack(struct ns_tx *tx, const struct ns_entry *e, struct ns_inode *i,
+                       struct ns_answer *a)
+{
+    struct ns_new_content c = e->content;
+    uint64_t chunks;
+    int r = ns_content_check(tx, &c, i->attr.mode, &chunks);
+
+    if (r < 0)
+        return r;
+    if (i->attr.version != e->base_version || i->attr.nlink == 0)
+        return -ESTALE;
+    if (i->attr.content != NS_CONTENT_CHUNKS || c.kind != NS_CONTENT_CHUNKS ||
+        c.size != i->attr.size)
+        return -EINVAL;
+    a->attr = i->attr;
+    if ((i->attr.flags & NS_F_REPACKED) != 0)
+        return c.session == 0 && ns_content_is(tx, i, &c) > 0
+                   ? ns_trash_retire(tx, i->attr.ino, c.released, c.released_count)
+                   : -EINVAL;
+    c.flushed = (i->attr.flags & NS_F_FLUSHED) != 0;
+    ns_tx_count(tx, i, -1);
+    r = ns_content_put(tx, i, &c, chunks);
+    if (r < 0)
+        return r;
+    ns_tx_count(tx, i, 1);
+    i->attr.flags |= NS_F_REPACKED;
+    ns_tx_put_inode(tx, i);
+    a->attr = i->attr;
+    return 0;
+}
+
 int ns_rule_swap(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     struct ns_inode i;
@@ -295,6 +330,8 @@ int ns_rule_swap(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a
         return r;
     if (!S_ISREG(i.attr.mode))
         return -EINVAL;
+    if ((e->flags & NS_SWAP_REPACK) != 0 && format_of(e) >= FORMAT_DOWNLOADS)
+        return swap_repack(tx, e, &i, a);
     if (i.attr.version != e->base_version ||
         (i.attr.nlink == 0 && !ns_trash_rewrites_deleted(tx, e)))
         return -ESTALE;

@@ -114,6 +114,14 @@ static bool publish_is_continued(const struct publish *p)
            (p->file.attr.uid == p->old.attr.uid || p->file.attr.uid == 0);
 }
 
+/* An entry that names the file which it has compared replaces no other one. */
+static bool publish_may_replace(const struct ns_tx *tx, const struct publish *p)
+{
+    const bool means_another = p->e->ino != 0 && p->e->ino != p->there.ino;
+
+    return !ns_is_dir(&p->old) && !(means_another && ns_mirror_only_adds(tx));
+}
+
 /* Try one name. 1: p->how is decided; 0: the next number must be tried. */
 static int publish_try(struct ns_tx *tx, struct publish *p, const struct ns_answer *a, unsigned n)
 {
@@ -137,7 +145,7 @@ static int publish_try(struct ns_tx *tx, struct publish *p, const struct ns_answ
     }
     if (taken == NS_TAKEN_REFUSE)
         return -EEXIST;
-    if (n == 1 && taken == NS_TAKEN_REPLACE && !ns_is_dir(&p->old)) {
+    if (n == 1 && taken == NS_TAKEN_REPLACE && publish_may_replace(tx, p)) {
         p->how = NS_PUBLISHED_REPLACED;
         return 1;
     }

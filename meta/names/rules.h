@@ -121,6 +121,10 @@ bool ns_mirror_is_open(struct ns_tx *tx, const struct ns_inode *inbox_dir,
  * that both have the same owner, or that root owns the inbox directory. */
 bool ns_mirror_follows(const struct ns_tx *tx, const struct ns_inode *inbox_dir,
                        const struct ns_inode *dir);
+/* Say whether the entry is of a format in which the inbox changes no existing directory. */
+bool ns_mirror_only_adds(const struct ns_tx *tx);
+/* A user changes this inode directly, so it no longer follows a directory of the inbox. */
+void ns_mirror_detach(struct ns_inode *dir);
 /* Find or make the published directory of an inbox directory, with all directories above it. For
  * the inbox itself it is the root. -ENAMETOOLONG: it would be nested too deeply; -EEXIST: no
  * numbered name is free; -EACCES: `checks` is set and ns_mirror_is_open() forbids it. */

@@ -4,7 +4,6 @@ import os
 import subprocess
 
 import administrator
-import known_faults
 import paths
 from ledger import Intent
 from sandbox import OutsideSandbox, check_command, is_within
@@ -71,7 +70,6 @@ def draw_transfer(scene, dice):
 
 def move(scene, dice):
     source, operand, target = draw_transfer(scene, dice)
-    require(not known_faults.vetoes_move(scene, source, target))
     aims = [] if target == source else [target]
     use_tool(scene, dice, ['mv', source, operand], aims, [source], written_files(scene, source, target))
 

@@ -2,6 +2,7 @@
 import os
 import shutil
 import subprocess
+import time
 
 from descriptor import Descriptor, write_all
 from machine import CommandFailed, Violation
@@ -13,6 +14,8 @@ FOLDERS = ('a/x', 'a/y', 'b/x', 'b/y')
 PATHS = [f'{folder}/{name}' for folder in (*TOPS, 'a/x', 'b/y') for name in ('1.mkv', '2.ts')]
 CARD_NAMES = ('0001.mkv', '0001.jpg', '0002.ts')
 DESCRIPTORS_MAX = 3
+PIECES = 12
+REPACK_AFTER_S = 30
 
 
 def some_bytes(world, dice, offset=0):
@@ -129,6 +132,28 @@ def patch(world, dice):
         os.ftruncate(fd, size)
         os.pwrite(fd, middle, at)
     change(world, path, data[:at] + middle + data[at + 50:], 0, edit)
+
+
+def download(world, dice):
+    """Write a new file in pieces, each with its own commit, so that it is repacked during later steps."""
+    require(not world.was_metadata_full)  # What a failure leaves of several writes is not modelled.
+    path = dice.pick(path for path in PATHS if path not in world.model.files)
+    data = dice.randbytes(world.model.unused_size(PIECES * 80_000 + dice.randrange(50_000)))
+    piece = -(-len(data) // PIECES)
+
+    def write_pieces(fd):
+        os.ftruncate(fd, len(data))
+        for at in dice.sample(range(0, len(data), piece), PIECES):
+            os.pwrite(fd, data[at:at + piece], at)
+            os.fsync(fd)
+    change(world, path, data, os.O_CREAT | os.O_EXCL, write_pieces)
+    world.repack_due = time.monotonic() + REPACK_AFTER_S
+
+
+def await_repack(world, dice):
+    """Let the next step meet the repack of the last download, or its result."""
+    require(world.repack_due > time.monotonic())
+    time.sleep(max(0, world.repack_due - time.monotonic() + dice.choice((0, 0.01, 0.5))))
 
 
 def rsync_with_backup(world, dice):

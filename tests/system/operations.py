@@ -96,6 +96,8 @@ TABLE = [
     (rollback.put_back_metadata, 'rollback', 8),
     (rollback.empty_metadata, 'rollback', 1),
     (rollback.drill, 'rollback', 2),
+    (files.download, 'downloads', 6),
+    (files.await_repack, 'downloads', 2),
 ]
 BY_NAME = {function.__name__: function for function, _, _ in TABLE}
 ACL_NAMES = {function.__name__ for function, group, _ in TABLE if group == 'acls'}
@@ -105,8 +107,9 @@ THIRD_GROUPS = ('copy', 'smart')
 SIXTH_GROUPS = ('acls',)  # Half of those seeds also have these.
 SEVENTH_GROUPS = ('rollback',)
 TWELFTH_GROUPS = ('mirrors', 'holds')
+SLOW_GROUPS = ('downloads',)  # These wait for a timer, so only every 24th seed has them.
 SAMPLED_GROUPS = [group for group in GROUPS
-                  if group not in THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS + TWELFTH_GROUPS]
+                  if group not in THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS + TWELFTH_GROUPS + SLOW_GROUPS]
 
 
 def sequence(seed, length, groups=(), without=()):
@@ -124,6 +127,8 @@ def sequence(seed, length, groups=(), without=()):
         chosen.update(SEVENTH_GROUPS)
     if seed % 12 == 8:
         chosen.update(TWELFTH_GROUPS)
+    if seed % 24 == 4:
+        chosen.update(SLOW_GROUPS)
     rows = [(function.__name__, weight) for function, group, weight in TABLE
             if group in chosen and function.__name__ not in without]
     names = dice.choices([name for name, _ in rows], [weight for _, weight in rows], k=length)

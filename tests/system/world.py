@@ -56,6 +56,7 @@ class World:
         self.has_crashed = False
         self.checks = self.checked_day = 0
         self.was_metadata_full = False  # since the library was last healthy; the product notices free space late
+        self.repack_due = 0  # by time.monotonic()
 
     def say(self, text):
         self.settings.trace(f'      {text}')

@@ -26,6 +26,7 @@ ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs sa
 ci    mergerfs chromium chromium-driver nginx-light prometheus ccache lld clang-14 libclang-rt-14-dev
 ci    dosfstools exfatprogs exfat-fuse snapraid
 release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw restic borgbackup
+release qbittorrent-nox transmission-daemon transmission-cli python3-libtorrent
 coverage clang-14 libclang-rt-14-dev llvm-14
 bench fio python3
 peers glusterfs-server moosefs-master moosefs-chunkserver moosefs-client mergerfs

@@ -6,7 +6,7 @@
 #define VS_FS_ADMIN_COMMANDS_PLAN_H
 
 #include "fs/admin/support/command.h"
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 
 #define PLAN_SCHEMES_MAX 24
 

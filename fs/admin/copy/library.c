@@ -5,7 +5,7 @@
 #include "common/base/sha.h"
 #include "common/os/device.h"
 #include "fs/mount/report/safe.h"
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>

@@ -2,7 +2,7 @@
 #include "fs/mount/daemon/mount_greet.h"
 #include "common/http/identity.h"
 #include "fs/admin/support/command.h"
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/inventory/tolerance.h"
 #include "node/s3/place.h"

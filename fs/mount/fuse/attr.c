@@ -3,7 +3,7 @@
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/inode/dir_view.h"
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 #include <stdatomic.h>
 #include <stdlib.h>
 

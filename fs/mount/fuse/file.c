@@ -234,6 +234,9 @@ static void write_reply(fuse_req_t req, struct file *f, int r, size_t len)
         if (inode_is_known(fs->inodes, f->inode->ino))
             notify_attr(fs->notify, f->inode->ino);
     }
+    /* The kernel keeps refused bytes in its pages, where a program that checks would find them. */
+    if (r < 0 && f->control == NULL)
+        files_drop_pages(fs, f->inode);
     if (r < 0)
         fuse_reply_error(req, r);
     else

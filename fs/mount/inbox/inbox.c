@@ -111,8 +111,8 @@ void inbox_expect(struct vsfs *fs, uint64_t ino, struct inbox_name at)
     struct inbox_expected *x;
 
     VS_LOCK_SCOPE(&b->lock);
-    if (target.dir == 0 || inbox_is_temporary(at.text, at.len) ||
-        b->expected_count >= INBOX_EXPECTED_MAX || expected_find(b, ino, NULL) != NULL)
+    if (target.dir == 0 || inbox_name_stays(at) || b->expected_count >= INBOX_EXPECTED_MAX ||
+        expected_find(b, ino, NULL) != NULL)
         return;
     x = malloc(sizeof(*x));
     if (x == NULL)

@@ -7,7 +7,7 @@
  * does not. Requests by inbox paths arrive on inbox nodes (fs/mount/inode/inode_table.h), and never
  * change published bytes (fs/mount/inbox/overwrite.c).
  *
- * Some settled files are not published at once. Empty files wait INBOX_EMPTY_WAIT_S. A video that
+ * Some settled files are not published at once. Empty files wait INBOX_EMPTY_WAIT_S. A file that
  * lacks bytes, by its container or because it has holes, waits for them until it has not changed
  * for INBOX_UNFINISHED_WAIT_S. If the name is taken in the tree by a shorter file with the same
  * beginning, the longer file replaces it. Emptied directories are hidden, and removed after
@@ -34,6 +34,9 @@
 #define INBOX_INIT_WAIT_S       30 /* for the first segment and the playlist */
 #define INBOX_REUSE_WAIT_S      10 /* see fs/mount/inbox/remove.c */
 #define INBOX_REFUSED_WAIT_S    86400
+#define INBOX_ORIGINAL_WAIT_S   86400 /* see fs/mount/inbox/original.c */
+/* time for a program that has removed such an original to remove its directory, too */
+#define INBOX_REMOVAL_WAIT_S    3
 #define INBOX_DIR_WAIT_S        600
 #define INBOX_EXPECT_WAIT_MS    1000
 #define INBOX_BATCH_GAP_S       2 /* see fs/mount/inbox/sidecar.c */
@@ -86,7 +89,8 @@ int inbox_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
 int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
 int inbox_rmdir(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
 /* Rename with the flags RENAME_NOREPLACE and RENAME_EXCHANGE of rename(2). A directory cannot be
- * moved into or out of the inbox: with -EXDEV mv copies it. */
+ * moved into or out of the inbox: with -EXDEV mv copies it. -EINVAL if it would be published into
+ * itself. */
 int inbox_rename(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
                  uint64_t new_parent, const char *new_name, size_t new_len, unsigned flags);
 

@@ -172,7 +172,7 @@ static void list_why(struct vsfs *fs, struct vs_json *j, const struct ns_dirent 
         vs_json_set_text(j, "reason", reason);
     if (w.whole_bytes > 0)
         vs_json_set_u64(j, "whole_size", w.whole_bytes);
-    if (w.whole_bytes > 0 || w.why == INBOX_FOR_HOLES)
+    if (w.whole_bytes > 0 || w.why == INBOX_FOR_HOLES || w.why == INBOX_FOR_ORIGINAL)
         vs_json_set_u64(j, "publish_in_s", left_s > 0 ? (uint64_t)left_s : 0);
 }
 
@@ -196,6 +196,8 @@ static int list_file(struct vsfs *fs, struct inbox_lister *l, uint64_t ino, stru
     uint64_t whole_bytes;
     bool writers;
 
+    if (at.dir == NS_INO_INBOX && inbox_is_ignore_marker(at.text, at.len))
+        return 0; /* It is where it belongs. */
     if (l->count++ >= INBOX_LIST_MAX)
         return 1;
     i = inode_find(fs->inodes, ino);

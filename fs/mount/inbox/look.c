@@ -55,9 +55,9 @@ static bool look_may_go_on(struct inbox *b)
     return !b->stopping;
 }
 
-static bool is_video_with_holes(const struct ns_attr *attr, const char *name, size_t len)
+static bool has_unwritten_ranges(const struct ns_attr *attr)
 {
-    return attr->data_bytes < attr->size && file_video_stem(name, len) > 0;
+    return attr->data_bytes < attr->size;
 }
 
 /* Say whether both have the same bytes in this range: 1 or 0. -ECANCELED: the mount ends. */
@@ -101,7 +101,7 @@ static int look_at_part(struct vsfs *fs, const struct inbox_settle *s, const str
                         struct content *whole, struct inbox_look *ret)
 {
     struct meta_req own = { .op = META_GETATTR, .ino = s->ino };
-    bool has_holes = is_video_with_holes(there, s->at.text, s->at.len);
+    bool has_holes = has_unwritten_ranges(there);
     bool fills = has_holes && there->size == whole->size && meta_call(fs->meta, &own) == 0 &&
                  own.attr.data_bytes > there->data_bytes &&
                  (own.attr.uid == there->uid || own.attr.uid == 0);
@@ -158,6 +158,8 @@ int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct c
     ret->name_is_taken = inbox_stat(fs, inbox_target(fs->inbox, s->at), &there) == 0;
     if (!S_ISREG(there.mode))
         return 0;
+    if (whole != NULL && !s->at_once && inbox_is_copy_of(fs, whole, &there))
+        ret->why = INBOX_FOR_ORIGINAL;
     ret->heal = place_is_to_heal(fs, &there, s->ino);
     return whole == NULL ? 0 : look_at_part(fs, s, &there, whole, ret);
 }
@@ -193,13 +195,12 @@ static void look_at_container(struct look_reader *l, struct inbox_look *ret)
 bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr *attr)
 {
     struct look_reader l = { .fs = fs, .content = look_content(fs, i, attr->version) };
-    struct inode_state at = inode_state(i);
     struct inbox_look look = { 0 };
 
     if (l.content != NULL)
         look_at_container(&l, &look);
     content_put(l.content);
-    return look.whole_bytes > 0 || is_video_with_holes(attr, at.name, at.len);
+    return look.whole_bytes > 0 || has_unwritten_ranges(attr);
 }
 
 const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr)
@@ -209,8 +210,8 @@ const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr)
     const char *text = NULL;
     struct ns_attr now;
 
-    if (is_video_with_holes(attr, at.name, at.len))
-        text = "parts of the video were never written";
+    if (has_unwritten_ranges(attr))
+        text = "parts of it were never written";
     else if (at.parent != 0 && S_ISREG(attr->mode) && inbox_locate(fs, i, &now) == 1 &&
              ((now.flags & NS_F_FLUSHED) == 0 || inbox_is_unfinished(fs, i, &now)))
         text = "the upload is incomplete";
@@ -231,8 +232,7 @@ int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, u
     look_at_container(&l, ret);
     if (ret->whole_bytes > 0)
         ret->why = INBOX_FOR_BYTES;
-    else if (l.content->kind == NS_CONTENT_CHUNKS && l.content->head.hole_count > 0 &&
-             file_video_stem(s->at.text, s->at.len) > 0)
+    else if (l.content->kind == NS_CONTENT_CHUNKS && l.content->head.hole_count > 0)
         ret->why = INBOX_FOR_HOLES;
     else if (l.content->size > 0)
         ret->why = look_at_companions(fs, s->at, l.content, ret->is_init_segment);

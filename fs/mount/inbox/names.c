@@ -12,6 +12,12 @@ bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b)
     return a->dir == b->dir && a->len == b->len && memcmp(a->text, b->text, a->len) == 0;
 }
 
+bool inbox_name_stays(struct inbox_name at)
+{
+    return inbox_is_temporary(at.text, at.len) ||
+           (at.dir == NS_INO_INBOX && inbox_is_ignore_marker(at.text, at.len));
+}
+
 int inbox_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
                struct names_found *ret)
 {
@@ -146,8 +152,12 @@ int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
     struct names_found found;
     int r;
 
-    if (at.dir == 0 || !inbox_has_dir(fs->inbox, parent))
-        return unlinked(fs, at, names_unlink(fs, parent, name, len));
+    if (at.dir == 0 || !inbox_has_dir(fs->inbox, parent)) {
+        r = names_unlink(fs, parent, name, len);
+        if (r == 0)
+            inbox_waiting_name_gone(fs->inbox, at);
+        return unlinked(fs, at, r);
+    }
     r = names_find(fs, parent, name, len, &found);
     if (r < 0)
         return r;

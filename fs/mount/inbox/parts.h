@@ -33,6 +33,8 @@ int inbox_leave(struct vsfs *fs, const struct file *f, struct inode *i, bool set
 
 /* ---- functions of fs/mount/inbox/names.c ---- */
 bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b);
+/* Say whether a file is not published while it has this name. */
+bool inbox_name_stays(struct inbox_name at);
 /* Like inbox_unlink(), but a stored file is deleted. (waits) */
 int inbox_delete(struct vsfs *fs, struct inbox_name at);
 
@@ -64,6 +66,8 @@ bool inbox_waiting_find(struct inbox *b, uint64_t ino, struct inbox_task *ret);
 size_t inbox_waiting_playlists(struct inbox *b, uint64_t dir, struct inbox_name *ret, size_t max);
 /* End the waits of the files that wait for this playlist or video. */
 void inbox_waiting_release(struct inbox *b, struct inbox_name at);
+/* This name has left the library. Shorten the waits of the copies whose original it may be. */
+void inbox_waiting_name_gone(struct inbox *b, struct inbox_name gone);
 
 void inbox_dir_gone(struct inbox *b, uint64_t dir);
 /* A name was made in a directory of the inbox: list that directory, and those above it, again. */
@@ -144,13 +148,20 @@ struct inbox_look {
  * (waits) */
 int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, uint64_t version,
                struct inbox_look *ret);
-/* Say whether bytes are missing from this stored video. (waits) */
+/* Say whether bytes are missing from this stored file. (waits) */
 bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
 /* Examine the file of the same name in the tree. Without `whole`, the content of the file in the
  * inbox, only ret->heal and ret->name_is_taken are set. (waits) */
 struct content;
 int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct content *whole,
                          struct inbox_look *ret);
+
+/* ---- functions of fs/mount/inbox/original.c ---- */
+/* -EINVAL: files of this directory of the library would be published into it again, if it had the
+ * name `to` in the inbox. (waits) */
+int inbox_check_dir_move(struct vsfs *fs, uint64_t source, struct inbox_name to);
+/* Say whether an upload may have been copied from the library file `there`. (waits) */
+bool inbox_is_copy_of(struct vsfs *fs, const struct content *upload, const struct ns_attr *there);
 
 /* ---- functions of fs/mount/inbox/recording.c (they wait) ---- */
 /* Return why this playlist must wait. */

@@ -143,8 +143,10 @@ static void published(struct vsfs *fs, const struct inbox_settle *s, const struc
     notify_attr(fs->notify, s->ino);
     if (a->published != NS_PUBLISHED_SAME && mode != PUBLISH_FOR_TRASH)
         announce_name(fs->announce, a->dir, a->name, a->name_len, true);
-    if (mode != PUBLISH_FOR_TRASH)
+    if (mode != PUBLISH_FOR_TRASH) {
+        announce_name(fs->announce, s->at.dir, s->at.text, s->at.len, false);
         log_published(fs->inbox, s, a, look);
+    }
     inbox_waiting_release(fs->inbox, s->at);
     inbox_unexpect(fs, s->ino); /* Lookups that wait for the film find it now. */
     inbox_dir_left(fs, s->at.dir);
@@ -243,18 +245,40 @@ static int64_t waited_s(const struct vsfs *fs, const struct ns_attr *attr, int64
     return s < 0 ? 0 : s < wait_s ? s : wait_s;
 }
 
+static int64_t whole_wait_s(const struct ns_attr *attr, const struct inbox_look *look)
+{
+    if (attr->size == 0)
+        return INBOX_EMPTY_WAIT_S;
+    switch (look->why) {
+    case INBOX_FOR_START:
+        return look->is_init_segment ? INBOX_INIT_WAIT_S : INBOX_START_WAIT_S;
+    case INBOX_FOR_VIDEO:
+        return INBOX_SIDECAR_WAIT_S;
+    case INBOX_FOR_ORIGINAL:
+        return INBOX_ORIGINAL_WAIT_S;
+    default:
+        return INBOX_UNFINISHED_WAIT_S;
+    }
+}
+
 static int settle_wait(struct vsfs *fs, const struct inbox_settle *s, const struct ns_attr *attr,
                        const struct inbox_look *look)
 {
-    int64_t wait_s = attr->size == 0                                         ? INBOX_EMPTY_WAIT_S
-                     : look->why == INBOX_FOR_START && look->is_init_segment ? INBOX_INIT_WAIT_S
-                     : look->why == INBOX_FOR_START                          ? INBOX_START_WAIT_S
-                     : look->why == INBOX_FOR_VIDEO                          ? INBOX_SIDECAR_WAIT_S
-                                                    : INBOX_UNFINISHED_WAIT_S;
+    int64_t wait_s = whole_wait_s(attr, look);
 
-    if (s->recover && attr->size > 0 && look->why != INBOX_FOR_VIDEO)
+    if (look->why == INBOX_FOR_ORIGINAL ||
+        (s->recover && attr->size > 0 && look->why != INBOX_FOR_VIDEO))
         wait_s -= waited_s(fs, attr, wait_s);
     return wait_for(fs, s, attr->version, look->whole_bytes, look->why, wait_s);
+}
+
+static bool has_waited_enough(const struct vsfs *fs, const struct inbox_settle *s,
+                              const struct ns_attr *attr, const struct inbox_look *look)
+{
+    /* Its timer may have been shortened, or have been set for another reason. */
+    if (look->why == INBOX_FOR_ORIGINAL)
+        return waited_s(fs, attr, INBOX_ORIGINAL_WAIT_S) == INBOX_ORIGINAL_WAIT_S;
+    return s->due_version == attr->version && look->why != INBOX_FOR_PARTS;
 }
 
 /* Decide about the file and act. The caller holds inode->names, so that nobody renames or publishes
@@ -266,6 +290,7 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
     struct inbox_facts facts = { .attr = &attr,
                                  .name = s->at.text,
                                  .len = s->at.len,
+                                 .is_at_top = s->at.dir == NS_INO_INBOX,
                                  .name_is_taken = look->name_is_taken,
                                  .why = look->why };
     struct ns_answer answer;
@@ -288,7 +313,7 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
         look->version = attr.version;
         return 1;
     }
-    if (v == INBOX_WAIT && s->due_version == attr.version && look->why != INBOX_FOR_PARTS)
+    if (v == INBOX_WAIT && has_waited_enough(fs, s, &attr, look))
         v = INBOX_PUBLISH;
     if (v == INBOX_PUBLISH)
         return publish(fs, s, look, PUBLISH_NORMAL, &answer);
@@ -305,7 +330,7 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
 static bool settle_knows(struct inode *i, const struct inbox_settle *s)
 {
     VS_LOCK_SCOPE(&i->lock);
-    return i->content != NULL && i->writers == 0 && !inbox_is_temporary(s->at.text, s->at.len);
+    return i->content != NULL && i->writers == 0 && !inbox_name_stays(s->at);
 }
 
 int inbox_settle(struct vsfs *fs, const struct inbox_settle *s)
@@ -348,7 +373,7 @@ static int publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at,
     struct ns_attr attr;
     int r;
 
-    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_is_temporary(at.text, at.len))
+    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_name_stays(at))
         return 0;
     r = inbox_stat(fs, at, &attr);
     if (r < 0 || attr.ino != ino)
@@ -394,7 +419,7 @@ void inbox_named(struct vsfs *fs, uint64_t ino, struct inbox_name at)
 {
     struct inbox_task t = { .fn = inbox_settle, .s = { .ino = ino, .at = at } };
 
-    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_is_temporary(at.text, at.len))
+    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_name_stays(at))
         return;
     inbox_expect(fs, ino, at);
     (void)inbox_task_start(fs->inbox, &t, 0);
@@ -409,7 +434,7 @@ int inbox_declare_complete(struct vsfs *fs, const struct ns_attr *attr, struct i
     bool is_incomplete;
 
     if (!S_ISREG(attr->mode) || (attr->flags & NS_F_FLUSHED) || !inbox_has_dir(fs->inbox, to.dir) ||
-        inbox_is_temporary(to.text, to.len))
+        inbox_name_stays(to))
         return 0;
     i = inode_find(fs->inodes, attr->ino);
     /* An open file is marked by its close(). rsync --partial renames after an error, too. */

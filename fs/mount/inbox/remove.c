@@ -176,7 +176,7 @@ int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool 
     struct ns_attr attr;
     int r;
 
-    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_is_temporary(at.text, at.len))
+    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_name_stays(at))
         return 0;
     r = inbox_stat(fs, at, &attr);
     if (r < 0 || attr.ino != i->ino)
@@ -209,7 +209,7 @@ int inbox_preserve_overwritten(struct vsfs *fs, struct inode *i, const struct ns
     struct ns_attr now;
     int r;
 
-    if (attr->size == 0 || inode_state(i).writers > 1 || inbox_is_temporary(at.text, at.len) ||
+    if (attr->size == 0 || inode_state(i).writers > 1 || inbox_name_stays(at) ||
         file_kind_of(at.text, at.len) == FILE_KIND_DESKTOP || inbox_stat(fs, at, &now) < 0 ||
         now.ino != i->ino || inbox_is_recording(fs, i->ino, at))
         return 0;

@@ -46,8 +46,12 @@ static int rename_check(struct vsfs *fs, const struct rename_ends *e)
         return -EBUSY;
     /* The files in the directory would have to be published, or moved back into the inbox. With
      * -EXDEV mv copies them. */
-    if (crosses && (found_dir(&e->src) || (exchange && found_dir(&e->dst))))
-        return -EXDEV;
+    if (crosses && (found_dir(&e->src) || (exchange && found_dir(&e->dst)))) {
+        const bool enters = !exchange && inbox_has_dir(fs->inbox, e->to.dir);
+        const int r = enters ? inbox_check_dir_move(fs, e->src.attr.ino, e->to) : 0;
+
+        return r < 0 ? r : -EXDEV;
+    }
     if (found_dir(&e->src) && !exchange) {
         if (e->dst.kind != NAMES_NONE && !found_dir(&e->dst))
             return -ENOTDIR;
@@ -149,7 +153,11 @@ static int rename_provisional(struct vsfs *fs, struct rename_ends *e)
 static void renamed(struct vsfs *fs, const struct names_found *f, struct inbox_name to)
 {
     if (found_dir(f)) {
+        struct meta_req dir = { .op = META_GETATTR, .ino = f->attr.ino };
+
         inbox_dir_moved(fs->inbox, f->attr.ino, to);
+        if (inbox_has_dir(fs->inbox, to.dir) && meta_call(fs->meta, &dir) == 0)
+            inbox_dir_set_mirror(fs->inbox, f->attr.ino, dir.attr.mirror);
         return;
     }
     if (f->inode != NULL)
@@ -167,7 +175,7 @@ static void renamed_stored(struct vsfs *fs, const struct rename_ends *e, const s
         renamed(fs, &e->dst, e->from);
     if (mirror == 0)
         return;
-    /* The journal has renamed the directory's counterpart in the tree, too. */
+    /* The journal may have renamed the directory's counterpart in the tree, too. */
     notify_entry(fs->notify, mirror, e->from.text, e->from.len);
     notify_attr(fs->notify, mirror);
     if (a->dir != 0)
@@ -274,7 +282,7 @@ static int move_prepare(struct vsfs *fs, const struct names_found *f, struct inb
     }
     if (f->inode != NULL && to_inbox && !found_dir(f)) /* Open handles need their new name. */
         inode_put(fs->inodes, inbox_node(fs, to.dir, to.text, to.len, f->inode->ino));
-    if (f->kind != NAMES_STORED || (from_inbox && !inbox_is_temporary(from.text, from.len)))
+    if (f->kind != NAMES_STORED || (from_inbox && !inbox_name_stays(from)))
         return 0;
     return inbox_declare_complete(fs, &f->attr, to);
 }
@@ -362,6 +370,7 @@ int inbox_rename(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
     }
     if (r != 0)
         return r == -ESTALE ? -ENOENT : r > 0 ? -ESTALE : r;
+    inbox_waiting_name_gone(fs->inbox, e.from);
     inbox_dir_left(fs, parent);
     return 0;
 }

@@ -55,6 +55,11 @@ bool inbox_is_temporary(const char *name, size_t len)
     return false;
 }
 
+bool inbox_is_ignore_marker(const char *name, size_t len)
+{
+    return inbox_glob(".plexignore", name, len) || inbox_glob(".nomedia", name, len);
+}
+
 /* Return the position of the dot before the last tag of a video or sound file; 0 if it has none. */
 static size_t media_tag_at(const char *name, size_t len)
 {
@@ -108,6 +113,8 @@ const char *inbox_why_text(enum inbox_why why)
         [INBOX_FOR_RIGHTS] = "the owner of its folder in the inbox may not write to that folder of "
                              "the library -> permit it (chgrp, chmod), or publish the file as the "
                              "user who runs the mount: vstackfs inbox publish NAME",
+        [INBOX_FOR_ORIGINAL] = "is a copy of the library file of that name, which a move would "
+                               "remove next; it takes that place then, or is dropped after a day",
     };
 
     return texts[why];
@@ -121,6 +128,8 @@ enum inbox_verdict inbox_decide(const struct inbox_facts *f)
         f->name[0] == '.' && !file_is_apple_double(f->name, f->len) && !f->name_is_taken;
 
     if (f->writers || inbox_is_temporary(f->name, f->len) || S_ISDIR(f->attr->mode))
+        return INBOX_LEAVE;
+    if (f->is_at_top && inbox_is_ignore_marker(f->name, f->len))
         return INBOX_LEAVE;
     if (!S_ISREG(f->attr->mode))
         return INBOX_PUBLISH; /* A link or a device is complete when it is made. */

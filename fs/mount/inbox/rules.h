@@ -17,6 +17,9 @@ extern const unsigned inbox_temporary_pattern_count;
 bool inbox_glob(const char *pattern, const char *name, size_t len);
 /* Say whether the name matches a temporary pattern. */
 bool inbox_is_temporary(const char *name, size_t len);
+/* Say whether a file of this name hides its directory from a media server. Directly in the inbox it
+ * is not published, because it would hide the whole library. */
+bool inbox_is_ignore_marker(const char *name, size_t len);
 
 /* Say whether this is the name of a file that yt-dlp deletes or renames when it has finished: a
  * track, "NAME.fFORMAT.EXT", or the output of a postprocessor, "NAME.temp.EXT". */
@@ -39,14 +42,15 @@ enum inbox_verdict {
 enum inbox_why {
     INBOX_FOR_NOTHING,
     INBOX_FOR_BYTES, /* By its container, more bytes belong to it. */
-    INBOX_FOR_HOLES, /* It is a video with ranges that were never written. */
+    INBOX_FOR_HOLES, /* It has ranges that were never written. */
     INBOX_FOR_VIDEO, /* It is a sidecar file, and its video may be still to come. */
     /* It is a playlist without an end, which a recorder replaces again and again. */
     INBOX_FOR_PLAYLIST,
-    INBOX_FOR_PARTS,  /* A playlist without an end in the same directory names it. */
-    INBOX_FOR_START,  /* It may be the first part of a recording, whose playlist follows. */
-    INBOX_FOR_MERGE,  /* See inbox_is_intermediate(). */
-    INBOX_FOR_RIGHTS, /* The owner of its directory may not write to the target directory. */
+    INBOX_FOR_PARTS,    /* A playlist without an end in the same directory names it. */
+    INBOX_FOR_START,    /* It may be the first part of a recording, whose playlist follows. */
+    INBOX_FOR_MERGE,    /* See inbox_is_intermediate(). */
+    INBOX_FOR_RIGHTS,   /* The owner of its directory may not write to the target directory. */
+    INBOX_FOR_ORIGINAL, /* See fs/mount/inbox/original.c. */
 };
 /* Return the reason as text for users; NULL if there is none. */
 const char *inbox_why_text(enum inbox_why why);
@@ -55,6 +59,7 @@ struct inbox_facts {
     const struct ns_attr *attr; /* committed attributes */
     const char *name;
     size_t len;
+    bool is_at_top;     /* whether it is directly in the inbox */
     bool writers;       /* whether the file is open for writing */
     bool name_is_taken; /* in the tree */
     enum inbox_why why;

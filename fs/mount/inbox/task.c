@@ -140,3 +140,19 @@ void inbox_waiting_release(struct inbox *b, struct inbox_name at)
             inbox_task_end_wait(t, true);
     }
 }
+
+void inbox_waiting_name_gone(struct inbox *b, struct inbox_name gone)
+{
+    const int64_t delay_ns = INBOX_REMOVAL_WAIT_S * VS_NS_PER_S;
+    struct inbox_task *t;
+
+    VS_LOCK_SCOPE(&b->lock);
+    vs_list_each (t, &b->waiting, link) {
+        if (t->why != INBOX_FOR_ORIGINAL || t->s.at.len != gone.len ||
+            memcmp(t->s.at.text, gone.text, gone.len) != 0)
+            continue;
+        t->due_ns = vs_now_ns(b->fs->clock) + delay_ns;
+        if (vs_exec_cancel_after(b->fs->ops, &t->job) != 0)
+            vs_exec_after(b->fs->ops, &t->job, delay_ns);
+    }
+}

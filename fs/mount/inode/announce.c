@@ -10,6 +10,7 @@
 #include "fs/mount/inode/handover.h"
 #include "fs/mount/inode/inode_table.h"
 #include "fs/mount/inode/notify.h"
+#include "fs/mount/inode/provisional.h"
 #include "fs/mount/inode/read_report.h"
 #include <errno.h>
 #include <stdatomic.h>
@@ -194,6 +195,14 @@ static unsigned kind_of(const struct ns_attr *attr)
     return S_ISREG(attr->mode) ? ANNOUNCE_FILE : 0;
 }
 
+static bool is_provisional(struct vsfs *fs, const struct event *e)
+{
+    struct inode *i = provisional_find(fs->provisional, e->dir, e->name, e->name_len);
+
+    inode_put(fs->inodes, i);
+    return i != NULL;
+}
+
 static void event_run(struct vs_job *job)
 {
     struct event *e = vs_container_of(job, struct event, job);
@@ -210,6 +219,8 @@ static void event_run(struct vs_job *job)
     }
     if (e->kind == ANNOUNCE_DIR && !dir_is_new(a, e->dir, e->name, e->name_len))
         e->kind = 0;
+    if (e->kind == ANNOUNCE_GONE && r == -ENOENT && is_provisional(a->fs, e))
+        e->kind = 0; /* A new file has the name already. */
     if (e->kind != 0 && r == (e->kind == ANNOUNCE_GONE ? -ENOENT : 0))
         make_event(a, e->kind, e->dir, e->name);
     free(e);

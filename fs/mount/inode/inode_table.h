@@ -38,6 +38,9 @@ static inline bool inode_is_inbox_node(uint64_t ino)
 struct inode {
     uint64_t ino;                   /* never changes */
     struct handover_record *record; /* for the next worker; never changes; may be NULL */
+    _Atomic int64_t created_ns;     /* by fs->clock; 0 unless this worker has created the file */
+    _Atomic unsigned readers;       /* open handles of programs that only read */
+    _Atomic int64_t read_until_ns;  /* when one of them was closed last; 0: none was */
     /* Held while a name of the file changes, and during its commit. Only ops threads may take
      * it. */
     pthread_mutex_t names;

@@ -14,15 +14,14 @@
 #define VS_FS_MOUNT_INODE_VSFS_H
 
 #include "common/base/clock.h"
-#include "common/crypt/key_source.h"
 #include "common/os/exec.h"
 #include "common/os/timed_call.h"
+#include "fs/mount/inode/vsfs_options.h"
 #include "ingest/cut/cutter.h"
 #include "ingest/put/upload.h"
 #include "meta/client/client.h"
 #include "meta/gc/collect.h"
 #include "meta/repair/heal.h"
-#include "node/disk/scrub_schedule.h"
 #include "node/store/store_set.h"
 #include "sched/fetch/reader.h"
 
@@ -41,6 +40,7 @@ struct provisional;
 struct inbox;
 struct alerts;
 struct media_worker;
+struct repacker;
 struct checkpoints;
 struct store_watch;
 struct node_follow;
@@ -55,39 +55,6 @@ struct dir_view;
 struct feed_follow;
 struct mount_lease;
 struct trash_keeper;
-
-struct vsfs_options {
-    const char *mountpoint; /* absolute path */
-    /* absolute path; it has the metadata and, by default, the stores nodes/n1 .. n5 */
-    const char *data_dir;
-    const char *disks[STORE_SET_MAX]; /* paths from --disk, absolute; each is a node */
-    unsigned disk_count;
-    /* path from --cluster, absolute, for nodes on other machines; or NULL */
-    const char *cluster_file;
-    bool foreground;
-    bool allow_other;
-    bool existing;  /* option --existing: never create a library */
-    bool read_only; /* option -o ro */
-    bool encrypt;   /* option --encrypt: a new store gets a key */
-    /* where the secret of an encrypted store comes from; NULL: the terminal is not asked */
-    struct key_source *key_source;
-    uint8_t read_policy; /* option -o read-policy, as enum fetch_policy */
-    uint8_t taken;       /* option -o taken=keep-both|replace|refuse, as enum ns_taken */
-    unsigned alias_s;    /* option -o alias=S, default 10 */
-    unsigned commit_s;   /* option -o commit=S; 0 means the default */
-    /* option -o staging=SIZE; 0 means a quarter of the free space at the start */
-    uint64_t staging_bytes_max;
-    uint64_t superblock_bytes; /* option --superblock-size; 0 means the default */
-    unsigned reserve_percent;  /* option --reserve, default 5 */
-    struct scrub_schedule scrub;
-    unsigned repair_after_s;  /* option --repair-after in seconds; 0 means the default */
-    size_t cache_bytes;       /* option -o cache=SIZE; 0 means by the memory limit */
-    const char *cache_dir;    /* absolute path from --cache-dir; NULL: there is no disk cache */
-    uint64_t cache_dir_bytes; /* option --cache-size; 0 means the default */
-    size_t write_bytes;       /* option -o write-buffer=SIZE; 0 means the same */
-    /* option -o lease=S, which must be the same for all mounts; 0 means the default */
-    unsigned lease_s;
-};
 
 struct vsfs {
     struct vsfs_options opt;
@@ -119,6 +86,7 @@ struct vsfs {
     struct inbox *inbox;
     struct alerts *alerts; /* owned by fs/mount/daemon/mount.c */
     struct media_worker *media;
+    struct repacker *repacker;       /* stores fragmented files again; may be NULL */
     struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */
     struct store_watch *watch;
     struct trash_keeper *trash; /* expires the trash, and makes it yield; may be NULL */
@@ -148,6 +116,9 @@ struct vsfs {
     int staging_fd;                 /* directory for staging files, DATA/staging */
     uint64_t staging_used;          /* in bytes; changed atomically */
     _Atomic uint64_t written_bytes; /* taken from writers since the start */
+    /* so many bytes may be written until that time without a look at the free space
+     * (fs/mount/write/admission.h) */
+    _Atomic int64_t credit_bytes, credit_until_ns;
     /* counts the chunks for reports (fs/mount/report/evidence.h); NULL before the first one */
     struct census_keeper *census;
     struct timed_calls checks, disk_checks, change_checks, counts; /* fs/mount/report/evidence.h */

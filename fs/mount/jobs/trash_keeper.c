@@ -267,6 +267,14 @@ bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket)
     return *ticket != 0;
 }
 
+bool trash_keeper_has_room(struct vsfs *fs, uint64_t bytes)
+{
+    const struct space space = space_refresh(fs);
+
+    return space.free_bytes > space.wanted_bytes &&
+           (space.free_bytes - space.wanted_bytes) / 100 * space.file_bytes_per_100 > bytes;
+}
+
 /* ---- expiry ---- */
 
 /* Say whether the oldest record that expiry has not passed is due, which saves a journal entry. */

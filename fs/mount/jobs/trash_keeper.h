@@ -32,6 +32,8 @@ void trash_keeper_note_replaced(struct trash_keeper *k);
 void trash_keeper_note_query(struct trash_keeper *k);
 /* See upload_env_config.awaits_space; `fs` is the struct vsfs. */
 bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket);
+/* Say whether a file of this size can be stored without making the trash yield. This blocks. */
+bool trash_keeper_has_room(struct vsfs *fs, uint64_t bytes);
 
 /* Correct the times of the log if the clock has returned from the future, or if the user has
  * confirmed it. This blocks, and needs no keeper. */

@@ -26,6 +26,8 @@ int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino
 
     if (r == 0) {
         file.attr = i.attr;
+        if ((i.attr.flags & NS_F_REPACKED) != 0)
+            file.attr.version--; /* The copy of that version is a copy of this one. */
         r = i.uploading ? -EBUSY : 0;
         file_info_close(&i);
     } else if (r == -EISDIR) {

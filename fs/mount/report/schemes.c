@@ -1,7 +1,7 @@
 /* schemes: computes the capacity and the risk of each scheme that the disks allow. */
 #include "fs/mount/report/schemes.h"
 #include "common/base/cleanup.h"
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/tiering/redundancy_config.h"
 

@@ -3,7 +3,7 @@
 #include "common/base/cleanup.h"
 #include "fs/mount/report/alert.h"
 #include "fs/mount/report/schemes.h"
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 #include "meta/client/trash_read.h"
 #include <stdio.h>
 

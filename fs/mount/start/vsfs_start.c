@@ -28,6 +28,7 @@
 #include "fs/mount/start/stop_limit.h"
 #include "fs/mount/tree/files.h"
 #include "fs/mount/write/checkpoints.h"
+#include "fs/mount/write/repacker.h"
 #include "fs/mount/write/staging.h"
 #include "ingest/put/digest.h"
 #include "meta/client/sums_read.h"
@@ -203,6 +204,8 @@ static int vsfs_start_names(struct vsfs *fs)
         r = inbox_start(&fs->inbox, fs);
     if (r == 0 && !fs->is_viewer)
         r = media_worker_start(&fs->media, fs);
+    if (r == 0 && !fs->is_viewer)
+        r = repacker_start(&fs->repacker, fs);
     if (r == 0 && !fs->is_viewer)
         r = checkpoints_start(&fs->checkpoints, fs, files_commit);
     if (r == 0)
@@ -381,6 +384,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
 
     checkpoints_stop(fs->checkpoints);
     store_set_hurry(&fs->stores);
+    repacker_stop(vs_take(&fs->repacker));
     timed_calls_end(&fs->counts);
     census_keeper_stop(fs->census);
     timed_calls_end(&fs->checks);

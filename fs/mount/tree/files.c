@@ -13,6 +13,7 @@
 #include "fs/mount/read/read_op.h"
 #include "fs/mount/tree/file_xattrs.h"
 #include "fs/mount/write/orphan.h"
+#include "fs/mount/write/repacker.h"
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
@@ -52,8 +53,16 @@ int files_open(struct vsfs *fs, struct inode *i, bool writer, struct file **ret)
     }
     f->inode = inode_ref(i, fs->inodes);
     f->writer = writer;
+    f->is_reader = !writer;
+    i->readers += f->is_reader;
     *ret = f;
     return 0;
+}
+
+void files_disregard(struct file *f)
+{
+    f->inode->readers -= f->is_reader;
+    f->is_reader = false;
 }
 
 /* True: this was the last writer. */
@@ -239,6 +248,11 @@ int files_close_writer(struct vsfs *fs, struct inode *i, bool *ret_last)
 
 void files_release(struct vsfs *fs, struct file *f)
 {
+    if (f->is_reader)
+        f->inode->read_until_ns = vs_now_ns(fs->clock);
+    if (f->is_reader || f->writer)
+        repacker_note_close(fs->repacker, f->inode, f->writer);
+    files_disregard(f);
     view_report_closed(fs->view_report, &f->track);
     read_ahead_closed(fs->ahead, &f->cursor);
     if (f->left != NULL)

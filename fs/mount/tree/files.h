@@ -35,9 +35,13 @@ struct file {
     struct view_track track;        /* for the report of views */
     struct handover_record *record; /* of its handle (fs/mount/fuse/handles.h); may be NULL */
     bool writer;                    /* result of files_open_writes() */
+    bool is_reader;                 /* whether it counts in inode->readers */
     _Atomic bool changed;           /* whether it has changed bytes or the size through `node` */
     _Atomic bool wrote; /* whether it has written bytes that a flush must make durable */
 };
+
+/* This handle is the mount's own, so it does not count as a reader. */
+void files_disregard(struct file *f);
 
 /* Translate the result `r` of the metadata for an inode that was found by its path. -ENOENT becomes
  * -ESTALE, because another inode of the same name may have replaced it, and Linux repeats the path

@@ -98,6 +98,7 @@ static int create_enter(struct vsfs *fs, struct inode *i, uint64_t parent, const
     memcpy(i->name, name, len);
     i->name_len = (uint8_t)len;
     i->provisional = true;
+    i->created_ns = vs_now_ns(fs->clock);
     i->no_capability = true;
     r = wfile_create(fs, i);
     if (r < 0)

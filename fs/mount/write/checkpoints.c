@@ -45,6 +45,11 @@ static uint64_t checkpoints_next(struct checkpoints *c, struct vs_worker *w)
     return 0;
 }
 
+void checkpoints_commit(struct checkpoints *c, struct inode *i)
+{
+    (void)c->commit(c->fs, i, WFILE_CHECKPOINT);
+}
+
 static void checkpoints_run(struct vs_worker *w)
 {
     struct checkpoints *c = vs_container_of(w, struct committer, worker)->owner;
@@ -54,7 +59,7 @@ static void checkpoints_run(struct vs_worker *w)
         struct inode *i = inode_find(c->fs->inodes, ino);
 
         if (i != NULL)
-            (void)c->commit(c->fs, i, WFILE_CHECKPOINT); /* The writer gets the error. */
+            checkpoints_commit(c, i);
         inode_put(c->fs->inodes, i);
     }
 }

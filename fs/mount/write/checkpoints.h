@@ -33,6 +33,9 @@ void checkpoints_stop(struct checkpoints *c);
 /* Free a stopped object after the last write state. NULL is allowed. */
 void checkpoints_free(struct checkpoints *c);
 
+/* Make a checkpoint in the calling thread. The writer gets any error. This blocks. */
+void checkpoints_commit(struct checkpoints *c, struct inode *i);
+
 /* With a NULL `owner` the timer never expires. */
 void checkpoint_timer_init(struct checkpoint_timer *t, struct checkpoints *owner, uint64_t ino);
 /* Let the timer expire after `delay_ns`, unless it is set to an earlier time. */

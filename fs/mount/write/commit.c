@@ -3,10 +3,8 @@
  * stored one.
  *
  * Happy path: the layers become chunks or inline bytes, then the manifest and the journal entry are
- * made. Then the new version is the base of an empty write state. Failure: the error is kept for
- * all later calls, and the bytes that were stored are committed as an incomplete file
- * (fs/mount/write/partial.c). Otherwise the upload session is aborted when the write state is
- * freed. A file without a name is not committed, and its layers stay in the write state. */
+ * made. Then the new version is the base of an empty write state. Failure: fs/mount/write/flush.c
+ * handles it. A file without a name is not committed, and its layers stay in the write state. */
 #include "fs/mount/write/commit.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
@@ -18,7 +16,6 @@
 #include "fs/mount/write/orphan.h"
 #include "ingest/put/wait.h"
 #include "meta/names/read_section.h"
-#include <stdio.h>
 #include <string.h>
 
 /* ---- chunks that the file does not use any more ---- */
@@ -180,7 +177,7 @@ static int commit_make_inline(struct commit *c)
     return 0;
 }
 
-static int commit_make_content(struct commit *c)
+int commit_make_content(struct commit *c)
 {
     int r;
 
@@ -344,14 +341,13 @@ static int commit_enter(struct commit *c)
     return r;
 }
 
-/* One entry can release NS_RELEASED_MAX chunks. Further SWAPs to the same content release the
- * remaining ones. */
-static void commit_release_rest(struct commit *c)
+void commit_release_rest(struct commit *c)
 {
     for (size_t at = c->content.released_count; at < c->released_count;) {
         struct ns_entry e = { .kind = NS_E_SWAP,
                               .ino = c->inode->ino,
                               .base_version = c->answer.attr.version,
+                              .flags = c->repack != NULL ? NS_SWAP_REPACK : 0,
                               .keep_times = true,
                               .content = c->content };
 
@@ -440,124 +436,4 @@ int commit_run_all(struct commit *c)
         r = commit_applied(c);
     read_section_leave(section);
     return r;
-}
-
-/* An fsync has committed all bytes, and now the file is closed: mark the file in the inbox as
- * complete. */
-static int commit_complete(struct vsfs *fs, struct inode *i, struct wfile *w)
-{
-    struct ns_entry e = {
-        .kind = NS_E_SETATTR, .ino = i->ino, .set = NS_SET_FLAGS, .flags_set = NS_F_FLUSHED
-    };
-    int r = 0;
-
-    if (wfile_in_inbox(fs, i)) {
-        r = vsfs_change(fs, &e, NULL);
-        if (r < 0)
-            return r;
-    }
-    partial_mark(fs, i->ino, w, false);
-    VS_LOCK_SCOPE(&w->lock);
-    w->marked_complete = true;
-    w->complete_due = false;
-    return 0;
-}
-
-/* Return the advice for the user after this error, for the log. */
-static const char *commit_advice(int error)
-{
-    switch (error) {
-    case -ENOSPC:
-        return "delete files or add a disk (vstackfs status), then write it again";
-    case -ESTALE:
-        return "another version was stored concurrently: check it before writing again";
-    case -ECANCELED:
-        return "its upload expired for lack of a keep-alive: write it again";
-    case -EEXIST:
-        return "another file took its name meanwhile: write it under another one";
-    default:
-        return "bring the nodes back (vstackfs status), then write it again";
-    }
-}
-
-/* Return the errno that the writer gets. */
-static int commit_errno(int error)
-{
-    return error == -ECANCELED ? -EIO : error;
-}
-
-/* Log the error once per write state. `kept`: the result of partial_keep_stored(). */
-static void commit_log_error(struct vsfs *fs, struct inode *i, struct wfile *w, int error, int kept)
-{
-    struct inode_state now = inode_state(i);
-    const char *result = now.provisional ? "it is not kept" : "the last stored version stays";
-    char text[64];
-
-    if (w->error_logged || now.unlinked)
-        return;
-    w->error_logged = true;
-    snprintf(text, sizeof(text), "its first %llu bytes are kept", (unsigned long long)w->size);
-    if (kept != 0)
-        result =
-            kept > 0 ? text : "its stored bytes are committed when the metadata accepts changes";
-    vs_error("%.*s: cannot be stored (%s) -> %s; %s", (int)now.len, now.name, vs_err_text(error),
-             result, commit_advice(error));
-    if (fs->inbox != NULL)
-        inbox_not_stored(fs, i, error);
-}
-
-/* Keep the error for all later calls, and commit what was stored. The error may come from a commit,
- * or from a write whose bytes could not be stored. */
-static void commit_fail(struct vsfs *fs, struct inode *i, struct wfile *w, int error)
-{
-    bool is_new;
-
-    {
-        VS_LOCK_SCOPE(&w->lock);
-        is_new = w->error == 0;
-        if (is_new)
-            w->error = commit_errno(error);
-    }
-    commit_log_error(fs, i, w, error, partial_keep_stored(fs, i, w, is_new ? error : 0));
-}
-
-static int commit_flush(struct vsfs *fs, struct inode *i, struct wfile *w, enum wfile_flush how)
-{
-    struct commit c = { .fs = fs, .inode = i, .w = w, .how = how, .size = w->size };
-    int r;
-
-    if (!w->dirty && (!inode_state(i).provisional || how == WFILE_FLUSH)) {
-        if (w->partial.has_refused) /* That write may have failed before it cleared the mark. */
-            return wfile_change(fs, i, w);
-        return how != WFILE_FSYNC && w->complete_due ? commit_complete(fs, i, w) : 0;
-    }
-    r = commit_run_all(&c);
-    commit_close(&c);
-    return r;
-}
-
-int wfile_commit(struct vsfs *fs, struct inode *i, struct wfile *w, enum wfile_flush how)
-{
-    int r;
-
-    if (how == WFILE_CHECKPOINT && !partial_can_begin(fs, w))
-        return 0;
-    wfile_begin(w);
-    r = w->error;
-    if (r == 0 && !inode_state(i).unlinked)
-        r = how == WFILE_CHECKPOINT ? partial_checkpoint(fs, i, w) : commit_flush(fs, i, w, how);
-    if (r < 0)
-        commit_fail(fs, i, w, r);
-    else if (inode_state(i).unlinked && !inode_state(i).provisional)
-        partial_await_name(fs, w);
-    {
-        VS_LOCK_SCOPE(&i->lock);
-        if (r < 0 || w->partial.has_refused)
-            i->write_failed = true;
-        else if (w->marked_complete)
-            i->write_failed = false;
-    }
-    wfile_save_owned(i, w);
-    wfile_end(w);
-    return commit_errno(r);
 }

@@ -39,12 +39,16 @@ struct commit_run {
     uint8_t sha256[VS_SHA256_BYTES];
 };
 
+struct repack;
+
 struct commit {
     struct vsfs *fs;
     struct inode *inode;
     struct wfile *w;
     enum wfile_flush how;
     uint64_t size; /* of the file after this commit */
+    /* Not NULL: the whole file is stored again with unchanged bytes (fs/mount/write/repack.h). */
+    struct repack *repack;
     /* A partial commit (fs/mount/write/partial.c) pauses the tail instead of flushing it. */
     bool is_partial, is_paused;
     bool has_only_added; /* the new value of that field of the write state */
@@ -80,6 +84,11 @@ struct commit {
 /* ---- functions of fs/mount/write/commit.c ---- */
 /* Make the content and the journal entry, and continue the write state on the new version. */
 int commit_run_all(struct commit *c);
+/* Store all bytes and the manifest, and set c->content. */
+int commit_make_content(struct commit *c);
+/* One entry can release NS_RELEASED_MAX chunks. Release the remaining ones with further SWAPs to
+ * the same content. */
+void commit_release_rest(struct commit *c);
 /* Note that the metadata has a file that was provisional. The caller holds inode->names. */
 void commit_created(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
 
@@ -87,6 +96,8 @@ void commit_created(struct vsfs *fs, struct inode *i, const struct ns_attr *attr
 void wfile_save_owned(struct inode *i, struct wfile *w); /* wfile_save() for the owner */
 
 /* ---- functions of fs/mount/write/partial.c ---- */
+/* Free the commit, and resume the tail unless the commit has freed it. */
+void partial_end(struct commit *c);
 /* Make the committed version the base of a tail that continues. Takes the reference to `base`. */
 void commit_continue_tail(struct commit *c, struct content *base);
 

@@ -14,6 +14,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "fs/mount/write/commit.h"
+#include "fs/mount/write/repack.h"
 #include "ingest/put/pause.h"
 
 /* ---- the mark of a partial commit ---- */
@@ -117,6 +118,12 @@ static bool replaces_file(struct inode *i, const struct wfile *w)
     return w->partial.overwrites || inode_state(i).replace;
 }
 
+bool partial_must_not_commit(struct inode *i, const struct wfile *w)
+{
+    return w->partial.has_refused &&
+           (replaces_file(i, w) || (w->size == 0 && inode_state(i).provisional));
+}
+
 /* Wait for the pause of the tail, and set c->placed_end. Returns the error of the tail. */
 static int partial_await_tail(struct commit *c)
 {
@@ -130,8 +137,7 @@ static int partial_await_tail(struct commit *c)
     return r;
 }
 
-/* Free the commit, and resume the tail unless the commit has freed it. */
-static void partial_end(struct commit *c)
+void partial_end(struct commit *c)
 {
     struct wfile *w = c->w;
 
@@ -198,7 +204,7 @@ void commit_continue_tail(struct commit *c, struct content *base)
 /* Say whether a checkpoint must spare the version that is being overwritten. It does until new
  * bytes have waited a whole interval. It always does for a video whose container states a size that
  * is not reached yet: a recorder cannot know that size, so this is a copy, which can be repeated.
- */
+ * It also does after a refused write. */
 static bool spares_old_version(struct vsfs *fs, struct inode *i, struct wfile *w)
 {
     int64_t left_ns = w->partial.changed_ns + interval_ns(fs) - vs_now_ns(fs->clock);
@@ -207,7 +213,7 @@ static bool spares_old_version(struct vsfs *fs, struct inode *i, struct wfile *w
         return false;
     if (w->size == 0)
         return true;
-    if (left_ns <= 0 && wfile_whole_bytes(fs, i) == 0)
+    if (left_ns <= 0 && wfile_whole_bytes(fs, i) == 0 && !w->partial.has_refused)
         return false;
     checkpoints_schedule(&w->partial.timer, left_ns > 0 ? left_ns : interval_ns(fs));
     return true;
@@ -216,10 +222,11 @@ static bool spares_old_version(struct vsfs *fs, struct inode *i, struct wfile *w
 /* Say whether the tail can continue after a checkpoint. That of a small file begins again. */
 static bool tail_can_continue(const struct wfile *w)
 {
-    uint64_t end = wfile_stream_end(w);
+    const uint64_t end = wfile_stream_end(w);
+    const uint64_t ahead_max = w->partial.frees_staging ? 0 : PARTIAL_AHEAD_BYTES_MAX;
 
     return w->size > NS_INLINE_BYTES_MAX && w->size >= end && !w->tail_closed &&
-           extent_set_bytes_in(&w->staged, end, UINT64_MAX) <= PARTIAL_AHEAD_BYTES_MAX;
+           extent_set_bytes_in(&w->staged, end, UINT64_MAX) <= ahead_max;
 }
 
 /* Decide which bytes the checkpoint commits. From here on the writer may append. */
@@ -242,7 +249,7 @@ static int checkpoint_prepare(struct commit *c)
     VS_LOCK_SCOPE(&w->lock);
     c->size = w->size;
     c->stream_end = wfile_stream_end(w);
-    w->partial.is_due = false;
+    w->partial.is_due = w->partial.frees_staging = false;
     if (c->keeps_tail)
         w->partial.append_limit = c->stream_end + PARTIAL_APPEND_BYTES;
     return 0;
@@ -264,13 +271,48 @@ int partial_checkpoint(struct vsfs *fs, struct inode *i, struct wfile *w)
     partial_end(&c);
     /* The entry may have been applied without an answer, or can never be: the writer must know. A
      * full metadata disk has refused it only for now. */
-    if (r == 0 || c.tail.flush.status < 0 || c.applied || (c.entry_sent && r != -ENOSPC))
+    if (r == 0 || c.tail.flush.status < 0 || c.applied)
+        return r;
+    if (c.entry_sent && r != -ENOSPC && !(r == -ESTALE && repack_follow(fs, i, w)))
         return r;
     VS_LOCK_SCOPE(&w->lock);
     w->partial.is_due = true;
     w->partial.changed_ns = changed_ns;
     schedule_retry(fs, w);
     return 0;
+}
+
+static void free_staging_of(struct vsfs *fs, struct inode *i)
+{
+    struct wfile *w = wfile_get(i);
+    bool has_staged;
+
+    if (w == NULL)
+        return;
+    {
+        VS_LOCK_SCOPE(&w->lock);
+        has_staged = w->staged.bytes > 0 && w->error == 0;
+        /* The last checkpoint may have left bytes staged, for a tail that continues. */
+        if (has_staged)
+            w->partial.is_due = w->partial.frees_staging = true;
+    }
+    if (has_staged)
+        checkpoints_commit(fs->checkpoints, i);
+    wfile_put(w);
+}
+
+void partial_free_staging(struct vsfs *fs)
+{
+    VS_AUTO_FREE uint64_t *inos = NULL;
+    const int64_t count = fs->checkpoints != NULL ? inode_list(fs->inodes, &inos) : 0;
+
+    for (int64_t n = 0; n < count; n++) {
+        struct inode *i = inode_find(fs->inodes, inos[n]);
+
+        if (i != NULL)
+            free_staging_of(fs, i);
+        inode_put(fs->inodes, i);
+    }
 }
 
 /* ---- after an error ---- */
@@ -351,7 +393,7 @@ static int keep_try(struct vsfs *fs, struct inode *i, struct wfile *w)
 {
     int r = keep_finds_change(fs, i, w);
 
-    if (r != 0 || replaces_file(i, w))
+    if (r != 0 || replaces_file(i, w) || partial_must_not_commit(i, w))
         return r < 0 ? r : 0;
     r = keep_commit(fs, i, w, false);
     return r < 0 && r != -VS_EDOWN ? keep_commit(fs, i, w, true) : r;

@@ -41,6 +41,8 @@ struct wfile_partial {
     bool keep_pending, keep_done;
     /* whether the last handle was closed and is held for `keep_pending`; under inode->lock */
     bool lingers;
+    /* whether the next checkpoint must store all staged bytes; any thread may set this */
+    _Atomic bool frees_staging;
     bool is_marked; /* whether the file has PARTIAL_XATTR; only the owner uses this */
 };
 
@@ -58,6 +60,12 @@ void partial_await_name(struct vsfs *fs, struct wfile *w);
 /* Commit all bytes that were written so far. A failure that has lost nothing returns 0, and the
  * checkpoint is scheduled again. Only the owner may call this, and it blocks. */
 int partial_checkpoint(struct vsfs *fs, struct inode *i, struct wfile *w);
+/* Make a checkpoint of every file that has staged bytes. The caller owns no write state. This
+ * blocks. */
+void partial_free_staging(struct vsfs *fs);
+/* Say whether a commit would cost the version that the file replaces, or leave an empty new file,
+ * although a write was refused. Only the owner may call this. */
+bool partial_must_not_commit(struct inode *i, const struct wfile *w);
 /* After an error, commit the bytes that were stored. `commit_error` is the error of a commit that
  * has just failed, or 0. 1: done; 0: there is nothing to commit, or it is impossible; -EAGAIN: the
  * metadata is unavailable, and this is scheduled again. Only the owner may call this, and it

@@ -6,6 +6,9 @@
 #include "fs/mount/write/state.h"
 
 /* ---- functions of fs/mount/write/wfile.c ---- */
+/* Make a write state on the newest version that does not belong to the inode. This blocks. */
+int wfile_new_private(struct vsfs *fs, struct inode *i, struct wfile **ret,
+                      struct ns_attr *ret_attr);
 struct wfile *wfile_get(struct inode *i); /* Returns a reference, or NULL. */
 void wfile_put(struct wfile *w);          /* NULL is allowed. */
 void wfile_begin(struct wfile *w);        /* Become the owner, after the previous one has ended. */
@@ -91,7 +94,7 @@ void wfile_form_find(struct vsfs *fs, struct inode *i, struct wfile *w);
  * Only the owner may call this. */
 int wfile_unmask(struct wfile *w, uint64_t to);
 
-/* ---- functions of fs/mount/write/commit.c ---- */
+/* ---- functions of fs/mount/write/flush.c ---- */
 /* Become the owner of the state and commit it, as wfile_flush() describes. This blocks. */
 int wfile_commit(struct vsfs *fs, struct inode *i, struct wfile *w, enum wfile_flush how);
 

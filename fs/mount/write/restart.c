@@ -31,6 +31,7 @@ void wfile_save(struct inode *i)
 
 void wfile_continue(struct inode *i)
 {
+    i->created_ns = 1; /* before anything that this worker has seen */
     VS_LOCK_SCOPE(&i->lock);
     VS_LOCK_SCOPE(&i->wfile->lock);
     i->wfile->complete_due = !i->wfile->marked_complete;

@@ -2,13 +2,14 @@
  *
  * Happy path of a sequential writer: the tail is flushed, and its chunks are the file. If staged
  * bytes or zeros hide parts of chunks, each run of such chunks is read through the layers and
- * stored by a separate upload. If that is more than half of the file, the whole file is stored
+ * stored by a separate upload. If that is three quarters of the file, the whole file is stored
  * again, which gives it new cut points and a known SHA-256. A partial commit takes the chunks of
  * the tail that are durable, and stores a copy of the remaining bytes as one more run. Failure: any
  * error ends the commit; the old version stays. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "fs/mount/write/commit.h"
+#include "fs/mount/write/repack.h"
 #include "ingest/put/pause.h"
 #include <string.h>
 
@@ -180,7 +181,7 @@ static int commit_list_old(struct commit *c)
     }
     for (size_t k = c->tail_first; k < f->chunk_count; k++)
         commit_add_old(c, &f->chunks[k], c->size, upload_chunk_start_ms(w->tail, k));
-    if (c->is_partial)
+    if (c->is_paused || c->is_partial)
         commit_list_rest(c);
     return 0;
 }
@@ -215,6 +216,8 @@ static int commit_run_write(struct commit *c, struct upload *u, uint64_t at, uin
                 n = -EIO;
             r = n < 0 ? (int)n : wfile_upload_append(c->w, u, buf, (size_t)n);
         }
+        if (r == 0 && c->repack != NULL)
+            r = c->repack->progress(c->repack, to - at);
         if (r < 0)
             return r;
         at = to;
@@ -259,7 +262,7 @@ static int commit_run_finish(struct commit_run *run)
     return 0;
 }
 
-/* Find the runs of dirty chunks. If more than half of the bytes are dirty, the whole file is one
+/* Find the runs of dirty chunks. If three quarters of the bytes are dirty, the whole file is one
  * run. A partial commit stores no more than it must, and needs a cut where a tail continues. */
 static int commit_find_runs(struct commit *c)
 {
@@ -283,7 +286,7 @@ static int commit_find_runs(struct commit *c)
         else
             c->runs[c->run_count++] = (struct commit_run){ .first = k, .last = k + 1 };
     }
-    if (dirty > all / 2 && !c->is_partial) {
+    if ((dirty > 0 && dirty >= all / 4 * 3 && !c->is_partial) || c->repack != NULL) {
         c->runs[0] = (struct commit_run){ .first = 0, .last = c->old_count };
         c->run_count = 1;
     }
@@ -369,21 +372,33 @@ static const uint8_t *commit_sha(const struct commit *c)
     return NULL;
 }
 
+/* Make the whole tail durable. An upload can be flushed only once, so if a commit that was not
+ * applied has done that, a pause lists its chunks. */
+static int commit_close_tail(struct commit *c)
+{
+    struct wfile *w = c->w;
+
+    if (w->tail_closed) {
+        commit_pause_tail(c);
+        return commit_tail_wait(c);
+    }
+    {
+        VS_LOCK_SCOPE(&w->lock);
+        w->tail_closed = true;
+    }
+    commit_flush_start(c, w->tail, &c->tail, upload_flush);
+    return commit_tail_wait(c);
+}
+
 int commit_chunks(struct commit *c)
 {
     struct wfile *w = c->w;
-    int r = c->is_partial ? 0 : wfile_drain(c->fs, c->inode, w, c->size);
+    int r = c->is_partial || w->tail_closed ? 0 : wfile_drain(c->fs, c->inode, w, c->size);
 
     if (r == 0)
         r = wfile_load_chunks(w);
-    if (r == 0 && w->tail != NULL && !c->is_partial) {
-        {
-            VS_LOCK_SCOPE(&w->lock);
-            w->tail_closed = true;
-        }
-        commit_flush_start(c, w->tail, &c->tail, upload_flush);
-        r = commit_tail_wait(c);
-    }
+    if (r == 0 && w->tail != NULL && !c->is_partial)
+        r = commit_close_tail(c);
     if (r == 0)
         r = commit_list_old(c);
     if (r == 0)

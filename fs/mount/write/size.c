@@ -4,6 +4,7 @@
  * begun again if little of it is left, or masked. So a crash before the next commit leaves the old
  * version, even after O_TRUNC; fs/mount/write/partial.c decides when that commit is made. */
 #include "common/base/err.h"
+#include "fs/mount/write/admission.h"
 #include "fs/mount/write/parts.h"
 #include <fcntl.h>
 #include <linux/falloc.h>
@@ -130,14 +131,34 @@ static int wfile_zero(struct vsfs *fs, struct wfile *w, uint64_t start, uint64_t
     return r == -ENOBUFS ? -ENOSPC : r;
 }
 
+/* Check that the parts of the range without data would fit. Nothing is reserved for them. */
+static int wfile_check_room(struct vsfs *fs, struct wfile *w, uint64_t start, uint64_t end)
+{
+    const uint64_t file_end = w->size < end ? w->size : end;
+    uint64_t missing = end - (start > file_end ? start : file_end);
+    int r = w->error;
+
+    if (r < 0 || end <= NS_INLINE_BYTES_MAX)
+        return r;
+    if (start < file_end && (r = wfile_load_chunks(w)) < 0)
+        return r;
+    for (uint64_t at = start, to; at < file_end; at = to) {
+        VS_LOCK_SCOPE(&w->lock);
+
+        if (wfile_is_hole(w, at, &to))
+            missing += (to < file_end ? to : file_end) - at;
+    }
+    return admission_has_room(fs, missing) ? 0 : -ENOSPC;
+}
+
 static int wfile_fallocate_owner(struct vsfs *fs, struct inode *i, struct wfile *w, int mode,
                                  uint64_t offset, uint64_t len)
 {
     bool extend = !(mode & FALLOC_FL_KEEP_SIZE) && offset + len > w->size;
-    int r;
+    int r = (mode & FALLOC_FL_PUNCH_HOLE) ? 0 : wfile_check_room(fs, w, offset, offset + len);
 
-    if (!extend && !(mode & ~FALLOC_FL_KEEP_SIZE))
-        return w->error;
+    if (r < 0 || (!extend && !(mode & ~FALLOC_FL_KEEP_SIZE)))
+        return r;
     r = wfile_change(fs, i, w);
     if (r == 0 && (mode & ~FALLOC_FL_KEEP_SIZE))
         r = wfile_zero(fs, w, offset, offset + len);

@@ -139,13 +139,16 @@ static int staging_count(struct staging *s, uint64_t bytes)
     if (used <= s->fs->opt.staging_bytes_max)
         return 0;
     staging_uncount(s, bytes);
-    if (!atomic_exchange(&s->fs->staging_full_logged, true))
-        vs_error(
-            "%s/staging is full: %llu bytes of out-of-order writes are buffered -> further ones "
-            "get ENOSPC; write fewer files at once, or mount with -o staging=SIZE%s",
-            s->fs->opt.data_dir, (unsigned long long)s->fs->opt.staging_bytes_max,
-            mount_unit_has_process(getpid()) ? " (OPTIONS in " MOUNT_UNIT_CONF ")" : "");
     return -ENOSPC;
+}
+
+void staging_log_full(struct vsfs *fs)
+{
+    if (!atomic_exchange(&fs->staging_full_logged, true))
+        vs_error("%s/staging is full, and checkpoints do not empty it (its limit is %llu bytes) -> "
+                 "out-of-order writes get ENOSPC; mount with -o staging=SIZE%s",
+                 fs->opt.data_dir, (unsigned long long)fs->opt.staging_bytes_max,
+                 mount_unit_has_process(getpid()) ? " (OPTIONS in " MOUNT_UNIT_CONF ")" : "");
 }
 
 void staging_put(struct staging *s)

@@ -29,6 +29,8 @@ void staging_put(struct staging *s);
  * -EIO. */
 int staging_write(struct staging *s, uint64_t offset, const void *bytes, size_t len,
                   uint64_t fresh);
+/* Log that a writer gets ENOSPC, once until half of the space is free again. */
+void staging_log_full(struct vsfs *fs);
 /* Read exactly `len` bytes, all of which must be staged. -EIO. */
 int staging_read(struct staging *s, uint64_t offset, void *dst, size_t len);
 /* Free the space of [start, end), of which `staged` bytes were counted. */

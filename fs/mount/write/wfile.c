@@ -133,23 +133,32 @@ static bool wfile_join(struct inode *i)
     return true;
 }
 
-static int wfile_load(struct vsfs *fs, struct inode *i)
+int wfile_new_private(struct vsfs *fs, struct inode *i, struct wfile **ret,
+                      struct ns_attr *ret_attr)
 {
     struct wfile *w = wfile_new(fs, i);
-    struct content *old;
-    struct ns_attr attr;
-    int r;
+    int r = w != NULL ? content_load_wait(fs->meta, i->ino, &w->base, ret_attr) : -ENOMEM;
 
-    if (w == NULL)
-        return -ENOMEM;
-    r = content_load_wait(fs->meta, i->ino, &w->base, &attr);
     if (r < 0) {
         wfile_put(w);
         return r;
     }
     w->size = w->base_end = w->base->size;
-    w->base_data_bytes = attr.data_bytes;
-    w->mtime = attr.mtime;
+    w->base_data_bytes = ret_attr->data_bytes;
+    w->mtime = ret_attr->mtime;
+    *ret = w;
+    return 0;
+}
+
+static int wfile_load(struct vsfs *fs, struct inode *i)
+{
+    struct content *old;
+    struct ns_attr attr;
+    struct wfile *w;
+    int r = wfile_new_private(fs, i, &w, &attr);
+
+    if (r < 0)
+        return r;
     w->marked_complete = attr.flags & NS_F_FLUSHED;
     w->partial.is_marked = (attr.flags & NS_F_XATTRS) != 0 && partial_is_marked(fs, i->ino) == 1;
     {
@@ -231,7 +240,8 @@ void wfile_rebase(struct inode *i, struct wfile *w, struct content *base,
 
     {
         VS_LOCK_SCOPE(&i->lock);
-        before = wfile_inode_content(i, base, kind == WFILE_BASE_WRITTEN);
+        before =
+            wfile_inode_content(i, base, kind == WFILE_BASE_WRITTEN && !w->partial.has_refused);
         VS_LOCK_SCOPE(&w->lock);
         wfile_layers_take(w, &old);
         w->base = base;

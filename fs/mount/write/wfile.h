@@ -54,7 +54,8 @@ int wfile_write_wait(struct vsfs *fs, struct inode *i, uint64_t offset, const vo
  * blocks. */
 int wfile_truncate(struct vsfs *fs, struct inode *i, uint64_t size);
 /* Carry out fallocate(2): mode 0 and KEEP_SIZE extend the file with a hole; PUNCH_HOLE and
- * ZERO_RANGE are as in the man page; other modes are -EOPNOTSUPP. This blocks. */
+ * ZERO_RANGE are as in the man page; other modes are -EOPNOTSUPP. -ENOSPC if the range would not
+ * fit. This blocks. */
 int wfile_fallocate(struct vsfs *fs, struct inode *i, int mode, uint64_t offset, uint64_t len);
 
 /* Carry out chmod, chown and utimens on a file with a write state. 0: it is a provisional file,

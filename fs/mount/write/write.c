@@ -3,11 +3,17 @@
  * Bytes at the end of the tail are appended on the FUSE thread, and the upload makes the only copy.
  * Bytes before it are staged. Bytes a little after it are staged until the tail reaches them,
  * because network file systems write slightly out of order. If bytes are far after the end of the
- * file, the gap becomes a hole. Failure: -ENOSPC if the staging space is full, and the file can
- * still be written; after an error of an upload all later calls return it. */
+ * file, the gap becomes a hole. A full staging space causes early checkpoints. Failure: -ENOSPC
+ * if these do not help or the library is full, and the file can still be written; after an error of
+ * an upload all later calls return it. */
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mount/write/admission.h"
 #include "fs/mount/write/parts.h"
+
+#define STAGING_FULL          ENOBUFS /* an error of this file only; writers get ENOSPC */
+/* Each round of early checkpoints frees all staging space, but other writers compete for it. */
+#define EARLY_CHECKPOINTS_MAX 8
 
 /* Resolve WFILE_AT_END. The caller holds the lock or is the owner. -EFBIG. */
 static int wfile_offset(const struct wfile *w, size_t len, uint64_t *offset)
@@ -15,6 +21,12 @@ static int wfile_offset(const struct wfile *w, size_t len, uint64_t *offset)
     if (*offset == WFILE_AT_END)
         *offset = w->size;
     return *offset > WFILE_BYTES_MAX - len ? -EFBIG : 0;
+}
+
+/* A small file is stored in the metadata. The caller holds the lock or is the owner. */
+static bool wfile_needs_nodes(const struct wfile *w, uint64_t write_end)
+{
+    return write_end > NS_INLINE_BYTES_MAX || w->size > NS_INLINE_BYTES_MAX;
 }
 
 /* Say whether this write can be appended without waiting. The caller holds the lock. */
@@ -48,6 +60,8 @@ static int wfile_append(struct vsfs *fs, struct inode *i, struct wfile *w, uint6
     if (r < 0)
         return r;
     if (!wfile_can_append(w, offset, len))
+        return -EINPROGRESS;
+    if (wfile_needs_nodes(w, offset + len) && !admission_take(fs, len))
         return -EINPROGRESS;
     if (w->tail == NULL) {
         r = wfile_tail_start_empty(fs, i, w);
@@ -101,14 +115,14 @@ static int wfile_stage(struct vsfs *fs, struct wfile *w, uint64_t offset, const 
     }
     r = staging_write(w->staging, offset, bytes, len, fresh);
     if (r < 0)
-        return r;
+        return r == -ENOSPC ? -STAGING_FULL : r;
     {
         VS_LOCK_SCOPE(&w->lock);
         r = extent_set_add(&w->staged, offset, offset + len);
     }
     if (r < 0) /* The staging file keeps the bytes, but nobody reads them. */
         staging_uncount(w->staging, fresh);
-    return r == -ENOBUFS ? -ENOSPC : r;
+    return r == -ENOBUFS ? -STAGING_FULL : r;
 }
 
 static int wfile_append_wait(struct vsfs *fs, struct inode *i, struct wfile *w, const void *bytes,
@@ -191,30 +205,68 @@ static int wfile_place(struct vsfs *fs, struct inode *i, struct wfile *w, uint64
     return wfile_stage(fs, w, offset + before, bytes + before, len - before);
 }
 
+/* Only the owner may call this. */
+static int wfile_admit(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t offset,
+                       size_t len)
+{
+    struct inode_state at;
+
+    if (w->error < 0 || !wfile_needs_nodes(w, offset + len) || admission_take_wait(fs, len) == 0)
+        return w->error;
+    at = inode_state(i);
+    if (!w->partial.has_refused)
+        vs_error("%.*s: the library is full -> a write at offset %llu gets ENOSPC; delete files or "
+                 "add a disk (vstackfs status)",
+                 (int)at.len, at.name, (unsigned long long)offset);
+    return -ENOSPC;
+}
+
+/* Only the owner may call this. */
+static int wfile_write_owned(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t *offset,
+                             const void *bytes, size_t len)
+{
+    int r = wfile_offset(w, len, offset);
+
+    if (r == 0)
+        r = wfile_admit(fs, i, w, *offset, len);
+    if (r == 0)
+        r = wfile_change(fs, i, w);
+    if (r == 0 && *offset + len > NS_INLINE_BYTES_MAX)
+        wfile_form_find(fs, i, w);
+    if (r == 0)
+        r = wfile_place(fs, i, w, *offset, bytes, len);
+    if (r < 0)
+        return r;
+    {
+        VS_LOCK_SCOPE(&w->lock);
+        wfile_note_overwrite(w, *offset, *offset + len);
+        wfile_changed(fs, w, *offset + len > w->size ? *offset + len : w->size);
+    }
+    return wfile_absorb(fs, i, w);
+}
+
 int wfile_write_wait(struct vsfs *fs, struct inode *i, uint64_t offset, const void *bytes,
                      size_t len)
 {
     struct wfile *w = wfile_get(i);
+    const uint64_t wanted_offset = offset;
     int r;
 
     if (w == NULL)
         return -EBADF;
-    r = wfile_begin_change(fs, i, w);
-    if (r == 0)
-        r = wfile_offset(w, len, &offset);
-    if (r == 0)
-        r = wfile_change(fs, i, w);
-    if (r == 0 && offset + len > NS_INLINE_BYTES_MAX)
-        wfile_form_find(fs, i, w);
-    if (r == 0)
-        r = wfile_place(fs, i, w, offset, bytes, len);
-    if (r == 0) {
-        {
-            VS_LOCK_SCOPE(&w->lock);
-            wfile_note_overwrite(w, offset, offset + len);
-            wfile_changed(fs, w, offset + len > w->size ? offset + len : w->size);
-        }
-        r = wfile_absorb(fs, i, w);
+    for (unsigned round = 0;; round++) {
+        offset = wanted_offset;
+        r = wfile_begin_change(fs, i, w);
+        if (r == 0)
+            r = wfile_write_owned(fs, i, w, &offset, bytes, len);
+        if (r != -STAGING_FULL || round == EARLY_CHECKPOINTS_MAX)
+            break;
+        wfile_end(w);
+        partial_free_staging(fs);
+    }
+    if (r == -STAGING_FULL) {
+        staging_log_full(fs);
+        r = -ENOSPC;
     }
     {
         VS_LOCK_SCOPE(&w->lock);

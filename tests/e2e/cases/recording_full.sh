@@ -27,7 +27,7 @@ kept=$(stat -c %s "$MNT/inbox/camera.ts")
 echo "$kept of $free bytes of free space are kept"
 at_least "bytes that are kept" "$kept" $((free / 2))
 timely at_least "bytes that are kept" "$kept" $((free * 9 / 10))
-grep -q "camera.ts.part: cannot be stored .* its first $kept bytes are kept" "$DATA/vstackfs.log"
+grep -q "camera.ts.part: the library is full -> a write at offset $kept gets ENOSPC" "$DATA/vstackfs.log"
 refute cp "$bytes" "$MNT/old.ts"
 equal "after a failed overwrite" "$(cat "$MNT/old.ts")" old
 is_interrupted "$MNT" camera.ts

@@ -37,7 +37,8 @@ equal "files on the new disk" "$(ls -A "$WORK/new1")" ""
 # With three fragments left, the other two disks can go.
 plug_in n3
 await "$PATIENCE_S" node_is n3 up
-node remove n1 | finds 'may be deleted'
+node remove n1 | tee "$WORK/removed" | finds 'removed'
+refute grep 'may be deleted' "$WORK/removed" # Its disk is not there to be examined.
 same "$WORK/video" "$MNT/Family/wedding.mkv"
 
 # A node that was replaced is in the placement, but has no fragment until it is repaired.

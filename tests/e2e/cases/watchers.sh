@@ -27,13 +27,15 @@ size=$(stat -c %s "$WORK/film")
 
 vs_mount
 mkdir "$MNT/Films"
-watch "$MNT" "$MNT/Films"
+mkdir "$MNT/inbox/Films"
+watch "$MNT" "$MNT/Films" "$MNT/inbox/Films"
 coproc SEEN { "$ROOT/tests/e2e/seen.py" "$MNT/Films/film" "$size"; }
 seen=$SEEN_PID
-mkdir -p "$MNT/inbox/Films" "$MNT/inbox/Show/One"
+mkdir -p "$MNT/inbox/Show/One"
 cp -p "$WORK/film" "$MNT/inbox/Films/film"
 told "$MNT/Films/film" create
 told "$MNT/Films/film" close_write
+told "$MNT/inbox/Films/film" delete
 cp "$WORK/film" "$MNT/inbox/Show/One/first" # a program that is told of Show looks into it
 told "$MNT/Show" create
 equal "events of a folder" "$(grep -c "^$MNT/Show " "$EVENTS")" 1

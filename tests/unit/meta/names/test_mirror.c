@@ -21,6 +21,13 @@ static void assert_counterpart(struct nsf *f, uint64_t box_dir, uint64_t tree_di
     assert_int_equal(nsf_attr(f, box_dir).mirror, tree_dir);
 }
 
+/* Later formats find a counterpart again at once, and always by its path. */
+static struct nsf *in_format_8(struct nsf *f)
+{
+    f->format = 8;
+    return f;
+}
+
 static void a_directory_in_the_inbox_appears_in_the_tree_at_once(void **state)
 {
     struct nsf *f = *state;
@@ -101,16 +108,61 @@ static void a_removed_counterpart_is_made_again_with_its_parents(void **state)
     }
 }
 
-static void a_counterpart_renamed_in_the_tree_is_followed(void **state)
+static void format_8_follows_a_counterpart_that_is_renamed_in_the_tree(void **state)
 {
     struct nsf *f = *state;
-    uint64_t a = (uint64_t)nsf_mkdir(f, BOX, "a"), tree = nsf_ino(f, ROOT, "a");
+    uint64_t a, tree;
 
+    f->format = 8;
+    a = (uint64_t)nsf_mkdir(f, BOX, "a");
+    tree = nsf_ino(f, ROOT, "a");
     assert_int_equal(nsf_rename(f, ROOT, "a", ROOT, "better name", 0), 0);
     assert_true(nsf_file(f, a, "film", "1") > 0);
     assert_int_equal(nsf_publish(f, a, "film", 0), 0);
     assert_true(nsf_ino(f, tree, "film") > 0);
     assert_int_equal(nsf_ino(f, ROOT, "a"), 0);
+}
+
+static void a_file_is_published_at_its_path_after_a_rename_in_the_tree(void **state)
+{
+    struct nsf *f = *state;
+    const uint64_t a = (uint64_t)nsf_mkdir(f, BOX, "a"), b = (uint64_t)nsf_mkdir(f, a, "b");
+
+    assert_int_equal(nsf_rename(f, ROOT, "a", ROOT, "old", 0), 0);
+    assert_true(nsf_file(f, b, "film", "1") > 0);
+    assert_int_equal(nsf_publish(f, b, "film", 0), 0);
+    assert_true(nsf_ino(f, nsf_ino(f, nsf_ino(f, ROOT, "a"), "b"), "film") > 0);
+    assert_int_equal(nsf_ino(f, nsf_ino(f, nsf_ino(f, ROOT, "old"), "b"), "film"), 0);
+}
+
+static void set_mode(struct nsf *f, uint64_t ino, uint32_t mode)
+{
+    struct ns_entry e = { .kind = NS_E_SETATTR, .ino = ino, .set = NS_SET_MODE };
+
+    e.attr.mode = mode;
+    assert_int_equal(nsf_do(f, &e), 0);
+}
+
+static void a_counterpart_follows_until_it_is_changed_or_adopted(void **state)
+{
+    struct nsf *f = *state;
+    uint64_t a = (uint64_t)nsf_mkdir(f, BOX, "a"), b = (uint64_t)nsf_mkdir(f, BOX, "b");
+    const uint64_t changed = nsf_ino(f, ROOT, "a"), adopted = nsf_ino(f, ROOT, "b");
+
+    set_mode(f, a, 0750);
+    assert_int_equal(nsf_attr(f, changed).mode, S_IFDIR | 0750);
+    set_mode(f, changed, 0700);
+    set_mode(f, a, 0777);
+    assert_int_equal(nsf_attr(f, changed).mode, S_IFDIR | 0700);
+
+    set_mode(f, b, 0700);
+    assert_int_equal(nsf_rmdir(f, BOX, "b"), 0);
+    b = (uint64_t)nsf_mkdir(f, BOX, "b");
+    set_mode(f, b, 0777);
+    assert_int_equal(nsf_attr(f, adopted).mode, S_IFDIR | 0700);
+    assert_int_equal(nsf_rename(f, BOX, "b", BOX, "c", 0), 0);
+    assert_int_equal(nsf_ino(f, ROOT, "b"), adopted);
+    assert_counterpart(f, b, nsf_ino(f, ROOT, "c"));
 }
 
 static void a_counterpart_moved_into_the_inbox_is_one_no_more(void **state)
@@ -161,7 +213,7 @@ static void the_parents_of_a_counterpart_are_made_for_it(void **state)
 
 static void a_counterpart_that_cannot_follow_is_let_go(void **state)
 {
-    struct nsf *f = *state;
+    struct nsf *f = in_format_8(*state);
     uint64_t a = (uint64_t)nsf_mkdir(f, BOX, "a"), tree = nsf_ino(f, ROOT, "a");
 
     assert_true(nsf_file(f, ROOT, "taken", "1") > 0);
@@ -176,7 +228,7 @@ static void a_counterpart_that_cannot_follow_is_let_go(void **state)
 
 static void a_counterpart_with_a_name_of_its_own_stays(void **state)
 {
-    struct nsf *f = *state;
+    struct nsf *f = in_format_8(*state);
     uint64_t a = (uint64_t)nsf_mkdir(f, BOX, "a"), tree = nsf_ino(f, ROOT, "a");
 
     assert_int_equal(nsf_rename(f, ROOT, "a", ROOT, "mine", 0), 0);
@@ -187,7 +239,7 @@ static void a_counterpart_with_a_name_of_its_own_stays(void **state)
 
 static void a_counterpart_moved_elsewhere_stays(void **state)
 {
-    struct nsf *f = *state;
+    struct nsf *f = in_format_8(*state);
     uint64_t a = (uint64_t)nsf_mkdir(f, BOX, "a"), tree = nsf_ino(f, ROOT, "a");
     uint64_t d = (uint64_t)nsf_mkdir(f, ROOT, "d");
 
@@ -199,7 +251,7 @@ static void a_counterpart_moved_elsewhere_stays(void **state)
 
 static void a_counterpart_does_not_get_below_itself(void **state)
 {
-    struct nsf *f = *state;
+    struct nsf *f = in_format_8(*state);
     uint64_t a = (uint64_t)nsf_mkdir(f, BOX, "a"), b = (uint64_t)nsf_mkdir(f, BOX, "b");
     uint64_t tree_a = nsf_ino(f, ROOT, "a"), tree_b = nsf_ino(f, ROOT, "b");
 
@@ -385,7 +437,9 @@ int main(void)
         NSF_TEST(a_directory_that_is_there_already_is_used),
         NSF_TEST(a_name_taken_by_a_file_gets_a_number),
         NSF_TEST(a_removed_counterpart_is_made_again_with_its_parents),
-        NSF_TEST(a_counterpart_renamed_in_the_tree_is_followed),
+        NSF_TEST(format_8_follows_a_counterpart_that_is_renamed_in_the_tree),
+        NSF_TEST(a_file_is_published_at_its_path_after_a_rename_in_the_tree),
+        NSF_TEST(a_counterpart_follows_until_it_is_changed_or_adopted),
         NSF_TEST(a_counterpart_moved_into_the_inbox_is_one_no_more),
         NSF_TEST(a_renamed_inbox_directory_takes_its_counterpart_along),
         NSF_TEST(the_parents_of_a_counterpart_are_made_for_it),

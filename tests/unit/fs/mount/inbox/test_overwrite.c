@@ -158,6 +158,7 @@ static void a_copy_keeps_holes(void **state)
     names_rig_write(r, f, UINT64_C(1) << 40, "two");
     names_rig_setattr(r, f->node->ino, f, 0, &no_attr, &(uint64_t){ UINT64_C(1) << 41 }, 0);
     assert_int_equal(names_rig_close_file(r, f), 0);
+    assert_int_equal(inbox_publish(r->fs, "sparse"), 0);
     f = names_rig_open_file(r, INBOX, "sparse", O_RDWR);
     names_rig_write(r, f, 0, "ONE");
     assert_int_equal(wfile_read_wait(r->fs, f->inode, UINT64_C(1) << 40, got, 3), 3);
@@ -165,6 +166,7 @@ static void a_copy_keeps_holes(void **state)
     assert_int_equal(names_attr(r->fs, f->inode, &attr), 0);
     assert_int_equal(attr.size, UINT64_C(1) << 41);
     assert_int_equal(names_rig_close_file(r, f), 0);
+    assert_int_equal(inbox_publish(r->fs, "sparse"), 0);
     names_rig_check(r, ROOT, "sparse", "one");
     names_rig_check(r, ROOT, "sparse (2)", "ONE");
 }
@@ -333,7 +335,7 @@ static void fill(struct names_rig *r, struct file *f, uint64_t from, uint64_t to
     assert_int_equal(names_rig_close_file(r, f), 0);
 }
 
-static void a_video_waits_until_its_last_hole_is_filled(void **state)
+static void a_file_waits_until_its_last_hole_is_filled(void **state)
 {
     struct names_rig *r = *state;
 
@@ -346,7 +348,7 @@ static void a_video_waits_until_its_last_hole_is_filled(void **state)
     assert_int_equal(names_rig_kind(r, ROOT, "a.ts"), NAMES_STORED);
     assert_int_equal(names_rig_kind(r, ROOT, "a (2).ts"), NAMES_NONE);
     fill(r, preallocated(r, "no video.img"), 4, 100000);
-    assert_int_equal(names_rig_kind(r, ROOT, "no video.img"), NAMES_STORED);
+    assert_int_equal(names_rig_kind(r, ROOT, "no video.img"), NAMES_NONE);
 }
 
 static void only_a_complete_copy_replaces_a_video_with_holes(void **state)
@@ -387,7 +389,7 @@ int main(void)
         NAMES_TEST(the_node_of_a_dropped_duplicate_leads_to_the_original),
         NAMES_TEST(a_file_replaced_by_a_publish_is_not_written_to),
         NAMES_TEST(a_published_file_that_is_moved_back_counts_as_complete),
-        NAMES_TEST(a_video_waits_until_its_last_hole_is_filled),
+        NAMES_TEST(a_file_waits_until_its_last_hole_is_filled),
         NAMES_TEST(only_a_complete_copy_replaces_a_video_with_holes),
     };
 

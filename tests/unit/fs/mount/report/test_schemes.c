@@ -1,6 +1,6 @@
 /* The share of files that failed disks destroy, compared with a count of all cases. */
 #include "fs/mount/report/schemes.h"
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,5 +1,5 @@
 /* The table of layouts in docs/guide/PLANNING.md is what placement, status and df do. */
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 #include "ingest/put/decide.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/inventory/tolerance.h"

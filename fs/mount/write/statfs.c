@@ -11,8 +11,9 @@
  * hold the maximum flow, but at most (k + m) * S, less m * S. This is concave in S, and its maximum
  * is what fits. With three domains or fewer no narrower scheme exists, and it is the largest S that
  * fits. */
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 #include "common/base/err.h"
+#include "ingest/put/backlog.h"
 #include "meta/client/trash_read.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/model/placement.h"
@@ -246,35 +247,54 @@ uint64_t statfs_scheme_bytes(struct store_set *set, const struct vs_redundancy *
     return statfs_set_search(set, red, false);
 }
 
+uint64_t statfs_new_file_bytes(struct vsfs *fs)
+{
+    const struct store_domains domains = store_domains(&fs->stores);
+    struct vs_redundancy red = redundancy_of_new_files(fs->meta, &domains.known);
+    uint64_t bytes, by_default;
+
+    red = placement_narrow(&red, domains.usable, domains.known.of[VS_PLACE_ANY], domains.slots);
+    bytes = red.kind != VS_RED_NONE ? statfs_scheme_bytes(&fs->stores, &red) : 0;
+    if (bytes > red.k * PLACEMENT_ROOM_BYTES)
+        return bytes;
+    /* When a disk of that scheme is full, uploads narrow it, and in the end use the default.
+     * Single parity never narrows to two copies, which the search would count. */
+    by_default = statfs_free_bytes(&fs->stores);
+    if (red.kind == VS_RED_RS && red.m > 1)
+        bytes = statfs_set_search(&fs->stores, &red, true);
+    return by_default > bytes ? by_default : bytes;
+}
+
+/* Return the bytes that writers have handed over, and that are not on the stores yet. */
+static uint64_t unstored_bytes(struct vsfs *fs)
+{
+    const struct upload_backlog backlog =
+        fs->uploads != NULL ? upload_env_backlog(fs->uploads) : (struct upload_backlog){ 0 };
+
+    return backlog.uncut_bytes + backlog.in_flight_bytes +
+           __atomic_load_n(&fs->staging_used, __ATOMIC_RELAXED);
+}
+
 int statfs_fill(struct vsfs *fs, struct statvfs *ret)
 {
     struct meta_req req = { .op = META_STATS };
     int r = meta_call(fs->meta, &req);
     const struct store_domains domains = store_domains(&fs->stores);
     struct trash_state trash;
-    struct vs_redundancy red;
-    uint64_t avail;
+    uint64_t avail, unstored;
 
     if (r == 0)
         r = trash_state_read(fs->meta, &trash);
     if (r < 0)
         return r;
-    red = redundancy_of_new_files(fs->meta, &domains.known);
-    red = placement_narrow(&red, domains.usable, domains.known.of[VS_PLACE_ANY], domains.slots);
-    avail = red.kind != VS_RED_NONE ? statfs_scheme_bytes(&fs->stores, &red) / STATFS_BLOCK : 0;
-    if (avail <= red.k * PLACEMENT_ROOM_BYTES / STATFS_BLOCK) {
-        /* When a disk of that scheme is full, uploads narrow it, and in the end use the default.
-         * Single parity never narrows to two copies, which the search would count. */
-        const uint64_t by_default = statfs_free_bytes(&fs->stores) / STATFS_BLOCK;
-
-        if (red.kind == VS_RED_RS && red.m > 1)
-            avail = statfs_set_search(&fs->stores, &red, true) / STATFS_BLOCK;
-        avail = by_default > avail ? by_default : avail;
-    }
+    avail = statfs_new_file_bytes(fs) / STATFS_BLOCK;
     /* Held trash counts as free, too: a job that deletes until df is satisfied must stop. While
      * garbage collection is stopped, nothing can be freed. */
     if (store_domains_form(&domains).kind != VS_RED_NONE && req.stats.brake[0] == '\0')
         avail += trash.bytes / STATFS_BLOCK;
+    unstored = unstored_bytes(fs) / STATFS_BLOCK;
+    unstored = unstored < avail ? unstored : avail;
+    avail -= unstored;
     if (meta_client_is_full(fs->meta))
         avail = 0;
     *ret = (struct statvfs){ .f_bsize = STATFS_BLOCK,
@@ -282,7 +302,7 @@ int statfs_fill(struct vsfs *fs, struct statvfs *ret)
                              .f_bfree = avail,
                              .f_bavail = avail,
                              .f_namemax = NS_NAME_BYTES_MAX };
-    ret->f_blocks = avail + (req.stats.logical_bytes + STATFS_BLOCK - 1) / STATFS_BLOCK;
+    ret->f_blocks = avail + unstored + (req.stats.logical_bytes + STATFS_BLOCK - 1) / STATFS_BLOCK;
     ret->f_files = req.stats.files + req.stats.directories + req.stats.symlinks + UINT32_MAX;
     ret->f_ffree = ret->f_favail = UINT32_MAX;
     return 0;

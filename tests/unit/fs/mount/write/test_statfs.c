@@ -1,7 +1,7 @@
 /* How much film still fits: the formula held against its definition and against placing chunks one
  * by one; and what df is told. */
 #include "common/base/rand.h"
-#include "fs/mount/report/statfs.h"
+#include "fs/mount/write/statfs.h"
 #include "tests/support/store_twist.h"
 #include "tests/support/wfile_rig.h"
 #include <setjmp.h>

@@ -1,8 +1,8 @@
 /* statfs: the used and free space that df shows.
  *
  * Threads: those of fs->ops, because statfs_fill() may block. */
-#ifndef VS_FS_MOUNT_REPORT_STATFS_H
-#define VS_FS_MOUNT_REPORT_STATFS_H
+#ifndef VS_FS_MOUNT_WRITE_STATFS_H
+#define VS_FS_MOUNT_WRITE_STATFS_H
 
 #include "fs/mount/inode/vsfs.h"
 #include <sys/statvfs.h>
@@ -27,6 +27,9 @@ uint64_t statfs_free_bytes(struct store_set *set);
 uint64_t statfs_room(const struct statfs_store *stores, unsigned count,
                      const struct vs_redundancy *red);
 uint64_t statfs_scheme_bytes(struct store_set *set, const struct vs_redundancy *red);
+
+/* The same for the scheme that new files get, which is read from the metadata. */
+uint64_t statfs_new_file_bytes(struct vsfs *fs);
 
 /* Set all fields, f_bsize and f_namemax included. */
 int statfs_fill(struct vsfs *fs, struct statvfs *ret);

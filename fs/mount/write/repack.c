@@ -1,0 +1,142 @@
+/* repack: a commit of a write state of its own, in which the whole file is one run. */
+#include "fs/mount/write/repack.h"
+#include "common/base/assert.h"
+#include "common/base/err.h"
+#include "fs/mount/jobs/media_worker.h"
+#include "fs/mount/jobs/open_writers.h"
+#include "fs/mount/read/held.h"
+#include "fs/mount/write/commit.h"
+#include "ingest/cut/cut_plan.h"
+#include "meta/names/read_section.h"
+
+#define CHUNKS_TOLERATED 4 /* more than twice those of a copy; a few cost nothing */
+
+bool repack_pays(const struct content *c)
+{
+    return c->kind == NS_CONTENT_CHUNKS && !c->head.has_sha && c->head.hole_count == 0 &&
+           c->head.chunk_count > 2 * (c->size / CUT_TARGET_BYTES) + CHUNKS_TOLERATED;
+}
+
+/* Return the least number of fragments that one of these chunks may lose. */
+static unsigned least_parity(const struct mf_chunk *chunks, size_t count)
+{
+    unsigned least = UINT8_MAX;
+
+    for (size_t k = 0; k < count; k++)
+        least = chunks[k].red.m < least ? chunks[k].red.m : least;
+    return least;
+}
+
+/* The old chunks are deleted, so the new ones must be at least as safe. */
+static int repack_check(const struct commit *c)
+{
+    const struct wfile *w = c->w;
+    int r;
+
+    VS_ASSERT(c->content.size == w->base->size && c->content.data_bytes == w->base->size);
+    if (c->sha == NULL ||
+        least_parity(c->chunks, c->chunk_count) < least_parity(w->base_chunks, w->base_chunk_count))
+        return -EAGAIN;
+    r = open_writers_elsewhere(c->fs, c->inode->ino);
+    return r > 0 ? -EBUSY : r;
+}
+
+static int repack_enter(struct commit *c)
+{
+    struct inode *i = c->inode;
+    struct ns_entry e = { .kind = NS_E_SWAP,
+                          .ino = i->ino,
+                          .flags = NS_SWAP_REPACK,
+                          .base_version = c->w->base->version,
+                          .keep_times = true,
+                          .content = c->content };
+    int r;
+
+    VS_LOCK_SCOPE(&i->names); /* A new writer loads its base after the entry. */
+    if (inode_state(i).has_wfile)
+        return -EBUSY;
+    r = vsfs_change(c->fs, &e, &c->answer);
+    if (r < 0)
+        return r;
+    c->applied = true;
+    upload_session_committed(c->w->session);
+    {
+        VS_LOCK_SCOPE(&i->lock);
+        if (i->version < c->answer.attr.version)
+            i->version = c->answer.attr.version;
+    }
+    commit_release_rest(c);
+    content_replaced(c->fs->meta, i->ino, c->answer.attr.version);
+    return 0;
+}
+
+static int repack_commit(struct vsfs *fs, struct inode *i, struct wfile *w, struct repack *p)
+{
+    struct commit c = {
+        .fs = fs, .inode = i, .w = w, .how = WFILE_RELEASE, .size = w->size, .repack = p
+    };
+    int r = commit_make_content(&c);
+
+    if (r == 0)
+        r = repack_check(&c);
+    if (r == 0) {
+        const unsigned section = read_section_enter();
+
+        r = repack_enter(&c);
+        read_section_leave(section);
+    }
+    if (r == 0)
+        media_worker_add(fs->media, i->ino, c.answer.attr.version, c.start_ms, c.chunk_count);
+    commit_close(&c);
+    return r < 0 ? r : 1;
+}
+
+int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack *p)
+{
+    const struct inode_state at = inode_state(i);
+    struct ns_attr attr;
+    struct wfile *w;
+    int r = at.has_wfile ? -EBUSY : wfile_new_private(fs, i, &w, &attr);
+
+    if (r < 0)
+        return r;
+    w->name_len = (uint8_t)at.len;
+    memcpy(w->name, at.name, at.len);
+    if (attr.version != version)
+        r = -ESTALE;
+    else if (attr.nlink > 0 && repack_pays(w->base) && partial_is_marked(fs, i->ino) == 0)
+        r = repack_commit(fs, i, w, p);
+    wfile_put(w);
+    if (r == 1 && fs->collect != NULL)
+        collect_wake(fs->collect);
+    return r;
+}
+
+/* The layers refer to the base only by offsets, and its bytes are the same. */
+bool repack_follow(struct vsfs *fs, struct inode *i, struct wfile *w)
+{
+    struct content *base, *old_base = w->base, *before;
+    struct ns_attr attr;
+
+    if (old_base == NULL || content_load_wait(fs->meta, i->ino, &base, &attr) < 0)
+        return false;
+    if ((attr.flags & NS_F_REPACKED) == 0 || attr.version != old_base->version + 1) {
+        content_put(base);
+        return false;
+    }
+    VS_ASSERT(base->size == old_base->size);
+    free(vs_take(&w->base_chunks));
+    w->base_chunk_count = 0;
+    {
+        VS_LOCK_SCOPE(&i->lock);
+        before = wfile_inode_content(i, base, false);
+        VS_LOCK_SCOPE(&w->lock);
+        w->base = base;
+        w->partial.copied_end = 0;
+        w->partial.tail_hashes_base = false;
+        w->epoch++;
+    }
+    content_put(old_base);
+    content_put(before);
+    return true;
+}

@@ -1,0 +1,34 @@
+/* repack: stores a file again whose bytes were written in pieces, as by a torrent client, so that
+ * it is cut at keyframes and has a SHA-256, like a copy.
+ *
+ * Happy path: the file is read and stored by one upload, and one journal entry (NS_SWAP_REPACK)
+ * exchanges its chunks. Failure: until that entry, the file is unchanged, and the new chunks belong
+ * to an upload session, which is aborted, or expires after a crash.
+ *
+ * Writers go first. A repack ends as soon as the file is open for writing on this mount, and is not
+ * committed while it is on another one. A writer on another mount that begins just before the entry
+ * continues on the new chunks (repack_follow()).
+ *
+ * Threads: any that may block. */
+#ifndef VS_FS_MOUNT_WRITE_REPACK_H
+#define VS_FS_MOUNT_WRITE_REPACK_H
+
+#include "fs/mount/write/wfile.h"
+
+struct repack {
+    /* Called after every few bytes that were read; it may pause. An error ends the repack. */
+    int (*progress)(struct repack *p, uint64_t bytes);
+};
+
+/* Say whether this content is complete, and has far more chunks than a copy would have. */
+bool repack_pays(const struct content *c);
+
+/* Repack this version of the file. 1: done; 0: it does not pay, or the file is incomplete. -EBUSY:
+ * it is being written; -ESTALE: it has another version. */
+int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack *p);
+
+/* After a commit has failed with -ESTALE: if only a repack has replaced the base of the write
+ * state, make the new version its base. Only the owner may call this. */
+bool repack_follow(struct vsfs *fs, struct inode *i, struct wfile *w);
+
+#endif

@@ -1,0 +1,153 @@
+/* repack: what it keeps, when it does nothing, and writers that meet it. */
+#include "common/base/err.h"
+#include "fs/mount/write/parts.h"
+#include "fs/mount/write/repack.h"
+#include "tests/support/wfile_rig.h"
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define NAME        "download.bin"
+#define PIECE_BYTES ((size_t)256 << 10)
+#define PIECES      24
+#define FILE_BYTES  (PIECES * PIECE_BYTES)
+
+static int go_on(struct repack *p, uint64_t bytes)
+{
+    (void)p;
+    (void)bytes;
+    return 0;
+}
+
+static int give_up(struct repack *p, uint64_t bytes)
+{
+    (void)p;
+    (void)bytes;
+    return -ECANCELED;
+}
+
+/* Write `count` of the pieces, in scattered order, and commit each. */
+static void download(struct rig *r, unsigned count)
+{
+    struct inode *i = rig_create(r, NS_INO_ROOT, NAME);
+
+    assert_int_equal(wfile_truncate(&r->fs, i, FILE_BYTES), 0);
+    for (unsigned n = 0; n < count; n++) {
+        const size_t at = (n * 7 + 5) % PIECES * PIECE_BYTES;
+
+        rig_write_all(r, i, at, r->bytes + at, PIECE_BYTES);
+        assert_int_equal(wfile_flush(&r->fs, i, WFILE_FSYNC), 0);
+    }
+    assert_int_equal(rig_release(r, i), 0);
+}
+
+static int repack_with(struct rig *r, int (*progress)(struct repack *, uint64_t))
+{
+    struct inode *i = rig_find(r, NS_INO_ROOT, NAME);
+    const uint64_t version = rig_stored_attr(r, NS_INO_ROOT, NAME).version;
+    const int result = repack_run(&r->fs, i, version, &(struct repack){ progress });
+
+    rig_put(r, i);
+    return result;
+}
+
+/* Repack as another mount does, which knows nothing of the write state of `i`. */
+static void repack_elsewhere(struct rig *r, struct inode *i)
+{
+    struct wfile *hidden = vs_take(&i->wfile);
+
+    assert_int_equal(repack_with(r, go_on), 1);
+    i->wfile = hidden;
+}
+
+static void only_the_chunks_change(void **state)
+{
+    struct rig *r = *state;
+    struct ns_attr before, after;
+
+    download(r, PIECES);
+    before = rig_stored_attr(r, NS_INO_ROOT, NAME);
+    assert_true(rig_chunk_count(r, before.ino) > PIECES / 2);
+    r->clock.ahead_ns += 5 * VS_NS_PER_S;
+    assert_int_equal(repack_with(r, go_on), 1);
+    after = rig_stored_attr(r, NS_INO_ROOT, NAME);
+    assert_true(rig_chunk_count(r, before.ino) <= 2);
+    assert_int_equal(after.version, before.version + 1);
+    assert_true(after.mtime.s == before.mtime.s && after.mtime.ns == before.mtime.ns);
+    assert_true(after.ctime.s == before.ctime.s && after.ctime.ns == before.ctime.ns);
+    assert_int_equal(repack_with(r, go_on), 0);
+    rig_check_stored(r, NAME, r->bytes, FILE_BYTES);
+    rig_check_no_leak(r);
+}
+
+static void an_unfinished_download_is_left_alone(void **state)
+{
+    struct rig *r = *state;
+
+    download(r, PIECES - 1);
+    assert_int_equal(repack_with(r, go_on), 0);
+}
+
+static void a_repack_that_fails_or_is_weaker_changes_nothing(void **state)
+{
+    struct rig *r = *state;
+    struct inode *writer;
+    uint64_t version;
+
+    download(r, PIECES);
+    version = rig_stored_attr(r, NS_INO_ROOT, NAME).version;
+    assert_int_equal(repack_with(r, give_up), -ECANCELED);
+    writer = rig_open_file(r, NS_INO_ROOT, NAME, false);
+    assert_int_equal(repack_with(r, go_on), -EBUSY);
+    assert_int_equal(rig_release(r, writer), 0);
+    rig_stores_down(r, 3, true);
+    assert_true(repack_with(r, go_on) < 0);
+    rig_stores_down(r, 3, false);
+    assert_int_equal(rig_stored_attr(r, NS_INO_ROOT, NAME).version, version);
+    rig_check_stored(r, NAME, r->bytes, FILE_BYTES);
+}
+
+static void check_writer_follows(struct rig *r, enum wfile_flush how)
+{
+    const size_t middle = 3 * PIECE_BYTES + 17, appended = (size_t)5 << 20;
+    struct inode *i;
+
+    download(r, PIECES);
+    i = rig_open_file(r, NS_INO_ROOT, NAME, false);
+    memcpy(r->bytes + middle, r->other, 1000);
+    rig_write_all(r, i, middle, r->bytes + middle, 1000);
+    rig_write_all(r, i, FILE_BYTES, r->bytes + FILE_BYTES, appended);
+    repack_elsewhere(r, i);
+    r->clock.ahead_ns += PARTIAL_INTERVAL_S * VS_NS_PER_S;
+    assert_int_equal(wfile_flush(&r->fs, i, how), 0);
+    rig_check(r, i, r->bytes, FILE_BYTES + appended);
+    assert_int_equal(rig_release(r, i), 0);
+    rig_check_stored(r, NAME, r->bytes, FILE_BYTES + appended);
+    rig_check_no_leak(r);
+}
+
+static void the_fsync_of_a_writer_follows_a_repack(void **state)
+{
+    check_writer_follows(*state, WFILE_FSYNC);
+}
+
+static void the_checkpoint_of_a_writer_follows_a_repack(void **state)
+{
+    check_writer_follows(*state, WFILE_CHECKPOINT);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RIG_TEST(only_the_chunks_change),
+        RIG_TEST(an_unfinished_download_is_left_alone),
+        RIG_TEST(a_repack_that_fails_or_is_weaker_changes_nothing),
+        RIG_TEST(the_fsync_of_a_writer_follows_a_repack),
+        RIG_TEST(the_checkpoint_of_a_writer_follows_a_repack),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
