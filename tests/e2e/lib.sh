@@ -35,7 +35,7 @@ SYS=$ROOT/tests/e2e/sys.py
     NOBODY=65534
 }
 # The deadline that catches hangs; tests/support/timing.h states the rules.
-PATIENCE_S=$((${QUICK:-120} * ${LIMIT_FACTOR:-1}))
+PATIENCE_S=$((120 * ${LIMIT_FACTOR:-1}))
 # A slow machine is no failure of a node, a replica or the video parser (docs/operations/TROUBLESHOOTING.md).
 export VSTACK_MIN_TIMEOUT=$PATIENCE_S
 
