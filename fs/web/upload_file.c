@@ -133,9 +133,13 @@ int web_upload_file_open(const struct web_upload_place *p, uint64_t *ret_bytes)
 
 /* ---- the whole file ---- */
 
+/* `fd` may be an O_PATH descriptor. */
 static bool has_hash(int fd)
 {
-    return fgetxattr(fd, "user.vstack.sha256", NULL, 0) > 0;
+    char path[32];
+
+    snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+    return getxattr(path, "user.vstack.sha256", NULL, 0) > 0;
 }
 
 static bool has_same_bytes(int a, int b, uint64_t bytes)
@@ -161,15 +165,21 @@ bool web_upload_file_is_known(const struct web_upload_place *p, uint64_t bytes)
     char part[NS_NAME_BYTES_MAX + 1];
     VS_AUTO_FD int dir = folder_open(p);
     VS_AUTO_FD int root = web_open_folder(p->web);
-    VS_AUTO_FD int film = root >= 0 ? web_open_unwatched(root, p->path) : -1;
+    VS_AUTO_FD int place = root >= 0 ? web_open_below(root, p->path, O_PATH) : -1;
+    VS_AUTO_FD int film = -1;
     VS_AUTO_FD int file = -1;
     struct stat st;
 
-    if (dir < 0 || film < 0 || web_check_file(film, &st) < 0 || (uint64_t)st.st_size != bytes)
+    if (dir < 0 || place < 0 || fstat(place, &st) < 0 || (uint64_t)st.st_size != bytes)
         return false;
     web_upload_part_name(name_of(p->path), p->id, part);
     file = openat(dir, part, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
-    return file >= 0 && !(has_hash(file) && has_hash(film)) && has_same_bytes(file, film, bytes);
+    if (file < 0 || (has_hash(file) && has_hash(place)))
+        return false;
+    /* Only now, because the inbox keeps a duplicate of a file that was open during its upload. */
+    film = web_open_unwatched(root, p->path);
+    return film >= 0 && web_check_file(film, &st) == 0 && (uint64_t)st.st_size == bytes &&
+           has_same_bytes(file, film, bytes);
 }
 
 int web_upload_file_finish(const struct web_upload_place *p, uint64_t bytes, int64_t modified_ms,

@@ -28,5 +28,4 @@ handle.set_upload_limit(int(rate))
 while True:
     time.sleep(1)
     if handle.status().num_peers == 0:
-        handle.clear_peers()
         handle.connect_peer((address, int(port)))

@@ -183,7 +183,7 @@ part_mount() {
     vstackfs umount /mnt/second
 
     say "so does the log, when the staging area is full and when the data directory is hidden"
-    sed -i.mine 's|^OPTIONS=.*|OPTIONS=-o staging=1M|' /etc/vstack/mount.conf
+    sed -i.mine 's|^OPTIONS=.*|OPTIONS=-o staging=64K|' /etc/vstack/mount.conf
     systemctl restart vstackfs
     cp "$WORK/long" /mnt/videos/staged
     refute dd if=/dev/zero of=/mnt/videos/staged bs=1M count=8 seek=1 conv=notrunc,fsync

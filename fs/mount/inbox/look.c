@@ -81,6 +81,11 @@ static int range_is_equal(struct vsfs *fs, struct content *whole, struct content
     return 1;
 }
 
+bool inbox_has_other_bytes(struct vsfs *fs, struct content *a, struct content *b)
+{
+    return a->size != b->size || range_is_equal(fs, a, b, 0, a->size) == 0;
+}
+
 /* Like range_is_equal(), for all of `part` except its holes. */
 static int data_is_equal(struct vsfs *fs, struct content *whole, struct content *part)
 {

@@ -5,9 +5,9 @@
  * duplicates, no copy is left. So such a rename is refused.
  *
  * Between two mount points or shares there is no rename to refuse. There a copy is recognised
- * because the library file of its name and size was open for reading during the upload. It waits in
- * the inbox, marked with ORIGINAL_XATTR so that it also waits after a restart. It is published soon
- * after the original has gone, or else after INBOX_ORIGINAL_WAIT_S.
+ * because the library file of its name and content was open for reading during the upload. It waits
+ * in the inbox, marked with ORIGINAL_XATTR so that it also waits after a restart. It is published
+ * soon after the original has gone, or else after INBOX_ORIGINAL_WAIT_S.
  *
  * Failure: if the metadata cannot tell, the rename fails, or the upload waits. */
 #include "common/base/log.h"
@@ -102,8 +102,8 @@ static void mark(struct vsfs *fs, uint64_t upload)
     (void)vsfs_change(fs, &e, NULL); /* The next examination tries again. */
 }
 
-/* False only if the contents are known to differ. */
-static bool may_be_equal(struct vsfs *fs, const struct content *upload, uint64_t original)
+/* A marked upload has been compared byte by byte before, if that was necessary. */
+static bool may_be_equal(struct vsfs *fs, struct content *upload, uint64_t original, bool has_mark)
 {
     struct content *c;
     struct ns_attr attr;
@@ -111,18 +111,16 @@ static bool may_be_equal(struct vsfs *fs, const struct content *upload, uint64_t
 
     if (content_load_wait(fs->meta, original, &c, &attr) < 0)
         return true;
-    if (c->kind != upload->kind || c->size != upload->size)
-        is_same = false;
-    else if (c->kind == NS_CONTENT_INLINE)
-        is_same = memcmp(c->inline_bytes, upload->inline_bytes, c->size) == 0;
+    if (c->kind == NS_CONTENT_CHUNKS && upload->kind == c->kind && c->head.has_sha &&
+        upload->head.has_sha)
+        is_same = memcmp(c->head.sha256, upload->head.sha256, VS_SHA256_BYTES) == 0;
     else
-        is_same = !c->head.has_sha || !upload->head.has_sha ||
-                  memcmp(c->head.sha256, upload->head.sha256, VS_SHA256_BYTES) == 0;
+        is_same = has_mark || !inbox_has_other_bytes(fs, upload, c);
     content_put(c);
     return is_same;
 }
 
-bool inbox_is_copy_of(struct vsfs *fs, const struct content *upload, const struct ns_attr *there)
+bool inbox_is_copy_of(struct vsfs *fs, struct content *upload, const struct ns_attr *there)
 {
     bool has_mark;
 
@@ -131,7 +129,7 @@ bool inbox_is_copy_of(struct vsfs *fs, const struct content *upload, const struc
     has_mark = is_marked(fs, upload->ino);
     if (!has_mark && !was_open_during(fs, there->ino, upload->ino))
         return false;
-    if (!may_be_equal(fs, upload, there->ino))
+    if (!may_be_equal(fs, upload, there->ino, has_mark))
         return false;
     if (!has_mark)
         mark(fs, upload->ino);

@@ -156,12 +156,15 @@ struct content;
 int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct content *whole,
                          struct inbox_look *ret);
 
+/* Compare two contents by reading them. False if the mount ends meanwhile. (waits) */
+bool inbox_has_other_bytes(struct vsfs *fs, struct content *a, struct content *b);
+
 /* ---- functions of fs/mount/inbox/original.c ---- */
 /* -EINVAL: files of this directory of the library would be published into it again, if it had the
  * name `to` in the inbox. (waits) */
 int inbox_check_dir_move(struct vsfs *fs, uint64_t source, struct inbox_name to);
 /* Say whether an upload may have been copied from the library file `there`. (waits) */
-bool inbox_is_copy_of(struct vsfs *fs, const struct content *upload, const struct ns_attr *there);
+bool inbox_is_copy_of(struct vsfs *fs, struct content *upload, const struct ns_attr *there);
 
 /* ---- functions of fs/mount/inbox/recording.c (they wait) ---- */
 /* Return why this playlist must wait. */

@@ -264,12 +264,19 @@ static int64_t whole_wait_s(const struct ns_attr *attr, const struct inbox_look 
 static int settle_wait(struct vsfs *fs, const struct inbox_settle *s, const struct ns_attr *attr,
                        const struct inbox_look *look)
 {
+    const struct inbox_name target = inbox_target(fs->inbox, s->at);
     int64_t wait_s = whole_wait_s(attr, look);
+    struct ns_attr original;
+    int r;
 
     if (look->why == INBOX_FOR_ORIGINAL ||
         (s->recover && attr->size > 0 && look->why != INBOX_FOR_VIDEO))
         wait_s -= waited_s(fs, attr, wait_s);
-    return wait_for(fs, s, attr->version, look->whole_bytes, look->why, wait_s);
+    r = wait_for(fs, s, attr->version, look->whole_bytes, look->why, wait_s);
+    /* The original may have been removed since the examination, when nothing waited for it yet. */
+    if (look->why == INBOX_FOR_ORIGINAL && inbox_stat(fs, target, &original) == -ENOENT)
+        inbox_waiting_name_gone(fs->inbox, target);
+    return r;
 }
 
 static bool has_waited_enough(const struct vsfs *fs, const struct inbox_settle *s,

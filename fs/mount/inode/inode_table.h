@@ -41,6 +41,8 @@ struct inode {
     _Atomic int64_t created_ns;     /* by fs->clock; 0 unless this worker has created the file */
     _Atomic unsigned readers;       /* open handles of programs that only read */
     _Atomic int64_t read_until_ns;  /* when one of them was closed last; 0: none was */
+    /* bytes that were written out of order through this worker since the last repack */
+    _Atomic uint64_t staged_bytes;
     /* Held while a name of the file changes, and during its commit. Only ops threads may take
      * it. */
     pthread_mutex_t names;

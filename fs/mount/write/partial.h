@@ -22,9 +22,9 @@
 /* A part of struct wfile, with the same locking. */
 struct wfile_partial {
     struct checkpoint_timer timer;
-    bool is_due;        /* whether there are changes that no commit has taken */
-    int64_t changed_ns; /* time of the first of them, by fs->clock */
-    bool overwrites;    /* whether a committed version that has bytes was truncated to 0 */
+    _Atomic bool is_due; /* whether there are changes that no commit has taken */
+    int64_t changed_ns;  /* time of the first of them, by fs->clock */
+    bool overwrites;     /* whether a committed version that has bytes was truncated to 0 */
     /* During a checkpoint: offset up to which a writer may append without ownership; otherwise 0.
      */
     uint64_t append_limit;

@@ -11,9 +11,11 @@
 
 #define CHUNKS_TOLERATED 4 /* more than twice those of a copy; a few cost nothing */
 
-bool repack_pays(const struct content *c)
+bool repack_pays(const struct inode *i, const struct content *c)
 {
-    return c->kind == NS_CONTENT_CHUNKS && !c->head.has_sha && c->head.hole_count == 0 &&
+    if (c->kind != NS_CONTENT_CHUNKS || c->head.has_sha || c->head.hole_count > 0)
+        return false;
+    return i->staged_bytes > c->size / 2 ||
            c->head.chunk_count > 2 * (c->size / CUT_TARGET_BYTES) + CHUNKS_TOLERATED;
 }
 
@@ -59,6 +61,7 @@ static int repack_enter(struct commit *c)
     if (r < 0)
         return r;
     c->applied = true;
+    i->staged_bytes = 0;
     upload_session_committed(c->w->session);
     {
         VS_LOCK_SCOPE(&i->lock);
@@ -104,7 +107,7 @@ int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack
     memcpy(w->name, at.name, at.len);
     if (attr.version != version)
         r = -ESTALE;
-    else if (attr.nlink > 0 && repack_pays(w->base) && partial_is_marked(fs, i->ino) == 0)
+    else if (attr.nlink > 0 && repack_pays(i, w->base) && partial_is_marked(fs, i->ino) == 0)
         r = repack_commit(fs, i, w, p);
     wfile_put(w);
     if (r == 1 && fs->collect != NULL)

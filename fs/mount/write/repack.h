@@ -20,8 +20,9 @@ struct repack {
     int (*progress)(struct repack *p, uint64_t bytes);
 };
 
-/* Say whether this content is complete, and has far more chunks than a copy would have. */
-bool repack_pays(const struct content *c);
+/* Say whether this content of `i` is complete and has no SHA-256, and was mostly written out of
+ * order or has far more chunks than a copy. */
+bool repack_pays(const struct inode *i, const struct content *c);
 
 /* Repack this version of the file. 1: done; 0: it does not pay, or the file is incomplete. -EBUSY:
  * it is being written; -ESTALE: it has another version. */

@@ -98,8 +98,8 @@ int wfile_write(struct vsfs *fs, struct inode *i, uint64_t offset, const void *b
 
 /* ---- writes that block ---- */
 
-static int wfile_stage(struct vsfs *fs, struct wfile *w, uint64_t offset, const void *bytes,
-                       size_t len)
+static int wfile_stage(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t offset,
+                       const void *bytes, size_t len)
 {
     uint64_t fresh = len - extent_set_bytes_in(&w->staged, offset, offset + len);
     int r;
@@ -122,6 +122,8 @@ static int wfile_stage(struct vsfs *fs, struct wfile *w, uint64_t offset, const 
     }
     if (r < 0) /* The staging file keeps the bytes, but nobody reads them. */
         staging_uncount(w->staging, fresh);
+    else
+        i->staged_bytes += fresh;
     return r == -ENOBUFS ? -STAGING_FULL : r;
 }
 
@@ -197,12 +199,12 @@ static int wfile_place(struct vsfs *fs, struct inode *i, struct wfile *w, uint64
     if (offset < end)
         before = end - offset < len ? (size_t)(end - offset) : len;
     if (before > 0)
-        r = wfile_stage(fs, w, offset, bytes, before);
+        r = wfile_stage(fs, i, w, offset, bytes, before);
     if (r < 0 || before == len)
         return r;
     if (offset + before == end && !w->tail_closed)
         return wfile_append_wait(fs, i, w, bytes + before, len - before);
-    return wfile_stage(fs, w, offset + before, bytes + before, len - before);
+    return wfile_stage(fs, i, w, offset + before, bytes + before, len - before);
 }
 
 /* Only the owner may call this. */

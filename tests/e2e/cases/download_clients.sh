@@ -21,7 +21,7 @@ at_exit() {
     umount -l "$CASE_DIR"/disk?
 }
 has_read() {
-    [ "$(awk '$1 == "rchar:" { print $2 }' "/proc/$client/io")" -ge "$1" ]
+    [ "$(vs_status .reads.bytes_from_stores)" -ge "$1" ]
 }
 make_bytes "$WORK/film.bin" $((30 * MIB))
 make_bytes "$WORK/old" $((10 * MIB))
@@ -39,6 +39,7 @@ await "$PATIENCE_S" grep -q 'film.bin: the library is full' "$DATA/vstackfs.log"
 qb_is '.progress < 1'
 qb_stop
 rm -r "$MNT/old"
+vs trash empty --mount "$MNT"
 qb_start
 qb torrents/resume -d hashes=all
 await "$PATIENCE_S" qb_is '.progress > 0.85'
@@ -51,6 +52,7 @@ vs_remount -o commit=3 "${disks[@]}"
 same "$WORK/film.bin" "$MNT/downloads/film.bin"
 await "$PATIENCE_S" vattr "$MNT/downloads/film.bin" sha256
 end_seeder # A recheck that finds a wrong piece cannot fetch it.
+vs_remount -o commit=3 "${disks[@]}"
 qb_start
 qb torrents/recheck -d hashes=all
 await "$PATIENCE_S" has_read "$((30 * MIB))"

@@ -39,7 +39,7 @@ cat "$MNT/edited.mkv" "$MNT/killed.mkv" >/dev/null
 await "$PATIENCE_S" is_repacked "$MNT/killed.mkv" # Its turn was the last one.
 refute is_repacked "$MNT/a.mkv"
 exec {writer}>&-
-sleep 1.6 # The repack begins after 1.5 s, and takes longer than the rest of this time.
+sleep 1.6 # The repack begins after 1.5 s, so the kill usually interrupts it.
 vs_kill9
 vs_mount -o commit=1
 same "$video" "$MNT/a.mkv"

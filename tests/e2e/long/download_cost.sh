@@ -9,14 +9,19 @@ fi
 
 at_exit() {
     end_torrent_programs
+    umount -l "$DATA"
 }
-# What the mount has written to the nodes, the metadata and the staging space.
+# The kernel does not count writes to a tmpfs, so these are the bytes for the nodes, without metadata and staging.
 written_bytes() {
     awk '$1 == "write_bytes:" { print $2 }' "/proc/$(vs_worker_pid "$(vs_pid)")/io"
 }
 
-vs_mount
-for megabytes in 20 500; do
+mkdir "$DATA" "$CASE_DIR"/disk{1..5}
+mount -t tmpfs -o mode=700 data "$DATA"
+disks=()
+for disk in "$CASE_DIR"/disk?; do disks+=(--disk "$disk"); done
+vs_mount "${disks[@]}"
+for megabytes in ${MEGABYTES:-20 500}; do
     name=film-$megabytes.bin
     make_bytes "$WORK/$name" $((megabytes * 1000000))
     before=$(written_bytes)

@@ -83,6 +83,26 @@ static void only_the_chunks_change(void **state)
     rig_check_no_leak(r);
 }
 
+static void a_download_in_large_pieces_pays_and_an_edited_header_does_not(void **state)
+{
+    struct rig *r = *state;
+    struct inode *i = rig_create(r, NS_INO_ROOT, NAME);
+    const size_t third = FILE_BYTES / 3;
+
+    assert_int_equal(wfile_truncate(&r->fs, i, FILE_BYTES), 0);
+    for (size_t at = FILE_BYTES; at > 0; at -= third) {
+        rig_write_all(r, i, at - third, r->bytes + at - third, third);
+        assert_int_equal(wfile_flush(&r->fs, i, WFILE_FSYNC), 0);
+    }
+    assert_int_equal(wfile_flush(&r->fs, i, WFILE_RELEASE), 0);
+    assert_int_equal(repack_with(r, go_on), 1);
+    assert_int_equal(wfile_open(&r->fs, i, false), 0);
+    rig_write_all(r, i, 100, r->other, 100);
+    assert_int_equal(wfile_flush(&r->fs, i, WFILE_RELEASE), 0);
+    assert_int_equal(repack_with(r, go_on), 0);
+    rig_put(r, i);
+}
+
 static void an_unfinished_download_is_left_alone(void **state)
 {
     struct rig *r = *state;
@@ -143,6 +163,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         RIG_TEST(only_the_chunks_change),
+        RIG_TEST(a_download_in_large_pieces_pays_and_an_edited_header_does_not),
         RIG_TEST(an_unfinished_download_is_left_alone),
         RIG_TEST(a_repack_that_fails_or_is_weaker_changes_nothing),
         RIG_TEST(the_fsync_of_a_writer_follows_a_repack),
