@@ -72,7 +72,6 @@ static int work_find(struct fuse_call *c)
         r = inbox_open(c->fs, &c->who, m.attr.ino, O_RDONLY, &c->file, &c->keep_pages);
     if (r < 0 || c->file == NULL)
         return r;
-    files_disregard(c->file);
     r = fuse_entry(c->fs, c->since, c->new_ino, c->name, c->name_len, c->attr.ino, &c->attr,
                    &c->entry);
     c->entry.entry_timeout = 0;

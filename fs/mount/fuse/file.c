@@ -68,6 +68,8 @@ static int work_open(struct fuse_call *c)
     if (control_owns(c->ino))
         return files_found_gone(fuse_file_open_control(c));
     r = inbox_open(c->fs, &c->who, c->ino, c->fi.flags, &c->file, &c->keep_pages);
+    if (r == 0)
+        files_note_reader(c->fs, c->file);
     return files_found_gone(r < 0 ? r : fuse_file_opened(c));
 }
 

@@ -63,6 +63,7 @@ static int restore_file(struct vsfs *fs, struct handover_record *h)
     inode_put(fs->inodes, i);
     if (r < 0)
         return r;
+    files_note_reader(fs, f);
     inbox_attach(fs, &(struct names_caller){ .uid = h->uid, .gid = h->gid }, h->parent, f);
     if (fs->shared) /* Another mount may have changed it meanwhile. */
         notify_pages(fs->notify, h->parent);

@@ -82,8 +82,11 @@ int inbox_flush(struct vsfs *fs, struct file *f)
 {
     struct inode *i = f->inode; /* A concurrent overwrite may replace f->inode. */
     bool complete = f->writer && f->wrote;
-    int r = files_flush(fs, f);
+    int r;
 
+    if (complete && f->node != NULL)
+        i->flushed_ns = vs_now_ns(fs->clock);
+    r = files_flush(fs, f);
     if (r == 0 && f->changed && inode_state(i).displaced && wfile_dirty(i))
         r = -ESTALE;
     if (f->node != NULL)
@@ -97,8 +100,11 @@ int inbox_flush(struct vsfs *fs, struct file *f)
 int inbox_leave(struct vsfs *fs, const struct file *f, struct inode *i, bool settle)
 {
     bool last;
-    int r = files_close_writer(fs, i, &last);
+    int r;
 
+    if (f->node != NULL && f->wrote && i->flushed_ns == 0) /* There was no FLUSH. */
+        i->flushed_ns = vs_now_ns(fs->clock);
+    r = files_close_writer(fs, i, &last);
     pthread_mutex_lock(&i->lock);
     i->inbox_writers -= f->node != NULL;
     pthread_mutex_unlock(&i->lock);

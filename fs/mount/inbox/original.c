@@ -10,6 +10,7 @@
  * soon after the original has gone, or else after INBOX_ORIGINAL_WAIT_S.
  *
  * Failure: if the metadata cannot tell, the rename fails, or the upload waits. */
+#include "common/base/cleanup.h"
 #include "common/base/log.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/read/content.h"
@@ -65,13 +66,24 @@ int inbox_check_dir_move(struct vsfs *fs, uint64_t source, struct inbox_name to)
 
 /* ---- copies ---- */
 
+static bool was_read_between(struct inode *i, int64_t from_ns, int64_t until_ns)
+{
+    VS_LOCK_SCOPE(&i->lock);
+
+    for (size_t n = 0; n < sizeof(i->read_periods) / sizeof(i->read_periods[0]); n++)
+        if (i->read_periods[n].until_ns > from_ns && i->read_periods[n].from_ns <= until_ns)
+            return true;
+    return false;
+}
+
+/* A reader that comes after the close, to verify the copy for example, does not count. */
 static bool was_open_during(struct vsfs *fs, uint64_t original, uint64_t upload)
 {
     struct inode *source = inode_find(fs->inodes, original);
     struct inode *copy = inode_find(fs->inodes, upload);
-    const int64_t created_ns = copy != NULL ? copy->created_ns : 0;
-    const bool was_open = source != NULL && created_ns != 0 &&
-                          (source->readers > 0 || source->read_until_ns > created_ns);
+    const bool is_known_upload = copy != NULL && copy->created_ns != 0 && copy->flushed_ns != 0;
+    const bool was_open = source != NULL && is_known_upload &&
+                          was_read_between(source, copy->created_ns, copy->flushed_ns);
 
     inode_put(fs->inodes, copy);
     inode_put(fs->inodes, source);

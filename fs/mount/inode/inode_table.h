@@ -39,8 +39,7 @@ struct inode {
     uint64_t ino;                   /* never changes */
     struct handover_record *record; /* for the next worker; never changes; may be NULL */
     _Atomic int64_t created_ns;     /* by fs->clock; 0 unless this worker has created the file */
-    _Atomic unsigned readers;       /* open handles of programs that only read */
-    _Atomic int64_t read_until_ns;  /* when one of them was closed last; 0: none was */
+    _Atomic int64_t flushed_ns;     /* when a writer has closed it last, in the inbox; or 0 */
     /* bytes that were written out of order through this worker since the last repack */
     _Atomic uint64_t staged_bytes;
     /* Held while a name of the file changes, and during its commit. Only ops threads may take
@@ -52,10 +51,15 @@ struct inode {
     struct content *content; /* the version that was opened last, with a reference, or NULL */
     /* version whose pages the kernel may have cached; 0 when there is none */
     uint64_t cached_version;
-    uint64_t version;       /* newest version that this mount knows; 0 when there is none */
-    unsigned opens;         /* number of open handles */
-    unsigned writers;       /* number of open handles that may write */
-    unsigned inbox_writers; /* those of them that were opened through the inbox */
+    uint64_t version; /* newest version that this mount knows; 0 when there is none */
+    unsigned opens;   /* number of open handles */
+    unsigned writers; /* number of open handles that may write */
+    unsigned readers; /* open handles of programs that only read */
+    /* the newest two periods in which there were such handles; `until_ns` is INT64_MAX meanwhile */
+    struct read_period {
+        int64_t from_ns, until_ns;
+    } read_periods[2];
+    unsigned inbox_writers; /* writers that were opened through the inbox */
     /* The metadata does not have the file yet: only `attr`, `parent` and `name` here describe
      * it. */
     bool provisional;

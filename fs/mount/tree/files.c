@@ -53,16 +53,28 @@ int files_open(struct vsfs *fs, struct inode *i, bool writer, struct file **ret)
     }
     f->inode = inode_ref(i, fs->inodes);
     f->writer = writer;
-    f->is_reader = !writer;
-    i->readers += f->is_reader;
     *ret = f;
     return 0;
 }
 
-void files_disregard(struct file *f)
+void files_note_reader(struct vsfs *fs, struct file *f)
 {
-    f->inode->readers -= f->is_reader;
-    f->is_reader = false;
+    struct inode *i = f->inode;
+
+    f->is_reader = !f->writer;
+    VS_LOCK_SCOPE(&i->lock);
+    if (!f->is_reader || i->readers++ > 0)
+        return;
+    i->read_periods[1] = i->read_periods[0];
+    i->read_periods[0] = (struct read_period){ vs_now_ns(fs->clock), INT64_MAX };
+}
+
+static void files_uncount_reader(struct vsfs *fs, struct inode *i)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    VS_ASSERT(i->readers > 0);
+    if (--i->readers == 0)
+        i->read_periods[0].until_ns = vs_now_ns(fs->clock);
 }
 
 /* True: this was the last writer. */
@@ -249,10 +261,9 @@ int files_close_writer(struct vsfs *fs, struct inode *i, bool *ret_last)
 void files_release(struct vsfs *fs, struct file *f)
 {
     if (f->is_reader)
-        f->inode->read_until_ns = vs_now_ns(fs->clock);
+        files_uncount_reader(fs, f->inode);
     if (f->is_reader || f->writer)
         repacker_note_close(fs->repacker, f->inode, f->writer);
-    files_disregard(f);
     view_report_closed(fs->view_report, &f->track);
     read_ahead_closed(fs->ahead, &f->cursor);
     if (f->left != NULL)

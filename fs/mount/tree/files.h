@@ -40,8 +40,8 @@ struct file {
     _Atomic bool wrote; /* whether it has written bytes that a flush must make durable */
 };
 
-/* This handle is the mount's own, so it does not count as a reader. */
-void files_disregard(struct file *f);
+/* A program has opened this handle, and not the mount itself. Count it, if it only reads. */
+void files_note_reader(struct vsfs *fs, struct file *f);
 
 /* Translate the result `r` of the metadata for an inode that was found by its path. -ENOENT becomes
  * -ESTALE, because another inode of the same name may have replaced it, and Linux repeats the path

@@ -40,6 +40,7 @@ await "$PATIENCE_S" grep -q subtitles "$MNT/Wedding/church.txt"
 umount "$BIND"
 
 cp "$WORK/video" "$MNT/inbox/Wedding/church.bin" # A duplicate from elsewhere is dropped at once.
+same "$WORK/video" "$MNT/Wedding/church.bin"
 await "$PATIENCE_S" absent_in "$MNT/inbox/Wedding" church.bin
 absent "$MNT/Wedding/church (2).bin"
 
