@@ -14,20 +14,20 @@
 /* With so much to spare, the last reports of the nodes are recent enough. */
 #define PLENTY_BYTES     (INT64_C(8) << 30)
 /* for manifests, the log of the metadata, and writes that are admitted but not counted yet */
-#define MARGIN_BYTES     (INT64_C(4) << 20)
+#define MARGIN_BYTES     (INT64_C(3) << 20)
 #define REFRESH_NS       (500 * VS_NS_PER_MS)
 #define POLL_US          50000
 #define SETTLE_NS_MAX    (10 * VS_NS_PER_S)
 #define ROOM_UNKNOWN     INT64_MAX
 
-/* Return the space that the accepted bytes will need. A checkpoint stores a temporary copy of the
- * uncut ones, and staged ones may become small chunks, whose fragments are padded. */
+/* Return the space that the accepted bytes will need. Staged ones may become small chunks, whose
+ * fragments are padded. */
 static int64_t promised_bytes(struct vsfs *fs)
 {
     const struct upload_backlog backlog = upload_env_backlog(fs->uploads);
     const uint64_t staged = __atomic_load_n(&fs->staging_used, __ATOMIC_RELAXED);
 
-    return (int64_t)(2 * backlog.uncut_bytes + backlog.in_flight_bytes + staged + staged / 8) +
+    return (int64_t)(backlog.uncut_bytes + backlog.in_flight_bytes + staged + staged / 8) +
            MARGIN_BYTES;
 }
 

@@ -13,8 +13,10 @@
  * which needs no space on the nodes. */
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mount/write/admission.h"
 #include "fs/mount/write/commit.h"
 #include "fs/mount/write/repack.h"
+#include "ingest/put/backlog.h"
 #include "ingest/put/pause.h"
 
 /* ---- the mark of a partial commit ---- */
@@ -263,6 +265,12 @@ int partial_checkpoint(struct vsfs *fs, struct inode *i, struct wfile *w)
 
     if (!w->partial.is_due || spares_old_version(fs, i, w))
         return 0;
+    /* The temporary copy of the tail must not take the space of accepted bytes. */
+    if (w->tail != NULL && w->size > NS_INLINE_BYTES_MAX &&
+        !admission_has_room(fs, upload_env_backlog(fs->uploads).uncut_bytes)) {
+        schedule_retry(fs, w);
+        return 0;
+    }
     r = checkpoint_prepare(&c);
     if (r == 0)
         r = partial_await_tail(&c);

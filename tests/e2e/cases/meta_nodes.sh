@@ -60,8 +60,8 @@ kill -CONT "${NODE_PID[2]}"
 run_node 3
 await "$PATIENCE_S" state_is n2 up
 await "$PATIENCE_S" state_is n3 up
-# The leader also arms the fence once, in its first seconds.
-[ "$(meta_get /stats | jq .applied_slot)" -le $((slot + 2)) ] || fail "heartbeats cost entries of the journal"
+# In its first seconds, the leader also arms the fence, and records the disk of each node.
+[ "$(meta_get /stats | jq .applied_slot)" -le $((slot + 2 + 5)) ] || fail "heartbeats cost entries of the journal"
 
 # The store of another cluster, and another store under a name that is taken.
 FOREIGN=$(printf '%032x' 77)
