@@ -28,7 +28,7 @@ make_bytes "$WORK/mib" $MIB
 truncate -s 6G "$WORK/holey.bin"
 dd if="$WORK/mib" of="$WORK/holey.bin" bs=$MIB seek=5120 conv=notrunc status=none
 cp --sparse=always "$WORK/holey.bin" "$MNT/inbox/holey.bin" # cp skips forward over the hole
-published "$MNT/holey.bin"
+await "$PATIENCE_S" vs inbox publish holey.bin --mount "$MNT" # It would wait for its holes to be filled.
 hole_and_data "$MNT/holey.bin"
 truncate -s 6G "$MNT/direct.bin"
 dd if="$WORK/mib" of="$MNT/direct.bin" bs=$MIB seek=5120 conv=notrunc status=none
