@@ -231,7 +231,8 @@ static void directories_do_not_cross_its_border(void **state)
 
     names_rig_mkdir(r, ROOT, "series");
     names_rig_mkdir(r, INBOX, "more");
-    assert_int_equal(names_rig_rename(r, ROOT, "series", INBOX, "series", 0), -EXDEV);
+    assert_int_equal(names_rig_rename(r, ROOT, "series", INBOX, "series", 0), -EINVAL);
+    assert_int_equal(names_rig_rename(r, ROOT, "series", INBOX, "shows", 0), -EXDEV);
     assert_int_equal(names_rig_rename(r, INBOX, "more", ROOT, "other", 0), -EXDEV);
 }
 
