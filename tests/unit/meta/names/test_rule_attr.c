@@ -200,12 +200,14 @@ static void what_is_set_on_an_inbox_directory_is_set_on_the_published_one(void *
     assert_int_equal(nsf_attr(f, box).flags, NS_F_DIR_TIMES);
     assert_int_equal(nsf_setxattr(f, box, "user.a", "1", XATTR_CREATE), 0);
     assert_string_equal(getxattr_(f, tree, "user.a"), "1");
+    assert_int_equal(removexattr_(f, box, "user.a"), 0);
+    assert_string_equal(getxattr_(f, tree, "user.a"), "(none)");
+    assert_int_equal(nsf_setxattr(f, box, "user.a", "1", 0), 0);
     assert_int_equal(removexattr_(f, tree, "user.a"), 0);
     assert_string_equal(getxattr_(f, box, "user.a"), "1"); /* not the other way round */
     assert_int_equal(nsf_setxattr(f, box, "user.a", "2", XATTR_REPLACE), 0);
-    assert_string_equal(getxattr_(f, tree, "user.a"), "2");
+    assert_string_equal(getxattr_(f, tree, "user.a"), "(none)"); /* It follows no longer. */
     assert_int_equal(removexattr_(f, box, "user.a"), 0);
-    assert_string_equal(getxattr_(f, tree, "user.a"), "(none)");
     assert_int_equal(nsf_rmdir(f, ROOT, "Series"), 0); /* its counterpart is gone: no matter */
     assert_int_equal(setattr(f, box, NS_SET_MODE, &to), 0);
     assert_int_equal(nsf_setxattr(f, box, "user.a", "1", 0), 0);
