@@ -268,6 +268,14 @@ static int take_option(const struct conf_option *o, void *values, int argc, char
     return r;
 }
 
+/* A lone dash stands for standard input. */
+static bool is_operand_with_dash(const struct conf_command *c, const char *word)
+{
+    if (c->operand == NULL || word[1] == '-')
+        return false;
+    return word[1] == '\0' || c->passes_short_options;
+}
+
 int vs_conf_parse(const struct conf_command *c, void *values, int argc, char **argv,
                   char why[VS_WHY_BYTES])
 {
@@ -290,7 +298,7 @@ int vs_conf_parse(const struct conf_command *c, void *values, int argc, char **a
             r = take_option(o, values, argc, argv, &i, why);
         } else if (has_dash && strcmp(argv[i], "--") == 0) {
             takes_options = false;
-        } else if (has_dash && (argv[i][1] == '-' || c->operand == NULL)) {
+        } else if (has_dash && !is_operand_with_dash(c, argv[i])) {
             r = -EINVAL;
         } else if (c->operand == NULL) {
             r = refuse(why, "unexpected argument '%.100s'; see %s --help", argv[i], c->name);

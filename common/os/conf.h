@@ -68,6 +68,7 @@ struct conf_command {
     const char *commands, *notes;
     const struct conf_option *options; /* ends with a zeroed row */
     conf_set_fn *operand;              /* takes each word that is no option; NULL: refuse them */
+    bool passes_short_options;         /* `operand` also gets unknown words such as -s */
     bool is_strict;                    /* refuse a repeated option; otherwise the last one counts */
 };
 

@@ -70,9 +70,8 @@ void meta_verdict(struct meta_server *m, struct http_req *q)
     http_client_stop(client);
     f.repair = metas_ask_repair(replicas, f.replica_count);
     f.nodes = nodes = list_nodes(m, rows);
-    verdict_make(&f, &verdict);
-    vs_json_free(nodes);
     j = vs_json_object();
-    verdict_to_json(&verdict, j);
+    verdict_make(&f, j, &verdict);
+    vs_json_free(nodes);
     http_reply_json(q, 200, j);
 }

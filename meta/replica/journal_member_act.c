@@ -173,11 +173,30 @@ static void act_answer(const struct journal_answer *a)
     }
 }
 
+static void note_leader(struct journal_member *m)
+{
+    const uint32_t before = m->leader, now = journal_leader(&m->journal);
+    const uint32_t self = m->journal.config.pid;
+
+    m->leader = now;
+    if (now == before || m->journal.members < 2)
+        return;
+    if (now == 0 && before == self)
+        vs_info("replica %u: no longer the leader -> changes wait for an election", self);
+    else if (now == 0)
+        vs_info("replica %u: lost the leader, replica %u -> changes wait for an election", self,
+                before);
+    else if (now == self)
+        vs_info("replica %u: won the election -> it is the leader", self);
+    else
+        vs_info("replica %u: replica %u won the election -> following it", self, now);
+}
+
 void member_act(struct journal_member *m)
 {
     const struct journal_actions *out = m->out;
 
-    m->leader = journal_leader(&m->journal);
+    note_leader(m);
     m->commit_seen = journal_commit(&m->journal);
     m->epoch_seen = m->journal.epoch;
     for (unsigned n = 0; n < out->sends; n++)

@@ -1,5 +1,6 @@
 /* repair_report: writes and reads the report of the repair as JSON. */
 #include "meta/report/repair_report.h"
+#include "common/base/time_span.h"
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -134,20 +135,10 @@ __attribute__((format(printf, 2, 3))) static void append(char *text, const char 
     va_end(args);
 }
 
-static void append_duration(char *text, const char *before_unit, uint64_t s)
-{
-    const unsigned unit_s = s > UINT64_C(2) * 3600 ? 3600 : s > 90 ? 60 : 1;
-    const uint64_t count = (s + unit_s / 2) / unit_s;
-
-    append(text, "%llu %s%s%s", (unsigned long long)count, before_unit,
-           unit_s == 3600 ? "hour"
-           : unit_s == 60 ? "minute"
-                          : "second",
-           count == 1 ? "" : "s");
-}
-
 static void append_progress(char *text, const struct repair_report *r)
 {
+    char span[TIME_SPAN_BYTES];
+
     append(text, "repair is in progress");
     if (r->left_s == 0)
         return;
@@ -156,24 +147,19 @@ static void append_progress(char *text, const struct repair_report *r)
         append(text, ", at %.1f MB/s",
                (double)r->written_bytes / (double)r->healed * (double)r->due / (double)r->left_s /
                    1e6);
-    append(text, ", for about ");
-    append_duration(text, "more ", r->left_s);
+    append(text, ", with about %s left", time_span_text(r->left_s, span));
 }
 
 static void append_plan(char *text, const struct repair_report *r)
 {
-    if (r->blocked > 0)
-        append(text, "%llu chunk%s", (unsigned long long)r->planned, r->planned == 1 ? "" : "s");
-    else
-        append(text, "the missing data");
-    append(text, " will be rebuilt on the other nodes");
-    if (r->start_s < 0) {
+    char span[TIME_SPAN_BYTES];
+
+    append(text, "%sthe missing data will be rebuilt on the other disks",
+           r->blocked > 0 ? "part of " : "");
+    if (r->start_s < 0)
         append(text, " unless it is back when the maintenance ends");
-    } else if (r->start_s > 0) {
-        append(text, " unless it is back within ");
-        append_duration(text, "", (uint64_t)r->start_s);
-        append(text, " (--repair-after)");
-    }
+    else if (r->start_s > 0)
+        append(text, " unless it is back within %s", time_span_text((uint64_t)r->start_s, span));
 }
 
 const char *repair_report_outlook(const struct repair_report *r, char text[REPAIR_OUTLOOK_BYTES])
@@ -192,12 +178,10 @@ const char *repair_report_outlook(const struct repair_report *r, char text[REPAI
     else if (r->planned > 0)
         append_plan(text, r);
     else if (r->failed > 0)
-        append(text, "the repair of %llu chunk%s has failed, and will be retried",
-               (unsigned long long)r->failed, r->failed == 1 ? "" : "s");
+        append(text, "a repair has failed, and will be retried");
     if (r->blocked > 0 && text[0] == '\0')
-        append(text, "no spare node can take the missing data");
+        append(text, "no spare disk can take the missing data");
     else if (r->blocked > 0)
-        append(text, "; no spare node can take the missing data of %llu other chunk%s",
-               (unsigned long long)r->blocked, r->blocked == 1 ? "" : "s");
+        append(text, "; no spare disk can take the rest");
     return text;
 }

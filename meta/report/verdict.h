@@ -1,6 +1,6 @@
-/* verdict: decides whether an installation is "ok", and if not, names the most urgent cause and
- * what to do about it (MONITORING.md). `status`, `nodes`, `doctor`, the metrics, the alerts
- * and the web pages all show this result.
+/* verdict: decides whether an installation is "ok", and if not, lists its problems with their
+ * remedies (meta/report/problem.h). `status`, `nodes`, `top`, `doctor`, the metrics, the alerts
+ * and the web pages only render this result.
  *
  * The caller collects the facts; verdict_make() only looks at them. Zeroed facts are no evidence,
  * and never give "ok".
@@ -11,7 +11,9 @@
 
 #include "meta/report/metas_ask.h"
 
-#define VERDICT_ADVICE_BYTES 1024
+#define VERDICT_SUMMARY_BYTES 1024
+#define VERDICT_ADVICE_BYTES  4096
+#define VERDICT_CAUSES_BYTES  1024
 
 enum verdict_state {
     VERDICT_OK,
@@ -23,9 +25,11 @@ enum verdict_state {
 struct verdict {
     enum verdict_state state;
     const char *cause; /* a static word for programs, such as "node_down"; "none" if all is well */
-    bool has_trash_hold;               /* whatever the cause is */
-    unsigned mirror_problems;          /* the same */
-    char advice[VERDICT_ADVICE_BYTES]; /* may contain paths, and text from other processes */
+    char causes[VERDICT_CAUSES_BYTES]; /* of all faults, each followed by a space */
+    /* These may contain paths, and text from other processes, but no names of lost files. */
+    char summary[VERDICT_SUMMARY_BYTES]; /* a few words, such as "disk n7 is down" */
+    char advice[VERDICT_ADVICE_BYTES];   /* all problems in one line */
+    char blocks[VERDICT_ADVICE_BYTES];   /* the same as blocks of lines */
 };
 
 /* What the observer knows about the chunks. */
@@ -42,6 +46,7 @@ struct verdict_facts {
     const char *mountpoint;   /* NULL if the observer is not a mount */
     const char *data_dir;     /* of the mount */
     const char *cluster_file; /* path of cluster.json */
+    bool has_other_mounts;    /* on this machine, so that commands need --mount */
     bool is_cluster;          /* the nodes are processes */
     bool is_local_cluster;    /* `vstackfs up` manages them, in the directory of cluster_file */
 
@@ -60,14 +65,15 @@ struct verdict_facts {
 
     /* ---- the nodes ---- */
     /* An array as in meta/report/nodes_report.h. These members are used: id, state, path or
-     * address, why, error (of a request, unresolved), device, model, serial, warning, and the flags
-     * bucket, full, hung, unwritable and unheard. */
+     * address, why, error (of a request, unresolved), device, model, serial, warning, and data,
+     * and the flags bucket, full, hung, marked_removed, unwritable and unheard. */
     const struct vs_json *nodes;
     bool uploads_fail;     /* too few failure domains accept new data */
     bool is_out_of_space;  /* Failure domains or machines leave little of the free space usable. */
     bool is_single_device; /* all nodes are on one disk */
-    bool is_one_object_store; /* all nodes are buckets of one provider */
-    const char *setting;      /* why a scheme of `vstackfs redundancy config` is impossible */
+    bool is_one_object_store;  /* all nodes are buckets of one provider */
+    const char *space_warning; /* a sentence, if space is low */
+    const char *setting;       /* why a scheme of `vstackfs redundancy config` is impossible */
 
     /* ---- the trash; only a mount reads it ---- */
     uint64_t trash_held_files;
@@ -77,19 +83,22 @@ struct verdict_facts {
     bool has_trash, is_mass_change, is_policy_hold;
 
     /* ---- the mirrors; only a mount reads them ---- */
-    const struct vs_json *mirrors; /* an array; destination, overdue and damaged are used */
+    const struct vs_json *mirrors; /* an array; see fs/mount/report/mirrors.h */
 
     /* ---- the chunks ---- */
     enum verdict_count count;
     uint64_t chunks_degraded, chunks_lost;
-    uint64_t chunks_gone;       /* lost chunks that stay lost when all nodes are back */
-    bool holds_deleted_chunks;  /* A deletion hold keeps their records, so they count. */
-    int64_t lost_files;         /* 0 or less when unknown */
-    struct tolerance tolerates; /* by the count; without one, that in `repair` is used */
+    uint64_t chunks_gone;             /* lost chunks that stay lost when all nodes are back */
+    bool holds_deleted_chunks;        /* A deletion hold keeps their records, so they count. */
+    int64_t lost_files;               /* 0 or less when unknown */
+    const struct vs_json *lost_paths; /* an array with the first of them */
+    struct tolerance tolerates;       /* by the count; without one, that in `repair` is used */
     struct repair_report repair;
 };
 
-void verdict_make(const struct verdict_facts *f, struct verdict *ret);
+/* This also sets the members state, cause, summary, advice and problems of `report`, unless
+ * that is NULL. */
+void verdict_make(const struct verdict_facts *f, struct vs_json *report, struct verdict *ret);
 
 /* Return the value of `is_local_cluster` for this cluster.json. */
 bool verdict_is_local_cluster(const struct cluster_json *file);
@@ -97,8 +106,6 @@ bool verdict_is_local_cluster(const struct cluster_json *file);
 /* Return "ok", "degraded", "lost" or "down". */
 const char *verdict_state_text(enum verdict_state state);
 
-/* Set the members state, cause and advice of a report. */
-void verdict_to_json(const struct verdict *v, struct vs_json *report);
 /* Set the member `tolerates`, if it is known (meta/report/tolerance_report.h). Its `machines` takes
  * the metadata into account, and `data_machines` does not. */
 void verdict_tolerance_to_json(const struct verdict_facts *f, struct vs_json *report);

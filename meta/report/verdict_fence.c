@@ -1,26 +1,47 @@
 /* verdict_fence: the rules about metadata that is, or may be, older than its nodes. */
 #include "meta/report/verdict_impl.h"
 
-void verdict_rule_metadata_old(const struct verdict_facts *f, struct verdict *v)
+void verdict_rule_metadata_old(const struct verdict_facts *f, struct problem_list *p)
 {
     if (f->repair.fence != REPAIR_FENCE_REJECTED)
         return;
-    verdict_decide(v, VERDICT_DOWN, "metadata_old");
-    advise(v, "the metadata is older than the nodes, or from another history: files may be "
-              "missing, and every change is refused; unmount, then put the current metadata back, "
-              "or run `vstackfs recover`");
+    problem_begin(p, VERDICT_DOWN, "metadata_old", "The metadata is older than the disks");
+    problem_add_consequence(p, "It may also be from another history. Files may be missing, and "
+                               "every change is refused");
+    problem_add_remedy(p, "Put the current metadata back. If it is lost, run:");
+    verdict_add_recover_command(f, p);
 }
 
-/* This is added to any other cause, which is usually the absence of the nodes that it waits for. */
-void verdict_add_unconfirmed_metadata(const struct verdict_facts *f, struct verdict *v)
+void verdict_rule_metadata_unconfirmed(const struct verdict_facts *f, struct problem_list *p)
 {
-    if (f->repair.fence != REPAIR_FENCE_WAITING || v->state == VERDICT_DOWN)
+    if (f->repair.fence != REPAIR_FENCE_WAITING)
         return;
-    if (v->state == VERDICT_OK)
-        verdict_decide(v, VERDICT_DEGRADED, "metadata_unconfirmed");
-    else
-        advise(v, "; ");
-    advise(v, "the library is read-only, because no node that is up has the snapshot of this "
-              "metadata, which may therefore be old; bring the disks back, or unmount and "
-              "run `vstackfs recover`");
+    problem_begin(p, VERDICT_DEGRADED, "metadata_unconfirmed", "The library is read-only");
+    problem_add_consequence(p, "No disk that is up has the snapshot of this metadata, which may "
+                               "therefore be old");
+    problem_add_remedy(p, "Bring the disks back. If they are lost, run:");
+    verdict_add_recover_command(f, p);
+}
+
+/* It never names `gc --yes`; see meta/report/hold_advice.h. */
+void verdict_rule_deletion_hold(const struct verdict_facts *f, struct problem_list *p)
+{
+    const struct repair_report *r = &f->repair;
+
+    if (!r->has_deletion_hold || p->state == VERDICT_DOWN)
+        return;
+    problem_begin(p, VERDICT_OK, "deletion_hold", "A deletion hold is active");
+    problem_add_consequence(p, "No space is freed%s%s%s",
+                            verdict_nodes_with(f, "draining").count > 0 ? ", drains cannot finish"
+                                                                        : "",
+                            r->move_due + r->gather_due > 0 ? ", rebalancing waits" : "",
+                            r->recode_due > 0 ? ", conversion waits" : "");
+    problem_add_remedy(p,
+                       "Check that no file is missing. Then, to see what the release would "
+                       "delete, run%s:",
+                       f->mountpoint != NULL ? "" : " where the library is mounted");
+    problem_add_command(p, "vstackfs gc");
+    verdict_add_mount_option(f, p);
+    problem_add_remedy(p, "If files are missing, the metadata may be old. Run this instead:");
+    verdict_add_recover_command(f, p);
 }

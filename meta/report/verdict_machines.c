@@ -1,6 +1,7 @@
 /* verdict_machines: whether the chunks and the metadata survive the loss of a machine, and
  * the chunks that of the disks of one machine. */
 #include "meta/report/verdict_impl.h"
+#include <stdio.h>
 #include <string.h>
 
 #define MACHINES_SAFE 3 /* With so many machines, the loss of one must be survived. */
@@ -45,7 +46,7 @@ static struct replica_machines replica_machines(const struct verdict_facts *f)
     return ret;
 }
 
-static const struct tolerance *of_chunks(const struct verdict_facts *f)
+const struct tolerance *verdict_chunk_tolerance(const struct verdict_facts *f)
 {
     return f->count == VERDICT_COUNT_NEVER ? &f->repair.tolerates : &f->tolerates;
 }
@@ -54,7 +55,7 @@ static const struct tolerance *of_chunks(const struct verdict_facts *f)
 static struct tolerance of_both(const struct verdict_facts *f)
 {
     const struct replica_machines replicas = replica_machines(f);
-    struct tolerance t = *of_chunks(f);
+    struct tolerance t = *verdict_chunk_tolerance(f);
 
     if (replicas.is_known && replicas.may_fail < t.machines)
         t.machines = replicas.may_fail;
@@ -72,52 +73,55 @@ void verdict_tolerance_to_json(const struct verdict_facts *f, struct vs_json *re
         return;
     j = tolerance_json(&both);
     if (both.has_machines)
-        vs_json_set_u64(j, "data_machines", of_chunks(f)->machines);
+        vs_json_set_u64(j, "data_machines", verdict_chunk_tolerance(f)->machines);
     vs_json_set(report, "tolerates", j);
 }
 
-static void add_size(struct verdict *v, uint64_t bytes)
+static void add_conversion_remedy(const struct verdict_facts *f, struct problem_list *p)
 {
     static const char *const units[] = { "KiB", "MiB", "GiB", "TiB" };
-    double size = (double)bytes / 1024;
+    const struct tolerance *t = verdict_chunk_tolerance(f);
+    double size = (double)t->extra_bytes / 1024;
+    char scheme[VS_FORM_BYTES];
     unsigned unit = 0;
 
     for (; size >= 1024 && unit + 1 < sizeof(units) / sizeof(units[0]); unit++)
         size /= 1024;
-    advise(v, "%.1f %s", size, units[unit]);
+    vs_redundancy_to_text(&t->scheme, scheme);
+    problem_add_remedy(p,
+                       "Add disks on other machines. Or, to store the files as %s, which takes "
+                       "%.1f %s more disk space, run%s:",
+                       scheme, size, units[unit],
+                       f->mountpoint != NULL ? "" : " where the library is mounted");
+    problem_add_command(p, "vstackfs redundancy config cold=%s", scheme);
+    verdict_add_mount_option(f, p);
 }
 
-static void add_chunk_remedy(struct verdict *v, const struct verdict_facts *f)
+static void report_data_on_one_machine(const struct verdict_facts *f, struct problem_list *p)
 {
-    const struct tolerance *t = of_chunks(f);
-    char scheme[VS_FORM_BYTES];
+    const struct tolerance *t = verdict_chunk_tolerance(f);
 
-    if (t->scheme.kind == VS_RED_NONE) {
-        advise(v, "add nodes on the other machines");
-    } else if (t->to_recode > 0 && f->repair.recode_due > 0) {
-        advise(v, "%llu chunk%s being recoded; no action is needed",
-               (unsigned long long)f->repair.recode_due,
-               f->repair.recode_due == 1 ? " is" : "s are");
-    } else if (t->to_recode > 0 || t->to_spread == 0) {
-        vs_redundancy_to_text(&t->scheme, scheme);
-        advise(v, "add nodes on other machines, or store the videos as %s, which takes ", scheme);
-        add_size(v, t->extra_bytes);
-        advise(v, " more disk space: `vstackfs redundancy config cold=%s`", scheme);
-    } else {
-        advise(v, "%llu chunk%s too many fragments on one machine; ",
-               (unsigned long long)t->to_spread, t->to_spread == 1 ? " has" : "s have");
-        advise(v, "they move by themselves, unless the other machines lack free space");
-    }
-}
-
-static void add_metadata_remedy(struct verdict *v, const struct verdict_facts *f)
-{
-    if (f->replica_count <= 1)
-        advise(v, "the metadata is on one machine");
+    problem_begin(p, VERDICT_DEGRADED, "machine_data", "Some files depend on one machine");
+    problem_add_consequence(p, "The loss of that machine would make them unreadable");
+    if (t->scheme.kind == VS_RED_NONE)
+        problem_add_remedy(p, "Add disks on the other machines.");
+    else if (t->to_recode > 0 && f->repair.recode_due > 0)
+        problem_add_remedy(p, "They are being converted to another scheme; no action is needed.");
+    else if (t->to_recode > 0 || t->to_spread == 0)
+        add_conversion_remedy(f, p);
     else
-        advise(v, "%u of %u metadata replicas are on one machine", replica_machines(f).most,
-               f->replica_count);
-    advise(v, "; run three replicas, each on a different machine");
+        problem_add_remedy(p, "Their data moves by itself, unless the other machines lack free "
+                              "space.");
+}
+
+static void report_metadata_on_one_machine(const struct verdict_facts *f, struct problem_list *p)
+{
+    problem_begin(p, VERDICT_DEGRADED, "machine_metadata", "The metadata depends on one machine");
+    problem_add_consequence(p, "The loss of that machine would stop the cluster");
+    if (f->replica_count > 1)
+        problem_add_consequence(p, "%u of %u metadata replicas are on one machine",
+                                replica_machines(f).most, f->replica_count);
+    problem_add_remedy(p, "Run three replicas, each on a different machine.");
 }
 
 /* The buckets of an embedded mount count as machines, but make no cluster. */
@@ -131,21 +135,17 @@ bool verdict_awaits_machine_count(const struct verdict_facts *f)
     return should_survive_a_machine(f) && f->count == VERDICT_COUNT_NEVER && f->repair.is_counting;
 }
 
-void verdict_rule_machines(const struct verdict_facts *f, struct verdict *v)
+/* Whatever is down lowers the tolerance too, and has the better remedy. */
+void verdict_rule_machines(const struct verdict_facts *f, struct problem_list *p)
 {
     const struct tolerance both = of_both(f);
 
-    if (!should_survive_a_machine(f) || verdict_awaits_machine_count(f))
+    if (p->fault_count > 0 || !should_survive_a_machine(f) || verdict_awaits_machine_count(f))
         return;
-    if (both.has_machines && of_chunks(f)->machines == 0) {
-        verdict_decide(v, VERDICT_DEGRADED, "machine_data");
-        advise(v, "the loss of one machine would make videos unreadable: ");
-        add_chunk_remedy(v, f);
-    } else if (both.has_machines && both.machines == 0) {
-        verdict_decide(v, VERDICT_DEGRADED, "machine_metadata");
-        advise(v, "the loss of one machine would stop the cluster: ");
-        add_metadata_remedy(v, f);
-    }
+    if (both.has_machines && verdict_chunk_tolerance(f)->machines == 0)
+        report_data_on_one_machine(f, p);
+    else if (both.has_machines && both.machines == 0)
+        report_metadata_on_one_machine(f, p);
 }
 
 static bool is_draining(const struct verdict_facts *f, const char *id)
@@ -161,29 +161,33 @@ static bool is_draining(const struct verdict_facts *f, const char *id)
 
 /* With fewer disks, sharing is the owner's choice, as in a trial. In a cluster of several machines
  * a disk is no larger a risk than its machine, which has a rule of its own. */
-void verdict_rule_shared_disk(const struct verdict_facts *f, struct verdict *v)
+void verdict_rule_shared_disk(const struct verdict_facts *f, struct problem_list *p)
 {
-    const struct tolerance *t = of_chunks(f);
+    const struct tolerance *t = verdict_chunk_tolerance(f);
     const bool has_several_machines = f->is_cluster && t->of_machines > 1;
 
     if (!t->is_lowered_by_sharing || t->separate_disks < DISKS_SAFE || has_several_machines)
         return;
-    verdict_decide(v, VERDICT_DEGRADED, "shared_disk");
-    if (t->depends_on_one_disk)
-        advise(v, "the loss of one disk would lose videos, because ");
+    if (t->sharing[1][0] == '\0')
+        problem_begin(p, VERDICT_DEGRADED, "shared_disk", "Some files are on too few disks");
     else
-        advise(v, "the loss of two disks would lose videos, because ");
+        problem_begin(p, VERDICT_DEGRADED, "shared_disk", "Nodes %s and %s share a disk",
+                      t->sharing[0], t->sharing[1]);
+    problem_add_consequence(p, "The loss of %s would lose files",
+                            t->depends_on_one_disk ? "one disk" : "two disks");
     if (t->sharing[1][0] == '\0') {
-        advise(v, "nodes of one failure domain still hold several fragments of a chunk");
+        verdict_remedy_add_disk(f, p, "If that does not end by itself,");
         return;
     }
-    advise(v, "%s and %s share a disk; ", t->sharing[0], t->sharing[1]);
+    problem_add_node(p, t->sharing[0]);
+    problem_add_node(p, t->sharing[1]);
     if (is_draining(f, t->sharing[1])) {
-        advise(v, "%s is being drained; add a disk if that does not finish", t->sharing[1]);
+        problem_add_consequence(p, "Node %s is being drained", t->sharing[1]);
+        verdict_remedy_add_disk(f, p, "If that does not finish,");
         return;
     }
-    advise(v, "add a disk if needed, and run ");
-    advise_node_command(v, f, "drain", t->sharing[1], "");
+    problem_add_remedy(p, "To move the data of %s to the other disks, run:", t->sharing[1]);
+    verdict_add_node_command(f, p, "drain", t->sharing[1]);
 }
 
 bool verdict_has_two_machines(const struct verdict_facts *f)
@@ -191,10 +195,4 @@ bool verdict_has_two_machines(const struct verdict_facts *f)
     const struct tolerance both = of_both(f);
 
     return f->is_cluster && both.has_machines && both.of_machines == 2 && both.machines == 0;
-}
-
-void verdict_remark_two_machines(const struct verdict_facts *f, struct verdict *v)
-{
-    advise(v, "only two machines: the loss of one can %s; add a third machine",
-           of_chunks(f)->machines == 0 ? "make videos unreadable" : "stop the metadata");
 }

@@ -1,5 +1,5 @@
 /* The verdict during an announced maintenance. The state stays what the facts say, because the
- * redundancy is really reduced. Only cause and advice change. */
+ * redundancy is really reduced. It replaces the problems of what is down. */
 #include "meta/report/verdict_impl.h"
 #include <stdlib.h>
 #include <string.h>
@@ -19,23 +19,24 @@ static bool explains_all(const struct verdict_facts *f, const struct maintenance
     return true;
 }
 
-void verdict_add_maintenance(const struct verdict_facts *f, struct verdict *v)
+bool verdict_report_maintenance(const struct verdict_facts *f, struct problem_list *p)
 {
     const struct maintenance *m = metas_ask_maintenance(f->replicas, f->replica_count);
-    uint64_t minutes = m != NULL ? maintenance_minutes_left(m, f->now_s) : 0;
+    const uint64_t minutes = m != NULL ? maintenance_minutes_left(m, f->now_s) : 0;
+    const bool will_be_rebuilt = f->repair.planned > 0 && f->repair.blocked == 0;
+    const struct verdict_group down = verdict_nodes_with(f, "down");
 
-    if (minutes == 0)
-        return;
-    if ((strcmp(v->cause, "node_down") == 0 || strcmp(v->cause, "replica_down") == 0) &&
-        explains_all(f, m)) {
-        *v = (struct verdict){ .state = VERDICT_DEGRADED, .cause = "maintenance" };
-        advise(v, "%s is down for maintenance: %s within %llu minute%s", m->name,
-               f->repair.planned > 0 && f->repair.blocked == 0
-                   ? "its data is rebuilt unless it is back"
-                   : "it is expected back",
-               (unsigned long long)minutes, plural(minutes));
-    } else {
-        advise(v, "; %s is in maintenance for at most %llu more minute%s", m->name,
-               (unsigned long long)minutes, plural(minutes));
-    }
+    if (minutes == 0 || !explains_all(f, m))
+        return false;
+    if (problem_list_has(p, "maintenance"))
+        return true;
+    problem_begin(p, VERDICT_DEGRADED, "maintenance", "Machine %s is down for maintenance",
+                  m->name);
+    verdict_name_nodes(f, p, &down);
+    problem_add_consequence(p, "%s within %llu minute%s",
+                            will_be_rebuilt ? "Its data is rebuilt unless it is back"
+                                            : "It is expected back",
+                            (unsigned long long)minutes, plural(minutes));
+    problem_add_remedy(p, "Leave the other machines running until it is back.");
+    return true;
 }

@@ -2,6 +2,7 @@
 #include "common/base/err.h"
 #include "common/cluster/file.h"
 #include "meta/report/verdict_impl.h"
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -61,29 +62,45 @@ static bool is_majority(const struct verdict_facts *f, unsigned count)
     return count > f->replica_count / 2;
 }
 
-static void add_replica_start(struct verdict *v, const struct verdict_facts *f,
-                              const struct verdict_group *down)
+/* ---- remedies ---- */
+
+static void remedy_start_replicas(const struct verdict_facts *f, struct problem_list *p)
 {
     if (f->is_local_cluster) {
-        advise(v, "run ");
-        advise_up_command(v, f);
-        advise(v, "`");
-    } else if (cluster_file_is_of_units(f->cluster_file)) {
-        advise(v, "run `systemctl start vstack-meta@%s` on its machine%s%s", down->first,
-               down->replica->url[0] != '\0' ? " at " : "", down->replica->url);
-    } else {
-        advise(v, "start vstack-meta for replica %s%s%s", down->first,
-               down->replica->url[0] != '\0' ? " at " : "", down->replica->url);
+        problem_add_remedy(p, "To start the daemons that have exited, run:");
+        verdict_add_local_command(f, p, "up");
+        return;
+    }
+    for (const struct meta_replica_status *m = f->replicas; m < f->replicas + f->replica_count;
+         m++) {
+        const char *at = m->url[0] != '\0' ? " at " : "";
+
+        if (!is_down(m))
+            continue;
+        if (!cluster_file_is_of_units(f->cluster_file)) {
+            problem_add_remedy(p, "Start vstack-meta for replica %s%s%s.", m->id, at, m->url);
+            continue;
+        }
+        problem_add_remedy(p, "On the machine of replica %s%s%s, run:", m->id, at, m->url);
+        problem_add_command(p, "systemctl start vstack-meta@%s", m->id);
     }
 }
 
-static void add_replica_replace(struct verdict *v, const struct verdict_facts *f, const char *id)
+static void remedy_replace_replica(const struct verdict_facts *f, struct problem_list *p,
+                                   const char *lead, const char *id)
 {
     unsigned long highest = 0;
 
     if (f->is_local_cluster) {
-        advise_up_command(v, f);
-        advise(v, " --replace-meta %s`", id);
+        problem_add_remedy(p, "%s stop replica %s, and run:", lead, id);
+        verdict_add_local_command(f, p, "up");
+        problem_add_command(p, " --replace-meta %s", id);
+        return;
+    }
+    if (cluster_file_is_of_units(f->cluster_file)) {
+        problem_add_remedy(
+            p, "%s move replica %s to a new directory or machine. For the steps, run:", lead, id);
+        problem_add_command(p, "vstackfs help machine move-replica");
         return;
     }
     for (unsigned i = 0; i < f->replica_count; i++) {
@@ -91,161 +108,192 @@ static void add_replica_replace(struct verdict *v, const struct verdict_facts *f
 
         highest = number > highest ? number : highest;
     }
-    advise(v, "`vstack-meta --id %lu --replace %s` on an empty directory (docs/API.md)",
-           highest + 1, id);
+    problem_add_remedy(p,
+                       "%s stop replica %s, and start vstack-meta on an empty directory, with "
+                       "the options --id %lu --replace %s (docs/API.md).",
+                       lead, id, highest + 1, id);
 }
 
-static void add_other_history(struct verdict *v, const struct verdict_group *g)
-{
-    advise(v,
-           "metadata replica%s %s %s refused: the replicas were not restored or salvaged together, "
-           "so their histories differ; ",
-           plural(g->count), g->names, is_are(g->count));
-}
+/* ---- outages ---- */
 
 static const char *disk_error_text(int error)
 {
     return error == -ETIMEDOUT ? "does not respond" : "does not accept writes";
 }
 
-static void add_bad_replica_disks(struct verdict *v, const struct verdict_group *g)
+static void add_bad_replica_disks(struct problem_list *p, const struct verdict_group *g)
 {
-    advise(v, "the disk of metadata replica%s %s %s", plural(g->count), g->names,
-           disk_error_text(g->replica->disk_error));
+    problem_add_consequence(p, "The disk of metadata replica%s %s %s", plural(g->count), g->names,
+                            disk_error_text(g->replica->disk_error));
+    verdict_remedy_check_disk(p, false);
 }
 
-void verdict_rule_mount_silent(const struct verdict_facts *f, struct verdict *v)
+static void begin_other_history(struct problem_list *p, enum verdict_state state,
+                                const struct verdict_group *g)
+{
+    problem_begin(p, state, "replica_history", "Metadata replica%s %s %s refused", plural(g->count),
+                  g->names, is_are(g->count));
+    problem_add_consequence(p, "The replicas were not restored or salvaged together, so their "
+                               "histories differ");
+}
+
+void verdict_rule_mount_silent(const struct verdict_facts *f, struct problem_list *p)
 {
     if (!f->is_mount_silent)
         return;
-    verdict_decide(v, VERDICT_DOWN, "mount_not_responding");
-    advise(v, "the mount %s does not respond: ", f->mountpoint);
-    if (f->data_disk_error < 0)
-        advise(v, "the disk of its data directory (%s) %s; check that disk and `dmesg`",
-               f->data_dir, disk_error_text(f->data_disk_error));
-    else
-        advise(v, "its vstackfs process is stopped, or waits for a disk or the metadata; check it "
-                  "with `ps -C vstackfs -o pid,stat,args`");
+    problem_begin(p, VERDICT_DOWN, "mount_not_responding", "The mount does not respond");
+    problem_add_place(p, "%s", f->mountpoint);
+    if (f->data_disk_error < 0) {
+        problem_add_consequence(p, "The disk of its data directory (%s) %s", f->data_dir,
+                                disk_error_text(f->data_disk_error));
+        verdict_remedy_check_disk(p, true);
+        return;
+    }
+    problem_add_consequence(p, "Its process is stopped, or waits for a disk or the metadata");
+    problem_add_remedy(p, "To see which (STAT is T or D), run:");
+    problem_add_command(p, "ps -C vstackfs -o pid,stat,args");
+}
+
+/* Name the most likely reason why metadata that has a majority does not respond. */
+static void add_outage_reason(const struct verdict_facts *f, struct problem_list *p)
+{
+    const struct verdict_group bad = replicas_that(f, has_bad_disk);
+    const struct verdict_group full = replicas_that(f, is_full);
+
+    if (bad.count > 0) {
+        add_bad_replica_disks(p, &bad);
+    } else if (full.count > 0) {
+        problem_add_remedy(p, "Free some space on the disk of metadata replica%s %s.",
+                           plural(full.count), full.names);
+    } else if (replicas_that(f, is_down).count > 0) {
+        remedy_start_replicas(f, p);
+    } else if (f->replica_count > 0) {
+        problem_add_remedy(p, "If this lasts, check the replicas' logs, their versions and the "
+                              "network.");
+    } else {
+        problem_add_place(p, "%s", f->data_dir != NULL ? f->data_dir : "");
+        verdict_remedy_check_disk(p, true);
+    }
 }
 
 /* A mount knows whether the metadata responds. Other observers infer it from the replicas. */
-void verdict_rule_metadata_down(const struct verdict_facts *f, struct verdict *v)
+void verdict_rule_metadata_down(const struct verdict_facts *f, struct problem_list *p)
 {
     const struct verdict_group down = replicas_that(f, is_down), apart = replicas_that(f, is_apart);
-    const struct verdict_group bad = replicas_that(f, has_bad_disk),
-                               full = replicas_that(f, is_full);
     const struct verdict_group refused = replicas_that(f, has_other_history);
     const unsigned up = f->replica_count - down.count;
     const bool has_leader = replicas_that(f, is_leader).count > 0;
+    const bool are_too_many_refused = refused.count > 0 && !is_majority(f, up - refused.count);
+    const bool are_too_many_down = down.count > 0 && !is_majority(f, up);
 
     if (f->mountpoint != NULL ? f->metadata_answers
                               : has_leader && is_majority(f, up - apart.count))
         return;
-    if (refused.count > 0 && !is_majority(f, up - refused.count)) {
-        verdict_decide(v, VERDICT_DOWN, "replica_history");
-        add_other_history(v, &refused);
-        if (down.count > 0) {
-            add_replica_start(v, f, &down);
-            advise(v, ", or ");
-        }
-        advise(v, "run `vstackfs recover`");
-        return;
-    }
-    if (down.count > 0 && !is_majority(f, up)) {
-        verdict_decide(v, VERDICT_DOWN, "no_majority");
-        advise(
-            v,
-            "no majority of the metadata replicas (%u of %u respond; replica%s %s %s down): open "
-            "videos keep playing, everything else fails; ",
-            up, f->replica_count, plural(down.count), down.names, is_are(down.count));
-        add_replica_start(v, f, &down);
-        advise(v, "; if their disks are lost, run `vstackfs recover`");
-        return;
-    }
-    if (f->replica_count > 0 && !has_leader) {
-        verdict_decide(v, VERDICT_DOWN, "no_leader");
-        advise(v, "the metadata replicas have no leader");
+    if (are_too_many_refused) {
+        begin_other_history(p, VERDICT_DOWN, &refused);
+    } else if (are_too_many_down) {
+        problem_begin(p, VERDICT_DOWN, "no_majority", "The metadata replicas have no majority");
+        problem_add_consequence(p, "%u of %u respond; replica%s %s %s down", up, f->replica_count,
+                                plural(down.count), down.names, is_are(down.count));
+    } else if (f->replica_count > 0 && !has_leader) {
+        problem_begin(p, VERDICT_DOWN, "no_leader", "The metadata replicas have no leader");
     } else if (f->replica_count > 0 && !is_majority(f, up - apart.count)) {
-        verdict_decide(v, VERDICT_DOWN, "no_majority");
-        advise(v, "no majority of the metadata replicas follows the leader (replica%s %s %s not)",
-               plural(apart.count), apart.names, apart.count == 1 ? "does" : "do");
+        problem_begin(p, VERDICT_DOWN, "no_majority", "The metadata replicas have no majority");
+        problem_add_consequence(p, "Replica%s %s %s not following the leader", plural(apart.count),
+                                apart.names, is_are(apart.count));
     } else {
-        verdict_decide(v, VERDICT_DOWN, "metadata_not_responding");
-        advise(v, "the metadata does not respond");
+        problem_begin(p, VERDICT_DOWN, "metadata_not_responding", "The metadata does not respond");
     }
-    advise(v, ": open videos keep playing, everything else fails; ");
-    if (bad.count > 0)
-        add_bad_replica_disks(v, &bad);
-    else if (full.count > 0)
-        advise(v, "free some space on the disk of metadata replica%s %s", plural(full.count),
-               full.names);
-    else if (down.count > 0)
-        add_replica_start(v, f, &down);
-    else if (f->replica_count > 0)
-        advise(v, "if this lasts, check the replicas' logs, their versions and the network");
-    else
-        advise(v, "check the disk of %s", f->data_dir != NULL ? f->data_dir : "the metadata");
+    problem_add_consequence(p, "Open videos keep playing; everything else fails");
+    if (!are_too_many_refused && !are_too_many_down) {
+        add_outage_reason(f, p);
+        return;
+    }
+    if (down.count > 0)
+        remedy_start_replicas(f, p);
+    problem_add_remedy(p, "%s",
+                       down.count > 0 ? "If their disks are lost, run:"
+                                      : "To rebuild the metadata from the disks, run:");
+    verdict_add_recover_command(f, p);
 }
 
-void verdict_rule_metadata_disk(const struct verdict_facts *f, struct verdict *v)
+/* ---- metadata that can be read ---- */
+
+void verdict_rule_metadata_disk(const struct verdict_facts *f, struct problem_list *p)
 {
     const struct verdict_group bad = replicas_that(f, has_bad_disk);
 
     if (f->data_disk_error < 0) {
-        verdict_decide(v, VERDICT_DEGRADED, f->replica_count > 0 ? "data_disk" : "metadata_disk");
-        advise(v, "the disk of %s (%s) %s: writes hang or fail; check that disk and `dmesg`",
-               f->replica_count > 0 ? "the mount's data directory" : "the metadata", f->data_dir,
-               disk_error_text(f->data_disk_error));
-    } else if (bad.count > 0) {
-        verdict_decide(v, VERDICT_DEGRADED, "metadata_disk");
-        add_bad_replica_disks(v, &bad);
-        advise(v, ": writes may hang or fail; check that disk and `dmesg` on its machine");
+        if (f->replica_count > 0)
+            problem_begin(p, VERDICT_DEGRADED, "data_disk", "The disk of the data directory %s",
+                          disk_error_text(f->data_disk_error));
+        else
+            problem_begin(p, VERDICT_DEGRADED, "metadata_disk", "The disk of the metadata %s",
+                          disk_error_text(f->data_disk_error));
+        problem_add_place(p, "%s", f->data_dir);
+        problem_add_consequence(p, "Writes hang or fail");
+        verdict_remedy_check_disk(p, true);
+    }
+    if (bad.count > 0) {
+        problem_begin(p, VERDICT_DEGRADED, "metadata_disk", "A disk of the metadata has a fault");
+        problem_add_consequence(p, "Writes may hang or fail");
+        add_bad_replica_disks(p, &bad);
     }
 }
 
-void verdict_rule_metadata_full(const struct verdict_facts *f, struct verdict *v)
+void verdict_rule_metadata_full(const struct verdict_facts *f, struct problem_list *p)
 {
     const struct verdict_group full = replicas_that(f, is_full);
 
-    if (!f->is_data_disk_full && full.count == 0)
-        return;
-    verdict_decide(v, VERDICT_DEGRADED, "metadata_full");
-    if (f->is_data_disk_full)
-        advise(v,
-               "the disk of the metadata is full: writes are refused, videos still play; free some "
-               "space on the disk of %s",
-               f->data_dir);
-    else
-        advise(v,
-               "the disk of metadata replica %s is full: writes may be refused; free some space on "
-               "that disk",
-               full.first);
+    if (f->is_data_disk_full) {
+        problem_begin(p, VERDICT_DEGRADED, "metadata_full", "The disk of the metadata is full");
+        problem_add_consequence(p, "Writes are refused; all files can be read");
+        problem_add_remedy(p, "Free some space on the disk of %s.", f->data_dir);
+    } else if (full.count > 0) {
+        problem_begin(p, VERDICT_DEGRADED, "metadata_full",
+                      "The disk of metadata replica %s is full", full.first);
+        problem_add_consequence(p, "Writes may be refused");
+        problem_add_remedy(p, "Free some space on that disk.");
+    }
 }
 
-void verdict_rule_change_error(const struct verdict_facts *f, struct verdict *v)
+void verdict_rule_change_error(const struct verdict_facts *f, struct problem_list *p)
 {
-    if (f->change_error == 0)
+    if (f->change_error == 0 || problem_list_has(p, "metadata_full"))
         return;
-    verdict_decide(v, VERDICT_DEGRADED, "metadata_error");
-    advise(v, "the metadata does not accept changes (%s): writes fail; see %s/vstackfs.log%s",
-           vs_err_text(f->change_error), f->data_dir,
-           f->replica_count > 0 ? " and the replicas' logs" : "");
+    problem_begin(p, VERDICT_DEGRADED, "metadata_error", "The metadata does not accept changes");
+    problem_add_consequence(p, "Writes fail: %s", vs_err_text(f->change_error));
+    problem_add_remedy(p, "Look for the reason in %s/vstackfs.log%s, and remove it.", f->data_dir,
+                       f->replica_count > 0 ? " and the replicas' logs" : "");
 }
 
-void verdict_rule_replica_down(const struct verdict_facts *f, struct verdict *v)
+void verdict_rule_replica_down(const struct verdict_facts *f, struct problem_list *p)
 {
     const struct verdict_group down = replicas_that(f, is_down);
 
-    if (down.count == 0)
+    if (down.count == 0 || verdict_report_maintenance(f, p))
         return;
-    verdict_decide(v, VERDICT_DEGRADED, "replica_down");
-    advise(v, "metadata replica%s %s %s down: everything still works; ", plural(down.count),
-           down.names, is_are(down.count));
-    add_replica_start(v, f, &down);
-    advise(v, " before another one fails");
+    problem_begin(p, VERDICT_DEGRADED, "replica_down", "Metadata replica%s %s %s down",
+                  plural(down.count), down.names, is_are(down.count));
+    problem_add_consequence(p, "The library works as long as a majority of the replicas is up");
+    remedy_start_replicas(f, p);
 }
 
-void verdict_rule_replica_apart(const struct verdict_facts *f, struct verdict *v)
+static void report_replica_behind(struct problem_list *p, const struct meta_replica_status *behind,
+                                  const struct meta_replica_status *leader)
+{
+    problem_begin(p, VERDICT_DEGRADED, "replica_behind",
+                  "Metadata replica %s does not follow the leader", behind->id);
+    problem_add_consequence(p, "It has applied %llu of %llu changes",
+                            (unsigned long long)behind->applied,
+                            (unsigned long long)leader->applied);
+    if (leader->version[0] != '\0' && strcmp(behind->version, leader->version) != 0)
+        problem_add_consequence(p, "It does not run the leader's version, %s", leader->version);
+    problem_add_remedy(p, "If it does not catch up, check its log, its disk, its version and its "
+                          "network.");
+}
+
+void verdict_rule_replica_apart(const struct verdict_facts *f, struct problem_list *p)
 {
     const struct verdict_group apart = replicas_that(f, is_apart);
     const struct verdict_group emptied = replicas_that(f, is_emptied);
@@ -253,40 +301,48 @@ void verdict_rule_replica_apart(const struct verdict_facts *f, struct verdict *v
     const struct verdict_group leader = replicas_that(f, is_leader);
 
     if (f->replica_count > 0 && leader.count == 0) {
-        verdict_decide(v, VERDICT_DEGRADED, "no_leader");
-        advise(v, "no metadata replica reports that it leads; check again in a few seconds");
+        problem_begin(p, VERDICT_DEGRADED, "no_leader",
+                      "No metadata replica reports that it leads");
+        problem_add_consequence(p, "Changes wait for the election");
+        problem_add_remedy(p, "Check again in a few seconds.");
     } else if (refused.count > 0) {
-        verdict_decide(v, VERDICT_DEGRADED, "replica_history");
-        add_other_history(v, &refused);
-        advise(v,
-               "if files are missing, run `vstackfs recover`; otherwise stop replica %s and "
-               "replace it: ",
-               refused.first);
-        add_replica_replace(v, f, refused.first);
+        begin_other_history(p, VERDICT_DEGRADED, &refused);
+        problem_add_remedy(p, "If files are missing, run:");
+        verdict_add_recover_command(f, p);
+        remedy_replace_replica(f, p, "Otherwise", refused.first);
     } else if (emptied.count > 0) {
-        verdict_decide(v, VERDICT_DEGRADED, "replica_empty");
-        advise(
-            v,
-            emptied.replica->is_emptied
-                ? "metadata replica %s was emptied and has lost its votes; stop it and replace it: "
-                : "metadata replica %s is empty and does not follow the leader; if its "
-                  "directory was emptied, stop it and replace it: ",
-            emptied.first);
-        add_replica_replace(v, f, emptied.first);
+        const bool is_certain = emptied.replica->is_emptied;
+
+        problem_begin(p, VERDICT_DEGRADED, "replica_empty", "Metadata replica %s is empty",
+                      emptied.first);
+        problem_add_consequence(p, "%s",
+                                is_certain ? "It was emptied, and has lost its votes"
+                                           : "It does not follow the leader");
+        remedy_replace_replica(
+            f, p, is_certain ? "To replace it," : "If its directory was emptied,", emptied.first);
     } else if (apart.count > 0) {
-        verdict_decide(v, VERDICT_DEGRADED, "replica_behind");
-        advise(v,
-               "metadata replica %s does not follow the leader (it has applied %llu of %llu "
-               "changes); if it does not catch up, check its log, its version and its network",
-               apart.first, (unsigned long long)apart.replica->applied,
-               (unsigned long long)leader.replica->applied);
-        if (leader.replica->version[0] != '\0' &&
-            strcmp(apart.replica->version, leader.replica->version) != 0)
-            advise(v, "; it does not run the leader's version, %s", leader.replica->version);
+        report_replica_behind(p, apart.replica, leader.replica);
     }
 }
 
-struct verdict_group verdict_replicas_down(const struct verdict_facts *f)
+void verdict_rule_certificates(const struct verdict_facts *f, struct problem_list *p)
 {
-    return replicas_that(f, is_down);
+    const struct ending all = metas_ask_ending(f->replicas, f->replica_count);
+    const struct http_member *first = &all.member[0];
+
+    if (all.count == 0)
+        return;
+    for (unsigned i = 1; i < all.count; i++)
+        if (all.member[i].ends_s < first->ends_s)
+            first = &all.member[i];
+    problem_begin(p, VERDICT_DEGRADED, "certificate", "The certificate of %s expires in %lld days",
+                  first->name, (long long)((first->ends_s - f->now_s) / 86400));
+    problem_add_consequence(p, "That member is rejected from then on");
+    if (all.count > 1)
+        problem_add_consequence(p, "%u more expire%s soon", all.count - 1,
+                                all.count == 2 ? "s" : "");
+    problem_add_remedy(p, "Its log says why it was not renewed. To issue a new one, run this, and "
+                          "follow its instructions:");
+    problem_add_command(p, "vstackfs cluster invite %s", first->name);
+    verdict_add_library_option(f, p);
 }

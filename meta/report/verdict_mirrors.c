@@ -1,6 +1,8 @@
-/* verdict_mirrors: the mirrors that are overdue or damaged. They are added to any other cause,
- * because the copy matters most when the library has a fault. */
+/* verdict_mirrors: the mirrors that are damaged or overdue. They are listed beside any other
+ * problem, because the copy matters most when the library has a fault. */
+#include "common/base/time_span.h"
 #include "meta/report/verdict_impl.h"
+#include <stdio.h>
 
 static bool is_overdue(const struct vs_json *mirror)
 {
@@ -18,34 +20,56 @@ static bool is_damaged(const struct vs_json *mirror)
     return copies > 0;
 }
 
-static void add_mirrors(const struct verdict_facts *f, struct verdict *v,
-                        bool (*has_problem)(const struct vs_json *mirror), const char *cause,
-                        const char *advice)
+/* Append the operands SOURCE and DEST of `vstackfs mirror`. */
+static void add_operands(const struct verdict_facts *f, struct problem_list *p,
+                         const struct vs_json *mirror)
 {
-    const char *first = NULL;
-    unsigned count = 0;
+    const char *folder = text_of(mirror, "source");
+    char source[2 * VERDICT_PATH_BYTES];
 
-    for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m))
-        if (has_problem(m) && count++ == 0)
-            first = vs_json_get_text(m, "destination");
-    if (count == 0)
-        return;
-    if (v->state == VERDICT_OK)
-        verdict_decide(v, VERDICT_DEGRADED, cause);
-    else
-        advise(v, "; ");
-    v->mirror_problems += count;
-    advise(v, "the mirror in %.300s", first != NULL ? first : "");
-    if (count > 1)
-        advise(v, " (and %u more)", count - 1);
-    advise(v, " %s", advice);
+    snprintf(source, sizeof(source), "%s%s%s", f->mountpoint, folder[0] != '\0' ? "/" : "", folder);
+    problem_add_command(p, " %s %s", source, text_of(mirror, "destination"));
 }
 
-void verdict_add_mirrors(const struct verdict_facts *f, struct verdict *v)
+static void add_run_remedy(const struct verdict_facts *f, struct problem_list *p,
+                           const struct vs_json *mirror)
 {
-    add_mirrors(f, v, is_damaged, "mirror_damaged",
-                "has damaged copies; a complete run of `vstackfs mirror` replaces them");
-    add_mirrors(f, v, is_overdue, "mirror_overdue",
-                "is overdue; update it with `vstackfs mirror`, or retire it with `vstackfs mirror "
-                "--forget`");
+    problem_add_place(p, "%s", text_of(mirror, "destination"));
+    problem_add_remedy(p, "Check that %s is mounted, and run:", text_of(mirror, "destination"));
+    problem_add_command(p, "vstackfs mirror");
+    add_operands(f, p, mirror);
+}
+
+static void report_overdue(const struct verdict_facts *f, struct problem_list *p,
+                           const struct vs_json *mirror)
+{
+    char span[TIME_SPAN_BYTES];
+    uint64_t completed_s;
+
+    problem_begin(p, VERDICT_DEGRADED, "mirror_overdue", "The mirror is overdue");
+    if (vs_json_get_u64(mirror, "completed_s", &completed_s) == 0 &&
+        completed_s <= (uint64_t)f->now_s)
+        problem_add_consequence(p, "Files added or changed in the last %s may have no second copy",
+                                time_span_text((uint64_t)f->now_s - completed_s, span));
+    else
+        problem_add_consequence(p, "No run has been complete, so files may have no second copy");
+    add_run_remedy(f, p, mirror);
+    problem_add_remedy(p, "If you no longer use this mirror, run:");
+    problem_add_command(p, "vstackfs mirror --forget");
+    add_operands(f, p, mirror);
+}
+
+void verdict_rule_mirrors(const struct verdict_facts *f, struct problem_list *p)
+{
+    for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m)) {
+        if (!is_damaged(m))
+            continue;
+        problem_begin(p, VERDICT_DEGRADED, "mirror_damaged", "The mirror has damaged copies");
+        problem_add_consequence(p, "These files have no good second copy until a complete run "
+                                   "replaces them");
+        add_run_remedy(f, p, m);
+    }
+    for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m))
+        if (is_overdue(m))
+            report_overdue(f, p, m);
 }

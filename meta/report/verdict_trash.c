@@ -1,86 +1,73 @@
-/* verdict_trash: a hold of the trash, and a clock that is behind its log. They are added to any
- * other cause, because the damage may still be going on. */
+/* verdict_trash: a hold of the trash, and a clock that is behind its log. They are listed beside
+ * any other problem, because the damage may still be going on. */
+#include "common/base/time_span.h"
 #include "meta/report/verdict_impl.h"
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
-
-/* The advice names the folder up to five times. A longer path is replaced by one above it. */
-#define FOLDER_BYTES 100
-
-static void begin_problem(struct verdict *v, const char *cause)
-{
-    if (v->state == VERDICT_OK)
-        verdict_decide(v, VERDICT_DEGRADED, cause);
-    else
-        advise(v, "; ");
-}
 
 static const char *hold_reason(const struct verdict_facts *f)
 {
     if (f->is_mass_change)
-        return "an unusual share of the library was deleted or rewritten";
+        return "An unusual share of the library was deleted or rewritten";
     if (f->is_policy_hold)
-        return "files in a directory with the policy hold were deleted or rewritten";
-    return "a video was replaced by one that looks damaged";
+        return "Files in a directory with the policy hold were deleted or rewritten";
+    return "A video was replaced by one that looks damaged";
 }
 
-/* Write the path of the folder with the held files; "" if that is the whole library. */
-static void find_folder(const struct verdict_facts *f, char ret[FOLDER_BYTES])
+/* Append the folder with the held files to a command; it is "" for the whole library. */
+static void add_folder(const struct verdict_facts *f, struct problem_list *p, const char *folder)
 {
-    size_t room, len;
+    if (folder[0] != '\0')
+        problem_add_command(p, " %s", folder);
+    else
+        verdict_add_mount_option(f, p);
+}
 
-    ret[0] = '\0';
-    if (f->mountpoint == NULL || f->trash_held_in == NULL ||
-        strlen(f->mountpoint) + 2 >= FOLDER_BYTES)
+void verdict_rule_trash_hold(const struct verdict_facts *f, struct problem_list *p)
+{
+    char folder[2 * VERDICT_PATH_BYTES] = "", since[32];
+
+    if (f->trash_held_files == 0)
         return;
-    room = FOLDER_BYTES - strlen(f->mountpoint) - 2;
-    len = strlen(f->trash_held_in);
-    while (len > room || (len > 0 && f->trash_held_in[len] != '/' && f->trash_held_in[len] != '\0'))
-        len--;
-    if (len > 0)
-        snprintf(ret, FOLDER_BYTES, "%s/%.*s", f->mountpoint, (int)len, f->trash_held_in);
-}
+    if (f->mountpoint != NULL && f->trash_held_in != NULL && f->trash_held_in[0] != '\0')
+        snprintf(folder, sizeof(folder), "%s/%s", f->mountpoint, f->trash_held_in);
+    snprintf(since, sizeof(since), "@%" PRId64, f->trash_held_since_s);
+    problem_begin(p, VERDICT_DEGRADED, "trash_hold", "The trash holds %" PRIu64 " file%s",
+                  f->trash_held_files, plural(f->trash_held_files));
+    problem_add_place(p, "%s", folder);
+    problem_add_consequence(p, "%s", hold_reason(f));
+    problem_add_consequence(p, "The earlier versions are kept, and take space, until you decide");
 
-static void advise_command(struct verdict *v, const char *command, const char *folder,
-                           const char *rest)
-{
-    advise(v, "`vstackfs %s%s", command, *folder != '\0' ? " " : "");
-    advise_path(v, folder, strlen(folder));
-    advise(v, "%s`", rest);
-}
-
-static void add_hold(const struct verdict_facts *f, struct verdict *v)
-{
-    char folder[FOLDER_BYTES], undo[64];
-
-    begin_problem(v, "trash_hold");
-    v->has_trash_hold = true;
-    find_folder(f, folder);
-    advise(v, "%s, so the trash holds %" PRIu64 " file%s%s%s; see ", hold_reason(f),
-           f->trash_held_files, plural(f->trash_held_files), *folder != '\0' ? " of " : "", folder);
-    advise_command(v, "trash ls", folder, "");
+    problem_add_remedy(p, "To see them, run:");
+    problem_add_command(p, "vstackfs trash ls");
+    add_folder(f, p, folder);
+    problem_set_action(p, "trash", NULL);
     /* The hold may be old, and an undo also removes what has arrived since. */
-    snprintf(undo, sizeof(undo), "undo --dry-run --since @%" PRId64, f->trash_held_since_s);
-    advise(v, ", then check ");
-    advise_command(v, undo, folder, "");
-    advise(v, " and run it without --dry-run, or accept the change with ");
-    advise_command(v, "trash release", folder, "");
-    if (*folder == '\0' || f->is_policy_hold)
+    problem_add_remedy(p,
+                       "If it was an accident, check this plan, and repeat it without --dry-run:");
+    problem_add_command(p, "vstackfs undo --dry-run --since %s", since);
+    add_folder(f, p, folder);
+    problem_add_remedy(p, "When the files are as you want them, run:");
+    problem_add_command(p, "vstackfs trash release");
+    add_folder(f, p, folder);
+    if (folder[0] == '\0' || f->is_policy_hold)
         return;
-    advise(v, "; if such changes are normal there, run ");
-    advise_command(v, "trash policy", folder, " no-hold");
+    problem_add_remedy(p, "If such changes are normal there, also run:");
+    problem_add_command(p, "vstackfs trash policy %s no-hold", folder);
 }
 
-void verdict_add_trash(const struct verdict_facts *f, struct verdict *v)
+void verdict_rule_clock_behind(const struct verdict_facts *f, struct problem_list *p)
 {
-    if (f->trash_held_files > 0)
-        add_hold(f, v);
-    if (f->clock_behind_s == 0)
+    char span[TIME_SPAN_BYTES];
+
+    if (f->clock_behind_s <= 0)
         return;
-    begin_problem(v, "clock_behind");
-    advise(v,
-           "the clock is %" PRId64 " hours behind the last change in the library; set it, or if it "
-           "is right now, run `vstackfs trash config clock=now`",
-           f->clock_behind_s / 3600);
+    problem_begin(p, VERDICT_DEGRADED, "clock_behind", "The clock is behind");
+    problem_add_consequence(p,
+                            "The last change in the library is dated %s from now, so an undo "
+                            "could take back the wrong changes",
+                            time_span_text((uint64_t)f->clock_behind_s, span));
+    problem_add_remedy(p, "Set the clock. If it is right now, run:");
+    problem_add_command(p, "vstackfs trash config clock=now");
+    verdict_add_mount_option(f, p);
 }

@@ -9,11 +9,9 @@
 
 #include "node/store/chunk_store.h"
 
-/* the `why` in the health of a marked store */
-#define REMOVED_MARK_WHY                                                                           \
-    "It was removed from its library, and accepts no new fragments. Metadata that still lists it " \
-    "is old: if files are missing, run `vstackfs recover`. To keep the node in this library, run " \
-    "`vstackfs node use ID`."
+/* The `why` in the health of a marked store. In every version, it has REMOVED_MARK_WORDS. */
+#define REMOVED_MARK_WORDS "was removed from its library"
+#define REMOVED_MARK_WHY   "It " REMOVED_MARK_WORDS ", and accepts no new fragments."
 
 /* Set or clear the mark, durably; 0 also if it already has that value. -EOPNOTSUPP: the store is a
  * node of an older version; -ESTALE: its place now holds another store; -VS_EDOWN; I/O errors. */

@@ -379,6 +379,63 @@ advice_matches() {
     vs_status .advice | finds -E -- "$1"
 }
 
+# ---- problems and their remedies -----------------------------------------------------------------
+
+# problems_of CAUSE: the problems with this cause in the status of $MNT, or with STATUS_OF set, of that cluster.json.
+problems_of() {
+    local where=(--mount "$MNT")
+    [ -z "${STATUS_OF:-}" ] || where=(--cluster "$STATUS_OF")
+    reported vs status --json "${where[@]}" | jq -ec --arg cause "$1" '[.problems[] | select(.cause == $cause)]'
+}
+has_problem() {
+    problems_of "$1" | jq -e 'length > 0 and all(.title and .consequence and (.remedies | length > 0))'
+}
+lacks_problem() {
+    [ "$(problems_of "$1")" = '[]' ]
+}
+
+# remedy_of CAUSE REGEX: prints the command of the first remedy that matches.
+remedy_of() {
+    problems_of "$1" | jq -er --arg re "$2" 'first(.[].remedies[].command // empty | select(test($re)))'
+}
+
+# paste_remedy CAUSE REGEX: runs that command as printed, in a shell.
+paste_remedy() {
+    local command
+    await "$PATIENCE_S" remedy_of "$@"
+    command=$(remedy_of "$@")
+    echo "\$ $command"
+    PATH=$(dirname "$VSTACKFS"):$PATH timeout $((2 * PATIENCE_S)) bash -c "$command" </dev/null || fail "the remedy has failed: $command"
+}
+
+# confirm_remedy CAUSE REGEX: the same on a terminal, where the command asks first.
+confirm_remedy() {
+    local command
+    command=$(remedy_of "$@")
+    PATH=$(dirname "$VSTACKFS"):$PATH python3 "$ROOT/tests/e2e/terminal.py" 'see=[y/N]' $'key=y\n' -- bash -c "$command"
+}
+
+# cured_by CAUSE COMMAND...: the status lists the problem, and after the command, which does what the remedy says, it goes.
+# tests/lint/manual.py requires one such test for each cause.
+cured_by() {
+    await "$PATIENCE_S" has_problem "$1"
+    cured_now_by "$@"
+}
+cured_now_by() { # The caller has just seen the problem.
+    "${@:2}"
+    await "$PATIENCE_S" lacks_problem "$1"
+}
+
+# cured_by_pasting CAUSE REGEX: the same with the command of a remedy;  cured_at_once: it is gone when the command returns.
+cured_by_pasting() {
+    cured_by "$1" paste_remedy "$@"
+}
+cured_at_once() {
+    await "$PATIENCE_S" has_problem "$1"
+    paste_remedy "$@"
+    lacks_problem "$1" || fail "the remedy has returned, and the status still has $(problems_of "$1")"
+}
+
 # For status_is: nothing moves any more, and the fullest and the emptiest store differ by 5 % at most.
 # shellcheck disable=SC2034
 EQUALLY_FULL='.repair.state == "idle" and .repair.chunks_to_move == 0 and

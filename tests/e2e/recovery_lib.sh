@@ -69,7 +69,7 @@ fragments_on() {
 # names_hold COMMAND...: whatever its exit status, it reports the deletion hold with safe advice.
 names_hold() {
     timeout "$PATIENCE_S" "$VSTACKFS" "$@" >"$WORK/said" 2>&1 </dev/null || :
-    finds "deletion hold.*no file is missing.*vstackfs gc.*vstackfs recover" <"$WORK/said" ||
+    tr '\n' ' ' <"$WORK/said" | finds "deletion hold.*no file is missing.*vstackfs gc.*vstackfs recover" ||
         fail "vstackfs $*: $(cat "$WORK/said")"
     refute finds -- --yes <"$WORK/said"
 }

@@ -4,6 +4,7 @@
     tests/lint/manual.py [ROOT]          exit code 0: no finding, 1: findings
 
 cause     Each cause of the verdict has an entry in the troubleshooting page.
+remedy    Each cause has a test that produces it, follows its remedy, and sees it go.
 variable  Each environment variable that a program reads by name is in the reference.
 page      A page that a source file, script or unit cites, by its path or its name, exists.
 index     The index links to each page.
@@ -20,8 +21,12 @@ TROUBLESHOOTING = "docs/operations/TROUBLESHOOTING.md"
 REFERENCE = "docs/reference/OPTIONS.md"
 INDEX = "docs/README.md"
 PROGRAM_SOURCE = re.compile(r"(fs|ingest|meta|node|sched|common)/.*\.c")
+TEST_SOURCE = re.compile(r"tests/(e2e/cases/.*\.sh|unit/.*\.c)")
 CITING_FILE = re.compile(r"(?!tests/(lint|released|fuzz/corpus)/).*(?<!\.md)(?<!\.webp)(?<!\.pyc)")
-CAUSE_STATEMENT = re.compile(r"(?:verdict_decide\(|[.>]cause = )[^;]*")
+CAUSE_STATEMENT = re.compile(r'(?:problem_begin|verdict_begin_node_fault)\([^";]*"(\w+)"')
+# The helpers of tests/e2e/lib.sh, a row of tests/e2e/cases/verdict.sh, and their counterpart in unit tests.
+REMEDY_TEST = re.compile(r'^[^#\n]*\bcured_(?:by|now_by|by_pasting|at_once) (\w+)|^row(?: \w+){4} (\w+) '
+                         r'|^ +check_cured\(\w+, "(\w+)"', re.M)
 
 
 def read(path: str) -> str:
@@ -38,6 +43,8 @@ def matches(pattern: re.Pattern[str] | str, text: str) -> Iterator[tuple[int, st
 def check(paths: set[str]) -> Iterator[str]:
     entries = "".join(re.findall(r"^\| [^|]*", read(TROUBLESHOOTING), re.M))
     names = {os.path.basename(path) for path in paths}
+    tests = [path for path in paths if TEST_SOURCE.fullmatch(path) and os.path.isfile(path)]
+    tested = {cause for path in tests for _, cause in matches(REMEDY_TEST, read(path))}
     reference, index = read(REFERENCE), read(INDEX)
     for path in sorted(filter(os.path.isfile, paths)):
         if re.fullmatch(r"docs/.*\.md", path) and path != INDEX and f"({path.removeprefix('docs/')})" not in index:
@@ -51,10 +58,11 @@ def check(paths: set[str]) -> Iterator[str]:
         for line, name in matches(r'getenv\("(\w+)"\)', text):
             if f"`{name}`" not in reference:
                 yield f"{path}:{line}: variable: {REFERENCE} lacks {name}"
-        for line, statement in matches(CAUSE_STATEMENT, text if path.startswith("meta/report/") else ""):
-            for cause in re.findall(r'"(\w+)"', statement):
-                if f"`{cause}`" not in entries:
-                    yield f"{path}:{line}: cause: {TROUBLESHOOTING} has no entry for {cause}"
+        for line, cause in matches(CAUSE_STATEMENT, text if path.startswith("meta/report/") else ""):
+            if f"`{cause}`" not in entries:
+                yield f"{path}:{line}: cause: {TROUBLESHOOTING} has no entry for {cause}"
+            if cause not in tested:
+                yield f"{path}:{line}: remedy: no test follows the remedy of {cause}; see cured_by in tests/e2e/lib.sh"
 
 
 def main() -> int:

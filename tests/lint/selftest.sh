@@ -178,11 +178,12 @@ FAULTS
 
 lint=$(dirname "$lint")/manual.py
 good_manual() {
-    mkdir -p "$tree"/docs/{operations,reference} "$tree/meta/report"
+    mkdir -p "$tree"/docs/{operations,reference} "$tree/meta/report" "$tree/tests/e2e/cases"
+    printf 'cured_by %s true\n' known other >"$tree/tests/e2e/cases/known.sh"
     echo '[a](operations/TROUBLESHOOTING.md) [b](reference/OPTIONS.md)' >"$tree/docs/README.md"
-    echo '| `known` | not `other` |' >"$tree/docs/operations/TROUBLESHOOTING.md"
+    echo '| `known`, `untested` | not `other` |' >"$tree/docs/operations/TROUBLESHOOTING.md"
     echo '`KNOWN`' >"$tree/docs/reference/OPTIONS.md"
-    echo 'verdict_decide(v, s, "known"); getenv("KNOWN"); /* docs/README.md */' >"$tree/meta/report/rule.c"
+    echo 'problem_begin(p, s, "known"); getenv("KNOWN"); /* docs/README.md */' >"$tree/meta/report/rule.c"
 }
 good_tree
 good_manual
@@ -192,8 +193,8 @@ while read -r rule file text; do
     append "$file" "$text"
     says "$rule" "$file"
 done <<'FAULTS'
-cause meta/report/rule.c verdict_decide(v, s, x ? "known" : "other");
-cause meta/report/rule.c v->cause = "other";
+cause meta/report/rule.c problem_begin(p, s, "other", "A title");
+remedy meta/report/rule.c problem_begin(p, s, "untested", "A title");
 variable node/disk/sum.c getenv("OTHER");
 page node/disk/sum.h /* docs/GONE.md */
 page node/disk/sum.h /* GONE.md */

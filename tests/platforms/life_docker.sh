@@ -49,14 +49,14 @@ boot_1() {
 
     say "a disk dies"
     destroy_disk disk3
-    await prints 'degraded: 1 of 5 nodes is down \(n3\)' in_single vstackfs status
+    await prints 'degraded: disk n3 is down' in_single vstackfs status
     reader_sees_videos
 }
 
 boot_2() {
     say "both containers are back after a boot without that disk"
     await reader_sees_videos
-    prints 'degraded: 1 of 5 nodes is down \(n3\)' in_single vstackfs status
+    prints 'degraded: disk n3 is down' in_single vstackfs status
 
     say "the disk is replaced, and nothing is written below it"
     prints 'is in /etc/fstab, but is not mounted' in_single vstackfs node replace n3 /disks/3

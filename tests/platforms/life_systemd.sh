@@ -79,7 +79,7 @@ boot_2() {
 
     say "a disk dies"
     destroy_disk disk3
-    await prints 'degraded: 1 of 8 nodes is down \(n3\)' vstackfs status
+    await prints 'degraded: disk n3 is down' vstackfs status
     holds_videos /mnt/videos
 }
 
@@ -87,7 +87,7 @@ boot_3() {
     say "the host boots without that disk, and the container starts after the mount"
     container_saw_library
     rm -r /etc/systemd/system/vstackfs.service.d
-    prints 'degraded: 1 of 8 nodes is down \(n3\)' vstackfs status
+    prints 'degraded: disk n3 is down' vstackfs status
     holds_videos /mnt/videos
 
     say "the disk is replaced"

@@ -4,6 +4,7 @@
 #include "common/http/identity.h"
 #include "fs/admin/cluster/admin.h"
 #include "fs/admin/cluster/admin_commands.h"
+#include "fs/admin/support/shown.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -202,6 +203,18 @@ static int run(struct admin *a, const struct cli_args *args)
     return 0;
 }
 
+/* There is at most one, so its name is not compared: the user may have given that of a node. */
+static bool has_maintenance(const struct vs_json *status, const char *name)
+{
+    (void)name;
+    return vs_json_get(status, "maintenance") != NULL;
+}
+
+static bool has_no_maintenance(const struct vs_json *status, const char *name)
+{
+    return !has_maintenance(status, name);
+}
+
 int cli_maintenance(struct cli_args *args)
 {
     char why[VS_WHY_BYTES];
@@ -209,5 +222,8 @@ int cli_maintenance(struct cli_args *args)
     int code = admin_new(&a, args->cluster, why) < 0 ? cli_fail("%s", why) : run(a, args);
 
     admin_free(a);
+    if (code == 0 && !args->dry_run)
+        shown_await(args, args->cluster, args->rest[0],
+                    args->end ? has_no_maintenance : has_maintenance);
     return code;
 }

@@ -52,9 +52,8 @@ int cli_set_aside(const char *dir, char kept[CLI_PATH_BYTES])
     user = aside_user(dir);
     if (user != 0)
         return cli_fail("%s is in use by process %d; stop it first (%s)", dir, (int)user,
-                        mount_unit_has_process(user)
-                            ? MOUNT_UNIT_STOP
-                            : "vstackfs umount MNT, vstackfs down --dir DIR");
+                        mount_unit_has_process(user) ? MOUNT_UNIT_STOP
+                                                     : "unmount the library, or stop its cluster");
     if (gmtime_r(&now, &tm) != NULL)
         strftime(when, sizeof(when), "%Y%m%d-%H%M%S", &tm);
     for (unsigned n = 2; n <= SAME_SECOND_MAX; n++) {

@@ -158,7 +158,10 @@ const struct cli_command *cli_parse(struct cli_args *a, int argc, char **argv)
 /* On a machine of a cluster that does not mount it, return its cluster.json; otherwise NULL. */
 static const char *unmounted_cluster(char path[MACHINE_PATH_BYTES])
 {
-    return access(machine_config_path(path, "machine.json"), F_OK) == 0 && !cli_has_mount()
+    char mount[CLI_PATH_BYTES];
+
+    return access(machine_config_path(path, "machine.json"), F_OK) == 0 &&
+                   cli_only_mount(mount) == 0
                ? machine_config_path(path, "cluster.json")
                : NULL;
 }

@@ -19,6 +19,7 @@
 #include "fs/mount/point/mount_copy.h"
 #include "ingest/cut/libav.h"
 #include "meta/kv/librocks.h"
+#include "meta/report/problem_text.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -227,12 +228,13 @@ static void check_propagation(struct doctor *d, const char *mount, const struct 
 static void check_mount_version(struct doctor *d, const char *mount)
 {
     VS_AUTO_FREE char *text = cli_read_control(mount, "metrics");
-    char label[VS_VERSION_BYTES + 16];
+    char label[VS_VERSION_BYTES + 16], remedy[CLI_OPTION_BYTES + 64], quoted[CLI_QUOTED_BYTES];
 
+    snprintf(remedy, sizeof(remedy), "install this version, and run `vstackfs restart %s`",
+             cli_quote(mount, quoted));
     snprintf(label, sizeof(label), "{version=\"%s\"}", vs_version());
     if (text == NULL || strstr(text, label) == NULL)
-        doctor_found(d, "mount", "install this version, and run vstackfs restart MOUNTPOINT",
-                     "the mount runs a version other than %s", vs_version());
+        doctor_found(d, "mount", remedy, "the mount runs a version other than %s", vs_version());
     else
         doctor_found(d, "mount", NULL, "the mount runs version %s", vs_version());
 }
@@ -269,13 +271,14 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
                          cli_text(n, "id"));
         if (vs_json_get_bool(n, "full", &is_full) == 0 && is_full)
             doctor_found(d, "stores",
-                         is_bucket ? "raise the quota, or vstackfs node add DIR"
-                                   : "vstackfs node add DIR",
+                         is_bucket ? "raise the quota, delete files, or add a disk"
+                                   : "delete files, or add a disk",
                          is_bucket ? "the bucket of node %s has reached its quota"
                                    : "the disk of node %s is full",
                          cli_text(n, "id"));
         else if (strcmp(cli_text(n, "state"), "down") == 0)
-            doctor_found(d, "stores", "vstackfs status", "node %s is down", cli_text(n, "id"));
+            doctor_found(d, "stores", "bring it back, or replace it, as above", "node %s is down",
+                         cli_text(n, "id"));
         if (knows_disks && !is_one && !cli_state_is(n, "down"))
             doctor_check_system_disk(d, cli_text(n, "id"), cli_text(n, "path"));
         if (!is_one)
@@ -367,14 +370,42 @@ static void check_clocks(struct doctor *d, const struct vs_json *status)
 
 /* ---- the command ---- */
 
-static void check_verdict(struct doctor *d, const char *mount, const struct vs_json *status)
+/* Return the remedies of a problem in one line, or NULL. The caller frees it. */
+static char *remedies_of(const struct vs_json *problem)
 {
-    char command[CLI_QUOTED_BYTES + 64], quoted[CLI_QUOTED_BYTES];
+    char *text = NULL;
+    size_t len;
+    FILE *out = open_memstream(&text, &len);
 
-    snprintf(command, sizeof(command), "follow that advice; details: vstackfs status %s",
-             cli_quote(mount, quoted));
-    doctor_found(d, "verdict", cli_state_is(status, "ok") ? NULL : command, "%s: %s",
-                 cli_text(status, "state"), cli_text(status, "advice"));
+    if (out == NULL)
+        return NULL;
+    problem_print_remedies(out, problem);
+    if (fclose(out) != 0)
+        free(vs_take(&text));
+    return text;
+}
+
+/* Each fault is a finding. A mount of version 1.0 has only its advice. */
+static void check_verdict(struct doctor *d, const struct vs_json *status)
+{
+    const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
+
+    if (cli_state_is(status, "ok") || problem == NULL) {
+        doctor_found(d, "verdict", cli_state_is(status, "ok") ? NULL : "follow that advice",
+                     "%s: %s", cli_text(status, "state"), cli_text(status, "advice"));
+        return;
+    }
+    for (; problem != NULL; problem = vs_json_next(problem)) {
+        const char *place = vs_json_get_text(problem, "place");
+        VS_AUTO_FREE char *remedies = remedies_of(problem);
+
+        if (cli_state_is(problem, "ok"))
+            continue;
+        doctor_found(d, "verdict", remedies != NULL ? remedies : "", "%s: %s%s%s%s. %s",
+                     cli_text(problem, "state"), cli_text(problem, "title"),
+                     place != NULL ? " (" : "", place != NULL ? place : "",
+                     place != NULL ? ")" : "", cli_text(problem, "consequence"));
+    }
 }
 
 /* This is a suggestion and no fault, because a library may do without a trash on purpose. */
@@ -401,7 +432,7 @@ static int check_mount(struct doctor *d, const char *mount)
 
     if (status == NULL)
         return 1;
-    check_verdict(d, mount, status);
+    check_verdict(d, status);
     if (!is_late)
         check_mount_version(d, mount);
     if (mount_copy_identify(mount, &id)) {

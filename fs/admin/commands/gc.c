@@ -26,21 +26,25 @@ static void snapshot_await(const char *mount)
         last_lag_ms = lag_ms;
         usleep(SNAPSHOT_POLL_US);
     }
-    fputs("vstackfs: the nodes have no current metadata snapshot; run vstackfs backup now\n",
+    fputs("vstackfs: the nodes have no current metadata snapshot; back up the metadata now: see "
+          "vstackfs help backup\n",
           stderr);
 }
 
 /* The orphans of old metadata are the newer videos, and nothing here can tell them from garbage. */
-static void gc_print_advice(bool has_hold, bool has_orphans, bool has_unreachable)
+static void gc_print_advice(const char *option, bool has_hold, bool has_orphans,
+                            bool has_unreachable)
 {
     if (!has_orphans && !has_unreachable)
         puts("there is nothing else to delete");
     if (has_orphans)
-        puts("vstackfs gc --yes deletes them permanently");
+        printf("vstackfs gc --yes%s deletes them permanently\n", option);
     if (has_unreachable && (has_hold || has_orphans))
         puts("unreachable nodes may hold more orphaned fragments; bring them back first");
     if (has_hold)
-        puts("vstackfs gc --yes releases the hold; drains, rebalancing and conversion then resume");
+        printf("vstackfs gc --yes%s releases the hold; drains, rebalancing and conversion then "
+               "resume\n",
+               option);
     if (has_hold || has_orphans)
         puts(
             "first check that no file is missing: if the metadata is old, the orphaned fragments "
@@ -48,8 +52,9 @@ static void gc_print_advice(bool has_hold, bool has_orphans, bool has_unreachabl
             "recover");
 }
 
-static void gc_print(const struct vs_json *j, bool yes)
+static void gc_print(const struct cli_args *a, const struct vs_json *j, bool yes)
 {
+    char option[CLI_OPTION_BYTES];
     const char *brake = vs_json_get_text(j, "brake");
     unsigned long long would_go = 0;
     bool has_unreachable = false;
@@ -73,7 +78,8 @@ static void gc_print(const struct vs_json *j, bool yes)
                    cli_text(n, "id"), cli_number(n, "would_go"), cli_number(n, "fragments"));
     }
     if (!yes)
-        gc_print_advice(brake != NULL, would_go > 0, has_unreachable);
+        gc_print_advice(cli_library_option(a, option), brake != NULL, would_go > 0,
+                        has_unreachable);
     else if (would_go > 0)
         puts("they are being deleted now");
     else
@@ -92,6 +98,6 @@ int cli_gc(struct cli_args *a)
         return 1;
     if (a->json)
         return cli_print_json(j);
-    gc_print(j, a->yes);
+    gc_print(a, j, a->yes);
     return 0;
 }

@@ -8,6 +8,7 @@
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/work_wait.h"
 #include "fs/admin/setup/units.h"
+#include "fs/admin/support/shown.h"
 #include "fs/mount/start/store.h"
 #include "node/directory/node_dir.h"
 #include "node/remote/wire.h"
@@ -132,16 +133,6 @@ static const char *split_machine(const char *operand, char machine[CLUSTER_ID_BY
     return is_named ? operand + len + 1 : operand;
 }
 
-/* Return the member of the mount's status for this node, or NULL. */
-static const struct vs_json *find_node(const struct vs_json *status, const char *name)
-{
-    const struct vs_json *n = vs_json_first(vs_json_get(status, "nodes"));
-
-    while (n != NULL && strcmp(cli_text(n, "id"), name) != 0)
-        n = vs_json_next(n);
-    return n;
-}
-
 static uint64_t bytes_to_rebuild(const struct cli_args *a, const char *file, const char *name)
 {
     CLI_AUTO_JSON struct vs_json *status = NULL;
@@ -149,7 +140,7 @@ static uint64_t bytes_to_rebuild(const struct cli_args *a, const char *file, con
     if (file != NULL)
         return node_cluster_stored_bytes(file, name);
     status = try_read_status(a->mount);
-    return cli_number(find_node(status, name), "stored_bytes");
+    return cli_number(shown_node(status, name), "stored_bytes");
 }
 
 /* Warn if `dir` is too small to replace the node. Returns the exit code. */
@@ -214,15 +205,17 @@ static void print_new_state(const struct cli_args *a, enum ns_node_state state,
                             const struct ns_node *node, const char *dir)
 {
     const char *name = node->name;
+    char option[CLI_OPTION_BYTES];
 
+    cli_library_option(a, option);
     if (state == NS_NODE_IN) {
         printf("%s accepts new videos again\n", name);
     } else if (state == NS_NODE_DRAINING && a->wait) {
         printf("%s is being drained\n", name);
     } else if (state == NS_NODE_DRAINING) {
-        printf("%s is being drained; `vstackfs status` shows the progress; then run `vstackfs node "
-               "remove %s`\n",
-               name, name);
+        printf("%s is being drained; `vstackfs status%s` shows the progress; then run `vstackfs "
+               "node remove %s%s`\n",
+               name, option, name, option);
         work_report_hold(a, "its data is only copied, and the drain cannot finish");
     } else if (a->give_up_files) {
         printf("%s was removed; `vstackfs fsck` lists the files that are lost\n", name);
@@ -231,8 +224,38 @@ static void print_new_state(const struct cli_args *a, enum ns_node_state state,
     }
 }
 
+/* A node that is down or read-only shows that instead of a drain. */
+static bool is_out_of_use(const struct vs_json *status, const char *name)
+{
+    return !cli_state_is(shown_node(status, name), "up");
+}
+
+static bool is_in_use(const struct vs_json *status, const char *name)
+{
+    const struct vs_json *node = shown_node(status, name);
+
+    return !cli_state_is(node, "draining") && vs_json_get(node, "marked_removed") == NULL;
+}
+
+static bool is_removed(const struct vs_json *status, const char *name)
+{
+    const struct vs_json *node = shown_node(status, name);
+
+    return node == NULL || cli_state_is(node, "gone");
+}
+
+static bool is_running(const struct vs_json *status, const char *name)
+{
+    const struct vs_json *node = shown_node(status, name);
+
+    return node != NULL && !cli_state_is(node, "down") && vs_json_get(node, "unheard") == NULL;
+}
+
 static int change_state(const struct cli_args *a, const char *name, enum ns_node_state state)
 {
+    static shown_fn *const is_shown[] = {
+        [NS_NODE_IN] = is_in_use, [NS_NODE_DRAINING] = is_out_of_use, [NS_NODE_GONE] = is_removed
+    };
     const struct node_change c = { .name = name,
                                    .state = state,
                                    .gives_up_files = a->give_up_files };
@@ -246,6 +269,7 @@ static int change_state(const struct cli_args *a, const char *name, enum ns_node
         return 1;
     snprintf(node.name, sizeof(node.name), "%s", name);
     print_new_state(a, state, &node, dir);
+    shown_await(a, file, name, is_shown[state]);
     return a->wait ? work_wait_node(a, WORK_DRAIN, name) : 0;
 }
 
@@ -286,6 +310,9 @@ static int create_node(const struct cli_args *a, const char *name, const char *p
                strcmp(name, node.name) == 0 ? "empty" : node.name, dir);
     else
         printf("%s is a new node in %s; new videos use it at once\n", node.name, dir);
+    shown_await(a, file, node.name, is_running);
+    if (name != NULL && strcmp(name, node.name) != 0)
+        shown_await(a, file, name, is_removed);
     return a->wait ? work_wait_node(a, WORK_REPLACE, node.name) : 0;
 }
 

@@ -1,10 +1,12 @@
 /* vstackfs nodes [--json] [--mount MNT | --cluster FILE]: prints a table of the storage nodes, and
- * the advice of `status` unless all is well. If the cluster has metadata replicas, they are asked,
+ * the problems of `status`. If the cluster has metadata replicas, they are asked,
  * else the mount. */
 #include "common/base/cleanup.h"
 #include "common/base/disk_json.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/support/cluster_view.h"
+#include "fs/admin/support/shown.h"
+#include "fs/admin/terminal/problem_view.h"
 #include "meta/report/nodes_report.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -95,8 +97,10 @@ static void disks_print(const struct vs_json *nodes)
     }
 }
 
-static void nodes_print(const struct vs_json *nodes, const char *advice)
+static void nodes_print(const struct vs_json *report)
 {
+    const struct vs_json *nodes = vs_json_get(report, "nodes");
+
     printf("%-8s %-9s %-12s %12s %12s %10s %14s %6s %9s %9s %5s %-9s %s\n", "id", "state", "domain",
            "free", "total", "fragments", "last seen", "score", "latency", "p95", "load", "reads",
            "address");
@@ -112,8 +116,9 @@ static void nodes_print(const struct vs_json *nodes, const char *advice)
         putchar('\n');
     }
     disks_print(nodes);
-    if (advice != NULL) {
-        cli_print_escaped(advice);
+    problem_view_print_blocks(report);
+    if (vs_json_get(report, "problems") == NULL && !cli_state_is(report, "ok")) {
+        cli_print_escaped(problem_view_summary(report));
         putchar('\n');
     }
 }
@@ -121,8 +126,8 @@ static void nodes_print(const struct vs_json *nodes, const char *advice)
 /* Copy the verdict of a mount, and what it has just learned from the replicas. */
 static void copy_verdict(const struct vs_json *from, struct vs_json *to)
 {
-    static const char *const texts[] = { "state", "cause", "advice" };
-    static const char *const trees[] = { "metas", "repair", "certificates" };
+    static const char *const texts[] = { "state", "cause", "summary", "advice" };
+    static const char *const trees[] = { "metas", "repair", "certificates", "problems" };
 
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
         if (vs_json_get_text(from, texts[i]) != NULL)
@@ -180,9 +185,13 @@ int cli_nodes(struct cli_args *a)
         return 1;
     if (a->json)
         return cli_print_json(j);
-    nodes_print(vs_json_get(j, "nodes"),
-                cli_state_is(j, "ok") ? NULL : vs_json_get_text(j, "advice"));
+    nodes_print(j);
     return 0;
+}
+
+static bool has_no_warning(const struct vs_json *status, const char *name)
+{
+    return vs_json_get(shown_node(status, name), "warning") == NULL;
 }
 
 int cli_node_acknowledge(struct cli_args *a)
@@ -194,5 +203,6 @@ int cli_node_acknowledge(struct cli_args *a)
         return 1;
     printf("the condition of the disk of %s is accepted; a warning returns if it gets worse\n",
            a->rest[0]);
+    shown_await(a, NULL, a->rest[0], has_no_warning);
     return 0;
 }

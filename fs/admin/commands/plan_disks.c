@@ -164,9 +164,10 @@ static int operand_add(struct plan_disks *d, const char *operand)
 
 int plan_disks_find(const struct cli_args *a, struct plan_disks *ret)
 {
+    char mount[CLI_PATH_BYTES];
     int r = 0;
 
-    if (a->rest_count == 0 && a->mount == NULL && !cli_has_mount())
+    if (a->rest_count == 0 && a->mount == NULL && cli_only_mount(mount) == 0)
         return cli_fail("give the sizes of the disks, such as: vstackfs plan 20T 20T 8T 4T 4T");
     if (a->rest_count == 0 || a->mount != NULL)
         r = cli_mount(a, ret->mount) ? library_add(ret) : 1;

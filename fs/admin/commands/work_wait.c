@@ -81,13 +81,15 @@ int work_wait_node(const struct cli_args *a, enum work_kind kind, const char *no
 {
     struct work w = { .kind = kind, .node = node };
     struct cli_args source = *a;
+    char option[CLI_OPTION_BYTES];
     int r;
 
     if (source.cluster != NULL) /* It has decided where the change went, too. */
         source.mount = NULL;
     r = work_wait(&source, &w);
     if (r == 0 && kind == WORK_DRAIN)
-        printf("%s is empty; now run `vstackfs node remove %s`\n", node, node);
+        printf("%s is empty; now run `vstackfs node remove %s%s`\n", node, node,
+               cli_library_option(&source, option));
     return r;
 }
 

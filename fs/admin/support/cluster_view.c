@@ -49,8 +49,7 @@ static struct vs_json *view_json(const struct cluster_json *file, const char *cl
     struct vs_json *j = vs_json_object();
     struct verdict verdict;
 
-    verdict_make(&facts, &verdict);
-    verdict_to_json(&verdict, j);
+    verdict_make(&facts, j, &verdict);
     verdict_tolerance_to_json(&facts, j);
     if (facts.repair.is_known)
         vs_json_set(j, "repair", repair_report_json(&facts.repair));

@@ -1,6 +1,7 @@
 /* command: see the header. */
 #include "fs/admin/support/command.h"
 #include "common/base/cleanup.h"
+#include "common/base/shell_word.h"
 #include "common/cluster/file.h"
 #include "fs/admin/support/cluster_view.h"
 #include "fs/admin/terminal/lines.h"
@@ -32,25 +33,17 @@ int cli_fail(const char *fmt, ...)
 
 int cli_fail_answer(const char *subject)
 {
+    char mount[CLI_PATH_BYTES], quoted[CLI_QUOTED_BYTES];
+    const bool is_known = cli_mount_of(subject, mount);
+
     return cli_fail("%s: unexpected response; if the mount runs another version of V-Stack, "
-                    "run vstackfs restart MOUNTPOINT",
-                    subject);
+                    "run `vstackfs restart%s%s`",
+                    subject, is_known ? " " : "", is_known ? cli_quote(mount, quoted) : "");
 }
 
 const char *cli_quote(const char *text, char ret[CLI_QUOTED_BYTES])
 {
-    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-                                "/._-+:,@%=";
-    size_t n = 0;
-
-    if (text[0] != '\0' && text[strspn(text, plain)] == '\0')
-        return text;
-    ret[n++] = '\'';
-    for (; *text != '\0' && n < CLI_QUOTED_BYTES - 6; text++)
-        n += (size_t)snprintf(ret + n, CLI_QUOTED_BYTES - n, *text == '\'' ? "'\\''" : "%c", *text);
-    ret[n++] = '\'';
-    ret[n] = '\0';
-    return ret;
+    return shell_word(text, ret, CLI_QUOTED_BYTES);
 }
 
 void cli_print_escaped(const char *text)
@@ -124,7 +117,7 @@ int cli_state_code(const struct vs_json *report)
         if (cli_state_is(report, codes[i].state))
             return codes[i].code;
     return cli_fail("unknown state in the report; if the mount runs another version of V-Stack, "
-                    "run vstackfs restart MOUNTPOINT");
+                    "run `vstackfs restart`");
 }
 
 bool web_mount_is(const char *mountpoint)
@@ -170,12 +163,25 @@ bool cli_bucket(const struct cli_args *a, const char *text, char ret[S3_PLACE_BY
     return false;
 }
 
-bool cli_has_mount(void)
+unsigned cli_only_mount(char path[CLI_PATH_BYTES])
 {
     struct mount_list list = { 0 };
 
     mount_point_each(cli_mount_add, &list);
-    return list.count > 0;
+    memcpy(path, list.first, CLI_PATH_BYTES);
+    return list.count;
+}
+
+const char *cli_library_option(const struct cli_args *a, char ret[CLI_OPTION_BYTES])
+{
+    char quoted[CLI_QUOTED_BYTES], path[CLI_PATH_BYTES];
+
+    ret[0] = '\0';
+    if (a->cluster != NULL)
+        snprintf(ret, CLI_OPTION_BYTES, " --cluster %s", cli_quote(a->cluster, quoted));
+    else if (a->mount != NULL && cli_only_mount(path) != 1)
+        snprintf(ret, CLI_OPTION_BYTES, " --mount %s", cli_quote(a->mount, quoted));
+    return ret;
 }
 
 bool cli_mount(const struct cli_args *a, char path[CLI_PATH_BYTES])
@@ -357,6 +363,20 @@ int cli_command_ask(const char *mount, const struct vs_json *command, struct vs_
     return fd >= 0 ? cli_control_ask(fd, mount, command, ret) : 1;
 }
 
+static void fail_in_use(const char *dir)
+{
+    char mount[MOUNT_POINT_PATH_BYTES], quoted[CLI_QUOTED_BYTES];
+    VS_AUTO_FREE char *real = realpath(dir, NULL);
+
+    if (mount_unit_has_data(dir))
+        cli_fail("%s is in use by a mount; unmount it first (" MOUNT_UNIT_STOP ")", dir);
+    else if (real != NULL && mount_point_of(real, mount))
+        cli_fail("%s is in use by a mount; unmount it first (vstackfs umount %s)", dir,
+                 cli_quote(mount, quoted));
+    else
+        cli_fail("%s is in use by a mount; unmount it first", dir);
+}
+
 int cli_lock_data(const char *dir)
 {
     VS_AUTO_FREE char *path = NULL;
@@ -370,8 +390,7 @@ int cli_lock_data(const char *dir)
     if (flock(fd, LOCK_EX | LOCK_NB) == 0)
         return fd;
     close(fd);
-    cli_fail("%s is in use by a mount; unmount it first (%s)", dir,
-             mount_unit_has_data(dir) ? MOUNT_UNIT_STOP : "vstackfs umount MNT");
+    fail_in_use(dir);
     return CLI_LOCK_TAKEN;
 }
 

@@ -36,8 +36,8 @@ bool cli_bucket(const struct cli_args *a, const char *text, char ret[S3_PLACE_BY
  * more than one, this returns false, and the error on stderr lists them. */
 bool cli_mount(const struct cli_args *a, char path[CLI_PATH_BYTES]);
 
-/* Say whether any library is mounted on this machine. */
-bool cli_has_mount(void);
+/* Return the number of libraries that are mounted on this machine, and write the path of one. */
+unsigned cli_only_mount(char path[CLI_PATH_BYTES]);
 
 /* Find the mount that holds `path`. False: it is in none. */
 bool cli_mount_of(const char *path, char ret[CLI_PATH_BYTES]);
@@ -91,6 +91,11 @@ int cli_lock_data(const char *dir);
  * `ret`. */
 #define CLI_QUOTED_BYTES (4 * CLI_PATH_BYTES + 8)
 const char *cli_quote(const char *text, char ret[CLI_QUOTED_BYTES]);
+
+/* Return what a command in a message needs to reach the library of `a`: " --cluster FILE",
+ * " --mount MNT" if there are several mounts, or "". */
+#define CLI_OPTION_BYTES (CLI_QUOTED_BYTES + 16)
+const char *cli_library_option(const struct cli_args *a, char ret[CLI_OPTION_BYTES]);
 
 /* Print text that comes from names or paths to stdout, with control characters as \xNN, because
  * they could move the cursor of a terminal. */

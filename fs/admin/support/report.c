@@ -33,14 +33,14 @@ static struct vs_json *silent_report(const char *mount)
         facts.data_dir = data;
         facts.data_disk_error = report_check_disk(data);
     }
-    verdict_make(&facts, &verdict);
-    verdict_to_json(&verdict, j);
+    verdict_make(&facts, j, &verdict);
     vs_json_set_text(j, "mountpoint", mount);
     return j;
 }
 
 void cli_fail_control(const char *mount, const char *name, int error)
 {
+    char quoted[CLI_QUOTED_BYTES];
     struct vs_json *silent = error == -ETIME ? silent_report(mount) : NULL;
 
     if (silent != NULL)
@@ -48,7 +48,7 @@ void cli_fail_control(const char *mount, const char *name, int error)
     else if (error == -ENOTCONN)
         cli_fail("%s: the process of this mount has exited; mount it again as before, or remove it "
                  "with `vstackfs umount %s`",
-                 mount, mount);
+                 mount, cli_quote(mount, quoted));
     else
         cli_fail("%s/.vstack/%s: %s%s", mount, name, strerror(-error),
                  error == -ENOENT ? "; is that a V-Stack mount?" : "");

@@ -1,5 +1,8 @@
 /* inbox_view: files are known by their name, results by all that they say. */
 #include "fs/admin/terminal/inbox_view.h"
+#include "common/base/err.h"
+#include "common/base/shell_word.h"
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -40,20 +43,36 @@ static void size_text(const struct vs_json *e, char ret[TEXT_BYTES])
                  lines_size(whole, text));
 }
 
+/* If `note` ends with the command that publishes a file, remove its placeholder, and return the
+ * file's name as the operand. Otherwise return "". */
+static const char *take_operand(char *note, const char *name, char *word, size_t cap)
+{
+    static const char command[] = "vstackfs inbox publish NAME";
+    const size_t len = strlen(note);
+
+    if (len < strlen(command) || strcmp(note + len - strlen(command), command) != 0)
+        return "";
+    snprintf(note + len - strlen("NAME"), sizeof("NAME"), "%s", name[0] == '-' ? "-- " : "");
+    return shell_word(name, word, cap);
+}
+
 void inbox_view_entry(struct lines *l, const struct vs_json *e)
 {
     const char *name = vs_json_get_text(e, "name"), *path = vs_json_get_text(e, "path");
     const char *state = vs_json_get_text(e, "state"), *what = vs_json_get_text(e, "what");
     const char *reason = vs_json_get_text(e, "reason");
-    char size[TEXT_BYTES];
+    char size[TEXT_BYTES], word[SHELL_WORD_BYTES(PATH_MAX)], note[2 * TEXT_BYTES + VS_WHY_BYTES];
+    const char *operand;
 
     size_text(e, size);
+    snprintf(note, sizeof(note), "%s%s", reason != NULL ? reason : "", size);
+    operand = take_operand(note, name != NULL ? name : "", word, sizeof(word));
     lines_add(l, "%-12s %s%s%s%s%s%s",
               state != NULL  ? state
               : what != NULL ? what
                              : "",
               name != NULL ? name : "", path != NULL ? " -> " : "", path != NULL ? path : "",
-              reason != NULL ? ": " : "", reason != NULL ? reason : "", size);
+              reason != NULL ? ": " : "", note, operand);
 }
 
 void inbox_view_upload(struct lines *l, const struct past *p, const char *list, const char *id_key,

@@ -1,11 +1,13 @@
 /* top_view: a head, and one table each for films, uploads and stores. */
 #include "fs/admin/terminal/top_view.h"
 #include "fs/admin/terminal/inbox_view.h"
+#include "fs/admin/terminal/problem_view.h"
 #include "meta/report/repair_report.h"
 #include <stdio.h>
 #include <string.h>
 
-#define HEAD_ROWS 4
+#define PROBLEM_ROWS_MAX 3
+#define TABLE_HEAD_ROWS  7 /* two for each table, and one for the cursor */
 
 struct table {
     const char *list, *title, *none;
@@ -26,7 +28,8 @@ static void head(struct lines *l, const struct past *p, const struct vs_json *no
     const struct repair_report report = repair_report_read(repair);
 
     lines_add(l, "%s: %s: %s", past_text(now, "mountpoint"), past_text(now, "state"),
-              past_text(now, "advice"));
+              problem_view_summary(now));
+    problem_view_titles(l, now, PROBLEM_ROWS_MAX);
     lines_add(l, "read %s, from nodes %s, written %s; cache %s of %s; free space %s",
               rate_of(p, "reads", "bytes_delivered", a),
               rate_of(p, "reads", "bytes_from_stores", b), rate_of(p, NULL, "written_bytes", c),
@@ -126,14 +129,15 @@ void top_view(struct lines *l, const struct past *p, unsigned rows)
         { "nodes", "NODE     STATE      SCORE   LATENCY  LOAD        READS        FREE  LOCATION",
           "There are no nodes.", store_row },
     };
-    unsigned want[3], have[3];
+    unsigned want[3], have[3], taken;
 
     for (unsigned i = 0; i < 3; i++)
         want[i] = (unsigned)vs_json_count(vs_json_get(past_now(p), tables[i].list));
     memcpy(have, want, sizeof(have));
-    if (rows > 0)
-        top_view_share(rows > HEAD_ROWS + 6 ? rows - HEAD_ROWS - 6 : 0, want, have, 3);
     head(l, p, past_now(p));
+    taken = l->count + TABLE_HEAD_ROWS;
+    if (rows > 0)
+        top_view_share(rows > taken ? rows - taken : 0, want, have, 3);
     for (unsigned i = 0; i < 3; i++)
         table(l, p, &tables[i], have[i]);
 }

@@ -246,7 +246,16 @@ void work_view_line(struct lines *l, const struct work *w)
     add_line(l, "", names[w->kind], w->node, w);
 }
 
-void work_view_status(struct lines *l, const struct vs_json *status)
+static bool has_problem_with_progress(const struct vs_json *status)
+{
+    const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
+
+    while (problem != NULL && vs_json_get(problem, "rebuilt_percent") == NULL)
+        problem = vs_json_next(problem);
+    return problem != NULL;
+}
+
+void work_view_status(struct lines *l, const struct vs_json *status, const char *option)
 {
     const struct repair_report r = repair_report_read(vs_json_get(status, "repair"));
     const struct vs_json *n = vs_json_first(vs_json_get(status, "nodes"));
@@ -269,13 +278,14 @@ void work_view_status(struct lines *l, const struct vs_json *status)
             continue;
         has_drain = true;
         if (drain_step(&w, status, &r))
-            lines_add(l, "  drain %s is complete: vstackfs node remove %s", w.node, w.node);
+            lines_add(l, "  drain %s is complete: vstackfs node remove %s%s", w.node, w.node,
+                      option);
         else if (w.is_held && w.obstacle[0] != '\0')
             lines_add(l, "  drain %s is blocked: %s", w.node, w.obstacle);
         else
             add_line(l, "  ", "drain", w.node, &w);
     }
     take_repair(&w, &r);
-    if (r.due > 0 && !has_drain)
+    if (r.due > 0 && !has_drain && !has_problem_with_progress(status))
         add_line(l, "  ", "rebuild", NULL, &w);
 }

@@ -48,7 +48,7 @@ bool work_view_has_hold(const struct vs_json *status);
 enum work_state work_step(struct work *w, const struct vs_json *status, uint64_t elapsed_ms);
 /* Append the line for the last step. */
 void work_view_line(struct lines *l, const struct work *w);
-/* Append a line for each kind of work that a status reports. */
-void work_view_status(struct lines *l, const struct vs_json *status);
+/* Append a line for each kind of work that a status reports. Commands end with `option`. */
+void work_view_status(struct lines *l, const struct vs_json *status, const char *option);
 
 #endif

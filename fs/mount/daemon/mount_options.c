@@ -234,7 +234,7 @@ const struct conf_command mount_command = {
     .notes = "Files:\nDATA/vstackfs.log\tThe log. SIGHUP reopens it.\n"
              "MOUNTPOINT/.vstack/\tStatus, metrics and the control file.\n"
              "/etc/vstack/mount.conf\tSettings of the unit vstackfs.service.",
-    .options = options, .operand = add_operand,
+    .options = options, .operand = add_operand, .passes_short_options = true,
 };
 /* clang-format on */
 

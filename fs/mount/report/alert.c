@@ -82,6 +82,8 @@ static char *alert_print_locked(const struct alerts *a, const struct alert_statu
     static const char *const events[] = { "change", "space", "test" };
     const bool is_low = s->space_warning[0] != '\0';
     const char *advice = event == EVENT_SPACE ? s->space_warning : s->verdict.advice;
+    const char *headline = event == EVENT_SPACE ? s->space_warning : s->verdict.summary;
+    const char *blocks = s->verdict.blocks;
     const char *state = event != EVENT_SPACE ? state_of(s)
                         : is_low             ? "low on space"
                                              : "no longer low on space";
@@ -96,7 +98,10 @@ static char *alert_print_locked(const struct alerts *a, const struct alert_statu
         strftime(when, sizeof(when), "%Y-%m-%dT%H:%M:%SZ", &tm);
     snprintf(summary, sizeof(summary), "%sV-Stack %s:%.600s is %s%s%s",
              event == EVENT_TEST ? "Test alert: " : "", host, a->config.mountpoint, state,
-             advice[0] != '\0' ? ": " : "", advice);
+             headline[0] != '\0' ? ": " : "", headline);
+    if (blocks[0] != '\0') /* without the end of their last line */
+        snprintf(summary + strlen(summary), sizeof(summary) - strlen(summary), "\n\n%.*s",
+                 (int)strlen(blocks) - 1, blocks);
     vs_json_set_text(j, "event", events[event]);
     if (event == EVENT_SPACE)
         vs_json_set_text(j, "space", is_low ? "low" : "ok");
@@ -217,10 +222,9 @@ static bool is_same(const struct alert_status *a, const struct alert_status *b)
         return a->verdict.state == VERDICT_OK;
     if (a->files_named > 0 && b->files_named == 0) /* The search for them has finished. */
         return false;
-    return a->verdict.state == b->verdict.state &&
-           a->verdict.has_trash_hold == b->verdict.has_trash_hold &&
-           a->verdict.mirror_problems == b->verdict.mirror_problems &&
-           strcmp(a->verdict.cause, b->verdict.cause) == 0 && strcmp(a->nodes, b->nodes) == 0;
+    if (a->verdict.state != b->verdict.state || strcmp(a->verdict.cause, b->verdict.cause) != 0)
+        return false;
+    return strcmp(a->verdict.causes, b->verdict.causes) == 0 && strcmp(a->nodes, b->nodes) == 0;
 }
 
 /* False: out of memory, and nothing was queued. */

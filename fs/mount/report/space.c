@@ -85,8 +85,7 @@ static void add_warning(const struct space_facts *f, int64_t days_left, struct v
         snprintf(days, sizeof(days), ", which lasts %s %lld day%s at the recent rate",
                  days_left > 0 ? "about" : "less than", days_left > 0 ? (long long)days_left : 1,
                  days_left > 1 ? "s" : "");
-    snprintf(text, sizeof(text),
-             "%.1f %s is free%s; add a disk with `vstackfs node add DIR`, or delete files",
+    snprintf(text, sizeof(text), "%.1f %s is free%s",
              (double)f->free_bytes / (in_gib ? 1 << 30 : 1 << 20), in_gib ? "GiB" : "MiB", days);
     vs_json_set_text(j, "warning", text);
 }

@@ -2,6 +2,7 @@
 #include "fs/mount/report/status.h"
 #include "common/base/disk_json.h"
 #include "fs/mount/jobs/meta_copy.h"
+#include "fs/mount/point/mount_point.h"
 #include "fs/mount/read/read_ahead.h"
 #include "fs/mount/report/evidence.h"
 #include "fs/mount/report/schemes.h"
@@ -10,8 +11,10 @@
 #include "meta/inventory/store_domains.h"
 #include "meta/report/nodes_report.h"
 #include "node/s3/place.h"
+#include "node/store/removed_mark.h"
 #include "sched/disk/disk_cache.h"
 #include <errno.h>
+#include <string.h>
 #include <unistd.h>
 
 static bool store_is_full(const struct store_health *h)
@@ -96,6 +99,8 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
         vs_json_set_bool(j, "waking", true);
     if (h->is_failing && h->state == STORE_UP)
         vs_json_set_text(j, "error", h->why);
+    if (strstr(h->why, REMOVED_MARK_WORDS) != NULL)
+        vs_json_set_bool(j, "marked_removed", true);
     if (h->keeps_versions)
         vs_json_set_bool(j, "keeps_versions", true);
     if (h->is_unlisted)
@@ -164,6 +169,11 @@ static struct vs_json *status_nodes(struct vsfs *fs, const struct vs_json *faile
     return nodes;
 }
 
+static int is_other_mount(void *mountpoint, const struct mount_line *mount)
+{
+    return strcmp(mount->path, mountpoint) != 0;
+}
+
 /* Add the facts that the mount has in memory. */
 static void status_facts(struct vsfs *fs, const struct vs_json *report, struct verdict_facts *f)
 {
@@ -177,7 +187,10 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->is_cluster = fs->nodes != NULL;
     f->is_local_cluster = f->is_cluster && verdict_is_local_cluster(data_cluster_file(fs));
     f->now_s = vsfs_now(fs).s;
+    f->has_other_mounts = mount_point_each(is_other_mount, (void *)fs->opt.mountpoint) != 0;
     f->mirrors = vs_json_get(report, "mirrors");
+    f->lost_paths = vs_json_get(report, "lost_files");
+    f->space_warning = vs_json_get_text(vs_json_get(report, "space"), "warning");
     f->uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE;
     f->is_out_of_space =
         vs_json_get_u64(vs_json_get(report, "space"), "room_bytes", &room_bytes) == 0 &&
@@ -274,8 +287,7 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
     status_facts(fs, j, &f);
     f.nodes = nodes = status_nodes(fs, e.failed_nodes, &fragment_bytes);
     vs_json_free(e.failed_nodes);
-    verdict_make(&f, verdict);
-    verdict_to_json(verdict, j);
+    verdict_make(&f, j, verdict);
     verdict_tolerance_to_json(&f, j);
     vs_json_set_bool(j, "metadata_full", is_metadata_full(&f));
     vs_json_set_text(j, "mountpoint", fs->opt.mountpoint);

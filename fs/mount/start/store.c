@@ -174,10 +174,8 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
     case -ENOENT:
     case -ENOTDIR:
         vs_why_printf(
-            why,
-            "%.110s: no node data here -> down; mount its disk, which is then used at once; "
-            "if it is lost: `vstackfs node replace %.20s DIR`",
-            path, node->name);
+            why, "%.110s: no node data here -> down; mount its disk, which is then used at once",
+            path);
         break;
     case -ESTALE:
         vs_why_printf(

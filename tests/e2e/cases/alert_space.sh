@@ -21,7 +21,7 @@ vs_mount "${disks[@]}" --space-warning 50 --alert-command "$WORK/command" --aler
 equal "the warning of an empty library" "$(warning)" ""
 head -c $((450 * MIB)) /dev/zero >"$MNT/file"
 await "$PATIENCE_S" received '.event == "space" and .space == "low" and .state == "ok" and (.text | test("MiB is free"))'
-vs status --mount "$MNT" | finds "low on space: .* MiB is free"
+vs status --mount "$MNT" | finds -x '! Space is low'
 vs df --mount "$MNT" | finds "low on space: .* MiB is free"
 
 vs_remount "${disks[@]}" --space-warning 0

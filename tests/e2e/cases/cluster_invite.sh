@@ -56,7 +56,13 @@ eventually_equal state degraded vs_status .state
 status_says() {
     { vs status --cluster "$DATA/cluster.json" || :; } | finds "$1"
 }
-await "$PATIENCE_S" status_says 'the certificate of node/n7 expires in 4 days'
+await "$PATIENCE_S" status_says 'The certificate of node/n7 expires in 4 days'
+renew_as_advised() {
+    paste_remedy certificate invite | finds 'vstackfs cluster join node-n7.invitation'
+    cluster join node-n7.invitation renewed >said
+    cp renewed/own.* "$DATA/tls/node-n7"
+}
+cured_by certificate renew_as_advised
 mv "$DATA/tls/node-n7" old
 cluster member "$DATA/tls" node/n7 --valid 10m >said # so short that it is renewed at once
 is_well() {

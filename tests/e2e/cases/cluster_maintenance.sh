@@ -38,7 +38,7 @@ await "$PATIENCE_S" maintenance n1
 finds 'data: safe' <"$WORK/said"
 finds 'metadata: safe: 2 of 3' <"$WORK/said"
 await "$PATIENCE_S" unsafe "$A is in maintenance" $B
-eventually_equal "maintenance in the mount's status" $A vs_status .maintenance.name
+equal "maintenance in the mount's status" "$(vs_status .maintenance.name)" $A
 
 # The machine is down, and a spare node is there: without the announcement its fragment would be rebuilt.
 hm_stop meta-1 n1
@@ -53,7 +53,7 @@ await "$PATIENCE_S" is_long_down
 same "$WORK/video" "$MNT/video"
 eventually_equal "chunks that wait for n1" true vs_status ".chunks_degraded > 0"
 
-start_first
+cured_by maintenance start_first
 eventually_equal "maintenance after the restart" null status .maintenance
 eventually_equal "state" ok status .state
 

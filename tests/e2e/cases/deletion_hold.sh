@@ -28,7 +28,11 @@ await "$PATIENCE_S" advice_matches "drains cannot finish.*conversion waits"
 names_hold status --mount "$MNT"
 finds "drain n1 is blocked" <"$WORK/said"
 
-release_hold
+release_as_advised() {
+    paste_remedy deletion_hold 'vstackfs gc' | finds 'vstackfs gc --yes.* releases the hold'
+    release_hold
+}
+cured_by deletion_hold release_as_advised
 vs node drain n1 --wait --mount "$MNT"
 vs node remove n1 --mount "$MNT"
 await "$PATIENCE_S" is_stored_as "$MNT/a.ts" replicate:3

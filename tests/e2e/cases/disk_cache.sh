@@ -85,7 +85,7 @@ await "$PATIENCE_S" cache_has "$FILM"
 same "$WORK/film" "$MNT/film"
 at_least "damaged files" "$(cache corrupt_files)" 5
 finds '^vstack_mount_disk_cache_bytes ' <"$MNT/.vstack/metrics"
-vs status --mount "$MNT" | finds "read cache $CACHE: up"
+vs status --mount "$MNT" | finds -E "cache +$CACHE: up"
 
 echo "-- who else uses it, and what cannot be meant"
 other=(--cluster "$DATA/cluster.json" --data "$CASE_DIR/other.data")

@@ -38,10 +38,10 @@ vs_umount
 remount ro "$d"{2,3,4}
 vs_mount
 equal "states" "$(states)" "up readonly readonly readonly up"
-vs_status .advice | finds '3 of 5 nodes are read-only'
+advice_matches 'Disks n2, n3, n4 are read-only'
 same "$WORK/old" "$MNT/old"
 rm "$MNT/deleted"
-remount rw "$d"{2,3,4}
+cured_by node_read_only remount rw "$d"{2,3,4}
 await 10 states_are "up up up up up"
 make_bytes "$WORK/new" "$MIB"
 cp "$WORK/new" "$MNT/new"

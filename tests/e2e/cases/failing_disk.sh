@@ -31,10 +31,10 @@ vs_umount
 smart_report "$CASE_DIR/disk2" 10 true
 vs_mount --alert-command "$WORK/alert" --alert-interval 1
 await "$PATIENCE_S" status_is .cause disk_failing
-vs_status .advice | finds -F "n2 ($(smart_device "$CASE_DIR/disk2"), Test 1G, serial SN-disk2) may be failing: its reallocated sectors have grown from 2 to 10"
+vs_status .advice | finds -F "n2 may be failing ($CASE_DIR/disk2, Test 1G, serial SN-disk2). Its reallocated sectors have grown from 2 to 10"
 finds -E '^vstack_mount_store_failing\{store="n2",.*serial="SN-disk2"\} 1$' <"$MNT/.vstack/metrics"
 await "$PATIENCE_S" grep -qs SN-disk2 "$WORK/alerts"
-vs node acknowledge n2 --mount "$MNT"
+cured_at_once disk_failing acknowledge
 await "$PATIENCE_S" status_is .state ok
 refute vs node acknowledge n9 --mount "$MNT"
 vs_remount
@@ -49,16 +49,16 @@ vs node add "$CASE_DIR/disk6" --mount "$MNT"
 vs_remount
 stays_up n2
 vs redundancy config drain_failing=yes --mount "$MNT" >/dev/null
-await "$PATIENCE_S" advice_matches 'it has been drained'
+await "$PATIENCE_S" advice_matches 'It has been drained'
 node_has n2 .state draining
 same "$WORK/video" "$MNT/video"
 
 # ---- a disk that has died is still identified ----
-vs node remove n2 --mount "$MNT"
+cured_at_once disk_failing remove
 await "$PATIENCE_S" status_is .state ok
 rm "$CASE_DIR/disk3/store.id"
-await "$PATIENCE_S" advice_matches 'bring its disk \(.*SN-disk3\) back'
+await "$PATIENCE_S" advice_matches 'n3 is down \(.*SN-disk3\)'
 vs_umount
 umount "$CASE_DIR/disk3"
 vs_mount
-advice_matches 'bring its disk \(Test 1G, serial SN-disk3\) back' # without the kernel's name, which may be another disk's by now
+advice_matches 'n3 is down \(.*/disk3, Test 1G, serial SN-disk3\)'

@@ -18,8 +18,11 @@ verdict_is 'degraded machine_metadata 0/3'
 await "$PATIENCE_S" advice_matches '3 of 3 metadata replicas are on one machine'
 # Recoding one video writes 500,000 bytes. A small metadata snapshot may have been stored during a restart.
 at_most "recoded bytes" "$(cluster_status '.repair.recoded_bytes // 0')" $((recoded + 400000))
-machine_is beta 2
-machine_is gamma 3
+spread_replicas() {
+    machine_is beta 2
+    machine_is gamma 3
+}
+cured_by machine_metadata spread_replicas
 verdict_is 'ok none 1/3'
 machine_off n1 n2 n3 1
 videos_play
@@ -28,12 +31,12 @@ machine_on alpha
 # ---- 5+1+1 disks ----
 machine_is alpha n4 n6
 verdict_is 'degraded machine_data 0/3'
-await "$PATIENCE_S" advice_matches 'takes [0-9.]* KiB more disk space: .vstackfs redundancy config cold=rs:2.2.'
+await "$PATIENCE_S" advice_matches 'takes [0-9.]* KiB more disk space, run: .vstackfs redundancy config cold=rs:2.2.'
 await "$PATIENCE_S" status_is '"\(.new_files_stored_as) \(.repair.state) \(.repair.chunks_to_recode)"' 'rs:2+2 idle 0'
 videos_are rs:3+2
 videos_add 9 9
 cl_stored_as "$MNT/video9" rs:2+2
-vs redundancy config cold=rs:2+2 --mount "$MNT" >/dev/null
+cured_by_pasting machine_data cold=
 verdict_is 'ok none 1/3'
 videos_are rs:2+2
 machine_off n1 n2 n3 n4 n6 1

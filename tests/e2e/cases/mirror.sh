@@ -226,7 +226,7 @@ MNT=$other DATA=$CASE_DIR/other-data vs_umount
 dest=$usb
 run 0 .complete true --overdue 1s
 await "$PATIENCE_S" status_is .cause mirror_overdue
-reported vs status "$MNT" | finds -F "mirror $usb: overdue; last complete run 20"
+reported vs status "$MNT" | finds -E "^  mirror +[0-9]+ seconds? ago, to $usb; due every 1 second"
 await "$PATIENCE_S" grep -qs mirror_overdue "$WORK/alerts"
 run 0 .complete true --overdue 7d
 await "$PATIENCE_S" status_is .state ok

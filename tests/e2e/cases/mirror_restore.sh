@@ -124,10 +124,9 @@ END
 MNT=$offsite DATA=$offsite.data vs_mount
 vs trash policy "$home/DCIM" hold >/dev/null && rm "$home/DCIM/clip"
 mirror 1 '[.copied, (.damaged | length)]' '[1,1]' --verify "$home" "$offsite"
-reported vs status "$home" | finds -F "mirror $offsite: damaged;"
+reported vs status "$home" | finds -F "ago, to $offsite; damaged"
 equal "safe" "$(vs safe --json "$home/video" | jq -c '[.mirrors[].in_copy] | unique')" '["no"]'
 vs trash release --mount "$home" >/dev/null
-MNT=$home await "$PATIENCE_S" status_is .cause mirror_damaged
-mirror 0 '[.copied, .removed]' '[0,2]' "$home" "$offsite"
+MNT=$home cured_at_once mirror_damaged mirror
 cmp "$home/video" "$offsite/video"
 MNT=$home await "$PATIENCE_S" status_is .state ok

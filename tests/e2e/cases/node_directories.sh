@@ -75,7 +75,8 @@ vs_mount "${disks[@]}"
 equal "nodes" "$(node_paths)" "1/.node 2/.node 3/.node 4/.node 5/.node 2"
 vs node use n1 --mount "$MNT"
 await "$PATIENCE_S" status_is '"\(.state) \(.cause) \(.tolerates.disks)"' "degraded shared_disk 1"
-advice_matches 'n2 and n6 share a disk; .*vstackfs node drain n6'
+advice_matches 'n2 and n6 share a disk'
+cured_by_pasting shared_disk 'node drain n6'
 rmdir "$D/2/Shows"
 removal_says n6 "n6 was removed; keep its directory, which also holds .node"
 await "$PATIENCE_S" status_is '"\(.state) \(.tolerates.disks)"' "ok 2"
@@ -101,11 +102,12 @@ rm -r "$D/3/.node"
 small_disk "$D/small" 12M
 vs_mount
 at_least "the bytes of n3" "$(vs_status '.nodes[2].stored_bytes')" $((5 * 2 * CHUNK / 3))
-refute "$ROOT/tests/e2e/terminal.py" 'see=is too small' 'see=[y/N]' $'key=\n' -- "$VSTACKFS" node replace n3 "$D/small" --mount "$MNT"
+python3 "$ROOT/tests/e2e/terminal.py" 'see=[y/N]' $'key=\n' -- \
+    bash -c '! "$@"' - "$VSTACKFS" node replace n3 "$D/small" --mount "$MNT"
 equal "files on the small disk" "$(ls -A "$D/small")" ""
 "$VSTACKFS" node replace n3 "$D/small" --mount "$MNT" </dev/null 2>"$WORK/warning"
 finds 'is too small' "$WORK/warning"
-await "$PATIENCE_S" advice_matches 'is full \(n3\), so repair has no space .*vstackfs node add DIR'
+await "$PATIENCE_S" advice_matches 'n3 is full.*their repair has no space.*vstackfs node add /'
 mkdir "$D/6/d"
 vs node add "$D/6/d" --mount "$MNT"
 await "$PATIENCE_S" status_is '"\(.state) \(.tolerates.disks)"' "ok 2"

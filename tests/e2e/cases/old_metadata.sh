@@ -43,7 +43,8 @@ vs_mount
 equal "notes" "$(cat "$MNT/notes")" notes
 expect_errno EROFS mkdir "$MNT/folder"
 advice_matches 'read-only'
-for home in "${HOMES[@]}"; do mv "$home.away" "$home"; done
+return_homes() { for home in "${HOMES[@]}"; do mv "$home.away" "$home"; done; }
+cured_by metadata_unconfirmed return_homes
 await "$PATIENCE_S" mkdir "$MNT/folder"
 await "$PATIENCE_S" status_is .state ok
 

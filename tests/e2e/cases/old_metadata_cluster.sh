@@ -65,3 +65,12 @@ kill $!
 wait $!
 cl_daemons
 refuses_changes
+
+echo "== the remedy, as printed"
+cl_daemons
+recover_and_start() {
+    confirm_remedy metadata_old recover
+    cl_up
+}
+STATUS_OF=$DATA/cluster.json cured_by metadata_old recover_and_start
+same "$WORK/video" "$MNT/video"

@@ -33,7 +33,7 @@ for _ in 1 2; do
     await "$PATIENCE_S" status_is .state ok
 done
 scrub_and_repair
-await "$PATIENCE_S" advice_matches 'the disk of n1.* may be failing: 6 fragments were damaged, on 3 occasions'
+await "$PATIENCE_S" advice_matches 'Disk n1 may be failing.* 6 fragments were damaged, on 3 occasions'
 vs_remount
 await "$PATIENCE_S" status_is '"\(.state) \(.cause)"' "degraded disk_failing"
 vs node acknowledge n1 --mount "$MNT"
@@ -44,4 +44,4 @@ same "$WORK/video" "$MNT/video"
 vs_umount
 xz -dc "$ROOT/tests/released/d52d4ffc/history.xz" >"$DATA/nodes/n2/history"
 vs_mount
-await "$PATIENCE_S" advice_matches 'the disk of n2.* its reads have been slow'
+await "$PATIENCE_S" advice_matches 'Disk n2 may be failing.* Its reads have been slow'

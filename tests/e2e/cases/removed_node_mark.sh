@@ -42,8 +42,9 @@ done
 advice_matches "removed from its library.*vstackfs recover.*vstackfs node use"
 same "$WORK/video" "$MNT/a.ts"
 
-vs node use n1 --mount "$MNT"
-vs node use n8 --mount "$MNT"
+paste_remedy node_read_only 'node use n1'
+paste_remedy node_read_only 'node use n2'
+cured_at_once node_read_only 'node use n8'
 vs_remount
 await "$PATIENCE_S" node_is n1 up
 await "$PATIENCE_S" node_is n8 up

@@ -25,12 +25,12 @@ advises() {
 # One disk of six is gone: the sixth takes its place.
 mv "$CASE_DIR/disk2" "$CASE_DIR/away"
 vs_mount --repair-after 3600
-await 30 advises '^1 of 6 nodes is down \(n2\): .* rebuilt on the other nodes unless it is back within [0-9]+ minutes'
+await 30 advises '^Disk n2 is down .* rebuilt on the other disks unless it is back within [0-9]+ minutes'
 vs_umount
 vs_mount --repair-after 1
 reads_back "while it is repaired"
 await 60 status_is .chunks_degraded 0
-await 30 advises 'with full redundancy; bring its disk back or .*vstackfs node remove n2'
+await 30 advises 'their full redundancy. If it was unplugged.*vstackfs node remove n2'
 vs_umount
 
 # So two more may go.
@@ -40,9 +40,9 @@ vs_mount --repair-after 1
 reads_back "three disks lost, one after the other"
 await 60 status_is '.repair.chunks_waiting > 0' true # no disk can take what is missing
 equal "nothing is lost" "$(vs_status .chunks_lost)" 0
-await 30 advises 'no spare node can take the missing data: bring its disk back'
-equal "the outlook of top and the page" "$(vs_status .repair.outlook)" "no spare node can take the missing data"
-vs top --once --mount "$MNT" | finds '^repair .*; no spare node can take the missing data$'
+await 30 advises 'No spare disk can take the missing data.* mount it again'
+equal "the outlook of top and the page" "$(vs_status .repair.outlook)" "no spare disk can take the missing data"
+vs top --once --mount "$MNT" | finds '^repair .*; no spare disk can take the missing data$'
 
 # A new disk in the place of a lost one is filled.
 mkdir "$CASE_DIR/new1"

@@ -83,8 +83,13 @@ rebuild 1 restore "$WORK/backup"
 is_refused 1
 
 echo "its replacement takes over the history, and makes a majority"
-cl_kill9_metas 1
-cl_up --replace-meta 1
+replace_refused_replica() {
+    local command
+    command=$(remedy_of replica_history replace-meta)
+    cl_kill9_metas 1
+    eval "${command/#vstackfs/vs}"
+}
+cured_by replica_history replace_refused_replica
 all_take_part
 cl_down
 cl_up

@@ -39,7 +39,7 @@ for n in 1 2 3 4 5; do small_disk "$D/$n" 200M; done
 new_library 'the loss of any 2 of 5 disks' "$D"/{1..5}/a
 tolerates 2/5 0/1
 equal "verdict" "$(vs safe "$MNT/video")" "$MNT/video: yes"
-reported vs status --mount "$MNT" | finds 'survives the loss of any 2 of 5 disks'
+reported vs status --mount "$MNT" | finds 'survives  the loss of any 2 of 5 disks'
 rm -r "$D/5/a"
 tolerates 1/4 0/1
 vs_umount
@@ -66,7 +66,7 @@ vs_umount
 new_library 'not the loss of a disk' "$D"/1/{x,y,z} "$D"/2/{x,y}
 tolerates 0/2 0/1
 await "$PATIENCE_S" advice_matches 'several nodes share a disk'
-reported vs status --mount "$MNT" | finds -F 'survives the loss of no disk (2 in use)'
+reported vs status --mount "$MNT" | finds -F 'survives  the loss of no disk (2 in use)'
 vs_umount
 
 # ---- disks are added to a trial library: its five nodes still share one ----

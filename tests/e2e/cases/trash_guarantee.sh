@@ -70,7 +70,7 @@ await "$PATIENCE_S" trash_is .trash.files 0
 remount_after 30
 await "$PATIENCE_S" status_is .cause clock_behind
 refute with_clock vs undo --since 1m "$MNT"
-trash config clock=now >/dev/null
+cured_at_once clock_behind clock=now
 await "$PATIENCE_S" status_is .state ok
 exists "$MNT/later"
 vs_umount

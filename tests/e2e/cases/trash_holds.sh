@@ -30,6 +30,8 @@ await "$PATIENCE_S" trash_is "$HOLDS" "\"${held/unreadable, /unreadable, good.mk
 await "$PATIENCE_S" status_is .cause trash_hold
 reported vs status "$MNT" | finds '5 held'
 await "$PATIENCE_S" grep -q 'looks damaged' "$WORK/alerts"
+paste_remedy trash_hold 'trash ls'
+paste_remedy trash_hold 'undo --dry-run'
 
 # Neither emptying nor turning the trash off ends a hold.
 trash empty >/dev/null
@@ -40,7 +42,7 @@ trash_is "$HOLDS" "\"$held\""
 trash restore "$MNT/shorter.mkv" >/dev/null
 same "$sample" "$MNT/shorter (2).mkv"
 equal "released by path" "$(trash release "$MNT/noise.mkv" --json | jq -c '[.released, .trash.held_files]')" '[1,3]'
-trash release >/dev/null
+cured_at_once trash_hold release
 await "$PATIENCE_S" status_is .state ok
 
 # ---- a transcoder that deletes or moves the original first ---------------------------------------

@@ -84,8 +84,8 @@ recover_full_metadata_disk() { free_disk "$META_DISK"; }
 
 inject_lost_disk() { lose_disks "$NODE_DISK/3"; }
 recover_lost_disk() {
-    mkdir "$NODE_DISK/6"
-    await "$PATIENCE_S" vs node replace n3 "$NODE_DISK/6" --mount "$MNT"
+    mkdir -p "$NODE_DISK/3"
+    paste_remedy node_down 'node replace'
 }
 
 inject_stopped_mount() { send_signal STOP "$(vs_worker_pid)"; }
@@ -103,6 +103,12 @@ recover_silent_mount_on_hung_disk() {
 
 inject_stopped_node() { cl_signal STOP n2; }
 recover_stopped_node() { cl_signal CONT n2; }
+
+inject_killed_node() { cl_kill9 n2; }
+recover_killed_node() { paste_remedy node_down 'vstackfs up'; }
+
+inject_killed_replicas() { cl_kill9_metas 1 3; }
+recover_killed_replicas() { paste_remedy no_majority 'vstackfs up'; }
 
 inject_stopped_replica() { cl_signal_metas STOP 2; }
 recover_stopped_replica() { cl_signal_metas CONT 2; }
@@ -129,9 +135,10 @@ inject_emptied_replica() {
     EMPTIED_PID=$!
 }
 recover_emptied_replica() {
+    EMPTIED_REMEDY=$(remedy_of replica_empty replace-meta)
     kill -TERM "$EMPTIED_PID"
     wait "$EMPTIED_PID"
-    VSTACK_MIN_TIMEOUT=$PATIENCE_S cl_daemons --replace-meta 2
+    VSTACK_MIN_TIMEOUT=$PATIENCE_S eval "${EMPTIED_REMEDY/#vstackfs/vs}"
 }
 
 inject_bucket_quota() {
@@ -179,7 +186,8 @@ view_nodes() { answers "$1" 0 "$VSTACKFS" nodes --json --mount "$MNT" && has_ver
 view_nodes_fail() { answers "$1" 1 "$VSTACKFS" nodes --mount "$MNT" && grep -E "$ADVICE" "$1"; }
 view_doctor() {
     answers "$1" 3 "$VSTACKFS" doctor --json "$MNT/" &&
-        jq -e --arg advice "^($STATE): .*$ADVICE" '.findings[] | select(.check == "verdict") | (.ok | not) and (.what | test($advice))' "$1"
+        jq -e --arg advice "^($STATE): .*$ADVICE" 'any(.findings[] | select(.check == "verdict"); "\(.what) \(.mend)" | test($advice))' "$1" &&
+        jq -e 'all(.findings[].mend // empty; test("vstackfs status") | not)' "$1"
 }
 view_metrics() {
     answers "$1" 0 cat "$MNT/.vstack/metrics" && grep -xE "vstack_mount_verdict.state=\"($STATE)\". 1" "$1" &&
@@ -233,23 +241,25 @@ RUNNING=
 : >"$WORK/slow"
 ALL=(status cluster nodes doctor metrics page)
 
-row disks hung_metadata_disk degraded 3 metadata_disk 'the disk of the metadata \(.*/meta/data\) does not respond'
-row disks hung_node_disks degraded 3 node_disk 'the disk of nodes n1, n2, n3, n4, n5 does not respond'
-row disks full_metadata_disk degraded 3 metadata_full 'free some space on the disk of .*/meta/data'
-row disks lost_disk degraded 3 node_down 'vstackfs node replace n3 DIR'
-row disks stopped_mount down 4 mount_not_responding 'the mount .*/mnt/? does not respond' status nodes_fail doctor
+row disks hung_metadata_disk degraded 3 metadata_disk 'disk of the metadata does not respond \(.*/meta/data\)'
+row disks hung_node_disks degraded 3 node_disk 'Disks n1, n2, n3, n4, n5 are not responding'
+row disks full_metadata_disk degraded 3 metadata_full 'Free some space on the disk of .*/meta/data'
+row disks lost_disk degraded 3 node_down 'vstackfs node replace n3 .*/nodes/3'
+row disks stopped_mount down 4 mount_not_responding 'The mount does not respond \(.*/mnt/?\)' status nodes_fail doctor
 row disks silent_mount_on_hung_disk down 4 mount_not_responding 'data directory \(.*/meta/data\) does not respond' status
-row cluster stopped_node degraded 3 node_down 'is down \(n2\).*vstackfs up --dir .*/nodes/cluster' "${ALL[@]}"
-row cluster stopped_replica degraded 3 replica_down 'metadata replica 2 is down' "${ALL[@]}"
+row cluster stopped_node degraded 3 node_down 'n2 is down.*vstackfs up --dir .*/nodes/cluster' "${ALL[@]}"
+row cluster killed_node degraded 3 node_down 'n2 is down' status
+row cluster killed_replicas down 4 no_majority 'replicas 1, 3 are down' status
+row cluster stopped_replica degraded 3 replica_down 'Metadata replica 2 is down' "${ALL[@]}"
 # Reads continue while the leader stays. If a stall of the machine deposes it, frozen disks cannot elect another.
 row cluster hung_cluster_disk 'degraded|down' '3|4' 'metadata_disk|no_leader|no_majority|metadata_not_responding' \
-    'the disk of metadata replicas 1, 2, 3 does not respond' "${ALL[@]}"
+    'The disk of metadata replicas 1, 2, 3 does not respond' "${ALL[@]}"
 row cluster no_majority down 4 no_majority 'replicas 1, 3 are down' status cluster nodes doctor metrics
 row cluster emptied_replica degraded 3 replica_empty 'vstackfs up --dir .*/nodes/cluster --replace-meta 2' "${ALL[@]}"
 row bucket bucket_quota degraded 3 node_error 'is full \(XMinioAdminBucketQuotaExceeded\)'
 row bucket archived_objects degraded 3 node_error 'archived objects.*InvalidObjectState'
 row bucket refused_deletes degraded 3 node_error 'Cannot delete from bucket films .*AccessDenied'
-row bucket_cluster archived_cluster_objects degraded 3 node_error 'node n3 fail: .*InvalidObjectState' "${ALL[@]}"
+row bucket_cluster archived_cluster_objects degraded 3 node_error 'error of n3: .*InvalidObjectState' "${ALL[@]}"
 
 [ -n "$RUNNING" ] || fail "there is no row $ROW"
 "stop_$RUNNING"

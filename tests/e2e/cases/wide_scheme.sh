@@ -54,7 +54,7 @@ await "$PATIENCE_S" status_is '"\(.state) \(.new_files_stored_as) \(.tolerates.d
 lose_disks 3 8
 vs_mount
 reads_back "without two disks"
-await "$PATIENCE_S" advice_matches 'no spare node'
+await "$PATIENCE_S" advice_matches '[Nn]o spare disk'
 for i in 3 8; do vs node replace "n$i" "$CASE_DIR/d$i" --mount "$MNT"; done
 await "$PATIENCE_S" status_is '"\(.state) \(.tolerates.disks)"' "ok 2"
 await "$PATIENCE_S" only_scheme_is rs:10+2

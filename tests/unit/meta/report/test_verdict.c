@@ -75,7 +75,7 @@ static void check(const struct fixture *x, const char *state, const char *cause,
 {
     struct verdict v;
 
-    verdict_make(&x->f, &v);
+    verdict_make(&x->f, x->report, &v);
     if (strstr(v.advice, text) == NULL)
         fail_msg("\"%s\" lacks \"%s\"", v.advice, text);
     assert_string_equal(verdict_state_text(v.state), state);
@@ -92,17 +92,17 @@ static void ok_needs_each_piece_of_evidence(void **state)
     x->f.count = VERDICT_COUNT_PENDING;
     check(x, "degraded", "not_counted", "redundancy is unknown");
     x->f.uploads_fail = true;
-    check(x, "degraded", "too_few_nodes", "uploads fail");
+    check(x, "degraded", "too_few_nodes", "New files cannot be stored");
     node_set(x, 4, "error", "InvalidObjectState");
-    check(x, "degraded", "node_error", "requests to node n4 fail: InvalidObjectState");
+    check(x, "degraded", "node_error", "The last error of n4: InvalidObjectState");
     node_set(x, 2, "hung", "");
-    check(x, "degraded", "node_disk", "the disk of node n2 does not respond");
+    check(x, "degraded", "node_disk", "Disk n2 is not responding");
     x->f.change_error = -EIO;
     check(x, "degraded", "metadata_error", "/data/vstackfs.log");
     x->f.data_disk_error = -ETIMEDOUT;
-    check(x, "degraded", "metadata_disk", "(/data) does not respond");
+    check(x, "degraded", "metadata_disk", "does not respond (/data)");
     x->f.metadata_answers = false;
-    check(x, "down", "metadata_not_responding", "check the disk of /data");
+    check(x, "down", "metadata_not_responding", "(/data)");
     x->f = (struct verdict_facts){ .nodes = NULL };
     check(x, "down", "metadata_not_responding", "");
 }
@@ -147,28 +147,32 @@ static void a_node_that_is_down_is_named_with_the_state_of_its_repair(void **sta
 
     node_set(x, 3, "state", "down");
     check(x, "degraded", "node_down",
-          "with full redundancy; bring its disk back or run `vstackfs node replace n3 DIR`, or "
-          "remove it: `vstackfs node remove n3`");
+          "full redundancy. If it was unplugged, mount it again. If it has failed, mount an empty "
+          "disk at /mnt/disk6, and run: `vstackfs node replace n3 /mnt/disk6`. To do without n3, "
+          "run: `vstackfs node remove n3`");
     x->f.chunks_degraded = 90;
-    check(x, "degraded", "node_down", "every video still plays; bring its disk");
+    check(x, "degraded", "node_down", "All files can be read. If it was");
     x->f.repair.blocked = 90;
-    check(x, "degraded", "node_down", "no spare node can take the missing data: bring its disk");
+    check(x, "degraded", "node_down", "No spare disk can take the missing data. If");
     x->f.repair = (struct repair_report){ .planned = 90, .start_s = 42 };
-    check(x, "degraded", "node_down", "on the other nodes unless it is back within 42 seconds");
+    check(x, "degraded", "node_down", "on the other disks unless it is back within 42 seconds");
     x->f.repair = (struct repair_report){ .planned = 60, .blocked = 30 };
     check(x, "degraded", "node_down",
-          "60 chunks will be rebuilt on the other nodes; no spare node can take the missing data "
-          "of 30 other chunks: bring its disk");
+          "Part of the missing data will be rebuilt on the other disks; no spare disk can take "
+          "the rest");
     x->f.repair = (struct repair_report){ .failed = 1 };
-    check(x, "degraded", "node_down", "the repair of 1 chunk has failed, and will be retried");
-    x->f.repair = (struct repair_report){
-        .is_known = true, .due = 80, .healed = 10, .written_bytes = 20000000, .left_s = 240
-    };
-    check(x, "degraded", "node_down", "in progress, at 0.7 MB/s, for about 4 more minutes");
+    check(x, "degraded", "node_down", "A repair has failed, and will be retried");
+    x->f.repair = (struct repair_report){ .is_known = true,
+                                          .due = 80,
+                                          .done = 20,
+                                          .healed = 10,
+                                          .written_bytes = 20000000,
+                                          .left_s = 240 };
+    check(x, "degraded", "node_down", "is being rebuilt. 20 % is rebuilt; about 4 minutes left");
     node_set(x, 3, "bucket", "");
-    check(x, "degraded", "node_down", "restore access to the bucket of n3");
+    check(x, "degraded", "node_down", "Bucket n3 is down");
     cluster(x);
-    check(x, "degraded", "node_down", "run `vstackfs up --dir '/srv/my videos'`");
+    check(x, "degraded", "node_down", "run: `vstackfs up --dir '/srv/my videos'`");
 }
 
 static void lost_chunks_of_no_file_are_explained_during_a_deletion_hold(void **state)
@@ -177,7 +181,7 @@ static void lost_chunks_of_no_file_are_explained_during_a_deletion_hold(void **s
 
     x->f.chunks_lost = x->f.chunks_gone = 1;
     x->f.holds_deleted_chunks = true;
-    check(x, "lost", "chunks_lost", "no file needs count until the deletion hold is released");
+    check(x, "lost", "chunks_lost", "no file needs counts until the deletion hold is released");
 }
 
 static void an_overdue_mirror_is_named_beside_any_other_cause(void **state)
@@ -192,9 +196,9 @@ static void an_overdue_mirror_is_named_beside_any_other_cause(void **state)
     x->f.mirrors = mirrors;
     check(x, "ok", "none", "all is well");
     vs_json_set_bool(usb, "overdue", true);
-    check(x, "degraded", "mirror_overdue", "the mirror in /mnt/usb is overdue");
+    check(x, "degraded", "mirror_overdue", "The mirror is overdue (/mnt/usb)");
     x->f.chunks_lost = 1;
-    check(x, "lost", "chunks_lost", "; the mirror in /mnt/usb is overdue");
+    check(x, "lost", "chunks_lost", "`vstackfs mirror /mnt /mnt/usb`");
 }
 
 static void a_hold_names_its_folder_in_each_remedy(void **state)
@@ -205,11 +209,11 @@ static void a_hold_names_its_folder_in_each_remedy(void **state)
     x->f.trash_held_files = 2;
     x->f.trash_held_in = "tv/Tom's show";
     x->f.trash_held_since_s = 1800000000;
-    check(x, "degraded", "trash_hold", "holds 2 files of /mnt/videos/tv/Tom's show;");
+    check(x, "degraded", "trash_hold", "holds 2 files (/mnt/videos/tv/Tom's show)");
     check(x, "degraded", "trash_hold", "undo --dry-run --since @1800000000 '/mnt/videos/tv/Tom'");
     check(x, "degraded", "trash_hold", "trash policy '/mnt/videos/tv/Tom'\\''s show' no-hold`");
     x->f.trash_held_in = "";
-    check(x, "degraded", "trash_hold", "with `vstackfs trash release`");
+    check(x, "degraded", "trash_hold", "run: `vstackfs trash release`");
 }
 
 static void what_cannot_be_read_comes_first(void **state)
@@ -222,13 +226,13 @@ static void what_cannot_be_read_comes_first(void **state)
     x->f.lost_files = 3;
     x->f.chunks_lost = 40;
     check(x, "lost", "chunks_lost",
-          "3 files cannot be read whole: bring the missing nodes back (n1");
+          "3 files cannot be read. They need data from disks n1, n2, n3, which are down");
     x->f.chunks_gone = 1;
-    check(x, "lost", "chunks_lost", "then copy in again what is still lost");
+    check(x, "lost", "chunks_lost", "Copy what is still lost then in again");
     x->f.chunks_gone = 40;
-    check(x, "lost", "chunks_lost", "copy these files in again");
+    check(x, "lost", "chunks_lost", "Copy these files in again");
     cluster(x);
-    check(x, "lost", "chunks_lost", "3 of 5 nodes are down (n1, n2, n3)");
+    check(x, "lost", "chunks_lost", "disks n1, n2, n3, which are down");
 }
 
 static void replicas_must_follow_a_leader(void **state)
@@ -240,15 +244,15 @@ static void replicas_must_follow_a_leader(void **state)
     x->replicas[1].is_in_step = false;
     x->replicas[1].applied = 4;
     check(x, "degraded", "replica_behind",
-          "replica 2 does not follow the leader (it has applied 4");
+          "replica 2 does not follow the leader. It has applied 4");
     snprintf(x->replicas[0].version, sizeof(x->replicas[0].version), "0.2.0");
-    check(x, "degraded", "replica_behind", "it does not run the leader's version, 0.2.0");
+    check(x, "degraded", "replica_behind", "It does not run the leader's version, 0.2.0");
     x->replicas[1].applied = 0;
     check(x, "degraded", "replica_empty", "`vstackfs up --dir '/srv/my videos' --replace-meta 2`");
     x->f.is_local_cluster = false;
-    check(x, "degraded", "replica_empty", "`vstack-meta --id 4 --replace 2`");
+    check(x, "degraded", "replica_empty", "--id 4 --replace 2");
     x->replicas[2].is_in_step = false;
-    check(x, "down", "no_majority", "(replicas 2, 3 do not)");
+    check(x, "down", "no_majority", "Replicas 2, 3 are not following");
     x->replicas[0].leads = false;
     check(x, "down", "no_leader", "have no leader");
     x->replicas[0].reachable = x->replicas[2].reachable = false;
@@ -262,17 +266,17 @@ static void remarks_leave_the_state_ok(void **state)
     x->f.repair = (struct repair_report){ .elsewhere = 3, .is_looking = true };
     check(x, "ok", "none", "all is well");
     x->f.repair = (struct repair_report){ .gather_due = 7 };
-    check(x, "ok", "none", "to one set of disks, within the daily budget (day_bytes): 7 chunks");
+    check(x, "ok", "none", "to one set of disks, within the daily budget (day_bytes)");
     x->f.is_one_object_store = true;
-    check(x, "ok", "none", "all videos are in one object store");
+    check(x, "ok", "none", "all files are in one object store");
     node_set(x, 5, "state", "draining");
-    check(x, "ok", "none", "`vstackfs node remove n5`");
+    check(x, "ok", "none", "disk n5 is being drained");
     x->f.repair = (struct repair_report){ .waiting = 2 };
-    check(x, "ok", "none", "no other node can take the data");
+    check(x, "ok", "none", "no other disk can take the data");
     x->f.repair = (struct repair_report){ .elsewhere = 3 };
-    check(x, "ok", "none", "3 chunks cannot move");
+    check(x, "ok", "none", "some files cannot move");
     x->f.setting = "cold=x: there is no bucket";
-    check(x, "ok", "none", "cold=x: there is no bucket; until then videos are stored as usual");
+    check(x, "ok", "none", "cold=x: there is no bucket; until then files are stored as usual");
 }
 
 static void an_expiring_certificate_is_added_to_any_cause(void **state)
@@ -284,9 +288,49 @@ static void an_expiring_certificate_is_added_to_any_cause(void **state)
     x->replicas[1].ending = (struct ending){
         2, { { .name = "node/n1", .ends_s = 9 * DAY_S }, { .name = "meta/2", .ends_s = 5 * DAY_S } }
     };
-    check(x, "degraded", "certificate", "the certificate of meta/2 (and 1 more) expires in 4 days");
+    check(x, "degraded", "certificate", "The certificate of meta/2 expires in 4 days");
     x->replicas[2].reachable = false;
-    check(x, "degraded", "replica_down", "before another one fails; the certificate of meta/2");
+    check(x, "degraded", "replica_down", "The certificate of meta/2");
+}
+
+static void each_problem_is_listed_and_a_consequence_of_another_is_not(void **state)
+{
+    struct fixture *x = *state;
+    struct verdict v;
+
+    node_set(x, 2, "state", "down");
+    node_set(x, 2, "path", "/srv/my disk02/.node");
+    node_set(x, 2, "warning", "it is too hot");
+    node_set(x, 4, "warning", "it is too hot");
+    node_set(x, 5, "full", "");
+    node_set(x, 5, "path", "/srv/my disk09");
+    x->f.chunks_degraded = 7;
+    x->f.has_other_mounts = x->f.repair.has_deletion_hold = true;
+    verdict_make(&x->f, x->report, &v);
+    assert_string_equal(v.causes, "node_down disk_failing node_full ");
+    assert_string_equal(v.summary, "3 problems; all files can be read");
+    assert_int_equal(vs_json_count(vs_json_get(x->report, "problems")), 4);
+    assert_non_null(
+        strstr(v.blocks, "\n    vstackfs node replace n2 '/srv/my disk02' --mount /mnt\n"));
+    assert_non_null(strstr(v.blocks, "\n    vstackfs node add '/srv/my disk10' --mount /mnt\n"));
+    assert_non_null(strstr(v.blocks, "\n\n! A deletion hold is active\n"));
+    assert_null(strstr(v.blocks, "--yes"));
+}
+
+static void a_name_can_neither_forge_a_line_nor_change_a_command(void **state)
+{
+    struct fixture *x = *state;
+    char folder[VERDICT_ADVICE_BYTES] = "";
+    struct verdict v;
+
+    x->f.trash_held_files = 1;
+    x->f.trash_held_in = "a'\n! b\xff";
+    verdict_make(&x->f, x->report, &v);
+    assert_null(strstr(v.blocks, "\n!"));
+    assert_non_null(strstr(v.blocks, "vstackfs trash release $'/mnt/a\\x27\\x0a\\x21 b\\xff'\n"));
+    x->f.trash_held_in = memset(folder, 'x', sizeof(folder) / 2);
+    verdict_make(&x->f, x->report, &v);
+    assert_string_equal(v.advice, "The trash holds 1 file"); /* and no command that was cut */
 }
 
 #define RULE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -303,15 +347,16 @@ static void three_machines_must_survive_one_with_chunks_and_metadata(void **stat
     check(x, "ok", "not_counted", "fault tolerance is unknown");
     x->f.repair.is_counting = false;
     *t = (struct tolerance){ .is_known = true, .has_machines = true, .of_machines = 1 };
-    check(x, "degraded", "machine_data", "add nodes on the other machines");
+    check(x, "degraded", "machine_data", "Add disks on the other machines");
     t->of_machines = 3;
     t->scheme = (struct vs_redundancy){ VS_RED_RS, 2, 2 };
     t->to_spread = 4;
-    check(x, "degraded", "machine_data", "4 chunks have too many fragments on one machine");
+    check(x, "degraded", "machine_data", "Their data moves by itself");
     t->to_recode = 1;
     t->extra_bytes = UINT64_C(3) << 39;
     check(x, "degraded", "machine_data",
-          "1.5 TiB more disk space: `vstackfs redundancy config cold=rs:2+2`");
+          "1.5 TiB more disk space, run where the library is mounted: `vstackfs redundancy config "
+          "cold=rs:2+2`");
     t->machines = 1;
     check(x, "ok", "none", "all is well");
     x->replicas[2].machine = 1;
@@ -333,6 +378,8 @@ int main(void)
         RULE(lost_chunks_of_no_file_are_explained_during_a_deletion_hold),
         RULE(a_hold_names_its_folder_in_each_remedy),
         RULE(an_overdue_mirror_is_named_beside_any_other_cause),
+        RULE(each_problem_is_listed_and_a_consequence_of_another_is_not),
+        RULE(a_name_can_neither_forge_a_line_nor_change_a_command),
         RULE(what_cannot_be_read_comes_first),
         RULE(replicas_must_follow_a_leader),
         RULE(remarks_leave_the_state_ok),

@@ -31,7 +31,7 @@ static void what_is_wrong_with_a_mount_is_said_with_its_remedy(void **state)
     assert_int_equal(RUN(r, "doctor", r->mount), CLI_DEGRADED);
     has(r->out, "PROBLEM mount        the mount runs a version other");
     has(r->out, "PROBLEM stores       the disk of node n1 is full\n"
-                "        fix:         vstackfs node add DIR\n");
+                "        fix:         delete files, or add a disk\n");
     has(r->out, "the bucket of node n3 has reached its quota");
     has(r->out, "node n\\x1b2 is down");
     has(r->out, "PROBLEM disks        all nodes are on one disk");

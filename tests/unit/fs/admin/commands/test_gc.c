@@ -20,7 +20,8 @@ static void a_store_that_does_not_answer_is_told(void **state)
     assert_non_null(strstr(r->out, "2 chunks of deleted files are awaiting"));
     assert_non_null(strstr(r->out, "n1     4 of 9 fragments are orphaned"));
     assert_non_null(strstr(r->out, "n2     is unreachable: Host is down; it is cleaned up"));
-    assert_non_null(strstr(r->out, "vstackfs gc --yes deletes them permanently"));
+    assert_non_null(strstr(r->out, "vstackfs gc --yes --mount "));
+    assert_non_null(strstr(r->out, " deletes them permanently"));
 }
 
 static void yes_is_never_named_without_the_warning(void **state)
@@ -31,7 +32,7 @@ static void yes_is_never_named_without_the_warning(void **state)
                    "{\"ok\":true,\"brake\":\"restored\",\"waiting\":0,\"nodes\":["
                    "{\"id\":\"n1\",\"fragments\":0,\"would_go\":0,\"why\":\"Host is down\"}]}");
     assert_int_equal(RUN(r, "gc", r->mount), 0);
-    assert_non_null(strstr(r->out, "vstackfs gc --yes releases the hold"));
+    assert_non_null(strstr(r->out, " releases the hold"));
     assert_non_null(strstr(r->out, "bring them back first"));
     assert_non_null(strstr(r->out, "your newer videos"));
     assert_non_null(strstr(r->out, "vstackfs recover"));

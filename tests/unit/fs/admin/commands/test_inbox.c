@@ -27,7 +27,7 @@ static void the_list_is_printed_line_by_line(void **state)
                 "uploading    b\\x1b[2J\n"
                 "waiting      e.mkv: looks unfinished (8 of 9 bytes or more); resume "
                 "the copy, or it will be published as it is in 2 minutes; to publish it now: "
-                "vstackfs inbox publish NAME\n"
+                "vstackfs inbox publish e.mkv\n"
                 "published    c.mkv -> c (2).mkv\n"
                 "not stored   d.mkv: No space left on device\n");
     assert_int_equal(RUN(r, "inbox", "ls", "--json", "--mount", r->mount), 0);

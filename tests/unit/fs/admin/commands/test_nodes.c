@@ -143,15 +143,14 @@ static void a_replica_lists_the_nodes_in_pages(void **state)
     assert_non_null(strstr(r->out, "0.4 s ago"));
     assert_non_null(strstr(r->out, "10 min ago"));
     assert_non_null(strstr(r->out, " http://127.0.0.1:7001\n"));
-    assert_non_null(
-        strstr(r->out, "is down (n2): start vstack-node for n2 at http://127.0.0.1:7001"));
+    assert_non_null(strstr(r->out, "Start vstack-node for n2 at http://127.0.0.1:7001"));
     assert_int_equal(RUN(r, "nodes", "--json", "--cluster", x.cluster), 0);
     assert_int_equal(vs_json_parse(r->out, strlen(r->out) - 1, &j), 0);
     assert_int_equal(vs_json_count(vs_json_get(j, "nodes")), 2);
     assert_string_equal(vs_json_get_text(j, "nodes_said_by"), "1");
     vs_json_free(j);
     assert_int_equal(RUN(r, "status", "--cluster", x.cluster), CLI_DEGRADED);
-    assert_non_null(strstr(r->out, "cluster.json: degraded: 1 of 2 nodes is down (n2)"));
+    assert_non_null(strstr(r->out, "cluster.json: degraded: disk n2 is down"));
     assert_non_null(strstr(r->out, "meta 1   up     alone"));
     assert_non_null(strstr(r->out, "applied 12"));
     x.page[0] = "{\"nodes\":[" NODE("n1", "up", "400") "],\"next_offset\":null}";

@@ -69,7 +69,7 @@ static void films_uploads_and_stores_have_their_lines(void **state)
     has(text, "read 2.0 MiB/s, from nodes -, written 1.0 MiB/s; cache 1.0 KiB of 4.0 KiB; "
               "free space 1.0 GiB\n");
     has(text, "repair healing: 7 chunks to repair, 0 to move; "
-              "repair is in progress, for about 65 more seconds\n");
+              "repair is in progress, with about 65 seconds left\n");
     has(text, "playback    1:00:00 / 2:00:00       1.0 KiB/s   29 s      2  a\\x1b[2J.mkv\n");
     has(text, "copy        1.0 KiB / 2.0 KiB               -      -      0  b.iso\n");
     has(text, "[#####-----]  50 %     2.0 MiB    1.0 MiB/s     0:02  inbox/new.mkv\n");

@@ -54,7 +54,7 @@ static void a_lasting_obstacle_or_a_stall_ends_the_wait(void **state)
     (void)state;
     assert_int_equal(step(&w, 0, FRESH ",'chunks_blocked':3", DRAIN), WORK_RUNNING);
     assert_int_equal(step(&w, WORK_OBSTACLE_S, FRESH ",'chunks_blocked':3", DRAIN), WORK_BLOCKED);
-    assert_non_null(strstr(w.obstacle, "no spare node"));
+    assert_non_null(strstr(w.obstacle, "no spare disk"));
     assert_int_equal(step(&stalled, 0, FRESH ",'chunks_due':3", DRAIN), WORK_RUNNING);
     assert_int_equal(step(&stalled, WORK_STALL_S, FRESH ",'chunks_due':3", DRAIN), WORK_BLOCKED);
 }
@@ -118,7 +118,7 @@ static void status_shows_the_bar_and_the_time_left(void **state)
     struct lines l = { .width = 0 };
 
     (void)state;
-    work_view_status(&l, j);
+    work_view_status(&l, j, "");
     assert_int_equal(l.text.len, strlen(expected));
     assert_memory_equal(l.text.data, expected, l.text.len);
     vs_buf_close(&l.text);

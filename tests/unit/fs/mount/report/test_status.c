@@ -11,10 +11,12 @@
 #include "tests/support/wfile_rig.h"
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -103,12 +105,11 @@ static void every_number_of_stores_down_is_said(void **state)
                                          "fail until a second node is up",
                                          "none: uploads fail" };
     static const char *const states[] = { "ok", "degraded", "degraded", "lost", "lost", "lost" };
-    static const char *const advice[] = { "all is well",
-                                          "1 of 5 nodes is down (1): every video still plays",
-                                          "2 of 5 nodes are down (1, 2)",
-                                          "1 file cannot be read whole: bring the missing nodes",
-                                          "cannot be read",
-                                          "cannot be read" };
+    static const char *const advice[] = {
+        "all is well",     "Disk 1 is down. All files can be read.",
+        "Disk 2 is down.", "1 file cannot be read. They need data from disks 1, 2, 3",
+        "cannot be read",  "cannot be read"
+    };
 
     rig_store(r, NS_INO_ROOT, "film", r->bytes, 1u << 20);
     for (unsigned down = 0; down <= RIG_STORES; down++) {
@@ -155,7 +156,7 @@ static void files_that_cannot_be_read_are_named(void **state)
     names = vs_json_get(j, "lost_files");
     assert_int_equal(vs_json_count(names), LOST_FILES_NAMED);
     assert_string_equal(vs_json_text(vs_json_first(names)), "film01");
-    check_text(j, "advice", "12 files cannot be read whole");
+    check_text(j, "advice", "12 files cannot be read");
     vs_json_free(j);
     rig_stores_down(r, 3, false);
     j = status(r);
@@ -222,7 +223,7 @@ static void a_full_disk_is_said(void **state)
     store_twist_set(store_twist_entry(&r->fs.stores, 1), &twist);
     j = status(r);
     assert_string_equal(vs_json_get_text(j, "state"), "degraded");
-    check_text(j, "advice", "1 of 5 nodes is full (2): every video plays");
+    check_text(j, "advice", "Disk 2 is full");
     assert_int_equal(
         vs_json_get_bool(vs_json_next(vs_json_first(vs_json_get(j, "nodes"))), "full", &full), 0);
     assert_true(full);
@@ -268,8 +269,8 @@ static void less_redundancy_than_there_could_be_is_said(void **state)
     j = status(r);
     assert_string_equal(vs_json_get_text(j, "state"), "degraded");
     assert_int_equal(number(j, "chunks_degraded"), 1);
-    check_text(j, "advice", "1 chunk has reduced redundancy");
-    check_text(j, "advice", "repair has not scheduled them yet"); /* The rig has none. */
+    check_text(j, "advice", "Some files have reduced redundancy");
+    check_text(j, "advice", "repair is not scheduled yet"); /* The rig has none. */
     vs_json_free(j);
 }
 
@@ -281,12 +282,12 @@ static void too_few_stores_are_said_loudly(void **state)
     r->fs.stores.count = 1;
     j = status(r);
     assert_string_equal(vs_json_get_text(j, "new_files_stored_as"), "replicate:1");
-    check_text(j, "advice", "only 1 node: the loss of it loses videos");
+    check_text(j, "advice", "only 1 disk: the loss of it loses files");
     vs_json_free(j);
     r->fs.stores.count = 2;
     j = status(r);
     assert_string_equal(vs_json_get_text(j, "new_files_stored_as"), "replicate:2");
-    check_text(j, "advice", "only 2 nodes: the loss of both loses videos");
+    check_text(j, "advice", "only 2 disks: the loss of both loses files");
     vs_json_free(j);
     r->fs.stores.count = RIG_STORES;
 }
@@ -308,6 +309,49 @@ static void check_verdict(struct rig *r, const char *state, const char *cause)
     vs_json_free(j);
 }
 
+static _Atomic bool is_count_held;
+
+/* The status has a problem with this cause, until the metadata behaves normally again. */
+static void check_cured(struct rig *r, const char *cause)
+{
+    struct vs_json *j = status(r);
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + HANG_MS * VS_NS_PER_MS;
+
+    is_count_held = false;
+    assert_string_equal(vs_json_get_text(j, "cause"), cause);
+    assert_int_equal(vs_json_count(vs_json_get(j, "problems")), 1);
+    meta_twist_set(r->fs.meta, NULL, NULL);
+    while (vs_json_count(vs_json_get(j, "problems")) > 0) {
+        assert_true(vs_now_ns(&vs_clock_system) < until_ns);
+        vs_json_free(j);
+        j = status(r);
+    }
+    vs_json_free(j);
+}
+
+static void hold_the_count(void *arg, struct meta_req *r)
+{
+    (void)arg;
+    if (r->op == META_GETXATTR && r->ino == CHUNK_SUMS_INO && strcmp(r->name, CHUNK_SUMS_ALL) == 0)
+        while (is_count_held)
+            usleep(1000);
+}
+
+static void a_count_that_does_not_finish_is_no_evidence(void **state)
+{
+    const unsigned min_timeout_ms = vs_timeout_ms(0);
+    struct rig *r = *state;
+
+    r->fs.meta = meta_twist_new(r->fs.meta);
+    census_keeper_free(r->fs.census);
+    assert_int_equal(lost_files_keeper_new(&r->fs, &r->fs.census), 0);
+    vs_min_timeout_set_ms(5000);
+    is_count_held = true;
+    meta_twist_set(r->fs.meta, hold_the_count, NULL);
+    check_cured(r, "not_counted");
+    vs_min_timeout_set_ms(min_timeout_ms);
+}
+
 static void metadata_out_of_reach_is_down(void **state)
 {
     struct rig *r = *state;
@@ -319,8 +363,7 @@ static void metadata_out_of_reach_is_down(void **state)
     meta_twist_set(r->fs.meta, answer_down, &op);
     check_verdict(r, "down", "metadata_not_responding");
     op = META_GETXATTR;
-    check_verdict(r, "down", "metadata_not_responding");
-    meta_twist_set(r->fs.meta, NULL, NULL);
+    check_cured(r, "metadata_not_responding");
 }
 
 static void a_failed_change_counts_until_a_probe_succeeds(void **state)
@@ -333,7 +376,7 @@ static void a_failed_change_counts_until_a_probe_succeeds(void **state)
     meta_twist_set(r->fs.meta, answer_down, &op);
     assert_int_equal(vsfs_change(&r->fs, &change, NULL), -VS_EDOWN);
     check_verdict(r, "degraded", "metadata_error");
-    meta_twist_set(r->fs.meta, NULL, NULL);
+    check_cured(r, "metadata_error");
     check_verdict(r, "ok", "none");
 }
 
@@ -349,6 +392,7 @@ int main(void)
         RIG_TEST(a_store_that_takes_no_puts_is_said_with_its_reason),
         RIG_TEST(less_redundancy_than_there_could_be_is_said),
         RIG_TEST(too_few_stores_are_said_loudly),
+        RIG_TEST(a_count_that_does_not_finish_is_no_evidence),
         RIG_TEST(metadata_out_of_reach_is_down),
         RIG_TEST(a_failed_change_counts_until_a_probe_succeeds),
     };

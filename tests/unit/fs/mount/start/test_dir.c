@@ -167,7 +167,7 @@ static void a_store_that_is_missing_is_down(void **state)
 
     make_used(r);
     data_rig_move(r, "data/nodes/n3", "aside");
-    check_one_down(r, "node replace n3");
+    check_one_down(r, "mount its disk");
     assert_false(data_rig_exists(r, "data/nodes/n3"));
     data_rig_move(r, "aside", "data/nodes/n3");
     data_rig_must_open(r); /* back, with all it held */
@@ -183,7 +183,7 @@ static void a_store_that_was_emptied_is_down_and_stays_empty(void **state)
     data_rig_remove(r, "data/nodes/n3");
     data_rig_mkdir(r, "data/nodes/n3");
     print = data_rig_print(r, "data/nodes/n3");
-    check_one_down(r, "node replace n3");
+    check_one_down(r, "mount its disk");
     assert_int_equal(data_rig_print(r, "data/nodes/n3"), print);
 }
 

@@ -118,7 +118,7 @@ static void what_cannot_be_opened_is_down_with_a_sentence(void **state)
 
     r->fs.clock = &vs_clock_system;
     assert_int_equal(open_status(r, &node, "store", ""), 0);
-    assert_int_equal(open_status(r, &node, "nothing", "node replace n1 DIR"), -ENOENT);
+    assert_int_equal(open_status(r, &node, "nothing", "mount its disk"), -ENOENT);
     data_rig_mkdir(r, "empty");
     assert_int_equal(open_status(r, &node, "empty", "no node data here -> down"), -ENOENT);
     data_rig_write(r, "file", "text");
