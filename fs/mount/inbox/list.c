@@ -191,6 +191,7 @@ static int list_file(struct vsfs *fs, struct inbox_lister *l, uint64_t ino, stru
 {
     struct ns_attr attr = { .size = e != NULL ? e->attr.size : 0 };
     char path[INBOX_PATH_MAX];
+    struct ns_dirent current;
     struct vs_json *j;
     struct inode *i;
     uint64_t whole_bytes;
@@ -206,6 +207,17 @@ static int list_file(struct vsfs *fs, struct inbox_lister *l, uint64_t ino, stru
     if (i != NULL)
         names_attr(fs, i, &attr); /* the size as its writers see it */
     inode_put(fs->inodes, i);
+    /* The file may have been closed, or even published, since its entry was read. */
+    if (!writers && e != NULL && is_interrupted(&e->attr)) {
+        int r;
+
+        current = *e;
+        r = inbox_stat(fs, at, &current.attr);
+        if (r == -ENOENT)
+            return 0;
+        if (r >= 0 && current.attr.ino == ino)
+            e = &current;
+    }
     inbox_path(fs->inbox, at, path);
     j = vs_json_object();
     vs_json_set_text(j, "name", path);
