@@ -277,6 +277,7 @@ SLOW_TESTS := $(foreach t,$(shell grep '^[a-z]' tests/slow.txt),%/$t %/$t.sh)
 by_speed    = $(if $(SLOW),$(filter $(SLOW_TESTS),$1),$(filter-out $(SLOW_TESTS),$1))
 
 test-extended: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the end-to-end cases that `make test` and `make test-slow` leave out
+	@! command -v npm >/dev/null || tests/tools/js_tools.sh --install >/dev/null
 	@$(RUN_TESTS) $(call by_speed,$(filter-out $(CORE_CASES),$(chosen_cases)))
 
 SANITIZED_CASES := $(filter tests/e2e/cases/model_%,$(CASES)) $(if $(filter asan,$(VARIANT)),$(call listed_cases,tests/e2e/sanitized.txt))
@@ -307,8 +308,14 @@ test-timing: $(BUILT_PROGRAMS) $(TIMED_PROGRAMS) ## the tests' assertions on spe
 test-unit: $(TEST_PROGRAMS) ## unit and contract tests (FOLDER=node: of that folder's files)
 	@$(RUN_TESTS) $^
 
-screenshots: $(BUILT_PROGRAMS) ## those of the web page in docs/, made by its test
-	@for page in web_page web_library web_dashboard web_playback web_meta web_disks; do CASE_DIR=$$(mktemp -d /tmp/vstack-XXX) SHOTS=$(CURDIR)/docs bash tests/e2e/cases/$$page.sh || exit 1; done
+# NAME=VARIANT: docs/images/NAME.webp is that picture of tests/e2e/web_screens.py.
+SCREENSHOTS := storage=storage-1366-light problems=problems-1366-light problems-phone=problems-390-dark posters=posters-1366-dark \
+    photos-phone=undo-390-light player=player-1366-light trash=trash-1366-light
+screenshots: $(BUILT_PROGRAMS) ## those of the web page in docs/images, made by its test; all others stay in $(BUILD)/screenshots
+	@tests/tools/js_tools.sh --install >/dev/null && mkdir -p $(BUILD)/screenshots docs/images
+	@unshare --mount sh -c 'mount -t tmpfs tmpfs /mnt && mkdir /mnt/videos && CASE_DIR=/mnt/videos exec "$$@"' - \
+	    env SHOTS=$(abspath $(BUILD))/screenshots bash tests/e2e/cases/web_screens.sh
+	@for s in $(SCREENSHOTS); do ffmpeg -nostdin -v error -y -i $(BUILD)/screenshots/$${s#*=}.png -quality 85 docs/images/$${s%=*}.webp || exit 1; done
 
 test-e2e: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the cases on a real mount (CASE=word: those with it in their name)
 	@$(RUN_TESTS) $(chosen_cases)

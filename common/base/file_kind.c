@@ -139,6 +139,22 @@ static bool is_artwork_suffix(const char *suffix, size_t len)
     return is_one_of(suffix, len, words);
 }
 
+bool file_is_folder_artwork(const char *name, size_t len)
+{
+    static const char *const stems[] = { "backdrop", "banner", "clearart", "clearlogo",
+                                         "cover",    "fanart", "folder",   "landscape",
+                                         "logo",     "poster", "thumb",    NULL };
+    const size_t stem = file_stem_bytes(name, len), prefix = strlen("season");
+    const char *dash = memrchr(name, '-', stem);
+    const bool is_of_season = dash != NULL && stem > prefix && memcmp(name, "season", prefix) == 0;
+
+    if (file_kind_of(name, len) != FILE_KIND_IMAGE)
+        return false;
+    if (is_of_season) /* season01-poster.jpg */
+        return is_one_of(dash + 1, (size_t)(name + stem - dash - 1), stems);
+    return is_one_of(name, stem, stems);
+}
+
 bool file_is_sidecar(const char *name, size_t len, size_t stem)
 {
     size_t dot = file_stem_bytes(name, len);

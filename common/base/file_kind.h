@@ -59,6 +59,9 @@ bool file_is_sidecar(const char *name, size_t len, size_t stem);
 /* Say whether `name` is a sidecar file of `video`, unless a video with a longer stem exists. */
 bool file_is_sidecar_of(const char *name, size_t len, const char *video, size_t video_len);
 
+/* Say whether media servers take this image for the artwork of its folder, such as poster.jpg. */
+bool file_is_folder_artwork(const char *name, size_t len);
+
 /* Say whether this is "._NAME", in which macOS keeps the extended attributes of NAME. */
 bool file_is_apple_double(const char *name, size_t len);
 

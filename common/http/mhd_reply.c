@@ -20,7 +20,6 @@
 #define FILL_BLOCK_BYTES     65536u
 /* limit for a body or an answer from memory: its length may be any that a client announces */
 #define DEADLINE_MS_MAX      3600000u
-#define SENTENCE_BYTES       512
 #define RETRY_AFTER_TEXT_LEN 16
 
 int64_t http_deadline_ns(const struct http_server *s, uint64_t bytes)
@@ -232,11 +231,12 @@ void http_reply_json(struct http_req *q, int status, struct vs_json *j)
 void http_reply_error(struct http_req *q, int status, const char *code, const char *fmt, ...)
 {
     struct vs_json *j = vs_json_object();
-    char sentence[SENTENCE_BYTES];
+    VS_AUTO_FREE char *sentence = NULL;
     va_list args;
 
     va_start(args, fmt);
-    vsnprintf(sentence, sizeof(sentence), fmt, args);
+    if (vasprintf(&sentence, fmt, args) < 0) /* It is never cut: its end may say what to do. */
+        sentence = NULL;
     va_end(args);
     if (status == MHD_HTTP_SERVICE_UNAVAILABLE) {
         char seconds[RETRY_AFTER_TEXT_LEN];
@@ -244,7 +244,7 @@ void http_reply_error(struct http_req *q, int status, const char *code, const ch
         snprintf(seconds, sizeof(seconds), "%d", HTTP_RETRY_AFTER_S);
         http_reply_header(q, MHD_HTTP_HEADER_RETRY_AFTER, seconds);
     }
-    vs_json_set_text(j, "error", sentence);
+    vs_json_set_text(j, "error", sentence != NULL ? sentence : code);
     vs_json_set_text(j, "code", code);
     http_reply_json(q, status, j);
 }

@@ -22,6 +22,10 @@
 
 #define SHARED_FILES(FILE)                                                                         \
     FILE(icon, "common/page/", "icon.svg")                                                         \
+    FILE(copy_js, "common/page/", "copy.js")                                                       \
+    FILE(icons_js, "common/page/", "icons.js")                                                     \
+    FILE(patch_js, "common/page/", "patch.js")                                                     \
+    FILE(verdict_js, "common/page/", "verdict.js")                                                 \
     FILE(style, "common/page/", "style.css")                                                       \
     FILE(text_js, "common/page/", "text.js")
 PAGE_DEFINE(shared_files, SHARED_FILES);

@@ -40,8 +40,8 @@ export function redundancy(form) {
 export function redundancyMeaning(form) {
   const [, k, m] = /^rs:(\d+)\+(\d+)$/.exec(form) ?? [];
   const copies = /^replicate:(\d+)$/.exec(form)?.[1];
-  if (k) return `any ${m} of ${Number(k) + Number(m)} nodes may be lost`;
-  if (copies) return copies > 1 ? `any ${copies - 1} of ${copies} nodes may be lost` : "one copy: no node may be lost";
+  if (k) return `any ${m} of ${Number(k) + Number(m)} disks may fail`;
+  if (copies) return copies > 1 ? `any ${copies - 1} of ${copies} disks may fail` : "one copy: no disk may fail";
   return form === "metadata" ? "a small file, stored in the metadata" : form;
 }
 
@@ -71,7 +71,7 @@ export function card(title, ...children) {
 }
 
 export function figures(rows) {
-  return make("dl", {}, ...rows.filter((row) => row && row[1] !== undefined && row[1] !== null)
+  return make("dl", { className: "figures" }, ...rows.filter((row) => row && row[1] !== undefined && row[1] !== null)
     .map(([name, value]) => make("div", {}, make("dt", { textContent: name }), make("dd", { textContent: value }))));
 }
 

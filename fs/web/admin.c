@@ -32,6 +32,7 @@
 #include <sys/statvfs.h>
 #include <sys/wait.h>
 
+#define PROGRAM_PREFIX    "vstackfs: " /* of the errors of a command */
 #define DRILL_SECONDS_MIN 3
 #define DRILL_SECONDS_MAX 600
 
@@ -362,6 +363,14 @@ static void disks_answer(struct web *w, struct http_req *q)
     http_reply_json(q, 200, j);
 }
 
+static void reply_refusal(struct http_req *q, const char *text, size_t len)
+{
+    const size_t prefix = strlen(PROGRAM_PREFIX);
+    const size_t skip = len > prefix && memcmp(text, PROGRAM_PREFIX, prefix) == 0 ? prefix : 0;
+
+    http_reply_error(q, 409, "refused", "%.*s", (int)(len - skip), len > 0 ? text + skip : "");
+}
+
 /* Run a command to its end, and reply with its message. */
 static void run_and_reply(struct http_req *q, char *const argv[])
 {
@@ -378,7 +387,7 @@ static void run_and_reply(struct http_req *q, char *const argv[])
     if (r < 0) {
         http_reply_error(q, 500, "start", "Cannot run the command: %s.", vs_err_text(r));
     } else if (status != 0) {
-        http_reply_error(q, 409, "refused", "%.*s", (int)text.len, (const char *)text.data);
+        reply_refusal(q, (const char *)text.data, text.len);
     } else {
         struct vs_json *j = vs_json_object();
 

@@ -35,6 +35,11 @@ bool catalog_shows(const char *name)
     return name[0] != '.' && (sidecar_type(name)->traits & FILE_UNLISTED) == 0;
 }
 
+static bool is_image(const char *name)
+{
+    return name[0] != '.' && sidecar_type(name)->kind == FILE_KIND_IMAGE;
+}
+
 static bool is_reserved(const char *dir, const char *name)
 {
     return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 ||
@@ -69,6 +74,65 @@ static int entry_order(const void *a, const void *b)
     return r != 0 ? r : strcmp(x->name, y->name);
 }
 
+/* ---- artwork ---- */
+
+/* The name of a video without its extension; it has no NUL. */
+struct stem {
+    const char *text;
+    size_t len;
+};
+
+static int stem_order(const void *a, const void *b)
+{
+    const struct stem *x = a, *y = b;
+    const int r = memcmp(x->text, y->text, x->len < y->len ? x->len : y->len);
+
+    return r != 0 ? r : (x->len > y->len) - (x->len < y->len);
+}
+
+/* `videos` is sorted. */
+static bool is_artwork(const char *name, const struct stem *videos, size_t count)
+{
+    const size_t len = strlen(name);
+
+    for (struct stem stem = { name, 1 }; stem.len < len; stem.len++) {
+        const bool may_end_here = name[stem.len] == '.' || name[stem.len] == '-';
+
+        if (may_end_here && bsearch(&stem, videos, count, sizeof(stem), stem_order) != NULL &&
+            file_is_sidecar(name, len, stem.len))
+            return true;
+    }
+    return file_is_folder_artwork(name, len);
+}
+
+/* Leave out the images that belong to a video or to the folder. The others are photos. */
+static int dir_hide_artwork(struct catalog_dir *d)
+{
+    VS_AUTO_FREE struct stem *videos = calloc(d->count + 1, sizeof(*videos));
+    size_t video_count = 0, kept = 0;
+
+    if (videos == NULL)
+        return -ENOMEM;
+    for (const struct catalog_entry *e = d->v; e < d->v + d->count; e++) {
+        const size_t len = e->dir == NULL ? file_video_stem(e->name, strlen(e->name)) : 0;
+
+        if (len > 0)
+            videos[video_count++] = (struct stem){ e->name, len };
+    }
+    qsort(videos, video_count, sizeof(*videos), stem_order);
+    for (size_t i = 0; i < d->count; i++) {
+        const struct catalog_entry e = d->v[i];
+
+        if (e.dir == NULL && is_image(e.name) && is_artwork(e.name, videos, video_count))
+            free(e.name);
+        else
+            d->v[kept++] = e;
+    }
+    d->hidden += d->count - kept;
+    d->count = kept;
+    return 0;
+}
+
 int catalog_dir_read(int folder, const char *path, bool all, struct catalog_dir *ret)
 {
     int fd = web_open_below(folder, path, O_RDONLY | O_DIRECTORY), r = 0;
@@ -92,12 +156,14 @@ int catalog_dir_read(int folder, const char *path, bool all, struct catalog_dir 
         }
         if (is_reserved(path, e->d_name))
             continue;
-        if (all || catalog_shows(e->d_name))
+        if (all || catalog_shows(e->d_name) || is_image(e->d_name))
             r = dir_add(ret, e->d_name, e->d_type == DT_DIR);
         else
             ret->hidden++;
     }
     closedir(dir);
+    if (r == 0 && !all && ret->count > 0)
+        r = dir_hide_artwork(ret);
     if (r == 0 && ret->count > 0)
         qsort(ret->v, ret->count, sizeof(ret->v[0]), entry_order);
     return r;

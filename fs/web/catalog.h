@@ -31,7 +31,8 @@ struct catalog_dir {
     bool is_settled;    /* any further change will alter the ctime */
 };
 
-/* False for hidden files and sidecars. The inbox is left out as well. */
+/* False for hidden files and sidecars. The inbox is left out as well. It is false for images too,
+ * although catalog_dir_read() lists those that are no artwork of a video or folder. */
 bool catalog_shows(const char *name);
 
 /* Read one directory below `folder` (fs/web/web.h). Subdirectories stay empty. Close *ret also

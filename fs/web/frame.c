@@ -2,6 +2,7 @@
  *
  * Happy path: a picture lies beside the film, as media servers keep them. Else one is decoded, by a
  * child process (ingest/cut/child_picture.c), FRAMES_AT_ONCE at the same time; browsers keep it.
+ * That process also scales down an image that is too large for a thumbnail.
  * Failure modes: 204 if there is no picture, which browsers do not report as an error of the page.
  */
 #include "common/base/buf.h"
@@ -16,7 +17,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define FRAME_FILE_BYTES_MAX (16u << 20) /* limit of a picture beside a film */
+#define FRAME_FILE_BYTES_MAX (64u << 10) /* A larger image is scaled down. */
 #define SAMPLE_DEPTH_MAX     3
 #define FRAMES_AT_ONCE       2 /* pictures that are decoded at the same time */
 
@@ -43,6 +44,7 @@ struct frame_task {
     struct vs_job job;
     struct http_req *q;
     int fd;
+    bool is_artwork; /* It can change without the URL, which has the time of its video. */
     struct vs_buf jpeg;
 };
 
@@ -75,7 +77,8 @@ static void frame_decode(struct vs_job *job)
         (void)cutter_view(cutter, &v); /* Without a picture `jpeg` stays empty. */
     }
     if (t->jpeg.len > 0) {
-        http_reply_header(t->q, "Cache-Control", "private, max-age=86400");
+        http_reply_header(t->q, "Cache-Control",
+                          t->is_artwork ? "private, max-age=600" : "private, max-age=86400");
         http_reply(t->q, 200, "image/jpeg", t->jpeg.data, t->jpeg.len);
     } else {
         reply_none(t->q);
@@ -85,8 +88,15 @@ static void frame_decode(struct vs_job *job)
     free(t);
 }
 
-/* Decode a picture of this film. */
-static void frame_start(struct http_req *q, int folder, const char *path)
+static bool is_requested(struct http_req *q, const char *path)
+{
+    const char *requested = http_req_query(q, "path");
+
+    return requested != NULL && strcmp(requested, path) == 0;
+}
+
+/* Decode a picture of this film, or scale down this image. */
+static void frame_start(struct http_req *q, int folder, const char *path, bool is_image)
 {
     struct frame_task *t = calloc(1, sizeof(*t));
 
@@ -96,7 +106,7 @@ static void frame_start(struct http_req *q, int folder, const char *path)
         reply_none(q);
         return;
     }
-    *t = (struct frame_task){ .q = q };
+    *t = (struct frame_task){ .q = q, .is_artwork = is_image && !is_requested(q, path) };
     t->fd = web_open_unwatched(folder, path);
     if (t->fd < 0) {
         free(t);
@@ -115,9 +125,12 @@ static bool frame_reply(int folder, struct http_req *q, const char *path)
     VS_AUTO_FD int fd = web_open_below(folder, path, O_RDONLY | O_NONBLOCK);
     void *memory;
 
-    if (fd < 0 || web_check_file(fd, &st) < 0 || st.st_size == 0 ||
-        st.st_size > FRAME_FILE_BYTES_MAX)
+    if (fd < 0 || web_check_file(fd, &st) < 0 || st.st_size == 0)
         return false;
+    if (st.st_size > FRAME_FILE_BYTES_MAX) {
+        frame_start(q, folder, path, true);
+        return true;
+    }
     memory = http_req_memory(q, (size_t)st.st_size);
     if (memory == NULL || fd_read_all(fd, memory, (size_t)st.st_size) != (ssize_t)st.st_size) {
         http_reply_error(q, 503, "busy", "'%.300s' cannot be read now; try again.", path);
@@ -221,7 +234,7 @@ static void frame_answer(struct web *w, struct http_req *q)
     slash = strrchr(path, '/');
     if (!frame_beside(folder, q, path) &&
         !frame_of_folder(folder, q, path, slash != NULL ? (size_t)(slash - path) : 0))
-        frame_start(q, folder, path);
+        frame_start(q, folder, path, false);
 }
 
 static void frame_run(struct http_req *q)

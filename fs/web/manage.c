@@ -53,8 +53,7 @@ static void reply_failure(struct http_req *q, int err, const char *path)
     else if (err == -ENOENT || err == -ENOTDIR || err == -ENOTCONN)
         web_reply_error(q, err, path);
     else
-        http_reply_error(q, 500, "change", "Cannot change '%.300s': %s; see vstackfs status.", path,
-                         vs_err_text(err));
+        http_reply_error(q, 500, "change", "Cannot change '%.300s': %s.", path, vs_err_text(err));
 }
 
 static void reply_result(struct http_req *q, int err, const char *path)
@@ -180,6 +179,8 @@ static unsigned move_sidecars(const struct names *all, const struct target *from
     size_t stem = sidecar_stem_bytes(from->name);
     unsigned left = 0;
 
+    if (sidecar_type(from->name)->kind == FILE_KIND_IMAGE)
+        return 0;
     /* A new extension leaves the names of the sidecars valid. */
     if (stem == sidecar_stem_bytes(to->name) && to->name - to->path == from->name - from->path &&
         memcmp(from->path, to->path, sidecar_stem_bytes(from->path)) == 0)
@@ -216,7 +217,7 @@ static void move_answer(struct web *w, struct http_req *q)
     int r;
 
     if (!target_open(&from, folder, q, "path") || !target_open(&to, folder, q, "to") ||
-        (catalog_shows(from.name) && !check_visible(q, &to)))
+        (catalog_shows(from.name) && !web_get_flag(q, "replace") && !check_visible(q, &to)))
         return;
     r = fstatat(from.dir, from.name, &st, AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
     replaces = r == 0 && S_ISREG(st.st_mode) && web_get_flag(q, "replace");

@@ -17,7 +17,14 @@
     FILE(accounts_js, "fs/web/page/", "accounts.js")                                               \
     FILE(versions_js, "fs/web/page/", "versions.js")                                               \
     FILE(charts_js, "fs/web/page/", "charts.js")                                                   \
-    FILE(dashboard_js, "fs/web/page/", "dashboard.js")                                             \
+    FILE(activity_js, "fs/web/page/", "activity.js")                                               \
+    FILE(answers_js, "fs/web/page/", "answers.js")                                                 \
+    FILE(frame_css, "fs/web/page/", "frame.css")                                                   \
+    FILE(kinds_js, "fs/web/page/", "kinds.js")                                                     \
+    FILE(maintenance_js, "fs/web/page/", "maintenance.js")                                         \
+    FILE(storage_css, "fs/web/page/", "storage.css")                                               \
+    FILE(viewer_js, "fs/web/page/", "viewer.js")                                                   \
+    FILE(storage_js, "fs/web/page/", "storage.js")                                                 \
     FILE(disks_js, "fs/web/page/", "disks.js")                                                     \
     FILE(forms_js, "fs/web/page/", "forms.js")                                                     \
     FILE(selection_js, "fs/web/page/", "selection.js")                                             \

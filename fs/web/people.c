@@ -31,7 +31,8 @@ void people_refresh_locked(struct people *p)
     p->seen = now;
     users_close(&p->users);
     r = users_load(p->users_file, &p->users, why);
-    if (r == -ENOENT || (r == 0 && p->users.count == 0)) {
+    p->has_no_users = r == -ENOENT || (r == 0 && p->users.count == 0);
+    if (p->has_no_users) {
         snprintf(p->trouble, sizeof(p->trouble),
                  "Nobody can sign in to the web page yet. Add yourself on its machine: vstackfs "
                  "web-user add NAME --role administer --web-users %.300s",
@@ -248,10 +249,11 @@ static bool refuse(struct http_req *q, const struct person *who, enum user_role 
                              ? "This link has expired; ask whoever sent it for a new one."
                              : "Sign in first: open the page, or POST /sign-in.");
     else
-        http_reply_error(q, 403, "role",
-                         "%s may not do that here; it needs the role %s: vstackfs web-user role %s "
-                         "%s",
-                         who->name, user_role_word(role), who->name, user_role_word(role));
+        http_reply_error(
+            q, 403, "role",
+            "%s may not do that here; it needs the role %s. An administrator can change "
+            "that under Account.",
+            who->name, user_role_word(role));
     return false;
 }
 
@@ -287,6 +289,14 @@ bool people_is_user(struct http_req *q)
 
     people_find(q, &who);
     return who.role >= USER_WATCH;
+}
+
+bool people_manages(struct http_req *q)
+{
+    struct person who;
+
+    people_find(q, &who);
+    return who.role >= USER_ADMINISTER && who.manages;
 }
 
 void people_who_watch(struct http_req *q)

@@ -49,6 +49,8 @@ http_req_fn people_everybody;
 bool people_may_upload(struct http_req *q);
 /* Whether the caller may see the whole library, unlike the holder of a link. Sends no reply. */
 bool people_is_user(struct http_req *q);
+/* Say whether people_who_manage() would admit the caller, without replying. */
+bool people_manages(struct http_req *q);
 /* Whose file permissions apply: the local user who has connected if there is no sign-in; otherwise
  * the Unix user of the signed-in user, or else of whoever made the link. */
 struct caller people_caller(struct http_req *q);

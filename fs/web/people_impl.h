@@ -23,6 +23,7 @@ struct people {
     bool is_loaded;
     struct text_file_stamp seen; /* of the file when it was loaded */
     struct users users;
+    bool has_no_users;          /* The file is missing or empty, and not unreadable. */
     char trouble[VS_WHY_BYTES]; /* why nobody can sign in, for who starts the page; or "" */
     struct sessions sessions;
     char *sessions_text; /* of their file, which all servers of this users file share */

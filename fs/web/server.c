@@ -23,12 +23,14 @@
 #define HOST_BYTES       256
 #define HOST_SEPARATORS  ",:" /* In -o, a comma ends the option. */
 #define WEB_LOOK_MS      2000
+#define HTTPS_PORT       443
 /* Browsers ask this host by https:// alone, for 30 days since the last answer (RFC 6797). */
 #define WEB_HSTS         "max-age=2592000"
 
 static struct web web;
 static struct http_site_cert *web_cert;
 static const char *web_hosts;
+static _Atomic uint16_t web_port;
 static struct http_route web_routes[WEB_ROUTES_MAX];
 static unsigned web_routes_count;
 
@@ -52,6 +54,16 @@ static bool has_name(const char *name)
     return web_cert != NULL && http_site_cert_has_name(web_cert, name);
 }
 
+/* HSTS applies to all ports of a host, so on any other port it would break the plain HTTP of the
+ * machine's other applications. A forwarded port shows only in the header. */
+static bool wants_hsts(const char *host)
+{
+    const char *colon = host != NULL ? strrchr(host, ':') : NULL;
+    const bool names_port = colon != NULL && strchr(colon, ']') == NULL;
+
+    return web.tls && web_port == HTTPS_PORT && (!names_port || strcmp(colon, ":443") == 0);
+}
+
 static void admit(struct http_req *q)
 {
     const char *host = http_req_header(q, "Host");
@@ -59,7 +71,7 @@ static void admit(struct http_req *q)
 
     if (host != NULL)
         snprintf(name, sizeof(name), "%.*s", (int)strcspn(host, ":"), host);
-    if (web.tls)
+    if (wants_hsts(host))
         http_reply_header(q, "Strict-Transport-Security", WEB_HSTS);
     page_admit(q, has_name(name) ? name : web.own_name);
 }
@@ -135,7 +147,7 @@ static int serve(const struct web_config *config, uint16_t *ret_port, char why[V
             r = http_server_start(&server, &http, why);
     }
     if (r == 0)
-        *ret_port = http_server_port(server);
+        web_port = *ret_port = http_server_port(server);
     if (r == 0 || (web.people == NULL && note[0] != '\0'))
         memcpy(why, note, sizeof(note));
     return r;

@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "common/base/shell_word.h"
 #include "fs/web/film_link.h"
 #include "fs/web/people_impl.h"
 #include "fs/web/web.h"
@@ -19,6 +20,8 @@
 #define BODY_BYTES_MAX 4096
 #define HASHER_NICE    5 /* Films come first. */
 #define LINK_DEFAULT   "7d"
+
+#define FIRST_USER_COMMAND_BYTES (SHELL_WORD_BYTES(USERS_PATH_BYTES) + 80)
 
 /* ---- the address of who asks ---- */
 
@@ -176,6 +179,35 @@ static void check_password(struct vs_job *job)
     sign_in_end(s);
 }
 
+/* Write the command that adds the first user, or that says why the users file cannot be read. */
+static const char *first_user_command(const struct people *p, char ret[FIRST_USER_COMMAND_BYTES])
+{
+    char word[SHELL_WORD_BYTES(USERS_PATH_BYTES)];
+
+    snprintf(ret, FIRST_USER_COMMAND_BYTES, "vstackfs web-user %s --web-users %s",
+             p->has_no_users ? "add admin --role administer" : "list",
+             shell_word(p->users_file, word, sizeof(word)));
+    return ret;
+}
+
+/* GET /sign-in: what the form shows on the first visit. */
+static void first_visit_run(struct http_req *q)
+{
+    struct people *p = ((struct web *)http_req_arg(q))->people;
+    struct vs_json *j = vs_json_object();
+    char command[FIRST_USER_COMMAND_BYTES];
+
+    if (p != NULL) {
+        VS_LOCK_SCOPE(&p->lock);
+
+        people_refresh_locked(p);
+        if (p->has_no_users)
+            vs_json_set_text(j, "first_user_command", first_user_command(p, command));
+    }
+    http_reply_header(q, "Cache-Control", "no-store");
+    http_reply_json(q, 200, j);
+}
+
 /* Let the attempt begin. Replies and returns false if it must wait. */
 static bool begin_attempt(struct people *p, struct sign_in *s)
 {
@@ -186,9 +218,10 @@ static bool begin_attempt(struct people *p, struct sign_in *s)
 
     people_refresh_locked(p);
     if (p->users.count == 0) {
-        http_reply_error(s->q, 503, "users",
-                         "Nobody can sign in yet. Run vstackfs web-user list on the server to see "
-                         "why.");
+        char command[FIRST_USER_COMMAND_BYTES];
+
+        http_reply_error(s->q, 503, "users", "Nobody can sign in yet. On the server, run: %s",
+                         first_user_command(p, command));
         return false;
     }
     if (p->waiting == PEOPLE_WAITING_MAX) {
@@ -326,6 +359,7 @@ const struct http_route web_people_routes[] = {
       .body_bytes_max = BODY_BYTES_MAX,
       .begin = people_everybody,
       .run = sign_in_run },
+    { .path = "/sign-in", .methods = HTTP_GET, .begin = people_everybody, .run = first_visit_run },
     { .path = "/sign-out", .methods = HTTP_POST, .begin = people_everybody, .run = sign_out_run },
     { .path = "/api/link", .methods = HTTP_POST, .begin = people_who_administer, .run = link_run },
     { .path = "/api/links",

@@ -6,6 +6,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "fs/mount/report/control.h"
+#include "fs/mount/snapshot/names.h"
 #include "fs/web/web.h"
 #include "meta/model/acl.h"
 #include <fcntl.h>
@@ -19,6 +20,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
+#define SNAPSHOTS_PATH       CONTROL_DIR_NAME "/" SNAPSHOT_DIR_NAME "/"
 #define OPEN_TRIES_MAX       16
 #define READ_ALL_BYTES_MAX   (64u << 20)
 #define READ_ALL_BLOCK_BYTES 65536u
@@ -245,11 +247,26 @@ int web_open(const struct web *w, const char *path, int flags)
     return folder < 0 ? folder : web_open_below(folder, path, flags);
 }
 
+/* Whoever may restore an earlier version may also look at it first. */
+static bool is_snapshot_to_read(struct http_req *q, const char *path)
+{
+    char below[WEB_PATH_BYTES];
+
+    if (strncmp(path, SNAPSHOTS_PATH, strlen(SNAPSHOTS_PATH)) != 0 ||
+        strlen(path) >= WEB_PATH_BYTES || web_path_check(path + strlen(SNAPSHOTS_PATH), below) < 0)
+        return false;
+    return (http_req_method(q) & (HTTP_GET | HTTP_HEAD)) != 0 && people_manages(q);
+}
+
 bool web_get_path(struct http_req *q, char ret[WEB_PATH_BYTES])
 {
     const char *text = http_req_query(q, "path");
     int r = web_path_check(text != NULL ? text : "", ret);
 
+    if (r == -EACCES && text != NULL && is_snapshot_to_read(q, text)) {
+        snprintf(ret, WEB_PATH_BYTES, "%s", text);
+        return true;
+    }
     if (r < 0)
         http_reply_error(q, r == -EACCES ? 403 : 400, "path",
                          "'%.200s' is not a valid path in the library; example: Series/Video.mkv.",
@@ -278,7 +295,6 @@ void web_reply_error(struct http_req *q, int err, const char *path)
         http_reply_error(q, 503, "ended", "The library was unmounted; mount it again.");
         break;
     default:
-        http_reply_error(q, 500, "read", "'%.300s' cannot be read: %s; see vstackfs status.", path,
-                         vs_err_text(err));
+        http_reply_error(q, 500, "read", "'%.300s' cannot be read: %s.", path, vs_err_text(err));
     }
 }

@@ -1,6 +1,7 @@
 /* Requests about a whole folder:
  *
  *   GET /api/usage?path=     the number and size of the files
+ *   GET /api/deletion?path=  the same, and how many of them the trash would not keep
  *   GET /archive?path=       the folder as a tar archive, in the format of GNU tar
  *
  * Happy path: one walk finds all entries, so the length of the archive is known, and the files are
@@ -8,11 +9,14 @@
  * file that changes its size or cannot be read cuts off the download. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "fs/mount/trash/request.h"
 #include "fs/web/web.h"
+#include "meta/model/trash.h"
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/ioctl.h>
 
 #define ENTRIES_MAX     200000
 #define PATHS_BYTES_MAX (32u << 20)
@@ -148,14 +152,11 @@ static struct tree *tree_of(struct web *w, struct http_req *q, bool is_archive)
     return r == 0 ? t : NULL;
 }
 
-static void usage_answer(struct web *w, struct http_req *q)
+static struct vs_json *usage_json(const struct tree *t)
 {
-    const struct tree *t = tree_of(w, q, false);
     uint64_t files = 0, bytes = 0;
     struct vs_json *j;
 
-    if (t == NULL)
-        return;
     for (size_t i = 0; i < t->count; i++) {
         files += !S_ISDIR(t->v[i].mode);
         bytes += t->v[i].bytes;
@@ -163,6 +164,67 @@ static void usage_answer(struct web *w, struct http_req *q)
     j = vs_json_object();
     vs_json_set_u64(j, "files", files);
     vs_json_set_u64(j, "bytes", bytes);
+    return j;
+}
+
+static void usage_answer(struct web *w, struct http_req *q)
+{
+    const struct tree *t = tree_of(w, q, false);
+
+    if (t == NULL)
+        return;
+    http_reply_header(q, "Cache-Control", "no-store");
+    http_reply_json(q, 200, usage_json(t));
+}
+
+/* ---- what a deletion would keep ---- */
+
+/* Return for how many days the trash keeps the files of a directory; 0 unless the mount says so. */
+static uint64_t days_kept_in(const struct web *w, const char *path, size_t len)
+{
+    VS_AUTO_FD int fd = web_open(w, ".vstack/" TRASH_FILE_NAME, O_RDONLY);
+    struct trash_request request = { .verb = TRASH_POLICY, .days = -1 };
+    struct vs_json *response = NULL;
+    struct vs_buf text = { 0 };
+    const char *policy;
+    uint64_t days = 0;
+
+    snprintf(request.path, sizeof(request.path), "%.*s", (int)len, path);
+    if (fd >= 0 && ioctl(fd, TRASH_IOCTL, &request) == 0 && web_read_all(fd, &text) == 0)
+        (void)vs_json_parse_report((const char *)text.data, text.len, &response);
+    policy = vs_json_get_text(response, "policy");
+    if (policy != NULL && strcmp(policy, "off") != 0)
+        (void)vs_json_get_u64(vs_json_get(response, "trash"), "days", &days);
+    vs_json_free(response);
+    vs_buf_close(&text);
+    return days;
+}
+
+static void deletion_answer(struct web *w, struct http_req *q)
+{
+    const struct tree *t = tree_of(w, q, false);
+    uint64_t unkept = 0, days = 0, days_max = 0;
+    const char *dir = NULL; /* The walk lists the files of a directory together. */
+    size_t dir_len = 0;
+    struct vs_json *j;
+
+    if (t == NULL)
+        return;
+    for (const struct entry *e = t->v; e < t->v + t->count; e++) {
+        const char *slash = strrchr(e->path, '/'), *name = slash != NULL ? slash + 1 : e->path;
+        const size_t len = slash != NULL ? (size_t)(slash - e->path) : 0;
+
+        if (dir == NULL || len != dir_len || memcmp(dir, e->path, len) != 0)
+            days = days_kept_in(w, e->path, len);
+        dir = e->path;
+        dir_len = len;
+        days_max = days > days_max ? days : days_max;
+        if (!S_ISDIR(e->mode) && (days == 0 || trash_is_temporary(name, strlen(name))))
+            unkept++;
+    }
+    j = usage_json(t);
+    vs_json_set_u64(j, "unkept_files", unkept);
+    vs_json_set_u64(j, "days", days_max);
     http_reply_header(q, "Cache-Control", "no-store");
     http_reply_json(q, 200, j);
 }
@@ -290,6 +352,7 @@ static void archive_answer(struct web *w, struct http_req *q)
 }
 
 WEB_RUN(usage)
+WEB_RUN(deletion)
 WEB_RUN(archive)
 
 const struct http_route web_tree_routes[] = {
@@ -297,6 +360,11 @@ const struct http_route web_tree_routes[] = {
       .methods = HTTP_GET,
       .begin = people_who_watch,
       .run = usage_run,
+      .end = tree_end },
+    { .path = "/api/deletion",
+      .methods = HTTP_GET,
+      .begin = people_who_manage,
+      .run = deletion_run,
       .end = tree_end },
     { .path = "/archive",
       .methods = HTTP_GET,

@@ -296,7 +296,7 @@ void web_upload_file_result_unknown(const struct web_upload_place *p, struct web
     ret->phase = WEB_UPLOAD_STORED;
     snprintf(ret->path, sizeof(ret->path), "%s/%.*s", INBOX,
              (int)(sizeof(ret->path) - sizeof(INBOX) - 1), p->path);
-    snprintf(ret->note, sizeof(ret->note), "It is in the inbox; see vstackfs inbox ls.");
+    snprintf(ret->note, sizeof(ret->note), "It is in the inbox, and not in the library yet.");
 }
 
 /* The file has its name, and is still in the inbox: 1 if it will stay there for a while. */

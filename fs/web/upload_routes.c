@@ -53,7 +53,7 @@ static const struct fault faults[] = {
     { -EALREADY, 409, "stored", "The upload is complete; delete the file in the library instead." },
     { -ECANCELED, 410, "gone", "The upload was cancelled; start it again." },
     { -ENOSPC, 507, "full",
-      "The library has no free space for this file: delete files or add a node, then resume." },
+      "The library has no free space for this file: delete files or add a disk, then resume." },
     { -EACCES, 403, "denied",
       "You have no permission to write to the inbox, or to that folder in it." },
     { -EISDIR, 409, "folder", "The inbox has a folder of that name; choose another name." },
@@ -62,6 +62,17 @@ static const struct fault faults[] = {
     { -ENAMETOOLONG, 400, "path", "A name has at most 255 bytes; choose a shorter one." },
     { -ENOTCONN, 503, "ended", "The library was unmounted; mount it again, then resume." },
 };
+
+/* Say whether repeating the request cannot help. */
+static bool is_refusal(int err)
+{
+    static const int refusals[] = { -EACCES, -EISDIR, -ENOTDIR, -ENAMETOOLONG, -ECANCELED };
+
+    for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++)
+        if (err == refusals[i])
+            return true;
+    return false;
+}
 
 /* Answer with the state of the upload, and with an error if there is one. */
 static void reply(struct web_upload *u, void *arg, int err)
@@ -78,11 +89,12 @@ static void reply(struct web_upload *u, void *arg, int err)
     if (err < 0 && f < end) {
         vs_json_set_text(j, "error", f->sentence);
         vs_json_set_text(j, "code", f->code);
+        if (is_refusal(err))
+            vs_json_set_text(j, "state", web_upload_phase_text(WEB_UPLOAD_REFUSED));
     } else if (err < 0) {
         char text[SENTENCE_BYTES];
 
-        snprintf(text, sizeof(text), "The file cannot be written: %s; see vstackfs status.",
-                 vs_err_text(err));
+        snprintf(text, sizeof(text), "The file cannot be written: %s.", vs_err_text(err));
         vs_json_set_text(j, "error", text);
         vs_json_set_text(j, "code", "write");
     }

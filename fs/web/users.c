@@ -8,6 +8,7 @@
 #include "common/base/rand.h"
 #include "common/os/conf.h"
 #include "common/os/text_file.h"
+#include "fs/web/name_fold.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -359,10 +360,25 @@ struct user *users_find(const struct users *u, const char *name)
     return NULL;
 }
 
+/* Find a user whose name differs only in case or accents. */
+static const struct user *find_similar(const struct users *u, const char *name)
+{
+    char wanted[NAME_FOLD_BYTES], other[NAME_FOLD_BYTES];
+
+    name_fold(name, wanted);
+    for (size_t i = 0; i < u->count; i++) {
+        name_fold(u->v[i].name, other);
+        if (strcmp(wanted, other) == 0)
+            return &u->v[i];
+    }
+    return NULL;
+}
+
 int users_set(struct users *u, const char *name, enum user_role role, const char *password,
               char why[VS_WHY_BYTES])
 {
     struct user *known = users_find(u, name), user = { .cost = NEW_COST };
+    const struct user *similar = known == NULL ? find_similar(u, name) : NULL;
     size_t len = strlen(password);
     int r;
 
@@ -370,6 +386,10 @@ int users_set(struct users *u, const char *name, enum user_role role, const char
         return vs_explain(-EINVAL, why,
                           "a name must have 1 to %d bytes and no spaces; choose another one",
                           USER_NAME_BYTES - 1);
+    if (similar != NULL)
+        return vs_explain(-EEXIST, why,
+                          "the user %s exists already; use that name, or a different one",
+                          similar->name);
     if (len < PASSWORD_BYTES_MIN || len > PASSWORD_BYTES_MAX)
         return vs_explain(-EINVAL, why,
                           "a password must have at least %d characters; choose a longer one",

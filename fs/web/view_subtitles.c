@@ -3,7 +3,8 @@
  * range. They are spread over the whole file, so a player requests the range that it is playing.
  *
  * Happy path: a sandboxed child parses the file (ingest/cut/child_subtitles.c), and the cues are
- * escaped here. Failure modes: 503 if too many requests wait; 413 for too much text; 500 `parser`.
+ * escaped here. Failure modes: 503 if too many requests wait; 413 for too much text; 422 for
+ * text without a cue; 500 `parser`.
  *
  * Threads: SUBTITLES_AT_ONCE of its own, so that it cannot hold up other requests. */
 #include "common/base/cleanup.h"
@@ -11,6 +12,7 @@
 #include "fs/web/charset.h"
 #include "fs/web/sidecar.h"
 #include "fs/web/view.h"
+#include "ingest/cut/srt_times.h"
 #include "ingest/cut/webvtt.h"
 #include <errno.h>
 #include <string.h>
@@ -29,6 +31,7 @@ struct extraction {
     int fd;
     struct vs_buf text; /* a subtitle file as UTF-8 */
     struct vs_buf vtt;
+    bool has_cues;
 };
 
 static struct {
@@ -66,6 +69,7 @@ static int add_cue(void *arg, uint32_t start_ms, uint32_t end_ms, const char *te
 {
     struct extraction *e = arg;
 
+    e->has_cues = true;
     return webvtt_add_cue(&e->vtt, start_ms, end_ms, text, len);
 }
 
@@ -92,6 +96,28 @@ static void convert_line_ends(struct vs_buf *text)
     }
 }
 
+static int complete_times(struct vs_buf *text)
+{
+    struct vs_buf completed = { 0 };
+    const int r =
+        srt_times_complete(text->data, text->len, &completed, 4 * SUBTITLES_FILE_BYTES_MAX);
+
+    vs_buf_close(text);
+    *text = completed;
+    return r;
+}
+
+/* A file in an unknown format would otherwise look like one without dialogue. */
+static bool has_only_unreadable_text(const struct extraction *e)
+{
+    if (e->has_cues || e->request.stream == CUTTER_FILE_VTT)
+        return false;
+    for (size_t i = 0; i < e->text.len; i++)
+        if (e->text.data[i] > ' ')
+            return true;
+    return false;
+}
+
 static int load_text(struct extraction *e, uint64_t file_bytes)
 {
     VS_AUTO_FREE uint8_t *bytes = NULL;
@@ -108,6 +134,8 @@ static int load_text(struct extraction *e, uint64_t file_bytes)
     sidecar_language(e->path, language);
     r = charset_to_utf8(bytes, (size_t)n, language, &e->text, 3 * SUBTITLES_FILE_BYTES_MAX);
     convert_line_ends(&e->text);
+    if (r == 0 && format_of(&e->text) == CUTTER_FILE_SRT)
+        r = complete_times(&e->text);
     e->request.file_bytes = e->text.len;
     e->request.read = read_text;
     e->request.stream = format_of(&e->text);
@@ -153,7 +181,10 @@ static void extraction_run(struct vs_job *job)
         close(e->fd);
     view_log_failure(r, e->path, e->cause);
     http_reply_header(e->q, "Cache-Control", "no-store");
-    if (r == 0)
+    if (r == 0 && has_only_unreadable_text(e))
+        http_reply_error(e->q, 422, "format",
+                         "'%.300s' has no subtitles in the formats SRT, ASS or WebVTT.", e->path);
+    else if (r == 0)
         http_reply(e->q, 200, "text/vtt; charset=utf-8", e->vtt.data, e->vtt.len);
     else if (r == -EMSGSIZE)
         http_reply_error(e->q, 413, "size", "The subtitles of '%.300s' are larger than 8 MiB.",

@@ -77,6 +77,7 @@
     F(util, av_frame_alloc)                                                                        \
     F(util, av_frame_get_buffer)                                                                   \
     F(util, av_pix_fmt_desc_get)                                                                   \
+    F(util, av_read_image_line)                                                                    \
     F(util, av_dict_get)                                                                           \
     F(util, av_dict_set)                                                                           \
     F(util, av_log_set_level)                                                                      \

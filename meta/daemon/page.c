@@ -14,6 +14,7 @@
 
 #define REPLICA_FILES(FILE)                                                                        \
     FILE(replica, "meta/daemon/page/", PAGE)                                                       \
+    FILE(replica_css, "meta/daemon/page/", "replica.css")                                          \
     FILE(replica_js, "meta/daemon/page/", "replica.js")                                            \
     FILE(consensus_js, "meta/daemon/page/", "consensus.js")
 PAGE_DEFINE(files, REPLICA_FILES);

@@ -14,7 +14,7 @@ const found = [];
 const walk = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
 while (walk.nextNode()) {
   const e = walk.currentNode.parentElement;
-  if (!walk.currentNode.data.trim() || !e.checkVisibility() || e.closest("noscript, video, .skip")) continue;
+  if (!walk.currentNode.data.trim() || !e.checkVisibility() || e.closest("noscript, video, .skip, .unseen")) continue;
   const [a, b] = [light(rgb(getComputedStyle(e).color)), light(behind(e))].sort((x, y) => y - x);
   found.push([(a + .05) / (b + .05), e.className, walk.currentNode.data.trim().slice(0, 40)]);
 }

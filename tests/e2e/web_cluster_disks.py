@@ -12,14 +12,10 @@ import sys
 
 from browser import Browser
 from web_check import check
-from web_forms import choose_disk, confirm, form_opens, press, shows
+from web_forms import choose_disk, confirm, disk_details_have, form_opens, press, press_for_disk, shows
 
 MNT, WORK, DATA = (os.environ[name] for name in ("MNT", "WORK", "DATA"))
 SURVIVORS = ("n1", "n2", "n4", "n5", "n6")
-
-
-def action(name, of=""):
-    return f'[data-action="{name}"][data-node="{of}"]'
 
 
 def set_faults(profile, *names):
@@ -29,39 +25,39 @@ def set_faults(profile, *names):
 
 
 def row_of(name):
-    return f'#disks tr:has([data-node="{name}"])'
+    return f'[data-disk="{name}"]'
 
 
 def shows_time_left(b, selector, before):
-    b.wait(r"return new RegExp(arguments[1] + '\\s*about \\d+ \\w+ left')"
+    b.wait(r"return new RegExp(arguments[1] + '\\s*about \\d+ \\w+ left', 'i')"
            ".test(document.querySelector(arguments[0])?.innerText)", selector, before)
 
 
 def replace_dead(b):
-    shows(b, ".advice", "press “Replace”")
+    shows(b, ".problem", "Disk n3 is down")
     set_faults("low-bandwidth", *SURVIVORS)
-    choose_disk(b, action("replace", "n3"), "Replace n3", "new")
+    press_for_disk(b, "replace", "n3")
+    choose_disk(b, "Replace n3", "new")
     confirm(b)
     shows(b, "#notice", "n3 is now n7")
-    shows_time_left(b, "#live", "Time")
+    shows_time_left(b, ".problem", "")
     set_faults("clear", *SURVIVORS)
-    b.wait("return document.querySelector('.advice').dataset.state === 'ok'")
-    shows(b, "#disks h3", "6 of 6 up")
-    shows(b, row_of("n7"), "Test 1G, serial SN-new")
-    shows(b, row_of("n7"), "35 °C, SMART: passed")
+    b.wait("return document.querySelector('.verdict').dataset.state === 'ok'")
+    b.wait("return document.querySelectorAll('#disks li').length === 6")
+    disk_details_have(b, "n7", "Test 1G", "SN-new", "Passed, 35 °C")
 
 
 def slow_drain(b):
     set_faults("low-bandwidth", *SURVIVORS)
-    press(b, action("drain", "n6"))
+    press_for_disk(b, "drain", "n6")
     form_opens(b, "Drain n6?")
     confirm(b)
-    shows_time_left(b, row_of("n6"), "to move,")
+    shows_time_left(b, row_of("n6"), "other disks,")
     set_faults("clear", *SURVIVORS)
-    press(b, action("undrain", "n6"))
-    form_opens(b, "Stop draining n6?")
+    press_for_disk(b, "use", "n6")
+    form_opens(b, "Use n6 again?")
     confirm(b)
-    shows(b, row_of("n6") + " .state", "up")
+    shows(b, row_of("n6") + " .state", "Up")
 
 
 def change_smart(serial, change):
@@ -78,19 +74,20 @@ def change_smart(serial, change):
 def replace_failing(b):
     """A disk that still works is drained."""
     change_smart("SN-new", {"temperature": {"current": 61}})
-    shows(b, ".advice", "press “Add a disk” if needed, and press “Drain” beside n7; to keep it, press “Accept warning”")
-    shows(b, row_of("n7"), "61 °C, SMART: passed")
-    choose_disk(b, action("replace", "n7"), "Replace n7", "spare")
+    shows(b, ".problem .button", "Move data off")
+    disk_details_have(b, "n7", "Passed, 61 °C")
+    press_for_disk(b, "replace", "n7")
+    choose_disk(b, "Replace n7", "spare")
     confirm(b)
     shows(b, "#notice", "n7 is being drained")
     change_smart("SN-new", {"smart_status": {"passed": False}})
-    shows(b, row_of("n7"), "SMART: failed")
-    shows(b, ".advice", "it has been drained; press “Remove” beside n7")
-    press(b, action("remove", "n7"))
+    disk_details_have(b, "n7", "Failed")
+    shows(b, ".problem .button", "Remove disk")
+    press(b, ".problem .button")
     form_opens(b, "Remove n7?")
     confirm(b)
     shows(b, "#notice", "n7 was removed")
-    shows(b, "#disks h3", "6 of 6 up")
+    b.wait("return document.querySelectorAll('#disks li').length === 6")
 
 
 def other_machine(b):
@@ -101,16 +98,17 @@ def other_machine(b):
     far = subprocess.Popen([os.environ["VSTACK_NODE"], "--id", "far", "--listen", "127.0.0.2:0", "--data",
                             f"{WORK}/far", "--cluster", cluster["cluster"], "--metas", cluster["metas"][0]["url"]])
     try:
-        shows(b, "#disks", "127.0.0.2: 1 of 1 up")
-        choose_disk(b, action("add"), "Add a disk", "third")
+        shows(b, "#disks", "127.0.0.2")
+        press(b, 'header [data-action="add"]')
+        choose_disk(b, "Add a disk", "third")
         shows(b, "dialog.form", "To add a disk to another machine")
         confirm(b)
-        shows(b, "#disks h3", "This machine: 7 of 7 up")
+        b.wait("return document.querySelectorAll('.machine:first-child li').length === 7")
     finally:
         far.kill()
         far.wait()
-    press(b, action("replace", "far"))
-    shows(b, "#notice", "Mount an empty disk on 127.0.0.2, and press “Replace” on that machine's page.")
+    press_for_disk(b, "replace", "far")
+    shows(b, "#notice", "Mount an empty disk on 127.0.0.2, and choose “Replace” on that machine's page.")
 
 
 with Browser(1280, 900) as browser:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The dashboard of a cluster in a real Chromium; tests/e2e/cases/web_dashboard.sh starts it.
+"""The Storage view of a cluster in a real Chromium; tests/e2e/cases/web_dashboard.sh starts it.
 
     web_dashboard.py URL PID_OF_N3
 """
@@ -14,7 +14,8 @@ import time
 from browser import Browser
 from timing import HANG_S
 from web_check import check, check_readable
-from web_forms import BACKSPACE, ENTER, ESCAPE, confirm, form_closes, form_opens, inspect, press, screen, shows, tab_to
+from web_forms import (BACKSPACE, ENTER, ESCAPE, confirm, disk_details_have, form_closes, form_opens, press,
+                       press_for_disk, screen, shows, tab_to)
 
 URL, N3 = sys.argv[1], int(sys.argv[2])
 MNT = os.environ["MNT"]
@@ -43,30 +44,25 @@ def until(what, condition):
         time.sleep(.2)
 
 
-def row(n):
-    return f"#disks tbody tr:nth-child({n})"
-
-
-def action(name, of=""):
-    return f'[data-action="{name}"][data-node="{of}"]'
+def bay(name):
+    return f'[data-disk="{name}"]'
 
 
 def disks(b):
-    shows(b, "#disks h3", "This machine: 6 of 6 up")
-    shows(b, row(1), node("n1")["data"])
-    shows(b, row(1), " free")
+    shows(b, "#disks h2", "6 up")
+    disk_details_have(b, "n1", node("n1")["data"], "Free")
     # All nodes of a test are on one machine, so two get other addresses on their way to the page's code.
     titles = b.run("""return Promise.all([import('/disks.js'), fetch('/api/live').then((r) => r.json())])
         .then(([page, {nodes}]) => {
           nodes[1].path = 'https://attic:7001'; nodes[4].path = 'https://attic:7002';
-          return [...page.diskCard(nodes, false).querySelectorAll('.machine')]
-            .map((m) => [m.firstChild.textContent.split(':')[0], m.querySelectorAll('tbody tr').length]); })""")
+          return [...page.diskGroups(nodes, {}).querySelectorAll('.machine')]
+            .map((m) => [m.firstChild.firstChild.textContent, m.querySelectorAll('li').length]); })""")
     check("machines", titles, titles == [["This machine", 4], ["attic", 2]])
 
 
 def streams(b):
-    b.wait(r"return /n\d \d+ %/.test(document.querySelector('#streams .sources')?.textContent)")
-    b.wait("return document.querySelector('#streams [data-label=Buffer] meter')?.value > 0")
+    b.wait(r"return /from n\d/.test(document.querySelector('#streams .sources')?.textContent)")
+    b.wait(r"return /^[1-9]\d* s buffered/.test(document.querySelector('#streams .buffer')?.textContent)")
     shows(b, "#streams", "Wedding.mp4")
 
 
@@ -74,18 +70,20 @@ def scrub(b):
     until("the first scrub", lambda: "verified_s" in node("n2"))
     first = node("n2")["verified_s"]
     until("the next second", lambda: time.time() > first + 1)
-    tab_to(b, action("scrub", "n2"))
+    tab_to(b, bay("n2") + " button")
+    b.keys(ENTER)
+    tab_to(b, '#disk-menu [data-action="scrub"]')
     b.keys(ENTER)
     form_opens(b, "Scrub n2?")
     confirm(b)
     shows(b, "#notice", "Started a scrub of n2.")
     until("the requested scrub", lambda: node("n2")["verified_s"] > first)
-    check("the focus survives refreshes", "", b.run("return document.activeElement.dataset.action === 'scrub'"))
+    check("the focus survives refreshes", "", b.run("return document.activeElement.dataset.node === 'n2'"))
 
 
 def drill(b):
     """The drill chooses its faults at random, and its verdict depends on the machine's speed."""
-    press(b, action("drill"))
+    press(b, '[data-action="drill"]')
     form_opens(b, "Run a drill?")
     check_readable(b, "drill")
     b.run("document.querySelector('dialog.form input').select()")
@@ -96,34 +94,34 @@ def drill(b):
 
 
 def drain(b):
-    press(b, action("drain", "n6"))
+    press_for_disk(b, "drain", "n6")
     form_opens(b, "Drain n6?")
     b.keys(ESCAPE)
     form_closes(b)
     check("a cancelled drain", node("n6"), node("n6")["state"] != "draining")
-    press(b, action("drain", "n6"))
+    press_for_disk(b, "drain", "n6")
     form_opens(b, "Drain n6?")
     confirm(b)
-    shows(b, row(6) + " .state", "draining")
-    shows(b, ".advice", "” beside n6")
-    press(b, action("undrain", "n6"))
-    form_opens(b, "Stop draining n6?")
+    shows(b, bay("n6") + " .state", "Draining")
+    shows(b, ".verdict", "Disk n6 is being drained")
+    press_for_disk(b, "use", "n6")
+    form_opens(b, "Use n6 again?")
     confirm(b)
-    shows(b, row(6) + " .state", "up")
+    shows(b, bay("n6") + " .state", "Up")
 
 
 def dead_disk(b):
-    place = node("n3")["data"]
     os.kill(N3, signal.SIGKILL)
-    shows(b, ".advice", f"n3 ({place}) is down. If its disk has failed, press “Replace” beside it.")
-    shows(b, row(3) + " .state", "down")
-    text = b.run("return document.querySelector(arguments[0]).innerHTML", row(3))
-    check("a dead disk has no space, and an error", text,
-          "<meter" not in text and " free" not in text and "Storage node n3" in text)
+    shows(b, ".problem h3", "Disk n3 is down")
+    shows(b, ".problem .remedy", "vstackfs up --dir")
+    shows(b, bay("n3") + " .state", "Down")
+    check("a dead disk has space", "", b.run("return !document.querySelector(arguments[0])", bay("n3") + " progress"))
+    disk_details_have(b, "n3", "Storage node n3")
 
 
 def charts(b):
     """Each has a line; and that of reads leaves the axis."""
+    press(b, "#scheduler summary")
     b.wait("const all = [...document.querySelectorAll('.chart svg')];"
            "return all.length === 4 && all.every((c) => c.querySelector('path')?.getAttribute('d').includes('L'))"
            " && !all[0].ariaLabel.endsWith(' 0 B/s')")
@@ -138,13 +136,7 @@ with Browser(390, 800) as browser:
     try:
         for step in (streams, scrub, drill, drain, dead_disk, charts):
             step(browser)
-        browser.open("about:blank")
-        browser.open(f"{URL}#live")
-        shows(browser, "#streams", "playing")
-        screen(browser, 390, 1900)
-        inspect(browser, "live-390")
-        screen(browser, 1280, 1400)
-        inspect(browser, "live")
+        check_readable(browser, "storage on a phone")
     finally:
         stop.set()
         viewer.join()

@@ -1,9 +1,6 @@
 """Steps that the browser tests of the library and the dashboard share."""
 
 import os
-import subprocess
-
-from web_check import check_readable
 
 TAB, ENTER, ESCAPE, DELETE, BACKSPACE, F2 = "\ue004", "\ue007", "\ue00c", "\ue017", "\ue003", "\ue032"
 RIGHT = "\ue014"
@@ -23,8 +20,47 @@ def tab_to(b, selector):
     raise AssertionError(f"the keyboard does not reach {selector}")
 
 
+def open_menu_of(b, selector):
+    """If the element is in a closed menu, open that with its button."""
+    b.wait("return document.querySelector(arguments[0])", selector)
+    menu = b.run("return document.querySelector(arguments[0]).closest('.menu:not(:popover-open)')?.id", selector)
+    if menu:
+        press(b, f'[popovertarget="{menu}"]')
+
+
+def press_for_disk(b, action, disk):
+    """Choose an item in the menu of a disk, once its state offers it."""
+    item = f'#disk-menu [data-action="{action}"]'
+    b.wait("document.querySelector('#disk-menu').hidePopover(); document.querySelector(arguments[0])?.click();"
+           "return document.querySelector(arguments[1])?.checkVisibility()", f'[data-disk="{disk}"] button', item)
+    press(b, item)
+
+
+def disk_details_have(b, disk, *texts):
+    """The sheet does not follow changes, so it is opened until it has them."""
+    b.wait("document.querySelector('dialog.form')?.remove(); document.querySelector(arguments[0])?.click();"
+           "document.querySelector('#disk-menu [data-action=details]')?.click();"
+           "return arguments[1].every((text) => document.querySelector('dialog.form')?.innerText.includes(text))",
+           f'[data-disk="{disk}"] button', texts)
+    b.keys(ESCAPE)
+    form_closes(b)
+
+
+def select(b, *names):
+    for name in names:
+        b.wait("const box = [...document.querySelectorAll(arguments[0])].find((e) => e.checkVisibility());"
+               "box?.focus(); return box", f'input[aria-label="Select {name}"]')
+        b.keys(" ")
+
+
+def sign_out(b):
+    press(b, "#go-account")
+    press(b, "#sign-out")
+
+
 def press(b, selector):
     """Activate a button with the keyboard, wherever a refresh moves it."""
+    open_menu_of(b, selector)
     b.wait("const e = document.querySelector(arguments[0]); e?.focus(); return e === document.activeElement", selector)
     b.keys(ENTER)
 
@@ -43,24 +79,14 @@ def confirm(b):
     form_closes(b)
 
 
-def choose_disk(b, button, title, name):
-    press(b, button)
+def choose_disk(b, title, name):
     form_opens(b, title)
     b.click(f'dialog.form [value="{os.environ["WORK"]}/{name}"]')
 
 
-def screen(b, width, height=800):
-    """A phone is also in dark mode."""
+def screen(b, width, height=800, is_dark=None):
+    """By default, a phone is in dark mode."""
+    is_dark = width < 600 if is_dark is None else is_dark
     b.cdp("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=width < 600)
     b.cdp("Emulation.setEmulatedMedia",
-          features=[{"name": "prefers-color-scheme", "value": "dark" if width < 600 else "light"}])
-
-
-def inspect(b, name):
-    """Check contrast, labels and width. For `make screenshots`, also save docs/web-NAME.webp."""
-    check_readable(b, name)
-    if os.environ.get("SHOTS"):
-        png = f"{os.environ['WORK']}/{name}.png"
-        b.screenshot(png)
-        subprocess.run(["ffmpeg", "-nostdin", "-v", "error", "-y", "-i", png, "-quality", "80",
-                        f"{os.environ['SHOTS']}/web-{name}.webp"], check=True)
+          features=[{"name": "prefers-color-scheme", "value": "dark" if is_dark else "light"}])

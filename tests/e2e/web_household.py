@@ -10,7 +10,7 @@ import time
 
 from browser import Browser
 from web_check import check
-from web_forms import ENTER, TAB, confirm, form_opens, press, shows
+from web_forms import ENTER, TAB, confirm, form_opens, press, shows, sign_out
 
 VISIT, PORT = sys.argv[1:]
 URL, WORK = f"https://nas.home:{PORT}/", os.environ["WORK"]
@@ -36,7 +36,7 @@ def first(b):
     b.wait("return document.title.includes('Kids')")
     b.type("#upload-films", f"{WORK}/letter.txt")
     b.wait("return document.querySelector('.uploads').textContent.includes('Stored as Shared/letter.txt')")
-    b.click("#sign-out")
+    sign_out(b)
     sign_in(b, "anna")
     # Versions are told apart by their second, and the next change follows this visit.
     b.wait("return Date.now() / 1000 > arguments[0] + 1.1", int(time.time()))
@@ -45,9 +45,10 @@ def first(b):
 def second(b):
     shows(b, "#count", "item")
     b.run("location.hash = '#live'")
-    shows(b, ".advice", "Files that cannot be read completely")
-    shows(b, ".advice", "Wedding.mp4")
+    shows(b, ".verdict", "1 file cannot be read")
+    shows(b, ".problem .files", "Wedding.mp4")
     press(b, "#go-trash")
+    shows(b, "#trash", "Held")
     press(b, "#release")
     form_opens(b, "Release all held files?")
     confirm(b)

@@ -13,8 +13,8 @@ import time
 from browser import Browser
 from timing import HANG_S
 from web_check import check, check_readable
-from web_forms import (BACKSPACE, DELETE, ENTER, ESCAPE, F2, RIGHT, TAB, confirm, form_closes, form_opens, inspect,
-                       press, screen, shows, tab_to)
+from web_forms import (BACKSPACE, DELETE, ENTER, ESCAPE, F2, RIGHT, TAB, confirm, form_closes, form_opens,
+                       open_menu_of, press, screen, select, shows, sign_out, tab_to)
 
 PRIVATE, OPEN = sys.argv[1:]
 MNT, WORK = os.environ["MNT"], os.environ["WORK"]
@@ -41,7 +41,7 @@ def sign_in(b, name):
 
 
 def offers(b):
-    return b.run("return ['#new-folder', '.pick'].filter((s) => document.querySelector(s)?.checkVisibility())")
+    return b.run("return ['#new-folder', '.pick'].filter((s) => document.querySelector(s)?.hidden === false)")
 
 
 def roles(b):
@@ -52,11 +52,13 @@ def roles(b):
     for name, expected in (("bob", []), ("uma", ["#new-folder"])):
         sign_in(b, name)
         check(name, offers(b), offers(b) == expected)
-        b.click("#sign-out")
+        check(f"storage terms for {name}", "", b.run("return !document.querySelector('.scheme')"))
+        sign_out(b)
     sign_in(b, "anna")
 
 
 def sorting(b):
+    open_menu_of(b, "#sort")
     for value, names in (("date desc", ["Léon", "Café", "Zoo", "Ärger im Hafen"]),
                          ("size desc", ["Café", "Zoo", "Léon", "Ärger im Hafen"]),
                          ("length asc", ["Café", "Ärger im Hafen", "Léon", "Zoo"]),
@@ -91,20 +93,16 @@ def select_range(b):
           box("Zoo.mp4"))
     shows(b, "#selection", "3 selected")
     b.wait("return [...document.images].every((image) => image.complete)")
-    inspect(b, "list")
-    b.click("#select-all")
+    check_readable(b, "list")
+    press(b, "#select-all")
     shows(b, "#selection", "5 selected")
     b.keys(ESCAPE)
     b.wait("return document.querySelector('#selection').hidden")
 
 
-def select(b, *names):
-    for name in names:
-        b.run("document.querySelector(arguments[0]).focus()", box(name))
-        b.keys(" ")
-
-
 def new_folder(b):
+    tab_to(b, "#library-more")
+    b.keys(ENTER)
     tab_to(b, "#new-folder")
     b.keys(ENTER)
     form_opens(b, "New folder")
@@ -132,7 +130,7 @@ def move(b):
     press(b, "#move")
     form_opens(b, "Move 2 items")
     shows(b, ".folders", "Series")
-    inspect(b, "move-390")
+    check_readable(b, "move-390")
     press(b, ".folders button")
     shows(b, ".destination", "Library/Best & #1")
     confirm(b)
@@ -142,9 +140,9 @@ def move(b):
 
 def redundancy(b):
     select(b, "Series", "Zoo.mp4")
-    inspect(b, "list-390")
+    check_readable(b, "list-390")
     press(b, "#redundancy")
-    form_opens(b, "Redundancy of 2 items")
+    form_opens(b, "Protection of 2 items")
     b.click('dialog.form [value="rs:6+3"]')
     press(b, "dialog.form [type=submit]")
     shows(b, "dialog.form .error", "needs more disks")
@@ -166,7 +164,16 @@ def delete(b):
     form_closes(b)
     has("Series/Pilot.mp4", "Zoo.mp4")
     b.keys(DELETE)
-    form_opens(b, "Delete 2 items?")
+    shows(b, "dialog.form", "This deletes")
+    confirm(b)
+    shows(b, "#notice", "Moved 2 items to the trash.")
+    press(b, "#undo-last")
+    shows(b, "#notice", "Restored 2 items.")
+    has("Series/Pilot.mp4", "Zoo.mp4")
+    lists(b, "Best & #1", "Series", "Ärger im Hafen", "Zoo")
+    select(b, "Series", "Zoo.mp4")
+    b.keys(DELETE)
+    shows(b, "dialog.form", "This deletes")
     confirm(b)
     lists(b, "Best & #1", "Ärger im Hafen")
     check("deleted", os.listdir(MNT), not {"Series", "Zoo.mp4"} & set(os.listdir(MNT)))
@@ -176,19 +183,21 @@ def restore(b):
     os.unlink(f"{MNT}/Best & #1/Caf\udce9.mkv")
     press(b, "#go-trash")
     shows(b, "#trash", "Zoo.mp4")
-    shows(b, "#trash", "Folder with 1 file")
-    inspect(b, "trash-390")
-    for name in ("Series", "Best & #1/Café.mkv"):
-        press(b, f'[aria-label="Restore {name}"]')
-        shows(b, "#notice", f"Restored “{name}”.")
-        b.wait("return !document.querySelector(arguments[0])", f'[aria-label="Restore {name}"]')
+    press(b, "#trash tbody th button")  # the files of the folder
+    select(b, "Series", "Series/Pilot.mp4", "Best & #1/Café.mkv")
+    shows(b, "#trash-selection", "2 selected")
+    check_readable(b, "trash-390")
+    press(b, "#restore")
+    shows(b, "#notice", "Restored 2 items.")
+    b.wait("return !document.querySelector(arguments[0])", box("Series"))
+    check("a file was restored twice", "", os.listdir(f"{MNT}/Series") == ["Pilot.mp4"])
     has("Series/Pilot.mp4", "Best & #1/Caf\udce9.mkv")
     press(b, "#go-library")
     lists(b, "Best & #1", "Series", "Ärger im Hafen")
 
 
 def photos(b):
-    """A folder without videos shows its files; beside videos they are counted, and shown on request."""
+    """Sidecar files are counted, and shown on request."""
     b.run("location.hash = '#/Best%20%26%20%231'")
     shows(b, "#count", "2 items, and 3 hidden files")
     press(b, "#all-files")
@@ -199,7 +208,7 @@ def photos(b):
         with open(f"{MNT}/Photos/zz/{n}.jpg", "wb") as photo:
             photo.write(bytes(1024))
     b.run("location.hash = '#/Photos/zz'")
-    lists(b, "0", "1", "2")
+    lists(b, "0.jpg", "1.jpg", "2.jpg")
     b.run("location.hash = '#/Photos'")
     lists(b, "zz")
     select(b, "zz")
@@ -207,6 +216,34 @@ def photos(b):
     shows(b, "dialog.form", "This deletes 3 files, 3.0 KiB in all.")
     b.keys(ESCAPE)
     form_closes(b)
+
+
+def delete_without_trash(b):
+    os.mkdir(f"{MNT}/Scratch")
+    write(f"{MNT}/Scratch/a.txt", "text")
+    subprocess.run([os.environ["VSTACKFS"], "trash", "policy", f"{MNT}/Scratch", "off"], check=True)
+    b.run("location.hash = '#/Scratch'")
+    lists(b, "a.txt")
+    select(b, "a.txt")
+    b.keys(DELETE)
+    shows(b, "dialog.form .warning", "cannot be undone")
+    confirm(b)
+    shows(b, "#notice", "Deleted “a.txt”.")
+    check("an undo is offered", "", b.run("return !document.querySelector('#undo-last')"))
+
+
+def replace_subtitles(b):
+    write(f"{WORK}/Nikita.en.srt", "corrected")
+    b.run("location.hash = '#/Best%20%26%20%231'")
+    lists(b, "Café", "Nikita")
+    b.type("#upload-films", f"{WORK}/Nikita.en.srt")
+    form_opens(b, "“Nikita.en.srt” exists already")
+    b.click('dialog.form [value="replace"]')
+    confirm(b)
+    b.wait("return document.querySelector('.uploads').textContent.includes('Stored as Best & #1/Nikita.en.srt')")
+    holds("Best & #1/Nikita.en.srt", "corrected")
+    names = os.listdir(f"{MNT}/Best & #1")
+    check("a second file", names, len(names) == 5)
 
 
 def long_folder(b):
@@ -223,7 +260,7 @@ def long_folder(b):
     top = b.run("return scrollY")
     b.keys(ENTER)
     shows(b, "#crumbs", "281")
-    shows(b, "#count", "This folder is empty")
+    shows(b, "#empty-view", "This folder is empty")
     b.run("history.back()")
     b.wait("return document.activeElement.closest('li')?.dataset.path === 'Many/281' && scrollY === arguments[0]", top)
 
@@ -244,7 +281,7 @@ def name_clash(b):
     write(f"{MNT}/Notes/a.txt", "first")
     written = int(time.time())
     b.run("location.hash = '#/Notes'")
-    lists(b, "a")
+    lists(b, "a.txt")
     b.wait("return Date.now() / 1000 > arguments[0] + 1.1", written)  # Versions are told apart by their second.
     for choice, result in (("skip", "skipped"), ("replace", "Stored as Notes/a.txt"), ("keep", "a (2).txt")):
         write(f"{WORK}/a.txt", choice)
@@ -260,7 +297,7 @@ def name_clash(b):
     press(b, "#versions")
     form_opens(b, "Earlier versions of “Notes/a.txt”")
     shows(b, "dialog.form .preview", "Notes/a.txt")
-    inspect(b, "versions-390")
+    check_readable(b, "versions-390")
     holds("Notes/a.txt", "replace")
     confirm(b)
     holds("Notes/a.txt", "first")
@@ -293,7 +330,8 @@ def trash_administration(b):
     os.unlink(f"{MNT}/Photos/zz/0.jpg")
     b.run("dispatchEvent(new Event('library-changed'))")
     shows(b, "#trash", "Held")
-    press(b, '[aria-label="Release Photos/zz/0.jpg"]')
+    select(b, "Photos/zz/0.jpg")
+    press(b, "#release-selected")
     form_opens(b, "Release")
     confirm(b)
     shows(b, "#notice", "Released 1 file.")
@@ -309,7 +347,7 @@ def accounts(b):
     check("a link", url, status(url) == 200)
     press(b, "#go-account")
     shows(b, "#account", "by anna")
-    inspect(b, "account-390")
+    check_readable(b, "account-390")
     press(b, '[aria-label="Revoke Notes/a.txt"]')
     form_opens(b, "Revoke")
     confirm(b)
@@ -349,8 +387,9 @@ with Browser(1280, 800) as browser:
     for step in (roles, sorting, search, select_range):
         step(browser)
     screen(browser, 390)
-    for step in (new_folder, rename, move, redundancy, delete, restore, photos, long_folder, name_clash,
-                 download_folder, trash_administration, accounts, expired_session):
+    for step in (new_folder, rename, move, redundancy, delete, restore, photos, delete_without_trash,
+                 replace_subtitles, long_folder, name_clash, download_folder, trash_administration, accounts,
+                 expired_session):
         step(browser)
     errors = [line for line in browser.console() if "Failed to load resource" not in line]
     check("the console has errors", errors, not errors)

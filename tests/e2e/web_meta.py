@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The pages of a metadata replica in a real Chromium: tests/e2e/cases/web_meta.sh starts it.
 
-    web_meta.py REPLICA LIBRARY SCREENSHOTS     two URLs, and a folder
+    web_meta.py REPLICA LIBRARY     two URLs
 """
 
 import sys
@@ -9,7 +9,7 @@ import sys
 from browser import Browser
 from web_check import check, check_readable
 
-REPLICA, LIBRARY, SHOTS = (argument.rstrip("/") for argument in sys.argv[1:])
+REPLICA, LIBRARY = (argument.rstrip("/") for argument in sys.argv[1:])
 TAB, ENTER = "\ue004", "\ue007"
 
 
@@ -29,7 +29,7 @@ def overview(b):
     b.open(REPLICA + "/")
     b.wait("return document.querySelectorAll('#names li').length === 2"
            " && document.querySelectorAll('#state tbody').length === 2"
-           " && document.querySelector('.advice').dataset.state === 'degraded'"
+           " && document.querySelector('.verdict').dataset.state === 'degraded'"
            " && document.querySelector('#state').innerText.includes('no response')")
     text = b.run("return document.querySelector('main').innerText")
     check("overview", text, all(word in text for word in ("no response", "n5", "<script>alert(1)")))
@@ -59,11 +59,9 @@ def consensus(b):
 with Browser(1280, 800) as browser:
     overview(browser)
     check_readable(browser, "replica")
-    browser.screenshot(f"{SHOTS}/web-replica.png")
     open_chunk(browser)
     consensus(browser)
     check_readable(browser, "consensus")
-    browser.screenshot(f"{SHOTS}/web-consensus.png")
     href = browser.run("return document.querySelector('#go-library').href")
     check("link to the library", href, href == LIBRARY + "/")
     browser.click("#go-library")
@@ -74,9 +72,7 @@ with Browser(1280, 800) as browser:
     browser.open("about:blank")
     overview(browser)
     check_readable(browser, "replica on a phone")
-    browser.screenshot(f"{SHOTS}/web-replica-390.png")
     open_chunk(browser)
     consensus(browser)
     check_readable(browser, "consensus on a phone")
-    browser.screenshot(f"{SHOTS}/web-consensus-390.png")
     check("the console has errors", browser.console(), not browser.console())

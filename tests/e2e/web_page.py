@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What people do with the web page, in a real Chromium: tests/e2e/cases/web_page.sh starts it.
 
-    web_page.py URL SCREENSHOTS NAME URL2
+    web_page.py URL NAME URL2
 
 NAME: of the film in the folder "Odd names". URL2: a page with the users anna, who administers, and bob, who watches.
 """
@@ -10,8 +10,9 @@ import sys
 
 from browser import Browser
 from web_check import check, check_readable
+from web_forms import form_closes, press, sign_out
 
-URL, SHOTS, ODD, PRIVATE = sys.argv[1].rstrip("/"), *sys.argv[2:]
+URL, ODD, PRIVATE = sys.argv[1].rstrip("/"), *sys.argv[2:]
 TAB, ENTER, ESCAPE = "\ue004", "\ue007", "\ue00c"
 
 
@@ -33,11 +34,11 @@ def library(b):
     b.wait("return [...document.querySelectorAll('.picture img')].length === 7"
            " && [...document.querySelectorAll('.picture img')].every((i) => i.naturalWidth > 0)")
     text = b.run("return document.querySelector('#entries').innerText")
-    check("duration, redundancy", text, "0:04" in text and "3+2" in text)
+    check("duration", text, "0:04" in text)
 
 
 def folders_and_search(b):
-    b.click("li:nth-child(2) a")
+    b.click("#entries li:nth-child(2) a")
     b.wait("return document.querySelector('#crumbs').textContent === 'LibraryOdd names'")
     tiles(b, 1)
     check("name", names(b), names(b) == [ODD[:-4]])
@@ -47,7 +48,7 @@ def folders_and_search(b):
     b.type("#words", "10 PART" + ENTER)
     tiles(b, 1)
     check("search", names(b), names(b) == ["Part 10"])
-    b.click(".brand")
+    b.click("#go-library")
     tiles(b, 7)
 
 
@@ -84,9 +85,9 @@ def keyboard(b):
 
 def live(b):
     b.open(URL + "/#live")
-    b.wait("return document.querySelectorAll('#live tbody tr').length === 5")
+    b.wait("return document.querySelectorAll('#disks li').length === 5")
     text = b.run("return document.querySelector('#live').innerText")
-    check("live", text, all(word in text for word in ("Streams", "Uploads", "Repair", "Disks", "n5")))
+    check("live", text, all(word in text for word in ("Playing now", "Read scheduler", "Disks", "n5")))
 
 
 def sign_in(b, name, password):
@@ -103,26 +104,28 @@ def people(b):
     b.open(PRIVATE + "/#/Odd%20names")
     b.wait("return document.activeElement.id === 'name'")
     check_readable(b, "sign-in")
-    shot(b, "sign-in-390")
-    screen(b, 1280)
-    shot(b, "sign-in")
-    screen(b, 390)
     sign_in(b, "bob", "wrong")
     b.wait("return document.querySelector('#trouble').textContent.includes('Wrong user name or password')")
     b.keys("battery staple" + ENTER)
     tiles(b, 1)  # the folder that was asked for
-    shown = b.run("return ['go-library', 'go-live', 'new-folder', 'sign-out']"
+    shown = b.run("return ['go-library', 'go-storage', 'upload', 'go-account']"
                   ".filter((id) => document.getElementById(id).offsetHeight > 0)")
-    check("what bob sees", shown, shown == ["go-library", "sign-out"])
-    b.click("#sign-out")
+    check("what bob sees", shown, shown == ["go-library", "go-account"])
+    sign_out(b)
     sign_in(b, "anna", "correct horse")
+    tiles(b, 7)
+    b.run("location.hash = '#/Odd%20names'")
     tiles(b, 1)
-    check("Live for anna", "", b.run("return document.querySelector('#go-live').checkVisibility()"))
+    check("Storage for anna", "", b.run("return document.querySelector('#go-storage').checkVisibility()"))
     b.click(".tile")
     b.run("document.querySelector('#share').click()")  # It moves while the player's controls arrive.
-    link = b.wait("return document.querySelector('#shared input')?.value")
+    press(b, "dialog.form [type=submit]")
+    link = b.wait("return document.querySelector('#shared')?.value")
+    b.keys(ESCAPE)
+    form_closes(b)
     b.click("#close")
-    b.click("#sign-out")
+    b.wait("return !location.hash.startsWith('#play')")
+    sign_out(b)
     b.wait("return document.activeElement.id === 'name'")
     b.open(link)
     tiles(b, 1)
@@ -132,19 +135,13 @@ def people(b):
     b.wait("const v = document.querySelector('video'); return v.currentTime > 0 && v.videoWidth > 0")
 
 
-def shot(b, name):
-    b.screenshot(f"{SHOTS}/web-{name}.png")
-
-
 with Browser(1280, 800) as browser:
     library(browser)
     check_readable(browser, "library")
-    shot(browser, "library")
     folders_and_search(browser)
     keyboard(browser)
     library(browser)
     play_and_seek(browser)
-    shot(browser, "player")
     live(browser)
     check_readable(browser, "live")
 
@@ -155,8 +152,6 @@ with Browser(1280, 800) as browser:
     check_readable(browser, "live on a phone")
     library(browser)
     check_readable(browser, "library on a phone")
-    shot(browser, "library-390")
     play_and_seek(browser)
-    shot(browser, "player-390")
     check("the console has errors", browser.console(), not browser.console())
     people(browser)

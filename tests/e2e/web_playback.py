@@ -93,7 +93,6 @@ def look(b, name):
         check_readable(b, name + suffix)
         wider = b.run("const d = document.getElementById('player'); return d.scrollWidth - d.clientWidth")
         check(f"{name}{suffix}: wider than the player by", wider, wider <= 0)
-        b.screenshot(f"{WORK}/web-{name}{suffix}.png")
 
 
 def audio(b):
@@ -256,7 +255,8 @@ def names(b):
     shows(b, "Thé.mkv")
     reaches(b, 0)
     press(b, "#share")
-    link = b.wait("return document.querySelector('#shared input')?.value")
+    b.wait("const form = document.querySelector('dialog.form form'); form?.requestSubmit(); return form")
+    link = b.wait("return document.querySelector('#shared')?.value")
     b.cdp("Network.clearBrowserCookies")
     b.open(link)
     b.wait("return document.querySelector('button.tile')")

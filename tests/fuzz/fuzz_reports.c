@@ -28,7 +28,7 @@ static void judge(const struct vs_json *list, struct repair_report repair)
     };
     struct verdict v;
 
-    verdict_make(&f, &v);
+    verdict_make(&f, NULL, &v);
     VS_ASSERT(v.state != VERDICT_OK); /* The chunks were not counted. */
 }
 

@@ -4,25 +4,18 @@
 #
 #   tests/lint/python_js.sh ROOT
 #
-# eslint and tsc are installed by npm, in the versions of js/package-lock.json, below $XDG_CACHE_HOME/vstack-lint.
+# tests/tools/js_tools.sh installs eslint and tsc.
 # shellcheck disable=SC2317  # check() calls functions by name
 set -uo pipefail
 here=$(dirname "$(realpath "$0")")
 cd "${1:?usage: tests/lint/python_js.sh ROOT}" || exit 2
 EXEMPT=tests/lint/exempt.txt
-TOOLS=${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/vstack-lint/$(cat "$here"/js/* | sha256sum | cut -c 1-16)
+TOOLS=$("$here/../tools/js_tools.sh")
 failed=0
 
 # list_files FIND_TEST...: matching files that are not exempt.
 list_files() {
     find . \( -path './build*' -o -path ./.git \) -prune -o -type f \( "$@" \) -printf '%P\n' | sort | grep -vxFf "$EXEMPT"
-}
-
-install_js_tools() {
-    [ ! -e "$TOOLS/installed" ] || return 0
-    mkdir -p "$TOOLS" && cp "$here"/js/* "$TOOLS" &&
-        npm ci --prefix "$TOOLS" --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error &&
-        touch "$TOOLS/installed"
 }
 
 # tsc also checks the exempt files that these import; such findings are dropped.
@@ -61,7 +54,7 @@ mapfile -t python_source < <(list_files -name '*.py' ! -path './tests/*')
 mapfile -t js < <(list_files -name '*.js' -o -name '*.mjs')
 mapfile -t js_source < <(list_files \( -name '*.js' -o -name '*.mjs' \) ! -path './tests/*')
 
-[ ${#js[@]} -eq 0 ] || install_js_tools || exit 1
+[ ${#js[@]} -eq 0 ] || "$here/../tools/js_tools.sh" --install >/dev/null || exit 1
 check /usr/bin/flake8 --max-line-length 120 -- "${python[@]}"
 check /usr/bin/mypy --strict --follow-imports silent --no-error-summary --cache-dir /dev/null -- "${python_source[@]}"
 check "$TOOLS/node_modules/.bin/eslint" --config "$TOOLS/eslint.config.mjs" -- "${js[@]}"

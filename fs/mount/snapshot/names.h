@@ -5,9 +5,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define SNAPSHOT_DIR_NAME "snapshots" /* in `.vstack` */
+#define SNAPSHOT_DIR_NAME   "snapshots" /* in `.vstack` */
 /* A symlink in that directory, to a snapshot of the moment at which it is looked up. */
-#define SNAPSHOT_NOW_NAME "now"
+#define SNAPSHOT_NOW_NAME   "now"
+/* With the seq of a record of the trash, this names the snapshot just before that change. */
+#define SNAPSHOT_SEQ_PREFIX "change-"
 
 /* The directory `snapshots`, and the lowest node id. They are among those of `.vstack`. */
 #define SNAPSHOT_NODE_TOP (UINT64_C(3) << 62)

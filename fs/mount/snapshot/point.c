@@ -14,7 +14,6 @@
 #define IS_SEQ           (UINT64_C(1) << 61)
 #define CLOCK_STEP_MAX_S (INT64_C(366) * TRASH_DAY_S) /* backwards, after a point was looked up */
 #define TIME_FORMAT      "@GMT-%Y.%m.%d-%H.%M.%S" /* the default of Samba's shadow_copy2, in UTC */
-#define SEQ_PREFIX       "change-"
 
 static uint64_t id_of_time(int64_t time_s)
 {
@@ -38,7 +37,7 @@ void point_name(const struct point *p, char ret[POINT_NAME_BYTES])
     struct tm tm;
 
     if ((p->id & IS_SEQ) != 0)
-        snprintf(ret, POINT_NAME_BYTES, SEQ_PREFIX "%" PRIu64, p->cut);
+        snprintf(ret, POINT_NAME_BYTES, SNAPSHOT_SEQ_PREFIX "%" PRIu64, p->cut);
     else
         (void)strftime(ret, POINT_NAME_BYTES, TIME_FORMAT, gmtime_r(&time_s, &tm));
 }
@@ -92,8 +91,8 @@ static uint64_t id_of_name(const char *name, int64_t after_s, int64_t now_s)
     struct tm tm = { 0 };
     uint64_t seq;
 
-    if (strncmp(name, SEQ_PREFIX, strlen(SEQ_PREFIX)) == 0) {
-        name += strlen(SEQ_PREFIX);
+    if (strncmp(name, SNAPSHOT_SEQ_PREFIX, strlen(SNAPSHOT_SEQ_PREFIX)) == 0) {
+        name += strlen(SNAPSHOT_SEQ_PREFIX);
         return vs_decimal(&name, UINT64_MAX, &seq) == 0 ? id_of_seq(seq) : 0;
     }
     if (strptime(name, TIME_FORMAT, &tm) == NULL || timegm(&tm) <= after_s || timegm(&tm) > now_s)

@@ -4,6 +4,7 @@
 #include "common/base/hex.h"
 #include "common/base/log.h"
 #include "fs/mount/jobs/trash_keeper.h"
+#include "fs/mount/snapshot/names.h"
 #include "fs/mount/trash/plan.h"
 #include "meta/model/format.h"
 #include <stdio.h>
@@ -71,6 +72,7 @@ static void run_list(struct plan *p, struct vs_json *response)
 
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
         const uint8_t hold = trash_hold_of(&p->state, t);
+        char snapshot[sizeof(SNAPSHOT_SEQ_PREFIX) + 20];
         struct vs_json *j;
 
         if (!is_shown(p, t))
@@ -82,6 +84,9 @@ static void run_list(struct plan *p, struct vs_json *response)
         vs_json_set_u64(j, "time_s", (uint64_t)t->time.s);
         vs_json_set_u64(j, "size", t->size);
         vs_json_set_u64(j, "uid", t->uid);
+        snprintf(snapshot, sizeof(snapshot), SNAPSHOT_SEQ_PREFIX "%llu",
+                 (unsigned long long)t->seq);
+        vs_json_set_text(j, "snapshot", snapshot);
         if (hold != TRASH_HOLD_NONE)
             vs_json_set_text(j, "hold", trash_hold_text(hold));
         vs_json_add(list, j);

@@ -78,7 +78,10 @@ async function load() {
   const failure = (/** @type {unknown} */ error) => [make("p", { textContent: messageOf(error) })];
   const cards = me.role !== "administer" ? [] : [card("Users", ...await ask("/api/users").then(userList, failure)),
     card("Share links", ...await ask("/api/links").then(linkList, failure))];
-  byId("account").replaceChildren(card(`Signed in as ${me.name}`, button("Change password", changePassword, { id: "change-password" })), ...cards);
+  const signOut = () => fetch("/sign-out", { method: "POST" }).finally(() => location.replace("/"));
+  byId("account").replaceChildren(make("header", {}, make("h1", { textContent: "Account" })),
+    card(`Signed in as ${me.name}`, make("div", { className: "buttons" },
+      button("Change password", changePassword, { id: "change-password" }), button("Sign out", signOut, { id: "sign-out" }))), ...cards);
 }
 
 /** @param {User} viewer */

@@ -2,9 +2,11 @@
 import { announce, button, messageOf, post, showForm } from "./forms.js";
 import { encodePath, folderOf, nameOf, readable, withExactPath } from "./path.js";
 import { ask, bytes, count, make, redundancy, redundancyMeaning } from "./text.js";
+import { exactPath, restorePaths } from "./versions.js";
 
 /** @typedef {import("./library.js").Entry} Entry */
 
+const YIELD_SHARE = 0.04; // of the space: twice that at which the trash yields
 const SCHEMES = ["auto", "rs:3+2", "rs:4+2", "rs:6+3", "replicate:3", "replicate:4", "replicate:5"];
 
 const join = (/** @type {string} */ folder, /** @type {string} */ name) => (folder ? `${folder}/${name}` : name);
@@ -109,17 +111,6 @@ export function move(entries) {
     }, () => `Moved ${describe(entries)} to ${readable(destination) || "the top folder"}.${remarks}`) });
 }
 
-/** @param {Entry[]} entries */
-async function usageOf(entries) {
-  const sum = { files: 0, bytes: 0 };
-  for (const entry of entries) {
-    const one = entry.kind === "folder" ? await ask(`/api/usage?path=${encodePath(entry.path)}`) : { files: 1, bytes: entry.size ?? 0 };
-    sum.files += Number(one.files);
-    sum.bytes += Number(one.bytes);
-  }
-  return sum;
-}
-
 /** @param {string} path */
 export async function downloadFolder(path) {
   const url = `/archive?path=${encodePath(path)}`;
@@ -128,15 +119,74 @@ export async function downloadFolder(path) {
   else ask(url).catch((error) => announce(messageOf(error))); // A failed download would not say why.
 }
 
+/** What a deletion of these entries would do now.
+ * @param {Entry[]} entries */
+async function planDeletion(entries) {
+  const plan = { files: 0, bytes: 0, unkept: 0, days: 0, isSpaceLow: false };
+  for (const entry of entries) {
+    const one = await ask(`/api/deletion?path=${encodePath(entry.path)}`);
+    plan.files += Number(one.files);
+    plan.bytes += Number(one.bytes);
+    plan.unkept += Number(one.unkept_files);
+    plan.days = Math.max(plan.days, Number(one.days));
+  }
+  // The free space includes the trash, which yields when little else is left.
+  const { space, trash, nodes } = await ask("/api/live");
+  const [free, trashed] = [Number(space.room_bytes), Number(trash.bytes)];
+  const isNearlyFull = !(free - trashed > YIELD_SHARE * (free + Number(space.file_bytes)));
+  plan.isSpaceLow = isNearlyFull || nodes.some((/** @type {{full?: boolean}} */ node) => node.full);
+  return plan;
+}
+
+/** @param {Awaited<ReturnType<typeof planDeletion>>} plan
+ * @returns {[string, boolean]} what the trash does, and whether that is a warning */
+function deletionPromise({ files, unkept, days, isSpaceLow }) {
+  if (unkept === files && (files > 0 || days === 0)) return ["The trash does not keep this. The deletion cannot be undone.", true];
+  if (unkept > 0) return [`The trash does not keep ${unkept} of these files. Their deletion cannot be undone.`, true];
+  if (isSpaceLow) return ["The disks are nearly full, so the trash may drop this at once. The deletion may be final.", true];
+  return [`You can restore it from the trash for up to ${count(days, "day")}, or until new files need the space.`, false];
+}
+
+/** Offer "Undo" only for what the trash has now, from this deletion.
+ * @param {Entry[]} entries
+ * @param {Set<string>} older the snapshots of the entries that it had before */
+async function announceDeletion(entries, older) {
+  const paths = new Set((await trashItems(entries)).filter((item) => !older.has(item.snapshot ?? "") && item.change === "deleted").map(exactPath));
+  if (!entries.every((entry) => paths.has(entry.path))) announce(`Deleted ${describe(entries)}.`);
+  else announce(`Moved ${describe(entries)} to the trash.`, () => restorePaths(entries.map((entry) => entry.path)));
+}
+
+/** @param {Entry[]} entries
+ * @returns {Promise<import("./versions.js").Item[]>} */
+function trashItems(entries) {
+  let common = entries[0].path;
+  while (common && !entries.every(({ path }) => path === common || path.startsWith(`${common}/`))) common = folderOf(common);
+  return ask(`/api/trash?path=${encodePath(common)}`).then((answer) => answer.entries, () => []);
+}
+
 /** @param {Entry[]} entries */
 export async function remove(entries) {
-  const days = await ask("/api/trash?settings=1").then((answer) => answer.trash.days, () => 0);
-  const content = [days ? `You can restore files from the trash for up to ${count(days, "day")}.` : "This cannot be undone."];
   const usage = make("p", { textContent: "Counting the files …", attributes: { role: "status" } });
-  usageOf(entries).then((sum) => `This deletes ${count(sum.files, "file")}, ${bytes(sum.bytes)} in all.`,
-    (error) => `The files cannot be counted. ${messageOf(error)}`).then((text) => { usage.textContent = text; });
-  return showForm({ title: `Delete ${describe(entries)}?`, verb: "Delete", isDangerous: true, content: [usage, ...content],
-    submit: forAll(entries, (entry) => post(`/api/delete?path=${encodePath(entry.path)}`), () => `Deleted ${describe(entries)}.`) });
+  const promise = make("p", { attributes: { role: "status" } });
+  let isPlanned = false;
+  let isKept = false;
+  const older = trashItems(entries).then((items) => new Set(items.map((item) => item.snapshot ?? "")));
+  planDeletion(entries).then((plan) => {
+    const [text, isWarning] = deletionPromise(plan);
+    usage.textContent = `This deletes ${count(plan.files, "file")}, ${bytes(plan.bytes)} in all.`;
+    Object.assign(promise, { textContent: text, className: isWarning ? "warning" : "" });
+    isKept = plan.unkept === 0;
+  }, (error) => {
+    usage.textContent = `The files cannot be counted. ${messageOf(error)}`;
+    Object.assign(promise, { textContent: "It is not known whether the trash keeps them. The deletion may be final.", className: "warning" });
+  }).finally(() => { isPlanned = true; });
+  const deleteAll = forAll(entries, (entry) => post(`/api/delete?path=${encodePath(entry.path)}`), () => `Deleted ${describe(entries)}.`);
+  return showForm({ title: `Delete ${describe(entries)}?`, verb: "Delete", isDangerous: true, content: [usage, promise], async submit() {
+    if (!isPlanned) throw new Error("Wait until the files are counted.");
+    const before = await older;
+    await deleteAll();
+    if (isKept) await announceDeletion(entries, before);
+  } });
 }
 
 /** @param {Entry[]} entries */
@@ -148,8 +198,8 @@ export async function setRedundancy(entries) {
     (scheme === "auto" ? "Automatic" : scheme.includes("@") ? scheme : `${redundancy(scheme)}: ${redundancyMeaning(scheme)}`);
   const select = make("select", {}, ...[...new Set([...SCHEMES, current])]
     .map((value) => make("option", { value, textContent: label(value), selected: value === current })));
-  return showForm({ title: `Redundancy of ${describe(entries)}`, verb: "Set",
+  return showForm({ title: `Protection of ${describe(entries)}`, verb: "Set",
     content: [make("label", {}, "Scheme", select), "A folder's setting applies to everything in it. Stored data is converted in the background."],
     submit: forAll(entries, (entry) => post(`${url(entry)}&scheme=${encodeURIComponent(select.value)}`),
-      () => `Set the redundancy of ${describe(entries)} to ${select.value}.`) });
+      () => `Set the protection of ${describe(entries)} to ${select.value}.`) });
 }

@@ -1,5 +1,6 @@
 // Line charts of the mount's history (/api/history).
-import { bytes, card, make } from "./text.js";
+import { svg } from "./icons.js";
+import { bytes, make } from "./text.js";
 
 /** @typedef {{at_ms: number, read_bytes: number, written_bytes: number, stalls: number, chunks_to_repair?: number,
  *   chunks_repaired?: number, latency_us: Record<string, number>}} Sample */
@@ -7,17 +8,8 @@ import { bytes, card, make } from "./text.js";
 
 const WIDTH = 360;
 const HEIGHT = 100;
-const COLORS = 8;
 const RATE_MS_MIN = 5000;
 const MINUTE_MS = 60000;
-
-/** @param {string} tag
- * @param {Record<string, string>} attributes */
-function svg(tag, attributes) {
-  const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
-  return element;
-}
 
 /** @param {string} title
  * @param {Sample[]} samples
@@ -38,17 +30,14 @@ function chart(title, samples, series, format, least) {
       const point = `${Math.max(0, x).toFixed(1)} ${(HEIGHT * (1 - value / top)).toFixed(1)}`;
       return values[i - 1] === undefined ? `M${point}h0` : `L${point}`;
     });
-    plot.append(svg("path", { d: steps.join(""), class: `series-${n % COLORS}` }));
+    plot.append(svg("path", { d: steps.join(""), class: `series-${n}` }));
   });
   const legend = series.map(({ name, values }, n) => {
     const now = values.at(-1);
-    return make("li", { className: `series-${n % COLORS}`, textContent: `${name} ${now === undefined ? "–" : format(now)}` });
+    return make("li", { className: `series-${n}`, textContent: `${name} ${now === undefined ? "–" : format(now)}` });
   });
-  const element = card(title, make("div", { className: "axis", textContent: format(top) }), plot,
-    make("div", { className: "axis" }, make("span", { textContent: `${minutes} min ago` }), make("span", { textContent: "now" })),
+  return make("figure", { className: "chart" }, make("figcaption", {}, title, make("span", { textContent: `peak ${format(peak)}` })), plot,
     make("ul", { className: "legend" }, ...legend));
-  element.classList.add("chart");
-  return element;
 }
 
 /** @param {Sample[]} all */
@@ -64,15 +53,16 @@ export function charts(all) {
   const rate = (/** @type {"read_bytes" | "written_bytes"} */ key) =>
     growth(key).map((value, i) => value && value * 1000 / Math.max(1000, samples[i].at_ms - samples[i - 1].at_ms));
   let repaired = 0;
-  const nodes = [...new Set(samples.flatMap((sample) => Object.keys(sample.latency_us)))]
-    .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  const latencies = samples.map((sample) => Object.values(sample.latency_us).sort((a, b) => a - b));
   return [
     chart("Throughput", samples, [{ name: "Read", values: rate("read_bytes") }, { name: "Written", values: rate("written_bytes") }],
       (value) => `${bytes(value)}/s`, 1 << 20),
     chart("Playback stalls", samples, [{ name: "Stalls", values: growth("stalls") }], String, 1),
-    chart("Node latency", samples, nodes.map((name) => ({ name, values: samples.map((sample) => sample.latency_us[name]) })),
-      (us) => `${(us / 1000).toFixed(1)} ms`, 1000),
-    chart("Repair progress", samples, [
+    chart("Disk latency", samples, [
+      { name: "Median", values: latencies.map((sorted) => sorted[Math.floor(sorted.length / 2)]) },
+      { name: "Slowest", values: latencies.map((sorted) => sorted.at(-1)) },
+    ], (us) => `${(us / 1000).toFixed(1)} ms`, 1000),
+    chart("Repair", samples, [
       { name: "Chunks to repair", values: samples.map((sample) => sample.chunks_to_repair) },
       { name: "Repaired", values: growth("chunks_repaired").map((value) => (repaired += value ?? 0)) },
     ], String, 1),

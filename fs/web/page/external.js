@@ -1,4 +1,5 @@
 // Hands a video to another player, such as VLC or mpv: as a stream link, a playlist file, or a link that opens an app.
+import { copyButton } from "./copy.js";
 import { checkSession, encodePath, nameOf } from "./path.js";
 import { address, make } from "./text.js";
 
@@ -8,9 +9,9 @@ function appLink(url) {
   const [scheme, rest] = url.split("://");
   const isApple = /iPhone|iPad|Macintosh/.test(navigator.userAgent) && navigator.maxTouchPoints > 1;
   if (/Android/.test(navigator.userAgent))
-    return make("a", { href: `intent://${rest}#Intent;scheme=${scheme};type=video/*;end`, textContent: "Open in an app" });
+    return make("a", { className: "button", href: `intent://${rest}#Intent;scheme=${scheme};type=video/*;end`, textContent: "Open in an app" });
   if (!isApple) return null;
-  return make("a", { href: `vlc-x-callback://x-callback-url/stream?url=${encodeURIComponent(url)}`, textContent: "Open in VLC" });
+  return make("a", { className: "button", href: `vlc-x-callback://x-callback-url/stream?url=${encodeURIComponent(url)}`, textContent: "Open in VLC" });
 }
 
 /** The page writes the playlist, because behind a proxy only the browser knows the server's public URL.
@@ -19,7 +20,7 @@ function playlistLink(path, url, signal) {
   const title = nameOf(path).replace(/\.[^.]*$/, "").replace(/[\p{Cc}\u2028\u2029]/gu, " "); // A new line is a new entry.
   const href = URL.createObjectURL(new Blob([`#EXTM3U\n#EXTINF:-1,${title}\n${url}\n`], { type: "audio/x-mpegurl" }));
   signal.addEventListener("abort", () => URL.revokeObjectURL(href));
-  return make("a", { id: "playlist", href, download: `${title}.m3u`, textContent: "Download playlist" });
+  return make("a", { id: "playlist", className: "button", href, download: `${title}.m3u`, textContent: "Download playlist" });
 }
 
 /** @param {string} path @param {AbortSignal} signal @returns {Promise<(HTMLElement | null)[]>} */
@@ -28,18 +29,12 @@ async function streamLinks(path, signal) {
   const body = await response.json();
   if (!response.ok) return [make("p", { textContent: body.error })];
   const url = location.origin + body.link;
-  const field = make("input", { id: "stream-link", readOnly: true, value: url, onfocus: () => field.select() });
-  const copy = make("button", { type: "button", textContent: "Copy link" });
+  const field = make("input", { id: "stream-link", className: "field", readOnly: true, value: url, onfocus: () => field.select(),
+    attributes: { "aria-label": "Stream link for VLC or mpv" } });
   const until = new Date(body.until_s * 1000).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" });
-  copy.addEventListener("click", async () => {
-    field.select();
-    // The clipboard API exists only with HTTPS and on localhost.
-    const isCopied = await navigator.clipboard?.writeText(url).then(() => true, () => false) || document.execCommand("copy");
-    if (isCopied) copy.textContent = "Copied";
-  });
   return [
-    make("label", {}, "Stream link for VLC or mpv", field),
-    make("div", { className: "actions" }, appLink(url), playlistLink(path, url, signal), copy),
+    make("div", { className: "with-button" }, field, copyButton("Copy link")),
+    make("div", { className: "actions" }, appLink(url), playlistLink(path, url, signal)),
     body.until_s ? make("p", { textContent: `Anyone with this link can play the file until ${until}.` }) : null,
   ];
 }

@@ -1,4 +1,5 @@
 // Dialogs, and the requests that change something.
+import { icon } from "./icons.js";
 import { checkSession } from "./path.js";
 import { make } from "./text.js";
 
@@ -6,39 +7,8 @@ import { make } from "./text.js";
  * @param {string} id */
 export const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
-/** The commands that the server's sentences name, and what does the same here.
- * @type {[RegExp, string][]} */
-const BUTTONS = [
-  [/^vstackfs: /, ""],
-  [/(run )?`vstackfs node replace (\S+)[^`]*`/g, "press “Replace” beside $2"],
-  [/(run )?`vstackfs node drain ([^\s`]+)[^`]*`/g, "press “Drain” beside $2"],
-  [/(run )?`vstackfs node remove ([^\s`]+)( --cluster [^`]*)?`/g, "press “Remove” beside $2"],
-  [/(run )?`vstackfs node acknowledge ([^\s`]+)`/g, "press “Accept warning” beside $2"],
-  [/(run|cancel with) `vstackfs node use ([^\s`]+)[^`]*`/g, "press “Stop draining” beside $2"],
-  [/drain it first: vstackfs node drain \S+/, "press “Drain” first"],
-  [/add the new disk, and drain this one/, "press “Add a disk”, and then “Drain” beside this one"],
-  [/add a node if needed and/, "press “Add a disk” if needed, and"],
-  [/add or replace a node/, "press “Add a disk”, or “Replace” beside a failed one"],
-  [/add a disk with `vstackfs node add DIR`|add a node\b|add nodes(?= until)/g, "press “Add a disk”"],
-  [/ -> down; /, "; "],
-  [/ \(--repair-after\)/g, ""],
-  [/run `vstackfs undo --since TIME` or `vstackfs trash release`/g, "press “Undo changes” or “Release”"],
-  [/`vstackfs trash ls`/g, "“Trash”"],
-  [/`vstackfs trash empty`/g, "you press “Empty the trash” under “Trash”"],
-  [/`vstackfs trash release` without a path/g, "“Release all”"],
-  [/`?vstackfs undo`?/g, "“Earlier versions”"],
-  [/`vstackfs fsck`/g, "“Check all files”"],
-  [/`?vstackfs (status|nodes|inbox ls)`?/g, "“Live”"],
-  [/: vstackfs web-user role .*/, ". An administrator can change that under “Account”."],
-  [/vstackfs web-user list/g, "“Account”"],
-  [/run the command again/g, "try again"],
-];
-
-/** @param {string} text */
-export const withButtons = (text) => BUTTONS.reduce((result, [command, name]) => result.replace(command, name), text);
-
 /** @param {unknown} error */
-export const messageOf = (error) => withButtons(error instanceof Error ? error.message : String(error));
+export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
 
 /** @param {number} seconds since 1970 */
 export const moment = (seconds) => new Date(seconds * 1000).toLocaleString("en", { dateStyle: "medium", timeStyle: "medium" });
@@ -58,6 +28,19 @@ export const listRow = (name, facts, ...buttons) => make("li", {},
 export const button = (text, onclick, props = {}) =>
   make("button", { type: "button", className: "button", textContent: text, onclick, ...props });
 
+/** @param {string} name of an icon
+ * @param {string} label
+ * @param {(() => unknown) | null} onclick
+ * @returns {HTMLButtonElement} */
+export const iconButton = (name, label, onclick) =>
+  make("button", { type: "button", className: "icon", onclick, attributes: { "aria-label": label } }, icon(name));
+
+// A menu closes before its item runs, so that a dialog returns the focus to the menu's button.
+addEventListener("click", ({ target }) => {
+  const menu = target instanceof Element ? target.closest(".menu button")?.parentElement : null;
+  if (menu?.matches(":popover-open")) menu.hidePopover();
+}, { capture: true });
+
 /** POST, and return the JSON response. An error has the server's message.
  * @param {string} url
  * @param {object} [data] is sent as JSON
@@ -71,6 +54,36 @@ export async function post(url, data) {
   return body;
 }
 
+/** Show `form` in a modal dialog, and resolve when that has closed.
+ * @param {HTMLFormElement} form
+ * @returns {Promise<void>} */
+function showDialog(form) {
+  /** @type {HTMLDialogElement} */
+  const dialog = make("dialog", { className: "form", attributes: { "aria-label": form.querySelector("h2")?.textContent } }, form);
+  document.body.append(dialog);
+  dialog.showModal();
+  /** @type {HTMLElement | null} */ (form.querySelector("input:not([hidden]), select, .buttons button"))?.focus();
+  return new Promise((resolve) => dialog.addEventListener("close", () => {
+    dialog.remove();
+    resolve();
+  }));
+}
+
+/** @param {string} title
+ * @param {(Node | string)[]} content
+ * @param {...Node} end */
+const formOf = (title, content, ...end) => make("form", {}, make("h2", { textContent: title }),
+  ...content.map((part) => (typeof part === "string" ? make("p", { textContent: part }) : part)), ...end);
+
+/** Show a dialog that only informs.
+ * @param {string} title
+ * @param {(Node | string)[]} content */
+export function showSheet(title, content) {
+  const form = formOf(title, content, make("div", { className: "buttons" }, button("Close", () => form.closest("dialog").close())));
+  form.onsubmit = (/** @type {Event} */ event) => event.preventDefault();
+  return showDialog(form);
+}
+
 /** Show a modal form. If `submit` throws, the dialog stays open and shows the error. Without a field to fill in, the
  * focus starts on "Cancel". Resolves when the dialog has closed.
  * @param {{title: string, verb: string, content: (Node | string)[], submit: () => Promise<unknown>, isDangerous?: boolean}} form
@@ -78,12 +91,8 @@ export async function post(url, data) {
 export function showForm({ title, verb, content, submit, isDangerous = false }) {
   const error = make("p", { className: "error", attributes: { role: "alert" } });
   const confirm = make("button", { className: `button ${isDangerous ? "danger" : "primary"}`, type: "submit", textContent: verb });
-  const cancel = button("Cancel", () => dialog.close());
-  const form = make("form", {}, make("h2", { id: "form-title", textContent: title }),
-    ...content.map((part) => (typeof part === "string" ? make("p", { textContent: part }) : part)),
-    error, make("div", { className: "buttons" }, cancel, confirm));
-  /** @type {HTMLDialogElement} */
-  const dialog = make("dialog", { className: "form", attributes: { "aria-labelledby": "form-title" } }, form);
+  const close = () => form.closest("dialog").close();
+  const form = formOf(title, content, error, make("div", { className: "buttons" }, button("Cancel", close), confirm));
   form.onsubmit = async (/** @type {Event} */ event) => {
     event.preventDefault();
     if (form.ariaBusy) return;
@@ -91,23 +100,26 @@ export function showForm({ title, verb, content, submit, isDangerous = false }) 
     error.textContent = "";
     try {
       await submit();
-      dialog.close();
+      close();
     } catch (failure) {
       error.textContent = messageOf(failure);
     }
     form.ariaBusy = null;
   };
-  document.body.append(dialog);
-  dialog.showModal();
-  (form.querySelector("input:not([hidden]), select") ?? cancel).focus();
-  return new Promise((resolve) => dialog.addEventListener("close", () => {
-    dialog.remove();
-    resolve();
-  }));
+  return showDialog(form);
 }
 
-/** Report the result of an action, also to screen readers.
- * @param {string} text */
-export function announce(text) {
-  byId("notice").textContent = text;
+/** Report the result of an action, also to screen readers. It stays until it is closed or the view changes.
+ * @param {string} text "" closes it
+ * @param {() => Promise<string>} [undo] runs at most once, and resolves to its own result */
+export function announce(text, undo) {
+  const undoButton = undo && button("Undo", async () => {
+    announce("Restoring …");
+    announce(await undo());
+    dispatchEvent(new Event("library-changed"));
+    byId("content").focus();
+  }, { id: "undo-last" });
+  undoButton?.prepend(icon("undo"));
+  const parts = [make("p", { textContent: text }), undoButton ?? "", iconButton("close", "Close", () => announce(""))];
+  byId("notice").replaceChildren(...(text ? parts : []));
 }

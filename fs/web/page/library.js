@@ -1,21 +1,25 @@
-// The library: videos and folders as tiles or as a list, a page at a time.
+// The library: videos, photos and folders as tiles or as a list, a page at a time.
 import { downloadFolder, newFolder } from "./actions.js";
 import { announce, byId, messageOf } from "./forms.js";
+import { icon } from "./icons.js";
+import { iconNameOf, isPhoto, isPlayable } from "./kinds.js";
 import { encodePath, folderLink, folderOf, nameOf, readable, withExactPath } from "./path.js";
-import { isPlayable, play } from "./player.js";
+import { play } from "./player.js";
 import { checkbox, selected, setLoader, updateSelection } from "./selection.js";
 import { address, ask, bytes, count, duration, make, redundancy, redundancyMeaning } from "./text.js";
+import { showVersions } from "./versions.js";
+import { viewPhotos } from "./viewer.js";
 
 /** @typedef {{name: string, path: string, url_path: string, kind: string, modified_s?: number, size?: number,
  *   duration_ms?: number, redundancy?: string, views?: number, state?: string}} Entry */
 /** @typedef {{entries: Entry[], total: number, next_offset?: number, incomplete?: boolean, hidden?: number}} Page */
-/** @typedef {{kind: "folder" | "search" | "recent" | "link", url: string, noun: string, empty: string, suffix?: string}} View */
+/** @typedef {{kind: "folder" | "search" | "recent" | "link", url: string, noun: string, empty: string, hint?: string, suffix?: string}} View */
 
-const IMAGE = /\.(jpe?g|png|webp)$/i;
+const TOP_FOLDERS_MAX = 8;
 const SEARCH_ROWS = 24;
 const SEARCH_PAUSE_MS = 150; // after the last key, before the server checks its index for changes
 /** @type {Record<string, string>} */
-const TROUBLES = { degraded: "reduced redundancy", lost: "a part cannot be read", uploading: "still being written" };
+const TROUBLES = { lost: "Cannot be played", uploading: "Still being uploaded" };
 
 const entries = byId("entries");
 const counter = byId("count");
@@ -33,6 +37,11 @@ let nextOffset;
 /** Where each view was left, for the way back.
  * @type {Map<string, {rows: number, top: number, path?: string}>} */
 const places = new Map();
+/** The views whose pictures are mostly upright, so that a return to them does not change their layout.
+ * @type {Set<string>} */
+const posterViews = new Set();
+/** @type {WeakMap<Element, Entry>} */
+const entryOf = new WeakMap();
 let isAway = false;
 /** @type {string | undefined} */
 let lastUsed;
@@ -49,63 +58,113 @@ export function setRights(value) {
  * @param {string} [title] of a view that is not a folder */
 function showCrumbs(path, title) {
   const parts = path ? path.split("/") : [];
-  const links = parts.map((name, i) => make("a", { href: folderLink(parts.slice(0, i + 1).join("/")), textContent: readable(name) }));
-  links.unshift(make("a", { href: "#/", textContent: "Library" }));
-  if (title) links.push(make("a", { href: location.hash, textContent: title }));
-  links.at(-1).setAttribute("aria-current", "page");
-  byId("crumbs").replaceChildren(...links);
+  const names = ["Library", ...parts.map(readable), ...(title ? [title] : [])];
+  const links = names.slice(0, -1).map((textContent, i) => make("a", { href: folderLink(parts.slice(0, i).join("/")), textContent }));
+  byId("crumbs").replaceChildren(...links, names[names.length - 1]);
+  markTopFolder();
 }
 
-/** @param {Entry} entry
- * @param {string} type */
-function picture(entry, type) {
-  const element = make("span", { className: "picture", dataset: { kind: entry.kind } }, make("span", { className: "type", textContent: type }));
-  if (entry.kind !== "file" || IMAGE.test(entry.name)) {
-    const image = make("img", { alt: "", loading: "lazy", decoding: "async" });
-    image.addEventListener("error", () => image.remove()); // It has no thumbnail.
-    image.src = address(`/frame?path=${encodePath(entry.path)}&at=${entry.modified_s}`); // cacheable until it changes
-    element.append(image);
-  }
-  if (entry.duration_ms) element.append(make("span", { className: "time", textContent: duration(entry.duration_ms) }));
-  return element;
+/** The side bar marks the top-level folder of the view, or else the library. */
+export function markTopFolder() {
+  const links = /** @type {HTMLAnchorElement[]} */ ([...byId("top-folders").children]);
+  const isFolderView = !byId("library").hidden && !byId("go-recent").ariaCurrent;
+  for (const link of links) link.ariaCurrent = isFolderView && link.hash === folderLink(folder.split("/")[0]) ? "true" : null;
+}
+
+export async function loadTopFolders() {
+  /** @type {Page} */
+  const page = await ask(`/api/list?limit=${TOP_FOLDERS_MAX}`).catch(() => ({ entries: [] }));
+  byId("top-folders").replaceChildren(...page.entries.filter((entry) => entry.kind === "folder").map(withExactPath)
+    .map((entry) => make("a", { href: folderLink(entry.path), textContent: entry.name })));
+  markTopFolder();
+}
+
+/** Tiles have the shape of a poster if most pictures that have arrived are upright. */
+function chooseShape() {
+  const [loaded, upright] = ["loaded", "upright"].map((mark) => entries.querySelectorAll(`img[data-${mark}]`).length);
+  if (!view || loaded === 0) return;
+  if (entries.toggleAttribute("data-posters", 2 * upright > loaded)) posterViews.add(view.url);
+  else posterViews.delete(view.url);
 }
 
 /** @param {Entry} entry */
+function picture(entry) {
+  const element = make("span", { className: "picture" }, icon(iconNameOf(entry.name, entry.kind === "folder")));
+  if (entry.kind !== "file" || isPhoto(entry.name)) {
+    const image = make("img", { alt: "", loading: "lazy", decoding: "async" });
+    image.addEventListener("error", () => image.remove()); // It has no thumbnail.
+    image.addEventListener("load", () => {
+      image.toggleAttribute("data-loaded", true);
+      image.toggleAttribute("data-upright", image.naturalHeight > image.naturalWidth);
+      if (scrollY === 0) chooseShape(); // Further down, a change of shape would move what is being looked at.
+    });
+    image.src = address(`/frame?path=${encodePath(entry.path)}&at=${entry.modified_s}`); // cacheable until it changes
+    element.append(image);
+  }
+  if (entry.duration_ms) element.append(make("span", { className: "time" }, icon("play"), duration(entry.duration_ms)));
+  return element;
+}
+
+/** "1 h 44 min"
+ * @param {number} ms */
+function length(ms) {
+  const minutes = Math.round(ms / 60000);
+  if (ms < 60000) return `${Math.round(ms / 1000)} s`;
+  return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+}
+
+/** Only those who manage the library see how a file is stored.
+ * @param {Entry} entry */
 function facts(entry) {
   const date = entry.modified_s && new Date(entry.modified_s * 1000).toLocaleDateString("en", { dateStyle: "medium" });
-  const scheme = entry.redundancy !== "metadata" && entry.redundancy;
+  const scheme = rights.manages && entry.redundancy !== "metadata" && entry.redundancy;
   const all = [
+    ["kind", entry.kind === "folder" && "Folder", ""],
+    ["length", entry.duration_ms && length(entry.duration_ms), "length"],
     ["size", entry.size !== undefined && bytes(entry.size), "size"],
     ["scheme", scheme && redundancy(scheme), scheme && redundancyMeaning(scheme)],
     ["views", entry.views && count(entry.views, "view"), "how often it was played"],
-    ["length", entry.duration_ms && duration(entry.duration_ms), "length"],
     ["date", date, "modified"],
   ];
   return make("span", { className: "facts" },
     ...all.filter(([, text]) => text).map(([className, textContent, title]) => make("span", { className, textContent, title })));
 }
 
+/** The viewer leads on to the other photos of the view.
+ * @param {Entry} entry */
+function viewPhoto(entry) {
+  const shown = [...entries.querySelectorAll(".tile")].flatMap((element) => entryOf.get(element) ?? []);
+  viewPhotos(shown.filter((other) => isPhoto(other.name)), entry);
+}
+
 /** @param {Entry} entry */
 function tile(entry) {
   const isFolder = entry.kind === "folder";
-  const dot = entry.name.lastIndexOf(".");
-  const [title, type] = isFolder || dot < 1 ? [entry.name, ""] : [entry.name.slice(0, dot), entry.name.slice(dot + 1)];
+  const plays = !isFolder && (entry.kind === "film" || isPlayable(entry.name));
   const parent = view?.kind === "search" || view?.kind === "recent" ? readable(folderOf(entry.path)) : "";
-  const trouble = TROUBLES[entry.state ?? ""];
+  const trouble = entry.state === "lost" && !plays ? "Cannot be read" : TROUBLES[entry.state ?? ""];
   const parts = [
-    picture(entry, isFolder ? "Folder" : type.toUpperCase().slice(0, 5)),
+    picture(entry),
     make("span", { className: "label" },
-      make("span", { className: "name", textContent: title }),
+      make("span", { className: "name", textContent: plays ? entry.name.replace(/(?<=.)\.[^.]*$/, "") : entry.name }),
       parent ? make("span", { className: "parent", textContent: `in ${parent}` }) : null,
       trouble ? make("span", { className: "trouble", dataset: { state: entry.state }, textContent: trouble }) : null),
     facts(entry),
   ];
-  if (isFolder) return make("a", { className: "tile", href: folderLink(entry.path) }, ...parts);
   const props = { className: "tile", title: readable(entry.path) };
-  if (IMAGE.test(entry.name)) return make("a", { ...props, target: "_blank", href: address(`/file?path=${encodePath(entry.path)}`) }, ...parts);
-  if (entry.kind === "file" && !isPlayable(entry.name))
+  if (isFolder) return make("a", { className: "tile", href: folderLink(entry.path) }, ...parts);
+  if (!plays && !isPhoto(entry.name))
     return make("a", { ...props, download: entry.name, href: address(`/file?path=${encodePath(entry.path)}`) }, ...parts);
-  return make("button", { ...props, type: "button", onclick: () => play(entry) }, ...parts);
+  const element = make("button", { ...props, type: "button", onclick: () => (isPhoto(entry.name) ? viewPhoto(entry) : play(entry)) }, ...parts);
+  entryOf.set(element, entry);
+  return element;
+}
+
+/** @param {string} text
+ * @param {string} [hint] */
+function showEmpty(text, hint) {
+  byId("empty-view").hidden = !text;
+  byId("empty-view").replaceChildren(icon("library"), make("b", { textContent: text }), make("p", { textContent: hint ?? "" }));
 }
 
 /** @param {string | undefined} path percent-encoded */
@@ -125,7 +184,8 @@ function render(of, page, offset) {
     .map((entry) => make("li", { dataset: { path: encodePath(entry.path) } }, tile(entry), rights.manages && of.kind !== "link" ? checkbox(entry, checked.has(entry.path)) : null));
   if (offset === 0) entries.replaceChildren(...rows);
   else entries.append(...rows);
-  counter.textContent = page.total === 0 ? of.empty : `${page.incomplete ? "more than " : ""}${count(page.total, of.noun)}`;
+  showEmpty(page.total === 0 ? of.empty : "", of.hint);
+  counter.textContent = `${page.incomplete ? "more than " : ""}${count(page.total, of.noun)}`;
   if (page.hidden) counter.textContent += `, and ${count(page.hidden, "hidden file")}`;
   allFiles.hidden = of.kind !== "folder" || (!page.hidden && allFiles.ariaPressed !== "true");
   nextOffset = page.next_offset;
@@ -152,7 +212,7 @@ async function load(of, offset = 0, rows = 0) {
     if (cached && offset > 0) return;
     if (cached) await new Promise((resolve) => setTimeout(resolve, cached.total ? SEARCH_PAUSE_MS : 0));
     let page = await ask(url, signal);
-    if (page.total === 0 && page.hidden) { // for example, a folder of photos
+    if (page.total === 0 && page.hidden) { // for example, a folder of subtitles
       of.suffix = "&all=1";
       page = await ask(url + of.suffix, signal);
     }
@@ -162,7 +222,9 @@ async function load(of, offset = 0, rows = 0) {
     }
     if (!signal.aborted && (!cached?.total || JSON.stringify(page) !== JSON.stringify(cached))) render(of, page, offset);
   } catch (error) {
-    if (!signal.aborted) counter.textContent = messageOf(error);
+    if (signal.aborted) return;
+    if (entries.children.length === 0) showEmpty(messageOf(error));
+    else announce(messageOf(error));
   }
 }
 
@@ -175,13 +237,18 @@ async function show(next) {
   if (!isSame) announce("");
   if (!isSame && (next.kind !== "search" || view?.kind !== "search")) {
     entries.replaceChildren();
+    entries.toggleAttribute("data-posters", posterViews.has(next.url));
+    delete entries.dataset.selecting;
     counter.textContent = "";
+    showEmpty("");
     updateSelection();
   }
   view = next;
   byId("sorting").hidden = next.kind !== "folder";
   byId("new-folder").hidden = next.kind !== "folder" || !rights.createsFolders;
   byId("download-folder").hidden = next.kind !== "folder" || !folder;
+  byId("start-selection").hidden = next.kind === "link" || !rights.manages;
+  byId("folder-versions").hidden = next.kind !== "folder" || !rights.manages;
   await load(next, 0, isSame ? entries.children.length : place?.rows);
   if (view !== next || !returns || next.kind === "search") return;
   scrollTo(0, place?.top ?? 0);
@@ -218,7 +285,8 @@ export function showFolder(path) {
   document.title = path ? `${nameOf(path)} – V-Stack` : "V-Stack";
   showCrumbs(path);
   return show({ kind: "folder", url: `/api/list?path=${encodePath(path)}&sort=${key}&order=${order}${allFiles.ariaPressed === "true" ? "&all=1" : ""}`, noun: "item",
-    empty: `This folder is empty.${rights.createsFolders ? " Drop videos on this page." : ""}` });
+    empty: path ? "This folder is empty" : "The library is empty",
+    hint: rights.createsFolders ? "Press “Upload”, or drop videos, photos and folders on this page." : "" });
 }
 
 /** @param {string} text */
@@ -227,20 +295,21 @@ export function showSearch(text) {
   document.title = `${text} – V-Stack`;
   showCrumbs("", "Search");
   return show({ kind: "search", url: `/api/search?q=${encodeURIComponent(text)}&limit=${SEARCH_ROWS}`, noun: "result",
-    empty: "No name has all of these words." });
+    empty: "No name has all of these words" });
 }
 
 export function showRecent() {
   folder = "";
   document.title = "Recently added – V-Stack";
   showCrumbs("", "Recently added");
-  return show({ kind: "recent", url: "/api/recent?limit=100", noun: "item", empty: "No videos yet." });
+  return show({ kind: "recent", url: "/api/recent?limit=100", noun: "item", empty: "No videos yet" });
 }
 
 /** Show the one video of a share link.
  * @param {string} path
  * @param {number} [untilS] */
 export async function showFilm(path, untilS) {
+  byId("crumbs").textContent = "Shared with you";
   await show({ kind: "link", url: `/api/film?path=${encodePath(path)}`, noun: "video", empty: "" });
   if (untilS) counter.textContent = `This link works until ${new Date(untilS * 1000).toLocaleString("en", { dateStyle: "long", timeStyle: "short" })}.`;
 }
@@ -276,6 +345,7 @@ allFiles.addEventListener("click", () => {
   showFolder(folder);
 });
 byId("download-folder").addEventListener("click", () => downloadFolder(folder));
+byId("folder-versions").addEventListener("click", () => showVersions(folder, false));
 byId("new-folder").addEventListener("click", () => newFolder(folder));
 // Build the server's index while the user starts to type.
 byId("words").addEventListener("focus", () => ask("/api/search?q=/&limit=0").catch(() => {}));

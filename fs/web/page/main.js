@@ -1,19 +1,21 @@
-// Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #live, #account or #play=PATH.
-// So links, bookmarks and the back button work. What the viewer may not do is not shown.
+// Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #storage (formerly #live), #account or
+// #play=PATH. So links, bookmarks and the back button work. What the viewer may not do is not shown.
 import { showAccount } from "./accounts.js";
-import { leaveLibrary, showFilm, showFolder, showRecent, showSearch, currentFolder, setRights } from "./library.js";
-import { showLive, hideLive, watchHealth } from "./dashboard.js";
+import { drawIcons } from "./icons.js";
+import { leaveLibrary, loadTopFolders, markTopFolder, showFilm, showFolder, showRecent, showSearch, currentFolder, setRights } from "./library.js";
 import { decodePath, folderLink, folderOf, videoInAddress } from "./path.js";
 import { currentPath, followAddress } from "./player.js";
 import { setViewer } from "./position.js";
-import { mountShare } from "./share.js";
+import { allowSharing, updateSelection } from "./selection.js";
+import { shareVideo } from "./share.js";
+import { hideStorage, showStorage, watchHealth } from "./storage.js";
 import { ask } from "./text.js";
-import { showTrash } from "./trash.js";
+import { hideTrash, showTrash } from "./trash.js";
 import { mountUploads } from "./upload.js";
 
 const words = document.getElementById("words");
 const share = document.getElementById("share");
-const signOut = document.getElementById("sign-out");
+drawIcons();
 const roles = ["link", "watch", "upload", "administer"]; // each may do what those before it may
 const me = await ask("/api/me").catch(() => ({ role: "watch" })); // The library says what is wrong.
 const linked = decodePath(/[?&]film=([^&]*)/.exec(location.search)?.[1] ?? ""); // by a link to this film alone
@@ -25,27 +27,31 @@ function route() {
   const hash = video === null ? location.hash.slice(1) : shown ?? folderLink(folderOf(video)).slice(1);
   followAddress();
   if (hash === "content" && shown !== null) return; // The skip link only moves the focus.
-  if (hash !== shown) show(hash === "content" ? "" : hash);
+  const view = new Map([["content", ""], ["live", "storage"]]).get(hash) ?? hash;
+  if (view !== shown) show(view);
 }
 
 function show(hash) {
-  const isLive = hash === "live";
+  const isStorage = hash === "storage";
   const isRefresh = hash === shown;
   const isAccount = hash === "account" && Boolean(me.name);
   if (!isRefresh) leaveLibrary();
   shown = hash;
-  document.getElementById("library").hidden = isLive || isAccount || hash === "trash";
+  document.getElementById("library").hidden = isStorage || isAccount || hash === "trash";
   document.getElementById("account").hidden = !isAccount;
   document.getElementById("trash").hidden = hash !== "trash";
-  document.getElementById("live").hidden = !isLive;
-  for (const name of ["library", "recent", "trash", "live", "account"])
-    document.getElementById(`go-${name}`).ariaCurrent = name === (["recent", "trash", "live", "account"].includes(hash) ? hash : "library") ? "page" : null;
+  document.getElementById("storage").hidden = !isStorage;
+  for (const name of ["library", "recent", "trash", "storage", "account"])
+    document.getElementById(`go-${name}`).ariaCurrent = name === (["recent", "trash", "storage", "account"].includes(hash) ? hash : "library") ? "page" : null;
+  markTopFolder();
+  updateSelection();
+  if (hash !== "trash") hideTrash();
   if (!hash.startsWith("search=")) words.value = "";
-  if (isLive) {
-    showLive(Boolean(me.manages));
+  if (isStorage) {
+    showStorage(Boolean(me.manages));
     return;
   }
-  hideLive();
+  hideStorage();
   if (linked && (!hash || !may("watch"))) {
     showFilm(linked, me.until_s);
     return;
@@ -81,19 +87,22 @@ document.getElementById("search").addEventListener("submit", (event) => {
   document.getElementById("content").focus(); // closes the keyboard of a phone
 });
 addEventListener("hashchange", route);
-addEventListener("library-changed", () => show(shown)); // for example after an upload
+addEventListener("library-changed", () => { // for example after an upload
+  show(shown);
+  loadTopFolders();
+});
 
 for (const element of document.querySelectorAll("[data-needs]")) element.hidden = !may(element.dataset.needs);
 document.getElementById("go-trash").hidden = !me.manages;
 setRights({ createsFolders: may("upload"), manages: Boolean(me.manages) });
-if (may("upload")) mountUploads(document.getElementById("upload"), currentFolder, Boolean(me.manages));
+if (may("upload")) mountUploads(document.getElementById("upload-area"), currentFolder, Boolean(me.manages));
 if (may("administer")) watchHealth();
-if (me.name) {
-  signOut.hidden = document.getElementById("go-account").hidden = false;
-  signOut.title = `You are ${me.name}`;
-  signOut.addEventListener("click", () => fetch("/sign-out", { method: "POST" }).finally(() => location.reload()));
-  if (may("administer")) mountShare(share, document.getElementById("shared"), currentPath);
-  share.hidden = !may("administer");
+if (may("watch")) loadTopFolders();
+document.getElementById("go-account").hidden = !me.name;
+if (me.name && may("administer")) {
+  share.hidden = false;
+  share.addEventListener("click", () => shareVideo(currentPath()));
+  allowSharing();
 }
 setViewer(me.name ?? "");
 route();

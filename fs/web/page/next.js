@@ -17,7 +17,7 @@ function isEpisode(path, next) {
 export function offerNext(video, path, next, signal, play) {
   const link = make("a", { id: "next", href: videoLink(next), textContent: `Next: ${nameOf(next).replace(/\.[^.]*$/, "")}` });
   const countdown = make("span");
-  const cancel = make("button", { id: "stay", type: "button", textContent: "Cancel", hidden: true });
+  const cancel = make("button", { id: "stay", type: "button", className: "button", textContent: "Cancel", hidden: true });
   let timer = 0;
 
   function stop() {

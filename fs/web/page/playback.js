@@ -1,7 +1,7 @@
 // Plays one video: tries the methods that tracks.js finds, best first, and shows the controls below the picture. If
 // none works, it says why and offers another player.
 import { externalPanel } from "./external.js";
-import { withButtons } from "./forms.js";
+import { isAudio } from "./kinds.js";
 import { offerNext } from "./next.js";
 import { decodePath, encodePath } from "./path.js";
 import { recall, remember, savedPosition, savePosition } from "./position.js";
@@ -16,7 +16,6 @@ import { openView } from "./view.js";
 
 const SAVE_MS = 2000;
 const SKIPS_MAX = 5; // in a row, of 1, 2, 4, ... seconds
-const AUDIO_FILE = /\.(mp3|m4a|ogg|oga|opus|flac|wav)$/i;
 
 export class Playback {
   #video;
@@ -40,7 +39,7 @@ export class Playback {
   /**
    * @param {HTMLVideoElement} video
    * @param {HTMLElement} controls gets the messages and menus
-   * @param {{path: string, size?: number}} entry
+   * @param {{path: string, size?: number, isVersion?: boolean}} entry
    * @param {string} session names this viewing to the server
    * @param {(path: string) => void} playNext
    */
@@ -65,7 +64,7 @@ export class Playback {
 
   /** @param {string} text */
   #say(text) {
-    this.#note.textContent = withButtons(text);
+    this.#note.textContent = text;
     this.#note.hidden = !text;
   }
 
@@ -89,7 +88,7 @@ export class Playback {
     } else {
       // The server parses only video containers, and may be busy or lack libavformat. The browser can still try.
       this.#methods = ["direct"];
-      this.#hasPicture = !AUDIO_FILE.test(path);
+      this.#hasPicture = !isAudio(path);
       this.#reason = this.#hasPicture ? info.trouble ?? "" : "This browser cannot play this audio file.";
     }
     this.#tryNext(true);
@@ -98,11 +97,11 @@ export class Playback {
     if (signal.aborted) return;
     const menu = offerSubtitles(this.#video, path, tracksOf(info, "subtitles"), subtitles, signal, (text) => this.#say(text));
     if (menu) this.#menus.append(menu);
-    if (next) this.#menus.append(offerNext(this.#video, path, decodePath(next.url_path), signal, playNext));
+    if (next && !this.#entry.isVersion) this.#menus.append(offerNext(this.#video, path, decodePath(next.url_path), signal, playNext));
   }
 
   #offerRestart() {
-    const button = make("button", { id: "restart", type: "button", textContent: "Start over" });
+    const button = make("button", { id: "restart", type: "button", className: "button", textContent: "Start over" });
     const row = make("div", { className: "actions resumed" }, `Resumed at ${duration(this.#time * 1000)}`, button);
     button.addEventListener("click", () => {
       this.#video.currentTime = this.#time = 0;

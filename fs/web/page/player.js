@@ -1,12 +1,11 @@
 // The player's dialog and its URL. playback.js plays the video in it.
 import { checkSession, encodePath, folderLink, folderOf, nameOf, readable, videoInAddress, videoLink, withExactPath } from "./path.js";
 import { Playback } from "./playback.js";
-import { address, ask, bytes, count, duration, make, redundancyMeaning } from "./text.js";
+import { address, ask, bytes, count, duration } from "./text.js";
 
 const dialog = document.getElementById("player");
 const video = document.getElementById("video");
 const download = document.getElementById("download");
-const playable = /\.(mp4|m4v|mov|webm|ogv|mp3|m4a|ogg|oga|opus|flac|wav|mkv|avi|ts|m2ts|mts|mpg|mpeg|vob|flv|3gp|wmv|asf|divx|ogm|rm|rmvb)$/i;
 const SEEK_S = 5;
 const KEEP_MS = 30000; // The server closes a film after a few minutes without a request.
 const PAUSE_MS = 600000; // After so long a pause it may.
@@ -24,23 +23,17 @@ silence.preload = "auto";
 silence.src = URL.createObjectURL(new Blob([Uint8Array.from(
   atob("UklGRiwAAABXQVZFZm10IBAAAAABAAEAQB8AAEAfAAABAAgAZGF0YQgAAACAgICAgICAgA=="), (c) => c.charCodeAt(0))]));
 
-/** Whether a file is a film or sound by its name. A film that has just come has no other description yet. */
-export const isPlayable = (name) => playable.test(name);
-
 /** The path of the film that is shown. */
 export const currentPath = () => film?.path ?? "";
 
 function showFacts(entry) {
-  const facts = {
-    Size: entry.size !== undefined ? bytes(entry.size) : null,
-    Length: entry.duration_ms ? duration(entry.duration_ms) : null,
-    Redundancy: entry.redundancy ? redundancyMeaning(entry.redundancy) : null,
-    "On the disks": entry.stored_bytes ? bytes(entry.stored_bytes) : null,
-    Views: entry.views !== undefined ? count(entry.views, "view") : null,
-    Folder: readable(folderOf(entry.path)) || null,
-  };
-  document.getElementById("facts").replaceChildren(...Object.entries(facts).filter(([, value]) => value !== null)
-    .map(([name, value]) => make("div", {}, make("dt", { textContent: name }), make("dd", { textContent: value }))));
+  const facts = [
+    entry.duration_ms && duration(entry.duration_ms),
+    entry.size !== undefined && bytes(entry.size),
+    entry.views !== undefined && count(entry.views, "view"),
+    !entry.isVersion && folderOf(entry.path) && `in ${readable(folderOf(entry.path))}`,
+  ];
+  document.getElementById("facts").textContent = facts.filter(Boolean).join(" · ");
 }
 
 /** Play an entry of a listing, under its own URL. The player takes one step in the history, whatever it plays. */
@@ -83,10 +76,10 @@ function show(entry) {
   stop(); // The close event of the film before this one may still be on its way.
   film = entry;
   document.getElementById("film").textContent = entry.name;
-  document.getElementById("shared").replaceChildren();
+  dialog.toggleAttribute("data-version", Boolean(entry.isVersion));
   showFacts(entry);
   download.href = address(`/file?path=${encodePath(entry.path)}`);
-  download.download = entry.name;
+  download.download = nameOf(entry.path);
   if (!dialog.open) dialog.showModal();
   session = Math.random().toString(36).slice(2);
   playback = new Playback(video, document.getElementById("playback"), entry, session, playNext);

@@ -1,6 +1,8 @@
 // The selected entries of the library, and the bar with the actions on them.
 import { move, remove, rename, setRedundancy } from "./actions.js";
-import { button, byId } from "./forms.js";
+import { button, byId, iconButton } from "./forms.js";
+import { isPlayable } from "./kinds.js";
+import { shareVideo } from "./share.js";
 import { make } from "./text.js";
 import { showVersions } from "./versions.js";
 
@@ -13,6 +15,7 @@ const entryOf = new WeakMap();
 /** @type {HTMLInputElement | null} */
 let anchor = null; // where a range starts
 let isRunning = false;
+let mayShare = false;
 let loadAll = async () => {};
 
 /** @param {typeof loadAll} value loads the entries that are not shown yet */
@@ -29,35 +32,57 @@ async function run(action) {
   if (isRunning || entries.length === 0 || (action === rename && entries.length > 1)) return;
   isRunning = true;
   await action(entries).finally(() => { isRunning = false; });
+  delete list.dataset.selecting;
+  updateSelection();
   if (document.activeElement === document.body) byId("content").focus();
 }
 
 /** @param {boolean} isChecked */
 async function selectAll(isChecked) {
   if (isChecked) await loadAll();
+  else delete list.dataset.selecting;
   for (const box of boxes()) box.checked = isChecked;
   if (!isChecked && bar.contains(document.activeElement)) anchor?.focus();
   updateSelection();
 }
 
 const summary = make("strong", { attributes: { role: "status" } });
-const renameButton = button("Rename", () => run(rename), { id: "rename", title: "F2" });
-const versionsButton = button("Earlier versions", () => run(([entry]) => showVersions(entry.path, entry.kind !== "folder")), { id: "versions" });
-bar.append(summary, renameButton,
+/** @type {(text: string, onclick: () => unknown, props: object) => HTMLButtonElement} */
+const item = (text, onclick, props) => button(text, onclick, { className: "", ...props });
+const renameItem = item("Rename…", () => run(rename), { id: "rename", title: "F2" });
+const shareItem = item("Create a link…", () => run(([entry]) => shareVideo(entry.path)), { id: "share-selected" });
+const versionsItem = item("Earlier versions…", () => run(([entry]) => showVersions(entry.path, entry.kind !== "folder")), { id: "versions" });
+const moreButton = iconButton("more", "More", null);
+moreButton.setAttribute("popovertarget", "item-menu");
+bar.append(summary,
   button("Move", () => run(move), { id: "move" }),
-  button("Redundancy", () => run(setRedundancy), { id: "redundancy" }),
-  versionsButton,
   button("Delete", () => run(remove), { id: "delete", title: "Delete" }),
-  button("Select all", () => selectAll(true), { id: "select-all", title: "Ctrl+A" }),
-  button("Clear", () => selectAll(false), { id: "select-none", title: "Escape" }));
+  moreButton,
+  make("div", { id: "item-menu", className: "menu", attributes: { popover: "" } },
+    item("Select all", () => selectAll(true), { id: "select-all", title: "Ctrl+A" }), renameItem, shareItem, versionsItem,
+    item("Protection…", () => run(setRedundancy), { id: "redundancy" })),
+  Object.assign(iconButton("close", "Clear the selection", () => selectAll(false)), { id: "select-none", title: "Escape" }));
 
-/** Call this when the entries have changed. */
+/** Call this when the entries have changed, or the library is hidden. */
 export function updateSelection() {
-  const n = selected().length;
-  bar.hidden = n === 0;
-  summary.textContent = `${n} selected`;
-  renameButton.disabled = versionsButton.disabled = n !== 1;
+  const entries = selected();
+  const isOne = entries.length === 1;
+  bar.hidden = byId("library").hidden || (entries.length === 0 && !("selecting" in list.dataset));
+  summary.textContent = `${entries.length} selected`;
+  renameItem.disabled = versionsItem.disabled = !isOne;
+  shareItem.hidden = !mayShare || !isOne || !isPlayable(entries[0].name);
 }
+
+/** Links need sign-in. */
+export function allowSharing() {
+  mayShare = true;
+}
+
+// A touch screen cannot hover, so this shows the check boxes.
+byId("start-selection").addEventListener("click", () => {
+  list.dataset.selecting = "";
+  updateSelection();
+});
 
 /** @param {Entry} entry
  * @param {boolean} checked */
@@ -85,7 +110,7 @@ list.addEventListener("click", (event) => {
 }, { capture: true });
 
 addEventListener("keydown", (event) => {
-  if (!list.checkVisibility() || document.querySelector("dialog[open]") || event.target === byId("words")) return;
+  if (!list.checkVisibility() || document.querySelector("dialog[open], .menu:popover-open") || event.target === byId("words")) return;
   if (event.key === "a" && (event.ctrlKey || event.metaKey) && boxes().length) selectAll(true);
   else if (bar.hidden) return;
   else if (event.key === "F2") run(rename);

@@ -1,4 +1,6 @@
 // The form to sign in. The page leads here when the server does not know the viewer, and then back to where they were.
+import { copyButton } from "./copy.js";
+
 const form = document.getElementById("sign-in");
 const trouble = document.getElementById("trouble");
 const button = document.getElementById("go");
@@ -26,3 +28,11 @@ form.addEventListener("submit", async (event) => {
 
 if (new URLSearchParams(location.search).has("link"))
   trouble.textContent = "This link has expired. Ask whoever sent it for a new one.";
+
+const { first_user_command: command } = await fetch("/sign-in").then((answer) => answer.json()).catch(() => ({}));
+if (command) {
+  const code = document.querySelector("#first-visit code");
+  code.textContent = command;
+  code.after(copyButton("Copy command"));
+  document.getElementById("first-visit").hidden = false;
+}

@@ -1,35 +1,37 @@
 // The trash: what was deleted or overwritten, the newest first, with a deleted folder as one row.
-import { announce, button, byId, listRow, messageOf, moment, post, showForm, withButtons } from "./forms.js";
-import { encodePath, folderOf, readable } from "./path.js";
+import { announce, button, byId, iconButton, messageOf, post, showForm } from "./forms.js";
+import { icon } from "./icons.js";
+import { iconNameOf } from "./kinds.js";
+import { encodePath, folderOf, nameOf, readable } from "./path.js";
 import { ask, bytes, count, make } from "./text.js";
-import { exactPath, showVersions } from "./versions.js";
+import { exactPath, openVersion, previewVerb, restorePaths, showVersions } from "./versions.js";
 
 /** @typedef {import("./versions.js").Item} Item */
 /** @typedef {{top: Item, inside: Item[]}} Group */
 
 const PAGE_ROWS = 200;
-const section = byId("trash");
+const DAY_S = 86400;
+const list = byId("trash-list");
+const bar = byId("trash-selection");
+const words = /** @type {HTMLInputElement} */ (byId("trash-words"));
+/** @type {WeakMap<Element, Group>} */
+const groupOf = new WeakMap();
+/** @type {Item[]} */
+let entries = [];
+let days = 0;
+let showAllRows = () => {};
+let isRestoring = false;
 
-/** @param {string} path */
-async function restore(path) {
-  try {
-    /** @type {{changes: {path: string, path_hex?: string, error?: string}[]}} */
-    const { changes } = await post(`/api/restore?path=${encodePath(path)}`);
-    const failed = changes.filter((change) => change.error);
-    const what = `“${readable(changes.length === 1 ? exactPath(/** @type {Item} */ (changes[0])) : path)}”`;
-    announce(failed.length ? `${count(failed.length, "item")} could not be restored. ${failed[0].path}: ${withButtons(failed[0].error ?? "")}.` : `Restored ${what}.`);
-  } catch (error) {
-    announce(messageOf(error));
-  }
-  await load();
-  byId("content").focus();
-}
+const filesOf = (/** @type {Item[]} */ items) => items.filter((item) => item.type !== "directory");
+const sizeOf = (/** @type {Item[]} */ items) => filesOf(items).reduce((sum, item) => sum + Number(item.size), 0);
+const isHeld = (/** @type {Group} */ { top, inside }) => [top, ...inside].some((item) => item.hold);
+const boxes = () => /** @type {HTMLInputElement[]} */ ([...list.querySelectorAll("tbody input")]);
 
 /** Put each item into the group of the topmost deleted folder above it.
- * @param {Item[]} entries */
-function groupsOf(entries) {
+ * @param {Item[]} items */
+function groupsOf(items) {
   // A path is restored from its newest entry, so older ones are left out.
-  const newest = new Map(entries.map((item) => [exactPath(item), item]));
+  const newest = new Map(items.map((item) => [exactPath(item), item]));
   /** @type {Map<Item, Group>} */
   const groups = new Map();
   for (const [path, item] of newest) {
@@ -44,79 +46,166 @@ function groupsOf(entries) {
   return [...groups.values()].reverse().sort((a, b) => b.top.time_s - a.top.time_s);
 }
 
-/** @param {string} path "" for all */
-async function release(path) {
-  await showForm({ title: path ? `Release “${readable(path)}”?` : "Release all held files?", verb: "Release", isDangerous: true,
+// ---- the selection ----
+
+/** A file of a selected folder is left out, because restoring it again would bring back an older version. */
+function selected() {
+  const groups = boxes().filter((box) => box.checked).flatMap((box) => groupOf.get(box) ?? []);
+  const covered = new Set(groups.flatMap((group) => group.inside));
+  return groups.filter((group) => !covered.has(group.top));
+}
+
+async function restoreSelected() {
+  if (isRestoring) return;
+  isRestoring = true;
+  announce(await restorePaths(selected().map(({ top }) => exactPath(top))));
+  await load();
+  isRestoring = false;
+  byId("content").focus();
+}
+
+/** @param {string[]} paths [""] for all */
+async function release(paths) {
+  const what = paths.length === 1 ? `“${readable(paths[0])}”` : count(paths.length, "item");
+  await showForm({ title: paths[0] ? `Release ${what}?` : "Release all held files?", verb: "Release", isDangerous: true,
     content: ["These files are held because their loss looked like an accident or an attack. Once released, they expire like any other, and give way to new data."],
-    submit: async () => announce(`Released ${count((await post(`/api/release?path=${encodePath(path)}`)).released, "file")}.`) });
+    async submit() {
+      let released = 0;
+      for (const path of paths) released += Number((await post(`/api/release?path=${encodePath(path)}`)).released);
+      announce(`Released ${count(released, "file")}.`);
+    } });
   await load();
 }
 
-/** @param {Item[]} entries */
-async function empty(entries) {
-  const files = entries.filter((item) => item.type !== "directory" && !item.hold);
+async function empty() {
+  const files = filesOf(entries).filter((item) => !item.hold);
   await showForm({ title: "Empty the trash?", verb: "Empty the trash", isDangerous: true, submit: () => post("/api/empty-trash"),
     content: [`This deletes ${count(files.length, "file")}, ${bytes(sizeOf(files))} in all, permanently. Held files stay. Earlier changes can no longer be undone.`] });
   await load();
 }
 
-const sizeOf = (/** @type {Item[]} */ items) => items.reduce((sum, item) => sum + Number(item.size), 0);
+const summary = make("strong", { attributes: { role: "status" } });
+const previewButton = button("Play", () => openVersion(selected()[0].top), { id: "trash-preview" });
+const releaseButton = button("Release", () => release(selected().filter(isHeld).map(({ top }) => exactPath(top))), { id: "release-selected" });
+const restoreButton = button("Restore", restoreSelected, { id: "restore", className: "button primary" });
+restoreButton.prepend(icon("undo"));
+bar.append(summary, previewButton, releaseButton, restoreButton, iconButton("close", "Clear the selection", () => selectAll(false)));
+
+function updateSelection() {
+  const groups = selected();
+  const verb = groups.length === 1 ? previewVerb(groups[0].top) : "";
+  bar.hidden = groups.length === 0;
+  summary.textContent = `${groups.length} selected`;
+  previewButton.hidden = !verb;
+  previewButton.textContent = verb;
+  releaseButton.hidden = !groups.some(isHeld);
+}
+
+/** @param {boolean} isChecked */
+function selectAll(isChecked) {
+  if (isChecked) showAllRows();
+  for (const box of list.querySelectorAll("input")) box.checked = isChecked;
+  updateSelection();
+}
+
+// ---- the table ----
+
+/** "Deleted today, 09:41"
+ * @param {Item} item */
+function changeText(item) {
+  const date = new Date(item.time_s * 1000);
+  const isDaysAgo = (/** @type {number} */ n) => new Date(Date.now() - n * DAY_S * 1000).toDateString() === date.toDateString();
+  const day = ["today", "yesterday"].find((_, n) => isDaysAgo(n)) ?? date.toLocaleDateString("en", { day: "numeric", month: "long" });
+  return `${item.change === "deleted" ? "Deleted" : "Replaced"} ${day}, ${date.toLocaleTimeString("en", { timeStyle: "short", hour12: false })}`;
+}
+
+/** A released file stays longer than this says.
+ * @param {Item} item */
+function expiryText(item) {
+  const leftS = item.time_s + days * DAY_S - Date.now() / 1000;
+  if (leftS >= DAY_S) return `in ${count(Math.floor(leftS / DAY_S + 0.01), "day")}`;
+  return leftS >= 3600 ? `in ${count(Math.floor(leftS / 3600), "hour")}` : "soon";
+}
 
 /** @param {Group} group
  * @returns {HTMLElement} */
-function row({ top, inside }) {
+function row(group, className = "") {
+  const { top, inside } = group;
   const path = exactPath(top);
-  const files = inside.filter((item) => item.type !== "directory");
-  const isHeld = [top, ...inside].some((item) => item.hold);
-  const named = (/** @type {string} */ verb) => ({ attributes: { "aria-label": `${verb} ${readable(path)}` } });
-  const restoreButton = button("Restore", () => {
-    restoreButton.onclick = null; // A second click would restore an older version.
-    restore(path);
-  }, named("Restore"));
-  const open = button("Show files", () => {
-    element.after(make("li", { className: "inside" }, ...paged(files.map((item) => ({ top: item, inside: [] })))));
-    restoreButton.focus();
+  const files = filesOf(inside);
+  const box = make("input", { type: "checkbox", attributes: { "aria-label": `Select ${readable(path)}` } });
+  const open = make("button", { type: "button", textContent: `Show ${count(files.length, "file")}`, onclick() {
+    const next = files.splice(0, PAGE_ROWS).map((item) => row({ top: item, inside: [] }, "inside"));
+    last.after(...next);
+    last = next[next.length - 1];
+    open.textContent = `Show ${files.length} more`;
+    if (files.length > 0) return;
+    box.focus();
     open.remove();
-  }, named("Show files of"));
-  const what = top.type === "directory" ? `Folder with ${count(files.length, "file")}, ${bytes(sizeOf(files))}` : bytes(top.size);
-  const element = listRow(readable(path), `${what} · ${top.change} ${moment(top.time_s)}`,
-    files.length ? open : null, isHeld ? button("Release", () => release(path), named("Release")) : null, restoreButton);
-  if (isHeld) element.firstChild.append(make("span", { className: "trouble", textContent: "Held: it does not expire until it is released" }));
+  } });
+  const cell = (/** @type {string} */ textContent, props = {}) => make("td", { textContent, ...props });
+  const element = make("tr", { className }, make("td", {}, box),
+    make("th", { scope: "row" }, icon(iconNameOf(path, top.type === "directory")), nameOf(path), files.length ? open : null),
+    cell(readable(folderOf(path)).replaceAll("/", " / ") || "Library"), cell(changeText(top)), cell(bytes(sizeOf([top, ...inside]))),
+    isHeld(group) ? make("td", {}, make("b", { className: "trouble", textContent: "Held", title: "It stays until it is restored or released." }))
+      : cell(expiryText(top), { className: "expiry" }));
+  let last = element;
+  groupOf.set(box, group);
   return element;
 }
 
-/** @param {Group[]} groups */
-function paged(groups) {
-  const list = make("ul", { className: "listing" }, ...groups.splice(0, PAGE_ROWS).map(row));
-  const more = button("Show more", () => {
-    list.append(...groups.splice(0, PAGE_ROWS).map(row));
+function render() {
+  const wanted = words.value.toLowerCase().split(" ");
+  const groups = groupsOf(entries.filter((item) => wanted.every((word) => readable(exactPath(item)).toLowerCase().includes(word))));
+  const body = make("tbody");
+  const showRows = (/** @type {number} */ rows) => {
+    for (const group of groups.splice(0, rows)) body.append(row(group));
     more.hidden = groups.length === 0;
-  }, { hidden: groups.length === 0 });
-  return [list, more];
+  };
+  const more = button("Show more", () => showRows(PAGE_ROWS));
+  const all = make("input", { type: "checkbox", onchange: () => selectAll(all.checked), attributes: { "aria-label": "Select all" } });
+  const heads = ["Name", "Was in", "Change", "Size", "Expires"].map((textContent) => make("th", { scope: "col", textContent }));
+  showAllRows = () => showRows(Infinity);
+  if (groups.length === 0) list.replaceChildren(make("div", { className: "empty" }, icon("trash"), entries.length ? "No name has all of these words." : "The trash is empty."));
+  else list.replaceChildren(make("div", { className: "card" }, make("table", {}, make("thead", {}, make("tr", {}, make("td", {}, all), ...heads)), body)), more);
+  showRows(PAGE_ROWS);
+  updateSelection();
 }
 
 async function load() {
   try {
-    /** @type {{entries: Item[], trash: {days: number}}} */
-    const { entries, trash } = await ask("/api/trash");
-    section.replaceChildren(make("div", { className: "bar" }, make("h2", { textContent: "Trash" }),
-      make("p", { textContent: trash.days ? `Files are kept for up to ${count(trash.days, "day")}.` : "The trash is turned off." })),
-    make("div", { className: "tools", hidden: !trash.days },
-      button("Undo changes", () => showVersions("", false), { id: "undo" }),
-      button("Release all", () => release(""), { id: "release", hidden: !entries.some((item) => item.hold) }),
-      button("Empty the trash", () => empty(entries), { id: "empty", disabled: entries.length === 0 })),
-    ...(entries.length ? paged(groupsOf(entries)) : [make("p", { textContent: "The trash is empty." })]));
+    ({ entries, trash: { days } } = await ask("/api/trash"));
   } catch (error) {
-    section.replaceChildren(make("p", { className: "note", textContent: messageOf(error) }));
+    byId("trash-note").textContent = messageOf(error);
+    return;
   }
+  byId("trash-total").textContent = entries.length ? `${count(filesOf(entries).length, "file")}, ${bytes(sizeOf(entries))}` : "";
+  byId("trash-note").textContent = days ? `Files stay for up to ${count(days, "day")}. When the disks are nearly full, the oldest go sooner.`
+    : "The trash is turned off, so deletions are final.";
+  byId("undo").hidden = !days;
+  byId("release").hidden = !entries.some((item) => item.hold);
+  byId("empty").toggleAttribute("disabled", entries.length === 0);
+  render();
 }
+
+list.addEventListener("change", updateSelection);
+words.addEventListener("input", render);
+byId("undo").addEventListener("click", () => showVersions("", false));
+byId("trash-select-all").addEventListener("click", () => selectAll(true));
+byId("release").addEventListener("click", () => release([""]));
+byId("empty").addEventListener("click", empty);
 
 /** @param {boolean} isRefresh keeps the result of the last action */
 export function showTrash(isRefresh) {
   document.title = "Trash – V-Stack";
   if (!isRefresh) {
     announce("");
-    section.replaceChildren();
+    words.value = "";
+    list.replaceChildren();
   }
   return load();
+}
+
+export function hideTrash() {
+  selectAll(false);
 }

@@ -1,7 +1,8 @@
 // Uploads of films from the browser: dropped or chosen, also whole folders, a few at a time. A film is sent in
 // pieces. After a cut connection the server says where it goes on; after a reload of the page the same file, dropped
 // on the same folder again, does.
-import { messageOf, post as postJson, showForm, withButtons } from "./forms.js";
+import { messageOf, post as postJson, showForm } from "./forms.js";
+import { isVideo } from "./kinds.js";
 import { checkSession, decodePath, encodePath, folderOf, nameOf } from "./path.js";
 import { ask, bytes, count, duration, make } from "./text.js";
 
@@ -12,6 +13,7 @@ const PIECE_MS = 2000; // pieces grow and shrink until one takes about this long
 const RETRY_MS_MAX = 10000;
 const ROWS_DONE_MAX = 20;
 const KEEP_MS = 86400000; // the server forgets an upload after a day
+const REPLACEMENT_SUFFIX = ".replacement";
 const JUNK = /^(\._.*|\.DS_Store|Thumbs\.db|desktop\.ini)$/; // what systems leave in folders
 
 /** An answer that trying again does not change. Its message is the server's sentence. */
@@ -63,7 +65,10 @@ function post(upload, url, body) {
 
 /** Begin the upload, or learn where it goes on. */
 async function begin(upload) {
-  const { path, file } = upload;
+  const { file } = upload;
+  // The inbox would take a subtitle file or a picture for that of a video which is still to come, and let it wait.
+  const isRenamed = upload.choice === "replace" && !isVideo(upload.path);
+  const path = isRenamed ? upload.path + REPLACEMENT_SUFFIX : upload.path;
   const query = new URLSearchParams({ size: file.size, modified: Math.max(0, file.lastModified) });
   if (upload.id) query.set("id", upload.id);
   const answer = await post(upload, `/upload?path=${encodePath(path)}&${query}`, null);
@@ -179,7 +184,7 @@ class Upload {
   }
 
   say(text) {
-    this.text.textContent = withButtons(text);
+    this.text.textContent = text;
   }
 
   /** `loaded` bytes of the piece at this.offset have left the browser. */
@@ -212,7 +217,7 @@ export function mountUploads(element, currentFolder, mayReplace) {
   const state = make("span", { attributes: { role: "status" } });
   const rest = make("button", { type: "button", className: "button", textContent: "Cancel queued uploads", hidden: true });
   const clear = make("button", { type: "button", className: "button", id: "upload-clear", textContent: "Clear finished", hidden: true });
-  const panel = make("details", { id: "upload-panel", hidden: true },
+  const panel = make("details", { id: "upload-panel", className: "card", hidden: true },
     make("summary", {}, state), list, make("div", { className: "buttons" }, rest, clear));
   let stored = 0; // since the list was last cleared
   const films = make("input", { type: "file", multiple: true, hidden: true, id: "upload-films" });
@@ -238,7 +243,7 @@ export function mountUploads(element, currentFolder, mayReplace) {
     if (answer.note) upload.row.dataset.note = "";
     const done = list.querySelectorAll('[data-state="stored"]');
     if (done.length > ROWS_DONE_MAX) done[0].remove();
-    announce(answer.state === "stored" ? `${count(stored, "file")} uploaded.` : `${upload.path}: ${withButtons(answer.note ?? "")}`);
+    announce(answer.state === "stored" ? `${count(stored, "file")} uploaded.` : `${upload.path}: ${answer.note ?? ""}`);
     if (waiting.length === 0 && !list.querySelector('li:not([data-state="stored"]), [data-note]')) panel.open = false;
     if (running === 0 && waiting.length === 0) dispatchEvent(new Event("library-changed"));
   }
@@ -345,20 +350,20 @@ export function mountUploads(element, currentFolder, mayReplace) {
     for (const row of list.querySelectorAll('[data-state="stored"]')) row.remove();
     stored = 0;
     announce("Uploads");
-    (panel.hidden ? element.querySelector("button") : panel.firstChild).focus();
+    (panel.hidden ? document.getElementById("upload") : panel.firstChild).focus();
   });
   // The whole page takes drops: beside a small area the browser would open the film instead.
   const hasFiles = (event) => event.dataTransfer?.types.includes("Files");
   addEventListener("dragover", (event) => {
     if (!hasFiles(event)) return;
     event.preventDefault();
-    element.dataset.over = "";
+    document.body.dataset.dropTarget = "";
   });
   addEventListener("dragleave", (event) => {
-    if (event.relatedTarget === null) delete element.dataset.over;
+    if (event.relatedTarget === null) delete document.body.dataset.dropTarget;
   });
   addEventListener("drop", (event) => {
-    delete element.dataset.over;
+    delete document.body.dataset.dropTarget;
     if (!hasFiles(event)) return;
     event.preventDefault();
     drop(event);
@@ -367,10 +372,7 @@ export function mountUploads(element, currentFolder, mayReplace) {
     if (running > 0) event.preventDefault();
   });
   forgetOld();
-  element.replaceChildren(
-    make("p", { className: "drop" },
-      make("button", { type: "button", className: "button", textContent: "Upload videos", onclick: () => films.click() }),
-      make("button", { type: "button", className: "button", textContent: "Upload a folder", onclick: () => folder.click() }),
-      make("span", { textContent: "or drop them on this page" })),
-    films, folder, panel);
+  document.getElementById("upload").addEventListener("click", () => films.click());
+  document.getElementById("choose-folder").addEventListener("click", () => folder.click());
+  element.replaceChildren(films, folder, panel);
 }

@@ -1,9 +1,13 @@
-// Returns a file, a folder or the library to an earlier state, after a preview of the changes.
-import { announce, messageOf, moment, post, showForm, withButtons } from "./forms.js";
-import { decodePath, encodePath, readable } from "./path.js";
+// Returns a file, a folder or the library to an earlier state, after a preview of the changes, and restores from the trash.
+import { announce, button, messageOf, moment, post, showForm } from "./forms.js";
+import { isPhoto, isPlayable } from "./kinds.js";
+import { decodePath, encodePath, nameOf, readable } from "./path.js";
+import { play } from "./player.js";
 import { ask, bytes, count, make } from "./text.js";
+import { viewPhotos } from "./viewer.js";
 
-/** @typedef {{path: string, path_hex?: string, type: string, change: string, time_s: number, size: number, hold?: string}} Item */
+/** @typedef {{path: string, path_hex?: string, type: string, change: string, time_s: number, size: number, hold?: string,
+ *   snapshot?: string}} Item */
 /** @typedef {{path: string, path_hex?: string, action: string, error?: string}} Change */
 
 const PREVIEW_ROWS = 100;
@@ -14,6 +18,38 @@ const AGES = [[600, "10 minutes ago"], [3600, "An hour ago"], [86400, "A day ago
 const VERBS = { restore: "Restore", remove: "Delete", rename: "Rename back to", revert: "Revert the content of" };
 
 export const exactPath = (/** @type {Item | Change} */ item) => (item.path_hex ? decodePath(item.path_hex.replace(/../g, "%$&")) : item.path);
+
+/** "Play", "View", or "" if the page cannot show this version.
+ * @param {Item} item */
+export function previewVerb(item) {
+  if (!item.snapshot || item.type === "directory") return "";
+  if (isPlayable(item.path)) return "Play";
+  return isPhoto(item.path) ? "View" : "";
+}
+
+/** Show a deleted or overwritten file from the snapshot just before that change.
+ * @param {Item} item */
+export function openVersion(item) {
+  const path = `.vstack/snapshots/${item.snapshot}/${exactPath(item)}`;
+  const entry = { path, name: `${nameOf(path)}, as before ${moment(item.time_s)}`, size: item.size, isVersion: true };
+  if (isPhoto(item.path)) viewPhotos([entry], entry);
+  else play(entry);
+}
+
+/** Restore these paths from the trash. Resolves to a sentence about the result.
+ * @param {string[]} paths */
+export async function restorePaths(paths) {
+  /** @type {Change[]} */
+  const changes = [];
+  for (const path of paths) {
+    const refused = (/** @type {unknown} */ error) => ({ changes: [{ path: readable(path), action: "restore", error: messageOf(error) }] });
+    for (const change of (await post(`/api/restore?path=${encodePath(path)}`).catch(refused)).changes) changes.push(change);
+  }
+  const failed = changes.filter((change) => change.error);
+  if (failed.length) return `${count(failed.length, "item")} could not be restored. ${failed[0].path}: ${failed[0].error}`;
+  if (paths.length > 1) return `Restored ${count(paths.length, "item")}.`;
+  return `Restored “${readable(changes.length === 1 ? exactPath(changes[0]) : paths[0])}”.`;
+}
 
 /** The times just before each change, the newest first.
  * @param {Item[]} items
@@ -34,6 +70,7 @@ function timesOf(items, isFile) {
 /** @param {string} path
  * @param {boolean} isFile */
 export async function showVersions(path, isFile) {
+  /** @type {Item[]} */
   const items = await ask(`/api/trash?path=${encodePath(path)}`).then((answer) => answer.entries, () => []);
   const now = Math.floor(Date.now() / 1000);
   /** @type {HTMLSelectElement} */
@@ -41,10 +78,15 @@ export async function showVersions(path, isFile) {
   const summary = make("p", { attributes: { role: "status" } });
   const list = make("ul", { className: "folders preview", tabIndex: 0, attributes: { "aria-label": "Preview" } });
   const url = () => `/api/undo?path=${encodePath(path)}&since=${time.value}`;
+  const chosen = () => (isFile ? items.find((item) => String(item.time_s) === time.value && previewVerb(item)) : undefined);
+  const open = button("", () => openVersion(/** @type {Item} */ (chosen())), { id: "open-version" });
   let previewed = "";
 
   async function preview() {
     const mine = url();
+    const version = chosen();
+    open.hidden = !version;
+    open.textContent = version ? `${previewVerb(version)} this version` : "";
     summary.textContent = "Finding the changes …";
     list.replaceChildren();
     /** @type {{changes: Change[], history_begins_s?: number, error?: string}} */
@@ -54,14 +96,14 @@ export async function showVersions(path, isFile) {
     summary.textContent = error ?? `${changes.length ? `This makes ${count(changes.length, "change")}.` : "Nothing has changed since then."}${
       begins ? ` Changes before ${moment(begins)} are not recorded.` : ""}`;
     list.append(...changes.slice(0, PREVIEW_ROWS).map((change) => make("li", { className: change.error ? "error" : "", textContent:
-      `${VERBS[change.action] ?? "Revert the attributes of"} ${readable(exactPath(change))}${change.error ? `: ${withButtons(change.error)}` : ""}` })));
+      `${VERBS[change.action] ?? "Revert the attributes of"} ${readable(exactPath(change))}${change.error ? `: ${change.error}` : ""}` })));
     if (changes.length > PREVIEW_ROWS) list.append(make("li", { textContent: `and ${changes.length - PREVIEW_ROWS} more` }));
   }
 
   time.addEventListener("change", preview);
   preview();
   return showForm({ title: path ? `Earlier versions of “${readable(path)}”` : "Undo changes in the whole library", verb: "Go back",
-    content: [make("label", {}, "Go back to", time), summary, list, "What is replaced moves to the trash, so this can be undone too."],
+    content: [make("label", {}, "Go back to", time), open, summary, list, "What is replaced moves to the trash, so this can be undone too."],
     async submit() {
       if (previewed !== url()) throw new Error("Wait for the preview.");
       const { changed, failed } = await post(url());

@@ -95,7 +95,7 @@ function picture(consensus, parts, width) {
 
 function details(consensus) {
   return card("Replicas", table(["Replica", "State", "Promised", "Accepted", "Version", "Generation"], consensus.replicas.map((r) => [
-    String(r.id), make("span", { className: "state", dataset: { state: r.state === "unreachable" ? "down" : "up" }, textContent: r.state, title: r.why ?? "" }),
+    String(r.id), make("span", { className: "status", dataset: { state: r.state === "unreachable" ? "down" : "up" }, textContent: r.state, title: r.why ?? "" }),
     r.promised ? ballot(r.promised) : "–", r.accepted ? ballot(r.accepted) : "–", String(r.version ?? "–"), String(r.generation ?? "–"),
   ])));
 }

@@ -1,6 +1,8 @@
 // The page of a metadata replica: the replicas, the storage nodes, and each file's chunks, which lead to /consensus/ID.
 import { ask, bytes, card, count, duration, make, table } from "./text.js";
 import { showConsensus } from "./consensus.js";
+import { patch } from "./patch.js";
+import { problemCards, verdictHeadline } from "./verdict.js";
 
 const PAUSE_MS = 2000;
 const NAMES = 50; // files or chunks of one request
@@ -9,7 +11,7 @@ const trouble = document.getElementById("trouble");
 const more = document.getElementById("more");
 
 function mark(name, text = name) {
-  return make("span", { className: "state", dataset: { state: name }, textContent: text });
+  return make("span", { className: "status", dataset: { state: name }, textContent: text });
 }
 
 function link(url) {
@@ -33,19 +35,12 @@ function nodes(list) {
   ])));
 }
 
-function advice(verdict) {
-  return make("div", { className: "advice", dataset: { state: verdict.state } },
-    make("strong", { textContent: verdict.state }), ` ${verdict.advice}`);
-}
-
 async function look() {
   if (!document.hidden) {
     try {
       const [verdict, health, all] = await Promise.all([ask("/verdict"), ask("/health"),
         ask("/nodes/all?limit=1000").catch(() => null)]);
-      const scrolled = [...state.querySelectorAll(".wide")].map((element) => element.scrollLeft);
-      state.replaceChildren(advice(verdict), replicas(health), all ? nodes(all.nodes) : "");
-      state.querySelectorAll(".wide").forEach((element, i) => { element.scrollLeft = scrolled[i] ?? 0; });
+      patch(state, make("div", {}, verdictHeadline(verdict, ""), problemCards(verdict, () => null), replicas(health), all ? nodes(all.nodes) : null));
       trouble.hidden = true;
     } catch (error) {
       showTrouble(error);

@@ -12,6 +12,7 @@ open=${open%/}
 for user in anna:administer uma:upload bob:watch; do
     "$VSTACKFS" web-user add "${user%:*}" --role "${user#*:}" --web-users "$WORK/users" <<<'correct horse'
 done
+refute "$VSTACKFS" web-user add Anna --web-users "$WORK/users" <<<'correct horse'
 "$VSTACKFS" web "$MNT" --listen 127.0.0.1:0 --web-users "$WORK/users" >"$WORK/private" &
 "$VSTACKFS" web "$MNT" --listen 127.0.0.1:0 --web-manage >"$WORK/managed" &
 await "$PATIENCE_S" grep -q 'ready on' "$WORK/private"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The web page from a metadata replica (vstack-meta --web), in a real Chromium: a film plays while another
 # replica and a node are stopped, and the picture of a chunk shows who agrees and who is away. The page's
-# mount ends with the replica, however that ends. `make screenshots` keeps the pictures.
+# mount ends with the replica, however that ends.
 . "$(dirname "$0")/../cluster_lib.sh"
 
 for program in chromium chromedriver; do
@@ -53,10 +53,7 @@ default_timeouts meta_start
 
 cl_signal_metas STOP 3
 cl_signal STOP n2
-PYTHONPATH=$ROOT/tests/e2e python3 "$ROOT/tests/e2e/web_meta.py" "$url" "http://127.0.0.1:$port" "$WORK"
-[ -z "${SHOTS:-}" ] || for shot in "$WORK"/web-*.png; do
-    ffmpeg -nostdin -v error -y -i "$shot" -quality 80 "$SHOTS/$(basename "$shot" .png).webp"
-done
+PYTHONPATH=$ROOT/tests/e2e python3 "$ROOT/tests/e2e/web_meta.py" "$url" "http://127.0.0.1:$port"
 cl_signal_metas CONT 3
 cl_signal CONT n2
 

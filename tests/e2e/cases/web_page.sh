@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The web page in a real Chromium: the library, folders, search, playing and seeking, the live view, sign-in; by
-# mouse and by keyboard, at 1280 pixels and on a phone in the dark. `make screenshots` keeps the pictures.
+# mouse and by keyboard, at 1280 pixels and on a phone in the dark.
 . "$(dirname "$0")/../lib.sh"
 
 for program in chromium chromedriver; do
@@ -36,9 +36,6 @@ await "$PATIENCE_S" has_durations
 "$VSTACKFS" web "$MNT" --listen 127.0.0.1:0 --web-users "$WORK/users" >"$WORK/ready" &
 await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready"
 
-PYTHONPATH=$ROOT/tests/e2e python3 "$ROOT/tests/e2e/web_page.py" "$url" "$WORK" "$odd" \
+PYTHONPATH=$ROOT/tests/e2e python3 "$ROOT/tests/e2e/web_page.py" "$url" "$odd" \
     "http://$(sed 's/.* //' "$WORK/ready")"
-[ -z "${SHOTS:-}" ] || for shot in "$WORK"/web-*.png; do
-    ffmpeg -nostdin -v error -y -i "$shot" -quality 80 "$SHOTS/$(basename "$shot" .png).webp"
-done
 echo "ok: $url"

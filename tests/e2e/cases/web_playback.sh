@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Videos as people have them, in a real Chromium with sign-in: audio that needs conversion, subtitles, codecs that the
 # browser lacks, damaged timestamps, names that are not UTF-8; URLs, positions and the next episode.
-# `make screenshots` keeps the pictures.
 . "$(dirname "$0")/../lib.sh"
 
 for program in chromium chromedriver; do
@@ -74,6 +73,3 @@ await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready"
 PYTHONPATH=$ROOT/tests/e2e python3 "$ROOT/tests/e2e/web_playback.py" "http://$(sed 's/.* //' "$WORK/ready")" "$WORK"
 await "$PATIENCE_S" grep -q 'Damaged/truncated.mp4: .*moov atom not found' "$WORK/web.log"
 ! grep -v truncated.mp4 "$WORK/web.log" | grep 'not converted' || fail "a video that played was logged as a failure"
-[ -z "${SHOTS:-}" ] || for shot in "$WORK"/web-*.png; do
-    ff -y -i "$shot" -quality 80 "$SHOTS/$(basename "$shot" .png).webp"
-done

@@ -27,7 +27,15 @@ vs web-user add anna --role administer --web-users "$WORK/users" <<<'correct hor
 equal "a stranger" "$(get /api/list -o "$WORK/said" -w '%{http_code}')" 401
 get /sign-in -d '{"name": "anna", "password": "correct horse"}' -c "$WORK/cookie" -D "$WORK/headers" | finds '"role":"administer"'
 finds -i '^Set-Cookie: .*; Secure' <"$WORK/headers"
-finds -i '^Strict-Transport-Security: max-age=' <"$WORK/headers"
+refute finds -i '^Strict-Transport-Security' <"$WORK/headers" # It would apply to every port of this host.
+if [ "$(id -u)" -eq 0 ]; then
+    "$VSTACKFS" web "$MNT" --listen 127.0.0.1:443 --web-tls "$(dirname "$(find "$WORK" -name fullchain.pem | head -n 1)")" \
+        --web-users "$WORK/users" >"$WORK/ready443" &
+    await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready443"
+    curl -skI --noproxy '*' https://localhost/sign-in.html | finds -i '^Strict-Transport-Security: max-age='
+    refute finds -i '^Strict' <<<"$(curl -skI --noproxy '*' -H 'Host: localhost:8443' https://localhost/sign-in.html)" # a forwarded port
+    kill $!
+fi
 get '/file?path=film.mp4' -b "$WORK/cookie" | cmp - "$film"
 get "/upload?path=text.srt" -b "$WORK/cookie" -H "Origin: https://localhost:$port" -d text | finds '"state":"stored"'
 curl -sS "http://127.0.0.1:$port/" | finds 'accepts only HTTPS'

@@ -106,6 +106,10 @@ grep -q 'head -c 8M' "$WORK/documented.sh" || fail "docs/guide/WEB.md has anothe
 absent "$MNT/Series/film.mkv"
 equal "the documented loop" "$(cd "$WORK" && bash documented.sh)" stored
 same "$film" "$MNT/Series/film.mkv"
+mkdir -p "$MNT/inbox/Refused/film.mkv.ffffffffffffffff.part"
+equal "the state of a refusal" "$(curl -s --noproxy '*' -d '' "http://127.0.0.1:$port/upload?path=Refused/film.mkv&size=$(stat -c %s "$film")&id=ffffffffffffffff" | jq -r .state)" refused
+(cd "$WORK" && sed 's/Series/Refused/; s/) id=.*/) id=ffffffffffffffff/' documented.sh | timeout "$PATIENCE_S" bash) | finds 'has a folder of that name'
+rm -r "$MNT/inbox/Refused"
 
 # Given up: nothing is left.
 id=$(begin bad.ts "$film")

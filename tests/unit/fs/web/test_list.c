@@ -13,7 +13,7 @@
 static int setup(void **state)
 {
     static struct web_rig rig;
-    static const char *const files[] = { "Part 10.mkv",  "part 9.mkv",         "Part 9.jpg",
+    static const char *const files[] = { "Part 10.mkv",  "part 9.mkv",         "part 9.jpg",
                                          ".hidden",      "inbox/new.mkv",      "Series/poster.jpg",
                                          "Series/1.mkv", "Series/b/Part 1.mkv" };
 

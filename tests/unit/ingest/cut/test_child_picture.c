@@ -77,7 +77,7 @@ static void a_picture_has_the_colour_and_shape_of_the_film(void **state)
         const char *options, *size;
     } films[] = {
         { "-i color=0x20c040:s=1280x720:d=2 -c:v mpeg4 -q:v 1", "480x270" },
-        { "-i color=0x20c040:s=100x200:d=2 -c:v libx264 -pix_fmt yuv444p", "480x854" },
+        { "-i color=0x20c040:s=100x200:d=2 -c:v libx264 -pix_fmt yuv444p", "426x854" },
         { "-i color=0x20c040:s=720x576:d=2 -vf setsar=64/45 -c:v ffv1 -pix_fmt yuv420p10le",
           "480x270" },
         { "-i color=0x20c040:s=64x64:d=2 -c:v mjpeg -q:v 1 -pix_fmt yuvj422p", "480x480" },

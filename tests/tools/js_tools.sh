@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+# Prints the directory of the JavaScript tools: eslint and tsc for the lint, and axe for the browser tests.
+#
+#   tests/tools/js_tools.sh [--install]
+#
+# With --install, npm first installs them there, in the versions of tests/lint/js/package-lock.json, unless it has already.
+set -euo pipefail
+sources=$(dirname "$(realpath "$0")")/../lint/js
+tools=${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/vstack-lint/$(cat "$sources"/* | sha256sum | cut -c 1-16)
+
+if [ "${1:-}" = --install ] && [ ! -e "$tools/installed" ]; then
+    mkdir -p "$tools"
+    cp "$sources"/* "$tools"
+    npm ci --prefix "$tools" --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error >&2
+    touch "$tools/installed"
+fi
+echo "$tools"
