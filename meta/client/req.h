@@ -58,8 +58,11 @@ enum meta_op {
     /* ino -> attr, bytes: the content as a blob, then hints for the first reads (docs/API.md).
      * -EOPNOTSUPP: the replica is of an older version. */
     META_OPEN,
+    /* like META_ENTRIES, but `bytes` has the effects (meta/model/tail_effects.h) of the slots that
+     * have one. -EOPNOTSUPP: the replica is of an older version. */
+    META_EFFECTS,
 };
-#define META_OPS (META_OPEN + 1)
+#define META_OPS (META_EFFECTS + 1)
 
 struct meta_reg {
     struct vs_id id;
@@ -89,7 +92,7 @@ struct meta_stats {
 /* Say whether the operation reads a feed of changes and waits for the next one. */
 static inline bool meta_op_feed(enum meta_op op)
 {
-    return op == META_CHANGES || op == META_ENTRIES;
+    return op == META_CHANGES || op == META_ENTRIES || op == META_EFFECTS;
 }
 
 struct meta_req;

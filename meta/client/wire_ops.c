@@ -410,6 +410,7 @@ const struct meta_wire_op meta_wire_ops[META_OPS] = {
     /* One journal entry can be longer than the other answers. */
     [META_ENTRIES]    = { "op=\"entries\"", ask_feed, answer_feed, TAIL_ENTRY_BYTES_MAX },
     [META_OPEN]       = { "op=\"open\"", ask_ino, answer_content, BLOB },
+    [META_EFFECTS]    = { "op=\"effects\"", ask_feed, answer_feed, TAIL_ENTRY_BYTES_MAX },
     /* clang-format on */
 };
 

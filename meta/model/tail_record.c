@@ -10,8 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TAIL_FORMAT 1
-#define KIND_AT     1 /* offset of the kind in an encoded entry */
+#define FORMAT_PLAIN   1
+#define FORMAT_EFFECTS 2
+#define FORMAT_AT      4 /* offset of the format in a record */
+#define KIND_AT        1 /* offset of the kind in an encoded entry */
 
 static const char tail_magic[4] = { 'V', 'S', 'T', 'L' };
 
@@ -142,15 +144,19 @@ static int entries_check(const struct tail_record *t)
 static void record_fields(struct vs_fields *f, void *record)
 {
     struct tail_record *t = record;
-    const void *entries = t->entries;
+    const void *entries = t->entries, *effects = t->effects;
 
     field_id(f, &t->cluster);
     vs_field_u64(f, &t->continues);
     vs_field_u64(f, &t->after);
     vs_field_u64(f, &t->upto);
     field_blob(f, &entries, &t->entries_len, TAIL_RECORD_BYTES_MAX);
-    if (f->w == NULL)
+    if (t->has_effects)
+        field_blob(f, &effects, &t->effects_len, TAIL_RECORD_BYTES_MAX);
+    if (f->w == NULL) {
         t->entries = entries;
+        t->effects = effects;
+    }
 }
 
 int tail_record_encode(const struct tail_record *t, struct vs_buf *ret)
@@ -160,7 +166,8 @@ int tail_record_encode(const struct tail_record *t, struct vs_buf *ret)
 
     if (t->upto < t->after || entries_check(t) < 0)
         return -EINVAL;
-    w = sealed_begin(ret, TAIL_RECORD_BYTES_MAX, tail_magic, TAIL_FORMAT);
+    w = sealed_begin(ret, TAIL_RECORD_BYTES_MAX, tail_magic,
+                     t->has_effects ? FORMAT_EFFECTS : FORMAT_PLAIN);
     (void)vs_fields_write(&w, record_fields, t);
     return sealed_end(&w, start);
 }
@@ -170,10 +177,11 @@ int tail_record_decode(const void *bytes, size_t len, struct tail_record *ret)
     struct tail_record t = { 0 };
     struct vs_rd rd;
     int r = len > TAIL_RECORD_BYTES_MAX ? -VS_ECORRUPT
-                                        : sealed_open(bytes, len, tail_magic, TAIL_FORMAT, &rd);
+                                        : sealed_open(bytes, len, tail_magic, FORMAT_EFFECTS, &rd);
 
     if (r < 0)
         return r;
+    t.has_effects = ((const uint8_t *)bytes)[FORMAT_AT] == FORMAT_EFFECTS;
     (void)vs_fields_read(&rd, record_fields, &t);
     r = vs_rd_done(&rd);
     if (r == 0 && t.upto < t.after)

@@ -20,8 +20,8 @@
 #define TAIL_ENTRY_BYTES_MAX  (NS_ENTRY_BYTES_MAX + 12)
 /* a record is stored as one chunk */
 #define TAIL_RECORD_BYTES_MAX (8u << 20)
-/* size of a record without its entries */
-#define TAIL_HEAD_BYTES       (4 + 1 + VS_ID_BYTES + 3 * 8 + 4 + 4)
+/* size of a record without its entries and effects */
+#define TAIL_HEAD_BYTES       (4 + 1 + VS_ID_BYTES + 3 * 8 + 4 + 4 + 4)
 
 /* If the mount number of an upload session has this bit, the session keeps the tail of that mount.
  * It is no upload and stays open as long as the tail is needed. The numbers of mounts themselves
@@ -35,6 +35,9 @@ struct tail_record {
     uint64_t upto;      /* ... up to this one; equal to `after` if it has no entries */
     const uint8_t *entries;
     size_t entries_len;
+    bool has_effects;       /* Then the record has format 2. */
+    const uint8_t *effects; /* meta/model/tail_effects.h */
+    size_t effects_len;
 };
 
 int tail_record_encode(const struct tail_record *t, struct vs_buf *ret);

@@ -22,7 +22,8 @@ struct ns_apply {
     struct ns_state state;    /* state record as it was written last */
     struct fence_state fence; /* likewise */
     struct vs_buf in, out;
-    struct feed *feed; /* change feed that gets every entry; not owned; may be NULL */
+    struct feed *feed;    /* change feed that gets every entry; not owned; may be NULL */
+    struct feed *effects; /* likewise */
     int fail;
 };
 
@@ -78,6 +79,13 @@ void ns_apply_set_feed(struct ns_apply *a, struct feed *feed)
     if (feed != NULL)
         feed_begin(feed, a->state.slot);
     a->feed = feed;
+}
+
+void ns_apply_set_effects(struct ns_apply *a, struct feed *effects)
+{
+    if (effects != NULL)
+        feed_begin(effects, a->state.slot);
+    a->effects = effects;
 }
 
 uint64_t ns_apply_slot(const struct ns_apply *a)
@@ -248,8 +256,10 @@ int ns_apply_entry(struct ns_apply *a, uint64_t slot, const struct ns_entry *e,
     tx.out = a->out;
     apply_rule_run(a, &tx, e, &answer);
     a->fail = tx.fail < 0 ? tx.fail : apply_write(a, &tx, slot);
-    if (a->fail == 0)
+    if (a->fail == 0) {
         feed_note(a->feed, slot, e->client, a->batch);
+        feed_note_effect(a->effects, slot, a->batch);
+    }
     kv_batch_clear(a->batch);
     a->in = tx.in; /* The buffers may have grown, so they are kept for the next entry. */
     a->out = tx.out;

@@ -23,6 +23,9 @@ void ns_apply_free(struct ns_apply *a);
  * valid until ns_apply_free(). */
 void ns_apply_set_feed(struct ns_apply *a, struct feed *feed);
 
+/* The same for a feed of effects. */
+void ns_apply_set_effects(struct ns_apply *a, struct feed *effects);
+
 /* Return the highest slot that was applied to the namespace; 0 when there is none. */
 uint64_t ns_apply_slot(const struct ns_apply *a);
 

@@ -6,6 +6,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "meta/kv/kv.h"
+#include "meta/model/tail_effects.h"
 #include "meta/model/tail_record.h"
 
 #include <stdlib.h>
@@ -254,6 +256,27 @@ void feed_note_entry(struct feed *f, uint64_t slot, const void *bytes, size_t le
     f->scratch.len = 0;
     r = tail_entry_encode(slot, bytes, len, &f->scratch);
     note(f, slot, r < 0 ? r : 1);
+}
+
+static int effect_item(void *effect, const uint8_t *key, size_t key_len, const uint8_t *value,
+                       size_t value_len)
+{
+    return tail_effect_add(effect, key, key_len, value, value_len);
+}
+
+void feed_note_effect(struct feed *f, uint64_t slot, const struct kv_batch *batch)
+{
+    struct vs_buf effect = { 0 };
+    int r;
+
+    if (f == NULL)
+        return;
+    r = kv_batch_each(batch, effect_item, &effect);
+    if (r == 0 && effect.len > 0)
+        feed_note_entry(f, slot, effect.data, effect.len);
+    else
+        note(f, slot, r);
+    vs_buf_close(&effect);
 }
 
 void feed_stop(struct feed *f)

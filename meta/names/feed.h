@@ -8,7 +8,8 @@
  * continue from `slot`. When too many requests wait, a new one is answered at once.
  *
  * A second feed holds the journal entries themselves (META_ENTRIES). Mounts keep these on the
- * stores, beside a copy of the metadata (fs/mount/jobs/meta_tail.h).
+ * stores, beside a copy of the metadata (fs/mount/jobs/meta_tail.h). A third one holds their
+ * effects (META_EFFECTS), which go there, too.
  *
  * A replica answers with the changes that it has applied itself, even if it is not the leader.
  * Slots are the same on all replicas, so the next request may go to another one. A client that must
@@ -25,6 +26,7 @@
 #define FEED_RECORDS_MAX       65536
 #define FEED_BYTES_MAX         (8u << 20)
 #define FEED_ENTRIES_BYTES_MAX (32u << 20) /* memory for the records of a feed of entries */
+#define FEED_EFFECTS_BYTES_MAX (16u << 20)
 #define FEED_WAITERS_MAX       1024
 
 struct feed;
@@ -48,7 +50,10 @@ void feed_note(struct feed *f, uint64_t slot, uint64_t client, const struct kv_b
  * is allowed. */
 void feed_note_entry(struct feed *f, uint64_t slot, const void *bytes, size_t len);
 
-/* Answer a META_CHANGES or META_ENTRIES request at once with the known changes. */
+/* For a feed of effects: note that of the batch of an applied entry. NULL is allowed. */
+void feed_note_effect(struct feed *f, uint64_t slot, const struct kv_batch *batch);
+
+/* Answer a request for a feed at once with the known changes. */
 void feed_answer(struct feed *f, struct meta_req *r);
 /* Answer a request, but wait up to r->wait_ms if there is no new change. r->done runs on `exec` or
  * within this call, so the calling thread must be one of the client. */

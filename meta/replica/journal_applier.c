@@ -193,6 +193,7 @@ int journal_applier_new(struct journal_applier **ret, struct kv *ns,
     if (r < 0)
         goto fail;
     ns_apply_set_feed(a->apply, calls->feed);
+    ns_apply_set_effects(a->apply, calls->effects);
     if (calls->entries != NULL)
         feed_begin(calls->entries, ns_apply_slot(a->apply));
     a->start = ns_apply_slot(a->apply);

@@ -29,6 +29,7 @@ struct journal_applier_calls {
     struct feed *feed;
     /* gets every entry; must stay valid until the applier is freed; may be NULL */
     struct feed *entries;
+    struct feed *effects; /* likewise, for their effects */
 };
 
 /* `ns` must stay valid until the applier is freed. -ENOMEM, -EAGAIN, or the error of reading the

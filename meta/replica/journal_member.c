@@ -528,7 +528,8 @@ int journal_member_open(struct journal_member **ret, const struct journal_member
                                            .failed = member_failed,
                                            .arg = m,
                                            .feed = config->feed,
-                                           .entries = config->entries };
+                                           .entries = config->entries,
+                                           .effects = config->effects };
     int r = -ENOMEM;
 
     if (m == NULL)

@@ -61,6 +61,7 @@ struct journal_member_config {
     uint32_t ring, kept;  /* 0 means JOURNAL_MEMBER_RING and JOURNAL_MEMBER_KEPT */
     struct feed *feed;    /* gets every change; may be NULL */
     struct feed *entries; /* gets every entry; may be NULL */
+    struct feed *effects; /* gets their effects; may be NULL */
 };
 
 /* A strict read. The caller reads the applied state in `done`. */

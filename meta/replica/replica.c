@@ -57,6 +57,8 @@ static int read_dump(struct meta_replica *m, struct meta_req *r)
 
 static struct feed *replica_feed(struct meta_replica *m, const struct meta_req *r)
 {
+    if (r->op == META_EFFECTS)
+        return m->effects;
     return r->op == META_ENTRIES ? m->entries : m->feed;
 }
 
@@ -400,6 +402,7 @@ static int open_journal(struct meta_replica *m, const struct meta_replica_config
                                             .link = &m->journal_link,
                                             .feed = m->feed,
                                             .entries = m->entries,
+                                            .effects = m->effects,
                                             .set = m->members_at_open.set,
                                             .is_closed = m->members_at_open.state != ACCEPTOR_VOTES,
                                             .ring = c->ring,
@@ -480,11 +483,13 @@ static void replica_close(struct meta_replica *m, bool flush)
     reg_serve_free(m->serve);
     feed_stop(m->feed);
     feed_stop(m->entries);
+    feed_stop(m->effects);
     vs_exec_stop(m->readers);
     snapshots_free(m->snapshots);
     meta_snapshots_close(&m->dumps);
     feed_free(m->feed);
     feed_free(m->entries);
+    feed_free(m->effects);
     /* A flush is optional, and not worth a part of the reserve. */
     meta_dir_close(&m->dir, flush && !disk_space_is_full(m->space));
     disk_space_free(m->space);
@@ -527,6 +532,9 @@ int meta_replica_open(struct meta_replica **ret, const struct meta_replica_confi
     if (r == 0)
         r = feed_new(&m->entries, m->readers,
                      memory_scale(FEED_ENTRIES_BYTES_MAX, UINT64_C(2) * NS_ENTRY_BYTES_MAX));
+    if (r == 0)
+        r = feed_new(&m->effects, m->readers,
+                     memory_scale(FEED_EFFECTS_BYTES_MAX, NS_ENTRY_BYTES_MAX));
     if (r == 0)
         r = open_registers(m);
     if (r == 0)

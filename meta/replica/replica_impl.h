@@ -42,7 +42,7 @@ struct meta_replica {
     struct vs_exec *readers;
     struct meta_snapshots dumps;
     struct feed *feed;
-    struct feed *entries;
+    struct feed *entries, *effects;
     struct reclaimer *reclaimer; /* may be NULL */
 
     pthread_mutex_t lock;

@@ -6,10 +6,10 @@
  * The copy is the content of inode NS_INO_COPY, a file without a name on the home nodes of the
  * metadata (ingest/put/home.h): it is coded, replaced, repaired and deleted like any other file.
  * One is made when the tail is larger than META_COPY_TAIL_BYTES and than twice the copy, when the
- * tail cannot be continued (fs/mount/jobs/tail_resume.h), when a drain begins, when the keys of
- * an encrypted store have changed, which are kept beside the copy, or when chunks were lost or the
- * copy is misplaced (fs/mount/jobs/meta_copy_check.h). So the size of all copies is proportional to
- * the changes, and on average at most META_COPY_BYTES_S are written.
+ * tail cannot be continued (fs/mount/jobs/tail_resume.h) or lacks effects, when a drain begins,
+ * when the keys of an encrypted store have changed, which are kept beside the copy, or when chunks
+ * were lost or the copy is misplaced (fs/mount/jobs/meta_copy_check.h). So the size of all copies
+ * is proportional to the changes, and on average at most META_COPY_BYTES_S are written.
  *
  * None is made while the fence is closed (meta/fence/id_fence.h).
  *

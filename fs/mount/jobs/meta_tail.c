@@ -4,10 +4,12 @@
 #include "common/base/log.h"
 #include "common/os/thread.h"
 #include "fs/mount/jobs/meta_tail_impl.h"
+#include "fs/mount/jobs/tail_effects_fetch.h"
 #include "fs/mount/jobs/tail_owner.h"
 #include "fs/mount/jobs/tail_resume.h"
 #include "ingest/put/wait.h"
 #include "meta/fence/id_fence.h"
+#include "meta/model/tail_effects.h"
 #include "meta/model/tail_record.h"
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +21,10 @@
 #define PROGRESS_NS VS_NS_PER_S
 
 #define FAILURES_MAX 4
+
+/* Effects take the rest of a record. That of an empty file is several times its entry. */
+#define RECORD_ENTRIES_BYTES (TAIL_RECORD_BYTES_MAX / 8)
+_Static_assert(TAIL_ENTRY_BYTES_MAX + TAIL_HEAD_BYTES <= TAIL_RECORD_BYTES_MAX, "one entry fits");
 
 _Static_assert(META_TAIL_SESSION_RECORDS < NS_SESSION_RANGES_MAX, "each record may be a range");
 
@@ -50,7 +56,7 @@ static size_t front_len(const struct meta_tail *t, uint64_t *ret_upto)
     while (tail_entry_next(&rd, &e) > 0) {
         size_t end = t->pending.len - vs_rd_left(&rd);
 
-        if (end > TAIL_RECORD_BYTES_MAX - TAIL_HEAD_BYTES)
+        if (len > 0 && end > RECORD_ENTRIES_BYTES)
             break;
         len = end;
         *ret_upto = e.slot;
@@ -101,16 +107,24 @@ static void front_drop(struct meta_tail *t, size_t len, uint64_t upto, uint64_t 
 static int record_put(struct meta_tail *t)
 {
     struct tail_record rec = { .cluster = t->fs->cluster, .continues = t->continues };
-    struct vs_buf bytes = { 0 };
+    struct vs_buf entries = { 0 }, effects = { 0 }, bytes = { 0 };
     uint64_t stored = 0;
+    bool is_plain = false;
     int r;
 
     pthread_mutex_lock(&t->lock);
     rec.after = t->state.durable;
     rec.entries_len = front_len(t, &rec.upto);
-    rec.entries = t->pending.data;
-    r = tail_record_encode(&rec, &bytes);
+    r = vs_buf_append(&entries, t->pending.data, rec.entries_len, TAIL_RECORD_BYTES_MAX);
     pthread_mutex_unlock(&t->lock);
+    if (r == 0) {
+        rec.entries = entries.data;
+        tail_effects_fetch(t->fs->meta, &rec, &effects);
+        is_plain = !rec.has_effects && rec.entries_len > 0;
+        r = tail_record_encode(&rec, &bytes);
+    }
+    vs_buf_close(&entries);
+    vs_buf_close(&effects);
     t->records++;
     if (r == 0)
         r = put_bytes(t, &bytes, &stored);
@@ -121,7 +135,10 @@ static int record_put(struct meta_tail *t)
     if (r < 0)
         return r;
     t->number = upload_session_number(t->session);
+    if (is_plain)
+        t->plain_slot = rec.upto;
     VS_LOCK_SCOPE(&t->lock);
+    t->state.lacks_effects = t->plain_slot > t->copy_slot;
     front_drop(t, rec.entries_len, rec.upto, stored);
     return 0;
 }
@@ -231,7 +248,8 @@ static void point_store(struct meta_tail *t, uint64_t slots)
 {
     VS_LOCK_SCOPE(&t->writing);
     const struct meta_tail_state s = meta_tail_state(t);
-    const struct tail_resume point = { t->number, s.durable, s.stored, t->nodes };
+    const struct tail_resume point = { t->number, s.durable, s.stored, t->nodes,
+                                       !s.lacks_effects && s.allows_effects };
     const bool has_new_keys = t->point.slot < s.keys_slot && s.keys_slot <= point.slot;
 
     /* Keys that are newer than the copy call for a new one, which the next start must notice. */
@@ -262,13 +280,16 @@ static void tail_resume(struct meta_tail *t)
     t->number = point.session;
     t->nodes = point.nodes;
     t->copy_slot = point.slot;
+    t->plain_slot = point.has_effects ? 0 : point.slot + 1;
     VS_LOCK_SCOPE(&t->lock);
     t->pending.len = 0;
     t->seen = point.slot;
     t->state = (struct meta_tail_state){ .is_complete = true,
                                          .since_ns = vs_now_ns(&vs_clock_system),
                                          .stored = point.stored,
-                                         .durable = point.slot };
+                                         .durable = point.slot,
+                                         .lacks_effects = !point.has_effects,
+                                         .allows_effects = t->state.allows_effects };
 }
 
 static void copy_in_place(struct meta_tail *t, uint64_t slot)
@@ -286,6 +307,7 @@ static void copy_in_place(struct meta_tail *t, uint64_t slot)
         t->state.since_ns = vs_now_ns(&vs_clock_system);
     t->state.is_complete = true;
     t->state.is_missed = false;
+    t->state.lacks_effects = t->plain_slot > slot;
     t->state.stored = 0;
 }
 
@@ -381,6 +403,8 @@ static int follow(struct meta_tail *t, uint32_t wait_ms)
                             META_TAIL_PENDING_BYTES + TAIL_ENTRY_BYTES_MAX);
     if (err == 0) {
         t->seen = r.slot;
+        if (!t->state.allows_effects)
+            t->state.allows_effects = tail_allows_effects(r.bytes.data, r.bytes.len);
         if (keys_slot != 0)
             t->state.keys_slot = keys_slot;
         t->state.is_missed = t->state.is_missed || (needed && !t->state.is_complete);

@@ -17,6 +17,9 @@
  * retried. If entries were lost meanwhile, the tail ends there, and a new copy is due
  * (meta_tail_state.is_missed).
  *
+ * Records also carry the effects of their entries (fs/mount/jobs/tail_effects_fetch.h). If one
+ * lacks them, a new copy is due.
+ *
  * The garbage collector is notified of the progress, for which it waits (meta/gc/log_gate.h).
  *
  * A mount that starts continues the tail of the previous one (fs/mount/jobs/tail_resume.h).
@@ -65,6 +68,9 @@ struct meta_tail_state {
     bool is_full; /* whether META_TAIL_PENDING_BYTES wait to be written */
     /* slot of the newest entry that has changed the keys of the store; 0 when there is none */
     uint64_t keys_slot;
+    /* A reader that needs the effects would stop at a record that is newer than the copy. */
+    bool lacks_effects;
+    bool allows_effects; /* by the format of the cluster */
 };
 struct meta_tail_state meta_tail_state(struct meta_tail *t);
 

@@ -27,6 +27,7 @@ struct meta_tail {
     uint64_t copy_session;
     uint64_t continues;
     uint64_t copy_slot;       /* the newest copy has at least this slot */
+    uint64_t plain_slot;      /* the last one that was written without its effect */
     uint64_t nodes;           /* tail_resume_nodes() of the newest copy */
     struct tail_resume point; /* as it was last stored */
     /* Only the thread uses the fields from here on. */

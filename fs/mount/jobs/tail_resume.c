@@ -12,6 +12,7 @@
 
 #define RESUME_XATTR      "user.vstack.resume"
 #define RESUME_TEXT_BYTES 96
+#define EFFECTS_SUFFIX    " 1"
 
 uint64_t tail_resume_nodes(struct vsfs *fs)
 {
@@ -36,9 +37,9 @@ int tail_resume_store(struct vsfs *fs, const struct tail_resume *point)
                           .name_len = strlen(RESUME_XATTR),
                           .value = text };
 
-    e.value_len =
-        (size_t)snprintf(text, sizeof(text), "%" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64,
-                         point->session, point->slot, point->stored, point->nodes);
+    e.value_len = (size_t)snprintf(
+        text, sizeof(text), "%" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 "%s", point->session,
+        point->slot, point->stored, point->nodes, point->has_effects ? EFFECTS_SUFFIX : "");
     return vsfs_change(fs, &e, NULL);
 }
 
@@ -54,7 +55,8 @@ static int point_parse(const struct vs_buf *value, struct tail_resume *ret)
     for (unsigned n = 0; n < sizeof(fields) / sizeof(fields[0]); n++)
         if ((n > 0 && *pos++ != ' ') || vs_decimal(&pos, UINT64_MAX, fields[n]) < 0)
             return -ENODATA;
-    return *pos == '\0' ? 0 : -ENODATA;
+    ret->has_effects = strcmp(pos, EFFECTS_SUFFIX) == 0;
+    return *pos == '\0' || ret->has_effects ? 0 : -ENODATA;
 }
 
 static bool has_node_down(struct store_set *set)

@@ -21,6 +21,7 @@ struct tail_resume {
     uint64_t slot;    /* snapshot and log have all entries up to this one */
     uint64_t stored;  /* size of the log in bytes */
     uint64_t nodes;   /* tail_resume_nodes() when the snapshot was written */
+    bool has_effects; /* whether all records since then have them */
 };
 
 /* Return a digest of the nodes of the library; 0 if the metadata does not respond. */

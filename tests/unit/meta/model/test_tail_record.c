@@ -9,6 +9,7 @@
 #include "common/base/crc.h"
 #include "common/base/err.h"
 #include "meta/model/entry.h"
+#include "meta/model/tail_effects.h"
 #include "meta/model/tail_record.h"
 
 #include <stdlib.h>
@@ -51,7 +52,7 @@ static void a_record_comes_back_as_it_went_in(void **state)
         struct vs_rd rd;
 
         assert_int_equal(tail_record_encode(&t, &b), 0);
-        assert_int_equal(b.len, TAIL_HEAD_BYTES + entries.len);
+        assert_int_equal(b.len + sizeof(uint32_t), TAIL_HEAD_BYTES + entries.len); /* no effects */
         assert_int_equal(tail_record_decode(b.data, b.len, &got), 0);
         assert_memory_equal(&got.cluster, &t.cluster, sizeof(t.cluster));
         assert_int_equal(got.continues, 9);
@@ -68,6 +69,50 @@ static void a_record_comes_back_as_it_went_in(void **state)
         assert_int_equal(tail_entry_next(&rd, &e), 0);
         vs_buf_close(&entries);
         vs_buf_close(&b);
+    }
+}
+
+static void a_record_has_the_effects_of_three_tables(void **state)
+{
+    static const uint8_t expected[] = "\2\0\0\0Da\1\0\0\0v\2\0\0\0Cb\0\0\0\0";
+    struct vs_buf entries = { 0 }, effect = { 0 }, b = { 0 };
+    struct tail_record t = record_of(40, 2, &entries), got;
+
+    (void)state;
+    assert_int_equal(tail_effect_add(&effect, (const uint8_t *)"Da", 2, (const uint8_t *)"v", 1),
+                     0);
+    assert_int_equal(tail_effect_add(&effect, (const uint8_t *)"Xa", 2, (const uint8_t *)"v", 1),
+                     0);
+    assert_int_equal(tail_effect_add(&effect, (const uint8_t *)"Cb", 2, NULL, 0), 0);
+    t.has_effects = true;
+    t.effects = effect.data;
+    t.effects_len = effect.len;
+    assert_int_equal(tail_record_encode(&t, &b), 0);
+    assert_int_equal(b.len, TAIL_HEAD_BYTES + entries.len + effect.len);
+    assert_int_equal(tail_record_decode(b.data, b.len, &got), 0);
+    assert_true(got.has_effects);
+    assert_int_equal(got.effects_len, sizeof(expected) - 1);
+    assert_memory_equal(got.effects, expected, got.effects_len);
+    vs_buf_close(&entries);
+    vs_buf_close(&effect);
+    vs_buf_close(&b);
+}
+
+/* Version 1.0 must be able to salvage a library whose cluster format it knows. */
+static void effects_begin_with_cluster_format_8(void **state)
+{
+    (void)state;
+    for (uint8_t format = 7; format <= 8; format++) {
+        const struct ns_entry e = { .kind = NS_E_RESERVE,
+                                    .count = 1,
+                                    .rules = (uint8_t)(format - 1) };
+        struct vs_buf bytes = { 0 }, entries = { 0 };
+
+        assert_int_equal(ns_entry_encode(&e, &bytes), 0);
+        assert_int_equal(tail_entry_encode(1, bytes.data, bytes.len, &entries), 0);
+        assert_int_equal(tail_allows_effects(entries.data, entries.len), format == 8);
+        vs_buf_close(&bytes);
+        vs_buf_close(&entries);
     }
 }
 
@@ -119,7 +164,7 @@ static void a_record_whose_slots_are_not_what_it_says_is_refused(void **state)
     assert_int_equal(tail_record_encode(&t, &b), 0);
     assert_int_equal(decode_with(&b, 0, "VSTL", 4), 0);
     assert_int_equal(decode_with(&b, 0, "VSTM", 4), -VS_ECORRUPT);
-    assert_int_equal(decode_with(&b, format_at, "\x02", 1), -VS_ENEWER);
+    assert_int_equal(decode_with(&b, format_at, "\x03", 1), -VS_ENEWER);
     assert_int_equal(decode_with(&b, format_at, zero, 1), -VS_ECORRUPT);
     assert_int_equal(decode_with(&b, after_at, "\x06", 1), -VS_ECORRUPT);
     assert_int_equal(decode_with(&b, after_at, many, 8), -VS_ECORRUPT);
@@ -269,6 +314,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(skipping_stops_before_a_change_and_at_a_gap),
         cmocka_unit_test(a_record_comes_back_as_it_went_in),
+        cmocka_unit_test(a_record_has_the_effects_of_three_tables),
+        cmocka_unit_test(effects_begin_with_cluster_format_8),
         cmocka_unit_test(every_flipped_bit_and_every_cut_is_refused),
         cmocka_unit_test(a_record_whose_slots_are_not_what_it_says_is_refused),
         cmocka_unit_test(an_entry_and_a_record_have_their_limits),
