@@ -70,7 +70,8 @@ static struct vs_json *fragments_json(const struct place_value *v, const struct 
         vs_json_set_u64(j, "node", v->frag[i].node);
         vs_json_set_text(j, "name", node_name(nodes, v->frag[i].node));
         vs_json_set_u64(j, "generation", v->frag[i].generation);
-        if (!frag_digest_is_crc64(hashed->frag[i].sha256)) {
+        if (!frag_digest_is_crc64(hashed->frag[i].sha256) &&
+            !place_frag_is_unread(&hashed->frag[i])) {
             vs_hex(hashed->frag[i].sha256, VS_SHA256_BYTES, hex);
             vs_json_set_text(j, "sha256", hex);
         }
@@ -78,7 +79,7 @@ static struct vs_json *fragments_json(const struct place_value *v, const struct 
             frag_crc64_to_text(v->frag[i].sha256, hex);
             vs_json_set_text(j, "crc64", hex);
         }
-        vs_json_set_u64(j, "table_crc32c", v->frag[i].table_crc);
+        vs_json_set_u64(j, "table_crc32c", hashed->frag[i].table_crc);
         vs_json_add(list, j);
     }
     return list;

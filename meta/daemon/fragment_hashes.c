@@ -86,8 +86,9 @@ static void request_finish(struct hash_request *h, struct place_frag *f)
 
     waiter_wait(&h->waiter);
     if (h->http.status == 0 && h->http.http_status == 200 &&
-        frag_crcs_from_text(h->table_crc, crc) == 1 && crc[0] == f->table_crc)
-        (void)frag_sha_from_text(h->sha, f->sha256); /* An error leaves the digest unchanged. */
+        frag_crcs_from_text(h->table_crc, crc) == 1 && crc[0] == place_frag_table_crc(f, crc[0]) &&
+        frag_sha_from_text(h->sha, f->sha256) == 0) /* An error leaves the digest unchanged. */
+        f->table_crc = crc[0];
 }
 
 int fragment_hashes_fetch(const struct vs_id *chunk, struct place_value *v,
@@ -104,7 +105,8 @@ int fragment_hashes_fetch(const struct vs_id *chunk, struct place_value *v,
         const struct frag_key key = { *chunk, (uint8_t)i, v->frag[i].generation };
         const struct ns_node *node = node_to_ask(nodes, v->frag[i].node);
 
-        if (node == NULL || !frag_digest_is_crc64(v->frag[i].sha256))
+        if (node == NULL ||
+            !(frag_digest_is_crc64(v->frag[i].sha256) || place_frag_is_unread(&v->frag[i])))
             continue;
         if (client == NULL)
             r = http_client_start(&client, NULL);

@@ -53,6 +53,24 @@ static void place_fields(struct vs_fields *f, void *value)
     }
 }
 
+static const uint8_t unread_digest[VS_SHA256_BYTES] = "VSUNREAD";
+
+void place_frag_set_unread(struct place_frag *f)
+{
+    f->table_crc = 0;
+    memcpy(f->sha256, unread_digest, sizeof(f->sha256));
+}
+
+bool place_frag_is_unread(const struct place_frag *f)
+{
+    return f->table_crc == 0 && memcmp(f->sha256, unread_digest, sizeof(f->sha256)) == 0;
+}
+
+uint32_t place_frag_table_crc(const struct place_frag *f, uint32_t own)
+{
+    return place_frag_is_unread(f) ? own : f->table_crc;
+}
+
 bool place_frag_has_checksums(const struct place_frag *f)
 {
     static const uint8_t none[VS_SHA256_BYTES];

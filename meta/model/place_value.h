@@ -41,6 +41,13 @@ struct place_value {
  * then a guess, and no reader can use it until meta/inventory/relocate.h has found it. */
 bool place_frag_has_checksums(const struct place_frag *f);
 
+/* A fragment is *unread* if salvage has found it in the index of its node. It is there, and counts
+ * as having checksums, but those are only in its own header until it is written again. */
+void place_frag_set_unread(struct place_frag *f);
+bool place_frag_is_unread(const struct place_frag *f);
+/* Return the `table_crc` that the fragment must have; `own` is the one that its node reports. */
+uint32_t place_frag_table_crc(const struct place_frag *f, uint32_t own);
+
 /* Append the encoded value to `ret`. A TOMB is written without redundancy and fragments. -EINVAL,
  * -ENOMEM. */
 int place_value_encode(const struct place_value *v, struct vs_buf *ret);

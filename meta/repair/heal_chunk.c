@@ -164,12 +164,12 @@ static const uint8_t *fragment_bytes(const struct healing *h, unsigned i)
     return h->parity + (size_t)(i - h->now.red.k) * h->frag_bytes;
 }
 
-/* The checksums are unknown if the fragment was missing when the register was rebuilt. */
+/* The checksums are unknown if the fragment was missing or unread when the register was rebuilt. */
 static bool has_checksums(const struct place_frag *f)
 {
     static const uint8_t none[VS_SHA256_BYTES];
 
-    return memcmp(f->sha256, none, sizeof(none)) != 0;
+    return memcmp(f->sha256, none, sizeof(none)) != 0 && !place_frag_is_unread(f);
 }
 
 /* A rebuilt fragment always gets a SHA-256, which every node accepts. */

@@ -42,7 +42,7 @@ static enum heal_frag state_of_answer(const struct heal_store_now *n, const stru
         return HEAL_FRAG_MISSING;
     if (st->status < 0)
         return HEAL_FRAG_AWAY;
-    if (st->table_crc != f->table_crc || st->payload_bytes != frag_bytes)
+    if (st->table_crc != place_frag_table_crc(f, st->table_crc) || st->payload_bytes != frag_bytes)
         return HEAL_FRAG_WRONG;
     return n->state == HEAL_STORE_LEAVING ? HEAL_FRAG_LEAVING : HEAL_FRAG_THERE;
 }
@@ -64,7 +64,8 @@ int heal_fragment_read(const struct heal_env *env, struct chunk_store *store,
     if (w.get.status == 0)
         atomic_fetch_add(&env->fetch->stats.bytes, w.get.got_bytes);
     if (w.get.status == 0)
-        w.get.status = frag_verify(&w.get, f->table_crc, frag_bytes);
+        w.get.status =
+            frag_verify(&w.get, place_frag_table_crc(f, frag_own_table_crc(&w.get)), frag_bytes);
     if (w.get.status == 0)
         *ret = bytes;
     else

@@ -72,7 +72,7 @@ static uint16_t salvage_pid(const struct salvage *s)
     return meta_rebuild_pid(seen);
 }
 
-/* A scan of the stores can take hours, so a bad target is reported before it. */
+/* A full scan of the stores can take hours, so a bad target is reported before it. */
 static int salvage_check_target(struct salvage *s)
 {
     int r = meta_rebuild_check(s->config->into);
@@ -94,8 +94,9 @@ static int salvage_begin(struct salvage *s)
 static int salvage_all(struct salvage *s)
 {
     static int (*const steps[])(struct salvage * s) = {
-        salvage_check_target, salvage_stores_open,  salvage_begin,    salvage_histories_load,
-        salvage_regs_make,    salvage_nodes_record, salvage_base_end, salvage_histories_mark,
+        salvage_check_target, salvage_stores_open,    salvage_notes_read,
+        salvage_begin,        salvage_histories_load, salvage_regs_make,
+        salvage_nodes_record, salvage_base_end,       salvage_histories_mark,
     };
     int r = 0;
 
@@ -119,6 +120,7 @@ int salvage_run(const struct salvage_config *config, struct salvage_result *resu
         s->result = result;
         s->why = why;
         r = salvage_all(s);
+        result->records_read = s->records_read;
         ns_apply_free(s->apply);
         meta_rebuild_close(&s->rebuild);
         vs_buf_close(&s->fallback.keys);

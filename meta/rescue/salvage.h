@@ -10,13 +10,15 @@
  * After a restore or an earlier salvage the stores have several such histories, which are merged
  * (salvage_history.c).
  *
- * Happy path: all stores are scanned. The namespace is read from the copy, the later entries are
- * applied, and files that were committed after them are added. The register of each chunk is made
- * from the records of its fragments. Failure: if a record of the journal is missing, this is
- * reported, and no later entry is applied. A file with too few fragments is reported by its path,
- * and its other chunks can be read. Without any copy, files get the name that they had when they
- * were written, in the directory `salvaged` if theirs is unknown. No single file or record ends a
- * salvage. The payloads of files are not read, so damage in them is left to `fsck --verify`.
+ * Happy path: all stores are listed by their indexes, and the lists of chunks tell what each
+ * fragment is (salvage_infer.c); a full salvage reads every header instead. The namespace is read
+ * from the copy, the later entries are applied, and files that were committed after them are added.
+ * The register of each chunk is made from the records of its fragments. Failure: if a record of the
+ * journal is missing, this is reported, and no later entry is applied. A file with too few
+ * fragments is reported by its path, and its other chunks can be read. Without any copy, files get
+ * the name that they had when they were written, in the directory `salvaged` if theirs is unknown.
+ * No single file or record ends a salvage. The payloads of files are not read, so damage in them is
+ * left to `fsck --verify`.
  *
  * The call blocks, and no other process may use the stores. Threads: one at a time. */
 #ifndef VS_META_RESCUE_SALVAGE_H
@@ -53,6 +55,7 @@ struct salvage_config {
     const char *into; /* directory to make, which must not exist or be empty */
     /* id of the replica for which the directory is, 1 .. 255; 0 for a single replica */
     uint16_t id;
+    bool is_full;                  /* whether the header of every fragment is read */
     bool dry_run;                  /* whether `into` is removed again after the report */
     struct key_source *key_source; /* where the secret of an encrypted store comes from */
     /* A backup file and an old metadata directory; each may be NULL, and neither is changed. If the
@@ -67,6 +70,7 @@ struct salvage_config {
 struct salvage_result {
     unsigned stores;
     uint64_t fragments, damaged; /* records that were found, and damaged ones */
+    uint64_t records_read;       /* each takes a seek */
     enum salvage_base base;
     bool has_copy; /* `base` is not SALVAGE_BASE_NONE; the next two fields describe it */
     uint64_t copy_slot;

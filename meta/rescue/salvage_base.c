@@ -191,7 +191,8 @@ static void state_raise(const struct salvage *s, struct ns_state *state)
         for (uint64_t k = 0; k < s->stores[i].scan.count; k++) {
             const struct sb_scan_frag *f = &s->stores[i].scan.frags[k];
 
-            state->next_session = at_least(state->next_session, f->session + 1);
+            if (f->header != NULL)
+                state->next_session = at_least(state->next_session, f->header->session + 1);
             state->next_seq = at_least(state->next_seq, vs_id_seq(&f->key.chunk) + 1);
         }
     for (size_t i = 0; !s->is_temporary && i < s->history_count; i++) {

@@ -2,8 +2,9 @@
  *
  * Happy path: for each number the newest fragment is used. All must have the same redundancy and
  * size (the "form"), and with enough of them the chunk can be rebuilt. Failure: an aborted attempt
- * of the upload may have left fragments of another form. Forms are never mixed: the most complete
- * one is used, because all have the same bytes. */
+ * of the upload may have left fragments of another form. The most complete one is used, because
+ * all have the same bytes. Only if none suffices are forms combined that differ in nothing but the
+ * number of parity fragments, on which no fragment depends. */
 #include "common/base/cleanup.h"
 #include "common/base/crc.h"
 #include "common/base/err.h"
@@ -13,9 +14,10 @@
 
 #define FORMS_MAX 8 /* forms of one chunk at the same time: 3+2, 2+2, copies */
 
-static bool same_form(const struct place_value *v, const struct sb_scan_frag *f)
+static bool same_form(const struct place_value *v, const struct sb_scan_frag *f, bool ignores_m)
 {
-    return memcmp(&v->red, &f->red, sizeof(v->red)) == 0 && v->chunk_bytes == f->chunk_bytes;
+    return v->red.kind == f->red.kind && v->red.k == f->red.k &&
+           (ignores_m || v->red.m == f->red.m) && v->chunk_bytes == f->chunk_bytes;
 }
 
 /* A removed node contributes only the fragments that no member has. */
@@ -29,6 +31,8 @@ static void form_add(const struct salvage *s, struct salvage_chunk *c, unsigned 
 
     if (f->key.generation > c->value.generation)
         c->value.generation = f->key.generation;
+    if (f->red.m > c->value.red.m)
+        c->value.red.m = f->red.m;
     if (is_rival_member && !is_member)
         return;
     if (rival != NULL && is_rival_member == is_member && rival->key.generation >= f->key.generation)
@@ -83,9 +87,11 @@ static void value_fill(const struct salvage *s, struct salvage_chunk *c)
         if (f != NULL) {
             p->node = s->stores[c->at[i].store].node;
             p->generation = f->key.generation;
-            p->table_crc = f->table_crc;
-            memcpy(p->sha256, f->sha256, sizeof(p->sha256));
-            v->session = f->session;
+            p->table_crc = f->header->table_crc;
+            memcpy(p->sha256, f->header->sha256, sizeof(p->sha256));
+            if (f->state == SB_SCAN_INFERRED)
+                place_frag_set_unread(p);
+            v->session = f->header->session;
             continue;
         }
         while (missing < s->missing_count && holds(s, c, s->missing[missing]))
@@ -95,58 +101,69 @@ static void value_fill(const struct salvage *s, struct salvage_chunk *c)
     }
 }
 
-int salvage_chunk_find(const struct salvage *s, const struct vs_id *id, struct salvage_chunk *ret)
+/* Returns the number of forms. */
+static unsigned form_choose(struct salvage *s, const struct vs_id *id, bool ignores_m,
+                            struct salvage_chunk *ret)
 {
-    VS_AUTO_FREE struct salvage_chunk *forms = calloc(FORMS_MAX, sizeof(*forms));
+    struct salvage_chunk forms[FORMS_MAX];
     unsigned count = 0, best = 0;
 
-    if (forms == NULL)
-        return -ENOMEM;
     for (unsigned n = 0; n < s->store_count; n++) {
+        struct salvage_store *st = &s->stores[n];
         uint64_t frags;
-        const struct sb_scan_frag *f = sb_scan_find(&s->stores[n].scan, id, &frags);
+        const struct sb_scan_frag *f = sb_scan_find(&st->scan, id, &st->cursor, &frags);
 
         for (uint64_t i = 0; i < frags; i++) {
             unsigned k = 0;
 
             if (!frag_fits(&f[i]))
                 continue;
-            while (k < count && !same_form(&forms[k].value, &f[i]))
+            while (k < count && !same_form(&forms[k].value, &f[i], ignores_m))
                 k++;
             if (k == FORMS_MAX)
                 continue;
             if (k == count)
-                forms[count++].value = (struct place_value){ .state = PLACE_LIVE,
-                                                             .red = f[i].red,
-                                                             .chunk_bytes = f[i].chunk_bytes };
+                forms[count++] =
+                    (struct salvage_chunk){ .value = { .state = PLACE_LIVE,
+                                                       .red = f[i].red,
+                                                       .chunk_bytes = f[i].chunk_bytes } };
             form_add(s, &forms[k], n, &f[i]);
         }
     }
     for (unsigned k = 1; k < count; k++)
         if (form_better(&forms[k], &forms[best]))
             best = k;
-    *ret = forms[best];
+    *ret = count > 0 ? forms[best] : (struct salvage_chunk){ .have = 0 };
+    return count;
+}
+
+int salvage_chunk_find(struct salvage *s, const struct vs_id *id, struct salvage_chunk *ret)
+{
+    const unsigned count = form_choose(s, id, false, ret);
+
     if (count == 0)
         return -ENOENT;
+    if (count > 1 && ret->have < ret->value.red.k)
+        (void)form_choose(s, id, true, ret);
     value_fill(s, ret);
     return ret->have < ret->value.red.k ? -ENOENT : 0;
 }
 
-static uint32_t stored_bytes_of(const struct mf_chunk *chunk)
+uint32_t salvage_stored_bytes(const struct mf_chunk *chunk)
 {
     return (uint32_t)(chunk->encrypted ? crypt_stored_bytes(chunk->bytes) : chunk->bytes);
 }
 
-int salvage_chunk_find_listed(const struct salvage *s, const struct mf_chunk *chunk,
+int salvage_chunk_find_listed(struct salvage *s, const struct mf_chunk *chunk,
                               struct salvage_chunk *ret)
 {
     const int r = salvage_chunk_find(s, &chunk->id, ret);
 
-    if (r == -ENOMEM || (ret->have > 0 && ret->value.chunk_bytes == stored_bytes_of(chunk)))
+    if (ret->have > 0 && ret->value.chunk_bytes == salvage_stored_bytes(chunk))
         return r;
     *ret = (struct salvage_chunk){ .value = { .state = PLACE_LIVE,
                                               .generation = 1,
-                                              .chunk_bytes = stored_bytes_of(chunk),
+                                              .chunk_bytes = salvage_stored_bytes(chunk),
                                               .red = chunk->red } };
     value_fill(s, ret);
     return -ENOENT;
@@ -182,10 +199,14 @@ static int chunk_stored(struct salvage *s, const struct salvage_chunk *c, uint8_
 
     if (room == NULL || spare == NULL)
         return -ENOMEM;
-    for (unsigned i = 0; i < (unsigned)v->red.k + v->red.m; i++)
-        if (c->at[i].frag != NULL &&
-            sb_scan_read(&s->stores[c->at[i].store].scan, c->at[i].frag, room + i * len) == 0)
+    for (unsigned i = 0, have = 0; i < (unsigned)v->red.k + v->red.m && have < v->red.k; i++) {
+        if (c->at[i].frag == NULL)
+            continue;
+        s->records_read++;
+        if (sb_scan_read(&s->stores[c->at[i].store].scan, c->at[i].frag, room + i * len) == 0)
             read[i] = room + i * len;
+        have += read[i] != NULL;
+    }
     for (unsigned i = 0; i < v->red.k; i++) {
         size_t at = i * len, n = at >= v->chunk_bytes        ? 0
                                  : v->chunk_bytes - at < len ? v->chunk_bytes - at
@@ -268,7 +289,7 @@ int salvage_head_chunks(const struct salvage *s, const struct mf_head *head, str
     return 0;
 }
 
-int salvage_head_whole(const struct salvage *s, const struct mf_head *head)
+int salvage_head_whole(struct salvage *s, const struct mf_head *head)
 {
     VS_AUTO_FREE struct mf_chunk *chunks = NULL;
     struct salvage_chunk found;

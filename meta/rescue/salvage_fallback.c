@@ -193,7 +193,8 @@ static bool has_later_writes(const struct salvage *s, const struct ns_state *sta
             const struct sb_scan_frag *f = &s->stores[i].scan.frags[k];
 
             /* A session of the log is opened after the entries of its first record. */
-            if (f->session >= state->next_session && f->session != s->log_session)
+            if (f->header != NULL && f->header->session >= state->next_session &&
+                f->header->session != s->log_session)
                 return true;
         }
     return false;

@@ -6,19 +6,42 @@
 #include "meta/rescue/salvage_state.h"
 
 /* ---- functions of salvage_stores.c ---- */
-/* Scan the stores in the directories, and read the copies of segments that they have. */
+/* Scan the stores in the directories. */
 int salvage_stores_open(struct salvage *s);
 void salvage_stores_close(struct salvage *s);
-/* Read the payload of a fragment. -VS_ECORRUPT, -ENOMEM, I/O errors. */
-int salvage_payload_read(struct sb_scan *scan, const struct sb_scan_frag *f, struct vs_buf *ret);
+/* End the salvage because store `index` has failed with `r`. */
+int salvage_store_fail(struct salvage *s, unsigned index, int r);
+/* Reserve temporary space for `count` items. An error ends the salvage. */
+int salvage_scratch_reserve(struct salvage *s, struct disk_array *a, uint64_t count,
+                            size_t item_bytes);
+
+/* ---- functions of salvage_parallel.c ---- */
+struct salvage_work {
+    const char *phase;
+    uint64_t count;
+    /* Called by any thread, once for each index. An error stops the remaining calls. */
+    int (*run)(struct salvage *s, void *arg, uint64_t index);
+    void *arg;
+    void (*report)(struct salvage *s); /* NULL: the progress is the number of calls */
+};
+/* Do work that waits for disks on many threads. Returns one of the errors, or 0. */
+int salvage_parallel(struct salvage *s, const struct salvage_work *work);
+
+/* ---- functions of salvage_notes.c ---- */
+/* Read the copies of segments, open the key, describe all fragments, and list their inodes. */
+int salvage_notes_read(struct salvage *s);
 const struct salvage_note *salvage_note_find(const struct salvage *s, const struct vs_id *id);
 /* Say whether any store has a fragment of a chunk of this inode. */
 bool salvage_inode_seen(const struct salvage *s, uint64_t ino);
 
+/* ---- functions of salvage_infer.c ---- */
+/* Afterwards no fragment of a chunk is SB_SCAN_LISTED. */
+int salvage_fragments_describe(struct salvage *s);
+
 /* ---- functions of salvage_key.c ---- */
 /* Find the key slots of the store beside the copies of its metadata, newest first, and open one
- * with the secret of the user. `ids` are those of all segments, ascending. */
-int salvage_key_open(struct salvage *s, const struct vs_id *ids, size_t count);
+ * with the secret of the user. s->notes have their stored bytes. */
+int salvage_key_open(struct salvage *s);
 /* Decrypt the payload of a segment, if it is encrypted. -VS_ECORRUPT, -ENOMEM. */
 int salvage_key_note(const struct salvage *s, const struct vs_id *id, struct vs_buf *payload);
 /* Keep the key slots in the metadata that are made, unless these have slots that the
@@ -26,12 +49,14 @@ int salvage_key_note(const struct salvage *s, const struct vs_id *id, struct vs_
 int salvage_key_keep(struct salvage *s);
 
 /* ---- functions of salvage_chunk.c ---- */
+/* Return the length of the chunk on the nodes. */
+uint32_t salvage_stored_bytes(const struct mf_chunk *chunk);
 /* Find the best set of the chunk's fragments. -ENOENT: there are too few; ret->value is LIVE if
  * there is any. */
-int salvage_chunk_find(const struct salvage *s, const struct vs_id *id, struct salvage_chunk *ret);
+int salvage_chunk_find(struct salvage *s, const struct vs_id *id, struct salvage_chunk *ret);
 /* The same for a chunk of a manifest. If it has no fragment of its length, the result is -ENOENT,
  * and the placement is a guess. */
-int salvage_chunk_find_listed(const struct salvage *s, const struct mf_chunk *chunk,
+int salvage_chunk_find_listed(struct salvage *s, const struct mf_chunk *chunk,
                               struct salvage_chunk *ret);
 /* Read the whole chunk into `dst`, checked only by the records of its fragments, and decrypted if
  * the store is encrypted. Returns its length, -VS_ECORRUPT or -ENOMEM. */
@@ -49,7 +74,7 @@ int salvage_segment_chunks(const struct salvage *s, const struct mf_head *head, 
 int salvage_head_chunks(const struct salvage *s, const struct mf_head *head, struct mf_chunk **ret,
                         size_t *ret_count);
 /* Returns 0 if every chunk can be rebuilt, otherwise -ENOENT. */
-int salvage_head_whole(const struct salvage *s, const struct mf_head *head);
+int salvage_head_whole(struct salvage *s, const struct mf_head *head);
 
 /* ---- functions of salvage_history.c ---- */
 /* Fill the namespace from all histories, and make the applier. */
@@ -122,6 +147,19 @@ uint64_t salvage_trash_inode(const struct trash_record *t);
 /* Remove those of `inodes` that were deleted from the nodes, and add them to `deleted`. */
 int salvage_deleted_remove(struct salvage *s, const struct salvage_numbers *inodes,
                            struct salvage_numbers *deleted);
+
+/* ---- functions of salvage_released.c ---- */
+/* The sequence numbers of all released ids, whatever their owner and type. */
+struct salvage_released {
+    struct salvage_seq_range {
+        uint64_t first, last;
+    } * at; /* ascending, without overlaps; the owner frees it */
+    size_t count, cap;
+};
+int salvage_released_load(struct salvage *s, struct salvage_released *ret);
+/* Make sure that neither the segment nor its chunks are collected. */
+int salvage_released_undo(struct salvage *s, const struct salvage_released *l,
+                          const struct vs_id *segment, const struct mf_chunk *chunks, int count);
 
 /* ---- functions of salvage_regs.c ---- */
 struct salvage_name {

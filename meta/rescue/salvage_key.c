@@ -53,27 +53,6 @@ static int copy_try(struct key_search *k, const struct vs_buf *payload)
     return cover.keys_len > 0 ? slots_try(k, &cover) : 1;
 }
 
-static void segment_try(struct key_search *k, const struct vs_id *id)
-{
-    struct vs_buf payload = { 0 };
-
-    for (unsigned i = 0; k->status == 1 && i < k->s->store_count; i++) {
-        struct sb_scan *scan = &k->s->stores[i].scan;
-        uint64_t count;
-        const struct sb_scan_frag *f = sb_scan_find(scan, id, &count);
-
-        for (uint64_t n = 0; k->status == 1 && n < count; n++) {
-            int r = salvage_payload_read(scan, &f[n], &payload);
-
-            if (r == 0)
-                k->status = copy_try(k, &payload);
-            else if (r == -ENOMEM)
-                k->status = r;
-        }
-    }
-    vs_buf_close(&payload);
-}
-
 static int fallback_try(struct key_search *k)
 {
     const struct vs_buf *keys = &k->s->fallback.keys;
@@ -86,13 +65,12 @@ static int fallback_try(struct key_search *k)
     return slots_try(k, &(struct segment_cover){ .keys = keys->data, .keys_len = keys->len });
 }
 
-int salvage_key_open(struct salvage *s, const struct vs_id *ids, size_t count)
+int salvage_key_open(struct salvage *s)
 {
     struct key_search k = { .s = s, .status = 1 };
 
-    for (size_t i = count; k.status == 1 && i > 0; i--)
-        if (i == count || vs_id_cmp(&ids[i - 1], &ids[i]) != 0)
-            segment_try(&k, &ids[i - 1]);
+    for (size_t i = s->note_count; k.status == 1 && i > 0; i--)
+        k.status = copy_try(&k, &s->notes[i - 1].bytes);
     if (k.status == 1 && k.is_encrypted)
         k.status = fallback_try(&k);
     if (k.status <= 0 || !k.is_encrypted)

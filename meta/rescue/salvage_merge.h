@@ -36,8 +36,7 @@ struct merge_content {
 };
 
 /* Close *ret also after an error. */
-int merge_content_read(const struct salvage *s, struct kv *ns, uint64_t ino,
-                       struct merge_content *ret);
+int merge_content_read(struct salvage *s, struct kv *ns, uint64_t ino, struct merge_content *ret);
 void merge_content_close(struct merge_content *c);
 bool merge_content_is_same(const struct merge_content *a, const struct merge_content *b);
 

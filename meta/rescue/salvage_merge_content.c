@@ -44,7 +44,7 @@ static int ids_add_segment(const struct salvage *s, const struct vs_id *id, stru
 }
 
 /* `ret_is_whole` may be NULL. */
-static int ids_add_head(const struct salvage *s, const struct vs_buf *bytes, struct id_list *l,
+static int ids_add_head(struct salvage *s, const struct vs_buf *bytes, struct id_list *l,
                         bool *ret_is_whole)
 {
     struct mf_head head;
@@ -60,8 +60,7 @@ static int ids_add_head(const struct salvage *s, const struct vs_buf *bytes, str
     return r;
 }
 
-int merge_content_read(const struct salvage *s, struct kv *ns, uint64_t ino,
-                       struct merge_content *ret)
+int merge_content_read(struct salvage *s, struct kv *ns, uint64_t ino, struct merge_content *ret)
 {
     struct meta_req req = { .op = META_CONTENT, .ino = ino };
     int r = ns_read(ns, &req);

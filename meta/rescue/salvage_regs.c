@@ -83,6 +83,7 @@ void salvage_path_of(struct salvage *s, uint64_t ino, char path[SALVAGE_PATH_BYT
 /* ---- one file ---- */
 
 struct regs_file {
+    const struct salvage_released *released;
     uint64_t segments_lost, chunks, chunks_lost;
     /* Lost chunks get a register too. It protects their remaining fragments from garbage
      * collection, and is corrected when the missing nodes return (meta/inventory/relocate.h). */
@@ -128,19 +129,6 @@ static int regs_chunk(struct salvage *s, const struct mf_chunk *chunk, struct re
     return salvage_is_fatal(r) ? r : 0;
 }
 
-/* One history may have released what a file of another one needs. */
-static int release_undo(struct salvage *s, const struct vs_id *segment,
-                        const struct mf_chunk *chunks, int count)
-{
-    struct vs_id ids[MF_SEGMENT_CHUNKS + 1] = { *segment };
-    struct ns_entry e = { .kind = NS_E_COLLECTED, .collected = ids, .collected_count = 1 };
-
-    for (int i = 0; i < count; i++)
-        if (!vs_id_is_zero(&chunks[i].id))
-            ids[e.collected_count++] = chunks[i].id;
-    return salvage_apply(s, &e, NULL);
-}
-
 static int regs_segment(struct salvage *s, const struct mf_head *head, uint32_t index,
                         struct regs_file *f)
 {
@@ -154,14 +142,14 @@ static int regs_segment(struct salvage *s, const struct mf_head *head, uint32_t 
         f->segments_lost++;
         return 0;
     }
-    r = meta_rebuild_register(&s->rebuild, id, n->note.segment, n->note.segment_len);
-    r = salvage_write_check(s, r);
-    if (r == 0)
-        r = release_undo(s, id, chunks, count);
+    r = salvage_released_undo(s, f->released, id, chunks, count);
     for (int i = 0; r == 0 && i < count; i++)
         if (!vs_id_is_zero(&chunks[i].id))
             r = regs_chunk(s, &chunks[i], f);
-    return r;
+    if (r != 0)
+        return r;
+    r = meta_rebuild_register(&s->rebuild, id, n->note.segment, n->note.segment_len);
+    return salvage_write_check(s, r);
 }
 
 static void file_report(struct salvage *s, uint64_t ino, const struct mf_head *head,
@@ -200,10 +188,10 @@ static int regs_probe_chunk(struct salvage *s, uint64_t ino)
     return salvage_is_fatal(r) ? r : 0;
 }
 
-static int regs_inode(struct salvage *s, uint64_t ino)
+static int regs_inode(struct salvage *s, const struct salvage_released *released, uint64_t ino)
 {
     struct meta_req req = { .op = META_CONTENT, .ino = ino };
-    struct regs_file f = { .keeps_lost = ino != NS_INO_COPY };
+    struct regs_file f = { .released = released, .keeps_lost = ino != NS_INO_COPY };
     struct mf_head head;
     int r = ns_read(s->rebuild.ns, &req);
 
@@ -222,10 +210,11 @@ static int regs_inode(struct salvage *s, uint64_t ino)
     return r;
 }
 
-static int regs_inode_or_report(struct salvage *s, uint64_t ino)
+static int regs_inode_or_report(struct salvage *s, const struct salvage_released *released,
+                                uint64_t ino)
 {
     char path[SALVAGE_PATH_BYTES];
-    const int r = regs_inode(s, ino);
+    const int r = regs_inode(s, released, ino);
 
     if (r == 0 || salvage_is_fatal(r))
         return r;
@@ -269,8 +258,8 @@ static int session_item(void *arg, const uint8_t *key, size_t key_len, const uin
     return salvage_numbers_add(&l->numbers, ns_key_get_u64(key, 0));
 }
 
-/* Abort the open uploads now, so that release_undo() sees the ids that they release. Another
- * history may have committed one of them. */
+/* Abort the open uploads now, so that salvage_released_load() sees the ids that they release.
+ * Another history may have committed one of them. */
 static int uploads_abort(struct salvage *s)
 {
     struct ns_key sessions = ns_key(NS_T_SESSION);
@@ -290,22 +279,26 @@ int salvage_regs_make(struct salvage *s)
 {
     struct ns_key inodes = ns_key(NS_T_INODE);
     struct salvage_numbers deleted = { .count = 0 };
+    struct salvage_released released = { .count = 0 };
     struct regs_list l = { .s = s };
     int r = uploads_abort(s);
 
     if (r == 0)
         r = ns_read_prefix(s->rebuild.ns, &inodes, list_item, &l);
-    /* This releases ids, so it comes before release_undo(). */
+    /* This releases ids, so it comes before they are loaded. */
     if (r == 0)
         r = salvage_deleted_remove(s, &l.numbers, &deleted);
+    if (r == 0)
+        r = salvage_released_load(s, &released);
     s->result->files -= deleted.count;
     for (size_t i = 0; r == 0 && i < l.numbers.count; i++) {
         if (!salvage_numbers_have(&deleted, l.numbers.at[i]))
-            r = regs_inode_or_report(s, l.numbers.at[i]);
+            r = regs_inode_or_report(s, &released, l.numbers.at[i]);
         salvage_progress(s, "checking files", i + 1, l.numbers.count);
         if (i % 1000 == 999 && s->config->progress == NULL)
             salvage_say(s, SALVAGE_INFO, "%zu of %zu files", i + 1, l.numbers.count);
     }
+    free(released.at);
     free(deleted.at);
     free(l.numbers.at);
     return r;

@@ -20,6 +20,7 @@ struct salvage_store {
     char *given;            /* the path as the user gave it */
     int status;             /* of the scan */
     char why[VS_WHY_BYTES]; /* the reason for a negative status, or "" */
+    uint64_t cursor;        /* for sb_scan_find() */
     bool has_removed_mark;  /* in its directory */
     bool is_removed;        /* by that mark, or by the namespace */
     bool is_used;           /* a register names one of its fragments */
@@ -31,7 +32,8 @@ struct salvage_store {
 struct salvage_note {
     struct vs_id id;
     struct vs_buf bytes;
-    struct segment_note note; /* points into `bytes` */
+    struct segment_note note;      /* points into `bytes` */
+    struct sb_scan_header *header; /* of the copy that was read */
 };
 
 /* The fragments of a chunk that were found. */
@@ -84,6 +86,9 @@ struct salvage {
     struct vs_buf keys;    /* text of its key slots */
     struct salvage_note *notes; /* ascending by id */
     size_t note_count;
+    /* headers that were read after the scans: of segments, of samples, and of other fragments */
+    struct disk_array note_headers, sample_headers, other_headers;
+    _Atomic uint64_t records_read;
     uint64_t *inodes; /* inodes to which any fragment of a chunk belongs, ascending */
     size_t inode_count;
     const struct salvage_note **snapshots; /* holds those of `histories` */

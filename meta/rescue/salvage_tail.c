@@ -53,7 +53,8 @@ static int item_slot_cmp(const void *a, const void *b)
 
 static bool is_tail(const struct sb_scan_frag *f)
 {
-    return f->inode == NS_INO_TAIL && vs_id_type(&f->key.chunk) == VS_ID_CHUNK;
+    return f->state == SB_SCAN_READ && f->header->inode == NS_INO_TAIL &&
+           vs_id_type(&f->key.chunk) == VS_ID_CHUNK;
 }
 
 /* Read the record of a chunk into t->bytes. -ENOENT, -VS_ECORRUPT: it is incomplete. */
@@ -77,11 +78,12 @@ static int items_find(struct tail *t)
         for (uint64_t k = 0; k < t->s->stores[i].scan.count; k++) {
             const struct sb_scan_frag *f = &t->s->stores[i].scan.frags[k];
 
-            if (!is_tail(f) || !salvage_history_has(t->s, f->session, &f->key.chunk, 0))
+            if (!is_tail(f) || !salvage_history_has(t->s, f->header->session, &f->key.chunk, 0))
                 continue;
             if (vs_array_room(t->items, t->count, room) < 0)
                 return -ENOMEM;
-            t->items[t->count++] = (struct tail_item){ .id = f->key.chunk, .session = f->session };
+            t->items[t->count++] =
+                (struct tail_item){ .id = f->key.chunk, .session = f->header->session };
         }
     if (t->count > 0)
         qsort(t->items, t->count, sizeof(*t->items), item_id_cmp);

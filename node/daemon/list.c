@@ -9,6 +9,7 @@
 #include "common/base/list.h"
 #include "common/os/conf.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -66,6 +67,8 @@ static void list_done(struct store_list *l)
     for (uint32_t i = 0; i < l->keys_count; i++) {
         frag_key_to_text(&l->keys[i], pos);
         pos += strlen(pos);
+        if (l->sizes != NULL && l->sizes[i] > 0)
+            pos += snprintf(pos, NODE_LIST_LINE_BYTES - FRAG_KEY_TEXT_BYTES, " %u", l->sizes[i]);
         *pos++ = '\n';
     }
     http_reply_lent(r->req.q, 200, "text/plain", r->text, (size_t)(pos - r->text));
@@ -101,17 +104,22 @@ static bool query_take(struct list_req *r)
 static void list_go(struct http_req *q)
 {
     struct list_req *r = http_req_state(q);
-    size_t keys_bytes;
+    const char *sizes = http_req_query(q, "sizes");
+    size_t keys_bytes, sizes_bytes;
 
     if (!query_take(r))
         return;
     keys_bytes = r->list.keys_max * sizeof(struct frag_key);
-    r->list.keys = http_req_memory(q, keys_bytes + (size_t)r->list.keys_max * FRAG_KEY_TEXT_BYTES);
+    sizes_bytes = r->list.keys_max * sizeof(*r->list.sizes);
+    r->list.keys =
+        http_req_memory(q, keys_bytes + sizes_bytes + r->list.keys_max * NODE_LIST_LINE_BYTES);
     if (r->list.keys == NULL) {
         node_reply_err(&r->req, -EAGAIN);
         return;
     }
-    r->text = (char *)r->list.keys + keys_bytes;
+    if (sizes != NULL && strcmp(sizes, "1") == 0)
+        r->list.sizes = memset(r->list.keys + r->list.keys_max, 0, sizes_bytes);
+    r->text = (char *)r->list.keys + keys_bytes + sizes_bytes;
     r->list.done = list_done;
     chunk_store_list(r->req.node->store, &r->list);
 }

@@ -83,7 +83,7 @@ void sb_faults_record(struct sb_store *s)
     fault.err = (uint32_t)s->fault_err;
     s->fault_err = 0;
     pthread_mutex_unlock(&s->lock);
-    if (fault.err == 0 || faults_read(s->io, &list) < 0)
+    if (fault.err == 0 || s->config.is_read_only || faults_read(s->io, &list) < 0)
         return;
     sb_fault_list_add(&list, &fault);
     sb_fault_list_encode(&list, block);

@@ -451,10 +451,15 @@ static void list_run(struct sb_store *s, struct store_list *l)
     struct sb_slice slice = { .after = l->after };
 
     while (l->keys_count < l->keys_max && sb_slice_next(s, &slice))
-        for (uint32_t i = 0; i < slice.count && l->keys_count < l->keys_max; i++)
-            if ((slice.v[i].flags & SB_LIVE) != 0 &&
-                store_list_wants(l, (slice.v[i].flags & SB_BAD) != 0))
-                l->keys[l->keys_count++] = sb_entry_key(&slice.v[i]);
+        for (uint32_t i = 0; i < slice.count && l->keys_count < l->keys_max; i++) {
+            const struct sb_entry *e = &slice.v[i];
+
+            if ((e->flags & SB_LIVE) == 0 || !store_list_wants(l, (e->flags & SB_BAD) != 0))
+                continue;
+            if (l->sizes != NULL)
+                l->sizes[l->keys_count] = e->payload_bytes;
+            l->keys[l->keys_count++] = sb_entry_key(e);
+        }
 }
 
 void sb_list_job(struct vs_job *job)

@@ -49,24 +49,26 @@ int sb_scan_reserve(struct sb_scan *s, uint64_t more)
 static int scan_data(struct scan_work *w, const struct sb_record *rec)
 {
     struct sb_scan *s = w->s;
-    struct sb_scan_frag *f;
+    struct sb_scan_header *h;
 
     w->list_error = sb_scan_reserve(s, 1);
+    if (w->list_error == 0)
+        w->list_error = disk_array_reserve(&s->headers, s->scratch, (s->count + 1) * sizeof(*h));
     if (w->list_error < 0)
         return w->list_error;
-    f = &s->frags[s->count++];
-    *f = (struct sb_scan_frag){ .key = rec->key,
-                                .red = rec->note.red,
-                                .chunk_bytes = rec->note.chunk_bytes,
-                                .payload_bytes = rec->payload_bytes,
-                                .table_crc = rec->table_crc,
-                                .session = rec->note.session,
-                                .inode = rec->note.inode,
-                                .birth = rec->birth,
-                                .sb = rec->sb,
-                                .offset = rec->offset,
-                                .salt = w->salt };
-    memcpy(f->sha256, rec->sha256, sizeof(f->sha256));
+    h = (struct sb_scan_header *)s->headers.items + s->count;
+    *h = (struct sb_scan_header){ .table_crc = rec->table_crc,
+                                  .session = rec->note.session,
+                                  .inode = rec->note.inode,
+                                  .birth = rec->birth,
+                                  .sb = rec->sb,
+                                  .offset = rec->offset,
+                                  .salt = w->salt };
+    memcpy(h->sha256, rec->sha256, sizeof(h->sha256));
+    s->frags[s->count++] = (struct sb_scan_frag){ .key = rec->key,
+                                                  .red = rec->note.red,
+                                                  .chunk_bytes = rec->note.chunk_bytes,
+                                                  .payload_bytes = rec->payload_bytes };
     return 0;
 }
 
@@ -179,7 +181,7 @@ static int frag_by_key(const void *a, const void *b)
     if (c != 0)
         return c;
     /* The record with the highest birth comes first, because it decides. */
-    return x->birth > y->birth ? -1 : x->birth < y->birth;
+    return x->header->birth > y->header->birth ? -1 : x->header->birth < y->header->birth;
 }
 
 static int tomb_by_key(const void *a, const void *b)
@@ -199,6 +201,8 @@ static void scan_settle(struct scan_work *w)
     uint64_t tomb = 0, kept = 0;
     VS_LOCK_SCOPE(&sorting);
 
+    for (uint64_t i = 0; i < s->count; i++) /* The headers do not move any more. */
+        s->frags[i].header = (struct sb_scan_header *)s->headers.items + i;
     if (s->count > 0)
         qsort(s->frags, s->count, sizeof(*s->frags), frag_by_key);
     if (w->tomb_count > 0)
@@ -213,7 +217,7 @@ static void scan_settle(struct scan_work *w)
         while (tomb < w->tomb_count && frag_key_cmp(&w->tombs[tomb].key, &f->key) < 0)
             tomb++;
         if (tomb < w->tomb_count && frag_key_cmp(&w->tombs[tomb].key, &f->key) == 0 &&
-            w->tombs[tomb].birth > f->birth)
+            w->tombs[tomb].birth > f->header->birth)
             continue;
         s->bytes += f->payload_bytes;
         s->frags[kept++] = *f;
@@ -245,6 +249,7 @@ int sb_scan_open(struct sb_scan *ret, struct vs_io *io, const char *scratch,
     if (r == 0)
         scan_settle(&w);
     disk_array_finish(&ret->list);
+    disk_array_finish(&ret->headers);
     disk_array_close(&w.tomb_list);
     free(w.files);
     if (r < 0)
@@ -255,6 +260,7 @@ int sb_scan_open(struct sb_scan *ret, struct vs_io *io, const char *scratch,
 void sb_scan_close(struct sb_scan *s)
 {
     disk_array_close(&s->list);
+    disk_array_close(&s->headers);
     vs_io_free(s->io);
     chunk_store_stop(s->store);
     *s = (struct sb_scan){ 0 };
@@ -262,26 +268,43 @@ void sb_scan_close(struct sb_scan *s)
 
 /* ---- reading payloads ---- */
 
-const struct sb_scan_frag *sb_scan_find(const struct sb_scan *s, const struct vs_id *chunk,
-                                        uint64_t *ret_count)
+static bool is_before(const struct sb_scan *s, uint64_t index, const struct vs_id *chunk)
+{
+    return vs_id_cmp(&s->frags[index].key.chunk, chunk) < 0;
+}
+
+struct sb_scan_frag *sb_scan_find(const struct sb_scan *s, const struct vs_id *chunk,
+                                  uint64_t *cursor, uint64_t *ret_count)
 {
     uint64_t low = 0, high = s->count, n = 0;
 
+    if (cursor != NULL && *cursor <= s->count &&
+        (*cursor == 0 || is_before(s, *cursor - 1, chunk))) {
+        uint64_t step = 1;
+
+        low = high = *cursor;
+        for (; high < s->count && is_before(s, high, chunk); step *= 2) {
+            low = high + 1;
+            high = step < s->count - high ? high + step : s->count;
+        }
+    }
     while (low < high) {
         uint64_t mid = low + (high - low) / 2;
 
-        if (vs_id_cmp(&s->frags[mid].key.chunk, chunk) < 0)
+        if (is_before(s, mid, chunk))
             low = mid + 1;
         else
             high = mid;
     }
     while (low + n < s->count && vs_id_cmp(&s->frags[low + n].key.chunk, chunk) == 0)
         n++;
+    if (cursor != NULL)
+        *cursor = low;
     *ret_count = n;
     return n > 0 ? &s->frags[low] : NULL;
 }
 
-int sb_scan_read(struct sb_scan *s, const struct sb_scan_frag *f, void *dst)
+int sb_scan_read(const struct sb_scan *s, const struct sb_scan_frag *f, void *dst)
 {
     struct vs_buf payload = { 0 };
     char name[SB_NAME_BYTES];
@@ -291,11 +314,11 @@ int sb_scan_read(struct sb_scan *s, const struct sb_scan_frag *f, void *dst)
 
     if (s->store != NULL)
         return sb_scan_fetch(s->store, f, dst);
-    sb_name(f->sb, name);
+    sb_name(f->header->sb, name);
     r = vs_io_open(s->io, name, VS_IO_READ, &file);
     if (r < 0)
         return r;
-    r = sb_file_read_record(file, f->sb, f->salt, f->offset, &rec);
+    r = sb_file_read_record(file, f->header->sb, f->header->salt, f->header->offset, &rec);
     if (r == 0 && (frag_key_cmp(&rec.key, &f->key) != 0 || rec.payload_bytes != f->payload_bytes))
         r = -VS_ECORRUPT;
     if (r == 0)

@@ -76,8 +76,11 @@ uint64_t sb_store_reserve_bytes(const struct sb_store *s, const struct vs_io_spa
 static void store_check_access(struct sb_store *s)
 {
     struct vs_file *f = NULL;
-    int r = vs_io_open(s->io, SB_IDENT_NAME, VS_IO_WRITE, &f);
+    int r;
 
+    if (s->config.is_read_only)
+        return;
+    r = vs_io_open(s->io, SB_IDENT_NAME, VS_IO_WRITE, &f);
     sb_stall_note_check(s, true);
     if (r == 0 && vs_file_fd(f) >= 0 && pwrite(vs_file_fd(f), "", 0, 0) < 0)
         r = -errno; /* It writes nothing, but waits while the file system is frozen. */
@@ -471,6 +474,11 @@ static int store_identify(struct sb_store *s)
     if (vs_id_cmp(&id.cluster, &s->config.cluster) != 0 ||
         vs_id_cmp(&id.node, &s->config.node) != 0)
         return -ESTALE;
+    if (s->config.is_read_only) {
+        store_make_immutable(s);
+        r = vs_io_open(s->io, SB_IDENT_NAME, VS_IO_READ, &s->ident);
+        return r == -ENOENT ? 0 : r;
+    }
     if (damaged) {
         r = sb_ident_write(s->io, &id);
         if (r == -ENOSPC && vs_io_unlink(s->io, SB_BALLAST_NAME) == 0)

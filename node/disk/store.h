@@ -56,6 +56,7 @@ struct sb_store_config {
     /* whether to check the SHA-256 of a put before it is stored, because its bytes came over a
      * network */
     bool check_sha;
+    bool is_read_only; /* Change nothing in the directory, as on a read-only file system. */
     const struct sb_serial *serial; /* NULL for a store with threads; set by tests only */
     const struct vs_clock *clock;
 };

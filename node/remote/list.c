@@ -7,6 +7,7 @@
  * fragment. */
 #include "node/remote/impl.h"
 
+#include "common/base/decimal.h"
 #include "common/base/err.h"
 
 #include <stdio.h>
@@ -18,7 +19,7 @@ struct list_op {
     struct store_list *list;
     struct frag_key after; /* the page begins after this key */
     uint32_t page_max;     /* number of keys to ask for */
-    char body[NODE_LIST_MAX * FRAG_KEY_TEXT_BYTES + 1];
+    char body[NODE_LIST_MAX * NODE_LIST_LINE_BYTES + 1];
 };
 
 static bool key_is_zero(const struct frag_key *k)
@@ -64,7 +65,25 @@ static void page_send(struct list_op *o)
     if (l->from_memory)
         snprintf(o->op.path + strlen(o->op.path), sizeof(o->op.path) - strlen(o->op.path),
                  "&memory=1");
+    if (l->sizes != NULL)
+        snprintf(o->op.path + strlen(o->op.path), sizeof(o->op.path) - strlen(o->op.path),
+                 "&sizes=1");
     http_op_send(&o->op);
+}
+
+/* Cut the size off a line. Nodes of older versions send none. False: it is not valid. */
+static bool size_take(char *line, uint32_t *ret)
+{
+    char *space = strchr(line, ' ');
+    const char *digits = space != NULL ? space + 1 : "0";
+    uint64_t bytes;
+
+    if (vs_decimal(&digits, FRAG_BYTES_MAX, &bytes) < 0 || *digits != '\0')
+        return false;
+    if (space != NULL)
+        *space = '\0';
+    *ret = (uint32_t)bytes;
+    return true;
 }
 
 /* Copy the keys of a page into the caller's array. Returns their number, or -VS_EDOWN. */
@@ -83,6 +102,8 @@ static int page_take(struct list_op *o)
         if (end == NULL || n == o->page_max)
             return -VS_EDOWN;
         *end = '\0';
+        if (l->sizes != NULL && !size_take(line, &l->sizes[l->keys_count + n]))
+            return -VS_EDOWN;
         if (frag_key_from_text(line, &key) < 0 || frag_key_cmp(&key, &o->after) <= 0)
             return -VS_EDOWN;
         l->keys[l->keys_count + n++] = key;

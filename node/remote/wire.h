@@ -20,6 +20,7 @@
 #define NODE_MARK_IN_USE_PATH  "/mark-in-use"
 #define NODE_METAS_PATH        "/metas"
 #define NODE_FAULTS_PATH       "/faults"
+#define NODE_LIST_LINE_BYTES   (FRAG_KEY_TEXT_BYTES + sizeof(" 4294967295")) /* with its size */
 #define NODE_LIST_MAX          1024u /* most keys that one page may have */
 
 #define NODE_HEADER_SHA256    "X-Vstack-SHA256" /* SHA-256 of the payload, 64 hex digits */

@@ -94,8 +94,9 @@ struct look_inside {
     bool has_objects;
 };
 
-static bool inside_each(struct s3_walk *w, const struct frag_key *key)
+static bool inside_each(struct s3_walk *w, const struct frag_key *key, uint64_t bytes)
 {
+    (void)bytes;
     (void)key;
     vs_container_of(w, struct look_inside, walk)->has_objects = true;
     return false;

@@ -125,7 +125,7 @@ struct s3_walk {
     struct frag_key after;
     uint32_t page_max; /* number of objects to ask for */
     /* NULL, or called for each object in the order of their keys. False ends the walk. */
-    bool (*each)(struct s3_walk *w, const struct frag_key *key);
+    bool (*each)(struct s3_walk *w, const struct frag_key *key, uint64_t bytes);
     void (*done)(struct s3_walk *w);
     int status; /* result */
     /* result: a random one of the objects in an archive storage class, and their number */

@@ -68,7 +68,7 @@ static int walk_take(struct s3_walk *w)
         w->empty_pages = 0;
         if (page.is_archive_class)
             sample_archived(w, &key);
-        if (w->each != NULL && !w->each(w, &key))
+        if (w->each != NULL && !w->each(w, &key, bytes))
             return 0;
     }
     if (r < 0 || (page.more && !has_own && !follow_token(w)))
@@ -154,12 +154,15 @@ struct list_op {
     struct store_list *list;
 };
 
-static bool list_each(struct s3_walk *w, const struct frag_key *key)
+static bool list_each(struct s3_walk *w, const struct frag_key *key, uint64_t bytes)
 {
     struct store_list *l = vs_container_of(w, struct list_op, walk)->list;
 
-    if (store_list_wants(l, s3_damaged_has(w->call.store, key)))
-        l->keys[l->keys_count++] = *key;
+    if (!store_list_wants(l, s3_damaged_has(w->call.store, key)))
+        return true;
+    if (l->sizes != NULL && bytes <= FRAG_BYTES_MAX)
+        l->sizes[l->keys_count] = (uint32_t)bytes;
+    l->keys[l->keys_count++] = *key;
     return l->keys_count < l->keys_max;
 }
 

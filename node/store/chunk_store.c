@@ -161,6 +161,13 @@ int64_t store_get_bytes(const struct store_get *g, uint32_t payload_bytes)
     return g->bytes % FRAG_BLOCK_BYTES == 0 ? (int64_t)g->bytes : -EINVAL;
 }
 
+uint32_t frag_own_table_crc(const struct store_get *g)
+{
+    return g->payload_bytes > FRAG_BYTES_MAX
+               ? 0
+               : frag_table_crc(g->crc, frag_blocks(g->payload_bytes));
+}
+
 int frag_verify(const struct store_get *g, uint32_t table_crc, uint32_t payload_bytes)
 {
     uint32_t first = g->offset / FRAG_BLOCK_BYTES;

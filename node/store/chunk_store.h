@@ -118,6 +118,9 @@ struct store_stat {
 struct store_list {
     struct frag_key after;
     struct frag_key *keys; /* memory for `keys_max` keys, the caller's until `done` has run */
+    /* NULL, or zeroed memory for `keys_max` lengths of payloads. Those that the store does not know
+     * stay 0. */
+    uint32_t *sizes;
     uint32_t keys_max;
     bool damaged_only; /* only fragments of which the store knows that they are damaged */
     bool intact_only;  /* only the others */
@@ -191,5 +194,7 @@ void chunk_store_stop(struct chunk_store *s); /* NULL is allowed. */
  * the length by `payload_bytes`, which follows from the length of the chunk, and each received
  * block by the table. Only if the result is 0 may the bytes be used. -VS_ECORRUPT. */
 int frag_verify(const struct store_get *g, uint32_t table_crc, uint32_t payload_bytes);
+/* Return the `table_crc` for a reader that has no other than that of the fragment itself. */
+uint32_t frag_own_table_crc(const struct store_get *g);
 
 #endif

@@ -22,6 +22,7 @@ struct fetch_part {
     struct chunk_store *store;
     unsigned entry;        /* the store's index in the set */
     uint32_t node;         /* its number */
+    bool is_unread;        /* the placement has no `table_crc` */
     uint32_t table_crc;    /* what the placement says of the fragment */
     uint32_t frag_bytes;   /* the same */
     uint64_t ino;          /* for messages */

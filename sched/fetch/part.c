@@ -38,7 +38,8 @@ static int part_verify(const struct fetch_part *p)
     int status = p->get.status;
 
     if (status == 0)
-        status = frag_verify(&p->get, p->table_crc, p->frag_bytes);
+        status = frag_verify(&p->get, p->is_unread ? frag_own_table_crc(&p->get) : p->table_crc,
+                             p->frag_bytes);
     if (status == 0 && p->get.got_bytes != p->get.bytes)
         status = -VS_ECORRUPT;
     return status > 0 ? -VS_ECORRUPT : status;
@@ -93,6 +94,7 @@ static struct fetch_part *part_new(struct chunk_fetch *f, unsigned fragment, uin
     p->is_place_checked = f->place_checked || f->is_rechecked;
     p->node = frag->node;
     p->table_crc = frag->table_crc;
+    p->is_unread = place_frag_is_unread(frag);
     p->frag_bytes = f->frag_bytes;
     p->state = FETCH_READING;
     p->retry_ns = INT64_MAX;

@@ -272,7 +272,7 @@ const struct cli_command cli_commands[] = {
       "vstackfs backup /backup/videos.meta" },
     { "recover", "[NAME]...", cli_recover,
       "--dry-run --yes --json --progress --data --dir --disk --library --keep --backup --force "
-      "--key-file --endpoint --credentials --region",
+      "--full --key-file --endpoint --credentials --region",
       "recover from missing, damaged or old metadata",
       "Finds the nodes in the configuration, the old metadata and the mounted file systems, shows "
       "its plan, and asks. Current metadata is left alone. Other metadata is set aside, and "
@@ -291,7 +291,7 @@ const struct cli_command cli_commands[] = {
       "vstackfs restore /backup/videos.meta --data /var/lib/vstack" },
     { "salvage", "[DIR]...", cli_salvage,
       "--from --into --id --set-aside --dry-run --key-file --json --endpoint --credentials "
-      "--region", "rebuild the metadata from the nodes alone",
+      "--region --full", "rebuild the metadata from the nodes alone",
       "Each DIR is a node, a data directory or s3://BUCKET/PREFIX. The exit status is 0 only if "
       "everything was recovered.",
       "vstackfs salvage --from /var/lib/vstack --into /var/lib/vstack/meta" },

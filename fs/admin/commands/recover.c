@@ -44,6 +44,7 @@ static int run_setup(struct recover *rec)
                                              .disks = a->disks,
                                              .disk_count = a->disk_count,
                                              .key_file = a->key_file,
+                                             .is_full = a->full_scan,
                                              .dry_run = a->dry_run,
                                              .force = a->force,
                                              .backup = a->backup,

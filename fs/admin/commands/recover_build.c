@@ -163,6 +163,7 @@ static int salvage(struct recover *rec, const char *into)
                                            .dir_count = rec->node_count,
                                            .into = into,
                                            .id = rec->metas[0].id,
+                                           .is_full = rec->cli->full_scan,
                                            .dry_run = rec->cli->dry_run,
                                            .key_source = &key,
                                            .base_backup = rec->cli->backup,

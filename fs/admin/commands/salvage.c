@@ -64,6 +64,7 @@ void salvage_view_json(struct salvage_view *a, const struct salvage_result *r, s
     vs_json_set_u64(j, "stores", r->stores);
     vs_json_set_u64(j, "fragments", r->fragments);
     vs_json_set_u64(j, "damaged_records", r->damaged);
+    vs_json_set_u64(j, "records_read", r->records_read);
     vs_json_set_bool(j, "copy", r->has_copy);
     vs_json_set_u64(j, "copy_made_s", (uint64_t)(r->copy_ns / 1000000000));
     vs_json_set_u64(j, "as_of_s", (uint64_t)(r->as_of_ns / 1000000000));
@@ -126,6 +127,7 @@ static int salvage_make(struct salvage_view *a)
                                      .dir_count = (unsigned)a->cli->rest_count,
                                      .into = a->cli->into,
                                      .id = a->cli->id,
+                                     .is_full = a->cli->full_scan,
                                      .dry_run = a->cli->dry_run,
                                      .key_source = &source,
                                      .say = salvage_view_event,

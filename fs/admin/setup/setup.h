@@ -41,6 +41,7 @@ struct recover_request {
     const char *const *disks; /* directories of nodes that were moved here from a lost machine */
     unsigned disk_count;
     const char *key_file; /* default: that of the mount, or the terminal */
+    bool is_full;         /* see salvage_config */
     bool dry_run;
     bool force;         /* go ahead although the salvage reports losses */
     const char *backup; /* see salvage_config.base_backup */

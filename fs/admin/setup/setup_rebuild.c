@@ -88,6 +88,7 @@ int setup_rebuild(struct setup *s, struct recovery *rec)
                                            .dir_count = rec->source_count,
                                            .into = rec->dir,
                                            .id = (uint16_t)rec->replica,
+                                           .is_full = q->is_full,
                                            .dry_run = q->dry_run,
                                            .key_source = &rec->key,
                                            .base_backup = q->backup,

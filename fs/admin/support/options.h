@@ -29,7 +29,7 @@ struct cli_args {
     const char *data, *into;
     uint16_t id;
     const char *library, *backup;
-    bool set_aside, dry_run, move, keep_metadata;
+    bool full_scan, set_aside, dry_run, move, keep_metadata;
     const char *keep, *overdue;
     uint64_t bwlimit;
     bool is_new, adopt, forget, restore;

@@ -26,7 +26,7 @@ static bool frag_judge(struct vsfs *fs, const struct store_stat *stat, const str
                        struct verify_result *ret)
 {
     const struct place_frag *place = &v->frag[stat->key.fragment];
-    const bool is_expected = stat->table_crc == place->table_crc &&
+    const bool is_expected = stat->table_crc == place_frag_table_crc(place, stat->table_crc) &&
                              stat->payload_bytes == vs_ec_fragment_bytes(v->chunk_bytes, v->red.k);
     struct bad_frag bad = { stat->key, place->node, stat->status };
 

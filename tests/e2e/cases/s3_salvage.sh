@@ -24,6 +24,10 @@ vs_refused "before/meta: Not a directory" salvage --from "s3://films/$PREFIX" --
 vs salvage --from "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --into "$DATA/deep/meta/" --dry-run >/dev/null
 absent "$DATA"
 [ -z "$S3_PID" ] || s3_faults '{"empty_pages":2}'
+objects_asked() {
+    vs salvage --json --dry-run --from "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --into "$DATA/meta" "$@" | jq .records_read
+}
+at_most "the objects that are asked for after a listing" "$(objects_asked)" $(($(objects_asked --full) - 3))
 vs salvage --from "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --into "$DATA/meta" \
     >"$CASE_DIR/salvage.out" || fail "$(tail -n 5 "$CASE_DIR/salvage.out" "$CASE_DIR/vstackfs.err")"
 vs_mount

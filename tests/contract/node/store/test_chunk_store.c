@@ -396,6 +396,21 @@ static void bad_keys_and_notes_are_refused(void **state)
     assert_int_equal(sync_put(&f->ss, &key, &note, "x", 1), 0);
 }
 
+static void list_gives_the_sizes_on_request(void **state)
+{
+    struct fixture *f = *state;
+    struct frag_key keys[3];
+    uint32_t sizes[3] = { 0 };
+    struct store_list list = { .keys = keys, .sizes = sizes, .keys_max = 3 };
+
+    put(f, 0, 70000);
+    put(f, 1, 10);
+    assert_int_equal(sync_list_of(&f->ss, &list), 0);
+    assert_int_equal(list.keys_count, 2);
+    assert_int_equal(sizes[0], 70000);
+    assert_int_equal(sizes[1], 10);
+}
+
 static void list_gives_every_key_once_in_order_page_by_page(void **state)
 {
     enum { COUNT = 50 };
@@ -513,6 +528,7 @@ static void a_callback_runs_once_and_never_inside_the_call(void **state)
         RULE(a_deleted_fragment_is_gone_and_may_come_back, on),                                    \
         RULE(fragments_and_generations_of_a_chunk_are_apart, on),                                  \
         RULE(stat_says_what_was_put, on), RULE(bad_keys_and_notes_are_refused, on),                \
+        RULE(list_gives_the_sizes_on_request, on),                                                 \
         RULE(list_gives_every_key_once_in_order_page_by_page, on),                                 \
         RULE(health_counts_what_is_live, on),                                                      \
         RULE(a_callback_runs_once_and_never_inside_the_call, on)

@@ -133,6 +133,7 @@ static void a_fragment_that_is_lost_is_said_to_be_on_a_node_that_has_gone(void *
     struct vs_id chunk = vs_id_make(1, 1, 1, VS_ID_CHUNK);
     struct sb_scan_frag frag = { .key = { .chunk = chunk, .generation = 1 },
                                  .red = { VS_RED_REPLICATE, 1, 1 },
+                                 .header = &(struct sb_scan_header){ .session = 1 },
                                  .chunk_bytes = 5,
                                  .payload_bytes = (uint32_t)vs_ec_fragment_bytes(5, 1) };
     struct salvage_chunk found;
@@ -146,6 +147,32 @@ static void a_fragment_that_is_lost_is_said_to_be_on_a_node_that_has_gone(void *
     assert_int_equal(salvage_chunk_find(f->s, &chunk, &found), 0);
     assert_int_equal(found.value.frag[0].node, 2);
     assert_int_equal(found.value.frag[1].node, 1);
+}
+
+static void fragments_combine_if_only_their_parity_differs(void **state)
+{
+    struct fixture *f = *state;
+    const struct vs_id chunk = vs_id_make(1, 1, 1, VS_ID_CHUNK);
+    struct sb_scan_header header = { .session = 1 };
+    struct sb_scan_frag frags[2];
+    struct salvage_chunk found;
+
+    put_nodes(f, 1, 2, NS_NODE_IN);
+    for (uint8_t i = 0; i < 2; i++) {
+        frags[i] = (struct sb_scan_frag){ .key = { chunk, (uint8_t)(3 * i), 1u + i },
+                                          .red = { VS_RED_RS, 2, (uint8_t)(1 + i) },
+                                          .header = &header,
+                                          .chunk_bytes = 2,
+                                          .payload_bytes = 1 };
+        give_store(f, i + 1u);
+        f->s->stores[i].scan.frags = &frags[i];
+        f->s->stores[i].scan.count = 1;
+    }
+    assert_int_equal(salvage_base_ready(f->s), 0);
+    assert_int_equal(salvage_chunk_find(f->s, &chunk, &found), 0);
+    assert_int_equal(found.value.red.m, 2);
+    frags[1].red.k = 3;
+    assert_int_equal(salvage_chunk_find(f->s, &chunk, &found), -ENOENT);
 }
 
 static void trash_turn_on(struct fixture *f)
@@ -205,7 +232,8 @@ static void the_counters_pass_every_number_on_the_nodes_and_in_other_histories(v
     struct fixture *f = *state;
     const struct ns_key key = ns_key(NS_T_STATE);
     struct sb_scan_frag frag = { .key = { .chunk = vs_id_make(9, 9, 5000, VS_ID_CHUNK) },
-                                 .session = 3 * HISTORY_SESSIONS + 7 };
+                                 .header = &(struct sb_scan_header){
+                                     .session = 3 * HISTORY_SESSIONS + 7 } };
     struct salvage_history other = { .state = { .next_seq = 1, .next_ino = 1 } };
     uint64_t ino = 70000;
     struct ns_state now;
@@ -239,6 +267,7 @@ static void a_removed_node_contributes_only_what_no_member_has(void **state)
 {
     struct fixture *f = *state;
     const struct vs_id chunk = vs_id_make(1, 1, 1, VS_ID_CHUNK);
+    struct sb_scan_header header = { .session = 1 };
     struct sb_scan_frag frags[3];
     struct salvage_chunk found;
 
@@ -247,6 +276,7 @@ static void a_removed_node_contributes_only_what_no_member_has(void **state)
     for (uint8_t i = 0; i < 3; i++) {
         frags[i] = (struct sb_scan_frag){ .key = { chunk, i == 2, i == 0 ? 2 : 1 },
                                           .red = { VS_RED_REPLICATE, 1, 1 },
+                                          .header = &header,
                                           .chunk_bytes = 5,
                                           .payload_bytes = (uint32_t)vs_ec_fragment_bytes(5, 1) };
         give_store(f, i + 1u);
@@ -309,6 +339,7 @@ int main(void)
         T(a_damaged_record_costs_only_its_file),
         T(the_counters_pass_every_number_on_the_nodes_and_in_other_histories),
         T(a_removed_node_contributes_only_what_no_member_has),
+        T(fragments_combine_if_only_their_parity_differs),
         T(a_marked_node_is_a_draining_member_only_if_it_is_needed),
         T(the_new_disk_of_a_daemon_takes_over_its_node),
         T(more_nodes_than_a_cluster_has_at_a_time_may_have_gone),

@@ -230,7 +230,7 @@ static void stop_without_snapshot(struct fixture *x)
         assert_int_equal(vs_io_posix_new(&config.io, path), 0);
         assert_int_equal(sb_store_open(&store, &config, &rec), 0);
         for (uint64_t k = 0; k < scan.count; k++)
-            if (scan.frags[k].inode == NS_INO_COPY)
+            if (scan.frags[k].header->inode == NS_INO_COPY)
                 assert_int_equal(sync_del(&(struct sync_store){ .s = store }, &scan.frags[k].key),
                                  0);
         chunk_store_stop(store);

@@ -43,7 +43,7 @@ static void check(struct sb_scan *s, uint64_t damaged)
     for (uint64_t n = 0; n < PUTS; n++) {
         struct frag_key key = sync_key(n);
         uint64_t count;
-        const struct sb_scan_frag *f = sb_scan_find(s, &key.chunk, &count);
+        const struct sb_scan_frag *f = sb_scan_find(s, &key.chunk, NULL, &count);
         uint8_t *want = sync_bytes(n, bytes_of(n)), *got = malloc(bytes_of(n) + 1);
 
         assert_int_equal(count, is_there(n));
@@ -108,10 +108,10 @@ static void a_flipped_bit_in_a_payload_is_not_handed_out(void **state)
     sb_rig_close(rig);
     assert_int_equal(sb_scan_open(&s, sb_rig_io(rig), P_tmpdir, &(struct sb_scan_progress){ 0 }),
                      0);
-    f = sb_scan_find(&s, &key.chunk, &count);
+    f = sb_scan_find(&s, &key.chunk, NULL, &count);
     assert_int_equal(count, 1);
-    snprintf(name, sizeof(name), "sb-%016llx.dat", (unsigned long long)f->sb);
-    sb_rig_flip(rig, name, f->offset + 4096 + 17, 3);
+    snprintf(name, sizeof(name), "sb-%016llx.dat", (unsigned long long)f->header->sb);
+    sb_rig_flip(rig, name, f->header->offset + 4096 + 17, 3);
     assert_int_equal(sb_scan_read(&s, f, got), -VS_ECORRUPT);
     sb_scan_close(&s);
     free(got);
