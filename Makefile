@@ -121,10 +121,11 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/flags
 # RocksDB is loaded when it is needed, by the name that the dynamic linker would look for.
 %/meta/kv/librocks.o: FILE_CFLAGS = -DLIBROCKSDB=$(shell readelf -d "$$($(CC) -print-file-name=librocksdb.so)" | sed -n 's/.*SONAME.*\[\(.*\)\]/\1/p')
 
-# The files of the web pages are compiled into these objects.
+# The files of the web pages, and those for the directories of nodes, are compiled into these objects.
 embedders = $(BUILD)/obj/$1.o $(BUILD)/fuzz/obj/$1.o
 $(call embedders,common/page/page): $(filter-out %.c %.h,$(wildcard common/page/*))
 $(call embedders,fs/web/page): $(wildcard fs/web/page/*)
+$(call embedders,node/directory/node_readme): node/directory/README.txt node/directory/vstack-extract.py
 $(call embedders,meta/daemon/page): $(wildcard meta/daemon/page/*)
 
 # The list makes an archive anew when a source file is gone, too.

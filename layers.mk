@@ -142,7 +142,7 @@ ROOMS += node/remote
 # A node in an object store bucket
 ROOMS += node/s3
 
-# Which directory may become a node, and what in it is the node's own
+# Which directory may become a node, what in it is the node's own, and the README and extractor that it gets
 ROOMS += node/directory
 
 # A node on a local disk: superblock files

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """What routine work costs in a large library on 12 disks; see docs/PERFORMANCE.md.
 
-    bench/scale.py DIR [--chunks 1e5 1e6 1e7] [--records 2e4 1e5] [--file-chunks 1024] [--wait 70] [--json]
+    bench/scale.py DIR [--chunks 1e5 1e6 1e7] [--records 2e4 1e5] [--salvages 1e6 1e7] [--file-chunks 1024]
+                   [--wait 70] [--json]
 
 Each library is built below DIR by scale_library, measured through a real mount, and removed. DIR needs about 1 KB for
-each of --chunks and 45 KB for each of --records. VSTACKFS names the program to measure, and SCALE_LIBRARY the builder.
+each of --chunks and --salvages, and 45 KB for each of --records. VSTACKFS names the program to measure, and
+SCALE_LIBRARY the builder.
 """
 
 import argparse
@@ -23,6 +25,7 @@ from pathlib import Path
 
 PROGRAM = os.environ.get("VSTACKFS", "build/release/vstackfs")
 BUILDER = os.environ.get("SCALE_LIBRARY", "build/release/bench/scale_library")
+EXTRACTOR = Path(__file__).resolve().parent.parent / "node/directory/vstack-extract.py"
 DISKS = 12
 ROUNDS = 5
 IDLE_SHARE = 0.03  # of one core
@@ -73,14 +76,17 @@ class Library:
         self.stop()
         run(BUILDER, *arguments, self.data, str(chunks), str(self.file_chunks))
 
-    def start(self, *options: str) -> float:
-        """Mount with none of the library in the page cache. Returns the seconds until a listing."""
+    def evict(self) -> None:
         run("sync", "--file-system", self.folder)  # not the others, whose disks may sleep
         for path in self.folder.rglob("*"):
             if path.is_file():
                 fd = os.open(path, os.O_RDONLY)
                 os.posix_fadvise(fd, 0, 0, os.POSIX_FADV_DONTNEED)
                 os.close(fd)
+
+    def start(self, *options: str) -> float:
+        """Mount with none of the library in the page cache. Returns the seconds until a listing."""
+        self.evict()
         began = time.monotonic()
         run(PROGRAM, "--data", self.data, *options, self.mount)
         os.listdir(self.mount)
@@ -176,17 +182,51 @@ def measure_routine(lib: Library, chunks: int, wait_s: float) -> Figures:
     return figures
 
 
-def salvage(lib: Library) -> Figures:
+def salvage(lib: Library, chunks: int, *options: str) -> Figures:
     sources = [word for disk in lib.disks for word in ("--from", str(disk))]
-    command = [PROGRAM, "salvage", *sources, "--into", str(lib.folder / "salvaged")]
+    command = [PROGRAM, "salvage", "--json", *options, *sources, "--into", str(lib.folder / "salvaged")]
+    name = " ".join(("salvage", *options))
+    lib.evict()
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
     began, peak = time.monotonic(), 0
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as child:
+    with tempfile.TemporaryFile() as output, subprocess.Popen(command, stdout=output) as child:
         while child.poll() is None:
             peak = max(peak, proc_number(child.pid, "status", "RssAnon"))
             time.sleep(0.005)
-    if child.returncode != 0:
-        sys.exit(f"scale: exit code {child.returncode} of salvage")
-    return {"salvage, s": time.monotonic() - began, "salvage, peak heap memory, MiB": peak / 1024}
+        if child.returncode != 0:
+            sys.exit(f"scale: exit code {child.returncode} of salvage")
+        output.seek(0)
+        records: int = json.load(output)["records_read"]
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    cpu_s = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    return {f"{name}, s": time.monotonic() - began,
+            f"{name}, CPU time per chunk, µs": 1e6 * cpu_s / chunks,
+            f"{name}, seeks per disk": records / DISKS,
+            f"{name}, read per disk, MiB": (after.ru_inblock - before.ru_inblock) * 512 / MIB / DISKS,
+            f"{name}, peak heap memory, MiB": peak / 1024}
+
+
+def measure_salvage(lib: Library, chunks: int, _wait_s: float) -> Figures:
+    lib.build(chunks=chunks)
+    lib.start()
+    (lib.mount / "new.bin").write_bytes(os.urandom(32 * MIB))
+    wait_for("a snapshot", lambda: lib.status().get("metadata_copy_lag_ms") == 0, 0.5)
+    lib.stop()
+    figures = salvage(lib, chunks)
+    lib.evict()
+    began = time.monotonic()
+    run(EXTRACTOR, "--to", lib.folder / "extracted", "--only", "new.bin", *lib.disks)
+    figures["`vstack-extract` of one file, s"] = time.monotonic() - began
+    shutil.rmtree(lib.data / "meta")
+    (lib.folder / "salvaged").rename(lib.data / "meta")
+    seconds = lib.start()
+    began = time.monotonic()
+    (lib.mount / "newer.bin").write_bytes((lib.mount / "new.bin").read_bytes())
+    figures["then from the mount until a file is copied, s"] = seconds + time.monotonic() - began
+    wait_for("the count of the chunks", lambda: lib.status().get("chunks", 0) >= chunks, 0.2)
+    figures["then from the mount until `status` has counted, s"] = seconds + time.monotonic() - began
+    lib.kill()
+    return figures
 
 
 def measure_recovery(lib: Library, chunks: int, _wait_s: float) -> Figures:
@@ -194,7 +234,7 @@ def measure_recovery(lib: Library, chunks: int, _wait_s: float) -> Figures:
     lib.start()
     lib.settle()
     lib.stop()
-    figures = salvage(lib)
+    figures = salvage(lib, chunks, "--full")
     shutil.rmtree(lib.disks[0])
     lib.start("--repair-after", "1")
     began = time.monotonic()
@@ -235,12 +275,14 @@ def main() -> None:
     parser.add_argument("dir")
     parser.add_argument("--chunks", nargs="*", type=float, default=[1e5, 1e6, 1e7], help="libraries without payloads")
     parser.add_argument("--records", nargs="*", type=float, default=[2e4, 1e5], help="libraries with tiny payloads")
+    parser.add_argument("--salvages", nargs="*", type=float, default=[1e6, 1e7], help="libraries that are salvaged")
     parser.add_argument("--file-chunks", type=int, default=1024, help="chunks in each file, at most 1,024")
     parser.add_argument("--wait", type=float, default=70, help="seconds for which writes are counted after the renames")
     parser.add_argument("--json", action="store_true")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    for how, sizes in ((measure_routine, args.chunks), (measure_recovery, args.records)):
+    parts = (measure_routine, args.chunks), (measure_recovery, args.records), (measure_salvage, args.salvages)
+    for how, sizes in parts:
         columns = {int(size): measure(args, how, int(size)) for size in sizes}
         if args.json:
             print(json.dumps(columns), flush=True)

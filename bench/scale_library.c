@@ -2,15 +2,16 @@
  * mount with files of at most 1,024 chunks, for bench/scale.py.
  *
  * The metadata is written through a real replica, as an upload writes it. By default a chunk has
- * 3 to 5 MiB, and the nodes get only their index (tests/support/sb_build.h), so nothing can be
- * read. A file's chunks are stored in short runs in random order, which breaks up the index as
- * concurrent uploads do. With --records a chunk is 192 zero bytes, and its fragments are stored by
- * ordinary puts.
+ * 3 to 5 MiB, and the nodes get only their index (tests/support/sb_build.h) and the copies of the
+ * segments, so no chunk can be read. A file's chunks are stored in short runs in random order,
+ * which breaks up the index as concurrent uploads do. With --records a chunk is 192 zero bytes, and
+ * its fragments are stored by ordinary puts.
  *
  * scale_library --log DATA RECORDS fills the log of its trash instead (bench/long_log.h). */
 #include "bench/bench.h"
 #include "bench/long_log.h"
 #include "bench/meta_load.h"
+#include "common/base/array.h"
 #include "common/base/assert.h"
 #include "common/base/crc.h"
 #include "common/base/err.h"
@@ -52,7 +53,17 @@ struct put {
     struct waiter waiter;
 };
 
+/* The copies of a segment, which wait until the indexes have been built. */
+struct deferred {
+    struct vs_id id;
+    struct frag_note note;
+    struct vs_buf bytes;
+    uint32_t nodes[WIDTH];
+};
+
 struct library {
+    struct deferred *deferred;
+    size_t deferred_count, deferred_cap;
     struct meta_client *meta;
     bool has_records;
     uint32_t chunk_bytes;
@@ -274,8 +285,55 @@ static void segment_copy(struct library *l, uint32_t n, bool is_last)
     l->notes[n].len = 0;
     check(segment_note_encode(&copy, &l->notes[n]), "a segment copy");
     note.chunk_bytes = (uint32_t)l->notes[n].len;
-    for (unsigned i = 0; i < WIDTH; i++)
+    for (unsigned i = 0; l->has_records && i < WIDTH; i++)
         fragment_add(l, &l->regs[n].id, i, &note, l->notes[n].data, &unused);
+    if (l->has_records)
+        return;
+    check(vs_array_room(l->deferred, l->deferred_count, l->deferred_cap), "a segment copy");
+    l->deferred[l->deferred_count] = (struct deferred){ l->regs[n].id, note, l->notes[n], { 0 } };
+    l->notes[n] = (struct vs_buf){ 0 };
+    for (unsigned i = 0; i < WIDTH; i++)
+        l->deferred[l->deferred_count].nodes[i] = l->disks[i].node;
+    l->deferred_count++;
+}
+
+static void puts_wait(struct library *l)
+{
+    while (l->put_count > 0)
+        waiter_wait(&l->puts[--l->put_count].waiter);
+}
+
+static void disk_move_to(struct library *l, uint32_t node, unsigned place)
+{
+    for (unsigned i = place; i < l->disk_count; i++)
+        if (l->disks[i].node == node) {
+            const struct disk other = l->disks[place];
+
+            l->disks[place] = l->disks[i];
+            l->disks[i] = other;
+        }
+}
+
+/* Open the nodes as usual, and store the deferred copies. */
+static void deferred_store(struct library *l)
+{
+    struct place_frag unused;
+
+    l->has_records = true;
+    l->disk_count = 0;
+    disks_open(l);
+    for (size_t n = 0; n < l->deferred_count; n++) {
+        const struct deferred *d = &l->deferred[n];
+
+        for (unsigned i = 0; i < WIDTH; i++) {
+            disk_move_to(l, d->nodes[i], i);
+            fragment_add(l, &d->id, i, &d->note, d->bytes.data, &unused);
+        }
+        if (l->put_count >= FILE_CHUNKS)
+            puts_wait(l);
+    }
+    puts_wait(l);
+    disks_close(l);
 }
 
 static void manifest_add(struct library *l, uint64_t first_seq, uint32_t count, struct vs_buf *ret)
@@ -331,8 +389,7 @@ static void file_add(struct library *l, uint64_t folder, const char *name, uint3
     disks_choose(l);
     chunks_add(l, count);
     manifest_add(l, session.first + count, count, &head);
-    while (l->put_count > 0)
-        waiter_wait(&l->puts[--l->put_count].waiter);
+    puts_wait(l);
     (void)change(l, &l->create);
     vs_buf_close(&head);
 }
@@ -405,6 +462,8 @@ int main(int argc, char **argv)
     }
     media_settle(&l);
     disks_close(&l);
+    if (l.deferred_count > 0)
+        deferred_store(&l);
     meta_client_stop(l.meta);
     return 0;
 }

@@ -44,7 +44,9 @@ for program in vstackfs vstack-meta vstack-node; do
     [ "$what" = uninstall ] || [ -x "$build/$program" ] || { echo "$build/$program is not built; run make" >&2; exit 1; }
     put 755 "$prefix/bin/$program" cat "$build/$program"
 done
-# The man pages are printed by the programs. After a cross-build, NATIVE_BUILD names a build that runs on this machine.
+put 755 "$prefix/bin/vstack-extract" cat "$here/../node/directory/vstack-extract.py"
+put 644 "$share/man/man1/vstack-extract.1" cat "$here/vstack-extract.1"
+# The other man pages are printed by the programs. After a cross-build, NATIVE_BUILD names a build that runs on this machine.
 native=${NATIVE_BUILD:-$build}
 if [ "$what" = uninstall ]; then
     rm -f "$root$share"/man/man1/{vstackfs,vstackfs-*,vstack-meta,vstack-node}.1

@@ -14,6 +14,7 @@
 #include "common/os/text_file.h"
 #include "node/daemon/known_id.h"
 #include "node/directory/node_dir.h"
+#include "node/directory/node_readme.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 
@@ -174,6 +175,8 @@ static int store_open(struct node *node, const struct node_options *o, struct vs
     struct sb_recovery rec;
     int r = sb_store_open(&node->store, &config, &rec);
 
+    if (r == 0)
+        node_readme_write(o->data);
     if (r == 0 && (!rec.clean || rec.corrupt > 0 || rec.unknown > 0))
         vs_info("node %s: recovered %" PRIu64 " fragments from %" PRIu64 " files, %" PRIu64
                 " damaged records, %" PRIu64 " unfinished ones -> serving",

@@ -2,6 +2,7 @@
 #include "node/directory/node_dir.h"
 #include "common/os/dir.h"
 #include "common/os/mount_table.h"
+#include "node/directory/node_readme.h"
 #include "node/disk/format.h"
 #include "node/disk/format_journal.h"
 #include "node/disk/format_state.h"
@@ -102,7 +103,8 @@ static bool is_expected_entry(const void *arg, int dir_fd, const char *name)
         return vs_dir_is_empty(dir_fd, name) == 1;
     if (fstatat(dir_fd, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
         return errno == ENOENT; /* The node is closing, and has just renamed it. */
-    return S_ISREG(st.st_mode) && (is_node_file_name(name) || is_temporary_file_name(name));
+    return S_ISREG(st.st_mode) && (is_node_file_name(name) || is_temporary_file_name(name) ||
+                                   node_readme_is_ours(dir_fd, name));
 }
 
 enum node_dir_content node_dir_inspect(const char *path, const struct vs_id *uuid,

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -18,6 +18,7 @@
 # crc64.tar.xz is a data directory whose fragments have CRC-64 digests. fence.tar.xz is a data directory whose metadata was
 # salvaged and raised; beside it are older metadata in the modes armed, rejected and salvaged, and a removed node.
 # guard.tar.xz is a data directory with files that have left an archive; beside it is a mirror with a staged file.
+# effects.tar.xz is a data directory whose log has effects, and whose registers were salvaged from the indexes.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -253,6 +254,24 @@ make_guard() {
     tar -C "$CASE_DIR" --sort=name --sparse --xattrs -cf - guard mirror | xz -9 >"$OUT/guard.tar.xz"
 }
 
+make_effects() {
+    vs_mount
+    lines 1 2000 >"$MNT/salvaged.ts"
+    vs_umount
+    rm -r "$DATA/meta"
+    vs salvage --from "$DATA" --into "$DATA/meta"
+    vs_mount
+    mkdir "$MNT/Series"
+    await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
+    lines 2 2000 >"$MNT/logged.ts"
+    mv "$MNT/logged.ts" "$MNT/Series/renamed.ts"
+    echo "a sentence" >"$MNT/Series/tvshow.nfo"
+    describe effects
+    await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
+    vs_kill9
+    pack effects
+}
+
 has_ranges() {
     "$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq -e '.acceptor | .d >= 2 and .q == null'
 }
@@ -283,7 +302,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

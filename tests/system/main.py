@@ -16,6 +16,7 @@ import time
 
 import operations
 from disk_operations import REPAIR_AFTER_S, read_cold, repair
+from extraction import check_extraction
 from machine import VARIANTS, Cluster, CommandFailed, Embedded, Violation
 from model import TOPS
 from permissions import UMASK
@@ -82,6 +83,7 @@ def run(settings, mode, steps):
                 world.say('does not apply')
         settings.trace('  the faults end')
         perform(world, finish, 0)
+        check_extraction(world)
         return None, done, ''
     except Violation as violation:
         logs = ''.join(f'---- {path}\n' + ''.join(text.splitlines(True)[-LOG_LINES:]) for path, text in machine.logs())

@@ -5,6 +5,7 @@
 #include "common/base/log.h"
 #include "common/base/rand.h"
 #include "node/directory/node_dir.h"
+#include "node/directory/node_readme.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 #include <errno.h>
@@ -166,6 +167,7 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
     switch (r) {
     case 0:
         why[0] = '\0';
+        node_readme_write(dir);
         if (!rec.clean || rec.corrupt > 0)
             vs_info("node %s: recovered %llu fragments from %llu files, %llu damaged records", path,
                     (unsigned long long)rec.fragments, (unsigned long long)rec.files,

@@ -198,6 +198,25 @@ for released in "$ROOT"/tests/released/*/fence.tar.xz; do
     rm -rf "$DATA"
 done
 
+# Fragments whose checksums are not in their registers can be read, and a log with effects can be salvaged.
+for released in "$ROOT"/tests/released/*/effects.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/effects
+    vs salvage --from "$DATA" --into "$CASE_DIR/salvaged" >/dev/null
+    vs_mount
+    tree | diff "${released%.tar.xz}.manifest" -
+    vs_umount
+    rm -r "$DATA/meta"
+    mv "$CASE_DIR/salvaged" "$DATA/meta"
+    rm -r "$DATA/nodes"
+    tar -C "$CASE_DIR" -xf "$released" effects/nodes
+    vs_mount
+    tree | diff "${released%.tar.xz}.manifest" -
+    vs_umount
+    rm -rf "$DATA"
+done
+
 # What has left an archive stays protected, and a mirror restores with its staged file and its settings.
 for released in "$ROOT"/tests/released/*/guard.tar.xz; do
     echo "== $released"
