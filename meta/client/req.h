@@ -58,7 +58,7 @@ enum meta_op {
     /* ino -> attr, bytes: the content as a blob, then hints for the first reads (docs/API.md).
      * -EOPNOTSUPP: the replica is of an older version. */
     META_OPEN,
-    /* like META_ENTRIES, but `bytes` has the effects (meta/model/tail_effects.h) of the slots that
+    /* like META_ENTRIES, but `bytes` has the effects (meta/model/tail_record.h) of the slots that
      * have one. -EOPNOTSUPP: the replica is of an older version. */
     META_EFFECTS,
 };

@@ -36,7 +36,7 @@ struct tail_record {
     const uint8_t *entries;
     size_t entries_len;
     bool has_effects;       /* Then the record has format 2. */
-    const uint8_t *effects; /* meta/model/tail_effects.h */
+    const uint8_t *effects;
     size_t effects_len;
 };
 
@@ -69,5 +69,17 @@ uint64_t tail_skip_dispensable(const void *entries, size_t len, uint64_t after);
 bool tail_changes_keys(const struct tail_entry *t);
 /* Return the time at which the entry was proposed, in nanoseconds since 1970; 0 when unknown. */
 int64_t tail_entry_ns(const struct tail_entry *t);
+
+/* The *effect* of an entry is what it has changed in the tables of names, inodes and contents. With
+ * the effects, a reader of the nodes needs no rules of the namespace. A list of them has the framing
+ * of a list of entries. */
+
+/* Append the change of one key to an effect, if its table is one of those three. `value` is NULL
+ * for a deletion. */
+int tail_effect_add(struct vs_buf *effect, const uint8_t *key, size_t key_len, const uint8_t *value,
+                    size_t value_len);
+
+/* Say whether one of these entries is of a cluster format whose readers all know effects. */
+bool tail_allows_effects(const void *entries, size_t len);
 
 #endif

@@ -6,8 +6,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/memory_size.h"
 #include "meta/kv/kv.h"
-#include "meta/model/tail_effects.h"
 #include "meta/model/tail_record.h"
 
 #include <stdlib.h>
@@ -293,4 +293,38 @@ void feed_state(struct feed *f, struct feed_state *ret)
     VS_LOCK_SCOPE(&f->lock);
 
     *ret = (struct feed_state){ f->oldest, f->newest, f->count, f->waiters, f->bytes };
+}
+
+/* ---- the feeds of a replica ---- */
+
+int feeds_open(struct feeds *ret, struct vs_exec *exec)
+{
+    int r = feed_new(&ret->changes, exec, memory_scale(FEED_BYTES_MAX, FEED_BYTES_MAX / 4));
+
+    if (r == 0)
+        r = feed_new(&ret->entries, exec, memory_scale(FEED_ENTRIES_BYTES_MAX, UINT64_C(2) * NS_ENTRY_BYTES_MAX));
+    if (r == 0)
+        r = feed_new(&ret->effects, exec, memory_scale(FEED_EFFECTS_BYTES_MAX, NS_ENTRY_BYTES_MAX));
+    return r;
+}
+
+void feeds_stop(struct feeds *f)
+{
+    feed_stop(f->changes);
+    feed_stop(f->entries);
+    feed_stop(f->effects);
+}
+
+void feeds_close(struct feeds *f)
+{
+    feed_free(f->changes);
+    feed_free(f->entries);
+    feed_free(f->effects);
+}
+
+struct feed *feeds_select(const struct feeds *f, const struct meta_req *r)
+{
+    if (r->op == META_EFFECTS)
+        return f->effects;
+    return r->op == META_ENTRIES ? f->entries : f->changes;
 }

@@ -66,4 +66,15 @@ struct feed_state {
 };
 void feed_state(struct feed *f, struct feed_state *ret);
 
+/* The feeds of a replica. */
+struct feeds {
+    struct feed *changes, *entries, *effects;
+};
+/* These do for all three what the functions above do for one. A zeroed struct is allowed. */
+int feeds_open(struct feeds *ret, struct vs_exec *exec);
+void feeds_stop(struct feeds *f);
+void feeds_close(struct feeds *f);
+/* Return the feed that answers the request. */
+struct feed *feeds_select(const struct feeds *f, const struct meta_req *r);
+
 #endif

@@ -364,7 +364,7 @@ static int queue_collected(struct reclaimer *c)
 
     while (r == 0 && !c->is_stopping) {
         req.after = c->slot;
-        feed_answer(c->m->entries, &req);
+        feed_answer(c->m->feeds.entries, &req);
         if (req.status == 0 && req.slot <= c->slot)
             break;
         r = req.status < 0 ? req.status
@@ -419,7 +419,7 @@ int reclaimer_start(struct reclaimer **ret, struct meta_replica *m, unsigned pau
 
     if (c == NULL)
         return -ENOMEM;
-    feed_state(m->entries, &feed);
+    feed_state(m->feeds.entries, &feed);
     c->m = m;
     c->pause_ns = pause_ms * VS_NS_PER_MS;
     c->slot = feed.oldest;

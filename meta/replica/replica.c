@@ -55,13 +55,6 @@ static int read_dump(struct meta_replica *m, struct meta_req *r)
     return err;
 }
 
-static struct feed *replica_feed(struct meta_replica *m, const struct meta_req *r)
-{
-    if (r->op == META_EFFECTS)
-        return m->effects;
-    return r->op == META_ENTRIES ? m->entries : m->feed;
-}
-
 int replica_read_locally(struct meta_replica *m, struct meta_req *r)
 {
     int status;
@@ -79,7 +72,7 @@ int replica_read_locally(struct meta_replica *m, struct meta_req *r)
     if (r->op == META_OPEN)
         return replica_open_file(m, r);
     if (meta_op_feed(r->op)) {
-        feed_answer(replica_feed(m, r), r);
+        feed_answer(feeds_select(&m->feeds, r), r);
         return r->status;
     }
     status = ns_read(m->ns, r);
@@ -105,7 +98,7 @@ static void replica_wait_job(struct vs_job *job)
     struct meta_req *r = vs_container_of(job, struct meta_req, job);
     struct meta_replica *m = r->client;
 
-    feed_ask(replica_feed(m, r), r);
+    feed_ask(feeds_select(&m->feeds, r), r);
 }
 
 /* Say whether this replica may answer alone, from its own state. */
@@ -400,9 +393,9 @@ static int open_journal(struct meta_replica *m, const struct meta_replica_config
                                             .ns = m->ns,
                                             .clock = m->clock,
                                             .link = &m->journal_link,
-                                            .feed = m->feed,
-                                            .entries = m->entries,
-                                            .effects = m->effects,
+                                            .feed = m->feeds.changes,
+                                            .entries = m->feeds.entries,
+                                            .effects = m->feeds.effects,
                                             .set = m->members_at_open.set,
                                             .is_closed = m->members_at_open.state != ACCEPTOR_VOTES,
                                             .ring = c->ring,
@@ -481,15 +474,11 @@ static void replica_close(struct meta_replica *m, bool flush)
     reg_coord_stop(m->coord);
     acceptor_writer_free(m->writer);
     reg_serve_free(m->serve);
-    feed_stop(m->feed);
-    feed_stop(m->entries);
-    feed_stop(m->effects);
+    feeds_stop(&m->feeds);
     vs_exec_stop(m->readers);
     snapshots_free(m->snapshots);
     meta_snapshots_close(&m->dumps);
-    feed_free(m->feed);
-    feed_free(m->entries);
-    feed_free(m->effects);
+    feeds_close(&m->feeds);
     /* A flush is optional, and not worth a part of the reserve. */
     meta_dir_close(&m->dir, flush && !disk_space_is_full(m->space));
     disk_space_free(m->space);
@@ -528,13 +517,7 @@ int meta_replica_open(struct meta_replica **ret, const struct meta_replica_confi
     if (r == 0)
         meta_snapshots_init(&m->dumps, m->ns, m->readers, m->clock);
     if (r == 0)
-        r = feed_new(&m->feed, m->readers, memory_scale(FEED_BYTES_MAX, FEED_BYTES_MAX / 4));
-    if (r == 0)
-        r = feed_new(&m->entries, m->readers,
-                     memory_scale(FEED_ENTRIES_BYTES_MAX, UINT64_C(2) * NS_ENTRY_BYTES_MAX));
-    if (r == 0)
-        r = feed_new(&m->effects, m->readers,
-                     memory_scale(FEED_EFFECTS_BYTES_MAX, NS_ENTRY_BYTES_MAX));
+        r = feeds_open(&m->feeds, m->readers);
     if (r == 0)
         r = open_registers(m);
     if (r == 0)

@@ -41,8 +41,7 @@ struct meta_replica {
     struct journal_member *journal; /* set under `lock` */
     struct vs_exec *readers;
     struct meta_snapshots dumps;
-    struct feed *feed;
-    struct feed *entries, *effects;
+    struct feeds feeds;
     struct reclaimer *reclaimer; /* may be NULL */
 
     pthread_mutex_t lock;

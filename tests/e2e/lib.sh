@@ -383,9 +383,9 @@ advice_matches() {
 
 # problems_of CAUSE: the problems with this cause in the status of $MNT, or with STATUS_OF set, of that cluster.json.
 problems_of() {
-    local where=(--mount "$MNT")
-    [ -z "${STATUS_OF:-}" ] || where=(--cluster "$STATUS_OF")
-    reported vs status --json "${where[@]}" | jq -ec --arg cause "$1" '[.problems[] | select(.cause == $cause)]'
+    local library_option=(--mount "$MNT")
+    [ -z "${STATUS_OF:-}" ] || library_option=(--cluster "$STATUS_OF")
+    reported vs status --json "${library_option[@]}" | jq -ec --arg cause "$1" '[.problems[] | select(.cause == $cause)]'
 }
 has_problem() {
     problems_of "$1" | jq -e 'length > 0 and all(.title and .consequence and (.remedies | length > 0))'

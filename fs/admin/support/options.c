@@ -155,7 +155,8 @@ static const struct conf_option options[] = {
     { "--wait", conf_switch, AT(wait),
       "Wait until the work is done, and show its progress and the time left." },
     { "--full", conf_switch, AT(full_scan),
-      "Read the header of every fragment instead of the nodes' indexes. This takes a day or two on large hard disks." },
+      "Read the header of every fragment instead of the nodes' indexes. This takes a day or two "
+      "on large hard disks." },
     { "--set-aside", conf_switch, AT(set_aside),
       "First rename existing metadata to DIR.aside-TIME." },
     { "--dry-run", conf_switch, AT(dry_run), "Report what would be done, and change nothing." },

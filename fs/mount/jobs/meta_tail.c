@@ -9,7 +9,6 @@
 #include "fs/mount/jobs/tail_resume.h"
 #include "ingest/put/wait.h"
 #include "meta/fence/id_fence.h"
-#include "meta/model/tail_effects.h"
 #include "meta/model/tail_record.h"
 #include <stdlib.h>
 #include <string.h>

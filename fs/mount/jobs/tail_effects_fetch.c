@@ -1,7 +1,6 @@
 /* tail_effects_fetch: pages through META_EFFECTS. */
 #include "fs/mount/jobs/tail_effects_fetch.h"
 #include "common/base/err.h"
-#include "meta/model/tail_effects.h"
 
 /* Append the effects of one answer up to the slot `upto`. */
 static int page_append(const struct vs_buf *page, uint64_t upto, size_t max, struct vs_buf *ret)

@@ -1,4 +1,4 @@
-/* tail_effects_fetch: gets the effects (meta/model/tail_effects.h) for a record of the metadata
+/* tail_effects_fetch: gets the effects (meta/model/tail_record.h) for a record of the metadata
  * log.
  *
  * Happy path: a replica has them in memory. Failure: it has restarted or fallen behind since, or

@@ -400,15 +400,15 @@ static void list_gives_the_sizes_on_request(void **state)
 {
     struct fixture *f = *state;
     struct frag_key keys[3];
-    uint32_t sizes[3] = { 0 };
-    struct store_list list = { .keys = keys, .sizes = sizes, .keys_max = 3 };
+    uint32_t listed[3] = { 0 };
+    struct store_list list = { .keys = keys, .sizes = listed, .keys_max = 3 };
 
     put(f, 0, 70000);
     put(f, 1, 10);
     assert_int_equal(sync_list_of(&f->ss, &list), 0);
     assert_int_equal(list.keys_count, 2);
-    assert_int_equal(sizes[0], 70000);
-    assert_int_equal(sizes[1], 10);
+    assert_int_equal(listed[0], 70000);
+    assert_int_equal(listed[1], 10);
 }
 
 static void list_gives_every_key_once_in_order_page_by_page(void **state)

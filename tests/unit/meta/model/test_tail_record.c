@@ -9,7 +9,6 @@
 #include "common/base/crc.h"
 #include "common/base/err.h"
 #include "meta/model/entry.h"
-#include "meta/model/tail_effects.h"
 #include "meta/model/tail_record.h"
 
 #include <stdlib.h>
