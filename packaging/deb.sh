@@ -35,7 +35,7 @@ version=$("$root/usr/bin/vstackfs" --version)
 version=${version##* }
 version=${version%%+*}+$("$here/commit.sh" --time) # Unlike commits, their times have an order.
 architecture=$(dpkg --print-architecture)
-strip --strip-unneeded --remove-section=.comment --remove-section=.note "$root"/usr/bin/*
+strip --strip-unneeded --remove-section=.comment --remove-section=.note "$root"/usr/bin/vstack{fs,-meta,-node}
 install -m 644 "$here/copyright" "$doc/copyright"
 cat >"$doc/changelog" <<CHANGELOG
 vstack ($version) unstable; urgency=medium
@@ -58,7 +58,7 @@ rm "$root/etc/vstack/mount.conf"
 echo 'int main(void) { return 0; }' |
     gcc -x c -o "$tree/loaded" - -Wl,--no-as-needed -l:libcurl.so.4 -lrocksdb -lavformat -lavcodec -lavutil
 printf 'Source: vstack\n\nPackage: vstack\nArchitecture: any\n' >"$tree/debian/control"
-libraries=$(cd "$tree" && dpkg-shlibdeps --warnings=0 -O "$root"/usr/bin/* loaded 2>shlibdeps.log) ||
+libraries=$(cd "$tree" && dpkg-shlibdeps --warnings=0 -O "$root"/usr/bin/vstack{fs,-meta,-node} loaded 2>shlibdeps.log) ||
     { cat "$tree/shlibdeps.log" >&2; exit 1; }
 
 cat >"$root/DEBIAN/control" <<CONTROL
