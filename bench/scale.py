@@ -207,7 +207,7 @@ def salvage(lib: Library, chunks: int, *options: str) -> Figures:
 
 
 def measure_salvage(lib: Library, chunks: int, _wait_s: float) -> Figures:
-    lib.build(chunks=chunks)
+    lib.build("--for-salvage", chunks=chunks)
     lib.start()
     (lib.mount / "new.bin").write_bytes(os.urandom(32 * MIB))
     wait_for("a snapshot", lambda: lib.status().get("metadata_copy_lag_ms") == 0, 0.5)

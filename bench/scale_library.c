@@ -1,11 +1,11 @@
-/* scale_library [--records] DATA CHUNKS FILE_CHUNKS: fills the empty library of a stopped embedded
- * mount with files of at most 1,024 chunks, for bench/scale.py.
+/* scale_library [--records | --for-salvage] DATA CHUNKS FILE_CHUNKS: fills the empty library of a
+ * stopped embedded mount with files of at most 1,024 chunks, for bench/scale.py.
  *
  * The metadata is written through a real replica, as an upload writes it. By default a chunk has
  * 3 to 5 MiB, and the nodes get only their index (tests/support/sb_build.h) and the copies of the
  * segments, so no chunk can be read. A file's chunks are stored in short runs in random order,
  * which breaks up the index as concurrent uploads do. With --records a chunk is 192 zero bytes, and
- * its fragments are stored by ordinary puts.
+ * its fragments are stored by ordinary puts. --for-salvage leaves out the registers of the chunks, which take most of the time.
  *
  * scale_library --log DATA RECORDS fills the log of its trash instead (bench/long_log.h). */
 #include "bench/bench.h"
@@ -65,7 +65,7 @@ struct library {
     struct deferred *deferred;
     size_t deferred_count, deferred_cap;
     struct meta_client *meta;
-    bool has_records;
+    bool has_records, is_for_salvage;
     uint32_t chunk_bytes;
     struct vs_rand rand;
     struct disk disks[DISKS_MAX]; /* the first WIDTH take the current file */
@@ -259,7 +259,8 @@ static void chunks_add(struct library *l, uint32_t count)
         l->values[n].len = 0;
         check(place_value_encode(&v, &l->values[n]), "a placement");
     }
-    registers_create(l, count);
+    if (!l->is_for_salvage)
+        registers_create(l, count);
 }
 
 /* Store the copies of segment `n` on the nodes. The last one describes the file. */
@@ -440,8 +441,9 @@ int main(int argc, char **argv)
         return 0;
     }
     l.has_records = argc == 5 && strcmp(argv[1], "--records") == 0;
-    if (argc != 4 && !l.has_records)
-        bench_die("usage: scale_library [--records] DATA CHUNKS FILE_CHUNKS");
+    l.is_for_salvage = argc == 5 && strcmp(argv[1], "--for-salvage") == 0;
+    if (argc != 4 && !l.has_records && !l.is_for_salvage)
+        bench_die("usage: scale_library [--records | --for-salvage] DATA CHUNKS FILE_CHUNKS");
     l.chunk_bytes = l.has_records ? SMALL_BYTES : 4u << 20;
     chunks = strtoull(argv[argc - 2], NULL, 10);
     file_chunks = strtoull(argv[argc - 1], NULL, 10);
