@@ -5,7 +5,8 @@
  * 3 to 5 MiB, and the nodes get only their index (tests/support/sb_build.h) and the copies of the
  * segments, so no chunk can be read. A file's chunks are stored in short runs in random order,
  * which breaks up the index as concurrent uploads do. With --records a chunk is 192 zero bytes, and
- * its fragments are stored by ordinary puts. --for-salvage leaves out the registers of the chunks, which take most of the time.
+ * its fragments are stored by ordinary puts. --for-salvage leaves out the registers of the chunks,
+ * which take most of the time.
  *
  * scale_library --log DATA RECORDS fills the log of its trash instead (bench/long_log.h). */
 #include "bench/bench.h"

@@ -35,7 +35,7 @@ struct tail_record {
     uint64_t upto;      /* ... up to this one; equal to `after` if it has no entries */
     const uint8_t *entries;
     size_t entries_len;
-    bool has_effects;       /* Then the record has format 2. */
+    bool has_effects; /* Then the record has format 2. */
     const uint8_t *effects;
     size_t effects_len;
 };
@@ -71,8 +71,8 @@ bool tail_changes_keys(const struct tail_entry *t);
 int64_t tail_entry_ns(const struct tail_entry *t);
 
 /* The *effect* of an entry is what it has changed in the tables of names, inodes and contents. With
- * the effects, a reader of the nodes needs no rules of the namespace. A list of them has the framing
- * of a list of entries. */
+ * the effects, a reader of the nodes needs no rules of the namespace. A list of them has the
+ * framing of a list of entries. */
 
 /* Append the change of one key to an effect, if its table is one of those three. `value` is NULL
  * for a deletion. */

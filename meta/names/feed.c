@@ -302,7 +302,8 @@ int feeds_open(struct feeds *ret, struct vs_exec *exec)
     int r = feed_new(&ret->changes, exec, memory_scale(FEED_BYTES_MAX, FEED_BYTES_MAX / 4));
 
     if (r == 0)
-        r = feed_new(&ret->entries, exec, memory_scale(FEED_ENTRIES_BYTES_MAX, UINT64_C(2) * NS_ENTRY_BYTES_MAX));
+        r = feed_new(&ret->entries, exec,
+                     memory_scale(FEED_ENTRIES_BYTES_MAX, UINT64_C(2) * NS_ENTRY_BYTES_MAX));
     if (r == 0)
         r = feed_new(&ret->effects, exec, memory_scale(FEED_EFFECTS_BYTES_MAX, NS_ENTRY_BYTES_MAX));
     return r;
