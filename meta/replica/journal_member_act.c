@@ -177,13 +177,18 @@ static void note_leader(struct journal_member *m)
 {
     const uint32_t before = m->leader, now = journal_leader(&m->journal);
     const uint32_t self = m->journal.config.pid;
+    const enum journal_role role = journal_role(&m->journal);
+    const bool is_candidate = role == JOURNAL_ASKING || role == JOURNAL_PREPARING;
+    /* A candidate remembers its leader until there is a new one, which may take for ever. */
+    const bool misses_leader = is_candidate && !m->is_candidate && now != 0 && now != self;
 
     m->leader = now;
-    if (now == before || m->journal.members < 2)
+    m->is_candidate = is_candidate;
+    if ((now == before && !misses_leader) || m->journal.members < 2)
         return;
     if (now == 0 && before == self)
         vs_info("replica %u: no longer the leader -> changes wait for an election", self);
-    else if (now == 0)
+    else if (now == 0 || misses_leader)
         vs_info("replica %u: lost the leader, replica %u -> changes wait for an election", self,
                 before);
     else if (now == self)

@@ -51,6 +51,7 @@ struct journal_member {
     bool writes_here, applies_here;
     pthread_t thread;
     _Atomic uint32_t leader;
+    bool is_candidate; /* as of the last step */
     _Atomic uint64_t applied_seen, commit_seen, epoch_seen;
     _Atomic int failed_seen;
     _Atomic unsigned format; /* the cluster format; it only grows */

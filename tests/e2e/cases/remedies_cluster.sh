@@ -81,7 +81,8 @@ cl_kill9_metas "$old"
 STATUS_OF=$DATA/cluster.json cured_by no_leader thaw_replicas "${others[@]}"
 await "$PATIENCE_S" leader
 new=$(leader)
-finds "replica $new: won the election" "$DATA/log/meta-$new.log"
-for id in "${others[@]}"; do finds "replica $id: lost the leader, replica $old" "$DATA/log/meta-$id.log"; done
+# The other follower may learn of the new leader before it has missed the old one.
+await "$PATIENCE_S" grep -q "replica $new: lost the leader, replica $old" "$DATA/log/meta-$new.log"
+await "$PATIENCE_S" grep -q "replica $new: won the election" "$DATA/log/meta-$new.log"
 cured_by_pasting replica_down 'vstackfs up'
 await "$PATIENCE_S" grep -q "replica $old: replica [1-3] won the election -> following it" "$DATA/log/meta-$old.log"
