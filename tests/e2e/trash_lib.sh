@@ -42,9 +42,10 @@ snapshot_name() {
     date -d "$1 hours" +@GMT-%Y.%m.%d-%H.00.00
 }
 
-# await_stored BYTES: the chunks have shrunk to this, and a little for the metadata snapshot.
+# await_stored BYTES: the chunks have shrunk to this, apart from the metadata snapshot and its log,
+# which these cases grow to about 95,000 bytes.
 await_stored() {
-    await "$PATIENCE_S" status_is ".space.bytes < $1 + 60000" true
+    await "$PATIENCE_S" status_is ".space.bytes < $1 + 150000" true
 }
 
 # Wait until every stored video has its description, which a hold needs of the old one.

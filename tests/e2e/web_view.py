@@ -80,7 +80,7 @@ with Browser() as b:
     play(b, "film")
     print(f"first picture after {b.wait('return window.picture'):.0f} ms")
     goes_on(b)
-    b.wait("return [...document.querySelectorAll('#player p')].every(p => p.hidden || !p.textContent)")
+    b.wait("return [...document.querySelectorAll('#playback p')].every(p => p.hidden || !p.textContent)")
     # The buffer is filled for half a minute, and not with the whole film.
     b.wait("return document.getElementById('video').buffered.end(0) > 20")
     state = b.run(STATE)

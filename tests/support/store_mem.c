@@ -280,9 +280,12 @@ static void mem_list_job(struct vs_job *job)
 
         HASH_SORT(m->frags, mem_by_key);
         HASH_ITER (hh, m->frags, f, next) {
-            if (l->keys_count < l->keys_max && frag_key_cmp(&f->key, &l->after) > 0 &&
-                store_list_wants(l, f->is_damaged))
-                l->keys[l->keys_count++] = f->key;
+            if (l->keys_count == l->keys_max || frag_key_cmp(&f->key, &l->after) <= 0 ||
+                !store_list_wants(l, f->is_damaged))
+                continue;
+            if (l->sizes != NULL)
+                l->sizes[l->keys_count] = f->bytes;
+            l->keys[l->keys_count++] = f->key;
         }
     }
     l->done(l);

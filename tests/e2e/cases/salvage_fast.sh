@@ -33,35 +33,32 @@ both_agree() {
     diff "$WORK/full.library" "$WORK/fast.library"
     diff <(jq 'del(.records_read)' "$WORK/full.json") <(jq 'del(.records_read)' "$WORK/fast.json")
 }
-convert() { # FILE SCHEME
-    vs redundancy set "$MNT/$1" "$2" --wait >/dev/null
-    equal "the scheme of $1" "$(vattr "$MNT/$1" stored_as)" "$2"
+has_scheme() { # FILE SCHEME
+    [ "$(vattr "$MNT/$1" stored_as)" = "$2" ]
 }
 
-make_bytes "$WORK/first" $((30 * CHUNK))
-for file in converted copies wider; do make_bytes "$WORK/$file" $((3 * CHUNK + ${#file})); done
+make_bytes "$WORK/first" $((8 * CHUNK))
+for file in converted copies wider; do make_bytes "$WORK/$file" $((2 * CHUNK + ${#file})); done
 make_bytes "$WORK/tiny-end" $((CHUNK + 4)) # Fragments of two bytes fit k = 2 and k = 3.
 vs_mount --repair-after 1
 for n in 6 7; do
     mkdir "$DATA/nodes/n$n"
     vs node add "$DATA/nodes/n$n" --mount "$MNT" >/dev/null
 done
-for file in "${FILES[@]}"; do
-    cp "$WORK/$file" "$MNT/$file"
-    convert "$file" rs:3+2
-done
+setfattr -n user.vstack.redundancy -v rs:3+2 "$MNT"
+for file in "${FILES[@]}"; do cp "$WORK/$file" "$MNT/$file"; done
 vs_umount
 
 echo "== as written"
 both_agree
 read_by() { jq .records_read "$WORK/$1.json"; }
-at_most "the records that the fast salvage reads" "$(read_by fast)" $(($(read_by full) - 5 * 40))
+at_most "the records that the fast salvage reads" "$(read_by fast)" $(($(read_by full) - 5 * 14))
 
 echo "== after conversions, a drain and a repair"
 vs_mount --repair-after 1
-convert converted rs:2+2
-convert copies replicate:3
-convert wider rs:3+3
+conversions=(converted=rs:2+2 copies=replicate:3 wider=rs:3+3)
+for to in "${conversions[@]}"; do vs redundancy set "$MNT/${to%=*}" "${to#*=}" >/dev/null; done
+for to in "${conversions[@]}"; do await "$PATIENCE_S" has_scheme "${to%=*}" "${to#*=}"; done
 vs node drain n7 --wait --mount "$MNT" >/dev/null
 vs node remove n7 --mount "$MNT" >/dev/null
 lose_disks "$DATA"/nodes/n6/*
@@ -71,7 +68,7 @@ await "$PATIENCE_S" status_is .state ok
 vs_umount
 rm -rf "$DATA/nodes/n7"
 both_agree
-at_most "the records that the fast salvage reads" "$(read_by fast)" $(($(read_by full) - 5 * 30))
+at_most "the records that the fast salvage reads" "$(read_by fast)" $(($(read_by full) - 5 * 8))
 
 echo "== without two disks"
 mv "$DATA"/nodes/n[25] "$WORK"

@@ -30,7 +30,8 @@ echo small >"$MNT/small.txt"
 for report in status nodes gc; do code_is 0 $report --mount "$MNT"; done
 
 lose_disks "$DATA/nodes/n2"
-status_becomes 3 "1 of 5 nodes is down (n2): every video still plays"
+status_becomes 3 "degraded: disk n2 is down"
+await "$PATIENCE_S" reports 3 "All files can be read."
 code_is 3 status --json --mount "$MNT"
 code_is 0 nodes --mount "$MNT"
 code_is 0 gc --mount "$MNT"
@@ -40,8 +41,9 @@ says "the file is readable"
 code_is 1 safe "$MNT/Series/1.ts" # the original had better stay for now
 
 lose_disks "$DATA/nodes/n3" "$DATA/nodes/n5"
-status_becomes 4 "3 files cannot be read whole: bring the missing nodes back (n2, n3, n5)"
-for i in 1 2 3; do says "cannot be read whole: Series/$i.ts"; done
+status_becomes 4 "lost: 3 files cannot be read"
+says "They need data from disks n2, n3, n5"
+for i in 1 2 3; do says "- Series/$i.ts"; done
 code_is 4 status --json --mount "$MNT"
 equal "files named" "$(jq -c '[(.lost_files | sort), .lost_files_count, .lost_files_complete]' "$CASE_DIR/said")" \
     '[["Series/1.ts","Series/2.ts","Series/3.ts"],3,true]'

@@ -48,7 +48,8 @@ touch -d '1 year ago' "$WORK/old"
 for n in $(seq 24); do cp -p "$WORK/old" "$MNT/old$n"; done
 rm "$MNT"/old*
 status_is .trash.held_files 24
-equal "used space with a hold" "$(df --output=used "$MNT" | tail -n 1 | xargs)" 0
+is_nothing_used() { [ "$(df --output=used "$MNT" | tail -n 1)" -eq 0 ]; }
+await "$PATIENCE_S" is_nothing_used # A record of the metadata log counts while it is being stored.
 await "$PATIENCE_S" has_free_mib $((empty_mib - 12))
 vs df "$MNT" | finds '24 held'
 for _ in $(seq $(((empty_mib - 24) / 8))); do cat "$WORK/clip"; done >"$WORK/large"
