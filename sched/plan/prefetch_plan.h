@@ -4,7 +4,7 @@
  * at once. From there to PREFETCH_FULL_MS they are fetched one after the other, so a full buffer
  * stays full by one chunk at a time, and the stores have no bursts to carry. While a player pauses,
  * they are not asked at all. The stream with the least seconds gets the next chunk: if memory or
- * fetches are short, all streams have the same. A copy gets PREFETCH_COPY_CHUNKS, from what
+ * fetches are short, all streams have the same. A copy gets up to PREFETCH_COPY_CHUNKS, from what
  * playback leaves over, and a share that playback never takes. Random reads and scans get nothing.
  * Nor does a copy among more than PREFETCH_CROWD readers: their own requests keep the nodes busy,
  * so prefetches would only delay those, and take memory.

@@ -60,7 +60,7 @@ int64_t read_pattern_take_deadline(struct read_pattern *p, uint64_t bps)
 }
 
 /* Small reads that are near each other may still jump, or read the same bytes again and again. */
-static uint64_t read_in_order_bytes(const struct read_pattern *p)
+uint64_t read_in_order_bytes(const struct read_pattern *p)
 {
     uint64_t span = p->next - p->first;
 
@@ -80,7 +80,7 @@ enum read_kind read_pattern_kind(const struct read_pattern *p)
         return READ_SCAN;
     if (p->pace_bps > 0 && p->pace_bps <= most && PX_MUTANT != 38)
         return READ_PLAYBACK;
-    return p->reads < READ_COPY_READS ? READ_SCAN : READ_COPY;
+    return p->reads < READ_COPY_READS || bytes < READ_COPY_BYTES ? READ_SCAN : READ_COPY;
 }
 
 void read_pattern_waited(struct read_pattern *p, int64_t waited_ns)

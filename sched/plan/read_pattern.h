@@ -1,8 +1,8 @@
 /* read_pattern: what one open file is read for, judged by the offsets and the pace of its reads.
  *
  *   random    jumps: an index, a database, a player that seeks
- *   scan      in order, but not more than it takes to open a film: a probe reads the head and the
- *             tail, and goes
+ *   scan      in order, but not more than it takes to open a film or to make a thumbnail: a probe
+ *             reads the head and the tail, and goes
  *   copy      in order at full speed; a player that fills its own buffer looks the same
  *   playback  in order, no faster than a film may play
  *
@@ -22,6 +22,9 @@
 
 #define READ_NEAR_BYTES      (4u << 20) /* between reads in order */
 #define READ_SCAN_BYTES      (3u << 19) /* less than that in order is a scan */
+/* Less than that at full speed is a scan, too: a thumbnail takes about 2 MiB, and the kernel reads
+ * up to 2 MiB ahead of it. */
+#define READ_COPY_BYTES      (5u << 20)
 /* Fewer reads may be large random ones that are near each other by chance. */
 #define READ_COPY_READS      4
 #define READ_AHEAD_BYTES     (1u << 20)        /* the kernel may read so much more than a program */
@@ -74,6 +77,8 @@ void read_pattern_note(struct read_pattern *p, uint64_t offset, uint32_t bytes, 
  * algorithm (Zhang, SIGCOMM 1990). */
 int64_t read_pattern_take_deadline(struct read_pattern *p, uint64_t bps);
 
+/* Return how many bytes were read in order since the last jump. */
+uint64_t read_in_order_bytes(const struct read_pattern *p);
 enum read_kind read_pattern_kind(const struct read_pattern *p);
 
 /* A read has made its reader wait for so long. */

@@ -87,12 +87,23 @@ uint64_t stream_bps(const struct read_stream *s)
                                                                   : s->pattern.pace_bps;
 }
 
+/* A reader at full speed may stop at any moment. So it gets no chunk that begins further ahead than
+ * it has read in order, which limits the waste to about as much as it has used. */
+static bool copy_window_ends(const struct read_pattern *p, const struct prefetch_chunk *chunks,
+                             unsigned n)
+{
+    const uint64_t ahead_bytes = chunks[n].offset + chunks[n].bytes - p->next;
+    const unsigned chunks_max = read_pattern_is_far(p) ? PREFETCH_FAR_CHUNKS : PREFETCH_COPY_CHUNKS;
+
+    return n > chunks_max || ahead_bytes >= read_in_order_bytes(p);
+}
+
 /* Does the stream want nothing behind chunk n now? */
 static bool window_ends(const struct read_stream *s, const struct prefetch_chunk *chunks,
                         unsigned n)
 {
     if (s->planned != READ_PLAYBACK)
-        return n > (read_pattern_is_far(&s->pattern) ? PREFETCH_FAR_CHUNKS : PREFETCH_COPY_CHUNKS);
+        return copy_window_ends(&s->pattern, chunks, n);
     if (n < 2)
         return false;
     if (chunks[n].start_ms != PREFETCH_TIME_NONE && chunks[1].start_ms != PREFETCH_TIME_NONE)

@@ -198,7 +198,7 @@ static void two_large_reads_that_are_near_by_chance_are_no_copy(void **state)
     read_pattern_note(&p, 52 * MIB, MIB, 2);
     assert_int_equal(read_pattern_kind(&p), READ_SCAN);
     assert_int_equal(read_pattern_fetch_bytes(&p), 0);
-    read_run(&p, 53 * MIB, 2 * MIB, MIB, 500 * MIB, 2);
+    read_run(&p, 53 * MIB, 3 * MIB, MIB, 500 * MIB, 2);
     assert_int_equal(read_pattern_kind(&p), READ_COPY);
 }
 

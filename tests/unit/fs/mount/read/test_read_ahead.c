@@ -28,6 +28,8 @@
 #define PACE   (CHUNK / 4)
 #define MEMORY (36u << 20)
 
+#define LONGEST_SCAN (READ_COPY_BYTES / PIECE * PIECE) /* One more piece makes it a copy. */
+
 struct fixture {
     struct chunk_rig *rig;
     struct manual_clock clock; /* of the reader; that of the stores stands still */
@@ -213,12 +215,30 @@ static void a_copy_finds_the_next_chunks_in_the_cache(void **state)
 {
     struct fixture *x = *state;
 
-    read_range(x, &x->cursor, 0, 2 * CHUNK, 1000000000);
-    await_state(x, 1 + PREFETCH_COPY_CHUNKS, PREFETCH_CACHED);
-    assert_int_equal(state_of(x, 3 + PREFETCH_COPY_CHUNKS), PREFETCH_ABSENT);
+    read_range(x, &x->cursor, 0, 8 * CHUNK, 1000000000);
+    await_state(x, 7 + PREFETCH_COPY_CHUNKS, PREFETCH_CACHED);
+    assert_int_equal(state_of(x, 9 + PREFETCH_COPY_CHUNKS), PREFETCH_ABSENT);
     chunk_rig_down(x->rig, 31);
-    read_range(x, &x->cursor, 2 * CHUNK, 7 * CHUNK, 1000000000);
+    read_range(x, &x->cursor, 8 * CHUNK, 13 * CHUNK, 1000000000);
     chunk_rig_down(x->rig, 0);
+}
+
+static void a_thumbnail_gets_no_prefetch(void **state)
+{
+    struct fixture *x = *state;
+
+    read_range(x, &x->cursor, 0, 4 * CHUNK, 1000000000);
+    await_quiet(x);
+    assert_in_range(from_stores(x), 4 * CHUNK, 4 * CHUNK + READ_SCAN_STEP_BYTES);
+}
+
+static void a_copy_gets_no_more_ahead_than_it_has_read(void **state)
+{
+    struct fixture *x = *state;
+
+    read_range(x, &x->cursor, 0, 5 * CHUNK + 4 * PIECE, 1000000000);
+    await_state(x, 10, PREFETCH_CACHED);
+    assert_int_equal(state_of(x, 11), PREFETCH_ABSENT);
 }
 
 /* The reads stop as soon as the player is known as one: its buffer fills all the same. */
@@ -258,7 +278,7 @@ static void a_long_wait_of_a_player_is_a_stall(void **state)
     struct read_ahead_stream s[2];
     struct read_ahead_stats stats;
 
-    read_range(x, &copy, 0, 3 * CHUNK, 1000000000);
+    read_range(x, &copy, 0, 6 * CHUNK, 1000000000);
     read_range(x, &x->cursor, 0, 2 * CHUNK + PIECE, PACE);
     await_description(x);
     read_ahead_waited(x->fs.ahead, &x->cursor, READ_AHEAD_STALL_NS - 1);
@@ -306,8 +326,8 @@ static void a_film_is_opened_in_two_round_trips(void **state)
     assert_in_range(s.round_trips, 1, 2); /* The pack may arrive before a read waits for it. */
     assert_in_range(from_stores(x), 0, 5 * CHUNK / 2);
     assert_int_equal(state_of(x, 3), PREFETCH_ABSENT);
-    read_range(x, &x->cursor, 19 * PIECE, 32 * PIECE, 1000000000); /* it is a copy after all */
-    await_state(x, 4, PREFETCH_CACHED);
+    read_range(x, &x->cursor, 19 * PIECE, 8 * CHUNK, 1000000000); /* it is a copy after all */
+    await_state(x, 9, PREFETCH_CACHED);
 }
 
 static void who_reads_only_once_or_begins_elsewhere_gets_no_pack(void **state)
@@ -331,14 +351,14 @@ static void a_seek_keeps_what_is_on_its_way(void **state)
     struct fixture *x = *state;
     enum prefetch_state then;
 
-    read_range(x, &x->cursor, 0, 15 * PIECE, 1000000000);
+    read_range(x, &x->cursor, 0, LONGEST_SCAN, 1000000000);
     pthread_mutex_lock(&x->rig->lock);
-    read_range(x, &x->cursor, 15 * PIECE, 16 * PIECE, 1000000000);
-    then = state_of(x, 5);
+    read_range(x, &x->cursor, LONGEST_SCAN, LONGEST_SCAN + PIECE, 1000000000);
+    then = state_of(x, 9);
     pthread_mutex_unlock(&x->rig->lock);
     assert_int_equal(then, PREFETCH_ON_ITS_WAY);
     read_range(x, &x->cursor, 20 * CHUNK, 20 * CHUNK + PIECE, 1000000000);
-    await_state(x, 5, PREFETCH_CACHED);
+    await_state(x, 9, PREFETCH_CACHED);
 }
 
 static void pass_time(struct fixture *x, int64_t ns)
@@ -354,14 +374,14 @@ static void nobody_s_fetches_end_after_the_linger(void **state)
     enum prefetch_state early, late;
     struct chunk_reader_stats s;
 
-    read_range(x, &x->cursor, 0, 15 * PIECE, 1000000000);
+    read_range(x, &x->cursor, 0, LONGEST_SCAN, 1000000000);
     pthread_mutex_lock(&x->rig->lock);
-    read_range(x, &x->cursor, 15 * PIECE, 16 * PIECE, 1000000000);
+    read_range(x, &x->cursor, LONGEST_SCAN, LONGEST_SCAN + PIECE, 1000000000);
     read_ahead_closed(x->fs.ahead, &x->cursor);
     pass_time(x, PREFETCH_LINGER_NS - 1);
-    early = state_of(x, 5);
+    early = state_of(x, 9);
     pass_time(x, VS_NS_PER_S);
-    late = state_of(x, 5);
+    late = state_of(x, 9);
     pthread_mutex_unlock(&x->rig->lock);
     assert_int_equal(early, PREFETCH_ON_ITS_WAY);
     assert_int_equal(late, PREFETCH_ABSENT);
@@ -397,10 +417,10 @@ static void what_cannot_be_fetched_is_not_tried_again_without_a_read(void **stat
     unsigned before;
 
     x->chunk_ms = 1000;
-    read_range(x, &x->cursor, 0, 17 * PIECE, 1000000000);
-    await_state(x, 1 + PREFETCH_COPY_CHUNKS, PREFETCH_CACHED);
+    read_range(x, &x->cursor, 0, 77 * PIECE, 1000000000);
+    await_state(x, 7 + PREFETCH_COPY_CHUNKS, PREFETCH_CACHED);
     chunk_rig_down(x->rig, 31);
-    read_range(x, &x->cursor, 17 * PIECE, 5 * CHUNK, CHUNK);
+    read_range(x, &x->cursor, 77 * PIECE, 11 * CHUNK, CHUNK);
     await_quiet(x);
     before = asked(x->rig);
     await_quiet(x);
@@ -414,9 +434,9 @@ static void a_version_that_was_replaced_is_not_prefetched(void **state)
 
     read_range(x, &x->cursor, 0, 10 * PIECE, 1000000000);
     content_replaced(x->fs.meta, x->inode.ino, 2);
-    read_range(x, &x->cursor, 10 * PIECE, 25 * PIECE, 1000000000);
+    read_range(x, &x->cursor, 10 * PIECE, 65 * PIECE, 1000000000);
     await_quiet(x);
-    assert_int_equal(state_of(x, 4), PREFETCH_ABSENT);
+    assert_int_equal(state_of(x, 8), PREFETCH_ABSENT);
 }
 
 /* Somebody else needs all memory but for two chunks. */
@@ -462,13 +482,13 @@ static void it_goes_on_in_the_next_segment_of_the_manifest(void **state)
     uint64_t index;
 
     for (int n = 0; n < 300; n++)
-        lens[n] = PIECE / 5;
+        lens[n] = PIECE / 4;
     x->file = chunk_rig_file(x->rig, lens, 300, one);
     content_put(x->inode.content);
     x->inode.content = NULL;
     x->inode.ino = 100 + x->file;
-    read_range(x, &cursor, 30 * PIECE, 51 * PIECE, 1000000000); /* up to chunk 255 */
-    await_true(is_quiet(x) && content_peek(x->inode.content, 52 * PIECE, &chunk, &index) == 1);
+    read_range(x, &cursor, 0, 63 * PIECE, 1000000000); /* up to chunk 252 */
+    await_true(is_quiet(x) && content_peek(x->inode.content, 65 * PIECE, &chunk, &index) == 1);
     read_ahead_closed(x->fs.ahead, &cursor);
 }
 
@@ -576,6 +596,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_copy_finds_the_next_chunks_in_the_cache),
+        TEST(a_thumbnail_gets_no_prefetch),
+        TEST(a_copy_gets_no_more_ahead_than_it_has_read),
         TEST(a_player_gets_thirty_seconds_without_a_read_in_hand),
         TEST(a_long_wait_of_a_player_is_a_stall),
         TEST(probes_get_little_more_than_they_ask_for),

@@ -113,7 +113,7 @@ static void copy_in_a_crowd(struct fixture *x)
 
     for (unsigned i = 0; i < PREFETCH_CROWD; i++)
         read_range(x, &others[i], 20 * CHUNK, 20 * CHUNK + PIECE);
-    read_range(x, &x->cursor, 0, 3 * CHUNK);
+    read_range(x, &x->cursor, 0, 7 * CHUNK);
     for (unsigned i = 0; i < PREFETCH_CROWD; i++)
         read_ahead_closed(x->fs.ahead, &others[i]);
 }
@@ -123,9 +123,9 @@ static void a_copy_gets_no_prefetch_while_many_others_read(void **state)
     struct fixture *x = *state;
 
     copy_in_a_crowd(x);
-    assert_int_equal(state_of(x, 4), PREFETCH_ABSENT);
-    read_range(x, &x->cursor, 3 * CHUNK, 4 * CHUNK + PIECE);
-    assert_int_equal(state_of(x, 4 + PREFETCH_COPY_CHUNKS), PREFETCH_CACHED);
+    assert_int_equal(state_of(x, 8), PREFETCH_ABSENT);
+    read_range(x, &x->cursor, 7 * CHUNK, 8 * CHUNK + PIECE);
+    assert_int_equal(state_of(x, 8 + PREFETCH_COPY_CHUNKS), PREFETCH_CACHED);
 }
 
 static void report_hard_disk(void *arg, struct store_health *h)
@@ -151,7 +151,7 @@ static void expect_prefetch_in_a_crowd(struct fixture *x, const struct store_twi
     twist_stores(x, twist);
     copy_in_a_crowd(x);
     twist_stores(x, NULL);
-    assert_int_equal(state_of(x, 4), PREFETCH_CACHED);
+    assert_int_equal(state_of(x, 8), PREFETCH_CACHED);
 }
 
 static void hard_disks_get_prefetches_in_a_crowd(void **state)
@@ -170,11 +170,11 @@ static void bursts_after_the_first_do_not_wait_for_placements(void **state)
     unsigned before;
 
     twist_stores(x, &(struct store_twist){ .healthy = report_hard_disk });
-    read_range(x, &x->cursor, 0, 3 * CHUNK);
-    assert_int_equal(state_of(x, 4), PREFETCH_CACHED);
-    assert_int_equal(state_of(x, CHUNKS / 2), PREFETCH_ABSENT);
+    read_range(x, &x->cursor, 0, 7 * CHUNK);
+    assert_int_equal(state_of(x, 8), PREFETCH_CACHED);
+    assert_int_equal(state_of(x, 2 * CHUNKS / 3), PREFETCH_ABSENT);
     before = x->rig->register_reads;
-    read_range(x, &x->cursor, 3 * CHUNK, CHUNKS * CHUNK);
+    read_range(x, &x->cursor, 7 * CHUNK, CHUNKS * CHUNK);
     twist_stores(x, NULL);
     assert_int_equal(x->rig->register_reads, before);
 }
