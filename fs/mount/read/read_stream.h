@@ -93,6 +93,10 @@ struct read_ahead {
 /* Bytes per second at which the stream plays or is read; 0: not known. */
 uint64_t stream_bps(const struct read_stream *s);
 
+/* Fill `chunks` with up to PREFETCH_WINDOW_MAX chunks from the position on, and return their
+ * number. Under a->lock. */
+unsigned stream_window(struct read_ahead *a, struct read_stream *s, struct prefetch_chunk *chunks);
+
 /* Decide how to fetch the read that was just noted. Under a->lock. */
 struct read_advice stream_advise(struct read_ahead *a, struct read_stream *s);
 

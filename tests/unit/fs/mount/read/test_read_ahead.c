@@ -22,12 +22,11 @@
 
 #include <cmocka.h>
 
-#define CHUNK  1000000u
-#define CHUNKS 30u
-#define PIECE  100000u
-#define PACE   (CHUNK / 4)
-#define MEMORY (36u << 20)
-
+#define CHUNK        1000000u
+#define CHUNKS       30u
+#define PIECE        100000u
+#define PACE         (CHUNK / 4)
+#define MEMORY       (36u << 20)
 #define LONGEST_SCAN (READ_COPY_BYTES / PIECE * PIECE) /* One more piece makes it a copy. */
 
 struct fixture {
@@ -221,24 +220,6 @@ static void a_copy_finds_the_next_chunks_in_the_cache(void **state)
     chunk_rig_down(x->rig, 31);
     read_range(x, &x->cursor, 8 * CHUNK, 13 * CHUNK, 1000000000);
     chunk_rig_down(x->rig, 0);
-}
-
-static void a_thumbnail_gets_no_prefetch(void **state)
-{
-    struct fixture *x = *state;
-
-    read_range(x, &x->cursor, 0, 4 * CHUNK, 1000000000);
-    await_quiet(x);
-    assert_in_range(from_stores(x), 4 * CHUNK, 4 * CHUNK + READ_SCAN_STEP_BYTES);
-}
-
-static void a_copy_gets_no_more_ahead_than_it_has_read(void **state)
-{
-    struct fixture *x = *state;
-
-    read_range(x, &x->cursor, 0, 5 * CHUNK + 4 * PIECE, 1000000000);
-    await_state(x, 10, PREFETCH_CACHED);
-    assert_int_equal(state_of(x, 11), PREFETCH_ABSENT);
 }
 
 /* The reads stop as soon as the player is known as one: its buffer fills all the same. */
@@ -596,8 +577,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_copy_finds_the_next_chunks_in_the_cache),
-        TEST(a_thumbnail_gets_no_prefetch),
-        TEST(a_copy_gets_no_more_ahead_than_it_has_read),
         TEST(a_player_gets_thirty_seconds_without_a_read_in_hand),
         TEST(a_long_wait_of_a_player_is_a_stall),
         TEST(probes_get_little_more_than_they_ask_for),

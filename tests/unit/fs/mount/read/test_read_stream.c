@@ -106,6 +106,23 @@ static enum prefetch_state state_of(struct fixture *x, unsigned chunk)
     return c.state;
 }
 
+static void a_thumbnail_gets_no_prefetch(void **state)
+{
+    struct fixture *x = *state;
+
+    read_range(x, &x->cursor, 0, 4 * CHUNK);
+    assert_int_equal(state_of(x, 5), PREFETCH_ABSENT);
+}
+
+static void a_copy_gets_no_more_ahead_than_it_has_read(void **state)
+{
+    struct fixture *x = *state;
+
+    read_range(x, &x->cursor, 0, 5 * CHUNK + 4 * PIECE);
+    assert_int_equal(state_of(x, 10), PREFETCH_CACHED);
+    assert_int_equal(state_of(x, 11), PREFETCH_ABSENT);
+}
+
 /* Make a copy read beside enough other handles to be in a crowd. */
 static void copy_in_a_crowd(struct fixture *x)
 {
@@ -184,6 +201,8 @@ static void bursts_after_the_first_do_not_wait_for_placements(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(a_thumbnail_gets_no_prefetch),
+        TEST(a_copy_gets_no_more_ahead_than_it_has_read),
         TEST(a_copy_gets_no_prefetch_while_many_others_read),
         TEST(hard_disks_get_prefetches_in_a_crowd),
         TEST(buckets_get_prefetches_in_a_crowd),
