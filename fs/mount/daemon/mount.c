@@ -202,11 +202,13 @@ static void *mount_read_ahead_thread(void *arg)
 {
     struct bdi bdi = { .mountpoint = arg };
     char want[16], text[16] = "";
+    VS_AUTO_FD int fd = -1;
 
     mount_point_each(mount_find_bdi, &bdi);
+    /* Open it only once: after an unmount, the path may belong to another file system. */
+    fd = open(bdi.path, O_RDWR | O_CLOEXEC);
     snprintf(want, sizeof(want), "%d\n", MOUNT_READ_AHEAD_KB);
     for (unsigned ms = 0; ms < MOUNT_READ_AHEAD_MS; ms += MOUNT_READ_AHEAD_STEP_MS) {
-        VS_AUTO_FD int fd = open(bdi.path, O_RDWR | O_CLOEXEC);
         ssize_t n = fd >= 0 ? pread(fd, text, sizeof(text) - 1, 0) : -1;
 
         if (n > 0 && strncmp(text, want, (size_t)n) != 0)
