@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts and mounts one of the file systems that run.py and players.py compare. All its files are below DIR, and it is mounted on DIR/mnt.
+# Starts and mounts one of the file systems that run.py, players.py and disks.py compare. All its files are below DIR, and it is mounted on DIR/mnt.
 #
 #   bench/peers/peer.sh NAME start|mount|umount DIR
 #
@@ -23,7 +23,16 @@ await() {
 # ---- V-Stack: five nodes, 3+2 ----
 
 embedded_start() { :; }
-embedded_mount() { "$VSTACKFS" --data "$DIR/data" "$MNT"; }
+embedded_mount() {
+    local disks=() disk
+    for disk in "$DIR"/d[1-5]; do # the hard disks of disks.py
+        mountpoint -q "$disk" || continue
+        mkdir -p "$disk/node"
+        setfattr -n user.vstack.disk -v hdd "$disk/node"
+        disks+=(--disk "$disk/node")
+    done
+    "$VSTACKFS" --data "$DIR/data" "${disks[@]}" "$MNT"
+}
 embedded_umount() { "$VSTACKFS" umount "$MNT"; }
 
 cluster_start() { "$VSTACKFS" up --dir "$DIR/data"; }
@@ -40,11 +49,11 @@ plain_start() { mkdir "$DIR/data"; }
 plain_mount() { mount --bind "$DIR/data" "$MNT"; }
 plain_umount() { await umount "$MNT"; }
 
-# ---- mergerfs: five directories, with the options of its README ----
+# ---- mergerfs: five directories, with its fastest ordinary options ----
 
 mergerfs_start() { mkdir "$DIR"/d{1..5}; }
 mergerfs_mount() {
-    mergerfs -o allow_other,use_ino,cache.files=partial,dropcacheonclose=true,category.create=mfs \
+    mergerfs -o allow_other,use_ino,cache.files=off,category.create=mfs \
         "$DIR/d1:$DIR/d2:$DIR/d3:$DIR/d4:$DIR/d5" "$MNT"
 }
 mergerfs_umount() { await umount "$MNT"; }

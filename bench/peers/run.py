@@ -39,7 +39,7 @@ TABLES = {
         Row("readers", "100 readers: MB/s"),
         Row("readers_fairness", "100 readers: slowest / fastest"),
         Row("readers_longest", "100 readers: longest read, ms", True),
-        Row("small", "small files per second"),
+        Row("small", "small files with `fsync`, per second"),
         Row("stat_first", "first `stat`, µs", True),
         Row("stat_again", "repeated `stat`, µs", True),
     ],
@@ -47,7 +47,7 @@ TABLES = {
         Row("read", "cold sequential read, MB/s"),
         Row("random", "random 128 KiB reads per second"),
         Row("uploads", "ten uploads at once, MB/s"),
-        Row("small", "small files per second"),
+        Row("small", "small files with `fsync`, per second"),
     ],
 }
 
@@ -98,8 +98,9 @@ def print_table(names: list[str], rows: list[Row], rounds: dict[str, list[w.Figu
     for row in rows:
         columns = [[figures[row.figure] for figures in rounds[name]] for name in names]
         ours, *theirs = [statistics.median(column) for column in columns]
-        ratio = ours / (min(theirs) if row.is_lower_better else max(theirs))
-        print(f"| {row.title} | {' | '.join(median_and_range(column) for column in columns)} | {ratio:.2f} |")
+        best = min(theirs) if row.is_lower_better else max(theirs)
+        ratio = f"{ours / best:.2f}" if best > 0 else ""
+        print(f"| {row.title} | {' | '.join(median_and_range(column) for column in columns)} | {ratio} |")
 
 
 def main() -> None:

@@ -138,7 +138,7 @@ def stat_us(paths: list[str]) -> float:
 
 
 def small(s: Subject) -> Figures:
-    """The files are closed but not synced, as by cp."""
+    """Each file is synced, because some file systems make it durable at its close, and others do not."""
     files = {f"{s.mount}/small/{n:05d}.bin": os.urandom(4096) for n in range(SMALL_FILES)}
     (s.mount / "small").mkdir()
     prefault(256)
@@ -146,6 +146,7 @@ def small(s: Subject) -> Figures:
     for path, data in files.items():
         fd = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644)
         os.write(fd, data)
+        os.fsync(fd)
         os.close(fd)
     rate = SMALL_FILES / (time.monotonic() - began)
     make_cold(s, 256)
