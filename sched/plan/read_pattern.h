@@ -1,8 +1,8 @@
 /* read_pattern: what one open file is read for, judged by the offsets and the pace of its reads.
  *
  *   random    jumps: an index, a database, a player that seeks
- *   scan      in order, but not more than it takes to open a film or to make a thumbnail: a probe
- *             reads the head and the tail, and goes
+ *   scan      in order, but not more than it takes to open a video or to make a thumbnail: a
+ *             probe reads the head and the tail, and goes
  *   copy      in order at full speed; a player that fills its own buffer looks the same
  *   playback  in order, no faster than a film may play
  *
