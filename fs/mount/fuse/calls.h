@@ -69,6 +69,8 @@ void fuse_call_fsyncdir(fuse_req_t req, fuse_ino_t ino, int datasync, struct fus
 /* Return a directory for a handle; NULL when out of memory. fuse_dir_free() allows NULL. */
 struct dir *fuse_dir_new(uint64_t ino, bool may_be_in_inbox);
 void fuse_dir_free(struct dir *d);
+/* Like fuse_dir_new(), for a handle that the previous worker has opened. */
+struct dir *fuse_dir_restore(struct vsfs *fs, uint64_t ino);
 
 /* functions of fs/mount/fuse/file.c */
 /* Close a file that has no handle any more. */

@@ -5,12 +5,17 @@
  * provisional then is listed only among these, so that a commit meanwhile neither hides nor doubles
  * it. Directories of the inbox whose files were published are hidden.
  *
+ * The kernel may cache the listing of a library directory: see fs/mount/inode/listing_cache.h.
+ *
  * Offsets: 0 ".", 1 "..", cookie + 2 for stored names, DIR_PROVISIONAL + n for provisional ones. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/inbox/inbox.h"
+#include "fs/mount/inode/cache_guard.h"
+#include "fs/mount/inode/listing_cache.h"
 #include "fs/mount/inode/provisional.h"
+#include "fs/mount/peers/feed_follow.h"
 #include <linux/fuse.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +37,11 @@ struct dir {
     uint64_t cookie;
     bool with_attr;
     struct snapshot_listing *snapshot; /* or NULL */
+    bool has_begun;                    /* whether `provisional` has been read */
+    /* The next fields are set if the handle may use the kernel's cache. */
+    struct vsfs *fs;
+    struct inode *inode; /* with a reference */
+    struct listing_handle cached;
 };
 
 /* One readdir request. */
@@ -63,11 +73,50 @@ void fuse_dir_free(struct dir *d)
 {
     if (d == NULL)
         return;
+    if (d->inode != NULL) {
+        listing_cache_close(d->fs->listings, &d->cached);
+        inode_put(d->fs->inodes, d->inode);
+    }
     pthread_mutex_destroy(&d->lock);
     snapshot_listing_free(d->snapshot);
     free(d->provisional);
     free(d->batch);
     free(d);
+}
+
+/* ---- the kernel's cache ---- */
+
+static enum listing_mode dir_join_cache(struct vsfs *fs, struct dir *d)
+{
+    if (fs->listings == NULL || control_owns(d->ino))
+        return LISTING_UNCACHED;
+    d->fs = fs;
+    d->inode = inode_get(fs->inodes, d->ino);
+    if (d->inode == NULL)
+        return LISTING_UNCACHED;
+    return listing_cache_open(fs->listings, &d->cached, &d->inode->listing, d->ino,
+                              vs_now_ns(fs->clock));
+}
+
+static enum listing_mode dir_choose_cache_mode(struct vsfs *fs, struct dir *d)
+{
+    /* If names expire soon, an uncached listing is cheaper: it renews them all at once. */
+    const bool are_names_cached =
+        cache_guard_is_live(fs->guard) && feed_follow_names_long(fs->follow);
+
+    if (d->in_inbox || !are_names_cached)
+        return LISTING_UNCACHED;
+    return dir_join_cache(fs, d);
+}
+
+struct dir *fuse_dir_restore(struct vsfs *fs, uint64_t ino)
+{
+    struct dir *d = fuse_dir_new(ino, true);
+
+    /* The previous worker may have let this handle use the cache. */
+    if (d != NULL && dir_join_cache(fs, d) != LISTING_UNCACHED)
+        listing_cache_reject(fs->listings, &d->cached);
+    return d;
 }
 
 /* ---- adding entries to the answer ---- */
@@ -244,6 +293,7 @@ static int dir_begin(struct vsfs *fs, struct dir *d)
     free(d->provisional);
     d->provisional = NULL;
     d->provisional_count = 0;
+    d->has_begun = true;
     if (control_owns(d->ino))
         return 0;
     r = provisional_list(fs->provisional, d->ino, &d->provisional, &d->provisional_count);
@@ -259,16 +309,24 @@ static int dir_begin(struct vsfs *fs, struct dir *d)
 
 static int list_fill(struct listing *l, uint64_t position)
 {
+    struct vsfs *fs = l->c->fs;
+    struct dir *d = l->d;
     int r = 1;
 
-    if (position == 0)
-        r = dir_begin(l->c->fs, l->d) < 0 ? -ENOMEM : 1;
+    /* The kernel may have served the first entries from its cache. */
+    if (position == 0 || !d->has_begun)
+        r = dir_begin(fs, d) < 0 ? -ENOMEM : 1;
+    /* The offsets of provisional names are valid only for this handle. */
+    if (d->provisional_count > 0 || !cache_guard_is_live(fs->guard))
+        listing_cache_reject(fs->listings, &d->cached);
     if (r > 0 && position < 2)
         r = list_dots(l, &position);
     if (r > 0 && position >= 2 && position < DIR_PROVISIONAL)
         r = list_stored(l, &position);
     if (r > 0 && position >= DIR_PROVISIONAL)
         r = list_provisional(l, position);
+    if (r >= 0 && l->used == 0)
+        listing_cache_complete(fs->listings, &d->cached, vs_now_ns(fs->clock));
     /* If there are entries already, the next request gets the error. */
     return r < 0 && l->used == 0 ? r : 0;
 }
@@ -345,7 +403,10 @@ void fuse_call_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
 {
     struct vsfs *fs = fuse_fs(req);
     struct dir *d = fuse_dir_new(ino, inbox_has_dir(fs->inbox, ino));
+    const enum listing_mode mode = d != NULL ? dir_choose_cache_mode(fs, d) : LISTING_UNCACHED;
 
+    fi->cache_readdir = mode != LISTING_UNCACHED;
+    fi->keep_cache = mode == LISTING_KEEP;
     if (d == NULL || fuse_handle_add_dir(d, ino, fi) < 0) {
         fuse_dir_free(d);
         fuse_reply_err(req, ENOMEM);

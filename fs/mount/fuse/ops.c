@@ -19,6 +19,7 @@
 #include "fs/mount/fuse/wire.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inode/announce.h"
+#include "fs/mount/inode/listing_cache.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/peers/feed_follow.h"
 #include "fs/mount/point/mount_copy.h"
@@ -191,13 +192,17 @@ static int kernel_inode(void *arg, uint64_t ino, int64_t offset)
 
 static void kernel_entry(void *arg, uint64_t parent, const char *name, size_t len)
 {
-    kernel_send(arg, parent, 0, name, len);
+    struct vsfs *fs = arg;
+
+    listing_cache_note_change(fs->listings);
+    kernel_send(fs, parent, 0, name, len);
 }
 
 static int kernel_names(void *arg)
 {
     const struct vsfs *fs = arg;
 
+    listing_cache_note_change(fs->listings);
     return fuse_wire_forget_names(fs->se);
 }
 

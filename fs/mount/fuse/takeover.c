@@ -83,7 +83,7 @@ static int restore_handle(struct vsfs *fs, struct handover_record *h)
     struct fuse_call c = { .fs = fs, .ino = h->parent };
 
     if (h->kind == HANDOVER_DIR)
-        return fuse_handle_restore(h, NULL, fuse_dir_new(h->parent, true));
+        return fuse_handle_restore(h, NULL, fuse_dir_restore(fs, h->parent));
     if (snapshot_owns(c.ino))
         (void)fuse_snapshot_open(&c); /* After an error the handle is lost. */
     else if (h->target != 0)

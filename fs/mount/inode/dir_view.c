@@ -172,6 +172,12 @@ static enum dir_view_change change_kind(const struct ns_entry *e, bool is_file)
     }
 }
 
+bool dir_view_may_change_names(const struct ns_entry *e)
+{
+    /* The attributes of a directory are not part of its listing, so it counts as a file here. */
+    return change_kind(e, true) != DIR_VIEW_NOTHING;
+}
+
 enum dir_view_change dir_view_begin(struct dir_view *v, const struct ns_entry *e, bool is_file)
 {
     enum dir_view_change what = v != NULL ? change_kind(e, is_file) : DIR_VIEW_NOTHING;

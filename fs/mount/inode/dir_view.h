@@ -85,4 +85,7 @@ enum dir_view_change dir_view_begin(struct dir_view *v, const struct ns_entry *e
 void dir_view_end(struct dir_view *v, enum dir_view_change what, const struct ns_entry *e,
                   const struct ns_answer *a);
 
+/* Say whether this change may add, remove or replace a name. */
+bool dir_view_may_change_names(const struct ns_entry *e);
+
 #endif

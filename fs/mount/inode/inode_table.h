@@ -15,6 +15,7 @@
 
 #include "common/base/buf.h"
 #include "common/base/table.h"
+#include "fs/mount/inode/listing_cache.h"
 #include "fs/mount/inode/vsfs.h"
 #include "meta/model/types.h"
 #include <pthread.h>
@@ -42,6 +43,7 @@ struct inode {
     _Atomic int64_t flushed_ns;     /* when a writer has closed it last, in the inbox; or 0 */
     /* bytes that were written out of order through this worker since the last repack */
     _Atomic uint64_t staged_bytes;
+    struct listing_dir listing; /* of a directory; guarded by the lock of fs->listings */
     /* Held while a name of the file changes, and during its commit. Only ops threads may take
      * it. */
     pthread_mutex_t names;

@@ -9,6 +9,9 @@
 #include "fs/mount/inode/dir_view.h"
 #include "fs/mount/inode/handover.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/inode/listing_cache.h"
+#include "fs/mount/inode/notify.h"
+#include <sys/utsname.h>
 
 #define NAMES_PAGE 128 /* number of names of a directory that are requested at a time */
 
@@ -50,6 +53,8 @@ int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret
     r = meta_call(fs->meta, &req);
     req.answer.status = r;
     dir_view_end(fs->dirs, what, &entry, &req.answer);
+    if (dir_view_may_change_names(&entry))
+        listing_cache_note_change(fs->listings);
     VS_ASSERT(r <= 0);
     if (r == -VS_EDOWN)
         atomic_store(&fs->lost_answer_until_ns, vs_now_ns(&vs_clock_system) + VSFS_LOST_ANSWER_NS);
@@ -57,6 +62,22 @@ int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret
     if (ret != NULL)
         *ret = req.answer;
     return r;
+}
+
+static void drop_listing(void *arg, uint64_t ino)
+{
+    struct vsfs *fs = arg;
+
+    notify_pages(fs->notify, ino);
+}
+
+int vsfs_start_listing_cache(struct vsfs *fs)
+{
+    struct utsname kernel;
+
+    if (uname(&kernel) < 0 || !listing_cache_supports_kernel(kernel.release))
+        return 0;
+    return listing_cache_new(&fs->listings, drop_listing, fs);
 }
 
 int vsfs_each_name(struct vsfs *fs, uint64_t dir, bool with_attr, vsfs_name_fn *fn, void *arg)

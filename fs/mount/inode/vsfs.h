@@ -52,6 +52,7 @@ struct disk_cache;
 struct announce;
 struct cache_guard;
 struct dir_view;
+struct listing_cache;
 struct feed_follow;
 struct mount_lease;
 struct trash_keeper;
@@ -103,7 +104,8 @@ struct vsfs {
     bool is_viewer;
     /* decides whether the kernel may cache an answer; NULL: it always may */
     struct cache_guard *guard;
-    struct dir_view *dirs; /* cached attributes of directories; NULL unless `shared` */
+    struct dir_view *dirs;          /* cached attributes of directories; NULL unless `shared` */
+    struct listing_cache *listings; /* NULL: the kernel caches no listings */
     /* Until this time the change feed may have changes by this mount whose answers were lost. */
     _Atomic int64_t lost_answer_until_ns;
     _Atomic uint64_t feed_resets; /* number of times that changes by other mounts were missed */
@@ -167,5 +169,8 @@ struct vsfs_pairs {
 int vsfs_next_pair(struct vsfs_pairs *p);
 /* Find the pair whose first number is `first`. 1: *ret is its second number; 0: there is none. */
 int vsfs_find_pair(struct vsfs *fs, enum meta_scan scan, uint64_t first, uint64_t *ret);
+
+/* Create fs->listings, unless the running kernel cannot use it. The only error is -ENOMEM. */
+int vsfs_start_listing_cache(struct vsfs *fs);
 
 #endif

@@ -197,6 +197,8 @@ static int vsfs_start_names(struct vsfs *fs)
         /* This must be made before any name changes. */
         r = dir_view_new(&fs->dirs, fs->guard, &vs_clock_system);
     if (r == 0)
+        r = vsfs_start_listing_cache(fs);
+    if (r == 0)
         r = provisional_new(&fs->provisional, fs->inodes);
     if (r == 0 && !fs->is_viewer)
         r = trash_keeper_start(&fs->trash, fs);
@@ -423,6 +425,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     chunk_reader_free(fs->reader);
     read_ahead_free(fs->ahead);
     disk_cache_dir_close(fs);
+    listing_cache_free(fs->listings);
     dir_view_free(fs->dirs);
     cache_guard_free(fs->guard);
     if (mark.count > 0 && !fs->missed)

@@ -11,6 +11,7 @@
 #include "fs/mount/inode/cache_guard.h"
 #include "fs/mount/inode/dir_view.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/inode/listing_cache.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/provisional.h"
 #include "fs/mount/jobs/media_worker.h"
@@ -175,6 +176,7 @@ static void batch_run(struct plan *p, struct change *batch, unsigned count)
             waiter_wait(&c->answered);
             c->action->status = c->req.answer.status = plan_check(p, c->req.status);
             dir_view_end(fs->dirs, c->view, &c->entry, &c->req.answer);
+            listing_cache_note_change(fs->listings);
         }
         if (c->action->status == 0)
             applied(fs, c->action, &c->req.answer);
