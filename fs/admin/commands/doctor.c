@@ -34,7 +34,7 @@
 
 #define FILE_BYTES_MAX      (1u << 20)
 #define DESCRIPTORS_MIN     4096
-#define READ_AHEAD_KB       1024 /* what a mount of root sets (fs/mount/daemon/mount.c) */
+#define READ_AHEAD_KB       384 /* what a mount of root sets (fs/mount/daemon/mount.h) */
 #define DATA_FREE_BYTES_MIN (UINT64_C(1) << 30)
 #define CLOCK_DIFFERENCE_S  2                     /* answers tell whole seconds */
 #define STATUS_LATE_NS      (1400 * VS_NS_PER_MS) /* less than the wait for a hung member */
@@ -179,7 +179,7 @@ static void check_read_ahead(struct doctor *d, const struct mount_identity *id)
     snprintf(mend, sizeof(mend), "echo %d | sudo tee %s", READ_AHEAD_KB, path);
     doctor_found(d, "read-ahead", kb < READ_AHEAD_KB ? mend : NULL,
                  "the kernel reads %ld KiB ahead%s", kb,
-                 kb < READ_AHEAD_KB ? "; playback and copies are faster with 1024" : "");
+                 kb < READ_AHEAD_KB ? "; playback and copies are faster with 384" : "");
 }
 
 static int is_private_mount(void *id, const struct mount_line *mount)

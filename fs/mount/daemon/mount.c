@@ -34,7 +34,6 @@
 
 #define MOUNT_LOG_NAME           "vstackfs.log"
 #define MOUNT_LOG_BYTES_MAX      (16u << 20)
-#define MOUNT_READ_AHEAD_KB      1024
 #define MOUNT_READ_AHEAD_MS      10000
 #define MOUNT_READ_AHEAD_STEP_MS 50
 #define MOUNT_REASON_BYTES       512
@@ -194,7 +193,7 @@ static int mount_find_bdi(void *arg, const struct mount_line *mount)
     return 0;
 }
 
-/* Raise the read-ahead from the kernel's 128 KiB to 1 MiB, which serves players and copies better.
+/* Raise the read-ahead from the kernel's 128 KiB to MOUNT_READ_AHEAD_KB.
  * The kernel resets it once, when the FUSE session begins, so the value is checked again for
  * MOUNT_READ_AHEAD_MS. Never access the mount itself here: this process would wait for its own
  * answer, and could not be killed. */

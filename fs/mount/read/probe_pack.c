@@ -5,11 +5,11 @@
 #include <stdlib.h>
 
 /* The kernel's read-ahead for a program that reads 32 KiB at a time, as libavformat does: the first
- * request has 128 KiB, and each further one twice as much as the one before, up to 1 MiB
- * (fs/mount/daemon/mount.c). A request is sent when the program reaches the one before it. */
+ * request has 64 KiB, and each further one twice as much as the one before, up to 384 KiB
+ * (fs/mount/daemon/mount.h). A request is sent when the program reaches the one before it. */
 #define KERNEL_STEP_BYTES    (32u << 10)
-#define KERNEL_REQUEST_BYTES (128u << 10)
-#define KERNEL_REQUEST_MAX   (1u << 20)
+#define KERNEL_REQUEST_BYTES (64u << 10)
+#define KERNEL_REQUEST_MAX   (384u << 10)
 
 /* How many bytes the kernel requests while a program reads `bytes` bytes in order. */
 static uint64_t kernel_bytes(uint64_t bytes)
@@ -18,7 +18,7 @@ static uint64_t kernel_bytes(uint64_t bytes)
 
     while (bytes > reached) {
         reached = end;
-        request = request < KERNEL_REQUEST_MAX ? 2 * request : request;
+        request = 2 * request < KERNEL_REQUEST_MAX ? 2 * request : KERNEL_REQUEST_MAX;
         end += request;
     }
     return end;
@@ -41,12 +41,27 @@ static struct mf_range kernel_range(const struct mf_range *r, uint64_t file_byte
     return (struct mf_range){ from, bytes < file_bytes - from ? bytes : file_bytes - from };
 }
 
+/* A short jump forward from a long run of reads does not end the kernel's read-ahead, which stays
+ * up to two requests ahead. `run_end` is where the requests for that run end. */
+static struct mf_range kernel_range_after_run(struct mf_range r, uint64_t run_end,
+                                              uint64_t file_bytes)
+{
+    const uint64_t end = r.offset + r.bytes + 2 * KERNEL_REQUEST_MAX;
+
+    if (run_end == 0 || r.offset > run_end + KERNEL_REQUEST_MAX)
+        return r;
+    if (r.offset > run_end)
+        r.offset = run_end;
+    r.bytes = (end < file_bytes ? end : file_bytes) - r.offset;
+    return r;
+}
+
 struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_bytes,
                                   uint32_t page_bytes)
 {
     size_t size = sizeof(struct probe_pack) + media->probe_pack_count * sizeof(struct mf_range);
     struct probe_pack *p = media->probe_pack_count > 0 ? calloc(1, size) : NULL;
-    uint64_t sum = 0;
+    uint64_t sum = 0, run_end = 0;
 
     for (uint32_t n = 0; p != NULL && n < media->probe_pack_count; n++) {
         struct mf_range *last = p->count > 0 ? &p->at[p->count - 1] : NULL, r;
@@ -55,7 +70,9 @@ struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_by
         if (media->probe_pack[n].offset >= file_bytes || sum == PROBE_PACK_BYTES_MAX)
             break;
         r = kernel_range(&media->probe_pack[n], file_bytes, page_bytes);
+        r = kernel_range_after_run(r, run_end, file_bytes);
         end = r.offset + r.bytes;
+        run_end = media->probe_pack[n].bytes > KERNEL_REQUEST_MAX ? end : 0;
         if (last != NULL && r.offset <= last->offset + last->bytes) {
             r.offset = last->offset + last->bytes;
             r.bytes = end > r.offset ? end - r.offset : 0;
