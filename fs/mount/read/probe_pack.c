@@ -10,12 +10,19 @@
 #define KERNEL_STEP_BYTES    (32u << 10)
 #define KERNEL_REQUEST_BYTES (64u << 10)
 #define KERNEL_REQUEST_MAX   (384u << 10)
+/* libavformat reads a large frame at once, and the kernel then enlarges its next request to that
+ * size, up to 1 MiB. The sizes of the reads are not recorded, so a long run is taken to have one.
+ */
+#define LONG_RUN_BYTES       (2u << 20)
+#define LONG_RUN_EXTRA_BYTES ((1u << 20) + KERNEL_REQUEST_MAX)
 
 /* How many bytes the kernel requests while a program reads `bytes` bytes in order. */
 static uint64_t kernel_bytes(uint64_t bytes)
 {
     uint64_t reached = KERNEL_STEP_BYTES, end = KERNEL_REQUEST_BYTES, request = end;
 
+    if (bytes >= LONG_RUN_BYTES)
+        return (bytes + LONG_RUN_EXTRA_BYTES) / KERNEL_REQUEST_BYTES * KERNEL_REQUEST_BYTES;
     while (bytes > reached) {
         reached = end;
         request = 2 * request < KERNEL_REQUEST_MAX ? 2 * request : KERNEL_REQUEST_MAX;
@@ -33,7 +40,7 @@ static struct mf_range kernel_range(const struct mf_range *r, uint64_t file_byte
     uint64_t first_bytes = page_bytes > KERNEL_STEP_BYTES ? page_bytes : KERNEL_STEP_BYTES;
 
     if (from == 0)
-        bytes = kernel_bytes(r->bytes);
+        bytes = kernel_bytes(r->offset + r->bytes);
     else if (r->bytes > KERNEL_STEP_BYTES)
         bytes = first_bytes + kernel_bytes(r->bytes - KERNEL_STEP_BYTES);
     else
@@ -41,27 +48,12 @@ static struct mf_range kernel_range(const struct mf_range *r, uint64_t file_byte
     return (struct mf_range){ from, bytes < file_bytes - from ? bytes : file_bytes - from };
 }
 
-/* A short jump forward from a long run of reads does not end the kernel's read-ahead, which stays
- * up to two requests ahead. `run_end` is where the requests for that run end. */
-static struct mf_range kernel_range_after_run(struct mf_range r, uint64_t run_end,
-                                              uint64_t file_bytes)
-{
-    const uint64_t end = r.offset + r.bytes + 2 * KERNEL_REQUEST_MAX;
-
-    if (run_end == 0 || r.offset > run_end + KERNEL_REQUEST_MAX)
-        return r;
-    if (r.offset > run_end)
-        r.offset = run_end;
-    r.bytes = (end < file_bytes ? end : file_bytes) - r.offset;
-    return r;
-}
-
 struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_bytes,
                                   uint32_t page_bytes)
 {
     size_t size = sizeof(struct probe_pack) + media->probe_pack_count * sizeof(struct mf_range);
     struct probe_pack *p = media->probe_pack_count > 0 ? calloc(1, size) : NULL;
-    uint64_t sum = 0, run_end = 0;
+    uint64_t sum = 0;
 
     for (uint32_t n = 0; p != NULL && n < media->probe_pack_count; n++) {
         struct mf_range *last = p->count > 0 ? &p->at[p->count - 1] : NULL, r;
@@ -70,9 +62,7 @@ struct probe_pack *probe_pack_new(const struct mf_media *media, uint64_t file_by
         if (media->probe_pack[n].offset >= file_bytes || sum == PROBE_PACK_BYTES_MAX)
             break;
         r = kernel_range(&media->probe_pack[n], file_bytes, page_bytes);
-        r = kernel_range_after_run(r, run_end, file_bytes);
         end = r.offset + r.bytes;
-        run_end = media->probe_pack[n].bytes > KERNEL_REQUEST_MAX ? end : 0;
         if (last != NULL && r.offset <= last->offset + last->bytes) {
             r.offset = last->offset + last->bytes;
             r.bytes = end > r.offset ? end - r.offset : 0;

@@ -301,13 +301,13 @@ static void a_film_is_opened_in_two_round_trips(void **state)
     x->has_pack = true;
     read_range(x, &x->cursor, 0, PIECE, 1000000000);
     read_range(x, &x->cursor, CHUNKS * CHUNK - PIECE, CHUNKS * CHUNK, 1000000000);
-    read_range(x, &x->cursor, PIECE, 19 * PIECE, 1000000000);
+    read_range(x, &x->cursor, PIECE, 16 * PIECE, 1000000000);
     await_quiet(x);
     chunk_reader_get_stats(x->fs.reader, &s);
     assert_in_range(s.round_trips, 1, 2); /* The pack may arrive before a read waits for it. */
     assert_in_range(from_stores(x), 0, 5 * CHUNK / 2);
     assert_int_equal(state_of(x, 3), PREFETCH_ABSENT);
-    read_range(x, &x->cursor, 19 * PIECE, 8 * CHUNK, 1000000000); /* it is a copy after all */
+    read_range(x, &x->cursor, 16 * PIECE, 8 * CHUNK, 1000000000); /* it is a copy after all */
     await_state(x, 9, PREFETCH_CACHED);
 }
 
