@@ -10,6 +10,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/os/conf.h"
+#include "meta/client/tree_walk.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -20,7 +21,6 @@
 
 #define PAGE_DEFAULT   100
 #define PAGE_MAX       1000
-#define WALK_BATCH     128
 #define WALK_DEPTH_MAX 128
 #define WALK_NAMES_MAX 1000000 /* number of names that are read for one page */
 #define PATH_BYTES     4096
@@ -166,17 +166,11 @@ struct walk {
      * out */
     bool more, deep;
     struct vs_json *list;
-    struct walk_dir {
-        uint64_t ino, cookie;
-        size_t path_len;
-    } dirs[WALK_DEPTH_MAX];
-    unsigned depth;
-    char path[PATH_BYTES];
-    struct ns_dirent page[WALK_BATCH];
 };
 
-static void walk_file(struct walk *w, const struct ns_dirent *d, size_t path_len)
+static void walk_file(struct walk *w, const struct tree_walk_entry *entry)
 {
+    const struct ns_dirent *d = entry->dirent;
     struct vs_json *j;
 
     if (w->seen++ < w->offset)
@@ -187,7 +181,7 @@ static void walk_file(struct walk *w, const struct ns_dirent *d, size_t path_len
     }
     j = vs_json_object();
     vs_json_set_u64(j, "id", d->attr.ino);
-    vs_json_set_bytes(j, "path", w->path, path_len);
+    vs_json_set_bytes(j, "path", entry->path, entry->path_len);
     vs_json_set_u64(j, "size", d->attr.size);
     vs_json_set_u64(j, "stored_bytes", d->attr.stored_bytes);
     vs_json_set_u64(j, "version", d->attr.version);
@@ -196,61 +190,31 @@ static void walk_file(struct walk *w, const struct ns_dirent *d, size_t path_len
     w->given++;
 }
 
-/* Handle one name. True: it is a directory, into which the walk descends. */
-static bool walk_name(struct walk *w, const struct ns_dirent *d)
+/* 1: the page is full. */
+static int walk_name(void *arg, struct tree_walk_entry *entry)
 {
-    struct walk_dir *dir = &w->dirs[w->depth - 1];
-    size_t len = dir->path_len;
+    struct walk *w = arg;
+    const struct ns_attr *attr = &entry->dirent->attr;
+    const bool is_too_deep = S_ISDIR(attr->mode) && entry->depth == WALK_DEPTH_MAX;
 
-    dir->cookie = d->cookie;
-    w->names++;
-    if (len + 1 + d->name_len > sizeof(w->path)) {
-        w->deep = true;
-        return false;
-    }
-    if (len > 0)
-        w->path[len++] = '/';
-    memcpy(w->path + len, d->name, d->name_len);
-    len += d->name_len;
-    if (S_ISREG(d->attr.mode))
-        walk_file(w, d, len);
-    if (!S_ISDIR(d->attr.mode) || d->attr.ino == NS_INO_INBOX)
-        return false;
-    if (w->depth == WALK_DEPTH_MAX) {
-        w->deep = true;
-        return false;
-    }
-    w->dirs[w->depth++] = (struct walk_dir){ .ino = d->attr.ino, .path_len = len };
-    return true;
+    if (++w->names > WALK_NAMES_MAX)
+        return -E2BIG;
+    if (is_too_deep || entry->path_len > PATH_BYTES)
+        entry->is_pruned = w->deep = true;
+    else if (attr->ino == NS_INO_INBOX)
+        entry->is_pruned = true;
+    else if (S_ISREG(attr->mode))
+        walk_file(w, entry);
+    return w->more;
 }
 
 static int walk(struct walk *w)
 {
-    w->dirs[0] = (struct walk_dir){ .ino = NS_INO_ROOT };
-    w->depth = 1;
-    while (w->depth > 0 && !w->more) {
-        struct walk_dir *dir = &w->dirs[w->depth - 1];
-        struct meta_req r = { .op = META_READDIR,
-                              .ino = dir->ino,
-                              .cookie = dir->cookie,
-                              .with_attr = true,
-                              .dirents = w->page,
-                              .dirents_max = WALK_BATCH };
-        int err = meta_call(w->m->meta, &r);
+    const struct tree_walk library = {
+        .meta = w->m->meta, .with_attr = true, .visit = walk_name, .arg = w
+    };
 
-        if (err == -ENOENT || err == -ENOTDIR) /* The directory was removed during the walk. */
-            r.dirents_count = 0;
-        else if (err < 0)
-            return err;
-        if (r.dirents_count == 0)
-            w->depth--;
-        for (uint32_t i = 0; i < r.dirents_count && !w->more; i++)
-            if (walk_name(w, &w->page[i]))
-                break;
-        if (w->names > WALK_NAMES_MAX)
-            return -E2BIG;
-    }
-    return 0;
+    return tree_walk_run(&library, NS_INO_ROOT);
 }
 
 static void videos_reply(struct http_req *q, struct walk *w)

@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/min_timeout.h"
+#include "meta/client/tree_walk.h"
 #include "meta/inventory/chunk_walk.h"
 #include "meta/model/manifest.h"
 #include "node/remote/store_http.h"
@@ -12,11 +13,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define CHUNKS_MAX   (1u << 20) /* with more, the removal is refused in any case */
-#define NAMES_BYTES  640
-#define PATH_BYTES   400 /* a longer path is truncated in the message */
-#define DEPTH_MAX    64
-#define DIR_PAGE     64
+#define CHUNKS_MAX  (1u << 20) /* with more, the removal is refused in any case */
+#define NAMES_BYTES 640
+#define PATH_BYTES  400 /* a longer path is truncated in the message */
+
 #define HEALTH_MS    3000
 #define HTTP_THREADS 1
 
@@ -219,38 +219,45 @@ static bool wants_names(const struct check *c)
     return !c->is_names_full && c->name_count < c->inode_count;
 }
 
-/* Errors are ignored, because the paths are only for the message. */
-/* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX limits it. */
-static void find_names(struct check *c, uint64_t dir, const char *prefix, unsigned depth)
+/* 1: no more paths are needed. */
+static int note_path(void *arg, struct tree_walk_entry *entry)
 {
-    VS_AUTO_FREE struct ns_dirent *page = calloc(DIR_PAGE, sizeof(*page));
-    struct meta_req q = {
-        .op = META_READDIR, .ino = dir, .dirents = page, .dirents_max = DIR_PAGE
-    };
+    struct check *c = arg;
     char path[PATH_BYTES];
 
-    while (page != NULL && wants_names(c) && meta_call(c->removal->meta, &q) == 0 &&
-           q.dirents_count > 0) {
-        for (uint32_t i = 0; i < q.dirents_count && wants_names(c); i++) {
-            const struct ns_dirent *e = &page[i];
-
-            snprintf(path, sizeof(path), "%s%.*s%s", prefix, e->name_len, e->name,
-                     S_ISDIR(e->attr.mode) ? "/" : "");
-            if (S_ISDIR(e->attr.mode) && depth < DEPTH_MAX)
-                find_names(c, e->attr.ino, path, depth + 1);
-            else if (bsearch(&e->attr.ino, c->inodes, c->inode_count, sizeof(*c->inodes),
-                             compare_inodes))
-                add_name(c, path);
-        }
-        q.cookie = page[q.dirents_count - 1].cookie;
+    if (!wants_names(c))
+        return 1;
+    if (bsearch(&entry->dirent->attr.ino, c->inodes, c->inode_count, sizeof(*c->inodes),
+                compare_inodes) != NULL) {
+        snprintf(path, sizeof(path), "%s", entry->path);
+        add_name(c, path);
     }
+    return 0;
+}
+
+static int skip_directory(void *arg, int err)
+{
+    (void)arg;
+    (void)err;
+    return 0;
+}
+
+/* Errors are ignored, because the paths are only for the message. */
+static void find_names(struct check *c)
+{
+    const struct tree_walk library = {
+        .meta = c->removal->meta, .visit = note_path, .on_error = skip_directory, .arg = c
+    };
+
+    if (wants_names(c))
+        (void)tree_walk_run(&library, NS_INO_ROOT);
 }
 
 static int refuse(struct check *c, char *why)
 {
     char rest[96] = "";
 
-    find_names(c, NS_INO_ROOT, "", 0);
+    find_names(c);
     if (c->name_count < c->inode_count)
         snprintf(rest, sizeof(rest), "%s%zu %s", c->name_count > 0 ? " and " : "",
                  c->inode_count - c->name_count,

@@ -4,18 +4,17 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "meta/client/trash_read.h"
+#include "meta/client/tree_walk.h"
 #include "meta/model/record.h"
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#define NAMES_PAGE 64
-
 struct reading {
     struct meta_client *meta;
     const struct vs_buf *settings;
-    struct vs_buf folders; /* of struct form_item: folders to be read */
-    struct vs_buf items;   /* of struct form_item */
+    struct form_item top; /* of the tree that is being read */
+    struct vs_buf items;  /* of struct form_item */
     bool is_partial;
     bool finds_links, has_links; /* whether to look for files with several names; the result */
 };
@@ -140,51 +139,38 @@ static int settings_read(struct reading *r, struct vs_buf *ret)
     return err < 0 ? err : n;
 }
 
-/* Add the names in a folder, and remember the folders among them. Those with a setting of their own
- * are left out, since that one counts for them. */
-static int folder_read(struct reading *r, const struct form_item *folder)
+/* An inode with a setting of its own is left out, since that one counts for it. */
+static int add_heir(void *arg, struct tree_walk_entry *entry)
 {
-    VS_AUTO_FREE struct ns_dirent *names = calloc(NAMES_PAGE, sizeof(*names));
-    struct meta_req q = { .op = META_READDIR,
-                          .ino = folder->ino,
-                          .with_attr = r->finds_links,
-                          .dirents = names,
-                          .dirents_max = NAMES_PAGE };
-    int err = names != NULL ? 0 : -ENOMEM;
+    struct reading *r = arg;
+    const struct ns_attr *a = &entry->dirent->attr;
+    struct form_item item = r->top;
 
-    while (err == 0) {
-        err = meta_call(r->meta, &q);
-        for (uint32_t i = 0; err == 0 && i < q.dirents_count; i++) {
-            const struct ns_attr *a = &names[i].attr;
-            struct form_item item = *folder;
+    entry->is_pruned = a->ino == NS_INO_INBOX || item_of(r->settings, a->ino) != NULL;
+    if (entry->is_pruned)
+        return 0;
+    r->has_links = r->has_links || (S_ISREG(a->mode) && a->nlink > 1);
+    item.ino = a->ino;
+    return item_append(&r->items, &item);
+}
 
-            q.cookie = names[i].cookie;
-            item.ino = a->ino;
-            if (a->ino == NS_INO_INBOX || item_of(r->settings, a->ino) != NULL)
-                continue;
-            r->has_links = r->has_links || (S_ISREG(a->mode) && a->nlink > 1);
-            err = item_append(S_ISDIR(a->mode) ? &r->folders : &r->items, &item);
-        }
-        if (q.dirents_count == 0)
-            break;
-    }
-    return err == -ENOTDIR ? 0 : pass_over(r, err);
+static int pass_over_directory(void *arg, int err)
+{
+    return pass_over(arg, err);
 }
 
 /* Add an inode and all that inherits from it. */
 static int tree_read(struct reading *r, const struct form_item *top)
 {
-    int err = item_append(&r->folders, top);
+    const struct tree_walk walk = { .meta = r->meta,
+                                    .with_attr = r->finds_links,
+                                    .visit = add_heir,
+                                    .on_error = pass_over_directory,
+                                    .arg = r };
+    const int err = item_append(&r->items, top);
 
-    while (err == 0 && r->folders.len > 0) {
-        const struct form_item folder = items_of(&r->folders)[count_of(&r->folders) - 1];
-
-        r->folders.len -= sizeof(folder);
-        err = item_append(&r->items, &folder);
-        if (err == 0)
-            err = folder_read(r, &folder);
-    }
-    return err;
+    r->top = *top;
+    return err < 0 ? err : tree_walk_run(&walk, top->ino);
 }
 
 /* ---- the trash ---- */
@@ -294,7 +280,6 @@ int form_list_read(struct form_list *ret, struct meta_client *meta)
         err = tree_read(&r, &inbox);
     if (err == 0 && l.settings.len > 0)
         err = add_trash(&r);
-    vs_buf_close(&r.folders);
     items_sort(&r.items);
     l.items = r.items;
     l.is_partial = r.is_partial;
@@ -387,7 +372,6 @@ int form_list_named(struct form_list *l, struct meta_client *meta, uint64_t dir,
         err = 1;
     if (err == 0)
         err = tree_merge(l, &r.items, changed, published);
-    vs_buf_close(&r.folders);
     vs_buf_close(&r.items);
     return err;
 }

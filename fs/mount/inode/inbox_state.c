@@ -2,11 +2,10 @@
 #include "fs/mount/inode/inbox_state.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "meta/client/tree_walk.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-
-#define WALK_DIRS_BYTES_MAX (8u << 20)
 
 struct inbox_dir *inbox_dir_find(struct inbox *b, uint64_t ino)
 {
@@ -119,37 +118,29 @@ int inbox_stat(struct vsfs *fs, struct inbox_name at, struct ns_attr *ret)
 }
 
 struct inbox_walk {
+    struct vsfs *fs;
     vsfs_name_fn *fn;
     void *arg;
-    struct vs_buf dirs; /* inode numbers of the directories that were found until now */
 };
 
-static int walk_name(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
+static int walk_name(void *arg, struct tree_walk_entry *entry)
 {
-    struct inbox_walk *w = arg;
-    int r = 0;
+    const struct inbox_walk *w = arg;
+    const struct ns_dirent *e = entry->dirent;
 
-    if (S_ISDIR(e->attr.mode)) {
-        inbox_dir_seen(fs->inbox, dir, e->name, e->name_len, &e->attr);
-        r = vs_buf_append(&w->dirs, &e->attr.ino, sizeof(e->attr.ino), WALK_DIRS_BYTES_MAX);
-    }
-    return r < 0 ? r : w->fn(fs, dir, e, w->arg);
+    if (S_ISDIR(e->attr.mode))
+        inbox_dir_seen(w->fs->inbox, entry->dir, e->name, e->name_len, &e->attr);
+    return w->fn(w->fs, entry->dir, e, w->arg);
 }
 
 int inbox_walk(struct vsfs *fs, vsfs_name_fn *fn, void *arg)
 {
-    struct inbox_walk w = { .fn = fn, .arg = arg };
-    uint64_t dir = NS_INO_INBOX;
-    int r = vsfs_each_name(fs, dir, true, walk_name, &w);
+    struct inbox_walk w = { .fs = fs, .fn = fn, .arg = arg };
+    const struct tree_walk walk = {
+        .meta = fs->meta, .with_attr = true, .visit = walk_name, .arg = &w
+    };
 
-    for (size_t at = 0; r == 0 && at < w.dirs.len; at += sizeof(dir)) {
-        memcpy(&dir, w.dirs.data + at, sizeof(dir));
-        r = vsfs_each_name(fs, dir, true, walk_name, &w);
-        if (r == -ENOENT) /* The directory was removed meanwhile. */
-            r = 0;
-    }
-    vs_buf_close(&w.dirs);
-    return r;
+    return tree_walk_run(&walk, NS_INO_INBOX);
 }
 
 struct located {

@@ -11,9 +11,8 @@
 #include "fs/mount/inode/inode_table.h"
 #include "fs/mount/inode/listing_cache.h"
 #include "fs/mount/inode/notify.h"
+#include "meta/client/tree_walk.h"
 #include <sys/utsname.h>
-
-#define NAMES_PAGE 128 /* number of names of a directory that are requested at a time */
 
 struct ns_time vsfs_now(const struct vsfs *fs)
 {
@@ -80,25 +79,27 @@ int vsfs_start_listing_cache(struct vsfs *fs)
     return listing_cache_new(&fs->listings, drop_listing, fs);
 }
 
+struct name_visitor {
+    struct vsfs *fs;
+    vsfs_name_fn *fn;
+    void *arg;
+};
+
+static int visit_name(void *arg, struct tree_walk_entry *entry)
+{
+    const struct name_visitor *v = arg;
+
+    return v->fn(v->fs, entry->dir, entry->dirent, v->arg);
+}
+
 int vsfs_each_name(struct vsfs *fs, uint64_t dir, bool with_attr, vsfs_name_fn *fn, void *arg)
 {
-    VS_AUTO_FREE struct ns_dirent *items = calloc(NAMES_PAGE, sizeof(*items));
-    struct meta_req req = { .op = META_READDIR,
-                            .ino = dir,
-                            .with_attr = with_attr,
-                            .dirents = items,
-                            .dirents_max = NAMES_PAGE };
-    int r = items != NULL ? 0 : -ENOMEM;
+    struct name_visitor v = { .fs = fs, .fn = fn, .arg = arg };
+    const struct tree_walk walk = {
+        .meta = fs->meta, .with_attr = with_attr, .visit = visit_name, .arg = &v
+    };
 
-    while (r == 0) {
-        r = meta_call(fs->meta, &req);
-        if (r < 0 || req.dirents_count == 0)
-            break;
-        for (uint32_t n = 0; r == 0 && n < req.dirents_count; n++)
-            r = fn(fs, dir, &items[n], arg);
-        req.cookie = items[req.dirents_count - 1].cookie;
-    }
-    return r;
+    return tree_walk_list(&walk, dir);
 }
 
 int vsfs_next_pair(struct vsfs_pairs *p)

@@ -9,45 +9,22 @@
 #include "common/os/min_timeout.h"
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/read/content.h"
+#include "meta/client/tree_walk.h"
 #include "meta/inventory/census_keeper.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#define WALK_PAGE 256
-
-struct walk_dir {
-    struct walk_dir *next;
-    uint64_t ino;
-    char path[]; /* ends with '/'; "" for the root */
-};
-
 struct walk {
     struct vsfs *fs;
     const struct vs_id *lost; /* ids of lost chunks, ascending */
     size_t lost_count;
-    struct walk_dir *dirs; /* directories that were not read yet, the newest first */
     struct vs_json *named;
     uint64_t found;
     bool has_skipped; /* whether a file or directory could not be read */
     int64_t until_ns;
 };
-
-static int walk_push(struct walk *w, const char *path, const struct ns_dirent *e)
-{
-    size_t len = strlen(path);
-    struct walk_dir *d = malloc(sizeof(*d) + len + e->name_len + 2);
-
-    if (d == NULL)
-        return -ENOMEM;
-    d->ino = e->attr.ino;
-    d->next = w->dirs;
-    memcpy(mempcpy(d->path, path, len), e->name, e->name_len);
-    memcpy(d->path + len + e->name_len, e->name_len > 0 ? "/" : "", e->name_len > 0 ? 2 : 1);
-    w->dirs = d;
-    return 0;
-}
 
 static int compare_ids(const void *a, const void *b)
 {
@@ -80,69 +57,48 @@ static int file_needs_lost(struct walk *w, uint64_t ino)
     return r == -ENOENT ? 0 : r;
 }
 
-static int walk_file(struct walk *w, const char *path, const struct ns_dirent *e)
-{
-    VS_AUTO_FREE char *whole = NULL;
-    int r = file_needs_lost(w, e->attr.ino);
-
-    if (r <= 0)
-        return r;
-    if (w->found++ >= LOST_FILES_NAMED)
-        return 0;
-    if (asprintf(&whole, "%s%.*s", path, e->name_len, e->name) < 0)
-        return -ENOMEM;
-    vs_json_add_text(w->named, whole);
-    return 0;
-}
-
-static int walk_entry(struct walk *w, const char *path, const struct ns_dirent *e)
-{
-    if (S_ISDIR(e->attr.mode))
-        return walk_push(w, path, e);
-    return S_ISREG(e->attr.mode) && e->attr.content == NS_CONTENT_CHUNKS ? walk_file(w, path, e)
-                                                                         : 0;
-}
-
 static bool walk_has_time(const struct walk *w)
 {
     return vs_now_ns(w->fs->clock) < w->until_ns && !w->fs->counts.is_ending;
 }
 
-static int walk_dir(struct walk *w, const struct walk_dir *d, struct ns_dirent *page)
+static int walk_name(void *arg, struct tree_walk_entry *entry)
 {
-    struct meta_req list = { .op = META_READDIR,
-                             .ino = d->ino,
-                             .with_attr = true,
-                             .dirents = page,
-                             .dirents_max = WALK_PAGE };
+    struct walk *w = arg;
+    const struct ns_attr *attr = &entry->dirent->attr;
     int r;
 
-    do {
-        r = meta_call(w->fs->meta, &list);
-        for (uint32_t i = 0; r == 0 && i < list.dirents_count && walk_has_time(w); i++)
-            w->has_skipped |= walk_entry(w, d->path, &page[i]) < 0;
-        if (r == 0 && list.dirents_count > 0)
-            list.cookie = page[list.dirents_count - 1].cookie;
-    } while (r == 0 && list.dirents_count == WALK_PAGE && walk_has_time(w));
-    return r == -ENOENT ? 0 : r;
+    if (!walk_has_time(w))
+        return -ETIMEDOUT;
+    if (!S_ISREG(attr->mode) || attr->content != NS_CONTENT_CHUNKS)
+        return 0;
+    r = file_needs_lost(w, attr->ino);
+    if (r < 0)
+        w->has_skipped = true;
+    if (r == 1 && w->found++ < LOST_FILES_NAMED)
+        vs_json_add_text(w->named, entry->path);
+    return 0;
+}
+
+static int skip_directory(void *arg, int err)
+{
+    struct walk *w = arg;
+
+    (void)err;
+    w->has_skipped = true;
+    return 0;
 }
 
 /* False: there may be more lost files than were found. */
 static bool walk_all(struct walk *w)
 {
-    VS_AUTO_FREE struct ns_dirent *page = calloc(WALK_PAGE, sizeof(*page));
-    const struct ns_dirent root = { .attr = { .ino = NS_INO_ROOT } };
+    const struct tree_walk library = { .meta = w->fs->meta,
+                                       .with_attr = true,
+                                       .visit = walk_name,
+                                       .on_error = skip_directory,
+                                       .arg = w };
 
-    w->has_skipped = page == NULL || walk_push(w, "", &root) < 0;
-    while (w->dirs != NULL) {
-        struct walk_dir *d = w->dirs;
-
-        w->dirs = d->next;
-        if (walk_has_time(w))
-            w->has_skipped |= walk_dir(w, d, page) < 0;
-        free(d);
-    }
-    return !w->has_skipped && walk_has_time(w);
+    return tree_walk_run(&library, NS_INO_ROOT) == 0 && !w->has_skipped && walk_has_time(w);
 }
 
 static int64_t members_set(struct vs_json *j, struct vs_json *named, uint64_t count,

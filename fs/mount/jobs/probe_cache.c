@@ -5,6 +5,7 @@
 #include "common/base/log.h"
 #include "common/os/worker.h"
 #include "fs/mount/read/held.h"
+#include "meta/client/tree_walk.h"
 #include "meta/names/read_section.h"
 #include "sched/disk/chunk_file.h"
 #include "sched/fetch/piece.h"
@@ -12,14 +13,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define PAUSE_NS        (10 * VS_NS_PER_MS) /* before each file and directory of the walk */
-#define DIRECTORIES_MAX (1u << 22)          /* that wait to be read */
+#define PAUSE_NS (10 * VS_NS_PER_MS) /* before each file and directory of the walk */
 
 struct probe_cache {
     struct vsfs *fs;
     struct vs_worker worker;
     /* Only the worker uses the fields from here on. */
-    struct vs_buf directories; /* a stack of inode numbers */
     uint64_t videos, skipped, bytes;
 };
 
@@ -108,16 +107,15 @@ static int64_t walk_video(struct vsfs *fs, uint64_t ino)
     return r;
 }
 
-static int walk_name(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
+static int walk_name(void *arg, struct tree_walk_entry *entry)
 {
     struct probe_cache *p = arg;
+    const struct ns_dirent *e = entry->dirent;
     struct disk_cache_stats stats;
     int64_t r;
 
-    (void)dir;
     if (S_ISDIR(e->attr.mode))
-        return vs_buf_append(&p->directories, &e->attr.ino, sizeof(e->attr.ino),
-                             DIRECTORIES_MAX * sizeof(e->attr.ino));
+        return walk_pause(p);
     if (!S_ISREG(e->attr.mode) || e->attr.content != NS_CONTENT_CHUNKS)
         return 0;
     if (walk_pause(p) < 0)
@@ -126,7 +124,7 @@ static int walk_name(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, v
     stats = walk_stats(p);
     if (stats.has_failed || p->bytes + PROBE_PACK_BYTES_MAX > stats.bytes_max)
         return stats.has_failed ? -EIO : -ENOSPC;
-    r = walk_video(fs, e->attr.ino);
+    r = walk_video(p->fs, e->attr.ino);
     p->videos += r > 0;
     p->bytes += r > 0 ? (uint64_t)r : 0;
     p->skipped += r < 0 && r != -ENOENT && r != -ENODATA && r != -ESTALE;
@@ -135,22 +133,14 @@ static int walk_name(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, v
 
 static int walk(struct probe_cache *p)
 {
-    uint64_t dir = NS_INO_ROOT;
+    const struct tree_walk library = {
+        .meta = p->fs->meta, .with_attr = true, .visit = walk_name, .arg = p
+    };
     int r = 0;
 
     while (r == 0 && !walk_stats(p).is_listed)
         r = walk_pause(p);
-    while (r == 0) {
-        r = vsfs_each_name(p->fs, dir, true, walk_name, p);
-        if (r == -ENOENT) /* It was removed meanwhile. */
-            r = 0;
-        if (r < 0 || p->directories.len == 0)
-            break;
-        p->directories.len -= sizeof(dir);
-        memcpy(&dir, p->directories.data + p->directories.len, sizeof(dir));
-        r = walk_pause(p);
-    }
-    return r;
+    return r < 0 ? r : tree_walk_run(&library, NS_INO_ROOT);
 }
 
 static void walk_run(struct vs_worker *w)
@@ -159,7 +149,6 @@ static void walk_run(struct vs_worker *w)
     const char *path = p->fs->opt.cache_dir;
     int r = walk(p);
 
-    vs_buf_close(&p->directories);
     if (r == 0)
         vs_info("read cache %s: it has the probe data of %llu videos; %llu could not be read", path,
                 (unsigned long long)p->videos, (unsigned long long)p->skipped);

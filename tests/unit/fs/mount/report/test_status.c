@@ -155,7 +155,7 @@ static void files_that_cannot_be_read_are_named(void **state)
     assert_true(complete);
     names = vs_json_get(j, "lost_files");
     assert_int_equal(vs_json_count(names), LOST_FILES_NAMED);
-    assert_string_equal(vs_json_text(vs_json_first(names)), "film01");
+    assert_string_equal(vs_json_text(vs_json_first(names)), "inbox/film00");
     check_text(j, "advice", "12 files cannot be read");
     vs_json_free(j);
     rig_stores_down(r, 3, false);
