@@ -15,6 +15,7 @@
 #include "meta/inventory/step.h"
 #include "meta/model/format.h"
 #include "meta/report/disk_label.h"
+#include "node/store/health_json.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -66,19 +67,18 @@ static bool read_heartbeat(struct http_req *q, const struct vs_json *j, struct h
 {
     const char *uuid = vs_json_get_text(j, "uuid");
     const char *code = vs_json_get_text(j, "error_code");
+    bool is_writable = true;
 
-    *b = (struct health_heartbeat){ .writable = true,
-                                    .boot = (uint32_t)number_or_0(j, "boot"),
-                                    .seq = number_or_0(j, "seq"),
-                                    .free_bytes = number_or_0(j, "free_bytes"),
-                                    .total_bytes = number_or_0(j, "total_bytes"),
-                                    .fragments = number_or_0(j, "fragments"),
-                                    .errors = number_or_0(j, "errors") };
-    (void)vs_json_get_bool(j, "writable", &b->writable);
-    vs_version_copy(b->version, vs_json_get_text(j, "version"));
-    disk_condition_from_json(vs_json_get(j, "drive"), &b->condition);
+    *b = (struct health_heartbeat){ .boot = (uint32_t)number_or_0(j, "boot"),
+                                    .seq = number_or_0(j, "seq") };
+    /* A node of 1.0 sends only a part of the report, with other names for two members. */
+    if (store_health_from_message(j, &b->report) < 0) {
+        b->report.corrupt_records = number_or_0(j, "errors");
+        (void)vs_json_get_bool(j, "writable", &is_writable);
+        b->report.state = is_writable ? STORE_UP : STORE_READONLY;
+    }
     if (code != NULL)
-        snprintf(b->error_code, sizeof(b->error_code), "%.47s",
+        snprintf(b->report.error_code, sizeof(b->report.error_code), "%.47s",
                  is_valid_name(code, "._-") ? code : "unknown");
     if (uuid != NULL && vs_id_from_text(uuid, &b->uuid) == 0 && !vs_id_is_zero(&b->uuid))
         return true;
@@ -360,15 +360,10 @@ void meta_node_set_row(struct vs_json *j, const struct meta_nodes_row *row)
     vs_json_set_bool(j, "heard", row->now.has_reported);
     vs_json_set_bool(j, "writable", row->now.writable);
     vs_json_set_u64(j, "silent_ms", row->silent_ms);
-    vs_json_set_u64(j, "free_bytes", row->now.free_bytes);
-    vs_json_set_u64(j, "total_bytes", row->now.total_bytes);
-    vs_json_set_u64(j, "fragments", row->now.fragments);
-    vs_json_set_u64(j, "errors", row->errors);
-    if (row->version[0] != '\0')
-        vs_json_set_text(j, "version", row->version);
-    if (row->error_code[0] != '\0')
-        vs_json_set_text(j, "error_code", row->error_code);
-    disk_condition_to_json(&row->condition, j);
+    store_health_to_row(&row->report, j);
+    vs_json_set_u64(j, "errors", row->report.corrupt_records);
+    if (row->report.error_code[0] != '\0')
+        vs_json_set_text(j, "error_code", row->report.error_code);
 }
 
 /* Answer with a page of all nodes, or of those that are up. */
@@ -390,7 +385,7 @@ static void list_reply(struct meta_server *m, struct http_req *q, struct meta_no
         if (seen++ < offset || given == limit)
             continue;
         if (rows[i].now.state == HEALTH_DOWN)
-            disk_label_recall(m->meta, rows[i].node.name, &rows[i].condition);
+            disk_label_recall(m->meta, rows[i].node.name, &rows[i].report.condition);
         one = vs_json_object();
         meta_node_set_row(one, &rows[i]);
         vs_json_add(list, one);

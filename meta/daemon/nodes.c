@@ -57,15 +57,12 @@ static struct meta_nodes_row row_locked(struct meta_nodes *n, const struct ns_no
     if (h != NULL) {
         row.now.state = (uint8_t)h->state;
         row.now.has_reported = h->has_reported;
-        row.now.writable = h->last.writable;
-        row.now.free_bytes = h->last.free_bytes;
-        row.now.total_bytes = h->last.total_bytes;
-        row.now.fragments = h->last.fragments;
-        row.errors = h->last.errors;
+        row.report = h->last.report;
+        row.now.writable = store_health_is_writable(&row.report);
+        row.now.free_bytes = row.report.free_bytes;
+        row.now.total_bytes = row.report.total_bytes;
+        row.now.fragments = row.report.fragments;
         row.started_ms = node->node <= NS_NODE_NUMBER_MAX ? n->started_ms[node->node] : 0;
-        vs_version_copy(row.version, h->last.version);
-        memcpy(row.error_code, h->last.error_code, sizeof(row.error_code));
-        row.condition = h->last.condition;
         row.silent_ms = (uint64_t)((n->health.now_ns - h->last_message_ns) / VS_NS_PER_MS);
     }
     if (node->state == NS_NODE_GONE)

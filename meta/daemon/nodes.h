@@ -32,12 +32,9 @@ void meta_nodes_stop(struct meta_nodes *n); /* NULL is allowed. */
 struct meta_nodes_row {
     struct ns_node node;
     struct health_now now;
-    uint64_t errors;
-    char version[VS_VERSION_BYTES]; /* "" if unknown */
-    char error_code[HEALTH_ERROR_CODE_BYTES];
-    struct disk_condition condition;
-    uint64_t started_ms; /* when its process started, since 1970; 0 if unknown */
-    uint64_t silent_ms;  /* time since its last message, without pauses of this replica */
+    struct store_health report; /* from its last heartbeat */
+    uint64_t started_ms;        /* when its process started, since 1970; 0 if unknown */
+    uint64_t silent_ms;         /* time since its last message, without pauses of this replica */
 };
 
 /* A node has started. `said` has its name, uuid, domain, path (its URL) and capacity_bytes. *ret is

@@ -119,7 +119,8 @@ int health_load(struct health *h, int64_t now_ns, uint32_t node, const struct vs
     if (n == NULL) {
         if (h->count == HEALTH_NODES_MAX)
             return -ENOBUFS;
-        n = add(h, &(struct health_heartbeat){ .node = node, .uuid = *uuid });
+        n = add(h, &(struct health_heartbeat){
+                       .node = node, .uuid = *uuid, .report.state = STORE_DOWN });
     }
     if (check_same_store(n, uuid) < 0)
         return -EEXIST;

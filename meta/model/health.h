@@ -20,10 +20,9 @@
 #ifndef VS_META_MODEL_HEALTH_H
 #define VS_META_MODEL_HEALTH_H
 
-#include "common/base/disk_condition.h"
 #include "common/base/id.h"
-#include "common/base/version.h"
 #include "meta/model/node.h"
+#include "node/store/store_health.h"
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -45,20 +44,13 @@ enum health_state {
 };
 #define HEALTH_STATES 5
 
-#define HEALTH_ERROR_CODE_BYTES 48
-
 /* What a node reports when it registers, and with each heartbeat. */
 struct health_heartbeat {
     uint32_t node;     /* number of the node in the metadata; the first is 1 */
     struct vs_id uuid; /* uuid of its store */
     uint32_t boot;     /* number of times that the node was started */
     uint64_t seq;      /* number of the message since this start; the first is 1 */
-    uint64_t free_bytes, total_bytes, fragments;
-    uint64_t errors;                /* damaged records that the node has found since this start */
-    bool writable;                  /* whether its store accepts puts */
-    char version[VS_VERSION_BYTES]; /* of its program; "" if it reports none */
-    char error_code[HEALTH_ERROR_CODE_BYTES]; /* of requests to its bucket that fail, or "" */
-    struct disk_condition condition;
+    struct store_health report;
 };
 
 struct health_node {
@@ -80,7 +72,7 @@ struct health {
     int64_t now_ns;
 };
 
-/* The health of a node, which lists of nodes add to its record. */
+/* The part of a node's health that the binary list of nodes (META_NODES) adds to its record. */
 struct health_now {
     /* false when no metadata replica receives heartbeats; the other fields are unknown then */
     bool known;

@@ -14,7 +14,7 @@
 
 #include "common/base/json.h"
 
-#define NODES_REPORT_PAGE 20 /* so many of the longest rows fit into HTTP_ASK_BODY_BYTES */
+#define NODES_REPORT_PAGE 16 /* so many of the longest rows fit into HTTP_ASK_BODY_BYTES */
 #define NODES_REPORT_MAX  1024
 
 /* Append a page of GET /nodes/all (docs/API.md), which begins at `offset`, to `nodes`. *ret_next is

@@ -6,7 +6,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/base/disk_json.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "common/base/log.h"
@@ -149,21 +148,13 @@ int node_metas_own_url(const char *listen, unsigned port, char url[NODE_METAS_UR
 static char *next_message(const struct replica *w)
 {
     const struct node *node = w->n->node;
-    struct vs_json *j = vs_json_object();
     struct store_health h;
+    struct vs_json *j = node_report_new(node, &h);
     char *text;
 
-    chunk_store_health(node->store, &h);
-    vs_json_set_id(j, "uuid", &node->uuid);
-    vs_json_set_text(j, "version", vs_version());
-    vs_json_set_u64(j, "free_bytes", h.free_bytes);
-    vs_json_set_u64(j, "total_bytes", h.total_bytes);
-    vs_json_set_u64(j, "fragments", h.fragments);
+    /* Replicas of 1.0 read these in place of `corrupt_records`, `state` and `hung`. */
     vs_json_set_u64(j, "errors", h.corrupt_records);
-    vs_json_set_bool(j, "writable", h.state == STORE_UP && !h.is_hung);
-    if (h.is_failing && h.state == STORE_UP)
-        vs_json_set_text(j, "error_code", h.error_code);
-    disk_condition_set_drive(&h.condition, j);
+    vs_json_set_bool(j, "writable", store_health_is_writable(&h));
     if (w->registered) {
         vs_json_set_u64(j, "boot", w->boot);
         vs_json_set_u64(j, "seq", w->seq);

@@ -110,6 +110,8 @@ void node_ping_run(struct http_req *q);
 /* Return a number for the file system `device` that differs between machines. `host` names the
  * machine. */
 uint64_t node_device(const char *host, uint64_t device);
+/* Return the report that GET /health and the heartbeats share; the caller frees it. */
+struct vs_json *node_report_new(const struct node *node, struct store_health *ret_health);
 void node_health_run(struct http_req *q);
 void node_metrics_run(struct http_req *q);
 void node_faults_run(struct http_req *q);

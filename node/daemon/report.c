@@ -7,22 +7,18 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/base/disk_json.h"
 #include "common/base/json.h"
 #include "common/base/mix.h"
 #include "common/base/version.h"
 #include "common/os/device.h"
 #include "node/disk/store.h"
+#include "node/store/health_json.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <string.h>
-
-static const char *const state_words[] = {
-    [STORE_UP] = "up", [STORE_READONLY] = "readonly", [STORE_DOWN] = "down"
-};
 
 void node_ping_run(struct http_req *q)
 {
@@ -83,92 +79,44 @@ static uint64_t node_device_here(uint64_t device)
     return node_device(host_text, device);
 }
 
-static void set_hex(struct vs_json *j, const char *key, uint64_t value)
-{
-    char text[17];
-
-    snprintf(text, sizeof(text), "%016" PRIx64, value);
-    vs_json_set_text(j, key, text);
-}
-
-static struct vs_json *held_json(const struct store_held *held)
+struct vs_json *node_report_new(const struct node *node, struct store_health *ret_health)
 {
     struct vs_json *j = vs_json_object();
+    struct store_health h;
 
-    set_hex(j, "run", held->run);
-    vs_json_set_u64(j, "fragments", held->sum.count);
-    set_hex(j, "digest", held->sum.digest);
-    vs_json_set_u64(j, "damaged", held->damaged);
+    chunk_store_health(node->store, &h);
+    h.disks = store_health_disks(&h); /* before `device` changes its meaning */
+    h.device = node_device_here(h.device);
+    h.machine = device_machine();
+    vs_version_copy(h.version, vs_version());
+    if (node->superblocks)
+        snprintf(h.dir, sizeof(h.dir), "%s", node->data);
+    vs_json_set_id(j, "uuid", &node->uuid);
+    store_health_to_message(&h, j);
+    if (node->superblocks)
+        vs_json_set(j, "scrub", scrub_json(node, &h));
+    *ret_health = h;
     return j;
-}
-
-static void hardware_to_json(const struct store_health *h, struct vs_json *j)
-{
-    const struct disk_set disks = store_health_disks(h);
-    struct vs_json *list = vs_json_array();
-    char text[17];
-
-    for (unsigned n = 0; n < disks.count; n++) {
-        snprintf(text, sizeof(text), "%016" PRIx64, disks.id[n]);
-        vs_json_add_text(list, text);
-    }
-    vs_json_set(j, "disks", list);
-    set_hex(j, "machine", device_machine());
 }
 
 void node_health_run(struct http_req *q)
 {
     struct node *node = http_req_arg(q);
-    struct vs_json *j = vs_json_object();
-    struct http_server_stats http;
     struct store_health h;
+    struct vs_json *j = node_report_new(node, &h);
+    struct http_server_stats http;
 
-    chunk_store_health(node->store, &h);
     http_server_stats(node->http, &http);
     vs_json_set_text(j, "id", node->name);
-    vs_json_set_text(j, "version", vs_version());
-    vs_json_set_text(j, "state", state_words[h.state]);
-    vs_json_set_text(j, "why", h.why);
-    vs_json_set_text(j, "place", vs_place_name(h.place));
-    if (node->superblocks)
-        vs_json_set_bool(j, "crc64", true);
-    if (h.may_return)
-        vs_json_set_bool(j, "may_return", true);
-    if (h.is_failing)
-        vs_json_set_bool(j, "failing", true);
-    if (h.keeps_versions)
-        vs_json_set_bool(j, "keeps_versions", true);
-    if (h.is_unlisted)
-        vs_json_set_bool(j, "unlisted", true);
-    if (h.is_hung)
-        vs_json_set_bool(j, "hung", true);
-    if (h.disk_type != DISK_UNKNOWN)
-        vs_json_set_text(j, "disk_type", disk_type_name(h.disk_type));
-    if (h.is_idle)
-        vs_json_set_bool(j, "idle", true);
-    if (h.is_waking)
-        vs_json_set_bool(j, "waking", true);
     vs_json_set_id(j, "cluster", &node->cluster);
-    vs_json_set_id(j, "uuid", &node->uuid);
     vs_json_set_text(j, "domain", node->domain);
     if (node->superblocks)
-        vs_json_set_text(j, "data", node->data);
-    vs_json_set_u64(j, "fragments", h.fragments);
-    vs_json_set_u64(j, "payload_bytes", h.payload_bytes);
-    vs_json_set_u64(j, "total_bytes", h.total_bytes);
-    vs_json_set_u64(j, "free_bytes", h.free_bytes);
+        vs_json_set_bool(j, "crc64", true);
     vs_json_set_u64(j, "reserve_percent", node->reserve_percent);
-    vs_json_set_u64(j, "device", node_device_here(h.device));
-    hardware_to_json(&h, j);
-    disk_condition_set_drive(&h.condition, j);
-    vs_json_set(j, "held", held_json(&h.held));
-    vs_json_set_u64(j, "corrupt_records", h.corrupt_records);
     vs_json_set_u64(j, "uptime_s",
                     (uint64_t)((vs_now_ns(&vs_clock_system) - node->started_ns) / VS_NS_PER_S));
     vs_json_set_u64(j, "connections", http.connections);
     vs_json_set_u64(j, "requests_in_flight", http.in_flight);
-    if (node->superblocks)
-        vs_json_set(j, "scrub", scrub_json(node, &h));
     if (node->inject != NULL)
         vs_json_set_text(j, "faults", inject_profile(node->inject));
     http_reply_json(q, 200, j);

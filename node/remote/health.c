@@ -10,11 +10,11 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/base/disk_json.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "common/os/min_timeout.h"
 #include "common/os/thread.h"
+#include "node/store/health_json.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,95 +41,15 @@ static void health_down(const struct store_http *s, const char *fact, struct sto
 
 /* ---- reading a report ---- */
 
-static int report_state(const struct vs_json *j, enum store_state *ret)
-{
-    static const char *const words[] = {
-        [STORE_UP] = "up", [STORE_READONLY] = "readonly", [STORE_DOWN] = "down"
-    };
-    const char *text = vs_json_get_text(j, "state");
-
-    for (unsigned i = 0; text != NULL && i < sizeof(words) / sizeof(words[0]); i++) {
-        if (strcmp(text, words[i]) == 0) {
-            *ret = (enum store_state)i;
-            return 0;
-        }
-    }
-    return -EINVAL;
-}
-
-static int report_numbers(const struct vs_json *j, struct store_health *h)
-{
-    const struct {
-        const char *key;
-        uint64_t *v;
-    } numbers[] = {
-        { "fragments", &h->fragments },     { "payload_bytes", &h->payload_bytes },
-        { "total_bytes", &h->total_bytes }, { "free_bytes", &h->free_bytes },
-        { "device", &h->device },           { "corrupt_records", &h->corrupt_records },
-    };
-
-    for (unsigned i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
-        if (vs_json_get_u64(j, numbers[i].key, numbers[i].v) < 0)
-            return -EINVAL;
-    return h->free_bytes <= h->total_bytes ? 0 : -EINVAL;
-}
-
-static uint64_t hardware_id(const struct vs_json *j)
-{
-    const char *text = j != NULL ? vs_json_text(j) : NULL;
-
-    return text != NULL ? strtoull(text, NULL, 16) : 0;
-}
-
-/* Older nodes report neither their disks nor their machine. */
-static void report_hardware(const struct vs_json *j, struct store_health *h)
-{
-    const struct vs_json *disks = vs_json_get(j, "disks");
-
-    h->machine = hardware_id(vs_json_get(j, "machine"));
-    if (!vs_json_is_array(disks))
-        return;
-    for (const struct vs_json *d = vs_json_first(disks); d != NULL; d = vs_json_next(d))
-        disk_set_add(&h->disks, hardware_id(d));
-}
-
-/* Older nodes do not report what they hold. */
-static void report_held(const struct vs_json *j, struct store_held *held)
-{
-    if (vs_json_get_u64(j, "fragments", &held->sum.count) < 0 ||
-        vs_json_get_u64(j, "damaged", &held->damaged) < 0)
-        return;
-    held->sum.digest = hardware_id(vs_json_get(j, "digest"));
-    held->run = hardware_id(vs_json_get(j, "run"));
-}
-
-/* Not every node reports a scrub. */
-static void report_scrub(const struct vs_json *scrub, struct store_health *h)
-{
-    uint64_t done = 0, total = 0;
-
-    (void)vs_json_get_u64(scrub, "ended_s", &h->verified_s);
-    (void)vs_json_get_bool(scrub, "running", &h->is_scrubbing);
-    (void)vs_json_get_bool(scrub, "paused", &h->is_scrub_paused);
-    (void)vs_json_get_u64(scrub, "left_s", &h->scrub_left_s);
-    (void)vs_json_get_u64(scrub, "needs_s", &h->scrub_needs_s);
-    (void)vs_json_get_u64(scrub, "period_s", &h->scrub_period_s);
-    (void)vs_json_get_u64(scrub, "done_bytes", &done);
-    (void)vs_json_get_u64(scrub, "total_bytes", &total);
-    if (h->is_scrubbing)
-        h->scrub_percent = store_scrub_percent(done, total);
-}
-
 /* Take the health from the report `j`. An invalid report means that the node is down. */
 static void report_take(struct store_http *s, const struct vs_json *j, struct store_health *ret)
 {
-    const char *id = vs_json_get_text(j, "id"), *why = vs_json_get_text(j, "why");
-    const char *uuid = vs_json_get_text(j, "uuid");
-    struct store_health h = { .place = vs_place_from_name(vs_json_get_text(j, "place")) };
+    const char *id = vs_json_get_text(j, "id"), *uuid = vs_json_get_text(j, "uuid");
+    struct store_health h;
     bool takes_crc64 = false;
     char fact[80];
 
-    if (id == NULL || report_state(j, &h.state) < 0 || report_numbers(j, &h) < 0) {
+    if (id == NULL || store_health_from_message(j, &h) < 0) {
         health_down(s, "returns an invalid health report", ret);
         return;
     }
@@ -142,28 +62,8 @@ static void report_take(struct store_http *s, const struct vs_json *j, struct st
         health_down(s, "has another uuid than the one it was registered with", ret);
         return;
     }
-    report_hardware(j, &h);
-    disk_condition_from_json(vs_json_get(j, "drive"), &h.condition);
-    report_held(vs_json_get(j, "held"), &h.held);
-    if (h.place == VS_PLACE_ANY) /* Older nodes, which do not say it, have disks. */
-        h.place = VS_PLACE_DISK;
-    (void)vs_json_get_bool(j, "failing", &h.is_failing);
-    (void)vs_json_get_bool(j, "keeps_versions", &h.keeps_versions);
-    if (h.state != STORE_UP || h.is_failing)
-        snprintf(h.why, sizeof(h.why), "%s",
-                 why != NULL && why[0] != '\0' ? why : "The storage node reports no reason.");
-    report_scrub(vs_json_get(j, "scrub"), &h);
-    if (vs_json_get_text(j, "data") != NULL)
-        snprintf(h.dir, sizeof(h.dir), "%s", vs_json_get_text(j, "data"));
-    vs_version_copy(h.version, vs_json_get_text(j, "version"));
-    (void)vs_json_get_bool(j, "unlisted", &h.is_unlisted);
-    (void)vs_json_get_bool(j, "may_return", &h.may_return);
     (void)vs_json_get_bool(j, "crc64", &takes_crc64);
     s->takes_crc64 = takes_crc64;
-    (void)vs_json_get_bool(j, "hung", &h.is_hung);
-    h.disk_type = disk_type_from_name(vs_json_get_text(j, "disk_type"));
-    (void)vs_json_get_bool(j, "idle", &h.is_idle);
-    (void)vs_json_get_bool(j, "waking", &h.is_waking);
     *ret = h;
 }
 

@@ -1,4 +1,4 @@
-/* store_health: what a chunk store says of its state, and of what it holds. */
+/* store_health: what a chunk store says of its state, and of what it holds. Pure. */
 #ifndef VS_NODE_STORE_STORE_HEALTH_H
 #define VS_NODE_STORE_STORE_HEALTH_H
 
@@ -84,6 +84,11 @@ struct store_health {
 static inline uint8_t store_scrub_percent(uint64_t done_bytes, uint64_t total_bytes)
 {
     return done_bytes < total_bytes ? (uint8_t)(done_bytes * 100 / total_bytes) : 99;
+}
+
+static inline bool store_health_is_writable(const struct store_health *h)
+{
+    return h->state == STORE_UP && !h->is_hung;
 }
 
 /* Return the physical disks of a store. If they are unknown, its file system or bucket is one. */

@@ -11,6 +11,7 @@
 #include "meta/inventory/store_domains.h"
 #include "meta/report/nodes_report.h"
 #include "node/s3/place.h"
+#include "node/store/health_json.h"
 #include "node/store/removed_mark.h"
 #include "sched/disk/disk_cache.h"
 #include <errno.h>
@@ -20,19 +21,6 @@
 static bool store_is_full(const struct store_health *h)
 {
     return h->state == STORE_UP && nodes_report_is_full(h->free_bytes, h->total_bytes);
-}
-
-static const char *status_node_state(enum store_state s)
-{
-    switch (s) {
-    case STORE_UP:
-        return "up";
-    case STORE_READONLY:
-        return "readonly";
-    case STORE_DOWN:
-        return "down";
-    }
-    return "down";
 }
 
 /* How this mount finds the store, by the reads and writes that it sent there. */
@@ -63,48 +51,18 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
     vs_json_set_text(j, "state",
                      h->state == STORE_UP && atomic_load(&e->takes) == STORE_TAKES_NOTHING
                          ? "draining"
-                         : status_node_state(h->state));
+                         : store_state_text(h->state));
     vs_json_set_text(j, "path", store_set_path(&fs->stores, i, path));
     if (h->why[0] != '\0')
         vs_json_set_text(j, "why", h->why);
-    if (h->version[0] != '\0')
-        vs_json_set_text(j, "version", h->version);
-    vs_json_set_u64(j, "fragments", h->fragments);
+    store_health_to_row(h, j);
     vs_json_set_u64(j, "fragment_bytes", h->payload_bytes);
-    vs_json_set_u64(j, "free_bytes", h->free_bytes);
-    vs_json_set_u64(j, "total_bytes", h->total_bytes);
-    vs_json_set_u64(j, "corrupt_records", h->corrupt_records);
-    disk_condition_to_json(&h->condition, j);
-    if (h->verified_s > 0)
-        vs_json_set_u64(j, "verified_s", h->verified_s);
-    if (h->is_scrubbing)
-        vs_json_set_u64(j, "scrub_percent", h->scrub_percent);
-    if (h->scrub_left_s > 0)
-        vs_json_set_u64(j, "scrub_left_s", h->scrub_left_s);
-    if (h->is_scrub_paused)
-        vs_json_set_bool(j, "scrub_paused", true);
-    if (h->scrub_needs_s > 0) {
-        vs_json_set_u64(j, "scrub_needs_s", h->scrub_needs_s);
-        vs_json_set_u64(j, "scrub_period_s", h->scrub_period_s);
-    }
     if (h->dir[0] != '\0')
         vs_json_set_text(j, "data", h->dir);
-    if (h->is_hung)
-        vs_json_set_bool(j, "hung", true);
-    if (h->disk_type != DISK_UNKNOWN)
-        vs_json_set_text(j, "disk_type", disk_type_name(h->disk_type));
-    if (h->is_idle)
-        vs_json_set_bool(j, "idle", true);
-    if (h->is_waking)
-        vs_json_set_bool(j, "waking", true);
     if (h->is_failing && h->state == STORE_UP)
         vs_json_set_text(j, "error", h->why);
     if (strstr(h->why, REMOVED_MARK_WORDS) != NULL)
         vs_json_set_bool(j, "marked_removed", true);
-    if (h->keeps_versions)
-        vs_json_set_bool(j, "keeps_versions", true);
-    if (h->is_unlisted)
-        vs_json_set_bool(j, "unlisted", true);
     if (store_is_full(h))
         vs_json_set_bool(j, "full", true);
     if (h->place == VS_PLACE_BUCKET || s3_place_is(path))

@@ -91,10 +91,9 @@ static struct health_heartbeat beat(uint8_t store, uint32_t boot, uint64_t seq)
 {
     struct health_heartbeat b = { .boot = boot,
                                   .seq = seq,
-                                  .writable = true,
-                                  .free_bytes = 100 + seq,
-                                  .total_bytes = 1000,
-                                  .fragments = 7 };
+                                  .report.free_bytes = 100 + seq,
+                                  .report.total_bytes = 1000,
+                                  .report.fragments = 7 };
 
     memset(b.uuid.b, store, VS_ID_BYTES);
     return b;
@@ -311,7 +310,7 @@ static void a_node_goes_when_it_is_drained_and_empty_or_down(void **state)
     assert_int_equal(f->row.now.state, HEALTH_DRAINING);
     assert_int_equal(put(f, "n1", NS_NODE_GONE), -EBUSY);
     empty.boot = f->boot;
-    empty.fragments = 0;
+    empty.report.fragments = 0;
     assert_int_equal(meta_nodes_heartbeat(f->nodes, "n1", &empty, &f->row), 0);
     assert_int_equal(put(f, "n1", NS_NODE_GONE), 0);
     assert_int_equal(f->row.now.state, HEALTH_GONE);
@@ -328,7 +327,7 @@ static void a_removed_node_leaves_its_place_to_a_new_one(void **state)
 {
     struct fixture *f = *state;
     struct ns_node said = { .domain = "d", .path = "http://127.0.0.1:1", .capacity_bytes = 1000 };
-    struct health_heartbeat b = { .total_bytes = 1000 }; /* and no fragments */
+    struct health_heartbeat b = { .report.total_bytes = 1000 }; /* and no fragments */
 
     for (unsigned i = 1; i <= REMOVALS; i++) {
         snprintf(said.name, sizeof(said.name), "n%u", i);

@@ -24,11 +24,11 @@ struct watch {
 
 static struct health_heartbeat beat(uint32_t node, uint32_t boot, uint64_t seq)
 {
-    struct health_heartbeat b = { .node = node, .boot = boot, .seq = seq, .writable = true };
+    struct health_heartbeat b = { .node = node, .boot = boot, .seq = seq };
 
     memset(b.uuid.b, (int)node, sizeof(b.uuid.b));
-    b.free_bytes = 70;
-    b.total_bytes = 100;
+    b.report.free_bytes = 70;
+    b.report.total_bytes = 100;
     return b;
 }
 
@@ -101,8 +101,8 @@ static void a_node_that_beats_stays_up(void **state)
     }
     assert_int_equal(w.changes, 0);
     assert_int_equal(state_of(&w, 1), HEALTH_UP);
-    assert_true(health_find(&w.h, 1)->last.writable);
-    assert_int_equal(health_find(&w.h, 1)->last.free_bytes, 70);
+    assert_true(store_health_is_writable(&health_find(&w.h, 1)->last.report));
+    assert_int_equal(health_find(&w.h, 1)->last.report.free_bytes, 70);
 }
 
 static void silence_makes_suspect_after_2_s_and_down_after_5(void **state)
@@ -292,10 +292,10 @@ static void a_node_known_from_the_journal_is_up_on_credit_and_gets_no_data(void 
     watch_init(&w);
     assert_int_equal(health_load(&w.h, w.now, 1, &b.uuid, false), 0);
     assert_int_equal(state_of(&w, 1), HEALTH_UP);
-    assert_false(health_find(&w.h, 1)->last.writable);
+    assert_false(store_health_is_writable(&health_find(&w.h, 1)->last.report));
     assert_int_equal(watch_beat(&w, 1, 7, 41), -ENOENT);
     assert_int_equal(watch_register(&w, 1, 7, 42), 0);
-    assert_true(health_find(&w.h, 1)->last.writable);
+    assert_true(store_health_is_writable(&health_find(&w.h, 1)->last.report));
     assert_int_equal(health_load(&w.h, w.now, 1, &b.uuid, true), 0);
     assert_int_equal(state_of(&w, 1), HEALTH_DRAINING);
     b = beat(2, 0, 0);
@@ -315,10 +315,10 @@ static void a_store_that_takes_no_puts_gets_no_data(void **state)
     (void)state;
     watch_init(&w);
     watch_register(&w, 1, 1, 1);
-    b.writable = false;
+    b.report.state = STORE_READONLY;
     assert_int_equal(health_heartbeat(&w.h, w.now, &b, &c), 0);
     assert_int_equal(state_of(&w, 1), HEALTH_UP);
-    assert_false(health_find(&w.h, 1)->last.writable);
+    assert_false(store_health_is_writable(&health_find(&w.h, 1)->last.report));
 }
 
 static void changes_that_find_no_room_wait_for_the_next_tick(void **state)
