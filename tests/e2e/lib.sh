@@ -591,6 +591,17 @@ make_package() {
     cp "$package" "$1"
 }
 
+# make_released_package COMMIT FILE: it is built from the git history once.
+make_released_package() {
+    local cache=${XDG_CACHE_HOME:-$HOME/.cache}/vstack-releases/$1 source=$CASE_DIR/release
+    if ! compgen -G "$cache/vstack_*.deb" >/dev/null; then
+        mkdir "$source"
+        git -C "$ROOT" archive "$1" | tar -x -C "$source"
+        env -u CFLAGS DEB_BUILD_OPTIONS=noopt "$source/packaging/deb.sh" "$cache" >"$CASE_DIR/release.log" 2>&1
+    fi
+    cp "$cache"/vstack_*.deb "$2"
+}
+
 # make_film FILE COMMAND...: COMMAND FILE makes it, once on this machine; other checkouts and runs get a copy.
 make_film() {
     local file=$1 kept

@@ -9,7 +9,6 @@ CASE_DIR=$(realpath -m "$here/../../build/life-$kind")
 need_root "it starts a container"
 command -v systemd-nspawn >/dev/null || skip "systemd-nspawn is missing (package systemd-container)"
 
-RELEASE=d29d0aa7
 BOOT_S=900
 group=$(findmnt -nrt cgroup2 -o TARGET | head -n 1)/vstack-life-$$
 loops=()
@@ -27,17 +26,6 @@ at_exit() {
     rmdir "/run/systemd/nspawn/propagate/${group##*/}" 2>/dev/null
     ! mountpoint -q "$CASE_DIR/root" || umount -l "$CASE_DIR/root"
     [ ${#loops[@]} -eq 0 ] || losetup -d "${loops[@]}"
-}
-
-# copy_released_package FILE: it is built from the git history once.
-copy_released_package() {
-    local cache=${XDG_CACHE_HOME:-$HOME/.cache}/vstack-releases/$RELEASE source=$CASE_DIR/release
-    if ! compgen -G "$cache/vstack_*.deb" >/dev/null; then
-        mkdir "$source"
-        git -C "$ROOT" archive $RELEASE | tar -x -C "$source"
-        env -u CFLAGS DEB_BUILD_OPTIONS=noopt "$source/packaging/deb.sh" "$cache" >"$CASE_DIR/release.log" 2>&1
-    fi
-    cp "$cache"/vstack_*.deb "$1"
 }
 
 # The host's fstab names these device nodes, because systemd ignores those of /dev in a container.
@@ -88,7 +76,7 @@ boot() {
 }
 
 make_package "$WORK/vstack.deb"
-[ "$kind" != systemd ] || copy_released_package "$WORK/released.deb"
+[ "$kind" != systemd ] || make_released_package d29d0aa7 "$WORK/released.deb"
 host=$("$here/host_tree.sh" "$WORK/vstack.deb")
 cp "$(make_video mkv small)" "$WORK/holiday.mkv"
 mkdir "$group"
