@@ -32,6 +32,14 @@ reads_back_uncached "after the upload"
 await "$PATIENCE_S" vs_info "$MNT/video.mkv" '.duration_ms > 0' # The sandbox of the parser works.
 vs safe "$MNT/video.mkv"
 
+step "a cached listing, and a change that the kernel does not see"
+mkdir "$MNT/shows"
+for _ in 1 2; do equal "an empty directory" "$(ls "$MNT/shows")" ""; done
+mkdir -p "$MNT/inbox/shows/new"
+echo text >"$MNT/inbox/shows/new/note"
+await "$PATIENCE_S" vs_info "$MNT/shows/new/note" .size
+equal "after a publication" "$(ls "$MNT/shows")" new
+
 step "a restart with open files"
 restart_checks readers_survive_restart restart_keeps_writers
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A repeated listing comes from the kernel's cache, and still shows each change that did not pass through this kernel.
 . "$(dirname "$0")/../cluster_lib.sh"
+printf '6.16\n%s\n' "$(uname -r)" | sort -C -V || skip "needs Linux 6.16 or later; kernel_machine.sh covers older ones"
 
 # lists_from_cache DIR: an open handle lists it again while the worker is stopped.
 lists_from_cache() {
