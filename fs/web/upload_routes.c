@@ -1,4 +1,4 @@
-/* The routes of uploads (docs/guide/WEB.md, "Uploads"): arguments in, the state of the upload out.
+/* The routes of uploads (docs/reference/WEB_API.md): arguments in, the state of the upload out.
  *
  * Happy path: POST /upload begins an upload, POST /upload/ID appends a piece, and the answer to the
  * last one says where the film is. Failure modes: every error has its status and its sentence here,

@@ -1,5 +1,5 @@
 /* trash_guard: the records that guard the trash against a bypassed policy `hold`, and against a
- * wrong clock (docs/guide/TRASH.md). Cluster format 9 adds these tables:
+ * wrong clock (TRASH_RULES.md). Cluster format 9 adds these tables:
  *
  *   m ino        empty: this file has been below a directory with the policy `hold`
  *   n dir        empty: this directory, an *archive*, has that policy or was moved out of one that

@@ -9,8 +9,8 @@ The commands run in one bash, in the current directory and environment. Exit cod
 
 In a plain block, each line is a command that must succeed. In a ```console block, lines that begin with "$ " are
 commands, a line "> " continues its command, and the lines below a command are its output (standard output and
-error). A line "..." stands for any lines. Under a heading, "..." within a line also stands for any text, and a number
-of four or more digits (a size, a port) for any number.
+error). A line "..." stands for any lines. Under a heading, "..." within a line also stands for any text, and a value
+that depends on the machine or the moment for any value of its kind (VARYING), such as a size, a date or an id.
 
 Under a heading, or with DOC_CONSOLE_AWAIT=1, a command that has output is repeated until it prints that output: for
 states that are reached in the background. For the same reason, `vstackfs status` in a plain block is repeated while
@@ -32,6 +32,20 @@ SKIP = sys.argv[3] if SECTION and sys.argv[3:] else None
 AWAIT_S = HANG_S if SECTION or os.environ.get("DOC_CONSOLE_AWAIT") else 0
 PROMPT = os.environ.get("DOC_CONSOLE_PROMPT")
 FENCES = ["```", "```console"] if SECTION else [" ".join(["```console"] + sys.argv[2:3])]
+
+VARYING = [
+    r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC",
+    r"\d{8}-\d{6}",
+    r"@\d+\.\d+",
+    r"\b[0-9a-f]{32,64}\b",
+    r"\b\d+(?:\.\d+)? (?:B|[KMGT]iB)\b",
+    r"\b\d+ %",
+    r"(?:\b\d+ (?:second|minute)s? ago|just now)",
+    r"\b\d+ (?:fragments|chunks|files with chunks)\b",
+    r"\b\d+ minutes\b",
+    r"\b\d{4,}\b",
+    r" {2,}",  # Columns move with the width of their values.
+]
 
 
 def blocks(path):
@@ -77,9 +91,14 @@ def examples(path):
 def line_pattern(line):
     if line == "...":
         return r"(?:.*\n)*?"
-    text = re.escape(line)
-    if SECTION:
-        text = re.sub(r"\b\d{4,}\b", r"\\d+", text).replace(re.escape("..."), ".*")
+    if not SECTION:
+        return re.escape(line) + r"\n"
+    text = ""
+    for index, part in enumerate(re.split("(%s)" % "|".join(VARYING), line)):
+        if index % 2 == 0:
+            text += re.escape(part).replace(re.escape("..."), ".*")
+        else:
+            text += next(kind for kind in VARYING if re.fullmatch(kind, part))
     return text + r"\n"
 
 

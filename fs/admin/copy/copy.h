@@ -1,5 +1,5 @@
 /* copy: the engine that merges source directories into destination directories, with ordinary
- * system calls. One side is in a library. docs/guide/MIGRATION.md states its guarantees.
+ * system calls. One side is in a library. docs/reference/COPYING.md states its guarantees.
  *
  * Happy path: copy_open_roots() checks the directories, copy_scan() lists the sources, and
  * copy_run() handles each inode with all its names: it writes a temporary file, verifies it, gives

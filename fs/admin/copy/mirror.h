@@ -1,5 +1,5 @@
 /* mirror: keeps a directory equal to a directory of a library, with the parts of the copy engine.
- * docs/guide/BACKING_UP.md states its guarantees.
+ * docs/reference/COPYING.md states its guarantees.
  *
  * Each copy has the identity of its source in an attribute, so a run needs only the two scans.
  * Happy path: mirror_open() checks that the two sides belong together. mirror_run() first adds:

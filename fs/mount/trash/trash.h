@@ -21,7 +21,7 @@ struct trash_caller {
     bool is_admin; /* root or the owner of the mount */
 };
 
-/* Run a command, and add its results to `response` (TRASH.md, "JSON"). After an error `why` is
+/* Run a command, and add its results to `response` (TRASH_RULES.md). After an error `why` is
  * a sentence. */
 int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_caller *who,
               const struct trash_request *q, struct vs_json *response, char why[VS_WHY_BYTES]);

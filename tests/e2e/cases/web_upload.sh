@@ -100,8 +100,8 @@ equal "what is left in the inbox" "$(find "$MNT/inbox" -name 'long*')" ""
 
 # What the documentation says for curl: cut off at first, then run again.
 cp "$film" "$WORK/film.mkv"
-sed -n '/^\W\{3\}sh$/,/^\W\{3\}$/{/^\W\{3\}\(sh\)*$/d; p}' "$ROOT/docs/guide/WEB.md" | sed "s/127.0.0.1:8080/127.0.0.1:$port/" >"$WORK/documented.sh"
-grep -q 'head -c 8M' "$WORK/documented.sh" || fail "docs/guide/WEB.md has another example"
+sed -n '/^\W\{3\}sh$/,/^\W\{3\}$/{/^\W\{3\}\(sh\)*$/d; p}' "$ROOT/docs/reference/WEB_API.md" | sed "s/127.0.0.1:8080/127.0.0.1:$port/" >"$WORK/documented.sh"
+grep -q 'head -c 8M' "$WORK/documented.sh" || fail "docs/reference/WEB_API.md has another example"
 (cd "$WORK" && sed 's/8M/3M/; s/^done/break; done/' documented.sh | bash)
 absent "$MNT/Series/film.mkv"
 equal "the documented loop" "$(cd "$WORK" && bash documented.sh)" stored
