@@ -28,11 +28,19 @@ names() {
 }
 lists() { [ "$(names "$1")" = "$2" ]; }
 
+# The announcer repeats each change as a system call, for inotify. That would refresh the listing too, but it is asynchronous
+# and may drop changes.
+signal_announcer() {
+    local pid
+    pid=$(pgrep -P "$(vs_worker_pid "$(cl_mount_pid "$MNT")")" -f -- --announcer) && kill "-$1" "$pid"
+}
+
 video=$(make_video mkv small)
 shows=$MNT/shows
 
 # ---- one mount: publication, the trash, uncommitted files, and a new worker ----
 vs_mount
+await "$PATIENCE_S" signal_announcer STOP
 mkdir "$shows"
 echo text >"$shows/a"
 await "$PATIENCE_S" lists_from_cache "$shows"
@@ -60,13 +68,16 @@ equal "after its commit" "$(names "$shows")" "a c.mkv d new"
 
 await "$PATIENCE_S" lists_from_cache "$shows"
 exec {open}<"$shows"
+signal_announcer CONT
 worker=$(vs_worker_pid "$(cl_mount_pid "$MNT")")
 send_signal KILL "$worker"
 await "$PATIENCE_S" process_gone "$worker"
 equal "with a new worker" "$(names "$open")" "a c.mkv d new"
+await "$PATIENCE_S" signal_announcer STOP
 cp "$video" "$MNT/inbox/shows/e.mkv"
 await "$PATIENCE_S" lists "$open" "a c.mkv d e.mkv new"
 exec {open}<&-
+signal_announcer CONT
 vs_umount
 
 # ---- another mount, which also restores the time of the directory, as rsync does ----
@@ -74,6 +85,7 @@ DATA=$CASE_DIR/cluster
 OTHER=$CASE_DIR/other
 mkdir "$OTHER"
 cl_up --metas 1
+await "$PATIENCE_S" signal_announcer STOP
 vs --cluster "$DATA/cluster.json" --data "$CASE_DIR/other_data" "$OTHER" >/dev/null
 add_on_other_mount() {
     touch "$OTHER/shows/$1"
@@ -92,5 +104,6 @@ await "$PATIENCE_S" lists "$open" "a b c"
 add_on_other_mount d
 await "$PATIENCE_S" lists "$open" "a b c d"
 exec {open}<&-
+signal_announcer CONT
 vs umount "$OTHER" >/dev/null
 cl_down
