@@ -28,6 +28,7 @@ export PATIENCE_S
 
 at_most "words in README.md" "$(wc -w <"$ROOT/README.md")" 900
 typed README.md "## A short session"
+typed docs/guide/PLANNING.md plan
 for section in "### Without installing" "### On one disk" "## Store and play a video" "## Inspect the library" "## Unmount"; do
     typed docs/guide/QUICKSTART.md "$section"
 done
