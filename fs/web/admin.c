@@ -215,6 +215,22 @@ static int command_spawn_locked(struct command *c, char *const argv[])
     return -r;
 }
 
+/* Return how many bytes of an error message are the program's name, which the page omits. */
+static size_t program_prefix_length(const void *text, size_t len)
+{
+    const size_t prefix = strlen(PROGRAM_PREFIX);
+
+    return len > prefix && memcmp(text, PROGRAM_PREFIX, prefix) == 0 ? prefix : 0;
+}
+
+static void set_command_error(struct vs_json *j, const struct vs_buf *err)
+{
+    const size_t len = err->len - 1; /* without the newline */
+    const size_t skip = program_prefix_length(err->data, len);
+
+    vs_json_set_bytes(j, "error", err->data + skip, len - skip);
+}
+
 /* Add "report", the output of the command, or else "error". */
 static void command_result_locked(const struct command *c, struct vs_json *j)
 {
@@ -227,7 +243,7 @@ static void command_result_locked(const struct command *c, struct vs_json *j)
         vs_json_parse_report((const char *)out.data, out.len, &report) == 0)
         vs_json_set(j, "report", report);
     else if (web_read_all(c->err, &err) == 0 && err.len > 1)
-        vs_json_set_bytes(j, "error", err.data, err.len - 1);
+        set_command_error(j, &err);
     else
         vs_json_set_text(j, "error", "The command exited without a report.");
     vs_buf_close(&out);
@@ -365,8 +381,7 @@ static void disks_answer(struct web *w, struct http_req *q)
 
 static void reply_refusal(struct http_req *q, const char *text, size_t len)
 {
-    const size_t prefix = strlen(PROGRAM_PREFIX);
-    const size_t skip = len > prefix && memcmp(text, PROGRAM_PREFIX, prefix) == 0 ? prefix : 0;
+    const size_t skip = program_prefix_length(text, len);
 
     http_reply_error(q, 409, "refused", "%.*s", (int)(len - skip), len > 0 ? text + skip : "");
 }
