@@ -19,7 +19,8 @@
  * WAITING and ACTIVE requests are on the list of deadlines too.
  *
  * Lock: one, client->lock, for all of the above. It is not held in a callback, nor in a call of the
- * transport except http_slot_new(), http_transport_wake() and http_transport_borrow(). */
+ * transport except http_slot_new(), http_slot_needs_handshake(), http_transport_wake() and
+ * http_transport_borrow(). */
 #include "common/http/client_queue.h"
 
 #include "common/base/assert.h"
@@ -142,12 +143,13 @@ static void request_activate_locked(struct http_host *h, struct http_request *r)
 }
 
 /* Say whether the thread that submits a request may send it: it is short, nothing waits before it,
- * and there is an unused slot. The caller holds client->lock. */
+ * and the next unused slot needs no handshake. The caller holds client->lock. */
 static bool host_may_send_here(const struct http_host *h, const struct http_request *r)
 {
     return r->state == WAITING && h->waiting.next == h->waiting.prev && h->slots_free_count > 0 &&
            h->in_flight <= SEND_HERE_IN_FLIGHT_MAX && r->send_bytes <= SEND_HERE_BYTES_MAX &&
-           !r->own_connection && !h->config.foreign && !host_is_silent(h);
+           !r->own_connection && !h->config.foreign && !host_is_silent(h) &&
+           !http_slot_needs_handshake(h->slots_free[h->slots_free_count - 1]);
 }
 
 /* Send a request with the borrowed transport. The caller holds client->lock, which is released. */
@@ -215,15 +217,46 @@ void http_client_cancel(struct http_request *r)
 /* ---- the I/O thread ----------------------------------------------------------------------------
  */
 
+/* Take the most recently used of the unused slots that need no handshake; NULL if there is none.
+ * The caller holds client->lock. */
+static struct http_slot *host_take_connected_slot_locked(struct http_host *h)
+{
+    for (unsigned i = h->slots_free_count; i > 0; i--) {
+        struct http_slot *s = h->slots_free[i - 1];
+
+        if (!http_slot_needs_handshake(s)) {
+            h->slots_free[i - 1] = h->slots_free[--h->slots_free_count];
+            return s;
+        }
+    }
+    return NULL;
+}
+
+/* Count the requests that wait for their own handshake. The caller holds client->lock. */
+static unsigned host_count_handshakes_locked(struct http_host *h)
+{
+    struct http_request *r;
+    unsigned count = 0;
+
+    vs_list_each (r, &h->active, link)
+        count += http_slot_needs_handshake(r->slot);
+    return count;
+}
+
 /* Return a slot of the host that may be used now, or NULL. The caller holds client->lock. */
 static struct http_slot *host_take_slot_locked(struct http_host *h)
 {
-    struct http_slot *s;
+    const bool are_all_in_use =
+        h->slots_free_count == 0 && h->slots_made == h->config.connections_max;
+    struct http_slot *s = host_take_connected_slot_locked(h);
 
+    if (s != NULL)
+        return s;
+    if (are_all_in_use || host_count_handshakes_locked(h) >= HTTP_CLIENT_HANDSHAKES_MAX)
+        return NULL;
     if (h->slots_free_count > 0)
         return h->slots_free[--h->slots_free_count];
-    if (h->slots_made == h->config.connections_max ||
-        http_slot_new(&s, h->client->transport, &h->config) < 0)
+    if (http_slot_new(&s, h->client->transport, &h->config) < 0)
         return NULL;
     h->slots_made++;
     return s;

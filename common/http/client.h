@@ -25,6 +25,10 @@
  * A timeout closes the connection. After HTTP_SILENT_TIMEOUTS of them in a row, the host gets only
  * one request every HTTP_SILENT_PROBE_MS, and the others wait in its queue, until one is answered.
  *
+ * A TLS handshake costs as much CPU time as dozens of requests. If a burst began one for each
+ * request, they would all time out together, and their connections would be lost. So only
+ * HTTP_CLIENT_HANDSHAKES_MAX run at a time, and other requests wait for the next free connection.
+ *
  * No redirects, no proxy unless the host asks for it, no cookies, no compression, HTTP/1.1. The
  * door to libcurl is common/http/curl.c.
  *
@@ -49,6 +53,7 @@
 #define HTTP_CLIENT_CONNECTIONS_MAX 1024 /* connections to one host */
 #define HTTP_CLIENT_QUEUE_MAX       8192 /* requests to one host, those in flight included */
 #define HTTP_CLIENT_TIMEOUT_MS_MAX  3600000u
+#define HTTP_CLIENT_HANDSHAKES_MAX  4 /* concurrent TLS handshakes with one host */
 #define HTTP_SILENT_TIMEOUTS        8
 #define HTTP_SILENT_PROBE_MS        200
 #define HTTP_ORIGIN_BYTES_MAX       300  /* room for "https://HOST:PORT" and a NUL */

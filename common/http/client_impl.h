@@ -20,6 +20,10 @@ int http_slot_new(struct http_slot **ret, struct http_transport *t,
                   const struct http_host_config *host);
 void http_slot_free(struct http_slot *s);
 
+/* Return whether the slot's exchange, or else its next one, still needs a TLS handshake with a
+ * member of the cluster. Any thread may call this for a slot without an exchange. */
+bool http_slot_needs_handshake(const struct http_slot *s);
+
 /* Begin the exchange of a request. `origin` is the beginning of its URL. If the host there stands
  * for a member of the cluster or is quick, `connect_to` is "::HOST:PORT", where that is; else "".
  * Both are copied. Returns 0, or the error with which the request ends at once. */

@@ -321,6 +321,7 @@ void http_slot_abort(struct http_slot *s)
 {
     curl.multi_remove_handle(s->transport->multi, s->easy);
     s->transport->exchanges--;
+    s->is_connected = false;
     slot_end(s);
 }
 
@@ -363,6 +364,7 @@ static struct http_request *slot_done(struct http_slot *s, CURLcode result)
         http_slot_warn_distrust(s);
     }
     http_slot_abort(s); /* libcurl keeps the connection of a finished exchange. */
+    s->is_connected = result == CURLE_OK && !r->own_connection;
     return r;
 }
 

@@ -32,6 +32,9 @@ struct http_slot {
     CURL *easy;
     const struct http_identity *identity; /* who this process is to servers; NULL: plain HTTP */
     bool is_unusable; /* libcurl refused an option that every exchange needs; see `error` */
+    /* With TLS: the current exchange has finished its handshake, or the last one has left its
+     * connection open. This is an estimate, because the server may have closed it since. */
+    bool is_connected;
     /* The fields from here on belong to the current exchange. */
     struct http_request *request;
     struct curl_slist *headers, *connect_to;

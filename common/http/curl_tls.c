@@ -63,6 +63,7 @@ static int on_connected(void *arg, char *ip, char *own_ip, int port, int own_por
     (void)own_ip;
     (void)port;
     (void)own_port;
+    s->is_connected = true;
     if (curl.easy_getinfo(s->easy, CURLINFO_CERTINFO, &info) != CURLE_OK || info == NULL ||
         info->num_of_certs < 1)
         return CURL_PREREQFUNC_OK;
@@ -76,6 +77,11 @@ static int on_connected(void *arg, char *ip, char *own_ip, int port, int own_por
             return CURL_PREREQFUNC_ABORT;
         }
     return CURL_PREREQFUNC_OK;
+}
+
+bool http_slot_needs_handshake(const struct http_slot *s)
+{
+    return s->identity != NULL && !s->is_connected;
 }
 
 /* ---- reading several records at a time ---- */
@@ -132,7 +138,7 @@ bool http_slot_set_identity(struct http_slot *s, const struct http_identity *me)
     /* A libcurl with another library for TLS refuses this option, and works without it. */
     (void)curl.easy_setopt(s->easy, CURLOPT_SSL_CTX_FUNCTION, on_context);
     SET(CURLOPT_PREREQDATA, s);
-    SET(CURLOPT_PREREQFUNCTION, me->revoked[0] != '\0' ? on_connected : NULL);
+    SET(CURLOPT_PREREQFUNCTION, on_connected);
     if (ok)
         s->identity = me;
     return ok;
