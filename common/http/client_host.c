@@ -24,22 +24,21 @@ static bool origin_ok(const char *origin, bool is_foreign)
 }
 
 /* With TLS the URL names the member, so that the certificate is compared with that and not with an
- * address. */
+ * address. A quick host has such a name without TLS, too: libcurl shares its connections among all
+ * requests whose URLs have the same host, and ignores a `connect_to` that repeats that host. */
 static void host_set_origin(struct http_host *h, const char *origin)
 {
     struct host_address *to = &h->address;
+    const char *scheme = http_origin_is_tls(origin) ? "https" : "http";
     const char *port = strrchr(origin, ':');
 
     if (h->member[0] == '\0') {
         snprintf(to->origin, sizeof(to->origin), "%s", origin);
-        /* libcurl never shares a connection between requests with and without `connect_to`. */
-        if (h->config.quick)
-            snprintf(to->connect_to, sizeof(to->connect_to), "::%s", http_origin_host(origin));
         return;
     }
     /* Without the port, libcurl would keep the connections to all members of one machine in one
      * list, and check each of them for each request. */
-    snprintf(to->origin, sizeof(to->origin), "https://%s%.6s", h->member,
+    snprintf(to->origin, sizeof(to->origin), "%s://%s%.6s", scheme, h->member,
              strpbrk(port, "/]") == NULL ? port : "");
     snprintf(to->connect_to, sizeof(to->connect_to), "::%s", http_origin_host(origin));
 }
@@ -87,7 +86,7 @@ int http_host_open(struct http_host **ret, struct http_client *c,
     h->client = c;
     h->config = *config;
     h->config.origin = h->config.member = NULL;
-    if (!config->foreign && http_origin_is_tls(config->origin))
+    if (!config->foreign && (config->quick || http_origin_is_tls(config->origin)))
         http_member_host(config->member != NULL ? config->member : "member", config->quick,
                          h->member);
     host_set_origin(h, config->origin);

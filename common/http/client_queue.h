@@ -30,7 +30,8 @@ struct host_address {
 struct http_host {
     struct http_client *client;
     struct vs_list link;
-    char member[HTTP_MEMBER_HOST_BYTES]; /* with TLS: the name in the server's certificate, or "" */
+    /* The host of its URLs if it is quick, or if TLS compares it with the certificate; else "". */
+    char member[HTTP_MEMBER_HOST_BYTES];
     /* copy of the configuration, without its texts */
     struct http_host_config config;
     /* client->lock guards the fields from here on. */

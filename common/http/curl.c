@@ -285,6 +285,9 @@ int http_slot_begin(struct http_slot *s, struct http_request *r, const char *ori
         s->connect_to = curl.slist_append(NULL, connect_to);
         ok = ok && s->connect_to != NULL;
         SET(CURLOPT_CONNECT_TO, s->connect_to);
+        /* A reverse proxy in front of the server does not know the name in the URL. */
+        if (s->identity == NULL)
+            ok = ok && slot_add_header(s, "Host", connect_to + strlen("::"));
     }
     /* After a name has failed to resolve, libcurl 7.88 keeps that exchange's buffer, and refuses
      * another size until an exchange has used it. Any size works. */

@@ -66,6 +66,8 @@ static void hello_run(struct http_req *q)
     const char *name = http_req_query(q, "name");
 
     http_reply_header(q, "X-Quick", http_req_quick(q) ? "yes" : "no");
+    if (http_req_header(q, "Host") != NULL)
+        http_reply_header(q, "X-Host", http_req_header(q, "Host"));
     if (http_req_method(q) == HTTP_HEAD)
         http_reply_head(q, 200, "text/plain", 12345);
     else
