@@ -38,11 +38,11 @@ eventually_equal "addresses" "$(jq -c '[.nodes[].url] | sort' "$FILE")" addresse
 # A node is killed.
 cl_kill9 n3
 await "$PATIENCE_S" states_are "${ALL_UP/n3 up/n3 down}"
-last_row() { # If the first metadata snapshot was written before the kill, the row also speaks of its repair.
-    vs nodes --cluster "$FILE" | sed 's/no spare node can take the missing data: //' |
-        awk 'END { print NR ": " substr($0, 1, 38) }'
+problems() {
+    vs nodes --cluster "$FILE" | sed -n 's/^! \([^(]*\) (.*/\1/p'
 }
-eventually_equal "last row" "7: 1 of 5 nodes is down (n3): run \`vstack" last_row
+eventually_equal "problems" "Disk n3 is down" problems
+vs nodes --cluster "$FILE" | finds -F "vstackfs up --dir $DATA"
 
 # The leader is frozen: the others say it, of a cluster that is degraded.
 default_timeouts

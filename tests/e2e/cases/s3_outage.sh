@@ -49,6 +49,7 @@ cl_kill9 n1
 cl_remount
 same "$WORK/film" "$MNT/film"
 cl_up
+await "$PATIENCE_S" mkdir "$MNT/writable" # If only n1 has the metadata snapshot, the mount is read-only until it sees n1.
 s3_kill
 mkdir "$MNT/not in the bucket"
 cl_down

@@ -11,7 +11,7 @@ vs scrub --wait --mount "$MNT"
 status=0
 vs node drain n2 --wait --cluster "$DATA/cluster.json" || status=$?
 equal "exit status of a blocked drain" $status 3
-finds 'the work is incomplete: no spare node' <"$CASE_DIR/vstackfs.err"
+finds 'the work is incomplete: no spare disk' <"$CASE_DIR/vstackfs.err"
 
 mkdir "$CASE_DIR/spare"
 vs node add "$CASE_DIR/spare" --cluster "$DATA/cluster.json"
