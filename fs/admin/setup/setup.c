@@ -319,7 +319,7 @@ void setup_print_summary(const struct setup *s)
            s->local.name, s->local.is_client ? ", as a client" : "", machines,
            machines == 1 ? "" : "s", s->list.disk_count, s->list.disk_count == 1 ? "" : "s",
            replicas, replicas == 1 ? "" : "s");
-    if (replicas == 1 && !s->local.is_client)
+    if (machines < 3 && !s->local.is_client)
         puts(
             "It takes three machines to survive the loss of one. To add one: vstackfs invite NAME");
 }

@@ -7,6 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/base/log.h"
 #include "common/cluster/ca.h"
 #include "common/os/min_timeout.h"
 #include "fs/admin/setup/apply.h"
@@ -377,6 +378,7 @@ int setup_recover(const struct recover_request *request, struct salvage_result *
 
     if (rec == NULL)
         return vs_explain(-ENOMEM, why, "out of memory");
+    vs_log_set_level(VS_LOG_WARN); /* The steps that it shares with the agent log their progress. */
     rec->request = request;
     rec->result = result;
     r = setup_new(&s, &as_setup, NULL, why);

@@ -15,6 +15,7 @@ dp_refused "belongs on /srv/disk3 is not mounted" dp_setup alpha --disk /srv/dis
 
 dp_typed alpha "## Set up the first machine"
 dp_on alpha cp /case/video /mnt/videos/video
+dp_on alpha cp /case/video /mnt/videos/second
 dp_typed beta "## Add a machine"
 dp_typed gamma "### The third machine"
 dp_typed delta "## Add a client"

@@ -38,7 +38,6 @@ default_timeouts dp_join beta --no-mount
 default_timeouts dp_join gamma --no-mount
 load_prepare alpha "$CASE_DIR/alpha/mnt" "$WORK" $((CHUNK + 1000))
 await "$PATIENCE_S" members_are "ok 1,2,3 n1,n2,n3,n4,n5,n6"
-typed beta "## Operate the cluster"
 
 # ---- what is refused changes nothing ----
 refused 'not empty' node add gamma:/srv/full
