@@ -1,7 +1,9 @@
 /* repack: what it keeps, when it does nothing, and writers that meet it. */
 #include "common/base/err.h"
+#include "fs/mount/peers/mount_lease.h"
 #include "fs/mount/write/parts.h"
 #include "fs/mount/write/repack.h"
+#include "tests/support/timing.h"
 #include "tests/support/wfile_rig.h"
 #include <errno.h>
 #include <setjmp.h>
@@ -13,6 +15,7 @@
 #define NAME        "download.bin"
 #define PIECE_BYTES ((size_t)256 << 10)
 #define PIECES      24
+#define MOUNT_ID    7
 #define FILE_BYTES  (PIECES * PIECE_BYTES)
 
 static int go_on(struct repack *p, uint64_t bytes)
@@ -130,21 +133,28 @@ static void a_repack_that_fails_or_is_weaker_changes_nothing(void **state)
     rig_check_stored(r, NAME, r->bytes, FILE_BYTES);
 }
 
+/* The writer reads the old chunks until it follows. The lease of its mount keeps the collector from
+ * deleting them. */
 static void check_writer_follows(struct rig *r, enum wfile_flush how)
 {
     const size_t middle = 3 * PIECE_BYTES + 17, appended = (size_t)5 << 20;
     struct inode *i;
 
     download(r, PIECES);
+    r->fs.mount = MOUNT_ID;
+    assert_int_equal(mount_lease_start(&r->fs.lease, &r->fs), 0);
     i = rig_open_file(r, NS_INO_ROOT, NAME, false);
     memcpy(r->bytes + middle, r->other, 1000);
     rig_write_all(r, i, middle, r->bytes + middle, 1000);
     rig_write_all(r, i, FILE_BYTES, r->bytes + FILE_BYTES, appended);
     repack_elsewhere(r, i);
+    mount_lease_turn(r->fs.lease);
+    assert_int_equal(collect_drain(r->fs.collect, HANG_NS), 0);
     r->clock.ahead_ns += PARTIAL_INTERVAL_S * VS_NS_PER_S;
     assert_int_equal(wfile_flush(&r->fs, i, how), 0);
     rig_check(r, i, r->bytes, FILE_BYTES + appended);
     assert_int_equal(rig_release(r, i), 0);
+    mount_lease_stop(vs_take(&r->fs.lease));
     rig_check_stored(r, NAME, r->bytes, FILE_BYTES + appended);
     rig_check_no_leak(r);
 }
