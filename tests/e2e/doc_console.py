@@ -41,7 +41,7 @@ VARYING = [
     r"\b\d+(?:\.\d+)? (?:B|[KMGT]iB)\b",
     r"\b\d+ %",
     r"(?:\b\d+ (?:second|minute)s? ago|just now)",
-    r"\b\d+ (?:fragments|chunks|files with chunks|of them degraded)\b",
+    r"\b\d+ (?:fragments|chunks?|files? with chunks|of them degraded)\b",
     r"\b\d+ minutes\b",
     r"\b\d{4,}\b",
     r" {2,}",  # Columns move with the width of their values.

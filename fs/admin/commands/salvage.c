@@ -85,15 +85,16 @@ void salvage_view_print(const struct salvage_view *a, const struct salvage_resul
 {
     char when[CLI_SIZE_BYTES];
 
-    printf("%llu files with chunks (%llu of them newer than the metadata snapshot), %llu small "
-           "files, %llu directories",
-           (unsigned long long)r->files, (unsigned long long)r->newer,
-           (unsigned long long)r->small_files, (unsigned long long)r->directories);
+    printf("%llu file%s with chunks (%llu of them newer than the metadata snapshot), %llu small "
+           "file%s, %llu director%s",
+           (unsigned long long)r->files, r->files == 1 ? "" : "s", (unsigned long long)r->newer,
+           (unsigned long long)r->small_files, r->small_files == 1 ? "" : "s",
+           (unsigned long long)r->directories, r->directories == 1 ? "y" : "ies");
     if (r->has_copy)
         printf("; names, small files and directories as of %s",
                cli_date(r->as_of_ns / 1000000000, when));
-    printf("\n%llu chunks, %llu of them degraded\n", (unsigned long long)r->chunks,
-           (unsigned long long)r->chunks_degraded);
+    printf("\n%llu chunk%s, %llu of them degraded\n", (unsigned long long)r->chunks,
+           r->chunks == 1 ? "" : "s", (unsigned long long)r->chunks_degraded);
     if (a->cli->dry_run)
         printf("nothing was written (--dry-run)\n");
     else if (a->cli->into != NULL)
