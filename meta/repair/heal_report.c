@@ -61,7 +61,9 @@ static void recode_report(struct heal *h, struct repair_report *r, int64_t now_n
     r->recode_left_s =
         heal_estimate_seconds(&f->recode_estimate, r->recode_due, r->recoded, now_ns);
     r->recode_done = r->recode_due > 0 ? r->recoded - f->recode_estimate.began_done : 0;
-    r->recode_stuck_files = f->stuck_count;
+    r->recode_stuck_files = 0;
+    for (unsigned i = 0; i < f->stuck_count; i++) /* The metadata snapshot is no user's file. */
+        r->recode_stuck_files += f->stuck[i].ino >= NS_INO_FIRST;
     r->is_recode_postponed = f->unfunded[HEAL_RECODE] > 0 && h->ctx.queue[HEAL_RECODE].count == 0 &&
                              !h->now.has_deletion_hold;
     if (forms->is_known && !forms->is_stale && forms->changed.len == 0 && !forms->has_new_rules &&
