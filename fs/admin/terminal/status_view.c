@@ -342,8 +342,8 @@ static void add_disk(struct lines *l, const struct vs_json *n, const struct disk
                percent_of(total - free_bytes, total));
     if (!is_down && has(n, "temperature_c"))
         append(&r, "  %2llu °C", number(n, "temperature_c"));
-    if (has(n, "idle"))
-        append(&r, "  asleep");
+    if (has(n, "idle")) /* Whether it has spun down is not known. */
+        append(&r, "  idle");
     if (has(n, "full"))
         append(&r, "  full");
     append_remarks(&r, n);

@@ -115,7 +115,7 @@ static void the_facts_are_summed_up_above_the_table_of_disks(void **state)
                         "  mirror    none\n"
                         "  scrub     not finished on all disks yet\n\n"
                         "  disk   state    path    serial          size   full   temp\n"
-                        "  n1     up       /disk1  ZX21K4QF     4.0 KiB   75 %  31 °C  asleep\n");
+                        "  n1     up       /disk1  ZX21K4QF     4.0 KiB   75 %  31 °C  idle\n");
 }
 
 int main(void)
