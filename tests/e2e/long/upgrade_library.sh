@@ -90,9 +90,14 @@ list_reports() {
     done
 }
 
+# The progress of a scrub is reported only while one runs, which the old release may have done by chance.
+lasting_names() {
+    grep -vE ':null$|\.scrub_(percent|left_s):' "$WORK/interface"
+}
+
 # Some fields appear only after a read, a count or a scrub, so this is awaited.
 has_old_interface() {
-    { cat "$WORK/commands"; list_reports; } | sort -u | comm -23 <(grep -v ':null$' "$WORK/interface") - >"$WORK/missing"
+    { cat "$WORK/commands"; list_reports; } | sort -u | comm -23 <(lasting_names) - >"$WORK/missing"
     [ ! -s "$WORK/missing" ]
 }
 
