@@ -92,7 +92,7 @@ list_reports() {
 
 # The progress of a scrub is reported only while one runs, which the old release may have done by chance.
 lasting_names() {
-    grep -vE ':null$|\.scrub_(percent|left_s):' "$WORK/interface"
+    grep -vE ':null$|scrub[._](percent|left_s|paused):' "$WORK/interface"
 }
 
 # Some fields appear only after a read, a count or a scrub, so this is awaited.
