@@ -33,7 +33,8 @@ inside() {
         mount -t proc proc "$tree/proc"
         chroot "$tree" "$@"' inside "$tree" "$@"
 }
-inside sh -c "$(sed -n 's/^RUN //p' "$ROOT/mount-examples/docker/Dockerfile")" \
+# The last instruction of the Dockerfile, with its continuation lines.
+inside sh -c "$(sed -n '/^RUN /,$ { s/^RUN //; p }' "$ROOT/mount-examples/docker/Dockerfile")" \
     >"$CASE_DIR/apt.log" 2>&1 || fail "apt-get install: $(tail -n 5 "$CASE_DIR/apt.log")"
 # shellcheck disable=SC2016  # for the shell inside
 inside sh -ec '
