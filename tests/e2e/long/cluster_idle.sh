@@ -109,5 +109,6 @@ n5_ends
 mkdir "$MNT/folder"
 cl_kill9 n2 n3 n4
 mkdir "$MNT/folder/another"
-is_idle "one node of five is left"
+# Released chunks wait until the metadata log can be written again, and the mount keeps its lease meanwhile.
+is_idle "one node of five is left" MOUNT
 cl_up
