@@ -89,6 +89,18 @@ has_passed() {
     [ "$result $commit" = "passed $COMMIT" ] && { ! is_soak "$1" || [ "$minutes" -ge "$SOAK_MINUTES" ]; }
 }
 
+# keep_failure NAME LOG: the next step deletes the logs of the tests, and a repetition overwrites that of the step.
+keep_failure() {
+    local kept whole
+    kept=$(mktemp -d "$RESULTS/$1.failed-XXXX")
+    cp "$2" "$kept/step.log"
+    sed -n 's/^---- .* (whole log: \(.*\)\.log)$/\1/p' "$2" | while IFS= read -r whole; do
+        [ ! -e "$whole.log" ] || cp -r "$whole".* "$kept/"
+    done
+    tail -n 20 "$2"
+    echo "The logs are kept in $kept"
+}
+
 run_step() {
     local log=$RESULTS/$1.log start=$SECONDS
     is_selected "$1" || return 0
@@ -102,7 +114,7 @@ run_step() {
     counts=$(awk '/^[0-9]+ passed, [0-9]+ failed/ { p += $1; f += $3; s += $5; n++ }
         END { if (n) printf "%d passed, %d failed, %d skipped", p, f, s }' "$log")
     echo "$result $COMMIT $SOAK_MINUTES $((SECONDS - start)) $counts" >"$RESULTS/$1.result"
-    [ "$result" = passed ] || tail -n 20 "$log"
+    [ "$result" = passed ] || keep_failure "$1" "$log"
 }
 
 print_row() {

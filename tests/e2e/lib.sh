@@ -128,6 +128,17 @@ at_exit() {
     :
 }
 
+# The cause of a failure is often long before the end of a log.
+keep_daemon_logs() {
+    local kept=$BUILD/logs/e2e/${CASE_DIR##*/}.daemons log name
+    for log in "$CASE_DIR/vstackfs.err" "$DATA"/{vstackfs.log,log/*.log,mounts/*/vstackfs.log}; do
+        [ -s "$log" ] || continue
+        name=${log#"$CASE_DIR"}
+        install -D -m 644 "$log" "$kept$name"
+    done
+    [ ! -d "$kept" ] || echo "---- the whole logs are in $kept"
+}
+
 on_exit() {
     local rc=$? target pid report
     trap - EXIT ERR
@@ -167,6 +178,7 @@ on_exit() {
             echo "---- the end of $report"
             tail -n 40 "$report"
         done
+        keep_daemon_logs
     fi
     [ -n "${KEEP:-}" ] || rm -rf --one-file-system "$CASE_DIR"
     [ ! -d "$MNT" ] || rmdir "$MNT"
