@@ -77,10 +77,10 @@ static void print_text(const struct mirror *m, bool is_complete)
 
     if (m->is_dry_run)
         fputs("dry run, nothing was changed: ", stdout);
-    printf("%" PRIu64 " files: %" PRIu64 " copied (%s), %" PRIu64 " renamed, %" PRIu64
+    printf("%" PRIu64 " file%s: %" PRIu64 " copied (%s), %" PRIu64 " renamed, %" PRIu64
            " removed, %" PRIu64 " verified\n",
-           m->source.files, m->copied, cli_size(m->written_bytes, size), m->renamed, m->removed,
-           m->verified);
+           m->source.files, m->source.files == 1 ? "" : "s", m->copied,
+           cli_size(m->written_bytes, size), m->renamed, m->removed, m->verified);
     fflush(stdout);
     if (!is_complete)
         (void)cli_fail("not complete, so deleting and replacing wait for a later run: %s",
