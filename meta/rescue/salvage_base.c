@@ -151,8 +151,9 @@ int salvage_base_load(struct salvage *s)
     }
     if (!s->is_temporary)
         salvage_say(s, SALVAGE_LOST,
-                    "no metadata snapshot is on these nodes: folders, small files, renames and "
-                    "attributes are unknown; give all available nodes");
+                    "no metadata snapshot is on these nodes: folders, small files, renames, "
+                    "attributes and settings are unknown, and the trash is off; give all available "
+                    "nodes");
     return base_empty(s);
 }
 

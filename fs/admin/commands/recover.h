@@ -35,7 +35,7 @@ struct recover_meta {
     struct vs_id library;
     struct fence_state fence;
     struct vs_id snapshot; /* its first chunk; zero if there is none, or in one of several */
-    bool is_encrypted, has_files;
+    bool is_encrypted, has_files, has_deletion_hold;
 };
 
 /* What mount.conf says, if it is about the data directory. The texts point into `options`. */

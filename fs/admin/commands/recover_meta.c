@@ -14,6 +14,7 @@
 #include "meta/names/store.h"
 #include "meta/replica/history_gate.h"
 #include "meta/replica/replica.h"
+#include "meta/rescue/history_mark.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
 #include <stdio.h>
@@ -77,13 +78,17 @@ static int read_namespace(struct recover *rec, struct recover_meta *m, struct kv
                           .nodes = rec->members,
                           .nodes_max = NS_NODE_NUMBER_MAX };
     const struct ns_key key = ns_key(NS_T_STATE);
+    struct history_mark mark;
     struct ns_state state;
     int r = ns_read_record(ns, &key, NULL, &state);
 
     if (r == 0)
         r = ns_read_fence(ns, &m->fence);
+    if (r == 0)
+        r = history_mark_read(ns, &mark);
     if (r < 0)
         return r;
+    m->has_deletion_hold = r > 0;
     m->library = state.cluster;
     m->is_encrypted = state.encrypted;
     m->has_files =

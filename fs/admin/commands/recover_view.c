@@ -153,6 +153,65 @@ static void show_metadata(struct recover *rec)
 
 /* ---- the plan ---- */
 
+static void add_option(FILE *f, const char *option, const char *value)
+{
+    char quoted[CLI_QUOTED_BYTES];
+
+    fprintf(f, " %s %s", option, cli_quote(value, quoted));
+}
+
+static void add_key_option(const struct recover *rec, FILE *f)
+{
+    const char *key_file = rec->cli->key_file != NULL ? rec->cli->key_file : rec->unit.key_file;
+
+    if (rec->metas[0].is_encrypted && key_file != NULL)
+        add_option(f, "--key-file", key_file);
+}
+
+/* It names every node, so it can be too long for show(). */
+static void show_salvage_command(const struct recover *rec)
+{
+    VS_AUTO_FREE char *command = NULL;
+    size_t len;
+    FILE *f = open_memstream(&command, &len);
+
+    if (f == NULL)
+        return;
+    fputs("  vstackfs salvage", f);
+    for (unsigned i = 0; i < rec->node_count; i++)
+        add_option(f, "--from", rec->nodes[i]->path);
+    add_key_option(rec, f);
+    add_option(f, "--into", rec->metas[0].dir);
+    fputs(" --set-aside", f);
+    if (fclose(f) != 0 || rec->cli->json)
+        return;
+    cli_print_escaped(command);
+    putchar('\n');
+}
+
+/* Metadata from a restore, or from a recovery without some disks, is current although it lacks
+ * files. Their fragments stay on the nodes until the deletion hold is released. */
+static void show_current(const struct recover *rec)
+{
+    bool may_have_hold = false;
+
+    for (unsigned i = 0; i < rec->meta_count; i++) /* A running replica was not read. */
+        may_have_hold |= rec->metas[i].has_deletion_hold || rec->metas[i].is_running;
+    if (!may_have_hold) {
+        show(rec, "The metadata is current: there is nothing to recover.");
+        return;
+    }
+    show(rec, "The metadata is current, so it is not rebuilt.");
+    show(rec, "If files are missing since a recovery or restore, keep the deletion hold: they may "
+              "still be on the nodes.");
+    if (rec->is_cluster) {
+        show(rec, "See \"Try another remedy\" in docs/operations/RECOVERY.md.");
+        return;
+    }
+    show(rec, "To bring them back, check that all your disks are listed as found, and run:");
+    show_salvage_command(rec);
+}
+
 static void show_rebuild(const struct recover *rec)
 {
     bool has_old = false;
@@ -194,7 +253,7 @@ void recover_show_plan(struct recover *rec)
         show(rec, "The library mounts read-only until the other disks are back. If they are gone "
                   "for good, add --keep.");
     else if (rec->action == RECOVER_NOTHING)
-        show(rec, "The metadata is current: there is nothing to recover.");
+        show_current(rec);
     else if (rec->action == RECOVER_REPLACE)
         show(rec, "Plan:");
     else
@@ -241,17 +300,9 @@ static const char *find_stale_option(const struct recover *rec)
     return NULL;
 }
 
-static void add_option(FILE *f, const char *option, const char *value)
-{
-    char quoted[CLI_QUOTED_BYTES];
-
-    fprintf(f, " %s %s", option, cli_quote(value, quoted));
-}
-
 /* Returns whether the unit, with its settings, would mount the same. */
 static bool write_mount_command(const struct recover *rec, FILE *f)
 {
-    const char *key_file = rec->cli->key_file != NULL ? rec->cli->key_file : rec->unit.key_file;
     bool suits_unit = rec->unit.has_data && !rec->is_cluster;
     char quoted[CLI_QUOTED_BYTES];
 
@@ -271,8 +322,7 @@ static bool write_mount_command(const struct recover *rec, FILE *f)
         suits_unit =
             suits_unit && rec->candidates[node - rec->search.nodes].origin == RECOVER_CONFIGURED;
     }
-    if (rec->metas[0].is_encrypted && key_file != NULL)
-        add_option(f, "--key-file", key_file);
+    add_key_option(rec, f);
     fprintf(
         f, " %s",
         cli_quote(rec->unit.mountpoint[0] != '\0' ? rec->unit.mountpoint : "/mnt/videos", quoted));

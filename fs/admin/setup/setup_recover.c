@@ -75,7 +75,9 @@ static int check_replicas(struct setup *s, const struct recover_request *q)
         if ((replicas[i].has_quorum || responding > listed / 2) && !is_rejected(s))
             return setup_fail(s, -EALREADY,
                               "the metadata is not lost: replica %u on %s has a quorum; see "
-                              "vstackfs status" UNCHANGED,
+                              "vstackfs status" UNCHANGED ". If files are missing since a "
+                              "recovery, keep the deletion hold, and see \"Try another remedy\" in "
+                              "docs/operations/RECOVERY.md",
                               replicas[i].id, m->name);
         if (unnamed == NULL && m->replica != 0 && replicas[i].id == 0 && !is_named(q, m->name))
             unnamed = m;
