@@ -85,6 +85,14 @@ static bool is_aborted(struct restoring *w, const struct vs_id *id)
            first <= vs_id_seq(id);
 }
 
+/* A chunk that was merged from another history may have the number of an unrelated session. */
+static bool is_reserved_in(struct restoring *w, const struct vs_id *id, uint64_t session)
+{
+    struct meta_req req = { .op = META_RESERVED, .ino = session, .scan_after_id = *id };
+
+    return ns_read(w->rebuild->ns, &req) == 0;
+}
+
 static bool is_unneeded(struct restoring *w, const struct vs_id *id, const uint8_t *value,
                         size_t len)
 {
@@ -98,7 +106,7 @@ static bool is_unneeded(struct restoring *w, const struct vs_id *id, const uint8
         return false;
     key = ns_key_u64(NS_T_SESSION, v.session);
     if (ns_read_record(w->rebuild->ns, &key, NULL, &session) == 0)
-        return (session.mount & NS_MOUNT_TAIL) != 0;
+        return (session.mount & NS_MOUNT_TAIL) != 0 && is_reserved_in(w, id, v.session);
     return has_key(w, ns_key_id(NS_T_RELEASED, id)) || is_aborted(w, id) ||
            (w->unneeded_count > 0 &&
             bsearch(id, w->unneeded, w->unneeded_count, sizeof(*id), id_cmp) != NULL);

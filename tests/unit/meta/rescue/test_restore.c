@@ -3,6 +3,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "meta/model/place_value.h"
+#include "meta/model/tail_record.h"
 #include "meta/replica/history_gate.h"
 #include "meta/replica/replica.h"
 #include "meta/rescue/backup.h"
@@ -44,27 +45,28 @@ static int write_bytes(void *arg, const void *bytes, size_t len)
     return write(*(int *)arg, bytes, len) == (ssize_t)len ? 0 : -EIO;
 }
 
-static void make_register(struct fixture *f)
+/* The id is reserved in a new session of `mount`, and the value names `session`. */
+static struct vs_id make_register(struct fixture *f, uint64_t mount, uint64_t session)
 {
     struct place_value v = { .state = PLACE_LIVE,
-                             .session = 1,
+                             .session = session,
                              .generation = 1,
                              .chunk_bytes = 1,
                              .red = { VS_RED_REPLICATE, 1, 0 },
                              .frag = { { .node = 1, .generation = 1 } } };
-    struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 1 };
+    struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 1, .mount = mount };
     struct vs_buf value = { 0 };
     struct meta_reg reg = { .status = 0 };
     struct meta_req req = { .op = META_REG_CREATE, .regs = &reg, .reg_count = 1 };
 
     assert_int_equal(place_value_encode(&v, &value), 0);
-    f->id = reg.id =
-        vs_id_make(f->meta->pid, f->meta->inc, change(f->meta, &open).first, VS_ID_CHUNK);
+    reg.id = vs_id_make(f->meta->pid, f->meta->inc, change(f->meta, &open).first, VS_ID_CHUNK);
     reg.value = value.data;
     reg.value_len = value.len;
     assert_int_equal(meta_call(f->meta, &req), 0);
     vs_buf_close(&reg.current);
     vs_buf_close(&value);
+    return reg.id;
 }
 
 static int setup(void **state)
@@ -86,7 +88,7 @@ static int setup(void **state)
     snprintf(f->file, sizeof(f->file), "%s/backup", f->dir);
     snprintf(f->into, sizeof(f->into), "%s/meta", f->dir);
     assert_int_equal(meta_replica_alone(&f->meta, &config), 0);
-    make_register(f);
+    f->id = make_register(f, 0, 1);
     f->ino = change(f->meta, &e).attr.ino;
     fd = open(f->file, O_WRONLY | O_CREAT, 0600);
     assert_int_equal(meta_backup(f->meta, false, 5, write_bytes, &fd, &result), 0);
@@ -219,9 +221,44 @@ static void only_different_replicas_of_one_backup_share_a_history(void **state)
     assert_false(history_id_matches(&one, &never_rebuilt));
 }
 
+static int register_status(struct meta_client *meta, struct vs_id id)
+{
+    struct meta_reg reg = { .id = id };
+    struct meta_req read = { .op = META_REG_READ, .regs = &reg, .reg_count = 1 };
+
+    assert_int_equal(meta_call(meta, &read), 0);
+    vs_buf_close(&reg.current);
+    return reg.status;
+}
+
+/* A chunk from another history can have the session number of this history's metadata log. */
+static void only_chunks_that_the_log_has_reserved_are_left_out(void **state)
+{
+    struct fixture *f = *state;
+    const struct meta_replica_config config = { .dir = f->into, .clock = &vs_clock_system };
+    const uint64_t log_session = 2;
+    const struct vs_id log_record = make_register(f, NS_MOUNT_TAIL, log_session);
+    const struct vs_id video_chunk = make_register(f, 0, log_session);
+    struct meta_backup_result result;
+    struct meta_restored restored;
+    struct meta_client *meta;
+    char why[VS_WHY_BYTES];
+    int fd = open(f->file, O_WRONLY | O_TRUNC);
+
+    assert_int_equal(meta_backup(f->meta, false, 6, write_bytes, &fd, &result), 0);
+    close(fd);
+    assert_int_equal(restore(f, 0, &restored, why), 0);
+    assert_int_equal(meta_replica_alone(&meta, &config), 0);
+    assert_int_equal(register_status(meta, log_record), -ENOENT);
+    assert_int_equal(register_status(meta, video_chunk), 0);
+    meta_client_stop(meta);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(only_chunks_that_the_log_has_reserved_are_left_out, setup,
+                                        teardown),
         cmocka_unit_test_setup_teardown(
             a_restored_directory_has_it_all_and_goes_on_where_nobody_was, setup, teardown),
         cmocka_unit_test_setup_teardown(
