@@ -96,11 +96,28 @@ int history_mark_write(struct kv *ns, const struct history_mark *mark)
     return fence_write(ns, &fence, FENCE_SALVAGED, fence.next_seq);
 }
 
+/* The salvage has already begun an unused block of sessions. The next one belongs to the next
+ * history, because the fence derives that from the sequence numbers. */
+static int session_block_return(struct kv *ns)
+{
+    const struct ns_key key = ns_key(NS_T_STATE);
+    struct ns_state state;
+    const int r = ns_read_record(ns, &key, NULL, &state);
+
+    if (r < 0)
+        return r;
+    VS_ASSERT(state.next_session > 2 * HISTORY_SESSIONS);
+    state.next_session -= HISTORY_SESSIONS;
+    return ns_write_record(ns, &key, &state);
+}
+
 int history_mark_salvaged(struct kv *ns)
 {
     struct fence_state fence;
-    const int r = ns_read_fence(ns, &fence);
+    int r = ns_read_fence(ns, &fence);
 
+    if (r == 0 && fence.mode == FENCE_RESTORED)
+        r = session_block_return(ns);
     if (r < 0)
         return r;
     VS_ASSERT(fence_is_deferred(&fence));

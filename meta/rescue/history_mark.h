@@ -26,7 +26,7 @@ int history_mark_read(struct kv *ns, struct history_mark *ret);
  * record must be final. A restore has raised its counters by HISTORY_SESSIONS. */
 int history_mark_write(struct kv *ns, const struct history_mark *mark);
 /* Let the fence treat restored metadata as salvaged, because its backup was made of a salvage a
- * moment ago. */
+ * moment ago. Its sessions return to the block of that salvage. */
 int history_mark_salvaged(struct kv *ns);
 
 #endif

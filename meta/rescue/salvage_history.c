@@ -279,13 +279,32 @@ static struct salvage_history *history_choose(struct salvage *s)
     return best;
 }
 
-/* Return the time of the backup if `child` was restored from a backup of `parent`, otherwise 0. */
+static int64_t first_snapshot_ns(const struct salvage_history *h)
+{
+    return salvage_time_ns(h->snapshots[0]->note.about.mtime);
+}
+
+/* Adjacent blocks are no proof: a restore of an older backup may take any block that is free. But
+ * a backup of rebuilt metadata inherits its mark, and is restored after its first snapshot. */
+static bool may_descend_from(const struct salvage_history *child,
+                             const struct salvage_history *parent)
+{
+    if (child->block != parent->block + 1)
+        return false;
+    if (parent->mark.complete_ns == 0)
+        return true;
+    return child->mark.complete_ns <= parent->mark.complete_ns &&
+           first_snapshot_ns(parent) < first_snapshot_ns(child);
+}
+
+/* Return the time of the backup if `child` was restored from a backup of `parent`, otherwise 0.
+ * Changes before that time are not merged. */
 static int64_t fork_ns(const struct salvage_history *parent, const struct salvage_history *child)
 {
     const int64_t ns = child->mark.backup_ns;
+    const bool is_during_parent = ns >= parent->from_ns && ns < parent->until_ns;
 
-    return child->block == parent->block + 1 && ns >= parent->from_ns && ns < parent->until_ns ? ns
-                                                                                               : 0;
+    return is_during_parent && may_descend_from(child, parent) ? ns : 0;
 }
 
 /* The merges so far. */

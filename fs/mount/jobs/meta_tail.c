@@ -9,6 +9,7 @@
 #include "fs/mount/jobs/tail_resume.h"
 #include "ingest/put/wait.h"
 #include "meta/fence/id_fence.h"
+#include "meta/model/fence_state.h"
 #include "meta/model/tail_record.h"
 #include <stdlib.h>
 #include <string.h>
@@ -227,10 +228,13 @@ static int session_continue(struct meta_tail *t)
     const uint64_t previous = t->number, copy_session = t->copy_session;
     uint64_t before = 0;
     int r = session_begin(t);
+    /* A late raise of the fence moves the sessions to another block. Salvage applies only the
+     * records in the block of a snapshot, so a new snapshot is needed then. */
+    const bool is_same_block = t->number / FENCE_BLOCK == previous / FENCE_BLOCK;
 
     if (r == 0)
         r = tail_owner_session_before(t->fs, t->number, &before);
-    if (r == 0 && before == previous) {
+    if (r == 0 && before == previous && is_same_block) {
         t->copy_session = copy_session;
         return 0;
     }

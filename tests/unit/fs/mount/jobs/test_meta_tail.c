@@ -4,7 +4,9 @@
 #include "fs/mount/jobs/meta_tail_impl.h"
 #include "fs/mount/jobs/tail_owner.h"
 #include "ingest/put/env.h"
+#include "meta/fence/fence_client.h"
 #include "meta/model/entry.h"
+#include "meta/model/fence_state.h"
 #include "meta/model/tail_record.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/timing.h"
@@ -92,6 +94,25 @@ static void a_change_that_a_broken_tail_lacks_asks_for_a_copy(void **state)
     s = until_broken();
     assert_true(s.is_missed);
     assert_true(meta_tail_lag_ms(t) > 0);
+    base();
+    await_stored();
+}
+
+/* Salvage takes each block of sessions for a history with its own snapshot. */
+static void a_log_does_not_continue_in_another_block_of_sessions(void **state)
+{
+    struct rig *r = *state;
+
+    assert_int_equal(meta_tail_start(&t, &r->fs), 0);
+    base();
+    assert_int_equal(fence_client_raise(r->fs.meta, 2 * FENCE_BLOCK), 0);
+    pthread_mutex_lock(&t->writing);
+    t->records = META_TAIL_SESSION_RECORDS;
+    pthread_mutex_unlock(&t->writing);
+    change(r, 1);
+    for (unsigned n = 0; !next_state().is_missed; n++)
+        assert_true(n < HANG_MS / 10);
+    assert_false(meta_tail_state(t).is_complete);
     base();
     await_stored();
 }
@@ -286,6 +307,7 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, rig_setup, teardown)
     const struct CMUnitTest tests[] = {
+        TEST(a_log_does_not_continue_in_another_block_of_sessions),
         TEST(each_record_reserves_one_id_after_its_last_entry),
         TEST(a_full_session_is_continued_and_stays_for_a_running_snapshot),
         TEST(a_change_that_a_broken_tail_lacks_asks_for_a_copy),
