@@ -8,6 +8,7 @@
 #include "fs/admin/setup/local.h"
 #include "fs/admin/setup/registry.h"
 #include "fs/admin/setup/survey.h"
+#include <signal.h>
 #include <time.h>
 
 struct watch {
@@ -48,12 +49,16 @@ static void restart_if_recovered(struct watch *w)
 {
     VS_AUTO_FREE char *program = NULL;
     VS_AUTO_FD int lock = -1;
+    sigset_t none;
 
     if (machine_saved_list(&w->saved, w->why) < 0 ||
         machine_list_first_replica(&w->saved) == w->first_replica)
         return;
     lock = machine_lock(w->why); /* Let a change finish, though it could be repeated. */
     program = realpath("/proc/self/exe", NULL);
+    /* This thread blocks all signals, and the new program would inherit that. */
+    sigemptyset(&none);
+    pthread_sigmask(SIG_SETMASK, &none, NULL);
     if (lock >= 0 && program != NULL)
         execl(program, program, "agent", (char *)NULL);
     _exit(EXIT_FAILURE); /* systemd starts it again. */
