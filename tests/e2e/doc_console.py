@@ -40,6 +40,7 @@ VARYING = [
     r"\b[0-9a-f]{32,64}\b",
     r"\b\d+(?:\.\d+)? (?:B|[KMGT]iB)\b",
     r"\b\d+ %",
+    r"\b\d+\.\d+ Mbit/s",
     r"(?:\b\d+ (?:second|minute)s? ago|just now)",
     r"\b\d+ (?:fragments|chunks?|files? with chunks|of them degraded)\b",
     r"\b\d+ minutes\b",
