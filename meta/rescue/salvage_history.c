@@ -10,6 +10,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "meta/model/trash_op.h"
 #include "meta/names/read.h"
 #include "meta/rescue/salvage_impl.h"
 #include <stdio.h>
@@ -312,7 +313,36 @@ struct combining {
     int64_t complete_ns; /* up to which the result has all changes; 0: it has no mark */
     int64_t reported_ns;
     bool has_merged;
+    uint32_t trash_days; /* the longest retention of the merged histories */
 };
+
+/* -ENOENT: the trash has never been configured. */
+static int trash_state_load(struct kv *ns, struct trash_state *ret)
+{
+    const struct ns_key key = ns_key(NS_T_TRASH);
+
+    return ns_read_record(ns, &key, NULL, ret);
+}
+
+/* A history that began without a snapshot has no trash, so every later deletion would be final.
+ * It is turned on after the merges, which have therefore given their trash items names. */
+static int trash_retention_inherit(struct salvage *s, uint32_t days)
+{
+    struct ns_entry e = trash_op_config(days);
+    struct trash_state ours;
+    int r;
+
+    if (days == 0 || trash_state_load(s->rebuild.ns, &ours) != -ENOENT)
+        return 0;
+    r = salvage_apply(s, &e, NULL);
+    if (salvage_is_fatal(r))
+        return r;
+    if (r == 0)
+        salvage_say(s, SALVAGE_INFO, "the trash is on again: days=%u", days);
+    else
+        salvage_say(s, SALVAGE_INFO, "the trash is off; run vstackfs trash config days=%u", days);
+    return 0;
+}
 
 static int history_merge(struct salvage *s, struct salvage_history *h, struct combining *c)
 {
@@ -323,6 +353,7 @@ static int history_merge(struct salvage *s, struct salvage_history *h, struct co
         .theirs_ns = max_ns(ours != 0 ? ours : theirs, shared_ns),
         .ours_ns = max_ns(theirs != 0 ? theirs : ours, c->has_merged ? 0 : shared_ns),
     };
+    struct trash_state trash;
     struct temporary *t;
     int r;
 
@@ -335,6 +366,8 @@ static int history_merge(struct salvage *s, struct salvage_history *h, struct co
     if (r == 0 && h->has_snapshot) {
         r = salvage_merge(s, t->s.rebuild.ns, since);
         c->has_merged = true;
+        if (trash_state_load(t->s.rebuild.ns, &trash) == 0 && trash.days > c->trash_days)
+            c->trash_days = trash.days;
     }
     if (ours != 0)
         c->complete_ns = max_ns(ours, theirs);
@@ -352,7 +385,7 @@ static int histories_merge(struct salvage *s)
     for (size_t i = 0; r == 0 && i < s->history_count; i++)
         if (&s->histories[i] != s->history && !s->histories[i].is_given_up)
             r = history_merge(s, &s->histories[i], &c);
-    return r;
+    return r < 0 ? r : trash_retention_inherit(s, c.trash_days);
 }
 
 int salvage_histories_load(struct salvage *s)

@@ -1,10 +1,16 @@
 #!/usr/bin/env bash
 # A recovery was forced while most disks were absent, and the library was changed. When the disks are back, the metadata is current, but
 # lacks the videos. The advice of `recover` must bring them back, before the release of the deletion hold deletes them.
+# It also brings back the retention of the trash, unless the user has set another one.
 . "$(dirname "$0")/../recover_lib.sh"
 
-mkdir -p "/srv/disk "{1..5} away
+retention_is() {
+    equal "the retention of the trash" "$(vs trash config --json | jq .trash.days)" "$1"
+}
+
+mkdir -p "/srv/disk "{1..5} away saved
 vs_mount --disk="/srv/disk "{1..5}
+vs trash config days=30
 cp holiday.mkv "$MNT/"
 settle_and_unmount
 vs recover | finds 'nothing to recover'
@@ -15,6 +21,7 @@ refute vs recover --yes --force >screen
 finds 'the trash is off' <screen
 vs_mount
 absent "$MNT/holiday.mkv"
+retention_is 0
 echo text >"$MNT/newer"
 settle_and_unmount
 mv away/* /srv/
@@ -26,6 +33,21 @@ equal "the files" "$(all_files)" "$before"
 refute finds 'nothing to recover' <screen
 remedy=$(grep '^  vstackfs salvage ' screen)
 
+echo "== a trash that the user has turned off stays off"
+cp -a "$DATA" saved/data
+cp -a "/srv/disk "{1..5} saved/
+vs_mount
+vs trash config days=0
+settle_and_unmount
+bash -c "$remedy"
+vs_mount
+same holiday.mkv "$MNT/holiday.mkv"
+retention_is 0
+vs_umount
+rm -r "$DATA" "/srv/disk "{1..5}
+mv saved/data "$DATA"
+mv saved/* /srv/
+
 echo "== the remedy is refused while the library is mounted, and can be repeated"
 vs_mount
 refute bash -c "$remedy"
@@ -36,5 +58,9 @@ vs gc --yes
 vs_remount
 same holiday.mkv "$MNT/holiday.mkv"
 equal "the newer file" "$(cat "$MNT/newer")" text
+retention_is 30
+rm "$MNT/holiday.mkv"
+vs trash restore "$MNT/holiday.mkv"
+same holiday.mkv "$MNT/holiday.mkv"
 settle_and_unmount
 vs recover | finds 'nothing to recover'
