@@ -141,9 +141,9 @@ int salvage_base_load(struct salvage *s)
         return r < 0 ? r : 0;
     if (has_incomplete)
         salvage_say(s, SALVAGE_LOST,
-                    "a metadata snapshot is incomplete on these nodes, so an older one is used: "
-                    "small files, folders, renames and removals since then may be missing; give "
-                    "all available nodes");
+                    "a metadata snapshot is incomplete on these nodes: small files, folders, "
+                    "renames and removals since any earlier one may be missing; give all available "
+                    "nodes");
     if (about != NULL) {
         s->result->has_copy = true;
         s->result->base = SALVAGE_BASE_SNAPSHOT;

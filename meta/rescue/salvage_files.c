@@ -4,9 +4,11 @@
  * Happy path: for every inode the newest commit is used whose chunks can all be rebuilt. A new file
  * is created with its name and inode number; a known one gets the new content. Failure: if a commit
  * is incomplete, the previous one is used. If the directory is unknown, the file goes into
- * `salvaged`; if its name is taken, it gets a number. A file that was committed before the copy,
- * but is not in it, was usually removed. But if it is complete and was not released, the copy was
- * made after a restore from a backup without this file, so it is added, too. */
+ * `salvaged`; if its name is taken, it gets a number; if renames are lost, a temporary name becomes
+ * an ordinary one. A file that was committed before the copy, but is not in it, was usually
+ * removed. But if it is complete and was not released, the copy was made after a restore from a
+ * backup without this file, so it is added, too. */
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "meta/model/name.h"
@@ -19,7 +21,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define FALLBACK_NAME "salvaged"
+#define FALLBACK_NAME   "salvaged"
+#define SALVAGED_SUFFIX ".salvaged"
 
 struct merge {
     struct salvage *s;
@@ -29,6 +32,7 @@ struct merge {
     size_t count;
     struct ns_new_content content;
     struct vs_id *released;
+    bool may_lack_rename; /* changes of the namespace are lost */
 };
 
 /* ---- order and state of the commits ---- */
@@ -222,13 +226,63 @@ static int merge_parent(struct merge *m, uint64_t *ret)
     return fallback_dir(m->s, ret);
 }
 
+/* A commit has the name under which the file was written. `import` and rsync rename a file after
+ * that, so the only copy of a video could keep a name that `ls` hides, that `mirror` skips, and
+ * whose deletion the trash ignores. */
+static bool has_outdated_name(const struct merge *m)
+{
+    return m->may_lack_rename && trash_is_temporary(m->about->name, m->about->name_len);
+}
+
+/* Choose the name of a new file, and return its length. ".a.mkv.Xy12Zq", if it is outdated, becomes
+ * "a.mkv.Xy12Zq.salvaged". */
+static size_t name_choose(const struct merge *m, char ret[NS_NAME_BYTES_MAX + 1])
+{
+    const char *name = m->about->name, *suffix = "";
+    size_t len = m->about->name_len;
+
+    if (has_outdated_name(m)) {
+        suffix = SALVAGED_SUFFIX;
+        for (; len > 0 && name[0] == '.'; len--)
+            name++;
+    }
+    if (len == 0 || len + strlen(suffix) > NS_NAME_BYTES_MAX)
+        return (size_t)snprintf(ret, NS_NAME_BYTES_MAX + 1, "file %llu",
+                                (unsigned long long)m->about->ino);
+    memcpy(ret, name, len);
+    memcpy(ret + len, suffix, strlen(suffix) + 1);
+    len += strlen(suffix);
+    VS_ASSERT(!m->may_lack_rename || !trash_is_temporary(ret, len));
+    return len;
+}
+
+/* Report a new file whose path is not that of its commit. */
+static void say_new_path(const struct merge *m, const struct ns_entry *e, bool is_numbered)
+{
+    const struct file_about *a = m->about;
+    const bool is_moved = e->parent != a->parent;
+    const char *folder = is_moved && e->parent != NS_INO_ROOT ? FALLBACK_NAME "/" : "";
+    const char *old_name = a->name_len > 0 ? a->name : e->name;
+    const size_t old_len = a->name_len > 0 ? a->name_len : e->name_len;
+    const char *reason;
+
+    if (has_outdated_name(m))
+        reason = "only its temporary name is known, and it may be unfinished";
+    else if (is_moved)
+        reason = "its folder is not known";
+    else if (is_numbered)
+        reason = "its name is taken";
+    else
+        return;
+    salvage_say(m->s, SALVAGE_CHANGED, "%.*s: %s; it is %s%.*s now", (int)old_len, old_name, reason,
+                folder, (int)e->name_len, e->name);
+}
+
 static int merge_create(struct merge *m)
 {
     const struct file_about *a = m->about;
-    char plain[32], numbered[NS_NAME_BYTES_MAX];
-    int plain_len = snprintf(plain, sizeof(plain), "file %llu", (unsigned long long)a->ino);
-    const char *name = a->name_len > 0 ? a->name : plain;
-    size_t len = a->name_len > 0 ? a->name_len : (size_t)plain_len;
+    char name[NS_NAME_BYTES_MAX + 1], numbered[NS_NAME_BYTES_MAX];
+    const size_t len = name_choose(m, name);
     struct ns_entry e = { .kind = NS_E_CREATE,
                           .ino = a->ino,
                           .name = name,
@@ -249,11 +303,8 @@ static int merge_create(struct merge *m)
         e.name = numbered;
         r = salvage_apply(m->s, &e, NULL);
     }
-    if (r == 0 && (e.parent != a->parent || e.name == numbered))
-        salvage_say(m->s, SALVAGE_CHANGED, "%.*s: its %s; it is %s%.*s now", (int)len, name,
-                    e.parent != a->parent ? "folder is not known" : "name is taken",
-                    e.parent != a->parent && e.parent != NS_INO_ROOT ? FALLBACK_NAME "/" : "",
-                    (int)e.name_len, e.name);
+    if (r == 0)
+        say_new_path(m, &e, e.name == numbered);
     return r;
 }
 
@@ -314,9 +365,10 @@ static void say_refused(struct salvage *s, const struct file_about *about, int r
 }
 
 /* Add one file. 1: done; 0: the commit is incomplete or not needed. */
-static int merge_one(struct salvage *s, const struct file_about *about, bool is_stray)
+static int merge_one(struct salvage *s, const struct file_about *about, bool is_stray,
+                     bool may_lack_rename)
 {
-    struct merge m = { .s = s, .about = about };
+    struct merge m = { .s = s, .about = about, .may_lack_rename = may_lack_rename };
     struct meta_req now = { .op = META_CONTENT, .ino = about->ino };
     bool open, newer;
     int r = is_newer(s, about->session, &open), known;
@@ -360,6 +412,8 @@ static int merge_one(struct salvage *s, const struct file_about *about, bool is_
 int salvage_files_merge(struct salvage *s, bool takes_strays)
 {
     VS_AUTO_FREE const struct file_about **all = calloc(s->note_count + 1, sizeof(*all));
+    /* The losses so far are those of the snapshot and the log. A stray has neither. */
+    const bool may_lack_renames = takes_strays || s->result->lost > 0;
     size_t count = 0;
     int r = 0;
 
@@ -379,11 +433,11 @@ int salvage_files_merge(struct salvage *s, bool takes_strays)
         uint64_t ino = all[i]->ino;
 
         salvage_progress(s, "adding newer files", i, count);
-        r = merge_one(s, all[i++], takes_strays);
+        r = merge_one(s, all[i++], takes_strays, may_lack_renames);
         /* Older commits are tried as long as none was complete. */
         while (i < count && all[i]->ino == ino) {
             if (r == 0)
-                r = merge_one(s, all[i], takes_strays);
+                r = merge_one(s, all[i], takes_strays, may_lack_renames);
             i++;
         }
     }
