@@ -13,7 +13,7 @@ static void check(const char *text, const char *expected)
 
     assert_int_equal(srt_times_complete((const uint8_t *)text, strlen(text), &got, 1000), 0);
     assert_int_equal(vs_buf_append(&got, "", 1, 1000), 0);
-    assert_string_equal(got.data, expected != NULL ? expected : text);
+    assert_string_equal((const char *)got.data, expected != NULL ? expected : text);
     vs_buf_close(&got);
 }
 
