@@ -166,8 +166,10 @@ static void check_programs(struct doctor *d)
 
 static void check_read_ahead(struct doctor *d, const struct mount_identity *id)
 {
-    char path[64], mend[128];
+    char path[64], mend[160];
     VS_AUTO_FREE char *text = NULL;
+    struct statvfs sysfs;
+    bool is_read_only;
     size_t len;
     long kb;
 
@@ -176,7 +178,9 @@ static void check_read_ahead(struct doctor *d, const struct mount_identity *id)
     if (text_file_load(path, 64, &text, &len) < 0)
         return;
     kb = strtol(text, NULL, 10);
-    snprintf(mend, sizeof(mend), "echo %d | sudo tee %s", READ_AHEAD_KB, path);
+    is_read_only = statvfs(path, &sysfs) == 0 && (sysfs.f_flag & ST_RDONLY) != 0;
+    snprintf(mend, sizeof(mend), "echo %d | sudo tee %s%s", READ_AHEAD_KB, path,
+             is_read_only ? " # on the host, because /sys is read-only here" : "");
     doctor_found(d, "read-ahead", kb < READ_AHEAD_KB ? mend : NULL,
                  "the kernel reads %ld KiB ahead%s", kb,
                  kb < READ_AHEAD_KB ? "; playback and copies are faster with 384" : "");

@@ -49,6 +49,10 @@ equal propagation "$(finding propagation)" false
 rc=0
 "$VSTACKFS" doctor "$MNT" >"$WORK/text" || rc=$?
 equal "exit code while something is wrong" $rc 3
+refute grep 'on the host' "$WORK/text"
+# shellcheck disable=SC2016  # expanded by the inner shell
+reported unshare --mount sh -c 'mount -o remount,bind,ro /sys && "$1" doctor "$2"' - "$VSTACKFS" "$MNT" >"$WORK/in-container"
+grep 'read_ahead_kb # on the host' "$WORK/in-container"
 # Its remedies are run as they are written.
 sed -n 's/^ *fix: *\(sudo \)\?//p' "$WORK/text" | sed 's/| sudo tee/| tee/' >"$WORK/mend.sh"
 equal remedies "$(wc -l <"$WORK/mend.sh")" 2
