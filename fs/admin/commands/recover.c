@@ -298,9 +298,12 @@ static int run_local(struct recover *rec)
     recover_show_plan(rec);
     if (rec->action != RECOVER_NOTHING)
         r = carry_out(rec);
-    if (r == 0 && !rec->cli->dry_run)
-        recover_show_next_command(rec);
-    return r;
+    if (r != 0 || rec->cli->dry_run)
+        return r;
+    if (rec->action == RECOVER_SALVAGE)
+        recover_show_absent_nodes(rec);
+    recover_show_next_command(rec);
+    return 0;
 }
 
 /* Returns the exit code. */

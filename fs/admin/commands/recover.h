@@ -118,6 +118,8 @@ int recover_replace(struct recover *rec);
 
 void recover_show_libraries(struct recover *rec);
 void recover_show_plan(struct recover *rec);
+/* For use after a rebuild: without metadata, the plan cannot know which nodes are absent. */
+void recover_show_absent_nodes(const struct recover *rec);
 void recover_show_next_command(struct recover *rec);
 
 #endif

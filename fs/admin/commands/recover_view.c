@@ -104,6 +104,11 @@ void recover_show_libraries(struct recover *rec)
     show_unreadable(rec);
 }
 
+static bool is_absent(const struct recover *rec, const struct ns_node *member)
+{
+    return member->state != NS_NODE_GONE && recover_member_node(rec, member) == NULL;
+}
+
 static void show_nodes(struct recover *rec)
 {
     struct vs_json *list = vs_json_array();
@@ -120,7 +125,7 @@ static void show_nodes(struct recover *rec)
     for (unsigned i = 0; i < rec->member_count; i++) {
         const struct ns_node *member = &rec->members[i];
 
-        if (member->state == NS_NODE_GONE || recover_member_node(rec, member) != NULL)
+        if (!is_absent(rec, member))
             continue;
         show_node(rec, list, "absent",
                   recover_member_place(rec, member, place) ? place : member->name, NULL);
@@ -263,7 +268,22 @@ void recover_show_plan(struct recover *rec)
              "  Replace each replica that is not current by a new one, which copies the others.");
 }
 
-/* ---- the next command ---- */
+/* ---- the result, and the next command ---- */
+
+void recover_show_absent_nodes(const struct recover *rec)
+{
+    char place[CLI_PATH_BYTES];
+
+    for (unsigned i = 0; i < rec->member_count; i++) {
+        const struct ns_node *member = &rec->members[i];
+
+        if (!is_absent(rec, member))
+            continue;
+        show(rec,
+             "Node %s was not found at %s. If you still have its disk, make it available there.",
+             member->name, recover_member_place(rec, member, place) ? place : member->path);
+    }
+}
 
 /* Return whether a mount finds the member without a --disk. */
 static bool is_at_recorded_place(const struct recover *rec, const struct ns_node *member,
@@ -312,7 +332,7 @@ static bool write_mount_command(const struct recover *rec, FILE *f)
         const struct ns_node *member = &rec->members[i];
         const struct found_node *node = recover_member_node(rec, member);
 
-        if (rec->is_cluster && node == NULL && member->state != NS_NODE_GONE) {
+        if (rec->is_cluster && is_absent(rec, member)) {
             fputs(" --degraded", f);
             break;
         }

@@ -66,6 +66,7 @@ printf 'DATA=%s\nMOUNTPOINT=%s\nOPTIONS=--key-file %s\n' "$DATA" "$MNT" "$WORK/k
 on_terminal y "$VSTACKFS" recover --library "${library:0:8}" >screen
 equal "questions" "$(grep -c 'Continue?' screen)" 1
 finds 'systemctl enable --now vstackfs' <screen
+refute finds 'was not found' <screen
 exists "$DATA"/nodes.aside-*/n1/store.id
 exists "$DATA"/meta.aside-*/acceptor
 rm etc/mount.conf
@@ -78,4 +79,18 @@ mount_as_advised
 same holiday.mkv "$MNT/holiday.mkv"
 status_is '[.nodes[] | select(.state == "up")] | length' 5
 status_is 'has("brake") | tostring' true
+settle_and_unmount
+
+echo "== a disk that only the rebuilt metadata knows is named, and serves again when it is connected"
+rm -r "$DATA"
+umount /mnt/by/id/5
+rmdir /mnt/by/id/5
+# The library was not changed after the disks had moved, so the nodes still record the old paths.
+vs recover --yes --key-file key --library "$library" | tee screen
+equal "absent nodes" "$(grep -c 'was not found' screen)" 1
+finds 'Node n5 was not found at /srv/disk5/.node' <screen
+mv "$WORK/disk5" /srv/disk5
+vs_mount --key-file key
+status_is '[.nodes[] | select(.state == "up")] | length' 5
+same holiday.mkv "$MNT/holiday.mkv"
 vs_umount
