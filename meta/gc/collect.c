@@ -53,6 +53,7 @@ struct collect {
     struct node_set unaudited;
     struct node_set forced; /* entries on which a user has allowed all removals */
     enum collect_pass pass; /* only the job changes it */
+    uint64_t pass_number;   /* of the last pass that has begun */
     uint64_t logged_slot;   /* see collect_set_logged() */
     bool has_need[COLLECT_NEEDS];
     bool awaits_log; /* the pass pauses until `logged_slot` rises, or space is needed */
@@ -221,6 +222,7 @@ static void collect_set_pass(struct collect *c, enum collect_pass pass, int err)
     if (pass == PASS_RELEASED) {
         c->is_woken = false; /* Ids that are released from now on need a new pass. */
         c->pass_left = 0;
+        c->pass_number++;
     }
     c->pass = pass;
     c->pass_err = err;
@@ -393,12 +395,22 @@ int collect_start(struct collect **ret, struct meta_client *meta, struct store_s
     return 0;
 }
 
-void collect_wake(struct collect *c)
+uint64_t collect_wake(struct collect *c)
 {
     VS_LOCK_SCOPE(&c->lock);
 
     c->is_woken = true;
     collect_schedule(c);
+    return c->pass_number + 1;
+}
+
+bool collect_has_ended(struct collect *c, uint64_t pass_number)
+{
+    VS_LOCK_SCOPE(&c->lock);
+    const bool is_idle = c->pass == PASS_NONE && !c->is_woken;
+
+    VS_ASSERT(pass_number <= c->pass_number + 1);
+    return is_idle || c->pass_number > pass_number;
 }
 
 void collect_set_logged(struct collect *c, uint64_t slot)

@@ -23,8 +23,11 @@ struct collect;
 
 int collect_start(struct collect **ret, struct meta_client *meta, struct store_set *stores,
                   struct vs_exec *exec);
-/* Start a collection pass soon, because chunks were released. Threads: any. */
-void collect_wake(struct collect *c);
+/* Start a collection pass soon, because chunks were released, and return its number. Threads: any.
+ */
+uint64_t collect_wake(struct collect *c);
+/* Return whether that pass has ended, also by an error or a deletion hold. Threads: any. */
+bool collect_has_ended(struct collect *c, uint64_t pass_number);
 /* The snapshot and log on the nodes have every change up to this slot of the journal. Before the
  * first call they count as having none. Threads: any. */
 void collect_set_logged(struct collect *c, uint64_t slot);

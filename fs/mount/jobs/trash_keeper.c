@@ -1,5 +1,6 @@
 /* trash_keeper: the background work on the trash, in rounds. */
 #include "fs/mount/jobs/trash_keeper.h"
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/decimal.h"
 #include "common/base/err.h"
@@ -180,9 +181,42 @@ static bool has_waiting_chunk(struct trash_keeper *k)
     return k->awaited > k->ended;
 }
 
-/* Wait until the space of purged files has arrived, so that no more is purged than necessary. Only
- * increases count, because uploads use the space meanwhile. False: it has not. */
-static bool space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t expected)
+/* Let the collector work for a moment, update `space`, and return by how much it has grown. Only
+ * increases count, because uploads use the space meanwhile. */
+static uint64_t space_poll(struct trash_keeper *k, struct space *space)
+{
+    const uint64_t before = space->free_bytes;
+
+    collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, has_waiting_chunk(k));
+    (void)vs_worker_sleep(&k->worker, POLL_NS);
+    *space = space_refresh(k->fs);
+    return space->free_bytes > before ? space->free_bytes - before : 0;
+}
+
+/* Wait until the files that are already deleted are collected, and update `space`. With many small
+ * files the collector is slower than a writer, and purging more would not speed it up.
+ *
+ * True: the trash need not yield, because there is enough space now, or more is still arriving. */
+static bool backlog_await(struct trash_keeper *k, struct space *space)
+{
+    const int64_t deadline_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ns(COLLECT_NS);
+    const uint64_t pass = collect_wake(k->fs->collect);
+    bool has_ended = false, is_enough = false;
+    uint64_t gained = 0;
+
+    while (!has_ended && !is_enough && !k->is_stopping &&
+           vs_now_ns(&vs_clock_system) < deadline_ns) {
+        has_ended = collect_has_ended(k->fs->collect, pass); /* before its result is measured */
+        gained += space_poll(k, space);
+        is_enough = space->free_bytes >= space->wanted_bytes;
+    }
+    collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, false);
+    return is_enough || (!has_ended && gained > 0);
+}
+
+/* Wait until the space of purged files arrives. The collector does not see them before all mounts
+ * have closed them. False: it has not arrived. */
+static bool space_await(struct trash_keeper *k, struct space space, uint64_t expected)
 {
     int64_t began_ns = vs_now_ns(&vs_clock_system), now_ns = began_ns, busy_ns = began_ns;
     uint64_t gained = 0;
@@ -190,13 +224,9 @@ static bool space_await(struct trash_keeper *k, uint64_t free_bytes, uint64_t ex
     while (!k->is_stopping && now_ns - busy_ns < SETTLE_NS &&
            now_ns - began_ns < vs_timeout_ns(COLLECT_NS)) {
         struct meta_req req = { .op = META_STATS };
-        const uint64_t before = free_bytes;
 
-        collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, has_waiting_chunk(k));
         collect_wake(k->fs->collect);
-        (void)vs_worker_sleep(&k->worker, POLL_NS);
-        free_bytes = space_refresh(k->fs).free_bytes;
-        gained += free_bytes > before ? free_bytes - before : 0;
+        gained += space_poll(k, &space);
         if (gained >= expected || meta_call(k->fs->meta, &req) < 0)
             break;
         now_ns = vs_now_ns(&vs_clock_system);
@@ -219,18 +249,22 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
         (space.free_bytes >= space.wanted_bytes && !is_refused))
         return false;
     space = space_refresh(k->fs);
-    /* While garbage collection is stopped, purging frees nothing. */
-    if (space.free_bytes >= space.wanted_bytes || meta_call(k->fs->meta, &req) < 0 ||
-        req.stats.brake[0] != '\0')
+    if (space.free_bytes >= space.wanted_bytes)
         return false;
+    if (can_yield && backlog_await(k, &space))
+        return true;
+    /* While garbage collection is stopped, purging frees nothing. */
+    if (meta_call(k->fs->meta, &req) < 0 || req.stats.brake[0] != '\0')
+        return false;
+    VS_ASSERT(space.free_bytes < space.wanted_bytes);
     wanted = (space.wanted_bytes - space.free_bytes) * space.file_bytes_per_100 / 100 + 1;
     freed = can_yield ? trash_yield(&k->yield, s, wanted) : 0;
     if (freed == 0) { /* Nothing is left, but the last of what has yielded may be on its way. */
-        k->is_settling = k->is_settling && space_await(k, space.free_bytes, 1);
+        k->is_settling = k->is_settling && space_await(k, space, 1);
         return k->is_settling;
     }
     freed = (freed < wanted ? freed : wanted) * 100 / (space.file_bytes_per_100 + 1);
-    (void)space_await(k, space.free_bytes, freed / 2);
+    (void)space_await(k, space, freed / 2);
     k->is_settling = true;
     return true;
 }

@@ -96,6 +96,29 @@ static void a_need_for_space_does_not_wait_for_the_log(void **state)
     assert_goes(f);
 }
 
+static void a_pass_that_waits_for_the_log_has_not_ended(void **state)
+{
+    struct fixture *f = *state;
+    const uint64_t pass = collect_wake(f->rig->collect);
+
+    assert_waits(f);
+    assert_false(collect_has_ended(f->rig->collect, pass));
+    collect_set_logged(f->rig->collect, f->release_slot);
+    assert_goes(f);
+    assert_true(collect_has_ended(f->rig->collect, pass));
+}
+
+static void a_hold_ends_a_pass_that_has_not_begun(void **state)
+{
+    struct fixture *f = *state;
+    uint64_t pass;
+
+    assert_int_equal(collect_brake(&(struct collect_env){ .meta = f->rig->meta }, "a test"), 0);
+    pass = collect_wake(f->rig->collect);
+    assert_int_equal(collect_drain(f->rig->collect, HANG_NS), -EBUSY);
+    assert_true(collect_has_ended(f->rig->collect, pass));
+}
+
 static void a_hold_that_begins_during_the_wait_keeps_the_chunks(void **state)
 {
     struct fixture *f = *state;
@@ -114,6 +137,8 @@ int main(void)
         TEST(only_dispensable_entries_are_passed),
         TEST(chunks_stay_until_the_log_has_their_release),
         TEST(a_need_for_space_does_not_wait_for_the_log),
+        TEST(a_pass_that_waits_for_the_log_has_not_ended),
+        TEST(a_hold_ends_a_pass_that_has_not_begun),
         TEST(a_hold_that_begins_during_the_wait_keeps_the_chunks),
     };
 
