@@ -102,6 +102,6 @@ for path in (p for d in sys.argv[1:] for p in pathlib.Path(d).rglob("*") if p.is
             f.seek(offset)
             f.write(b"damaged!")
 EOF
-same "$CARD/large.bin" "$MNT/card/large.bin"
+# No ordinary read comes first: if the kernel has evicted a page, that read finds the damage.
 says no 'cannot be read' "$MNT/card/large.bin" --original "$CARD/large.bin"
 vs_umount
