@@ -175,6 +175,14 @@ static bool meta_gate_is_open(struct meta_gate *gate, const struct ns_entry *e)
     return false;
 }
 
+static void deferral_end(struct id_fence *f)
+{
+    if (f->status != ID_FENCE_DEFERRED)
+        return;
+    f->has_change = true;
+    round_run(f);
+}
+
 static void held_change_job(struct vs_job *job)
 {
     struct meta_req *r = vs_container_of(job, struct meta_req, job);
@@ -183,10 +191,8 @@ static void held_change_job(struct vs_job *job)
 
     if (f->status == ID_FENCE_WAITING) /* A node may have returned since the last poll. */
         round_run(f);
-    if (f->status == ID_FENCE_DEFERRED && is_by_user) {
-        f->has_change = true;
-        round_run(f);
-    }
+    if (is_by_user)
+        deferral_end(f);
     if (meta_gate_is_open(&f->meta_gate, r->entry)) {
         f->config.meta->ops->submit(f->config.meta, r);
         return;
@@ -203,6 +209,31 @@ static void meta_gate_hold(struct meta_gate *gate, struct meta_req *r)
 
     r->client = f;
     vs_exec_run(f->requests, &r->job, held_change_job);
+}
+
+struct deferral_request {
+    struct vs_job job;
+    struct waiter done;
+    struct id_fence *fence;
+};
+
+static void deferral_end_job(struct vs_job *job)
+{
+    struct deferral_request *request = vs_container_of(job, struct deferral_request, job);
+
+    deferral_end(request->fence);
+    waiter_wake(&request->done);
+}
+
+int id_fence_end_deferral(struct id_fence *f)
+{
+    struct deferral_request request = { .done = WAITER_INIT, .fence = f };
+
+    if (id_fence_status(f) != ID_FENCE_DEFERRED)
+        return 0;
+    vs_exec_run(f->requests, &request.job, deferral_end_job);
+    waiter_wait(&request.done);
+    return f->status == ID_FENCE_DEFERRED ? -VS_EDOWN : 0;
 }
 
 /* ---- polling ---- */

@@ -58,6 +58,10 @@ static inline bool id_fence_is_open(struct id_fence *f)
     return id_fence_status(f) == ID_FENCE_OPEN;
 }
 
+/* Raise rebuilt metadata as a user's first change does, so that it gets a snapshot. In any other
+ * status this does nothing. It blocks. -VS_EDOWN: the raise has failed. */
+int id_fence_end_deferral(struct id_fence *f);
+
 /* Return why repair may not add fragments, or REPAIR_FENCE_NONE. */
 enum repair_fence id_fence_of_repair(struct id_fence *f);
 

@@ -7,6 +7,16 @@
 #define SNAPSHOT_POLL_US 200000
 #define SNAPSHOT_POLLS   300
 
+/* Rebuilt metadata writes no snapshot before its first change, and the release would be too late
+ * for that. Returns the exit code. */
+static int snapshot_allow(const char *mount)
+{
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request("gc", NULL), *answer = NULL;
+
+    vs_json_set_bool(cmd, "prepare", true);
+    return cli_command_ask(mount, cmd, &answer);
+}
+
 /* Releasing the hold deletes the snapshots of earlier histories, so wait for one of this history.
  * Until it exists, the lag only grows. On full disks it needs the space that gc frees, so the wait
  * is limited. */
@@ -91,6 +101,8 @@ int cli_gc(struct cli_args *a)
     CLI_AUTO_JSON struct vs_json *cmd = cli_request("gc", NULL), *j = NULL;
 
     if (a->yes) {
+        if (snapshot_allow(a->mount) != 0)
+            return 1;
         snapshot_await(a->mount);
         vs_json_set_bool(cmd, "yes", true);
     }

@@ -14,7 +14,8 @@
  *                  node-replace take "give_up_files":true
  *                  {"command":"inbox-publish","name":"film.mkv"}, {"command":"inbox-cancel",...}
  *                  {"command":"backup","path":"/elsewhere/FILE"}
- *                  {"command":"gc"}: list what collecting would remove; with "yes":true remove it
+ *                  {"command":"gc"}: list what collecting would remove; with "yes":true remove it;
+ *                  "prepare":true instead lets rebuilt metadata write its first snapshot
  *                  {"command":"drill","faults":["n1=dead"],"seconds":60}: see
  * fs/mount/report/drill.h; the drill ends with {"command":"drill-end"}, or when the file is closed
  *                  {"command":"verify","inode":N,"from":OFFSET}: have the stores check the bytes
@@ -47,6 +48,7 @@
 #include "fs/mount/start/members.h"
 #include "fs/mount/start/store.h"
 #include "meta/client/root_attr.h"
+#include "meta/fence/id_fence.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/prices/prices.h"
 #include "meta/tiering/redundancy_config.h"
@@ -351,14 +353,19 @@ static struct vs_json *gc_node(struct vsfs *fs, unsigned i)
 /* List what garbage collection would remove. `answer` gets `brake` (a sentence if the brake is on),
  * `waiting` (number of released ids), and `nodes`. Only "yes": true releases the brake
  * (docs/CHUNKPAXOS.md, section 8), and then the listed fragments are removed in the background. */
-static int control_gc(struct vsfs *fs, bool yes, struct vs_json *answer, char *why)
+static int control_gc(struct vsfs *fs, bool yes, const struct vs_json *cmd, struct vs_json *answer,
+                      char *why)
 {
     struct meta_req req = { .op = META_STATS };
     struct vs_json *nodes;
+    bool prepares = false;
     int r;
 
     if (fs->collect == NULL)
         return vs_explain(-EROFS, why, "gc: this mount is read-only");
+    (void)vs_json_get_bool(cmd, "prepare", &prepares);
+    if (prepares)
+        return id_fence_end_deferral(fs->fence);
     r = meta_call(fs->meta, &req);
     if (req.stats.brake[0] != '\0')
         vs_json_set_text(answer, "brake", req.stats.brake);
@@ -506,7 +513,7 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
     case CONTROL_BACKUP:
         return backup_run(fs, c->path, answer);
     case CONTROL_GC:
-        return control_gc(fs, c->yes, answer, why);
+        return control_gc(fs, c->yes, cmd, answer, why);
     case CONTROL_DRILL:
     case CONTROL_DRILL_END:
         return control_drill(fs, f, c->verb == CONTROL_DRILL_END, cmd, answer, why);
