@@ -42,6 +42,8 @@ VARYING = [
     r"\b\d+ %",
     r"\b\d+\.\d+ Mbit/s",
     r"(?:\b\d+ (?:second|minute)s? ago|just now)",
+    r"\b\d+ of \d+ fragments\b",
+    r"(?:they are being deleted now|there is nothing else to delete)",  # It follows from those counts.
     r"\b\d+ (?:fragments|chunks?|files? with chunks|of them degraded)\b",
     r"\b\d+ minutes\b",
     r"\b\d{4,}\b",

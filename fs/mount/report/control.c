@@ -39,6 +39,7 @@
 #include "fs/mount/report/alert.h"
 #include "fs/mount/report/backup.h"
 #include "fs/mount/report/control_command.h"
+#include "fs/mount/report/control_gc.h"
 #include "fs/mount/report/drill.h"
 #include "fs/mount/report/history.h"
 #include "fs/mount/report/live.h"
@@ -48,7 +49,6 @@
 #include "fs/mount/start/members.h"
 #include "fs/mount/start/store.h"
 #include "meta/client/root_attr.h"
-#include "meta/fence/id_fence.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/prices/prices.h"
 #include "meta/tiering/redundancy_config.h"
@@ -332,54 +332,6 @@ int control_read(struct control_file *f, uint64_t offset, size_t len, struct vs_
     if (len > f->text.len - offset)
         len = f->text.len - offset;
     return vs_buf_append(ret, f->text.data + offset, len, CONTROL_TEXT_BYTES_MAX);
-}
-
-/* Count the fragments that garbage collection would remove from one store. A store that is down is
- * listed with the reason, and is checked when it is up again. */
-static struct vs_json *gc_node(struct vsfs *fs, unsigned i)
-{
-    struct vs_json *j = vs_json_object();
-    uint64_t seen = 0, removable = 0;
-    int r = collect_count_doomed(fs->collect, i, &seen, &removable);
-
-    vs_json_set_text(j, "id", fs->stores.entries[i].name);
-    vs_json_set_u64(j, "fragments", seen);
-    vs_json_set_u64(j, "would_go", removable);
-    if (r < 0)
-        vs_json_set_text(j, "why", vs_err_text(r));
-    return j;
-}
-
-/* List what garbage collection would remove. `answer` gets `brake` (a sentence if the brake is on),
- * `waiting` (number of released ids), and `nodes`. Only "yes": true releases the brake
- * (docs/CHUNKPAXOS.md, section 8), and then the listed fragments are removed in the background. */
-static int control_gc(struct vsfs *fs, bool yes, const struct vs_json *cmd, struct vs_json *answer,
-                      char *why)
-{
-    struct meta_req req = { .op = META_STATS };
-    struct vs_json *nodes;
-    bool prepares = false;
-    int r;
-
-    if (fs->collect == NULL)
-        return vs_explain(-EROFS, why, "gc: this mount is read-only");
-    (void)vs_json_get_bool(cmd, "prepare", &prepares);
-    if (prepares)
-        return id_fence_end_deferral(fs->fence);
-    r = meta_call(fs->meta, &req);
-    if (req.stats.brake[0] != '\0')
-        vs_json_set_text(answer, "brake", req.stats.brake);
-    vs_json_set_u64(answer, "waiting", req.stats.released_waiting);
-    nodes = vs_json_array();
-    for (unsigned i = 0; r == 0 && i < fs->stores.count; i++)
-        if (!store_set_is_removed(&fs->stores, i))
-            vs_json_add(nodes, gc_node(fs, i));
-    vs_json_set(answer, "nodes", nodes);
-    if (r == 0 && yes)
-        r = collect_allow_removals(fs->collect);
-    if (r == 0 && yes)
-        vs_info("garbage collection: allowed by vstackfs gc --yes -> unreferenced data is removed");
-    return r;
 }
 
 static int control_node(struct vsfs *fs, const struct control_command *c, const struct vs_json *cmd,

@@ -1,0 +1,50 @@
+/* control_gc: counts the orphaned fragments, and releases the deletion hold. */
+#include "fs/mount/report/control_gc.h"
+#include "common/base/err.h"
+#include "common/base/log.h"
+#include "meta/fence/id_fence.h"
+
+/* Count the fragments that garbage collection would remove from one store. A store that is down is
+ * listed with the reason, and is checked when it is up again. */
+static struct vs_json *gc_node(struct vsfs *fs, unsigned i)
+{
+    struct vs_json *j = vs_json_object();
+    uint64_t seen = 0, removable = 0;
+    int r = collect_count_doomed(fs->collect, i, &seen, &removable);
+
+    vs_json_set_text(j, "id", fs->stores.entries[i].name);
+    vs_json_set_u64(j, "fragments", seen);
+    vs_json_set_u64(j, "would_go", removable);
+    if (r < 0)
+        vs_json_set_text(j, "why", vs_err_text(r));
+    return j;
+}
+
+int control_gc(struct vsfs *fs, bool yes, const struct vs_json *cmd, struct vs_json *answer,
+               char *why)
+{
+    struct meta_req req = { .op = META_STATS };
+    struct vs_json *nodes;
+    bool prepares = false;
+    int r;
+
+    if (fs->collect == NULL)
+        return vs_explain(-EROFS, why, "gc: this mount is read-only");
+    (void)vs_json_get_bool(cmd, "prepare", &prepares);
+    if (prepares)
+        return id_fence_end_deferral(fs->fence);
+    r = meta_call(fs->meta, &req);
+    if (req.stats.brake[0] != '\0')
+        vs_json_set_text(answer, "brake", req.stats.brake);
+    vs_json_set_u64(answer, "waiting", req.stats.released_waiting);
+    nodes = vs_json_array();
+    for (unsigned i = 0; r == 0 && i < fs->stores.count; i++)
+        if (!store_set_is_removed(&fs->stores, i))
+            vs_json_add(nodes, gc_node(fs, i));
+    vs_json_set(answer, "nodes", nodes);
+    if (r == 0 && yes)
+        r = collect_allow_removals(fs->collect);
+    if (r == 0 && yes)
+        vs_info("garbage collection: allowed by vstackfs gc --yes -> unreferenced data is removed");
+    return r;
+}
