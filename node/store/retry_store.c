@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/thread.h"
 #include "common/os/worker.h"
 #include "node/store/removed_mark.h"
 
@@ -17,6 +18,9 @@ struct retry_store {
     struct vs_worker timer;
     pthread_mutex_t check_lock; /* allows one check at a time; taken before `lock` */
     _Atomic bool is_retired;
+    pthread_mutex_t close_lock; /* guards `is_closed`; never held during disk I/O */
+    pthread_cond_t closed;
+    bool is_closed; /* it is retired, and has no file open */
     /* Held for reading during a call into `inner`. Changing the fields below needs both locks. */
     pthread_rwlock_t lock;
     struct chunk_store *inner; /* NULL while the disk is down */
@@ -147,6 +151,14 @@ static void switch_store(struct retry_store *s, struct chunk_store *next, const 
     chunk_store_stop(previous); /* Without the lock, because callbacks may send new requests. */
 }
 
+static void close_retired(struct retry_store *s)
+{
+    switch_store(s, NULL, "the disk is no longer used");
+    VS_LOCK_SCOPE(&s->close_lock);
+    s->is_closed = true;
+    pthread_cond_broadcast(&s->closed);
+}
+
 static void check_store(struct retry_store *s, bool is_requested)
 {
     struct chunk_store *next = NULL;
@@ -156,7 +168,7 @@ static void check_store(struct retry_store *s, bool is_requested)
 
     retry_health(&s->base, &h);
     if (s->is_retired)
-        switch_store(s, NULL, "the disk is no longer used");
+        close_retired(s);
     if (s->is_retired || (h.state != STORE_DOWN && !h.should_reopen))
         return;
     if (h.state == STORE_DOWN && s->inner != NULL) {
@@ -186,10 +198,20 @@ void retry_store_check(struct chunk_store *base)
         check_store(retry_of(base), true);
 }
 
-void retry_store_retire(struct chunk_store *base)
+bool retry_store_retire(struct chunk_store *base, int64_t timeout_ns)
 {
-    if (base != NULL && base->ops == &retry_ops)
-        retry_of(base)->is_retired = true;
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + timeout_ns;
+    struct retry_store *s;
+
+    if (base == NULL || base->ops != &retry_ops)
+        return true;
+    s = retry_of(base);
+    s->is_retired = true;
+    vs_worker_wake(&s->timer, 0);
+    VS_LOCK_SCOPE(&s->close_lock);
+    while (!s->is_closed && vs_cond_wait_until(&s->closed, &s->close_lock, until_ns))
+        ;
+    return s->is_closed;
 }
 
 static void retry_hurry(struct chunk_store *base)
@@ -206,6 +228,8 @@ static void retry_stop(struct chunk_store *base)
     vs_exec_stop(s->exec);
     pthread_rwlock_destroy(&s->lock);
     pthread_mutex_destroy(&s->check_lock);
+    pthread_mutex_destroy(&s->close_lock);
+    pthread_cond_destroy(&s->closed);
     free(s->config.arg);
     free(s);
 }
@@ -228,6 +252,8 @@ int retry_store_new(struct chunk_store **ret, const struct retry_store_config *c
     s->inner = first;
     snprintf(s->why, sizeof(s->why), "%s", why);
     pthread_mutex_init(&s->check_lock, NULL);
+    pthread_mutex_init(&s->close_lock, NULL);
+    vs_cond_init(&s->closed);
     pthread_rwlock_init(&s->lock, NULL);
     *ret = &s->base;
     vs_worker_start(&s->timer, "disk-retry", period_ns, period_ns, check_on_timer);

@@ -32,7 +32,8 @@ int retry_store_new(struct chunk_store **ret, const struct retry_store_config *c
 /* Check now, and wait for the result. Both functions do nothing for NULL or another kind of
  * store. */
 void retry_store_check(struct chunk_store *base);
-/* Let the next check close the store for good. This does not wait for the disk. */
-void retry_store_retire(struct chunk_store *base);
+/* Close the store for good. Returns false if that takes longer than `timeout_ns`, as on a hung
+ * disk; it then continues in the background. */
+bool retry_store_retire(struct chunk_store *base, int64_t timeout_ns);
 
 #endif

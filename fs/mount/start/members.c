@@ -81,6 +81,14 @@ static int attach(void *host, struct ns_node *node, const char *place, char *why
     return 0;
 }
 
+/* The user may unmount or empty the disk as soon as the command returns. A hung disk must not
+ * prevent its own replacement, so the wait is limited. */
+static void close_disk(struct store_set_entry *entry)
+{
+    if (!retry_store_retire(atomic_load(&entry->store), STORES_WAIT_NS))
+        vs_warn("node %s: its old disk is not responding -> closed when it responds", entry->name);
+}
+
 static int create(void *host, const struct node_change *c, const struct ns_node *old,
                   struct ns_node *node, char *why)
 {
@@ -100,7 +108,7 @@ static int create(void *host, const struct node_change *c, const struct ns_node 
     }
     if (i < fs->stores.count) {
         (void)node_admin_mark_store(&fs->stores, node->node, true); /* It has usually failed. */
-        retry_store_retire(atomic_load(&fs->stores.entries[i].store));
+        close_disk(&fs->stores.entries[i]);
     }
     opened = data_disk_open(fs, node, c->place, &store, why);
     if (i == fs->stores.count)
@@ -126,7 +134,7 @@ static int apply(void *host, const struct ns_node *node, char *why)
     if (i < fs->stores.count)
         atomic_store(&fs->stores.entries[i].takes, (uint8_t)takes[node->state]);
     if (i < fs->stores.count && node->state == NS_NODE_GONE)
-        retry_store_retire(atomic_load(&fs->stores.entries[i].store));
+        close_disk(&fs->stores.entries[i]);
     return 0;
 }
 

@@ -5,6 +5,7 @@
 #include "tests/support/store_mem.h"
 #include "tests/support/store_sync.h"
 #include "tests/support/store_twist.h"
+#include "tests/support/timing.h"
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -23,11 +24,14 @@ static struct sync_store retry;
 static struct chunk_store *inner; /* the store in memory that was opened last */
 static _Atomic bool is_present, is_outdated, is_over;
 static unsigned opens;
+static pthread_mutex_t hang = PTHREAD_MUTEX_INITIALIZER; /* The disk hangs while it is locked. */
 
 static void report_outdated(void *arg, struct store_health *h)
 {
     (void)arg;
+    pthread_mutex_lock(&hang);
     h->should_reopen = is_outdated;
+    pthread_mutex_unlock(&hang);
 }
 
 static int open_disk(void *arg, bool is_requested, struct chunk_store **ret, char why[VS_WHY_BYTES])
@@ -122,10 +126,22 @@ static void a_retired_store_stays_closed(void **state)
     (void)state;
     is_present = true;
     retry_store_check(retry.s);
-    retry_store_retire(retry.s);
-    retry_store_check(retry.s);
+    assert_true(retry_store_retire(retry.s, HANG_NS));
+    assert_int_equal(put(), -VS_EDOWN);
     retry_store_check(retry.s);
     assert_int_equal(opens, 1);
+    assert_int_equal(put(), -VS_EDOWN);
+}
+
+static void a_hung_disk_is_closed_when_it_responds(void **state)
+{
+    (void)state;
+    is_present = true;
+    retry_store_check(retry.s);
+    pthread_mutex_lock(&hang);
+    assert_false(retry_store_retire(retry.s, VS_NS_PER_MS));
+    pthread_mutex_unlock(&hang);
+    assert_true(retry_store_retire(retry.s, HANG_NS));
     assert_int_equal(put(), -VS_EDOWN);
 }
 
@@ -168,6 +184,7 @@ int main(void)
         TEST(an_absent_disk_is_down_until_it_returns),
         TEST(an_outdated_store_serves_until_its_successor_is_open),
         TEST(a_retired_store_stays_closed),
+        TEST(a_hung_disk_is_closed_when_it_responds),
         TEST(requests_are_answered_while_the_disk_flaps),
     };
 
