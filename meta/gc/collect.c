@@ -28,6 +28,7 @@
 #define AUDIT_PAUSE_MAX_NS (100 * VS_NS_PER_MS) /* Deletes and a stop wait for the pause. */
 /* limit of a single wait for readers, so that a stop is noticed in time */
 #define READERS_NS         VS_NS_PER_S
+#define FIRST_SLOT         1 /* Every snapshot of this metadata has it. */
 
 enum collect_pass {
     PASS_NONE,
@@ -153,10 +154,10 @@ static int page_read(struct collect *c, enum collect_pass pass)
     return n;
 }
 
-/* The caller holds c->lock. */
-static bool page_may_go(const struct collect *c)
+/* Say whether data that was released at `slot` may go. The caller holds c->lock. */
+static bool log_allows(const struct collect *c, uint64_t slot)
 {
-    return c->logged_slot >= c->page_slot || c->has_need[COLLECT_FOR_LOG] ||
+    return c->logged_slot >= slot || c->has_need[COLLECT_FOR_LOG] ||
            c->has_need[COLLECT_FOR_UPLOADS];
 }
 
@@ -178,8 +179,8 @@ static int page_check_log(struct collect *c)
 
     if (logged > c->logged_slot)
         c->logged_slot = logged;
-    c->awaits_log = !page_may_go(c) && !has_progress;
-    return page_may_go(c);
+    c->awaits_log = !log_allows(c, c->page_slot) && !has_progress;
+    return log_allows(c, c->page_slot);
 }
 
 /* Handle one page of released ids. 1: there are more; 0: the pass is complete. */
@@ -303,7 +304,7 @@ static void collect_audit_next(struct collect *c)
         pthread_mutex_lock(&c->lock);
         i = node_set_first(&c->audits);
         node_set_remove(&c->audits, i);
-        forced = node_set_has(&c->forced, i);
+        forced = node_set_has(&c->forced, i) && log_allows(c, FIRST_SLOT);
         pthread_mutex_unlock(&c->lock);
         c->is_auditing = true;
         c->auditing = i;
@@ -329,8 +330,10 @@ static bool collect_has_pass(const struct collect *c)
 /* Say whether the job has work. The caller holds c->lock. */
 static bool collect_has_work(const struct collect *c)
 {
-    return !c->is_stopping &&
-           (collect_has_pass(c) || c->is_auditing || !node_set_is_empty(&c->audits));
+    const bool awaits_snapshot = !node_set_is_empty(&c->forced) && !log_allows(c, FIRST_SLOT);
+    const bool may_begin_audit = !node_set_is_empty(&c->audits) && !awaits_snapshot;
+
+    return !c->is_stopping && (collect_has_pass(c) || c->is_auditing || may_begin_audit);
 }
 
 /* After its first slice, an audit works only a quarter of the time. */

@@ -52,7 +52,8 @@ int collect_sessions_of(struct collect *c, uint64_t mount);
  * runs in the background. */
 void collect_audit(struct collect *c, unsigned i);
 /* A user has allowed all removals: release the brake, and audit every store, including fragments
- * whose ids were reserved by metadata that a restore has replaced. */
+ * whose ids were reserved by metadata that a restore has replaced. They include its snapshots, so
+ * the audits wait until the nodes have a snapshot of this metadata, or space is needed. */
 int collect_allow_removals(struct collect *c);
 /* Count the fragments on entry `i`, and those that collect_allow_removals() would remove. This
  * blocks. */

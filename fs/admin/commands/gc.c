@@ -17,10 +17,11 @@ static int snapshot_allow(const char *mount)
     return cli_command_ask(mount, cmd, &answer);
 }
 
-/* Releasing the hold deletes the snapshots of earlier histories, so wait for one of this history.
- * Until it exists, the lag only grows. On full disks it needs the space that gc frees, so the wait
- * is limited. */
-static void snapshot_await(const char *mount)
+/* The collector deletes earlier histories only when the nodes have a snapshot of this one, and it
+ * forgets the request at an unmount. So wait for that snapshot, and return whether it has appeared.
+ * Until then, the lag only grows. On full disks it needs the space that gc frees, so the wait is
+ * limited. */
+static bool snapshot_await(const char *mount)
 {
     unsigned long long last_lag_ms = 0;
 
@@ -29,16 +30,17 @@ static void snapshot_await(const char *mount)
         unsigned long long lag_ms;
 
         if (status == NULL || vs_json_get(status, "brake") == NULL)
-            return;
+            return true;
         lag_ms = cli_number(status, "metadata_copy_lag_ms");
         if (lag_ms == 0 || lag_ms < last_lag_ms)
-            return;
+            return true;
         last_lag_ms = lag_ms;
         usleep(SNAPSHOT_POLL_US);
     }
     fputs("vstackfs: the nodes have no current metadata snapshot; back up the metadata now: see "
           "vstackfs help backup\n",
           stderr);
+    return false;
 }
 
 /* The orphans of old metadata are the newer videos, and nothing here can tell them from garbage. */
@@ -62,7 +64,7 @@ static void gc_print_advice(const char *option, bool has_hold, bool has_orphans,
             "recover");
 }
 
-static void gc_print(const struct cli_args *a, const struct vs_json *j, bool yes)
+static void gc_print(const struct cli_args *a, const struct vs_json *j, bool yes, bool has_snapshot)
 {
     char option[CLI_OPTION_BYTES];
     const char *brake = vs_json_get_text(j, "brake");
@@ -90,6 +92,8 @@ static void gc_print(const struct cli_args *a, const struct vs_json *j, bool yes
     if (!yes)
         gc_print_advice(cli_library_option(a, option), brake != NULL, would_go > 0,
                         has_unreachable);
+    else if (would_go > 0 && !has_snapshot)
+        puts("they are deleted once the nodes have a metadata snapshot, or need the space");
     else if (would_go > 0)
         puts("they are being deleted now");
     else
@@ -99,17 +103,18 @@ static void gc_print(const struct cli_args *a, const struct vs_json *j, bool yes
 int cli_gc(struct cli_args *a)
 {
     CLI_AUTO_JSON struct vs_json *cmd = cli_request("gc", NULL), *j = NULL;
+    bool has_snapshot = true;
 
     if (a->yes) {
         if (snapshot_allow(a->mount) != 0)
             return 1;
-        snapshot_await(a->mount);
+        has_snapshot = snapshot_await(a->mount);
         vs_json_set_bool(cmd, "yes", true);
     }
     if (cli_command_ask(a->mount, cmd, &j) != 0)
         return 1;
     if (a->json)
         return cli_print_json(j);
-    gc_print(a, j, a->yes);
+    gc_print(a, j, a->yes, has_snapshot);
     return 0;
 }

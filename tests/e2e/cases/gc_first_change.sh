@@ -3,6 +3,15 @@
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../recovery_lib.sh"
 
+survives_loss_of_metadata() {
+    vs_kill9
+    rm -r "$DATA"/meta*
+    # The kill may have torn the record that has the release.
+    vs salvage --from "$DATA" --into "$DATA/meta" >"$WORK/said" || finds "newest record .* is incomplete" <"$WORK/said"
+    vs_mount
+    equal "the files" "$(cat "$MNT/before.txt" "$MNT/after.txt")" $'before\nafter'
+}
+
 vs_mount
 vs backup "$WORK/backup" --mount "$MNT"
 echo before >"$MNT/before.txt"
@@ -14,12 +23,12 @@ vs_mount
 
 echo "== the disk of the metadata fails just after the release"
 release_hold
-vs_kill9
-rm -r "$DATA"/meta*
-# The kill may have torn the record that has the release.
-vs salvage --from "$DATA" --into "$DATA/meta" >"$WORK/said" || finds "newest record .* is incomplete" <"$WORK/said"
-vs_mount
-equal "the files" "$(cat "$MNT/before.txt" "$MNT/after.txt")" $'before\nafter'
+survives_loss_of_metadata
+
+echo "== the same if a script releases the hold, and does not wait for the snapshot"
+echo '{"command":"gc","yes":true}' >"$MNT/.vstack/control"
+await "$PATIENCE_S" has_no_orphans
+survives_loss_of_metadata
 
 echo "== one release leaves nothing of the old log"
 release_hold

@@ -7,6 +7,7 @@
 #include "tests/support/timing.h"
 #include <setjmp.h>
 #include <stdarg.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -130,6 +131,45 @@ static void a_hold_that_begins_during_the_wait_keeps_the_chunks(void **state)
     assert_true(crig_has_chunk(f->rig, &f->file.chunks[0], 1));
 }
 
+/* Store a fragment of an earlier history, allow its removal, and check that it stays for now. */
+static struct vs_id allow_removal_of_orphan(struct fixture *f)
+{
+    const struct vs_id orphan = vs_id_make(9999, 1, 7, VS_ID_CHUNK);
+
+    crig_open_session(f->rig, 1);
+    crig_put_frag(f->rig, 1, &orphan, 0, 1);
+    crig_abort_session(f->rig);
+    assert_int_equal(collect_allow_removals(f->rig->collect), 0);
+    assert_waits(f);
+    assert_true(crig_has_frag(f->rig, 1, &orphan, 0, 1));
+    return orphan;
+}
+
+static void assert_orphan_goes(struct fixture *f, const struct vs_id *orphan)
+{
+    for (unsigned n = 0; n < HANG_MS && crig_has_frag(f->rig, 1, orphan, 0, 1); n++)
+        usleep(1000);
+    assert_false(crig_has_frag(f->rig, 1, orphan, 0, 1));
+}
+
+static void earlier_histories_stay_until_the_nodes_have_a_snapshot(void **state)
+{
+    struct fixture *f = *state;
+    const struct vs_id orphan = allow_removal_of_orphan(f);
+
+    collect_set_logged(f->rig->collect, f->release_slot);
+    assert_orphan_goes(f, &orphan);
+}
+
+static void earlier_histories_go_if_the_snapshot_needs_their_space(void **state)
+{
+    struct fixture *f = *state;
+    const struct vs_id orphan = allow_removal_of_orphan(f);
+
+    collect_set_need(f->rig->collect, COLLECT_FOR_LOG, true);
+    assert_orphan_goes(f, &orphan);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -140,6 +180,8 @@ int main(void)
         TEST(a_pass_that_waits_for_the_log_has_not_ended),
         TEST(a_hold_ends_a_pass_that_has_not_begun),
         TEST(a_hold_that_begins_during_the_wait_keeps_the_chunks),
+        TEST(earlier_histories_stay_until_the_nodes_have_a_snapshot),
+        TEST(earlier_histories_go_if_the_snapshot_needs_their_space),
     };
 
     return cmocka_run_group_tests_name("log_gate", tests, NULL, NULL);
