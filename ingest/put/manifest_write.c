@@ -147,12 +147,14 @@ static void finish_job(struct vs_job *job)
 /* ---- writing registers and copies in batches ---- */
 
 /* The registers or the copies of a batch are done. */
-static void batch_part_done(void *arg)
+static void batch_part_done(void *arg, int status)
 {
     struct writing *m = arg;
     bool last;
 
     pthread_mutex_lock(&m->env->lock);
+    if (m->w->status == 0)
+        m->w->status = status;
     last = --m->waiting == 0;
     pthread_mutex_unlock(&m->env->lock);
     if (last)
@@ -162,11 +164,11 @@ static void batch_part_done(void *arg)
 static void registers_done(struct meta_req *req)
 {
     struct writing *m = vs_container_of(req, struct writing, req);
+    int status = req->status;
 
-    m->w->status = req->status;
-    for (uint32_t i = 0; i < req->reg_count && m->w->status == 0; i++)
-        m->w->status = m->reg[i].status;
-    batch_part_done(m);
+    for (uint32_t i = 0; i < req->reg_count && status == 0; i++)
+        status = m->reg[i].status;
+    batch_part_done(m, status);
 }
 
 /* The next run at or after *run that is a new segment. */
@@ -177,17 +179,32 @@ static const struct manifest_run *next_fresh(const struct writing *m, size_t *ru
     return &m->runs[(*run)++];
 }
 
+/* Return how many copies survive as many failures as the weakest chunk does. */
+static unsigned copies_as_safe_as_chunks(const struct manifest_write *w)
+{
+    unsigned copies = SEGMENT_COPY_STORES;
+
+    for (size_t i = 0; i < w->chunk_count; i++)
+        if (!vs_id_is_zero(&w->chunks[i].id) && w->chunks[i].red.m + 1u < copies)
+            copies = w->chunks[i].red.m + 1u;
+    return copies;
+}
+
 static int copies_begin(struct writing *m, struct segment_copy **ret)
 {
     const struct file_about *about = m->w->about;
     struct frag_note note = { .session = upload_session_number(m->w->session) };
+    int r;
 
     if (m->env->key == NULL) {
         note.inode = about->ino;
         note.name_bytes = (uint16_t)about->name_len;
         memcpy(note.name, about->name, about->name_len);
     }
-    return segment_copy_new(ret, m->env, m->w->session, &note, SEGMENTS_AT_ONCE);
+    r = segment_copy_new(ret, m->env, m->w->session, &note, SEGMENTS_AT_ONCE);
+    if (r == 0 && m->w->session->is_metadata)
+        segment_copy_require(*ret, copies_as_safe_as_chunks(m->w));
+    return r;
 }
 
 /* Replace a note by an encrypted one. */

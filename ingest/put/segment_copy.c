@@ -31,7 +31,8 @@ struct segment_copy {
     struct upload_session *session;
     struct frag_note note;
     unsigned count, cap;
-    unsigned asked; /* number of stores that each item is sent to */
+    unsigned required; /* number of durable copies that each item must get */
+    unsigned asked;    /* number of stores that each item is sent to */
     uint16_t entry[SEGMENT_COPY_STORES];
     /* `env->lock` guards the fields from here on. */
     unsigned lacking;    /* items without enough durable copies */
@@ -39,6 +40,7 @@ struct segment_copy {
     unsigned refs;       /* held by puts, the call that sends them, and the timer */
     bool is_timed;       /* the timer is set */
     bool is_late;        /* the timer has run: do not wait for more answers */
+    bool has_full_store; /* a put has failed with -ENOSPC */
     bool is_done;        /* `done` was called, or is being called */
     struct vs_job timer;
     segment_copy_fn *done;
@@ -59,6 +61,12 @@ int segment_copy_new(struct segment_copy **ret, struct upload_env *env,
     c->cap = count;
     *ret = c;
     return 0;
+}
+
+void segment_copy_require(struct segment_copy *c, unsigned copies)
+{
+    VS_ASSERT(copies <= SEGMENT_COPY_STORES);
+    c->required = copies;
 }
 
 void segment_copy_add(struct segment_copy *c, const struct vs_id *id, uint64_t offset,
@@ -89,12 +97,21 @@ void segment_copy_free(struct segment_copy *c)
 
 /* ---- answers of the stores ---- */
 
+static int copy_status_locked(const struct segment_copy *c)
+{
+    for (unsigned n = 0; n < c->count; n++)
+        if (c->item[n].durable < c->required)
+            return c->has_full_store ? -ENOSPC : -EIO;
+    return 0;
+}
+
 /* One user of `c` has ended. Calls `done` if nothing is left to wait for; the last user frees
  * `c`. */
 static void copy_leave(struct segment_copy *c)
 {
     struct upload_env *env = c->env;
     bool tell;
+    int status;
 
     pthread_mutex_lock(&env->lock);
     if (c->unanswered == 0 && c->is_timed && vs_exec_cancel_after(env->exec, &c->timer) == 1) {
@@ -103,9 +120,10 @@ static void copy_leave(struct segment_copy *c)
     }
     tell = !c->is_done && c->lacking == 0 && (c->unanswered == 0 || c->is_late);
     c->is_done = c->is_done || tell;
+    status = copy_status_locked(c);
     pthread_mutex_unlock(&env->lock);
     if (tell)
-        c->done(c->arg);
+        c->done(c->arg, status);
     VS_LOCK_SCOPE(&env->lock);
     if (--c->refs == 0) {
         upload_session_user_end_locked(c->session);
@@ -136,6 +154,7 @@ static void copy_put_done(struct store_put *req)
     item->answered++;
     c->unanswered--;
     item->durable += req->status == 0;
+    c->has_full_store = c->has_full_store || req->status == -ENOSPC;
     if (!item->is_enough && (item->durable > c->asked / 2 || item->answered == c->asked)) {
         item->is_enough = true;
         c->lacking--;
@@ -180,10 +199,13 @@ static void copy_choose(struct segment_copy *c, const struct upload_disks *disks
     c->unanswered = c->count * c->asked;
     c->refs = 1 + c->unanswered;
     if (c->unanswered > 0) {
+        const bool is_majority_enough = c->required <= c->asked / 2 + 1;
+        const int64_t wait_ms = is_majority_enough ? SEGMENT_COPY_WAIT_MS : UP_STUCK_MS;
+
         c->refs++;
         c->is_timed = true;
         c->timer.fn = copy_late;
-        vs_exec_after(env->exec, &c->timer, SEGMENT_COPY_WAIT_MS * VS_NS_PER_MS);
+        vs_exec_after(env->exec, &c->timer, wait_ms * VS_NS_PER_MS);
     }
     upload_session_user_locked(c->session);
     upload_object_locked(env);

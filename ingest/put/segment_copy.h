@@ -7,6 +7,9 @@
  * without any copy, since the registers have everything. A copy that is written after its segment
  * was given up stays on the store until the next audit finds it.
  *
+ * The metadata snapshot is the exception. Only its segment copies lead a salvage to its chunks and
+ * to the keys, so it fails without the copies that segment_copy_require() asks for.
+ *
  * Threads: any; it takes the lock of the env. */
 #ifndef VS_INGEST_PUT_SEGMENT_COPY_H
 #define VS_INGEST_PUT_SEGMENT_COPY_H
@@ -18,13 +21,16 @@
 
 struct segment_copy;
 /* Called once, when enough copies are durable or all stores have answered. It runs on a store's
- * thread or inside segment_copy_put(), and no lock is held. */
-typedef void segment_copy_fn(void *arg);
+ * thread or inside segment_copy_put(), and no lock is held. If required copies are missing,
+ * `status` is -ENOSPC if a store was full, and otherwise -EIO. */
+typedef void segment_copy_fn(void *arg, int status);
 
 /* Prepare to copy up to `count` segments, at least 1. `note` describes all of them; its offset is
  * not used. The only error is -ENOMEM. */
 int segment_copy_new(struct segment_copy **ret, struct upload_env *env,
                      struct upload_session *session, const struct frag_note *note, unsigned count);
+/* Fail unless each segment gets this many durable copies. Call it before segment_copy_put(). */
+void segment_copy_require(struct segment_copy *c, unsigned copies);
 /* Add a segment. `payload` belongs to `c` afterwards. */
 void segment_copy_add(struct segment_copy *c, const struct vs_id *id, uint64_t offset,
                       struct vs_buf *payload);

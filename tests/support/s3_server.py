@@ -16,7 +16,8 @@ that it names. What this server does not know, it refuses: so a request that a r
 Faults: slow_down (503), error (500), lose (a PUT is done and gets no answer), hang (never answers),
 hang_list (never answers a listing of 1000 keys, as in a survey), delay_ms, no_conditions (501 for If-None-Match), no_bucket, revoked (403 InvalidAccessKeyId), token (keys need
 this session token), forbid_put (403 AccessDenied),
-full (403 QuotaExceeded), clock_s (its clock is ahead by so much), rot (a bit of each answered payload is wrong),
+full (403 QuotaExceeded), full_for (the same for keys that match this regular expression),
+clock_s (its clock is ahead by so much), rot (a bit of each answered payload is wrong),
 drop_idle (closes a connection after each answer without saying so), bare (a status without an S3 error, as from a
 reverse proxy) with bare_status, expired (400 ExpiredToken), ignore_conditions (as Garage), refuse_put ([status, code,
 message]), quota (objects above this size get MinIO's quota error), archived (fragments cannot be read),
@@ -276,7 +277,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return self.answer(200)
         if self.server.fault("forbid_put", keep=True):
             raise Refused(403, "AccessDenied")
-        if self.server.fault("full", keep=True):
+        full_for = self.server.fault("full_for", keep=True)
+        if self.server.fault("full", keep=True) or (full_for and re.search(full_for, key)):
             raise Refused(403, "QuotaExceeded")
         if self.server.fault("refuse_put", keep=True):
             raise Refused(*self.server.fault("refuse_put", keep=True))

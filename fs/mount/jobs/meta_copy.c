@@ -189,7 +189,7 @@ static int copy_make(struct vsfs *fs, uint64_t slot, struct meta_backup_result *
     content_put(c.base);
     free(c.old);
     free(c.released);
-    if (r == 0 && fs->collect != NULL)
+    if (fs->collect != NULL) /* Failed attempts must not pile up on the nodes either. */
         collect_wake(fs->collect);
     return r;
 }

@@ -143,6 +143,42 @@ static void stores_that_refuse_do_not_fail_the_manifest(void **state)
     write_close(&w);
 }
 
+static int write_snapshot(struct fixture *x)
+{
+    struct manifest_write w = {
+        .session = x->rig.session, .chunks = &x->chunk, .chunk_count = 1, .about = &about
+    };
+    int r;
+
+    upload_session_set_metadata(x->rig.session);
+    r = upload_rig_manifest(&x->rig, &w);
+    write_close(&w);
+    return r;
+}
+
+static void a_snapshot_needs_copies_as_safe_as_its_chunks(void **state)
+{
+    struct fixture *x = *state;
+
+    store_stall_fail(x->rig.stall[0], -ENOSPC);
+    store_stall_fail(x->rig.stall[1], -ENOSPC);
+    assert_int_equal(write_snapshot(x), 0);
+    store_stall_fail(x->rig.stall[2], -ENOSPC);
+    assert_int_equal(write_snapshot(x), -ENOSPC);
+    x->chunk.red = (struct vs_redundancy){ VS_RED_REPLICATE, 1, 1 };
+    assert_int_equal(write_snapshot(x), 0);
+}
+
+static void a_snapshot_fails_if_stores_go_down_after_its_chunks(void **state)
+{
+    struct fixture *x = *state;
+
+    for (unsigned down = 1; down <= STORES; down++) {
+        store_stall_health(x->rig.stall[down - 1], STORE_DOWN, -1);
+        assert_int_equal(write_snapshot(x), down <= 2 ? 0 : -EIO);
+    }
+}
+
 static void in_an_encrypted_store_the_key_is_needed_for_that(void **state)
 {
     static const struct crypt_key key = { "any 32 bytes are a key" };
@@ -180,6 +216,10 @@ int main(void)
         cmocka_unit_test_setup_teardown(in_an_encrypted_store_the_key_is_needed_for_that, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(stores_that_refuse_do_not_fail_the_manifest, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(a_snapshot_needs_copies_as_safe_as_its_chunks, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(a_snapshot_fails_if_stores_go_down_after_its_chunks, setup,
                                         teardown),
     };
 
