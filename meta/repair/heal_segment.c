@@ -80,6 +80,8 @@ static struct node_set copies_leaving(const struct heal_stores *now, const struc
             node_set_add(&leaving, i);
         is_spread = is_spread || is_elsewhere || n->machine == 0;
     }
+    /* If few stores accept data, a move would reduce the copies to that number. */
+    can_spread = can_spread && copies_wanted(now) >= COPIES_SAFE;
     if (node_set_is_empty(&leaving) && !is_spread && can_spread &&
         copies_staying(now, has) >= copies_wanted(now))
         node_set_add(&leaving, first);

@@ -10,6 +10,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include <cmocka.h>
@@ -215,6 +216,30 @@ static void one_copy_moves_to_a_second_machine(void **state)
     assert_int_equal(heal(r), 0);
 }
 
+static void report_read_only(void *arg, struct store_health *h)
+{
+    report_machine(arg, h);
+    h->state = STORE_READONLY;
+    snprintf(h->why, sizeof(h->why), "writes fail");
+}
+
+static void copies_on_read_only_stores_are_not_traded_for_one(void **state)
+{
+    static uint64_t machines[] = { 1, 1, 1, 1, 1, 2 };
+    struct segment_rig *r = *state;
+
+    for (unsigned i = 0; i < 6; i++) {
+        const struct store_twist twist = { .arg = &machines[i],
+                                           .healthy = i < 5 ? report_read_only : report_machine };
+
+        store_twist_set(store_twist_entry(&r->f->set, i), &twist);
+    }
+    for (unsigned pass = 0; pass < HEAL_SEGMENT_COPIES; pass++)
+        assert_true(heal(r) >= 0);
+    for (unsigned n = 1; n <= 5; n++)
+        assert_true(has(r, n, n - 1));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -228,6 +253,7 @@ int main(void)
         SEGMENT_TEST(a_segment_with_few_copies_gets_all),
         SEGMENT_TEST(copies_of_a_deleted_segment_are_left_to_the_collector),
         cmocka_unit_test_setup_teardown(one_copy_moves_to_a_second_machine, setup, teardown),
+        SEGMENT_TEST(copies_on_read_only_stores_are_not_traded_for_one),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
