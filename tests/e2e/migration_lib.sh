@@ -9,7 +9,10 @@ DISKS=${DISKS:-3} DISK_MIB=${DISK_MIB:-64} VIDEO_MIB=${VIDEO_MIB:-2} FULL_PERCEN
 export scheme=rs:$DISKS+2
 
 at_exit() {
+    local pid
     ! mountpoint -q /mnt/pool || umount -l /mnt/pool
+    # mergerfs 2.40 sometimes does not exit after its unmount.
+    for pid in $(pids_of "$(command -v mergerfs)"); do kill -KILL "$pid" 2>/dev/null; done
     unmount_small_disks "${POWER_DISKS[@]}"
 }
 
