@@ -168,6 +168,26 @@ static void copy_put_done(struct store_put *req)
 
 /* ---- sending the copies ---- */
 
+/* Return the usable stores that have space, or all usable ones if those are too few. */
+static struct node_set stores_for_required(const struct segment_copy *c,
+                                           const struct up_candidate *stores, unsigned count,
+                                           const struct node_set *usable)
+{
+    struct node_set with_space = { 0 };
+    uint64_t bytes = 0;
+    unsigned found = 0;
+
+    for (unsigned n = 0; n < c->count; n++)
+        bytes += c->item[n].payload.len + UP_RECORD_EXTRA_BYTES;
+    for (unsigned e = 0; e < count; e++) {
+        if (!node_set_has(usable, e) || stores[e].free_bytes < bytes)
+            continue;
+        node_set_add(&with_space, e);
+        found++;
+    }
+    return found >= c->required ? with_space : *usable;
+}
+
 /* Choose stores that are up, beginning with a different one each time. */
 static void copy_choose(struct segment_copy *c, const struct upload_disks *disks)
 {
@@ -182,6 +202,8 @@ static void copy_choose(struct segment_copy *c, const struct upload_disks *disks
         if (looked[e].up && !looked[e].closed && !looked[e].silent &&
             !up_store_record_locked(env, e)->silent)
             node_set_add(&usable, e);
+    if (c->required > 0)
+        usable = stores_for_required(c, looked, count, &usable);
     up_disks_mark_locked(env, disks, looked, count);
     c->asked = up_choose_copies(looked, count, &usable, turn, SEGMENT_COPY_STORES, c->entry);
     if (c->session->is_metadata)

@@ -179,6 +179,21 @@ static void a_snapshot_fails_if_stores_go_down_after_its_chunks(void **state)
     }
 }
 
+static void the_copies_of_a_snapshot_avoid_full_stores(void **state)
+{
+    enum { ALL = 8, FULL = 5 };
+    struct fixture *x = *state;
+
+    upload_rig_close(&x->rig);
+    upload_rig_open(&x->rig, ALL, 0, NULL);
+    for (unsigned n = 0; n < FULL; n++) {
+        store_stall_health(x->rig.stall[n], STORE_UP, 0);
+        store_stall_fail(x->rig.stall[n], -ENOSPC);
+    }
+    for (unsigned turn = 0; turn <= ALL; turn++)
+        assert_int_equal(write_snapshot(x), 0);
+}
+
 static void in_an_encrypted_store_the_key_is_needed_for_that(void **state)
 {
     static const struct crypt_key key = { "any 32 bytes are a key" };
@@ -220,6 +235,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_snapshot_needs_copies_as_safe_as_its_chunks, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_fails_if_stores_go_down_after_its_chunks, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(the_copies_of_a_snapshot_avoid_full_stores, setup,
                                         teardown),
     };
 
