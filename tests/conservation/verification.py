@@ -105,6 +105,7 @@ class Search:
         return ['recover', 'salvage'] if '--yes' in self.scene.catalog['recover'].options else ['salvage']
 
     def rebuild_with_remedies(self, nodes, must_work):
+        nodes = [node for node in nodes if not is_covered(self.scene, node)]  # as the refusal of `recover` advises
         for remedy in self.remedies():
             failure = self.missing and self.rebuild(nodes, remedy)
             if failure and must_work:
@@ -242,6 +243,12 @@ def stated_tolerances(scene, mount):
     return tolerances
 
 
+def is_covered(scene, node):
+    """A disk was mounted over its directory. The running mount still uses it, but no new process can open it."""
+    on_top = scene.disk_name_of(node.path) if node.disk else None
+    return on_top != node.disk and any(disk.name == on_top for disk in scene.host.plugged())
+
+
 def check_tolerance(scene, dice):
     """Law 2: without as many disks as were stated, every file can be read; without the metadata too, recovered."""
     scene.host.set_bucket_down(False)
@@ -253,11 +260,11 @@ def check_tolerance(scene, dice):
     with scene.host.hurried(0.6):
         tolerances = stated_tolerances(scene, mount)
     library = scene.ledger.libraries[mount.library]
-    tainted = library.tainted_disks
+    nodes = [node for node in scene.census.nodes_of(mount.library) if node.path in mount.node_paths().values()]
+    tainted = library.tainted_disks | {node.disk for node in nodes if is_covered(scene, node)}
     count = max(tolerances.values(), default=-1)
     if count < len(tainted):
         return
-    nodes = [node for node in scene.census.nodes_of(mount.library) if node.path in mount.node_paths().values()]
     weights = [node.disk for node in nodes if node.disk and node.disk not in tainted]
     victims = list(dict.fromkeys([*tainted, *dice.sample(weights, len(weights))]))[:count]
     contents = [content for content, disks in tolerances.items() if disks == count]
