@@ -68,8 +68,14 @@ def draw_transfer(scene, dice):
     return source, operand, os.path.normpath(f'{operand}/{os.path.basename(source)}') if is_directory else operand
 
 
+def is_file_of_node(scene, path):
+    is_in_node = any(node.path == os.path.dirname(path) for node in scene.census.nodes)
+    return is_in_node and path in scene.census.files and path not in scene.census.videos
+
+
 def move(scene, dice):
     source, operand, target = draw_transfer(scene, dice)
+    require(not (source in scene.census.videos and is_file_of_node(scene, target)))  # The node owns that name.
     aims = [] if target == source else [target]
     use_tool(scene, dice, ['mv', source, operand], aims, [source], written_files(scene, source, target))
 
