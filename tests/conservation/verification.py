@@ -6,10 +6,10 @@ import os
 import re
 import time
 from dataclasses import replace
+from pathlib import Path
 
 import accidents
 import administrator
-import sandbox
 from administrator import call_of
 from census import Census, has_content, walk
 from ledger import DAY_S
@@ -271,14 +271,17 @@ def check_tolerance(scene, dice):
     with scene.host.experiment():
         scene.say(f'# V-Stack is killed, and the nodes on {victims} are deleted')
         scene.host.system.free()
-        delete_files(scene, lambda directory: directory in [node.path for node in nodes if node.disk in victims])
+        for node in nodes:
+            if node.disk in victims:
+                delete_files(scene, node.disk, node.path, '*')
         if not library.has_damaged_metadata and not set(victims) & set(scene.census.metadata.values()):
             search = Search(scene, contents)
             search.read_from(scene.last_setups[mount.library])
             if search.missing:
                 raise Violation('the stated fault tolerance is false', f'{count}: {describe(scene, search.missing)}')
         scene.say('# the metadata is deleted, too')
-        delete_files(scene, lambda directory: any(sandbox.is_within(directory, top) for top in scene.census.metadata))
+        for directory, disk_name in scene.census.metadata.items():
+            delete_files(scene, disk_name, directory, '**/*')
         search = Search(scene, contents)
         if survivors := [node for node in nodes if node.disk not in victims]:
             search.rebuild_with_remedies(survivors, must_work=True)
@@ -287,11 +290,12 @@ def check_tolerance(scene, dice):
                             f'{count}: {describe(scene, search.missing)}')
 
 
-def delete_files(scene, is_doomed_directory):
-    for path in scene.census.files:
-        if is_doomed_directory(os.path.dirname(path)):
-            with contextlib.suppress(OSError):
-                os.unlink(path)
+def delete_files(scene, disk_name, directory, pattern):
+    """Use the disk's own view, because another disk may be mounted at the same path."""
+    disk = next(disk for disk in scene.host.plugged() if disk.name == disk_name)
+    for path in list(Path(disk.view, os.path.relpath(directory, disk.path)).glob(pattern)):
+        with contextlib.suppress(OSError):
+            path.unlink()
 
 
 def check_all(scene, dice):
