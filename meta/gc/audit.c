@@ -9,6 +9,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/crypt/blocks.h"
 #include "meta/consensus/frag_rule.h"
 #include "meta/inventory/frag_lists.h"
 #include <stdio.h>
@@ -90,6 +91,17 @@ static int audit_registers(struct audit_page *p, const struct collect_env *env)
     return meta_regs_read(env->meta, p->ids, p->reg_count, p->regs);
 }
 
+/* Return whether the fragment is known to have file content, and nothing that a salvage needs for
+ * names or keys. `inode` is as stored, and 0 if the writer did not know it. */
+static bool is_file_content(const struct crypt_key *key, const struct vs_id *id, uint64_t inode)
+{
+    if (vs_id_type(id) != VS_ID_CHUNK || inode == 0)
+        return false;
+    if (key != NULL && crypt_number(key, id, &inode) < 0)
+        return false;
+    return inode != NS_INO_COPY && inode != NS_INO_TAIL;
+}
+
 /* Find the session of each fragment whose register is missing. Such a fragment may belong to newer
  * metadata, so its session counts as unknown, and it is kept, unless a user has allowed all
  * removals. The ids of an aborted session get TOMBs, so a crash leaves no such fragment. */
@@ -97,12 +109,12 @@ static int audit_sessions(struct audit_page *p, const struct collect_audit *a)
 {
     VS_AUTO_FREE struct frag_key *keys = calloc(COLLECT_PAGE, sizeof(*keys));
     VS_AUTO_FREE uint32_t *of = calloc(COLLECT_PAGE, sizeof(*of));
-    VS_AUTO_FREE uint64_t *sessions = calloc(COLLECT_PAGE, sizeof(*sessions));
+    VS_AUTO_FREE struct frag_origin *origins = calloc(COLLECT_PAGE, sizeof(*origins));
     VS_AUTO_FREE int *status = calloc(COLLECT_PAGE, sizeof(*status));
     uint32_t n = 0;
     int r;
 
-    if (keys == NULL || of == NULL || sessions == NULL || status == NULL)
+    if (keys == NULL || of == NULL || origins == NULL || status == NULL)
         return -ENOMEM;
     for (uint32_t i = 0; i < p->count; i++) {
         p->session[i] = FRAG_SESSION_UNKNOWN;
@@ -111,11 +123,15 @@ static int audit_sessions(struct audit_page *p, const struct collect_audit *a)
         of[n] = i;
         keys[n++] = p->keys[i];
     }
-    r = n == 0 ? 0 : collect_stat(a->store, keys, n, sessions, status);
-    for (uint32_t i = 0; r == 0 && i < n; i++)
-        if (status[i] == 0)
-            p->session[of[i]] =
-                audit_is_open(p, sessions[i]) ? FRAG_SESSION_OPEN : FRAG_SESSION_CLOSED;
+    r = n == 0 ? 0 : collect_stat(a->store, keys, n, origins, status);
+    for (uint32_t i = 0; r == 0 && i < n; i++) {
+        if (status[i] != 0)
+            continue;
+        if (a->keeps_metadata && !is_file_content(a->key, &keys[i].chunk, origins[i].inode))
+            continue;
+        p->session[of[i]] =
+            audit_is_open(p, origins[i].session) ? FRAG_SESSION_OPEN : FRAG_SESSION_CLOSED;
+    }
     return r;
 }
 

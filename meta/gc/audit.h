@@ -18,6 +18,8 @@
 #define AUDIT_BRAKE_FRAGMENTS 1000
 #define AUDIT_BRAKE_PERCENT   1 /* percent of the fragments of the store */
 
+struct crypt_key;
+
 struct collect_audit {
     uint32_t node;
     char name[64];
@@ -31,12 +33,15 @@ struct collect_audit {
     /* whether a user has allowed all removals: there is no brake, and ids of replaced metadata
      * count */
     bool is_forced;
-    bool is_dry_run;     /* whether fragments are only counted */
-    bool is_above_limit; /* result: whether there were too many fragments to remove */
+    /* whether a forced audit keeps the snapshots, logs and segment copies of replaced metadata */
+    bool keeps_metadata;
+    const struct crypt_key *key; /* to recognize those in an encrypted library; otherwise NULL */
+    bool is_dry_run;             /* whether fragments are only counted */
+    bool is_above_limit;         /* result: whether there were too many fragments to remove */
 };
 
-/* Begin an audit of entry `i` of the store set. `is_dry_run` may be set afterwards. -VS_EDOWN: the
- * entry has no store; -ENOMEM. */
+/* Begin an audit of entry `i` of the store set. `is_dry_run`, `keeps_metadata` and `key` may be set
+ * afterwards. -VS_EDOWN: the entry has no store; -ENOMEM. */
 int collect_audit_begin(struct collect_audit *a, const struct collect_env *env, unsigned i,
                         bool is_forced);
 

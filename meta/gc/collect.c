@@ -38,6 +38,7 @@ enum collect_pass {
 struct collect {
     struct collect_env env;
     struct shared_node_set missed;
+    const struct crypt_key *key;
     struct vs_exec *exec;
     struct vs_job job;
 
@@ -52,6 +53,8 @@ struct collect {
     /* entries whose audit was requested, and none has succeeded since */
     struct node_set unaudited;
     struct node_set forced; /* entries on which a user has allowed all removals */
+    /* entries whose forced audit has kept earlier snapshots, and is repeated after a new one */
+    struct node_set postponed;
     enum collect_pass pass; /* only the job changes it */
     uint64_t pass_number;   /* of the last pass that has begun */
     uint64_t logged_slot;   /* see collect_set_logged() */
@@ -225,6 +228,23 @@ static void collect_audit_brake(struct collect *c)
             r < 0 ? ", and that could not be recorded: " : "", r < 0 ? vs_err_text(r) : "");
 }
 
+/* The caller holds c->lock. */
+static bool has_snapshot(const struct collect *c)
+{
+    return c->logged_slot >= FIRST_SLOT;
+}
+
+/* The caller holds c->lock. */
+static void postponed_resume(struct collect *c)
+{
+    if (!has_snapshot(c))
+        return;
+    node_set_add_all(&c->forced, &c->postponed);
+    node_set_add_all(&c->audits, &c->postponed);
+    node_set_add_all(&c->unaudited, &c->postponed);
+    c->postponed = (struct node_set){ 0 };
+}
+
 /* An audit has ended with the error `r`, or 0. */
 static void collect_audit_end(struct collect *c, int r)
 {
@@ -242,12 +262,15 @@ static void collect_audit_end(struct collect *c, int r)
     node_set_remove(&c->forced, c->auditing);
     if (well)
         node_set_remove(&c->unaudited, c->auditing);
+    if (c->audit.keeps_metadata && r == 0)
+        node_set_add(&c->postponed, c->auditing);
+    postponed_resume(c); /* The snapshot may have been written during the audit. */
 }
 
 static void collect_audit_next(struct collect *c)
 {
     unsigned i;
-    bool forced;
+    bool forced, keeps_metadata;
     int r;
 
     if (!c->is_auditing) {
@@ -255,6 +278,7 @@ static void collect_audit_next(struct collect *c)
         i = node_set_first(&c->audits);
         node_set_remove(&c->audits, i);
         forced = node_set_has(&c->forced, i) && log_allows(c, FIRST_SLOT);
+        keeps_metadata = forced && !has_snapshot(c);
         pthread_mutex_unlock(&c->lock);
         c->is_auditing = true;
         c->auditing = i;
@@ -262,6 +286,8 @@ static void collect_audit_next(struct collect *c)
         r = collect_is_braked(&c->env);
         if (r == 0)
             r = collect_audit_begin(&c->audit, &c->env, i, forced);
+        c->audit.keeps_metadata = keeps_metadata && r == 0;
+        c->audit.key = c->key;
         if (r != 0)
             collect_audit_end(c, r < 0 ? r : 0);
         return;
@@ -333,13 +359,14 @@ static void collect_schedule(struct collect *c)
 /* ---- start, stop and requests ---- */
 
 int collect_start(struct collect **ret, struct meta_client *meta, struct store_set *stores,
-                  struct vs_exec *exec)
+                  const struct crypt_key *key, struct vs_exec *exec)
 {
     struct collect *c = calloc(1, sizeof(*c));
 
     if (c == NULL)
         return -ENOMEM;
     c->env = (struct collect_env){ meta, stores, &c->missed };
+    c->key = key;
     c->exec = exec;
     c->job.fn = collect_job;
     pthread_mutex_init(&c->lock, NULL);
@@ -374,6 +401,7 @@ void collect_set_logged(struct collect *c, uint64_t slot)
         return;
     c->logged_slot = slot;
     c->awaits_log = false;
+    postponed_resume(c);
     collect_schedule(c);
 }
 

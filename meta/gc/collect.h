@@ -20,9 +20,11 @@
 #include "node/store/store_set.h"
 
 struct collect;
+struct crypt_key;
 
+/* `key` is NULL unless the library is encrypted. It must outlive the collector. */
 int collect_start(struct collect **ret, struct meta_client *meta, struct store_set *stores,
-                  struct vs_exec *exec);
+                  const struct crypt_key *key, struct vs_exec *exec);
 /* Start a collection pass soon, because chunks were released, and return its number. Threads: any.
  */
 uint64_t collect_wake(struct collect *c);
@@ -53,7 +55,8 @@ int collect_sessions_of(struct collect *c, uint64_t mount);
 void collect_audit(struct collect *c, unsigned i);
 /* A user has allowed all removals: release the brake, and audit every store, including fragments
  * whose ids were reserved by metadata that a restore has replaced. They include its snapshots, so
- * the audits wait until the nodes have a snapshot of this metadata, or space is needed. */
+ * the audits wait until the nodes have a snapshot of this metadata. If space is needed before
+ * then, they remove only the chunks of files, and the rest after that snapshot. */
 int collect_allow_removals(struct collect *c);
 /* Count the fragments on entry `i`, and those that collect_allow_removals() would remove. This
  * blocks. */

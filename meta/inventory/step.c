@@ -161,7 +161,7 @@ static void stat_done(struct store_stat *s)
 }
 
 int collect_stat(struct chunk_store *store, const struct frag_key *keys, uint32_t n,
-                 uint64_t *sessions, int *status)
+                 struct frag_origin *origins, int *status)
 {
     VS_AUTO_FREE struct collect_stat_req *reqs = calloc(COLLECT_PAGE, sizeof(*reqs));
 
@@ -175,7 +175,7 @@ int collect_stat(struct chunk_store *store, const struct frag_key *keys, uint32_
     for (uint32_t i = 0; i < n; i++) {
         waiter_wait(&reqs[i].waiter);
         status[i] = reqs[i].stat.status;
-        sessions[i] = reqs[i].stat.note.session;
+        origins[i] = (struct frag_origin){ reqs[i].stat.note.session, reqs[i].stat.note.inode };
     }
     return 0;
 }

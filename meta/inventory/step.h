@@ -43,10 +43,15 @@ int collect_list(struct chunk_store *store, const struct frag_key *after, struct
  */
 int collect_list_of(struct chunk_store *store, struct store_list *list);
 
-/* Read the upload sessions that wrote these fragments, at most COLLECT_PAGE. status[i] is -ENOENT
+/* These fields of a struct frag_note. */
+struct frag_origin {
+    uint64_t session, inode;
+};
+
+/* Read the origins of these fragments, at most COLLECT_PAGE. status[i] is -ENOENT
  * if the fragment was deleted meanwhile. */
 int collect_stat(struct chunk_store *store, const struct frag_key *keys, uint32_t n,
-                 uint64_t *sessions, int *status);
+                 struct frag_origin *origins, int *status);
 
 /* Delete these fragments, at most COLLECT_PAGE. All are tried, and the first error is returned. For
  * the metadata replicas themselves, whose certificate is enough for a storage node. */

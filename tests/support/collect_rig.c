@@ -98,7 +98,8 @@ void crig_put_frag(struct collect_rig *f, unsigned node, const struct vs_id *chu
     struct frag_key key = { *chunk, fragment, generation };
     struct frag_note note = { .red = { VS_RED_REPLICATE, 1, 4 },
                               .chunk_bytes = sizeof(payload),
-                              .session = f->session };
+                              .session = f->session,
+                              .inode = f->inode };
 
     assert_int_equal(sync_put(&store, &key, &note, payload, sizeof(payload)), 0);
 }
@@ -322,7 +323,7 @@ struct collect_rig *crig_new(void)
     assert_int_equal(meta_replica_alone(&f->meta, &config), 0);
     for (unsigned i = 0; i < CRIG_NODES; i++)
         crig_add_node(f);
-    assert_int_equal(collect_start(&f->collect, f->meta, &f->set, f->exec), 0);
+    assert_int_equal(collect_start(&f->collect, f->meta, &f->set, NULL, f->exec), 0);
     collect_set_logged(f->collect, UINT64_MAX); /* There is no log to wait for. */
     return f;
 }

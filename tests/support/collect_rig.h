@@ -17,6 +17,7 @@ struct collect_rig {
     struct meta_client *meta;
     struct collect *collect;
     uint64_t session, next_seq; /* of the newest session: its number, its next unused id */
+    uint64_t inode;             /* in the notes of fragments from now on */
     bool spoil_segments;        /* files from now on have a segment that cannot be decoded */
 };
 

@@ -77,7 +77,7 @@ void rig_open(struct rig *r)
                                           .budget_bytes = 64u << 20,
                                           .clock = &vs_clock_system };
     assert_int_equal(upload_env_new(&fs->uploads, &uploads), 0);
-    assert_int_equal(collect_start(&fs->collect, fs->meta, &fs->stores, fs->ops), 0);
+    assert_int_equal(collect_start(&fs->collect, fs->meta, &fs->stores, fs->key, fs->ops), 0);
     collect_set_logged(fs->collect, UINT64_MAX); /* There is no log to wait for. */
     assert_int_equal(inode_table_new(&fs->inodes, fs, files_drop_state), 0);
     assert_int_equal(lost_files_keeper_new(fs, &fs->census), 0);

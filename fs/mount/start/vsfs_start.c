@@ -273,7 +273,7 @@ static void vsfs_relocate(struct vsfs *fs)
 /* Start removing what is not needed, beginning with what an earlier run has left. */
 static int vsfs_start_collect(struct vsfs *fs, const struct clean_mark *mark)
 {
-    int r = collect_start(&fs->collect, fs->meta, &fs->stores, fs->ops);
+    int r = collect_start(&fs->collect, fs->meta, &fs->stores, fs->key, fs->ops);
 
     if (r == 0)
         r = handover_is_takeover() ? collect_sessions_of(fs->collect, fs->mount)

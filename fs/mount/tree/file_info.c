@@ -49,7 +49,7 @@ static int file_info_read_bucket(const struct file_info *i, const struct frag_li
                                  size_t from, unsigned count, uint8_t *unreadable)
 {
     struct frag_key keys[READ_CHUNKS_MAX];
-    uint64_t sessions[READ_CHUNKS_MAX];
+    struct frag_origin origins[READ_CHUNKS_MAX];
     int status[READ_CHUNKS_MAX], r;
     unsigned chunk_of[READ_CHUNKS_MAX], asked = 0;
 
@@ -65,7 +65,7 @@ static int file_info_read_bucket(const struct file_info *i, const struct frag_li
             break; /* A node has one fragment of a chunk. */
         }
     }
-    r = collect_stat(bucket->store, keys, asked, sessions, status);
+    r = collect_stat(bucket->store, keys, asked, origins, status);
     for (unsigned k = 0; r == 0 && k < asked; k++)
         unreadable[chunk_of[k]] += status[k] < 0 && status[k] != -ENOENT;
     return r;

@@ -32,7 +32,8 @@ static int setup(void **state)
 
     f.rig = crig_new();
     collect_stop(f.rig->collect);
-    assert_int_equal(collect_start(&f.rig->collect, f.rig->meta, &f.rig->set, f.rig->exec), 0);
+    assert_int_equal(collect_start(&f.rig->collect, f.rig->meta, &f.rig->set, NULL, f.rig->exec),
+                     0);
     crig_put_file(f.rig, &f.file, 2);
     crig_unlink_film(f.rig);
     forget.ino = f.file.ino;
@@ -131,14 +132,23 @@ static void a_hold_that_begins_during_the_wait_keeps_the_chunks(void **state)
     assert_true(crig_has_chunk(f->rig, &f->file.chunks[0], 1));
 }
 
-/* Store a fragment of an earlier history, allow its removal, and check that it stays for now. */
-static struct vs_id allow_removal_of_orphan(struct fixture *f)
+/* Store a fragment of an earlier history. */
+static struct vs_id put_orphan(struct fixture *f, enum vs_id_type type, uint64_t inode)
 {
-    const struct vs_id orphan = vs_id_make(9999, 1, 7, VS_ID_CHUNK);
+    const struct vs_id orphan = vs_id_make(9999, 1, 7 + inode, type);
 
+    f->rig->inode = inode;
     crig_open_session(f->rig, 1);
     crig_put_frag(f->rig, 1, &orphan, 0, 1);
     crig_abort_session(f->rig);
+    return orphan;
+}
+
+/* Store orphaned file content, allow its removal, and check that it stays for now. */
+static struct vs_id allow_removal_of_orphan(struct fixture *f)
+{
+    const struct vs_id orphan = put_orphan(f, VS_ID_CHUNK, NS_INO_FIRST + 1);
+
     assert_int_equal(collect_allow_removals(f->rig->collect), 0);
     assert_waits(f);
     assert_true(crig_has_frag(f->rig, 1, &orphan, 0, 1));
@@ -161,13 +171,26 @@ static void earlier_histories_stay_until_the_nodes_have_a_snapshot(void **state)
     assert_orphan_goes(f, &orphan);
 }
 
-static void earlier_histories_go_if_the_snapshot_needs_their_space(void **state)
+static void only_file_content_goes_if_the_snapshot_needs_space(void **state)
 {
     struct fixture *f = *state;
+    /* Their ids are lower than that of the file content, so they are handled before it. */
+    const struct vs_id kept[] = {
+        put_orphan(f, VS_ID_CHUNK, 0),
+        put_orphan(f, VS_ID_CHUNK, NS_INO_COPY),
+        put_orphan(f, VS_ID_CHUNK, NS_INO_TAIL),
+        put_orphan(f, VS_ID_SEGMENT, NS_INO_FIRST),
+    };
+    const size_t count = sizeof(kept) / sizeof(kept[0]);
     const struct vs_id orphan = allow_removal_of_orphan(f);
 
     collect_set_need(f->rig->collect, COLLECT_FOR_LOG, true);
     assert_orphan_goes(f, &orphan);
+    for (size_t i = 0; i < count; i++)
+        assert_true(crig_has_frag(f->rig, 1, &kept[i], 0, 1));
+    collect_set_logged(f->rig->collect, f->release_slot);
+    for (size_t i = 0; i < count; i++)
+        assert_orphan_goes(f, &kept[i]);
 }
 
 int main(void)
@@ -181,7 +204,7 @@ int main(void)
         TEST(a_hold_ends_a_pass_that_has_not_begun),
         TEST(a_hold_that_begins_during_the_wait_keeps_the_chunks),
         TEST(earlier_histories_stay_until_the_nodes_have_a_snapshot),
-        TEST(earlier_histories_go_if_the_snapshot_needs_their_space),
+        TEST(only_file_content_goes_if_the_snapshot_needs_space),
     };
 
     return cmocka_run_group_tests_name("log_gate", tests, NULL, NULL);

@@ -246,7 +246,7 @@ static void an_open_upload_gives_a_sign_each_time_and_a_freed_one_none(void **st
     assert_int_equal(upload_env_new(&fs.uploads, &up), 0);
     assert_int_equal(vs_exec_start(&cpu, "cpu", 1), 0);
     assert_int_equal(vs_exec_serial_new(&fs.ops), 0);
-    assert_int_equal(collect_start(&fs.collect, rig.meta, &rig.stores, cpu), 0);
+    assert_int_equal(collect_start(&fs.collect, rig.meta, &rig.stores, NULL, cpu), 0);
     collect_set_logged(fs.collect, UINT64_MAX); /* There is no log to wait for. */
     fs.mount = 7;
     assert_int_equal(mount_lease_start(&fs.lease, &fs), 0);
