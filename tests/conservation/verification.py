@@ -10,6 +10,7 @@ from pathlib import Path
 
 import accidents
 import administrator
+import sandbox
 from administrator import call_of
 from census import Census, has_content, walk
 from ledger import DAY_S
@@ -20,6 +21,7 @@ MIRROR_DAYS = 9  # after the trash has expired
 LATER_DAYS = 40  # after the kept files of a mirror have expired, too
 REPAIR_S = 70  # for repair, expiry and garbage collection to run
 RESCUE = '/var/lib/rescue'
+UNCOVERED = '/var/lib/uncovered'
 CRASH = re.compile(r'(the worker crashed|assertion ".*" failed).*')
 
 
@@ -111,6 +113,16 @@ class Search:
             if failure and must_work:
                 raise Violation('a documented remedy aborts', failure)
 
+    def read_uncovered(self, library, nodes):
+        """See docs/operations/OPERATIONS.md, "A mounted disk hides a node"."""
+        with contextlib.ExitStack() as stack:
+            nodes = [stack.enter_context(uncovered(self.scene, node)) for node in nodes]
+            setup = self.scene.last_setups.get(library)
+            if setup and not setup.is_cluster:
+                self.read_from(replace(setup, disks=[node.path for node in nodes]))
+            if self.missing:
+                self.rebuild(nodes, self.remedies()[0])
+
     def everywhere(self):
         scene = self.scene
         scene.host.kill_all()
@@ -124,6 +136,8 @@ class Search:
             has_debts = bool(self.missing & scene.ledger.contents_in(store) - library.forfeited)
             if nodes:
                 self.rebuild_with_remedies(nodes, must_work=has_debts and scene.is_assured[store])
+            if self.missing and any(is_covered(scene, node) for node in nodes):
+                self.read_uncovered(store, nodes)
         for directory in sorted(census.metadata):
             if self.missing:
                 self.attempts += 1
@@ -131,6 +145,22 @@ class Search:
                 accidents.copy_directory(directory, f'{RESCUE}{self.attempts}/meta')
                 self.read_from(Setup('', f'{RESCUE}{self.attempts}'))
         return self.missing
+
+
+@contextlib.contextmanager
+def uncovered(scene, node):
+    """Yield the node with a path that no mount hides."""
+    if not is_covered(scene, node):
+        yield node
+        return
+    source, target = scene.host.disk(node.disk).path, f'{UNCOVERED}/{node.uuid}'
+    scene.say(f'$ mount --bind {source} {target}')
+    os.makedirs(target, exist_ok=True)
+    sandbox.mount(source, target, flags=sandbox.MS_BIND)
+    try:
+        yield node._replace(path=target + node.path.removeprefix(source))
+    finally:
+        sandbox.checked(sandbox.libc.umount2(target.encode(), sandbox.MNT_DETACH))
 
 
 def originals(scene, nodes):
@@ -292,7 +322,7 @@ def check_tolerance(scene, dice):
 
 def delete_files(scene, disk_name, directory, pattern):
     """Use the disk's own view, because another disk may be mounted at the same path."""
-    disk = next(disk for disk in scene.host.plugged() if disk.name == disk_name)
+    disk = scene.host.disk(disk_name)
     for path in list(Path(disk.view, os.path.relpath(directory, disk.path)).glob(pattern)):
         with contextlib.suppress(OSError):
             path.unlink()
