@@ -7,7 +7,7 @@
 #include "meta/model/manifest.h"
 #include "meta/model/place_value.h"
 #include "meta/model/record.h"
-#include "meta/model/tail_record.h"
+#include "meta/names/horizon.h"
 #include "meta/names/read.h"
 #include "meta/rescue/history_mark.h"
 #include "meta/rescue/rebuild.h"
@@ -38,12 +38,13 @@ struct restoring {
     struct vs_id
         *unneeded; /* chunks of that snapshot and of deleted files; ascending after PASS_NAMES */
     size_t unneeded_count, unneeded_cap;
+    struct reclaim_horizon horizon; /* of the namespace in the backup */
 };
 
 /* ---- registers that are left out ----
  *
- * The chunks of the snapshot and log of that time, and of deleted files, are usually gone by now.
- * Their registers would be reported as lost data. */
+ * The chunks of the snapshot and log of that time, of deleted files, and of uploads that were not
+ * committed may be gone by now. Their registers would be reported as lost data. */
 
 static bool has_key(struct restoring *w, struct ns_key key)
 {
@@ -85,28 +86,19 @@ static bool is_aborted(struct restoring *w, const struct vs_id *id)
            first <= vs_id_seq(id);
 }
 
-/* A chunk that was merged from another history may have the number of an unrelated session. */
-static bool is_reserved_in(struct restoring *w, const struct vs_id *id, uint64_t session)
-{
-    struct meta_req req = { .op = META_RESERVED, .ino = session, .scan_after_id = *id };
-
-    return ns_read(w->rebuild->ns, &req) == 0;
-}
-
 static bool is_unneeded(struct restoring *w, const struct vs_id *id, const uint8_t *value,
                         size_t len)
 {
-    struct ns_session session;
     struct place_value v;
-    struct ns_key key;
 
+    /* A commit closes its session, so no file has an id of an open session, such as that of the
+     * log. Nor does any have a later id: a backup reads the registers after the namespace. */
+    if (!reclaim_is_closed(&w->horizon, id))
+        return true;
     if (vs_id_type(id) == VS_ID_SEGMENT)
         return is_unneeded_segment(w, id);
     if (place_value_decode(value, len, &v) < 0 || v.state != PLACE_LIVE)
         return false;
-    key = ns_key_u64(NS_T_SESSION, v.session);
-    if (ns_read_record(w->rebuild->ns, &key, NULL, &session) == 0)
-        return (session.mount & NS_MOUNT_TAIL) != 0 && is_reserved_in(w, id, v.session);
     return has_key(w, ns_key_id(NS_T_RELEASED, id)) || is_aborted(w, id) ||
            (w->unneeded_count > 0 &&
             bsearch(id, w->unneeded, w->unneeded_count, sizeof(*id), id_cmp) != NULL);
@@ -253,6 +245,8 @@ static int restore_fill(struct restoring *w)
         r = restore_read(w);
     if (r == 0)
         r = names_end(w);
+    if (r == 0)
+        r = ns_horizon_load(w->rebuild->ns, &w->horizon);
     if (w->unneeded_count > 0)
         qsort(w->unneeded, w->unneeded_count, sizeof(*w->unneeded), id_cmp);
     w->pass = PASS_REGISTERS;
@@ -260,6 +254,7 @@ static int restore_fill(struct restoring *w)
         r = restore_read(w);
     dump_kv_in_close(&w->names);
     mf_head_close(&w->snapshot);
+    ns_horizon_close(&w->horizon);
     free(w->unneeded);
     return r;
 }

@@ -2,6 +2,7 @@
  * that was never used; anything less than a whole backup gives nothing. */
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "meta/model/manifest.h"
 #include "meta/model/place_value.h"
 #include "meta/model/tail_record.h"
 #include "meta/replica/history_gate.h"
@@ -45,8 +46,40 @@ static int write_bytes(void *arg, const void *bytes, size_t len)
     return write(*(int *)arg, bytes, len) == (ssize_t)len ? 0 : -EIO;
 }
 
-/* The id is reserved in a new session of `mount`, and the value names `session`. */
-static struct vs_id make_register(struct fixture *f, uint64_t mount, uint64_t session)
+static struct ns_answer open_session(struct fixture *f, uint64_t mount)
+{
+    struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 1, .mount = mount };
+
+    return change(f->meta, &open);
+}
+
+/* Return the inode of a new file with the content of the session. */
+static uint64_t commit_file(struct fixture *f, const char *name, uint64_t session)
+{
+    struct ns_entry e = {
+        .kind = NS_E_CREATE,
+        .parent = NS_INO_ROOT,
+        .name = name,
+        .name_len = strlen(name),
+        .attr = { .mode = S_IFREG | 0644 },
+        .content = { .kind = NS_CONTENT_CHUNKS, .session = session, .size = 1, .data_bytes = 1 }
+    };
+    struct mf_segment_ref segment = { .id = vs_id_make(1, 1, 1, VS_ID_SEGMENT), .count = 1 };
+    const struct mf_head head = {
+        .size = 1, .chunk_count = 1, .segments = &segment, .segment_count = 1
+    };
+    struct vs_buf bytes = { 0 };
+    uint64_t ino;
+
+    assert_int_equal(mf_head_encode(&head, &bytes), 0);
+    e.content.bytes = bytes.data;
+    e.content.bytes_len = bytes.len;
+    ino = change(f->meta, &e).attr.ino;
+    vs_buf_close(&bytes);
+    return ino;
+}
+
+static struct vs_id make_register(struct fixture *f, uint64_t seq, uint64_t session)
 {
     struct place_value v = { .state = PLACE_LIVE,
                              .session = session,
@@ -54,13 +87,12 @@ static struct vs_id make_register(struct fixture *f, uint64_t mount, uint64_t se
                              .chunk_bytes = 1,
                              .red = { VS_RED_REPLICATE, 1, 0 },
                              .frag = { { .node = 1, .generation = 1 } } };
-    struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 1, .mount = mount };
     struct vs_buf value = { 0 };
     struct meta_reg reg = { .status = 0 };
     struct meta_req req = { .op = META_REG_CREATE, .regs = &reg, .reg_count = 1 };
 
     assert_int_equal(place_value_encode(&v, &value), 0);
-    reg.id = vs_id_make(f->meta->pid, f->meta->inc, change(f->meta, &open).first, VS_ID_CHUNK);
+    reg.id = vs_id_make(f->meta->pid, f->meta->inc, seq, VS_ID_CHUNK);
     reg.value = value.data;
     reg.value_len = value.len;
     assert_int_equal(meta_call(f->meta, &req), 0);
@@ -74,11 +106,7 @@ static int setup(void **state)
     struct meta_replica_config config = {
         .create = true, .in_memory = true, .clock = &vs_clock_system, .cluster = { { 7 } }
     };
-    struct ns_entry e = { .kind = NS_E_CREATE,
-                          .parent = NS_INO_ROOT,
-                          .name = "film",
-                          .name_len = 4,
-                          .attr = { .mode = S_IFREG | 0644 } };
+    struct ns_answer upload;
     struct fixture *f = calloc(1, sizeof(*f));
     struct meta_backup_result result;
     int fd;
@@ -88,8 +116,9 @@ static int setup(void **state)
     snprintf(f->file, sizeof(f->file), "%s/backup", f->dir);
     snprintf(f->into, sizeof(f->into), "%s/meta", f->dir);
     assert_int_equal(meta_replica_alone(&f->meta, &config), 0);
-    f->id = make_register(f, 0, 1);
-    f->ino = change(f->meta, &e).attr.ino;
+    upload = open_session(f, 0);
+    f->id = make_register(f, upload.first, upload.session);
+    f->ino = commit_file(f, "film", upload.session);
     fd = open(f->file, O_WRONLY | O_CREAT, 0600);
     assert_int_equal(meta_backup(f->meta, false, 5, write_bytes, &fd, &result), 0);
     f->bytes = lseek(fd, 0, SEEK_CUR);
@@ -231,25 +260,33 @@ static int register_status(struct meta_client *meta, struct vs_id id)
     return reg.status;
 }
 
-/* A chunk from another history can have the session number of this history's metadata log. */
-static void only_chunks_that_the_log_has_reserved_are_left_out(void **state)
+static void only_uncommitted_chunks_are_left_out(void **state)
 {
     struct fixture *f = *state;
     const struct meta_replica_config config = { .dir = f->into, .clock = &vs_clock_system };
-    const uint64_t log_session = 2;
-    const struct vs_id log_record = make_register(f, NS_MOUNT_TAIL, log_session);
-    const struct vs_id video_chunk = make_register(f, 0, log_session);
+    const struct ns_answer log = open_session(f, NS_MOUNT_TAIL);
+    const struct ns_answer upload = open_session(f, 0);
+    const struct ns_answer video = open_session(f, 0);
+    const struct vs_id log_record = make_register(f, log.first, log.session);
+    const struct vs_id upload_chunk = make_register(f, upload.first, upload.session);
+    /* A chunk from another history can have the session number of this history's metadata log. */
+    const struct vs_id video_chunk = make_register(f, video.first, log.session);
+    /* Its upload has begun after the backup read the namespace. */
+    const struct vs_id later_chunk = make_register(f, video.first + 1, video.session + 1);
     struct meta_backup_result result;
     struct meta_restored restored;
     struct meta_client *meta;
     char why[VS_WHY_BYTES];
     int fd = open(f->file, O_WRONLY | O_TRUNC);
 
+    commit_file(f, "video", video.session);
     assert_int_equal(meta_backup(f->meta, false, 6, write_bytes, &fd, &result), 0);
     close(fd);
     assert_int_equal(restore(f, 0, &restored, why), 0);
     assert_int_equal(meta_replica_alone(&meta, &config), 0);
     assert_int_equal(register_status(meta, log_record), -ENOENT);
+    assert_int_equal(register_status(meta, upload_chunk), -ENOENT);
+    assert_int_equal(register_status(meta, later_chunk), -ENOENT);
     assert_int_equal(register_status(meta, video_chunk), 0);
     meta_client_stop(meta);
 }
@@ -257,8 +294,7 @@ static void only_chunks_that_the_log_has_reserved_are_left_out(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(only_chunks_that_the_log_has_reserved_are_left_out, setup,
-                                        teardown),
+        cmocka_unit_test_setup_teardown(only_uncommitted_chunks_are_left_out, setup, teardown),
         cmocka_unit_test_setup_teardown(
             a_restored_directory_has_it_all_and_goes_on_where_nobody_was, setup, teardown),
         cmocka_unit_test_setup_teardown(
