@@ -46,6 +46,7 @@ CRC_BLOCK = 65536  # of a fragment's payload
 FRAGMENT_MAX = 16 << 20
 CHUNK, SEGMENT = 1, 2  # types of ids
 ROOT_INODE, SNAPSHOT_INODE, LOG_INODE = 1, 3, 4
+HISTORY_SESSIONS = 1 << 32  # Each restore or salvage takes its session numbers from a higher block of this size.
 UNNAMED_FOLDER = b"vstack-unnamed"
 INCOMPLETE_SUFFIX = b".vstack-incomplete"
 PROGRESS_S = 5
@@ -731,6 +732,7 @@ class LogRecord(NamedTuple):
 
 
 class Snapshot(NamedTuple):
+    session: int
     slot: int
     time_ns: int
     pairs: dict[bytes, bytes]
@@ -775,7 +777,7 @@ def read_snapshot(contents: Contents, commit: Commit) -> Snapshot:
             key, value = fields.raw(key_length), fields.raw(value_length)
             if key[:1] in b"ACDIKNQS":
                 pairs[key] = value
-    return Snapshot(slot, time_ns, pairs, min(parities))
+    return Snapshot(commit.session, slot, time_ns, pairs, min(parities))
 
 
 def by_slot(data: bytes) -> dict[int, bytes]:
@@ -894,12 +896,14 @@ class Metadata:
         except Unreadable:
             return LogRecord(id_, session, 0, 0, -1, {}, None)
 
-    def log_records(self) -> list[LogRecord]:
+    def log_records(self, snapshot: Snapshot) -> list[LogRecord]:
         """Return the records of the sessions that are open in the snapshot, or continue one of those."""
         listed = {piece.id for segment in self.segments for piece in segment.pieces}
         ids = [id_ for id_ in self.chunk_ids if sequence_of(id_) >= self.oldest_sequence and id_ not in listed]
         records = [record for record in read_ahead(self.read_record, ids, 16) if record is not None]
-        sessions = set(self.open_sessions)
+        # The first snapshot after a restore still has the log session of the backup. Its records use the same slots.
+        first_of_history = snapshot.session - snapshot.session % HISTORY_SESSIONS
+        sessions = {session for session in self.open_sessions if session >= first_of_history}
         for record in sorted(records, key=lambda record: record.session):
             if record.continues in sessions:
                 sessions.add(record.session)
@@ -922,7 +926,7 @@ class Metadata:
                 self.pairs.pop(key, None)
 
     def follow_log(self, snapshot: Snapshot) -> None:
-        records, slot = self.log_records(), snapshot.slot
+        records, slot = self.log_records(snapshot), snapshot.slot
         for record in sorted(records, key=lambda record: record.after):
             while record.effects is not None and record.after <= slot < record.upto:
                 slot += 1

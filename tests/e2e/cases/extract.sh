@@ -122,6 +122,24 @@ is_whole
 equal "the user's README" "$(cat "$DATA/nodes/n1/README.txt")" 'my notes'
 same "$ROOT/node/directory/vstack-extract.py" "$DATA/nodes/n2/vstack-extract.py"
 
+echo "== after a restore, the log of the earlier history has the same slot numbers"
+vs_mount
+mkdir "$MNT/before the backup"
+await_log
+vs backup "$WORK/backup" --mount "$MNT"
+mkdir "$MNT/empty/"{1..100}
+rm "$MNT/family/wedding.mkv" "$MNT/second name.mkv"
+vs_umount
+vs restore "$WORK/backup" --data "$DATA" --set-aside
+vs_mount
+mkdir "$MNT/in the new snapshot"
+await_log
+mkdir "$MNT/in the new log"
+tree "$MNT" >"$WORK/tree"
+vs_umount
+extract "$DATA"
+is_whole
+
 echo "== encrypted, rs:10+2"
 plain=$DATA DATA=$CASE_DIR/encrypted disks=()
 (umask 077 && echo 'correct horse battery' >"$WORK/key" && echo 'wrong horse battery' >"$WORK/wrong")
