@@ -27,6 +27,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 MODES = {'embedded': Embedded, 'cluster': Cluster}
 LOG_LINES = 25
 performed = collections.Counter()
+failures = []
 
 
 def perform(world, function, seed):
@@ -120,7 +121,8 @@ def test(settings, mode, title, steps):
         return True
     shorten(failure[1], try_steps, settings.shorten)
     violation, steps, logs, lines = failure
-    print(logs, *lines, f'FAILED: {title}, {mode}: {violation}', sep='\n')
+    failures.append(f'FAILED: {title}, {mode}: {violation}')
+    print(logs, *lines, failures[-1], sep='\n')
     options = f' OPTIONS="--variants {",".join(settings.variants)}"' if settings.variants else ''
     print(f'replay: make soak MODE={mode}{options} STEPS="{" ".join(f"{name}:{seed}" for name, seed in steps)}"')
     return False
@@ -182,6 +184,8 @@ def main():
             if not is_ok and not settings.keep_going:
                 break
     print('performed:', ', '.join(f'{name} {performed[name]}' for name in operations.BY_NAME))
+    for failure in failures:  # Often only the end of a log is shown.
+        print(failure)
     return 0 if is_ok and performed else 1
 
 
