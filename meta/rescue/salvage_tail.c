@@ -20,7 +20,7 @@
 struct tail_item {
     struct vs_id id;
     uint64_t session, continues, after, upto;
-    int64_t time_ns; /* of its first entry that has one, or 0 */
+    int64_t time_ns; /* of its last entry that has one, or 0 */
     bool is_whole, is_trusted;
 };
 
@@ -94,14 +94,17 @@ static int items_find(struct tail *t)
     return 0;
 }
 
+/* The first entries of a record may be older than the first snapshot of its history. Their time
+ * would assign the record to the previous history. */
 static int64_t record_time_ns(const struct tail_record *rec)
 {
     struct vs_rd rd = vs_rd_init(rec->entries, rec->entries_len);
     struct tail_entry e;
     int64_t ns = 0;
 
-    while (ns == 0 && tail_entry_next(&rd, &e) > 0)
-        ns = tail_entry_ns(&e);
+    while (tail_entry_next(&rd, &e) > 0)
+        if (tail_entry_ns(&e) != 0)
+            ns = tail_entry_ns(&e);
     return ns;
 }
 

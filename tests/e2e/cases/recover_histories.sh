@@ -70,6 +70,25 @@ exists "$MNT/before the raise"
 exists "$MNT/after the raise"
 cl_down
 
+echo "== two histories share a block, and the log continues without the replica that wrote the snapshot"
+begin_recovered
+write_third_and_roll_back
+cp -a "$DATA" rolled_back
+for id in 1 2 3; do
+    rm -r "$DATA"
+    cp -a rolled_back "$DATA"
+    VSTACK_MAX_FORMAT=$FORMAT_WITHOUT_FENCE cl_daemons
+    kill9_each meta_pid $id
+    VSTACK_MAX_FORMAT=$FORMAT_WITHOUT_FENCE vs --cluster "$DATA/cluster.json" "$MNT"
+    await "$PATIENCE_S" mkdir -p "$MNT/only in the log"
+    await "$PATIENCE_S" nodes_have_all_metadata
+    vs umount "$MNT"
+    cl_down
+    recover_again
+    exists "$MNT/only in the log"
+    cl_down
+done
+
 echo "== a restore has skipped a block, which the newest history takes"
 begin_recovered
 cl_up
