@@ -164,8 +164,9 @@ static int copy_swap(struct copying *c, uint64_t base_version)
 }
 
 /* Make a copy that includes the slot `slot` of the journal. -EAGAIN: the replica that was asked has
- * not applied that slot. */
-static int copy_make(struct vsfs *fs, uint64_t slot, struct meta_backup_result *ret)
+ * not applied that slot, or the log needs a new session. `tail` may be NULL. */
+static int copy_make(struct vsfs *fs, struct meta_tail *tail, uint64_t slot,
+                     struct meta_backup_result *ret)
 {
     struct copying c = { .fs = fs };
     uint64_t version;
@@ -176,6 +177,8 @@ static int copy_make(struct vsfs *fs, uint64_t slot, struct meta_backup_result *
         r = copy_upload(&c, ret);
     if (r == 0 && ret->slot < slot)
         r = -EAGAIN;
+    if (r == 0 && tail != NULL)
+        r = meta_tail_check_block(tail, upload_session_number(c.session));
     if (r == 0)
         r = copy_describe(&c, version);
     if (r == 0)
@@ -204,7 +207,7 @@ static int copy_with_tail(struct vsfs *fs, struct meta_tail *tail, struct meta_b
     int r = tail != NULL ? meta_tail_begin_session(tail, &slot) : 0;
 
     if (r == 0)
-        r = copy_make(fs, slot, ret);
+        r = copy_make(fs, tail, slot, ret);
     if (fs->collect != NULL && (tail == NULL || !meta_tail_state(tail).is_complete))
         collect_set_need(fs->collect, COLLECT_FOR_LOG, r == -ENOSPC);
     if (r < 0)
@@ -291,7 +294,7 @@ static void copy_now(struct meta_copy *m)
     int r = copy_with_tail(m->fs, m->tail, &made);
     int64_t now_ns = vs_now_ns(&vs_clock_system);
 
-    /* -ESTALE: another mount has just made a copy; -EAGAIN: a replica is behind the others. */
+    /* -ESTALE: another mount has just made a copy; -EAGAIN: see copy_make(). */
     if (r == -ESTALE || r == -EAGAIN) {
         m->next_ns = now_ns + VS_NS_PER_S;
         return;

@@ -77,6 +77,10 @@ struct meta_tail_state meta_tail_state(struct meta_tail *t);
 /* Call this before a copy. It begins a new session, unless there is one that no copy has followed
  * yet. The copy must include the slot *ret_slot of the journal. This blocks. */
 int meta_tail_begin_session(struct meta_tail *t, uint64_t *ret_slot);
+/* Call this before that snapshot is committed, with its upload session. -EAGAIN: a raise of the
+ * fence has put it into another block of sessions than the log, so a salvage would not apply the
+ * log to it. Begin again. */
+int meta_tail_check_block(struct meta_tail *t, uint64_t snapshot_session);
 /* That copy is complete up to `slot`: abort the earlier sessions. This blocks. */
 void meta_tail_copied(struct meta_tail *t, uint64_t slot);
 /* A copy is complete, and nothing changes any more: abort all sessions. This blocks. */

@@ -5,6 +5,7 @@
 #include "common/os/memory_size.h"
 #include "fs/mount/jobs/meta_tail_impl.h"
 #include "fs/mount/jobs/tail_owner.h"
+#include "meta/model/fence_state.h"
 #include "meta/model/tail_record.h"
 
 struct meta_tail_state meta_tail_state(struct meta_tail *t)
@@ -15,6 +16,17 @@ struct meta_tail_state meta_tail_state(struct meta_tail *t)
     s = t->state;
     s.is_full = t->pending.len > memory_scale(META_TAIL_PENDING_BYTES, TAIL_RECORD_BYTES_MAX / 2);
     return s;
+}
+
+int meta_tail_check_block(struct meta_tail *t, uint64_t snapshot_session)
+{
+    VS_LOCK_SCOPE(&t->writing);
+    const bool has_ended = t->copy_session == 0;
+
+    if (has_ended || t->copy_session / FENCE_BLOCK == snapshot_session / FENCE_BLOCK)
+        return 0;
+    t->copy_session = 0; /* The next attempt must not reuse it. */
+    return -EAGAIN;
 }
 
 void meta_tail_notify_collector(struct meta_tail *t)

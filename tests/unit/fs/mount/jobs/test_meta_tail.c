@@ -117,6 +117,25 @@ static void a_log_does_not_continue_in_another_block_of_sessions(void **state)
     await_stored();
 }
 
+static void a_raise_between_the_log_and_its_snapshot_begins_both_again(void **state)
+{
+    struct rig *r = *state;
+    struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 1 };
+    struct ns_answer snapshot;
+    uint64_t slot;
+
+    assert_int_equal(meta_tail_start(&t, &r->fs), 0);
+    assert_int_equal(meta_tail_begin_session(t, &slot), 0);
+    assert_int_equal(fence_client_raise(r->fs.meta, 2 * FENCE_BLOCK), 0);
+    assert_int_equal(meta_change(r->fs.meta, r->fs.clock, &open, &snapshot), 0);
+    assert_int_equal(meta_tail_check_block(t, snapshot.session), -EAGAIN);
+
+    assert_int_equal(meta_tail_begin_session(t, &slot), 0);
+    assert_int_equal(meta_tail_check_block(t, snapshot.session), 0);
+    meta_tail_copied(t, slot);
+    assert_true(meta_tail_state(t).is_complete);
+}
+
 /* Another mount has made a last copy at its stop, and nothing changes after that. */
 static void an_aborted_session_is_noticed_without_a_change(void **state)
 {
@@ -308,6 +327,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, rig_setup, teardown)
     const struct CMUnitTest tests[] = {
         TEST(a_log_does_not_continue_in_another_block_of_sessions),
+        TEST(a_raise_between_the_log_and_its_snapshot_begins_both_again),
         TEST(each_record_reserves_one_id_after_its_last_entry),
         TEST(a_full_session_is_continued_and_stays_for_a_running_snapshot),
         TEST(a_change_that_a_broken_tail_lacks_asks_for_a_copy),
