@@ -7,6 +7,8 @@ import sys
 
 from disk_operations import stated_tolerance
 from machine import Violation
+from model import CARDS, is_within
+from world import World
 
 EXTRACTOR = os.path.dirname(os.path.abspath(__file__)) + '/../../node/directory/vstack-extract.py'
 
@@ -33,6 +35,12 @@ def tree(top):
     return {os.path.relpath(path, top): describe(path) for path in paths if path != top + '/inbox/.ignore'}
 
 
+def unsettled_directories(world: World) -> list[str]:
+    """The mount hides the emptied folders of the inbox, and may publish the files there until it stops."""
+    has_waiting_files = any(path.startswith('inbox/') for path in world.loose)
+    return [f'inbox/{CARDS}', CARDS] if has_waiting_files else [f'inbox/{CARDS}']
+
+
 def check_extraction(world):
     """Stops the library, and leaves out as many disks as may fail."""
     machine = world.machine
@@ -48,7 +56,9 @@ def check_extraction(world):
         raise Violation('the extractor reports a problem', result.stderr)
     found = tree(into)
     shutil.rmtree(into)
+    unsettled = unsettled_directories(world)
+    paths = [path for path in expected.keys() | found.keys() if not any(is_within(path, top) for top in unsettled)]
     differences = {path: (expected.get(path), found.get(path))
-                   for path in expected.keys() | found.keys() if expected.get(path) != found.get(path)}
+                   for path in paths if expected.get(path) != found.get(path)}
     if differences:
         raise Violation('the extractor and the mount differ', differences)
