@@ -47,7 +47,9 @@ await "$PATIENCE_S" is_repacked "$MNT/linked.mkv"
 
 for name in a killed; do
     same "$video" "$MNT/$name.mkv"
-    equal "chunks" "$(vattr "$MNT/$name.mkv" chunks)" "$(vattr "$MNT/copy.mkv" chunks)"
+    # If the video parser lags, an upload is cut by size instead of at keyframes, so the counts may differ a little.
+    at_most "chunks" "$(vattr "$MNT/$name.mkv" chunks)" $(($(vattr "$MNT/copy.mkv" chunks) + 2))
+    timely equal "chunks" "$(vattr "$MNT/$name.mkv" chunks)" "$(vattr "$MNT/copy.mkv" chunks)"
 done
 equal "attributes" "$(attributes "$MNT/a.mkv")" "$before"
 equal "the version that a mirror sees" "$(vattr "$MNT/a.mkv" identity)" "$identity"
