@@ -3,6 +3,7 @@
 #include "common/base/assert.h"
 #include "common/base/mix.h"
 #include "common/base/mutant.h"
+#include "meta/model/redundancy.h"
 #include <string.h>
 
 static bool is_readable(enum heal_frag state)
@@ -312,6 +313,17 @@ void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
         plan_gather(v, &s, ret);
 }
 
+/* Return whether a conversion to `want` counts as a repair. `repair` keeps the present scheme. */
+static bool is_conversion_a_repair(const struct vs_redundancy *has,
+                                   const struct vs_redundancy *want, const struct heal_plan *repair)
+{
+    const bool adds_redundancy = want->m + repair->no_place > has->m;
+    /* Uploads fall back to two copies during an outage, and these count as degraded. */
+    const bool replaces_fallback = has->k == 1 && has->m == 1 && redundancy_is_single_parity(want);
+
+    return adds_redundancy || replaces_fallback;
+}
+
 void heal_plan_make_in_hold(const struct vs_id *id, const struct place_value *v,
                             const enum heal_frag state[], const struct placement_map *map,
                             const struct vs_form *want, struct heal_plan *ret)
@@ -319,7 +331,7 @@ void heal_plan_make_in_hold(const struct vs_id *id, const struct place_value *v,
     struct heal_plan converted;
 
     heal_plan_make_on(id, v, state, map, NULL, NULL, ret);
-    if (want == NULL || want->red.m + ret->no_place <= v->red.m)
+    if (want == NULL || !is_conversion_a_repair(&v->red, &want->red, ret))
         return;
     heal_plan_make_on(id, v, state, map, want, NULL, &converted);
     if (!vs_redundancy_same(&converted.red, &v->red))

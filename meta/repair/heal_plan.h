@@ -66,7 +66,7 @@ void heal_plan_make_on(const struct vs_id *id, const struct place_value *v,
                        struct heal_plan *ret);
 /* The same during a deletion hold: plan only what adds redundancy, or copies a fragment off a node
  * that is being emptied. `want` applies only if the chunk survives more losses with it than with
- * the best repair of its present scheme. */
+ * the best repair of its present scheme, or if single parity replaces two copies. */
 void heal_plan_make_in_hold(const struct vs_id *id, const struct place_value *v,
                             const enum heal_frag state[], const struct placement_map *map,
                             const struct vs_form *want, struct heal_plan *ret);
