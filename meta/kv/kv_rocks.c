@@ -306,6 +306,9 @@ static rocksdb_options_t *kv_rocks_options(bool create, enum kv_kind kind)
     rocks.options_set_max_bytes_for_level_base(o, UINT64_C(4) * KV_ROCKS_FILE_BYTES);
     rocks.options_set_max_background_jobs(o, 2);
     rocks.options_set_max_open_files(o, KV_ROCKS_OPEN_FILES_MAX);
+    /* Use one shard. The default of 64 leaves one open table per shard, so that two tables in the
+     * same shard evict each other, and every read loads an index and a filter again. */
+    rocks.options_set_table_cache_numshardbits(o, 0);
     rocks.options_set_max_file_opening_threads(o, 1);
     rocks.options_set_max_manifest_file_size(o, KV_ROCKS_MANIFEST_BYTES_MAX);
     rocks.options_set_manifest_preallocation_size(o, KV_ROCKS_MANIFEST_STEP_BYTES);

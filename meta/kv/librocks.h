@@ -61,6 +61,7 @@
     F(options_set_recycle_log_file_num)                                                            \
     F(options_set_stats_dump_period_sec)                                                           \
     F(options_set_stats_persist_period_sec)                                                        \
+    F(options_set_table_cache_numshardbits)                                                        \
     F(options_set_target_file_size_base)                                                           \
     F(options_set_wal_recovery_mode)                                                               \
     F(options_set_write_buffer_size)                                                               \
