@@ -189,6 +189,7 @@ int plan_load(struct plan *p)
                                         : trash_index_update(p->index, &window);
 
     p->state = window.state;
+    p->oldest_snapshot_seq = window.complete_from;
     if (r == 0 && p->q->verb == TRASH_UNDO)
         r = cut_find(p);
     if (r == 0 && window.has_all)

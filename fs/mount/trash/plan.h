@@ -29,6 +29,7 @@ struct plan {
     const struct trash_request *q;
     size_t path_len;
     struct trash_state state;
+    uint64_t oldest_snapshot_seq; /* the snapshots of earlier records have expired */
     struct trash_record *records; /* those that the command needs, ascending by seq */
     size_t record_count, record_cap;
     uint64_t cut; /* UNDO: seq of the first change from that time on */

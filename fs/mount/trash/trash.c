@@ -72,6 +72,8 @@ static void run_list(struct plan *p, struct vs_json *response)
 
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
         const uint8_t hold = trash_hold_of(&p->state, t);
+        /* A held record outlives its snapshot. */
+        const bool has_snapshot = t->seq >= p->oldest_snapshot_seq;
         char snapshot[sizeof(SNAPSHOT_SEQ_PREFIX) + 20];
         struct vs_json *j;
 
@@ -86,7 +88,8 @@ static void run_list(struct plan *p, struct vs_json *response)
         vs_json_set_u64(j, "uid", t->uid);
         snprintf(snapshot, sizeof(snapshot), SNAPSHOT_SEQ_PREFIX "%llu",
                  (unsigned long long)t->seq);
-        vs_json_set_text(j, "snapshot", snapshot);
+        if (has_snapshot)
+            vs_json_set_text(j, "snapshot", snapshot);
         if (hold != TRASH_HOLD_NONE)
             vs_json_set_text(j, "hold", trash_hold_text(hold));
         vs_json_add(list, j);
