@@ -49,17 +49,19 @@ class Search:
         entries = self.scene.trash_entries(mountpoint) or []
         return sorted((entry for entry in entries if entry.get('size') in self.missing), key=lambda e: -e['time_s'])
 
+    def count_versions(self, mountpoint, path):
+        return sum(entry['path'] == path for entry in self.scene.trash_entries(mountpoint) or [])
+
     def read_library(self, mountpoint):
-        """`trash restore` brings back the newest version of a path. Older ones need a snapshot or an undo."""
+        """See docs/guide/TRASH.md, "Restoring an older version"."""
         self.read_tree(mountpoint)
         for entry in self.trash_entries(mountpoint) if self.missing else []:
-            path = f'{mountpoint}/{entry["path"]}'
+            for _ in range(self.count_versions(mountpoint, entry['path'])):
+                if entry['size'] in self.missing:
+                    self.run('trash restore', f'{mountpoint}/{entry["path"]}')
+                    self.read_tree(mountpoint)
             if entry['size'] in self.missing:
-                self.run('trash restore', path)
-                self.read_tree(mountpoint)
-            if entry['size'] in self.missing:
-                minute = time.strftime('@GMT-%Y.%m.%d-%H.%M.00', time.gmtime(entry['time_s'] - 1))
-                self.read_tree(f'{mountpoint}/.vstack/snapshots/{minute}')
+                self.read_tree(f'{mountpoint}/.vstack/snapshots/{snapshot_before(entry)}')
             if entry['size'] in self.missing:
                 self.run('undo', mountpoint, options=[('--since', f'@{entry["time_s"]}')])
                 self.read_tree(mountpoint)
@@ -145,6 +147,11 @@ class Search:
                 accidents.copy_directory(directory, f'{RESCUE}{self.attempts}/meta')
                 self.read_from(Setup('', f'{RESCUE}{self.attempts}'))
         return self.missing
+
+
+def snapshot_before(entry):
+    """Releases before 1.1 do not name the snapshot of a trash entry, so try the last full minute."""
+    return entry.get('snapshot') or time.strftime('@GMT-%Y.%m.%d-%H.%M.00', time.gmtime(entry['time_s'] - 1))
 
 
 @contextlib.contextmanager
