@@ -68,14 +68,16 @@ def draw_transfer(scene, dice):
     return source, operand, os.path.normpath(f'{operand}/{os.path.basename(source)}') if is_directory else operand
 
 
-def is_file_of_node(scene, path):
+def is_internal_file(scene, path):
+    """Whether a node or the metadata has a file of its own at this path."""
     is_in_node = any(node.path == os.path.dirname(path) for node in scene.census.nodes)
-    return is_in_node and path in scene.census.files and path not in scene.census.videos
+    is_in_metadata = any(is_within(path, directory) for directory in scene.census.metadata)
+    return (is_in_node or is_in_metadata) and path in scene.census.files and path not in scene.census.videos
 
 
 def move(scene, dice):
     source, operand, target = draw_transfer(scene, dice)
-    require(not (source in scene.census.videos and is_file_of_node(scene, target)))  # The node owns that name.
+    require(not (source in scene.census.videos and is_internal_file(scene, target)))  # V-Stack owns that name.
     aims = [] if target == source else [target]
     use_tool(scene, dice, ['mv', source, operand], aims, [source], written_files(scene, source, target))
 
