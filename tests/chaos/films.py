@@ -312,6 +312,11 @@ def replace(rand):
     """A disk is gone for ever: a new node takes the place of the old one, as soon as that counts as down."""
     name = rand.choice(sorted(members("nodes")))
     words = ("node", "replace", name, new_folder(), "--cluster", cluster_file)
+    # An empty node may be replaced while it works, and all nodes are empty at the start.
+    wait_for(
+        f"{name} has fragments",
+        lambda: any(n["id"] == name and n["fragments"] for n in status().get("nodes", [])),
+    )
     if run(*words)[0] == 0:
         violation(f"{name} was replaced although it works")
     store = members("nodes")[name]["data"]
