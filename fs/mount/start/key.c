@@ -6,24 +6,37 @@
 #include "common/crypt/key_source.h"
 #include "common/os/text_file.h"
 #include "meta/client/root_attr.h"
+#include "meta/client/trash_read.h"
 #include "meta/model/format.h"
 #include <stdio.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
-/* A store may only be given a key as long as it has no content. */
+/* A library may get a key only while it has no content, visible or not. A salvage of an encrypted
+ * library ignores unencrypted segments, which a node could have forged. */
 static int check_new(struct vsfs *fs, char *why)
 {
     struct meta_req stats = { .op = META_STATS };
+    struct trash_state trash = { .files = 0 };
+    const char *obstacle = NULL;
     int r = meta_call(fs->meta, &stats);
 
+    if (r == 0)
+        r = trash_state_read(fs->meta, &trash);
     if (r < 0)
         return vs_explain(r, why, "cannot read the metadata: %s", vs_err_text(r));
-    if (stats.stats.files == 0)
+    if (stats.stats.files > 0)
+        obstacle = "contains files";
+    else if (trash.files > 0)
+        obstacle = "has files in its trash";
+    else if (stats.stats.brake[0] != '\0')
+        obstacle = "has a deletion hold, so its nodes may have files that it does not list";
+    if (obstacle == NULL)
         return 0;
     return vs_explain(-ENOTEMPTY, why,
-                      "this library was created without --encrypt and contains files; omit "
-                      "--encrypt, or copy them into a new library");
+                      "this library was created without --encrypt and %s; omit --encrypt, or "
+                      "create a second library with --data DIR and copy the files into it",
+                      obstacle);
 }
 
 /* Make a key with one slot. -EEXIST: another mount has just done so. */

@@ -3,7 +3,7 @@
  * Happy path: the metadata has the key slots of the store (common/crypt/keys.h), and the secret of
  * the user opens one. With --encrypt a new store gets a random key and its first slot. Failure:
  * `why` is a sentence: there is no secret, or it is a wrong one; --encrypt for a store that has
- * films already. */
+ * files, files in its trash, or a deletion hold. */
 #ifndef VS_FS_MOUNT_START_KEY_H
 #define VS_FS_MOUNT_START_KEY_H
 
