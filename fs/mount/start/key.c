@@ -35,7 +35,8 @@ static int check_new(struct vsfs *fs, char *why)
         return 0;
     return vs_explain(-ENOTEMPTY, why,
                       "this library was created without --encrypt and %s; omit --encrypt, or "
-                      "create a second library with --data DIR and copy the files into it",
+                      "create a second library with another --data and other disks, and copy the "
+                      "files into it",
                       obstacle);
 }
 
