@@ -145,7 +145,8 @@ static bool is_below_data(const struct recover *rec, const char *path)
 static bool is_own_library_empty(struct recover *rec)
 {
     const struct recover_meta *m = &rec->metas[0];
-    bool is_empty = !rec->is_cluster && m->state == RECOVER_CURRENT && !m->has_files;
+    const bool may_keep_files = m->has_files || m->has_deletion_hold;
+    bool is_empty = !rec->is_cluster && m->state == RECOVER_CURRENT && !may_keep_files;
 
     rec->node_count = 0;
     for (unsigned i = 0; is_empty && i < rec->member_count; i++)

@@ -9,6 +9,7 @@
 #include "meta/fence/ahead.h"
 #include "meta/fence/fence_client.h"
 #include "meta/model/entry.h"
+#include "meta/model/trash.h"
 #include "meta/names/apply.h"
 #include "meta/names/read.h"
 #include "meta/names/store.h"
@@ -72,6 +73,17 @@ static int apply_journal(const char *shadow, struct kv *ns)
     return r;
 }
 
+static int read_trash_state(struct kv *ns, struct trash_state *ret)
+{
+    const struct ns_key key = ns_key(NS_T_TRASH);
+    const int r = ns_read_record(ns, &key, NULL, ret);
+
+    if (r != -ENOENT)
+        return r;
+    *ret = (struct trash_state){ .files = 0 }; /* The library has never had a trash. */
+    return 0;
+}
+
 static int read_namespace(struct recover *rec, struct recover_meta *m, struct kv *ns)
 {
     struct meta_req q = { .op = META_NODES,
@@ -79,11 +91,14 @@ static int read_namespace(struct recover *rec, struct recover_meta *m, struct kv
                           .nodes_max = NS_NODE_NUMBER_MAX };
     const struct ns_key key = ns_key(NS_T_STATE);
     struct history_mark mark;
+    struct trash_state trash;
     struct ns_state state;
     int r = ns_read_record(ns, &key, NULL, &state);
 
     if (r == 0)
         r = ns_read_fence(ns, &m->fence);
+    if (r == 0)
+        r = read_trash_state(ns, &trash);
     if (r == 0)
         r = history_mark_read(ns, &mark);
     if (r < 0)
@@ -91,8 +106,8 @@ static int read_namespace(struct recover *rec, struct recover_meta *m, struct kv
     m->has_deletion_hold = r > 0;
     m->library = state.cluster;
     m->is_encrypted = state.encrypted;
-    m->has_files =
-        state.files + state.symlinks + state.chunks > 0 || state.directories > NEW_LIBRARY_DIRS;
+    m->has_files = state.files + state.symlinks + state.chunks + trash.files > 0 ||
+                   state.directories > NEW_LIBRARY_DIRS;
     if (rec->member_count > 0)
         return 0;
     r = ns_read(ns, &q);
