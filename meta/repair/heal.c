@@ -6,10 +6,12 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/memory_size.h"
+#include "meta/client/sums_read.h"
 #include "meta/fence/id_fence.h"
 #include "meta/inventory/step.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/repair/heal_impl.h"
+#include "meta/repair/heal_segment.h"
 #include <string.h>
 #include <sys/param.h>
 
@@ -208,6 +210,43 @@ static bool has_draining_node(const struct heal *h)
     return false;
 }
 
+static bool has_fragments_to_drain(const struct heal *h)
+{
+    for (unsigned i = 0; i < h->now.count; i++)
+        if (h->now.at[i].left > 0)
+            return true;
+    return false;
+}
+
+/* Return whether the registers are known to name no fragment on a draining node. */
+static bool are_chunks_drained(const struct heal *h)
+{
+    VS_AUTO_FREE struct chunk_sums *sums = NULL;
+
+    if (meta_sums_read(h->config.meta, 0, &sums) < 0 || !sums->is_complete)
+        return false;
+    for (unsigned i = 0; i < h->now.count; i++) {
+        const struct heal_store_now *n = &h->now.at[i];
+
+        if (n->state != HEAL_STORE_LEAVING)
+            continue;
+        if (n->node > NODES_MAX || sums->node[n->node].named.count > 0)
+            return false;
+    }
+    return true;
+}
+
+/* Segment copies that have waited for the chunks need a pass when the last one has left. */
+static void drain_update(struct heal *h)
+{
+    const bool may_copies_wait = has_fragments_to_drain(h) && heal_segment_leaves_last(&h->now);
+    const bool were_drained = h->now.are_chunks_drained;
+
+    h->now.are_chunks_drained = may_copies_wait && are_chunks_drained(h);
+    if (h->now.are_chunks_drained && !were_drained)
+        h->is_due = true;
+}
+
 static void count_check(struct heal *h)
 {
     const uint64_t waiting = h->forecast.planned + MAX(h->forecast.blocked, h->pass.waiting);
@@ -333,6 +372,7 @@ static int64_t heal_step(struct heal *h)
     if (!h->is_restored)
         state_restore(h);
     (void)stores_look(h, now_ns);
+    drain_update(h);
     heal_labels_update(h, now_ns);
     heal_work_retry(h, now_ns);
     checks_begin(h, now_ns);

@@ -88,13 +88,25 @@ static struct node_set copies_leaving(const struct heal_stores *now, const struc
     return leaving;
 }
 
+bool heal_segment_leaves_last(const struct heal_stores *now)
+{
+    return now->map.domains_usable < COPIES_SAFE;
+}
+
+static bool may_drop_copies(const struct heal_stores *now)
+{
+    if (now->has_deletion_hold)
+        return false;
+    return !heal_segment_leaves_last(now) || now->are_chunks_drained;
+}
+
 bool heal_segment_is_due(const struct heal_stores *now, const struct node_set *has)
 {
     const struct node_set leaving = copies_leaving(now, has);
 
     if (node_set_is_empty(has))
         return false;
-    if (!node_set_is_empty(&leaving) && !now->has_deletion_hold)
+    if (!node_set_is_empty(&leaving) && may_drop_copies(now))
         return copies_wanted(now) > 0;
     return copies_staying(now, has) < copies_wanted(now);
 }
@@ -329,7 +341,7 @@ int heal_segment(const struct heal_env *env, const struct vs_id *id)
     free(bytes.data);
     if (made < 0)
         return made;
-    r = env->now->has_deletion_hold ? 0 : copies_drop(env, id, &c);
+    r = may_drop_copies(env->now) ? copies_drop(env, id, &c) : 0;
     if (r < 0)
         return r;
     return listed < 0 ? listed : made + r;

@@ -13,10 +13,15 @@
 
 #define HEAL_SEGMENT_COPIES 5
 
+/* Return whether draining nodes must keep their copies until all chunks have left them. That is so
+ * if too few disks accept copies to survive two failures: a chunk that cannot move keeps its
+ * redundancy, which is of no use to a salvage without a copy of its segment. */
+bool heal_segment_leaves_last(const struct heal_stores *now);
+
 /* Are there too few copies, is one on a store that is to be emptied, or are all on one machine
  * although there is another? `has`: the entries of the store set that have one. A segment without
- * any copy is left alone: there is nothing to copy. During a deletion hold, only too few
- * copies count. */
+ * any copy is left alone: there is nothing to copy. During a deletion hold, and while copies wait
+ * for the chunks to leave, only too few copies count. */
 bool heal_segment_is_due(const struct heal_stores *now, const struct node_set *has);
 
 /* Returns how many copies were written or removed. -ESTALE: the segment was deleted; -ENOSPC: too

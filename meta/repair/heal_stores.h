@@ -43,6 +43,9 @@ struct heal_stores {
     bool has_away;      /* Some store is AWAY. */
     bool has_left_over; /* A store that is being emptied needs another pass; the owner clears it. */
     bool has_deletion_hold; /* set by the owner */
+    /* No chunk has a fragment on a LEAVING store. The owner determines this only while segment
+     * copies may wait for it (heal_segment_leaves_last()). */
+    bool are_chunks_drained;
     /* entries that stay AWAY however long they are down; set by the owner */
     struct node_set expected_back;
     /* nodes (number - 1) that were GONE before a restart, and are so again without the wait; set by

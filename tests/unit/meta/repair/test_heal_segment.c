@@ -93,6 +93,45 @@ static void a_store_that_is_emptied_gives_up_its_copy(void **state)
     assert_int_equal(heal(r), 0);
 }
 
+static void drain_first_nodes(struct segment_rig *r, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++)
+        atomic_store(&r->f->set.entries[i].takes, STORE_TAKES_NOTHING);
+}
+
+static unsigned nodes_with_a_copy(struct segment_rig *r)
+{
+    unsigned count = 0;
+
+    for (unsigned node = 1; node <= 6; node++)
+        for (unsigned number = 0; number < HEAL_SEGMENT_COPIES; number++)
+            count += has(r, node, number);
+    return count;
+}
+
+static void copies_leave_at_once_if_three_nodes_remain(void **state)
+{
+    struct segment_rig *r = *state;
+
+    drain_first_nodes(r, 3);
+    assert_true(heal(r) > 0);
+    assert_int_equal(nodes_with_a_copy(r), 3);
+}
+
+static void copies_leave_after_the_chunks_if_two_nodes_remain(void **state)
+{
+    struct segment_rig *r = *state;
+
+    drain_first_nodes(r, 4);
+    assert_int_equal(heal(r), 1); /* for node 6 */
+    assert_int_equal(nodes_with_a_copy(r), 6);
+    assert_int_equal(heal(r), 0);
+
+    r->now.are_chunks_drained = true;
+    assert_true(heal(r) > 0);
+    assert_int_equal(nodes_with_a_copy(r), 2);
+}
+
 /* A store gets a second copy if it did not answer when the copies were listed. */
 static void two_copies_on_one_store_do_not_block_a_drain(void **state)
 {
@@ -246,6 +285,8 @@ int main(void)
         SEGMENT_TEST(five_copies_are_enough),
         SEGMENT_TEST(a_lost_copy_is_written_to_another_store),
         SEGMENT_TEST(a_store_that_is_emptied_gives_up_its_copy),
+        SEGMENT_TEST(copies_leave_at_once_if_three_nodes_remain),
+        SEGMENT_TEST(copies_leave_after_the_chunks_if_two_nodes_remain),
         SEGMENT_TEST(two_copies_on_one_store_do_not_block_a_drain),
         SEGMENT_TEST(a_failed_write_is_retried),
         SEGMENT_TEST(a_failed_listing_of_a_draining_store_is_retried),
