@@ -215,12 +215,25 @@ static bool belongs_to_mirror(const struct copy_root *root, char ret_top[CLI_PAT
     return false;
 }
 
+/* Whether the directory is, or is inside, the one in which a mirror has its staged and kept files.
+ * Those expire, whoever has put them there. `ret_top` gets the mirror's path. */
+static bool is_in_mirror_state(const struct copy_root *root, char ret_top[CLI_PATH_BYTES])
+{
+    for (const char *slash = root->path; slash != NULL; slash = strchr(slash + 1, '/')) {
+        if (!copy_path_is_within(slash + 1, COPY_MIRROR_DIRECTORY))
+            continue;
+        snprintf(ret_top, CLI_PATH_BYTES, "%.*s", (int)(slash - root->path), root->path);
+        return true;
+    }
+    return false;
+}
+
 /* A move would take a mirror's copy for the file's new home, which the next run deletes. */
 static int check_destination_mirror(const struct copy *c, const struct copy_root *root)
 {
     char top[CLI_PATH_BYTES];
 
-    if (!belongs_to_mirror(root, top))
+    if (!is_in_mirror_state(root, top) && !belongs_to_mirror(root, top))
         return 0;
     if (c->deletes_source)
         return cli_fail("%s: it belongs to the mirror %s, which deletes what the library no longer "

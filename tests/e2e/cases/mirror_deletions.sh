@@ -55,6 +55,10 @@ mirror 0 "$COUNTS" '[0,0,0,0]' --adopt "$MNT" "$usb"
 
 vs_refused 'belongs to the mirror.*Create a new directory' export --move "$MNT/2019" "$usb/2019"
 vs_refused 'belongs to the mirror' export --move "$MNT" "$usb"
+mkdir -p "$usb"/.vstackfs-mirror/{staged,kept}
+for state in "$usb"/.vstackfs-mirror{,/staged,/kept}; do
+    vs_refused "belongs to the mirror $usb," export --move "$MNT/2019" "$state"
+done
 vs_refused 'would empty that backup' import --move "$usb/2019" "$MNT/2019"
 vs_refused 'would empty that backup' import --move "$usb" "$MNT"
 mkdir "$WORK/above" "$MNT/imported" && cp -a "$usb" "$WORK/above/2019"
