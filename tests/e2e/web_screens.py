@@ -152,6 +152,8 @@ def storage(b):
     lose_disks(1, 2, 4)
     shows(b, ".problem .files", "Films/")
     look(b, "lost")
+    lose_disks(5)
+    shows(b, ".answers", "Too few disks accept new data")  # not "100 % full"
 
 
 with Browser(1366, 768) as browser:

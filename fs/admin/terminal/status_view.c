@@ -120,6 +120,11 @@ static void add_space(struct lines *l, const struct vs_json *space)
 
     if (!has(space, "room_bytes"))
         return;
+    if (has(space, "too_few_nodes")) {
+        append(&r, "unknown while too few disks accept new data");
+        add_fact(l, "space", &r);
+        return;
+    }
     append(&r, "%u %% full; ", percent_of(used, used + free_bytes));
     append_size(&r, free_bytes);
     append(&r, " free");

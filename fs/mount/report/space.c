@@ -5,6 +5,7 @@
 #include "fs/mount/report/schemes.h"
 #include "fs/mount/write/statfs.h"
 #include "meta/client/trash_read.h"
+#include "meta/inventory/store_domains.h"
 #include <stdio.h>
 
 #define DEFAULT_DATA_SHARE 0.6 /* of rs:3+2 */
@@ -12,6 +13,7 @@
 struct room {
     uint64_t size, used, free;
     bool is_node_missing;
+    bool has_too_few_nodes; /* No file can be stored, however much space is free. */
 };
 
 static void room_json(const struct room *r, struct vs_json *to)
@@ -76,6 +78,13 @@ static struct vs_json *space_stores(struct vsfs *fs, struct room *all)
     return list;
 }
 
+static bool has_too_few_nodes(struct store_set *set)
+{
+    const struct store_domains domains = store_domains(set);
+
+    return store_domains_form(&domains).kind == VS_RED_NONE;
+}
+
 static void add_warning(const struct space_facts *f, int64_t days_left, struct vs_json *j)
 {
     const bool in_gib = f->free_bytes >= (UINT64_C(1) << 30);
@@ -102,7 +111,7 @@ static void add_outlook(struct vsfs *fs, const struct meta_stats *stats,
         all->size > all->free ? (uint64_t)((double)(all->size - all->free) * data_share) : 0;
     struct space_facts f = { .now_s = vs_now_ns(fs->clock) / VS_NS_PER_S,
                              .file_bytes = stats->logical_bytes,
-                             .is_node_missing = all->is_node_missing };
+                             .is_node_missing = all->is_node_missing || all->has_too_few_nodes };
     struct trash_state trash = { 0 };
     struct space_outlook outlook;
 
@@ -133,6 +142,10 @@ struct vs_json *space_json(struct vsfs *fs, const struct meta_stats *stats,
     vs_json_set_u64(j, "file_bytes", stats->logical_bytes);
     if (statfs_fill(fs, &film) == 0)
         vs_json_set_u64(j, "room_bytes", (uint64_t)film.f_bavail * film.f_frsize);
+    /* After statfs_fill(): a drain that begins in between must not latch a low-space warning. */
+    all.has_too_few_nodes = has_too_few_nodes(&fs->stores);
+    if (all.has_too_few_nodes)
+        vs_json_set_bool(j, "too_few_nodes", true);
     stores = space_stores(fs, &all);
     room_json(&all, j);
     add_outlook(fs, stats, forms, &all, j);

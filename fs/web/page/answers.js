@@ -32,6 +32,7 @@ function space({ space: s = {} }) {
   const [used, free] = [Number(s.file_bytes), Number(s.room_bytes)];
   const percent = Math.round(100 * used / Math.max(1, used + free));
   if (Number.isNaN(percent)) return { value: "Unknown", detail: "" };
+  if (s.too_few_nodes) return { value: "Unknown", detail: "Too few disks accept new data", warns: true };
   return { value: `${percent} % full`, percent, warns: Boolean(s.warning),
     detail: `${bytes(free)} free${s.days_left > 1 ? `, for about ${timeSpan(s.days_left * DAY_S)}` : ""}` };
 }

@@ -15,6 +15,12 @@ echo "== one of two disks is drained"
 exit_code=0
 vs node drain n1 --wait --mount "$MNT" || exit_code=$?
 equal "the exit code of a drain that cannot finish" "$exit_code" 3
+
+echo "== the disks are not full, so nobody is told to delete files"
+await "$PATIENCE_S" has_problem too_few_nodes
+lacks_problem low_space
+equal "the line about space" "$(reported vs status --mount "$MNT" | sed -n 's/^  space  *//p')" \
+    "unknown while too few disks accept new data"
 vs_umount
 
 echo "== that disk alone still has the library"
