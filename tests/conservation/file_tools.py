@@ -25,10 +25,18 @@ def files_within(scene, directory):
     return [path for path in scene.census.files if is_within(path, directory)]
 
 
+def is_internal_file(scene, path):
+    """Whether a node or the metadata has a file of its own at this path."""
+    is_in_node = any(node.path == os.path.dirname(path) for node in scene.census.nodes)
+    is_in_metadata = any(is_within(path, directory) for directory in scene.census.metadata)
+    return (is_in_node or is_in_metadata) and path in scene.census.files and path not in scene.census.videos
+
+
 def note_damage(scene, removed, written):
     """Account for V-Stack's own files among the trees that are removed, and the files that are written."""
     touched = {path for tree in removed for path in files_within(scene, tree) if path not in scene.census.videos}
     touched |= set(written)
+    scene.ledger.internal_files |= {scene.census.locate(path) for path in written if is_internal_file(scene, path)}
     directories = {os.path.dirname(path) for path in touched}
     for disk in {node.disk for node in scene.census.nodes if node.path in directories}:
         scene.note_destroyed(disk, is_silent=True)
@@ -66,13 +74,6 @@ def draw_transfer(scene, dice):
     source, operand = draw_path(scene, dice, SOURCES), draw_path(scene, dice, TARGETS)
     is_directory = operand in scene.census.directories
     return source, operand, os.path.normpath(f'{operand}/{os.path.basename(source)}') if is_directory else operand
-
-
-def is_internal_file(scene, path):
-    """Whether a node or the metadata has a file of its own at this path."""
-    is_in_node = any(node.path == os.path.dirname(path) for node in scene.census.nodes)
-    is_in_metadata = any(is_within(path, directory) for directory in scene.census.metadata)
-    return (is_in_node or is_in_metadata) and path in scene.census.files and path not in scene.census.videos
 
 
 def move(scene, dice):

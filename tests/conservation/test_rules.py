@@ -52,6 +52,13 @@ class Consent(unittest.TestCase):
         self.step(Intent([Location('lib', '')]), usb=['b'])
         self.assertIn(VIDEO, self.ledger.owed)
 
+    def test_a_copy_over_an_internal_file_is_no_second_copy(self):
+        self.ledger.internal_files.add(Location('usb', 'meta/reserve.1'))
+        self.step(lib=['archive/a'], usb=['meta/reserve.1'])
+        self.assertIn(VIDEO, self.ledger.owed)
+        self.step(Intent([Location('lib', '')]), usb=['meta/reserve.1'])
+        self.assert_due_for(7)
+
     def test_the_copy_of_a_mirror_is_claimed_but_not_owned(self):
         self.mirror()
         self.step(Intent([Location('lib', '')]), usb=['archive/a'])
