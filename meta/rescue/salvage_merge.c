@@ -5,7 +5,10 @@
  * have changed gets their content, name and attributes. If both have changed the content, both
  * files are kept, theirs under a numbered name. Their deletions are not repeated, so that nothing
  * is lost; new items of their trash go to ours. Failure: what cannot be merged is reported as
- * lost. */
+ * lost.
+ *
+ * An old change time is no proof that a file is unchanged: a repack keeps the time, and the clock
+ * may have been behind. So a file with chunks that we know nothing of is merged, too. */
 #include "meta/rescue/salvage_merge.h"
 #include "common/base/array.h"
 #include "common/base/err.h"
@@ -301,6 +304,26 @@ static int file_merge(struct item *it)
     return r;
 }
 
+/* Merge a file whose times are old, if its chunks show that it is new to us. */
+static int file_merge_if_unknown(struct item *it)
+{
+    struct history_merge *m = it->m;
+    struct merge_content theirs;
+    struct ns_attr ours;
+    const bool is_equal = twin_find(m->s->rebuild.ns, &it->attr, &ours) &&
+                          ours.version == it->attr.version && ours.nlink == it->attr.nlink &&
+                          salvage_time_ns(ours.ctime) == salvage_time_ns(it->attr.ctime);
+    int r;
+
+    if (is_equal || it->attr.content != NS_CONTENT_CHUNKS)
+        return 0;
+    r = merge_content_read(m->s, m->theirs, it->attr.ino, &theirs);
+    if (r == 0)
+        r = merge_content_is_unknown(m, &theirs);
+    merge_content_close(&theirs);
+    return r > 0 ? file_merge(it) : r;
+}
+
 /* ---- the walk ---- */
 
 static int failure_report(const struct item *it, int r)
@@ -352,8 +375,9 @@ static int name_item(void *arg, const uint8_t *key, size_t key_len, const uint8_
         r = attr_read(it.m->theirs, link.ino, &it.attr);
     if (r == 0 && S_ISDIR(it.attr.mode))
         r = directory_merge(&it);
-    else if (r == 0 && is_changed(&it.attr, it.m->since.theirs_ns))
-        r = file_merge(&it);
+    else if (r == 0)
+        r = is_changed(&it.attr, it.m->since.theirs_ns) ? file_merge(&it)
+                                                        : file_merge_if_unknown(&it);
     return failure_report(&it, r);
 }
 
@@ -364,19 +388,24 @@ static int directory_walk(struct item *it) /* NOLINT(misc-no-recursion): at most
     return ns_read_prefix(it->m->theirs, &names, name_item, it);
 }
 
-/* Say whether the record keeps a deleted file or an old version that we may lack. */
-static bool trash_has_news(struct history_merge *m, const struct trash_record *t,
-                           struct ns_attr *ret)
+/* Say whether the record keeps a deleted file or an old version for which we have no inode. */
+static bool trash_item_is_missing(struct history_merge *m, const struct trash_record *t,
+                                  struct ns_attr *ret)
 {
     const bool is_version = t->kind == TRASH_REWRITTEN;
     struct ns_attr ours;
 
-    if (!trash_is_item(t) || salvage_time_ns(t->time) <= m->since.theirs_ns ||
-        attr_read(m->theirs, is_version ? t->version_ino : t->ino, ret) < 0 || S_ISDIR(ret->mode) ||
-        ret->nlink > 0)
+    if (!trash_is_item(t) || attr_read(m->theirs, is_version ? t->version_ino : t->ino, ret) < 0)
         return false;
-    return !twin_find(m->s->rebuild.ns, ret, &ours) &&
-           (is_version || salvage_time_ns(ret->btime) > m->since.theirs_ns);
+    return !S_ISDIR(ret->mode) && ret->nlink == 0 && !twin_find(m->s->rebuild.ns, ret, &ours);
+}
+
+/* Say whether the times show that the item was made after the histories parted. */
+static bool trash_item_is_new(const struct history_merge *m, const struct trash_record *t,
+                              const struct ns_attr *attr)
+{
+    return salvage_time_ns(t->time) > m->since.theirs_ns &&
+           (t->kind == TRASH_REWRITTEN || salvage_time_ns(attr->btime) > m->since.theirs_ns);
 }
 
 /* Put an item of their trash into ours, as a deleted file. */
@@ -394,14 +423,14 @@ static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8
 
     (void)key;
     (void)key_len;
-    if (r < 0 || !trash_has_news(m, &t, &it.attr))
+    if (r < 0 || !trash_item_is_missing(m, &t, &it.attr))
         return 0;
     if (attr_read(m->theirs, t.place.dir, &theirs) == 0 &&
         twin_find(m->s->rebuild.ns, &theirs, &ours) && ours.nlink > 0)
         dir.ours = ours.ino;
     it.name = t.place.name_len > 0 ? t.place.name : nameless;
     it.name_len = t.place.name_len > 0 ? t.place.name_len : sizeof(nameless) - 1;
-    r = file_merge(&it);
+    r = trash_item_is_new(m, &t, &it.attr) ? file_merge(&it) : file_merge_if_unknown(&it);
     if (r < 0 || it.ours == 0 || salvage_name_of(m->s, it.ours, &name) <= 0)
         return failure_report(&it, r);
     e.ino = it.ours;

@@ -49,6 +49,9 @@ enum merge_sharing {
  * merge_sharing, or a negative code. */
 int merge_content_sharing(struct history_merge *m, const struct merge_content *theirs,
                           const struct merge_content *replaced);
+/* Return 1 if the nodes have all of their content, and we neither have it nor have deleted it;
+ * otherwise 0, or a negative code. */
+int merge_content_is_unknown(struct history_merge *m, const struct merge_content *theirs);
 int merge_content_add_used(struct history_merge *m, const struct merge_content *theirs);
 /* Give our inode their content, and release what only `ours` has. */
 int merge_content_replace(struct history_merge *m, const struct ns_attr *inode,

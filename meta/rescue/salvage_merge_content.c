@@ -137,6 +137,37 @@ int merge_content_sharing(struct history_merge *m, const struct merge_content *t
     return shared == 0 ? SHARES_NOTHING : shared == theirs->ids.count ? SHARES_ALL : SHARES_SOME;
 }
 
+/* Return 1 if we have released one of the ids, 0 if not, or a negative code. */
+static int ids_are_released(struct salvage *s, const struct id_list *l)
+{
+    static const enum ns_table tables[] = { NS_T_RELEASED, NS_T_RELEASED_WHOLE };
+    struct vs_buf value = { 0 };
+    int r = -ENOENT;
+
+    for (size_t i = 0; r == -ENOENT && i < l->count; i++)
+        for (size_t t = 0; r == -ENOENT && t < sizeof(tables) / sizeof(tables[0]); t++) {
+            const struct ns_key key = ns_key_id(tables[t], &l->ids[i]);
+
+            r = kv_get(s->rebuild.ns, key.b, key.len, &value);
+        }
+    vs_buf_close(&value);
+    return r == 0 ? 1 : r == -ENOENT ? 0 : r;
+}
+
+/* An id that we have deleted stays in our lists of released ids until it is gone from the nodes. */
+int merge_content_is_unknown(struct history_merge *m, const struct merge_content *theirs)
+{
+    int r;
+
+    if (!theirs->is_whole || theirs->ids.count == 0)
+        return 0;
+    r = merge_content_sharing(m, theirs, NULL);
+    if (r < 0 || r == SHARES_ALL)
+        return r < 0 ? r : 0;
+    r = ids_are_released(m->s, &theirs->ids);
+    return r < 0 ? r : r == 0;
+}
+
 int merge_content_add_used(struct history_merge *m, const struct merge_content *theirs)
 {
     int r = 0;

@@ -20,11 +20,11 @@ trash_is() { # FILTER VALUE
     [ "$(trash ls --json | jq -c "$1")" = "$2" ]
 }
 
-# set_clock HOURS: the clock of mount_with_clock is so far ahead from now on.
+# set_clock HOURS: the clock of mount_with_clock is so far ahead from now on; if negative, behind.
 set_clock() {
-    local s=$(($1 * 3600))
+    local s=$(($1 * 3600)) bit
     [ -e "$WORK/clock.so" ] || cc -shared -fPIC -o "$WORK/clock.so" "$ROOT/tests/system/shifted_clock.c"
-    printf %b "$(printf '\\x%02x' $((s & 255)) $((s >> 8 & 255)) $((s >> 16 & 255)) $((s >> 24)) 0 0 0 0)" >"$WORK/shift"
+    for bit in {0..56..8}; do printf %b "$(printf '\\x%02x' $((s >> bit & 255)))"; done >"$WORK/shift"
     dd if="$WORK/shift" of="$WORK/clock" conv=notrunc status=none
 }
 
