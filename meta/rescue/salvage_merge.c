@@ -388,27 +388,54 @@ static int directory_walk(struct item *it) /* NOLINT(misc-no-recursion): at most
     return ns_read_prefix(it->m->theirs, &names, name_item, it);
 }
 
-/* Say whether the record keeps a deleted file or an old version for which we have no inode. */
-static bool trash_item_is_missing(struct history_merge *m, const struct trash_record *t,
-                                  struct ns_attr *ret)
+/* Say whether the record keeps a deleted file or an old version. */
+static bool trash_item_read(struct history_merge *m, const struct trash_record *t,
+                            struct ns_attr *ret)
 {
     const bool is_version = t->kind == TRASH_REWRITTEN;
-    struct ns_attr ours;
 
     if (!trash_is_item(t) || attr_read(m->theirs, is_version ? t->version_ino : t->ino, ret) < 0)
         return false;
-    return !S_ISDIR(ret->mode) && ret->nlink == 0 && !twin_find(m->s->rebuild.ns, ret, &ours);
+    return !S_ISDIR(ret->mode) && ret->nlink == 0;
 }
 
-/* Say whether the times show that the item was made after the histories parted. */
-static bool trash_item_is_new(const struct history_merge *m, const struct trash_record *t,
-                              const struct ns_attr *attr)
+/* Return 1 if we lack the content of the item, 0 if we have it or have deleted it, or a negative
+ * code. Our inode for a deleted file does not suffice: they may have overwritten it first. */
+static int trash_item_is_missing(struct item *it, const struct trash_record *t,
+                                 const struct merge_content *theirs)
 {
-    return salvage_time_ns(t->time) > m->since.theirs_ns &&
-           (t->kind == TRASH_REWRITTEN || salvage_time_ns(attr->btime) > m->since.theirs_ns);
+    struct history_merge *m = it->m;
+    struct ns_attr ours;
+    const bool has_twin = twin_find(m->s->rebuild.ns, &it->attr, &ours);
+    const bool is_recent = salvage_time_ns(t->time) > m->since.theirs_ns;
+    const bool is_new_inode =
+        t->kind == TRASH_REWRITTEN || salvage_time_ns(it->attr.btime) > m->since.theirs_ns;
+
+    if (has_twin && has_content(it, ours.ino, theirs))
+        return 0;
+    if (!has_twin && is_recent && is_new_inode)
+        return 1;
+    if (it->attr.content != NS_CONTENT_CHUNKS)
+        return has_twin && is_recent;
+    return merge_content_is_unknown(m, theirs);
 }
 
-/* Put an item of their trash into ours, as a deleted file. */
+/* Add the item as a file with a name, if we lack it. */
+static int trash_item_add(struct item *it, const struct trash_record *t)
+{
+    struct merge_content theirs;
+    int r = merge_content_read(it->m->s, it->m->theirs, it->attr.ino, &theirs);
+
+    if (r == 0)
+        r = trash_item_is_missing(it, t, &theirs);
+    if (r > 0)
+        r = file_add(it, &theirs);
+    merge_content_close(&theirs);
+    return r;
+}
+
+/* Put an item of their trash into ours, as a deleted file. A held one keeps its name instead,
+ * because it would expire from our trash. */
 static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
                       size_t value_len)
 {
@@ -423,16 +450,22 @@ static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8
 
     (void)key;
     (void)key_len;
-    if (r < 0 || !trash_item_is_missing(m, &t, &it.attr))
+    if (r < 0 || !trash_item_read(m, &t, &it.attr))
         return 0;
     if (attr_read(m->theirs, t.place.dir, &theirs) == 0 &&
         twin_find(m->s->rebuild.ns, &theirs, &ours) && ours.nlink > 0)
         dir.ours = ours.ino;
     it.name = t.place.name_len > 0 ? t.place.name : nameless;
     it.name_len = t.place.name_len > 0 ? t.place.name_len : sizeof(nameless) - 1;
-    r = trash_item_is_new(m, &t, &it.attr) ? file_merge(&it) : file_merge_if_unknown(&it);
+    r = trash_item_add(&it, &t);
     if (r < 0 || it.ours == 0 || salvage_name_of(m->s, it.ours, &name) <= 0)
         return failure_report(&it, r);
+    if (trash_hold_of(&m->their_trash, &t) != TRASH_HOLD_NONE) {
+        salvage_say(m->s, SALVAGE_CHANGED,
+                    "%.*s: it was held in the trash before a restore, and is in the library again",
+                    (int)name.len, name.name);
+        return 0;
+    }
     e.ino = it.ours;
     e.parent = name.parent;
     e.name = name.name;
@@ -443,12 +476,14 @@ static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8
 
 int salvage_merge(struct salvage *s, struct kv *theirs, struct salvage_since since)
 {
-    const struct ns_key trash = ns_key(NS_T_TRASH_LOG);
+    const struct ns_key trash = ns_key(NS_T_TRASH_LOG), trash_state = ns_key(NS_T_TRASH);
     struct history_merge m = { .s = s, .theirs = theirs, .since = since };
     struct item root = { .attr = { .ino = NS_INO_ROOT }, .ours = NS_INO_ROOT, .m = &m };
     int r = directory_walk(&root);
 
     m.has_used = false; /* Old versions share chunks with the files that were merged. */
+    if (ns_read_record(theirs, &trash_state, NULL, &m.their_trash) < 0)
+        m.their_trash = (struct trash_state){ 0 }; /* Each record also has flags for its hold. */
     if (r == 0)
         r = ns_read_prefix(theirs, &trash, trash_item, &root);
     if (r == 0 && m.files > 0)

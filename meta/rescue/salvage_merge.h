@@ -3,6 +3,7 @@
 #ifndef VS_META_RESCUE_SALVAGE_MERGE_H
 #define VS_META_RESCUE_SALVAGE_MERGE_H
 
+#include "meta/model/trash.h"
 #include "meta/rescue/salvage_impl.h"
 
 struct id_list {
@@ -19,6 +20,7 @@ struct history_merge {
     struct salvage *s;
     struct kv *theirs;
     struct salvage_since since;
+    struct trash_state their_trash;
     struct id_list used; /* the segments and chunks of all our files, once `has_used` is set */
     bool has_used;
     struct id_list added; /* those of the items that were added to our trash since */
