@@ -183,7 +183,8 @@ class Scene:
         """Return the number of disks that a report allows to lose, or None. It cannot know of the latest accident."""
         if status.get('state') not in READABLE_STATES or 'chunks_counted_s_ago' in status:
             return None
-        paths, present = mount.node_paths(), {node.path for node in self.census.nodes}
+        # The cluster file may be that of a new library, if the user has moved the directory away and run `up`.
+        paths, present = mount.node_paths(), {node.path for node in self.census.nodes_of(mount.library)}
         counted = [paths.get(node['id'], '') for node in status.get('nodes', []) if node['state'] != 'down']
         unnoticed = [path for path in counted if path not in present and not self.census.mount_of(path)]
         return status.get('tolerates', {}).get('disks', 0) - len(unnoticed)
