@@ -8,6 +8,7 @@ not the user's own. A deletion in a library becomes a claim on the trash and on 
 """
 import math
 import os
+import re
 from collections import namedtuple
 from dataclasses import dataclass, field
 
@@ -18,6 +19,8 @@ TRASH_DAYS, MIRROR_KEEP_DAYS = 7, 30  # the defaults of the manual
 MARGIN_S = 3600  # a claim ends this much before its deadline
 MIRROR_STATE = '.vstackfs-mirror'
 KEPT = MIRROR_STATE + '/kept/'
+# The temporary files of a killed import or rsync, which the trash does not keep.
+LEFTOVER_NAME = re.compile(r'\.vstackfs-[0-9a-f]+\.part|\..+\.\w{6}')
 
 Location = namedtuple('Location', 'store path')  # the path is relative to the root of the store
 Place = namedtuple('Place', 'content store path')
@@ -104,6 +107,8 @@ class Ledger:
 
     def is_forfeited(self, place):
         if Location(place.store, place.path) in self.internal_files:  # V-Stack may rewrite it at any time.
+            return True
+        if LEFTOVER_NAME.fullmatch(os.path.basename(place.path)):
             return True
         return place.store in self.libraries and place.content in self.libraries[place.store].forfeited
 

@@ -59,6 +59,11 @@ class Consent(unittest.TestCase):
         self.step(Intent([Location('lib', '')]), usb=['meta/reserve.1'])
         self.assert_due_for(7)
 
+    def test_the_leftover_of_a_killed_import_is_no_second_copy(self):
+        self.step(usb=['a'], lib=['.vstackfs-1763383a07cb2549.part'])
+        self.step(lib=['.vstackfs-1763383a07cb2549.part'])
+        self.assertEqual(self.ledger.vanished(), {VIDEO})
+
     def test_the_copy_of_a_mirror_is_claimed_but_not_owned(self):
         self.mirror()
         self.step(Intent([Location('lib', '')]), usb=['archive/a'])
