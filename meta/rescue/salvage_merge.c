@@ -446,21 +446,25 @@ static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8
     struct ns_attr theirs, ours;
     struct salvage_name name;
     struct trash_record t;
+    bool is_held;
     int r = ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t);
 
     (void)key;
     (void)key_len;
     if (r < 0 || !trash_item_read(m, &t, &it.attr))
         return 0;
+    is_held = trash_hold_of(&m->their_trash, &t) != TRASH_HOLD_NONE;
     if (attr_read(m->theirs, t.place.dir, &theirs) == 0 &&
         twin_find(m->s->rebuild.ns, &theirs, &ours) && ours.nlink > 0)
         dir.ours = ours.ino;
+    else if (is_held) /* It appears in the root, and its own directory may have been private. */
+        it.attr.mode &= ~(uint32_t)(S_IRWXG | S_IRWXO);
     it.name = t.place.name_len > 0 ? t.place.name : nameless;
     it.name_len = t.place.name_len > 0 ? t.place.name_len : sizeof(nameless) - 1;
     r = trash_item_add(&it, &t);
     if (r < 0 || it.ours == 0 || salvage_name_of(m->s, it.ours, &name) <= 0)
         return failure_report(&it, r);
-    if (trash_hold_of(&m->their_trash, &t) != TRASH_HOLD_NONE) {
+    if (is_held) {
         salvage_say(m->s, SALVAGE_CHANGED,
                     "%.*s: it was held in the trash before a restore, and is in the library again",
                     (int)name.len, name.name);

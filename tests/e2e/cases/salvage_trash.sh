@@ -17,7 +17,9 @@ echo new >"$MNT/family/notes.txt"
 rm -r "$MNT/family"
 trash policy "$MNT/archive" hold
 cp "$WORK/held" "$MNT/archive/held.ts"
-rm "$MNT/archive/held.ts"
+mkdir -m 700 "$MNT/archive/private"
+install -m 644 "$WORK/held" "$MNT/archive/private/secret.ts"
+rm -r "$MNT/archive/held.ts" "$MNT/archive/private"
 
 restore_and_mount "$WORK/backup"
 echo later >"$MNT/later.txt"
@@ -26,6 +28,8 @@ for attempt in first second; do
     salvage_and_mount
     same "$WORK/old" "$MNT/family/video.ts"
     same "$WORK/held" "$MNT/archive/held.ts"
+    same "$WORK/held" "$MNT/secret.ts"
+    equal "the mode of a file whose directory is gone" "$(stat -c %a "$MNT/secret.ts")" 600
     equal "the archive" "$(ls "$MNT/archive")" held.ts
     equal "the videos in the trash" "$(trashed | grep -oP 'deleted:\K[^:]*\.ts')" "family/video (2).ts"
 done
