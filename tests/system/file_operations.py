@@ -319,6 +319,8 @@ def file_away(world, dice):
     with_parent(world, target)
     world.model.files[target] = File(world.loose[source], world.loose[source])
     world.model.expected_permissions[target] = read_permissions(world.path(source))
+    for moment in world.model.moments:
+        moment.filed_away.add(source)
     os.rename(world.path(source), world.path(target))
 
 

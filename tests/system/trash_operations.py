@@ -48,11 +48,13 @@ def undo(world, dice):
     before, had_writers = world.model.contents(), bool(world.writers)
     being_written = {path: file for path, file in world.model.files.items() if file.writers}
     is_separate = scope == '' or moment.tops_are_separate
+    # A file cannot move back to a name outside the scope that another file has taken.
+    is_former_name_taken = scope != '' and not moment.filed_away.isdisjoint(world.loose)
     world.say(f'back by {len(moments) - 1 - moments.index(moment)} steps')
     is_binding = run_on_some_mount(world, dice, ('undo', '--since', f'@{moment.time:.6f}'), scope)
     expected = {path: data for path, data in before.items() if not is_within(path, scope)}
     expected.update({path: data for path, data in moment.contents.items() if is_within(path, scope)})
-    is_exact = is_binding and moment.is_exact and not had_writers
+    is_exact = is_binding and moment.is_exact and not had_writers and not is_former_name_taken
     world.model.expect_past_permissions({path: permissions for path, permissions in moment.permissions.items()
                                          if is_separate and is_exact and is_within(path, scope) and is_ordinary(path)})
 
