@@ -295,6 +295,7 @@ def follow_advice(world):
     if 'until the deletion hold is released' in status['advice'] and status.get('lost_files_complete'):
         return not any(node['state'] != 'up' for node in status['nodes'])  # docs/operations/RECOVERY.md
     if 'hold' in status.get('trash', {}):
+        world.expect_release()
         machine.accepts('trash', 'release')
     for node in (node for node in status['nodes'] if not machine.is_bucket(node)):
         if node['state'] == 'down' and machine.disk_of(node) is None:  # A backup knows disks that are gone.

@@ -92,7 +92,7 @@ def protect_top(world, dice):
 
 
 def release_holds(world, dice):
-    world.model.release(world.machine.day, world.in_library() | {file.before_open for file in world.writers.values()})
+    world.expect_release()
     world.machine.on_mount('trash', 'release')
 
 

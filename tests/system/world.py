@@ -199,6 +199,10 @@ class World:
                 raise Violation(kind, f'{path} has {describe(data)}, not {describe(expected.get(path))}')
         self.model.adopt(seen, self.held_files())
 
+    def expect_release(self):
+        """Call this before `trash release`: what is held can expire afterwards."""
+        self.model.release(self.machine.day, self.in_library() | {file.before_open for file in self.writers.values()})
+
     def expect_after_crash(self, is_also_right=lambda path, data: False):
         files, self.has_crashed = self.model.files, True
         self.expect('a crash lost acknowledged content', self.model.contents(),
