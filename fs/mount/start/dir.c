@@ -289,8 +289,10 @@ static int data_open_stores(struct data_dir *d, struct vsfs *fs, char *why)
                    : new_disks_add(d, fs, nodes, req.nodes_count, why);
     if (fs->stores.count > 0)
         store_set_health(&fs->stores, 0, &first);
-    vs_why_printf(why, "none of the %u nodes can be used, so nothing is mounted (the first: %s)",
-                  fs->stores.count, fs->stores.count > 0 ? first.why : "none recorded");
+    vs_why_printf(why, "none of the %u nodes can be used, so nothing is mounted (the first: %s)%s",
+                  fs->stores.count, fs->stores.count > 0 ? first.why : "none recorded",
+                  fs->nodes == NULL ? "; if the disks are at new paths, give each with --disk"
+                                    : "");
     return -VS_EDOWN;
 }
 

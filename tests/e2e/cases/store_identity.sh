@@ -97,3 +97,13 @@ vs_remount
 node_is n1 up || fail "after a remount the moved store is $(node_state n1)"
 for f in film new third; do same "$WORK/film" "$MNT/$f.bin"; done
 [ -n "$(find "$CASE_DIR/disk" -name 'sb-*')" ] || fail "the new folder holds no superblock"
+
+# All disks are at new paths: the refusal names the remedy, and the remedy works.
+vs_umount
+mv "$DATA/nodes"/n{2,3,4,5} "$CASE_DIR/disk" "$aside/"
+vs_refused 'if the disks are at new paths, give each with --disk' --data "$DATA" "$MNT"
+vs_mount --disk "$aside/disk" --disk "$aside/n2" --disk "$aside/n3" --disk "$aside/n4" --disk "$aside/n5"
+for node in n1 n2 n3 n4 n5; do
+    node_is $node up || fail "at its new path, $node is $(node_state $node)"
+done
+same "$WORK/film" "$MNT/third.bin"
