@@ -83,6 +83,23 @@ static bool resolve(const char *path, char ret[PATH_MAX])
     return true;
 }
 
+bool mount_table_locate(const char *path, struct mount_place *ret)
+{
+    char real[PATH_MAX];
+    int length;
+
+    if (!resolve(path, real))
+        snprintf(real, sizeof(real), "%s", path);
+    length = holder_of(real).length;
+    if (length < 0)
+        return false;
+    if (length == 0) /* the root, whose slash is not counted */
+        length = 1;
+    snprintf(ret->path, sizeof(ret->path), "%s", real);
+    snprintf(ret->mount_point, sizeof(ret->mount_point), "%.*s", length, real);
+    return true;
+}
+
 bool mount_table_disk_is_missing(const char *path, char ret[PATH_MAX])
 {
     char real[PATH_MAX], buffer[3 * PATH_MAX];

@@ -21,6 +21,14 @@ typedef int mount_table_fn(void *arg, const struct mount_line *mount);
  * negative errno if the file cannot be opened. */
 int mount_table_each(const char *mountinfo, const char *fstype, mount_table_fn *fn, void *arg);
 
+struct mount_place {
+    char path[PATH_MAX];        /* without symbolic links, if at least its parent exists */
+    char mount_point[PATH_MAX]; /* the longest one that is a prefix of `path` */
+};
+
+/* Find the mount that holds `path`, which need not exist if it is absolute. */
+bool mount_table_locate(const char *path, struct mount_place *ret);
+
 /* Return whether /etc/fstab expects a file system at or above `path` that is not mounted. Then
  * `ret` is its mount point. Only the parent of `path` needs to exist. */
 bool mount_table_disk_is_missing(const char *path, char ret[PATH_MAX]);

@@ -152,9 +152,35 @@ static void remedy_start_daemon(const struct verdict_facts *f, struct problem_li
     problem_add_command(p, "systemctl start vstack-node@%s", id);
 }
 
+/* Return how many nodes of the group are hidden. */
+static unsigned remedy_uncover_nodes(const struct verdict_facts *f, struct problem_list *p,
+                                     const struct verdict_group *down)
+{
+    unsigned count = 0;
+
+    for (const struct vs_json *n = vs_json_first(f->nodes); n != NULL; n = vs_json_next(n)) {
+        const bool is_in_group = down->count > 1 || n == down->node;
+
+        if (!is_in_group || !verdict_node_is_hidden(n))
+            continue;
+        count++;
+        problem_add_remedy(
+            p,
+            "The data of %s is still there, but another disk was mounted over it. "
+            "Give that disk another mount point, also in /etc/fstab. To unmount it, run:",
+            text_of(n, "id"));
+        problem_add_command(p, "umount %s", text_of(n, "hidden_by"));
+    }
+    return count;
+}
+
 void verdict_remedy_return_nodes(const struct verdict_facts *f, struct problem_list *p,
                                  const struct verdict_group *down)
 {
+    const unsigned hidden_count = remedy_uncover_nodes(f, p, down);
+
+    if (hidden_count == down->count)
+        return;
     if (f->is_local_cluster) {
         problem_add_remedy(p, "To start the daemons that have exited, run:");
         verdict_add_local_command(f, p, "up");
@@ -164,6 +190,8 @@ void verdict_remedy_return_nodes(const struct verdict_facts *f, struct problem_l
                 remedy_start_daemon(f, p, n);
     } else if (down->are_all_buckets) {
         problem_add_remedy(p, "Check the network, the credentials and the object store.");
+    } else if (hidden_count > 0) {
+        problem_add_remedy(p, "Check the power and cables of the others, and mount them again.");
     } else if (down->count == 1) {
         problem_add_remedy(p, "If it was unplugged, mount it again.");
     } else {

@@ -35,7 +35,7 @@ static void report_down_nodes(const struct verdict_facts *f, struct problem_list
     if (f->uploads_fail)
         problem_add_consequence(p, "New files cannot be stored");
     verdict_remedy_return_nodes(f, p, down);
-    if (!down->are_all_buckets && down->count == 1)
+    if (!down->are_all_buckets && down->count == 1 && !verdict_node_is_hidden(down->node))
         verdict_remedy_replace_disk(f, p, "If it has failed,", down->node);
     if (is_rebuilt) {
         problem_add_remedy(p, "To do without %s, run:", down->first);

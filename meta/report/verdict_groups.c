@@ -27,6 +27,11 @@ bool verdict_node_has(const struct vs_json *node, const char *condition)
     return strcmp(state, "down") != 0 && vs_json_get(node, condition) != NULL;
 }
 
+bool verdict_node_is_hidden(const struct vs_json *node)
+{
+    return verdict_node_has(node, "down") && text_of(node, "hidden_by")[0] != '\0';
+}
+
 static void add_node(struct verdict_group *g, const struct vs_json *node)
 {
     const bool is_bucket = vs_json_get(node, "bucket") != NULL;

@@ -44,6 +44,8 @@ void verdict_group_add(struct verdict_group *g, const char *name);
 /* Say whether a node has this state, or a member of this name. A node that is down has no other
  * condition, and one that was removed has none. NULL stands for any. */
 bool verdict_node_has(const struct vs_json *node, const char *condition);
+/* Say whether a node is down only because another file system was mounted over its directory. */
+bool verdict_node_is_hidden(const struct vs_json *node);
 struct verdict_group verdict_nodes_with(const struct verdict_facts *f, const char *condition);
 struct verdict_group verdict_group_of_node(const struct vs_json *node);
 /* Name the nodes of the group in the last problem. A single one also gives it its place. */

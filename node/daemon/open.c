@@ -13,6 +13,7 @@
 #include "common/os/dir.h"
 #include "common/os/text_file.h"
 #include "node/daemon/known_id.h"
+#include "node/directory/hidden_node.h"
 #include "node/directory/node_dir.h"
 #include "node/directory/node_readme.h"
 #include "node/disk/store.h"
@@ -279,6 +280,13 @@ static int bucket_open(struct node *node, const struct node_options *o, char *wh
     return r;
 }
 
+static bool is_hidden_node(const char *path)
+{
+    struct vs_id uuid;
+
+    return node_dir_identify(path, &uuid) == -ENOENT && hidden_node_find(path, &uuid);
+}
+
 int node_open(struct node *node, const struct node_options *o, int *ret_lock_fd,
               char why[VS_WHY_BYTES])
 {
@@ -293,6 +301,11 @@ int node_open(struct node *node, const struct node_options *o, int *ret_lock_fd,
         *ret_lock_fd = -1;
         return bucket_open(node, o, why);
     }
+    if (o->existing && is_hidden_node(o->data))
+        return vs_explain(-ENOENT, why,
+                          "another disk was mounted over %.200s, and hides the node there; unmount "
+                          "that disk, and give it another mount point",
+                          o->data);
     fd = dir_open(&node->dir, o->data, o->existing, why);
     if (fd < 0)
         return fd;

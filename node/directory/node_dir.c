@@ -13,7 +13,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-static int identify_node(const char *path, struct vs_id *ret_uuid)
+int node_dir_identify(const char *path, struct vs_id *ret_uuid)
 {
     struct vs_id cluster;
     struct vs_io *io;
@@ -36,7 +36,7 @@ const char *node_dir_resolve(const char *dir, char buffer[PATH_MAX])
     if (stat(buffer, &st) < 0 || !S_ISDIR(st.st_mode))
         return dir;
     /* Version 1.0 could create a second node around the hidden one. Each keeps its own path. */
-    return identify_node(dir, &uuid) == -ENOENT ? buffer : dir;
+    return node_dir_identify(dir, &uuid) == -ENOENT ? buffer : dir;
 }
 
 int node_dir_check_disk(const char *path, char why[VS_WHY_BYTES])
@@ -111,7 +111,7 @@ enum node_dir_content node_dir_inspect(const char *path, const struct vs_id *uui
                                        char ret_other[NAME_MAX + 1])
 {
     struct vs_id found;
-    int r = identify_node(path, &found);
+    int r = node_dir_identify(path, &found);
 
     if (r < 0 || vs_id_cmp(&found, uuid) != 0)
         return NODE_DIR_UNKNOWN;

@@ -16,6 +16,9 @@
 #define NODE_DIR_HIDDEN    ".node"     /* the node of a disk that also has other files */
 #define NODE_DIR_NAME_FILE "node.name" /* written by vstack-node */
 
+/* Read the uuid of the node in this directory, and write nothing. -ENOENT: there is none. */
+int node_dir_identify(const char *path, struct vs_id *ret_uuid);
+
 /* Return the directory that a user means by `dir`: DIR/.node in `buffer`, if that exists and `dir`
  * is no node itself. Otherwise, and for a bucket, return `dir`. */
 const char *node_dir_resolve(const char *dir, char buffer[PATH_MAX]);

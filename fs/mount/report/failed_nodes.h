@@ -9,7 +9,8 @@
 #include "fs/mount/inode/vsfs.h"
 
 /* Return an object with a member for each such node: {"n3":{"model":..,"serial":..,
- * "stored_bytes":..}}. The last is what a replacement has to hold. The caller frees it. */
+ * "stored_bytes":..}}. The last is what a replacement has to hold. If a mount hides the node,
+ * "hidden_by" is its mount point. The caller frees the object. */
 struct vs_json *failed_nodes_describe(struct vsfs *fs);
 
 #endif

@@ -109,6 +109,7 @@ static struct vs_json *status_nodes(struct vsfs *fs, const struct vs_json *faile
 
     for (unsigned i = 0; i < fs->stores.count; i++) {
         const struct vs_json *failed = vs_json_get(failed_nodes, fs->stores.entries[i].name);
+        const char *hidden_by = vs_json_get_text(failed, "hidden_by");
         struct store_health h;
         struct vs_json *node;
         uint64_t stored_bytes;
@@ -122,6 +123,8 @@ static struct vs_json *status_nodes(struct vsfs *fs, const struct vs_json *faile
         node = status_node(fs, i, &h);
         if (vs_json_get_u64(failed, "stored_bytes", &stored_bytes) == 0)
             vs_json_set_u64(node, "stored_bytes", stored_bytes);
+        if (h.state == STORE_DOWN && hidden_by != NULL)
+            vs_json_set_text(node, "hidden_by", hidden_by);
         vs_json_add(nodes, node);
     }
     return nodes;

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "node/directory/hidden_node.h"
 #include "node/directory/node_dir.h"
 #include "node/directory/node_readme.h"
 #include "node/disk/store.h"
@@ -142,6 +143,15 @@ static int open_bucket(const struct vsfs *fs, const struct ns_node *node, const 
     return r;
 }
 
+/* After any other error the node's real disk may have failed, with an old copy below it. */
+static bool is_hidden_node(const struct ns_node *node, const char *path, int open_error)
+{
+    const bool is_absent = open_error == -ENOENT || open_error == -ENOTDIR || open_error == -ESTALE;
+    struct vs_id uuid;
+
+    return is_absent && hidden_node_find(path, &uuid) && vs_id_cmp(&uuid, &node->uuid) == 0;
+}
+
 int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *path,
                     struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
@@ -164,6 +174,9 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
     r = vs_io_posix_new(&config.io, dir);
     if (r == 0)
         r = sb_store_open(ret, &config, &rec);
+    if (is_hidden_node(node, path, r))
+        return vs_explain(r, why, HIDDEN_NODE_WORDS " %.150s -> down; unmount the disk on top",
+                          path);
     switch (r) {
     case 0:
         why[0] = '\0';

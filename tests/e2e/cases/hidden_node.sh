@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The steps of docs/operations/OPERATIONS.md, "A mounted disk hides a node". The video needs one of the hidden nodes.
+# A mounted disk hides a node. The advice of `status` and of a daemon brings it back, and so do the steps of
+# docs/operations/OPERATIONS.md. The video needs one of three hidden nodes.
 . "$(dirname "$0")/../lib.sh"
 need_root "it mounts directories over others"
 
@@ -16,9 +17,44 @@ vs_mount "${disks[@]}"
 cp "$WORK/video" "$MNT/video"
 vs_umount
 
+# cover N...: mounts other disks over these nodes, and then the library.
+cover() {
+    for n; do mount --bind "$CASE_DIR/late$n" "$system/disk$n"; done
+    vs_mount "${disks[@]}"
+}
+
+echo "== one disk is mounted late"
+cover 2
+await "$PATIENCE_S" remedy_of node_down "^umount $system/disk2\$"
+refute remedy_of node_down 'node replace'
+refute "$BUILD/vstack-node" --existing --id n2 --listen 127.0.0.1:0 --data "$system/disk2"
+finds 'hides the node there' "$CASE_DIR/said"
+cured_by_pasting node_down ^umount
+vs_umount
+
+echo "== an empty disk that hides nothing, or only another node, is a replacement"
+mv "$system/disk2" "$system/aside"
+mkdir "$system/disk2"
+for content in nothing "$system/disk1/store.id"; do
+    [ "$content" = nothing ] || cp "$content" "$system/disk2"
+    cover 2
+    await "$PATIENCE_S" remedy_of node_down 'node replace n2'
+    refute remedy_of node_down ^umount
+    vs_umount
+    umount "$system/disk2"
+done
+rm -r "$system/disk2"
+mv "$system/aside" "$system/disk2"
+
 echo "== three disks are mounted late"
-for n in 1 2 3; do mount --bind "$CASE_DIR/late$n" "$system/disk$n"; done
-vs_mount "${disks[@]}"
+cover 1 2 3
+for n in 1 2 3; do await "$PATIENCE_S" remedy_of chunks_lost "^umount $system/disk$n\$"; done
+cured_by_pasting chunks_lost "^umount $system/disk1"
+same "$WORK/video" "$MNT/video"
+vs_umount
+
+echo "== they cannot be unmounted"
+cover 1
 refute cat "$MNT/video" >/dev/null
 
 echo "== the hidden nodes are attached"
