@@ -320,7 +320,7 @@ def file_away(world, dice):
     world.model.files[target] = File(world.loose[source], world.loose[source])
     world.model.expected_permissions[target] = read_permissions(world.path(source))
     for moment in world.model.moments:
-        moment.filed_away.add(source)
+        moment.vacated_names.add(source)
     os.rename(world.path(source), world.path(target))
 
 

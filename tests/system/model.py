@@ -69,7 +69,7 @@ class Moment:
     permissions: dict = field(default_factory=dict)
     snapshots: list = field(default_factory=list)  # names in .vstack/snapshots that must show this state
     being_written: set = field(default_factory=set)  # paths
-    filed_away: set = field(default_factory=set)  # paths in CARDS from which a file has since been moved
+    vacated_names: set = field(default_factory=set)  # paths in CARDS from which a file has since been moved
 
 
 class Model:

@@ -3,17 +3,19 @@ import os
 
 from file_operations import committed
 from machine import Violation
-from model import TOPS, is_ordinary, is_within
+from model import CARDS, TOPS, is_ordinary, is_within
 from world import DOWN_MESSAGES, describe, require
 
 
 def run_on_some_mount(world, dice, command, path):
+    """Return whether the command had to succeed, and its output."""
     mount = dice.choice(world.machine.mounts)
     result = world.machine.execute(*command, world.path(path, mount))
     world.say(f'{" ".join(command)} /{path} on {os.path.basename(mount)}: {result.stdout}{result.stderr}'.rstrip())
     world.await_agreement(mount)
-    has_timed_out = any(text in result.stdout + result.stderr for text in DOWN_MESSAGES)
-    return result.returncode == 0 or not (world.was_metadata_full or has_timed_out)
+    output = result.stdout + result.stderr
+    has_timed_out = any(text in output for text in DOWN_MESSAGES)
+    return result.returncode == 0 or not (world.was_metadata_full or has_timed_out), output
 
 
 def is_known(world, data):
@@ -24,7 +26,7 @@ def is_known(world, data):
 def restore_deleted(world, dice):
     path = dice.pick(world.model.deleted)
     file, before = world.model.deleted.pop(path), world.model.contents()
-    is_binding = run_on_some_mount(world, dice, ('trash', 'restore'), path)
+    is_binding, _ = run_on_some_mount(world, dice, ('trash', 'restore'), path)
     world.model.expect_past_permissions({**world.model.permissions, path: world.model.permissions_by_ino.get(file.ino)})
     world.expect('trash restore did not bring back the deleted file', {**before, path: file.data},
                  lambda other, data: other == path and (file.may_survive_as(data) or data is None and not is_binding))
@@ -41,6 +43,29 @@ def restore_any(world, dice):
     world.model.deleted = {}
 
 
+def undo_past_conflicts(world, dice, moment, scope):
+    """Run `undo`, and return whether it had to succeed.
+
+    A file cannot move back to a name outside the scope that another file has taken. Only for such names may `undo`
+    report a conflict. After the remedy of docs/reference/TRASH_RULES.md, its result must be as exact as any other.
+    """
+    command = ('undo', '--since', f'@{moment.time:.6f}')
+    taken_names = {path: world.loose[path] for path in moment.vacated_names if scope and path in world.loose}
+    is_binding, output = run_on_some_mount(world, dice, command, scope)
+    conflicts = sorted(path for path in taken_names if f'-> {path}: another file has this name' in output)
+    if not conflicts or not is_binding:
+        return is_binding
+    world.look()
+    for path in conflicts:
+        if world.loose.get(path) != taken_names[path]:
+            raise Violation('undo changed a file outside its folder', f'{path} has {describe(world.loose.get(path))}')
+        world.say(f'{path} is renamed, to resolve the conflict')
+        os.rename(world.path(path), world.path(f'{CARDS}/{world.checks}-{os.path.basename(path)}'))
+    for mount in world.machine.mounts:
+        world.await_agreement(mount)
+    return run_on_some_mount(world, dice, command, scope)[0]
+
+
 def undo(world, dice):
     moments = world.model.moments
     require(len(moments) > 1)
@@ -48,13 +73,12 @@ def undo(world, dice):
     before, had_writers = world.model.contents(), bool(world.writers)
     being_written = {path: file for path, file in world.model.files.items() if file.writers}
     is_separate = scope == '' or moment.tops_are_separate
-    # A file cannot move back to a name outside the scope that another file has taken.
-    is_former_name_taken = scope != '' and not moment.filed_away.isdisjoint(world.loose)
+    published = {path: data for path, data in world.loose.items() if is_within(path, CARDS)}
     world.say(f'back by {len(moments) - 1 - moments.index(moment)} steps')
-    is_binding = run_on_some_mount(world, dice, ('undo', '--since', f'@{moment.time:.6f}'), scope)
+    is_binding = undo_past_conflicts(world, dice, moment, scope)
     expected = {path: data for path, data in before.items() if not is_within(path, scope)}
     expected.update({path: data for path, data in moment.contents.items() if is_within(path, scope)})
-    is_exact = is_binding and moment.is_exact and not had_writers and not is_former_name_taken
+    is_exact = is_binding and moment.is_exact and not had_writers
     world.model.expect_past_permissions({path: permissions for path, permissions in moment.permissions.items()
                                          if is_separate and is_exact and is_within(path, scope) and is_ordinary(path)})
 
@@ -70,6 +94,7 @@ def undo(world, dice):
     world.model.deleted = {}
     for other in moments:  # The undo has repeated the moves between the top directories in reverse.
         other.tops_are_separate &= moment.tops_are_separate
+        other.vacated_names |= {path for path, data in published.items() if world.loose.get(path) != data}
 
 
 def set_policy(world, dice):

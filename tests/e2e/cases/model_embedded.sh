@@ -16,3 +16,7 @@ model_test --modes embedded --shorten 0 --steps 'write:1 write:2 write:3 write:4
     delete_elsewhere:1 delete_elsewhere:2 delete:1 export_folder:1 empty_trash:1 pass_days:1 release_holds:1 pass_days:2'
 # Salvage after a restore of a backup that is older than an earlier salvage.
 model_test --modes embedded --shorten 0 --groups recovery --seeds 50178
+# An undo of a folder finds a former name taken, and is exact after the remedy.
+model_test --modes embedded --shorten 0 --verbose --steps 'write:1 inbox_copy:2 inbox_publish:1 write:3 file_away:1 write:2
+    inbox_copy:2 inbox_publish:1 undo:38' | tee "$CASE_DIR/steps"
+finds 'to resolve the conflict' "$CASE_DIR/steps"
