@@ -108,6 +108,22 @@ def destroy_disk(scene, dice):
     scene.observe()
 
 
+def mount_disk_late(scene, dice):
+    """A node is replaced before its new disk is mounted, so that this disk hides it."""
+    mount = scene.mount_of(scene.main)
+    require(mount)
+    nodes = {path: node for node, path in mount.node_paths().items()}
+    disk = dice.pick((disk for disk in removable_disks(scene) if disk.path in nodes), key=lambda disk: disk.name)
+    require(may_destroy(scene, dice, disk))
+    scene.say(f'# {disk.path} dies')
+    swap_image(scene, disk, '.blank')
+    scene.host.pause(20)
+    replacement = administrator.call_of(scene, 'node replace', nodes[disk.path], disk.path, options=[('--wait', None)])
+    administrator.execute(scene, replacement, is_patient=True)
+    scene.say(f'# an empty disk is mounted at {disk.path}')
+    plug(scene, disk)
+
+
 def destroy_system_disk(scene, dice):
     require(may_destroy(scene, dice, scene.host.system))
     stop_machine(scene, dice)

@@ -36,7 +36,9 @@ def note_damage(scene, removed, written):
     """Account for V-Stack's own files among the trees that are removed, and the files that are written."""
     touched = {path for tree in removed for path in files_within(scene, tree) if path not in scene.census.videos}
     touched |= set(written)
-    scene.ledger.internal_files |= {scene.census.locate(path) for path in written if is_internal_file(scene, path)}
+    internal_files = {scene.census.locate(path) for path in written if is_internal_file(scene, path)}
+    if internal_files and scene.avoids('video-over-internal-file'):
+        scene.ledger.internal_files |= internal_files
     directories = {os.path.dirname(path) for path in touched}
     for disk in {node.disk for node in scene.census.nodes if node.path in directories}:
         scene.note_destroyed(disk, is_silent=True)
@@ -78,7 +80,8 @@ def draw_transfer(scene, dice):
 
 def move(scene, dice):
     source, operand, target = draw_transfer(scene, dice)
-    require(not (source in scene.census.videos and is_internal_file(scene, target)))  # V-Stack owns that name.
+    if source in scene.census.videos and is_internal_file(scene, target):
+        require(not scene.avoids('video-over-internal-file'))
     aims = [] if target == source else [target]
     use_tool(scene, dice, ['mv', source, operand], aims, [source], written_files(scene, source, target))
 

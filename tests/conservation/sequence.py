@@ -28,6 +28,7 @@ STEPS = {
     'unplug_disk': (accidents.unplug_disk, 2),
     'return_disks': (accidents.return_disks, 3),
     'destroy_disk': (accidents.destroy_disk, 1.5),
+    'mount_disk_late': (accidents.mount_disk_late, 0),  # Seeds get there by other steps, but rarely.
     'destroy_system_disk': (accidents.destroy_system_disk, 0.5),
     'delete_metadata': (accidents.delete_metadata, 0.5),
     'destroy_machine': (accidents.destroy_machine, 0.1),

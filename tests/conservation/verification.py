@@ -75,7 +75,16 @@ class Search:
                 break
         return result
 
-    def read_from(self, setup):
+    def check_hidden_nodes(self, mountpoint, paths):
+        """`status` must name the mount that hides each of these nodes, and must not advise replacing them."""
+        status = json.loads(self.run('status', options=[('--json', None), ('--mount', mountpoint)]).output)
+        remedies = [remedy for problem in status.get('problems', []) for remedy in problem['remedies']]
+        to_replace = {remedy['node'] for remedy in remedies if remedy.get('action') == 'replace'}
+        named = {node['path'] for node in status['nodes'] if 'hidden_by' in node and node['id'] not in to_replace}
+        if mistaken := paths - named:
+            raise Violation('status takes a hidden node for a failed disk', ', '.join(sorted(mistaken)))
+
+    def read_from(self, setup, hidden_paths=()):
         """Mount a library, and read it. Return whether it could be mounted."""
         self.scene.host.kill_all()
         self.attempts += 1
@@ -85,6 +94,8 @@ class Search:
         result = self.with_each_key(lambda key: self.run(call.name, mountpoint, options=call.options + key))
         if result.code == 0:
             self.read_library(mountpoint)
+            if hidden_paths:
+                self.check_hidden_nodes(mountpoint, hidden_paths)
         self.scene.host.kill_all()
         return result.code == 0
 
@@ -282,6 +293,8 @@ def stated_tolerances(scene, mount):
 
 def is_covered(scene, node):
     """A disk was mounted over its directory. The running mount still uses it, but no new process can open it."""
+    if sandbox.is_within(node.path, UNCOVERED):
+        return False
     on_top = scene.disk_name_of(node.path) if node.disk else None
     return on_top != node.disk and any(disk.name == on_top for disk in scene.host.plugged())
 
@@ -298,29 +311,36 @@ def check_tolerance(scene, dice):
         tolerances = stated_tolerances(scene, mount)
     library = scene.ledger.libraries[mount.library]
     nodes = [node for node in scene.census.nodes_of(mount.library) if node.path in mount.node_paths().values()]
-    tainted = library.tainted_disks | {node.disk for node in nodes if is_covered(scene, node)}
+    setup, tainted = scene.last_setups[mount.library], set(library.tainted_disks)
+    hidden = [node for node in nodes if is_covered(scene, node)]
+    if hidden and setup.is_cluster and scene.avoids('hidden-cluster-node'):
+        tainted |= {node.disk for node in hidden}
     count = max(tolerances.values(), default=-1)
     if count < len(tainted):
         return
     weights = [node.disk for node in nodes if node.disk and node.disk not in tainted]
     victims = list(dict.fromkeys([*tainted, *dice.sample(weights, len(weights))]))[:count]
     contents = [content for content, disks in tolerances.items() if disks == count]
-    with scene.host.experiment():
+    with scene.host.experiment(), contextlib.ExitStack() as views:
         scene.say(f'# V-Stack is killed, and the nodes on {victims} are deleted')
         scene.host.system.free()
         for node in nodes:
             if node.disk in victims:
                 delete_files(scene, node.disk, node.path, '*')
+        survivors = [views.enter_context(uncovered(scene, node)) for node in nodes if node.disk not in victims]
         if not library.has_damaged_metadata and not set(victims) & set(scene.census.metadata.values()):
             search = Search(scene, contents)
-            search.read_from(scene.last_setups[mount.library])
+            hidden_paths = {node.path for node in hidden if node.disk not in victims}
+            search.read_from(setup, hidden_paths)
+            if search.missing and hidden_paths:
+                search.read_from(replace(setup, disks=[node.path for node in survivors]))
             if search.missing:
                 raise Violation('the stated fault tolerance is false', f'{count}: {describe(scene, search.missing)}')
         scene.say('# the metadata is deleted, too')
         for directory, disk_name in scene.census.metadata.items():
             delete_files(scene, disk_name, directory, '**/*')
         search = Search(scene, contents)
-        if survivors := [node for node in nodes if node.disk not in victims]:
+        if survivors:
             search.rebuild_with_remedies(survivors, must_work=True)
         if search.missing:
             raise Violation('the stated fault tolerance is false without the metadata',

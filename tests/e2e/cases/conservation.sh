@@ -6,3 +6,6 @@
 PYTHONPATH=$ROOT/tests/system TMPDIR=$WORK python3 "$ROOT/tests/conservation/test_rules.py"
 # One seed for most of the layouts.
 conservation_test "$BUILD" --shorten 0 --jobs 2 --seeds 1308,1313,1321,1325,1332,1336
+# A mounted disk hides a node, which the files need after two others have failed.
+conservation_test "$BUILD" --shorten 0 --seeds 3 --layouts disks --steps mount_disk_late:1 --verbose | tee "$CASE_DIR/steps"
+finds 'mount --bind' "$CASE_DIR/steps"
