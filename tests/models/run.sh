@@ -5,6 +5,7 @@
 #
 # What runs, and what must come out: runs.txt. FULL=1: the large bounds, too. One search at a time; each is bounded in memory (an
 # unfinished search is a failure, not a pass). Exit code 0: every model is without an error, every deliberate error was caught.
+# A search is deterministic, so one that has passed on this machine is repeated only after its model, this script or spin has changed.
 set -uo pipefail
 
 here=$(dirname "$(realpath "$0")")
@@ -25,7 +26,8 @@ if ! command -v spin >/dev/null; then
     exit 1
 fi
 rm -rf "$out"
-mkdir -p "$out" || exit 1
+passes=${XDG_CACHE_HOME:-$HOME/.cache}/vstack-models
+mkdir -p "$out" "$passes" || exit 1
 
 # search DIR EXPECT MODEL FLAGS...: builds and runs the search; its output is DIR/log. A search that stops
 # at its first error is over before a compiler's optimisation has paid.
@@ -66,6 +68,12 @@ while read -r level expect model flags; do
     case $level in '' | '#'*) continue ;; esac
     [ "$level" = small ] || [ -n "$full" ] || continue
     [ -z "$only" ] || [ "$only" = "$model" ] || continue
+    pass=$passes/$({ spin -V; echo "$expect $flags"; cat "$here/$model.pml" "$here/run.sh"; } | sha256sum | cut -c 1-32)
+    if [ -s "$pass" ]; then
+        echo "$(cat "$pass") (cached)"
+        passed=$((passed + 1))
+        continue
+    fi
     dir=$out/$model${flags// /}
     start=$EPOCHREALTIME
     # shellcheck disable=SC2086  # a list of flags
@@ -84,13 +92,14 @@ while read -r level expect model flags; do
     [A-Z]*)
         failed=$((failed + 1))
         result+=", see $dir/log"
+        pass=/dev/null
         ;;
     *)
         passed=$((passed + 1))
         rm -f "$dir"/pan "$dir"/pan.* "$dir"/*.trail
         ;;
     esac
-    printf '%-10s %-30s %10d %8s %7.0f  %s\n' "$model" "${flags//-D/}" "$states" "$seconds" "$mib" "$result"
+    printf '%-10s %-30s %10d %8s %7.0f  %s\n' "$model" "${flags//-D/}" "$states" "$seconds" "$mib" "$result" | tee "$pass"
 done <"$here/runs.txt"
 
 if [ $((passed + failed)) -eq 0 ]; then
