@@ -95,7 +95,7 @@ REPLAY_PROGRAMS   := $(call test_program,$(call chosen,$(FUZZ_TARGETS)))
 
 # ---- rules -------------------------------------------------------------------------------------
 
-.PHONY: all deps demo demo-stop test test-programs test-extended test-sanitized test-slow coverage test-timing test-unit screenshots test-e2e release-check test-long fuzz bench bench-scale unit lint format help clean
+.PHONY: all deps demo demo-stop test test-programs test-losses test-extended test-sanitized test-slow coverage test-timing test-unit screenshots test-e2e release-check test-long fuzz bench bench-scale unit lint format help clean
 .DELETE_ON_ERROR:
 
 # These goals install what is missing before anything is compiled; the others only say so.
@@ -273,11 +273,16 @@ test: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(CORE_CASES) ## install, build, run th
 
 test-programs: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) ## build the programs and the unit tests, and run nothing
 
-# $(call by_speed,TESTS): those that are not in tests/slow.txt; with SLOW=1, those that are.
-SLOW_TESTS := $(foreach t,$(shell grep '^[a-z]' tests/slow.txt),%/$t %/$t.sh)
-by_speed    = $(if $(SLOW),$(filter $(SLOW_TESTS),$1),$(filter-out $(SLOW_TESTS),$1))
+# $(call by_speed,TESTS): without those of tests/slow.txt that this commit leaves out; with SLOW=1, all of that list alone.
+as_patterns = $(foreach t,$1,%/$t %/$t.sh)
+SLOW_TESTS  = $(call as_patterns,$(shell grep '^[a-z]' tests/slow.txt))
+LEFT_OUT    = $(call as_patterns,$(shell tests/tools/left_out.sh))
+by_speed    = $(if $(SLOW),$(filter $(SLOW_TESTS),$1),$(filter-out $(LEFT_OUT),$1))
 
-test-extended: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the end-to-end cases that `make test` and `make test-slow` leave out
+test-losses: $(BUILT_PROGRAMS) ## the cases that guard against a loss of data; `make test-extended` includes them
+	@$(RUN_TESTS) $(call listed_cases,tests/e2e/losses.txt)
+
+test-extended: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the cases that `make test` leaves out; of those in tests/slow.txt, this commit's share
 	@! command -v npm >/dev/null || tests/tools/js_tools.sh --install >/dev/null
 	@$(RUN_TESTS) $(call by_speed,$(filter-out $(CORE_CASES),$(chosen_cases)))
 
@@ -285,7 +290,7 @@ SANITIZED_CASES := $(filter tests/e2e/cases/model_%,$(CASES)) $(if $(filter asan
 test-sanitized: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(SANITIZED_CASES) ## with VARIANT=asan or tsan: unit tests and model cases; asan adds tests/e2e/sanitized.txt
 	@$(RUN_TESTS) $(call by_speed,$(TEST_PROGRAMS) $(filter $(SANITIZED_CASES),$(chosen_cases)))
 
-test-slow: ## the cases and sanitizer runs in tests/slow.txt, which .ci/run leaves out
+test-slow: ## all cases and sanitizer runs in tests/slow.txt, of which .ci/run takes a share
 	@$(MAKE) --no-print-directory test-extended SLOW=1
 	@$(MAKE) --no-print-directory test-sanitized SLOW=1 VARIANT=asan
 	@$(MAKE) --no-print-directory test-sanitized SLOW=1 VARIANT=tsan
@@ -323,7 +328,7 @@ test-e2e: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the cases on a real 
 
 # STEP='long-* timing': only the steps that match.
 STEP ?= *
-release-check: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(BUILD)/bench/scale_library ## hours: everything that .ci/run leaves out; resumes, and prints a table (STEP='long-*': only those)
+release-check: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(BUILD)/bench/scale_library ## everything that .ci/run leaves out; resumes, and prints a table (STEP='long-*': only those)
 	@tests/tools/deps.sh build demo test lint ci release
 	@set -f; tests/release.sh $(BUILD) $(STEP)
 

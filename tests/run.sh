@@ -7,12 +7,14 @@
 # passed, 77 skipped (its last line is the reason), anything else failed. Both get a time limit
 # ("# limit: SECONDS" in a case) and a log in BUILD/logs/; the log of a failure is printed.
 #
+# All tests share one queue, except for cases with a line "# alone: REASON", which run last, one at a time.
 # The longest run first, by the times of the last run on this machine, so that none is left alone at the end;
 # where there are none, cases first, by their limits. The ten slowest are printed, and the ten that took most
 # processor time, as root on a machine with cgroup2.
 #
 # Environment:
-#   JOBS          tests at a time; default and maximum: one per core
+#   JOBS          tests at a time; default: three per core, because cases mostly wait
+#   LOG_DIR       replaces BUILD/logs, for runs that overlap
 #   LIMIT_S       the time limit of a test that does not ask for more; default 900
 #   LIMIT_FACTOR  multiplies the time limits; sanitizers are slow
 #   LOG_LINES     lines printed of a failed test's log; default 150
@@ -26,17 +28,18 @@ fi
 
 BUILD=$(realpath -m "${1:?usage: tests/run.sh BUILD [PROGRAM|CASE.sh]...}")
 shift
-JOBS=${JOBS:-$(nproc)}
-[ "$JOBS" -le "$(nproc)" ] || JOBS=$(nproc)
+JOBS=${JOBS:-$((3 * $(nproc)))}
 LIMIT_FACTOR=${LIMIT_FACTOR:-1}
 LOG_LINES=${LOG_LINES:-150}
 LIMIT_S=${LIMIT_S:-900} # many times what any test needs: only a hang lasts so long
 
-LOGS=$BUILD/logs
+LOGS=$(realpath -m "${LOG_DIR:-$BUILD/logs}")
+unset LOG_DIR # A runner that a test starts must not delete these logs.
+export CASE_LOGS=$LOGS/e2e
 TIMES=${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/vstack-times/$(basename "$BUILD") # a new checkout knows them, too
 ONE_THREAD=$BUILD/one_thread # unit tests that started no thread when they last ran
 rm -rf "$LOGS"
-mkdir -p "$LOGS" "$(dirname "$TIMES")"
+mkdir -p "$BUILD" "$LOGS" "$(dirname "$TIMES")"
 export BUILD
 export ASAN_OPTIONS="${ASAN_OPTIONS:-detect_leaks=1:abort_on_error=0:exitcode=99}"
 export UBSAN_OPTIONS="${UBSAN_OPTIONS:-print_stacktrace=1}"
@@ -188,20 +191,22 @@ left_behind() {
 }
 
 # As root, each case has a loopback and mounts of its own: no other test can take the port of a daemon that it has killed,
-# or keep its mount alive in a copy of the list of mounts.
+# or keep its mount alive in a copy of the list of mounts. A case with a line "# network: REASON" keeps the machine's network.
 # shellcheck disable=SC2016  # for that shell
 NAMESPACES=(unshare --net --mount sh -c 'ip link set lo up && exec "$@"' -)
 "${NAMESPACES[@]}" true 2>/dev/null && [ -z "${S3_ENDPOINT:-}" ] || NAMESPACES=()
 
 run_case() {
-    local case=$1 name limit start seconds rc left remark='' namespaces=()
+    local case=$1 name limit start seconds rc left remark='' namespaces=("${NAMESPACES[@]}")
     name=$(name_of "$case")
     limit=$(($(case_limit "$case") * LIMIT_FACTOR))
     mkdir -p "$LOGS/e2e"
     start=$EPOCHREALTIME
     CASE_DIR=$BUILD/e2e/$(basename "$case" .sh)
     export CASE_DIR
-    [[ $case == */long/* ]] || namespaces=("${NAMESPACES[@]}") # some of the long ones install packages
+    if [ ${#namespaces[@]} -gt 0 ] && grep -q '^# network: ' "$case"; then
+        namespaces=(unshare --mount)
+    fi
     limited "$limit" "$LOGS/$name.log" "${namespaces[@]}" bash "$case"
     rc=$?
     seconds=$(seconds_since "$start")
@@ -285,11 +290,21 @@ has_free_slot() {
     [ ${#running[@]} -lt "$JOBS" ]
 }
 
+alone=()
 while IFS= read -r t; do
+    if [[ $t == *.sh ]] && grep -q '^# alone: ' "$t"; then
+        alone+=("$t")
+        continue
+    fi
     until has_free_slot; do wait -n; done
     start "$t"
 done < <(longest_first "$@")
 wait "${running[@]}" 2>/dev/null
+for t in "${alone[@]}"; do
+    running=()
+    start "$t"
+    wait "${running[@]}"
+done
 
 passed=0 failed=0 skipped=0
 while IFS= read -r result; do
@@ -320,8 +335,8 @@ mv "$TIMES.$$" "$TIMES"
     cut -d' ' -f1 <<<"$times" | grep '^unit/' | while IFS= read -r name; do
         grep -q '^# starts threads' "$LOGS/$name.log" || echo "$name"
     done
-} >"$ONE_THREAD.new"
-mv "$ONE_THREAD.new" "$ONE_THREAD"
+} >"$ONE_THREAD.$$"
+mv "$ONE_THREAD.$$" "$ONE_THREAD"
 if [ $# -gt 10 ]; then
     printf '\nthe slowest:\n'
     sort -k 2,2 -rn <<<"$times" | head -n 10 | awk '{ printf "%8.1f s  %s\n", $2, $1 }'

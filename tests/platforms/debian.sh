@@ -19,6 +19,7 @@ if [ $# -gt 0 ]; then
 fi
 
 in_tree sh -ec 'make demo; make demo-stop; make test'
+[ "$platform" = debian12 ] || in_tree make test-losses # .ci/run has them on Debian 12.
 
 shared=$(mktemp -d)
 trap 'rm -rf "$shared"' EXIT

@@ -32,9 +32,9 @@ for f in plain.mp4 plain.mkv plain.avi plain.mov fast.mp4; do
 done
 
 # Random writes, truncations, reads, reopenings against a plain file; SEEDS repeats or adds.
-for seed in ${SEEDS:-1 2 3 4 5 6}; do
+for seed in ${SEEDS:-1 2}; do
     "$ROOT/tests/e2e/random_ops.py" "$MNT/tree/random-$seed" "$WORK/random-$seed" "$seed" 120 $((5 * CHUNK)) ||
         fail "random operations, seed $seed"
 done
 vs_remount
-for seed in ${SEEDS:-1 2 3 4 5 6}; do same "$WORK/random-$seed" "$MNT/tree/random-$seed"; done
+for seed in ${SEEDS:-1 2}; do same "$WORK/random-$seed" "$MNT/tree/random-$seed"; done

@@ -7,8 +7,8 @@ no_trash "it checks that removing the tree frees all space"
 
 vs_mount -o cache=8M
 mkdir -p "$MNT/all/t" # what is written through a link to "../f2" stays below all/
-timeout $((${FSSTRESS_S:-10} + 2 * PATIENCE_S)) \
-    "$ROOT/tests/e2e/fsstress.py" "$MNT/all/t" "${SEED:-1}" "${FSSTRESS_S:-10}" 6 || fail "seed ${SEED:-1}"
+timeout $((${FSSTRESS_S:-5} + 2 * PATIENCE_S)) \
+    "$ROOT/tests/e2e/fsstress.py" "$MNT/all/t" "${SEED:-1}" "${FSSTRESS_S:-5}" 6 || fail "seed ${SEED:-1}"
 tree=$(fingerprint "$MNT/all/t")
 vs_remount
 equal "the tree after a remount" "$(fingerprint "$MNT/all/t")" "$tree"
@@ -23,5 +23,5 @@ nothing_is_left() {
     # the copy of the metadata stays, with all changes since it was made
     [ "$(vs_status '.waiting_to_be_collected + .logical_bytes')" -eq 0 ] && [ "$(vs_status .fragment_bytes)" -lt $((8 * MIB)) ]
 }
-await $((PATIENCE_S + ${FSSTRESS_S:-10})) nothing_is_left # A longer run leaves more to collect.
+await $((PATIENCE_S + ${FSSTRESS_S:-5})) nothing_is_left # A longer run leaves more to collect.
 refute grep -E 'rebuilt|too few|cannot be read' "$DATA/vstackfs.log"

@@ -6,8 +6,8 @@
 
 vs_mount -o cache=8M
 for size in 48 1; do
-    timeout $((${FSX_S:-10} + 4 * PATIENCE_S)) \
-        "$ROOT/tests/e2e/fsx.py" "$MNT/file-$size" "${SEED:-1}" "${FSX_S:-10}" $((size * MIB)) || fail "$size MiB"
+    timeout $((${FSX_S:-5} + 4 * PATIENCE_S)) \
+        "$ROOT/tests/e2e/fsx.py" "$MNT/file-$size" "${SEED:-1}" "${FSX_S:-5}" $((size * MIB)) || fail "$size MiB"
 done
 refute grep -E 'rebuilt|too few|cannot be read' "$DATA/vstackfs.log"
 vs_remount

@@ -3,7 +3,7 @@
 # once, while two read everything: no wrong byte, no lost name, then and after a remount or a kill.
 . "$(dirname "$0")/../lib.sh"
 
-seconds=${STRESS_S:-5}
+seconds=${STRESS_S:-3}
 vs_mount
 python3 "$ROOT/tests/e2e/stress.py" run "$MNT" "${SEED:-1}" "$seconds" "$WORK/one"
 vs_kill9

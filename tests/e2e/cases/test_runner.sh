@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # tests/run.sh reports a timeout only for a test that has reached its time limit, whatever the exit status is.
+# It runs JOBS cases at a time, and none beside a case that must be alone.
 . "$(dirname "$0")/../lib.sh"
 
 # ends_with REMARK SCRIPT: the runner fails SCRIPT with that remark, as a case and as a test program.
@@ -17,3 +18,12 @@ ends_with 'exit code 124' 'timeout 0.01 sleep 900'
 LIMIT_S=1 ends_with 'over its time limit of 1 s' 'exec sleep 900'
 # It exits with 124 only if the limit expires before the shell has started.
 LIMIT_S=1 ends_with 'over its time limit of 1 s(, and had to be killed)?' 'trap "kill -KILL 0" TERM; sleep 900 & wait'
+
+# Each of three cases ends only when all three have started. The fourth has the longest limit, so it heads the queue.
+mkdir "$WORK/queue"
+for n in 1 2 3; do
+    echo "cd $WORK/queue; touch started$n; until ls started{1,2,3}; do sleep 0.1; done; touch ended$n" >"$WORK/queue/$n.sh"
+done
+printf '%s\n' '# alone: on purpose' '# limit: 9000' "ls $WORK/queue/ended{1,2,3}" >"$WORK/queue/4.sh"
+LIMIT_S=$PATIENCE_S JOBS=3 STALL_MS='' XDG_CACHE_HOME=$WORK/cache "$ROOT/tests/run.sh" "$WORK/build" "$WORK"/queue/*.sh |
+    finds -x '4 passed, 0 failed'

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The commands of docs/guide/BACKING_UP.md: after the loss of the machine, the videos come back from a disk, and from a real MinIO.
+# network: it may install MinIO
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../minio_lib.sh"
 await "$PATIENCE_S" put backup

@@ -2,6 +2,7 @@
 # Who does nothing writes nothing: no journal entry and no byte on a store, however long; whatever a storage
 # node's state is. What remains are the heartbeats of docs/CHUNKPAXOS.md, 12. IDLE_S=600: for longer.
 # limit: 1000
+# alone: it depends on the default timeouts
 . "$(dirname "$0")/../cluster_lib.sh"
 no_trash "deletions must wait for a node that is away"
 default_timeouts

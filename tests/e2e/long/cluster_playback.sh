@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Two of five nodes are frozen while a film plays: no read takes 250 ms longer than the longest one before.
 # vstackfs nodes says which ones are avoided.
+# alone: a stalled read fails it
 . "$(dirname "$0")/../cluster_lib.sh"
 default_timeouts
 

@@ -5,6 +5,7 @@
 # Variables: STREAMS (20), VIDEO_MIB (256), AWAY_S (15), STALL_MS (2000). cases/setup_faults.sh is the small version.
 # timely: the longest read, and that no upload fails while a machine is away
 # limit: 3600
+# alone: a stalled read fails it
 . "$(dirname "$0")/../deploy_systemd_lib.sh"
 . "$ROOT/tests/e2e/deploy_load_lib.sh"
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Ten films play at once from nodes that answer 100 ms late: after the start no picture stands still.
+# alone: a stalled read fails it
 # shellcheck source=tests/e2e/cluster_lib.sh
 . "$(dirname "$0")/../cluster_lib.sh"
 

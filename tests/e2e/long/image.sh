@@ -2,6 +2,7 @@
 # mount-examples/docker: its image is built as its Dockerfile says, and its programs run. No registry is asked: the image
 # that it begins with is a Debian made here, from this machine's package sources. Part of `make test-long`.
 # limit: 1800
+# network: it installs packages
 . "$(dirname "$0")/../lib.sh"
 need_root "it makes a Debian of its own"
 for tool in buildah mmdebstrap; do

@@ -2,6 +2,7 @@
 # Machines that work are moved: the only machine changes its IP address; later all three do at once. Then one is replaced
 # while it runs, and becomes a client; and a replica is recreated on its own machine.
 # limit: 1800
+# alone: it depends on the default timeouts
 . "$(dirname "$0")/../deploy_lib.sh"
 
 MOUNT=$CASE_DIR/alpha/mnt

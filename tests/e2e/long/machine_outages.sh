@@ -4,6 +4,7 @@
 # upload fails while one machine is away, and the cluster returns to "ok" without a command.
 # OUTAGE_STREAMS players of OUTAGE_KIB_S each; their videos have OUTAGE_MIB each; an outage lasts OUTAGE_S; SEED.
 # limit: 3600
+# alone: a stalled read fails it
 . "$(dirname "$0")/../deploy_lib.sh"
 default_timeouts
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Three metadata replicas under kill, freeze and cut: what clients were answered is possible, the
 # replicas agree. FAULTS, KILLS, FREEZES (of the leader), GAP_MS (a longer pause fails it), SEED.
+# alone: it has bounds on elapsed time
 . "$(dirname "$0")/../lib.sh"
 
 export TMPDIR=$CASE_DIR

@@ -3,6 +3,7 @@
 # upgrade interrupts no film and keeps films and settings; when the package goes again, the films stay. Part of `make test-long`, because it makes that Debian first, from this machine's package
 # sources.
 # limit: 1800
+# network: it installs packages
 . "$(dirname "$0")/../lib.sh"
 need_root "it makes a Debian of its own"
 command -v mmdebstrap >/dev/null || skip "mmdebstrap is not installed"

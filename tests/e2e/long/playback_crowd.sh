@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # mpv plays on while one node is killed and another one frozen, and its sound never stops. Three players go on while
 # 500 programs look at the films of the same mount at once, and the mount keeps to its memory.
+# alone: a stalled read fails it
 . "$(dirname "$0")/../cluster_lib.sh"
 default_timeouts
 command -v mpv >/dev/null || skip "mpv is not installed"

@@ -2,6 +2,7 @@
 # One of six nodes is lost for ever while films play: no picture stands still, and all redundancy is back in time: ten
 # minutes for 10 GiB. REPAIR_MIB: what the films have together; REPAIR_STREAMS: players, each of 8 Mbit/s with a film of its own.
 # limit: 3600
+# alone: a stalled read fails it
 . "$(dirname "$0")/../cluster_lib.sh"
 default_timeouts
 

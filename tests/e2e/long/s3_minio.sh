@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The bucket cases on a real MinIO, and its quota and versioning. It uses `minio` from PATH, or installs it with micromamba.
+# network: it may install MinIO
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../minio_lib.sh"
 

@@ -2,6 +2,7 @@
 # With RECORD_COUNT records in the log of the trash, a folder of a snapshot opens within a second, and so do `trash ls` and
 # `undo` of a folder. The memory of the mount grows by the index, and by what the arenas of malloc keep.
 # limit: 3600
+# alone: it has bounds on elapsed time
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
 

@@ -2,6 +2,7 @@
 # Restoring FILE_COUNT files takes less than a minute, and `rm` takes at most 20 % longer with the trash than without.
 # Two libraries delete their folders in turn, so the ratio also holds on a busy machine. CLUSTER=1 uses two clusters.
 # limit: 3600
+# alone: it has bounds on elapsed time
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
 

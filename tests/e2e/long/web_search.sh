@@ -2,6 +2,7 @@
 # The time of a search among FOLDERS * PER_FOLDER files, as the page sends it: first from the index, then checked
 # against the mount.
 # limit: 3600
+# alone: it has bounds on elapsed time
 . "$(dirname "$0")/../lib.sh"
 
 vs_mount --web 127.0.0.1:0
