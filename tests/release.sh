@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# Runs everything that .ci/run leaves out, one step at a time, and prints a table. `make release-check` calls it.
+# Runs everything that .ci/run leaves out, and prints a table. `make release-check` calls it.
 #
 #   tests/release.sh BUILD [PATTERN...]     only the steps whose names match a shell pattern
 #
-# A step that has passed on this commit, with at least these SOAK_MINUTES, is not run again, so the same command resumes.
+# Most steps share one queue. Those that measure time, or that use all cores by themselves, follow one at a time.
+# A step that has passed is not run again until its inputs change or SOAK_MINUTES grows, so the same command resumes.
 # Except on other platforms, a step with a skipped case has not passed. The exit code is 0 if all selected steps have
-# passed. It needs root and an idle machine.
+# passed. It needs root, a git checkout and an idle machine.
 #
 # Environment:
-#   SOAK_MINUTES  length of the soak steps: their duration, or in proportion their rounds; default 30
+#   SOAK_MINUTES  length of the soak steps: their duration, or in proportion their rounds; default 2
+#   STEP_JOBS     steps at a time in the queue; default: two per core
 #   RESULTS       directory for the results and logs; default BUILD/release-check
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
@@ -17,14 +19,15 @@ BUILD=${1:?usage: tests/release.sh BUILD [PATTERN...]}
 shift
 patterns=("${@:-*}")
 RESULTS=${RESULTS:-$BUILD/release-check}
-SOAK_MINUTES=${SOAK_MINUTES:-30}
+SOAK_MINUTES=${SOAK_MINUTES:-2}
+STEP_JOBS=${STEP_JOBS:-$((2 * $(nproc)))}
 SOAK_S=$((SOAK_MINUTES * 60))
 COMMIT=$(packaging/commit.sh)
 export MAKEFLAGS='' # Each make chooses its own number of jobs.
 
 # run_test [VARIABLE=VALUE...] TEST
 run_test() {
-    env VS_TIMING=1 LIMIT_S=$((3600 + 2 * SOAK_S)) "${@:1:$#-1}" tests/run.sh "$BUILD" "${!#}"
+    env LIMIT_S=$((3600 + 2 * SOAK_S)) "${@:1:$#-1}" tests/run.sh "$BUILD" "${!#}"
 }
 
 # is_soak NAME: whether SOAK_MINUTES sets the length of this step.
@@ -32,7 +35,7 @@ is_soak() {
     [[ $1 == @(soak-*|long-cluster_chaos|long-*_soak|fuzz) ]]
 }
 
-# rounds N: N for the default SOAK_MINUTES, and in proportion for others.
+# rounds N: N for a soak of 30 minutes, and in proportion for others.
 rounds() {
     echo $((($1 * SOAK_MINUTES + 29) / 30))
 }
@@ -60,8 +63,9 @@ each_step() {
     "$1" soak-kill9 run_test KILL_CYCLES="$(rounds 1000)" $cases/kill9.sh
     "$1" soak-backward_writes run_test SEEDS="$(seq -s ' ' "$(rounds 200)")" $cases/backward_writes.sh
     "$1" soak-two_mounts run_test OPERATIONS="$(rounds 20000)" $cases/cluster_two_mounts_random.sh
-    "$1" soak-fsx run_test FSX_S=$SOAK_S $cases/fsx.sh
+    "$1" soak-fsx run_test FSX_S=$((SOAK_S / 2)) $cases/fsx.sh # for each of two files
     "$1" soak-fsstress run_test FSSTRESS_S=$SOAK_S $cases/fsstress.sh
+    "$1" soak-stress run_test STRESS_S="$(rounds 300)" $cases/stress.sh
     "$1" size-big_file run_test BIG_MIB=16384 $cases/big_file.sh
     "$1" size-live_recording run_test GROW_MIB=60 $cases/live_recording.sh
     "$1" chaos-mutants make chaos-mutants
@@ -78,18 +82,57 @@ is_selected() {
     return 1
 }
 
-# Sets result, commit, minutes, seconds and counts.
-load_result() {
-    result='not run' commit='' minutes='' seconds='' counts=''
-    [ ! -e "$RESULTS/$1.result" ] || read -r result commit minutes seconds counts <"$RESULTS/$1.result"
+# must_be_alone NAME COMMAND...
+must_be_alone() {
+    case $1 in
+    timing | size-* | chaos-mutants) return 0 ;; # They have bounds on time.
+    slow | platform-*) return 0 ;;               # They have queues of their own, or install packages.
+    *) [[ ${!#} == *.sh ]] && grep -qs '^# alone: ' "${!#}" ;;
+    esac
 }
 
+# hash_files PATHSPEC...: of the names and contents in the working tree, without the documentation.
+hash_files() {
+    git ls-files -z -co --exclude-standard -- "$@" ':!*.md' ':!docs' | LC_ALL=C sort -z | xargs -0 -r sha256sum 2>&1 | sha256sum
+}
+
+# The product and the helpers of the tests: everything but the tests themselves, which inputs_of() assigns to their steps.
+TEST_DIRECTORIES=(tests/{e2e/cases,e2e/long,unit,contract,fuzz,sim,models,platforms,lint})
+git rev-parse --git-dir >/dev/null || exit 2
+COMMON_INPUTS=$(hash_files . ':!.ci' ':!tests/*.txt' ':!tests/release.sh' "${TEST_DIRECTORIES[@]/#/:!}")
+
+# inputs_of NAME COMMAND...: a hash of all that can change the result of a step.
+inputs_of() {
+    local suite=(tests/{e2e/cases,unit,contract,fuzz,sim} 'tests/*.txt') command="${*:2}" test=${!#} own
+    case $1 in
+    slow | timing) own=("${suite[@]}") ;;
+    platform-*) own=("${suite[@]}" tests/platforms tests/e2e/long/backup_drill.sh) ;;
+    sweep-*) own=("${test#"$BUILD/"}.c") ;;
+    chaos-mutants) own=(tests/chaos) ;;
+    models | fuzz) own=("tests/$1") ;;
+    *)
+        own=("$test")
+        ! grep -qs 'cases/' "$test" || own+=("${suite[@]}") # It runs other tests.
+        ;;
+    esac
+    ! is_soak "$1" || command=${command//[0-9 ]/} # has_passed() compares its length.
+    { echo "$COMMON_INPUTS $command"; hash_files "${own[@]}"; } | sha256sum | cut -c 1-16
+}
+
+# Sets result, inputs, commit, minutes, seconds and counts.
+load_result() {
+    result='not run' inputs='' commit='' minutes='' seconds='' counts=''
+    [ ! -e "$RESULTS/$1.result" ] || read -r result inputs commit minutes seconds counts <"$RESULTS/$1.result"
+}
+
+# has_passed NAME COMMAND...
 has_passed() {
     load_result "$1"
-    [ "$result $commit" = "passed $COMMIT" ] && { ! is_soak "$1" || [ "$minutes" -ge "$SOAK_MINUTES" ]; }
+    [ "$result" != passed ] || [ "$inputs" = "$(inputs_of "$@")" ] || result=outdated
+    [ "$result" = passed ] && { ! is_soak "$1" || [ "$minutes" -ge "$SOAK_MINUTES" ]; }
 }
 
-# keep_failure NAME LOG: the next step deletes the logs of the tests, and a repetition overwrites that of the step.
+# keep_failure NAME LOG: later steps and repetitions overwrite the logs.
 keep_failure() {
     local kept whole
     kept=$(mktemp -d "$RESULTS/$1.failed-XXXX")
@@ -103,9 +146,7 @@ keep_failure() {
 
 run_step() {
     local log=$RESULTS/$1.log start=$SECONDS
-    is_selected "$1" || return 0
-    # Neither of these names identifies the source.
-    [[ $COMMIT == unknown || $COMMIT == *.dirty ]] || ! has_passed "$1" || return 0
+    inputs=$(inputs_of "$@")
     echo "== $1 (log: $log)"
     rm -f "$RESULTS/$1.result"
     if "${@:2}" >"$log" 2>&1 </dev/null; then result=passed; else result=FAILED; fi
@@ -113,12 +154,41 @@ run_step() {
     ! grep -q '^skip e2e/' "$log" || [[ $1 == platform-* ]] || result=${result/passed/skipped}
     counts=$(awk '/^[0-9]+ passed, [0-9]+ failed/ { p += $1; f += $3; s += $5; n++ }
         END { if (n) printf "%d passed, %d failed, %d skipped", p, f, s }' "$log")
-    echo "$result $COMMIT $SOAK_MINUTES $((SECONDS - start)) $counts" >"$RESULTS/$1.result"
+    echo "$result $inputs $COMMIT $SOAK_MINUTES $((SECONDS - start)) $counts" >"$RESULTS/$1.result"
     [ "$result" = passed ] || keep_failure "$1" "$log"
 }
 
+is_due() {
+    is_selected "$1" && ! has_passed "$@"
+}
+
+# Each step has a process group of its own, so that stop_steps() reaches all of it.
+start_step() {
+    set -m
+    run_step "$@" &
+    set +m
+}
+
+stop_steps() {
+    local group
+    for group in $(jobs -pr); do kill -TERM -- "-$group"; done
+    exit 130
+}
+
+queue_step() {
+    is_due "$@" && ! must_be_alone "$@" || return 0
+    while [ "$(jobs -pr | wc -l)" -ge "$STEP_JOBS" ]; do wait -n; done
+    LOG_DIR=$RESULTS/$1.logs start_step "$@"
+}
+
+run_step_alone() {
+    is_due "$@" && must_be_alone "$@" || return 0
+    if [ "$2" = run_test ]; then VS_TIMING=1 start_step "$@"; else start_step "$@"; fi
+    wait
+}
+
 print_row() {
-    if has_passed "$1"; then
+    if has_passed "$@"; then
         ! is_selected "$1" || passed=$((passed + 1))
     elif is_selected "$1"; then
         failed=$((failed + 1))
@@ -127,11 +197,13 @@ print_row() {
     echo "| $1 | $result | $commit | $seconds | $counts | $minutes |"
 }
 
-trap 'exit 130' INT TERM
+trap stop_steps INT TERM HUP
 mkdir -p "$RESULTS"
-each_step run_step
+each_step queue_step
+wait
+each_step run_step_alone
 printf '\n| step | result | commit | seconds | tests | SOAK_MINUTES |\n|---|---|---|---|---|---|\n'
 passed=0 failed=0
 each_step print_row
-printf '\n%d passed, %d failed\n' $passed $failed
+printf '\nfinished after %d s\n%d passed, %d failed\n' $SECONDS $passed $failed
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

@@ -31,6 +31,11 @@ our_node_pids() {
 }
 
 use_release() {
+    local lock
+    mkdir -p "$CACHE"
+    exec {lock}>"$CACHE/$1.lock"
+    flock "$lock" # Another test may be building it.
     build_release "$1"
+    exec {lock}>&-
     OLD=$CACHE/$1
 }

@@ -6,11 +6,21 @@
 . "$ROOT/tests/e2e/conservation_lib.sh"
 . "$ROOT/tests/e2e/releases_lib.sh"
 
+ALARMS=('content is lost' 'the stated fault tolerance is false' 'a documented remedy aborts')
+BATCH=20 SEEDS_MAX=200
+
+missing_alarms() {
+    for alarm in "${ALARMS[@]}"; do
+        grep -q "^FAILED: seed [0-9]*: $alarm" "$WORK/output" || echo "$alarm"
+    done
+}
+
 use_release d29d0aa7
-refute conservation_test "$OLD" --avoid= --layouts disks,migrated --jobs $((2 * $(nproc))) --keep-going --shorten 0 \
-    --seeds "${SEEDS:-$(seq -s , 200)}" >"$WORK/output"
-grep -E '^(seed|[0-9]+ seeds)' "$WORK/output"
-for alarm in 'content is lost' 'the stated fault tolerance is false' 'a documented remedy aborts'; do
-    grep -q "^FAILED: seed [0-9]*: $alarm" "$WORK/output" || fail "no seed has raised the alarm '$alarm'"
+for last in $(seq $BATCH $BATCH $SEEDS_MAX); do
+    conservation_test "$OLD" --layouts disks,migrated --jobs $((2 * $(nproc))) --keep-going --shorten 0 \
+        --seeds "$(seq -s , $((last - BATCH + 1)) "$last")" >>"$WORK/output" || equal "the exit code after an alarm" $? 1
+    [ -n "$(missing_alarms)" ] || break
 done
+grep -E '^(seed|[0-9]+ seeds)' "$WORK/output"
+equal "alarms that no seed has raised" "$(missing_alarms)" ""
 ! grep -A 20 '^FAILED: seed [0-9]*: the test is broken' "$WORK/output" || fail "the test is broken"
