@@ -39,11 +39,11 @@ heading == "Usage" { sub(/^ +/, ""); add("SYNOPSIS", marked($0)); next }
 !is_paragraph_open && /^[A-Z][A-Za-z ]*:$/ {
     heading = substr($0, 1, length($0) - 1)
     section = heading ~ /^(Options|Examples|Exit status|Files)$/ ? toupper(heading) : "COMMANDS"
-    if (section == "COMMANDS" && heading != "Subcommands") add(section, ".SS \"" heading "\"")
+    if (section == "COMMANDS" && heading !~ /^(Subcommands|Common commands)$/) add(section, ".SS \"" heading "\"")
     next
 }
 heading == "" { add("DESCRIPTION", (is_paragraph_open++ ? "" : ".PP\n") escaped($0)); next }
-heading == "Subcommands" { next }
+heading ~ /^(Subcommands|Common commands)$/ { next }
 heading == "Examples" {
     if (!seen[section, $0]++) add(section, ".PP\n.EX\n" escaped(substr($0, 3)) "\n.EE")
     next

@@ -32,11 +32,42 @@ const struct cli_command *cli_find(const struct cli_command *parent, const char 
     return NULL;
 }
 
+/* Return what to use for a word that people try as a command, or NULL. */
+static const char *advice_for_word(const char *word)
+{
+    static const char nodes[] = "each disk is a node; see 'vstackfs nodes', 'vstackfs node add' "
+                                "and 'vstackfs node replace'";
+    static const char snapshots[] = "snapshots are automatic, in the library's folder "
+                                    ".vstack/snapshots; to return to one, see 'vstackfs help undo'";
+    static const struct {
+        const char *word, *advice;
+    } table[] = {
+        { "disk", nodes },
+        { "disks", nodes },
+        { "drive", nodes },
+        { "drives", nodes },
+        { "add", "for a disk, use 'vstackfs node add'; for videos, 'vstackfs import'" },
+        { "replace", "for a disk, use 'vstackfs node replace'" },
+        { "drain", "for a disk, use 'vstackfs node drain'" },
+        { "remove", "for a disk, use 'vstackfs node drain', and then 'vstackfs node remove'" },
+        { "snapshot", snapshots },
+        { "snapshots", snapshots },
+        { "undelete", "use 'vstackfs trash restore'" },
+    };
+
+    for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++)
+        if (strcmp(word, table[i].word) == 0)
+            return table[i].advice;
+    return NULL;
+}
+
 int cli_fail_unknown(const struct cli_command *parent, const char *word)
 {
     const char *closest = NULL;
     unsigned least = CONF_TYPOS_FAR;
 
+    if (parent == NULL && advice_for_word(word) != NULL)
+        return cli_fail("unknown command '%s'; %s", word, advice_for_word(word));
     for (const struct cli_command *c = cli_commands; c->name != NULL; c++) {
         const char *known = cli_word_below(parent, c);
 
@@ -118,6 +149,8 @@ static bool check_operands(const struct cli_command *c, struct cli_args *a)
                              c->name, c->operands);
     if (c->operand_is_mount && a->mount != NULL)
         count = 0;
+    if (a->rest_count > count && c->mix_up_advice != NULL)
+        return !cli_fail("unexpected argument '%s'; %s", a->rest[count], c->mix_up_advice);
     if (a->rest_count > count && strstr(c->operands, "...") == NULL)
         return !cli_fail("unexpected argument '%s'; see vstackfs %s --help", a->rest[count],
                          c->name);

@@ -19,9 +19,10 @@ struct cli_command {
     const char *options;                          /* their names, separated by blanks */
     const char *summary, *description, *examples; /* see struct conf_command */
     const char *notes;
-    const char *task;      /* starts a group of commands in the overview */
-    bool operand_is_mount; /* its one operand is the same as --mount */
-    bool finds_mount;      /* it finds its mount by a path, so --mount may stay NULL */
+    const char *mix_up_advice; /* after too many operands: the command that was probably meant */
+    const char *task;          /* starts a group of commands in the overview */
+    bool operand_is_mount;     /* its one operand is the same as --mount */
+    bool finds_mount;          /* it finds its mount by a path, so --mount may stay NULL */
     /* Refuse repeated options, and --json, --force and --mount unless they are listed. */
     bool is_strict;
     const struct conf_command *own; /* it has its own options and help, and main() runs it */

@@ -268,8 +268,9 @@ const struct cli_command cli_commands[] = {
       "vstackfs undo --since 2h --dry-run /mnt/videos/family", .finds_mount = true },
     { "backup", "FILE", cli_backup, "--json --mount --cluster", "back up the metadata",
       "Writes the names, small files and chunk placements to the new file FILE. The videos "
-      "themselves are not included.",
-      "vstackfs backup /backup/videos.meta" },
+      "themselves are not included; vstackfs mirror copies those.",
+      "vstackfs backup /backup/videos.meta",
+      .mix_up_advice = "backup saves only the metadata; to copy the videos, use vstackfs mirror" },
     { "recover", "[NAME]...", cli_recover,
       "--dry-run --yes --json --progress --data --dir --disk --library --keep --backup --force "
       "--full --key-file --endpoint --credentials --region",
@@ -287,8 +288,9 @@ const struct cli_command cli_commands[] = {
     { "restore", "FILE", cli_restore, "--data --into --id --disk --set-aside",
       "restore the metadata from a backup",
       "Restores an unmounted library with --data, or each replica of a stopped cluster with "
-      "--into and --id.",
-      "vstackfs restore /backup/videos.meta --data /var/lib/vstack" },
+      "--into and --id. For videos, see vstackfs trash restore and vstackfs mirror --restore.",
+      "vstackfs restore /backup/videos.meta --data /var/lib/vstack",
+      .mix_up_advice = "restore is for a backup of the metadata; for videos, use vstackfs trash restore or vstackfs mirror --restore" },
     { "salvage", "[DIR]...", cli_salvage,
       "--from --into --id --set-aside --dry-run --key-file --json --endpoint --credentials "
       "--region --full", "rebuild the metadata from the nodes alone",

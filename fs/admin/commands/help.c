@@ -16,6 +16,16 @@ static const struct cli_command overview = {
     .examples = "vstackfs /mnt/videos\ncp wedding.mkv /mnt/videos/inbox/\nvstackfs status"
 };
 
+static void print_common_commands(FILE *out)
+{
+    static const char *const names[] = { "status", "import", "safe", "df",     "trash",
+                                         "undo",   "mirror", "node", "doctor", "recover" };
+
+    fputs("Common commands:\n", out);
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        fprintf(out, "%s\t%s\n", names[i], cli_find(NULL, names[i])->summary);
+}
+
 int cli_print_help(const struct cli_command *parent)
 {
     VS_AUTO_FREE char *list = NULL;
@@ -28,6 +38,7 @@ int cli_print_help(const struct cli_command *parent)
     cli_describe(parent != NULL ? parent : &overview, &s);
     if (parent == NULL) {
         s.command.name = "vstackfs";
+        print_common_commands(out);
     } else if (parent->fn == NULL && parent->own == NULL) {
         s.command.operands = "SUBCOMMAND [ARGUMENT]...";
         fputs("Subcommands:\n", out);

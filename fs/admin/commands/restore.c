@@ -46,10 +46,16 @@ int cli_restore(struct cli_args *a)
     char quoted[CLI_QUOTED_BYTES];
 
     if (a->data == NULL && a->into == NULL && !is_regular_file(a->rest[0]))
-        return cli_fail("restore is for a backup of the metadata; for a deleted file or folder, "
+        return cli_fail("restore is for a backup of the metadata; for a mirror, see vstackfs help "
+                        "mirror; for a deleted file or folder, "
                         "run: vstackfs trash restore %s",
                         cli_quote(a->rest[0], quoted));
-    if ((a->data == NULL) == (a->into == NULL))
+    if (a->data == NULL && a->into == NULL)
+        return cli_fail(
+            "for a backup of the metadata, give either --data DIR or, for a replica of a cluster, "
+            "--into DIR --id N; for an earlier version of a file, run: vstackfs trash restore %s",
+            cli_quote(a->rest[0], quoted));
+    if (a->data != NULL && a->into != NULL)
         return cli_fail("give either --data DIR or, for a replica of a cluster, --into DIR --id N");
     if (a->id != 0 && a->disk_count > 0)
         return cli_fail("the nodes of a cluster register themselves; leave out --disk");

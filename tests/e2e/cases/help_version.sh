@@ -47,6 +47,9 @@ done
 echo >>"$tree/.gitattributes"
 equal "commit of a changed checkout" "$(commit_of "$tree")" "$commit.dirty"
 
+first_group=$("$VSTACKFS" help | awk -v RS= '/^[A-Z][a-z ]*:\n/ && !seen++')
+equal "the first group of the overview" "${first_group%%:*}, $(grep -c '^  [a-z]' <<<"$first_group")" "Common commands, 10"
+
 # Every command of the table.
 commands=$("$VSTACKFS" --complete help)
 at_least "commands" "$(wc -w <<<"$commands")" 10

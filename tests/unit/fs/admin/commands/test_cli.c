@@ -40,6 +40,26 @@ static void a_mistyped_word_gets_a_suggestion(void **state)
     assert_non_null(strstr(r->err, "use vstackfs ./videos"));
 }
 
+static void a_guessed_command_leads_to_the_right_one(void **state)
+{
+    struct cli_rig *r = *state;
+
+    assert_int_equal(RUN(r, "disk", "add"), 1);
+    assert_non_null(strstr(r->err, "'vstackfs node add'"));
+    assert_int_equal(RUN(r, "disks"), 1);
+    assert_non_null(strstr(r->err, "'vstackfs nodes'"));
+    assert_int_equal(RUN(r, "replace", "n1", "/d"), 1);
+    assert_non_null(strstr(r->err, "'vstackfs node replace'"));
+    assert_int_equal(RUN(r, "help", "snapshots"), 1);
+    assert_non_null(strstr(r->err, ".vstack/snapshots"));
+    assert_int_equal(RUN(r, "backup", "/a", "/b"), 1);
+    assert_non_null(strstr(r->err, "vstackfs mirror"));
+    assert_int_equal(RUN(r, "restore", "/a", "/b"), 1);
+    assert_non_null(strstr(r->err, "vstackfs mirror --restore"));
+    assert_int_equal(RUN(r, "restore", "/proc/self/exe"), 1);
+    assert_non_null(strstr(r->err, "vstackfs trash restore /proc/self/exe"));
+}
+
 static void operands_are_counted_by_the_usage(void **state)
 {
     struct cli_rig *r = *state;
@@ -251,6 +271,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CLI_TEST(a_mistyped_word_gets_a_suggestion),
+        CLI_TEST(a_guessed_command_leads_to_the_right_one),
         CLI_TEST(operands_are_counted_by_the_usage),
         CLI_TEST(flags_may_stand_anywhere),
         CLI_TEST(behind_two_dashes_all_are_names),
