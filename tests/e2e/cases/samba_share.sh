@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# mount-examples/smb.conf: a guest plays a film and cannot change it, a member copies one in, and nobody finds an
+# mount-examples/smb.conf: a guest plays a film and cannot change it, a member copies, renames and deletes, and nobody finds an
 # empty library while the store is not mounted. In a network of its own.
 if [ -z "${VS_OWN_NETWORK:-}" ] && [ "$(id -u)" -eq 0 ]; then
     VS_OWN_NETWORK=1 exec unshare --net bash "$0" "$@"
@@ -30,12 +30,12 @@ chmod 755 "$CASE_DIR" "$WORK"
     echo "[global]"
     echo "map to guest = bad user" # as in Debian's smb.conf
     for dir in private\ dir ncalrpc\ dir {lock,state,cache,pid}\ directory; do echo "$dir = $WORK/samba"; done
-    sed "s|/mnt/videos|$MNT|; s|@media|root|; s|= media|= root|" "$ROOT/mount-examples/smb.conf"
+    sed "s|/mnt/videos|$MNT|; s|@media|root @daemon|; s|= media|= root|" "$ROOT/mount-examples/smb.conf"
     printf '[everything]\npath = %s\nread only = no\nadmin users = root\n' "$MNT"
 } >"$WORK/smb.conf"
 testparm -s "$WORK/smb.conf" >"$WORK/parsed" 2>"$WORK/said" || fail "testparm: $(cat "$WORK/said")"
 refute grep -i 'unknown\|error' "$WORK/said"
-printf 'secret\nsecret\n' | smbpasswd -c "$WORK/smb.conf" -s -a root >"$WORK/said"
+for user in root daemon; do printf 'secret\nsecret\n' | smbpasswd -c "$WORK/smb.conf" -s -a $user >"$WORK/said"; done
 smbd -F -s "$WORK/smb.conf" -l "$WORK/samba" </dev/null >"$WORK/smbd.log" 2>&1 &
 server=$!
 
@@ -68,6 +68,15 @@ refute smb inbox guest% ls
 smb inbox root%secret "put got.mkv new.mkv" || fail "a member cannot copy in: $(cat "$WORK/said")"
 await "$PATIENCE_S" test -e "$MNT/new.mkv"
 same "$film" "$MNT/new.mkv"
+
+# A member without privileges, in a folder that belongs to the group.
+install -d -m 2775 -g daemon "$MNT/family"
+cp "$film" "$MNT/family/old.mkv"
+smb videos daemon%secret 'cd family; mkdir 2020; rename old.mkv 2020/named.mkv; put got.mkv 2020/added.mkv'
+same "$film" "$MNT/family/2020/named.mkv"
+equal "the group's permissions" "$(stat -c %A "$MNT"/family/2020{,/added.mkv} | cut -c 5-6 | xargs)" "rw rw"
+smb videos daemon%secret 'del family/2020/named.mkv'
+absent "$MNT/family/2020/named.mkv"
 
 # A Mac writes its metadata files several times while it copies a video.
 for n in 1 2 3; do
