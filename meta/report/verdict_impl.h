@@ -116,9 +116,11 @@ bool verdict_has_two_machines(const struct verdict_facts *f);
 /* If an announced maintenance explains everything that is down, list it once, and return true. */
 bool verdict_report_maintenance(const struct verdict_facts *f, struct problem_list *p);
 
-/* ---- meta/report/verdict_trash.c, meta/report/verdict_mirrors.c ---- */
+/* ---- meta/report/verdict_trash.c, meta/report/verdict_mirrors.c, meta/report/verdict_alerts.c
+ * ---- */
 
-verdict_rule_fn verdict_rule_trash_hold, verdict_rule_clock_behind, verdict_rule_mirrors;
+verdict_rule_fn verdict_rule_trash_hold, verdict_rule_clock_behind, verdict_rule_mirrors,
+    verdict_rule_alert_settings;
 
 /* ---- meta/report/verdict_remark.c ---- */
 

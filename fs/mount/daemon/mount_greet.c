@@ -2,6 +2,7 @@
 #include "fs/mount/daemon/mount_greet.h"
 #include "common/http/identity.h"
 #include "fs/admin/support/command.h"
+#include "fs/mount/report/alert.h"
 #include "fs/mount/write/statfs.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/inventory/tolerance.h"
@@ -107,6 +108,9 @@ char *mount_greet(struct vsfs *fs, const struct data_dir *data)
     if (read_only > 0 && read_only <= up && !fs->opt.read_only)
         fprintf(out, "V-Stack: %u of %u nodes are read-only; see vstackfs status --mount %s\n",
                 read_only, fs->stores.count, cli_quote(fs->opt.mountpoint, mnt));
+    if (alerts_setup_error(fs->alerts) != NULL)
+        fprintf(out, "V-Stack: a receiver of alerts cannot be used: %s\n",
+                alerts_setup_error(fs->alerts));
     fclose(out);
     return text;
 }

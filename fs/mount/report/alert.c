@@ -39,6 +39,7 @@ struct alerts {
     struct alert_config config;
     struct receiver receivers[RECEIVER_KINDS];
     unsigned receiver_count;
+    char setup_errors[RECEIVER_KINDS][VS_WHY_BYTES]; /* why one is not among them; otherwise "" */
     alert_check_fn *check;
     void *check_arg;
     struct vs_worker watcher;
@@ -51,11 +52,11 @@ struct alerts {
     struct space_watch space;   /* under `lock` */
 };
 
+static const char *const receiver_names[RECEIVER_KINDS] = { "command", "url", "heartbeat" };
+
 static const char *name_of(const struct receiver *r)
 {
-    static const char *const names[RECEIVER_KINDS] = { "command", "url", "heartbeat" };
-
-    return names[r->kind];
+    return receiver_names[r->kind];
 }
 
 static const char *state_of(const struct alert_status *s)
@@ -295,6 +296,21 @@ static void watcher_run(struct vs_worker *w)
     }
 }
 
+static void list_unusable_receivers(const struct alerts *a, struct vs_json *list)
+{
+    for (unsigned kind = 0; a != NULL && kind < RECEIVER_KINDS; kind++) {
+        struct vs_json *j;
+
+        if (a->setup_errors[kind][0] == '\0')
+            continue;
+        j = vs_json_object();
+        vs_json_set_text(j, "name", receiver_names[kind]);
+        vs_json_set_bool(j, "pending", false);
+        vs_json_set_text(j, "error", a->setup_errors[kind]);
+        vs_json_add(list, j);
+    }
+}
+
 void alerts_test(struct alerts *a, bool send, struct vs_json *answer)
 {
     struct vs_json *list = vs_json_array();
@@ -317,6 +333,7 @@ void alerts_test(struct alerts *a, bool send, struct vs_json *answer)
             vs_json_set_text(j, "error", r->test_error);
         vs_json_add(list, j);
     }
+    list_unusable_receivers(a, list);
     vs_json_set(answer, "receivers", list);
 }
 
@@ -331,46 +348,49 @@ struct space_outlook alerts_watch_space(struct alerts *a, const struct space_fac
 
 /* ---- start and stop ---- */
 
-static int config_check(const struct alert_config *c, char *why)
+static void add_command(struct alerts *a, const char *command)
 {
     struct stat st;
 
-    if (c->url != NULL && c->url_file != NULL)
-        return vs_explain(-EINVAL, why, "give either --alert-url or --alert-url-file, not both");
-    if (c->heartbeat_url != NULL && c->heartbeat_url_file != NULL)
-        return vs_explain(-EINVAL, why,
-                          "give either --heartbeat-url or --heartbeat-url-file, not both");
-    if (c->command != NULL &&
-        (stat(c->command, &st) < 0 || !S_ISREG(st.st_mode) || access(c->command, X_OK) < 0))
-        return vs_explain(-EINVAL, why,
-                          "--alert-command %.300s is not an executable file; give the path of a "
-                          "program or script, without arguments",
-                          c->command);
-    return 0;
+    if (command == NULL)
+        return;
+    if (stat(command, &st) == 0 && S_ISREG(st.st_mode) && access(command, X_OK) == 0)
+        a->receivers[a->receiver_count++] = (struct receiver){ .alerts = a };
+    else
+        vs_why_printf(a->setup_errors[RECEIVER_COMMAND],
+                      "--alert-command %.300s is not an executable file; give the path of a "
+                      "program or script, without arguments",
+                      command);
 }
 
-static int add_url(struct alerts *a, enum receiver_kind kind, const char *url, const char *file,
-                   char *why)
+static void add_url(struct alerts *a, enum receiver_kind kind, const char *url, const char *file)
 {
+    const char *option = kind == RECEIVER_URL ? "alert" : "heartbeat";
     struct receiver *r = &a->receivers[a->receiver_count];
-    int e;
+    char *why = a->setup_errors[kind];
 
     if (url == NULL && file == NULL)
-        return 0;
+        return;
     *r = (struct receiver){ .alerts = a, .kind = kind };
-    e = alert_url_open(&r->url, kind == RECEIVER_URL ? "alert" : "heartbeat", url, file, why);
-    a->receiver_count += e == 0;
-    return e;
+    if (url != NULL && file != NULL)
+        vs_why_printf(why, "give either --%s-url or --%s-url-file, not both", option, option);
+    else if (alert_url_open(&r->url, option, url, file, why) == 0)
+        a->receiver_count++;
+}
+
+const char *alerts_setup_error(const struct alerts *a)
+{
+    for (unsigned kind = 0; a != NULL && kind < RECEIVER_KINDS; kind++)
+        if (a->setup_errors[kind][0] != '\0')
+            return a->setup_errors[kind];
+    return NULL;
 }
 
 int alerts_new(struct alerts **ret, const struct alert_config *config, char why[VS_WHY_BYTES])
 {
-    int r = config_check(config, why);
     struct alerts *a;
 
     *ret = NULL;
-    if (r < 0)
-        return r;
     a = calloc(1, sizeof(*a));
     if (a == NULL)
         return vs_explain(-ENOMEM, why, "out of memory");
@@ -379,15 +399,12 @@ int alerts_new(struct alerts **ret, const struct alert_config *config, char why[
     a->config.retry_ms = config->retry_ms != 0 ? config->retry_ms : RETRY_MS_DEFAULT;
     pthread_mutex_init(&a->lock, NULL);
     a->space.percent = config->space_percent;
-    if (config->command != NULL)
-        a->receivers[a->receiver_count++] = (struct receiver){ .alerts = a };
-    r = add_url(a, RECEIVER_URL, config->url, config->url_file, why);
-    if (r == 0)
-        r = add_url(a, RECEIVER_HEARTBEAT, config->heartbeat_url, config->heartbeat_url_file, why);
-    if (r < 0) {
-        alerts_free(a);
-        return r;
-    }
+    add_command(a, config->command);
+    add_url(a, RECEIVER_URL, config->url, config->url_file);
+    add_url(a, RECEIVER_HEARTBEAT, config->heartbeat_url, config->heartbeat_url_file);
+    for (unsigned kind = 0; kind < RECEIVER_KINDS; kind++)
+        if (a->setup_errors[kind][0] != '\0')
+            vs_error("alert %s: %s -> not used", receiver_names[kind], a->setup_errors[kind]);
     *ret = a;
     return 0;
 }

@@ -49,8 +49,10 @@ struct alert_config {
 
 struct alerts;
 
-/* Check the configuration. It need not name a receiver. `why` never has the URL. */
+/* The configuration need not name a receiver, and one that cannot be used is left out. -ENOMEM. */
 int alerts_new(struct alerts **ret, const struct alert_config *config, char why[VS_WHY_BYTES]);
+/* Return why a receiver was left out, without its URL; or NULL, also for a NULL `a`. */
+const char *alerts_setup_error(const struct alerts *a);
 /* These three accept NULL. alerts_stop() waits for a running check, and abandons deliveries. */
 int alerts_start(struct alerts *a, alert_check_fn *check, void *arg);
 void alerts_stop(struct alerts *a);

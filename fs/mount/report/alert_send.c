@@ -18,7 +18,8 @@
 #define ATTEMPT_MS         30000
 #define KILL_WAIT_MS       1000 /* A killed process may be stuck in the kernel. */
 #define POLL_MS            20
-#define URL_BYTES          (HTTP_ORIGIN_BYTES_MAX + HTTP_PATH_BYTES_MAX)
+#define URL_FILE_BYTES_MAX 65536
+#define BLANKS             " \t\r"
 #define UTF8_BOM           "\xef\xbb\xbf"
 #define HOST_CHARS         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:[]"
 /* Healthchecks sends this with status 200. */
@@ -49,6 +50,48 @@ static int url_parse(struct alert_url *u, const char *kind, const char *url, cha
     return 0;
 }
 
+/* Remove a comment, and the blanks and quotes around the rest. */
+static char *trim_line(char *line)
+{
+    size_t len = 0;
+
+    line += strspn(line, BLANKS);
+    for (size_t word = 0; line[word] != '\0' && line[word] != '#';) {
+        len = word + strcspn(line + word, BLANKS);
+        word = len + strspn(line + len, BLANKS);
+    }
+    if (len >= 2 && strchr("\"'", line[0]) != NULL && line[len - 1] == line[0]) {
+        line++;
+        len -= 2;
+    }
+    line[len] = '\0';
+    return line;
+}
+
+static int url_parse_lines(struct alert_url *u, const char *kind, const char *file, char *text,
+                           char *why)
+{
+    char mistake[VS_WHY_BYTES];
+    bool has_url = false;
+
+    if (strncmp(text, UTF8_BOM, strlen(UTF8_BOM)) == 0)
+        text += strlen(UTF8_BOM);
+    for (unsigned number = 1; text != NULL; number++) {
+        const char *line = trim_line(strsep(&text, "\n"));
+
+        if (line[0] == '\0')
+            continue;
+        if (has_url)
+            return vs_explain(-EINVAL, why,
+                              "%.200s:%u: the file may have only one URL; begin other lines with #",
+                              file, number);
+        if (url_parse(u, kind, line, mistake) < 0)
+            return vs_explain(-EINVAL, why, "%.200s:%u: %.300s", file, number, mistake);
+        has_url = true;
+    }
+    return has_url ? 0 : vs_explain(-EINVAL, why, "%.200s has no %s URL", file, kind);
+}
+
 static int url_load(struct alert_url *u, const char *kind, const char *file, char *why)
 {
     VS_AUTO_FREE char *text = NULL;
@@ -60,13 +103,11 @@ static int url_load(struct alert_url *u, const char *kind, const char *file, cha
         return vs_explain(-EACCES, why,
                           "other users can read the %s URL in %.200s; run: chmod 600 %.200s", kind,
                           file, file);
-    r = text_file_load(file, URL_BYTES, &text, &len);
+    r = text_file_load(file, URL_FILE_BYTES_MAX, &text, &len);
     if (r < 0)
         return vs_explain(r, why, "cannot read the %s URL from %.200s: %s", kind, file,
                           vs_err_text(r));
-    while (len > 0 && strchr(" \t\r\n", text[len - 1]) != NULL)
-        text[--len] = '\0';
-    r = url_parse(u, kind, text + (strncmp(text, UTF8_BOM, 3) == 0 ? 3 : 0), why);
+    r = url_parse_lines(u, kind, file, text, why);
     explicit_bzero(text, len);
     return r;
 }

@@ -4,6 +4,7 @@
 #include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/point/mount_point.h"
 #include "fs/mount/read/read_ahead.h"
+#include "fs/mount/report/alert.h"
 #include "fs/mount/report/evidence.h"
 #include "fs/mount/report/schemes.h"
 #include "fs/mount/start/cluster.h"
@@ -152,6 +153,7 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->mirrors = vs_json_get(report, "mirrors");
     f->lost_paths = vs_json_get(report, "lost_files");
     f->space_warning = vs_json_get_text(vs_json_get(report, "space"), "warning");
+    f->alert_error = alerts_setup_error(fs->alerts);
     f->uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE;
     f->is_out_of_space =
         vs_json_get_u64(vs_json_get(report, "space"), "room_bytes", &room_bytes) == 0 &&

@@ -8,7 +8,7 @@ MNT=$CASE_DIR/'mnt$(false)`false`;"'
 mkdir "$MNT"
 setpriv --pdeathsig KILL python3 "$ROOT/tests/e2e/alert_receiver.py" "$WORK" &
 await "$PATIENCE_S" test -s "$WORK/port"
-printf 'http://127.0.0.1:%s/hook?token=hunter2\r\n' "$(cat "$WORK/port")" >"$WORK/url"
+printf '# the phone\r\n\r\n"http://127.0.0.1:%s/hook?token=hunter2" # secret\r\n' "$(cat "$WORK/port")" >"$WORK/url"
 cat >"$WORK/command" <<'END'
 #!/bin/sh
 cd "$(dirname "$0")"
@@ -18,10 +18,20 @@ env >env
 cat >>runs
 END
 
-vs_refused "not an executable file" --alert-command "$WORK/command" --data "$DATA" "$MNT"
-vs_refused "chmod 600" --alert-url-file "$WORK/url" --data "$DATA" "$MNT"
+# A receiver that cannot be used keeps neither the library nor the other receiver from working.
+vs_mount --alert-command "$WORK/command" --alert-url-file "$WORK/url"
+finds "not an executable file" "$CASE_DIR/vstackfs.out"
+vs_refused "not an executable file" alert test --mount "$MNT"
 chmod 700 "$WORK/command"
+paste_remedy alert_settings restart
+problems_of alert_settings | finds "chmod 600 $WORK/url"
+vs_refused "chmod 600" alert test --mount "$MNT"
+exists "$WORK/runs"
 chmod 600 "$WORK/url"
+cured_by_pasting alert_settings restart
+vs_umount
+rm "$WORK/runs"
+
 # The proxy variables are for buckets only; nothing listens on that port.
 mount_with_alerts() {
     AWS_SECRET_ACCESS_KEY=hunter2 http_proxy=http://127.0.0.1:1 no_proxy='' VSTACK_MIN_TIMEOUT=$((5 * PATIENCE_S)) \

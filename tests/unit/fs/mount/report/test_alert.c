@@ -138,9 +138,44 @@ static void a_bad_url_is_refused_without_being_quoted(void **state)
     char why[VS_WHY_BYTES];
 
     for (size_t i = 0; i < sizeof(urls) / sizeof(urls[0]); i++) {
-        assert_int_equal(alerts_new(&x->alerts, &(struct alert_config){ .url = urls[i] }, why),
-                         -EINVAL);
-        assert_null(strstr(why, "secret"));
+        assert_int_equal(alerts_new(&x->alerts, &(struct alert_config){ .url = urls[i] }, why), 0);
+        assert_non_null(alerts_setup_error(x->alerts));
+        assert_null(strstr(alerts_setup_error(x->alerts), "secret"));
+        alerts_free(vs_take(&x->alerts));
+    }
+}
+
+static void a_url_file_works_as_people_write_it_or_its_line_is_named(void **state)
+{
+    static const struct {
+        const char *text, *error;
+    } files[] = {
+        { "\n# the phone\n\n  http://127.0.0.1/secret \n\n", NULL },
+        { "\xef\xbb\xbf# the phone\r\n\"http://127.0.0.1/secret\"\r\n", NULL },
+        { "'http://127.0.0.1/secret'\t# the phone", NULL },
+        { "\nURL=http://127.0.0.1/secret\n", ":2: the alert URL must" },
+        { "\"http://127.0.0.1/secret\n", ":1: the alert URL must" },
+        { "http://127.0.0.1/secret\n\nhttp://127.0.0.1/secret2\n", ":3: the file may have only" },
+        { "# http://127.0.0.1/secret\n", "has no alert URL" },
+        { "", "has no alert URL" },
+    };
+    struct rig *x = *state;
+    char why[VS_WHY_BYTES];
+
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+        const char *error;
+
+        assert_int_equal(text_file_save(x->log, files[i].text, 0600), 0);
+        assert_int_equal(alerts_new(&x->alerts, &(struct alert_config){ .url_file = x->log }, why),
+                         0);
+        error = alerts_setup_error(x->alerts);
+        assert_int_equal(error != NULL, files[i].error != NULL);
+        if (error != NULL && files[i].error != NULL) {
+            assert_non_null(strstr(error, x->log));
+            assert_non_null(strstr(error, files[i].error));
+            assert_null(strstr(error, "secret"));
+        }
+        alerts_free(vs_take(&x->alerts));
     }
 }
 
@@ -149,6 +184,7 @@ static void a_bad_url_is_refused_without_being_quoted(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(a_url_file_works_as_people_write_it_or_its_line_is_named),
         TEST(only_confirmed_changes_are_sent),
         TEST(another_cause_or_node_is_sent_in_the_same_state),
         TEST(a_fault_at_the_start_is_sent),

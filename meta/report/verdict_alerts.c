@@ -1,0 +1,16 @@
+/* verdict_alerts: the rule about a receiver of alerts that cannot be used. It is a fault, because
+ * the owner relies on being notified of the next one. */
+#include "meta/report/verdict_impl.h"
+
+void verdict_rule_alert_settings(const struct verdict_facts *f, struct problem_list *p)
+{
+    if (f->alert_error == NULL)
+        return;
+    problem_begin(p, VERDICT_DEGRADED, "alert_settings", "A receiver of alerts cannot be used");
+    problem_add_consequence(p,
+                            "Your files are not affected, but you may not be notified of a fault");
+    problem_add_consequence(p, "The reason: %s", f->alert_error);
+    problem_add_remedy(p, "If the mistake is in a file, correct it, and run:");
+    problem_add_command(p, "vstackfs restart %s", f->mountpoint);
+    problem_add_remedy(p, "If it is in an option, correct that, and mount the library again.");
+}
