@@ -83,21 +83,28 @@ static bool resolve(const char *path, char ret[PATH_MAX])
     return true;
 }
 
-bool mount_table_locate(const char *path, struct mount_place *ret)
+bool mount_table_is_below(const char *path, const char *mount_point)
 {
-    char real[PATH_MAX];
-    int length;
+    return prefix_length(mount_point, path) >= 0;
+}
 
-    if (!resolve(path, real))
-        snprintf(real, sizeof(real), "%s", path);
-    length = holder_of(real).length;
-    if (length < 0)
+bool mount_table_find_holder(const char *path, char ret[PATH_MAX])
+{
+    int length = holder_of(path).length;
+
+    if (length < 0 || path[0] != '/')
         return false;
     if (length == 0) /* the root, whose slash is not counted */
         length = 1;
-    snprintf(ret->path, sizeof(ret->path), "%s", real);
-    snprintf(ret->mount_point, sizeof(ret->mount_point), "%.*s", length, real);
+    snprintf(ret, PATH_MAX, "%.*s", length, path);
     return true;
+}
+
+bool mount_table_locate(const char *path, struct mount_place *ret)
+{
+    if (!resolve(path, ret->path))
+        snprintf(ret->path, sizeof(ret->path), "%s", path);
+    return mount_table_find_holder(ret->path, ret->mount_point);
 }
 
 bool mount_table_disk_is_missing(const char *path, char ret[PATH_MAX])

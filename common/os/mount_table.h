@@ -21,12 +21,18 @@ typedef int mount_table_fn(void *arg, const struct mount_line *mount);
  * negative errno if the file cannot be opened. */
 int mount_table_each(const char *mountinfo, const char *fstype, mount_table_fn *fn, void *arg);
 
+/* Return whether `path` is at or below `mount_point`, by their texts. */
+bool mount_table_is_below(const char *path, const char *mount_point);
+
+/* Find the longest mount point at or above the absolute `path`, which is not accessed. */
+bool mount_table_find_holder(const char *path, char ret[PATH_MAX]);
+
 struct mount_place {
     char path[PATH_MAX];        /* without symbolic links, if at least its parent exists */
     char mount_point[PATH_MAX]; /* the longest one that is a prefix of `path` */
 };
 
-/* Find the mount that holds `path`, which need not exist if it is absolute. */
+/* The same after resolving `path`, which need not exist if it is absolute. */
 bool mount_table_locate(const char *path, struct mount_place *ret);
 
 /* Return whether /etc/fstab expects a file system at or above `path` that is not mounted. Then

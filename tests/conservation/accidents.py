@@ -118,6 +118,7 @@ def mount_disk_late(scene, dice):
     scene.say(f'# {disk.path} dies')
     swap_image(scene, disk, '.blank')
     scene.host.pause(20)
+    scene.run_patiently(['rm', '-f', scene.main.data + '/mount-points'])  # With this record, it would be refused.
     replacement = administrator.call_of(scene, 'node replace', nodes[disk.path], disk.path, options=[('--wait', None)])
     administrator.execute(scene, replacement, is_patient=True)
     scene.say(f'# an empty disk is mounted at {disk.path}')

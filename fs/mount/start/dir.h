@@ -6,6 +6,7 @@
  *   DATA/encrypted       if the store is (fs/mount/start/key.h)
  *   DATA/clean           only after a clean stop (fs/mount/start/clean_mark.h)
  *   DATA/meta/           acceptor/ and namespace/
+ *   DATA/mount-points    where its disks are mounted (fs/mount/start/known_mounts.h)
  *   DATA/nodes/n1 .. n5  one store each, unless --disk names other places
  *   DATA/staging/        writes that do not append, until they are committed
  *

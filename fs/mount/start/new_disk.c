@@ -6,6 +6,7 @@
 #include "common/base/log.h"
 #include "common/base/sha.h"
 #include "common/os/mount_table.h"
+#include "fs/mount/start/known_mounts.h"
 #include "fs/mount/start/members.h"
 #include "fs/mount/start/store.h"
 #include "node/directory/node_dir.h"
@@ -109,12 +110,14 @@ static bool is_known(const struct vsfs *fs, const char *disk, const struct ns_no
 /* Return why no node is created in `disk`, or NULL. */
 static const char *reason_to_skip(const struct vsfs *fs, const char *disk)
 {
-    char mount_point[PATH_MAX];
+    char mount_point[PATH_MAX], why[VS_WHY_BYTES];
 
     if (is_former_place(fs, disk))
         return "a node was moved away from there, or replaced";
     if (!s3_place_is(disk) && mount_table_disk_is_missing(disk, mount_point))
         return "its disk in /etc/fstab is not mounted";
+    if (!s3_place_is(disk) && known_mounts_check(fs, disk, why) < 0)
+        return "the disk that was there is not mounted";
     return NULL;
 }
 

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "fs/mount/start/known_mounts.h"
 #include "node/directory/hidden_node.h"
 #include "node/directory/node_dir.h"
 #include "node/directory/node_readme.h"
@@ -181,6 +182,7 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
     case 0:
         why[0] = '\0';
         node_readme_write(dir);
+        known_mounts_add(fs, path);
         if (!rec.clean || rec.corrupt > 0)
             vs_info("node %s: recovered %llu fragments from %llu files, %llu damaged records", path,
                     (unsigned long long)rec.fragments, (unsigned long long)rec.files,
@@ -260,6 +262,8 @@ int data_store_format(struct vsfs *fs, struct ns_node *node, const char *path,
                           "directory of a disk",
                           path);
     r = node_dir_check_disk(path, why);
+    if (r == 0)
+        r = known_mounts_check(fs, path, why);
     if (r < 0)
         return r;
     r = format_directory(fs, data_path_reach(fs, path, pinned), &node->uuid, entry);

@@ -39,6 +39,16 @@ cp "$WORK/video" "$MNT/"
 vs_umount
 umount "$D/3"
 vs_mount "${OPTIONS[@]}"
+equal "recorded mount points" "$(sort "$DATA/mount-points")" "$(printf '%s\n' "$D"/{1..5})"
+mkdir "$D/3/below"
+ln -s 3 "$D/link"
+for path in "$D"/{3,3/below,link}; do
+    vs_refused "$D/3 was a disk of its own" node replace n3 "$path" --mount "$MNT"
+    vs_refused "$D/3 was a disk of its own" node add "$path" --mount "$MNT"
+done
+stays_empty "$D/3/below" --disk "$D/3/below"
+rmdir "$D/3/below"
+: >"$CASE_DIR/vstackfs.out"
 vs node replace n3 "$D/6" --mount "$MNT"
 stays_empty "$D/3"
 finds '1 --disk option was ignored' <"$CASE_DIR/vstackfs.out"
@@ -70,5 +80,12 @@ equal "nodes" "$(vs_status '[.nodes[] | select(.state == "up")] | length')" 6
 equal "findings" "$(system_disk_findings)" ""
 vs_remount "${OPTIONS[@]}" --disk "$SYSTEM"
 system_disk_findings | finds "^false node n8 ($SYSTEM) is on the system disk"
+
+# ---- the two remedies for a mount point that has lost its disk ----
+mount -t tmpfs -o size=1g disk "$D/3"
+vs node add "$D/3" --mount "$MNT"
+vs_refused "remove its line from $DATA/mount-points" node add "$D/4" --mount "$MNT"
+sed -i "\|^$D/4\$|d" "$DATA/mount-points"
+vs node add "$D/4" --mount "$MNT"
 same "$WORK/video" "$MNT/video"
 vs_umount
